@@ -80,13 +80,12 @@ func receiptParam() []paramDoc {
 		description: "Adds the node's signed statement of the answer with the claims that it follows from, at most 1000; `stemectl verify-receipt` checks it without a node."}}
 }
 
-// lens reads the parameter lens; absent stands for it if it is not given.
-func (q *queryString) lens(absent string) lens.Lens {
-	spec := q.Get("lens")
+// lens reads the parameter lens.
+func (q *queryString) lens() lens.Lens {
 	if !q.Has("lens") {
-		spec = absent
+		return query.ParsedDefaultLens
 	}
-	l, err := lens.Parse(spec)
+	l, err := query.ParseLens(q.Get("lens"))
 	if errors.Is(err, lens.ErrUnknownLens) {
 		q.refuse(&fault.Error{Code: v1.CodeUnknownLens, Field: "lens", Detail: err.Error(), Fix: "see /v1/lenses"})
 	} else if err != nil {
@@ -96,7 +95,8 @@ func (q *queryString) lens(absent string) lens.Lens {
 }
 
 func lensParamDoc() paramDoc {
-	return paramDoc{in: inQuery, name: "lens", schema: `{"type":"string","default":"skeptic"}`, example: "skeptic", description: "The lens that ranks the values."}
+	return paramDoc{in: inQuery, name: "lens", schema: `{"type":"string"}`, example: "skeptic",
+		description: "The lens that ranks the values. It outranks the standing rules of the predicates. Without it, or with `default`, those apply, and otherwise the skeptic."}
 }
 
 // question reads subject and predicate where both must be given exactly.

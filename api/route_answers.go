@@ -21,7 +21,7 @@ func answerRoute() route {
 }
 
 func parseAnswer(c *call) query.AnswerRequest {
-	return query.AnswerRequest{Ask: c.query.askForReceipt(), Lens: c.query.lens(query.DefaultLens)}
+	return query.AnswerRequest{Ask: c.query.askForReceipt(), Lens: c.query.lens()}
 }
 
 func skepticRoute() route {

@@ -20,6 +20,8 @@ func conflictsRoute() route {
 			verdictParam("Only questions with one of these verdicts, separated by commas. Those that wait for a person are `disputed,tied,challenged`."),
 			{in: inQuery, name: "settled", schema: `{"type":"boolean","default":true}`, example: "true",
 				description: "With false, questions whose verdict is settled are left out. Challenged ones stay."},
+			{in: inQuery, name: "outvoted", schema: `{"type":"boolean","default":false}`, example: "false",
+				description: "Only questions on which the source that a standing rule prefers is outvoted. Without it, `verdict` and `settled=false` leave out the questions that such a source decides."},
 			{in: inQuery, name: "sort", schema: `{"type":"string","enum":["conflict_score","dissent"],"default":"conflict_score"}`, example: "dissent",
 				description: "Highest first. Questions of equal dissent are ordered by the relative gap between their numbers or amounts."},
 		}, listParams(), []paramDoc{cursorParam()}),
@@ -44,6 +46,6 @@ func parseConflicts(c *call) table.ConflictsRequest {
 	if order != v1.SortByConflict && order != v1.SortByDissent {
 		q.refuse(fault.Invalid("sort", "neither conflict_score nor dissent", "use conflict_score or dissent"))
 	}
-	return table.ConflictsRequest{Filter: q.selection(), Verdicts: q.verdicts(), OmitSettled: !q.flag("settled", true), ByDissent: order == v1.SortByDissent,
+	return table.ConflictsRequest{Filter: q.selection(), Verdicts: q.verdicts(), Outvoted: q.flag("outvoted", false), OmitSettled: !q.flag("settled", true), ByDissent: order == v1.SortByDissent,
 		Limit: q.limit(), Cursor: q.Get("cursor")}
 }

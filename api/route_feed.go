@@ -9,7 +9,6 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/changes"
 )
 
@@ -77,7 +76,7 @@ func diffRoute() route {
 }
 
 func parseDiff(q *queryString, now uint64) changes.DiffRequest {
-	d := changes.DiffRequest{Ask: q.askOf(q.selection()), Lens: q.lens(query.DefaultLens), Cursor: cursor(q, changes.ParseDiffCursor), Axis: changes.AxisKnown}
+	d := changes.DiffRequest{Ask: q.askOf(q.selection()), Lens: q.lens(), Cursor: cursor(q, changes.ParseDiffCursor), Axis: changes.AxisKnown}
 	if q.Has("cursor") && !d.Paged() {
 		q.refuse(cluster.ErrBadCursor)
 	}

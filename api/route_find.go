@@ -52,7 +52,7 @@ func parseSelection(c *call, mostShown int) find.FindRequest {
 	q := &c.query
 	filter := query.Under(c.subjectPrefix(), "")
 	q.narrow(&filter)
-	f := find.FindRequest{Ask: q.askOf(filter), Lens: q.lens(query.DefaultLens), Where: q.terms("where", v1.MaxFindConditions), Show: q.terms("show", mostShown)}
+	f := find.FindRequest{Ask: q.askOf(filter), Lens: q.lens(), Where: q.terms("where", v1.MaxFindConditions), Show: q.terms("show", mostShown)}
 	for _, term := range q.terms("sort", 1) {
 		if f.Sort, f.Descending = strings.CutPrefix(term, "-"); f.Sort == "" {
 			q.refuse(fault.Invalid("sort", "the predicate is missing", "write sort=price, or sort=-price for the highest first"))

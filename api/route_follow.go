@@ -10,7 +10,6 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
-	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
 )
 
@@ -45,7 +44,7 @@ func followScope(c *call) error {
 func parseFollow(c *call) find.FollowRequest {
 	q := &c.query
 	f := find.FollowRequest{
-		Ask: q.askOf(q.subjectOnly()), Lens: q.lens(query.DefaultLens), Path: q.terms("path", v1.MaxHops),
+		Ask: q.askOf(q.subjectOnly()), Lens: q.lens(), Path: q.terms("path", v1.MaxHops),
 		Scope: norm.NFC.String(strings.TrimSuffix(q.Get("scope"), "*")), Window: q.window(), Patience: c.patience(),
 	}
 	if len(f.Path) == 0 {

@@ -14,7 +14,6 @@ import (
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/measure"
-	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/query/lint"
 	"github.com/stemedb/stemedb/query/records"
@@ -71,7 +70,7 @@ func directoryRoute() route {
 }
 
 func parseDirectory(c *call) find.DirectoryRequest {
-	return find.DirectoryRequest{Prefix: c.subjectPrefix(), Window: c.query.window(), Lens: c.query.lens(query.DefaultLens)}
+	return find.DirectoryRequest{Prefix: c.subjectPrefix(), Window: c.query.window(), Lens: c.query.lens()}
 }
 
 var lintKinds = []string{v1.LintNearPredicates, v1.LintNearSubjects, v1.LintNearSources, v1.LintMisfit, v1.LintStale, v1.LintOrphaned}

@@ -22,7 +22,7 @@ func queryRoute() route {
 			{in: inQuery, name: "subject", schema: nameSchema, example: "Semaglutide", description: "Exact, or a prefix that ends in `*`."},
 			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "Exact."},
 			{in: inQuery, name: "lens", schema: `{"type":"string"}`, example: "consensus",
-				description: "How to resolve the question: " + strings.Join(lens.Names(), ", ") + "; a filter may stand before another lens, as in epoch,consensus."},
+				description: "How to resolve the question: " + strings.Join(lens.Names(), ", ") + "; a filter may stand before another lens, as in epoch,consensus. With `default`, the standing rules of the predicate apply."},
 		}, filterParams(), askParams(), receiptParam(), pastParams(), listParams(), []paramDoc{
 			{in: inQuery, name: "cursor", schema: `{"type":"string","minLength":1}`, description: "`next_cursor` of the page before, with the same filters."},
 		}),
@@ -60,7 +60,7 @@ func parseQuery(c *call) query.Request {
 		q.refuse(fault.Invalid("cursor", "empty", "leave it out for the first page"))
 	}
 	if q.Has("lens") {
-		req.Lens, req.Ask = q.lens(""), q.askForReceipt()
+		req.Lens, req.Ask = q.lens(), q.askForReceipt()
 		return req
 	}
 	q.withoutLens()

@@ -86,5 +86,5 @@ func impactRoute() route {
 }
 
 func parseImpact(c *call) records.ImpactRequest {
-	return records.ImpactRequest{Source: c.hashInPath(), Limit: c.query.limit(), Lens: c.query.lens(query.DefaultLens)}
+	return records.ImpactRequest{Source: c.hashInPath(), Limit: c.query.limit(), Lens: c.query.lens()}
 }

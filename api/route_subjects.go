@@ -62,7 +62,7 @@ func parseDescribe(c *call) find.DescribeRequest {
 		q.refuse(fault.Invalid("name", "not the name of a subject", "give a percent-encoded UTF-8 name, or see /v1/directory"))
 	}
 	q.narrow(&f)
-	return find.DescribeRequest{Ask: q.askOf(f), Lens: q.lens(query.DefaultLens), Window: q.window()}
+	return find.DescribeRequest{Ask: q.askOf(f), Lens: q.lens(), Window: q.window()}
 }
 
 func conceptRoute() route {

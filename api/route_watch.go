@@ -33,7 +33,7 @@ func watchRoute() route {
 			sinceParam(), clusterIDParam(),
 			{in: inQuery, name: "subject", schema: nameSchema, example: "Semaglutide", description: "Claims on this subject, or prefix with `*`; with `lens` the question's."},
 			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "Claims on this predicate."},
-			{in: inQuery, name: "lens", schema: `{"type":"string"}`, example: "consensus", description: "Tell of changed answers only, under this lens."},
+			{in: inQuery, name: "lens", schema: `{"type":"string"}`, example: "consensus", description: "Tell of changed answers only, under this lens. With `default`, the standing rules of the predicate apply."},
 		}, watchFilterParams(), askParams()[:3]),
 		answers: []answerDoc{{http.StatusOK, "Events `change` (Event), `resolution` (ResolutionChange) and, last, `problem` (Problem).", v1.MediaEvents, ""}},
 		codes:   []string{v1.CodeUnknownLens, v1.CodeInvalidParameter, v1.CodeMissingParameter, v1.CodeOverloaded, v1.CodeRecovering, v1.CodeStopping, v1.CodeNodeFailed},
@@ -181,7 +181,7 @@ func (w *watch) awaitLeader() error {
 // choose reads what the watch reports.
 func (w *watch) choose(q *queryString) {
 	if q.Has("lens") {
-		w.Lens, w.Ask = q.lens(""), q.ask()
+		w.Lens, w.Ask = q.lens(), q.ask()
 		return
 	}
 	q.withoutLens()

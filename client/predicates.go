@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"net/url"
 
@@ -55,4 +56,12 @@ func (c *Client) SetRules(ctx context.Context, predicate string, prefer []string
 	}
 	d.Prefer, d.Lens = prefer, lens
 	return c.DescribePredicate(ctx, d)
+}
+
+// lensOfOldNodes gives the usual answer on nodes before version 0.4, which have no standing rules.
+const lensOfOldNodes = "skeptic"
+
+// lacksDefaultLens reports whether such a node has refused assertion.DefaultLens.
+func lacksDefaultLens(lens string, err error) bool {
+	return lens == assertion.DefaultLens && errors.Is(err, Code(v1.CodeUnknownLens))
 }

@@ -37,7 +37,8 @@ type Query struct {
 	Agent              *assertion.AgentID
 	Source             *assertion.Hash
 	MinConfidence      float64
-	// Lens resolves one question; it needs Subject and Predicate.
+	// Lens resolves one question; it needs Subject and Predicate. It outranks the standing rules of
+	// the predicate, unless it is assertion.DefaultLens.
 	Lens string
 	// AsOf and KnownAt choose a past state, unix seconds: claims made by then, and
 	// what was committed by then.
@@ -63,6 +64,8 @@ type Query struct {
 	Sort string
 	// OmitSettled makes Conflicts leave out the questions whose verdict is settled.
 	OmitSettled bool
+	// Outvoted makes Conflicts list only the questions on which a preferred source is outvoted.
+	Outvoted bool
 	// Verdicts makes Conflicts keep only the questions that have one of these, and Table the rows.
 	Verdicts []string
 	// OnlyChanged makes Diff and Changes leave out the questions whose answer stayed the same.
@@ -170,7 +173,12 @@ func (c *Client) Get(ctx context.Context, h assertion.Hash, want Consistency) (*
 // Query returns one page of claims, newest first, and with a lens what it makes
 // of them.
 func (c *Client) Query(ctx context.Context, q Query) (*v1.QueryResponse, error) {
-	return get[v1.QueryResponse](ctx, c, "/v1/query", c.values(q))
+	page, err := get[v1.QueryResponse](ctx, c, "/v1/query", c.values(q))
+	if lacksDefaultLens(q.Lens, err) {
+		q.Lens = lensOfOldNodes
+		return c.Query(ctx, q)
+	}
+	return page, err
 }
 
 // All walks every claim that q selects, page by page, until the end or the
@@ -210,7 +218,7 @@ func (c *Client) Resolve(ctx context.Context, lens string, q Query) (*v1.Resolut
 }
 
 // Answer returns the answer to one question, with its verdict and sources. Without q.Lens the
-// skeptic ranks the values. It needs a node of version 0.3 or later.
+// standing rules of the predicate apply. It needs a node of version 0.3 or later.
 func (c *Client) Answer(ctx context.Context, q Query) (*v1.AnswerResponse, error) {
 	return get[v1.AnswerResponse](ctx, c, "/v1/answer", c.values(q))
 }
@@ -307,6 +315,9 @@ func (c *Client) Conflicts(ctx context.Context, q Query) (*v1.ConflictsResponse,
 	}
 	if len(q.Verdicts) > 0 {
 		v.Set("verdict", strings.Join(q.Verdicts, ","))
+	}
+	if q.Outvoted {
+		v.Set("outvoted", "true")
 	}
 	if q.OmitSettled {
 		v.Set("settled", "false")

@@ -123,6 +123,9 @@ func (w *watch) run(ctx context.Context) {
 			failures, pauses, served = 0, 0, time.Now()
 		case next.again:
 			failures++
+		case lacksDefaultLens(w.query.Get("lens"), err):
+			w.query.Set("lens", lensOfOldNodes)
+			continue
 		default:
 			w.yield(Change{}, err)
 			return

@@ -60,6 +60,14 @@ func (w *write) warnStillJoined(removed *assertion.Alias, answer *v1.AssertRespo
 	})
 }
 
+// warnOfPreferred says in the response to a description which of its preferred sources are not in use.
+func (w *write) warnOfPreferred(d *assertion.Predicate, answer *v1.AssertResponse) {
+	w.afterApplied(answer.Index, func(r query.Reader) (err error) {
+		answer.Warnings, err = r.PreferWarnings(d)
+		return err
+	})
+}
+
 // warnBatch adds warnings and replaced values to the results of a batch, which was written at a log
 // index; indexes are those of claims in results.
 func (w *write) warnBatch(index uint64, claims []*assertion.Assertion, indexes []int, results []v1.BatchResult) {

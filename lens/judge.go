@@ -24,6 +24,8 @@ type Judgement struct {
 	// Verdict and Dissent are the worst among the shown values. An outvoted rival can make them worse.
 	Verdict AnswerVerdict
 	Dissent float64
+	// Preferred is nil unless a preferred source has given shown values.
+	Preferred *Preference
 	// Reason says in plain sentences why this is the answer.
 	Reason string
 }
@@ -64,6 +66,8 @@ type judge struct {
 	outdated []Candidate
 	// outvoted is the rival that the dissent of the last judgement is due to, if no shown value has as much.
 	outvoted outvoted
+	// preferring says that a preferred source gives the answer.
+	preferring bool
 	// byValue indexes in.statements.
 	byValue map[side][]statement
 }
@@ -90,21 +94,25 @@ func (in *Input) judge(l Lens, ranked []Candidate, r *Resolution) []Candidate {
 	j.inLists = valuesInLists(j.ballots)
 	j.weighDenials()
 	j.reorder()
-	answer := j.choose()
+	answer, preferred := j.prefer(j.choose())
 	for i, s := range answer {
 		s.Holds = !s.denied && !IsUnknown(s.Object) && (i == 0 || !j.contradict(answer[0].Object, s.Object))
 	}
+	j.preferring = preferred != nil
 	judgement, balances := j.judgement(answer)
 	r.Conflict = j.conflict(judgement, balances)
-	if !in.Terse {
+	if !in.Terse && j.preferring {
+		judgement.Reason = j.preferredReason(judgement, balances, preferred)
+	} else if !in.Terse {
 		judgement.Reason = j.reason(judgement, balances, first)
 	}
-	if len(answer) > 1 || len(answer) == 1 && (answer[0].denied || answer[0].Object != first) {
+	if j.preferring || len(answer) > 1 || len(answer) == 1 && (answer[0].denied || answer[0].Object != first) {
 		r.Explanation.Decision = judgement.Reason
 	}
 	if r.Judgement = judgement; in.Rules.Decision != nil {
 		r.Judgement = j.decided(answer, judgement)
 	}
+	j.markPreferred(r.Judgement, preferred)
 	if len(ranked) == 0 {
 		return j.deniedOnly
 	}
@@ -132,6 +140,10 @@ func (j *judge) reorder() {
 			*first, *c = *c, *first
 		}
 	}
+	j.findNone()
+}
+
+func (j *judge) findNone() {
 	if i := slices.IndexFunc(j.ranked, func(c Candidate) bool { return isNone(c.Object) }); i >= 0 {
 		j.none = j.ranked[i : i+1]
 	}
@@ -279,7 +291,7 @@ func (j *judge) addOthers(out *Judgement, answer []shown, showing map[side]bool)
 			}
 			switch {
 			case held, c.Voices == 0:
-			case denied, j.denials[c.Object] == lost, j.values.many && !IsUnknown(c.Object), j.values.exclude(first.Object, c.Object), inside[c]:
+			case denied, j.denials[c.Object] == lost, j.values.many && !IsUnknown(c.Object) && !j.preferring, j.values.exclude(first.Object, c.Object), inside[c]:
 				addRival(c.value(false), c.Denied.Newest)
 			default:
 				out.Compatible = append(out.Compatible, c.value(false))
@@ -426,7 +438,7 @@ func (in *Input) Previous(of *Judgement) []Value {
 
 // Spellings returns the stated values that count as a value of a Judgement, the one in the tally first.
 func (in *Input) Spellings(v Value) []assertion.ObjectValue {
-	if d := in.Rules.Decision; d != nil && v.Object == d.Value { // which may be spelled in another way
+	if d := in.Rules.Decision; d != nil && v.Object == d.Value || in.preferable != nil { // which may be spelled in another way
 		v.Object = in.countsAs(v.Object)
 	}
 	return append([]assertion.ObjectValue{v.Object}, in.Tally.Others[v.Object]...)
@@ -435,7 +447,7 @@ func (in *Input) Spellings(v Value) []assertion.ObjectValue {
 // StrongestClass returns the strongest source class behind the first shown value of a Judgement.
 func (in *Input) StrongestClass(j *Judgement) (class assertion.SourceClass, ok bool) {
 	for _, c := range in.candidates() {
-		if len(j.Shown) > 0 && c.Object == j.Shown[0].Object {
+		if len(j.Shown) > 0 && (c.Object == j.Shown[0].Object || j.Preferred != nil && slices.Contains(c.Others, j.Shown[0].Object)) {
 			return c.Tiers[0].Class, true
 		}
 	}

@@ -19,6 +19,8 @@ func (in *Input) Listed(j *Judgement, value assertion.ObjectValue) (assertion.Ob
 	}
 	if counted := in.countsAs(value); has(counted) {
 		return counted, true
+	} else if i := slices.IndexFunc(in.Tally.Others[counted], has); i >= 0 && j.Preferred != nil {
+		return in.Tally.Others[counted][i], true
 	}
 	return assertion.ObjectValue{}, false
 }
@@ -41,6 +43,7 @@ func (in *Input) About(whole *Resolution, value assertion.ObjectValue) *Resoluti
 	j = Judgement{Shown: shown, Rivals: rivals, Compatible: compatible, Previous: previous, Verdict: Unclaimed, Reason: "This value no longer holds."}
 	if len(shown) > 0 {
 		j.Verdict, j.Dissent = shown[0].Verdict, shown[0].Dissent
+		j.Preferred = whole.Judgement.Preferred
 		j.Reason = fmt.Sprintf("This is the verdict on one of %d values.", whole.Explanation.Values)
 	}
 	contested := j.Dissent > 0 || j.Verdict == Tied
@@ -93,7 +96,7 @@ func (r *Resolution) candidatesFor(value assertion.ObjectValue, rivals []Value) 
 		against[v.Object] = true
 	}
 	keep := func(c *Candidate) {
-		if c.Object == value {
+		if c.Object == value || r.Judgement.Preferred != nil && slices.Contains(c.Others, value) {
 			own = c
 		} else if against[c.Object] {
 			others = append(others, *c)

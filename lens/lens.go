@@ -77,6 +77,8 @@ type Input struct {
 	statements, replaced, overtaken, updates, ended []statement
 	// ties are the standings of the values that count.
 	ties standings
+	// preferable are those of the preferred sources, if the input is from sums.
+	preferable []statement
 	// prepared is nil unless the statements have bundles. The claims outside them are unbundled.
 	prepared  *Prepared
 	unbundled []*assertion.Claim

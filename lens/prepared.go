@@ -78,6 +78,9 @@ func number[K comparable](numbers *map[K]int32, name K) int32 {
 // Len is the number of claims.
 func (p *Prepared) Len() int { return len(p.claims) }
 
+// Claims returns the claims, newest first. The caller must not change them.
+func (p *Prepared) Claims() []*assertion.Claim { return p.claims }
+
 // With returns the claims of p without those at some positions, and with some others. A claim that
 // has changed is among both. editions are as in Rules, for the added claims.
 func (p *Prepared) With(without []assertion.Position, added []*assertion.Claim, editions map[assertion.Hash]*assertion.Recorded[*assertion.ImportStep]) *Prepared {
@@ -229,7 +232,11 @@ func (p *Prepared) premises() map[assertion.Hash]bool {
 // Weigh is the function Weigh for these claims and their editions, with one limit. The input serves
 // only lenses that need no more than NeedsTally, NeedsNewest and NeedsClaims, and cannot be explained.
 func (p *Prepared) Weigh(subject, predicate string, at uint64, g Grouping, rules Rules) Input {
-	rules.Editions = p.editions
+	others := rules.Editions // which none of the claims belong to, but which say who speaks for a preferred source
+	if rules.Editions = p.editions; len(others) > 0 {
+		rules.Editions = maps.Clone(others)
+		maps.Copy(rules.Editions, p.editions)
+	}
 	in := Input{Subject: subject, Predicate: predicate, At: at, Stated: p.claims, Source: FromScan, Grouping: g, Version: rules.version(), Rules: rules, prepared: p}
 	in.weigh(in.bundled())
 	return in

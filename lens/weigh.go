@@ -29,7 +29,7 @@ func (in *Input) weigh(timely []statement) {
 	others := in.joinValues(current, timely)
 	in.traceCopies(current, timely)
 	if in.changes() {
-		current = in.notOvertaken(current)
+		current = in.keepPreferred(in.notOvertaken(current))
 	}
 	in.count(current)
 	in.Tally.Others = others

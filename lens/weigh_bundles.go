@@ -1,6 +1,10 @@
 package lens
 
-import "slices"
+import (
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+)
 
 // On a large question most statements are alike: they give one of a few values, and nothing else
 // that their source says bears on them. Such statements go through the rules together, as one
@@ -10,6 +14,7 @@ import "slices"
 type bundler struct {
 	in            *Input
 	many, changes bool
+	preferred     []assertion.Hash
 	sources       []sourceState
 	speakers      []speakerState
 	// said has the values of speakers that may give several.
@@ -75,7 +80,7 @@ func (b *bundles) appendTo(statements []statement) []statement {
 func (in *Input) bundled() (timely []statement) {
 	p := in.prepared
 	b := bundler{
-		in: in, many: in.Rules.many(in.Predicate), changes: in.changes(), said: map[[2]int32]bool{},
+		in: in, many: in.Rules.many(in.Predicate), changes: in.changes(), preferred: in.Rules.Description.Preferred(), said: map[[2]int32]bool{},
 		sources: make([]sourceState, p.sources), speakers: make([]speakerState, p.speakers),
 		current: bundles{room: make([]int32, p.kinds)}, alive: make([]bool, p.values),
 		meansTheSame: in.sameMeaning(),
@@ -169,7 +174,8 @@ func (b *bundler) survey() {
 // single reports whether the rules must see an entry by itself, together with the others of its speaker.
 func (b *bundler) single(e *entry) bool {
 	source, speaker := &b.sources[e.source], &b.speakers[e.speaker]
-	return source.copies || source.shared && b.changes || speaker.hasList || speaker.hasRows || speaker.denies && speaker.entries > 1
+	return source.copies || b.changes && (source.shared || slices.Contains(b.preferred, e.claim.SourceHash)) ||
+		speaker.hasList || speaker.hasRows || speaker.denies && speaker.entries > 1
 }
 
 // isCurrent reports whether no newer entry of its speaker has replaced or repeated one. It must be

@@ -51,7 +51,7 @@ func (in *Input) latestReadings(timely, current []statement) []statement {
 		if !stillGiven {
 			s.since, stillGiven = latest[s.claim.SourceHash].since[meaning(s.value)]
 		}
-		if stillGiven {
+		if stillGiven || in.isPreferredEdition(&s) { // which no other agent can replace
 			kept = append(kept, s)
 		} else {
 			in.replaced = append(in.replaced, s)

@@ -22,6 +22,9 @@ func (r Reader) annotate(a Ask, q *Reading, j *lens.Judgement, out *v1.Beside) (
 	if d := q.Rules.Description; d != nil {
 		out.Unit = d.Unit
 	}
+	if out.Rule, err = r.RuleOf(q, j); err != nil {
+		return err
+	}
 	out.Narrower, out.NarrowerTruncated, err = r.narrower(a, q)
 	return err
 }

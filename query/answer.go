@@ -24,11 +24,13 @@ const (
 	ScannedForOneOfMany = 10_000
 )
 
-// DefaultLens ranks the values wherever a request names no lens.
+// DefaultLens ranks the values if neither the request nor the predicate's description names a lens.
 const DefaultLens = "skeptic"
 
-// ParsedDefaultLens is for the reads that take no lens.
-var ParsedDefaultLens, _ = lens.Parse(DefaultLens)
+var plainLens, _ = lens.Parse(DefaultLens)
+
+// ParsedDefaultLens is for the reads that name no lens. It lets the standing rules of each predicate apply.
+var ParsedDefaultLens lens.Lens = unchosen{plainLens}
 
 // AnswerRequest asks for the answer to one question.
 type AnswerRequest struct {
@@ -49,7 +51,7 @@ func (r Reader) Answer(req AnswerRequest) (*v1.AnswerResponse, error) {
 		return nil, err
 	}
 	out := &v1.AnswerResponse{Answer: *answer, Index: r.Index()}
-	if out.Receipt, err = r.receipt(a, req.Lens, &q, resolution); err != nil {
+	if out.Receipt, err = r.receipt(a, q.Lens, &q, resolution); err != nil {
 		return nil, err
 	}
 	if out.LastDecision, err = r.LastDecisionSeen(a, &q); err != nil {
@@ -104,11 +106,11 @@ func (r Reader) AnswersOf(a Ask, l lens.Lens, subject string, predicates []strin
 // Outcome returns the Answer to a question in the form that diffs and watches have.
 func (r Reader) Outcome(a Ask, l lens.Lens, more lens.Needs) (lens.Input, Answered, error) {
 	a.WithSources = true
-	q, err := r.Input(a, l.Needs()|more)
+	q, err := r.InputFor(a, l, more)
 	if err != nil {
 		return q.Input, Answered{}, err
 	}
-	resolution, err := ResolveBy(l, q.Input)
+	resolution, err := ResolveBy(q.Lens, q.Input)
 	if err != nil {
 		return q.Input, Answered{}, err
 	}
@@ -167,7 +169,7 @@ func (r Reader) AnswerFrom(a Ask, q *Reading, resolution *lens.Resolution) (*v1.
 		}
 	}
 	fillReleasedFields(out, j)
-	return out, nil
+	return out, r.addRule(out, q, j)
 }
 
 // AnswerValue is a value of an Answer without its sources and findings.

@@ -33,6 +33,9 @@ type Ask struct {
 	EverySource bool
 	// Decided lets a decision override the lens whatever the filter selects.
 	Decided bool
+
+	// lens is that of the request, or nil if the question is read for none.
+	lens lens.Lens
 }
 
 // About returns the Ask for another question, read in the same way.

@@ -41,7 +41,7 @@ func (r Reader) resolvedPage(a Ask, l lens.Lens, cursor string, limit int) (*v1.
 	if err != nil {
 		return nil, err
 	}
-	signed, err := r.receipt(a, l, &in, resolution)
+	signed, err := r.receipt(a, in.Lens, &in, resolution)
 	if err != nil {
 		return nil, err
 	}

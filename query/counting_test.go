@@ -115,6 +115,9 @@ func (c *crowd) change(strongest assertion.Hash) assertion.Entry {
 		return &assertion.SourceStatus{Source: old.SourceHash, Retracted: true, Reason: "made up"}
 	case "a decision":
 		return &assertion.Settlement{Subject: "clinic", Predicate: "wait", Value: new(assertion.Text(oneOf(c, "6 weeks", "720 hours"))), Reason: "asked"}
+	case "a rule":
+		return &assertion.Predicate{Name: "wait", Values: oneOf(c, assertion.ValuesOne, assertion.ValuesOne, assertion.ValuesMany),
+			Prefer: []string{"nobody", old.SourceHash.String()}, Lens: oneOf(c, "", "consensus")}
 	case "many values":
 		return &assertion.Predicate{Name: "wait", Values: assertion.ValuesMany, Decay: oneOf(c, "", "none")}
 	}
@@ -129,7 +132,7 @@ func (c *crowd) change(strongest assertion.Hash) assertion.Entry {
 func TestEveryWayOfCountingGivesTheSameAnswer(t *testing.T) {
 	taken := map[string]bool{}
 	for i, trait := range []string{"plain", "corrections", "a list", "a copy", "periods", "readings", "co-signers", "editions",
-		"revocations", "retracted sources", "a decision", "many values"} {
+		"revocations", "retracted sources", "a decision", "many values", "a rule"} {
 		sizes := []int{32, 200, 256}
 		if trait == "readings" {
 			sizes = append(sizes, 990, 1010)
@@ -171,7 +174,7 @@ func compareWays(t *testing.T, f *querytest.Fixture, c *crowd, taken map[string]
 	f.Options.At = f.Store.Clock
 	took := map[string]bool{}
 	f.Wrap = func(view query.View) query.View { return wayWatcher{view, took} }
-	for _, name := range []string{"skeptic", oneOf(c, "recency", "consensus", "layered", "authority")} {
+	for _, name := range []string{assertion.DefaultLens, oneOf(c, "recency", "consensus", "layered", "authority")} {
 		read := func(explain bool) (v1.Answer, *v1.Resolution) {
 			a := querytest.Ask("clinic", "wait")
 			a.Explain = explain // which weighs all claims one by one
@@ -186,7 +189,7 @@ func compareWays(t *testing.T, f *querytest.Fixture, c *crowd, taken map[string]
 			cmpopts.EquateApprox(1e-9, 1e-12)); diff != "" {
 			t.Fatalf("%s of %d claims, by %v (-scan +ordinary):\n%s", name, len(c.claims), took, diff)
 		}
-		if plain := c.trait == "plain" || c.trait == "corrections"; plain && name == "skeptic" && len(c.claims) > 200 && !took["evidence"] {
+		if plain := c.trait == "plain" || c.trait == "corrections" || c.trait == "a rule"; plain && name == assertion.DefaultLens && len(c.claims) > 200 && !took["evidence"] {
 			t.Errorf("a plain question of %d claims is answered by %v", len(c.claims), took)
 		}
 		took["bundles"] = !took["sums"] && !took["scan"]

@@ -17,6 +17,8 @@ type Reading struct {
 	lens.Input
 	// Settled is the decision on it, or nil.
 	Settled *v1.Settled
+	// Lens is the one that InputFor was given, or else the predicate's own.
+	Lens lens.Lens
 	// written is the support of the values as they are written, if the reader wants sources and the input is from sums.
 	written []assertion.ValueTally
 }
@@ -24,10 +26,10 @@ type Reading struct {
 // resolve answers a question by a lens, with the voices if the reader wants an explanation. Every
 // answer comes from here.
 func (r Reader) resolve(a Ask, l lens.Lens) (q Reading, resolution *lens.Resolution, err error) {
-	if q, err = r.Input(a, l.Needs()); err != nil {
+	if q, err = r.InputFor(a, l, 0); err != nil {
 		return q, nil, err
 	}
-	if resolution, err = ResolveBy(l, q.Input); err != nil {
+	if resolution, err = ResolveBy(q.Lens, q.Input); err != nil {
 		return q, nil, err
 	}
 	if a.Explain {
@@ -43,7 +45,7 @@ func (r Reader) fullInput(a Ask, name string) (in Reading, signed *v1.Receipt, e
 	if err != nil {
 		return in, nil, err
 	}
-	if in, err = r.Input(a, l.Needs()); err != nil || !a.Receipt {
+	if in, err = r.InputFor(a, l, 0); err != nil || !a.Receipt {
 		return in, nil, err
 	}
 	resolution, err := l.Resolve(in.Input)
@@ -77,6 +79,9 @@ func (r Reader) Input(a Ask, needs lens.Needs) (q Reading, err error) {
 	rules, questions, err := r.RulesOf(a, names)
 	if err != nil {
 		return q, err
+	}
+	if q.Lens, rules.Description = a.standing(rules.Description); q.Lens != nil {
+		needs |= q.Lens.Needs()
 	}
 	if q.Settled, err = r.decision(a, names, rules.Description); err != nil {
 		return q, err

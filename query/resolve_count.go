@@ -90,6 +90,9 @@ func (r Reader) weighPrepared(a Ask, questions []assertion.Question, rules lens.
 		return in, err
 	}
 	a.Grouping.Path, rules.SourceNames = r.pathOf, large.SourceNames
+	if err := r.addPreferredEditions(&rules, large.Claims()); err != nil {
+		return in, err
+	}
 	in = large.Weigh(a.Filter.Subject, questions[0].Predicate, r.At, a.Grouping, rules)
 	in.Scanned = large.Len()
 	return in, nil
@@ -121,6 +124,9 @@ func (r Reader) sums(q *Reading, a Ask, asked assertion.Question, rules lens.Rul
 		return false, err
 	}
 	q.Input = lens.FromSums(tally, a.Grouping, rules)
+	if err := r.addPreferred(q, asked, how); err != nil {
+		return false, err
+	}
 	if needs&lens.NeedsNewest != 0 {
 		f := a.Filter
 		f.Subject, f.Predicate = asked.Subject, asked.Predicate
@@ -197,6 +203,9 @@ func (r Reader) weigh(a Ask, questions []assertion.Question, rules lens.Rules, s
 		return in, err
 	}
 	a.Grouping.Path = r.pathOf
+	if err := r.addPreferredEditions(&rules, s.claims); err != nil {
+		return in, err
+	}
 	in = lens.Weigh(a.Filter.Subject, questions[0].Predicate, s.claims, r.At, a.Grouping, rules)
 	in.Scanned, in.Truncated = s.read, s.truncated
 	return in, nil

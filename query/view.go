@@ -77,6 +77,8 @@ type SumView interface {
 	// and those that tell which values held before. It may return false if the question has fewer
 	// than scannable claims.
 	Evidence(subject, predicate string, how assertion.Counting, groups [][]assertion.ObjectValue, sources, scannable int) ([]*assertion.Claim, bool, error)
+	// CountedFor returns the claims that count for some sources in such a count.
+	CountedFor(subject, predicate string, how assertion.Counting, sources []assertion.Hash) ([]*assertion.Claim, error)
 	// Outline says how many values a question has, and how many of its claims hold only for a
 	// time or deny a value. Both are 0 if no claim answers it.
 	Outline(subject, predicate string) (values, qualified uint64, err error)

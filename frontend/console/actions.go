@@ -32,6 +32,7 @@ var notices = map[string]string{
 	"demo-undescribed": "The demonstration corpus is loaded, but without its units and tolerances, since your API key may not describe predicates.",
 	"demo-not-empty":   "The database has answers by now, so nothing more was loaded.",
 	"describe":         "The description is saved.",
+	"prefer-always":    "The rule is saved. You can take it back on the page of the predicate.",
 	"retract-source":   "The source is retracted. Its claims no longer count.",
 	"reinstate-source": "The source is reinstated.",
 	"revoke-key":       "The API key is revoked, and its sessions have ended.",

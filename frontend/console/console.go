@@ -114,6 +114,7 @@ func (c *Console) routes() map[string]http.Handler {
 		"POST /console/reopen":           c.decision(reopen),
 		"POST /console/undo-decision":    c.decision(undoDecision),
 		"POST /console/prefer":           c.decision(preferSource),
+		"POST /console/prefer-always":    c.action(preferAlways),
 		"POST /console/approve":          c.action(approve),
 		"POST /console/reject":           c.action(reject),
 		"POST /console/join":             c.action(joinNames),

@@ -7,8 +7,6 @@ import (
 	"slices"
 	"strings"
 
-	"github.com/zeebo/blake3"
-
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
@@ -29,10 +27,7 @@ func (v *visit) deskFilter() deskFilter {
 	q := v.questionFilter()
 	f := deskFilter{Subject: q.Subject, Predicate: q.Predicate}
 	if text := v.Param("source"); text != "" {
-		hash, err := assertion.ParseHash(text)
-		if err != nil {
-			hash = blake3.Sum256([]byte(text))
-		}
+		hash := assertion.SourceNamed(text)
 		f.Source, f.source = hash.String(), &hash
 	}
 	return f
@@ -55,7 +50,7 @@ func (w *workView) offerFilters() {
 	v := w.v
 	if found, err := v.counts("", v.consistency()); err == nil {
 		for _, p := range found.Predicates {
-			if waiting := p.Counts.Disputed + p.Counts.Tied + p.Counts.Challenged; waiting > 0 {
+			if waiting := p.Counts.Open; waiting > 0 {
 				offer(&w.Predicates, p.Predicate, clip(50, words(p.Predicate))+" ("+digits(waiting)+")")
 			}
 		}

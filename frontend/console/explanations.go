@@ -11,11 +11,12 @@ import (
 // option is a choice in a form.
 type option struct{ Value, Label string }
 
-// defaultLens is what the server ranks by. The list of claims has weights only if a lens is named.
-const defaultLens = "skeptic"
+// defaultLens lets the standing rules apply. The list of claims has weights only if a lens is named.
+const defaultLens = assertion.DefaultLens
 
 var lensOptions = []option{
-	{defaultLens, "the most weight of evidence"},
+	{defaultLens, "the standing rules, or else skeptic"},
+	{"skeptic", "the most weight of evidence"},
 	{"authority", "the strongest class of source"},
 	{"layered", "the most weight in the strongest class"},
 	{"consensus", "the most sources"},

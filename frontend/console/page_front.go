@@ -56,7 +56,7 @@ func frontPage(v *visit) (*page, error) {
 		if err != nil {
 			return nil, err
 		}
-		if a.Word().Waits() { // outdated counts may name one that is settled by now
+		if a.Word().Waits() && !a.Rule.Decides() { // outdated counts may name one that is settled by now
 			view.Disputed = append(view.Disputed, a)
 		}
 	}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"net/http"
 	"net/url"
+	"slices"
 	"strconv"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -26,6 +27,8 @@ type preferView struct {
 	Prefer            assertion.Hash
 	Source            string
 	Total, Unexamined int
+	// Predicates are those on which a standing rule is offered.
+	Predicates []string
 	// Changes counts the proposals that would change the answer.
 	Changes   int
 	Proposals []proposalRow
@@ -56,8 +59,14 @@ func (v *visit) preview() (*preferView, error) {
 		return nil, err
 	}
 	view := &preferView{Filter: filter, Desk: filter.address(), Prefer: prefer, Total: found.Total, Unexamined: found.Unexamined}
+	if filter.Predicate != "" {
+		view.Predicates = []string{filter.Predicate}
+	}
 	for _, p := range found.Proposals {
 		d := p.Decision
+		if filter.Predicate == "" && !slices.Contains(view.Predicates, d.Predicate) {
+			view.Predicates = append(view.Predicates, d.Predicate)
+		}
 		key := digest(d.Subject, d.Predicate, valueKey(*d.Value), strconv.FormatUint(d.LastDecision, 10))
 		if view.Proposals = append(view.Proposals, proposalRow{p, question{d.Subject, d.Predicate}, key}); p.Changes {
 			view.Changes++
@@ -83,6 +92,29 @@ func preferPage(v *visit) (*page, error) {
 		view.Source = v.sourceTitle(&claims.Assertions[0])
 	}
 	return &page{Template: "prefer", Title: "Prefer " + clip(60, view.Source), Data: view}, nil
+}
+
+// preferAlways puts a source first among those that each ticked predicate prefers.
+func preferAlways(v *visit, form url.Values) error {
+	source, err := assertion.ParseHash(form.Get("prefer"))
+	if err != nil || len(form["on"]) == 0 {
+		return badRequest("Choose a source, and tick at least one predicate.")
+	}
+	name := form.Get("name")
+	if assertion.SourceNamed(name) != source { // it is only a title
+		name = source.String()
+	}
+	for _, predicate := range form["on"] {
+		known, err := v.api.Predicate(v.ctx, predicate, client.Consistency{})
+		if err != nil {
+			return err
+		}
+		others := slices.DeleteFunc(editable(known).Prefer, func(other string) bool { return assertion.SourceNamed(other) == source })
+		if _, err := v.api.SetRules(v.ctx, predicate, append([]string{name}, others...), ""); err != nil {
+			return err
+		}
+	}
+	return nil
 }
 
 // preferSource makes those decisions of a preview that are ticked and that it would still propose.

@@ -29,6 +29,7 @@ type workKind struct {
 var workKinds = []workKind{
 	{"", "Disputes", true, (*workView).waitingDisputes},
 	{"decision", "Challenged decisions", true, (*workView).challengedDecisions},
+	{"outvoted", "Outvoted rules", true, (*workView).outvotedRules},
 	{"new", "New since your last visit", false, (*workView).newlyDisputed},
 	{"quarantine", "Quarantine", false, (*workView).quarantined},
 	{"names", "Near names", false, (*workView).nearNames},
@@ -129,7 +130,7 @@ func (w *workView) count(kind workKind) (int, error) {
 	case v.Leaderless:
 	case kind.queue && kind.Name == w.Kind:
 		return w.Total, nil
-	case kind.queue:
+	case kind.queue && kind.Name != "outvoted": // which wait for nobody
 		found, err := v.api.Conflicts(v.ctx, w.queueQuery(kind.Name == "decision", 1, ""))
 		if err != nil {
 			return 0, err
@@ -158,6 +159,12 @@ func (w *workView) queueQuery(onlyChallenged bool, limit int, cursor string) cli
 
 func (w *workView) waitingDisputes(cursor string) (string, error) {
 	return w.addQueue(w.queueQuery(false, entriesPerPage, cursor))
+}
+
+func (w *workView) outvotedRules(cursor string) (string, error) {
+	query := w.queueQuery(false, entriesPerPage, cursor)
+	query.Verdicts, query.Outvoted = nil, true
+	return w.addQueue(query)
 }
 
 func (w *workView) challengedDecisions(cursor string) (string, error) {

@@ -62,6 +62,9 @@ func (l layout) answerCell(subject, predicate string, a *v1.Answer, more ...stri
 	} else {
 		note("from ", sourcesText(l.valueWidth()/3, a.Shown...))
 	}
+	if a.Rule != nil {
+		note("rule: ", excerpt(a.Rule.String(), l.valueWidth()))
+	}
 	note("vs ", enumerate(a.Against, 0, l.valueWidth(), withSource))
 	note("compatible with ", enumerate(a.Compatible, 0, l.valueWidth(), words))
 	note("previously ", enumerate(a.Previously, 0, l.valueWidth()/2+len(" stated "+time.DateOnly), withDate))

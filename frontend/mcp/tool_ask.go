@@ -8,11 +8,12 @@ import (
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
 
 // defaultLens is named where leaving the lens out would only list claims.
-const defaultLens = "skeptic"
+const defaultLens = assertion.DefaultLens
 
 const askExample = `{"subject":"Aspirin","predicate":"dose","lens":"recency"}`
 

@@ -12,7 +12,8 @@ func conflictsTool() tool {
 	return tool{
 		name: "conflicts", summary: "Where sources disagree, most dissent first.", example: `{"subject":"Asp*"}`,
 		params: paged(prefixParam, predicateParam.optional(), sourceParam.optional(),
-			param{name: "settled", kind: booleanKind, description: "Include settled ones, e.g. false"}),
+			param{name: "settled", kind: booleanKind, description: "Include settled ones, e.g. false"},
+			param{name: "outvoted", kind: booleanKind}),
 		run: (*call).conflicts,
 	}
 }
@@ -23,6 +24,7 @@ func (c *call) conflicts(ctx context.Context) (string, error) {
 		return "", err
 	}
 	q.Sort, q.OmitSettled = v1.SortByDissent, !argument(c.args, "settled", true)
+	q.Outvoted = argument(c.args, "outvoted", false)
 	if q.Source, err = c.source(ctx); err != nil {
 		return "", err
 	}

@@ -9,8 +9,8 @@ import (
 // Layout spreads the cells of a resolved table over the columns of a file.
 type Layout struct {
 	Columns []v1.TableColumn
-	// Verdicts and Sources each add a column to every predicate.
-	Verdicts, Sources bool
+	// Verdicts, Sources and Rules each add a column to every predicate.
+	Verdicts, Sources, Rules bool
 }
 
 // Names returns the header. A name of ours gets underscores until it differs from every predicate.
@@ -34,6 +34,9 @@ func (l *Layout) Names() []string {
 		if l.Sources {
 			names = append(names, free(c.Predicate+".sources"))
 		}
+		if l.Rules {
+			names = append(names, free(c.Predicate+".rule"))
+		}
 	}
 	return names
 }
@@ -53,6 +56,9 @@ func (l *Layout) Cells(r *v1.TableRow) []any {
 				sources[i] = name
 			}
 			cells = append(cells, sources)
+		}
+		if l.Rules {
+			cells = append(cells, cell.Rule.String())
 		}
 	}
 	return cells

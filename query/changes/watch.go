@@ -150,7 +150,7 @@ func WatchAnswer(r query.Reader, w *Watch) (_ *v1.ResolutionChange, err error) {
 		return nil, nil
 	}
 	change := &v1.ResolutionChange{Position: v1.FormatPosition(w.After), Subject: w.Ask.Filter.Subject, Predicate: w.Ask.Filter.Predicate,
-		First: first, Lens: w.Lens.Name(), Before: before, After: *outcome.Outcome}
+		First: first, Lens: outcome.Answer.Lens, Before: before, After: *outcome.Outcome}
 	if erased && !first { // the last answer may hold what was erased
 		change.Before = new(v1.Outcome)
 	}

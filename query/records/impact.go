@@ -95,13 +95,13 @@ func Impact(r query.Reader, req ImpactRequest) (*v1.ImpactResponse, error) {
 // questionImpact reads the claims on a question under its names once and
 // resolves them with those on the source and without.
 func questionImpact(r query.Reader, a query.Ask, h assertion.Hash, l lens.Lens) (*v1.QuestionImpact, error) {
-	in, err := r.Input(a, l.Needs()|lens.NeedsClaims)
+	in, err := r.InputFor(a, l, lens.NeedsClaims)
 	if err != nil {
 		return nil, err
 	}
 	outcome := func(drops func(*assertion.Claim) bool) (*lens.Resolution, error) {
 		kept, _ := in.Without(drops)
-		return query.ResolveBy(l, kept)
+		return query.ResolveBy(in.Lens, kept)
 	}
 	with, err := outcome(func(c *assertion.Claim) bool { return c.SourceRetracted && c.SourceHash != h })
 	if err != nil {

@@ -24,6 +24,9 @@ type ConflictsRequest struct {
 	OmitSettled bool
 	// Verdicts, unless it is empty, keeps the questions that have one of these.
 	Verdicts []string
+	// Outvoted keeps only the questions on which a preferred source is outvoted. Without it,
+	// OmitSettled and Verdicts also leave out those that such a source has taken out of the queue.
+	Outvoted bool
 	// ByDissent orders by dissent and gap instead of by conflict score.
 	ByDissent bool
 	Limit     int
@@ -77,6 +80,9 @@ func (req *ConflictsRequest) selectFrom(r query.Reader, all []*dispute) (selecte
 			continue
 		}
 		if len(req.Verdicts) > 0 && !slices.Contains(req.Verdicts, string(d.verdict)) {
+			continue
+		}
+		if req.Outvoted && !d.outvoted || !req.Outvoted && d.ruled && (req.OmitSettled || len(req.Verdicts) > 0) {
 			continue
 		}
 		cited := f.Source == nil

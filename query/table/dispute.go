@@ -21,6 +21,10 @@ type dispute struct {
 	// names are all those of the subject.
 	names           []string
 	listed, settled bool
+	// ruled says that a preferred source has taken it out of the queue, and outvoted that the evidence is against that source.
+	ruled, outvoted bool
+	// needs are those of its lens.
+	needs lens.Needs
 	// watched says that the list keeps it. Of other questions, only the verdict is counted.
 	watched bool
 	verdict lens.AnswerVerdict
@@ -34,6 +38,12 @@ type dispute struct {
 	// values has the names among its values, which an alias may join or part.
 	values nameFilter
 }
+
+// needsLearning are the needs of the lenses whose answers change with the trust in agents and sources.
+const needsLearning = lens.NeedsTrust | lens.NeedsTruth
+
+// waits reports whether the question is in the queue.
+func (d *dispute) waits() bool { return awaitsDecision(d.verdict) && !d.ruled }
 
 func askOfDispute(q assertion.Question) query.Ask {
 	return query.Ask{Aliases: true, WithSources: true}.About(q.Subject, q.Predicate)
@@ -111,8 +121,14 @@ func judgeDispute(r query.Reader, d *dispute) error {
 	}
 	j, status := resolution.Judgement, resolution.Conflict.Status
 	d.verdict, d.listed = j.Verdict, status == lens.Agreed || status == lens.Contested || j.Verdict == lens.Challenged
+	if p := j.Preferred; p != nil {
+		d.ruled, d.outvoted = !p.Divided && j.Verdict != lens.Challenged, p.Outvoted
+	}
+	// What a lens has learnt may bring another of several values to the top.
+	d.needs = q.Lens.Needs()
+	learns := d.needs&needsLearning != 0 && resolution.Explanation.Values > 1
 	// Two ranges may both fit the shown value but not each other, and ageing may bring one to the top.
-	if d.watched = d.listed || d.turns != query.Forever || d.values != 0 || len(j.Compatible) > 1; !d.listed {
+	if d.watched = d.listed || learns || d.turns != query.Forever || d.values != 0 || len(j.Compatible) > 1; !d.listed {
 		return nil
 	}
 	// Claims that are minutes apart differ a little in age, and that must not come before the gap.

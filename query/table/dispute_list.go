@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/changes"
 	"github.com/stemedb/stemedb/query/find"
@@ -56,6 +57,8 @@ type disputeState struct {
 	queue  []assertion.Question
 	known  map[assertion.Question]*dispute
 	ledger verdictLedger
+	// needs are those of the lenses that have resolved its questions.
+	needs lens.Needs
 	// advanced says that AdvanceDisputes has had a turn since the last first page.
 	advanced bool
 }
@@ -284,11 +287,26 @@ func (s *disputeState) followOrRestart(r query.Reader) (err error) {
 // follow marks the questions that the next events bear on. If one bears on too many to tell, the
 // list starts again.
 func (s *disputeState) follow(r query.Reader) error {
-	events, more, err := r.View.Feed(s.after, r.Engine.Limits.Events, effects.Answers.Kinds()...)
+	wanted := effects.Answers
+	if s.needs&(lens.NeedsVotes|lens.NeedsEpochs) != 0 {
+		wanted |= effects.Opinions
+	}
+	followed := wanted
+	if s.needs&needsLearning != 0 {
+		followed |= effects.Trust
+	}
+	events, more, err := r.View.Feed(s.after, r.Engine.Limits.Events, followed.Kinds()...)
 	if err != nil {
 		return err
 	}
-	t := changes.Touched{Reader: r, Wanted: effects.Answers, Questions: s.stale}
+	t := changes.Touched{Reader: r, Wanted: wanted, Questions: s.stale}
+	if learnt := effects.Trust.Kinds(); slices.ContainsFunc(events, func(e assertion.Event) bool { return slices.Contains(learnt, e.Kind) }) {
+		for q, d := range s.known {
+			if d.needs&needsLearning != 0 {
+				s.stale[q] = true
+			}
+		}
+	}
 	for i := 0; i < len(events); i++ {
 		if err := t.Event(&events[i]); err != nil {
 			return err
@@ -362,6 +380,7 @@ func (s *disputeState) resolveStale(r query.Reader, enough func() bool) error {
 				return err
 			}
 			s.ledger.replace(d, stated, predicate)
+			s.needs |= d.needs
 			if done[main] = true; d.watched {
 				s.known[main] = d
 			} else {

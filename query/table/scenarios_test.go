@@ -69,6 +69,9 @@ func printRow(c *scenario.Call, row *v1.TableRow) string {
 		cell := row.Cells[predicate]
 		value, _ := json.Marshal(cell.Value)
 		text += fmt.Sprintf(" %s=%s %s", predicate, value, cell.Verdict)
+		if cell.Rule != nil {
+			text += " (" + cell.Rule.String() + ")"
+		}
 		if cell.Sources != nil {
 			text += fmt.Sprint(" from ", cell.Sources)
 		}
@@ -82,7 +85,7 @@ func printRow(c *scenario.Call, row *v1.TableRow) string {
 
 func conflictsCommand(c *scenario.Call) (any, error) {
 	return scenario.Read(c, table.NewTracker(c.Engine).Conflicts, table.ConflictsRequest{
-		Filter: c.Ask().Filter, OmitSettled: c.Flag("open"), Verdicts: c.Texts("verdict"), ByDissent: c.Flag("by-dissent"),
+		Filter: c.Ask().Filter, OmitSettled: c.Flag("open"), Outvoted: c.Flag("outvoted"), Verdicts: c.Texts("verdict"), ByDissent: c.Flag("by-dissent"),
 		Limit: c.Int("limit", 10), Cursor: c.Cursor(),
 	})
 }

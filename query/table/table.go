@@ -54,6 +54,8 @@ type Table struct {
 	candidates map[[8]byte]bool
 	// tied and truncated count such cells among the rows that were sent.
 	tied, truncated int
+	// ruled counts those whose value is a preferred source's, and outvoted those of them that the evidence is against.
+	ruled, outvoted int
 }
 
 // Table checks a request, so that mistakes are reported before anything is sent.
@@ -110,8 +112,12 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 		if len(row.cells) == 0 && !selects {
 			return nil
 		}
-		for predicate := range row.cells {
-			t.filled[predicate] = true
+		for predicate, cell := range row.cells {
+			if t.filled[predicate] = true; cell.Rule != nil && cell.Rule.Prefer != "" {
+				if t.ruled++; cell.Rule.Outvoted {
+					t.outvoted++
+				}
+			}
 		}
 		t.end.Rows, t.tied, t.truncated = t.end.Rows+1, t.tied+row.tied, t.truncated+row.truncated
 		return send(v1.TableLine{Row: &v1.TableRow{Subject: name, Cells: row.cells}})
@@ -307,6 +313,9 @@ func (t *Table) row(r query.Reader, name string) (row tableRow, err error) {
 func (t *Table) addNotes() error {
 	if t.tied > 0 && !t.req.Answers {
 		t.end.Notes = append(t.end.Notes, fmt.Sprintf("tied cells hold the first of their values, and have the verdict tied: %d", t.tied))
+	}
+	if t.ruled > 0 {
+		t.end.Notes = append(t.end.Notes, fmt.Sprintf("cells from a source that a standing rule prefers: %d, of which it is outvoted in %d", t.ruled, t.outvoted))
 	}
 	if t.truncated > 0 {
 		t.end.Notes = append(t.end.Notes, fmt.Sprintf("cells that rest on only the newest %d of their claims: %d", v1.MaxScannedClaims, t.truncated))

@@ -72,8 +72,9 @@ func (t *Table) cell(r query.Reader, a query.Ask, q *query.Reading, resolution *
 	if cell.Value = values; len(values) == 1 {
 		cell.Value = values[0]
 	}
-	if !t.req.Sources && !t.req.Answers {
-		return cell, nil
+	var err error
+	if cell.Rule, err = r.RuleOf(q, j); err != nil || !t.req.Sources && !t.req.Answers {
+		return cell, err
 	}
 	answer, err := r.AnswerFrom(a, q, resolution)
 	if err != nil {

@@ -92,7 +92,7 @@ func (c *answerCensus) addRow(r query.Reader, row *v1.TableRow) error {
 	c.entities++
 	for predicate, cell := range row.Cells {
 		verdict := lens.AnswerVerdict(cell.Verdict)
-		if c.counts.add(predicate, slices.Index(countedVerdicts[:], verdict), 1); !awaitsDecision(verdict) {
+		if c.counts.add(predicate, placeInTally(verdict, cell.Rule.Decides()), 1); !awaitsDecision(verdict) || cell.Rule.Decides() {
 			continue
 		}
 		subjects, _, err := r.Entity(askOfDispute(assertion.Question{Subject: row.Subject, Predicate: predicate}))
@@ -118,7 +118,7 @@ func awaitsDecision(v lens.AnswerVerdict) bool {
 
 // consider keeps a question if it is among the most disputed, in the order of Conflicts.
 func (c *answerCensus) consider(d *dispute) {
-	if !awaitsDecision(d.verdict) {
+	if !d.waits() {
 		return
 	}
 	order := ConflictsRequest{ByDissent: true}
@@ -130,7 +130,7 @@ func (c *answerCensus) consider(d *dispute) {
 // resolving all others. It returns nil unless the ledger has counted the same cells as the table has.
 func (t *Table) withVerdicts() (found map[[8]byte]bool, _ error) {
 	req, asked := t.req, t.r.Index()
-	sameAnswers := req.Lens.Name() == query.DefaultLens && !query.Narrowed(req.Filter) && t.r.Known == nil && t.r.Scope == "" &&
+	sameAnswers := req.Lens == query.ParsedDefaultLens && !query.Narrowed(req.Filter) && t.r.Known == nil && t.r.Scope == "" &&
 		req.Aliases && !req.AgentVoices && req.Decay == nil && !req.Grouping.Hierarchy && req.Grouping.Tolerance == lens.Tolerance{}
 	sameCells := len(req.Show)+len(req.Entities) == 0 && req.VerdictOn == "" && req.Filter.Subject == ""
 	if len(req.Verdicts) == 0 || !sameAnswers || !sameCells {
@@ -179,15 +179,25 @@ func (req VerdictsRequest) respond(r query.Reader, c answerCensus) (*v1.Verdicts
 	return out, nil
 }
 
-// countedVerdicts are in the order of a verdictTally.
-var countedVerdicts = [...]lens.AnswerVerdict{lens.Confirmed, lens.SingleSource, lens.Leading, lens.Disputed, lens.Tied, lens.Settled, lens.Challenged}
+// countedVerdicts are in the order of a verdictTally. The last are the disputes that a standing rule decides.
+var countedVerdicts = [...]lens.AnswerVerdict{lens.Confirmed, lens.SingleSource, lens.Leading, lens.Disputed, lens.Tied, lens.Settled, lens.Challenged, lens.Disputed}
+
+const ruledDisputes = len(countedVerdicts) - 1
+
+// placeInTally is -1 for a question without an answer.
+func placeInTally(verdict lens.AnswerVerdict, ruled bool) int {
+	if ruled && verdict == lens.Disputed {
+		return ruledDisputes
+	}
+	return slices.Index(countedVerdicts[:], verdict)
+}
 
 type verdictTally [len(countedVerdicts)]int
 
 func (t verdictTally) named() v1.VerdictCounts {
-	counts := v1.VerdictCounts{Confirmed: t[0], SingleSource: t[1], Leading: t[2], Disputed: t[3], Tied: t[4], Settled: t[5], Challenged: t[6]}
+	counts := v1.VerdictCounts{Confirmed: t[0], SingleSource: t[1], Leading: t[2], Disputed: t[3] + t[ruledDisputes], Tied: t[4], Settled: t[5], Challenged: t[6]}
 	for i, n := range t {
-		if counts.Total += n; awaitsDecision(countedVerdicts[i]) {
+		if counts.Total += n; awaitsDecision(countedVerdicts[i]) && i != ruledDisputes {
 			counts.Open += n
 		}
 	}
@@ -246,7 +256,7 @@ func (l verdictLedger) replace(d *dispute, stated assertion.Question, predicates
 		}
 	}
 	agentName := slices.ContainsFunc(predicates, func(p string) bool { return assertion.IsAgentName(d.Subject, p) })
-	if verdict := slices.Index(countedVerdicts[:], d.verdict); verdict >= 0 && !agentName {
+	if verdict := placeInTally(d.verdict, d.ruled); verdict >= 0 && !agentName {
 		entity := ledgerKey(d.Subject)
 		l.verdicts[ledgerKey(stated)] = ledgerEntry{entity, uint8(verdict)}
 		l.entities[entity]++

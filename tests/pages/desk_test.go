@@ -65,3 +65,18 @@ func TestPreferringASourceIsUndoneAsOne(t *testing.T) {
 	b.open("/console/work").shows("5 disputes wait")
 	b.open(question("b", "rate")).shows("20 Settled", "By the label")
 }
+
+func TestPreferringASourceOffersAStandingRule(t *testing.T) {
+	s := start(t, 1)
+	s.dispute("a")
+	s.state("cy", draft("a", "rate", assertion.Number(1), "A blog"))
+	s.state("dee", draft("a", "rate", assertion.Number(1), "A forum"))
+	b := s.signIn(rootKey)
+	b.open("/console/prefer?prefer="+assertion.SourceNamed("The trial").String()).press("Make it a standing rule").shows("The rule is saved", "0 disputes wait")
+	b.open(question("a", "rate")).shows(`A standing rule prefers the source "The trial"`)
+	b.open(question("a", "rate") + "&lens=skeptic").lacks("A standing rule prefers")
+	b.open("/console/work?kind=outvoted").shows("1 dispute in which a preferred source is outvoted")
+
+	// A form that was opened before the rule was made does not clear it.
+	b.send(http.MethodPost, "/console/describe", url.Values{"back": {"/console/predicate?name=rate"}, "name": {"rate"}, "type": {"number"}}.Encode()).shows("Preferred sources", "The trial")
+}

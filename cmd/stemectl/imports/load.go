@@ -115,11 +115,18 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 
 func printLoad(w io.Writer, r *job.Report) {
 	for _, change := range r.Predicates {
-		line := "predicate " + table.Name(change.After.Name) + ": " + descriptionKeys(change.After)
+		line := "predicate " + table.Name(change.After.Name) + ": " + descriptionKeys(change.After.Keeping(change.Before).InForce())
 		if change.Before != nil {
 			line += " (was " + descriptionKeys(change.Before) + ")"
 		}
 		shell.Row(w, line)
+	}
+	for _, other := range r.OtherRules {
+		rules := &assertion.Predicate{Values: assertion.ValuesOne, Prefer: other.Prefer, Lens: other.Lens}
+		shell.Row(w, "standing rule that stays, but that the job lacks: "+table.Name(other.Predicate)+": "+descriptionKeys(rules))
+	}
+	for _, warning := range r.Warnings {
+		shell.Row(w, "warning: "+warning)
 	}
 	printAliases(w, "removed", r.Aliases.Removed)
 	printAliases(w, "added", r.Aliases.Added)
@@ -175,6 +182,9 @@ func descriptionKeys(p *assertion.Predicate) string {
 	_ = json.Unmarshal(raw, &keys)
 	var parts []string
 	for _, key := range slices.Sorted(maps.Keys(keys)) {
+		if key == "prefer" { // with commas, so that it can be copied into a job
+			keys[key] = "[" + strings.Join(p.Prefer, ", ") + "]"
+		}
 		if key != "name" && (key != "values" || p.Values != assertion.ValuesOne) {
 			parts = append(parts, fmt.Sprintf("%s: %v", key, keys[key]))
 		}

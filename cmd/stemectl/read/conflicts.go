@@ -16,7 +16,7 @@ import (
 func ConflictsCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
 	var sort string
-	var open bool
+	var open, outvoted bool
 	cmd := &cobra.Command{
 		Use: "conflicts", Short: "List the questions on which sources disagree", SuggestFor: []string{"disputes"},
 		Example: "  stemectl conflicts --limit 10\n  stemectl conflicts --predicate nausea_rate --open",
@@ -25,7 +25,7 @@ func ConflictsCommand(a *shell.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			q.Sort, q.OmitSettled = sort, open
+			q.Sort, q.OmitSettled, q.Outvoted = sort, open, outvoted
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ConflictsResponse, error) {
 				got, err := c.Conflicts(ctx, q)
 				if errors.Is(err, client.Code(v1.CodeUnknownParameter)) && !cmd.Flags().Changed("sort") {
@@ -33,12 +33,17 @@ func ConflictsCommand(a *shell.App) *cobra.Command {
 					return c.Conflicts(ctx, q)
 				}
 				return got, err
-			}, conflictTable)
+			}, func(w io.Writer, got *v1.ConflictsResponse) {
+				if conflictTable(w, got); q.Predicate != "" && open && !outvoted && got.Total > 1 {
+					shell.Row(w, "to believe a source on all of them, and in its later editions: stemectl predicate set PREDICATE --prefer SOURCE")
+				}
+			})
 		},
 	}
 	f.AddQuestions(cmd)
 	flags := cmd.Flags()
-	flags.BoolVar(&open, "open", false, "leave out settled questions, unless they are challenged")
+	flags.BoolVar(&open, "open", false, "leave out the questions that a standing rule decides, and settled ones unless they are challenged")
+	flags.BoolVar(&outvoted, "outvoted", false, "list only the questions on which a preferred source is outvoted")
 	flags.StringVar(&sort, "sort", v1.SortByDissent, "what to order by, highest first: dissent or conflict_score")
 	flags.IntVar(&f.Limit, "limit", 0, "maximum number of entries (1 to 1000)")
 	return cmd
@@ -54,7 +59,7 @@ func conflictTable(w io.Writer, got *v1.ConflictsResponse) {
 		if q.Answer != nil {
 			dissent = shell.Percent(a.Dissent)
 		}
-		shell.Row(w, q.Subject, q.Predicate, answerText(a, shell.CellWidth), a.Verdict, dissent, q.Voices, rivalsCell(a))
+		shell.Row(w, q.Subject, q.Predicate, answerText(a, shell.CellWidth), verdictCell(a), dissent, q.Voices, rivalsCell(a))
 	}
 	if got.Total >= len(got.Questions) { // version 0.2 gives no total
 		shell.Row(w, fmt.Sprintf("%d found", got.Total))

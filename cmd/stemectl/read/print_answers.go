@@ -23,6 +23,9 @@ func PrintVerdict(w io.Writer, a *v1.Answer) {
 	} else {
 		shell.Row(w, "verdict", a.Verdict)
 	}
+	if a.Rule != nil {
+		shell.Row(w, "rule", a.Rule.String())
+	}
 	if a.Reason != "" {
 		shell.Row(w, "because", a.Reason)
 	}
@@ -109,7 +112,15 @@ func answerCell(a *v1.Answer) string {
 	if a.Verdict == v1.VerdictNone {
 		return shell.Value(nil)
 	}
-	return fmt.Sprintf("%s (%s)", answerText(a, shell.CellWidth), a.Verdict)
+	return fmt.Sprintf("%s (%s)", answerText(a, shell.CellWidth), verdictCell(a))
+}
+
+// verdictCell is the verdict, with the standing rule that has chosen the answer.
+func verdictCell(a *v1.Answer) string {
+	if a.Rule == nil {
+		return a.Verdict
+	}
+	return a.Verdict + "; " + shell.Shorten(a.Rule.String(), shell.CellWidth)
 }
 
 // rivalsCell lists the strongest values that speak against an answer.

@@ -86,6 +86,7 @@ output. Conditions and sorting are those of "stemectl find".`,
 	flags.StringArrayVar(&q.Show, "show", nil, "a predicate to make a column of; may be repeated (default: all)")
 	flags.BoolVar(&layout.Verdicts, "verdicts", false, "add a column PREDICATE.verdict for each predicate")
 	flags.BoolVar(&layout.Sources, "sources", false, "add a column PREDICATE.sources for each predicate")
+	flags.BoolVar(&layout.Rules, "rules", false, "add a column PREDICATE.rule, which names the standing rule that chose the value")
 	flags.StringVar(&format, "format", "", "csv, ndjson, parquet or xlsx (default: by the file's extension, else csv)")
 	return cmd
 }

@@ -29,7 +29,7 @@ restored from a backup, the watch ends with the error history_mismatch.
 With --webhook, each change of an answer is posted as JSON. You can watch one question, a subject, a
 prefix or everything. When you run the same command again, it resumes where it stopped. With a secret,
 the posts are signed as Standard Webhooks specifies.`,
-		Example: `  stemectl watch --subject Semaglutide --predicate nausea_rate --lens skeptic
+		Example: `  stemectl watch --subject Semaglutide --predicate nausea_rate --lens default
   stemectl watch --subject 'Semaglutide*' --webhook http://localhost:8080/changes`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if err := shell.Required(relay.URL != "" || q.Lens == "" || q.Subject != "" && q.Predicate != "", "--lens needs --subject and --predicate"); err != nil {
@@ -68,7 +68,7 @@ the posts are signed as Standard Webhooks specifies.`,
 	flags.StringVar(&after, "after", "", "position to continue after (default: now)")
 	flags.StringVar(&q.ClusterID, "cluster-id", "", shell.ClusterIDUsage)
 	flags.StringVar(&since, "since", "", "time to start at: "+shell.PastTimes)
-	flags.StringVar(&q.Lens, "lens", "", "report only changes of the answer under this lens (default with --webhook: skeptic)")
+	flags.StringVar(&q.Lens, "lens", "", "report only changes of the answer under this lens; \"default\" follows the standing rules, as --webhook does without a lens")
 	flags.StringVar(&relay.URL, "webhook", "", "post each change of an answer to this URL")
 	flags.StringVar(&secretFile, "webhook-secret-file", "", "file with the whsec_ secrets that sign the posts (default: those in "+webhookSecretVariable+")")
 	flags.StringVar(&relay.StateFile, "state", "", "file that keeps the webhook's progress (default: one in the user's configuration folder)")

@@ -105,7 +105,7 @@ func (r *Relay) second(ctx context.Context, first *v1.Event) error {
 				continue
 			}
 			change := Change{At: at, Text: summary(d), ResolutionChange: v1.ResolutionChange{
-				Position: first.Position, Subject: d.Subject, Predicate: d.Predicate, Lens: diff.Lens, Before: &d.Before, After: d.After,
+				Position: first.Position, Subject: d.Subject, Predicate: d.Predicate, Lens: lensOf(diff, &d.After), Before: &d.Before, After: d.After,
 			}}
 			if err := r.deliver(ctx, &change); err != nil {
 				return err
@@ -119,4 +119,12 @@ func (r *Relay) second(ctx context.Context, first *v1.Event) error {
 	}
 	r.state = state{ClusterID: r.state.ClusterID, Position: first.Position, Through: at}
 	return r.state.save(r.StateFile)
+}
+
+// lensOf is the lens of one answer in a diff, which may be its predicate's own.
+func lensOf(diff *v1.DiffResponse, after *v1.Outcome) string {
+	if after.Answer == nil {
+		return diff.Lens
+	}
+	return cmp.Or(after.Answer.Lens, diff.Lens)
 }

@@ -18,6 +18,7 @@ import (
 type Node interface {
 	Predicate(ctx context.Context, name string, want client.Consistency) (*v1.Predicate, error)
 	DescribePredicate(ctx context.Context, p *assertion.Predicate) (*v1.AssertResponse, error)
+	Source(ctx context.Context, h assertion.Hash, q client.Query) (*v1.SourceResponse, error)
 	Aliases(ctx context.Context, q client.Query) (*v1.AliasesResponse, error)
 	SetAlias(ctx context.Context, a *assertion.Alias) (*v1.AssertResponse, error)
 }
@@ -34,6 +35,10 @@ type Report struct {
 	Predicates []PredicateChange `json:"predicates"`
 	Aliases    AliasChanges      `json:"aliases"`
 	Sources    []SourceReport    `json:"sources"`
+	// OtherRules are the standing rules that stay although the job lacks them.
+	OtherRules []Rules `json:"other_rules,omitempty"`
+	// Warnings name the preferred sources that neither the job nor the cluster has.
+	Warnings []string `json:"warnings,omitempty"`
 }
 
 // SourceReport is the part of a Report about one source.
@@ -54,11 +59,13 @@ type load struct {
 	lineage *lineage
 	// entries says in which entry of the job each source was found. A source column gives several.
 	entries map[string]*Source
+	// stated are the predicates of the job's claims.
+	stated map[string]bool
 }
 
 // Load compares the whole job with the cluster and then, unless it is a dry run, stores what differs.
 func (j *Job) Load(ctx context.Context, node Node, run Import, dryRun bool) (*Report, error) {
-	l := &load{Job: j, node: node, run: run, report: Report{DryRun: dryRun, Sources: []SourceReport{}}, entries: map[string]*Source{}}
+	l := &load{Job: j, node: node, run: run, report: Report{DryRun: dryRun, Sources: []SourceReport{}}, entries: map[string]*Source{}, stated: map[string]bool{}}
 	switch err := l.compare(ctx); {
 	case errors.Is(err, importer.ErrNoEdition): // which says that nothing was stored
 		return nil, err
@@ -91,6 +98,9 @@ func (l *load) compare(ctx context.Context) (err error) {
 		}
 		r.Sources = append(r.Sources, SourceReport{s.Name, s.Input.Path, summary, s.Plan.Understood, s.Plan.FirstRefusals})
 		r.Changed = r.Changed || summary.Edition.Editions > 0
+	}
+	if err := cmp.Or(l.findOtherRules(ctx), l.checkPreferred(ctx)); err != nil {
+		return err
 	}
 	if l.options.Admit == nil {
 		return nil
@@ -138,6 +148,7 @@ func (l *load) edition(s *Source, dryRun bool) (importer.Summary, error) {
 			shared = fmt.Errorf("its file and that of %s both have claims of %s, so each would withdraw the other's: put them in one file or folder",
 				table.Name(other.Name), table.Quote(u.Source))
 		}
+		l.stated[u.Claim.Predicate] = true
 		if l.entries[u.Source] = s; s.copied {
 			l.lineage.note(s, u.Claim, hash())
 		}

@@ -178,6 +178,7 @@ func TeamPages() map[string]Calls {
 		"POST /console/import/refused":             {Bare},
 		"POST /console/join":                       {"name={subject}&name={alias}"},
 		"POST /console/keep":                       {Bare},
+		"POST /console/prefer-always":              {Bare},
 		"POST /console/prefer":                     {Bare},
 		"POST /console/reinstate-source":           {Closed},
 		"POST /console/reject":                     {"hash={held}"},

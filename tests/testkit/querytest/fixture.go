@@ -71,7 +71,7 @@ func (f *Fixture) Write(entries ...assertion.Entry) {
 // Lens returns the lens of a name.
 func (f *Fixture) Lens(name string) lens.Lens {
 	f.Helper()
-	l, err := lens.Parse(name)
+	l, err := query.ParseLens(name)
 	if err != nil {
 		f.Fatal(err)
 	}

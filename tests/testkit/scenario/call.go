@@ -58,7 +58,7 @@ func (c *Call) Ask() query.Ask {
 
 // Lens reads lens, which has the same default as in the API.
 func (c *Call) Lens() lens.Lens {
-	l, err := lens.Parse(append(c.Texts("lens"), query.DefaultLens)[0])
+	l, err := query.ParseLens(append(c.Texts("lens"), assertion.DefaultLens)[0])
 	c.must(err)
 	return l
 }

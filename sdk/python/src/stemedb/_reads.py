@@ -11,7 +11,7 @@ from ._cluster import Cluster
 from ._http import Call, encode_json, read_json, segment
 from ._io import Reply
 from ._source_report import read_source_report
-from .errors import InvalidError, UnreachableError
+from .errors import APIError, InvalidError, UnreachableError
 from .options import Consistency, Filters, Page, Read, Search, Time
 from .table import Table, read_table
 
@@ -40,14 +40,13 @@ class Reads:
         **options: Unpack[Read],
     ) -> types.QueryResponse:
         """Return a page of claims, newest first. A subject that ends in * is a prefix."""
-        return await self._get(
-            types.QueryResponse,
-            "/v1/query",
-            options,
-            subject=subject,
-            predicate=predicate,
-            lens=lens,
-        )
+        query = {"subject": subject, "predicate": predicate, "lens": lens}
+        try:
+            return await self._get(types.QueryResponse, "/v1/query", options, **query)
+        except APIError as error:
+            if not _watch.falls_back(query, error):
+                raise
+        return await self._get(types.QueryResponse, "/v1/query", options, **query)
 
     async def claims(
         self, subject: str | None = None, predicate: str | None = None, **options: Unpack[Read]
@@ -69,7 +68,7 @@ class Reads:
         return await self._get(types.AnswerResponse, "/v1/answer", options, **query)
 
     async def resolve(
-        self, subject: str, predicate: str, lens: str = "skeptic", **options: Unpack[Read]
+        self, subject: str, predicate: str, lens: str = "default", **options: Unpack[Read]
     ) -> types.Resolution:
         """Return a lens's answer. `query` with a lens adds claims, receipt and `did_you_mean`."""
         return (await self.query(subject, predicate, lens=lens, **options))["resolution"]
@@ -102,15 +101,18 @@ class Reads:
         subject: str | None = None,
         predicate: str | None = None,
         settled: bool | None = None,
+        outvoted: bool | None = None,
         sort: Literal["conflict_score", "dissent"] | None = None,
         **options: Unpack[Read],
     ) -> types.ConflictsResponse:
         """Return a page of the questions on which sources disagree, and their total.
 
-        `source` selects those with a claim on a source. `settled=False` leaves settled ones out.
+        `source` selects those with a claim on a source. `settled=False` leaves settled ones out,
+        and those that a standing rule decides. `outvoted=True` selects those on which a preferred
+        source is outvoted.
         """
         query = {"subject": subject, "predicate": predicate, "settled": settled, "sort": sort}
-        return await self._get(types.ConflictsResponse, "/v1/conflicts", options, **query)
+        return await self._get(types.ConflictsResponse, "/v1/conflicts", options, outvoted=outvoted, **query)
 
     async def spellings(
         self,
@@ -387,7 +389,7 @@ class Reads:
         return _watch.follow(self._cluster, {**query, **filters}, cluster_id)
 
     def watch_answer(
-        self, subject: str, predicate: str, lens: str = "skeptic", **filters: Unpack[Filters]
+        self, subject: str, predicate: str, lens: str = "default", **filters: Unpack[Filters]
     ) -> AsyncGenerator[types.ResolutionChange, None]:
         """Yield the current answer, and then each one with other values or another verdict."""
         query = {"subject": subject, "predicate": predicate, "lens": lens, **filters}

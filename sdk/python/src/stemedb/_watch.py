@@ -43,6 +43,8 @@ async def follow(
                         pauses = 0
                         yield json.loads(event["data"])
         except (APIError, UnreachableError) as error:
+            if falls_back(query, error):
+                continue
             if not is_transient(error):
                 raise
             asked = retry_after(error)
@@ -50,6 +52,15 @@ async def follow(
             cluster.seen.remember(str(query.get("after") or 0), call.cluster)
         await cluster.io.sleep(backoff(pauses, asked))
         node, pauses = cluster.leave(node), pauses + 1
+
+
+def falls_back(query: dict[str, Any], error: Exception) -> bool:
+    """Name the skeptic if a node before version 0.4, which has no standing rules, needs that."""
+    refused = isinstance(error, APIError) and error.code == "unknown_lens"
+    if refused and query.get("lens") == "default":
+        query["lens"] = "skeptic"
+        return True
+    return False
 
 
 async def _now(cluster: Cluster, subject: object) -> Place:

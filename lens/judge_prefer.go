@@ -1,0 +1,190 @@
+package lens
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// Preference says that a source which the description prefers has given the shown values.
+type Preference struct {
+	// Source is its name or hash, as the description has it.
+	Source string
+	// Outvoted says that the evidence alone gives another answer.
+	Outvoted bool
+	// Divided says that the source itself gives rival values.
+	Divided bool
+}
+
+// preferred is what the first preferred source that answers has to say.
+type preferred struct {
+	Preference
+	statements []statement
+	// spellings has the values that are shown, as the source writes them.
+	spellings map[assertion.ObjectValue]assertion.ObjectValue
+	// instead is the answer of the evidence.
+	instead []Value
+}
+
+// speaksFor reports whether a statement is its source's own. If the source has editions, only their signer's are.
+func (in *Input) speaksFor(s *statement) bool {
+	edition := in.Rules.Editions[s.claim.SourceHash]
+	return edition == nil || s.agent == s.claim.Keys.Voice(edition.Entry.AgentID)
+}
+
+// isPreferredEdition reports whether the signer of a preferred source's editions has made a statement.
+func (in *Input) isPreferredEdition(s *statement) bool {
+	return in.Rules.Editions[s.claim.SourceHash] != nil && in.speaksFor(s) && slices.Contains(in.Rules.Description.Preferred(), s.claim.SourceHash)
+}
+
+// firstPreferred finds the first preferred source that answers among some statements, or returns nil.
+func (in *Input) firstPreferred(statements []statement) *preferred {
+	sources := in.Rules.Description.Preferred()
+	if len(sources) == 0 {
+		return nil
+	}
+	said, reader := make([][]statement, len(sources)), in.Rules.reader(in.Version)
+	for s := range each(statements) {
+		if i := slices.Index(sources, s.claim.SourceHash); i >= 0 && in.speaksFor(&s) && !IsUnknown(s.claim.Object) && reader.Fits(s.claim.Object) {
+			said[i] = append(said[i], s)
+		}
+	}
+	for i := range said {
+		if slices.ContainsFunc(said[i], func(s statement) bool { return !s.denies }) {
+			return &preferred{Preference: Preference{Source: in.Rules.Description.Prefer[i]}, statements: said[i]}
+		}
+	}
+	return nil
+}
+
+// keepPreferred takes back the overtaken statements of the preferred source, since no other source outdates it.
+func (in *Input) keepPreferred(current []statement) []statement {
+	if len(in.overtaken) == 0 || in.Rules.Description.Preferred() == nil {
+		return current
+	}
+	p := in.firstPreferred(slices.Concat(current, in.overtaken))
+	in.overtaken = slices.DeleteFunc(in.overtaken, func(s statement) bool {
+		own := p != nil && s.claim.SourceHash == p.statements[0].claim.SourceHash && in.speaksFor(&s)
+		if own {
+			current = append(current, s)
+		}
+		return own
+	})
+	slices.SortStableFunc(current, newestStatementFirst)
+	return current
+}
+
+// Prefer gives an input of FromSums the current claims of the sources that its description prefers,
+// and their editions, since sums do not say who gives a value.
+func (in *Input) Prefer(claims []*assertion.Claim, editions map[assertion.Hash]*assertion.Recorded[*assertion.ImportStep]) {
+	own, roots := *in, countsFor(in.Tally)
+	own.Stated, own.Rules.Editions = claims, editions
+	for _, s := range own.unreplaced(own.timely()) {
+		if s.value = rootOf(roots, s.value); own.speaksFor(&s) {
+			in.preferable = append(in.preferable, s)
+		}
+	}
+}
+
+// prefer returns the values of the preferred source in the place of those that the evidence has
+// chosen, and ranks them first. If no preferred source answers, it returns the chosen ones and nil.
+func (j *judge) prefer(chosen []shown) ([]shown, *preferred) {
+	statements := j.in.statements
+	if j.in.Source == FromAggregates {
+		statements = j.in.preferable
+	}
+	p := j.in.firstPreferred(statements)
+	if p == nil || !j.chooseFrom(p) {
+		return chosen, nil
+	}
+	agreeing := 0
+	for _, s := range chosen {
+		p.instead = append(p.instead, s.value(s.denied))
+		if !s.denied && p.shows(s.Object) {
+			agreeing++
+		} else if !s.denied && !s.tied && 2*s.Voices > uint64(len(j.ballots)) && j.ballots != nil { // most lists have a value that its own lacks
+			p.Outvoted = true
+		}
+	}
+	p.Outvoted = p.Outvoted || agreeing < len(p.spellings)
+	place := map[bool]int{true: 0, false: 1}
+	slices.SortStableFunc(j.ranked, func(a, b Candidate) int { return cmp.Compare(place[p.shows(a.Object)], place[p.shows(b.Object)]) })
+	j.findNone()
+	answer := make([]shown, 0, len(p.spellings))
+	for i := 0; i < len(j.ranked) && p.shows(j.ranked[i].Object); i++ {
+		answer = append(answer, shown{Candidate: &j.ranked[i]})
+	}
+	return answer, p
+}
+
+func (p *preferred) shows(value assertion.ObjectValue) bool { return !p.spellings[value].IsZero() }
+
+// chooseFrom finds the values to show. They are the one of the source that the lens ranks first,
+// and those that the source gives together with it.
+func (j *judge) chooseFrom(p *preferred) bool {
+	type list struct {
+		agent         assertion.AgentID
+		subject, name string
+	}
+	given, lists := map[assertion.ObjectValue]bool{}, map[list]bool{}
+	for _, s := range p.statements {
+		given[s.value] = given[s.value] || !s.denies
+	}
+	first := slices.IndexFunc(j.ranked, func(c Candidate) bool { return given[c.Object] })
+	if first < 0 {
+		return false
+	}
+	lead := j.ranked[first].Object
+	for _, s := range p.statements {
+		if s.value == lead && s.list != "" && !s.denies {
+			lists[list{s.agent, s.claim.Subject, s.list}] = true
+		}
+	}
+	p.spellings = map[assertion.ObjectValue]assertion.ObjectValue{}
+	for _, s := range p.statements {
+		together := s.value == lead || lists[list{s.agent, s.claim.Subject, s.list}] || j.values.many && !j.values.exclude(lead, s.value)
+		if together && !s.denies && (!p.shows(s.value) || s.claim.Object.Compare(p.spellings[s.value]) < 0) {
+			p.spellings[s.value] = s.claim.Object
+		}
+	}
+	p.Divided = slices.ContainsFunc(p.statements, func(s statement) bool {
+		return p.shows(s.value) && s.denies || !p.shows(s.value) && !s.denies && j.values.exclude(lead, s.value)
+	})
+	return true
+}
+
+// markPreferred spells the shown values as the preferred source does, apart from those that are decided.
+func (j *judge) markPreferred(out *Judgement, p *preferred) {
+	if p == nil || out.Preferred != nil {
+		return
+	}
+	for i := range out.Shown {
+		if v := &out.Shown[i]; p.shows(v.Object) && !v.Denied && v.Verdict != Settled && v.Verdict != Challenged {
+			v.Object, out.Preferred = p.spellings[v.Object], &p.Preference
+		}
+	}
+}
+
+// preferredReason explains the answer of a preferred source, before it is spelt as that source does.
+func (j *judge) preferredReason(out *Judgement, balances []balance, p *preferred) string {
+	worst := max(slices.IndexFunc(out.Shown, func(v Value) bool { return v.Verdict == out.Verdict }), 0)
+	spelt := *out
+	spelt.Shown = slices.Clone(out.Shown)
+	j.markPreferred(&spelt, p)
+	reason := "A standing rule prefers the source " + quoteText(p.Source) + ", which gives " + j.quoteSome(spelt.Shown) + "."
+	if p.Divided {
+		reason += " That source also contradicts itself."
+	}
+	reason += " " + j.evidence(spelt.Shown[worst], balances[worst])
+	if c := j.outvoted.Candidate; c != nil {
+		reason += " The source leaves out " + j.quote(c.Object) + ", for which " + percent(j.outvoted.dissent) + " of the weight speaks."
+	}
+	if p.Outvoted {
+		reason += " Without the rule, the answer would be " + j.quoteSome(p.instead) + "."
+	}
+	if out.Newer != nil {
+		reason += " The newest evidence says " + j.quoteSome([]Value{*out.Newer}) + "."
+	}
+	return reason
+}

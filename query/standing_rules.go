@@ -1,0 +1,139 @@
+package query
+
+import (
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+)
+
+// unchosen is the lens of a request that names none. The standing rules of each predicate then apply.
+type unchosen struct{ lens.Lens }
+
+// ParseLens is lens.Parse for a request, in which assertion.DefaultLens stands for ParsedDefaultLens.
+func ParseLens(spec string) (lens.Lens, error) {
+	if spec == assertion.DefaultLens {
+		return ParsedDefaultLens, nil
+	}
+	return lens.Parse(spec)
+}
+
+// InputFor is Input for a lens, and for more than that needs. Reading.Lens is the one to resolve it by.
+func (r Reader) InputFor(a Ask, l lens.Lens, more lens.Needs) (Reading, error) {
+	a.lens = l
+	return r.Input(a, more)
+}
+
+// standing returns the lens for a question, and its description with only those standing rules that
+// apply. A lens in the request outranks them all, and a filter outranks the preferred sources.
+func (a Ask) standing(d *assertion.Predicate) (lens.Lens, *assertion.Predicate) {
+	fallback, open := a.lens.(unchosen)
+	l := a.lens
+	if open {
+		l = fallback.Lens
+	}
+	if d == nil || d.Prefer == nil && d.Lens == "" {
+		return l, d
+	}
+	applied := *d
+	if !open && l != nil || !a.heedsDecisions() {
+		applied.Prefer = nil
+	}
+	// A restore may have brought a lens that this version does not know.
+	if own, _ := lens.Described(d); open && own != nil {
+		return own, &applied
+	}
+	applied.Lens = ""
+	return l, &applied
+}
+
+// addPreferred gives an input from sums the claims of the preferred sources.
+func (r Reader) addPreferred(q *Reading, asked assertion.Question, how assertion.Counting) error {
+	sources := q.Rules.Description.Preferred()
+	if sources == nil {
+		return nil
+	}
+	claims, err := r.View.CountedFor(asked.Subject, asked.Predicate, how, sources)
+	if err != nil {
+		return err
+	}
+	rules := lens.Rules{Description: q.Rules.Description}
+	err = r.addPreferredEditions(&rules, claims)
+	q.Prefer(claims, rules.Editions)
+	return err
+}
+
+// addPreferredEditions gives rules the editions of the preferred sources that some claims cite. They
+// say who speaks for those sources, also on a question that their files do not have.
+func (r Reader) addPreferredEditions(rules *lens.Rules, claims []*assertion.Claim) error {
+	for _, source := range rules.Description.Preferred() {
+		edition, err := r.View.Edition(source, r.At)
+		if err != nil {
+			return err
+		}
+		if edition != nil && rules.Editions[source] == nil && slices.ContainsFunc(claims, func(c *assertion.Claim) bool { return c.SourceHash == source }) {
+			if rules.Editions == nil {
+				rules.Editions = map[assertion.Hash]*recordedStep{}
+			}
+			rules.Editions[source] = edition
+		}
+	}
+	return nil
+}
+
+// RuleOf returns the standing rule that has chosen the shown values of a judgement, or nil.
+func (r Reader) RuleOf(q *Reading, j *lens.Judgement) (rule *v1.StandingRule, err error) {
+	if p := j.Preferred; p != nil {
+		rule = &v1.StandingRule{Prefer: p.Source, Outvoted: p.Outvoted, Divided: p.Divided}
+		if hash := assertion.SourceNamed(p.Source); hash != SourceHash(p.Source) {
+			rule.Prefer, err = r.sourceName(hash, nil)
+		}
+		return rule, err
+	}
+	if d := q.Rules.Description; d != nil && d.Lens != "" && len(j.Shown) > 0 && j.Verdict != lens.Settled && j.Verdict != lens.Challenged {
+		rule = &v1.StandingRule{Lens: d.Lens}
+	}
+	return rule, nil
+}
+
+// addRule says in an answer which standing rule has chosen it. The lens knows a source only as the rule names it.
+func (r Reader) addRule(out *v1.Answer, q *Reading, j *lens.Judgement) (err error) {
+	switch out.Rule, err = r.RuleOf(q, j); {
+	case out.Rule == nil || out.Reason == "":
+	case out.Rule.Lens != "":
+		out.Reason += " A standing rule chooses the lens " + out.Rule.Lens + "."
+	default:
+		out.Reason = strings.Replace(out.Reason, j.Preferred.Source, out.Rule.Prefer, 1)
+	}
+	return err
+}
+
+// PreferWarnings has a warning for each source that a description prefers, but that is not in use.
+func (r Reader) PreferWarnings(d *assertion.Predicate) (warnings []v1.NameWarning, _ error) {
+	for i, source := range d.Preferred() {
+		if cited, err := r.CitedInScope(OnSource(source)); err != nil {
+			return nil, err
+		} else if cited {
+			continue
+		}
+		like, err := r.SourcesLike(d.Prefer[i])
+		if err != nil {
+			return nil, err
+		}
+		w := v1.NameWarning{Field: "prefer", Name: d.Prefer[i], Existing: []string{},
+			Message: fmt.Sprintf("no claim rests on the preferred source %.80q, so the rule has no effect for it yet", d.Prefer[i])}
+		for _, name := range like {
+			if name != w.Name && len(w.Existing) < maxWarnedSpellings {
+				w.Existing = append(w.Existing, name)
+			}
+		}
+		if len(w.Existing) > 0 {
+			w.Message += "; did you mean " + QuoteAll(w.Existing) + "?"
+		}
+		warnings = append(warnings, w)
+	}
+	return warnings, nil
+}
