@@ -86,13 +86,19 @@ func (c *changes) size() int {
 }
 
 // spread turns sources, changes of keys and names into questions, and indexes each full batch of them.
+// There may be millions, so it gives way to writes as for a stream. The slices of a recount are writes too.
 func (f *follower) spread(ctx context.Context, c *changes) error {
 	flush := func() error {
 		if len(c.Questions) < f.config.batch() {
 			return nil
 		}
 		defer clear(c.Questions)
-		return f.catchUp(ctx, c, nil)
+		began, before := time.Now(), f.storeIndex(ctx)
+		err := f.catchUp(ctx, c, nil)
+		if err == nil && f.storeIndex(ctx) != before {
+			f.restAfter(ctx, began, time.Since(began))
+		}
+		return err
 	}
 	// inViews reads on in one view after another, for as long as there is more.
 	inViews := func(read func(*index.View) (more bool, err error)) (err error) {

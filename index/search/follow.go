@@ -172,9 +172,16 @@ func (f *follower) tail(ctx context.Context) error {
 			continue
 		}
 		streaming := !batches.Allow() || c.events > page || restFactor*took > batchInterval
-		if !f.awaited() && (streaming || f.storedClaims(ctx) > c.stored+fewClaims) {
-			f.yield(ctx, began.Add(took+min(restFactor*took, longestRest)), pace.NewGauge().Busy)
+		if streaming || f.storedClaims(ctx) > c.stored+fewClaims {
+			f.restAfter(ctx, began, took)
 		}
+	}
+}
+
+// restAfter yields for as long as some work calls for, unless a reader waits.
+func (x *Index) restAfter(ctx context.Context, began time.Time, took time.Duration) {
+	if !x.awaited() {
+		x.yield(ctx, began.Add(took+min(restFactor*took, longestRest)), pace.NewGauge().Busy)
 	}
 }
 

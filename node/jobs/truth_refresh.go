@@ -138,6 +138,9 @@ func (l *learner) learn(ctx context.Context, n Node, quiet bool) (*learner, erro
 
 // due reports whether a new model may say something new.
 func (l *learner) due(view *index.View, quiet bool) (bool, error) {
+	if view.Work().Jobs > 0 { // reads are slow meanwhile, and the slices need the processors
+		return false, nil
+	}
 	renamed, err := changedSince(view, l.index, ruleAspects)
 	if err != nil {
 		return false, err

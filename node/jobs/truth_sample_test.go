@@ -6,18 +6,19 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/lens/truth"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
-func (h history) raiseFormat() {
+func (h history) raiseFormat(format uint16) {
 	h.Helper()
 	batch, err := h.log.DB.NewBatch()
 	if err != nil {
 		h.Fatal(err)
 	}
 	defer batch.Close()
-	if err := batch.RaiseFormat(truth.SourcesFormat); err != nil {
+	if err := batch.RaiseFormat(format); err != nil {
 		h.Fatal(err)
 	}
 	if err := batch.Commit(); err != nil {
@@ -43,7 +44,7 @@ func (h history) lists(source, hills string, n int) {
 
 func TestASampleHearsEverySource(t *testing.T) {
 	h := newHistory(t)
-	h.raiseFormat()
+	h.raiseFormat(truth.SourcesFormat)
 	h.write(&assertion.Alias{Name: "knoll 0", Canonical: "mound 0"})
 	h.lists("small", "knoll ", 1)
 	h.lists("old", "mound ", 1)
@@ -72,7 +73,7 @@ func TestSourcesAreLearntOnceEveryNodeCanReadThem(t *testing.T) {
 	if due, err := l.due(h.view(), true); l.bySource || due || err != nil {
 		t.Fatalf("before the format is raised: by source %v, due %v, %v", l.bySource, due, err)
 	}
-	h.raiseFormat()
+	h.raiseFormat(truth.SourcesFormat)
 	if due, err := l.due(h.view(), true); !due || err != nil || !h.learn(10).BySource() {
 		t.Errorf("afterwards: due %v, %v", due, err)
 	}
@@ -97,5 +98,21 @@ func TestTheEndOfAnImportIsLearnt(t *testing.T) {
 	h.write(&assertion.SourceStatus{Source: assertion.Hash(claimtest.Agent("first")), Retracted: true, Reason: "a test"})
 	if due, err := l.due(h.view(), true); !due || err != nil {
 		t.Errorf("after the retraction of a source: due %v, %v", due, err)
+	}
+}
+
+func TestNothingIsLearntDuringARecount(t *testing.T) {
+	h := newHistory(t)
+	h.raiseFormat(index.SliceFormat)
+	h.lists("first", "hill ", 2)
+	l := learner{at: time.Now()}
+	if due, err := l.due(h.view(), true); !due || err != nil {
+		t.Fatalf("before the change of keys: due %v, %v", due, err)
+	}
+	succession := &assertion.Succession{Timestamp: h.log.Clock}
+	succession.Sign(claimtest.Key("first"), claimtest.Key("next"))
+	h.write(succession)
+	if due, err := l.due(h.view(), true); due || err != nil {
+		t.Errorf("with %d jobs: due %v, %v", h.view().Work().Jobs, due, err)
 	}
 }
