@@ -98,10 +98,25 @@ type stretch struct {
 	// transition stands otherwise. entry visits an entry that is void in only one of the histories.
 	claim func(*storedClaim) error
 	entry func(recordedEntry) error
+	// claims is open during a walk. The claims of a key mostly lie close together, and one iterator
+	// keeps their blocks at hand.
+	claims *pebble.Iterator
 }
 
-// walk goes on until the steps are used up, and reports whether anything is left.
-func (s *stretch) walk() (more bool, err error) {
+// amongClaims are the options of stretch.claims.
+var amongClaims = pebble.IterOptions{LowerBound: []byte{spaceClaim}, UpperBound: []byte{spaceClaim + 1}}
+
+// walk visits some claims, and goes on until the steps are used up. It reports whether anything is left.
+func (s *stretch) walk(first ...seq) (more bool, err error) {
+	if s.claims, err = s.view.snapshot.NewIter(&amongClaims); err != nil {
+		return false, s.view.db.explain(err)
+	}
+	defer func() { err = errors.Join(err, s.view.db.explain(s.claims.Close())) }()
+	for _, at := range first {
+		if err := s.signedClaim(at); err != nil {
+			return false, err
+		}
+	}
 	for parts := uint64(len(s.signers) + 1 + 2*len(s.listed)); s.at.part < parts; s.at = (rekeyCursor{part: s.at.part + 1}) {
 		prefix, start, visit := s.part(int(s.at.part))
 		if len(s.at.key) > 0 {
@@ -182,14 +197,15 @@ func (s *stretch) byHash(h assertion.Hash, visit func(seq) error) error {
 // read returns nil for a claim that the open batch has erased.
 func (s *stretch) read(at seq) (*storedClaim, error) {
 	s.left -= stepsPerRead
-	raw, err := s.view.db.get(s.view.snapshot, claimKey(at))
-	if errors.Is(err, pebble.ErrNotFound) {
-		return nil, nil
+	s.claims.SetOptions(&amongClaims) // shows what a batch has written meanwhile
+	if k := claimKey(at); !s.claims.SeekGE(k) || !bytes.Equal(s.claims.Key(), k) {
+		return nil, s.view.db.explain(s.claims.Error())
 	}
+	raw, err := s.claims.ValueAndErr()
 	if err != nil {
-		return nil, err
+		return nil, s.view.db.explain(err)
 	}
-	stored, err := decodeStored(at, raw)
+	stored, err := decodeStored(at, bytes.Clone(raw))
 	return stored, s.view.db.explain(err)
 }
 

@@ -93,11 +93,8 @@ func (b *Batch) recountAtOnce(after *assertion.KeyHistory) error {
 			return nil
 		}}
 	signed, err := b.newlySigned()
-	for i := 0; i < len(signed) && err == nil; i++ {
-		err = found.signedClaim(signed[i])
-	}
 	if err == nil {
-		_, err = found.walk()
+		_, err = found.walk(signed...)
 	}
 	if err != nil {
 		return err

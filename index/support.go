@@ -192,6 +192,8 @@ type sums struct {
 	// alike is only for version 0.2, which ranks the values of a question that share it as one.
 	alike uint64
 	fresh bool // not in the index when the batch began
+	// undated are the classes that may have lost their newest member in this batch.
+	undated [assertion.NumTiers]bool
 }
 
 // tally is the support of one value by source class.

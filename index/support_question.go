@@ -250,6 +250,9 @@ func (b *Batch) writeSums(name sumsName, s *sums, empty bool) error {
 	case empty:
 		return errors.Join(b.blind.Delete(name.key(supportSums), nil), b.blind.Delete(name.key(supportValue), nil))
 	}
+	if err := b.redate(name, s); err != nil {
+		return err
+	}
 	w := &b.db.writer
 	w.scratch = s.append(w.scratch[:0])
 	if err := b.blind.Set(name.key(supportSums), w.scratch, nil); err != nil || !s.fresh {

@@ -536,9 +536,6 @@ func (b *Batch) countMember(who *speaker, st *statement, l layer, there bool) er
 		s.part()
 	}
 	for _, t := range []*tally{&s.one, s.many} {
-		if err != nil {
-			return err
-		}
 		if t == nil || t == &s.one && l == layerReplaced {
 			continue
 		}
@@ -546,7 +543,7 @@ func (b *Batch) countMember(who *speaker, st *statement, l layer, there bool) er
 		case there:
 			*newest = max(*newest, at)
 		case *newest == at:
-			*newest, err = b.newestOf(who.question, st.value, st.class, t == s.many)
+			s.undated[st.class] = true
 		}
 	}
 	return err
@@ -559,20 +556,27 @@ func memberOf(q seq, v valueID, l layer, class assertion.SourceClass) []byte {
 	return append(k, byte(l), byte(class))
 }
 
-// newestOf is the newest timestamp among the members of a value in a class, 0 if
-// there are none.
-func (b *Batch) newestOf(q seq, v valueID, class assertion.SourceClass, replaced bool) (newest uint64, err error) {
-	for l := range layers {
-		if l == layerReplaced && !replaced {
-			break
+// redate finds the newest timestamps of a value in the classes that may have lost theirs. That is
+// done once in a batch, because the search passes over all members that were deleted lately.
+func (b *Batch) redate(name sumsName, s *sums) error {
+	for class, undated := range s.undated {
+		if !undated {
+			continue
 		}
-		o, found, err := b.first(memberOf(q, v, l, class))
-		if err != nil {
-			return 0, err
-		}
-		if found {
-			newest = max(newest, o.timestamp())
+		var newest uint64
+		for l, t := range [layers]*tally{layerCurrent: &s.one, layerReplaced: s.many} {
+			if t == nil {
+				continue
+			}
+			o, found, err := b.first(memberOf(name.question, name.value, layer(l), assertion.SourceClass(class)))
+			if err != nil {
+				return err
+			}
+			if found {
+				newest = max(newest, o.timestamp())
+			}
+			t.tiers[class].newest = newest
 		}
 	}
-	return newest, nil
+	return nil
 }
