@@ -22,6 +22,7 @@ import (
 	"github.com/stemedb/stemedb/internal/localnode"
 	"github.com/stemedb/stemedb/internal/ownfiles"
 	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/node/recovery"
 )
 
 // purgePoll is the pause between two questions for the progress of a purge.
@@ -60,7 +61,7 @@ of the user that starts it.`,
 		},
 	}
 	cmd.Flags().StringVar(&dataDir, "data-dir", "", "folder for the data, which is made if it is missing")
-	cmd.Flags().BoolVar(&awaitPurge, "await-purge", false, "only wait until erased content has left the folder, and print a warning if it has foreign files")
+	cmd.Flags().BoolVar(&awaitPurge, "await-purge", false, "only wait until erased content has left the folder, delete its damaged files, and warn of foreign ones")
 	cmd.Flags().BoolVar(&asNode, localnode.NodeFlag, false, "be the node itself")
 	cmd.Flags().Lookup(localnode.NodeFlag).Hidden = true
 	return cmd
@@ -127,6 +128,9 @@ func awaitLocalPurge(cmd *cobra.Command, dataDir string) (err error) {
 		if timing.Sleep(ctx, purgePoll) != nil {
 			return ctx.Err()
 		}
+	}
+	if err := recovery.DiscardDamaged(dataDir); err != nil {
+		return fmt.Errorf("erased content may still be in the damaged files that %s keeps; delete them yourself: %w", dataDir, err)
 	}
 	if warning := ownfiles.NotPurged(dataDir); warning != "" {
 		fmt.Fprintln(cmd.OutOrStdout(), warning)

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io/fs"
+	"log/slog"
 	"os"
 	"path/filepath"
 	"regexp"
@@ -219,6 +220,12 @@ func unreadable(cfg *Config, discard bool) error {
 		err = errors.Join(err, fmt.Errorf("%s cannot be rewritten and may hold the last copy of other claims: delete it once you can do without it", folder))
 	}
 	return errors.Join(err, logsErr)
+}
+
+// DiscardDamaged removes the damaged logs and states that a data directory keeps. They may hold
+// claims that a recovery has lost, and that no erasure can therefore find.
+func DiscardDamaged(dir string) error {
+	return unreadable(&Config{DataDir: dir, Logger: slog.New(slog.DiscardHandler)}, true)
 }
 
 // DamagedLogs returns the paths of the unusable logs that a data directory keeps.

@@ -170,6 +170,17 @@ def test_a_lost_log_is_recovered_with_a_warning(folder: Path) -> None:
         assert memory.explain("Kiln", "probe 1").value == 1
 
 
+def test_erasing_reaches_a_claim_that_only_a_damaged_log_has(folder: Path) -> None:
+    Memory(path=folder).close()
+    kept = folder / "damaged-log-20260302T101500.120Z"
+    kept.mkdir()
+    (kept / "raft.db").write_text("celadon-7")
+    for erase in False, True:
+        with Memory(path=folder) as memory:
+            assert memory.forget("Kiln", "glaze", erase=erase) == 0
+        assert kept.exists() != erase
+
+
 def test_closing_purges_what_was_erased_while_others_go_on(folder: Path) -> None:
     def holders() -> list[str]:
         files = [each for each in folder.rglob("*") if each.is_file() and "probe" not in each.name]

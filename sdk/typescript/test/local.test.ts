@@ -1,6 +1,6 @@
 // Memory({ path }): a private node that processes share.
 import assert from "node:assert/strict";
-import { existsSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
+import { existsSync, mkdirSync, readdirSync, readFileSync, renameSync, rmSync, statSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { test } from "node:test";
 import { setTimeout as pause } from "node:timers/promises";
@@ -116,6 +116,19 @@ test("a lost log gives a warning, and closing purges what was erased while other
   assert.deepEqual(holders(), ["notes (1).txt"]);
   assert.match(warnings.join(), /erased content may remain/);
   await other.close();
+});
+
+test("erasing reaches a claim that only a damaged log has", async () => {
+  const path = temporaryFolder();
+  const kept = join(path, "damaged-log-20260302T101500.120Z");
+  for (const erase of [false, true]) {
+    const memory = new Memory({ path });
+    assert.equal((await memory.forget("Kiln", "glaze", { erase })).count, 0);
+    mkdirSync(kept, { recursive: true });
+    writeFileSync(join(kept, "raft.db"), "celadon-7");
+    await memory.close();
+    assert.equal(existsSync(kept), !erase);
+  }
 });
 
 test("an open memory does not go on without its folder", async () => {

@@ -115,7 +115,7 @@ class Cluster:
         if self._local:
             access = self._local.access() or await self.io.wait_for(self._local.join)
             url, api_key = access.url, api_key or access.api_key
-            self._local.erased |= (call.method, call.path) == ("POST", "/v1/erasures")
+            self._local.erased |= call.erases
         try:
             async with self.io.send(call.request(url, api_key, silence)) as reply:
                 self.seen.note(current, call.method, reply)

@@ -41,6 +41,13 @@ class Call:
     scope: str = ""  # unless it is empty, what the subjects begin with that the answer may tell of
 
     @property
+    def erases(self) -> bool:
+        """Whether it erases, or looks for what to erase. Damaged files may hold what it misses."""
+        if self.path == "/v1/forget/prepare":
+            return bool(json.loads(self.body or b"{}").get("erase"))
+        return (self.method, self.path) == ("POST", "/v1/erasures")
+
+    @property
     def idempotent(self) -> bool:
         """Entries are identified by their content, but each new API secret is different."""
         return not (self.method == "POST" and self.path.startswith("/v1/keys"))

@@ -122,6 +122,8 @@ export class PrivateNode {
     const access = await unlessAborted(command.access, init?.signal);
     const path = String(target).slice(this.url.length);
     this.#erased ||= init?.method?.toUpperCase() === "POST" && path.startsWith("/v1/erasures");
+    // Damaged files may hold what the search for claims to erase does not find.
+    this.#erased ||= path.startsWith("/v1/forget/prepare") && String(init?.body).includes('"erase":true');
     const headers = new Headers(init?.headers);
     if (!headers.has("X-API-Key")) headers.set("X-API-Key", access.api_key);
     return (this.#fetch ?? fetch)(access.url + path, { ...init, headers });
