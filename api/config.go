@@ -23,6 +23,8 @@ type Config struct {
 	// AcceptV1 admits claims with signatures of version 1, which do not cover
 	// the object.
 	AcceptV1 bool
+	// AgeByClass lets the claims of every source class fade by default, and not only hearsay.
+	AgeByClass bool
 	// Now is the clock that timestamps are checked against and confidences
 	// decay to. Default time.Now.
 	Now func() time.Time

@@ -64,7 +64,7 @@ func TestSkeptic(t *testing.T) {
 	}
 	near(t, "conflict score", got.ConflictScore, 0.7792438783167201) // of 0.95, 1.445 and 0.15, without decay
 	near(t, "disagreement", got.Disagreement, 1-1.445/2.545)
-	near(t, "share", got.Claims[0].Share, 0.5329421341986809)
+	near(t, "share", got.Claims[0].Share, 1.445/2.515)
 	if tier := got.Claims[0].Tiers[0]; tier.SourceClass != assertion.Clinical || tier.Tier != 1 || tier.Weight != 0.85 || tier.Voices != 2 {
 		t.Errorf("tier %+v", tier)
 	}
@@ -126,7 +126,7 @@ func TestQueryWithALens(t *testing.T) {
 		{"confidence", "scan", 20.3, 0.95},
 		{"authority", "scan", 20.3, 0.95},
 		{"layered", "aggregates", 20.3, 1},
-		{"skeptic", "aggregates", 44.2, 0.5329421341986809},
+		{"skeptic", "aggregates", 44.2, 1.445/2.515},
 	} {
 		t.Run(test.lens, func(t *testing.T) {
 			got := read[v1.QueryResponse](t, f.get("/v1/query?"+question+"&lens="+test.lens), http.StatusOK)
@@ -143,7 +143,7 @@ func TestQueryWithALens(t *testing.T) {
 				t.Fatalf("%d claims", len(got.Assertions))
 			}
 			for _, a := range got.Assertions {
-				want := a.SourceClass.EffectiveConfidence(a.Confidence, a.Timestamp, now)
+				want := assertion.HearsayDecay().Left(a.SourceClass, a.Confidence, a.Timestamp, now)
 				if a.EffectiveConfidence == nil || *a.EffectiveConfidence != want {
 					t.Errorf("effective confidence %v, want %g", a.EffectiveConfidence, want)
 				}

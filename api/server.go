@@ -92,6 +92,7 @@ func New(config Config) (*Server, error) {
 	s := &Server{config: config, echo: echo.New(), kinds: byCode(), routes: routes(), patterns: map[string]struct{}{}, tracer: tracing.OrNone(config.Tracer), watches: make(chan struct{}, maxWatches), lingering: make(chan struct{}, lingerSlots), exports: make(chan struct{}, exportSlots), tables: make(chan struct{}, tableSlots)}
 	s.engine = query.New(func(ctx context.Context, c cluster.Consistency) (query.View, error) { return s.open(ctx, c) }, s.sign, s.tracer)
 	s.engine.UseLogger(config.Logger)
+	s.engine.AgeByClass = config.AgeByClass
 	s.tracker = table.NewTracker(s.engine)
 	s.prover = prover.New(s.sign)
 	s.draining, s.drain = context.WithCancel(context.Background())

@@ -51,6 +51,9 @@ type Claim struct {
 	Superseded bool
 	// SourceRetracted says that the claim's source is retracted.
 	SourceRetracted bool
+	// Imported says that a recorded import has brought the claim's source in, so that it does not fade
+	// under HearsayDecay. It is set only for the classes of hearsay.
+	Imported bool
 	// Findings are what the content defence found as the claim came in.
 	Findings []Finding
 	// Review says whether they keep it out of answers.

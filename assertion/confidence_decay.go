@@ -10,12 +10,34 @@ import (
 // Decay says how confidence in a claim fades as it ages. The zero value is that of
 // the claim's source class.
 type Decay struct {
-	// halfLife is in seconds; 0 is that of the class, infinity none.
+	// halfLife is in seconds; 0 is that of the class, infinity none, and -1 that of HearsayDecay.
 	halfLife float64
 }
 
 // NoDecay leaves confidence as it was stated.
 func NoDecay() Decay { return Decay{math.Inf(1)} }
+
+// HearsayDecay lets only hearsay fade, with the half-life of its class: the claims of the classes
+// Community and Anecdotal on sources that are not imported. It is the default of answers. No request
+// or description can choose it, so ParseDecay does not read it.
+func HearsayDecay() Decay { return Decay{-1} }
+
+// Hearsay reports whether the claims of a class fade under HearsayDecay, unless their source is imported.
+func (c SourceClass) Hearsay() bool { return c == Community || c == Anecdotal }
+
+// For returns how the claims of one class age on a source that is imported or not.
+func (d Decay) For(class SourceClass, imported bool) Decay {
+	switch {
+	case d != HearsayDecay():
+		return d
+	case class.Hearsay() && !imported:
+		return Decay{}
+	}
+	return NoDecay()
+}
+
+// Of returns how a claim ages.
+func (d Decay) Of(c *Claim) Decay { return d.For(c.SourceClass, c.Imported) }
 
 // maxHalfLife is in seconds: a hundred years.
 const maxHalfLife = 36_500 * secondsPerDay
@@ -54,14 +76,16 @@ func (d Decay) String() string {
 		return "class"
 	case d.None():
 		return "none"
+	case d == HearsayDecay():
+		return "hearsay"
 	}
 	return fmt.Sprintf("%gd", d.halfLife/secondsPerDay)
 }
 
 // Left is what is left at the time at of a confidence that was stated at timestamp
-// on a source of a class, times in unix seconds.
+// on a source of a class, times in unix seconds. For a source that may be imported, call Of or For first.
 func (d Decay) Left(class SourceClass, confidence float64, timestamp, at uint64) float64 {
-	switch {
+	switch d = d.For(class, false); {
 	case d.ByClass():
 		return class.EffectiveConfidence(confidence, timestamp, at)
 	case d.None(), at <= timestamp:

@@ -163,7 +163,7 @@ func (how Counting) weigh(said []statement, at uint64, stands func(ObjectValue) 
 		if how.Agents {
 			who.agent = s.agent
 		}
-		left := how.Decay.Left(class, s.claim.Confidence, s.claim.EffectiveTime(), at)
+		left := how.Decay.Of(s.claim).Left(class, s.claim.Confidence, s.claim.EffectiveTime(), at)
 		switch held := heard[who]; {
 		case held == nil:
 			heard[who] = &strongest{class, left, s.claim.Confidence}
@@ -214,7 +214,9 @@ func Heard(claims []*Claim, at uint64, how Counting, stands func(ObjectValue) Ob
 		voice
 		value ObjectValue
 	}
-	left := func(c *Claim) float64 { return how.Decay.Left(c.SourceClass, c.Confidence, c.EffectiveTime(), at) }
+	left := func(c *Claim) float64 {
+		return how.Decay.Of(c).Left(c.SourceClass, c.Confidence, c.EffectiveTime(), at)
+	}
 	positions := map[speaker]int{}
 	var heard []Voice
 	for _, s := range how.statements(claims) {

@@ -25,6 +25,8 @@ type changeLog struct {
 	written int
 	// floor is the least log index from which on the ring has all that changed.
 	floor uint64
+	// swept is the least log index from which on no batch was a sweeping one.
+	swept atomic.Uint64
 }
 
 type claimChange struct {
@@ -59,6 +61,9 @@ func (l *changeLog) record(changes []claimChange, from, to uint64, sweeping bool
 	case l.ring == nil:
 		l.ring = make([]claimChange, changeLogLen)
 	}
+	if sweeping {
+		l.swept.Store(l.floor)
+	}
 	for i := 0; i < len(changes) && l.floor < to; i++ {
 		slot := &l.ring[l.written%len(l.ring)]
 		l.floor = max(l.floor, slot.index)
@@ -84,6 +89,7 @@ func (l *changeLog) between(questions []uint32, from, to uint64) (changed []seq,
 }
 
 // sweeps are the ways in which an entry may change claims, or their editions, without rewriting them.
+// Batch.noteAdded sees to effects.Imports.
 const sweeps = effects.Sources | effects.Editions | effects.Keys | effects.Erasures
 
 // Mark names the state of the view, for ClaimsChanged.

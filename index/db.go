@@ -77,6 +77,9 @@ type DB struct {
 	surveys  sync.Map // a question's id → *survey
 	rankings rankings
 
+	imported      importedSources
+	importedParts importedParts
+
 	// writable ends when the file system has refused a flush for good.
 	writable context.Context
 	refuse   context.CancelCauseFunc

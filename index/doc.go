@@ -18,6 +18,8 @@
 //     plain walk.
 //   - The steps of imports, by which editions withdraw claims and imports are undone
 //     (import_writes.go).
+//   - Which sources are imported, so that their claims do not fade by default (imported_sources.go).
+//     What they add to the sums is found when those are read (support_imported.go).
 //   - Administrative acts (acts.go), which the digest and the feed leave out.
 //   - The history of signing keys, in memory (key_history.go). Views leave out what it voids, and
 //     the sums count each signature for the first key of its line. A succession or revocation takes

@@ -20,7 +20,7 @@ import (
 // What it shows never changes later if Applied().CommittedAt is above the time.
 func (v *View) KnownAt(at uint64) {
 	v.known = &at
-	v.retracted, v.editions, v.sourceNames = nil, nil, nil
+	v.retracted, v.editions, v.sourceNames, v.imported = nil, nil, nil, nil
 	if v.keys != nil && !v.keys.fixed {
 		v.keys = nil
 	}

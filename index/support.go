@@ -276,17 +276,22 @@ func (t *tally) merge(o *tally) {
 	}
 }
 
-// at is the tally at a time, which is not before the last commit.
-func (t *tally) at(object assertion.ObjectValue, decay assertion.Decay, at uint64) assertion.ValueTally {
-	v := assertion.ValueTally{Object: object, Keys: t.keys}
-	for i := range t.tiers {
-		class, from := assertion.SourceClass(i), &t.tiers[i]
-		v.Tiers[i] = assertion.TierTally{Voices: from.voices, Newest: from.newest, Stated: from.stated.sum()}
-		if v.Tiers[i].Confidence = v.Tiers[i].Stated; decay.ByClass() {
-			v.Tiers[i].Confidence = from.left.at(class, at)
+// at is the support of a value at a time, which is not before the last commit.
+func (c *counted) at(decay assertion.Decay, at uint64) (v assertion.ValueTally, err error) {
+	v = assertion.ValueTally{Object: c.object, Keys: c.tally.keys}
+	for i := 0; i < len(v.Tiers) && err == nil; i++ {
+		class, from, to := assertion.SourceClass(i), &c.tally.tiers[i], &v.Tiers[i]
+		*to = assertion.TierTally{Voices: from.voices, Newest: from.newest, Stated: from.stated.sum()}
+		switch {
+		case decay.For(class, false).None():
+			to.Confidence = to.Stated
+		case c.imported != nil:
+			to.Confidence, err = from.confidenceWith(&c.imported.tiers[i], class, at)
+		default:
+			to.Confidence = from.left.at(class, at)
 		}
 	}
-	return v
+	return v, err
 }
 
 // append writes the value, what it is like, and its support: that of values that exclude

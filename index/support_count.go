@@ -31,7 +31,7 @@ const maxQualified = 1024
 // Confidences below 2^-96 add nothing.
 func (v *View) Support(subject, predicate string, at uint64, how assertion.Counting) (t *assertion.Tally, ok bool, err error) {
 	t = &assertion.Tally{Subject: subject, Predicate: predicate, At: at}
-	if v.known != nil || v.recounting() || how.Agents || !how.Decay.ByClass() && !how.Decay.None() {
+	if v.known != nil || v.recounting() || how.Agents || !how.Decay.ByClass() && !how.Decay.None() && how.Decay != assertion.HearsayDecay() {
 		return nil, false, nil
 	}
 	raw, err := v.db.get(v.snapshot, questionStateKey(question(subject, predicate)))
@@ -75,7 +75,15 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 			return nil, false, err
 		}
 	}
-	t.Values = c.tallies(how.Decay, at)
+	if how.Decay == assertion.HearsayDecay() {
+		err = c.findImported(v.db.changes.hash(subject, predicate), how.NoListsOrCopies)
+	}
+	if err == nil {
+		t.Values, err = c.tallies(how.Decay, at)
+	}
+	if err != nil {
+		return nil, false, v.db.explain(err)
+	}
 	if how.Join == nil {
 		return t, true, nil
 	}
@@ -83,10 +91,10 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 	if err != nil || !ok {
 		return nil, false, v.db.explain(err)
 	}
-	if joined != nil {
-		t.Values, t.Others = c.tallies(how.Decay, at), joined
+	if t.Others = joined; joined != nil {
+		t.Values, err = c.tallies(how.Decay, at)
 	}
-	return t, true, nil
+	return t, err == nil, v.db.explain(err)
 }
 
 // counter counts one question.
@@ -116,6 +124,9 @@ type counted struct {
 	id     valueID
 	object assertion.ObjectValue
 	tally  *tally
+	// imported is the part of the tally that is from imported sources. It is nil if there is none, or
+	// if that does not matter.
+	imported *tally
 	// newest is the newest timestamp of its statements, replaced ones too.
 	newest uint64
 	// into is the value that this one counts for, nil for its own.
@@ -224,12 +235,15 @@ func (c *counter) elsewhen(at uint64) (n int, holds bool, err error) {
 	return n, holds, err
 }
 
-func (c *counter) tallies(decay assertion.Decay, at uint64) []assertion.ValueTally {
-	var out []assertion.ValueTally
+func (c *counter) tallies(decay assertion.Decay, at uint64) (out []assertion.ValueTally, _ error) {
 	for _, v := range c.values {
 		if v.into == nil && !v.tally.empty() {
-			out = append(out, v.tally.at(v.object, decay, at))
+			one, err := v.at(decay, at)
+			if err != nil {
+				return nil, err
+			}
+			out = append(out, one)
 		}
 	}
-	return out
+	return out, nil
 }

@@ -50,18 +50,20 @@ func (v *View) Evidence(subject, predicate string, how assertion.Counting, group
 			return nil, false, err
 		}
 	}
-	by := ranking{t.id, how.Many, how.Decay.None(), sources}
+	by := ranking{t.id, how.Many, how.Decay, sources}
 	ranked, err := c.ranked(by, v.db.changes.hash(subject, predicate))
 	if err != nil {
 		return nil, false, err
 	}
 	for _, group := range groups {
-		var all []witness
-		for _, value := range group {
-			all = append(all, ranked[idOf(value)]...)
-		}
-		for _, w := range by.strongest(all) {
-			wanted[w.order.seq()] = true
+		for _, imported := range []bool{false, true} {
+			var all []witness
+			for _, value := range group {
+				all = append(all, ranked[league{idOf(value), imported}]...)
+			}
+			for _, w := range by.strongest(all, imported) {
+				wanted[w.order.seq()] = true
+			}
 		}
 	}
 	for e := range t.roll.entries {
@@ -173,20 +175,28 @@ func (c *counter) witnesses(source, agent []byte, visit func(witness) error) err
 }
 
 // ranking is a way to find the strongest sources of each value of a question. Statements of one
-// source class age alike, so their order does not depend on the time.
+// league and source class age alike, so their order does not depend on the time.
 type ranking struct {
-	question      seq
-	many, ageless bool
-	sources       int
+	question seq
+	many     bool
+	decay    assertion.Decay
+	sources  int
 }
 
-func (r ranking) compare(a, b witness) int {
-	switch {
+// league is the statements on a value that are ranked together. Under assertion.HearsayDecay, those of
+// the classes of hearsay on imported sources are ranked apart, since the others fade past them.
+type league struct {
+	value    valueID
+	imported bool
+}
+
+func (r ranking) compare(a, b witness, imported bool) int {
+	switch ageless := r.decay.For(a.class, imported).None(); {
 	case a.class != b.class:
 		return cmp.Compare(a.class, b.class)
-	case r.ageless && a.stated != b.stated:
+	case ageless && a.stated != b.stated:
 		return cmp.Compare(b.stated, a.stated)
-	case r.ageless || a.part == b.part:
+	case ageless || a.part == b.part:
 		return bytes.Compare(a.order[:], b.order[:])
 	case b.part.less(a.part):
 		return -1
@@ -195,8 +205,8 @@ func (r ranking) compare(a, b witness) int {
 }
 
 // strongest returns the strongest statement of each of the strongest sources. It reorders all.
-func (r ranking) strongest(all []witness) (kept []witness) {
-	slices.SortStableFunc(all, r.compare)
+func (r ranking) strongest(all []witness, imported bool) (kept []witness) {
+	slices.SortStableFunc(all, func(a, b witness) int { return r.compare(a, b, imported) })
 	for _, w := range all {
 		if len(kept) < r.sources && !slices.ContainsFunc(kept, func(k witness) bool { return k.source == w.source }) {
 			kept = append(kept, w)
@@ -215,7 +225,7 @@ type rankings struct {
 
 type keptRanking struct {
 	index   uint64
-	byValue map[valueID][]witness
+	byValue map[league][]witness
 }
 
 func (r *rankings) get(by ranking) keptRanking {
@@ -238,18 +248,24 @@ func (r *rankings) keep(by ranking, next keptRanking) {
 
 // ranked returns the strongest statements of each value. If it can, it starts from a kept result and
 // reads only the speakers whose claims have changed since. name is the question's in the changeLog.
-func (c *counter) ranked(by ranking, name uint32) (map[valueID][]witness, error) {
+func (c *counter) ranked(by ranking, name uint32) (map[league][]witness, error) {
 	db, now := c.view.db, c.view.head.applied.Index
 	kept := db.rankings.get(by)
 	byValue := maps.Clone(kept.byValue)
-	offer := func(w witness) error {
-		list := byValue[w.value]
-		if len(list) == by.sources && by.compare(w, list[len(list)-1]) >= 0 {
+	offer := func(w witness) (err error) {
+		in := league{value: w.value}
+		if by.decay == assertion.HearsayDecay() && w.class.Hearsay() {
+			if in.imported, err = c.view.isImported(w.source); err != nil {
+				return err
+			}
+		}
+		list := byValue[in]
+		if len(list) == by.sources && by.compare(w, list[len(list)-1], in.imported) >= 0 {
 			return nil
 		}
 		retracted, err := c.view.isRetracted(w.source)
 		if !retracted {
-			byValue[w.value] = by.strongest(append(slices.Clip(list), w))
+			byValue[in] = by.strongest(append(slices.Clip(list), w), in.imported)
 		}
 		return err
 	}
@@ -265,7 +281,7 @@ func (c *counter) ranked(by ranking, name uint32) (map[valueID][]witness, error)
 			}
 		}
 	}
-	byValue = map[valueID][]witness{}
+	byValue = map[league][]witness{}
 	if err := c.witnesses(nil, nil, offer); err != nil {
 		return nil, err
 	}
@@ -275,7 +291,7 @@ func (c *counter) ranked(by ranking, name uint32) (map[valueID][]witness, error)
 
 // catchUp offers what the signers of some claims say. It reports false if one of the strongest
 // statements does not count any more, because nothing tells which one takes its place.
-func (c *counter) catchUp(byValue map[valueID][]witness, changed []seq, offer func(witness) error) (holds bool, err error) {
+func (c *counter) catchUp(byValue map[league][]witness, changed []seq, offer func(witness) error) (holds bool, err error) {
 	asked, counts := map[speaker]bool{}, map[witness]bool{}
 	for _, s := range changed {
 		claim, err := c.view.load(s)

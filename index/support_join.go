@@ -1,6 +1,7 @@
 package index
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 
@@ -27,6 +28,10 @@ func (c *counter) join(positions []int) (joined map[assertion.ObjectValue][]asse
 			}
 			v.into = into
 			into.tally.merge(v.tally)
+			if v.imported != nil {
+				into.imported = cmp.Or(into.imported, new(tally))
+				into.imported.merge(v.imported)
+			}
 			joined[into.object] = append(joined[into.object], v.object)
 		}
 	}
@@ -97,17 +102,21 @@ func (c *counter) joinSource(source assertion.Hash) error {
 	if err != nil {
 		return err
 	}
+	imported, err := c.view.isImported(source)
+	if err != nil {
+		return err
+	}
 	for v, several := range tops {
 		strongest := several[0]
 		for i := range several[1:] {
 			strongest.merge(&several[1+i])
 		}
 		for i := range several {
-			if err := v.tally.exchange(&several[i], &top{}); err != nil {
+			if err := v.exchange(&several[i], &top{}, imported); err != nil {
 				return err
 			}
 		}
-		if err := v.tally.exchange(&top{}, &strongest); err != nil {
+		if err := v.exchange(&top{}, &strongest, imported); err != nil {
 			return err
 		}
 	}

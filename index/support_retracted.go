@@ -13,44 +13,53 @@ import (
 // takeRetracted takes out what retracted sources add to the values, and reports
 // whether there is any such source. So a retraction costs nothing when it is made,
 // however many claims it touches.
-//
-// It walks the retracted sources and those of the question side by side, each skipping
-// to the next that the other has: it costs as much as the smaller of the two.
 func (c *counter) takeRetracted() (found bool, err error) {
-	retracted, own := lookup(aboutRetracted), supportKey(supportSource, c.question[:])
-	all, err := c.view.snapshot.NewIter(&pebble.IterOptions{LowerBound: retracted, UpperBound: upperBound(retracted)})
+	if c.view.db.used.lacks(aboutRetracted) {
+		return false, nil
+	}
+	c.gone, c.quiet = map[assertion.Hash]struct{}{}, map[opinion]uint64{}
+	aged := map[bucketOf]struct{}{}
+	_, err = c.sourcesWith(aboutRetracted, func(source assertion.Hash, record []byte) error { return c.take(source, record, aged) })
 	if err != nil {
-		return false, err
+		return true, err
+	}
+	return len(c.gone) > 0, c.recomputeAfterRetraction(aged)
+}
+
+// sourcesWith visits the sources of the question that have a lookup of one kind, and returns how many it
+// has looked at. It walks both lists side by side, each skipping to the next source that the other has,
+// so it costs as much as the shorter of the two.
+func (c *counter) sourcesWith(about byte, visit func(source assertion.Hash, record []byte) error) (looked int, err error) {
+	listed, own := lookup(about), supportKey(supportSource, c.question[:])
+	all, err := c.view.snapshot.NewIter(&pebble.IterOptions{LowerBound: listed, UpperBound: upperBound(listed)})
+	if err != nil {
+		return 0, err
 	}
 	defer func() { err = errors.Join(err, all.Error(), all.Close()) }()
 	if !all.First() {
-		return false, nil
+		return 0, nil
 	}
 	here, err := c.view.snapshot.NewIter(&pebble.IterOptions{LowerBound: own, UpperBound: upperBound(own)})
 	if err != nil {
-		return false, err
+		return 0, err
 	}
 	defer func() { err = errors.Join(err, here.Error(), here.Close()) }()
-	c.gone, c.quiet = map[assertion.Hash]struct{}{}, map[opinion]uint64{}
-	aged := map[bucketOf]struct{}{}
-	for more := here.First(); more; {
-		source, other := here.Key()[len(own):], all.Key()[len(retracted):]
+	for more := here.First(); more; looked++ {
+		source, other := here.Key()[len(own):], all.Key()[len(listed):]
+		other = other[:min(len(other), len(source))]
 		switch n := bytes.Compare(source, other); {
 		case n < 0:
 			more = here.SeekGE(append(bytes.Clone(own), other...))
-			continue
 		case n > 0:
-			if !all.SeekGE(append(bytes.Clone(retracted), source...)) {
-				more = false
+			more = all.SeekGE(append(bytes.Clone(listed), source...))
+		default:
+			if err := visit(assertion.Hash(source), here.Value()); err != nil {
+				return looked, err
 			}
-			continue
+			more = here.Next()
 		}
-		if err := c.take(assertion.Hash(source), here.Value(), aged); err != nil {
-			return true, err
-		}
-		more = here.Next()
 	}
-	return len(c.gone) > 0, c.recomputeAfterRetraction(aged)
+	return looked, nil
 }
 
 // bucketOf is a value and a source class.

@@ -30,6 +30,8 @@ type View struct {
 	editions map[assertion.Hash]editionUntil
 	// sourceNames remembers the results of SourceName.
 	sourceNames map[assertion.Hash]string
+	// imported is nil unless the view cannot share what the DB remembers of imported sources.
+	imported *importedSources
 	// keys is nil unless the history of keys may differ from that of the head.
 	keys *viewKeys
 	// asStored shows the stored states of claims even if they are behind the history of keys.
@@ -195,6 +197,8 @@ func (v *View) asKnown(stored *storedClaim) (_ *assertion.Claim, err error) {
 	c := &stored.claim
 	c.JudgeBy(v.Keys())
 	c.DropVoidSignatures()
-	c.SourceRetracted, err = v.isRetracted(c.SourceHash)
+	if c.SourceRetracted, err = v.isRetracted(c.SourceHash); err == nil && c.SourceClass.Hearsay() {
+		c.Imported, err = v.isImported(c.SourceHash)
+	}
 	return c, err
 }

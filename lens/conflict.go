@@ -30,8 +30,8 @@ type Conflict struct {
 	Score float64
 	// Disagreement is 1 − the largest share, 0..1.
 	Disagreement float64
-	// Aged says that only evidence that has aged keeps the quarrel up: with the
-	// half-lives of its source classes it is not Contested.
+	// Aged says that only evidence that has aged keeps the quarrel up: by the
+	// weights that ageing has left it is not Contested.
 	Aged bool
 }
 

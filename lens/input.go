@@ -54,8 +54,7 @@ func (in *Input) part(c *assertion.Claim) float64 {
 	if in.Version < RulesV2 {
 		return c.SourceClass.EffectiveConfidence(1, c.Timestamp, in.At)
 	}
-	d, _ := in.Rules.decay()
-	return d.Left(c.SourceClass, 1, c.EffectiveTime(), in.At)
+	return in.Rules.ageing(in.Version).Of(c).Left(c.SourceClass, 1, c.EffectiveTime(), in.At)
 }
 
 // voices yields each voice with the claim that counts for it.

@@ -160,7 +160,7 @@ func TestJudgements(t *testing.T) {
 		{"recency", "", "a: 1|b: 2", "2, disputed; against 1"},
 		{"authority", "", "a Regulatory sure=0.45: 1|b sure=1: 2", "1, disputed; against 2"},
 		// An old contradiction stays one, unless somebody has chosen a decay.
-		{"", "", "a 900d: 1|b: 2", "2, disputed; against 1"},
+		{"", "", "a Community 900d: 1|b Community: 2", "2, disputed; against 1"},
 		{"", `"decay":"class"`, "a 900d: 1|b: 2", "2, leading; against 1"},
 
 		// Denials.

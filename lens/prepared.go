@@ -36,8 +36,8 @@ type entry struct {
 	source, agent, speaker, value, kind int32
 
 	// renewal is as in a statement, and edited says that the source has an edition.
-	renewal                         uint32
-	denies, listed, derived, edited bool
+	renewal                                   uint32
+	denies, listed, derived, edited, imported bool
 	// first marks one entry of each claim. It is silent if no signer of the claim counts.
 	first, silent bool
 
@@ -168,7 +168,7 @@ func (p *Prepared) number(claims []*assertion.Claim) []*entry {
 func entryOf(c *assertion.Claim) entry {
 	q := c.Qualifiers()
 	e := entry{
-		claim: c, at: c.Commit.Position, timestamp: c.Timestamp, effective: c.EffectiveTime(), confidence: c.Confidence, class: c.SourceClass,
+		claim: c, at: c.Commit.Position, timestamp: c.Timestamp, effective: c.EffectiveTime(), confidence: c.Confidence, class: c.SourceClass, imported: c.Imported,
 		from: math.MinInt64, until: math.MaxInt64, denies: q.Denies, listed: c.List() != "", derived: len(c.DerivedFrom) > 0,
 	}
 	if q.From != nil {

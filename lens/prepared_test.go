@@ -68,7 +68,9 @@ func TestPreparedClaimsGiveTheSameAnswers(t *testing.T) {
 		}
 		var claims []*assertion.Claim
 		var withdrawn []assertion.Position
+		imported := rapid.Byte().Draw(t, "imported sources")
 		for _, c := range all {
+			c.Imported = imported>>(c.SourceHash[0]%8)&1 == 1
 			switch rapid.IntRange(0, 15).Draw(t, "fate") {
 			case 7:
 				withdrawn = append(withdrawn, c.Commit.Position)

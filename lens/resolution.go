@@ -82,8 +82,7 @@ func explain(l Lens, in Input, values []Candidate) Explanation {
 		At: in.At, Index: in.Index, Source: in.Source, Scanned: in.Scanned, Truncated: in.Truncated,
 		Aliases: in.Aliases, Joined: in.Joined, Elsewhen: in.Elsewhen}
 	if in.Version >= RulesV2 {
-		d, _ := in.Rules.decay()
-		e.Decay, e.Many = d.String(), in.Rules.many(in.Predicate)
+		e.Decay, e.Many = in.Rules.ageing(in.Version).String(), in.Rules.many(in.Predicate)
 	}
 	for i := range values {
 		e.Voices += values[i].Voices

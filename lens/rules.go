@@ -31,8 +31,8 @@ type Rules struct {
 	// Agents makes every signer on a source a voice of its own.
 	Agents bool
 	// Decay, if not nil, is how the reader wants evidence to age. By default it is as
-	// the description says. Without either, the answer is weighed by the half-lives
-	// of source classes, and conflict without any.
+	// the description says. Without either, the answer is weighed as Ageing says, and conflict
+	// without any decay.
 	Decay *assertion.Decay
 	// Alias, if not nil, gives every name that aliases join the same one of them, and
 	// "" a name that has no alias.
@@ -42,6 +42,8 @@ type Rules struct {
 
 	// Version is RulesV3 for a receipt that was made by those rules. Zero means the newest ones.
 	Version int
+	// AgeByClass keeps the default decay of RulesV3, by which every class has a half-life.
+	AgeByClass bool
 	// Decision, if not nil, settles the question.
 	Decision *Decision
 	// Originals are the claims on the question that no longer count, but from which others are
@@ -134,8 +136,18 @@ func (r *Rules) many(predicate string) bool {
 	return assertion.ManyValued(predicate, r.Description)
 }
 
-// decay is how evidence ages, and whether somebody has chosen that, so that conflict
-// ages too.
+// Ageing is how evidence ages by the rules of Weigh. Unless somebody has chosen a decay, only hearsay fades.
+func (r *Rules) Ageing() assertion.Decay { return r.ageing(r.version()) }
+
+func (r *Rules) ageing(version int) assertion.Decay {
+	d, chosen := r.decay()
+	if chosen || r.AgeByClass || version < RulesV4 {
+		return d
+	}
+	return assertion.HearsayDecay()
+}
+
+// decay returns the decay that somebody has chosen, if anybody has. Conflict then ages too.
 func (r *Rules) decay() (d assertion.Decay, chosen bool) {
 	if r.Decay != nil {
 		return *r.Decay, true
@@ -159,8 +171,7 @@ func (r *Rules) Summing(predicate string, g Grouping) assertion.Counting {
 }
 
 func (r *Rules) counting(predicate string, g Grouping, version int) assertion.Counting {
-	d, _ := r.decay()
-	return assertion.Counting{Many: r.many(predicate), Agents: r.Agents, Decay: d, Join: r.joiner(g, version)}
+	return assertion.Counting{Many: r.many(predicate), Agents: r.Agents, Decay: r.ageing(version), Join: r.joiner(g, version)}
 }
 
 // Numbers returns a function that reads a value as one number, in the predicate's unit, and

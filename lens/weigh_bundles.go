@@ -86,9 +86,9 @@ func (in *Input) bundled() (timely []statement) {
 		meansTheSame: in.sameMeaning(),
 	}
 	b.survey()
-	decay, _ := in.Rules.decay()
+	decay := in.Rules.ageing(in.Version)
 	weighed := func(e *entry) member {
-		return member{entry: e, left: e.confidence * decay.Left(e.class, 1, e.effective, in.At)}
+		return member{entry: e, left: e.confidence * decay.For(e.class, e.imported).Left(e.class, 1, e.effective, in.At)}
 	}
 	renews := in.renews()
 	var replaced, past []*entry

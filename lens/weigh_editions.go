@@ -18,8 +18,8 @@ func (in *Input) editionOf(c *assertion.Claim) *assertion.ImportStep {
 // renews reports whether editions renew their claims. They do so only where a person has asked for
 // time to count, since a change to one cell then bears on all cells of its source.
 func (in *Input) renews() bool {
-	d, chosen := in.Rules.decay()
-	return in.Version < RulesV4 || chosen && !d.None() || in.changes()
+	d := in.Rules.ageing(in.Version)
+	return in.Version < RulesV4 || d != assertion.HearsayDecay() && !d.None() || in.changes()
 }
 
 // ownDate is the date of a statement's claim without any renewal.

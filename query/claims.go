@@ -45,7 +45,7 @@ func (r Reader) resolvedPage(a Ask, l lens.Lens, cursor string, limit int) (*v1.
 	if err != nil {
 		return nil, err
 	}
-	page, err := r.pageOf(a, assertion.PredicateNames(in.Predicate, in.Rules.Description), cursor, limit)
+	page, claims, err := r.pageOf(a, assertion.PredicateNames(in.Predicate, in.Rules.Description), cursor, limit)
 	if err != nil {
 		return nil, err
 	}
@@ -60,10 +60,10 @@ func (r Reader) resolvedPage(a Ask, l lens.Lens, cursor string, limit int) (*v1.
 			}
 		}
 	}
-	for i := range page.Assertions {
-		a := &page.Assertions[i]
-		left := a.SourceClass.EffectiveConfidence(a.Confidence, max(a.Timestamp, renewed[a.Hash]), r.At)
-		a.EffectiveConfidence = &left
+	decay := in.Rules.Ageing()
+	for i, c := range claims {
+		left := decay.Of(c).Left(c.SourceClass, c.Confidence, max(c.Timestamp, renewed[c.Hash]), r.At)
+		page.Assertions[i].EffectiveConfidence = &left
 	}
 	found, err := r.Findings(a, in.Input)
 	if err != nil {
@@ -82,20 +82,21 @@ func (r Reader) resolvedPage(a Ask, l lens.Lens, cursor string, limit int) (*v1.
 // page reads one page of the claims that a question or a selection has. Under
 // several names of one entity the claims of each name follow each other.
 func (r Reader) page(a Ask, cursor string, limit int) (*v1.QueryResponse, error) {
-	return r.pageOf(a, []string{a.Filter.Predicate}, cursor, limit)
+	page, _, err := r.pageOf(a, []string{a.Filter.Predicate}, cursor, limit)
+	return page, err
 }
 
-// pageOf is page under several names of the predicate, too.
-func (r Reader) pageOf(a Ask, predicates []string, cursor string, limit int) (*v1.QueryResponse, error) {
+// pageOf is page under several names of the predicate, too. It also returns the claims of the page.
+func (r Reader) pageOf(a Ask, predicates []string, cursor string, limit int) (_ *v1.QueryResponse, listed []*assertion.Claim, _ error) {
 	names, _, err := r.Entity(a)
 	if err != nil {
-		return nil, err
+		return nil, nil, err
 	}
 	slices.Sort(names[1:])
 	at, lists := 0, len(names)*len(predicates)
 	if lists > 1 {
 		if at, cursor, err = paging.SplitCursor(cursor, lists); err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 	}
 	page := &v1.QueryResponse{Assertions: []v1.Assertion{}, Index: r.Index()}
@@ -104,13 +105,17 @@ func (r Reader) pageOf(a Ask, predicates []string, cursor string, limit int) (*v
 		f.Subject, f.Predicate = names[at/len(predicates)], predicates[at%len(predicates)]
 		claims, next, err := r.View.Page(f, cursor, budget.Items())
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		for _, claim := range claims {
 			page.Assertions = append(page.Assertions, v1.FromClaim(claim))
 			budget.Add(claim.Size())
 		}
-		cursor = next
+		if cursor = next; listed == nil {
+			listed = claims
+		} else {
+			listed = append(listed, claims...)
+		}
 		if next == "" && at+1 < lists && !budget.Full() {
 			continue
 		}
@@ -122,7 +127,7 @@ func (r Reader) pageOf(a Ask, predicates []string, cursor string, limit int) (*v
 		case at+1 < lists:
 			page.NextCursor = paging.JoinCursor(at+1, "")
 		}
-		return page, nil
+		return page, listed, nil
 	}
-	return page, nil
+	return page, listed, nil
 }

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -48,14 +49,19 @@ type crowd struct {
 	trait  string
 	size   int
 	claims []*assertion.Assertion
+	// imports are the steps that are not undone.
+	imports []*assertion.ImportStep
 }
 
 func oneOf[T any](c *crowd, from ...T) T { return from[c.IntN(len(from))] }
 
 func (c *crowd) claim(source int, value string, edits ...func(*assertion.Assertion)) *assertion.Assertion {
 	a := &assertion.Assertion{Subject: "clinic", Predicate: "wait", Object: assertion.Text(value), SourceHash: assertion.Hash{1, byte(source), byte(source >> 8)},
-		Confidence: oneOf(c, 0.31, 0.9, 0.9, c.Float64()), SourceClass: oneOf(c, assertion.Regulatory, assertion.Expert, assertion.Anecdotal, assertion.Anecdotal),
+		Confidence: oneOf(c, 0.31, 0.9, 0.9, c.Float64()), SourceClass: oneOf(c, assertion.Regulatory, assertion.Expert, assertion.Community, assertion.Anecdotal),
 		Timestamp: now - 1000 - c.Uint64N(400)*40_000}
+	if c.imported() && c.IntN(50) > 0 { // so that hearsay is among the strongest sources
+		a.SourceClass = oneOf(c, assertion.Community, assertion.Anecdotal)
+	}
 	for _, edit := range edits {
 		edit(a)
 	}
@@ -92,6 +98,16 @@ func (c *crowd) next() *assertion.Assertion {
 	return c.claim(n, value)
 }
 
+func (c *crowd) imported() bool { return strings.HasPrefix(c.trait, "imports") }
+
+// importing returns a step that makes the source of a claim an imported one.
+func (c *crowd) importing(a *assertion.Assertion) *assertion.ImportStep {
+	step := &assertion.ImportStep{Import: a.ContentHash(), Source: a.SourceHash, Action: assertion.ImportAdded, Timestamp: now}
+	step.Sign(crowdKeys[a.SourceHash[1]%2])
+	c.imports = append(c.imports, step)
+	return step
+}
+
 // change returns an entry that bears on the claims so far.
 func (c *crowd) change(strongest assertion.Hash) assertion.Entry {
 	old := *oneOf(c, c.claims...)
@@ -100,6 +116,15 @@ func (c *crowd) change(strongest assertion.Hash) assertion.Entry {
 	}
 	signer := crowdKeys[old.SourceHash[1]%2]
 	switch c.trait {
+	case "imports", "imports that fade by class":
+		i := slices.IndexFunc(c.imports, func(step *assertion.ImportStep) bool { return step.Source == old.SourceHash })
+		if i < 0 {
+			return c.importing(&old)
+		}
+		undo := &assertion.ImportStep{Import: c.imports[i].Import, Source: old.SourceHash, Action: assertion.ImportUndo, Hashes: []assertion.Hash{c.imports[i].Hash()}, Timestamp: now}
+		undo.Sign(signer)
+		c.imports = slices.Delete(c.imports, i, i+1)
+		return undo
 	case "co-signers":
 		old.Signatures = nil
 		old.Sign(claimtest.Key(c.IntN(3)), now)
@@ -111,13 +136,15 @@ func (c *crowd) change(strongest assertion.Hash) assertion.Entry {
 	case "revocations":
 		return &assertion.Admitted{Admission: assertion.Admission{Authority: "root"},
 			Entry: &assertion.Revocation{AgentID: assertion.AgentOf(signer), Timestamp: now, After: &assertion.LogPoint{Index: 1}}}
-	case "retracted sources":
+	case "retracted sources", "imports of retracted sources":
 		return &assertion.SourceStatus{Source: old.SourceHash, Retracted: true, Reason: "made up"}
 	case "a decision":
 		return &assertion.Settlement{Subject: "clinic", Predicate: "wait", Value: new(assertion.Text(oneOf(c, "6 weeks", "720 hours"))), Reason: "asked"}
 	case "a rule":
 		return &assertion.Predicate{Name: "wait", Values: oneOf(c, assertion.ValuesOne, assertion.ValuesOne, assertion.ValuesMany),
 			Prefer: []string{"nobody", old.SourceHash.String()}, Lens: oneOf(c, "", "consensus")}
+	case "imports of many values":
+		return &assertion.Predicate{Name: "wait", Values: assertion.ValuesMany}
 	case "many values":
 		return &assertion.Predicate{Name: "wait", Values: assertion.ValuesMany, Decay: oneOf(c, "", "none")}
 	}
@@ -132,7 +159,8 @@ func (c *crowd) change(strongest assertion.Hash) assertion.Entry {
 func TestEveryWayOfCountingGivesTheSameAnswer(t *testing.T) {
 	taken := map[string]bool{}
 	for i, trait := range []string{"plain", "corrections", "a list", "a copy", "periods", "readings", "co-signers", "editions",
-		"revocations", "retracted sources", "a decision", "many values", "a rule"} {
+		"revocations", "retracted sources", "a decision", "many values", "a rule",
+		"imports", "imports and corrections", "imports of retracted sources", "imports of many values", "imports that fade by class"} {
 		sizes := []int{32, 200, 256}
 		if trait == "readings" {
 			sizes = append(sizes, 990, 1010)
@@ -150,6 +178,15 @@ func TestEveryWayOfCountingGivesTheSameAnswer(t *testing.T) {
 						claims = append(claims, c.next())
 					}
 					f.Write(claims...)
+				}
+				if f.Engine.AgeByClass = trait == "imports that fade by class"; c.imported() {
+					var steps []assertion.Entry
+					for _, a := range c.claims {
+						if a.SourceHash[1]%3 == 0 {
+							steps = append(steps, c.importing(a))
+						}
+					}
+					f.Write(steps...)
 				}
 				compareWays(t, f, c, taken)
 				f.Write(c.next())
@@ -189,7 +226,7 @@ func compareWays(t *testing.T, f *querytest.Fixture, c *crowd, taken map[string]
 			cmpopts.EquateApprox(1e-9, 1e-12)); diff != "" {
 			t.Fatalf("%s of %d claims, by %v (-scan +ordinary):\n%s", name, len(c.claims), took, diff)
 		}
-		if plain := c.trait == "plain" || c.trait == "corrections" || c.trait == "a rule"; plain && name == assertion.DefaultLens && len(c.claims) > 200 && !took["evidence"] {
+		if plain := c.trait == "plain" || c.trait == "corrections" || c.trait == "a rule" || c.imported(); plain && name == assertion.DefaultLens && len(c.claims) > 200 && !took["evidence"] {
 			t.Errorf("a plain question of %d claims is answered by %v", len(c.claims), took)
 		}
 		took["bundles"] = !took["sums"] && !took["scan"]

@@ -57,6 +57,8 @@ type Engine struct {
 	tracer trace.Tracer
 	Logger *slog.Logger
 	Limits FollowLimits
+	// AgeByClass is as in lens.Rules. Set it before the first read.
+	AgeByClass bool
 
 	scans    chan struct{} // holds one element for each scan that runs
 	scores   atomic.Pointer[computed[trust.Scores]]

@@ -120,7 +120,7 @@ func aliasNames(names []string, joins []assertion.Recorded[*assertion.Alias]) []
 // RulesOf says by which rules a question is read, and which questions are read for it: under
 // each name of its subject and of its predicate, as far as claims answer them.
 func (r Reader) RulesOf(a Ask, names []string) (rules lens.Rules, questions []assertion.Question, err error) {
-	rules = lens.Rules{Agents: a.AgentVoices, Decay: a.Decay}
+	rules = lens.Rules{Agents: a.AgentVoices, Decay: a.Decay, AgeByClass: r.Engine.AgeByClass}
 	described, err := r.View.Predicate(a.Filter.Predicate)
 	if err != nil {
 		return rules, nil, err

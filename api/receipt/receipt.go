@@ -69,6 +69,9 @@ func Make(in lens.Input, l lens.Lens, r *lens.Resolution, s State, votes Votes, 
 			out.Statement.Decay = in.Rules.Decay.String()
 		}
 	}
+	if in.Version >= lens.RulesV4 {
+		noteAgeing(out, &in)
+	}
 	if in.Rules.Decision != nil {
 		out.Statement.Settled = s.Settled
 	}

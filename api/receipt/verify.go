@@ -119,6 +119,9 @@ func counted(r *v1.Receipt, claims []*assertion.Claim, g lens.Grouping) (in lens
 		return lens.Read(s.Subject, s.Predicate, claims, s.At, g, rules), nil
 	}
 	rules.Version = s.Version
+	if err := readAgeing(r, claims, &rules); err != nil {
+		return in, err
+	}
 	if s.Settled != nil {
 		rules.Decision = &lens.Decision{Value: s.Settled.Value, Index: s.Settled.LogIndex}
 	}

@@ -31,6 +31,9 @@ type ReceiptStatement struct {
 	Description *assertion.Predicate `json:"description,omitempty"`
 	// Decay is how the reader chose that evidence ages; since version 2.
 	Decay string `json:"decay,omitempty"`
+	// DefaultDecay is the node's setting for how evidence ages if neither the reader nor the
+	// description chooses; since version 4.
+	DefaultDecay string `json:"default_decay,omitempty" constraint:"enum=hearsay|class"`
 	// AgentVoices says that every signer on a source was a voice; since version 2.
 	AgentVoices bool `json:"agent_voices,omitempty"`
 	// Settled is the decision on the question, from version 3 on.
@@ -104,6 +107,9 @@ type ReceiptEvidence struct {
 	// Editions are the latest editions that the claims belong to. From version 4 on, they are in the
 	// order of their positions, and then of the names of their sources.
 	Editions []ImportStep `json:"editions,omitempty"`
+	// Imported are those sources of the Community and Anecdotal claims that a recorded import has
+	// brought in. The node attests this; since version 4.
+	Imported []assertion.Hash `json:"imported,omitempty"`
 	// Successions make the keys of signers and voters one voice with others. The node attests those
 	// of administrators, which have no signatures.
 	Successions []assertion.Succession `json:"successions,omitempty"`

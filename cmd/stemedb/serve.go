@@ -126,7 +126,7 @@ func (p *process) serve(ctx context.Context) error {
 	}
 	counted, used, shared := newLimits(p.settings)
 	server, err := api.New(api.Config{
-		Version: version.Number(), AcceptV1: p.settings.AcceptV1, Logger: p.log, LogLevel: p.settings.LogLevel,
+		Version: version.Number(), AcceptV1: p.settings.AcceptV1, AgeByClass: p.settings.AgeByClass, Logger: p.log, LogLevel: p.settings.LogLevel,
 		Auth:          api.AuthConfig{Enabled: p.settings.AuthEnabled, OpenDocs: p.settings.AuthOpenDocs, OpenMetrics: p.settings.AuthOpenMetrics},
 		AccessLogSkip: p.settings.AccessLogSkip(),
 		Inspector:     inspector,

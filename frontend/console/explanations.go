@@ -47,8 +47,8 @@ func classExample(class assertion.SourceClass) string { return classExamples[cla
 // classAgeing says how claims of a class lose weight by default.
 func classAgeing(class assertion.SourceClass) string {
 	const secondsInDay = 24 * 60 * 60
-	if halfLife := class.HalfLifeSeconds(); halfLife > 0 {
-		return fmt.Sprintf("halves in %.0f days", halfLife/secondsInDay)
+	if class.Hearsay() {
+		return fmt.Sprintf("halves in %.0f days unless its source was imported", class.HalfLifeSeconds()/secondsInDay)
 	}
 	return "does not age"
 }

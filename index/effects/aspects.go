@@ -14,6 +14,7 @@ const (
 	Claims    Aspect = 1 << iota // a single claim comes, goes or gains a signer
 	Sources                      // many claims of a source go or come back
 	Editions                     // the claims of a source get a new date or position
+	Imports                      // a source becomes an imported one or ceases to be, which decides whether its hearsay fades
 	Keys                         // signatures become void, or count for another key
 	Names                        // subjects or values are joined or parted, or a predicate is described
 	Decisions                    // a question is settled or reopened
@@ -24,7 +25,7 @@ const (
 	Dated                        // the change also shows in reads with as_of, from its Date on
 
 	// Answers are the aspects that an answer of the default lens depends on, apart from erasures.
-	Answers = Claims | Sources | Editions | Keys | Names | Decisions
+	Answers = Claims | Sources | Editions | Imports | Keys | Names | Decisions
 )
 
 // aspects has a row for every kind of record.
@@ -35,7 +36,7 @@ var aspects = map[assertion.Kind]Aspect{
 	assertion.KindSupersession: Claims | Dated,
 	assertion.KindTombstone:    Claims | Opinions | Dated,
 	assertion.KindSourceStatus: Sources,
-	assertion.KindImportStep:   Sources | Editions | Dated,
+	assertion.KindImportStep:   Sources | Editions | Imports | Dated,
 	assertion.KindSuccession:   Keys,
 	assertion.KindRevocation:   Keys,
 	assertion.KindAlias:        Names,
@@ -70,7 +71,7 @@ func (a Aspect) Kinds() []assertion.Kind {
 // ChangedBy reports whether an entry may change one of the aspects.
 func (a Aspect) ChangedBy(e assertion.Entry) bool {
 	if step, ok := e.(*assertion.ImportStep); ok && (step.Action == assertion.ImportAdded || step.Action == assertion.ImportGone) {
-		return false // it takes effect only through an undo or an edition
+		return a&Imports != 0 && step.Action == assertion.ImportAdded // its list takes effect only through an undo or an edition
 	}
 	return a.includes(e.Kind())
 }

@@ -18,6 +18,8 @@ type View interface {
 	FormerNames(predicate string, before assertion.Position) ([]string, error)
 	NamedStep(h assertion.Hash) (*assertion.ImportStep, error)
 	WalkTurned(step *assertion.ImportStep, visit func(*assertion.Claim)) error
+	TurnsSource(step *assertion.ImportStep, at assertion.Position) (bool, error)
+	WalkHearsay(source assertion.Hash, before assertion.Position, visit func(*assertion.Claim)) (all bool, err error)
 	Rekeyed(before, after *assertion.KeyHistory, full func() bool, claim func(*assertion.Claim), entry func(assertion.Recorded[assertion.Entry]) error) error
 }
 
@@ -85,7 +87,7 @@ func (c *Changes) Add(v View, e *assertion.Event) error {
 	case *assertion.SourceStatus:
 		c.Sources = append(c.Sources, entry.Source)
 	case *assertion.ImportStep:
-		return c.addStep(v, entry)
+		return c.addStep(v, entry, e.Commit.Position)
 	case *assertion.Succession, *assertion.Revocation:
 		c.KeyChanges = append(c.KeyChanges, e.Commit.Position)
 	case *assertion.Predicate:
@@ -117,7 +119,7 @@ func (c *Changes) addClaim(v View, h assertion.Hash) error {
 
 // addStep adds the claims that a step withdraws or restores. An edition, and its undoing, also
 // changes the date and position of every other claim of its source.
-func (c *Changes) addStep(v View, step *assertion.ImportStep) (err error) {
+func (c *Changes) addStep(v View, step *assertion.ImportStep, at assertion.Position) (err error) {
 	done := step
 	if step.Action == assertion.ImportUndo {
 		if done, err = v.NamedStep(step.Hashes[0]); done == nil {
@@ -128,14 +130,36 @@ func (c *Changes) addStep(v View, step *assertion.ImportStep) (err error) {
 		c.Sources = append(c.Sources, step.Source)
 		return nil
 	}
-	return v.WalkTurned(step, c.touchClaim)
+	if err := v.WalkTurned(step, c.touchClaim); err != nil || c.Wanted&Imports == 0 {
+		return err
+	}
+	if turns, err := v.TurnsSource(step, at); err != nil || !turns {
+		return err
+	}
+	return c.addHearsay(v, step.Source, at) // later claims are events of their own
+}
+
+// addHearsay adds the claims before a position whose weight depends on whether their source is imported.
+func (c *Changes) addHearsay(v View, source assertion.Hash, before assertion.Position) error {
+	all, err := v.WalkHearsay(source, before, c.touchClaim)
+	if !all {
+		c.Sources = append(c.Sources, source)
+	}
+	return err
 }
 
 // AddRekeyed adds what differs between a history of keys and the one that follows from one more
 // change. Soon after there are more than most questions, it stops and says Everything.
 func (c *Changes) AddRekeyed(ctx context.Context, v View, before, after *assertion.KeyHistory, most int) error {
+	imported := map[assertion.Hash]bool{}
 	err := v.Rekeyed(before, after, func() bool { return len(c.Questions) > most || ctx.Err() != nil }, c.touchClaim,
 		func(e assertion.Recorded[assertion.Entry]) error {
+			if step, ok := e.Entry.(*assertion.ImportStep); ok && c.Wanted&Imports != 0 && !imported[step.Source] {
+				imported[step.Source] = true
+				if err := c.addHearsay(v, step.Source, assertion.EndOfLog()); err != nil {
+					return err
+				}
+			}
 			return c.Add(v, &assertion.Event{Entry: e.Entry, Commit: e.Commit})
 		})
 	c.Everything = c.Everything || len(c.Questions) > most

@@ -23,7 +23,7 @@ const page = 64
 const maxEvents, maxTouched = 16, 12
 
 // indexed are the aspects that documents depend on. Erasures have their own way (erasure.go).
-const indexed = effects.Answers&^effects.Editions | effects.Titles
+const indexed = effects.Answers&^(effects.Editions|effects.Imports) | effects.Titles
 
 // changes say which documents a stretch of the feed may have changed.
 type changes struct {

@@ -140,6 +140,7 @@ func (t *stretch) byTimestamp(cursor string) (next string, err error) {
 	}
 	// An entry may be committed long after its timestamp, but only a little before it.
 	const clockAhead = 24 * 60 * 60
+	t.Wanted &^= effects.Imports // a source is imported at both times or at neither
 	next, err = t.feed(start, t.diff.From-min(t.diff.From, clockAhead), effects.Dated)
 	if next != "" {
 		next = inEntries + next

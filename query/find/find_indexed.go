@@ -15,7 +15,7 @@ import (
 const maxLag = 5000
 
 // matched are the aspects that decide which claims match a condition.
-const matched = effects.Answers | effects.Erasures
+const matched = effects.Answers&^effects.Imports | effects.Erasures
 
 // indexedCount returns how many subjects with a prefix have a predicate, and whether that
 // count is up to date.

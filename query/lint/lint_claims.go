@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/measure"
 	"github.com/stemedb/stemedb/query"
 )
@@ -81,12 +82,8 @@ func (claimChecker) misfit(claim *assertion.Claim, d *assertion.Predicate) (stri
 
 // stale reports a question once, at its newest claim.
 func (c claimChecker) stale(claim *assertion.Claim, d *assertion.Predicate) (problem string, err error) {
-	var decay assertion.Decay
-	if d != nil && d.Decay != "" {
-		if decay, err = assertion.ParseDecay(d.Decay); err != nil {
-			return "", err
-		}
-	}
+	rules := lens.Rules{Description: d, AgeByClass: c.Engine.AgeByClass}
+	decay := rules.Ageing()
 	if faded, err := c.faded(claim, decay); err != nil || !faded {
 		return "", err
 	}
@@ -107,7 +104,7 @@ func (c claimChecker) faded(claim *assertion.Claim, decay assertion.Decay) (bool
 		return *until <= int64(c.At), nil
 	}
 	edition, err := c.View.Edition(claim.SourceHash, c.At)
-	return decay.Left(claim.SourceClass, 1, assertion.Renewed(edition, claim).EffectiveTime(), c.At) < staleBelow, err
+	return decay.Of(claim).Left(claim.SourceClass, 1, assertion.Renewed(edition, claim).EffectiveTime(), c.At) < staleBelow, err
 }
 
 // newestIfStale returns the newest claim on a question if every claim under any of its names

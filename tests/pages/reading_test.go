@@ -72,7 +72,7 @@ func TestANodeWithoutKeysOrSearch(t *testing.T) {
 }
 
 func TestViewsOfAQuestion(t *testing.T) {
-	s := start(t, 1)
+	s := start(t, 1, "default-decay", "class")
 	b := s.signIn(rootKey)
 	old := s.state("ada", draft("drug", "dose", assertion.Number(10), "Old trial").At(year2020))
 	s.state("ben", draft("drug", "dose", assertion.Number(25), "New trial").At(year2022).Confidence(0.7).DerivedFrom(old))

@@ -23,6 +23,7 @@ func groups() []group {
 	d := node.DefaultConfig()
 	return []group{
 		{"Node and cluster", nodeSettings(d)},
+		{"Answers", answerSettings()},
 		{"Security", securitySettings()},
 		{"Company accounts", openIDSettings()},
 		{"Logs and traces", logSettings()},
@@ -89,6 +90,20 @@ func setBootstrapExpect(s *Server, v string) error {
 	n, err := strconv.Atoi(v)
 	s.Node.BootstrapExpect = n
 	return err
+}
+
+// answerSettings say how claims are weighed.
+func answerSettings() []Setting {
+	return []Setting{
+		{Name: "default-decay", Default: "hearsay", Kind: DecayMode,
+			set: func(s *Server, v string) error {
+				if s.AgeByClass = v == "class"; !s.AgeByClass && v != "hearsay" {
+					return errors.New("use hearsay or class")
+				}
+				return nil
+			},
+			Help: "Which claims fade if neither the request nor the predicate's description has a decay. With hearsay, only Community and Anecdotal claims on sources that were not imported do. With class, all but Regulatory claims do, as in version 0.3. Use the same value on every node."},
+	}
 }
 
 // securitySettings say who may reach the node and what it accepts.

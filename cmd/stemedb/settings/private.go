@@ -23,7 +23,7 @@ func Private(dataDir string, environ []string) []Effective {
 		"raft-heartbeat-timeout": "100ms", "raft-election-timeout": "100ms", "raft-leader-lease": "100ms", "disk-timeout": "0s",
 		"sync-interval": "50ms",
 	}
-	tunable := []string{"defense", "defense-patterns-file", "audit-enabled", "audit-max-entries"}
+	tunable := []string{"default-decay", "defense", "defense-patterns-file", "audit-enabled", "audit-max-entries"}
 	for _, s := range slices.Concat(searchSettings(), logSettings(), limitSettings(node.DefaultConfig())) {
 		tunable = append(tunable, s.Name)
 	}

@@ -53,6 +53,7 @@ type Server struct {
 	MaxConnections  int
 	AllowInsecure   bool
 	AcceptV1        bool
+	AgeByClass      bool
 	AuthEnabled     bool
 	AuthOpenDocs    bool
 	AuthOpenMetrics bool

@@ -35,6 +35,7 @@ const (
 	Format   Kind = "json or text"
 
 	DefenseMode Kind = "off, flag or quarantine"
+	DecayMode   Kind = "hearsay or class"
 )
 
 // Setting is one declaration.

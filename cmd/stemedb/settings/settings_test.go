@@ -127,6 +127,7 @@ func TestWrongValuesAreNamed(t *testing.T) {
 		want      string
 	}{
 		{nil, nil, "data directory is not set"},
+		{[]string{"--data-dir=x", "--default-decay=none"}, nil, `default-decay is "none" (from flag)`},
 		{[]string{"--data-dir=x", "--log-format=xml"}, nil, `log-format is "xml" (from flag)`},
 		{[]string{"--data-dir=x", "--allow-insecure=perhaps"}, nil, "allow-insecure"},
 		{[]string{"--data-dir=x"}, []string{"STEMEDB_WRITE_TIMEOUT=soon"}, `write-timeout is "soon" (from environment)`},
@@ -226,6 +227,14 @@ func TestSeveralGossipKeys(t *testing.T) {
 	for _, keys := range []string{",", first + ",0202", first + ",!"} {
 		if _, _, err := resolve(t, []string{"--data-dir=x", "--gossip-key=" + keys}, nil); err == nil {
 			t.Errorf("%q is accepted", keys)
+		}
+	}
+}
+
+func TestTheDefaultDecay(t *testing.T) {
+	for value, want := range map[string]bool{"": false, "hearsay": false, "class": true} {
+		if _, s, err := resolve(t, []string{"--data-dir=x"}, []string{"STEMEDB_DEFAULT_DECAY=" + value}); err != nil || s.AgeByClass != want {
+			t.Errorf("with %q, every class fades: want %t (%v)", value, want, err)
 		}
 	}
 }

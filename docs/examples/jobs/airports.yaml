@@ -51,10 +51,10 @@ sources:
         - {column: icao, if: ^$}
 
 predicates:
-  iata: {type: code, decay: none}
-  name: {type: text, decay: none}
-  country: {type: code, decay: none, description: ISO 3166 code}
-  lat: {type: number, tolerance: 0.02, decay: none}
-  lon: {type: number, tolerance: 0.02, decay: none}
-  elevation: {type: number, tolerance: 30, decay: none, description: in feet}
-  tz: {type: text, decay: none, description: IANA time zone}
+  iata: {type: code}
+  name: {type: text}
+  country: {type: code, description: ISO 3166 code}
+  lat: {type: number, tolerance: 0.02}
+  lon: {type: number, tolerance: 0.02}
+  elevation: {type: number, tolerance: 30, description: in feet}
+  tz: {type: text, description: IANA time zone}

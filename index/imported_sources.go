@@ -1,0 +1,156 @@
+package index
+
+import (
+	"sync"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// A source is imported while it has a step that adds or restores claims, or an edition, which is
+// neither undone nor void. By default the claims of such a source do not fade (assertion.HearsayDecay).
+
+const (
+	// maxRememberedSources bounds the sources of which it is kept whether they are imported.
+	maxRememberedSources = 100_000
+	// maxWalkedClaims bounds the claims that WalkHearsay reads.
+	maxWalkedClaims = 10_000
+)
+
+// importedSources remembers which sources are imported. Only a sweeping batch changes that, so the
+// views of the present share what they have found since the last one.
+type importedSources struct {
+	sync.RWMutex
+	since uint64 // the log index of that batch
+	known map[assertion.Hash]bool
+}
+
+func (s *importedSources) get(source assertion.Hash, since uint64) (imported, known bool) {
+	s.RLock()
+	defer s.RUnlock()
+	imported, known = s.known[source]
+	return imported, known && s.since == since
+}
+
+func (s *importedSources) keep(source assertion.Hash, since uint64, imported bool) {
+	s.Lock()
+	defer s.Unlock()
+	if since < s.since {
+		return
+	}
+	if since > s.since || s.known == nil || len(s.known) >= maxRememberedSources {
+		s.since, s.known = since, map[assertion.Hash]bool{}
+	}
+	s.known[source] = imported
+}
+
+// isImported reports whether a source is imported, as was known.
+func (v *View) isImported(source assertion.Hash) (bool, error) {
+	if v.db.used.lacks(aboutImportsOf) {
+		return false, nil
+	}
+	memory, since := &v.db.imported, v.db.changes.swept.Load()
+	if _, committed := v.snapshot.(*pebble.Snapshot); !committed || v.known != nil || v.keys != nil || v.head.applied.Index < since {
+		if v.imported == nil {
+			v.imported = new(importedSources)
+		}
+		memory, since = v.imported, 0
+	}
+	if imported, known := memory.get(source, since); known {
+		return imported, nil
+	}
+	imported, err := v.importedBefore(source, nil)
+	if err == nil {
+		memory.keep(source, since, imported)
+	}
+	return imported, err
+}
+
+// importedBefore reports whether a source has a step that makes it imported, before a position if one is given.
+func (v *View) importedBefore(source assertion.Hash, before *assertion.Position) (found bool, err error) {
+	prefix := lookup(aboutImportsOf, source[:])
+	if v.unused(prefix) {
+		return false, nil
+	}
+	err = backwards(v, prefix, before, func(step recordedStep) (more bool, err error) {
+		found, err = v.imports(step.Entry)
+		return !found, err
+	})
+	return found, err
+}
+
+// imports reports whether a step that is not void makes its source imported.
+func (v *View) imports(step *assertion.ImportStep) (bool, error) {
+	if step.Action == assertion.ImportGone || step.Action == assertion.ImportUndo {
+		return false, nil
+	}
+	if v.db.used.lacks(aboutNamedStep) {
+		return true, nil
+	}
+	undone, err := v.undone(step.Hash())
+	return !undone, err
+}
+
+// TurnsSource reports whether a step, at its position, is the one since which its source is imported,
+// or since which it is not. So a follower looks at a source once, however many steps an import has.
+func (v *View) TurnsSource(step *assertion.ImportStep, at assertion.Position) (turns bool, err error) {
+	if step.Action != assertion.ImportUndo {
+		if imports, err := v.imports(step); err != nil || !imports {
+			return false, err
+		}
+		earlier, err := v.importedBefore(step.Source, &at)
+		return !earlier, err
+	}
+	if imported, err := v.isImported(step.Source); err != nil || imported {
+		return false, err
+	}
+	err = backwards(v, lookup(aboutImportsOf, step.Source[:]), nil, func(last recordedStep) (bool, error) {
+		turns = last.Commit.Position == at
+		return last.Entry.Action != assertion.ImportUndo, nil
+	})
+	return turns, err
+}
+
+// WalkHearsay visits the claims of the classes of hearsay that were stored on a source before a
+// position, in whatever state they are. It gives up and reports false if the source had very many claims.
+func (v *View) WalkHearsay(source assertion.Hash, before assertion.Position, visit func(*assertion.Claim)) (all bool, err error) {
+	var earlier []seq
+	err = v.db.groups(v.snapshot, key(spaceSource, source[:]), orderLen, func(k, _ []byte) (bool, error) {
+		if s := order(k[len(k)-orderLen:]).seq(); s.position().Compare(before) < 0 {
+			earlier = append(earlier, s)
+		}
+		if len(earlier) > maxWalkedClaims {
+			return false, errStop
+		}
+		return false, nil
+	})
+	if err != nil || len(earlier) > maxWalkedClaims {
+		return false, err
+	}
+	for _, s := range earlier {
+		stored, err := v.stored(s)
+		if err != nil {
+			return false, err
+		}
+		if stored.claim.SourceClass.Hearsay() {
+			visit(&stored.claim)
+		}
+	}
+	return true, nil
+}
+
+// noteAdded makes a batch a sweeping one if a step that adds claims is the first to import its source.
+// The other steps that can change whether a source is imported always do.
+func (b *Batch) noteAdded(step recordedStep) error {
+	if b.sweeping {
+		return nil
+	}
+	v, err := b.view()
+	if err != nil {
+		return err
+	}
+	earlier, err := v.importedBefore(step.Entry.Source, &step.Commit.Position)
+	b.sweeping = !earlier
+	return err
+}

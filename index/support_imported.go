@@ -1,0 +1,166 @@
+package index
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"sync"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// The sums do not know which sources are imported, so recording or undoing an import rewrites none
+// of them. A reader finds what the imported sources add to each value, and counts that part as stated.
+
+const (
+	// keepPartsAfter is how many sources must have been looked at for the result to be kept.
+	keepPartsAfter = 64
+	// maxKeptParts bounds the values whose imported parts are kept in memory.
+	maxKeptParts = 10_000
+)
+
+// importedParts keeps what imported sources add to the values of large questions. What it holds never
+// changes, and no answer depends on it.
+type importedParts struct {
+	sync.Mutex
+	kept   map[partsOf]keptParts
+	values int
+}
+
+type partsOf struct {
+	question seq
+	many     bool
+}
+
+type keptParts struct {
+	index   uint64
+	byValue map[valueID]*tally
+}
+
+func (p *importedParts) get(of partsOf) keptParts {
+	p.Lock()
+	defer p.Unlock()
+	return p.kept[of]
+}
+
+func (p *importedParts) keep(of partsOf, next keptParts) {
+	p.Lock()
+	defer p.Unlock()
+	if next.index < p.kept[of].index {
+		return
+	}
+	if p.values += len(next.byValue) - len(p.kept[of].byValue); p.kept == nil || p.values+len(p.kept) > maxKeptParts {
+		p.kept, p.values = map[partsOf]keptParts{}, len(next.byValue)
+	}
+	p.kept[of] = next
+}
+
+// findImported gives each value the part of its support that is from imported sources, if that can
+// matter. name is the question's in the changeLog. The result is kept only for a question without
+// copies, since a claim of any source can silence a copy on an imported one.
+func (c *counter) findImported(name uint32, withoutCopies bool) error {
+	db := c.view.db
+	if db.used.lacks(aboutImportsOf) || !slices.ContainsFunc(c.values, func(v *counted) bool { return v.tally.hasHearsay() }) {
+		return nil
+	}
+	var parts map[valueID]*tally
+	var err error
+	if withoutCopies {
+		parts, err = c.keptImported(name)
+	}
+	if err == nil && parts == nil {
+		var looked int
+		if parts, looked, err = c.readImported(); err == nil && withoutCopies && looked >= keepPartsAfter {
+			db.importedParts.keep(partsOf{c.question, c.many}, keptParts{c.view.head.applied.Index, parts})
+		}
+	}
+	for _, v := range c.values {
+		if part := parts[v.id]; part != nil {
+			v.imported = new(tally) // joining values changes it
+			v.imported.merge(part)
+		}
+	}
+	return err
+}
+
+// keptImported returns the kept parts, or nil if a claim of an imported source may have changed since.
+func (c *counter) keptImported(name uint32) (map[valueID]*tally, error) {
+	db, of, now := c.view.db, partsOf{c.question, c.many}, c.view.head.applied.Index
+	kept := db.importedParts.get(of)
+	if kept.byValue == nil {
+		return nil, nil
+	}
+	changed, known := db.changes.between([]uint32{name}, min(kept.index, now), max(kept.index, now))
+	if !known || kept.index > now && len(changed) > 0 {
+		return nil, nil
+	}
+	for _, s := range changed {
+		stored, err := c.view.stored(s)
+		if err != nil {
+			return nil, err
+		}
+		if imported, err := c.view.isImported(stored.claim.SourceHash); err != nil || imported {
+			return nil, err
+		}
+	}
+	if len(changed) == 0 || len(changed) >= rerankAfter {
+		db.importedParts.keep(of, keptParts{now, kept.byValue})
+	}
+	return kept.byValue, nil
+}
+
+// readImported adds up what the imported sources that are not retracted add to each value.
+func (c *counter) readImported() (parts map[valueID]*tally, looked int, err error) {
+	parts = map[valueID]*tally{}
+	add := func(value valueID, t *top) error {
+		if parts[value] == nil {
+			parts[value] = new(tally)
+		}
+		return parts[value].exchange(&top{}, t)
+	}
+	looked, err = c.sourcesWith(aboutImportsOf, func(source assertion.Hash, record []byte) error {
+		_, gone := c.gone[source]
+		if imported, err := c.view.isImported(source); err != nil || !imported || gone {
+			return err
+		}
+		switch r, err := decodeSource(record); {
+		case err != nil:
+			return err
+		case r.kept > 0:
+			return c.eachSourceSupport(source, func(v *counted, t *top) error { return add(v.id, t) })
+		case !r.only.silent:
+			return add(r.only.value, &sourceSupportOf(&r.only).one)
+		}
+		return nil
+	})
+	return parts, looked, err
+}
+
+func (t *tally) hasHearsay() bool {
+	for class := range assertion.SourceClass(assertion.NumTiers) {
+		if class.Hearsay() && t.tiers[class].voices > 0 {
+			return true
+		}
+	}
+	return false
+}
+
+// exchange takes out what a source had added to a value, and puts in what it adds now.
+func (v *counted) exchange(was, now *top, imported bool) error {
+	err := v.tally.exchange(was, now)
+	if imported && v.imported != nil {
+		err = errors.Join(err, v.imported.exchange(was, now))
+	}
+	return err
+}
+
+// confidenceWith is what is left of a tier's confidence at a time, if a part of it keeps what was stated.
+func (t *tier) confidenceWith(lasting *tier, class assertion.SourceClass, at uint64) (float64, error) {
+	var fading sum
+	fading.magnitude.Neg(&lasting.left.magnitude)
+	fading.shift = lasting.left.shift
+	if fading.merge(&t.left); fading.magnitude.Sign() < 0 {
+		return 0, fmt.Errorf("%w: imported sources give a value more support than it has", ErrCorrupt)
+	}
+	return fading.at(class, at) + lasting.stated.sum(), nil
+}

@@ -1,0 +1,24 @@
+package table_test
+
+import (
+	"testing"
+
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/tests/testkit/querytest"
+)
+
+func TestVerdictsNoticeThatASourceIsImported(t *testing.T) {
+	f := tracking(querytest.Empty(t))
+	claims, turns := querytest.ImportTurns()
+	f.Write(claims...)
+	tied := func() int {
+		return int(querytest.Run(f.Fixture, f.tracker.Verdicts, table.VerdictsRequest{Window: paging.Window{Limit: 1}}).Counts.Tied)
+	}
+	for i, turn := range turns {
+		before := tied()
+		if f.Write(turn); before != i%2 || tied() != 1-before {
+			t.Errorf("turn %d: %d questions were tied, and %d are", i, before, tied())
+		}
+	}
+}
