@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"iter"
 	"slices"
-	"sort"
 
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -14,8 +13,8 @@ import (
 type bundle struct {
 	members   []member
 	strongest *entry
-	// oldest is the least timestamp of the members, and lastIndex their highest log index.
-	oldest, lastIndex uint64
+	// lastIndex is the highest log index of the members.
+	lastIndex uint64
 }
 
 type member struct {
@@ -26,9 +25,8 @@ type member struct {
 
 // of returns the statement for some members, of which there must be at least one.
 func (s statement) of(members []member) statement {
-	b := &bundle{members: members, oldest: members[0].timestamp}
+	b := &bundle{members: members}
 	newest, strongest := members[0].entry, members[0]
-	s.since = 0
 	for _, m := range members {
 		if m.newestFirst(newest) < 0 {
 			newest = m.entry
@@ -42,7 +40,7 @@ func (s statement) of(members []member) statement {
 				strongest = m
 			}
 		}
-		b.oldest, b.lastIndex, s.since = min(b.oldest, m.timestamp), max(b.lastIndex, m.at.Index), max(s.since, m.since)
+		b.lastIndex = max(b.lastIndex, m.at.Index)
 	}
 	b.strongest = strongest.entry
 	s.claim, s.agent, s.origin, s.bundle = newest.claim, newest.signer, newest.claim.SourceHash, b
@@ -105,32 +103,16 @@ func (s statement) only(m member) statement {
 	return s
 }
 
-// splitByAge divides statements by a test that, if it holds for one, holds for an older one of its kind too.
-func splitByAge(statements []statement, old func(*statement) bool) (older, newer []statement) {
-	for i := range statements {
-		s := &statements[i]
-		if old(s) {
-			older = append(older, *s)
-			continue
-		}
-		if s.bundle == nil {
-			newer = append(newer, *s)
-			continue
-		}
-		probe, claim, oldest := *s, *s.claim, s.bundle.oldest
-		probe.claim = &claim
-		limit := oldest + uint64(sort.Search(int(s.claim.Timestamp-oldest), func(later int) bool {
-			claim.Timestamp = oldest + uint64(later)
-			return !old(&probe)
-		}))
-		if limit == oldest {
-			newer = append(newer, *s)
-			continue
-		}
-		older = s.appendMembers(older, func(m member) bool { return m.timestamp < limit })
-		newer = s.appendMembers(newer, func(m member) bool { return m.timestamp >= limit })
+// divide adds the members of a bundle that pass a test to one list, and the others to another.
+func (s *statement) divide(passed, failed []statement, test func(member) bool) (_, _ []statement) {
+	first := test(s.bundle.members[0])
+	switch mixed := slices.ContainsFunc(s.bundle.members, func(m member) bool { return test(m) != first }); {
+	case mixed:
+		return s.appendMembers(passed, test), s.appendMembers(failed, func(m member) bool { return !test(m) })
+	case first:
+		return append(passed, *s), failed
 	}
-	return older, newer
+	return passed, append(failed, *s)
 }
 
 // withSourcesOf returns those of some statements whose source has made one of others.

@@ -300,13 +300,13 @@ func (j *judge) addOthers(out *Judgement, answer []shown, showing map[side]bool)
 	}
 }
 
-// sortOvertaken returns the statements that a shown value has overtaken. Those that only a rival
-// has overtaken stay dissent, or else one more rival could improve the verdict.
+// sortOvertaken returns the statements that a shown value or a denial has overtaken. Those that only
+// a rival has overtaken stay dissent, or else one more rival could improve the verdict.
 func (j *judge) sortOvertaken(showing map[side]bool) (replaced []statement) {
 	if len(j.in.overtaken) == 0 {
 		return nil
 	}
-	replaced, outdated := splitByAge(j.in.overtaken, j.in.overtaking(func(v assertion.ObjectValue) bool { return showing[side{v, false}] }))
+	replaced, outdated := j.in.overtake(j.in.overtaken, func(u *update) bool { return u.denies || u.ended || showing[u.side] }, j.in.contradiction())
 	outdated = slices.DeleteFunc(outdated, func(s statement) bool { return showing[side{s.value, false}] })
 	j.outdated = candidates(j.in.tally(outdated, false))
 	for i := range j.outdated {
@@ -328,7 +328,7 @@ func (j *judge) addPrevious(out *Judgement, showing map[side]bool, overtaken []s
 	}
 	current := map[assertion.ObjectValue]bool{}
 	for i, v := range slices.Concat(out.Shown, out.Rivals, out.Compatible) {
-		if i < len(out.Shown) || !v.Denied {
+		if !v.Denied || i < len(out.Shown) && (j.in.Version < RulesV4 || !j.in.changes()) {
 			current[v.Object] = true
 		}
 	}

@@ -41,7 +41,7 @@ func (in *Input) ballots() (all []ballotOfSource) {
 		anyList = anyList || len(b.values) > 1
 	}
 	for _, s := range in.overtaken { // its source has not left it out
-		if at, ok := positions[s.inRow()]; ok {
+		if at, ok := positions[s.inRow()]; ok && !s.denies {
 			all[at].values[s.value] = true
 		}
 	}
@@ -87,12 +87,6 @@ func (j *judge) contradict(a, b assertion.ObjectValue) bool {
 // answersWithout returns one statement for each answer that has neither a value nor anything
 // compatible with it. For a fact that changes, an answer from before the value came is left out.
 func (j *judge) answersWithout(value assertion.ObjectValue) (against []statement) {
-	var since [assertion.NumTiers]uint64 // when the value last came, in each class or a stronger one
-	for i := range j.in.updates {
-		for s, class := &j.in.updates[i], int(j.in.updates[i].claim.SourceClass); s.value == value && class < len(since); class++ {
-			since[class] = max(since[class], s.since)
-		}
-	}
 	for _, b := range j.ballots {
 		without := !b.values[value]
 		for other := range b.values {
@@ -104,7 +98,7 @@ func (j *judge) answersWithout(value assertion.ObjectValue) (against []statement
 			against = append(against, b.statement)
 		}
 	}
-	_, against = splitByAge(against, func(s *statement) bool { return since[s.claim.SourceClass] >= s.claim.Timestamp+day })
+	_, against = j.in.overtake(against, func(u *update) bool { return u.side == side{value, false} }, func(*update, *statement) bool { return true })
 	return against
 }
 

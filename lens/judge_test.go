@@ -211,7 +211,7 @@ func TestJudgements(t *testing.T) {
 		{"", changes, "a 14d: 100|b 7d: 120|a sure=0.9: 100", "100, disputed; against 120"},
 		{"", changes, "a 14d: 100|b 7d: 120|a 3d: 130", "130, leading; previously 120, 100"},
 		{"", changes, "a 14d: 100|b 7d: 120|c copies=0 sure=0.9: 100", "100, disputed; against 120"},
-		{"", changes, "a Regulatory 30d: 1|b 9d: 2|c Expert sure=0.1: 3", "1, disputed; against 3, 2"},
+		{"", changes, "a Regulatory 30d: 1|b 9d: 2|c Expert sure=0.4: 3", "1, disputed; against 3, 2"},
 		{"", changes, "a 9d: x + y|b: y + z", "y, z, leading; previously x"},
 		{"", changes, "a 9d: 100|b: 120|c Regulatory: not 120", "100, disputed; against 120"},
 		{"", changes, "a 1d: 100|b: 120", "120, leading; previously 100"},

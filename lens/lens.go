@@ -74,7 +74,8 @@ type Input struct {
 
 	// statements are those that count, by RulesV3. The others were replaced by their own source,
 	// overtaken by one of updates, or held in a period that has ended.
-	statements, replaced, overtaken, updates, ended []statement
+	statements, replaced, overtaken, ended []statement
+	updates                                []update
 	// ties are the standings of the values that count.
 	ties standings
 	// preferable are those of the preferred sources, if the input is from sums.

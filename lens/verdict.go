@@ -215,10 +215,10 @@ func (j *judge) sources(s shown, voices uint64) int {
 
 // overtookOthers reports whether a shown value has overtaken what another source gave.
 func (j *judge) overtookOthers(s shown) bool {
-	if len(j.in.overtaken) == 0 || s.denied {
+	if len(j.in.overtaken) == 0 {
 		return false
 	}
-	overtaken, _ := splitByAge(j.in.overtaken, j.in.overtaking(func(v assertion.ObjectValue) bool { return v == s.Object }))
+	overtaken, _ := j.in.overtake(j.in.overtaken, func(u *update) bool { return u.side == side{s.Object, s.denied} }, j.in.contradiction())
 	return len(overtaken) > 0
 }
 

@@ -8,16 +8,18 @@ import (
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
-// day is how much later, in seconds, a value must be given to overtake another.
-const day = 24 * 60 * 60
-
-// maxUpdates bounds the values of each source class, newest first, that can overtake others.
-const maxUpdates = 100
-
 // changes reports whether the newest value of the predicate holds.
 func (in *Input) changes() bool {
 	d := in.Rules.Description
 	return d != nil && !d.Removed && d.Changes && !in.Rules.many(in.Predicate)
+}
+
+// rivalSeconds is how much later a statement must be made to overtake another. Those of one second are always rivals.
+func (in *Input) rivalSeconds() int64 {
+	if in.Version < RulesV4 {
+		return 24 * 60 * 60
+	}
+	return int64(max(in.Rules.Description.RivalSeconds(), 1))
 }
 
 // latestReadings keeps the statements that agree with the latest reading of their source, whoever
@@ -45,24 +47,58 @@ func (in *Input) latestReadings(timely, current []statement) []statement {
 			last.since[value] = cmp.Or(last.before[value], s.claim.Timestamp)
 		}
 	}
-	kept := current[:0]
+	kept, turned := current[:0], in.turns(timely, meaning)
 	for _, s := range current {
 		stillGiven := s.denies || s.bundle != nil
 		if !stillGiven {
 			s.since, stillGiven = latest[s.claim.SourceHash].since[meaning(s.value)]
 		}
+		if stillGiven && s.bundle == nil && turned != nil {
+			stillGiven = turned(&s)
+		}
 		if stillGiven || in.isPreferredEdition(&s) { // which no other agent can replace
 			kept = append(kept, s)
-		} else {
+		} else if !s.denies {
 			in.replaced = append(in.replaced, s)
 		}
 	}
 	return kept
 }
 
+// turns follows how each source has gone from giving a value to denying it and back. The result dates a
+// statement by the last such turn, and reports whether it still stands. It is nil if nothing is denied.
+func (in *Input) turns(timely []statement, meaning func(assertion.ObjectValue) measure.Reading) func(*statement) bool {
+	if in.Version < RulesV4 || !slices.ContainsFunc(timely, func(s statement) bool { return s.denies }) {
+		return nil
+	}
+	type topic struct {
+		source assertion.Hash
+		value  measure.Reading
+	}
+	turns := map[topic]*statement{}
+	for i := range slices.Backward(timely) {
+		s := &timely[i]
+		if about := (topic{s.claim.SourceHash, meaning(s.value)}); turns[about] == nil || turns[about].denies != s.denies {
+			turns[about] = s
+		}
+	}
+	return func(s *statement) bool {
+		turn := turns[topic{s.claim.SourceHash, meaning(s.value)}]
+		s.since = max(s.since, turn.claim.Timestamp)
+		return turn.denies == s.denies || s.claim.Timestamp >= turn.claim.Timestamp
+	}
+}
+
 // notOvertaken returns the statements that no other has overtaken. The rest go to in.overtaken.
-// A value without any confidence, or that its denials outweigh, overtakes nothing.
+// Values and their denials end each other first. A value that the remaining denials outweigh overtakes nothing.
 func (in *Input) notOvertaken(current []statement) (kept []statement) {
+	all := func(*update) bool { return true }
+	var ended []statement
+	if in.Version >= RulesV4 && slices.ContainsFunc(current, func(s statement) bool { return s.denies }) {
+		in.updates = in.appendUpdates(nil, current, false)
+		contradicts := in.contradiction()
+		ended, current = in.overtake(current, all, func(u *update, s *statement) bool { return u.denies != s.denies && contradicts(u, s) })
+	}
 	balance := map[assertion.ObjectValue]float64{} // of support and denials
 	if denied := in.tally(current, true).Values; len(denied) > 0 {
 		for _, v := range in.tally(current, false).Values {
@@ -72,46 +108,10 @@ func (in *Input) notOvertaken(current []statement) (kept []statement) {
 			balance[v.Object] -= v.Support()
 		}
 	}
-	in.updates = slices.DeleteFunc(slices.Clone(current), func(s statement) bool {
-		return s.denies || IsUnknown(s.value) || s.claim.Confidence == 0 || rounded(balance[s.value]) < 0 || s.origin != s.claim.SourceHash // a copy only repeats
+	in.updates = slices.DeleteFunc(in.appendUpdates(in.appendUpdates(nil, ended, true), current, false), func(u update) bool {
+		return u.denies && in.Version < RulesV4 || !u.denies && !u.ended && rounded(balance[u.value]) < 0
 	})
-	slices.SortStableFunc(in.updates, func(a, b statement) int { return cmp.Compare(b.since, a.since) })
-	in.overtaken, kept = splitByAge(current, in.overtaking(func(assertion.ObjectValue) bool { return true }))
+	in.overtaken, kept = in.overtake(current, all, in.contradiction())
+	in.overtaken = append(in.overtaken, ended...)
 	return kept
-}
-
-// overtaking returns a test of whether a source of at least a statement's class began to give
-// another value a day or more later. Only the values that by accepts can overtake.
-func (in *Input) overtaking(by func(assertion.ObjectValue) bool) func(*statement) bool {
-	type update struct {
-		value assertion.ObjectValue
-		list  string
-	}
-	var byClass [assertion.NumTiers][]*statement // the newest of each update, newest first
-	var known [assertion.NumTiers]map[update]bool
-	listed := map[update]bool{}
-	for i := range in.updates {
-		s := &in.updates[i]
-		u, class := update{s.value, s.list}, s.claim.SourceClass
-		if listed[u] = true; by(s.value) && !known[class][u] && len(byClass[class]) < maxUpdates {
-			if known[class] == nil {
-				known[class] = map[update]bool{}
-			}
-			known[class][u], byClass[class] = true, append(byClass[class], s)
-		}
-	}
-	values := in.relations()
-	return func(s *statement) bool {
-		for class := assertion.SourceClass(0); class <= s.claim.SourceClass && !s.denies; class++ {
-			for _, later := range byClass[class] {
-				if later.since < s.claim.Timestamp+day {
-					break
-				}
-				if values.exclude(later.value, s.value) && (later.list == "" || !listed[update{s.value, later.list}]) {
-					return true
-				}
-			}
-		}
-		return false
-	}
 }

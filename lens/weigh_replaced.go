@@ -99,16 +99,17 @@ func (in *Input) unreplaced(timely []statement) []statement {
 				newestList[who] = s.list
 			}
 		}
+		ended := false // by a denial, where that makes it a previous value
 		if anyDenial {
 			about := stance{who, meaning(s.value)}
 			if denies, ok := newestDenies[about]; ok {
-				replaced = replaced || denies != s.denies
+				replaced, ended = replaced || denies != s.denies, denies && !s.denies && in.Version >= RulesV4 && in.changes()
 			} else {
 				newestDenies[about] = s.denies
 			}
 		}
 		switch {
-		case said[saying{who, s.value}]: // a repetition
+		case said[saying{who, s.value}] && !ended: // a repetition
 		case !replaced:
 			said[saying{who, s.value}], current = true, append(current, s)
 		case !s.denies:

@@ -5290,6 +5290,8 @@ export interface components {
         };
         /** @description Answers POST /v1/spellings. Each list has one entry per name sent, in order. */
         SpellingsResponse: {
+            /** @description For the claims whose author gives no confidence. It is 1 from command format 6 on. Before that it is absent, because nodes of version 0.3 may quarantine such claims. */
+            default_confidence?: number;
             index: number;
             predicates: components["schemas"]["Spelling"][];
             sources: components["schemas"]["Spelling"][];
@@ -6404,7 +6406,7 @@ export interface operations {
                  * @example true
                  */
                 receipt?: boolean;
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
                 as_of?: string;
                 /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
@@ -6597,7 +6599,7 @@ export interface operations {
     assertion: {
         parameters: {
             query?: {
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
                 as_of?: string;
                 /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
@@ -7346,7 +7348,7 @@ export interface operations {
                  * @example true
                  */
                 aliases?: boolean;
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
                 as_of?: string;
                 /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
@@ -7669,7 +7671,7 @@ export interface operations {
                  */
                 from: string;
                 /**
-                 * @description Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. By default now.
+                 * @description Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. With `axis=as_of`, a later day is kept. By default now.
                  * @example 2026-02-01T00:00:00Z
                  */
                 to?: string;
@@ -7856,7 +7858,7 @@ export interface operations {
     readEpoch: {
         parameters: {
             query?: {
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
                 as_of?: string;
                 /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
@@ -8134,7 +8136,7 @@ export interface operations {
                  * @example sources
                  */
                 voices?: "sources" | "agents";
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
                 as_of?: string;
                 /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
@@ -8249,7 +8251,7 @@ export interface operations {
                  * @example sources
                  */
                 voices?: "sources" | "agents";
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
                 as_of?: string;
                 /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
@@ -8755,7 +8757,7 @@ export interface operations {
                  * @example true
                  */
                 receipt?: boolean;
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
                 as_of?: string;
                 /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
@@ -9174,7 +9176,7 @@ export interface operations {
                  * @example true
                  */
                 receipt?: boolean;
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
                 as_of?: string;
                 /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
@@ -9519,7 +9521,7 @@ export interface operations {
                  * @example true
                  */
                 receipt?: boolean;
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
                 as_of?: string;
                 /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
@@ -10027,7 +10029,7 @@ export interface operations {
                  * @example sources
                  */
                 voices?: "sources" | "agents";
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
                 as_of?: string;
                 /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
@@ -10278,7 +10280,7 @@ export interface operations {
                  * @example sources
                  */
                 voices?: "sources" | "agents";
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
                 as_of?: string;
                 /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
@@ -10416,7 +10418,7 @@ export interface operations {
                  * @example 8
                  */
                 depth?: number;
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
                 as_of?: string;
                 /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
@@ -10545,7 +10547,7 @@ export interface operations {
                  * @example nausea_rate
                  */
                 predicate?: string;
-                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
+                /** @description Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today. */
                 as_of?: string;
                 /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;

@@ -896,6 +896,7 @@ class SpellingsResponse(TypedDict):
     predicates: list[Spelling]
     sources: list[Spelling]
     index: int
+    default_confidence: NotRequired[float]
 
 
 class StandingRule(TypedDict):

@@ -1,0 +1,191 @@
+package lens
+
+import (
+	"cmp"
+	"math"
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// maxUpdates bounds the updates of each source class, newest first, that can overtake statements.
+const maxUpdates = 100
+
+// dating says where the time of a statement comes from.
+type dating uint8
+
+const (
+	separate dating = iota // it belongs to no edition
+	datedRow               // it is in its source's edition, with a date or a start of its own
+	undated                // it is in its source's edition, whose date may be a mere file time
+)
+
+// datingOf is the dating of what an agent says in a claim. The edition may be nil.
+func datingOf(edition *assertion.Recorded[*assertion.ImportStep], c *assertion.Claim, agent assertion.AgentID) dating {
+	switch {
+	case !assertion.Covers(edition, c), agent != c.Keys.Voice(edition.Entry.AgentID):
+		return separate
+	case edition.Entry.KeepsDates:
+		return datedRow
+	}
+	return undated
+}
+
+// report is when and how surely something was last said, and since when its source says it.
+type report struct {
+	at, since int64
+	sure      float64
+	dating    dating
+}
+
+// reportOn returns the report of a statement, or of a member of a bundle.
+func (in *Input) reportOn(e *entry, since uint64) report {
+	r := report{at: int64(e.timestamp), since: int64(since)}
+	if in.Version < RulesV4 {
+		return r
+	}
+	if e.dating == undated && e.from != math.MinInt64 {
+		return report{e.from, e.from, e.confidence, datedRow}
+	}
+	return report{max(r.at, e.from), max(r.since, e.from), e.confidence, e.dating} // what was announced is new when it begins
+}
+
+func (in *Input) reportOf(s *statement) report {
+	e := entryOf(s.claim)
+	e.dating = datingOf(in.Rules.Editions[s.claim.SourceHash], s.claim, s.agent)
+	return in.reportOn(&e, s.since)
+}
+
+// outdates reports whether r may overtake a report that is old enough. A guess does not, an undated
+// edition states its rows for as long as it is current, and its date decides nothing about another edition.
+func (r *report) outdates(earlier *report) bool {
+	return 2*r.sure >= earlier.sure && earlier.dating != undated && (r.dating != undated || earlier.dating == separate)
+}
+
+// update is a value or a denial that can overtake older statements.
+type update struct {
+	news
+	report
+	// ended says that it was itself ended by a denial, which brings no earlier value back.
+	ended bool
+}
+
+type news struct {
+	side
+	list  string
+	class assertion.SourceClass
+}
+
+func newestUpdateFirst(a, b update) int {
+	return cmp.Or(cmp.Compare(b.since, a.since), cmp.Compare(b.sure, a.sure))
+}
+
+// appendUpdates adds the updates among some statements. Of a bundle, it leaves out the members that are
+// neither newer nor surer than the last one that it took.
+func (in *Input) appendUpdates(updates []update, statements []statement, ended bool) []update {
+	for i := range statements {
+		s := &statements[i]
+		if IsUnknown(s.value) || s.claim.Confidence == 0 || s.origin != s.claim.SourceHash { // a copy only repeats
+			continue
+		}
+		u := update{news: news{side{s.value, s.denies}, s.list, s.claim.SourceClass}, ended: ended}
+		if s.bundle == nil {
+			u.report = in.reportOf(s)
+			updates = append(updates, u)
+			continue
+		}
+		last := -1
+		for _, m := range s.bundle.members {
+			u.report = in.reportOn(m.entry, m.since)
+			if last < 0 || u.since > updates[last].since || u.sure > updates[last].sure || u.dating != updates[last].dating {
+				last, updates = len(updates), append(updates, u)
+			}
+		}
+	}
+	slices.SortStableFunc(updates, newestUpdateFirst)
+	return updates
+}
+
+// latestUpdates returns the updates that by accepts, without those that say the same as a newer and surer one.
+func (in *Input) latestUpdates(by func(*update) bool) (latest []*update) {
+	type key struct {
+		news
+		undated bool
+	}
+	surest := map[key]float64{}
+	var count [assertion.NumTiers]int
+	for i := range in.updates {
+		u := &in.updates[i]
+		if count[u.class] == maxUpdates || !by(u) {
+			continue
+		}
+		k := key{u.news, u.dating == undated}
+		if sure, known := surest[k]; !known || u.sure > sure {
+			surest[k], latest = u.sure, append(latest, u)
+			count[u.class]++
+		}
+	}
+	return latest
+}
+
+// overtake divides statements into those that an update of at least their class has overtaken, and the
+// others. Only the updates that by accepts count, and only against the statements that ends names.
+func (in *Input) overtake(statements []statement, by func(*update) bool, ends func(*update, *statement) bool) (older, kept []statement) {
+	if len(in.updates) == 0 {
+		return nil, statements
+	}
+	updates, wait := in.latestUpdates(by), in.rivalSeconds()
+	tested, ending := make([]bool, len(updates)), make([]bool, len(updates))
+	overtaken := func(s *statement, r report) bool {
+		for i, u := range updates {
+			if u.since < r.at+wait {
+				break
+			}
+			if u.class > s.claim.SourceClass || !u.outdates(&r) {
+				continue
+			}
+			if !tested[i] {
+				tested[i], ending[i] = true, ends(u, s)
+			}
+			if ending[i] {
+				return true
+			}
+		}
+		return false
+	}
+	for i := range statements {
+		clear(tested)
+		switch s := &statements[i]; {
+		case s.bundle != nil:
+			older, kept = s.divide(older, kept, func(m member) bool { return overtaken(s, in.reportOn(m.entry, m.since)) })
+		case overtaken(s, in.reportOf(s)):
+			older = append(older, *s)
+		default:
+			kept = append(kept, *s)
+		}
+	}
+	return older, kept
+}
+
+// contradiction returns a test of whether an update and a statement cannot both hold.
+func (in *Input) contradiction() func(*update, *statement) bool {
+	type item struct {
+		value assertion.ObjectValue
+		list  string
+	}
+	values, listed := in.relations(), map[item]bool{}
+	for i := range in.updates {
+		if u := &in.updates[i]; u.list != "" && !u.denies {
+			listed[item{u.value, u.list}] = true
+		}
+	}
+	return func(u *update, s *statement) bool {
+		switch {
+		case u.denies:
+			return !s.denies && (u.value == s.value || values.contains(u.value, s.value))
+		case s.denies:
+			return in.Version >= RulesV4 && (u.value == s.value || values.contains(s.value, u.value))
+		}
+		return values.exclude(u.value, s.value) && !listed[item{s.value, u.list}]
+	}
+}
