@@ -163,9 +163,17 @@ func (q *queryString) end(name string) (at *uint64, present bool) {
 }
 
 // asOf reads as_of, nil if it is not given.
-func (q *queryString) asOf() *uint64 {
-	at, _ := q.end("as_of")
-	return at
+func (q *queryString) asOf() *uint64 { return q.answerTime("as_of") }
+
+// answerTime is end for the time of an answer, which may be a day in the future.
+func (q *queryString) answerTime(name string) *uint64 {
+	if !q.Has(name) {
+		return nil
+	}
+	if day, ok := unixtime.ParseDay(q.Get(name), q.now); ok {
+		return new(day.AsOf())
+	}
+	return q.instant(name)
 }
 
 // start reads the time at which a period begins, which must be given. A date means the start of that day.

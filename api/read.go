@@ -141,10 +141,11 @@ func consistencyParams() []paramDoc {
 // decayTime is the time that confidences decay to: as_of, else known_at, else
 // now.
 func (q *queryString) decayTime(now uint64) uint64 {
-	for _, name := range []string{"as_of", "known_at"} {
-		if at, _ := q.end(name); at != nil {
-			return *at
-		}
+	if at := q.asOf(); at != nil {
+		return *at
+	}
+	if at, _ := q.end("known_at"); at != nil {
+		return *at
 	}
 	return now
 }
@@ -156,7 +157,8 @@ const endForms = "Unix seconds, RFC 3339, or a date, which means the end of that
 func pastParams() []paramDoc {
 	return []paramDoc{
 		{in: inQuery, name: "as_of", schema: `{"type":"string"}`,
-			description: "Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. " + endForms},
+			description: "Only what was claimed, voted, corrected and settled by then, with confidences decayed to then. " +
+				"A time in the future applies the periods of validity of that time. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present for today."},
 		{in: inQuery, name: "known_at", schema: `{"type":"string"}`,
 			description: "The state as it was committed by then. For a time that has passed, the answer never changes. " + endForms},
 	}

@@ -63,7 +63,7 @@ func diffRoute() route {
 			{in: inQuery, name: "subject", schema: nameSchema, example: "Semaglutide", description: "Exact, or a prefix with `*`; by default all."},
 			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "One predicate; by default all."},
 			{in: inQuery, name: "from", schema: `{"type":"string"}`, required: true, example: "2026-01-01T00:00:00Z", description: "Unix seconds, RFC 3339, or a date, which means the start of that day in UTC."},
-			{in: inQuery, name: "to", schema: `{"type":"string"}`, example: "2026-02-01T00:00:00Z", description: endForms + " By default now."},
+			{in: inQuery, name: "to", schema: `{"type":"string"}`, example: "2026-02-01T00:00:00Z", description: endForms + " With `axis=as_of`, a later day is kept. By default now."},
 			{in: inQuery, name: "axis", schema: `{"type":"string","enum":["known_at","as_of"],"default":"known_at"}`, example: "known_at",
 				description: "known_at compares what was known, as_of what was claimed by then, as known now."},
 			{in: inQuery, name: "changed", schema: `{"type":"boolean","default":false}`, example: "true",
@@ -84,6 +84,12 @@ func parseDiff(q *queryString, now uint64) changes.DiffRequest {
 	d.To, d.ToPresent = max(now, d.From), true
 	if to, present := q.end("to"); to != nil && !present {
 		d.To, d.ToPresent = *to, false
+	}
+	if q.Get("axis") == changes.AxisAsOf {
+		if to := q.answerTime("to"); to != nil {
+			d.To = *to
+		}
+		d.Ahead = d.To > now
 	}
 	if d.From > d.To {
 		q.refuse(fault.Invalid("from", "later than to", "exchange them"))

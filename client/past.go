@@ -8,11 +8,11 @@ import (
 )
 
 // SetPast sets AsOf and KnownAt from times as people write them: a date, an age such as 10d,
-// RFC 3339 or unix seconds. A date means the end of that day in UTC, or now if that is sooner.
-// An empty text changes nothing.
+// RFC 3339 or unix seconds. A date means the end of that day in UTC, and today's means now. A later date
+// is kept for AsOf, and means now for KnownAt. An empty text changes nothing.
 func (q *Query) SetPast(asOf, knownAt string, now time.Time) error {
 	if asOf != "" {
-		at, _, err := unixtime.ParseEnd(asOf, now)
+		at, err := unixtime.ParseAsOf(asOf, now)
 		if err != nil {
 			return fmt.Errorf("as_of: %w", err)
 		}

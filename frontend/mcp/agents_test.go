@@ -76,6 +76,8 @@ func testTimes(t *testing.T, c *client.Client) {
 	agent.Call(`state {"claims":[{` + claim + `"Orla","valid_from":1931,"valid_until":"1984-06"},{` + claim + `"Piet","valid_from":"1984-06"}]}`)
 	agent.Call(`ask {`+question+`}`, "keeper = Piet (single_source", "previously Orla", "valid_from 1931")
 	agent.Call(`ask {`+question+`,"as_of":"1975-01-01"}`, "keeper = Orla (single_source", "Orla (valid_from 1931")
+	agent.Call(`state {` + claim + `"Runa","valid_from":"2099-03"}`)
+	agent.Call(`ask {`+question+`,"as_of":"2099-07-01"}`, "keeper = Runa (single_source")
 	agent.Call(`ask {`+question+`,"known_at":"1975-01-01"}`, "nothing (none)")
 	agent.Refused(`ask {`+question+`,"as_of":"1920-01-01"}`, "before 1970")
 	agent.Refused(`ask {`+question+`,"as_of":"1990"}`, "give a date")

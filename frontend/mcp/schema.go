@@ -37,7 +37,7 @@ var (
 	prefixParam    = param{name: "subject", description: "Name or prefix, e.g. Asp*"}
 	budgetParam    = param{name: "max_tokens", kind: integerKind, description: "Default 400, e.g. 1500"}
 	agentParam     = param{name: "agent", description: "Signer's name or id, e.g. me"}
-	asOfParam      = param{name: "as_of", description: "What held then, e.g. 2026-01-31"}
+	asOfParam      = param{name: "as_of", description: "What holds then, e.g. 2026-01-31"}
 	knownAtParam   = param{name: "known_at", description: "Only what was stored by then, e.g. 2026-01-31"}
 )
 

@@ -20,6 +20,24 @@ func ParseDay(text string, now time.Time) (d Day, ok bool) {
 	return Day{Start: uint64(start.Unix()), End: uint64(min(end, present)), Open: end >= present}, true
 }
 
+// AsOf is the time for which a question about the day is answered. It is End, except that a day that
+// has not begun keeps its last second, so that the periods of that day apply.
+func (d Day) AsOf() uint64 {
+	if d.Start > d.End {
+		return d.Start + 24*60*60 - 1
+	}
+	return d.End
+}
+
+// ParseAsOf is ParseEnd for the time of an answer, which may lie in the future.
+func ParseAsOf(text string, now time.Time) (uint64, error) {
+	if day, ok := ParseDay(text, now); ok {
+		return day.AsOf(), nil
+	}
+	seconds, _, err := ParseEnd(text, now)
+	return seconds, err
+}
+
 // ParseEnd reads the time up to which something counts, in the forms of ParseMoment. A date, today
 // and yesterday mean the End of that Day. Present says that the text names no time that is over.
 func ParseEnd(text string, now time.Time) (seconds uint64, present bool, err error) {

@@ -32,3 +32,18 @@ func TestParseEnd(t *testing.T) {
 		t.Errorf("a day that does not exist was read as %d", got)
 	}
 }
+
+func TestOnlyTheTimeOfAnAnswerKeepsAFutureDay(t *testing.T) {
+	now := time.Date(2026, 3, 10, 0, 0, 0, 0, time.UTC)
+	for text, want := range map[string]string{
+		"2026-03-09": "2026-03-09T23:59:59Z",
+		"2026-03-10": "2026-03-10T00:00:00Z",
+		"today":      "2026-03-10T00:00:00Z",
+		"2026-03-11": "2026-03-11T23:59:59Z",
+	} {
+		seconds, err := ParseAsOf(text, now)
+		if got := time.Unix(int64(seconds), 0).UTC().Format(time.RFC3339); err != nil || got != want {
+			t.Errorf("%q is %s (%v), want %s", text, got, err, want)
+		}
+	}
+}

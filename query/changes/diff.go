@@ -39,9 +39,11 @@ type DiffRequest struct {
 	From, To uint64
 	// ToPresent says that To is the current second, which the read then need not wait out.
 	ToPresent bool
-	Axis      string
-	Limit     int
-	Cursor    DiffCursor
+	// Ahead says that To lies in the future, which AxisAsOf allows. Periods then begin and end without any write.
+	Ahead  bool
+	Axis   string
+	Limit  int
+	Cursor DiffCursor
 	// OnlyChanged leaves out the questions whose answer is the same, whatever claims came and went.
 	OnlyChanged bool
 	// Patience is how long a page may take to fill before it ends early; 0 is no limit.

@@ -148,7 +148,8 @@ func (t *stretch) byTimestamp(cursor string) (next string, err error) {
 	return next, err
 }
 
-// datedClaims reads the claims and transitions that are dated in between.
+// datedClaims reads the claims and transitions that are dated in between. For a look ahead it goes on
+// through the earlier ones, in search of periods that begin or end in between.
 func (t *stretch) datedClaims(cursor string) (string, error) {
 	f := t.diff.Filter
 	f.Subject, f.SubjectPrefix, f.AsOf = "", false, &t.diff.To // with a prefix they would come by name
@@ -162,10 +163,13 @@ func (t *stretch) datedClaims(cursor string) (string, error) {
 			return "", err
 		}
 		for _, c := range claims {
-			if c.Timestamp <= t.diff.From {
+			dated := c.Timestamp > t.diff.From
+			if !dated && !t.diff.Ahead {
 				return "", nil
 			}
-			t.add(c.Subject, c.Predicate)
+			if dated || t.diff.crosses(c.Qualifiers()) {
+				t.add(c.Subject, c.Predicate)
+			}
 		}
 		if cursor = next; cursor == "" {
 			break
@@ -212,4 +216,9 @@ func (t *stretch) feed(start string, since uint64, aspects effects.Aspect) (stri
 			at, t.Unread = e.Commit.Position, ""
 		}
 	}
+}
+
+// crosses reports whether a period holds at only one of the two times, or has ended between them.
+func (d *DiffRequest) crosses(q assertion.Qualifiers) bool {
+	return q.HoldsAt(d.From) != q.HoldsAt(d.To) || q.Until != nil && *q.Until > int64(d.From) && *q.Until <= int64(d.To)
 }

@@ -39,6 +39,9 @@ func DiffCommand(a *shell.App) *cobra.Command {
 				begin = day.Start
 			}
 			end, present, err := unixtime.ParseEnd(cmp.Or(to, "now"), time.Now())
+			if asOf {
+				end, err = unixtime.ParseAsOf(cmp.Or(to, "now"), time.Now())
+			}
 			if err != nil {
 				return shell.Usage(fmt.Errorf("--to: %w", err))
 			}

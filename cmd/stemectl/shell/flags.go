@@ -50,7 +50,7 @@ type SelectFlags struct {
 
 // Past adds the flags that choose a past state.
 func (f *SelectFlags) Past(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.asOf, "as-of", "", "only claims with a timestamp up to this time, aged as of then: "+endTimes)
+	cmd.Flags().StringVar(&f.asOf, "as-of", "", "answer for this time, past or future, from the claims that were made by then or hold then: "+endTimes)
 	cmd.Flags().StringVar(&f.knownAt, "known-at", "", "only what was committed by this time, in the same forms as --as-of")
 }
 

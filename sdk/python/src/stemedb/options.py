@@ -63,7 +63,7 @@ class Filters(Provenance, total=False):
 class Read(Filters, Page, total=False):
     """The parameters of questions. A node refuses those that a route does not take."""
 
-    as_of: Time | date  # a date means the end of that day in UTC, or now if that is sooner
+    as_of: Time | date  # a date means the end of that day in UTC, and may lie in the future
     known_at: Time
     explain: bool
     receipt: bool
