@@ -162,9 +162,8 @@ func (n *NamedAgents) inherit(before map[assertion.AgentID]assertion.AgentID) {
 
 // NameAgent gives the agent of a signing key a name, in place of its earlier one.
 func (c *Client) NameAgent(ctx context.Context, key ed25519.PrivateKey, name string) error {
-	const confidence = 0.8 // the content defence quarantines more from a new agent
 	subject := AgentSubjectPrefix + assertion.AgentOf(key).String()
-	claim, err := NewClaim(subject, AgentNamePredicate, assertion.Text(name)).Source(subject, assertion.Anecdotal).Confidence(confidence).Sign(key)
+	claim, err := NewClaim(subject, AgentNamePredicate, assertion.Text(name)).Source(subject, assertion.Anecdotal).Confidence(v1.CautiousConfidence).Sign(key)
 	if err == nil {
 		_, err = c.Assert(ctx, claim)
 	}

@@ -36,6 +36,7 @@ type Client struct {
 	origins   origins
 
 	namesRefused atomic.Bool // a node did not know the field source in a batch
+	sure         atomic.Bool // the cluster's default confidence is 1, which is final
 }
 
 // Option changes a client's behaviour.

@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -46,7 +47,7 @@ func (c *Client) AdoptSpellings(ctx context.Context, how Spelling, names ...*Nam
 			continue
 		}
 		got, err := c.Spellings(ctx, req)
-		if refusal, ok := errors.AsType[*Error](err); ok && (refusal.Status == http.StatusNotFound || refusal.Status == http.StatusMethodNotAllowed) {
+		if lacksSpellings(err) {
 			return notes, nil
 		} else if err != nil {
 			return notes, fmt.Errorf("look up the spellings in use: %w", err)
@@ -66,6 +67,28 @@ func (c *Client) AdoptSpellings(ctx context.Context, how Spelling, names ...*Nam
 		}
 	}
 	return notes, nil
+}
+
+func lacksSpellings(err error) bool {
+	refusal, ok := errors.AsType[*Error](err)
+	return ok && (refusal.Status == http.StatusNotFound || refusal.Status == http.StatusMethodNotAllowed)
+}
+
+// DefaultConfidence is the confidence for a claim whose author gives none. It is 1, or
+// v1.CautiousConfidence while the cluster may have nodes that quarantine such claims.
+func (c *Client) DefaultConfidence(ctx context.Context) (float64, error) {
+	if c.sure.Load() {
+		return 1, nil
+	}
+	got, err := c.Spellings(ctx, v1.SpellingsRequest{})
+	switch {
+	case lacksSpellings(err):
+		return v1.CautiousConfidence, nil
+	case err != nil:
+		return 0, fmt.Errorf("ask for the default confidence: %w", err)
+	}
+	c.sure.Store(got.DefaultConfidence == 1)
+	return cmp.Or(got.DefaultConfidence, v1.CautiousConfidence), nil
 }
 
 func (n *Names) fields() [3]*string { return [3]*string{&n.Subject, &n.Predicate, &n.Source} }

@@ -34,7 +34,14 @@ type SpellingsResponse struct {
 	Predicates []Spelling `json:"predicates"`
 	Sources    []Spelling `json:"sources"`
 	Index      uint64     `json:"index"`
+	// DefaultConfidence is for the claims whose author gives no confidence. It is 1 from command format 6
+	// on. Before that it is absent, because nodes of version 0.3 may quarantine such claims.
+	DefaultConfidence float64 `json:"default_confidence,omitempty" constraint:"minimum=0,maximum=1"`
 }
+
+// CautiousConfidence is the default of agents' tools and the console while the cluster names no
+// DefaultConfidence. Version 0.3 accepts it from every agent.
+const CautiousConfidence = 0.8
 
 // Spelling says how to write one name.
 type Spelling struct {

@@ -185,7 +185,6 @@ func (f *importForm) adopt(ctx context.Context, t *table.Table, stored func(stri
 		f.restoreQuotes(column)
 	}
 	f.Set("source_class", cmp.Or(f.Get("source_class"), "Anecdotal"))
-	f.Set("confidence", cmp.Or(f.Get("confidence"), "0.8"))
 	return nil
 }
 
@@ -217,7 +216,7 @@ func (f *importForm) mapping(file table.Options) (importer.Mapping, error) {
 			f.Columns = append(f.Columns, name)
 		}
 	}
-	confidence, err := strconv.ParseFloat(strings.Replace(f.Get("confidence"), ",", ".", 1), 64)
+	confidence, err := strconv.ParseFloat(strings.Replace(cmp.Or(f.Get("confidence"), "1"), ",", ".", 1), 64)
 	if err != nil {
 		return importer.Mapping{}, errors.New("the confidence must be a number from 0 to 1")
 	}
@@ -225,7 +224,7 @@ func (f *importForm) mapping(file table.Options) (importer.Mapping, error) {
 		SubjectColumn: f.Get("subject_column"), PredicateColumn: f.Get("predicate_column"),
 		SourceColumn: f.Get("source_column"), Source: cmp.Or(table.CleanName(f.Get("source")), "(not named yet)"),
 		SourceClassColumn: f.Get("source_class_column"), SourceClass: f.Get("source_class"),
-		ConfidenceColumn: f.Get("confidence_column"), Confidence: confidence,
+		ConfidenceColumn: f.Get("confidence_column"), Confidence: confidence, DefaultConfidence: f.Get("confidence") == "",
 		TimestampColumn: f.Get("timestamp_column"), Timestamp: f.Get("timestamp"),
 		ValidFromColumn: f.Get("valid_from_column"), ValidUntilColumn: f.Get("valid_until_column"),
 		DateFormat: table.DateFormat(f.Get("date_format")), Timezone: f.Get("timezone"), RowsAsList: f.Get("rows_as_list") != "",

@@ -142,6 +142,9 @@ func (v *visit) planImport(file *table.File, name string, form *importForm) (*im
 		return nil, err
 	}
 	mapping, err := form.mapping(options)
+	if err == nil && mapping.DefaultConfidence {
+		mapping.Confidence, err = v.api.DefaultConfidence(v.ctx)
+	}
 	if err != nil {
 		return nil, err
 	}

@@ -54,6 +54,12 @@ func (q question) watch(index uint64) string {
 		"after", strconv.FormatUint(index, 10))
 }
 
-func statePage(*visit) (*page, error) { return &page{Template: "state", Title: "State a claim"}, nil }
+func statePage(v *visit) (p *page, err error) {
+	p = &page{Template: "state", Title: "State a claim"}
+	if v.Writer() {
+		p.Data, err = v.api.DefaultConfidence(v.ctx)
+	}
+	return p, err
+}
 
 func keyPage(*visit) (*page, error) { return &page{Template: "key", Title: "Your keys"}, nil }

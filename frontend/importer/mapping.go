@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"os"
 	"path/filepath"
 	"slices"
@@ -37,6 +38,8 @@ type Mapping struct {
 	// ConfidenceColumn or Confidence, 0 to 1.
 	ConfidenceColumn string  `yaml:"confidence_column,omitempty"`
 	Confidence       float64 `yaml:"confidence"`
+	// DefaultConfidence says that nobody chose Confidence, so that a source which was imported before keeps its own.
+	DefaultConfidence bool `yaml:"-" json:"-"`
 	// TimestampColumn or Timestamp: a date, with or without a time of day.
 	TimestampColumn string `yaml:"timestamp_column,omitempty"`
 	Timestamp       string `yaml:"timestamp,omitempty"`
@@ -105,7 +108,7 @@ var (
 
 // LoadMapping reads a mapping from a YAML file. Unknown keys are errors.
 func LoadMapping(ctx context.Context, path string) (Mapping, error) {
-	m := Mapping{Confidence: 1}
+	var m Mapping
 	f, err := os.Open(path)
 	if err != nil {
 		return m, fmt.Errorf("read the mapping: %w", err)
@@ -113,13 +116,24 @@ func LoadMapping(ctx context.Context, path string) (Mapping, error) {
 	defer f.Close()
 	d := yaml.NewDecoder(f)
 	d.KnownFields(true)
-	if err = d.Decode(&m); err == nil {
+	if m, err = DecodeMapping(d.Decode); err == nil {
 		err = m.ReadLookupFiles(ctx, filepath.Dir(path))
 	}
 	if err != nil {
 		return m, fmt.Errorf("%s: %w", path, err)
 	}
 	return m, nil
+}
+
+// DecodeMapping reads a mapping with a YAML decoder, and fills in the default confidence.
+func DecodeMapping(decode func(any) error) (Mapping, error) {
+	const unset = -math.MaxFloat64
+	m := Mapping{Confidence: unset}
+	err := decode(&m)
+	if m.Confidence == unset {
+		m.Confidence, m.DefaultConfidence = 1, true
+	}
+	return m, err
 }
 
 func (m *Mapping) validate() error {

@@ -233,6 +233,8 @@ type run struct {
 	repeats bool
 	// deferred says that steps may be stored after the run has ended.
 	deferred bool
+	// confidences are those of the sources so far. It is nil if the mapping chooses the confidence.
+	confidences map[string]float64
 }
 
 func (r *run) read(ctx context.Context, plan *Plan) error {
@@ -245,7 +247,7 @@ func (r *run) read(ctx context.Context, plan *Plan) error {
 	flush := func() error {
 		full := b
 		full.through, b = position.mark(), newBatch()
-		return r.start(ctx, full)
+		return r.start(ctx, plan, full)
 	}
 	err := plan.Each(ctx, func(row MappedRow) error {
 		if b.endsBefore(&row, r.options.BatchSize) {
@@ -275,8 +277,8 @@ func (r *run) read(ctx context.Context, plan *Plan) error {
 }
 
 // start signs and sends a batch as soon as the window has space.
-func (r *run) start(ctx context.Context, b *batch) error {
-	if err := r.adoptSpellings(ctx, b); err != nil {
+func (r *run) start(ctx context.Context, plan *Plan, b *batch) error {
+	if err := r.adopt(ctx, plan, b); err != nil {
 		return err
 	}
 	keys, err := r.keys.signersFor(ctx, b.sources())

@@ -56,7 +56,7 @@ func (b *batch) respells(other *batch) bool {
 func (r *run) eachAdopted(ctx context.Context, plan *Plan, visit func(*MappedRow)) error {
 	b := newBatch()
 	flush := func() error {
-		if err := r.adoptSpellings(ctx, b); err != nil {
+		if err := r.adopt(ctx, plan, b); err != nil {
 			return err
 		}
 		for i := range b.rows {

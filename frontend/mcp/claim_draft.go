@@ -15,9 +15,6 @@ import (
 	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
-// defaultConfidence is the highest that the content defence accepts from any agent.
-const defaultConfidence = 0.8
-
 // claimParams are the arguments that make up a claim.
 func claimParams(valueAs kind) []param {
 	value := valueParam
@@ -25,7 +22,7 @@ func claimParams(valueAs kind) []param {
 	return []param{
 		subjectParam, predicateParam, value, sourceParam,
 		{name: "source_class", description: "Strongest first, e.g. Regulatory, Clinical, Observational, Expert, Community, Anecdotal (default)"},
-		{name: "confidence", kind: numberKind, description: "0 to 1, e.g. 0.8"},
+		{name: "confidence", kind: numberKind, description: "0 to 1, e.g. 0.5"},
 		{name: "type", description: "Force, e.g. Text, Number, Boolean, Reference"},
 		{name: "time", description: "Observed, e.g. 2026-01-31"},
 		{name: assertion.MetaValidFrom, description: "Holds from, e.g. 1998"},
@@ -156,8 +153,12 @@ func (c *call) newDraft(ctx context.Context, args arguments, text string) (d dra
 	if err != nil {
 		return d, err
 	}
+	confidence, err := c.Client.DefaultConfidence(ctx)
+	if err != nil {
+		return d, err
+	}
 	builder := client.NewClaim(args.text("subject"), args.text("predicate"), value).
-		Source(args.text("source"), class).Confidence(argument(args, "confidence", defaultConfidence)).
+		Source(args.text("source"), class).Confidence(argument(args, "confidence", confidence)).
 		DerivedFrom(premises...)
 	if err := addPeriod(metadata, args); err != nil {
 		return d, err

@@ -68,7 +68,7 @@ func DefaultConfig() Config {
 		HighConfidenceRule: true,
 		StrangerTrust:      0.5,
 		StrangerConfidence: 0.8,
-		StrangerAction:     Quarantine,
+		StrangerAction:     Flag,
 		InjectionRule:      true,
 		Patterns:           DefaultPatterns(),
 	}

@@ -90,14 +90,15 @@ func (d *Defense) Inspect(a *assertion.Assertion, s Subject, now uint64) Verdict
 }
 
 // severestAction returns the most severe action asked for. Text that instructs the
-// reader asks for a flag alone, and for quarantine together with any other reason.
+// reader asks for a flag alone, and for quarantine together with any other reason
+// but overconfidence, because a confidence of 1 is every tool's default.
 func severestAction(reasons []Reason) Action {
 	action, injected, other := Pass, false, false
 	for _, r := range reasons {
 		action = max(action, r.Action)
 		if r.Code == CodePromptInjection {
 			injected = true
-		} else {
+		} else if r.Code != CodeOverconfident {
 			other = true
 		}
 	}

@@ -25,7 +25,7 @@
 //     script is judged by the habits of another.
 //
 // Text that instructs the reading agent is flagged, not hidden, because a claim
-// about such text quotes it; together with any other reason it is quarantined.
+// about such text quotes it; together with any reason but overconfidence it is quarantined.
 // The passage of a text is not judged for its quality or for repeating others,
 // and is quarantined if it instructs the reader beyond what is usual in a chat.
 //

@@ -118,8 +118,8 @@ func (x *extraction) draftItem(item prose.Item, quoted []int) error {
 	} else { // what one text says holds together; only an update withdraws some of it
 		metadata[assertion.MetaList] = assertion.TextID(passage.SourceHash)
 	}
-	claim := assertion.Assertion{Subject: item.Subject, Predicate: item.Predicate, Confidence: textConfidence, SourceHash: passage.SourceHash,
-		SourceClass: passage.SourceClass, Timestamp: passage.Timestamp, Signatures: []assertion.Signature{}}
+	claim := assertion.Assertion{Subject: item.Subject, Predicate: item.Predicate, SourceHash: passage.SourceHash,
+		Confidence: min(passage.Confidence, defaultConfidence(x.Reader)), SourceClass: passage.SourceClass, Timestamp: passage.Timestamp, Signatures: []assertion.Signature{}}
 	for _, place := range quoted {
 		claim.DerivedFrom = append(claim.DerivedFrom, x.passages[place].Hash)
 	}

@@ -19,8 +19,6 @@ import (
 )
 
 const (
-	// textConfidence is the highest that the content defence accepts from any agent.
-	textConfidence = 0.8
 	// partBytes and partPassages bound what a model reads in one call, so that small models can follow.
 	partBytes, partPassages = 6000, 50
 )
@@ -31,7 +29,7 @@ func PrepareText(r query.Reader, req v1.TextRequest) (*v1.TextResponse, error) {
 	if err != nil {
 		return nil, err
 	}
-	model := assertion.Assertion{Predicate: assertion.PassagePredicate, Confidence: textConfidence, SourceClass: assertion.Anecdotal,
+	model := assertion.Assertion{Predicate: assertion.PassagePredicate, Confidence: defaultConfidence(r), SourceClass: assertion.Anecdotal,
 		Signatures: []assertion.Signature{}}
 	blake3.DeriveKey("stemedb text v1", norm.NFC.Bytes(identity), model.SourceHash[:])
 	if req.SourceClass != nil {
@@ -55,7 +53,7 @@ func PrepareText(r query.Reader, req v1.TextRequest) (*v1.TextResponse, error) {
 			}
 			claim := model
 			claim.Subject, claim.Object = assertion.PassageSubject(r.Scope, model.SourceHash, len(out.Passages)+1), assertion.Text(text)
-			if claim.Timestamp, err = saidAt(r, message, claim.Subject, req.AgentID); err != nil {
+			if err := stamp(r, &claim, message, req.AgentID); err != nil {
 				return nil, err
 			}
 			if err := complete(r, &claim, metadata); err != nil {
@@ -83,20 +81,24 @@ func textMetadata(name string, source assertion.Hash, agent assertion.AgentID) m
 	return map[string]any{"source": name, "agent": agent.Short(), assertion.MetaText: assertion.TextID(source)}
 }
 
-// saidAt is the timestamp of a passage. One that the agent has stored already keeps its time, so that
-// sending a text again changes nothing.
-func saidAt(r query.Reader, message v1.TextMessage, subject string, agent assertion.AgentID) (uint64, error) {
-	if message.Timestamp != nil {
-		return *message.Timestamp, nil
-	}
-	at := r.At
-	_, err := r.Walk(assertion.Filter{Subject: subject, Predicate: assertion.PassagePredicate, Quarantined: true}, query.ShortScan, func(c *assertion.Claim) bool {
+func defaultConfidence(r query.Reader) float64 {
+	return cmp.Or(r.DefaultConfidence(), v1.CautiousConfidence)
+}
+
+// stamp dates a passage. One that the agent has stored already keeps its time and its confidence, so
+// that sending a text again changes nothing.
+func stamp(r query.Reader, passage *assertion.Assertion, message v1.TextMessage, agent assertion.AgentID) error {
+	passage.Timestamp = r.At
+	_, err := r.Walk(assertion.Filter{Subject: passage.Subject, Predicate: assertion.PassagePredicate, Quarantined: true}, query.ShortScan, func(c *assertion.Claim) bool {
 		if c.Owner(agent) {
-			at = c.Timestamp
+			passage.Timestamp, passage.Confidence = c.Timestamp, c.Confidence
 		}
 		return !c.Owner(agent)
 	})
-	return at, err
+	if message.Timestamp != nil {
+		passage.Timestamp = *message.Timestamp
+	}
+	return err
 }
 
 // complete gives a claim its metadata and checks it. If that very claim was withdrawn or erased,

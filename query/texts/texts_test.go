@@ -2,6 +2,7 @@ package texts_test
 
 import (
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -209,5 +210,21 @@ func TestForgettingSaysWhatGoesAndWhatStays(t *testing.T) {
 		if got := fmt.Sprint(goes, stays, namesText); got != c.want {
 			t.Errorf("%+v in %q: %s, want %s", c.req, c.scope, got, c.want)
 		}
+	}
+}
+
+func TestOnlyNewTextsGetTheConfidenceOfFormat6(t *testing.T) {
+	f := querytest.Empty(t)
+	before := store(f, "I live in Ghent.").Passages[0]
+	batch, err := f.Store.DB.NewBatch()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(batch.RaiseFormat(6), batch.Commit(), batch.Close()); err != nil {
+		t.Fatal(err)
+	}
+	again, fresh := store(f, "I live in Ghent.").Passages[0], store(f, "I have a cat.").Passages[0]
+	if before.Confidence != 0.8 || again.ContentHash() != before.ContentHash() || fresh.Confidence != 1 {
+		t.Errorf("the confidence is %v at first, %v for the same text, and %v for a new one", before.Confidence, again.Confidence, fresh.Confidence)
 	}
 }

@@ -98,7 +98,8 @@ func importMemory(a *shell.App, cmd *cobra.Command, claims []*assertion.Assertio
 }
 
 // notYetStated leaves out what an earlier import has stored, even if it was retracted since.
-// Claims are dated by the file, so all their hashes change when it grows.
+// Claims are dated by the file, so all their hashes change when it grows. New claims get the confidence
+// of the earlier ones, or else the default.
 func notYetStated(
 	ctx context.Context, c *client.Client, claims []*assertion.Assertion, agent assertion.AgentID, source assertion.Hash,
 ) (fresh []*assertion.Assertion, err error) {
@@ -106,17 +107,21 @@ func notYetStated(
 		subject, predicate string
 		value              assertion.ObjectValue
 	}
+	confidence, err := c.DefaultConfidence(ctx)
+	if err != nil {
+		return nil, err
+	}
 	stated := map[fact]bool{}
 	earlier := client.Query{Agent: &agent, Source: &source, IncludeSuperseded: true, IncludeRetracted: true, Lifecycles: assertion.Lifecycles(), Limit: 1000}
 	for claim, err := range c.All(ctx, earlier) {
 		if err != nil {
 			return nil, fmt.Errorf("look for earlier imports: %w", err)
 		}
-		stated[fact{claim.Subject, claim.Predicate, claim.Object}] = true
+		confidence, stated[fact{claim.Subject, claim.Predicate, claim.Object}] = claim.Confidence, true // the oldest comes last
 	}
 	for _, claim := range claims {
 		if f := (fact{claim.Subject, claim.Predicate, claim.Object}); !stated[f] {
-			fresh, stated[f] = append(fresh, claim), true
+			claim.Confidence, fresh, stated[f] = confidence, append(fresh, claim), true
 		}
 	}
 	return fresh, nil

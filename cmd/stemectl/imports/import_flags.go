@@ -59,7 +59,7 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&m.SourceClassColumn, "class-column", "", "column of the source class")
 	flags.StringVar(&m.SourceClass, "class", "Anecdotal", "source class of every row")
 	flags.StringVar(&m.ConfidenceColumn, "confidence-column", "", "column of the confidence")
-	flags.Float64Var(&m.Confidence, "confidence", 1, "confidence of every row")
+	flags.Float64Var(&m.Confidence, "confidence", 1, "confidence of every row; without it, a source that was imported before keeps its own")
 	flags.StringVar(&m.TimestampColumn, "timestamp-column", "", "column of the date or time")
 	flags.StringVar(&m.Timestamp, "timestamp", "", "time of every row (default: the file's modification time at its first import)")
 	flags.StringVar(&m.ValidFromColumn, "valid-from-column", "", "column of the date from which a row's values hold")
@@ -106,7 +106,7 @@ func (f *importFlags) declareEdition(flags *pflag.FlagSet) {
 // resolveMapping puts the mapping file and the flags together.
 func (f *importFlags) resolveMapping(ctx context.Context, given *pflag.FlagSet) (importer.Mapping, error) {
 	m := f.mapping
-	m.ObjectType = "text"
+	m.ObjectType, m.DefaultConfidence = "text", !given.Changed("confidence")
 	if f.mappingFile != "" {
 		file, err := importer.LoadMapping(ctx, f.mappingFile)
 		if err != nil {
@@ -150,7 +150,7 @@ func overlay(given *pflag.FlagSet, file, flags importer.Mapping) importer.Mappin
 		"class-column":       func() { file.SourceClassColumn = flags.SourceClassColumn },
 		"class":              func() { file.SourceClass = flags.SourceClass },
 		"confidence-column":  func() { file.ConfidenceColumn = flags.ConfidenceColumn },
-		"confidence":         func() { file.Confidence = flags.Confidence },
+		"confidence":         func() { file.Confidence, file.DefaultConfidence = flags.Confidence, false },
 		"timestamp-column":   func() { file.TimestampColumn = flags.TimestampColumn },
 		"timestamp":          func() { file.Timestamp = flags.Timestamp },
 		"valid-from-column":  func() { file.ValidFromColumn = flags.ValidFromColumn },

@@ -1,6 +1,7 @@
 package imports
 
 import (
+	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -99,6 +100,9 @@ func (r *refusalFile) finish(w io.Writer, flags *pflag.FlagSet) error {
 	mapping, err := yaml.Marshal(r.plan.RefusalMapping())
 	if err != nil {
 		return err
+	}
+	if r.plan.RefusalMapping().DefaultConfidence { // the corrected rows get that of their source too
+		mapping = bytes.Replace(mapping, []byte("\nconfidence: 1\n"), []byte("\n"), 1)
 	}
 	if err := os.WriteFile(r.name()+".yaml", mapping, 0o600); err != nil {
 		return err

@@ -15,11 +15,7 @@ import (
 // TypePredicate is the only predicate of a file that has one value per subject.
 const TypePredicate = "entity_type"
 
-const (
-	observationPredicate = "observation"
-	// confidence is that of a claim stated over MCP without one.
-	confidence = 0.8
-)
+const observationPredicate = "observation"
 
 // record is one line: an entity or a relation.
 type record struct {
@@ -44,7 +40,7 @@ func Claims(content []byte, source string, at uint64) ([]*assertion.Assertion, e
 			return nil, fmt.Errorf("line %d: %w", number, err)
 		}
 		for _, b := range builders {
-			claim, err := b.Source(source, assertion.Anecdotal).Metadata(map[string]string{"source": source}).Confidence(confidence).At(at).Build()
+			claim, err := b.Source(source, assertion.Anecdotal).Metadata(map[string]string{"source": source}).At(at).Build()
 			if err != nil {
 				return nil, fmt.Errorf("line %d: %w", number, err)
 			}

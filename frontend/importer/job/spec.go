@@ -67,12 +67,11 @@ type mappingSpec struct {
 }
 
 // UnmarshalYAML has the older of the two signatures, because only that one refuses unknown keys.
-func (m *mappingSpec) UnmarshalYAML(decode func(any) error) error {
+func (m *mappingSpec) UnmarshalYAML(decode func(any) error) (err error) {
 	if decode(&m.path) != nil {
-		m.inline = importer.Mapping{Confidence: 1}
-		return decode(&m.inline)
+		m.inline, err = importer.DecodeMapping(decode)
 	}
-	return nil
+	return err
 }
 
 func readSpec(path string) (*spec, error) {

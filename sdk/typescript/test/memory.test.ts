@@ -27,6 +27,13 @@ test("agents disagree, correct only themselves, and forget", async () => {
   );
 });
 
+test("a memory is as sure as any other tool", async () => {
+  const memory = memoryOf("ada");
+  await memory.remember("bolt", "price", 12, "shop");
+  const { assertions } = await memory.client.query({ subject: "bolt", predicate: "price" });
+  assert.equal(assertions[0]?.confidence, 1);
+});
+
 test("going back to an earlier value at once takes effect", async () => {
   const memory = memoryOf("ada");
   for (const method of ["correct", "remember"] as const) {

@@ -23,7 +23,7 @@ from .recall import _OLD_NODE, Recalled, _context, _recall
 from .texts import Model, RememberedText, Text, _Writer
 from .values import Value, object_of
 
-_CONFIDENCE = 0.8  # above it, the content defence quarantines claims of little-trusted agents
+_CAUTIOUS = 0.8  # the confidence if the cluster names no default: 0.3 may quarantine a higher one
 _MAX_CORRECTED = 16  # by one request
 _NO_ROUTE = (404, 405)  # how a node of version 0.2 answers for a newer route
 _NOTHING_REPLACED = (
@@ -38,6 +38,7 @@ class _Names(NamedTuple):
     question: tuple[str, str]
     source: str
     notes: list[str]
+    confidence: float = _CAUTIOUS
 
 
 class _NamedClaim(Claim):
@@ -237,7 +238,7 @@ class AsyncMemory:
 
     async def explain(self, subject: str, predicate: str, limit: int = 20) -> Explanation:
         """Return the answer to a question, with up to `limit` candidates and claims."""
-        question, _, notes = await self._names(subject, predicate)
+        question, _, notes, _ = await self._names(subject, predicate)
         try:
             answer = await self._inside.answer(*question, **self._scope.reading)
         except APIError as error:
@@ -259,7 +260,7 @@ class AsyncMemory:
         steps, notes = list[str](), list[str]()
         for step in path:
             mark = "^" if step.startswith("^") else ""
-            (start, predicate), _, more = await self._names(subject, step.removeprefix(mark))
+            (start, predicate), _, more, _ = await self._names(subject, step.removeprefix(mark))
             steps.append(mark + predicate)
             notes += [note for note in more if note not in notes]
         reading: Read = {**options, **self._scope.reading}
@@ -268,11 +269,11 @@ class AsyncMemory:
         )
         return _followed(self._scope, found, notes)
 
-    async def _names(self, subject: str, predicate: str, source: str = "") -> _Names:
+    async def _names(self, subject: str, predicate: str, source: str | None = None) -> _Names:
         subject, predicate = self._scope.question(subject, predicate)
         sources = [source] if source and isinstance(source, str) else []
-        given = _Names((subject, predicate), source, [])
-        if self._exact_names and not sources:  # the forms of a DOI are one source even so
+        given = _Names((subject, predicate), "" if source is None else source, [])
+        if self._exact_names and source is None:  # a write needs its DOI and the default confidence
             return given
         try:
             found = await self.client.spellings(
@@ -289,7 +290,8 @@ class AsyncMemory:
             for each in spellings
             if "note" in each
         ]
-        return _Names((used[0], used[1]), used[2] if sources else source, notes)
+        confidence = found.get("default_confidence", _CAUTIOUS)
+        return _Names((used[0], used[1]), used[2] if sources else given.source, notes, confidence)
 
     async def _next_claims(
         self, names: _Names, values: Sequence[Value], options: ClaimOptions
@@ -302,7 +304,7 @@ class AsyncMemory:
         # Naming the agent keeps the claim its own: it could not correct one that it only co-signed.
         origin = {"source": names.source, "agent": self.key.agent_id[:12]}
         options["source_metadata"] = {**options.get("source_metadata", {}), **origin}
-        options.setdefault("confidence", _CONFIDENCE)
+        options.setdefault("confidence", names.confidence)
 
         def build() -> list[Claim]:
             return [_NamedClaim(*names.question, each, names.source, **options) for each in values]

@@ -31,7 +31,7 @@ export interface MemoryOptions extends ClientOptions {
   exactNames?: boolean;
 }
 
-/** Further fields of the claim, such as `source_class`, `confidence` (by default 0.8) or `timestamp`. */
+/** Further fields of the claim, such as `source_class`, `confidence` (by default 1) or `timestamp`. */
 export type RememberOptions = Omit<ClaimDraft, "subject" | "predicate" | "value" | "source" | "source_hash">;
 
 /** What became of a value. For a list, `hash` is that of its first value. */
@@ -47,10 +47,12 @@ interface Names {
   question: Question;
   source: string;
   notes: string[];
+  /** The cluster's default. */
+  confidence?: number;
 }
 
-/** Above this, the content defence quarantines the claims of agents with little trust. */
-const DEFAULT_CONFIDENCE = 0.8;
+/** For a cluster that names no default, because nodes of version 0.3 may quarantine a higher one. */
+const CAUTIOUS_CONFIDENCE = 0.8;
 const MAX_CORRECTED_AT_ONCE = 16;
 const NOTHING_REPLACED =
   "this replaced nothing: the agent's key has no other claim on the question, and the claims of other keys stay";
@@ -258,11 +260,12 @@ export class Memory {
     return { client: this.#inside, scope: this.#scope, key: await this.key(), exactNames: this.#exactNames };
   }
 
-  async #names(subject: string, predicate: string, source = ""): Promise<Names> {
+  async #names(subject: string, predicate: string, written?: string): Promise<Names> {
     const question = this.#scope.question(subject, predicate);
+    const source = written ?? "";
     const sources = source && typeof source === "string" ? [source] : [];
     const given = { question, source, notes: [] };
-    if (this.#exactNames && sources.length === 0) return given; // the forms of a DOI are one source even so
+    if (this.#exactNames && written === undefined) return given; // a write needs its DOI and the default confidence
     let found: Schemas["SpellingsResponse"];
     try {
       found = await this.client.spellings({
@@ -283,12 +286,12 @@ export class Memory {
     const notes = [...found.subjects, ...found.predicates, ...found.sources].flatMap(({ note }) =>
       note ? [this.#scope.shownText(note, [question.subject, used.subject])] : [],
     );
-    return { question: used, source: found.sources[0]?.use ?? source, notes };
+    return { question: used, source: found.sources[0]?.use ?? source, notes, confidence: found.default_confidence };
   }
 
   /** Signs the claims that will be this agent's newest on the question. */
   async #nextClaims(
-    { question, source }: Names,
+    { question, source, confidence }: Names,
     list: readonly Value[],
     options: RememberOptions = {},
   ): Promise<SignedClaim[]> {
@@ -302,7 +305,7 @@ export class Memory {
       ...options,
       ...question,
       source,
-      confidence: options.confidence ?? DEFAULT_CONFIDENCE,
+      confidence: options.confidence ?? confidence ?? CAUTIOUS_CONFIDENCE,
       // Naming the agent keeps the claim its own: it could not correct one that it only co-signed.
       source_metadata: { ...metadata, source, agent: key.agentId.slice(0, 12) },
     };

@@ -158,7 +158,7 @@ test("a table gives the same truth through the console as through stemectl", asy
   await sign(visitor, "210 created");
   const path = join(folder, "ferries.csv");
   writeFileSync(path, text);
-  const mapping = "--subject-column ferry --source-column src --value-columns leaves --confidence 0.8".split(" ");
+  const mapping = "--subject-column ferry --source-column src --value-columns leaves".split(" ");
   const flags = [...mapping, "--url", viaCommand.url, "--keyring", join(folder, "keys")];
   await promisify(execFile)(program("stemectl"), ["import", path, ...flags], { env: cleanEnv });
 
