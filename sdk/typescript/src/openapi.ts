@@ -2175,7 +2175,7 @@ export interface components {
             conflict_score: number;
             /** @description `value` does not hold, because its denials outweigh it. */
             denied?: boolean;
-            /** @description The support against the shown value, divided by the support for and against it. Of several values it is the largest. */
+            /** @description The support against the shown value, divided by the support for and against it. Of several values it is the largest. The share of an outvoted rival counts too. */
             dissent?: number;
             /** @description What the content defence found in claims for the listed values. */
             findings?: components["schemas"]["Finding"][];
@@ -2216,7 +2216,7 @@ export interface components {
             /** @description Counts all distinct values, listed or not. */
             values: number;
             /**
-             * @description How well the shown values are supported. Several values take the worst verdict.
+             * @description How well the shown values are supported. Several values take the worst verdict, and an outvoted rival can make it worse.
              * @enum {string}
              */
             verdict?: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "none";
@@ -2237,7 +2237,7 @@ export interface components {
             denied?: boolean;
             /** @description Similar questions that have claims, if this one has none. */
             did_you_mean?: components["schemas"]["Suggestion"][];
-            /** @description The support against the shown value, divided by the support for and against it. Of several values it is the largest. */
+            /** @description The support against the shown value, divided by the support for and against it. Of several values it is the largest. The share of an outvoted rival counts too. */
             dissent?: number;
             /** @description What the content defence found in claims for the listed values. */
             findings?: components["schemas"]["Finding"][];
@@ -2289,7 +2289,7 @@ export interface components {
             /** @description Counts all distinct values, listed or not. */
             values: number;
             /**
-             * @description How well the shown values are supported. Several values take the worst verdict.
+             * @description How well the shown values are supported. Several values take the worst verdict, and an outvoted rival can make it worse.
              * @enum {string}
              */
             verdict?: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "none";
@@ -3900,7 +3900,7 @@ export interface components {
              */
             verdict?: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "none";
             voices: number;
-            /** @description The winner of the strongest tier that has claims. It is absent if there are no claims. */
+            /** @description The winner of the strongest tier that has claims. It is absent if there are no claims, or if all values are denied. */
             winner?: components["schemas"]["Candidate"];
         };
         /** @description The disputes that a preview leaves out for one cause. */
@@ -4643,7 +4643,7 @@ export interface components {
         Resolution: {
             /** @description Only old evidence keeps the question contested. */
             aged?: boolean;
-            /** @description The lens's own confidence in its winner (docs/use/lenses.md). */
+            /** @description The lens's own confidence in its winner (docs/use/lenses.md). That of the truth lens is a score, and not a probability. */
             confidence: number;
             /** @description The skeptic's conflict score. */
             conflict_score: number;
