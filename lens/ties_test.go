@@ -129,17 +129,18 @@ func TestRowsOfOneFileUnderTwoNamesAreRivals(t *testing.T) {
 		description, placed, claims, want string
 		keepsDates                        bool
 	}{
-		"two subjects":                {timeless, "", "a 2d: y|2 a 2d: x", "x or y, tied", false},
-		"two predicates":              {timeless, "", "a 2d: x|3 a 2d: y", "x or y, tied", false},
-		"one name":                    {timeless, "", "a 2d: x|a 2d: y", "y, single_source; previously x", false},
-		"a later correction":          {timeless, "", "a 2d: x|2 a 1d: y", "y, single_source; previously x", false},
-		"a correction of both":        {timeless, "", "a 2d: x|2 a 2d: y|a 1d: z", "z, single_source; previously x, y", false},
-		"a row that an edition moved": {timeless, "a", "a 9d: w|2 a 9d: x|a 1d: y", "x or y, tied; previously w", false},
-		"rows with their own dates":   {timeless, "a", "a 9d: x|2 a 1d: y", "y, single_source; previously x", true},
-		"a fact that changes":         {timeless + "," + changes, "a", "a 9d: w|2 a 9d: x|a 1d: y", "x or y, tied; previously w", false},
-		"rows that agree":             {timeless, "a", "a 9d: x|2 a 1d: x", "x, single_source", false},
-		"a denial":                    {timeless, "a", "a 9d: x|2 a 1d: not x", "x or not x, tied", false},
-		"they form no list":           {timeless, "a b", "a 9d: x|2 a 1d: y|b Anecdotal: v + w", "x or y, tied; against v, w", false},
+		"two subjects":                  {timeless, "", "a 2d: y|2 a 2d: x", "x or y, tied", false},
+		"two predicates":                {timeless, "", "a 2d: x|3 a 2d: y", "x or y, tied", false},
+		"one name":                      {timeless, "", "a 2d: x|a 2d: y", "y, single_source; previously x", false},
+		"hearsay":                       {timeless, "", "a Anecdotal: x|2 a Anecdotal: y", "y, single_source; previously x", false},
+		"a later correction":            {timeless, "", "a 2d: x|2 a 1d: y", "y, single_source; previously x", false},
+		"a correction of both":          {timeless, "", "a 2d: x|2 a 2d: y|a 1d: z", "z, single_source; previously x, y", false},
+		"a row that an edition changed": {timeless, "a", "a 9d: w|2 a 9d: x|a 1d: y", "x or y, tied; previously w", false},
+		"rows with their own dates":     {timeless, "a", "a 9d: x|2 a 1d: y", "y, single_source; previously x", true},
+		"a fact that changes":           {timeless + "," + changes, "a", "a 9d: w|2 a 9d: x|a 1d: y", "x or y, tied; previously w", false},
+		"rows that agree":               {timeless, "a", "a 9d: x|2 a 1d: x", "x, single_source", false},
+		"a denial":                      {timeless, "a", "a 9d: x|2 a 1d: not x", "x or not x, tied", false},
+		"they form no list":             {timeless, "a b", "a 9d: x|2 a 1d: y|b Anecdotal: v + w", "x or y, tied; against v, w", false},
 	} {
 		rules := inJob(described(t, c.description), c.placed, "")
 		for _, edition := range rules.Editions {

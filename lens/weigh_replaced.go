@@ -65,10 +65,10 @@ func (in *Input) numberRows(timely []statement) {
 }
 
 // sameFile reports whether a source has made two claims together: at one time, or in an edition
-// whose rows have no dates.
+// whose rows have no dates. Hearsay comes from no file, and an agent may correct it within a second.
 func (in *Input) sameFile(a, b *assertion.Claim) bool {
-	edition := in.editionOf(a)
-	return a.Timestamp == b.Timestamp || edition != nil && !edition.KeepsDates && in.editionOf(b) != nil
+	edition, hearsay := in.editionOf(a), a.SourceClass.Hearsay() && !a.Imported
+	return a.Timestamp == b.Timestamp && !hearsay || edition != nil && !edition.KeepsDates && in.editionOf(b) != nil
 }
 
 // unreplaced returns the statements that their agent has not replaced on the same source, newest
