@@ -1,5 +1,5 @@
 #!/usr/bin/env bash
-# Runs the property tests and a storm with a new seed, or with the one given. `make test`
+# Runs the property tests, the laws of answers and a storm with a new seed, or with the one given. `make test`
 # always tries the same inputs; this looks for failures among the others.
 set -euo pipefail
 
@@ -19,4 +19,5 @@ trap say_seed EXIT
 mapfile -t packages < <(go list -f '{{.ImportPath}} {{.TestImports}} {{.XTestImports}}' ./... | awk '/pgregory.net\/rapid/ {print $1}')
 # -count=1, because go test does not know that a cached result depends on these variables.
 RAPID_SEED=$seed RAPID_CHECKS=$checks go test -vet=off -count=1 -timeout 0 "${packages[@]}"
+go test -vet=off -count=1 -timeout 0 ./tests/laws -seed "$seed" -runs "$checks"
 make --no-print-directory storm SEED="$seed"

@@ -1,0 +1,158 @@
+package laws
+
+import (
+	"crypto/ed25519"
+	"encoding/csv"
+	"fmt"
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/imports"
+	"github.com/stemedb/stemedb/cmd/stemectl/read"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/cmd/stemectl/write"
+	"github.com/stemedb/stemedb/internal/cli"
+)
+
+// run is one world's turn on a node.
+type run struct {
+	*testing.T
+	dice
+	number, deliveries int
+	url                string
+	api                *client.Client
+}
+
+func (r *run) check(err error) {
+	r.Helper()
+	if err != nil {
+		r.Fatal(err)
+	}
+}
+
+// stemectl runs a command in this process, and returns what it prints.
+func (r *run) stemectl(arguments ...string) string {
+	r.Helper()
+	root, a := shell.NewRoot()
+	root.AddCommand(imports.LoadCommand(a), imports.ImportCommand(a), write.AssertCommand(a), write.SettleCommand(a), read.TableCommand(a))
+	var out, notes strings.Builder
+	root.SetOut(&out)
+	root.SetErr(&notes)
+	root.SetArgs(append([]string{"--url", r.url}, arguments...))
+	if err := cli.Execute(r.Context(), root); err != nil {
+		r.Fatalf("stemectl %q: %v\n%s%s", arguments, err, &notes, &out)
+	}
+	return out.String()
+}
+
+// delivery stores a world under a prefix of its own.
+type delivery struct {
+	*run
+	prefix, dir string
+}
+
+func (r *run) delivery() *delivery {
+	r.deliveries++
+	return &delivery{r, fmt.Sprintf("run%d.%d_", r.number, r.deliveries), r.TempDir()}
+}
+
+// write gives the file a random modification time.
+func (d *delivery) write(name, text string) (path string) {
+	path, at := filepath.Join(d.dir, name), d.fileTime()
+	d.check(os.WriteFile(path, []byte(text), 0o600))
+	d.check(os.Chtimes(path, at, at))
+	return path
+}
+
+func (d *delivery) keyring() string { return filepath.Join(d.dir, "keys") }
+
+func (d *delivery) key(source string) (key ed25519.PrivateKey, path string) {
+	keyring, err := client.OpenKeyring(d.keyring())
+	d.check(err)
+	key, err = keyring.Key(d.prefix + source)
+	d.check(err)
+	return key, keyring.Path(d.prefix + source)
+}
+
+// load runs a job with some of the sources of a world.
+func (d *delivery) load(w *world, sources ...source) {
+	d.Helper()
+	for _, s := range sources {
+		d.write(s.name+".csv", w.csv(s, d.prefix))
+	}
+	d.stemectl("load", d.write("job.yaml", w.job(sources, d.prefix)), "--keyring", d.keyring(), "--allow-removals")
+}
+
+// importFile imports one source by itself, in batches of a random size.
+func (d *delivery) importFile(w *world, s source, flags ...string) {
+	d.Helper()
+	d.stemectl(append([]string{"import", d.write(s.name+".csv", w.csv(s, d.prefix)), "--mapping", d.write("mapping.yaml", w.mapping(s, d.prefix)),
+		"--source", d.prefix + s.name, "--class", s.class, "--keyring", d.keyring(), "--batch", pick(d.dice, "2", "5", "500"), "--workers", pick(d.dice, "1", "4")}, flags...)...)
+}
+
+func (d *delivery) column(w *world, name string) string {
+	for _, p := range w.predicates {
+		if p.name == name {
+			return p.column(d.prefix)
+		}
+	}
+	return name
+}
+
+func (d *delivery) stateNotes(w *world) {
+	for i, n := range w.notes {
+		name := fmt.Sprint("note", i)
+		_, key := d.key(name)
+		d.stemectl("assert", "--key", key, "--source", d.prefix+name, "--class", "Expert", "--timestamp", n.date+"T00:00:00Z",
+			"--subject", d.prefix+n.subject, "--predicate", d.column(w, n.predicate), "--text", n.value, fmt.Sprint("--denies=", n.denies))
+	}
+}
+
+func (d *delivery) decide(w *world) {
+	for _, one := range w.decisions {
+		d.stemectl("settle", "--subject", d.prefix+one.subject, "--predicate", d.column(w, one.predicate), "--object", fmt.Sprintf(`{"Text":%q}`, one.value), "--reason", "checked")
+	}
+}
+
+// table is what stemectl table prints, without the prefix.
+func (d *delivery) table(w *world) string {
+	arguments := []string{"table", "--subject", d.prefix, "--verdicts", "--sources"}
+	for _, p := range w.predicates {
+		arguments = append(arguments, "--show", p.column(d.prefix))
+	}
+	return strings.ReplaceAll(d.stemectl(arguments...), d.prefix, "")
+}
+
+// cells splits a table into the value, verdict and sources of each question that has an answer.
+func (r *run) cells(table string) map[question]string {
+	lines, err := csv.NewReader(strings.NewReader(table)).ReadAll()
+	r.check(err)
+	cells := map[question]string{}
+	for _, line := range lines[1:] {
+		for i := 1; i < len(line); i++ {
+			name, _, _ := strings.Cut(lines[0][i], ".")
+			if line[i] != "" && line[i] != v1.VerdictNone {
+				cells[question{line[0], name}] += line[i] + " | "
+			}
+		}
+	}
+	return cells
+}
+
+// answers are the whole answers behind the table.
+func (d *delivery) answers() map[question]*v1.Answer {
+	q, answers := client.TableQuery{With: v1.TableWithAnswers}, map[question]*v1.Answer{}
+	q.Subject = d.prefix + "*"
+	_, err := d.api.Table(d.Context(), q, func(*v1.TableHeader) error { return nil }, func(r *v1.TableRow) error {
+		for name, cell := range r.Cells {
+			answers[question{strings.TrimPrefix(r.Subject, d.prefix), strings.TrimPrefix(name, d.prefix)}] = cell.Answer
+		}
+		return nil
+	})
+	d.check(err)
+	return answers
+}

@@ -1,0 +1,20 @@
+// Package laws tests the three laws of answers on random sources, with the real commands and a real
+// node. It has no code of its own.
+//
+//   - No accidents. Every way of running one job gives the same table, byte for byte. The same
+//     statements give the same answers whichever tool stores them.
+//   - No side effects. Changing one cell of one source changes no other cell of the table.
+//   - A calm verdict hides nothing. Nobody contradicts a confirmed or single_source answer, and a
+//     settled one has met no new rival.
+//
+// Each run draws a world from its seed (world_test.go) and delivers it several times. A delivery
+// puts its own prefix before the names of subjects and sources, so that all of them share a node.
+//
+// To extend the test, add a row to one of three tables: predicates for a kind of value or a rule, ways
+// for a way to run a job, or tools for a way to store claims.
+//
+//	go test ./tests/laws -runs 1000 -timeout 30m
+//
+// makes more runs than make test does, and -seed chooses others. A run that fails prints its files,
+// and the flags that repeat it alone.
+package laws
