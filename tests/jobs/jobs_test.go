@@ -19,7 +19,7 @@ import (
 	"github.com/stemedb/stemedb/tests/clustertest"
 )
 
-var data = flag.String("data", "", "folder with the folders airports and model-prices")
+var data = flag.String("data", "", "folder with the folders airports, countries and model-prices")
 
 // example is a job file with its data and a node of its own, which has the default settings.
 type example struct {
