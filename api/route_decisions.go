@@ -16,7 +16,9 @@ func settleRoute() route {
 		path: "/v1/decisions", access: auth.Review, scope: checkedWhenStored,
 		id: "settle", tag: tagKnowledge, summary: "Settle a question, or reopen it",
 		description: "Every answer to the question shows the decision first, together with the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request next to it, as `authority`. " +
-			"With `last_decision`, the decision is refused if the question's last one is another when the log entry is applied. That needs command format 5.",
+			"With `last_decision`, the decision is refused if the question's last one is another when the log entry is applied. That needs command format 5. " +
+			"From format 6, `value` and `also` are the whole answer. If the predicate has many values, they are accepted or denied, earlier decisions on other values stay, and the rest is judged by the evidence. " +
+			"The header `X-Verbatim: true` stores a decision from an export as it is.",
 		body:  entryBody("SettlementContent", `{"subject": "Semaglutide", "predicate": "nausea_rate", "value": {"type": "Number", "value": 20.3}, "reason": "the label applies to the population that we treat"}`),
 		codes: []string{assertion.CodeSubjectInvalid, assertion.CodePredicateInvalid, assertion.CodeObjectInvalid, assertion.CodeNumberNotFinite, v1.CodeFormatTooLow, v1.CodeDecisionOutdated},
 	})

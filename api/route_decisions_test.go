@@ -418,3 +418,56 @@ func TestAnImportOfChangesBringsTheDecisionsThatAMirrorLacks(t *testing.T) {
 		}
 	}
 }
+
+// An import sends the records in another order than the log had, and must not change what a decision means.
+func TestAnImportKeepsTheMeaningAndTheChallengesOfDecisions(t *testing.T) {
+	for history, want := range map[string]string{
+		"older,retract":              "1, 2 challenged",
+		"older,older,claim":          "1, 2 settled",
+		"decide,retract":             "1, 2 challenged",
+		"decide,retract,decide,more": "1, 2 settled",
+		"decide,deny 2":              "not 2, 1 settled",
+		"decide,retract,deny 2":      "not 2, 1 challenged",
+		"decide,dispute":             "1, 2 disputed",
+		"older,dispute":              "1, 2 settled",
+	} {
+		origin, copied := waryNode(t, true), waryNode(t, true)
+		origin.raiseFormat(assertion.ItemizedFormat)
+		copied.raiseFormat(assertion.ItemizedFormat)
+		state := func(subject string, value float64, source byte, metadata string) {
+			origin.record(signed(claim(func(a *assertion.Assertion) {
+				if a.Subject, a.Object, a.SourceHash = subject, assertion.Number(value), (assertion.Hash{source}); metadata != "" {
+					a.SourceMetadata = []byte(metadata)
+				}
+			}), "ben"))
+		}
+		origin.record(&assertion.Predicate{Name: "nausea_rate", Values: assertion.ValuesMany})
+		state("Kiln", 1, 1, "")
+		state("Kiln", 2, 2, "")
+		for step := range strings.SplitSeq(history, ",") {
+			request := v1.SettleRequest{Settlement: settlingOn("Kiln", 1, "checked"), LastDecision: new(origin.answerOn("Kiln").LastDecision)}
+			switch step {
+			case "retract":
+				origin.record(&assertion.SourceStatus{Source: assertion.Hash{1}, Retracted: true, Reason: "forged"})
+			case "claim":
+				state("Kiln", 2, 3, "")
+			case "more":
+				state("Vat", 2, 3, "")
+			case "dispute":
+				state("Kiln", 2, 3, "")
+				state("Kiln", 2, 4, `{"denies":true}`)
+			case "deny 2":
+				request.Value, request.Denied = new(assertion.Number(2)), true
+				fallthrough
+			default:
+				read[v1.AssertResponse](t, origin.do(http.MethodPost, "/v1/decisions", text(t, request), jsonType, asRoot, fmt.Sprint(v1.HeaderVerbatim, ": ", step == "older")), http.StatusCreated)
+			}
+		}
+		importAll(t, t, origin, copied, "", 500)
+		for _, f := range []*fixture{origin, copied} {
+			if a := f.answerOn("Kiln"); a.Text+" "+a.Verdict != want || a.Settled.Itemized == strings.HasPrefix(history, "older") {
+				t.Errorf("%s, in the copy %t: %s %s, decided %+v", history, f == copied, a.Text, a.Verdict, a.Settled)
+			}
+		}
+	}
+}

@@ -141,6 +141,11 @@ func FormatOf(e Entry) uint16 {
 	case *Act:
 		return ActFormat
 	case *Settlements:
+		for i := range e.Decisions {
+			if e.Settlement(i).Itemized() {
+				return ItemizedFormat
+			}
+		}
 		return ConditionFormat
 	case *Succession, *Revocation:
 		return KeyHistoryFormat
@@ -163,7 +168,12 @@ func FormatOf(e Entry) uint16 {
 			return optionsFormat
 		}
 		return 3
-	case *Settlement, *Correction:
+	case *Settlement:
+		if e.Itemized() {
+			return ItemizedFormat
+		}
+		return 3
+	case *Correction:
 		return 3
 	case *Supersession:
 		if e.Type == Restores {

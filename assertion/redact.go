@@ -14,6 +14,14 @@ const (
 	FieldBy                 // who made a settlement
 )
 
+// FieldOfDecided is the bit of Redaction.Fields for one of the values of Settlement.Standing.
+func FieldOfDecided(i int) uint64 {
+	if i == 0 {
+		return FieldValue
+	}
+	return FieldBy << i
+}
+
 // Bits of Redaction.Fields for the names in an act.
 const (
 	FieldActSubject   = 1 << 0
@@ -37,7 +45,7 @@ func Texts(e Entry) []string {
 }
 
 // Redact blanks the selected texts of an unsigned entry in place. The entry stays valid and
-// keeps its effect, except that a label or settlement without its value is taken back.
+// keeps its effect, except that a label or settlement without any value is taken back.
 func Redact(e Entry, fields uint64) {
 	for i, field := range textFields(e) {
 		if fields>>i&1 == 1 {
@@ -81,11 +89,15 @@ func textFields(e Entry) []textField {
 	case *Label:
 		return []textField{{e.Object.text, func() { e.Object, e.Removed = Text(ErasedText), true }}}
 	case *Settlement:
-		value := textField{blank: func() { e.Value = nil }}
-		if e.Value != nil {
-			value.text = e.Value.text
+		fields := []textField{{blank: func() {}}, replaced(&e.Reason), replaced(&e.By)}
+		for i, v := range e.Standing() {
+			if field := (textField{v.Value.text, func() { e.drop(v.Value) }}); i == 0 {
+				fields[0] = field
+			} else {
+				fields = append(fields, field)
+			}
 		}
-		return []textField{value, replaced(&e.Reason), replaced(&e.By)}
+		return fields
 	case *Predicate:
 		fields := []textField{replaced(&e.Description)}
 		for _, alias := range e.Aliases {

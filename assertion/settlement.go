@@ -1,12 +1,16 @@
 package assertion
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 )
 
 // maxEvidence bounds the claims that a settlement names.
 const maxEvidence = 32
+
+// The numbers of fields in the record of a settlement.
+const settlementFields, itemizedFields = 6, 9
 
 // Settlement is an administrator's decision on a question. Answers show it first, but it changes
 // none of them. The newest decision on a question counts.
@@ -18,6 +22,12 @@ type Settlement struct {
 	// Value is the answer that settles the question. A decision without a value reopens the
 	// question.
 	Value *ObjectValue `json:"value,omitempty"`
+	// Denied says that the decision denies the value. It needs command format 6.
+	Denied bool `json:"denied,omitempty"`
+	// Also are the further values that the decision accepts or denies. They need command format 6.
+	Also []DecidedValue `json:"also,omitempty"`
+	// Basis is what the node adds from command format 6 on. Leave it out of a request.
+	Basis *DecisionBasis `json:"basis,omitempty"`
 	// Reason is an explanation for people: UTF-8 in NFC without NUL, at most MaxReasonBytes bytes.
 	Reason string `json:"reason" constraint:"minLength=1"`
 	// Evidence are the claims that the decision rests on.
@@ -64,16 +74,10 @@ func (s *Settlement) questionFields() []jsonField {
 			s.Value = new(ObjectValue)
 			return s.Value.readJSON(r)
 		}},
-		{"evidence", false, func(r *jsonReader) error {
-			return r.array(func(i int) error {
-				var h Hash
-				if err := readText(&h)(r); err != nil {
-					return inField(fmt.Sprintf("[%d]", i), err)
-				}
-				s.Evidence = append(s.Evidence, h)
-				return nil
-			})
-		}},
+		{"denied", false, readBool(&s.Denied)},
+		{"also", false, readList(&s.Also, readDecided)},
+		{"basis", false, s.readBasis},
+		{"evidence", false, readHashes(&s.Evidence)},
 	}
 }
 
@@ -81,24 +85,31 @@ func reasonFields(reason, by *string) []jsonField {
 	return []jsonField{{"reason", true, readString(reason)}, {"by", false, readString(by)}}
 }
 
-// asClaim is a claim with the question and the value, whose rules they share.
-func (s *Settlement) asClaim() *Assertion {
+// asClaim is a claim with the question and a value, which may be nil, whose rules they share.
+func (s *Settlement) asClaim(value *ObjectValue) *Assertion {
 	a := &Assertion{Subject: s.Subject, Predicate: s.Predicate, Object: Boolean(false), SourceClass: Anecdotal}
-	if s.Value != nil {
-		a.Object = *s.Value
+	if value != nil {
+		a.Object = *value
 	}
 	return a
 }
 
 // Normalize brings texts to NFC and question and value to the form that claims have.
 func (s *Settlement) Normalize() (err error) {
-	a := s.asClaim()
+	a := s.asClaim(s.Value)
 	if err := a.Normalize(); err != nil {
 		return err
 	}
 	s.Subject, s.Predicate = a.Subject, a.Predicate
 	if s.Value != nil {
 		s.Value = &a.Object
+	}
+	for i := range s.Also {
+		other := s.asClaim(&s.Also[i].Value)
+		if err := other.Normalize(); err != nil {
+			return inField(fmt.Sprintf("also[%d]", i), err)
+		}
+		s.Also[i].Value = other.Object
 	}
 	if s.Reason, err = normalText(s.Reason, CodeInvalidField, "reason"); err != nil {
 		return err
@@ -110,7 +121,7 @@ func (s *Settlement) Normalize() (err error) {
 // Validate checks a normalised settlement against the rules of its fields. Question and value
 // have the codes of claims, the rest invalid_field.
 func (s *Settlement) Validate() error {
-	if err := s.asClaim().Validate(); err != nil {
+	if err := cmp.Or(s.asClaim(s.Value).Validate(), s.validateValues()); err != nil {
 		return err
 	}
 	fault := func(field, detail, fix string) error {
@@ -133,20 +144,24 @@ func (s *Settlement) Validate() error {
 }
 
 // MarshalBinary returns the record, [subject, predicate, canonical value or null,
-// reason, evidence, by]; the error is always nil.
+// reason, evidence, by]. An itemized decision continues with denied, also, and the basis or null.
+// The error is always nil.
 func (s *Settlement) MarshalBinary() ([]byte, error) {
-	b := appendArray(beginRecord(128+len(s.Subject)+len(s.Predicate)+len(s.Reason)+len(s.By)+34*len(s.Evidence)), 6)
+	fields := settlementFields
+	if s.Itemized() {
+		fields = itemizedFields
+	}
+	b := appendArray(beginRecord(128+len(s.Subject)+len(s.Predicate)+len(s.Reason)+len(s.By)+34*len(s.Evidence)), fields)
 	b = appendText(appendText(b, s.Subject), s.Predicate)
 	if s.Value == nil {
 		b = append(b, cborNull)
 	} else {
 		b = s.Value.appendCanonical(b)
 	}
-	b = appendArray(appendText(b, s.Reason), len(s.Evidence))
-	for i := range s.Evidence {
-		b = appendBytes(b, s.Evidence[i][:])
+	if b = appendText(appendHashList(appendText(b, s.Reason), s.Evidence), s.By); s.Itemized() {
+		b = s.appendItems(b)
 	}
-	return appendText(b, s.By), nil
+	return b, nil
 }
 
 // UnmarshalBinary reads a record and accepts only the bytes that MarshalBinary writes;
@@ -157,20 +172,18 @@ func (s *Settlement) UnmarshalBinary(b []byte) error {
 	if err != nil {
 		return err
 	}
-	r.array(6, 6)
+	fields := r.array(settlementFields, itemizedFields)
 	decoded.Subject, decoded.Predicate = r.text(), r.text()
 	if !r.null() {
 		value := r.object()
 		decoded.Value = &value
 	}
-	decoded.Reason = r.text()
-	if n := r.array(0, maxEvidence); n > 0 {
-		decoded.Evidence = make([]Hash, n)
-		for i := range decoded.Evidence {
-			r.fixed(decoded.Evidence[i][:])
-		}
+	decoded.Reason, decoded.Evidence, decoded.By = r.text(), r.evidence(), r.text()
+	if fields == itemizedFields {
+		decoded.readItems(r)
+	} else if fields != settlementFields {
+		r.fail("a settlement has 6 or 9 fields")
 	}
-	decoded.By = r.text()
 	if err := r.done(); err != nil {
 		return err
 	}

@@ -36,6 +36,12 @@ type ConditionalSettlement struct {
 	Predicate string `json:"predicate" constraint:"name"`
 	// Value is the answer that settles the question. Without it, the question is reopened.
 	Value *ObjectValue `json:"value,omitempty"`
+	// Denied says that the decision denies the value. It needs command format 6.
+	Denied bool `json:"denied,omitempty"`
+	// Also are the further values that the decision accepts or denies. They need command format 6.
+	Also []DecidedValue `json:"also,omitempty"`
+	// Basis is what the node adds from command format 6 on. Leave it out of a request.
+	Basis *DecisionBasis `json:"basis,omitempty"`
 	// Evidence are the claims that the decision rests on.
 	Evidence []Hash `json:"evidence,omitempty" constraint:"maxItems=32"`
 	// LastDecision is the log index of the last decision or reopening that the author has seen on the
@@ -46,14 +52,14 @@ type ConditionalSettlement struct {
 // If returns the decision with the condition that the last one on its question has a log index. 0 means none.
 func (s *Settlement) If(lastDecision uint64) *Settlements {
 	return &Settlements{Reason: s.Reason, By: s.By, Decisions: []ConditionalSettlement{
-		{Subject: s.Subject, Predicate: s.Predicate, Value: s.Value, Evidence: s.Evidence, LastDecision: lastDecision},
+		{Subject: s.Subject, Predicate: s.Predicate, Value: s.Value, Denied: s.Denied, Also: s.Also, Basis: s.Basis, Evidence: s.Evidence, LastDecision: lastDecision},
 	}}
 }
 
 // Settlement is what is stored for one of the decisions.
 func (s *Settlements) Settlement(i int) *Settlement {
 	d := &s.Decisions[i]
-	return &Settlement{Subject: d.Subject, Predicate: d.Predicate, Value: d.Value, Evidence: d.Evidence, Reason: s.Reason, By: s.By}
+	return &Settlement{Subject: d.Subject, Predicate: d.Predicate, Value: d.Value, Denied: d.Denied, Also: d.Also, Basis: d.Basis, Evidence: d.Evidence, Reason: s.Reason, By: s.By}
 }
 
 // DecodeSettleJSON reads a request for one decision, as strictly as DecodeSettlementJSON. The result

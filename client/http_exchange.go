@@ -71,6 +71,9 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 		req.Header.Set(v1.HeaderPoWNonce, strconv.FormatUint(k.work.Nonce, 10))
 		req.Header.Set(v1.HeaderPoWTimestamp, strconv.FormatUint(k.work.Timestamp, 10))
 	}
+	if ctx.Value(verbatimKey{}) != nil {
+		req.Header.Set(v1.HeaderVerbatim, "true")
+	}
 	if vouches(ctx) {
 		req.Header.Set(v1.HeaderVouch, "true")
 	}

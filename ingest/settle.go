@@ -1,22 +1,69 @@
 package ingest
 
 import (
+	"reflect"
+
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
 )
 
-// settle stores a decision, and withdraws those on the same question under its other names,
-// which would otherwise outlive it.
-func (w *write) settle(decision *assertion.Settlement) (*v1.AssertResponse, error) {
-	var settled []assertion.Question
-	err := w.config.Engine.With(w.bounded(), query.Options{Scope: w.scope()}, func(r query.Reader) (err error) {
-		settled, err = r.SettledAs(assertion.Question{Subject: decision.Subject, Predicate: decision.Predicate})
-		return err
-	})
-	if err != nil {
-		return nil, err
+// settle stores a decision that has no condition. One that keeps earlier decisions must not lose a
+// colleague's that comes in between, so it gets a condition and is tried until that holds.
+func (w *write) settle(asked *assertion.Settlement) (*v1.AssertResponse, error) {
+	for {
+		decision, adds, last := asked, false, uint64(0)
+		var settled []assertion.Question
+		err := w.config.Engine.With(w.bounded(), query.Options{Scope: w.scope()}, func(r query.Reader) (err error) {
+			if !w.Verbatim {
+				if decision, adds, last, err = r.WithBasis(*asked); err != nil {
+					return err
+				}
+			}
+			if adds { // a condition would make a new decision of a retry
+				held, err := r.View.Settlement(asked.Subject, asked.Predicate)
+				if adds = held == nil || !reflect.DeepEqual(held.Entry, decision); err != nil {
+					return err
+				}
+			}
+			settled, err = r.SettledAs(assertion.Question{Subject: asked.Subject, Predicate: asked.Predicate})
+			return err
+		})
+		if err != nil {
+			return nil, err
+		}
+		if !adds {
+			return w.replaceDecisions(decision, settled)
+		}
+		guarded := decision.If(last)
+		guarded.Scope = w.scope()
+		if answer, err := w.put(guarded); err == nil || fault.Of(err).Code != v1.CodeDecisionOutdated {
+			return answer, err
+		}
 	}
+}
+
+// addBases gives conditional decisions their bases.
+func (w *write) addBases(s *assertion.Settlements) error {
+	if w.Verbatim {
+		return nil
+	}
+	return w.config.Engine.With(w.bounded(), query.Options{Scope: w.scope()}, func(r query.Reader) error {
+		for i := range s.Decisions {
+			decision, _, _, err := r.WithBasis(*s.Settlement(i))
+			if err != nil {
+				return err
+			}
+			s.Decisions[i].Basis = decision.Basis
+		}
+		return nil
+	})
+}
+
+// replaceDecisions stores a decision, and withdraws those on the same question under its other names,
+// which would otherwise outlive it.
+func (w *write) replaceDecisions(decision *assertion.Settlement, settled []assertion.Question) (*v1.AssertResponse, error) {
 	var entries []assertion.Entry
 	for _, other := range settled {
 		if other.Subject != decision.Subject || other.Predicate != decision.Predicate {

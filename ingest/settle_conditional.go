@@ -18,6 +18,9 @@ import (
 
 // settleIf stores one decision that has a condition. A refusal tells what was decided instead.
 func (w *write) settleIf(s *assertion.Settlements) (*v1.AssertResponse, error) {
+	if err := w.addBases(s); err != nil {
+		return nil, err
+	}
 	s.Scope = w.scope()
 	answer, err := w.put(s)
 	if err == nil || fault.Of(err).Code != v1.CodeDecisionOutdated {
@@ -35,7 +38,7 @@ func (w *write) settleIf(s *assertion.Settlements) (*v1.AssertResponse, error) {
 	default:
 		what := "reopened"
 		if d.Value != nil {
-			what = fmt.Sprintf("settled on %q", fault.Excerpt(d.Value.String()))
+			what = fmt.Sprintf("settled on %q", fault.Excerpt(assertion.DecidedText(d.Values(), assertion.ObjectValue.String)))
 		}
 		if who := v1.Attribution(d.By, d.Authority); who != "" {
 			what += " " + who
@@ -61,6 +64,9 @@ func (w *Writer) SettleAll(ctx context.Context, req Request, s *assertion.Settle
 
 func (w *write) settleAll(s *assertion.Settlements) (*v1.DecidedResponse, error) {
 	if err := cmp.Or(w.mayStore(s), w.validate(s)); err != nil {
+		return nil, err
+	}
+	if err := w.addBases(s); err != nil {
 		return nil, err
 	}
 	s.Scope = w.scope()
@@ -101,7 +107,7 @@ func decisionResults(r query.Reader, s *assertion.Settlements, answer *v1.Assert
 			return nil, err
 		}
 		result.Status = v1.StatusRefused
-		if last := result.Decision; last != nil && last.Reason == d.Reason && last.By == d.By && reflect.DeepEqual(last.Value, d.Value) {
+		if last := result.Decision; last != nil && last.Reason == d.Reason && last.By == d.By && slices.Equal(last.Values(), d.Named()) {
 			result.Status = v1.StatusExists
 		}
 		results = append(results, result)
@@ -111,6 +117,7 @@ func decisionResults(r query.Reader, s *assertion.Settlements, answer *v1.Assert
 
 // UndoDecision undoes a decision and those that were made with it, except where somebody has decided since.
 func (w *Writer) UndoDecision(ctx context.Context, req Request, undo *v1.UndoDecisionRequest) (*v1.DecidedResponse, error) {
+	req.Verbatim = true // a decision comes back with the meaning and the basis that it had
 	write := w.begin(ctx, req)
 	named := &assertion.Settlement{Subject: undo.Subject, Predicate: undo.Predicate, Reason: undo.Reason, By: undo.By}
 	if err := cmp.Or(named.Normalize(), write.mayStore(named), named.Validate()); err != nil {
@@ -149,8 +156,9 @@ func (w *Writer) UndoDecision(ctx context.Context, req Request, undo *v1.UndoDec
 func fitting(decisions []assertion.ConditionalSettlement) (n int) {
 	for room := assertion.MaxSettlementsBytes; n < min(len(decisions), assertion.MaxSettlements) && room > 0; n++ {
 		d := &decisions[n]
-		if room -= len(d.Subject) + len(d.Predicate) + len(d.Evidence)*len(assertion.Hash{}); d.Value != nil {
-			room -= len(d.Value.String())
+		room -= len(d.Subject) + len(d.Predicate) + len(d.Evidence)*len(assertion.Hash{})
+		for _, v := range (&assertion.Settlements{Decisions: decisions}).Settlement(n).Standing() {
+			room -= len(v.Value.String())
 		}
 	}
 	return n

@@ -1,6 +1,7 @@
 package ingest_test
 
 import (
+	"errors"
 	"slices"
 	"testing"
 
@@ -9,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/ingest"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 )
 
@@ -84,5 +86,92 @@ func TestSeveralDecisionsAndTheirUndoing(t *testing.T) {
 	check(answer, err, "sea created")
 	if got := f.sent[len(f.sent)-1].Entry.(*assertion.Settlements).Reason; got != assertion.RestoredReason("seen", "a mistake") {
 		t.Errorf("a single decision comes back with the reason %q", got)
+	}
+}
+
+// standing is the values of the decision on the colour of the sky, marked if it has the older meaning.
+func (f *fixture) standing() string {
+	f.t.Helper()
+	view, err := f.DB.View()
+	f.must(err)
+	defer view.Close()
+	s, err := view.Settlement("sky", "colour")
+	if f.must(err); s == nil {
+		return "open"
+	}
+	text := assertion.DecidedText(s.Entry.Standing(), assertion.ObjectValue.String)
+	if !s.Entry.Itemized() {
+		text += " (older)"
+	}
+	return text
+}
+
+var manyColours = &assertion.Predicate{Name: "colour", Values: assertion.ValuesMany}
+
+func TestDecisionsAreItemizedFromFormat6(t *testing.T) {
+	for _, c := range []struct {
+		format   uint16
+		verbatim bool
+		want     string
+	}{{5, false, "blue (older)"}, {6, false, "blue, red"}, {6, true, "blue (older)"}} {
+		req := ingest.Request{Verbatim: c.verbatim}
+		for way, store := range map[string]func(*fixture) error{
+			"plain":       func(f *fixture) error { _, err := f.Put(t.Context(), req, settles("sky", "blue")); return err },
+			"conditional": func(f *fixture) error { _, err := f.Put(t.Context(), req, settles("sky", "blue").If(1)); return err },
+			"in bulk": func(f *fixture) error {
+				_, err := f.SettleAll(t.Context(), req, settles("sky", "blue").If(1))
+				return err
+			},
+		} {
+			f := newFixture(t).raiseFormat(c.format).holds(manyColours, settles("sky", "red"))
+			f.must(store(f))
+			f.must(store(f)) // a retry
+			view, err := f.DB.View()
+			f.must(err)
+			history, err := view.SettlementsOn("sky", "colour")
+			if f.must(errors.Join(err, view.Close())); f.standing() != c.want || len(history) != 2 {
+				t.Errorf("%+v, %s: %s after %d decisions", c, way, f.standing(), len(history))
+			}
+		}
+	}
+}
+
+func TestUndoingGoesBackThroughDecisionsOnManyValues(t *testing.T) {
+	f := newFixture(t).raiseFormat(6).holds(manyColours, settles("sky", "red"))
+	for _, step := range []struct{ colour, want string }{{"blue", "blue, red"}, {"", "red (older)"}, {"grey", "grey, red"}, {"RED", "RED, grey"}, {"", "grey, red"}} {
+		var err error
+		if step.colour == "" {
+			_, err = f.UndoDecision(t.Context(), ingest.Request{}, &v1.UndoDecisionRequest{Subject: "sky", Predicate: "colour", LogIndex: f.Entries, Reason: "a slip"})
+		} else {
+			_, err = f.Put(t.Context(), ingest.Request{}, settles("sky", step.colour))
+		}
+		if f.must(err); f.standing() != step.want {
+			t.Fatalf("%+v: %s", step, f.standing())
+		}
+	}
+}
+
+func TestADecisionKeepsOneThatComesInBetween(t *testing.T) {
+	f := newFixture(t).raiseFormat(6).holds(manyColours)
+	f.answer = func() (cluster.WriteResult, error) {
+		f.answer = nil
+		return f.holds(settles("sky", "red")).Log.Write(t.Context(), cluster.Caller{}, f.sent[0].Entry)
+	}
+	_, err := f.Put(t.Context(), ingest.Request{}, settles("sky", "blue"))
+	if f.must(err); f.standing() != "blue, red" {
+		t.Error(f.standing())
+	}
+}
+
+func TestRepeatingADecisionThatHasLostItsSupportIsNoRetry(t *testing.T) {
+	claim := says("ada", "sky", "blue")
+	f := newFixture(t).raiseFormat(6).holds(claim)
+	for i, want := range []v1.Status{v1.StatusCreated, v1.StatusExists, v1.StatusCreated, v1.StatusExists} {
+		if i == 2 {
+			f.holds(retracts("ada", claim))
+		}
+		if answer, err := f.Put(t.Context(), ingest.Request{}, settles("sky", "blue")); err != nil || answer.Status != want {
+			t.Fatalf("try %d: %+v, %v", i, answer, err)
+		}
 	}
 }

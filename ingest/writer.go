@@ -100,6 +100,8 @@ type Request struct {
 	// Vouch asks that the content defence trust the claims. Only an administrator may, so it is
 	// ignored with any other Key.
 	Vouch bool
+	// Verbatim asks that decisions be stored as they are, without a new basis.
+	Verbatim bool
 	// TimeLimit bounds the waits for the cluster. If it is nil, only the context of the call does.
 	TimeLimit TimeLimit
 }

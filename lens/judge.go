@@ -438,7 +438,7 @@ func (in *Input) Previous(of *Judgement) []Value {
 
 // Spellings returns the stated values that count as a value of a Judgement, the one in the tally first.
 func (in *Input) Spellings(v Value) []assertion.ObjectValue {
-	if d := in.Rules.Decision; d != nil && v.Object == d.Value || in.preferable != nil { // which may be spelled in another way
+	if in.preferable != nil || slices.ContainsFunc(in.Rulings(), func(r assertion.Ruling) bool { return r.Value == v.Object }) { // which may be spelled in another way
 		v.Object = in.countsAs(v.Object)
 	}
 	return append([]assertion.ObjectValue{v.Object}, in.Tally.Others[v.Object]...)

@@ -1,41 +1,194 @@
 package lens
 
-import "slices"
+import (
+	"slices"
 
-// decided returns the judgement with the decision first. Other values stay if they can hold with it.
-func (j *judge) decided(answer []shown, undecided *Judgement) *Judgement {
-	d := j.in.Rules.Decision
-	decided := &Candidate{Object: j.in.countsAs(d.Value)}
-	for _, known := range [][]Candidate{j.deniedOnly, j.ranked} {
-		if i := slices.IndexFunc(known, func(c Candidate) bool { return c.Object == decided.Object }); i >= 0 {
-			decided = &known[i]
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// DecisionDetail is what RulesV4 read of a Decision.
+type DecisionDetail struct {
+	// Itemized is assertion.Settlement.Itemized.
+	Itemized bool
+	// Rulings has one for each decided value, those of the newest decision first.
+	Rulings []assertion.Ruling
+}
+
+// Rulings returns the decided values of the input, and none if it has no decision.
+func (in *Input) Rulings() []assertion.Ruling {
+	if in.Rules.Decision == nil {
+		return nil
+	}
+	return in.decisionDetail().Rulings
+}
+
+func (in *Input) decisionDetail() *DecisionDetail {
+	d := in.Rules.Decision
+	if d.Detail == nil || in.Version < RulesV4 {
+		return &DecisionDetail{Rulings: []assertion.Ruling{{Value: d.Value, LogIndex: d.Index}}}
+	}
+	return d.Detail
+}
+
+// Says reports whether a source gives a value, or denies it, in a claim that it has not taken back.
+// With a nil source, any source will do, and only then can an input from sums tell.
+func (in *Input) Says(source *assertion.Hash, v assertion.DecidedValue) bool {
+	value, meaning := in.countsAs(v.Value), in.meanings()
+	if in.Source == FromAggregates {
+		return !v.Denied && slices.ContainsFunc(in.Tally.Values, func(t assertion.ValueTally) bool { return t.Object == value && t.Voices() > 0 })
+	}
+	for i, s := range slices.Concat(in.statements, in.overtaken) {
+		if s.denies != v.Denied || s.value != value && (i < len(in.statements) || meaning(s.value) != meaning(v.Value)) {
+			continue
+		}
+		for one := range each([]statement{s}) {
+			if source == nil || one.claim.SourceHash == *source {
+				return true
+			}
 		}
 	}
-	with := []shown{{Candidate: decided}}
-	for _, s := range answer {
-		coexists := j.values.many || j.inLists[s.Object]
-		if coexists && s.Object != decided.Object && !IsUnknown(s.Object) && !j.contradict(decided.Object, s.Object) {
+	return false
+}
+
+// Overrules reports whether a decision on a value takes the place of an earlier one, where a predicate
+// has many values. It does if both are about the same value, or if one accepts "none" and the other a value.
+func (in *Input) Overrules(later, earlier assertion.DecidedValue) bool {
+	values := in.relations()
+	return in.SameValues([]Value{{Object: later.Value}}, []Value{{Object: earlier.Value}}) ||
+		values.many && !later.Denied && !earlier.Denied && values.exclude(later.Value, earlier.Value)
+}
+
+// decided returns the judgement with the decided values first. Other values stay if they can hold with
+// those, unless the decision is the whole answer.
+func (j *judge) decided(answer []shown, undecided *Judgement) *Judgement {
+	d := j.in.decisionDetail()
+	var rulings []assertion.Ruling
+	var ruled []shown
+	for _, r := range d.Rulings {
+		if !slices.ContainsFunc(rulings, func(later assertion.Ruling) bool {
+			return j.in.Overrules(assertion.DecidedValue{Value: later.Value, Denied: later.Denied}, assertion.DecidedValue{Value: r.Value, Denied: r.Denied})
+		}) {
+			rulings, ruled = append(rulings, r), append(ruled, shown{Candidate: j.candidateOf(r.Value), denied: r.Denied})
+		}
+	}
+	with, rest := slices.Clone(ruled), answer
+	if d.Itemized && j.values.many {
+		rest = j.despiteNone(answer, ruled)
+	}
+	for _, s := range rest {
+		coexists := j.values.many || j.inLists[s.Object] && !d.Itemized
+		overruled := func(r shown) bool { return r.Object == s.Object || !r.denied && j.contradict(r.Object, s.Object) }
+		if coexists && !IsUnknown(s.Object) && !slices.ContainsFunc(ruled, overruled) {
 			with = append(with, s)
 		}
 	}
 	out, _ := j.judgement(with)
 	out.Verdict, out.Newer = Settled, nil
-	if slices.ContainsFunc(j.contrary(decided.Object), func(s statement) bool { return s.lastIndex() > d.Index }) {
-		out.Verdict = Challenged
+	var why string
+	for i, r := range rulings {
+		v := &out.Shown[i]
+		v.Object, v.Verdict = r.Value, Settled
+		challenge := j.challenge(r, ruled[i], len(rulings) > 1)
+		if challenge == "" && i == 0 && d.Itemized && !j.values.many && j.addedSince(ruled, r.LogIndex) {
+			challenge = " A claim with another value was stored after the decision."
+		}
+		if challenge != "" {
+			v.Verdict, out.Verdict = Challenged, Challenged
+		}
+		if i < maxExplained || why == "" {
+			why += challenge
+		}
 	}
-	out.Shown[0].Object, out.Shown[0].Verdict = d.Value, out.Verdict
-	out.Reason = j.decidedReason(out, undecided, isShown(answer, decided.Object, false))
+	if d.Itemized && j.values.many {
+		j.judgeRest(out, len(ruled), why)
+		return out
+	}
+	out.Reason = "A reviewer has settled the question on " + j.quoteSome(out.Shown[:len(ruled)]) + "." + why
+	agrees := !slices.ContainsFunc(ruled, func(r shown) bool { return !isShown(answer, r.Object, r.denied) })
+	if len(answer) > 0 && (!agrees || d.Itemized && undecided.Verdict != Tied && len(answer) > len(ruled)) {
+		out.Reason += " Without the decision, the answer would be " + j.quoteSome(undecided.Shown) + "."
+	}
 	return out
 }
 
-// decidedReason explains a decision. agrees says whether the evidence shows the decided value too.
-func (j *judge) decidedReason(out, undecided *Judgement, agrees bool) string {
-	reason := "A reviewer has settled the question on " + j.quote(out.Shown[0].Object) + "."
-	if out.Verdict == Challenged {
-		reason += " A claim that contradicts the decision was stored after it."
+// despiteNone returns the answer of the evidence. If a decision has overruled its "none", it returns
+// the values that have lost to that instead, since nobody has decided on them.
+func (j *judge) despiteNone(answer, ruled []shown) []shown {
+	if len(j.none) == 0 || !isShown(answer, j.none[0].Object, false) || !slices.ContainsFunc(ruled, func(r shown) bool { return r.denied == isNone(r.Object) }) {
+		return answer
 	}
-	if !agrees && len(undecided.Shown) > 0 {
-		reason += " Without the decision, the answer would be " + j.quoteSome(undecided.Shown) + "."
+	rest := slices.DeleteFunc(slices.Clone(answer), func(s shown) bool { return !s.denied })
+	for i := range j.ranked {
+		if c := &j.ranked[i]; !isNone(c.Object) && j.denials[c.Object] != lost {
+			rest = append(rest, shown{Candidate: c, tied: isShown(answer, c.Object, true)})
+		}
 	}
-	return reason
+	return rest
+}
+
+// maxExplained bounds the decided values whose challenges a reason explains.
+const maxExplained = 3
+
+// candidateOf returns the candidate that a value counts for, or one without any support.
+func (j *judge) candidateOf(value assertion.ObjectValue) *Candidate {
+	value = j.in.countsAs(value)
+	for _, known := range [][]Candidate{j.ranked, j.deniedOnly} {
+		if i := slices.IndexFunc(known, func(c Candidate) bool { return c.Object == value }); i >= 0 {
+			return &known[i]
+		}
+	}
+	return &Candidate{Object: value}
+}
+
+// challenge says what has happened since a value was decided, and is empty if nothing has.
+func (j *judge) challenge(r assertion.Ruling, s shown, oneOfSeveral bool) (why string) {
+	decision, verb := "the decision", "gave"
+	if oneOfSeveral {
+		decision += " on " + j.quote(r.Value)
+	}
+	later := func(c statement) bool { return c.lastIndex() > r.LogIndex }
+	contradicted := !s.denied && slices.ContainsFunc(j.contrary(s.Object), later)
+	if s.denied {
+		verb, contradicted = "denied", slices.ContainsFunc(j.in.statements, func(c statement) bool {
+			return later(c) && !c.denies && (c.value == s.Object || j.values.contains(s.Object, c.value))
+		})
+	}
+	if contradicted {
+		why += " A claim that contradicts " + decision + " was stored after it."
+	}
+	if r.Lapsed {
+		why += " A claim that " + decision + " cites has stopped counting, and its source no longer says the same."
+	}
+	if r.Dropped {
+		why += " The last source that " + verb + " " + j.quote(r.Value) + " no longer does."
+	}
+	return why
+}
+
+// addedSince reports whether a value that a whole answer lacks was stated after a log index. A list
+// that has the decided values and one more contradicts none of them.
+func (j *judge) addedSince(whole []shown, index uint64) bool {
+	return j.ballots != nil && slices.ContainsFunc(j.in.statements, func(c statement) bool {
+		return !c.denies && c.lastIndex() > index && !slices.ContainsFunc(whole, func(s shown) bool { return !j.values.exclude(s.Object, c.value) })
+	})
+}
+
+// judgeRest completes a judgement whose first values are decided, while the others have the verdicts of
+// their evidence. It is never calmer than Settled, since the decided values may have rivals.
+func (j *judge) judgeRest(out *Judgement, decided int, why string) {
+	out.Reason = "A reviewer has decided on " + j.quoteSome(out.Shown[:decided]) + "." + why
+	var contested []Value
+	for _, v := range out.Shown[decided:] {
+		if v.Verdict == Confirmed || v.Verdict == SingleSource {
+			continue
+		}
+		if contested = append(contested, v); why == "" {
+			out.Verdict = Weaker(out.Verdict, v.Verdict)
+		}
+	}
+	if len(contested) > 0 {
+		out.Reason += " Nobody has decided on " + j.quoteSome(contested) + ", on which the sources disagree."
+	} else if len(out.Shown) > decided {
+		out.Reason += " The other values are those that the sources give."
+	}
 }

@@ -60,6 +60,8 @@ type Rules struct {
 type Decision struct {
 	Value assertion.ObjectValue
 	Index uint64
+	// Detail, if not nil, takes the place of both from RulesV4 on.
+	Detail *DecisionDetail
 }
 
 // Original is what is known of a claim that was withdrawn.

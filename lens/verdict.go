@@ -24,7 +24,7 @@ const (
 	Tied AnswerVerdict = "tied"
 	// Settled means that a reviewer has decided.
 	Settled AnswerVerdict = "settled"
-	// Challenged means that a claim against the decision was stored after it.
+	// Challenged means that a claim against the decision was stored after it, or that it has lost support.
 	Challenged AnswerVerdict = "challenged"
 	// Unclaimed means that nothing is claimed.
 	Unclaimed AnswerVerdict = "none"

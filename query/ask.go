@@ -53,9 +53,12 @@ func Narrowed(f assertion.Filter) bool {
 
 // heedsDecisions reports whether a decision overrides the lens. It does not if the reader asks
 // what only some of the claims say, but it does for a past time.
-func (a Ask) heedsDecisions() bool {
+func (a Ask) heedsDecisions() bool { return a.Decided || a.selectsAll() }
+
+// selectsAll reports whether the filter selects just the claims that count, at whatever time.
+func (a Ask) selectsAll() bool {
 	a.Filter.AsOf = nil
-	return a.Decided || !Narrowed(a.Filter)
+	return !Narrowed(a.Filter)
 }
 
 // Forever is the bound on time that leaves nothing out.

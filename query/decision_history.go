@@ -100,7 +100,7 @@ func (r Reader) decidedQuestions(f assertion.Filter) (prefixes []string, wanted 
 
 func pastDecision(s settlement) *v1.PastDecision {
 	e := s.Entry
-	return &v1.PastDecision{Subject: e.Subject, Predicate: e.Predicate, Value: e.Value, Erased: e.Reason == assertion.ErasedText,
+	return &v1.PastDecision{Subject: e.Subject, Predicate: e.Predicate, Value: e.Value, Denied: e.Denied, Also: e.Also, Erased: e.Reason == assertion.ErasedText,
 		Reason: e.Reason, By: e.By, Authority: s.Authority, Evidence: e.Evidence, At: s.Commit.At, LogIndex: s.Commit.Index}
 }
 
@@ -219,7 +219,7 @@ func (r Reader) Undoing(q assertion.Question, logIndex uint64) (undoing []assert
 		}
 		if i := slices.IndexFunc(earlier, func(s assertion.Recorded[*assertion.Settlement]) bool { return s.Entry.Value != nil }); i >= 0 {
 			s := earlier[i].Entry
-			if d.Value, d.Evidence = s.Value, s.Evidence; len(group) == 1 {
+			if d.Value, d.Denied, d.Also, d.Basis, d.Evidence = s.Value, s.Denied, s.Also, s.Basis, s.Evidence; len(group) == 1 {
 				earlierReason = s.Reason
 			}
 		}
@@ -228,10 +228,10 @@ func (r Reader) Undoing(q assertion.Question, logIndex uint64) (undoing []assert
 	return undoing, earlierReason, nil
 }
 
-// firstMade returns where a decision was first made. That is its own position, unless an undo has
+// firstMade returns a decision as it was first made. That is the decision itself, unless an undo has
 // brought it back: then it repeats the value and the reason of the decision before the undone one.
 // Each step shortens the reason.
-func (r Reader) firstMade(s settlement) (assertion.Position, error) {
+func (r Reader) firstMade(s settlement) (settlement, error) {
 	for s.Entry.Restored() {
 		_, undone, err := r.lastSettlements(s.Entry.Subject, s.Entry.Predicate, assertion.Position{Index: s.Commit.Index})
 		earlier := undone
@@ -240,9 +240,9 @@ func (r Reader) firstMade(s settlement) (assertion.Position, error) {
 		}
 		i := slices.IndexFunc(earlier, func(e assertion.Recorded[*assertion.Settlement]) bool { return s.Entry.Restores(e.Entry) })
 		if err != nil || i < 0 {
-			return s.Commit.Position, err
+			return s, err
 		}
 		s = &earlier[i]
 	}
-	return s.Commit.Position, nil
+	return s, nil
 }

@@ -3,7 +3,6 @@ package query
 import (
 	"cmp"
 	"encoding/base64"
-	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -11,16 +10,6 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/paging"
 )
-
-// decision returns the newest decision under any name of a question, nil if it is open. With
-// as_of it is the one that was in force then, by the time at which it was stored.
-func (r Reader) decision(a Ask, names []string, description *assertion.Predicate) (*v1.Settled, error) {
-	stored, err := r.Settlements(names, a.Filter.Predicate, description, Until(a.Filter.AsOf))
-	if err != nil || len(stored) == 0 {
-		return nil, err
-	}
-	return r.settled(slices.MaxFunc(stored, func(a, b settlement) int { return a.Commit.Compare(b.Commit.Position) }), names, Until(a.Filter.AsOf))
-}
 
 type settlement = *assertion.Recorded[*assertion.Settlement]
 
@@ -48,14 +37,15 @@ func (r Reader) settled(stored settlement, subjects []string, at uint64) (*v1.Se
 	if err != nil {
 		return nil, err
 	}
-	out := &v1.Settled{Value: *s.Value, Reason: s.Reason, By: cmp.Or(s.By, stored.Authority), Authority: stored.Authority, Evidence: s.Evidence, At: stored.Commit.At, LogIndex: made.Index}
+	out := &v1.Settled{Value: *s.Value, Denied: s.Denied, Also: append([]assertion.DecidedValue(nil), s.Standing()[1:]...), Itemized: s.Itemized(),
+		Reason: s.Reason, By: cmp.Or(s.By, stored.Authority), Authority: stored.Authority, Evidence: s.Evidence, At: stored.Commit.At, LogIndex: made.Commit.Index}
 	predicates, _, err := r.PredicateNames(s.Predicate)
 	if err != nil {
 		return nil, err
 	}
 	for _, subject := range subjects {
 		for _, predicate := range predicates {
-			since, err := r.View.Since(subject, predicate, made, at, v1.MaxSince-out.Since)
+			since, err := r.View.Since(subject, predicate, made.Commit.Position, at, v1.MaxSince-out.Since)
 			if err != nil {
 				return nil, err
 			}

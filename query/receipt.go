@@ -42,8 +42,8 @@ func (r Reader) forReceipt(in lens.Input) lens.Input {
 	for _, o := range in.Rules.Originals {
 		stated[values.Read(o.Value)] = true
 	}
-	if d := in.Rules.Decision; d != nil {
-		stated[values.Read(d.Value)] = true
+	for _, ruling := range in.Rulings() {
+		stated[values.Read(ruling.Value)] = true
 	}
 	in.Rules.Alias = func(value string) string {
 		name := common(value)

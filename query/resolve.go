@@ -83,14 +83,22 @@ func (r Reader) Input(a Ask, needs lens.Needs) (q Reading, err error) {
 	if q.Lens, rules.Description = a.standing(rules.Description); q.Lens != nil {
 		needs |= q.Lens.Needs()
 	}
-	if q.Settled, err = r.decision(a, names, rules.Description); err != nil {
+	var decided []ruled
+	if q.Settled, decided, err = r.decision(a, names, rules.Description); err != nil {
 		return q, err
 	}
 	if q.Settled != nil && a.heedsDecisions() {
-		rules.Decision = &lens.Decision{Value: q.Settled.Value, Index: q.Settled.LogIndex}
+		var cites bool
+		rules.Decision, cites = forLens(q.Settled, decided)
+		a.EverySource = a.EverySource || cites // the sums do not know what a cited source says
 	}
 	if err := r.count(&q, a, questions, rules, needs); err != nil {
 		return q, err
+	}
+	if rules.Decision != nil {
+		if err := r.noteLosses(a, &q, names, decided); err != nil {
+			return q, err
+		}
 	}
 	q.Subject, q.Index, q.Parameters, q.Aliases = a.Filter.Subject, r.Index(), parameters(a, r), aliasNames(names, joins)
 	q.Terse = a.Terse

@@ -135,8 +135,11 @@ func gather(out *v1.Receipt, in lens.Input, needs lens.Needs, votes Votes) error
 		}
 		noteNames(e, &in, c.Object)
 	}
-	if d := in.Rules.Decision; d != nil {
-		noteNames(e, &in, d.Value)
+	for _, ruling := range in.Rulings() {
+		noteNames(e, &in, ruling.Value)
+	}
+	if in.Version >= lens.RulesV4 {
+		e.Rulings = in.Rulings()
 	}
 	for hash, original := range in.Rules.Originals {
 		if e.Originals == nil {

@@ -124,6 +124,9 @@ func counted(r *v1.Receipt, claims []*assertion.Claim, g lens.Grouping) (in lens
 	}
 	if s.Settled != nil {
 		rules.Decision = &lens.Decision{Value: s.Settled.Value, Index: s.Settled.LogIndex}
+		if len(r.Evidence.Rulings) > 0 {
+			rules.Decision.Detail = &lens.DecisionDetail{Itemized: s.Settled.Itemized, Rulings: r.Evidence.Rulings}
+		}
 	}
 	rules.Originals = map[assertion.Hash]lens.Original{}
 	for text, original := range r.Evidence.Originals {

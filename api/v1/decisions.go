@@ -25,6 +25,10 @@ type PastDecision struct {
 	Predicate string `json:"predicate"`
 	// Value is what the question was settled on. It is absent if the question was reopened.
 	Value *assertion.ObjectValue `json:"value,omitempty"`
+	// Denied says that the decision denied the value.
+	Denied bool `json:"denied,omitempty"`
+	// Also are the further values that it accepted or denied.
+	Also []assertion.DecidedValue `json:"also,omitempty"`
 	// Erased says that an erasure has removed the reason, and the value if there was one.
 	Erased bool   `json:"erased,omitempty"`
 	Reason string `json:"reason"`
@@ -42,6 +46,11 @@ type PastDecision struct {
 	Together int `json:"together,omitempty"`
 	// Undoable counts those of them on which nothing was decided afterwards. Only the history has it.
 	Undoable int `json:"undoable,omitempty"`
+}
+
+// Values returns all values that the decision named, and none for a reopening.
+func (d *PastDecision) Values() []assertion.DecidedValue {
+	return assertion.DecidedValues(d.Value, d.Denied, d.Also)
 }
 
 // DecisionHistoryResponse answers GET /v1/decisions/history.
@@ -92,7 +101,7 @@ const (
 	LeftOutSeveral = "several_values"
 	// LeftOutDenial means that the source only denies a value.
 	LeftOutDenial = "source_denies"
-	// LeftOutDecided means that the question has a decision, which a later claim has challenged.
+	// LeftOutDecided means that the question has a decision, which is challenged.
 	LeftOutDecided = "already_decided"
 	// LeftOutLarge means that the question has too many claims to tell what the source gives.
 	LeftOutLarge = "too_many_claims"

@@ -28,6 +28,9 @@ const (
 	// HeaderVouch, with the value true, vouches for the claims of a request, so that the built-in
 	// rules of the content defence only flag them. It is ignored with an API key that is not an admin's.
 	HeaderVouch = "X-Vouch"
+	// HeaderVerbatim, with the value true, stores decisions as they are sent. The node then adds no
+	// basis, so that a decision of an older format keeps its meaning.
+	HeaderVerbatim = "X-Verbatim"
 	// HeaderQuotaLimit, HeaderQuotaRemaining and HeaderQuotaReset tell who is
 	// charged for the request how many units an hour there are, how many are left,
 	// and when the next hour begins, in Unix seconds.

@@ -355,7 +355,7 @@ func (o *Outcome) SameVerdict(other *Outcome) bool {
 	if o.Answer != nil && other.Answer != nil && o.Answer.Verdict != other.Answer.Verdict {
 		return false
 	}
-	sameDecision := o.Settled == other.Settled || o.Settled != nil && other.Settled != nil && o.Settled.Value == other.Settled.Value
+	sameDecision := o.Settled == other.Settled || o.Settled != nil && other.Settled != nil && slices.Equal(o.Settled.Values(), other.Settled.Values())
 	return sameDecision && o.Status == other.Status
 }
 

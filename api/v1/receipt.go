@@ -104,6 +104,8 @@ type ReceiptEvidence struct {
 	Aliases map[string]string `json:"aliases,omitempty"`
 	// Originals are the withdrawn claims that others are copies of, by their hashes.
 	Originals map[string]ReceiptOriginal `json:"originals,omitempty"`
+	// Rulings are the decided values, with what the node attests about the support that they have lost.
+	Rulings []assertion.Ruling `json:"rulings,omitempty"`
 	// Editions are the latest editions that the claims belong to. From version 4 on, they are in the
 	// order of their positions, and then of the names of their sources.
 	Editions []ImportStep `json:"editions,omitempty"`

@@ -63,8 +63,15 @@ type Beside struct {
 // Settled is an administrator's decision on a question. The lens's own answer is still given
 // alongside it.
 type Settled struct {
-	Value  assertion.ObjectValue `json:"value"`
-	Reason string                `json:"reason"`
+	Value assertion.ObjectValue `json:"value"`
+	// Denied says that the decision denies the value.
+	Denied bool `json:"denied,omitempty"`
+	// Also are the other decided values, including those of earlier decisions that stay.
+	Also []assertion.DecidedValue `json:"also,omitempty"`
+	// Itemized says that the decided values are the whole answer or, if the predicate has many values,
+	// that the others are left to the evidence. Decisions from before command format 6 lack it.
+	Itemized bool   `json:"itemized,omitempty"`
+	Reason   string `json:"reason"`
 	// By is who settled the question, as the administrator wrote it, or the id of the API key.
 	By string `json:"by,omitempty"`
 	// Authority is the id of the API key that stored the decision in this cluster. Unlike By,
@@ -78,6 +85,11 @@ type Settled struct {
 	LogIndex uint64 `json:"log_index,omitempty"`
 	// Since counts the claims that have come since the decision, up to 1000.
 	Since int `json:"since"`
+}
+
+// Values returns all decided values.
+func (s Settled) Values() []assertion.DecidedValue {
+	return assertion.DecidedValues(&s.Value, s.Denied, s.Also)
 }
 
 // MaxSince is where Settled.Since stops counting.

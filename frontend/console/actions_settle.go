@@ -16,6 +16,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/settling"
 )
 
 // maxEvidence is how many claims a decision can cite.
@@ -95,8 +96,11 @@ func (v *visit) decide(s *assertion.Settlement, seen *v1.AnswerResponse) (*decid
 	return done, nil
 }
 
-// settle settles a question on the typed value, or else on the chosen one, and cites the heaviest
-// claims for it.
+// deniedMark begins the key of a value that a form denies.
+const deniedMark = "not "
+
+// settle settles a question on the typed value, or else on the chosen one, and on those that are
+// ticked as well. It cites the heaviest claims for the values that it accepts.
 func settle(v *visit, form url.Values) (*decided, error) {
 	s, typed, choice := v.settlement(form), strings.TrimSpace(form.Get("value")), form.Get("choice")
 	if typed == "" && choice == "" {
@@ -112,22 +116,39 @@ func settle(v *visit, form url.Values) (*decided, error) {
 	if err != nil {
 		return nil, err
 	}
-	if typed != "" {
-		s.Value = new(parseValue(typed))
-		choice = valueKey(*s.Value)
-	}
-	for _, voice := range ranked.Explanation.Weights {
-		if counted := cmp.Or(voice.Counted, &voice.Object); valueKey(*counted) == choice || valueKey(voice.Object) == choice {
-			s.Value, s.Evidence = cmp.Or(s.Value, counted), first(maxEvidence, append(s.Evidence, voice.Claim))
+	var values []assertion.DecidedValue
+	for i, key := range append([]string{choice}, form["also"]...) {
+		key, denied := strings.CutPrefix(key, deniedMark)
+		var value *assertion.ObjectValue
+		if denied = denied || i == 0 && form.Has("denied"); i == 0 && typed != "" {
+			value = new(parseValue(typed))
+			key = valueKey(*value)
+		}
+		for _, voice := range ranked.Explanation.Weights {
+			if counted := cmp.Or(voice.Counted, &voice.Object); valueKey(*counted) == key || valueKey(voice.Object) == key {
+				if value = cmp.Or(value, counted); !denied && !slices.Contains(s.Evidence, voice.Claim) {
+					s.Evidence = first(maxEvidence, append(s.Evidence, voice.Claim))
+				}
+			}
+		}
+		if value == nil { // it may be a value that no longer has a voice
+			listed := answer{&seen.Answer}.Listed()
+			at := slices.IndexFunc(listed, func(x answerValue) bool { return valueKey(x.Value) == key })
+			if at < 0 {
+				return nil, errChanged
+			}
+			value = &listed[at].Value
+		}
+		if one := (assertion.DecidedValue{Value: *value, Denied: denied}); !slices.Contains(values, one) {
+			values = append(values, one)
 		}
 	}
-	if s.Value == nil { // it may be a value that no longer has a voice
-		listed := answer{&seen.Answer}.Listed()
-		i := slices.IndexFunc(listed, func(x answerValue) bool { return valueKey(x.Value) == choice })
-		if i < 0 {
-			return nil, errChanged
+	if s.SetValues(values); !form.Has("force") && (typed != "" || seen.Verdict == v1.VerdictNone) {
+		if objection, err := settling.Objection(v.ctx, v.api, s, seen); err != nil {
+			return nil, err
+		} else if objection != "" {
+			return nil, badRequest("Nothing was stored, because %s. To settle it anyway, go back and tick “Accept an unusual value”.", objection)
 		}
-		s.Value = &listed[i].Value
 	}
 	return v.decide(s, seen)
 }
@@ -155,7 +176,10 @@ func keepDecision(v *visit, form url.Values) (*decided, error) {
 	if held == nil {
 		return nil, errChanged
 	}
-	s.Value, s.Evidence = &held.Value, held.Evidence
+	s.SetValues(held.Values())
+	if s.Evidence = held.Evidence; !held.Itemized { // which would otherwise change its meaning
+		v.ctx = client.Verbatim(v.ctx)
+	}
 	if strings.TrimSpace(form.Get("reason")) == "" {
 		s.Reason = confirmation.ReplaceAllString(held.Reason, "")
 	}

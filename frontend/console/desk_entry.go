@@ -52,7 +52,7 @@ func (q question) ID() string { return "q-" + digest(q.Subject, q.Predicate) }
 
 func (v *visit) disputeEntry(a answer, lastDecision uint64) disputeEntry {
 	e := disputeEntry{Answer: a, LastDecision: lastDecision}
-	// A decision names one value, so the values of a list are offered on the question's page only.
+	// A button names one value, so the values of a list are offered on the question's page only.
 	single := len(a.Shown) == 1 || a.Verdict == v1.VerdictTied || a.Settled != nil
 	rivals := inRole("Against", a.Against)
 	if a.Settled != nil { // whoever decided has seen the older ones
@@ -61,11 +61,11 @@ func (v *visit) disputeEntry(a answer, lastDecision uint64) disputeEntry {
 	values := slices.Concat(inRole("Answer", a.Shown), rivals)
 	e.Unshown = max(len(values)-sidesPerEntry, 0) + a.Unlisted
 	for i, x := range first(sidesPerEntry, values) {
-		s := side{Value: x.Label(), Note: x.Role, Held: a.Settled != nil && i == 0}
+		s := side{Value: x.Label(), Note: x.Role, Held: x.Verdict == v1.VerdictSettled || x.Verdict == v1.VerdictChallenged}
 		if a.Verdict == v1.VerdictTied && i < len(a.Shown) {
 			s.Note = "" // none of them is the answer more than another
 		}
-		if single && !x.Denied && v.Reviewer() {
+		if single && (!x.Denied || s.Held) && v.Reviewer() {
 			s.Number, e.Decides = i+1, true
 		}
 		for _, source := range first(sourcesPerSide, x.Sources) {

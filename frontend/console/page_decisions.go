@@ -6,6 +6,7 @@ import (
 	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
 
@@ -39,7 +40,9 @@ type decisionsView struct {
 
 func (v *visit) decisionRow(d *v1.PastDecision, back string) decisionRow {
 	row := decisionRow{PastDecision: d, Question: question{d.Subject, d.Predicate}}
-	if d.Value != nil {
+	if d.Denied || len(d.Also) > 0 {
+		row.Shown = textValue(assertion.DecidedText(d.Values(), func(x assertion.ObjectValue) string { return v.value(d.Predicate, x).Text }))
+	} else if d.Value != nil {
 		row.Shown = v.value(d.Predicate, *d.Value)
 	}
 	if d.Together > 1 {

@@ -16,7 +16,7 @@ var leftOutTexts = map[string]string{
 	v1.LeftOutSilent:  "the source gives none of the values in dispute",
 	v1.LeftOutSeveral: "the source gives several values, or the answer is a list",
 	v1.LeftOutDenial:  "the source only denies a value",
-	v1.LeftOutDecided: "there is a decision already, which a later claim has challenged",
+	v1.LeftOutDecided: "there is a decision already, which is challenged",
 	v1.LeftOutLarge:   "there are too many claims to tell what the source gives",
 }
 

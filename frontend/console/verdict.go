@@ -19,7 +19,7 @@ var verdictTexts = map[verdict]struct{ word, mark, gloss, meaning string }{
 	v1.VerdictDisputed:     {"Disputed", "?", "sources disagree", "Sources disagree, and the evidence against this value is considerable."},
 	v1.VerdictTied:         {"Tied", "↔", "rivals weigh the same", "The leading values have about the same weight."},
 	v1.VerdictSettled:      {"Settled", "§", "a person has decided", "A person has decided this question."},
-	v1.VerdictChallenged:   {"Challenged", "!", "contradicted since it was decided", "A person has decided this question, but a later claim disagrees."},
+	v1.VerdictChallenged:   {"Challenged", "!", "changed since it was decided", "A person has decided this question, but a later claim disagrees or the decision has lost its support."},
 	v1.VerdictNone:         {"No claims", "", "", "Nobody has stated anything that counts."},
 }
 

@@ -6,7 +6,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"reflect"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/export"
@@ -175,7 +174,7 @@ func (s *signedRun) overrule(ctx context.Context, d *pastDecision) (stored bool,
 	if held, err := s.holds(ctx, last.Settlement); held || err != nil {
 		return false, err
 	}
-	answer, err := s.to.Settle(ctx, last.Settlement)
+	answer, err := s.to.Settle(client.Verbatim(ctx), last.Settlement)
 	return err == nil && answer.Status == v1.StatusCreated, err
 }
 
@@ -187,9 +186,8 @@ func (s *signedRun) repeat(ctx context.Context, d *pastDecision, earlier []*past
 		if len(held) != len(earlier) || !beginsWith(earlier, held) {
 			return nil
 		}
-		again := assertion.ConditionalSettlement{Subject: d.Subject, Predicate: d.Predicate, Value: d.Value, Evidence: d.Evidence, LastDecision: lastDecision}
 		var answer *v1.DecidedResponse
-		answer, err = s.to.SettleAll(ctx, &assertion.Settlements{Decisions: []assertion.ConditionalSettlement{again}, Reason: d.Reason, By: d.By})
+		answer, err = s.to.SettleAll(client.Verbatim(ctx), d.If(lastDecision))
 		if err == nil && answer.Results[0].Status != v1.StatusCreated {
 			return nil
 		}
@@ -221,7 +219,7 @@ func (s *signedRun) historyInCluster(ctx context.Context, d *pastDecision) (held
 
 func beginsWith(history []*pastDecision, held []v1.PastDecision) bool {
 	return len(held) <= len(history) && slices.EqualFunc(history[:len(held)], held, func(d *pastDecision, past v1.PastDecision) bool {
-		return reflect.DeepEqual(d.Value, past.Value) && d.Reason == past.Reason && d.By == past.By && slices.Equal(d.Evidence, past.Evidence)
+		return slices.Equal(d.Named(), past.Values()) && d.Reason == past.Reason && d.By == past.By && slices.Equal(d.Evidence, past.Evidence)
 	})
 }
 
@@ -242,7 +240,7 @@ func (s *signedRun) holds(ctx context.Context, d *assertion.Settlement) (bool, e
 		}
 		for _, held := range page.Decisions {
 			if held.Subject == d.Subject && held.Predicate == d.Predicate {
-				return reflect.DeepEqual(&held.Value, d.Value) && held.Reason == d.Reason &&
+				return slices.Equal(held.Values(), d.Standing()) && held.Reason == d.Reason &&
 					held.By == cmp.Or(d.By, held.Authority) && slices.Equal(held.Evidence, d.Evidence), nil
 			}
 			after = assertion.Question{Subject: held.Subject, Predicate: held.Predicate}

@@ -236,6 +236,11 @@ func (s *signedRun) send(ctx context.Context, p part) error {
 		for end < len(p.records) && p.records[end].Kind == r.Kind {
 			end++
 		}
+		if section := export.Section(r.Kind); section == export.Section(assertion.KindSourceStatus) || section == export.Section(assertion.KindSupersession) {
+			if err := s.decideBefore(ctx, &p.records[end-1]); err != nil {
+				return err
+			}
+		}
 		send := s.sideBySide
 		if r.Kind == assertion.KindTombstone {
 			send = s.tombstones
@@ -248,10 +253,10 @@ func (s *signedRun) send(ctx context.Context, p part) error {
 	return nil
 }
 
-// decideBefore sends the decisions that were made before a claim. They come last in the file, but
-// only a claim that is stored after a decision challenges it.
-func (s *signedRun) decideBefore(ctx context.Context, claim *export.Record) error {
-	for len(s.decisions.waiting) > 0 && s.decisions.waiting[0].logIndex < claim.Commit.Index {
+// decideBefore sends the decisions that were made before a claim, or before a record that may hide
+// one. They come last in the file, but only what is stored after a decision challenges it.
+func (s *signedRun) decideBefore(ctx context.Context, r *export.Record) error {
+	for len(s.decisions.waiting) > 0 && s.decisions.waiting[0].logIndex < r.Commit.Index {
 		if err := s.flush(ctx); err != nil {
 			return err
 		}

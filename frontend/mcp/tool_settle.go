@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -17,7 +18,7 @@ func settleTool() tool {
 			subjectParam, predicateParam, valueParam.optional(),
 			{name: "reason", description: "Why, e.g. new label", required: true},
 			{name: "reopen", kind: booleanKind, description: "Undo, e.g. true"},
-			{name: "evidence", kind: listKind}, {name: "type"}, budgetParam.unlisted(),
+			{name: "evidence", kind: listKind}, {name: "also", kind: listKind}, {name: "deny", kind: listKind}, {name: "type"}, budgetParam.unlisted(),
 		},
 		run: (*call).settle,
 	}
@@ -30,16 +31,22 @@ func (c *call) settle(ctx context.Context) (string, error) {
 	}
 	s := &assertion.Settlement{Subject: c.args.text("subject"), Predicate: c.args.text("predicate"), Reason: c.args.text("reason"), Evidence: evidence}
 	reopen := argument(c.args, "reopen", false)
-	if reopen == (c.args["value"] != nil) {
+	accepted := c.args.list("also")
+	if c.args["value"] != nil {
+		accepted = append([]string{c.args.text("value")}, accepted...)
+	}
+	texts := slices.Concat(accepted, c.args.list("deny"))
+	if reopen == (len(texts) > 0) {
 		return "", errors.New("give either value or reopen")
 	}
 	done := "reopened"
-	if !reopen {
-		value, err := c.claimValue(c.args.text("value"), c.args.text("type"))
+	for i, text := range texts {
+		value, err := c.claimValue(text, c.args.text("type"))
 		if err != nil {
 			return "", fmt.Errorf("value: %w", err)
 		}
-		s.Value, done = &value, "settled"
+		s.SetValues(append(s.Named(), assertion.DecidedValue{Value: value, Denied: i >= len(accepted)}))
+		done = "settled"
 	}
 	stored, err := c.Client.Settle(ctx, s)
 	if err != nil {

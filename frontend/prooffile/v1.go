@@ -69,7 +69,7 @@ func renderV1(c *content, raw []byte) ([]byte, error) {
 		p.Text = valueText(s, *s.Answer.Object, false)
 	}
 	if s.Settled != nil && s.Version >= 3 {
-		p.Decided = valueText(s, s.Settled.Value, false)
+		p.Decided = assertion.DecidedText(s.Settled.Values(), func(v assertion.ObjectValue) string { return valueText(s, v, false) })
 	}
 	const lineLength = 76
 	lines := slices.Collect(slices.Chunk(base64.StdEncoding.AppendEncode(nil, raw), lineLength))

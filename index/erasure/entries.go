@@ -89,8 +89,12 @@ func (p *Planner) fieldsOf(view View, entry assertion.Entry) (fields uint64, err
 	case *assertion.Label:
 		fields, err = p.valueFields(view, statement{e.Subject, e.Predicate, e.Object})
 	case *assertion.Settlement:
-		if e.Value != nil {
-			fields, err = p.valueFields(view, statement{e.Subject, e.Predicate, *e.Value})
+		for i, v := range e.Standing() {
+			if erased, err := p.valueFields(view, statement{e.Subject, e.Predicate, v.Value}); err != nil {
+				return 0, err
+			} else if erased != 0 {
+				fields |= assertion.FieldOfDecided(i)
+			}
 		}
 		cites := slices.ContainsFunc(e.Evidence, func(h assertion.Hash) bool { return p.claims[h] })
 		if (cites || fields != 0) && e.Reason != assertion.ErasedText {

@@ -184,6 +184,14 @@ func act(id, topic, subject, canonical string, actor assertion.Actor) *assertion
 
 var operator = assertion.Actor{Type: assertion.ActorOperator}
 
+func TestErasingReachesEveryValueOfADecision(t *testing.T) {
+	list := decision("Ida", "friend", "Olof", "she said so")
+	list.Also = []assertion.DecidedValue{{Value: assertion.Text("Rut")}, {Value: assertion.Text("Zelda Quimby"), Denied: true}}
+	list.Basis = &assertion.DecisionBasis{Sourced: make([]bool, 3), Kept: []assertion.DecidedValue{{Value: assertion.Text("Zelda Quimby's aunt")}}}
+	s := newStore(t, record{list, "she said so, Zelda Quimby, Zelda Quimby's aunt"})
+	s.next(s.planner(erasure.Request{Subjects: []string{"Zelda Quimby"}}))
+}
+
 func TestErasingAPerson(t *testing.T) {
 	hers, other := claim("Zelda Quimby", "town", "Oban"), claim("Ida", "town", "Wick")
 	signed := decision("Ida", "age", "40", "counted")

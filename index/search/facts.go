@@ -129,7 +129,9 @@ func (r *factReader) readValues(f *facts) error {
 		return err
 	}
 	if f.settled = settlement != nil; f.settled {
-		f.values = append(f.values, *settlement.Entry.Value)
+		for _, v := range settlement.Entry.Standing() {
+			f.values = append(f.values, v.Value)
+		}
 	}
 	for _, claim := range f.claims {
 		f.values = append(f.values, claim.Object)

@@ -52,8 +52,8 @@ type Table struct {
 	likely atomic.Pointer[string]
 	// candidates, unless nil, has the ledger's key of every entity with one of the wanted verdicts.
 	candidates map[[8]byte]bool
-	// tied and truncated count such cells among the rows that were sent.
-	tied, truncated int
+	// tied, challenged and truncated count such cells among the rows that were sent.
+	tied, challenged, truncated int
 	// ruled counts those whose value is a preferred source's, and outvoted those of them that the evidence is against.
 	ruled, outvoted int
 }
@@ -119,7 +119,7 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 				}
 			}
 		}
-		t.end.Rows, t.tied, t.truncated = t.end.Rows+1, t.tied+row.tied, t.truncated+row.truncated
+		t.end.Rows, t.tied, t.challenged, t.truncated = t.end.Rows+1, t.tied+row.tied, t.challenged+row.challenged, t.truncated+row.truncated
 		return send(v1.TableLine{Row: &v1.TableRow{Subject: name, Cells: row.cells}})
 	})
 	if err != nil {
@@ -283,8 +283,8 @@ func (t *Table) columnsOf(r query.Reader, name string) ([]string, error) {
 
 // tableRow has the cells of an entity, and counts those that a note mentions.
 type tableRow struct {
-	cells           map[string]v1.TableCell
-	tied, truncated int
+	cells                       map[string]v1.TableCell
+	tied, challenged, truncated int
 }
 
 // row answers the columns of an entity.
@@ -316,6 +316,9 @@ func (t *Table) addNotes() error {
 	}
 	if t.ruled > 0 {
 		t.end.Notes = append(t.end.Notes, fmt.Sprintf("cells from a source that a standing rule prefers: %d, of which it is outvoted in %d", t.ruled, t.outvoted))
+	}
+	if t.challenged > 0 {
+		t.end.Notes = append(t.end.Notes, fmt.Sprintf("cells that hold a decision which needs another look, and have the verdict challenged: %d", t.challenged))
 	}
 	if t.truncated > 0 {
 		t.end.Notes = append(t.end.Notes, fmt.Sprintf("cells that rest on only the newest %d of their claims: %d", v1.MaxScannedClaims, t.truncated))

@@ -62,6 +62,9 @@ func (t *Table) cell(r query.Reader, a query.Ask, q *query.Reading, resolution *
 		shown = shown[:1]
 		row.tied++
 	}
+	if j.Verdict == lens.Challenged {
+		row.challenged++
+	}
 	if q.Truncated {
 		row.truncated++
 	}

@@ -126,20 +126,19 @@ func (f *forgetting) decided(subject, predicate string, rules lens.Rules, value 
 	if err != nil || stored == nil {
 		return err
 	}
-	if f.Erase { // erasing the claims that state its value also reopens the question
-		stated := false
-		every := assertion.Filter{Subject: subject, Predicate: predicate, Lifecycles: assertion.Lifecycles(), Quarantined: true, Retracted: true, Superseded: true, Void: true}
-		_, err := f.Walk(every, v1.MaxScannedClaims, func(c *assertion.Claim) bool {
-			stated = c.Object == *stored.Entry.Value
-			return !stated
-		})
-		if err != nil || stated {
-			return err
-		}
-	}
 	h, err := assertion.EntryHash(stored.Entry)
-	if chosen := *stored.Entry.Value; err == nil && !f.listed(h) && (value == nil || sameValue(rules, *value, chosen)) {
-		f.out.Others = append(f.out.Others, v1.StillStated{Hash: h, Subject: subject, Predicate: predicate, Object: chosen, Source: "a decision"})
+	for _, chosen := range stored.Entry.Standing() {
+		stated := false
+		if f.Erase && err == nil { // erasing the claims that state a value also takes it out of the decision
+			every := assertion.Filter{Subject: subject, Predicate: predicate, Lifecycles: assertion.Lifecycles(), Quarantined: true, Retracted: true, Superseded: true, Void: true}
+			_, err = f.Walk(every, v1.MaxScannedClaims, func(c *assertion.Claim) bool {
+				stated = c.Object == chosen.Value
+				return !stated
+			})
+		}
+		if err == nil && !stated && !f.listed(h) && (value == nil || sameValue(rules, *value, chosen.Value)) {
+			f.out.Others = append(f.out.Others, v1.StillStated{Hash: h, Subject: subject, Predicate: predicate, Object: chosen.Value, Denies: chosen.Denied, Source: "a decision"})
+		}
 	}
 	return err
 }

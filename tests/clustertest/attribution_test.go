@@ -31,7 +31,7 @@ func TestDecisionsRecordTheirKeyAfterAnUpgrade(t *testing.T) {
 	question := []string{"--subject", "Weir", "--predicate", "height"}
 	settleAndDescribe := func(unit string) {
 		t.Helper()
-		run("created", append([]string{"settle", "--object", `{"Number":2}`, "--reason", "in " + unit, "--by", "Noor"}, question...)...)
+		run("created", append([]string{"settle", "--force", "--object", `{"Number":2}`, "--reason", "in " + unit, "--by", "Noor"}, question...)...)
 		run("created", "predicate", "set", "height", "--type", "number", "--unit", unit)
 	}
 

@@ -8,6 +8,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 )
 
 func TestTheDeskKeepsItsPlaceAndUndoes(t *testing.T) {
@@ -79,4 +80,23 @@ func TestPreferringASourceOffersAStandingRule(t *testing.T) {
 
 	// A form that was opened before the rule was made does not clear it.
 	b.send(http.MethodPost, "/console/describe", url.Values{"back": {"/console/predicate?name=rate"}, "name": {"rate"}, "type": {"number"}}.Encode()).shows("Preferred sources", "The trial")
+}
+
+func TestTheFormRefusesAValueOfTheWrongTypeAndSettlesOnAList(t *testing.T) {
+	s := start(t, 1)
+	address := s.dispute("a")
+	b := s.signIn(rootKey)
+	form := url.Values{"back": {address}, "subject": {"a"}, "predicate": {"rate"}, "value": {"2o"}, "reason": {"Measured"}}
+	b.send(http.MethodPost, "/console/settle", form.Encode()).shows("Nothing was stored", "the type number")
+	for _, n := range elements(b.open(address).root, "input") {
+		if attribute(n, "name") == "also" {
+			form.Add("also", attribute(n, "value"))
+		}
+	}
+	form.Set("force", "on")
+	form.Set("denied", "on")
+	b.send(http.MethodPost, "/console/settle", form.Encode()).shows("Settled on not 2o, ")
+	if got, err := s.api.Answer(t.Context(), client.Query{Subject: "a", Predicate: "rate"}); err != nil || len(got.Shown) != 3 || got.Verdict != v1.VerdictSettled {
+		t.Errorf("%+v, %v", got, err)
+	}
 }

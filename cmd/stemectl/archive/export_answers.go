@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
 )
@@ -41,7 +42,9 @@ func (t *tableExport) answers(ctx context.Context) error {
 func (t *tableExport) answer(subject string, a *v1.Answer) error {
 	var settled any
 	if a.Settled != nil {
-		settled, _ = cellOf(a.Settled.Value)
+		if settled, _ = cellOf(a.Settled.Value); a.Settled.Denied || len(a.Settled.Also) > 0 {
+			settled = assertion.DecidedText(a.Settled.Values(), assertion.ObjectValue.String)
+		}
 	}
 	for _, v := range a.Shown {
 		value, kind := cellOf(v.Value)

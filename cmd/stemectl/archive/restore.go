@@ -92,6 +92,11 @@ type restoring struct {
 	last   map[string]assertion.Position // position of the newest entry, where only that one counts
 	// earlier are the decisions on each question that wait for its last one, since a history is sent as a whole.
 	earlier map[string][][]byte
+	// keeping marks the questions on which a decision keeps earlier ones. These are sent at their own places.
+	keeping map[string]bool
+	// deciding says that the gathered records may include a decision.
+	deciding bool
+
 	voids   *assertion.VoidList
 	later   []recovery.KeyChange
 	records [][]byte
@@ -209,12 +214,15 @@ func newestCounts(e assertion.Entry) (string, bool) {
 
 // findLast notes the position of each newest entry, and what revocations void.
 func (r *restoring) findLast(view *index.View) error {
-	r.last, r.earlier = map[string]assertion.Position{}, map[string][][]byte{}
+	r.last, r.earlier, r.keeping = map[string]assertion.Position{}, map[string][][]byte{}, map[string]bool{}
 	r.voids = assertion.NewVoidList(view.Keys())
 	return r.walk(view, func(e assertion.Event) error {
 		r.voids.Add(&e)
 		if about, counts := newestCounts(e.Entry); counts {
 			r.last[about] = e.Commit.Position
+			if s, ok := e.Entry.(*assertion.Settlement); ok && s.Basis != nil && len(s.Basis.Kept) > 0 {
+				r.keeping[about] = true
+			}
 		}
 		return nil
 	})
@@ -263,11 +271,21 @@ func (r *restoring) take(ctx context.Context, view *index.View, e assertion.Even
 		return err
 	}
 	records := append(r.earlier[about], record)
-	if replaced {
-		r.earlier[about] = records
-		return nil
+	if delete(r.earlier, about); replaced {
+		if r.earlier[about] = records; !r.keeping[about] {
+			return nil
+		}
 	}
-	delete(r.earlier, about)
+	// Only a claim in a later log entry challenges a decision, and a request may have a history only once.
+	if r.deciding && (e.Kind == assertion.KindAssertion || r.keeping[about]) {
+		if err := r.send(ctx); err != nil {
+			return err
+		}
+		r.deciding = false
+	}
+	if r.deciding = r.deciding || e.Kind == assertion.KindSettlement; r.keeping[about] {
+		r.done.Existing -= len(records) - 1 // these were counted when they were first sent
+	}
 	return r.gather(ctx, records)
 }
 

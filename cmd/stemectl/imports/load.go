@@ -103,6 +103,9 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 	if err != nil {
 		return err
 	}
+	if report.Challenged, err = countChallenged(cmd.Context(), c); err != nil {
+		fmt.Fprintf(cmd.ErrOrStderr(), "warning: the challenged decisions could not be counted: %v\n", err)
+	}
 	if err := a.Show(cmd, report, func(w io.Writer) { printLoad(w, report) }); err != nil {
 		return err
 	}
@@ -134,6 +137,9 @@ func printLoad(w io.Writer, r *job.Report) {
 		shell.Row(w, fmt.Sprintf("aliases that the job does not list, but that lead to its names: %d; they stay until stemectl alias --remove", n))
 	}
 	printSourceChanges(w, r.Sources)
+	if r.Challenged > 0 {
+		shell.Row(w, fmt.Sprintf("decisions that are challenged and need another look: %d; stemectl conflicts --open lists them", r.Challenged))
+	}
 	switch {
 	case !r.Changed:
 		shell.Row(w, "nothing to change: the cluster is as the job describes it")

@@ -59,7 +59,7 @@ func eventText(e *v1.Event) string {
 		return strings.TrimSpace(fmt.Sprintf("%s %s reopened %s", e.Settlement.Subject, e.Settlement.Predicate, v1.Attribution(e.Settlement.By, e.Authority)))
 	case e.Settlement != nil:
 		settled := strings.TrimSpace("settled " + v1.Attribution(e.Settlement.By, e.Authority))
-		return fmt.Sprintf("%s %s %s: %s", e.Settlement.Subject, e.Settlement.Predicate, settled, shell.Value(e.Settlement.Value))
+		return fmt.Sprintf("%s %s %s: %s", e.Settlement.Subject, e.Settlement.Predicate, settled, shell.Decided(e.Settlement.Named()))
 	case e.Predicate != nil && e.Predicate.Removed:
 		return strings.TrimSpace(e.Predicate.Name + " description removed " + v1.Attribution("", e.Authority))
 	case e.Predicate != nil:

@@ -38,7 +38,7 @@ func PrintVerdict(w io.Writer, a *v1.Answer) {
 func printDecision(w io.Writer, s *v1.Settled) {
 	if s != nil {
 		made := strings.TrimSpace(shell.Day(s.At) + " " + v1.Attribution(s.By, s.Authority))
-		shell.Row(w, "settled", fmt.Sprintf("%s: %s (%s; %s since)", shell.Value(&s.Value), shell.Shorten(s.Reason, 80), made, s.SincePrefix()+table.Count(s.Since, "claim")))
+		shell.Row(w, "settled", fmt.Sprintf("%s: %s (%s; %s since)", shell.Decided(s.Values()), shell.Shorten(s.Reason, 80), made, s.SincePrefix()+table.Count(s.Since, "claim")))
 	}
 }
 

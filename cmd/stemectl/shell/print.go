@@ -94,3 +94,8 @@ func FindingList(all []assertion.Finding) string {
 
 // CellWidth bounds an answer in a table of many.
 const CellWidth = 100
+
+// Decided is the values of a decision in a cell of a table.
+func Decided(values []assertion.DecidedValue) string {
+	return assertion.DecidedText(values, func(v assertion.ObjectValue) string { return Value(&v) })
+}

@@ -28,7 +28,7 @@ func DecisionsCommand(a *shell.App) *cobra.Command {
 				shell.Row(w, "SUBJECT", "PREDICATE", "VALUE", "BY", "KEY", "DATE", "CLAIMS SINCE", "REASON")
 				for i := range answer.Decisions {
 					d := &answer.Decisions[i]
-					shell.Row(w, shell.Shorten(d.Subject, 40), shell.Shorten(d.Predicate, 40), shell.Shorten(d.Value.String(), 40), shell.Shorten(d.By, 30), cmp.Or(d.Authority, "-"), shell.Day(d.At), fmt.Sprint(d.SincePrefix(), d.Since), shell.Shorten(d.Reason, 60))
+					shell.Row(w, shell.Shorten(d.Subject, 40), shell.Shorten(d.Predicate, 40), shell.Shorten(shell.Decided(d.Values()), 40), shell.Shorten(d.By, 30), cmp.Or(d.Authority, "-"), shell.Day(d.At), fmt.Sprint(d.SincePrefix(), d.Since), shell.Shorten(d.Reason, 60))
 				}
 			})
 		},
@@ -59,7 +59,7 @@ func decisionHistory(a *shell.App, cmd *cobra.Command, q client.HistoryQuery) er
 		for _, d := range answer.Decisions {
 			decided := "(reopened)"
 			if d.Value != nil {
-				decided = shell.Shorten(d.Value.String(), 40)
+				decided = shell.Shorten(shell.Decided(d.Values()), 40)
 			}
 			shell.Row(w, d.LogIndex, shell.Day(d.At), shell.Shorten(d.Subject, 40), shell.Shorten(d.Predicate, 40), decided, shell.Shorten(cmp.Or(d.By, "-"), 30), cmp.Or(d.Authority, "-"), shell.Shorten(d.Reason, 60))
 		}

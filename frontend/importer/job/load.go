@@ -39,6 +39,8 @@ type Report struct {
 	OtherRules []Rules `json:"other_rules,omitempty"`
 	// Warnings name the preferred sources that neither the job nor the cluster has.
 	Warnings []string `json:"warnings,omitempty"`
+	// Challenged counts the cluster's challenged decisions after the load. The caller fills it in.
+	Challenged int `json:"challenged"`
 }
 
 // SourceReport is the part of a Report about one source.

@@ -92,6 +92,8 @@ def test_settle_and_reopen(db: Client, key: Key, name: str) -> None:
     db.settle(name, name, 1, "late", last_decision=db.answer(name, name)["last_decision"])
     history = db.decision_history(name)["decisions"]
     assert [each["reason"] for each in history] == ["late", "new data", "withdrawn"]
+    db.settle(name, name, 1, "a list", also=[2], also_denied=[3])
+    assert db.answer(name, name)["text"] == "1 mg, 2 mg, not 3 mg"
 
 
 def test_sources_and_aliases(db: Client, key: Key, name: str) -> None:

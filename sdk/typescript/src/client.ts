@@ -16,7 +16,7 @@ export interface ClientOptions extends TransportOptions {
 }
 
 type Stored = Schemas["AssertResponse"];
-type Decision = Omit<Body<"/v1/decisions">, "value">;
+type Decision = Omit<Body<"/v1/decisions">, "value" | "denied" | "also" | "basis">;
 type ReasonOptions = CallOptions & { reason?: string };
 
 /**
@@ -119,10 +119,15 @@ export class Client {
 
   /**
    * Settles a question. Needs a reviewer's API key. With the `last_decision` of the answer that you saw, it is refused
-   * with the code `decision_outdated` if somebody has decided since.
+   * with the code `decision_outdated` if somebody has decided since. `value` and `also` are the whole answer. If the
+   * predicate has many values, they are accepted or `denied`, and the others are left as they are.
    */
-  async settle(decision: Decision & { value: Value }, options?: CallOptions): Promise<Stored> {
-    return this.#write("/v1/decisions", { ...decision, value: toObject(decision.value) }, options);
+  async settle(
+    decision: Decision & { value: Value; denied?: boolean; also?: { value: Value; denied?: boolean }[] },
+    options?: CallOptions,
+  ): Promise<Stored> {
+    const also = decision.also?.map((other) => ({ ...other, value: toObject(other.value) }));
+    return this.#write("/v1/decisions", { ...decision, value: toObject(decision.value), also }, options);
   }
 
   /** Reopens a settled question. Needs a reviewer API key. */

@@ -892,7 +892,7 @@ export interface paths {
         put?: never;
         /**
          * Settle a question, or reopen it
-         * @description Every answer to the question shows the decision first, together with the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request next to it, as `authority`. With `last_decision`, the decision is refused if the question's last one is another when the log entry is applied. That needs command format 5. With authentication on: the role reviewer or admin.
+         * @description Every answer to the question shows the decision first, together with the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request next to it, as `authority`. With `last_decision`, the decision is refused if the question's last one is another when the log entry is applied. That needs command format 5. From format 6, `value` and `also` are the whole answer. If the predicate has many values, they are accepted or denied, earlier decisions on other values stay, and the rest is judged by the evidence. The header `X-Verbatim: true` stores a decision from an export as it is. With authentication on: the role reviewer or admin.
          */
         post: operations["settle"];
         delete?: never;
@@ -2809,6 +2809,12 @@ export interface components {
         };
         /** @description One of several decisions that are made together. */
         ConditionalSettlementContent: {
+            /** @description The further values that the decision accepts or denies. They need command format 6. */
+            also?: components["schemas"]["DecidedValueContent"][];
+            /** @description What the node adds from command format 6 on. Leave it out of a request. */
+            basis?: components["schemas"]["DecisionBasisContent"];
+            /** @description The decision denies the value. It needs command format 6. */
+            denied?: boolean;
             /** @description The claims that the decision rests on. */
             evidence?: components["schemas"]["Hash"][];
             /** @description The log index of the last decision or reopening that the author has seen on the question, under any of its names, or 0 for none. */
@@ -2888,6 +2894,11 @@ export interface components {
             /** @description Has one entry for each question. */
             results: components["schemas"]["DecisionResult"][];
         };
+        /** @description A value that a decision accepts or denies. */
+        DecidedValueContent: {
+            denied?: boolean;
+            value: components["schemas"]["Object"];
+        };
         /** @description A review of a quarantined claim. The newest review counts. */
         Decision: {
             approved: boolean;
@@ -2898,6 +2909,15 @@ export interface components {
             reason: string;
             /** @description The id of the reviewer's API key, or "operator" on a cluster without API keys. */
             reviewer: string;
+        };
+        /** @description What the node noted when it stored a decision. It stays true in a cluster that imports the records in another order. */
+        DecisionBasisContent: {
+            /** @description The earlier decisions on other values, if the predicate has many. */
+            kept?: components["schemas"]["DecidedValueContent"][];
+            /** @description The cited claims that their sources had already taken back. */
+            lapsed?: components["schemas"]["Hash"][];
+            /** @description Has one entry for each value that the decision names, which tells whether a source said the same. */
+            sourced: boolean[];
         };
         /** @description A review of a claim that was quarantined. The newest review of a claim counts. */
         DecisionContent: {
@@ -4136,12 +4156,16 @@ export interface components {
         };
         /** @description A decision or a reopening in the history of a question. */
         PastDecision: {
+            /** @description The further values that it accepted or denied. */
+            also?: components["schemas"]["DecidedValueContent"][];
             /** @description When the decision was stored in this cluster, in Unix seconds. */
             at: number;
             /** @description The API key or person that stored the decision in this cluster. Unlike `by`, it is verified. */
             authority?: string;
             /** @description Who decided, as the request wrote it. */
             by?: string;
+            /** @description The decision denied the value. */
+            denied?: boolean;
             /** @description An erasure has removed the reason, and the value if there was one. */
             erased?: boolean;
             evidence?: components["schemas"]["Hash"][];
@@ -4549,6 +4573,8 @@ export interface components {
             paths?: {
                 [key: string]: string;
             };
+            /** @description The decided values, with what the node attests about the support that they have lost. */
+            rulings?: components["schemas"]["RulingContent"][];
             /** @description Make the keys of signers and voters one voice with others. The node attests those of administrators, which have no signatures. */
             successions?: components["schemas"]["SuccessionContent"][];
             /** @description Maps epochs of the claims to those that replace or retract them. */
@@ -4734,6 +4760,17 @@ export interface components {
             /** @description A time in Unix seconds. What the cluster committed at or after it is void. */
             since?: number;
         };
+        /** @description The decision on one value, with what has become of its support since. */
+        RulingContent: {
+            denied?: boolean;
+            /** @description The last source which said the same has stopped saying it. */
+            dropped?: boolean;
+            /** @description A cited claim has stopped counting and its source does not say the same. */
+            lapsed?: boolean;
+            /** @description The log entry in which the value was decided. */
+            log_index: number;
+            value: components["schemas"]["Object"];
+        };
         /** @description A question that a search found, with the skeptic's answer to it. In a search by value it may be a single value of a question. */
         SearchHit: {
             /** @description Only old evidence keeps the question contested. */
@@ -4866,13 +4903,19 @@ export interface components {
         };
         /** @description An administrator's decision on a question. The lens's own answer is still given alongside it. */
         Settled: {
+            /** @description The other decided values, including those of earlier decisions that stay. */
+            also?: components["schemas"]["DecidedValueContent"][];
             /** @description The time of the decision, in Unix seconds. */
             at: number;
             /** @description The id of the API key that stored the decision in this cluster. Unlike `by`, it is verified. It is absent without authentication, and before command format 5. */
             authority?: string;
             /** @description Who settled the question, as the administrator wrote it, or the id of the API key. */
             by?: string;
+            /** @description The decision denies the value. */
+            denied?: boolean;
             evidence?: components["schemas"]["Hash"][];
+            /** @description The decided values are the whole answer or, if the predicate has many values, that the others are left to the evidence. Decisions from before command format 6 lack it. */
+            itemized?: boolean;
             /** @description The log entry of the decision. If an undo has brought the decision back, it is the entry in which it was first made, and `since` counts from there. */
             log_index?: number;
             reason: string;
@@ -4882,13 +4925,19 @@ export interface components {
         };
         /** @description A question with the decision that settled it. */
         SettledQuestion: {
+            /** @description The other decided values, including those of earlier decisions that stay. */
+            also?: components["schemas"]["DecidedValueContent"][];
             /** @description The time of the decision, in Unix seconds. */
             at: number;
             /** @description The id of the API key that stored the decision in this cluster. Unlike `by`, it is verified. It is absent without authentication, and before command format 5. */
             authority?: string;
             /** @description Who settled the question, as the administrator wrote it, or the id of the API key. */
             by?: string;
+            /** @description The decision denies the value. */
+            denied?: boolean;
             evidence?: components["schemas"]["Hash"][];
+            /** @description The decided values are the whole answer or, if the predicate has many values, that the others are left to the evidence. Decisions from before command format 6 lack it. */
+            itemized?: boolean;
             /** @description The log entry of the decision. If an undo has brought the decision back, it is the entry in which it was first made, and `since` counts from there. */
             log_index?: number;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
@@ -4902,8 +4951,14 @@ export interface components {
         };
         /** @description An administrator's decision on a question. Answers show it first, but it changes none of them. The newest decision on a question counts. */
         SettlementContent: {
+            /** @description The further values that the decision accepts or denies. They need command format 6. */
+            also?: components["schemas"]["DecidedValueContent"][];
+            /** @description What the node adds from command format 6 on. Leave it out of a request. */
+            basis?: components["schemas"]["DecisionBasisContent"];
             /** @description Who settled the question, as the administrator writes it; nothing proves it. The API key that stored the decision is the authority of its entry in the log. */
             by?: string;
+            /** @description The decision denies the value. It needs command format 6. */
+            denied?: boolean;
             /** @description The claims that the decision rests on. */
             evidence?: components["schemas"]["Hash"][];
             /** @description Only for requests: the log index of the last decision or reopening that you have seen on the question, as its answer gives it, or 0 for none. If the question's last one is another, nothing is stored. */

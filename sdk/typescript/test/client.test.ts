@@ -88,6 +88,8 @@ test("questions are settled and reopened", async () => {
     decisions.map(({ reason }) => reason),
     ["late", "in doubt", "measured"],
   );
+  await db.settle({ ...question, value: 1, also: [{ value: 2 }, { value: 3, denied: true }], reason: "a list" });
+  assert.equal((await db.answer(question)).text, "1, 2, not 3");
 });
 
 test("things are found without their names", async () => {

@@ -102,19 +102,30 @@ class Writes(Reads):
         evidence: Iterable[str] = (),
         *,
         last_decision: int | None = None,
+        denied: bool = False,
+        also: Iterable[Value] = (),
+        also_denied: Iterable[Value] = (),
     ) -> AssertResponse:
         """Settle a question, with hashes of claims as evidence. Needs a reviewer's API key.
+
+        `value` and `also` are the whole answer. If the predicate has many values, they are
+        accepted and the others are left as they are. `denied` denies `value` instead, and
+        `also_denied` further values. These three need command format 6.
 
         With the `last_decision` of the answer that you saw, which is 0 for none, the decision is
         refused with the code `decision_outdated` if somebody has decided since.
         """
-        body = {
+        body: dict[str, object] = {
             "subject": subject,
             "predicate": predicate,
             "value": object_of(value),
             "reason": reason,
             "evidence": [await self.expand_hash(each) for each in evidence],
         }
+        others: list[object] = [{"value": object_of(each)} for each in also]
+        others += [{"value": object_of(each), "denied": True} for each in also_denied]
+        if denied or others:
+            body.update(denied=denied, also=others)
         return await self._decide(body, last_decision)
 
     async def reopen(

@@ -494,22 +494,6 @@ class Parameter(TypedDict):
     description: str
 
 
-class PastDecision(TypedDict):
-    subject: str
-    predicate: str
-    value: NotRequired[Object]
-    erased: NotRequired[bool]
-    reason: str
-    by: NotRequired[str]
-    authority: NotRequired[str]
-    evidence: NotRequired[list[Hash]]
-    at: int
-    log_index: int
-    last: bool
-    together: NotRequired[int]
-    undoable: NotRequired[int]
-
-
 Alias1: TypeAlias = str
 
 
@@ -647,6 +631,14 @@ RevokeRequest = TypedDict(
 )
 
 
+class RulingContent(TypedDict):
+    value: Object
+    denied: NotRequired[bool]
+    log_index: int
+    lapsed: NotRequired[bool]
+    dropped: NotRequired[bool]
+
+
 class SearchMatch(TypedDict):
     field: Literal[
         "subject", "alias", "predicate", "description", "value", "source", "vector", "meaning"
@@ -693,40 +685,6 @@ Setting = TypedDict(
 
 class SettingsResponse(TypedDict):
     settings: list[Setting]
-
-
-class Settled(TypedDict):
-    value: Object
-    reason: str
-    by: NotRequired[str]
-    authority: NotRequired[str]
-    evidence: NotRequired[list[Hash]]
-    at: int
-    log_index: NotRequired[int]
-    since: int
-
-
-class SettledQuestion(TypedDict):
-    subject: str
-    predicate: str
-    value: Object
-    reason: str
-    by: NotRequired[str]
-    authority: NotRequired[str]
-    evidence: NotRequired[list[Hash]]
-    at: int
-    log_index: NotRequired[int]
-    since: int
-
-
-class SettlementContent(TypedDict):
-    subject: str
-    predicate: str
-    value: NotRequired[Object]
-    reason: str
-    evidence: NotRequired[list[Hash]]
-    by: NotRequired[str]
-    last_decision: NotRequired[int]
 
 
 class SignOutRequest(TypedDict):
@@ -1407,14 +1365,6 @@ class Conclusion(TypedDict):
     depth: int
 
 
-class ConditionalSettlementContent(TypedDict):
-    subject: str
-    predicate: str
-    value: NotRequired[Object]
-    evidence: NotRequired[list[Hash]]
-    last_decision: int
-
-
 ConsistencyProof = TypedDict(
     "ConsistencyProof",
     {
@@ -1425,6 +1375,17 @@ ConsistencyProof = TypedDict(
 )
 
 
+class DecidedValueContent(TypedDict):
+    value: Object
+    denied: NotRequired[bool]
+
+
+class DecisionBasisContent(TypedDict):
+    kept: NotRequired[list[DecidedValueContent]]
+    sourced: list[bool]
+    lapsed: NotRequired[list[Hash]]
+
+
 class DecisionContent(TypedDict):
     assertion_hash: Hash
     approved: bool
@@ -1432,29 +1393,10 @@ class DecisionContent(TypedDict):
     reason: str
 
 
-class DecisionHistoryResponse(TypedDict):
-    decisions: list[PastDecision]
-    next_cursor: NotRequired[str]
-    index: int
-
-
 class DecisionResponse(TypedDict):
     hash: Hash
     review: Literal["approved", "rejected"]
     status: Literal["created", "exists"]
-    index: int
-
-
-class DecisionResult(TypedDict):
-    subject: str
-    predicate: str
-    status: Literal["created", "exists", "refused"]
-    decision: NotRequired[PastDecision]
-
-
-class DecisionsResponse(TypedDict):
-    decisions: list[SettledQuestion]
-    next_cursor: NotRequired[str]
     index: int
 
 
@@ -1633,6 +1575,24 @@ class NodeKeysResponse(TypedDict):
     revoked: NotRequired[list[VoidKey]]
 
 
+class PastDecision(TypedDict):
+    subject: str
+    predicate: str
+    value: NotRequired[Object]
+    denied: NotRequired[bool]
+    also: NotRequired[list[DecidedValueContent]]
+    erased: NotRequired[bool]
+    reason: str
+    by: NotRequired[str]
+    authority: NotRequired[str]
+    evidence: NotRequired[list[Hash]]
+    at: int
+    log_index: int
+    last: bool
+    together: NotRequired[int]
+    undoable: NotRequired[int]
+
+
 class Predicate(TypedDict):
     name: str
     description: NotRequired[PredicateContent]
@@ -1693,13 +1653,6 @@ class Problem(TypedDict):
     decision: NotRequired[PastDecision]
 
 
-class Proposal(TypedDict):
-    decision: ConditionalSettlementContent
-    text: str
-    over: list[str]
-    changes: bool
-
-
 class QuarantinedClaim(TypedDict):
     hash: Hash
     subject: str
@@ -1741,33 +1694,9 @@ class ReceiptEvidence(TypedDict):
     paths: NotRequired[dict[str, str]]
     aliases: NotRequired[dict[str, str]]
     originals: NotRequired[dict[str, ReceiptOriginal]]
+    rulings: NotRequired[list[RulingContent]]
     editions: NotRequired[list[ImportStep]]
     successions: NotRequired[list[SuccessionContent]]
-
-
-class ReceiptStatement(TypedDict):
-    version: Literal[1, 2, 3, 4]
-    cluster_id: str
-    subject: str
-    predicate: str
-    lens: str
-    parameters: NotRequired[dict[str, Any]]
-    tolerance: NotRequired[str]
-    hierarchy: NotRequired[bool]
-    description: NotRequired[PredicateContent]
-    decay: NotRequired[str]
-    agent_voices: NotRequired[bool]
-    settled: NotRequired[Settled]
-    names: NotRequired[list[str]]
-    at: int
-    index: int
-    committed_at: int
-    digest: Hash
-    answer: ReceiptAnswer
-    trust_hash: NotRequired[Hash]
-    truth_hash: NotRequired[Hash]
-    claims: list[Hash]
-    evidence_hash: Hash
 
 
 class RevocationContent(TypedDict):
@@ -1778,10 +1707,47 @@ class RevocationContent(TypedDict):
     voids: NotRequired[list[VoidedContent]]
 
 
-class SettleAllRequest(TypedDict):
-    decisions: list[ConditionalSettlementContent]
+class Settled(TypedDict):
+    value: Object
+    denied: NotRequired[bool]
+    also: NotRequired[list[DecidedValueContent]]
+    itemized: NotRequired[bool]
     reason: str
     by: NotRequired[str]
+    authority: NotRequired[str]
+    evidence: NotRequired[list[Hash]]
+    at: int
+    log_index: NotRequired[int]
+    since: int
+
+
+class SettledQuestion(TypedDict):
+    subject: str
+    predicate: str
+    value: Object
+    denied: NotRequired[bool]
+    also: NotRequired[list[DecidedValueContent]]
+    itemized: NotRequired[bool]
+    reason: str
+    by: NotRequired[str]
+    authority: NotRequired[str]
+    evidence: NotRequired[list[Hash]]
+    at: int
+    log_index: NotRequired[int]
+    since: int
+
+
+class SettlementContent(TypedDict):
+    subject: str
+    predicate: str
+    value: NotRequired[Object]
+    denied: NotRequired[bool]
+    also: NotRequired[list[DecidedValueContent]]
+    basis: NotRequired[DecisionBasisContent]
+    reason: str
+    evidence: NotRequired[list[Hash]]
+    by: NotRequired[str]
+    last_decision: NotRequired[int]
 
 
 class Side(TypedDict):
@@ -2000,6 +1966,17 @@ class ChangedAnswer(TypedDict):
     after: Answer
 
 
+class ConditionalSettlementContent(TypedDict):
+    subject: str
+    predicate: str
+    value: NotRequired[Object]
+    denied: NotRequired[bool]
+    also: NotRequired[list[DecidedValueContent]]
+    basis: NotRequired[DecisionBasisContent]
+    evidence: NotRequired[list[Hash]]
+    last_decision: int
+
+
 class Constraint(TypedDict):
     object: Object
     verdict: str
@@ -2031,16 +2008,22 @@ class ContestedQuestion(TypedDict):
     findings: NotRequired[list[Finding]]
 
 
-class DecidedResponse(TypedDict):
-    results: list[DecisionResult]
+class DecisionHistoryResponse(TypedDict):
+    decisions: list[PastDecision]
+    next_cursor: NotRequired[str]
     index: int
 
 
-class DecisionPreviewResponse(TypedDict):
-    proposals: list[Proposal]
-    left_out: list[LeftOut]
-    total: int
-    unexamined: int
+class DecisionResult(TypedDict):
+    subject: str
+    predicate: str
+    status: Literal["created", "exists", "refused"]
+    decision: NotRequired[PastDecision]
+
+
+class DecisionsResponse(TypedDict):
+    decisions: list[SettledQuestion]
+    next_cursor: NotRequired[str]
     index: int
 
 
@@ -2269,6 +2252,13 @@ class PrepareResult(TypedDict):
     fix: NotRequired[str]
 
 
+class Proposal(TypedDict):
+    decision: ConditionalSettlementContent
+    text: str
+    over: list[str]
+    changes: bool
+
+
 class QuarantineResponse(TypedDict):
     claims: list[QuarantinedClaim]
     pending: int
@@ -2287,11 +2277,29 @@ class QuestionDiff(TypedDict):
     truncated: NotRequired[bool]
 
 
-class Receipt(TypedDict):
-    statement: ReceiptStatement
-    evidence: ReceiptEvidence
-    node_key: AgentID
-    signature: str
+class ReceiptStatement(TypedDict):
+    version: Literal[1, 2, 3, 4]
+    cluster_id: str
+    subject: str
+    predicate: str
+    lens: str
+    parameters: NotRequired[dict[str, Any]]
+    tolerance: NotRequired[str]
+    hierarchy: NotRequired[bool]
+    description: NotRequired[PredicateContent]
+    decay: NotRequired[str]
+    agent_voices: NotRequired[bool]
+    settled: NotRequired[Settled]
+    names: NotRequired[list[str]]
+    at: int
+    index: int
+    committed_at: int
+    digest: Hash
+    answer: ReceiptAnswer
+    trust_hash: NotRequired[Hash]
+    truth_hash: NotRequired[Hash]
+    claims: list[Hash]
+    evidence_hash: Hash
 
 
 class Resolution(TypedDict):
@@ -2370,6 +2378,108 @@ class SearchResponse(TypedDict):
     search_index: int
 
 
+class SettleAllRequest(TypedDict):
+    decisions: list[ConditionalSettlementContent]
+    reason: str
+    by: NotRequired[str]
+
+
+class TableCell(TypedDict):
+    value: Any
+    verdict: Literal[
+        "confirmed", "single_source", "leading", "disputed", "tied", "settled", "challenged"
+    ]
+    rule: NotRequired[StandingRule]
+    sources: NotRequired[list[str]]
+    answer: NotRequired[Answer]
+
+
+class TableRow(TypedDict):
+    subject: str
+    cells: dict[str, TableCell]
+
+
+class Chain(TypedDict):
+    verdict: Literal[
+        "confirmed", "single_source", "leading", "disputed", "tied", "settled", "challenged", "none"
+    ]
+    rival: NotRequired[bool]
+    hops: list[Hop]
+
+
+class ConflictsResponse(TypedDict):
+    questions: list[ContestedQuestion]
+    total: NotRequired[int]
+    next_cursor: NotRequired[str]
+    index: int
+
+
+class DecidedResponse(TypedDict):
+    results: list[DecisionResult]
+    index: int
+
+
+class DecisionPreviewResponse(TypedDict):
+    proposals: list[Proposal]
+    left_out: list[LeftOut]
+    total: int
+    unexamined: int
+    index: int
+
+
+DiffResponse = TypedDict(
+    "DiffResponse",
+    {
+        "subject": str,
+        "from": int,
+        "to": int,
+        "axis": str,
+        "lens": str,
+        "questions": list[QuestionDiff],
+        "unchanged": int,
+        "next_cursor": NotRequired[str],
+        "truncated": NotRequired[bool],
+        "index": int,
+        "did_you_mean": NotRequired[list[Suggestion]],
+    },
+)
+
+
+class ExtractResponse(TypedDict):
+    messages: NotRequired[list[ModelMessage]]
+    malformed: NotRequired[str]
+    claims: list[ExtractedClaim]
+    notes: NotRequired[list[str]]
+    index: int
+
+
+class FollowResponse(TypedDict):
+    subject: str
+    text: str
+    verdict: Literal[
+        "confirmed", "single_source", "leading", "disputed", "tied", "settled", "challenged", "none"
+    ]
+    chains: list[Chain]
+    total: int
+    lens: str
+    truncated: NotRequired[bool]
+    notes: NotRequired[list[str]]
+    did_you_mean: NotRequired[list[Suggestion]]
+    next_cursor: NotRequired[str]
+    index: int
+
+
+class PrepareBatchResponse(TypedDict):
+    results: list[PrepareResult]
+
+
+class Receipt(TypedDict):
+    statement: ReceiptStatement
+    evidence: ReceiptEvidence
+    node_key: AgentID
+    signature: str
+
+
 class SkepticResponse(TypedDict):
     verdict: NotRequired[
         Literal[
@@ -2404,19 +2514,11 @@ class SkepticResponse(TypedDict):
     did_you_mean: NotRequired[list[Suggestion]]
 
 
-class TableCell(TypedDict):
-    value: Any
-    verdict: Literal[
-        "confirmed", "single_source", "leading", "disputed", "tied", "settled", "challenged"
-    ]
-    rule: NotRequired[StandingRule]
-    sources: NotRequired[list[str]]
-    answer: NotRequired[Answer]
-
-
-class TableRow(TypedDict):
-    subject: str
-    cells: dict[str, TableCell]
+class TableLine(TypedDict):
+    header: NotRequired[TableHeader]
+    row: NotRequired[TableRow]
+    end: NotRequired[TableEnd]
+    error: NotRequired[str]
 
 
 class AnswerResponse(TypedDict):
@@ -2469,63 +2571,6 @@ class AnswerResponse(TypedDict):
     index: int
 
 
-class Chain(TypedDict):
-    verdict: Literal[
-        "confirmed", "single_source", "leading", "disputed", "tied", "settled", "challenged", "none"
-    ]
-    rival: NotRequired[bool]
-    hops: list[Hop]
-
-
-class ConflictsResponse(TypedDict):
-    questions: list[ContestedQuestion]
-    total: NotRequired[int]
-    next_cursor: NotRequired[str]
-    index: int
-
-
-DiffResponse = TypedDict(
-    "DiffResponse",
-    {
-        "subject": str,
-        "from": int,
-        "to": int,
-        "axis": str,
-        "lens": str,
-        "questions": list[QuestionDiff],
-        "unchanged": int,
-        "next_cursor": NotRequired[str],
-        "truncated": NotRequired[bool],
-        "index": int,
-        "did_you_mean": NotRequired[list[Suggestion]],
-    },
-)
-
-
-class ExtractResponse(TypedDict):
-    messages: NotRequired[list[ModelMessage]]
-    malformed: NotRequired[str]
-    claims: list[ExtractedClaim]
-    notes: NotRequired[list[str]]
-    index: int
-
-
-class FollowResponse(TypedDict):
-    subject: str
-    text: str
-    verdict: Literal[
-        "confirmed", "single_source", "leading", "disputed", "tied", "settled", "challenged", "none"
-    ]
-    chains: list[Chain]
-    total: int
-    lens: str
-    truncated: NotRequired[bool]
-    notes: NotRequired[list[str]]
-    did_you_mean: NotRequired[list[Suggestion]]
-    next_cursor: NotRequired[str]
-    index: int
-
-
 class LayeredResponse(TypedDict):
     verdict: NotRequired[
         Literal[
@@ -2559,8 +2604,7 @@ class LayeredResponse(TypedDict):
     did_you_mean: NotRequired[list[Suggestion]]
 
 
-class PrepareBatchResponse(TypedDict):
-    results: list[PrepareResult]
+PrepareAnswer: TypeAlias = PrepareResponse | PrepareBatchResponse
 
 
 class QueryResponse(TypedDict):
@@ -2570,13 +2614,3 @@ class QueryResponse(TypedDict):
     next_cursor: NotRequired[str]
     index: int
     did_you_mean: NotRequired[list[Suggestion]]
-
-
-class TableLine(TypedDict):
-    header: NotRequired[TableHeader]
-    row: NotRequired[TableRow]
-    end: NotRequired[TableEnd]
-    error: NotRequired[str]
-
-
-PrepareAnswer: TypeAlias = PrepareResponse | PrepareBatchResponse

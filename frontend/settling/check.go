@@ -1,0 +1,63 @@
+package settling
+
+import (
+	"context"
+	"fmt"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/lens/measure"
+)
+
+// Node is what a check reads. *client.Client is one.
+type Node interface {
+	Predicate(ctx context.Context, name string, want client.Consistency) (*v1.Predicate, error)
+}
+
+// Objection says why a decision looks like a mistake, and is empty if it does not. now is the answer
+// that the question has without it.
+func Objection(ctx context.Context, node Node, s *assertion.Settlement, now *v1.AnswerResponse) (string, error) {
+	p, err := node.Predicate(ctx, s.Predicate, client.Consistency{})
+	if err != nil {
+		return "", fmt.Errorf("look up the predicate %q: %w", s.Predicate, err)
+	}
+	if p.Claims == 0 && !p.More && p.Description == nil && now.Verdict == v1.VerdictNone {
+		return fmt.Sprintf("no claim or description has the predicate %q%s", s.Predicate, DidYouMean(now)), nil
+	}
+	expected := typeOf(p)
+	for _, v := range s.Named() {
+		if !measure.NewReader(&expected).Fits(v.Value) {
+			kind := string(expected.Type)
+			if expected.Unit != "" {
+				kind += " in " + expected.Unit
+			}
+			return fmt.Sprintf("%.80q does not fit %q, whose values have the type %s", v.Value.String(), s.Predicate, kind), nil
+		}
+	}
+	return "", nil
+}
+
+// typeOf returns the description of a predicate. If that names no type, it gets the one of its claims,
+// provided that they are all numbers or all booleans.
+func typeOf(p *v1.Predicate) (d assertion.Predicate) {
+	if p.Description != nil {
+		d = *p.Description
+	}
+	switch {
+	case d.Type != "" || p.Claims == 0:
+	case p.Types[assertion.KindNumber.String()] == p.Claims:
+		d.Type = assertion.TypeNumber
+	case p.Types[assertion.KindBoolean.String()] == p.Claims:
+		d.Type = assertion.TypeBoolean
+	}
+	return d
+}
+
+// DidYouMean continues a sentence with the question that an answer suggests, if there is one.
+func DidYouMean(now *v1.AnswerResponse) string {
+	if len(now.DidYouMean) == 0 {
+		return ""
+	}
+	return fmt.Sprintf(" (did you mean %q?)", now.DidYouMean[0])
+}

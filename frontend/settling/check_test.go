@@ -1,0 +1,43 @@
+package settling_test
+
+import (
+	"context"
+	"strings"
+	"testing"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/settling"
+)
+
+type node struct{ known v1.Predicate }
+
+func (n node) Predicate(context.Context, string, client.Consistency) (*v1.Predicate, error) {
+	return &n.known, nil
+}
+
+func TestObjections(t *testing.T) {
+	mg := v1.Predicate{Description: &assertion.Predicate{Type: assertion.TypeNumber, Unit: "mg"}}
+	stated := func(types map[string]int) v1.Predicate { return v1.Predicate{Claims: 2, Types: types} }
+	for _, c := range []struct {
+		known                v1.Predicate
+		verdict, value, want string
+	}{
+		{v1.Predicate{}, v1.VerdictNone, "48", `no claim or description has the predicate "dos" (did you mean`},
+		{v1.Predicate{}, v1.VerdictChallenged, "48", ""},
+		{mg, v1.VerdictNone, "0.1 g", ""},
+		{mg, v1.VerdictTied, "unknown", ""},
+		{mg, v1.VerdictTied, "3 km", "the type number in mg"},
+		{stated(map[string]int{"Number": 2}), v1.VerdictTied, "48", ""},
+		{stated(map[string]int{"Number": 2}), v1.VerdictTied, "4o", "the type number"},
+		{stated(map[string]int{"Boolean": 2}), v1.VerdictTied, "maybe", "the type boolean"},
+		{stated(map[string]int{"Number": 1, "Text": 1}), v1.VerdictTied, "4o", ""},
+	} {
+		s := &assertion.Settlement{Subject: "drug", Predicate: "dos", Value: new(assertion.Text("none")), Also: []assertion.DecidedValue{{Value: assertion.Text(c.value)}}}
+		now := &v1.AnswerResponse{Answer: v1.Answer{Verdict: c.verdict}, DidYouMean: []v1.Suggestion{{Subject: "drug", Predicate: "dose"}}}
+		if got, err := settling.Objection(t.Context(), node{c.known}, s, now); err != nil || !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
+			t.Errorf("%+v: %q, %v", c, got, err)
+		}
+	}
+}

@@ -1,0 +1,108 @@
+package query
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/lens"
+)
+
+// everStated returns the newest claims on a question, whether they count or not.
+func (r Reader) everStated(a Ask, subjects []string) (lens.Rules, []assertion.Question, *scanned, error) {
+	a.Filter = assertion.Filter{Subject: a.Filter.Subject, Predicate: a.Filter.Predicate,
+		Lifecycles: assertion.Lifecycles(), Superseded: true, Retracted: true, Quarantined: true, Void: true}
+	rules, questions, err := r.RulesOf(a, subjects)
+	if err != nil {
+		return rules, nil, nil, err
+	}
+	all, err := r.scan(a, questions, ScannedForOneOfMany)
+	return rules, questions, all, err
+}
+
+// saidSince reports whether a source began to say the same as a decision after it was made.
+func (r Reader) saidSince(a Ask, in *lens.Input, subjects []string, v ruled) (bool, error) {
+	_, _, all, err := r.everStated(a, subjects)
+	return err == nil && slices.ContainsFunc(all.claims, func(c *assertion.Claim) bool {
+		q := c.Qualifiers()
+		return c.Commit.Compare(v.by.Commit.Position) > 0 && c.Timestamp <= Until(a.Filter.AsOf) && (q.From == nil || *q.From <= int64(r.At)) &&
+			(q.Until == nil || *q.Until > int64(c.Commit.At)) && c.Lifecycle.Visible() && !c.Review.Hides() &&
+			in.SameValues([]lens.Value{{Object: c.Object, Denied: q.Denies}}, []lens.Value{{Object: v.Value, Denied: v.Denied}})
+	}), err
+}
+
+// formerBasis works out the basis of a decision that was stored without one, from the claims as
+// they stood at its place in the log.
+func (r Reader) formerBasis(a Ask, subjects []string, s settlement) (*assertion.DecisionBasis, error) {
+	rules, questions, all, err := r.everStated(a, subjects)
+	if err != nil {
+		return nil, err
+	}
+	late := func(c assertion.Commit) bool { return c.Compare(s.Commit.Position) > 0 }
+	keys, counted := r.View.Keys().Before(late), new(scanned)
+	for _, c := range all.claims {
+		if late(c.Commit) {
+			continue
+		}
+		then := *c
+		if then.JudgeBy(keys); then.Void {
+			continue
+		}
+		if err := r.rewind(&then, late); err != nil {
+			return nil, err
+		}
+		if then.Visible() && !then.SourceRetracted {
+			counted.claims = append(counted.claims, &then)
+		}
+	}
+	r.At = s.Commit.At
+	in, err := r.weigh(a, questions, rules, counted)
+	if err != nil {
+		return nil, err
+	}
+	basis, err := r.basisIn(&in, subjects, s.Entry)
+	if s.Entry.Reason == assertion.ErasedText { // an erasure blanks the reasons of the decisions before it that cite its claims
+		basis.Lapsed = slices.DeleteFunc(basis.Lapsed, func(h assertion.Hash) bool {
+			_, err := r.View.Get(h)
+			return errors.Is(err, cluster.ErrErased)
+		})
+	}
+	return basis, err
+}
+
+// rewind takes back the entries that came too late, as far as they hide a claim or bring it back.
+func (r Reader) rewind(c *assertion.Claim, late func(assertion.Commit) bool) error {
+	supersessions, err1 := r.View.Supersessions(c.Hash)
+	transitions, err2 := r.View.Transitions(c.Hash)
+	reviews, err3 := r.View.ReviewsOf(c.Hash)
+	source, err4 := r.Whole.Source(c.SourceHash)
+	c.Superseded, c.SourceRetracted, c.Stage = false, false, c.Lifecycle
+	for _, s := range supersessions {
+		if !late(s.Commit) && s.Entry.Type != assertion.Refines {
+			c.Superseded = s.Entry.Type.Hides()
+		}
+	}
+	for _, t := range transitions {
+		if !late(t.Commit) && !t.Void {
+			c.Stage = t.Lifecycle
+		}
+	}
+	for _, status := range source.Statuses {
+		if !late(status.Commit) {
+			c.SourceRetracted = status.Entry.Retracted
+		}
+	}
+	for i, review := range reviews {
+		if i == 0 {
+			c.Review = assertion.ReviewPending
+		}
+		if !late(review.Commit) {
+			if c.Review = assertion.ReviewPending; review.Entry.Approved {
+				c.Review = assertion.ReviewApproved
+			}
+		}
+	}
+	return cmp.Or(err1, err2, err3, err4, r.Ctx.Err())
+}
