@@ -3,6 +3,8 @@ package index
 import (
 	"testing"
 
+	"github.com/zeebo/blake3"
+
 	"github.com/stemedb/stemedb/assertion"
 )
 
@@ -23,6 +25,19 @@ func TestTheEditionOfASource(t *testing.T) {
 	v.KnownAt(shelfTime + 7)
 	expect(t, logIndexOf(v.Edition(source, shelfTime)), "6")
 	expect(t, logIndexOf(s.viewAt(0).Edition(source, shelfTime)), "6")
+}
+
+func TestTheNameOfASourceOutlastsItsTitle(t *testing.T) {
+	s, source := newLedger(t), assertion.Hash(blake3.Sum256([]byte("atlas")))
+	for _, title := range []string{"An atlas", "atlas", "The Great Atlas"} {
+		s.store(&assertion.Source{Hash: source, Title: title})
+	}
+	s.store(&assertion.Source{Hash: assertion.Hash{8}, Title: "guide"})
+	v := s.viewAt(0)
+	for range 2 { // the view remembers what it has found
+		expect(t, printed(v.SourceName(source)), "atlas")
+		expect(t, printed(v.SourceName(assertion.Hash{8})), "")
+	}
 }
 
 func TestWhichQuestionsAnEditionMayRenew(t *testing.T) {

@@ -128,3 +128,23 @@ aliases:
 		t.Errorf("aliases: %s", diff)
 	}
 }
+
+func TestSourcesHaveThePositionsOfTheJobFile(t *testing.T) {
+	for _, job := range []string{
+		"sources:\n  west: " + wells + ", copies: east}\n  east: " + wells + "}\n  north: " + wells + "}",
+		"sources: {west: " + wells + "}, ' east': " + wells + "}, north: " + wells + "}}",
+		"sources:\n  west: &same " + wells + "}\n  east: *same\n  north: {<<: *same}",
+	} {
+		j, err := open(t, job)
+		if err != nil {
+			t.Fatal(err)
+		}
+		got := map[string]uint64{}
+		for _, s := range j.sources {
+			got[s.Name] = s.Position
+		}
+		if diff := cmp.Diff(map[string]uint64{"west": 1, "east": 2, "north": 3}, got); diff != "" {
+			t.Errorf("%s:\n%s", job, diff)
+		}
+	}
+}
