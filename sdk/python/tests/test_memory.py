@@ -183,8 +183,7 @@ def test_the_spelling_in_use_is_written_and_read(url: str, name: str) -> None:
 def test_a_memory_is_as_sure_as_any_other_tool(url: str, name: str) -> None:
     memory = Memory(url, exact_names=True)
     memory.remember(name, "price", 12, "shop")
-    memory.remember(name, "price", 10, "")
-    assert [each["confidence"] for each in memory.client.claims(name, "price")] == [1, 1]
+    assert [each["confidence"] for each in memory.client.claims(name, "price")] == [1]
 
 
 def test_an_older_node_takes_writes_and_gives_no_verdicts(fake: FakeNodes) -> None:

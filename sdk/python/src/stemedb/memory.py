@@ -269,11 +269,11 @@ class AsyncMemory:
         )
         return _followed(self._scope, found, notes)
 
-    async def _names(self, subject: str, predicate: str, source: str | None = None) -> _Names:
+    async def _names(self, subject: str, predicate: str, source: str = "") -> _Names:
         subject, predicate = self._scope.question(subject, predicate)
         sources = [source] if source and isinstance(source, str) else []
-        given = _Names((subject, predicate), "" if source is None else source, [])
-        if self._exact_names and source is None:  # a write needs its DOI and the default confidence
+        given = _Names((subject, predicate), source, [])
+        if self._exact_names and not sources:  # the forms of a DOI are one source even so
             return given
         try:
             found = await self.client.spellings(
@@ -291,7 +291,7 @@ class AsyncMemory:
             if "note" in each
         ]
         confidence = found.get("default_confidence", _CAUTIOUS)
-        return _Names((used[0], used[1]), used[2] if sources else given.source, notes, confidence)
+        return _Names((used[0], used[1]), used[2] if sources else source, notes, confidence)
 
     async def _next_claims(
         self, names: _Names, values: Sequence[Value], options: ClaimOptions
