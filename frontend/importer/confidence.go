@@ -27,8 +27,10 @@ func (r *run) adopt(ctx context.Context, plan *Plan, b *batch) error {
 				if confidence, err = r.earlierConfidence(ctx, m, u.Source); err != nil {
 					return fmt.Errorf("look for an earlier import of the source %s: %w", table.Quote(u.Source), err)
 				}
-				if r.confidences[u.Source] = confidence; confidence != m.Confidence {
-					r.warn(fmt.Sprintf("the source %s keeps the confidence %v of its earlier import; give a confidence to change that", table.Quote(u.Source), confidence))
+				if r.confidences[u.Source] = confidence; confidence != m.Confidence && !r.keptConfidence {
+					r.keptConfidence = true
+					r.warn(fmt.Sprintf("a source that was imported before keeps its confidence, which is %v for %s; give a confidence to change that",
+						confidence, table.Quote(u.Source)))
 				}
 			}
 			u.Claim.Confidence = confidence

@@ -235,6 +235,8 @@ type run struct {
 	deferred bool
 	// confidences are those of the sources so far. It is nil if the mapping chooses the confidence.
 	confidences map[string]float64
+	// keptConfidence says that the user has been told of one that differs from the mapping's.
+	keptConfidence bool
 }
 
 func (r *run) read(ctx context.Context, plan *Plan) error {
