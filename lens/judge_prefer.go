@@ -124,8 +124,8 @@ func (p *preferred) shows(value assertion.ObjectValue) bool { return !p.spelling
 // and those that the source gives together with it.
 func (j *judge) chooseFrom(p *preferred) bool {
 	type list struct {
-		agent         assertion.AgentID
-		subject, name string
+		row
+		name string
 	}
 	given, lists := map[assertion.ObjectValue]bool{}, map[list]bool{}
 	for _, s := range p.statements {
@@ -138,12 +138,12 @@ func (j *judge) chooseFrom(p *preferred) bool {
 	lead := j.ranked[first].Object
 	for _, s := range p.statements {
 		if s.value == lead && s.list != "" && !s.denies {
-			lists[list{s.agent, s.claim.Subject, s.list}] = true
+			lists[list{s.inRow(), s.list}] = true
 		}
 	}
 	p.spellings = map[assertion.ObjectValue]assertion.ObjectValue{}
 	for _, s := range p.statements {
-		together := s.value == lead || lists[list{s.agent, s.claim.Subject, s.list}] || j.values.many && !j.values.exclude(lead, s.value)
+		together := s.value == lead || lists[list{s.inRow(), s.list}] || j.values.many && !j.values.exclude(lead, s.value)
 		if together && !s.denies && (!p.shows(s.value) || s.claim.Object.Compare(p.spellings[s.value]) < 0) {
 			p.spellings[s.value] = s.claim.Object
 		}

@@ -6399,7 +6399,7 @@ export interface operations {
                  */
                 predicate: string;
                 /**
-                 * @description The lens that ranks the values.
+                 * @description The lens that ranks the values. It outranks the standing rules of the predicates. Without it, or with `default`, those apply, and otherwise the skeptic.
                  * @example skeptic
                  */
                 lens?: string;
@@ -7322,6 +7322,11 @@ export interface operations {
                  */
                 settled?: boolean;
                 /**
+                 * @description Only questions on which the source that a standing rule prefers is outvoted. Without it, `verdict` and `settled=false` leave out the questions that such a source decides.
+                 * @example false
+                 */
+                outvoted?: boolean;
+                /**
                  * @description Highest first. Questions of equal dissent are ordered by the relative gap between their numbers or amounts.
                  * @example dissent
                  */
@@ -7741,7 +7746,7 @@ export interface operations {
                  */
                 changed?: boolean;
                 /**
-                 * @description The lens that ranks the values.
+                 * @description The lens that ranks the values. It outranks the standing rules of the predicates. Without it, or with `default`, those apply, and otherwise the skeptic.
                  * @example skeptic
                  */
                 lens?: string;
@@ -8134,7 +8139,7 @@ export interface operations {
                  */
                 subject?: string;
                 /**
-                 * @description The lens that ranks the values.
+                 * @description The lens that ranks the values. It outranks the standing rules of the predicates. Without it, or with `default`, those apply, and otherwise the skeptic.
                  * @example skeptic
                  */
                 lens?: string;
@@ -8249,7 +8254,7 @@ export interface operations {
                 /** @description A prefix such as `alice/`. Only subjects that have it are visited, and it is put before the subject and before text values that lack it. Default: the scope of the request or its key, if that ends in a slash. */
                 scope?: string;
                 /**
-                 * @description The lens that ranks the values.
+                 * @description The lens that ranks the values. It outranks the standing rules of the predicates. Without it, or with `default`, those apply, and otherwise the skeptic.
                  * @example skeptic
                  */
                 lens?: string;
@@ -9164,7 +9169,7 @@ export interface operations {
                  */
                 predicate?: string;
                 /**
-                 * @description How to resolve the question: recency, consensus, confidence, authority, votes, trust, truth, layered, skeptic, constraints, epoch; a filter may stand before another lens, as in epoch,consensus.
+                 * @description How to resolve the question: recency, consensus, confidence, authority, votes, trust, truth, layered, skeptic, constraints, epoch; a filter may stand before another lens, as in epoch,consensus. With `default`, the standing rules of the predicate apply.
                  * @example consensus
                  */
                 lens?: string;
@@ -9798,7 +9803,7 @@ export interface operations {
         parameters: {
             query?: {
                 /**
-                 * @description The lens that ranks the values.
+                 * @description The lens that ranks the values. It outranks the standing rules of the predicates. Without it, or with `default`, those apply, and otherwise the skeptic.
                  * @example skeptic
                  */
                 lens?: string;
@@ -10027,7 +10032,7 @@ export interface operations {
         parameters: {
             query?: {
                 /**
-                 * @description The lens that ranks the values.
+                 * @description The lens that ranks the values. It outranks the standing rules of the predicates. Without it, or with `default`, those apply, and otherwise the skeptic.
                  * @example skeptic
                  */
                 lens?: string;
@@ -10278,7 +10283,7 @@ export interface operations {
                 /** @description The `next_cursor` of the previous page, which is the number of entries to skip. */
                 cursor?: string;
                 /**
-                 * @description The lens that ranks the values.
+                 * @description The lens that ranks the values. It outranks the standing rules of the predicates. Without it, or with `default`, those apply, and otherwise the skeptic.
                  * @example skeptic
                  */
                 lens?: string;
@@ -10753,7 +10758,7 @@ export interface operations {
                  */
                 predicate?: string;
                 /**
-                 * @description Tell of changed answers only, under this lens.
+                 * @description Tell of changed answers only, under this lens. With `default`, the standing rules of the predicate apply.
                  * @example consensus
                  */
                 lens?: string;
