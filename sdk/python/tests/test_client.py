@@ -96,6 +96,20 @@ def test_settle_and_reopen(db: Client, key: Key, name: str) -> None:
     assert db.answer(name, name)["text"] == "1 mg, 2 mg, not 3 mg"
 
 
+def test_standing_rules(db: Client, key: Key, name: str) -> None:
+    stated = {"a": "EUR", "b": "HRK", "c": "HRK"}
+    db.assert_batch([Claim(name, name, value, name + s).sign(key) for s, value in stated.items()])
+    stored = db.describe_predicate(name, prefer=[name + "a", name + "z"])
+    assert [warning["name"] for warning in stored["warnings"]] == [name + "z"]
+    assert db.answer(name, name)["rule"] == {"prefer": name + "a", "outvoted": True}
+    assert db.resolve(name, name)["winner"]["object"]["value"] == "EUR"
+    assert db.resolve(name, name, "skeptic")["winner"]["object"]["value"] == "HRK"
+    assert db.conflicts(subject=name, settled=False)["total"] == 0
+    assert db.conflicts(subject=name, outvoted=True)["total"] == 1
+    db.describe_predicate(name, prefer=[])
+    assert "rule" not in db.answer(name, name)
+
+
 def test_sources_and_aliases(db: Client, key: Key, name: str) -> None:
     db.register_source(name, title="Annual report")
     db.assert_claim(Claim(name, "p", 1, name).sign(key))

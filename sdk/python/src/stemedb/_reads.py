@@ -112,7 +112,9 @@ class Reads:
         source is outvoted.
         """
         query = {"subject": subject, "predicate": predicate, "settled": settled, "sort": sort}
-        return await self._get(types.ConflictsResponse, "/v1/conflicts", options, outvoted=outvoted, **query)
+        return await self._get(
+            types.ConflictsResponse, "/v1/conflicts", options, outvoted=outvoted, **query
+        )
 
     async def spellings(
         self,

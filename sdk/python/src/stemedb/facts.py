@@ -69,6 +69,7 @@ class Fact:
     date: datetime.date | None = None  # of the newest claim for what is shown, in UTC
     matched: SourcedValue | None = None  # the value that the words of a search matched best
     standing: str = ""  # of that value: shown, against, compatible or previously
+    preferred: str = ""  # the source that gave the answer because a standing rule prefers it
 
     @property
     def passage(self) -> bool:
@@ -106,6 +107,8 @@ class Fact:
         notes = [self.verdict if self.shown or self.matched else self.status]
         if self.sources:
             notes.append("from " + " and ".join(map(_show, self.sources)))
+        if self.preferred:
+            notes.append(f"a rule prefers {_show(self.preferred)}")
         if self.date and dated:
             notes.append(self.date.isoformat())
         if self.standing == "compatible":
@@ -185,6 +188,7 @@ def _fact(scope: Scope, answer: Mapping[str, Any], values: Sequence[Mapping[str,
         against=sourced("against"),
         previously=sourced("previously"),
         newer=scope.shown_value(answer["newer"]) if "newer" in answer else None,
+        preferred=answer.get("rule", {}).get("prefer", ""),
         incomplete=bool(answer.get("unlisted") or answer.get("truncated")),
         date=_date(max((each["newest"] for each in answer.get("shown", ())), default=None)),
     )

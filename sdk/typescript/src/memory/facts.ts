@@ -77,6 +77,8 @@ export class Fact {
   readonly previously: SourcedValue[];
   /** What the newest evidence says, if it contradicts the answer. */
   readonly newer: Value | undefined;
+  /** The source that gave the answer because a standing rule prefers it. */
+  readonly preferred: string | undefined;
   /** Whether there are further values, or claims that were not read. */
   readonly incomplete: boolean;
   readonly status: "Unanimous" | "Agreed" | "Contested" | "Settled" | "Unknown";
@@ -107,6 +109,7 @@ export class Fact {
     this.against = sourced(answer.against);
     this.previously = sourced(answer.previously);
     this.newer = answer.newer && scope.shownValue(answer.newer);
+    this.preferred = answer.rule?.prefer;
     this.incomplete = Boolean(answer.unlisted || answer.truncated);
     const [first] = this.shown;
     const status = first && answer.status !== "NoClaims" ? (answer.status as Fact["status"]) : "Unknown";
@@ -147,6 +150,7 @@ export class Fact {
     if (this.shown.length === 0 && !this.matched) return `${question} is unknown`;
     const sourced = (value: SourcedValue) => [words(value.text, [value]), ...from(value.sources)].join(" ");
     const notes = [this.verdict, ...from(this.sources)];
+    if (this.preferred) notes.push(`a rule prefers ${show(this.preferred)}`);
     if (this.date && (dated || this.passage)) notes.push(this.date);
     if (this.matched && this.standing === "compatible") notes.push(`compatible: ${sourced(this.matched)}`);
     for (const label of ["against", "previously"] as const) {
