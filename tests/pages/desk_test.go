@@ -73,7 +73,7 @@ func TestPreferringASourceOffersAStandingRule(t *testing.T) {
 	s.state("cy", draft("a", "rate", assertion.Number(1), "A blog"))
 	s.state("dee", draft("a", "rate", assertion.Number(1), "A forum"))
 	b := s.signIn(rootKey)
-	b.open("/console/prefer?prefer="+assertion.SourceNamed("The trial").String()).press("Make it a standing rule").shows("The rule is saved", "0 disputes wait")
+	b.open("/console/prefer?prefer="+assertion.SourceNamed("The trial").String()).press("Make it a standing rule", "on", "rate").shows("The rule is saved", "0 disputes wait")
 	b.open(question("a", "rate")).shows(`A standing rule prefers the source "The trial"`)
 	b.open(question("a", "rate") + "&lens=skeptic").lacks("A standing rule prefers")
 	b.open("/console/work?kind=outvoted").shows("1 dispute in which a preferred source is outvoted")
