@@ -196,7 +196,7 @@ func TestASourceSaysWhatItsLatestFileSays(t *testing.T) {
 func TestAnUnchangedClaimIsAsRecentAsTheLatestEdition(t *testing.T) {
 	t.Parallel()
 	node := start(t, 1).Client()
-	must(node.DescribePredicate(t.Context(), &assertion.Predicate{Name: "owner", Values: assertion.ValuesOne, Changes: true}))
+	must(node.DescribePredicate(t.Context(), &assertion.Predicate{Name: "owner", Values: assertion.ValuesOne, Decay: "150d"}))
 	register, news := newPublisher(t, node, "register"), newPublisher(t, node, "news")
 	question := client.Query{Subject: "mill", Predicate: "owner"}
 	expect := func(when string, q client.Query, verdict string) *v1.AnswerResponse {
@@ -212,20 +212,20 @@ func TestAnUnchangedClaimIsAsRecentAsTheLatestEdition(t *testing.T) {
 		return got
 	}
 	register.edition(cells{"mill owner": "Ada", "mill colour": "red", "barn colour": "grey"}, "2020-01-01")
-	news.edition(cells{"mill owner": "Bo"}, "2021-01-01")
+	news.edition(cells{"mill owner": "Bo"}, "2021-05-01")
 	expect("after the later news,", question, v1.VerdictLeading)
-	aged := must(node.Resolve(t.Context(), "skeptic", client.Query{Subject: "mill", Predicate: "colour"}))
+	aged := must(node.Resolve(t.Context(), "skeptic", client.Query{Subject: "mill", Predicate: "colour", Decay: "class"}))
 
 	second := register.edition(cells{"mill owner": "Ada", "mill colour": "red"}, "2022-01-01")
 	if e := second.Edition; second.Created != 0 || e.Removed != 1 || e.Unchanged != 2 || e.Answers.Count != 2 {
 		t.Errorf("the second edition did %+v, with %+v and %+v", second, e, e.Answers)
 	}
-	if renewed := must(node.Resolve(t.Context(), "skeptic", client.Query{Subject: "mill", Predicate: "colour"})); renewed.Winner.Support <= aged.Winner.Support {
+	if renewed := must(node.Resolve(t.Context(), "skeptic", client.Query{Subject: "mill", Predicate: "colour", Decay: "class"})); renewed.Winner.Support <= aged.Winner.Support {
 		t.Errorf("the support is %g after the edition, and was %g before", renewed.Winner.Support, aged.Winner.Support)
 	}
 	question.Receipt = true
 	proof := expect("after the register repeated its owner,", question, v1.VerdictDisputed).Receipt
-	if _, err := receipt.Verify(proof); err != nil || len(proof.Evidence.Editions) != 1 {
+	if _, err := receipt.Verify(proof); err != nil || len(proof.Evidence.Editions) != 2 {
 		t.Errorf("the receipt has %d editions: %v", len(proof.Evidence.Editions), err)
 	}
 	between := new(uint64(time.Date(2021, 6, 1, 0, 0, 0, 0, time.UTC).Unix()))
