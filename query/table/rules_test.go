@@ -26,7 +26,7 @@ func TestConflictsFollowWhatTheLensOfAPredicateReads(t *testing.T) {
 				}
 				return last
 			}
-			for i := range 6 {
+			for i := range 14 {
 				state(fmt.Sprint("pond ", i), "char", "survey", "atlas", "guide")
 				state(fmt.Sprint("pond ", i), "shark", "blog")
 			}
