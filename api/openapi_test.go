@@ -347,6 +347,7 @@ func calls(t *testing.T) map[string][]call {
 			{target: "/v1/decisions/undo", body: `{"subject":"s","predicate":"p","log_index":1,"reason":"r"}`, headers: bearer},
 		},
 		"GET /v1/decisions/history": {{target: "/v1/decisions/history", prepare: agreed}, {target: "/v1/decisions/history?since=x"}},
+		"GET /v1/decisions/report":  {{target: "/v1/decisions/report"}, {target: "/v1/decisions/report?limit=0"}},
 		"GET /v1/decisions/preview": {{target: "/v1/decisions/preview?prefer=" + claim().SourceHash.String()}, {target: "/v1/decisions/preview"}},
 		"GET /v1/decisions":         {{target: "/v1/decisions", prepare: agreed}, {target: "/v1/decisions?limit=0"}},
 		"POST /v1/admin/gold": {

@@ -22,8 +22,9 @@ func conflictsRoute() route {
 				description: "With false, questions whose verdict is settled are left out. Challenged ones stay."},
 			{in: inQuery, name: "outvoted", schema: `{"type":"boolean","default":false}`, example: "false",
 				description: "Only questions on which the source that a standing rule prefers is outvoted. Without it, `verdict` and `settled=false` leave out the questions that such a source decides."},
-			{in: inQuery, name: "sort", schema: `{"type":"string","enum":["conflict_score","dissent"],"default":"conflict_score"}`, example: "dissent",
-				description: "Highest first. Questions of equal dissent are ordered by the relative gap between their numbers or amounts."},
+			{in: inQuery, name: "sort", schema: `{"type":"string","enum":["conflict_score","dissent","truth"],"default":"conflict_score"}`, example: "dissent",
+				description: "Highest first. Questions of equal dissent are ordered by the relative gap between their numbers or amounts. " +
+					"`truth` is like `dissent`, but begins with the questions on which the truth model disagrees with the answer."},
 		}, listParams(), []paramDoc{cursorParam()}),
 		answers: []answerDoc{{http.StatusOK, "The questions.", v1.MediaJSON, "ConflictsResponse"}},
 		codes:   []string{v1.CodeBadCursor},
@@ -43,9 +44,9 @@ func disputeParams() []paramDoc {
 func parseConflicts(c *call) table.ConflictsRequest {
 	q := &c.query
 	order := cmp.Or(q.Get("sort"), v1.SortByConflict)
-	if order != v1.SortByConflict && order != v1.SortByDissent {
-		q.refuse(fault.Invalid("sort", "neither conflict_score nor dissent", "use conflict_score or dissent"))
+	if order != v1.SortByConflict && order != v1.SortByDissent && order != v1.SortByTruth {
+		q.refuse(fault.Invalid("sort", "not an order of conflicts", "use conflict_score, dissent or truth"))
 	}
-	return table.ConflictsRequest{Filter: q.selection(), Verdicts: q.verdicts(), Outvoted: q.flag("outvoted", false), OmitSettled: !q.flag("settled", true), ByDissent: order == v1.SortByDissent,
-		Limit: q.limit(), Cursor: q.Get("cursor")}
+	return table.ConflictsRequest{Filter: q.selection(), Verdicts: q.verdicts(), Outvoted: q.flag("outvoted", false), OmitSettled: !q.flag("settled", true), ByDissent: order != v1.SortByConflict,
+		ByTruth: order == v1.SortByTruth, Limit: q.limit(), Cursor: q.Get("cursor")}
 }

@@ -39,21 +39,21 @@ func parseQuarantine(c *call) records.QuarantineRequest {
 }
 
 func approveRoute() route {
-	return review(true, route{
+	return reviewClaim(true, route{
 		path: "/v1/admin/quarantine/:hash/approve", id: "approveClaim", summary: "Approve a quarantined claim",
 		description: "From now on answers show it and its signers are voices; the past stays as it was known.",
 	})
 }
 
 func rejectRoute() route {
-	return review(false, route{
+	return reviewClaim(false, route{
 		path: "/v1/admin/quarantine/:hash/reject", id: "rejectClaim", summary: "Reject a quarantined claim",
 		description: "Answers go on leaving it out. A later review may take this back.",
 	})
 }
 
-// review completes the route that approves or rejects a claim.
-func review(approved bool, r route) route {
+// reviewClaim completes the route that approves or rejects a claim.
+func reviewClaim(approved bool, r route) route {
 	r.method, r.access, r.scope, r.tag = http.MethodPost, auth.Review, checkedWhenStored, tagDefense
 	r.params = []paramDoc{hashParamDoc(v1.HashOfClaim)}
 	r.body = &bodyDoc{description: "Why.", media: []string{v1.MediaJSON}, schemas: []string{"DecisionRequest"}, example: `{"reason":"read by two of us: an advertisement"}`}

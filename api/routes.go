@@ -52,7 +52,7 @@ func routes() []route {
 		sourcesRoute(), sourceReportRoute(), sourceRoute(), impactRoute(), registerSourceRoute(), retractSourceRoute(), reinstateSourceRoute(),
 		importsRoute(), importRoute(), recordImportRoute(),
 		aliasesRoute(), joinNamesRoute(), conceptRoute(), spellingsRoute(), predicatesRoute(), describeRoute(), decisionsRoute(), settleRoute(),
-		settleAllRoute(), undoDecisionRoute(), decisionHistoryRoute(), decisionPreviewRoute(),
+		settleAllRoute(), undoDecisionRoute(), decisionHistoryRoute(), decisionPreviewRoute(), decisionReportRoute(),
 		prepareTextRoute(), extractRoute(), prepareForgetRoute(),
 		// Answers.
 		searchRoute(), searchByVectorRoute(),

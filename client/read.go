@@ -60,7 +60,7 @@ type Query struct {
 	Explain bool
 	// Receipt asks for the node's signed statement of the answer.
 	Receipt bool
-	// Sort is the order of Conflicts: v1.SortByConflict, the default, or v1.SortByDissent.
+	// Sort is the order of Conflicts: v1.SortByConflict, the default, v1.SortByDissent or v1.SortByTruth.
 	Sort string
 	// OmitSettled makes Conflicts leave out the questions whose verdict is settled.
 	OmitSettled bool

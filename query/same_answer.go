@@ -24,6 +24,15 @@ func SameValues(in *lens.Input, then, now Answered) bool {
 	return in.SameValues(then.shown, now.shown) && (then.showsWinner() && now.showsWinner() || in.SameValues(then.winner(), now.winner()))
 }
 
+// Taken returns the values that a table takes from an answer. Of a tie that is the first, unless the
+// predicate is described as having many values.
+func (q *Reading) Taken(j *lens.Judgement) []lens.Value {
+	if d := q.Rules.Description; len(j.Shown) > 1 && j.Shown[0].Verdict == lens.Tied && (d == nil || d.Values != assertion.ValuesMany) {
+		return j.Shown[:1]
+	}
+	return j.Shown
+}
+
 func (a Answered) showsWinner() bool {
 	return a.Winner != nil && slices.ContainsFunc(a.shown, func(v lens.Value) bool { return v.Object == *a.Winner })
 }

@@ -8,6 +8,9 @@ const (
 	SortByConflict = "conflict_score"
 	// SortByDissent puts the most dissent first, and then the widest gap between the values.
 	SortByDissent = "dissent"
+	// SortByTruth puts first the questions on which the truth model disagrees with the answer, and is
+	// otherwise like SortByDissent.
+	SortByTruth = "truth"
 )
 
 // ConflictsResponse answers GET /v1/conflicts.
@@ -16,7 +19,13 @@ type ConflictsResponse struct {
 	// Total counts the questions that pass the filters, on all pages.
 	Total      int    `json:"total" constraint:"optional"`
 	NextCursor string `json:"next_cursor,omitempty"`
-	Index      uint64 `json:"index"`
+	// Doubted counts those of them on which the truth model disagrees with the answer. Only the order `truth` has it.
+	Doubted int `json:"doubted,omitempty"`
+	// Learning says that a new model of the truth lens is expected soon, which may change that order.
+	Learning bool `json:"learning,omitempty"`
+	// Notes say what that order lacks, and what to do about it.
+	Notes []string `json:"notes,omitempty"`
+	Index uint64   `json:"index"`
 }
 
 // ContestedQuestion is a question on which sources disagree, under the main names of its subject

@@ -33,6 +33,7 @@ var notices = map[string]string{
 	"demo-not-empty":   "The database has answers by now, so nothing more was loaded.",
 	"describe":         "The description is saved.",
 	"prefer-always":    "The rule is saved. You can take it back on the page of the predicate.",
+	"accept-rule":      "The rule is accepted. You can take it back on the page of each predicate.",
 	"retract-source":   "The source is retracted. Its claims no longer count.",
 	"reinstate-source": "The source is reinstated.",
 	"revoke-key":       "The API key is revoked, and its sessions have ended.",

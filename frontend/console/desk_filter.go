@@ -7,6 +7,7 @@ import (
 	"slices"
 	"strings"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
@@ -20,12 +21,17 @@ type deskFilter struct {
 	// Source is a hash, or empty.
 	Source string
 	source *assertion.Hash
+	// Sort is v1.SortByTruth, or empty for the most dissent first.
+	Sort string
 }
 
 // deskFilter reads the filters of the address. A source may be given by its hash or by its text.
 func (v *visit) deskFilter() deskFilter {
 	q := v.questionFilter()
 	f := deskFilter{Subject: q.Subject, Predicate: q.Predicate}
+	if v.Param("sort") == v1.SortByTruth {
+		f.Sort = v1.SortByTruth
+	}
 	if text := v.Param("source"); text != "" {
 		hash := assertion.SourceNamed(text)
 		f.Source, f.source = hash.String(), &hash
@@ -38,7 +44,7 @@ func (f deskFilter) Set() bool { return f != deskFilter{} }
 
 // address is that of the desk with the filters and further parameters.
 func (f deskFilter) address(pairs ...string) string {
-	return address(deskPath, append(pairs, "subject", f.Subject, "predicate", f.Predicate, "source", f.Source)...)
+	return address(deskPath, append(pairs, "subject", f.Subject, "predicate", f.Predicate, "source", f.Source, "sort", f.Sort)...)
 }
 
 func (f deskFilter) query(v *visit) client.Query {

@@ -1,6 +1,7 @@
 package console
 
 import (
+	"cmp"
 	"net/http"
 	"slices"
 	"strings"
@@ -54,6 +55,11 @@ type workView struct {
 	Queue               bool
 	Total               int
 	Predicates, Sources []option
+	// Doubted and Notes are as in the list of conflicts.
+	Doubted int
+	Notes   []string
+	// Offer is the best standing rule on offer, or nil.
+	Offer *v1.RuleOffer
 	// Index is the log index of the state that the entries are of.
 	Index uint64
 	// Disputes are the entries of the first three tabs, and Tasks those of the others.
@@ -116,6 +122,7 @@ func (w *workView) fill(kind workKind) (err error) {
 	}
 	if w.Queue {
 		w.offerFilters()
+		w.Offer = w.v.bestOffer()
 	}
 	if w.Outcome, err = w.v.outcome(w.Here); w.Outcome != nil {
 		w.Outcome.Place = min(w.Outcome.Place, len(w.Disputes))
@@ -172,11 +179,12 @@ func (w *workView) challengedDecisions(cursor string) (string, error) {
 }
 
 func (w *workView) addQueue(query client.Query) (string, error) {
+	query.Sort = cmp.Or(w.Filter.Sort, query.Sort)
 	found, err := w.v.api.Conflicts(w.v.ctx, query)
 	if err != nil {
 		return "", err
 	}
-	w.Total, w.Index = found.Total, found.Index
+	w.Total, w.Index, w.Doubted, w.Notes = found.Total, found.Index, found.Doubted, found.Notes
 	for _, c := range found.Questions {
 		w.addDispute(answer{c.Answer}, c.LastDecision)
 	}

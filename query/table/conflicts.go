@@ -29,8 +29,12 @@ type ConflictsRequest struct {
 	Outvoted bool
 	// ByDissent orders by dissent and gap instead of by conflict score.
 	ByDissent bool
-	Limit     int
-	Cursor    string
+	// ByTruth puts first the questions on which the truth model disagrees with the answer.
+	ByTruth bool
+	Limit   int
+	Cursor  string
+
+	doubted map[*dispute]bool
 }
 
 // Conflicts lists the disputes. The Tracker's disputeList says which there are and in what order,
@@ -121,6 +125,11 @@ func cites(r query.Reader, d *dispute, source assertion.Hash) (found bool, _ err
 // page answers the disputes that follow a place, which is nil for the first page.
 func (req *ConflictsRequest) page(r query.Reader, disputes []*dispute, after *place) (*v1.ConflictsResponse, error) {
 	out := &v1.ConflictsResponse{Questions: []v1.ContestedQuestion{}, Total: len(disputes), Index: r.Index()}
+	if req.ByTruth {
+		if err := req.findDoubted(r, disputes, out); err != nil {
+			return nil, err
+		}
+	}
 	if after != nil {
 		// Ageing moves the figures a little, and nodes rank at different moments. So the page begins
 		// behind the last question itself, unless that has really moved.
@@ -153,19 +162,20 @@ func (req *ConflictsRequest) page(r query.Reader, disputes []*dispute, after *pl
 // place is where a dispute stands in an order. A cursor is the place of the last one on a page.
 type place struct {
 	ByDissent          bool
+	ByTruth, Doubted   bool `json:",omitempty"`
 	Figure, Gap        float64
 	Subject, Predicate string
 }
 
 func (req *ConflictsRequest) placeOf(d *dispute) place {
 	if req.ByDissent {
-		return place{true, d.dissent, d.gap, d.Subject, d.Predicate}
+		return place{true, req.ByTruth, req.doubted[d], d.dissent, d.gap, d.Subject, d.Predicate}
 	}
-	return place{false, d.score, 0, d.Subject, d.Predicate}
+	return place{false, req.ByTruth, req.doubted[d], d.score, 0, d.Subject, d.Predicate}
 }
 
 func (p place) compare(o place) int {
-	if order := cmp.Or(cmp.Compare(o.Figure, p.Figure), cmp.Compare(o.Gap, p.Gap)); order != 0 {
+	if order := cmp.Or(cmp.Compare(rank(o.Doubted), rank(p.Doubted)), cmp.Compare(o.Figure, p.Figure), cmp.Compare(o.Gap, p.Gap)); order != 0 {
 		return order
 	}
 	return cmp.Or(cmp.Compare(p.Subject, o.Subject), cmp.Compare(p.Predicate, o.Predicate))
@@ -177,7 +187,7 @@ func (req *ConflictsRequest) parseCursor() (*place, error) {
 	}
 	var after place
 	raw, err := base64.RawURLEncoding.DecodeString(req.Cursor)
-	if err != nil || json.Unmarshal(raw, &after) != nil || after.Subject == "" || after.ByDissent != req.ByDissent {
+	if err != nil || json.Unmarshal(raw, &after) != nil || after.Subject == "" || after.ByDissent != req.ByDissent || after.ByTruth != req.ByTruth {
 		return nil, cluster.ErrBadCursor
 	}
 	return &after, nil

@@ -6,6 +6,7 @@ import (
 	"math"
 	"slices"
 	"strings"
+	"sync/atomic"
 	"unique"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -15,7 +16,7 @@ import (
 )
 
 // dispute is what the disputeList keeps of a question on which sources disagree, or may come to
-// disagree without a new entry on it. It is never changed, so reads can share it.
+// disagree without a new entry on it. Reads can share it.
 type dispute struct {
 	assertion.Question // under its main names
 	// names are all those of the subject.
@@ -37,6 +38,8 @@ type dispute struct {
 	turns uint64
 	// values has the names among its values, which an alias may join or part.
 	values nameFilter
+	// doubt is nil until a read asks for it. It is the only field that changes.
+	doubt atomic.Pointer[doubt]
 }
 
 // needsLearning are the needs of the lenses whose answers change with the trust in agents and sources.

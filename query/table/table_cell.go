@@ -14,8 +14,6 @@ import (
 // tableColumn is what the cells of one predicate share.
 type tableColumn struct {
 	unit string
-	// many says that the predicate is described as having several values.
-	many bool
 	// values reads texts as the described type; it is nil without a description.
 	values *measure.Reader
 }
@@ -24,7 +22,7 @@ func newTableColumn(d *assertion.Predicate) *tableColumn {
 	if d == nil {
 		return &tableColumn{}
 	}
-	return &tableColumn{unit: d.Unit, many: d.Values == assertion.ValuesMany, values: measure.NewReader(d)}
+	return &tableColumn{unit: d.Unit, values: measure.NewReader(d)}
 }
 
 // plain returns a value as programs want it. An exact amount of a described number is converted
@@ -57,9 +55,8 @@ func (c *tableColumn) plain(rules *lens.Rules, v lens.Value) any {
 // cell puts a resolved question into the form of a table. It decides nothing.
 func (t *Table) cell(r query.Reader, a query.Ask, q *query.Reading, resolution *lens.Resolution, row *tableRow) (v1.TableCell, error) {
 	j, column := resolution.Judgement, t.columns[a.Filter.Predicate]
-	shown, cell := j.Shown, v1.TableCell{Verdict: string(j.Verdict)}
-	if len(shown) > 1 && shown[0].Verdict == lens.Tied && !column.many {
-		shown = shown[:1]
+	shown, cell := q.Taken(j), v1.TableCell{Verdict: string(j.Verdict)}
+	if len(shown) < len(j.Shown) {
 		row.tied++
 	}
 	if j.Verdict == lens.Challenged {

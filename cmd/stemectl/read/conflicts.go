@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"time"
 
 	"github.com/spf13/cobra"
 
@@ -17,6 +18,7 @@ func ConflictsCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
 	var sort string
 	var open, outvoted bool
+	var wait time.Duration
 	cmd := &cobra.Command{
 		Use: "conflicts", Short: "List the questions on which sources disagree", SuggestFor: []string{"disputes"},
 		Example: "  stemectl conflicts --limit 10\n  stemectl conflicts --predicate nausea_rate --open",
@@ -27,7 +29,11 @@ func ConflictsCommand(a *shell.App) *cobra.Command {
 			}
 			q.Sort, q.OmitSettled, q.Outvoted = sort, open, outvoted
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ConflictsResponse, error) {
-				got, err := c.Conflicts(ctx, q)
+				var got *v1.ConflictsResponse
+				err := shell.AwaitTruth(cmd, wait, func() (_ bool, err error) {
+					got, err = c.Conflicts(ctx, q)
+					return err == nil && got.Learning, err
+				})
 				if errors.Is(err, client.Code(v1.CodeUnknownParameter)) && !cmd.Flags().Changed("sort") {
 					q.Sort = "" // version 0.2 has only one order
 					return c.Conflicts(ctx, q)
@@ -39,12 +45,14 @@ func ConflictsCommand(a *shell.App) *cobra.Command {
 				}
 			})
 		},
+		PostRun: func(cmd *cobra.Command, _ []string) { a.MentionOffers(cmd) },
 	}
 	f.AddQuestions(cmd)
 	flags := cmd.Flags()
 	flags.BoolVar(&open, "open", false, "leave out the questions that a standing rule decides, and settled ones unless they are challenged")
 	flags.BoolVar(&outvoted, "outvoted", false, "list only the questions on which a preferred source is outvoted")
-	flags.StringVar(&sort, "sort", v1.SortByDissent, "what to order by, highest first: dissent or conflict_score")
+	flags.StringVar(&sort, "sort", v1.SortByDissent, "what to order by, highest first: dissent or conflict_score; truth begins where the truth model disagrees")
+	shell.TruthWaitFlag(cmd, &wait)
 	flags.IntVar(&f.Limit, "limit", 0, "maximum number of entries (1 to 1000)")
 	return cmd
 }
@@ -63,6 +71,12 @@ func conflictTable(w io.Writer, got *v1.ConflictsResponse) {
 	}
 	if got.Total >= len(got.Questions) { // version 0.2 gives no total
 		shell.Row(w, fmt.Sprintf("%d found", got.Total))
+	}
+	if got.Doubted > 0 {
+		shell.Row(w, fmt.Sprintf("the truth model disagrees with the first %d", got.Doubted))
+	}
+	for _, note := range got.Notes {
+		shell.Row(w, note)
 	}
 	shell.More(w, got.NextCursor)
 }

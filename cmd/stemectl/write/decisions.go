@@ -19,7 +19,7 @@ func DecisionsCommand(a *shell.App) *cobra.Command {
 	var q client.HistoryQuery
 	cmd := &cobra.Command{
 		Use: "decisions", Short: "List the settled questions and their decisions",
-		Example: "  stemectl decisions\n  stemectl decisions --history --by Ada --since 2026-01-01",
+		Example: "  stemectl decisions\n  stemectl decisions --history --by Ada --since 2026-01-01\n  stemectl decisions report",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			if history || q.Subject+q.Predicate+q.By+q.Since != "" {
 				return decisionHistory(a, cmd, q)
@@ -32,12 +32,14 @@ func DecisionsCommand(a *shell.App) *cobra.Command {
 				}
 			})
 		},
+		PostRun: func(cmd *cobra.Command, _ []string) { a.MentionOffers(cmd) },
 	}
 	cmd.Flags().BoolVar(&history, "history", false, "list every decision and reopening, newest first; the filters imply it")
 	cmd.Flags().StringVar(&q.Subject, "subject", "", "only the history of this subject, or of a prefix that ends in *")
 	cmd.Flags().StringVar(&q.Predicate, "predicate", "", "only the history of this predicate")
 	cmd.Flags().StringVar(&q.By, "by", "", "only what this person or API key decided; a part of the name is enough")
 	cmd.Flags().StringVar(&q.Since, "since", "", "only what was decided from this date or time on")
+	cmd.AddCommand(decisionReportCommand(a), acceptRuleCommand(a))
 	return cmd
 }
 

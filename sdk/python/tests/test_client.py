@@ -94,6 +94,7 @@ def test_settle_and_reopen(db: Client, key: Key, name: str) -> None:
     assert [each["reason"] for each in history] == ["late", "new data", "withdrawn"]
     db.settle(name, name, 1, "a list", also=[2], also_denied=[3])
     assert db.answer(name, name)["text"] == "1 mg, 2 mg, not 3 mg"
+    assert db.decision_report(limit=1, preview=False)["decisions"] == 1
 
 
 def test_standing_rules(db: Client, key: Key, name: str) -> None:

@@ -274,6 +274,14 @@ export class Client {
     return this.#read("/v1/decisions/history", query, options);
   }
 
+  /** Scores lenses and sources on the decisions. To accept one of its offers, store that offer's `descriptions`. */
+  decisionReport(
+    query?: Query<"/v1/decisions/report">,
+    options?: CallOptions,
+  ): Promise<Answer<"/v1/decisions/report">> {
+    return this.#read("/v1/decisions/report", query, options);
+  }
+
   /** Near names, values that do not fit their predicate, and stale or orphaned claims. */
   lint(query?: Query<"/v1/lint">, options?: CallOptions): Promise<Answer<"/v1/lint">> {
     return this.#read("/v1/lint", query, options);

@@ -961,6 +961,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/decisions/report": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * How lenses and sources would have done on the decisions
+         * @description Counts the wins and losses of each lens, and of each source for each predicate, and offers the best as standing rules. Nothing is stored: to accept an offer, send its descriptions to POST /v1/predicates. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         */
+        get: operations["decisionReport"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/decisions/undo": {
         parameters: {
             query?: never;
@@ -2828,8 +2848,14 @@ export interface components {
         };
         /** @description Answers GET /v1/conflicts. */
         ConflictsResponse: {
+            /** @description Counts those of them on which the truth model disagrees with the answer. Only the order `truth` has it. */
+            doubted?: number;
             index: number;
+            /** @description A new model of the truth lens is expected soon, which may change that order. */
+            learning?: boolean;
             next_cursor?: string;
+            /** @description What that order lacks, and what to do about it. */
+            notes?: string[];
             questions: components["schemas"]["ContestedQuestion"][];
             /** @description Counts the questions that pass the filters, on all pages. */
             total?: number;
@@ -2946,6 +2972,22 @@ export interface components {
             total: number;
             /** @description Counts those that did not fit into this preview. Ask again after deciding. */
             unexamined: number;
+        };
+        /** @description Answers GET /v1/decisions/report. */
+        DecisionReport: {
+            /** @description Counts the settled questions that the rules were tried on. */
+            decisions: number;
+            index: number;
+            /** @description A new model of the truth lens is expected soon, so it is worth asking again. */
+            learning?: boolean;
+            /** @description Has a score for each lens, over all predicates together, the best first. */
+            lenses: components["schemas"]["RuleScore"][];
+            /** @description What the report lacks, and what to do about it. */
+            notes?: string[];
+            /** @description The rules that have done well enough to become standing rules, the best first; at most 10. */
+            offers: components["schemas"]["RuleOffer"][];
+            /** @description Has a score for each source and predicate, the best first; at most 1,000. */
+            sources: components["schemas"]["RuleScore"][];
         };
         /** @description The body of POST /v1/admin/quarantine/{hash}/approve and reject. */
         DecisionRequest: {
@@ -3258,7 +3300,7 @@ export interface components {
             aliases?: string[];
             /** @description The time that confidences decayed to, in Unix seconds. */
             at: number;
-            /** @description How evidence ages: class, none, or a half-life. */
+            /** @description How evidence ages: hearsay, class, none, or a half-life. With hearsay, which is the default, only Community and Anecdotal claims on sources that were not imported fade. */
             decay: string;
             /** @description The lens's reason for this answer. */
             decision: string;
@@ -4565,6 +4607,8 @@ export interface components {
             claims: components["schemas"]["Assertion"][];
             /** @description The latest editions that the claims belong to. From version 4 on, they are in the order of their positions, and then of the names of their sources. */
             editions?: components["schemas"]["ImportStep"][];
+            /** @description Those sources of the Community and Anecdotal claims that a recorded import has brought in. The node attests this; since version 4. */
+            imported?: components["schemas"]["Hash"][];
             /** @description The withdrawn claims that others are copies of, by their hashes. */
             originals?: {
                 [key: string]: components["schemas"]["ReceiptOriginal"];
@@ -4610,6 +4654,11 @@ export interface components {
             committed_at: number;
             /** @description How the reader chose that evidence ages; since version 2. */
             decay?: string;
+            /**
+             * @description The node's setting for how evidence ages if neither the reader nor the description chooses; since version 4.
+             * @enum {string}
+             */
+            default_decay?: "hearsay" | "class";
             /** @description The description of the predicate; since version 2. */
             description?: components["schemas"]["PredicateContent"];
             /** @description The digest of the whole state at this index. */
@@ -4759,6 +4808,68 @@ export interface components {
             from?: components["schemas"]["Hash"];
             /** @description A time in Unix seconds. What the cluster committed at or after it is void. */
             since?: number;
+        };
+        /** @description An answer in words, before and after a rule is accepted. */
+        RuleExample: {
+            after: string;
+            before: string;
+            predicate: string;
+            subject: string;
+        };
+        /** @description A standing rule that a reviewer can accept. */
+        RuleOffer: {
+            /** @description Counts those that the rule was tried on. A source is tried where it has a claim. */
+            decisions: number;
+            /** @description Those of the predicates with the rule added. To accept it, send each to POST /v1/predicates. */
+            descriptions: components["schemas"]["PredicateContent"][];
+            /** @description Names the offer in every report. For a lens, it is its name. */
+            id: string;
+            /** @description The name of a lens. It is absent for a source. */
+            lens?: string;
+            /** @description Counts the decisions on which the rule does worse than the present answer. */
+            losses: number;
+            /** @description What the source would be preferred for. It is absent for a lens. */
+            predicate?: string;
+            /** @description Absent if the request asked for none. */
+            preview?: components["schemas"]["RulePreview"];
+            /** @description Counts those of them that the rule agrees with. */
+            right: number;
+            source_hash?: components["schemas"]["Hash"];
+            /** @description What people call the source. */
+            source_name?: string;
+            /** @description Counts the decisions that the rule agrees with, where the present answer is wrong or tied. */
+            wins: number;
+        };
+        /** @description What accepting one offer would do to the answers. */
+        RulePreview: {
+            /** @description Counts the answers that would get another value. As in a table, the value of a tie is its first. */
+            changes: number;
+            /** @description Some of these answers, changed values first; at most 10. */
+            examples: components["schemas"]["RuleExample"][];
+            /** @description Counts the other answers that would keep their value, but spell it differently. */
+            respelt: number;
+            /** @description Counts the ties that would end in favour of their first value. */
+            ties: number;
+            /** @description There were too many questions to look at, so more answers may change. */
+            truncated?: boolean;
+        };
+        /** @description How a lens, or preferring a source for a predicate, would have done on the decisions. It is compared with the answers that the present rules give without the decisions. */
+        RuleScore: {
+            /** @description Counts those that the rule was tried on. A source is tried where it has a claim. */
+            decisions: number;
+            /** @description The name of a lens. It is absent for a source. */
+            lens?: string;
+            /** @description Counts the decisions on which the rule does worse than the present answer. */
+            losses: number;
+            /** @description What the source would be preferred for. It is absent for a lens. */
+            predicate?: string;
+            /** @description Counts those of them that the rule agrees with. */
+            right: number;
+            source_hash?: components["schemas"]["Hash"];
+            /** @description What people call the source. */
+            source_name?: string;
+            /** @description Counts the decisions that the rule agrees with, where the present answer is wrong or tied. */
+            wins: number;
         };
         /** @description The decision on one value, with what has become of its support since. */
         RulingContent: {
@@ -6447,7 +6558,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one the answer is weighed by class, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims on sources that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
@@ -7327,10 +7438,10 @@ export interface operations {
                  */
                 outvoted?: boolean;
                 /**
-                 * @description Highest first. Questions of equal dissent are ordered by the relative gap between their numbers or amounts.
+                 * @description Highest first. Questions of equal dissent are ordered by the relative gap between their numbers or amounts. `truth` is like `dissent`, but begins with the questions on which the truth model disagrees with the answer.
                  * @example dissent
                  */
-                sort?: "conflict_score" | "dissent";
+                sort?: "conflict_score" | "dissent" | "truth";
                 /**
                  * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
                  * @example 100
@@ -7675,6 +7786,42 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["DecisionPreviewResponse"];
+                };
+            };
+        };
+    };
+    decisionReport: {
+        parameters: {
+            query?: {
+                /** @description How many of the newest decisions and reopenings are read. */
+                limit?: number;
+                /** @description With false, the offers have no preview, which is faster. */
+                preview?: boolean;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The report. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["DecisionReport"];
                 };
             };
         };
@@ -8187,7 +8334,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one the answer is weighed by class, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims on sources that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
@@ -8302,7 +8449,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one the answer is weighed by class, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims on sources that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
@@ -8798,7 +8945,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one the answer is weighed by class, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims on sources that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
@@ -9217,7 +9364,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one the answer is weighed by class, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims on sources that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
@@ -9562,7 +9709,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one the answer is weighed by class, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims on sources that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
@@ -10080,7 +10227,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one the answer is weighed by class, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims on sources that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
@@ -10331,7 +10478,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one the answer is weighed by class, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims on sources that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;

@@ -40,6 +40,7 @@ func Expected() map[string]auth.Access {
 		"GET /v1/decisions":             auth.Read,
 		"GET /v1/decisions/history":     auth.Read,
 		"GET /v1/decisions/preview":     auth.Read,
+		"GET /v1/decisions/report":      auth.Read,
 		"GET /v1/query":                 auth.Read,
 		"GET /v1/search":                auth.Read,
 		"POST /v1/spellings":            auth.Read,

@@ -102,7 +102,7 @@ class Reads:
         predicate: str | None = None,
         settled: bool | None = None,
         outvoted: bool | None = None,
-        sort: Literal["conflict_score", "dissent"] | None = None,
+        sort: Literal["conflict_score", "dissent", "truth"] | None = None,
         **options: Unpack[Read],
     ) -> types.ConflictsResponse:
         """Return a page of the questions on which sources disagree, and their total.
@@ -276,6 +276,16 @@ class Reads:
         return await self._get(
             types.DecisionHistoryResponse, "/v1/decisions/history", options, **query
         )
+
+    async def decision_report(
+        self, limit: int | None = None, preview: bool | None = None, **options: Unpack[Consistency]
+    ) -> types.DecisionReport:
+        """Score lenses and sources on the decisions, and return the standing rules on offer.
+
+        To accept an offer, pass each of its `descriptions` to `describe_predicate`.
+        """
+        query = {"limit": limit, "preview": preview}
+        return await self._get(types.DecisionReport, "/v1/decisions/report", options, **query)
 
     async def trace(
         self, claim_hash: str, depth: int | None = None, **options: Unpack[Read]

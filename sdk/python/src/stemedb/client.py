@@ -129,6 +129,7 @@ class Client:
     predicates = blocking(AsyncClient.predicates)
     decisions = blocking(AsyncClient.decisions)
     decision_history = blocking(AsyncClient.decision_history)
+    decision_report = blocking(AsyncClient.decision_report)
     trace = blocking(AsyncClient.trace)
     sources = blocking(AsyncClient.sources)
     source_report = blocking(AsyncClient.source_report)

@@ -631,6 +631,32 @@ RevokeRequest = TypedDict(
 )
 
 
+class RuleExample(TypedDict):
+    subject: str
+    predicate: str
+    before: str
+    after: str
+
+
+class RulePreview(TypedDict):
+    changes: int
+    ties: int
+    respelt: int
+    truncated: NotRequired[bool]
+    examples: list[RuleExample]
+
+
+class RuleScore(TypedDict):
+    lens: NotRequired[str]
+    predicate: NotRequired[str]
+    source_hash: NotRequired[Hash]
+    source_name: NotRequired[str]
+    decisions: int
+    right: int
+    wins: int
+    losses: int
+
+
 class RulingContent(TypedDict):
     value: Object
     denied: NotRequired[bool]
@@ -1696,6 +1722,7 @@ class ReceiptEvidence(TypedDict):
     originals: NotRequired[dict[str, ReceiptOriginal]]
     rulings: NotRequired[list[RulingContent]]
     editions: NotRequired[list[ImportStep]]
+    imported: NotRequired[list[Hash]]
     successions: NotRequired[list[SuccessionContent]]
 
 
@@ -1705,6 +1732,20 @@ class RevocationContent(TypedDict):
     signature: NotRequired[str]
     after: NotRequired[LogPointContent]
     voids: NotRequired[list[VoidedContent]]
+
+
+class RuleOffer(TypedDict):
+    lens: NotRequired[str]
+    predicate: NotRequired[str]
+    source_hash: NotRequired[Hash]
+    source_name: NotRequired[str]
+    decisions: int
+    right: int
+    wins: int
+    losses: int
+    id: str
+    descriptions: list[PredicateContent]
+    preview: NotRequired[RulePreview]
 
 
 class Settled(TypedDict):
@@ -2014,6 +2055,16 @@ class DecisionHistoryResponse(TypedDict):
     index: int
 
 
+class DecisionReport(TypedDict):
+    decisions: int
+    lenses: list[RuleScore]
+    sources: list[RuleScore]
+    offers: list[RuleOffer]
+    learning: NotRequired[bool]
+    notes: NotRequired[list[str]]
+    index: int
+
+
 class DecisionResult(TypedDict):
     subject: str
     predicate: str
@@ -2288,6 +2339,7 @@ class ReceiptStatement(TypedDict):
     hierarchy: NotRequired[bool]
     description: NotRequired[PredicateContent]
     decay: NotRequired[str]
+    default_decay: NotRequired[Literal["hearsay", "class"]]
     agent_voices: NotRequired[bool]
     settled: NotRequired[Settled]
     names: NotRequired[list[str]]
@@ -2411,6 +2463,9 @@ class ConflictsResponse(TypedDict):
     questions: list[ContestedQuestion]
     total: NotRequired[int]
     next_cursor: NotRequired[str]
+    doubted: NotRequired[int]
+    learning: NotRequired[bool]
+    notes: NotRequired[list[str]]
     index: int
 
 

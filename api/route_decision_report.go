@@ -1,0 +1,28 @@
+package api
+
+import (
+	"fmt"
+	"net/http"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/query/review"
+)
+
+func decisionReportRoute() route {
+	parse := func(c *call) review.Request {
+		return review.Request{Limit: c.query.number("limit", review.DefaultDecisions, 1, review.MaxDecisions), Preview: c.query.flag("preview", true)}
+	}
+	return readTracked(parse, review.Report, route{
+		path: "/v1/decisions/report", access: auth.Read, scope: keptByReader, endpoint: "decisions",
+		id: "decisionReport", tag: tagKnowledge, summary: "How lenses and sources would have done on the decisions",
+		description: "Counts the wins and losses of each lens, and of each source for each predicate, and offers the best as standing rules. " +
+			"Nothing is stored: to accept an offer, send its descriptions to POST /v1/predicates.",
+		params: []paramDoc{
+			{in: inQuery, name: "limit", schema: fmt.Sprintf(`{"type":"integer","minimum":1,"maximum":%d,"default":%d}`, review.MaxDecisions, review.DefaultDecisions),
+				description: "How many of the newest decisions and reopenings are read."},
+			{in: inQuery, name: "preview", schema: `{"type":"boolean","default":true}`, description: "With false, the offers have no preview, which is faster."},
+		},
+		answers: []answerDoc{{http.StatusOK, "The report.", v1.MediaJSON, "DecisionReport"}},
+	})
+}

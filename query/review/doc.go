@@ -1,0 +1,17 @@
+// Package review learns from the decisions of reviewers. It reports how each lens, and each source on
+// each predicate, would have done on them, and offers the best as standing rules.
+//
+// # What it owns
+//
+//   - What a win and a loss are, and how many it takes for an offer (score.go).
+//   - What an offer would write, and the preview of the answers that it would change (offer.go).
+//
+// # Invariants
+//
+//   - A rule is tried by answering the question in the usual way under another description of its
+//     predicate (trial.go). A score or a preview therefore cannot differ from what accepting would do.
+//   - A lens that learns from gold labels is not tried on a question that has one.
+//   - A key with a prefix gets the scores of its own subjects and no offers, because a rule holds for all.
+//
+// The invariants of package query apply. In particular, it writes nothing: a person accepts an offer.
+package review

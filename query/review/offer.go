@@ -1,0 +1,132 @@
+package review
+
+import (
+	"maps"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/table"
+)
+
+const (
+	maxOffers   = 10
+	maxExamples = 10
+	// maxLensPredicates bounds the predicates that the offer of a lens describes.
+	maxLensPredicates = 1000
+	// maxPreviewed bounds the questions that the previews of one report look at. Each may take half of what is left.
+	maxPreviewed = 40_000
+)
+
+// offer adds the offers of some rules to a report. A lens is offered for the predicates that have a decision or a dispute.
+func offer(t *table.Tracker, b *scoreboard, worthy []v1.RuleScore, preview bool, out *v1.DecisionReport) error {
+	disputes, err := t.Disputes(b.r)
+	if err != nil {
+		return err
+	}
+	for _, q := range disputes {
+		b.predicates[q.Predicate] = true
+	}
+	room := maxPreviewed
+	for _, s := range paging.First(worthy, maxOffers) {
+		x, predicates := ruleOf(s), []string{s.Predicate}
+		if x.lens != "" {
+			if predicates = slices.Sorted(maps.Keys(b.predicates)); len(predicates) > maxLensPredicates {
+				note(out, "The offer of %s covers only the first %d of %d predicates.", s.Rule(), maxLensPredicates, len(predicates))
+			}
+		}
+		o := v1.RuleOffer{RuleScore: s, ID: x.id()}
+		for _, name := range paging.First(predicates, maxLensPredicates) {
+			_, described, err := b.r.PredicateNames(name)
+			if err != nil {
+				return err
+			}
+			o.Descriptions = append(o.Descriptions, *x.addTo(name, described, s.SourceName))
+		}
+		if err := o.Descriptions[0].Validate(); err != nil {
+			note(out, "The rule %q cannot be offered: %v.", s.Rule(), err)
+			continue
+		}
+		if preview {
+			examined, err := addPreview(b.r, &o, disputes, room/2)
+			if room -= examined; err != nil {
+				return err
+			}
+		}
+		out.Offers = append(out.Offers, o)
+	}
+	return nil
+}
+
+// addPreview answers up to most questions with and without an offer, and returns how many it took.
+func addPreview(r query.Reader, o *v1.RuleOffer, disputes []assertion.Question, most int) (examined int, err error) {
+	described := map[string]*assertion.Predicate{}
+	for i := range o.Descriptions {
+		described[o.Descriptions[i].Name] = &o.Descriptions[i]
+	}
+	questions, complete := slices.DeleteFunc(slices.Clone(disputes), func(q assertion.Question) bool { return described[q.Predicate] == nil }), true
+	if o.Source != nil { // it also gives its spelling, or a range, where nobody contradicts it
+		if questions, complete, err = withStated(r, questions, *o.Source, o.Descriptions[0].Names(), most); err != nil {
+			return 0, err
+		}
+	}
+	p := &v1.RulePreview{Truncated: !complete || len(questions) > most}
+	var changed, others []v1.RuleExample
+	for _, q := range paging.First(questions, most) {
+		t := newTrial(r, q)
+		t.ask.Scan = 0 // as much as a table reads
+		before, err := t.answer(nil)
+		if err != nil {
+			return 0, err
+		}
+		after, err := t.answer(described[q.Predicate])
+		if err != nil {
+			return 0, err
+		}
+		e := v1.RuleExample{Subject: q.Subject, Predicate: q.Predicate,
+			Before: before.Rules.Text(before.Judgement, query.MaxWords), After: after.Rules.Text(after.Judgement, query.MaxWords)}
+		switch {
+		case !before.SameValues(before.Taken(before.Judgement), after.Taken(after.Judgement)):
+			p.Changes, changed = p.Changes+1, paging.First(append(changed, e), maxExamples)
+		case before.Verdict == lens.Tied && after.Verdict != lens.Tied:
+			p.Ties, others = p.Ties+1, paging.First(append(others, e), maxExamples)
+		case after.Verdict != lens.Tied && e.Before != e.After:
+			p.Respelt, others = p.Respelt+1, paging.First(append(others, e), maxExamples)
+		}
+	}
+	p.Examples, o.Preview = paging.First(append(append([]v1.RuleExample{}, changed...), others...), maxExamples), p
+	return min(len(questions), most), nil
+}
+
+// withStated adds the questions on which a source has a claim, as long as there are no more than most.
+func withStated(r query.Reader, questions []assertion.Question, source assertion.Hash, predicates []string, most int) (_ []assertion.Question, complete bool, err error) {
+	var stated []assertion.Question
+	complete = true
+	for _, predicate := range predicates {
+		all, err := r.Walk(assertion.Filter{Predicate: predicate, Source: &source}, v1.MaxScannedClaims, func(c *assertion.Claim) bool {
+			stated = append(stated, assertion.Question{Subject: c.Subject, Predicate: c.Predicate})
+			return len(stated) <= most
+		})
+		if complete = complete && all; err != nil {
+			return nil, false, err
+		}
+	}
+	listed := map[assertion.Question]bool{}
+	for _, q := range questions {
+		listed[q] = true
+	}
+	slices.SortFunc(stated, assertion.Question.Compare)
+	for _, q := range stated {
+		names, err := namesOf(r, q)
+		if err != nil {
+			return nil, false, err
+		}
+		if !listed[names[0]] {
+			listed[names[0]], questions = true, append(questions, names[0])
+		}
+	}
+	return questions, complete, nil
+}

@@ -1,0 +1,166 @@
+package review
+
+import (
+	"cmp"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/query"
+)
+
+// offerTerms says in words what worthOffering demands.
+const offerTerms = "win at least five more decisions than it loses, win three times as many as it loses, and agree with two thirds of the decisions"
+
+func lead(s v1.RuleScore) int { return s.Wins - s.Losses }
+
+// worthOffering asks for more than a lead, because chance often gives that to one of many rules.
+func worthOffering(s v1.RuleScore) bool {
+	return lead(s) >= 5 && s.Wins >= 3*s.Losses && 3*s.Right >= 2*s.Decisions
+}
+
+// bestFirst orders by lead, and then by the decisions that a rule agrees with. A source comes before a
+// lens that has done equally well, because it is the narrower rule.
+func bestFirst(a, b v1.RuleScore) int {
+	return cmp.Or(cmp.Compare(lead(b), lead(a)), cmp.Compare(b.Right, a.Right), cmp.Compare(a.Losses, b.Losses), cmp.Compare(a.Lens, b.Lens),
+		cmp.Compare(a.Predicate, b.Predicate), cmp.Compare(a.SourceName, b.SourceName), cmp.Compare(ruleOf(a).id(), ruleOf(b).id()))
+}
+
+func ruleOf(s v1.RuleScore) rule {
+	if s.Source == nil {
+		return rule{lens: s.Lens}
+	}
+	return rule{predicate: s.Predicate, source: *s.Source}
+}
+
+// grade says how well an answer agrees with a decision.
+type grade int
+
+const (
+	wrong grade = iota
+	tied        // the decision is one of the ways to end the tie
+	right
+)
+
+// gradeOf compares an answer with the decided one. Where a predicate has many values, only those
+// that the decision names are compared.
+func gradeOf(a, decided *answer) grade {
+	many, g := assertion.ManyValued(decided.Predicate, decided.Rules.Description), right
+	find := func(among []lens.Value, v lens.Value) int {
+		return slices.IndexFunc(among, func(o lens.Value) bool { return decided.SameValues([]lens.Value{o}, []lens.Value{{Object: v.Object}}) })
+	}
+	surplus := func(v lens.Value) {
+		if g = min(g, tied); v.Verdict != lens.Tied {
+			g = wrong
+		}
+	}
+	for _, v := range decided.Shown {
+		if many && v.Verdict != lens.Settled && v.Verdict != lens.Challenged {
+			continue
+		}
+		switch i := find(a.Shown, v); {
+		case i < 0 && !v.Denied:
+			return wrong
+		case i >= 0 && (v.Denied || a.Shown[i].Verdict == lens.Tied):
+			surplus(a.Shown[i])
+		}
+	}
+	if !many && !decided.Shown[0].Denied { // the decision is the whole answer
+		for _, v := range a.Shown {
+			if !v.Denied && find(decided.Shown, v) < 0 {
+				surplus(v)
+			}
+		}
+	}
+	return g
+}
+
+// scoreboard adds up how the rules do on one decision after another.
+type scoreboard struct {
+	r      query.Reader
+	lenses []string
+	labels map[assertion.Question]bool
+	scores map[rule]*v1.RuleScore
+	names  map[assertion.Hash]string
+	// predicates are those of the decisions.
+	predicates map[string]bool
+	// decisions were scored. Some learning lens had to leave out the labelled ones, and all rules the large ones.
+	decisions, labelled, large int
+	// weighed is how many claims the trials have taken.
+	weighed int
+}
+
+// add scores the rules on a question, given all of its names. It does nothing if the question is open.
+func (b *scoreboard) add(names []assertion.Question) error {
+	t := newTrial(b.r, names[0])
+	decided, err := t.answer(nil)
+	if err != nil || decided.Settled == nil {
+		return err
+	}
+	if b.weighed += decided.Scanned; decided.Truncated {
+		b.large++
+		return nil
+	}
+	t.undecided = true
+	present, err := t.answer(nil)
+	if err != nil {
+		return err
+	}
+	labelled := slices.ContainsFunc(names, func(q assertion.Question) bool { return b.labels[q] })
+	if labelled {
+		if b.labelled++; present.learnt {
+			return nil
+		}
+	}
+	rules, err := b.rulesFor(present)
+	if err != nil {
+		return err
+	}
+	b.decisions, b.predicates[names[0].Predicate] = b.decisions+1, true
+	before, unanimous := gradeOf(present, decided), len(present.Shown)+len(present.Rivals)+len(present.Compatible) < 2
+	for _, x := range rules {
+		a := present
+		if !unanimous {
+			if a, err = t.answer(x.addTo(names[0].Predicate, present.Rules.Description, "")); err != nil {
+				return err
+			}
+			if b.weighed += a.Scanned; labelled && a.learnt {
+				continue
+			}
+		}
+		score := b.scores[x]
+		score.Decisions++
+		switch after := gradeOf(a, decided); {
+		case after < before:
+			score.Losses++
+		case after == right:
+			if score.Right++; before != right {
+				score.Wins++
+			}
+		}
+	}
+	return nil
+}
+
+// rulesFor returns the lenses, and the sources that have a say on a question. Each has a score afterwards.
+func (b *scoreboard) rulesFor(present *answer) (rules []rule, _ error) {
+	enter := func(s v1.RuleScore) {
+		if x := ruleOf(s); !slices.Contains(rules, x) {
+			rules, b.scores[x] = append(rules, x), cmp.Or(b.scores[x], &s)
+		}
+	}
+	for _, name := range b.lenses {
+		enter(v1.RuleScore{Lens: name})
+	}
+	for _, v := range slices.Concat(present.Shown, present.Rivals, present.Compatible) {
+		sources, err := b.r.SourcesOf(present.Behind(v, query.ShortScan), b.names)
+		if err != nil {
+			return nil, err
+		}
+		for _, s := range sources {
+			enter(v1.RuleScore{Predicate: present.LearntAs(present.Predicate), Source: &s.Hash, SourceName: s.Name})
+		}
+	}
+	return rules, nil
+}

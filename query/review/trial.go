@@ -1,0 +1,141 @@
+package review
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/zeebo/blake3"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/query"
+)
+
+// rule is a lens for all predicates, or a source that is preferred for one.
+type rule struct {
+	lens      string
+	predicate string
+	source    assertion.Hash
+}
+
+// id is the same in every report, and safe to type into a shell.
+func (x rule) id() string {
+	if x.lens != "" {
+		return x.lens
+	}
+	return fmt.Sprintf("%.4x", blake3.Sum256(append(x.source[:], x.predicate...)))
+}
+
+// addTo returns a copy of a predicate's description, which may be nil, with the rule. A source comes before
+// those that are preferred already. It is written as sourceName if that stands for it, and otherwise as its hash.
+func (x rule) addTo(predicate string, d *assertion.Predicate, sourceName string) *assertion.Predicate {
+	with := assertion.Predicate{Name: predicate, Values: assertion.ValuesOne}
+	if d != nil {
+		with = *d
+	} else if assertion.ManyValued(predicate, nil) {
+		with.Values = assertion.ValuesMany
+	}
+	if x.lens != "" {
+		with.Lens = x.lens
+		return &with
+	}
+	isSource := func(name string) bool { return assertion.SourceNamed(name) == x.source }
+	if !isSource(sourceName) {
+		sourceName = x.source.String()
+	}
+	with.Prefer = append([]string{sourceName}, slices.DeleteFunc(slices.Clone(with.Prefer), isSource)...)
+	return &with
+}
+
+// trial is a view for answering one question several times. It reads the claims once, and can pretend
+// that there is no decision, or that the predicate has another description.
+type trial struct {
+	query.View
+	reader query.Reader
+	ask    query.Ask
+	// undecided hides the decisions, and description replaces the stored one unless it is nil.
+	undecided   bool
+	description *assertion.Predicate
+	scans       map[scanKey]scan
+}
+
+type scanKey struct {
+	assertion.Question
+	most, scan int
+}
+
+type scan struct {
+	claims    []*assertion.Claim
+	read      int
+	truncated bool
+}
+
+// answer is a question as one trial has read and resolved it.
+type answer struct {
+	query.Reading
+	*lens.Judgement
+	// learnt says that the lens may have learnt from gold labels.
+	learnt bool
+}
+
+func newTrial(r query.Reader, q assertion.Question) *trial {
+	t := &trial{View: r.View, reader: r, scans: map[scanKey]scan{},
+		ask: query.Ask{Aliases: true, EverySource: true, Terse: true, Scan: query.ShortScan}.About(q.Subject, q.Predicate)}
+	t.reader.View = t
+	return t
+}
+
+// answer resolves the question by its standing rules, under another description unless that is nil.
+func (t *trial) answer(description *assertion.Predicate) (*answer, error) {
+	t.description = description
+	q, resolution, err := t.reader.ResolveOneOfMany(t.ask, query.ParsedDefaultLens)
+	if err != nil {
+		return nil, err
+	}
+	return &answer{q, resolution.Judgement, resolution.Explanation.TruthHash != nil || resolution.Explanation.TrustHash != nil}, nil
+}
+
+func (t *trial) Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error) {
+	if t.description == nil || !t.description.Has(name) {
+		return t.View.Predicate(name)
+	}
+	return &assertion.Recorded[*assertion.Predicate]{Entry: t.description}, nil
+}
+
+func (t *trial) SettlementAt(subject, predicate string, at uint64) (*assertion.Recorded[*assertion.Settlement], error) {
+	if t.undecided {
+		return nil, nil
+	}
+	return t.View.SettlementAt(subject, predicate, at)
+}
+
+// Claims remembers only the scans of all visible claims on a pair of names.
+func (t *trial) Claims(f assertion.Filter, most, limit int) (_ []*assertion.Claim, read int, truncated bool, err error) {
+	if query.Narrowed(f) {
+		return t.View.Claims(f, most, limit)
+	}
+	key := scanKey{assertion.Question{Subject: f.Subject, Predicate: f.Predicate}, most, limit}
+	s, known := t.scans[key]
+	if !known {
+		if s.claims, s.read, s.truncated, err = t.View.Claims(f, most, limit); err != nil {
+			return nil, 0, false, err
+		}
+		t.scans[key] = s
+	}
+	return s.claims, s.read, s.truncated, nil
+}
+
+// namesOf returns a question under all names of its subject and predicate, the main ones first.
+func namesOf(r query.Reader, q assertion.Question) (all []assertion.Question, err error) {
+	subjects, err := query.SubjectField.Joined(r, q.Subject)
+	if err != nil {
+		return nil, err
+	}
+	predicates, _, err := r.PredicateNames(q.Predicate)
+	for _, subject := range subjects {
+		for _, predicate := range predicates {
+			all = append(all, assertion.Question{Subject: subject, Predicate: predicate})
+		}
+	}
+	return all, err
+}
