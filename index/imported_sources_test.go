@@ -93,7 +93,7 @@ func TestSumsKeepTheWeightOfImportedSources(t *testing.T) {
 		source := byte(random.IntN(200))
 		switch step := importStep(ann, source, assertion.ImportAdded, uint64(round)); {
 		case round%50 == 49:
-			s.store(&assertion.SourceStatus{Source: assertion.Hash{source}, Retracted: true, Reason: "made up"})
+			s.store(stating(ann, "b", "p", "1", citing(source)), &assertion.SourceStatus{Source: assertion.Hash{source}, Retracted: true, Reason: "made up"})
 		case source%2 == 0 && (round < 300 || round%20 == 0):
 			step.Source = assertion.Hash{source}
 			s.store(step)

@@ -21,7 +21,7 @@ func drawCrowd(t *rapid.T) []*assertion.Claim {
 	var lines []string
 	for i := range rapid.IntRange(0, 40).Draw(t, "claims") {
 		who := fmt.Sprintf("s%d %s %dd sure=%v", rapid.IntRange(1, sources).Draw(t, "source"),
-			rapid.SampledFrom([]string{"Expert", "Expert", "Expert", "Clinical"}).Draw(t, "class"),
+			rapid.SampledFrom([]string{"Community", "Community", "Community", "Clinical"}).Draw(t, "class"),
 			rapid.SampledFrom([]int{0, 0, 1, 3, 40, 400}).Draw(t, "age"), rapid.SampledFrom([]float64{0, 0.13, 0.8, 0.8, 0.97}).Draw(t, "confidence"))
 		what := value.Draw(t, "value")
 		switch rapid.Uint64().Draw(t, "kind") * 2654435761 % uint64(oddity+5) {

@@ -68,6 +68,7 @@ func TestFindings(t *testing.T) {
 	until := func(at uint64) *assertion.Assertion {
 		return querytest.Offer("loft", "rent", assertion.Number(1), "a", `{"valid_until":"`+time.Unix(int64(at), 0).UTC().Format(time.RFC3339)+`"}`)
 	}
+	mention := querytest.Rent("loft", 1, "a", now-100*day, func(a *assertion.Assertion) { a.SourceClass = assertion.Anecdotal })
 	stale := "stale: loft/rent: all evidence has decayed or expired; the newest is from "
 	twoSubjects := entries{says("Loft", "city", "x", "a"), says("loft", "city", "x", "a"), says("loft", "city", "x", "b")}
 	twoPredicates := entries{says("loft", "floor space", "1", "a"), says("loft", "floor_space", "1", "a"), says("barn", "floor_space", "1", "a")}
@@ -95,6 +96,9 @@ func TestFindings(t *testing.T) {
 			want: []string{`misfit: loft/rent: "cheap" is not of type number in EUR`}},
 		"faded evidence":                {entries: entries{daily, querytest.Rent("loft", 1, "a", now-4*day), querytest.Rent("loft", 2, "b", now-5*day)}, want: []string{stale + "2027-01-11"}},
 		"fresh evidence under an alias": {entries: entries{daily, querytest.Rent("loft", 1, "a", now-4*day), querytest.Rent("attic", 2, "b", now-2*day), &assertion.Alias{Name: "attic", Canonical: "loft"}}},
+		"old hearsay":                   {entries: entries{mention}, want: []string{stale + "2026-10-07"}},
+		"old hearsay that was imported": {entries: entries{mention, querytest.Importing(mention)}},
+		"an old claim of an expert":     {entries: entries{querytest.Rent("loft", 1, "a", now-3650*day)}},
 		"a period that has ended":       {entries: entries{until(now)}, want: []string{stale + "2027-01-15"}},
 		"a period that goes on":         {entries: entries{until(now + 1)}},
 		"a missing premise":             {entries: entries{derived("loft", premise)}, want: []string{orphan + ", which is not stored here"}},
