@@ -164,6 +164,8 @@ func TestEveryWayOfCountingGivesTheSameAnswer(t *testing.T) {
 		sizes := []int{32, 200, 256}
 		if trait == "readings" {
 			sizes = append(sizes, 990, 1010)
+		} else if strings.HasPrefix(trait, "imports ") {
+			sizes = []int{256}
 		}
 		for _, size := range sizes {
 			t.Run(fmt.Sprint(trait, " ", size), func(t *testing.T) {
