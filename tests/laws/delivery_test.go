@@ -94,27 +94,18 @@ func (d *delivery) importFile(w *world, s source, flags ...string) {
 		"--source", d.prefix + s.name, "--class", s.class, "--keyring", d.keyring(), "--batch", pick(d.dice, "2", "5", "500"), "--workers", pick(d.dice, "1", "4")}, flags...)...)
 }
 
-func (d *delivery) column(w *world, name string) string {
-	for _, p := range w.predicates {
-		if p.name == name {
-			return p.column(d.prefix)
-		}
-	}
-	return name
-}
-
 func (d *delivery) stateNotes(w *world) {
 	for i, n := range w.notes {
 		name := fmt.Sprint("note", i)
 		_, key := d.key(name)
 		d.stemectl("assert", "--key", key, "--source", d.prefix+name, "--class", "Expert", "--timestamp", n.date+"T00:00:00Z",
-			"--subject", d.prefix+n.subject, "--predicate", d.column(w, n.predicate), "--text", n.value, fmt.Sprint("--denies=", n.denies))
+			"--subject", d.prefix+n.subject, "--predicate", d.prefix+n.predicate, "--text", n.value, fmt.Sprint("--denies=", n.denies))
 	}
 }
 
 func (d *delivery) decide(w *world) {
 	for _, one := range w.decisions {
-		d.stemectl("settle", "--subject", d.prefix+one.subject, "--predicate", d.column(w, one.predicate), "--object", fmt.Sprintf(`{"Text":%q}`, one.value), "--reason", "checked")
+		d.stemectl("settle", "--subject", d.prefix+one.subject, "--predicate", d.prefix+one.predicate, "--object", fmt.Sprintf(`{"Text":%q}`, one.value), "--reason", "checked")
 	}
 }
 
@@ -122,7 +113,7 @@ func (d *delivery) decide(w *world) {
 func (d *delivery) table(w *world) string {
 	arguments := []string{"table", "--subject", d.prefix, "--verdicts", "--sources"}
 	for _, p := range w.predicates {
-		arguments = append(arguments, "--show", p.column(d.prefix))
+		arguments = append(arguments, "--show", d.prefix+p.name)
 	}
 	return strings.ReplaceAll(d.stemectl(arguments...), d.prefix, "")
 }

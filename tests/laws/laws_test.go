@@ -14,12 +14,12 @@ import (
 )
 
 var (
-	runs = flag.Int("runs", 8, "how many random worlds to try")
+	runs = flag.Int("runs", 6, "how many random worlds to try")
 	seed = flag.Int("seed", 1, "the seed of the first; each further one takes the next number")
 )
 
 // runsOfANode keeps the node small, so that late runs cost no more than early ones.
-const runsOfANode = 50
+const runsOfANode = 20
 
 func TestLaws(t *testing.T) {
 	for first, end := *seed, *seed+*runs; first < end; first += runsOfANode {

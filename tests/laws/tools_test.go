@@ -93,7 +93,7 @@ func (d *delivery) statements(w *world, s source) (all []statement) {
 		d.check(err)
 		for _, p := range w.predicates {
 			for _, text := range r.cells[p.name] {
-				one := statement{subject: d.prefix + r.subject, predicate: p.column(d.prefix), at: at, kind: "Text", value: text}
+				one := statement{subject: d.prefix + r.subject, predicate: d.prefix + p.name, at: at, kind: "Text", value: text}
 				if p.numeric && s.numbers {
 					one.kind = "Number"
 					one.value, err = strconv.ParseFloat(text, 64)

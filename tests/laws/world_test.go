@@ -278,12 +278,12 @@ func (w *world) stated(subject string, p predicate) (given [][]int, denied []int
 	return given, denied
 }
 
-// csv is the file of a source, with a prefix before its subjects.
+// csv is the file of a source, with a prefix before its subjects and predicates.
 func (w *world) csv(s source, prefix string) string {
 	var text strings.Builder
 	text.WriteString("id,date")
 	for _, p := range w.predicates {
-		text.WriteString("," + p.column(prefix))
+		text.WriteString("," + prefix + p.name)
 	}
 	for _, r := range s.rows {
 		fmt.Fprintf(&text, "\n%s%s,%s", prefix, r.subject, r.date)
@@ -294,22 +294,14 @@ func (w *world) csv(s source, prefix string) string {
 	return text.String() + "\n"
 }
 
-// column is the name of a predicate in a delivery. Deliveries share it, unless it names their sources.
-func (p predicate) column(prefix string) string {
-	if p.preferred {
-		return prefix + p.name
-	}
-	return p.name
-}
-
 // mapping says how to read the file of a source, apart from its name and class.
 func (w *world) mapping(s source, prefix string) string {
 	var names, options []string
 	for _, p := range w.predicates {
-		if names = append(names, p.column(prefix)); p.numeric && s.numbers {
-			options = append(options, p.name+": {object_type: number}")
+		if names = append(names, prefix+p.name); p.numeric && s.numbers {
+			options = append(options, prefix+p.name+": {object_type: number}")
 		} else if p.lists {
-			options = append(options, p.name+`: {split: ";"}`)
+			options = append(options, prefix+p.name+`: {split: ";"}`)
 		}
 	}
 	keys := fmt.Sprintf("subject_column: id, value_columns: [%s], columns: {%s}", strings.Join(names, ", "), strings.Join(options, ", "))
@@ -332,9 +324,9 @@ func (w *world) job(sources []source, prefix string) string {
 	text.WriteString("predicates:\n")
 	for _, p := range w.predicates {
 		if p.preferred {
-			fmt.Fprintf(&text, "  %s: {prefer: [%s%s]}\n", p.column(prefix), prefix, strings.Join(w.prefer, ", "+prefix))
+			fmt.Fprintf(&text, "  %s: {prefer: [%s%s]}\n", prefix+p.name, prefix, strings.Join(w.prefer, ", "+prefix))
 		} else if p.description != "" {
-			fmt.Fprintf(&text, "  %s: {%s}\n", p.name, p.description)
+			fmt.Fprintf(&text, "  %s: {%s}\n", prefix+p.name, p.description)
 		}
 	}
 	fmt.Fprintf(&text, "aliases:\n  - {alias: NYC, canonical: New York}\n  - {alias: %s%s, canonical: %[1]s%[3]s}\n", prefix, otherName, mainName(otherName))
