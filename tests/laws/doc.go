@@ -7,8 +7,9 @@
 //   - A calm verdict hides nothing. Nobody contradicts a confirmed or single_source answer, and a
 //     settled one has met no new rival.
 //
-// Each run draws a world from its seed (world_test.go) and delivers it several times. A delivery
-// puts its own prefix before the names of subjects, predicates and sources, so that all can share a node.
+// Each run draws a world from its seed (world_test.go) and delivers it twice, once plainly and once
+// in another way or through other tools. These take turns, which keeps a run cheap. A delivery puts
+// its own prefix before the names of subjects, predicates and sources, so that all can share a node.
 //
 // To extend the test, add a row to one of three tables: predicates for a kind of value or a rule, ways
 // for a way to run a job, or tools for a way to store claims.

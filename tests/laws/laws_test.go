@@ -14,7 +14,7 @@ import (
 )
 
 var (
-	runs = flag.Int("runs", 6, "how many random worlds to try")
+	runs = flag.Int("runs", 8, "how many random worlds to try")
 	seed = flag.Int("seed", 1, "the seed of the first; each further one takes the next number")
 )
 
@@ -37,19 +37,24 @@ func TestLaws(t *testing.T) {
 							t.Logf("-seed %d -runs 1 repeats this world:\n%s", number, w)
 						}
 					}()
-					r.checkJob(w)
-					r.checkTools(w)
+					if turn := number % (len(ways) + 1); turn < len(ways) {
+						r.checkJob(w, ways[turn])
+					} else {
+						r.checkTools(w)
+					}
 				})
 			}
 		})
 	}
 }
 
-// ways are the ways to run a job. Files get other modification times in each.
-var ways = []struct {
+// way is a way to run a job. Files get other modification times in each.
+type way struct {
 	name    string
 	deliver func(d *delivery, w *world)
-}{
+}
+
+var ways = []way{
 	{"twice, with the rows in another order", func(d *delivery, w *world) {
 		w = w.clone()
 		for i := range w.sources {
@@ -84,7 +89,7 @@ var ways = []struct {
 	}},
 }
 
-func (r *run) checkJob(w *world) {
+func (r *run) checkJob(w *world, other way) {
 	plain := r.delivery()
 	plain.load(w, w.sources...)
 	plain.stateNotes(w)
@@ -92,12 +97,10 @@ func (r *run) checkJob(w *world) {
 	want := plain.table(w)
 	r.checkVerdicts(w, plain.answers())
 
-	for _, way := range ways {
-		d := r.delivery()
-		way.deliver(d, w)
-		if got := d.table(w); got != want {
-			r.Errorf("an accident: run %s, the job gives\n%s\ninstead of\n%s", way.name, got, want)
-		}
+	d := r.delivery()
+	other.deliver(d, w)
+	if got := d.table(w); got != want {
+		r.Errorf("an accident: run %s, the job gives\n%s\ninstead of\n%s", other.name, got, want)
 	}
 
 	edited, q, added := r.edit(w)

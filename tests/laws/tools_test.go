@@ -52,8 +52,9 @@ func (r *run) checkTools(original *world) {
 		imported.importFile(w, s)
 	}
 	var taken []string
+	order := shuffled(r.dice, tools)
 	for i, s := range shuffled(r.dice, w.sources) {
-		tool := tools[(r.number+i)%len(tools)]
+		tool := order[i%len(order)]
 		tool.store(mixed, w, s)
 		taken = append(taken, s.name+" by "+tool.name)
 	}
