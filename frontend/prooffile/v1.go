@@ -69,7 +69,13 @@ func renderV1(c *content, raw []byte) ([]byte, error) {
 		p.Text = valueText(s, *s.Answer.Object, false)
 	}
 	if s.Settled != nil && s.Version >= 3 {
-		p.Decided = assertion.DecidedText(s.Settled.Values(), func(v assertion.ObjectValue) string { return valueText(s, v, false) })
+		p.Decided = valueText(s, s.Settled.Value, s.Settled.Denied)
+		for _, v := range s.Settled.Also {
+			p.Decided += ", " + valueText(s, v.Value, v.Denied)
+		}
+	}
+	if slices.ContainsFunc(c.Receipt.Evidence.Rulings, func(r assertion.Ruling) bool { return r.Lapsed || r.Dropped }) {
+		p.Meaning = "This answer was decided, but a source behind the decision no longer says the same."
 	}
 	const lineLength = 76
 	lines := slices.Collect(slices.Chunk(base64.StdEncoding.AppendEncode(nil, raw), lineLength))
