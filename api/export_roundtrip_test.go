@@ -49,7 +49,7 @@ func waryNode(t testing.TB, authenticates bool) *fixture {
 	} else {
 		f = newFixture(t, inspecting)
 	}
-	f.raiseFormat(assertion.AttributionFormat)
+	f.raiseFormat(assertion.ItemizedFormat)
 	return f
 }
 

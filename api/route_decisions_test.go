@@ -432,8 +432,6 @@ func TestAnImportKeepsTheMeaningAndTheChallengesOfDecisions(t *testing.T) {
 		"older,dispute":              "1, 2 settled",
 	} {
 		origin, copied := waryNode(t, true), waryNode(t, true)
-		origin.raiseFormat(assertion.ItemizedFormat)
-		copied.raiseFormat(assertion.ItemizedFormat)
 		state := func(subject string, value float64, source byte, metadata string) {
 			origin.record(signed(claim(func(a *assertion.Assertion) {
 				if a.Subject, a.Object, a.SourceHash = subject, assertion.Number(value), (assertion.Hash{source}); metadata != "" {
