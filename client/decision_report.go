@@ -34,6 +34,16 @@ func (c *Client) DecisionReport(ctx context.Context, q DecisionReportQuery) (*v1
 	return get[v1.DecisionReport](ctx, c, "/v1/decisions/report", v)
 }
 
+// BestOffer returns the best rule that the newest 100 decisions favour, without a preview, or nil if there
+// is none. It is cheap enough for a hint beside the queue.
+func (c *Client) BestOffer(ctx context.Context, want Consistency) (*v1.RuleOffer, error) {
+	report, err := c.DecisionReport(ctx, DecisionReportQuery{Limit: 100, NoPreview: true, Consistency: want})
+	if err != nil || len(report.Offers) == 0 {
+		return nil, err
+	}
+	return &report.Offers[0], nil
+}
+
 // ErrNotOnOffer means that the report on the decisions has no offer with some ID.
 var ErrNotOnOffer = errors.New("no such rule is on offer")
 

@@ -28,8 +28,6 @@ func (v *visit) bestOffer() *v1.RuleOffer {
 	if !v.Describer() {
 		return nil
 	}
-	if report, err := v.api.DecisionReport(v.ctx, client.DecisionReportQuery{NoPreview: true, Consistency: v.consistency()}); err == nil && len(report.Offers) > 0 {
-		return &report.Offers[0]
-	}
-	return nil
+	offer, _ := v.api.BestOffer(v.ctx, v.consistency())
+	return offer
 }

@@ -113,15 +113,15 @@ func (b *scoreboard) add(names []assertion.Question) error {
 			return nil
 		}
 	}
-	rules, err := b.rulesFor(present)
+	rules, differ, err := b.rulesFor(present)
 	if err != nil {
 		return err
 	}
 	b.decisions, b.predicates[names[0].Predicate] = b.decisions+1, true
-	before, unanimous := gradeOf(present, decided), len(present.Shown)+len(present.Rivals)+len(present.Compatible) < 2
+	before := gradeOf(present, decided)
 	for _, x := range rules {
 		a := present
-		if !unanimous {
+		if differ[x] {
 			if a, err = t.answer(x.addTo(names[0].Predicate, present.Rules.Description, "")); err != nil {
 				return err
 			}
@@ -144,23 +144,27 @@ func (b *scoreboard) add(names []assertion.Question) error {
 }
 
 // rulesFor returns the lenses, and the sources that have a say on a question. Each has a score afterwards.
-func (b *scoreboard) rulesFor(present *answer) (rules []rule, _ error) {
-	enter := func(s v1.RuleScore) {
-		if x := ruleOf(s); !slices.Contains(rules, x) {
+// Only those in differ can give another answer, which a source cannot if all that it gives is the present one.
+func (b *scoreboard) rulesFor(present *answer) (rules []rule, differ map[rule]bool, _ error) {
+	values, differ := slices.Concat(present.Shown, present.Rivals, present.Compatible), map[rule]bool{}
+	enter := func(s v1.RuleScore, differs bool) {
+		x := ruleOf(s)
+		if _, entered := differ[x]; !entered {
 			rules, b.scores[x] = append(rules, x), cmp.Or(b.scores[x], &s)
 		}
+		differ[x] = differ[x] || differs
 	}
 	for _, name := range b.lenses {
-		enter(v1.RuleScore{Lens: name})
+		enter(v1.RuleScore{Lens: name}, len(values) > 1)
 	}
-	for _, v := range slices.Concat(present.Shown, present.Rivals, present.Compatible) {
+	for i, v := range values {
 		sources, err := b.r.SourcesOf(present.Behind(v, query.ShortScan), b.names)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
 		for _, s := range sources {
-			enter(v1.RuleScore{Predicate: present.LearntAs(present.Predicate), Source: &s.Hash, SourceName: s.Name})
+			enter(v1.RuleScore{Predicate: present.LearntAs(present.Predicate), Source: &s.Hash, SourceName: s.Name}, i > 0 || len(present.Shown) > 1)
 		}
 	}
-	return rules, nil
+	return rules, differ, nil
 }

@@ -45,7 +45,7 @@ func (a *App) MentionOffers(cmd *cobra.Command) {
 		return
 	}
 	defer c.Close()
-	if report, err := c.DecisionReport(cmd.Context(), client.DecisionReportQuery{NoPreview: true}); err == nil && len(report.Offers) > 0 {
-		Row(cmd.ErrOrStderr(), fmt.Sprintf("The decisions suggest a standing rule: %s. To preview it, run: stemectl decisions report", report.Offers[0].Rule()))
+	if offer, _ := c.BestOffer(cmd.Context(), client.Consistency{}); offer != nil {
+		Row(cmd.ErrOrStderr(), fmt.Sprintf("The decisions suggest a standing rule: %s. To preview it, run: stemectl decisions report", offer.Rule()))
 	}
 }
