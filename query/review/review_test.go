@@ -151,7 +151,7 @@ func TestWhenARuleIsOffered(t *testing.T) {
 	for _, tc := range []struct {
 		wins, losses, decisions int
 		want                    bool
-	}{{4, 0, 4, false}, {5, 0, 5, true}, {5, 1, 6, false}, {6, 1, 7, true}, {7, 2, 9, true}, {30, 10, 40, true}, {30, 11, 41, false}, {6, 0, 9, true}, {6, 0, 10, false}} {
+	}{{4, 0, 4, false}, {5, 0, 5, true}, {5, 1, 6, false}, {6, 1, 7, true}, {7, 2, 9, true}, {30, 10, 40, true}, {30, 11, 41, false}, {6, 0, 8, true}, {6, 0, 9, false}} {
 		if got := worthOffering(v1.RuleScore{Wins: tc.wins, Losses: tc.losses, Right: tc.wins, Decisions: tc.decisions}); got != tc.want {
 			t.Errorf("%d wins and %d losses of %d: offered is %v", tc.wins, tc.losses, tc.decisions, got)
 		}

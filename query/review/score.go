@@ -11,13 +11,13 @@ import (
 )
 
 // offerTerms says in words what worthOffering demands.
-const offerTerms = "win at least five more decisions than it loses, win three times as many as it loses, and agree with two thirds of the decisions"
+const offerTerms = "win at least five more decisions than it loses, and agree with three quarters of the decisions"
 
 func lead(s v1.RuleScore) int { return s.Wins - s.Losses }
 
 // worthOffering asks for more than a lead, because chance often gives that to one of many rules.
 func worthOffering(s v1.RuleScore) bool {
-	return lead(s) >= 5 && s.Wins >= 3*s.Losses && 3*s.Right >= 2*s.Decisions
+	return lead(s) >= 5 && 4*s.Right >= 3*s.Decisions
 }
 
 // bestFirst orders by lead, and then by the decisions that a rule agrees with. A source comes before a
