@@ -76,6 +76,10 @@ func TestACalmVerdictHidesNothing(t *testing.T) {
 		"10-20 mg": {10, 20}, "14-16 mg": {14, 16}, "none": {-1, -1}, "unknown": {math.Inf(-1), math.Inf(1)}}
 	overlap := func(a, b string) bool { return spans[a][0] <= spans[b][1] && spans[b][0] <= spans[a][1] }
 	calm := func(v lens.AnswerVerdict) bool { return v == lens.Confirmed || v == lens.SingleSource }
+	withRule := map[string]lens.Rules{}
+	for _, description := range someDescriptions {
+		withRule[description] = preferring(t, description, "a", "shop0")
+	}
 	rapid.Check(t, func(t *rapid.T) {
 		description := rapid.SampledFrom(someDescriptions).Draw(t, "description")
 		// Most sources repeat one answer, because a value is only hidden where a majority outvotes it.
@@ -91,6 +95,9 @@ func TestACalmVerdictHidesNothing(t *testing.T) {
 			lines = append(lines, drawSource(t, fmt.Sprint("shop", i))+": "+usual)
 		}
 		rules, claims := described(t, description), told(t, lines...)
+		if j := judged(t, "skeptic", claims, withRule[description]).Judgement; calm(j.Verdict) && (len(j.Rivals) > 0 || j.Dissent > 0) {
+			t.Fatalf("%q with a preferred source: %s", lines, inShort(rules, j))
+		}
 		for _, name := range someLenses {
 			r := judged(t, name, claims, rules)
 			j := r.Judgement

@@ -183,6 +183,9 @@ func (j *judge) preferredReason(out *Judgement, balances []balance, p *preferred
 	if p.Outvoted {
 		reason += " Without the rule, the answer would be " + j.quoteSome(p.instead) + "."
 	}
+	if unknown := j.strongerUnknown(out.Shown); unknown != "" {
+		reason += " " + unknown
+	}
 	if out.Newer != nil {
 		reason += " The newest evidence says " + j.quoteSome([]Value{*out.Newer}) + "."
 	}

@@ -69,6 +69,9 @@ func TestTheReasonSaysThatAStrongerSourceDoesNotKnow(t *testing.T) {
 			t.Errorf("%s: %s", claims, reason)
 		}
 	}
+	if reason := judged(t, "skeptic", story(t, "a Regulatory: unknown|b: x"), preferring(t, "", "a", "b")).Judgement.Reason; !strings.Contains(reason, `says "unknown"`) {
+		t.Errorf("under a standing rule: %s", reason)
+	}
 }
 
 func TestTheNewestEvidenceIsNotCalledOld(t *testing.T) {

@@ -33,3 +33,12 @@ func TestTheAnswerOfAnOlderNodeIsPrintedPlainly(t *testing.T) {
 		t.Errorf("got %q", got)
 	}
 }
+
+func TestTheFigureOfTheTruthLensIsCalledAScore(t *testing.T) {
+	for lens, want := range map[string]string{"truth": "score", "epoch,truth": "score", "trust": "confidence"} {
+		var out strings.Builder
+		if PrintConfidence(&out, lens, 0.99); out.String() != want+"\t0.9900\n" {
+			t.Errorf("%s: %q", lens, out.String())
+		}
+	}
+}
