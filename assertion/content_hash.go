@@ -72,10 +72,7 @@ func (a *Assertion) appendContent(b []byte) []byte {
 			b = binary.LittleEndian.AppendUint32(b, math.Float32bits(f))
 		}
 	}
-	b = appendArray(b, len(a.DerivedFrom))
-	for i := range a.DerivedFrom {
-		b = appendBytes(b, a.DerivedFrom[i][:])
-	}
+	b = appendHashList(b, a.DerivedFrom)
 	return appendUint(b, a.Timestamp)
 }
 

@@ -87,10 +87,7 @@ func (e *Erasure) MarshalBinary() ([]byte, error) {
 	b := appendArray(beginRecord(64+len(e.Reason)+48*(len(e.Names)+len(e.Claims)+len(e.Redactions))), 6+min(len(e.Words), 1))
 	b = appendText(appendUint(appendText(b, e.ID), uint64(e.Part)), e.Reason)
 	b = appendNameHashes(b, e.Names)
-	b = appendArray(b, len(e.Claims))
-	for _, claim := range e.Claims {
-		b = appendBytes(b, claim[:])
-	}
+	b = appendHashList(b, e.Claims)
 	b = appendArray(b, len(e.Redactions))
 	for _, r := range e.Redactions {
 		b = appendUint(appendUint(appendArray(b, 4), r.Position.Index), uint64(r.Position.Offset))

@@ -149,10 +149,7 @@ func (s *ImportStep) CheckTimestamp(now uint64) error { return checkTimestamp(s.
 func (s *ImportStep) ContentBytes() []byte {
 	b := appendArray(make([]byte, 0, 160+34*len(s.Hashes)), 11+int(min(s.Position, 1)))
 	b = appendText(appendBytes(appendBytes(b, s.Import[:]), s.Source[:]), string(s.Action))
-	b = appendArray(b, len(s.Hashes))
-	for i := range s.Hashes {
-		b = appendBytes(b, s.Hashes[i][:])
-	}
+	b = appendHashList(b, s.Hashes)
 	b = appendBool(appendBool(appendUint(b, s.Timestamp), s.Last), s.KeepsDates)
 	b = appendUint(appendUint(appendUint(b, s.Added), s.Changed), s.Removed)
 	if b = appendBytes(b, s.AgentID[:]); s.Position > 0 {

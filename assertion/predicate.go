@@ -119,7 +119,7 @@ func DecodePredicateJSON(b []byte) (*Predicate, error) {
 		return r.fields("a predicate", []jsonField{
 			{"name", true, readString(&p.Name)},
 			{"description", false, readString(&p.Description)},
-			{"aliases", false, readStrings(&p.Aliases)},
+			{"aliases", false, readList(&p.Aliases, readString)},
 			{"type", false, readString((*string)(&p.Type))},
 			{"unit", false, readString(&p.Unit)},
 			{"values", false, readString(&p.Values)},
@@ -139,19 +139,6 @@ func DecodePredicateJSON(b []byte) (*Predicate, error) {
 		return nil, err
 	}
 	return p, p.Normalize()
-}
-
-func readStrings(into *[]string) func(*jsonReader) error {
-	return func(r *jsonReader) error {
-		return r.array(func(i int) error {
-			var text string
-			if err := readString(&text)(r); err != nil {
-				return inField(fmt.Sprintf("[%d]", i), err)
-			}
-			*into = append(*into, text)
-			return nil
-		})
-	}
 }
 
 // Names returns all names of the predicate, the main one first.

@@ -43,6 +43,28 @@ func (p *Predicate) Preferred() (sources []Hash) {
 	return sources
 }
 
+// DescriptionOf returns a copy of a predicate's description to edit. If d is nil, the result reads
+// values as they are read without a description.
+func DescriptionOf(name string, d *Predicate) *Predicate {
+	switch {
+	case d != nil:
+		return new(*d)
+	case ManyValued(name, nil):
+		return &Predicate{Name: name, Values: ValuesMany}
+	}
+	return &Predicate{Name: name, Values: ValuesOne}
+}
+
+// PreferFirst puts a source before those that are preferred already. It is written as name if that
+// stands for it, and as its hash if name is only a title.
+func (p *Predicate) PreferFirst(source Hash, name string) {
+	isSource := func(text string) bool { return SourceNamed(text) == source }
+	if !isSource(name) {
+		name = source.String()
+	}
+	p.Prefer = append([]string{name}, slices.DeleteFunc(slices.Clone(p.Prefer), isSource)...)
+}
+
 // Keeping returns what is stored if p is written after another description, which may be nil. The
 // standing rules that p does not name stay as they were. The result is p itself if none do.
 func (p *Predicate) Keeping(before *Predicate) *Predicate {
@@ -90,7 +112,7 @@ func parseRivalsWithin(text string) (time.Duration, bool) {
 // readPrefer leaves Prefer empty but not nil after an empty array.
 func (p *Predicate) readPrefer(r *jsonReader) error {
 	p.Prefer = []string{}
-	return readStrings(&p.Prefer)(r)
+	return readList(&p.Prefer, readString)(r)
 }
 
 func (p *Predicate) readLens(r *jsonReader) error {

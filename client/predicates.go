@@ -48,12 +48,7 @@ func (c *Client) SetRules(ctx context.Context, predicate string, prefer []string
 	if err != nil {
 		return nil, err
 	}
-	d := known.Description
-	if d == nil {
-		if d = (&assertion.Predicate{Name: predicate, Values: assertion.ValuesOne}); assertion.ManyValued(predicate, nil) {
-			d.Values = assertion.ValuesMany
-		}
-	}
+	d := assertion.DescriptionOf(predicate, known.Description)
 	d.Prefer, d.Lens = prefer, lens
 	return c.DescribePredicate(ctx, d)
 }

@@ -44,13 +44,7 @@ func predicatePage(v *visit) (*page, error) {
 
 // editable is the description of a predicate, or one that changes nothing if it has none.
 func editable(p *v1.Predicate) *assertion.Predicate {
-	switch {
-	case p.Description != nil:
-		return p.Description
-	case assertion.ManyValued(p.Name, nil):
-		return &assertion.Predicate{Name: p.Name, Values: assertion.ValuesMany}
-	}
-	return &assertion.Predicate{Name: p.Name, Values: assertion.ValuesOne}
+	return assertion.DescriptionOf(p.Name, p.Description)
 }
 
 func describePredicate(v *visit, form url.Values) error {

@@ -100,17 +100,14 @@ func preferAlways(v *visit, form url.Values) error {
 	if err != nil || len(form["on"]) == 0 {
 		return badRequest("Choose a source, and tick at least one predicate.")
 	}
-	name := form.Get("name")
-	if assertion.SourceNamed(name) != source { // it is only a title
-		name = source.String()
-	}
 	for _, predicate := range form["on"] {
 		known, err := v.api.Predicate(v.ctx, predicate, client.Consistency{})
 		if err != nil {
 			return err
 		}
-		others := slices.DeleteFunc(editable(known).Prefer, func(other string) bool { return assertion.SourceNamed(other) == source })
-		if _, err := v.api.SetRules(v.ctx, predicate, append([]string{name}, others...), ""); err != nil {
+		d := editable(known)
+		d.PreferFirst(source, form.Get("name"))
+		if _, err := v.api.SetRules(v.ctx, predicate, d.Prefer, ""); err != nil {
 			return err
 		}
 	}

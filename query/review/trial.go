@@ -2,7 +2,6 @@ package review
 
 import (
 	"fmt"
-	"slices"
 
 	"github.com/zeebo/blake3"
 
@@ -26,25 +25,15 @@ func (x rule) id() string {
 	return fmt.Sprintf("%.4x", blake3.Sum256(append(x.source[:], x.predicate...)))
 }
 
-// addTo returns a copy of a predicate's description, which may be nil, with the rule. A source comes before
-// those that are preferred already. It is written as sourceName if that stands for it, and otherwise as its hash.
+// addTo returns a copy of a predicate's description, which may be nil, with the rule.
 func (x rule) addTo(predicate string, d *assertion.Predicate, sourceName string) *assertion.Predicate {
-	with := assertion.Predicate{Name: predicate, Values: assertion.ValuesOne}
-	if d != nil {
-		with = *d
-	} else if assertion.ManyValued(predicate, nil) {
-		with.Values = assertion.ValuesMany
-	}
+	with := assertion.DescriptionOf(predicate, d)
 	if x.lens != "" {
 		with.Lens = x.lens
-		return &with
+	} else {
+		with.PreferFirst(x.source, sourceName)
 	}
-	isSource := func(name string) bool { return assertion.SourceNamed(name) == x.source }
-	if !isSource(sourceName) {
-		sourceName = x.source.String()
-	}
-	with.Prefer = append([]string{sourceName}, slices.DeleteFunc(slices.Clone(with.Prefer), isSource)...)
-	return &with
+	return with
 }
 
 // trial is a view for answering one question several times. It reads the claims once, and can pretend

@@ -210,6 +210,6 @@ func claimsOn(r query.Reader, q assertion.Question) (rules lens.Rules, claims []
 
 // sameValue reports whether an answer by these rules counts two values as one.
 func sameValue(rules lens.Rules, a, b assertion.ObjectValue) bool {
-	in := lens.Input{Rules: rules, Version: lens.RulesV4}
+	in := lens.Input{Rules: rules}
 	return in.SameValues([]lens.Value{{Object: a}}, []lens.Value{{Object: b}})
 }

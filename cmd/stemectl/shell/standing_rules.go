@@ -8,6 +8,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 // TruthWaitFlag adds the flag that bounds AwaitTruth.
@@ -26,9 +27,7 @@ func AwaitTruth(cmd *cobra.Command, wait time.Duration, read func() (learning bo
 		if first {
 			fmt.Fprintf(cmd.ErrOrStderr(), "waiting up to %s for the truth model to be learnt from the newest claims\n", wait)
 		}
-		select {
-		case <-time.After(time.Second):
-		case <-waiting.Done():
+		if timing.Sleep(waiting, time.Second) != nil {
 			return cmd.Context().Err()
 		}
 	}
