@@ -95,7 +95,7 @@ func (q *queryString) lens() lens.Lens {
 }
 
 func lensParamDoc() paramDoc {
-	return paramDoc{in: inQuery, name: "lens", schema: `{"type":"string"}`, example: "skeptic",
+	return paramDoc{in: inQuery, name: "lens", schema: `{"type":"string","default":"default"}`, example: "skeptic",
 		description: "The lens that ranks the values. It outranks the standing rules of the predicates. Without it, or with `default`, those apply, and otherwise the skeptic."}
 }
 
