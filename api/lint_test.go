@@ -27,7 +27,7 @@ func linted(f *fixture, query string) (lines []string) {
 func TestLint(t *testing.T) {
 	f := drugs(newFixture(t))
 	prints(t, "tidy data", linted(f, ""), "[]")
-	old := func(a *assertion.Assertion) { a.Timestamp = now - 10*365*86400 }
+	old := func(a *assertion.Assertion) { a.Timestamp, a.SourceClass = now-10*365*86400, assertion.Community }
 	from := func(premise *assertion.Assertion) func(*assertion.Assertion) {
 		return func(a *assertion.Assertion) { a.DerivedFrom = []assertion.Hash{premise.ContentHash()} }
 	}

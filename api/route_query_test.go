@@ -126,7 +126,7 @@ func TestQueryWithALens(t *testing.T) {
 		{"confidence", "scan", 20.3, 0.95},
 		{"authority", "scan", 20.3, 0.95},
 		{"layered", "aggregates", 20.3, 1},
-		{"skeptic", "aggregates", 44.2, 1.445/2.515},
+		{"skeptic", "aggregates", 44.2, 1.445 / 2.515},
 	} {
 		t.Run(test.lens, func(t *testing.T) {
 			got := read[v1.QueryResponse](t, f.get("/v1/query?"+question+"&lens="+test.lens), http.StatusOK)

@@ -146,10 +146,10 @@ func (t *tally) hasHearsay() bool {
 }
 
 // exchange takes out what a source had added to a value, and puts in what it adds now.
-func (v *counted) exchange(was, now *top, imported bool) error {
-	err := v.tally.exchange(was, now)
-	if imported && v.imported != nil {
-		err = errors.Join(err, v.imported.exchange(was, now))
+func (c *counted) exchange(was, now *top, imported bool) error {
+	err := c.tally.exchange(was, now)
+	if imported && c.imported != nil {
+		err = errors.Join(err, c.imported.exchange(was, now))
 	}
 	return err
 }

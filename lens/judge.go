@@ -232,14 +232,14 @@ func (c *Candidate) value(denied bool) Value {
 // judgement gives the shown values their verdicts, and sorts the others. The balances are
 // those of the shown values, and then those of the outvoted ones.
 func (j *judge) judgement(answer []shown) (*Judgement, []balance) {
-	out, balances := &Judgement{Verdict: Unclaimed}, make([]balance, len(answer))
+	out, balances := &Judgement{Verdict: Unclaimed}, make([]balance, 0, len(answer))
 	showing := make(map[side]bool, len(answer))
 	for _, s := range answer {
 		showing[side{s.Object, s.denied}] = true
 	}
 	replaced := j.sortOvertaken(showing)
 	for i, s := range answer {
-		balances[i] = j.balanceOf(s.Candidate, s.denied)
+		balances = append(balances, j.balanceOf(s.Candidate, s.denied))
 		v := s.value(s.denied)
 		v.Verdict, v.Dissent = j.verdictOf(s, balances[i]), j.dissent(balances[i])
 		if i == 0 || Weaker(out.Verdict, v.Verdict) != out.Verdict {

@@ -29,7 +29,7 @@ func TestAReceiptCarriesWhatDecidesAChangingFact(t *testing.T) {
 		a := querytest.Ask("loft", "rent")
 		for _, a.Receipt = range []bool{false, true} {
 			got := querytest.Run(f, query.Reader.Answer, query.AnswerRequest{Ask: a, Lens: f.Lens("skeptic")})
-			if text := got.Text + " " + string(got.Verdict); text != step.want {
+			if text := got.Text + " " + got.Verdict; text != step.want {
 				t.Errorf("after %+v, the answer is %s, want %s", step.entry, text, step.want)
 			}
 			if !a.Receipt {

@@ -13,7 +13,7 @@ func TestVerdictsNoticeThatASourceIsImported(t *testing.T) {
 	claims, turns := querytest.ImportTurns()
 	f.Write(claims...)
 	tied := func() int {
-		return int(querytest.Run(f.Fixture, f.tracker.Verdicts, table.VerdictsRequest{Window: paging.Window{Limit: 1}}).Counts.Tied)
+		return querytest.Run(f.Fixture, f.tracker.Verdicts, table.VerdictsRequest{Window: paging.Window{Limit: 1}}).Counts.Tied
 	}
 	for i, turn := range turns {
 		before := tied()

@@ -78,5 +78,5 @@ func decideInConsole(t *testing.T, node string) string {
 		return string(page)
 	}
 	post("/console/sign-in", url.Values{"key": {rootSecret}})
-	return post("/console/settle", url.Values{"subject": {"Lock"}, "predicate": {"gates"}, "value": {"4"}, "back": {"/console/work"}, "place": {"0"}})
+	return post("/console/settle", url.Values{"subject": {"Lock"}, "predicate": {"gates"}, "value": {"4"}, "force": {"on"}, "back": {"/console/work"}, "place": {"0"}})
 }
