@@ -5,6 +5,8 @@ import (
 	"errors"
 	"fmt"
 	"time"
+
+	"github.com/hashicorp/raft"
 )
 
 // PrepareStop makes the node not ready and hands its leadership to another
@@ -113,15 +115,20 @@ func (n *Node) closeRest() error {
 			errs = append(errs, fmt.Errorf("%s: %w", what, err))
 		}
 	}
+	var stopped raft.Future
 	if n.raft != nil {
 		n.loops.Wait()
-		step("stop raft", n.raft.Shutdown().Error())
+		stopped = n.raft.Shutdown()
+	}
+	// Raft waits for its messages under way, and gives a snapshot for a frozen peer twenty seconds a MiB.
+	if n.raftNet != nil {
+		step("stop the raft transport", n.raftNet.Close())
+	}
+	if stopped != nil {
+		step("stop raft", stopped.Error())
 	}
 	if n.reads != nil {
 		n.reads.drain()
-	}
-	if n.raftNet != nil {
-		step("stop the raft transport", n.raftNet.Close())
 	}
 	if n.transport != nil {
 		step("stop the transport", n.transport.Close())

@@ -60,8 +60,8 @@ var (
 	_ raft.WithClose   = (*RaftTransport)(nil)
 )
 
-// RaftTransport makes raft's transport; call it once. Close it after raft has
-// shut down and before the Transport.
+// RaftTransport makes raft's transport; call it once. Close it once raft has been
+// told to shut down, and before the Transport.
 func (t *Transport) RaftTransport(logger hclog.Logger, rules RaftRules) *RaftTransport {
 	if rules.CommitIndex == nil {
 		rules.CommitIndex = func() uint64 { return 0 }
@@ -154,7 +154,7 @@ func (r *RaftTransport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, 
 }
 
 // Close implements raft.WithClose: unlike the embedded one it also closes the
-// pooled connections.
+// pooled connections and those in use.
 func (r *RaftTransport) Close() error {
 	err := r.NetworkTransport.Close()
 	r.CloseStreams()

@@ -7,7 +7,6 @@ import (
 	"io"
 	"net"
 	"strings"
-	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -20,12 +19,14 @@ func (t *Transport) RaftLayer() raft.StreamLayer { return t.raft }
 type raftLayer struct {
 	t     *Transport
 	queue chan net.Conn
-	done  chan struct{}
-	once  sync.Once
+	// ctx ends when the layer is shut.
+	ctx  context.Context
+	shut context.CancelFunc
 }
 
 func newRaftLayer(t *Transport) *raftLayer {
-	return &raftLayer{t: t, queue: make(chan net.Conn), done: make(chan struct{})}
+	ctx, shut := context.WithCancel(context.Background())
+	return &raftLayer{t: t, queue: make(chan net.Conn), ctx: ctx, shut: shut}
 }
 
 // A raft connection begins with whom it means: the cluster and, in connections of
@@ -87,7 +88,7 @@ func (l *raftLayer) offer(conn net.Conn, kind byte) {
 	}
 	select {
 	case l.queue <- conn:
-	case <-l.done:
+	case <-l.ctx.Done():
 		_ = conn.Close()
 	}
 }
@@ -140,14 +141,13 @@ func (l *raftLayer) Accept() (net.Conn, error) {
 	select {
 	case conn := <-l.queue:
 		return conn, nil
-	case <-l.done:
+	case <-l.ctx.Done():
 		return nil, net.ErrClosed
 	}
 }
 
-func (l *raftLayer) shut() { l.once.Do(func() { close(l.done) }) }
-
-// Close implements net.Listener. It ends raft's part of the port; calls go on.
+// Close implements net.Listener. It ends raft's part of the port and the connections that raft has
+// dialled. Calls go on.
 func (l *raftLayer) Close() error {
 	l.shut()
 	return nil
@@ -164,12 +164,10 @@ func memberAt(member string, at raft.ServerAddress) raft.ServerAddress {
 
 // Dial implements raft.StreamLayer. The address may name a member: member@host:port.
 func (l *raftLayer) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
-	ctx, cancel := context.WithTimeout(l.t.ctx, timeout)
+	ctx, cancel := context.WithTimeout(l.ctx, timeout)
 	defer cancel()
-	select {
-	case <-l.done:
+	if l.ctx.Err() != nil {
 		return nil, unreachable(string(to), ErrClosed)
-	default:
 	}
 	whom, kind := meant{cluster: l.t.clusterID()}, protoRaft
 	at := string(to)
@@ -186,7 +184,8 @@ func (l *raftLayer) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn
 		}
 		return nil, unreachable(string(to), err)
 	}
-	return conn, nil
+	forget := context.AfterFunc(l.ctx, func() { _ = conn.Close() })
+	return &ownedConn{Conn: conn, released: func(*ownedConn) { forget() }}, nil
 }
 
 // open dials and says for whom the connection is.

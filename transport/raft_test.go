@@ -141,6 +141,25 @@ func TestAnAppendToAMemberThatMovedMeanwhileFails(t *testing.T) {
 }
 
 // raft may send on a pipeline once more after it has stopped reading answers.
+// Raft would wait for hours, and with it a node that is told to stop.
+func TestClosingEndsASnapshotThatNobodyAnswers(t *testing.T) {
+	server, client := listen(t, Config{}, nil), listen(t, Config{}, nil)
+	frozen, network := server.RaftTransport(hclog.NewNullLogger(), RaftRules{}), client.RaftTransport(hclog.NewNullLogger(), RaftRules{})
+	defer frozen.Close()
+	sent := make(chan error)
+	go func() {
+		sent <- network.InstallSnapshot("n1", raft.ServerAddress(server.Addr()), &raft.InstallSnapshotRequest{Size: 1 << 30},
+			new(raft.InstallSnapshotResponse), strings.NewReader("the first bytes"))
+	}()
+	<-frozen.Consumer()
+	if err := network.Close(); err != nil {
+		t.Fatal(err)
+	}
+	if err := <-sent; !strings.Contains(fmt.Sprint(err), net.ErrClosed.Error()) {
+		t.Errorf("sending ended with %v", err)
+	}
+}
+
 func TestAPipelineThatNobodyReadsEnds(t *testing.T) {
 	network, follower := withFollower(t, RaftRules{})
 	network.patience = time.Second
