@@ -123,7 +123,7 @@ test("erasing reaches a claim that only a damaged log has", async () => {
   const kept = join(path, "damaged-log-20260302T101500.120Z");
   for (const erase of [false, true]) {
     const memory = new Memory({ path });
-    assert.equal((await memory.forget("Kiln", "glaze", { erase })).count, 0);
+    assert.equal(await memory.forget("Kiln", "glaze", { erase }), 0);
     mkdirSync(kept, { recursive: true });
     writeFileSync(join(kept, "raft.db"), "celadon-7");
     await memory.close();
