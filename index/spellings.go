@@ -22,6 +22,12 @@ func (v *View) SubjectSpellings(names ...string) (map[string][]string, error) {
 	return v.spellings(names, []byte{spaceSubject}, lookup(aboutAlias), lookup(aboutCanonical))
 }
 
+// AliasSpellings returns the other names with the same spelling.Loose key that an alias has ever joined.
+func (v *View) AliasSpellings(name string) ([]string, error) {
+	found, err := v.spellings([]string{name}, lookup(aboutAlias), lookup(aboutCanonical))
+	return found[name], err
+}
+
 // PredicateSpellings is SubjectSpellings for predicates, including those that are only described.
 func (v *View) PredicateSpellings(names ...string) (map[string][]string, error) {
 	if v.unused(lookup(aboutPredicate)) {

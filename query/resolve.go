@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"slices"
@@ -10,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/lens/measure"
 )
 
 // Reading is what was read of one question.
@@ -140,7 +142,7 @@ func (r Reader) RulesOf(a Ask, names []string) (rules lens.Rules, questions []as
 	if aliased, err := r.View.HasAliases(); err != nil {
 		return rules, nil, err
 	} else if aliased {
-		rules.Alias = r.View.CommonName
+		rules.Alias = commonNameOfValue(r.View, rules.Description)
 	}
 	for _, subject := range names {
 		for _, predicate := range predicates {
@@ -162,6 +164,31 @@ func (r Reader) RulesOf(a Ask, names []string) (rules lens.Rules, questions []as
 		answered = questions[:1]
 	}
 	return rules, answered, nil
+}
+
+// commonNameOfValue is View.CommonName for the values of a predicate. An alias of "New York" also holds for
+// "new york", since the two are one value. It does not if such spellings name different entities.
+func commonNameOfValue(view View, description *assertion.Predicate) func(string) string {
+	return func(value string) (common string) {
+		if common = view.CommonName(value); common != "" || value == "" {
+			return common
+		}
+		others, err := view.AliasSpellings(value)
+		if err != nil || len(others) == 0 { // a value that cannot be placed stays a value of its own
+			return ""
+		}
+		reader := measure.NewReader(description)
+		for _, other := range others {
+			if reader.Read(assertion.Text(other)) != reader.Read(assertion.Text(value)) {
+				continue
+			}
+			name := view.CommonName(other)
+			if common = cmp.Or(common, name); name != "" && name != common {
+				return ""
+			}
+		}
+		return common
+	}
 }
 
 // originals finds the claims on the same question that some claims are derived from, directly or

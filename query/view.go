@@ -112,6 +112,8 @@ type NameView interface {
 	// of hidden claims.
 	SubjectSpellings(names ...string) (map[string][]string, error)
 	PredicateSpellings(names ...string) (map[string][]string, error)
+	// AliasSpellings returns the other spellings of a name that aliases have, including removed ones.
+	AliasSpellings(name string) ([]string, error)
 	// HasAliases reports whether any names were ever joined.
 	HasAliases() (bool, error)
 	// Aliases returns every name of the entity that a name belongs to, itself first, and the
