@@ -247,8 +247,11 @@ func (d dice) edit(w *world) (edited *world, q question, added []string) {
 }
 
 // stated returns the meanings that each row or note gives for a question, and those that are denied.
+// The ends of a chain are different values, so there a denial only counts if its very value is given.
 func (w *world) stated(subject string, p predicate) (given [][]int, denied []int) {
+	var spellings, denials []string
 	give := func(values ...string) {
+		spellings = append(spellings, values...)
 		var meanings []int
 		for _, value := range values {
 			if value != unknown {
@@ -270,9 +273,14 @@ func (w *world) stated(subject string, p predicate) (given [][]int, denied []int
 		switch {
 		case n.question != question{subject, p.name}:
 		case n.denies:
-			denied = append(denied, p.meaning(n.value))
+			denials = append(denials, n.value)
 		default:
 			give(n.value)
+		}
+	}
+	for _, value := range denials {
+		if !p.chained || slices.Contains(spellings, value) {
+			denied = append(denied, p.meaning(value))
 		}
 	}
 	return given, denied
