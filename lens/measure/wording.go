@@ -56,7 +56,7 @@ func (r *Reader) plainly(folded string) string {
 		return time
 	}
 	if s == "" || !strings.Contains("0123456789.+-", s[:1]) {
-		return folded
+		return withPlainClocks(folded)
 	}
 	p := parser{Reader: plainNumbers}
 	switch low, high, ok := p.interval(s); {
@@ -65,7 +65,36 @@ func (r *Reader) plainly(folded string) string {
 	case ok && s != hedged:
 		return s
 	}
-	return folded
+	if m := countShape.FindStringSubmatch(s); m != nil {
+		switch low, _, ok := p.interval(m[1]); {
+		case ok && isSurelyNumber(m[1]):
+			return spelling(assertion.Number(low)) + m[2]
+		case ok && s != hedged:
+			return s
+		}
+	}
+	return withPlainClocks(folded)
+}
+
+var (
+	// countShape is a number of things, such as "1.2 million people".
+	countShape = regexp.MustCompile(`^([\d.,]+(?: ?(?:thousand|million|billion|bn|trillion))?)((?: \pL{3,})+)$`)
+	// halfDayShape is a time with am or pm in a longer text, with what stands before it.
+	halfDayShape = regexp.MustCompile(`(^|[ (–-])(\d\d?(?::\d\d)? ?[ap](?:m\b|\.m\.))`)
+)
+
+// withPlainClocks spells the times in a text such as "Monday 2 pm" on the 24-hour clock.
+func withPlainClocks(folded string) string {
+	if len(folded) > maxText || !strings.Contains(folded, "am") && !strings.Contains(folded, "pm") && !strings.Contains(folded, ".m.") {
+		return folded
+	}
+	return halfDayShape.ReplaceAllStringFunc(folded, func(found string) string {
+		m := halfDayShape.FindStringSubmatch(found)
+		if time, ok := readClock(m[2]); ok {
+			return m[1] + time
+		}
+		return found
+	})
 }
 
 // plainNumbers reads numbers without a unit.

@@ -35,12 +35,16 @@ func TestEverydayWording(t *testing.T) {
 		{"1,234,567,890,123,456,788"}, {"1,234,567,890,123,456,789"}, {"2 million tonnes", "2 bn kg"},
 
 		{"35", "about 35", "About  35", "~35", "~ 35", "≈35", "approx. 35", "approx 35", "approximately 35", "around 35", "roughly 35", "ca. 35", "circa 35", "35 or so", "35 (approx.)"},
-		{"36"}, {"almost 35"}, {"over 35"}, {"CA 35"}, {"c.35"}, {"about"}, {"about time"}, {"time"}, {"1.2.3"}, {"~1.2.3"}, {"about 35 cats"}, {"007"}, {"7"},
+		{"36"}, {"almost 35"}, {"over 35"}, {"CA 35"}, {"c.35"}, {"about"}, {"about time"}, {"time"}, {"1.2.3"}, {"~1.2.3"}, {"35 cats", "about 35 cats", "~35 Cats"}, {"35 dogs"}, {"007"}, {"7"},
 		{"5 kg", "roughly 5 kg", "around 5000 g"}, {"$5", "around $5"}, {"10 to 20", "about 10 to 20"}, {"2024-03-05", "around 5 March 2024"},
 
 		{"14:00", "2 pm", "2pm", "2 PM", "2 p.m.", "2:00 pm", "02:00 PM", "14:00:00", "about 2 pm"}, {"14:30", "2:30 p.m.", "2.30pm"}, {"14:30:15", "2:30:15 pm"},
 		{"02:00", "2:00", "2 am", "2 A.M."}, {"12:00", "noon", "12 pm", "Midday", "around noon"}, {"00:00", "midnight", "12 am"}, {"00:30", "12:30 am"},
-		{"2"}, {"14"}, {"14.00"}, {"1400"}, {"2 o'clock"}, {"14 pm"}, {"0 am"}, {"24:00"}, {"2:60 pm"}, {"2 pm CET"}, {"afternoon"}, {"2:0"},
+		{"2"}, {"14"}, {"14.00"}, {"1400"}, {"2 o'clock"}, {"14 pm"}, {"0 am"}, {"24:00"}, {"2:60 pm"}, {"afternoon"}, {"2:0"},
+
+		{"14:00 CET", "2 pm CET", "2 p.m. CET"}, {"14:00 UTC"}, {"Monday 14:30", "Monday 2:30pm"}, {"09:00-17:00", "9am-5pm"}, {"09:00 to 17:00", "9 am to 5 pm"},
+		{"2-4 pm"}, {"14:00-16:00"}, {"Monday 14 pm"}, {"room 2 amber"}, {"room 02:00ber"}, {"b2 pm"}, {"b14:00"},
+		{"1200000 people", "1.2 million people", "about 1,200,000 people"}, {"1.2 people"}, {"1,200 people"}, {"1200 people"}, {"007 agents"}, {"7 agents"},
 	})
 }
 
