@@ -36,7 +36,7 @@ type speakerState struct {
 	newest          *entry // of those that hold
 	entries         int32
 	denies, hasList bool
-	// hasRows says that it may have rows of one file under different names. last is the entry that the survey saw last.
+	// hasRows says that it may have rows of one file under different names or periods. last is the entry that the survey saw last.
 	hasRows bool
 	last    *entry
 	// The speaker has given the value of newest since then. Its readings are gone through
@@ -164,7 +164,7 @@ func (b *bundler) survey() {
 			b.current.room[e.kind]++
 		}
 		if last := speaker.last; last != nil && (last.timestamp == e.timestamp || last.edited || e.edited) {
-			speaker.hasRows = speaker.hasRows || questionOf(last.claim) != questionOf(e.claim)
+			speaker.hasRows = speaker.hasRows || questionOf(last.claim) != questionOf(e.claim) || e.edited && (last.from != e.from || last.until != e.until)
 		}
 		speaker.last = e
 		speaker.entries, speaker.denies, speaker.hasList = speaker.entries+1, speaker.denies || e.denies, speaker.hasList || e.listed

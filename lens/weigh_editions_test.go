@@ -83,3 +83,29 @@ func TestARenewedClaimChallengesNoDecision(t *testing.T) {
 		}
 	}
 }
+
+// An edition stores a changed row after the others, whatever their order in the file.
+func TestOverlappingPeriodsOfAnEditionDoNotDependOnTheOrderOfTheirClaims(t *testing.T) {
+	for name, c := range map[string]struct{ source, one, other, want string }{
+		"the later start":          {"file1", "from=2001: 10", "from=2002: 12", "12, single_source; previously 10"},
+		"a period within the rest": {"file1", "sure=0.8: 10", "from=2002 until=2999: 8", "8, single_source; previously 10"},
+		"the earlier end":          {"file1", "from=2002: 10", "from=2002 until=2999: 8", "8, single_source; previously 10"},
+		"lists":                    {"file1", "from=2001: x + y", "from=2002: y + z", "y, z, single_source; previously x"},
+		"a period that has ended":  {"file1", "from=2001: 10", "from=2002 until=2003: 8", "10, single_source; previously 8"},
+		"rows of one date":         {"dated1", "3d from=2001: 10", "3d from=2002: 12", "12, single_source; previously 10"},
+		"rows of different dates":  {"dated1", "3d from=2001: 10", "4d from=2002: 12", "10, single_source; previously 12"},
+		"separate claims":          {"a", "3d from=2001: 10", "4d from=2002: 12", "10, single_source; previously 12"},
+	} {
+		for _, description := range []string{"", changes} {
+			for _, rows := range [][]any{{c.source, c.one, c.other}, {c.source, c.other, c.one}} {
+				claims, rules := story(t, fmt.Sprintf("%s 9d %s|%[1]s 1d %[3]s", rows...)), described(t, description)
+				rules.Editions = editionsOfFiles(claims, someFiles...)
+				for way, in := range inBothWays(claims, rules) {
+					if got := inShort(rules, resolve(t, "skeptic", in).Judgement); got != c.want {
+						t.Errorf("%s, %s, %s, %q: got %q, want %q", name, description, way, rows, got, c.want)
+					}
+				}
+			}
+		}
+	}
+}

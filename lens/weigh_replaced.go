@@ -1,6 +1,8 @@
 package lens
 
 import (
+	"cmp"
+	"maps"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -71,6 +73,29 @@ func (in *Input) sameFile(a, b *assertion.Claim) bool {
 	return a.Timestamp == b.Timestamp && !hearsay || edition != nil && !edition.KeepsDates && in.editionOf(b) != nil
 }
 
+// comparePeriods puts first the claim whose period began last, or else ends first.
+func comparePeriods(a, b *assertion.Claim) int {
+	x, y := entryOf(a), entryOf(b)
+	return cmp.Or(cmp.Compare(y.from, x.from), cmp.Compare(x.until, y.until))
+}
+
+// leadingPeriods has a claim with the period that prevails, for each row whose newest value is in an
+// edition. An edition stores only what has changed, so the order of its claims says nothing.
+func (in *Input) leadingPeriods(timely []statement) map[row]*assertion.Claim {
+	if in.Version < RulesV4 || len(in.Rules.Editions) == 0 || !slices.ContainsFunc(timely, func(s statement) bool { return s.claim.Qualified() }) {
+		return nil
+	}
+	leads := map[row]*assertion.Claim{}
+	for _, s := range timely {
+		lead := leads[s.inRow()]
+		if !s.denies && (lead == nil || in.editionOf(lead) != nil && in.sameFile(lead, s.claim) && comparePeriods(s.claim, lead) < 0) {
+			leads[s.inRow()] = s.claim
+		}
+	}
+	maps.DeleteFunc(leads, func(_ row, c *assertion.Claim) bool { return in.editionOf(c) == nil })
+	return leads
+}
+
 // unreplaced returns the statements that their agent has not replaced on the same source, newest
 // first. The values that it has replaced go to in.replaced.
 //
@@ -86,14 +111,16 @@ func (in *Input) unreplaced(timely []statement) []statement {
 		value assertion.ObjectValue
 	}
 	in.numberRows(timely)
-	many, meaning := in.Rules.many(in.Predicate), in.meanings()
+	many, meaning, leads := in.Rules.many(in.Predicate), in.meanings(), in.leadingPeriods(timely)
 	anyDenial := slices.ContainsFunc(timely, func(s statement) bool { return s.denies })
 	newestList, newestDenies, said := map[row]string{}, map[stance]bool{}, map[saying]bool{}
 	current := make([]statement, 0, len(timely))
 	for _, s := range timely {
 		who, replaced := s.inRow(), false
 		if !many && !s.denies {
-			if list, ok := newestList[who]; ok {
+			if lead := leads[who]; lead != nil && comparePeriods(s.claim, lead) != 0 {
+				replaced = true
+			} else if list, ok := newestList[who]; ok {
 				replaced = list == "" || list != s.list
 			} else {
 				newestList[who] = s.list
