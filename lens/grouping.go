@@ -226,16 +226,10 @@ func parentPath(path string) string {
 }
 
 func (g Grouping) pathOf(v assertion.ObjectValue) string {
-	text, ok := v.Reference()
-	if !ok {
-		text, ok = v.Text()
-	}
-	switch {
-	case !ok:
-		return ""
+	switch text := nameOf(v); {
 	case assertion.IsConceptPath(text):
 		return text
-	case g.Path != nil:
+	case text != "" && g.Path != nil:
 		return g.Path(text)
 	}
 	return ""

@@ -23,14 +23,8 @@ func FromClaims(subject, predicate string, claims []*assertion.Claim, at uint64,
 
 // Without is the same input without the claims that drops names.
 func (in Input) Without(drops func(*assertion.Claim) bool) (out Input, dropped int) {
-	kept := make([]*assertion.Claim, 0, len(in.Stated))
-	for _, c := range in.Stated {
-		if drops(c) {
-			dropped++
-			continue
-		}
-		kept = append(kept, c)
-	}
+	kept := slices.DeleteFunc(slices.Clone(in.Stated), drops)
+	dropped = len(in.Stated) - len(kept)
 	if in.Version >= RulesV3 {
 		out = Weigh(in.Subject, in.Predicate, kept, in.At, in.Grouping, in.Rules)
 		out.Parameters, out.Votes, out.Trust, out.Truth, out.SupersededEpochs = in.Parameters, in.Votes, in.Trust, in.Truth, in.SupersededEpochs

@@ -35,6 +35,8 @@ type Value struct {
 	Object assertion.ObjectValue
 	// Denied says that this stands for "not Object". The figures are then those of the denials.
 	Denied bool
+	// Continues says of a tied value that it is in one list with the value before it, and no alternative to that.
+	Continues bool
 	// Verdict and Dissent are set for shown values.
 	Verdict AnswerVerdict
 	Dissent float64
@@ -63,7 +65,8 @@ type judge struct {
 	// contested counts the statements that were weighed against single values.
 	contested int
 	// outdated are the values that only a rival has overtaken. They cannot win, but they are dissent.
-	outdated []Candidate
+	outdated           []Candidate
+	outdatedStatements []statement
 	// outvoted is the rival that the dissent of the last judgement is due to, if no shown value has as much.
 	outvoted outvoted
 	// preferring says that a preferred source gives the answer.
@@ -80,7 +83,7 @@ type side struct {
 // shown is a value that answers the question.
 type shown struct {
 	*Candidate
-	denied, tied bool
+	denied, tied, continues bool
 }
 
 // judge completes a Resolution whose values a lens has ranked. It moves back those that cannot be
@@ -161,7 +164,7 @@ func (j *judge) choose() (answer []shown) {
 	for i, n := 0, len(answer); i < n; i++ {
 		if j.denials[answer[i].Object] == drawn && answer[i].Denied.Voices > 0 {
 			answer[i].tied = true
-			answer = append(answer, shown{answer[i].Candidate, true, true})
+			answer = append(answer, shown{Candidate: answer[i].Candidate, denied: true, tied: true})
 		}
 	}
 	if open == 0 || j.values.many { // otherwise the answer implies that the other values do not hold
@@ -214,6 +217,7 @@ func (j *judge) chooseAmong(open []Candidate) []shown {
 		for i := range answer {
 			answer[i].tied = tied(j.lens, first, answer[i].Candidate)
 		}
+		j.keepListsTogether(answer)
 	}
 	return answer
 }
@@ -241,7 +245,7 @@ func (j *judge) judgement(answer []shown) (*Judgement, []balance) {
 	for i, s := range answer {
 		balances = append(balances, j.balanceOf(s.Candidate, s.denied))
 		v := s.value(s.denied)
-		v.Verdict, v.Dissent = j.verdictOf(s, balances[i]), j.dissent(balances[i])
+		v.Verdict, v.Dissent, v.Continues = j.verdictOf(s, balances[i]), j.dissent(balances[i]), s.continues
 		if i == 0 || Weaker(out.Verdict, v.Verdict) != out.Verdict {
 			out.Verdict = v.Verdict
 		}
@@ -307,8 +311,8 @@ func (j *judge) sortOvertaken(showing map[side]bool) (replaced []statement) {
 		return nil
 	}
 	replaced, outdated := j.in.overtake(j.in.overtaken, func(u *update) bool { return u.denies || u.ended || showing[u.side] }, j.in.contradiction())
-	outdated = slices.DeleteFunc(outdated, func(s statement) bool { return showing[side{s.value, false}] })
-	j.outdated = candidates(j.in.tally(outdated, false))
+	j.outdatedStatements = slices.DeleteFunc(outdated, func(s statement) bool { return showing[side{s.value, false}] })
+	j.outdated = candidates(j.in.tally(j.outdatedStatements, false))
 	for i := range j.outdated {
 		j.outdated[i].Share = 0
 	}

@@ -148,6 +148,11 @@ func (j *judge) challenge(r assertion.Ruling, s shown, oneOfSeveral bool) (why s
 	}
 	later := func(c statement) bool { return c.lastIndex() > r.LogIndex }
 	contradicted := !s.denied && slices.ContainsFunc(j.contrary(s.Object), later)
+	if !s.denied && j.in.Version >= RulesV4 { // what only another rival has overtaken still speaks against the decision
+		contradicted = contradicted || slices.ContainsFunc(j.outdatedStatements, func(c statement) bool {
+			return later(c) && !c.denies && j.values.exclude(s.Object, c.value)
+		})
+	}
 	if s.denied {
 		verb, contradicted = "denied", slices.ContainsFunc(j.in.statements, func(c statement) bool {
 			return later(c) && !c.denies && (c.value == s.Object || j.values.contains(s.Object, c.value))

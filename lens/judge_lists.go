@@ -79,6 +79,21 @@ func (j *judge) alwaysWith(value assertion.ObjectValue) (common map[assertion.Ob
 	return common
 }
 
+// keepListsTogether moves each tied value up to the first one that it always comes with.
+func (j *judge) keepListsTogether(answer []shown) {
+	for next := 0; j.in.Version >= RulesV4 && next < len(answer); {
+		head, with := answer[next], j.alwaysWith(answer[next].Object)
+		next++
+		for i := next; head.tied && i < len(answer); i++ {
+			if s := answer[i]; s.tied && with[s.Object] {
+				copy(answer[next+1:i+1], answer[next:i])
+				s.continues = true
+				answer[next], next = s, next+1
+			}
+		}
+	}
+}
+
 // contradict reports whether two values exclude each other, and no source gives them together.
 func (j *judge) contradict(a, b assertion.ObjectValue) bool {
 	return j.values.exclude(a, b) && !slices.ContainsFunc(j.ballots, func(one ballotOfSource) bool { return one.values[a] && one.values[b] })

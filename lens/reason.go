@@ -35,15 +35,27 @@ func (r *Rules) Words(v Value) string {
 	return text
 }
 
-// Text returns the shown values of a judgement in a few words. A tie reads "A, B or C".
+// Alternative returns the first of some tied values, together with the rest of its list.
+func Alternative(values []Value) []Value {
+	return leading(values, func(_, v *Value) bool { return v.Continues })
+}
+
+// Text returns the shown values of a judgement in a few words. A tie reads "A, B or C", or with a list "(A, B) or C".
 func (r *Rules) Text(j *Judgement, most int) string {
 	if len(j.Shown) == 1 && most > 0 { // as for most questions
 		return r.Words(j.Shown[0])
 	}
 	ties := r.version() >= RulesV4 || len(j.Shown) == 2 // before, a larger tie reads like a list
-	values, more := make([]series.Value, min(len(j.Shown), most)), ""
-	for i, v := range j.Shown[:len(values)] {
-		values[i] = series.Value{Text: r.Words(v), Tied: ties && v.Verdict == Tied, Denied: v.Denied}
+	values, more := []series.Value(nil), ""
+	for rest := j.Shown[:min(len(j.Shown), most)]; len(rest) > 0; {
+		list, words := Alternative(rest), []string(nil)
+		for _, v := range list {
+			words = append(words, r.Words(v))
+		}
+		if len(list) > 1 {
+			words = []string{"(" + strings.Join(words, ", ") + ")"}
+		}
+		values, rest = append(values, series.Value{Text: words[0], Tied: ties && list[0].Verdict == Tied, Denied: list[0].Denied}), rest[len(list):]
 	}
 	if len(j.Shown) > most {
 		more = fmt.Sprintf("%d more", len(j.Shown)-most)

@@ -24,11 +24,11 @@ func SameValues(in *lens.Input, then, now Answered) bool {
 	return in.SameValues(then.shown, now.shown) && (then.showsWinner() && now.showsWinner() || in.SameValues(then.winner(), now.winner()))
 }
 
-// Taken returns the values that a table takes from an answer. Of a tie that is the first, unless the
+// Taken returns the values that a table takes from an answer. Of a tie that is the first value or list, unless the
 // predicate is described as having many values.
 func (q *Reading) Taken(j *lens.Judgement) []lens.Value {
 	if d := q.Rules.Description; len(j.Shown) > 1 && j.Shown[0].Verdict == lens.Tied && (d == nil || d.Values != assertion.ValuesMany) {
-		return j.Shown[:1]
+		return lens.Alternative(j.Shown)
 	}
 	return j.Shown
 }

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/receipt"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
@@ -61,5 +62,23 @@ func TestPositionsAndNamesBreakTiesInEveryWayOfCounting(t *testing.T) {
 		expect("with a new title", "red or blue by list 000, list 002")
 		f.Write(edition("list 003", 1, now+5))
 		expect("with a position, from a clock that is ahead", "blue or red by list 003, list 001")
+	}
+}
+
+func TestATableTakesAWholeListFromATie(t *testing.T) {
+	f := querytest.Empty(t)
+	listed := func(text string) *assertion.Assertion {
+		return querytest.Offer("bar", "allergens", assertion.Text(text), "label", `{"stemedb:list":"1"}`)
+	}
+	f.Write(listed("egg"), listed("soy"), querytest.Says("bar", "allergens", "milk", "shop"))
+	taken := querytest.Run(f, func(r query.Reader, a query.Ask) (*[]lens.Value, error) {
+		q, resolution, err := r.ResolveOneOfMany(a, query.ParsedDefaultLens)
+		if err != nil {
+			return nil, err
+		}
+		return new(q.Taken(resolution.Judgement)), nil
+	}, querytest.Ask("bar", "allergens"))
+	if got := *taken; len(got) != 2 || got[0].Object != assertion.Text("egg") || got[1].Object != assertion.Text("soy") {
+		t.Errorf("got %+v, want egg and soy", got)
 	}
 }
