@@ -57,7 +57,8 @@ func Report(t *table.Tracker, r query.Reader, req Request) (*v1.DecisionReport, 
 		note(out, "Only the best %d of %d scores of sources are listed.", maxSources, len(out.Sources))
 		out.Sources = paging.First(out.Sources, maxSources)
 	}
-	switch worthy := slices.DeleteFunc(all, func(s v1.RuleScore) bool { return !worthOffering(s) }); {
+	contenders := b.contenders()
+	switch worthy := slices.DeleteFunc(all, func(s v1.RuleScore) bool { return !worthOffering(s, contenders) }); {
 	case len(worthy) == 0:
 		note(out, "No rule is on offer. For that, it has to %s.", offerTerms)
 	case r.Scope != "":
@@ -74,7 +75,8 @@ func note(out *v1.DecisionReport, format string, args ...any) {
 
 // score goes through the decisions, newest first, and says in the report what it has left out.
 func score(r query.Reader, limit int, out *v1.DecisionReport) (*scoreboard, error) {
-	b := &scoreboard{r: r, labels: map[assertion.Question]bool{}, scores: map[rule]*v1.RuleScore{}, names: map[assertion.Hash]string{}, predicates: map[string]bool{}}
+	b := &scoreboard{r: r, labels: map[assertion.Question]bool{}, scores: map[rule]*v1.RuleScore{}, names: map[assertion.Hash]string{},
+		records: map[rule][]byte{}, predicates: map[string]bool{}}
 	var questions []assertion.Question
 	err := r.View.WalkSettlements([]string{r.Scope}, func(assertion.Question) bool { return true }, assertion.Position{Index: math.MaxUint64}, limit+1,
 		func(s assertion.Recorded[*assertion.Settlement]) (bool, error) {

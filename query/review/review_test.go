@@ -149,12 +149,29 @@ func TestDecisionsThatAreListsOrDenials(t *testing.T) {
 
 func TestWhenARuleIsOffered(t *testing.T) {
 	for _, tc := range []struct {
-		wins, losses, decisions int
-		want                    bool
-	}{{4, 0, 4, false}, {5, 0, 5, true}, {5, 1, 6, false}, {6, 1, 7, true}, {7, 2, 9, true}, {30, 10, 40, true}, {30, 11, 41, false}, {6, 0, 8, true}, {6, 0, 9, false}} {
-		if got := worthOffering(v1.RuleScore{Wins: tc.wins, Losses: tc.losses, Right: tc.wins, Decisions: tc.decisions}); got != tc.want {
-			t.Errorf("%d wins and %d losses of %d: offered is %v", tc.wins, tc.losses, tc.decisions, got)
+		wins, losses, contenders int
+		want                     bool
+	}{
+		{4, 0, 1, false}, {5, 0, 1, true}, {5, 1, 1, false}, {6, 1, 1, true}, {0, 9, 1, false}, {0, 0, 0, false},
+		{5, 0, 4, true}, {5, 0, 5, false}, {6, 0, 8, true}, {6, 0, 9, false}, {7, 0, 16, true},
+		{6, 1, 2, false}, {7, 1, 2, true}, {14, 8, 2, false}, {16, 6, 2, true}, {105, 95, 1, false},
+	} {
+		if got := worthOffering(v1.RuleScore{Wins: tc.wins, Losses: tc.losses}, tc.contenders); got != tc.want {
+			t.Errorf("%d wins and %d losses among %d contenders: offered is %v", tc.wins, tc.losses, tc.contenders, got)
 		}
+	}
+}
+
+func TestFiveCleanWinsAreEnough(t *testing.T) {
+	d := newDesk(t)
+	for i := range 10 {
+		for source := range strings.FieldsSeq("a b c d e f") { // each has a value of its own
+			d.state(fmt.Sprintf("%s: s%d p %[1]s", source, i))
+		}
+		d.settle(fmt.Sprint("s", i), "p", []string{"c", "nobody's"}[i%2])
+	}
+	if report := d.report(); offered(report, "prefer c for p") == nil || scoreOf(report, "prefer c for p") != "5:0 of 10" {
+		t.Errorf("got %s", querytest.AsJSON(report))
 	}
 }
 
@@ -283,22 +300,28 @@ func TestLensesAreNotJudgedOnWhatTheyHaveLearnt(t *testing.T) {
 	}
 }
 
-// Two sources that always differ are the hardest case, because every decision is a win for one of them.
+// Ties are the hardest case, because every decision is a win for some source.
 func TestRandomDecisionsSeldomOfferARule(t *testing.T) {
 	const runs, decisions = 40, 22
-	d, random, offers := newDesk(t), rand.New(rand.NewPCG(1, 0)), 0
-	for i := range decisions {
-		d.state(fmt.Sprintf("a: s%d p x", i), fmt.Sprintf("b: s%d p y", i))
-	}
-	for range runs {
-		var all []assertion.Entry
+	for _, sources := range []int{1, 10} { // on each side of a tie
+		d, random, offers := newDesk(t), rand.New(rand.NewPCG(1, 0)), 0
 		for i := range decisions {
-			all = append(all, &assertion.Settlement{Subject: fmt.Sprint("s", i), Predicate: "p", Value: new(assertion.Text([]string{"x", "y"}[random.IntN(2)])), Reason: "by chance"})
+			var claims []string
+			for place, source := range random.Perm(2 * sources) {
+				claims = append(claims, fmt.Sprintf("a%d: s%d p %c", source, i, "xy"[place%2]))
+			}
+			d.state(claims...)
 		}
-		d.Write(all...)
-		offers += min(len(d.report().Offers), 1)
-	}
-	if 10*offers > runs {
-		t.Errorf("%d of %d runs offer a rule", offers, runs)
+		for range runs {
+			var all []assertion.Entry
+			for i := range decisions {
+				all = append(all, &assertion.Settlement{Subject: fmt.Sprint("s", i), Predicate: "p", Value: new(assertion.Text([]string{"x", "y"}[random.IntN(2)])), Reason: "by chance"})
+			}
+			d.Write(all...)
+			offers += min(len(d.report().Offers), 1)
+		}
+		if 10*offers > runs {
+			t.Errorf("with %d sources, %d of %d runs offer a rule", 2*sources, offers, runs)
+		}
 	}
 }

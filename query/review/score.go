@@ -2,6 +2,8 @@ package review
 
 import (
 	"cmp"
+	"encoding/binary"
+	"math"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -11,13 +13,31 @@ import (
 )
 
 // offerTerms says in words what worthOffering demands.
-const offerTerms = "win at least five more decisions than it loses, and agree with three quarters of the decisions"
+const offerTerms = "win at least five more decisions than it loses, and by more than chance would explain"
+
+// minLead is the smallest lead that earns an offer.
+const minLead = 5
 
 func lead(s v1.RuleScore) int { return s.Wins - s.Losses }
 
-// worthOffering asks for more than a lead, because chance often gives that to one of many rules.
-func worthOffering(s v1.RuleScore) bool {
-	return lead(s) >= 5 && 4*s.Right >= 3*s.Decisions
+// worthOffering asks for more than minLead where chance would often give that to one of the contenders.
+// A score is about as unlikely as a streak of lead²/(wins+losses) wins. Each doubling of the contenders
+// takes one more of those, which keeps the offers after random decisions near one in thirty.
+func worthOffering(s v1.RuleScore, contenders int) bool {
+	streak := float64(lead(s)*lead(s)) / float64(s.Wins+s.Losses)
+	return lead(s) >= minLead && streak >= 3+math.Log2(float64(contenders))
+}
+
+// contenders counts the rules that have won or lost often enough for an offer. Those that have won and
+// lost the same decisions count once, since they have had only one chance.
+func (b *scoreboard) contenders() int {
+	distinct := map[string]bool{}
+	for x, s := range b.scores {
+		if s.Wins+s.Losses >= minLead {
+			distinct[string(b.records[x])] = true
+		}
+	}
+	return len(distinct)
 }
 
 // bestFirst orders by lead, and then by the decisions that a rule agrees with. A source comes before a
@@ -83,6 +103,8 @@ type scoreboard struct {
 	labels map[assertion.Question]bool
 	scores map[rule]*v1.RuleScore
 	names  map[assertion.Hash]string
+	// records have the number of each decision that a rule has won, and its negative for each that it has lost.
+	records map[rule][]byte
 	// predicates are those of the decisions.
 	predicates map[string]bool
 	// decisions were scored. Some learning lens had to leave out the labelled ones, and all rules the large ones.
@@ -133,10 +155,10 @@ func (b *scoreboard) add(names []assertion.Question) error {
 		score.Decisions++
 		switch after := gradeOf(a, decided); {
 		case after < before:
-			score.Losses++
+			score.Losses, b.records[x] = score.Losses+1, binary.AppendVarint(b.records[x], -int64(b.decisions))
 		case after == right:
 			if score.Right++; before != right {
-				score.Wins++
+				score.Wins, b.records[x] = score.Wins+1, binary.AppendVarint(b.records[x], int64(b.decisions))
 			}
 		}
 	}
