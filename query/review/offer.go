@@ -56,6 +56,13 @@ func offer(t *table.Tracker, b *scoreboard, worthy []v1.RuleScore, preview bool,
 				return err
 			}
 		}
+		for i := range o.Descriptions { // a rule that a write leaves out stays, so accepting undoes no other offer
+			if d := &o.Descriptions[i]; x.lens != "" {
+				d.Prefer = nil
+			} else {
+				d.Lens = ""
+			}
+		}
 		out.Offers = append(out.Offers, o)
 	}
 	return nil

@@ -212,6 +212,26 @@ func TestAnOfferChangesWhatItsPreviewSays(t *testing.T) {
 	}
 }
 
+func TestAnOfferLeavesTheOtherRuleAlone(t *testing.T) {
+	d := newDesk(t)
+	d.Gates()
+	d.Write(&assertion.Predicate{Name: "gate", Values: assertion.ValuesOne, Prefer: []string{"absent"}, Lens: "consensus"})
+	for i := range 6 {
+		d.settle(fmt.Sprint("flight:0", i), "gate", "right")
+	}
+	d.LearnTruth()
+	offers := d.report().Offers
+	source := slices.IndexFunc(offers, func(o v1.RuleOffer) bool { return o.Source != nil })
+	if source < 0 || offered(d.report(), "the lens truth") == nil {
+		t.Fatalf("want a source and the lens truth on offer: %s", querytest.AsJSON(offers))
+	}
+	for _, o := range offers {
+		if with := o.Descriptions[0]; (with.Lens != "") != (o.Lens != "") || (with.Prefer != nil) != (o.Source != nil) {
+			t.Errorf("%s would write %s", o.Rule(), querytest.AsJSON(with))
+		}
+	}
+}
+
 func TestOnlyDecisionsThatStandCountAndEachOnce(t *testing.T) {
 	d := newDesk(t)
 	d.outvoted("s", 4)
