@@ -3,6 +3,8 @@ package settling
 import (
 	"context"
 	"fmt"
+	"slices"
+	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -34,8 +36,25 @@ func Objection(ctx context.Context, node Node, s *assertion.Settlement, now *v1.
 			}
 			return fmt.Sprintf("%.80q does not fit %q, whose values have the type %s", v.Value.String(), s.Predicate, kind), nil
 		}
+		if expected.Type == "" && p.Types[assertion.KindText.String()] == p.Claims && amongWords(v.Value, now) {
+			return fmt.Sprintf("the %s %s does not fit %q, whose values have the type text", strings.ToLower(v.Value.Kind().String()), v.Value, s.Predicate), nil
+		}
 	}
 	return "", nil
+}
+
+// amongWords reports whether a value is a number or a boolean, although no text that the sources give for
+// the question could be one. Files often have numbers and booleans as texts.
+func amongWords(value assertion.ObjectValue, now *v1.AnswerResponse) bool {
+	booleans := measure.NewReader(&assertion.Predicate{Type: assertion.TypeBoolean})
+	alike := map[assertion.ObjectKind]func(v1.AnswerValue) bool{
+		assertion.KindNumber:  func(v v1.AnswerValue) bool { return strings.ContainsAny(v.Value.String(), "0123456789") },
+		assertion.KindBoolean: func(v v1.AnswerValue) bool { return booleans.Fits(v.Value) },
+	}[value.Kind()]
+	stated := slices.DeleteFunc(slices.Concat(now.Shown, now.Against, now.Compatible), func(v v1.AnswerValue) bool {
+		return measure.Says(v.Value, "unknown") || measure.Says(v.Value, "none")
+	})
+	return alike != nil && len(stated) > 0 && !slices.ContainsFunc(stated, alike)
 }
 
 // typeOf returns the description of a predicate. If that names no type, it gets the one of its claims,

@@ -41,3 +41,25 @@ func TestObjections(t *testing.T) {
 		}
 	}
 }
+
+func TestANumberOrBooleanDoesNotFitAmongWords(t *testing.T) {
+	for _, c := range []struct {
+		stated  string
+		value   assertion.ObjectValue
+		refused bool
+	}{
+		{"Graz", assertion.Number(5), true},
+		{"Graz", assertion.Boolean(true), true},
+		{"50 mg", assertion.Boolean(true), true},
+		{"Graz", assertion.Text("5"), false},
+		{"50 mg", assertion.Number(5), false},
+		{"no", assertion.Boolean(true), false},
+		{"unknown", assertion.Number(5), false},
+	} {
+		now := &v1.AnswerResponse{Answer: v1.Answer{Verdict: v1.VerdictSingleSource, Shown: []v1.AnswerValue{{Value: assertion.Text(c.stated)}}}}
+		got, err := settling.Objection(t.Context(), node{v1.Predicate{Claims: 1, Types: map[string]int{"Text": 1}}}, &assertion.Settlement{Predicate: "p", Value: &c.value}, now)
+		if err != nil || strings.Contains(got, "have the type text") != c.refused {
+			t.Errorf("%v beside %q: %q, %v", c.value, c.stated, got, err)
+		}
+	}
+}
