@@ -92,7 +92,8 @@ type restoring struct {
 	last   map[string]assertion.Position // position of the newest entry, where only that one counts
 	// earlier are the decisions on each question that wait for its last one, since a history is sent as a whole.
 	earlier map[string][][]byte
-	// keeping marks the questions on which a decision keeps earlier ones. These are sent at their own places.
+	// keeping marks the questions on which a decision keeps earlier ones or brings one back. Their
+	// decisions are sent at their own places, since what came after an earlier one may challenge it.
 	keeping map[string]bool
 	// deciding says that the gathered records may include a decision.
 	deciding bool
@@ -220,7 +221,7 @@ func (r *restoring) findLast(view *index.View) error {
 		r.voids.Add(&e)
 		if about, counts := newestCounts(e.Entry); counts {
 			r.last[about] = e.Commit.Position
-			if s, ok := e.Entry.(*assertion.Settlement); ok && s.Basis != nil && len(s.Basis.Kept) > 0 {
+			if s, ok := e.Entry.(*assertion.Settlement); ok && (s.Basis != nil && len(s.Basis.Kept) > 0 || s.Restored()) {
 				r.keeping[about] = true
 			}
 		}
