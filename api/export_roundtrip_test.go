@@ -42,6 +42,11 @@ func (wary) Inspect(a *assertion.Assertion, signer defense.Subject, _ uint64) de
 // waryNode is an empty node in the newest format.
 func waryNode(t testing.TB, authenticates bool) *fixture {
 	t.Helper()
+	return waryNodeIn(t, assertion.ItemizedFormat, authenticates)
+}
+
+func waryNodeIn(t testing.TB, format uint16, authenticates bool) *fixture {
+	t.Helper()
 	inspecting := func(c *api.Config) { c.Inspector = wary{} }
 	var f *fixture
 	if authenticates {
@@ -49,7 +54,7 @@ func waryNode(t testing.TB, authenticates bool) *fixture {
 	} else {
 		f = newFixture(t, inspecting)
 	}
-	f.raiseFormat(assertion.ItemizedFormat)
+	f.raiseFormat(format)
 	return f
 }
 
@@ -68,6 +73,13 @@ type chronicle struct {
 	node   *fixture
 	claims []assertion.Assertion // without signatures
 	epochs []assertion.Hash
+	// itemized says that the node has command format 6, and older that it has stored a decision before that.
+	itemized, older bool
+}
+
+func (h *chronicle) raise() {
+	h.node.raiseFormat(assertion.ItemizedFormat)
+	h.itemized = true
 }
 
 func oneOf[T any](h *chronicle, label string, from ...T) T {
@@ -140,7 +152,11 @@ func (h *chronicle) review() {
 		return
 	}
 	suspect := oneOf(h, "suspect", suspects...)
-	h.post(fmt.Sprint("/v1/admin/quarantine/", suspect.ContentHash(), oneOf(h, "verdict", "/approve", "/approve", "/reject")), v1.DecisionRequest{Reason: "read"})
+	verdict := oneOf(h, "verdict", "/approve", "/approve", "/reject")
+	if h.older { // an export does not tell what support such a decision has lost by a rejection, as docs/use/export.md says
+		verdict = "/approve"
+	}
+	h.post(fmt.Sprint("/v1/admin/quarantine/", suspect.ContentHash(), verdict), v1.DecisionRequest{Reason: "read"})
 }
 
 func (h *chronicle) supersede() {
@@ -190,6 +206,10 @@ func (h *chronicle) describe() {
 	if h.sometimes("has another name") {
 		p.Aliases = []string{historyPredicates[1-first]}
 	}
+	if h.itemized {
+		p.Prefer = oneOf(h, "prefer", nil, []string{}, []string{historySources[0].String()}, []string{historySources[2].String(), historySources[1].String()})
+		p.Lens = oneOf(h, "own lens", "", assertion.DefaultLens, "recency")
+	}
 	h.post("/v1/predicates", p)
 }
 
@@ -198,6 +218,13 @@ func (h *chronicle) decide() {
 	if !h.sometimes("reopens") {
 		s.Value = new(oneOf(h, "value", historyValues...))
 	}
+	if h.sometimes("follows a claim") {
+		a := h.earlier()
+		if s.Subject, s.Predicate, s.Value = a.Subject, a.Predicate, &a.Object; !isSpam(&a) { // an export leaves out hidden claims
+			s.Evidence = []assertion.Hash{a.ContentHash()}
+		}
+	}
+	h.older = h.older || !h.itemized
 	h.post("/v1/decisions", s)
 }
 
@@ -307,11 +334,15 @@ func TestAnExportGivesTheSameAnswers(t *testing.T) {
 	lenses := slices.DeleteFunc(lens.Names(), func(name string) bool { return name == "constraints" }) // it answers other predicates
 	rapid.Check(t, func(rt *rapid.T) {
 		scope := oneRun{t, rt}
-		h := &chronicle{T: rt, node: waryNode(scope, true)}
+		h := &chronicle{T: rt, node: waryNodeIn(scope, assertion.AttributionFormat, true)}
 		steps := []func(){h.state, h.state, h.state, h.cosign, h.cosign, h.transition, h.transition, h.review, h.review, h.supersede, h.supersede,
 			h.vote, h.epoch, h.source, h.alias, h.describe, h.decide, h.decide, h.erase}
 		h.state()
-		for range rapid.IntRange(10, 40).Draw(rt, "steps") {
+		raised := oneOf(h, "format 6 from step", 0, 0, 15, -1)
+		for step := range rapid.IntRange(10, 40).Draw(rt, "steps") {
+			if step == raised {
+				h.raise()
+			}
 			steps[rapid.IntRange(0, len(steps)-1).Draw(rt, "step")]()
 		}
 		fresh := imported(scope, rt, h.node, "", !h.sometimes("without authentication"), oneOf(h, "batch", 500, 2))
@@ -351,6 +382,54 @@ func TestAnImportKeepsADecisionInItsPlace(t *testing.T) {
 			t.Errorf("%s is not %s: %s", subject, want, got)
 		}
 	}
+}
+
+// A decision from before command format 6 has no basis, so its verdict depends on what came before it in the log.
+func TestAnImportKeepsTheVerdictOfAnOlderDecision(t *testing.T) {
+	stated := signed(claim(func(a *assertion.Assertion) { a.Subject, a.Object = "Kiln", assertion.Number(1) }), "ann")
+	gone := &assertion.ImportStep{Import: assertion.Hash{1}, Source: stated.SourceHash, Action: assertion.ImportGone, Timestamp: now, Hashes: []assertion.Hash{stated.ContentHash()}}
+	gone.Sign(claimtest.Key("ann"))
+	edition := &assertion.ImportStep{Import: gone.Import, Source: gone.Source, Action: assertion.ImportEdition, Timestamp: now, Hashes: []assertion.Hash{gone.Hash()}, Last: true}
+	edition.Sign(claimtest.Key("ann"))
+	for name, loss := range map[string][]assertion.Entry{
+		"a retraction":         {retraction("ann", stated.ContentHash())},
+		"an erased retraction": {assertion.TombstoneOf(retraction("ann", stated.ContentHash()))},
+		"a retracted source":   {&assertion.SourceStatus{Source: stated.SourceHash, Retracted: true, Reason: "forged"}},
+		"an edition":           {gone, edition},
+	} {
+		for history, want := range map[string]string{
+			"lose,decide,claim":        "settled",
+			"lose,decide,other source": "settled",
+			"decide,lose,decide,claim": "settled",
+			"decide,lose":              "challenged",
+			"decide,lose,claim":        "challenged",
+		} {
+			origin := waryNodeIn(t, assertion.AttributionFormat, true)
+			origin.record(stated)
+			for i, step := range strings.Split(history, ",") {
+				origin.record(map[string][]assertion.Entry{
+					"lose":         loss,
+					"decide":       {&assertion.Settlement{Subject: "Kiln", Predicate: stated.Predicate, Value: &stated.Object, Reason: fmt.Sprint("step ", i), By: "the guild"}},
+					"claim":        {signed(claim(func(a *assertion.Assertion) { a.SourceHash = assertion.Hash{9} }), "ben")},
+					"other source": {&assertion.Source{Hash: assertion.Hash{9}, Title: "other"}, &assertion.SourceStatus{Source: assertion.Hash{9}, Retracted: true, Reason: "forged"}},
+				}[step]...)
+			}
+			if got, copied := origin.answerOn("Kiln").Verdict, imported(t, t, origin, "", true, 500).answerOn("Kiln").Verdict; got != want || copied != want {
+				t.Errorf("%s, %s: %s in the origin and %s in the copy, want %s", name, history, got, copied, want)
+			}
+		}
+	}
+}
+
+// The claim that made a source known may be missing from an export, and a status needs a known source.
+func TestAnImportKeepsAStatusThatPrecedesTheClaimsOfItsSource(t *testing.T) {
+	origin := waryNodeIn(t, assertion.AttributionFormat, true)
+	hidden := signed(claim(func(a *assertion.Assertion) { a.SourceMetadata = json.RawMessage(`{"note":"spam"}`) }), "ann")
+	origin.do(http.MethodPost, "/v1/assert", text(t, hidden), jsonType, asRoot)
+	origin.record(&assertion.SourceStatus{Source: hidden.SourceHash, Retracted: true, Reason: "forged"})
+	origin.record(&assertion.Settlement{Subject: "Kiln", Predicate: "glaze", Value: new(assertion.Text("matt")), Reason: "agreed", By: "the guild"})
+	origin.record(signed(claim(), "ann"))
+	sameAnswers(t, origin, imported(t, t, origin, "", true, 500), "/v1/answer?"+askNausea)
 }
 
 func TestAnExportOfChangesLiftsARetraction(t *testing.T) {

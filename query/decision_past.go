@@ -72,7 +72,9 @@ func (r Reader) formerBasis(a Ask, subjects []string, s settlement) (*assertion.
 	return basis, err
 }
 
-// rewind takes back the entries that came too late, as far as they hide a claim or bring it back.
+// rewind takes back the entries that came too late, as far as they hide a claim or bring it back. An
+// export has only a source's last status and a claim's last approval, so a reinstatement or an approval
+// counts from the start.
 func (r Reader) rewind(c *assertion.Claim, late func(assertion.Commit) bool) error {
 	supersessions, err1 := r.View.Supersessions(c.Hash)
 	transitions, err2 := r.View.Transitions(c.Hash)
@@ -90,19 +92,11 @@ func (r Reader) rewind(c *assertion.Claim, late func(assertion.Commit) bool) err
 		}
 	}
 	for _, status := range source.Statuses {
-		if !late(status.Commit) {
-			c.SourceRetracted = status.Entry.Retracted
-		}
+		c.SourceRetracted = status.Entry.Retracted && !late(status.Commit)
 	}
-	for i, review := range reviews {
-		if i == 0 {
-			c.Review = assertion.ReviewPending
-		}
-		if !late(review.Commit) {
-			if c.Review = assertion.ReviewPending; review.Entry.Approved {
-				c.Review = assertion.ReviewApproved
-			}
-		}
+	reviews = slices.DeleteFunc(reviews, func(review assertion.Recorded[*assertion.Decision]) bool { return late(review.Commit) })
+	if len(reviews) > 0 && reviews[len(reviews)-1].Entry.Approved {
+		c.Review = assertion.ReviewApproved
 	}
 	return cmp.Or(err1, err2, err3, err4, r.Ctx.Err())
 }

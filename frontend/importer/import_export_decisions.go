@@ -19,6 +19,7 @@ type pastDecision struct {
 	*assertion.Settlement
 	line     int
 	logIndex uint64
+	place    assertion.Position
 	record   []byte // as Restore takes it
 	counted  bool   // by repeat
 }
@@ -31,10 +32,15 @@ type pastDecisions struct {
 	histories map[assertion.Question][]*pastDecision
 	// entries has those of each entry of the exporting cluster's log.
 	entries map[uint64][]*pastDecision
+	// hiding are the records for which mayHide holds, until a decision has passed them.
+	hiding []export.Record
+	// firstClaims has the place of the first claim on each source.
+	firstClaims map[assertion.Hash]assertion.Position
 }
 
 func newPastDecisions() *pastDecisions {
-	return &pastDecisions{histories: map[assertion.Question][]*pastDecision{}, entries: map[uint64][]*pastDecision{}}
+	return &pastDecisions{histories: map[assertion.Question][]*pastDecision{}, entries: map[uint64][]*pastDecision{},
+		firstClaims: map[assertion.Hash]assertion.Position{}}
 }
 
 func (p *pastDecisions) add(r *export.Record, s *assertion.Settlement) error {
@@ -42,7 +48,7 @@ func (p *pastDecisions) add(r *export.Record, s *assertion.Settlement) error {
 	if err != nil {
 		return fmt.Errorf("line %d: %w", r.Line, err)
 	}
-	d := &pastDecision{Settlement: s, line: r.Line, logIndex: r.Commit.Index, record: record}
+	d := &pastDecision{Settlement: s, line: r.Line, logIndex: r.Commit.Index, place: r.Commit.Position, record: record}
 	history := append(p.historyOf(d), d)
 	for !fitOneRequest(history) {
 		history = history[1:]
@@ -63,6 +69,76 @@ func fitOneRequest(decisions []*pastDecision) bool {
 		size += head + len(d.record)
 	}
 	return size <= v1.MaxBatchBytes && len(decisions) <= v1.MaxBatchClaims
+}
+
+// lacksBasis reports whether a cluster has to work out from the order of its log what support the decision had.
+func (d *pastDecision) lacksBasis() bool { return d.Value != nil && d.Basis == nil }
+
+// mayHide reports whether a record that is no claim can withdraw claims or bring them back.
+func mayHide(r *export.Record) bool {
+	kind := r.Kind
+	if t, ok := r.Entry.(*assertion.Tombstone); ok {
+		kind = t.ErasedKind()
+	}
+	return kind == assertion.KindSourceStatus || export.Section(kind) == export.Section(assertion.KindSupersession)
+}
+
+// note is called with the records of the file in its order, and keeps those that may hide claims.
+func (p *pastDecisions) note(r export.Record) {
+	switch e := r.Entry.(type) {
+	case *assertion.Assertion:
+		if _, known := p.firstClaims[e.SourceHash]; !known {
+			p.firstClaims[e.SourceHash] = r.Commit.Position
+		}
+	case *assertion.SourceStatus: // it needs a claim on its source, and the file may lack the earlier ones
+		if first := p.firstClaims[e.Source]; r.Commit.Compare(first) < 0 {
+			r.Commit.Position = first
+		}
+	}
+	if mayHide(&r) {
+		p.hiding = append(p.hiding, r)
+	}
+}
+
+// keepNeeded sorts hiding, and keeps only the records that come before a decision without a basis.
+func (p *pastDecisions) keepNeeded() {
+	var last assertion.Position
+	for _, d := range p.waiting {
+		if d.lacksBasis() {
+			last = d.place
+		}
+	}
+	p.hiding = slices.DeleteFunc(p.hiding, func(r export.Record) bool { return r.Commit.Compare(last) >= 0 })
+	slices.SortFunc(p.hiding, func(a, b export.Record) int { return a.Commit.Compare(b.Commit.Position) })
+}
+
+// decideBefore sends the decisions that were made before a place in the exporting cluster's log. They
+// come last in the file, but only what is stored after a decision challenges it. For the same reason,
+// one without a basis is preceded by the records that had hidden claims when it was made.
+func (s *signedRun) decideBefore(ctx context.Context, place assertion.Position) error {
+	for p := s.decisions; len(p.waiting) > 0 && p.waiting[0].place.Compare(place) < 0; p.waiting = p.waiting[1:] {
+		if err := s.flush(ctx); err != nil {
+			return err
+		}
+		d := p.waiting[0]
+		var ahead []export.Record
+		for ; len(p.hiding) > 0 && p.hiding[0].Commit.Compare(d.place) < 0; p.hiding = p.hiding[1:] {
+			if p.hiding[0].Line > s.state.Rows {
+				ahead = append(ahead, p.hiding[0])
+			}
+		}
+		if err := s.sendOthers(ctx, ahead); err != nil {
+			return err
+		}
+		if err := s.settle(ctx, d.line, d.logIndex); err != nil {
+			return fmt.Errorf("line %d: %w", d.line, err)
+		}
+		for i := range ahead {
+			s.sentAhead[ahead[i].Line] = true
+		}
+		s.sentAhead[d.line] = true
+	}
+	return nil
 }
 
 // settle stores the decisions of one log entry when the last of their lines comes, so that they are

@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"sync"
 
 	"github.com/stemedb/stemedb/api/export"
@@ -80,7 +81,9 @@ func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (S
 	claims, last := newDemand(), &lastRecords{void: map[assertion.Voided]bool{}}
 	report, err := export.Read(in, export.Options{Each: func(records []export.Record, _ int) error {
 		for i := range records {
-			last.note(&records[i])
+			if last.note(&records[i]); !last.has(&records[i]) {
+				decisions.note(records[i])
+			}
 			if d, ok := records[i].Entry.(*assertion.Decision); ok {
 				approvals[d.Claim] = d
 			}
@@ -110,6 +113,7 @@ func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (S
 	if _, err := in.Seek(0, io.SeekStart); err != nil {
 		return SignedSummary{}, fmt.Errorf("read the export again: %w", err)
 	}
+	decisions.keepNeeded()
 	whole := report.Trailer.BLAKE3.String()
 	state, err := openState(o.StatePath, []string{"export", whole})
 	if err != nil {
@@ -125,7 +129,7 @@ func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (S
 		ctx = client.Vouch(ctx)
 	}
 	s := &signedRun{options: o, to: to, paced: newPacer(to), state: state, approvals: approvals, replacements: replacements,
-		decisions: decisions, last: last, partial: report.Header.Selection != nil}
+		decisions: decisions, sentAhead: map[int]bool{}, last: last, partial: report.Header.Selection != nil}
 	if s.partial {
 		s.since = report.Header.Selection.Since
 	}
@@ -171,9 +175,9 @@ type signedRun struct {
 	replacements map[assertion.Hash]bool
 	partial      bool // the file is a selection
 	decisions    *pastDecisions
-	// decided is the last line whose decision was sent at its place among the claims.
-	decided int
-	last    *lastRecords
+	// sentAhead are the lines that were sent at their place in the log, before their turn in the file.
+	sentAhead map[int]bool
+	last      *lastRecords
 	// since is the log index after which the file begins, or 0. If version 0.2 wrote such a file, it
 	// has only the ends of histories.
 	since uint64
@@ -217,7 +221,7 @@ func (s *signedRun) send(ctx context.Context, p part) error {
 			continue
 		}
 		if export.Section(r.Kind) == export.Section(assertion.KindAssertion) {
-			if err := s.decideBefore(ctx, &r); err != nil {
+			if err := s.decideBefore(ctx, assertion.Position{Index: r.Commit.Index}); err != nil {
 				return err
 			}
 			s.claims = append(s.claims, r)
@@ -232,39 +236,44 @@ func (s *signedRun) send(ctx context.Context, p part) error {
 		if err := s.flush(ctx); err != nil {
 			return err
 		}
-		end := at
-		for end < len(p.records) && p.records[end].Kind == r.Kind {
-			end++
-		}
-		if section := export.Section(r.Kind); section == export.Section(assertion.KindSourceStatus) || section == export.Section(assertion.KindSupersession) {
-			if err := s.decideBefore(ctx, &p.records[end-1]); err != nil {
+		run := firstRun(p.records[at:])
+		last := &run[len(run)-1]
+		if mayHide(last) {
+			if err := s.decideBefore(ctx, last.Commit.Position); err != nil {
 				return err
 			}
 		}
-		send := s.sideBySide
-		if r.Kind == assertion.KindTombstone {
-			send = s.tombstones
-		}
-		if err := send(ctx, p.records[at:end]); err != nil {
+		if err := s.sendOthers(ctx, slices.DeleteFunc(slices.Clone(run), func(r export.Record) bool { return s.sentAhead[r.Line] || s.last.has(&r) })); err != nil {
 			return err
 		}
-		at = end
+		if err := s.acknowledge(last.Line); err != nil {
+			return err
+		}
+		at += len(run)
 	}
 	return nil
 }
 
-// decideBefore sends the decisions that were made before a claim, or before a record that may hide
-// one. They come last in the file, but only what is stored after a decision challenges it.
-func (s *signedRun) decideBefore(ctx context.Context, r *export.Record) error {
-	for len(s.decisions.waiting) > 0 && s.decisions.waiting[0].logIndex < r.Commit.Index {
-		if err := s.flush(ctx); err != nil {
+// firstRun returns the first of some records, and those of the same sort that follow it directly.
+func firstRun(records []export.Record) []export.Record {
+	first := &records[0]
+	if end := slices.IndexFunc(records, func(r export.Record) bool { return r.Kind != first.Kind || mayHide(&r) != mayHide(first) }); end >= 0 {
+		return records[:end]
+	}
+	return records
+}
+
+// sendOthers sends records that are no claims, at most a batch at a time.
+func (s *signedRun) sendOthers(ctx context.Context, records []export.Record) error {
+	for len(records) > 0 {
+		run, send := firstRun(records[:min(len(records), v1.MaxBatchClaims)]), s.sideBySide
+		if run[0].Kind == assertion.KindTombstone {
+			send = s.tombstones
+		}
+		if err := send(ctx, run); err != nil {
 			return err
 		}
-		d := s.decisions.waiting[0]
-		s.decided, s.decisions.waiting = d.line, s.decisions.waiting[1:]
-		if err := s.settle(ctx, d.line, d.logIndex); err != nil {
-			return fmt.Errorf("line %d: %w", s.decided, err)
-		}
+		records = records[len(run):]
 	}
 	return nil
 }
@@ -314,8 +323,7 @@ func (s *signedRun) sideBySide(ctx context.Context, records []export.Record) err
 	for lane := range lanes {
 		running.Go(func() {
 			for i := range records {
-				sent := records[i].Kind == assertion.KindSettlement && records[i].Line <= s.decided
-				if sent || s.last.has(&records[i]) || laneOf(records[i].Entry, lanes) != lane || ctx.Err() != nil {
+				if laneOf(records[i].Entry, lanes) != lane || ctx.Err() != nil {
 					continue
 				}
 				if err := s.put(ctx, &records[i]); err != nil {
@@ -325,10 +333,7 @@ func (s *signedRun) sideBySide(ctx context.Context, records []export.Record) err
 		})
 	}
 	running.Wait()
-	if err := context.Cause(ctx); err != nil {
-		return err
-	}
-	return s.acknowledge(records[len(records)-1].Line)
+	return context.Cause(ctx)
 }
 
 // laneOf is which of several goroutines sends an entry: the same one for what is

@@ -33,5 +33,5 @@ func (s *signedRun) tombstones(ctx context.Context, records []export.Record) (er
 			s.refuse(records[refusal.Record].Line, fmt.Errorf("%s: %s", refusal.Code, refusal.Detail))
 		}
 	}
-	return s.acknowledge(records[len(records)-1].Line)
+	return nil
 }
