@@ -35,9 +35,9 @@ export const hostileText: Scenarios = {
 
     const visitor = await site.visitor(t, { viewport: { width: 768, height: 1024 } });
     const inertText = async () => {
+      await visitor.sees("main", "<script>"); // a busy node first shows older figures
       assert.equal(await visitor.count('[data-injected], body script, [href^="javascript:" i]'), 0);
       const text = await visitor.page.innerText("main");
-      assert.ok(text.includes("<script>"), "the markup is not shown");
       assert.doesNotMatch(text + (await visitor.page.title()), /[\u202e\u2067]/);
       await visitor.audit();
       return text;
