@@ -1,6 +1,7 @@
 package mcp
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -8,6 +9,8 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/settling"
 )
 
 func settleTool() tool {
@@ -48,10 +51,29 @@ func (c *call) settle(ctx context.Context) (string, error) {
 		s.SetValues(append(s.Named(), assertion.DecidedValue{Value: value, Denied: i >= len(accepted)}))
 		done = "settled"
 	}
+	doubt := c.doubt(ctx, s)
 	stored, err := c.Client.Settle(ctx, s)
 	if err != nil {
 		return "", err
 	}
 	lines := append([]string{done + "; " + c.answerNow(ctx, s.Subject, s.Predicate)}, nameWarnings(stored)...)
+	if doubt != "" {
+		lines = append(lines, "Warning: "+doubt+". If this was a mistake, settle again or reopen.")
+	}
 	return strings.Join(lines, "\n  "), nil
+}
+
+// doubt says why a decision looks like a mistake. It is stored all the same, as in earlier versions, and
+// so a check that fails is left for the write to report.
+func (c *call) doubt(ctx context.Context, s *assertion.Settlement) string {
+	if s.Value == nil {
+		return ""
+	}
+	now, err := c.Client.Answer(ctx, client.Query{Subject: s.Subject, Predicate: s.Predicate})
+	if err != nil {
+		return ""
+	}
+	objection, _ := settling.Objection(ctx, c.Client, s, now)
+	caution, _ := settling.Caution(ctx, c.Client, s, now)
+	return oneLine(cmp.Or(objection, caution))
 }

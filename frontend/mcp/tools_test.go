@@ -101,6 +101,8 @@ func testDecision(t *testing.T, c *client.Client) {
 	}
 	agent.Refused(`settle {`+question+`,"reason":"forgot the value"}`, "either value or reopen")
 	agent.Call(`settle {`+question+`,"reason":"new kiln","reopen":true}`, "firing_hours = 9 (disputed")
+	agent.Call(`settle {"subject":"Oven","predicate":"fring_hours","value":"3","reason":"a slip"}`, `Warning: no claim or description has the predicate "fring_hours"`)
+	agent.Call(`settle {"subject":"Oven","predicate":"fring_hours","reason":"a slip","reopen":true}`, "reopened")
 	agent.Call(`ask {`+question+`}`, "Kiln:glaze")
 
 	agent.Call(`state {"subject":"Kiln","predicate":"shelves","value":"3","source":"order","valid_from":"2099-01-01"}`)

@@ -9,6 +9,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
@@ -55,6 +56,29 @@ func amongWords(value assertion.ObjectValue, now *v1.AnswerResponse) bool {
 		return measure.Says(v.Value, "unknown") || measure.Says(v.Value, "none")
 	})
 	return alike != nil && len(stated) > 0 && !slices.ContainsFunc(stated, alike)
+}
+
+// Caution says what a decision that only denies takes out of the answer besides, and is empty if that is
+// nothing. Unless the predicate has many values, a decision is the whole answer.
+func Caution(ctx context.Context, node Node, s *assertion.Settlement, now *v1.AnswerResponse) (string, error) {
+	named := s.Named()
+	if slices.ContainsFunc(named, func(v assertion.DecidedValue) bool { return !v.Denied }) {
+		return "", nil
+	}
+	p, err := node.Predicate(ctx, s.Predicate, client.Consistency{})
+	if err != nil || assertion.ManyValued(s.Predicate, p.Description) {
+		return "", err
+	}
+	in := lens.Input{Rules: lens.Rules{Description: p.Description}}
+	for _, shown := range now.Shown {
+		if !shown.Denied && !slices.ContainsFunc(named, func(v assertion.DecidedValue) bool {
+			return in.SameValues([]lens.Value{{Object: v.Value}}, []lens.Value{{Object: shown.Value}})
+		}) {
+			return fmt.Sprintf("a decision is the whole answer, so this one also leaves out %.80q; to keep a value, accept it in the decision, "+
+				"or describe the predicate as having many values", shown.Text), nil
+		}
+	}
+	return "", nil
 }
 
 // typeOf returns the description of a predicate. If that names no type, it gets the one of its claims,

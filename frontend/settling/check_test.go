@@ -63,3 +63,27 @@ func TestANumberOrBooleanDoesNotFitAmongWords(t *testing.T) {
 		}
 	}
 }
+
+func TestADenialAloneCautionsThatItDropsTheRestOfAList(t *testing.T) {
+	value := func(text string, denied bool) assertion.DecidedValue {
+		return assertion.DecidedValue{Value: assertion.Text(text), Denied: denied}
+	}
+	now := &v1.AnswerResponse{Answer: v1.Answer{Shown: []v1.AnswerValue{{Value: assertion.Text("soy"), Text: "soy"}, {Value: assertion.Text("milk"), Text: "milk"}}}}
+	for _, c := range []struct {
+		values  string
+		decided []assertion.DecidedValue
+		want    string
+	}{
+		{assertion.ValuesOne, []assertion.DecidedValue{value("SOY", true)}, `leaves out "milk"`},
+		{assertion.ValuesOne, []assertion.DecidedValue{value("soy", true), value("milk", true)}, ""},
+		{assertion.ValuesOne, []assertion.DecidedValue{value("soy", true), value("egg", false)}, ""},
+		{assertion.ValuesMany, []assertion.DecidedValue{value("soy", true)}, ""},
+	} {
+		s := &assertion.Settlement{Subject: "cake", Predicate: "allergens"}
+		s.SetValues(c.decided)
+		got, err := settling.Caution(t.Context(), node{v1.Predicate{Description: &assertion.Predicate{Values: c.values}}}, s, now)
+		if err != nil || !strings.Contains(got, c.want) || (got == "") != (c.want == "") {
+			t.Errorf("%+v: %q, %v", c, got, err)
+		}
+	}
+}

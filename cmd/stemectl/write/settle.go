@@ -67,8 +67,15 @@ func checkDecision(ctx context.Context, cmd *cobra.Command, c *client.Client, s 
 	if objection != "" {
 		return fmt.Errorf("nothing was stored: %s; add --force to settle it anyway", objection)
 	}
-	if err == nil && now.Verdict == v1.VerdictNone {
+	if err != nil {
+		return err
+	}
+	if now.Verdict == v1.VerdictNone {
 		fmt.Fprintf(cmd.ErrOrStderr(), "warning: no claim answers this question%s\n", settling.DidYouMean(now))
+	}
+	caution, err := settling.Caution(ctx, c, s, now)
+	if caution != "" {
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning:", caution)
 	}
 	return err
 }
