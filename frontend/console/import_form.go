@@ -80,6 +80,18 @@ func (f *importForm) Select(name, label, blank string, options []string) importF
 	return importField{Name: name, Label: label, Value: f.Get(name), Blank: blank, Options: options}
 }
 
+// consentLabels are those of the boxes that accept a suspicious edition.
+var consentLabels = map[importer.Consent]string{
+	importer.AllowRemovals: "Allow removals: the file is complete",
+	importer.AllowEarlier:  "Allow an earlier date: this file replaces the current edition",
+	importer.AllowCutOff:   "Allow a short last line: the file is complete",
+}
+
+// Consent is the box that gives a consent.
+func (f *importForm) Consent(c importer.Consent) importField {
+	return f.Input(strings.ReplaceAll(string(c), "-", "_"), consentLabels[c], "")
+}
+
 // ID lets the script give the focus back after it has replaced the form.
 func (f importField) ID() string { return fmt.Sprintf("field-%x", f.Name) }
 
@@ -184,7 +196,6 @@ func (f *importForm) adopt(ctx context.Context, t *table.Table, stored func(stri
 	for _, column := range f.Columns {
 		f.restoreQuotes(column)
 	}
-	f.Set("source_class", cmp.Or(f.Get("source_class"), "Anecdotal"))
 	return nil
 }
 
@@ -223,7 +234,7 @@ func (f *importForm) mapping(file table.Options) (importer.Mapping, error) {
 	m := importer.Mapping{
 		SubjectColumn: f.Get("subject_column"), PredicateColumn: f.Get("predicate_column"),
 		SourceColumn: f.Get("source_column"), Source: cmp.Or(table.CleanName(f.Get("source")), "(not named yet)"),
-		SourceClassColumn: f.Get("source_class_column"), SourceClass: f.Get("source_class"),
+		SourceClassColumn: f.Get("source_class_column"), SourceClass: cmp.Or(f.Get("source_class"), "Anecdotal"), DefaultClass: f.Get("source_class") == "",
 		ConfidenceColumn: f.Get("confidence_column"), Confidence: confidence, DefaultConfidence: f.Get("confidence") == "",
 		TimestampColumn: f.Get("timestamp_column"), Timestamp: f.Get("timestamp"),
 		ValidFromColumn: f.Get("valid_from_column"), ValidUntilColumn: f.Get("valid_until_column"),
@@ -265,7 +276,8 @@ func (f *importForm) mapping(file table.Options) (importer.Mapping, error) {
 
 // controlsByFlag are the labels of the controls that stand for the flags of stemectl import.
 var controlsByFlag = map[string]string{
-	"--allow-removals": "Allow removals", "--take-over": "Take over", "--timestamp": "Date of all rows", "--rows": "Path to the rows",
+	"--allow-removals": "Allow removals", "--allow-earlier": "Allow an earlier date", "--allow-cut-off": "Allow a short last line",
+	"--take-over": "Take over", "--timestamp": "Date of all rows", "--rows": "Path to the rows",
 	"--rows-as-list": "Rows as list", "--format": "Format", "--encoding": "Encoding", "--separator": "Separator", "--quotes": "Quotes",
 	"--unescape": "Unescape", "--header-row": "Header row", "--last-row": "Last row", "--column-names": "Column names",
 	"--sheet": "Sheet", "--member": "Member", "--date-format": "Date format", "--timezone": "Time zone", "--decimal-mark": "Decimal mark",

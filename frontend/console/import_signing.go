@@ -52,8 +52,11 @@ func (v *visit) browserKeys(form url.Values) (*importer.Remote, error) {
 func (v *visit) importOptions(form *importForm) importer.Options {
 	o := importer.Options{BatchSize: 500, Workers: 2, Node: v.api, Scope: v.scope(), NoVouch: form.Get("vouch") == ""}
 	if form.Get("edition") != "" {
-		o.Snapshot = &importer.Snapshot{
-			AllowRemovals: form.Get("allow_removals") != "", TakeOver: form.Get("take_over") != "", MaxHeld: maxComparedClaims,
+		o.Snapshot = &importer.Snapshot{TakeOver: form.Get("take_over") != "", MaxHeld: maxComparedClaims}
+		for c := range consentLabels {
+			if form.Consent(c).Value != "" {
+				o.Snapshot.Consents = append(o.Snapshot.Consents, c)
+			}
 		}
 	}
 	return o

@@ -43,8 +43,6 @@ type importView struct {
 	// Edition is what the file would change as an edition. Obstacle says why it cannot be one yet.
 	Edition  *importer.EditionReport
 	Obstacle string
-	// Removals says that the edition removes so much that it needs consent.
-	Removals bool
 	Notes    []string
 }
 
@@ -212,17 +210,8 @@ func (v *visit) compareEdition(view *importView) error {
 		return err
 	}
 	options := v.importOptions(view.Form)
-	allowed := options.Snapshot.AllowRemovals
 	options.Warned = func(note string) { view.Notes = noteOnce(view.Notes, note) }
-	options.Snapshot.AllowRemovals = false
 	view.Edition, err = keys.Compare(v.ctx, view.Plan, options)
-	if view.Removals = errors.Is(err, importer.ErrRemovals); view.Removals {
-		if !allowed {
-			view.Obstacle = obstacle(err)
-		}
-		options.Snapshot.AllowRemovals = true
-		view.Edition, err = keys.Compare(v.ctx, view.Plan, options)
-	}
 	if errors.Is(err, importer.ErrNoEdition) || errors.Is(err, importer.ErrQuota) {
 		view.Obstacle, err = obstacle(err), nil
 	}

@@ -24,13 +24,17 @@ type Unsigned struct {
 	value   table.Value
 }
 
-// Value is the claim's object for a preview. Numbers are written as in JSON, where
-// a million has no exponent.
-func (u Unsigned) Value() string {
-	if number, err := json.Marshal(u.value.Number); err == nil && u.value.Type == table.Number {
-		return string(number)
+// Value is the claim's object for a preview.
+func (u Unsigned) Value() string { return valueText(u.Claim.Object) }
+
+// valueText writes numbers as in JSON, where a million has no exponent.
+func valueText(v assertion.ObjectValue) string {
+	if number, ok := v.Number(); ok {
+		if text, err := json.Marshal(number); err == nil {
+			return string(text)
+		}
 	}
-	return u.Claim.Object.String()
+	return v.String()
 }
 
 // MappedRow is a row with what the mapping makes of it.

@@ -17,8 +17,8 @@ import (
 
 // Snapshot makes an import an edition of each of its sources: the file is all that they now state.
 type Snapshot struct {
-	// AllowRemovals accepts an edition that removes more than half of what a source stated.
-	AllowRemovals bool
+	// Consents are the kinds of suspicious edition that the user accepts.
+	Consents []Consent
 	// TakeOver replaces the claims of the signing key that made the source's earlier imports. It needs
 	// an administrator.
 	TakeOver bool
@@ -33,9 +33,6 @@ type Snapshot struct {
 
 // ErrNoEdition means that an edition was not begun, because it needs the user's consent or another key.
 var ErrNoEdition = errors.New("nothing was stored")
-
-// ErrRemovals comes with ErrNoEdition if the edition lacks AllowRemovals.
-var ErrRemovals = errors.New("which is more than half")
 
 // ChangeKind says how an edition differs from the previous one on a question.
 type ChangeKind string
@@ -82,6 +79,10 @@ type EditionReport struct {
 	// Answers are the answers that changed while the edition was stored. It is nil for a dry run, and
 	// if the sources are new.
 	Answers *ChangedAnswers `json:"answers,omitempty"`
+	// KeptSettings say where a source has kept a class or a confidence that the mapping does not give.
+	KeptSettings []string `json:"kept_settings,omitempty"`
+	// Needs are the consents that the edition depends on, whether they were given or not.
+	Needs []Consent `json:"-"`
 }
 
 // sourceEdition is the part of an edition that belongs to one source.
@@ -126,21 +127,27 @@ type edition struct {
 	incomplete bool
 	// read counts the stored claims that were read.
 	read int
+	// stopped says which consent is missing.
+	stopped error
 }
 
 // Compare is the dry run of an edition: it reports what Run would change, and fails where Run
-// would not begin. o.Snapshot must be set.
+// would not begin. If only a consent is missing, it returns the report too. o.Snapshot must be set.
 func Compare(ctx context.Context, plan *Plan, keys *client.Keyring, o Options) (*EditionReport, error) {
 	r := &run{options: o, keys: newFolder(keys)}
 	return r.compare(ctx, plan)
 }
 
 func (r *run) compare(ctx context.Context, plan *Plan) (*EditionReport, error) {
-	if err := r.prepare(ctx, plan); err != nil {
+	err := r.prepare(ctx, plan)
+	if r.edition == nil {
 		return nil, err
 	}
 	defer func() { plan.edition = nil }() // which holds all claims in memory
-	return new(r.edition.report), r.checkQuota(ctx, plan, r.options.Node, 0)
+	if err == nil {
+		err = r.checkQuota(ctx, plan, r.options.Node, 0)
+	}
+	return new(r.edition.report), err
 }
 
 // prepare opens the record of the import and, for an edition, compares the file with the cluster.
@@ -173,8 +180,8 @@ func (r *run) prepare(ctx context.Context, plan *Plan) (err error) {
 	if err := e.compare(ctx); err != nil {
 		return err
 	}
-	r.edition, plan.edition = e, e
-	return nil
+	r.edition, plan.edition, e.report.KeptSettings = e, e, r.kept
+	return e.stopped
 }
 
 func (e *edition) source(name string) *sourceEdition {
@@ -239,6 +246,10 @@ func (e *edition) compare(ctx context.Context) error {
 		}
 		renews := s.latest == nil || !e.keepsDates() && given > s.latest.Timestamp || !slices.Contains(s.line, s.latest.AgentID)
 		s.due = s.due || len(s.cells) > 0 && renews || e.record.last != nil
+		if s.due {
+			e.checkEnd()
+			e.checkDate(s)
+		}
 		if e.place(s); s.due {
 			e.report.Editions, e.report.Date = e.report.Editions+1, max(e.report.Date, s.date)
 		}
@@ -441,22 +452,8 @@ func (e *edition) compareCells(ctx context.Context, s *sourceEdition) error {
 			emptied++
 		}
 	}
-	if removed := int(s.counts[Removed]); looksIncomplete(before, removed, emptied) && !e.AllowRemovals {
-		return fmt.Errorf("%w: the file lacks %d of the %s that the source %s has stated, %w; check that it is complete, and add --allow-removals if it is",
-			ErrNoEdition, removed, table.Count(before, "value"), table.Quote(s.name), ErrRemovals)
-	}
+	e.checkRemovals(s, before, emptied)
 	return nil
-}
-
-// looksIncomplete reports whether an edition removes more than half of a source's values. emptied
-// are those among them whose rows are still there. A handful of these are ordinary edits to a small
-// file, and no sign that it was cut short, so they do not count while anything is left.
-func looksIncomplete(before, removed, emptied int) bool {
-	const handful = 5
-	if emptied <= handful && removed < before && 2*emptied <= before {
-		removed -= emptied
-	}
-	return 2*removed > before
 }
 
 // note takes the change of one cell into the edition.

@@ -159,11 +159,11 @@ func (c *cellChange) describe(source string, key cellKey) Change {
 	seen := map[assertion.ObjectValue]bool{} // a source may have given the same list twice
 	for _, h := range slices.Backward(c.before) {
 		if !seen[h.value] {
-			before, seen[h.value] = append(before, h.value.String()), true
+			before, seen[h.value] = append(before, valueText(h.value)), true
 		}
 	}
 	for _, s := range c.counting {
-		after = append(after, s.Claim.Object.String())
+		after = append(after, s.Value())
 	}
 	if slices.Equal(before, after) {
 		after = []string{"the same, with another type, class, confidence, date or original"}

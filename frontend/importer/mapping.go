@@ -35,6 +35,8 @@ type Mapping struct {
 	// SourceClassColumn or SourceClass.
 	SourceClassColumn string `yaml:"source_class_column,omitempty"`
 	SourceClass       string `yaml:"source_class,omitempty"`
+	// DefaultClass says that nobody chose SourceClass, so that the next edition of a source keeps its own.
+	DefaultClass bool `yaml:"-" json:"-"`
 	// ConfidenceColumn or Confidence, 0 to 1.
 	ConfidenceColumn string  `yaml:"confidence_column,omitempty"`
 	Confidence       float64 `yaml:"confidence"`

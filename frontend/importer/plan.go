@@ -52,6 +52,8 @@ type Plan struct {
 	name, content string
 	// edition, if set, chooses and dates the claims that Each hands on.
 	edition *edition
+	// keptClasses are the classes that its sources have kept from earlier imports.
+	keptClasses map[assertion.SourceClass]bool
 }
 
 // field is a column that the mapping names. Without a name it is not in use.
@@ -80,7 +82,7 @@ func NewPlan(ctx context.Context, file *table.File, mapper *Mapper) (*Plan, erro
 		subject: locate(m.SubjectColumn), source: locate(m.SourceColumn), class: locate(m.SourceClassColumn),
 		confidence: locate(m.ConfidenceColumn), timestamp: locate(m.TimestampColumn), predicate: locate(""),
 		validFrom: locate(m.ValidFromColumn), validUntil: locate(m.ValidUntilColumn),
-		FirstClaims: []Unsigned{}, FirstRefusals: []Refusal{},
+		FirstClaims: []Unsigned{}, FirstRefusals: []Refusal{}, keptClasses: map[assertion.SourceClass]bool{},
 	}
 	if m.ObjectColumn != "" {
 		p.predicate = locate(m.PredicateColumn)

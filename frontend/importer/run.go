@@ -233,10 +233,9 @@ type run struct {
 	repeats bool
 	// deferred says that steps may be stored after the run has ended.
 	deferred bool
-	// confidences are those of the sources so far. It is nil if the mapping chooses the confidence.
-	confidences map[string]float64
-	// keptConfidence says that the user has been told of one that differs from the mapping's.
-	keptConfidence bool
+	// settings are those of the sources so far, and kept are the notes on those that differ from the mapping.
+	settings map[string]sourceSettings
+	kept     []string
 }
 
 func (r *run) read(ctx context.Context, plan *Plan) error {

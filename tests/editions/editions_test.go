@@ -82,7 +82,7 @@ func (p *publisher) run(file cells, date string, snapshot *importer.Snapshot) (i
 }
 
 func (p *publisher) edition(file cells, date string) importer.Summary {
-	return must(p.run(file, date, &importer.Snapshot{AllowRemovals: true}))
+	return must(p.run(file, date, &importer.Snapshot{Consents: []importer.Consent{importer.AllowRemovals, importer.AllowEarlier}}))
 }
 
 func (p *publisher) undo(s importer.Summary) error {
@@ -361,7 +361,7 @@ func TestImportsAreWholeOrExplainThemselves(t *testing.T) {
 				t.Errorf("the step %s by a stranger: %v", forged.Action, err)
 			}
 		}
-		must(heir.run(file, "2024-01-01", &importer.Snapshot{TakeOver: true})) // the very same claims, which the heir only co-signs
+		must(heir.run(file, "2024-01-01", &importer.Snapshot{TakeOver: true, Consents: []importer.Consent{importer.AllowEarlier}})) // the very same claims, which the heir only co-signs
 		heir.expect("after the takeover", questions, file)
 		heir.edition(cells{questions[0]: "big"}, "2024-03-01")
 		heir.expect("after the heir's next edition", questions, cells{questions[0]: "big"})

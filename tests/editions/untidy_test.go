@@ -22,7 +22,7 @@ func (p *publisher) text(name, text string, m importer.Mapping) *importer.Editio
 	defer in.Close()
 	m.SubjectColumn, m.ValueColumns, m.ObjectType, m.Source, m.SourceClass, m.Confidence = "id", []string{"n"}, "number", p.source, "Expert", 1
 	return must(importer.Run(p.Context(), must(in.Plan(p.Context(), m, p.keyring)), must(client.OpenKeyring(p.keyring)), p.node,
-		importer.Options{BatchSize: 500, Workers: 1, Node: p.node, Speller: p.node, Adopt: true, Snapshot: &importer.Snapshot{AllowRemovals: true}})).Edition
+		importer.Options{BatchSize: 500, Workers: 1, Node: p.node, Speller: p.node, Adopt: true, Snapshot: &importer.Snapshot{Consents: []importer.Consent{importer.AllowRemovals}}})).Edition
 }
 
 func TestUntidyEditions(t *testing.T) {

@@ -50,8 +50,8 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) error {
 	if f.snapshot && f.state != "" {
 		return shell.Usage(errors.New("--snapshot does not take --resume: running an interrupted edition again completes it"))
 	}
-	if !f.snapshot && (f.edition.AllowRemovals || f.edition.TakeOver) {
-		return shell.Usage(errors.New("--allow-removals and --take-over need --snapshot"))
+	if f.readConsents(); !f.snapshot && (len(f.edition.Consents) > 0 || f.edition.TakeOver) {
+		return shell.Usage(errors.New("--allow-removals, --allow-earlier, --allow-cut-off and --take-over need --snapshot"))
 	}
 	mapping, err := f.resolveMapping(cmd.Context(), cmd.Flags())
 	if err != nil {

@@ -30,6 +30,7 @@ type importFlags struct {
 	noVouch, ignoreQuota bool
 	snapshot             bool
 	edition              importer.Snapshot
+	consents             map[importer.Consent]*bool
 	// budget is set if several files are imported one after another.
 	budget *importer.Budget
 	// Each of these is VALUE or COLUMN=VALUE.
@@ -57,7 +58,7 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&m.SourceColumn, "source-column", "", "column of the source's name")
 	flags.StringVar(&m.Source, "source", "", "source of every row")
 	flags.StringVar(&m.SourceClassColumn, "class-column", "", "column of the source class")
-	flags.StringVar(&m.SourceClass, "class", "Anecdotal", "source class of every row")
+	flags.StringVar(&m.SourceClass, "class", "Anecdotal", "source class of every row; without it, the next edition of a source keeps its own")
 	flags.StringVar(&m.ConfidenceColumn, "confidence-column", "", "column of the confidence")
 	flags.Float64Var(&m.Confidence, "confidence", 1, "confidence of every row; without it, a source that was imported before keeps its own")
 	flags.StringVar(&m.TimestampColumn, "timestamp-column", "", "column of the date or time")
@@ -99,14 +100,27 @@ func (f *importFlags) declareGuards(flags *pflag.FlagSet) {
 
 // declareEdition declares the flags that give consent to an unusual edition.
 func (f *importFlags) declareEdition(flags *pflag.FlagSet) {
-	flags.BoolVar(&f.edition.AllowRemovals, "allow-removals", false, "accept an edition that removes more than half of a source")
+	f.consents = map[importer.Consent]*bool{}
+	allow := func(c importer.Consent, usage string) { f.consents[c] = flags.Bool(string(c), false, usage) }
+	allow(importer.AllowRemovals, "accept an edition that removes more than half of a source")
+	allow(importer.AllowEarlier, "accept an edition whose timestamp is before that of the current one")
+	allow(importer.AllowCutOff, "accept a file whose last line lacks both its line end and some cells")
 	flags.BoolVar(&f.edition.TakeOver, "take-over", false, "as an administrator, replace the claims of the signing key that imported a source before")
+}
+
+// readConsents adds the consents that the flags give to the edition.
+func (f *importFlags) readConsents() {
+	for c, given := range f.consents {
+		if *given {
+			f.edition.Consents = append(f.edition.Consents, c)
+		}
+	}
 }
 
 // resolveMapping puts the mapping file and the flags together.
 func (f *importFlags) resolveMapping(ctx context.Context, given *pflag.FlagSet) (importer.Mapping, error) {
 	m := f.mapping
-	m.ObjectType, m.DefaultConfidence = "text", !given.Changed("confidence")
+	m.ObjectType, m.DefaultConfidence, m.DefaultClass = "text", !given.Changed("confidence"), !given.Changed("class")
 	if f.mappingFile != "" {
 		file, err := importer.LoadMapping(ctx, f.mappingFile)
 		if err != nil {
@@ -179,7 +193,7 @@ func overlay(given *pflag.FlagSet, file, flags importer.Mapping) importer.Mappin
 		}
 	}
 	if file.SourceClass == "" {
-		file.SourceClass = flags.SourceClass
+		file.SourceClass, file.DefaultClass = flags.SourceClass, true
 	}
 	return file
 }

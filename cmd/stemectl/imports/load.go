@@ -55,6 +55,7 @@ are columns.`,
 				}
 				o.Files[name] = path
 			}
+			f.readConsents()
 			return f.load(a, cmd, args[0], o)
 		},
 	}
@@ -176,6 +177,11 @@ func printSourceChanges(w io.Writer, sources []job.SourceReport) {
 	for _, s := range sources {
 		if s.Edition.Editions == 0 && len(s.FirstRefusals) > 0 {
 			shell.Row(w, fmt.Sprintf("the first refusal in %s: %s", s.File, s.FirstRefusals[0]))
+		}
+		if s.Edition.Editions == 0 { // otherwise its import has said so
+			for _, note := range s.Edition.KeptSettings {
+				shell.Row(w, "note: "+note)
+			}
 		}
 		printEditionChanges(w, s.Edition)
 	}

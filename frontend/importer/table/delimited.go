@@ -121,6 +121,7 @@ func (r *delimitedReader) next(first line) (Row, error) {
 	if lines > 1 {
 		r.notes.add(row.Line, "a cell spans several lines; see --quotes")
 	}
+	row.unended = r.lines.ahead[lines-1].end == ""
 	r.lines.skip(lines)
 	return row, nil
 }
@@ -165,6 +166,7 @@ func (r *delimitedReader) split(at position, multiline bool) (Row, int) {
 		if opens && r.separator != "\t" && strings.Count(text, `"`)%2 == 1 {
 			row.Problem = fmt.Sprintf("the quote mark that opens cell %d is not closed: "+
 				"close it, or read it as text with --quotes none", len(row.Cells))
+			row.openQuote = true
 			if at.line == 0 {
 				row.Raw = whole
 			}

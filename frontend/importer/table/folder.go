@@ -121,6 +121,9 @@ func (t *Table) openFolder(ctx context.Context, wanted []string) error {
 		return eachPart(ctx, func(name string, part *Table) error {
 			columns := part.namesInFolder(wanted)
 			err := part.Each(ctx, func(row Row) error { return visit(t.folderRow(name, row, columns, index)) })
+			if part.cutOff != "" {
+				t.cutOff = part.cutOff + " of " + Name(name)
+			}
 			for _, note := range part.notes {
 				if note.text = "in " + Name(name) + ": " + note.text; len(t.notes) < maxFolderNotes {
 					t.notes = append(t.notes, note)

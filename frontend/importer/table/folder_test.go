@@ -27,3 +27,22 @@ func TestFoldersLeaveOutLinksAndRefuseLastRow(t *testing.T) {
 		t.Errorf("--last-row: got %v", err)
 	}
 }
+
+func TestAFolderNamesItsFileThatIsCutOff(t *testing.T) {
+	dir := t.TempDir()
+	err := errors.Join(os.WriteFile(filepath.Join(dir, "1.csv"), []byte("a,b\n1,2\n3"), 0o600), os.WriteFile(filepath.Join(dir, "2.csv"), []byte("a,b\n5,6"), 0o600))
+	if err != nil {
+		t.Fatal(err)
+	}
+	folder, _, err := OpenFolder(dir, "", Resources{MaxBytes: testMaxBytes})
+	if err != nil {
+		t.Fatal(err)
+	}
+	table, err := Open(t.Context(), folder, Options{}, []string{"a"})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := table.Each(t.Context(), func(Row) error { return nil }); err != nil || table.CutOff() != "line 3 of 1.csv" {
+		t.Errorf("it is cut off at %q (%v)", table.CutOff(), err)
+	}
+}

@@ -54,6 +54,8 @@ type Row struct {
 	Problem string
 	// Raw is the text of a JSON record, or of a line that could not be split.
 	Raw string
+	// unended says that a row of delimited text lacks its line end, and openQuote that it lacks a closing quote mark.
+	unended, openQuote bool
 }
 
 // Cell returns the cell in a column, which is Absent if the row is too short.
@@ -91,6 +93,7 @@ type Table struct {
 	wanted     []int
 	layout     []string
 	notes      notes
+	cutOff     string
 }
 
 // Open works out the layout of a file. wanted names the columns that the caller
@@ -150,10 +153,14 @@ func (t *Table) Note(line int, text string) { t.notes.add(line, text) }
 // Notes describes the irregularities that the last call of Each met.
 func (t *Table) Notes() []string { return t.notes.lines() }
 
+// CutOff names the last line if it lacks its line end and also cells or a closing quote mark, as after an interrupted
+// download. It is empty otherwise, and describes the last call of Each.
+func (t *Table) CutOff() string { return t.cutOff }
+
 // Each calls visit for every row below the header, except for empty rows and
 // repeated headers. It stops at the first error of the file or of visit.
 func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
-	t.notes = nil
+	t.notes, t.cutOff = nil, ""
 	header := newHeaderSet(t.Columns)
 	var last Row
 	rows := 0
@@ -193,6 +200,9 @@ func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 
 // check marks surplus cells and undecodable text.
 func (t *Table) check(row *Row) error {
+	if row.unended && (row.openQuote || len(row.Cells) < len(t.Columns)) {
+		t.cutOff = fmt.Sprint("line ", row.Line)
+	}
 	if t.separator != "" && row.Problem == "" {
 		t.checkWidth(row)
 		if strings.HasPrefix(row.Cell(0).Text, "# ") {

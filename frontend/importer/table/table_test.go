@@ -113,6 +113,31 @@ func TestDoubtfulRowsAreNoted(t *testing.T) {
 	}
 }
 
+func TestALastLineWithoutItsEndAndSomeCellsIsCutOff(t *testing.T) {
+	for content, want := range map[string]string{
+		"a,b,c\n1,2,3\n4,5":             "line 3",
+		"a\tb\tc\r\n1\t2\t3\r\n4":       "line 3",
+		"a,b,c\n1,2,3\n4,\"five, a":     "line 3",
+		"a,b,c\n1,2,3\n4,\"fi\nve\"":    "line 3",
+		"a,b,c\n1,2,3\n4,5,6":           "",
+		"a,b,c\n1,2,3\n4,5,":            "",
+		"a,b,c\n1,2,3\n4,5\n":           "",
+		"a,b,c\n1,2\n4,5,6":             "",
+		"a,b,c\n1,2,3\n  ":              "",
+		`[{"a":1,"b":2,"c":3},{"a":4}]`: "",
+	} {
+		table, err := open(t, content, Options{}, "a")
+		if err == nil {
+			err = table.Each(t.Context(), func(Row) error { return nil })
+		}
+		if err != nil {
+			t.Errorf("%q: %v", content, err)
+		} else if got := table.CutOff(); got != want {
+			t.Errorf("%q is cut off at %q, want %q", content, got, want)
+		}
+	}
+}
+
 func TestJSON(t *testing.T) {
 	for content, want := range map[string]string{
 		`[{"a":1.10,"b":"}\""},7,{"a":null,"b":true}]`:    `1:1.10|}" 1:! 1:|true`,

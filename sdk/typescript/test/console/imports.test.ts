@@ -116,6 +116,31 @@ test("an edition is previewed, guarded, completed after an interruption, and und
   assert.equal(await depths(), "11 12 13 ");
 });
 
+test("an edition keeps the class of its source, and asks about a file that is cut off", async (t) => {
+  const visitor = await site.visitor(t, { access: { role: "write" } });
+  const { page } = visitor;
+  await visitor.makeKey();
+  await choose(visitor, "first.csv", "pier,source,depth\nP1,office,1\nP2,office,2\nP3,office,3\n");
+  await visitor.sees("[data-import-start]", "3 claims");
+  await page.evaluate(() => {
+    for (const details of document.querySelectorAll("details")) details.open = true;
+  });
+  await page.selectOption("[name=source_class]", "Regulatory");
+  await visitor.sees(".understood", "Regulatory");
+  await sign(visitor, "3 created");
+
+  await choose(visitor, "second.csv", "pier,source,depth\nP1,office,1\nP2,office,22\nP3,office");
+  await page.getByLabel("Replace the previous edition").check();
+  await visitor.sees("#edition [role=alert]", /cut off, because line 4.*Allow a short last line/);
+  assert.equal(await visitor.count("[data-import-start]"), 0);
+  await page.getByLabel("Allow a short last line").check();
+  await visitor.sees("[data-import-start]", "edition");
+  await visitor.sees("#edition", /0 added\s*1 changed\s*1 withdrawn\s*1 unchanged/);
+  await visitor.sees("main", "keeps its class, which is Regulatory");
+  await sign(visitor, "1 withdrawn");
+  assert.deepEqual(await site.values("P2"), [22]);
+});
+
 test("nested rows and computed columns, but no file of the node", async (t) => {
   const visitor = await site.visitor(t);
   await visitor.makeKey();
