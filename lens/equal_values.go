@@ -1,12 +1,10 @@
 package lens
 
 import (
-	"cmp"
-	"math"
 	"slices"
-	"sort"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/internal/scale"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
@@ -119,7 +117,7 @@ func (j *joining) joinConversions(reader *measure.Reader) {
 
 // joinNear joins numbers that are near to a stronger one.
 func (j *joining) joinNear(t Tolerance, readings map[assertion.ObjectValue]measure.Reading) {
-	var scale []point
+	var points []scale.Point
 	for i := range j.candidates {
 		object := j.candidates[i].Object
 		number, ok := object.Number()
@@ -127,76 +125,31 @@ func (j *joining) joinNear(t Tolerance, readings map[assertion.ObjectValue]measu
 			number, ok = r.Low, r.Low == r.High && r.Unit == ""
 		}
 		if ok {
-			scale = append(scale, point{number, i})
+			points = append(points, scale.Point{At: number, Rank: i})
 		}
 	}
-	t.join(scale, func(from, to int) { j.stands[j.candidates[from].Object] = j.candidates[to].Object })
+	scale.JoinNear(points, t.near, j.joinRanks)
 	j.elect(false)
 	j.merge()
 }
 
 // joinRanges lets a range count for the strongest value inside it.
 func (j *joining) joinRanges(readings map[assertion.ObjectValue]measure.Reading) {
-	type span struct {
-		low, high float64
-		rank      int
-	}
-	var spans []span
-	ranges := 0
+	var spans []scale.Span
 	for i := range j.candidates {
 		if r := readings[j.candidates[i].Object]; r.Type == assertion.TypeNumber || r.Type == assertion.TypeDate {
-			spans = append(spans, span{r.Low, r.High, i})
-			if r.Low != r.High {
-				ranges++
-			}
+			spans = append(spans, scale.Span{Low: r.Low, High: r.High, Rank: i})
 		}
 	}
-	if ranges == 0 {
-		return
-	}
-	// Inside are the spans that begin no earlier and end no later: met before, with a
-	// place in highs that is not above.
-	slices.SortFunc(spans, func(a, b span) int { return cmp.Or(cmp.Compare(b.low, a.low), cmp.Compare(a.high, b.high)) })
-	highs := make([]float64, len(spans))
-	for i := range spans {
-		highs[i] = spans[i].high
-	}
-	slices.Sort(highs)
-	best := newLeast(len(highs))
-	for _, s := range spans {
-		place := sort.Search(len(highs), func(i int) bool { return highs[i] > s.high })
-		if inside := best.below(place); inside < len(j.candidates) && s.low != s.high {
-			j.stands[j.candidates[s.rank].Object] = j.candidates[inside].Object
-		}
-		best.note(place-1, s.rank)
-	}
-	j.merge()
-}
-
-// least finds the least of the numbers that were noted at places below one: a Fenwick
-// tree.
-type least []int
-
-func newLeast(n int) least {
-	l := make(least, n+1)
-	for i := range l {
-		l[i] = math.MaxInt
-	}
-	return l
-}
-
-func (l least) note(place, n int) {
-	for i := place + 1; i < len(l); i += i & -i {
-		l[i] = min(l[i], n)
+	if slices.ContainsFunc(spans, func(s scale.Span) bool { return s.Low != s.High }) {
+		scale.JoinInside(spans, j.joinRanks)
+		j.merge()
 	}
 }
 
-func (l least) below(place int) int {
-	found := math.MaxInt
-	for i := place; i > 0; i -= i & -i {
-		found = min(found, l[i])
-	}
-	return found
+// joinRanks lets one candidate count for another.
+func (j *joining) joinRanks(from, to int) {
+	j.stands[j.candidates[from].Object] = j.candidates[to].Object
 }
 
 // root is the value that one counts for in the end.

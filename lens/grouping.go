@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/internal/scale"
 )
 
 // Tolerance is how far two numbers may lie apart and still count as one value.
@@ -100,75 +101,13 @@ func (g Grouping) join(claims []*assertion.Claim, tally *assertion.Tally) ([]*as
 // left does the same, and so on. A group is never wider than the tolerance to
 // either side, so that a chain of near values does not swallow all of them.
 func (g Grouping) joinNumbers(ranked []Candidate, stands map[assertion.ObjectValue]assertion.ObjectValue) {
-	scale := make([]point, 0, len(ranked))
+	points := make([]scale.Point, 0, len(ranked))
 	for i := range ranked {
 		if number, ok := ranked[i].Object.Number(); ok {
-			scale = append(scale, point{number, i})
+			points = append(points, scale.Point{At: number, Rank: i})
 		}
 	}
-	g.Tolerance.join(scale, func(from, to int) { stands[ranked[from].Object] = ranked[to].Object })
-}
-
-// point is a value's place on a scale; rank is its place by strength, from 0.
-type point struct {
-	at   float64
-	rank int
-}
-
-// join calls each with the ranks of every point that counts for a stronger one, and of
-// that one.
-func (t Tolerance) join(scale []point, each func(from, to int)) {
-	slices.SortFunc(scale, func(a, b point) int { return cmp.Or(cmp.Compare(a.at, b.at), cmp.Compare(a.rank, b.rank)) })
-	byRank := make([]int, len(scale))
-	for i := range byRank {
-		byRank[i] = i
-	}
-	slices.SortFunc(byRank, func(a, b int) int { return cmp.Compare(scale[a].rank, scale[b].rank) })
-	// Where to look next from a point that is taken, so that none is passed twice.
-	right, left := newSkips(len(scale)+1), newSkips(len(scale)+1)
-	for _, centre := range byRank {
-		if right.taken(centre) {
-			continue
-		}
-		take := func(i int) {
-			right.skip(i, i+1)
-			left.skip(i+1, i) // left is shifted by one: 0 is before the first point
-		}
-		take(centre)
-		for i := right.next(centre); i < len(scale) && t.near(scale[centre].at, scale[i].at); i = right.next(i) {
-			take(i)
-			each(scale[i].rank, scale[centre].rank)
-		}
-		for i := left.next(centre + 1); i > 0 && t.near(scale[centre].at, scale[i-1].at); i = left.next(i) {
-			take(i - 1)
-			each(scale[i-1].rank, scale[centre].rank)
-		}
-	}
-}
-
-// skips finds the next place that is free.
-type skips []int
-
-func newSkips(n int) skips {
-	s := make(skips, n)
-	for i := range s {
-		s[i] = i
-	}
-	return s
-}
-
-func (s skips) taken(i int) bool { return s[i] != i }
-func (s skips) skip(i, to int)   { s[i] = to }
-
-func (s skips) next(i int) int {
-	end := i
-	for s[end] != end {
-		end = s[end]
-	}
-	for s[i] != i { // shorter from now on
-		i, s[i] = s[i], end
-	}
-	return end
+	scale.JoinNear(points, g.Tolerance.near, func(from, to int) { stands[ranked[from].Object] = ranked[to].Object })
 }
 
 // joinPaths lets each value that is a concept path count for the strongest of
