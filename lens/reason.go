@@ -159,7 +159,7 @@ func (j *judge) groundOfLoss(c *Candidate) string {
 }
 
 // strongerUnknown names the sources that do not know, if they have more support than a shown value,
-// a stronger class, or more confidence in the same class.
+// a stronger class, or more confidence in the same class. Being newer is not enough.
 func (j *judge) strongerUnknown(shown []Value) string {
 	at := slices.IndexFunc(j.ranked, func(c Candidate) bool { return IsUnknown(c.Object) })
 	if at < 0 {
@@ -181,7 +181,9 @@ func (j *judge) strongerUnknown(shown []Value) string {
 			continue
 		}
 		u, s := unknown.Tiers[0], c.Tiers[0]
-		if u.Class < s.Class || above(unknown.Support, c.Support) || u.Class == s.Class && above(u.Confidence/float64(u.Voices), s.Confidence/float64(s.Voices)) {
+		more := above(unknown.Support, c.Support) && above(unknown.Stated, c.Stated)
+		surer := above(u.Confidence/float64(u.Voices), s.Confidence/float64(s.Voices)) && above(unknown.Stated/float64(unknown.Voices), c.Stated/float64(c.Voices))
+		if u.Class < s.Class || more || u.Class == s.Class && surer {
 			return `Stronger evidence, from ` + j.classes(unknown.Tiers) + `, says "unknown".`
 		}
 	}
@@ -210,6 +212,9 @@ func (j *judge) evidence(v Value, b balance) string {
 	text := plural(v.Voices, j.voice()) + " " + verb + " " + j.quote(v.Object)
 	if len(j.in.Tally.Others[v.Object]) > 0 {
 		text += " or an equal value"
+	}
+	if b.contra.voices == 0 && j.outvoted.Candidate != nil {
+		return text + "."
 	}
 	if b.contra.voices == 0 {
 		return text + ", and nothing contradicts that."

@@ -38,7 +38,7 @@ func TestTheReasonNamesWhatDecided(t *testing.T) {
 		{"recency", "", "a 1d: x|b: not x", `"x" is ruled out because the claim against it is newer.`},
 		{"skeptic", "", "a: x + y|b: x + y|c: x", `"y" prevails by 2 sources against 1.`},
 		{"skeptic", "", "a Regulatory: milk + nuts|b: milk|c: milk|d: milk",
-			`4 sources give "milk", and nothing contradicts that. "nuts" is outvoted by 3 sources against 1, but 43 % of the weight speaks for it.`},
+			`4 sources give "milk". "nuts" is outvoted by 3 sources against 1, but 43 % of the weight speaks for it.`},
 		{"skeptic", many, "a Regulatory sure=1: x|b sure=0.15: none|c sure=0.05: y", `"y" is outvoted because the claims for "none" have more confidence, but 25 %`},
 	} {
 		for way, in := range inBothWays(story(t, c.claims), described(t, c.description)) {
@@ -62,7 +62,8 @@ func TestTheReasonSaysThatAStrongerSourceDoesNotKnow(t *testing.T) {
 		"a sure=1: unknown|b: x|c: x":                                                     "1 Expert source",
 		"a: unknown|b: x":                                                                 "",
 		"a: unknown|b Regulatory: x|c Anecdotal: x":                                       "",
-		"a: unknown": "",
+		"a Anecdotal: unknown|b Anecdotal 2d: x":                                          "",
+		"a: unknown":                                                                      "",
 	} {
 		reason := judged(t, "skeptic", story(t, claims), lens.Rules{}).Judgement.Reason
 		if strings.Contains(reason, "Stronger evidence") != (want != "") || want != "" && !strings.Contains(reason, "from "+want+`, says "unknown".`) {
