@@ -29,9 +29,11 @@ func (in *Input) latestReadings(timely, current []statement) []statement {
 		at            uint64
 		list          string
 		since, before map[measure.Reading]uint64
+		surest        *statement
 	}
 	meaning, latest := in.meanings(), map[assertion.Hash]*reading{}
-	for _, s := range slices.Backward(timely) {
+	for i := range slices.Backward(timely) {
+		s := &timely[i]
 		if s.denies {
 			continue
 		}
@@ -39,8 +41,11 @@ func (in *Input) latestReadings(timely, current []statement) []statement {
 		if last == nil {
 			last = &reading{since: map[measure.Reading]uint64{}}
 			latest[s.claim.SourceHash] = last
-		} else if s.claim.Timestamp > last.at && (s.list == "" || s.list != last.list) {
-			last.since, last.before = map[measure.Reading]uint64{}, last.since
+		} else if s.claim.Timestamp > last.at && (s.list == "" || s.list != last.list) && !in.secondGuesses(s, last.surest) {
+			last.since, last.before, last.surest = map[measure.Reading]uint64{}, last.since, nil
+		}
+		if last.surest == nil || s.claim.Confidence >= last.surest.claim.Confidence {
+			last.surest = s
 		}
 		last.at, last.list = s.claim.Timestamp, s.list
 		if value := meaning(s.value); last.since[value] == 0 {
@@ -65,6 +70,11 @@ func (in *Input) latestReadings(timely, current []statement) []statement {
 	return kept
 }
 
+// secondGuesses reports whether a statement is too unsure to replace what another agent has read in the same source.
+func (in *Input) secondGuesses(s, earlier *statement) bool {
+	return in.Version >= RulesV4 && s.agent != earlier.agent && isGuess(s.claim.Confidence, earlier.claim.Confidence)
+}
+
 // turns follows how each source has gone from giving a value to denying it and back. The result dates a
 // statement by the last such turn, and reports whether it still stands. It is nil if nothing is denied.
 func (in *Input) turns(timely []statement, meaning func(assertion.ObjectValue) measure.Reading) func(*statement) bool {
@@ -78,7 +88,7 @@ func (in *Input) turns(timely []statement, meaning func(assertion.ObjectValue) m
 	turns := map[topic]*statement{}
 	for i := range slices.Backward(timely) {
 		s := &timely[i]
-		if about := (topic{s.claim.SourceHash, meaning(s.value)}); turns[about] == nil || turns[about].denies != s.denies {
+		if about := (topic{s.claim.SourceHash, meaning(s.value)}); turns[about] == nil || turns[about].denies != s.denies && !in.secondGuesses(s, turns[about]) {
 			turns[about] = s
 		}
 	}

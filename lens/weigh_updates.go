@@ -56,10 +56,13 @@ func (in *Input) reportOf(s *statement) report {
 	return in.reportOn(&e, s.since)
 }
 
+// isGuess reports whether a confidence is less than half of an earlier one.
+func isGuess(sure, earlier float64) bool { return 2*sure < earlier }
+
 // outdates reports whether r may overtake a report that is old enough. A guess does not, an undated
 // edition states its rows for as long as it is current, and its date decides nothing about another edition.
 func (r *report) outdates(earlier *report) bool {
-	return 2*r.sure >= earlier.sure && earlier.dating != undated && (r.dating != undated || earlier.dating == separate)
+	return !isGuess(r.sure, earlier.sure) && earlier.dating != undated && (r.dating != undated || earlier.dating == separate)
 }
 
 // update is a value or a denial that can overtake older statements.
