@@ -106,6 +106,9 @@ func score(r query.Reader, limit int, out *v1.DecisionReport) (*scoreboard, erro
 	if out.Decisions = b.decisions; b.labelled > 0 {
 		note(out, "The lenses truth and trust learn from gold labels, so they are not judged on the settled questions that have one (%d).", b.labelled)
 	}
+	if b.undated > 0 {
+		note(out, "The lens recency is not judged on the settled questions where a claim has only the date of its file (%d).", b.undated)
+	}
 	if b.large > 0 {
 		note(out, "The settled questions with over %d claims were left out (%d).", query.ShortScan, b.large)
 	}
@@ -122,7 +125,7 @@ func (b *scoreboard) prepareLenses(out *v1.DecisionReport) error {
 	for _, l := range lens.All() {
 		_, unfit := lens.Described(&assertion.Predicate{Lens: l.Name()})
 		if filters := l.Needs()&lens.NeedsEpochs != 0; unfit == nil && !filters && (l.Needs()&lens.NeedsTruth == 0 || state.Model != nil) {
-			b.lenses = append(b.lenses, l.Name())
+			b.lenses = append(b.lenses, l)
 		}
 	}
 	labels, err := b.r.View.Labels()

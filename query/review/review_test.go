@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/table"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
 
@@ -216,7 +217,7 @@ func TestAnOfferLeavesTheOtherRuleAlone(t *testing.T) {
 	d := newDesk(t)
 	d.Gates()
 	d.Write(&assertion.Predicate{Name: "gate", Values: assertion.ValuesOne, Prefer: []string{"absent"}, Lens: "consensus"})
-	for i := range 6 {
+	for i := range 9 { // each good source is silent on a third of them
 		d.settle(fmt.Sprint("flight:0", i), "gate", "right")
 	}
 	d.LearnTruth()
@@ -229,6 +230,43 @@ func TestAnOfferLeavesTheOtherRuleAlone(t *testing.T) {
 		if with := o.Descriptions[0]; (with.Lens != "") != (o.Lens != "") || (with.Prefer != nil) != (o.Source != nil) {
 			t.Errorf("%s would write %s", o.Rule(), querytest.AsJSON(with))
 		}
+	}
+}
+
+func TestTheTimesOfFilesEarnNoOffer(t *testing.T) {
+	for _, tc := range []struct {
+		name       string
+		ageOfRight uint64
+		rowDates   bool
+		want       string
+	}{
+		{"the right file is newer", 100, false, ""},
+		{"the right file is older", 300, false, ""},
+		{"the right rows are newer", 100, true, "7:0 of 7"},
+	} {
+		t.Run(tc.name, func(t *testing.T) {
+			d := newDesk(t)
+			for source, age := range map[string]uint64{"right": tc.ageOfRight, "wrong": 200} {
+				edition := &assertion.ImportStep{Source: assertion.SourceNamed(source), Action: assertion.ImportEdition,
+					Timestamp: querytest.Now - age, KeepsDates: tc.rowDates, Last: true}
+				edition.Sign(claimtest.Key(source))
+				for i := range 7 {
+					a := querytest.ClaimOf(fmt.Sprintf("%s: s%d p %[1]s", source, i))
+					a.Timestamp, a.Signatures = edition.Timestamp, nil
+					a.Sign(claimtest.Key(source), querytest.Now)
+					d.Write(a)
+				}
+				d.Write(edition, &assertion.Source{Hash: edition.Source, Title: source})
+			}
+			for i := range 7 {
+				d.settle(fmt.Sprint("s", i), "p", "right")
+			}
+			report := d.report()
+			if scoreOf(report, "the lens recency") != tc.want || (offered(report, "the lens recency") != nil) != tc.rowDates ||
+				noted(report, "date of its file (7)") == tc.rowDates || offered(report, "prefer right for p") == nil {
+				t.Errorf("got %s", querytest.AsJSON(report))
+			}
+		})
 	}
 }
 

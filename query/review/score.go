@@ -99,7 +99,7 @@ func gradeOf(a, decided *answer) grade {
 // scoreboard adds up how the rules do on one decision after another.
 type scoreboard struct {
 	r      query.Reader
-	lenses []string
+	lenses []lens.Lens
 	labels map[assertion.Question]bool
 	scores map[rule]*v1.RuleScore
 	names  map[assertion.Hash]string
@@ -108,7 +108,8 @@ type scoreboard struct {
 	// predicates are those of the decisions.
 	predicates map[string]bool
 	// decisions were scored. Some learning lens had to leave out the labelled ones, and all rules the large ones.
-	decisions, labelled, large int
+	// The lenses that go by date had to leave out the undated ones.
+	decisions, labelled, large, undated int
 	// weighed is how many claims the trials have taken.
 	weighed int
 }
@@ -165,6 +166,17 @@ func (b *scoreboard) add(names []assertion.Question) error {
 	return nil
 }
 
+// datedByEdition reports whether a claim has only the date of its edition. That is usually the time of a
+// file, so it would be an accident if the newest claim agreed with a decision.
+func datedByEdition(in *lens.Input) bool {
+	for c := range in.Current() {
+		if edition := in.Rules.Editions[c.SourceHash]; assertion.Covers(edition, c) && !edition.Entry.KeepsDates {
+			return true
+		}
+	}
+	return false
+}
+
 // rulesFor returns the lenses, and the sources that have a say on a question. Each has a score afterwards.
 // Only those in differ can give another answer, which a source cannot if all that it gives is the present one.
 func (b *scoreboard) rulesFor(present *answer) (rules []rule, differ map[rule]bool, _ error) {
@@ -176,8 +188,14 @@ func (b *scoreboard) rulesFor(present *answer) (rules []rule, differ map[rule]bo
 		}
 		differ[x] = differ[x] || differs
 	}
-	for _, name := range b.lenses {
-		enter(v1.RuleScore{Lens: name}, len(values) > 1)
+	undated := datedByEdition(&present.Input)
+	if undated {
+		b.undated++
+	}
+	for _, l := range b.lenses {
+		if !undated || l.Needs()&lens.NeedsNewest == 0 {
+			enter(v1.RuleScore{Lens: l.Name()}, len(values) > 1)
+		}
 	}
 	for i, v := range values {
 		sources, err := b.r.SourcesOf(present.Behind(v, query.ShortScan), b.names)
