@@ -22,6 +22,7 @@ type Unsigned struct {
 	field   field
 	typedBy *valueColumn
 	value   table.Value
+	cell    string // as it is written
 }
 
 // Value is the claim's object for a preview.
@@ -100,7 +101,7 @@ func (p *Plan) cellClaims(row table.Row, object field, shared *assertion.Asserti
 			return nil, err
 		}
 		claims = append(claims, Unsigned{
-			Line: row.Line, Column: object.name, Source: source, Claim: &claim, field: object, typedBy: column, value: value,
+			Line: row.Line, Column: object.name, Source: source, Claim: &claim, field: object, typedBy: column, value: value, cell: cell.Trimmed(),
 		})
 	}
 	if len(claims) < 2 {

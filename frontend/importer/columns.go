@@ -23,6 +23,8 @@ type valueColumn struct {
 	split     string             // as in Mapping
 	lists     bool               // the file itself has lists in it
 	counts    map[table.Type]int // of the claims, for the report
+	// samples are its first claims that are no texts, if it is mixed.
+	samples []sample
 }
 
 func (c *valueColumn) object(v table.Value) assertion.ObjectValue {
@@ -75,7 +77,6 @@ func (v *valueColumns) named(name string) *valueColumn {
 		reference: o.ObjectType == referenceType,
 		scale:     parseScale(o.Scale),
 		split:     o.Split,
-		counts:    map[table.Type]int{},
 	}
 	v.byName[c.Name], v.inOrder = c, append(v.inOrder, c)
 	return c

@@ -156,6 +156,9 @@ func (r *run) prepare(ctx context.Context, plan *Plan) (err error) {
 	if plan.edition = nil; o.Node == nil {
 		return nil
 	}
+	if err := r.keepTexts(ctx, plan); err != nil {
+		return err
+	}
 	r.record, err = openRecord(ctx, plan, r.keys, o.Node, o.Snapshot != nil)
 	switch unrecorded := errors.Is(err, errNotRecorded); {
 	case unrecorded && o.Snapshot != nil:

@@ -35,6 +35,7 @@ type Plan struct {
 	Amend func(*assertion.Assertion) `json:"-"`
 
 	mapper *Mapper
+	file   *table.File
 	table  *table.Table
 	fields *fieldTable
 
@@ -48,6 +49,8 @@ type Plan struct {
 	earliest, latest uint64
 	shared           *sharedKeys
 	fileTime         FileTime
+	// reported counts the lines of Understood that a rehearsal writes.
+	reported int
 	// name is the path of the input, and content its digest.
 	name, content string
 	// edition, if set, chooses and dates the claims that Each hands on.
@@ -78,11 +81,11 @@ func NewPlan(ctx context.Context, file *table.File, mapper *Mapper) (*Plan, erro
 		return field{table.CleanName(name), index}
 	}
 	p := &Plan{
-		mapper: mapper, table: t.table, fields: t, columns: newValueColumns(m), dateFormat: m.DateFormat,
+		mapper: mapper, file: file, table: t.table, fields: t, columns: newValueColumns(m), dateFormat: m.DateFormat,
 		subject: locate(m.SubjectColumn), source: locate(m.SourceColumn), class: locate(m.SourceClassColumn),
 		confidence: locate(m.ConfidenceColumn), timestamp: locate(m.TimestampColumn), predicate: locate(""),
 		validFrom: locate(m.ValidFromColumn), validUntil: locate(m.ValidUntilColumn),
-		FirstClaims: []Unsigned{}, FirstRefusals: []Refusal{}, keptClasses: map[assertion.SourceClass]bool{},
+		keptClasses: map[assertion.SourceClass]bool{},
 	}
 	if m.ObjectColumn != "" {
 		p.predicate = locate(m.PredicateColumn)
@@ -93,10 +96,9 @@ func NewPlan(ctx context.Context, file *table.File, mapper *Mapper) (*Plan, erro
 	if err := p.infer(ctx); err != nil {
 		return nil, err
 	}
-	if err := p.rehearse(ctx, file); err != nil {
+	if err := p.rehearse(ctx); err != nil {
 		return nil, err
 	}
-	p.Understood = p.report()
 	return p, nil
 }
 
@@ -133,8 +135,12 @@ func (p *Plan) infer(ctx context.Context) error {
 // rehearse makes all claims once, to count them and to find those that occur twice.
 // Only the last occurrence is sent: of the values A, B, A the cluster would ignore
 // the second A as known, and B would count.
-func (p *Plan) rehearse(ctx context.Context, file *table.File) error {
-	hashes, keys := spill.New(file.TempDir), spill.New(file.TempDir)
+func (p *Plan) rehearse(ctx context.Context) error {
+	p.Rows, p.Claims, p.Nulls, p.Refused, p.Bytes, p.FirstClaims, p.FirstRefusals = 0, 0, 0, 0, 0, []Unsigned{}, []Refusal{}
+	for _, c := range p.columns.inOrder {
+		c.counts, c.samples = map[table.Type]int{}, nil
+	}
+	hashes, keys := spill.New(p.file.TempDir), spill.New(p.file.TempDir)
 	defer hashes.Close()
 	defer keys.Close()
 	err := p.table.Each(ctx, func(read table.Row) error {
@@ -156,14 +162,14 @@ func (p *Plan) rehearse(ctx context.Context, file *table.File) error {
 				return err
 			}
 			p.Claims, p.Bytes = p.Claims+1, p.Bytes+wireSize(u.Claim)
-			u.typedBy.counts[u.value.Type]++
+			u.typedBy.count(u)
 		}
 		return nil
 	})
 	if err != nil {
 		return err
 	}
-	if p.shared, err = findSharedKeys(ctx, keys, file, p.mapper.mapping.RowsAsList); err != nil {
+	if p.shared, err = findSharedKeys(ctx, keys, p.file, p.mapper.mapping.RowsAsList); err != nil {
 		return err
 	}
 	mark := p.shared.marker()
@@ -172,6 +178,8 @@ func (p *Plan) rehearse(ctx context.Context, file *table.File) error {
 			return err
 		}
 	}
+	lines := p.report()
+	p.Understood, p.reported = append(lines, p.Understood[p.reported:]...), len(lines)
 	p.repeated = make([]byte, p.Claims/8+1)
 	return hashes.Repeats(ctx, func(_, previous, _ string) {
 		n, _ := binary.Uvarint([]byte(previous))

@@ -3,7 +3,6 @@ package laws
 import (
 	"flag"
 	"fmt"
-	"math/rand/v2"
 	"slices"
 	"testing"
 
@@ -30,7 +29,7 @@ func TestLaws(t *testing.T) {
 			for number := first; number < min(first+runsOfANode, end); number++ {
 				t.Run(fmt.Sprint(number), func(t *testing.T) {
 					t.Parallel()
-					r := &run{T: t, dice: dice{rand.New(rand.NewPCG(uint64(number), 0))}, number: number, url: cluster.URLs()[0], api: api}
+					r := &run{T: t, dice: diceOf(number), number: number, url: cluster.URLs()[0], api: api}
 					w := r.world(r.oneIn(3))
 					defer func() {
 						if t.Failed() {

@@ -76,7 +76,9 @@ type source struct {
 	confidence string
 	// numbers says that the source stores the values of numeric predicates as numbers.
 	numbers bool
-	rows    []row
+	// auto says that the importer chooses the types of its other columns.
+	auto bool
+	rows []row
 }
 
 type row struct {
@@ -114,6 +116,8 @@ func mainName(subject string) string {
 // dice draws the parts of a world.
 type dice struct{ *rand.Rand }
 
+func diceOf(seed int) dice { return dice{rand.New(rand.NewPCG(uint64(seed), 0))} }
+
 func pick[T any](d dice, from ...T) T { return from[d.IntN(len(from))] }
 
 func shuffled[T any](d dice, all []T) []T {
@@ -137,6 +141,7 @@ func (d dice) world(dated bool) *world {
 	usual := pick(d, classes...)
 	for _, name := range shuffled(d, []string{"atlas", "census", "gazette", "survey"})[:2+d.IntN(3)] {
 		s := source{name: name, class: pick(d, usual, usual, usual, pick(d, classes...)), confidence: pick(d, "", "", "", "", "0.5"), numbers: d.oneIn(2)}
+		s.auto = !s.numbers && len(w.sources)%2 == 0
 		date := d.date()
 		for _, subject := range append(slices.Clone(subjects), otherName) {
 			if len(s.rows) == 0 || !d.oneIn(3) {
@@ -313,6 +318,9 @@ func (w *world) mapping(s source, prefix string) string {
 		}
 	}
 	keys := fmt.Sprintf("subject_column: id, value_columns: [%s], columns: {%s}", strings.Join(names, ", "), strings.Join(options, ", "))
+	if s.auto {
+		keys += ", object_type: auto"
+	}
 	if w.dated {
 		keys += ", timestamp_column: date"
 	}

@@ -48,7 +48,20 @@ type Column struct {
 
 	inferred bool   // Type was Auto
 	whyText  string // if it was, and became Text
-	seen     observations
+	// mixed says that such a column also has numbers or booleans, which keep their types. Without respells,
+	// numbers only do so if they are written as they would be printed, since 1.10 and 1E5 may be codes.
+	mixed, respells bool
+	seen            observations
+}
+
+// Mixed reports whether Auto has found numbers or booleans in a column of the type Text.
+func (c *Column) Mixed() bool { return c.mixed }
+
+// KeepText makes texts of all cells of a mixed column, as version 0.3 did.
+func (c *Column) KeepText() {
+	if c.mixed = false; c.seen.markCount > 0 { // which are only counted if the caller has named none
+		c.Missing = nil
+	}
 }
 
 // Read returns what a cell means, or why it does not fit the column.
@@ -84,15 +97,25 @@ func (c *Column) isMissing(cell Cell) bool {
 	return slices.Contains(c.Missing, cell.Trimmed())
 }
 
-// typeOf lets a cell keep the type that the file gives it, unless one was asked for.
+// typeOf lets a cell keep the type that the file gives it, unless one was asked for. A word or a code
+// among numbers is a text by itself, so that changing one cell does not change the others.
 func (c *Column) typeOf(cell Cell) Type {
 	switch {
 	case c.inferred && cell.Kind == StringCell:
 		return Text
-	case c.inferred && cell.Kind == BooleanCell:
+	case c.inferred && cell.Kind == BooleanCell, c.mixed && isTrueOrFalse(cell.Trimmed()):
 		return Boolean
+	case c.mixed:
+		n, ok := parseNumber(cell.Trimmed(), c.markFor(cell))
+		if ok && n.exact() && (c.respells || strconv.FormatFloat(n.value, 'f', -1, 64) == cell.Trimmed()) {
+			return Number
+		}
 	}
 	return c.Type
+}
+
+func isTrueOrFalse(text string) bool {
+	return strings.EqualFold(text, "true") || strings.EqualFold(text, "false")
 }
 
 func (c *Column) markFor(cell Cell) string {
@@ -125,20 +148,22 @@ func LooksMissing(text string) bool {
 func (c *Column) Remarks() (remarks []string) {
 	seen := &c.seen
 	remark := func(format string, args ...any) { remarks = append(remarks, fmt.Sprintf(format, args...)) }
-	if c.whyText != "" {
+	if c.mixed {
+		remark("partly text because %s", c.whyText)
+	} else if c.whyText != "" {
 		remark("text because %s", c.whyText)
 	}
 	if c.inferred && seen.numericStrings.count > 0 {
 		remark("%s is a string in the file and stays text", seen.numericStrings.example())
 	}
-	if reading := seen.under(c.DecimalMark); c.Type == Number {
+	if reading := seen.under(c.DecimalMark); c.Type == Number || c.mixed && c.respells {
 		if seen.point.alone.count+seen.comma.alone.count+seen.ambiguous.count > 0 {
 			remark("decimal mark %q", c.DecimalMark)
 		}
 		if c.inferred && reading.trailingZero.count > 0 && reading.decimalsVary {
 			remark("%s drops its last zero (for versions use --object-type %s=text)", reading.trailingZero.example(), Name(c.Name))
 		}
-		if reading.prefixed.count > 0 {
+		if !c.inferred && reading.prefixed.count > 0 {
 			remark("%s drops its leading zero or plus sign", reading.prefixed.example())
 		}
 	}
@@ -147,7 +172,7 @@ func (c *Column) Remarks() (remarks []string) {
 	}
 	switch {
 	case seen.markCount == 0:
-	case c.Type == Text:
+	case c.Type == Text && c.Missing == nil:
 		remark("%s kept as text may mean missing (%s): see --missing", Count(seen.markCount, "cell"), List(seen.marks))
 	case c.inferred:
 		remark("%s taken as missing (%s)", Count(seen.markCount, "cell"), List(seen.marks))

@@ -31,6 +31,8 @@ type numberReading struct {
 	numbers                                  int
 	alone                                    tally // numbers that only this mark can read
 	invalid, prefixed, rounded, trailingZero tally
+	codes                                    int // cells with digits that are no exact number
+	exact                                    int // numbers that are neither prefixed nor rounded
 	decimals                                 int
 	decimalsVary, decorated                  bool
 }
@@ -66,6 +68,9 @@ func (t *Table) InferColumns(ctx context.Context, assign func(row Row, to func(*
 		}
 		if c.inferred = c.Type == Auto; c.inferred {
 			c.Type, c.whyText = c.seen.inferType(c.DecimalMark)
+			r := c.seen.under(c.DecimalMark)
+			c.mixed = c.Type == Text && r.exact+c.seen.booleans > 0
+			c.respells = r.exact >= r.codes && !slices.Contains(unsure, c)
 		}
 	}
 	if err := t.keepSpellingsApart(ctx, columns, assign); err != nil {
@@ -78,7 +83,8 @@ func (t *Table) InferColumns(ctx context.Context, assign func(row Row, to func(*
 		}
 	}
 	for _, c := range columns {
-		if c.inferred && c.Type != Text && c.seen.markCount > 0 {
+		mostlyTyped := c.mixed && 2*(c.seen.under(c.DecimalMark).exact+c.seen.booleans) >= c.seen.candidates
+		if c.inferred && (c.Type != Text || mostlyTyped) && c.seen.markCount > 0 {
 			c.Missing = append([]string{SQLNull}, c.seen.marks...)
 		}
 	}
@@ -100,7 +106,7 @@ func (c *Column) observe(line int, cell Cell) {
 			seen.numericStrings.add(line, text)
 		}
 	case c.Type == Auto || c.Type == Number:
-		if seen.candidates++; strings.EqualFold(text, "true") || strings.EqualFold(text, "false") {
+		if seen.candidates++; isTrueOrFalse(text) {
 			seen.booleans++
 		}
 		seen.addNumber(line, text, cell.Kind == NumberCell)
@@ -129,6 +135,11 @@ func (o *observations) addNumber(line int, text string, typed bool) {
 }
 
 func (r *numberReading) add(line int, text string, n number, ok bool) {
+	if ok && n.exact() {
+		r.exact++
+	} else if strings.ContainsAny(text, "0123456789") {
+		r.codes++
+	}
 	switch {
 	case !ok:
 		r.invalid.add(line, text)
@@ -221,7 +232,7 @@ func (t *Table) keepSpellingsApart(ctx context.Context, columns []*Column, assig
 	suspects := map[*Column]uint32{}
 	for i, c := range columns {
 		r := c.seen.under(c.DecimalMark)
-		if c.inferred && c.Type == Number && (r.decorated || r.decimalsVary && r.trailingZero.count > 0) {
+		if c.inferred && (c.Type == Number || c.mixed && c.respells) && (r.decorated || r.decimalsVary && r.trailingZero.count > 0) {
 			suspects[c] = uint32(i)
 		}
 	}
@@ -253,6 +264,9 @@ func (t *Table) keepSpellingsApart(ctx context.Context, columns []*Column, assig
 		}
 		c := columns[binary.BigEndian.Uint32([]byte(key))]
 		why := fmt.Sprintf("%s and %s would become the same number", Quote(one), Quote(other))
+		if c.mixed {
+			c.mixed, c.whyText = false, ""
+		}
 		c.Type, c.whyText = Text, min(why, cmp.Or(c.whyText, why)) // the same example in every run
 	})
 }

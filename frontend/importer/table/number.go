@@ -30,6 +30,9 @@ type number struct {
 	rounded bool
 }
 
+// exact reports whether the cell is no code, and keeps all its digits as a number.
+func (n number) exact() bool { return !n.prefixed && !n.rounded }
+
 // parseNumber reads a finite number whose decimal mark is "." or ",".
 func parseNumber(text, mark string) (n number, ok bool) {
 	if len(text) > maxNumberBytes {

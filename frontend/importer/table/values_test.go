@@ -54,7 +54,11 @@ func TestColumnTypes(t *testing.T) {
 		{"1,250", Column{Type: Auto, DecimalMark: ","}, "[1.25]"},
 		{"2.1|2.10", auto, `['2.1' '2.10'] [text because "2.1" and "2.10"`},
 		{"1000|1e3", auto, "the same number"},
-		{"7|007", auto, "leading zero"},
+		{"7|007", auto, `[7 '007'] [partly text because "007" in line 3 would lose its leading zero`},
+		{"2.1|2.10|x", auto, `['2.1' '2.10' 'x'] [text because "2.1" and "2.10"`},
+		{"1.2.3|1.10|2.0.1|1E5|A7|B8|12", auto, "['1.2.3' '1.10' '2.0.1' '1E5' 'A7' 'B8' 12]"},
+		{"1,250|7|x", auto, "['1,250' 7 'x']"},
+		{"DE|NA|FR|5", auto, "['DE' 'NA' 'FR' 5]"},
 		{"+4930123", auto, "plus sign"},
 		{"12345678901234567890", auto, "lose digits"},
 		{"1e-999", auto, "lose digits"},
@@ -64,7 +68,7 @@ func TestColumnTypes(t *testing.T) {
 		{`1|NA|-|\N`, auto, "[1 _ _ _]"},
 		{"DE|NA", auto, "['DE' 'NA'] "},
 		{"1|NA", Column{Type: Text}, "may mean missing"},
-		{"1|NA|-99", Column{Type: Auto, Missing: []string{"-99"}}, "['1' 'NA' _]"},
+		{"1|NA|-99", Column{Type: Auto, Missing: []string{"-99"}}, "[1 'NA' _]"},
 		{"1.0|1|x|12345678901234567890", Column{Type: Number}, "[1 1 ! !]"},
 		{"yes|0|maybe", Column{Type: Boolean}, "[true false !]"},
 	} {
@@ -78,6 +82,23 @@ func TestColumnTypes(t *testing.T) {
 	} {
 		if got := inferred(t, content, auto); !strings.Contains(got, want) {
 			t.Errorf("%s: got %s, want %s", content, got, want)
+		}
+	}
+}
+
+func TestOneCellDoesNotChangeTheOthers(t *testing.T) {
+	for cells, want := range map[string]string{
+		"1.50|12|NA|1,234.5": "[1.5 12 _ 1234.5 ",
+		"1.50":               "[1.5 ",
+		"0,5|1.500":          "[0.5 1500 ",
+		"TRUE|false|-":       "[true false _ ",
+		"01067|10115":        "['01067' 10115 ",
+		"tbd|soon|7":         "['tbd' 'soon' 7 ",
+	} {
+		for _, last := range []string{"3", "tbd", "n/a soon", "10-20", "007", "+49", "true", "12345678901234567890"} {
+			if got := inferred(t, "a\tb\n"+strings.ReplaceAll(cells, "|", "\n")+"\n"+last, Column{Type: Auto}); !strings.HasPrefix(got, want) {
+				t.Errorf("%s before %s: got %s, want %s", cells, last, got, want)
+			}
 		}
 	}
 }
