@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/transport"
 )
 
@@ -314,4 +315,20 @@ func TestANewcomerWhoseLeaderDiesWhileItJoinsAsksAgain(t *testing.T) {
 	c.waitReady()
 	write(t, n, 5, 5)
 	c.waitEqual()
+}
+
+func TestANodeThatIsBehindDoesNotCallTheFormatTooLow(t *testing.T) {
+	t.Parallel()
+	c := startCluster(t, 3, nil)
+	write(t, c.leader(), 0, 1)
+	for i := range c.nodes {
+		c.halt(i)
+	}
+	c.empty(0)
+	c.configs[0].ReadTimeout = 50 * time.Millisecond
+	c.start(0)
+	revocation := &assertion.Revocation{AgentID: claimtest.Agent(0), Timestamp: 1, After: &assertion.LogPoint{}}
+	if _, err := c.nodes[0].Write(t.Context(), cluster.Caller{}, revocation); !errors.Is(err, cluster.ErrNoLeader) {
+		t.Fatalf("got %v, want an error after which a client tries another node", err)
+	}
 }

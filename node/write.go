@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/trace"
@@ -19,14 +20,31 @@ import (
 // order. Administrative entries are recorded as acts of the caller.
 //
 // Errors: ErrNoLeader, ErrOverloaded, ErrStopping, ErrRemoved, ErrDiverged, ErrDisk, ErrDiskSpace,
-// ErrFormat (nothing was proposed),
+// ErrFormat, those of Read (nothing was proposed),
 // ErrOutcomeUnknown (the entries may have taken effect up to some point; repeat the call).
 func (n *Node) Write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {
+	if err := n.learnFormat(ctx, entries); err != nil {
+		return cluster.WriteResult{}, err
+	}
 	result, err := n.acts.Write(ctx, caller, entries)
 	if err == nil {
 		n.awaitJobs(ctx, entries, result.Index)
 	}
 	return result, err
+}
+
+// learnFormat catches up with the leader if an entry needs a higher command format than this node has
+// applied. A node that is behind would otherwise refuse what the cluster takes.
+func (n *Node) learnFormat(ctx context.Context, entries []assertion.Entry) error {
+	format := n.fsm.Format()
+	if !slices.ContainsFunc(entries, func(e assertion.Entry) bool { return assertion.FormatOf(e) > format }) {
+		return nil
+	}
+	view, err := n.Read(ctx, cluster.Consistency{})
+	if err != nil {
+		return err
+	}
+	return view.Close()
 }
 
 // write is Write for entries that have their acts already.
