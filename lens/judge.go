@@ -103,6 +103,9 @@ func (in *Input) judge(l Lens, ranked []Candidate, r *Resolution) []Candidate {
 	}
 	j.preferring = preferred != nil
 	judgement, balances := j.judgement(answer)
+	if j.preferring && (judgement.Verdict == Confirmed || judgement.Verdict == SingleSource) { // a more precise value does not outvote a range
+		preferred.Outvoted = false
+	}
 	r.Conflict = j.conflict(judgement, balances)
 	if !in.Terse && j.preferring {
 		judgement.Reason = j.preferredReason(judgement, balances, preferred)
@@ -295,7 +298,7 @@ func (j *judge) addOthers(out *Judgement, answer []shown, showing map[side]bool)
 			}
 			switch {
 			case held, c.Voices == 0:
-			case denied, j.denials[c.Object] == lost, j.values.many && !IsUnknown(c.Object) && !j.preferring, j.values.exclude(first.Object, c.Object), inside[c]:
+			case denied, j.denials[c.Object] == lost, j.values.many && !IsUnknown(c.Object), j.values.exclude(first.Object, c.Object), inside[c]:
 				addRival(c.value(false), c.Denied.Newest)
 			default:
 				out.Compatible = append(out.Compatible, c.value(false))

@@ -103,7 +103,7 @@ func (j *judge) prefer(chosen []shown) ([]shown, *preferred) {
 		p.instead = append(p.instead, s.value(s.denied))
 		if !s.denied && p.shows(s.Object) {
 			agreeing++
-		} else if !s.denied && !s.tied && 2*s.Voices > uint64(len(j.ballots)) && j.ballots != nil { // most lists have a value that its own lacks
+		} else if inMostLists := j.ballots != nil && 2*s.Voices > uint64(len(j.ballots)); !s.denied && !s.tied && (inMostLists || j.values.many) {
 			p.Outvoted = true
 		}
 	}
