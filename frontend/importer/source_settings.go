@@ -1,8 +1,10 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"fmt"
+	"math"
 	"slices"
 	"strings"
 
@@ -74,10 +76,13 @@ func (r *run) earlierSettings(ctx context.Context, m *Mapping, source string, gi
 	const sample = 20
 	q := client.Query{Subject: r.options.Scope, Source: new(client.SourceHash(source)), IncludeRetracted: true, Limit: sample}
 	var err error
+	until := uint64(math.MaxUint64) // what the signer has stored since the last import was made by hand
 	if q.Agent, err = r.keys.agentFor(source); err == nil && r.record != nil && m.SourceColumn == "" {
 		err = eachImport(ctx, r.options.Node, q.Source, func(made *v1.Import) bool {
 			if made.State != v1.ImportUndone {
-				q.Agent = &made.Sources[0].AgentID
+				if q.Agent, until = &made.Sources[0].AgentID, made.LogIndex; made.Sources[0].Edition != nil {
+					until = made.Sources[0].Edition.LogIndex
+				}
 			}
 			return made.State == v1.ImportUndone
 		})
@@ -85,13 +90,20 @@ func (r *run) earlierSettings(ctx context.Context, m *Mapping, source string, gi
 	if q.Agent == nil || err != nil {
 		return given, err
 	}
-	page, err := r.options.Node.Query(ctx, q)
-	if err != nil || len(page.Assertions) == 0 {
-		return given, err
+	var imported []v1.Assertion
+	for more := true; more && len(imported) == 0; more = q.Cursor != "" {
+		page, err := r.options.Node.Query(ctx, q)
+		if err != nil {
+			return given, err
+		}
+		imported, q.Cursor = slices.DeleteFunc(page.Assertions, func(a v1.Assertion) bool { return a.LogIndex > until }), page.NextCursor
 	}
-	newest := &page.Assertions[0]
+	if len(imported) == 0 {
+		return given, nil
+	}
+	newest := slices.MaxFunc(imported, func(a, b v1.Assertion) int { return cmp.Compare(a.LogIndex, b.LogIndex) })
 	kept := sourceSettings{newest.SourceClass, newest.Confidence}
-	for _, a := range page.Assertions {
+	for _, a := range imported {
 		if a.LogIndex == newest.LogIndex && a.SourceClass != newest.SourceClass {
 			kept.class = given.class
 		}
