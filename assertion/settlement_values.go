@@ -33,6 +33,8 @@ type DecisionBasis struct {
 	Kept []DecidedValue `json:"kept,omitempty"`
 	// Sourced has one entry for each value that the decision names, which tells whether a source said the same.
 	Sourced []bool `json:"sourced"`
+	// Against has the number of voices that contradicted each named value. It is empty if the node could not count them all.
+	Against []uint64 `json:"against,omitempty"`
 	// Lapsed are the cited claims that their sources had already taken back.
 	Lapsed []Hash `json:"lapsed,omitempty"`
 }
@@ -47,6 +49,8 @@ type Ruling struct {
 	Lapsed bool `json:"lapsed,omitempty"`
 	// Dropped says that the last source which said the same has stopped saying it.
 	Dropped bool `json:"dropped,omitempty"`
+	// Opposed says that more voices contradict the value than when it was decided.
+	Opposed bool `json:"opposed,omitempty"`
 }
 
 // DecidedValues joins the first value of a decision, which is nil in a reopening, and its others.
@@ -97,9 +101,10 @@ func (s *Settlement) drop(value ObjectValue) {
 	is := func(v DecidedValue) bool { return v.Value == value }
 	named, basis := s.Named(), s.Basis
 	if basis != nil {
-		basis = &DecisionBasis{Kept: slices.DeleteFunc(slices.Clone(basis.Kept), is), Sourced: slices.Clone(basis.Sourced), Lapsed: basis.Lapsed}
+		basis = &DecisionBasis{Kept: slices.DeleteFunc(slices.Clone(basis.Kept), is), Sourced: slices.Clone(basis.Sourced), Against: basis.Against, Lapsed: basis.Lapsed}
 		if i := slices.IndexFunc(named, is); i >= 0 {
-			basis.Sourced = slices.Delete(basis.Sourced, i, i+1)
+			// Claims of the dropped value were not counted against the others, but would be now.
+			basis.Sourced, basis.Against = slices.Delete(basis.Sourced, i, i+1), nil
 		}
 	}
 	if named = slices.DeleteFunc(named, is); len(named) == 0 && basis != nil && len(basis.Kept) > 0 {
@@ -139,6 +144,7 @@ func (s *Settlement) readBasis(r *jsonReader) error {
 	s.Basis = new(DecisionBasis)
 	return r.fields("the basis of a decision", []jsonField{
 		{"kept", false, readList(&s.Basis.Kept, readDecided)}, {"sourced", true, readList(&s.Basis.Sourced, readBool)}, {"lapsed", false, readHashes(&s.Basis.Lapsed)},
+		{"against", false, readList(&s.Basis.Against, readUint)},
 	})
 }
 
@@ -151,7 +157,8 @@ func (s *Settlement) validateValues() error {
 	switch {
 	case s.Value == nil && s.Itemized():
 		return fault("value", "missing, although the decision has other values or a denial", "give the first value")
-	case s.Basis != nil && (len(s.Basis.Sourced) != 1+len(s.Also) || len(s.Basis.Lapsed) > maxEvidence):
+	case s.Basis != nil && (len(s.Basis.Sourced) != 1+len(s.Also) || len(s.Basis.Lapsed) > maxEvidence ||
+		len(s.Basis.Against) > 0 && len(s.Basis.Against) != len(s.Basis.Sourced)):
 		return fault("basis", "it does not fit the decision", "leave it out")
 	}
 	for i, v := range values {
@@ -190,9 +197,13 @@ func (s *Settlement) appendItems(b []byte) []byte {
 	if b = appendDecided(appendBool(b, s.Denied), s.Also); s.Basis == nil {
 		return append(b, cborNull)
 	}
-	b = appendArray(appendDecided(appendArray(b, 3), s.Basis.Kept), len(s.Basis.Sourced))
+	b = appendArray(appendDecided(appendArray(b, 4), s.Basis.Kept), len(s.Basis.Sourced))
 	for _, sourced := range s.Basis.Sourced {
 		b = appendBool(b, sourced)
+	}
+	b = appendArray(b, len(s.Basis.Against))
+	for _, voices := range s.Basis.Against {
+		b = appendUint(b, voices)
 	}
 	return appendHashList(b, s.Basis.Lapsed)
 }
@@ -215,10 +226,13 @@ func (r *cborReader) evidence() (hashes []Hash) {
 
 func (s *Settlement) readItems(r *cborReader) {
 	if s.Denied, s.Also = r.bool(), r.decided(); !r.null() {
-		r.array(3, 3)
+		r.array(4, 4)
 		s.Basis = &DecisionBasis{Kept: r.decided()}
 		for range r.array(1+len(s.Also), 1+len(s.Also)) {
 			s.Basis.Sourced = append(s.Basis.Sourced, r.bool())
+		}
+		for range r.array(0, 1+len(s.Also)) {
+			s.Basis.Against = append(s.Basis.Against, r.uint())
 		}
 		s.Basis.Lapsed = r.evidence()
 	}

@@ -9,7 +9,7 @@ import (
 
 func itemizedSettlement() *Settlement {
 	return &Settlement{Subject: "pie", Predicate: "contains", Value: new(Text("egg")), Also: []DecidedValue{{Text("nuts"), true}}, Reason: "asked", Evidence: []Hash{{1}},
-		Basis: &DecisionBasis{Kept: []DecidedValue{{Text("soy"), false}}, Sourced: []bool{true, false}, Lapsed: []Hash{{1}}}}
+		Basis: &DecisionBasis{Kept: []DecidedValue{{Text("soy"), false}}, Sourced: []bool{true, false}, Against: []uint64{0, 300}, Lapsed: []Hash{{1}}}}
 }
 
 func TestAnItemizedDecisionSurvivesItsEncodings(t *testing.T) {

@@ -21,11 +21,12 @@ func (w *write) settle(asked *assertion.Settlement) (*v1.AssertResponse, error) 
 					return err
 				}
 			}
-			if adds { // a condition would make a new decision of a retry
-				held, err := r.View.Settlement(asked.Subject, asked.Predicate)
-				if adds = held == nil || !reflect.DeepEqual(held.Entry, decision); err != nil {
-					return err
-				}
+			held, err := r.View.Settlement(asked.Subject, asked.Predicate)
+			if err != nil {
+				return err
+			}
+			if held != nil && !w.Verbatim && repeats(*decision, held.Entry) { // a condition would make a new decision of a retry
+				decision, adds = new(*held.Entry), false
 			}
 			settled, err = r.SettledAs(assertion.Question{Subject: asked.Subject, Predicate: asked.Predicate})
 			return err
@@ -42,6 +43,16 @@ func (w *write) settle(asked *assertion.Settlement) (*v1.AssertResponse, error) 
 			return answer, err
 		}
 	}
+}
+
+// repeats reports whether a decision is a retry of the standing one. Rivals that came in between do
+// not make it a new one, since its author has not seen them.
+func repeats(decision assertion.Settlement, held *assertion.Settlement) bool {
+	if decision.Basis != nil && held.Basis != nil {
+		decision.Basis = new(*decision.Basis)
+		decision.Basis.Against = held.Basis.Against
+	}
+	return reflect.DeepEqual(&decision, held)
 }
 
 // addBases gives conditional decisions their bases.

@@ -50,6 +50,30 @@ func (in *Input) Says(source *assertion.Hash, v assertion.DecidedValue) bool {
 	return false
 }
 
+// VoicesAgainst counts the voices that contradict one of the values of a decision. Its other values do not.
+func (in *Input) VoicesAgainst(v assertion.DecidedValue, decided []assertion.DecidedValue) (voices uint64) {
+	values, value := in.relations(), in.countsAs(v.Value)
+	var accepted []assertion.ObjectValue
+	for _, other := range decided {
+		if !other.Denied && !values.many {
+			accepted = append(accepted, in.countsAs(other.Value))
+		}
+	}
+	for i := range in.Tally.Values {
+		t := &in.Tally.Values[i]
+		if v.Denied && (t.Object == value || values.contains(value, t.Object)) ||
+			!v.Denied && !slices.ContainsFunc(append(accepted, value), func(a assertion.ObjectValue) bool { return !values.exclude(a, t.Object) }) {
+			voices += t.Voices()
+		}
+	}
+	for i := 0; in.Denied != nil && !v.Denied && i < len(in.Denied.Values); i++ {
+		if t := &in.Denied.Values[i]; t.Object == value || values.contains(t.Object, value) {
+			voices += t.Voices()
+		}
+	}
+	return voices
+}
+
 // Overrules reports whether a decision on a value takes the place of an earlier one, where a predicate
 // has many values. It does if both are about the same value, or if one accepts "none" and the other a value.
 func (in *Input) Overrules(later, earlier assertion.DecidedValue) bool {
@@ -160,6 +184,8 @@ func (j *judge) challenge(r assertion.Ruling, s shown, oneOfSeveral bool) (why s
 	}
 	if contradicted {
 		why += " A claim that contradicts " + decision + " was stored after it."
+	} else if r.Opposed {
+		why += " More " + j.voice() + "s contradict " + decision + " than when it was made."
 	}
 	if r.Lapsed {
 		why += " A claim that " + decision + " cites has stopped counting, and its source no longer says the same."

@@ -89,7 +89,7 @@ func forLens(settled *v1.Settled, values []ruled) (d *lens.Decision, cites bool)
 }
 
 // noteLosses compares the support that the decided values have with what they had when they were
-// decided, and marks the rulings that have lost some. A part of the claims cannot tell that.
+// decided, and marks the rulings that have lost some or have more against them. A part of the claims cannot tell that.
 func (r Reader) noteLosses(a Ask, q *Reading, names []string, values []ruled) error {
 	if !a.selectsAll() || q.Truncated {
 		return nil
@@ -100,6 +100,11 @@ func (r Reader) noteLosses(a Ask, q *Reading, names []string, values []ruled) er
 		}
 	}
 	for i, v := range values {
+		named := v.by.Entry.Named()
+		ruling, at := &q.Rules.Decision.Detail.Rulings[i], slices.Index(named, v.DecidedValue)
+		if then := v.by.Entry.Basis; then != nil && at >= 0 && at < len(then.Against) && !q.Rules.Agents && !a.Grouping.Any() {
+			ruling.Opposed = q.VoicesAgainst(v.DecidedValue, named) > then.Against[at]
+		}
 		lapsed, err := r.lapsed(&q.Input, names, v.by.Entry.Evidence)
 		if err != nil {
 			return err
@@ -114,7 +119,6 @@ func (r Reader) noteLosses(a Ask, q *Reading, names []string, values []ruled) er
 				return err
 			}
 		}
-		ruling, at := &q.Rules.Decision.Detail.Rulings[i], slices.Index(v.by.Entry.Named(), v.DecidedValue)
 		ruling.Lapsed = slices.ContainsFunc(lapsed, func(h assertion.Hash) bool { return !slices.Contains(then.Lapsed, h) })
 		if ruling.Dropped = !sourced && at >= 0 && then.Sourced[at]; !sourced && !ruling.Dropped && (q.Settled.Since > 0 || len(values) > 1) {
 			if ruling.Dropped, err = r.saidSince(a, &q.Input, names, v); err != nil {
@@ -147,7 +151,9 @@ func (r Reader) lapsed(in *lens.Input, subjects []string, cited []assertion.Hash
 func (r Reader) basisIn(in *lens.Input, subjects []string, s *assertion.Settlement) (basis *assertion.DecisionBasis, err error) {
 	basis = new(assertion.DecisionBasis)
 	for _, v := range s.Named() {
-		basis.Sourced = append(basis.Sourced, in.Says(nil, v))
+		if basis.Sourced = append(basis.Sourced, in.Says(nil, v)); !in.Truncated {
+			basis.Against = append(basis.Against, in.VoicesAgainst(v, s.Named()))
+		}
 	}
 	basis.Lapsed, err = r.lapsed(in, subjects, s.Evidence)
 	return basis, err

@@ -148,6 +148,45 @@ func TestADecisionIsChallengedWhenTheLastSourceDropsItsValue(t *testing.T) {
 	}
 }
 
+func TestAnOldRivalThatTheReviewerHasNotSeenChallengesADecision(t *testing.T) {
+	const moreAgainst = "More sources contradict the decision"
+	for name, hide := range map[string]func(*desk, string) (bringBack assertion.Entry){
+		"restored": func(d *desk, rival string) assertion.Entry {
+			a := d.says("advert", rival)
+			d.retracts(a)
+			return querytest.Supersede(a, assertion.Restores, d.Store.Clock)
+		},
+		"its correction is retracted": func(d *desk, rival string) assertion.Entry {
+			d.says("advert", rival)
+			return querytest.Supersede(d.says("advert", "Liege"), assertion.Retracts, d.Store.Clock)
+		},
+		"its source is reinstated": func(d *desk, rival string) assertion.Entry {
+			source := d.says("advert", rival).SourceHash
+			d.Write(&assertion.SourceStatus{Source: source, Retracted: true, Reason: "forged"})
+			return &assertion.SourceStatus{Source: source, Reason: "genuine"}
+		},
+		"under another name": func(d *desk, _ string) assertion.Entry {
+			d.Write(querytest.Says("attic", "city", "Ghent", "advert"))
+			return &assertion.Alias{Name: "attic", Canonical: "loft"}
+		},
+	} {
+		for _, c := range []struct{ decided, rival string }{{"Liege", "Ghent"}, {"Liege", "not Liege"}, {"not Ghent", "Ghent"}} {
+			t.Run(name+", "+c.rival+" against "+c.decided, func(t *testing.T) {
+				d := newDesk(t, 6)
+				d.says("lease", "Liege")
+				d.says("blog", "Ghent")
+				bringBack := hide(d, c.rival)
+				d.decides(c.decided)
+				d.expects(c.decided, v1.VerdictSettled, "")
+				d.Write(bringBack)
+				d.expects(c.decided, v1.VerdictChallenged, moreAgainst)
+				d.decides(c.decided)
+				d.expects(c.decided, v1.VerdictSettled, "")
+			})
+		}
+	}
+}
+
 func TestWhatDoesAndDoesNotChallengeADecision(t *testing.T) {
 	for name, story := range map[string]func(*desk){
 		"no source ever gave the value": func(d *desk) {

@@ -76,6 +76,8 @@ func renderV1(c *content, raw []byte) ([]byte, error) {
 	}
 	if slices.ContainsFunc(c.Receipt.Evidence.Rulings, func(r assertion.Ruling) bool { return r.Lapsed || r.Dropped }) {
 		p.Meaning = "This answer was decided, but a source behind the decision no longer says the same."
+	} else if slices.ContainsFunc(c.Receipt.Evidence.Rulings, func(r assertion.Ruling) bool { return r.Opposed }) {
+		p.Meaning = "This answer was decided, but more sources contradict it now than did then."
 	}
 	const lineLength = 76
 	lines := slices.Collect(slices.Chunk(base64.StdEncoding.AppendEncode(nil, raw), lineLength))
