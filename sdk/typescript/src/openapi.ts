@@ -2938,6 +2938,8 @@ export interface components {
         };
         /** @description What the node noted when it stored a decision. It stays true in a cluster that imports the records in another order. */
         DecisionBasisContent: {
+            /** @description Has the number of voices that contradicted each named value. It is empty if the node could not count them all. */
+            against?: number[];
             /** @description The earlier decisions on other values, if the predicate has many. */
             kept?: components["schemas"]["DecidedValueContent"][];
             /** @description The cited claims that their sources had already taken back. */
@@ -4880,6 +4882,8 @@ export interface components {
             lapsed?: boolean;
             /** @description The log entry in which the value was decided. */
             log_index: number;
+            /** @description More voices contradict the value than when it was decided. */
+            opposed?: boolean;
             value: components["schemas"]["Object"];
         };
         /** @description A question that a search found, with the skeptic's answer to it. In a search by value it may be a single value of a question. */

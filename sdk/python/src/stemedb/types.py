@@ -663,6 +663,7 @@ class RulingContent(TypedDict):
     log_index: int
     lapsed: NotRequired[bool]
     dropped: NotRequired[bool]
+    opposed: NotRequired[bool]
 
 
 class SearchMatch(TypedDict):
@@ -1409,6 +1410,7 @@ class DecidedValueContent(TypedDict):
 class DecisionBasisContent(TypedDict):
     kept: NotRequired[list[DecidedValueContent]]
     sourced: list[bool]
+    against: NotRequired[list[int]]
     lapsed: NotRequired[list[Hash]]
 
 
