@@ -287,4 +287,4 @@ func (c *comparison) schema(where string, old, today *openAPISchema, request boo
 
 // defaultLensChanged matches the lens named default, which is the skeptic unless a standing rule says
 // otherwise. That it is not consensus is a correction of 0.3: two blogs could outvote a regulator.
-var defaultLensChanged = regexp.MustCompile(`\blens\b.* is default( by default)?, not (consensus|skeptic)$`)
+var defaultLensChanged = regexp.MustCompile(`\blens\b.* is default( by default)?, not (consensus|skeptic)$|/lens/example is skeptic, not consensus$`)
