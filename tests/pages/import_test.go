@@ -99,7 +99,7 @@ func TestImportingATable(t *testing.T) {
 
 	b.upload(preview, wells).shows("not UTF-8", "windows-1252", "Süd").lacks("Sign and import")
 	fields := []string{"encoding", "windows-1252", "modified", "1700000000"}
-	b.upload(preview, wells, fields...).shows("header in line 3", "depth: 2 texts", "<i>old</i>", "name the source")
+	b.upload(preview, wells, fields...).shows("header in line 3", "depth: 1 number, 1 text", "<i>old</i>", "name the source")
 	b.upload(preview+"/prepare", wells, fields...).status(http.StatusBadRequest)
 
 	fields = append(fields, "source", "survey", "type:depth", "number", "type:pump", "skip")
