@@ -30,7 +30,7 @@ func TestAFailedFlushIsRepeatedWithGrowingPauses(t *testing.T) {
 	var clock, told atomic.Int64
 	var pauses []time.Duration
 	disk := &full{FS: vfs.NewMem()}
-	o := &pebble.Options{FS: disk, EventListener: &pebble.EventListener{BackgroundError: func(error) { told.Add(1) }}}
+	o := &pebble.Options{FS: disk, DisableAutomaticCompactions: true, EventListener: &pebble.EventListener{BackgroundError: func(error) { told.Add(1) }}}
 	install(o, func() time.Time { return time.Unix(0, clock.Load()) }, func(d time.Duration) {
 		pauses = append(pauses, d/time.Millisecond)
 		clock.Add(int64(d))
