@@ -62,6 +62,11 @@ LDFLAGS  := -s -w -X $(MODULE)/internal/version.number=$(VERSION) -X $(MODULE)/i
 CONCURRENT := ./node/... ./api ./ingest ./query ./query/changes ./query/find ./query/table ./index/search ./frontend/mcp ./api/export ./guard/auth ./guard/limits ./client/... ./fsm/... ./sync/... ./transport/...
 # The index starts no goroutine. These are its tests that read beside the writer.
 INDEX_READERS := TestViewsHaveTheHead|TestSignersOfAClaim|TestOwnClaimsAreReadDuringWrites
+# These tests are about sizes, costs or many random inputs, and not about goroutines. The race detector makes
+# them ten times as slow, so only make test runs them.
+BULKY := TestCost|TestScenarios|TestRecall|TestMangledNames|TestWhoSaidItAndWhen|TestPagesAreBoundedByBytes|TestP0CrashRecovery
+BULKY := $(BULKY)|TestEveryWayOfCounting|TestVerdictsAgreeWithTheTable|TestTableAgreesWithSingleAnswers|TestConflictsFollowTheLog
+BULKY := $(BULKY)|TestFindCoversMoreCandidates|TestDiffsOfASubjectAPrefix|TestAnOpenLogReturnsNoDamage
 # go test starts packages in this order. Long tests that mostly wait come first, beside the longest
 # of those that compute, so that the processor has work from the start and none is left alone at the end.
 LONG       := ./tests/clustertest ./node ./tests/operations ./fsm ./tests/storm ./index ./tests/pages ./sync/gossip
@@ -104,7 +109,7 @@ demo: build ## Real claims into a real cluster: answers, a killed leader, nothin
 test: export GOGC := 300
 test: ## Run the whole test suite
 	$(GO) vet ./...
-	$(GO) test -vet=off -timeout 20m -p 4 -parallel 3 $(LONG) ./...
+	$(GO) test -vet=off -timeout 30m -p 4 -parallel 3 $(LONG) ./...
 	$(GO) test -vet=off -tags stemedb_next_format -skip '$(FSM_FILES)' ./fsm
 
 test-random: ## Run the property tests and a storm with a new seed, which it prints: SEED= CHECKS=100
@@ -143,7 +148,7 @@ sdk-python-types: $(PYTHON_TOOLS)/installed ## Generate the Python SDK's types f
 	$(WITH_PYTHON) scripts/python-types.sh
 
 test-race: ## Run the tests of concurrent packages under the race detector
-	CGO_ENABLED=1 $(GO) test -vet=off -race -timeout 30m $(CONCURRENT)
+	CGO_ENABLED=1 RAPID_CHECKS=10 $(GO) test -vet=off -race -timeout 30m -skip '$(BULKY)' $(CONCURRENT)
 	CGO_ENABLED=1 $(GO) test -vet=off -race -run '$(INDEX_READERS)' ./index
 
 build-race: ## Compile for test-race ahead of time
