@@ -64,7 +64,7 @@ CONCURRENT := ./node/... ./api ./ingest ./query ./query/changes ./query/find ./q
 INDEX_READERS := TestViewsHaveTheHead|TestSignersOfAClaim|TestOwnClaimsAreReadDuringWrites
 # These tests are about sizes, costs or many random inputs, and not about goroutines. The race detector makes
 # them ten times as slow, so only make test runs them.
-BULKY := TestCost|TestScenarios|TestRecall|TestMangledNames|TestWhoSaidItAndWhen|TestPagesAreBoundedByBytes|TestP0CrashRecovery
+BULKY := TestCost|TestScenarios|TestRecall|TestMangledNames|TestPagesAreBoundedByBytes|TestP0CrashRecovery
 BULKY := $(BULKY)|TestEveryWayOfCounting|TestVerdictsAgreeWithTheTable|TestTableAgreesWithSingleAnswers|TestConflictsFollowTheLog
 BULKY := $(BULKY)|TestFindCoversMoreCandidates|TestDiffsOfASubjectAPrefix|TestAnOpenLogReturnsNoDamage
 # go test starts packages in this order. Long tests that mostly wait come first, beside the longest

@@ -45,7 +45,8 @@ func Build(ctx context.Context, mainPackage string, flags ...string) (string, er
 	}
 	args := append([]string{"build", "-ldflags=-w"}, flags...) // links much faster without DWARF
 	cmd := exec.CommandContext(ctx, "go", append(args, "-o", program+".built", "./"+mainPackage)...)
-	cmd.Dir = root
+	// The race detector needs cgo for the tests. With it, the program and most of what it imports would be compiled again.
+	cmd.Dir, cmd.Env = root, append(os.Environ(), "CGO_ENABLED=0")
 	if output, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build %s: %w\n%s", mainPackage, err, output)
 	}
