@@ -10,6 +10,7 @@ import (
 	"os"
 	"os/exec"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -45,8 +46,10 @@ func Build(ctx context.Context, mainPackage string, flags ...string) (string, er
 	}
 	args := append([]string{"build", "-ldflags=-w"}, flags...) // links much faster without DWARF
 	cmd := exec.CommandContext(ctx, "go", append(args, "-o", program+".built", "./"+mainPackage)...)
-	// The race detector needs cgo for the tests. With it, the program and most of what it imports would be compiled again.
-	cmd.Dir, cmd.Env = root, append(os.Environ(), "CGO_ENABLED=0")
+	// A test under the race detector has cgo on, with which the program would be compiled all over again.
+	if cmd.Dir = root; !slices.Contains(flags, "-race") {
+		cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
+	}
 	if output, err := cmd.CombinedOutput(); err != nil {
 		return "", fmt.Errorf("build %s: %w\n%s", mainPackage, err, output)
 	}
