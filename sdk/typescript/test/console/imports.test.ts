@@ -126,7 +126,7 @@ test("an edition keeps the class of its source, and asks about a file that is cu
     for (const details of document.querySelectorAll("details")) details.open = true;
   });
   await page.selectOption("[name=source_class]", "Regulatory");
-  await visitor.sees(".understood", "Regulatory");
+  await page.locator("[name=source_class] [selected]", { hasText: "Regulatory" }).waitFor({ state: "attached" });
   await sign(visitor, "3 created");
 
   await choose(visitor, "second.csv", "pier,source,depth\nP1,office,1\nP2,office,22\nP3,office");
