@@ -38,7 +38,7 @@ BEYOND_SCHEMAS = [
     r"invalid_parameter (max_stale|tolerance|hierarchy|explain|receipt|source|after_term)",
     r"missing_parameter (max_stale|subject|predicate|where|agent_id)",
     r"missing_field (hash|hashes|source_hash|agent_id)|unknown_field supersessions",
-    r"invalid_field (decisions\[\d+\]\.)?(basis|also)",
+    r"invalid_field (decisions\[\d+\]\.)?(basis|also|value)",
 ]
 
 # JSON Schema takes 1.0 and 1e30 for integers; the API wants digits, within 64 bits.
