@@ -18,7 +18,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/exports"
 	"github.com/stemedb/stemedb/frontend/inprocess"
 	"github.com/stemedb/stemedb/guard/defense"
 	"github.com/stemedb/stemedb/lens"
@@ -256,7 +256,7 @@ func importInto(t testing.TB, fail rapid.TB, from, to *fixture, selection string
 	}
 	defer db.Close()
 	file := from.do(http.MethodGet, "/v1/export"+selection, "", asRoot).Body.Bytes()
-	_, err = importer.Signed(t.Context(), bytes.NewReader(file), db, importer.SignedOptions{BatchSize: batch, Workers: 2,
+	_, err = exports.Signed(t.Context(), bytes.NewReader(file), db, exports.SignedOptions{BatchSize: batch, Workers: 2,
 		Refused: func(line int, err error) { refusals = append(refusals, fmt.Sprintf("line %d: %v", line, err)) }})
 	if err != nil {
 		fail.Fatal(err)

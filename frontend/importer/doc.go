@@ -1,5 +1,5 @@
 // Package importer turns the rows of a table into signed claims and sends them
-// to a cluster. It also imports exports, whose records are signed already (Signed).
+// to a cluster. Package exports imports records that are signed already.
 //
 // NewPlan reads the whole table by a Mapping and reports what it understood. Run
 // then signs and sends the plan's claims. Remote does the same for keys that are kept in a browser.
@@ -17,8 +17,6 @@
 //     no batch is begun after an earlier one has failed.
 //   - Of the rows with the same question, source and time, the last one therefore counts, unless
 //     only an alias joins them. The report names them if their values differ, and Mapping.RowsAsList makes them a list.
-//   - The claims of an export are sent one request after the other. Its other records overlap
-//     only with those of their kind that are about something else (laneOf).
 //   - Once a quota has refused a claim, its signer's later ones are refused too, so that importing
 //     again stores them in their order.
 //   - A plan refuses all that a node would refuse for the claim alone, such as a future time.

@@ -13,11 +13,9 @@ import (
 	"testing/synctest"
 	"time"
 
-	"github.com/stemedb/stemedb/api/export"
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
 // slowNode takes a second of synctest's clock for the claim with the value "slow", and no time for others.
@@ -145,30 +143,5 @@ func TestALimitHoldsBackTheLaterRowsOfItsSource(t *testing.T) {
 		if err != nil || stored != want || s.Created+s.Refused != 4 {
 			t.Errorf("%s: stored %q, %+v, %v; want %q and the rest refused", code, stored, s, err, want)
 		}
-	}
-}
-
-func TestAVoidTransitionEndsItsBatch(t *testing.T) {
-	transition := claimtest.Claim(1)
-	transition.ParentHash = &assertion.Hash{1}
-	records := []export.Record{{Entry: transition}, {Entry: claimtest.Claim(2)}, {Entry: transition}}
-	s := &signedRun{last: &lastRecords{void: map[assertion.Voided]bool{}}}
-	var ends []bool
-	for i := range records {
-		r := &records[i]
-		r.Hash = assertion.Hash{byte(i)}
-		s.last.void[assertion.Voided{Hash: r.Hash, AgentID: assertion.Signers(r.Entry)[0]}] = i < 2
-		ends = append(ends, s.endsBatch(r))
-	}
-	if !slices.Equal(ends, []bool{true, false, false}) {
-		t.Errorf("a void transition, a void claim and a valid transition end their batches: %v", ends)
-	}
-}
-
-func TestEndorsementsOfOneAgentShareALane(t *testing.T) {
-	before := &assertion.Endorsement{AgentID: assertion.AgentID{1}, Endorsed: assertion.AgentID{7}}
-	after := &assertion.Endorsement{AgentID: assertion.AgentID{2}, Endorsed: assertion.AgentID{7}}
-	if laneOf(before, 4) != laneOf(after, 4) {
-		t.Error("an endorsement by a key's successor can overtake the one by the key")
 	}
 }

@@ -7,6 +7,7 @@ import (
 	"fmt"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer/delivery"
 	"github.com/stemedb/stemedb/frontend/importer/spill"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
@@ -161,7 +162,7 @@ func (p *Plan) rehearse(ctx context.Context) error {
 			if err := addKey(keys, p.Claims, place{p.Rows, row.Line, row.File}, u); err != nil {
 				return err
 			}
-			p.Claims, p.Bytes = p.Claims+1, p.Bytes+wireSize(u.Claim)
+			p.Claims, p.Bytes = p.Claims+1, p.Bytes+delivery.WireSize(u.Claim)
 			u.typedBy.count(u)
 		}
 		return nil

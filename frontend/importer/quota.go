@@ -1,70 +1,21 @@
 package importer
 
 import (
-	"cmp"
 	"context"
-	"errors"
-	"fmt"
-	"maps"
-	"net/http"
-	"slices"
-	"time"
 
-	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/frontend/importer/delivery"
 )
 
 // ErrQuota means that an import did not start, because a quota would have stopped it.
-var ErrQuota = errors.New("a quota would stop the import")
-
-// Metered is what an import needs of a client to see whether the quotas suffice. Run and Signed
-// check that if their Sender has this method.
-type Metered interface {
-	AdmissionStatus(ctx context.Context, agent assertion.AgentID) (*v1.AdmissionStatus, error)
-}
-
-var _ Metered = (*client.Client)(nil)
-
-const (
-	// maxSigners bounds the agents whose claims are counted separately, and maxAsked those whose
-	// quotas are read, because reading costs units too. The others are assumed to pay for themselves.
-	maxSigners = 100_000
-	maxAsked   = 10
-)
-
-// demand counts the claims that an import is about to send.
-type demand struct {
-	claims, bytes uint64
-	// signers has the claims of agents that may have stored some before, and newcomers those of
-	// sources that have no signing key yet.
-	signers   map[assertion.AgentID]uint64
-	newcomers map[assertion.Hash]uint64
-}
-
-func newDemand() *demand {
-	return &demand{signers: map[assertion.AgentID]uint64{}, newcomers: map[assertion.Hash]uint64{}}
-}
-
-// add counts a claim. Its signer is nil if the key is yet to be made.
-func (d *demand) add(claim *assertion.Assertion, signer *assertion.AgentID) {
-	d.claims++
-	d.bytes += uint64(wireSize(claim))
-	switch room := len(d.signers)+len(d.newcomers) < maxSigners; {
-	case signer != nil && (room || d.signers[*signer] > 0):
-		d.signers[*signer]++
-	case signer == nil && (room || d.newcomers[claim.SourceHash] > 0):
-		d.newcomers[claim.SourceHash]++
-	}
-}
+var ErrQuota = delivery.ErrQuota
 
 // addRows counts the claims of a table, apart from those in its first rows.
-func (d *demand) addRows(ctx context.Context, plan *Plan, skipped int, signerOf func(source string) *assertion.AgentID) error {
+func addRows(ctx context.Context, d *delivery.Demand, plan *Plan, skipped int, signerOf func(source string) *assertion.AgentID) error {
 	return plan.Each(ctx, func(row MappedRow) error {
 		if skipped--; skipped < 0 {
 			for _, u := range row.Claims {
-				d.add(u.Claim, signerOf(u.Source))
+				d.Add(u.Claim, signerOf(u.Source))
 			}
 		}
 		return nil
@@ -73,125 +24,25 @@ func (d *demand) addRows(ctx context.Context, plan *Plan, skipped int, signerOf 
 
 // checkQuota checks the quotas for the claims of a plan, apart from those in its first rows.
 func (r *run) checkQuota(ctx context.Context, plan *Plan, to any, skipped int) error {
-	return checkQuota(ctx, to, r.options.IgnoreQuota, r.warn, func(d *demand) error {
+	return delivery.CheckQuota(ctx, to, r.options.IgnoreQuota, r.warn, func(d *delivery.Demand) error {
 		if r.options.Budget != nil {
 			d = r.options.Budget.demand
 		}
-		return d.addRows(ctx, plan, skipped, existingAgents(r.keys))
+		return addRows(ctx, d, plan, skipped, existingAgents(r.keys))
 	})
 }
 
 // Budget adds up the claims of editions that follow each other, since these share the quota of
 // the API key.
-type Budget struct{ demand *demand }
+type Budget struct{ demand *delivery.Demand }
 
 // NewBudget returns an empty Budget, for Options.
-func NewBudget() *Budget { return &Budget{newDemand()} }
+func NewBudget() *Budget { return &Budget{delivery.NewDemand()} }
 
 // Check returns ErrQuota if a quota is sure to stop one of the editions.
-func (b *Budget) Check(ctx context.Context, node Metered) error {
-	if b.demand.claims == 0 { // nothing changes, or no quota applies
+func (b *Budget) Check(ctx context.Context, node delivery.Metered) error {
+	if b.demand.Empty() { // nothing changes, or no quota applies
 		return nil
 	}
-	return checkQuota(ctx, node, false, nil, func(d *demand) error { *d = *b.demand; return nil })
-}
-
-// checkQuota returns ErrQuota if a quota is sure to stop an import, or only warns of that if it
-// is to start anyway. It also warns if the outcome depends on which claims are stored already.
-// warn may be nil, and count is called only if quotas apply.
-func checkQuota(ctx context.Context, to any, startAnyway bool, warn func(string), count func(*demand) error) error {
-	node, ok := to.(Metered)
-	if !ok {
-		return nil
-	}
-	stranger, err := client.GenerateKey()
-	if err != nil {
-		return err
-	}
-	newcomer, err := node.AdmissionStatus(ctx, assertion.AgentOf(stranger))
-	if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Status == http.StatusNotFound {
-		return nil
-	} else if err != nil {
-		return fmt.Errorf("read the quotas: %w", err)
-	}
-	if newcomer.Sender == nil { // no quota applies, or the node is too old to say so
-		return nil
-	}
-	d := newDemand()
-	if err := count(d); err != nil || d.claims == 0 {
-		return err
-	}
-	f := forecast{sender: newcomer.Sender, claims: d.claims, price: v1.ClaimUnits + (d.bytes/d.claims+v1.BytesPerUnit-1)/v1.BytesPerUnit}
-	for _, claims := range d.newcomers {
-		f.add(newcomer, claims)
-	}
-	largest := slices.SortedFunc(maps.Keys(d.signers), func(a, b assertion.AgentID) int { return cmp.Compare(d.signers[b], d.signers[a]) })
-	for _, agent := range largest[:min(len(largest), maxAsked)] {
-		status, err := node.AdmissionStatus(ctx, agent)
-		if err != nil {
-			return fmt.Errorf("read the quotas: %w", err)
-		}
-		f.add(status, d.signers[agent])
-	}
-	switch sure, possible := f.stops(); {
-	case sure && !startAnyway:
-		return fmt.Errorf("%w: %s", ErrQuota, f.advice())
-	case warn == nil:
-	case sure:
-		warn("a quota will stop the import: " + f.advice())
-	case possible:
-		warn("a quota may stop the import: " + f.advice())
-	}
-	return nil
-}
-
-// forecast works out who pays for the claims of an import. An agent pays for its new claims, and
-// the sender for those that are stored already, which is not known in advance.
-type forecast struct {
-	sender        *v1.SenderQuota
-	claims, price uint64
-	// senderPays counts the claims that fall to the sender in any case.
-	senderPays uint64
-	// unpaid says that an agent cannot pay for all its claims, and surelyUnpaid that too few of
-	// them can be stored already to make up for it.
-	unpaid, surelyUnpaid bool
-	// repeats says that some claims may be stored already.
-	repeats bool
-}
-
-func (f *forecast) add(agent *v1.AdmissionStatus, claims uint64) {
-	if agent.Sender == nil || agent.Quota == nil { // an older node has answered
-		return
-	}
-	f.sender, f.repeats = agent.Sender, f.repeats || agent.Assertions > 0
-	first := min(claims, uint64(f.sender.FirstClaims))
-	if f.sender.Bound {
-		first = claims
-	}
-	excess := claims - first - min(claims-first, agent.Quota.Remaining/f.price)
-	if f.senderPays += first; f.sender.PaysExcess {
-		f.senderPays += excess
-	} else if excess > 0 {
-		f.unpaid = true
-		f.surelyUnpaid = f.surelyUnpaid || agent.Assertions < v1.NewAgentClaims && excess > uint64(agent.Assertions)
-	}
-}
-
-func (f *forecast) stops() (sure, possible bool) {
-	affordable := f.sender.Quota.Remaining / f.price
-	return f.senderPays > affordable || f.surelyUnpaid, f.unpaid || f.repeats && f.claims > affordable
-}
-
-// advice names a quota with which the API key can pay for everything, and for the reads and names
-// of sources that go with it.
-func (f *forecast) advice() string {
-	const roundTo = 10_000
-	quota, units := f.sender.Quota, f.claims*f.price
-	problem := fmt.Sprintf("it takes about %d units for %s, more than its signing keys and this client have left until %s",
-		units, table.Count(int(f.claims), "claim"), time.Unix(int64(quota.Reset), 0).UTC().Format("15:04 UTC"))
-	if f.sender.KeyID == "" {
-		return problem + "; without authentication only STEMEDB_METER_ENABLED=false on the nodes lifts the quotas"
-	}
-	enough := (max(quota.Limit, quota.Limit-quota.Remaining+2*units)/roundTo + 1) * roundTo
-	return fmt.Sprintf("%s; use an admin API key, or have an administrator run: stemectl keys update %s --quota %d", problem, f.sender.KeyID, enough)
+	return delivery.CheckQuota(ctx, node, false, nil, func(d *delivery.Demand) error { *d = *b.demand; return nil })
 }

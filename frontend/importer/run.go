@@ -11,12 +11,11 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/delivery"
 )
 
 // Sender is what an import needs of a client.
-type Sender interface {
-	AssertBatchWithSources(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string) (*v1.BatchResponse, error)
-}
+type Sender = delivery.Sender
 
 // Speller is what an import needs of a client to find the names in use.
 type Speller interface {
@@ -121,7 +120,7 @@ func (b *batch) add(row MappedRow) {
 	}
 	for _, u := range row.Claims {
 		b.claims++
-		b.claimBytes += wireSize(u.Claim)
+		b.claimBytes += delivery.WireSize(u.Claim)
 	}
 }
 
@@ -145,7 +144,7 @@ func Run(ctx context.Context, plan *Plan, keys *client.Keyring, to Sender, o Opt
 func (r *run) run(ctx context.Context, plan *Plan, to Sender) (_ Summary, err error) {
 	o := &r.options
 	o.Budget = nil // which is for dry runs
-	if r.state, err = openState(o.StatePath, plan.mapper.mapping); err != nil {
+	if r.state, err = delivery.OpenState(o.StatePath, plan.mapper.mapping); err != nil {
 		return Summary{}, err
 	}
 	if err := r.prepare(ctx, plan); err != nil {
@@ -154,7 +153,7 @@ func (r *run) run(ctx context.Context, plan *Plan, to Sender) (_ Summary, err er
 	if err := r.checkQuota(ctx, plan, to, r.state.Rows); err != nil {
 		return Summary{}, err
 	}
-	r.paced = newPacer(to)
+	r.paced = delivery.NewPacer(to)
 	r.order.aliases, _ = to.(aliased)
 	if !o.NoVouch {
 		ctx = client.Vouch(ctx)
@@ -218,9 +217,9 @@ func (r *run) finish(ctx context.Context) (err error) {
 type run struct {
 	options  Options
 	keys     holder
-	paced    *pacer
+	paced    *delivery.Pacer
 	order    order
-	state    *state
+	state    *delivery.State
 	inFlight []*batch // the oldest first
 	senders  sync.WaitGroup
 	summary  Summary
@@ -265,7 +264,7 @@ func (r *run) read(ctx context.Context, plan *Plan) error {
 			return nil
 		}
 		b.add(row)
-		if b.claims >= r.options.BatchSize || b.claimBytes >= r.paced.budget() ||
+		if b.claims >= r.options.BatchSize || b.claimBytes >= r.paced.Budget() ||
 			len(b.rows) >= maxBatchRows || b.rowBytes >= maxBatchRowBytes {
 			return flush()
 		}
@@ -328,7 +327,7 @@ func (r *run) send(ctx context.Context, b *batch, keys map[string]signer, turn t
 	if err := turn.await(ctx); err != nil {
 		return nil, err
 	}
-	return r.paced.send(ctx, claims, sources)
+	return r.paced.Send(ctx, claims, sources)
 }
 
 // collectThrough collects all batches up to the last one that must come first.
@@ -366,7 +365,7 @@ func (r *run) collect(n int) error {
 			r.options.Progress(r.summary)
 		}
 		r.state.Rows, r.state.Input = b.through.rows, b.through.digest
-		if err := r.state.save(); err != nil {
+		if err := r.state.Save(); err != nil {
 			return err
 		}
 	}

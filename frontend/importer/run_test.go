@@ -14,6 +14,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/delivery"
 )
 
 // distantNode stores claims after a delay and, like a real one, drops a request
@@ -35,7 +36,7 @@ func newDistantNode(delay func(bytes int) time.Duration) *distantNode {
 func (n *distantNode) AssertBatchWithSources(_ context.Context, claims []*assertion.Assertion, _ map[assertion.Hash]string) (*v1.BatchResponse, error) {
 	const readTimeout = 30 * time.Second
 	n.mu.Lock()
-	delay := n.delay(len(claims) * wireSize(claims[0]))
+	delay := n.delay(len(claims) * delivery.WireSize(claims[0]))
 	n.mu.Unlock()
 	time.Sleep(min(delay, readTimeout)) // on the clock of synctest
 	n.mu.Lock()

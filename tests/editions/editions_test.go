@@ -23,6 +23,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/exports"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/tests/clustertest"
 )
@@ -185,7 +186,7 @@ func TestASourceSaysWhatItsLatestFileSays(t *testing.T) {
 
 	stream, other := must(node.Export(t.Context(), client.ExportQuery{})), start(t, 1).Client()
 	defer stream.Close()
-	if got := must(importer.Signed(t.Context(), bytes.NewReader(must(io.ReadAll(stream))), other, importer.SignedOptions{BatchSize: 500, Workers: 4})); got.Refused > 0 {
+	if got := must(exports.Signed(t.Context(), bytes.NewReader(must(io.ReadAll(stream))), other, exports.SignedOptions{BatchSize: 500, Workers: 4})); got.Refused > 0 {
 		t.Errorf("the import of the export did %+v", got)
 	}
 	if diff := cmp.Diff(final, says(t, other, all, nil)); diff != "" {

@@ -15,7 +15,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/exports"
 	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
@@ -79,7 +79,7 @@ func TestATeamLearnsOfTheRevocationOfItsOwnAgentsOnly(t *testing.T) {
 	stream := must(s.node.Export(ctx, client.ExportQuery{}))
 	defer stream.Close()
 	file, other := must(io.ReadAll(stream)), startWithAPIKeys(t)
-	must(importer.Signed(ctx, bytes.NewReader(file), other.node, importer.SignedOptions{BatchSize: 500, Workers: 1}))
+	must(exports.Signed(ctx, bytes.NewReader(file), other.node, exports.SignedOptions{BatchSize: 500, Workers: 1}))
 	if _, voids := other.keyEvents(other.team("bridge/")); !slices.Equal(voids, []assertion.Hash{lie.ContentHash()}) {
 		t.Errorf("an imported revocation shows the team %v, want only its own claim", voids)
 	}

@@ -16,7 +16,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/exports"
 	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
@@ -230,7 +230,7 @@ func TestTheft(t *testing.T) {
 		t.Errorf("the exported revocation does not list what it voids: %s", revocation)
 	}
 	for _, run := range []string{"the import", "the repeated import"} {
-		if got := must(importer.Signed(ctx, bytes.NewReader(file), other.node, importer.SignedOptions{BatchSize: 500, Workers: 2})); got.Refused+got.VoidLeftOut > 0 {
+		if got := must(exports.Signed(ctx, bytes.NewReader(file), other.node, exports.SignedOptions{BatchSize: 500, Workers: 2})); got.Refused+got.VoidLeftOut > 0 {
 			t.Errorf("%s did %+v", run, got)
 		}
 		other.expect("after "+run, s.everything())

@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/api/export"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/exports"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -39,10 +40,10 @@ func (f *importFlags) signed(a *shell.App, cmd *cobra.Command, in *table.File) e
 		return err
 	}
 	meter := shell.NewMeter(cmd.ErrOrStderr())
-	summary, err := importer.Signed(cmd.Context(), file, c, importer.SignedOptions{
+	summary, err := exports.Signed(cmd.Context(), file, c, exports.SignedOptions{
 		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Refused: showRefusals(cmd.ErrOrStderr()),
 		NoVouch: f.noVouch, IgnoreQuota: f.ignoreQuota, Warned: func(note string) { cmd.PrintErrln("note:", note) },
-		Progress: func(s importer.SignedSummary) {
+		Progress: func(s exports.SignedSummary) {
 			meter.Share(s.Created+s.Exists+s.Cosigned+s.Quarantined+s.Refused, s.Skipped, s.Records, "records")
 		},
 	})
@@ -82,7 +83,7 @@ func previewExport(a *shell.App, cmd *cobra.Command, file io.Reader) error {
 	if err != nil {
 		return err
 	}
-	summary := importer.SignedSummary{Records: report.Trailer.Lines - 1, Digest: report.Trailer.Digest}
+	summary := exports.SignedSummary{Records: report.Trailer.Lines - 1, Digest: report.Trailer.Digest}
 	return a.Show(cmd, summary, func(w io.Writer) {
 		shell.Row(w, "dry run, nothing was stored: a valid export of "+table.Count(summary.Records, "record"))
 	})

@@ -1,4 +1,4 @@
-package importer
+package exports
 
 import (
 	"context"
@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/api/export"
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer/delivery"
 )
 
 // lastRecords are those of an export that are sent after all others. A revoked key cannot write, so
@@ -47,7 +48,7 @@ func (l *lastRecords) checkRights(ctx context.Context, to Taker) error {
 		return nil
 	}
 	_, err := to.Restore(ctx, nil)
-	if refusal, refused := refusalOf(err); refused && refusal.Status != http.StatusForbidden || err == nil {
+	if refusal, refused := delivery.RefusalOf(err); refused && refusal.Status != http.StatusForbidden || err == nil {
 		return nil
 	}
 	return fmt.Errorf("the export has records that a revocation voids, and only an admin key can keep them void: %w", err)

@@ -1,11 +1,10 @@
-package importer
+package exports
 
 import (
 	"context"
 	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"slices"
 	"sync"
 
@@ -13,11 +12,12 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/delivery"
 )
 
 // Taker is what the import of an export needs of a client.
 type Taker interface {
-	Sender
+	delivery.Sender
 	RegisterSource(ctx context.Context, s *assertion.Source) (*v1.AssertResponse, error)
 	SetSourceStatus(ctx context.Context, s *assertion.SourceStatus) (*v1.AssertResponse, error)
 	Epoch(ctx context.Context, e *assertion.Epoch) (*v1.AssertResponse, error)
@@ -40,7 +40,7 @@ type Taker interface {
 	ApproveClaim(ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)
 }
 
-// SignedOptions control the import of an export. They are as in Options; a row is a line.
+// SignedOptions control the import of an export. They are as in importer.Options; a row is a line.
 type SignedOptions struct {
 	BatchSize, Workers   int
 	StatePath            string
@@ -78,7 +78,7 @@ type SignedSummary struct {
 func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (SignedSummary, error) {
 	approvals, replacements := map[assertion.Hash]*assertion.Decision{}, map[assertion.Hash]bool{}
 	decisions := newPastDecisions()
-	claims, last := newDemand(), &lastRecords{void: map[assertion.Voided]bool{}}
+	claims, last := delivery.NewDemand(), &lastRecords{void: map[assertion.Voided]bool{}}
 	report, err := export.Read(in, export.Options{Each: func(records []export.Record, _ int) error {
 		for i := range records {
 			if last.note(&records[i]); !last.has(&records[i]) {
@@ -88,7 +88,7 @@ func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (S
 				approvals[d.Claim] = d
 			}
 			if a, ok := records[i].Entry.(*assertion.Assertion); ok && len(a.Signatures) > 0 {
-				claims.add(a, &a.Signatures[0].AgentID)
+				claims.Add(a, &a.Signatures[0].AgentID)
 			}
 			if d, ok := records[i].Entry.(*assertion.Settlement); ok {
 				if err := decisions.add(&records[i], d); err != nil {
@@ -115,20 +115,20 @@ func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (S
 	}
 	decisions.keepNeeded()
 	whole := report.Trailer.BLAKE3.String()
-	state, err := openState(o.StatePath, []string{"export", whole})
+	state, err := delivery.OpenState(o.StatePath, []string{"export", whole})
 	if err != nil {
 		return SignedSummary{}, err
 	}
 	state.Input = whole
 	if state.Rows == 0 { // the claims were counted from the beginning
-		if err := checkQuota(ctx, to, o.IgnoreQuota, o.Warned, func(d *demand) error { *d = *claims; return nil }); err != nil {
+		if err := delivery.CheckQuota(ctx, to, o.IgnoreQuota, o.Warned, func(d *delivery.Demand) error { *d = *claims; return nil }); err != nil {
 			return SignedSummary{}, err
 		}
 	}
 	if !o.NoVouch {
 		ctx = client.Vouch(ctx)
 	}
-	s := &signedRun{options: o, to: to, paced: newPacer(to), state: state, approvals: approvals, replacements: replacements,
+	s := &signedRun{options: o, to: to, paced: delivery.NewPacer(to), state: state, approvals: approvals, replacements: replacements,
 		decisions: decisions, sentAhead: map[int]bool{}, last: last, partial: report.Header.Selection != nil}
 	if s.partial {
 		s.since = report.Header.Selection.Since
@@ -166,8 +166,8 @@ type part struct {
 type signedRun struct {
 	options SignedOptions
 	to      Taker
-	paced   *pacer
-	state   *state
+	paced   *delivery.Pacer
+	state   *delivery.State
 	claims  []export.Record // that wait to be sent
 	// approvals are those of the whole file, by claim.
 	approvals map[assertion.Hash]*assertion.Decision
@@ -291,7 +291,7 @@ func (s *signedRun) flush(ctx context.Context) error {
 		}
 	}
 	first, last := s.claims[0].Line, s.claims[len(s.claims)-1].Line
-	results, err := s.paced.send(ctx, claims, nil)
+	results, err := s.paced.Send(ctx, claims, nil)
 	if err != nil {
 		return fmt.Errorf("lines %d to %d: %w", first, last, err)
 	}
@@ -395,7 +395,7 @@ func (s *signedRun) put(ctx context.Context, r *export.Record) error {
 	default:
 		return fmt.Errorf("an import has no way to store a %s", r.Kind)
 	}
-	if refusal, refused := refusalOf(err); refused {
+	if refusal, refused := delivery.RefusalOf(err); refused {
 		if stored, err := s.tryAgain(ctx, r, refusal.Code); stored || err != nil {
 			return err
 		}
@@ -428,7 +428,7 @@ func (s *signedRun) approve(ctx context.Context, line int, d *assertion.Decision
 
 // outcome counts a refusal, and returns any other error.
 func (s *signedRun) outcome(line int, err error, stored func()) error {
-	if _, refused := refusalOf(err); refused {
+	if _, refused := delivery.RefusalOf(err); refused {
 		s.refuse(line, err)
 		return nil
 	}
@@ -436,12 +436,6 @@ func (s *signedRun) outcome(line int, err error, stored func()) error {
 		stored()
 	}
 	return err
-}
-
-// refusalOf returns the cluster's refusal of one record, and false for an error that stops the import.
-func refusalOf(err error) (refusal *client.Error, refused bool) {
-	refused = errors.As(err, &refusal) && refusal.Status/100 == 4 && refusal.Status != http.StatusUnauthorized && refusal.Status != http.StatusTooManyRequests && refusal.Status != http.StatusPreconditionRequired
-	return refusal, refused
 }
 
 func (s *signedRun) count(f func(*SignedSummary)) {
@@ -480,5 +474,5 @@ func (s *signedRun) acknowledge(line int) error {
 	if s.options.Progress != nil {
 		s.options.Progress(s.summary)
 	}
-	return s.state.save()
+	return s.state.Save()
 }

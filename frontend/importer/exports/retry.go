@@ -1,4 +1,4 @@
-package importer
+package exports
 
 import (
 	"context"
@@ -7,6 +7,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/delivery"
 )
 
 // tryAgain deals with a record that was refused only because this cluster lacks something that
@@ -35,7 +36,7 @@ func (s *signedRun) tryAgain(ctx context.Context, r *export.Record, code string)
 			s.count(func(sum *SignedSummary) { sum.Unreplaced++ })
 		}
 	}
-	if _, refused := refusalOf(err); err != nil && !refused {
+	if _, refused := delivery.RefusalOf(err); err != nil && !refused {
 		return false, err
 	}
 	if stored = err == nil && status != v1.StatusRefused; stored {
@@ -75,7 +76,7 @@ func (s *signedRun) cosignApproved(ctx context.Context, r *export.Record) (v1.St
 			return v1.StatusRefused, err
 		}
 	}
-	results, err := s.paced.send(ctx, []*assertion.Assertion{signed}, nil)
+	results, err := s.paced.Send(ctx, []*assertion.Assertion{signed}, nil)
 	if err != nil {
 		return v1.StatusRefused, err
 	}

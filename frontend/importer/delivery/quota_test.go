@@ -1,4 +1,4 @@
-package importer
+package delivery
 
 import (
 	"context"
@@ -39,9 +39,9 @@ func TestCheckQuota(t *testing.T) {
 		"told to start anyway":              {sender: &v1.SenderQuota{Quota: left(10)}, startAnyway: true, want: "will stop"},
 	} {
 		node, said := &meteredNode{Assertions: test.stored, Quota: new(left(test.agent)), Sender: test.sender}, ""
-		err := checkQuota(t.Context(), node, test.startAnyway, func(warning string) { said = warning }, func(d *demand) error {
+		err := CheckQuota(t.Context(), node, test.startAnyway, func(warning string) { said = warning }, func(d *Demand) error {
 			for range claims {
-				d.add(&assertion.Assertion{Object: assertion.Number(1)}, new(assertion.AgentID))
+				d.Add(&assertion.Assertion{Object: assertion.Number(1)}, new(assertion.AgentID))
 			}
 			return nil
 		})

@@ -1,4 +1,4 @@
-package importer
+package exports
 
 import (
 	"bytes"
@@ -12,6 +12,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/delivery"
 )
 
 // pastDecision is a decision or reopening of an export.
@@ -193,7 +194,7 @@ func (s *signedRun) extendHistories(ctx context.Context, request []*pastDecision
 		records[i] = d.record
 	}
 	answer, failure := s.to.Restore(ctx, records)
-	if _, refused := refusalOf(failure); failure != nil && !refused {
+	if _, refused := delivery.RefusalOf(failure); failure != nil && !refused {
 		return failure
 	}
 	var accepted []*pastDecision

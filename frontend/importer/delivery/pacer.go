@@ -1,4 +1,4 @@
-package importer
+package delivery
 
 import (
 	"context"
@@ -23,49 +23,50 @@ const (
 	giveUpAfter = 45 * time.Second
 )
 
-// pacer sizes requests to the line, like TCP's slow start: they begin small, grow
+// Pacer sizes requests to the line, like TCP's slow start: they begin small, grow
 // while answers come quickly, and shrink when they do not. It is safe for
 // concurrent use.
-type pacer struct {
+type Pacer struct {
 	to    *holdingBack
 	bytes atomic.Int64
 }
 
-func newPacer(to Sender) *pacer {
-	p := &pacer{to: &holdingBack{to: to}}
+// NewPacer returns one that begins with small requests.
+func NewPacer(to Sender) *Pacer {
+	p := &Pacer{to: &holdingBack{to: to}}
 	p.setBudget(firstRequestBytes)
 	return p
 }
 
-// budget is the size that a request should have at present.
-func (p *pacer) budget() int { return int(p.bytes.Load()) }
+// Budget is the size that a request should have at present.
+func (p *Pacer) Budget() int { return int(p.bytes.Load()) }
 
-func (p *pacer) setBudget(bytes int) {
+func (p *Pacer) setBudget(bytes int) {
 	p.bytes.Store(int64(min(max(bytes, minRequestBytes), maxRequestBytes)))
 }
 
-// wireSize estimates the JSON of a signed claim.
-func wireSize(a *assertion.Assertion) int {
+// WireSize estimates the JSON of a signed claim.
+func WireSize(a *assertion.Assertion) int {
 	const fixedFields, vectorComponent = 500, 12
 	return fixedFields + len(a.Subject) + len(a.Predicate) + len(a.Object.String()) +
 		len(a.SourceMetadata) + vectorComponent*len(a.Vector)
 }
 
-// send stores claims in their order and returns one result for each.
-func (p *pacer) send(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string) (
+// Send stores claims in their order and returns one result for each.
+func (p *Pacer) Send(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string) (
 	results []v1.BatchResult, err error,
 ) {
 	for len(claims) > 0 {
 		n, size := 0, 0
 		// Some slack, so that a batch just over the budget leaves no tiny remainder.
-		for limit := p.budget() * 3 / 2; n < len(claims) && size < limit; n++ {
-			size += wireSize(claims[n])
+		for limit := p.Budget() * 3 / 2; n < len(claims) && size < limit; n++ {
+			size += WireSize(claims[n])
 		}
 		began := time.Now()
 		answer, tooSlow, err := p.request(ctx, claims[:n], sources)
 		switch {
 		case tooSlow:
-			p.setBudget(min(size, p.budget()) / 8)
+			p.setBudget(min(size, p.Budget()) / 8)
 			continue
 		case err != nil:
 			return nil, err
@@ -76,10 +77,10 @@ func (p *pacer) send(ctx context.Context, claims []*assertion.Assertion, sources
 	return results, nil
 }
 
-func (p *pacer) request(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string) (
+func (p *Pacer) request(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string) (
 	answer *v1.BatchResponse, tooSlow bool, err error,
 ) {
-	if len(claims) == 1 || p.budget() == minRequestBytes { // it cannot get smaller
+	if len(claims) == 1 || p.Budget() == minRequestBytes { // it cannot get smaller
 		answer, err = p.to.AssertBatchWithSources(ctx, claims, sources)
 		return answer, false, err
 	}
@@ -90,9 +91,9 @@ func (p *pacer) request(ctx context.Context, claims []*assertion.Assertion, sour
 	return answer, tooSlow, err
 }
 
-func (p *pacer) learn(size int, took time.Duration) {
+func (p *Pacer) learn(size int, took time.Duration) {
 	fitting := int(float64(size) * min(targetLatency.Seconds()/took.Seconds(), 2))
-	if took > slowLatency || fitting > p.budget() {
+	if took > slowLatency || fitting > p.Budget() {
 		p.setBudget(fitting)
 	}
 }
