@@ -115,8 +115,8 @@ type edition struct {
 	refused refusedParts
 	// blank are the subjects of the rows that have an empty cell.
 	blank map[string]bool
-	// many says of predicates whether several of their values hold at once.
-	many map[string]bool
+	// rules are those of the predicates so far.
+	rules map[string]valueRules
 	// wanted are the numbers of the claims that have to be stored.
 	wanted map[int]bool
 	report EditionReport
@@ -176,7 +176,7 @@ func (r *run) prepare(ctx context.Context, plan *Plan) (err error) {
 	}
 	e := &edition{Snapshot: *o.Snapshot, plan: plan, record: r.record, warn: r.warn, sources: map[assertion.Hash]*sourceEdition{},
 		blank: map[string]bool{}, refused: refusedParts{adopt: o.Adopt, questions: map[assertion.Question]bool{}},
-		many: map[string]bool{}, wanted: map[int]bool{}, report: EditionReport{First: true, Changes: []Change{}}}
+		rules: map[string]valueRules{}, wanted: map[int]bool{}, report: EditionReport{First: true, Changes: []Change{}}}
 	if err := e.readFile(ctx, r); err != nil {
 		return err
 	}
@@ -435,16 +435,16 @@ func (e *edition) compareCells(ctx context.Context, s *sourceEdition) error {
 			e.report.Kept++
 			continue
 		}
-		many, err := e.hasManyValues(ctx, key.predicate)
+		rules, err := e.rulesOf(ctx, key.predicate)
 		if err != nil {
 			return err
 		}
-		every := many || e.keepsDates()
+		every := rules.many || e.keepsDates()
 		if !every && e.plan.mapper.mapping.RowsAsList && len(c.held) > 0 && e.refused.names(key) { // the rest of a list would replace the whole
 			e.report.Kept++
 			continue
 		}
-		change := c.compare(every, e.keepsDates(), e.record.Date)
+		change := c.compare(rules, e.keepsDates(), e.record.Date)
 		if refused && every && len(change.withdraw) > 0 { // the missing values may be those of the refused rows
 			change.withdraw = nil
 			if e.report.Kept++; len(change.stands) == len(change.counting) {
@@ -481,19 +481,6 @@ func (e *edition) note(s *sourceEdition, key cellKey, change cellChange) {
 	if *count++; change.kind != "" && *count <= listedChanges && !e.report.First {
 		e.report.Changes = append(e.report.Changes, change.describe(s.name, key))
 	}
-}
-
-func (e *edition) hasManyValues(ctx context.Context, predicate string) (bool, error) {
-	many, known := e.many[predicate]
-	if !known {
-		p, err := e.record.node.Predicate(ctx, predicate, client.Consistency{})
-		if err != nil {
-			return false, fmt.Errorf("read the description of %s: %w", table.Quote(predicate), err)
-		}
-		many = assertion.ManyValued(predicate, p.Description)
-		e.many[predicate] = many
-	}
-	return many, nil
 }
 
 // date gives a claim the date of the edition, unless its row has one.

@@ -1,11 +1,16 @@
 package importer
 
 import (
+	"context"
+	"fmt"
+	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 // cellKey names what one source says on one question. Claims for different periods do not replace
@@ -68,37 +73,172 @@ type cell struct {
 type cellChange struct {
 	// kind is "" if the source says the same as before.
 	kind ChangeKind
-	// counting are the claims of the file that count, and stands the hashes of those that are stored already.
+	// counting are the claims of the file that the cluster is to have, and stands the hashes of those that are stored already.
 	counting []statedClaim
 	stands   map[int]assertion.Hash // by the number of the claim
-	// before are the held claims that counted.
-	before   []heldClaim
 	withdraw []assertion.Hash
+	// before and after are the claims that give the source's values, as the predicate is described now.
+	before []heldClaim
+	after  []statedClaim
 }
 
-// compare works out how to make the cluster say what the file says. With every, all claims of a cell
-// count: its predicate has many values, or its rows have dates of their own (dated). Otherwise the
-// last value or list counts, and the claims that it replaces stay as history if they are older than date.
-func (c *cell) compare(every, dated bool, date uint64) cellChange {
-	change := cellChange{counting: c.stated, before: c.held}
-	if !every && len(c.stated) > 1 {
-		last := c.stated[len(c.stated)-1]
-		list := last.Claim.List()
-		change.counting = slices.DeleteFunc(slices.Clone(c.stated), func(s statedClaim) bool {
-			return s.number != last.number && (list == "" || s.Claim.List() != list)
-		})
+// valueRules are the parts of a predicate's description that bear on an edition.
+type valueRules struct{ many, changes bool }
+
+func (e *edition) rulesOf(ctx context.Context, predicate string) (valueRules, error) {
+	rules, known := e.rules[predicate]
+	if !known {
+		p, err := e.record.node.Predicate(ctx, predicate, client.Consistency{})
+		if err != nil {
+			return rules, fmt.Errorf("read the description of %s: %w", table.Quote(predicate), err)
+		}
+		rules = valueRules{assertion.ManyValued(predicate, p.Description), p.Description != nil && p.Description.Changes}
+		e.rules[predicate] = rules
 	}
+	return rules, nil
+}
+
+// compare works out how to make the cluster say what the file says. With dated, the rows have dates of
+// their own. Otherwise the new claims get the given date.
+func (c *cell) compare(rules valueRules, dated bool, date uint64) cellChange {
+	change := cellChange{before: c.held}
 	if len(c.held) == 0 && len(c.stated) > 0 {
-		change.kind = Added
-		return change
+		change.kind, change.counting = Added, c.stated
+	} else if change.stands = map[int]assertion.Hash{}; dated {
+		for date, part := range c.byDate() {
+			change.arrange(part, rules, date)
+		}
+		slices.SortFunc(change.counting, func(a, b statedClaim) int { return a.number - b.number })
+	} else {
+		change.arrange(c, rules, date)
 	}
-	change.stands = map[int]assertion.Hash{}
-	if !every && len(c.held) > 1 {
-		newest := c.held[0]
-		change.before = slices.DeleteFunc(slices.Clone(c.held), func(h heldClaim) bool {
-			return h.hash != newest.hash && (newest.list == "" || h.list != newest.list)
-		})
+	if change.after = change.counting; !rules.many && !dated {
+		change.after, change.before = lastValue(change.counting), newestValue(c.held)
 	}
+	switch {
+	case len(c.stated) == 0:
+		change.kind = Removed
+	case len(c.held) > 0 && change.differs(dated):
+		change.kind = Changed
+	}
+	return change
+}
+
+func (c *cell) byDate() map[uint64]*cell {
+	parts := map[uint64]*cell{}
+	at := func(date uint64) *cell {
+		if parts[date] == nil {
+			parts[date] = new(cell)
+		}
+		return parts[date]
+	}
+	for _, s := range c.stated {
+		part := at(s.Claim.Timestamp)
+		part.stated = append(part.stated, s)
+	}
+	for _, h := range c.held {
+		part := at(h.timestamp)
+		part.held = append(part.held, h)
+	}
+	return parts
+}
+
+// lastValue returns the last of some claims, with the rest of its list.
+func lastValue(stated []statedClaim) []statedClaim {
+	if len(stated) < 2 {
+		return stated
+	}
+	last := stated[len(stated)-1]
+	list := last.Claim.List()
+	return slices.DeleteFunc(slices.Clone(stated), func(s statedClaim) bool {
+		return s.number != last.number && (list == "" || s.Claim.List() != list)
+	})
+}
+
+// newestValue returns the first of some claims, with the rest of its list.
+func newestValue(held []heldClaim) []heldClaim {
+	if len(held) < 2 {
+		return held
+	}
+	return slices.DeleteFunc(slices.Clone(held), func(h heldClaim) bool {
+		return h.hash != held[0].hash && (h.list == "" || h.list != held[0].list)
+	})
+}
+
+func contentsOf(stated []statedClaim) map[content]bool {
+	contents := make(map[content]bool, len(stated))
+	for _, s := range stated {
+		contents[s.content] = true
+	}
+	return contents
+}
+
+// arrange leaves the cluster with all claims of the file and no others, and with the last value as the
+// newest. The answer is then right whether the predicate has one value or many, whenever that is
+// described. Only a fact that changes keeps the values that the source gave before date.
+func (c *cellChange) arrange(of *cell, rules valueRules, date uint64) {
+	last := lastValue(of.stated)
+	inFile, isLast := contentsOf(of.stated), contentsOf(last)
+	stays := func(h heldClaim) bool {
+		if inFile[h.content] {
+			return !h.foreign || h.timestamp == date // which is sent again
+		}
+		return rules.changes && len(last) > 0 && !h.foreign && h.timestamp < date && !copies(last, h.value)
+	}
+	kept := slices.DeleteFunc(slices.Clone(of.held), func(h heldClaim) bool { return !stays(h) })
+	places := placesOf(kept, inFile)
+	if len(places) < len(inFile) || len(kept) > 0 && !isLast[kept[0].content] { // no new claim could outrank the later ones
+		kept = slices.DeleteFunc(kept, func(h heldClaim) bool { return h.timestamp > date })
+		places = placesOf(kept, inFile)
+	}
+	if len(last) > 0 {
+		place, stored := places[last[len(last)-1].content]
+		outranks := func(s statedClaim) bool {
+			at, stored := places[s.content]
+			return !isLast[s.content] && (!stored || at < place)
+		}
+		switch outranked := stored && (!isLast[kept[0].content] || slices.ContainsFunc(of.stated, outranks)); {
+		case outranked && kept[place].timestamp < date:
+			maps.DeleteFunc(places, func(what content, _ int) bool { return isLast[what] })
+		case outranked && !rules.many: // the very same claim cannot be stored again, so its rivals give way
+			c.arrange(&cell{slices.DeleteFunc(slices.Clone(of.stated), outranks), of.held}, rules, date)
+			return
+		}
+	}
+	for _, s := range of.stated {
+		if place, stored := places[s.content]; stored && !kept[place].foreign {
+			c.stands[s.number] = kept[place].hash
+		}
+	}
+	c.counting = append(c.counting, of.stated...)
+	for _, h := range of.held {
+		if len(kept) > 0 && kept[0].hash == h.hash {
+			kept = kept[1:]
+		} else {
+			c.withdraw = append(c.withdraw, h.hash)
+		}
+	}
+}
+
+// placesOf finds the newest claim with each of the wanted contents.
+func placesOf(held []heldClaim, wanted map[content]bool) map[content]int {
+	places := make(map[content]int, len(held))
+	for i, h := range slices.Backward(held) {
+		if wanted[h.content] {
+			places[h.content] = i
+		}
+	}
+	return places
+}
+
+// copies reports whether the source now gives a value as a copy. An earlier claim of that value must
+// not stay as history, because it would still show that the source has the value at first hand.
+func copies(stated []statedClaim, value assertion.ObjectValue) bool {
+	return slices.ContainsFunc(stated, func(s statedClaim) bool { return len(s.Claim.DerivedFrom) > 0 && s.Claim.Object == value })
+}
+
+// differs reports whether the source gives other values than before.
+func (c *cellChange) differs(dated bool) bool {
 	type identity struct {
 		content
 		timestamp uint64
@@ -109,48 +249,14 @@ func (c *cell) compare(every, dated bool, date uint64) cellChange {
 		}
 		return identity{what, timestamp}
 	}
-	stated, before := map[identity]bool{}, map[identity]heldClaim{}
-	for _, s := range change.counting {
-		stated[identify(s.content, s.Claim.Timestamp)] = true
+	before, after := map[identity]bool{}, map[identity]bool{}
+	for _, h := range c.before {
+		before[identify(h.content, h.timestamp)] = true
 	}
-	same := true
-	for _, h := range slices.Backward(change.before) {
-		before[identify(h.content, h.timestamp)] = h
-		same = same && stated[identify(h.content, h.timestamp)]
+	for _, s := range c.after {
+		after[identify(s.content, s.Claim.Timestamp)] = true
 	}
-	switch same = same && len(before) == len(stated); {
-	case len(c.stated) == 0:
-		change.kind = Removed
-	case !same:
-		change.kind = Changed
-	}
-	for _, s := range change.counting {
-		if h, ok := before[identify(s.content, s.Claim.Timestamp)]; ok && !h.foreign && (same || every) {
-			change.stands[s.number] = h.hash
-		}
-	}
-	for _, h := range c.held {
-		inFile := stated[identify(h.content, h.timestamp)]
-		var stays bool
-		switch sentAgain := inFile && (dated || h.timestamp == date); {
-		case h.foreign:
-			stays = sentAgain
-		case every:
-			stays = inFile
-		default:
-			stays = same || sentAgain || change.kind == Changed && h.timestamp < date && !change.copies(h.value)
-		}
-		if !stays {
-			change.withdraw = append(change.withdraw, h.hash)
-		}
-	}
-	return change
-}
-
-// copies reports whether the source now gives a value as a copy. An earlier claim of that value must
-// not stay as history, because it would still show that the source has the value at first hand.
-func (c *cellChange) copies(value assertion.ObjectValue) bool {
-	return slices.ContainsFunc(c.counting, func(s statedClaim) bool { return len(s.Claim.DerivedFrom) > 0 && s.Claim.Object == value })
+	return !maps.Equal(before, after)
 }
 
 // describe says what the source said of a cell, and what it says now.
@@ -162,7 +268,7 @@ func (c *cellChange) describe(source string, key cellKey) Change {
 			before, seen[h.value] = append(before, valueText(h.value)), true
 		}
 	}
-	for _, s := range c.counting {
+	for _, s := range c.after {
 		after = append(after, s.Value())
 	}
 	if slices.Equal(before, after) {

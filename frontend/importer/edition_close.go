@@ -14,7 +14,7 @@ func (e *edition) stored(u *Unsigned, result *v1.BatchResult) {
 	switch s := e.sources[u.Claim.SourceHash]; {
 	case result.Status == v1.StatusRefused:
 		e.incomplete = e.incomplete || result.Code != v1.CodeErased
-	case result.Status == v1.StatusQuarantined && s != nil && !e.many[u.Claim.Predicate] && !e.keepsDates():
+	case result.Status == v1.StatusQuarantined && s != nil && e.rules[u.Claim.Predicate].changes && !e.keepsDates():
 		// The new value replaces nothing while it waits, and the edition would renew the old one.
 		for _, held := range s.cell(keyOf(u.Claim)).held {
 			s.withdraw = append(s.withdraw, held.hash)
