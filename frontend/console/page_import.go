@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/advice"
+	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -149,6 +150,9 @@ func (v *visit) planImport(file *table.File, name string, form *importForm) (*im
 	in := &importer.Input{File: file, Path: name}
 	if seconds, err := strconv.ParseInt(form.Get("modified"), 10, 64); err == nil {
 		in.Modified = time.Unix(seconds, 0)
+	}
+	if form.Get("edition") != "" && !v.Leaderless {
+		in.Basis = &basis.Basis{Node: v.api}
 	}
 	plan, err := in.Plan(v.ctx, mapping, "")
 	if err == nil && (plan.Claims > maxImportClaims || plan.Bytes > maxClaimBytes) {

@@ -2,12 +2,14 @@ package importer
 
 import (
 	"cmp"
+	"context"
 	"maps"
 	"math/big"
 	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -25,6 +27,8 @@ type valueColumn struct {
 	counts    map[table.Type]int // of the claims, for the report
 	// samples are its first claims that are no texts, if it is mixed.
 	samples []sample
+	// recalled says that the last edition has values in it.
+	recalled bool
 }
 
 func (c *valueColumn) object(v table.Value) assertion.ObjectValue {
@@ -44,6 +48,8 @@ type valueColumns struct {
 	mapping *Mapping
 	byName  map[string]*valueColumn
 	inOrder []*valueColumn
+	// complete, if set, is called with each new column and the type that the mapping gives it.
+	complete func(c *valueColumn, objectType string)
 }
 
 func newValueColumns(m *Mapping) *valueColumns {
@@ -78,6 +84,9 @@ func (v *valueColumns) named(name string) *valueColumn {
 		scale:     parseScale(o.Scale),
 		split:     o.Split,
 	}
+	if v.complete != nil {
+		v.complete(c, o.ObjectType)
+	}
 	v.byName[c.Name], v.inOrder = c, append(v.inOrder, c)
 	return c
 }
@@ -103,4 +112,31 @@ func (m *Mapping) unknownOptions(names []string) []string {
 	return slices.DeleteFunc(slices.Sorted(maps.Keys(m.Columns)), func(key string) bool {
 		return slices.ContainsFunc(names, func(name string) bool { return sameName(key, name) })
 	})
+}
+
+// holdAgainstBasis has a column read by the description of its predicate, and as the last edition was.
+func (p *Plan) holdAgainstBasis(ctx context.Context, c *valueColumn, objectType string) error {
+	m, predicate := &p.mapper.mapping, c.Name
+	if m.ObjectColumn != "" && p.predicate.name == "" {
+		predicate = table.CleanName(m.Predicate)
+	}
+	c.Earlier = func(row table.Row) table.Lookup {
+		name := func(f field, fixed string) string {
+			if f.name != "" {
+				fixed = row.Cell(f.index).Text
+			}
+			return strings.Clone(table.CleanName(fixed))
+		}
+		names := client.Names{Subject: name(p.subject, ""), Predicate: name(p.predicate, predicate), Source: name(p.source, m.Source)}
+		return func(ctx context.Context) ([]table.Value, error) {
+			values, err := p.basis.Values(ctx, names)
+			c.recalled = c.recalled || len(values) > 0
+			for i := 0; c.scale != nil && i < len(values); i++ {
+				scale, _ := c.scale.Float64()
+				values[i].Number /= scale
+			}
+			return values, err
+		}
+	}
+	return p.basis.Describe(ctx, &c.Column, predicate, objectType == "")
 }

@@ -1,16 +1,15 @@
 package importer
 
 import (
+	"cmp"
 	"context"
-	"fmt"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/frontend/importer/basis"
 )
 
 // cellKey names what one source says on one question. Claims for different periods do not replace
@@ -88,11 +87,11 @@ type valueRules struct{ many, changes bool }
 func (e *edition) rulesOf(ctx context.Context, predicate string) (valueRules, error) {
 	rules, known := e.rules[predicate]
 	if !known {
-		p, err := e.record.node.Predicate(ctx, predicate, client.Consistency{})
+		d, err := cmp.Or(e.plan.basis, &basis.Basis{Node: e.record.node}).Description(ctx, predicate)
 		if err != nil {
-			return rules, fmt.Errorf("read the description of %s: %w", table.Quote(predicate), err)
+			return rules, err
 		}
-		rules = valueRules{assertion.ManyValued(predicate, p.Description), p.Description != nil && p.Description.Changes}
+		rules = valueRules{assertion.ManyValued(predicate, d), d != nil && d.Changes}
 		e.rules[predicate] = rules
 	}
 	return rules, nil

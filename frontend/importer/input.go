@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -20,7 +21,9 @@ type Input struct {
 	Path string
 	// Modified is zero for a stream.
 	Modified time.Time
-	opened   io.Closer
+	// Basis, if set, has the input read as an edition: by the descriptions of its predicates, and as the last edition was.
+	Basis  *basis.Basis
+	opened io.Closer
 }
 
 // OpenPath opens a file or a folder. member is as in table.Options.
@@ -80,7 +83,7 @@ func (in *Input) Plan(ctx context.Context, m Mapping, keyring string) (plan *Pla
 	if err != nil {
 		return nil, MappingError{err}
 	}
-	if plan, err = NewPlan(ctx, in.File, mapper); err != nil {
+	if plan, err = newPlan(ctx, in.File, mapper, in.Basis, fileTime.Remembered); err != nil {
 		return nil, err
 	}
 	if plan.content, err = in.File.Digest(); err != nil {

@@ -20,14 +20,14 @@ type sample struct {
 
 // count notes a claim of the column.
 func (c *valueColumn) count(u Unsigned) {
-	if c.counts[u.value.Type]++; c.Mixed() && u.value.Type != table.Text && len(c.samples) < maxSamples {
+	if c.counts[u.value.Type]++; c.Mixed() && !c.recalled && u.value.Type != table.Text && len(c.samples) < maxSamples {
 		names := client.Names{Subject: u.Claim.Subject, Predicate: u.Claim.Predicate, Source: u.Source}
 		c.samples = append(c.samples, sample{names, u.Claim.Object, assertion.Text(u.cell)})
 	}
 }
 
 // keepTexts reads a mixed column as texts if its source has stored it so, as version 0.3 always did.
-// An unchanged file then adds nothing.
+// An unchanged file then adds nothing. An edition has seen to that already, if the earlier import was recorded.
 func (r *run) keepTexts(ctx context.Context, plan *Plan) error {
 	changed := false
 	for _, c := range plan.columns.inOrder {

@@ -1,12 +1,14 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"encoding/binary"
 	"errors"
 	"fmt"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/delivery"
 	"github.com/stemedb/stemedb/frontend/importer/spill"
 	"github.com/stemedb/stemedb/frontend/importer/table"
@@ -54,6 +56,8 @@ type Plan struct {
 	reported int
 	// name is the path of the input, and content its digest.
 	name, content string
+	// basis is nil unless the file was read as an edition.
+	basis *basis.Basis
 	// edition, if set, chooses and dates the claims that Each hands on.
 	edition *edition
 	// keptClasses are the classes that its sources have kept from earlier imports.
@@ -69,6 +73,11 @@ type field struct {
 // NewPlan reads a whole file, which must stay open while the plan is used. It
 // fails if the file does not fit the mapping, or can be read in more than one way.
 func NewPlan(ctx context.Context, file *table.File, mapper *Mapper) (*Plan, error) {
+	return newPlan(ctx, file, mapper, nil, false)
+}
+
+// newPlan reads the file as an edition if against is set. repeats says that it was imported before.
+func newPlan(ctx context.Context, file *table.File, mapper *Mapper, against *basis.Basis, repeats bool) (*Plan, error) {
 	m := &mapper.mapping
 	t, err := mapper.openTable(ctx, file)
 	if err != nil {
@@ -94,9 +103,18 @@ func NewPlan(ctx context.Context, file *table.File, mapper *Mapper) (*Plan, erro
 	for _, name := range m.objectColumns() {
 		p.objects = append(p.objects, locate(name))
 	}
-	if err := p.infer(ctx); err != nil {
-		return nil, err
+	var unread error
+	if p.basis = against; against != nil {
+		p.columns.complete = func(c *valueColumn, objectType string) {
+			if c.Repeats = repeats; unread == nil {
+				unread = p.holdAgainstBasis(ctx, c, objectType)
+			}
+		}
 	}
+	if err := p.infer(ctx); err != nil || unread != nil {
+		return nil, cmp.Or(unread, err)
+	}
+	p.columns.complete = nil // the other rows give no claims
 	if err := p.rehearse(ctx); err != nil {
 		return nil, err
 	}

@@ -75,7 +75,7 @@ func (p *Plan) RefusalMapping() Mapping {
 	m.Columns = maps.Clone(m.Columns)
 	for _, c := range p.columns.inOrder {
 		o, pinned := m.optionsOf(c.Name), false
-		if !c.reference && len(c.counts) == 1 && c.counts[c.Type] > 0 {
+		if !c.reference && len(c.counts) == 1 && c.counts[c.Type] > 0 || c.Described != nil && c.Described.Type != "" {
 			o.ObjectType, o.DecimalMark, o.Missing, o.Split, pinned = string(c.Type), c.DecimalMark, c.Missing, c.split, true
 		}
 		if c.lists && p.table.Format == table.Parquet { // its refusals are text

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/tests/clustertest"
 )
 
@@ -39,6 +40,20 @@ func TestTheTypeAuto(t *testing.T) {
 		store(fresh, "1.50 12 NA tbd", "--snapshot")
 		if got, want := d.table(depth), fresh.table(depth); got != want {
 			t.Errorf("got\n%s\ninstead of\n%s", got, want)
+		}
+	})
+	t.Run("the last edition settles the decimal mark", func(t *testing.T) {
+		d := begin(t, 4)
+		store(d, `"2,125" 1.200 "3,5"`, "--snapshot")
+		wantCreated(d, 1, store(d, `"2,125" 1.200 4`, "--snapshot"))
+	})
+	t.Run("a described type decides", func(t *testing.T) {
+		d := begin(t, 5)
+		_, err := api.DescribePredicate(t.Context(), &assertion.Predicate{Name: d.prefix + "depth", Values: assertion.ValuesOne, Type: assertion.TypeCode})
+		d.check(err)
+		store(d, "1.50 12", "--snapshot")
+		if got := d.table(depth); !strings.Contains(got, "1.50") {
+			t.Errorf("the code has lost its zero:\n%s", got)
 		}
 	})
 	for i, snapshot := range []string{"--snapshot=true", "--snapshot=false"} {

@@ -129,6 +129,13 @@ func TestImportingATable(t *testing.T) {
 	s.signIn(reader.Secret).upload(preview, wells).status(http.StatusForbidden)
 }
 
+func TestAnEditionIsReadByItsDescriptions(t *testing.T) {
+	s := start(t, 1)
+	s.must(s.api.DescribePredicate(t.Context(), &assertion.Predicate{Name: "depth", Values: assertion.ValuesOne, Type: assertion.TypeNumber}))
+	s.signIn(rootKey).upload("/console/import", "well,depth\nSouth,12\nNorth,deep\n", "source", "survey", "edition", "on").
+		shows("described as number", "line 3: column depth")
+}
+
 func TestTheImportPageMindsRolesAndQuotas(t *testing.T) {
 	s := start(t, 1)
 	admin, writer := s.signIn(rootKey), s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleWrite}).Secret)

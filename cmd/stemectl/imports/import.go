@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -71,6 +72,12 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) error {
 	}
 	if f.dryRun && mapping.SubjectColumn == "" {
 		return previewColumns(a, cmd, file, mapping.File)
+	}
+	if f.snapshot {
+		in.Basis = &basis.Basis{Adopt: f.adopt}
+		if in.Basis.Node, err = a.Client(); err != nil {
+			return err
+		}
 	}
 	plan, err := in.Plan(cmd.Context(), mapping, f.keyring)
 	if errors.As(err, new(importer.MappingError)) {

@@ -121,6 +121,9 @@ func (f *importFlags) readConsents() {
 func (f *importFlags) resolveMapping(ctx context.Context, given *pflag.FlagSet) (importer.Mapping, error) {
 	m := f.mapping
 	m.ObjectType, m.DefaultConfidence, m.DefaultClass = "text", !given.Changed("confidence"), !given.Changed("class")
+	if f.snapshot { // whose columns are texts only if nothing describes them
+		m.ObjectType = ""
+	}
 	if f.mappingFile != "" {
 		file, err := importer.LoadMapping(ctx, f.mappingFile)
 		if err != nil {

@@ -78,6 +78,7 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 		f.budget = importer.NewBudget()
 		o.Admit = func() error { return f.budget.Check(cmd.Context(), c) }
 	}
+	o.Node, o.Adopt = c, f.adopt
 	j, err := job.Open(cmd.Context(), path, o)
 	if err != nil {
 		return fmt.Errorf("nothing was stored: %w", err)

@@ -13,7 +13,9 @@ import (
 	"sync/atomic"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/spelling"
 )
@@ -27,6 +29,9 @@ type Options struct {
 	// Keyring is the folder that remembers the times of files.
 	Keyring string
 	TempDir string
+	// Node, if set, has the descriptions and the last editions by which the files are read. Adopt is as in importer.Options.
+	Node  *client.Client
+	Adopt bool
 	// Admit, if set, is called once all sources are compared. Its error stops the load before
 	// anything is stored.
 	Admit func() error
@@ -113,6 +118,7 @@ func (j *Job) planSources(ctx context.Context) error {
 			defer func() { <-slots }()
 			var err error
 			if s.Input, err = j.open(ctx, s.path, s.mapping); err == nil {
+				s.Input.Basis = &basis.Basis{Node: j.options.Node, Adopt: j.options.Adopt, Descriptions: j.predicates}
 				s.Plan, err = s.Input.Plan(ctx, s.mapping, j.options.Keyring)
 			}
 			if err != nil {

@@ -45,6 +45,13 @@ type Column struct {
 	DecimalMark string
 	// Missing are the cells that stand for no value; nil to infer them.
 	Missing []string
+	// Described, if set, is what the column's predicate says of its values.
+	Described *Description
+	// Earlier, if set, leads from a row to what the last edition has in its place. That edition then
+	// settles what the file leaves open.
+	Earlier func(Row) Lookup
+	// Repeats says that this very file was imported before.
+	Repeats bool
 
 	inferred bool   // Type was Auto
 	whyText  string // if it was, and became Text
@@ -52,6 +59,27 @@ type Column struct {
 	// numbers only do so if they are written as they would be printed, since 1.10 and 1E5 may be codes.
 	mixed, respells bool
 	seen            observations
+	doubts          doubts
+	markGiven       bool // the caller has set DecimalMark
+	// recalledTypes says that the last edition has overruled the file on the types.
+	recalledTypes bool
+}
+
+// Description is what the description of a predicate says about the cells of its column.
+type Description struct {
+	// Type is the name of the described type. It is empty if the column's Type does not follow from it.
+	Type string
+	// Fits, if set, reports whether a text is a value of that type, as "5 kg" may be among numbers.
+	// Such a cell stays a text, and any other text is refused.
+	Fits         func(text string) bool
+	DecimalComma bool
+	// Literal says that the mapping alone would take the cells as texts. They then mean what such texts
+	// would: "none" is a value, and in doubt the decimal mark is a point.
+	Literal bool
+}
+
+func (d *Description) takesLiterally(text string) bool {
+	return d != nil && d.Literal && d.Fits != nil && d.Fits(text)
 }
 
 // Mixed reports whether Auto has found numbers or booleans in a column of the type Text.
@@ -73,6 +101,19 @@ func (c *Column) Read(cell Cell) (Value, error) {
 	case text == "" || c.isMissing(cell):
 		return Value{}, nil
 	}
+	value, err := c.readTyped(cell)
+	if d := c.Described; d != nil && d.Fits != nil && (err != nil || value.Type == Text) {
+		_, mistyped := parseNumber(text, otherMark(c.DecimalMark))
+		if d.Fits(text) && (!mistyped || !c.markGiven || c.Type != Number) {
+			return Value{Type: Text, Text: text}, nil
+		}
+		return Value{}, cmp.Or(err, fmt.Errorf("%s is not a %s, which is the described type", Quote(text), d.Type))
+	}
+	return value, err
+}
+
+func (c *Column) readTyped(cell Cell) (Value, error) {
+	text := cell.Trimmed()
 	switch c.typeOf(cell) {
 	case Number:
 		return c.readNumber(cell)
@@ -105,14 +146,26 @@ func (c *Column) typeOf(cell Cell) Type {
 		return Text
 	case c.inferred && cell.Kind == BooleanCell, c.mixed && isTrueOrFalse(cell.Trimmed()):
 		return Boolean
-	case c.mixed:
-		n, ok := parseNumber(cell.Trimmed(), c.markFor(cell))
-		if ok && n.exact() && (c.respells || strconv.FormatFloat(n.value, 'f', -1, 64) == cell.Trimmed()) {
-			return Number
-		}
+	case c.mixed && (c.respells && c.isTyped(cell) || c.isPlain(cell)):
+		return Number
 	}
 	return c.Type
 }
+
+// isTyped reports whether a cell can be a boolean or a number without losing anything but its spelling.
+func (c *Column) isTyped(cell Cell) bool {
+	n, ok := parseNumber(cell.Trimmed(), c.markFor(cell))
+	return ok && n.exact() || isTrueOrFalse(cell.Trimmed())
+}
+
+// isPlain reports whether a cell is a boolean, or a number that is written as it would be printed.
+func (c *Column) isPlain(cell Cell) bool {
+	n, ok := parseNumber(cell.Trimmed(), c.markFor(cell))
+	return ok && n.exact() && strconv.FormatFloat(n.value, 'f', -1, 64) == cell.Trimmed() || isTrueOrFalse(cell.Trimmed())
+}
+
+// readsNumbers reports whether numbers of any spelling are read as numbers.
+func (c *Column) readsNumbers() bool { return c.Type == Number || c.mixed && c.respells }
 
 func isTrueOrFalse(text string) bool {
 	return strings.EqualFold(text, "true") || strings.EqualFold(text, "false")
@@ -148,15 +201,20 @@ func LooksMissing(text string) bool {
 func (c *Column) Remarks() (remarks []string) {
 	seen := &c.seen
 	remark := func(format string, args ...any) { remarks = append(remarks, fmt.Sprintf(format, args...)) }
-	if c.mixed {
+	switch {
+	case c.Described != nil && c.Described.Type != "":
+		remark("described as %s", c.Described.Type)
+	case c.recalledTypes:
+		remark("types as in the last edition (see --object-type)")
+	case c.mixed:
 		remark("partly text because %s", c.whyText)
-	} else if c.whyText != "" {
+	case c.whyText != "":
 		remark("text because %s", c.whyText)
 	}
 	if c.inferred && seen.numericStrings.count > 0 {
 		remark("%s is a string in the file and stays text", seen.numericStrings.example())
 	}
-	if reading := seen.under(c.DecimalMark); c.Type == Number || c.mixed && c.respells {
+	if reading := seen.under(c.DecimalMark); c.readsNumbers() {
 		if seen.point.alone.count+seen.comma.alone.count+seen.ambiguous.count > 0 {
 			remark("decimal mark %q", c.DecimalMark)
 		}
@@ -174,7 +232,7 @@ func (c *Column) Remarks() (remarks []string) {
 	case seen.markCount == 0:
 	case c.Type == Text && c.Missing == nil:
 		remark("%s kept as text may mean missing (%s): see --missing", Count(seen.markCount, "cell"), List(seen.marks))
-	case c.inferred:
+	case c.Missing != nil:
 		remark("%s taken as missing (%s)", Count(seen.markCount, "cell"), List(seen.marks))
 	}
 	return remarks

@@ -6,7 +6,7 @@
 // Unpack turns an input into a File that can be read many times. Open works out
 // its format, encoding, separator and header. Table.Each streams the rows.
 // Table.InferColumns and DateSurvey decide what the cells of a column mean, after
-// seeing all of them.
+// seeing all of them. A Description and the last edition (Column.Earlier) settle what they leave open.
 //
 // Invariants
 //   - Every guess is described in words and can be overridden. Where two readings

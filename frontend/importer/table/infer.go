@@ -53,7 +53,7 @@ func (t *Table) InferColumns(ctx context.Context, assign func(row Row, to func(*
 			if c.seen.cells++; c.seen.cells == 1 {
 				columns = append(columns, c)
 			}
-			c.observe(row.Line, cell)
+			c.observe(row, cell)
 		})
 		return nil
 	})
@@ -61,59 +61,104 @@ func (t *Table) InferColumns(ctx context.Context, assign func(row Row, to func(*
 		return err
 	}
 	var unsure []*Column
-	elsewhere := commonDecimalMark(columns)
+	elsewhere, earlier := commonDecimalMark(columns), &recall{ctx: ctx}
 	for _, c := range columns {
-		if c.DecimalMark = cmp.Or(c.DecimalMark, c.seen.decimalMark(elsewhere, t.separator)); c.DecimalMark == "" {
-			c.DecimalMark, unsure = c.seen.commonerMark(), append(unsure, c)
+		sure, err := c.chooseMark(c.seen.decimalMark(elsewhere, t.separator), earlier)
+		if err = cmp.Or(earlier.err, err); err != nil {
+			return err
+		}
+		if !sure {
+			unsure = append(unsure, c)
 		}
 		if c.inferred = c.Type == Auto; c.inferred {
 			c.Type, c.whyText = c.seen.inferType(c.DecimalMark)
 			r := c.seen.under(c.DecimalMark)
 			c.mixed = c.Type == Text && r.exact+c.seen.booleans > 0
-			c.respells = r.exact >= r.codes && !slices.Contains(unsure, c)
+			c.respells = r.exact >= r.codes && sure
 		}
 	}
 	if err := t.keepSpellingsApart(ctx, columns, assign); err != nil {
 		return err
 	}
-	for _, c := range unsure {
-		if c.Type == Number {
-			return fmt.Errorf("column %s: %s is ambiguous, its mark may separate decimals or thousands: "+
-				"choose --decimal-mark point or --decimal-mark comma", Name(c.Name), c.seen.ambiguous.example())
-		}
-	}
 	for _, c := range columns {
-		mostlyTyped := c.mixed && 2*(c.seen.under(c.DecimalMark).exact+c.seen.booleans) >= c.seen.candidates
-		if c.inferred && (c.Type != Text || mostlyTyped) && c.seen.markCount > 0 {
-			c.Missing = append([]string{SQLNull}, c.seen.marks...)
+		c.chooseMissing(c.inferred && earlier.types(c), earlier)
+	}
+	for _, c := range unsure {
+		if c.readsNumbers() {
+			return cmp.Or(earlier.err, c.errAmbiguous())
 		}
 	}
-	return nil
+	return earlier.err
 }
 
-func (c *Column) observe(line int, cell Cell) {
+func (c *Column) errAmbiguous() error {
+	return fmt.Errorf("column %s: %s is ambiguous, its mark may separate decimals or thousands: "+
+		"choose --decimal-mark point or --decimal-mark comma", Name(c.Name), c.seen.ambiguous.example())
+}
+
+// chooseMark takes the decimal mark from the caller, the last edition, the column's own cells or the
+// description, in that order. own is the one that the file suggests, if any.
+func (c *Column) chooseMark(own string, earlier *recall) (sure bool, _ error) {
+	if c.markGiven = c.DecimalMark != ""; c.markGiven {
+		return true, nil
+	}
+	switch d := c.Described; {
+	case d == nil:
+	case d.DecimalComma && (own == "" || c.seen.point.alone.count == 0):
+		own = ","
+	case d.Literal:
+		own = cmp.Or(own, ".")
+	}
+	recalled, err := earlier.mark(c, own)
+	c.DecimalMark = cmp.Or(recalled, own, c.seen.commonerMark())
+	if recalled != "" && (!c.Repeats || recalled != own) { // a file that went through before has had its misfits refused
+		err = earlier.checkMark(c)
+	}
+	return recalled != "" || own != "", err
+}
+
+// chooseMissing decides whether marks such as NA stand for no value. hadTypes says that the last edition
+// has numbers or booleans in the column. Its marks then stay as they were until hardly any of those are left.
+func (c *Column) chooseMissing(hadTypes bool, earlier *recall) {
+	marks, typed, d := c.seen.marks, c.seen.under(c.DecimalMark).exact+c.seen.booleans, c.Described
+	mostlyTyped := c.Type != Text || c.mixed && (2*typed >= c.seen.candidates || hadTypes && 10*typed >= c.seen.candidates)
+	switch {
+	case len(marks) == 0:
+	case d != nil && d.Fits != nil:
+		c.Missing = append([]string{SQLNull}, marks...)
+	case c.inferred && mostlyTyped && earlier.keptMarks(c):
+		c.Type, c.mixed, c.respells, c.recalledTypes = Text, true, c.readsNumbers(), true
+	case c.inferred && mostlyTyped:
+		c.Missing = append([]string{SQLNull}, marks...)
+	}
+}
+
+func (c *Column) observe(row Row, cell Cell) {
 	seen := &c.seen
 	switch text := cell.Trimmed(); {
 	case text == "" || cell.Problem != "" || cell.Kind == BooleanCell:
 	case c.isMissing(cell):
-		seen.missing.add(line, text)
-	case c.Missing == nil && LooksMissing(text):
+		seen.missing.add(row.Line, text)
+	case c.Missing == nil && LooksMissing(text) && !c.Described.takesLiterally(text):
 		if seen.markCount++; !slices.Contains(seen.marks, text) {
 			seen.marks = append(seen.marks, strings.Clone(text))
 		}
+		c.sample(row, cell, &c.doubts.marks)
 	case c.Type == Auto && cell.Kind == StringCell:
 		if _, ok := parseNumber(text, "."); ok {
-			seen.numericStrings.add(line, text)
+			seen.numericStrings.add(row.Line, text)
 		}
 	case c.Type == Auto || c.Type == Number:
 		if seen.candidates++; isTrueOrFalse(text) {
 			seen.booleans++
+			c.sample(row, cell, &c.doubts.plain)
 		}
-		seen.addNumber(line, text, cell.Kind == NumberCell)
+		c.observeNumber(row, cell)
 	}
 }
 
-func (o *observations) addNumber(line int, text string, typed bool) {
+func (c *Column) observeNumber(row Row, cell Cell) {
+	o, line, text, typed := &c.seen, row.Line, cell.Trimmed(), cell.Kind == NumberCell
 	point, pointOK := parseNumber(text, ".")
 	if typed { // a number for certain, however it is spelled
 		point.decorated, point.trailingZero = false, false
@@ -124,14 +169,25 @@ func (o *observations) addNumber(line int, text string, typed bool) {
 	}
 	o.point.add(line, text, point, pointOK)
 	o.comma.add(line, text, comma, commaOK)
+	var byMark, bySpelling *samples
 	switch {
 	case pointOK && !commaOK:
 		o.point.alone.add(line, text)
+		byMark = &c.doubts.pointOnly
 	case commaOK && !pointOK:
 		o.comma.alone.add(line, text)
+		byMark = &c.doubts.commaOnly
 	case point.value != comma.value:
 		o.ambiguous.add(line, text)
+		byMark = &c.doubts.ambiguous
 	}
+	switch {
+	case pointOK && point.exact() && !point.decorated && !point.trailingZero:
+		bySpelling = &c.doubts.plain
+	case pointOK && point.exact(), commaOK && comma.exact():
+		bySpelling = &c.doubts.respelled
+	}
+	c.sample(row, cell, byMark, bySpelling)
 }
 
 func (r *numberReading) add(line int, text string, n number, ok bool) {
@@ -232,7 +288,7 @@ func (t *Table) keepSpellingsApart(ctx context.Context, columns []*Column, assig
 	suspects := map[*Column]uint32{}
 	for i, c := range columns {
 		r := c.seen.under(c.DecimalMark)
-		if c.inferred && (c.Type == Number || c.mixed && c.respells) && (r.decorated || r.decimalsVary && r.trailingZero.count > 0) {
+		if c.inferred && c.readsNumbers() && (r.decorated || r.decimalsVary && r.trailingZero.count > 0) {
 			suspects[c] = uint32(i)
 		}
 	}

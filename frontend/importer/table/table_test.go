@@ -224,7 +224,7 @@ func FuzzRows(f *testing.F) {
 			}
 			last = row.Line
 			new(DateSurvey).Add(last, row.Cell(0).Text)
-			(&Column{Type: Auto}).observe(last, row.Cell(0))
+			(&Column{Type: Auto}).observe(row, row.Cell(0))
 			return rejects.Write(row, "", "", nil)
 		})
 	})

@@ -1,0 +1,165 @@
+package basis
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/spelling"
+	"github.com/stemedb/stemedb/lens/measure"
+)
+
+// Basis is what one file is read against. It remembers its answers, and is not safe for concurrent use.
+type Basis struct {
+	// Node may be nil, which stands for an empty cluster.
+	Node *client.Client
+	// Adopt says that names stand for their spellings in use.
+	Adopt bool
+	// Descriptions are those of the job.
+	Descriptions []*assertion.Predicate
+
+	described map[string]*assertion.Predicate
+	signers   map[assertion.Hash]*assertion.AgentID
+}
+
+// Description returns the description of a predicate as it will be once the job is loaded, or nil.
+func (b *Basis) Description(ctx context.Context, predicate string) (*assertion.Predicate, error) {
+	if d, known := b.described[predicate]; known {
+		return d, nil
+	}
+	d, err := b.describe(ctx, predicate)
+	if err = unlessRefused(err); err != nil {
+		return nil, fmt.Errorf("read the description of %s: %w", table.Quote(predicate), err)
+	}
+	if b.described == nil {
+		b.described = map[string]*assertion.Predicate{}
+	}
+	b.described[predicate] = d
+	return d, nil
+}
+
+func (b *Basis) describe(ctx context.Context, predicate string) (*assertion.Predicate, error) {
+	names := client.Names{Predicate: predicate}
+	if err := b.spell(ctx, &names); err != nil {
+		return nil, err
+	}
+	for _, d := range b.Descriptions {
+		if !d.Removed && d.Has(names.Predicate) {
+			return d, nil
+		}
+	}
+	if b.Node == nil || predicate == "" {
+		return nil, nil
+	}
+	stored, err := b.Node.Predicate(ctx, names.Predicate, client.Consistency{})
+	if err != nil || stored.Description == nil ||
+		slices.ContainsFunc(b.Descriptions, func(d *assertion.Predicate) bool { return d.Name == stored.Description.Name }) {
+		return nil, err
+	}
+	return stored.Description, nil
+}
+
+// Describe tells a column what its predicate's description says. That decides its type if the type is
+// table.Auto, or if byDefault says that nobody chose it.
+func (b *Basis) Describe(ctx context.Context, c *table.Column, predicate string, byDefault bool) error {
+	d, err := b.Description(ctx, predicate)
+	if d == nil || d.Type == "" {
+		return err
+	}
+	if c.Described = (&table.Description{DecimalComma: d.DecimalComma}); c.Type != table.Auto && !byDefault {
+		return nil
+	}
+	c.Described.Type, c.Described.Literal = string(d.Type), byDefault
+	c.Type = cmp.Or(map[assertion.ValueType]table.Type{assertion.TypeNumber: table.Number, assertion.TypeBoolean: table.Boolean}[d.Type], table.Text)
+	if reader := measure.NewReader(d); c.Type != table.Text || d.Type == assertion.TypeDate {
+		c.Described.Fits = func(text string) bool { return reader.Fits(assertion.Text(text)) }
+	}
+	return nil
+}
+
+// Values returns what the last edition of a source states on a question, newest first.
+func (b *Basis) Values(ctx context.Context, names client.Names) ([]table.Value, error) {
+	claims, err := b.claims(ctx, names)
+	if err = unlessRefused(err); err != nil {
+		return nil, fmt.Errorf("read the last edition of the source %s: %w", table.Quote(names.Source), err)
+	}
+	var values []table.Value
+	for _, a := range claims {
+		if number, ok := a.Object.Number(); ok {
+			values = append(values, table.Value{Type: table.Number, Number: number})
+		} else if truth, ok := a.Object.Boolean(); ok {
+			values = append(values, table.Value{Type: table.Boolean, Boolean: truth})
+		} else if text, ok := a.Object.Text(); ok {
+			values = append(values, table.Value{Type: table.Text, Text: text})
+		}
+	}
+	return values, nil
+}
+
+func (b *Basis) claims(ctx context.Context, names client.Names) ([]v1.Assertion, error) {
+	if b.Node == nil || names.Source == "" || names.Predicate == "" {
+		return nil, nil
+	}
+	if err := b.spell(ctx, &names); err != nil {
+		return nil, err
+	}
+	source := client.SourceHash(names.Source)
+	signer, err := b.signer(ctx, source)
+	if signer == nil {
+		return nil, err
+	}
+	page, err := b.Node.Query(ctx, client.Query{Subject: names.Subject, Predicate: names.Predicate, Source: &source, Agent: signer, NoAliases: true, IncludeRetracted: true})
+	if err != nil {
+		return nil, err
+	}
+	return slices.DeleteFunc(page.Assertions, func(a v1.Assertion) bool { return a.Subject != names.Subject }), nil // which may end in *
+}
+
+// signer returns the key of a source's last edition, or else of its last import, or nil.
+func (b *Basis) signer(ctx context.Context, source assertion.Hash) (*assertion.AgentID, error) {
+	const pageSize = 20
+	signer, known := b.signers[source]
+	for cursor := ""; !known; {
+		page, err := b.Node.Imports(ctx, &source, cursor, pageSize)
+		if err != nil {
+			return nil, err
+		}
+		for _, made := range page.Imports {
+			if of := &made.Sources[0]; !known && made.State != v1.ImportUndone && (of.Edition != nil || signer == nil) {
+				signer, known = &of.AgentID, of.Edition != nil
+			}
+		}
+		cursor, known = page.NextCursor, known || page.NextCursor == ""
+	}
+	if b.signers == nil {
+		b.signers = map[assertion.Hash]*assertion.AgentID{}
+	}
+	b.signers[source] = signer
+	return signer, nil
+}
+
+// spell gives names the spellings under which an import stores them.
+func (b *Basis) spell(ctx context.Context, names *client.Names) error {
+	if _, isDOI := spelling.DOI(names.Source); b.Node == nil || !b.Adopt && !isDOI {
+		return nil
+	}
+	_, err := b.Node.AdoptSpellings(ctx, client.Spelling{Exact: !b.Adopt}, names)
+	return err
+}
+
+// unlessRefused drops the error for a name that is invalid or outside the prefix of the API key. The
+// import refuses such rows itself, and explains a node that is too old for editions.
+func unlessRefused(err error) error {
+	if refusal, ok := errors.AsType[*client.Error](err); ok &&
+		slices.Contains([]int{http.StatusBadRequest, http.StatusForbidden, http.StatusNotFound, http.StatusGone}, refusal.Status) {
+		return nil
+	}
+	return err
+}

@@ -1,0 +1,11 @@
+// Package basis asks a cluster for what an edition is read against: the descriptions of its predicates,
+// and the values of the last edition. Package table draws the conclusions.
+//
+// Invariants
+//   - Everything comes from the cluster or the job, so an edition is read alike on every machine.
+//   - A description in the job outranks the stored one, which it is about to replace.
+//   - Only the claims of the key line that made a source's last edition count as that edition.
+//   - What the API key may not read is taken as absent.
+//
+// It stores nothing.
+package basis
