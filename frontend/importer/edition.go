@@ -332,7 +332,11 @@ func (e *edition) readImports(ctx context.Context, s *sourceEdition) (err error)
 		s.others = []*assertion.AgentID{nil}
 	case ours || owner == nil:
 	case e.TakeOver:
-		s.others = []*assertion.AgentID{owner}
+		line, err := e.inherited(ctx, owner)
+		for i := range line {
+			s.others = append(s.others, &line[i])
+		}
+		return err
 	default:
 		return fmt.Errorf("%w: the source %s was imported with the signing key %.12s, which is not its key in this keyring, and an edition covers only "+
 			"the claims of its own signer; use the keyring of the earlier import, or have an administrator replace that key's claims with --take-over",
@@ -393,7 +397,7 @@ func (e *edition) readHeld(ctx context.Context, s *sourceEdition) (newest uint64
 		}
 		claim := a.Signed()
 		ours := slices.ContainsFunc(s.line, claim.HasSigner)
-		if !ours && (len(s.others) == 0 || s.others[0] != nil && !claim.HasSigner(*s.others[0])) {
+		if !ours && !slices.ContainsFunc(s.others, func(a *assertion.AgentID) bool { return a == nil || claim.HasSigner(*a) }) {
 			strangers++
 			continue
 		}

@@ -11,6 +11,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer"
 )
 
 // handOver gives the source to a new signing key, which succeeds the present one.
@@ -95,4 +96,15 @@ func TestEditionsKeepTheirHistory(t *testing.T) {
 	if got := says(t, node, []string{"tea colour"}, new(uint64(january15))); got["tea colour"] != "green" {
 		t.Errorf("between the editions, the source says %v", got)
 	}
+}
+
+func TestATakeoverReplacesTheClaimsOfEveryKeyOfASuccession(t *testing.T) {
+	t.Parallel()
+	node := start(t, 1).Client()
+	owner, heir := newPublisher(t, node, "survey"), newPublisher(t, node, "survey")
+	owner.edition(cells{"elm state": "open", "elm age": "old"}, "2024-01-01")
+	owner.handOver()
+	owner.edition(cells{"elm state": "closed", "elm age": "old"}, "2024-02-01")
+	must(heir.run(cells{"elm state": "closed"}, "2024-03-01", &importer.Snapshot{TakeOver: true}))
+	heir.expect("after the takeover", []string{"elm state", "elm age"}, cells{"elm state": "closed"})
 }
