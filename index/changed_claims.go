@@ -14,6 +14,9 @@ import (
 // changeLogLen is how many changes of claims are remembered.
 const changeLogLen = 1 << 16
 
+// maxEditionsBetween bounds the editions that ClaimsChanged looks into.
+const maxEditionsBetween = 100
+
 // changeLog remembers which claims the last batches wrote, so that a reader who keeps the claims of
 // a question in memory need not read all of them again. It is not stored.
 type changeLog struct {
@@ -33,6 +36,8 @@ type claimChange struct {
 	index    uint64 // the last of the batch
 	question uint32
 	seq      seq
+	// edition says that seq is that of an edition, which bears on whichever questions its source has claims on.
+	edition bool
 }
 
 var changeLogs atomic.Uint64
@@ -74,6 +79,10 @@ func (l *changeLog) record(changes []claimChange, from, to uint64, sweeping bool
 
 // between returns the claims on some questions that changed after one log index and up to another.
 func (l *changeLog) between(questions []uint32, from, to uint64) (changed []seq, known bool) {
+	return l.selected(from, to, func(c *claimChange) bool { return !c.edition && slices.Contains(questions, c.question) })
+}
+
+func (l *changeLog) selected(from, to uint64, wanted func(*claimChange) bool) (changed []seq, known bool) {
 	l.mu.RLock()
 	defer l.mu.RUnlock()
 	if from < l.floor {
@@ -81,16 +90,47 @@ func (l *changeLog) between(questions []uint32, from, to uint64) (changed []seq,
 	}
 	seen := map[seq]bool{}
 	for i := l.written - 1; i >= max(l.written-len(l.ring), 0) && l.ring[i%len(l.ring)].index > from; i-- {
-		if c := &l.ring[i%len(l.ring)]; c.index <= to && slices.Contains(questions, c.question) && !seen[c.seq] {
+		if c := &l.ring[i%len(l.ring)]; c.index <= to && wanted(c) && !seen[c.seq] {
 			changed, seen[c.seq] = append(changed, c.seq), true
 		}
 	}
 	return changed, true
 }
 
-// sweeps are the ways in which an entry may change claims, or their editions, without rewriting them.
-// Batch.noteAdded sees to effects.Imports.
-const sweeps = effects.Sources | effects.Editions | effects.Keys | effects.Erasures
+// noteEntry notes how an entry may change claims, or their editions, without rewriting them.
+func (b *Batch) noteEntry(e assertion.Entry, s seq) error {
+	step, ok := e.(*assertion.ImportStep)
+	switch {
+	case !ok || step.Action == assertion.ImportUndo:
+		b.sweeping = b.sweeping || (effects.Sources | effects.Editions | effects.Keys | effects.Erasures).ChangedBy(e)
+		return nil
+	case step.Action == assertion.ImportGone:
+		return nil
+	case step.Action == assertion.ImportEdition:
+		b.db.writer.changed = append(b.db.writer.changed, claimChange{seq: s, edition: true})
+	}
+	return b.noteImported(step.Source, s.position())
+}
+
+// editedAny reports whether the source of one of some editions may have a claim on one of some questions.
+func (v *View) editedAny(editions []seq, questions []assertion.Question) (bool, error) {
+	for _, s := range editions {
+		if s.position().Index > v.head.applied.Index {
+			return true, nil
+		}
+		step, known, err := entryOf[*assertion.ImportStep](v, s)
+		if err != nil || !known {
+			return true, err
+		}
+		for _, q := range questions {
+			found, err := v.inBoth(key(spaceSource, step.Entry.Source[:]), key(spaceQuestion, question(q.Subject, q.Predicate)), 1)
+			if err != nil || len(found) > 0 {
+				return true, err
+			}
+		}
+	}
+	return false, nil
+}
 
 // Mark names the state of the view, for ClaimsChanged.
 func (v *View) Mark() cluster.Mark {
@@ -109,7 +149,15 @@ func (v *View) ClaimsChanged(questions []assertion.Question, since cluster.Mark)
 	for i, q := range questions {
 		hashes[i] = log.hash(q.Subject, q.Predicate)
 	}
-	changed, known := log.between(hashes, min(since.Index, now), max(since.Index, now))
+	from, to := min(since.Index, now), max(since.Index, now)
+	editions, _ := log.selected(from, to, func(c *claimChange) bool { return c.edition })
+	changed, known := log.between(hashes, from, to)
+	if !known || len(editions) > maxEditionsBetween {
+		return nil, nil, false, nil
+	}
+	if edited, err := v.editedAny(editions, questions); edited {
+		return nil, nil, false, err
+	}
 	for _, s := range changed {
 		if stale = append(stale, s.position()); s.position().Index > now {
 			continue
@@ -122,5 +170,5 @@ func (v *View) ClaimsChanged(questions []assertion.Question, since cluster.Mark)
 			fresh = append(fresh, c)
 		}
 	}
-	return stale, fresh, known, nil
+	return stale, fresh, true, nil
 }

@@ -92,7 +92,9 @@ func identity(e assertion.Entry, record []byte) assertion.Hash {
 
 // append writes an entry, its leaf and the keys that find it.
 func (b *Batch) append(e assertion.Entry, record []byte, s seq, at uint64, authority string) error {
-	b.sweeping = b.sweeping || sweeps.ChangedBy(e)
+	if err := b.noteEntry(e, s); err != nil {
+		return err
+	}
 	if e.Kind() != assertion.KindAct {
 		b.head.digest.Add(b.db.writer.entries.entry(e.Kind(), record, authority))
 	}

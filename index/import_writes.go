@@ -236,8 +236,6 @@ func (b *Batch) listed(step recordedStep, visit func(s *storedClaim, owned bool)
 func (b *Batch) applyStep(step recordedStep) error {
 	e, at := step.Entry, newSeq(step.Commit.Position)
 	switch e.Action {
-	case assertion.ImportAdded:
-		return b.noteAdded(step)
 	case assertion.ImportRestored:
 		return b.turnClaims(step, func(c *assertion.Claim, last *claimTurn) *claimTurn {
 			if last == nil || !last.hides { // what was retracted by hand stays so

@@ -140,9 +140,9 @@ func (v *View) WalkHearsay(source assertion.Hash, before assertion.Position, vis
 	return true, nil
 }
 
-// noteAdded makes a batch a sweeping one if a step that adds claims is the first to import its source.
-// The other steps that can change whether a source is imported always do.
-func (b *Batch) noteAdded(step recordedStep) error {
+// noteImported makes a batch a sweeping one if the step at a position is the first to import its source.
+// An undo, which can change that back, always does.
+func (b *Batch) noteImported(source assertion.Hash, at assertion.Position) error {
 	if b.sweeping {
 		return nil
 	}
@@ -150,7 +150,7 @@ func (b *Batch) noteAdded(step recordedStep) error {
 	if err != nil {
 		return err
 	}
-	earlier, err := v.importedBefore(step.Entry.Source, &step.Commit.Position)
+	earlier, err := v.importedBefore(source, &at)
 	b.sweeping = !earlier
 	return err
 }

@@ -22,6 +22,9 @@ func (in *Input) renews() bool {
 	return in.Version < RulesV4 || d != assertion.HearsayDecay() && !d.None() || in.changes()
 }
 
+// Renews reports whether an answer by these rules may depend on the dates of editions.
+func (r *Rules) Renews() bool { return (&Input{Version: r.version(), Rules: *r}).renews() }
+
 // ownDate is the date of a statement's claim without any renewal.
 func (s *statement) ownDate() uint64 { return s.claim.Timestamp - uint64(s.renewal) }
 

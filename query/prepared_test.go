@@ -109,6 +109,9 @@ func TestALargeQuestionIsReadOnceAndFollowsEveryChange(t *testing.T) {
 		{"an alias", &assertion.Alias{Name: "attic", Canonical: "loft"}, 2}, // one for each name
 		{"a retracted source", &assertion.SourceStatus{Source: vote(7).SourceHash, Retracted: true, Reason: "made up"}, 2},
 		{"an edition", edition(vote(4)), 2},
+		{"a first edition elsewhere", querytest.Edition("gazette", now-9), 2},
+		{"its next one", querytest.Edition("gazette", now-8), 0},
+		{"the next edition of a tenant", querytest.Edition("tenant 4", now-4), 2},
 		{"a successor", succession, 2},
 		{"its correction", byHeir, 0},
 		{"its revocation", &assertion.Admitted{Entry: revocation, Admission: assertion.Admission{Authority: "root"}}, 2},
@@ -121,6 +124,9 @@ func TestALargeQuestionIsReadOnceAndFollowsEveryChange(t *testing.T) {
 				check(step.what, after, step.scans)
 				return nil
 			})
+			if step.entry.Kind() == assertion.KindImportStep { // an earlier view cannot look up the source of that
+				step.scans = 1
+			}
 			check("a view from before "+step.what, before, -min(step.scans, 1))
 			return err
 		})

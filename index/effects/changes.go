@@ -20,12 +20,24 @@ type View interface {
 	WalkTurned(step *assertion.ImportStep, visit func(*assertion.Claim)) error
 	TurnsSource(step *assertion.ImportStep, at assertion.Position) (bool, error)
 	WalkHearsay(source assertion.Hash, before assertion.Position, visit func(*assertion.Claim)) (all bool, err error)
+	EditionBefore(edition *assertion.ImportStep) (index uint64, previous *assertion.Recorded[*assertion.ImportStep], err error)
+	EachDescription(visit func(*assertion.Predicate)) error
+	WalkStored(source assertion.Hash, after, until uint64, most int, visit func(*assertion.Claim)) (all bool, err error)
+	WalkUnder(source assertion.Hash, predicate string, most int, visit func(*assertion.Claim)) (all bool, err error)
+	Keys() *assertion.KeyHistory
 	Rekeyed(before, after *assertion.KeyHistory, full func() bool, claim func(*assertion.Claim), entry func(assertion.Recorded[assertion.Entry]) error) error
 }
 
 // Changes names what some events may have changed in the aspects that are Wanted.
 type Changes struct {
-	Wanted    Aspect
+	Wanted Aspect
+	// Renews says whether the follower's answers depend on the dates of editions, for a predicate with
+	// a description or with nil. Without it, an edition bears on every claim of its source.
+	Renews func(*assertion.Predicate) bool
+	// Since, unless it is 0, is a log index. The follower has seen no state between it and the event, and
+	// adds the events of the claims in between as well.
+	Since uint64
+
 	Questions map[assertion.Question]bool
 	// Entities has all names of each end of an alias, that end first. They may be subjects or values.
 	Entities [][]string
@@ -117,8 +129,8 @@ func (c *Changes) addClaim(v View, h assertion.Hash) error {
 	return err
 }
 
-// addStep adds the claims that a step withdraws or restores. An edition, and its undoing, also
-// changes the date and position of every other claim of its source.
+// addStep adds the claims that a step withdraws or restores. An edition, and its undoing, may
+// bear on other claims of its source too.
 func (c *Changes) addStep(v View, step *assertion.ImportStep, at assertion.Position) (err error) {
 	done := step
 	if step.Action == assertion.ImportUndo {
@@ -127,8 +139,10 @@ func (c *Changes) addStep(v View, step *assertion.ImportStep, at assertion.Posit
 		}
 	}
 	if done.Action == assertion.ImportEdition && c.Wanted&Editions != 0 {
-		c.Sources = append(c.Sources, step.Source)
-		return nil
+		if named, err := c.addEdition(v, done); !named || err != nil {
+			c.Sources = append(c.Sources, step.Source)
+			return err
+		}
 	}
 	if err := v.WalkTurned(step, c.touchClaim); err != nil || c.Wanted&Imports == 0 {
 		return err
@@ -151,7 +165,9 @@ func (c *Changes) addHearsay(v View, source assertion.Hash, before assertion.Pos
 // AddRekeyed adds what differs between a history of keys and the one that follows from one more
 // change. Soon after there are more than most questions, it stops and says Everything.
 func (c *Changes) AddRekeyed(ctx context.Context, v View, before, after *assertion.KeyHistory, most int) error {
-	imported := map[assertion.Hash]bool{}
+	imported, renews := map[assertion.Hash]bool{}, c.Renews
+	c.Renews = nil // the view does not tell which edition a void one had replaced
+	defer func() { c.Renews = renews }()
 	err := v.Rekeyed(before, after, func() bool { return len(c.Questions) > most || ctx.Err() != nil }, c.touchClaim,
 		func(e assertion.Recorded[assertion.Entry]) error {
 			if step, ok := e.Entry.(*assertion.ImportStep); ok && c.Wanted&Imports != 0 && !imported[step.Source] {

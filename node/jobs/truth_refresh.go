@@ -166,14 +166,37 @@ func (l *learner) due(view *index.View, quiet bool) (bool, error) {
 	applied := view.Applied().Index
 	more := view.Count() - l.claims
 	grown := float64(more) > truthGrowth*float64(l.claims) || more > 0 && view.Count() <= truthSmall
-	// An edition, an undo or the retraction of a source can withdraw many claims and add none.
-	withdrawn, err := changedSince(view, l.index, effects.Sources)
-	if err != nil {
-		return false, err
+	enough := uint64(truthSettled*float64(l.claims)) + 1
+	if view.Count() <= truthSmall {
+		enough = 1
 	}
-	settled := quiet && (withdrawn || more > 0 && (l.midway || float64(more) > truthSettled*float64(l.claims)))
+	settled := quiet && (more >= enough || more > 0 && l.midway)
+	if quiet && !settled {
+		if settled, err = turnedSince(view, l.index, enough-more); err != nil {
+			return false, err
+		}
+	}
 	upgraded := !l.bySource && view.Format() >= truth.SourcesFormat
 	return labelled || renamed || grown || settled || upgraded || applied > l.index && time.Since(l.at) > truthAge, nil
+}
+
+// turnedSince reports whether at least so many claims may have been withdrawn or brought back after a log
+// index. An edition, an undo or the retraction of a source can do that and add none.
+func turnedSince(view *index.View, since, enough uint64) (bool, error) {
+	const page = 64
+	c := effects.Changes{Wanted: effects.Sources}
+	for at := assertion.EndOf(since); ; {
+		events, more, err := view.Records(at, page, c.Wanted.Kinds()...)
+		for i := 0; i < len(events) && err == nil; i++ {
+			err, at = c.Add(view, &events[i]), events[i].Commit.Position
+			if c.Everything || len(c.Sources) > 0 || uint64(len(c.Questions)) >= enough {
+				return true, err
+			}
+		}
+		if err != nil || !more {
+			return false, err
+		}
+	}
 }
 
 // learnFrom learns from the claims that a view shows, or from a sample if there are more than most.

@@ -185,6 +185,9 @@ func (t *stretch) feed(start string, since uint64, aspects effects.Aspect) (stri
 	if err != nil {
 		return "", err
 	}
+	if t.diff.Axis == AxisKnown { // along as_of, editions follow each other by date and not in the order of the log
+		t.Renews, t.Since = Renewing(t.Engine, t.diff.Decay), at.Index
+	}
 	if start != "" {
 		start, t.Unread, _ = strings.Cut(start, inEvent)
 		if at, err = v1.ParsePosition(start); err != nil {

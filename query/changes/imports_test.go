@@ -1,6 +1,7 @@
 package changes_test
 
 import (
+	"maps"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -30,5 +31,40 @@ func TestDiffsAndWatchesNoticeThatASourceIsImported(t *testing.T) {
 		if all, one := diffed(f, d, ""), diffed(f, d, "loft"); len(all) != len(one) || i < 3 && len(all) != 1 {
 			t.Errorf("turn %d: the diff of everything is %v, and that of the subject %v", i, all, one)
 		}
+	}
+}
+
+func TestADiffOfEverythingMissesNoEffectOfAnEdition(t *testing.T) {
+	for seed := range uint64(9) {
+		f := querytest.Empty(t)
+		f.Options.At = now + 1000
+		for i, e := range querytest.EditionHistory(seed, 60) {
+			f.Write(e)
+			d := changes.DiffRequest{Lens: f.Lens("skeptic"), Axis: changes.AxisKnown, To: f.Store.Clock - 1, Limit: 10, OnlyChanged: true}
+			if d.From = d.To - 10*(1+seed%3); seed >= 6 {
+				d.Decay = new(assertion.Decay)
+			}
+			each := map[assertion.Question]string{}
+			for _, flat := range []string{"loft", "attic", "cellar"} {
+				maps.Copy(each, diffed(f, d, flat))
+			}
+			for q := range diffed(f, d, "") {
+				delete(each, q)
+			}
+			if len(each) > 0 {
+				t.Fatalf("seed %d, after entry %d, %+v: the diff of everything lacks %v", seed, i, e, each)
+			}
+		}
+	}
+}
+
+func TestADiffComparesOnlyTheChangedCellsOfAnEdition(t *testing.T) {
+	f := querytest.Empty(t)
+	f.Write(querytest.Rent("loft", 700, "list", now-100), querytest.Rent("attic", 500, "list", now-100), querytest.Edition("list", now-100))
+	d := changes.DiffRequest{Lens: f.Lens("skeptic"), Axis: changes.AxisKnown, From: f.Store.Clock - 1, To: f.Store.Clock, Limit: 10}
+	f.Write(querytest.Rent("loft", 800, "list", now), querytest.Edition("list", now))
+	page, err := changes.Diff(t.Context(), f.Engine, f.Options, d)
+	if err != nil || len(page.Response.Questions) != 1 || page.Response.Unchanged != 0 {
+		t.Errorf("got %+v and %v", page.Response, err)
 	}
 }

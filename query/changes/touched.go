@@ -7,13 +7,17 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/effects"
 	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 )
 
 // Touched turns what events change into the questions of a reader's scope.
 type Touched struct {
 	query.Reader
-	Wanted    effects.Aspect
+	Wanted effects.Aspect
+	// Renews and Since are as in effects.Changes.
+	Renews    func(*assertion.Predicate) bool
+	Since     uint64
 	Questions map[assertion.Question]bool
 	// These collect the fields of effects.Changes. The caller finds the questions of the Entities.
 	Entities   [][]string
@@ -27,6 +31,13 @@ type Touched struct {
 // rekeyedStretches is how many stretches of questions are collected for one succession or revocation.
 const rekeyedStretches = 10
 
+// Renewing returns Touched.Renews for answers with a decay, which is nil unless the request chooses one.
+func Renewing(e *query.Engine, decay *assertion.Decay) func(*assertion.Predicate) bool {
+	return func(p *assertion.Predicate) bool {
+		return (&lens.Rules{Description: p, Decay: decay, AgeByClass: e.AgeByClass}).Renews()
+	}
+}
+
 func (t *Touched) add(subject, predicate string) {
 	if t.Sees(subject) {
 		t.Questions[assertion.Question{Subject: subject, Predicate: predicate}] = true
@@ -35,7 +46,7 @@ func (t *Touched) add(subject, predicate string) {
 
 // Event adds the questions that one event bears on, or the next stretch of them.
 func (t *Touched) Event(e *assertion.Event) error {
-	c := effects.Changes{Wanted: t.Wanted}
+	c := effects.Changes{Wanted: t.Wanted, Renews: t.Renews, Since: t.Since}
 	err := c.Add(t.Whole, e)
 	if err == nil && len(c.KeyChanges) > 0 {
 		before, after := t.View.Keys().Around(e.Commit.Position)

@@ -46,6 +46,9 @@ type disputeState struct {
 	basis disputeBasis
 	// index and at are those of the last read that worked on the list.
 	index, at uint64
+	// leap is where index last moved on while the list was level with the leap before. The list has seen no
+	// state in between, so an edition there need not name the claims that came with it.
+	leap struct{ from, to uint64 }
 	// after is how far the log was followed. The questions from before the start are found by going
 	// through all subjects, which has reached the cursor subjects.
 	after    assertion.Position
@@ -170,6 +173,9 @@ func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (
 	if s.known == nil || basis != s.basis || r.Index() < s.index || r.At < s.at {
 		s.restart(r)
 	}
+	if s.after.Compare(assertion.EndOf(s.leap.to)) >= 0 {
+		s.leap.from, s.leap.to = s.index, r.Index()
+	}
 	s.basis, s.index, s.at = basis, r.Index(), r.At
 	s.expire(rerank)
 	if err = s.catchUp(r, enough); err == nil {
@@ -191,6 +197,7 @@ func failureOfList(r query.Reader, err error) bool {
 func (s *disputeState) restart(r query.Reader) {
 	s.after, s.subjects, s.swept, s.queue, s.ledger = assertion.EndOf(r.Index()), "", false, nil, newVerdictLedger()
 	s.stale, s.known = map[assertion.Question]bool{}, map[assertion.Question]*dispute{}
+	s.leap.to = 0
 }
 
 // expire marks the questions that time has changed.
@@ -299,7 +306,7 @@ func (s *disputeState) follow(r query.Reader) error {
 	if err != nil {
 		return err
 	}
-	t := changes.Touched{Reader: r, Wanted: wanted, Questions: s.stale}
+	t := changes.Touched{Reader: r, Wanted: wanted, Renews: changes.Renewing(r.Engine, nil), Questions: s.stale}
 	if learnt := effects.Trust.Kinds(); slices.ContainsFunc(events, func(e assertion.Event) bool { return slices.Contains(learnt, e.Kind) }) {
 		for q, d := range s.known {
 			if d.needs&needsLearning != 0 {
@@ -308,6 +315,9 @@ func (s *disputeState) follow(r query.Reader) error {
 		}
 	}
 	for i := 0; i < len(events); i++ {
+		if t.Since = 0; events[i].Commit.Index <= s.leap.to {
+			t.Since = s.leap.from
+		}
 		if err := t.Event(&events[i]); err != nil {
 			return err
 		}
