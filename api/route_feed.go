@@ -62,16 +62,18 @@ func diffRoute() route {
 		params: slices.Concat([]paramDoc{
 			{in: inQuery, name: "subject", schema: nameSchema, example: "Semaglutide", description: "Exact, or a prefix with `*`; by default all."},
 			{in: inQuery, name: "predicate", schema: nameSchema, example: "nausea_rate", description: "One predicate; by default all."},
-			{in: inQuery, name: "from", schema: `{"type":"string"}`, required: true, example: "2026-01-01T00:00:00Z", description: "Unix seconds, RFC 3339, or a date, which means the start of that day in UTC."},
+			{in: inQuery, name: "from", schema: `{"type":"string"}`, example: "2026-01-01T00:00:00Z", description: "Unix seconds, RFC 3339, or a date, which means the start of that day in UTC. It is required, unless `import` is given."},
 			{in: inQuery, name: "to", schema: `{"type":"string"}`, example: "2026-02-01T00:00:00Z", description: endForms + " With `axis=as_of`, a later day is kept. By default now."},
 			{in: inQuery, name: "axis", schema: `{"type":"string","enum":["known_at","as_of"],"default":"known_at"}`, example: "known_at",
 				description: "known_at compares what was known, as_of what was claimed by then, as known now."},
+			{in: inQuery, name: "import", schema: hashSchema,
+				description: "The id of an import, instead of `from`, `to` and `axis`. The diff then compares the states just before and just after it, on the questions that it touched."},
 			{in: inQuery, name: "changed", schema: `{"type":"boolean","default":false}`, example: "true",
 				description: "Lists only the questions whose answer changed, and not those on which claims merely came or went."},
 			lensParamDoc(), cursorParam(),
 		}, filterParams(), askParams()[:3], listParams(), consistencyParams()),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "DiffResponse"}},
-		codes:   append(readCodes(), v1.CodeUnknownLens, v1.CodeBadCursor),
+		codes:   append(readCodes(), v1.CodeUnknownLens, v1.CodeBadCursor, v1.CodeNotFound),
 	}
 }
 
@@ -79,6 +81,13 @@ func parseDiff(q *queryString, now uint64) changes.DiffRequest {
 	d := changes.DiffRequest{Ask: q.askOf(q.selection()), Lens: q.lens(), Cursor: cursor(q, changes.ParseDiffCursor), Axis: changes.AxisKnown}
 	if q.Has("cursor") && !d.Paged() {
 		q.refuse(cluster.ErrBadCursor)
+	}
+	d.Limit, d.OnlyChanged = q.limit(), q.flag("changed", false)
+	if d.Import = q.hash("import"); d.Import != nil {
+		if slices.ContainsFunc([]string{"from", "to", "axis"}, q.Has) {
+			q.refuse(fault.Invalid("import", "it says which states to compare, as from, to and axis do", "leave those out"))
+		}
+		return d
 	}
 	d.From = q.start("from")
 	d.To, d.ToPresent = max(now, d.From), true
@@ -100,7 +109,6 @@ func parseDiff(q *queryString, now uint64) changes.DiffRequest {
 	if d.Axis != changes.AxisKnown && d.Axis != changes.AxisAsOf {
 		q.refuse(fault.Invalid("axis", "neither known_at nor as_of", "use known_at or as_of"))
 	}
-	d.Limit, d.OnlyChanged = q.limit(), q.flag("changed", false)
 	return d
 }
 

@@ -3,6 +3,7 @@ package api
 import (
 	"encoding/json"
 	"fmt"
+	"math"
 	"net/http"
 	"slices"
 
@@ -16,7 +17,13 @@ import (
 func importsRoute() route {
 	parse := func(c *call) query.ImportsRequest {
 		q := &c.query
-		return query.ImportsRequest{Source: q.hash("source_hash"), Before: cursor(q, v1.ParsePosition), Limit: q.limit()}
+		req := query.ImportsRequest{Source: q.hash("source_hash"), Before: cursor(q, v1.ParsePosition), Limit: q.limit()}
+		if q.Has("unchanged_since") {
+			if req.UnchangedSince = new(uint64(q.number("unchanged_since", 0, 0, math.MaxInt))); req.Source == nil {
+				q.refuse(fault.Invalid("unchanged_since", "it is asked of one source", "give source_hash too"))
+			}
+		}
+		return req
 	}
 	return read(parse, query.Reader.Imports, route{
 		path: "/v1/imports", access: auth.Read, scope: keptByReader, endpoint: "imports",
@@ -24,6 +31,8 @@ func importsRoute() route {
 		description: "Each comes with its state, its sources, and the editions that it made.",
 		params: append([]paramDoc{
 			{in: inQuery, name: "source_hash", schema: hashSchema, description: "Lists only what imports did to this source."},
+			{in: inQuery, name: "unchanged_since", schema: `{"type":"integer","minimum":0}`,
+				description: "A log index. Instead of listing imports, the answer says in `unchanged` whether the claims of `source_hash` are as they were then, apart from what the import of its latest edition did. It says no if it cannot tell."},
 			cursorParam(),
 		}, listParams()...),
 		answers: []answerDoc{{http.StatusOK, "A page of imports.", v1.MediaJSON, "ImportsResponse"}},

@@ -6,12 +6,21 @@ import (
 	"strconv"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 )
 
 // Changes returns one page of the questions that have changed after a time, in unix seconds.
 // The subject of q may be exact, a prefix ending in *, or empty for all.
 func (c *Client) Changes(ctx context.Context, q Query, since uint64) (*v1.DiffResponse, error) {
 	return get[v1.DiffResponse](ctx, c, "/v1/diff", c.diffValues(q, since))
+}
+
+// ImportDiff is like Changes for what one import has changed.
+func (c *Client) ImportDiff(ctx context.Context, q Query, id assertion.Hash) (*v1.DiffResponse, error) {
+	v := c.diffValues(q, 0)
+	v.Del("from")
+	v.Set("import", id.String())
+	return get[v1.DiffResponse](ctx, c, "/v1/diff", v)
 }
 
 func (c *Client) diffValues(q Query, from uint64) url.Values {

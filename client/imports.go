@@ -21,6 +21,14 @@ func (c *Client) Imports(ctx context.Context, source *assertion.Hash, cursor str
 	return get[v1.ImportsResponse](ctx, c, "/v1/imports", query)
 }
 
+// SourceUnchanged reports whether the claims of a source are as they were at a log index, apart from what
+// the import of its latest edition did. It reports false if the node cannot tell.
+func (c *Client) SourceUnchanged(ctx context.Context, source assertion.Hash, since uint64) (bool, error) {
+	query := url.Values{"source_hash": {source.String()}, "unchanged_since": {strconv.FormatUint(since, 10)}}
+	got, err := get[v1.ImportsResponse](ctx, c, "/v1/imports", query)
+	return err == nil && got.Unchanged, err
+}
+
 // ImportSteps yields the signed steps of an import in the order of the log. An error ends it.
 func (c *Client) ImportSteps(ctx context.Context, id assertion.Hash) iter.Seq2[*v1.ImportStep, error] {
 	return c.ImportStepsOn(ctx, id, nil)

@@ -27,7 +27,9 @@ func (v *View) KnownAt(at uint64) {
 }
 
 // knew reports whether a commit had been made.
-func (v *View) knew(c assertion.Commit) bool { return v.known == nil || c.At <= *v.known }
+func (v *View) knew(c assertion.Commit) bool {
+	return v.known == nil || c.At <= *v.known && !v.beyond(c.Position)
+}
 
 // latest returns the newest entry below a prefix of keys that end in a
 // sequence, as was known.

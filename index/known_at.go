@@ -30,7 +30,7 @@ func (v *View) knewClaim(s seq) (bool, error) {
 		}
 		v.unknown = &boundary{*v.known, first}
 	}
-	return bytes.Compare(s[:], v.unknown.first[:]) < 0, nil
+	return bytes.Compare(s[:], v.unknown.first[:]) < 0 && !v.beyond(s.position()), nil
 }
 
 // PositionBefore is the position after which the feed has what was committed at or after a time.

@@ -45,12 +45,13 @@ func (v *View) isRetracted(source assertion.Hash) (bool, error) {
 // not known at all.
 func (v *View) rewind(s *storedClaim) (known bool, err error) {
 	c := &s.claim
-	if c.Commit.At > *v.known {
+	if !v.knew(c.Commit) {
 		return false, nil
 	}
-	n := slices.IndexFunc(c.SignatureCommits, func(at assertion.Commit) bool { return at.At > *v.known })
-	if n >= 0 {
-		c.Signatures, c.SignatureCommits = c.Signatures[:n], c.SignatureCommits[:n]
+	for i := len(c.SignatureCommits) - 1; i >= 0; i-- {
+		if !v.knew(c.SignatureCommits[i]) {
+			c.Signatures, c.SignatureCommits = slices.Delete(c.Signatures, i, i+1), slices.Delete(c.SignatureCommits, i, i+1)
+		}
 	}
 	if c.Review != assertion.NotQuarantined {
 		if c.Review, err = v.reviewThen(s); err != nil {

@@ -72,6 +72,7 @@ type aheadClaim struct {
 func (v *View) Fork() io.Closer {
 	fork := &View{db: v.db, snapshot: v.snapshot, head: v.head, known: v.known, unknown: v.unknown, keys: v.keys, forked: true}
 	fork.beginPass()
+	fork.end = v.end
 	return fork
 }
 

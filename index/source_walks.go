@@ -29,6 +29,16 @@ func (v *View) EditionBefore(edition *assertion.ImportStep) (index uint64, previ
 	return own.Commit.Index, previous, err
 }
 
+// StepsSince visits the steps on a source after a log index, newest first, until visit returns false.
+func (v *View) StepsSince(source assertion.Hash, since uint64, visit func(*assertion.ImportStep) (bool, error)) error {
+	return backwards(v, lookup(aboutImportsOf, source[:]), nil, func(step recordedStep) (bool, error) {
+		if step.Commit.Index <= since {
+			return false, nil
+		}
+		return visit(step.Entry)
+	})
+}
+
 // EachDescription visits the descriptions of predicates that are in force.
 func (v *View) EachDescription(visit func(*assertion.Predicate)) error {
 	prefix := lookup(aboutPredicate)
@@ -45,7 +55,7 @@ func (v *View) EachDescription(visit func(*assertion.Predicate)) error {
 }
 
 // WalkStored visits the claims that were stored on a source after one log index and up to another, in
-// whatever state they are. If there are more than most, it visits none and reports false.
+// whatever state they are. If there are more than most, it visits none and reports false. visit may be nil.
 func (v *View) WalkStored(source assertion.Hash, after, until uint64, most int, visit func(*assertion.Claim)) (all bool, err error) {
 	var found []seq
 	err = v.storedAfter(source, after, func(s seq) bool {
@@ -85,8 +95,8 @@ func (v *View) WalkUnder(source assertion.Hash, predicate string, most int, visi
 }
 
 func (v *View) visitStored(claims []seq, visit func(*assertion.Claim)) error {
-	for _, s := range claims {
-		stored, err := v.stored(s)
+	for i := 0; visit != nil && i < len(claims); i++ {
+		stored, err := v.stored(claims[i])
 		if err != nil {
 			return err
 		}

@@ -20,6 +20,8 @@ type View struct {
 	known *uint64
 	// unknown is where what is not known at known begins, nil until it is needed.
 	unknown *boundary
+	// end, unless it is 0, is the first log index that a view of the past does not know.
+	end uint64
 	// retracted remembers which sources are retracted.
 	retracted map[assertion.Hash]bool
 	// pass is nil until a reader of many subjects asks for one (pass.go).

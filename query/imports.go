@@ -22,12 +22,19 @@ type ImportsRequest struct {
 	// Before is where the previous page ended, or zero.
 	Before assertion.Position
 	Limit  int
+	// UnchangedSince, if not nil, is a log index for v1.ImportsResponse.Unchanged. It needs Source.
+	UnchangedSince *uint64
 }
 
 // Imports sums up the steps of each import.
 func (r Reader) Imports(req ImportsRequest) (*v1.ImportsResponse, error) {
 	out := &v1.ImportsResponse{Imports: []v1.Import{}, Index: r.Index(), CommittedAt: r.View.Applied().CommittedAt, ClusterID: r.View.ClusterID(),
 		Recorded: r.View.Format() >= assertion.ImportFormat, Positions: r.View.Format() >= assertion.PositionFormat}
+	if req.UnchangedSince != nil {
+		var err error
+		out.Unchanged, err = r.unchangedSince(*req.Source, *req.UnchangedSince)
+		return out, err
+	}
 	var before *assertion.Position
 	if req.Before.Index > 0 {
 		before = &req.Before

@@ -184,6 +184,10 @@ type ImportView interface {
 	// SourceName returns the text that a source's hash was made from, or "". It ignores scopes, so it
 	// serves only to order sources.
 	SourceName(source assertion.Hash) (string, error)
+	// SpanOf returns where an import took effect, or nil. It ignores scopes.
+	SpanOf(id assertion.Hash) (*cluster.Span, error)
+	// StepsSince visits the steps on a source after a log index, until visit returns false. It ignores scopes.
+	StepsSince(source assertion.Hash, since uint64, visit func(*assertion.ImportStep) (bool, error)) error
 	// MayBeRenewed reports whether a source with an edition may have a claim on a question.
 	MayBeRenewed(subject, predicate string) (bool, error)
 	// Imports visits the ids of imports, of one source or of all, newest first. It begins before a

@@ -89,6 +89,8 @@ type ImportsResponse struct {
 	Recorded bool `json:"recorded"`
 	// Positions says that the cluster's format is high enough for editions to have a position.
 	Positions bool `json:"positions,omitempty"`
+	// Unchanged answers the parameter unchanged_since.
+	Unchanged bool `json:"unchanged,omitempty"`
 }
 
 // ImportResponse answers GET /v1/imports/{id}.

@@ -14,6 +14,8 @@ const (
 	importsPerPage = 25
 	// importedExamples is how many of an import's claims its page shows, of those added and those withdrawn.
 	importedExamples = 10
+	// importedAnswers is how many of the answers that an edition has changed it shows.
+	importedAnswers = 100
 )
 
 // importRow is an import with the words for it.
@@ -52,6 +54,14 @@ type importedView struct {
 	// Claims counts what it added, by source.
 	Claims                   map[assertion.Hash]int
 	FirstAdded, FirstRemoved []claimRow
+	// Answers is nil unless it has made an edition.
+	Answers *importer.ChangedAnswers
+	Changed []changedAnswer
+}
+
+type changedAnswer struct {
+	Question      question
+	Before, After answer
 }
 
 func importedPage(v *visit) (*page, error) {
@@ -67,6 +77,7 @@ func importedPage(v *visit) (*page, error) {
 	}
 	view := importedView{importRow: importRow{made}, Claims: map[assertion.Hash]int{}}
 	var added, gone []assertion.Hash
+	edited := false
 	for step, err := range v.api.ImportSteps(v.ctx, made.ID) {
 		if err != nil {
 			return nil, err
@@ -80,6 +91,15 @@ func importedPage(v *visit) (*page, error) {
 		case assertion.ImportUndo:
 			view.Undo = step
 		case assertion.ImportEdition:
+			edited = true
+		}
+	}
+	if edited {
+		if view.Answers, err = importer.ListChangedAnswers(v.ctx, v.api, made.ID, importedAnswers, importedAnswers); err != nil {
+			return nil, err
+		}
+		for _, d := range view.Answers.First {
+			view.Changed = append(view.Changed, changedAnswer{question{d.Subject, d.Predicate}, answer{d.Before.Answer}, answer{d.After.Answer}})
 		}
 	}
 	if view.FirstAdded, err = v.claimsByHash(added); err == nil && made.Withdrawn > 0 {

@@ -2,58 +2,59 @@ package importer
 
 import (
 	"context"
-	"time"
+	"fmt"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/internal/timing"
 )
 
-// ChangedAnswers lists the answers that changed between two times.
+// countedAnswers bounds the changed answers that the report of an edition counts.
+const countedAnswers = 50_000
+
+// ChangedAnswers lists the answers that an import has changed.
 type ChangedAnswers struct {
 	Count int `json:"count"`
-	// AtLeast says that not all questions could be compared.
+	// AtLeast says that not all questions were compared.
 	AtLeast bool              `json:"at_least,omitempty"`
 	First   []v1.QuestionDiff `json:"first"`
-	// Since is the time, in unix seconds, from which a diff lists them all.
+	// Import is the id by which a diff lists them all.
+	Import assertion.Hash `json:"import"`
+	// Since is the second before the import took effect, in unix time.
 	Since uint64 `json:"since"`
 }
 
-// awaitNextSecond waits until the cluster's clock has passed its last change before the import. A
-// diff tells only whole seconds apart, and would otherwise miss what the import did in that second.
-func (r *record) awaitNextSecond(ctx context.Context) error {
-	const clockSkew = 5
-	if uint64(time.Now().Unix()) > r.StartedAt+clockSkew {
-		return nil
-	}
-	if timing.Sleep(ctx, time.Until(r.opened.Add(time.Second))) != nil {
-		return ctx.Err()
-	}
-	return nil
-}
-
-func changedAnswers(ctx context.Context, node *client.Client, since uint64) (*ChangedAnswers, error) {
-	out, seen := &ChangedAnswers{First: []v1.QuestionDiff{}, Since: since}, map[assertion.Question]bool{}
-	for q, more := (client.Query{OnlyChanged: true, Limit: v1.MaxLimit}), true; more; more = q.Cursor != "" {
-		page, err := node.Changes(ctx, q, since)
+// ListChangedAnswers lists some of the answers that an import has changed, and counts them up to about a bound.
+func ListChangedAnswers(ctx context.Context, node *client.Client, id assertion.Hash, listed, counted int) (*ChangedAnswers, error) {
+	out, seen := &ChangedAnswers{First: []v1.QuestionDiff{}, Import: id}, map[assertion.Question]bool{}
+	for q, more := (client.Query{OnlyChanged: true, Limit: min(counted, v1.MaxLimit)}), true; more; more = q.Cursor != "" && len(seen) < counted {
+		page, err := node.ImportDiff(ctx, q, id)
 		if err != nil {
 			return nil, err
 		}
 		for _, d := range page.Questions {
 			question := assertion.Question{Subject: d.Subject, Predicate: d.Predicate}
-			if !seen[question] && len(out.First) < listedChanges {
+			if !seen[question] && len(out.First) < listed {
 				out.First = append(out.First, d)
 			}
 			seen[question] = true
 		}
-		q.Cursor, out.AtLeast = page.NextCursor, out.AtLeast || page.Truncated
+		q.Cursor, out.Since = page.NextCursor, page.From
+		out.AtLeast = out.AtLeast || page.Truncated || q.Cursor != "" && len(seen) >= counted
 	}
 	out.Count = len(seen)
 	return out, nil
 }
 
-// comparesAnswers reports whether the changed answers are listed, which a first edition does not need.
-func (r *run) comparesAnswers() bool {
-	return r.edition != nil && r.edition.report.Editions > 0 && !r.edition.report.First && !r.deferred
+// listAnswers adds the changed answers to the report of an edition that has taken effect. A first edition
+// does without them.
+func (r *run) listAnswers(ctx context.Context) {
+	report := &r.edition.report
+	if report.First || r.deferred {
+		return
+	}
+	var err error
+	if report.Answers, err = ListChangedAnswers(ctx, r.record.node, r.record.ID, listedChanges, countedAnswers); err != nil {
+		r.warn(fmt.Sprintf("the edition is complete, but the changed answers could not be listed (stemectl diff --from %d): %v", r.record.StartedAt, err))
+	}
 }

@@ -11,6 +11,8 @@
 //
 // Invariants
 //   - Nothing is sent before the whole input has been read without ambiguity.
+//   - An edition is compared in bounded memory (edition_sort.go), and not at all while everything that its
+//     last comparison rested on is the same (edition_memo.go).
 //   - A file and a mapping always give the same claims, so importing again adds nothing.
 //   - Claims with the same question and time reach the log in the order of their rows, also
 //     under aliases. Only batches that have no such claims in common overlap (order.go), and

@@ -12,6 +12,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/spill"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -27,7 +28,7 @@ type Snapshot struct {
 	// MaxHeld, if set, bounds the stored claims that are read for the comparison.
 	MaxHeld int
 	// Stands, if set, hears the hash under which each claim of the file counts, which for an unchanged
-	// one is that of the stored claim. The hash is only worked out if it is asked for.
+	// one is that of the stored claim. It hears nothing if the file need not be compared again.
 	Stands func(u Unsigned, hash func() assertion.Hash)
 }
 
@@ -76,7 +77,7 @@ type EditionReport struct {
 	Kept int `json:"kept,omitempty"`
 	// Changes are the first of each kind.
 	Changes []Change `json:"changes"`
-	// Answers are the answers that changed while the edition was stored. It is nil for a dry run, and
+	// Answers are the answers that the edition has changed. It is nil for a dry run, and
 	// if the sources are new.
 	Answers *ChangedAnswers `json:"answers,omitempty"`
 	// KeptSettings say where a source has kept a class or a confidence that the mapping does not give.
@@ -87,9 +88,13 @@ type EditionReport struct {
 
 // sourceEdition is the part of an edition that belongs to one source.
 type sourceEdition struct {
-	name  string
-	hash  assertion.Hash
-	cells map[cellKey]*cell
+	name string
+	hash assertion.Hash
+	// cells are those of the current chunk. After the comparison they are the outdated ones, whose earlier
+	// values stay as history.
+	cells, outdated map[cellKey]*cell
+	// compared counts the cells, before those that had a value, and emptied is as in checkRemovals.
+	compared, before, emptied int
 	// agent is nil if the keyring has no key for the source yet.
 	agent *assertion.AgentID
 	// line has that key and those that it succeeds.
@@ -105,20 +110,22 @@ type sourceEdition struct {
 	position, date uint64
 }
 
-// edition compares a file with what the cluster has of its sources. It holds both in memory.
+// edition compares a file with what the cluster has of its sources. Its memory grows only with
+// the claims that it withdraws or replaces, and with the rows that are refused.
 type edition struct {
 	Snapshot
+	run     *run
 	plan    *Plan
 	record  *record
 	warn    func(string)
 	sources map[assertion.Hash]*sourceEdition
 	refused refusedParts
-	// blank are the subjects of the rows that have an empty cell.
+	// blank are the subjects of the current chunk whose rows have an empty cell.
 	blank map[string]bool
 	// rules are those of the predicates so far.
 	rules map[string]valueRules
 	// wanted are the numbers of the claims that have to be stored.
-	wanted map[int]bool
+	wanted bits
 	report EditionReport
 	// undoneUntil is the latest date of another signer's import that was undone. With an earlier date,
 	// the claims could be the very ones that it has withdrawn.
@@ -129,6 +136,11 @@ type edition struct {
 	read int
 	// stopped says which consent is missing.
 	stopped error
+
+	memo  memo
+	notes []string
+	// skipped says that the file was not compared, and reusable that a run can take this dry run up.
+	skipped, reusable bool
 }
 
 // Compare is the dry run of an edition: it reports what Run would change, and fails where Run
@@ -143,8 +155,8 @@ func (r *run) compare(ctx context.Context, plan *Plan) (*EditionReport, error) {
 	if r.edition == nil {
 		return nil, err
 	}
-	defer func() { plan.edition = nil }() // which holds all claims in memory
-	if err == nil {
+	defer func() { plan.edition = nil }()
+	if r.edition.reusable = err == nil && !r.edition.skipped && r.record.last == nil; err == nil && r.edition.report.Editions > 0 {
 		err = r.checkQuota(ctx, plan, r.options.Node, 0)
 	}
 	return new(r.edition.report), err
@@ -174,23 +186,64 @@ func (r *run) prepare(ctx context.Context, plan *Plan) (err error) {
 			return fmt.Errorf("only an administrator can take a source over: %w", err)
 		}
 	}
-	e := &edition{Snapshot: *o.Snapshot, plan: plan, record: r.record, warn: r.warn, sources: map[assertion.Hash]*sourceEdition{},
-		blank: map[string]bool{}, refused: refusedParts{adopt: o.Adopt, questions: map[assertion.Question]bool{}},
-		rules: map[string]valueRules{}, wanted: map[int]bool{}, report: EditionReport{First: true, Changes: []Change{}}}
-	if err := e.readFile(ctx, r); err != nil {
+	e, err := r.newEdition(plan, *o.Snapshot)
+	if err != nil {
 		return err
 	}
-	if err := e.compare(ctx); err != nil {
+	known, err := e.takeUp(ctx)
+	if !known && err == nil {
+		known, err = e.recall(ctx)
+	}
+	if !known && err == nil {
+		err = e.compareFile(ctx)
+	}
+	if err != nil {
 		return err
 	}
-	r.edition, plan.edition, e.report.KeptSettings = e, e, r.kept
+	r.edition, plan.edition, plan.compared = e, e, e
 	return e.stopped
+}
+
+func (r *run) newEdition(plan *Plan, how Snapshot) (e *edition, err error) {
+	e = &edition{Snapshot: how, run: r, plan: plan, record: r.record, warn: r.warn, sources: map[assertion.Hash]*sourceEdition{},
+		refused: refusedParts{adopt: r.options.Adopt, questions: map[assertion.Question]bool{}},
+		rules:   map[string]valueRules{}, wanted: make(bits, plan.Claims/8+1), report: EditionReport{First: true, Changes: []Change{}},
+		memo: memo{Index: r.record.fresh.Start, Stating: map[string]bool{}, Stated: map[string]bool{}}}
+	e.memo.Input, err = e.input()
+	return e, err
+}
+
+// compareFile reads the file and the stored claims, and compares them.
+func (e *edition) compareFile(ctx context.Context) error {
+	if err := e.compareOriginals(ctx); err != nil {
+		return err
+	}
+	sorted := &sortedCells{Sorter: spill.NewSorter(e.plan.file.TempDir)}
+	defer sorted.Close()
+	clear(e.sources)
+	if err := e.readFile(ctx, sorted); err != nil {
+		return err
+	}
+	if err := e.compare(ctx, sorted); err != nil {
+		return err
+	}
+	if e.report.KeptSettings = e.run.kept; e.report.First {
+		e.report.Changes = []Change{}
+	}
+	e.noteBasis()
+	return nil
+}
+
+// remark tells the user something, now and when a run takes this comparison up.
+func (e *edition) remark(note string) {
+	e.notes = append(e.notes, note)
+	e.warn(note)
 }
 
 func (e *edition) source(name string) *sourceEdition {
 	hash := client.SourceHash(name)
 	if e.sources[hash] == nil {
-		e.sources[hash] = &sourceEdition{name: name, hash: hash, cells: map[cellKey]*cell{}, counts: map[ChangeKind]uint64{}}
+		e.sources[hash] = &sourceEdition{name: name, hash: hash, outdated: map[cellKey]*cell{}, counts: map[ChangeKind]uint64{}}
 	}
 	return e.sources[hash]
 }
@@ -200,55 +253,82 @@ func (e *edition) byName() []*sourceEdition {
 }
 
 func (s *sourceEdition) cell(key cellKey) *cell {
+	if s.cells == nil {
+		s.cells = map[cellKey]*cell{}
+	}
 	if s.cells[key] == nil {
 		s.cells[key] = new(cell)
 	}
 	return s.cells[key]
 }
 
-// readFile sorts the claims of the file into cells, under the names that they will be stored with.
-func (e *edition) readFile(ctx context.Context, r *run) error {
-	err := r.eachAdopted(ctx, e.plan, func(row *MappedRow) {
-		if e.refused.add(e.plan, row); row.Nulls > 0 {
-			e.blank[table.CleanName(row.Cell(e.plan.subject.index).Text)] = true
+// readFile sorts the claims of the file, under the names that they will be stored with.
+func (e *edition) readFile(ctx context.Context, sorted *sortedCells) error {
+	m := &e.plan.mapper.mapping
+	err := e.run.eachAdopted(ctx, e.plan, func(row *MappedRow) {
+		e.refused.add(e.plan, row)
+		var s *sourceEdition
+		for i, u := range row.Claims {
+			if s == nil || s.name != u.Source {
+				s = e.source(u.Source)
+			}
+			sorted.addStated(s, &row.Claims[i])
 		}
-		for _, u := range row.Claims {
-			c := e.source(u.Source).cell(keyOf(u.Claim))
-			c.stated = append(c.stated, statedClaim{Unsigned: u})
+		if row.Nulls == 0 {
+			return
 		}
+		if name := m.Source; s == nil {
+			if m.SourceColumn != "" {
+				name = row.Cell(e.plan.source.index).Text
+			}
+			s = &sourceEdition{name: table.CleanName(name), hash: client.SourceHash(table.CleanName(name))}
+		}
+		sorted.addBlank(s, table.CleanName(row.Cell(e.plan.subject.index).Text))
 	})
-	if m := &e.plan.mapper.mapping; len(e.sources) == 0 && m.SourceColumn == "" {
+	if len(e.sources) == 0 && m.SourceColumn == "" {
 		e.source(table.CleanName(m.Source))
 	}
-	return err
+	return cmp.Or(err, sorted.err)
 }
 
-func (e *edition) compare(ctx context.Context) error {
+// checkJournal gives up an interrupted import if another edition has come since.
+func (e *edition) checkJournal() {
+	for _, s := range e.sources {
+		if s.latest != nil && s.latest.LogIndex > e.record.Start && s.latest.Import != e.record.ID {
+			e.record.startAnew()
+		}
+	}
+}
+
+func (e *edition) compare(ctx context.Context, sorted *sortedCells) error {
 	sources := e.byName()
 	for _, s := range sources {
 		if err := e.readImports(ctx, s); err != nil {
 			return err
 		}
-		if s.latest != nil && s.latest.LogIndex > e.record.Start && s.latest.Import != e.record.ID {
-			e.record.startAnew() // another edition has come since the interruption
-		}
 	}
+	e.checkJournal()
 	newest := e.undoneUntil
 	for _, s := range sources {
-		latest, err := e.readHeld(ctx, s)
+		latest, err := e.readHeld(ctx, s, sorted)
 		if err != nil {
 			return err
 		}
 		newest = max(newest, latest)
 	}
-	e.refused.identify(sources)
+	chunks := func(visit func(*sourceEdition) error) error { return e.eachChunk(ctx, sorted, visit) }
+	if err := e.refused.identify(chunks); err != nil {
+		return err
+	}
 	given := e.chooseDate(newest)
+	if err := chunks(func(s *sourceEdition) error { return e.compareCells(ctx, s) }); err != nil {
+		return err
+	}
 	for _, s := range sources {
-		if err := e.compareCells(ctx, s); err != nil {
-			return err
-		}
+		s.cells = s.outdated
+		e.checkRemovals(s, s.before, s.emptied)
 		renews := s.latest == nil || !e.keepsDates() && given > s.latest.Timestamp || !slices.Contains(s.line, s.latest.AgentID)
-		s.due = s.due || len(s.cells) > 0 && renews || e.record.last != nil
+		s.due = s.due || s.compared > 0 && renews || e.record.last != nil
 		if s.due {
 			e.checkEnd()
 			e.checkDate(s)
@@ -258,10 +338,10 @@ func (e *edition) compare(ctx context.Context) error {
 		}
 	}
 	if e.Position > 0 && !e.record.positions && e.report.Editions > 0 {
-		e.warn("the cluster cannot store the order of a job's sources, which breaks ties, until its format is raised (stemectl cluster raise-format); load the job again then")
+		e.remark("the cluster cannot store the order of a job's sources, which breaks ties, until its format is raised (stemectl cluster raise-format); load the job again then")
 	}
 	if line := e.refused.unknownLine; line > 0 && e.report.Kept > 0 {
-		e.warn(fmt.Sprintf("the subject of line %d cannot be read, so all that the file lacks is kept; correct that line and import the file again", line))
+		e.remark(fmt.Sprintf("the subject of line %d cannot be read, so all that the file lacks is kept; correct that line and import the file again", line))
 	}
 	return nil
 }
@@ -378,8 +458,8 @@ func eachImport(ctx context.Context, node *client.Client, source *assertion.Hash
 	return nil
 }
 
-// readHeld adds the cluster's claims to the cells of a source, and returns the source's latest date.
-func (e *edition) readHeld(ctx context.Context, s *sourceEdition) (newest uint64, err error) {
+// readHeld sorts the cluster's claims of a source, and returns the source's latest date.
+func (e *edition) readHeld(ctx context.Context, s *sourceEdition, sorted *sortedCells) (newest uint64, err error) {
 	if s.latest != nil {
 		newest = s.latest.Timestamp
 	}
@@ -401,38 +481,24 @@ func (e *edition) readHeld(ctx context.Context, s *sourceEdition) (newest uint64
 			strangers++
 			continue
 		}
-		held, key := heldClaim{a.Hash, contentOf(claim), a.Timestamp, a.Object, claim.List(), !ours}, keyOf(claim)
-		c := s.cell(key)
-		if len(c.stated) > 0 && c.stated[0].content == (content{}) {
-			for i := range c.stated {
-				c.stated[i].content = contentOf(c.stated[i].Claim)
-			}
-		}
-		// What an interrupted run has stored is sent again, so that it is counted and recorded.
-		if a.LogIndex > e.record.Start && (e.keepsDates() || a.Timestamp == e.record.Date) &&
-			slices.ContainsFunc(c.stated, func(stated statedClaim) bool { return stated.content == held.content }) {
-			continue
-		}
-		if e.record.positions && s.latest != nil && a.LogIndex > s.latest.LogIndex { // it must come to belong to an edition
-			s.due = true
-		}
-		c.held, newest, e.report.First = append(c.held, held), max(newest, a.Timestamp), false
+		sorted.addHeld(s, a, claim, !ours)
+		newest = max(newest, a.Timestamp)
 	}
 	if strangers > 0 && s.latest == nil {
-		e.warn(fmt.Sprintf("other signing keys have made %s on the source %s, which editions leave as they are; an administrator can replace them with --take-over",
+		e.remark(fmt.Sprintf("other signing keys have made %s on the source %s, which editions leave as they are; an administrator can replace them with --take-over",
 			table.Count(strangers, "claim"), table.Quote(s.name)))
 	}
 	return newest, nil
 }
 
 func (e *edition) compareCells(ctx context.Context, s *sourceEdition) error {
-	before, emptied := 0, 0
+	s.compared += len(s.cells)
 	for _, key := range slices.SortedFunc(maps.Keys(s.cells), func(a, b cellKey) int {
 		return cmp.Or(cmp.Compare(a.subject, b.subject), cmp.Compare(a.predicate, b.predicate), cmp.Compare(a.period, b.period))
 	}) {
 		c := s.cells[key]
 		if len(c.held) > 0 {
-			before++
+			s.before++
 		}
 		refused := e.refused.names(key) || e.refused.unknownLine > 0
 		if len(c.stated) == 0 && refused {
@@ -455,11 +521,13 @@ func (e *edition) compareCells(ctx context.Context, s *sourceEdition) error {
 				change.kind = ""
 			}
 		}
+		if rules.changes && len(change.stands) < len(change.counting) && len(c.held) > 0 {
+			s.outdated[key] = &cell{held: c.held}
+		}
 		if e.note(s, key, change); change.kind == Removed && e.blank[key.subject] {
-			emptied++
+			s.emptied++
 		}
 	}
-	e.checkRemovals(s, before, emptied)
 	return nil
 }
 
@@ -468,21 +536,21 @@ func (e *edition) note(s *sourceEdition, key cellKey, change cellChange) {
 	for _, stated := range change.counting {
 		hash, stands := change.stands[stated.number]
 		if !stands {
-			e.wanted[stated.number], s.due = true, true
+			e.wanted.add(stated.number)
+			s.due = true
 		}
-		if e.Stands == nil {
+		if e.memo.Stating[s.name], e.memo.Stated[key.predicate] = true, true; e.Stands == nil {
 			continue
 		}
-		if e.date(stated.Claim); stands {
-			e.Stands(stated.Unsigned, func() assertion.Hash { return hash })
-		} else {
-			e.Stands(stated.Unsigned, stated.Claim.ContentHash)
+		if e.date(stated.Claim); !stands {
+			hash = stated.Claim.ContentHash()
 		}
+		e.tell(stated.Unsigned, hash)
 	}
 	s.withdraw, s.due = append(s.withdraw, change.withdraw...), s.due || len(change.withdraw) > 0
 	s.counts[change.kind]++
 	count := map[ChangeKind]*int{Added: &e.report.Added, Changed: &e.report.Changed, Removed: &e.report.Removed, "": &e.report.Unchanged}[change.kind]
-	if *count++; change.kind != "" && *count <= listedChanges && !e.report.First {
+	if *count++; change.kind != "" && *count <= listedChanges {
 		e.report.Changes = append(e.report.Changes, change.describe(s.name, key))
 	}
 }

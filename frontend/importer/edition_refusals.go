@@ -48,17 +48,25 @@ func (r *refusedParts) add(p *Plan, row *MappedRow) {
 
 // identify looks for the subjects of the broken rows among those of the sources. A row is accounted
 // for if it names one that the file otherwise lacks.
-func (r *refusedParts) identify(sources []*sourceEdition) {
+func (r *refusedParts) identify(eachChunk func(func(*sourceEdition) error) error) error {
 	if len(r.broken) == 0 {
-		return
+		return nil
 	}
-	lacking := map[assertion.Question]bool{} // has every subject
-	for _, s := range sources {
-		for key, c := range s.cells {
-			subject := r.question(key.subject, "")
-			lacking[subject] = lacking[subject] || len(c.stated) == 0
+	named := map[assertion.Question]bool{}
+	for _, row := range r.broken {
+		for _, cell := range row.Cells {
+			named[r.question(table.CleanName(cell.Text), "")] = true
 		}
 	}
+	lacking := map[assertion.Question]bool{} // has every subject that is named
+	err := eachChunk(func(s *sourceEdition) error {
+		for key, c := range s.cells {
+			if subject := r.question(key.subject, ""); named[subject] {
+				lacking[subject] = lacking[subject] || len(c.stated) == 0
+			}
+		}
+		return nil
+	})
 	for _, row := range r.broken {
 		found := false
 		for _, cell := range row.Cells {
@@ -71,6 +79,7 @@ func (r *refusedParts) identify(sources []*sourceEdition) {
 			r.unknownLine = row.Line
 		}
 	}
+	return err
 }
 
 // names reports whether a refused row or cell is about a question.

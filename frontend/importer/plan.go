@@ -7,6 +7,8 @@ import (
 	"errors"
 	"fmt"
 
+	"github.com/zeebo/blake3"
+
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/delivery"
@@ -36,6 +38,10 @@ type Plan struct {
 	Bytes int `json:"-"`
 	// Amend, if set, may add to each claim before Each hands it on.
 	Amend func(*assertion.Assertion) `json:"-"`
+	// Copies are the plans whose claims Amend names, as Snapshot.Stands has heard of them. They must be
+	// compared first. Joins is the digest of whatever else Amend depends on.
+	Copies []*Plan  `json:"-"`
+	Joins  [16]byte `json:"-"`
 
 	mapper *Mapper
 	file   *table.File
@@ -48,7 +54,7 @@ type Plan struct {
 	columns    *valueColumns
 	dateFormat table.DateFormat
 	// repeated has a bit for each claim, set if the same claim comes again later.
-	repeated         []byte
+	repeated         bits
 	earliest, latest uint64
 	shared           *sharedKeys
 	fileTime         FileTime
@@ -60,6 +66,9 @@ type Plan struct {
 	basis *basis.Basis
 	// edition, if set, chooses and dates the claims that Each hands on.
 	edition *edition
+	// compared is the last comparison of the plan as an edition, and claimsDigest stands for all of its claims.
+	compared     *edition
+	claimsDigest []byte
 	// keptClasses are the classes that its sources have kept from earlier imports.
 	keptClasses map[assertion.SourceClass]bool
 }
@@ -162,6 +171,7 @@ func (p *Plan) rehearse(ctx context.Context) error {
 	hashes, keys := spill.New(p.file.TempDir), spill.New(p.file.TempDir)
 	defer hashes.Close()
 	defer keys.Close()
+	all := blake3.New()
 	err := p.table.Each(ctx, func(read table.Row) error {
 		row := p.mapRow(read)
 		p.Rows++
@@ -174,6 +184,7 @@ func (p *Plan) rehearse(ctx context.Context) error {
 				p.earliest = u.Claim.Timestamp
 			}
 			hash := u.Claim.ContentHash()
+			_, _ = all.Write(hash[:]) // it never fails
 			if err := hashes.Add(hash[:16], binary.AppendUvarint(nil, uint64(p.Claims))); err != nil {
 				return err
 			}
@@ -199,10 +210,10 @@ func (p *Plan) rehearse(ctx context.Context) error {
 	}
 	lines := p.report()
 	p.Understood, p.reported = append(lines, p.Understood[p.reported:]...), len(lines)
-	p.repeated = make([]byte, p.Claims/8+1)
+	p.repeated, p.claimsDigest = make(bits, p.Claims/8+1), all.Sum(nil)
 	return hashes.Repeats(ctx, func(_, previous, _ string) {
 		n, _ := binary.Uvarint([]byte(previous))
-		p.repeated[n/8] |= 1 << (n % 8)
+		p.repeated.add(int(n))
 	})
 }
 
@@ -230,9 +241,9 @@ func (p *Plan) Each(ctx context.Context, visit func(MappedRow) error) error {
 				p.Amend(u.Claim)
 			}
 			switch u.number = n; {
-			case p.repeated[n/8]&(1<<(n%8)) != 0:
+			case p.repeated.has(n):
 				row.Repeated++
-			case p.edition != nil && !p.edition.wanted[n]:
+			case p.edition != nil && !p.edition.wanted.has(n):
 				row.Unchanged++
 			default:
 				if p.edition != nil {

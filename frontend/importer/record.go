@@ -43,6 +43,7 @@ type record struct {
 	opened time.Time
 	// positions says that the cluster's editions can have a position.
 	positions bool
+	cluster   string
 	// listed are the claims that earlier runs have recorded.
 	listed map[assertion.Hash]bool
 
@@ -66,7 +67,7 @@ func openRecord(ctx context.Context, plan *Plan, keys holder, node *client.Clien
 		return nil, fmt.Errorf("%w until its format is raised (stemectl cluster raise-format)", errNotRecorded)
 	}
 	r := &record{node: node, keys: keys, file: fileName(plan.name), opened: time.Now(), fresh: Journal{Start: state.Index, StartedAt: state.CommittedAt}}
-	r.positions = state.Positions
+	r.positions, r.cluster = state.Positions, state.ClusterID
 	_, _ = rand.Read(r.fresh.ID[:]) // it never fails
 	how, err := json.Marshal([]any{state.ClusterID, plan.content, plan.givenMapping(), snapshot})
 	if err != nil {

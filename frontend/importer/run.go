@@ -181,9 +181,6 @@ func (r *run) begin(ctx context.Context) error {
 	if err := r.keys.saveJournal(r.record.name, r.record.Journal); err != nil { // a read-only keyring can still sign
 		r.warn(fmt.Sprintf("if the import is interrupted, its record may lack some claims, because its state cannot be kept: %v", err))
 	}
-	if r.comparesAnswers() {
-		return r.record.awaitNextSecond(ctx)
-	}
 	return nil
 }
 
@@ -198,16 +195,14 @@ func (r *run) finish(ctx context.Context) (err error) {
 			return err
 		}
 		r.summary.Edition = &r.edition.report
+		r.edition.rememberStored(&r.summary)
 	}
 	recorded, err := r.record.finish(ctx, ended)
 	if recorded {
 		r.summary.Import = &r.record.ID
 	}
-	if err == nil && ended && r.comparesAnswers() {
-		var failed error
-		if r.edition.report.Answers, failed = changedAnswers(ctx, r.record.node, r.record.StartedAt); failed != nil {
-			r.warn(fmt.Sprintf("the edition is complete, but the changed answers could not be listed (stemectl diff --from %d): %v", r.record.StartedAt, failed))
-		}
+	if err == nil && ended {
+		r.listAnswers(ctx)
 	}
 	return err
 }

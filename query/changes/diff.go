@@ -37,6 +37,8 @@ type DiffRequest struct {
 	query.Ask
 	Lens     lens.Lens
 	From, To uint64
+	// Import, if not nil, takes the place of both times: the diff has what that import changed, along AxisKnown.
+	Import *assertion.Hash
 	// ToPresent says that To is the current second, which the read then need not wait out.
 	ToPresent bool
 	// Ahead says that To lies in the future, which AxisAsOf allows. Periods then begin and end without any write.
@@ -51,6 +53,8 @@ type DiffRequest struct {
 
 	// listed bounds the claims in a diff of one subject, which has no further pages.
 	listed paging.Budget
+	// span is that of the Import.
+	span *cluster.Span
 }
 
 // Paged reports whether the diff is of a prefix or of everything, and so comes in pages.
@@ -59,6 +63,17 @@ func (d *DiffRequest) Paged() bool { return d.Filter.SubjectPrefix || d.Filter.S
 // Diff compares claims and answers at two times. It takes an Engine because it may need two
 // views: along AxisKnown it reads two past states, and along AxisAsOf one state at two times.
 func Diff(ctx context.Context, e *query.Engine, o query.Options, d DiffRequest) (out query.Result[*v1.DiffResponse], err error) {
+	compare := func(before, after query.Reader) (err error) {
+		out.Index, d.listed = after.Index(), paging.NewBudget(math.MaxInt)
+		if out.Response, err = d.compare(before, after); err == nil && o.Audited {
+			out.Claims, err = after.ClaimsBehind(d, out.Response)
+		}
+		return err
+	}
+	if d.Import != nil {
+		err = d.withImport(ctx, e, o, compare)
+		return out, err
+	}
 	open := func(param string, at uint64, past bool) (query.Reader, error) {
 		o := o
 		if o.At = at; past {
@@ -83,10 +98,7 @@ func Diff(ctx context.Context, e *query.Engine, o query.Options, d DiffRequest) 
 		}
 		defer func() { err = errors.Join(err, before.View.Close()) }()
 	}
-	out.Index, d.listed = after.Index(), paging.NewBudget(math.MaxInt)
-	if out.Response, err = d.compare(before, after); err == nil && o.Audited {
-		out.Claims, err = after.ClaimsBehind(d, out.Response)
-	}
+	err = compare(before, after)
 	return out, err
 }
 

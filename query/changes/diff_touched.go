@@ -185,6 +185,10 @@ func (t *stretch) feed(start string, since uint64, aspects effects.Aspect) (stri
 	if err != nil {
 		return "", err
 	}
+	span := t.diff.span
+	if span != nil {
+		at = assertion.EndOf(span.First.Index - 1)
+	}
 	if t.diff.Axis == AxisKnown { // along as_of, editions follow each other by date and not in the order of the log
 		t.Renews, t.Since = Renewing(t.Engine, t.diff.Decay), at.Index
 	}
@@ -201,14 +205,14 @@ func (t *stretch) feed(start string, since uint64, aspects effects.Aspect) (stri
 		}
 		for i := range events {
 			e := &events[i]
-			if t.Known != nil && e.Commit.At > *t.Known {
+			if t.Known != nil && e.Commit.At > *t.Known || span != nil && e.Commit.Index > span.Last.Index {
 				return "", nil
 			}
 			if t.Records++; t.Records > t.Engine.Limits.Stretch {
 				return v1.FormatPosition(at), nil
 			}
 			resumed := t.Unread
-			if date := effects.Date(e); t.diff.Axis == AxisKnown || t.diff.From < date && date <= t.diff.To {
+			if t.diff.follows(e) {
 				if err := t.Event(e); err != nil {
 					return "", err
 				}
@@ -219,6 +223,14 @@ func (t *stretch) feed(start string, since uint64, aspects effects.Aspect) (stri
 			at, t.Unread = e.Commit.Position, ""
 		}
 	}
+}
+
+// follows reports whether an event between the two states is one whose questions are compared.
+func (d *DiffRequest) follows(e *assertion.Event) bool {
+	if d.span != nil {
+		return d.span.Has(e)
+	}
+	return d.Axis == AxisKnown || d.From < effects.Date(e) && effects.Date(e) <= d.To
 }
 
 // crosses reports whether a period holds at only one of the two times, or has ended between them.

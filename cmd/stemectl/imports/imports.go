@@ -148,16 +148,20 @@ func printEditionChanges(w io.Writer, e *importer.EditionReport) {
 			shell.Row(w, "and "+table.Count(rest, "more change"))
 		}
 	}
-	if e.Answers == nil || e.Answers.Count == 0 {
+	printChangedAnswers(w, e.Answers)
+}
+
+func printChangedAnswers(w io.Writer, answers *importer.ChangedAnswers) {
+	if answers == nil || answers.Count == 0 {
 		return
 	}
 	shell.Row(w)
 	shell.Row(w, "SUBJECT", "PREDICATE", "ANSWER BEFORE", "ANSWER AFTER")
-	for i := range e.Answers.First {
-		d := &e.Answers.First[i]
+	for i := range answers.First {
+		d := &answers.First[i]
 		shell.Row(w, d.Subject, d.Predicate, read.OutcomeText(&d.Before), read.OutcomeText(&d.After))
 	}
-	if rest := e.Answers.Count - len(e.Answers.First); rest > 0 {
-		shell.Row(w, fmt.Sprintf("and %s: stemectl diff --from %d", table.Count(rest, "more answer"), e.Answers.Since))
+	if rest := answers.Count - len(answers.First); rest > 0 {
+		shell.Row(w, fmt.Sprintf("and %s: stemectl diff --import %s", table.Count(rest, "more answer"), answers.Import.Short()))
 	}
 }

@@ -15,12 +15,13 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
 func DiffCommand(a *shell.App) *cobra.Command {
 	var f shell.PageFlags
-	var subject, predicate, from, to, lens string
+	var subject, predicate, from, to, lens, imported string
 	var asOf, noAliases, changed bool
 	cmd := &cobra.Command{
 		Use: "diff", Short: "Show which answers have changed since a given time", SuggestFor: []string{"history"},
@@ -28,6 +29,14 @@ func DiffCommand(a *shell.App) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q := f.Query()
 			q.Subject, q.Predicate, q.Lens, q.NoAliases = subject, predicate, lens, noAliases
+			chosen := cmd.Flags().Changed("changed")
+			q.OnlyChanged = changed || !chosen && a.Output != "json"
+			if imported != "" {
+				if err := shell.Required(from+to == "" && !asOf, "--import takes the place of --from, --to and --by-timestamp"); err != nil {
+					return err
+				}
+				return diffOfImport(a, cmd, q, imported)
+			}
 			if err := shell.Required(from != "", "--from is missing: give "+shell.PastTimes); err != nil {
 				return err
 			}
@@ -45,8 +54,6 @@ func DiffCommand(a *shell.App) *cobra.Command {
 			if err != nil {
 				return shell.Usage(fmt.Errorf("--to: %w", err))
 			}
-			chosen := cmd.Flags().Changed("changed")
-			q.OnlyChanged = changed || !chosen && a.Output != "json"
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DiffResponse, error) {
 				page := func(q client.Query) (*v1.DiffResponse, error) {
 					if present && !asOf {
@@ -71,11 +78,23 @@ func DiffCommand(a *shell.App) *cobra.Command {
 	flags.StringVar(&predicate, "predicate", "", "one predicate (default: all)")
 	flags.StringVar(&from, "from", "", shell.PastTimes)
 	flags.StringVar(&to, "to", "", "end of the period, in the same forms as --from; a date includes that day in UTC (default: now)")
+	flags.StringVar(&imported, "import", "", "id of an import or a load: show what it changed, instead of a period")
 	flags.StringVar(&lens, "lens", "", shell.LensUsage)
 	flags.BoolVar(&asOf, "by-timestamp", false, "compare by the claims' own timestamps instead of when they were stored")
 	flags.BoolVar(&noAliases, "no-aliases", false, "do not include claims that were made under an alias")
 	flags.BoolVar(&changed, "changed", false, "list only the answers that changed, as the table does by default; --changed=false adds those whose claims changed")
 	return cmd
+}
+
+// diffOfImport shows what the import has changed whose id begins with some digits.
+func diffOfImport(a *shell.App, cmd *cobra.Command, q client.Query, digits string) error {
+	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DiffResponse, error) {
+		made, err := importer.Find(ctx, c, digits)
+		if err != nil {
+			return nil, err
+		}
+		return changedAnswers(q, func(q client.Query) (*v1.DiffResponse, error) { return c.ImportDiff(ctx, q, made.ID) })
+	}, func(w io.Writer, got *v1.DiffResponse) { printDiff(w, got, q.OnlyChanged) })
 }
 
 // changedAnswers joins pages until they hold as many questions as were asked for. A page ends after

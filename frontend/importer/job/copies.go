@@ -1,6 +1,8 @@
 package job
 
 import (
+	"fmt"
+	"maps"
 	"slices"
 
 	"github.com/zeebo/blake3"
@@ -46,6 +48,41 @@ func (l *lineage) question(claim *assertion.Assertion) fingerprint {
 		predicate = claim.Predicate
 	}
 	return fingerprintOf([]byte(l.entities.Root(claim.Subject) + "\x00" + predicate))
+}
+
+// attach makes the claims of a source derive from those that it copies. If it is copied itself, it returns
+// a function for importer.Snapshot.Stands. What that has heard before stays unless it is called.
+func (l *lineage) attach(s *Source) (stands func(importer.Unsigned, func() assertion.Hash)) {
+	s.Plan.Copies = nil
+	for _, copied := range s.copies {
+		s.Plan.Copies = append(s.Plan.Copies, copied.Plan)
+	}
+	if len(s.copies) > 0 {
+		s.Plan.Amend, s.Plan.Joins = func(claim *assertion.Assertion) { l.derive(s, claim) }, l.joins()
+	}
+	if !s.copied {
+		return nil
+	}
+	heard := map[fingerprint][]original{}
+	return func(u importer.Unsigned, hash func() assertion.Hash) {
+		l.originals[s] = heard
+		l.note(s, u.Claim, hash())
+	}
+}
+
+// joins stands for the names that are joined, whichever is the root of each entity.
+func (l *lineage) joins() fingerprint {
+	members := map[string][]string{}
+	for _, name := range slices.Collect(maps.Keys(l.entities)) {
+		root := l.entities.Root(name)
+		members[root] = append(members[root], name)
+	}
+	var entities []string
+	for root, names := range members {
+		entities = append(entities, fmt.Sprintf("%q", slices.Sorted(slices.Values(append(names, root)))))
+	}
+	slices.Sort(entities)
+	return fingerprintOf(fmt.Appendf(nil, "%s %q", entities, l.predicates))
 }
 
 // note records the hash under which a claim of a copied source stands.

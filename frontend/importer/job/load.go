@@ -140,23 +140,25 @@ func (l *load) store(ctx context.Context) error {
 
 // edition imports a source, with its claims derived from those of the sources that it copies.
 func (l *load) edition(s *Source, dryRun bool) (importer.Summary, error) {
-	if len(s.copies) > 0 {
-		s.Plan.Amend = func(claim *assertion.Assertion) { l.lineage.derive(s, claim) }
-	}
-	l.lineage.originals[s] = map[fingerprint][]original{}
-	var shared error
-	summary, err := l.run(s, func(u importer.Unsigned, hash func() assertion.Hash) {
-		if other := l.entries[u.Source]; other != nil && other != s && shared == nil {
-			shared = fmt.Errorf("its file and that of %s both have claims of %s, so each would withdraw the other's: put them in one file or folder",
-				table.Name(other.Name), table.Quote(u.Source))
-		}
-		l.stated[u.Claim.Predicate] = true
-		if l.entries[u.Source] = s; s.copied {
-			l.lineage.note(s, u.Claim, hash())
-		}
-	}, dryRun)
-	if err = cmp.Or(shared, err); err != nil {
+	summary, err := l.run(s, l.lineage.attach(s), dryRun)
+	if err = cmp.Or(l.noteNames(s), err); err != nil {
 		return summary, fmt.Errorf("source %s: %w", table.Name(s.Name), err)
 	}
 	return summary, nil
+}
+
+// noteNames records the sources and predicates of an entry that has been compared.
+func (l *load) noteNames(s *Source) error {
+	sources, predicates := s.Plan.Names()
+	for _, name := range sources {
+		if other := l.entries[name]; other != nil && other != s {
+			return fmt.Errorf("its file and that of %s both have claims of %s, so each would withdraw the other's: put them in one file or folder",
+				table.Name(other.Name), table.Quote(name))
+		}
+		l.entries[name] = s
+	}
+	for _, name := range predicates {
+		l.stated[name] = true
+	}
+	return nil
 }

@@ -1,0 +1,62 @@
+package index
+
+import (
+	"cmp"
+	"errors"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// SpanOf returns where an import took effect, or nil if it has no step. Its undoing is no part of that.
+func (v *View) SpanOf(id assertion.Hash) (span *cluster.Span, err error) {
+	sources := map[assertion.Hash]bool{}
+	walked := v.ImportSteps(id, nil, assertion.Position{}, func(step recordedStep) bool {
+		e := step.Entry
+		if e.Action == assertion.ImportUndo {
+			return true
+		}
+		if span == nil {
+			span = &cluster.Span{First: step.Commit}
+		}
+		if span.Last, sources[e.Source] = step.Commit, true; e.Action == assertion.ImportAdded {
+			var first *assertion.Claim
+			if first, err = v.firstStored(e.Hashes); first != nil && first.Commit.Index < span.First.Index {
+				span.First = first.Commit
+			}
+		}
+		return err == nil
+	})
+	if err = cmp.Or(walked, err); err != nil || span == nil {
+		return nil, err
+	}
+	span.Has = func(e *assertion.Event) bool {
+		if step, ok := e.Entry.(*assertion.ImportStep); ok {
+			return step.Import == id
+		}
+		claim := e.Stated()
+		return claim != nil && sources[claim.SourceHash]
+	}
+	span.Before, span.After = v.endingBefore(span.First.Index, span.Last.At), v.endingBefore(span.Last.Index+1, span.Last.At)
+	return span, nil
+}
+
+// firstStored returns the first of some claims that is stored, or nil.
+func (v *View) firstStored(claims []assertion.Hash) (*assertion.Claim, error) {
+	for _, h := range claims {
+		if c, err := v.Get(h); !errors.Is(err, cluster.ErrNotFound) {
+			return c, err
+		}
+	}
+	return nil, nil
+}
+
+// endingBefore returns a view of what was committed up to a time and before a log index.
+func (v *View) endingBefore(index, at uint64) *View {
+	past := &View{db: v.db, snapshot: v.snapshot, head: v.head, end: index, forked: true}
+	past.KnownAt(at)
+	return past
+}
+
+// beyond reports whether a position lies behind the end of a view of the past.
+func (v *View) beyond(p assertion.Position) bool { return v.end != 0 && p.Index >= v.end }
