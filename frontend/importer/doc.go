@@ -22,6 +22,9 @@
 //   - Once a quota has refused a claim, its signer's later ones are refused too, so that importing
 //     again stores them in their order.
 //   - A plan refuses all that a node would refuse for the claim alone, such as a future time.
+//   - An edition leaves each cell with all rows of the file and no others, the last as the newest, so
+//     a later description finds nothing to bring back (edition_cell.go). Only a fact that changes keeps more.
+//   - With Input.Basis, descriptions and the last edition decide how the columns are read.
 //   - The values of a list in one cell are marked as a list, so they all count.
 //   - A bad cell or row is refused, and the import goes on. A fault of the file, the
 //     keyring or the cluster stops the import.
