@@ -78,6 +78,7 @@ func kinds() []kind {
 		{v1.CodeSigningKeyRevoked, http.StatusForbidden, "The signing key is revoked", 0},
 		{v1.CodeSuccessionConflict, http.StatusConflict, "The change does not fit the history of the signing keys", 0},
 		{v1.CodeLaterEdition, http.StatusConflict, "A later edition rests on the import that is to be undone", 0},
+		{v1.CodeStageClosed, http.StatusConflict, "The stage is no longer open, or belongs to another API key", 0},
 		{v1.CodeNotOwner, forbidden, "No signer of the parent signed the transition", 0},
 		{v1.CodeParentNotFound, notFound, "The parent does not exist", 0},
 		{v1.CodeParentDiffers, conflict, "The transition says something else than its parent", 0},

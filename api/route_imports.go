@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"encoding/json"
 	"fmt"
 	"math"
@@ -65,7 +66,7 @@ func recordImportRoute() route {
 		body:        entryBody("ImportStepsRequest", `{"steps":[`+exampleJSON(exampleStep())+`]}`),
 		answers:     []answerDoc{{http.StatusOK, "All steps are stored.", v1.MediaJSON, "ImportStepsResponse"}},
 		codes: slices.Concat(signedCodes(), bodyCodes(), writeCodes(), []string{assertion.CodeMissingField, assertion.CodeTooManyCombiningMarks,
-			assertion.CodeImportStepInvalid, v1.CodeTargetNotFound, v1.CodeNotOwner, v1.CodeLaterEdition}),
+			assertion.CodeImportStepInvalid, v1.CodeTargetNotFound, v1.CodeNotOwner, v1.CodeLaterEdition, v1.CodeStageClosed}),
 		handler: recordImport,
 	}
 }
@@ -97,4 +98,52 @@ func recordImport(s *Server, c *call) error {
 	}
 	setIndex(c, answer.Index)
 	return s.ok(c, answer)
+}
+
+func stageRoute() route {
+	return route{
+		method: http.MethodPost, path: "/v1/imports/:hash", access: auth.Write,
+		id: "decideStage", tag: tagKnowledge, summary: "Publish or discard what was staged",
+		description: "Claims, steps, aliases and descriptions that are sent with the header `X-Stage: ID` do not count until that stage is published, and then all at once. " +
+			"The cluster finishes publishing without the client. Repeat the request while the state is `publishing`.",
+		params:  []paramDoc{{in: inPath, name: "hash", schema: hashSchema, required: true, example: exampleStep().Import.String(), description: "The id of the stage."}},
+		body:    entryBody("StageRequest", `{"action":"note"}`),
+		answers: []answerDoc{{http.StatusOK, "What has become of the stage so far.", v1.MediaJSON, "StageResponse"}},
+		codes:   slices.Concat(bodyCodes(), writeCodes(), []string{assertion.CodeHashInvalid, v1.CodeNotFound, v1.CodeStageClosed}),
+		handler: decideStage,
+	}
+}
+
+func decideStage(s *Server, c *call) error {
+	id := c.hashInPath()
+	if err := cmp.Or(c.ready(), c.query.err); err != nil {
+		return err
+	}
+	var body v1.StageRequest
+	if err := strictBodyWithin(c, v1.MaxBatchBytes, &body); err != nil {
+		return err
+	}
+	answer, err := s.writer.Decide(c.Request().Context(), c.writeRequest(), id, body)
+	if err != nil {
+		return err
+	}
+	setIndex(c, answer.Index)
+	return s.ok(c, answer)
+}
+
+func importRecordsRoute() route {
+	parse := func(c *call) query.ImportRequest {
+		return query.ImportRequest{ID: c.hashInPath(), After: cursor(&c.query, v1.ParsePosition), Limit: c.query.limit()}
+	}
+	return read(parse, query.Reader.ImportRecords, route{
+		path: "/v1/imports/:hash/records", access: auth.Read, scope: keptByReader, endpoint: "imports",
+		id: "readImportRecords", tag: tagKnowledge, summary: "What an import has stored beside its steps, or what a job owns",
+		description: "Of a plain import, these are the claims that were sent with the header `X-Import: ID`. Of a stage, they are its aliases, descriptions and editions.",
+		params: append([]paramDoc{
+			{in: inPath, name: "hash", schema: hashSchema, required: true, example: exampleStep().Import.String(), description: "The id of the import or of the job."},
+			cursorParam(),
+		}, listParams()...),
+		answers: []answerDoc{{http.StatusOK, "A page of records, in the order of the log.", v1.MediaJSON, "ImportRecordsResponse"}},
+		codes:   []string{assertion.CodeHashInvalid, v1.CodeBadCursor},
+	})
 }

@@ -50,7 +50,7 @@ func routes() []route {
 		// Claims, and what bears on them.
 		assertRoute(), batchRoute(), prepareRoute(), voteRoute(), supersedeRoute(), declareEpochRoute(), epochRoute(),
 		sourcesRoute(), sourceReportRoute(), sourceRoute(), impactRoute(), registerSourceRoute(), retractSourceRoute(), reinstateSourceRoute(),
-		importsRoute(), importRoute(), recordImportRoute(),
+		importsRoute(), importRoute(), recordImportRoute(), stageRoute(), importRecordsRoute(),
 		aliasesRoute(), joinNamesRoute(), conceptRoute(), spellingsRoute(), predicatesRoute(), describeRoute(), decisionsRoute(), settleRoute(),
 		settleAllRoute(), undoDecisionRoute(), decisionHistoryRoute(), decisionPreviewRoute(), decisionReportRoute(),
 		prepareTextRoute(), extractRoute(), prepareForgetRoute(),

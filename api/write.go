@@ -68,7 +68,7 @@ func (c *call) writeRequest() ingest.Request {
 	header := c.Request().Header
 	return ingest.Request{Caller: c.server.caller(c), Key: c.key, Scope: c.scope, Account: c.account, Bytes: max(c.read, 0),
 		Nonce: header.Get(v1.HeaderPoWNonce), Timestamp: header.Get(v1.HeaderPoWTimestamp), Vouch: header.Get(v1.HeaderVouch) == "true",
-		Verbatim: header.Get(v1.HeaderVerbatim) == "true", TimeLimit: timeLimit{c}}
+		Verbatim: header.Get(v1.HeaderVerbatim) == "true", Stage: header.Get(v1.HeaderStage), Import: header.Get(v1.HeaderImport), TimeLimit: timeLimit{c}}
 }
 
 // timeLimit lets package ingest start the time of a call.

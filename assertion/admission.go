@@ -47,11 +47,13 @@ type Admission struct {
 	Tag  uint64
 	// Act says who sends an administrative entry. It is stored behind the entry, if that is.
 	Act *Act
+	// Member names the import that the entry is sent for, if the client has named one.
+	Member *Membership
 }
 
 // Plain reports whether the admission says nothing.
 func (a *Admission) Plain() bool {
-	return a.Authority == "" && len(a.Findings) == 0 && !a.Quarantine && a.Work == nil && a.Act == nil
+	return a.Authority == "" && len(a.Findings) == 0 && !a.Quarantine && a.Work == nil && a.Act == nil && a.Member == nil
 }
 
 // Admitted is an entry with its admission. One whose admission is plain goes to
@@ -66,17 +68,21 @@ func (*Admitted) Kind() Kind { return KindAdmitted }
 
 // MarshalBinary returns the record: the version byte, the CBOR array [authority,
 // [[code, rule], …], quarantine, work or null, tag], then the entry as
-// AppendEntry writes it. Work is [agent, nonce, timestamp]. An act is a sixth element.
+// AppendEntry writes it. Work is [agent, nonce, timestamp]. An act is a sixth element. A
+// membership is a seventh, behind the act or null.
 func (a *Admitted) MarshalBinary() ([]byte, error) {
 	b := appendAdmission(beginRecord(256), &a.Admission)
 	return AppendEntry(b, a.Entry)
 }
 
 func appendAdmission(b []byte, a *Admission) []byte {
-	if a.Act == nil {
-		b = appendArray(b, 5)
-	} else {
+	switch {
+	case a.Member != nil:
+		b = appendArray(b, 7)
+	case a.Act != nil:
 		b = appendArray(b, 6)
+	default:
+		b = appendArray(b, 5)
 	}
 	b = appendText(b, a.Authority)
 	b = AppendFindings(b, a.Findings)
@@ -91,6 +97,11 @@ func appendAdmission(b []byte, a *Admission) []byte {
 	}
 	if b = appendUint(b, a.Tag); a.Act != nil {
 		b = appendAct(b, a.Act)
+	} else if a.Member != nil {
+		b = append(b, cborNull)
+	}
+	if a.Member != nil {
+		b = appendMembership(b, a.Member)
 	}
 	return b
 }
@@ -156,7 +167,7 @@ func DecodeAdmitted(b []byte) (a Admission, entry []byte, err error) {
 	if err != nil {
 		return a, nil, err
 	}
-	hasAct := r.array(5, 6) == 6
+	elements := r.array(5, 7)
 	a.Authority = r.text()
 	if len(a.Authority) > MaxActor {
 		r.fail("an authority of %d bytes", len(a.Authority))
@@ -170,8 +181,11 @@ func DecodeAdmitted(b []byte) (a Admission, entry []byte, err error) {
 		a.Work.Nonce = r.uint()
 		a.Work.Timestamp = r.uint()
 	}
-	if a.Tag = r.uint(); hasAct {
+	if a.Tag = r.uint(); elements == 6 || elements == 7 && !r.null() {
 		a.Act = r.act()
+	}
+	if elements == 7 {
+		a.Member = new(r.membership())
 	}
 	if r.err != nil {
 		return a, nil, r.err

@@ -41,6 +41,7 @@ const (
 	KindSettlements // Settlements: decisions with conditions; it exists in the log's commands only
 	KindSuccession  // Succession
 	KindRevocation  // Revocation
+	KindPublication // Publication: what becomes of a stage; it exists in the log's commands only
 	endOfKinds
 )
 
@@ -78,6 +79,7 @@ var kinds = [endOfKinds]struct {
 	KindSettlements:  {"settlements", blank[Settlements]},
 	KindSuccession:   {"succession", blank[Succession]},
 	KindRevocation:   {"revocation", blank[Revocation]},
+	KindPublication:  {"publication", blank[Publication]},
 }
 
 type decodable interface {
@@ -98,7 +100,7 @@ func (k Kind) String() string {
 }
 
 func (k Kind) onlyInCommands() bool {
-	return k == KindAdmitted || k == KindCorrection || k == KindSettlements
+	return k == KindAdmitted || k == KindCorrection || k == KindSettlements || k == KindPublication
 }
 
 // RecordKinds returns all kinds except those that exist in the log's commands only.
@@ -149,6 +151,8 @@ func FormatOf(e Entry) uint16 {
 		return ConditionFormat
 	case *Succession, *Revocation:
 		return KeyHistoryFormat
+	case *Publication:
+		return StageFormat
 	case *SignOut:
 		return SignOutFormat
 	case *APIKey:
@@ -184,6 +188,9 @@ func FormatOf(e Entry) uint16 {
 			return RolesFormat
 		}
 	case *Admitted:
+		if e.Admission.Member != nil {
+			return max(StageFormat, FormatOf(e.Entry))
+		}
 		if e.Admission.Act != nil {
 			return max(ActFormat, FormatOf(e.Entry))
 		}

@@ -77,6 +77,7 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 	if vouches(ctx) {
 		req.Header.Set(v1.HeaderVouch, "true")
 	}
+	passMember(req)
 	passTrace(req)
 	passScope(req)
 	current := c.seen.in("").cluster

@@ -170,6 +170,7 @@ func (f *FSM) applyEntry(batch *index.Batch, log *raft.Log, response *Response) 
 	case commandAnnounce:
 		err = batch.Announce(c.act, log.Term)
 	case commandSlice:
+		batch.SetApplied(applied)
 		err = batch.Slice(int(c.steps))
 	case commandTermStart:
 		err = batch.DropAnnounced(log.Term)
@@ -189,11 +190,15 @@ func (f *FSM) write(batch *index.Batch, record []byte, c assertion.Commit) (r cl
 	if len(record) == 0 {
 		return r, 0, fmt.Errorf("%w: an empty entry", errMalformed)
 	}
-	kind, record, admission, err := assertion.OpenEntry(record)
+	kind, inner, admission, err := assertion.OpenEntry(record)
 	if err != nil {
 		return r, 0, err
 	}
-	r, positions, err = store(batch, kind, record, c, admission)
+	if admission.Member != nil && admission.Member.Staged {
+		r.Outcome, r.Hash, err = batch.Stage(record, c)
+		return r, 1, err
+	}
+	r, positions, err = store(batch, kind, inner, c, admission)
 	if err != nil || admission.Act == nil || !r.Outcome.Stored() {
 		return r, positions, err
 	}

@@ -37,6 +37,8 @@ type Batch struct {
 	sweeping bool
 	// followed is how many derived claims it has looked at.
 	followed int
+	// run is that of the last record that came for an import (stage.go).
+	run *importRun
 }
 
 // writer is what batches hand on to each other.
@@ -154,7 +156,7 @@ func (b *Batch) Count() uint64 { return b.head.count }
 // Commit makes the batch visible at once. It does not wait for the disk. The
 // batch then only remains to be closed.
 func (b *Batch) Commit() error {
-	if err := b.pay(); err != nil {
+	if err := errors.Join(b.endRun(), b.pay()); err != nil {
 		return err
 	}
 	if err := errors.Join(b.noteSupport(), b.writeSupport(), b.writeAgents(), b.dropEmptyQuestions()); err != nil {

@@ -80,7 +80,7 @@ func (b *Batch) assert(a *assertion.Assertion, h assertion.Hash, record []byte, 
 	for range a.Signatures {
 		s.claim.SignatureCommits = append(s.claim.SignatureCommits, c)
 	}
-	if err := b.create(s); err != nil {
+	if err := errors.Join(b.create(s), b.noteSent(admission.Member, &s.claim)); err != nil {
 		return 0, err
 	}
 	if parent != nil {
@@ -264,26 +264,9 @@ func (b *Batch) cosign(at seq, a *assertion.Assertion, c assertion.Commit, admis
 	if err != nil {
 		return 0, err
 	}
-	var fresh []assertion.Signature
-	for _, signature := range a.Signatures {
-		if !sharesSigner(s.claim.Signatures, []assertion.Signature{signature}) {
-			fresh = append(fresh, signature)
-		}
-	}
-	v2 := slices.ContainsFunc(s.claim.Signatures, func(x assertion.Signature) bool { return x.Version != assertion.SignatureV1 })
-	switch {
-	case len(fresh) == 0 && s.claim.Review.Hides():
-		return cluster.Held, nil
-	case len(fresh) == 0:
-		return cluster.Exists, nil
-	case slices.ContainsFunc(fresh, func(x assertion.Signature) bool { return b.head.keys.Revoked(x.AgentID) }):
-		return cluster.Revoked, nil
-	case fresh[0].Version == assertion.SignatureV1 && v2:
-		return cluster.V1Cosign, nil
-	case len(fresh)+len(s.claim.Signatures) > assertion.MaxSignatures:
-		return cluster.TooManySigners, nil
-	case admission.Quarantine && s.claim.Review != assertion.ReviewApproved:
-		return cluster.Unreviewable, nil
+	fresh, outcome := b.judgeCosigners(s, a, admission)
+	if outcome != cluster.Cosigned {
+		return outcome, nil
 	}
 	if outcome, err := b.spend(&admission, c.At); err != nil || outcome != cluster.Created {
 		return outcome, err
@@ -320,6 +303,31 @@ func (b *Batch) cosign(at seq, a *assertion.Assertion, c assertion.Commit, admis
 		return cluster.Quarantined, nil
 	}
 	return cluster.Cosigned, nil
+}
+
+// judgeCosigners returns the signatures of a that a stored claim lacks, and Cosigned if they may join it.
+func (b *Batch) judgeCosigners(s *storedClaim, a *assertion.Assertion, admission assertion.Admission) (fresh []assertion.Signature, _ cluster.Outcome) {
+	for _, signature := range a.Signatures {
+		if !sharesSigner(s.claim.Signatures, []assertion.Signature{signature}) {
+			fresh = append(fresh, signature)
+		}
+	}
+	v2 := slices.ContainsFunc(s.claim.Signatures, func(x assertion.Signature) bool { return x.Version != assertion.SignatureV1 })
+	switch {
+	case len(fresh) == 0 && s.claim.Review.Hides():
+		return nil, cluster.Held
+	case len(fresh) == 0:
+		return nil, cluster.Exists
+	case slices.ContainsFunc(fresh, func(x assertion.Signature) bool { return b.head.keys.Revoked(x.AgentID) }):
+		return nil, cluster.Revoked
+	case fresh[0].Version == assertion.SignatureV1 && v2:
+		return nil, cluster.V1Cosign
+	case len(fresh)+len(s.claim.Signatures) > assertion.MaxSignatures:
+		return nil, cluster.TooManySigners
+	case admission.Quarantine && s.claim.Review != assertion.ReviewApproved:
+		return nil, cluster.Unreviewable
+	}
+	return fresh, cluster.Cosigned
 }
 
 // transition gives the parent the child's stage.

@@ -35,7 +35,7 @@ func oneOfEachKind(claim func(i int) *assertion.Assertion) []assertion.Entry {
 		&assertion.Settlement{Subject: claim(0).Subject, Predicate: "value", Value: &value, Reason: "r"},
 		&assertion.Settlements{Reason: "r", Decisions: make([]assertion.ConditionalSettlement, 1)},
 		&assertion.Erasure{ID: "1", Reason: "r", Claims: []assertion.Hash{hash(6)}}, assertion.TombstoneOf(&assertion.Vote{Weight: 0.5}),
-		&assertion.SignOut{Identity: "k", Through: 1}, &assertion.Act{ID: "a"},
+		&assertion.SignOut{Identity: "k", Through: 1}, &assertion.Act{ID: "a"}, &assertion.Publication{Action: assertion.Publish},
 		succession, &assertion.Revocation{AgentID: assertion.AgentOf(key), After: &assertion.LogPoint{}},
 	}
 }
@@ -60,8 +60,8 @@ func costsOfEntries(t *testing.T, n int) map[assertion.Kind]entryCost {
 		}
 		defer b.Close()
 		before, at := db.Metrics().BlockCache, cluster.Applied{Index: b.Applied().Index + 1, Term: 1, CommittedAt: testNow}
-		err = do(b, assertion.Commit{Position: assertion.Position{Index: at.Index}, At: testNow})
 		b.SetApplied(at)
+		err = do(b, assertion.Commit{Position: assertion.Position{Index: at.Index}, At: testNow})
 		if err = errors.Join(err, b.Commit()); err != nil {
 			t.Fatalf("%s: %v", kind, err)
 		}

@@ -27,6 +27,8 @@
 //     (key_history_recount.go). Before SliceFormat it does that in its own batch.
 //   - Jobs: work of any size that a record has left, and that later entries of the log do in
 //     bounded slices (work.go).
+//   - Stages, which hold the records of a load until it is published (stage.go). Slices then store
+//     them (stage_publish.go), and views know none of them before the last slice (stage_veil.go).
 //   - Console sessions that were signed out, in one bounded record for each identity (signouts.go).
 //   - A mark on each question with several values, from which version 0.2 lists its conflicts
 //     (several_values.go).

@@ -51,8 +51,14 @@ const (
 	aboutStanding     = 'U' // source, sequence of an edition that is not undone → sequence of the last takeover
 	aboutNamedStep    = 'N' // hash of a step, sequence of the edition or undo that names it
 	aboutKeyChange    = 'K' // sequence of a succession or revocation
-	aboutJob          = 'W' // sequence of a record whose work is unfinished → where that goes on
+	aboutJob          = 'W' // sequence of a record whose work is unfinished, and the id of its stage if it has one → where that goes on
 	aboutTurn         = 'T' // claim, sequence of the step that withdrew or restored it → claimTurn
+	aboutStage        = 'G' // id of a stage or of a plain import → stage
+	aboutUnfinished   = 'O' // id of a stage that has records, or of a plain import without steps
+	aboutSent         = 'R' // id of a plain import, sequence of the first claim of a run → sequence of the last
+	aboutSpan         = 'V' // where a publication ended → where it began (stage_veil.go)
+	aboutMade         = 'M' // id of a stage or of its job, sequence of an alias, a description or an edition
+	aboutMaker        = 'P' // sequence of such an entry → id of its stage
 )
 
 func lookup(about byte, parts ...[]byte) []byte {

@@ -19,7 +19,8 @@ import (
 // everything else. Count, Digest and Applied stay those of the newest state.
 // What it shows never changes later if Applied().CommittedAt is above the time.
 func (v *View) KnownAt(at uint64) {
-	v.known = &at
+	veil, err := v.veilAt(at)
+	v.known, v.veil, v.unread = &at, veil, errors.Join(v.unread, err)
 	v.retracted, v.editions, v.sourceNames, v.imported = nil, nil, nil, nil
 	if v.keys != nil && !v.keys.fixed {
 		v.keys = nil
@@ -28,7 +29,7 @@ func (v *View) KnownAt(at uint64) {
 
 // knew reports whether a commit had been made.
 func (v *View) knew(c assertion.Commit) bool {
-	return v.known == nil || c.At <= *v.known && !v.beyond(c.Position)
+	return v.known == nil || c.At <= *v.known && !v.beyond(c.Position) && !v.veils(c.Position)
 }
 
 // latest returns the newest entry below a prefix of keys that end in a

@@ -26,6 +26,10 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 	if e.Kind() == assertion.KindClock {
 		return cluster.Created, hash, nil // its commit time is all that it is
 	}
+	if p, ok := e.(*assertion.Publication); ok {
+		outcome, err := b.decide(p, c)
+		return outcome, hash, err
+	}
 	if ended, ok := e.(*assertion.SignOut); ok {
 		outcome, err := b.signOut(ended, c.At)
 		return outcome, hash, err

@@ -17,7 +17,8 @@ import (
 // there before a position changes only by an erasure, so that a reader who continues from
 // the last event's position, on whatever node, misses and repeats nothing. A
 // claim that the content defence hides is no event; the review that shows it
-// is one, and from then on it is also found at its own position.
+// is one, and from then on it is also found at its own position. The exception is a publication that
+// is under way: its records appear when it ends, at their positions (Horizon, Unveiled).
 func (v *View) Feed(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error) {
 	return v.events(after, limit, false, kinds)
 }
@@ -55,6 +56,11 @@ func (v *View) events(after assertion.Position, limit int, all bool, kinds []ass
 		s, err := seqAtEnd(append([]byte{0}, it.Key()...))
 		if err != nil {
 			return nil, false, v.db.explain(err)
+		}
+		if v.veils(s.position()) {
+			next := newSeq(assertion.Position{Index: s.position().Index + 1})
+			it.SeekGE(key(it.Key()[0], next[:]))
+			continue
 		}
 		var event assertion.Event
 		hidden := false

@@ -10,6 +10,14 @@ import (
 
 // SpanOf returns where an import took effect, or nil if it has no step. Its undoing is no part of that.
 func (v *View) SpanOf(id assertion.Hash) (span *cluster.Span, err error) {
+	if s, err := v.Stage(id); err != nil {
+		return nil, err
+	} else if s != nil && s.State == cluster.Published { // both views have what others wrote between its slices
+		before := v.endingBefore(s.Last.Index+1, s.Last.At)
+		before.veil = s.First.Index
+		return &cluster.Span{First: s.First, Last: s.Last, Before: before, After: v.endingBefore(s.Last.Index+1, s.Last.At),
+			Has: func(e *assertion.Event) bool { return e.Commit.Offset >= sliceOffset }}, nil
+	}
 	sources := map[assertion.Hash]bool{}
 	walked := v.ImportSteps(id, nil, assertion.Position{}, func(step recordedStep) bool {
 		e := step.Entry
@@ -37,7 +45,11 @@ func (v *View) SpanOf(id assertion.Hash) (span *cluster.Span, err error) {
 		claim := e.Stated()
 		return claim != nil && sources[claim.SourceHash]
 	}
-	span.Before, span.After = v.endingBefore(span.First.Index, span.Last.At), v.endingBefore(span.Last.Index+1, span.Last.At)
+	after := v.endingBefore(span.Last.Index+1, span.Last.At)
+	if span.Last.Offset >= sliceOffset { // the step may have gone on turning claims in a later second
+		after.veil = 0
+	}
+	span.Before, span.After = v.endingBefore(span.First.Index, span.Last.At), after
 	return span, nil
 }
 

@@ -4,6 +4,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -232,77 +233,96 @@ func (b *Batch) listed(step recordedStep, visit func(s *storedClaim, owned bool)
 	return err
 }
 
-// applyStep withdraws and restores the claims that a step bears on.
+// applyStep lets a step take effect. In a slice, the publisher turns its claims afterwards.
 func (b *Batch) applyStep(step recordedStep) error {
-	e, at := step.Entry, newSeq(step.Commit.Position)
-	switch e.Action {
-	case assertion.ImportRestored:
-		return b.turnClaims(step, func(c *assertion.Claim, last *claimTurn) *claimTurn {
-			if last == nil || !last.hides { // what was retracted by hand stays so
-				return nil
-			}
-			if last.from <= c.Timestamp { // it was undone
-				return &claimTurn{at, false, last.from}
-			}
-			return &claimTurn{at, false, e.Timestamp}
-		})
+	err := b.noteRecorded(step.Entry.Import)
+	switch step.Entry.Action {
+	case assertion.ImportAdded:
+		return err
 	case assertion.ImportEdition:
-		if err := b.stand(step); err != nil {
-			return err
-		}
-		return b.turnGone(e, func(c *assertion.Claim, _ *claimTurn) *claimTurn {
-			if c.Superseded {
-				return nil
-			}
-			return &claimTurn{at, true, e.Timestamp}
-		})
-	case assertion.ImportUndo:
-		return b.applyUndo(e, at)
+		err = errors.Join(err, b.stand(step))
 	}
-	return nil
+	if err == nil && step.Commit.Offset < sliceOffset {
+		_, err = b.turnFrom(step, new(turnCursor), new(math.MaxInt))
+	}
+	return err
 }
 
-func (b *Batch) applyUndo(e *assertion.ImportStep, at seq) error {
-	undone, err := b.namedStep(e, e.Hashes[0])
-	if err != nil || undone == nil {
+// noteRecorded takes a plain import that has got a step off the list of unfinished ones.
+func (b *Batch) noteRecorded(id assertion.Hash) error {
+	s, err := b.db.readStage(b.recall, id)
+	if s == nil || s.State != cluster.Sent {
 		return err
 	}
-	if undone.Entry.Action == assertion.ImportEdition {
-		err := b.turnGone(undone.Entry, func(_ *assertion.Claim, last *claimTurn) *claimTurn {
-			if last == nil || !last.hides {
-				return nil
-			}
-			return &claimTurn{at, false, last.from}
-		})
-		return errors.Join(err, b.recall.Delete(standingKey(e.Source, undone.Commit.Position), nil))
-	}
-	return b.turnClaims(*undone, func(c *assertion.Claim, last *claimTurn) *claimTurn {
-		switch {
-		case c.Superseded:
-			return nil
-		case undone.Entry.Action == assertion.ImportRestored && last != nil:
-			return &claimTurn{at, true, last.from}
-		}
-		return &claimTurn{at, true, c.Timestamp}
-	})
+	return b.recall.Delete(lookup(aboutUnfinished, id[:]), nil)
 }
 
 // turning decides how a claim is turned, nil for not at all. last is its latest turn, nil if it has
 // none or if a supersession has come since.
 type turning func(c *assertion.Claim, last *claimTurn) *claimTurn
 
-// turnGone turns the claims that an edition withdraws.
-func (b *Batch) turnGone(edition *assertion.ImportStep, decide turning) error {
-	for _, h := range edition.Hashes {
-		gone, err := b.namedStep(edition, h)
-		if err == nil && gone != nil {
-			err = b.turnClaims(*gone, decide)
+// turningBy returns how a step turns the claims of another, which is the step itself unless it is an undo.
+func turningBy(step, of recordedStep) turning {
+	e, at := step.Entry, newSeq(step.Commit.Position)
+	return func(c *assertion.Claim, last *claimTurn) *claimTurn {
+		withdrawn := last != nil && last.hides // what was retracted by hand stays so
+		switch {
+		case e.Action == assertion.ImportRestored && withdrawn && last.from > c.Timestamp:
+			return &claimTurn{at, false, e.Timestamp}
+		case e.Action == assertion.ImportRestored, e.Action == assertion.ImportUndo && of.Entry.Action == assertion.ImportEdition:
+			if withdrawn {
+				return &claimTurn{at, false, last.from}
+			}
+			return nil
+		case c.Superseded:
+			return nil
+		case e.Action == assertion.ImportEdition:
+			return &claimTurn{at, true, e.Timestamp}
+		case of.Entry.Action == assertion.ImportRestored && last != nil:
+			return &claimTurn{at, true, last.from}
 		}
-		if err != nil {
-			return err
+		return &claimTurn{at, true, c.Timestamp}
+	}
+}
+
+// turnCursor names the next claim that a step turns, by the place of its list and its place in that.
+type turnCursor struct{ List, Claim int }
+
+// turnFrom withdraws or restores the claims that a step bears on, from a cursor on and for as many steps
+// of work as are left. It reports whether it has come to the end.
+func (b *Batch) turnFrom(step recordedStep, at *turnCursor, left *int) (done bool, err error) {
+	of := &step
+	switch step.Entry.Action {
+	case assertion.ImportGone:
+		return true, nil
+	case assertion.ImportUndo:
+		if of, err = b.namedStep(step.Entry, step.Entry.Hashes[0]); of == nil {
+			return true, err
 		}
 	}
-	return nil
+	lists, edition := 1, of.Entry.Action == assertion.ImportEdition
+	if edition {
+		lists = len(of.Entry.Hashes)
+	}
+	for ; at.List < lists; at.List, at.Claim = at.List+1, 0 {
+		list := of
+		if edition {
+			list, err = b.namedStep(of.Entry, of.Entry.Hashes[at.List])
+		}
+		if list != nil {
+			part, rest := *list.Entry, list.Entry.Hashes[at.Claim:]
+			part.Hashes = rest[:min(len(rest), max(*left/stepsPerRewrite, 1))]
+			at.Claim, *left = at.Claim+len(part.Hashes), *left-stepsPerRewrite*len(part.Hashes)
+			err = b.turnClaims(recordedStep{Entry: &part, Authority: list.Authority}, turningBy(step, *of))
+		}
+		if err != nil || list != nil && at.Claim < len(list.Entry.Hashes) {
+			return false, err
+		}
+	}
+	if edition && of != &step {
+		err = b.recall.Delete(standingKey(step.Entry.Source, of.Commit.Position), nil)
+	}
+	return true, err
 }
 
 // turnClaims turns the claims that a step lists.

@@ -161,8 +161,10 @@ func (v *View) restate(s *storedClaim) (err error) {
 }
 
 // recounting reports whether the stored states of claims, and all that is derived from them, may not
-// follow from the newest history of keys yet.
-func (v *View) recounting() bool { return v.head.work.uncounted > 0 && !v.asStored }
+// follow from the newest history of keys yet, or may show a part of a publication.
+func (v *View) recounting() bool {
+	return (v.head.work.uncounted > 0 || v.head.work.veil > 0) && !v.asStored
+}
 
 // perhapsSeveral is what Opinions and Statements say while they cannot tell. It makes their callers read the claims.
 const perhapsSeveral = 2
@@ -173,7 +175,7 @@ const maxOutlined = 256
 // outlineByReading is Outline for a view that cannot rely on the sums. Of a large question it
 // assumes that some claims hold for a time only, which makes callers look closer.
 func (v *View) outlineByReading(subject, predicate string) (values, qualified uint64, err error) {
-	present := &View{db: v.db, snapshot: v.snapshot, head: v.head, forked: true}
+	present := (&View{db: v.db, snapshot: v.snapshot, head: v.head, forked: true}).veiled()
 	it, distinct := present.Scan(assertion.Filter{Subject: subject, Predicate: predicate, Retracted: true}), map[assertion.ObjectValue]bool{}
 	for it.Next() {
 		if c := it.Claim(); c.Qualified() {

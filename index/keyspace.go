@@ -28,6 +28,7 @@ const (
 	spaceTurn      = 'l' // log index of the first entry of a term → the term, and the entry before (raft_terms.go)
 	spaceSignOut   = 'z' // identity → its console sessions that have ended (signouts.go)
 	spaceTree      = 'f' // the leaves of the Merkle tree over the records (tree_writes.go)
+	spaceStage     = 'd' // id of a stage, part → what waits to be published (stage.go)
 	spaceMeta      = 'x' // name → singleton
 )
 

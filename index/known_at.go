@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"errors"
 	"fmt"
+	"math"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -20,7 +21,10 @@ type boundary struct {
 // knewClaim reports, from its sequence alone, whether a claim had been
 // committed.
 func (v *View) knewClaim(s seq) (bool, error) {
-	if v.known == nil {
+	if v.known == nil || v.veils(s.position()) {
+		return v.known == nil, nil
+	}
+	if *v.known == math.MaxUint64 {
 		return true, nil
 	}
 	if v.unknown == nil || v.unknown.at != *v.known {
@@ -33,12 +37,18 @@ func (v *View) knewClaim(s seq) (bool, error) {
 	return bytes.Compare(s[:], v.unknown.first[:]) < 0 && !v.beyond(s.position()), nil
 }
 
-// PositionBefore is the position after which the feed has what was committed at or after a time.
+// PositionBefore is the position after which the feed has what was committed or published at or
+// after a time.
 func (v *View) PositionBefore(at uint64) (assertion.Position, error) {
 	if at == 0 {
 		return assertion.Position{}, nil
 	}
 	last := v.head.applied.Index
+	if veil, err := v.veilAt(at - 1); err != nil {
+		return assertion.Position{}, err
+	} else if veil != 0 {
+		last = veil - 1
+	}
 	for _, space := range []byte{spaceClaim, spaceEntry} {
 		first, err := v.firstUnknown(space, at-1)
 		if err != nil {

@@ -70,7 +70,7 @@ type aheadClaim struct {
 // Fork returns another *View of the same state, for one goroutine that reads many subjects in
 // order. Close it soon, since it keeps memtables alive, and before the view that it came from.
 func (v *View) Fork() io.Closer {
-	fork := &View{db: v.db, snapshot: v.snapshot, head: v.head, known: v.known, unknown: v.unknown, keys: v.keys, forked: true}
+	fork := &View{db: v.db, snapshot: v.snapshot, head: v.head, known: v.known, veil: v.veil, unknown: v.unknown, keys: v.keys, forked: true}
 	fork.beginPass()
 	fork.end = v.end
 	return fork

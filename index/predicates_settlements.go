@@ -153,9 +153,18 @@ func (v *View) PredicateNames(after string, limit int) (names []string, err erro
 		if err != nil {
 			return nil, v.db.explain(err)
 		}
-		for ok := it.First(); ok && found < limit; found++ {
-			name, _, _ := bytes.Cut(it.Key()[len(prefix):], zero)
-			names = append(names, string(name))
+		for ok := it.First(); ok && found < limit; {
+			k := it.Key()
+			s := seq(k[len(k)-seqLen:])
+			if k[0] == spacePredicate {
+				s = order(k[len(k)-orderLen:]).seq()
+			}
+			if v.veils(s.position()) {
+				ok = it.Next()
+				continue
+			}
+			name, _, _ := bytes.Cut(k[len(prefix):], zero)
+			names, found = append(names, string(name)), found+1
 			ok = it.SeekGE(key(prefix[0], prefix[1:], name, []byte{1}))
 		}
 		if err := v.db.explain(errors.Join(it.Error(), it.Close())); err != nil {

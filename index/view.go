@@ -18,6 +18,10 @@ type View struct {
 	head     *head
 	// known is the committed_at up to which the view sees, nil if all.
 	known *uint64
+	// veil is the first slice of the publications that it does not know, or 0 (stage_veil.go).
+	veil uint64
+	// unread is what KnownAt could not read. Close returns it.
+	unread error
 	// unknown is where what is not known at known begins, nil until it is needed.
 	unknown *boundary
 	// end, unless it is 0, is the first log index that a view of the past does not know.
@@ -48,13 +52,13 @@ func (d *DB) View() (*View, error) {
 	before := d.head.Load()
 	v := &View{db: d, snapshot: d.db.NewSnapshot(), head: before}
 	if before != nil && before == d.head.Load() {
-		return v, nil
+		return v.veiled(), nil
 	}
 	var err error
 	if v.head, err = d.readHead(v.snapshot); err != nil {
 		return nil, errors.Join(err, v.Close())
 	}
-	return v, nil
+	return v.veiled(), nil
 }
 
 // enter begins a read that Close waits for; d.views.Done must follow.
@@ -128,7 +132,7 @@ func (v *View) Close() error {
 	if v.snapshot == nil {
 		return nil
 	}
-	err := v.db.explain(v.pass.close())
+	err := errors.Join(v.unread, v.db.explain(v.pass.close()))
 	if !v.forked {
 		err = errors.Join(err, v.snapshot.Close())
 		v.db.views.Done()

@@ -36,10 +36,15 @@ type work struct {
 	cluster.Work
 	// uncounted is how many of the newest successions and revocations have a job among them.
 	uncounted uint64
+	// veil is the first slice of the publication that is under way, or 0.
+	veil uint64
 }
 
-func (w work) encode() []byte {
-	return binary.AppendUvarint(binary.AppendUvarint(binary.AppendUvarint(nil, w.Jobs), w.Claims), w.uncounted)
+func (w work) encode() (b []byte) {
+	for _, n := range []uint64{w.Jobs, w.Claims, w.uncounted, w.Stages, w.veil} {
+		b = binary.AppendUvarint(b, n)
+	}
+	return b
 }
 
 func (d *DB) readWork(r pebble.Reader) (w work, err error) {
@@ -51,7 +56,7 @@ func (d *DB) readWork(r pebble.Reader) (w work, err error) {
 		return w, err
 	}
 	n := numbers{b: raw}
-	w.Jobs, w.Claims, w.uncounted = n.uvarint(), n.uvarint(), n.uvarint()
+	w.Jobs, w.Claims, w.uncounted, w.Stages, w.veil = n.uvarint(), n.uvarint(), n.uvarint(), n.uvarint(), n.uvarint()
 	return w, d.explain(n.err)
 }
 
@@ -68,18 +73,21 @@ func LeavesJob(e assertion.Entry) bool {
 		return LeavesJob(e.Entry)
 	case *assertion.Succession, *assertion.Revocation:
 		return true
+	case *assertion.Publication:
+		return e.Action != assertion.NoteBases
 	}
 	return false
 }
 
 // beginJob leaves the rest of what the record at a position requires to the slices.
-func (b *Batch) beginJob(at seq) error {
+func (b *Batch) beginJob(at seq, stage ...byte) error {
 	b.head.work.Jobs++
-	return errors.Join(b.recall.Set(lookup(aboutJob, at[:]), nil, nil), b.blind.Set(keyWork, b.head.work.encode(), nil))
+	return errors.Join(b.recall.Set(lookup(aboutJob, at[:], stage), nil, nil), b.blind.Set(keyWork, b.head.work.encode(), nil))
 }
 
 // Slice does up to a number of steps of the oldest unfinished job, if there is one. It must be the
 // first thing in its batch, because it reads keys that a batch does not show before its commit.
+// SetApplied must have named its entry of the log.
 func (b *Batch) Slice(steps int) error {
 	if !b.blind.Empty() || !b.recall.Empty() {
 		return errors.New("a slice must begin its batch")
@@ -91,23 +99,20 @@ func (b *Batch) Slice(steps int) error {
 	if err != nil {
 		return err
 	}
-	if len(at) != seqLen {
-		return b.db.explain(fmt.Errorf("%w: the oldest of %d jobs has the key %x", ErrCorrupt, b.head.work.Jobs, at))
-	}
-	record, err := b.db.entryAt(b.recall, seq(at))
-	if err != nil {
-		return err
-	}
-	switch record.Entry.(type) {
-	case *assertion.Succession, *assertion.Revocation:
+	done := false
+	switch len(at) {
+	case seqLen:
 		cursor, err = b.continueRecount(cursor, steps)
+		done = cursor == nil
+	case seqLen + len(assertion.Hash{}):
+		done, err = b.continueStage(assertion.Hash(at[seqLen:]), steps)
 	default:
-		err = b.db.explain(fmt.Errorf("%w: a %s has left a job", ErrCorrupt, record.Entry.Kind()))
+		err = b.db.explain(fmt.Errorf("%w: the oldest of %d jobs has the key %x", ErrCorrupt, b.head.work.Jobs, at))
 	}
 	if err != nil {
 		return err
 	}
-	if cursor != nil {
+	if !done {
 		err = b.recall.Set(lookup(aboutJob, at), cursor, nil)
 	} else {
 		err = b.recall.Delete(lookup(aboutJob, at), nil)

@@ -88,6 +88,9 @@ func (x *erasing) run(ctx context.Context) error {
 	// From here on, a client that goes away must not leave half an erasure.
 	ctx = context.WithoutCancel(ctx)
 	for round := 1; ; round++ {
+		if err := x.discard(ctx, plan.Stages); err != nil {
+			return err
+		}
 		parts := plan.Parts(x.id, x.request.Reason, x.parts)
 		if err := x.write(ctx, parts); err != nil || len(parts) == 0 || round == eraseRounds {
 			return err
@@ -103,9 +106,7 @@ func (x *erasing) plan(ctx context.Context) (plan *erasure.Plan, err error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	defer context.AfterFunc(x.config.Stopping, stop)()
-	opening, cancel := context.WithTimeout(ctx, x.config.Timeout)
-	defer cancel()
-	err = x.config.Open.With(opening, cluster.Consistency{}, func(view View) (err error) {
+	err = x.withoutPublishing(ctx, func(view View) (err error) {
 		if x.planner == nil {
 			if err := x.begin(ctx, view); err != nil {
 				return err
@@ -121,6 +122,37 @@ func (x *erasing) plan(ctx context.Context) (plan *erasure.Plan, err error) {
 		return nil, cluster.ErrStopping
 	}
 	return plan, err
+}
+
+// withoutPublishing calls use with the newest state once no stage is being published or discarded,
+// since a view does not show all that those hold.
+func (x *erasing) withoutPublishing(ctx context.Context, use func(View) error) error {
+	for {
+		var busyAt uint64
+		opening, cancel := context.WithTimeout(ctx, x.config.Timeout)
+		err := x.config.Open.With(opening, cluster.Consistency{}, func(view View) error {
+			if view.Work().Stages == 0 {
+				return use(view)
+			}
+			busyAt = view.Applied().Index
+			return nil
+		})
+		if busyAt > 0 && err == nil {
+			err = x.config.Store.WaitApplied(opening, busyAt+1)
+		}
+		if cancel(); busyAt == 0 || err != nil {
+			return err
+		}
+	}
+}
+
+func (x *erasing) discard(ctx context.Context, stages []assertion.Hash) (err error) {
+	for i := 0; i < len(stages) && err == nil; i++ {
+		bounded, cancel := context.WithTimeout(ctx, x.config.Timeout)
+		_, err = x.config.Store.Write(bounded, x.by.Caller, &assertion.Publication{Stage: stages[i], Action: assertion.Discard})
+		cancel()
+	}
+	return err
 }
 
 // begin refuses what the state does not allow, and makes the planner.

@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"cmp"
+	"math"
 	"slices"
 
 	"go.opentelemetry.io/otel/trace"
@@ -79,6 +80,9 @@ func (w *write) warnBatch(index uint64, claims []*assertion.Assertion, indexes [
 	}
 	if len(created) == 0 {
 		return
+	}
+	if w.staged() { // no state has them yet
+		index = math.MaxUint64
 	}
 	w.afterWrite(func(r query.Reader) error {
 		replaced, err := r.Replaced(index, created...)

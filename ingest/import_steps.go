@@ -13,7 +13,8 @@ import (
 )
 
 // RecordSteps stores steps of imports. If one is invalid, none is stored. If the cluster refuses
-// one, the error is that of the first, and the others may have been stored.
+// one, the error is that of the first, and the others may have been stored. Steps that withdraw or
+// restore claims take effect together, and it returns when they have.
 func (w *Writer) RecordSteps(ctx context.Context, req Request, steps []*assertion.ImportStep, asAdmin bool) (*v1.ImportStepsResponse, error) {
 	if asAdmin && !auth.May(req.Key, auth.Admin) {
 		return nil, fault.OutOfScope("as_admin", "only an administrator may take over a source, or undo the import of another signing key", "use an admin key")
@@ -29,7 +30,14 @@ func (w *Writer) RecordSteps(ctx context.Context, req Request, steps []*assertio
 			return nil, fault.InField(fmt.Sprintf("steps[%d]", i), err)
 		}
 	}
-	if err := record.keepStepsInScope(steps); err != nil {
+	publishes, err := false, record.readMembership()
+	if err == nil && !record.staged() {
+		publishes, err = record.stageForSteps(steps)
+	}
+	if err == nil {
+		err = record.keepStepsInScope(steps)
+	}
+	if err != nil {
 		return nil, err
 	}
 	written, err := record.store(entries)
@@ -38,18 +46,26 @@ func (w *Writer) RecordSteps(ctx context.Context, req Request, steps []*assertio
 	}
 	answer := &v1.ImportStepsResponse{Index: written.Index}
 	for i, result := range written.Results {
-		if result.Refused != nil {
-			return nil, result.Refused
-		}
-		if f := entryRefusal(steps[i], result.Outcome); f != nil {
-			f.Field = fmt.Sprintf("steps[%d]", i)
-			return nil, f
-		}
 		if result.Outcome.Stored() {
 			answer.Created++
 		}
+		// The stage of steps that are sent again is closed. Publishing it says what has become of them.
+		if err != nil || publishes && result.Outcome == cluster.StageClosed {
+			continue
+		}
+		if f := entryRefusal(steps[i], result.Outcome); result.Refused != nil {
+			err = result.Refused
+		} else if f != nil {
+			f.Field, err = fmt.Sprintf("steps[%d]", i), f
+		}
 	}
-	return answer, nil
+	switch {
+	case publishes && err == nil:
+		answer.Index, err = record.publishSteps()
+	case publishes:
+		_, _ = record.decide(assertion.Publication{Stage: record.member.Import, Action: assertion.Discard}) // or else it expires
+	}
+	return answer, err
 }
 
 // keepStepsInScope refuses the steps of a restricted key that list claims outside its scope, or add
@@ -60,7 +76,7 @@ func (w *write) keepStepsInScope(steps []*assertion.ImportStep) error {
 	}
 	return w.config.Engine.With(w.bounded(), query.Options{Scope: w.Key.SubjectPrefix}, func(r query.Reader) error {
 		for i, step := range steps {
-			if inside, err := r.HasStep(step); err != nil {
+			if inside, err := r.HasStep(step, w.member); err != nil {
 				return err
 			} else if !inside {
 				return fault.OutOfScope(fmt.Sprintf("steps[%d]", i),

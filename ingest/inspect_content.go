@@ -28,6 +28,9 @@ func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted
 		if a.Authority, err = w.authority(ctx, e); err != nil {
 			return err
 		}
+		if a.Member, err = w.membershipOf(e); err != nil {
+			return err
+		}
 		claim, ok := e.(*assertion.Assertion)
 		if !ok || w.config.Inspector == nil || admitted[i].Refused != nil {
 			continue

@@ -55,6 +55,8 @@ func refusal(o cluster.Outcome) *fault.Error {
 	case cluster.Erased:
 		return &fault.Error{Code: v1.CodeErased,
 			Detail: "an administrator has erased this, or the claim that it is about", Fix: "do not send it again, and remove your own copies of it"}
+	case cluster.StageClosed:
+		return &fault.Error{Code: v1.CodeStageClosed, Detail: "the stage was published or discarded, as by an erasure, or belongs to another API key", Fix: "begin again with a new stage"}
 	case cluster.V1Cosign:
 		return &fault.Error{Code: v1.CodeSignatureV1Cosign, Field: "signatures",
 			Detail: "the claim is there with signatures of version 2, which one of version 1 cannot join", Fix: "sign with version 2"}

@@ -117,6 +117,7 @@ func decodeRecord(record []byte) (e assertion.Entry, admission assertion.Admissi
 	}
 	admission.Work = nil // what was admitted once needs no proof
 	admission.Act = nil  // the node says who acts
+	admission.Member = nil
 	switch kind {
 	case assertion.KindAssertion:
 		a, _, err := assertion.DecodeRecord(record)

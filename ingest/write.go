@@ -22,6 +22,9 @@ type writeResult struct {
 // store takes verified entries through charging and inspection to the cluster. An entry that a
 // quota refuses says so in its result, and the others go on.
 func (w *write) store(entries []assertion.Entry) (out writeResult, err error) {
+	if err := w.readMembership(); err != nil {
+		return out, err
+	}
 	ctx, span := tracing.Start(w.bounded(), w.config.Tracer, "admit")
 	bill := limits.Write{Entries: entries, Bytes: w.Bytes, Lines: int64(max(w.lines, 1)), Nonce: w.Nonce, Timestamp: w.Timestamp}
 	if out.Results, err = w.Account.AdmitWrite(ctx, bill); err == nil {

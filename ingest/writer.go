@@ -23,6 +23,10 @@ type View interface {
 	io.Closer
 	// Format is the command format that the cluster writes.
 	Format() uint16
+	// Work says what slices have yet to finish.
+	Work() cluster.Work
+	// Stage returns what has become of a stage, or nil.
+	Stage(id assertion.Hash) (*cluster.Stage, error)
 	// HasEntryOn reports whether there is an entry of the same kind about the same thing, for the
 	// kinds of which only the newest counts.
 	HasEntryOn(e assertion.Entry) (bool, error)
@@ -102,6 +106,8 @@ type Request struct {
 	Vouch bool
 	// Verbatim asks that decisions be stored as they are, without a new basis.
 	Verbatim bool
+	// Stage and Import are the ids in the headers of those names, or empty.
+	Stage, Import string
 	// TimeLimit bounds the waits for the cluster. If it is nil, only the context of the call does.
 	TimeLimit TimeLimit
 }
@@ -122,6 +128,8 @@ type write struct {
 	lines int
 	// asAdmin says that an administrator wants the steps of an import to apply to what others own.
 	asAdmin bool
+	// member is the import that the entries are sent for, or nil.
+	member *assertion.Membership
 	// corrected is the claim of the request with the supersessions that it brings, nil if it
 	// brings none.
 	corrected *assertion.Correction

@@ -82,6 +82,7 @@ func (n *Node) watchLeader() {
 				begun.Go(func() {
 					n.beginTerm(ctx)
 					begun.Go(func() { n.keepSlicing(ctx) })
+					begun.Go(func() { n.keepDiscarding(ctx) })
 					begun.Go(func() { n.backups.Run(ctx) })
 					n.runAutopilot(ctx)
 				})

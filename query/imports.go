@@ -3,6 +3,7 @@ package query
 import (
 	"cmp"
 	"errors"
+	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -38,6 +39,12 @@ func (r Reader) Imports(req ImportsRequest) (*v1.ImportsResponse, error) {
 	var before *assertion.Position
 	if req.Before.Index > 0 {
 		before = &req.Before
+	}
+	if req.Source == nil && before == nil && req.Limit > 1 { // the page needs one import with steps, for its cursor
+		unfinished, err := r.unfinished(req.Limit - 1)
+		if out.Imports = append(out.Imports, unfinished...); err != nil {
+			return nil, err
+		}
 	}
 	var last assertion.Position
 	err := r.View.Imports(req.Source, before, func(id assertion.Hash, at assertion.Position) (bool, error) {
@@ -132,10 +139,16 @@ func (r Reader) Import(req ImportRequest) (*v1.ImportResponse, error) {
 	return out, err
 }
 
-// HasStep reports whether a new step belongs to the reader's scope, together with its import.
-func (r Reader) HasStep(step *assertion.ImportStep) (bool, error) {
+// HasStep reports whether a new step belongs to the reader's scope, together with its import. stage
+// is nil unless the step is staged. It may then be about claims that its sender has staged before it.
+func (r Reader) HasStep(step *assertion.ImportStep, stage *assertion.Membership) (bool, error) {
 	if has, err := r.Inside.HasImport(step.Import); !has || err != nil {
 		return false, err
+	}
+	if stage != nil && stage.Staged && (step.Action == assertion.ImportAdded || step.Action == assertion.ImportEdition) {
+		if staged, err := r.View.StagesFor(stage.Import, step.AgentID, step.Source); staged || err != nil {
+			return staged, err
+		}
 	}
 	return r.Inside.HasStep(step)
 }
@@ -179,7 +192,9 @@ func (r Reader) Existing(a *assertion.Assertion, h assertion.Hash) (existing *v1
 	if err != nil {
 		return nil, "", err
 	}
-	existing = &v1.Existing{LogIndex: claim.Commit.Index}
+	own := assertion.Signers(a)
+	existing = &v1.Existing{LogIndex: claim.Commit.Index,
+		Alone: claim.Void || !slices.ContainsFunc(assertion.Signers(&claim.Assertion), func(key assertion.AgentID) bool { return !slices.Contains(own, key) })}
 	if !claim.Superseded {
 		existing.Outdated, err = r.outdated(a)
 		return existing, "", err

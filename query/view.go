@@ -199,6 +199,16 @@ type ImportView interface {
 	ImportEnded(id assertion.Hash) (bool, error)
 	// NamedStep returns a step that an edition or an undo names, or nil.
 	NamedStep(h assertion.Hash) (*assertion.ImportStep, error)
+	// Stage returns what has become of a stage, or nil.
+	Stage(id assertion.Hash) (*cluster.Stage, error)
+	// StagesFor reports whether a stage has records that an agent has signed on a source.
+	StagesFor(id assertion.Hash, agent assertion.AgentID, source assertion.Hash) (bool, error)
+	// Unfinished returns the stages that have records, and the plain imports that have no step, newest first.
+	Unfinished() ([]*cluster.Stage, error)
+	// SentClaims visits the claims that a plain import has stored after a position, until visit returns false.
+	SentClaims(id assertion.Hash, after assertion.Position, visit func(*assertion.Claim) bool) error
+	// Made visits the aliases, descriptions and editions that an import has stored, or that a job owns.
+	Made(id assertion.Hash, after assertion.Position, visit func(cluster.Made) (bool, error)) error
 }
 
 // TrustView reads what trust in agents is computed from.
@@ -214,6 +224,8 @@ type KeyView interface {
 	Keys() *assertion.KeyHistory
 	// SignedAt is where a key's signature on a record was committed, void or not.
 	SignedAt(agent assertion.AgentID, record assertion.Hash) (assertion.Position, error)
+	// LacksSums reports whether reads must do without the sums for now, as while claims are counted again.
+	LacksSums() bool
 	// Work says how far the claims have been counted again after changes of keys.
 	Work() cluster.Work
 	// Supposing returns a View of the same state under another history. Like a view of the past, it
@@ -250,6 +262,11 @@ type LogView interface {
 	Feed(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error)
 	// PositionBefore is where the feed continues with what was committed at or after a time.
 	PositionBefore(at uint64) (assertion.Position, error)
+	// Horizon is the last log index up to which the feed is complete. Behind it, the feed lacks the
+	// records of a publication that is under way.
+	Horizon() uint64
+	// Unveiled reports whether the feed has gained such records since it was read at a log index, and after where.
+	Unveiled(seen uint64) (after assertion.Position, unveiled bool, err error)
 	// Erasures returns every part of every erasure, in log order.
 	Erasures() ([]assertion.Recorded[*assertion.Erasure], error)
 	// PurgeIndex rises with every erasure.

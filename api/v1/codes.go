@@ -20,6 +20,7 @@ const (
 	CodeHistoryMismatch = "history_mismatch"
 
 	CodeLaterEdition      = "later_edition"
+	CodeStageClosed       = "stage_closed"
 	CodeNotOwner          = "not_owner"
 	CodeParentNotFound    = "parent_not_found"
 	CodeParentDiffers     = "parent_differs"

@@ -28,6 +28,10 @@ const (
 	// HeaderVouch, with the value true, vouches for the claims of a request, so that the built-in
 	// rules of the content defence only flag them. It is ignored with an API key that is not an admin's.
 	HeaderVouch = "X-Vouch"
+	// HeaderStage, with an id, stages what the request brings. It counts once that stage is published.
+	HeaderStage = "X-Stage"
+	// HeaderImport, with the id of an import, has the cluster note that the request's new claims belong to it.
+	HeaderImport = "X-Import"
 	// HeaderVerbatim, with the value true, stores decisions as they are sent. The node then adds no
 	// basis, so that a decision of an older format keeps its meaning.
 	HeaderVerbatim = "X-Verbatim"

@@ -29,6 +29,9 @@ const (
 	ImportInterrupted  = "interrupted"
 	ImportPartlyUndone = "partly_undone"
 	ImportUndone       = "undone"
+	// Nothing of an import counts while it is staged, or being published.
+	ImportStaged     = "staged"
+	ImportPublishing = "publishing"
 )
 
 // MaxImportSources is how many of its sources an Import lists.
@@ -40,7 +43,7 @@ type Import struct {
 	// File is the name that the importer gave for it.
 	File string `json:"file"`
 	// State is interrupted for an import that is still running, too.
-	State string `json:"state" constraint:"enum=complete|interrupted|partly_undone|undone"`
+	State string `json:"state" constraint:"enum=complete|interrupted|partly_undone|undone|staged|publishing"`
 	// Added counts the claims that it has stored or brought back.
 	Added int `json:"added" constraint:"minimum=0"`
 	// Withdrawn counts the claims that its editions have withdrawn.
@@ -78,7 +81,7 @@ func FromImportStep(s *assertion.Recorded[*assertion.ImportStep]) ImportStep {
 
 // ImportsResponse answers GET /v1/imports.
 type ImportsResponse struct {
-	// Imports come newest first.
+	// Imports come newest first. Those that have no steps yet come before all others, and only in the list of all sources.
 	Imports    []Import `json:"imports"`
 	NextCursor string   `json:"next_cursor,omitempty"`
 	Index      uint64   `json:"index"`
@@ -87,7 +90,7 @@ type ImportsResponse struct {
 	ClusterID   string `json:"cluster_id"`
 	// Recorded is false while the cluster's format is too low for imports to be recorded.
 	Recorded bool `json:"recorded"`
-	// Positions says that the cluster's format is high enough for editions to have a position.
+	// Positions says that the cluster's format is high enough for editions to have a position, and for stages.
 	Positions bool `json:"positions,omitempty"`
 	// Unchanged answers the parameter unchanged_since.
 	Unchanged bool `json:"unchanged,omitempty"`
@@ -107,6 +110,8 @@ type Existing struct {
 	LogIndex uint64 `json:"log_index"`
 	// Withdrawn says that an edition or an undo keeps it out of answers. An import can bring it back.
 	Withdrawn bool `json:"withdrawn,omitempty"`
+	// Alone says that no other key's signature of it counts, as when a successor states what was void.
+	Alone bool `json:"alone,omitempty"`
 	// Outdated says that its signer has since given another value for the same source.
 	Outdated bool `json:"outdated,omitempty"`
 }

@@ -6,6 +6,7 @@
 //   - Which subjects a name stands for, and which texts mention it (names.go).
 //   - Which claims and entries go, whole or in part (planner.go, entries.go).
 //   - Which texts go with a prefix (prefixes.go).
+//   - Which stages go, because they hold such a claim or entry (staged.go).
 //   - The order of the parts of an erasure (plan.go).
 //
 // # Invariants

@@ -14,6 +14,8 @@ type Plan struct {
 	// First are redactions that go before the claims, because a second try finds them only by those.
 	// So do those of an authority, which a tombstone would inherit, and those of the votes on the claims.
 	First []assertion.Redaction
+	// Stages are to be discarded before the parts are written.
+	Stages []assertion.Hash
 }
 
 // Parts splits the plan into log entries, numbered from first. Claims go before

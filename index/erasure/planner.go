@@ -15,6 +15,8 @@ import (
 type View interface {
 	scope.View
 	Applied() cluster.Applied
+	Unfinished() ([]*cluster.Stage, error)
+	WalkStaged(id assertion.Hash, visit func(assertion.Entry, assertion.Hash) error) error
 	Transitions(claim assertion.Hash) ([]*assertion.Claim, error)
 	Subjects(begin, cursor string, limit int) (subjects []string, next string, err error)
 	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
@@ -108,14 +110,17 @@ func ByNames(ctx context.Context, view View, hashes []assertion.NameHash) (*Plan
 func (p *Planner) Mentions(text string) bool { return p.names.anywhere.Mentions(text) }
 
 // Next plans what a view has beyond the views of earlier calls. A requested claim that
-// never existed is a cluster.ErrNotFound.
+// never existed is a cluster.ErrNotFound. No stage of the view may be in the middle of publishing.
 func (p *Planner) Next(ctx context.Context, view View) (*Plan, error) {
 	p.scopes = p.scopes[:0]
 	for _, prefix := range p.request.Prefixes {
 		p.scopes = append(p.scopes, scope.New(ctx, view, prefix, new(scope.Memory)))
 	}
+	missing := map[assertion.Hash]error{}
 	for _, h := range p.request.Claims {
-		if err := p.takeRequested(view, h); err != nil {
+		if err := p.takeRequested(view, h); errors.Is(err, cluster.ErrNotFound) {
+			missing[h] = err
+		} else if err != nil {
 			return nil, err
 		}
 	}
@@ -132,6 +137,14 @@ func (p *Planner) Next(ctx context.Context, view View) (*Plan, error) {
 		}
 		if !more {
 			break
+		}
+	}
+	if err := p.takeStaged(ctx, view); err != nil {
+		return nil, err
+	}
+	for _, h := range p.request.Claims {
+		if missing[h] != nil && !p.claims[h] {
+			return nil, missing[h]
 		}
 	}
 	p.scanned = assertion.EndOf(view.Applied().Index)
@@ -155,12 +168,7 @@ func (p *Planner) examine(view View, e *assertion.Event) error {
 	if c == nil {
 		return p.examineEntry(view, e)
 	}
-	inPredicate := p.takesText(c.Predicate)
-	if inPredicate {
-		p.predicates[c.Predicate] = true
-	}
-	if p.takesSubject(c.Subject) || inPredicate || p.takesValue(c.Object) || p.takesText(string(c.SourceMetadata)) ||
-		c.Transition() && p.claims[*c.ParentHash] {
+	if p.takesClaim(&c.Assertion) || c.Transition() && p.claims[*c.ParentHash] {
 		return p.takeFamily(view, c)
 	}
 	return nil

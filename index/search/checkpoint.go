@@ -28,6 +28,8 @@ type checkpoint struct {
 	Cursor string
 	// After is the last event of the feed that the documents reflect.
 	After assertion.Position
+	// Again is where the feed must be read once more, since a publication has taken effect behind After.
+	Again *assertion.Position `json:",omitempty"`
 	// Digest is the sum of the documents' hashes.
 	Digest uint64
 
@@ -64,6 +66,13 @@ func (c *checkpoint) observe(view *index.View) error {
 	}
 	if !continues {
 		return fmt.Errorf("%w: it was built from other or newer data than the node has", errUnusable)
+	}
+	after, unveiled, err := view.Unveiled(c.Seen.Index)
+	if err != nil {
+		return err
+	}
+	if unveiled && c.Again == nil {
+		c.Again = &after
 	}
 	c.Cluster, c.Seen, c.StoreDigest = view.ClusterID(), view.Applied(), view.Digest()
 	return nil

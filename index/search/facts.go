@@ -6,7 +6,6 @@ import (
 	"strconv"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // View is the part of a store's state that documents are made from.
@@ -19,7 +18,7 @@ type View interface {
 	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
 	Settlement(subject, predicate string) (*assertion.Recorded[*assertion.Settlement], error)
 	Source(h assertion.Hash) (assertion.SourceRecord, error)
-	Work() cluster.Work
+	LacksSums() bool
 }
 
 // These bound what one question costs each time it changes.
@@ -87,7 +86,7 @@ func (r *factReader) readClaims(f *facts) error {
 	if f.claims, _, f.partial, err = r.view.Claims(filter, newestClaims, maxScanned); err != nil {
 		return err
 	}
-	f.recounting = (f.partial || f.qualified) && r.view.Work().Jobs > 0
+	f.recounting = (f.partial || f.qualified) && r.view.LacksSums()
 	hasVector := func(c *assertion.Claim) bool { return len(c.Vector) > 0 }
 	if f.partial && (f.qualified || slices.ContainsFunc(f.claims, hasVector)) {
 		f.claims, _, f.partial, err = r.view.Claims(filter, maxClaims, maxScanned)

@@ -49,6 +49,8 @@ type follower struct {
 	lastRead atomic.Uint64
 	// recounted is after how many changes of keys it has last renewed the documents with flagRecounting.
 	recounted int
+	// unveiled says that a publication has ended since then.
+	unveiled bool
 }
 
 // follow opens the index and keeps it current until something fails. retired says that the
@@ -189,11 +191,16 @@ func (x *Index) restAfter(ctx context.Context, began time.Time, took time.Durati
 func (f *follower) advance(ctx context.Context) (c *changes, err error) {
 	err = f.viewing(ctx, func(view *index.View) error {
 		return readingEvents(func() (err error) {
+			if again := f.at.Again; again != nil {
+				if f.at.Again, f.unveiled = nil, true; again.Compare(f.at.After) < 0 {
+					f.at.After = *again
+				}
+			}
 			if c, err = f.readChanges(view); err == nil && c.events == 0 {
 				f.at.After = c.last // not worth a write
 			}
-			if changes := len(view.Keys().Changes()); err == nil && changes > f.recounted && view.Work().Jobs == 0 && c.reached == c.applied {
-				c.recounted, f.recounted = true, changes
+			if changes := len(view.Keys().Changes()); err == nil && (changes > f.recounted || f.unveiled) && !view.LacksSums() && c.reached == c.applied {
+				c.recounted, f.recounted, f.unveiled = true, changes, false
 			}
 			return err
 		})

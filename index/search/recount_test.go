@@ -1,6 +1,7 @@
 package search
 
 import (
+	"errors"
 	"fmt"
 	"testing"
 
@@ -8,21 +9,39 @@ import (
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/indextest"
 )
+
+func (s *store) apply(do func(*index.Batch) error) {
+	batch, err := s.db.NewBatch()
+	check(s.t, err)
+	defer batch.Close()
+	n := s.applied.Load() + 1
+	batch.SetApplied(cluster.Applied{Index: n, Term: 1, CommittedAt: epoch + n})
+	check(s.t, errors.Join(do(batch), batch.Commit()))
+	s.applied.Store(n)
+}
+
+// The follower reads past the slices for the sake of other writes, and must come back to them.
+func TestAPublicationIsFoundOnceItHasEnded(t *testing.T) {
+	s, stage := newStore(t), assertion.Hash{1}
+	s.apply(func(b *index.Batch) error { return b.RaiseFormat(index.SliceFormat) })
+	s.write(indextest.Staged(stage, claim("a", "note", "staged"), claim("b", "note", "staged"))...)
+	s.write(indextest.Publishing(stage))
+	r := s.start(Config{})
+	s.apply(func(b *index.Batch) error { return b.Slice(8) })
+	s.write(claim("c", "note", "direct"))
+	r.mustFind(Query{Text: "direct"}, "c/note")
+	r.mustFind(Query{Text: "staged"})
+	s.apply(func(b *index.Batch) error { return b.Slice(index.SliceSteps) })
+	r.mustFind(Query{Text: "staged"}, "a/note", "b/note")
+	r.mustEqualFresh()
+}
 
 // Without sums, the document of a large question is made in another way. It must not stay so.
 func TestDocumentsMadeDuringARecountAreMadeAgain(t *testing.T) {
 	s := newStore(t)
-	apply := func(do func(*index.Batch) error) {
-		batch, err := s.db.NewBatch()
-		check(t, err)
-		defer batch.Close()
-		check(t, do(batch))
-		n := s.applied.Load() + 1
-		batch.SetApplied(cluster.Applied{Index: n, Term: 1, CommittedAt: epoch + n})
-		check(t, batch.Commit())
-		s.applied.Store(n)
-	}
+	apply := s.apply
 	apply(func(b *index.Batch) error { return b.RaiseFormat(index.SliceFormat) })
 	succession := &assertion.Succession{Timestamp: epoch}
 	succession.Sign(claimtest.Key("old"), claimtest.Key("new"))

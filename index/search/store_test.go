@@ -79,6 +79,12 @@ func (s *store) write(entries ...assertion.Entry) {
 		if admitted, ok := entry.(*assertion.Admitted); ok {
 			entry, admission = admitted.Entry, admitted.Admission
 		}
+		if admission.Member != nil {
+			record, _ := assertion.AppendEntry(nil, entries[i])
+			_, _, err := batch.Stage(record, commit)
+			check(s.t, err)
+			continue
+		}
 		if a, ok := entry.(*assertion.Assertion); ok {
 			_, err := batch.Assert(a, a.ContentHash(), commit, admission)
 			check(s.t, err)

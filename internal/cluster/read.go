@@ -65,6 +65,8 @@ func (m Mark) Before(other Mark) bool { return m.Opening == other.Opening && m.I
 type Work struct {
 	// Jobs is how many records have unfinished work.
 	Jobs uint64
+	// Stages is how many of those jobs publish or discard a stage. The others follow a change of keys.
+	Stages uint64
 	// Claims is how many claims the slices have rewritten since there was last no job.
 	Claims uint64
 }

@@ -71,13 +71,14 @@ const (
 	Revoked                           // a signer may no longer write
 	Succeeded                         // a succession of a key that has a successor, or by one that is part of another
 	KeyHistoryFull                    // the cluster takes no more successions and revocations from keys
+	StageClosed                       // the stage takes no more records, or none from this caller
 )
 
 var outcomes = [...]string{
 	Created: "created", Exists: "exists", Cosigned: "cosigned", NotOwner: "not_owner", ParentNotFound: "parent_not_found",
 	V1Cosign: "v1_cosign", TooManySigners: "too_many_signers", TargetNotFound: "target_not_found", ParentDiffers: "parent_differs",
 	Outdated: "outdated", Quarantined: "quarantined", Held: "held", Unreviewable: "unreviewable", WorkReused: "work_reused", WorkStale: "work_stale",
-	Erased: "erased", Revoked: "revoked", Succeeded: "succeeded", KeyHistoryFull: "key_history_full",
+	Erased: "erased", Revoked: "revoked", Succeeded: "succeeded", KeyHistoryFull: "key_history_full", StageClosed: "stage_closed",
 }
 
 // Known reports whether this version knows the outcome. A newer leader may answer

@@ -178,7 +178,7 @@ func (r *RestoreRequest) applyErasures(ctx context.Context, state *fsm.FSM, clus
 	for _, e := range missing {
 		ids[e.ID] = true
 	}
-	return len(ids), errors.Join(missing.applyTo(state), ctx.Err())
+	return len(ids), errors.Join(missing.applyTo(ctx, state), ctx.Err())
 }
 
 func (all Erasures) missingIn(state *fsm.FSM) (Erasures, error) {
@@ -191,12 +191,12 @@ func (all Erasures) missingIn(state *fsm.FSM) (Erasures, error) {
 }
 
 // applyTo appends the erasures to the history of a state that no log will continue.
-func (all Erasures) applyTo(state *fsm.FSM) error {
+func (all Erasures) applyTo(ctx context.Context, state *fsm.FSM) error {
 	log, err := newSequel(state)
 	if err != nil || len(all) == 0 {
 		return err
 	}
-	if err := log.raiseFormat(assertion.ErasureFormat); err != nil {
+	if err := errors.Join(log.raiseFormat(assertion.ErasureFormat), log.endStages(ctx)); err != nil {
 		return err
 	}
 	for _, e := range all {
@@ -221,6 +221,13 @@ func (all Erasures) applyByName(ctx context.Context, state *fsm.FSM) error {
 	if len(names) == 0 {
 		return nil
 	}
+	log, err := newSequel(state)
+	if err == nil {
+		err = log.endStages(ctx)
+	}
+	if err != nil {
+		return err
+	}
 	view, err := state.View()
 	if err != nil {
 		return err
@@ -229,5 +236,5 @@ func (all Erasures) applyByName(ctx context.Context, state *fsm.FSM) error {
 	if err = errors.Join(err, view.Close()); err != nil {
 		return err
 	}
-	return Erasures(plan.Parts(rand.Text(), copiedReason, 0)).applyTo(state)
+	return Erasures(plan.Parts(rand.Text(), copiedReason, 0)).applyTo(ctx, state)
 }

@@ -14,7 +14,6 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/fsm"
-	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/backup"
 )
@@ -203,8 +202,8 @@ func applyKeyChanges(ctx context.Context, state *fsm.FSM, later *assertion.KeyHi
 		points.old, points.now = append(points.old, change.Commit.Position), append(points.now, assertion.EndOf(log.index))
 		applied = append(applied, KeyChange(change))
 	}
-	for len(applied) > 0 && state.Jobs() > 0 { // so that the restored nodes begin with their sums
-		if err := errors.Join(log.apply(fsm.EncodeSlice(log.now, index.SliceSteps)).Err, context.Cause(ctx)); err != nil {
+	if len(applied) > 0 { // so that the restored nodes begin with their sums
+		if err := log.finishJobs(ctx); err != nil {
 			return nil, fmt.Errorf("count the claims of the changed signing keys again: %w", err)
 		}
 	}

@@ -141,7 +141,7 @@ func (r *Report) replaceLog(data *stopped) error {
 	if err != nil {
 		return err
 	}
-	if err := errors.Join(erasures.applyTo(data.state), data.state.FlushAhead(0)); err != nil {
+	if err := errors.Join(erasures.applyTo(context.Background(), data.state), data.state.FlushAhead(0)); err != nil {
 		return err
 	}
 	at, err := headOf(data.state)

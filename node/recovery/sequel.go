@@ -1,12 +1,15 @@
 package recovery
 
 import (
+	"context"
+	"errors"
 	"time"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
@@ -47,4 +50,32 @@ func (s *sequel) write(e assertion.Entry) (cluster.Outcome, error) {
 		return 0, response.Err
 	}
 	return response.Results[0].Outcome, nil
+}
+
+// finishJobs does all the work that entries have left.
+func (s *sequel) finishJobs(ctx context.Context) (err error) {
+	for err == nil && s.state.Jobs() > 0 {
+		err = errors.Join(s.apply(fsm.EncodeSlice(s.now, index.SliceSteps)).Err, context.Cause(ctx))
+	}
+	return err
+}
+
+// endStages finishes the publications that have begun and discards the open stages, so that an
+// erasure finds all that the state holds.
+func (s *sequel) endStages(ctx context.Context) error {
+	view, err := s.state.View()
+	if err != nil {
+		return err
+	}
+	stages, err := view.Unfinished()
+	err = errors.Join(err, view.Close())
+	for i := 0; i < len(stages) && err == nil; i++ {
+		if stages[i].State == cluster.Open {
+			_, err = s.write(&assertion.Publication{Stage: stages[i].ID, Action: assertion.Discard})
+		}
+	}
+	if err != nil || len(stages) == 0 {
+		return err
+	}
+	return s.finishJobs(ctx)
 }

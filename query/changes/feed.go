@@ -2,6 +2,7 @@ package changes
 
 import (
 	"fmt"
+	"slices"
 	"time"
 
 	"github.com/zeebo/blake3"
@@ -34,7 +35,7 @@ func Feed(r query.Reader, req FeedRequest) (_ *v1.FeedResponse, err error) {
 	defer cancel()
 	for limit := req.Limit; out.More && len(out.Events) == 0 && (limit == req.Limit || hurried.Ctx.Err() == nil); limit = v1.MaxLimit + 1 {
 		var events []assertion.Event
-		if events, out.More, err = r.View.Feed(after, limit); err != nil {
+		if events, out.More, err = inOrder(r, after, limit); err != nil {
 			return nil, err
 		}
 		for i := range events {
@@ -50,6 +51,16 @@ func Feed(r query.Reader, req FeedRequest) (_ *v1.FeedResponse, err error) {
 	}
 	out.Next = v1.FormatPosition(after)
 	return out, nil
+}
+
+// inOrder is the feed for a client that continues after the last event it got. It ends before a
+// publication that is under way, whose records would otherwise appear behind that client.
+func inOrder(r query.Reader, after assertion.Position, limit int) ([]assertion.Event, bool, error) {
+	events, more, err := r.View.Feed(after, limit)
+	if n := slices.IndexFunc(events, func(e assertion.Event) bool { return e.Commit.Index > r.View.Horizon() }); n >= 0 {
+		return events[:n], false, err
+	}
+	return events, more, err
 }
 
 // tell adds an event to a page, if the reader's scope is told of it.

@@ -38,7 +38,14 @@ type Watch struct {
 // there may be further events. With a lens nothing is sent, and touched says that the answer may
 // have changed.
 func WatchEvents(r query.Reader, w *Watch, send func(v1.Event) (full bool, err error)) (more, touched bool, err error) {
-	events, more, err := r.View.Feed(w.After, r.Engine.Limits.Events)
+	var events []assertion.Event
+	end := r.View.Horizon()
+	if w.Lens == nil {
+		events, more, err = inOrder(r, w.After, r.Engine.Limits.Events)
+	} else if _, touched, err = r.View.Unveiled(w.After.Index); err == nil {
+		end = r.Index()
+		events, more, err = r.View.Feed(w.After, r.Engine.Limits.Events)
+	}
 	if err != nil {
 		return false, false, err
 	}
@@ -71,8 +78,8 @@ func WatchEvents(r query.Reader, w *Watch, send func(v1.Event) (full bool, err e
 			return full, false, err
 		}
 	}
-	if !more && r.Index() > w.After.Index {
-		w.After = assertion.EndOf(r.Index()) // entries without an event
+	if !more && end > w.After.Index {
+		w.After = assertion.EndOf(end) // entries without an event
 	}
 	return more, touched, nil
 }

@@ -20,6 +20,9 @@ const exportPage = 256
 type View interface {
 	scope.View
 	Applied() cluster.Applied
+	Horizon() uint64
+	// HorizonAt is the log index before a publication that was under way at another, or else that one.
+	HorizonAt(index uint64) (uint64, error)
 	ClusterID() string
 	Keys() *assertion.KeyHistory
 	Page(f assertion.Filter, cursor string, limit int) (claims []*assertion.Claim, next string, err error)
@@ -79,7 +82,12 @@ func Write(view View, to io.Writer, req Request) (trailer *export.Trailer, err e
 	if x.Filter.SubjectPrefix {
 		selection.Subject += "*"
 	}
+	// The next export continues at the header's index, and must then get what is being published now.
 	applied := x.view.Applied()
+	applied.Index = x.view.Horizon()
+	if x.Since, err = view.HorizonAt(x.Since); err != nil {
+		return nil, err
+	}
 	x.to, err = export.NewWriter(to, export.Header{
 		ClusterID: x.view.ClusterID(), Index: applied.Index, CommittedAt: applied.CommittedAt, Software: strings.TrimSpace("stemedb " + x.Version), Selection: &selection,
 	})

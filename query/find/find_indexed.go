@@ -66,6 +66,9 @@ func addIndexed(r query.Reader, f assertion.Filter, c *Condition, found *claimed
 // addUnindexed adds the questions of the claims after a log index. It returns false if there
 // are too many, or if an entry may have changed which older claims match.
 func addUnindexed(r query.Reader, after uint64, prefix string, c *Condition, found *claimed) (complete bool, err error) {
+	if _, unveiled, err := r.View.Unveiled(after); unveiled || err != nil {
+		return false, err
+	}
 	at, changed := assertion.EndOf(after), false
 	for left := maxLag; left > 0; {
 		events, more, err := r.View.Feed(at, left, matched.Kinds()...)

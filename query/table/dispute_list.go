@@ -176,6 +176,11 @@ func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (
 	if s.after.Compare(assertion.EndOf(s.leap.to)) >= 0 {
 		s.leap.from, s.leap.to = s.index, r.Index()
 	}
+	if after, unveiled, err := r.View.Unveiled(s.index); err != nil {
+		return err
+	} else if unveiled && after.Compare(s.after) < 0 {
+		s.after, s.leap.from, s.leap.to = after, after.Index, r.Index()
+	}
 	s.basis, s.index, s.at = basis, r.Index(), r.At
 	s.expire(rerank)
 	if err = s.catchUp(r, enough); err == nil {

@@ -4,6 +4,7 @@ package indextest
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"testing"
 
@@ -57,6 +58,19 @@ func (l *Log) Write(_ context.Context, _ cluster.Caller, entries ...assertion.En
 	return result, batch.Commit()
 }
 
+// Slice does up to a number of steps of the work that earlier entries have left, and returns what is left.
+func (l *Log) Slice(steps int) (cluster.Work, error) {
+	l.Entries++
+	batch, err := l.DB.NewBatch()
+	if err != nil {
+		return cluster.Work{}, err
+	}
+	defer batch.Close()
+	batch.SetApplied(cluster.Applied{Index: l.Entries, Term: 1, CommittedAt: l.Clock})
+	err = errors.Join(batch.Slice(steps), batch.Commit())
+	return batch.Work(), err
+}
+
 // Read opens a view, which the caller closes. Like a node, it refuses a time that has not passed.
 func (l *Log) Read(_ context.Context, c cluster.Consistency) (*index.View, error) {
 	if c.KnownAt != nil && *c.KnownAt >= l.Clock {
@@ -72,6 +86,13 @@ func (l *Log) Read(_ context.Context, c cluster.Consistency) (*index.View, error
 func put(batch *index.Batch, entry assertion.Entry, c assertion.Commit) (cluster.Outcome, assertion.Hash, error) {
 	var admission assertion.Admission
 	if admitted, ok := entry.(*assertion.Admitted); ok {
+		if m := admitted.Admission.Member; m != nil && m.Staged {
+			record, err := assertion.AppendEntry(nil, entry)
+			if err != nil {
+				return 0, assertion.Hash{}, err
+			}
+			return batch.Stage(record, c)
+		}
 		entry, admission = admitted.Entry, admitted.Admission
 	}
 	if claim, ok := entry.(*assertion.Assertion); ok {

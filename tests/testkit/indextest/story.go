@@ -42,7 +42,9 @@ func (s Story) Tell(entries ...assertion.Entry) cluster.Outcome {
 // Recount does a slice of the work that changes of keys have left.
 func (s Story) Recount(steps int) {
 	s.t.Helper()
-	s.inBatch(func(b *index.Batch) error { return b.Slice(steps) })
+	if _, err := s.Slice(steps); err != nil {
+		s.t.Fatal(err)
+	}
 }
 
 func (s Story) inBatch(do func(*index.Batch) error) {

@@ -1,0 +1,290 @@
+package index
+
+import (
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+	"github.com/fxamacker/cbor/v2"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// A stage holds records that are to count together: the claims, steps, aliases and descriptions of a
+// load. They lie in spaceStage as the log had them, where no read of claims looks. Publishing stores
+// them in slices (stage_publish.go), and views know none of them before the last (stage_veil.go).
+
+// The parts of spaceStage, each behind the id of its stage. Publishing goes through them in this order.
+const (
+	stagedBasis  = 'a' // source → the edition that was compared with
+	stagedSigner = 'b' // agent, source
+	stagedGone   = 'c' // hash of a step that lists what is gone
+	stagedRun    = 'd' // sequence → records that came one after the other, each behind its length
+)
+
+const (
+	// maxStageSources is how many of its sources a stage lists.
+	maxStageSources = 20
+	// StageLifetime is the time in seconds for which a stage stays open without getting a record.
+	StageLifetime = 3600
+)
+
+func stageKey(id assertion.Hash, part byte, rest ...[]byte) []byte {
+	return key(spaceStage, id[:], []byte{part}, slices.Concat(rest...))
+}
+
+// stage is what is kept below aboutStage. It stays when the records have gone.
+type stage struct {
+	cluster.Stage
+	// Queued is the log index at which it became a job.
+	Queued uint64
+	Cursor stageCursor
+}
+
+func (d *DB) readStage(r pebble.Reader, id assertion.Hash) (*stage, error) {
+	if d.used.lacks(aboutStage) {
+		return nil, nil
+	}
+	raw, err := d.get(r, lookup(aboutStage, id[:]))
+	if errors.Is(err, pebble.ErrNotFound) {
+		return nil, nil
+	} else if err != nil {
+		return nil, err
+	}
+	s := new(stage)
+	if err := cbor.Unmarshal(raw, s); err != nil {
+		return nil, d.explain(fmt.Errorf("%w: the stage %s: %w", ErrCorrupt, id, err))
+	}
+	return s, nil
+}
+
+func (b *Batch) saveStage(s *stage) error {
+	raw, err := cbor.Marshal(s)
+	if err != nil {
+		return err
+	}
+	return b.setLookup(lookup(aboutStage, s.ID[:]), raw)
+}
+
+// setLookup writes a key of spaceLookup that a View of the same batch may read.
+func (b *Batch) setLookup(k, value []byte) error {
+	b.db.used.add(k)
+	return b.recall.Set(k, value, nil)
+}
+
+// openStage returns the stage of an id, and begins one if there is none.
+func (b *Batch) openStage(m assertion.Membership, c assertion.Commit) (*stage, error) {
+	s, err := b.db.readStage(b.recall, m.Import)
+	if s != nil || err != nil {
+		return s, err
+	}
+	s = &stage{Stage: cluster.Stage{ID: m.Import, State: cluster.Sent, Holder: m.Holder, Begun: c, ActiveAt: c.At}}
+	if m.Staged {
+		s.State = cluster.Open
+	}
+	return s, errors.Join(b.saveStage(s), b.setLookup(lookup(aboutUnfinished, m.Import[:]), nil))
+}
+
+// importRun gathers the records that one entry of the log brings for one import, one after the other.
+type importRun struct {
+	*stage
+	first, last assertion.Position
+	records     []byte
+	signer      cluster.StageSource // of the last record
+}
+
+// joinRun returns the run that a record continues or begins, or nil if its import takes no records from it.
+func (b *Batch) joinRun(m assertion.Membership, c assertion.Commit) (*importRun, error) {
+	r := b.run
+	if r == nil || r.ID != m.Import || r.last.Index != c.Index || r.last.Offset+1 != c.Offset {
+		if err := b.endRun(); err != nil {
+			return nil, err
+		}
+		s, err := b.openStage(m, c)
+		if err != nil {
+			return nil, err
+		}
+		r = &importRun{stage: s, first: c.Position}
+	}
+	if r.Holder != m.Holder || m.Staged && r.State != cluster.Open || !m.Staged && r.State != cluster.Sent {
+		return nil, nil
+	}
+	b.run, r.last, r.ActiveAt = r, c.Position, c.At
+	return r, nil
+}
+
+// endRun writes the run that is being gathered.
+func (b *Batch) endRun() error {
+	r := b.run
+	if b.run = nil; r == nil {
+		return nil
+	}
+	first, last := newSeq(r.first), newSeq(r.last)
+	if r.State == cluster.Sent {
+		return errors.Join(b.saveStage(r.stage), b.setLookup(lookup(aboutSent, r.ID[:], first[:]), last[:]))
+	}
+	if len(r.records) == 0 {
+		return b.saveStage(r.stage)
+	}
+	return errors.Join(b.saveStage(r.stage), b.recall.Set(stageKey(r.ID, stagedRun, first[:]), r.records, nil))
+}
+
+// noteSigner reports whether a source and its signer differ from those of the record before.
+func (r *importRun) noteSigner(source assertion.Hash, agent assertion.AgentID) bool {
+	signer := cluster.StageSource{Source: source, Agent: agent}
+	if signer == r.signer {
+		return false
+	}
+	if r.signer = signer; len(r.Sources) < maxStageSources && !slices.Contains(r.Sources, signer) {
+		r.Sources = append(r.Sources, signer)
+	}
+	return true
+}
+
+// noteSent remembers that a plain import has stored a claim, so that it can be undone even if its
+// client never records that.
+func (b *Batch) noteSent(m *assertion.Membership, claim *assertion.Claim) error {
+	if m == nil {
+		return nil
+	}
+	r, err := b.joinRun(*m, claim.Commit)
+	if r != nil {
+		r.Claims++
+		r.noteSigner(claim.SourceHash, claim.Signatures[0].AgentID)
+	}
+	return err
+}
+
+// openRecord reads an entry as the log holds it, with its identity.
+func openRecord(whole []byte) (e assertion.Entry, record []byte, h assertion.Hash, admission assertion.Admission, err error) {
+	kind, record, admission, err := assertion.OpenEntry(whole)
+	switch {
+	case err != nil:
+	case kind == assertion.KindAssertion:
+		e, h, err = assertion.DecodeRecord(record)
+	default:
+		if e, err = assertion.DecodeEntry(kind, record); err == nil {
+			h = identity(e, record)
+		}
+	}
+	return e, record, h, admission, err
+}
+
+// Stage adds an entry, as the log holds it, to the stage that its admission names. The outcome is the
+// one that storing it would have now. Only what that would change is kept.
+func (b *Batch) Stage(whole []byte, c assertion.Commit) (cluster.Outcome, assertion.Hash, error) {
+	e, _, h, admission, err := openRecord(whole)
+	if err != nil {
+		return 0, h, err
+	}
+	r, err := b.joinRun(*admission.Member, c)
+	if err != nil || r == nil || !assertion.Stageable(e) {
+		return cluster.StageClosed, h, err
+	}
+	outcome, err := b.foresee(r.ID, e, h, c, admission)
+	if err == nil && outcome.Stored() {
+		var spent cluster.Outcome
+		if spent, err = b.spend(&admission, c.At); spent != cluster.Created {
+			outcome = spent
+		}
+	}
+	if err != nil || !outcome.Stored() {
+		return outcome, h, err
+	}
+	r.records = append(binary.AppendUvarint(r.records, uint64(len(whole))), whole...)
+	r.Records++
+	var source assertion.Hash
+	switch e := e.(type) {
+	case *assertion.Assertion:
+		source, r.Claims = e.SourceHash, r.Claims+1
+	case *assertion.ImportStep:
+		if source = e.Source; e.Action == assertion.ImportGone {
+			err = b.recall.Set(stageKey(r.ID, stagedGone, h[:]), nil, nil)
+		}
+	}
+	for _, agent := range assertion.Signers(e) {
+		if r.noteSigner(source, agent) {
+			err = errors.Join(err, b.recall.Set(stageKey(r.ID, stagedSigner, agent[:], source[:]), nil, nil))
+		}
+	}
+	return outcome, h, err
+}
+
+// foresee determines what would become of an entry if the stage were published now.
+func (b *Batch) foresee(id assertion.Hash, e assertion.Entry, h assertion.Hash, c assertion.Commit, admission assertion.Admission) (cluster.Outcome, error) {
+	if refused, err := b.refuses(e, c); err != nil || refused {
+		return cluster.Erased, err
+	}
+	outcome, err := cluster.Created, error(nil)
+	switch e := e.(type) {
+	case *assertion.Assertion:
+		outcome, err = b.foreseeClaim(e, h, admission)
+	case *assertion.ImportStep:
+		outcome, err = b.judgeSigned(h, func() (cluster.Outcome, error) { return b.foreseeStep(id, *e) })
+		if outcome == cluster.NotOwner && admission.Authority != "" {
+			outcome = cluster.Created
+		}
+	}
+	if outcome != cluster.Exists && outcome != cluster.Held && b.revoked(e) {
+		outcome = cluster.Revoked
+	}
+	return outcome, err
+}
+
+func (b *Batch) foreseeClaim(a *assertion.Assertion, h assertion.Hash, admission assertion.Admission) (cluster.Outcome, error) {
+	if _, err := b.seek(hashKey(h)); errors.Is(err, pebble.ErrNotFound) {
+		if admission.Quarantine {
+			return cluster.Quarantined, nil
+		}
+		return cluster.Created, nil
+	}
+	s, err := b.find(h)
+	if err != nil {
+		return 0, err
+	}
+	_, outcome := b.judgeCosigners(s, a, admission)
+	return outcome, nil
+}
+
+// foreseeStep takes the steps that an edition names for granted if they are in the same stage.
+func (b *Batch) foreseeStep(id assertion.Hash, step assertion.ImportStep) (_ cluster.Outcome, err error) {
+	if step.Action == assertion.ImportEdition {
+		step.Hashes = slices.DeleteFunc(slices.Clone(step.Hashes), func(h assertion.Hash) bool {
+			staged, unread := b.db.any(b.recall, stageKey(id, stagedGone, h[:]))
+			err = errors.Join(err, unread)
+			return staged
+		})
+	}
+	if err != nil {
+		return 0, err
+	}
+	return b.judgeStep(&step)
+}
+
+// decide applies a Publication. Publishing and discarding leave a job.
+func (b *Batch) decide(p *assertion.Publication, c assertion.Commit) (cluster.Outcome, error) {
+	if err := b.endRun(); err != nil {
+		return 0, err
+	}
+	s, err := b.openStage(assertion.Membership{Import: p.Stage, Staged: true, Holder: p.Holder}, c)
+	if err != nil || s.State != cluster.Open || s.Holder != p.Holder && p.Action != assertion.Discard {
+		return cluster.StageClosed, err
+	}
+	for i := range p.Bases {
+		err = errors.Join(err, b.recall.Set(stageKey(s.ID, stagedBasis, p.Bases[i].Source[:]), p.Bases[i].Edition[:], nil))
+	}
+	if s.ActiveAt = c.At; !p.Job.IsZero() {
+		s.Job = p.Job
+	}
+	if p.Action != assertion.NoteBases {
+		if s.State, s.Queued = cluster.Publishing, c.Index; p.Action == assertion.Discard {
+			s.State = cluster.Discarded
+		}
+		b.head.work.Stages++
+		err = errors.Join(err, b.beginJob(newSeq(c.Position), s.ID[:]...))
+	}
+	return cluster.Created, errors.Join(err, b.saveStage(s))
+}

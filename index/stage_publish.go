@@ -1,0 +1,255 @@
+package index
+
+import (
+	"bytes"
+	"encoding/binary"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// revokedInStage is the authority of a revocation that voids what a key has signed in an unfinished publication.
+const revokedInStage = "publication"
+
+// stageCursor is where the job of a stage goes on.
+type stageCursor struct {
+	// Key is the first key of the stage that is not dealt with, and Offset the next record in its run.
+	Key    []byte
+	Offset int
+	// Turning is the step whose claims are being withdrawn or restored, or zero.
+	Turning assertion.Position
+	Turned  turnCursor
+	// KeyChanges is how many successions and revocations the job has looked at.
+	KeyChanges int
+}
+
+// publisher is one slice of the job of a stage. The job first checks the bases and the signers. Then
+// it stores the records, and at last it deletes what is left of the stage.
+type publisher struct {
+	*Batch
+	*stage
+	// left is how many steps the slice may still do, and next the place of its next record.
+	left int
+	next assertion.Commit
+}
+
+// continueStage does a slice, and reports whether the job is finished.
+func (b *Batch) continueStage(id assertion.Hash, steps int) (done bool, err error) {
+	s, err := b.db.readStage(b.recall, id)
+	if s == nil {
+		return false, errors.Join(err, b.db.explain(fmt.Errorf("%w: the stage %s of a job is missing", ErrCorrupt, id)))
+	}
+	at := b.head.applied
+	p := &publisher{b, s, steps, assertion.Commit{Position: assertion.Position{Index: at.Index, Offset: sliceOffset}, At: at.CommittedAt}}
+	if s.State == cluster.Publishing {
+		err = p.heedRevocations()
+	}
+	for err == nil && p.left > 0 && s.State == cluster.Publishing {
+		err = p.advance()
+	}
+	if err == nil && s.State != cluster.Publishing {
+		done, err = p.sweep()
+	}
+	return done, errors.Join(err, b.saveStage(s))
+}
+
+// heedRevocations moves the point of a revocation that has come since the last slice to before the
+// first. The key's edition has not taken effect, so none of it may count.
+func (p *publisher) heedRevocations() error {
+	at := p.next
+	at.Offset = 0
+	for ; p.Cursor.KeyChanges < len(p.head.keys.Changes()); p.Cursor.KeyChanges++ {
+		if p.First.Index == 0 {
+			continue
+		}
+		v, revokes := p.head.keys.Changes()[p.Cursor.KeyChanges].Entry.(*assertion.Revocation)
+		if !revokes || v.Voids != nil || p.head.keys.BanOf(v.AgentID).After.Index < p.First.Index {
+			continue
+		}
+		signs, err := p.db.any(p.recall, stageKey(p.ID, stagedSigner, v.AgentID[:]))
+		if signs && err == nil {
+			earlier := &assertion.Revocation{AgentID: v.AgentID, Timestamp: at.At, After: new(assertion.LogPoint(assertion.EndOf(p.First.Index - 1)))}
+			record, _ := earlier.MarshalBinary() // never fails
+			_, _, err = p.Put(earlier, record, at, assertion.Admission{Authority: revokedInStage})
+			at.Offset++
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// keysFrom visits the keys of the stage from one on, until visit returns errStop.
+func (p *publisher) keysFrom(start []byte, visit func(k, value []byte) error) error {
+	prefix := key(spaceStage, p.ID[:])
+	if start == nil {
+		start = prefix
+	}
+	return p.db.groupsFrom(p.recall, prefix, start, 0, func(k, value []byte) (bool, error) { return false, visit(k, value) })
+}
+
+// advance deals with the next key of the stage, as far as the slice allows.
+func (p *publisher) advance() (err error) {
+	if p.Cursor.Turning.Index != 0 {
+		return p.continueTurning()
+	}
+	var k, value []byte
+	if err := p.keysFrom(p.Cursor.Key, func(key, held []byte) error {
+		k, value = bytes.Clone(key), bytes.Clone(held)
+		return errStop
+	}); err != nil {
+		return err
+	}
+	if k == nil {
+		return p.unveil()
+	}
+	name := k[1+len(p.ID)+1:]
+	switch p.left -= stepsPerRead; k[1+len(p.ID)] {
+	case stagedBasis:
+		err = p.checkBasis(assertion.Hash(name), assertion.Hash(value))
+	case stagedSigner:
+		if p.head.keys.Revoked(assertion.AgentID(name)) {
+			p.State = cluster.KeyRevoked
+		}
+	case stagedRun:
+		if err := p.storeRun(value); err != nil || p.Cursor.Offset < len(value) {
+			return err
+		}
+		err = p.recall.Delete(k, nil)
+	}
+	p.Cursor.Key, p.Cursor.Offset = append(k, 0), 0
+	return err
+}
+
+func (p *publisher) checkBasis(source, compared assertion.Hash) error {
+	v, err := p.view()
+	if err != nil {
+		return err
+	}
+	edition, err := v.Edition(source, ^uint64(0))
+	if edition == nil && !compared.IsZero() || edition != nil && edition.Entry.Hash() != compared {
+		p.State, p.Overtaking = cluster.Overtaken, source
+	}
+	return err
+}
+
+// storeRun stores the records of a run from the cursor on. It ends early behind a step that has claims to turn.
+func (p *publisher) storeRun(records []byte) (err error) {
+	if p.First.Index == 0 {
+		p.First, p.head.work.veil = p.next, p.next.Index
+	}
+	for err == nil && p.left > 0 && p.Cursor.Offset < len(records) && p.Cursor.Turning.Index == 0 {
+		whole, rest := nextStaged(records[p.Cursor.Offset:])
+		if whole == nil {
+			return p.db.explain(fmt.Errorf("%w: a record of the stage %s ends early", ErrCorrupt, p.ID))
+		}
+		p.Cursor.Offset, err = len(records)-len(rest), p.store(whole)
+	}
+	return err
+}
+
+// nextStaged returns the first of some records in a run, or nil if it is cut short.
+func nextStaged(records []byte) (whole, rest []byte) {
+	size, n := binary.Uvarint(records)
+	if n <= 0 || size == 0 || size > uint64(len(records)-n) {
+		return nil, nil
+	}
+	return records[n : n+int(size)], records[n+int(size):]
+}
+
+func (p *publisher) store(whole []byte) error {
+	e, record, h, admission, err := openRecord(whole)
+	if err != nil {
+		return p.db.explain(fmt.Errorf("%w: a record of the stage %s: %w", ErrCorrupt, p.ID, err))
+	}
+	admission.Work, admission.Member = nil, nil // the proof was spent when the record was staged
+	c, outcome := p.next, cluster.Outcome(0)
+	if claim, ok := e.(*assertion.Assertion); ok {
+		outcome, err = p.assert(claim, h, record, c, admission)
+	} else {
+		outcome, _, err = p.Put(e, record, c, admission)
+	}
+	p.left, p.Stored = p.left-stepsPerRewrite, p.Stored+1
+	if err != nil || !outcome.Stored() {
+		if outcome != cluster.Exists && outcome != cluster.Held {
+			p.Refused++
+		}
+		return err
+	}
+	if p.next.Offset++; admission.Act != nil {
+		places, err := p.PutActAfter(admission.Act, c, 1)
+		if p.next.Offset += uint16(places); err != nil {
+			return err
+		}
+	}
+	if step, ok := e.(*assertion.ImportStep); ok {
+		if p.left -= stepsPerKey * len(step.Hashes); step.Action != assertion.ImportAdded && step.Action != assertion.ImportGone {
+			p.Cursor.Turning, p.Cursor.Turned = c.Position, turnCursor{}
+		}
+	}
+	return p.noteMade(e, newSeq(c.Position))
+}
+
+func (p *publisher) continueTurning() error {
+	found, err := p.db.entryAt(p.recall, newSeq(p.Cursor.Turning))
+	step, stands := found.Entry.(*assertion.ImportStep)
+	done := true
+	if err == nil && stands && !p.head.keys.Voids(step, found.Commit.Position) {
+		done, err = p.turnFrom(recordedStep{Entry: step, Commit: found.Commit, Authority: found.Authority}, &p.Cursor.Turned, &p.left)
+	}
+	if done {
+		p.Cursor.Turning = assertion.Position{}
+	}
+	return err
+}
+
+// unveil lets all records of the stage take effect.
+func (p *publisher) unveil() error {
+	p.State, p.Last, p.head.work.veil = cluster.Published, p.next, 0
+	if p.First.Index == 0 {
+		p.First = p.Last
+	}
+	if p.First.Index == p.Last.Index {
+		return nil
+	}
+	p.sweeping = true // what views have kept since the first slice is out of date
+	span := binary.AppendUvarint(binary.AppendUvarint(nil, p.First.Index), p.First.At)
+	byIndex := binary.BigEndian.AppendUint64(nil, p.Last.Index)
+	return errors.Join(p.setLookup(lookup(aboutSpan, []byte{spanByIndex}, byIndex), span),
+		p.setLookup(lookup(aboutSpan, []byte{spanByTime}, binary.BigEndian.AppendUint64(nil, p.Last.At), byIndex), span))
+}
+
+// sweep deletes keys of the stage, and reports whether none is left.
+func (p *publisher) sweep() (done bool, err error) {
+	var keys [][]byte
+	done = true
+	err = p.keysFrom(nil, func(k, _ []byte) error {
+		if len(keys) > 0 && p.left <= 0 {
+			done = false
+			return errStop
+		}
+		keys, p.left = append(keys, slices.Clone(k)), p.left-stepsPerRead
+		return nil
+	})
+	for _, k := range keys {
+		err = errors.Join(err, p.recall.Delete(k, nil))
+	}
+	if err != nil || !done {
+		return false, err
+	}
+	// The purge of an erasure that came meanwhile may have copied the records that were still here.
+	purged, err := p.db.readCount(p.recall, keyPurge)
+	if errors.Is(err, pebble.ErrNotFound) {
+		err = nil
+	} else if err == nil && purged >= p.Queued {
+		err = p.needPurge(p.next)
+	}
+	p.Cursor, p.head.work.Stages = stageCursor{}, p.head.work.Stages-1
+	return true, errors.Join(err, p.recall.Delete(lookup(aboutUnfinished, p.ID[:]), nil))
+}

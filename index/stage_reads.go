@@ -1,0 +1,224 @@
+package index
+
+import (
+	"bytes"
+	"cmp"
+	"errors"
+	"fmt"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// Stage returns what has become of the stage of an id, or nil if there never was one.
+func (v *View) Stage(id assertion.Hash) (*cluster.Stage, error) {
+	s, err := v.db.readStage(v.snapshot, id)
+	if s == nil {
+		return nil, err
+	}
+	return &s.Stage, nil
+}
+
+// Unfinished returns the stages that still have records, and the plain imports that have stored claims
+// but no step. The newest comes first.
+func (v *View) Unfinished() (stages []*cluster.Stage, err error) {
+	prefix := lookup(aboutUnfinished)
+	if v.db.used.lacks(aboutUnfinished) {
+		return nil, nil
+	}
+	err = v.db.groups(v.snapshot, prefix, 0, func(k, _ []byte) (bool, error) {
+		s, err := v.Stage(assertion.Hash(k[len(prefix):]))
+		if s != nil {
+			stages = append(stages, s)
+		}
+		return false, err
+	})
+	slices.SortFunc(stages, func(a, b *cluster.Stage) int { return b.Begun.Compare(a.Begun.Position) })
+	return stages, err
+}
+
+// Abandoned returns the stages that are open and, at a time, have had no record for StageLifetime.
+func (v *View) Abandoned(now uint64) ([]*cluster.Stage, error) {
+	stages, err := v.Unfinished()
+	return slices.DeleteFunc(stages, func(s *cluster.Stage) bool { return s.State != cluster.Open || now < s.ActiveAt+StageLifetime }), err
+}
+
+// StagesFor reports whether a stage has records that an agent has signed on a source.
+func (v *View) StagesFor(id assertion.Hash, agent assertion.AgentID, source assertion.Hash) (bool, error) {
+	return v.db.any(v.snapshot, stageKey(id, stagedSigner, agent[:], source[:]))
+}
+
+// WalkStaged visits the records that a stage still has, with their hashes, until visit fails.
+func (v *View) WalkStaged(id assertion.Hash, visit func(assertion.Entry, assertion.Hash) error) error {
+	return v.db.groups(v.snapshot, stageKey(id, stagedRun), 0, func(_, records []byte) (bool, error) {
+		for whole := []byte(nil); len(records) > 0; {
+			if whole, records = nextStaged(records); whole == nil {
+				return false, v.db.explain(fmt.Errorf("%w: a record of the stage %s ends early", ErrCorrupt, id))
+			}
+			e, _, h, _, err := openRecord(whole)
+			if err == nil {
+				err = visit(e, h)
+			}
+			if err != nil {
+				return false, err
+			}
+		}
+		return false, nil
+	})
+}
+
+// SentClaims visits the claims that a plain import has stored after a position, whether a step lists
+// them or not, until visit returns false.
+func (v *View) SentClaims(id assertion.Hash, after assertion.Position, visit func(*assertion.Claim) bool) error {
+	prefix, entry, past := lookup(aboutSent, id[:]), newSeq(assertion.Position{Index: after.Index}), newSeq(after)
+	return v.db.groupsFrom(v.snapshot, prefix, slices.Concat(prefix, entry[:]), seqLen, func(k, last []byte) (bool, error) {
+		for at := seq(k[len(prefix):]).position(); at.Compare(seq(last).position()) <= 0; at.Offset++ {
+			s := newSeq(at)
+			raw, err := v.db.get(v.snapshot, claimKey(s))
+			if errors.Is(err, pebble.ErrNotFound) || bytes.Compare(s[:], past[:]) <= 0 { // erased, or visited
+				continue
+			} else if err != nil {
+				return false, err
+			}
+			stored, err := decodeStored(s, raw)
+			if err != nil {
+				return false, v.db.explain(err)
+			}
+			if !visit(&stored.claim) {
+				return false, errStop
+			}
+		}
+		return false, nil
+	})
+}
+
+// noteMade keeps which stage and which job an alias, a description or an edition came with.
+func (p *publisher) noteMade(e assertion.Entry, at seq) error {
+	if step, ok := e.(*assertion.ImportStep); e.Kind() == assertion.KindAssertion || ok && step.Action != assertion.ImportEdition {
+		return nil
+	}
+	err := errors.Join(p.setLookup(lookup(aboutMaker, at[:]), p.ID[:]), p.setLookup(lookup(aboutMade, p.ID[:], at[:]), nil))
+	if p.Job.IsZero() {
+		return err
+	}
+	return errors.Join(err, p.setLookup(lookup(aboutMade, p.Job[:], at[:]), nil))
+}
+
+// Made visits the aliases, descriptions and editions that an import has stored after a position, until
+// visit returns false. Given the id of a job, it visits those that the job owns now.
+func (v *View) Made(id assertion.Hash, after assertion.Position, visit func(cluster.Made) (bool, error)) error {
+	load, err := v.Stage(id)
+	if err != nil {
+		return err
+	}
+	prefix, past, jobs := lookup(aboutMade, id[:]), newSeq(after), map[assertion.Hash]assertion.Hash{}
+	return v.db.groupsFrom(v.snapshot, prefix, slices.Concat(prefix, past[:], zero), seqLen, func(k, _ []byte) (bool, error) {
+		e, err := v.db.entryAt(v.snapshot, seq(k[len(prefix):]))
+		history := historyOf(e.Entry)
+		if err != nil || history == nil || !v.heeds(e) {
+			return false, err
+		}
+		made, wanted := cluster.Made{Recorded: e}, true
+		if load == nil {
+			wanted, err = v.decides(e, history, jobs)
+		} else {
+			err = v.compareMade(&made, history)
+		}
+		if err != nil || !wanted {
+			return false, err
+		}
+		if more, err := visit(made); err != nil || !more {
+			return false, cmp.Or(err, errStop)
+		}
+		return false, nil
+	})
+}
+
+// historyOf is the prefix of all records on the same alias, description or source. It is nil for what was erased.
+func historyOf(e assertion.Entry) []byte {
+	switch e := e.(type) {
+	case *assertion.Alias:
+		return lookup(aboutAlias, []byte(e.Name), zero, []byte(e.Canonical), zero)
+	case *assertion.Predicate:
+		return lookup(aboutPredicate, []byte(e.Name), zero)
+	case *assertion.ImportStep:
+		return lookup(aboutEdition, e.Source[:])
+	}
+	return nil
+}
+
+// compareMade sets what an import stored beside the record before it, and beside the newest one.
+func (v *View) compareMade(made *cluster.Made, history []byte) error {
+	if made.Entry.Kind() == assertion.KindImportStep {
+		return nil
+	}
+	newest, _, err := v.latest(history)
+	if err != nil {
+		return err
+	}
+	made.Changed = !saysSame(newest.Entry, made.Entry, true)
+	return backwards(v, history, &made.Commit.Position, func(before recordedEntry) (bool, error) {
+		if p, ok := before.Entry.(*assertion.Predicate); ok && !p.Removed {
+			made.Before = p.InForce()
+		}
+		return false, nil
+	})
+}
+
+// saysSame reports whether two entries say the same, with or without regard to standing rules.
+func saysSame(a, b assertion.Entry, rules bool) bool {
+	encode := func(e assertion.Entry) string {
+		if p, ok := e.(*assertion.Predicate); ok {
+			if p = p.InForce(); !rules {
+				p.Prefer, p.Lens = nil, ""
+			}
+			e = p
+		}
+		record, _ := e.MarshalBinary() // never fails
+		return string(record)
+	}
+	return encode(a) == encode(b)
+}
+
+// decides reports whether a job's record is the last word on its alias, description or source. Undone
+// loads and their undos do not count. Nor do a reviewer's standing rules, or editions made without a job.
+// jobs remembers the job of each stage, which is zero if it has none or was undone.
+func (v *View) decides(e recordedEntry, history []byte, jobs map[assertion.Hash]assertion.Hash) (decides bool, err error) {
+	err = backwards(v, history, nil, func(later recordedEntry) (bool, error) {
+		if later.Commit.Offset < sliceOffset { // written by hand
+			return e.Entry.Kind() == assertion.KindImportStep || e.Entry.Kind() == assertion.KindPredicate && saysSame(later.Entry, e.Entry, false), nil
+		}
+		job, err := v.jobOf(newSeq(later.Commit.Position), jobs)
+		decides = !job.IsZero() && later.Commit.Position == e.Commit.Position
+		return job.IsZero(), err
+	})
+	return decides, err
+}
+
+func (v *View) jobOf(record seq, jobs map[assertion.Hash]assertion.Hash) (job assertion.Hash, _ error) {
+	raw, err := v.db.get(v.snapshot, lookup(aboutMaker, record[:]))
+	if err != nil {
+		return job, err
+	}
+	id := assertion.Hash(raw)
+	if job, known := jobs[id]; known {
+		return job, nil
+	}
+	s, err := v.Stage(id)
+	if s == nil {
+		return job, err
+	}
+	job = s.Job
+	last, _, err := v.latest(lookup(aboutImportEnd, id[:]))
+	if step, ok := last.Entry.(*assertion.ImportStep); ok {
+		var undone bool
+		if undone, err = v.undone(step.Hash()); undone {
+			job = assertion.Hash{}
+		}
+	}
+	jobs[id] = job
+	return job, err
+}
