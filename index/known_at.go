@@ -25,7 +25,7 @@ func (v *View) knewClaim(s seq) (bool, error) {
 		return v.known == nil, nil
 	}
 	if *v.known == math.MaxUint64 {
-		return true, nil
+		return !v.beyond(s.position()), nil
 	}
 	if v.unknown == nil || v.unknown.at != *v.known {
 		first, err := v.firstUnknown(spaceClaim, *v.known)

@@ -46,6 +46,11 @@ func ListChangedAnswers(ctx context.Context, node *client.Client, id assertion.H
 	return out, nil
 }
 
+// ChangedAnswers lists the answers that a transaction has changed, once it is published.
+func (t *Transaction) ChangedAnswers(ctx context.Context) (*ChangedAnswers, error) {
+	return ListChangedAnswers(ctx, t.node, t.ID, listedChanges, countedAnswers)
+}
+
 // listAnswers adds the changed answers to the report of an edition that has taken effect. A first edition
 // does without them.
 func (r *run) listAnswers(ctx context.Context) {

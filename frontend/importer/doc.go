@@ -8,6 +8,7 @@
 //
 // An import is recorded in signed steps (record.go), by which Undo reverses it. With a Snapshot it
 // is an edition of its sources: only what differs is stored, and what is gone is withdrawn at the end.
+// An edition and an undo are staged, and count all at once when they are published (Transaction).
 //
 // Invariants
 //   - Nothing is sent before the whole input has been read without ambiguity.

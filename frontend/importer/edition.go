@@ -25,6 +25,8 @@ type Snapshot struct {
 	TakeOver bool
 	// Position is the place of the file in a job, counted from 1. With 0, its sources keep the one they have.
 	Position uint64
+	// Within, if set, makes the edition part of a transaction, which its caller publishes.
+	Within *Transaction
 	// MaxHeld, if set, bounds the stored claims that are read for the comparison.
 	MaxHeld int
 	// Stands, if set, hears the hash under which each claim of the file counts, which for an unchanged
@@ -67,6 +69,8 @@ type EditionReport struct {
 	Date     uint64 `json:"date,omitempty"`
 	// Moved counts those among them that only get another position in their job.
 	Moved int `json:"moved,omitempty"`
+	// Joined counts those that only pass to their job, because another job made them, or none.
+	Joined int `json:"joined,omitempty"`
 	// First says that the cluster had no claims of these sources.
 	First     bool `json:"first,omitempty"`
 	Added     int  `json:"added"`
@@ -171,7 +175,7 @@ func (r *run) prepare(ctx context.Context, plan *Plan) (err error) {
 	if err := r.keepTexts(ctx, plan); err != nil {
 		return err
 	}
-	r.record, err = openRecord(ctx, plan, r.keys, o.Node, o.Snapshot != nil)
+	r.record, err = openRecord(ctx, plan, r.keys, o.Node, o.Snapshot, r.resumesStage)
 	switch unrecorded := errors.Is(err, errNotRecorded); {
 	case unrecorded && o.Snapshot != nil:
 		return fmt.Errorf("%w: %w, and an edition needs that", ErrNoEdition, err)
@@ -200,6 +204,7 @@ func (r *run) prepare(ctx context.Context, plan *Plan) (err error) {
 	if err != nil {
 		return err
 	}
+	e.noteBases()
 	r.edition, plan.edition, plan.compared = e, e, e
 	return e.stopped
 }
@@ -360,6 +365,15 @@ func (e *edition) place(s *sourceEdition) {
 		s.due, s.date = true, s.latest.Timestamp
 		e.report.Moved++
 	}
+	if !s.due && e.joins(s) {
+		s.due, s.date = true, s.latest.Timestamp
+		e.report.Joined++
+	}
+}
+
+// joins reports whether a source has an edition that does not belong to the job which is being loaded.
+func (e *edition) joins(s *sourceEdition) bool {
+	return s.latest != nil && e.Within != nil && !e.Within.Job.IsZero() && !e.Within.Owned[s.hash]
 }
 
 func (e *edition) keepsDates() bool { return e.plan.timestamp.name != "" }

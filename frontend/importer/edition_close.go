@@ -37,30 +37,45 @@ func (e *edition) close(ctx context.Context) (made bool, err error) {
 		if err != nil {
 			return false, err
 		}
-		slices.SortFunc(s.withdraw, func(a, b assertion.Hash) int { return slices.Compare(a[:], b[:]) })
-		var named []assertion.Hash
-		for some := range slices.Chunk(slices.Compact(s.withdraw), assertion.MaxStepClaims) {
-			step := e.record.sign(assertion.ImportStep{Source: s.hash, Action: assertion.ImportGone, Hashes: some}, signers[s.name])
-			gone, named = append(gone, step), append(named, step.Hash())
-		}
-		// One record withdraws only so much, so a very large change takes several.
-		for first := true; first || len(named) > 0; first = false {
-			n := min(len(named), assertion.MaxEditionSteps)
-			editions = append(editions, e.record.sign(assertion.ImportStep{
-				Source: s.hash, Action: assertion.ImportEdition, Hashes: named[:n], Timestamp: s.date, KeepsDates: e.keepsDates(), Position: s.position,
-				Added: s.counts[Added], Changed: s.counts[Changed], Removed: s.counts[Removed], Last: i == len(due)-1 && n == len(named),
-			}, signers[s.name]))
-			named = named[n:]
-		}
+		more, ending := e.record.withdrawing(assertion.ImportStep{
+			Source: s.hash, Timestamp: s.date, KeepsDates: e.keepsDates(), Position: s.position,
+			Added: s.counts[Added], Changed: s.counts[Changed], Removed: s.counts[Removed], Last: i == len(due)-1 && (e.record.within == nil || e.record.alone),
+		}, s.withdraw, signers[s.name])
+		gone, editions = append(gone, more...), append(editions, ending...)
 	}
 	if len(editions) == 0 {
 		return false, nil
 	}
 	last := len(editions) - 1
-	for _, steps := range [][]assertion.ImportStep{gone, editions[:last], editions[last:]} {
-		if err := sendSteps(ctx, e.record.keys, e.record.node, steps, e.TakeOver); err != nil {
-			return false, err
+	err = sendInTurn(ctx, e.record, e.TakeOver, gone, editions[:last], editions[last:])
+	return err == nil, err
+}
+
+// withdrawing signs the steps by which an edition withdraws some claims. One record withdraws only so
+// much, so a very large change takes several editions, of which only the last ends the import.
+func (r *record) withdrawing(edition assertion.ImportStep, claims []assertion.Hash, by signer) (gone, editions []assertion.ImportStep) {
+	slices.SortFunc(claims, func(a, b assertion.Hash) int { return slices.Compare(a[:], b[:]) })
+	var named []assertion.Hash
+	for some := range slices.Chunk(slices.Compact(claims), assertion.MaxStepClaims) {
+		step := r.sign(assertion.ImportStep{Source: edition.Source, Action: assertion.ImportGone, Hashes: some}, by)
+		gone, named = append(gone, step), append(named, step.Hash())
+	}
+	for len(editions) == 0 || len(named) > 0 {
+		part, n := edition, min(len(named), assertion.MaxEditionSteps)
+		part.Action, part.Hashes, part.Last = assertion.ImportEdition, named[:n], edition.Last && n == len(named)
+		editions, named = append(editions, r.sign(part, by)), named[n:]
+	}
+	return gone, editions
+}
+
+// noteBases tells the transaction, if there is one, which editions the file was compared with.
+func (e *edition) noteBases() {
+	for _, s := range e.byName() {
+		if t := e.record.within; t != nil {
+			if t.compared(s.hash, s.name, s.latest); s.due || s.latest != nil {
+				t.endOn(e.record, s.name, s.due)
+			}
+			t.ended = e.record.alone
 		}
 	}
-	return true, nil
 }

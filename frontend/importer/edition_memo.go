@@ -159,6 +159,9 @@ func (e *edition) recall(ctx context.Context) (bool, error) {
 	if holds, err := e.holds(ctx, &m); !holds {
 		return false, err
 	}
+	if slices.ContainsFunc(e.byName(), e.joins) {
+		return false, nil
+	}
 	m.Index = e.memo.Index
 	e.memo, e.report, e.skipped = m, m.Report, true
 	for _, class := range m.KeptClasses {
@@ -207,7 +210,7 @@ func (e *edition) remember() {
 	r := &m.Report
 	*r = e.report
 	r.Unchanged, r.Changes, r.Answers, r.First = r.Unchanged+r.Added+r.Changed, []Change{}, nil, r.First && r.Added == 0
-	r.Editions, r.Date, r.Moved, r.Added, r.Changed, r.Removed = 0, 0, 0, 0, 0, 0
+	r.Editions, r.Date, r.Moved, r.Joined, r.Added, r.Changed, r.Removed = 0, 0, 0, 0, 0, 0, 0
 	if raw, err := json.Marshal(m); err == nil && os.MkdirAll(filepath.Dir(path), 0o700) == nil {
 		_ = atomicfile.WriteBytes(path, raw)
 	}

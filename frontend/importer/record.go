@@ -2,7 +2,6 @@ package importer
 
 import (
 	"context"
-	"crypto/rand"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -21,7 +20,8 @@ import (
 )
 
 // Journal is what the holder of the keys remembers of an import until it is complete, so that the
-// next run continues it and also records the claims whose acknowledgement was lost.
+// next run continues it. A staged edition is not continued, so only a Remote has a journal of one,
+// between its two calls.
 type Journal struct {
 	ID assertion.Hash `json:"id"`
 	// Start is the cluster's log index before the first claim, and StartedAt its time then.
@@ -41,9 +41,12 @@ type record struct {
 	// fresh is the journal of a run that continues no other, and opened when it was made.
 	fresh  Journal
 	opened time.Time
-	// positions says that the cluster's editions can have a position.
+	// positions says that the cluster's editions can have a position, and are staged.
 	positions bool
 	cluster   string
+	// within is nil unless the import is staged. alone says that no other file is part of it.
+	within *Transaction
+	alone  bool
 	// listed are the claims that earlier runs have recorded.
 	listed map[assertion.Hash]bool
 
@@ -55,7 +58,7 @@ type record struct {
 // errNotRecorded means that the cluster does not record the imports of this client.
 var errNotRecorded = errors.New("the cluster cannot record this import")
 
-func openRecord(ctx context.Context, plan *Plan, keys holder, node *client.Client, snapshot bool) (*record, error) {
+func openRecord(ctx context.Context, plan *Plan, keys holder, node *client.Client, snapshot *Snapshot, resumesStage bool) (*record, error) {
 	state, err := node.Imports(ctx, &assertion.Hash{}, "", 1)
 	refusal, _ := errors.AsType[*client.Error](err)
 	switch {
@@ -67,15 +70,35 @@ func openRecord(ctx context.Context, plan *Plan, keys holder, node *client.Clien
 		return nil, fmt.Errorf("%w until its format is raised (stemectl cluster raise-format)", errNotRecorded)
 	}
 	r := &record{node: node, keys: keys, file: fileName(plan.name), opened: time.Now(), fresh: Journal{Start: state.Index, StartedAt: state.CommittedAt}}
-	r.positions, r.cluster = state.Positions, state.ClusterID
-	_, _ = rand.Read(r.fresh.ID[:]) // it never fails
-	how, err := json.Marshal([]any{state.ClusterID, plan.content, plan.givenMapping(), snapshot})
+	r.positions, r.cluster, r.fresh.ID = state.Positions, state.ClusterID, assertion.NewStageID()
+	how, err := json.Marshal([]any{state.ClusterID, plan.content, plan.givenMapping(), snapshot != nil})
 	if err != nil {
 		return nil, fmt.Errorf("fingerprint the mapping: %w", err)
 	}
 	sum := blake3.Sum256(how)
 	r.Journal, r.name = r.fresh, fmt.Sprintf("%x", sum[:16])
-	return r, r.resume(ctx)
+	if snapshot == nil || !r.positions {
+		return r, r.resume(ctx)
+	}
+	if resumesStage {
+		err = r.resume(ctx)
+	}
+	if r.within, r.alone = snapshot.Within, snapshot.Within == nil; r.alone {
+		r.within = newTransaction(node, r.ID)
+	}
+	r.ID, r.fresh.ID = r.within.ID, r.within.ID
+	return r, err
+}
+
+// member returns a context in which the cluster knows that writes belong to the import.
+func (r *record) member(ctx context.Context) context.Context {
+	switch {
+	case r == nil || !r.positions:
+		return ctx
+	case r.within != nil:
+		return r.within.Context(ctx)
+	}
+	return client.ForImport(ctx, r.ID)
 }
 
 // fileName makes a path a text that a step can hold.
@@ -185,7 +208,7 @@ func (r *record) actionOn(result *v1.BatchResult) assertion.ImportAction {
 	switch was := result.Existing; {
 	case was != nil && was.Withdrawn:
 		return assertion.ImportRestored
-	case result.Status == v1.StatusCreated, was == nil && result.Status == v1.StatusQuarantined,
+	case result.Status == v1.StatusCreated, was == nil && result.Status == v1.StatusQuarantined, was != nil && was.Alone && result.Status == v1.StatusCosigned,
 		was != nil && was.LogIndex > r.Start && !r.listed[*result.Hash]:
 		return assertion.ImportAdded
 	}
@@ -193,8 +216,11 @@ func (r *record) actionOn(result *v1.BatchResult) assertion.ImportAction {
 }
 
 // finish completes an import, and reports whether it has recorded anything. Editions have their
-// own last step.
+// own last step, or get it from their transaction.
 func (r *record) finish(ctx context.Context, ended bool) (recorded bool, err error) {
+	if r.within != nil {
+		return ended, nil
+	}
 	if !ended && r.last != nil {
 		if err := sendSteps(ctx, r.keys, r.node, []assertion.ImportStep{r.last()}, false); err != nil {
 			return true, err
@@ -202,6 +228,14 @@ func (r *record) finish(ctx context.Context, ended bool) (recorded bool, err err
 	}
 	r.keys.dropJournal(r.name)
 	return ended || r.last != nil, nil
+}
+
+// sendInTurn stores groups of steps, each of which may depend on those before it.
+func sendInTurn(ctx context.Context, r *record, asAdmin bool, groups ...[]assertion.ImportStep) (err error) {
+	for i := 0; i < len(groups) && err == nil; i++ {
+		err = sendSteps(ctx, r.keys, r.node, groups[i], asAdmin)
+	}
+	return err
 }
 
 // sendSteps stores steps in requests that a slow line can carry.

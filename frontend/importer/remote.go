@@ -135,6 +135,7 @@ func (k *Remote) Run(ctx context.Context, plan *Plan, o Options) (Summary, error
 		return Summary{}, err
 	}
 	r.repeats = plan.fileTime.Timestamp != "" // the owner remembers the times of files
+	r.resumesStage = true
 	return r.run(ctx, plan, o.Node)
 }
 

@@ -52,6 +52,8 @@ type Options struct {
 	Warned func(message string)
 	// Progress, if set, hears of each acknowledged batch.
 	Progress func(Summary)
+	// Publishing, if set, hears how many records of a large edition the cluster has published, and of how many.
+	Publishing func(stored, records uint64)
 	// Refused, if set, hears of each row or cell that was not taken, in the order
 	// of the rows; its error stops the import. Calls of the two never overlap.
 	Refused func(Refusal) error
@@ -81,6 +83,8 @@ type Summary struct {
 	Retracted int `json:"retracted,omitempty"`
 	// Outdated counts the claims of a file that was imported before, which a later import has replaced.
 	Outdated int `json:"outdated,omitempty"`
+	// Staged says that nothing of the import counts unless all of it does.
+	Staged bool `json:"-"`
 	// Import is the id of the import, if it changed anything and was recorded.
 	Import  *assertion.Hash `json:"import,omitempty"`
 	Edition *EditionReport  `json:"edition,omitempty"`
@@ -158,9 +162,30 @@ func (r *run) run(ctx context.Context, plan *Plan, to Sender) (_ Summary, err er
 	if !o.NoVouch {
 		ctx = client.Vouch(ctx)
 	}
+	r.summary.Staged = r.record != nil && r.record.within != nil
+	err = r.store(ctx, plan)
+	if r.record != nil && r.record.alone {
+		if err != nil {
+			err = r.record.within.Abandon(ctx, err)
+		} else if !r.deferred { // otherwise the last step publishes
+			r.record.within.Progress = o.Publishing
+			err = r.record.within.Publish(ctx)
+		}
+	}
+	if err == nil && r.edition != nil && r.edition.report.Editions > 0 && o.Snapshot.Within == nil {
+		r.listAnswers(ctx)
+	}
+	return r.summary, err
+}
+
+// store sends the claims and the steps. No request is under way when it returns.
+func (r *run) store(ctx context.Context, plan *Plan) (err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer r.senders.Wait()
 	defer cancel()
+	if r.edition == nil || r.edition.report.Editions > 0 {
+		ctx = r.record.member(ctx)
+	}
 	if err = r.begin(ctx); err == nil {
 		err = r.read(ctx, plan)
 	}
@@ -170,18 +195,26 @@ func (r *run) run(ctx context.Context, plan *Plan, to Sender) (_ Summary, err er
 	if err == nil {
 		err = r.finish(ctx)
 	}
-	return r.summary, err
+	return err
 }
 
-// begin saves the journal, before the first claim is sent.
-func (r *run) begin(ctx context.Context) error {
-	if r.record == nil {
+// begin prepares for the first claim. It saves the journal, or opens the stage for the steps that the owner
+// of a Remote's keys sends.
+func (r *run) begin(ctx context.Context) (err error) {
+	switch {
+	case r.record == nil:
 		return nil
+	case r.record.within == nil:
+		if r.edition != nil && r.edition.report.Editions > 0 && r.edition.Position == 0 { // a job says so itself
+			r.warn(NotAtomic)
+		}
+		if err := r.keys.saveJournal(r.record.name, r.record.Journal); err != nil { // a read-only keyring can still sign
+			r.warn(fmt.Sprintf("if the import is interrupted, its record may lack some claims, because its state cannot be kept: %v", err))
+		}
+	case r.deferred && r.edition.report.Editions > 0:
+		_, err = r.record.node.DecideStage(ctx, r.record.ID, v1.StageRequest{Action: v1.StageNote, Bases: r.record.within.basisList()})
 	}
-	if err := r.keys.saveJournal(r.record.name, r.record.Journal); err != nil { // a read-only keyring can still sign
-		r.warn(fmt.Sprintf("if the import is interrupted, its record may lack some claims, because its state cannot be kept: %v", err))
-	}
-	return nil
+	return err
 }
 
 // finish completes the record of the import, and makes the editions.
@@ -200,9 +233,6 @@ func (r *run) finish(ctx context.Context) (err error) {
 	recorded, err := r.record.finish(ctx, ended)
 	if recorded {
 		r.summary.Import = &r.record.ID
-	}
-	if err == nil && ended {
-		r.listAnswers(ctx)
 	}
 	return err
 }
@@ -227,6 +257,8 @@ type run struct {
 	repeats bool
 	// deferred says that steps may be stored after the run has ended.
 	deferred bool
+	// resumesStage says that the claims were signed for the stage that the journal names.
+	resumesStage bool
 	// settings are those of the sources so far, and kept are the notes on those that differ from the mapping.
 	settings map[string]sourceSettings
 	kept     []string

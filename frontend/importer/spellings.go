@@ -105,6 +105,7 @@ func (r *run) adoptSpellings(ctx context.Context, b *batch) error {
 	for _, row := range b.rows {
 		for i := range row.Claims {
 			u, use := &row.Claims[i], names[0]
+			r.keepSpellings(use)
 			u.Claim.Subject, u.Claim.Predicate, names = use.Subject, use.Predicate, names[1:]
 			if use.Source == u.Source {
 				r.settledSource = u.Source
@@ -114,4 +115,19 @@ func (r *run) adoptSpellings(ctx context.Context, b *batch) error {
 		}
 	}
 	return nil
+}
+
+// keepSpellings does for staged names what the node does for stored ones.
+func (r *run) keepSpellings(names *client.Names) {
+	if r.record == nil || r.record.within == nil {
+		return
+	}
+	t := r.record.within
+	if _, doi := spelling.DOI(names.Source); doi || r.options.Adopt && names.Source != "" {
+		t.respell(2, spelling.SameSource, &names.Source)
+	}
+	if r.options.Adopt {
+		t.respell(0, func(name string) string { return spelling.SameSubject(name, "") }, &names.Subject)
+		t.respell(1, spelling.Same, &names.Predicate)
+	}
 }

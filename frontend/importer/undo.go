@@ -47,60 +47,141 @@ var ErrNotUndone = errors.New("nothing was undone")
 // ErrKeyMissing comes with ErrNotUndone if the import was signed with other keys.
 var ErrKeyMissing = errors.New("the keyring lacks the signing key")
 
-// Undone counts the claims of an import that Undo has taken out of the answers and brought back.
+// Undone says what Undo has done.
 type Undone struct {
+	// Removed and Restored count the claims that it has taken out of the answers and brought back.
 	Removed  int `json:"removed"`
 	Restored int `json:"restored"`
+	// Aliases and Descriptions count those that are again as they were before a load.
+	Aliases      int `json:"aliases,omitempty"`
+	Descriptions int `json:"descriptions,omitempty"`
+	// Kept names those that stay, because somebody has changed them since.
+	Kept []string `json:"kept,omitempty"`
+	// Discarded says that the import was only staged, so that nothing of it ever counted.
+	Discarded bool `json:"discarded,omitempty"`
+	// Unsure says that the cluster has no notes of which claims the import sent, as with a client of
+	// version 0.3. If the import was interrupted, its steps may then lack the last ones.
+	Unsure bool `json:"-"`
 }
 
-// Undo removes what an import added, and restores what it withdrew. It signs with the import's own
-// keys, or with a new key if asAdmin is set, which needs no keyring. If it is interrupted, running it
-// again completes it.
+// Undo removes what an import added, and restores what it withdrew or changed. It signs with the import's
+// own keys, or with a new key if asAdmin is set, which needs no keyring. All of it takes effect at once.
+// Until the cluster's format is raised it does not, and running it again completes an interrupted undo.
 func Undo(ctx context.Context, node *client.Client, id assertion.Hash, keys *client.Keyring, asAdmin bool) (Undone, error) {
 	return undo(ctx, node, id, newFolder(keys), asAdmin)
 }
 
+// undoing is one undo while it is planned.
+type undoing struct {
+	node *client.Client
+	id   assertion.Hash
+	keys holder
+	// admin is nil unless an administrator's new key signs.
+	admin *signer
+	heirs map[assertion.AgentID][]assertion.AgentID
+	// steps are those that stand, and listed the claims that any step has added.
+	steps  []standingStep
+	listed map[assertion.Hash]bool
+	// since has the log index at which the import began on each source.
+	since map[assertion.Hash]uint64
+	// unrecorded are those of the steps that are not stored yet, and names a load's aliases and descriptions.
+	unrecorded []assertion.ImportStep
+	names      []v1.ImportRecord
+	// noted says that the cluster has notes of the import beside its steps.
+	noted bool
+}
+
 func undo(ctx context.Context, node *client.Client, id assertion.Hash, keys holder, asAdmin bool) (out Undone, err error) {
-	steps, err := standingSteps(ctx, node, id)
-	if err != nil {
-		return out, err
-	}
-	keyOf, err := undoKeys(keys, asAdmin)
-	if err != nil {
-		return out, err
-	}
-	// Editions go last, so that an interrupted undo is still the newest of its sources.
-	var added, editions []assertion.ImportStep
-	checked, heirsOf := map[assertion.Hash]bool{}, map[assertion.AgentID][]assertion.AgentID{}
-	for _, step := range steps {
-		if heirsOf[step.agent] == nil {
-			if heirsOf[step.agent], err = heirs(ctx, node, step.agent); err != nil {
-				return Undone{}, err
-			}
+	u := &undoing{node: node, id: id, keys: keys, heirs: map[assertion.AgentID][]assertion.AgentID{}, listed: map[assertion.Hash]bool{}, since: map[assertion.Hash]uint64{}}
+	if asAdmin {
+		key, err := client.GenerateKey()
+		if err != nil {
+			return out, err
 		}
-		by, err := keyOf(heirsOf[step.agent])
+		u.admin = new(signerOf(key))
+	}
+	t, err := Begin(ctx, node)
+	if t != nil {
+		out.Discarded, err = u.discard(ctx)
+	}
+	if err != nil || out.Discarded {
+		return out, err
+	}
+	missing := u.readSteps(ctx)
+	if t != nil && (missing == nil || errors.Is(missing, client.Code(v1.CodeNotFound))) {
+		if err := u.readRecords(ctx); err != nil {
+			return out, err
+		}
+	}
+	if len(u.steps) == 0 {
+		return out, missing
+	}
+	out.Unsure = !u.noted
+	undos, err := u.sign(ctx, t, &out)
+	if err == nil {
+		err = sendSteps(ctx, keys, node, u.unrecorded, asAdmin)
+	}
+	if err == nil {
+		err = u.send(ctx, t, undos, &out)
+	}
+	if err != nil {
+		return Undone{}, err
+	}
+	return out, nil
+}
+
+// sign makes the undo of each step, once it is known that no later edition rests on it. Editions go last,
+// so that an interrupted undo is still the newest of its sources.
+func (u *undoing) sign(ctx context.Context, t *Transaction, out *Undone) ([]assertion.ImportStep, error) {
+	var added, editions []assertion.ImportStep
+	checked := map[assertion.Hash]bool{}
+	for _, step := range u.steps {
+		by, err := u.signer(ctx, step.agent)
 		if err == nil && !checked[step.source] {
-			checked[step.source], err = true, noLaterEdition(ctx, node, id, step.source, heirsOf[step.agent])
+			checked[step.source], err = true, u.noLaterEdition(ctx, t, step.source, u.heirs[step.agent])
 		}
 		if err != nil {
-			return Undone{}, err
+			return nil, err
 		}
-		undo := by.step(assertion.ImportStep{Import: id, Source: step.source, Action: assertion.ImportUndo, Hashes: []assertion.Hash{step.hash}, Timestamp: uint64(time.Now().Unix())})
+		undo := by.step(assertion.ImportStep{Import: u.id, Source: step.source, Action: assertion.ImportUndo, Hashes: []assertion.Hash{step.hash}, Timestamp: uint64(time.Now().Unix())})
 		if step.edition {
 			editions, out.Restored = append(editions, undo), out.Restored+step.claims
 		} else {
 			added, out.Removed = append(added, undo), out.Removed+step.claims
 		}
 	}
-	// An undo is small, but the node has to go through all the claims of the step that it names.
-	for _, all := range [][]assertion.ImportStep{added, editions} {
-		for n, perRequest := 0, max(len(all)*assertion.MaxStepClaims/(out.Removed+out.Restored+1), 1); n < len(all); n += perRequest {
-			if err := sendSteps(ctx, keys, node, all[n:min(n+perRequest, len(all))], asAdmin); err != nil {
-				return Undone{}, fmt.Errorf("%w (undoing it again does the rest)", err)
-			}
+	return append(added, editions...), nil
+}
+
+func (u *undoing) send(ctx context.Context, t *Transaction, undos []assertion.ImportStep, out *Undone) error {
+	// An undo is small, but the node has to read the step that it names, and without a stage all of its claims.
+	perRequest := max(len(undos)*assertion.MaxStepClaims/(out.Removed+out.Restored+1), 1)
+	_, remote := u.keys.(*Remote)
+	if t != nil && remote { // the node publishes the steps of one request together
+		perRequest, t = v1.MaxImportSteps, nil
+	}
+	sending := ctx
+	if t != nil {
+		sending = t.Context(ctx)
+	}
+	var err error
+	for some := range slices.Chunk(undos, perRequest) {
+		if err == nil {
+			err = sendSteps(sending, u.keys, u.node, some, u.admin != nil)
 		}
 	}
-	return out, nil
+	switch {
+	case t == nil && err != nil:
+		return fmt.Errorf("%w (undoing it again does the rest)", err)
+	case t == nil:
+		return nil
+	case err == nil:
+		err = u.restoreNames(sending, out)
+	}
+	if err != nil {
+		return t.Abandon(ctx, err)
+	}
+	return t.Publish(ctx)
 }
 
 // standingStep is a step that can be undone, with the number of claims that this would turn.
@@ -111,15 +192,20 @@ type standingStep struct {
 	claims       int
 }
 
-func standingSteps(ctx context.Context, node *client.Client, id assertion.Hash) (standing []standingStep, _ error) {
+func (u *undoing) readSteps(ctx context.Context) error {
 	var all []standingStep
 	gone, undone := map[assertion.Hash]int{}, map[assertion.Hash]bool{}
-	for step, err := range node.ImportSteps(ctx, id) {
+	for step, err := range u.node.ImportSteps(ctx, u.id) {
 		if err != nil {
-			return nil, err
+			return err
 		}
+		u.since[step.Source] = cmp.Or(u.since[step.Source], step.LogIndex)
 		one := standingStep{hash: step.Hash, source: step.Source, agent: step.AgentID, claims: len(step.Hashes)}
 		switch step.Action {
+		case assertion.ImportAdded:
+			for _, h := range step.Hashes {
+				u.listed[h] = true
+			}
 		case assertion.ImportGone:
 			gone[step.Hash] = len(step.Hashes)
 			continue
@@ -136,10 +222,10 @@ func standingSteps(ctx context.Context, node *client.Client, id assertion.Hash) 
 	}
 	for _, step := range all {
 		if !undone[step.hash] {
-			standing = append(standing, step)
+			u.steps = append(u.steps, step)
 		}
 	}
-	return standing, nil
+	return nil
 }
 
 // heirs returns a key and its successors, in that order.
@@ -157,22 +243,30 @@ func heirs(ctx context.Context, node *client.Client, agent assertion.AgentID) ([
 	return line, err
 }
 
-// undoKeys returns a function that gives the key with which to undo a step: the newest at hand of
-// its signer's heirs, since the older ones may be revoked.
-func undoKeys(keys holder, asAdmin bool) (func(heirs []assertion.AgentID) (*signer, error), error) {
-	if asAdmin {
-		key, err := client.GenerateKey()
-		return func([]assertion.AgentID) (*signer, error) { return new(signerOf(key)), nil }, err
-	}
-	return func(heirs []assertion.AgentID) (*signer, error) {
-		for _, agent := range slices.Backward(heirs) {
-			if by, err := keys.byAgent(agent); by != nil || err != nil {
-				return by, err
-			}
+// signer returns the key with which to undo a step of an agent.
+func (u *undoing) signer(ctx context.Context, agent assertion.AgentID) (by *signer, err error) {
+	if u.heirs[agent] == nil {
+		if u.heirs[agent], err = heirs(ctx, u.node, agent); err != nil {
+			return nil, err
 		}
-		return nil, fmt.Errorf("%w: %w %.12s, which made the import; use the keyring of the import, or have an administrator add --as-admin",
-			ErrNotUndone, ErrKeyMissing, heirs[0].String())
-	}, nil
+	}
+	if u.admin != nil {
+		return u.admin, nil
+	}
+	if by, err = newestHeld(u.keys, u.heirs[agent]); errors.Is(err, ErrKeyMissing) {
+		err = fmt.Errorf("%w: %w, which made the import; use the keyring of the import, or have an administrator add --as-admin", ErrNotUndone, err)
+	}
+	return by, err
+}
+
+// newestHeld returns the newest key at hand of a signer's heirs, since the older ones may be revoked.
+func newestHeld(keys holder, heirs []assertion.AgentID) (*signer, error) {
+	for _, agent := range slices.Backward(heirs) {
+		if by, err := keys.byAgent(agent); by != nil || err != nil {
+			return by, err
+		}
+	}
+	return nil, fmt.Errorf("%w %.12s", ErrKeyMissing, heirs[0].String())
 }
 
 // LaterEditionError comes with ErrNotUndone if another import has to be undone first.
@@ -184,18 +278,26 @@ func (e *LaterEditionError) Error() string {
 }
 
 // noLaterEdition asks in advance what the node would refuse, so that an import of several sources is
-// not undone in part.
-func noLaterEdition(ctx context.Context, node *client.Client, id, source assertion.Hash, heirs []assertion.AgentID) error {
-	var later *v1.Import
+// not undone in part. It tells the transaction, which may be nil, the current edition of the source.
+func (u *undoing) noLaterEdition(ctx context.Context, t *Transaction, source assertion.Hash, heirs []assertion.AgentID) error {
+	var newest *v1.Import
 	rests := false // the editions of another signer do so only if it has taken the source over
-	err := eachImport(ctx, node, &source, func(made *v1.Import) bool {
-		if e := made.Sources[0].Edition; made.ID != id && made.State != v1.ImportUndone && e != nil {
-			later, rests = cmp.Or(later, made), slices.Contains(heirs, e.AgentID) || e.Authority != ""
+	err := eachImport(ctx, u.node, &source, func(made *v1.Import) bool {
+		e := made.Sources[0].Edition
+		if made.State == v1.ImportUndone || e == nil {
+			return true
 		}
-		return made.ID != id && !rests
+		later := made.ID != u.id && e.LogIndex > u.since[source]
+		newest, rests = cmp.Or(newest, made), later && (slices.Contains(heirs, e.AgentID) || e.Authority != "")
+		return later && !rests
 	})
-	if rests {
-		return fmt.Errorf("%w: %w", ErrNotUndone, &LaterEditionError{later})
+	switch {
+	case rests:
+		return fmt.Errorf("%w: %w", ErrNotUndone, &LaterEditionError{newest})
+	case t != nil && newest == nil:
+		t.compared(source, source.Short(), nil)
+	case t != nil && newest.State != v1.ImportPartlyUndone: // whose edition may be undone already
+		t.compared(source, newest.Sources[0].Name, newest.Sources[0].Edition)
 	}
 	return err
 }

@@ -263,7 +263,11 @@ func TestImportsAreWholeOrExplainThemselves(t *testing.T) {
 				t.Fatal("the import went through")
 			}
 			both := cells{questions[0]: "a", questions[1]: "b", questions[2]: "c"}
-			p.expect("after the interruption", questions, both)
+			if snapshot == nil {
+				p.expect("after the interruption", questions, both)
+			} else {
+				p.expect("after the interruption", questions, first)
+			}
 			p.sender = nil
 			completed := must(p.run(second, "2024-02-01", snapshot))
 			if snapshot == nil {

@@ -49,7 +49,7 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) error {
 		return shell.Usage(fmt.Errorf("--batch must be 1 to 1000 and --workers at least 1"))
 	}
 	if f.snapshot && f.state != "" {
-		return shell.Usage(errors.New("--snapshot does not take --resume: running an interrupted edition again completes it"))
+		return shell.Usage(errors.New("--snapshot does not take --resume: an interrupted edition changes nothing, so run it again"))
 	}
 	if f.readConsents(); !f.snapshot && (len(f.edition.Consents) > 0 || f.edition.TakeOver) {
 		return shell.Usage(errors.New("--allow-removals, --allow-earlier, --allow-cut-off and --take-over need --snapshot"))
@@ -181,7 +181,7 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *importer.Plan
 	}
 	summary, err := importer.Run(cmd.Context(), plan, keys, c, importer.Options{
 		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Speller: c, Adopt: f.adopt, NoVouch: f.noVouch, IgnoreQuota: f.ignoreQuota,
-		Node: c, Snapshot: snapshot,
+		Node: c, Snapshot: snapshot, Publishing: publishing(meter),
 		Progress: func(s importer.Summary) { meter.Share(s.Rows-s.Skipped, s.Skipped, plan.Rows, "rows") },
 		Warned: func(note string) {
 			switch {
@@ -212,13 +212,19 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *importer.Plan
 	if unlisted > 0 {
 		fmt.Fprintf(stderr, "and %s about names; stemectl lint lists similar names\n", table.Count(unlisted, "more note"))
 	}
-	if err = errors.Join(err, refusals.finish(stderr, cmd.Flags())); err != nil {
+	if err = errors.Join(err, refusals.finish(stderr, cmd.Flags())); err != nil && summary.Staged {
+		return nil, err
+	} else if err != nil {
 		return nil, fmt.Errorf("%w (%d rows done, %d claims acknowledged; importing again adds only what is missing)", err, summary.Rows, summary.Claims)
 	}
 	if summary.Quarantined > 0 && summary.Import != nil {
 		fmt.Fprintf(stderr, "to approve all that this import has in quarantine: stemectl quarantine approve --import %s --reason TEXT\n", summary.Import.Short())
 	}
 	return &importResult{Summary: summary, Understood: plan.Understood, Notes: notes, RefusedFile: refusals.name()}, nil
+}
+
+func publishing(meter *shell.Meter) func(stored, records uint64) {
+	return func(stored, records uint64) { meter.Show("publishing: %d of %d records", stored, records) }
 }
 
 func (r *importResult) print(w io.Writer) {

@@ -75,8 +75,9 @@ func undoCommand(a *shell.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "undo IMPORT", Short: "Remove what an import added, and restore what it withdrew",
 		Long: `Take the claims that an import added out of the answers, and bring back those that it withdrew.
-The history keeps both, and you can import the file again afterwards. Editions of a source are undone
-newest first. You need the keyring that signed the import, or --as-admin.`,
+A load is undone as a whole, with its aliases and descriptions. The history keeps everything,
+and you can import the file again afterwards. Editions of a source are undone newest first.
+You need the keyring that signed the import, or --as-admin.`,
 		Example: `  stemectl imports undo 5f0c91ab27d3`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			keys, err := client.OpenKeyring(keyring)
@@ -96,10 +97,19 @@ newest first. You need the keyring that signed the import, or --as-admin.`,
 			}, func(w io.Writer, got *importer.Undone) {
 				shell.Row(w, "removed claims", got.Removed)
 				shell.Row(w, "restored claims", got.Restored)
-				switch made.State {
-				case v1.ImportUndone:
+				if got.Aliases+got.Descriptions > 0 {
+					shell.Row(w, "aliases as before", got.Aliases)
+					shell.Row(w, "descriptions as before", got.Descriptions)
+				}
+				for _, kept := range got.Kept {
+					shell.Row(w, kept+" stays, because it was changed since")
+				}
+				switch {
+				case got.Discarded:
+					shell.Row(w, "the import was only staged, and is discarded")
+				case made.State == v1.ImportUndone:
 					shell.Row(w, "the import had been undone already")
-				case v1.ImportInterrupted:
+				case made.State == v1.ImportInterrupted && got.Unsure:
 					shell.Row(w, "the import was interrupted, so the claims of its last requests may be unrecorded and still count")
 				}
 			})
@@ -135,6 +145,11 @@ func printEdition(w io.Writer, e *importer.EditionReport) {
 
 // printEditionChanges lists the first changes of an edition, and the first answers that they changed.
 func printEditionChanges(w io.Writer, e *importer.EditionReport) {
+	printChanges(w, e)
+	printChangedAnswers(w, e.Answers)
+}
+
+func printChanges(w io.Writer, e *importer.EditionReport) {
 	if len(e.Changes) > 0 {
 		shell.Row(w)
 		shell.Row(w, "CHANGE", "SOURCE", "SUBJECT", "PREDICATE", "BEFORE", "AFTER")
@@ -148,7 +163,6 @@ func printEditionChanges(w io.Writer, e *importer.EditionReport) {
 			shell.Row(w, "and "+table.Count(rest, "more change"))
 		}
 	}
-	printChangedAnswers(w, e.Answers)
 }
 
 func printChangedAnswers(w io.Writer, answers *importer.ChangedAnswers) {

@@ -20,13 +20,14 @@ import (
 func LoadCommand(a *shell.App) *cobra.Command {
 	f := importFlags{batch: defaultBatch, workers: defaultWorkers, snapshot: true}
 	var dir string
+	var prune bool
 	var files []string
 	cmd := &cobra.Command{
 		Use: "load FILE", Short: "Load the sources, descriptions and aliases of a job file",
 		Long: `Bring the sources, predicates and aliases that a YAML file names to the state that it describes.
 Each source's file is imported as an edition: what differs is stored, and what is gone is withdrawn.
-Nothing is stored before all files have been read and compared with the cluster, and loading the same
-files again changes nothing. Descriptions and aliases need a reviewer or admin API key.
+The whole load takes effect at once or not at all, and loading the same files again changes
+nothing. Descriptions and aliases need a reviewer or admin API key.
 
   sources:
     survey:
@@ -47,7 +48,7 @@ are columns.`,
 		Example: `  stemectl load wells.yaml --dry-run
   stemectl load wells.yaml --file survey=survey-june.csv`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o := job.Options{Dir: dir, Files: map[string]string{}, Keyring: f.keyring, TempDir: f.tempDir()}
+			o := job.Options{Dir: dir, Files: map[string]string{}, Keyring: f.keyring, TempDir: f.tempDir(), Prune: prune}
 			for _, argument := range files {
 				name, path, _ := strings.Cut(argument, "=")
 				if err := shell.Required(path != "" && o.Files[name] == "", "--file takes SOURCE=PATH, once for a source"); err != nil {
@@ -61,6 +62,7 @@ are columns.`,
 	}
 	flags := cmd.Flags()
 	flags.BoolVar(&f.dryRun, "dry-run", false, "show what would change, and store nothing")
+	flags.BoolVar(&prune, "prune", false, "remove the sources, aliases and descriptions that this job made and no longer mentions")
 	flags.StringVar(&dir, "dir", "", "folder where the job's paths start (default: that of FILE)")
 	flags.StringArrayVar(&files, "file", nil, "SOURCE=PATH: read this file instead of the one in the job; may be repeated")
 	flags.StringVar(&f.keyring, "keyring", shell.DefaultKeyring(), keyringUsage)
@@ -79,14 +81,16 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 		o.Admit = func() error { return f.budget.Check(cmd.Context(), c) }
 	}
 	o.Node, o.Adopt = c, f.adopt
+	meter := shell.NewMeter(cmd.ErrOrStderr())
+	o.Publishing = publishing(meter)
 	j, err := job.Open(cmd.Context(), path, o)
 	if err != nil {
 		return fmt.Errorf("nothing was stored: %w", err)
 	}
 	defer j.Close()
-	report, err := j.Load(cmd.Context(), c, func(s *job.Source, stands func(importer.Unsigned, func() assertion.Hash), dryRun bool) (_ importer.Summary, err error) {
+	report, err := j.Load(cmd.Context(), c, func(s *job.Source, snapshot importer.Snapshot, dryRun bool) (_ importer.Summary, err error) {
 		var r *importResult
-		f.edition.Stands, f.edition.Position = stands, s.Position
+		f.edition.Stands, f.edition.Position, f.edition.Within = snapshot.Stands, snapshot.Position, snapshot.Within
 		notes := cmd.ErrOrStderr()
 		if dryRun && !f.dryRun { // a file that has changed is explained when it is stored
 			notes = io.Discard
@@ -102,7 +106,7 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 		}
 		return r.Summary, nil
 	}, f.dryRun)
-	if err != nil {
+	if meter.EndLine(); err != nil {
 		return err
 	}
 	if report.Challenged, err = countChallenged(cmd.Context(), c); err != nil {
@@ -138,19 +142,48 @@ func printLoad(w io.Writer, r *job.Report) {
 	if n := r.Aliases.Unlisted; n > 0 {
 		shell.Row(w, fmt.Sprintf("aliases that the job does not list, but that lead to its names: %d; they stay until stemectl alias --remove", n))
 	}
-	printSourceChanges(w, r.Sources)
+	printSourceChanges(w, r.Sources, r.Answers == nil)
+	printChangedAnswers(w, r.Answers)
+	printLeftovers(w, &r.Leftovers)
 	if r.Challenged > 0 {
 		shell.Row(w, fmt.Sprintf("decisions that are challenged and need another look: %d; stemectl conflicts --open lists them", r.Challenged))
 	}
 	switch {
+	case !r.Changed && r.Leftovers.Count() > 0:
+		shell.Row(w, "nothing was changed")
 	case !r.Changed:
 		shell.Row(w, "nothing to change: the cluster is as the job describes it")
 	case r.DryRun:
 		shell.Row(w, "dry run, nothing was stored")
+	case r.Import != nil:
+		shell.Row(w, "to take the whole load back: stemectl imports undo "+r.Import.Short())
 	}
 }
 
-func printSourceChanges(w io.Writer, sources []job.SourceReport) {
+// printLeftovers names what the job has made earlier and no longer mentions. Pruned aliases and descriptions
+// are among the changes.
+func printLeftovers(w io.Writer, left *job.Leftovers) {
+	if left.Pruned {
+		for _, name := range left.Sources {
+			shell.Row(w, "source pruned: "+table.Name(name))
+		}
+		return
+	}
+	if left.Count() > 0 {
+		shell.Row(w, "the job made these earlier and no longer mentions them; they stay until you add --prune:")
+	}
+	for _, name := range left.Sources {
+		shell.Row(w, "  source "+table.Name(name))
+	}
+	for _, name := range left.Descriptions {
+		shell.Row(w, "  description of "+table.Name(name))
+	}
+	for _, alias := range left.Aliases {
+		shell.Row(w, fmt.Sprintf("  alias %s for %s", table.Name(alias.Name), table.Name(alias.Canonical)))
+	}
+}
+
+func printSourceChanges(w io.Writer, sources []job.SourceReport, withAnswers bool) {
 	if len(sources) > 0 {
 		shell.Row(w, "SOURCE", "ADDED", "CHANGED", "REMOVED", "UNCHANGED", "EDITION")
 	}
@@ -161,6 +194,9 @@ func printSourceChanges(w io.Writer, sources []job.SourceReport) {
 		}
 		if e.Moved > 0 {
 			edition += ", new position in the job"
+		}
+		if e.Joined > 0 {
+			edition += ", now belongs to this job"
 		}
 		if s.Import != nil {
 			edition += ", import " + s.Import.Short()
@@ -184,7 +220,9 @@ func printSourceChanges(w io.Writer, sources []job.SourceReport) {
 				shell.Row(w, "note: "+note)
 			}
 		}
-		printEditionChanges(w, s.Edition)
+		if printChanges(w, s.Edition); withAnswers {
+			printChangedAnswers(w, s.Edition.Answers)
+		}
 	}
 }
 

@@ -8,25 +8,19 @@ import (
 	"maps"
 	"slices"
 
-	"golang.org/x/sync/errgroup"
-
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
-const (
-	// maxAliases bounds those of a job, which are held in memory.
-	maxAliases = 1_000_000
-	// aliasWriters is how many aliases are sent at a time, so that they share log entries.
-	aliasWriters = 16
-)
+// maxAliases bounds those of a job, which are held in memory.
+const maxAliases = 1_000_000
 
 // AliasChanges is how the job's aliases differ from the stored ones.
 type AliasChanges struct {
 	Added []assertion.Alias `json:"added"`
-	// Removed are stored aliases that the job contradicts.
+	// Removed are stored aliases that the job contradicts, or that it prunes.
 	Removed   []assertion.Alias `json:"removed"`
 	Unchanged int               `json:"unchanged"`
 	// Unlisted counts the other stored aliases of the job's canonical names. They stay, since
@@ -130,13 +124,18 @@ func (t aliasTable) checkChains() error {
 	return nil
 }
 
-// compare returns the changes, and the entities that there are once they are made.
-func (t aliasTable) compare(ctx context.Context, node Node) (AliasChanges, importer.Entities, error) {
+// compare returns the changes, and the entities that there are once they are made. The leftovers lose
+// the aliases that the job contradicts.
+func (t aliasTable) compare(ctx context.Context, node *client.Client, left *Leftovers) (AliasChanges, importer.Entities, error) {
 	changes, joined := AliasChanges{Added: []assertion.Alias{}, Removed: []assertion.Alias{}}, importer.Entities{}
 	missing, canonicals := maps.Clone(t), map[string]bool{}
 	for name, canonical := range t {
 		canonicals[canonical] = true
 		joined.Join(name, canonical)
+	}
+	own := map[assertion.Alias]bool{}
+	for _, a := range left.Aliases {
+		own[a] = true
 	}
 	for q := (client.Query{Limit: 1000}); ; {
 		page, err := node.Aliases(ctx, q)
@@ -150,6 +149,13 @@ func (t aliasTable) compare(ctx context.Context, node Node) (AliasChanges, impor
 				delete(missing, a.Name)
 			case listed, canonicals[a.Name] && t[a.Canonical] != "" && t.end(a.Canonical) == a.Name:
 				changes.Removed = append(changes.Removed, assertion.Alias{Name: a.Name, Canonical: a.Canonical, Removed: true})
+				delete(own, assertion.Alias{Name: a.Name, Canonical: a.Canonical})
+			case own[assertion.Alias{Name: a.Name, Canonical: a.Canonical}]:
+				if left.Pruned {
+					changes.Removed = append(changes.Removed, assertion.Alias{Name: a.Name, Canonical: a.Canonical, Removed: true})
+				} else {
+					joined.Join(a.Name, a.Canonical)
+				}
 			default:
 				if joined.Join(a.Name, a.Canonical); canonicals[a.Canonical] {
 					changes.Unlisted++
@@ -160,6 +166,7 @@ func (t aliasTable) compare(ctx context.Context, node Node) (AliasChanges, impor
 			break
 		}
 	}
+	left.Aliases = slices.DeleteFunc(left.Aliases, func(a assertion.Alias) bool { return !own[a] })
 	for _, name := range slices.Sorted(maps.Keys(missing)) {
 		changes.Added = append(changes.Added, assertion.Alias{Name: name, Canonical: t[name]})
 	}
@@ -172,21 +179,4 @@ func (t aliasTable) end(name string) string {
 		name = t[name]
 	}
 	return name
-}
-
-func storeAliases(ctx context.Context, node Node, aliases []assertion.Alias) error {
-	group, sending := errgroup.WithContext(ctx)
-	group.SetLimit(aliasWriters)
-	for _, a := range aliases {
-		if sending.Err() != nil {
-			break
-		}
-		group.Go(func() error {
-			if _, err := node.SetAlias(sending, &a); err != nil {
-				return fmt.Errorf("alias %s of %s: %w", table.Quote(a.Name), table.Quote(a.Canonical), err)
-			}
-			return nil
-		})
-	}
-	return cmp.Or(group.Wait(), ctx.Err())
 }

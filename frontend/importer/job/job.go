@@ -26,12 +26,16 @@ type Options struct {
 	Dir string
 	// Files replace the files of sources, by their names. They are not relative to Dir.
 	Files map[string]string
-	// Keyring is the folder that remembers the times of files.
+	// Keyring is the folder of the signing keys. It also remembers the times of files, and tells jobs of one name apart.
 	Keyring string
 	TempDir string
 	// Node, if set, has the descriptions and the last editions by which the files are read. Adopt is as in importer.Options.
 	Node  *client.Client
 	Adopt bool
+	// Prune removes what the job has made earlier and no longer mentions.
+	Prune bool
+	// Publishing, if set, hears how many records of a large load the cluster has published, and of how many.
+	Publishing func(stored, records uint64)
 	// Admit, if set, is called once all sources are compared. Its error stops the load before
 	// anything is stored.
 	Admit func() error
@@ -42,7 +46,9 @@ const maxReaders = 4
 
 // Job is a job file whose files have all been read. It must be closed.
 type Job struct {
-	options    Options
+	options Options
+	// name is the one that the job file gives, or else its absolute path.
+	name       string
 	sources    []*Source // each after those that it copies
 	predicates []*assertion.Predicate
 	aliases    aliasTable
@@ -87,6 +93,11 @@ func (j *Job) read(ctx context.Context, path string) error {
 	spec, err := readSpec(path)
 	if err != nil {
 		return err
+	}
+	if j.name = "name " + spec.Name; spec.Name == "" {
+		if j.name, err = filepath.Abs(path); err != nil {
+			return err
+		}
 	}
 	if j.predicates, err = readPredicates(spec.Predicates); err != nil {
 		return err

@@ -14,18 +14,9 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
-// Node is what a job needs of a client, apart from imports.
-type Node interface {
-	Predicate(ctx context.Context, name string, want client.Consistency) (*v1.Predicate, error)
-	DescribePredicate(ctx context.Context, p *assertion.Predicate) (*v1.AssertResponse, error)
-	Source(ctx context.Context, h assertion.Hash, q client.Query) (*v1.SourceResponse, error)
-	Aliases(ctx context.Context, q client.Query) (*v1.AliasesResponse, error)
-	SetAlias(ctx context.Context, a *assertion.Alias) (*v1.AssertResponse, error)
-}
-
-// Import makes an edition of a source's plan, with stands as in importer.Snapshot. In a dry run it
-// only compares. The summary must have the report of the edition.
-type Import func(s *Source, stands func(importer.Unsigned, func() assertion.Hash), dryRun bool) (importer.Summary, error)
+// Import makes an edition of a source's plan. Of the snapshot it must keep Stands, Position and Within.
+// In a dry run it only compares. The summary must have the report of the edition.
+type Import func(s *Source, snapshot importer.Snapshot, dryRun bool) (importer.Summary, error)
 
 // Report says what a load changed, or in a dry run what it would change.
 type Report struct {
@@ -35,9 +26,14 @@ type Report struct {
 	Predicates []PredicateChange `json:"predicates"`
 	Aliases    AliasChanges      `json:"aliases"`
 	Sources    []SourceReport    `json:"sources"`
+	Leftovers  Leftovers         `json:"leftovers"`
+	// Answers are those that the load has changed. It is nil if all sources are new, or if the load was not atomic.
+	Answers *importer.ChangedAnswers `json:"answers,omitempty"`
+	// Import is the id by which the whole load can be undone. It is nil if it changed nothing, or was not atomic.
+	Import *assertion.Hash `json:"import,omitempty"`
 	// OtherRules are the standing rules that stay although the job lacks them.
 	OtherRules []Rules `json:"other_rules,omitempty"`
-	// Warnings name the preferred sources that neither the job nor the cluster has.
+	// Warnings name the preferred sources that neither the job nor the cluster has, and say if the load is not atomic.
 	Warnings []string `json:"warnings,omitempty"`
 	// Challenged counts the cluster's challenged decisions after the load. The caller fills it in.
 	Challenged int `json:"challenged"`
@@ -55,7 +51,11 @@ type SourceReport struct {
 // load is one run of a job.
 type load struct {
 	*Job
-	node    Node
+	node *client.Client
+	// within is nil until the cluster's format is raised.
+	within *importer.Transaction
+	// owned are the sources that the job owns, and after the comparison those that it has left.
+	owned   []v1.ImportSource
 	run     Import
 	report  Report
 	lineage *lineage
@@ -66,29 +66,71 @@ type load struct {
 }
 
 // Load compares the whole job with the cluster and then, unless it is a dry run, stores what differs.
-func (j *Job) Load(ctx context.Context, node Node, run Import, dryRun bool) (*Report, error) {
+func (j *Job) Load(ctx context.Context, node *client.Client, run Import, dryRun bool) (*Report, error) {
 	l := &load{Job: j, node: node, run: run, report: Report{DryRun: dryRun, Sources: []SourceReport{}}, entries: map[string]*Source{}, stated: map[string]bool{}}
+	l.report.Leftovers = Leftovers{Sources: []string{}, Aliases: []assertion.Alias{}, Descriptions: []string{}, Pruned: j.options.Prune}
 	switch err := l.compare(ctx); {
 	case errors.Is(err, importer.ErrNoEdition): // which says that nothing was stored
 		return nil, err
 	case err != nil:
 		return nil, fmt.Errorf("nothing was stored: %w", err)
-	case dryRun:
+	case dryRun || !l.report.Changed:
 		return &l.report, nil
 	}
-	if err := l.store(ctx); err != nil {
-		return nil, fmt.Errorf("%w; the job's earlier parts are stored, and loading again stores the rest", err)
+	if l.within == nil {
+		l.report.Warnings = append(l.report.Warnings, importer.NotAtomic)
+		if err := l.store(ctx); err != nil {
+			return nil, fmt.Errorf("%w; the job's earlier parts are stored, and loading again stores the rest", err)
+		}
+		return &l.report, nil
 	}
+	if err := l.store(l.within.Context(ctx)); err != nil {
+		return nil, l.within.Abandon(ctx, err)
+	}
+	l.within.Progress = j.options.Publishing
+	if err := l.within.Publish(ctx); err != nil {
+		return nil, err
+	}
+	if len(l.sources)+len(l.owned) > 0 {
+		l.report.Import = &l.within.ID
+	}
+	l.listAnswers(ctx)
 	return &l.report, nil
 }
 
-func (l *load) compare(ctx context.Context) (err error) {
+// listAnswers adds the answers that the whole load has changed, unless all of its sources are new.
+func (l *load) listAnswers(ctx context.Context) {
 	r := &l.report
-	if r.Predicates, err = comparePredicates(ctx, l.node, l.predicates); err != nil {
+	if !slices.ContainsFunc(r.Sources, func(s SourceReport) bool { return !s.Edition.First }) && len(r.Sources) > 0 && !l.options.Prune {
+		return
+	}
+	var err error
+	if r.Answers, err = l.within.ChangedAnswers(ctx); err != nil {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("the load is complete, but the changed answers could not be listed (stemectl diff --import %s): %v", l.within.ID.Short(), err))
+	}
+	for _, s := range r.Sources {
+		if s.Edition.Editions > 0 && !s.Edition.First { // where programs for version 0.3 look
+			s.Edition.Answers = r.Answers
+		}
+	}
+}
+
+func (l *load) compare(ctx context.Context) (err error) {
+	if l.within, err = importer.Begin(ctx, l.node); err != nil {
+		return err
+	}
+	if l.within == nil && l.options.Prune {
+		return errors.New("the cluster does not know what a job has made until its format is raised (stemectl cluster raise-format), so --prune cannot work")
+	}
+	if err := l.readOwned(ctx); err != nil {
+		return err
+	}
+	r := &l.report
+	if r.Predicates, err = comparePredicates(ctx, l.node, l.wantedDescriptions()); err != nil {
 		return err
 	}
 	var joined importer.Entities
-	if r.Aliases, joined, err = l.aliases.compare(ctx, l.node); err != nil {
+	if r.Aliases, joined, err = l.aliases.compare(ctx, l.node, &r.Leftovers); err != nil {
 		return err
 	}
 	r.Changed = len(r.Predicates)+len(r.Aliases.Added)+len(r.Aliases.Removed) > 0
@@ -101,9 +143,10 @@ func (l *load) compare(ctx context.Context) (err error) {
 		r.Sources = append(r.Sources, SourceReport{s.Name, s.Input.Path, summary, s.Plan.Understood, s.Plan.FirstRefusals})
 		r.Changed = r.Changed || summary.Edition.Editions > 0
 	}
-	if err := cmp.Or(l.findOtherRules(ctx), l.checkPreferred(ctx)); err != nil {
+	if err := cmp.Or(l.findLeftSources(ctx), l.findOtherRules(ctx), l.checkPreferred(ctx)); err != nil {
 		return err
 	}
+	r.Changed = r.Changed || l.options.Prune && len(l.owned) > 0
 	if l.options.Admit == nil {
 		return nil
 	}
@@ -119,14 +162,12 @@ func (l *load) store(ctx context.Context) error {
 	}
 	// Removals come first, so that two entities are never joined in between.
 	for _, aliases := range [][]assertion.Alias{r.Aliases.Removed, r.Aliases.Added} {
-		if err := storeAliases(ctx, l.node, aliases); err != nil {
+		if err := importer.StoreAliases(ctx, l.node, aliases); err != nil {
 			return err
 		}
 	}
-	// The comparison is out of date if a description has come since, which says how many values count.
-	redescribed := slices.ContainsFunc(r.Predicates, PredicateChange.changesNumberOfValues)
 	for i, s := range l.sources {
-		if r.Sources[i].Edition.Editions == 0 && !redescribed {
+		if r.Sources[i].Edition.Editions == 0 {
 			continue
 		}
 		summary, err := l.edition(s, false)
@@ -135,12 +176,15 @@ func (l *load) store(ctx context.Context) error {
 		}
 		r.Sources[i].Summary = summary
 	}
+	if l.options.Prune {
+		return l.pruneSources(ctx)
+	}
 	return nil
 }
 
 // edition imports a source, with its claims derived from those of the sources that it copies.
 func (l *load) edition(s *Source, dryRun bool) (importer.Summary, error) {
-	summary, err := l.run(s, l.lineage.attach(s), dryRun)
+	summary, err := l.run(s, importer.Snapshot{Position: s.Position, Within: l.within, Stands: l.lineage.attach(s)}, dryRun)
 	if err = cmp.Or(l.noteNames(s), err); err != nil {
 		return summary, fmt.Errorf("source %s: %w", table.Name(s.Name), err)
 	}

@@ -26,10 +26,6 @@ type PredicateChange struct {
 	After  *assertion.Predicate `json:"after"`
 }
 
-func (c PredicateChange) changesNumberOfValues() bool {
-	return assertion.ManyValued(c.After.Name, c.Before) != assertion.ManyValued(c.After.Name, c.After)
-}
-
 func readPredicates(specs map[string]map[string]yaml.Node) (all []*assertion.Predicate, _ error) {
 	owners := map[string]string{}
 	for _, name := range slices.Sorted(maps.Keys(specs)) {
@@ -98,7 +94,7 @@ func decodeAs[T any](node *yaml.Node) (value T, _ error) {
 }
 
 // comparePredicates returns the descriptions that the cluster lacks.
-func comparePredicates(ctx context.Context, node Node, wanted []*assertion.Predicate) ([]PredicateChange, error) {
+func comparePredicates(ctx context.Context, node *client.Client, wanted []*assertion.Predicate) ([]PredicateChange, error) {
 	changes := []PredicateChange{}
 	for _, p := range wanted {
 		known, err := node.Predicate(ctx, p.Name, client.Consistency{})

@@ -23,6 +23,7 @@ const maxJobBytes = 16 << 20
 
 // spec is a job file as it is written.
 type spec struct {
+	Name       string                          `yaml:"name"`
 	Sources    map[string]sourceSpec           `yaml:"sources"`
 	Predicates map[string]map[string]yaml.Node `yaml:"predicates"`
 	Aliases    []aliasSpec                     `yaml:"aliases"`
@@ -107,7 +108,7 @@ var (
 
 	// shapes say what the parts of a job look like, by the names that the YAML decoder has for them.
 	shapes = map[string]string{
-		"job.spec":                        "a job has the keys sources, predicates and aliases",
+		"job.spec":                        "a job has the keys name, sources, predicates and aliases",
 		"map[string]job.sourceSpec":       `each source stands under its name, as in "survey: {file: survey.csv, mapping: survey.yaml}"`,
 		"job.sourceSpec":                  "a source has the keys file, mapping, class and copies",
 		"map[string]map[string]yaml.Node": `each predicate stands under its name, as in "depth: {type: number}"`,

@@ -1,0 +1,120 @@
+package job
+
+import (
+	"context"
+	"crypto/rand"
+	"errors"
+	"fmt"
+	"io/fs"
+	"os"
+	"path/filepath"
+	"slices"
+
+	"github.com/zeebo/blake3"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/atomicfile"
+)
+
+// keyringMark is the file that tells one keyring from another, wherever it is copied to.
+const keyringMark = "keyring-id"
+
+// Leftovers are what a job has made earlier and no longer mentions.
+type Leftovers struct {
+	Sources      []string          `json:"sources"`
+	Aliases      []assertion.Alias `json:"aliases"`
+	Descriptions []string          `json:"descriptions"`
+	// Pruned says that the load removes them. Otherwise they stay.
+	Pruned bool `json:"pruned"`
+}
+
+// Count is how many there are.
+func (l *Leftovers) Count() int { return len(l.Sources) + len(l.Aliases) + len(l.Descriptions) }
+
+// id identifies the job by its keyring and its name. A keyring gets its mark at the first load. Where
+// it cannot, as in a folder that is read-only, its path stands in.
+func (j *Job) id(dryRun bool) (assertion.Hash, error) {
+	path, err := filepath.Abs(filepath.Join(j.options.Keyring, keyringMark))
+	if err != nil {
+		return assertion.Hash{}, err
+	}
+	mark, err := os.ReadFile(path)
+	if errors.Is(err, fs.ErrNotExist) {
+		if mark, err = []byte(rand.Text()+"\n"), nil; dryRun || os.MkdirAll(filepath.Dir(path), 0o700) != nil || atomicfile.WriteBytes(path, mark) != nil {
+			mark = []byte(path)
+		}
+	}
+	return blake3.Sum256(slices.Concat(mark, []byte{0}, []byte(j.name))), err
+}
+
+// readOwned asks the cluster what the job owns, and notes the aliases and descriptions that it no longer mentions.
+func (l *load) readOwned(ctx context.Context) (err error) {
+	if l.within == nil {
+		return nil
+	}
+	if l.within.Job, err = l.id(l.report.DryRun); err != nil {
+		return err
+	}
+	left := &l.report.Leftovers
+	l.within.Owned = map[assertion.Hash]bool{}
+	for record, err := range l.node.ImportRecords(ctx, l.within.Job) {
+		if err != nil {
+			return fmt.Errorf("read what the job has made earlier: %w", err)
+		}
+		switch a, d := record.Alias, record.Description; {
+		case record.Source != nil:
+			l.within.Owned[record.Source.SourceHash], l.owned = true, append(l.owned, *record.Source)
+		case a != nil && !a.Removed && l.aliases[a.Name] == "":
+			left.Aliases = append(left.Aliases, *a)
+		case d != nil && !d.Removed && !slices.ContainsFunc(l.predicates, func(p *assertion.Predicate) bool { return p.Name == d.Name }):
+			left.Descriptions = append(left.Descriptions, d.Name)
+		}
+	}
+	return nil
+}
+
+// findLeftSources keeps those of the job's sources that none of its files has, and that still state something.
+func (l *load) findLeftSources(ctx context.Context) error {
+	var left []v1.ImportSource
+	for _, s := range l.owned {
+		if l.within.Compared(s.SourceHash) {
+			continue
+		}
+		page, err := l.node.Query(ctx, client.Query{Source: &s.SourceHash, Agent: &s.AgentID, IncludeRetracted: true, Limit: 1})
+		if err != nil {
+			return fmt.Errorf("read the claims of the source %s: %w", table.Quote(s.Name), err)
+		}
+		if len(page.Assertions) > 0 {
+			if s.Name == "" {
+				s.Name = s.SourceHash.Short()
+			}
+			left, l.report.Leftovers.Sources = append(left, s), append(l.report.Leftovers.Sources, s.Name)
+		}
+	}
+	l.owned = left
+	return nil
+}
+
+// pruneSources gives each source that the job has left an empty edition.
+func (l *load) pruneSources(ctx context.Context) error {
+	keys, err := client.OpenKeyring(l.options.Keyring)
+	for i := 0; i < len(l.owned) && err == nil; i++ {
+		if err = l.within.Withdraw(ctx, l.owned[i], keys); err != nil {
+			err = fmt.Errorf("prune the source %s: %w", table.Name(l.owned[i].Name), err)
+		}
+	}
+	return err
+}
+
+// wantedDescriptions are the job's, and when it prunes also the removals of those that it has left.
+func (l *load) wantedDescriptions() []*assertion.Predicate {
+	wanted := slices.Clone(l.predicates)
+	for i := 0; l.options.Prune && i < len(l.report.Leftovers.Descriptions); i++ {
+		wanted = append(wanted, importer.NoDescription(l.report.Leftovers.Descriptions[i]))
+	}
+	return wanted
+}
