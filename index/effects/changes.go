@@ -37,6 +37,9 @@ type Changes struct {
 	// Since, unless it is 0, is a log index. The follower has seen no state between it and the event, and
 	// adds the events of the claims in between as well.
 	Since uint64
+	// Stretch, unless it is 0, says that the follower goes through so many claims at a time. What an edition
+	// withdraws is then named in Lists, and more claims than that are named by their source.
+	Stretch int
 
 	Questions map[assertion.Question]bool
 	// Entities has all names of each end of an alias, that end first. They may be subjects or values.
@@ -45,6 +48,8 @@ type Changes struct {
 	// one of the Sources or in one of the Epochs.
 	Predicates      []string
 	Sources, Epochs []assertion.Hash
+	// Lists are steps whose claims an edition has withdrawn. The follower calls WalkList for each.
+	Lists []assertion.Hash
 	// KeyChanges are the positions of successions and revocations. One may bear on any number of
 	// claims, so a follower calls AddRekeyed for it, or walks them at its own pace.
 	KeyChanges []assertion.Position
@@ -144,7 +149,12 @@ func (c *Changes) addStep(v View, step *assertion.ImportStep, at assertion.Posit
 			return err
 		}
 	}
-	if err := v.WalkTurned(step, c.touchClaim); err != nil || c.Wanted&Imports == 0 {
+	if done.Action == assertion.ImportEdition && c.Stretch > 0 {
+		c.Lists = append(c.Lists, done.Hashes...)
+	} else {
+		err = v.WalkTurned(step, c.touchClaim)
+	}
+	if err != nil || c.Wanted&Imports == 0 {
 		return err
 	}
 	if turns, err := v.TurnsSource(step, at); err != nil || !turns {

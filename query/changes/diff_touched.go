@@ -190,7 +190,7 @@ func (t *stretch) feed(start string, since uint64, aspects effects.Aspect) (stri
 		at = assertion.EndOf(span.First.Index - 1)
 	}
 	if t.diff.Axis == AxisKnown { // along as_of, editions follow each other by date and not in the order of the log
-		t.Renews, t.Since = Renewing(t.Engine, t.diff.Decay), at.Index
+		t.Renews, t.Since, t.Stretch = Renewing(t.Engine, t.diff.Decay), at.Index, t.Engine.Limits.Stretch
 	}
 	if start != "" {
 		start, t.Unread, _ = strings.Cut(start, inEvent)

@@ -1,6 +1,7 @@
 package changes_test
 
 import (
+	"fmt"
 	"maps"
 	"testing"
 
@@ -66,5 +67,44 @@ func TestADiffComparesOnlyTheChangedCellsOfAnEdition(t *testing.T) {
 	page, err := changes.Diff(t.Context(), f.Engine, f.Options, d)
 	if err != nil || len(page.Response.Questions) != 1 || page.Response.Unchanged != 0 {
 		t.Errorf("got %+v and %v", page.Response, err)
+	}
+}
+
+// listingView counts the claims that are read from the steps of imports.
+type listingView struct {
+	query.View
+	read *int
+}
+
+func (v listingView) WalkTurned(step *assertion.ImportStep, visit func(*assertion.Claim)) error {
+	return v.View.WalkTurned(step, func(c *assertion.Claim) {
+		*v.read++
+		visit(c)
+	})
+}
+
+func TestAPageOfADiffReadsOneStretchOfWhatAnEditionWithdraws(t *testing.T) {
+	const flats, stretch = 12, 2
+	f, read := querytest.Empty(t), 0
+	var lists []assertion.Hash
+	for i := range flats {
+		a := querytest.Rent(fmt.Sprint("flat ", i), 700, "list", now-100)
+		gone := querytest.Edition("list", now, func(e *assertion.ImportStep) {
+			e.Action, e.Hashes = assertion.ImportGone, []assertion.Hash{a.ContentHash()}
+		})
+		f.Write(a, gone)
+		lists = append(lists, gone.Hash())
+	}
+	f.Write(querytest.Edition("list", now-100))
+	f.LowerLimits(stretch)
+	f.Wrap = func(view query.View) query.View { return listingView{view, &read} }
+	edition := querytest.Edition("list", now, func(e *assertion.ImportStep) { e.Hashes = lists })
+	for _, step := range []assertion.Entry{edition, querytest.Undo(edition)} {
+		d := changes.DiffRequest{From: f.Store.Clock - 1, Limit: 1, OnlyChanged: true}
+		f.Write(step)
+		read = 0
+		if changed, pages := changedSubjects(f, d); len(changed) != flats || read > pages*stretch {
+			t.Errorf("%d answers changed, and %d pages read %d claims", len(changed), pages, read)
+		}
 	}
 }

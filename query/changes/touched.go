@@ -15,9 +15,10 @@ import (
 type Touched struct {
 	query.Reader
 	Wanted effects.Aspect
-	// Renews and Since are as in effects.Changes.
+	// Renews, Since and Stretch are as in effects.Changes.
 	Renews    func(*assertion.Predicate) bool
 	Since     uint64
+	Stretch   int
 	Questions map[assertion.Question]bool
 	// These collect the fields of effects.Changes. The caller finds the questions of the Entities.
 	Entities   [][]string
@@ -46,7 +47,7 @@ func (t *Touched) add(subject, predicate string) {
 
 // Event adds the questions that one event bears on, or the next stretch of them.
 func (t *Touched) Event(e *assertion.Event) error {
-	c := effects.Changes{Wanted: t.Wanted, Renews: t.Renews, Since: t.Since}
+	c := effects.Changes{Wanted: t.Wanted, Renews: t.Renews, Since: t.Since, Stretch: t.Stretch}
 	err := c.Add(t.Whole, e)
 	if err == nil && len(c.KeyChanges) > 0 {
 		before, after := t.View.Keys().Around(e.Commit.Position)
@@ -61,7 +62,7 @@ func (t *Touched) Event(e *assertion.Event) error {
 func (t *Touched) addChanges(c *effects.Changes) error {
 	if c.Everything {
 		t.Everything = true
-		return t.claims(assertion.Filter{})
+		return t.claims(nil, assertion.Filter{})
 	}
 	if t.Unread == "" {
 		for q := range c.Questions {
@@ -80,7 +81,7 @@ func (t *Touched) addChanges(c *effects.Changes) error {
 	for _, epoch := range c.Epochs {
 		filters = append(filters, assertion.Filter{Epoch: &epoch})
 	}
-	return t.claims(filters...)
+	return t.claims(c.Lists, filters...)
 }
 
 // AddDecisions adds the settled questions under the Predicates, since they may have no claim.
@@ -96,10 +97,11 @@ func (t *Touched) AddDecisions() error {
 	})
 }
 
-// claims adds the questions of the claims that some filters select, in whatever state they are. It
+// claims adds the questions of the claims in some lists, and of those that some filters select, in any state. It
 // begins at t.Unread, reads a stretch of them, and leaves in t.Unread where the rest begins. That
 // cursor fits only the same filters, so one event must pass all of its filters in one call.
-func (t *Touched) claims(filters ...assertion.Filter) error {
+func (t *Touched) claims(lists []assertion.Hash, filters ...assertion.Filter) error {
+	filters = append(make([]assertion.Filter, len(lists)), filters...) // so that one cursor counts both
 	i, cursor, err := paging.SplitCursor(t.Unread, len(filters))
 	if err != nil {
 		return err
@@ -115,6 +117,16 @@ func (t *Touched) claims(filters ...assertion.Filter) error {
 		if t.Records >= end {
 			t.Unread = paging.JoinCursor(i, cursor)
 			break
+		}
+		if i < len(lists) {
+			err := effects.WalkList(t.Whole, lists[i], func(c *assertion.Claim) {
+				t.add(c.Subject, c.Predicate)
+				t.Records++
+			})
+			if i++; err != nil {
+				return err
+			}
+			continue
 		}
 		f := filters[i]
 		if t.Scope != "" { // a cursor would otherwise name a source or predicate that the scope may not have
