@@ -65,7 +65,7 @@ func TestDefaultsAndExamplesAreAccepted(t *testing.T) {
 				verb = http.MethodHead // a GET would not end
 			}
 			for _, all := range []bool{false, true} {
-				target, body := c.request(method, path, all || path == "/v1/find") // which needs where or sort
+				target, body := c.request(method, path, all || path == "/v1/find" || path == "/v1/diff") // which need one of two parameters
 				w := f.do(verb, target, body, jsonType, "X-Agent-Id: "+strings.Repeat("ab", 32))
 				if w.Code >= 300 && (w.Code != http.StatusNotFound || !mayBeAbsent.MatchString(path)) {
 					t.Errorf("%s %s: %s", verb, target, w.Body)

@@ -67,7 +67,7 @@ func diffRoute() route {
 			{in: inQuery, name: "axis", schema: `{"type":"string","enum":["known_at","as_of"],"default":"known_at"}`, example: "known_at",
 				description: "known_at compares what was known, as_of what was claimed by then, as known now."},
 			{in: inQuery, name: "import", schema: hashSchema,
-				description: "The id of an import, instead of `from`, `to` and `axis`. The diff then compares the states just before and just after it, on the questions that it touched."},
+				description: "The id of an import, instead of `from` and `to`, along known_at. The diff then compares the states just before and just after it, on the questions that it touched."},
 			{in: inQuery, name: "changed", schema: `{"type":"boolean","default":false}`, example: "true",
 				description: "Lists only the questions whose answer changed, and not those on which claims merely came or went."},
 			lensParamDoc(), cursorParam(),
@@ -84,7 +84,7 @@ func parseDiff(q *queryString, now uint64) changes.DiffRequest {
 	}
 	d.Limit, d.OnlyChanged = q.limit(), q.flag("changed", false)
 	if d.Import = q.hash("import"); d.Import != nil {
-		if slices.ContainsFunc([]string{"from", "to", "axis"}, q.Has) {
+		if q.Has("from") || q.Has("to") || q.Has("axis") && q.Get("axis") != changes.AxisKnown { // generated clients send the default
 			q.refuse(fault.Invalid("import", "it says which states to compare, as from, to and axis do", "leave those out"))
 		}
 		return d
