@@ -515,6 +515,22 @@ func calls(t *testing.T) map[string][]call {
 				f.erase(erasePerson)
 			}},
 		},
+		"GET /v1/blocks": {
+			{target: "/v1/blocks?x"}, {target: "/v1/blocks", prepare: func(f *fixture) {
+				erasable(f)
+				f.erase(erasePerson)
+			}},
+		},
+		"POST /v1/blocks/check": {
+			{target: "/v1/blocks/check", body: `{"claims":[{"subject":"Semaglutide"}]}`, headers: bearer, prepare: func(f *fixture) {
+				erasable(f)
+				f.erase(`{"subjects":["Semaglutide"],"reason":"ticket 1"}`)
+			}},
+			{target: "/v1/blocks/check", body: `{"claims":[{}]}`, headers: bearer},
+		},
+		"POST /v1/blocks/lift": {
+			{target: "/v1/blocks/lift", body: `{"erasures":["e"],"reason":"ticket 2"}`, headers: bearer}, {target: "/v1/blocks/lift", body: `{}`, headers: bearer},
+		},
 		"POST /v1/erasures": {
 			{target: "/v1/erasures", body: eraseHash(claim().ContentHash()), headers: bearer, prepare: erasable},
 			{target: "/v1/erasures", body: erasePerson, headers: bearer}, {target: "/v1/erasures", body: `{}`, headers: bearer},

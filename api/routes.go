@@ -61,7 +61,7 @@ func routes() []route {
 		describeSubjectRoute(), directoryRoute(), findRoute(), followRoute(), tableRoute(), lintRoute(),
 		// History.
 		traceRoute(), feedRoute(), diffRoute(), watchRoute(), exportRoute(), actsRoute(), auditQueriesRoute(), auditQueryRoute(),
-		erasuresRoute(), eraseRoute(),
+		erasuresRoute(), eraseRoute(), blocksRoute(), checkBlocksRoute(), liftBlocksRoute(),
 		checkpointRoute(), consistencyRoute(), inclusionRoute(), logRecordsRoute(),
 		// Agents and keys.
 		trustRoute(), endorseRoute(), seedsRoute(), goldRoute(), labelRoute(), admissionRoute(), listBreakersRoute(), resetBreakerRoute(),

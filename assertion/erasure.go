@@ -3,6 +3,7 @@ package assertion
 import (
 	"fmt"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/zeebo/blake3"
@@ -34,6 +35,33 @@ type Erasure struct {
 	Claims []Hash `json:"claims,omitempty"`
 	// Redactions are the other entries that are erased, whole or in part.
 	Redactions []Redaction `json:"redactions,omitempty"`
+	// Blocks keep what is erased out of later editions, and Lifts end blocks of earlier entries.
+	// Both need BlockFormat.
+	Blocks []Block `json:"blocks,omitempty"`
+	Lifts  []Block `json:"lifts,omitempty"`
+}
+
+// Erases reports whether the entry names content to remove, and does not merely make or lift blocks.
+func (e *Erasure) Erases() bool {
+	return len(e.Names)+len(e.Words)+len(e.Claims)+len(e.Redactions) > 0 || len(e.Blocks)+len(e.Lifts) == 0
+}
+
+// CopyPrefix begins the ID of an entry that only brings blocks from another cluster.
+const CopyPrefix = "copy-"
+
+// Copied reports whether the entry only brings blocks from another cluster.
+func (e *Erasure) Copied() bool {
+	return strings.HasPrefix(e.ID, CopyPrefix) && !e.Erases() && len(e.Lifts) == 0
+}
+
+// KeepTo drops what a command format cannot hold. The entry still erases the same.
+func (e *Erasure) KeepTo(format uint16) {
+	if format < ErasedWordsFormat {
+		e.Words = nil
+	}
+	if format < BlockFormat {
+		e.Blocks, e.Lifts = nil, nil
+	}
 }
 
 // Redaction names an entry other than a claim.
@@ -76,15 +104,27 @@ func (e *Erasure) Validate() error {
 		return fault("reason", fmt.Sprintf("%d bytes, more than %d", len(e.Reason), MaxReasonBytes), "shorten it")
 	case max(len(e.Names), len(e.Words), len(e.Claims), len(e.Redactions)) > MaxErased:
 		return fault("claims", fmt.Sprintf("a list has more than %d hashes", MaxErased), "split the erasure into parts")
+	case max(len(e.Blocks), len(e.Lifts)) > MaxBlocks:
+		return fault("blocks", fmt.Sprintf("a list has more than %d blocks", MaxBlocks), "split the erasure into parts")
+	}
+	for _, block := range slices.Concat(e.Blocks, e.Lifts) {
+		if err := block.validate(); err != nil {
+			return err
+		}
 	}
 	return checkText(e.Reason, CodeInvalidField, "reason")
 }
 
 // MarshalBinary returns the record, [id, part, reason, [[hash, length], …], [claim, …],
 // [[index, offset, hash, fields], …]], with the words as a seventh element if there are any.
+// Blocks and lifts, each [[of, hash, length], …], follow the words if there are any of either.
 // The error is always nil.
 func (e *Erasure) MarshalBinary() ([]byte, error) {
-	b := appendArray(beginRecord(64+len(e.Reason)+48*(len(e.Names)+len(e.Claims)+len(e.Redactions))), 6+min(len(e.Words), 1))
+	elements := 6 + min(len(e.Words), 1)
+	if len(e.Blocks)+len(e.Lifts) > 0 {
+		elements = 9
+	}
+	b := appendArray(beginRecord(64+len(e.Reason)+48*(len(e.Names)+len(e.Claims)+len(e.Redactions))), elements)
 	b = appendText(appendUint(appendText(b, e.ID), uint64(e.Part)), e.Reason)
 	b = appendNameHashes(b, e.Names)
 	b = appendHashList(b, e.Claims)
@@ -93,8 +133,11 @@ func (e *Erasure) MarshalBinary() ([]byte, error) {
 		b = appendUint(appendUint(appendArray(b, 4), r.Position.Index), uint64(r.Position.Offset))
 		b = appendUint(appendBytes(b, r.Hash[:]), r.Fields)
 	}
-	if len(e.Words) > 0 {
+	if elements > 6 {
 		b = appendNameHashes(b, e.Words)
+	}
+	if elements == 9 {
+		b = appendBlocks(appendBlocks(b, e.Blocks), e.Lifts)
 	}
 	return b, nil
 }
@@ -132,7 +175,7 @@ func (e *Erasure) UnmarshalBinary(b []byte) error {
 		}
 		return list
 	}
-	elements := r.array(6, 7)
+	elements := r.array(6, 9)
 	decoded := Erasure{ID: r.text(), Part: uint32(upTo(math.MaxUint32)), Reason: r.text(), Names: names(0)}
 	for range r.array(0, MaxErased) {
 		decoded.Claims = append(decoded.Claims, hash())
@@ -144,6 +187,11 @@ func (e *Erasure) UnmarshalBinary(b []byte) error {
 	}
 	if elements == 7 {
 		decoded.Words = names(1)
+	} else if elements > 7 {
+		decoded.Words, decoded.Blocks, decoded.Lifts = names(0), r.blocks(), r.blocks()
+		if elements != 9 || len(decoded.Blocks)+len(decoded.Lifts) == 0 {
+			r.fail("an erasure of %d elements without blocks", elements)
+		}
 	}
 	if err := r.done(); err != nil {
 		return err

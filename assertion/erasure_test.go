@@ -2,6 +2,7 @@ package assertion
 
 import (
 	"reflect"
+	"slices"
 	"testing"
 )
 
@@ -50,6 +51,8 @@ func TestRecordsOfErasures(t *testing.T) {
 		&Erasure{ID: "a", Part: 7, Reason: "r", Names: []NameHash{HashName("n")}, Claims: []Hash{{1}},
 			Redactions: []Redaction{{Position{3, 4}, Hash{2}, 5}}},
 		&Erasure{ID: "a", Reason: "r", Words: HashWords("Jane Doe")},
+		&Erasure{ID: "a", Reason: "r", Blocks: []Block{{BlockPrefix, Hash{1}, 6}}},
+		&Erasure{ID: "a", Reason: "r", Words: HashWords("Jane Doe"), Lifts: []Block{{Of: BlockValue}}},
 		TombstoneOf(&Supersession{Superseded: Hash{1}, Type: Retracts, Timestamp: 9}),
 	} {
 		record, _ := e.MarshalBinary()
@@ -59,6 +62,19 @@ func TestRecordsOfErasures(t *testing.T) {
 		for end := range record {
 			if _, err := DecodeEntry(e.Kind(), record[:end]); err == nil {
 				t.Errorf("the first %d bytes of a %s were accepted", end, e.Kind())
+			}
+		}
+	}
+}
+
+func TestTheLimitsOfBlocks(t *testing.T) {
+	full := slices.Repeat([]Block{{Of: BlockValue}}, MaxBlocks+1)
+	for i, blocks := range [][]Block{full[1:], full, {{Of: "other"}}, {{Of: BlockName, Length: 1 << 16}}} {
+		for _, e := range []*Erasure{{ID: "a", Reason: "r", Blocks: blocks}, {ID: "a", Reason: "r", Lifts: blocks}} {
+			record, _ := e.MarshalBinary()
+			_, err := DecodeEntry(KindErasure, record)
+			if valid := i == 0; (err == nil) != valid || (e.Validate() == nil) != valid || FormatOf(e) != BlockFormat || e.Erases() {
+				t.Errorf("case %d: %v, %v", i, err, e.Validate())
 			}
 		}
 	}

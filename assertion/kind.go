@@ -158,6 +158,9 @@ func FormatOf(e Entry) uint16 {
 	case *APIKey:
 		return e.Role.format()
 	case *Erasure:
+		if len(e.Blocks)+len(e.Lifts) > 0 {
+			return BlockFormat
+		}
 		if len(e.Words) > 0 {
 			return ErasedWordsFormat
 		}

@@ -89,8 +89,16 @@ func NewNameMatcher(names ...NameHash) *NameMatcher {
 // Except makes the matcher ignore a name where it is a part of this longer one.
 func (m *NameMatcher) Except(longer NameHash) { m.exceptions.add(longer) }
 
+// Excepting returns a matcher of the same names with only these exceptions. m stays as it is.
+func (m *NameMatcher) Excepting(longer ...NameHash) *NameMatcher {
+	return &NameMatcher{names: m.names, exceptions: NewNameMatcher(longer...).names}
+}
+
 // Is reports whether a whole text is one of the names, however short.
 func (m *NameMatcher) Is(text string) bool {
+	if m.names.longest == 0 {
+		return false
+	}
 	name := HashName(text)
 	return name.Length > 0 && m.names.byLength[name.Length][name.Hash]
 }

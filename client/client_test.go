@@ -13,6 +13,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -360,6 +361,25 @@ func TestExport(t *testing.T) {
 	})
 	if _, err := newClient(t, []string{forbidden.URL}).Export(t.Context(), ExportQuery{}); !errors.Is(err, Code(v1.CodeForbidden)) {
 		t.Errorf("%v", err)
+	}
+}
+
+func TestAnExportAsksOnlyForWhatTheNodeKnows(t *testing.T) {
+	for want, unknown := range map[string][]string{"blocks=true&signed=true": nil, "signed=true": {"blocks"}, "": {"blocks", "signed"}} {
+		node, _ := server(t, func(_ int32, w http.ResponseWriter, r *http.Request) {
+			if slices.ContainsFunc(unknown, r.URL.Query().Has) {
+				problem(w, http.StatusBadRequest, v1.CodeUnknownParameter)
+				return
+			}
+			_, _ = io.WriteString(w, r.URL.Query().Encode())
+		})
+		body, err := newClient(t, []string{node.URL}).Export(t.Context(), ExportQuery{Signed: true})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if got, err := io.ReadAll(body); errors.Join(err, body.Close()) != nil || string(got) != want {
+			t.Errorf("%q, %v; want %q", got, err, want)
+		}
 	}
 }
 

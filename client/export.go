@@ -32,14 +32,18 @@ func (c *Client) Export(ctx context.Context, q ExportQuery) (io.ReadCloser, erro
 	if q.Signed {
 		v.Set("signed", "true")
 	}
-	var answer opened
-	err := c.do(ctx, call{method: http.MethodGet, path: "/v1/export", query: v}, &answer)
-	if q.Signed && errors.Is(err, Code(v1.CodeUnknownParameter)) {
-		q.Signed = false
-		return c.Export(ctx, q)
+	if q.Subject == "" && q.Predicate == "" {
+		v.Set("blocks", "true")
 	}
-	if err != nil {
-		return nil, err
+	for newer := []string{"blocks", "signed"}; ; newer = newer[1:] { // which older nodes do not know
+		var answer opened
+		err := c.do(ctx, call{method: http.MethodGet, path: "/v1/export", query: v}, &answer)
+		if err == nil {
+			return answer.Body, nil
+		}
+		if len(newer) == 0 || !errors.Is(err, Code(v1.CodeUnknownParameter)) {
+			return nil, err
+		}
+		v.Del(newer[0])
 	}
-	return answer.Body, nil
 }

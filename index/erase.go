@@ -12,6 +12,9 @@ import (
 // erase applies an erasure. Hashes that are not in the index are barred all the same: a
 // restored backup may be older than what they name.
 func (b *Batch) erase(e *assertion.Erasure, c assertion.Commit) error {
+	if !e.Erases() { // its blocks are read from the entry itself
+		return nil
+	}
 	for _, h := range e.Claims {
 		if err := errors.Join(b.eraseClaim(h), b.bar(h)); err != nil {
 			return err

@@ -185,6 +185,15 @@ func (v *View) Erasures() ([]assertion.Recorded[*assertion.Erasure], error) {
 	return parts, err
 }
 
+// ErasureParts is how many parts Erasures returns, without reading them.
+func (v *View) ErasureParts() (n int, err error) {
+	err = v.db.groups(v.snapshot, lookup(aboutErasure), seqLen, func(_, _ []byte) (bool, error) {
+		n++
+		return false, nil
+	})
+	return n, err
+}
+
 // PurgeIndex is the last log index that erased something or carried erased content again, 0
 // if there is none. The log up to it, and files written before it, may hold that content.
 func (v *View) PurgeIndex() (uint64, error) {

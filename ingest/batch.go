@@ -49,6 +49,10 @@ func (w *write) assertBatch(lines []Line) (*v1.BatchResponse, error) {
 		claims, indexes = append(claims, claim), append(indexes, i)
 	}
 	claims, indexes = w.verifyLines(claims, indexes, results)
+	claims, indexes, err := w.refuseBlocked(claims, indexes, results)
+	if err != nil {
+		return nil, err
+	}
 	var index uint64
 	if len(claims) > 0 {
 		entries := make([]assertion.Entry, len(claims))

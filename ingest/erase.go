@@ -116,6 +116,9 @@ func (x *erasing) plan(ctx context.Context) (plan *erasure.Plan, err error) {
 		if plan, err = x.planner.Next(ctx, view); err == nil && view.Format() < assertion.ErasedWordsFormat {
 			plan.Words = nil
 		}
+		if err == nil && view.Format() < assertion.BlockFormat {
+			plan.Blocks = nil
+		}
 		return err
 	})
 	if err != nil && x.config.Stopping.Err() != nil {

@@ -36,7 +36,7 @@ func (w *Writer) Restore(ctx context.Context, req Request, records [][]byte) (*v
 // restorable are the entries of records that are to be put into the log, with
 // their indexes among the records. The rest is counted in the answer.
 func (w *write) restorable(view View, records [][]byte, answer *v1.RestoreResponse) (entries []assertion.Entry, indexes []int, err error) {
-	histories := map[assertion.Question]*restoredHistory{}
+	histories, copied := map[assertion.Question]*restoredHistory{}, copiedBlocks{writer: w.Writer, view: view}
 	for i, record := range records {
 		e, admission, err := decodeRecord(record)
 		if err == nil {
@@ -44,6 +44,9 @@ func (w *write) restorable(view View, records [][]byte, answer *v1.RestoreRespon
 		}
 		if err == nil && e.Kind() == assertion.KindAct && view.Format() < assertion.ActFormat {
 			err = fmt.Errorf("%w: an act needs format %d, the cluster writes %d", cluster.ErrFormat, assertion.ActFormat, view.Format())
+		}
+		if erased, ok := e.(*assertion.Erasure); ok && err == nil && !erased.Erases() && view.Format() < assertion.BlockFormat {
+			err = needsBlockFormat(view)
 		}
 		if err != nil {
 			answer.Refused = append(answer.Refused, v1.RestoreRefusal{Record: i, Code: fault.Of(err).Code, Detail: fault.Of(err).Detail})
@@ -55,6 +58,8 @@ func (w *write) restorable(view View, records [][]byte, answer *v1.RestoreRespon
 			exists, err = view.HasEntryOn(e) // the newest counts, and what the cluster has is newer
 		case *assertion.Settlement:
 			exists, err = inHistory(view, histories, e)
+		case *assertion.Erasure:
+			exists, err = copied.adapt(e)
 		}
 		if err != nil {
 			return nil, nil, err

@@ -4,6 +4,7 @@ import (
 	"context"
 	"io"
 	"log/slog"
+	"sync/atomic"
 	"time"
 
 	"go.opentelemetry.io/otel/trace"
@@ -19,7 +20,7 @@ import (
 
 // View is the part of the state that writes read.
 type View interface {
-	erasure.View
+	erasure.CheckView
 	io.Closer
 	// Format is the command format that the cluster writes.
 	Format() uint16
@@ -27,6 +28,9 @@ type View interface {
 	Work() cluster.Work
 	// Stage returns what has become of a stage, or nil.
 	Stage(id assertion.Hash) (*cluster.Stage, error)
+	// Erasures returns every part of every erasure, in log order, and ErasureParts their number.
+	Erasures() ([]assertion.Recorded[*assertion.Erasure], error)
+	ErasureParts() (int, error)
 	// HasEntryOn reports whether there is an entry of the same kind about the same thing, for the
 	// kinds of which only the newest counts.
 	HasEntryOn(e assertion.Entry) (bool, error)
@@ -78,6 +82,7 @@ type Writer struct {
 	config   Config
 	verifier verifier
 	metrics  metrics
+	blocks   atomic.Pointer[erasure.Blocks] // see blocksIn
 }
 
 // New returns a Writer.

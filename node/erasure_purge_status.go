@@ -11,6 +11,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/identity"
@@ -213,7 +214,7 @@ func (n *Node) lastErasure(ctx context.Context) (backup.Erased, error) {
 	index, indexErr := view.PurgeIndex()
 	erased := backup.Erased{ClusterID: view.ClusterID(), Index: index}
 	all, err := view.Erasures()
-	if len(all) > 0 {
+	if all = slices.DeleteFunc(all, func(e assertion.Recorded[*assertion.Erasure]) bool { return !e.Entry.Erases() }); len(all) > 0 {
 		erased.At = time.Unix(int64(all[len(all)-1].Commit.At), 0)
 	}
 	return erased, errors.Join(indexErr, err, view.Close())

@@ -302,6 +302,26 @@ func TestForgeryIsToldByItsLine(t *testing.T) {
 	}
 }
 
+// Importing an export must never erase anything, or lift a block.
+func TestAnErasureInAnExportHasOnlyBlocks(t *testing.T) {
+	blocks := []assertion.Block{{Of: assertion.BlockValue}}
+	for i, e := range []*assertion.Erasure{{Blocks: blocks}, {Blocks: blocks, Claims: []assertion.Hash{{1}}}, {Blocks: blocks, Lifts: blocks}, {}} {
+		e.ID, e.Reason = assertion.CopyPrefix+"1", "r"
+		var out bytes.Buffer
+		w, err := NewWriter(&out, Header{ClusterID: "c", Index: 9, CommittedAt: at})
+		if err != nil {
+			t.Fatal(err)
+		}
+		err = w.Add(&assertion.Event{Kind: e.Kind(), Commit: assertion.Commit{Position: assertion.Position{Index: 1}}, Entry: e})
+		if _, closed := w.Close(); err != nil || closed != nil {
+			t.Fatal(err, closed)
+		}
+		if _, err := verify(out.Bytes()); (err == nil) != (i == 0) {
+			t.Errorf("%+v: %v", e, err)
+		}
+	}
+}
+
 func TestWhatIsNoExport(t *testing.T) {
 	for text, want := range map[string]string{
 		"":                                    "it is empty",

@@ -107,7 +107,7 @@ func Section(k assertion.Kind) int {
 		assertion.KindRevocation, assertion.KindSuccession,
 		assertion.KindSource, assertion.KindEpoch, assertion.KindAlias, assertion.KindAssertion, assertion.KindSourceStatus,
 		assertion.KindSupersession, assertion.KindVote, assertion.KindEndorsement, assertion.KindLabel, assertion.KindSeeds, assertion.KindDecision,
-		assertion.KindPredicate, assertion.KindSettlement,
+		assertion.KindPredicate, assertion.KindSettlement, assertion.KindErasure,
 	}, k)
 }
 
@@ -167,7 +167,7 @@ func (c *content) join(o *content) {
 
 // add counts a record. The digest has one element for each signature of a claim,
 // so that it does not matter who signed first, and one for each other record. A
-// decision is none: whether it needs one depends on the cluster.
+// decision is none: whether it needs one depends on the cluster. Nor are blocks, which no answer rests on.
 func (c *content) add(x *lthash.Expander, r *Record, record json.RawMessage) error {
 	c.records[r.Kind.String()]++
 	element := func(name string, parts ...[]byte) {
@@ -217,7 +217,7 @@ func (c *content) add(x *lthash.Expander, r *Record, record json.RawMessage) err
 		signed(e.AgentID, &e.Signature)
 	case *assertion.ImportStep:
 		signed(e.AgentID, &e.Signature)
-	case *assertion.Decision:
+	case *assertion.Decision, *assertion.Erasure:
 	default:
 		for _, agent := range assertion.Signers(e) { // of a succession or revocation
 			signedBy(agent)

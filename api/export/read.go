@@ -423,6 +423,13 @@ func decodeRecord(k assertion.Kind, raw []byte) (assertion.Entry, error) {
 	case assertion.KindTombstone:
 		t := new(assertion.Tombstone)
 		return decoded(t, strict(append(bytes.Clone(raw), '\n'), t))
+	case assertion.KindErasure:
+		e := new(assertion.Erasure)
+		err := strict(append(bytes.Clone(raw), '\n'), e)
+		if err == nil && !e.Copied() {
+			err = errors.New("an erasure in an export may have nothing but blocks")
+		}
+		return decoded(e, err)
 	case assertion.KindDecision:
 		d := new(assertion.Decision)
 		return decoded(d, strict(append(bytes.Clone(raw), '\n'), d))

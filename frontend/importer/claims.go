@@ -19,6 +19,7 @@ type Unsigned struct {
 	Claim  *assertion.Assertion `json:"claim"`
 
 	number  int // among all claims of the plan
+	row     int // among its rows
 	field   field
 	typedBy *valueColumn
 	value   table.Value

@@ -29,6 +29,7 @@
 //   - The values of a list in one cell are marked as a list, so they all count.
 //   - A bad cell or row is refused, and the import goes on. A fault of the file, the
 //     keyring or the cluster stops the import.
+//   - An edition sends nothing that was erased or rejected, or that waits for a review (edition_blocks.go).
 //   - An import vouches for its file unless told not to; the node decides whether it may.
 //   - An import that a quota is sure to stop sends nothing (ErrQuota).
 //   - An import is resumable: a state file records how many rows were answered without

@@ -12,6 +12,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/delivery"
 	"github.com/stemedb/stemedb/frontend/importer/spill"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
@@ -79,6 +80,8 @@ type EditionReport struct {
 	Unchanged int  `json:"unchanged"`
 	// Kept counts those that keep their earlier values, because their rows or cells were refused.
 	Kept int `json:"kept,omitempty"`
+	// LeftOut is what the file states in vain.
+	LeftOut LeftOut `json:"left_out,omitzero"`
 	// Changes are the first of each kind.
 	Changes []Change `json:"changes"`
 	// Answers are the answers that the edition has changed. It is nil for a dry run, and
@@ -115,7 +118,7 @@ type sourceEdition struct {
 }
 
 // edition compares a file with what the cluster has of its sources. Its memory grows only with
-// the claims that it withdraws or replaces, and with the rows that are refused.
+// the claims that it withdraws or replaces, and with the rows that are refused or left out.
 type edition struct {
 	Snapshot
 	run     *run
@@ -138,6 +141,9 @@ type edition struct {
 	incomplete bool
 	// read counts the stored claims that were read.
 	read int
+	// screen finds the blocked claims, and leftRows are the rows that have some.
+	screen   delivery.Screen
+	leftRows map[int]bool
 	// stopped says which consent is missing.
 	stopped error
 
@@ -506,6 +512,9 @@ func (e *edition) readHeld(ctx context.Context, s *sourceEdition, sorted *sorted
 }
 
 func (e *edition) compareCells(ctx context.Context, s *sourceEdition) error {
+	if err := e.leaveOutBlocked(ctx, s); err != nil {
+		return err
+	}
 	s.compared += len(s.cells)
 	for _, key := range slices.SortedFunc(maps.Keys(s.cells), func(a, b cellKey) int {
 		return cmp.Or(cmp.Compare(a.subject, b.subject), cmp.Compare(a.predicate, b.predicate), cmp.Compare(a.period, b.period))

@@ -21,7 +21,7 @@ const chunkCells = v1.MaxBatchClaims
 // The kinds of records. Each begins with its kind and the hash of its source.
 const (
 	blankRecord   = iota // a row has an empty cell; the subject follows
-	statedRecord         // the claim's number and its record follow
+	statedRecord         // the claim's number, that of its row, and its record follow
 	heldRecord           // the claim's log index, its hash and its record follow
 	foreignRecord        // as heldRecord, for a claim of the signer from whom the source is taken over
 )
@@ -65,7 +65,7 @@ func (c *sortedCells) addBlank(s *sourceEdition, subject string) {
 
 func (c *sortedCells) addStated(s *sourceEdition, u *Unsigned) {
 	c.begin(statedRecord, s, keyOf(u.Claim))
-	c.value = binary.BigEndian.AppendUint64(c.value, uint64(u.number))
+	c.value = binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(c.value, uint64(u.number)), uint64(u.row))
 	c.end(u.Claim)
 }
 
@@ -123,7 +123,10 @@ func (e *edition) eachChunk(ctx context.Context, sorted *sortedCells, visit func
 func (e *edition) addToCell(s *sourceEdition, kind byte, record []byte) error {
 	number, record := binary.BigEndian.Uint64(record), record[8:]
 	var hash assertion.Hash
-	if kind != statedRecord {
+	var row uint64
+	if kind == statedRecord {
+		row, record = binary.BigEndian.Uint64(record), record[8:]
+	} else {
 		hash, record = assertion.Hash(record), record[len(hash):]
 	}
 	claim := new(assertion.Assertion)
@@ -132,7 +135,7 @@ func (e *edition) addToCell(s *sourceEdition, kind byte, record []byte) error {
 	}
 	c := s.cell(keyOf(claim))
 	if kind == statedRecord {
-		c.stated = append(c.stated, statedClaim{Unsigned: Unsigned{Source: s.name, Claim: claim, number: int(number)}})
+		c.stated = append(c.stated, statedClaim{Unsigned: Unsigned{Source: s.name, Claim: claim, number: int(number), row: int(row)}})
 		return nil
 	}
 	if len(c.stated) > 0 && c.stated[0].content == (content{}) {

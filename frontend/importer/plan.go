@@ -225,10 +225,10 @@ var errChanged = errors.New("the file changed while it was being imported: impor
 
 // Each calls visit with what each row gives. Claims must be stored in this order.
 func (p *Plan) Each(ctx context.Context, visit func(MappedRow) error) error {
-	n, mark := 0, p.shared.marker()
+	n, rows, mark := 0, 0, p.shared.marker()
 	err := p.table.Each(ctx, func(read table.Row) error {
 		row := p.mapRow(read)
-		if n+len(row.Claims) > p.Claims {
+		if rows++; n+len(row.Claims) > p.Claims {
 			return errChanged
 		}
 		all := row.Claims
@@ -240,7 +240,7 @@ func (p *Plan) Each(ctx context.Context, visit func(MappedRow) error) error {
 			if p.Amend != nil {
 				p.Amend(u.Claim)
 			}
-			switch u.number = n; {
+			switch u.number, u.row = n, rows; {
 			case p.repeated.has(n):
 				row.Repeated++
 			case p.edition != nil && !p.edition.wanted.has(n):

@@ -8,12 +8,16 @@
 //   - Which texts go with a prefix (prefixes.go).
 //   - Which stages go, because they hold such a claim or entry (staged.go).
 //   - The order of the parts of an erasure (plan.go).
+//   - What erasures and rejections block for later editions (blocks.go), and which claims that
+//     keeps out (check.go).
 //
 // # Invariants
 //
 //   - A plan's parts hold no name and no content.
 //   - A subject that merely contains the name may be somebody else. It is reported, and stays.
 //   - Repeating an interrupted erasure finds the rest of it.
+//   - A block holds no name and no content, and changes no answer. Only editions heed it.
+//   - A key that is restricted to a prefix is told only of blocks on subjects with that prefix.
 //
 // # What it must never do
 //

@@ -11,6 +11,8 @@ import (
 // names are those of whoever is erased.
 type names struct {
 	hashes []assertion.NameHash
+	// blocks has one block for each of the hashes, unless only those are known.
+	blocks []assertion.Block
 	// words are those of the names, without a namespace such as person:.
 	words []assertion.NameHash
 	// keys are their loose spellings; nil if only the hashes are known.
@@ -49,7 +51,7 @@ func newNames(subjects []string) *names {
 	n := &names{keys: map[string]bool{}, bare: map[string]*assertion.NameMatcher{}}
 	for _, name := range subjects {
 		n.keys[spelling.Loose(name)] = true
-		n.hashes = append(n.hashes, assertion.HashName(name))
+		n.hashes, n.blocks = append(n.hashes, assertion.HashName(name)), append(n.blocks, subjectBlock(name))
 		last := name[strings.LastIndexAny(name, ":/")+1:]
 		n.words = append(n.words, assertion.HashWords(last)...)
 		if last != name && last != "" {
@@ -68,6 +70,10 @@ func (n *names) cover(subject string) bool {
 	if n.keys != nil {
 		key, isName = spelling.Loose(subject), func(loose string) bool { return n.keys[loose] }
 	}
+	return atOrBelow(key, isName)
+}
+
+func atOrBelow(key string, isName func(string) bool) bool {
 	for i := range len(key) {
 		if (key[i] == '/' || key[i] == ':' && !strings.HasPrefix(key[i:], "://")) && isName(key[:i]) {
 			return true

@@ -11,6 +11,8 @@ type Plan struct {
 	Names, Words []assertion.NameHash
 	Claims       []assertion.Hash
 	Redactions   []assertion.Redaction
+	// Blocks begins with one for each of the Names, so that both end up in the same part.
+	Blocks []assertion.Block
 	// First are redactions that go before the claims, because a second try finds them only by those.
 	// So do those of an authority, which a tombstone would inherit, and those of the votes on the claims.
 	First []assertion.Redaction
@@ -21,14 +23,17 @@ type Plan struct {
 // Parts splits the plan into log entries, numbered from first. Claims go before
 // redactions: once an alias is gone, a second try would not find the claims behind it.
 func (p *Plan) Parts(id, reason string, first uint32) (parts []*assertion.Erasure) {
-	for rest := *p; len(rest.Names)+len(rest.Words)+len(rest.Claims)+len(rest.Redactions)+len(rest.First) > 0; {
+	for rest := *p; len(rest.Names)+len(rest.Words)+len(rest.Claims)+len(rest.Redactions)+len(rest.First)+len(rest.Blocks) > 0; {
 		part := &assertion.Erasure{ID: id, Part: first + uint32(len(parts)), Reason: reason}
 		if part.Redactions = take(&rest.First); len(part.Redactions) > 0 {
 			parts = append(parts, part)
 			continue
 		}
-		part.Names, part.Words, part.Claims = take(&rest.Names), take(&rest.Words), take(&rest.Claims)
-		if len(rest.Claims) == 0 {
+		part.Names, part.Words, part.Blocks = take(&rest.Names), take(&rest.Words), take(&rest.Blocks)
+		if len(rest.Blocks) == 0 { // a second try could not tell what an erased claim has stated
+			part.Claims = take(&rest.Claims)
+		}
+		if len(rest.Blocks)+len(rest.Claims) == 0 {
 			part.Redactions = take(&rest.Redactions)
 		}
 		parts = append(parts, part)

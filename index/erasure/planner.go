@@ -76,8 +76,11 @@ func NewPlanner(ctx context.Context, view View, r Request) (*Planner, error) {
 func newPlanner(ctx context.Context, view View, r Request, n *names) (*Planner, error) {
 	n.inTexts, n.anywhere = assertion.NewNameMatcher(n.hashes...), assertion.NewNameMatcher(n.hashes...)
 	p := &Planner{
-		Summary: Summary{Entries: map[string]int{}}, request: r, names: n, plan: Plan{Names: n.hashes, Words: n.words},
+		Summary: Summary{Entries: map[string]int{}}, request: r, names: n, plan: Plan{Names: n.hashes, Words: n.words, Blocks: n.blocks},
 		claims: map[assertion.Hash]bool{}, values: map[statement]bool{}, predicates: map[string]bool{},
+	}
+	for _, prefix := range r.Prefixes {
+		p.plan.Blocks = append(p.plan.Blocks, prefixBlock(prefix))
 	}
 	if len(n.hashes) == 0 {
 		return p, nil
@@ -246,6 +249,7 @@ func (p *Planner) takeFamily(view View, c *assertion.Claim) error {
 	p.plan.Claims = append(p.plan.Claims, c.Hash)
 	p.Summary.Claims++
 	if !p.covers(c.Subject) {
+		p.plan.Blocks = append(p.plan.Blocks, blockOf(c))
 		list(&p.Summary.Affected, c.Subject)
 		if !p.values[statement{c.Subject, c.Predicate, c.Object}] {
 			p.Summary.Mentions++

@@ -31,7 +31,9 @@ func (p *Planner) takeStaged(ctx context.Context, view View) error {
 			case p.takesClaim(claim) || slices.Contains(p.request.Claims, hash) || p.values[statement{claim.Subject, claim.Predicate, claim.Object}]:
 				if takes = true; !p.claims[hash] {
 					p.claims[hash], p.plan.Claims = true, append(p.plan.Claims, hash)
-					p.Summary.Claims++
+					if p.Summary.Claims++; !p.covers(claim.Subject) {
+						p.plan.Blocks = append(p.plan.Blocks, valueBlock(claim.SourceHash, claim.Subject, claim.Predicate, claim.Object))
+					}
 				}
 			}
 			return ctx.Err()

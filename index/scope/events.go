@@ -48,7 +48,7 @@ func (s *Scope) Tells(e *assertion.Event) (told bool, err error) {
 	case *assertion.NodeKey:
 		return true, nil
 	case *assertion.Erasure: // readers must erase their copies, and nobody knows any more whose the claims were
-		return true, nil
+		return entry.Erases(), nil
 	}
 	return false, nil
 }

@@ -46,7 +46,8 @@ func Of(e assertion.Entry) *assertion.Act {
 			return ofRevocation(e)
 		}
 	case *assertion.Erasure: // the parts of an erasure are one act
-		return &assertion.Act{ID: "erasure-" + e.ID, Topic: assertion.ActErasure, Action: "erase", Target: e.ID}
+		action := either(len(e.Lifts) > 0, "lift", either(e.Copied(), "block", "erase"))
+		return &assertion.Act{ID: "erasure-" + e.ID, Topic: assertion.ActErasure, Action: action, Target: e.ID}
 	}
 	return nil
 }

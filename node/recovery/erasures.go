@@ -201,8 +201,8 @@ func (all Erasures) applyTo(ctx context.Context, state *fsm.FSM) error {
 	}
 	for _, e := range all {
 		entry := *e
-		if state.Format() < assertion.ErasedWordsFormat {
-			entry.Words = nil
+		if entry.KeepTo(state.Format()); entry.Erases() != e.Erases() { // it had nothing but blocks
+			continue
 		}
 		if _, err := log.write(&entry); err != nil {
 			return fmt.Errorf("apply the erasure %q: %w", e.ID, err)

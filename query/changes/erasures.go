@@ -12,6 +12,9 @@ func Erasures(r query.Reader, _ struct{}) (*v1.ErasuresResponse, error) {
 	out := &v1.ErasuresResponse{Erasures: []v1.Erasure{}, Index: r.Index()}
 	indexes := map[string]int{}
 	for _, part := range parts {
+		if part.Entry.Copied() || len(part.Entry.Lifts) > 0 {
+			continue
+		}
 		id := part.Entry.ID
 		if _, listed := indexes[id]; !listed {
 			indexes[id] = len(out.Erasures)

@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/api/export"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
@@ -31,7 +32,9 @@ type View interface {
 	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
 	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
 	Labels() ([]assertion.Recorded[*assertion.Label], error)
-	ReviewsOf(claim assertion.Hash) ([]assertion.Recorded[*assertion.Decision], error)
+	erasure.Quarantine
+	Erasures() ([]assertion.Recorded[*assertion.Erasure], error)
+	Format() uint16
 	// Records is like query.LogView.Feed, but includes hidden claims and API keys.
 	Records(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error)
 }
@@ -44,6 +47,8 @@ type Request struct {
 	// Since leaves out what was committed up to this log index, except for the earlier decisions on
 	// questions that were decided again.
 	Since uint64
+	// Blocks adds what erasures and rejections keep out of editions. Programs of version 0.3 cannot read that.
+	Blocks bool
 	// Version is that of the software, for the header.
 	Version string
 	// Unsound, if not nil, has every record verified. One that a disk or memory has damaged would
@@ -115,6 +120,7 @@ func Write(view View, to io.Writer, req Request) (trailer *export.Trailer, err e
 		func() error { return x.each(x.keepsReview, assertion.KindDecision) },
 		func() error { return x.each(x.keepsDescription, assertion.KindPredicate) },
 		x.decisions,
+		x.blocks,
 	} {
 		if err := section(); err != nil {
 			return nil, err
@@ -318,6 +324,24 @@ func (x *exporting) decisions() error {
 		}
 		return x.add(e)
 	})
+}
+
+// blocks writes those that are in force. Nobody knows whose they are, so a selection has none.
+func (x *exporting) blocks() error {
+	if !x.Blocks || x.narrowed() || x.view.Format() < assertion.BlockFormat {
+		return nil
+	}
+	parts, err := x.view.Erasures()
+	if err != nil {
+		return err
+	}
+	origins, err := erasure.NewBlocks(parts).InForce(x.view)
+	for i := 0; i < len(origins) && err == nil; i++ {
+		if o := &origins[i]; o.Commit.Index > x.Since {
+			err = x.add(&assertion.Event{Commit: o.Commit, Kind: assertion.KindErasure, Entry: o.Copy()})
+		}
+	}
+	return err
 }
 
 // keepsSource keeps the description that counts, with the text that an earlier one has stored.

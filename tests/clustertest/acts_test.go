@@ -135,6 +135,8 @@ func TestEveryAdministrativeRouteLeavesAnAct(t *testing.T) {
 		{"POST /v1/admin/log_level", "", `{"level":"debug"}`, "node log_level"},
 		{"POST /v1/cluster/snapshot", "", `{}`, "node snapshot"},
 		{"POST /v1/erasures", "", `{"hashes":["` + junk.ContentHash().String() + `"],"reason":"ticket 3"}`, "erasure erase"},
+		{"POST /v1/erasures", "", `{"subjects":["gone/*"],"reason":"ticket 4"}`, "erasure erase"},
+		{"POST /v1/blocks/lift", "", `{"subjects":["gone/*"],"reason":"ticket 5"}`, "erasure lift"},
 		{"POST /v1/cluster/purge", "", "", "cluster purge"},
 		{"POST /v1/cluster/transfer", "", `{"node":"` + at.Name + `"}`, "leadership transfer"},
 		{"POST /v1/cluster/remove", "", member, "member remove"},

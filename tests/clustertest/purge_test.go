@@ -226,6 +226,9 @@ func TestRestoresApplyLaterErasures(t *testing.T) {
 				t.Fatalf("the erased claim %s is back", h)
 			}
 		}
+		if got, err := c.Client().Blocks(t.Context()); err != nil || len(got.Blocks) != 1 || got.Blocks[0].Subjects == 0 {
+			t.Fatalf("the blocks are %+v, %v", got, err)
+		}
 		c.waitPurged()
 		c.mustBeRidOfPerson()
 	}

@@ -44,6 +44,8 @@ type publisher struct {
 	keyring string
 	// sender, if set, carries the claims instead of node.
 	sender importer.Sender
+	// inspected has the content defence treat the files like anybody's.
+	inspected bool
 }
 
 func newPublisher(t *testing.T, node *client.Client, source string) *publisher {
@@ -79,7 +81,7 @@ func (p *publisher) run(file cells, date string, snapshot *importer.Snapshot) (i
 	if sender == nil {
 		sender = p.node
 	}
-	return importer.Run(p.Context(), plan, must(client.OpenKeyring(p.keyring)), sender, importer.Options{BatchSize: 500, Workers: 1, Node: p.node, Snapshot: snapshot})
+	return importer.Run(p.Context(), plan, must(client.OpenKeyring(p.keyring)), sender, importer.Options{BatchSize: 500, Workers: 1, Node: p.node, Snapshot: snapshot, NoVouch: p.inspected})
 }
 
 func (p *publisher) edition(file cells, date string) importer.Summary {

@@ -16,10 +16,11 @@ import (
 )
 
 type eraseFlags struct {
-	request   v1.EraseRequest
-	sources   []string
-	yes, list bool
-	files     eraseStatus
+	request      v1.EraseRequest
+	sources      []string
+	yes, list    bool
+	blocks, lift bool
+	files        eraseStatus
 }
 
 func EraseCommand(a *shell.App) *cobra.Command {
@@ -30,15 +31,26 @@ func EraseCommand(a *shell.App) *cobra.Command {
 API key.
 
 It shows what will be erased and asks for confirmation. Hashes, signatures and times remain, so
-anyone who guesses the content can confirm the guess. The full procedure is in
-docs/runbooks/erasure.md.`,
+anyone who guesses the content can confirm the guess. Later editions leave out what was erased, until
+you lift that block. The full procedure is in docs/runbooks/erasure.md.`,
 		Example: `  stemectl erase --subject "Jane Doe" --dry-run
   stemectl erase --subject "Jane Doe" --reason "GDPR Art. 17, ticket 4711"
   stemectl erase --subject 'legal/*' --dry-run
   stemectl erase 40b0e8ce4901 --reason "a password was stored by mistake"
-  stemectl erase --status`,
+  stemectl erase --status
+  stemectl erase --blocks
+  stemectl erase --lift --subject "Jane Doe" --reason "new consent, ticket 4712"`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			named := len(args)+len(f.sources)+len(f.request.Subjects) > 0
+			if f.blocks {
+				if err := shell.Required(!named, "--blocks lists all blocks: use it without HASH, --subject and --source"); err != nil {
+					return err
+				}
+				return listBlocks(a, cmd)
+			}
+			if f.lift {
+				return liftBlocks(a, cmd, v1.LiftRequest{Erasures: args, Subjects: f.request.Subjects, Reason: f.request.Reason})
+			}
 			if f.files.wanted() {
 				if err := shell.Required(!named && !f.list && !f.request.DryRun, "--status and --rewrite cover all erasures: use them without HASH, --subject, --source, --list and --dry-run"); err != nil {
 					return err
@@ -67,7 +79,12 @@ docs/runbooks/erasure.md.`,
 	flags.BoolVar(&f.request.DryRun, "dry-run", false, "only show what would be erased")
 	flags.BoolVar(&f.yes, "yes", false, "do not ask for confirmation")
 	flags.BoolVar(&f.list, "list", false, "list past erasures")
+	flags.BoolVar(&f.blocks, "blocks", false, "list the erasures and rejections that keep rows out of editions")
+	flags.BoolVar(&f.lift, "lift", false, "erase nothing, but lift the blocks of the erasures with the given ids, or of --subject")
 	f.files.addFlags(cmd)
+	for _, other := range []string{"list", "source", "dry-run", "status", "rewrite", "wait"} {
+		cmd.MarkFlagsMutuallyExclusive("blocks", "lift", other)
+	}
 	return cmd
 }
 

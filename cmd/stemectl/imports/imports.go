@@ -134,6 +134,9 @@ func printEdition(w io.Writer, e *importer.EditionReport) {
 	if e.Kept > 0 {
 		shell.Row(w, "kept", fmt.Sprintf("%d, because their rows or cells were refused", e.Kept))
 	}
+	if e.LeftOut.Rows > 0 {
+		shell.Row(w, "left out", e.LeftOut.String())
+	}
 	if e.Answers != nil {
 		count := fmt.Sprint(e.Answers.Count)
 		if e.Answers.AtLeast {

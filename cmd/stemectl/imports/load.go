@@ -139,6 +139,9 @@ func printLoad(w io.Writer, r *job.Report) {
 	}
 	printAliases(w, "removed", r.Aliases.Removed)
 	printAliases(w, "added", r.Aliases.Added)
+	if n := r.Aliases.LeftOut; n > 0 {
+		shell.Row(w, fmt.Sprintf("aliases that are left out, because they were erased: %d", n))
+	}
 	if n := r.Aliases.Unlisted; n > 0 {
 		shell.Row(w, fmt.Sprintf("aliases that the job does not list, but that lead to its names: %d; they stay until stemectl alias --remove", n))
 	}
@@ -208,6 +211,9 @@ func printSourceChanges(w io.Writer, sources []job.SourceReport, withAnswers boo
 			if count.n > 0 {
 				edition += fmt.Sprintf("; %d %s", count.n, count.what)
 			}
+		}
+		if e.LeftOut.Rows > 0 {
+			edition += "; left out " + e.LeftOut.String()
 		}
 		shell.Row(w, s.Name, e.Added, e.Changed, e.Removed, e.Unchanged, edition)
 	}

@@ -267,7 +267,7 @@ func firstRun(records []export.Record) []export.Record {
 func (s *signedRun) sendOthers(ctx context.Context, records []export.Record) error {
 	for len(records) > 0 {
 		run, send := firstRun(records[:min(len(records), v1.MaxBatchClaims)]), s.sideBySide
-		if run[0].Kind == assertion.KindTombstone {
+		if run[0].Kind == assertion.KindTombstone || run[0].Kind == assertion.KindErasure {
 			send = s.tombstones
 		}
 		if err := send(ctx, run); err != nil {

@@ -8,8 +8,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// tombstones sends what an export has left of erased records. They bar their content from
-// the cluster, so only an administrator may store them.
+// tombstones sends what an export has left of erased records, or their blocks. They bar their
+// content from the cluster, so only an administrator may store them.
 func (s *signedRun) tombstones(ctx context.Context, records []export.Record) (err error) {
 	encoded := make([][]byte, len(records))
 	for i := range records {

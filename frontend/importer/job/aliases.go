@@ -26,6 +26,8 @@ type AliasChanges struct {
 	// Unlisted counts the other stored aliases of the job's canonical names. They stay, since
 	// somebody else may have set them.
 	Unlisted int `json:"unlisted"`
+	// LeftOut counts those that are not added, because they or one of their names were erased.
+	LeftOut int `json:"left_out,omitempty"`
 }
 
 // aliasTable gives each alias of a job its canonical name.
@@ -170,7 +172,8 @@ func (t aliasTable) compare(ctx context.Context, node *client.Client, left *Left
 	for _, name := range slices.Sorted(maps.Keys(missing)) {
 		changes.Added = append(changes.Added, assertion.Alias{Name: name, Canonical: t[name]})
 	}
-	return changes, joined, nil
+	err := changes.leaveOutErased(ctx, node)
+	return changes, joined, err
 }
 
 // end is the name that the aliases of a name lead to.

@@ -69,6 +69,7 @@ func Expected() map[string]auth.Access {
 
 		"POST /v1/assert":             auth.Write,
 		"POST /v1/assert/batch":       auth.Write,
+		"POST /v1/blocks/check":       auth.Write,
 		"POST /v1/imports":            auth.Write,
 		"POST /v1/epoch":              auth.Write,
 		"POST /v1/sources":            auth.Write,
@@ -92,6 +93,7 @@ func Expected() map[string]auth.Access {
 		"GET /v1/audit/acts":       auth.Audit,
 		"GET /v1/audit/queries":    auth.Audit,
 		"GET /v1/audit/query/{id}": auth.Audit,
+		"GET /v1/blocks":           auth.Audit,
 		"GET /v1/erasures":         auth.Audit,
 		"GET /v1/keys":             auth.Audit,
 
@@ -103,6 +105,7 @@ func Expected() map[string]auth.Access {
 		"GET /v1/admin/circuit_breakers":                auth.Admin,
 		"POST /v1/admin/circuit_breakers/{agent}/reset": auth.Admin,
 		"GET /debug/pprof/{profile}":                    auth.Admin,
+		"POST /v1/blocks/lift":                          auth.Admin,
 		"POST /v1/erasures":                             auth.Admin,
 		"GET /v1/admin/log_level":                       auth.Admin,
 		"POST /v1/admin/log_level":                      auth.Admin,

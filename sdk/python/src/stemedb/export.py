@@ -31,6 +31,7 @@ _SECTIONS = (
     "decision",
     "predicate",
     "settlement",
+    "erasure",
 )
 _SORTED_WITH = {"cosignature": "assertion", "import_step": "supersession"}
 _TOMBSTONE_SIGNERS = {"assertion": 16, "cosignature": 16, "vote": 1, "supersession": 1, "epoch": 1}
@@ -144,7 +145,7 @@ class _Verifier:
             content_hash = self._check_signer(kind, entry.hash, entry.to_json())
         elif kind == "import_step":
             content_hash = self._check_signer(kind, _import_step_hash(record), record)
-        elif kind != "decision":
+        elif kind not in ("decision", "erasure"):
             if kind in ("succession", "revocation"):
                 content_hash, signatures = _key_changes.verify(kind, record)
                 self._signatures += signatures

@@ -37,6 +37,7 @@ interface Records {
   decision: Schemas["DecisionContent"];
   predicate: Schemas["PredicateContent"];
   settlement: Schemas["SettlementContent"];
+  erasure: { id: string; part: number; reason: string; blocks: { of: string; hash: string; length?: number }[] };
   tombstone: Schemas["Tombstone"];
 }
 
@@ -89,6 +90,7 @@ const SECTIONS = [
   "decision",
   "predicate",
   "settlement",
+  "erasure",
 ];
 
 /**
@@ -200,7 +202,8 @@ class Verifier {
     if (kind === "source" && record.content && sourceHash(record.content) !== record.hash) {
       throw new Error("the text of the source does not match its hash");
     }
-    if (kind !== "decision") this.#addToDigest(kind, utf8ToBytes(canonicalJson(record)));
+    if (kind === "decision" || kind === "erasure") return undefined;
+    this.#addToDigest(kind, utf8ToBytes(canonicalJson(record)));
     if (kind !== "succession" && kind !== "revocation") return undefined;
     const { hash, signatures } = await verifyKeyChange(kind, record);
     this.#counts.signatures += signatures;

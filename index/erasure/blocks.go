@@ -1,0 +1,235 @@
+package erasure
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/zeebo/blake3"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/spelling"
+)
+
+// blockContext is part of the log's format, as is the way in which the texts of a block are hashed.
+const blockContext = "stemedb 2026 block v1"
+
+func newBlock(of assertion.BlockKind, texts ...string) assertion.Block {
+	b := assertion.Block{Of: of}
+	blake3.DeriveKey(blockContext, []byte(string(of)+"\x00"+strings.Join(texts, "\x00")), b.Hash[:])
+	return b
+}
+
+// subjectBlock draws the same line as an erasure. A NameHash would take C for C++, and ann/a/x for anna/x.
+func subjectBlock(name string) assertion.Block {
+	return newBlock(assertion.BlockSubject, spelling.Loose(name))
+}
+
+func prefixBlock(prefix string) assertion.Block {
+	b := newBlock(assertion.BlockPrefix, prefix)
+	b.Length = len(prefix)
+	return b
+}
+
+// valueBlock ignores the type of the value, and the spellings that an import may adopt, since the
+// same file can be read either way.
+func valueBlock(source assertion.Hash, subject, predicate string, value assertion.ObjectValue) assertion.Block {
+	text := value.String()
+	if number, ok := value.Number(); ok {
+		text = strconv.FormatFloat(number, 'f', -1, 64)
+	} else if entity, ok := value.Reference(); ok {
+		text = entity
+	}
+	return newBlock(assertion.BlockValue, string(source[:]), spelling.SameSubject(subject, ""), spelling.Same(predicate), text)
+}
+
+func blockOf(c *assertion.Claim) assertion.Block {
+	return valueBlock(c.SourceHash, c.Subject, c.Predicate, c.Object)
+}
+
+// blocksOf returns all that one part of an erasure blocks.
+func blocksOf(e *assertion.Erasure) []assertion.Block {
+	blocks, of := slices.Clone(e.Blocks), assertion.BlockName
+	if slices.ContainsFunc(blocks, func(b assertion.Block) bool { return b.Of == assertion.BlockSubject }) {
+		of = assertion.BlockMention
+	}
+	for _, name := range e.Names {
+		blocks = append(blocks, assertion.Block{Of: of, Hash: name.Hash, Length: name.Length})
+	}
+	return blocks
+}
+
+// Origin is the record that some blocks come from: a part of an erasure, or a rejection.
+type Origin struct {
+	// Erasure is the id of the erasure, or "" if Rejected is the claim that a reviewer has rejected.
+	Erasure    string
+	Rejected   assertion.Hash
+	By, Reason string
+	Commit     assertion.Commit
+	Blocks     []assertion.Block
+}
+
+// Copy returns a record that brings the blocks to another cluster, and erases nothing there.
+func (o *Origin) Copy() *assertion.Erasure {
+	e := &assertion.Erasure{Reason: "erased in the cluster that this data comes from", Blocks: o.Blocks}
+	if o.Erasure == "" {
+		e.Reason = "rejected in the cluster that this data comes from"
+	}
+	record, _ := e.MarshalBinary() // never fails
+	sum := blake3.Sum256(record)
+	e.ID = fmt.Sprintf("%s%x", assertion.CopyPrefix, sum[:8])
+	return e
+}
+
+// Blocks are those that the erasures of one state have made. They never change, so they are safe
+// for concurrent use.
+type Blocks struct {
+	// Parts is how many parts of erasures they were made from.
+	Parts int
+	// origins has every part with all its blocks, also the lifted ones.
+	origins []Origin
+	// inForce has the place among origins of the last part that has made a block, or lifted.
+	inForce map[assertion.Block]int
+	// prefixLengths are those of the blocked prefixes.
+	prefixLengths map[int]bool
+	// names has the blocks of the kind name, and mentions also those of the kind mention.
+	names, mentions *assertion.NameMatcher
+}
+
+const lifted = -1
+
+// NewBlocks works out the blocks from all parts of all erasures, in the order of the log.
+func NewBlocks(parts []assertion.Recorded[*assertion.Erasure]) *Blocks {
+	b := &Blocks{Parts: len(parts), inForce: map[assertion.Block]int{}, prefixLengths: map[int]bool{}}
+	for i, part := range parts {
+		made := blocksOf(part.Entry)
+		b.origins = append(b.origins, Origin{Erasure: part.Entry.ID, By: part.Authority, Reason: part.Entry.Reason, Commit: part.Commit, Blocks: made})
+		for _, block := range made {
+			b.inForce[block] = i
+		}
+		for _, block := range part.Entry.Lifts {
+			b.inForce[block] = lifted
+		}
+	}
+	var names, mentions []assertion.NameHash
+	for block, origin := range b.inForce {
+		switch name := (assertion.NameHash{Hash: block.Hash, Length: block.Length}); {
+		case origin == lifted:
+		case block.Of == assertion.BlockPrefix:
+			b.prefixLengths[block.Length] = true
+		case block.Of == assertion.BlockName:
+			names = append(names, name)
+		case block.Of == assertion.BlockMention:
+			mentions = append(mentions, name)
+		}
+	}
+	b.names, b.mentions = assertion.NewNameMatcher(names...), assertion.NewNameMatcher(append(mentions, names...)...)
+	return b
+}
+
+func (b *Blocks) has(block assertion.Block) bool {
+	origin, known := b.inForce[block]
+	return known && origin != lifted
+}
+
+// Mentions reports whether a text has a name that is blocked.
+func (b *Blocks) Mentions(text string) bool { return b.mentions.Mentions(text) }
+
+// cover reports whether a subject is blocked.
+func (b *Blocks) cover(subject string) bool {
+	if len(b.inForce) == 0 {
+		return false
+	}
+	for n := range b.prefixLengths {
+		if n <= len(subject) && b.has(prefixBlock(subject[:n])) {
+			return true
+		}
+	}
+	return atOrBelow(subject, func(name string) bool { return b.has(subjectBlock(name)) || b.names.Is(name) })
+}
+
+// Lifting returns the blocks in force that some erasures have made, and those of some names and prefixes.
+func (b *Blocks) Lifting(erasures, subjects, prefixes []string) (blocks []assertion.Block) {
+	for _, o := range b.origins {
+		if slices.Contains(erasures, o.Erasure) {
+			blocks = append(blocks, o.Blocks...)
+		}
+	}
+	for _, subject := range subjects {
+		name := assertion.HashName(subject)
+		blocks = append(blocks, assertion.Block{Of: assertion.BlockName, Hash: name.Hash, Length: name.Length})
+		if block := subjectBlock(subject); b.has(block) {
+			blocks = append(blocks, block, assertion.Block{Of: assertion.BlockMention, Hash: name.Hash, Length: name.Length})
+		}
+	}
+	for _, prefix := range prefixes {
+		blocks = append(blocks, prefixBlock(prefix))
+	}
+	return distinct(blocks, b.has)
+}
+
+// distinct returns the wanted blocks, each once.
+func distinct(blocks []assertion.Block, wanted func(assertion.Block) bool) (kept []assertion.Block) {
+	seen := map[assertion.Block]bool{}
+	for _, block := range blocks {
+		if !seen[block] && wanted(block) {
+			seen[block], kept = true, append(kept, block)
+		}
+	}
+	return kept
+}
+
+// Quarantine reads the claims that the content defence has held back; package index documents the methods.
+type Quarantine interface {
+	Reviews(state assertion.Review, after assertion.Position, limit int) (claims []*assertion.Claim, more bool, err error)
+	ReviewsOf(claim assertion.Hash) ([]assertion.Recorded[*assertion.Decision], error)
+}
+
+// eachReviewed visits the claims in a state of review. A transition states no value, so it is left out.
+func eachReviewed(view Quarantine, state assertion.Review, visit func(*assertion.Claim) error) error {
+	for after := (assertion.Position{}); ; {
+		claims, more, err := view.Reviews(state, after, page)
+		for i := 0; i < len(claims) && err == nil; i++ {
+			if after = claims[i].Commit.Position; !claims[i].Transition() {
+				err = visit(claims[i])
+			}
+		}
+		if err != nil || !more || len(claims) == 0 {
+			return err
+		}
+	}
+}
+
+// InForce returns the blocks of the erasures and of the rejections in a view, in the order of the log.
+func (b *Blocks) InForce(view Quarantine) (origins []Origin, err error) {
+	for i, o := range b.origins {
+		if o.Blocks = distinct(o.Blocks, func(block assertion.Block) bool { return b.inForce[block] == i }); len(o.Blocks) > 0 {
+			origins = append(origins, o)
+		}
+	}
+	err = eachReviewed(view, assertion.ReviewRejected, func(c *assertion.Claim) error {
+		reviews, err := view.ReviewsOf(c.Hash)
+		if n := len(reviews); n > 0 {
+			last := reviews[n-1]
+			origins = append(origins, Origin{Rejected: c.Hash, By: last.Entry.Reviewer, Reason: last.Entry.Reason, Commit: last.Commit, Blocks: []assertion.Block{blockOf(c)}})
+		}
+		return err
+	})
+	slices.SortFunc(origins, func(a, b Origin) int { return a.Commit.Compare(b.Commit.Position) })
+	return origins, err
+}
+
+// Undecided returns a function that leaves of some copied blocks those on which nobody in this
+// cluster has decided. An old copy must not bring back a block that was lifted here.
+func (b *Blocks) Undecided(view Quarantine) (func([]assertion.Block) []assertion.Block, error) {
+	reviewed := map[assertion.Block]bool{}
+	note := func(c *assertion.Claim) error { reviewed[blockOf(c)] = true; return nil }
+	return func(copied []assertion.Block) []assertion.Block {
+		return distinct(copied, func(block assertion.Block) bool {
+			_, known := b.inForce[block]
+			return !known && !reviewed[block]
+		})
+	}, cmp.Or(eachReviewed(view, assertion.ReviewRejected, note), eachReviewed(view, assertion.ReviewApproved, note))
+}

@@ -1,0 +1,219 @@
+package ingest
+
+import (
+	"cmp"
+	"context"
+	"crypto/rand"
+	"fmt"
+	"slices"
+	"strings"
+
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/index/erasure"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
+)
+
+// blocksIn returns the blocks of a view. They are kept until there is another erasure, because an
+// edition asks many times, and reading a large erasure takes long.
+func (w *Writer) blocksIn(view View) (*erasure.Blocks, error) {
+	n, err := view.ErasureParts()
+	if kept := w.blocks.Load(); err != nil || kept != nil && kept.Parts == n {
+		return kept, err
+	}
+	parts, err := view.Erasures()
+	if err != nil {
+		return nil, err
+	}
+	blocks := erasure.NewBlocks(parts)
+	w.blocks.Store(blocks)
+	return blocks, nil
+}
+
+func (w *Writer) withBlocks(ctx context.Context, use func(View, *erasure.Blocks) error) error {
+	return w.config.Open.With(ctx, cluster.Consistency{}, func(view View) error {
+		blocks, err := w.blocksIn(view)
+		if err != nil {
+			return err
+		}
+		return use(view, blocks)
+	})
+}
+
+// CheckBlocks says which claims an edition must leave out. It stores nothing.
+func (w *Writer) CheckBlocks(ctx context.Context, req Request, asked v1.BlockCheckRequest) (answer *v1.BlockCheckResponse, err error) {
+	if n := len(asked.Claims); n > v1.MaxBatchClaims {
+		return nil, &fault.Error{Code: assertion.CodeInvalidField, Field: "claims", Detail: fmt.Sprintf("%d, more than %d", n, v1.MaxBatchClaims), Fix: "send several requests"}
+	}
+	for i := range asked.Claims {
+		c := &asked.Claims[i]
+		probe := assertion.Label{Subject: c.Subject, Predicate: c.Predicate}
+		if c.Object != nil {
+			probe.Object = *c.Object
+		} else {
+			probe.Predicate, probe.Object = cmp.Or(c.Predicate, "p"), assertion.Boolean(true)
+		}
+		if err := cmp.Or(probe.Normalize(), probe.Validate()); err != nil {
+			return nil, &fault.Error{Code: assertion.CodeInvalidField, Field: fmt.Sprintf("claims[%d]", i), Detail: fault.Of(err).Detail, Fix: "give it as a claim would have it"}
+		}
+		if c.Subject = probe.Subject; c.Object != nil {
+			c.Predicate, c.Object = probe.Predicate, &probe.Object
+		}
+	}
+	err = w.withBlocks(ctx, func(view View, blocks *erasure.Blocks) (err error) {
+		answer, err = blocks.Check(view, cmp.Or(req.Scope, auth.Scope(req.Key)), asked)
+		return err
+	})
+	return answer, err
+}
+
+// refuseBlocked keeps blocked claims out of a stage, since a person may have removed them after the
+// client asked. It returns the others with their indexes in results.
+func (w *write) refuseBlocked(claims []*assertion.Assertion, indexes []int, results []v1.BatchResult) (kept []*assertion.Assertion, at []int, _ error) {
+	if w.Stage == "" || len(claims) == 0 {
+		return claims, indexes, nil
+	}
+	asked, places := map[assertion.Hash][]v1.CheckedClaim{}, map[assertion.Hash][]int{}
+	for i, a := range claims {
+		asked[a.SourceHash] = append(asked[a.SourceHash], v1.CheckedClaim{Subject: a.Subject, Predicate: a.Predicate, Object: &a.Object})
+		places[a.SourceHash] = append(places[a.SourceHash], indexes[i])
+	}
+	err := w.withBlocks(w.bounded(), func(view View, blocks *erasure.Blocks) error {
+		for source, some := range asked {
+			answer, err := blocks.Check(view, cmp.Or(w.Scope, auth.Scope(w.Key)), v1.BlockCheckRequest{Source: source, Claims: some})
+			if err != nil || answer.None {
+				return err
+			}
+			for _, b := range answer.Blocked {
+				refuse(&results[places[source][b.Claim]], &fault.Error{Code: v1.CodeErased,
+					Detail: "this was " + b.Why + ", so no edition may state it", Fix: "leave it out, or have the block lifted"})
+			}
+		}
+		return nil
+	})
+	for i, a := range claims {
+		if results[indexes[i]].Status != v1.StatusRefused {
+			kept, at = append(kept, a), append(at, indexes[i])
+		}
+	}
+	return kept, at, err
+}
+
+// ListBlocks lists the erasures and rejections that keep something out of editions.
+func (w *Writer) ListBlocks(ctx context.Context) (*v1.BlocksResponse, error) {
+	out := &v1.BlocksResponse{Blocks: []v1.BlockOrigin{}}
+	return out, w.withBlocks(ctx, func(view View, blocks *erasure.Blocks) error {
+		origins, err := blocks.InForce(view)
+		places := map[string]int{} // of erasures, which may have several parts
+		for _, o := range origins {
+			at, listed := places[o.Erasure]
+			if !listed {
+				at, out.Blocks = len(out.Blocks), append(out.Blocks, v1.BlockOrigin{Erasure: o.Erasure, By: o.By, Reason: o.Reason})
+			}
+			entry := &out.Blocks[at]
+			if entry.Commit = v1.FromCommit(o.Commit); o.Erasure == "" {
+				entry.Rejected = &o.Rejected
+			} else {
+				places[o.Erasure] = at
+			}
+			countBlocks(o.Blocks, &entry.Subjects, &entry.Prefixes, &entry.Values)
+		}
+		out.Index = view.Applied().Index
+		return err
+	})
+}
+
+func countBlocks(blocks []assertion.Block, subjects, prefixes, values *int) {
+	for _, block := range blocks {
+		switch block.Of {
+		case assertion.BlockSubject, assertion.BlockName:
+			*subjects++
+		case assertion.BlockPrefix:
+			*prefixes++
+		case assertion.BlockValue:
+			*values++
+		case assertion.BlockMention: // it comes with a subject
+		}
+	}
+}
+
+// LiftBlocks lets editions state again what erasures have blocked. Repeating it is safe.
+func (w *Writer) LiftBlocks(ctx context.Context, req Request, what v1.LiftRequest) (*v1.LiftResponse, error) {
+	x := erasing{config: &w.config, by: req, id: strings.ToLower(rand.Text()[:16])}
+	if n := len(what.Erasures) + len(what.Subjects); n == 0 || n > v1.MaxEraseTargets {
+		return nil, &fault.Error{Code: assertion.CodeInvalidField, Field: "erasures",
+			Detail: fmt.Sprintf("%d erasures and subjects, not 1 to %d", n, v1.MaxEraseTargets), Fix: "name some that GET /v1/blocks lists"}
+	}
+	if err := (&assertion.Erasure{ID: x.id, Reason: what.Reason}).Validate(); err != nil {
+		return nil, err
+	}
+	var subjects, prefixes []string
+	for _, subject := range what.Subjects {
+		if prefix, starred := strings.CutSuffix(norm.NFC.String(subject), "*"); starred {
+			prefixes = append(prefixes, prefix)
+		} else {
+			subjects = append(subjects, prefix)
+		}
+	}
+	var lifts []assertion.Block
+	opening, cancel := context.WithTimeout(ctx, w.config.Timeout)
+	defer cancel()
+	if err := w.withBlocks(opening, func(view View, blocks *erasure.Blocks) error {
+		if blocks.Mentions(what.Reason) {
+			return &fault.Error{Code: assertion.CodeInvalidField, Field: "reason",
+				Detail: "it contains a name that was erased, and the reason is kept for good", Fix: "give a ticket number instead"}
+		}
+		lifts, x.index = blocks.Lifting(what.Erasures, subjects, prefixes), view.Applied().Index
+		if len(lifts) > 0 && view.Format() < assertion.BlockFormat {
+			return needsBlockFormat(view)
+		}
+		return nil
+	}); err != nil {
+		return nil, err
+	}
+	var parts []*assertion.Erasure
+	for some := range slices.Chunk(lifts, assertion.MaxBlocks) {
+		parts = append(parts, &assertion.Erasure{ID: x.id, Part: uint32(len(parts)), Reason: what.Reason, Lifts: some})
+	}
+	if err := x.write(ctx, parts); err != nil {
+		return nil, err
+	}
+	answer := &v1.LiftResponse{Index: x.index}
+	countBlocks(lifts, &answer.Subjects, &answer.Prefixes, &answer.Values)
+	return answer, nil
+}
+
+func needsBlockFormat(view View) error {
+	return fmt.Errorf("%w: recording or lifting a block needs format %d, the cluster writes %d", cluster.ErrFormat, assertion.BlockFormat, view.Format())
+}
+
+// copiedBlocks adapts the erasures of one request to the cluster that they are restored to.
+type copiedBlocks struct {
+	writer    *Writer
+	view      View
+	undecided func([]assertion.Block) []assertion.Block
+}
+
+// adapt reports whether an erasure adds nothing. One that only brings blocks loses those on which
+// this cluster has decided.
+func (c *copiedBlocks) adapt(e *assertion.Erasure) (exists bool, err error) {
+	if !e.Copied() {
+		e.KeepTo(c.view.Format())
+		return false, nil
+	}
+	if c.undecided == nil {
+		blocks, err := c.writer.blocksIn(c.view)
+		if err != nil {
+			return false, err
+		}
+		if c.undecided, err = blocks.Undecided(c.view); err != nil {
+			return false, err
+		}
+	}
+	e.Blocks = c.undecided(e.Blocks)
+	return len(e.Blocks) == 0, nil
+}
