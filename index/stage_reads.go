@@ -116,6 +116,9 @@ func (v *View) Made(id assertion.Hash, after assertion.Position, visit func(clus
 	}
 	prefix, past, jobs := lookup(aboutMade, id[:]), newSeq(after), map[assertion.Hash]assertion.Hash{}
 	return v.db.groupsFrom(v.snapshot, prefix, slices.Concat(prefix, past[:], zero), seqLen, func(k, _ []byte) (bool, error) {
+		if _, err := v.db.get(v.snapshot, key(spaceEntry, k[len(prefix):])); errors.Is(err, pebble.ErrNotFound) { // erased
+			return false, nil
+		}
 		e, err := v.db.entryAt(v.snapshot, seq(k[len(prefix):]))
 		history := historyOf(e.Entry)
 		if err != nil || history == nil || !v.heeds(e) {
