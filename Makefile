@@ -84,7 +84,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 .DEFAULT_GOAL := help
 .PHONY: help build build-race up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-cluster test-docker storm fuzz
-.PHONY: bench bench-all bench-growth bench-keys bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-console screenshots bench-search bench-recall bench-limits costs
+.PHONY: bench bench-all bench-growth bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-console screenshots bench-search bench-recall bench-limits costs
 .PHONY: mutants test-jobs lens-bench compat lint vuln fmt docs schemas rules image dist test-dist clean
 
 help: ## List the targets
@@ -180,6 +180,9 @@ bench-growth: ## Memory over an hour, then writes, restart and a newcomer at 5,0
 
 bench-keys: ## Rotate and revoke a key with two thirds of CLAIMS=1000000 claims, beside their import; BINARY= is another server
 	$(GO) run ./tests/bench cluster -only keys -claims '$(CLAIMS)' -binary '$(BINARY)'
+
+bench-editions: ## Withdraw CLAIMS=1000000 claims by an edition and undo it, beside their import; BINARY= is another server
+	$(GO) run ./tests/bench cluster -only editions -claims '$(CLAIMS)' -binary '$(BINARY)'
 
 # DuckDB is installed only if there are airports for it.
 DUCKDB := $(if $(wildcard $(DATA)/duckdb.sql),$(PYTHON_TOOLS))

@@ -1,13 +1,18 @@
 package laws
 
 import (
+	"cmp"
+	"context"
 	"crypto/ed25519"
 	"encoding/csv"
+	"encoding/json"
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
@@ -15,6 +20,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/cmd/stemectl/write"
+	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/internal/cli"
 )
 
@@ -37,27 +43,34 @@ func (r *run) check(err error) {
 // stemectl runs a command in this process, and returns what it prints.
 func (r *run) stemectl(arguments ...string) string {
 	r.Helper()
+	out, err := r.try(r.Context(), arguments...)
+	r.check(err)
+	return out
+}
+
+func (r *run) try(ctx context.Context, arguments ...string) (string, error) {
 	root, a := shell.NewRoot()
-	root.AddCommand(imports.LoadCommand(a), imports.ImportCommand(a), write.AssertCommand(a), write.SettleCommand(a), read.TableCommand(a))
+	root.AddCommand(imports.LoadCommand(a), imports.ImportCommand(a), imports.ImportsCommand(a), write.AssertCommand(a), write.SettleCommand(a), read.TableCommand(a))
 	var out, notes strings.Builder
 	root.SetOut(&out)
 	root.SetErr(&notes)
 	root.SetArgs(append([]string{"--url", r.url}, arguments...))
-	if err := cli.Execute(r.Context(), root); err != nil {
-		r.Fatalf("stemectl %q: %v\n%s%s", arguments, err, &notes, &out)
+	if err := cli.Execute(ctx, root); err != nil {
+		return "", fmt.Errorf("stemectl %q: %w\n%s%s", arguments, err, &notes, &out)
 	}
-	return out.String()
+	return out.String(), nil
 }
 
 // delivery stores a world under a prefix of its own.
 type delivery struct {
 	*run
 	prefix, dir string
+	interrupted bool
 }
 
 func (r *run) delivery() *delivery {
 	r.deliveries++
-	return &delivery{r, fmt.Sprintf("run%d.%d_", r.number, r.deliveries), r.TempDir()}
+	return &delivery{run: r, prefix: fmt.Sprintf("run%d.%d_", r.number, r.deliveries), dir: r.TempDir()}
 }
 
 // write gives the file a random modification time.
@@ -78,13 +91,35 @@ func (d *delivery) key(source string) (key ed25519.PrivateKey, path string) {
 	return key, keyring.Path(d.prefix + source)
 }
 
-// load runs a job with some of the sources of a world.
-func (d *delivery) load(w *world, sources ...source) {
-	d.Helper()
+// job writes the files of some of the sources of a world, and returns the command that loads them.
+func (d *delivery) job(w *world, sources []source) []string {
 	for _, s := range sources {
 		d.write(s.name+".csv", w.csv(s, d.prefix))
 	}
-	d.stemectl("load", d.write("job.yaml", w.job(sources, d.prefix)), "--keyring", d.keyring(), "--allow-removals")
+	return []string{"load", d.write("job.yaml", w.job(sources, d.prefix)), "--keyring", d.keyring(), "--allow-removals", "-o", "json"}
+}
+
+// load runs a job, and returns the id of its import, which is "" if it changed nothing. An interrupted
+// load that the cluster is still finishing may overtake it, so it is then run once more.
+func (d *delivery) load(w *world, sources ...source) string {
+	d.Helper()
+	command := d.job(w, sources)
+	out, err := d.try(d.Context(), command...)
+	if errors.Is(err, importer.ErrUnchanged) && d.interrupted {
+		out, err = d.try(d.Context(), command...)
+	}
+	var report struct{ Import string }
+	d.check(cmp.Or(err, json.Unmarshal([]byte(out), &report)))
+	return report.Import
+}
+
+// interrupt ends a load at a random moment, as Ctrl-C does.
+func (d *delivery) interrupt(w *world) {
+	command := d.job(w, w.sources)
+	ctx, cancel := context.WithTimeout(d.Context(), pick(d.dice, 5*time.Millisecond, 20*time.Millisecond, 60*time.Millisecond))
+	defer cancel()
+	_, err := d.try(ctx, command...)
+	d.interrupted = err != nil
 }
 
 // importFile imports one source by itself, in batches of a random size.

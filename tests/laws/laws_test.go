@@ -86,6 +86,16 @@ var ways = []way{
 		d.load(w, w.sources...)
 		d.decide(w)
 	}},
+	{"with other loads that are interrupted or undone", func(d *delivery, w *world) {
+		other := d.earlier(w)
+		d.interrupt(pick(d.dice, w, other))
+		d.load(w, w.sources...)
+		d.stateNotes(w)
+		if id := d.load(other, shuffled(d.dice, other.sources)...); id != "" {
+			d.stemectl("imports", "undo", id, "--keyring", d.keyring())
+		}
+		d.decide(w)
+	}},
 }
 
 func (r *run) checkJob(w *world, other way) {

@@ -138,5 +138,12 @@ func (s *storm) restored(ctx context.Context, b taken) (err error) {
 		return err
 	}
 	defer db.Close()
-	return s.holdsAll(ctx, &node{Node: n, db: db}, b.Index, b.AssertionCount)
+	if err := published(ctx, db); err != nil {
+		return err
+	}
+	now, err := db.Cluster(ctx, 0) // a publication that the backup has interrupted adds the rest of its claims
+	if err != nil {
+		return err
+	}
+	return s.holdsAll(ctx, &node{Node: n, db: db}, b.Index, max(b.AssertionCount, now.AssertionsCount))
 }

@@ -57,10 +57,11 @@ func startBulk(w *work, l *load, faults, keyClaims int) *bulk {
 	return b
 }
 
-// before lets the clients that are due begin, and gives them a lead over the fault with a number.
-func (b *bulk) before(ctx context.Context, fault int, chance uint64) {
+// before lets the clients that are due begin, and gives them a lead over the fault with a number. loads
+// says that a load has just begun.
+func (b *bulk) before(ctx context.Context, fault int, chance uint64, loads bool) {
 	sends, changes := b.toSend.give(fault), b.toChange.give(fault)
-	if sends || changes {
+	if sends || changes || loads {
 		select {
 		case <-time.After(time.Duration(chance % uint64(longestLead))):
 		case <-ctx.Done():

@@ -101,6 +101,9 @@ func (s *storm) verify(ctx context.Context) error {
 	if err := s.work.wait(); err != nil {
 		return err
 	}
+	if err := published(ctx, s.members()[0].db); err != nil {
+		return err
+	}
 	count, err := s.converge(ctx)
 	if err != nil {
 		return err

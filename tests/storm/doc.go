@@ -25,6 +25,9 @@
 // The bulk is spread evenly over the faults. However many these are, it has at most 48 batches
 // and 14 pairs, which by default are about 70,000 claims.
 //
+// Another client runs `stemectl load` with a job of two sources, up to 24 times (editions.go). It also runs
+// two loads at once, undoes loads, and is killed at random moments. Meanwhile a reader fetches the table.
+//
 // # The fault model
 //
 // A cluster begins with three to five nodes, and grows to five or by one. A fault can take
@@ -70,6 +73,8 @@
 //   - A key change is whole: every answer, also a local one, shows all of it or nothing. Once
 //     it is acknowledged or was shown, every linearizable read shows it, and the writes of a
 //     revoked key are refused (story.go).
+//   - A load is whole: every table that a reader gets, also from a restored backup, is one of the
+//     versions that were loaded, and once a load has returned no earlier version is shown.
 //   - No term has two leaders: the relay sees the term and the sender of every heartbeat,
 //     append and snapshot.
 //   - Nothing diverges: all nodes have one digest at one log index, are ready, and

@@ -83,6 +83,7 @@ func (s *storm) summarize(failure error) {
 		}
 		_, reads = s.load.h.Counts()
 		s.say("%s", s.bulk.summary())
+		s.say("%s", s.loads.summary())
 	}
 	if s.net.Network != nil {
 		s.say("messages that were delayed or lost: %s", s.net.disturbed())
@@ -106,6 +107,7 @@ func (s *storm) weather(ctx context.Context, plan []Event) (err error) {
 		return err
 	}
 	s.bulk = startBulk(&s.work, s.load, s.Faults, cmp.Or(s.KeyClaims, defaultKeyClaims))
+	s.loads = startEditions(s)
 	for i, e := range plan {
 		s.say("%d/%d %v", i+1, len(plan), e)
 		if err := s.step(ctx, e); err != nil {
@@ -116,6 +118,7 @@ func (s *storm) weather(ctx context.Context, plan []Event) (err error) {
 		return err
 	}
 	s.bulk.finish()
+	close(s.loads.now)
 	s.load.stop()
 	return s.verify(ctx)
 }
@@ -149,7 +152,7 @@ func (s *storm) step(ctx context.Context, e Event) error {
 		}
 	}
 	if e.Fault != repair {
-		s.bulk.before(ctx, len(s.faults), e.Chance)
+		s.bulk.before(ctx, len(s.faults), e.Chance, s.loads.give(len(s.faults)))
 	}
 	behind := s.now.of[e.Node] == outdated
 	// While it happens, the node is not one to act through.

@@ -73,6 +73,7 @@ type storm struct {
 	net     network
 	load    *load
 	bulk    *bulk
+	loads   *editions
 	faults  []Event // those that have begun
 	work    work
 	saying  sync.Mutex

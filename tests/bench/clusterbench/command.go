@@ -35,13 +35,13 @@ const clients = 16
 func Command(flags *flag.FlagSet) harness.Run {
 	var c config
 	var sections, levels, stores string
-	flags.StringVar(&sections, "only", "writes", "what to measure, separated by commas: writes, batches, reads, replicas, gaps, stored, keys")
+	flags.StringVar(&sections, "only", "writes", "what to measure, separated by commas: writes, batches, reads, replicas, gaps, stored, keys, editions")
 	flags.IntVar(&c.rounds, "rounds", 1, "how often; the table has medians")
 	flags.DurationVar(&c.duration, "duration", 5*time.Second, "length of each measurement")
 	flags.StringVar(&levels, "concurrency", "1,16,100", "clients of writes")
 	flags.StringVar(&stores, "log-store", "", "log stores, separated by commas: boltdb, wal; default: of writes both, else wal")
 	flags.IntVar(&c.valueBytes, "value", 256, "bytes of each claim's value")
-	flags.IntVar(&c.claims, "claims", 5_000_000, "claims of stored and of keys")
+	flags.IntVar(&c.claims, "claims", 5_000_000, "claims of stored, keys and editions")
 	flags.IntVar(&c.hot, "hot", 1_000_000, "of them, those on one question")
 	flags.DurationVar(&c.steady, "steady", 0, "for how long stored begins at 1,000 claims a second, and notes the memory")
 	c.AddFlags(flags)
@@ -67,7 +67,7 @@ func Command(flags *flag.FlagSet) harness.Run {
 func (c *config) check() error {
 	for _, s := range c.sections {
 		if measures[s] == nil {
-			return fmt.Errorf("-only %s: writes, batches, reads, replicas, gaps, stored and keys are possible", s)
+			return fmt.Errorf("-only %s: writes, batches, reads, replicas, gaps, stored, keys and editions are possible", s)
 		}
 	}
 	for _, s := range c.stores {
@@ -103,12 +103,12 @@ func (c *config) logStores(unlessNamed ...string) []string {
 
 var measures = map[string]func(context.Context, *config, *table) error{
 	"writes": measureWrites, "batches": measureBatches, "reads": measureReads, "gaps": measureGaps, "stored": measureStored,
-	"replicas": measureReplicas, "keys": measureKeys,
+	"replicas": measureReplicas, "keys": measureKeys, "editions": measureEditions,
 }
 
 func run(ctx context.Context, c *config) error {
 	fmt.Println("machine:", harness.Machine())
-	if !slices.Equal(c.sections, []string{"keys"}) { // which has none of these settings
+	if !slices.Equal(c.sections, []string{"keys"}) && !slices.Equal(c.sections, []string{"editions"}) { // which have none of these settings
 		fmt.Printf("closed loop, medians of %d rounds of %v, %d-byte values, fsync on\n", c.rounds, c.duration, c.valueBytes)
 	}
 	for _, section := range c.sections {

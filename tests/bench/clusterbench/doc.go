@@ -15,7 +15,8 @@
 //     one; the answers to a question with a million claims, the memory, the disk, and
 //     how long a killed node and a newcomer take to be ready;
 //   - keys: how long a rotation and a revocation of a key with most of the claims take, and
-//     what they do to a small writer and to the memory, compared with the import of the claims.
+//     what they do to a small writer and to the memory, compared with the import of the claims;
+//   - editions: the same for an edition that withdraws the claims, and for its undo.
 //
 // Every node keeps fsync on and verifies each signature. Claims are signed before
 // the clock starts, and every acknowledged one is read back; of the millions a

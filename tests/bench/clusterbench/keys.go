@@ -78,7 +78,7 @@ func keysOf(ctx context.Context, c *config, t *table, store string) error {
 	if _, err := n.agree(ctx); err != nil {
 		return err
 	}
-	return judge(t, phases[0], phases[1:]...)
+	return judge(t, false, phases[0], phases[1:]...)
 }
 
 // keyed makes the claims of two keys by their number. They come in triples, which state one value

@@ -30,7 +30,7 @@ func TestKeyChangesAreJudgedByTheImport(t *testing.T) {
 			revocation.name = "revocation"
 			c.change(&revocation)
 			table := newTable("keys")
-			err := judge(table, imported, rotation, revocation)
+			err := judge(table, false, imported, rotation, revocation)
 			missed := slices.DeleteFunc(slices.Clone(table.facts), func(fact string) bool { return strings.HasPrefix(fact, "met ") })
 			if c.missed == "" {
 				if err != nil || len(missed) > 0 || len(table.facts) != 6 {

@@ -124,8 +124,9 @@ func longestGap(write, work func() error) (gap time.Duration, err error) {
 	return gap, errors.Join(err, failed)
 }
 
-// judge compares phases with the import, and notes for each goal whether it is met.
-func judge(t *table, imported phase, others ...phase) error {
+// judge compares phases with the import, and notes for each goal whether it is met. With gapsOnly, the
+// duration and the memory have no goal.
+func judge(t *table, gapsOnly bool, imported phase, others ...phase) error {
 	missed := 0
 	goal := func(p phase, what string, ratio float64, met bool, bound string) {
 		verdict := "met"
@@ -137,8 +138,11 @@ func judge(t *table, imported phase, others ...phase) error {
 	}
 	atMost := fmt.Sprint("at most ", mostTimesImport)
 	for _, p := range others {
-		goal(p, "duration", p.took.Seconds()/imported.took.Seconds(), p.took < imported.took, "less than 1")
 		goal(p, "longest gap", p.gap.Seconds()/imported.gap.Seconds(), p.gap <= mostTimesImport*imported.gap, atMost)
+		if gapsOnly {
+			continue
+		}
+		goal(p, "duration", p.took.Seconds()/imported.took.Seconds(), p.took < imported.took, "less than 1")
 		// Memory that could not be read is zero, and meets no goal.
 		goal(p, "peak memory", float64(p.peak)/float64(imported.peak), p.peak > 0 && p.peak <= mostTimesImport*imported.peak, atMost)
 	}
