@@ -147,8 +147,8 @@ func (in *Input) withSourcesOf(statements, others []statement) (kept []statement
 }
 
 // appendStrongest adds to a list the statement itself, or those of the strongest members of its
-// bundle: at least one for each of so many sources.
-func (s *statement) appendStrongest(list []statement, sources int) []statement {
+// bundle: at least one for each of so many sources. order ranks those that are equally strong.
+func (s *statement) appendStrongest(list []statement, sources int, order func(a, b *entry) int) []statement {
 	if s.bundle == nil {
 		return append(list, *s)
 	}
@@ -159,7 +159,7 @@ func (s *statement) appendStrongest(list []statement, sources int) []statement {
 		if a.left != b.left {
 			return cmp.Compare(b.left, a.left)
 		}
-		return a.newestFirst(b.entry)
+		return order(a.entry, b.entry)
 	}
 	var best []member
 	for _, m := range s.bundle.members {

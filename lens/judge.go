@@ -2,7 +2,6 @@ package lens
 
 import (
 	"cmp"
-	"math"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -384,15 +383,14 @@ func (j *judge) conflict(judgement *Judgement, balances []balance) (c Conflict) 
 // at most so many sources, strongest first, but an original before its copies. For a value that no longer
 // counts, it returns the claims that gave it. The input must hold its claims.
 func (in *Input) Behind(v Value, most int) (claims []*assertion.Claim) {
-	wanted := most
-	if in.ties != nil { // a bundle knows only its newest members
-		wanted = math.MaxInt
-	}
+	orders := in.memberOrders()
 	among := func(value assertion.ObjectValue, lists ...[]statement) (found []statement) {
 		for _, statements := range lists {
 			for i := range statements {
-				if statements[i].value == value && statements[i].denies == v.Denied {
-					found = statements[i].appendStrongest(found, wanted)
+				if s := &statements[i]; s.value == value && s.denies == v.Denied {
+					if found = s.appendStrongest(found, most, orders[0]); len(orders) > 1 && s.bundle != nil {
+						found = s.appendStrongest(found, most, orders[1])
+					}
 				}
 			}
 		}

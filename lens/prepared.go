@@ -42,6 +42,8 @@ type entry struct {
 	// first marks one entry of each claim. It is silent if no signer of the claim counts.
 	first, silent bool
 
+	// edition is the one that the claim belongs to, or nil.
+	edition *assertion.ImportStep
 	// renewed is the entry as the latest edition of its source repeats it, or nil.
 	renewed *entry
 	claim   *assertion.Claim
@@ -141,7 +143,9 @@ func (p *Prepared) number(claims []*assertion.Claim) []*entry {
 	for _, c := range claims {
 		e, before := entryOf(c), len(all)
 		e.source, e.value = number(&n.sources, c.SourceHash), number(&n.values, c.Object)
-		e.edited = p.editions[c.SourceHash] != nil
+		if e.edited = p.editions[c.SourceHash] != nil; assertion.Covers(p.editions[c.SourceHash], c) {
+			e.edition = p.editions[c.SourceHash].Entry
+		}
 		e.kind = number(&n.kinds, entryKind{e.value, e.class, e.denies, e.confidence == 0})
 		for e.signer = range signersOf(c) {
 			e.agent = number(&n.agents, e.signer)

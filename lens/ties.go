@@ -19,12 +19,11 @@ type place struct {
 	source   assertion.Hash
 }
 
-func (r *Rules) placeOf(source assertion.Hash) place {
-	p := place{math.MaxUint64, r.SourceNames[source], source}
-	if edition := r.Editions[source]; edition != nil && edition.Entry.Position > 0 {
-		p.position = edition.Entry.Position
-	}
-	return p
+// lastPlace comes behind every source's.
+var lastPlace = place{position: math.MaxUint64, name: "\xff"}
+
+func (r *Rules) placeOf(edition *assertion.ImportStep) place {
+	return place{cmp.Or(edition.Position, math.MaxUint64), r.SourceNames[edition.Source], edition.Source}
 }
 
 func (p place) compare(o place) int {
@@ -32,7 +31,15 @@ func (p place) compare(o place) int {
 }
 
 // CompareSources orders sources that have editions as the tie rule does.
-func (r *Rules) CompareSources(a, b assertion.Hash) int { return r.placeOf(a).compare(r.placeOf(b)) }
+func (r *Rules) CompareSources(a, b assertion.Hash) int {
+	placeOf := func(source assertion.Hash) place {
+		if edition := r.Editions[source]; edition != nil {
+			return r.placeOf(edition.Entry)
+		}
+		return r.placeOf(&assertion.ImportStep{Source: source})
+	}
+	return placeOf(a).compare(placeOf(b))
+}
 
 // standing is what the tie rule knows of the claims for a value, or of those against it.
 type standing struct {
@@ -43,6 +50,16 @@ type standing struct {
 	separate, dated bool
 }
 
+// add notes a claim, which belongs to an edition unless that is nil.
+func (s *standing) add(r *Rules, edition *assertion.ImportStep, date uint64) {
+	s.date, s.separate, s.dated = max(s.date, date), s.separate || edition == nil, s.dated || edition == nil || edition.KeepsDates
+	if edition != nil && cmp.Or(edition.Position, math.MaxUint64) <= s.first.position {
+		if own := r.placeOf(edition); own.compare(s.first) < 0 {
+			s.first = own
+		}
+	}
+}
+
 // standings is nil if no source has an edition. The candidates then have all that the tie rule needs.
 type standings map[side]standing
 
@@ -51,14 +68,19 @@ func (in *Input) standingsOf(statements []statement) standings {
 		return nil
 	}
 	all := standings{}
-	for s := range each(statements) {
-		edition, own := in.editionOf(s.claim), in.Rules.placeOf(s.claim.SourceHash)
+	for i := range statements {
+		s := &statements[i]
 		v, known := all[side{s.value, s.denies}]
-		if !known || own.compare(v.first) < 0 {
-			v.first = own
+		if !known {
+			v.first = lastPlace
 		}
-		v.date, v.separate = max(v.date, s.ownDate()), v.separate || edition == nil
-		v.dated = v.dated || edition == nil || edition.KeepsDates
+		if s.bundle == nil {
+			v.add(&in.Rules, in.editionOf(s.claim), s.ownDate())
+		} else {
+			for _, m := range s.bundle.members {
+				v.add(&in.Rules, m.edition, m.ownDate())
+			}
+		}
 		all[side{s.value, s.denies}] = v
 	}
 	return all
@@ -70,7 +92,7 @@ func (t standings) of(c *Candidate) (s standing, current bool) {
 		s, current = t[side{c.Object, true}]
 	}
 	if !current {
-		s = standing{first: place{position: math.MaxUint64, name: "\xff"}, date: c.Newest}
+		s = standing{first: lastPlace, date: c.Newest}
 	}
 	return s, current
 }
@@ -159,6 +181,26 @@ func (in *Input) orderSources(statements []statement) {
 		})
 		statements = statements[len(run):]
 	}
+}
+
+// memberOrders are the orders that equally strong members of a bundle may come to be in. The first of each
+// are all that orderSources needs, since a separate claim comes first by place.
+func (in *Input) memberOrders() []func(a, b *entry) int {
+	if in.ties == nil {
+		return []func(a, b *entry) int{(*entry).newestFirst}
+	}
+	byDate := func(a, b *entry) int { return cmp.Or(cmp.Compare(b.ownDate(), a.ownDate()), b.at.Compare(a.at)) }
+	return []func(a, b *entry) int{byDate, func(a, b *entry) int {
+		switch {
+		case a.edition != nil && b.edition != nil:
+			return cmp.Or(in.Rules.placeOf(a.edition).compare(in.Rules.placeOf(b.edition)), a.claim.Object.Compare(b.claim.Object), a.newestFirst(b))
+		case a.edition != b.edition && a.edition == nil:
+			return -1
+		case a.edition != b.edition:
+			return 1
+		}
+		return byDate(a, b)
+	}}
 }
 
 // datable reports whether the date of a rival can be compared with those of an answer. The

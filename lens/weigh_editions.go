@@ -28,6 +28,8 @@ func (r *Rules) Renews() bool { return (&Input{Version: r.version(), Rules: *r})
 // ownDate is the date of a statement's claim without any renewal.
 func (s *statement) ownDate() uint64 { return s.claim.Timestamp - uint64(s.renewal) }
 
+func (e *entry) ownDate() uint64 { return e.timestamp - uint64(e.renewal) }
+
 // renew dates the current statements by the latest editions of their sources, as if each source had
 // repeated its claims in that edition. Values that were replaced before keep their dates. Both
 // lists stay sorted, newest first.
