@@ -146,13 +146,7 @@ func (s *Server) newWatch(c *call) (*watch, error) {
 		}
 		w.unchecked = err != nil // left to the stream, because an EventSource gives up after any status but 200
 		return w, nil
-	case after != "" || since == nil && c.query.Has("after"):
-		return w, nil
-	case since == nil: // a node that cannot read yet is no reason to refuse the stream
-		_ = s.viewing(w.ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error {
-			w.After = assertion.EndOf(min(w.After.Index, v.Horizon()))
-			return nil
-		})
+	case since == nil || after != "":
 		return w, nil
 	}
 	return w, s.viewing(w.ctx, cluster.Consistency{Level: cluster.Local}, func(v View) (err error) {

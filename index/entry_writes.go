@@ -37,6 +37,11 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 	if refused, err := b.refuses(e, c); err != nil || refused {
 		return cluster.Erased, hash, err
 	}
+	if step, ok := e.(*assertion.ImportStep); ok && c.Offset < sliceOffset {
+		if staged, err := b.isStaged(step.Import); staged || err != nil {
+			return cluster.StageClosed, hash, err
+		}
+	}
 	outcome, err := b.judge(e, hash, record, admission.Authority)
 	if outcome != cluster.Exists && b.revoked(e) {
 		return cluster.Revoked, hash, err

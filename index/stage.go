@@ -84,6 +84,10 @@ func (b *Batch) openStage(m assertion.Membership, c assertion.Commit) (*stage, e
 	s = &stage{Stage: cluster.Stage{ID: m.Import, State: cluster.Sent, Holder: m.Holder, Begun: c, ActiveAt: c.At}}
 	if m.Staged {
 		s.State = cluster.Open
+		if taken, err := b.db.any(b.recall, lookup(aboutImport, m.Import[:])); taken || err != nil { // by an import without a stage
+			s.State = cluster.Discarded
+			return s, err
+		}
 	}
 	return s, errors.Join(b.saveStage(s), b.setLookup(lookup(aboutUnfinished, m.Import[:]), nil))
 }
@@ -249,8 +253,20 @@ func (b *Batch) foreseeClaim(a *assertion.Assertion, h assertion.Hash, admission
 	return outcome, nil
 }
 
+// isStaged reports whether an import is yet to be published. No step may join it from outside its stage,
+// since that could have its own steps refused after its claims are stored.
+func (b *Batch) isStaged(id assertion.Hash) (bool, error) {
+	s, err := b.db.readStage(b.recall, id)
+	return s != nil && (s.State == cluster.Open || s.State == cluster.Publishing), err
+}
+
 // foreseeStep takes the steps that an edition names for granted if they are in the same stage.
 func (b *Batch) foreseeStep(id assertion.Hash, step assertion.ImportStep) (_ cluster.Outcome, err error) {
+	if step.Import != id {
+		if staged, err := b.isStaged(step.Import); staged || err != nil {
+			return cluster.NotOwner, err
+		}
+	}
 	if step.Action == assertion.ImportEdition {
 		step.Hashes = slices.DeleteFunc(slices.Clone(step.Hashes), func(h assertion.Hash) bool {
 			staged, unread := b.db.any(b.recall, stageKey(id, stagedGone, h[:]))

@@ -2,6 +2,7 @@ package index
 
 import (
 	"bytes"
+	"cmp"
 	"encoding/binary"
 	"errors"
 	"fmt"
@@ -45,7 +46,7 @@ func (b *Batch) continueStage(id assertion.Hash, steps int) (done bool, err erro
 		return false, errors.Join(err, b.db.explain(fmt.Errorf("%w: the stage %s of a job is missing", ErrCorrupt, id)))
 	}
 	at := b.head.applied
-	p := &publisher{b, s, steps, assertion.Commit{Position: assertion.Position{Index: at.Index, Offset: sliceOffset}, At: at.CommittedAt}}
+	p := &publisher{b, s, min(steps, mostStageSteps), assertion.Commit{Position: assertion.Position{Index: at.Index, Offset: sliceOffset}, At: at.CommittedAt}}
 	if s.State == cluster.Publishing {
 		err = p.heedRevocations()
 	}
@@ -77,6 +78,7 @@ func (p *publisher) heedRevocations() error {
 			record, _ := earlier.MarshalBinary() // never fails
 			_, _, err = p.Put(earlier, record, at, assertion.Admission{Authority: revokedInStage})
 			at.Offset++
+			p.refuse(cluster.Revoked)
 		}
 		if err != nil {
 			return err
@@ -178,7 +180,7 @@ func (p *publisher) store(whole []byte) error {
 	p.left, p.Stored = p.left-stepsPerRewrite, p.Stored+1
 	if err != nil || !outcome.Stored() {
 		if outcome != cluster.Exists && outcome != cluster.Held {
-			p.Refused++
+			p.refuse(outcome)
 		}
 		return err
 	}
@@ -196,8 +198,12 @@ func (p *publisher) store(whole []byte) error {
 	return p.noteMade(e, newSeq(c.Position))
 }
 
+func (p *publisher) refuse(outcome cluster.Outcome) {
+	p.Refused, p.Refusal = p.Refused+1, cmp.Or(p.Refusal, outcome)
+}
+
 func (p *publisher) continueTurning() error {
-	found, err := p.db.entryAt(p.recall, newSeq(p.Cursor.Turning))
+	found, err := p.db.unlessErased(p.recall, newSeq(p.Cursor.Turning))
 	step, stands := found.Entry.(*assertion.ImportStep)
 	done := true
 	if err == nil && stands && !p.head.keys.Voids(step, found.Commit.Position) {

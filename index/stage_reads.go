@@ -116,10 +116,7 @@ func (v *View) Made(id assertion.Hash, after assertion.Position, visit func(clus
 	}
 	prefix, past, jobs := lookup(aboutMade, id[:]), newSeq(after), map[assertion.Hash]assertion.Hash{}
 	return v.db.groupsFrom(v.snapshot, prefix, slices.Concat(prefix, past[:], zero), seqLen, func(k, _ []byte) (bool, error) {
-		if _, err := v.db.get(v.snapshot, key(spaceEntry, k[len(prefix):])); errors.Is(err, pebble.ErrNotFound) { // erased
-			return false, nil
-		}
-		e, err := v.db.entryAt(v.snapshot, seq(k[len(prefix):]))
+		e, err := v.db.unlessErased(v.snapshot, seq(k[len(prefix):]))
 		history := historyOf(e.Entry)
 		if err != nil || history == nil || !v.heeds(e) {
 			return false, err
@@ -138,6 +135,14 @@ func (v *View) Made(id assertion.Hash, after assertion.Position, visit func(clus
 		}
 		return false, nil
 	})
+}
+
+// unlessErased is entryAt for a sequence that an erasure may have emptied. The Entry is then nil.
+func (d *DB) unlessErased(r pebble.Reader, s seq) (recordedEntry, error) {
+	if _, err := d.get(r, key(spaceEntry, s[:])); errors.Is(err, pebble.ErrNotFound) {
+		return recordedEntry{}, nil
+	}
+	return d.entryAt(r, s)
 }
 
 // historyOf is the prefix of all records on the same alias, description or source. It is nil for what was erased.

@@ -291,4 +291,29 @@ func TestAJobOwnsWhatItHasMadeLast(t *testing.T) {
 	s.Tell(&assertion.Alias{Name: "a", Canonical: "b", Removed: true})
 	expect(ours, "predicate, import_step")
 	expect(theirs, "")
+
+	var erased []assertion.Redaction
+	s.must(s.view().Made(assertion.Hash{1}, assertion.Position{}, func(m cluster.Made) (bool, error) {
+		hash, err := assertion.EntryHash(m.Entry)
+		erased = append(erased, assertion.Redaction{Position: m.Commit.Position, Hash: hash})
+		return len(erased) < 2, err
+	}))
+	s.Tell(&assertion.Erasure{ID: "e", Reason: "r", Redactions: erased})
+	expect(ours, "import_step")
+	expect(assertion.Hash{1}, "import_step")
+}
+
+// Otherwise a stranger could end the import, and its steps would be refused after its claims are stored.
+func TestAStageAndTheStepsOfItsImportBelongTogether(t *testing.T) {
+	s := newStaging(t)
+	s.stage(1, rows(2, 1), nil)
+	ending := &assertion.ImportStep{Import: assertion.Hash{1}, Source: assertion.Hash{7}, Action: assertion.ImportAdded, Last: true}
+	ending.Sign(claimtest.Key("stranger"))
+	if direct, staged := s.Tell(ending), s.Tell(indextest.Staged(assertion.Hash{2}, ending)...); direct.Stored() || staged.Stored() {
+		t.Errorf("a step from outside the stage is %v, and in another stage %v", direct, staged)
+	}
+	s.Tell(indextest.Edition(assertion.Hash{3}, assertion.Hash{8}, 2000, nil, nil)...)
+	if outcome := s.Tell(&assertion.Publication{Stage: assertion.Hash{3}}); outcome != cluster.StageClosed || s.unfinished() != 2 {
+		t.Errorf("opening a stage for an import that has steps is %v, and %d stages are unfinished", outcome, s.unfinished())
+	}
 }

@@ -11,9 +11,12 @@ import (
 // view of a time from its first slice to just before its last has a veil, and does not know those
 // records. It then works like a view of the past, and does not answer from sums.
 
-// sliceOffset is the place in a slice of the first record that it publishes. No command of writes has
-// that many records, so a position tells whether it is part of a publication.
-const sliceOffset = 1 << 15
+// sliceOffset is the place in a slice of the first record that it publishes. No command of writes takes
+// that many places (lastSettlingOffset), so a position tells whether it is part of a publication.
+const sliceOffset = 60_000
+
+// mostStageSteps keeps the records of one slice, each of which may bring an act, within the offsets that remain.
+const mostStageSteps = (math.MaxUint16 - sliceOffset) / 2 * stepsPerRewrite
 
 // The keys below aboutSpan find the publications that took several slices. Both have the log index
 // and the time of the first slice as their value.

@@ -57,6 +57,7 @@ func (w *write) membershipOf(e assertion.Entry) (*assertion.Membership, error) {
 // Decide adds bases to a stage, publishes it or discards it. It waits a moment for the cluster to finish,
 // and may be repeated until that has.
 func (w *Writer) Decide(ctx context.Context, req Request, id assertion.Hash, what v1.StageRequest) (*v1.StageResponse, error) {
+	req.Stage, req.Import = "", ""
 	write := w.begin(ctx, req)
 	action, known := map[string]assertion.StageAction{v1.StageNote: assertion.NoteBases, v1.StagePublish: assertion.Publish, v1.StageDiscard: assertion.Discard}[what.Action]
 	if !known {
@@ -93,14 +94,24 @@ func (w *write) mayDecide(stage *cluster.Stage, action assertion.StageAction, pr
 		slices.Contains(stage.Sources, cluster.StageSource{Source: proof.Source, Agent: proof.AgentID}) && proof.Verify() == nil
 }
 
-// decide writes a Publication in as many parts as its bases need.
-func (w *write) decide(p assertion.Publication) (index uint64, _ error) {
+// decide writes a Publication in as many parts as its bases need. A request that only does that pays for
+// it like for any write, unless it discards.
+func (w *write) decide(p assertion.Publication) (index uint64, err error) {
 	var parts []assertion.Entry
 	for p.Holder = w.holder(); len(p.Bases) > assertion.MaxBases; p.Bases = p.Bases[assertion.MaxBases:] {
 		parts = append(parts, &assertion.Publication{Stage: p.Stage, Holder: p.Holder, Bases: p.Bases[:assertion.MaxBases]})
 	}
-	written, err := w.config.Store.Write(w.bounded(), w.Caller, append(parts, &p)...)
-	return written.Index, err
+	if parts = append(parts, &p); w.member != nil || p.Action == assertion.Discard {
+		written, err := w.config.Store.Write(w.bounded(), w.Caller, parts...)
+		return written.Index, err
+	}
+	for i := 0; i < len(parts) && err == nil; i++ { // one by one, since none may follow one that is refused
+		var stored *v1.AssertResponse
+		if stored, err = w.put(parts[i]); stored != nil {
+			index = stored.Index
+		}
+	}
+	return index, err
 }
 
 // readStage returns a stage, which may be nil, and the log index of the state. That is the newest one,
@@ -146,6 +157,9 @@ func (w *write) stageForSteps(steps []*assertion.ImportStep) (publishes bool, er
 	}
 	undoes := slices.ContainsFunc(steps, func(s *assertion.ImportStep) bool { return s.Action == assertion.ImportUndo })
 	if stage != nil && stage.State != cluster.Sent && stage.State != cluster.Published && !undoes {
+		if stage.Holder != w.holder() {
+			return false, refusal(cluster.StageClosed)
+		}
 		w.member = &assertion.Membership{Import: stage.ID, Staged: true, Holder: w.holder()}
 		return slices.ContainsFunc(steps, func(s *assertion.ImportStep) bool { return s.Last }), nil
 	}
@@ -175,6 +189,8 @@ func (w *write) publishSteps() (index uint64, err error) {
 		return 0, refusal(cluster.Revoked)
 	case stage.State != cluster.Published:
 		return 0, refusal(cluster.StageClosed)
+	case stage.Refused > 0:
+		return 0, stepRefusal(stage.Refusal)
 	}
 	return index, nil
 }

@@ -213,7 +213,7 @@ func exempt(records [][]byte) bool {
 		}
 		switch kind {
 		case assertion.KindAPIKey, assertion.KindNodeKey, assertion.KindClock, assertion.KindSourceStatus, assertion.KindDecision, assertion.KindErasure,
-			assertion.KindAct, assertion.KindSignOut, assertion.KindPublication:
+			assertion.KindAct, assertion.KindSignOut:
 		default:
 			return false
 		}

@@ -40,6 +40,14 @@ func (r Reader) Imports(req ImportsRequest) (*v1.ImportsResponse, error) {
 	if req.Before.Index > 0 {
 		before = &req.Before
 	}
+	if req.Source != nil {
+		current, err := r.Whole.Edition(*req.Source, Forever)
+		if err != nil {
+			return nil, err
+		} else if current != nil {
+			out.Edition = current.Entry.Hash()
+		}
+	}
 	if req.Source == nil && before == nil && req.Limit > 1 { // the page needs one import with steps, for its cursor
 		unfinished, err := r.unfinished(req.Limit - 1)
 		if out.Imports = append(out.Imports, unfinished...); err != nil {
@@ -144,6 +152,10 @@ func (r Reader) Import(req ImportRequest) (*v1.ImportResponse, error) {
 func (r Reader) HasStep(step *assertion.ImportStep, stage *assertion.Membership) (bool, error) {
 	if has, err := r.Inside.HasImport(step.Import); !has || err != nil {
 		return false, err
+	}
+	if step.Action == assertion.ImportUndo && r.View.Horizon() < r.Index() { // the import may be one that the view does not know yet
+		named, err := r.View.NamedStep(step.Hashes[0])
+		return named != nil, err
 	}
 	if stage != nil && stage.Staged && (step.Action == assertion.ImportAdded || step.Action == assertion.ImportEdition) {
 		if staged, err := r.View.StagesFor(stage.Import, step.AgentID, step.Source); staged || err != nil {

@@ -265,6 +265,8 @@ type LogView interface {
 	// Horizon is the last log index up to which the feed is complete. Behind it, the feed lacks the
 	// records of a publication that is under way.
 	Horizon() uint64
+	// HorizonAt is what Horizon was at a log index.
+	HorizonAt(index uint64) (uint64, error)
 	// Unveiled reports whether the feed has gained such records since it was read at a log index, and after where.
 	Unveiled(seen uint64) (after assertion.Position, unveiled bool, err error)
 	// Erasures returns every part of every erasure, in log order.

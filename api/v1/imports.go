@@ -92,6 +92,8 @@ type ImportsResponse struct {
 	Recorded bool `json:"recorded"`
 	// Positions says that the cluster's format is high enough for editions to have a position, and for stages.
 	Positions bool `json:"positions,omitempty"`
+	// Edition is the hash of the current edition of the source that was asked for. A stage names it as its basis.
+	Edition assertion.Hash `json:"edition,omitzero"`
 	// Unchanged answers the parameter unchanged_since.
 	Unchanged bool `json:"unchanged,omitempty"`
 }

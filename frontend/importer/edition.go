@@ -109,6 +109,8 @@ type sourceEdition struct {
 	// latest is the source's latest edition, or nil, and others are the signers that it is taken from.
 	latest *v1.ImportStep
 	others []*assertion.AgentID
+	// basis is the edition that must still be the current one when the next is published.
+	basis assertion.Hash
 
 	counts   map[ChangeKind]uint64
 	withdraw []assertion.Hash
@@ -410,7 +412,7 @@ func (e *edition) readImports(ctx context.Context, s *sourceEdition) (err error)
 		return err
 	}
 	var owner *assertion.AgentID
-	err = eachImport(ctx, e.record.node, &s.hash, func(made *v1.Import) bool {
+	err = eachImportOn(ctx, e.record.node, &s.hash, &s.basis, func(made *v1.Import) bool {
 		of := &made.Sources[0]
 		ours := slices.Contains(s.line, of.AgentID)
 		switch {
@@ -462,11 +464,19 @@ func (e *edition) inherited(ctx context.Context, agent *assertion.AgentID) (line
 
 // eachImport visits the imports of a source, or all, newest first, until visit returns false.
 func eachImport(ctx context.Context, node *client.Client, source *assertion.Hash, visit func(*v1.Import) bool) error {
+	return eachImportOn(ctx, node, source, new(assertion.Hash), visit)
+}
+
+// eachImportOn also gives the hash of the source's current edition, as it was when the first import was read.
+func eachImportOn(ctx context.Context, node *client.Client, source, current *assertion.Hash, visit func(*v1.Import) bool) error {
 	const pageSize = 20
 	for cursor, more := "", true; more; more = cursor != "" {
 		page, err := node.Imports(ctx, source, cursor, pageSize)
 		if err != nil {
 			return err
+		}
+		if cursor == "" {
+			*current = page.Edition
 		}
 		for i := range page.Imports {
 			if !visit(&page.Imports[i]) {

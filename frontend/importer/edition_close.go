@@ -72,7 +72,7 @@ func (r *record) withdrawing(edition assertion.ImportStep, claims []assertion.Ha
 func (e *edition) noteBases() {
 	for _, s := range e.byName() {
 		if t := e.record.within; t != nil {
-			if t.compared(s.hash, s.name, s.latest); s.due || s.latest != nil {
+			if t.compared(s.hash, s.name, s.basis); s.due || s.latest != nil {
 				t.endOn(e.record, s.name, s.due)
 			}
 			t.ended = e.record.alone

@@ -72,11 +72,9 @@ func (t *Transaction) Compared(source assertion.Hash) bool {
 	return compared
 }
 
-// compared notes the edition that a source was compared with, which may be nil.
-func (t *Transaction) compared(source assertion.Hash, name string, latest *v1.ImportStep) {
-	if t.bases[source], t.names[source] = (assertion.Hash{}), name; latest != nil {
-		t.bases[source] = latest.Hash
-	}
+// compared notes the edition that a source was compared with, which is zero if it had none.
+func (t *Transaction) compared(source assertion.Hash, name string, edition assertion.Hash) {
+	t.bases[source], t.names[source] = edition, name
 }
 
 // endOn offers a source for the last step. One that gets an edition is the better choice, since a step on
@@ -137,8 +135,7 @@ func (t *Transaction) outcome(got *v1.StageResponse) error {
 	case got.State != v1.StagePublished:
 		return fmt.Errorf("%w: what was staged has been discarded, by an erasure, an undo or a long pause; run the command again", ErrUnchanged)
 	case got.Refused > 0:
-		return fmt.Errorf("the import %s is published without %s that an erasure or a revocation kept out meanwhile; run the command again",
-			t.ID.Short(), table.Count(int(got.Refused), "record"))
+		return fmt.Errorf("the import %s is published, but an erasure or a revocation has kept a part of it out meanwhile; run the command again", t.ID.Short())
 	}
 	return nil
 }
@@ -189,7 +186,8 @@ func (t *Transaction) Withdraw(ctx context.Context, source v1.ImportSource, keyr
 		return err
 	}
 	var latest *v1.ImportStep
-	if err := eachImport(ctx, t.node, &source.SourceHash, func(made *v1.Import) bool {
+	var basis assertion.Hash
+	if err := eachImportOn(ctx, t.node, &source.SourceHash, &basis, func(made *v1.Import) bool {
 		if made.State != v1.ImportUndone {
 			latest = made.Sources[0].Edition
 		}
@@ -197,7 +195,7 @@ func (t *Transaction) Withdraw(ctx context.Context, source v1.ImportSource, keyr
 	}); err != nil {
 		return err
 	}
-	t.compared(source.SourceHash, source.Name, latest)
+	t.compared(source.SourceHash, source.Name, basis)
 	edition := assertion.ImportStep{Source: source.SourceHash, Timestamp: uint64(r.opened.Unix())}
 	if latest != nil {
 		edition.Timestamp = max(edition.Timestamp, latest.Timestamp)

@@ -282,7 +282,8 @@ func (e *LaterEditionError) Error() string {
 func (u *undoing) noLaterEdition(ctx context.Context, t *Transaction, source assertion.Hash, heirs []assertion.AgentID) error {
 	var newest *v1.Import
 	rests := false // the editions of another signer do so only if it has taken the source over
-	err := eachImport(ctx, u.node, &source, func(made *v1.Import) bool {
+	var basis assertion.Hash
+	err := eachImportOn(ctx, u.node, &source, &basis, func(made *v1.Import) bool {
 		e := made.Sources[0].Edition
 		if made.State == v1.ImportUndone || e == nil {
 			return true
@@ -295,9 +296,9 @@ func (u *undoing) noLaterEdition(ctx context.Context, t *Transaction, source ass
 	case rests:
 		return fmt.Errorf("%w: %w", ErrNotUndone, &LaterEditionError{newest})
 	case t != nil && newest == nil:
-		t.compared(source, source.Short(), nil)
-	case t != nil && newest.State != v1.ImportPartlyUndone: // whose edition may be undone already
-		t.compared(source, newest.Sources[0].Name, newest.Sources[0].Edition)
+		t.compared(source, source.Short(), basis)
+	case t != nil:
+		t.compared(source, newest.Sources[0].Name, basis)
 	}
 	return err
 }

@@ -33,7 +33,7 @@ func (u *undoing) discard(ctx context.Context) (discarded bool, _ error) {
 		return false, nil
 	}
 	what, of := v1.StageRequest{Action: v1.StageDiscard}, page.Imports[i].Sources[0]
-	if by, _ := u.keys.byAgent(of.AgentID); by != nil && by.key != nil { // without it, the API key may be enough
+	if by, _ := u.signer(ctx, of.AgentID); by != nil && by.key != nil { // without it, the API key may be enough
 		what.Proof = new(by.step(assertion.ImportStep{Import: u.id, Source: of.SourceHash, Action: assertion.ImportUndo, Hashes: []assertion.Hash{u.id}}))
 	}
 	for {

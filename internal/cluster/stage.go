@@ -39,6 +39,8 @@ type Stage struct {
 	// Stored counts the records that those slices have dealt with, and Refused those of them that they
 	// could not store, because the state had changed since they were staged.
 	Stored, Refused uint64
+	// Refusal is the outcome of the first of those.
+	Refusal Outcome
 	// Overtaking is the source whose edition was no longer the current one.
 	Overtaking assertion.Hash
 }

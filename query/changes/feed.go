@@ -54,8 +54,15 @@ func Feed(r query.Reader, req FeedRequest) (_ *v1.FeedResponse, err error) {
 }
 
 // inOrder is the feed for a client that continues after the last event it got. It ends before a
-// publication that is under way, whose records would otherwise appear behind that client.
+// publication that is under way, whose records would otherwise appear behind that client. A whole
+// log index stands for the state that a read has shown at it, which lacked such records.
 func inOrder(r query.Reader, after assertion.Position, limit int) ([]assertion.Event, bool, error) {
+	if after == assertion.EndOf(after.Index) {
+		horizon, err := r.View.HorizonAt(after.Index)
+		if after.Index = horizon; err != nil {
+			return nil, false, err
+		}
+	}
 	events, more, err := r.View.Feed(after, limit)
 	if n := slices.IndexFunc(events, func(e assertion.Event) bool { return e.Commit.Index > r.View.Horizon() }); n >= 0 {
 		return events[:n], false, err

@@ -80,6 +80,7 @@ func (w *twins) publish(id assertion.Hash, records []assertion.Entry) {
 	}
 	w.sliced.put(indextest.Publishing(id))
 	w.compare("while it is staged")
+	begun, shownAt := w.sliced.Store.Entries, w.sliced.Store.Entries
 	for published := false; ; {
 		before := w.sliced.Store.Clock - 1
 		left, err := w.sliced.Store.Slice(1 + w.random.IntN(60))
@@ -90,7 +91,14 @@ func (w *twins) publish(id assertion.Hash, records []assertion.Entry) {
 		if stage.State == cluster.Published && !published {
 			published = true
 			w.whole.put(records...)
+			feed := func(after uint64) int {
+				return len(querytest.Run(w.sliced.Fixture, changes.Feed, changes.FeedRequest{After: assertion.EndOf(after), Limit: v1.MaxLimit}).Events)
+			}
+			if feed(shownAt) < len(records) || feed(begun) < len(records) {
+				w.sliced.Fatal("the feed after the index of the last read that showed the old state lacks records")
+			}
 		}
+		shownAt = w.sliced.Store.Entries
 		w.compare(fmt.Sprintf("after %d of %d records", stage.Stored, stage.Records))
 		if got, want := w.sliced.changedSince(before), w.whole.changedSince(before); querytest.AsJSON(got) != querytest.AsJSON(want) {
 			w.sliced.Fatalf("after %d of %d records, the diff has %v, want %v", stage.Stored, stage.Records, got, want)

@@ -37,7 +37,7 @@ var tableSources = []string{"left", "right"}
 // version has its number in all cells, and lacks other rows than the one before.
 type editions struct {
 	*storm
-	cue
+	cue     cue
 	version int
 	// These count for the summary.
 	runs, killed, failed, tables atomic.Int64
@@ -50,7 +50,7 @@ func startEditions(s *storm) *editions {
 	e := &editions{storm: s, cue: newCue(s.Faults, turns)}
 	s.work.start(func(ctx context.Context) (err error) {
 		random := rand.New(rand.NewPCG(s.Seed, tableRows))
-		for turn := 0; err == nil && turn < turns && e.wait(ctx); turn++ {
+		for turn := 0; err == nil && turn < turns && e.cue.wait(ctx); turn++ {
 			err = e.whileReading(ctx, func() error { return e.turn(ctx, turn, 1+time.Duration(random.Int64N(int64(longestLife)))) })
 		}
 		return err
@@ -152,7 +152,7 @@ func (e *editions) whileReading(ctx context.Context, do func() error) error {
 	for {
 		reading, cancel := context.WithTimeout(ctx, bulkTryTime)
 		n := e.load.anyNode()
-		_, err := tableVersion(reading, n.db, client.Consistency{Level: client.Local})
+		_, err := tableVersion(reading, n.db, client.Consistency{Level: v1.ConsistencyLocal})
 		if cancel(); errors.Is(err, ErrMixed) {
 			return errors.Join(fmt.Errorf("%s: %w", n.Name, err), <-done)
 		} else if err == nil {

@@ -118,7 +118,7 @@ func (s *storm) weather(ctx context.Context, plan []Event) (err error) {
 		return err
 	}
 	s.bulk.finish()
-	close(s.loads.now)
+	close(s.loads.cue.now)
 	s.load.stop()
 	return s.verify(ctx)
 }
@@ -152,7 +152,7 @@ func (s *storm) step(ctx context.Context, e Event) error {
 		}
 	}
 	if e.Fault != repair {
-		s.bulk.before(ctx, len(s.faults), e.Chance, s.loads.give(len(s.faults)))
+		s.bulk.before(ctx, len(s.faults), e.Chance, s.loads.cue.give(len(s.faults)))
 	}
 	behind := s.now.of[e.Node] == outdated
 	// While it happens, the node is not one to act through.
