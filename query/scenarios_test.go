@@ -33,7 +33,7 @@ func TestScenarios(t *testing.T) {
 		}),
 		"has-step": reading(func(c *scenario.Call, r query.Reader) (any, error) {
 			has, err := r.HasStep(&assertion.ImportStep{Import: *c.Source("id"), Source: *c.Source("source"), Action: assertion.ImportAdded,
-				Hashes: []assertion.Hash{c.Claims[c.Int("claim", 0)].ContentHash()}})
+				Hashes: []assertion.Hash{c.Claims[c.Int("claim", 0)].ContentHash()}}, nil)
 			return fmt.Sprint(has), err
 		}),
 		"figures":     reading(readFigures),
