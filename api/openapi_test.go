@@ -259,6 +259,11 @@ func calls(t *testing.T) map[string][]call {
 		"GET /v1/imports/{hash}": {
 			{target: "/v1/imports/" + assertion.Hash{1}.String(), prepare: importSomething}, {target: "/v1/imports/" + strings.Repeat("0", 64)},
 		},
+		"POST /v1/imports/{hash}": {
+			{target: "/v1/imports/" + assertion.Hash{2}.String(), body: `{"action":"note"}`, headers: bearer, prepare: stageable},
+			{target: "/v1/imports/x", body: `{"action":"note"}`, headers: bearer},
+		},
+		"GET /v1/imports/{hash}/records": {{target: "/v1/imports/" + assertion.Hash{1}.String() + "/records"}, {target: "/v1/imports/x/records"}},
 		"GET /v1/epochs/{hash}": {
 			{target: "/v1/epochs/" + epoch("x", "2026", nil).Hash().String(), prepare: func(f *fixture) { f.post("/v1/epoch", epoch("x", "2026", nil)) }},
 			{target: "/v1/epochs/" + strings.Repeat("0", 64)}, {target: "/v1/epochs/1"},
@@ -682,6 +687,8 @@ func firstEdition() v1.ImportStepsRequest {
 	step.Sign(claimtest.Key("x"))
 	return v1.ImportStepsRequest{Steps: []assertion.ImportStep{step}}
 }
+
+func stageable(f *fixture) { f.raiseFormat(assertion.StageFormat) }
 
 func importSomething(f *fixture) {
 	f.do(http.MethodPost, "/v1/imports", text(f.t, firstEdition()), jsonType)

@@ -106,7 +106,7 @@ func stageRoute() route {
 		id: "decideStage", tag: tagKnowledge, summary: "Publish or discard what was staged",
 		description: "Claims, steps, aliases and descriptions that are sent with the header `X-Stage: ID` do not count until that stage is published, and then all at once. " +
 			"The cluster finishes publishing without the client. Repeat the request while the state is `publishing`.",
-		params:  []paramDoc{{in: inPath, name: "hash", schema: hashSchema, required: true, example: exampleStep().Import.String(), description: "The id of the stage."}},
+		params:  []paramDoc{{in: inPath, name: "hash", schema: hashSchema, required: true, example: assertion.Hash{0x5a}.String(), description: "The id of the stage."}},
 		body:    entryBody("StageRequest", `{"action":"note"}`),
 		answers: []answerDoc{{http.StatusOK, "What has become of the stage so far.", v1.MediaJSON, "StageResponse"}},
 		codes:   slices.Concat(bodyCodes(), writeCodes(), []string{assertion.CodeHashInvalid, v1.CodeNotFound, v1.CodeStageClosed}),

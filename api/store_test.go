@@ -72,7 +72,11 @@ func (s *store) Write(ctx context.Context, caller cluster.Caller, entries ...ass
 		close(s.changed)
 		s.changed = make(chan struct{})
 	}()
-	return s.Log.Write(ctx, caller, entries...)
+	written, err := s.Log.Write(ctx, caller, entries...)
+	if p, ok := entries[0].(*assertion.Publication); ok && p.Action != assertion.NoteBases && err == nil { // as a leader would
+		_, err = s.Slice(index.SliceSteps)
+	}
+	return written, err
 }
 
 func (s *store) RecordAct(_ context.Context, caller cluster.Caller, act assertion.Act) {

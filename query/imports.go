@@ -42,9 +42,13 @@ func (r Reader) Imports(req ImportsRequest) (*v1.ImportsResponse, error) {
 	}
 	if req.Source != nil {
 		current, err := r.Whole.Edition(*req.Source, Forever)
+		cited := false
+		if current != nil {
+			cited, err = r.Inside.Cites(*req.Source)
+		}
 		if err != nil {
 			return nil, err
-		} else if current != nil {
+		} else if cited || current != nil && r.Scope == "" {
 			out.Edition = current.Entry.Hash()
 		}
 	}

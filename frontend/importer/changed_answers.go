@@ -10,7 +10,7 @@ import (
 )
 
 // countedAnswers bounds the changed answers that the report of an edition counts.
-const countedAnswers = 50_000
+const countedAnswers = 10_000
 
 // ChangedAnswers lists the answers that an import has changed.
 type ChangedAnswers struct {

@@ -73,7 +73,7 @@ func (e *edition) noteBases() {
 	for _, s := range e.byName() {
 		if t := e.record.within; t != nil {
 			if t.compared(s.hash, s.name, s.basis); s.due || s.latest != nil {
-				t.endOn(e.record, s.name, s.due)
+				t.endOn(e.record, s)
 			}
 			t.ended = e.record.alone
 		}

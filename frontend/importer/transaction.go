@@ -77,18 +77,20 @@ func (t *Transaction) compared(source assertion.Hash, name string, edition asser
 	t.bases[source], t.names[source] = edition, name
 }
 
-// endOn offers a source for the last step. One that gets an edition is the better choice, since a step on
-// any other would keep the load from being undone once that source has a later edition.
-func (t *Transaction) endOn(r *record, source string, changes bool) {
-	if t.end != nil && !changes {
+// endOn offers a source for the last step. If no source changes, that step is an edition like the source's
+// latest, so that loads which change only aliases or descriptions overtake each other and are undone in order too.
+func (t *Transaction) endOn(r *record, s *sourceEdition) {
+	if t.end != nil && !s.due {
 		return
 	}
+	last := assertion.ImportStep{Source: s.hash, Action: assertion.ImportAdded, Last: true}
+	if !s.due {
+		last.Action, last.Timestamp, last.KeepsDates, last.Position = assertion.ImportEdition, s.latest.Timestamp, s.latest.KeepsDates, s.latest.Position
+	}
+	name := s.name
 	t.end = func(ctx context.Context) (assertion.ImportStep, error) {
-		signers, err := r.keys.signersFor(ctx, []string{source})
-		if err != nil {
-			return assertion.ImportStep{}, err
-		}
-		return r.ending(client.SourceHash(source), signers[source])(), nil
+		signers, err := r.keys.signersFor(ctx, []string{name})
+		return r.sign(last, signers[name]), err
 	}
 }
 

@@ -84,13 +84,17 @@ func (r *refusalFile) name() string {
 }
 
 // finish writes a mapping next to the file, and says how to import it.
-func (r *refusalFile) finish(w io.Writer, flags *pflag.FlagSet) error {
+func (r *refusalFile) finish(w io.Writer, flags *pflag.FlagSet, edition bool) error {
 	if r.file == nil {
 		return nil
 	}
 	info, err := os.Lstat(r.name())
 	if err = errors.Join(err, r.file.Close()); err != nil || !info.Mode().IsRegular() {
 		return err
+	}
+	if edition { // corrected rows that were imported by themselves would be no part of it
+		fmt.Fprintf(w, "all refusals are in %s; correct their cause, and run this command again\n", r.name())
+		return nil
 	}
 	if r.plan.RefusalMapping().RowsAsList {
 		fmt.Fprintf(w, "all refusals are in %s; correct them in the original and import that again, "+

@@ -27,7 +27,7 @@ type Report struct {
 	Aliases    AliasChanges      `json:"aliases"`
 	Sources    []SourceReport    `json:"sources"`
 	Leftovers  Leftovers         `json:"leftovers"`
-	// Answers are those that the load has changed. It is nil if all sources are new, or if the load was not atomic.
+	// Answers are those that the load has changed. It is nil if the job and all sources are new, or if the load was not atomic.
 	Answers *importer.ChangedAnswers `json:"answers,omitempty"`
 	// Import is the id by which the whole load can be undone. It is nil if it changed nothing, or was not atomic.
 	Import *assertion.Hash `json:"import,omitempty"`
@@ -98,10 +98,10 @@ func (j *Job) Load(ctx context.Context, node *client.Client, run Import, dryRun 
 	return &l.report, nil
 }
 
-// listAnswers adds the answers that the whole load has changed, unless all of its sources are new.
+// listAnswers adds the answers that the whole load has changed, unless the job and all of its sources are new.
 func (l *load) listAnswers(ctx context.Context) {
 	r := &l.report
-	if !slices.ContainsFunc(r.Sources, func(s SourceReport) bool { return !s.Edition.First }) && len(r.Sources) > 0 && !l.options.Prune {
+	if !slices.ContainsFunc(r.Sources, func(s SourceReport) bool { return !s.Edition.First }) && len(r.Sources) > 0 && len(l.within.Owned) == 0 {
 		return
 	}
 	var err error

@@ -95,7 +95,7 @@ func readSpec(path string) (*spec, error) {
 		return nil, inPlainWords(err)
 	case more:
 		return nil, errors.New(`it has more than one YAML document: remove the line "---"`)
-	case len(s.Sources)+len(s.Predicates)+len(s.Aliases) == 0:
+	case len(s.Sources)+len(s.Predicates)+len(s.Aliases) == 0 && s.Name == "": // a name alone is enough to prune
 		return nil, errors.New(`it describes nothing: give "sources", "predicates" or "aliases"`)
 	}
 	s.positions, err = positionsIn(file.Bytes())
