@@ -529,6 +529,66 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/blocks": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The erasures and rejections that keep rows out of editions
+         * @description With authentication on: the role auditor or admin.
+         */
+        get: operations["blocks"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/blocks/check": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Which claims an edition must leave out
+         * @description Finds what was erased or rejected, or waits for a review already, whatever its date, class or confidence. Stores nothing. With authentication on: the role write or admin.
+         */
+        post: operations["checkBlocks"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/blocks/lift": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Let editions state again what was erased
+         * @description Brings nothing back by itself. The block of a rejection is lifted by approving the claim. With authentication on: the role admin.
+         */
+        post: operations["liftBlocks"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/cluster": {
         parameters: {
             query?: never;
@@ -1281,6 +1341,30 @@ export interface paths {
          * @description With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["readImport"];
+        put?: never;
+        /**
+         * Publish or discard what was staged
+         * @description Claims, steps, aliases and descriptions that are sent with the header `X-Stage: ID` do not count until that stage is published, and then all at once. The cluster finishes publishing without the client. Repeat the request while the state is `publishing`. With authentication on: the role write or admin.
+         */
+        post: operations["decideStage"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
+    "/v1/imports/{hash}/records": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * What an import has stored beside its steps, or what a job owns
+         * @description Of a plain import, these are the claims that were sent with the header `X-Import: ID`. Of a stage, they are its aliases, descriptions and editions. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         */
+        get: operations["readImportRecords"];
         put?: never;
         post?: never;
         delete?: never;
@@ -2606,6 +2690,12 @@ export interface components {
             /** @enum {string} */
             suffrage: "voter" | "nonvoter";
         };
+        /** @description Names the edition of a source with which a file was compared. */
+        BasisContent: {
+            /** @description The hash of that edition's step. It is left out if the source had none. */
+            edition?: components["schemas"]["Hash"];
+            source_hash: components["schemas"]["Hash"];
+        };
         /** @description Answers POST /v1/assert/batch. */
         BatchResponse: {
             /** @description The highest log index at which a line was processed; 0 if every line was refused before it reached the log. */
@@ -2636,6 +2726,57 @@ export interface components {
             status: "created" | "exists" | "cosigned" | "quarantined" | "refused";
             /** @description Present if the claim introduces a name that resembles one in use. */
             warnings?: components["schemas"]["NameWarning"][];
+        };
+        /** @description The body of POST /v1/blocks/check. It asks which of some claims an edition must leave out. Nodes of version 0.3 answer 404; leave nothing out then. */
+        BlockCheckRequest: {
+            /** @description The key that would sign them. Without it, no claim is reported as pending. */
+            agent_id?: components["schemas"]["AgentID"];
+            claims?: components["schemas"]["CheckedClaim"][];
+            /** @description That of all the claims. */
+            source_hash?: components["schemas"]["Hash"];
+        };
+        /** @description Answers POST /v1/blocks/check. */
+        BlockCheckResponse: {
+            /** @description The claims to leave out, in the order of the request. */
+            blocked: components["schemas"]["Blocked"][];
+            index: number;
+            /** @description The cluster blocks nothing at all, so that further claims need no check. A key with a scope is never told so. */
+            none?: boolean;
+        };
+        /** @description An erasure or a rejection, with how much it keeps out of editions. */
+        BlockOrigin: {
+            by: string;
+            /** @description The leader's time of the commit, in Unix seconds. */
+            committed_at: number;
+            /** @description The id of the erasure, and absent for a rejection. */
+            erasure?: string;
+            /** @description The log index of the commit. */
+            log_index: number;
+            prefixes: number;
+            reason: string;
+            /** @description The claim that a reviewer has rejected. Approving it lifts the block. */
+            rejected?: components["schemas"]["Hash"];
+            /** @description Counts the blocked names, including aliases. */
+            subjects: number;
+            /** @description Counts the single values of sources that are blocked. */
+            values: number;
+        };
+        /** @description A claim that an edition must leave out. */
+        Blocked: {
+            /** @description Its place in the request, from 0. */
+            claim: number;
+            /** @description Where the pending claim was stored. */
+            log_index?: number;
+            /**
+             * @description Erased or rejected, or pending if the same value waits for a review already.
+             * @enum {string}
+             */
+            why: "erased" | "rejected" | "pending";
+        };
+        /** @description Answers GET /v1/blocks with the erasures and rejections that block something, oldest first. */
+        BlocksResponse: {
+            blocks: components["schemas"]["BlockOrigin"][];
+            index: number;
         };
         /** @description One value that claims give to a question. */
         Candidate: {
@@ -2687,6 +2828,16 @@ export interface components {
             detail?: string;
             name: string;
             ok: boolean;
+        };
+        /** @description A claim that is yet to be stored. Without a predicate and a value, it asks about its subject. */
+        CheckedClaim: {
+            /** @description The one that the record would have. An erased record can never be stored again, even if no block applies. It is ignored for a key with a scope. */
+            hash?: components["schemas"]["Hash"];
+            object?: components["schemas"]["Object"];
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            predicate?: string;
+            /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            subject: string;
         };
         /** @description A node's signed statement of the Merkle tree over the history. */
         Checkpoint: {
@@ -3289,6 +3440,8 @@ export interface components {
         };
         /** @description What the cluster knows of a claim that a batch sent again. */
         Existing: {
+            /** @description No other key's signature of it counts, as when a successor states what was void. */
+            alone?: boolean;
             /** @description Where the claim was first stored. */
             log_index: number;
             /** @description Its signer has since given another value for the same source. */
@@ -3613,9 +3766,30 @@ export interface components {
              * @description Interrupted for an import that is still running, too.
              * @enum {string}
              */
-            state: "complete" | "interrupted" | "partly_undone" | "undone";
+            state: "complete" | "interrupted" | "partly_undone" | "undone" | "staged" | "publishing";
             /** @description Counts the claims that its editions have withdrawn. */
             withdrawn: number;
+        };
+        /** @description A claim of a plain import, or an alias, a description or an edition of a load. */
+        ImportRecord: {
+            alias?: components["schemas"]["AliasContent"];
+            /** @description The description that the load replaced, if there was one. */
+            before?: components["schemas"]["PredicateContent"];
+            /** @description Somebody has changed the alias or the description since. */
+            changed?: boolean;
+            /** @description The hash of a claim. */
+            claim?: components["schemas"]["Hash"];
+            description?: components["schemas"]["PredicateContent"];
+            log_index: number;
+            /** @description That of the claim, or else of the edition. */
+            source?: components["schemas"]["ImportSource"];
+        };
+        /** @description Answers GET /v1/imports/{id}/records. */
+        ImportRecordsResponse: {
+            index: number;
+            next_cursor?: string;
+            /** @description Come in the order of the log. */
+            records: components["schemas"]["ImportRecord"][];
         };
         /** @description Answers GET /v1/imports/{id}. */
         ImportResponse: {
@@ -3714,14 +3888,18 @@ export interface components {
             cluster_id: string;
             /** @description The cluster's time of its last change. */
             committed_at: number;
-            /** @description Come newest first. */
+            /** @description The hash of the current edition of the source that was asked for. A stage names it as its basis. */
+            edition?: components["schemas"]["Hash"];
+            /** @description Come newest first. Those that have no steps yet come before all others, and only in the list of all sources. */
             imports: components["schemas"]["Import"][];
             index: number;
             next_cursor?: string;
-            /** @description The cluster's format is high enough for editions to have a position. */
+            /** @description The cluster's format is high enough for editions to have a position, and for stages. */
             positions?: boolean;
             /** @description False while the cluster's format is too low for imports to be recorded. */
             recorded: boolean;
+            /** @description Answers the parameter unchanged_since. */
+            unchanged?: boolean;
         };
         /** @description The proof that a tree includes a record. */
         InclusionProof: {
@@ -4001,6 +4179,22 @@ export interface components {
          * @enum {string}
          */
         Lifecycle: "Proposed" | "UnderReview" | "Approved" | "Deprecated" | "Rejected";
+        /** @description The body of POST /v1/blocks/lift. It names 1 to 500 erasures and subjects in all. */
+        LiftRequest: {
+            /** @description The ids of erasures, all of whose blocks are lifted. */
+            erasures?: string[];
+            /** @description Kept permanently, so it must not contain a name. */
+            reason: string;
+            /** @description Single names whose blocks are lifted, or prefixes with a * at their end. */
+            subjects?: string[];
+        };
+        /** @description Answers POST /v1/blocks/lift with how many blocks were lifted. */
+        LiftResponse: {
+            index: number;
+            prefixes: number;
+            subjects: number;
+            values: number;
+        };
         /** @description Something in the data that probably needs attention. */
         LintFinding: {
             claim?: components["schemas"]["Hash"];
@@ -5467,6 +5661,33 @@ export interface components {
             sources: components["schemas"]["Spelling"][];
             subjects: components["schemas"]["Spelling"][];
         };
+        /** @description The body of POST /v1/imports/{id}. */
+        StageRequest: {
+            /**
+             * @description Note if the request only brings bases.
+             * @enum {string}
+             */
+            action: "note" | "publish" | "discard";
+            /** @description The editions with which the files were compared. If one is no longer the current edition of its source, the stage is overtaken and changes nothing. */
+            bases?: components["schemas"]["BasisContent"][];
+            /** @description Identifies the job that the stage loads, which then owns its aliases, descriptions and sources. */
+            job?: components["schemas"]["Hash"];
+            /** @description Lets a signer of the stage discard it with another API key. It is a signed undo of the stage's id. */
+            proof?: components["schemas"]["ImportStepContent"];
+        };
+        /** @description Answers POST /v1/imports/{id}. */
+        StageResponse: {
+            index: number;
+            /** @description The source that has got another edition, if the stage is overtaken. */
+            overtaking_source?: components["schemas"]["Hash"];
+            /** @description Counts what was staged, and `stored` how many of those the cluster has published so far. */
+            records: number;
+            /** @description Counts the records that an erasure or a revocation has kept out since publishing began. */
+            refused?: number;
+            /** @enum {string} */
+            state: "staged" | "publishing" | "published" | "overtaken" | "key_revoked" | "discarded";
+            stored: number;
+        };
         /** @description Which rule in the description of a predicate has chosen an answer. It has either prefer or lens. */
         StandingRule: {
             /** @description The source itself gives rival values, so that a dispute stays in the queue. */
@@ -6919,6 +7140,93 @@ export interface operations {
             };
         };
     };
+    blocks: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description How much each of them blocks, oldest first. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BlocksResponse"];
+                };
+            };
+        };
+    };
+    checkBlocks: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description Claims of one source. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "claims": [
+                 *         {
+                 *           "subject": "Semaglutide"
+                 *         }
+                 *       ]
+                 *     }
+                 */
+                "application/json": components["schemas"]["BlockCheckRequest"];
+            };
+        };
+        responses: {
+            /** @description The claims to leave out. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BlockCheckResponse"];
+                };
+            };
+        };
+    };
+    liftBlocks: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description Which blocks, and why. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "subjects": [
+                 *         "Jane Doe"
+                 *       ],
+                 *       "reason": "new consent, ticket 4712"
+                 *     }
+                 */
+                "application/json": components["schemas"]["LiftRequest"];
+            };
+        };
+        responses: {
+            /** @description How much was lifted. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["LiftResponse"];
+                };
+            };
+        };
+    };
     cluster: {
         parameters: {
             query?: never;
@@ -7865,7 +8173,7 @@ export interface operations {
     };
     diff: {
         parameters: {
-            query: {
+            query?: {
                 /**
                  * @description Exact, or a prefix with `*`; by default all.
                  * @example Semaglutide
@@ -7877,10 +8185,10 @@ export interface operations {
                  */
                 predicate?: string;
                 /**
-                 * @description Unix seconds, RFC 3339, or a date, which means the start of that day in UTC.
+                 * @description Unix seconds, RFC 3339, or a date, which means the start of that day in UTC. It is required, unless `import` is given.
                  * @example 2026-01-01T00:00:00Z
                  */
-                from: string;
+                from?: string;
                 /**
                  * @description Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. With `axis=as_of`, a later day is kept. By default now.
                  * @example 2026-02-01T00:00:00Z
@@ -7891,6 +8199,8 @@ export interface operations {
                  * @example known_at
                  */
                 axis?: "known_at" | "as_of";
+                /** @description The id of an import, instead of `from` and `to`, along known_at. The diff then compares the states just before and just after it, on the questions that it touched. */
+                import?: string;
                 /**
                  * @description Lists only the questions whose answer changed, and not those on which claims merely came or went.
                  * @example true
@@ -8192,6 +8502,8 @@ export interface operations {
                  * @example 0
                  */
                 since?: number;
+                /** @description Adds the hashes of what erasures and rejections keep out of editions. Programs of version 0.3 cannot read a file that has any. */
+                blocks?: boolean;
                 /** @description Adds a line after the trailer, whose field `stemedb_signature` is the node's signature over all bytes before that line. Keep it in a separate file. */
                 signed?: boolean;
                 /**
@@ -8618,6 +8930,8 @@ export interface operations {
             query?: {
                 /** @description Lists only what imports did to this source. */
                 source_hash?: string;
+                /** @description A log index. Instead of listing imports, the answer says in `unchanged` whether the claims of `source_hash` are as they were then, apart from what the import of its latest edition did. It says no if it cannot tell. */
+                unchanged_since?: number;
                 /** @description `next_cursor` of the page before. */
                 cursor?: string;
                 /**
@@ -8738,6 +9052,87 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["ImportResponse"];
+                };
+            };
+        };
+    };
+    decideStage: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path: {
+                /**
+                 * @description The id of the stage.
+                 * @example 5a00000000000000000000000000000000000000000000000000000000000000
+                 */
+                hash: string;
+            };
+            cookie?: never;
+        };
+        /** @description The entry. */
+        requestBody: {
+            content: {
+                /**
+                 * @example {
+                 *       "action": "note"
+                 *     }
+                 */
+                "application/json": components["schemas"]["StageRequest"];
+            };
+        };
+        responses: {
+            /** @description What has become of the stage so far. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["StageResponse"];
+                };
+            };
+        };
+    };
+    readImportRecords: {
+        parameters: {
+            query?: {
+                /** @description `next_cursor` of the page before. */
+                cursor?: string;
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
+                 * @example 100
+                 */
+                limit?: number;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path: {
+                /**
+                 * @description The id of the import or of the job.
+                 * @example 0100000000000000000000000000000000000000000000000000000000000000
+                 */
+                hash: string;
+            };
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description A page of records, in the order of the log. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["ImportRecordsResponse"];
                 };
             };
         };

@@ -92,7 +92,7 @@ func TeamRoutes() map[string]Calls {
 		"POST /v1/epoch":                           {Closed},
 		"POST /v1/forget/prepare":                  {`{"all":true,"agent_id":"{agent}"}`, `{"subject":"{subject}","predicate":"price","agent_id":"{agent}"}`},
 		"POST /v1/imports":                         {`{"steps":[{step}]}`},
-		"POST /v1/imports/{hash}":                  {Bare},
+		"POST /v1/imports/{hash}":                  {`/v1/imports/{shared} {"action":"note"}`},
 		"POST /v1/search":                          {`{"vector":[1,0]}`},
 		"POST /v1/sources":                         {`{"hash":"{shared}","title":"Page 42"}`},
 		"POST /v1/spellings":                       {`{"subjects":["{subject}s"],"predicates":["Zebr fee"],"sources":["zebr memo"]}`},

@@ -43,6 +43,12 @@ class AutopilotServer(TypedDict):
     last_index: int
 
 
+class Blocked(TypedDict):
+    claim: int
+    why: Literal["erased", "rejected", "pending"]
+    log_index: NotRequired[int]
+
+
 class Check(TypedDict):
     name: str
     ok: bool
@@ -158,6 +164,7 @@ class ErasuresResponse(TypedDict):
 class Existing(TypedDict):
     log_index: int
     withdrawn: NotRequired[bool]
+    alone: NotRequired[bool]
     outdated: NotRequired[bool]
 
 
@@ -367,6 +374,19 @@ class Lens(TypedDict):
 
 
 Lifecycle: TypeAlias = Literal["Proposed", "UnderReview", "Approved", "Deprecated", "Rejected"]
+
+
+class LiftRequest(TypedDict):
+    erasures: NotRequired[list[str]]
+    subjects: NotRequired[list[str]]
+    reason: str
+
+
+class LiftResponse(TypedDict):
+    subjects: int
+    prefixes: int
+    values: int
+    index: int
 
 
 class Liveness(TypedDict):
@@ -884,6 +904,15 @@ class SpellingsResponse(TypedDict):
     default_confidence: NotRequired[float]
 
 
+class StageResponse(TypedDict):
+    state: Literal["staged", "publishing", "published", "overtaken", "key_revoked", "discarded"]
+    records: int
+    stored: int
+    refused: NotRequired[int]
+    overtaking_source: NotRequired[Hash]
+    index: int
+
+
 class StandingRule(TypedDict):
     prefer: NotRequired[str]
     outvoted: NotRequired[bool]
@@ -1305,6 +1334,11 @@ class Autopilot(TypedDict):
     min_quorum: int
 
 
+class BasisContent(TypedDict):
+    source_hash: Hash
+    edition: NotRequired[Hash]
+
+
 class BatchResult(TypedDict):
     line: int
     hash: NotRequired[Hash]
@@ -1318,6 +1352,29 @@ class BatchResult(TypedDict):
     warnings: NotRequired[list[NameWarning]]
     hint: NotRequired[str]
     existing: NotRequired[Existing]
+
+
+class BlockCheckResponse(TypedDict):
+    blocked: list[Blocked]
+    none: NotRequired[bool]
+    index: int
+
+
+class BlockOrigin(TypedDict):
+    erasure: NotRequired[str]
+    rejected: NotRequired[Hash]
+    by: str
+    reason: str
+    subjects: int
+    prefixes: int
+    values: int
+    log_index: int
+    committed_at: int
+
+
+class BlocksResponse(TypedDict):
+    blocks: list[BlockOrigin]
+    index: int
 
 
 class Candidate(TypedDict):
@@ -1335,6 +1392,13 @@ class Candidate(TypedDict):
     keys: int
     others: NotRequired[list[Object]]
     denied: NotRequired[Denial]
+
+
+class CheckedClaim(TypedDict):
+    subject: str
+    predicate: NotRequired[str]
+    object: NotRequired[Object]
+    hash: NotRequired[Hash]
 
 
 class Checkpoint(TypedDict):
@@ -1850,6 +1914,13 @@ class SourcesResponse(TypedDict):
     index: int
 
 
+class StageRequest(TypedDict):
+    action: Literal["note", "publish", "discard"]
+    bases: NotRequired[list[BasisContent]]
+    job: NotRequired[Hash]
+    proof: NotRequired[ImportStepContent]
+
+
 class SubjectsResponse(TypedDict):
     subjects: list[Subject]
     next_cursor: NotRequired[str]
@@ -2002,6 +2073,12 @@ class AssertionDetail(TypedDict):
 class BatchResponse(TypedDict):
     results: list[BatchResult]
     index: int
+
+
+class BlockCheckRequest(TypedDict):
+    source_hash: NotRequired[Hash]
+    agent_id: NotRequired[AgentID]
+    claims: NotRequired[list[CheckedClaim]]
 
 
 class ChangedAnswer(TypedDict):
@@ -2240,13 +2317,29 @@ class ImpactResponse(TypedDict):
 class Import(TypedDict):
     id: Hash
     file: str
-    state: Literal["complete", "interrupted", "partly_undone", "undone"]
+    state: Literal["complete", "interrupted", "partly_undone", "undone", "staged", "publishing"]
     added: int
     withdrawn: int
     sources: list[ImportSource]
     source_count: int
     log_index: int
     committed_at: int
+
+
+class ImportRecord(TypedDict):
+    claim: NotRequired[Hash]
+    source: NotRequired[ImportSource]
+    alias: NotRequired[AliasContent]
+    description: NotRequired[PredicateContent]
+    before: NotRequired[PredicateContent]
+    changed: NotRequired[bool]
+    log_index: int
+
+
+class ImportRecordsResponse(TypedDict):
+    records: list[ImportRecord]
+    next_cursor: NotRequired[str]
+    index: int
 
 
 class ImportsResponse(TypedDict):
@@ -2257,6 +2350,8 @@ class ImportsResponse(TypedDict):
     cluster_id: str
     recorded: bool
     positions: NotRequired[bool]
+    edition: NotRequired[Hash]
+    unchanged: NotRequired[bool]
 
 
 class KeyChangePreview(TypedDict):
