@@ -18,6 +18,8 @@ var restatedInDocument = map[string]string{
 	"/components/schemas/AssertionInput/properties/source_metadata/description no longer mentions 8":    "8 KiB is given as 8192 bytes",
 	"/components/schemas/PreparedAssertion/properties/source_metadata/description no longer mentions 8": "8 KiB is given as 8192 bytes",
 
+	"/paths//v1/diff/get/parameters/from/required is gone": "import can take its place",
+
 	"/paths//v1/lint/get/parameters/kind/schema/pattern is " + kindsPattern("near_subjects|near_sources") +
 		", not " + kindsPattern("near_subjects"): "it accepts one more kind",
 }

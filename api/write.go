@@ -1,6 +1,7 @@
 package api
 
 import (
+	"cmp"
 	"context"
 	"net/http"
 	"slices"
@@ -66,9 +67,10 @@ func storeBody(limit int64, store func(c *call, body []byte) (*v1.AssertResponse
 // writeRequest says who sends a write, once its body has been read.
 func (c *call) writeRequest() ingest.Request {
 	header := c.Request().Header
+	stage := header.Get(v1.HeaderStage)
 	return ingest.Request{Caller: c.server.caller(c), Key: c.key, Scope: c.scope, Account: c.account, Bytes: max(c.read, 0),
 		Nonce: header.Get(v1.HeaderPoWNonce), Timestamp: header.Get(v1.HeaderPoWTimestamp), Vouch: header.Get(v1.HeaderVouch) == "true",
-		Verbatim: header.Get(v1.HeaderVerbatim) == "true", Stage: header.Get(v1.HeaderStage), Import: header.Get(v1.HeaderImport), TimeLimit: timeLimit{c}}
+		Verbatim: header.Get(v1.HeaderVerbatim) == "true", Staged: stage != "", Import: cmp.Or(stage, header.Get(v1.HeaderImport)), TimeLimit: timeLimit{c}}
 }
 
 // timeLimit lets package ingest start the time of a call.

@@ -20,7 +20,9 @@ import (
 // What it shows never changes later if Applied().CommittedAt is above the time.
 func (v *View) KnownAt(at uint64) {
 	veil, err := v.veilAt(at)
-	v.known, v.veil, v.unread = &at, veil, errors.Join(v.unread, err)
+	if v.known, v.veil = &at, veil; err != nil {
+		v.unread = new(err)
+	}
 	v.retracted, v.editions, v.sourceNames, v.imported = nil, nil, nil, nil
 	if v.keys != nil && !v.keys.fixed {
 		v.keys = nil

@@ -20,8 +20,8 @@ type View struct {
 	known *uint64
 	// veil is the first slice of the publications that it does not know, or 0 (stage_veil.go).
 	veil uint64
-	// unread is what KnownAt could not read. Close returns it.
-	unread error
+	// unread is what KnownAt could not read, or nil. Close returns it.
+	unread *error
 	// unknown is where what is not known at known begins, nil until it is needed.
 	unknown *boundary
 	// end, unless it is 0, is the first log index that a view of the past does not know.
@@ -30,8 +30,6 @@ type View struct {
 	retracted map[assertion.Hash]bool
 	// pass is nil until a reader of many subjects asks for one (pass.go).
 	pass *pass
-	// forked says that the snapshot belongs to another view.
-	forked bool
 	// editions remembers the latest editions of sources.
 	editions map[assertion.Hash]editionUntil
 	// sourceNames remembers the results of SourceName.
@@ -42,6 +40,8 @@ type View struct {
 	keys *viewKeys
 	// asStored shows the stored states of claims even if they are behind the history of keys.
 	asStored bool
+	// forked says that the snapshot belongs to another view.
+	forked bool
 }
 
 // View opens a view of the newest state. ErrClosed if the index was closed.
@@ -132,7 +132,10 @@ func (v *View) Close() error {
 	if v.snapshot == nil {
 		return nil
 	}
-	err := errors.Join(v.unread, v.db.explain(v.pass.close()))
+	err := v.db.explain(v.pass.close())
+	if v.unread != nil {
+		err = errors.Join(*v.unread, err)
+	}
 	if !v.forked {
 		err = errors.Join(err, v.snapshot.Close())
 		v.db.views.Done()

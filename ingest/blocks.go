@@ -74,7 +74,7 @@ func (w *Writer) CheckBlocks(ctx context.Context, req Request, asked v1.BlockChe
 // refuseBlocked keeps blocked claims out of a stage, since a person may have removed them after the
 // client asked. It returns the others with their indexes in results.
 func (w *write) refuseBlocked(claims []*assertion.Assertion, indexes []int, results []v1.BatchResult) (kept []*assertion.Assertion, at []int, _ error) {
-	if w.Stage == "" || len(claims) == 0 {
+	if !w.Staged || len(claims) == 0 {
 		return claims, indexes, nil
 	}
 	asked, places := map[assertion.Hash][]v1.CheckedClaim{}, map[assertion.Hash][]int{}

@@ -69,7 +69,7 @@ func TestBlocksAreListedAndLifted(t *testing.T) {
 }
 
 func TestAStageTakesNothingThatIsBlocked(t *testing.T) {
-	f, staged := erasable(t, assertion.BlockFormat), ingest.Request{Stage: assertion.Hash{1}.String()}
+	f, staged := erasable(t, assertion.BlockFormat), ingest.Request{Staged: true, Import: assertion.Hash{1}.String()}
 	send := func(req ingest.Request, claims ...*assertion.Assertion) (codes string) {
 		var lines []ingest.Line
 		for _, a := range claims {
@@ -85,7 +85,7 @@ func TestAStageTakesNothingThatIsBlocked(t *testing.T) {
 		return codes
 	}
 	secret := says("ann", "Bob", "secret")
-	send(ingest.Request{Stage: assertion.Hash{2}.String()}, secret)
+	send(ingest.Request{Staged: true, Import: assertion.Hash{2}.String()}, secret)
 	request := erases("Jane Doe")
 	request.Hashes = []assertion.Hash{secret.ContentHash()}
 	f.answer = func() (cluster.WriteResult, error) { // the test has no slices that would finish discarding the stage

@@ -25,18 +25,16 @@ func (w *write) holder() assertion.Holder {
 
 // readMembership notes which import the headers of the request name, if any.
 func (w *write) readMembership() error {
-	header, id := v1.HeaderStage, w.Stage
-	if id == "" {
-		header, id = v1.HeaderImport, w.Import
-	}
-	if id == "" || w.member != nil {
+	if w.Import == "" || w.member != nil {
 		return nil
 	}
-	hash, err := assertion.ParseHash(id)
-	if err != nil {
-		return fault.InField(header, err)
+	hash, err := assertion.ParseHash(w.Import)
+	if err != nil && w.Staged {
+		return fault.InField(v1.HeaderStage, err)
+	} else if err != nil {
+		return fault.InField(v1.HeaderImport, err)
 	}
-	w.member = &assertion.Membership{Import: hash, Staged: w.Stage != "", Holder: w.holder()}
+	w.member = &assertion.Membership{Import: hash, Staged: w.Staged, Holder: w.holder()}
 	return nil
 }
 
@@ -57,7 +55,7 @@ func (w *write) membershipOf(e assertion.Entry) (*assertion.Membership, error) {
 // Decide adds bases to a stage, publishes it or discards it. It waits a moment for the cluster to finish,
 // and may be repeated until that has.
 func (w *Writer) Decide(ctx context.Context, req Request, id assertion.Hash, what v1.StageRequest) (*v1.StageResponse, error) {
-	req.Stage, req.Import = "", ""
+	req.Import = ""
 	write := w.begin(ctx, req)
 	action, known := map[string]assertion.StageAction{v1.StageNote: assertion.NoteBases, v1.StagePublish: assertion.Publish, v1.StageDiscard: assertion.Discard}[what.Action]
 	if !known {

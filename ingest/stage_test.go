@@ -60,7 +60,7 @@ func TestWhoMayDecideOnAStage(t *testing.T) {
 		"an unknown action":          {holder, v1.StageRequest{Action: "keep"}, assertion.CodeInvalidField},
 	} {
 		f := newStaging(t)
-		if _, err := f.RecordSteps(t.Context(), ingest.Request{Key: holder, Stage: id.String()}, []*assertion.ImportStep{stepOf(id, "owner", assertion.ImportAdded, false)}, false); err != nil {
+		if _, err := f.RecordSteps(t.Context(), ingest.Request{Key: holder, Staged: true, Import: id.String()}, []*assertion.ImportStep{stepOf(id, "owner", assertion.ImportAdded, false)}, false); err != nil {
 			t.Fatal(err)
 		}
 		if _, err := f.RecordSteps(t.Context(), ingest.Request{Key: other}, []*assertion.ImportStep{stepOf(id, "stranger", assertion.ImportAdded, true)}, false); codeOf(err) != v1.CodeStageClosed {
@@ -98,7 +98,7 @@ func TestStepsWithoutAStageSayWhatBecameOfThem(t *testing.T) {
 func TestOnlySomeRecordsCanBeStaged(t *testing.T) {
 	f := newStaging(t)
 	for stage, want := range map[string]string{"not hex": assertion.CodeHashInvalid, assertion.Hash{1}.String(): assertion.CodeInvalidField} {
-		if _, err := f.Put(t.Context(), ingest.Request{Stage: stage}, &assertion.Label{Subject: "s", Predicate: "p", Object: assertion.Number(1)}); codeOf(err) != want {
+		if _, err := f.Put(t.Context(), ingest.Request{Staged: true, Import: stage}, &assertion.Label{Subject: "s", Predicate: "p", Object: assertion.Number(1)}); codeOf(err) != want {
 			t.Errorf("%s: %v, want %s", stage, err, want)
 		}
 	}

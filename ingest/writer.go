@@ -111,8 +111,9 @@ type Request struct {
 	Vouch bool
 	// Verbatim asks that decisions be stored as they are, without a new basis.
 	Verbatim bool
-	// Stage and Import are the ids in the headers of those names, or empty.
-	Stage, Import string
+	// Staged says that Import is the id of a stage. Without it, Import is that of a plain import, or empty.
+	Staged bool
+	Import string
 	// TimeLimit bounds the waits for the cluster. If it is nil, only the context of the call does.
 	TimeLimit TimeLimit
 }

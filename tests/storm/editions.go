@@ -152,7 +152,7 @@ func (e *editions) whileReading(ctx context.Context, do func() error) error {
 	for {
 		reading, cancel := context.WithTimeout(ctx, bulkTryTime)
 		n := e.load.anyNode()
-		_, err := tableVersion(reading, n.db, client.Consistency{Level: v1.ConsistencyLocal})
+		_, err := tableVersion(reading, n.db, client.Consistency{Level: "local"})
 		if cancel(); errors.Is(err, ErrMixed) {
 			return errors.Join(fmt.Errorf("%s: %w", n.Name, err), <-done)
 		} else if err == nil {
