@@ -105,12 +105,13 @@ func (c *Cache) update(view View, key Key, q Question, stale []assertion.Positio
 		q.bytes += claim.Size() + bytesPerClaim
 	}
 	if len(editions) > 0 {
-		names := make(map[assertion.Hash]string, len(q.SourceNames)+len(editions))
+		names := make(map[assertion.Hash]string, len(q.SourceNames))
 		maps.Copy(names, q.SourceNames) // which other readers may be using
 		for source := range editions {
-			var err error
-			if names[source], err = view.SourceName(source); err != nil {
+			if name, err := view.SourceName(source); err != nil {
 				return nil, err
+			} else if name != "" {
+				names[source] = name
 			}
 		}
 		q.SourceNames = names

@@ -17,9 +17,10 @@ import (
 // work is what goes on in the background while faults come and go: backups, restores of
 // them into the running cluster, and the bulk. Each is begun again until it succeeds.
 type work struct {
-	ctx    context.Context
-	cancel context.CancelFunc
-	all    sync.WaitGroup
+	restoring sync.Mutex
+	ctx       context.Context
+	cancel    context.CancelFunc
+	all       sync.WaitGroup
 
 	mu    sync.Mutex
 	errs  []error
@@ -61,13 +62,15 @@ func takeBackup(_ context.Context, s *storm, n *node, _ Event) error {
 }
 
 // putBack begins a backup of the cluster, and its restore into the cluster, which
-// must change nothing.
+// must change nothing. If a restore is still under way, it takes only the backup, since several at once would
+// keep each other from ever finishing.
 func putBack(_ context.Context, s *storm, n *node, _ Event) error {
 	s.work.start(func(ctx context.Context) error {
 		b, err := s.backup(ctx, n)
-		if err != nil {
+		if err != nil || !s.work.restoring.TryLock() {
 			return err
 		}
+		defer s.work.restoring.Unlock()
 		return persistently(ctx, "restore "+b.Path, func(ctx context.Context) error {
 			_, err := s.stemectl(ctx, s.nodes, "restore", b.Path, "--yes")
 			return err

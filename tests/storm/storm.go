@@ -25,7 +25,7 @@ const (
 	// lookTime bounds one look at a condition, lookAgain is the time between two.
 	lookTime  = 20 * time.Second
 	lookAgain = 40 * time.Millisecond
-	// toolFactor multiplies patience and lookTime for backups and restores, which start
+	// toolFactor multiplies patience for backups and restores, which start
 	// afresh at each try and go on through many faults.
 	toolFactor = 4
 	// restartAfter is how long a node that ended by itself stays down, as by the
@@ -259,9 +259,10 @@ func eventually(ctx context.Context, what string, condition func(ctx context.Con
 	return within(ctx, patience, lookTime, what, condition)
 }
 
-// persistently is eventually for a backup or a restore.
+// persistently is eventually for a backup or a restore. A try is not cut short while there is time for
+// another, since that would begin afresh.
 func persistently(ctx context.Context, what string, try func(ctx context.Context) error) error {
-	return within(ctx, toolFactor*patience, toolFactor*lookTime, what, try)
+	return within(ctx, 2*toolFactor*patience, toolFactor*patience, what, try)
 }
 
 // within waits for a condition for a total time, and bounds each look at it.
