@@ -7,6 +7,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
 )
 
@@ -26,7 +27,7 @@ func (r importRow) Name() string { return cmp.Or(r.File, "Import "+r.ID.Short())
 
 // Unfinished reports whether the import or its undoing was not completed.
 func (r importRow) Unfinished() bool {
-	return r.State == v1.ImportInterrupted || r.State == v1.ImportPartlyUndone
+	return r.State != v1.ImportComplete && r.State != v1.ImportUndone
 }
 
 type importsView struct {
@@ -79,7 +80,9 @@ func importedPage(v *visit) (*page, error) {
 	var added, gone []assertion.Hash
 	edited := false
 	for step, err := range v.api.ImportSteps(v.ctx, made.ID) {
-		if err != nil {
+		if errors.Is(err, client.Code(v1.CodeNotFound)) { // it is staged, or was interrupted before its first step
+			break
+		} else if err != nil {
 			return nil, err
 		}
 		switch step.Action {
