@@ -171,7 +171,8 @@ func (p *publisher) store(whole []byte) error {
 		return p.db.explain(fmt.Errorf("%w: a record of the stage %s: %w", ErrCorrupt, p.ID, err))
 	}
 	admission.Work, admission.Member = nil, nil // the proof was spent when the record was staged
-	c, outcome := p.next, cluster.Outcome(0)
+	c := p.next
+	var outcome cluster.Outcome
 	if claim, ok := e.(*assertion.Assertion); ok {
 		outcome, err = p.assert(claim, h, record, c, admission)
 	} else {

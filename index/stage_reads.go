@@ -54,7 +54,8 @@ func (v *View) StagesFor(id assertion.Hash, agent assertion.AgentID, source asse
 // WalkStaged visits the records that a stage still has, with their hashes, until visit fails.
 func (v *View) WalkStaged(id assertion.Hash, visit func(assertion.Entry, assertion.Hash) error) error {
 	return v.db.groups(v.snapshot, stageKey(id, stagedRun), 0, func(_, records []byte) (bool, error) {
-		for whole := []byte(nil); len(records) > 0; {
+		for len(records) > 0 {
+			var whole []byte
 			if whole, records = nextStaged(records); whole == nil {
 				return false, v.db.explain(fmt.Errorf("%w: a record of the stage %s ends early", ErrCorrupt, id))
 			}

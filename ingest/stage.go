@@ -135,7 +135,7 @@ func (w *write) awaitStage(ctx context.Context, id assertion.Hash, index uint64)
 		if stage, index, err = w.readStage(id, index); err != nil || stage == nil {
 			return nil, 0, cmp.Or(err, errors.New("a stage has vanished"))
 		}
-		if stage.State != cluster.Publishing || w.config.Store.WaitApplied(ctx, index+1) != nil {
+		if goesOn := stage.State == cluster.Publishing && w.config.Store.WaitApplied(ctx, index+1) == nil; !goesOn {
 			return stage, index, nil
 		}
 	}

@@ -207,13 +207,17 @@ func exempt(records [][]byte) bool {
 		if len(record) == 0 {
 			return false
 		}
-		kind, _, _, err := assertion.OpenEntry(record)
+		kind, inner, _, err := assertion.OpenEntry(record)
 		if err != nil {
 			return false
 		}
 		switch kind {
 		case assertion.KindAPIKey, assertion.KindNodeKey, assertion.KindClock, assertion.KindSourceStatus, assertion.KindDecision, assertion.KindErasure,
 			assertion.KindAct, assertion.KindSignOut:
+		case assertion.KindPublication: // an erasure may have to discard a stage
+			if p := new(assertion.Publication); p.UnmarshalBinary(inner) != nil || p.Action != assertion.Discard || len(p.Bases) > 0 {
+				return false
+			}
 		default:
 			return false
 		}

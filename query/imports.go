@@ -41,15 +41,9 @@ func (r Reader) Imports(req ImportsRequest) (*v1.ImportsResponse, error) {
 		before = &req.Before
 	}
 	if req.Source != nil {
-		current, err := r.Whole.Edition(*req.Source, Forever)
-		cited := false
-		if current != nil {
-			cited, err = r.Inside.Cites(*req.Source)
-		}
-		if err != nil {
+		var err error
+		if out.Edition, err = r.currentEdition(*req.Source); err != nil {
 			return nil, err
-		} else if cited || current != nil && r.Scope == "" {
-			out.Edition = current.Entry.Hash()
 		}
 	}
 	if req.Source == nil && before == nil && req.Limit > 1 { // the page needs one import with steps, for its cursor
@@ -69,6 +63,22 @@ func (r Reader) Imports(req ImportsRequest) (*v1.ImportsResponse, error) {
 		return true, cmp.Or(err, r.Ctx.Err())
 	})
 	return out, err
+}
+
+// currentEdition returns the hash of a source's edition. It is zero if there is none, or if only other scopes cite the source.
+func (r Reader) currentEdition(source assertion.Hash) (hash assertion.Hash, _ error) {
+	current, err := r.Whole.Edition(source, Forever)
+	if current == nil {
+		return hash, err
+	}
+	told, err := r.Inside.Cites(source)
+	if !told && err == nil { // as after an erasure of all its claims
+		told, err = r.Whole.WalkStored(source, 0, Forever, 0, nil)
+	}
+	if told || r.Scope == "" {
+		hash = current.Entry.Hash()
+	}
+	return hash, err
 }
 
 func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import, err error) {

@@ -353,6 +353,9 @@ func (e *edition) compare(ctx context.Context, sorted *sortedCells) error {
 	if e.Position > 0 && !e.record.positions && e.report.Editions > 0 {
 		e.remark("the cluster cannot store the order of a job's sources, which breaks ties, until its format is raised (stemectl cluster raise-format); load the job again then")
 	}
+	if e.screen.TooOld {
+		e.remark("the node is of version 0.3, so rows that were erased or rejected cannot be left out")
+	}
 	if line := e.refused.unknownLine; line > 0 && e.report.Kept > 0 {
 		e.remark(fmt.Sprintf("the subject of line %d cannot be read, so all that the file lacks is kept; correct that line and import the file again", line))
 	}

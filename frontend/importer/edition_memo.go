@@ -204,7 +204,7 @@ func (e *edition) rememberStored(summary *Summary) {
 // remember may fail, as with a keyring that is read-only. The file is then compared again.
 func (e *edition) remember() {
 	m, path := e.memo, e.memoPath()
-	if path == "" || len(m.Sources) > maxMemoSources {
+	if path == "" || len(m.Sources) > maxMemoSources || e.report.LeftOut.Erased > 0 { // aliases and other subjects bear on what a name blocks
 		return
 	}
 	r := &m.Report

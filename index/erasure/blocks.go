@@ -150,11 +150,11 @@ func (b *Blocks) cover(subject string) bool {
 	return atOrBelow(subject, func(name string) bool { return b.has(subjectBlock(name)) || b.names.Is(name) })
 }
 
-// Lifting returns the blocks in force that some erasures have made, and those of some names and prefixes.
+// Lifting returns the blocks in force that some erasures have made last, and those of some names and prefixes.
 func (b *Blocks) Lifting(erasures, subjects, prefixes []string) (blocks []assertion.Block) {
-	for _, o := range b.origins {
+	for i, o := range b.origins {
 		if slices.Contains(erasures, o.Erasure) {
-			blocks = append(blocks, o.Blocks...)
+			blocks = append(blocks, distinct(o.Blocks, func(block assertion.Block) bool { return b.inForce[block] == i })...)
 		}
 	}
 	for _, subject := range subjects {

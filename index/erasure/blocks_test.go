@@ -110,6 +110,7 @@ func TestErasingASubjectBlocksAllItsNamesAndMentions(t *testing.T) {
 		s.lift([]string{id}, nil, nil)
 		s.expect("", "", blocked...)
 		s.erase(format, erasure.Request{Subjects: []string{"Jane Doe"}})
+		s.lift([]string{id}, nil, nil) // again, which must leave the later erasure alone
 		s.expect("", v1.BlockedErased, blocked[0])
 	}
 }

@@ -18,6 +18,8 @@ type Screen struct {
 	Node Checker
 	// Open says that nothing is blocked, or that the node cannot say. Nothing more is asked then.
 	Open bool
+	// TooOld says that the node could not say, because it is of version 0.3.
+	TooOld bool
 }
 
 // Blocked returns those of any number of claims that must be left out, by their place in the request.
@@ -34,7 +36,7 @@ func (s *Screen) Blocked(ctx context.Context, r v1.BlockCheckRequest) (map[int]v
 		// The node is of version 0.3, or the key cannot store anything and so makes a dry run.
 		if refusal, refused := RefusalOf(err); refused &&
 			(refusal.Status == http.StatusNotFound || refusal.Status == http.StatusMethodNotAllowed || refusal.Status == http.StatusForbidden) {
-			answer, err = &v1.BlockCheckResponse{None: true}, nil
+			answer, err, s.TooOld = &v1.BlockCheckResponse{None: true}, nil, refusal.Status != http.StatusForbidden
 		}
 		if err != nil {
 			return nil, fmt.Errorf("ask what was erased or rejected: %w", err)
