@@ -66,7 +66,7 @@ INDEX_READERS := TestViewsHaveTheHead|TestSignersOfAClaim|TestOwnClaimsAreReadDu
 # them ten times as slow, so only make test runs them.
 BULKY := TestCost|TestScenarios|TestRecall|TestMangledNames|TestPagesAreBoundedByBytes|TestP0CrashRecovery
 BULKY := $(BULKY)|TestEveryWayOfCounting|TestVerdictsAgreeWithTheTable|TestTableAgreesWithSingleAnswers|TestConflictsFollowTheLog
-BULKY := $(BULKY)|TestFindCoversMoreCandidates|TestDiffsOfASubjectAPrefix|TestAnOpenLogReturnsNoDamage
+BULKY := $(BULKY)|TestFindCoversMoreCandidates|TestDiffsOfASubjectAPrefix|TestAnOpenLogReturnsNoDamage|TestNoReadShowsAPart
 # go test starts packages in this order. Long tests that mostly wait come first, beside the longest
 # of those that compute, so that the processor has work from the start and none is left alone at the end.
 LONG       := ./tests/clustertest ./node ./tests/operations ./fsm ./tests/storm ./index ./tests/pages ./sync/gossip

@@ -109,7 +109,8 @@ func stageRoute() route {
 		params:  []paramDoc{{in: inPath, name: "hash", schema: hashSchema, required: true, example: assertion.Hash{0x5a}.String(), description: "The id of the stage."}},
 		body:    entryBody("StageRequest", `{"action":"note"}`),
 		answers: []answerDoc{{http.StatusOK, "What has become of the stage so far.", v1.MediaJSON, "StageResponse"}},
-		codes:   slices.Concat(bodyCodes(), writeCodes(), []string{assertion.CodeHashInvalid, v1.CodeNotFound, v1.CodeStageClosed}),
+		codes: slices.Concat(signedCodes(), bodyCodes(), writeCodes(), []string{assertion.CodeHashInvalid, assertion.CodeMissingField, assertion.CodeTooManyCombiningMarks,
+			assertion.CodeImportStepInvalid, v1.CodeNotFound, v1.CodeStageClosed}),
 		handler: decideStage,
 	}
 }
@@ -119,8 +120,8 @@ func decideStage(s *Server, c *call) error {
 	if err := cmp.Or(c.ready(), c.query.err); err != nil {
 		return err
 	}
-	var body v1.StageRequest
-	if err := strictBodyWithin(c, v1.MaxBatchBytes, &body); err != nil {
+	body, err := stageRequest(c)
+	if err != nil {
 		return err
 	}
 	answer, err := s.writer.Decide(c.Request().Context(), c.writeRequest(), id, body)
@@ -129,6 +130,38 @@ func decideStage(s *Server, c *call) error {
 	}
 	setIndex(c, answer.Index)
 	return s.ok(c, answer)
+}
+
+func stageRequest(c *call) (req v1.StageRequest, err error) {
+	var body struct {
+		Action string `json:"action"`
+		Bases  []struct {
+			Source  *assertion.Hash `json:"source_hash"`
+			Edition assertion.Hash  `json:"edition"`
+		} `json:"bases"`
+		Job   assertion.Hash   `json:"job"`
+		Proof *json.RawMessage `json:"proof"`
+	}
+	if err := strictBodyWithin(c, v1.MaxBatchBytes, &body); err != nil {
+		return req, err
+	}
+	req.Action, req.Job = body.Action, body.Job
+	for i, basis := range body.Bases {
+		if basis.Source == nil {
+			return req, &fault.Error{Code: assertion.CodeMissingField, Field: fmt.Sprintf("bases[%d].source_hash", i), Detail: "it is missing", Fix: "name the source"}
+		}
+		req.Bases = append(req.Bases, assertion.Basis{Source: *basis.Source, Edition: basis.Edition})
+	}
+	if body.Proof == nil {
+		return req, nil
+	}
+	if req.Proof, err = assertion.DecodeImportStepJSON(*body.Proof); err == nil {
+		err = cmp.Or(req.Proof.Validate(), req.Proof.Verify())
+	}
+	if err != nil {
+		return req, fault.InField("proof", err)
+	}
+	return req, nil
 }
 
 func importRecordsRoute() route {

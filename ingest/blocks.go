@@ -148,6 +148,11 @@ func (w *Writer) LiftBlocks(ctx context.Context, req Request, what v1.LiftReques
 		return nil, &fault.Error{Code: assertion.CodeInvalidField, Field: "erasures",
 			Detail: fmt.Sprintf("%d erasures and subjects, not 1 to %d", n, v1.MaxEraseTargets), Fix: "name some that GET /v1/blocks lists"}
 	}
+	for field, names := range map[string][]string{"erasures": what.Erasures, "subjects": what.Subjects} {
+		if i := slices.Index(names, ""); i >= 0 {
+			return nil, &fault.Error{Code: assertion.CodeInvalidField, Field: fmt.Sprintf("%s[%d]", field, i), Detail: "it is empty", Fix: "leave it out"}
+		}
+	}
 	if err := (&assertion.Erasure{ID: x.id, Reason: what.Reason}).Validate(); err != nil {
 		return nil, err
 	}

@@ -20,6 +20,7 @@ ONLY_WHEN_VARIED = {
     "since",
     "until",
     "source",
+    "import",
 }
 
 # Refusals, as "code field", by rules that the schemas do not express.
@@ -28,7 +29,7 @@ BEYOND_SCHEMAS = [
     r"(unsigned|agent_ownerless|duplicate_signer|signature_\w+|timestamp_in_future) .*",
     r"(subject|predicate|object|vector|source|source_metadata|alias|epoch)_invalid .*",
     r"(supersession|endorsement|decision|api_key|import_step|key_change)_invalid .*",
-    r"invalid_field ((agents|subjects)\[\d+\]|reason|by|evidence.*)",
+    r"invalid_field ((agents|subjects|claims|erasures)\[\d+\]|reason|by|evidence.*)",
     # Strings with a syntax of their own.
     r"(bad_cursor|unknown_lens|batch_empty) .*|invalid_field decay",
     r"invalid_parameter (as_of|known_at|from|to|since|until|after|cursor|id|agent|name|subject)",
@@ -36,7 +37,8 @@ BEYOND_SCHEMAS = [
     r"invalid_parameter person",
     # Fields and parameters that need or exclude each other.
     r"invalid_parameter (max_stale|tolerance|hierarchy|explain|receipt|source|after_term)",
-    r"missing_parameter (max_stale|subject|predicate|where|agent_id)",
+    r"invalid_parameter (import|unchanged_since)|invalid_field erasures",
+    r"missing_parameter (max_stale|subject|predicate|where|agent_id|from)",
     r"missing_field (hash|hashes|source_hash|agent_id)|unknown_field supersessions",
     r"invalid_field (decisions\[\d+\]\.)?(basis|also|value)",
 ]

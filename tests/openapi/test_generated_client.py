@@ -125,7 +125,7 @@ def test_reads_the_answer_of_every_operation(node: Served) -> None:
         "/v1/audit/query/": node.request("GET", "/v1/audit/queries")["queries"][0]["id"],
         "/v1/admin/quarantine/": held.hash_,
     }
-    needed = {("find", "where"), ("admissionStatus", "agent_id")}
+    needed = {("find", "where"), ("admissionStatus", "agent_id"), ("diff", "from")}
 
     for method in ("get", "post", "patch", "delete", "get"):  # read before and after the writes
         for name, operation in api.operations.items():
