@@ -106,8 +106,11 @@ func (c *call) addClasses(ctx context.Context, p *page, q client.Query) error {
 		return err
 	}
 	for _, tier := range got.Tiers {
-		value, _ := c.value(tier.Winner.Object)
+		value, cut := c.value(tier.Winner.Object)
 		p.add("%s: %s (%d of %s)", tier.SourceClass, value, tier.Winner.Voices, count(tier.Voices, "source"))
+		if cut {
+			p.rows[len(p.rows)-1].readOn = callText("ask", arguments{"subject": q.Subject, "predicate": q.Predicate})
+		}
 	}
 	return nil
 }
