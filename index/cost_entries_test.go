@@ -35,7 +35,7 @@ func oneOfEachKind(claim func(i int) *assertion.Assertion) []assertion.Entry {
 		&assertion.Settlement{Subject: claim(0).Subject, Predicate: "value", Value: &value, Reason: "r"},
 		&assertion.Settlements{Reason: "r", Decisions: make([]assertion.ConditionalSettlement, 1)},
 		&assertion.Erasure{ID: "1", Reason: "r", Claims: []assertion.Hash{hash(6)}}, assertion.TombstoneOf(&assertion.Vote{Weight: 0.5}),
-		&assertion.SignOut{Identity: "k", Through: 1}, &assertion.Act{ID: "a"}, &assertion.Publication{Action: assertion.Publish},
+		&assertion.SignOut{Identity: "k", Through: 1}, &assertion.Act{ID: "a"}, &assertion.Publication{Stage: assertion.Hash{9}, Action: assertion.Publish},
 		succession, &assertion.Revocation{AgentID: assertion.AgentOf(key), After: &assertion.LogPoint{}},
 	}
 }
@@ -71,6 +71,17 @@ func costsOfEntries(t *testing.T, n int) map[assertion.Kind]entryCost {
 	}
 	apply(assertion.KindAdmitted, func(b *Batch, _ assertion.Commit) error { return b.RaiseFormat(SliceFormat) })
 	fill(t, db, 1, n, 500, func(i int) *assertion.Assertion { return claim(i - 1) })
+	for first := n; first < 2*n; first += 200 { // a stage that is as large as the index
+		apply(assertion.KindAdmitted, func(b *Batch, c assertion.Commit) (err error) {
+			for i := first; i < first+200 && err == nil; i++ {
+				staged := assertion.Admitted{Entry: claim(i), Admission: assertion.Admission{Member: &assertion.Membership{Import: assertion.Hash{9}, Staged: true}}}
+				whole, _ := assertion.AppendEntry(nil, &staged)
+				c.Position.Offset = uint16(i - first)
+				_, _, err = b.Stage(whole, c)
+			}
+			return err
+		})
+	}
 	if err := db.Flush(); err != nil { // so that reads go through the cache of blocks
 		t.Fatal(err)
 	}
