@@ -37,8 +37,6 @@ type memo struct {
 	Stated  map[string]bool `json:"stated"`
 	// Standing is the digest of the hashes that Snapshot.Stands has heard.
 	Standing assertion.Hash `json:"standing"`
-	// KeptClasses is as in the Plan.
-	KeptClasses []assertion.SourceClass `json:"kept_classes,omitempty"`
 	// Report is that of a comparison which finds nothing to change.
 	Report EditionReport `json:"report"`
 }
@@ -164,9 +162,6 @@ func (e *edition) recall(ctx context.Context) (bool, error) {
 	}
 	m.Index = e.memo.Index
 	e.memo, e.report, e.skipped = m, m.Report, true
-	for _, class := range m.KeptClasses {
-		e.plan.keptClasses[class] = true
-	}
 	for _, note := range m.Report.KeptSettings {
 		e.warn(note)
 	}
@@ -183,7 +178,7 @@ func (e *edition) noteBasis() {
 	for predicate, rules := range e.rules {
 		e.memo.Rules[predicate] = fmt.Sprint(rules)
 	}
-	if e.memo.KeptClasses = slices.Sorted(maps.Keys(e.plan.keptClasses)); e.report.Editions == 0 && e.stopped == nil {
+	if e.report.Editions == 0 && e.stopped == nil {
 		e.remember()
 	}
 }

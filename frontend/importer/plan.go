@@ -69,8 +69,6 @@ type Plan struct {
 	// compared is the last comparison of the plan as an edition, and claimsDigest stands for all of its claims.
 	compared     *edition
 	claimsDigest []byte
-	// keptClasses are the classes that its sources have kept from earlier imports.
-	keptClasses map[assertion.SourceClass]bool
 }
 
 // field is a column that the mapping names. Without a name it is not in use.
@@ -104,7 +102,6 @@ func newPlan(ctx context.Context, file *table.File, mapper *Mapper, against *bas
 		subject: locate(m.SubjectColumn), source: locate(m.SourceColumn), class: locate(m.SourceClassColumn),
 		confidence: locate(m.ConfidenceColumn), timestamp: locate(m.TimestampColumn), predicate: locate(""),
 		validFrom: locate(m.ValidFromColumn), validUntil: locate(m.ValidUntilColumn),
-		keptClasses: map[assertion.SourceClass]bool{},
 	}
 	if m.ObjectColumn != "" {
 		p.predicate = locate(m.PredicateColumn)

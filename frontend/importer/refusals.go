@@ -69,9 +69,6 @@ func (p *Plan) RefusalMapping() Mapping {
 	if p.table.IsFolder() { // its refusals have a separator of their own
 		m.File.Separator = ""
 	}
-	if kept := slices.Collect(maps.Keys(p.keptClasses)); len(kept) == 1 {
-		m.SourceClass = kept[0].String()
-	}
 	m.Columns = maps.Clone(m.Columns)
 	for _, c := range p.columns.inOrder {
 		o, pinned := m.optionsOf(c.Name), false

@@ -50,7 +50,7 @@ func (r *run) adopt(ctx context.Context, plan *Plan, b *batch) error {
 				r.settings[u.Source] = kept
 			}
 			if keepsClass {
-				u.Claim.SourceClass, plan.keptClasses[kept.class] = kept.class, true
+				u.Claim.SourceClass = kept.class
 			}
 			if keepsConfidence {
 				u.Claim.Confidence = kept.confidence
