@@ -127,12 +127,14 @@ func (n *Node) repairLog() error {
 		}
 	}
 	if e.cut > 0 {
-		return n.cutLog(e)
+		err = n.cutLog(e)
+	} else if e.doubt {
+		err = n.owe(debt{Tip: e.end, Leader: true, Why: "the disk may have lost the last write to the raft log"})
 	}
-	if e.doubt {
-		return n.owe(debt{Tip: e.end, Leader: true, Why: "the disk may have lost the last write to the raft log"})
+	if err != nil {
+		return err
 	}
-	return nil
+	return n.logs.DropRemoved() // last, because only the debt remembers the loss after it
 }
 
 func firstLine(err error) string {

@@ -423,3 +423,46 @@ func TestADamagedEntryIsNeverSent(t *testing.T) {
 		t.Errorf("an entry that it does not hold: %v, %v", err, n.Err())
 	}
 }
+
+// The only segment of a log still holds removed entries, and damage to those hides all later ones.
+func TestDamageAmongRemovedEntriesIsOwed(t *testing.T) {
+	cfg := testConfig(t, raftlog.WAL, 1<<20)
+	state, err := fsm.Open(cfg.statePath(), cfg.Offline().State)
+	logs, err2 := raftlog.Open(cfg.DataDir, cfg.logOptions(raftlog.WAL))
+	if err = errors.Join(err, err2); err != nil {
+		t.Fatal(err)
+	}
+	members := raft.Configuration{Servers: []raft.Server{{ID: "n1", Address: "one.example:1"}, {ID: "n2", Address: "two.example:1"}}}
+	for i := uint64(1); i <= 60; i++ {
+		e := &raft.Log{Index: i, Term: 1, Data: fsm.EncodeTermStart(1700000000+i, fmt.Sprintf("leader-%03d", i))}
+		if i == 1 {
+			e.Type, e.Data = raft.LogConfiguration, raft.EncodeConfiguration(members)
+		}
+		if err = errors.Join(err, logs.StoreLog(e)); i <= 40 {
+			state.ApplyBatch([]*raft.Log{e})
+		}
+	}
+	if err = errors.Join(err, logs.SetUint64([]byte(raftlog.KeyTerm), 1), state.StoreSnapshot(), logs.DeleteRange(1, 30), logs.Close(), state.Close()); err != nil {
+		t.Fatal(err)
+	}
+	for _, path := range logtest.Files(t, cfg.DataDir) {
+		content, err := os.ReadFile(path)
+		if at := bytes.Index(content, []byte("leader-010")); at >= 0 {
+			clear(content[at-128 : at+128])
+			err = os.WriteFile(path, content, 0o600)
+		}
+		if err != nil {
+			t.Fatal(err)
+		}
+	}
+	n, err := opened(t, cfg)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if last, err := n.logs.LastIndex(); last != 0 || err != nil {
+		t.Errorf("raft will look for entry %d: %v", last, err)
+	}
+	if owes := n.gate.owes; owes == nil || owes.Tip.Index != 60 {
+		t.Errorf("the member owes %+v", owes)
+	}
+}

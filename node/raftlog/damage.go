@@ -40,12 +40,40 @@ func (s *Store) Past() (Past, error) {
 	past := Past{Behind: s.behind}
 	if segments, ok := s.engine.current().(*walStore); ok {
 		past.Last, past.Torn = segments.end.reach, segments.end.torn
+		first, last, err := s.inverted()
+		if err != nil {
+			return past, err
+		}
+		past.Behind = past.Behind || first > last
 	}
 	was, says, err := readCommitted(s.dir)
 	if says {
 		past.Committed = was.index
 	}
 	return past, err
+}
+
+// inverted returns the bounds of a log that ends before it begins, and zeros for any other. That
+// is what raft-wal makes of damage among the removed entries that its only segment still holds.
+func (s *Store) inverted() (first, last uint64, err error) {
+	if first, err = s.FirstIndex(); err == nil {
+		last, err = s.LastIndex()
+	}
+	if err != nil || first <= last {
+		return 0, 0, err
+	}
+	return first, last, nil
+}
+
+// DropRemoved empties a log in which damage has left only entries that were removed before. Bounds
+// calls such a log empty, but raft would look for its last entry, and no append could follow.
+// It destroys the evidence for Past, and must not run beside other changes.
+func (s *Store) DropRemoved() error {
+	first, last, err := s.inverted()
+	if err != nil || first == 0 {
+		return err
+	}
+	return s.DeleteRange(last, first)
 }
 
 // CopyTo copies the files of the log as they are into a new folder, and syncs them.

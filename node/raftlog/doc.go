@@ -61,7 +61,8 @@
 //   - Without its list of segments it deletes them (TestSegmentsWithoutTheirListAreDamage).
 //   - It calls a log corrupt if a foreign file in its folder ends in .wal
 //     (TestForeignFilesStayBesideALog).
-//   - It takes damage in the last segment for the end of the log; see Past.
+//   - It takes damage in the last segment for the end of the log; see Past. That end can
+//     lie before the first entry (TestDamageAmongRemovedEntriesLeavesAnEmptyLog).
 //
 // # What it must never do
 //

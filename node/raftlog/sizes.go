@@ -69,7 +69,7 @@ func (s *sizes) removed(minimum, maximum uint64) {
 	defer s.mu.Unlock()
 	next := s.first + uint64(len(s.ends))
 	switch {
-	case maximum < s.first || minimum >= next:
+	case len(s.ends) == 0 || maximum < s.first || minimum >= next:
 	case minimum > s.first && maximum >= next-1: // the last ones
 		s.ends = s.ends[:minimum-s.first]
 	default:

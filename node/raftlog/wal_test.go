@@ -472,3 +472,38 @@ func TestAFileInTheWayOfASegmentIsNoTroubleForLong(t *testing.T) {
 		})
 	}
 }
+
+func TestDamageAmongRemovedEntriesLeavesAnEmptyLog(t *testing.T) {
+	dir := t.TempDir()
+	logs, err := Open(dir, Options{Kind: WAL, NoSync: true, SegmentBytes: 1 << 20})
+	succeed(t, err)
+	for i := uint64(1); i <= 40; i++ {
+		succeed(t, logs.StoreLog(&raft.Log{Index: i, Term: 1, Data: fmt.Appendf(nil, "entry %d.", i)}))
+	}
+	succeed(t, logs.DeleteRange(1, 30), logs.DropRemoved())
+	if first, last, err := logs.Bounds(); first != 31 || last != 40 || err != nil {
+		t.Fatalf("the intact log has entries %d to %d: %v", first, last, err)
+	}
+	segments, err := filepath.Glob(filepath.Join(walPath(dir), "*.wal"))
+	succeed(t, err, logs.Close())
+	content, err := os.ReadFile(segments[0])
+	succeed(t, err)
+	at := bytes.Index(content, []byte("entry 10."))
+	clear(content[at-64 : at+64])
+	succeed(t, os.WriteFile(segments[0], content, 0o600))
+
+	logs, err = Open(dir, Options{Kind: WAL, NoSync: true})
+	succeed(t, err)
+	defer logs.Close()
+	if past, err := logs.Past(); past.Last != 40 || !past.Behind || err != nil {
+		t.Errorf("the past is %+v: %v", past, err)
+	}
+	succeed(t, logs.DropRemoved())
+	if last, err := logs.LastIndex(); last != 0 || err != nil {
+		t.Errorf("the log ends with entry %d: %v", last, err)
+	}
+	succeed(t, logs.StoreLog(&raft.Log{Index: 36, Term: 2}))
+	if first, last, err := logs.Bounds(); first != 36 || last != 36 || err != nil {
+		t.Errorf("after an append the log has entries %d to %d: %v", first, last, err)
+	}
+}
