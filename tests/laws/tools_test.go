@@ -40,6 +40,7 @@ func (r *run) checkTools(original *world) {
 	w.dated = true
 	for i := range w.sources {
 		s := &w.sources[i]
+		s.auto = false // the other tools are told each type, so the importer must not choose one
 		if s.confidence = ""; s.class == "Community" || s.class == "Anecdotal" {
 			s.class = "Expert"
 		}
