@@ -456,7 +456,7 @@ func (e *edition) inherited(ctx context.Context, agent *assertion.AgentID) (line
 		return nil, nil
 	}
 	keys, err := e.record.node.SigningKeys(ctx, agent, client.Consistency{})
-	if _, refused := refusalOf(err); refused { // the node is too old to tell
+	if _, refused := delivery.RefusalOf(err); refused { // the node is too old to tell
 		return []assertion.AgentID{*agent}, nil
 	}
 	for i := 0; i < len(keys) && keys[i].AgentID != *agent; i++ {

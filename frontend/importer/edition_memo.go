@@ -14,6 +14,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer/delivery"
 	"github.com/stemedb/stemedb/internal/atomicfile"
 )
 
@@ -93,7 +94,7 @@ func (e *edition) holds(ctx context.Context, m *memo) (bool, error) {
 			return false, unless(err, errors.Is(err, ErrNoEdition)) // the comparison says that, if the file still has the source
 		}
 		unchanged, err := e.record.node.SourceUnchanged(ctx, s.hash, m.Index)
-		if _, tooOld := refusalOf(err); !unchanged {
+		if _, tooOld := delivery.RefusalOf(err); !unchanged {
 			return false, unless(err, tooOld)
 		}
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/delivery"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -60,7 +61,7 @@ func (r *run) storedAsTexts(ctx context.Context, samples []sample) (bool, error)
 	}
 	for i, n := range names {
 		page, err := o.Node.Query(ctx, client.Query{Subject: n.Subject, Predicate: n.Predicate, Source: new(client.SourceHash(n.Source)), IncludeRetracted: true})
-		if _, refused := refusalOf(err); refused { // such as a subject outside the prefix of the API key
+		if _, refused := delivery.RefusalOf(err); refused { // such as a subject outside the prefix of the API key
 			continue
 		} else if err != nil {
 			return false, err

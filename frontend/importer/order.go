@@ -8,6 +8,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/delivery"
 )
 
 // maxAliasPages bounds the aliases that an import reads. With more, it would spend more time on
@@ -64,7 +65,7 @@ func (o *order) readAliases(ctx context.Context) error {
 	q := client.Query{Limit: v1.MaxLimit}
 	for range maxAliasPages {
 		page, err := o.aliases.Aliases(ctx, q)
-		if _, refused := refusalOf(err); refused {
+		if _, refused := delivery.RefusalOf(err); refused {
 			break
 		}
 		if err != nil {

@@ -6,8 +6,6 @@ import (
 	"maps"
 	"slices"
 
-	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer/delivery"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -87,6 +85,3 @@ func (p *Plan) RefusalMapping() Mapping {
 	}
 	return m
 }
-
-// refusalOf returns the cluster's refusal of one request, and false for an error that stops the import.
-func refusalOf(err error) (*client.Error, bool) { return delivery.RefusalOf(err) }

@@ -12,6 +12,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/delivery"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -231,7 +232,7 @@ func (u *undoing) readSteps(ctx context.Context) error {
 // heirs returns a key and its successors, in that order.
 func heirs(ctx context.Context, node *client.Client, agent assertion.AgentID) ([]assertion.AgentID, error) {
 	keys, err := node.SigningKeys(ctx, &agent, client.Consistency{})
-	if _, refused := refusalOf(err); refused { // the node is too old to tell
+	if _, refused := delivery.RefusalOf(err); refused { // the node is too old to tell
 		err = nil
 	}
 	line := []assertion.AgentID{agent}
