@@ -32,8 +32,10 @@ def public_names() -> set[str]:
     for found in pkgutil.iter_modules(stemedb.__path__, "stemedb."):
         if "._" in found.name:
             continue
-        for name, value in vars(importlib.import_module(found.name)).items():
-            if not name.startswith("_") and getattr(value, "__module__", None) == found.name:
+        module = importlib.import_module(found.name)
+        for name, value in vars(module).items():
+            own = not name.startswith("_") and getattr(value, "__module__", None) == found.name
+            if own or name in getattr(module, "__all__", ()):
                 names.update(described(f"{found.name}.{name}", value))
     return names
 

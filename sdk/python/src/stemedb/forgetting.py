@@ -5,11 +5,11 @@ from dataclasses import dataclass
 from typing import Self
 
 from . import types
+from ._extraction import _prepare
 from ._scope import Scope
 from .client import AsyncClient
 from .facts import _show
 from .keys import Key
-from .texts import _prepare
 from .values import Value
 
 _MAX_ERASED = 500  # by one request

@@ -29,7 +29,7 @@ export function askerOf(model: Model | ChatModel | string): (messages: Schemas["
 }
 
 /** The text in a message's content, and whether that is all of it. */
-export function contentOf(content: unknown): { words: string; whole: boolean } {
+function contentOf(content: unknown): { words: string; whole: boolean } {
   const parts = [content ?? []].flat().map((part) => (typeof part === "string" ? part : Object(part).text));
   const texts = parts.filter((part) => typeof part === "string");
   return { words: texts.join("\n\n"), whole: texts.length === parts.length };
