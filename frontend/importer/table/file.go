@@ -12,6 +12,7 @@ import (
 	"io/fs"
 	"os"
 	"path"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -33,6 +34,8 @@ type Resources struct {
 	MaxRows int
 	// TempDir takes temporary files; empty means the system's folder.
 	TempDir string
+	// Progress, if set, hears now and then how much has been read, in words.
+	Progress func(done string)
 }
 
 // File is an unpacked input that can be read any number of times.
@@ -139,7 +142,7 @@ func chooseMember(entries []*zip.File, member string) (*zip.File, error) {
 			return entry, nil
 		}
 		base := strings.ToLower(path.Base(entry.Name))
-		if entry.FileInfo().IsDir() || strings.HasPrefix(base, ".") {
+		if entry.FileInfo().IsDir() || isMarker(base) {
 			continue
 		}
 		names = append(names, entry.Name)
@@ -155,6 +158,12 @@ func chooseMember(entries []*zip.File, member string) (*zip.File, error) {
 	}
 	return nil, fmt.Errorf("the zip archive holds %s: choose the table with --member", List(names))
 }
+
+// markers matches hidden files, and what Office, Windows, macOS, Spark and Hadoop leave beside tables.
+var markers = regexp.MustCompile(`(?i)^(\..*|~\$.*|(eh)?thumbs\.db|desktop\.ini|icon\r|__macosx|@eadir|\$recycle\.bin|` +
+	`_success|_temporary|(_common)?_metadata|_(started|committed)_.*|.*_\$folder\$|.*\.crc|.*:zone\.identifier)$`)
+
+func isMarker(name string) bool { return markers.MatchString(path.Base(name)) }
 
 func isDocumentation(name string) bool {
 	base := strings.ToLower(path.Base(name))

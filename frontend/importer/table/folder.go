@@ -24,13 +24,16 @@ const (
 // and returns when the newest was modified. pattern, if any, chooses files by their name or path.
 func OpenFolder(dir, pattern string, r Resources) (_ *File, modified time.Time, _ error) {
 	f := &File{name: dir, Resources: r, content: io.NewSectionReader(strings.NewReader(""), 0, 0), folder: os.DirFS(dir)}
-	var others []string
+	var others, marks []string
 	err := fs.WalkDir(f.folder, ".", func(name string, entry fs.DirEntry, err error) error {
-		hidden := name != "." && strings.HasPrefix(path.Base(name), ".")
+		marker := name != "." && isMarker(name)
+		if marker && len(marks) < maxFolderFiles {
+			marks = append(marks, name)
+		}
 		switch {
-		case err == nil && hidden && entry.IsDir():
+		case err == nil && marker && entry.IsDir():
 			return fs.SkipDir
-		case err != nil || hidden || entry.IsDir():
+		case err != nil || marker || entry.IsDir():
 			return err
 		case len(f.members)+len(others) == maxFolderFiles:
 			return fmt.Errorf("it has more than %d files: import its parts", maxFolderFiles)
@@ -56,6 +59,9 @@ func OpenFolder(dir, pattern string, r Resources) (_ *File, modified time.Time, 
 	}
 	if f.archives = []string{Count(len(f.members), "file") + " of a folder"}; len(others) > 0 {
 		f.archives[0] += " (left out: " + List(others) + ")"
+	}
+	if len(marks) > 0 {
+		f.archives[0] += " (skipped as markers or hidden: " + List(marks) + ")"
 	}
 	return f, modified, nil
 }

@@ -176,6 +176,9 @@ func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 		if rows++; t.file.MaxRows > 0 && rows > t.file.MaxRows {
 			return fmt.Errorf("the table has more than %d rows, which is the limit here", t.file.MaxRows)
 		}
+		if rows%1024 == 0 && t.file.Progress != nil && !t.options.inFolder {
+			t.file.Progress(Count(rows, "row"))
+		}
 		if err := errors.Join(ctx.Err(), t.check(&row)); err != nil {
 			return err
 		}
