@@ -56,8 +56,9 @@ type importRecipe struct {
 }
 
 type columnRecipe struct {
-	Split string `yaml:"split"`
-	Scale string `yaml:"scale"`
+	Split   string `yaml:"split"`
+	Scale   string `yaml:"scale"`
+	Ordered *bool  `yaml:"ordered"`
 }
 
 const skipColumn = "skip"
@@ -139,7 +140,7 @@ func (f *importForm) recipe() (r importRecipe, _ error) {
 		return r, fmt.Errorf("the computed columns take more than %d KiB: use stemectl import", maxRecipeBytes>>10)
 	}
 	if err := decoder.Decode(&r); err != nil && !errors.Is(err, io.EOF) {
-		return r, fmt.Errorf("the computed columns cannot be read; give fields, skip, null_pattern, or columns with split and scale: %w", err)
+		return r, fmt.Errorf("the computed columns cannot be read; give fields, skip, null_pattern, or columns with split, scale and ordered: %w", err)
 	}
 	if len(r.Fields) > maxFields {
 		return r, fmt.Errorf("there are more than %d computed columns: use stemectl import", maxFields)
@@ -245,14 +246,14 @@ func (f *importForm) mapping(file table.Options) (importer.Mapping, error) {
 	maps.Copy(m.Fields, recipe.Fields)
 	if part := f.Get("subject_part"); part != "" && m.SubjectColumn != "" {
 		joined := m.SubjectColumn + " and " + part
-		m.SubjectColumn, m.Fields[joined] = joined, importer.Field{Join: []string{m.SubjectColumn, part}, With: " + "}
+		m.SubjectColumn, m.Fields[joined] = joined, importer.Field{Join: []string{m.SubjectColumn, part}, With: new(" + ")}
 	}
 	for _, column := range f.ValueColumns() {
 		if kind := cmp.Or(f.Get("type:"+column), "auto"); kind != skipColumn {
 			m.ValueColumns = append(m.ValueColumns, column)
 			m.Columns[column] = importer.ColumnOptions{
 				ObjectType: kind, DecimalMark: f.Get("decimal:" + column), Missing: f.list("missing:" + column),
-				Split: recipe.Columns[column].Split, Scale: recipe.Columns[column].Scale,
+				Split: recipe.Columns[column].Split, Scale: recipe.Columns[column].Scale, Ordered: recipe.Columns[column].Ordered,
 			}
 		}
 	}

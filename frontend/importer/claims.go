@@ -172,6 +172,9 @@ func (p *Plan) objectCells(row table.Row, object field) (*valueColumn, []table.C
 		return column, []table.Cell{cell}
 	}
 	column.lists = column.lists || cell.List
+	if column.ordered != nil && *column.ordered {
+		return column, []table.Cell{cell.Ordered(column.split, func(item table.Cell) table.Cell { return p.cleaned(column, item) })}
+	}
 	cells := cell.Items(column.split)
 	for i := range cells {
 		cells[i] = p.cleaned(column, cells[i])

@@ -23,6 +23,8 @@ type valueColumn struct {
 	reference bool
 	scale     *big.Rat           // nil for none
 	split     string             // as in Mapping
+	ordered   *bool              // as in ColumnOptions
+	losses    setLosses          // for the report
 	lists     bool               // the file itself has lists in it
 	counts    map[table.Type]int // of the claims, for the report
 	// samples are its first claims that are no texts, if it is mixed.
@@ -69,11 +71,13 @@ func (v *valueColumns) named(name string) *valueColumn {
 	for _, more := range []ColumnOptions{m.optionsOf(m.ObjectColumn), m.optionsOf(m.Predicate), m.optionsOf(name)} {
 		o.ObjectType, o.DecimalMark = cmp.Or(more.ObjectType, o.ObjectType), cmp.Or(more.DecimalMark, o.DecimalMark)
 		o.Split, o.Scale = cmp.Or(more.Split, o.Split), cmp.Or(more.Scale, o.Scale)
-		if more.Missing != nil {
+		if o.Ordered = cmp.Or(more.Ordered, o.Ordered); more.Missing != nil {
 			o.Missing = more.Missing
 		}
 	}
-	if o.Scale != "" {
+	if o.isOrdered() {
+		o.ObjectType = string(table.Text)
+	} else if o.Scale != "" {
 		o.ObjectType = string(table.Number)
 	}
 	c := &valueColumn{
@@ -83,6 +87,7 @@ func (v *valueColumns) named(name string) *valueColumn {
 		reference: o.ObjectType == referenceType,
 		scale:     parseScale(o.Scale),
 		split:     o.Split,
+		ordered:   o.Ordered,
 	}
 	if v.complete != nil {
 		v.complete(c, o.ObjectType)

@@ -26,7 +26,8 @@
 //   - An edition leaves each cell with all rows of the file and no others, the last as the newest, so
 //     a later description finds nothing to bring back (edition_cell.go). Only a fact that changes keeps more.
 //   - With Input.Basis, descriptions and the last edition decide how the columns are read.
-//   - The values of a list in one cell are marked as a list, so they all count.
+//   - The values of a list in one cell are marked as a list, so they all count. They are a set, and the
+//     report says if that loses their order or repeats (sets.go), unless the column is read as one ordered value.
 //   - A bad cell or row is refused, and the import goes on. A fault of the file, the
 //     keyring or the cluster stops the import.
 //   - An edition sends nothing that was erased or rejected, or that waits for a review (edition_blocks.go).

@@ -2,6 +2,7 @@ package importer
 
 import (
 	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"maps"
@@ -21,7 +22,7 @@ type Field struct {
 	From OneOrMore `yaml:"from,omitempty"`
 	// Join are parts, put together with With between them. If one has no value, the field has none.
 	Join []string `yaml:"join,omitempty"`
-	With string   `yaml:"with,omitempty"`
+	With *string  `yaml:"with,omitempty"`
 	// Normalize is as in Mapping.
 	Normalize OneOrMore `yaml:"normalize,omitempty"`
 	// Lookup replaces whole values. LoadMapping adds the entries of LookupFile that it lacks.
@@ -29,6 +30,13 @@ type Field struct {
 	LookupFile *LookupFile       `yaml:"lookup_file,omitempty"`
 	// Otherwise replaces the values that Lookup lacks; nil to keep them.
 	Otherwise *string `yaml:"otherwise,omitempty"`
+}
+
+// MarshalJSON writes no With like an empty one, so that older state files stay valid.
+func (f Field) MarshalJSON() ([]byte, error) {
+	type plain Field
+	f.With = cmp.Or(f.With, new(""))
+	return json.Marshal(plain(f))
 }
 
 // OneOrMore is a list that YAML may write as a single text.
@@ -98,8 +106,8 @@ func (r *recipe) add(m *Mapping, name string, users []string) error {
 		return fmt.Errorf("the fields %s are made from each other: give one a name that no column has", table.List(users))
 	case (len(f.From) == 0) == (len(f.Join) == 0):
 		return fmt.Errorf(`field %s: give either "from" or "join"`, table.Name(name))
-	case (len(f.Join) == 0) != (f.With == ""):
-		return fmt.Errorf(`field %s: "join" and "with" go together, as in {join: [a, b], with: /}`, table.Name(name))
+	case len(f.Join) > 0 && f.With == nil, len(f.Join) == 0 && f.With != nil && *f.With != "":
+		return fmt.Errorf(`field %s: "join" and "with" go together, as in {join: [a, b], with: /}, or with: "" for nothing between the parts`, table.Name(name))
 	case f.Otherwise != nil && f.Lookup == nil:
 		return fmt.Errorf(`field %s: "otherwise" needs "lookup" or "lookup_file"`, table.Name(name))
 	}
@@ -207,14 +215,14 @@ func (f *compiledField) tooLong(remedy string) table.Cell {
 }
 
 func (f *compiledField) joined(parts []table.Cell) table.Cell {
-	texts, size := make([]string, len(parts)), -len(f.With)
+	texts, size := make([]string, len(parts)), -len(*f.With)
 	for i, part := range parts {
 		if texts[i] = table.CleanName(part.Text); part.Problem != "" {
 			return table.Cell{Kind: table.StringCell, Problem: "its part " + table.Name(f.Join[i]) + ": " + part.Problem}
 		}
-		if size += len(f.With) + len(texts[i]); size > f.maxBytes {
+		if size += len(*f.With) + len(texts[i]); size > f.maxBytes {
 			return f.tooLong("join fewer parts")
 		}
 	}
-	return table.Cell{Text: strings.Join(texts, f.With), Kind: table.StringCell}
+	return table.Cell{Text: strings.Join(texts, *f.With), Kind: table.StringCell}
 }

@@ -157,7 +157,7 @@ func TestMappingsThatDoNotFit(t *testing.T) {
 		{"fields: {v: {from: a.b}}", rows, `no column "a.b"`},
 		{"fields: {v: {from: [x, y]}}", rows, "field v: there is no column"},
 		{"fields: {v: {from: s}, s: {from: v}}", rows, "made from each other"},
-		{"fields: {v: {form: s}}", rows, "form not found"},
+		{"fields: {v: {form: s}}", rows, `unknown key "form": the keys here are from`},
 		{"fields: {v: {}}", rows, `either "from" or "join"`},
 		{"fields: {v: {join: [s, v]}}", rows, "go together"},
 		{"fields: {v: {from: v, lookup_file: {path: in, from: s, to: v}}}", "s,v\na,1\na,2\n", `line 3: "a" is both`},
@@ -180,7 +180,7 @@ func TestMappingsThatDoNotFit(t *testing.T) {
 }
 
 func TestJoinsAreBounded(t *testing.T) {
-	f := compiledField{Field: Field{Join: []string{"a", "a"}, With: "/"}}
+	f := compiledField{Field: Field{Join: []string{"a", "a"}, With: new("/")}}
 	half := table.Cell{Text: strings.Repeat("x", table.MaxRowBytes/2)}
 	if cell := f.joined([]table.Cell{half, half}); cell.Text != "" || !strings.Contains(cell.Problem, "longer than") {
 		t.Errorf("got %d bytes and the problem %q", len(cell.Text), cell.Problem)

@@ -33,7 +33,12 @@ func (m *Mapping) ReadLookupFiles(ctx context.Context, dir string) error {
 		if f.LookupFile == nil {
 			continue
 		}
-		entries, err := f.LookupFile.read(ctx, dir, f.Lookup)
+		path := f.LookupFile.Path
+		if !filepath.IsAbs(path) {
+			path = filepath.Join(dir, path)
+		}
+		m.LookupPaths = append(m.LookupPaths, path)
+		entries, err := f.LookupFile.read(ctx, path, f.Lookup)
 		if err != nil {
 			return fmt.Errorf("field %s: lookup_file %s: %w", table.Name(name), f.LookupFile.Path, err)
 		}
@@ -45,13 +50,9 @@ func (m *Mapping) ReadLookupFiles(ctx context.Context, dir string) error {
 }
 
 // read returns the file's entries, except for those that the mapping has itself.
-func (l *LookupFile) read(ctx context.Context, dir string, own map[string]string) (map[string]string, error) {
+func (l *LookupFile) read(ctx context.Context, path string, own map[string]string) (map[string]string, error) {
 	if l.Path == "" || l.From == "" || l.To == "" {
 		return nil, errors.New(`give "path", and the columns "from" and "to"`)
-	}
-	path := l.Path
-	if !filepath.IsAbs(path) {
-		path = filepath.Join(dir, path)
 	}
 	in, err := os.Open(path)
 	if err != nil {

@@ -6,13 +6,11 @@ import (
 	"fmt"
 	"maps"
 	"math"
-	"os"
 	"path/filepath"
 	"slices"
 
-	"go.yaml.in/yaml/v3"
-
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/frontend/importer/yamlfile"
 )
 
 // Mapping says which column becomes what. A part that does not vary is given
@@ -84,6 +82,8 @@ type Mapping struct {
 	Skip   []Condition      `yaml:"skip,omitempty" json:",omitempty"`
 	// MaxFieldBytes bounds a computed cell; 0 is table.MaxRowBytes.
 	MaxFieldBytes int `yaml:"-" json:"-"`
+	// LookupPaths are the files that ReadLookupFiles has read.
+	LookupPaths []string `yaml:"-" json:"-"`
 	// File says how to read the file.
 	File table.Options `yaml:",inline" json:"-"`
 }
@@ -96,7 +96,12 @@ type ColumnOptions struct {
 	Split       string   `yaml:"split,omitempty" json:",omitzero"`
 	// Scale multiplies the values, which must then be numbers.
 	Scale string `yaml:"scale,omitempty" json:",omitzero"`
+	// Ordered reads a list as one text, which keeps its order and its repeats. Otherwise it is a set
+	// of values, and unless Ordered is false the report says what that loses.
+	Ordered *bool `yaml:"ordered,omitempty" json:",omitzero"`
 }
+
+func (o ColumnOptions) isOrdered() bool { return o.Ordered != nil && *o.Ordered }
 
 const referenceType = "reference"
 
@@ -111,14 +116,11 @@ var (
 // LoadMapping reads a mapping from a YAML file. Unknown keys are errors.
 func LoadMapping(ctx context.Context, path string) (Mapping, error) {
 	var m Mapping
-	f, err := os.Open(path)
+	text, err := yamlfile.Read(path)
 	if err != nil {
 		return m, fmt.Errorf("read the mapping: %w", err)
 	}
-	defer f.Close()
-	d := yaml.NewDecoder(f)
-	d.KnownFields(true)
-	if m, err = DecodeMapping(d.Decode); err == nil {
+	if m, err = DecodeMapping(func(into any) error { return text.Decode(into, nil) }); err == nil {
 		err = m.ReadLookupFiles(ctx, filepath.Dir(path))
 	}
 	if err != nil {
@@ -163,6 +165,9 @@ func (m *Mapping) validate() error {
 		}
 		if o.Scale != "" && (parseScale(o.Scale) == nil || !slices.Contains([]string{"", "number", "auto"}, o.ObjectType)) {
 			return fmt.Errorf("scale %q: give a factor such as 1000, 1e-6 or 1/60, for a column of numbers", o.Scale)
+		}
+		if o.isOrdered() && (o.Scale != "" || !slices.Contains([]string{"", "text", "auto"}, o.ObjectType)) {
+			return errors.New("an ordered list is stored as one text, so it takes no scale and no other type: name its parts instead, as in position.0")
 		}
 		if _, ok := decimalMarks[o.DecimalMark]; !ok {
 			return fmt.Errorf("decimal mark %q: point or comma", o.DecimalMark)

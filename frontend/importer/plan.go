@@ -163,7 +163,7 @@ func (p *Plan) infer(ctx context.Context) error {
 func (p *Plan) rehearse(ctx context.Context) error {
 	p.Rows, p.Claims, p.Nulls, p.Refused, p.Bytes, p.FirstClaims, p.FirstRefusals = 0, 0, 0, 0, 0, []Unsigned{}, []Refusal{}
 	for _, c := range p.columns.inOrder {
-		c.counts, c.samples = map[table.Type]int{}, nil
+		c.counts, c.samples, c.losses = map[table.Type]int{}, nil, setLosses{}
 	}
 	hashes, keys := spill.New(p.file.TempDir), spill.New(p.file.TempDir)
 	defer hashes.Close()
@@ -176,6 +176,7 @@ func (p *Plan) rehearse(ctx context.Context) error {
 		p.Refused += len(row.Refusals)
 		p.FirstRefusals = appendUpTo(previewRefusals, p.FirstRefusals, row.Refusals)
 		p.FirstClaims = appendUpTo(previewClaims, p.FirstClaims, row.Claims)
+		noteSets(row.Claims)
 		for _, u := range row.Claims {
 			if p.latest = max(p.latest, u.Claim.Timestamp); p.Claims == 0 || u.Claim.Timestamp < p.earliest {
 				p.earliest = u.Claim.Timestamp

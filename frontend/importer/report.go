@@ -17,7 +17,7 @@ const reportedColumns = 30
 // report describes how the table is read, one subject to a line.
 func (p *Plan) report() []string {
 	lines := []string{p.table.Layout() + ", " + table.Count(p.Rows, "row")}
-	lines = slices.Concat(lines, p.reportValues(), p.reportHeader(), p.fields.notes, p.table.Notes(), p.shared.report(), p.reportPeriod())
+	lines = slices.Concat(lines, p.reportValues(), p.reportSets(), p.reportHeader(), p.fields.notes, p.table.Notes(), p.shared.report(), p.reportPeriod())
 	if null := p.mapper.null; null != nil && null.String() == regexp.QuoteMeta(null.String()) {
 		lines = append(lines, fmt.Sprintf("--null-pattern %s also drops values that only contain it; "+
 			"--missing %[1]s drops that value alone", table.Quote(null.String())))

@@ -184,7 +184,7 @@ func jsonCell(value json.RawMessage) Cell {
 	case '[':
 		return listCell(text)
 	case '{':
-		return Cell{Text: text, Kind: StringCell, Problem: "it holds an object, not a single value"}
+		return Cell{Text: text, Kind: StringCell, Problem: "it holds an object, not a single value: add .KEY to its name for one value, .* for all, or .*.$key for its keys"}
 	case 't', 'f':
 		return Cell{Text: text, Kind: BooleanCell}
 	case 'n':

@@ -62,9 +62,14 @@ func asMembers(name string, steps []string, values []json.RawMessage) (members [
 	return members
 }
 
+// asksForKeys reports whether the rest of a path is *.$key, which leads to the keys of an object.
+func asksForKeys(steps []string) bool { return slices.Equal(steps, []string{everyStep, keyStep}) }
+
 func followMembers(members []member, steps []string) (found []json.RawMessage) {
 	for _, m := range members {
-		if steps[0] == everyStep || steps[0] == m.name {
+		if asksForKeys(steps) {
+			found = append(found, json.RawMessage(jsonString(m.name)))
+		} else if steps[0] == everyStep || steps[0] == m.name {
 			found = append(found, follow(m.value, steps[1:])...)
 		}
 	}
