@@ -8,10 +8,13 @@
 //   - Nothing is written before all files have been read and compared with the cluster.
 //   - A load is one import, which counts all at once. Until the cluster's format is raised it is not, and
 //     loading again completes one that was interrupted.
+//   - No output lies where the job reads (outputs.go).
 //   - Loading the same files again writes nothing.
 //   - Descriptions and aliases are stored before claims, and an original before its copies.
 //   - A copy names the original's claims on the same question in derived_from. Whether their
 //     values are the same is decided when the question is answered, not here.
+//
+// It fetches no URL and runs no command itself: its caller does (Options.Fetch).
 //
 // It never changes a source, a predicate or a name that the job does not mention, unless the job has made
 // it earlier and is told to prune (owned.go).

@@ -32,6 +32,12 @@ type Options struct {
 	// Node, if set, has the descriptions and the last editions by which the files are read. Adopt is as in importer.Options.
 	Node  *client.Client
 	Adopt bool
+	// Checked, if set, is called once the job file is known to be sound, before any source is fetched or read. It gives Node.
+	Checked func(*Job) (*client.Client, error)
+	// Fetch gets the sources that are no files. Without it, a job that has one is refused.
+	Fetch Fetch
+	// Reading, if set, hears how much of a source has been fetched or read. It is called from several goroutines.
+	Reading func(source, done string)
 	// Prune removes what the job has made earlier and no longer mentions.
 	Prune bool
 	// Publishing, if set, hears how many records of a large load the cluster has published, and of how many.
@@ -46,12 +52,16 @@ const maxReaders = 4
 
 // Job is a job file whose files have all been read. It must be closed.
 type Job struct {
+	Outputs []Output
+
 	options Options
 	// name is the one that the job file gives, or else its absolute path.
 	name       string
 	sources    []*Source // each after those that it copies
 	predicates []*assertion.Predicate
 	aliases    aliasTable
+	// inputs are the paths of all that the job reads.
+	inputs []string
 }
 
 // Source is one source of a job, ready to be imported.
@@ -59,8 +69,10 @@ type Source struct {
 	Name string
 	// Position is its place in the job file, counted from 1.
 	Position uint64
-	Input    *importer.Input
-	Plan     *importer.Plan
+	// Origin is nil for a file or a folder.
+	Origin *Origin
+	Input  *importer.Input
+	Plan   *importer.Plan
 
 	mapping importer.Mapping
 	path    string
@@ -72,11 +84,21 @@ type Source struct {
 // slip in it shows before the large files are read.
 func Open(ctx context.Context, path string, o Options) (*Job, error) {
 	o.Dir = cmp.Or(o.Dir, filepath.Dir(path))
-	j := &Job{options: o}
+	j := &Job{options: o, inputs: []string{path}}
 	if err := j.read(ctx, path); err != nil {
 		return nil, errors.Join(fmt.Errorf("%s: %w", path, err), j.Close())
 	}
 	return j, nil
+}
+
+// Commanded names the sources that run a command.
+func (j *Job) Commanded() (names []string) {
+	for _, s := range j.sources {
+		if s.Origin != nil && s.Origin.Command.Given() {
+			names = append(names, s.Name)
+		}
+	}
+	return names
 }
 
 // Close closes the files of the job.
@@ -100,16 +122,24 @@ func (j *Job) read(ctx context.Context, path string) error {
 		}
 	}
 	if j.predicates, err = readPredicates(spec.Predicates); err != nil {
-		return err
+		return spec.text.Explain(err)
 	}
 	if err := j.declareSources(ctx, spec.Sources); err != nil {
-		return err
+		return spec.text.Explain(err)
 	}
 	for _, s := range j.sources {
 		s.Position = spec.positions[s.Name]
 	}
 	if err := j.readAliases(ctx, spec.Aliases); err != nil {
 		return err
+	}
+	if err := j.readOutputs(spec.Outputs); err != nil {
+		return spec.text.Explain(err)
+	}
+	if j.options.Checked != nil {
+		if j.options.Node, err = j.options.Checked(j); err != nil {
+			return err
+		}
 	}
 	return j.planSources(ctx)
 }
@@ -128,7 +158,7 @@ func (j *Job) planSources(ctx context.Context) error {
 		readers.Go(func() {
 			defer func() { <-slots }()
 			var err error
-			if s.Input, err = j.open(ctx, s.path, s.mapping); err == nil {
+			if s.Input, err = j.openSource(ctx, s); err == nil {
 				s.Input.Basis = &basis.Basis{Node: j.options.Node, Adopt: j.options.Adopt, Descriptions: j.predicates}
 				s.Plan, err = s.Input.Plan(ctx, s.mapping, j.options.Keyring)
 			}
@@ -188,11 +218,10 @@ func (j *Job) declareSources(ctx context.Context, specs map[string]sourceSpec) e
 }
 
 func (j *Job) declareSource(ctx context.Context, name string, spec sourceSpec) (*Source, error) {
-	given := j.options.Files[name]
 	switch {
 	case table.CleanName(name) == "":
 		return nil, errors.New("it needs a name")
-	case spec.File == "" && given == "" || spec.Mapping == nil:
+	case spec.Mapping == nil:
 		return nil, errors.New(`give "file" and "mapping"`)
 	}
 	m, err := j.mapping(ctx, spec.Mapping)
@@ -207,21 +236,31 @@ func (j *Job) declareSource(ctx context.Context, name string, spec sourceSpec) (
 	if _, err := importer.NewMapper(trial); err != nil {
 		return nil, inJobTerms(err)
 	}
-	return &Source{Name: m.Source, mapping: m, path: cmp.Or(given, j.path(spec.File))}, nil
+	s := &Source{Name: m.Source, mapping: m}
+	return s, j.locate(s, spec, j.options.Files[name])
 }
 
-func (j *Job) mapping(ctx context.Context, spec *mappingSpec) (importer.Mapping, error) {
+func (j *Job) mapping(ctx context.Context, spec *mappingSpec) (m importer.Mapping, err error) {
 	switch {
 	case spec == nil:
-		return importer.Mapping{Confidence: 1}, nil
+		m.Confidence = 1
 	case spec.path != "":
-		return importer.LoadMapping(ctx, j.path(spec.path))
+		m, err = importer.LoadMapping(ctx, j.path(spec.path))
+	default:
+		m = spec.inline
+		err = m.ReadLookupFiles(ctx, j.options.Dir)
 	}
-	err := spec.inline.ReadLookupFiles(ctx, j.options.Dir)
-	return spec.inline, err
+	j.inputs = append(j.inputs, m.LookupPaths...)
+	return m, err
 }
 
+// path resolves the path of something that the job reads, and notes it so that no output replaces it.
 func (j *Job) path(written string) string {
+	j.inputs = append(j.inputs, j.resolve(written))
+	return j.resolve(written)
+}
+
+func (j *Job) resolve(written string) string {
 	if filepath.IsAbs(written) {
 		return written
 	}

@@ -50,7 +50,7 @@ func TestFaultsOfAJobAreNamed(t *testing.T) {
 	}
 	for _, c := range []struct{ job, want string }{
 		{"", "describes nothing"},
-		{"source: {}", `line 1: unknown key "source": a job has the keys`},
+		{"source: {}", `line 1: unknown key "source": write sources`},
 		{"sources: [a]", "line 1: each source stands under its name"},
 		{"predicates: {a: {}}\n---\npredicates: {b: {}}", "more than one YAML document"},
 		{"sources:\n  a: {file: wells.csv}", `source a: give "file" and "mapping"`},

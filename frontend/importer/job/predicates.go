@@ -7,7 +7,9 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"reflect"
 	"slices"
+	"strings"
 
 	"go.yaml.in/yaml/v3"
 
@@ -61,8 +63,10 @@ func readPredicate(name string, keys map[string]yaml.Node) (*assertion.Predicate
 			var sources importer.OneOrMore
 			sources, err = decodeAs[importer.OneOrMore](&node)
 			fields[key] = slices.DeleteFunc(append([]string{}, sources...), func(name string) bool { return name == "" })
-		case node.ShortTag() == "!!bool":
-			fields[key], err = decodeAs[bool](&node)
+		case isSwitch(key):
+			if fields[key], err = decodeAs[bool](&node); err != nil {
+				return nil, fmt.Errorf("line %d: %s takes true or false", node.Line, key)
+			}
 		default: // a tolerance is text, however much it looks like a number
 			fields[key], err = decodeAs[string](&node)
 		}
@@ -86,6 +90,16 @@ func readPredicate(name string, keys map[string]yaml.Node) (*assertion.Predicate
 	}
 	_, err = lens.Described(p)
 	return p, err
+}
+
+// isSwitch reports whether a key of a description takes a boolean.
+func isSwitch(key string) bool {
+	for field := range reflect.TypeFor[assertion.Predicate]().Fields() {
+		if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); name == key {
+			return field.Type.Kind() == reflect.Bool
+		}
+	}
+	return false
 }
 
 func decodeAs[T any](node *yaml.Node) (value T, _ error) {

@@ -1,13 +1,10 @@
 package job
 
 import (
-	"bytes"
 	"cmp"
 	"errors"
 	"fmt"
-	"io"
 	"maps"
-	"os"
 	"regexp"
 	"slices"
 	"strings"
@@ -16,10 +13,8 @@ import (
 
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/frontend/importer/yamlfile"
 )
-
-// maxJobBytes bounds a job file. Larger tables of aliases belong in files of their own.
-const maxJobBytes = 16 << 20
 
 // spec is a job file as it is written.
 type spec struct {
@@ -27,6 +22,8 @@ type spec struct {
 	Sources    map[string]sourceSpec           `yaml:"sources"`
 	Predicates map[string]map[string]yaml.Node `yaml:"predicates"`
 	Aliases    []aliasSpec                     `yaml:"aliases"`
+	Outputs    []map[string]yaml.Node          `yaml:"outputs"`
+	text       yamlfile.Text
 	// positions are those of the sources, by their clean names.
 	positions map[string]uint64
 }
@@ -48,6 +45,7 @@ func positionsIn(file []byte) (map[string]uint64, error) {
 
 type sourceSpec struct {
 	File    string             `yaml:"file"`
+	Origin  Origin             `yaml:",inline"`
 	Class   string             `yaml:"class"`
 	Mapping *mappingSpec       `yaml:"mapping"`
 	Copies  importer.OneOrMore `yaml:"copies"`
@@ -75,66 +73,28 @@ func (m *mappingSpec) UnmarshalYAML(decode func(any) error) (err error) {
 	return err
 }
 
-func readSpec(path string) (*spec, error) {
-	f, err := os.Open(path)
-	if err != nil {
+func readSpec(path string) (s *spec, err error) {
+	s = new(spec)
+	if s.text, err = yamlfile.Read(path); err != nil {
 		return nil, err
 	}
-	defer f.Close()
-	limited := &io.LimitedReader{R: f, N: maxJobBytes + 1}
-	var file bytes.Buffer
-	d := yaml.NewDecoder(io.TeeReader(limited, &file))
-	d.KnownFields(true)
-	s := new(spec)
-	err = d.Decode(s)
-	more := err == nil && !errors.Is(d.Decode(new(yaml.Node)), io.EOF)
-	switch {
-	case limited.N == 0:
-		return nil, fmt.Errorf("it is larger than %d MiB: keep tables of aliases in files of their own", maxJobBytes>>20)
-	case err != nil && !errors.Is(err, io.EOF):
-		return nil, inPlainWords(err)
-	case more:
-		return nil, errors.New(`it has more than one YAML document: remove the line "---"`)
-	case len(s.Sources)+len(s.Predicates)+len(s.Aliases) == 0 && s.Name == "": // a name alone is enough to prune
+	if err := s.text.Decode(s, shapes); err != nil {
+		return nil, err
+	}
+	if len(s.Sources)+len(s.Predicates)+len(s.Aliases)+len(s.Outputs) == 0 && s.Name == "" { // a name alone is enough to prune
 		return nil, errors.New(`it describes nothing: give "sources", "predicates" or "aliases"`)
 	}
-	s.positions, err = positionsIn(file.Bytes())
+	s.positions, err = positionsIn(s.text)
 	return s, err
 }
 
-var (
-	unknownKey = regexp.MustCompile(`field (.*) not found in type (\S+)$`)
-	wrongShape = regexp.MustCompile(`cannot unmarshal .* into (\S+)$`)
-
-	// shapes say what the parts of a job look like, by the names that the YAML decoder has for them.
-	shapes = map[string]string{
-		"job.spec":                        "a job has the keys name, sources, predicates and aliases",
-		"map[string]job.sourceSpec":       `each source stands under its name, as in "survey: {file: survey.csv, mapping: survey.yaml}"`,
-		"job.sourceSpec":                  "a source has the keys file, mapping, class and copies",
-		"map[string]map[string]yaml.Node": `each predicate stands under its name, as in "depth: {type: number}"`,
-		"map[string]yaml.Node":            `a description has keys, as in "{type: number}"`,
-		"[]job.aliasSpec":                 `aliases are a list, as in "- {alias: NYC, canonical: New York}"`,
-		"job.aliasSpec":                   "an alias has the keys alias and canonical, and a table of them also file and mapping",
-		"importer.Mapping":                `a mapping is the path of a mapping file, or has the keys of one`,
-	}
-)
-
-// inPlainWords replaces the Go types in the decoder's errors with what belongs there.
-func inPlainWords(err error) error {
-	faults, ok := errors.AsType[*yaml.TypeError](err)
-	if !ok {
-		return err
-	}
-	lines := make([]string, len(faults.Errors))
-	for i, fault := range faults.Errors {
-		if m := unknownKey.FindStringSubmatch(fault); m != nil {
-			fault = strings.TrimSuffix(fault, m[0]) + strings.TrimSuffix(fmt.Sprintf("unknown key %q: %s", m[1], shapes[m[2]]), ": ")
-		} else if m := wrongShape.FindStringSubmatch(fault); m != nil && shapes[m[1]] != "" {
-			fault = strings.TrimSuffix(fault, m[0]) + shapes[m[1]]
-		}
-		lines[i] = fault
-	}
-	return errors.New(strings.Join(lines, "; "))
+// shapes say what the parts of a job look like, by the names that the YAML decoder has for them.
+var shapes = map[string]string{
+	"map[string]job.sourceSpec":       `each source stands under its name, as in "survey: {file: survey.csv, mapping: survey.yaml}"`,
+	"map[string]map[string]yaml.Node": `each predicate stands under its name, as in "depth: {type: number}"`,
+	"map[string]yaml.Node":            `keys belong here, as in "{type: number}" for a predicate or "{table: wells.csv}" for an output`,
+	"[]job.aliasSpec":                 `aliases are a list, as in "- {alias: NYC, canonical: New York}"`,
+	"[]map[string]yaml.Node":          `outputs are a list, as in "- {table: wells.csv}"`,
 }
 
 var importFlag = regexp.MustCompile(` --([a-z][a-z-]+)`)
