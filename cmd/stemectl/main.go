@@ -22,8 +22,12 @@ import (
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
-	err := cli.Execute(ctx, rootCommand())
+	root, a := newRoot()
+	err := cli.Execute(ctx, root)
 	stop()
+	if stopping := a.Close(); stopping != nil { // which does not undo what the command has done
+		fmt.Fprintln(os.Stderr, "stemectl:", stopping)
+	}
 	if err != nil {
 		fmt.Fprintln(os.Stderr, "stemectl:", shell.WithAdvice(err))
 		os.Exit(shell.ExitCode(err))

@@ -13,7 +13,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cli"
 )
 
-func rootCommand() *cobra.Command {
+func newRoot() (*cobra.Command, *shell.App) {
 	root, a := shell.NewRoot()
 	cli.AddGroup(root, "Most used commands",
 		read.AskCommand(a), write.AssertCommand(a), imports.ImportCommand(a), imports.LoadCommand(a), read.QueryCommand(a), read.SkepticCommand(a), read.DescribeCommand(a),
@@ -30,5 +30,5 @@ func rootCommand() *cobra.Command {
 	cli.AddGroup(root, "Operate the cluster",
 		operate.ClusterCommand(a), operate.AuditCommand(a), operate.HealthCommand(a), operate.ReadyCommand(a), operate.LiveCommand(a), operate.MetricsCommand(a), operate.LogLevelCommand(a), operate.DebugCommand(a))
 	cli.AddGroup(root, "Other commands", operate.OpenAPICommand(a), cli.VersionCommand("stemectl"))
-	return root
+	return root, a
 }

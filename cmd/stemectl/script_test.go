@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/rogpeppe/go-internal/testscript"
+	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/internal/cli"
@@ -21,6 +22,11 @@ import (
 
 func TestMain(m *testing.M) {
 	testscript.Main(m, map[string]func(){"stemectl": main})
+}
+
+func rootCommand() *cobra.Command {
+	root, _ := newRoot()
+	return root
 }
 
 // TestScripts runs the scripts of testdata, each against a one-node cluster of

@@ -24,7 +24,7 @@ const (
 )
 
 func MCPCommand(a *shell.App) *cobra.Command {
-	var keyFile, listen, dataDir string
+	var keyFile, listen string
 	var apiKeyFile, name string
 	var readOnly, exactNames bool
 	var scope scopeFlag
@@ -40,7 +40,7 @@ Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
   stemectl mcp --key agent.pem --listen 127.0.0.1:18170
   stemectl mcp --read-only`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			key, err := shell.MCPKey(keyFile, dataDir, readOnly)
+			key, err := shell.MCPKey(keyFile, a.DataDir, readOnly)
 			if err != nil {
 				return err
 			}
@@ -51,11 +51,10 @@ Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
 				}
 				a.APIKey = strings.TrimSpace(string(secret))
 			}
-			c, leave, err := clientOrLocal(a, cmd, dataDir)
+			c, err := a.Client()
 			if err != nil {
 				return err
 			}
-			defer leave()
 			logger := slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: slog.LevelWarn}))
 			config := mcp.Config{Client: c, Key: key, Name: strings.TrimSpace(name), Settle: !readOnly, Prefix: scope.prefix, ExactNames: exactNames, Logger: logger}
 			if listen != "" {
@@ -69,7 +68,6 @@ Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
 		},
 	}
 	cmd.Flags().StringVar(&keyFile, "key", "", "signing key of the agent (default: "+shell.SigningKeyVariable+", or with --data-dir mcp-memory.pem in the keyring)")
-	addDataDirFlag(cmd, &dataDir)
 	cmd.Flags().BoolVar(&readOnly, "read-only", false, "offer only the tools that read")
 	cmd.Flags().BoolVar(&exactNames, "exact-names", false, "read and write names as given, instead of under the spelling in use")
 	cmd.Flags().StringVar(&listen, "listen", "", "serve HTTP at [HOST]:PORT instead of standard input and output (default host: 127.0.0.1)")

@@ -15,11 +15,13 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/stemectl/mcphost"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/localnode"
 )
 
 type mcpInstallFlags struct {
 	config, key     string
-	name, dataDir   string
+	name            string
 	readOnly, write bool
 	scope           scopeFlag
 }
@@ -52,7 +54,6 @@ Hosts: ` + strings.Join(mcphost.Names(), ", "),
 	cmd.Flags().StringVar(&f.key, "key", "", "signing key of the agent, made if it is missing (default: mcp-HOST.pem in the keyring)")
 	cmd.Flags().StringVar(&f.name, "name", "", "name of the agent, which other agents see beside its claims (default: HOST)")
 	cmd.Flags().BoolVar(&f.readOnly, "read-only", false, "offer only the tools that read")
-	addDataDirFlag(cmd, &f.dataDir)
 	f.scope.addTo(cmd)
 	return cmd
 }
@@ -69,7 +70,7 @@ func (f *mcpInstallFlags) run(a *shell.App, cmd *cobra.Command, host mcphost.Hos
 			return fmt.Errorf("find the configuration: %w; give --config", err)
 		}
 	}
-	if err := offerDataDir(a, cmd, f.dataDir); err != nil {
+	if err := offerDataDir(a, cmd); err != nil {
 		return err
 	}
 	server, err := f.server(a)
@@ -134,22 +135,33 @@ func (f *mcpInstallFlags) run(a *shell.App, cmd *cobra.Command, host mcphost.Hos
 	return nil
 }
 
+// offerDataDir checks the flags that name the node, and mentions --data-dir to a user who has named none.
+func offerDataDir(a *shell.App, cmd *cobra.Command) error {
+	if a.DataDir != "" {
+		a.APIKey, a.CA = "", "" // the environment's are those of another node
+		_, err := shell.ServerFor(cmd)
+		return err
+	}
+	if !cmd.Flags().Changed("url") && os.Getenv(cli.URLVariable) == "" && localnode.Supported() == nil {
+		cmd.PrintErrf("This entry needs a server at %s. To do without one, add --data-dir FOLDER.\n", cli.DefaultURL)
+	}
+	_, err := a.Client()
+	return err
+}
+
 // server uses absolute paths: hosts start it without the user's PATH and working directory.
 func (f *mcpInstallFlags) server(a *shell.App) (server mcphost.Server, err error) {
-	if _, err := a.Client(); err != nil {
-		return server, err
-	}
 	if server.Command, err = os.Executable(); err != nil {
 		return server, err
 	}
 	server.Args = []string{"mcp", "--url", strings.Join(a.URLs, ",")}
-	if f.dataDir != "" {
+	if a.DataDir != "" {
 		server.Args = []string{"mcp"}
 	}
 	if f.readOnly {
 		server.Args = append(server.Args, "--read-only")
 	}
-	for _, file := range []struct{ flag, path string }{{"--data-dir", f.dataDir}, {"--key", f.key}, {"--ca", a.CA}} {
+	for _, file := range []struct{ flag, path string }{{"--data-dir", a.DataDir}, {"--key", f.key}, {"--ca", a.CA}} {
 		if file.path == "" {
 			continue
 		}

@@ -11,9 +11,11 @@ import (
 
 	"github.com/stemedb/stemedb/api/export"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/fetch"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/basis"
+	"github.com/stemedb/stemedb/frontend/importer/job"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -22,7 +24,7 @@ func ImportCommand(a *shell.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "import FILE", Short: "Import a table as signed claims, or import an export",
 		Long: `Turn the rows of a table into signed claims. FILE is CSV, TSV, JSON, YAML, .xlsx or Parquet, optionally
-in .gz or .zip, a folder of such files, or - for standard input.
+in .gz or .zip, a folder of such files, an http or https URL, or - for standard input.
 
 The command reads the whole file first and reports how it interprets it. If something is ambiguous,
 it stores nothing and names the flag that you need to give. Bad rows and cells are written to a file
@@ -44,7 +46,7 @@ records are stored with their signatures.`,
 	return cmd
 }
 
-func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) error {
+func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err error) {
 	if f.batch < 1 || f.batch > 1000 || f.workers < 1 {
 		return shell.Usage(fmt.Errorf("--batch must be 1 to 1000 and --workers at least 1"))
 	}
@@ -58,7 +60,10 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) error {
 	if err != nil {
 		return shell.Usage(err)
 	}
-	in, err := f.open(cmd, path, mapping.File.Member)
+	f.meter = shell.NewMeter(cmd.ErrOrStderr())
+	fetcher := &fetch.Fetcher{Notes: f.meter}
+	defer func() { err = fetcher.Hide(err) }()
+	in, err := f.open(cmd, fetcher, path, mapping.File.Member)
 	if err != nil {
 		return fmt.Errorf("nothing was stored: %w", err)
 	}
@@ -79,18 +84,21 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) error {
 			return err
 		}
 	}
+	done := f.meter.During("reading")
 	plan, err := in.Plan(cmd.Context(), mapping, f.keyring)
-	if errors.As(err, new(importer.MappingError)) {
+	if done(); errors.As(err, new(importer.MappingError)) {
 		return shell.Usage(err)
 	} else if err != nil {
 		return fmt.Errorf("nothing was stored: %w", err)
 	}
 	var result *importResult
 	switch {
+	case !f.dryRun && job.IsURL(path):
+		result, err = f.send(a, cmd, plan, "download")
 	case !f.dryRun:
 		result, err = f.send(a, cmd, plan, in.Path)
 	case f.snapshot:
-		result, err = f.compare(a, cmd, plan, cmd.ErrOrStderr())
+		result, err = f.compare(a, cmd, plan, f.meter)
 	default:
 		return previewPlan(a, cmd, plan)
 	}
@@ -103,8 +111,12 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) error {
 	return importOutcome(result.Summary)
 }
 
-func (f *importFlags) open(cmd *cobra.Command, path, member string) (*importer.Input, error) {
-	resources := table.Resources{TempDir: f.tempDir()}
+func (f *importFlags) open(cmd *cobra.Command, fetcher *fetch.Fetcher, path, member string) (*importer.Input, error) {
+	resources := table.Resources{TempDir: f.tempDir(), Progress: func(done string) { f.meter.Detail("%s", done) }}
+	if job.IsURL(path) {
+		defer f.meter.During("downloading")()
+		return fetcher.Open(cmd.Context(), job.Origin{URL: path}, "", member, resources)
+	}
 	if path != "-" {
 		return importer.OpenPath(cmd.Context(), path, member, resources)
 	}
@@ -144,6 +156,7 @@ func (f *importFlags) compare(a *shell.App, cmd *cobra.Command, plan *importer.P
 	for _, refusal := range plan.FirstRefusals {
 		fmt.Fprintln(stderr, refusal)
 	}
+	defer f.meter.During("comparing")()
 	r := &importResult{Summary: importer.Summary{Rows: plan.Rows, Claims: plan.Claims, Nulls: plan.Nulls, Refused: plan.Refused}, Understood: plan.Understood, DryRun: true}
 	r.Edition, err = importer.Compare(cmd.Context(), plan, keys, importer.Options{Node: c, Snapshot: &f.edition, Speller: c, Adopt: f.adopt,
 		IgnoreQuota: f.ignoreQuota, Budget: f.budget, Warned: func(note string) { fmt.Fprintln(stderr, "note:", note) }})
@@ -170,19 +183,19 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *importer.Plan
 		return nil, shell.Usage(err)
 	}
 	plan.RememberTime()
-	stderr := cmd.ErrOrStderr()
+	stderr := shell.NewMeter(cmd.ErrOrStderr()) // whose rate counts from now
 	printUnderstood(stderr, plan.Understood)
-	meter := shell.NewMeter(stderr)
 	var notes []string
 	unlisted := 0
 	var snapshot *importer.Snapshot
 	if f.snapshot {
 		snapshot = &f.edition
 	}
+	done := stderr.During("importing")
 	summary, err := importer.Run(cmd.Context(), plan, keys, c, importer.Options{
 		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Speller: c, Adopt: f.adopt, NoVouch: f.noVouch, IgnoreQuota: f.ignoreQuota,
-		Node: c, Snapshot: snapshot, Publishing: publishing(meter),
-		Progress: func(s importer.Summary) { meter.Share(s.Rows-s.Skipped, s.Skipped, plan.Rows, "rows") },
+		Node: c, Snapshot: snapshot, Publishing: publishing(stderr),
+		Progress: func(s importer.Summary) { stderr.Share(s.Rows-s.Skipped, s.Skipped, plan.Rows, "rows") },
 		Warned: func(note string) {
 			switch {
 			case slices.Contains(notes, note):
@@ -190,20 +203,17 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *importer.Plan
 				unlisted++
 			default:
 				notes = append(notes, note)
-				meter.EndLine()
 				fmt.Fprintln(stderr, "note:", note)
 			}
 		},
 		Refused: func(r importer.Refusal) error {
 			if refusals.count < shownRefusals {
-				meter.EndLine()
 				fmt.Fprintln(stderr, r)
 			}
 			return refusals.add(r)
 		},
 	})
-	meter.EndLine()
-	if errors.Is(err, importer.ErrQuota) {
+	if done(); errors.Is(err, importer.ErrQuota) {
 		return nil, shell.NotStarted(err)
 	}
 	if errors.Is(err, importer.ErrNoEdition) {
@@ -218,7 +228,7 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *importer.Plan
 		return nil, fmt.Errorf("%w (%d rows done, %d claims acknowledged; importing again adds only what is missing)", err, summary.Rows, summary.Claims)
 	}
 	if summary.Quarantined > 0 && summary.Import != nil {
-		fmt.Fprintf(stderr, "to approve all that this import has in quarantine: stemectl quarantine approve --import %s --reason TEXT\n", summary.Import.Short())
+		fmt.Fprintf(stderr, "to approve all that this import has in quarantine: stemectl quarantine approve --import %s --reason TEXT%s\n", summary.Import.Short(), a.Where())
 	}
 	return &importResult{Summary: summary, Understood: plan.Understood, Notes: notes, RefusedFile: refusals.name()}, nil
 }

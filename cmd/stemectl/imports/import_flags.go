@@ -35,6 +35,9 @@ type importFlags struct {
 	budget *importer.Budget
 	// Each of these is VALUE or COLUMN=VALUE.
 	objectTypes, decimalMarks, missing, splits []string
+	ordered                                    []string
+	// meter shows the progress, and takes the notes meanwhile.
+	meter *shell.Meter
 }
 
 func (f *importFlags) declare(flags *pflag.FlagSet) {
@@ -73,6 +76,7 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.StringArrayVar(&f.decimalMarks, "decimal-mark", nil, "point or comma; COLUMN=MARK for one column (default: detected)")
 	flags.StringArrayVar(&f.missing, "missing", nil, "a whole cell that means no value, such as NA; COLUMN=TEXT for one column (default: detected)")
 	flags.StringArrayVar(&f.splits, "split", nil, "text between the values of a list in a cell, or json for arrays; COLUMN=TEXT for one column")
+	flags.StringArrayVar(&f.ordered, "ordered", nil, "a column whose lists are one value each, with their order and repeats; may be repeated")
 	flags.BoolVar(&m.RowsAsList, "rows-as-list", false, "read rows with the same subject, source and time as a list (default: the last one counts)")
 	flags.BoolVar(&f.adopt, "adopt", false, shell.AdoptUsage)
 	flags.StringVar((*string)(&m.DateFormat), "date-format", "", "dmy, mdy, ymd, month, year, unix, unix-ms or excel (default: detected)")
@@ -148,6 +152,9 @@ func (f *importFlags) resolveMapping(ctx context.Context, given *pflag.FlagSet) 
 	apply(f.missing, func(o *importer.ColumnOptions, _ string) { o.Missing = nil })
 	apply(f.missing, func(o *importer.ColumnOptions, value string) { o.Missing = append(o.Missing, value) })
 	apply(f.splits, func(o *importer.ColumnOptions, value string) { o.Split = value })
+	for _, name := range f.ordered {
+		apply([]string{name + "="}, func(o *importer.ColumnOptions, _ string) { o.Ordered = new(true) })
+	}
 	all := columns[""]
 	delete(columns, "")
 	m.ObjectType, m.DecimalMark, m.Missing, m.Split, m.Columns = all.ObjectType, all.DecimalMark, all.Missing, all.Split, columns

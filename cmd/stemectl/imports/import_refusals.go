@@ -14,6 +14,7 @@ import (
 	"github.com/spf13/pflag"
 	"go.yaml.in/yaml/v3"
 
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer"
 )
 
@@ -111,26 +112,16 @@ func (r *refusalFile) finish(w io.Writer, flags *pflag.FlagSet, edition bool) er
 	if err := os.WriteFile(r.name()+".yaml", mapping, 0o600); err != nil {
 		return err
 	}
-	command := fmt.Sprintf("stemectl import %s --mapping %s", pathArgument(r.name()), pathArgument(r.name()+".yaml"))
-	for _, name := range []string{"keyring", "url", "ca"} {
+	command := fmt.Sprintf("stemectl import %s --mapping %s", shell.Argument(r.name()), shell.Argument(r.name()+".yaml"))
+	for _, name := range []string{"keyring", "url", "ca", "data-dir"} {
 		if flag := flags.Lookup(name); flag.Changed {
 			text := flag.Value.String()
 			if list, ok := flag.Value.(pflag.SliceValue); ok {
 				text = strings.Join(list.GetSlice(), ",")
 			}
-			command += " --" + name + " " + pathArgument(text)
+			command += " --" + name + " " + shell.Argument(text)
 		}
 	}
 	fmt.Fprintf(w, "all refusals are in %s; correct them there, then run:\n  %s\n", r.name(), command)
 	return nil
-}
-
-var plainPath = regexp.MustCompile(`^[\w./:,-]+$`)
-
-// pathArgument quotes a path or URL for a POSIX shell.
-func pathArgument(text string) string {
-	if plainPath.MatchString(text) {
-		return text
-	}
-	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }

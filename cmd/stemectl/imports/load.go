@@ -1,7 +1,9 @@
 package imports
 
 import (
+	"cmp"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"io"
 	"maps"
@@ -11,6 +13,8 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/fetch"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/job"
@@ -20,7 +24,7 @@ import (
 func LoadCommand(a *shell.App) *cobra.Command {
 	f := importFlags{batch: defaultBatch, workers: defaultWorkers, snapshot: true}
 	var dir string
-	var prune bool
+	var prune, allowCommands bool
 	var files []string
 	cmd := &cobra.Command{
 		Use: "load FILE", Short: "Load the sources, descriptions and aliases of a job file",
@@ -40,13 +44,21 @@ nothing. Descriptions and aliases need a reviewer or admin API key.
   aliases:
     - {alias: Old Well, canonical: W-1}
     - {file: names.csv, alias: local_name, canonical: well}
+  outputs:
+    - {table: wells.parquet, verdicts: true}
+    - {disputes: disputes.csv, open: true}
+
+In the place of a file, a source can have a "url", with "headers", or a "command" that prints the
+table. Both take secrets from the environment, as ${NAME}. Outputs are written after the load, and
+their keys are the flags of "stemectl table" and "stemectl conflicts".
 
 Where sources are tied or spell a value differently, the one that the job names first comes first.
 
 A mapping has the keys of "stemectl import --mapping". In a table of aliases, alias and canonical
 are columns.`,
 		Example: `  stemectl load wells.yaml --dry-run
-  stemectl load wells.yaml --file survey=survey-june.csv`,
+  stemectl load wells.yaml --file survey=survey-june.csv
+  stemectl load wells.yaml --data-dir wells-db --allow-commands`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			o := job.Options{Dir: dir, Files: map[string]string{}, Keyring: f.keyring, TempDir: f.tempDir(), Prune: prune}
 			for _, argument := range files {
@@ -57,12 +69,13 @@ are columns.`,
 				o.Files[name] = path
 			}
 			f.readConsents()
-			return f.load(a, cmd, args[0], o)
+			return f.load(a, cmd, args[0], o, allowCommands)
 		},
 	}
 	flags := cmd.Flags()
 	flags.BoolVar(&f.dryRun, "dry-run", false, "show what would change, and store nothing")
 	flags.BoolVar(&prune, "prune", false, "remove the sources, aliases and descriptions that this job made and no longer mentions")
+	flags.BoolVar(&allowCommands, "allow-commands", false, "run the commands that the job names as sources, with your rights")
 	flags.StringVar(&dir, "dir", "", "folder where the job's paths start (default: that of FILE)")
 	flags.StringArrayVar(&files, "file", nil, "SOURCE=PATH: read this file instead of the one in the job; may be repeated")
 	flags.StringVar(&f.keyring, "keyring", shell.DefaultKeyring(), keyringUsage)
@@ -71,27 +84,38 @@ are columns.`,
 	return cmd
 }
 
-func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.Options) error {
-	c, err := a.Client()
-	if err != nil {
-		return err
+func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.Options, allowCommands bool) (err error) {
+	var c *client.Client
+	var outputs []output
+	f.meter = shell.NewMeter(cmd.ErrOrStderr())
+	fetcher, read := &fetch.Fetcher{Notes: f.meter}, func() {}
+	defer func() { err = fetcher.Hide(err) }()
+	o.Checked = func(j *job.Job) (_ *client.Client, err error) {
+		if names := j.Commanded(); len(names) > 0 && !allowCommands {
+			return nil, shell.Usage(fmt.Errorf("the job runs a command for %s: read it, and add --allow-commands if you trust it", table.List(names)))
+		}
+		if outputs, err = checkOutputs(a, cmd, j.Outputs, a.DataDir, f.keyring); err != nil {
+			return nil, err
+		}
+		c, err = a.Client()
+		read = f.meter.During("reading")
+		return c, err
 	}
 	if !f.ignoreQuota {
 		f.budget = importer.NewBudget()
 		o.Admit = func() error { return f.budget.Check(cmd.Context(), c) }
 	}
-	o.Node, o.Adopt = c, f.adopt
-	meter := shell.NewMeter(cmd.ErrOrStderr())
-	o.Publishing = publishing(meter)
+	o.Adopt, o.Fetch, o.Publishing = f.adopt, fetcher.Open, publishing(f.meter)
+	o.Reading = func(source, done string) { f.meter.Detail("%s, %s", source, done) }
 	j, err := job.Open(cmd.Context(), path, o)
-	if err != nil {
+	if read(); err != nil {
 		return fmt.Errorf("nothing was stored: %w", err)
 	}
 	defer j.Close()
 	report, err := j.Load(cmd.Context(), c, func(s *job.Source, snapshot importer.Snapshot, dryRun bool) (_ importer.Summary, err error) {
 		var r *importResult
 		f.edition.Stands, f.edition.Position, f.edition.Within = snapshot.Stands, snapshot.Position, snapshot.Within
-		notes := cmd.ErrOrStderr()
+		var notes io.Writer = f.meter
 		if dryRun && !f.dryRun { // a file that has changed is explained when it is stored
 			notes = io.Discard
 		}
@@ -99,30 +123,33 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 		if dryRun {
 			r, err = f.compare(a, cmd, s.Plan, notes)
 		} else {
-			r, err = f.send(a, cmd, s.Plan, s.Input.Path)
+			r, err = f.send(a, cmd, s.Plan, j.Home(s))
 		}
 		if err != nil {
 			return importer.Summary{}, err
 		}
 		return r.Summary, nil
 	}, f.dryRun)
-	if meter.EndLine(); err != nil {
+	if f.meter.EndLine(); err != nil {
 		return err
 	}
 	if report.Challenged, err = countChallenged(cmd.Context(), c); err != nil {
 		fmt.Fprintf(cmd.ErrOrStderr(), "warning: the challenged decisions could not be counted: %v\n", err)
 	}
-	if err := a.Show(cmd, report, func(w io.Writer) { printLoad(w, report) }); err != nil {
+	if err := a.Show(cmd, report, func(w io.Writer) { printLoad(w, report, a.Where()) }); err != nil {
 		return err
 	}
 	var all importer.Summary
 	for _, s := range report.Sources {
 		all.Refused, all.Quarantined = all.Refused+s.Refused, all.Quarantined+s.Quarantined
 	}
-	return importOutcome(all)
+	for i := 0; i < len(outputs) && !f.dryRun; i++ {
+		err = errors.Join(err, outputs[i].write())
+	}
+	return cmp.Or(err, importOutcome(all))
 }
 
-func printLoad(w io.Writer, r *job.Report) {
+func printLoad(w io.Writer, r *job.Report, where string) {
 	for _, change := range r.Predicates {
 		line := "predicate " + table.Name(change.After.Name) + ": " + descriptionKeys(change.After.Keeping(change.Before).InForce())
 		if change.Before != nil {
@@ -149,7 +176,7 @@ func printLoad(w io.Writer, r *job.Report) {
 	printChangedAnswers(w, r.Answers)
 	printLeftovers(w, &r.Leftovers)
 	if r.Challenged > 0 {
-		shell.Row(w, fmt.Sprintf("decisions that are challenged and need another look: %d; stemectl conflicts --open lists them", r.Challenged))
+		shell.Row(w, fmt.Sprintf("decisions that are challenged and need another look: %d; stemectl conflicts --open%s lists them", r.Challenged, where))
 	}
 	switch {
 	case !r.Changed && r.Leftovers.Count() > 0:
@@ -159,7 +186,7 @@ func printLoad(w io.Writer, r *job.Report) {
 	case r.DryRun:
 		shell.Row(w, "dry run, nothing was stored")
 	case r.Import != nil:
-		shell.Row(w, "to take the whole load back: stemectl imports undo "+r.Import.Short())
+		shell.Row(w, "to take the whole load back: stemectl imports undo "+r.Import.Short()+where)
 	}
 }
 

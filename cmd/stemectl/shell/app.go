@@ -2,9 +2,13 @@ package shell
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"os"
+	"path/filepath"
+	"regexp"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -16,16 +20,20 @@ import (
 
 // App holds what every command shares: the flags of the root.
 type App struct {
-	URLs    []string
-	APIKey  string
-	CA      string
-	Output  string
+	URLs   []string
+	APIKey string
+	CA     string
+	Output string
+	// DataDir, if set, is the folder of a private node, which takes the place of URLs.
+	DataDir string
+	private *privateNode
+	running *cobra.Command
 	timeout time.Duration
 	cancel  context.CancelFunc // ends the bound on the command
 	OnWait  func(reason error)
 }
 
-// NewRoot returns the root command without subcommands, and the App that its flags fill.
+// NewRoot returns the root command without subcommands, and the App that its flags fill, which must be closed.
 func NewRoot() (*cobra.Command, *App) {
 	a := &App{}
 	root := &cobra.Command{
@@ -40,7 +48,7 @@ Exit codes: 0 success, 1 error, 2 wrong command line, 3 not found, 4 refused by 
   stemectl search semaglutide nausea`,
 		Version: cli.Version("stemectl"),
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
-			a.OnWait = waitNotice(cmd.ErrOrStderr())
+			a.running, a.OnWait = cmd, waitNotice(cmd.ErrOrStderr())
 			if a.timeout > 0 {
 				var ctx context.Context
 				ctx, a.cancel = context.WithTimeout(cmd.Context(), a.timeout)
@@ -62,6 +70,7 @@ Exit codes: 0 success, 1 error, 2 wrong command line, 3 not found, 4 refused by 
 	}
 	flags := root.PersistentFlags()
 	flags.StringSliceVar(&a.URLs, "url", nil, "node to talk to; several are tried in turn (STEMEDB_URL, default "+cli.DefaultURL+")")
+	flags.StringVar(&a.DataDir, "data-dir", "", "start or join a private node on this folder, instead of using --url")
 	flags.StringVar(&a.APIKey, "api-key", os.Getenv("STEMEDB_API_KEY"), "API key (STEMEDB_API_KEY)")
 	flags.StringVar(&a.CA, "ca", os.Getenv("STEMECTL_CA"), "PEM file with the CA certificates to trust for https (STEMECTL_CA, default: the system's)")
 	flags.StringVarP(&a.Output, "output", "o", "table", "output format: table or json")
@@ -75,11 +84,24 @@ func (a *App) check() error {
 		return Usage(fmt.Errorf("--output %q is neither table nor json", a.Output))
 	}
 	a.URLs, _ = cli.NodeURLs("--url", a.URLs)
+	// An unset variable must not send a command to another node. For mcp, that has always meant --url.
+	if a.DataDir == "" && a.running.Flags().Changed("data-dir") && !strings.Contains(a.running.CommandPath(), " mcp") {
+		return Usage(errors.New("--data-dir is empty: give a folder"))
+	}
+	// MCP hosts pass arguments on without a shell, and no shell expands --data-dir=~/folder.
+	if below, ok := strings.CutPrefix(a.DataDir, "~/"); ok {
+		home, err := os.UserHomeDir()
+		a.DataDir = filepath.Join(home, below)
+		return err
+	}
 	return nil
 }
 
 // Client connects to the nodes that the flags name.
 func (a *App) Client() (*client.Client, error) {
+	if a.DataDir != "" {
+		return a.privateClient()
+	}
 	options := []client.Option{client.OnWait(a.OnWait)}
 	if a.APIKey != "" {
 		options = append(options, client.WithAPIKey(a.APIKey))
@@ -96,6 +118,24 @@ func (a *App) Client() (*client.Client, error) {
 		return nil, Usage(err)
 	}
 	return c, nil
+}
+
+// Where is what a command that is printed as advice needs to reach the same private node, if any.
+func (a *App) Where() string {
+	if a.DataDir == "" {
+		return ""
+	}
+	return " --data-dir " + Argument(a.DataDir)
+}
+
+var plainArgument = regexp.MustCompile(`^[\w./:,-]+$`)
+
+// Argument quotes a path or URL for a POSIX shell.
+func Argument(text string) string {
+	if plainArgument.MatchString(text) {
+		return text
+	}
+	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
 }
 
 // waitNotice says what a command waits for: at once, and then every ten seconds at most.

@@ -2,6 +2,7 @@
 // root, and imports none of the packages that do.
 //
 //   - app.go: the root command, and the App that holds its flags and connects to the cluster.
+//   - private_node.go: the node that --data-dir starts or joins.
 //   - flags.go and node_keys.go: groups of flags, such as those that select claims.
 //   - arguments.go, short_hashes.go, past_times.go, spellings.go and agent_names.go: reading the
 //     hashes, times and names on the command line.

@@ -59,7 +59,7 @@ func NotStarted(err error) error {
 // WithAdvice adds what to do if nothing listens at the address of a node.
 func WithAdvice(err error) error {
 	if errors.Is(err, client.ErrUnreachable) && errors.Is(err, syscall.ECONNREFUSED) {
-		return fmt.Errorf("%w\nno node listens there: start one with \"stemedb serve\", or give its address with --url or STEMEDB_URL", err)
+		return fmt.Errorf("%w\nno node listens there: start one with \"stemedb serve\", or give its address with --url or STEMEDB_URL, or a folder with --data-dir", err)
 	}
 	return err
 }

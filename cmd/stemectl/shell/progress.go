@@ -1,22 +1,31 @@
 package shell
 
 import (
+	"context"
 	"fmt"
 	"io"
 	"os"
+	"sync"
 	"time"
 
 	"golang.org/x/term"
+
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 // Meter shows the progress of a long command: on a terminal in one line that changes, and
-// elsewhere in a new line every few seconds.
+// elsewhere in a new line every few seconds. Write, Detail and EndLine are safe for concurrent use.
 type Meter struct {
 	out                io.Writer
 	terminal, lineOpen bool
 	pause              time.Duration
 	began, last        time.Time
 	step               int64 // the last that Received has shown
+
+	mu sync.Mutex
+	// status says that the terminal shows a line of During, and detail is what that adds.
+	status bool
+	detail string
 }
 
 func NewMeter(out io.Writer) *Meter {
@@ -36,6 +45,9 @@ func (m *Meter) Show(format string, args ...any) {
 }
 
 func (m *Meter) print(line string) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	m.clearStatus()
 	m.last, m.lineOpen = time.Now(), m.terminal
 	if m.terminal {
 		fmt.Fprintf(m.out, "\r%-70s", line)
@@ -45,10 +57,62 @@ func (m *Meter) print(line string) {
 }
 
 // EndLine ends the line that changes, so that other output can follow.
-func (m *Meter) EndLine() {
-	if m.lineOpen {
+func (m *Meter) EndLine() { _, _ = m.Write(nil) }
+
+// Write prints whole lines, below the line that changes.
+func (m *Meter) Write(p []byte) (int, error) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.clearStatus(); m.lineOpen {
 		fmt.Fprintln(m.out)
 		m.lineOpen = false
+	}
+	return m.out.Write(p)
+}
+
+// statusWidth fits any terminal, on which a longer line would wrap and could not be replaced.
+const statusWidth = 70
+
+func (m *Meter) clearStatus() {
+	if m.status {
+		fmt.Fprintf(m.out, "\r%*s\r", statusWidth, "")
+		m.status = false
+	}
+}
+
+// During shows on a terminal that a long step runs, until done is called. Other output must go through Write meanwhile.
+func (m *Meter) During(step string) (done func()) {
+	if !m.terminal {
+		return func() {}
+	}
+	m.Detail("")
+	ctx, stop := context.WithCancel(context.Background())
+	var shower sync.WaitGroup
+	began := time.Now()
+	shower.Go(func() {
+		for timing.Sleep(ctx, time.Second/2) == nil {
+			m.mu.Lock()
+			if !m.lineOpen {
+				line := printable(fmt.Sprintf("%s, %d s%s", step, time.Since(began)/time.Second, m.detail))
+				fmt.Fprintf(m.out, "\r%-*.*s", statusWidth, statusWidth, line)
+				m.status = true
+			}
+			m.mu.Unlock()
+		}
+	})
+	return func() {
+		stop()
+		shower.Wait()
+		m.EndLine()
+	}
+}
+
+// Detail says how far the step of During has come.
+func (m *Meter) Detail(format string, args ...any) {
+	m.mu.Lock()
+	defer m.mu.Unlock()
+	if m.detail = fmt.Sprintf(format, args...); m.detail != "" {
+		m.detail = ": " + m.detail
 	}
 }
 

@@ -30,6 +30,9 @@ func HashFlag(cmd *cobra.Command, kind v1.HashKind, names ...string) {
 	}
 }
 
+// TakesHash reports whether HashFlag has marked a flag.
+func TakesHash(flag *pflag.Flag) bool { return flag.Annotations[hashKind] != nil }
+
 // Hash reads an argument or a flag that HashArgument or HashFlag has marked.
 func Hash(text string) assertion.Hash {
 	hash, err := assertion.ParseHash(text)

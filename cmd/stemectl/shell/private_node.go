@@ -1,4 +1,4 @@
-package agents
+package shell
 
 import (
 	"context"
@@ -16,23 +16,20 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/internal/localnode"
 )
 
-func addDataDirFlag(cmd *cobra.Command, dataDir *string) {
-	cmd.Flags().StringVar(dataDir, "data-dir", "", "start or join a private node on this folder, instead of using --url")
-}
+// creators are the commands that make a missing --data-dir. For any other, it is more likely a typing error.
+var creators = []string{"assert", "import", "load", "mcp", "mcp import", "predicate set", "predicate import", "restore"}
 
-// serverFor checks a command line with --data-dir, and finds stemedb. It looks beside this
+// ServerFor checks a command line with --data-dir, and finds stemedb. It looks beside this
 // program first, because MCP hosts do not pass on the user's PATH.
-func serverFor(cmd *cobra.Command) (string, error) {
+func ServerFor(cmd *cobra.Command) (string, error) {
 	if err := localnode.Supported(); err != nil {
-		return "", shell.Usage(err)
+		return "", Usage(err)
 	}
 	if slices.ContainsFunc([]string{"url", "api-key", "api-key-file", "ca"}, cmd.Flags().Changed) {
-		return "", shell.Usage(errors.New("--data-dir has a node of its own: leave out --url, --api-key and --ca"))
+		return "", Usage(errors.New("--data-dir has a node of its own: leave out --url, --api-key and --ca"))
 	}
 	if self, err := os.Executable(); err == nil {
 		if self, err = filepath.EvalSymlinks(self); err == nil {
@@ -48,48 +45,50 @@ func serverFor(cmd *cobra.Command) (string, error) {
 	return path, nil
 }
 
-// offerDataDir prepares `mcp install` for --data-dir, or mentions that flag to a user who has named no node.
-func offerDataDir(a *shell.App, cmd *cobra.Command, dataDir string) error {
-	if dataDir != "" {
-		a.APIKey, a.CA = "", "" // the environment's are those of another node
-		_, err := serverFor(cmd)
+// privateClient connects to the node of --data-dir, which it starts or joins at the first call.
+func (a *App) privateClient() (*client.Client, error) {
+	if a.private == nil {
+		if err := a.choosePrivateNode(); err != nil {
+			return nil, err
+		}
+	}
+	user, err := a.private.current(a.running.Context())
+	if err != nil {
+		return nil, err
+	}
+	return client.New([]string{user.URL}, client.WithHTTPClient(&http.Client{Transport: a.private}), client.OnWait(a.OnWait))
+}
+
+func (a *App) choosePrivateNode() (err error) {
+	cmd := a.running
+	node := &privateNode{dataDir: a.DataDir, warnings: cmd.ErrOrStderr(), transport: http.Transport{MaxIdleConnsPerHost: 64}}
+	if node.program, err = ServerFor(cmd); err != nil {
 		return err
 	}
-	if !cmd.Flags().Changed("url") && os.Getenv(cli.URLVariable) == "" && localnode.Supported() == nil {
-		cmd.PrintErrf("This entry needs a server at %s. To do without one, add --data-dir FOLDER.\n", cli.DefaultURL)
+	if _, err := os.Stat(filepath.Join(a.DataDir, "node.json")); err != nil {
+		if !slices.Contains(creators, strings.TrimPrefix(cmd.CommandPath(), "stemectl ")) {
+			return Usage(fmt.Errorf("--data-dir %s holds no database: check the path, or make one there with stemectl load or import", a.DataDir))
+		}
+		if dry, _ := cmd.Flags().GetBool("dry-run"); dry {
+			if node.dataDir, err = os.MkdirTemp("", "stemectl-dry-run-"); err != nil {
+				return err
+			}
+		}
 	}
+	a.private = node
 	return nil
 }
 
-// clientOrLocal connects to the private node of dataDir, or to --url if there is none. The caller
-// must call leave.
-func clientOrLocal(a *shell.App, cmd *cobra.Command, dataDir string) (c *client.Client, leave func(), err error) {
-	if dataDir == "" {
-		c, err = a.Client()
-		return c, func() {}, err
+// Close leaves the node of --data-dir, and waits until it has stopped unless another program uses it.
+func (a *App) Close() error {
+	if a.private == nil {
+		return nil
 	}
-	node := &privateNode{dataDir: dataDir, warnings: cmd.ErrOrStderr()}
-	if node.program, err = serverFor(cmd); err != nil {
-		return nil, nil, err
+	err := a.private.leave(a.running.Context())
+	if a.private.dataDir != a.DataDir { // that of a dry run
+		err = errors.Join(err, os.RemoveAll(a.private.dataDir))
 	}
-	// MCP hosts pass arguments on without a shell.
-	if below, ok := strings.CutPrefix(dataDir, "~/"); ok {
-		home, err := os.UserHomeDir()
-		if err != nil {
-			return nil, nil, err
-		}
-		node.dataDir = filepath.Join(home, below)
-	}
-	user, err := node.current(cmd.Context())
-	if err != nil {
-		return nil, nil, err
-	}
-	c, err = client.New([]string{user.URL}, client.WithHTTPClient(&http.Client{Transport: node}), client.OnWait(a.OnWait))
-	return c, func() {
-		if err := node.leave(cmd.Context()); err != nil {
-			cmd.PrintErrln("stemectl:", err)
-		}
-	}, err
+	return err
 }
 
 // privateNode sends each request to the node that runs on a folder then, and restarts one that has ended.
@@ -110,7 +109,9 @@ func (n *privateNode) current(ctx context.Context) (*localnode.User, error) {
 			return n.user, err
 		}
 	}
+	done := NewMeter(n.warnings).During("opening " + n.dataDir)
 	next, err := localnode.Join(ctx, n.program, n.dataDir)
+	done()
 	if err != nil {
 		return nil, err
 	}
@@ -143,6 +144,8 @@ func (n *privateNode) RoundTrip(request *http.Request) (*http.Response, error) {
 func (n *privateNode) leave(ctx context.Context) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	n.transport.CloseIdleConnections()
+	if n.transport.CloseIdleConnections(); n.user == nil {
+		return nil
+	}
 	return n.user.Leave(ctx)
 }

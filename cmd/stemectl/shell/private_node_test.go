@@ -1,4 +1,4 @@
-package agents
+package shell
 
 import (
 	"os"
@@ -9,7 +9,7 @@ import (
 	"github.com/stemedb/stemedb/tests/clustertest"
 )
 
-func TestMCPPassesOnWarningsAboutItsFolder(t *testing.T) {
+func TestWarningsAboutAFolderArePassedOn(t *testing.T) {
 	dir := t.TempDir()
 	if err := os.WriteFile(filepath.Join(dir, "Thumbs.db"), nil, 0o600); err != nil {
 		t.Fatal(err)

@@ -1,0 +1,76 @@
+package fetch
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"sync"
+	"time"
+
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/job"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+const defaultTimeout = 10 * time.Minute
+
+// Fetcher fetches the sources of one run of a program. It is safe for concurrent use.
+type Fetcher struct {
+	// Notes takes warnings, and the messages of commands that succeed.
+	Notes io.Writer
+
+	transport http.RoundTripper // nil for the default
+	mu        sync.Mutex
+	// used are the variables that the sources have named.
+	used []string
+}
+
+// stream is a table on its way. Reading it fails instead of ending if the table is not whole.
+type stream struct {
+	io.ReadCloser
+	// name may be shown and stored. The extension of file hints at the format.
+	name, file string
+}
+
+// Open is a job.Fetch.
+func (f *Fetcher) Open(ctx context.Context, from job.Origin, dir, member string, r table.Resources) (_ *importer.Input, err error) {
+	limit := cmp.Or(from.Timeout, defaultTimeout)
+	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf(`it has not ended within %v: in a job, give the source a longer "timeout"`, limit))
+	defer cancel()
+	var in stream
+	if from.URL != "" {
+		in, err = f.download(ctx, from)
+	} else {
+		in, err = f.run(ctx, from.Command, dir)
+	}
+	var file *table.File
+	if err == nil {
+		file, err = table.Unpack(ctx, &counter{Reader: in, progress: r.Progress}, in.file, member, r)
+		_ = in.Close() // it was only read
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%s: %w", in.name, f.Hide(cmp.Or(context.Cause(ctx), err)))
+	}
+	return &importer.Input{File: file, Path: in.name}, nil
+}
+
+// counter tells how much has come, and refuses a stream without content.
+type counter struct {
+	io.Reader
+	progress func(string)
+	bytes    int
+}
+
+func (c *counter) Read(p []byte) (int, error) {
+	n, err := c.Reader.Read(p)
+	if c.bytes += n; c.progress != nil {
+		c.progress(fmt.Sprintf("%.1f MiB received", float64(c.bytes)/(1<<20)))
+	}
+	if c.bytes == 0 && errors.Is(err, io.EOF) {
+		err = errors.New("it is empty: even a table without rows needs its header, or [] in JSON")
+	}
+	return n, err
+}

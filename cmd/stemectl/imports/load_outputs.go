@@ -1,0 +1,111 @@
+package imports
+
+import (
+	"errors"
+	"fmt"
+	"io"
+	"io/fs"
+	"maps"
+	"os"
+	"path/filepath"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/stemedb/stemedb/cmd/stemectl/read"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer/job"
+)
+
+// output is a file of a job with the command that writes it. The keys of an output are the flags
+// of that command, so that a job can do all that it can.
+type output struct {
+	path    string
+	command *cobra.Command
+}
+
+// checkOutputs finds the faults of outputs that show without a node. reserved are folders that none may lie in.
+func checkOutputs(a *shell.App, load *cobra.Command, named []job.Output, reserved ...string) (outputs []output, _ error) {
+	for _, o := range named {
+		out := output{o.Path, read.TableCommand(a)}
+		if o.Kind == job.DisputesOutput {
+			out.command = read.ConflictsCommand(a)
+		}
+		out.command.SetContext(load.Context())
+		out.command.SetOut(io.Discard)
+		out.command.SetErr(load.ErrOrStderr())
+		if err := errors.Join(out.setFlags(o.Options), out.checkPath(reserved)); err != nil {
+			return nil, fmt.Errorf("output %s: %w", o.Path, err)
+		}
+		outputs = append(outputs, out)
+	}
+	return outputs, nil
+}
+
+func (o output) setFlags(options map[string][]string) error {
+	flags := map[string]*pflag.Flag{}
+	o.command.Flags().VisitAll(func(flag *pflag.Flag) {
+		if !shell.TakesHash(flag) && flag.Name != "cursor" { // which do not outlast an edition
+			flags[strings.ReplaceAll(flag.Name, "-", "_")] = flag
+		}
+	})
+	for _, key := range slices.Sorted(maps.Keys(options)) {
+		flag := flags[key]
+		if flag == nil {
+			return fmt.Errorf("unknown key %.60q: the keys are the flags of stemectl %s: %s", key, o.command.Name(), strings.Join(slices.Sorted(maps.Keys(flags)), ", "))
+		}
+		if _, repeats := flag.Value.(pflag.SliceValue); !repeats && len(options[key]) > 1 {
+			return fmt.Errorf("%s takes one value, not a list", key)
+		}
+		for _, value := range options[key] {
+			if o.command.Flags().Set(flag.Name, value) != nil {
+				return fmt.Errorf("%s cannot be %.60q: give %s", key, value, kindsOfFlags[flag.Value.Type()])
+			}
+		}
+	}
+	return o.command.PreRunE(o.command, []string{o.path})
+}
+
+var kindsOfFlags = map[string]string{
+	"bool": "true or false", "int": "a whole number", "uint64": "a whole number", "float64": "a number", "duration": "a time such as 30s",
+}
+
+// checkPath makes sure that the file, and any folder that it lacks, can be made.
+func (o output) checkPath(reserved []string) error {
+	for _, folder := range reserved {
+		if folder != "" && job.Within(o.path, folder) {
+			return fmt.Errorf("it lies in %s, which belongs to StemeDB: choose another path", folder)
+		}
+	}
+	if info, err := os.Stat(o.path); err == nil && !info.Mode().IsRegular() {
+		return errors.New("it is a folder or a device: name a file")
+	}
+	for dir := filepath.Dir(o.path); ; dir = filepath.Dir(dir) {
+		probe, err := os.CreateTemp(dir, filepath.Base(o.path)+".partial-*")
+		if err == nil {
+			return errors.Join(probe.Close(), os.Remove(probe.Name()))
+		}
+		if !errors.Is(err, fs.ErrNotExist) || dir == filepath.Dir(dir) {
+			return fmt.Errorf("no file can be made in %s: %w", dir, errors.Unwrap(err))
+		}
+	}
+}
+
+// write replaces the file once the new one is complete. Whoever could read the old one can read that too.
+func (o output) write() error {
+	o.command.PrintErrln("writing", o.path)
+	before, missing := os.Stat(o.path)
+	err := os.MkdirAll(filepath.Dir(o.path), 0o750)
+	if err == nil {
+		err = o.command.RunE(o.command, []string{o.path})
+	}
+	if err != nil {
+		return fmt.Errorf("the load is complete, but the output %s stays as it was: %w", o.path, err)
+	}
+	if missing == nil {
+		return os.Chmod(o.path, before.Mode().Perm())
+	}
+	return nil
+}
