@@ -23,8 +23,9 @@ func rememberTool() tool {
 			{name: "source", description: "Name, e.g. chat"},
 			{name: "claims", kind: objectsKind, description: "Facts, e.g. dates", fields: []param{
 				subjectParam, predicateParam, value, {name: "quote", description: "Verbatim, e.g. left", required: true},
+				{name: "action"}, {name: "replaces", kind: valuesKind}, {name: "denies", kind: booleanKind},
 			}},
-			{name: "source_class"}, budgetParam.unlisted(),
+			{name: "source_class"}, {name: "time"}, budgetParam.unlisted(),
 		},
 		run: (*call).remember,
 	}
@@ -38,6 +39,10 @@ func (c *call) remember(ctx context.Context) (string, error) {
 			return "", err
 		}
 		req.SourceClass = &class
+	}
+	var err error
+	if req.Messages[0].Timestamp, err = observedAt(c.args); err != nil {
+		return "", err
 	}
 	text, err := c.Client.PrepareText(ctx, req)
 	if err != nil {
@@ -145,7 +150,7 @@ func (c *call) storeQuoting(ctx context.Context, passages []assertion.Hash, clai
 	}
 	drafts := make([]draft, len(got.Claims))
 	for i := range got.Claims {
-		drafts[i].claim = &got.Claims[i].Assertion
+		drafts[i] = draft{claim: &got.Claims[i].Assertion, corrects: got.Claims[i].Replaces}
 	}
 	return c.storeAll(ctx, drafts)
 }

@@ -1,0 +1,82 @@
+// The cases of sdk/conformance/memory.
+import assert from "node:assert/strict";
+import { randomUUID } from "node:crypto";
+import { readdirSync, readFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { Key, Memory, sourceHash, type TextOptions } from "stemedb";
+import { Cluster } from "./support/cluster.js";
+import { REPOSITORY } from "./support/paths.js";
+
+interface Step {
+  do: string;
+  args: [string, string, string, string];
+  options?: object;
+  agent?: string;
+  as?: string;
+  claims?: unknown[];
+  replies?: string[];
+  has?: string[];
+  lacks?: string[];
+  once?: string[];
+}
+
+const cluster = await Cluster.start();
+after(() => cluster.stop());
+
+function modelOf({ claims, replies }: Step): TextOptions["model"] {
+  return claims ? () => ({ claims }) : replies && (() => replies.shift());
+}
+
+/** Takes one step, and returns what it shows. */
+async function play(memory: Memory, step: Step, texts: Map<unknown, string>): Promise<string> {
+  const { args, options } = step;
+  switch (step.do) {
+    case "remember":
+      return JSON.stringify(await memory.remember(...args, options));
+    case "remember_text": {
+      const { id, notes } = await memory.rememberText(args[0], { ...options, model: modelOf(step) });
+      texts.set(step.as, id);
+      return notes.join("\n");
+    }
+    case "recall": {
+      const found = await memory.recall(args[0], options);
+      return [...found, ...found.warnings].join("\n");
+    }
+    case "context":
+      return memory.context(args[0], options);
+    case "ask":
+      return String(await memory.explain(args[0], args[1]));
+    case "forget":
+      return String(await memory.forget(args[0], args[1], options));
+    case "forget_text":
+      return JSON.stringify(await memory.forgetText(texts.get(args[0]) ?? ""));
+    case "retract_source": {
+      const request = { param: sourceHash(args[0]), body: { reason: "a test" } };
+      return JSON.stringify(await memory.client.request("post", "/v1/sources/{hash}/retract", request));
+    }
+  }
+  throw new Error(`there is no step ${step.do}`);
+}
+
+const folder = join(REPOSITORY, "sdk/conformance/memory");
+for (const file of readdirSync(folder)) {
+  const cases: { name: string; steps: Step[] }[] = JSON.parse(readFileSync(join(folder, file), "utf8"));
+  for (const { name, steps } of cases) {
+    test(`${file}: ${name}`, async () => {
+      const [scope, memories, texts] = [randomUUID(), new Map<string, Memory>(), new Map<unknown, string>()];
+      for (const [i, step] of steps.entries()) {
+        const { agent = "ann", has = [], lacks = [], once = [] } = step;
+        const memory = memories.get(agent) ?? new Memory({ url: cluster.url, scope, key: await Key.generate() });
+        memories.set(agent, memory);
+        const shown = await play(memory, step, texts);
+        const wrong = [
+          ...has.filter((each) => !shown.includes(each)).map((each) => `lacks ${each}`),
+          ...lacks.filter((each) => shown.includes(each)).map((each) => `has ${each}`),
+          ...once.filter((each) => shown.split(each).length !== 2).map((each) => `not once ${each}`),
+        ];
+        assert.deepEqual(wrong, [], `step ${i + 1}: ${wrong}\n${shown}`);
+      }
+    });
+  }
+}
