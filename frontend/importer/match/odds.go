@@ -1,0 +1,211 @@
+package match
+
+import (
+	"cmp"
+
+	"math"
+	"slices"
+)
+
+const (
+	// tie is the difference in strength within which nobody can tell which of two partners is the right one.
+	tie = 0.01
+	// levels is the number of steps in which strengths are counted, and blur how many are taken together on each side.
+	levels, blur = 100, 8
+	// weakest is the strength below which a pair is not looked at.
+	weakest = 0.15
+	// Where there are too few pairs to count, a pair of the strength evenOdds is as likely right as wrong. That
+	// belief counts as much as priorPairs pairs.
+	evenOdds, priorPairs = 0.57, 2
+)
+
+// candidate is a pair of records that may be one thing.
+type candidate struct {
+	a, b       int32
+	similarity float32
+	// strength is the similarity, lowered if the records are much like others too.
+	strength float32
+	chance   float32
+	tied     bool
+	// rival says that the pair lost a tie, so it is not counted.
+	rival bool
+}
+
+func (c *candidate) level() int { return int(c.strength * levels) }
+
+// candidates returns the pairs that are not joined yet, the likeliest first.
+func (m *matcher) candidates(g *groups) []candidate {
+	between, usual := map[[2]int32][]candidate{}, m.usual()
+	for i := range m.records {
+		for _, n := range m.records[i].neighbours {
+			a, b := int32(i), n.record
+			if b < a && slices.ContainsFunc(m.records[b].neighbours, func(n neighbour) bool { return n.record == a }) {
+				continue
+			}
+			if m.sourceOf[a] > m.sourceOf[b] {
+				a, b = b, a
+			}
+			sources := [2]int32{m.sourceOf[a], m.sourceOf[b]}
+			strangers := sources[0] == sources[1] && !m.sources[sources[0]].duplicates
+			if joined := g.root(a) == g.root(b); strangers && joined || !strangers && !joined && !g.compatible(a, b) {
+				continue
+			}
+			crowd := (m.crowd(a, b) + m.crowd(b, a)) / 2
+			if m.sources[sources[0]].duplicates && m.sources[sources[1]].duplicates {
+				crowd = min(crowd, usual[sources]) // it may consist of duplicates
+			}
+			if strength := (n.score - crowd/2) / (1 - crowd/2); strength > weakest {
+				between[sources] = append(between[sources], candidate{a: a, b: b, similarity: n.score, strength: strength})
+			}
+		}
+	}
+	for sources, pairs := range between {
+		slices.SortFunc(pairs, byChance)
+		between[sources] = m.pairUp(pairs)
+	}
+	var all []candidate
+	for sources, pairs := range between {
+		if sources[0] != sources[1] || m.sources[sources[0]].duplicates {
+			chances := m.chances(between, usual, sources)
+			for _, c := range pairs {
+				c.chance = float32(chances[c.level()])
+				all = append(all, c)
+			}
+		}
+	}
+	slices.SortFunc(all, byChance)
+	return all
+}
+
+func byChance(x, y candidate) int {
+	return cmp.Or(cmp.Compare(y.chance, x.chance), cmp.Compare(y.strength, x.strength), cmp.Compare(x.a, y.a), cmp.Compare(x.b, y.b))
+}
+
+// crowd is how similar a record is to the other records in its partner's source.
+func (m *matcher) crowd(a, partner int32) float32 {
+	scores := make([]float32, 0, kept)
+	for _, n := range m.records[a].neighbours {
+		if n.source == m.sourceOf[partner] && n.record != partner {
+			scores = append(scores, n.score)
+		}
+	}
+	scores = append(scores, 0, 0, 0)
+	if m.sources[m.sourceOf[partner]].duplicates { // the nearest may be right too
+		return scores[2]
+	}
+	return (scores[0] + scores[1]) / 2
+}
+
+// usual says how similar the records of one source are, on average, to their third nearest in another or in the same.
+func (m *matcher) usual() map[[2]int32]float32 {
+	usual := map[[2]int32]float32{}
+	for _, r := range m.records {
+		rank := 0
+		for k, n := range r.neighbours {
+			if rank++; k > 0 && n.source != r.neighbours[k-1].source {
+				rank = 1
+			}
+			if rank == 3 {
+				usual[[2]int32{r.source, n.source}] += n.score / float32(m.sources[r.source].size)
+			}
+		}
+	}
+	return usual
+}
+
+// pairUp keeps the strongest pair of each record, unless the other source has duplicates. It also keeps the pairs that tie with it.
+func (m *matcher) pairUp(pairs []candidate) []candidate {
+	var chosen []candidate
+	taken, contested := map[int32]int{}, map[int32]float32{}
+	for _, c := range pairs {
+		x, hasA := taken[c.a]
+		y, hasB := taken[c.b]
+		if hasA != hasB {
+			if winner := &chosen[max(x, y)]; winner.strength-c.strength <= tie {
+				winner.tied, c.tied, c.rival = true, true, true
+				contested[c.a], contested[c.b] = c.strength, c.strength
+				chosen = append(chosen, c)
+			}
+		}
+		if hasA || hasB {
+			continue
+		}
+		for _, p := range [][2]int32{{c.a, c.b}, {c.b, c.a}} {
+			if !m.sources[m.sourceOf[p[1]]].duplicates {
+				taken[p[0]] = len(chosen)
+				c.tied = c.tied || contested[p[0]] > 0 && contested[p[0]]-c.strength <= tie
+			}
+		}
+		chosen = append(chosen, c)
+	}
+	return chosen
+}
+
+func countByLevel(pairs []candidate, power float64) (counts [levels + 1]float64) {
+	for _, c := range pairs {
+		if !c.rival {
+			counts[int(float32(math.Pow(float64(c.strength), power))*levels)]++
+		}
+	}
+	return counts
+}
+
+// chances gives, for each level of strength, the probability that such a pair of two sources is one thing.
+//
+// Going down the levels, it counts how often strangers within a source pair up, as a share of the pairs that their free
+// records could form. The same share of the free pairs between the sources is expected by chance. If most records have
+// a partner, few are still free at the lower levels, so weak pairs are believed. If few have one, they are not.
+func (m *matcher) chances(between map[[2]int32][]candidate, usual map[[2]int32]float32, sources [2]int32) []float64 {
+	found := countByLevel(between[sources], 1)
+	var expected, strangers, possible [levels + 1]float64
+	calibrated := false
+	for _, s := range sources {
+		if !m.sources[s].duplicates {
+			calibrated = true
+			// Records of one source also share its style, which makes them more alike than strangers from two sources.
+			other := sources[0] + sources[1] - s
+			style := math.Log(float64(usual[[2]int32{other, s}])+0.01) / math.Log(min(0.99, float64(usual[[2]int32{s, s}])+0.01))
+			power := min(max(1, 1.5*style-0.5), 2)
+			counts, free := countByLevel(between[[2]int32{s, s}], power), float64(m.sources[s].size)
+			for level := levels; level >= 0; level-- {
+				strangers[level], possible[level] = strangers[level]+counts[level], possible[level]+free*(free-1)/2
+				free -= 2 * counts[level]
+			}
+		}
+	}
+	free := [2]float64{float64(m.sources[sources[0]].size), float64(m.sources[sources[1]].size)}
+	for level := levels; level >= 0; level-- {
+		expected[level] = strangers[level] / max(possible[level], 1) * free[0] * free[1]
+		for side := range free {
+			if !m.sources[sources[1-side]].duplicates {
+				free[side] -= found[level]
+			}
+		}
+	}
+	chances, weights := make([]float64, levels+1), make([]float64, levels+1)
+	for level := range chances {
+		var seen, random float64
+		for near := max(level-blur, 0); calibrated && near <= min(level+blur, levels); near++ {
+			share := 1 - math.Abs(float64(near-level))/float64(blur+1)
+			seen, random = seen+share*found[near], random+share*expected[near]
+		}
+		prior := 1 / (1 + math.Exp((evenOdds-float64(level)/levels)/0.07))
+		right := max(0, seen-1-random-math.Sqrt(seen)/2) + priorPairs*prior
+		chances[level], weights[level] = right/(right+random+priorPairs*(1-prior)), found[level]+1e-6
+	}
+	return rising(chances, weights)
+}
+
+// rising replaces each run of values that falls by its weighted mean, so that a stronger pair is never less likely.
+func rising(values, weights []float64) []float64 {
+	for end := range values {
+		sum, weight, start := values[end]*weights[end], weights[end], end
+		for ; start > 0 && values[start-1] > sum/weight; start-- {
+			sum, weight = sum+values[start-1]*weights[start-1], weight+weights[start-1]
+		}
+		for i := start; i <= end; i++ {
+			values[i] = sum / weight
+		}
+	}
+	return values
+}
