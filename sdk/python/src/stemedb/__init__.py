@@ -13,6 +13,7 @@ from .entries import Endorsement, Epoch, Supersession, Vote
 from .errors import (
     APIError,
     BatchError,
+    EditionWarning,
     FolderWarning,
     InvalidError,
     StemeDBError,
@@ -39,6 +40,7 @@ __all__ = [
     "ChatModel",
     "Claim",
     "Client",
+    "EditionWarning",
     "Endorsement",
     "Epoch",
     "Explanation",

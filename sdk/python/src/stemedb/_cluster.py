@@ -62,7 +62,8 @@ class Cluster:
         self._hung_until = dict.fromkeys(self._nodes, 0.0)
         self.seen = Seen()
         self.preferred = random.choice(self._nodes)  # so that many clients spread out
-        self.io = make_io(Route(self._nodes if path is None else [], options.get("ca")))
+        self.route = Route(self._nodes if path is None else [], options.get("ca"))
+        self.io = make_io(self.route)
         self._local = None if path is None else LocalNode(path, self._timeout)
 
     def __getstate__(self) -> dict[str, Any]:
@@ -74,6 +75,14 @@ class Cluster:
         await self.io.close()
         if self._local:
             await self.io.wait_for(self._local.leave)
+
+    async def variables(self) -> dict[str, str]:
+        """The environment in which stemectl reaches the same nodes."""
+        url, api_key = ",".join(self._nodes), self._api_key
+        if self._local:
+            access = self._local.access() or await self.io.wait_for(self._local.join)
+            url, api_key = access.url, api_key or access.api_key
+        return {"STEMEDB_URL": url, "STEMEDB_API_KEY": api_key}
 
     async def read(self, path: str, /, **parameters: Any) -> Any:
         """GET a route that reads the replicated state."""

@@ -27,7 +27,7 @@ class _Command:
     """A running `stemedb local`, which ends when nothing refers to it any more."""
 
     def __init__(self, folder: Path, timeout: float) -> None:
-        program = _find_program()
+        program = find_program()
         try:
             self.process = subprocess.Popen(
                 [program, "local", "--data-dir", folder],
@@ -72,7 +72,7 @@ def _warn(messages: Iterable[str]) -> None:
 
 
 def _await_purge(folder: Path) -> None:
-    command = [_find_program(), "local", "--await-purge", "--data-dir", str(folder)]
+    command = [find_program(), "local", "--await-purge", "--data-dir", str(folder)]
     ended = subprocess.run(command, capture_output=True, text=True, errors="replace", check=False)
     if ended.returncode:
         raise StemeDBError(ended.stderr.strip() or f"erased content may still be in {folder}")
@@ -140,17 +140,17 @@ class LocalNode:
             self._held[os.getpid()] = None
 
 
-def _find_program() -> str:
+def find_program(name: str = "stemedb", needed_by: str = "path=") -> str:
     """Prefer the program of the extra `local`, whose folder is not always on PATH."""
     candidates = []
     with suppress(metadata.PackageNotFoundError):
         package = metadata.distribution("stemedb-bin")
-        candidates = [str(each.locate()) for each in package.files or () if each.name == "stemedb"]
-        candidates.append(str(package.locate_file("bin/stemedb")))  # after pip install --target
-    for candidate in (*candidates, "stemedb"):
+        candidates = [str(each.locate()) for each in package.files or () if each.name == name]
+        candidates.append(str(package.locate_file(f"bin/{name}")))  # after pip install --target
+    for candidate in (*candidates, name):
         if program := shutil.which(candidate):
             return program
     raise StemeDBError(
-        "path= needs the program stemedb: put it on PATH, or install this package with "
+        f"{needed_by} needs the program {name}: put it on PATH, or install this package with "
         "the extra [local] from the folder that `make dist` fills, as its README shows"
     )

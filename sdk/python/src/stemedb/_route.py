@@ -17,7 +17,7 @@ class Route:
         self, nodes: Sequence[str], ca: str | os.PathLike[str] | ssl.SSLContext | None
     ) -> None:
         self._nodes = nodes
-        self._ca = ca if ca is None or isinstance(ca, ssl.SSLContext) else os.path.abspath(ca)
+        self.ca = ca if ca is None or isinstance(ca, ssl.SSLContext) else os.path.abspath(ca)
         self._verify: ssl.SSLContext | bool = True  # the authorities of the operating system
         if isinstance(ca, ssl.SSLContext):
             self._verify = ca
@@ -25,12 +25,12 @@ class Route:
             self._verify = ssl.create_default_context(cafile=ca)
 
     def __reduce__(self) -> tuple[Any, ...]:
-        if isinstance(self._ca, ssl.SSLContext):
+        if isinstance(self.ca, ssl.SSLContext):
             raise TypeError(
                 "a StemeDB Client or Memory with an SSLContext cannot be pickled; "
                 "give ca as the path of a file, or make the client in the other process"
             )
-        return Route, (self._nodes, self._ca)
+        return Route, (self._nodes, self.ca)
 
     def __deepcopy__(self, _: object) -> Self:
         return self  # it never changes

@@ -2,14 +2,18 @@
 
 import copy
 from collections.abc import Callable, Mapping, Sequence
-from typing import Any, ClassVar, Self, Unpack, cast
+from typing import TYPE_CHECKING, Any, ClassVar, Self, Unpack, cast
 
 from ._cluster import Cluster, ScopedCluster
+from ._editions import EditionOptions, import_dataframe
 from ._http import Call, encode_json, read_json
 from ._io import IO, AsyncIO, BlockingIO, blocking, blocking_generator
 from ._writes import Writes
 from .options import Connection
 from .types import Health
+
+if TYPE_CHECKING:
+    import pandas as pd
 
 
 class AsyncClient(Writes):
@@ -44,6 +48,20 @@ class AsyncClient(Writes):
     async def health(self) -> Health:
         """Return the state of the node that answers."""
         return cast(Health, await self.request("GET", "/v1/health"))
+
+    async def import_dataframe(
+        self, frame: "pd.DataFrame", source: str, **options: Unpack[EditionOptions]
+    ) -> dict[str, Any]:
+        """Make a DataFrame the next edition of a source, and return the report of the import.
+
+        What differs is stored and what is gone is withdrawn, all at once. Each row is a subject,
+        named by the column `subject` or else the index, and each other column is a predicate.
+        This runs `stemectl import --snapshot`, which comes with the extra `local`.
+        """
+        node, ca = await self._cluster.variables(), self._cluster.route.ca
+        return await self._cluster.io.wait_for(
+            lambda: import_dataframe(frame, source, options, node, ca)
+        )
 
     async def request(
         self,
@@ -90,6 +108,7 @@ class Client:
     close = blocking(AsyncClient.close)
     health = blocking(AsyncClient.health)
     request = blocking(AsyncClient.request)
+    import_dataframe = blocking(AsyncClient.import_dataframe)
 
     assert_claim = blocking(AsyncClient.assert_claim)
     assert_batch = blocking(AsyncClient.assert_batch)

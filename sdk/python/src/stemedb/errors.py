@@ -1,4 +1,4 @@
-"""The exceptions of this package. All derive from StemeDBError, except the warning."""
+"""The exceptions of this package. All derive from StemeDBError, except the warnings."""
 
 from collections.abc import Mapping
 from typing import Any
@@ -12,6 +12,10 @@ class StemeDBError(Exception):
 
 class FolderWarning(UserWarning):
     """The folder of a private node was recovered, or holds files of other programs."""
+
+
+class EditionWarning(UserWarning):
+    """A part of a DataFrame was not stored as it stands."""
 
 
 class InvalidError(StemeDBError, ValueError):

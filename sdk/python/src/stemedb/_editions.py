@@ -1,0 +1,235 @@
+"""A DataFrame as an edition. The rules are in `stemectl import`, which gets it as a file."""
+
+import json
+import math
+import os
+import re
+import ssl
+import subprocess
+import tempfile
+import uuid
+import warnings
+from collections.abc import Mapping, Sequence
+from datetime import date, time, timedelta
+from decimal import Decimal
+from pathlib import Path, PurePath
+from typing import TYPE_CHECKING, Any, TypedDict
+
+from ._local import find_program
+from .errors import EditionWarning, StemeDBError
+
+if TYPE_CHECKING:
+    import pandas as pd
+
+_REFUSED, _QUARANTINED = 6, 8  # exit codes of an import that went through
+_SWITCHES = ("dry_run", "allow_removals", "allow_earlier", "take_over", "adopt")
+_SWITCH_FLAGS = re.compile(f"--({'|'.join(_SWITCHES).replace('_', '-')})")
+
+
+class EditionOptions(TypedDict, total=False):
+    """The options of `import_dataframe`. The switches are the flags of `stemectl import`."""
+
+    subject: str | Sequence[str]  # several are joined with "/"; by default the index
+    columns: Sequence[str]  # those that give claims; by default all others
+    source_class: str
+    confidence: float
+    timestamp: str | date
+    mapping: Mapping[str, Any]  # further keys of a mapping file
+    keyring: str | os.PathLike[str]
+    dry_run: bool
+    allow_removals: bool
+    allow_earlier: bool
+    take_over: bool
+    adopt: bool
+
+
+def import_dataframe(
+    frame: "pd.DataFrame",
+    source: str,
+    options: EditionOptions,
+    node: Mapping[str, str],
+    ca: str | ssl.SSLContext | None,
+) -> dict[str, Any]:
+    """Run stemectl with the variables in `node`, and return its report."""
+    if unknown := options.keys() - EditionOptions.__optional_keys__:
+        raise TypeError(f"unexpected keyword argument {min(unknown)!r}")
+    columns = _columns(frame)
+    mapping = _mapping(frame, columns, source, options)
+    command = [find_program("stemectl", "import_dataframe"), "import", "--snapshot", "-o", "json"]
+    command += [f"--{name.replace('_', '-')}" for name in _SWITCHES if options.get(name)]
+    if "keyring" in options:
+        command.append(f"--keyring={Path(options['keyring']).expanduser()}")
+    with tempfile.TemporaryDirectory(prefix="stemedb-") as folder:
+        rows, recipe, refused, authorities = (
+            Path(folder, name) for name in ("dataframe.ndjson", "mapping", "refused", "ca.pem")
+        )
+        _write_rows(rows, columns, mapping)
+        recipe.write_text(json.dumps(mapping, ensure_ascii=False, default=_plain), "utf-8")
+        if isinstance(ca, ssl.SSLContext):
+            trusted = map(ssl.DER_cert_to_PEM_cert, ca.get_ca_certs(binary_form=True))
+            ca = str(authorities) if authorities.write_text("".join(trusted)) else None
+        ended = subprocess.run(
+            [*command, str(rows), f"--mapping={recipe}", f"--refused={refused}"],
+            env={**os.environ, **node, "STEMECTL_CA": ca or ""},
+            stdin=subprocess.DEVNULL,
+            capture_output=True,
+            encoding="utf-8",
+            errors="replace",
+            check=False,
+        )
+        if ended.returncode not in (0, _REFUSED, _QUARANTINED):
+            raise _failure(ended)
+        report: dict[str, Any] = json.loads(ended.stdout)
+        report.pop("refused_file", None)
+        report["refusals"] = _refusals(refused, frame)
+    _warn(report)
+    return report
+
+
+def _columns(frame: "pd.DataFrame") -> dict[str, Any]:
+    """The columns by name, after the levels of the index that have a name of their own."""
+    names = [str(label) for label in frame.columns]
+    if frame.columns.nlevels > 1 or len(set(names)) < len(names):
+        raise ValueError("each column needs one name of its own; rename or flatten them")
+    levels = {
+        str(name): frame.index.get_level_values(at)
+        for at, name in enumerate(frame.index.names)
+        if name is not None
+    }
+    return levels | {name: frame.iloc[:, at] for at, name in enumerate(names)}
+
+
+def _subject(frame: "pd.DataFrame", columns: dict[str, Any]) -> list[str]:
+    """The columns that name a row if the caller names none. An unnamed index is added to them."""
+    index = frame.index
+    if index.names == [None] and "subject" in columns:
+        return ["subject"]
+    if index.names == [None] and index.dtype.kind in "iu":
+        raise ValueError("row numbers change between editions: name the column of ids in subject=")
+    names = [f"$index{at}" if name is None else str(name) for at, name in enumerate(index.names)]
+    for at, name in enumerate(names):
+        columns.setdefault(name, index.get_level_values(at))
+    return names
+
+
+def _mapping(
+    frame: "pd.DataFrame", columns: dict[str, Any], source: str, options: EditionOptions
+) -> dict[str, Any]:
+    # In a DataFrame, a cell has its type and says itself whether it is missing.
+    mapping: dict[str, Any] = {"source": source, "object_type": "auto", "missing": []}
+    mapping |= {
+        k: v for k, v in options.items() if k in ("source_class", "confidence", "timestamp")
+    }
+    mapping |= options.get("mapping", {})
+    parts = _names(options.get("subject") or mapping.get("subject_column"))
+    parts = parts or _subject(frame, columns)
+    mapping["subject_column"] = "$subject" if len(parts) > 1 else parts[0]
+    if len(parts) > 1:
+        mapping["fields"] = {**mapping.get("fields", {}), "$subject": {"join": parts, "with": "/"}}
+    if {"predicate", "value"} <= columns.keys() and not (
+        "columns" in options or {"value_columns", "object_column"} & mapping.keys()
+    ):  # as in from_dataframe
+        mapping |= {"predicate_column": "predicate", "object_column": "value"}
+    if "object_column" not in mapping:
+        taken = {*parts, *(name for key, name in mapping.items() if key.endswith("_column"))}
+        others = [name for name in columns if name not in taken]
+        mapping.setdefault("value_columns", _names(options.get("columns", others)))
+    return mapping
+
+
+def _names(given: object) -> list[str]:
+    if given is None or isinstance(given, str | int):
+        return [] if given is None else [str(given)]
+    return [str(name) for name in given]  # type: ignore[attr-defined]
+
+
+def _write_rows(path: Path, columns: dict[str, Any], mapping: dict[str, Any]) -> None:
+    """Write a line for each row. Columns that the mapping cannot mean may hold anything."""
+    named = json.dumps(mapping, default=str).casefold()
+    cells = {}
+    for name, column in columns.items():
+        # A Series widens its float32, and 0.1 would become 0.10000000149.
+        narrow = column.dtype.kind == "f" and column.dtype.itemsize == 4
+        try:
+            values = column.to_numpy("float32", na_value=math.nan) if narrow else column
+            cells[name] = [_plain(cell) for cell in values]
+        except TypeError as error:
+            if json.dumps(name).casefold() in named:
+                raise TypeError(f"column {name!r}: {error}") from None
+    with path.open("w", encoding="ascii") as file:
+        for row in zip(*cells.values(), strict=True):
+            file.write(json.dumps(dict(zip(cells, row, strict=True))) + "\n")
+
+
+def _plain(cell: Any) -> Any:
+    """What JSON can say of a cell."""
+    if cell is None or isinstance(cell, str | int):
+        return cell
+    return _number(cell) if isinstance(cell, float | Decimal) else _other(cell)
+
+
+def _number(cell: Any) -> int | float | str | None:
+    number = float(str(cell))
+    if math.isnan(number):
+        return None
+    if math.isinf(number) or (isinstance(cell, Decimal) and Decimal(repr(number)) != cell):
+        return str(cell)
+    # Integers are floats in a column with gaps, and the id 7 must not become 7.0.
+    return int(number) if number.is_integer() and abs(number) < 2**53 else number
+
+
+def _other(cell: Any) -> Any:
+    import numpy as np
+    import pandas as pd
+
+    if isinstance(cell, Mapping):
+        return {str(key): _plain(value) for key, value in cell.items()}
+    if isinstance(cell, list | tuple | np.ndarray):
+        return [_plain(each) for each in cell]
+    if isinstance(cell, set | frozenset):
+        return sorted(map(_plain, cell), key=str)
+    if pd.isna(cell) is True:
+        return None
+    if isinstance(cell, np.floating):
+        return _number(cell)
+    if isinstance(cell, timedelta | np.timedelta64):
+        return f"{_number(pd.Timedelta(cell).total_seconds())} s"
+    if isinstance(cell, date | np.datetime64):
+        moment = cell if isinstance(cell, date) else pd.Timestamp(cell)
+        return moment.isoformat().removesuffix("T00:00:00")
+    if isinstance(cell, np.integer | np.bool_):
+        return cell.item()
+    if isinstance(cell, time | pd.Period | pd.Interval | uuid.UUID | PurePath):
+        return str(cell)
+    raise TypeError(f"{type(cell).__name__} is no value: convert it, or leave it out of columns=")
+
+
+def _failure(ended: "subprocess.CompletedProcess[str]") -> StemeDBError:
+    problem = ("\n" + ended.stderr).rpartition("\nstemectl: ")[2].strip()
+    problem = _SWITCH_FLAGS.sub(lambda flag: f"{flag[1].replace('-', '_')}=True", problem)
+    return StemeDBError(problem or f"stemectl ended with status {ended.returncode}")
+
+
+def _refusals(path: Path, frame: "pd.DataFrame") -> list[dict[str, Any]]:
+    lines = path.read_bytes().splitlines() if path.exists() else []
+    return [
+        {
+            "row": frame.index[each["refused_line"] - 1],
+            "column": each["refused_column"],
+            "reason": each["refused_reason"],
+        }
+        for each in map(json.loads, lines)
+    ]
+
+
+def _warn(report: dict[str, Any]) -> None:
+    """Say what was not stored as it stands in the frame, since few read a report."""
+    lossy = ("warning: ", "rows with the same subject")
+    losses = [line for line in report["understood"] if line.startswith(lossy)]
+    if report["refused"]:
+        first = [f"; row {r['row']}, {r['column']}: {r['reason']}" for r in report["refusals"][:3]]
+        losses.append(f"rows and cells that are refused: {report['refused']}{''.join(first)}")
+    if report["quarantined"]:
+        losses.append(f"claims that wait for a review: {report['quarantined']}")
+    for loss in losses:
+        warnings.warn(loss.removeprefix("warning: "), EditionWarning, stacklevel=1)
