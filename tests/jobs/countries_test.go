@@ -71,6 +71,32 @@ func TestCountries(t *testing.T) {
 	}
 }
 
+// The currency codes of mledoze are the keys of an object, and its coordinates an ordered list.
+func TestKeysAndCoordinatesOfCountries(t *testing.T) {
+	e := start(t, "countries")
+	job := filepath.Join(t.TempDir(), "job.yaml")
+	e.write(job, []byte(`
+sources:
+  mledoze:
+    file: mledoze-2026.json.gz
+    mapping:
+      subject_column: cca2
+      value_columns: [currency, latlng]
+      fields: {currency: {from: currencies.*.$key}}
+      columns: {latlng: {ordered: true}}
+`), time.Now())
+	e.stemectl("load", job, "--dir", e.dir)
+	table := e.table()
+	for code, want := range map[string][2]string{"HR": {"EUR", "[45.16666666, 15.5]"}, "KE": {"KES", "[1, 38]"}, "AQ": {"", "[-90, 0]"}} {
+		if got := [2]string{table[code]["currency"], table[code]["latlng"]}; got != want {
+			t.Errorf("%s has %q, want %q", code, got, want)
+		}
+	}
+	if got := table["PA"]["currency"]; got != "PAB; USD" && got != "USD; PAB" {
+		t.Errorf("PA has the currencies %q", got)
+	}
+}
+
 func (e *example) check(err error) {
 	e.Helper()
 	if err != nil {
