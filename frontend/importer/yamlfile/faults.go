@@ -21,6 +21,7 @@ var strayCharacters = []struct {
 	advice  string
 }{
 	{regexp.MustCompile(`^ *(?:- *)?(\t)\s*\S`), "is a tab: indent with spaces"},
+	{regexp.MustCompile("^(`)``"), "begins the fence of a Markdown block: remove those lines"},
 	{regexp.MustCompile(`(?:^\s*-?|^[^#"']*[:,{[] *)([` + oddSpaces + `])`), "is a no-break or invisible space: replace it with an ordinary space"},
 	{regexp.MustCompile(`^[^#"']*([` + oddSpaces + `])[:#{[\]}]`), "is a no-break or invisible space: replace it with an ordinary space"},
 	{regexp.MustCompile(`^\s*([–—−•]) `), "is no hyphen: begin the entries of a list with -"},
@@ -33,7 +34,7 @@ func (t Text) Explain(err error) error {
 	if err == nil {
 		return nil
 	}
-	number := 0
+	number, parses := 0, yaml.Unmarshal(t, new(yaml.Node)) == nil
 	for line := range strings.Lines(string(t)) {
 		if number++; !utf8.ValidString(line) {
 			return fmt.Errorf("line %d is not UTF-8: save the file in that encoding", number)
@@ -41,6 +42,9 @@ func (t Text) Explain(err error) error {
 		for _, stray := range strayCharacters {
 			if at := stray.pattern.FindStringSubmatchIndex(line); at != nil {
 				character, _ := utf8.DecodeRuneInString(line[at[2]:])
+				if character == '\t' && parses { // as within a command of several lines
+					continue
+				}
 				return fmt.Errorf("line %d, column %d (%U) %s (%w)", number, utf8.RuneCountInString(line[:at[2]])+1, character, stray.advice, err)
 			}
 		}

@@ -57,6 +57,12 @@ func TestWhatHasOneMeaningIsRead(t *testing.T) {
 	}
 }
 
+func TestATabWithinATextIsNotBlamed(t *testing.T) {
+	if _, err := decode(t, "name: |\n  a\n  \tb\nsize: 1"); err == nil || !strings.HasPrefix(err.Error(), "line 4: unknown key") {
+		t.Error(err)
+	}
+}
+
 func TestErrorsSayWhatToChange(t *testing.T) {
 	for content, want := range map[string]string{
 		"part:\n\tshare: 1":                    "line 2, column 1 (U+0009) is a tab: indent with spaces",
@@ -71,6 +77,7 @@ func TestErrorsSayWhatToChange(t *testing.T) {
 		"columns: [“,”]":                       "typographic quotes",
 		"wait: 1s\nname: caf\xe9":              "line 2 is not UTF-8",
 		`name: "\d+"`:                          "in single quotes, as in",
+		"```yaml\nname: a\n```":                "fence of a Markdown block",
 		"name: *":                              "put a value that begins with",
 		"columns: [${A}]":                      "put a value that contains",
 		"name: 'a":                             "close the quotes",
