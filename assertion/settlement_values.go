@@ -51,6 +51,8 @@ type Ruling struct {
 	Dropped bool `json:"dropped,omitempty"`
 	// Opposed says that more voices contradict the value than when it was decided.
 	Opposed bool `json:"opposed,omitempty"`
+	// Regrouped says that a row of matched records was split since, or merged with one that was decided differently.
+	Regrouped bool `json:"regrouped,omitempty"`
 }
 
 // DecidedValues joins the first value of a decision, which is nil in a reopening, and its others.

@@ -60,34 +60,51 @@ func (v *View) AliasesWithin(name, prefix string) (names []string, joins []asser
 // AliasPage returns up to limit aliases that hold, by name and canonical name,
 // beginning after one.
 func (v *View) AliasPage(after *assertion.Alias, limit int) (out []assertion.Recorded[*assertion.Alias], err error) {
-	aliases, err := v.joined(lookup(aboutAlias))
-	if err != nil {
-		return nil, err
+	prefix := lookup(aboutAlias)
+	if v.unused(prefix) {
+		return nil, nil
 	}
-	for _, a := range aliases {
-		if after != nil && (a.Entry.Name < after.Name || a.Entry.Name == after.Name && a.Entry.Canonical <= after.Canonical) {
-			continue
-		}
-		if len(out) == limit {
-			break
-		}
-		out = append(out, a)
+	start := prefix
+	if after != nil {
+		start = lookup(aboutAlias, []byte(after.Name), zero, []byte(after.Canonical), []byte{1})
 	}
-	return out, nil
+	err = v.db.groupsFrom(v.snapshot, prefix, start, seqLen, func(k, _ []byte) (bool, error) {
+		a, known, err := entryOf[*assertion.Alias](v, seq(k[len(k)-seqLen:]))
+		if !known {
+			return false, err
+		}
+		if n := len(out); n > 0 && out[n-1].Entry.Name == a.Entry.Name && out[n-1].Entry.Canonical == a.Entry.Canonical {
+			out = out[:n-1] // a pair's records follow each other in log order
+		} else if n >= limit {
+			return false, errStop
+		}
+		if !a.Entry.Removed {
+			out = append(out, a)
+		}
+		return false, nil
+	})
+	return out, err
 }
 
-// joined returns the aliases below a prefix that hold: the newest record of a
-// pair of names does not remove it.
-func (v *View) joined(prefix []byte) (out []assertion.Recorded[*assertion.Alias], err error) {
+// AliasesBefore returns the aliases of a canonical name that held before a position.
+func (v *View) AliasesBefore(canonical string, before assertion.Position) ([]assertion.Recorded[*assertion.Alias], error) {
+	records, err := all[*assertion.Alias](v, lookup(aboutCanonical, []byte(canonical), zero))
+	return holding(slices.DeleteFunc(records, func(a assertion.Recorded[*assertion.Alias]) bool { return a.Commit.Compare(before) >= 0 })), err
+}
+
+// joined returns the aliases below a prefix that hold.
+func (v *View) joined(prefix []byte) ([]assertion.Recorded[*assertion.Alias], error) {
 	records, err := all[*assertion.Alias](v, prefix)
-	if err != nil {
-		return nil, err
-	}
+	return holding(records), err
+}
+
+// holding keeps the newest record of each pair of names, unless that removes it.
+func holding(records []assertion.Recorded[*assertion.Alias]) (out []assertion.Recorded[*assertion.Alias]) {
 	for i, a := range records { // a pair's records follow each other in log order
 		last := i+1 == len(records) || records[i+1].Entry.Name != a.Entry.Name || records[i+1].Entry.Canonical != a.Entry.Canonical
 		if last && !a.Entry.Removed {
 			out = append(out, a)
 		}
 	}
-	return out, nil
+	return out
 }

@@ -34,6 +34,9 @@ func TestAliasesJoinNames(t *testing.T) {
 	expect(t, logIndexes(v.AliasPage(nil, 9)), "[4 1 2 3]")
 	expect(t, logIndexes(v.AliasPage(nil, 2)), "[4 1]")
 	expect(t, logIndexes(v.AliasPage(alias("u/b", "u/c"), 9)), "[2 3]")
+	expect(t, logIndexes(v.AliasPage(alias("u/b", "v/x"), 1)), "[3]") // a removed alias takes no place
+	expect(t, logIndexes(v.AliasesBefore("u/c", assertion.EndOf(5))), "[4 1 5]")
+	expect(t, logIndexes(v.AliasesBefore("u/c", assertion.EndOf(6))), "[4 1]")
 }
 
 func TestAnEntityHasABoundedNumberOfNames(t *testing.T) {

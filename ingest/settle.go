@@ -21,12 +21,16 @@ func (w *write) settle(asked *assertion.Settlement) (*v1.AssertResponse, error) 
 					return err
 				}
 			}
-			held, err := r.View.Settlement(asked.Subject, asked.Predicate)
+			held, err := r.View.Settlement(decision.Subject, decision.Predicate)
 			if err != nil {
 				return err
 			}
 			if held != nil && !w.Verbatim && repeats(*decision, held.Entry) { // a condition would make a new decision of a retry
-				decision, adds = new(*held.Entry), false
+				if adds, last, err = r.SplitSince(held); err != nil {
+					return err
+				} else if !adds {
+					decision = new(*held.Entry)
+				}
 			}
 			settled, err = r.SettledAs(assertion.Question{Subject: asked.Subject, Predicate: asked.Predicate})
 			return err
@@ -66,7 +70,7 @@ func (w *write) addBases(s *assertion.Settlements) error {
 			if err != nil {
 				return err
 			}
-			s.Decisions[i].Basis = decision.Basis
+			s.Decisions[i].Subject, s.Decisions[i].Basis = decision.Subject, decision.Basis
 		}
 		return nil
 	})

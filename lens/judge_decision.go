@@ -190,6 +190,9 @@ func (j *judge) challenge(r assertion.Ruling, s shown, oneOfSeveral bool) (why s
 	if r.Lapsed {
 		why += " A claim that " + decision + " cites has stopped counting, and its source no longer says the same."
 	}
+	if r.Regrouped {
+		why += " Its row has been split since, or merged with one that was decided differently."
+	}
 	if r.Dropped {
 		why += " The last source that " + verb + " " + j.quote(r.Value) + " no longer does."
 	}

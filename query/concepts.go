@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"fmt"
 	"strings"
 
@@ -57,18 +58,19 @@ func (r Reader) unknownConcept(name string) error {
 
 // CanonicalName is where the aliases of an entity lead: the first of its names
 // that an alias leads to and that is no alias itself; the name asked for if
-// there is none.
+// there is none. Among such names, the key of a row of matched records comes first.
 func CanonicalName(names []string, joins []assertion.Recorded[*assertion.Alias]) string {
 	leads, led := map[string]bool{}, map[string]bool{}
 	for _, a := range joins {
 		leads[a.Entry.Name], led[a.Entry.Canonical] = true, true
 	}
+	first := ""
 	for _, name := range names {
-		if led[name] && !leads[name] {
-			return name
+		if led[name] && !leads[name] && (first == "" || assertion.IsRowKey(name) && !assertion.IsRowKey(first)) {
+			first = name
 		}
 	}
-	return names[0]
+	return cmp.Or(first, names[0])
 }
 
 // children are the concept paths one segment below a path, of which there are

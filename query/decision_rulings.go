@@ -91,8 +91,8 @@ func forLens(settled *v1.Settled, values []ruled) (d *lens.Decision, cites bool)
 // noteLosses compares the support that the decided values have with what they had when they were
 // decided, and marks the rulings that have lost some or have more against them. A part of the claims cannot tell that.
 func (r Reader) noteLosses(a Ask, q *Reading, names []string, values []ruled) error {
-	if !a.selectsAll() || q.Truncated {
-		return nil
+	if err := r.noteRegrouping(a, q, names, values); err != nil || !a.selectsAll() || q.Truncated {
+		return err
 	}
 	if !a.Aliases {
 		if all, _, err := r.View.Aliases(a.Filter.Subject); err != nil || len(all) > 1 {
@@ -169,6 +169,9 @@ func (r Reader) WithBasis(s assertion.Settlement) (_ *assertion.Settlement, adds
 	a := Ask{Aliases: true, EverySource: len(s.Evidence) > 0, Scan: ScannedForOneOfMany}.About(s.Subject, s.Predicate)
 	q, err := r.Input(a, lens.NeedsTally)
 	if err != nil {
+		return nil, false, 0, err
+	}
+	if s.Subject, err = r.rowKeyOr(s.Subject); err != nil {
 		return nil, false, 0, err
 	}
 	if s.Basis, err = r.basisIn(&q.Input, append(q.Aliases, s.Subject), &s); err != nil || !assertion.ManyValued(s.Predicate, q.Rules.Description) {

@@ -66,6 +66,9 @@ func (r Reader) EachDecision(prefix string, at uint64, visit func(assertion.Ques
 			if after = (assertion.Question{Subject: d.Entry.Subject, Predicate: d.Entry.Predicate}); !strings.HasPrefix(after.Subject, prefix) {
 				return nil
 			}
+			if assertion.IsMatching(after.Predicate) {
+				continue
+			}
 			if err := visit(after); err != nil {
 				return err
 			}

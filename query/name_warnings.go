@@ -47,7 +47,7 @@ func (r Reader) NameWarnings(created ...*assertion.Assertion) (map[*assertion.As
 	for _, field := range []*NameField{&SubjectField, &PredicateField} {
 		var names []string
 		for _, claim := range created {
-			if name := field.of(claim); !assertion.IsPassage(claim.Predicate) && r.Sees(claim.Subject) && r.Engine.written.add(r.Scope, field.Label, name) {
+			if name := field.of(claim); !assertion.IsReserved(claim.Predicate) && r.Sees(claim.Subject) && r.Engine.written.add(r.Scope, field.Label, name) {
 				names = append(names, name)
 			}
 		}

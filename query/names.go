@@ -130,7 +130,7 @@ func (r Reader) StatedPredicates(a Ask) (predicates []string, complete bool, err
 		predicates = append(predicates, stated...)
 	}
 	complete = len(predicates) <= MaxNames
-	return SortedSet(slices.DeleteFunc(predicates, assertion.IsPassage)), complete, nil
+	return SortedSet(slices.DeleteFunc(predicates, assertion.IsReserved)), complete, nil
 }
 
 // SortedSet sorts names in place and drops repetitions.
@@ -206,7 +206,7 @@ func Union(all, more []string) []string {
 	return all
 }
 
-// SubjectsInUse is View.Subjects without the subjects of passages.
+// SubjectsInUse is View.Subjects without the reserved subjects.
 func (r Reader) SubjectsInUse(begin, cursor string, limit int) (subjects []string, next string, _ error) {
 	for batch := limit; ; batch = max(limit, v1.MaxLimit) {
 		read, next, err := r.View.Subjects(begin, cursor, batch)
@@ -214,7 +214,7 @@ func (r Reader) SubjectsInUse(begin, cursor string, limit int) (subjects []strin
 			return nil, "", err
 		}
 		for i, subject := range read {
-			if assertion.IsPassageSubject(subject) {
+			if assertion.IsReservedSubject(subject) {
 				continue
 			}
 			if len(subjects) == limit { // the page ends before this one
@@ -232,8 +232,8 @@ func (r Reader) SubjectsInUse(begin, cursor string, limit int) (subjects []strin
 	}
 }
 
-// PredicatesInUse is View.PredicateNames without the predicate of passages.
+// PredicatesInUse is View.PredicateNames without the reserved predicates.
 func (r Reader) PredicatesInUse(after string, limit int) ([]string, error) {
 	names, err := r.View.PredicateNames(after, limit+1)
-	return paging.First(slices.DeleteFunc(names, assertion.IsPassage), limit), err
+	return paging.First(slices.DeleteFunc(names, assertion.IsReserved), limit), err
 }

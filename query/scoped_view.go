@@ -3,7 +3,9 @@ package query
 import (
 	"math"
 	"slices"
+	"strings"
 
+	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/internal/paging"
@@ -41,9 +43,21 @@ func (v scopedView) Aliases(name string) ([]string, []assertion.Recorded[*assert
 }
 
 func (v scopedView) AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error) {
-	all, err := v.View.AliasPage(after, math.MaxInt)
-	all = slices.DeleteFunc(all, func(a assertion.Recorded[*assertion.Alias]) bool { return !v.inside.HasAlias(a.Entry) })
-	return paging.First(all, limit), err
+	if after == nil || after.Name < v.prefix {
+		after = &assertion.Alias{Name: v.prefix}
+	}
+	var own []assertion.Recorded[*assertion.Alias]
+	for {
+		page, err := v.View.AliasPage(after, v1.MaxLimit)
+		more := len(page) == v1.MaxLimit && strings.HasPrefix(page[len(page)-1].Entry.Name, v.prefix)
+		if more {
+			after = page[len(page)-1].Entry
+		}
+		own = append(own, slices.DeleteFunc(page, func(a assertion.Recorded[*assertion.Alias]) bool { return !v.inside.HasAlias(a.Entry) })...)
+		if err != nil || !more || len(own) >= limit {
+			return paging.First(own, limit), err
+		}
+	}
 }
 
 func (v scopedView) Source(h assertion.Hash) (assertion.SourceRecord, error) {

@@ -140,7 +140,7 @@ func (r Reader) nearPredicates(a Ask) ([]string, error) {
 func (r Reader) nearSubjects(a Ask) ([]string, error) {
 	asked := a.Filter.Subject
 	best := func(names []string) ([]string, error) {
-		names = slices.DeleteFunc(names, func(name string) bool { return !r.Sees(name) || assertion.IsPassageSubject(name) })
+		names = slices.DeleteFunc(names, func(name string) bool { return !r.Sees(name) || assertion.IsReservedSubject(name) })
 		return paging.Keep(paging.First(spelling.Nearest(asked, names), maxChecked), 2*MaxSuggestions, func(name string) (bool, error) {
 			return r.HasClaims(a.About(name, ""))
 		})

@@ -53,5 +53,5 @@ func (r Reader) TruthState() (s TruthState, err error) {
 
 // teaches reports whether an event is a claim that a model would be learnt from.
 func teaches(e assertion.Event) bool {
-	return e.Claim != nil && !assertion.IsPassage(e.Claim.Predicate)
+	return e.Claim != nil && !assertion.IsReserved(e.Claim.Predicate)
 }

@@ -124,6 +124,8 @@ type NameView interface {
 	// CommonName is the same for all names of an entity, and "" for a name without aliases.
 	CommonName(name string) string
 	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
+	// AliasesBefore returns the aliases of a canonical name that held before a position.
+	AliasesBefore(canonical string, before assertion.Position) ([]assertion.Recorded[*assertion.Alias], error)
 }
 
 // HashView returns up to limit hashes that begin with a prefix, in order.

@@ -78,6 +78,8 @@ func renderV1(c *content, raw []byte) ([]byte, error) {
 		p.Meaning = "This answer was decided, but a source behind the decision no longer says the same."
 	} else if slices.ContainsFunc(c.Receipt.Evidence.Rulings, func(r assertion.Ruling) bool { return r.Opposed }) {
 		p.Meaning = "This answer was decided, but more sources contradict it now than did then."
+	} else if slices.ContainsFunc(c.Receipt.Evidence.Rulings, func(r assertion.Ruling) bool { return r.Regrouped }) {
+		p.Meaning = "This answer was decided, but its row has since been split or merged."
 	}
 	const lineLength = 76
 	lines := slices.Collect(slices.Chunk(base64.StdEncoding.AppendEncode(nil, raw), lineLength))

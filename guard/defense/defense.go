@@ -62,7 +62,7 @@ func (d *Defense) Inspect(a *assertion.Assertion, s Subject, now uint64) Verdict
 	t := readText(a)
 	v := Verdict{Quality: t.quality(s.Trust)}
 	passage := assertion.IsPassage(a.Predicate) // people say little, and say it again
-	if !passage && v.Quality.Score < d.config.MinQuality {
+	if !assertion.IsReserved(a.Predicate) && v.Quality.Score < d.config.MinQuality {
 		v.Reasons = append(v.Reasons, v.Quality.reason(d.config.MinQuality))
 	}
 	if r, flood := d.nearCopy(a, t, s, now); flood {

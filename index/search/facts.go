@@ -63,6 +63,9 @@ func newFactReader(view View) *factReader {
 
 // read returns nil if no visible claim answers the question.
 func (r *factReader) read(q assertion.Question) (*facts, error) {
+	if assertion.IsMatching(q.Predicate) {
+		return nil, nil
+	}
 	f := &facts{Question: q}
 	if err := r.readClaims(f); err != nil || len(f.claims) == 0 {
 		return nil, err

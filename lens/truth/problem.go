@@ -134,7 +134,7 @@ func QuestionID(q assertion.Question) assertion.Hash {
 // Add takes in a claim. Those on one question come newest first, so that of each voice the
 // newest is the one that counts. It reports whether there is room for more.
 func (b *Builder) Add(c *assertion.Claim) bool {
-	if assertion.IsPassage(c.Predicate) {
+	if assertion.IsReserved(c.Predicate) {
 		return true
 	}
 	if b.claims == MaxClaims {

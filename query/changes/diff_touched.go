@@ -98,7 +98,7 @@ func (t *stretch) joined() ([]assertion.Question, error) {
 	asked, joined := t.diff.Filter, make(map[assertion.Question]bool, len(t.Questions))
 	outside := func(subject string) bool { return !strings.HasPrefix(subject, asked.Subject) }
 	for q := range t.Questions {
-		if (asked.Predicate != "" || assertion.IsPassage(q.Predicate)) && !slices.Contains(t.predicates, q.Predicate) {
+		if (asked.Predicate != "" || assertion.IsReserved(q.Predicate)) && !slices.Contains(t.predicates, q.Predicate) {
 			continue
 		}
 		subjects, predicates, err := []string{q.Subject}, []string{asked.Predicate}, t.Ctx.Err()

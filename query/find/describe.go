@@ -117,7 +117,9 @@ func SettledPredicates(r query.Reader, a query.Ask) (predicates []string, err er
 			if err != nil {
 				return nil, err
 			}
-			predicates = append(predicates, names[0])
+			if !assertion.IsMatching(after.Predicate) {
+				predicates = append(predicates, names[0])
+			}
 		}
 	}
 	return predicates, nil

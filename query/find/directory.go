@@ -18,7 +18,7 @@ const maxExamples = 3
 type census map[string]map[string]bool
 
 func (c census) add(claim *assertion.Claim) bool {
-	if assertion.IsPassage(claim.Predicate) {
+	if assertion.IsReserved(claim.Predicate) {
 		return true
 	}
 	if c[claim.Predicate] == nil {

@@ -36,7 +36,7 @@ func (l linter) checkClaims(chunk string) (findings []v1.LintFinding, next strin
 		{v1.LintOrphaned, "derive the claim again, or retract it", checker.orphaned},
 	}
 	for _, claim := range claims {
-		if assertion.IsPassage(claim.Predicate) {
+		if assertion.IsReserved(claim.Predicate) {
 			continue
 		}
 		_, description, err := l.PredicateNames(claim.Predicate)

@@ -78,7 +78,8 @@ func score(r query.Reader, limit int, out *v1.DecisionReport) (*scoreboard, erro
 	b := &scoreboard{r: r, labels: map[assertion.Question]bool{}, scores: map[rule]*v1.RuleScore{}, names: map[assertion.Hash]string{},
 		records: map[rule][]byte{}, predicates: map[string]bool{}}
 	var questions []assertion.Question
-	err := r.View.WalkSettlements([]string{r.Scope}, func(assertion.Question) bool { return true }, assertion.Position{Index: math.MaxUint64}, limit+1,
+	onValues := func(q assertion.Question) bool { return !assertion.IsMatching(q.Predicate) }
+	err := r.View.WalkSettlements([]string{r.Scope}, onValues, assertion.Position{Index: math.MaxUint64}, limit+1,
 		func(s assertion.Recorded[*assertion.Settlement]) (bool, error) {
 			questions = append(questions, assertion.Question{Subject: s.Entry.Subject, Predicate: s.Entry.Predicate})
 			return true, nil

@@ -179,7 +179,7 @@ func disputesInScope(r query.Reader, all []*dispute) ([]*dispute, error) {
 // outline returns a pair of a question's names that has a claim or a decision. It is empty if there
 // is none, and so no answer. It also finds when the question turns.
 func outline(r query.Reader, d *dispute, predicates []string) (stated assertion.Question, _ error) {
-	if assertion.IsPassage(d.Predicate) {
+	if assertion.IsReserved(d.Predicate) {
 		return stated, nil
 	}
 	for _, subject := range d.names {

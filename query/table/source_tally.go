@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -93,7 +94,10 @@ func tallySources(r query.Reader, req SourceReportRequest) (*sourcesTally, error
 	registered, err := r.View.Sources(nil, maxReportedSources+1)
 	for _, hash := range registered {
 		if err == nil && t.wants(hash) {
-			_, err = t.source(r, hash, nil)
+			var s *sourceTally
+			if s, err = t.source(r, hash, nil); s != nil && s.Claims == 0 && strings.HasPrefix(s.Name, assertion.MatchesOf) {
+				delete(t.sources, hash)
+			}
 		}
 	}
 	return t, err
