@@ -122,7 +122,9 @@ func (p *Plan) sharedParts(row *MappedRow) (a assertion.Assertion, source string
 		Predicate: table.CleanName(m.mapping.Predicate), SourceClass: m.class, Confidence: m.mapping.Confidence, Timestamp: m.timestamp,
 	}
 	name := func(text string) (string, error) { return text, nil }
-	a.Subject = readField(row, p.subject, "", name)
+	if a.Subject = readField(row, p.subject, "", name); m.mapping.Rename != nil {
+		a.Subject = p.Subject(row.Row)
+	}
 	source = readField(row, p.source, table.CleanName(m.mapping.Source), name)
 	if row.Cell(p.objects[0].index).Trimmed() != "" { // a row without a value needs no predicate
 		a.Predicate = readField(row, p.predicate, a.Predicate, name)

@@ -132,7 +132,7 @@ func (p *Plan) holdAgainstBasis(ctx context.Context, c *valueColumn, objectType 
 			}
 			return strings.Clone(table.CleanName(fixed))
 		}
-		names := client.Names{Subject: name(p.subject, ""), Predicate: name(p.predicate, predicate), Source: name(p.source, m.Source)}
+		names := client.Names{Subject: strings.Clone(p.Subject(row)), Predicate: name(p.predicate, predicate), Source: name(p.source, m.Source)}
 		return func(ctx context.Context) ([]table.Value, error) {
 			values, err := p.basis.Values(ctx, names)
 			c.recalled = c.recalled || len(values) > 0

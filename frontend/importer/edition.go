@@ -296,7 +296,7 @@ func (e *edition) readFile(ctx context.Context, sorted *sortedCells) error {
 			}
 			s = &sourceEdition{name: table.CleanName(name), hash: client.SourceHash(table.CleanName(name))}
 		}
-		sorted.addBlank(s, table.CleanName(row.Cell(e.plan.subject.index).Text))
+		sorted.addBlank(s, e.plan.Subject(row.Row))
 	})
 	if len(e.sources) == 0 && m.SourceColumn == "" {
 		e.source(table.CleanName(m.Source))
@@ -330,7 +330,7 @@ func (e *edition) compare(ctx context.Context, sorted *sortedCells) error {
 		newest = max(newest, latest)
 	}
 	chunks := func(visit func(*sourceEdition) error) error { return e.eachChunk(ctx, sorted, visit) }
-	if err := e.refused.identify(chunks); err != nil {
+	if err := e.refused.identify(&e.plan.mapper.mapping, chunks); err != nil {
 		return err
 	}
 	given := e.chooseDate(newest)

@@ -29,7 +29,7 @@ func (r *refusedParts) question(subject, predicate string) assertion.Question {
 }
 
 func (r *refusedParts) add(p *Plan, row *MappedRow) {
-	if row.Problem != "" {
+	if row.Problem != "" || p.subject.name == "" && len(row.Claims) == 0 && len(row.Refusals) > 0 { // without an id, only its values tell what it is about
 		r.broken = append(r.broken, table.Row{Line: row.Line, Cells: slices.Clone(row.Cells)})
 		return
 	}
@@ -42,20 +42,20 @@ func (r *refusedParts) add(p *Plan, row *MappedRow) {
 		case p.predicate.name != "":
 			predicate = table.CleanName(row.Cell(p.predicate.index).Text)
 		}
-		r.questions[r.question(table.CleanName(row.Cell(p.subject.index).Text), predicate)] = true
+		r.questions[r.question(p.Subject(row.Row), predicate)] = true
 	}
 }
 
 // identify looks for the subjects of the broken rows among those of the sources. A row is accounted
 // for if it names one that the file otherwise lacks.
-func (r *refusedParts) identify(eachChunk func(func(*sourceEdition) error) error) error {
+func (r *refusedParts) identify(m *Mapping, eachChunk func(func(*sourceEdition) error) error) error {
 	if len(r.broken) == 0 {
 		return nil
 	}
 	named := map[assertion.Question]bool{}
 	for _, row := range r.broken {
 		for _, cell := range row.Cells {
-			named[r.question(table.CleanName(cell.Text), "")] = true
+			named[r.question(m.subjectFor(cell.Text), "")] = true
 		}
 	}
 	lacking := map[assertion.Question]bool{} // has every subject that is named
@@ -70,7 +70,7 @@ func (r *refusedParts) identify(eachChunk func(func(*sourceEdition) error) error
 	for _, row := range r.broken {
 		found := false
 		for _, cell := range row.Cells {
-			subject := r.question(table.CleanName(cell.Text), "")
+			subject := r.question(m.subjectFor(cell.Text), "")
 			if lacks, known := lacking[subject]; known {
 				r.questions[subject], found = true, found || lacks
 			}

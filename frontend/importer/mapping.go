@@ -18,6 +18,9 @@ import (
 type Mapping struct {
 	// SubjectColumn holds the subject.
 	SubjectColumn string `yaml:"subject_column,omitempty"`
+	// Rename, if set, makes the subject from the text of SubjectColumn. The mapping may then lack that
+	// column, and a digest of the row's cells stands in for the text.
+	Rename func(id string) string `yaml:"-" json:"-"`
 	// ValueColumns become one claim each: the predicate is the column's name,
 	// the object its value.
 	ValueColumns []string `yaml:"value_columns,omitempty"`
@@ -142,7 +145,7 @@ func DecodeMapping(decode func(any) error) (Mapping, error) {
 
 func (m *Mapping) validate() error {
 	switch {
-	case m.SubjectColumn == "":
+	case m.SubjectColumn == "" && m.Rename == nil:
 		return errors.New("the mapping names no subject column: add --subject-column")
 	case len(m.ValueColumns) == 0 && m.ObjectColumn == "":
 		return errors.New("the mapping names neither value columns nor an object column: add --value-columns or --object-column")

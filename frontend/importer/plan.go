@@ -132,7 +132,7 @@ func (p *Plan) infer(ctx context.Context) error {
 	var dates, bounds table.DateSurvey
 	detectDates := p.timestamp.name != "" && p.dateFormat == ""
 	err := p.table.InferColumns(ctx, func(row table.Row, to func(*table.Column, table.Cell)) {
-		if row.Problem != "" || row.Cell(p.subject.index).Trimmed() == "" {
+		if row.Problem != "" || p.subject.name != "" && row.Cell(p.subject.index).Trimmed() == "" {
 			return // a row of units or a footnote says nothing about the columns
 		}
 		if detectDates {

@@ -37,6 +37,8 @@ type Transaction struct {
 	// bases are the editions that the sources were last compared with, and names those of the sources.
 	bases map[assertion.Hash]assertion.Hash
 	names map[assertion.Hash]string
+	// pinned are the sources whose bases stay as they are.
+	pinned map[assertion.Hash]bool
 	// spellings are the names that the claims were staged under, which the cluster cannot tell yet.
 	spellings map[spelled]string
 	// end signs the last step, unless the transaction has no source or an edition is that step.
@@ -57,7 +59,8 @@ func Begin(ctx context.Context, node *client.Client) (*Transaction, error) {
 }
 
 func newTransaction(node *client.Client, id assertion.Hash) *Transaction {
-	return &Transaction{ID: id, node: node, bases: map[assertion.Hash]assertion.Hash{}, names: map[assertion.Hash]string{}, spellings: map[spelled]string{}}
+	return &Transaction{ID: id, node: node, bases: map[assertion.Hash]assertion.Hash{}, names: map[assertion.Hash]string{},
+		pinned: map[assertion.Hash]bool{}, spellings: map[spelled]string{}}
 }
 
 // Context returns a context in which writes become part of the transaction.
@@ -74,7 +77,20 @@ func (t *Transaction) Compared(source assertion.Hash) bool {
 
 // compared notes the edition that a source was compared with, which is zero if it had none.
 func (t *Transaction) compared(source assertion.Hash, name string, edition assertion.Hash) {
-	t.bases[source], t.names[source] = edition, name
+	if !t.pinned[source] {
+		t.bases[source], t.names[source] = edition, name
+	}
+}
+
+// Pin makes the transaction rest on the edition that a source has now, whichever a later comparison finds.
+func (t *Transaction) Pin(ctx context.Context, name string) error {
+	source := client.SourceHash(name)
+	page, err := t.node.Imports(ctx, &source, "", 1)
+	if err == nil {
+		t.compared(source, name, page.Edition)
+		t.pinned[source] = true
+	}
+	return err
 }
 
 // endOn offers a source for the last step. If no source changes, that step is an edition like the source's

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"slices"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
@@ -128,7 +129,7 @@ func (t aliasTable) checkChains() error {
 
 // compare returns the changes, and the entities that there are once they are made. The leftovers lose
 // the aliases that the job contradicts.
-func (t aliasTable) compare(ctx context.Context, node *client.Client, left *Leftovers) (AliasChanges, importer.Entities, error) {
+func (t aliasTable) compare(ctx context.Context, node *client.Client, stored []v1.Alias, left *Leftovers) (AliasChanges, importer.Entities, error) {
 	changes, joined := AliasChanges{Added: []assertion.Alias{}, Removed: []assertion.Alias{}}, importer.Entities{}
 	missing, canonicals := maps.Clone(t), map[string]bool{}
 	for name, canonical := range t {
@@ -139,33 +140,24 @@ func (t aliasTable) compare(ctx context.Context, node *client.Client, left *Left
 	for _, a := range left.Aliases {
 		own[a] = true
 	}
-	for q := (client.Query{Limit: 1000}); ; {
-		page, err := node.Aliases(ctx, q)
-		if err != nil {
-			return changes, nil, fmt.Errorf("read the aliases: %w", err)
-		}
-		for _, a := range page.Aliases {
-			switch wanted, listed := t[a.Name]; {
-			case wanted == a.Canonical:
-				changes.Unchanged++
-				delete(missing, a.Name)
-			case listed, canonicals[a.Name] && t[a.Canonical] != "" && t.end(a.Canonical) == a.Name:
+	for _, a := range stored {
+		switch wanted, listed := t[a.Name]; {
+		case wanted == a.Canonical:
+			changes.Unchanged++
+			delete(missing, a.Name)
+		case listed, canonicals[a.Name] && t[a.Canonical] != "" && t.end(a.Canonical) == a.Name:
+			changes.Removed = append(changes.Removed, assertion.Alias{Name: a.Name, Canonical: a.Canonical, Removed: true})
+			delete(own, assertion.Alias{Name: a.Name, Canonical: a.Canonical})
+		case own[assertion.Alias{Name: a.Name, Canonical: a.Canonical}]:
+			if left.Pruned {
 				changes.Removed = append(changes.Removed, assertion.Alias{Name: a.Name, Canonical: a.Canonical, Removed: true})
-				delete(own, assertion.Alias{Name: a.Name, Canonical: a.Canonical})
-			case own[assertion.Alias{Name: a.Name, Canonical: a.Canonical}]:
-				if left.Pruned {
-					changes.Removed = append(changes.Removed, assertion.Alias{Name: a.Name, Canonical: a.Canonical, Removed: true})
-				} else {
-					joined.Join(a.Name, a.Canonical)
-				}
-			default:
-				if joined.Join(a.Name, a.Canonical); canonicals[a.Canonical] {
-					changes.Unlisted++
-				}
+			} else {
+				joined.Join(a.Name, a.Canonical)
 			}
-		}
-		if q.Cursor = page.NextCursor; q.Cursor == "" {
-			break
+		default:
+			if joined.Join(a.Name, a.Canonical); canonicals[a.Canonical] {
+				changes.Unlisted++
+			}
 		}
 	}
 	left.Aliases = slices.DeleteFunc(left.Aliases, func(a assertion.Alias) bool { return !own[a] })

@@ -2,7 +2,8 @@
 // with their files and mappings, descriptions of predicates, and aliases.
 //
 // Open checks the job and reads all its files. Job.Load compares them with the cluster and
-// stores what differs. Each source becomes an edition, which package importer makes.
+// stores what differs. Each source becomes an edition, which package importer makes. If the job
+// matches records, package rows names them and gives their rows keys.
 //
 // Invariants
 //   - Nothing is written before all files have been read and compared with the cluster.

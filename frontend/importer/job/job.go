@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/basis"
+	"github.com/stemedb/stemedb/frontend/importer/rows"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/spelling"
 )
@@ -40,6 +41,10 @@ type Options struct {
 	Reading func(source, done string)
 	// Prune removes what the job has made earlier and no longer mentions.
 	Prune bool
+	// Rematch matches the unchanged records anew, and TakeOver is as in importer.Snapshot.
+	Rematch, TakeOver bool
+	// Matching, if set, is called before records are matched, and its result afterwards.
+	Matching func() (done func())
 	// Publishing, if set, hears how many records of a large load the cluster has published, and of how many.
 	Publishing func(stored, records uint64)
 	// Admit, if set, is called once all sources are compared. Its error stops the load before
@@ -60,6 +65,8 @@ type Job struct {
 	sources    []*Source // each after those that it copies
 	predicates []*assertion.Predicate
 	aliases    aliasTable
+	// matching is nil unless the job matches records.
+	matching *rows.Matching
 	// inputs are the paths of all that the job reads.
 	inputs []string
 }
@@ -123,6 +130,9 @@ func (j *Job) read(ctx context.Context, path string) error {
 	}
 	if j.predicates, err = readPredicates(spec.Predicates); err != nil {
 		return spec.text.Explain(err)
+	}
+	if err := j.readMatch(spec); err != nil {
+		return err
 	}
 	if err := j.declareSources(ctx, spec.Sources); err != nil {
 		return spec.text.Explain(err)
@@ -230,6 +240,11 @@ func (j *Job) declareSource(ctx context.Context, name string, spec sourceSpec) (
 	}
 	if m.Source = table.CleanName(name); spec.Class != "" {
 		m.SourceClass, m.SourceClassColumn = spec.Class, ""
+	}
+	if j.matching != nil {
+		if err := j.matching.Name(&m); err != nil {
+			return nil, err
+		}
 	}
 	trial := m
 	trial.Timestamp = cmp.Or(m.Timestamp, "2000-01-01") // the file will give one

@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/rows"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -27,6 +28,8 @@ type Report struct {
 	Aliases    AliasChanges      `json:"aliases"`
 	Sources    []SourceReport    `json:"sources"`
 	Leftovers  Leftovers         `json:"leftovers"`
+	// Matches is nil unless the job matches records.
+	Matches *rows.Report `json:"matches,omitempty"`
 	// Answers are those that the load has changed. It is nil if the job and all sources are new, or if the load was not atomic.
 	Answers *importer.ChangedAnswers `json:"answers,omitempty"`
 	// Import is the id by which the whole load can be undone. It is nil if it changed nothing, or was not atomic.
@@ -94,6 +97,11 @@ func (j *Job) Load(ctx context.Context, node *client.Client, run Import, dryRun 
 	if len(l.sources)+len(l.owned) > 0 {
 		l.report.Import = &l.within.ID
 	}
+	if l.matching != nil {
+		if err := l.matching.Finish(ctx); err != nil {
+			l.report.Warnings = append(l.report.Warnings, fmt.Sprintf("the load is complete, but answers on pairs that were given meanwhile may not show until the next one: %v", err))
+		}
+	}
 	l.listAnswers(ctx)
 	return &l.report, nil
 }
@@ -129,11 +137,15 @@ func (l *load) compare(ctx context.Context) (err error) {
 	if r.Predicates, err = comparePredicates(ctx, l.node, l.wantedDescriptions()); err != nil {
 		return err
 	}
-	var joined importer.Entities
-	if r.Aliases, joined, err = l.aliases.compare(ctx, l.node, &r.Leftovers); err != nil {
+	stored, err := l.match(ctx)
+	if err != nil {
 		return err
 	}
-	r.Changed = len(r.Predicates)+len(r.Aliases.Added)+len(r.Aliases.Removed) > 0
+	var joined importer.Entities
+	if r.Aliases, joined, err = l.aliases.compare(ctx, l.node, stored, &r.Leftovers); err != nil {
+		return err
+	}
+	r.Changed = len(r.Predicates)+len(r.Aliases.Added)+len(r.Aliases.Removed) > 0 || r.Matches != nil && r.Matches.Changed
 	l.lineage = newLineage(joined, l.predicates)
 	for _, s := range l.sources {
 		summary, err := l.edition(s, true)
@@ -175,6 +187,11 @@ func (l *load) store(ctx context.Context) error {
 			return err
 		}
 		r.Sources[i].Summary = summary
+	}
+	if l.matching != nil {
+		if err := l.matching.Store(ctx); err != nil {
+			return err
+		}
 	}
 	if l.options.Prune {
 		return l.pruneSources(ctx)

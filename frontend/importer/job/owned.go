@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/rows"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/atomicfile"
 )
@@ -68,7 +69,7 @@ func (l *load) readOwned(ctx context.Context) (err error) {
 		switch a, d := record.Alias, record.Description; {
 		case record.Source != nil:
 			l.within.Owned[record.Source.SourceHash], l.owned = true, append(l.owned, *record.Source)
-		case a != nil && !a.Removed && l.aliases[a.Name] == "":
+		case a != nil && !a.Removed && l.aliases[a.Name] == "" && !rows.Owns(a):
 			left.Aliases = append(left.Aliases, *a)
 		case d != nil && !d.Removed && !slices.ContainsFunc(l.predicates, func(p *assertion.Predicate) bool { return p.Name == d.Name }):
 			left.Descriptions = append(left.Descriptions, d.Name)

@@ -12,6 +12,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/rows"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/frontend/importer/yamlfile"
 )
@@ -22,6 +23,7 @@ type spec struct {
 	Sources    map[string]sourceSpec           `yaml:"sources"`
 	Predicates map[string]map[string]yaml.Node `yaml:"predicates"`
 	Aliases    []aliasSpec                     `yaml:"aliases"`
+	Match      *rows.Spec                      `yaml:"match"`
 	Outputs    []map[string]yaml.Node          `yaml:"outputs"`
 	text       yamlfile.Text
 	// positions are those of the sources, by their clean names.

@@ -1,0 +1,69 @@
+package job
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/basis"
+	"github.com/stemedb/stemedb/frontend/importer/rows"
+)
+
+// readMatch takes the key "match", if the job has it.
+func (j *Job) readMatch(s *spec) (err error) {
+	switch {
+	case s.Match != nil:
+		if j.matching, err = rows.New(*s.Match, slices.Sorted(maps.Keys(s.Sources))); err != nil {
+			return fmt.Errorf("match: %w", err)
+		}
+	case j.options.Rematch:
+		return errors.New(`--rematch needs a job with the key "match"`)
+	}
+	return nil
+}
+
+// match matches the records, if the job says so. It returns the cluster's aliases as they are after that.
+func (l *load) match(ctx context.Context) (stored []v1.Alias, err error) {
+	if l.matching == nil {
+		return importer.ReadAliases(ctx, l.node)
+	}
+	o := &l.options
+	if o.Matching != nil {
+		defer o.Matching()()
+	}
+	if err := l.matching.Begin(ctx, rows.Options{Node: l.node, Within: l.within, Basis: &basis.Basis{Node: l.node, Adopt: o.Adopt, Descriptions: l.predicates},
+		Keyring: o.Keyring, TempDir: o.TempDir, TakeOver: o.TakeOver, Anew: o.Rematch}); err != nil {
+		return nil, err
+	}
+	if stored, err = importer.ReadAliases(ctx, l.node); err != nil {
+		return nil, err
+	}
+	joined := importer.Entities{}
+	for _, name := range slices.Sorted(maps.Keys(l.aliases)) {
+		if err := l.matching.CheckAlias(name); err != nil {
+			return nil, err
+		}
+		joined.Join(name, l.aliases[name])
+	}
+	for _, a := range stored {
+		if !rows.Owns(&a.Alias) {
+			joined.Join(a.Name, a.Canonical)
+		}
+	}
+	var files []rows.File
+	for _, s := range l.sources {
+		files = append(files, rows.File{Source: s.Name, Position: int(s.Position), Plan: s.Plan, Replan: func() (err error) {
+			s.Plan, err = s.Input.Plan(ctx, s.mapping, o.Keyring)
+			return err
+		}})
+	}
+	if l.report.Matches, stored, err = l.matching.Compare(ctx, files, stored, joined.Root); err != nil {
+		return nil, err
+	}
+	l.report.Warnings = append(l.report.Warnings, l.report.Matches.Warnings...)
+	return stored, nil
+}

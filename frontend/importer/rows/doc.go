@@ -1,0 +1,26 @@
+// Package rows keeps the identity of the rows of a table whose sources share no key. Package match finds
+// the records that belong together. This package names them, gives their rows keys that last, and stores
+// all that in the cluster with what people have answered.
+//
+// A job uses it through Matching. A reviewer uses Waiting, Decide and Part, which need neither the job's
+// files nor its keyring. Both come to their aliases by one rule (keys.go).
+//
+// What the cluster holds, under the names of assertion/rows.go
+//   - A record is the subject SOURCE:ID, and an alias of the key of its row. So is a key that a merge has retired.
+//   - Each current record has a note, which is a claim with its age and digests of its values. Each doubtful
+//     pair is a claim too. They form editions of a source of their own beside each of the job's.
+//   - A person's answer is a decision on the claim of a pair, whether that claim exists or not.
+//   - A record without an id is named by a digest of what it is matched by. If that changes, the new digest
+//     becomes an alias of the record, so that an erasure blocks the row as it is now (names.go).
+//
+// Invariants
+//   - A key is a digest of the records that its row began with, and of a round that is higher than that of
+//     any key in use. So no other row ever gets it, even after an undo.
+//   - The same files give the same keys on an empty cluster, and loading them again writes nothing.
+//   - Answers prevail over matches. They are stored before the aliases that follow from them, and every
+//     later load or answer completes what an interruption has left.
+//   - A row has at most MaxRecords records, and never more names than a node reads.
+//   - No note, pair or key holds a value, and each is erased with its records.
+//
+// It keeps nothing in local files, and never changes an alias that is none of these.
+package rows

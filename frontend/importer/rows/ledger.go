@@ -1,0 +1,194 @@
+package rows
+
+import (
+	"bytes"
+	"cmp"
+	"context"
+	"encoding/csv"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// note is what is remembered of a record.
+type note struct {
+	// round and position are those of the load that brought it, and of its source in that job.
+	round, position int
+	// rules is a digest of how it was matched, and values of what it was matched by. whole stands for all of
+	// its values if it has no id, and is "-" otherwise.
+	rules, values, whole string
+}
+
+func (n note) String() string {
+	return fmt.Sprintf("%d %d %s %s %s", n.round, n.position, n.rules, n.values, n.whole)
+}
+
+// doubt is a pair that was proposed. Its exported fields are the metadata of its claim.
+type doubt struct {
+	first, second string
+	Similarity    float64 `json:"similarity"`
+	Reason        string  `json:"reason"`
+}
+
+// ledger has notes by their records, and doubts by their subjects.
+type ledger struct {
+	notes  map[string]note
+	doubts map[string]doubt
+}
+
+func newLedger() *ledger { return &ledger{map[string]note{}, map[string]doubt{}} }
+
+func (l *ledger) equal(other *ledger) bool {
+	return maps.Equal(l.notes, other.notes) && maps.Equal(l.doubts, other.doubts)
+}
+
+// readLedger reads the notes and doubts that a query selects. It ignores claims of any other form.
+func readLedger(ctx context.Context, node *client.Client, q client.Query) (*ledger, error) {
+	l := newLedger()
+	q.Limit, q.IncludeRetracted = v1.MaxLimit, true
+	for a, err := range node.All(ctx, q) {
+		if err != nil {
+			return nil, fmt.Errorf("read the earlier matches: %w", err)
+		}
+		var n note
+		var d doubt
+		if text, _ := a.Object.Text(); a.Predicate == assertion.RecordPredicate {
+			if _, err := fmt.Sscan(text, &n.round, &n.position, &n.rules, &n.values, &n.whole); err == nil {
+				l.notes[a.Subject] = n
+			}
+		} else if d.first, d.second = recordsOf(a.Subject, &a.Object); d.first != "" && json.Unmarshal(a.SourceMetadata, &d) == nil {
+			l.doubts[a.Subject] = d
+		}
+	}
+	return l, nil
+}
+
+// recordsOf returns the records that a claim or a decision on a pair is about, or nothing if it is none.
+func recordsOf(subject string, value *assertion.ObjectValue) (first, second string) {
+	if first, _ = assertion.FirstOfPair(subject); value != nil {
+		second, _ = value.Reference()
+	}
+	if first >= second || assertion.PairSubject(first, second) != subject {
+		return "", ""
+	}
+	return first, second
+}
+
+// store makes the ledger the next edition of a source. It goes through the importer as a table, and so
+// is compared, signed, staged and undone like any file.
+func (l *ledger) store(ctx context.Context, name string, o Options) error {
+	var file bytes.Buffer
+	lines := [][]string{{"subject", "predicate", "value"}}
+	for _, record := range slices.Sorted(maps.Keys(l.notes)) {
+		lines = append(lines, []string{record, assertion.RecordPredicate, l.notes[record].String()})
+	}
+	for _, subject := range slices.Sorted(maps.Keys(l.doubts)) {
+		lines = append(lines, []string{subject, assertion.PairPredicate, l.doubts[subject].second})
+	}
+	if err := csv.NewWriter(&file).WriteAll(lines); err != nil {
+		return err
+	}
+	content, err := table.Unpack(ctx, io.NewSectionReader(bytes.NewReader(file.Bytes()), 0, int64(file.Len())), "matches.csv", "", table.Resources{TempDir: o.TempDir})
+	if err != nil {
+		return err
+	}
+	in := &importer.Input{File: content, Path: "matches"}
+	defer in.Close()
+	plan, err := in.Plan(ctx, importer.Mapping{SubjectColumn: "subject", PredicateColumn: "predicate", ObjectColumn: "value", Source: name, Confidence: 0.5,
+		Columns: map[string]importer.ColumnOptions{assertion.PairPredicate: {ObjectType: "reference"}}, File: table.Options{Format: table.CSV, Separator: "comma", Encoding: "utf-8", Quotes: "double", HeaderRow: 1}}, "")
+	if err != nil {
+		return err
+	}
+	plan.Amend = func(claim *assertion.Assertion) {
+		if claim.Predicate == assertion.PairPredicate {
+			claim.SourceMetadata, _ = json.Marshal(l.doubts[claim.Subject]) // a text and a finite number
+			_ = claim.Normalize()                                           // the node refuses what this would
+		}
+	}
+	keys, err := client.OpenKeyring(o.Keyring)
+	if err != nil {
+		return err
+	}
+	summary, err := importer.Run(ctx, plan, keys, o.Node, importer.Options{BatchSize: 500, Workers: 4, Node: o.Node, IgnoreQuota: true,
+		Snapshot: &importer.Snapshot{Within: o.Within, TakeOver: o.TakeOver, Consents: []importer.Consent{importer.AllowRemovals}},
+		Refused:  func(r importer.Refusal) error { return errors.New(r.Reason) }})
+	if err == nil && summary.Quarantined > 0 {
+		return errors.New("the content defence has held some of these claims back; load with the key of an administrator, or change its rules")
+	}
+	return err
+}
+
+// Answer says whether two records, which are given by their names, describe the same thing.
+type Answer struct {
+	A, B string
+	Same bool
+}
+
+// inOrder returns the answer as it is stored, with the subject of its pair.
+func (a Answer) inOrder() (Answer, string) {
+	a.A, a.B = min(a.A, a.B), max(a.A, a.B)
+	return a, assertion.PairSubject(a.A, a.B)
+}
+
+// storedAnswer is the last decision on a pair. Its Answer is empty if that has reopened the question.
+type storedAnswer struct {
+	Answer
+	logIndex uint64
+}
+
+// answers are by the subjects of their pairs.
+type answers map[string]storedAnswer
+
+func readAnswers(ctx context.Context, node *client.Client) (answers, error) {
+	all := answers{}
+	for q := (client.Query{Predicate: assertion.PairPredicate, Limit: v1.MaxLimit}); ; {
+		page, err := node.DecisionHistory(ctx, client.HistoryQuery{Query: q})
+		if err != nil {
+			return nil, fmt.Errorf("read the answers on pairs: %w", err)
+		}
+		for _, d := range page.Decisions {
+			if _, later := all[d.Subject]; !later {
+				first, second := recordsOf(d.Subject, d.Value)
+				all[d.Subject] = storedAnswer{Answer{first, second, !d.Denied}, d.LogIndex}
+			}
+		}
+		if q.Cursor = page.NextCursor; q.Cursor == "" {
+			return all, nil
+		}
+	}
+}
+
+// given returns the answers that stand, the newest first.
+func (all answers) given() []storedAnswer {
+	return slices.SortedFunc(slices.Values(slices.DeleteFunc(slices.Collect(maps.Values(all)), func(a storedAnswer) bool { return a.A == "" })),
+		func(a, b storedAnswer) int {
+			return cmp.Or(cmp.Compare(b.logIndex, a.logIndex), cmp.Compare(a.A, b.A), cmp.Compare(a.B, b.B))
+		})
+}
+
+// waiting returns the doubts that a person has yet to look at, the likeliest first. There is one for any
+// two rows, and none for rows that an answer keeps apart.
+func (all answers) waiting(doubts map[string]doubt, keys map[string]string) (waiting []doubt) {
+	rows := func(a, b string) [2]string { return [2]string{min(keys[a], keys[b]), max(keys[a], keys[b])} }
+	known := map[[2]string]bool{}
+	for _, a := range all {
+		known[rows(a.A, a.B)] = true
+	}
+	for _, d := range slices.SortedFunc(maps.Values(doubts), func(a, b doubt) int {
+		return cmp.Or(cmp.Compare(b.Similarity, a.Similarity), cmp.Compare(a.first, b.first), cmp.Compare(a.second, b.second))
+	}) {
+		if pair := rows(d.first, d.second); pair[0] != "" && pair[0] != pair[1] && !known[pair] {
+			known[pair], waiting = true, append(waiting, d)
+		}
+	}
+	return waiting
+}

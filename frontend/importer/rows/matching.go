@@ -1,0 +1,320 @@
+package rows
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/basis"
+	"github.com/stemedb/stemedb/frontend/importer/delivery"
+	"github.com/stemedb/stemedb/frontend/importer/match"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// Options say where a load goes.
+type Options struct {
+	Node *client.Client
+	// Within is the load, and Basis has its descriptions.
+	Within           *importer.Transaction
+	Basis            *basis.Basis
+	Keyring, TempDir string
+	// TakeOver is as in importer.Snapshot.
+	TakeOver bool
+	// Anew matches the unchanged records too. People's answers still hold.
+	Anew bool
+}
+
+// File is the file of a source, read by the mapping that Matching.Name has completed.
+type File struct {
+	Source   string
+	Position int
+	Plan     *importer.Plan
+	// Replan reads the file again, because some of its records have got other names.
+	Replan func() error
+}
+
+// Report says what matching has changed in a load, or would change.
+type Report struct {
+	Records int `json:"records"`
+	Rows    int `json:"rows"`
+	// Waiting counts the pairs that wait for a person.
+	Waiting int `json:"waiting"`
+	*Changes
+	// Changed says that something has to be stored.
+	Changed  bool     `json:"-"`
+	Warnings []string `json:"-"`
+}
+
+// Matching matches the records of one load. Call Begin, Compare and Store in this order, and Finish once
+// the load is published.
+type Matching struct {
+	spec    Spec
+	sources map[string]*source
+	options Options
+	// by and equal are the main names of the spec's predicates, and stated has those of all files.
+	by, equal []string
+	stated    map[string]bool
+	answers   answers
+	layout    *layout
+	report    Report
+}
+
+func (m *Matching) warn(format string, args ...any) {
+	m.report.Warnings = append(m.report.Warnings, fmt.Sprintf(format, args...))
+}
+
+// Begin reads the earlier matches and the answers. The load is published only if no other has come since.
+func (m *Matching) Begin(ctx context.Context, o Options) (err error) {
+	if o.Within == nil {
+		return errors.New(`"match" needs the newest format of the cluster: run stemectl cluster raise-format`)
+	}
+	m.options, m.stated, m.report, m.by, m.equal = o, map[string]bool{}, Report{}, nil, nil
+	for i, predicate := range slices.Concat(m.spec.By, m.spec.Equal) {
+		if predicate, err = m.mainName(ctx, predicate); err != nil {
+			return err
+		} else if i < len(m.spec.By) {
+			m.by = append(m.by, predicate)
+		} else {
+			m.equal = append(m.equal, predicate)
+		}
+	}
+	for _, s := range m.sources {
+		if err := errors.Join(o.Within.Pin(ctx, s.name), o.Within.Pin(ctx, assertion.MatchesOf+s.name)); err != nil {
+			return err
+		}
+		if s.stored, err = readLedger(ctx, o.Node, client.Query{Source: new(client.SourceHash(assertion.MatchesOf + s.name))}); err != nil {
+			return err
+		}
+	}
+	m.answers, err = readAnswers(ctx, o.Node)
+	return err
+}
+
+// Compare matches the records of the files. stored are all aliases of the cluster, which must have been read
+// after Begin. It returns them as they will be. common gives one text for the values that aliases join.
+func (m *Matching) Compare(ctx context.Context, files []File, stored []v1.Alias, common func(string) string) (*Report, []v1.Alias, error) {
+	m.layout = newLayout(stored)
+	records, round, err := m.read(ctx, files)
+	if err != nil {
+		return nil, nil, err
+	}
+	in, changed := m.input(records, common)
+	members := make([]member, len(records))
+	for i, r := range records {
+		members[i], r.source.wanted.notes[r.name] = r.member, r.note
+	}
+	var found match.Result
+	if changed {
+		found, err = m.matchChanged(ctx, members, in)
+	} else {
+		found, err = m.layout.group(ctx, members, m.answers, match.Input{})
+	}
+	if err != nil {
+		return nil, nil, err
+	}
+	rows := rowsOf(members, found.Groups)
+	added, removed := m.layout.moveHandles(records)
+	keys, err := m.arrange(ctx, rows, round)
+	if err != nil {
+		return nil, nil, err
+	}
+	r := &m.report
+	r.added, r.removed = append(r.added, added...), append(r.removed, removed...)
+	r.Records, r.Rows, r.Waiting = len(records), len(rows), len(m.answers.waiting(m.noteDoubts(records, found, changed), keys))
+	r.Changed = len(r.added)+len(r.removed) > 0 || slices.ContainsFunc(slices.Collect(maps.Values(m.sources)), m.due)
+	m.warnOfLimits(members, rows, found)
+	return r, r.applied(stored), nil
+}
+
+// read returns the records of all files with their names and notes, and the round of what is new.
+func (m *Matching) read(ctx context.Context, files []File) (all []*record, round int, _ error) {
+	round = m.layout.lastRound(m.spec.Prefix) + 1
+	for _, s := range m.sources {
+		for _, n := range s.stored.notes {
+			round = max(round, n.round+1)
+		}
+	}
+	for _, file := range files {
+		s := m.sources[file.Source]
+		records, err := m.readNamed(ctx, s, file)
+		if err != nil {
+			return nil, 0, fmt.Errorf("source %s: %w", table.Name(s.name), err)
+		}
+		for _, r := range records {
+			r.round, r.position = round, file.Position
+			if earlier, known := s.stored.notes[r.name]; known && r.refused && slices.Contains(r.texts.of(slices.Concat(m.by, m.equal)), "") {
+				r.note = earlier // its edition keeps the value that cannot be read
+			} else if known {
+				r.round, r.position = earlier.round, earlier.position
+			}
+		}
+		all, s.wanted = append(all, records...), newLedger()
+	}
+	for _, predicate := range slices.Concat(m.by, m.equal) {
+		if len(m.stated) > 0 && !m.stated[predicate] {
+			return nil, 0, fmt.Errorf("match: no source has a value of %s, only of %s: correct the name, or add it to value_columns",
+				table.Quote(predicate), table.List(slices.Sorted(maps.Keys(m.stated))))
+		}
+	}
+	return all, round, nil
+}
+
+func (m *Matching) readNamed(ctx context.Context, s *source, file File) ([]*record, error) {
+	records, err := m.readRecords(ctx, s, file.Plan)
+	if err == nil && !s.hasIDs {
+		err = m.follow(ctx, s, records)
+		m.layout.nameRest(s, records)
+	}
+	if err == nil {
+		records, err = m.leaveOutErased(ctx, s, records)
+	}
+	if err == nil && len(s.renamed) > 0 {
+		err = file.Replan()
+	}
+	return records, err
+}
+
+// input is what the matcher needs of the records. changed says that one of them is new, changed or gone.
+func (m *Matching) input(records []*record, common func(string) string) (in match.Input, changed bool) {
+	in = match.Input{Columns: m.by, Duplicates: map[string]bool{}, Records: make([]match.Record, len(records))}
+	before := 0
+	for _, s := range m.sources {
+		in.Duplicates[s.name], before = slices.Contains(m.spec.Duplicates, s.name), before+len(s.stored.notes)
+	}
+	for i, r := range records {
+		earlier := r.source.stored.notes[r.name]
+		in.Records[i] = match.Record{Source: r.source.name, ID: r.name, Values: r.texts.of(m.by), Equal: r.texts.of(m.equal),
+			Unchanged: !m.options.Anew && earlier.rules == r.rules && earlier.values == r.values && m.layout.keys[r.name] != ""}
+		for j, value := range in.Records[i].Equal {
+			in.Records[i].Equal[j] = common(value)
+		}
+		changed = changed || !in.Records[i].Unchanged
+	}
+	return in, changed || before != len(records)
+}
+
+// matchChanged compares the records. One that has changed stays in its row unless it is clearly something
+// else now, since a doubt is no reason to take a row apart.
+func (m *Matching) matchChanged(ctx context.Context, members []member, in match.Input) (match.Result, error) {
+	found, err := m.layout.group(ctx, members, m.answers, in)
+	if err != nil || m.options.Anew {
+		return found, err
+	}
+	var stay []match.Pair
+	found.Doubts = slices.DeleteFunc(found.Doubts, func(d match.Doubt) bool {
+		key := m.layout.keys[members[d.Pair[0]].name]
+		stays := key != "" && key == m.layout.keys[members[d.Pair[1]].name]
+		if stays {
+			stay = append(stay, d.Pair)
+		}
+		return stays
+	})
+	if len(stay) == 0 {
+		return found, nil
+	}
+	joined, err := (&layout{}).group(ctx, members, m.answers, match.Input{Groups: found.Groups, Same: stay})
+	found.Groups = joined.Groups
+	return found, err
+}
+
+// arrange gives the rows their keys. It passes over a round in which an erasure has barred one of them.
+func (m *Matching) arrange(ctx context.Context, rows [][]member, round int) (keys map[string]string, _ error) {
+	const tries = 10
+	for try := range tries {
+		m.report.Changes, keys = m.layout.arrange(rows, func(row []member) string { return newKey(m.spec.Prefix, round+try, row) })
+		var request v1.BlockCheckRequest
+		for _, a := range m.report.added {
+			request.Claims = append(request.Claims, v1.CheckedClaim{Subject: a.Canonical})
+			if hash, err := assertion.EntryHash(&a); err == nil {
+				request.Claims[len(request.Claims)-1].Hash = &hash
+			}
+		}
+		if blocked, err := (&delivery.Screen{Node: m.options.Node}).Blocked(ctx, request); err != nil || len(blocked) == 0 {
+			return keys, err
+		}
+	}
+	return nil, errors.New(`match: an erasure blocks the keys of the rows: lift its block, or give "match" another prefix`)
+}
+
+// noteDoubts puts each doubt into the ledger of its first record, and returns all. If nothing was compared,
+// the stored ones stay.
+func (m *Matching) noteDoubts(records []*record, found match.Result, compared bool) map[string]doubt {
+	all, sources := map[string]doubt{}, make(map[string]*source, len(records))
+	for _, r := range records {
+		sources[r.name] = r.source
+	}
+	for _, d := range found.Doubts {
+		pair, subject := Answer{A: records[d.Pair[0]].name, B: records[d.Pair[1]].name}.inOrder()
+		all[subject] = doubt{pair.A, pair.B, math.Round(100*d.Similarity) / 100, d.Reason}
+	}
+	for _, s := range m.sources {
+		if !compared {
+			maps.Copy(all, s.stored.doubts)
+		}
+	}
+	maps.DeleteFunc(all, func(_ string, d doubt) bool { return sources[d.first] == nil || sources[d.second] == nil })
+	for subject, d := range all {
+		sources[d.first].wanted.doubts[subject] = d
+	}
+	return all
+}
+
+func (m *Matching) warnOfLimits(members []member, rows [][]member, found match.Result) {
+	if found.MoreDoubts > 0 {
+		m.warn("%s did not fit into the queue; once you have answered the others, the next edition or --rematch proposes them", table.Count(found.MoreDoubts, "more doubtful pair"))
+	}
+	if i := slices.IndexFunc(rows, func(row []member) bool { return len(row) == MaxRecords }); i >= 0 {
+		m.warn("the row of %s has %d records, which is the most that a row can have, so further ones like it have other rows", table.Name(rows[i][0].name), MaxRecords)
+	}
+	for _, pair := range found.Refused {
+		m.warn("%s", contradiction(members, pair))
+	}
+}
+
+// due reports whether the ledger of a source needs an edition, if only to pass to this job.
+func (m *Matching) due(s *source) bool {
+	return !s.wanted.equal(s.stored) || len(s.wanted.notes) > 0 && !m.options.Within.Owned[client.SourceHash(assertion.MatchesOf+s.name)]
+}
+
+// applied returns stored aliases as they are after the changes.
+func (c *Changes) applied(stored []v1.Alias) []v1.Alias {
+	removed := map[[2]string]bool{}
+	for _, a := range c.removed {
+		removed[[2]string{a.Name, a.Canonical}] = true
+	}
+	stored = slices.DeleteFunc(stored, func(a v1.Alias) bool { return removed[[2]string{a.Name, a.Canonical}] })
+	for _, a := range c.added {
+		stored = append(stored, v1.Alias{Alias: a})
+	}
+	return stored
+}
+
+// Store stages what Compare has found. The context must be that of the load's transaction.
+func (m *Matching) Store(ctx context.Context) error {
+	for _, s := range slices.SortedFunc(maps.Values(m.sources), func(a, b *source) int { return cmp.Compare(a.name, b.name) }) {
+		if !m.due(s) {
+			continue
+		}
+		if err := s.wanted.store(ctx, assertion.MatchesOf+s.name, m.options); err != nil {
+			return fmt.Errorf("store the matches of %s: %w", table.Name(s.name), err)
+		}
+	}
+	return m.report.store(ctx, m.options.Node)
+}
+
+// Finish applies the answers that people have given while the load was under way.
+func (m *Matching) Finish(ctx context.Context) error {
+	now, err := readAnswers(ctx, m.options.Node)
+	if err != nil || maps.Equal(now, m.answers) {
+		return err
+	}
+	return Repair(ctx, m.options.Node)
+}

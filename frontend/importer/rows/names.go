@@ -1,0 +1,196 @@
+package rows
+
+import (
+	"cmp"
+	"context"
+	"fmt"
+	"maps"
+	"regexp"
+	"slices"
+	"strings"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/delivery"
+	"github.com/stemedb/stemedb/frontend/importer/match"
+)
+
+// A record without an id is named by the digest of the values that it is matched by, with a number if
+// that name is taken. When those values change it keeps its name, and the name that a new record would
+// get becomes its handle. An erasure blocks all names of a row, and so also the one that the row would come back under.
+
+var handleEnd = regexp.MustCompile(`:[0-9a-f]{16}(-[0-9]+)?$`)
+
+func isHandle(a *assertion.Alias) bool {
+	at := handleEnd.FindStringIndex(a.Name)
+	return at != nil && strings.HasPrefix(a.Canonical, a.Name[:at[0]+1])
+}
+
+// follow finds the records of a source without ids in the edition before, and leaves the others without a name.
+func (m *Matching) follow(ctx context.Context, s *source, records []*record) error {
+	left := maps.Clone(s.stored.notes)
+	for _, r := range records {
+		r.name = ""
+	}
+	unnamed := func() []*record {
+		return slices.DeleteFunc(slices.Clone(records), func(r *record) bool { return r.name != "" })
+	}
+	pairBy := func(of func(note) string, onlyUnique bool) {
+		before, now := map[string][]string{}, map[string][]*record{}
+		for _, name := range slices.Sorted(maps.Keys(left)) {
+			before[of(left[name])] = append(before[of(left[name])], name)
+		}
+		for _, r := range unnamed() {
+			now[of(r.note)] = append(now[of(r.note)], r)
+		}
+		for same, names := range before {
+			for i := 0; i < min(len(names), len(now[same])) && (!onlyUnique || len(names)+len(now[same]) == 2); i++ {
+				now[same][i].name = names[i]
+				delete(left, names[i])
+			}
+		}
+	}
+	pairBy(func(n note) string { return n.whole }, false)
+	pairBy(func(n note) string { return n.values }, true)
+	if len(left) == 0 || len(unnamed()) == 0 {
+		return nil
+	}
+	return m.followChanged(ctx, s, records, left)
+}
+
+// followChanged compares all values of the records with those that the cluster has of the ones that are left.
+func (m *Matching) followChanged(ctx context.Context, s *source, records []*record, left map[string]note) error {
+	stored, predicates := map[string]texts{}, map[string]bool{}
+	for a, err := range m.options.Node.All(ctx, client.Query{Source: new(client.SourceHash(s.name)), IncludeRetracted: true, Limit: v1.MaxLimit}) {
+		if err != nil {
+			return fmt.Errorf("read its last edition: %w", err)
+		}
+		if _, wanted := left[a.Subject]; !wanted {
+			continue
+		}
+		predicate, err := m.mainName(ctx, a.Predicate)
+		if err != nil {
+			return err
+		}
+		if stored[a.Subject] == nil {
+			stored[a.Subject] = texts{}
+		}
+		stored[a.Subject][predicate], predicates[predicate] = append(stored[a.Subject][predicate], textOf(a)), true
+	}
+	columns, names := slices.Sorted(maps.Keys(predicates)), slices.Sorted(maps.Keys(stored))
+	var before, after [][]string
+	for _, r := range records { // those that are known show the matcher how alike different records are
+		if after = append(after, r.texts.of(columns)); r.name != "" {
+			before = append(before, r.texts.of(columns))
+		}
+	}
+	known := len(before)
+	for _, name := range names {
+		before = append(before, stored[name].of(columns))
+	}
+	earlier, err := match.Follow(ctx, columns, before, after)
+	for i, at := range earlier {
+		if records[i].name == "" && at >= known {
+			records[i].name = names[at-known]
+		}
+	}
+	return err
+}
+
+func textOf(a *v1.Assertion) string {
+	return importer.Unsigned{Claim: &assertion.Assertion{Object: a.Object}}.Value()
+}
+
+// nameRest names the records that follow has not found, and finds the handles of the others. A record that
+// comes back gets the name that it had.
+func (l *layout) nameRest(s *source, records []*record) {
+	taken, handles, tried := map[string]bool{}, map[string]string{}, map[string]int{}
+	for handle, record := range l.handles {
+		handles[record] = handle
+	}
+	for _, r := range records {
+		taken[r.name] = true
+	}
+	for _, r := range records {
+		first := s.base + r.values
+		if strings.HasPrefix(r.name, first) {
+			continue
+		}
+		if r.name != "" && strings.HasPrefix(handles[r.name], first) {
+			r.handle = handles[r.name]
+		}
+		for r.handle == "" {
+			name := first
+			if tried[first]++; tried[first] > 1 {
+				name = fmt.Sprint(first, "-", tried[first])
+			}
+			switch owner := cmp.Or(l.handles[name], name); {
+			case taken[name] || taken[owner]:
+			case r.name == "":
+				r.name, r.handle, taken[owner] = owner, name, true
+			case l.keys[owner] == "":
+				r.handle = name
+			}
+		}
+		if taken[r.handle] = true; r.handle == r.name {
+			r.handle = ""
+		}
+	}
+}
+
+// leaveOutErased returns the records that are not blocked. The others get a name that is, so that their
+// edition leaves them out. A record is also blocked if its id was erased before the job named it so.
+func (m *Matching) leaveOutErased(ctx context.Context, s *source, records []*record) ([]*record, error) {
+	var request v1.BlockCheckRequest
+	var asked []*record
+	for _, r := range records {
+		_, known := s.stored.notes[r.name]
+		switch {
+		case s.hasIDs && !known:
+			request.Claims, asked = append(request.Claims, v1.CheckedClaim{Subject: r.name}, v1.CheckedClaim{Subject: m.spec.Prefix + r.id}), append(asked, r, r)
+		case !known || r.handle != "" && m.layout.handles[r.handle] == "":
+			request.Claims, asked = append(request.Claims, v1.CheckedClaim{Subject: cmp.Or(r.handle, r.name)}), append(asked, r)
+		}
+	}
+	found, err := (&delivery.Screen{Node: m.options.Node}).Blocked(ctx, request)
+	alike := func(r *record) string { // without ids, nobody can tell which of several namesakes was erased
+		if s.hasIDs {
+			return r.id
+		}
+		return r.values
+	}
+	names, blocked := map[string]string{}, map[*record]bool{}
+	for _, i := range slices.Backward(slices.Sorted(maps.Keys(found))) {
+		names[alike(asked[i])] = request.Claims[i].Subject
+	}
+	for _, r := range asked {
+		if name := names[alike(r)]; name != "" {
+			r.name, blocked[r] = name, true
+		}
+	}
+	for _, r := range records {
+		if r.name != s.base+r.id {
+			s.renamed[r.id] = r.name
+		}
+	}
+	return slices.DeleteFunc(records, func(r *record) bool { return blocked[r] }), err
+}
+
+// moveHandles gives the layout the handles of some records, and returns the aliases that this takes.
+func (l *layout) moveHandles(records []*record) (added, removed []assertion.Alias) {
+	wanted := map[string]string{}
+	for _, r := range records {
+		if wanted[r.name] = r.handle; r.handle != "" && l.handles[r.handle] == "" {
+			added, l.handles[r.handle] = append(added, assertion.Alias{Name: r.handle, Canonical: r.name}), r.name
+		}
+	}
+	for _, handle := range slices.Sorted(maps.Keys(l.handles)) {
+		if own, current := wanted[l.handles[handle]]; current && own != handle {
+			removed = append(removed, assertion.Alias{Name: handle, Canonical: l.handles[handle], Removed: true})
+			delete(l.handles, handle)
+		}
+	}
+	return added, removed
+}

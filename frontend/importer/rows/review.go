@@ -1,0 +1,322 @@
+package rows
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"maps"
+	"math"
+	"slices"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/match"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// ErrRefused comes with the error of answers that cannot be taken as they are.
+var ErrRefused = errors.New("nothing was stored")
+
+// Record is a record with the key of its row.
+type Record struct {
+	Name   string `json:"name"`
+	Source string `json:"source"`
+	ID     string `json:"id"`
+	Key    string `json:"key"`
+}
+
+func (l *layout) record(name string) Record {
+	source, id, _ := (&assertion.Alias{Name: name, Canonical: l.keys[name]}).Record()
+	return Record{name, source, id, l.keys[name]}
+}
+
+// Pair is two records that may describe the same thing.
+type Pair struct {
+	A Record `json:"a"`
+	B Record `json:"b"`
+	// Similarity is between 0 and 1, and Reason says why the pair was proposed and not joined.
+	Similarity float64 `json:"similarity"`
+	Reason     string  `json:"reason"`
+}
+
+// Author says who answers, and why. Both may be empty.
+type Author struct{ By, Reason string }
+
+// Waiting returns the pairs that wait for a person, the likeliest first.
+func Waiting(ctx context.Context, node *client.Client) ([]Pair, error) {
+	pairs := []Pair{}
+	proposed, err := readLedger(ctx, node, client.Query{Predicate: assertion.PairPredicate})
+	if err != nil || len(proposed.doubts) == 0 {
+		return pairs, err
+	}
+	answers, l, err := readAll(ctx, node)
+	if err != nil {
+		return nil, err
+	}
+	for _, d := range answers.waiting(proposed.doubts, l.keys) {
+		pairs = append(pairs, Pair{l.record(d.first), l.record(d.second), d.Similarity, d.Reason})
+	}
+	return pairs, nil
+}
+
+func readAll(ctx context.Context, node *client.Client) (answers, *layout, error) {
+	all, err := readAnswers(ctx, node)
+	if err != nil {
+		return nil, nil, err
+	}
+	stored, err := importer.ReadAliases(ctx, node)
+	return all, newLayout(stored), err
+}
+
+// Values returns what one record states, by predicate.
+func Values(ctx context.Context, node *client.Client, record string) (map[string][]string, error) {
+	values := map[string][]string{}
+	for a, err := range node.All(ctx, client.Query{Subject: record, NoAliases: true, Limit: v1.MaxLimit}) {
+		if err != nil {
+			return nil, fmt.Errorf("read the record %s: %w", table.Name(record), err)
+		}
+		if a.Subject == record && !assertion.IsReserved(a.Predicate) { // the name may end in *
+			values[a.Predicate] = slices.Insert(values[a.Predicate], 0, textOf(a))
+		}
+	}
+	return values, nil
+}
+
+// readRows reads the rows that have some names, and returns their current records, the oldest first.
+func readRows(ctx context.Context, node *client.Client, names []string) (_ *layout, members []member, _ error) {
+	var stored []v1.Alias
+	notes, seen := map[string]note{}, map[string]bool{}
+	for _, name := range names {
+		if seen[name] {
+			continue
+		}
+		entity, err := node.Concept(ctx, name, client.Query{})
+		if errors.Is(err, client.Code(v1.CodeNotFound)) {
+			continue
+		} else if err != nil {
+			return nil, nil, fmt.Errorf("read the row of %s: %w", table.Name(name), err)
+		}
+		for _, other := range entity.Names {
+			seen[other] = true
+		}
+		found, err := readLedger(ctx, node, client.Query{Subject: entity.Canonical, Predicate: assertion.RecordPredicate})
+		if err != nil {
+			return nil, nil, err
+		}
+		maps.Copy(notes, found.notes)
+		stored = append(stored, entity.Aliases...)
+	}
+	l := newLayout(stored)
+	for name, n := range notes {
+		if l.keys[name] != "" {
+			members = append(members, member{name, n})
+		}
+	}
+	slices.SortFunc(members, byAge)
+	return l, members, nil
+}
+
+// Records returns the current records of the row that has a name, the oldest first. Any other subject has none.
+func Records(ctx context.Context, node *client.Client, name string) ([]Record, error) {
+	l, members, err := readRows(ctx, node, []string{name})
+	records := []Record{}
+	for _, m := range members {
+		records = append(records, l.record(m.name))
+	}
+	return records, err
+}
+
+func noRecord(name string) error {
+	return fmt.Errorf("%w: %s is no current record of a job that matches; a record is named SOURCE:ID, and stemectl pairs row KEY lists those of a row", ErrRefused, table.Quote(name))
+}
+
+// Part takes a record out of its row, by answering that it differs from each of the others.
+func Part(ctx context.Context, node *client.Client, record string, by Author) (*Changes, error) {
+	row, err := Records(ctx, node, record)
+	if err != nil {
+		return nil, err
+	}
+	var given []Answer
+	for _, other := range row {
+		if other.Name != record {
+			given = append(given, Answer{A: record, B: other.Name})
+		}
+	}
+	switch len(given) {
+	case len(row):
+		return nil, noRecord(record)
+	case 0:
+		return nil, fmt.Errorf("%w: %s is the only record of its row", ErrRefused, table.Quote(record))
+	}
+	return Decide(ctx, node, given, by)
+}
+
+// Decide stores answers, and changes the rows to fit them. An answer replaces an earlier one on the same
+// two records. Giving the same answers again completes a call that was interrupted.
+func Decide(ctx context.Context, node *client.Client, given []Answer, by Author) (*Changes, error) {
+	stored, err := readAnswers(ctx, node)
+	if err != nil {
+		return nil, err
+	}
+	all, asked := maps.Clone(stored), map[string]Answer{}
+	var names []string
+	var decisions []assertion.ConditionalSettlement
+	for _, a := range given {
+		a, subject := a.inOrder()
+		switch earlier, twice := asked[subject]; {
+		case a.A == a.B:
+			return nil, fmt.Errorf("%w: %s is named twice; a pair has two records", ErrRefused, table.Quote(a.A))
+		case twice && earlier != a:
+			return nil, fmt.Errorf("%w: %s and %s are called both same and different; keep one answer", ErrRefused, table.Quote(a.A), table.Quote(a.B))
+		case !twice && stored[subject].Answer != a:
+			all[subject] = storedAnswer{a, math.MaxUint64}
+			decisions = append(decisions, assertion.ConditionalSettlement{Subject: subject, Predicate: assertion.PairPredicate,
+				Value: new(assertion.Reference(a.B)), Denied: !a.Same, LastDecision: stored[subject].logIndex})
+		}
+		asked[subject], names = a, append(names, a.A, a.B)
+	}
+	l, members, err := readRows(ctx, node, names)
+	if err == nil {
+		err = l.checkAnswers(ctx, members, all, given)
+	}
+	if err != nil {
+		return nil, err
+	}
+	overtaken, err := storeAnswers(ctx, node, decisions, by)
+	if err != nil {
+		return nil, err
+	}
+	changes, err := fit(ctx, node, names)
+	if err != nil {
+		return nil, fmt.Errorf("the answers are stored, but the table may not show them until you give them again or load the job: %w", err)
+	}
+	if overtaken != nil {
+		first, second := recordsOf(overtaken.Subject, overtaken.Value)
+		return changes, fmt.Errorf("somebody has just answered on %s and %s, and that stands unless you answer again; your other answers are stored", table.Quote(first), table.Quote(second))
+	}
+	return changes, nil
+}
+
+// checkAnswers refuses new answers that are on unknown records, or that cannot hold together with all others.
+func (l *layout) checkAnswers(ctx context.Context, members []member, all answers, given []Answer) error {
+	prefixes := map[string]string{}
+	for _, m := range members {
+		prefixes[m.name], _, _ = assertion.ParseRowKey(l.keys[m.name])
+	}
+	for _, a := range given {
+		for _, name := range []string{a.A, a.B} {
+			if _, current := prefixes[name]; !current {
+				return noRecord(name)
+			}
+		}
+		if prefixes[a.A] != prefixes[a.B] {
+			return fmt.Errorf("%w: %s and %s belong to jobs with different prefixes, so they cannot share a row", ErrRefused, table.Quote(a.A), table.Quote(a.B))
+		}
+	}
+	found, err := l.group(ctx, members, all, match.Input{})
+	if err == nil && len(found.Refused) > 0 {
+		return fmt.Errorf("%w: %s", ErrRefused, contradiction(members, found.Refused[0]))
+	}
+	return err
+}
+
+func contradiction(members []member, pair match.Pair) string {
+	return fmt.Sprintf("%s and %s are called the same, but other answers keep them apart, or their row would have more than %d records; "+
+		"change one of the answers, which stemectl pairs part does for all of a record", table.Quote(members[pair[0]].name), table.Quote(members[pair[1]].name), MaxRecords)
+}
+
+// storeAnswers returns a decision that was not stored because somebody else was faster, if there is one.
+func storeAnswers(ctx context.Context, node *client.Client, decisions []assertion.ConditionalSettlement, by Author) (overtaken *assertion.ConditionalSettlement, _ error) {
+	for some := range slices.Chunk(decisions, assertion.MaxSettlements/4) { // which leaves room for long names
+		got, err := node.SettleAll(ctx, &assertion.Settlements{Decisions: some, By: by.By, Reason: cmp.Or(by.Reason, "compared the records")})
+		if err != nil {
+			return nil, fmt.Errorf("store the answers: %w", err)
+		}
+		for i, result := range got.Results {
+			if result.Status == v1.StatusRefused {
+				overtaken = &some[i]
+			}
+		}
+	}
+	return overtaken, nil
+}
+
+// fit changes the rows that have some names until they fit the stored answers. It looks again after
+// writing, because a load or another reviewer may have written at the same time.
+func fit(ctx context.Context, node *client.Client, names []string) (first *Changes, _ error) {
+	const tries = 5
+	for range tries {
+		changes, err := planFit(ctx, node, names)
+		if err != nil {
+			return nil, err
+		}
+		if first = cmp.Or(first, changes); len(changes.added)+len(changes.removed) == 0 {
+			return first, nil
+		}
+		if err := changes.store(ctx, node); err != nil {
+			return nil, err
+		}
+		for _, a := range changes.added {
+			names = append(names, a.Name)
+		}
+	}
+	return nil, errors.New("somebody else keeps changing these rows")
+}
+
+func planFit(ctx context.Context, node *client.Client, names []string) (*Changes, error) {
+	all, err := readAnswers(ctx, node)
+	if err != nil {
+		return nil, err
+	}
+	l, members, err := readRows(ctx, node, names)
+	if err != nil {
+		return nil, err
+	}
+	found, err := l.group(ctx, members, all, match.Input{})
+	if err != nil {
+		return nil, err
+	}
+	var whole *layout // only a new key needs all the others
+	rounds := map[string]int{}
+	changes, _ := l.arrange(rowsOf(members, found.Groups), func(row []member) string {
+		if whole == nil {
+			var stored []v1.Alias
+			stored, err = importer.ReadAliases(ctx, node)
+			whole = newLayout(stored)
+		}
+		prefix, _, _ := assertion.ParseRowKey(l.keys[row[0].name])
+		if rounds[prefix] == 0 {
+			rounds[prefix] = whole.lastRound(prefix) + 1
+		}
+		return newKey(prefix, rounds[prefix], row)
+	})
+	return changes, err
+}
+
+// Repair makes all rows fit the answers. An undo needs that, since it restores aliases without regard to them.
+func Repair(ctx context.Context, node *client.Client) error {
+	all, err := readAnswers(ctx, node)
+	if err != nil || len(all) == 0 {
+		return err
+	}
+	stored, err := importer.ReadAliases(ctx, node)
+	if err != nil {
+		return err
+	}
+	l := newLayout(stored)
+	var names []string
+	untidy, _ := l.arrange(nil, nil)
+	for _, a := range untidy.removed {
+		names = append(names, a.Name)
+	}
+	for _, a := range all.given() {
+		if a.Same != (l.keys[a.A] == l.keys[a.B]) {
+			names = append(names, a.A, a.B)
+		}
+	}
+	_, err = fit(ctx, node, names)
+	return err
+}

@@ -1,0 +1,89 @@
+package rows
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// Spec is the key "match" of a job file.
+type Spec struct {
+	// By are the predicates whose values are compared, and Equal those whose values must not differ.
+	By    importer.OneOrMore `yaml:"by"`
+	Equal importer.OneOrMore `yaml:"equal"`
+	// Duplicates are the sources in which several records may describe the same thing.
+	Duplicates importer.OneOrMore `yaml:"duplicates"`
+	// Prefix stands before the names of all records and rows.
+	Prefix string `yaml:"prefix"`
+}
+
+// New checks a spec against the names of the job's sources.
+func New(spec Spec, sources []string) (*Matching, error) {
+	for _, names := range [][]string{spec.By, spec.Equal, spec.Duplicates} {
+		for i := range names {
+			if names[i] = table.CleanName(names[i]); names[i] == "" || slices.Contains(names[:i], names[i]) {
+				return nil, fmt.Errorf("the name %s is empty or repeated: remove it", table.Quote(names[i]))
+			}
+		}
+	}
+	if len(spec.By) == 0 {
+		return nil, errors.New(`say what to compare, as in "match: {by: [name, lat, lon]}"`)
+	}
+	for _, name := range spec.Duplicates {
+		if !slices.ContainsFunc(sources, func(source string) bool { return table.CleanName(source) == name }) {
+			return nil, fmt.Errorf("duplicates names %s, but it takes those of the sources %s that have duplicates of their own", table.Quote(name), table.List(sources))
+		}
+	}
+	if err := (&assertion.Alias{Name: "a", Canonical: assertion.RowKey(spec.Prefix, 1e8, assertion.Hash{})}).Validate(); err != nil || strings.Contains(spec.Prefix, "*") {
+		return nil, fmt.Errorf(`the prefix %s cannot begin a subject: give a short text without *, such as "places/"`, table.Quote(spec.Prefix))
+	}
+	return &Matching{spec: spec, sources: map[string]*source{}}, nil
+}
+
+// source is what a Matching knows of one source of the job.
+type source struct {
+	name string
+	// base stands before the ids in the names of its records.
+	base   string
+	hasIDs bool
+	// renamed has the names that are not base and id.
+	renamed map[string]string
+	// stored is what the cluster has of its notes and pairs, and wanted what it is to have.
+	stored, wanted *ledger
+}
+
+// Name makes the mapping of a source give its rows the names of records. The mapping must have its Source.
+func (m *Matching) Name(mapping *importer.Mapping) error {
+	s := &source{name: mapping.Source, base: m.spec.Prefix + mapping.Source + ":", hasIDs: mapping.SubjectColumn != "", renamed: map[string]string{}}
+	switch {
+	case strings.Contains(s.name, ":") || s.name == "row":
+		return errors.New(`its records are named SOURCE:ID, so with "match" its name cannot have a colon or be "row": rename it`)
+	case mapping.SourceColumn != "":
+		return errors.New(`with "match", each source needs an entry of its own: replace source_column by one entry for each, and select its rows with "skip"`)
+	case !s.hasIDs && mapping.ObjectColumn != "":
+		return errors.New("its rows have one value each, so subject_column must say which belong to one record")
+	}
+	m.sources[s.name] = s
+	mapping.Rename = func(id string) string {
+		if name, renamed := s.renamed[id]; renamed {
+			return name
+		}
+		return s.base + id
+	}
+	return nil
+}
+
+// CheckAlias refuses an alias of the job that would take a record out of the hands of the matching.
+func (m *Matching) CheckAlias(name string) error {
+	for _, s := range m.sources {
+		if strings.HasPrefix(name, s.base) {
+			return fmt.Errorf(`%s is a record, and "match" decides its row: remove its alias, and join records with "stemectl pairs same"`, table.Quote(name))
+		}
+	}
+	return nil
+}
