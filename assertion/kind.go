@@ -168,7 +168,7 @@ func FormatOf(e Entry) uint16 {
 	case *Tombstone:
 		return ErasureFormat
 	case *Predicate:
-		if e.RivalsWithin != "" || e.Lens != "" || e.Prefer != nil {
+		if e.RivalsWithin != "" || e.Lens != "" || e.Prefer != nil || e.Type == TypeInteger {
 			return RulesFormat
 		}
 		if e.Changes || e.LooseText {

@@ -15,11 +15,15 @@ type ValueType string
 const (
 	TypeText    ValueType = "text"
 	TypeNumber  ValueType = "number"
+	TypeInteger ValueType = "integer" // a whole number; it needs command format 6
 	TypeBoolean ValueType = "boolean"
 	TypeEntity  ValueType = "entity" // a name of something that may be a subject
 	TypeDate    ValueType = "date"
 	TypeCode    ValueType = "code" // a text of which every character counts
 )
+
+// Numeric reports whether the values are numbers, whole or not.
+func (t ValueType) Numeric() bool { return t == TypeNumber || t == TypeInteger }
 
 // What Predicate.Values and Predicate.DateOrder may be.
 const (
@@ -65,7 +69,7 @@ type Predicate struct {
 	// Aliases are other names that ask for this predicate: sorted, each once, at
 	// most 32.
 	Aliases []string  `json:"aliases,omitempty" constraint:"maxItems=32,minLength=1"`
-	Type    ValueType `json:"type,omitempty" constraint:"enum=text|number|boolean|entity|date|code"`
+	Type    ValueType `json:"type,omitempty" constraint:"enum=text|number|integer|boolean|entity|date|code"`
 	// Unit is the UCUM code of the unit that numbers are in.
 	//
 	// Package lens/measure checks whether the code is known.
@@ -192,12 +196,12 @@ func (p *Predicate) Validate() error {
 		return &Error{Code: CodePredicateInvalid, Field: field, Detail: detail, Fix: fix}
 	}
 	switch p.Type {
-	case "", TypeText, TypeNumber, TypeBoolean, TypeEntity, TypeDate, TypeCode:
+	case "", TypeText, TypeNumber, TypeInteger, TypeBoolean, TypeEntity, TypeDate, TypeCode:
 	default:
-		return refuse("type", quoted(string(p.Type))+" is no type of value", "use text, number, boolean, entity, date or code")
+		return refuse("type", quoted(string(p.Type))+" is no type of value", "use text, number, integer, boolean, entity, date or code")
 	}
-	number := p.Type == TypeNumber
-	const setNumber = "set type to number, or leave it out"
+	number := p.Type.Numeric()
+	const setNumber = "set type to number or integer, or leave it out"
 	switch {
 	case p.Unit != "" && !number:
 		return refuse("unit", "only numbers have a unit", setNumber)

@@ -16,7 +16,7 @@ func genPredicate() *rapid.Generator[*Predicate] {
 	return rapid.Custom(func(t *rapid.T) *Predicate {
 		p := &Predicate{Name: "name " + genName().Draw(t, "name"), Description: genText().Draw(t, "description"),
 			Aliases: rapid.SliceOfN(genName(), 0, 4).Draw(t, "aliases"), Values: rapid.SampledFrom([]string{"", ValuesOne, ValuesMany}).Draw(t, "values"),
-			Type:  rapid.SampledFrom([]ValueType{"", TypeText, TypeNumber, TypeBoolean, TypeEntity, TypeDate, TypeCode}).Draw(t, "type"),
+			Type:  rapid.SampledFrom([]ValueType{"", TypeText, TypeNumber, TypeInteger, TypeBoolean, TypeEntity, TypeDate, TypeCode}).Draw(t, "type"),
 			Decay: rapid.SampledFrom([]string{"", "class", "none", "180d"}).Draw(t, "decay"), Removed: rapid.Bool().Draw(t, "removed")}
 		p.Changes = p.Values != ValuesMany && rapid.Bool().Draw(t, "changes")
 		p.Prefer = rapid.SampledFrom([][]string{nil, {}, {"codes"}, {"b", Hash{1}.String(), "a"}}).Draw(t, "prefer")
@@ -25,7 +25,7 @@ func genPredicate() *rapid.Generator[*Predicate] {
 		}
 		p.Prefer = slices.Clone(p.Prefer)
 		switch p.Type {
-		case TypeNumber:
+		case TypeNumber, TypeInteger:
 			p.Unit, p.DecimalComma = rapid.SampledFrom([]string{"", "%", "mm[Hg]"}).Draw(t, "unit"), rapid.Bool().Draw(t, "comma")
 			p.Tolerance = rapid.SampledFrom([]string{"", "0.5", "1%"}).Draw(t, "tolerance")
 		case "", TypeText, TypeEntity:
@@ -185,7 +185,7 @@ func TestEntriesOfNewerFormats(t *testing.T) {
 	for want, entries := range map[uint16][]Entry{1: {&Assertion{}, &Vote{}, &Supersession{Type: Retracts}, &Admitted{Entry: &Alias{}}},
 		3: {&Predicate{}, &Settlement{}, &Correction{}, &Supersession{Type: Restores}, &Admitted{Entry: &Predicate{}}},
 		5: {&Predicate{Changes: true}, &Predicate{LooseText: true}, &Admitted{Entry: &Predicate{Changes: true}}},
-		6: {&Predicate{Prefer: []string{}}, &Predicate{Lens: "recency"}, &Predicate{Changes: true, RivalsWithin: "1h"}}} {
+		6: {&Predicate{Type: TypeInteger}, &Predicate{Prefer: []string{}}, &Predicate{Lens: "recency"}, &Predicate{Changes: true, RivalsWithin: "1h"}}} {
 		for _, e := range entries {
 			if got := FormatOf(e); got != want {
 				t.Errorf("%s needs command format %d, not %d", e.Kind(), want, got)

@@ -181,7 +181,7 @@ func (r *Rules) counting(predicate string, g Grouping, version int) assertion.Co
 func (r *Rules) Numbers() func(assertion.ObjectValue) float64 { return r.numbers(r.version()) }
 
 func (r *Rules) numbers(version int) func(assertion.ObjectValue) float64 {
-	if r.Description == nil || r.Description.Type != assertion.TypeNumber {
+	if r.Description == nil || !r.Description.Type.Numeric() {
 		version = RulesV2 // amounts of different units are on no common scale
 	}
 	reader := r.reader(version)

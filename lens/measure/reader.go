@@ -17,7 +17,8 @@ const maxText = 128
 // their readings are ==; a reading may be a map key.
 type Reading struct {
 	// Type is the one that the predicate's description states. Without one, an amount
-	// is a number and a complete date is a date. Type is empty for all other values.
+	// is a number and a complete date is a date. Type is empty for all other values. Integers
+	// are read as numbers.
 	Type assertion.ValueType
 	// Text is what a value without a place on a scale says.
 	Text string
@@ -82,6 +83,7 @@ type Reader struct {
 	comma     bool
 	dateOrder string
 	loose     bool
+	whole     bool // only whole numbers fit
 	// literal selects the rules of version 0.3, and legacy with it those of version 0.2.
 	literal, legacy bool
 }
@@ -93,6 +95,9 @@ func NewReader(p *assertion.Predicate) *Reader {
 		return &Reader{}
 	}
 	r := &Reader{kind: p.Type, code: p.Unit, comma: p.DecimalComma, dateOrder: p.DateOrder, loose: p.LooseText}
+	if r.whole = p.Type == assertion.TypeInteger; r.whole {
+		r.kind = assertion.TypeNumber
+	}
 	r.unit, r.hasUnit = unitOfCode(p.Unit)
 	return r
 }
@@ -163,9 +168,13 @@ func Says(v assertion.ObjectValue, word string) bool {
 }
 
 // Fits reports whether a value has the type that the description states, and a unit that
-// converts to the description's.
+// converts to the description's. An integer must be below 2^53, since a larger one cannot be told
+// from its neighbours.
 func (r *Reader) Fits(v assertion.ObjectValue) bool {
 	reading := r.Read(v)
+	if n := reading.Low; r.whole && n == reading.High && (n != math.Trunc(n) || math.Abs(n) >= 1<<53) {
+		return false
+	}
 	return r.kind == "" || reading.Type == r.kind && reading.Unit == "" || !r.legacy && (Says(v, "unknown") || Says(v, "none"))
 }
 

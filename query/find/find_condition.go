@@ -82,7 +82,7 @@ type scaleBound struct {
 
 // ScalesOf returns the readers that can order the values of a predicate.
 func ScalesOf(description *assertion.Predicate) []*measure.Reader {
-	if description != nil && (description.Type == assertion.TypeNumber || description.Type == assertion.TypeDate) {
+	if description != nil && (description.Type.Numeric() || description.Type == assertion.TypeDate) {
 		return []*measure.Reader{measure.NewReader(description)}
 	}
 	return []*measure.Reader{numberReader, dateReader}

@@ -131,7 +131,7 @@ and --lens stay unless you give them. If you give nothing but those, the rest st
 	flags := cmd.Flags()
 	flags.StringVar(&p.Description, "description", "", "what it means, in a sentence")
 	flags.StringSliceVar(&p.Aliases, "alias", nil, "another name for the predicate; may be repeated")
-	flags.StringVar(&kind, "type", "", "type of its values: text, number, boolean, entity, date, code")
+	flags.StringVar(&kind, "type", "", "type of its values: text, number, integer, boolean, entity, date, code")
 	flags.StringVar(&p.Unit, "unit", "", "unit of its numbers, a UCUM code such as mg, %, h")
 	flags.BoolVar(&many, "many", false, "a subject can have several values that do not contradict each other")
 	flags.BoolVar(&p.Changes, "changes", false, "the value changes over time, so the newest one holds; cannot be combined with --many")

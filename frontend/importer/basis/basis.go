@@ -77,7 +77,8 @@ func (b *Basis) Describe(ctx context.Context, c *table.Column, predicate string,
 		return nil
 	}
 	c.Described.Type, c.Described.Literal = string(d.Type), byDefault
-	c.Type = cmp.Or(map[assertion.ValueType]table.Type{assertion.TypeNumber: table.Number, assertion.TypeBoolean: table.Boolean}[d.Type], table.Text)
+	types := map[assertion.ValueType]table.Type{assertion.TypeNumber: table.Number, assertion.TypeInteger: table.Number, assertion.TypeBoolean: table.Boolean}
+	c.Type, c.Described.Whole = cmp.Or(types[d.Type], table.Text), d.Type == assertion.TypeInteger
 	if reader := measure.NewReader(d); c.Type != table.Text || d.Type == assertion.TypeDate {
 		c.Described.Fits = func(text string) bool { return reader.Fits(assertion.Text(text)) }
 	}
