@@ -51,11 +51,16 @@ func tableRoute() route {
 			{in: inQuery, name: "sort", schema: nameSchema, example: "nausea_rate",
 				description: "A predicate to sort by, descending with a leading `-`. Default: by subject."},
 			{in: inQuery, name: "with", schema: `{"type":"string","enum":["sources","answers"]}`, example: "sources",
-				description: "Adds to each cell the names of its sources, or its whole answer. In formats other than ndjson, both add columns of sources."},
+				description: "Adds to each cell the names of its sources, or its whole answer. In formats other than ndjson, both add columns of sources. " +
+					"A table with whole answers has no types, unless it is strict."},
 			{in: inQuery, name: "format", schema: `{"type":"string","enum":["ndjson","csv","parquet","xlsx"],"default":"ndjson"}`, example: "ndjson",
 				description: "Parquet and xlsx begin to arrive when the last row is resolved."},
 			{in: inQuery, name: "verdicts", schema: `{"type":"boolean","default":false}`, example: "false",
 				description: "Adds a column of verdicts to each predicate. In ndjson, every cell has its verdict anyway."},
+			{in: inQuery, name: "strict", schema: `{"type":"boolean","default":false}`, example: "false",
+				description: "Fails at a cell that does not fit the described type of its column, instead of counting it in a note."},
+			{in: inQuery, name: "exact_csv", schema: `{"type":"boolean","default":false}`, example: "false",
+				description: "In CSV, leaves out the apostrophe before texts that a spreadsheet would run as formulas."},
 			{in: inQuery, name: "limit", schema: fmt.Sprintf(`{"type":"integer","minimum":1,"maximum":%d}`, math.MaxInt32), example: "100",
 				description: "The rows of a page. Default: all."},
 			{in: inQuery, name: "total", schema: `{"type":"boolean","default":true}`, example: "true",
@@ -103,6 +108,8 @@ func parseTable(c *call) table.TableRequest {
 func (s *Server) table(c *call) error {
 	request := parseTable(c)
 	file := parseTableFile(&c.query, &request)
+	request.Strict = c.query.flag("strict", false)
+	request.Typed = request.Strict || !request.Answers
 	return s.servePass(c, func(r query.Reader) (func() error, error) {
 		rows, err := s.tracker.Table(r, request)
 		return func() error {

@@ -19,17 +19,18 @@ var tableMedia = map[string]string{"ndjson": v1.MediaNDJSON, "csv": v1.MediaCSV,
 
 // tableFile says how a table is sent if it is not sent as lines.
 type tableFile struct {
-	format string
+	format sheet.Format
 	layout sheet.Layout
 }
 
 // parseTableFile returns nil for NDJSON. A file has no room for whole answers, so it gets their sources.
 func parseTableFile(q *queryString, request *table.TableRequest) *tableFile {
-	file := &tableFile{cmp.Or(q.Get("format"), "ndjson"), sheet.Layout{Verdicts: q.flag("verdicts", false), Sources: request.Sources || request.Answers}}
-	if tableMedia[file.format] == "" {
+	format := sheet.Format{Name: cmp.Or(q.Get("format"), "ndjson"), ExactCSV: q.flag("exact_csv", false)}
+	file := &tableFile{format, sheet.Layout{Verdicts: q.flag("verdicts", false), Sources: request.Sources || request.Answers}}
+	if tableMedia[format.Name] == "" {
 		q.refuse(fault.Invalid("format", "not a format of tables", "use ndjson, csv, parquet or xlsx"))
 	}
-	if file.format == "ndjson" {
+	if format.Name == "ndjson" {
 		return nil
 	}
 	request.Sources, request.Answers, request.NoTotal = file.layout.Sources, false, false
@@ -40,8 +41,8 @@ func parseTableFile(q *queryString, request *table.TableRequest) *tableFile {
 // and later cuts the connection, so that the client cannot take a part for the whole.
 func (s *Server) sendTableFile(c *call, rows *table.Table, file *tableFile) error {
 	header := c.Response().Header()
-	header.Set("Content-Type", tableMedia[file.format]+map[string]string{"csv": "; charset=utf-8"}[file.format])
-	header.Set("Content-Disposition", `attachment; filename="table.`+file.format+`"`)
+	header.Set("Content-Type", tableMedia[file.format.Name]+map[string]string{"csv": "; charset=utf-8"}[file.format.Name])
+	header.Set("Content-Disposition", `attachment; filename="table.`+file.format.Name+`"`)
 	if c.Request().Method == http.MethodHead {
 		return c.NoContent(http.StatusOK)
 	}
@@ -81,11 +82,12 @@ func (f *tableFile) write(ctx context.Context, c *call, rows *table.Table, to *e
 		switch {
 		case line.Header != nil:
 			f.layout.Columns = line.Header.Columns
-			out, err = sheet.New(to, f.format, f.layout.Names()...)
+			out, err = sheet.New(to, f.format, f.layout.Header())
 			return err
 		case line.Row != nil:
-			return out.Row(f.layout.Cells(line.Row)...)
+			return out.Row(f.layout.Cells(line.Row, f.format)...)
 		}
+		line.End.Notes = append(line.End.Notes, sheet.Notes(out)...)
 		setTableEnd(c, line.End)
 		if err, out = out.Close(), nil; err != nil {
 			return err

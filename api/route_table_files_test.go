@@ -99,3 +99,13 @@ func TestVerdictsKeepToTheScopeOfAKey(t *testing.T) {
 	page := read[v1.VerdictsResponse](t, f.do(http.MethodGet, "/v1/verdicts?limit=1&cursor=2", "", all), http.StatusOK)
 	prints(t, "a page", []any{len(page.Predicates), page.Predicates[0].Predicate, page.Predicates[0].Counts.Total, page.NextCursor}, "[1 dose 2 3]")
 }
+
+func TestATableFileCanBeStrictAndExact(t *testing.T) {
+	f := newFixture(t)
+	f.record(&assertion.Predicate{Name: "floors", Type: assertion.TypeInteger, Values: assertion.ValuesOne}, fact("@mill", "floors", "2.5"))
+	w := f.get("/v1/table?format=csv")
+	notes := w.Header().Values(v1.HeaderNote)
+	prints(t, "guarded", []any{w.Body.String(), len(notes), strings.Contains(fmt.Sprint(notes), "apostrophe")}, "[subject,floors\n'@mill,2.5\n 2 true]")
+	prints(t, "exact", f.get("/v1/table?format=csv&exact_csv=true").Body.String(), "subject,floors\n@mill,2.5\n")
+	refused(t, f.get("/v1/table?format=parquet&strict=true"), http.StatusBadRequest, v1.CodeInvalidParameter)
+}

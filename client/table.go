@@ -31,6 +31,8 @@ type TableQuery struct {
 	NoTotal bool
 	// With is v1.TableWithSources or v1.TableWithAnswers, to add that to each cell.
 	With string
+	// Strict makes the table fail at a cell that does not fit the described type of its column.
+	Strict bool
 }
 
 // Table streams the resolved answers of one state, with a row for each entity. It calls header
@@ -78,6 +80,9 @@ func (c *Client) TableValues(q TableQuery) url.Values {
 	}
 	if q.Exact {
 		v.Set("exact", "true")
+	}
+	if q.Strict {
+		v.Set("strict", "true")
 	}
 	if q.With != "" {
 		v.Set("with", q.With)

@@ -239,6 +239,7 @@ func bodies() []any {
 		v1.Transition{},
 		v1.TrustRecord{},
 		v1.TrustResponse{},
+		v1.TypedValue{},
 		v1.UndoDecisionRequest{},
 		v1.VerdictCounts{},
 		v1.VerdictsResponse{},

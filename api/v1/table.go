@@ -1,5 +1,11 @@
 package v1
 
+import (
+	"time"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
 // What the cells of GET /v1/table may carry besides their value and verdict.
 const (
 	TableWithSources = "sources"
@@ -41,6 +47,39 @@ type TableColumn struct {
 	Predicate string `json:"predicate"`
 	// Unit is the unit of its numbers, if its description has one.
 	Unit string `json:"unit,omitempty"`
+	// Type is that of its typed cells, in which a date is a text such as 2024-03-05. It follows from
+	// the description. A column without one has the type that holds all its values, which only a
+	// table without rows states.
+	Type assertion.ValueType `json:"type,omitempty" constraint:"enum=text|number|integer|boolean|date"`
+	// List says that its typed cells are lists. A single value stands for a list of one.
+	List bool `json:"list,omitempty"`
+}
+
+// Widen makes a column without a described type hold a cell's value. A mixture of types is text.
+func (c *TableColumn) Widen(value any) {
+	kind := assertion.TypeText
+	switch value := value.(type) {
+	case nil:
+		return
+	case []any:
+		c.List = true
+		for _, item := range value {
+			c.Widen(item)
+		}
+		return
+	case float64:
+		kind = assertion.TypeNumber
+	case bool:
+		kind = assertion.TypeBoolean
+	case string:
+		if day, err := time.Parse(time.DateOnly, value); err == nil && day.Year() > 0 {
+			kind = assertion.TypeDate
+		}
+	}
+	if c.Type != "" && c.Type != kind {
+		kind = assertion.TypeText
+	}
+	c.Type = kind
 }
 
 // TableRow has the answers on one entity.
@@ -57,12 +96,22 @@ type TableCell struct {
 	// is that nobody knows. Of tied values it is the first, and a denial is a text such as "not flu".
 	Value   any    `json:"value"`
 	Verdict string `json:"verdict" constraint:"enum=confirmed|single_source|leading|disputed|tied|settled|challenged"`
+	// Typed is the value in the type of its column. It is left out if that is Value itself.
+	Typed *TypedValue `json:"typed,omitempty"`
 	// Rule is the standing rule of the predicate that chose the value, if one did.
 	Rule *StandingRule `json:"rule,omitempty"`
 	// Sources are the names of the strongest sources, at most 5 for each value, if they were asked for.
 	Sources []string `json:"sources,omitempty"`
 	// Answer is the whole answer, if it was asked for. Its shown values are not limited to 100.
 	Answer *Answer `json:"answer,omitempty"`
+}
+
+// TypedValue is an answer in the type of its column.
+type TypedValue struct {
+	// Value has what fits the type, and is null if nothing does.
+	Value any `json:"value"`
+	// Misfit says that the answer, or a part of it, does not fit and was left out.
+	Misfit bool `json:"misfit,omitempty"`
 }
 
 // TableEnd is the last line of a complete table.

@@ -4,6 +4,7 @@ import (
 	"cmp"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 )
 
 // Layout spreads the cells of a resolved table over the columns of a file.
@@ -13,39 +14,43 @@ type Layout struct {
 	Verdicts, Sources, Rules bool
 }
 
-// Names returns the header. A name of ours gets underscores until it differs from every predicate.
-func (l *Layout) Names() []string {
+// Header returns the columns of the file. A name of ours gets underscores until it differs from every predicate.
+func (l *Layout) Header() []v1.TableColumn {
 	taken := map[string]bool{}
 	for _, c := range l.Columns {
 		taken[c.Predicate] = true
 	}
-	free := func(name string) string {
+	ours := func(name string, list bool) v1.TableColumn {
 		for taken[name] {
 			name += "_"
 		}
-		return name
+		return v1.TableColumn{Predicate: name, Type: assertion.TypeText, List: list}
 	}
-	names := []string{free("subject")}
+	header := []v1.TableColumn{ours("subject", false)}
 	for _, c := range l.Columns {
-		names = append(names, c.Predicate)
+		header = append(header, c)
 		if l.Verdicts {
-			names = append(names, free(c.Predicate+".verdict"))
+			header = append(header, ours(c.Predicate+".verdict", false))
 		}
 		if l.Sources {
-			names = append(names, free(c.Predicate+".sources"))
+			header = append(header, ours(c.Predicate+".sources", true))
 		}
 		if l.Rules {
-			names = append(names, free(c.Predicate+".rule"))
+			header = append(header, ours(c.Predicate+".rule", false))
 		}
 	}
-	return names
+	return header
 }
 
-// Cells returns a row, in the order of Names.
-func (l *Layout) Cells(r *v1.TableRow) []any {
+// Cells returns a row, in the order of Header. CSV has no schema to keep, so a value that does not
+// fit its column stays in it, and NDJSON has all values as they are.
+func (l *Layout) Cells(r *v1.TableRow, f Format) []any {
 	cells := []any{r.Subject}
 	for _, c := range l.Columns {
 		cell := r.Cells[c.Predicate]
+		if typed := cell.Typed; typed != nil && f.Name != "ndjson" && (f.Name != "csv" || !typed.Misfit && typed.Value != nil && c.Type != assertion.TypeText) {
+			cell.Value = typed.Value
+		}
 		cells = append(cells, cell.Value)
 		if l.Verdicts {
 			cells = append(cells, cmp.Or(cell.Verdict, v1.VerdictNone))

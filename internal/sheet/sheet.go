@@ -2,7 +2,6 @@ package sheet
 
 import (
 	"bufio"
-	"encoding/csv"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -10,6 +9,9 @@ import (
 	"strconv"
 	"strings"
 	"time"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 )
 
 // Writer takes rows until it is closed, which completes the output.
@@ -26,17 +28,34 @@ type Writer interface {
 // ErrTooLarge says that a table does not fit into a workbook.
 var ErrTooLarge = errors.New("too large for Excel")
 
-// New begins a table in the format csv, ndjson, parquet or xlsx.
-func New(w io.Writer, format string, columns ...string) (Writer, error) {
-	switch format {
+// Format says how a table is written.
+type Format struct {
+	// Name is csv, ndjson, parquet, sql or xlsx.
+	Name string
+	// ExactCSV leaves out the guard against formulas, and keeps the values of a list apart.
+	ExactCSV bool
+	// Table is the name of the table in SQL.
+	Table string
+}
+
+// Texts returns columns of the type text. Parquet and SQL convert their cells, and the other formats
+// write each as it is.
+func Texts(names ...string) (columns []v1.TableColumn) {
+	for _, name := range names {
+		columns = append(columns, v1.TableColumn{Predicate: name, Type: assertion.TypeText})
+	}
+	return columns
+}
+
+// New begins a table. The cells of a column that has a type must fit it.
+func New(w io.Writer, f Format, columns []v1.TableColumn) (Writer, error) {
+	switch f.Name {
 	case "csv":
-		out, header := csv.NewWriter(w), make([]string, len(columns))
-		for i, name := range columns {
-			header[i] = asText(name)
-		}
-		return csvWriter{out, w}, out.Write(header)
+		return newCSV(w, columns, f.ExactCSV)
 	case "parquet":
-		return newParquet(w, columns)
+		return newSpool(columns, func(columns []v1.TableColumn, rows rowWalk) error { return writeParquet(w, columns, rows) })
+	case "sql":
+		return newSpool(columns, func(columns []v1.TableColumn, rows rowWalk) error { return writeSQL(w, f.Table, columns, rows) })
 	case "ndjson":
 		return jsonWriter{bufio.NewWriter(w), columns}, nil
 	case "xlsx":
@@ -45,24 +64,15 @@ func New(w io.Writer, format string, columns ...string) (Writer, error) {
 		}
 		return newWorkbook(w, columns)
 	}
-	return nil, fmt.Errorf("%q is no format: use csv, ndjson, parquet or xlsx", format)
+	return nil, fmt.Errorf("%q is no format: use csv, ndjson, parquet, sql or xlsx", f.Name)
 }
 
-type csvWriter struct {
-	out *csv.Writer
-	raw io.Writer
-}
-
-func (w csvWriter) Row(cells ...any) error {
-	record := make([]string, len(cells))
-	for i, cell := range cells {
-		record[i] = textOf(cell)
-		switch cell.(type) {
-		case string, []any:
-			record[i] = asText(record[i])
-		}
+// itemsOf returns the values of a cell, which need not be a list.
+func itemsOf(cell any) []any {
+	if items, isList := cell.([]any); isList {
+		return items
 	}
-	return w.out.Write(record)
+	return []any{cell}
 }
 
 // textOf writes a cell where its type cannot be kept.
@@ -86,35 +96,15 @@ func textOf(cell any) string {
 	return fmt.Sprint(cell)
 }
 
-func (w csvWriter) Close() error {
-	w.out.Flush()
-	return w.out.Error()
-}
-
-// Abort ends with a quote that is never closed.
-func (w csvWriter) Abort() {
-	w.out.Flush()
-	_, _ = io.WriteString(w.raw, `"this table is incomplete`) // the output may be what has failed
-}
-
-// asText puts an apostrophe before what a spreadsheet would run as a formula. Quotes around
-// the cell would not stop it.
-func asText(text string) string {
-	if strings.IndexAny(strings.TrimSpace(text), "=+-@") == 0 {
-		return "'" + text
-	}
-	return text
-}
-
 type jsonWriter struct {
 	out     *bufio.Writer
-	columns []string
+	columns []v1.TableColumn
 }
 
 func (w jsonWriter) Row(cells ...any) error {
 	row := make(map[string]any, len(cells))
 	for i, cell := range cells {
-		row[w.columns[i]] = cell
+		row[w.columns[i].Predicate] = cell
 	}
 	return json.NewEncoder(w.out).Encode(row)
 }

@@ -6,31 +6,42 @@ import (
 	"fmt"
 	"io"
 	"slices"
+	"time"
 	"unicode/utf16"
 
 	"github.com/xuri/excelize/v2"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 )
 
 const (
 	columnWidth = 22
-	maxColumns  = excelize.MaxColumns
+	// firstDay is the first on whose number all spreadsheets agree. Earlier dates stay texts.
+	firstDay   = "1900-03-01"
+	maxColumns = excelize.MaxColumns
 )
 
 // workbook continues on a new sheet when one is full.
 type workbook struct {
-	out      io.Writer
-	file     *excelize.File
-	stream   *excelize.StreamWriter
-	header   []any
-	sheets   int
-	rows     int // on the current sheet
-	capacity int // of a sheet
+	out       io.Writer
+	file      *excelize.File
+	stream    *excelize.StreamWriter
+	columns   []v1.TableColumn
+	header    []any
+	sheets    int
+	rows      int // on the current sheet
+	capacity  int // of a sheet
+	dateStyle int
 }
 
-func newWorkbook(out io.Writer, columns []string) (*workbook, error) {
-	w := &workbook{out: out, file: excelize.NewFile(), capacity: excelize.TotalRows}
-	for _, name := range columns {
-		w.header = append(w.header, name)
+func newWorkbook(out io.Writer, columns []v1.TableColumn) (_ *workbook, err error) {
+	w := &workbook{out: out, file: excelize.NewFile(), columns: columns, capacity: excelize.TotalRows}
+	for _, c := range columns {
+		w.header = append(w.header, c.Predicate)
+	}
+	if w.dateStyle, err = w.file.NewStyle(&excelize.Style{CustomNumFmt: new("yyyy-mm-dd")}); err != nil {
+		return nil, err
 	}
 	return w, w.addSheet()
 }
@@ -56,6 +67,12 @@ func (w *workbook) Row(cells ...any) error {
 	for i, cell := range cells {
 		if _, isList := cell.([]any); isList {
 			cells[i] = textOf(cell)
+		}
+		if text, ok := cell.(string); ok && w.rows > 0 && w.columns[i].Type != assertion.TypeText && text >= firstDay {
+			if day, err := time.Parse(time.DateOnly, text); err == nil {
+				const unixEpoch = 25569 // in the days of a spreadsheet
+				cells[i] = excelize.Cell{StyleID: w.dateStyle, Value: unixEpoch + day.Unix()/(24*60*60)}
+			}
 		}
 		// excelize would cut such a text without a word
 		if text, ok := cells[i].(string); ok && len(text) > excelize.TotalCellChars && len(utf16.Encode([]rune(text))) > excelize.TotalCellChars {

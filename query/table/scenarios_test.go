@@ -35,7 +35,7 @@ func TestScenarios(t *testing.T) {
 func tableCommand(c *scenario.Call) (any, error) {
 	req := table.TableRequest{
 		Exact: c.Flag("exact"), Entities: c.Texts("entity"), Verdicts: c.Texts("verdict"), VerdictOn: c.Text("verdict_on"),
-		NoTotal: c.Flag("no-total"), Sources: c.Flag("sources"), Answers: c.Flag("answers"),
+		NoTotal: c.Flag("no-total"), Sources: c.Flag("sources"), Answers: c.Flag("answers"), Typed: c.Flag("typed"), Strict: c.Flag("strict"),
 	}
 	req.Ask, req.Lens, req.Where, req.Show, req.Window = c.Ask(), c.Lens(), c.Texts("where"), c.Texts("show"), c.Window(0)
 	req.Sort, req.Descending = strings.CutPrefix(c.Text("sort"), "-")
@@ -53,7 +53,11 @@ func tableCommand(c *scenario.Call) (any, error) {
 			case line.End != nil:
 				lines = append(lines, c.Print(line.End, nil))
 			case line.Header != nil:
-				lines = append(lines, fmt.Sprintf("columns %v by %s at %d", line.Header.Columns, line.Header.Lens, line.Header.Index))
+				var columns []string
+				for _, c := range line.Header.Columns {
+					columns = append(columns, "{"+c.Predicate+" "+c.Unit+map[bool]string{true: "[]"}[c.List]+map[bool]string{true: ":"}[c.Type != ""]+string(c.Type)+"}")
+				}
+				lines = append(lines, fmt.Sprintf("columns %v by %s at %d", columns, line.Header.Lens, line.Header.Index))
 			default:
 				lines, names = append(lines, printRow(c, line.Row)), append(names, line.Row.Subject)
 			}
@@ -69,6 +73,10 @@ func printRow(c *scenario.Call, row *v1.TableRow) string {
 		cell := row.Cells[predicate]
 		value, _ := json.Marshal(cell.Value)
 		text += fmt.Sprintf(" %s=%s %s", predicate, value, cell.Verdict)
+		if cell.Typed != nil {
+			typed, _ := json.Marshal(cell.Typed.Value)
+			text += " as " + string(typed) + map[bool]string{true: " (misfit)"}[cell.Typed.Misfit]
+		}
 		if cell.Rule != nil {
 			text += " (" + cell.Rule.String() + ")"
 		}

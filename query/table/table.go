@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"math"
 	"slices"
+	"sync"
 	"sync/atomic"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -33,6 +34,9 @@ type TableRequest struct {
 	NoTotal bool
 	// Sources and Answers ask for those fields of each cell.
 	Sources, Answers bool
+	// Typed gives the table a schema, and cells that keep to it. With Strict, a cell that does not fit
+	// is an error instead of a note.
+	Typed, Strict bool
 }
 
 // Table is a request that was found valid. It can be written once, while its Reader is valid.
@@ -93,13 +97,12 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 	if err != nil {
 		return err
 	}
-	header, err := t.header(entities)
+	header, sample, err := t.header(entities)
 	if err != nil {
 		return err
 	}
-	if err := send(v1.TableLine{Header: header}); err != nil {
-		return err
-	}
+	// The header waits for the first row, because a table without rows must state more of its types.
+	begin := sync.OnceValue(func() error { return send(v1.TableLine{Header: header}) })
 	if t.candidates, err = t.withVerdicts(); err != nil {
 		return err
 	}
@@ -112,6 +115,12 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 		if len(row.cells) == 0 && !selects {
 			return nil
 		}
+		if err := begin(); err != nil {
+			return err
+		}
+		if err := t.countMisfits(name, row.cells); err != nil {
+			return err
+		}
 		for predicate, cell := range row.cells {
 			if t.filled[predicate] = true; cell.Rule != nil && cell.Rule.Prefer != "" {
 				if t.ruled++; cell.Rule.Outvoted {
@@ -122,6 +131,11 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 		t.end.Rows, t.tied, t.challenged, t.truncated = t.end.Rows+1, t.tied+row.tied, t.challenged+row.challenged, t.truncated+row.truncated
 		return send(v1.TableLine{Row: &v1.TableRow{Subject: name, Cells: row.cells}})
 	})
+	if err == nil && t.end.Rows == 0 {
+		if err = t.inferTypes(header, sample); err == nil {
+			err = begin()
+		}
+	}
 	if err != nil {
 		return err
 	}
@@ -311,6 +325,7 @@ func (t *Table) row(r query.Reader, name string) (row tableRow, err error) {
 }
 
 func (t *Table) addNotes() error {
+	t.noteMisfits()
 	if t.tied > 0 && !t.req.Answers {
 		t.end.Notes = append(t.end.Notes, fmt.Sprintf("tied cells hold the first of their values, and have the verdict tied: %d", t.tied))
 	}

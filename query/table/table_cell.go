@@ -13,16 +13,26 @@ import (
 
 // tableColumn is what the cells of one predicate share.
 type tableColumn struct {
-	unit string
+	v1.TableColumn
 	// values reads texts as the described type; it is nil without a description.
 	values *measure.Reader
+	// misfits counts the cells that were sent and do not fit the type, and example describes the first.
+	misfits int
+	example string
 }
 
-func newTableColumn(d *assertion.Predicate) *tableColumn {
+func newTableColumn(name string, d *assertion.Predicate, typed bool) *tableColumn {
+	c := &tableColumn{TableColumn: v1.TableColumn{Predicate: name}}
 	if d == nil {
-		return &tableColumn{}
+		return c
 	}
-	return &tableColumn{unit: d.Unit, values: measure.NewReader(d)}
+	if c.Unit, c.values = d.Unit, measure.NewReader(d); typed {
+		c.Type, c.List = d.Type, d.Values == assertion.ValuesMany
+	}
+	if c.Type == assertion.TypeEntity || c.Type == assertion.TypeCode {
+		c.Type = assertion.TypeText
+	}
+	return c
 }
 
 // plain returns a value as programs want it. An exact amount of a described number is converted
@@ -45,7 +55,7 @@ func (c *tableColumn) plain(rules *lens.Rules, v lens.Value) any {
 		return rules.Words(v)
 	}
 	if c.values != nil {
-		if read := c.values.Read(v.Object); read.Type == assertion.TypeNumber && read.Unit == "" && read.Low == read.High {
+		if read := c.values.Read(v.Object); read.Type == assertion.TypeNumber && read.Low == read.High && c.values.Fits(v.Object) {
 			return read.Low
 		}
 	}
@@ -72,6 +82,7 @@ func (t *Table) cell(r query.Reader, a query.Ask, q *query.Reading, resolution *
 	if cell.Value = values; len(values) == 1 {
 		cell.Value = values[0]
 	}
+	cell.Typed = column.typed(shown, values)
 	var err error
 	if cell.Rule, err = r.RuleOf(q, j); err != nil || !t.req.Sources && !t.req.Answers {
 		return cell, err

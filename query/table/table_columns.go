@@ -18,24 +18,29 @@ import (
 // errAllColumns ends the search for columns early.
 var errAllColumns = errors.New("every predicate is a column")
 
-// header chooses the columns. They do not depend on conditions or pages.
-func (t *Table) header(entities entityWalk) (_ *v1.TableHeader, err error) {
+// header chooses the columns. They do not depend on conditions or pages. The sample has entities
+// that show what a row would be like.
+func (t *Table) header(entities entityWalk) (_ *v1.TableHeader, sample entityWalk, err error) {
 	names := t.req.Show
 	if len(names) == 0 {
-		if names, err = t.answeredPredicates(entities); err != nil {
-			return nil, err
-		}
+		names, err = t.answeredPredicates(entities)
+	}
+	if err == nil && t.req.Typed {
+		names, sample, err = t.schema(names, entities)
+	}
+	if err != nil {
+		return nil, nil, err
 	}
 	header := &v1.TableHeader{Columns: []v1.TableColumn{}, Lens: t.req.Lens.Name(), Index: t.r.Index()}
 	for _, name := range names {
 		_, description, err := t.r.PredicateNames(name)
 		if err != nil {
-			return nil, err
+			return nil, nil, err
 		}
-		t.columns[name] = newTableColumn(description)
-		header.Columns = append(header.Columns, v1.TableColumn{Predicate: name, Unit: t.columns[name].unit})
+		t.columns[name] = newTableColumn(name, description, t.req.Typed)
+		header.Columns = append(header.Columns, t.columns[name].TableColumn)
 	}
-	return header, nil
+	return header, sample, nil
 }
 
 // AnsweredPredicates returns, sorted, the predicates that have an answer for any entity. It resolves

@@ -19,6 +19,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/read"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/internal/atomicfile"
 )
@@ -28,6 +29,7 @@ func ExportCommand(a *shell.App) *cobra.Command {
 	var q client.ExportQuery
 	var format, lens, signatureFile string
 	var answers, noAliases bool
+	var table read.Output
 	cmd := &cobra.Command{
 		Use: "export [FILE]", Short: "Export signed data, or write claims or answers to a spreadsheet",
 		Long: `Export all claims with their signatures, and everything else that answers depend on. The result is
@@ -74,10 +76,12 @@ format, it has a row for each value of each answer. A read-only API key is enoug
 			rows := tableExport{client: c, ofAnswers: answers, query: client.Query{
 				Lens: lens, Subject: q.Subject, Predicate: q.Predicate, NoAliases: noAliases, Limit: v1.MaxLimit, Consistency: q.Consistency,
 			}}
-			return rows.run(cmd, path, format)
+			table.Path, table.Format = path, format
+			return rows.run(cmd, table)
 		},
 	}
 	f.Add(cmd)
+	table.AddCSVFlag(cmd)
 	flags := cmd.Flags()
 	flags.StringVar(&q.Subject, "subject", "", "only claims on this subject (a trailing * makes it a prefix), and related records")
 	flags.StringVar(&q.Predicate, "predicate", "", "only claims on this predicate, and related records")

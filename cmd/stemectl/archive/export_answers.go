@@ -33,7 +33,7 @@ func (t *tableExport) answers(ctx context.Context) error {
 		return nil
 	})
 	if err == nil {
-		read.PrintNotes(t.log, end)
+		read.PrintNotes(t.log, end.Notes)
 	}
 	return err
 }

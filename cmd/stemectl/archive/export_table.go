@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
+	"github.com/stemedb/stemedb/internal/sheet"
 )
 
 var claimColumns = []string{"subject", "predicate", "value", "type", "source", "source_class", "confidence", "timestamp", "agents", "metadata", "source_hash", "hash"}
@@ -32,12 +33,12 @@ type tableExport struct {
 	sources   map[assertion.Hash]string
 }
 
-func (t *tableExport) run(cmd *cobra.Command, path, format string) error {
+func (t *tableExport) run(cmd *cobra.Command, to read.Output) error {
 	columns, fill := claimColumns, t.claims
 	if t.ofAnswers {
 		columns, fill = answerColumns, t.answers
 	}
-	return read.WriteRows(cmd, path, format, columns, func(out *read.RowOutput) error {
+	return to.Write(cmd, sheet.Texts(columns...), func(out *read.RowOutput) error {
 		t.log, t.row = cmd.ErrOrStderr(), out.Row
 		return fill(cmd.Context())
 	})

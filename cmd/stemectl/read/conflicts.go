@@ -16,18 +16,34 @@ import (
 
 func ConflictsCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
+	var q client.Query
 	var sort string
 	var open, outvoted bool
 	var wait time.Duration
+	out := Output{Path: "-"}
 	cmd := &cobra.Command{
-		Use: "conflicts", Short: "List the questions on which sources disagree", SuggestFor: []string{"disputes"},
-		Example: "  stemectl conflicts --limit 10\n  stemectl conflicts --predicate nausea_rate --open",
-		RunE: func(cmd *cobra.Command, _ []string) error {
-			q, err := f.Query()
-			if err != nil {
+		Use: "conflicts [FILE]", Short: "List the questions on which sources disagree", SuggestFor: []string{"disputes"},
+		Example: "  stemectl conflicts --limit 10\n  stemectl conflicts --predicate nausea_rate --open\n  stemectl conflicts disputes.csv --open",
+		PreRunE: func(_ *cobra.Command, args []string) (err error) {
+			if q, err = f.Query(); err != nil {
 				return err
 			}
 			q.Sort, q.OmitSettled, q.Outvoted = sort, open, outvoted
+			if len(args) == 1 {
+				out.Path = args[0]
+			} else if out.Format == "" && !out.ExactCSV {
+				return nil // a list for people
+			}
+			return out.Check()
+		},
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			if out.Format != "" {
+				c, err := a.Client()
+				if err != nil {
+					return err
+				}
+				return writeDisputes(cmd, c, out, q, wait)
+			}
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ConflictsResponse, error) {
 				var got *v1.ConflictsResponse
 				err := shell.AwaitTruth(cmd, wait, func() (_ bool, err error) {
@@ -53,7 +69,9 @@ func ConflictsCommand(a *shell.App) *cobra.Command {
 	flags.BoolVar(&outvoted, "outvoted", false, "list only the questions on which a preferred source is outvoted")
 	flags.StringVar(&sort, "sort", v1.SortByDissent, "what to order by, highest first: dissent or conflict_score; truth begins where the truth model disagrees")
 	shell.TruthWaitFlag(cmd, &wait)
-	flags.IntVar(&f.Limit, "limit", 0, "maximum number of entries (1 to 1000)")
+	flags.IntVar(&f.Limit, "limit", 0, "maximum number of entries (1 to 1000; a file has all by default)")
+	flags.StringVar(&out.Format, "format", "", "write a row for each question, in a format of \"stemectl table\" such as csv (default: by the extension of FILE)")
+	out.AddCSVFlag(cmd)
 	return cmd
 }
 

@@ -1,31 +1,68 @@
 package read
 
 import (
+	"cmp"
 	"fmt"
 	"io"
+	"path/filepath"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/internal/sheet"
 )
 
+// Output says where a table goes, and in which form.
+type Output struct {
+	// Path is a file, or - for standard output.
+	Path string
+	// Format is csv, ndjson, parquet, sql or xlsx. If it is empty, the extension of Path decides.
+	Format   string
+	ExactCSV bool
+}
+
+// AddCSVFlag adds the flag for ExactCSV.
+func (o *Output) AddCSVFlag(cmd *cobra.Command) {
+	cmd.Flags().BoolVar(&o.ExactCSV, "exact-csv", false, "write CSV for databases, without an apostrophe before texts that a spreadsheet would run")
+}
+
+// Check settles the format, and refuses an unknown one.
+func (o *Output) Check() error {
+	if o.Format = cmp.Or(o.Format, strings.TrimPrefix(strings.ToLower(filepath.Ext(o.Path)), "."), "csv"); o.Format == "jsonl" {
+		o.Format = "ndjson"
+	}
+	return shell.Required(slices.Contains([]string{"csv", "ndjson", "parquet", "sql", "xlsx"}, o.Format),
+		"the file's extension or --format must be csv, ndjson, parquet, sql or xlsx")
+}
+
 // RowOutput takes the rows of a table. Its columns may be set until the first one.
 type RowOutput struct {
-	columns []string
+	format  sheet.Format
+	columns []v1.TableColumn
 	Row     func(cells ...any) error
 }
 
-// WriteRows writes the rows that fill makes to a file or to standard output, and says how many they were.
-func WriteRows(cmd *cobra.Command, path, format string, columns []string, fill func(*RowOutput) error) error {
+// Write writes the rows that fill makes, and says how many they were and whether cells were changed.
+// A file is replaced only when it is complete.
+func (o Output) Write(cmd *cobra.Command, columns []v1.TableColumn, fill func(*RowOutput) error) error {
+	if err := o.Check(); err != nil {
+		return err
+	}
+	format := sheet.Format{Name: o.Format, ExactCSV: o.ExactCSV, Table: strings.TrimSuffix(filepath.Base(o.Path), filepath.Ext(o.Path))}
+	if o.Path == "-" || format.Table == "" {
+		format.Table = "answers"
+	}
 	rows := 0
-	err := shell.WriteOutput(cmd, path, func(w io.Writer) error {
+	var out sheet.Writer
+	err := shell.WriteOutput(cmd, o.Path, func(w io.Writer) error {
 		// The header waits for the first row, so that a request that is refused writes nothing.
-		var out sheet.Writer
-		to := &RowOutput{columns: columns}
+		to := &RowOutput{format: format, columns: columns}
 		begin := func() (err error) {
 			if out == nil {
-				out, err = sheet.New(w, format, to.columns...)
+				out, err = sheet.New(w, format, to.columns)
 			}
 			return err
 		}
@@ -53,6 +90,7 @@ func WriteRows(cmd *cobra.Command, path, format string, columns []string, fill f
 	})
 	if err == nil {
 		fmt.Fprintf(cmd.ErrOrStderr(), "rows written: %d\n", rows)
+		PrintNotes(cmd.ErrOrStderr(), sheet.Notes(out))
 	}
 	return err
 }

@@ -1,15 +1,11 @@
 package read
 
 import (
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
 	"net/http"
-	"path/filepath"
-	"slices"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -24,58 +20,36 @@ var ErrNoTables = errors.New("this node is older than version 0.3 and has no tab
 func TableCommand(a *shell.App) *cobra.Command {
 	var f shell.AnswerFlags
 	var q client.TableQuery
-	var format string
+	out := Output{Path: "-"}
 	var layout sheet.Layout
 	cmd := &cobra.Command{
 		Use: "table [FILE]", Short: "Write the answers as a table, with a row for each entity",
 		Long: `Write a row for each entity and a column for each predicate, all from one state and with decisions
 applied. The file appears only once it is complete. Without FILE, or with -, the table goes to standard
-output. Conditions and sorting are those of "stemectl find".`,
+output. Conditions and sorting are those of "stemectl find".
+
+In Parquet, SQL and xlsx, a column has the type with which its predicate is described. A cell that
+does not fit is left empty, and a note says so.`,
 		Example: `  stemectl table drugs.parquet --verdicts --sources
   stemectl table --where 'nausea_rate<20' --sort -nausea_rate --show nausea_rate --limit 10`,
-		RunE: func(cmd *cobra.Command, args []string) (err error) {
-			path := "-"
+		PreRunE: func(_ *cobra.Command, args []string) (err error) {
 			if len(args) == 1 {
-				path = args[0]
+				out.Path = args[0]
 			}
-			if format == "" && path == "-" && a.Output == "json" {
-				format = "ndjson"
-			}
-			format = cmp.Or(format, strings.TrimPrefix(strings.ToLower(filepath.Ext(path)), "."), "csv")
-			if format == "jsonl" {
-				format = "ndjson"
-			}
-			if err := shell.Required(slices.Contains([]string{"csv", "ndjson", "parquet", "xlsx"}, format), "the file's extension or --format must be csv, ndjson, parquet or xlsx"); err != nil {
-				return err
+			if out.Format == "" && out.Path == "-" && a.Output == "json" {
+				out.Format = "ndjson"
 			}
 			if q.Query, err = f.Query(); err != nil {
 				return err
 			}
-			if layout.Sources {
-				q.With = v1.TableWithSources
-			}
+			return out.Check()
+		},
+		RunE: func(cmd *cobra.Command, _ []string) error {
 			c, err := a.Client()
 			if err != nil {
 				return err
 			}
-			var end *v1.TableEnd
-			err = WriteRows(cmd, path, format, nil, func(out *RowOutput) (err error) {
-				end, err = ReadTable(cmd.Context(), c, q, func(header *v1.TableHeader) error {
-					layout.Columns = header.Columns
-					out.columns = layout.Names()
-					return nil
-				}, func(r *v1.TableRow) error { return out.Row(layout.Cells(r)...) })
-				return err
-			})
-			if err != nil {
-				return err
-			}
-			if end.Total != end.Rows {
-				fmt.Fprintf(cmd.ErrOrStderr(), "rows in all pages: %d\n", end.Total)
-			}
-			PrintNotes(cmd.ErrOrStderr(), end)
-			shell.More(cmd.ErrOrStderr(), end.NextCursor)
-			return nil
+			return writeTable(cmd, c, out, q, layout)
 		},
 	}
 	f.Add(cmd)
@@ -87,8 +61,35 @@ output. Conditions and sorting are those of "stemectl find".`,
 	flags.BoolVar(&layout.Verdicts, "verdicts", false, "add a column PREDICATE.verdict for each predicate")
 	flags.BoolVar(&layout.Sources, "sources", false, "add a column PREDICATE.sources for each predicate")
 	flags.BoolVar(&layout.Rules, "rules", false, "add a column PREDICATE.rule, which names the standing rule that chose the value")
-	flags.StringVar(&format, "format", "", "csv, ndjson, parquet or xlsx (default: by the file's extension, else csv)")
+	flags.StringVar(&out.Format, "format", "", "csv, ndjson, parquet, sql (for SQLite) or xlsx (default: by the file's extension, else csv)")
+	flags.BoolVar(&q.Strict, "strict", false, "fail if a cell does not fit the described type of its column")
+	out.AddCSVFlag(cmd)
 	return cmd
+}
+
+// writeTable writes the resolved table, and prints its notes to standard error.
+func writeTable(cmd *cobra.Command, c *client.Client, o Output, q client.TableQuery, layout sheet.Layout) error {
+	if layout.Sources {
+		q.With = v1.TableWithSources
+	}
+	var end *v1.TableEnd
+	err := o.Write(cmd, nil, func(out *RowOutput) (err error) {
+		end, err = ReadTable(cmd.Context(), c, q, func(header *v1.TableHeader) error {
+			layout.Columns = header.Columns
+			out.columns = layout.Header()
+			return nil
+		}, func(r *v1.TableRow) error { return out.Row(layout.Cells(r, out.format)...) })
+		return err
+	})
+	if err != nil {
+		return err
+	}
+	if end.Total != end.Rows {
+		fmt.Fprintf(cmd.ErrOrStderr(), "rows in all pages: %d\n", end.Total)
+	}
+	PrintNotes(cmd.ErrOrStderr(), end.Notes)
+	shell.More(cmd.ErrOrStderr(), end.NextCursor)
+	return nil
 }
 
 // ReadTable is Client.Table, with advice if the node does not know the route.
@@ -104,8 +105,8 @@ func orNoTables(err error) error {
 	return err
 }
 
-func PrintNotes(w io.Writer, end *v1.TableEnd) {
-	for _, note := range end.Notes {
+func PrintNotes(w io.Writer, notes []string) {
+	for _, note := range notes {
 		shell.Row(w, "note: "+note)
 	}
 }

@@ -39,11 +39,13 @@ func ListOf(items []Cell) Cell {
 }
 
 // Items returns the values in a cell: those of its list, the parts of its text between separators,
-// or the cell itself. An empty separator splits nothing.
+// or the cell itself. An empty separator splits nothing. With any other, a JSON array of strings is a
+// list, because exact CSV writes one where a value contains the separator.
 func (c Cell) Items(separator string) (items []Cell) {
 	text := c.Trimmed()
 	switch {
-	case c.List || c.Problem == "" && separator == SplitJSON && strings.HasPrefix(text, "["):
+	case c.List, c.Problem == "" && separator == SplitJSON && strings.HasPrefix(text, "["),
+		c.Problem == "" && separator != "" && strings.HasPrefix(text, `["`) && json.Valid([]byte(text)):
 		var values []json.RawMessage
 		if err := json.Unmarshal([]byte(text), &values); err != nil {
 			return []Cell{{Text: text, Kind: StringCell, Problem: fmt.Sprintf("%s is not a JSON array", Quote(text))}}

@@ -4472,7 +4472,7 @@ export interface components {
             /** @description How far numbers may lie apart and still be one value: a distance, or a part of the larger magnitude in per cent. */
             tolerance?: string;
             /** @enum {string} */
-            type?: "text" | "number" | "boolean" | "entity" | "date" | "code";
+            type?: "text" | "number" | "integer" | "boolean" | "entity" | "date" | "code";
             /** @description The UCUM code of the unit that numbers are in. */
             unit?: string;
             /**
@@ -5791,6 +5791,8 @@ export interface components {
             rule?: components["schemas"]["StandingRule"];
             /** @description The names of the strongest sources, at most 5 for each value, if they were asked for. */
             sources?: string[];
+            /** @description The value in the type of its column. It is left out if that is `value` itself. */
+            typed?: components["schemas"]["TypedValue"];
             /** @description A number, a boolean or a text, a list of those if several hold, or null if the answer is that nobody knows. Of tied values it is the first, and a denial is a text such as "not flu". */
             value: unknown;
             /** @enum {string} */
@@ -5798,7 +5800,14 @@ export interface components {
         };
         /** @description A predicate of a table. */
         TableColumn: {
+            /** @description Its typed cells are lists. A single value stands for a list of one. */
+            list?: boolean;
             predicate: string;
+            /**
+             * @description That of its typed cells, in which a date is a text such as 2024-03-05. It follows from the description. A column without one has the type that holds all its values, which only a table without rows states.
+             * @enum {string}
+             */
+            type?: "text" | "number" | "integer" | "boolean" | "date";
             /** @description The unit of its numbers, if its description has one. */
             unit?: string;
         };
@@ -6005,6 +6014,13 @@ export interface components {
             trust_rank: number;
             /** @description Counts the gold labels that contradict a claim of the agent. */
             wrong: number;
+        };
+        /** @description An answer in the type of its column. */
+        TypedValue: {
+            /** @description The answer, or a part of it, does not fit and was left out. */
+            misfit?: boolean;
+            /** @description Has what fits the type, and is null if nothing does. */
+            value: unknown;
         };
         /** @description The body of POST /v1/decisions/undo. It names one decision or reopening. */
         UndoDecisionRequest: {
@@ -10802,7 +10818,7 @@ export interface operations {
                  */
                 sort?: string;
                 /**
-                 * @description Adds to each cell the names of its sources, or its whole answer. In formats other than ndjson, both add columns of sources.
+                 * @description Adds to each cell the names of its sources, or its whole answer. In formats other than ndjson, both add columns of sources. A table with whole answers has no types, unless it is strict.
                  * @example sources
                  */
                 with?: "sources" | "answers";
@@ -10816,6 +10832,16 @@ export interface operations {
                  * @example false
                  */
                 verdicts?: boolean;
+                /**
+                 * @description Fails at a cell that does not fit the described type of its column, instead of counting it in a note.
+                 * @example false
+                 */
+                strict?: boolean;
+                /**
+                 * @description In CSV, leaves out the apostrophe before texts that a spreadsheet would run as formulas.
+                 * @example false
+                 */
+                exact_csv?: boolean;
                 /**
                  * @description The rows of a page. Default: all.
                  * @example 100

@@ -1,8 +1,10 @@
 """The methods of the client that read."""
 
+import ast
 import os
 import tempfile
 from collections.abc import AsyncGenerator, Callable, Coroutine, Iterable, Mapping, Sequence
+from dataclasses import replace
 from pathlib import Path
 from typing import Literal, TypeVar, Unpack, cast
 
@@ -13,7 +15,7 @@ from ._io import Reply
 from ._source_report import read_source_report
 from .errors import APIError, InvalidError, UnreachableError
 from .options import Consistency, Filters, Page, Read, Search, Time
-from .table import Table, read_table
+from .table import Table, read_table, warn_of_changed_cells
 
 T = TypeVar("T")
 
@@ -192,13 +194,17 @@ class Reads:
         show: str | Sequence[str] | None = None,
         lens: str | None = None,
         sources: bool = False,
+        strict: bool = False,
         **options: Unpack[Read],
     ) -> Table:
-        """Return the answers of one state, a row for each entity that meets the conditions."""
+        """Return the answers of one state, a row for each entity that meets the conditions.
+
+        With `strict`, a cell that does not fit the described type of its column is an error.
+        """
         query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
-        more = {"lens": lens, "with": "sources" if sources else None, **options}
-        call = Call("GET", "/v1/table", {**query, **more}, fresh=True)
-        return await self._cluster.send(call, read_table)
+        more = {"lens": lens, "with": "sources" if sources else None, "strict": strict or None}
+        call = Call("GET", "/v1/table", {**query, **more, **options}, fresh=True)
+        return replace(await self._cluster.send(call, read_table), with_sources=sources)
 
     async def save_table(
         self,
@@ -210,9 +216,14 @@ class Reads:
         lens: str | None = None,
         sources: bool = False,
         verdicts: bool = False,
+        strict: bool = False,
+        exact_csv: bool = False,
         **options: Unpack[Read],
     ) -> None:
-        """Stream the table to a .csv, .parquet or .xlsx file, which appears once it is complete."""
+        """Stream the table to a .csv, .parquet or .xlsx file, which appears once it is complete.
+
+        `exact_csv` leaves out the apostrophe before texts that a spreadsheet would run.
+        """
         extension = Path(path).suffix.lower().removeprefix(".")
         if extension not in ("csv", "parquet", "xlsx"):
             raise InvalidError(
@@ -220,10 +231,11 @@ class Reads:
             )
         query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
         more = {"lens": lens, "with": "sources" if sources else None, "verdicts": verdicts}
+        more |= {"strict": strict or None, "exact_csv": exact_csv or None}
         call = Call(
             "GET", "/v1/table", {**query, **more, **options, "format": extension}, fresh=True
         )
-        await self._download(call, path, _save)
+        await self._download(call, path, _save_table)
 
     async def verdicts(
         self, subject: str | None = None, **options: Unpack[Page]
@@ -445,6 +457,12 @@ async def _save(_node: str, reply: Reply, path: Path) -> bytes:
             file.write(chunk)
             tail = (tail + chunk)[-_TRAILER_BYTES:]
     return tail
+
+
+async def _save_table(node: str, reply: Reply, path: Path) -> None:
+    await _save(node, reply, path)
+    notes = reply.headers.get_list("X-Stemedb-Note")
+    warn_of_changed_cells((ast.literal_eval(note) for note in notes), stacklevel=2)
 
 
 async def _save_export(node: str, reply: Reply, path: Path) -> None:

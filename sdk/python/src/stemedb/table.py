@@ -1,16 +1,42 @@
 """The resolved table, with a row for each entity and a column for each predicate."""
 
 import json
+import warnings
+from collections.abc import Iterable
 from dataclasses import dataclass
-from typing import TYPE_CHECKING, cast
+from datetime import date
+from decimal import Decimal
+from typing import TYPE_CHECKING, Any, NamedTuple
 
 from ._io import Reply
 from .errors import StemeDBError, UnreachableError
-from .types import TableColumn, TableHeader, TableLine, TableRow
+from .types import TableCell, TableColumn, TableHeader, TableLine, TableRow
 
 if TYPE_CHECKING:
     import pandas as pd
     import pyarrow as pa
+
+# The types of a column in pandas and in Arrow.
+_TYPES = {
+    "text": ("string", "string"),
+    "number": ("float64", "double"),
+    "integer": ("Int64", "int64"),
+    "boolean": ("boolean", "bool"),
+    "date": ("datetime64[s]", "date32"),
+}
+
+
+class _Values(list[object]):
+    """A list that sqlite3, and so `to_sql`, stores as a JSON array."""
+
+    def __conform__(self, _protocol: object) -> str:
+        return json.dumps(self, ensure_ascii=False, default=str)
+
+
+class _Column(NamedTuple):
+    kind: str
+    listed: bool
+    cells: list[Any]
 
 
 @dataclass(frozen=True)
@@ -23,66 +49,100 @@ class Table:
     next_cursor: str | None
     notes: list[str]
     index: int
+    with_sources: bool = False
 
     def to_pandas(self, *, verdicts: bool = False) -> "pd.DataFrame":
-        """Return the values, indexed by subject.
+        """Return the values, indexed by subject, with one type in each column.
 
-        `verdicts` adds columns such as `price.verdict`. If the table was read with its sources,
-        they are in columns such as `price.sources`.
+        That is the described type, or else the one that holds all values. A cell that does not fit
+        is empty, and a warning says so. `verdicts` adds columns such as `price.verdict`. If the
+        table was read with its sources, they are in columns such as `price.sources`.
         """
         import pandas as pd
 
-        data = self._by_column(verdicts)
-        name = next(iter(data))
-        subjects = pd.Index(data.pop(name), name=name)
-        return pd.DataFrame(data, index=subjects)
+        warn_of_changed_cells(self.notes, stacklevel=3)
+        data = {
+            name: pd.Series(cells, dtype=object if listed else _TYPES[kind][0])
+            for name, (kind, listed, cells) in self._by_column(verdicts).items()
+        }
+        return pd.DataFrame(data).set_index(next(iter(data)))
 
     def to_arrow(self, *, verdicts: bool = False) -> "pa.Table":
-        """Return the columns of `to_pandas` as an Arrow table, with the subjects first.
-
-        A column has numbers or booleans if all its values are such, and otherwise texts. It has
-        lists if any of its cells is one.
-        """
+        """Return the columns of `to_pandas` as an Arrow table, with the subjects first."""
         import pyarrow as pa
 
-        return pa.table({name: _array(cells) for name, cells in self._by_column(verdicts).items()})
+        warn_of_changed_cells(self.notes, stacklevel=3)
+        arrays = {}
+        for name, (kind, listed, cells) in self._by_column(verdicts).items():
+            item = pa.type_for_alias(_TYPES[kind][1])
+            arrays[name] = pa.array(cells, pa.list_(item) if listed else item)
+        return pa.table(arrays)
 
-    def _by_column(self, verdicts: bool) -> dict[str, list[object]]:
+    def _by_column(self, verdicts: bool) -> dict[str, _Column]:
         predicates = [column["predicate"] for column in self.columns]
-        sources = any("sources" in cell for row in self.rows for cell in row["cells"].values())
+        sources = self.with_sources or any(
+            "sources" in cell for row in self.rows for cell in row["cells"].values()
+        )
 
         def free(name: str) -> str:
             return free(name + "_") if name in predicates else name
 
-        data: dict[str, list[object]] = {free("subject"): [row["subject"] for row in self.rows]}
-        for name in predicates:
+        data = {free("subject"): _Column("text", False, [row["subject"] for row in self.rows])}
+        for column in self.columns:
+            name = column["predicate"]
             cells = [row["cells"].get(name) for row in self.rows]
-            data[name] = [cell["value"] if cell else None for cell in cells]
+            data[name] = _column(column, cells)
             if verdicts:
-                data[free(f"{name}.verdict")] = [c["verdict"] if c else "none" for c in cells]
+                words = [c["verdict"] if c else "none" for c in cells]
+                data[free(f"{name}.verdict")] = _Column("text", False, words)
             if sources:
-                data[free(f"{name}.sources")] = [c.get("sources", []) if c else [] for c in cells]
+                names = [_Values(c.get("sources", []) if c else []) for c in cells]
+                data[free(f"{name}.sources")] = _Column("text", True, names)
         return data
 
 
-def _array(cells: list[object]) -> "pa.Array":
-    import pyarrow as pa
+def warn_of_changed_cells(notes: Iterable[str], stacklevel: int) -> None:
+    """Pass on those notes of a node which say that cells differ from their answers."""
+    for note in notes:
+        if note.startswith(("cells that do not fit", "cells changed")):
+            warnings.warn(note, stacklevel=stacklevel)
 
-    lists = [cell if isinstance(cell, list) else [cell] for cell in cells]
-    kinds = {type(item) for items in lists for item in items if item is not None}
-    kind = pa.bool_() if kinds == {bool} else pa.string()
-    if kinds and kinds <= {int, float}:
-        kind = pa.float64()
 
-    def typed(item: object) -> object:
-        if item is None or isinstance(item, str) or kind == pa.bool_():
-            return item
-        return json.dumps(item) if kind == pa.string() else float(cast(float, item))
+def _column(column: TableColumn, cells: list[TableCell | None]) -> _Column:
+    """The node has typed the cells of a described column. Any other is as wide as its values."""
+    values = [cell.get("typed", cell)["value"] if cell else None for cell in cells]
+    lists = [value if isinstance(value, list) else [value] for value in values]
+    kind: str | None = column.get("type")
+    if kind is None:
+        kinds = {_kind(item) for items in lists for item in items if item is not None}
+        kind = kinds.pop() if len(kinds) == 1 else "text"
+    if column.get("list") or any(isinstance(value, list) for value in values):
+        typed = [
+            None if items == [None] else _Values(_as(kind, i) for i in items) for items in lists
+        ]
+        return _Column(kind, True, typed)
+    return _Column(kind, False, [_as(kind, value) for value in values])
 
-    values = [[typed(item) for item in items] for items in lists]
-    if not any(isinstance(cell, list) for cell in cells):
-        return pa.array([items[0] for items in values], kind)
-    return pa.array([None if items == [None] else items for items in values], pa.list_(kind))
+
+def _kind(item: object) -> str:
+    if not isinstance(item, str):
+        return "boolean" if isinstance(item, bool) else "number"
+    try:
+        return "date" if date.fromisoformat(item).isoformat() == item else "text"
+    except ValueError:
+        return "text"
+
+
+def _as(kind: str, item: Any) -> object:
+    if item is None or kind == "boolean":
+        return item
+    if kind == "date":
+        return date.fromisoformat(item)
+    if kind != "text":
+        return int(item) if kind == "integer" else float(item)
+    if isinstance(item, bool):
+        return json.dumps(item)
+    return item if isinstance(item, str) else format(Decimal(repr(item)), "f")
 
 
 async def read_table(node: str, reply: Reply) -> Table:

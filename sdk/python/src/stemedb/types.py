@@ -524,7 +524,7 @@ class PredicateContent(TypedDict):
     name: str
     description: NotRequired[str]
     aliases: NotRequired[list[Alias1]]
-    type: NotRequired[Literal["text", "number", "boolean", "entity", "date", "code"]]
+    type: NotRequired[Literal["text", "number", "integer", "boolean", "entity", "date", "code"]]
     unit: NotRequired[str]
     values: NotRequired[Literal["one", "many"]]
     tolerance: NotRequired[str]
@@ -978,6 +978,8 @@ class SupersessionContent(TypedDict):
 class TableColumn(TypedDict):
     predicate: str
     unit: NotRequired[str]
+    type: NotRequired[Literal["text", "number", "integer", "boolean", "date"]]
+    list: NotRequired[bool]
 
 
 class TableEnd(TypedDict):
@@ -1069,6 +1071,11 @@ class TrustRecord(TypedDict):
     trust_rank: float
     right: int
     wrong: int
+
+
+class TypedValue(TypedDict):
+    value: Any
+    misfit: NotRequired[bool]
 
 
 class UndoDecisionRequest(TypedDict):
@@ -2538,6 +2545,7 @@ class TableCell(TypedDict):
     verdict: Literal[
         "confirmed", "single_source", "leading", "disputed", "tied", "settled", "challenged"
     ]
+    typed: NotRequired[TypedValue]
     rule: NotRequired[StandingRule]
     sources: NotRequired[list[str]]
     answer: NotRequired[Answer]

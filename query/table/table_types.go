@@ -1,0 +1,199 @@
+package table
+
+import (
+	"errors"
+	"fmt"
+	"maps"
+	"reflect"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/lens/measure"
+	"github.com/stemedb/stemedb/query"
+)
+
+const (
+	// sampledEntities bounds those from which a table without rows learns its undescribed columns.
+	sampledEntities = 1000
+	// maxMisfitNotes bounds the columns that get a note of their own, since notes may become headers.
+	maxMisfitNotes = 20
+)
+
+// typed returns an answer in the column's type, or nil if that is what its plain values are already.
+// Every format and every SDK takes its typed cells from here.
+func (c *tableColumn) typed(shown []lens.Value, plain []any) *v1.TypedValue {
+	if c.Type == "" {
+		return nil
+	}
+	var typed v1.TypedValue
+	var values []any
+	for i, v := range shown {
+		value, fits := c.convert(v, plain[i])
+		if typed.Misfit = typed.Misfit || !fits; value != nil {
+			values = append(values, value)
+		}
+	}
+	switch {
+	case len(values) == 0:
+	case len(values) == 1:
+		typed.Value = values[0]
+	case c.List:
+		typed.Value = values
+	case c.Type == assertion.TypeText:
+		texts := make([]string, len(values))
+		for i, value := range values {
+			texts[i] = fmt.Sprint(value)
+		}
+		typed.Value = strings.Join(texts, "; ")
+	default:
+		typed.Misfit = true
+	}
+	if !typed.Misfit && (len(plain) == 1 || c.List) && reflect.DeepEqual(values, plain) {
+		return nil
+	}
+	return &typed
+}
+
+// convert returns as much of one value as the column's type can hold, and whether that is all of it.
+func (c *tableColumn) convert(v lens.Value, plain any) (_ any, fits bool) {
+	number, isNumber := plain.(float64)
+	switch {
+	case plain == nil:
+		return nil, true
+	case c.Type == assertion.TypeText && isNumber:
+		return strconv.FormatFloat(number, 'f', -1, 64), true
+	case c.Type == assertion.TypeText:
+		return fmt.Sprint(plain), true
+	case v.Denied || !c.values.Fits(v.Object):
+		return nil, false
+	case measure.Says(v.Object, "none"):
+		return nil, true
+	}
+	read := c.values.Read(v.Object)
+	switch {
+	case read.Type == assertion.TypeBoolean:
+		return read.Text == "true", true
+	case read.Type == assertion.TypeNumber && read.Low == read.High:
+		return read.Low, true
+	case read.Type == assertion.TypeDate && read.High-read.Low < 24*60*60:
+		if day := time.Unix(int64(read.Low), 0).UTC(); day.Year() >= 1 && day.Year() <= 9999 {
+			return day.Format(time.DateOnly), read.Low < read.High // a time of day is lost
+		}
+	}
+	return nil, false
+}
+
+// countMisfits counts the cells of a row that do not fit their columns. A strict table refuses them.
+func (t *Table) countMisfits(subject string, cells map[string]v1.TableCell) error {
+	for predicate, cell := range cells {
+		if cell.Typed == nil || !cell.Typed.Misfit {
+			continue
+		}
+		c := t.columns[predicate]
+		if c.misfits++; c.misfits == 1 {
+			c.example = fmt.Sprintf("%.80q of %.80q", fmt.Sprint(cell.Value), subject)
+		}
+		if t.req.Strict {
+			return fault.Invalid("strict", fmt.Sprintf("%s does not fit the type %s of the column %.80q", c.example, c.Type, predicate),
+				"correct or settle the value, change the description, or leave out strict")
+		}
+	}
+	return nil
+}
+
+func (t *Table) noteMisfits() {
+	columns := 0
+	for _, name := range slices.Sorted(maps.Keys(t.columns)) {
+		c := t.columns[name]
+		if c.misfits == 0 {
+			continue
+		}
+		if columns++; columns <= maxMisfitNotes {
+			t.end.Notes = append(t.end.Notes, fmt.Sprintf("cells that do not fit the type %s of the column %.80q: %d, such as %s; formats with types leave out what does not fit",
+				c.Type, name, c.misfits, c.example))
+		}
+	}
+	if columns > maxMisfitNotes {
+		t.end.Notes = append(t.end.Notes, fmt.Sprintf("cells that do not fit are also in %d more columns", columns-maxMisfitNotes))
+	}
+}
+
+// schema completes the columns, so that they do not vanish with their values. A selection without any
+// answer has the columns of the whole table, and that has every predicate with a described type. It also
+// returns a sample of the entities that the columns are taken from.
+func (t *Table) schema(names []string, entities entityWalk) (_ []string, sample entityWalk, err error) {
+	whole := t.req.Ask
+	whole.Filter.Subject, whole.Filter.SubjectPrefix = t.r.Scope, t.r.Scope != ""
+	sample = func(visit func(string) error) error {
+		if n, err := visitFirst(entities, visit); n > 0 && !t.req.Exact || err != nil {
+			return err
+		}
+		all, err := tableEntities(t.r, whole, false)
+		if err == nil {
+			_, err = visitFirst(all, visit)
+		}
+		return err
+	}
+	if len(t.req.Show) > 0 || len(names) > 0 && (t.req.Filter.Subject != "" || len(t.req.Entities) > 0) {
+		return names, sample, nil
+	}
+	if len(names) == 0 {
+		entities = func(func(string) error) error { return nil }
+		if names, err = t.answeredPredicates(sample); err != nil {
+			return nil, nil, err
+		}
+	}
+	// A key with a scope is not told of the predicates that only others use.
+	for after := ""; t.r.Scope == ""; {
+		page, err := t.r.PredicatesInUse(after, v1.MaxLimit)
+		if err != nil {
+			return nil, nil, err
+		}
+		for _, after = range page {
+			if _, d, err := t.r.PredicateNames(after); err != nil {
+				return nil, nil, err
+			} else if d != nil && d.Type != "" {
+				names = append(names, d.Name)
+			}
+		}
+		if len(page) < v1.MaxLimit {
+			break
+		}
+	}
+	return query.SortedSet(names), sample, nil
+}
+
+// visitFirst visits up to sampledEntities, and counts them.
+func visitFirst(entities entityWalk, visit func(string) error) (n int, err error) {
+	err = entities(func(name string) error {
+		if n++; n > sampledEntities {
+			return errPageFull
+		}
+		return visit(name)
+	})
+	if errors.Is(err, errPageFull) {
+		err = nil
+	}
+	return n, err
+}
+
+// inferTypes gives the undescribed columns of a table without rows the types that they have in a sample.
+func (t *Table) inferTypes(header *v1.TableHeader, sample entityWalk) error {
+	if !t.req.Typed || !slices.ContainsFunc(header.Columns, func(c v1.TableColumn) bool { return c.Type == "" }) {
+		return nil
+	}
+	return inOrder(t.r, sample, len(t.columns), t.row, func(_ string, row tableRow) error {
+		for i, c := range header.Columns {
+			if t.columns[c.Predicate].Type == "" {
+				header.Columns[i].Widen(row.cells[c.Predicate].Value)
+			}
+		}
+		return nil
+	})
+}
