@@ -31,7 +31,7 @@ const (
 
 // watchDisk makes the watch over the disk of the data directory.
 func (n *Node) watchDisk() *disk.Watch {
-	c := disk.Config{Disk: n.cfg.disk, Files: n.files, Timeout: n.cfg.DiskTimeout, MinFree: n.cfg.MinFreeDisk, ByProgram: raftlog.ByProgram, Turned: n.diskTurned, TurnedLow: n.diskLowTurned}
+	c := disk.Config{Disk: n.cfg.disk, Files: n.files, Timeout: n.cfg.DiskTimeout, Quiet: n.cfg.Alone, MinFree: n.cfg.MinFreeDisk, ByProgram: raftlog.ByProgram, Turned: n.diskTurned, TurnedLow: n.diskLowTurned}
 	if c.Disk == nil {
 		c.Disk = disk.Below(n.cfg.DataDir)
 	}

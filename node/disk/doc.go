@@ -7,7 +7,7 @@
 //     file system refuses. Watch.Err returns the trouble, work under Watch.Guard ends with it, and
 //     Config.Turned notifies the node.
 //   - Probes, which are small writes of its own. They show when trouble begins and ends even if
-//     nothing else writes.
+//     nothing else writes. With Config.Quiet they only show when it ends.
 //   - The repetition of refused writes. Watch.Run returns when the write has succeeded or Stop was
 //     called.
 //   - Files, which notices that the data directory was emptied, moved or replaced under the node, and

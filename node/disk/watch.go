@@ -39,6 +39,9 @@ type Config struct {
 	Files *Files
 	// Timeout is how long a write may take until the disk counts as hung; 0: for ever.
 	Timeout time.Duration
+	// Quiet leaves out the probes' writes while there is no trouble. Trouble then begins only with a
+	// write of the node, which suits one that has no other node to make way for.
+	Quiet bool
 	// MinFree is how many bytes must be free, or the disk is low; 0: it never is.
 	MinFree uint64
 	// ByProgram tells an error of whoever writes, such as a write to a file that is
@@ -213,13 +216,13 @@ func (w *Watch) nextProbe() <-chan struct{} {
 
 // probeOnce writes to the disk by itself and looks how much is free.
 func (w *Watch) probeOnce() {
-	bytes := probeBytes
-	if w.Err() != nil {
+	bytes, troubled := probeBytes, w.Err() != nil
+	if troubled {
 		bytes = ProvingBytes
 	}
 	op := w.begin("a probe of the disk")
 	err := w.cfg.Files.CheckAll()
-	if err == nil {
+	if err == nil && (troubled || !w.cfg.Quiet) {
 		err = w.cfg.Disk.Probe(bytes)
 	}
 	w.end(op)

@@ -281,3 +281,28 @@ func TestTheProbeOfAFolderLeavesOneFile(t *testing.T) {
 		t.Errorf("a probe of a folder that is gone: %v", err)
 	}
 }
+
+func TestAQuietWatchWritesOnlyDuringTrouble(t *testing.T) {
+	f := newFakeDisk(0, 100)
+	f.cfg.Quiet, f.left = true, 99
+	f.probeOnce()
+	if len(f.probed) > 0 || !f.View().Low {
+		t.Errorf("a well disk got the probes %v, and is seen as %+v", f.probed, f.View())
+	}
+	write := f.begin("a write to the raft log")
+	f.refused(write, syscall.ENOSPC)
+	f.end(write)
+	f.probeErr = syscall.ENOSPC
+	f.pass(time.Second)
+	f.probeOnce()
+	f.must(t, "no space left", 1)
+	f.probeErr = nil
+	for range 3 {
+		f.pass(time.Second)
+		f.probeOnce()
+	}
+	f.must(t, "", 2)
+	if !slices.Equal(f.probed, []int{ProvingBytes, ProvingBytes}) {
+		t.Errorf("the probes were %v, want one that failed and one that ended the trouble", f.probed)
+	}
+}
