@@ -23,6 +23,9 @@ func (p *process) startSearch(n *node.Node, registry prometheus.Registerer) {
 	if !s.Enabled {
 		return
 	}
+	if p.private != nil {
+		s.Embedding.Locate = p.private.ModelURL
+	}
 	p.search = search.Start(n, search.Config{
 		Dir: filepath.Join(p.settings.Node.DataDir, datadir.SearchFolder), Logger: p.log, PurgeIndex: n.PurgeIndex,
 		Embedder: s.Embedding, Lost: func() bool { return errors.Is(n.Files().Check(), disk.ErrLost) },

@@ -8,7 +8,7 @@
 //     segments (merge.go).
 //   - The follower that keeps the documents current (follow.go), and the checks that
 //     decide whether an index on disk can be trusted (checkpoint.go, damage.go).
-//   - Text analysis (text.go, scripts.go), matching (words.go) and ranking (rank.go, rank_ties.go).
+//   - Text analysis (text.go, scripts.go), matching (words.go) and ranking (rank.go, rank_ties.go, fuse.go).
 //     Scores are summed over posting bitmaps here instead of by bleve's searchers, so that they depend
 //     neither on the layout of the segments nor on anything outside an API key's scope.
 //   - The ranking of single values (values.go), which reads them from the store and adds
@@ -21,6 +21,7 @@
 //   - A document is a function of the store's state. The feed only says which documents to
 //     compute again, so replaying it is harmless, and an index that has caught up equals
 //     one built from nothing.
+//   - Embeddings are kept while there is no service, and a first service needs no rebuild.
 //   - Every batch carries its checkpoint: after a crash the index continues from the last
 //     batch that reached the disk. An index that fails on an event is discarded and built again.
 //   - The index yields candidates. Result.Confirm reads each from the caller's view, so a
@@ -31,5 +32,5 @@
 // # What it must never do
 //
 // Delay a write or readiness, fail the node, choose an answer, or contact anything but the
-// embedding service that the operator named.
+// embedding service that the operator named or offers.
 package search

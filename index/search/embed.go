@@ -21,13 +21,17 @@ const (
 	maxSentenceBytes = 1000
 	sentenceValues   = 8
 
+	// A search waits so long for missing embeddings, and longer for a model on its own machine.
+	servicePatience = 2 * time.Second
+	localPatience   = 10 * time.Second
+
 	// Refused texts are offered again, one batch at a time. The pause doubles while that is in vain.
 	firstOffer = 15 * time.Second
 	lastOffer  = time.Hour
 )
 
-// Embeds reports whether an embedding service is configured.
-func (x *Index) Embeds() bool { return x != nil && x.embedder != nil }
+// Embeds reports whether an embedding service is configured, or has been located since the start.
+func (x *Index) Embeds() bool { return x != nil && x.embedder != nil && x.embedder.Offered() }
 
 // Embed returns the vector of a query's text. It needs Embeds. One of its errors is ErrModelChanged.
 func (x *Index) Embed(ctx context.Context, text string) ([]float32, error) {
@@ -46,6 +50,43 @@ func (x *Index) Embed(ctx context.Context, text string) ([]float32, error) {
 		return nil, err
 	}
 	return vector, nil
+}
+
+// AwaitEmbeddings waits briefly until all that the store has now can be found by meaning. If that is
+// in vain, later calls do not wait until the backlog is gone.
+func (x *Index) AwaitEmbeddings(ctx context.Context) {
+	patience := servicePatience
+	if x.config.Embedder.URL == "" {
+		patience = localPatience
+	}
+	if deadline, ok := ctx.Deadline(); ok { // leave time for the answer
+		patience = min(patience, time.Until(deadline)/2)
+	}
+	limited, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	for logIndex := x.storeIndex(ctx); !x.backlog.Load(); {
+		s, err := x.Await(limited, logIndex)
+		if err != nil {
+			return // the search reports it
+		}
+		var done bool
+		err = s.read(func() error { done = s.unembedded().IsEmpty(); return nil })
+		if errors.Join(err, s.Close()) != nil || done || s.outdated { // nothing is embedded during a purge
+			return
+		}
+		if sleep(limited, 5*time.Millisecond) != nil {
+			x.backlog.CompareAndSwap(false, ctx.Err() == nil)
+			return
+		}
+	}
+}
+
+// unembedded returns the documents that wait for their embedding.
+func (s *Snapshot) unembedded() *roaring.Bitmap {
+	if !s.hasModel {
+		return s.all()
+	}
+	return s.with(flagUnembedded)
 }
 
 // sentence is the text whose embedding stands for a question. Numbers are left out: they
@@ -83,6 +124,9 @@ type embedWorker struct {
 }
 
 func (f *follower) embedQuestions(ctx context.Context) {
+	if f.embedder.AwaitService(ctx) != nil {
+		return
+	}
 	w := embedWorker{follower: f, offerPause: firstOffer}
 	for pause := firstRetry; ; pause = min(2*pause, lastRetry) {
 		err := w.checkModel(ctx)
@@ -129,6 +173,7 @@ func (w *embedWorker) step(ctx context.Context) error {
 	case w.offer == nil:
 		w.offer = time.After(w.offerPause)
 	}
+	w.backlog.Store(false)
 	select {
 	case <-changed:
 		return nil

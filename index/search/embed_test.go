@@ -1,6 +1,7 @@
 package search
 
 import (
+	"context"
 	"encoding/json"
 	"errors"
 	"net/http"
@@ -9,6 +10,7 @@ import (
 	"strings"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/stemedb/stemedb/index/search/embedding"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
@@ -126,4 +128,70 @@ func TestAnotherModelBehindTheSameAddress(t *testing.T) {
 	r = s.start(r.config)
 	wait.For(t, "the change is noticed without a query", func() bool { return r.modelChanges.Load() == 1 })
 	findsDogs("Ann/owns")
+}
+
+func TestAModelThatComesAndGoes(t *testing.T) {
+	mock := new(service)
+	server := httptest.NewServer(mock)
+	t.Cleanup(server.Close)
+	var present atomic.Bool
+	locate := func() string { return map[bool]string{true: server.URL}[present.Load()] }
+	s := newStore(t, claim("Ann", "owns", "poodle"), claim("Bob", "owns", "sedan"))
+	r := s.start(Config{Embedder: embedding.Service{Locate: locate, APIKey: "token"}})
+	findsDogs := func(sent int64, want ...string) {
+		t.Helper()
+		present.Store(true)
+		vector, err := r.Embed(t.Context(), "dog")
+		check(t, err)
+		r.AwaitEmbeddings(t.Context())
+		r.mustFind(Query{Vector: vector, MinSimilarity: 0.3}, want...)
+		if mock.texts.Load() != sent {
+			t.Errorf("%d texts were embedded, want %d", mock.texts.Load(), sent)
+		}
+	}
+	if r.mustFind(Query{Text: "poodle"}, "Ann/owns"); r.Embeds() {
+		t.Error("the index embeds before there is a model")
+	}
+	findsDogs(2, "Ann/owns")
+	s.write(claim("Cyd", "owns", "dog"))
+	findsDogs(3, "Ann/owns", "Cyd/owns")
+
+	present.Store(false)
+	s.write(claim("Dan", "owns", "dog"))
+	if _, err := r.Embed(t.Context(), "dog"); !r.Embeds() || err == nil || !strings.Contains(err.Error(), "has ended") {
+		t.Errorf("a query after the model's end gives %v", err)
+	}
+	findsDogs(4, "Ann/owns", "Cyd/owns", "Dan/owns")
+
+	r.saveAndStop()
+	without := s.start(Config{Dir: r.config.Dir})
+	again := claim("Ann", "owns", "poodle")
+	again.SourceHash = sourceOf("the vet")
+	s.write(again, claim("Eve", "owns", "dog"))
+	without.saveAndStop()
+	r = s.start(Config{Dir: r.config.Dir, Embedder: embedding.Service{URL: server.URL, APIKey: "token"}})
+	findsDogs(5, "Ann/owns", "Cyd/owns", "Dan/owns", "Eve/owns")
+	if builds := without.rebuilds.Load() + r.rebuilds.Load(); builds > 0 {
+		t.Errorf("the index was built again %d times", builds)
+	}
+}
+
+func TestSearchesWaitOnlyOnceForABacklog(t *testing.T) {
+	mock := new(service)
+	mock.down.Store(true)
+	server := httptest.NewServer(mock)
+	t.Cleanup(server.Close)
+	r := newStore(t, claim("Ann", "owns", "poodle")).start(Config{Embedder: embedding.Service{URL: server.URL, APIKey: "token"}})
+	r.current()
+	wait.For(t, "a search gives up", func() bool {
+		ctx, cancel := context.WithTimeout(t.Context(), 100*time.Millisecond)
+		defer cancel()
+		r.AwaitEmbeddings(ctx)
+		return r.backlog.Load()
+	})
+	mock.down.Store(false)
+	wait.For(t, "searches wait again", func() bool { return !r.backlog.Load() })
+	if !r.current().unembedded().IsEmpty() {
+		t.Error("the backlog counts as gone too early")
+	}
 }

@@ -109,7 +109,7 @@ func (f *follower) serveRetired(ctx context.Context) *standIn {
 	if !f.at.Built {
 		return s
 	}
-	if f.Embeds() {
+	if f.embedder != nil {
 		f.model.Store(&s.fingerprint)
 	}
 	workers.Go(func() { f.keepSegmentsSorted(ctx) })
@@ -160,7 +160,7 @@ func (f *follower) takeOver(ctx context.Context) error {
 
 // buildWith is build with the embeddings of a stand-in. Those that it lacks are fetched again.
 func (f *follower) buildWith(ctx context.Context, old *standIn) error {
-	if old == nil || !f.Embeds() {
+	if old == nil {
 		return f.build(ctx)
 	}
 	if f.at.Fingerprint == nil {

@@ -1,6 +1,7 @@
 package search
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -93,7 +94,7 @@ func (x *Index) follow(ctx context.Context, retired bool) (err error) {
 	}
 	workers.Go(func() { f.scrub(ctx) })
 	workers.Go(func() { f.keepSegmentsSorted(ctx) })
-	if x.Embeds() {
+	if x.embedder != nil {
 		x.model.Store(new(f.at.Fingerprint))
 		workers.Go(func() { f.embedQuestions(ctx) })
 	}
@@ -119,9 +120,11 @@ func (f *follower) readCheckpoint(s *Snapshot) (err error) {
 			return err
 		}
 	}
-	if f.at.Format != formatVersion || f.at.Model != model {
+	// Without two names to compare, the fingerprint decides which embeddings stay.
+	if f.at.Format != formatVersion || f.at.Model != model && f.at.Model != "" && model != "" {
 		return fmt.Errorf("%w: it was built by another version or with another embedding model", errUnusable)
 	}
+	f.at.Model = cmp.Or(model, f.at.Model)
 	return nil
 }
 

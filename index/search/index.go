@@ -37,7 +37,7 @@ type Config struct {
 	// Lost, if not nil, reports whether the folder's name may lead to somebody else's files by now.
 	// The index ends then.
 	Lost func() bool
-	// Embedder, if it has a URL, lets plain text find questions by meaning.
+	// Embedder, if it has a URL or can locate one, lets plain text find questions by meaning.
 	Embedder embedding.Service
 	// PurgeIndex, if not nil, returns that of the store's newest state.
 	PurgeIndex func() uint64
@@ -63,6 +63,8 @@ type Index struct {
 	model atomic.Pointer[embedding.Fingerprint]
 	// doubt makes the embedding worker check the service after a query has failed.
 	doubt chan struct{}
+	// backlog says that a search has waited in vain for embeddings, and the worker has not caught up since.
+	backlog atomic.Bool
 
 	rebuilds, failures, modelChanges atomic.Uint64
 
@@ -86,7 +88,7 @@ func Start(store Store, config Config) *Index {
 		store: store, config: config, stop: stop,
 		done: make(chan struct{}), hurry: make(chan struct{}, 1), changed: make(chan struct{}),
 	}
-	if config.Embedder.URL != "" {
+	if config.Embedder.URL != "" || config.Embedder.Locate != nil {
 		x.embedder, x.doubt = embedding.NewClient(config.Embedder, config.Logger), make(chan struct{}, 1)
 	}
 	go x.run(ctx)
@@ -123,6 +125,7 @@ func (x *Index) Snapshot() (*Snapshot, error) {
 		return nil, err
 	}
 	s.index, s.outdated = x.reached, x.purging || x.reached < erased
+	s.hasModel = len(x.storedModel()) > 0
 	return s, nil
 }
 
@@ -201,7 +204,7 @@ const (
 // run follows the store, and starts over after every failure.
 func (x *Index) run(ctx context.Context) {
 	defer close(x.done)
-	if x.Embeds() {
+	if x.embedder != nil {
 		defer x.embedder.Close()
 	}
 	defer x.closeStandIn()

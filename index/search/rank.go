@@ -176,51 +176,21 @@ func nthHighest(docs *roaring.Bitmap, scores []float32, n int) float32 {
 	return kept[len(kept)-n]
 }
 
-// importance is the inverse document frequency of BM25, raised by one so that matching
-// another word counts even where that word is common.
+// rarity is BM25's inverse document frequency of a word in so many documents, raised by one so that
+// matching another word counts even where that word is common.
+func (m *matcher) rarity(docs float64) float64 {
+	all := float64(m.scope.GetCardinality()) + float64(m.moreDocs)
+	return 1 + math.Log(1+(all-docs+0.5)/(docs+0.5))
+}
+
+// importance is what a word adds to a score at the weight 1.
 func (m *matcher) importance(w *word) float64 {
 	if w.stop {
 		return stopWordImportance
 	}
-	all, some := float64(m.scope.GetCardinality())+float64(m.moreDocs), float64(w.docs.GetCardinality())+float64(w.moreDocs)
-	importance := 1 + math.Log(1+(all-some+0.5)/(some+0.5))
+	importance := m.rarity(float64(w.docs.GetCardinality()) + float64(w.moreDocs))
 	if w.fragment {
 		return fragmentImportance * importance
 	}
 	return importance
-}
-
-// fusionOffset is the customary k of reciprocal rank fusion.
-const fusionOffset = 60
-
-// fuse mixes two rankings by reciprocal rank. The values of a question share its rank by vector.
-func fuse(limit int, byWords, byVector []ranked) []ranked {
-	fused, near := reciprocalRanks(byWords), map[uint32]float64{}
-	byVector = reciprocalRanks(byVector)
-	for _, r := range byVector {
-		near[r.doc] = r.score
-	}
-	worded := roaring.New()
-	for i, r := range fused {
-		fused[i].score += near[r.doc]
-		worded.Add(r.doc)
-	}
-	fused = append(fused, slices.DeleteFunc(byVector, func(r ranked) bool { return worded.Contains(r.doc) })...)
-	slices.SortStableFunc(fused, bestFirst)
-	return fused[:min(len(fused), limit)]
-}
-
-// reciprocalRanks scores by rank. Equal scores share their mean rank, so that the alphabet does not
-// outweigh the other ranking.
-func reciprocalRanks(ranking []ranked) []ranked {
-	scored := slices.Clone(ranking)
-	for first, end := 0, 0; first < len(ranking); first = end {
-		for end < len(ranking) && ranking[end].score == ranking[first].score {
-			end++
-		}
-		for i := first; i < end; i++ {
-			scored[i].score = 1 / (fusionOffset + float64(first+1+end)/2)
-		}
-	}
-	return scored
 }

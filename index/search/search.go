@@ -104,18 +104,19 @@ func (r *Result) find(s *Snapshot) error {
 		r.list(s, ranking, matches)
 		return err
 	}
-	r.Unembedded = int(s.with(flagUnembedded).AndCardinality(allowed))
+	r.Unembedded = int(s.unembedded().AndCardinality(allowed))
 	r.Refused = int(s.with(flagRefused).AndCardinality(allowed))
-	ranking, err := r.nearest(s, allowed)
+	byVector, err := r.nearest(s, allowed)
 	if err != nil {
 		return err
 	}
+	ranking := similar(byVector, q.MinSimilarity)
 	if hasText { // always to the same depth, or the order would change from page to page
 		byWords, err := r.rankByWords(s, matches, MaxDepth)
 		if err != nil {
 			return err
 		}
-		ranking = fuse(depth, byWords, ranking)
+		ranking = r.matcher.fuse(depth, byWords, byVector, q.MinSimilarity)
 	}
 	for doc := range r.neighbours {
 		matches.Add(doc)

@@ -23,6 +23,7 @@ type Snapshot struct {
 	size     uint32 // above every document number
 	index    uint64
 	outdated bool
+	hasModel bool // without one, flagUnembedded may not be set yet
 	// err is the first failure to read. Lookups go on with empty results, and read reports it.
 	err error
 }

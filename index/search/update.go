@@ -149,7 +149,7 @@ func (u *revision) revise(q assertion.Question) error {
 	}
 	u.at.anchor(facts.claims)
 	d := u.reader.document(facts)
-	if u.embeds {
+	if u.embeds || u.at.Fingerprint != nil { // embeddings outlast a time without their model
 		text := hashOf(facts.sentence())
 		if vector, ok := u.fresh[text]; ok {
 			d.Embedded, d.Embedding = text, vector
@@ -162,7 +162,8 @@ func (u *revision) revise(q assertion.Question) error {
 		d.flag(flagRefused, d.Embedded != 0 && len(d.Embedding) == 0)
 		d.addVector(nil, d.Embedding)
 	}
-	if d.Sum == old.Sum && d.Embedded == old.Embedded && len(d.Embedding) == len(old.Embedding) {
+	adopting := u.at.Fingerprint != nil && len(u.at.Fingerprint) == 0 // the old document may lack flagUnembedded
+	if !adopting && d.Sum == old.Sum && d.Embedded == old.Embedded && len(d.Embedding) == len(old.Embedding) {
 		return nil
 	}
 	u.at.Digest += d.Sum - old.Sum

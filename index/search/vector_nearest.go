@@ -75,7 +75,7 @@ type neighbour struct {
 	embedded uint64
 }
 
-// nearest ranks the allowed documents by cosine.
+// nearest ranks the allowed documents by cosine, and notes those as neighbours that are similar enough.
 func (r *Result) nearest(s *Snapshot, allowed *roaring.Bitmap) ([]ranked, error) {
 	code, shortlist, compared := encode(r.query.Vector), newTop(s, rescored), 0
 	for i, table := range s.codeTables(len(r.query.Vector)) {
@@ -97,9 +97,11 @@ func (r *Result) nearest(s *Snapshot, allowed *roaring.Bitmap) ([]ranked, error)
 		if err != nil {
 			return nil, err
 		}
-		if best != nil && best.similarity >= r.query.MinSimilarity {
+		if best == nil {
+			continue
+		}
+		if exact.offer(candidate.doc, best.similarity); best.similarity >= r.query.MinSimilarity {
 			r.neighbours[candidate.doc] = best
-			exact.offer(candidate.doc, best.similarity)
 		}
 	}
 	return exact.sorted(), nil

@@ -20,7 +20,7 @@ func TestNearestByCosineAmongOneLength(t *testing.T) {
 	vector := []float32{4, 3}
 	r.mustFind(Query{Vector: vector, MinSimilarity: -1}, "east/p", "north/p", "west/p")
 	r.mustFind(Query{Vector: vector, MinSimilarity: -1, Scope: "w"}, "west/p")
-	r.mustFind(Query{Vector: vector, Text: "north plain"}, "north/p", "east/p", "plain/p")
+	r.mustFind(Query{Vector: vector, Text: "north plain"}, "north/p", "plain/p", "east/p")
 	if hits, total := r.hits(r.current(), Query{Vector: vector, MinSimilarity: 0.7}); total != 1 || *hits[0].reasons[0].Similarity != 0.8 {
 		t.Errorf("%d: %+v", total, hits)
 	}

@@ -11,6 +11,8 @@
 //     one, and keeps that until it has ended, so that a new user waits rather than joins it.
 //   - running: whoever gets its lock starts the node, which inherits the lock for its lifetime.
 //   - address: the URL of a node that is ready. It counts only while that node has it locked.
+//   - model: in its first line, the URL of an embedding service for the node. The Python SDK writes
+//     it, and it counts only while the program that runs the model has it locked.
 //   - api-key: the secret of an admin API key.
 //   - log and log.1: the messages of the last two nodes. An erasure empties them, and the file
 //     purged says for which erasures that was done.

@@ -17,6 +17,7 @@ const (
 	usersFile     = "users"
 	runningFile   = "running"
 	addressFile   = "address"
+	modelFile     = "model"
 	keyFile       = "api-key"
 	logFile       = "log"
 	purgedFile    = "purged"

@@ -3,6 +3,7 @@ package localnode
 import (
 	"context"
 	"errors"
+	"io"
 	"io/fs"
 	"os"
 	"strings"
@@ -55,6 +56,21 @@ func (n *Node) Announce(url string) (err error) {
 		return err
 	}
 	return os.Rename(n.address.Name(), n.folder.path(addressFile))
+}
+
+// ModelURL returns the address at which a program runs an embedding model for this node; "" if none does.
+func (n *Node) ModelURL() string {
+	file, err := os.Open(n.folder.path(modelFile))
+	if err != nil {
+		return ""
+	}
+	defer file.Close()
+	if stale, err := tryLock(file, shared); stale || err != nil {
+		return "" // its port may be somebody else's by now
+	}
+	text, _ := io.ReadAll(file)
+	url, _, _ := strings.Cut(string(text), "\n")
+	return url
 }
 
 // WaitUnused returns nil when the last user has gone and the node is not busy. New users then wait

@@ -6,7 +6,10 @@ import (
 	"fmt"
 	"log/slog"
 	"sync"
+	"sync/atomic"
 	"time"
+
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 // State is how the service last behaved.
@@ -45,6 +48,8 @@ type Client struct {
 	detached chan struct{}
 	queries  sync.WaitGroup
 
+	seen atomic.Bool // see Offered
+
 	mu        sync.Mutex
 	state     State
 	failures  uint64
@@ -66,6 +71,14 @@ func (c *Client) Close() {
 	c.stop()
 	c.mu.Unlock()
 	c.queries.Wait()
+}
+
+// Offered reports whether there is a service, or has been one since NewClient.
+func (c *Client) Offered() bool {
+	if !c.seen.Load() && c.service.address() != "" {
+		c.seen.Store(true)
+	}
+	return c.seen.Load()
 }
 
 // Status returns the state of the service, and how many requests have failed.
@@ -114,10 +127,18 @@ func (c *Client) pause(ctx context.Context, failed *failure, attempt int) error 
 	}
 	d := max(min(firstPause<<min(attempt, 16), lastPause), failed.retryAfter)
 	c.log.Warn("a request to the embedding service failed", "error", failed.Error(), "retry_in", d.String())
-	select {
-	case <-time.After(d):
-		return nil
-	case <-ctx.Done():
-		return ctx.Err()
+	if c.service.URL == "" && c.service.address() == "" {
+		return c.AwaitService(ctx)
 	}
+	return timing.Sleep(ctx, d)
+}
+
+// AwaitService returns once the service has an address. It sends and logs nothing.
+func (c *Client) AwaitService(ctx context.Context) error {
+	for range timing.NowAndTicks(ctx, firstPause) {
+		if c.service.address() != "" {
+			break
+		}
+	}
+	return ctx.Err()
 }

@@ -20,6 +20,8 @@ import (
 type Service struct {
 	// URL is the whole address of the route; "" is no service.
 	URL string
+	// Locate, if there is no URL, returns that of a service that comes and goes, or "" while it is gone.
+	Locate func() string
 	// Model and APIKey are sent if they are not empty.
 	Model, APIKey string
 	// Headers are sent with every request, and replace those of the same name.
@@ -44,14 +46,28 @@ type failure struct {
 	retryAfter time.Duration
 }
 
+var errGone = errors.New("the program that ran the embedding model has ended: start it again")
+
+// address is where the service is now; "" if there is none.
+func (s *Service) address() string {
+	if s.URL == "" && s.Locate != nil {
+		return s.Locate()
+	}
+	return s.URL
+}
+
 // maxEmbeddingBytes bounds the JSON of one vector.
 const maxEmbeddingBytes = 64 * assertion.MaxVectorLen
 
 // post returns one vector for each text.
 func (s *Service) post(ctx context.Context, texts []string) ([][]float32, *failure) {
+	address := s.address()
+	if address == "" {
+		return nil, &failure{error: errGone, state: Unreachable}
+	}
 	ctx, cancel := context.WithTimeout(ctx, requestTimeout)
 	defer cancel()
-	response, err := s.send(ctx, texts)
+	response, err := s.send(ctx, address, texts)
 	if err != nil {
 		if withURL, ok := errors.AsType[*url.Error](err); ok {
 			err = withURL.Err // the address may hold a secret
@@ -69,7 +85,7 @@ func (s *Service) post(ctx context.Context, texts []string) ([][]float32, *failu
 	return vectors, nil
 }
 
-func (s *Service) send(ctx context.Context, texts []string) (*http.Response, error) {
+func (s *Service) send(ctx context.Context, address string, texts []string) (*http.Response, error) {
 	body, err := json.Marshal(struct {
 		Model string   `json:"model,omitempty"`
 		Input []string `json:"input"`
@@ -77,7 +93,7 @@ func (s *Service) send(ctx context.Context, texts []string) (*http.Response, err
 	if err != nil {
 		return nil, err
 	}
-	request, err := http.NewRequestWithContext(ctx, http.MethodPost, s.URL, bytes.NewReader(body))
+	request, err := http.NewRequestWithContext(ctx, http.MethodPost, address, bytes.NewReader(body))
 	if err != nil {
 		return nil, err
 	}
