@@ -14,6 +14,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
@@ -167,6 +168,28 @@ func TestLocalNodeIsPrivate(t *testing.T) {
 	if info, err := os.Stat(keyFile); err != nil || info.Mode().Perm() != 0o600 {
 		t.Errorf("the key file: %v, %v", info, err)
 	}
+}
+
+func TestAnIdleLocalNodeWritesNothing(t *testing.T) {
+	t.Parallel()
+	dir := t.TempDir()
+	startLocal(t, dir).ready().stateDepth()
+	files := func() (state string) {
+		_ = filepath.Walk(dir, func(path string, info os.FileInfo, err error) error {
+			if err == nil {
+				state += fmt.Sprintln(path, info.Size(), info.ModTime())
+			}
+			return nil
+		})
+		return state
+	}
+	last, since := "", time.Now()
+	wait.For(t, "no file changes for as long as three probes of a server's disk take", func() bool {
+		if now := files(); now != last {
+			last, since = now, time.Now()
+		}
+		return time.Since(since) > 3*time.Second
+	})
 }
 
 // openPorts counts the listening TCP sockets and the UDP sockets of a process, on Linux.
