@@ -9,8 +9,8 @@
 // release.go has the steps in order. The folder linux has the settings and scripts
 // of the .deb and .rpm; their systemd units are those of deploy/systemd.
 //
-// The SDKs are on no public registry, so their packages (wheels.go, npm.go) name the
-// packages with the programs in ways that no registry can satisfy.
+// The SDKs are on no public registry, so the wheel names those with the programs in a way
+// that no registry can satisfy (wheels.go), and the npm package holds the programs itself (npm.go).
 //
 // `make test-dist` installs a release in containers, with the scripts in testdata,
 // and the SDKs in empty folders, by the commands of the README.

@@ -12,76 +12,85 @@ import (
 	"strings"
 )
 
-// npmCPU is the architecture as Node names it.
-func (p platform) npmCPU() string { return strings.Replace(p.arch, "amd64", "x64", 1) }
+// npmName is the platform as Node names it, and so the folder in which the SDK looks for its programs.
+func (p platform) npmName() string { return p.os + "-" + strings.Replace(p.arch, "amd64", "x64", 1) }
 
-// npmName is the package with the programs, under which the SDK looks for them.
-func (p platform) npmName() string { return "stemedb-bin-" + p.os + "-" + p.npmCPU() }
+// launcher is the command of a program. It runs the one for the machine's platform.
+const launcher = `#!/bin/sh
+platform=$(uname -sm | sed 's/Linux /linux-/; s/Darwin /darwin-/; s/x86_64/x64/; s/aarch64/arm64/')
+self=$(readlink -f "$0")
+exec "${self%/bin/*}/programs/$platform/${self##*/}" "$@"
+`
 
-func (r *release) tarballName(name string) string { return name + "-" + r.version + ".tgz" }
-
-// createTarball writes an npm package. The SDK's package.json has objects whose order matters, so
-// members that are not changed must be passed on as they are.
-func (r *release) createTarball(name string, manifest map[string]any, files []file) error {
-	manifest["name"], manifest["version"] = name, r.version
-	var text strings.Builder
-	encoder := json.NewEncoder(&text)
-	encoder.SetEscapeHTML(false)
-	encoder.SetIndent("", "  ")
-	if err := encoder.Encode(manifest); err != nil {
-		return err
-	}
-	files = below("package", slices.Concat([]file{{name: "package.json", mode: readable, data: []byte(text.String())}}, files))
-	return r.create(r.tarballName(name), func(w io.Writer) error { return writeTarGz(w, files, r.time) })
+// npmPackage is the TypeScript SDK without the programs.
+type npmPackage struct {
+	// manifest has objects whose order matters, so members that are not changed are passed on as they are.
+	manifest map[string]any
+	files    []file
 }
 
-func (r *release) createProgramsTarball(c *contents) error {
-	commands := map[string]string{}
-	for _, program := range c.programs {
-		commands[program.name] = "bin/" + program.name
-	}
-	return r.createTarball(c.platform.npmName(), map[string]any{
-		"description": programsSummary, "license": license, "bin": commands, "preferUnplugged": true,
-		"os": []string{c.platform.os}, "cpu": []string{c.platform.npmCPU()},
-	}, slices.Concat(below("bin", c.programs), c.licenses()))
-}
-
-// createSDKTarball compiles and packs sdk/typescript. Its optional dependencies name the files
-// beside it, so that npm never asks a registry for them.
-func (r *release) createSDKTarball(ctx context.Context) error {
+// compileSDK compiles sdk/typescript.
+func (r *release) compileSDK(ctx context.Context) (*npmPackage, error) {
 	dir, compiled := filepath.Join(r.source, "sdk/typescript"), filepath.Join(r.scratch, "typescript")
 	tsc := exec.CommandContext(ctx, "node", "node_modules/typescript/bin/tsc", "-p", "tsconfig.build.json", "--noCheck", "--outDir", compiled)
 	tsc.Dir = dir
 	if _, err := output(tsc); err != nil {
-		return fmt.Errorf("compile the TypeScript SDK, which needs Node and `npm ci` in %s: %w", dir, err)
+		return nil, fmt.Errorf("compile the TypeScript SDK, which needs Node and `npm ci` in %s: %w", dir, err)
 	}
 	code, err := readTree(compiled, ".js", ".ts")
 	if err != nil {
-		return err
+		return nil, err
 	}
 	notices, err := readFiles(dir, readable, "LICENSE", "README.md")
 	if err != nil {
-		return err
+		return nil, err
 	}
 	text, err := os.ReadFile(filepath.Join(dir, "package.json"))
 	if err != nil {
-		return err
+		return nil, err
 	}
 	var members map[string]json.RawMessage
 	if err := json.Unmarshal(text, &members); err != nil {
-		return fmt.Errorf("read the SDK's package.json: %w", err)
+		return nil, fmt.Errorf("read the SDK's package.json: %w", err)
 	}
-	programs := map[string]string{}
-	for _, p := range r.platforms {
-		if p.os != "windows" {
-			programs[p.npmName()] = "file:" + r.tarballName(p.npmName())
-		}
-	}
-	manifest := map[string]any{"optionalDependencies": programs}
+	manifest := map[string]any{"version": r.version, "preferUnplugged": true} // Yarn cannot run a program in a zip file
 	for name, value := range members {
-		if name != "scripts" && name != "devDependencies" {
+		if !slices.Contains([]string{"version", "files", "scripts", "devDependencies"}, name) {
 			manifest[name] = value
 		}
 	}
-	return r.createTarball("stemedb", manifest, slices.Concat(notices, below("dist", code)))
+	return &npmPackage{manifest, slices.Concat(notices, below("dist", code))}, nil
+}
+
+// createTarballs packs the SDK with the programs of all platforms, and, if there are several, with those of
+// each. The programs cannot be dependencies, because only npm finds those in files beside a tarball.
+func (r *release) createTarballs(sdk *npmPackage, all []*contents) error {
+	err := r.createTarball("", sdk, all)
+	for i := 0; err == nil && len(all) > 1 && i < len(all); i++ {
+		err = r.createTarball("-"+all[i].platform.npmName(), sdk, all[i:i+1])
+	}
+	return err
+}
+
+func (r *release) createTarball(suffix string, sdk *npmPackage, platforms []*contents) error {
+	files, commands := slices.Clone(sdk.files), map[string]string{}
+	for _, c := range platforms {
+		files = append(files, below("programs/"+c.platform.npmName(), slices.Concat(c.programs, c.licenses()))...)
+		for _, program := range c.programs {
+			if commands[program.name] == "" {
+				commands[program.name] = "bin/" + program.name
+				files = append(files, file{name: commands[program.name], mode: executable, data: []byte(launcher)})
+			}
+		}
+	}
+	sdk.manifest["bin"] = commands
+	var text strings.Builder
+	encoder := json.NewEncoder(&text)
+	encoder.SetEscapeHTML(false)
+	encoder.SetIndent("", "  ")
+	if err := encoder.Encode(sdk.manifest); err != nil {
+		return err
+	}
+	files = below("package", slices.Concat([]file{{name: "package.json", mode: readable, data: []byte(text.String())}}, files))
+	return r.create("stemedb-"+r.version+suffix+".tgz", func(w io.Writer) error { return writeTarGz(w, files, r.time) })
 }

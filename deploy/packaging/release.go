@@ -59,17 +59,29 @@ func (r *release) build(ctx context.Context) (err error) {
 	if err := errors.Join(os.MkdirAll(r.output, 0o755), r.removeChecksums()); err != nil {
 		return err
 	}
-	if err := errors.Join(r.createSDKWheel(), r.createSDKTarball(ctx)); err != nil {
+	sdk, err := r.compileSDK(ctx)
+	if err = errors.Join(err, r.createSDKWheel()); err != nil {
 		return err
 	}
 	manuals, err := r.manuals(ctx)
 	if err != nil {
 		return fmt.Errorf("generate man pages and completions: %w", err)
 	}
+	var servers []*contents
 	for _, p := range r.platforms {
-		if err := r.buildPlatform(ctx, p, manuals); err != nil {
+		c, err := r.gather(ctx, p, manuals)
+		if err == nil {
+			err = r.buildPlatform(ctx, c)
+		}
+		if err != nil {
 			return fmt.Errorf("%s: %w", p, err)
 		}
+		if p.os != "windows" {
+			servers = append(servers, c)
+		}
+	}
+	if err := r.createTarballs(sdk, servers); err != nil {
+		return err
 	}
 	if err := r.create("stemedb_"+r.version+"_kustomize.tar.gz", r.writeKustomizeBase); err != nil {
 		return err
@@ -77,11 +89,8 @@ func (r *release) build(ctx context.Context) (err error) {
 	return r.createChecksums(ctx)
 }
 
-func (r *release) buildPlatform(ctx context.Context, p platform, manuals map[string][]file) error {
-	c, err := r.gather(ctx, p, manuals)
-	if err != nil {
-		return err
-	}
+func (r *release) buildPlatform(ctx context.Context, c *contents) error {
+	p := c.platform
 	name := fmt.Sprintf("%s_%s_%s_%s", p.programs()[0], r.version, p.os, p.arch)
 	if err := r.create(name+".cdx.json", func(w io.Writer) error { return r.writeSBOM(w, c) }); err != nil {
 		return err
@@ -90,9 +99,9 @@ func (r *release) buildPlatform(ctx context.Context, p platform, manuals map[str
 	if p.os == "windows" {
 		return r.create(name+".zip", func(w io.Writer) error { return writeZip(w, archived, r.time) })
 	}
-	err = errors.Join(
+	err := errors.Join(
 		r.create(name+".tar.gz", func(w io.Writer) error { return writeTarGz(w, archived, r.time) }),
-		r.createProgramsWheel(c), r.createProgramsTarball(c),
+		r.createProgramsWheel(c),
 	)
 	if err != nil || p.os != "linux" {
 		return err

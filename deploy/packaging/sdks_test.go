@@ -7,6 +7,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"runtime"
 	"strings"
 	"testing"
 	"time"
@@ -23,7 +24,7 @@ func TestPythonVersions(t *testing.T) {
 	}
 }
 
-// pip and npm are told to install for each platform in turn, from packages with stand-ins for the programs.
+// The packages have stand-ins for the programs. pip is told to install for each platform in turn.
 func TestEachPlatformGetsItsOwnPrograms(t *testing.T) {
 	t.Parallel()
 	r := &release{
@@ -34,13 +35,16 @@ func TestEachPlatformGetsItsOwnPrograms(t *testing.T) {
 		{"linux", "amd64"}: "musllinux_1_1_x86_64", {"linux", "arm64"}: "manylinux_2_17_aarch64",
 		{"darwin", "amd64"}: "macosx_13_0_x86_64", {"darwin", "arm64"}: "macosx_14_0_arm64",
 	}
+	var all []*contents
 	for p := range pipPlatforms {
-		c := &contents{platform: p, programs: []file{{name: "stemedb", mode: executable, data: []byte(p.String())}}}
+		c := &contents{platform: p, programs: []file{{name: "stemedb", mode: executable, data: []byte("#!/bin/sh\necho " + p.String() + ` "$@" >&2`)}}}
 		must(t, r.createProgramsWheel(c))
-		must(t, r.createProgramsTarball(c))
+		all = append(all, c)
 	}
 	must(t, r.createSDKWheel())
-	must(t, r.createSDKTarball(t.Context()))
+	compiled, err := r.compileSDK(t.Context())
+	must(t, err)
+	must(t, r.createTarballs(compiled, all))
 
 	sdk, err := zip.OpenReader(filepath.Join(r.output, "stemedb-1.2.0rc1-py3-none-any.whl"))
 	must(t, err)
@@ -53,11 +57,22 @@ func TestEachPlatformGetsItsOwnPrograms(t *testing.T) {
 		dir := t.TempDir()
 		run(t, "python3", "-m", "pip", "install", "--no-index", "--find-links", r.output, "--only-binary=:all:",
 			"--platform", tag, "--target", dir, "stemedb-bin==1.2.0rc1+dist")
-		run(t, "npm", "install", "--prefix", dir, "--prefer-offline", "--no-audit", "--no-fund",
-			"--os", p.os, "--cpu", p.npmCPU(), filepath.Join(r.output, r.tarballName("stemedb")))
-		for _, program := range []string{"bin/stemedb", "node_modules/.bin/stemedb"} {
-			expect(t, run(t, "sh", "-c", `test -x "$0" && cat "$0"`, filepath.Join(dir, program)), p.String())
+		expect(t, run(t, "sh", "-c", `"$0" 2>&1`, filepath.Join(dir, "bin/stemedb")), p.String())
+		listed := run(t, "tar", "-tf", filepath.Join(r.output, "stemedb-"+testVersion+"-"+p.npmName()+".tgz"), "--wildcards", "*/programs/*/stemedb")
+		if listed != "package/programs/"+p.npmName()+"/stemedb" {
+			t.Errorf("the tarball for %s has the programs %s", p, listed)
 		}
+	}
+	for _, installer := range []string{"npm install --no-audit", "npx --yes pnpm@10.18.0 add", "npx --yes yarn@1.22.22 add"} {
+		inParallel(t, installer, func(t *testing.T) {
+			const open = `import { Memory } from "stemedb"; await new Memory({ path: "memory" }).recall("x").catch((e) => console.log(e.message))`
+			script := `echo {} > package.json; YARN_REGISTRY=$(npm config get registry) ` + installer + ` "$0"
+				node_modules/.bin/stemedb by hand 2>&1; node --input-type=module -e "$1"`
+			printed := run(t, "env", "-C", t.TempDir(), "npm_config_prefer_offline=true", "YARN_CACHE_FOLDER="+t.TempDir(),
+				"sh", "-ec", script, filepath.Join(r.output, "stemedb-"+testVersion+".tgz"), open)
+			host := platform{runtime.GOOS, runtime.GOARCH}.String()
+			expect(t, printed, host+" by hand", host+" local --data-dir")
+		})
 	}
 }
 

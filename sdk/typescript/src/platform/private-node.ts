@@ -159,10 +159,10 @@ function unlessAborted<T>(pending: Promise<T>, signal?: AbortSignal | null): Pro
   });
 }
 
-/** The program of the optional dependency, or else the name to look for on PATH. */
+/** The program that `make dist` has put into this package, or else the name to look for on PATH. */
 function findProgram(): string {
   try {
-    return createRequire(import.meta.url).resolve(`stemedb-bin-${process.platform}-${process.arch}/bin/stemedb`);
+    return createRequire(import.meta.url).resolve(`stemedb/programs/${process.platform}-${process.arch}/stemedb`);
   } catch {
     return "stemedb";
   }
