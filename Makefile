@@ -220,8 +220,8 @@ screenshots: build ## Take the pictures of the console in docs/images; needs Chr
 bench-search: ## Measure search among QUESTIONS questions: rebuild, size, latency beside writes, cost for writes
 	$(GO) run ./tests/bench search -questions $(QUESTIONS)
 
-bench-recall: ## Compare search with SQLite's FTS5 on LoCoMo, whose data is in the folder LOCOMO; needs sqlite3
-	$(GO) run ./tests/bench recall $(LOCOMO)
+bench-recall: ## Compare search by words, by meaning (with EMBEDDING_URL) and SQLite's FTS5 on LoCoMo, whose data is in the folder LOCOMO; needs sqlite3
+	$(GO) run ./tests/bench recall -embedding-url '$(EMBEDDING_URL)' $(LOCOMO)
 
 bench-limits: ## Profile writes at 2,000 a second: what keys, quotas, breakers and the content defence take
 	$(GO) test -run '^$$' -bench '^BenchmarkWritesUnderLimits$$' -benchtime 40000x -o bin/limits.test ./cmd/stemedb -limits-profile $(CURDIR)/bin/limits.prof

@@ -25,7 +25,11 @@ func fts5(ignored []string) searcher {
 		var script strings.Builder
 		script.WriteString("CREATE VIRTUAL TABLE notes USING fts5(subject, text, tokenize = 'porter unicode61');\n")
 		for i, o := range c.observations {
-			fmt.Fprintf(&script, "INSERT INTO notes (rowid, subject, text) VALUES (%d, %s, %s);\n", i, quote(l.entity(i, o)), quote(o.text))
+			var subject string
+			if l.entity != nil {
+				subject = l.entity(i, o)
+			}
+			fmt.Fprintf(&script, "INSERT INTO notes (rowid, subject, text) VALUES (%d, %s, %s);\n", i, quote(subject), quote(o.text))
 		}
 		for _, q := range c.questions {
 			words := slices.DeleteFunc(wordPattern.FindAllString(strings.ToLower(q.text), -1), func(w string) bool { return slices.Contains(ignored, w) })
