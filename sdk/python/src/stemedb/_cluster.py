@@ -51,6 +51,9 @@ class Cluster:
         path = options.get("path")
         if path is not None and url is not None:
             raise ValueError("give a url or a path, not both")
+        meaning = options.get("meaning", False)
+        if meaning and path is None:
+            raise ValueError("meaning= needs path=; for a server, see python -m stemedb.meaning -h")
         self._nodes = _nodes(url) if path is None else ["the private node"]
         self._api_key = _api_key(options, from_environment=path is None)
         self._timeout = options.get("timeout", 60)
@@ -64,7 +67,7 @@ class Cluster:
         self.preferred = random.choice(self._nodes)  # so that many clients spread out
         self.route = Route(self._nodes if path is None else [], options.get("ca"))
         self.io = make_io(self.route)
-        self._local = None if path is None else LocalNode(path, self._timeout)
+        self._local = None if path is None else LocalNode(path, self._timeout, meaning)
 
     def __getstate__(self) -> dict[str, Any]:
         # A copy may go to another machine, whose monotonic clock differs.

@@ -14,6 +14,7 @@ from importlib import metadata
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from ._model_process import DEFAULT_MODEL, model_name, running_model, start_model
 from ._process import PerProcess, new_lock
 from .errors import FolderWarning, StemeDBError
 
@@ -93,7 +94,9 @@ _starting = PerProcess(new_lock)
 class LocalNode:
     """One client's use of a private node. A forked or pickled copy joins it for itself."""
 
-    def __init__(self, path: str | os.PathLike[str], timeout: float) -> None:
+    def __init__(
+        self, path: str | os.PathLike[str], timeout: float, meaning: bool | str | os.PathLike[str]
+    ) -> None:
         if sys.platform == "win32":
             raise StemeDBError(
                 "path= needs the StemeDB server, which does not run on Windows: "
@@ -104,7 +107,15 @@ class LocalNode:
         self._folder, self._timeout = Path(path).expanduser().resolve(), timeout
         self._held: dict[int, _Command | None] = {}  # by process id; None after leave
         self.erased = False  # whether leave has to wait for a purge
+        self._model = None
         self.join()
+        if meaning:
+            self._model = DEFAULT_MODEL if meaning is True else model_name(meaning)
+            try:
+                start_model(self._folder, self._model)
+            except BaseException:
+                self.leave()
+                raise
 
     def __getstate__(self) -> dict[str, Any]:
         return {**vars(self), "_held": {}, "erased": False}
@@ -112,10 +123,12 @@ class LocalNode:
     def access(self) -> Access | None:
         """Return how to reach the node, or None if it has to be joined first."""
         command = self._held.get(os.getpid())
+        if self._model and running_model(self._folder) is None:
+            return None
         return command.access if command and command.process.poll() is None else None
 
     def join(self) -> Access:
-        """Start the node or join it, and wait until it is ready."""
+        """Start the node and its model or join them, and wait until they are ready."""
         if self._held.get(os.getpid(), True) is None:
             raise RuntimeError("Cannot send a request, as the client has been closed.")
         if os.getpid() in self._held and not self._folder.exists():
@@ -128,6 +141,12 @@ class LocalNode:
             if not command or command.process.poll() is not None or not self._folder.exists():
                 command = _commands.get()[self._folder] = _Command(self._folder, self._timeout)
             self._held[os.getpid()] = command
+        try:
+            if self._model:
+                start_model(self._folder, self._model)
+        except StemeDBError as error:  # the memory still works
+            self._model = None
+            _warn([f"the model has ended, so {self._folder} is searched by words only: {error}"])
         return command.access
 
     def leave(self) -> None:

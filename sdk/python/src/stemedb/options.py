@@ -13,6 +13,7 @@ class Connection(TypedDict, total=False):
     """How a client talks to a cluster."""
 
     path: str | os.PathLike[str] | None  # start or join a private node on this folder; no url then
+    meaning: bool | str | os.PathLike[str]  # with path: search by the default model, or this
     api_key: str | None  # $STEMEDB_API_KEY by default
     timeout: float  # seconds for one request with all its retries; 60 by default
     attempts: int  # over all nodes; 12 per node by default, 1 for no retries
