@@ -47,18 +47,20 @@ func TestSpellingsInUse(t *testing.T) {
 	f.put(signed(claim(func(a *assertion.Assertion) { a.SourceHash = client.SourceHash("doi:10.4321/bare") }), "x"))
 	type names = []string
 	for want, req := range map[string]v1.SpellingsRequest{
-		"North Quay|berth_depth|Harbour Survey":           {Subjects: names{"north_quay"}, Predicates: names{"Berth Depth"}, Sources: names{"harbour-survey"}},
-		"Mill Road|mill-road":                             {Subjects: names{"Mill Road", "MILL_ROAD"}},
-		"Old Wharf":                                       {Subjects: names{"old wharf"}},
-		"Co~CO|NorthQuay~North Quay":                      {Subjects: names{"Co", "NorthQuay"}},
-		"South Pier|South Pier|tide|tide|Log|Log":         {Subjects: names{"South Pier", "south-pier"}, Predicates: names{"tide", "Tide"}, Sources: names{"Log", "log"}},
-		"licence~license|max-amount~maximum_amount":       {Predicates: names{"licence", "max-amount"}},
-		"https://example.org/page":                        {Sources: names{"https://example.org/page"}},
-		"ann/Green Tea|ann/Co~ann/CO":                     {Subjects: names{"ann/green_tea", "ann/Co"}},
-		"Ann/Green Tea|Brew time|ann's diary":             {Subjects: names{"Ann/Green Tea"}, Predicates: names{"Brew time"}, Sources: names{"ann's diary"}, Scope: "Ann/"},
-		"brew_time|Ann's diary":                           {Predicates: names{"Brew time"}, Sources: names{"ann's diary"}, Scope: "ann/"},
-		"north_quay~North Quay|ann's diary~Ann's diary":   {Subjects: names{"north_quay"}, Sources: names{"ann's diary"}, Exact: true},
-		"https://doi.org/10.4321/Tide.7|doi:10.4321/bare": {Sources: names{"DOI:10.4321/tide.7", "http://dx.doi.org/10.4321%2FBARE"}, Exact: true},
+		"North Quay|berth_depth|Harbour Survey":               {Subjects: names{"north_quay"}, Predicates: names{"Berth Depth"}, Sources: names{"harbour-survey"}},
+		"Mill Road|mill-road":                                 {Subjects: names{"Mill Road", "MILL_ROAD"}},
+		"Old Wharf":                                           {Subjects: names{"old wharf"}},
+		"Co~CO|NorthQuay~North Quay":                          {Subjects: names{"Co", "NorthQuay"}},
+		"South Pier|South Pier|tide|tide|Log|Log":             {Subjects: names{"South Pier", "south-pier"}, Predicates: names{"tide", "Tide"}, Sources: names{"Log", "log"}},
+		"licence~license|max-amount~maximum_amount":           {Predicates: names{"licence", "max-amount"}},
+		"https://example.org/page":                            {Sources: names{"https://example.org/page"}},
+		"ann/Green Tea|ann/Co~ann/CO":                         {Subjects: names{"ann/green tea", "ann/Co"}},
+		"Ann/Green Tea|Brew time|ann's diary":                 {Subjects: names{"Ann/Green Tea"}, Predicates: names{"Brew time"}, Sources: names{"ann's diary"}, Scope: "Ann/"},
+		"brew_time|Ann's diary":                               {Predicates: names{"Brew time"}, Sources: names{"ann's diary"}, Scope: "ann/"},
+		"north_quay~North Quay|ann's diary~Ann's diary":       {Subjects: names{"north_quay"}, Sources: names{"ann's diary"}, Exact: true},
+		"https://doi.org/10.4321/Tide.7|doi:10.4321/bare":     {Sources: names{"DOI:10.4321/tide.7", "http://dx.doi.org/10.4321%2FBARE"}, Exact: true},
+		"ann/Green Tea":                                       {Subjects: names{"ann/green_tea"}, Scope: "ann/"},
+		"jo_k@example.org|jo-k@example.org|order_17|order-17": {Subjects: names{"jo_k@example.org", "jo-k@example.org"}, Sources: names{"order_17", "order-17"}},
 		"|a\x00b": {Subjects: names{"", "a\x00b"}},
 	} {
 		prints(t, fmt.Sprintf("%+v", req), f.spell(req), want)

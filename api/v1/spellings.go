@@ -11,9 +11,9 @@ const MaxSpellings = 1000
 // _ and -. A DOI is replaced by the form in which it is in use, such as its doi.org address. Of
 // several new spellings in one request, the first stands for all.
 //
-// These stay as they are: a name that is in use itself, a web address, a subject of up to five
-// characters after its scope, and the scope of a subject. The scope is the API key's prefix, the
-// field scope, or what stands before the first slash, whichever is longest.
+// These stay as they are: a name that is in use itself, an address or a path, an id in a subject or a
+// source, a subject of up to five characters after its scope, and the scope of a subject. The scope is
+// the API key's prefix, the field scope, or what stands before the first slash, whichever is longest.
 //
 //schema:closed
 type SpellingsRequest struct {

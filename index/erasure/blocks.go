@@ -42,7 +42,8 @@ func valueBlock(source assertion.Hash, subject, predicate string, value assertio
 	} else if entity, ok := value.Reference(); ok {
 		text = entity
 	}
-	return newBlock(assertion.BlockValue, string(source[:]), spelling.SameSubject(subject, ""), spelling.Same(predicate), text)
+	subject, predicate = spelling.Blocked(subject, predicate)
+	return newBlock(assertion.BlockValue, string(source[:]), subject, predicate, text)
 }
 
 func blockOf(c *assertion.Claim) assertion.Block {

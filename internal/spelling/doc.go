@@ -6,7 +6,8 @@
 // rest: typing errors and parts of names.
 //
 // Same, SameSubject and SameSource are the rule by which tools adopt a spelling that is in use,
-// and Alike finds the names that they only point to.
+// and Alike finds the names that they only point to. Identifiers, which are addresses, paths and
+// ids, have no other spellings.
 //
-// The package is pure. Nothing stored depends on it, so its rules may change.
+// The package is pure. The blocks of erasures depend on Loose and Blocked. The other rules may change.
 package spelling

@@ -16,11 +16,40 @@ var (
 )
 
 // Same is equal for names that differ only in letter case or in the choice among space, _ and -.
-// A web address stays as it is.
-func Same(name string) string {
-	if webAddress.MatchString(name) {
+// Addresses and paths stay as they are.
+func Same(name string) string { return plainExcept(name, isAddress) }
+
+// SameSubject is Same for subjects, in which ids stay as they are too. So does their scope: the given prefix,
+// and whatever stands before the first slash. So does the rest, if it is short.
+func SameSubject(name, prefix string) string {
+	rest, inScope := strings.CutPrefix(name, prefix)
+	if !inScope || location.MatchString(rest) || !strings.Contains(rest, " ") && isIdentifier(rest) {
 		return name
 	}
+	return afterScope(name, prefix, func(rest string) string { return plainExcept(rest, isIdentifier) })
+}
+
+func afterScope(name, prefix string, same func(string) string) string {
+	scope := max(len(prefix), strings.IndexByte(name, '/')+1)
+	if webAddress.MatchString(name) || utf8.RuneCountInString(name[scope:]) <= shortSubject {
+		return name
+	}
+	return name[:scope] + same(name[scope:])
+}
+
+// Blocked returns the names of a question as erasures hash them. It is part of the log's format, so
+// it keeps the rule of version 0.3, for which only web addresses were exact.
+func Blocked(subject, predicate string) (string, string) {
+	same := func(name string) string {
+		if webAddress.MatchString(name) {
+			return name
+		}
+		return plain(name)
+	}
+	return afterScope(subject, "", same), same(predicate)
+}
+
+func plain(name string) string {
 	return strings.Map(func(r rune) rune {
 		if r == '-' || strings.ContainsRune(blanks, r) {
 			return ' '
@@ -29,25 +58,25 @@ func Same(name string) string {
 	}, name)
 }
 
-// SameSubject is Same for subjects. Their scope stays as it is: the given prefix, and whatever
-// stands before the first slash. So does the rest, if it is short.
-func SameSubject(name, prefix string) string {
-	if !strings.HasPrefix(name, prefix) || webAddress.MatchString(name) {
+func plainExcept(name string, exact func(word string) bool) string {
+	if location.MatchString(name) {
 		return name
 	}
-	scope := max(len(prefix), strings.IndexByte(name, '/')+1)
-	if utf8.RuneCountInString(name[scope:]) <= shortSubject {
-		return name
+	words := strings.Split(name, " ")
+	for i, word := range words {
+		if !exact(word) {
+			words[i] = plain(word)
+		}
 	}
-	return name[:scope] + Same(name[scope:])
+	return strings.Join(words, " ")
 }
 
-// SameSource is Same for sources. It is also equal for all ways to write one DOI.
+// SameSource is Same for sources, in which ids stay as they are too. It is equal for all ways to write one DOI.
 func SameSource(name string) string {
 	if id, ok := DOI(name); ok {
 		return doiAddress + id
 	}
-	return Same(name)
+	return plainExcept(name, isIdentifier)
 }
 
 const doiAddress = "https://doi.org/"

@@ -71,6 +71,42 @@ func TestVariantsTakeFewSeeks(t *testing.T) {
 	}
 }
 
+func TestIdentifiersAreExact(t *testing.T) {
+	for _, pair := range [][2]string{
+		{"jo_king@example.org", "jo-king@example.org"}, {"Jo@example.org", "jo@example.org"}, {"@jo_king", "@jo-king"},
+		{"Jo <jo_king@example.org>", "Jo <jo-king@example.org>"}, {"https://example.org/A_b", "https://example.org/a-b"},
+		{"db-main.example.de", "db_main.example.de"}, {"/srv/App data", "/srv/app_data"}, {`C:\My Files`, `C:\my-files`},
+		{"src/user_model", "src/user-model"}, {"Read Me.txt", "read_me.txt"}, {"order-1047", "order_1047"}, {"order aB3xK9", "order Ab3xk9"},
+		{"3F2504E0-4F89-11D3-9A0C-0305E82C3301", "3f2504e0-4f89-11d3-9a0c-0305e82c3301"}, {"cus_NffrFeUfNV", "cus_nffrFeUfnv"}, {"user:jo_king", "user:jo-king"},
+	} {
+		a, b := pair[0], pair[1]
+		if SameSubject(a, "") == SameSubject(b, "") || SameSubject("team/"+a, "team/") == SameSubject("team/"+b, "team/") || SameSource(a) == SameSource(b) || !HasIdentifier(a) {
+			t.Errorf("%q and %q are taken for one name", a, b)
+		}
+	}
+	for _, pair := range [][2]string{
+		{"Mara Lind", "mara_lind"}, {"Vitamin B12", "vitamin b12"}, {"Boeing 747", "boeing 747"}, {"U.S. Navy", "u.s. navy"}, {"St. Kilda", "st. kilda"},
+		{"McDonald", "mcdonald"}, {"Semaglutide:Obesity", "semaglutide:obesity"}, {"Order AB-1047", "order AB-1047"},
+	} {
+		a, b := pair[0], pair[1]
+		if SameSubject(a, "") != SameSubject(b, "") || SameSubject("team/"+a, "team/") != SameSubject("team/"+b, "team/") || SameSource(a) != SameSource(b) {
+			t.Errorf("%q and %q are taken for two names", a, b)
+		}
+	}
+	if Same("address_line_1") != Same("Address Line 1") || Same("to jo_king@example.org") == Same("to jo-king@example.org") {
+		t.Error("predicates may have digits, and addresses in them are exact")
+	}
+}
+
+func TestBlocksKeepTheSpellingOfVersion03(t *testing.T) {
+	for name, want := range map[string]string{"Jo_King@example.org": "jo king@example.org jo king@example.org", "Ann/Order-17": "Ann/order 17 ann/order 17",
+		"CO": "CO co", "www.A_b.de": "www.A_b.de www.A_b.de"} {
+		if subject, predicate := Blocked(name, name); subject+" "+predicate != want {
+			t.Errorf("%q: %q and %q, want %q", name, subject, predicate, want)
+		}
+	}
+}
+
 func TestWhatToolsTreatAsOneSource(t *testing.T) {
 	for _, tc := range []struct {
 		a, b string

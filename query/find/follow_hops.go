@@ -132,7 +132,7 @@ func (w *walker) forwards(subject, predicate string) (hops []v1.Hop, _ error) {
 
 // forwardsRespelled is forwards under another spelling of a name. Values that differ in case are
 // one, so the spelling that an answer shows need not be that of the subject. A short name that is
-// a subject itself is never taken for another, as CO is not Co.
+// a subject itself is never taken for another, as CO is not Co, and neither is any identifier.
 func (w *walker) forwardsRespelled(name, predicate string) ([]v1.Hop, error) {
 	spellings, err := w.WithSpellings(&query.SubjectField, []string{name})
 	if err != nil {
@@ -141,6 +141,9 @@ func (w *walker) forwardsRespelled(name, predicate string) ([]v1.Hop, error) {
 	for _, other := range spellings[1:] {
 		uses := 0
 		if spelling.SameSubject(other, w.Scope) != spelling.SameSubject(name, w.Scope) {
+			if spelling.HasIdentifier(strings.TrimPrefix(name, w.Scope)) {
+				continue
+			}
 			if uses, err = w.Uses(&query.SubjectField, name, 1); err != nil {
 				return nil, err
 			}

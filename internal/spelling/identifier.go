@@ -1,0 +1,32 @@
+package spelling
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+)
+
+var (
+	// location matches a web address or a path, which may have spaces in it.
+	location = regexp.MustCompile(`://|\\|^(?:~|\.\.?|[A-Za-z]:)?/|\S\.[a-z][a-z0-9]{1,4}$`)
+	// dotted matches the name of a host or a file, but no abbreviation such as U.S.
+	dotted = regexp.MustCompile(`[\pL\pN]\.\pL[\pL\pN]`)
+	// idLike matches a word with a digit, with two capitals inside, or with a namespace and a separator.
+	idLike = regexp.MustCompile(`\d|[a-z][A-Z].*[a-z][A-Z]|:.*[_-]`)
+)
+
+// isAddress reports whether a word is an email address, a handle, a host, a file or a path.
+func isAddress(word string) bool {
+	return strings.ContainsAny(word, "@/") || strings.Contains(word, ".") && dotted.MatchString(word)
+}
+
+// isIdentifier reports whether a word is an address or an id. A short word such as B12 is part of a name.
+func isIdentifier(word string) bool {
+	return isAddress(word) || len(word) > shortSubject && idLike.MatchString(word)
+}
+
+// HasIdentifier reports whether a name without its scope is or has an address, a path or an id. One
+// that differs in a single mark, or in case, then stands for something else.
+func HasIdentifier(name string) bool {
+	return location.MatchString(name) || slices.ContainsFunc(strings.Split(name, " "), isIdentifier)
+}
