@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/zeebo/blake3"
 )
@@ -14,6 +15,20 @@ import (
 // value is any text that is not empty. Claims of one agent on one question and source that have
 // the same mark form a list, and do not replace each other.
 const MetaList = "stemedb:list"
+
+// The beginnings of the list marks for answers that one source gives side by side, as a text may.
+const (
+	// ApartList marks an answer that neither replaces the others of its source, nor is replaced by them.
+	ApartList = "stemedb:apart:"
+	// AlsoList does too, and adds its values to the answers that its agent has stored before, on any source.
+	AlsoList = "stemedb:also:"
+)
+
+// StandsApart reports whether a list mark begins with ApartList or AlsoList.
+func StandsApart(mark string) bool { return strings.HasPrefix(mark, ApartList) || IsAlso(mark) }
+
+// IsAlso reports whether a list mark begins with AlsoList.
+func IsAlso(mark string) bool { return strings.HasPrefix(mark, AlsoList) }
 
 // List returns the claim's list mark, or "" if it has none.
 func (a *Assertion) List() string {

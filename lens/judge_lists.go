@@ -22,8 +22,12 @@ func (in *Input) ballots() (all []ballotOfSource) {
 		return nil
 	}
 	positions, anyList := map[row]int{}, false
+	var also []statement
 	for _, s := range in.statements {
 		if s.denies || IsUnknown(s.value) {
+			continue
+		} else if in.Version >= RulesV4 && assertion.IsAlso(s.list) {
+			also = append(also, s)
 			continue
 		}
 		who := s.inRow()
@@ -39,6 +43,19 @@ func (in *Input) ballots() (all []ballotOfSource) {
 		}
 		b.value, b.values[s.value] = least, true
 		anyList = anyList || len(b.values) > 1
+	}
+	slices.SortStableFunc(also, func(a, b statement) int { return a.claim.Commit.Compare(b.claim.Commit.Position) })
+	for n, s := range also { // it joins what its agent had answered, or else is an answer by itself
+		joined := false
+		for i := 0; i < len(all) && n*len(all) < maxContested; i++ {
+			if b := all[i]; b.agent == s.agent && b.claim.Commit.Compare(s.claim.Commit.Position) < 0 {
+				b.values[s.value], joined = true, true
+				anyList = anyList || len(b.values) > 1
+			}
+		}
+		if !joined {
+			all = append(all, ballotOfSource{s, map[assertion.ObjectValue]bool{s.value: true}})
+		}
 	}
 	for _, s := range in.overtaken { // its source has not left it out
 		if at, ok := positions[s.inRow()]; ok && !s.denies {

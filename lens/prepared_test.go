@@ -36,7 +36,7 @@ func drawCrowd(t *rapid.T) []*assertion.Claim {
 		case 4, 5:
 			who += " until=" + rapid.SampledFrom([]string{"2001", "2999"}).Draw(t, "until")
 		case 6, 7:
-			who += " by=" + rapid.SampledFrom([]string{"ann", "bob"}).Draw(t, "agent")
+			who += " by=" + rapid.SampledFrom([]string{"ann", "bob", "ann too", "ann apart"}).Draw(t, "agent")
 		}
 		lines = append(lines, who+": "+what)
 	}

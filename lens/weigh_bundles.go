@@ -14,6 +14,7 @@ import (
 type bundler struct {
 	in            *Input
 	many, changes bool
+	also          bool // some entry joins the answers of its agent on other sources
 	preferred     []assertion.Hash
 	sources       []sourceState
 	speakers      []speakerState
@@ -166,7 +167,7 @@ func (b *bundler) survey() {
 		if last := speaker.last; last != nil && (last.timestamp == e.timestamp || last.edited || e.edited) {
 			speaker.hasRows = speaker.hasRows || questionOf(last.claim) != questionOf(e.claim) || e.edited && (last.from != e.from || last.until != e.until)
 		}
-		speaker.last = e
+		speaker.last, b.also = e, b.also || e.listed && assertion.IsAlso(e.claim.List())
 		speaker.entries, speaker.denies, speaker.hasList = speaker.entries+1, speaker.denies || e.denies, speaker.hasList || e.listed
 	}
 }
@@ -174,7 +175,7 @@ func (b *bundler) survey() {
 // single reports whether the rules must see an entry by itself, together with the others of its speaker.
 func (b *bundler) single(e *entry) bool {
 	source, speaker := &b.sources[e.source], &b.speakers[e.speaker]
-	return source.copies || b.changes && (source.shared || slices.Contains(b.preferred, e.claim.SourceHash)) ||
+	return b.also || source.copies || b.changes && (source.shared || slices.Contains(b.preferred, e.claim.SourceHash)) ||
 		speaker.hasList || speaker.hasRows || speaker.denies && speaker.entries > 1
 }
 

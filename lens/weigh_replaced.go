@@ -3,6 +3,7 @@ package lens
 import (
 	"cmp"
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -66,6 +67,17 @@ func (in *Input) numberRows(timely []statement) {
 	}
 }
 
+// setApart gives a row of its own to each answer that stands apart from the others of its source.
+func (in *Input) setApart(timely []statement) {
+	rows := map[string]uint16{}
+	for i := range timely {
+		if s := &timely[i]; in.Version >= RulesV4 && assertion.StandsApart(s.list) {
+			s.row = cmp.Or(rows[s.list], math.MaxUint16-uint16(len(rows))) // numberRows counts upwards
+			rows[s.list] = s.row
+		}
+	}
+}
+
 // sameFile reports whether a source has made two claims together: at one time, or in an edition
 // whose rows have no dates. Hearsay comes from no file, and an agent may correct it within a second.
 func (in *Input) sameFile(a, b *assertion.Claim) bool {
@@ -111,6 +123,7 @@ func (in *Input) unreplaced(timely []statement) []statement {
 		value assertion.ObjectValue
 	}
 	in.numberRows(timely)
+	in.setApart(timely)
 	many, meaning, leads := in.Rules.many(in.Predicate), in.meanings(), in.leadingPeriods(timely)
 	anyDenial := slices.ContainsFunc(timely, func(s statement) bool { return s.denies })
 	newestList, newestDenies, said := map[row]string{}, map[stance]bool{}, map[saying]bool{}

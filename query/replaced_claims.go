@@ -85,7 +85,7 @@ func (r Reader) addReplaced(replaced map[*assertion.Assertion][]v1.OwnClaim, who
 	var said []*assertion.Assertion // in the order in which they replace each other
 	f := assertion.Filter{Subject: who.Subject, Predicate: who.Predicate, Source: &who.source, Agent: &who.agent}
 	_, err = r.View.Walk(f, scannedForReplaced+len(claims), func(c *assertion.Claim) bool {
-		if !isNew[c.Hash] {
+		if !isNew[c.Hash] && !assertion.StandsApart(c.List()) {
 			said = append(said, &c.Assertion)
 		}
 		return true
@@ -101,6 +101,9 @@ func (r Reader) addReplaced(replaced map[*assertion.Assertion][]v1.OwnClaim, who
 	}
 	together := func(a, b *assertion.Assertion) bool { return a == b || lists[a] != "" && lists[a] == lists[b] }
 	for _, a := range claims {
+		if assertion.StandsApart(lists[a]) {
+			continue
+		}
 		var last *assertion.Assertion
 		for _, b := range said {
 			if (last == nil || b.Timestamp >= last.Timestamp) && samePeriod(periods[a], periods[b]) {
