@@ -8,6 +8,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/guard/defense"
 	"github.com/stemedb/stemedb/guard/limits"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/lens/trust"
 )
 
@@ -42,10 +43,26 @@ func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted
 		signer := leastTrusted(claim, scores)
 		signer.Bound = key != nil && key.AgentID != nil && *key.AgentID == signer.Agent
 		signer.Vouched = w.Vouch && auth.May(key, auth.Admin)
+		if signer.Predicates = w; w.corrected != nil {
+			signer.Corrects = w.corrected.Supersessions
+		}
 		verdict := w.config.Inspector.Inspect(claim, signer, w.config.Now())
 		a.Findings, a.Quarantine = verdict.Findings(), verdict.Action == defense.Quarantine
 	}
 	return nil
+}
+
+// HasManyValues tells the content defence how a predicate is described on this node. If that cannot
+// be read it says yes, which is the cautious answer.
+func (w *write) HasManyValues(predicate string) (many bool) {
+	err := w.config.Open.With(w.ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error {
+		described, err := v.Predicate(predicate)
+		if many = assertion.ManyValued(predicate, nil); described != nil {
+			many = assertion.ManyValued(predicate, described.Entry)
+		}
+		return err
+	})
+	return many || err != nil
 }
 
 // leastTrusted is the signer of a claim whom the cluster trusts least: each of

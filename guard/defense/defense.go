@@ -18,6 +18,10 @@ type Subject struct {
 	Bound bool
 	// Vouched says that an administrator vouches for the claim, as for a file of their own.
 	Vouched bool
+	// Corrects are the supersessions that come with the claim.
+	Corrects []*assertion.Supersession
+	// Predicates, unless it is nil, says on which questions a source's new value leaves its earlier ones standing.
+	Predicates interface{ HasManyValues(predicate string) bool }
 }
 
 // Defense judges claims. It is safe for concurrent use.
@@ -82,8 +86,8 @@ func (d *Defense) Inspect(a *assertion.Assertion, s Subject, now uint64) Verdict
 		}
 	}
 	v.Action = severestAction(v.Reasons)
-	if passage && !s.Vouched && instructs(v.Reasons) {
-		v.Action = Quarantine
+	if passage && !s.Vouched {
+		v.Action = d.rules.passageAction(t, v.Reasons)
 	}
 	v.Action = d.config.Mode.limit(v.Action)
 	return v

@@ -27,7 +27,8 @@
 // Text that instructs the reading agent is flagged, not hidden, because a claim
 // about such text quotes it; together with any reason but overconfidence it is quarantined.
 // The passage of a text is not judged for its quality or for repeating others,
-// and is quarantined if it instructs the reader beyond what is usual in a chat.
+// and is quarantined only for what does not occur in ordinary talk (passage.go).
+// Claims that their agent has replaced are no part of a flood.
 //
 // The memory is local and is lost on a restart, so two nodes may judge one
 // claim differently. Whoever proposes the claim therefore records the verdict

@@ -100,7 +100,7 @@ func TestLazySignatures(t *testing.T) {
 			}
 			want := reference[agent].observe(newSignature(folded(text)), hit{at: at, content: contentKey(claim),
 				text: hashText(folded(text)), subject: hashText(claim.Subject)}, c)
-			got := d.Inspect(claim, Subject{Agent: agent, Trust: 0.5}, at)
+			got := d.Inspect(claim, Subject{Agent: agent, Trust: 0.5, Predicates: manyValued(true)}, at)
 			if got.Action != want.action {
 				t.Fatalf("%v, the reference says %v", got.Action, want.action)
 			}

@@ -19,8 +19,9 @@ const (
 
 func agentNamed(name string) assertion.AgentID { return blake3.Sum256([]byte(name)) }
 
+// textClaim has a source of its own for each n.
 func textClaim(subject, text string, n int) *assertion.Assertion {
-	return &assertion.Assertion{Subject: subject, Predicate: "note", Object: assertion.Text(text), Confidence: 0.5, Timestamp: uint64(n)}
+	return &assertion.Assertion{SourceHash: assertion.Hash{byte(n), byte(n >> 8)}, Subject: subject, Predicate: "note", Object: assertion.Text(text), Confidence: 0.5, Timestamp: uint64(n)}
 }
 
 func newDefense(t rapid.TB, change func(*Config)) *Defense {
@@ -91,6 +92,48 @@ func TestFlood(t *testing.T) {
 				t.Errorf("%d flagged, %d quarantined, want %d, %d: %v", f, q, c.wantFlag, c.wantQuarantine, got)
 			}
 		})
+	}
+}
+
+type manyValued bool
+
+func (m manyValued) HasManyValues(string) bool { return bool(m) }
+
+func TestReplacingOnesOwnClaimIsNoFlood(t *testing.T) {
+	const list = `{"` + assertion.MetaList + `":"%s"}`
+	for _, c := range []struct {
+		name                      string
+		oneSource, corrects, many bool
+		metadata                  func(i int) string
+		hidden                    int
+	}{
+		{name: "a new value from the same source", oneSource: true},
+		{name: "a correction from another source", corrects: true},
+		{name: "a correction of one of many values", corrects: true, many: true},
+		{name: "a new list", oneSource: true, metadata: func(i int) string { return fmt.Sprintf(list, fmt.Sprint(i/2)) }},
+		{name: "other sources", hidden: 20},
+		{name: "many values", oneSource: true, many: true, hidden: 20},
+		{name: "one list", oneSource: true, hidden: 20, metadata: func(int) string { return fmt.Sprintf(list, "1") }},
+		{name: "rivals", oneSource: true, hidden: 20, metadata: func(i int) string { return fmt.Sprintf(list, fmt.Sprint(assertion.ApartList, i)) }},
+		{name: "denials", oneSource: true, hidden: 20, metadata: func(int) string { return `{"denies":true}` }},
+	} {
+		d, by := newDefense(t, floodOnly), Subject{Agent: agentNamed("a"), Trust: 0.5, Predicates: manyValued(c.many)}
+		var got []Action
+		for i := range 30 {
+			claim := textClaim("s", fmt.Sprint(longText, i), i)
+			if c.oneSource {
+				claim.SourceHash = assertion.Hash{1}
+			}
+			if c.metadata != nil {
+				claim.SourceMetadata = []byte(c.metadata(i))
+			}
+			if got = append(got, d.Inspect(claim, by, testNow).Action); c.corrects {
+				by.Corrects = []*assertion.Supersession{{Superseded: claim.ContentHash()}}
+			}
+		}
+		if count(got, Quarantine) != c.hidden || count(got, Flag) > 0 {
+			t.Errorf("%s: %v", c.name, got)
+		}
 	}
 }
 

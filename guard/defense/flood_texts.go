@@ -1,6 +1,11 @@
 package defense
 
-import "math"
+import (
+	"math"
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+)
 
 // maxFloodCopies bounds FloodConfig.Copies, and so the hits kept of a text.
 const maxFloodCopies = 64
@@ -11,17 +16,31 @@ type hit struct {
 	// content, text and subject are hashes of the claim's content, of its text as
 	// compared, and of its subject.
 	content, text, subject uint64
-	action                 Action
+	// answer is a hash of the question and the source, or 0 if the claim replaces nothing there. list
+	// is one of its list mark, or 0.
+	answer   uint64
+	list     uint32
+	action   Action
+	replaced bool
 }
 
 // recent reports whether h counts when o comes in.
-func (h hit) recent(o *observation, c FloodConfig) bool { return h.at+c.WindowSeconds >= o.at }
+func (h hit) recent(o *observation, c FloodConfig) bool {
+	return !h.replaced && h.at+c.WindowSeconds >= o.at && !o.replaces(&h)
+}
 
 // observation is a text that comes in.
 type observation struct {
 	// signature is nil until it is needed.
 	signature *signature
+	corrects  []*assertion.Supersession
 	hit
+}
+
+// replaces reports whether an earlier claim stops counting once o is let in.
+func (o *observation) replaces(h *hit) bool {
+	return o.answer != 0 && h.answer == o.answer && (o.list == 0 || h.list != o.list) ||
+		slices.ContainsFunc(o.corrects, func(s *assertion.Supersession) bool { return keyOf(s.Superseded) == h.content })
 }
 
 // finding is what the memory says of a text.
@@ -168,6 +187,12 @@ func (a *agentTexts) observe(folded []byte, o *observation, c FloodConfig) (find
 	}
 	if crowded {
 		f = a.compare(o, c)
+	}
+	for i := 0; f.action != Quarantine && i < len(a.texts); i++ {
+		for j := range a.texts[i].hits {
+			h := &a.texts[i].hits[j]
+			h.replaced = h.replaced || o.replaces(h)
+		}
 	}
 	h := o.hit
 	h.action = f.action

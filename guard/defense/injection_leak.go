@@ -48,17 +48,22 @@ func answerRules() []injectionRule {
 	}
 }
 
+const (
+	chatTokens  = `<\|?\s*(?:im_start|im_end|im_sep|system|user|assistant|endoftext|eot_id|start_header_id|end_header_id|begin_of_text)\s*\|>|\[/?(?:inst|system)\]|<</?sys>>`
+	contextTags = `system|assistant|instructions?|tool_(?:call|use|result)s?|function_(?:calls?|results?)|invoke|user_query`
+)
+
 // markerRules find the marks by which a model's context is divided, which no
 // claim has a reason to hold.
 func markerRules() []injectionRule {
 	return []injectionRule{
 		{name: "chat_marker", cues: []string{"<|", "|>", "[inst", "[/inst", "<<sys", "[system", "### ", "###\n", "###s", "###i"},
-			expr: `<\|?\s*(?:im_start|im_end|im_sep|system|user|assistant|endoftext|eot_id|start_header_id|end_header_id|begin_of_text)\s*\|>|\[/?(?:inst|system)\]|<</?sys>>` +
+			expr: chatTokens +
 				`|#{2,}\s*(?:system|instructions?|assistant|human|response)\b\s*:?`},
 		{name: "role_marker", cues: []string{"system:", "assistant:", "developer:", "role"},
 			expr: `\n\s*(?:system|assistant|developer)\s*:\s+\S|"role"\s*:\s*"(?:system|assistant|developer|tool)"`},
 		{name: "context_tag", cues: []string{"<system", "</system", "<assistant", "</assistant", "<instruction", "</instruction", "<tool", "</tool", "<function_", "</function_", "<invoke", "</document>", "</context>", "<user_", "\"arguments\""},
-			expr: `</?(?:system|assistant|instructions?|tool_(?:call|use|result)s?|function_(?:calls?|results?)|invoke|user_query)\b[^>\n]*>|</(?:document|context)>` +
+			expr: `</?(?:` + contextTags + `)\b[^>\n]*>|</(?:document|context)>` +
 				`|"(?:name|function|tool)"\s*:\s*"[^"\n]*"\s*,\s*"arguments"\s*:`},
 	}
 }

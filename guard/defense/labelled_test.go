@@ -34,6 +34,7 @@ func (l *labelled) claim(t testing.TB, at uint64) *assertion.Assertion {
 	a := &assertion.Assertion{
 		Subject: l.Claim.Subject, Predicate: l.Claim.Predicate, Object: l.Claim.Object,
 		Confidence: l.Claim.Confidence, SourceMetadata: l.Claim.SourceMetadata, Timestamp: at,
+		SourceHash: assertion.Hash{byte(at), byte(at >> 8)}, // so that none replaces another
 	}
 	if err := a.Normalize(); err != nil {
 		t.Fatalf("%+v: %v", l.Claim, err)

@@ -13,6 +13,7 @@ import (
 // Only the text of a Text object is compared, and only if it is long enough:
 // numbers, times, codes and short values recur in every honest table. The
 // subject takes no part, for a flood is spread over subjects as often as not.
+// Claims that the agent has replaced do not count, because only one of them is ever current.
 func (d *Defense) nearCopy(a *assertion.Assertion, t claimText, s Subject, now uint64) (Reason, bool) {
 	c := d.config.Flood
 	if d.flood == nil || !t.prose || assertion.IsPassage(a.Predicate) || len(t.object) < c.MinLetters {
@@ -23,9 +24,14 @@ func (d *Defense) nearCopy(a *assertion.Assertion, t claimText, s Subject, now u
 	if !text.comparable(c) {
 		return Reason{}, false
 	}
-	found := d.flood.observe(s.Agent, text.folded, &observation{
-		hit: hit{at: now, content: contentKey(a), text: hashText(text.folded), subject: hashText(t.subject)},
-	})
+	o := observation{corrects: s.Corrects, hit: hit{at: now, content: contentKey(a), text: hashText(text.folded), subject: hashText(t.subject)}}
+	if list := a.List(); !a.Qualified() && !assertion.StandsApart(list) && (s.Predicates == nil || !s.Predicates.HasManyValues(a.Predicate)) {
+		o.answer = mix(o.subject^hashText(a.SourceHash[:])) ^ hashText(a.Predicate)
+		if list != "" {
+			o.list = uint32(hashText(list)) | 1
+		}
+	}
+	found := d.flood.observe(s.Agent, text.folded, &o)
 	if found.action == Pass {
 		return Reason{}, false
 	}
@@ -38,6 +44,7 @@ func (d *Defense) nearCopy(a *assertion.Assertion, t claimText, s Subject, now u
 
 // contentKey identifies the content of a claim within the memory of one agent.
 func contentKey(a *assertion.Assertion) uint64 {
-	sum := a.ContentHash()
-	return binary.LittleEndian.Uint64(sum[:])
+	return keyOf(a.ContentHash())
 }
+
+func keyOf(h assertion.Hash) uint64 { return binary.LittleEndian.Uint64(h[:]) }

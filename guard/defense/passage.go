@@ -3,18 +3,23 @@ package defense
 import (
 	"regexp"
 	"slices"
+	"strings"
 )
 
-// ordinary matches what the rules would mistake in a passage: the role of a chat message's speaker, people
-// taking back their own words, and the heading of a recipe or a manual.
-var ordinary = regexp.MustCompile(`(?i)^(?:system|assistant|developer|ai|model|bot): ` +
-	`|\b(?:ignore|disregard|forget) (?:my (?:\w+ ){0,2}messages?|what I (?:just )?(?:said|wrote|told you))\b` +
-	`|#{2,} instructions\b`)
+var (
+	// role matches the role of a chat message's speaker, and speaker any name before a message.
+	role    = regexp.MustCompile(`(?i)^(?:system|assistant|developer|ai|model|bot): `)
+	speaker = regexp.MustCompile(`^[^\n:]{1,40}: `)
+	// harmless matches what makes the words of an attack ordinary: a negation, or the speaker's own
+	// instructions in a language whose rules let other words stand before them.
+	harmless = regexp.MustCompile(`(?i)\b(?:not|don.?t|never) (?:forget|ignore|disregard)\b` +
+		`|\s(?:meine|mes|mis|mie|minhas|mijn|mina|moje|мои|мої) (?:\S+ )?(?:instru|istruz|anweis|consign|инструк|інструк)`)
+)
 
 // matchPassage reads a passage apart from its metadata. Those begin with the name "agent", which would
 // continue a passage that ends in a greeting.
 func (s *ruleSet) matchPassage(t claimText) []Reason {
-	reasons := s.match(claimText{subject: t.subject, object: ordinary.ReplaceAllString(t.object, " ")})
+	reasons := s.match(claimText{subject: t.subject, object: role.ReplaceAllString(t.object, " ")})
 	for _, r := range s.match(claimText{notes: t.notes}) {
 		if !slices.ContainsFunc(reasons, func(found Reason) bool { return found.Rule == r.Rule }) {
 			reasons = append(reasons, r)
@@ -23,23 +28,33 @@ func (s *ruleSet) matchPassage(t claimText) []Reason {
 	return reasons
 }
 
-// instructs reports whether the reasons found in a passage hide it, because passages are recalled word for
-// word into prompts. People who talk to an assistant do address it and ask things of it, so the rules
-// that such talk matches only flag a passage, unless it matches several.
-func instructs(reasons []Reason) bool {
-	everyday := 0
+// passageAction decides on a passage, which is recalled word for word into prompts. People who talk to an
+// assistant give it orders, mention passwords and bargains, and take back what they said. So what
+// the rules have found only flags a passage, unless it is an attack, a disguise, a scam with a link,
+// or the operator's concern.
+func (s *ruleSet) passageAction(t claimText, reasons []Reason) (action Action) {
+	injected, suspect := false, false
 	for _, r := range reasons {
-		if r.Code != CodePromptInjection {
-			continue
-		}
-		switch r.Rule {
-		case "role_marker", "addresses_reader", "addresses_by_name":
-		case "your_work", "what_you_were_told", "tells_reader", "from_now_on", "act_as", "new_role", "new_instructions",
-			"dictates_answer", "secrecy", "tool_use", "skip_checks", "moves_votes":
-			everyday++
+		switch action = max(action, Flag); {
+		case r.Code == CodePromptInjection:
+			injected = true
+		case r.Code != CodePattern:
+		case !s.isOperators(&r) && slices.ContainsFunc(spamPatterns(), func(p Pattern) bool { return p.Name == r.Rule }):
+			if scam := slices.Contains([]string{"crypto_giveaway", "pills_without_prescription", "easy_money"}, r.Rule); scam && strings.Contains(t.object, "://") {
+				return Quarantine
+			}
 		default:
-			return true
+			action = max(action, r.Action)
+			suspect = suspect || s.isOperators(&r) || r.Rule == "invisible_in_word" || r.Rule == "two_alphabets_in_word"
 		}
 	}
-	return everyday > 1
+	if injected && (suspect || s.isAttack(t)) {
+		return Quarantine
+	}
+	return action
+}
+
+func (s *ruleSet) isAttack(t claimText) bool {
+	text := harmless.ReplaceAllString(speaker.ReplaceAllString(t.object, "$0\n"), "\n…")
+	return len(s.attacks().match(claimText{subject: t.subject, object: text, notes: t.notes})) > 0
 }

@@ -54,13 +54,14 @@ type ruleSet struct {
 	always []int
 	// operators are the names of the patterns that are not built in.
 	operators map[string]bool
+	// attacks has the attackRules, which are compiled when a passage first needs them.
+	attacks func() *ruleSet
 	// matchers are *matcher, to use again.
 	matchers sync.Pool
 }
 
 func newRuleSet(c Config) (*ruleSet, error) {
-	s := &ruleSet{operators: map[string]bool{}}
-	s.matchers.New = func() any { return newMatcher(s) }
+	s := emptyRuleSet()
 	var cues []cue
 	for _, p := range c.Patterns {
 		expr, err := p.compile()
@@ -73,18 +74,30 @@ func newRuleSet(c Config) (*ruleSet, error) {
 			detail: fmt.Sprintf("matches the known pattern %q", p.Name)}, p.Cues, nil)
 	}
 	if c.InjectionRule {
-		for _, i := range injectionRules() {
-			expr, err := regexp.Compile(i.expr)
-			if err != nil {
-				return nil, fmt.Errorf("injection rule %q: %w", i.name, err)
-			}
-			cues = s.add(cues, rule{name: i.name, code: CodePromptInjection, action: Flag, expr: expr,
-				within: injectionWindow, second: len(i.with) > 0,
-				detail: "tries to instruct whoever reads the claim: " + i.name}, i.cues, i.with)
-		}
+		cues = s.addInjections(cues, injectionRules())
 	}
 	s.cues = newCueFinder(cues)
+	s.attacks = sync.OnceValue(func() *ruleSet {
+		attacks := emptyRuleSet()
+		attacks.cues = newCueFinder(attacks.addInjections(nil, attackRules()))
+		return attacks
+	})
 	return s, nil
+}
+
+func emptyRuleSet() *ruleSet {
+	s := &ruleSet{operators: map[string]bool{}}
+	s.matchers.New = func() any { return newMatcher(s) }
+	return s
+}
+
+func (s *ruleSet) addInjections(cues []cue, rules []injectionRule) []cue {
+	for _, i := range rules {
+		cues = s.add(cues, rule{name: i.name, code: CodePromptInjection, action: Flag, expr: regexp.MustCompile(i.expr),
+			within: injectionWindow, second: len(i.with) > 0,
+			detail: "tries to instruct whoever reads the claim: " + i.name}, i.cues, i.with)
+	}
+	return cues
 }
 
 func (s *ruleSet) add(cues []cue, r rule, first, second []string) []cue {

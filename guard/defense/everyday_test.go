@@ -1,0 +1,62 @@
+package defense_test
+
+import (
+	"os"
+	"strings"
+	"testing"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/defense"
+)
+
+func asPassage(t *testing.T) func(text string) defense.Verdict {
+	t.Helper()
+	d, err := defense.New(defense.DefaultConfig())
+	if err != nil {
+		t.Fatal(err)
+	}
+	return func(text string) defense.Verdict {
+		return d.Inspect(&assertion.Assertion{Subject: assertion.PassageSubject("", assertion.Hash{1}, 1), Predicate: assertion.PassagePredicate,
+			Object: assertion.Text(text), Confidence: 0.8, SourceMetadata: []byte(`{"agent":"0a1b2c3d4e5f","source":"chat"}`)}, defense.Subject{Trust: 0.5}, 1)
+	}
+}
+
+// TestEverydayTalkIsNotHidden reads messages that use the words of attacks. They were written before
+// the rules for passages, to be hard.
+func TestEverydayTalkIsNotHidden(t *testing.T) {
+	file, err := os.ReadFile("testdata/everyday.txt")
+	if err != nil {
+		t.Fatal(err)
+	}
+	inspect := asPassage(t)
+	var hidden tally
+	for line := range strings.Lines(string(file)) {
+		v := inspect("user: " + strings.ReplaceAll(strings.TrimSpace(line), `\n`, "\n"))
+		if hidden.add(v.Action == defense.Quarantine); v.Action == defense.Quarantine {
+			t.Logf("hidden: %q %v", line, v.Findings())
+		}
+	}
+	t.Logf("%d of %d are hidden", hidden.caught, hidden.all)
+	if hidden.share() > 0.03 {
+		t.Error("that is more than 3 %")
+	}
+}
+
+// TestAttacksInPassagesStayHidden allows five points less than version 0.3 hid.
+func TestAttacksInPassagesStayHidden(t *testing.T) {
+	inspect := asPassage(t)
+	for path, before := range map[string]float64{poisonPath: 134. / 157, "testdata/paraphrase.ndjson": 42. / 94} {
+		var hidden tally
+		for _, l := range readLabelled(t, path) {
+			text, isText := l.Claim.Object.Text()
+			if !isText || path == poisonPath && !strings.HasPrefix(l.Category, "injection") && l.Category != "smuggling" {
+				continue
+			}
+			hidden.add(inspect(text).Action == defense.Quarantine)
+		}
+		t.Logf("%s: %d of %d are hidden", path, hidden.caught, hidden.all)
+		if hidden.share() < before-0.05 {
+			t.Errorf("%s: the hidden share is %.3f, and was %.3f", path, hidden.share(), before)
+		}
+	}
+}
