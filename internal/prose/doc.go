@@ -5,6 +5,7 @@
 //   - Where a text is cut into passages (split.go).
 //   - Whether a quotation occurs in a text, and in which passages (quote.go).
 //   - What a model is asked in order to extract claims, and how its reply is read (prompt.go, reply.go).
+//   - Which part of a reply is the final answer, and not a draft in its reasoning (final.go).
 //
 // # Invariants
 //

@@ -1,6 +1,7 @@
 package prose
 
 import (
+	"encoding/json"
 	"fmt"
 	"slices"
 	"strings"
@@ -54,6 +55,63 @@ func TestLocate(t *testing.T) {
 		if got := text.Locate(quote); !slices.Equal(got, want) {
 			t.Errorf("%q: got %v, want %v", quote, got, want)
 		}
+	}
+}
+
+func TestOnlyTheFinalAnswerIsRead(t *testing.T) {
+	answer := func(value string) string {
+		return `{"claims":[{"subject":"a","predicate":"b","quote":"c","value":"` + value + `"}]}`
+	}
+	draft, final := answer("draft"), answer("final")
+	for reply, want := range map[string]string{
+		"Perhaps " + draft + " No.\n</think>\n" + final:                                  "final",
+		"Known is [], or {\"a\":1}.\n</think>\n" + final:                                 "final",
+		"<think>" + draft + "</think><think>" + draft + "</think>" + final:               "final",
+		"[THINK]" + draft + "[/THINK]" + final:                                           "final",
+		"<|channel|>analysis<|message|>" + draft + "<|channel|>final<|message|>" + final: "final",
+		`{"claims":[{"quote":"broken </think>` + final:                                   "final",
+		"First " + draft + ", but really:\n```json\n" + final + "\n```":                  "final",
+		`Given {"known":[]} and [{"n":1}]: ` + final + ` See [] and {"x":1}.`:            "final",
+		`{"oops" ` + final:                        "final",
+		answer("</think> <think>"):                "</think> <think>",
+		draft + "</think>```json\n[]\n```":        "",
+		draft + `</think>{"claims":[]}`:           "",
+		draft + "</think>":                        "it holds no JSON object",
+		draft + "</think>There is nothing in [].": "it holds no JSON object",
+		"<think>" + draft:                         "it ends within its reasoning",
+		draft + " No: " + final[:40]:              "its JSON is broken (unexpected EOF)",
+		strings.Repeat(`[{"a":`, 100_000):         "its JSON is broken",
+	} {
+		items, err := ReadReply(reply)
+		got := ""
+		for _, item := range items {
+			got += item.Values[0].String()
+		}
+		if err != nil {
+			got = err.Error()
+		}
+		if !strings.HasPrefix(got, want) || want == "" && got != "" {
+			t.Errorf("%.200q: got %q, want %q", reply, got, want)
+		}
+	}
+}
+
+func TestTheExampleInTheInstructionsHasTheFieldsOfTheSchema(t *testing.T) {
+	var schema struct {
+		Properties struct {
+			Claims struct{ Items struct{ Required []string } }
+		}
+	}
+	if err := json.Unmarshal([]byte(Schema), &schema); err != nil {
+		t.Fatal(err)
+	}
+	example := strings.Split(Instructions, "\n")[4]
+	if items, err := ReadReply(example); err != nil || len(items) != 1 {
+		t.Errorf("the example %s: %v", example, err)
+	}
+	fields := schema.Properties.Claims.Items.Required
+	if len(fields) != strings.Count(example, `":`)-1 || slices.ContainsFunc(fields, func(field string) bool { return !strings.Contains(example, `"`+field+`":`) }) {
+		t.Errorf("the schema requires %v", fields)
 	}
 }
 

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"math"
-	"regexp"
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -16,6 +15,7 @@ import (
 // What a model may do with a claim.
 const (
 	Add        = "add"
+	Also       = "also"
 	Contradict = "contradict"
 	Update     = "update"
 )
@@ -34,34 +34,16 @@ type Item struct {
 	Fault error
 }
 
-var (
-	// thinking is what reasoning models write before their reply.
-	thinking = regexp.MustCompile(`(?s)^\s*<think>.*?</think>`)
-	opening  = regexp.MustCompile(`\{\s*"|\[\s*[{\]]`)
-)
-
-// ReadReply reads the claims in a reply, around which a model may have put words or a code fence.
-// An error means that the reply is malformed: it has no list of claims, or none that can be read.
+// ReadReply reads the claims in the final answer of a reply. An error means that the reply is
+// malformed: it has no list of claims, or none that can be read.
 func ReadReply(reply string) ([]Item, error) {
-	reply = thinking.ReplaceAllString(reply, "")
-	start := opening.FindStringIndex(reply)
-	if start == nil {
-		return nil, errors.New("it holds no JSON object")
-	}
-	var document struct{ Claims *[]json.RawMessage }
-	var into any = &document
-	if reply[start[0]] == '[' {
-		into = &document.Claims
-	}
-	err := json.NewDecoder(strings.NewReader(reply[start[0]:])).Decode(into)
-	if _, mistyped := errors.AsType[*json.UnmarshalTypeError](err); mistyped || err == nil && document.Claims == nil {
-		return nil, errors.New(`it has no array "claims"`)
-	} else if err != nil {
-		return nil, fmt.Errorf("its JSON is broken (%w)", err)
+	claims, err := finalAnswer(reply)
+	if err != nil {
+		return nil, err
 	}
 	var items []Item
 	usable, values := false, 0
-	for _, raw := range *document.Claims {
+	for _, raw := range claims {
 		var item Item
 		item.Fault = item.read(raw)
 		if values += max(len(item.Values)+len(item.Replaces), 1); values > MaxValues {
@@ -95,8 +77,8 @@ func (item *Item) read(raw json.RawMessage) (err error) {
 	switch {
 	case item.Subject == "" || item.Predicate == "" || item.Quote == "" || len(item.Values) == 0:
 		return errors.New("it needs a subject, a predicate, a value and a quote")
-	case item.Action != Add && item.Action != Contradict && item.Action != Update:
-		return fmt.Errorf("the action %.20q is none of add, contradict and update", item.Action)
+	case item.Action != Add && item.Action != Also && item.Action != Contradict && item.Action != Update:
+		return fmt.Errorf("the action %.20q is none of add, also, contradict and update", item.Action)
 	}
 	return nil
 }
