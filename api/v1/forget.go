@@ -29,6 +29,12 @@ type ForgetResponse struct {
 	Claims []assertion.Hash `json:"claims"`
 	// Sources are to be erased with a scope, because they were named by its claims and by no others.
 	Sources []assertion.Hash `json:"sources,omitempty"`
+	// Restores are the claims that a forgotten text had updated, and that count again. Restore them
+	// before anything goes, so that a second attempt still finds them. Several pages may name the same.
+	Restores []assertion.Hash `json:"restores,omitempty"`
+	// Resumed are the agent's claims that were only "previously" because the forgotten text was newer. They
+	// have no period any more. Sign each, and send it with a supersession of the claim that it replaces.
+	Resumed []ExtractedClaim `json:"resumed,omitempty"`
 	// Others are the claims that will still say the same: those of other agents and, for a text,
 	// those from other sources.
 	Others []StillStated `json:"others"`

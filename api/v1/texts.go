@@ -1,6 +1,10 @@
 package v1
 
-import "github.com/stemedb/stemedb/assertion"
+import (
+	"encoding/json"
+
+	"github.com/stemedb/stemedb/assertion"
+)
 
 // MaxPassages bounds the messages and the passages of one text.
 const MaxPassages = 10000
@@ -62,6 +66,8 @@ type ExtractResponse struct {
 	// Messages are what to send to the model. They are present if the request had no reply, or a
 	// malformed one, unless all passages are hidden.
 	Messages []ModelMessage `json:"messages,omitempty"`
+	// Schema is the JSON Schema of a reply, for services that have structured output. It comes with Messages.
+	Schema json.RawMessage `json:"schema,omitempty"`
 	// Malformed says what is wrong with the reply.
 	Malformed string `json:"malformed,omitempty"`
 	// Claims are those of the reply whose quotation occurs in the passages.
@@ -80,7 +86,7 @@ type ModelMessage struct {
 // ExtractedClaim is a claim that a model found in a text.
 type ExtractedClaim struct {
 	// Action is what the model chose to do.
-	Action string `json:"action" constraint:"enum=add|contradict|update"`
+	Action string `json:"action" constraint:"enum=add|also|contradict|update"`
 	// Assertion is the claim without signatures. It is derived from the passages that it quotes.
 	Assertion assertion.Assertion `json:"assertion"`
 	// Replaces are the agent's own claims that an update withdraws. Send supersessions of them with the claim.

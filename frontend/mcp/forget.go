@@ -9,6 +9,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 )
 
 // forget is the tool retract for a value, a question, a text or the whole scope.
@@ -37,6 +38,10 @@ func (c *call) forget(ctx context.Context) (string, error) {
 		}
 		req.Cursor = page.NextCursor
 		all.Claims, all.Others, all.Texts = append(all.Claims, page.Claims...), append(all.Others, page.Others...), append(all.Texts, page.Texts...)
+		all.Restores, all.Resumed = append(all.Restores, page.Restores...), append(all.Resumed, page.Resumed...)
+	}
+	if err := c.bringBack(ctx, &all); err != nil {
+		return "", err
 	}
 	for i, h := range all.Claims {
 		if _, err := c.setStanding(ctx, h, assertion.Retracts); err != nil {
@@ -44,6 +49,34 @@ func (c *call) forget(ctx context.Context) (string, error) {
 		}
 	}
 	return c.forgotten(ctx, req, &all), nil
+}
+
+// bringBack makes the claims count again that a forgotten text had outdated.
+func (c *call) bringBack(ctx context.Context, plan *v1.ForgetResponse) error {
+	var back []assertion.Hash
+	for i, h := range plan.Restores {
+		if slices.Contains(plan.Restores[:i], h) {
+			continue
+		}
+		_, err := c.setStanding(ctx, h, assertion.Restores)
+		if err == nil {
+			back = append(back, h)
+		} else if refusal, ok := errors.AsType[*client.Error](err); !ok || refusal.Code != v1.CodeNotOwner { // what an administrator has withdrawn stays so
+			return err
+		}
+	}
+	for _, each := range plan.Resumed {
+		if h := each.Assertion.ContentHash(); !slices.Contains(back, h) {
+			if _, err := c.store(ctx, draft{claim: &each.Assertion, corrects: each.Replaces}); err != nil {
+				return err
+			}
+			back = append(back, h)
+		}
+	}
+	if len(back) > 0 {
+		c.notes = append(c.notes, "Note: what the text had updated counts again: "+enumerate(back, 0, c.budget/8, hashText))
+	}
+	return nil
 }
 
 // forgotten says what went, and what is left.

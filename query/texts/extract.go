@@ -1,10 +1,15 @@
 package texts
 
 import (
+	"cmp"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"slices"
 	"strings"
+	"time"
+
+	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -23,12 +28,15 @@ type extraction struct {
 	passages []*assertion.Claim
 	text     []string
 	out      *v1.ExtractResponse
+	// histories include the claims that were drafted so far.
+	histories map[assertion.Question]*history
 }
 
 // Extract is the node's part in extracting claims from stored passages. Without a reply it says what
 // to ask a model, and with one it returns the claims for the agent to sign.
 func Extract(r query.Reader, req v1.ExtractRequest) (*v1.ExtractResponse, error) {
-	x := extraction{Reader: r, agent: req.AgentID, out: &v1.ExtractResponse{Claims: []v1.ExtractedClaim{}, Index: r.Index()}}
+	x := extraction{Reader: r, agent: req.AgentID, histories: map[assertion.Question]*history{},
+		out: &v1.ExtractResponse{Claims: []v1.ExtractedClaim{}, Index: r.Index()}}
 	if err := x.readPassages(req.Passages); err != nil || len(x.passages) == 0 {
 		return x.out, err
 	}
@@ -39,9 +47,10 @@ func Extract(r query.Reader, req v1.ExtractRequest) (*v1.ExtractResponse, error)
 			return x.out, x.draft(items, req.Exact)
 		}
 		x.out.Malformed = err.Error()
-		again = []v1.ModelMessage{{Role: "assistant", Content: *req.Reply}, {Role: "user", Content: prose.AskAgain(err)}}
+		again = []v1.ModelMessage{{Role: "assistant", Content: cmp.Or(*req.Reply, "…")}, {Role: "user", Content: prose.AskAgain(err)}}
 	}
 	material, err := x.material()
+	x.out.Schema = json.RawMessage(prose.Schema)
 	x.out.Messages = append([]v1.ModelMessage{{Role: "system", Content: prose.Instructions}, {Role: "user", Content: material.String()}}, again...)
 	return x.out, err
 }
@@ -82,8 +91,14 @@ func (x *extraction) draft(items []prose.Item, exact bool) error {
 		return err
 	}
 	text := prose.NewText(x.text)
+	places, order := make([][]int, len(items)), make([]int, len(items))
 	for i, item := range items {
-		quoted := text.Locate(item.Quote)
+		places[i], order[i] = text.Locate(item.Quote), i
+	}
+	// A later message corrects an earlier one, in whatever order the model lists them.
+	slices.SortStableFunc(order, func(a, b int) int { return slices.Compare(paging.First(places[a], 1), paging.First(places[b], 1)) })
+	for _, i := range order {
+		item, quoted := items[i], places[i]
 		switch {
 		case item.Fault != nil:
 		case !prose.Substantial(item.Quote):
@@ -109,72 +124,119 @@ func (x *extraction) draft(items []prose.Item, exact bool) error {
 }
 
 // draftItem adds a claim for each value of an item, whose quotation is in the passages at some places.
-func (x *extraction) draftItem(item prose.Item, quoted []int) error {
-	passage := x.passages[quoted[0]]
-	metadata := textMetadata(v1.SourceName(passage.SourceHash, passage.SourceMetadata, func() string { return "" }), passage.SourceHash, x.agent)
-	metadata[assertion.MetaQuote] = item.Quote
-	if item.Denies {
-		metadata[assertion.MetaDenies] = true
-	} else { // what one text says holds together; only an update withdraws some of it
-		metadata[assertion.MetaList] = assertion.TextID(passage.SourceHash)
-	}
-	claim := assertion.Assertion{Subject: item.Subject, Predicate: item.Predicate, SourceHash: passage.SourceHash,
-		Confidence: min(passage.Confidence, defaultConfidence(x.Reader)), SourceClass: passage.SourceClass, Timestamp: passage.Timestamp, Signatures: []assertion.Signature{}}
-	for _, place := range quoted {
-		claim.DerivedFrom = append(claim.DerivedFrom, x.passages[place].Hash)
-	}
-	var drafts []v1.ExtractedClaim
-	for _, claim.Object = range item.Values {
-		if err := complete(x.Reader, &claim, metadata); err != nil {
+func (x *extraction) draftItem(item prose.Item, quoted []int) (err error) {
+	q, passage := assertion.Question{Subject: item.Subject, Predicate: item.Predicate}, x.passages[quoted[0]]
+	h := x.histories[q]
+	if h == nil {
+		if h, err = readHistory(x.Reader, x.agent, q); err != nil {
 			return err
 		}
-		drafts = append(drafts, v1.ExtractedClaim{Action: item.Action, Assertion: claim})
+		x.histories[q] = h
+	}
+	if item.Denies && item.Replaces == nil { // "no longer X" leaves the other values alone
+		item.Replaces = item.Values
+	}
+	model := said{by: x.agent, extracted: true, drafted: true, list: x.listMark(h, item, passage), Qualifiers: assertion.Qualifiers{Denies: item.Denies},
+		update: item.Action == prose.Update && (item.Denies || item.Replaces == nil)}
+	model.saidIn(passage)
+	var drafts []v1.ExtractedClaim
+	var stated []*said
+	for _, value := range item.Values {
+		c := model
+		c.Claim = &assertion.Claim{Assertion: assertion.Assertion{Subject: q.Subject, Predicate: q.Predicate, Object: value, SourceHash: passage.SourceHash,
+			Confidence: min(passage.Confidence, defaultConfidence(x.Reader)), SourceClass: passage.SourceClass, Timestamp: passage.Timestamp, Signatures: []assertion.Signature{}}}
+		for _, place := range quoted {
+			c.DerivedFrom = append(c.DerivedFrom, x.passages[place].Hash)
+		}
+		ends := func(u *said) bool {
+			return !u.gone && (u.updates(&c) || item.Action == prose.Update && !u.Superseded && u.mayEnd(&c))
+		}
+		if newer := h.next(&c, ends); newer != nil {
+			c.From, c.Until = new(int64(c.at)), new(int64(newer.at))
+			x.note("a value of %s is stored as a previous one, because a claim of %s is newer than its text", x.questionText(q), day(newer.at))
+		}
+		if err := complete(x.Reader, &c.Assertion, x.metadata(&c, item, passage)); err != nil {
+			return err
+		}
+		c.Hash = c.ContentHash()
+		drafts, stated = append(drafts, v1.ExtractedClaim{Action: item.Action, Assertion: c.Assertion}), append(stated, &c)
 	}
 	if item.Action == prose.Update {
-		if err := x.update(item, drafts); err != nil {
-			return err
-		}
+		drafts[0].Replaces = x.update(h, item, stated[0])
+	} else if item.Action == prose.Also && !h.many && len(h.standingOf(x.agent)) == 0 && slices.ContainsFunc(h.claims, func(c *said) bool { return c.by != x.agent && c.Visible() }) {
+		x.note("the further value of %s joins only this agent's own claims, and there are none; describe the predicate as having many values", x.questionText(q))
 	}
-	x.out.Claims = append(x.out.Claims, drafts...)
+	x.out.Claims, h.claims = append(x.out.Claims, drafts...), append(h.claims, stated...)
 	return nil
 }
 
-// update makes the first of an item's drafts replace the agent's outdated claims. Those include the
-// updated values that came earlier in the same reply.
-func (x *extraction) update(item prose.Item, drafts []v1.ExtractedClaim) error {
-	first := &drafts[0]
-	q := assertion.Question{Subject: first.Assertion.Subject, Predicate: first.Assertion.Predicate}
-	rules, claims, err := claimsOn(x.Reader, q)
-	if err != nil {
-		return err
+func (x *extraction) questionText(q assertion.Question) string {
+	return fmt.Sprintf("%q %q", strings.TrimPrefix(q.Subject, x.Scope), q.Predicate)
+}
+
+func (x *extraction) metadata(c *said, item prose.Item, passage *assertion.Claim) map[string]any {
+	var named struct{ Source string }
+	_ = json.Unmarshal(passage.SourceMetadata, &named) // a passage that was made by hand may have no name
+	metadata := textMetadata(cmp.Or(named.Source, "text "+assertion.TextID(passage.SourceHash)), passage.SourceHash, x.agent)
+	metadata[assertion.MetaQuote], metadata[assertion.MetaList] = item.Quote, c.list
+	if c.Denies {
+		metadata[assertion.MetaDenies] = true
 	}
-	var own []*assertion.Assertion
-	for _, claim := range claims {
-		if claim.Owner(x.agent) {
-			own = append(own, &claim.Assertion)
+	if c.update {
+		metadata[metaUpdate] = true
+	}
+	if c.previous() {
+		metadata[assertion.MetaValidFrom] = time.Unix(*c.From, 0).UTC().Format(time.RFC3339)
+		metadata[assertion.MetaValidUntil] = time.Unix(*c.Until, 0).UTC().Format(time.RFC3339)
+	}
+	return metadata
+}
+
+// listMark sets an item apart from the others of its text, so that none replaces another by accident.
+// Items with the same quotation hold together, unless they are meant to contradict.
+func (x *extraction) listMark(h *history, item prose.Item, passage *assertion.Claim) string {
+	identity := fmt.Appendf(nil, "%s %s %t %q", passage.Hash, item.Action, item.Denies, item.Quote)
+	if item.Action == prose.Contradict {
+		identity = fmt.Appendf(identity, "%q", item.Values)
+	}
+	kind, sum := assertion.ApartList, blake3.Sum256(identity)
+	if !item.Denies && (item.Action == prose.Also || x.continuesList(h, item, passage.SourceHash)) {
+		kind = assertion.AlsoList
+	}
+	return fmt.Sprintf("%s%x", kind, sum[:6])
+}
+
+// continuesList reports whether an item repeats or replaces one of several values that hold together, and so
+// says nothing against the rest. Another text that leaves out part of a list does speak against that part.
+func (x *extraction) continuesList(h *history, item prose.Item, source assertion.Hash) bool {
+	own := h.standingOf(x.agent)
+	return slices.ContainsFunc(own, func(c *said) bool {
+		repeats, replaces := item.Action == prose.Add && h.among(item.Values, c), item.Action == prose.Update && h.among(item.Replaces, c)
+		sameText := repeats && c.SourceHash == source
+		return !c.Denies && (repeats || replaces) && slices.ContainsFunc(own, func(d *said) bool {
+			inOneList := c.list != "" && c.list == d.list && c.SourceHash == d.SourceHash
+			return !d.Denies && d.Object != c.Object && (assertion.IsAlso(c.list) || assertion.IsAlso(d.list) || inOneList && (replaces || sameText))
+		})
+	})
+}
+
+// update returns the agent's claims that an update withdraws, which may have come earlier in the same reply.
+func (x *extraction) update(h *history, item prose.Item, c *said) (replaces []assertion.Hash) {
+	agrees := false
+	for _, old := range h.standingOf(x.agent) {
+		switch {
+		case old.Denies == item.Denies && h.among(item.Values, old):
+			agrees = true
+		case old.compare(c) > 0:
+		case old.place == c.place && (!old.drafted || old.list == c.list): // an earlier reading of the passage, or the same update
+		case item.Replaces == nil || h.among(item.Replaces, old):
+			if old.gone = true; !slices.Contains(replaces, old.Hash) {
+				replaces = append(replaces, old.Hash)
+			}
 		}
 	}
-	for i := range x.out.Claims {
-		if earlier := &x.out.Claims[i].Assertion; earlier.Subject == q.Subject && earlier.Predicate == q.Predicate && earlier.Timestamp <= first.Assertion.Timestamp {
-			own = append(own, earlier)
-		}
+	if replaces == nil && !agrees && !c.previous() {
+		x.note("the update of %s replaced nothing: this agent has no such claim, and those of others stay", x.questionText(assertion.Question{Subject: c.Subject, Predicate: c.Predicate}))
 	}
-	named, updated := item.Replaces, false
-	if item.Denies && named == nil { // "no longer X" leaves the other values alone
-		named = item.Values
-	}
-	for _, old := range own {
-		among := func(values []assertion.ObjectValue) bool {
-			return slices.ContainsFunc(values, func(v assertion.ObjectValue) bool { return sameValue(rules, v, old.Object) })
-		}
-		if old.Qualifiers().Denies == item.Denies && among(item.Values) {
-			updated = true // it agrees
-		} else if h := old.ContentHash(); (named == nil || among(named)) && !slices.Contains(first.Replaces, h) {
-			first.Replaces, updated = append(first.Replaces, h), true
-		}
-	}
-	if !updated {
-		x.note("the update of %q %q replaced nothing: this agent has no such claim, and those of others stay", strings.TrimPrefix(q.Subject, x.Scope), q.Predicate)
-	}
-	return nil
+	return replaces
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/internal/prose"
+	"github.com/stemedb/stemedb/internal/spelling"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
 )
@@ -28,7 +29,7 @@ const (
 func (x *extraction) material() (m prose.Material, err error) {
 	m.Known = []prose.Known{}
 	for i, passage := range x.passages {
-		m.Passages = append(m.Passages, prose.Passage{Date: time.Unix(int64(passage.Timestamp), 0).UTC().Format(time.DateOnly), Text: x.text[i]})
+		m.Passages = append(m.Passages, prose.Passage{Date: day(passage.Timestamp), Text: x.text[i]})
 	}
 	subjects, err := x.mentioned()
 	if err != nil {
@@ -61,14 +62,19 @@ func (x *extraction) addKnown(m *prose.Material, q assertion.Question) error {
 	rules, claims, err := claimsOn(x.Reader, q)
 	known := prose.Known{Subject: strings.TrimPrefix(q.Subject, x.Scope), Predicate: q.Predicate, Answer: shortened(answer.Text), Verdict: answer.Verdict,
 		Many: assertion.ManyValued(q.Predicate, rules.Description)}
+	for _, shown := range answer.Shown {
+		known.Date = max(known.Date, day(shown.Newest))
+	}
 	for _, claim := range claims {
-		if claim.Owner(x.agent) && !claim.Qualifiers().Denies && len(claim.Findings) == 0 && len(known.Yours) < query.MaxOwnClaims {
+		if q := claim.Qualifiers(); claim.Owner(x.agent) && !q.Denies && q.HoldsAt(x.At) && len(claim.Findings) == 0 && len(known.Yours) < query.MaxOwnClaims {
 			known.Yours = query.Union(known.Yours, []string{shortened(claim.Object.String())})
 		}
 	}
 	m.Known = append(m.Known, known)
 	return err
 }
+
+func day(unix uint64) string { return time.Unix(int64(unix), 0).UTC().Format(time.DateOnly) }
 
 func shortened(text string) string {
 	if runes := []rune(text); len(runes) > shownValueRunes {
@@ -78,8 +84,10 @@ func shortened(text string) string {
 }
 
 // mentioned returns the subjects in the scope whose names occur in the passages, in any case.
+// An identifier must occur as it is.
 func (x *extraction) mentioned() ([]string, error) {
-	words := wordsOf(strings.Join(x.text, " "))
+	written := strings.Join(x.text, " ")
+	words := wordsOf(written)
 	names, next, err := x.SubjectsInUse(x.Scope, "", v1.MaxLimit)
 	if err != nil {
 		return nil, err
@@ -104,7 +112,11 @@ func (x *extraction) mentioned() ([]string, error) {
 	// Longer names come first, because a short one may be a common word.
 	slices.SortStableFunc(names, func(a, b string) int { return len(b) - len(a) })
 	return paging.Keep(query.Union(nil, names), shownAnswers/2, func(subject string) (bool, error) {
-		name := strings.Join(wordsOf(strings.TrimPrefix(subject, x.Scope)), " ")
+		name := strings.TrimPrefix(subject, x.Scope)
+		if spelling.HasIdentifier(name) && !strings.Contains(written, name) {
+			return false, nil
+		}
+		name = strings.Join(wordsOf(name), " ")
 		if !strings.ContainsFunc(name, joinsWords) {
 			name = " " + name + " "
 		}

@@ -20,8 +20,8 @@ type forgetting struct {
 	checked map[assertion.Hash]bool
 }
 
-// PrepareForget returns a page of the claims that must go for something to be forgotten, and of those
-// that will still state it.
+// PrepareForget returns a page of the claims that must go for something to be forgotten, of those that
+// will still state it, and of those that come back because a forgotten text had updated them.
 func PrepareForget(r query.Reader, req v1.ForgetRequest) (*v1.ForgetResponse, error) {
 	f := forgetting{r, req, &v1.ForgetResponse{Claims: []assertion.Hash{}, Others: []v1.StillStated{}, Index: r.Index()}, map[assertion.Hash]bool{}}
 	rules, filters, err := f.selection()
@@ -42,13 +42,20 @@ func PrepareForget(r query.Reader, req v1.ForgetRequest) (*v1.ForgetResponse, er
 		return nil, err
 	}
 	// What is hidden today may count again after a review, or when its source is reinstated.
-	filter.Lifecycles, filter.Quarantined, filter.Retracted, filter.Superseded, filter.Void = assertion.Lifecycles(), true, true, req.Erase, req.Erase
+	filter.Lifecycles, filter.Quarantined, filter.Retracted, filter.Superseded, filter.Void = assertion.Lifecycles(), true, true, req.Erase || req.Text != "", req.Erase
 	claims, next, err := r.View.Page(filter, cursor, v1.MaxEraseTargets/2) // each may bring a source
 	if err != nil {
 		return nil, err
 	}
+	touched := map[assertion.Question]bool{}
 	for _, claim := range claims {
-		if req.Value == nil || sameValue(rules, *req.Value, claim.Object) {
+		if q := (assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}); req.Text != "" && !assertion.IsPassage(q.Predicate) && !touched[q] {
+			touched[q] = true
+			if err := f.bringBack(q, claim.SourceHash); err != nil {
+				return nil, err
+			}
+		}
+		if (req.Erase || !claim.Superseded) && (req.Value == nil || sameValue(rules, *req.Value, claim.Object)) {
 			if err := f.take(claim); err != nil {
 				return nil, err
 			}

@@ -107,7 +107,7 @@ func TestAModelIsShownVisiblePassagesAndWhatIsKnownOfTheirSubjects(t *testing.T)
 		t.Fatal(err)
 	}
 	want := prose.Material{Predicates: []string{"city", "job", "size"}, Passages: []prose.Passage{{Date: "2027-01-15", Text: "Ada: I live in Ghent."}}, Known: []prose.Known{
-		{Subject: "Ada", Predicate: "city", Answer: "Liege", Verdict: "single_source", Yours: []string{"Liege"}}, {Subject: "Ada", Predicate: "job", Answer: "pilot", Verdict: "single_source"}}}
+		{Subject: "Ada", Predicate: "city", Answer: "Liege", Verdict: "single_source", Date: "2027-01-15", Yours: []string{"Liege"}}, {Subject: "Ada", Predicate: "job", Answer: "pilot", Verdict: "single_source", Date: "2027-01-15"}}}
 	if got.String() != want.String() {
 		t.Errorf("got %s, want %s", got, want)
 	}

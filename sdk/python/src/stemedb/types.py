@@ -684,6 +684,7 @@ class RulingContent(TypedDict):
     lapsed: NotRequired[bool]
     dropped: NotRequired[bool]
     opposed: NotRequired[bool]
+    regrouped: NotRequired[bool]
 
 
 class SearchMatch(TypedDict):
@@ -1570,15 +1571,6 @@ class ForgetRequest(TypedDict):
     cursor: NotRequired[str]
 
 
-class ForgetResponse(TypedDict):
-    claims: list[Hash]
-    sources: NotRequired[list[Hash]]
-    others: list[StillStated]
-    texts: NotRequired[list[str]]
-    next_cursor: NotRequired[str]
-    index: int
-
-
 class GoldLabel(TypedDict):
     subject: str
     predicate: str
@@ -2252,7 +2244,7 @@ class Explanation(TypedDict):
 
 
 class ExtractedClaim(TypedDict):
-    action: Literal["add", "contradict", "update"]
+    action: Literal["add", "also", "contradict", "update"]
     assertion: PreparedAssertion
     replaces: NotRequired[list[Hash]]
 
@@ -2278,6 +2270,17 @@ class FindResponse(TypedDict):
     truncated: NotRequired[bool]
     notes: NotRequired[list[str]]
     did_you_mean: NotRequired[list[Suggestion]]
+    next_cursor: NotRequired[str]
+    index: int
+
+
+class ForgetResponse(TypedDict):
+    claims: list[Hash]
+    sources: NotRequired[list[Hash]]
+    restores: NotRequired[list[Hash]]
+    resumed: NotRequired[list[ExtractedClaim]]
+    others: list[StillStated]
+    texts: NotRequired[list[str]]
     next_cursor: NotRequired[str]
     index: int
 
@@ -2607,6 +2610,7 @@ DiffResponse = TypedDict(
 
 class ExtractResponse(TypedDict):
     messages: NotRequired[list[ModelMessage]]
+    schema: NotRequired[dict[str, Any]]
     malformed: NotRequired[str]
     claims: list[ExtractedClaim]
     notes: NotRequired[list[str]]

@@ -1,0 +1,128 @@
+package texts
+
+import (
+	"cmp"
+	"encoding/json"
+	"errors"
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/query"
+)
+
+// metaUpdate, in source_metadata, marks an extracted claim that outdates whatever its agent had said against it.
+const metaUpdate = "update"
+
+// said is a claim with what decides whether it outdates another.
+type said struct {
+	*assertion.Claim
+	assertion.Qualifiers
+	by   assertion.AgentID
+	list string
+	// at is when it was said, and place orders what was said in one second. For an extracted
+	// claim both are those of its passage, however late a model has read that.
+	at    uint64
+	place assertion.Position
+	// drafted says that it is not stored yet, and gone that it is forgotten or about to be withdrawn.
+	extracted, update, drafted, gone bool
+}
+
+// saidIn dates a claim by a stored one. A client whose clock is fast must not seem to be newer.
+func (c *said) saidIn(stored *assertion.Claim) {
+	c.at, c.place = min(stored.Timestamp, stored.Commit.At), stored.Commit.Position
+}
+
+func (c *said) compare(d *said) int { return cmp.Or(cmp.Compare(c.at, d.at), c.place.Compare(d.place)) }
+
+// previous reports whether a newer claim had already ended this one when it was extracted.
+func (c *said) previous() bool { return c.extracted && c.Until != nil }
+
+// updates reports whether c is an update by the agent of an older claim.
+func (c *said) updates(older *said) bool { return c.update && c.by == older.by }
+
+// mayEnd reports whether c is good enough to make an older update a previous value. The date of a
+// claim with a period of its own says nothing about when it holds.
+func (c *said) mayEnd(older *said) bool {
+	return (c.extracted || !c.Timed()) && (c.by == older.by || c.SourceClass <= older.SourceClass && !lens.IsUnknown(c.Object))
+}
+
+// history is what has been said on a question, under all of its names.
+type history struct {
+	rules  lens.Rules
+	many   bool
+	claims []*said
+}
+
+// readHistory reads the newest claims on a question, also the withdrawn ones. Those that an
+// agent owns are by that agent, whichever of its keys has signed them.
+func readHistory(r query.Reader, agent assertion.AgentID, q assertion.Question) (*history, error) {
+	rules, filters, err := everyName(r, q)
+	if err != nil {
+		return nil, err
+	}
+	h := &history{rules: rules, many: assertion.ManyValued(q.Predicate, rules.Description)}
+	for _, filter := range filters {
+		filter.Superseded, filter.Retracted = true, true
+		claims, _, _, err := r.View.Claims(filter, query.ScannedForOneOfMany, query.ScannedForOneOfMany)
+		if err != nil {
+			return nil, err
+		}
+		for _, claim := range claims {
+			c := &said{Claim: claim, Qualifiers: claim.Qualifiers(), by: claim.Signatures[0].AgentID, list: claim.List(), gone: claim.SourceRetracted}
+			if claim.Owner(agent) {
+				c.by = agent
+			}
+			if err := c.date(r); err != nil {
+				return nil, err
+			}
+			h.claims = append(h.claims, c)
+		}
+	}
+	return h, r.Ctx.Err()
+}
+
+// date finds out when a stored claim was said, and whether it has been forgotten with its text.
+func (c *said) date(r query.Reader) error {
+	c.saidIn(c.Claim)
+	if c.extracted = len(c.DerivedFrom) > 0 && textOf(c.Claim) != ""; !c.extracted {
+		return nil
+	}
+	var metadata map[string]any
+	c.update = json.Unmarshal(c.SourceMetadata, &metadata) == nil && metadata[metaUpdate] == true
+	passage, err := r.View.Get(c.DerivedFrom[0])
+	switch {
+	case errors.Is(err, cluster.ErrErased), errors.Is(err, cluster.ErrNotFound):
+		c.gone = c.gone || c.Superseded
+	case err != nil:
+		return err
+	default:
+		c.saidIn(passage)
+		c.gone = c.gone || c.Superseded && passage.Superseded
+	}
+	return nil
+}
+
+// standingOf returns the claims of an agent that count today.
+func (h *history) standingOf(agent assertion.AgentID) []*said {
+	return slices.DeleteFunc(slices.Clone(h.claims), func(c *said) bool { return c.by != agent || c.gone || c.Superseded || c.previous() })
+}
+
+func (h *history) among(values []assertion.ObjectValue, c *said) bool {
+	return slices.ContainsFunc(values, func(v assertion.ObjectValue) bool { return v == c.Object || sameValue(h.rules, v, c.Object) })
+}
+
+// next returns the first claim that was said after c, cannot hold together with it, and counts. It may be nil.
+func (h *history) next(c *said, counts func(*said) bool) (first *said) {
+	for _, u := range h.claims {
+		if u.compare(c) <= 0 || first != nil && u.compare(first) >= 0 || !counts(u) {
+			continue
+		}
+		same := h.among([]assertion.ObjectValue{u.Object}, c)
+		if same && u.Denies != c.Denies || !same && !u.Denies && !c.Denies && (u.update || !h.many && !assertion.IsAlso(u.list)) {
+			first = u
+		}
+	}
+	return first
+}
