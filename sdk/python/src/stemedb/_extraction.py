@@ -1,11 +1,11 @@
 """Stating the claims that a model finds in stored passages."""
 
-from collections.abc import Mapping
+from collections.abc import Awaitable, Callable, Mapping
 from dataclasses import dataclass
 from typing import TYPE_CHECKING, Any, cast
 
 from . import types
-from ._models import _Asker
+from ._models import _Asker, _CutOffError
 from ._scope import Scope
 from .claim import Claim
 from .client import AsyncClient
@@ -29,7 +29,7 @@ class ExtractedClaim:
     predicate: str
     value: Value
     denies: bool
-    action: str  # add, contradict or update
+    action: str  # add, also, contradict or update
     quote: str
     passages: list[str]  # the hashes of those that the quotation is in
     replaced: list[str]  # the hashes of the agent's claims that an update withdrew
@@ -46,31 +46,42 @@ class _Extraction:
     exact_names: bool
     ask: _Asker
 
-    async def run(self, parts: list[list[str]], result: "RememberedText") -> None:
-        done = 0
+    async def run(
+        self,
+        parts: list[list[str]],
+        result: "RememberedText",
+        done: Callable[[list[str]], Awaitable[object]] | None = None,
+    ) -> None:
+        """Add the claims of each part to the result. `done` gets each part that was read."""
+        last = 0
         for part in parts:
+            first, last = last + 1, last + len(part)
+            reply = f"the reply on passages {first} to {last}"
             try:
                 step = await self._consult(part)
                 result.notes += step.get("notes", [])
                 for each in step["claims"]:
                     await self._store_claim(each, result)
+                if "malformed" in step:
+                    result.notes.append(f"{reply} was malformed: {step['malformed']}")
+                    result.complete = False
+                elif done:
+                    await done(part)
+            except _CutOffError as error:
+                result.notes.append(f"{reply} was cut off ({error}); allow the model more tokens")
+                result.complete = False
             except Exception as error:  # whatever a model raises, the caller learns of the text
                 why = f"{type(error).__name__}: {error}"
-                result.notes.append(f"the extraction stopped at passage {done + 1}: {why}")
+                result.notes.append(f"the extraction stopped at passage {first}: {why}")
                 result.complete = False
                 return
-            if "malformed" in step:
-                where = f"passages {done + 1} to {done + len(part)}"
-                result.notes.append(f"the reply on {where} was malformed: {step['malformed']}")
-                result.complete = False
-            done += len(part)
 
     async def _consult(self, part: list[str]) -> types.ExtractResponse:
         request: dict[str, object] = {"passages": part, "exact": self.exact_names}
         step = await _prepare(self.client, "/v1/texts/extract", self.key, request)
         for _ in range(_ATTEMPTS):
             if "messages" in step:
-                request["reply"] = await self.ask(step["messages"])
+                request["reply"] = await self.ask(step["messages"], step.get("schema"))
                 step = await _prepare(self.client, "/v1/texts/extract", self.key, request)
         return cast(types.ExtractResponse, step)
 

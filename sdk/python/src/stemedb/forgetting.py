@@ -1,19 +1,22 @@
 """Retracting or erasing a value, a question, a text or a scope."""
 
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass
-from typing import Self
+from dataclasses import dataclass, field
+from typing import Any, Self, cast
 
 from . import types
 from ._extraction import _prepare
 from ._scope import Scope
+from .claim import Claim
 from .client import AsyncClient
+from .errors import APIError
 from .facts import _show
 from .keys import Key
 from .values import Value
 
 _MAX_ERASED = 500  # by one request
 _SHOWN_OTHERS = 10
+_BROUGHT_BACK = "the text that had outdated it was forgotten"
 
 
 @dataclass(frozen=True)
@@ -39,6 +42,7 @@ class Forgotten(int):
 
     others: list[StillStated]  # by other agents and, for a text, from other sources
     texts: list[str]  # the ids of the texts that the claims were extracted from, which stay
+    restored: list[str]  # the hashes of the claims that a text had updated, and that count again
 
     def __new__(
         cls, count: int, others: Sequence[StillStated] = (), texts: Sequence[str] = ()
@@ -46,6 +50,7 @@ class Forgotten(int):
         """Make the number, which compares and prints like any other."""
         self = super().__new__(cls, count)
         self.others, self.texts = list(others), list(texts)
+        self.restored = []
         return self
 
     @property
@@ -54,6 +59,8 @@ class Forgotten(int):
         notes = [str(each) for each in self.others[:_SHOWN_OTHERS]]
         if len(self.others) > _SHOWN_OTHERS:
             notes.append(f"further claims that stay: {len(self.others) - _SHOWN_OTHERS}")
+        if self.restored:
+            notes.append(f"claims that the text had updated count again: {len(self.restored)}")
         return notes + [f"the text {each} still says it; see forget_text" for each in self.texts]
 
 
@@ -65,6 +72,7 @@ class _Plan:
     claims: list[str]
     sources: list[str]
     left: Forgotten
+    pages: list[types.ForgetResponse] = field(default_factory=list)
 
     @classmethod
     async def of(
@@ -92,9 +100,10 @@ class _Plan:
         sources = {each for page in pages for each in page.get("sources", ())}
         texts = {each for page in pages for each in page.get("texts", ())}
         left = Forgotten(len(claims), list(others.values()), sorted(texts))
-        return cls(erase, claims, sorted(sources), left)
+        return cls(erase, claims, sorted(sources), left, pages)
 
     async def carry_out(self, client: AsyncClient, key: Key, reason: str) -> Forgotten:
+        await self._bring_back(client, key)
         if not self.erase:
             for each in self.claims:
                 await client.retract(each, key, reason)
@@ -106,3 +115,22 @@ class _Plan:
                 body = {name: part, "reason": reason or "forgotten on request"}
                 await client.request("POST", "/v1/erasures", body)
         return self.left
+
+    async def _bring_back(self, client: AsyncClient, key: Key) -> None:
+        """This comes first, since an erased update leads no second attempt to what it replaced."""
+        restores = dict.fromkeys(each for page in self.pages for each in page.get("restores", ()))
+        resumed = {c["replaces"][0]: c for page in self.pages for c in page.get("resumed", ())}
+        if self.erase and (restores or resumed):  # a refusal must come before any change
+            body = {"hashes": self.claims[:1], "dry_run": True}
+            await client.request("POST", "/v1/erasures", body)
+        for each in restores:
+            try:
+                await client.restore(each, key, _BROUGHT_BACK)
+                self.left.restored.append(each)
+            except APIError as error:
+                if error.code != "not_owner":  # what an administrator has withdrawn stays so
+                    raise
+        for old, draft in resumed.items():
+            claim = Claim.from_json(cast(dict[str, Any], draft["assertion"]))
+            await client.correct(claim, old, key, _BROUGHT_BACK)
+            self.left.restored.append(claim.hash)

@@ -4,7 +4,7 @@ import { encodeClaim } from "../signing/claim.js";
 import { cosign } from "../signing/sign.js";
 import type { Value } from "../signing/value.js";
 import type { Schemas } from "../types.js";
-import type { askerOf } from "./model.js";
+import { type Asker, CutOff } from "./model.js";
 import type { Author, RememberedText } from "./texts.js";
 
 export interface ExtractedClaim {
@@ -13,7 +13,7 @@ export interface ExtractedClaim {
   predicate: string;
   value: Value;
   denies: boolean;
-  action: "add" | "contradict" | "update";
+  action: "add" | "also" | "contradict" | "update";
   quote: string;
   /** The hashes of the passages that the quotation is in. */
   passages: string[];
@@ -25,28 +25,36 @@ export interface ExtractedClaim {
 const MAX_CORRECTED_AT_ONCE = 16;
 const ATTEMPTS = 2;
 
-export async function extract(author: Author, parts: string[][], ask: Asker, result: RememberedText) {
-  let done = 0;
+/** Adds the claims of each part to the result. `done` gets each part that was read. */
+export async function extract(
+  author: Author,
+  parts: string[][],
+  ask: Asker,
+  result: RememberedText,
+  done?: (part: string[]) => Promise<unknown>,
+) {
+  const fail = (note: string) => {
+    result.notes.push(note);
+    result.complete = false;
+  };
+  let last = 0;
   for (const part of parts) {
+    const first = last + 1;
+    last += part.length;
+    const reply = `the reply on passages ${first} to ${last}`;
     try {
       const { claims, notes = [], malformed } = await consult(author, part, ask);
       result.notes.push(...notes);
       for (const draft of claims) await storeClaim(author, draft, result);
-      if (malformed) {
-        result.notes.push(`the reply on passages ${done + 1} to ${done + part.length} was malformed: ${malformed}`);
-        result.complete = false;
-      }
+      if (malformed) fail(`${reply} was malformed: ${malformed}`);
+      else await done?.(part);
     } catch (error) {
       // Whatever a model throws, the caller learns of the text.
-      result.notes.push(`the extraction stopped at passage ${done + 1}: ${messageOf(error)}`);
-      result.complete = false;
-      return;
+      if (!(error instanceof CutOff)) return fail(`the extraction stopped at passage ${first}: ${messageOf(error)}`);
+      fail(`${reply} was cut off (${error.message}); allow the model more tokens`);
     }
-    done += part.length;
   }
 }
-
-type Asker = ReturnType<typeof askerOf>;
 
 async function consult({ client, key, exactNames }: Author, passages: string[], ask: Asker) {
   const send = (reply?: string) =>
@@ -54,7 +62,8 @@ async function consult({ client, key, exactNames }: Author, passages: string[], 
       body: { passages, reply, exact: exactNames, agent_id: key.agentId },
     });
   let step = await send();
-  for (let attempt = 0; attempt < ATTEMPTS && step.messages; attempt++) step = await send(await ask(step.messages));
+  for (let attempt = 0; attempt < ATTEMPTS && step.messages; attempt++)
+    step = await send(await ask(step.messages, step.schema));
   return step;
 }
 

@@ -1,0 +1,60 @@
+import assert from "node:assert/strict";
+import { once } from "node:events";
+import { readFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { json } from "node:stream/consumers";
+import { after, describe, test } from "node:test";
+import { Memory, type Model } from "stemedb";
+import { Cluster } from "./support/cluster.js";
+import { temporaryFolder } from "./support/system.js";
+
+interface Case {
+  name: string;
+  returns?: unknown;
+  answers?: { status?: number; headers?: Record<string, string>; body?: unknown }[];
+  values: string[];
+  note?: string;
+  formats?: (string | null)[];
+}
+
+process.env.STEMEDB_KEYRING = temporaryFolder();
+const cluster = await Cluster.start({ auth: true });
+after(() => cluster.stop());
+const { url, apiKey } = cluster;
+const cases: Case[] = JSON.parse(
+  readFileSync(new URL("../../../conformance/model_replies.json", import.meta.url), "utf8"),
+);
+
+async function check({ name, values, note }: Case, model: Model | string) {
+  const text = await new Memory({ url, apiKey, scope: name }).rememberText("The mill runs on water.", { model });
+  assert.deepEqual([text.claims.map(({ value }) => value), text.complete], [values, !note]);
+  assert.ok(text.notes.join().includes(note ?? ""), text.notes.join());
+}
+
+describe("the replies of models", { concurrency: true }, () => {
+  for (const each of cases) {
+    test(each.name, async (t) => {
+      if (!each.answers) return check(each, () => each.returns);
+      const formats: unknown[] = [];
+      const server = createServer(async (request, response) => {
+        const { status = 200, headers, body = {} } = each.answers?.[formats.length] ?? {};
+        formats.push(Object(await json(request)).response_format?.type ?? null);
+        response.writeHead(status, headers).end(JSON.stringify(body));
+      }).listen(0, "127.0.0.1");
+      t.after(() => server.close().closeAllConnections());
+      await once(server, "listening");
+      await check(each, `http://127.0.0.1:${(server.address() as AddressInfo).port}/v1`);
+      assert.deepEqual(formats, each.formats);
+    });
+  }
+});
+
+test("erasing an update brings back what it replaced", async () => {
+  const memory = new Memory({ url, apiKey, scope: "erasing" });
+  const { hash } = await memory.remember("Noor", "city", "Malmo", "form");
+  const model = () => [{ action: "update", subject: "Noor", predicate: "city", value: "Turku", quote: "Turku" }];
+  const text = await memory.rememberText("Now in Turku.", { model });
+  assert.deepEqual((await memory.forgetText(text, { erase: true })).restored, [hash]);
+  assert.equal((await memory.explain("Noor", "city")).value, "Malmo");
+});
