@@ -3527,6 +3527,8 @@ export interface components {
             messages?: components["schemas"]["ModelMessage"][];
             /** @description Which claims were left out or changed, and why. */
             notes?: string[];
+            /** @description The JSON `schema` of a reply, for services that have structured output. It comes with `messages`. */
+            schema?: Record<string, unknown>;
         };
         /** @description A claim that a model found in a text. */
         ExtractedClaim: {
@@ -3534,7 +3536,7 @@ export interface components {
              * @description What the model chose to do.
              * @enum {string}
              */
-            action: "add" | "contradict" | "update";
+            action: "add" | "also" | "contradict" | "update";
             /** @description The claim without signatures. It is derived from the passages that it quotes. */
             assertion: components["schemas"]["PreparedAssertion"];
             /** @description The agent's own claims that an update withdraws. Send supersessions of them with the claim. */
@@ -3632,6 +3634,10 @@ export interface components {
             next_cursor?: string;
             /** @description The claims that will still say the same: those of other agents and, for a text, those from other sources. */
             others: components["schemas"]["StillStated"][];
+            /** @description The claims that a forgotten text had updated, and that count again. Restore them before anything goes, so that a second attempt still finds them. Several pages may name the same. */
+            restores?: components["schemas"]["Hash"][];
+            /** @description The agent's claims that were only "previously" because the forgotten text was newer. They have no period any more. Sign each, and send it with a supersession of the claim that it replaces. */
+            resumed?: components["schemas"]["ExtractedClaim"][];
             /** @description To be erased with a scope, because they were named by its claims and by no others. */
             sources?: components["schemas"]["Hash"][];
             /** @description The ids of texts that stay although selected claims were extracted from them. */
@@ -5078,6 +5084,8 @@ export interface components {
             log_index: number;
             /** @description More voices contradict the value than when it was decided. */
             opposed?: boolean;
+            /** @description A row of matched records was split since, or merged with one that was decided differently. */
+            regrouped?: boolean;
             value: components["schemas"]["Object"];
         };
         /** @description A question that a search found, with the skeptic's answer to it. In a search by value it may be a single value of a question. */
