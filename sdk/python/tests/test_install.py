@@ -1,5 +1,6 @@
 """The README as a new user follows it, and the other ways to install the package."""
 
+import os
 import re
 import shlex
 import shutil
@@ -31,7 +32,8 @@ def test_quick_start_from_an_empty_folder(tmp_path: Path) -> None:
 
 def test_the_other_examples(url: str, tmp_path: Path) -> None:
     command = (sys.executable, "-c", "\n".join(readme_blocks("python")[1:]))
-    printed = run(*command, cwd=tmp_path, STEMEDB_URL=url, PYTHONPATH=str(PACKAGE / "src"))
+    paths = {"PYTHONPATH": str(PACKAGE / "src"), "PATH": f"{ROOT / 'bin'}:{os.environ['PATH']}"}
+    printed = run(*command, cwd=tmp_path, STEMEDB_URL=url, **paths)
     assert re.match(r"410 single_source .*\n\[{'subject': 'Bridge'", printed)
     assert printed.count("Tunnel") == 5
 
