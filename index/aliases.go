@@ -7,14 +7,20 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// CommonName is one of the names that aliases join with a name, the same for all of them;
-// "" if there is none.
+// CommonName is where the aliases of a name lead, the same for all names that they join; "" if there
+// are none. Of several ends it is the first, and in a circle it is where the newest alias leads.
 func (v *View) CommonName(name string) string {
 	names, joins, err := v.Aliases(name)
 	if err != nil || len(joins) == 0 { // a value that cannot be placed stays a value of its own
 		return ""
 	}
-	return slices.Min(names)
+	for _, a := range joins {
+		names = slices.DeleteFunc(names, func(name string) bool { return name == a.Entry.Name })
+	}
+	if len(names) > 0 {
+		return slices.Min(names)
+	}
+	return slices.MaxFunc(joins, func(a, b assertion.Recorded[*assertion.Alias]) int { return a.Commit.Compare(b.Commit.Position) }).Entry.Canonical
 }
 
 // Aliases returns every name of the entity that a name belongs to, itself

@@ -29,7 +29,7 @@ func (r *Rules) joinerWith(ties standings, g Grouping, version int) func([]asser
 			return make([]int, len(values))
 		}
 		j := joining{ties.settle(bySupport(&assertion.Tally{Values: values}), level), map[assertion.ObjectValue]assertion.ObjectValue{}, ties}
-		readings := j.joinSame(reader, alias)
+		readings := j.joinSame(reader, alias, version)
 		if version >= RulesV3 {
 			j.joinConversions(reader)
 		}
@@ -61,7 +61,7 @@ type joining struct {
 }
 
 // joinSame joins values that say the same, and returns what each that is left says.
-func (j *joining) joinSame(reader *measure.Reader, alias func(string) string) map[assertion.ObjectValue]measure.Reading {
+func (j *joining) joinSame(reader *measure.Reader, alias func(string) string, version int) map[assertion.ObjectValue]measure.Reading {
 	readings := make(map[assertion.ObjectValue]measure.Reading, len(j.candidates))
 	first := make(map[measure.Reading]assertion.ObjectValue, len(j.candidates))
 	ranks := positionsOf(j.candidates)
@@ -87,7 +87,9 @@ func (j *joining) joinSame(reader *measure.Reader, alias func(string) string) ma
 			}
 		}
 	}
-	j.elect(true)
+	if j.elect(true); version >= RulesV4 {
+		j.showCanonical(readings, reader, alias)
+	}
 	j.merge()
 	return readings
 }

@@ -35,7 +35,7 @@ type Rules struct {
 	// without any decay.
 	Decay *assertion.Decay
 	// Alias, if not nil, gives every name that aliases join the same one of them, and
-	// "" a name that has no alias.
+	// "" a name that has no alias. From RulesV4 on, that name is the spelling that is shown.
 	Alias func(name string) string
 
 	// The rest is read from RulesV3 on.
@@ -116,7 +116,7 @@ func (r *Rules) Contains() func(outer, inner assertion.ObjectValue) bool {
 
 // valueAlias is Alias for values. It is nil if values of the predicate's type are not names.
 func (r *Rules) valueAlias() func(string) string {
-	if d := r.Description; d != nil && d.Type != "" && d.Type != assertion.TypeText && d.Type != assertion.TypeEntity {
+	if !r.ValuesAreNames() {
 		return nil
 	}
 	return r.Alias

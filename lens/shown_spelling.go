@@ -1,0 +1,25 @@
+package lens
+
+import (
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/measure"
+)
+
+// ValuesAreNames reports whether aliases can join values of the predicate's type.
+func (r *Rules) ValuesAreNames() bool {
+	d := r.Description
+	return d == nil || d.Type == "" || d.Type == assertion.TypeText || d.Type == assertion.TypeEntity
+}
+
+// showCanonical lets the canonical name of aliases stand for the values that they join, if a claim gives it.
+func (j *joining) showCanonical(readings map[assertion.ObjectValue]measure.Reading, reader *measure.Reader, alias func(string) string) {
+	for i := 0; alias != nil && len(j.stands) > 0 && i < len(j.candidates); i++ {
+		value := j.candidates[i].Object
+		root, canonical := j.root(value), alias(nameOf(value))
+		said := reader.Read(assertion.Text(canonical))
+		if canonical != "" && root != value && nameOf(root) != canonical && (nameOf(value) == canonical || readings[value] == said && readings[root] != said) {
+			delete(j.stands, value)
+			j.stands[root] = value
+		}
+	}
+}
