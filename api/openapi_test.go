@@ -474,9 +474,10 @@ func calls(t *testing.T) map[string][]call {
 			{target: "/v1/admin/sign-outs", body: `{"person":"noor@example.com"}`, headers: bearer}, {target: "/v1/admin/sign-outs", body: `{"person":"root"}`, headers: bearer},
 			{target: "/v1/admin/sign-outs", body: `{"person":"noor@example.com"}`, headers: bearer, prepare: noLeader},
 		},
-		"GET /v1/verdicts":  {{target: "/v1/verdicts"}, {target: "/v1/verdicts?cursor=!"}},
-		"GET /v1/conflicts": {{target: "/v1/conflicts"}, {target: "/v1/conflicts?cursor=!"}},
-		"GET /v1/search":    {{target: "/v1/search?q=nausea", prepare: searchable}, {target: "/v1/search?q=nausea"}, {target: "/v1/search?cursor=!"}},
+		"GET /v1/verdicts":            {{target: "/v1/verdicts"}, {target: "/v1/verdicts?cursor=!"}},
+		"GET /v1/conflicts/recurring": {{target: "/v1/conflicts/recurring"}, {target: "/v1/conflicts/recurring?limit=0"}},
+		"GET /v1/conflicts":           {{target: "/v1/conflicts"}, {target: "/v1/conflicts?cursor=!"}},
+		"GET /v1/search":              {{target: "/v1/search?q=nausea", prepare: searchable}, {target: "/v1/search?q=nausea"}, {target: "/v1/search?cursor=!"}},
 		"POST /v1/texts/prepare": {
 			{target: "/v1/texts/prepare", body: `{"messages":[{"text":"Hello","speaker":"Ann"},{}],"agent_id":"` + textAgent.String() + `"}`, headers: []string{jsonType}},
 			{target: "/v1/texts/prepare", body: `{"messages":[]}`, headers: []string{jsonType}},

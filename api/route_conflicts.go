@@ -31,6 +31,19 @@ func conflictsRoute() route {
 	})
 }
 
+func recurringRoute() route {
+	parse := func(c *call) table.RecurringRequest {
+		return table.RecurringRequest{Filter: c.query.selection(), Limit: c.query.limit()}
+	}
+	return readTracked(parse, (*table.Tracker).Recurring, route{
+		path: "/v1/conflicts/recurring", access: auth.Read, scope: optionalPrefix, endpoint: "conflicts",
+		id: "recurring", tag: tagAnswers, summary: "The pairs of values that recur in disputes",
+		description: "Counts in how many waiting disputes each two values stand against each other. POST /v1/concepts/aliases makes two values equal, and the canonical one is shown.",
+		params:      slices.Concat(disputeParams(), listParams()),
+		answers:     []answerDoc{{http.StatusOK, "The pairs.", v1.MediaJSON, "RecurringResponse"}},
+	})
+}
+
 // disputeParams select disputes: by subject, by predicate, and by source.
 func disputeParams() []paramDoc {
 	return []paramDoc{

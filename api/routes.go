@@ -56,7 +56,7 @@ func routes() []route {
 		prepareTextRoute(), extractRoute(), prepareForgetRoute(),
 		// Answers.
 		searchRoute(), searchByVectorRoute(),
-		answerRoute(), claimRoute(), queryRoute(), skepticRoute(), layeredRoute(), constraintsRoute(), conflictsRoute(), verdictsRoute(), subjectsRoute(), lensesRoute(),
+		answerRoute(), claimRoute(), queryRoute(), skepticRoute(), layeredRoute(), constraintsRoute(), conflictsRoute(), recurringRoute(), verdictsRoute(), subjectsRoute(), lensesRoute(),
 		hashRoute(),
 		describeSubjectRoute(), directoryRoute(), findRoute(), followRoute(), tableRoute(), lintRoute(),
 		// History.

@@ -168,6 +168,8 @@ func bodies() []any {
 		v1.ReceiptStatement{},
 		v1.Receipt{},
 		v1.Recount{},
+		v1.RecurringPair{},
+		v1.RecurringResponse{},
 		v1.Referrer{},
 		v1.RekeyedRecord{},
 		v1.ResolutionChange{},

@@ -23,6 +23,7 @@ func TestScenarios(t *testing.T) {
 		"conflicts": conflictsCommand,
 		"disputes":  disputesCommand,
 		"preview":   previewCommand,
+		"recurring": recurringCommand,
 		"verdicts":  verdictsCommand,
 		"report":    reportCommand,
 		"ranking":   rankingCommand,
@@ -114,6 +115,10 @@ func previewCommand(c *scenario.Call) (any, error) {
 	return scenario.Read(c, table.NewTracker(c.Engine).DecisionPreview, table.DecisionPreviewRequest{
 		Filter: c.Ask().Filter, Prefer: *c.Source("prefer"), Limit: c.Int("limit", 10),
 	})
+}
+
+func recurringCommand(c *scenario.Call) (any, error) {
+	return scenario.Read(c, table.NewTracker(c.Engine).Recurring, table.RecurringRequest{Filter: c.Ask().Filter, Limit: c.Int("limit", 10)})
 }
 
 // kept is long enough for any count in the background if the flag kept is there, and else nil.

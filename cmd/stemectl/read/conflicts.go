@@ -72,6 +72,7 @@ func ConflictsCommand(a *shell.App) *cobra.Command {
 	flags.IntVar(&f.Limit, "limit", 0, "maximum number of entries (1 to 1000; a file has all by default)")
 	flags.StringVar(&out.Format, "format", "", "write a row for each question, in a format of \"stemectl table\" such as csv (default: by the extension of FILE)")
 	out.AddCSVFlag(cmd)
+	cmd.AddCommand(recurringCommand(a))
 	return cmd
 }
 

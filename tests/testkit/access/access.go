@@ -24,6 +24,7 @@ func Expected() map[string]auth.Access {
 		"GET /v1/concepts/aliases":       auth.Read,
 		"GET /v1/verdicts":               auth.Read,
 		"GET /v1/conflicts":              auth.Read,
+		"GET /v1/conflicts/recurring":    auth.Read,
 		"GET /v1/constraints":            auth.Read,
 		"GET /v1/diff":                   auth.Read,
 		"GET /v1/epochs/{hash}":          auth.Read,

@@ -1,0 +1,55 @@
+package read
+
+import (
+	"context"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+func recurringCommand(a *shell.App) *cobra.Command {
+	var f shell.SelectFlags
+	cmd := &cobra.Command{
+		Use: "recurring", Short: "List the pairs of values that recur in the waiting disputes, with their counts",
+		Example: "  stemectl conflicts recurring --predicate country",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			q, err := f.Query()
+			if err != nil {
+				return err
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.RecurringResponse, error) {
+				return c.Recurring(ctx, q)
+			}, recurringTable)
+		},
+	}
+	f.AddQuestions(cmd)
+	cmd.Flags().IntVar(&f.Limit, "limit", 0, "maximum number of pairs (1 to 1000)")
+	return cmd
+}
+
+func recurringTable(w io.Writer, got *v1.RecurringResponse) {
+	if len(got.Pairs) > 0 {
+		shell.Row(w, "DISPUTES", "VALUE", "AGAINST", "PREDICATES", "NOTE")
+	}
+	joinable := false
+	for _, p := range got.Pairs {
+		shell.Row(w, p.Count, p.Values[0], p.Values[1], strings.Join(p.Predicates, ", "), p.Obstacle)
+		joinable = joinable || p.Obstacle == ""
+	}
+	shell.Row(w, fmt.Sprintf("%d found in %d waiting disputes", got.Total, got.Disputes))
+	if got.Examined < got.Disputes {
+		shell.Row(w, fmt.Sprintf("the counts are those of a sample of %d; narrow it with --predicate or --subject", got.Examined))
+	}
+	if len(got.Pairs) < got.Total {
+		shell.Row(w, fmt.Sprintf("the first %d are shown; raise --limit for more", len(got.Pairs)))
+	}
+	if joinable {
+		shell.Row(w, "to make two values equal, and show the second: stemectl alias VALUE SHOWN")
+	}
+}
