@@ -28,6 +28,7 @@ var notices = map[string]string{
 	"reject":           "The claim is rejected and stays out of answers.",
 	"join":             "The names are joined.",
 	"separate":         "The names are separate again.",
+	"part":             "The record has a row of its own now, and later loads keep it apart.",
 	"demo":             "The demonstration corpus is loaded. Nobody has checked it, and it is not medical advice.",
 	"demo-undescribed": "The demonstration corpus is loaded, but without its units and tolerances, since your API key may not describe predicates.",
 	"demo-not-empty":   "The database has answers by now, so nothing more was loaded.",

@@ -48,7 +48,7 @@ func (v *visit) decisionRow(d *v1.PastDecision, back string) decisionRow {
 	if d.Together > 1 {
 		row.Group = address(decisionsPath, "together", strconv.FormatUint(d.LogIndex, 10))
 	}
-	if v.Reviewer() {
+	if v.Reviewer() && d.Predicate != assertion.PairPredicate { // an answer on two records is replaced, not undone
 		row.Back = back
 	}
 	return row

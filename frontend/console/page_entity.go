@@ -1,8 +1,12 @@
 package console
 
 import (
+	"slices"
+
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/rows"
 )
 
 type entityView struct {
@@ -10,7 +14,9 @@ type entityView struct {
 	Known, Referrers []answer
 	// Joins are the aliases that a reviewer can take back.
 	Joins []v1.Alias
-	Next  string
+	// Records are those that matching has joined in this row.
+	Records recordGrid
+	Next    string
 }
 
 func entityPage(v *visit) (*page, error) {
@@ -39,7 +45,19 @@ func entityPage(v *visit) (*page, error) {
 		if err != nil {
 			return nil, err
 		}
-		view.Joins = concept.Aliases
+		view.Joins = slices.DeleteFunc(concept.Aliases, func(a v1.Alias) bool { return rows.Owns(&a.Alias) })
+	}
+	if assertion.IsRowKey(entity.Canonical) {
+		records, err := rows.Records(v.ctx, v.api, name)
+		if err == nil {
+			view.Records, err = v.recordGrid(records...)
+		}
+		if err != nil {
+			return nil, err
+		}
+		if v.Reviewer() && len(records) > 1 {
+			view.Records.Back = address("/console/entity", "name", entity.Canonical)
+		}
 	}
 	return &page{Template: "entity", Title: name, Data: view}, nil
 }

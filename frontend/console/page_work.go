@@ -31,6 +31,8 @@ var workKinds = []workKind{
 	{"", "Disputes", true, (*workView).waitingDisputes},
 	{"decision", "Challenged decisions", true, (*workView).challengedDecisions},
 	{"outvoted", "Outvoted rules", true, (*workView).outvotedRules},
+	{"recurring", "Recurring values", false, (*workView).recurringValues},
+	{"pairs", "Doubtful matches", false, (*workView).doubtfulPairs},
 	{"new", "New since your last visit", false, (*workView).newlyDisputed},
 	{"quarantine", "Quarantine", false, (*workView).quarantined},
 	{"names", "Near names", false, (*workView).nearNames},
@@ -67,6 +69,12 @@ type workView struct {
 	Tasks    []task
 	// Outcome is what the visitor has just decided, or nil.
 	Outcome *outcome
+	// Values and Recurring are of the tab of recurring values, and Pairs of that of doubtful matches.
+	Values    []recurringEntry
+	Recurring *v1.RecurringResponse
+	Pairs     []pairEntry
+	// Answered is what the visitor has just made of such a pair, or nil.
+	Answered *pairOutcome
 	// Here is the page's address without its outcome, and Next that of the following page.
 	Here, Next string
 }
@@ -112,7 +120,7 @@ func workPage(v *visit) (*page, error) {
 
 func (w *workView) fill(kind workKind) (err error) {
 	cursor := w.v.Param("cursor")
-	for pages := 0; pages == 0 || pages < pagesPerKind && cursor != "" && len(w.Tasks)+len(w.Disputes) < entriesPerPage/2; pages++ {
+	for pages := 0; pages == 0 || pages < pagesPerKind && cursor != "" && len(w.Tasks)+len(w.Disputes)+len(w.Pairs) < entriesPerPage/2; pages++ {
 		if cursor, err = kind.find(w, cursor); err != nil {
 			return err
 		}
@@ -135,7 +143,7 @@ func (w *workView) count(kind workKind) (int, error) {
 	v := w.v
 	switch {
 	case v.Leaderless:
-	case kind.queue && kind.Name == w.Kind:
+	case kind.Name == w.Kind && kind.Name != "quarantine":
 		return w.Total, nil
 	case kind.queue && kind.Name != "outvoted": // which wait for nobody
 		found, err := v.api.Conflicts(v.ctx, w.queueQuery(kind.Name == "decision", 1, ""))

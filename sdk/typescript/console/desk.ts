@@ -79,6 +79,9 @@ class Desk {
     const current = this.#current;
     const choice = /^[1-9]$/.test(key) && current?.querySelector<HTMLElement>(`[data-choice="${key}"]`);
     if (choice) return () => this.#choose(choice);
+    // The buttons of a pair need no reason, so their keys act at once.
+    const button = /^[a-z1-9]$/.test(key) && current?.querySelector<HTMLButtonElement>(`[data-press="${key}"]`);
+    if (button) return () => button.form?.requestSubmit(button);
     const entries = this.#entries();
     const actions: Record<string, () => unknown> = {
       j: () => this.#skip(),
@@ -146,7 +149,7 @@ class Desk {
   async #send(form: HTMLFormElement, button: HTMLElement | null): Promise<void> {
     const item = form.closest("li");
     if (!item || this.#busy) return;
-    const byKey = !item.matches(":hover") || item.querySelector(".chosen") !== null;
+    const byKey = !item.matches(":hover") || item.querySelector(".chosen, [data-press]") !== null;
     const body = new URLSearchParams([...new FormData(form, button)].map(([name, value]) => [name, String(value)]));
     await this.#attempt(item, async () => {
       const answer = await fetchPage(button?.getAttribute("formaction") ?? form.action, body);

@@ -1,0 +1,101 @@
+package console
+
+import (
+	"errors"
+	"maps"
+	"net/http"
+	"net/url"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/stemedb/stemedb/frontend/importer/rows"
+)
+
+// pairEntry is two records that may describe the same thing.
+type pairEntry struct {
+	rows.Pair
+	ID, Back string
+	Grid     recordGrid
+	Decides  bool
+}
+
+// recordGrid puts records side by side, with a line for each predicate.
+type recordGrid struct {
+	Records []rows.Record
+	Lines   []recordLine
+	// Back is where the buttons that part a record return to, or empty if there are none.
+	Back string
+}
+
+type recordLine struct {
+	Predicate string
+	Cells     []string
+	Differs   bool
+}
+
+func (v *visit) recordGrid(records ...rows.Record) (recordGrid, error) {
+	grid, cells := recordGrid{Records: records}, map[string][]string{}
+	for i, r := range records {
+		values, err := rows.Values(v.ctx, v.api, r.Name)
+		if err != nil {
+			return grid, err
+		}
+		for predicate, texts := range values {
+			if cells[predicate] == nil {
+				cells[predicate] = make([]string, len(records))
+			}
+			cells[predicate][i] = strings.Join(slices.Sorted(slices.Values(texts)), "; ")
+		}
+	}
+	for _, predicate := range slices.Sorted(maps.Keys(cells)) {
+		given := slices.DeleteFunc(slices.Clone(cells[predicate]), func(text string) bool { return text == "" })
+		grid.Lines = append(grid.Lines, recordLine{predicate, cells[predicate], len(slices.CompactFunc(given, strings.EqualFold)) > 1})
+	}
+	return grid, nil
+}
+
+// doubtfulPairs has the position of the page's first pair as its cursor.
+func (w *workView) doubtfulPairs(cursor string) (next string, err error) {
+	v := w.v
+	waiting, err := rows.Waiting(v.ctx, v.api)
+	if err != nil {
+		return "", err
+	}
+	start, _ := strconv.ParseUint(cursor, 10, 30)
+	if w.Total = len(waiting); int(start)+entriesPerPage < len(waiting) {
+		next = strconv.Itoa(int(start) + entriesPerPage)
+	}
+	for _, p := range first(entriesPerPage, waiting[min(int(start), len(waiting)):]) {
+		grid, err := v.recordGrid(p.A, p.B)
+		if err != nil {
+			return "", err
+		}
+		w.Pairs = append(w.Pairs, pairEntry{p, pairID(p.A.Name, p.B.Name), w.Here, grid, v.Reviewer()})
+	}
+	return next, w.notePair(func(a, b string) (bool, error) {
+		row, err := rows.Records(v.ctx, v.api, a)
+		return slices.ContainsFunc(row, func(r rows.Record) bool { return r.Name == b }), err
+	})
+}
+
+func answerPair(v *visit, form url.Values) (a, b string, err error) {
+	answer := rows.Answer{A: form.Get("a"), B: form.Get("b"), Same: form.Get("answer") == "same"}
+	if !answer.Same && form.Get("answer") != "different" {
+		return "", "", badRequest("Say whether the records are the same or different.")
+	}
+	_, err = rows.Decide(v.ctx, v.api, []rows.Answer{answer}, rows.Author{By: v.decider(), Reason: reason(form)})
+	return answer.A, answer.B, refusedAnswer(err)
+}
+
+func partRecord(v *visit, form url.Values) error {
+	_, err := rows.Part(v.ctx, v.api, form.Get("record"), rows.Author{By: v.decider(), Reason: reason(form)})
+	return refusedAnswer(err)
+}
+
+func refusedAnswer(err error) error {
+	if errors.Is(err, rows.ErrRefused) {
+		return &refusal{http.StatusConflict, sentence(err.Error())}
+	}
+	return err
+}

@@ -1,0 +1,97 @@
+package console
+
+import (
+	"errors"
+	"net/url"
+	"slices"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+// recurringEntry is two values that stand against each other in several disputes.
+type recurringEntry struct {
+	v1.RecurringPair
+	ID, Back string
+	// Choices are the buttons, each with the alias that it makes.
+	Choices []assertion.Alias
+}
+
+// pairID names two values or records in a page, in either order.
+func pairID(a, b string) string { return "p-" + digest(min(a, b), max(a, b)) }
+
+func (w *workView) recurringValues(string) (string, error) {
+	v, query := w.v, w.Filter.query(w.v)
+	query.Limit = entriesPerPage
+	found, err := v.api.Recurring(v.ctx, query)
+	if err != nil {
+		return "", err
+	}
+	w.Total, w.Index, w.Recurring = found.Total, found.Index, found
+	for _, p := range found.Pairs {
+		e := recurringEntry{RecurringPair: p, ID: pairID(p.Values[0], p.Values[1]), Back: w.Here}
+		if p.Obstacle != "" { // the same two values may be listed without one, for another predicate
+			e.ID += digest(p.Obstacle)
+		} else if v.Reviewer() {
+			e.Choices = []assertion.Alias{{Name: p.Values[1], Canonical: p.Values[0]}, {Name: p.Values[0], Canonical: p.Values[1]}}
+		}
+		w.Values = append(w.Values, e)
+	}
+	return "", w.notePair(func(alias, shown string) (bool, error) {
+		concept, err := v.api.Concept(v.ctx, alias, client.Query{Consistency: v.consistency()})
+		if errors.Is(err, client.Code(v1.CodeNotFound)) {
+			return false, nil
+		}
+		return err == nil && slices.Contains(concept.Names, shown), err
+	})
+}
+
+// pairOutcome is the notice of what a form has made of two values or records.
+type pairOutcome struct {
+	ID, A, B string
+	Joined   bool
+}
+
+// notePair asks how the pair in the page's address stands now, so that a link cannot make the page say anything untrue.
+func (w *workView) notePair(joined func(a, b string) (bool, error)) (err error) {
+	if a, b := w.v.Param("a"), w.v.Param("b"); a != "" && b != "" {
+		w.Answered = &pairOutcome{ID: pairID(a, b), A: a, B: b}
+		w.Answered.Joined, err = joined(a, b)
+	}
+	return err
+}
+
+// pairForm serves a form about two values or records, and returns to the desk, which then says how they stand.
+func pairForm(do func(v *visit, form url.Values) (a, b string, err error)) pageFunc {
+	return func(v *visit) (*page, error) {
+		form, err := v.readForm()
+		if err != nil {
+			return nil, err
+		}
+		v.Leaderless = false // wait for a leader rather than act on an old state
+		a, b, err := do(v, form)
+		if err != nil {
+			return nil, err
+		}
+		back, err := url.Parse(v.Here())
+		if err != nil {
+			return nil, badRequest("The form does not say where to return.")
+		}
+		params := back.Query()
+		params.Set("a", a)
+		params.Set("b", b)
+		back.RawQuery = params.Encode()
+		return v.redirect(back.String())
+	}
+}
+
+// makeEqual makes one value an alias of the one to show, or takes that back.
+func makeEqual(v *visit, form url.Values) (alias, shown string, err error) {
+	alias, shown = form.Get("alias"), form.Get("canonical")
+	if form.Has("removed") {
+		return alias, shown, separateNames(v, form)
+	}
+	_, err = v.api.SetAlias(v.ctx, &assertion.Alias{Name: alias, Canonical: shown})
+	return alias, shown, err
+}

@@ -1,0 +1,84 @@
+// Doubtful matches, wrong matches and recurring values in Chromium.
+import assert from "node:assert/strict";
+import { writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { after, test } from "node:test";
+import { launchChromium } from "../support/chromium.js";
+import { Cluster } from "../support/cluster.js";
+import { program } from "../support/paths.js";
+import { run, temporaryFolder } from "../support/system.js";
+import { address, Site } from "./site.js";
+import type { Visitor } from "./visitor.js";
+
+const browser = await launchChromium();
+const cluster = await Cluster.start({ size: 1, auth: true });
+after(() => Promise.all([browser.close(), cluster.stop()]));
+const site = new Site(cluster, browser);
+
+/** Presses a key, and waits until the desk has done what it asked for. */
+async function press({ page }: Visitor, key: string): Promise<void> {
+  await page.keyboard.press(key);
+  await page.locator("#queue:not([aria-busy=true])").waitFor({ state: "attached" });
+}
+
+/** Loads two lists of towns. Alderminster is matched, and the survey has two towns that fit Newport. */
+async function loadTowns(): Promise<void> {
+  const folder = temporaryFolder();
+  const mapping = { subject_column: "id", value_columns: ["name", "height"] };
+  const sources = { atlas: { file: "atlas.csv", mapping }, survey: { file: "survey.csv", mapping } };
+  writeFileSync(join(folder, "job.yaml"), JSON.stringify({ sources, match: { by: ["name"] } }));
+  writeFileSync(join(folder, "atlas.csv"), "id,name,height\n1,Alderminster,120\n2,Newport,10\n");
+  writeFileSync(
+    join(folder, "survey.csv"),
+    "id,name,height\n1,Alderminster,95\n2,<b>Newport</b>,12\n3,<b>Newport</b>,14\n",
+  );
+  const env = { STEMEDB_KEYRING: join(folder, "keyring"), STEMEDB_URL: cluster.url, STEMEDB_API_KEY: cluster.apiKey };
+  await run(program("stemectl"), ["load", "job.yaml"], { cwd: folder, env });
+}
+
+test("doubtful pairs are answered by keyboard, and a wrong match is parted from its row", async (t) => {
+  await loadTowns();
+  const visitor = await site.visitor(t, { access: { role: "reviewer", name: "Rae" } });
+  await visitor.open(address("work", { kind: "pairs" }));
+  await visitor.audit();
+  await visitor.sees("#waiting", "2 pairs of records wait");
+  await visitor.sees(".current", /Another record fits.*height\s*(, differs)?\s*10\s*1[24].*Newport\s*<b>Newport<\/b>/s);
+
+  await press(visitor, "d");
+  await visitor.sees(".outcome", /atlas:2 and survey:\d are different/);
+  await press(visitor, "s");
+  await visitor.sees(".outcome", /atlas:2 and survey:\d are the same/);
+  await visitor.sees("#waiting", "0 pairs");
+  await press(visitor, "u");
+  assert.equal(await visitor.count(".outcome:has-text('are different.')"), 2);
+
+  await visitor.open("/console/table");
+  await visitor.follow(visitor.page.locator("tr", { hasText: "Alderminster" }).locator("th a"));
+  await visitor.audit();
+  await visitor.follow(visitor.page.getByRole("button", { name: "Part from this row: survey:1" }));
+  await visitor.sees(".notice", "a row of its own");
+  assert.deepEqual(await site.values("atlas:1", "height"), [120]);
+  assert.equal(await visitor.count(".records button"), 0);
+});
+
+test("one key makes two values equal and says which is shown", async (t) => {
+  const predicate = "country";
+  for (const subject of ["firm/Acme", "firm/Globex", "firm/Hooli"]) {
+    await site.state(subject, "United States", { predicate });
+    await site.state(subject, "United States of America", { predicate, by: "Ben Pilot", source: "Register" });
+  }
+  const restricted = await site.visitor(t, { access: { role: "reviewer", subject_prefix: "firm/" } });
+  await restricted.open(address("work", { kind: "recurring" }));
+  await restricted.sees(".dispute", /3 disputes.*need an API key without a prefix/s);
+  assert.equal(await restricted.count("[data-press]"), 0);
+
+  const visitor = await site.visitor(t, { access: { role: "reviewer", name: "Rae" } });
+  await visitor.open(address("work", { kind: "recurring" }));
+  await visitor.audit();
+  await press(visitor, "2");
+  await visitor.sees(".outcome", "“United States” now counts as “United States of America”");
+  const answer = await site.db.answer({ subject: "firm/Acme", predicate });
+  assert.deepEqual([answer.value?.value, answer.verdict], ["United States of America", "confirmed"]);
+  await press(visitor, "u");
+  await visitor.sees(".current", "3 disputes on country");
+});
