@@ -190,7 +190,8 @@ func (m *matcher) chances(between map[[2]int32][]candidate, usual map[[2]int32]f
 			seen, random = seen+share*found[near], random+share*expected[near]
 		}
 		prior := 1 / (1 + math.Exp((evenOdds-float64(level)/levels)/0.07))
-		right := max(0, seen-1-random-math.Sqrt(seen)/2) + priorPairs*prior
+		// Only what exceeds chance by more than the error of these counts speaks for the pair.
+		right := max(0, seen-1-1.3*random-math.Sqrt(seen)/2) + priorPairs*prior
 		chances[level], weights[level] = right/(right+random+priorPairs*(1-prior)), found[level]+1e-6
 	}
 	return rising(chances, weights)
