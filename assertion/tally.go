@@ -135,3 +135,18 @@ func NewTally(subject, predicate string, claims []*Claim, at uint64) *Tally {
 	})
 	return t
 }
+
+// OfClass returns the part of a tally that one class contributes.
+func (t *Tally) OfClass(class SourceClass) *Tally {
+	part := &Tally{Subject: t.Subject, Predicate: t.Predicate, At: t.At}
+	for i := range t.Values {
+		v := &t.Values[i]
+		if v.Tiers[class].Voices == 0 {
+			continue
+		}
+		only := ValueTally{Object: v.Object}
+		only.Tiers[class] = v.Tiers[class]
+		part.Values = append(part.Values, only)
+	}
+	return part
+}

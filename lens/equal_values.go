@@ -130,7 +130,7 @@ func (j *joining) joinNear(t Tolerance, readings map[assertion.ObjectValue]measu
 			points = append(points, scale.Point{At: number, Rank: i})
 		}
 	}
-	scale.JoinNear(points, t.near, j.joinRanks)
+	scale.JoinNear(points, t.Near, j.joinRanks)
 	j.elect(false)
 	j.merge()
 }

@@ -2,49 +2,18 @@ package lens
 
 import (
 	"cmp"
-	"fmt"
-	"math"
 	"slices"
-	"strconv"
-	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens/internal/scale"
+	"github.com/stemedb/stemedb/lens/measure"
 )
 
 // Tolerance is how far two numbers may lie apart and still count as one value.
-// The zero value joins nothing.
-type Tolerance struct {
-	// Absolute is a distance, Relative a part of the larger magnitude; one of
-	// them is 0.
-	Absolute, Relative float64
-}
+type Tolerance = measure.Tolerance
 
 // ParseTolerance reads an absolute tolerance, "0.5", or a relative one, "1%".
-// It must be finite and not negative, a relative one below 100%.
-func ParseTolerance(s string) (t Tolerance, err error) {
-	number, relative := strings.CutSuffix(s, "%")
-	f, err := strconv.ParseFloat(number, 64)
-	if err != nil || math.IsNaN(f) || math.IsInf(f, 0) || f < 0 || relative && f >= 100 {
-		return t, fmt.Errorf("%q is no tolerance: give a distance as in 0.5, or a part below 100%% as in 1%%", cut(s))
-	}
-	if relative {
-		return Tolerance{Relative: f / 100}, nil
-	}
-	return Tolerance{Absolute: f}, nil
-}
-
-func (t Tolerance) String() string {
-	if t.Relative > 0 {
-		return strconv.FormatFloat(t.Relative*100, 'g', -1, 64) + "%"
-	}
-	return strconv.FormatFloat(t.Absolute, 'g', -1, 64)
-}
-
-// near reports whether b lies within the tolerance of a.
-func (t Tolerance) near(a, b float64) bool {
-	return math.Abs(a-b) <= max(t.Absolute, t.Relative*max(math.Abs(a), math.Abs(b)))
-}
+func ParseTolerance(s string) (Tolerance, error) { return measure.ParseTolerance(s) }
 
 // Grouping says which values count as one. The zero value holds only equal
 // values equal.
@@ -107,7 +76,7 @@ func (g Grouping) joinNumbers(ranked []Candidate, stands map[assertion.ObjectVal
 			points = append(points, scale.Point{At: number, Rank: i})
 		}
 	}
-	scale.JoinNear(points, g.Tolerance.near, func(from, to int) { stands[ranked[from].Object] = ranked[to].Object })
+	scale.JoinNear(points, g.Tolerance.Near, func(from, to int) { stands[ranked[from].Object] = ranked[to].Object })
 }
 
 // joinPaths lets each value that is a concept path count for the strongest of
@@ -116,52 +85,15 @@ func (g Grouping) joinNumbers(ranked []Candidate, stands map[assertion.ObjectVal
 // still contradict it. A value's strength is the support of all values at or
 // below it.
 func (g Grouping) joinPaths(ranked []Candidate, stands map[assertion.ObjectValue]assertion.ObjectValue) {
-	type node struct {
-		path     string
-		object   assertion.ObjectValue
-		strength float64
-		below    []*node
-	}
-	var nodes []*node
+	var paths []*scale.Path
 	for i := range ranked {
 		if path := g.pathOf(ranked[i].Object); path != "" {
-			nodes = append(nodes, &node{path: path, object: ranked[i].Object, strength: ranked[i].Support})
+			paths = append(paths, &scale.Path{Name: path, Rank: i, Strength: ranked[i].Support})
 		}
 	}
-	slices.SortStableFunc(nodes, func(a, b *node) int { return cmp.Compare(len(b.path), len(a.path)) })
-	positions := make(map[string]*node, len(nodes))
-	for _, n := range slices.Backward(nodes) {
-		positions[n.path] = n // of several with one path the first
-	}
-	for _, n := range nodes { // the deepest first, so that strengths are complete when they are handed up
-		for path := parentPath(n.path); path != ""; path = parentPath(path) {
-			if above := positions[path]; above != nil {
-				above.below = append(above.below, n)
-				above.strength += n.strength
-				break
-			}
-		}
-	}
-	for _, n := range nodes {
-		end := n
-		for len(end.below) > 0 {
-			end = slices.MinFunc(end.below, func(a, b *node) int {
-				return cmp.Or(compareSums(b.strength, a.strength), a.object.Compare(b.object))
-			})
-		}
-		if end != n {
-			stands[n.object] = end.object
-		}
-	}
-}
-
-// parentPath is the concept path right above one, "" if there is none.
-func parentPath(path string) string {
-	above := path[:max(strings.LastIndexByte(path, '/'), 0)]
-	if !assertion.IsConceptPath(above) {
-		return ""
-	}
-	return above
+	scale.JoinPaths(paths, func(a, b *scale.Path) int {
+		return cmp.Or(compareSums(b.Strength, a.Strength), ranked[a.Rank].Object.Compare(ranked[b.Rank].Object))
+	}, func(from, to int) { stands[ranked[from].Object] = ranked[to].Object })
 }
 
 func (g Grouping) pathOf(v assertion.ObjectValue) string {

@@ -84,7 +84,7 @@ func (l layered) layers(in Input) (LayeredResult, []Candidate) {
 	result := LayeredResult{Tiers: []TierResult{}}
 	var strongest []Candidate
 	for _, class := range assertion.SourceClasses() {
-		ranked := in.ties.settle(bySupport(tierOf(in.Tally, class)), level)
+		ranked := in.ties.settle(bySupport(in.Tally.OfClass(class)), level)
 		if len(ranked) == 0 {
 			continue
 		}
@@ -119,7 +119,7 @@ func (in *Input) firstUndenied(ranked []Candidate, class assertion.SourceClass) 
 	if in.Version < RulesV4 || in.Denied == nil {
 		return 0
 	}
-	denied := candidates(tierOf(in.Denied, class))
+	denied := candidates(in.Denied.OfClass(class))
 	places := positionsOf(denied)
 	return slices.IndexFunc(ranked, func(c Candidate) bool {
 		at, ok := places[c.Object]
@@ -147,21 +147,6 @@ func (layered) overall(in *Input, strongest []Candidate) []Candidate {
 	}
 	in.ties.rank(rest)
 	return append(ordered, rest...)
-}
-
-// tierOf returns the part of a tally that one class contributes.
-func tierOf(t *assertion.Tally, class assertion.SourceClass) *assertion.Tally {
-	part := &assertion.Tally{Subject: t.Subject, Predicate: t.Predicate, At: t.At}
-	for i := range t.Values {
-		v := &t.Values[i]
-		if v.Tiers[class].Voices == 0 {
-			continue
-		}
-		only := assertion.ValueTally{Object: v.Object}
-		only.Tiers[class] = v.Tiers[class]
-		part.Values = append(part.Values, only)
-	}
-	return part
 }
 
 func crossTierConflict(tiers []TierResult) float64 {

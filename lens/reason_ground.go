@@ -36,7 +36,7 @@ func (j *judge) ground(in *Input, winner, loser *Candidate, whose string) string
 		if byClass && (byScore || compareSums(winner.Support, loser.Support) <= 0) {
 			return j.outranks(winner.Tiers[:1], loser.Tiers)
 		}
-		tier := candidates(tierOf(in.Tally, winner.Tiers[0].Class))
+		tier := candidates(in.Tally.OfClass(winner.Tiers[0].Class))
 		if at := positionsOf(tier); byScore && winner.Tiers[0].Class == loser.Tiers[0].Class {
 			return "in the class " + winner.Tiers[0].Class.String() + " " + j.bySupport(&tier[at[winner.Object]], &tier[at[loser.Object]], whose)
 		}
