@@ -65,6 +65,7 @@ func parseQuery(c *call) query.Request {
 	}
 	q.withoutLens()
 	req.Filter, req.Aliases = q.selection(), q.flag("aliases", true)
+	req.Filter.OwnSource = q.Has("source_hash") // an import takes all that it finds here for its own
 	return req
 }
 

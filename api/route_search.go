@@ -20,14 +20,15 @@ import (
 
 const (
 	defaultSearchLimit = 20
-	maxSearchText      = 2000 // characters
+	// maxSearchBody leaves room for a text of which JSON escapes every character.
+	maxSearchBody = 6*v1.MaxSearchText + assertion.MaxJSONBytes
 	// defaultTextSimilarity keeps a text from finding everything that has an embedding.
 	defaultTextSimilarity = 0.3
 )
 
 func searchRoute() route {
-	text := paramDoc{in: inQuery, name: "q", schema: fmt.Sprintf(`{"type":"string","maxLength":%d}`, maxSearchText), example: "semaglutide nausea",
-		description: "A name, some words or a whole question. Without it, every question that passes the filters matches."}
+	text := paramDoc{in: inQuery, name: "q", schema: fmt.Sprintf(`{"type":"string","maxLength":%d}`, v1.MaxSearchText), example: "semaglutide nausea",
+		description: "A name, some words or a whole question; send a long message by POST. Without it, every question that passes the filters matches."}
 	return searching(route{
 		method: http.MethodGet, id: "search", summary: "Find questions by words", params: []paramDoc{text},
 		description: "Searches names, aliases, descriptions, values and titles of sources, whatever their case, separators, accents and " +
@@ -44,7 +45,7 @@ func searchByVectorRoute() route {
 			example: `{"vector":[0.12,-0.4,0.9]}`},
 		codes: append(bodyCodes(), assertion.CodeInvalidJSON, assertion.CodeVectorInvalid),
 	}, func(c *call) (body v1.SearchRequest, err error) {
-		err = strictBody(c, &body)
+		err = strictBodyWithin(c, maxSearchBody, &body)
 		return body, err
 	})
 }
@@ -70,6 +71,9 @@ func searchParams() []paramDoc {
 			description: "What is ranked. With value, each hit names the value that matched, and a question with many values has a hit for each one that matches."},
 		{in: inQuery, name: "since", schema: text, description: "Unix seconds or RFC 3339: questions with a claim stored then or later."},
 		{in: inQuery, name: "until", schema: text, description: "Unix seconds or RFC 3339: questions with a claim stored then or earlier."},
+		{in: inQuery, name: "time", schema: `{"type":"string","enum":["stored","stated"],"default":"stored"}`,
+			description: "What since and until bound. With stated, that is the claim's own timestamp, such as the time of a message."},
+		{in: inQuery, name: "agent_name", schema: nameSchema, description: "Questions with a claim by any agent that has this name; instead of `agent_id`."},
 		{in: inQuery, name: "status", schema: text, example: "Contested,Agreed",
 			description: "Any of Unanimous, Agreed, Contested and Settled, separated by commas."},
 		{in: inQuery, name: "min_similarity", schema: `{"type":"number","minimum":-1,"maximum":1}`,
@@ -93,7 +97,13 @@ func parseSearch(c *call, wanted func(*call) (v1.SearchRequest, error)) (req fin
 		Statuses: q.statuses(), Limit: q.number("limit", defaultSearchLimit, 1, v1.MaxLimit), From: q.searchCursor(request),
 		Consistency: q.consistency(), MinSimilarity: q.minSimilarity(request),
 		Filter: q.selection(), Since: q.instant("since"), Until: q.instant("until"),
-		ByValue: q.Get("by") == "value",
+		ByValue: q.Get("by") == "value", Stated: q.Get("time") == "stated", AgentName: strings.TrimSpace(q.Get("agent_name")),
+	}
+	if q.Has("time") && !req.Stated && q.Get("time") != "stored" {
+		q.refuse(fault.Invalid("time", fmt.Sprintf("%.40q is no kind of time", q.Get("time")), "use stored or stated"))
+	}
+	if q.Has("agent_name") && (req.AgentName == "" || req.Filter.Agent != nil) {
+		q.refuse(fault.Invalid("agent_name", "empty, or given together with agent_id", "name the agent by its name or by its id"))
 	}
 	if q.Has("by") && !req.ByValue && q.Get("by") != "question" {
 		q.refuse(fault.Invalid("by", fmt.Sprintf("%.40q cannot be ranked", q.Get("by")), "use question or value"))
@@ -115,6 +125,7 @@ func (q *queryString) searchCursor(request v1.SearchRequest) find.SearchCursor {
 	for _, name := range []string{"subject", "predicate", "source", "source_hash", "source_class", "agent_id", "status", "min_similarity", "by"} {
 		fmt.Fprintln(asked, q.Get(name))
 	}
+	fmt.Fprint(asked, q.Get("time"), q.Get("agent_name")) // without these, nodes of version 0.3 get the same sum
 	from := find.SearchCursor{Search: asked.Sum32()}
 	if q.Has("cursor") {
 		q.refuse(from.Continue(q.Get("cursor")))
@@ -123,8 +134,8 @@ func (q *queryString) searchCursor(request v1.SearchRequest) find.SearchCursor {
 }
 
 func checkSearch(request v1.SearchRequest) error {
-	if !utf8.ValidString(request.Text) || utf8.RuneCountInString(request.Text) > maxSearchText {
-		return fault.Invalid("q", fmt.Sprintf("not UTF-8 of at most %d characters", maxSearchText), "search for a name or a short question")
+	if !utf8.ValidString(request.Text) || utf8.RuneCountInString(request.Text) > v1.MaxSearchText {
+		return fault.Invalid("q", fmt.Sprintf("not UTF-8 of at most %d characters", v1.MaxSearchText), "search for a part of it")
 	}
 	if request.Vector != nil && (len(request.Vector) > assertion.MaxVectorLen || !search.HasDirection(request.Vector)) {
 		return &fault.Error{Code: assertion.CodeVectorInvalid, Field: "vector", Detail: "empty, all zeros, or too long",

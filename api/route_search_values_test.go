@@ -72,7 +72,7 @@ func TestSearchRanksSingleValues(t *testing.T) {
 	}
 	f.mustRecall("walk on day 777", "&limit=1", "Ida: Walked on day 777 single_source shown")
 	f.mustRecall("tuba", "")
-	f.mustRecall("oboe", "", "text:0123456789abcdef#1: Olof: my oboe squeaks single_source shown")
+	f.mustRecall("oboe", "", "text:0123456789abcdef#1: Olof: my oboe squeaks quotation shown")
 	f.mustRecall("text passage", "")
 	if _, got := f.recalled("olof's diary", "&limit=1"); got.Hits[0].Value != nil || len(got.Hits[0].Answer.Shown) != 2 {
 		t.Errorf("the names of a question find all of it: %+v", got)

@@ -49,7 +49,7 @@ type Claim struct {
 	// Superseded says that a supersession of the type Replaces or Retracts names
 	// the claim.
 	Superseded bool
-	// SourceRetracted says that the claim's source is retracted.
+	// SourceRetracted says that the claim's source is retracted, or the name of its text.
 	SourceRetracted bool
 	// Imported says that a recorded import has brought the claim's source in, so that it does not fade
 	// under HearsayDecay. It is set only for the classes of hearsay.
@@ -120,7 +120,7 @@ type Filter struct {
 	SourceClass *SourceClass
 	// Agent is among the signers, with any key of its line.
 	Agent *AgentID
-	// Source is the source_hash.
+	// Source is the source_hash, or the NamedSource.
 	Source *Hash
 	// MinConfidence is the least stated confidence, before decay.
 	MinConfidence float64
@@ -145,6 +145,8 @@ type Filter struct {
 	Transitions bool `json:",omitempty"`
 	// Void selects claims that a revocation has voided too.
 	Void bool `json:",omitempty"`
+	// OwnSource makes Source leave out the texts that only have it as their name.
+	OwnSource bool `json:"-"`
 }
 
 // Match reports whether f selects c.
@@ -158,7 +160,7 @@ func (f Filter) Match(c *Claim) bool {
 		f.Epoch != nil && (c.Epoch == nil || *c.Epoch != *f.Epoch),
 		f.SourceClass != nil && c.SourceClass != *f.SourceClass,
 		f.Agent != nil && !c.HasVoice(*f.Agent),
-		f.Source != nil && c.SourceHash != *f.Source,
+		f.Source != nil && c.SourceHash != *f.Source && (f.OwnSource || !c.RestsOn(*f.Source)),
 		f.AsOf != nil && c.Timestamp > *f.AsOf && (!f.Timed || !c.Qualifiers().Timed()),
 		c.Superseded && !f.Superseded,
 		c.Void && !f.Void,

@@ -37,6 +37,8 @@ type Query struct {
 	Agent              *assertion.AgentID
 	Source             *assertion.Hash
 	MinConfidence      float64
+	// SourceName is the name that Source was made from. With it, a list of claims also has those of the texts with that name.
+	SourceName string
 	// Lens resolves one question; it needs Subject and Predicate. It outranks the standing rules of
 	// the predicate, unless it is assertion.DefaultLens.
 	Lens string
@@ -102,7 +104,9 @@ func (c *Client) values(q Query) url.Values {
 	if q.Agent != nil {
 		set("agent_id", q.Agent.String())
 	}
-	if q.Source != nil {
+	if q.Source != nil && *q.Source == SourceHash(q.SourceName) {
+		set("source", q.SourceName)
+	} else if q.Source != nil {
 		set("source_hash", q.Source.String())
 	}
 	if q.MinConfidence > 0 {

@@ -11,10 +11,13 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
+// maxTextInURL is up to how many bytes of text a search is sent as a GET.
+const maxTextInURL = 1000
+
 // Search says which questions to look for. Without Text and Vector it lists those that
 // pass the filters.
 type Search struct {
-	// Text is a name, some words or a whole question.
+	// Text is a name, some words or a whole message.
 	Text string
 	// Vector is compared by cosine with the stored vectors of the same length.
 	Vector []float32
@@ -28,6 +31,8 @@ type Search struct {
 	Agent        *assertion.AgentID
 	SourceClass  *assertion.SourceClass
 	Since, Until *uint64
+	// Stated makes Since and Until bound the claim's own timestamp instead.
+	Stated bool
 	// Status keeps the questions with any of Unanimous, Agreed, Contested and Settled.
 	Status []string
 	// ByValue ranks single values: each hit names the value that matched, and a question with many
@@ -62,13 +67,16 @@ func (c *Client) search(ctx context.Context, s Search) (*v1.SearchResponse, erro
 	if s.ByValue {
 		params.Set("by", "value")
 	}
+	if s.Stated {
+		params.Set("time", "stated")
+	}
 	if len(s.Status) > 0 {
 		params.Set("status", strings.Join(s.Status, ","))
 	}
 	if s.MinSimilarity != nil {
 		params.Set("min_similarity", strconv.FormatFloat(*s.MinSimilarity, 'g', -1, 64))
 	}
-	if len(s.Vector) == 0 {
+	if len(s.Vector) == 0 && len(s.Text) <= maxTextInURL {
 		if s.Text != "" {
 			params.Set("q", s.Text)
 		}

@@ -124,7 +124,7 @@ func (c *Client) AdoptQuery(ctx context.Context, how Spelling, q *Query, source 
 		q.Subject = names.Subject
 	}
 	if source != "" {
-		q.Source = new(SourceHash(names.Source))
+		q.Source, q.SourceName = new(SourceHash(names.Source)), names.Source
 	}
 	return notes, nil
 }

@@ -156,6 +156,9 @@ func (b *Batch) list(s *storedClaim) error {
 		b.blind.Set(key(spaceSource, c.SourceHash[:], o[:]), nil, nil),
 		b.blind.Set(key(spaceAll, o[:]), nil, nil))
 	err = errors.Join(err, b.listSigners(s, c.Signatures))
+	if k := textKey(s); k != nil {
+		err = errors.Join(err, b.blind.Set(k, nil, nil))
+	}
 	if c.ParentHash != nil {
 		err = errors.Join(err, b.recall.Set(childKey(*c.ParentHash, s.seq), nil, nil))
 	}

@@ -140,7 +140,7 @@ func Open(dir string, o Options) (*DB, error) {
 	}
 	d.changes = newChangeLog(d.writer.head.applied.Index)
 	d.writer.support = newSupportCache(supportBytes, d.writer.head.applied.Index)
-	if err := errors.Join(d.readUsedKinds(), d.readErased(), d.adoptLegacy()); err != nil {
+	if err := errors.Join(d.listTexts(), d.readUsedKinds(), d.readErased(), d.adoptLegacy()); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the index in %s: %w", dir, err), d.Close())
 	}
 	d.writer.owes = true // the last process may have left derived claims to look at

@@ -5,6 +5,7 @@
 //   - The keyspace (keyspace.go). Claims are stored in log order, with one key for each way of
 //     finding them: by hash, by question (subject and predicate) and time, by subject or its
 //     prefix, by predicate, by agent, by source, by time alone and by parent.
+//     The claims of a named text are also found by its name (text_names.go).
 //   - The support of the values of every question (support.go and the files that share its prefix).
 //     These are sums by source class, with and without decay, both for values that exclude each
 //     other and for values that can coexist. Every write updates them, so the cost of the lenses

@@ -91,6 +91,9 @@ func (b *Batch) deleteClaim(s *storedClaim) error {
 	for _, from := range c.DerivedFrom {
 		keys = append(keys, derivedKey(from, s.seq))
 	}
+	if k := textKey(s); k != nil {
+		keys = append(keys, k)
+	}
 	if len(c.Findings) > 0 {
 		value := c.Object.Key()
 		keys = append(keys, lookup(aboutFinding, q, value[:], o[:]))

@@ -30,16 +30,14 @@ func (v *View) AgentHashes(p assertion.HashPrefix, limit int) ([]assertion.Hash,
 }
 
 // SourceHashes finds sources that are registered or that a claim rests on.
-func (v *View) SourceHashes(p assertion.HashPrefix, limit int) ([]assertion.Hash, error) {
-	cited, err := v.hashesIn(key(spaceSource), p, limit)
-	if err != nil {
-		return nil, err
+func (v *View) SourceHashes(p assertion.HashPrefix, limit int) (hashes []assertion.Hash, _ error) {
+	for _, space := range [][]byte{key(spaceSource), key(spaceText), lookup(aboutSource)} {
+		some, err := v.hashesIn(space, p, limit)
+		if err != nil {
+			return nil, err
+		}
+		hashes = append(hashes, some...)
 	}
-	registered, err := v.hashesIn(lookup(aboutSource), p, limit)
-	if err != nil {
-		return nil, err
-	}
-	hashes := slices.Concat(cited, registered)
 	slices.SortFunc(hashes, func(a, b assertion.Hash) int { return bytes.Compare(a[:], b[:]) })
 	hashes = slices.Compact(hashes)
 	return hashes[:min(len(hashes), limit)], nil

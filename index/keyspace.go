@@ -18,6 +18,7 @@ const (
 	spacePredicate = 'p' // predicate 0 ^time ^sequence
 	spaceAgent     = 'a' // agent ^time ^sequence, one per signer and one for the first key of its line
 	spaceSource    = 'o' // source ^time ^sequence
+	spaceText      = 'X' // hash of a text's name ^time ^sequence (text_names.go)
 	spaceAll       = 'g' // ^time ^sequence
 	spaceChild     = 'k' // parent's hash, sequence of the child
 	spaceDerived   = 'j' // hash in derived_from, sequence of the claim that names it
@@ -50,6 +51,8 @@ var (
 	keyLastKeyChange = []byte{spaceMeta, 'K'}
 	// keyTrust is the place in the log of the last entry that trust rests on.
 	keyTrust = []byte{spaceMeta, 't'}
+	// keyTextsListed says that spaceText is complete for good.
+	keyTextsListed = []byte{spaceMeta, 'X'}
 	// keyWork counts the unfinished jobs (work.go).
 	keyWork = []byte{spaceMeta, 'w'}
 )

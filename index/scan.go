@@ -65,6 +65,9 @@ func (v *View) scanAfter(f assertion.Filter, after []byte) *Iterator {
 	prefix := v.prefixOf(&f)
 	it := &Iterator{view: v, filter: f, prefix: prefix, resume: after, bySigner: prefix[0] == spaceAgent}
 	it.iter = it.open(prefix)
+	if prefix[0] == spaceSource && !f.OwnSource && !v.unused([]byte{spaceText}) {
+		it.line = []*pebble.Iterator{it.open(key(spaceText, f.Source[:])), it.iter}
+	}
 	if it.bySigner && v.recounting() { // the claims of the later keys may not be listed under the first yet
 		for _, agent := range v.head.keys.Line(*f.Agent)[1:] {
 			it.line = append(it.line, it.open(key(spaceAgent, agent[:])))
@@ -230,7 +233,7 @@ func (it *Iterator) advance() bool {
 	return ok
 }
 
-// advanceInLine merges the lists of several signing keys. After an error, iter is the one that failed.
+// advanceInLine merges the lists of several signing keys, or of a source and its texts. After an error, iter is the one that failed.
 func (it *Iterator) advanceInLine() bool {
 	var last []byte // the order of the last claim
 	if it.started {

@@ -69,26 +69,38 @@ func (v *View) Descriptions(source assertion.Hash, visit func(assertion.Recorded
 // CitedBy reports whether a claim on a source was stored up to a position. It may read a key for
 // each claim on the source that was stored later.
 func (v *View) CitedBy(source assertion.Hash, until assertion.Position) (cited bool, err error) {
-	err = v.db.groups(v.snapshot, key(spaceSource, source[:]), orderLen, func(k, _ []byte) (bool, error) {
-		o, err := orderAtEnd(k)
-		if cited = err == nil && o.seq().position().Compare(until) <= 0; cited {
-			return true, errStop
-		}
-		return false, err
+	err = v.eachOnSource(source, func(s seq) bool {
+		cited = cited || s.position().Compare(until) <= 0
+		return !cited
 	})
 	return cited, err
+}
+
+// eachOnSource visits the claims on a source, and then those of the texts with its name. visit ends
+// either list by returning false.
+func (v *View) eachOnSource(source assertion.Hash, visit func(seq) bool) (err error) {
+	for _, prefix := range [][]byte{key(spaceSource, source[:]), key(spaceText, source[:])} {
+		if err == nil && !v.unused(prefix) {
+			err = v.db.groups(v.snapshot, prefix, orderLen, func(k, _ []byte) (bool, error) {
+				if !visit(order(k[len(k)-orderLen:]).seq()) {
+					return false, errStop
+				}
+				return false, nil
+			})
+		}
+	}
+	return err
 }
 
 // FirstOnSource returns the claim that was stored first of those on a source, or nil. It reads a key
 // for each of them.
 func (v *View) FirstOnSource(source assertion.Hash) (*assertion.Claim, error) {
 	var first *seq
-	err := v.db.groups(v.snapshot, key(spaceSource, source[:]), orderLen, func(k, _ []byte) (bool, error) {
-		o, err := orderAtEnd(k)
-		if s := o.seq(); first == nil || bytes.Compare(s[:], first[:]) < 0 {
+	err := v.eachOnSource(source, func(s seq) bool {
+		if first == nil || bytes.Compare(s[:], first[:]) < 0 {
 			first = new(s)
 		}
-		return false, err
+		return true
 	})
 	if first == nil || err != nil {
 		return nil, err

@@ -27,11 +27,12 @@ const maxQualified = 1024
 // at that time and not always or deny a value, retracted sources together with derived claims,
 // derived claims that are still looked at, a change of keys whose claims are still counted again,
 // and more than 10,000 sources and agents that may give several of the values that are joined. If the
-// caller asks for that, it also reports false for lists, copies and claims after a log index.
+// caller asks for that, it also reports false for lists, copies and claims after a log index. Claims from
+// named texts are among those copies, and passages are never counted here.
 // Confidences below 2^-96 add nothing.
 func (v *View) Support(subject, predicate string, at uint64, how assertion.Counting) (t *assertion.Tally, ok bool, err error) {
 	t = &assertion.Tally{Subject: subject, Predicate: predicate, At: at}
-	if v.known != nil || v.recounting() || how.Agents || !how.Decay.ByClass() && !how.Decay.None() && how.Decay != assertion.HearsayDecay() {
+	if v.known != nil || v.recounting() || how.Agents || assertion.IsPassage(predicate) || !how.Decay.ByClass() && !how.Decay.None() && how.Decay != assertion.HearsayDecay() {
 		return nil, false, nil
 	}
 	raw, err := v.db.get(v.snapshot, questionStateKey(question(subject, predicate)))
@@ -65,6 +66,11 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 	}
 	if ok, err := c.suffices(subject, predicate, &about, how); err != nil || !ok {
 		return nil, false, err
+	}
+	if !how.NoListsOrCopies {
+		if found, err := v.hasRetractedText(subject, predicate); err != nil || found {
+			return nil, false, err
+		}
 	}
 	retracted, err := c.takeRetracted()
 	if err != nil {

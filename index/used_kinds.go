@@ -15,6 +15,7 @@ type usedKinds struct {
 	lookups  [256]atomic.Bool // by their letter
 	children atomic.Bool
 	derived  atomic.Bool
+	texts    atomic.Bool
 }
 
 // mark returns the mark for the kind of a key or prefix, nil if it has none.
@@ -26,6 +27,8 @@ func (u *usedKinds) mark(k []byte) *atomic.Bool {
 		return &u.children
 	case spaceDerived:
 		return &u.derived
+	case spaceText:
+		return &u.texts
 	}
 	return nil
 }
@@ -52,7 +55,7 @@ func (d *DB) readUsedKinds() error {
 	if err := it.Close(); err != nil {
 		return d.explain(err)
 	}
-	for _, space := range [][]byte{{spaceChild}, {spaceDerived}} {
+	for _, space := range [][]byte{{spaceChild}, {spaceDerived}, {spaceText}} {
 		found, err := d.any(d.db, space)
 		if err != nil {
 			return err

@@ -206,7 +206,7 @@ func (v *View) asKnown(stored *storedClaim) (_ *assertion.Claim, err error) {
 	c := &stored.claim
 	c.JudgeBy(v.Keys())
 	c.DropVoidSignatures()
-	if c.SourceRetracted, err = v.isRetracted(c.SourceHash); err == nil && c.SourceClass.Hearsay() {
+	if c.SourceRetracted, err = v.sourceRetracted(c); err == nil && c.SourceClass.Hearsay() {
 		c.Imported, err = v.isImported(c.SourceHash)
 	}
 	return c, err

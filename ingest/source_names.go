@@ -37,7 +37,7 @@ func (w *write) registerSourceNames(entries []assertion.Entry, results []limits.
 		if !ok || !accepted(&results[i]) {
 			continue
 		}
-		if source := namedSource(claim, w.sourceNames[claim.SourceHash]); source != nil {
+		if source := namedSource(claim.SourceHash, claim.SourceClass, w.sourceNames[claim.SourceHash]); source != nil {
 			sources = append(sources, source)
 		}
 		delete(w.sourceNames, claim.SourceHash)
@@ -64,10 +64,10 @@ func accepted(e *limits.Entry) bool {
 	return e.Refused == nil && (e.Outcome == cluster.Created || e.Outcome == cluster.Cosigned || e.Outcome == cluster.Exists)
 }
 
-// namedSource describes the source of a claim by its name; nil if the name is fit for
+// namedSource describes a source by its name; nil if the name is fit for
 // neither a URI nor a title.
-func namedSource(claim *assertion.Assertion, name string) *assertion.Source {
-	source := &assertion.Source{Hash: claim.SourceHash, SourceClass: claim.SourceClass}
+func namedSource(hash assertion.Hash, class assertion.SourceClass, name string) *assertion.Source {
+	source := &assertion.Source{Hash: hash, SourceClass: class}
 	if strings.Contains(name, "://") && !strings.Contains(name, " ") {
 		source.URI = name
 	} else {

@@ -104,6 +104,9 @@ func (w *write) validateAndPut(entry assertion.Entry) (*v1.AssertResponse, error
 	if decision, ok := entry.(*assertion.Settlements); ok {
 		return w.settleIf(decision)
 	}
+	if status, ok := entry.(*assertion.SourceStatus); ok {
+		return w.setStatus(status)
+	}
 	return w.put(entry)
 }
 

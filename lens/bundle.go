@@ -119,10 +119,10 @@ func (s *statement) divide(passed, failed []statement, test func(member) bool) (
 func (in *Input) withSourcesOf(statements, others []statement) (kept []statement) {
 	named := map[assertion.Hash]bool{}
 	for i := range others {
-		named[others[i].claim.SourceHash] = true
+		named[in.sourceOf(others[i].claim)] = true
 	}
 	if in.prepared == nil {
-		return slices.DeleteFunc(slices.Clone(statements), func(s statement) bool { return !named[s.claim.SourceHash] })
+		return slices.DeleteFunc(slices.Clone(statements), func(s statement) bool { return !named[in.sourceOf(s.claim)] })
 	}
 	numbers := in.prepared.numbers
 	numbers.RLock()
@@ -139,7 +139,7 @@ func (in *Input) withSourcesOf(statements, others []statement) (kept []statement
 	for i := range statements {
 		if s := &statements[i]; s.bundle != nil {
 			kept = s.appendMembers(kept, func(m member) bool { return numbered[m.source] })
-		} else if numbered[numbers.sources[s.claim.SourceHash]] {
+		} else if numbered[numbers.sources[s.claim.NamedSource()]] {
 			kept = append(kept, *s)
 		}
 	}
@@ -274,5 +274,5 @@ func (c *voiceCounter) numbersOf(s *statement) (origin, speaker, agent int32) {
 		origin = int32(p.sources) + number(&c.foreign, s.origin)
 	}
 	agent = p.numbers.agents[s.agent]
-	return origin, p.numbers.speakers[[2]int32{p.numbers.sources[s.claim.SourceHash], agent}], agent
+	return origin, p.numbers.speakers[[2]int32{p.numbers.sources[s.claim.NamedSource()], agent}], agent
 }

@@ -22,6 +22,7 @@
 //     smallest canonical bytes (ties.go).
 //   - As long as the same values are shown, more support never worsens the verdict, and more
 //     dissent never improves it.
+//   - Texts of one name are one voice, together with the source of that name, but none replaces the claims of another.
 //   - An answer that is Confirmed or SingleSource has no rival.
 //   - Shares and conflict scores are between 0 and 1.
 //

@@ -409,13 +409,13 @@ func (in *Input) Behind(v Value, most int) (claims []*assertion.Claim) {
 	in.orderSources(found)
 	sources := map[assertion.Hash]bool{}
 	add := func(c *assertion.Claim) {
-		if !sources[c.SourceHash] && len(claims) < most {
-			sources[c.SourceHash], claims = true, append(claims, c)
+		if source := in.sourceOf(c); !sources[source] && len(claims) < most {
+			sources[source], claims = true, append(claims, c)
 		}
 	}
 	for _, s := range found {
-		if s.origin != s.claim.SourceHash && !sources[s.claim.SourceHash] && len(claims) < most {
-			if i := slices.IndexFunc(found, func(o statement) bool { return o.claim.SourceHash == s.origin }); i >= 0 {
+		if own := in.sourceOf(s.claim); s.origin != own && !sources[own] && len(claims) < most {
+			if i := slices.IndexFunc(found, func(o statement) bool { return in.sourceOf(o.claim) == s.origin }); i >= 0 {
 				add(found[i].claim)
 			}
 		}

@@ -42,7 +42,7 @@ func (in *Input) Says(source *assertion.Hash, v assertion.DecidedValue) bool {
 			continue
 		}
 		for one := range each([]statement{s}) {
-			if source == nil || one.claim.SourceHash == *source {
+			if source == nil || one.claim.RestsOn(*source) {
 				return true
 			}
 		}

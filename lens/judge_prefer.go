@@ -29,7 +29,7 @@ type preferred struct {
 
 // speaksFor reports whether a statement is its source's own. If the source has editions, only their signer's are.
 func (in *Input) speaksFor(s *statement) bool {
-	edition := in.Rules.Editions[s.claim.SourceHash]
+	edition := in.Rules.Editions[in.sourceOf(s.claim)]
 	return edition == nil || s.agent == s.claim.Keys.Voice(edition.Entry.AgentID)
 }
 
@@ -46,7 +46,7 @@ func (in *Input) firstPreferred(statements []statement) *preferred {
 	}
 	said, reader := make([][]statement, len(sources)), in.Rules.reader(in.Version)
 	for s := range each(statements) {
-		if i := slices.Index(sources, s.claim.SourceHash); i >= 0 && in.speaksFor(&s) && !IsUnknown(s.claim.Object) && reader.Fits(s.claim.Object) {
+		if i := slices.Index(sources, in.sourceOf(s.claim)); i >= 0 && in.speaksFor(&s) && !IsUnknown(s.claim.Object) && reader.Fits(s.claim.Object) {
 			said[i] = append(said[i], s)
 		}
 	}
@@ -65,7 +65,7 @@ func (in *Input) keepPreferred(current []statement) []statement {
 	}
 	p := in.firstPreferred(slices.Concat(current, in.overtaken))
 	in.overtaken = slices.DeleteFunc(in.overtaken, func(s statement) bool {
-		own := p != nil && s.claim.SourceHash == p.statements[0].claim.SourceHash && in.speaksFor(&s)
+		own := p != nil && in.sourceOf(s.claim) == in.sourceOf(p.statements[0].claim) && in.speaksFor(&s)
 		if own {
 			current = append(current, s)
 		}

@@ -142,7 +142,8 @@ func (p *Prepared) number(claims []*assertion.Claim) []*entry {
 	all := make([]entry, 0, len(claims))
 	for _, c := range claims {
 		e, before := entryOf(c), len(all)
-		e.source, e.value = number(&n.sources, c.SourceHash), number(&n.values, c.Object)
+		named := c.NamedSource()
+		e.source, e.value, e.derived = number(&n.sources, named), number(&n.values, c.Object), e.derived || named != c.SourceHash
 		if e.edited = p.editions[c.SourceHash] != nil; assertion.Covers(p.editions[c.SourceHash], c) {
 			e.edition = p.editions[c.SourceHash].Entry
 		}

@@ -46,10 +46,11 @@ func (in *Input) Stances() (stances []Stance) {
 	var sides []side
 	var says [][]int // by stance, as places in sides
 	for _, s := range slices.Concat(in.unbundle(in.statements), in.unbundle(in.overtaken)) {
-		at, known := positions[s.claim.SourceHash]
+		source := in.sourceOf(s.claim)
+		at, known := positions[source]
 		if !known {
 			at = len(stances)
-			positions[s.claim.SourceHash], stances, says = at, append(stances, Stance{Source: s.claim.SourceHash, Origin: s.origin}), append(says, nil)
+			positions[source], stances, says = at, append(stances, Stance{Source: source, Origin: s.origin}), append(says, nil)
 		}
 		if claims := stances[at].Claims; len(claims) == 0 || claims[len(claims)-1] != s.claim {
 			stances[at].Claims = append(claims, s.claim)

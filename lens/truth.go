@@ -96,7 +96,7 @@ func weighed(in Input, all []Candidate) TruthVerdict {
 	for v := range in.voices() {
 		voice := TruthVoice{Agent: v.agent, Value: positions[v.claim.Object], Confidence: v.claim.Confidence}
 		if in.Version >= RulesV3 {
-			voice.Source = v.claim.SourceHash
+			voice.Source = in.sourceOf(v.claim)
 		}
 		if number := numberOf(v.claim.Object); in.Version >= RulesV2 && !math.IsNaN(number) {
 			voice.Number, voice.Numeric = number, true
@@ -127,7 +127,7 @@ func (in *Input) mostReliable() []voice {
 		if s.denies {
 			continue
 		}
-		alone := []TruthVoice{{Agent: s.agent, Source: s.claim.SourceHash, Confidence: s.claim.Confidence}}
+		alone := []TruthVoice{{Agent: s.agent, Source: in.sourceOf(s.claim), Confidence: s.claim.Confidence}}
 		weight := s.claim.Confidence * in.Truth.Weigh(in.LearntAs(in.Predicate), 1, alone).Weights[0].Reliability
 		k := key{in.speakerOf(&s), s.value}
 		if at, ok := positions[k]; !ok {

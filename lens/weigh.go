@@ -73,7 +73,7 @@ type statement struct {
 	// renewal is how many seconds an edition has added to the date of the claim.
 	renewal uint32
 	list    string
-	// origin is the claim's source, or that of the original if the claim is a copy.
+	// origin is the sourceOf the claim, or that of the original if the claim is a copy.
 	origin assertion.Hash
 	// since is when the source began to give this value. It is set only for a fact that changes.
 	since uint64
@@ -89,9 +89,17 @@ type speaker struct {
 	agent  assertion.AgentID // zero unless agents are voices
 }
 
+// sourceOf is the source that a claim counts for.
+func (in *Input) sourceOf(c *assertion.Claim) assertion.Hash {
+	if in.Version < RulesV4 {
+		return c.SourceHash
+	}
+	return c.NamedSource()
+}
+
 func (in *Input) speakerOf(s *statement) speaker {
 	if in.Rules.Agents {
-		return speaker{s.claim.SourceHash, s.agent}
+		return speaker{in.sourceOf(s.claim), s.agent}
 	}
 	return speaker{source: s.origin}
 }
@@ -118,9 +126,9 @@ func (in *Input) timely() []statement {
 				continue
 			}
 		}
-		list := c.List()
+		list, source := c.List(), in.sourceOf(c)
 		for agent := range signersOf(c) {
-			*into = append(*into, statement{claim: c, agent: agent, value: c.Object, denies: q.Denies, list: list, origin: c.SourceHash})
+			*into = append(*into, statement{claim: c, agent: agent, value: c.Object, denies: q.Denies, list: list, origin: source})
 		}
 	}
 	return timely

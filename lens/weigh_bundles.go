@@ -29,7 +29,7 @@ type bundler struct {
 
 type sourceState struct {
 	speaker int32 // one more than the number of its first one
-	// shared says that it has several speakers, and copies that it is a copy or has been copied.
+	// shared says that it has several speakers, and copies that it is a copy, has been copied or names a text.
 	shared, copies bool
 }
 
@@ -220,7 +220,7 @@ func (in *Input) sameMeaning() func(a, b *entry) bool {
 }
 
 func (e *entry) statement() statement {
-	s := statement{claim: e.claim, agent: e.signer, value: e.claim.Object, denies: e.denies, origin: e.claim.SourceHash}
+	s := statement{claim: e.claim, agent: e.signer, value: e.claim.Object, denies: e.denies, origin: e.claim.NamedSource()}
 	if e.listed {
 		s.list = e.claim.List()
 	}

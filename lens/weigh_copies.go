@@ -40,7 +40,9 @@ func (in *Input) traceCopies(current, timely []statement) {
 		}
 		origin, premises := originals[claim.of].Source, originals[claim.of].DerivedFrom
 		if s := byHash[claim.of]; s != nil {
-			origin, premises = s.claim.SourceHash, s.claim.DerivedFrom
+			if origin, premises = s.origin, s.claim.DerivedFrom; origin != s.claim.SourceHash {
+				premises = nil // a named text stays with its name, even if its passage is erased
+			}
 		}
 		origins[claim] = origin // Originals come from a receipt too, and may form a circle there
 		for _, h := range premises {
@@ -53,12 +55,12 @@ func (in *Input) traceCopies(current, timely []statement) {
 	}
 	firstHand := map[saying]bool{}
 	for _, s := range timely {
-		if originOf(saying{s.claim.Hash, s.value, s.denies}) == s.claim.SourceHash {
-			firstHand[saying{s.claim.SourceHash, s.value, s.denies}] = true
+		if originOf(saying{s.claim.Hash, s.value, s.denies}) == s.origin {
+			firstHand[saying{s.origin, s.value, s.denies}] = true
 		}
 	}
 	for i := range current { // a source that also says it at first hand must not count twice
-		if s := &current[i]; !firstHand[saying{s.claim.SourceHash, s.value, s.denies}] {
+		if s := &current[i]; !firstHand[saying{s.origin, s.value, s.denies}] {
 			s.origin = originOf(saying{s.claim.Hash, s.value, s.denies})
 		}
 	}
@@ -74,7 +76,9 @@ func (in *Input) originals(timely map[assertion.Hash]*statement) map[assertion.H
 	}
 	for _, c := range claims {
 		if timely[c.Hash] == nil {
-			originals[c.Hash] = OriginalOf(c)
+			o := OriginalOf(c)
+			o.Source = in.sourceOf(c)
+			originals[c.Hash] = o
 		}
 	}
 	return originals

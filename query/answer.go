@@ -50,6 +50,9 @@ func (r Reader) Answer(req AnswerRequest) (*v1.AnswerResponse, error) {
 	if err != nil {
 		return nil, err
 	}
+	if _, err := r.DrawnFrom(&q, answer); err != nil {
+		return nil, err
+	}
 	out := &v1.AnswerResponse{Answer: *answer, Index: r.Index()}
 	if out.Receipt, err = r.receipt(a, q.Lens, &q, resolution); err != nil {
 		return nil, err
@@ -169,6 +172,9 @@ func (r Reader) AnswerFrom(a Ask, q *Reading, resolution *lens.Resolution) (*v1.
 		}
 	}
 	fillReleasedFields(out, j)
+	if assertion.IsPassage(out.Predicate) && len(out.Shown) > 0 {
+		markPassage(out, v1.VerdictQuotation)
+	}
 	return out, r.addRule(out, q, j)
 }
 
@@ -240,13 +246,14 @@ func (r Reader) evidence(a Ask, q *Reading, j *lens.Judgement) (*lens.Input, []l
 func (r Reader) SourcesOf(claims []*assertion.Claim, names map[assertion.Hash]string) ([]v1.AnswerSource, error) {
 	sources := make([]v1.AnswerSource, 0, len(claims))
 	for _, c := range claims {
-		if names[c.SourceHash] == "" {
+		source := c.NamedSource()
+		if names[source] == "" {
 			var err error
-			if names[c.SourceHash], err = r.sourceName(c.SourceHash, c.SourceMetadata); err != nil {
+			if names[source], err = r.sourceName(source, c.SourceMetadata); err != nil {
 				return nil, err
 			}
 		}
-		sources = append(sources, v1.AnswerSource{Hash: c.SourceHash, Name: names[c.SourceHash], SourceClass: c.SourceClass,
+		sources = append(sources, v1.AnswerSource{Hash: source, Name: names[source], SourceClass: c.SourceClass,
 			Claim: c.Hash, Wrote: c.Object, Timestamp: c.Timestamp})
 	}
 	return sources, nil

@@ -84,6 +84,13 @@ func (c *crowd) next() *assertion.Assertion {
 		return c.claim(n, "42 days")
 	case c.trait == "a copy" && n == 1:
 		return c.claim(n, "6 weeks", older, func(a *assertion.Assertion) { a.DerivedFrom = []assertion.Hash{c.claims[0].ContentHash()} })
+	case strings.Contains(c.trait, "names") && n%10 == 0:
+		return c.claim(0, value, func(a *assertion.Assertion) { a.SourceHash = query.SourceHash(c.name()) })
+	case strings.Contains(c.trait, "names") && n%10 == 5:
+		return c.claim(n/20, value, func(a *assertion.Assertion) { // some texts have two claims
+			a.SourceHash[3], a.DerivedFrom = 1, []assertion.Hash{{9}}
+			a.SourceMetadata = fmt.Appendf(nil, `{"source":%q,"text":%q}`, c.name(), assertion.TextID(a.SourceHash))
+		})
 	case c.trait == "periods" && n%20 == 0:
 		return c.claim(n, oneOf(c, "7 days", "1 week", value), withMetadata(`{"valid_until":"2001"}`))
 	case c.trait == "readings" && n < c.size-3:
@@ -97,6 +104,8 @@ func (c *crowd) next() *assertion.Assertion {
 	}
 	return c.claim(n, value)
 }
+
+func (c *crowd) name() string { return oneOf(c, "page", "chat", "mail") }
 
 func (c *crowd) imported() bool { return strings.HasPrefix(c.trait, "imports") }
 
@@ -138,6 +147,10 @@ func (c *crowd) change(strongest assertion.Hash) assertion.Entry {
 			Entry: &assertion.Revocation{AgentID: assertion.AgentOf(signer), Timestamp: now, After: &assertion.LogPoint{Index: 1}}}
 	case "retracted sources", "imports of retracted sources":
 		return &assertion.SourceStatus{Source: old.SourceHash, Retracted: true, Reason: "made up"}
+	case "names":
+		return &assertion.SourceStatus{Source: query.SourceHash(c.name()), Retracted: true, Reason: "made up"}
+	case "names and rules":
+		return &assertion.Predicate{Name: "wait", Values: assertion.ValuesOne, Changes: c.IntN(2) == 0, Prefer: []string{oneOf(c, "nobody", c.name())}}
 	case "a decision":
 		return &assertion.Settlement{Subject: "clinic", Predicate: "wait", Value: new(assertion.Text(oneOf(c, "6 weeks", "720 hours"))), Reason: "asked"}
 	case "a rule":
@@ -160,7 +173,8 @@ func TestEveryWayOfCountingGivesTheSameAnswer(t *testing.T) {
 	taken := map[string]bool{}
 	for i, trait := range []string{"plain", "corrections", "a list", "a copy", "periods", "readings", "co-signers", "editions",
 		"revocations", "retracted sources", "a decision", "many values", "a rule",
-		"imports", "imports and corrections", "imports of retracted sources", "imports of many values", "imports that fade by class"} {
+		"imports", "imports and corrections", "imports of retracted sources", "imports of many values", "imports that fade by class",
+		"names", "names and rules", "names and agents"} {
 		sizes := []int{32, 200, 256}
 		if trait == "readings" {
 			sizes = append(sizes, 990, 1010)
@@ -216,6 +230,7 @@ func compareWays(t *testing.T, f *querytest.Fixture, c *crowd, taken map[string]
 	for _, name := range []string{assertion.DefaultLens, oneOf(c, "recency", "consensus", "layered", "authority")} {
 		read := func(explain bool) (v1.Answer, *v1.Resolution) {
 			a := querytest.Ask("clinic", "wait")
+			a.AgentVoices = c.trait == "names and agents"
 			a.Explain = explain // which weighs all claims one by one
 			resolution := querytest.Run(f, query.Reader.Query, query.Request{Ask: a, Lens: f.Lens(name), Limit: 1}).Resolution
 			taken["roll"] = taken["roll"] || took["sums"] && c.trait == "plain" && len(c.claims) <= 32

@@ -79,7 +79,6 @@ func (r Reader) rewind(c *assertion.Claim, late func(assertion.Commit) bool) err
 	supersessions, err1 := r.View.Supersessions(c.Hash)
 	transitions, err2 := r.View.Transitions(c.Hash)
 	reviews, err3 := r.View.ReviewsOf(c.Hash)
-	source, err4 := r.Whole.Source(c.SourceHash)
 	c.Superseded, c.SourceRetracted, c.Stage = false, false, c.Lifecycle
 	for _, s := range supersessions {
 		if !late(s.Commit) && s.Entry.Type != assertion.Refines {
@@ -91,12 +90,16 @@ func (r Reader) rewind(c *assertion.Claim, late func(assertion.Commit) bool) err
 			c.Stage = t.Lifecycle
 		}
 	}
-	for _, status := range source.Statuses {
-		c.SourceRetracted = status.Entry.Retracted && !late(status.Commit)
+	for _, h := range slices.Compact([]assertion.Hash{c.SourceHash, c.NamedSource()}) {
+		source, err := r.Whole.Source(h)
+		if err != nil {
+			return err
+		}
+		c.SourceRetracted = c.SourceRetracted || source.Retracted() && !late(source.Statuses[len(source.Statuses)-1].Commit)
 	}
 	reviews = slices.DeleteFunc(reviews, func(review assertion.Recorded[*assertion.Decision]) bool { return late(review.Commit) })
 	if len(reviews) > 0 && reviews[len(reviews)-1].Entry.Approved {
 		c.Review = assertion.ReviewApproved
 	}
-	return cmp.Or(err1, err2, err3, err4, r.Ctx.Err())
+	return cmp.Or(err1, err2, err3, r.Ctx.Err())
 }

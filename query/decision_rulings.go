@@ -140,7 +140,7 @@ func (r Reader) lapsed(in *lens.Input, subjects []string, cited []assertion.Hash
 		case err != nil:
 			return nil, err
 		case slices.Contains(subjects, c.Subject) && slices.Contains(assertion.PredicateNames(in.Predicate, in.Rules.Description), c.Predicate) &&
-			!in.Says(&c.SourceHash, assertion.DecidedValue{Value: c.Object, Denied: c.Qualifiers().Denies}):
+			!in.Says(new(c.NamedSource()), assertion.DecidedValue{Value: c.Object, Denied: c.Qualifiers().Denies}):
 			lapsed = append(lapsed, h)
 		}
 	}

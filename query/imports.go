@@ -241,7 +241,7 @@ func (r Reader) outdated(a *assertion.Assertion) (bool, error) {
 	if err != nil || assertion.ManyValued(a.Predicate, description) || a.Qualifiers().Timed() {
 		return false, err
 	}
-	f := assertion.Filter{Subject: a.Subject, Predicate: a.Predicate, Source: &a.SourceHash, Agent: &agent}
+	f := assertion.Filter{Subject: a.Subject, Predicate: a.Predicate, Source: &a.SourceHash, OwnSource: true, Agent: &agent}
 	newest, _, _, err := r.View.Claims(f, 1, scannedForOwn)
 	if err != nil || len(newest) == 0 {
 		return false, err

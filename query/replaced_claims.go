@@ -83,7 +83,7 @@ func (r Reader) addReplaced(replaced map[*assertion.Assertion][]v1.OwnClaim, who
 		isNew[a.ContentHash()] = true
 	}
 	var said []*assertion.Assertion // in the order in which they replace each other
-	f := assertion.Filter{Subject: who.Subject, Predicate: who.Predicate, Source: &who.source, Agent: &who.agent}
+	f := assertion.Filter{Subject: who.Subject, Predicate: who.Predicate, Source: &who.source, OwnSource: true, Agent: &who.agent}
 	_, err = r.View.Walk(f, scannedForReplaced+len(claims), func(c *assertion.Claim) bool {
 		if !isNew[c.Hash] && !assertion.StandsApart(c.List()) {
 			said = append(said, &c.Assertion)

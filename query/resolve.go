@@ -222,7 +222,9 @@ func (r Reader) originals(a Ask, claims []*assertion.Claim, description *asserti
 		case err != nil:
 			return nil, err
 		case slices.Contains(subjects, c.Subject) && slices.Contains(predicates, c.Predicate):
-			found[h], wanted = lens.OriginalOf(c), append(wanted, c.DerivedFrom...)
+			original := lens.OriginalOf(c)
+			original.Source = c.NamedSource()
+			found[h], wanted = original, append(wanted, c.DerivedFrom...)
 		}
 	}
 	return found, nil

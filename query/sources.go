@@ -1,6 +1,12 @@
 package query
 
 import (
+	"bytes"
+	"cmp"
+	"math"
+	"slices"
+	"strings"
+
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
@@ -13,12 +19,16 @@ type SourcesRequest struct {
 	After *assertion.Hash // nil for the first page
 }
 
-// Sources lists the registered sources, without their content.
+// Sources lists the registered sources, without their content, and the names of texts.
 func (r Reader) Sources(req SourcesRequest) (*v1.SourcesResponse, error) {
 	hashes, err := r.View.Sources(req.After, req.Limit+1)
-	if err != nil {
+	named, unread := r.View.TextNames(req.After, req.Limit+1)
+	if err = cmp.Or(err, unread); err != nil {
 		return nil, err
 	}
+	hashes = append(hashes, named...)
+	slices.SortFunc(hashes, func(a, b assertion.Hash) int { return bytes.Compare(a[:], b[:]) })
+	hashes = slices.Compact(hashes)
 	sources, err := paging.Fill(hashes, req.Limit, r.KnownSource)
 	if err != nil {
 		return nil, err
@@ -28,6 +38,15 @@ func (r Reader) Sources(req SourcesRequest) (*v1.SourcesResponse, error) {
 		out.NextCursor = hashes[len(sources)-1].String()
 	}
 	return out, nil
+}
+
+// TextNames are those that the scope cites.
+func (v scopedView) TextNames(after *assertion.Hash, limit int) ([]assertion.Hash, error) {
+	all, err := v.View.TextNames(after, math.MaxInt)
+	if err != nil {
+		return nil, err
+	}
+	return paging.Keep(all, limit, v.inside.Cites)
 }
 
 // Source returns a source with its content. One that claims rest on is found even if nobody has
@@ -77,20 +96,43 @@ func (r Reader) SourceInfo(h assertion.Hash) (*v1.Source, error) {
 		return nil, &fault.Error{Code: v1.CodeNotFound, Field: "hash", Detail: "no source is registered under this hash and no claim rests on it",
 			Fix: "check the hash; register it with POST /v1/sources"}
 	}
-	source := FromSource(h, &record)
-	return &source, nil
+	return r.titled(FromSource(h, &record))
 }
 
-// KnownSource is what is registered of a source, without its content; nil if
-// nothing is.
+// titled gives a source that nobody has registered the name of its texts, if it has any.
+func (r Reader) titled(source v1.Source) (_ *v1.Source, err error) {
+	if !source.Registered {
+		source.Title, err = r.View.TextName(source.Hash)
+	}
+	return &source, err
+}
+
+// KnownSource is what is known of a source, without its content; nil if that is only its hash.
 func (r Reader) KnownSource(h assertion.Hash) (*v1.Source, error) {
 	record, err := r.View.Source(h)
-	if err != nil || record.Source == nil && len(record.Statuses) == 0 {
+	if err != nil {
 		return nil, err
 	}
-	source := FromSource(h, &record)
+	source, err := r.titled(FromSource(h, &record))
+	if err != nil || !source.Registered && len(source.Changes) == 0 && source.Title == "" {
+		return nil, err
+	}
 	source.Content = ""
-	return &source, nil
+	return source, nil
+}
+
+// Scopes is the set of scopes that some claims belong to, as v1.AssertResponse defines them.
+type Scopes map[string]bool
+
+// Add adds the scope of a claim that counts, or would count if its source were not retracted.
+func (s Scopes) Add(c *assertion.Claim) {
+	scope, rest, scoped := strings.Cut(c.Subject, "/")
+	if !scoped || strings.HasPrefix(rest, "/") { // as in a URL
+		scope = ""
+	}
+	if c.Visible() {
+		s[scope] = true
+	}
 }
 
 // OnSource selects every claim on a source, whatever its state.

@@ -74,7 +74,7 @@ func (r Reader) addPreferredEditions(rules *lens.Rules, claims []*assertion.Clai
 		if err != nil {
 			return err
 		}
-		if edition != nil && rules.Editions[source] == nil && slices.ContainsFunc(claims, func(c *assertion.Claim) bool { return c.SourceHash == source }) {
+		if edition != nil && rules.Editions[source] == nil && slices.ContainsFunc(claims, func(c *assertion.Claim) bool { return c.RestsOn(source) }) {
 			if rules.Editions == nil {
 				rules.Editions = map[assertion.Hash]*recordedStep{}
 			}

@@ -177,6 +177,10 @@ type ProvenanceView interface {
 	HasRetractedSources() (bool, error)
 	// Sources returns up to limit registered sources, in order, after one.
 	Sources(after *assertion.Hash, limit int) ([]assertion.Hash, error)
+	// TextName returns the name of the texts that count under a source, or "". It ignores scopes.
+	// TextNames is Sources for those that have one.
+	TextName(source assertion.Hash) (string, error)
+	TextNames(after *assertion.Hash, limit int) ([]assertion.Hash, error)
 }
 
 // ImportView reads the steps of imports.

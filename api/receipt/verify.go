@@ -327,7 +327,9 @@ func beyond(s *v1.ReceiptStatement, a *v1.Assertion, keys *assertion.KeyHistory)
 		case "source_class":
 			held = a.SourceClass.String()
 		case "source_hash":
-			held = a.SourceHash.String()
+			if held = a.SourceHash.String(); s.Version >= lens.RulesV4 && held != given {
+				held = a.Signed().NamedSource().String()
+			}
 		case "epoch":
 			if a.Epoch != nil {
 				held = a.Epoch.String()

@@ -16,6 +16,15 @@ const (
 	VerdictNone         = "none"
 )
 
+// A passage answers no question. Its verdict is one of these, or VerdictDisputed.
+const (
+	VerdictQuotation = "quotation"
+	VerdictOutdated  = "outdated"
+)
+
+// StatusQuoted is the status of a passage that is not disputed.
+const StatusQuoted = "Quoted"
+
 // Answer is what StemeDB makes of all the claims on one question. Every route that answers a
 // question gives the same one.
 type Answer struct {
@@ -25,8 +34,9 @@ type Answer struct {
 	// empty if the verdict is none.
 	Text string `json:"text" constraint:"optional"`
 	// Verdict says how well the shown values are supported. Several values take the worst verdict,
-	// and an outvoted rival can make it worse.
-	Verdict string `json:"verdict" constraint:"optional,enum=confirmed|single_source|leading|disputed|tied|settled|challenged|none"`
+	// and an outvoted rival can make it worse. A passage is a quotation, unless a claim that was drawn
+	// from it is outdated or disputed.
+	Verdict string `json:"verdict" constraint:"optional,enum=confirmed|single_source|leading|disputed|tied|settled|challenged|none|quotation|outdated"`
 	// Dissent is the support against the shown value, divided by the support for and against it.
 	// Of several values it is the largest. The share of an outvoted rival counts too.
 	Dissent float64 `json:"dissent" constraint:"optional,minimum=0,maximum=1"`
@@ -61,7 +71,7 @@ type Answer struct {
 	// Denied says that Value does not hold, because its denials outweigh it.
 	Denied bool `json:"denied,omitempty"`
 	// Status is the verdict in the words of version 0.2, ignoring any decision: Unanimous, Agreed,
-	// Contested, or NoClaims.
+	// Contested, or NoClaims. A passage is Quoted or Contested.
 	Status        string  `json:"status"`
 	ConflictScore float64 `json:"conflict_score"`
 	// Share is the part of all support that Value has, 0 to 1.
@@ -139,6 +149,7 @@ type AnswerValue struct {
 
 // AnswerSource is one source behind a value.
 type AnswerSource struct {
+	// Hash is the claim's source_hash. For a claim from a named text, it is the hash of that name.
 	Hash assertion.Hash `json:"hash"`
 	// Name is the source's title or URI, as the claim gives it or as it is registered. Without
 	// either, it is the first digits of the hash.

@@ -147,6 +147,8 @@ type ImpactResponse struct {
 	Claims int `json:"claims"`
 	// Agents counts the distinct signers of those claims.
 	Agents int `json:"agents"`
+	// Scopes counts the scopes that have such claims, as the response to a retraction does.
+	Scopes int `json:"scopes,omitempty"`
 	// Derived counts the claims elsewhere that name one of those claims in derived_from.
 	Derived int `json:"derived"`
 	// Conclusions are the claims that were derived from the source's claims, directly or not, and still count.

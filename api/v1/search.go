@@ -2,13 +2,16 @@ package v1
 
 import "github.com/stemedb/stemedb/assertion"
 
+// MaxSearchText bounds the characters of what is searched for, so that any text that can be stored fits.
+const MaxSearchText = 1 << 20
+
 // SearchRequest is the body of POST /v1/search, which says what to look for. Filters and paging are
 // query parameters, as for GET.
 //
 //schema:closed
 type SearchRequest struct {
-	// Text is a name, some words or a whole question.
-	Text string `json:"q,omitempty" constraint:"maxLength=2000"`
+	// Text is a name, some words or a whole message.
+	Text string `json:"q,omitempty" constraint:"maxLength=MaxSearchText"`
 	// Vector is compared by cosine with the stored vectors of the same length. It must not be all
 	// zeros.
 	Vector []float32 `json:"vector,omitempty" constraint:"minItems=1,maxItems=assertion.MaxVectorLen"`
@@ -51,6 +54,11 @@ type SearchHit struct {
 	// has more than ten. Answer then leaves out the values that have no bearing on it, and the
 	// question may be in further hits.
 	Alone bool `json:"alone,omitempty"`
+	// Drawn are the current answers to the questions on which claims were drawn from a passage, the
+	// outdated and disputed ones first; at most 10.
+	Drawn []Drawn `json:"drawn,omitempty"`
+	// Reply are the first passages of the next speaker, if the hit is a passage that asks something.
+	Reply []Reply `json:"reply,omitempty"`
 	// Newest is the timestamp of the newest claim for the shown values, or else for Value, in Unix seconds.
 	Newest uint64 `json:"newest,omitempty"`
 	// Score orders the hits of one search. It means nothing across searches.
@@ -66,7 +74,7 @@ type SearchHit struct {
 	Top []SearchValue `json:"top"`
 	// Many says that the values do not exclude each other.
 	Many          bool    `json:"many,omitempty"`
-	Status        string  `json:"status" constraint:"enum=NoClaims|Unanimous|Agreed|Contested"`
+	Status        string  `json:"status" constraint:"enum=NoClaims|Unanimous|Agreed|Contested|Quoted"`
 	ConflictScore float64 `json:"conflict_score"`
 	// Aged says that only old evidence keeps the question contested.
 	Aged bool `json:"aged,omitempty"`
@@ -80,6 +88,33 @@ type SearchHit struct {
 	Matched []SearchMatch `json:"matched"`
 	// Findings are what the content defence found in claims for any of the values.
 	Findings []assertion.Finding `json:"findings,omitempty"`
+}
+
+// Drawn says what has become of the claims that were drawn from a passage, on one question.
+type Drawn struct {
+	// Standing is outdated if one of them no longer holds, disputed if one is contradicted, and otherwise current.
+	Standing string `json:"standing" constraint:"enum=current|disputed|outdated"`
+	// Answer is the question's, whichever sources it comes from now.
+	Answer Answer `json:"answer"`
+}
+
+// Label introduces the answer where it is printed after its passage.
+func (d Drawn) Label() string {
+	if d.Standing == VerdictOutdated {
+		return "now"
+	}
+	return d.Standing
+}
+
+// StandingCurrent is the Standing of claims that are neither outdated nor disputed.
+const StandingCurrent = "current"
+
+// Reply is a passage that follows a question in a conversation.
+type Reply struct {
+	// Answer has the passage as its text, and says in its verdict what has become of it.
+	Answer Answer `json:"answer"`
+	// Drawn are the current answers to the claims that were drawn from it, as for a hit.
+	Drawn []Drawn `json:"drawn,omitempty"`
 }
 
 // StandingShown is the Standing of a value that answers its question.

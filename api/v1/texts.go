@@ -17,7 +17,7 @@ type TextRequest struct {
 	Messages []TextMessage `json:"messages" constraint:"minItems=1,maxItems=MaxPassages"`
 	// AgentID is the agent that will sign the passages.
 	AgentID assertion.AgentID `json:"agent_id"`
-	// Source is what people call the text. Texts of the same name are still different sources.
+	// Source is what people call the text. Texts of one name are one voice, together with the source of that name.
 	Source string `json:"source,omitempty"`
 	// SourceClass is the kind of source, by default Anecdotal.
 	SourceClass *assertion.SourceClass `json:"source_class,omitempty"`

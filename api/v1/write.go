@@ -45,6 +45,11 @@ type AssertResponse struct {
 	Hint string `json:"hint,omitempty"`
 	// StillJoinedBy is a chain of other aliases that still joins the two names of a removed alias.
 	StillJoinedBy []assertion.Alias `json:"still_joined_by,omitempty"`
+	// Scopes counts the scopes that have claims on a source which is retracted or reinstated. The scope of
+	// a subject is what stands before its first slash, and the subjects without one count as one more.
+	Scopes int `json:"scopes,omitempty"`
+	// MoreScopes says that the source has too many claims to read them all, so Scopes is a lower bound.
+	MoreScopes bool `json:"more_scopes,omitempty"`
 }
 
 // OwnClaim is a claim that its signer contradicts or replaces.

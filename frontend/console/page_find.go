@@ -28,7 +28,12 @@ type hit struct {
 	// Matched is the value that matched, if the answer's text does not begin with it.
 	Matched *answerValue
 	Date    uint64
+	Drawn   []v1.Drawn
+	Reply   []v1.Reply
 }
+
+// Of lays out an answer that comes with the hit.
+func (hit) Of(a v1.Answer) answer { return answer{&a} }
 
 func (h hit) Passage() bool { return assertion.IsPassage(h.Predicate) }
 
@@ -60,7 +65,7 @@ func (v *visit) search(text string) (*findView, error) {
 	}
 	for _, one := range found.Hits {
 		unanswered := &v1.Answer{Subject: one.Subject, Predicate: one.Predicate, Verdict: v1.VerdictNone}
-		h := hit{answer: answer{cmp.Or(one.Answer, unanswered)}, Date: one.Newest}
+		h := hit{answer: answer{cmp.Or(one.Answer, unanswered)}, Date: one.Newest, Drawn: one.Drawn, Reply: one.Reply}
 		if one.Value != nil && !strings.HasPrefix(h.Text, one.Value.Text) {
 			h.Matched = &answerValue{*one.Value, one.Standing}
 		}

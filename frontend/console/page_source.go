@@ -48,7 +48,7 @@ func sourcePage(v *visit) (*page, error) {
 		return nil, err
 	}
 	query := withWithdrawn(v.list(hitsPerPage))
-	query.Source = &hash
+	query.Source, query.SourceName = &hash, cmp.Or(impact.Source.Title, impact.Source.URI)
 	claims, err := v.api.Query(v.ctx, query)
 	if err != nil {
 		return nil, err

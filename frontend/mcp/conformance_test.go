@@ -89,6 +89,9 @@ func (s memoryStep) call(texts map[any]string) string {
 	maps.Copy(args, s.Options)
 	args["time"] = args["timestamp"]
 	delete(args, "timestamp")
+	if args["since"] != nil || args["until"] != nil {
+		args["time"] = "stated"
+	}
 	if list, ok := args["text"].([]any); ok {
 		args["text"], args["messages"] = nil, list
 	} else if s.Do == "forget_text" {

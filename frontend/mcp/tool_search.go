@@ -2,6 +2,7 @@ package mcp
 
 import (
 	"context"
+	"errors"
 	"slices"
 	"strings"
 
@@ -18,7 +19,7 @@ func searchTool() tool {
 			param{name: "query", description: "Words, e.g. aspirin dose"}, prefixParam,
 			param{name: "source", description: "What rests on it, e.g. FDA label"},
 			agentParam,
-			param{name: "predicate"}, param{name: "source_class"}, param{name: "since"}, param{name: "status", kind: listKind},
+			param{name: "predicate"}, param{name: "source_class"}, param{name: "since"}, param{name: "until"}, param{name: "time"}, param{name: "status", kind: listKind},
 		),
 		run: (*call).search,
 	}
@@ -30,7 +31,7 @@ func (c *call) search(ctx context.Context) (string, error) {
 		return "", err
 	}
 	// Whoever names only a source or an agent wants what it says, not the value that won.
-	if (s.Source != nil || s.Agent != nil) && s.Text == "" && s.Since == nil && s.Status == nil {
+	if (s.Source != nil || s.Agent != nil) && s.Text == "" && s.Since == nil && s.Until == nil && s.Status == nil {
 		if text, err := c.listClaims(ctx, s); !outOfScope(err) {
 			return text, err
 		}
@@ -40,7 +41,7 @@ func (c *call) search(ctx context.Context) (string, error) {
 
 func (c *call) searchRequest(ctx context.Context) (s client.Search, err error) {
 	s = client.Search{
-		Text: c.args.text("query"), Subject: c.args.text("subject"), Predicate: c.args.text("predicate"),
+		Text: strings.ReplaceAll(c.args.text("query"), "\x00", " "), Subject: c.args.text("subject"), Predicate: c.args.text("predicate"),
 		Status: c.args.list("status"), Limit: c.from.size, Cursor: c.from.page,
 	}
 	if s.Source, err = c.source(ctx); err != nil {
@@ -54,15 +55,22 @@ func (c *call) searchRequest(ctx context.Context) (s client.Search, err error) {
 		}
 		s.SourceClass = &class
 	}
-	if s.Since, err = c.args.instant("since"); s.Since != nil {
-		c.args["since"] = timeText(*s.Since) // the next page must have the same filter
+	if s.Stated = c.args.text("time") == "stated"; !slices.Contains([]string{"", "stored", "stated"}, c.args.text("time")) {
+		return s, errors.New("time: give stored or stated, which says what since and until bound")
 	}
-	return s, err
+	for name, bound := range map[string]**uint64{"since": &s.Since, "until": &s.Until} {
+		if *bound, err = c.args.instant(name); err != nil {
+			return s, err
+		} else if *bound != nil {
+			c.args[name] = timeText(**bound) // the next page must have the same filter
+		}
+	}
+	return s, nil
 }
 
 func (c *call) listClaims(ctx context.Context, s client.Search) (string, error) {
 	got, err := c.Client.Query(ctx, client.Query{
-		Subject: s.Subject, Predicate: s.Predicate, Source: s.Source, Agent: s.Agent, SourceClass: s.SourceClass,
+		Subject: s.Subject, Predicate: s.Predicate, Source: s.Source, SourceName: c.args.text("source"), Agent: s.Agent, SourceClass: s.SourceClass,
 		Limit: s.Limit, Cursor: s.Cursor,
 	})
 	if err != nil {
@@ -115,6 +123,9 @@ func (c *call) listHits(ctx context.Context, s client.Search) (string, error) {
 	if err != nil {
 		return "", err
 	}
+	if len(s.Text) > c.budget/4 { // the call that reads on must not repeat a whole message
+		c.args["query"] = "<the same query>"
+	}
 	p := page{next: got.NextCursor}
 	if got.Truncated {
 		p.say("Up to %s", count(got.Total, "hit"))
@@ -136,6 +147,15 @@ func (c *call) listHits(ctx context.Context, s client.Search) (string, error) {
 	return c.render(p), nil
 }
 
+// drawnNotes give the current answers to the claims that were drawn from a passage.
+func (l layout) drawnNotes(drawn []v1.Drawn) (notes []string) {
+	for i := range drawn {
+		a := &drawn[i].Answer
+		notes = append(notes, drawn[i].Label()+": "+l.answerRow(a.Subject, a.Predicate, a).text)
+	}
+	return notes
+}
+
 // hitRow says why a question matched only where its answer does not show that.
 func (l layout) hitRow(hit *v1.SearchHit) row {
 	notes := warnings(hit.Findings) // the matched text may be of a value that the answer does not list
@@ -144,6 +164,11 @@ func (l layout) hitRow(hit *v1.SearchHit) row {
 	}
 	if hit.Alone || assertion.IsPassage(hit.Predicate) {
 		l.budget = l.budget * 5 / 2 // the one value is the result, so it may take a quarter of the page
+	}
+	notes = append(notes, l.drawnNotes(hit.Drawn)...)
+	for _, reply := range hit.Reply {
+		said := slices.Concat([]string{reply.Answer.Verdict}, warnings(reply.Answer.Findings), l.drawnNotes(reply.Drawn))
+		notes = append(notes, "reply: "+excerpt(reply.Answer.Text, l.valueWidth())+" ("+strings.Join(said, "; ")+")")
 	}
 	r := l.answerRow(hit.Subject, hit.Predicate, hit.Answer, notes...)
 	line := strings.ToLower(r.text)

@@ -139,7 +139,7 @@ func (c *check) heldOn(q assertion.Question) (map[assertion.Block]v1.Blocked, er
 	}
 	held = map[assertion.Block]v1.Blocked{}
 	c.held[q] = held
-	_, err := anyClaim(c.view, assertion.Filter{Subject: q.Subject, Predicate: q.Predicate, Source: &c.Source}, func(claim *assertion.Claim) bool {
+	_, err := anyClaim(c.view, assertion.Filter{Subject: q.Subject, Predicate: q.Predicate, Source: &c.Source, OwnSource: true}, func(claim *assertion.Claim) bool {
 		switch {
 		case claim.Review == assertion.ReviewRejected:
 			held[blockOf(claim)] = v1.Blocked{Why: v1.BlockedRejected}

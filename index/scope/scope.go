@@ -143,7 +143,7 @@ func (s *Scope) walk(scan int) (err error) {
 	}
 	s.walked = scan
 	s.complete, err = s.view.Walk(inAnyState(assertion.Filter{Subject: s.prefix, SubjectPrefix: true}), scan, func(c *assertion.Claim) bool {
-		s.seen[part{source: c.SourceHash}], s.seen[part{predicate: c.Predicate}] = true, true
+		s.seen[part{source: c.SourceHash}], s.seen[part{source: c.NamedSource()}], s.seen[part{predicate: c.Predicate}] = true, true, true
 		for i := range c.Signatures {
 			s.seen[part{agent: c.Signatures[i].AgentID}] = true
 		}

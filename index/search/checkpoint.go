@@ -13,7 +13,7 @@ import (
 
 // formatVersion names the way documents are made, including how lens/measure reads
 // values. An index of another version is rebuilt.
-const formatVersion = 5
+const formatVersion = 6
 
 // checkpoint says how far an index has come, and in which history.
 type checkpoint struct {

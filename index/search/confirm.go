@@ -63,6 +63,24 @@ func (r *Result) Confirm(c Candidate) (_ *Hit, err error) {
 	return &hit, nil
 }
 
+// WouldMatch reports whether a quarantined claim has a word of the query, and would pass its filter.
+func (r *Result) WouldMatch(quarantined *assertion.Claim) bool {
+	const mostBytes = 4096
+	c, q := *quarantined, &r.query
+	c.Review = assertion.ReviewApproved
+	if !q.selects(&c) || !(assertion.Filter{Subject: q.Subject, SubjectPrefix: q.SubjectPrefix, Predicate: q.Predicate}).Match(&c) {
+		return false
+	}
+	text := truncate(spell(c.Object), mostBytes)
+	if !assertion.IsPassage(c.Predicate) {
+		text += " " + strings.TrimPrefix(c.Subject, q.Scope) + " " + c.Predicate
+	}
+	terms := r.reader.termsOf(fieldText{fieldValue, text})
+	return len(r.matcher.words) == 0 || slices.ContainsFunc(r.matcher.words, func(w *word) bool {
+		return !w.stop && slices.Contains(terms, fieldValue.stems+bounded(stem(w.text)))
+	})
+}
+
 func (r *Result) reasons(c Candidate, f *facts, hit *Hit) []Reason {
 	texts := f.texts
 	if hit.Alone || r.divided[c.doc] != nil { // the other values are other hits

@@ -66,7 +66,10 @@ func (r *factReader) document(f *facts) *document {
 	d.addNames(f)
 	d.addValues(f)
 	for _, claim := range f.claims {
-		d.add(sourceTerm(claim.SourceHash), termClass+claim.SourceClass.String(), termCommitted+sortableUint(claim.Commit.At))
+		d.add(sourceTerm(claim.SourceHash), termClass+claim.SourceClass.String(), termCommitted+sortableUint(claim.Commit.At), termStated+sortableUint(claim.Timestamp))
+		if named := claim.NamedSource(); named != claim.SourceHash {
+			d.add(sourceTerm(named))
+		}
 		for i := range claim.Signatures {
 			voice := claim.Keys.Voice(claim.Signatures[i].AgentID)
 			d.add(termAgent + string(voice[:]))

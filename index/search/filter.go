@@ -2,6 +2,7 @@ package search
 
 import (
 	"math"
+	"slices"
 
 	"github.com/RoaringBitmap/roaring/v2"
 
@@ -15,13 +16,14 @@ type Filter struct {
 	SubjectPrefix bool
 	// Predicate is any name of a predicate.
 	Predicate string
-	// One visible claim has to meet all of these. Since and Until bound its commit, in unix
-	// seconds, inclusive.
+	// One visible claim has to meet all of these. Since and Until bound its commit, or with
+	// Stated its timestamp, in unix seconds, inclusive.
 	Source *assertion.Hash
-	// Agent is the first key of its line.
-	Agent        *assertion.AgentID
+	// Agents, unless nil, are those of which one has to have signed it. Each is the first key of its line.
+	Agents       []assertion.AgentID
 	Class        *assertion.SourceClass
 	Since, Until *uint64
+	Stated       bool
 	// Disputed and Settled, if either is set, drop the questions that certainly are neither.
 	// The caller has to resolve the rest.
 	Disputed, Settled bool
@@ -39,17 +41,30 @@ func (f *Filter) period() (since, until uint64) {
 }
 
 func (f *Filter) ofClaims() assertion.Filter {
-	return assertion.Filter{Source: f.Source, Agent: f.Agent, SourceClass: f.Class}
+	claims := assertion.Filter{Source: f.Source, SourceClass: f.Class}
+	if len(f.Agents) == 1 {
+		claims.Agent = &f.Agents[0]
+	}
+	return claims
+}
+
+// Narrows reports whether the filter may leave anything out.
+func (f *Filter) Narrows() bool {
+	return f.narrowsClaims() || f.Subject != "" || f.SubjectPrefix || f.Predicate != "" || f.Disputed || f.Settled
 }
 
 func (f *Filter) narrowsClaims() bool {
-	return f.Source != nil || f.Agent != nil || f.Class != nil || f.Since != nil || f.Until != nil
+	return f.Source != nil || f.Agents != nil || f.Class != nil || f.Since != nil || f.Until != nil
 }
 
 // selects reports whether a claim is visible and meets the conditions on claims.
 func (f *Filter) selects(claim *assertion.Claim) bool {
 	since, until := f.period()
-	return f.ofClaims().Match(claim) && since <= claim.Commit.At && claim.Commit.At <= until
+	at := claim.Commit.At
+	if f.Stated {
+		at = claim.Timestamp
+	}
+	return f.ofClaims().Match(claim) && since <= at && at <= until && (f.Agents == nil || slices.ContainsFunc(f.Agents, claim.HasVoice))
 }
 
 // narrowByNames removes the documents of other subjects and predicates.
@@ -95,15 +110,23 @@ func (f *Filter) narrowByClaims(s *Snapshot, docs *roaring.Bitmap) (exact bool) 
 	if f.Source != nil {
 		conditions = append(conditions, s.with(sourceTerm(*f.Source)))
 	}
-	if f.Agent != nil {
-		conditions = append(conditions, s.with(termAgent+string(f.Agent[:])))
+	if f.Agents != nil {
+		signed := roaring.New()
+		for _, agent := range f.Agents {
+			signed.Or(s.with(termAgent + string(agent[:])))
+		}
+		conditions = append(conditions, signed)
 	}
 	if f.Class != nil {
 		conditions = append(conditions, s.with(termClass+f.Class.String()))
 	}
 	if f.Since != nil || f.Until != nil {
 		since, until := f.period()
-		conditions = append(conditions, s.between(termCommitted+sortableUint(since), termCommitted+sortableUint(until)))
+		term := termCommitted
+		if f.Stated {
+			term = termStated
+		}
+		conditions = append(conditions, s.between(term+sortableUint(since), term+sortableUint(until)))
 	}
 	if conditions == nil {
 		return flags == nil

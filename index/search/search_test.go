@@ -86,7 +86,7 @@ func TestFilters(t *testing.T) {
 	r.write(other)
 	for _, filter := range []Filter{
 		{Subject: "Tirz", SubjectPrefix: true}, {Subject: "Tirzepatide", Predicate: "queasiness"}, {Source: &other.SourceHash},
-		{Agent: &assertion.AgentID{9}}, {Class: &other.SourceClass}, {Since: new(uint64(epoch + 2))},
+		{Agents: []assertion.AgentID{{8}, {9}}}, {Class: &other.SourceClass}, {Since: new(uint64(epoch + 2))},
 	} {
 		r.mustFind(Query{Text: "nausea", Filter: filter}, "Tirzepatide/nausea_rate")
 	}

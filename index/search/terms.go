@@ -23,6 +23,7 @@ const (
 	termClass      = "6"
 	termCommitted  = "7" // when a claim was stored
 	termVocabulary = "8" // a word before stemming, for the correction of typing errors
+	termStated     = "9" // the timestamp of a claim
 	termValue      = "=" // the fold of a value
 	termNumber     = "#" // predicate, then an exact number or time
 	termLow        = "[" // predicate, then the lower end of a range

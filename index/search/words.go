@@ -23,8 +23,8 @@ const (
 
 // Bounds on the work for one query.
 const (
-	maxWords       = 64
-	maxNameWords   = 6 // of a name inside a longer query
+	maxWords       = 64 // of a query that is no long message
+	maxNameWords   = 6  // of a name inside a longer query
 	maxCorrections = 8
 )
 
@@ -36,6 +36,8 @@ type word struct {
 	// shorter gram, which finds the words that are shorter than a gram.
 	run      string
 	fragment bool
+	// damping is the part of their weight that its matches lose, in a long message (long.go).
+	damping  float64
 	clauses  []clause
 	docs     *roaring.Bitmap // of all clauses
 	moreDocs int             // see countValues
@@ -71,14 +73,19 @@ func newMatcher(s *Snapshot, text string, scope *roaring.Bitmap, fields []*field
 	if text = strings.TrimSpace(text); text == "" {
 		return m
 	}
-	tokens := tokenize(text)
-	m.split(text, tokens)
+	tokens, short := m.split(text)
 	for _, w := range m.words {
 		if !w.stop {
 			m.matchStems(w, 1, w.text)
 			m.matchForms(w)
 			m.matchRelatives(w)
 		}
+	}
+	if !short { // it is no name
+		m.matchNames()
+		m.correctWords()
+		m.addFragments()
+		return m
 	}
 	m.add(m.words, verbatimBoost, termSubject+text)
 	if slices.Contains(fields, fieldPredicate) {
@@ -95,13 +102,33 @@ func newMatcher(s *Snapshot, text string, scope *roaring.Bitmap, fields []*field
 	return m
 }
 
-// split makes the words. A compound is taken apart unless it is stored as it is.
-func (m *matcher) split(text string, tokens []string) {
+// split makes the words of the query. It returns its tokens, or false for a long message.
+func (m *matcher) split(text string) (tokens []string, short bool) {
+	if len(text) <= maxShortBytes {
+		tokens = tokenize(text)
+		m.words = m.wordsOf(text, tokens[:min(len(tokens), maxWords+1)])
+		short = len(m.words) <= maxWords
+	}
+	if !short {
+		m.chooseWords(text)
+	} else if len(m.words) == 0 { // a name may be all punctuation
+		m.words = []*word{{text: text, docs: roaring.New()}}
+	}
+	if !slices.ContainsFunc(m.words, significant) {
+		for _, w := range m.words {
+			w.stop = false
+		}
+	}
+	return tokens, short
+}
+
+// wordsOf makes the words of a text. A compound is taken apart unless it is stored as it is.
+func (m *matcher) wordsOf(text string, tokens []string) (words []*word) {
 	shouting := text == strings.ToUpper(text)
-	for _, token := range tokens[:min(len(tokens), maxWords)] {
+	for _, token := range tokens {
 		if n := scriptOfToken(token).gramSize(); n > 0 {
 			for _, gram := range grams(token, n) {
-				m.words = append(m.words, &word{text: gram, run: token, docs: roaring.New()})
+				words = append(words, &word{text: gram, run: token, docs: roaring.New()})
 			}
 			continue
 		}
@@ -112,19 +139,11 @@ func (m *matcher) split(text string, tokens []string) {
 		for _, part := range parts {
 			// Capitals mark a name (WHO, Will, vitamin A), unless one merely opens the sentence.
 			name := !shouting && part != "I" && part != strings.ToLower(part) &&
-				(len(m.words) > 0 || len(part) > 1 && part == strings.ToUpper(part))
-			m.words = append(m.words, &word{text: fold(part), stop: stopWords[fold(part)] && !name, docs: roaring.New()})
+				(len(words) > 0 || len(part) > 1 && part == strings.ToUpper(part))
+			words = append(words, &word{text: fold(part), stop: stopWords[fold(part)] && !name, docs: roaring.New()})
 		}
 	}
-	m.tooLong = max(len(tokens), len(m.words)) > maxWords
-	if m.words = m.words[:min(len(m.words), maxWords)]; len(m.words) == 0 { // a name may be all punctuation
-		m.words = []*word{{text: text, docs: roaring.New()}}
-	}
-	if !slices.ContainsFunc(m.words, significant) {
-		for _, w := range m.words {
-			w.stop = false
-		}
-	}
+	return words
 }
 
 func significant(w *word) bool { return !w.stop }
@@ -147,12 +166,12 @@ func (m *matcher) add(words []*word, weight float64, terms ...string) bool {
 		return false
 	}
 	for _, w := range words {
-		w.clauses = append(w.clauses, clause{docs, weight})
+		w.clauses = append(w.clauses, clause{docs, weight * (1 - w.damping)})
 		w.docs.Or(docs)
 	}
 	for _, term := range terms {
 		for _, w := range words {
-			m.byTerm[term] = append(m.byTerm[term], use{w, weight})
+			m.byTerm[term] = append(m.byTerm[term], use{w, weight * (1 - w.damping)})
 		}
 	}
 	return true
@@ -220,6 +239,11 @@ func (m *matcher) unmatchedIn(docs *roaring.Bitmap) (words []string) {
 			words = append(words, w.text)
 		}
 		last = w
+	}
+	for i, text := range words {
+		if len(text) > maxWordBytes {
+			words[i] = truncate(text, maxWordBytes) + "…"
+		}
 	}
 	return distinct(words)
 }

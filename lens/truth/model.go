@@ -334,7 +334,7 @@ func (m *Model) Only(claims []*assertion.Claim, predicate string) *Model {
 	of := map[Speaker]bool{}
 	for _, c := range claims {
 		for i := range c.Signatures {
-			of[m.speaker(Speaker{c.Keys.Voice(c.Signatures[i].AgentID), c.SourceHash})] = true
+			of[m.speaker(Speaker{c.Keys.Voice(c.Signatures[i].AgentID), c.NamedSource()})] = true
 		}
 	}
 	part := *m

@@ -175,7 +175,7 @@ func (b *Builder) Add(c *assertion.Claim) bool {
 		if l, labelled := b.labels[at]; labelled && c.SignatureCommits[i].Compare(l.Commit.Position) >= 0 {
 			continue
 		}
-		pair := number(b.pairAt, &b.pairs, Speaker{id, c.SourceHash})
+		pair := number(b.pairAt, &b.pairs, Speaker{id, c.NamedSource()})
 		name := heard{pair, place}
 		if _, again := b.heard[name]; again {
 			continue

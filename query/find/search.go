@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -32,8 +33,11 @@ type SearchRequest struct {
 	MinSimilarity float64
 	// Filter may name a subject or prefix, a predicate, a source, a source class and an agent.
 	Filter assertion.Filter
-	// Since and Until bound the time at which a claim on the question was stored.
+	// AgentName, unless it is empty, is a name that the signer of a claim has given itself.
+	AgentName string
+	// Since and Until bound the time at which a claim on the question was stored, or with Stated its timestamp.
 	Since, Until *uint64
+	Stated       bool
 	// Statuses, if not nil, are the verdicts of which a question must have one.
 	Statuses []string
 	// ByValue ranks single values.
@@ -55,7 +59,7 @@ func Embed(ctx context.Context, e *query.Engine, req *SearchRequest) {
 		return
 	}
 	var err error
-	req.Vector, err = index.Embed(ctx, req.Text)
+	req.Vector, err = index.Embed(ctx, search.Gist(req.Text))
 	switch req.embedded = err == nil; {
 	case errors.Is(err, search.ErrModelChanged):
 		req.warnings = append(req.warnings, "the embedding model has changed and the questions will be embedded again, so only words were searched")
@@ -67,10 +71,10 @@ func Embed(ctx context.Context, e *query.Engine, req *SearchRequest) {
 }
 
 // indexQuery is what the search index is asked.
-func (p *SearchRequest) indexQuery(scope string, outdated bool) search.Query {
+func (p *SearchRequest) indexQuery(scope string, agents []assertion.AgentID, outdated bool) search.Query {
 	f := search.Filter{
 		Subject: p.Filter.Subject, SubjectPrefix: p.Filter.SubjectPrefix, Predicate: p.Filter.Predicate,
-		Source: p.Filter.Source, Agent: p.Filter.Agent, Class: p.Filter.SourceClass, Since: p.Since, Until: p.Until,
+		Source: p.Filter.Source, Agents: agents, Class: p.Filter.SourceClass, Since: p.Since, Until: p.Until, Stated: p.Stated,
 	}
 	if !slices.Contains(p.Statuses, string(lens.Unanimous)) {
 		f.Settled = slices.Contains(p.Statuses, StatusSettled)
@@ -78,7 +82,7 @@ func (p *SearchRequest) indexQuery(scope string, outdated bool) search.Query {
 	}
 	q := search.Query{Text: p.Text, Vector: p.Vector, MinSimilarity: p.MinSimilarity, Scope: scope, Filter: f, ByValue: p.ByValue}
 	q.Depth = p.From.rank + p.Limit + spareRanks // the store may not confirm them all
-	if outdated || p.Statuses != nil || f != (search.Filter{}) {
+	if outdated || p.Statuses != nil || f.Narrows() {
 		q.Depth += maxConfirmed
 	}
 	return q
@@ -116,10 +120,11 @@ func Search(r query.Reader, p SearchRequest) (_ *v1.SearchResponse, err error) {
 		return nil, err
 	}
 	defer snapshot.Close()
-	if p.Filter.Agent != nil {
-		p.Filter.Agent = new(r.View.Keys().Voice(*p.Filter.Agent))
+	agents, err := p.agents(r)
+	if err != nil {
+		return nil, err
 	}
-	result, err := snapshot.Search(r.View, p.indexQuery(r.Scope, snapshot.Outdated()))
+	result, err := snapshot.Search(r.View, p.indexQuery(r.Scope, agents, snapshot.Outdated()))
 	if err != nil {
 		return nil, err
 	}
@@ -138,12 +143,49 @@ func Search(r query.Reader, p SearchRequest) (_ *v1.SearchResponse, err error) {
 		warn("no stored vector within the filters has %d components", len(p.Vector))
 	}
 	if result.TooLong {
-		warn("the query is too long, so only its beginning was searched for")
+		warn("the query is long, so only its first and last sentences and some of its other words were searched for")
+	}
+	if agents != nil && len(agents) == 0 {
+		warn("no agent has the name %q", p.AgentName)
+	}
+	if p.ByValue && p.From.rank == 0 && (p.Vector == nil || p.Text != "") {
+		hidden, err := quarantineWarnings(r, result)
+		if out.Warnings = append(out.Warnings, hidden...); err != nil {
+			return nil, err
+		}
 	}
 	for _, q := range paging.First(result.Cut, 3) {
 		warn("%q %q has more values than are searched", q.Subject, q.Predicate)
 	}
 	return out, p.fill(r, result, snapshot.Outdated(), out)
+}
+
+// agents returns the voices that a request asks for, or nil if any will do. Several keys may share a name.
+func (p *SearchRequest) agents(r query.Reader) (voices []assertion.AgentID, err error) {
+	if p.Filter.Agent != nil {
+		return []assertion.AgentID{r.View.Keys().Voice(*p.Filter.Agent)}, nil
+	}
+	if p.AgentName == "" {
+		return nil, nil
+	}
+	named := map[assertion.AgentID]bool{}
+	_, err = r.View.Walk(query.Under(assertion.AgentSubjectPrefix, assertion.AgentNamePredicate), v1.MaxScannedClaims, func(c *assertion.Claim) bool {
+		if agent, own := c.NamesItsSigner(); own && !named[agent] { // its newest name comes first
+			if named[agent] = true; strings.TrimSpace(c.Object.String()) == p.AgentName {
+				voices = append(voices, agent)
+			}
+		}
+		return true
+	})
+	if err != nil {
+		return nil, err
+	}
+	voices, err = paging.Keep(voices, len(voices), r.Inside.HasAgent)
+	all := make([]assertion.AgentID, len(voices))
+	for i, agent := range voices {
+		all[i] = r.View.Keys().Voice(agent)
+	}
+	return all, err
 }
 
 // fill confirms candidates until the page is full. If the index could not decide the
@@ -163,6 +205,9 @@ func (p *SearchRequest) fill(r query.Reader, result *search.Result, outdated boo
 		}
 		if !budget.Full() {
 			if next = at; hit != nil {
+				if err := hits.addPassage(hit); err != nil {
+					return err
+				}
 				out.Hits = append(out.Hits, *hit)
 				budget.Add(paging.JSONSize(hit))
 			}

@@ -36,7 +36,9 @@ func Impact(r query.Reader, req ImpactRequest) (*v1.ImpactResponse, error) {
 	out.Claims, out.Truncated = len(claims), truncated
 	agents, asked := map[assertion.AgentID]bool{}, map[assertion.Question]bool{}
 	var premises []assertion.Hash
+	scopes := query.Scopes{}
 	for _, claim := range claims {
+		scopes.Add(claim)
 		for _, s := range claim.Signatures {
 			if !s.AgentID.Ownerless() {
 				agents[claim.Keys.Voice(s.AgentID)] = true
@@ -51,12 +53,12 @@ func Impact(r query.Reader, req ImpactRequest) (*v1.ImpactResponse, error) {
 			premises = append(premises, claim.Hash)
 		}
 		for _, d := range derived {
-			if d.SourceHash != h && r.Sees(d.Subject) {
+			if !d.RestsOn(h) && r.Sees(d.Subject) {
 				out.Derived++
 			}
 		}
 		question := assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}
-		if asked[question] || !claim.Visible() {
+		if asked[question] || !claim.Visible() || assertion.IsPassage(claim.Predicate) {
 			continue
 		}
 		if len(out.Questions) == req.Limit {
@@ -86,7 +88,7 @@ func Impact(r query.Reader, req ImpactRequest) (*v1.ImpactResponse, error) {
 		}
 		out.Questions = append(out.Questions, *impact)
 	}
-	out.Agents = len(agents)
+	out.Agents, out.Scopes = len(agents), len(scopes)
 	out.Conclusions, out.ConclusionsTruncated, err = conclusions(r, premises, query.Forever)
 	out.ConclusionsTruncated = out.ConclusionsTruncated || truncated
 	return out, err
@@ -103,11 +105,11 @@ func questionImpact(r query.Reader, a query.Ask, h assertion.Hash, l lens.Lens) 
 		kept, _ := in.Without(drops)
 		return query.ResolveBy(in.Lens, kept)
 	}
-	with, err := outcome(func(c *assertion.Claim) bool { return c.SourceRetracted && c.SourceHash != h })
+	with, err := outcome(func(c *assertion.Claim) bool { return c.SourceRetracted && !c.RestsOn(h) })
 	if err != nil {
 		return nil, err
 	}
-	without, err := outcome(func(c *assertion.Claim) bool { return c.SourceRetracted || c.SourceHash == h })
+	without, err := outcome(func(c *assertion.Claim) bool { return c.SourceRetracted || c.RestsOn(h) })
 	if err != nil {
 		return nil, err
 	}

@@ -86,7 +86,7 @@ func propose(r query.Reader, d *dispute, source assertion.Hash) (_ *v1.Proposal,
 	for i, v := range slices.Concat(j.Shown, j.Rivals) {
 		var evidence []assertion.Hash
 		for _, c := range q.Behind(v, len(q.Stated)) {
-			if c.SourceHash == source && len(evidence) < maxProposedEvidence {
+			if c.RestsOn(source) && len(evidence) < maxProposedEvidence {
 				evidence = append(evidence, c.Hash)
 			}
 		}

@@ -62,6 +62,9 @@ func sourcesOf(claims []*assertion.Claim) sourceSet {
 	short := make([]string, len(claims))
 	for i, c := range claims {
 		short[i] = string(c.SourceHash[:shortSourceLen])
+		if named := c.NamedSource(); named != c.SourceHash {
+			short = append(short, string(named[:shortSourceLen]))
+		}
 	}
 	return sourceSet{unique.Make(strings.Join(query.SortedSet(short), ""))}
 }

@@ -87,12 +87,21 @@ func tallySources(r query.Reader, req SourceReportRequest) (*sourcesTally, error
 		}
 		return nil
 	})
-	if err != nil || req.Prefix != "" || req.Predicate != "" {
+	if err != nil || req.Predicate != "" {
 		return t, err
 	}
-	// Registered sources are listed even if nothing of theirs counts.
-	registered, err := r.View.Sources(nil, maxReportedSources+1)
-	for _, hash := range registered {
+	// The names of texts and registered sources are listed even if nothing of theirs counts.
+	under := r
+	if len(req.Prefix) > len(r.Scope) {
+		under.Scope = req.Prefix
+	}
+	listed, err := under.On(r.Whole).View.TextNames(nil, maxReportedSources+1)
+	if err == nil && req.Prefix == "" {
+		var registered []assertion.Hash
+		registered, err = r.View.Sources(nil, maxReportedSources+1)
+		listed = append(listed, registered...)
+	}
+	for _, hash := range listed {
 		if err == nil && t.wants(hash) {
 			var s *sourceTally
 			if s, err = t.source(r, hash, nil); s != nil && s.Claims == 0 && strings.HasPrefix(s.Name, assertion.MatchesOf) {
@@ -170,6 +179,9 @@ func (t *sourcesTally) source(r query.Reader, hash assertion.Hash, metadata json
 func nameOfSource(r query.Reader, hash assertion.Hash, metadata json.RawMessage) (name string, retracted bool, err error) {
 	record, err := r.View.Source(hash)
 	source := query.FromSource(hash, &record)
+	if err == nil && !source.Registered {
+		source.Title, err = r.View.TextName(hash)
+	}
 	if name = source.Title; name == "" {
 		name = v1.SourceName(hash, metadata, func() string { return source.URI })
 	}

@@ -119,6 +119,14 @@ func fromMatch(a *v1.Answer, hit *v1.SearchHit) *v1.Answer {
 	return &shifted
 }
 
+// drawnRows prints the current answers to the claims that were drawn from a passage.
+func drawnRows(w io.Writer, drawn []v1.Drawn) {
+	for i := range drawn {
+		a := &drawn[i].Answer
+		shell.Row(w, "  "+drawn[i].Label()+": "+a.Subject, a.Predicate, answerText(a, shell.CellWidth), a.Verdict, a.Voices, "", "", "")
+	}
+}
+
 func hitTable(w io.Writer, got *v1.SearchResponse) {
 	if len(got.Hits) > 0 {
 		shell.Row(w, "SUBJECT", "PREDICATE", "ANSWER", "VERDICT", "VOICES", "MATCHED", "SOURCE", "DATE")
@@ -145,6 +153,11 @@ func hitTable(w io.Writer, got *v1.SearchResponse) {
 			date = shell.Day(hit.Newest)
 		}
 		shell.Row(w, hit.Subject, hit.Predicate, answerText(fromMatch(a, &hit), shell.CellWidth), a.Verdict, hit.Voices, strings.Join(reasons, ", "), source, date)
+		drawnRows(w, hit.Drawn)
+		for _, reply := range hit.Reply {
+			shell.Row(w, "  reply", "", answerText(&reply.Answer, shell.CellWidth), reply.Answer.Verdict, "", "", "", "")
+			drawnRows(w, reply.Drawn)
+		}
 	}
 	if len(got.Unmatched) > 0 {
 		shell.Row(w, "no match for: "+strings.Join(got.Unmatched, ", "))

@@ -165,7 +165,7 @@ func (f *SelectFlags) Query() (client.Query, error) {
 		q.Agent = new(Agent(f.Agent))
 	}
 	if f.sourceText != "" {
-		q.Source = new(client.SourceHash(f.sourceText))
+		q.Source, q.SourceName = new(client.SourceHash(f.sourceText)), f.sourceText
 	}
 	return q, nil
 }

@@ -85,11 +85,23 @@ func sourceStatusCommand(a *shell.App, retract bool) *cobra.Command {
 				return err
 			}
 			s := &assertion.SourceStatus{Source: h, Retracted: retract, Reason: reason}
-			return shell.Call(a, cmd, (*client.Client).SetSourceStatus, s, shell.PrintStored)
+			return shell.Call(a, cmd, (*client.Client).SetSourceStatus, s, printStatus)
 		},
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, which is recorded with the change")
 	return cmd
+}
+
+func printStatus(w io.Writer, answer *v1.AssertResponse) {
+	shell.PrintStored(w, answer)
+	switch {
+	case answer.MoreScopes:
+		shell.Row(w, "affects", fmt.Sprintf("at least %d of the scopes; the source has too many claims to count them all", answer.Scopes))
+	case answer.Scopes == 1:
+		shell.Row(w, "affects", "1 scope")
+	case answer.Scopes > 1:
+		shell.Row(w, "affects", fmt.Sprintf("%d scopes", answer.Scopes))
+	}
 }
 
 func sourceShowCommand(a *shell.App) *cobra.Command {
@@ -130,6 +142,9 @@ func sourceImpactCommand(a *shell.App) *cobra.Command {
 				return c.Impact(ctx, h, client.Query{Lens: lens})
 			}, func(w io.Writer, answer *v1.ImpactResponse) {
 				shell.Row(w, "claims", fmt.Sprintf("%d by %d agents; %d derived from them elsewhere", answer.Claims, answer.Agents, answer.Derived))
+				if answer.Scopes > 1 {
+					shell.Row(w, "scopes", answer.Scopes)
+				}
 				shell.Row(w, "answers", fmt.Sprintf("%d of %d depend on it", answer.Changed, len(answer.Questions)))
 				if answer.Truncated {
 					shell.Row(w, "truncated", "there are more claims than were read, so the counts are lower bounds")
