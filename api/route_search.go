@@ -23,7 +23,7 @@ const (
 	// maxSearchBody leaves room for a text of which JSON escapes every character.
 	maxSearchBody = 6*v1.MaxSearchText + assertion.MaxJSONBytes
 	// defaultTextSimilarity keeps a text from finding everything that has an embedding.
-	defaultTextSimilarity = 0.3
+	defaultTextSimilarity = 0.2
 )
 
 func searchRoute() route {
@@ -40,7 +40,7 @@ func searchByVectorRoute() route {
 	return searching(route{
 		method: http.MethodPost, id: "searchByVector", summary: "Find questions by a vector, by words, or by both",
 		description: "Finds the questions whose vectors are nearest by cosine, among those of the same length. " +
-			"With words too, the two rankings are mixed by reciprocal rank. Stores nothing.",
+			"With words too, the two scores are mixed. Stores nothing.",
 		body: &bodyDoc{description: "What to look for.", media: []string{v1.MediaJSON}, schemas: []string{"SearchRequest"},
 			example: `{"vector":[0.12,-0.4,0.9]}`},
 		codes: append(bodyCodes(), assertion.CodeInvalidJSON, assertion.CodeVectorInvalid),

@@ -61,6 +61,8 @@ func Embed(ctx context.Context, e *query.Engine, req *SearchRequest) {
 	var err error
 	req.Vector, err = index.Embed(ctx, search.Gist(req.Text))
 	switch req.embedded = err == nil; {
+	case req.embedded && req.Consistency.Level != cluster.Local:
+		index.AwaitEmbeddings(ctx)
 	case errors.Is(err, search.ErrModelChanged):
 		req.warnings = append(req.warnings, "the embedding model has changed and the questions will be embedded again, so only words were searched")
 	case errors.Is(err, context.DeadlineExceeded):
