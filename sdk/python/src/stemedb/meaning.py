@@ -38,7 +38,7 @@ class _Handler(BaseHTTPRequestHandler):
             return self._answer(404, error={"message": "the only route is /v1/embeddings"})
         try:
             vectors = [self.server.encode(text) for text in self._texts()]
-        except (ValueError, RecursionError) as error:
+        except (ValueError, TypeError, RecursionError) as error:
             return self._answer(400, error={"message": str(error)})
         return self._answer(200, data=[{"index": i, "embedding": v} for i, v in enumerate(vectors)])
 
