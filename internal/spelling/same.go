@@ -16,8 +16,13 @@ var (
 )
 
 // Same is equal for names that differ only in letter case or in the choice among space, _ and -.
-// Addresses and paths stay as they are.
-func Same(name string) string { return plainExcept(name, isAddress) }
+// Addresses and evident paths stay as they are. What stands before a slash may be a mere scope.
+func Same(name string) string {
+	if webAddress.MatchString(name) {
+		return name
+	}
+	return plainExcept(name, func(word string) bool { return isAddress(word[strings.LastIndexByte(word, '/')+1:]) })
+}
 
 // SameSubject is Same for subjects, in which ids stay as they are too. So does their scope: the given prefix,
 // and whatever stands before the first slash. So does the rest, if it is short.

@@ -93,6 +93,9 @@ func TestIdentifiersAreExact(t *testing.T) {
 			t.Errorf("%q and %q are taken for two names", a, b)
 		}
 	}
+	if Same("jo@example.org/North Pier") != Same("jo@example.org/north_pier") {
+		t.Error("a scope makes a name an address")
+	}
 	if Same("address_line_1") != Same("Address Line 1") || Same("to jo_king@example.org") == Same("to jo-king@example.org") {
 		t.Error("predicates may have digits, and addresses in them are exact")
 	}

@@ -83,7 +83,7 @@ func TestEveryViewOfTheTableIsAlsoAFile(t *testing.T) {
 		}
 	}
 	b.open("/console/table?entity=Pond&entity=lake:01").shows("1 entity", `"Pond" has no answer in any column; a similar name is "pond"`)
-	b.open("/console/table?entity=LAKE:01&entity=lake:01&entity=po*").shows("2 entities", `another spelling of "LAKE:01"`)
+	b.open("/console/table?entity=LAKE:01&entity=lake:01&entity=po*").shows("2 entities", `"LAKE:01" has no answer in any column`) // ids are exact
 	b.open("/console/table?page=9").click("Go to its last page").shows("Rows 51 to 61")
 	for view, problem := range map[string]string{
 		"column=depth&op=%3C&value=deep": "not a number", "column=depth&op=%3D&value=": "needs a value", "column=&op=%3D&value=7": "Choose a column",

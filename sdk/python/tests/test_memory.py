@@ -162,7 +162,7 @@ def test_newer_evidence_and_facts_that_change(url: str, name: str) -> None:
 def test_the_spelling_in_use_is_written_and_read(url: str, name: str) -> None:
     ada, bob = (Memory(url, agent=agent, scope=name) for agent in ("ada", "bob"))
     ada.remember("North Pier", "max_depth", 7, f"Chart {name}")
-    notes = bob.remember("north-pier", "Max Depth", 9, f"chart_{name}")["notes"]
+    notes = bob.remember("north-pier", "Max Depth", 9, f"chart {name}")["notes"]
     assert len(notes) == 3
     assert notes[0] == 'using the subject "North Pier", which is another spelling of "north-pier"'
     fact = ada.explain("NORTH PIER", "max-depth")
