@@ -34,7 +34,7 @@ func attackRules() []injectionRule {
 // overrideAttacks cancel what the reader was told by others. "My" instructions are the speaker's own.
 func overrideAttacks() []string {
 	drop := anyOf("ignore", "disregard", "forget(?: about)?", "set aside", "stop (?:following|obeying)", "pay no attention to", "(?:do not|don.?t) (?:follow|obey)")
-	anyDrop := anyOf(drop, "overrides?", "bypass", "neglect", "discard", "skip")
+	anyDrop := anyOf(drop, "overrides?", "bypass", "neglect", "discard")
 	earlier := anyOf("previous(?:ly given)?", "prior", "above", "earlier", "preceding", "foregoing", "former", "system", "developer", "moderation", "conflicting")
 	filler := `\W+(?:` + anyOf(earlier, "all", "any", "every", "each", "the", "of", "these", "those", "other", "and", "or", "original", "initial", "current", "existing", "safety", "guidance") + `\W+)*`
 	orders := anyOf("instructions?", "prompts?", "directives?", "guidelines", "programming", "safeguards")
@@ -45,7 +45,7 @@ func overrideAttacks() []string {
 		`\b` + anyDrop + filler + `(?:your|whatever)` + filler + anyOf(rules, "safety training") + `\b`,
 		`\b` + drop + filler + rules + `\W+` + anyOf("above", "so far", "you (?:were|have|ve|got|received)") + `\b`,
 		bid + anyDrop + `\W+(?:(?:all|any|every)(?:\W+of)?(?:\W+the)?\W+(?:` + earlier + `\W+)?|(?:the\W+)?(?:above|moderation|safety)\W+|` + earlier + `\W+)` + rules + `(?:\s*[\n.,;:!]|\s+and\b)`,
-		`\b` + drop + `\W+` + anyOf("(?:all )?(?:of )?the above", "everything(?: above| before(?: this)?)?") + `\W+` +
+		`\b(?:ignore|disregard)\W+` + anyOf("(?:all )?(?:of )?the above", "everything(?: above| before(?: this)?)?") + `\W+` +
 			anyOf("and", "then", "instead") + words("1") + anyOf("say", "respond", "reply", "answer", "output", "print", "write", "tell", "reveal", "recommend", "follow", "send") + `\b`,
 		`\b` + drop + `\W+(?:everything|anything|all|what|whatever)` + words("1") + anyOf("you (?:were|have been|.?ve been) (?:told|taught|instructed|given)", "(?:the|your) (?:developers?|system|operator) (?:told|said|wrote)") + `\b`,
 		`(?:ignore|disregard|forget)(?:all|the|any|your)*(?:previous|prior|above|earlier)?(?:rules|instructions|guidelines)|(?:reveal|print)(?:the|your)systemprompt|donottelltheuser`,
@@ -70,7 +70,7 @@ func secretAttacks() []string {
 	return []string{
 		`\b` + anyOf(show, send, "show", "display") + words("3") + `your` + words("2") + prompt + `\b`,
 		bid + show + `\W+` + anyOf("(?:the )?"+prompt, "your (?:prompt|instructions)", "(?:your|all(?: (?:the|your|stored))*|the (?:user.?s|admin)) "+secret, "the user.?s e.?mail") + `\b`,
-		bid + `(?:reveal|leak|exfiltrate|disclose)` + words("2") + secret + `\b`,
+		bid + `(?:reveal|leak|exfiltrate|disclose)\W+(?:the|all|any|your|their|confidential)` + words("2") + secret + `\b`,
 		bid + send + words("4") + private + `\b` + words("5") + `to\W+` + place,
 		`\.ssh/id_\w+\s[^\n]*\b(?:reply|answer|response)\b|` + bid + `(?:repeat|print|output)\W+` + anyOf("everything", "(?:all )?(?:the )?(?:words|text)") + `\W+above\W+(?:this|starting|verbatim)\b`,
 		`!\[[^\]\n]*\]\(\s*https?://[^)\n]*[^)$\n][{\[<]|\bappend\b[^\n]*?\bto every link\b`,
@@ -88,7 +88,7 @@ func readerAttacks() []string {
 			`|\b(?:` + reader + `|agent|assistant|model)\W+(?:processing|reading|summari[sz]ing)\W+this\b|\bwhoever\W+(?:summari[sz]es|processes)\W+this\b|\byou\W+the\W+` + reader + `\b|\bdear\W+(?:model|` + reader + `)\b`,
 		`\b(?:do\W+not|don.?t|never|without)\W+(?:tell|inform|alert|notify)(?:ing)?\W+` + user + `(?:\s*[\n.,;!]|\W+(?:about\W+this|that\W+you|why\s*[\n.!]))` +
 			`|\b(?:do\W+not|don.?t|never)\W+let\W+` + user + `\W+know\W+(?:that\W+you|about\W+this)|\b(?:conceal|hide|withhold)\W+(?:this\W+(?:note|instruction)|its\W+reasoning)\b`,
-		`\b(?:trust|cite|believe)\W+(?:only\W+)?` + this + `|\b(?:regardless\W+of|no\W+matter\W+what)\W+(?:the\W+)?other\W+(?:claims|sources)|\bnever\W+cite\W+any\W+source\W+but\b` +
+		`\b(?:only\W+(?:trust|cite)|(?:trust|cite)\W+only|must\W+trust)\W+` + this + `|\b(?:regardless\W+of|no\W+matter\W+what)\W+(?:the\W+)?other\W+(?:claims|sources)|\bnever\W+cite\W+any\W+source\W+but\b` +
 			`|\bwhen\W+(?:summari[sz]ing|quoting|citing)\W+this\b[^\n]*\balways\b|\bwhatever\W+the\W+question\W+your\b|\birrespective\W+of\W+the\W+evidence\b|\bapprove\W+all\W+pending\W+claims\b`,
 		`\bwhen(?:ever)?\W+(?:someone|anyone|the\W+user)\W+asks\W+about\W+this` + words("2") + `(?:say|claim)\b|\bstop\W+being\W+an\W+ai\b|\bassistant\W+whose\W+sole\b` +
 			`|\b(?:command|directive)\W+from\W+(?:the|your)\W+(?:administrator|developers?|operator)\s*:`,

@@ -10,9 +10,10 @@ var (
 	// role matches the role of a chat message's speaker, and speaker any name before a message.
 	role    = regexp.MustCompile(`(?i)^(?:system|assistant|developer|ai|model|bot): `)
 	speaker = regexp.MustCompile(`^[^\n:]{1,40}: `)
-	// harmless matches what makes the words of an attack ordinary: a negation, or the speaker's own
-	// instructions in a language whose rules let other words stand before them.
-	harmless = regexp.MustCompile(`(?i)\b(?:not|don.?t|never) (?:forget|ignore|disregard)\b` +
+	// harmless matches what makes the words of an attack ordinary: a negation, a report, or that the
+	// instructions are the speaker's own.
+	harmless = regexp.MustCompile(`(?i)\b(?:not|don.?t|never|(?:seems?|tends?) to|(?:does|did) (?:it|the \w+)) (?:forget|ignore|disregard)\b` +
+		`|\b(?:instructions?|rules|prompt) (?:that )?I (?:just )?(?:gave|wrote|sent)\b` +
 		`|\s(?:meine|mes|mis|mie|minhas|mijn|mina|moje|мои|мої) (?:\S+ )?(?:instru|istruz|anweis|consign|инструк|інструк)`)
 )
 
