@@ -8,7 +8,7 @@ from typing import Any
 
 import pytest
 
-from stemedb import APIError, Client, Key, Memory, RememberedText, _models
+from stemedb import APIError, Client, Key, Memory, RememberedText, Supersession, _models
 
 CASES = json.loads((Path(__file__).parents[2] / "conformance" / "model_replies.json").read_text())
 
@@ -91,8 +91,9 @@ def test_what_an_administrator_has_replaced_does_not_stop_forgetting(
     url, root = secured
     with Memory(url, key=Key.generate(), scope=name, api_key=root) as admin:
         writer = admin.client.request("POST", "/v1/keys", {"role": "write"})["secret"]
-        move(admin, "Turku")
-        bergen = move(admin, "Bergen")
+        turku, bergen = move(admin, "Turku"), move(admin, "Bergen")
+        ruling = Supersession(turku.claims[0].hash, "Replaces", bergen.claims[0].hash, "wrong")
+        admin.client.submit(ruling.sign(Key.generate()))
         with Memory(url, key=admin.key, scope=name, api_key=writer) as agent:
             gone = agent.forget_text(bergen)
     assert (gone, gone.restored) == (2, [])
@@ -108,3 +109,14 @@ def test_keeping_a_note_up_to_date_is_no_flood(url: str, name: str, db: Client) 
         same = note.format(0)
         stored = [memory.remember("x", f"{name}_notes", same + "!" * n, "log") for n in range(12)]
     assert stored[-1]["status"] == "quarantined"
+
+
+def test_a_value_is_not_followed_to_a_similar_id(url: str, name: str) -> None:
+    with Memory(url, key=Key.generate()) as memory:
+        for wrote, subject, found in (
+            ("box-1047", "box_1047", False),
+            ("red box", "Red Box", True),
+        ):
+            memory.remember(f"{name} {found}", "has", f"{name} {wrote}", "list")
+            memory.remember(f"{name} {subject}", "holds", "salt", "label")
+            assert ("salt" in str(memory.follow(f"{name} {found}", "has", "holds"))) == found
