@@ -82,12 +82,16 @@ func strictBodyWithin(c *call, most int, into any) error {
 	if err != nil {
 		return err
 	}
+	return decodeStrictly(body, most, into)
+}
+
+func decodeStrictly(body []byte, most int, into any) error {
 	if err := assertion.CheckPlainJSONWithin(body, most); err != nil {
 		return err
 	}
 	d := json.NewDecoder(bytes.NewReader(body))
 	d.DisallowUnknownFields()
-	err = d.Decode(into)
+	err := d.Decode(into)
 	var refused *assertion.Error
 	if err == nil || errors.As(err, &refused) {
 		return err

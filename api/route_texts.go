@@ -20,8 +20,8 @@ func prepareTextRoute() route {
 		method: http.MethodPost, path: "/v1/texts/prepare", access: auth.Read, scope: noSubject,
 		id: "prepareText", tag: tagClaims, summary: "Cut a text into passages to sign",
 		description: "Returns a claim for each passage, with a subject in the scope of the request. Search finds passages; tables, " +
-			"disputes and lists of names leave them out. Stores nothing.",
-		body: &bodyDoc{description: "The text, in at most 1 MiB.", media: []string{v1.MediaJSON}, schemas: []string{"TextRequest"},
+			"disputes and lists of names leave them out. Of a `history`, only the new messages are returned. Stores nothing.",
+		body: &bodyDoc{description: "The text, in at most 1 MiB. A history may have 8 MiB, if its new messages have at most 1 MiB.", media: []string{v1.MediaJSON}, schemas: []string{"TextRequest"},
 			example: `{"messages":[{"speaker":"Mara","text":"I moved to Porto in May."}],"source":"chat",` + exampleAgent + `}`},
 		answers: []answerDoc{{http.StatusOK, "The passages.", v1.MediaJSON, "TextResponse"}},
 		codes:   slices.Concat(claimCodes(), bodyCodes()),
@@ -29,15 +29,53 @@ func prepareTextRoute() route {
 }
 
 func parseText(c *call) (req v1.TextRequest) {
-	c.query.refuse(strictBodyWithin(c, v1.MaxAssertBytes, &req))
+	c.query.refuse(readText(c, &req))
 	c.requireAgent(req.AgentID)
-	c.requireItems("messages", len(req.Messages), v1.MaxPassages)
+	if req.History == nil {
+		c.requireItems("messages", len(req.Messages), v1.MaxPassages)
+	}
+	if req.Messages != nil && (req.History != nil || req.Conversation != "" || req.Append) {
+		c.query.refuse(&fault.Error{Code: assertion.CodeInvalidField, Field: "messages", Detail: "they are a text that does not grow", Fix: "send a conversation as history alone"})
+	}
 	long := func(m v1.TextMessage) bool { return len(m.Speaker) > assertion.MaxNameBytes }
 	if len(req.Source) > assertion.MaxNameBytes || slices.ContainsFunc(req.Messages, long) {
 		c.query.refuse(&fault.Error{Code: assertion.CodeSourceMetadataInvalid, Field: "source",
 			Detail: fmt.Sprintf("the name of the source or of a speaker has more than %d bytes", assertion.MaxNameBytes), Fix: "shorten it"})
 	}
 	return req
+}
+
+// maxHistoryValues bounds the JSON values of a history, and so the memory that it takes to decode them.
+const maxHistoryValues = 500_000
+
+func readText(c *call, req *v1.TextRequest) error {
+	body, err := jsonBody(c, v1.MaxBatchBytes)
+	if err != nil {
+		return err
+	}
+	if countValues(body) > maxHistoryValues {
+		return &fault.Error{Code: v1.CodeBodyTooLarge, Detail: fmt.Sprintf("the body has more than %d values", maxHistoryValues),
+			Fix: "name the conversation, and send only its last messages"}
+	}
+	if err = decodeStrictly(body, v1.MaxBatchBytes, req); req.History == nil && len(body) > v1.MaxAssertBytes {
+		return tooLarge(v1.MaxAssertBytes)
+	}
+	return err
+}
+
+// countValues is about how many values a JSON text has. It never counts too few.
+func countValues(body []byte) (n int) {
+	for i, quoted := 0, false; i < len(body); i++ {
+		switch b := body[i]; {
+		case b == '\\':
+			i++
+		case b == '"':
+			quoted = !quoted
+		case !quoted && (b == ',' || b == '[' || b == '{'):
+			n++
+		}
+	}
+	return n
 }
 
 func extractRoute() route {

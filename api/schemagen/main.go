@@ -97,6 +97,8 @@ func (g *generator) custom(t reflect.Type) *jsonschema.Schema {
 	switch t {
 	case reflect.TypeFor[json.RawMessage]():
 		return &jsonschema.Schema{Type: "object"}
+	case reflect.TypeFor[any](): // generators of clients cannot read the schema "true"
+		return &jsonschema.Schema{Description: "Any JSON value."}
 	case reflect.TypeFor[assertion.Assertion]():
 		return ref("PreparedAssertion")
 	case reflect.TypeFor[assertion.ObjectValue](), reflect.TypeFor[ObjectInput]():

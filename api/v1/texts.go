@@ -13,8 +13,21 @@ const MaxPassages = 10000
 //
 //schema:closed
 type TextRequest struct {
-	// Messages are the turns of a conversation. A plain text is one message without a speaker.
-	Messages []TextMessage `json:"messages" constraint:"minItems=1,maxItems=MaxPassages"`
+	// Messages are a text that does not grow. A plain text is one message without a speaker.
+	Messages []TextMessage `json:"messages,omitempty" constraint:"minItems=1,maxItems=MaxPassages"`
+	// History is a conversation that may grow, in place of Messages. Its items are strings, or the messages of
+	// OpenAI, Anthropic, Gemini, LangChain, Pydantic AI or the Vercel AI SDK.
+	History []any `json:"history,omitzero"`
+	// Conversation names the one that History belongs to. Without a name, a history continues the
+	// conversation of the same source whose messages it begins with.
+	Conversation string `json:"conversation,omitempty"`
+	// Append says that all of History is new to that conversation.
+	Append bool `json:"append,omitempty"`
+	// Extract says that a model is to read the new messages. Vote on the last passage of each part that it has
+	// read, or the next call returns the part as unread.
+	Extract bool `json:"extract,omitempty"`
+	// Timestamp is the time of the messages that have none, in Unix seconds. The default is now.
+	Timestamp *uint64 `json:"timestamp,omitempty"`
 	// AgentID is the agent that will sign the passages.
 	AgentID assertion.AgentID `json:"agent_id"`
 	// Source is what people call the text. Texts of one name are one voice, together with the source of that name.
@@ -42,6 +55,8 @@ type TextResponse struct {
 	Passages []assertion.Assertion `json:"passages"`
 	// Parts are the hashes of the passages, in groups that are small enough for one call of a model.
 	Parts [][]assertion.Hash `json:"parts"`
+	// Unread are parts that earlier calls on the conversation have stored, and that the model has yet to read.
+	Unread [][]assertion.Hash `json:"unread,omitempty"`
 	// Notes say what was left out.
 	Notes []string `json:"notes,omitempty"`
 	Index uint64   `json:"index"`

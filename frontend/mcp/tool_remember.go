@@ -3,6 +3,7 @@ package mcp
 import (
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -19,7 +20,8 @@ func rememberTool() tool {
 		name: "remember", summary: "Store a text, and claims that quote it.", effect: signs, ownNames: true,
 		example: `{"text":"Jo left"}`,
 		params: []param{
-			{name: "text", description: "In full, e.g. a note", required: true},
+			{name: "text", description: "In full, e.g. a note"},
+			{name: "conversation", description: "To add to, e.g. trip"}, {name: "messages", kind: jsonKind}, {name: "append", kind: booleanKind},
 			{name: "source", description: "Name, e.g. chat"},
 			{name: "claims", kind: objectsKind, description: "Facts, e.g. dates", fields: []param{
 				subjectParam, predicateParam, value, {name: "quote", description: "Verbatim, e.g. left", required: true},
@@ -32,29 +34,62 @@ func rememberTool() tool {
 }
 
 func (c *call) remember(ctx context.Context) (string, error) {
-	req := v1.TextRequest{Messages: []v1.TextMessage{{Text: c.args.text("text")}}, Source: c.args.text("source"), AgentID: assertion.AgentOf(c.Key)}
-	if name := c.args.text("source_class"); name != "" {
-		class, err := parseSourceClass(name)
-		if err != nil {
-			return "", err
-		}
-		req.SourceClass = &class
-	}
-	var err error
-	if req.Messages[0].Timestamp, err = observedAt(c.args); err != nil {
+	claims := argument[[]arguments](c.args, "claims", nil)
+	req, err := c.textRequest()
+	if err != nil {
 		return "", err
 	}
+	req.Extract = req.History != nil && len(claims) > 0
 	text, err := c.Client.PrepareText(ctx, req)
 	if err != nil {
 		return "", err
 	}
-	lines, err := c.storePassages(ctx, text)
-	if claims := argument[[]arguments](c.args, "claims", nil); err == nil && len(claims) > 0 {
-		var reports []string
-		reports, err = c.storeQuoting(ctx, slices.Concat(text.Parts...), claims)
-		lines = append(lines, reports...)
+	for _, note := range text.Notes {
+		c.notes = append(c.notes, "Note: "+oneLine(note))
 	}
-	return strings.Join(lines, "\n"), err
+	lines, err := c.storePassages(ctx, text)
+	if err != nil || len(claims) == 0 {
+		return strings.Join(lines, "\n"), err
+	}
+	parts := slices.Concat(text.Unread, text.Parts)
+	if len(parts) == 0 {
+		return lines[0] + "\nNo claim was stored: claims can quote only new messages. Call state instead.", nil
+	}
+	reports, err := c.storeQuoting(ctx, slices.Concat(parts...), claims)
+	for i := 0; i < len(parts) && err == nil && req.Extract; i++ { // tells later calls that the part was read
+		vote := &assertion.Vote{AssertionHash: parts[i][len(parts[i])-1], Weight: 1, Timestamp: now()}
+		vote.Sign(c.Key)
+		_, err = c.Client.Vote(ctx, vote)
+	}
+	return strings.Join(append(lines, reports...), "\n"), err
+}
+
+func (c *call) textRequest() (req v1.TextRequest, err error) {
+	req = v1.TextRequest{AgentID: assertion.AgentOf(c.Key), Source: c.args.text("source"),
+		Conversation: c.args.text("conversation"), Append: argument(c.args, "append", false)}
+	if name := c.args.text("source_class"); name != "" {
+		class, err := parseSourceClass(name)
+		if err != nil {
+			return req, err
+		}
+		req.SourceClass = &class
+	}
+	if req.Timestamp, err = observedAt(c.args); err != nil {
+		return req, err
+	}
+	switch text, messages := c.args.text("text"), c.args.text("messages"); {
+	case (text == "") == (messages == ""):
+		return req, errors.New("give either text or messages")
+	case messages != "":
+		if json.Unmarshal([]byte(messages), &req.History) != nil {
+			return req, errors.New(`messages: expected a list such as [{"role":"user","content":"Hi"}]`)
+		}
+	case req.Conversation != "" || req.Append:
+		req.History = []any{text}
+	default: // as nodes of version 0.3 take it
+		req.Messages, req.Timestamp = []v1.TextMessage{{Text: text, Timestamp: req.Timestamp}}, nil
+	}
+	return req, nil
 }
 
 func (c *call) storePassages(ctx context.Context, text *v1.TextResponse) (lines []string, _ error) {

@@ -8,6 +8,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/scope"
+	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
@@ -247,6 +248,9 @@ func (p *Planner) takeFamily(view View, c *assertion.Claim) error {
 	}
 	p.claims[c.Hash] = true
 	p.plan.Claims = append(p.plan.Claims, c.Hash)
+	if trace, ok := chat.TraceOf(&c.Assertion); ok { // so that its conversation does not store it again
+		p.plan.Claims = append(p.plan.Claims, trace)
+	}
 	p.Summary.Claims++
 	if !p.covers(c.Subject) {
 		p.plan.Blocks = append(p.plan.Blocks, blockOf(c))

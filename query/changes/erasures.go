@@ -1,8 +1,11 @@
 package changes
 
 import (
+	"slices"
+
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/query"
 )
 
@@ -21,16 +24,21 @@ func Erasures(r query.Reader, _ struct{}) (*v1.ErasuresResponse, error) {
 			out.Erasures = append(out.Erasures, v1.Erasure{ID: id, Reason: part.Entry.Reason, By: part.Authority})
 		}
 		e := &out.Erasures[indexes[id]]
-		e.Claims += len(part.Entry.Claims)
+		e.Claims += len(erasedClaims(part.Entry))
 		e.Entries += len(part.Entry.Redactions)
 		e.Commit = v1.FromCommit(part.Commit)
 	}
 	return out, err
 }
 
+// erasedClaims leaves out the traces of messages, which an erasure bars although they are no claims.
+func erasedClaims(e *assertion.Erasure) []assertion.Hash {
+	return slices.DeleteFunc(slices.Clone(e.Claims), chat.IsTrace)
+}
+
 // erasureEvent leaves out the reason and the hashes of names, which are for administrators.
 func erasureEvent(e *assertion.Erasure) *v1.ErasureEvent {
-	event := &v1.ErasureEvent{ID: e.ID, Claims: e.Claims}
+	event := &v1.ErasureEvent{ID: e.ID, Claims: erasedClaims(e)}
 	for _, r := range e.Redactions {
 		event.Positions = append(event.Positions, v1.FormatPosition(r.Position))
 	}

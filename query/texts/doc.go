@@ -1,5 +1,8 @@
 // Package texts prepares what a client must sign to store a text (PrepareText), to state what a model
 // found in it (Extract), or to forget something (PrepareForget).
 //
+// A conversation is a text that grows. Its passages say which message they belong to (package chat), so a
+// call stores only the messages that are missing, whatever became of earlier calls (conversation*.go).
+//
 // It writes nothing, holds no key and calls no model. The invariants of package query apply.
 package texts

@@ -5,9 +5,9 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"slices"
 	"strings"
 
-	"github.com/zeebo/blake3"
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -21,58 +21,128 @@ import (
 const (
 	// partBytes and partPassages bound what a model reads in one call, so that small models can follow.
 	partBytes, partPassages = 6000, 50
+
+	emptyNote = "messages without text were left out: %d"
 )
 
-// PrepareText cuts a text into passages, and returns their claims for an agent to sign.
+// PrepareText cuts a text, or the new messages of a conversation, into passages, and returns their claims
+// for an agent to sign.
 func PrepareText(r query.Reader, req v1.TextRequest) (*v1.TextResponse, error) {
-	identity, err := json.Marshal([]any{r.Scope, req.Source, req.Messages})
-	if err != nil {
-		return nil, err
+	if req.History != nil {
+		return prepareConversation(r, req)
 	}
-	model := assertion.Assertion{Predicate: assertion.PassagePredicate, Confidence: defaultConfidence(r), SourceClass: assertion.Anecdotal,
-		Signatures: []assertion.Signature{}}
-	blake3.DeriveKey("stemedb text v1", norm.NFC.Bytes(identity), model.SourceHash[:])
-	if req.SourceClass != nil {
-		model.SourceClass = *req.SourceClass
+	req.Messages = dated(req.Messages, req.Timestamp)
+	var notes []string
+	for i := range req.Messages {
+		if clean(&req.Messages[i]) {
+			notes = []string{"a NUL was removed"}
+		}
 	}
-	out := &v1.TextResponse{ID: assertion.TextID(model.SourceHash), Index: r.Index()}
-	metadata := textMetadata(cmp.Or(req.Source, "text "+out.ID), model.SourceHash, req.AgentID)
-	empty, size := 0, 0
+	return preparePlain(r, req, notes)
+}
+
+// preparePlain prepares a text that does not grow, from messages that are dated and clean.
+func preparePlain(r query.Reader, req v1.TextRequest, notes []string) (*v1.TextResponse, error) {
+	d, empty := newDrafting(r, req, textSource(r.Scope, req)), 0
 	for i, message := range req.Messages {
-		passages := prose.Split(norm.NFC.String(message.Text))
+		passages := prose.Split(message.Text)
 		if len(passages) == 0 {
 			empty++
 		}
-		if len(out.Passages)+len(passages) > v1.MaxPassages {
-			return nil, &fault.Error{Code: assertion.CodeObjectInvalid, Field: "messages",
-				Detail: fmt.Sprintf("more than %d passages", v1.MaxPassages), Fix: "store it as several texts"}
-		}
 		for _, text := range passages {
-			if message.Speaker != "" {
-				text = message.Speaker + ": " + text
-			}
-			claim := model
-			claim.Subject, claim.Object = assertion.PassageSubject(r.Scope, model.SourceHash, len(out.Passages)+1), assertion.Text(text)
-			if err := stamp(r, &claim, message, req.AgentID); err != nil {
-				return nil, err
-			}
-			if err := complete(r, &claim, metadata); err != nil {
+			if err := d.add(message, text, len(d.out.Passages)+1); err != nil {
 				return nil, assertion.InField(fmt.Sprintf("messages[%d]", i), err)
 			}
-			if size += len(text); len(out.Parts) == 0 || size > partBytes || len(out.Parts[len(out.Parts)-1]) == partPassages {
-				out.Parts, size = append(out.Parts, nil), len(text)
-			}
-			last := &out.Parts[len(out.Parts)-1]
-			out.Passages, *last = append(out.Passages, claim), append(*last, claim.ContentHash())
 		}
 	}
-	if len(out.Passages) == 0 {
+	if len(d.out.Passages) == 0 {
 		return nil, &fault.Error{Code: assertion.CodeObjectInvalid, Field: "messages", Detail: "the text is empty", Fix: "give at least one word"}
 	}
-	if empty > 0 {
-		out.Notes = append(out.Notes, fmt.Sprintf("messages without text were left out: %d", empty))
+	if d.out.Notes = notes; empty > 0 {
+		d.out.Notes = append(d.out.Notes, fmt.Sprintf(emptyNote, empty))
 	}
-	return out, nil
+	return d.out, nil
+}
+
+// dated returns a copy of some messages, in which those without a time have the given one.
+func dated(messages []v1.TextMessage, timestamp *uint64) []v1.TextMessage {
+	messages = slices.Clone(messages)
+	for i := range messages {
+		messages[i].Timestamp = cmp.Or(messages[i].Timestamp, timestamp)
+	}
+	return messages
+}
+
+// clean gives a message the form that claims need, and reports whether it had to remove a NUL.
+func clean(m *v1.TextMessage) (hadNUL bool) {
+	for _, text := range []*string{&m.Text, &m.Speaker} {
+		hadNUL = hadNUL || strings.Contains(*text, "\x00")
+		*text = norm.NFC.String(strings.ReplaceAll(*text, "\x00", ""))
+	}
+	return hadNUL
+}
+
+func textSource(scope string, req v1.TextRequest) assertion.Hash {
+	identity := newIdentity(scope, req.Source)
+	for _, message := range req.Messages {
+		identity.add(message)
+	}
+	return identity.sum()
+}
+
+// drafting collects the passages of one text.
+type drafting struct {
+	query.Reader
+	req      v1.TextRequest
+	model    assertion.Assertion
+	metadata map[string]any
+	parts    partition
+	out      *v1.TextResponse
+}
+
+func newDrafting(r query.Reader, req v1.TextRequest, source assertion.Hash) *drafting {
+	id := assertion.TextID(source)
+	return &drafting{Reader: r, req: req, metadata: textMetadata(cmp.Or(req.Source, "text "+id), source, req.AgentID),
+		model: assertion.Assertion{Predicate: assertion.PassagePredicate, SourceHash: source, Confidence: defaultConfidence(r),
+			SourceClass: *cmp.Or(req.SourceClass, new(assertion.Anecdotal)), Signatures: []assertion.Signature{}},
+		out: &v1.TextResponse{ID: id, Passages: []assertion.Assertion{}, Parts: [][]assertion.Hash{}, Index: r.Index()}}
+}
+
+// add drafts the passage with a number, whose text is a piece of a message.
+func (d *drafting) add(message v1.TextMessage, text string, number int) error {
+	if len(d.out.Passages) == v1.MaxPassages {
+		return &fault.Error{Code: assertion.CodeObjectInvalid, Field: "messages",
+			Detail: fmt.Sprintf("more than %d passages", v1.MaxPassages), Fix: "store it in several calls"}
+	}
+	if message.Speaker != "" {
+		text = message.Speaker + ": " + text
+	}
+	claim := d.model
+	claim.Subject, claim.Object = assertion.PassageSubject(d.Scope, claim.SourceHash, number), assertion.Text(text)
+	message.Timestamp = cmp.Or(message.Timestamp, d.req.Timestamp)
+	if err := stamp(d.Reader, &claim, message, d.req.AgentID); err != nil {
+		return err
+	}
+	if err := complete(d.Reader, &claim, d.metadata); err != nil {
+		return err
+	}
+	d.parts.add(claim.ContentHash(), len(text))
+	d.out.Passages, d.out.Parts = append(d.out.Passages, claim), d.parts.parts
+	return nil
+}
+
+// partition groups passages into the parts that a model reads.
+type partition struct {
+	parts [][]assertion.Hash
+	// size is that of the last part.
+	size int
+}
+
+func (p *partition) add(passage assertion.Hash, size int) {
+	if p.size += size; len(p.parts) == 0 || p.size > partBytes || len(p.parts[len(p.parts)-1]) == partPassages {
+		p.parts, p.size = append(p.parts, nil), size
+	}
+	p.parts[len(p.parts)-1] = append(p.parts[len(p.parts)-1], passage)
 }
 
 // textMetadata is what the passages of a text and the claims from it have in common. Naming the agent

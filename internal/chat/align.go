@@ -1,0 +1,70 @@
+package chat
+
+import "slices"
+
+// Overlap is the greatest number of messages that end stored and begin sent. Messages are given by their keys.
+func Overlap(stored, sent []string) int {
+	// This is the failure function of Knuth, Morris and Pratt. No key is empty.
+	all := slices.Concat(sent, []string{""}, stored[max(0, len(stored)-len(sent)):])
+	border := make([]int, len(all))
+	for i := 1; i < len(all); i++ {
+		n := border[i-1]
+		for n > 0 && all[i] != all[n] {
+			n = border[n-1]
+		}
+		if all[i] == all[n] {
+			border[i] = n + 1
+		}
+	}
+	return border[len(all)-1]
+}
+
+// Align returns for each sent message its place among the stored ones, or -1 if it is new. The longest
+// overlap decides. Without one, the history may have been edited, as when a reply is regenerated or
+// old messages are summarised, and storing all of it again would bring back what is gone.
+func Align(stored, sent []string, gone func(place int) bool) []int {
+	places := slices.Repeat([]int{-1}, len(sent))
+	if n := Overlap(stored, sent); n > 0 || len(sent) == 0 {
+		for i := range n {
+			places[i] = len(stored) - n + i
+		}
+		return places
+	}
+	// A single turn that merely repeats an earlier one is no edited history.
+	start := slices.IndexFunc(stored, func(key string) bool { return key == sent[0] })
+	if start >= 0 && !gone(start) {
+		if start = pairAt(stored, sent[:min(2, len(sent))]); len(sent) <= 2 {
+			start = -1
+		}
+	}
+	// Whatever follows the last two stored messages is new, unless they were said before.
+	end := len(sent)
+	if last := len(stored) - 2; last >= 0 && pairAt(stored, stored[last:]) == last {
+		if at := pairAt(sent, stored[last:]); at >= 0 {
+			start, end = max(start, 0), at+2
+		}
+	}
+	if start < 0 {
+		return places
+	}
+	unused := map[string][]int{}
+	for place := start; place < len(stored); place++ {
+		unused[stored[place]] = append(unused[stored[place]], place)
+	}
+	for i, key := range sent[:end] {
+		if left := unused[key]; len(left) > 0 {
+			places[i], unused[key] = left[0], left[1:]
+		}
+	}
+	return places
+}
+
+// pairAt is the first place at which two keys follow each other, or -1.
+func pairAt(keys, pair []string) int {
+	for i := 0; i+2 <= len(keys); i++ {
+		if slices.Equal(keys[i:i+2], pair) {
+			return i
+		}
+	}
+	return -1
+}

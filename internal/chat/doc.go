@@ -1,0 +1,19 @@
+// Package chat holds the rules for conversations that are stored as texts.
+//
+// # What it owns
+//
+//   - Which words of a history are stored, in the forms in which chat libraries keep one (history.go).
+//   - Which messages of a call are stored already (align.go).
+//   - How a passage says which message it belongs to, and what an erasure keeps of that (mark.go).
+//
+// # Invariants
+//
+//   - The same conversation gives the same messages in every library's form.
+//   - System messages, reasoning and the results of tools are never stored, since they often hold what
+//     was recalled.
+//   - A mark holds no text and no id, only numbers and short hashes.
+//
+// # What it must never do
+//
+// Any I/O.
+package chat

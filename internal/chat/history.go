@@ -1,0 +1,199 @@
+package chat
+
+import (
+	"cmp"
+	"fmt"
+	"regexp"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
+)
+
+// Message is what an item of a history says. Its text may be empty.
+type Message struct {
+	v1.TextMessage
+	// ID is the one that its library gave it, or "".
+	ID string
+	// Item is its place in the history, counted from 1.
+	Item int
+	// NotText and Unspoken say that a part was left out: a tool call or an image, or else a system
+	// prompt or reasoning.
+	NotText, Unspoken bool
+}
+
+// object is an item of a history, or one of its parts.
+type object = map[string]any
+
+var (
+	// roles has the libraries' names for the usual roles.
+	roles = map[string]string{
+		"human": "user", "request": "user", "user_input": "user",
+		"ai": "assistant", "model": "assistant", "response": "assistant", "model_output": "assistant",
+		"user": "user", "assistant": "assistant", "developer": "system", "function": "tool",
+	}
+	// textKinds are the kinds of parts that hold what somebody said.
+	textKinds    = []string{"", "text", "input_text", "output_text", "refusal", "user-prompt", "text-content", "structured-content", "speech"}
+	unspokenKind = regexp.MustCompile(`system|instruction|reasoning|thinking|thought|compaction`)
+	toolKind     = regexp.MustCompile(`(^|[_-])(tool|call)($|[_-])`)
+	// thinking is reasoning before a reply. Some servers send only its closing tag.
+	thinking    = regexp.MustCompile(`(?s)^\s*<think>.*?(</think>|$)|^.*?\n</think>\s*\n`)
+	timeLayouts = []string{time.RFC3339, "2006-01-02T15:04:05Z0700", "2006-01-02T15:04Z07:00", "2006-01-02T15:04:05", "2006-01-02T15:04", time.DateOnly}
+)
+
+// placeholderID is what OpenAI Agents calls every reply of a model that gives no ids.
+const placeholderID = "__fake_id__"
+
+// Read returns the messages of a history, which is decoded JSON. It knows the forms of OpenAI (chat
+// completions and responses), Anthropic, Gemini, LangChain, Pydantic AI and the Vercel AI SDK.
+func Read(history []any) ([]Message, error) {
+	messages, uses := make([]Message, 0, len(history)), map[string]int{}
+	for i, item := range history {
+		for _, fields := range unwrap(item) {
+			m, err := readMessage(fields)
+			if err != nil {
+				err.Field = fmt.Sprintf("message %d", i+1)
+				return nil, err
+			}
+			m.Item = i + 1
+			messages = append(messages, m)
+			uses[m.ID]++
+		}
+	}
+	for i, m := range messages {
+		if uses[m.ID] > 1 || m.ID == placeholderID { // it identifies nothing
+			messages[i].ID = ""
+		}
+	}
+	return messages, nil
+}
+
+// unwrap returns the messages in an item, each with its members at the top.
+func unwrap(item any) []object {
+	if words, ok := item.(string); ok {
+		return []object{{"content": words}}
+	}
+	if pair, _ := item.([]any); len(pair) == 2 { // LangChain's role and content
+		return []object{{"role": pair[0], "content": pair[1]}}
+	}
+	fields, _ := item.(object)
+	inner, _ := first(fields, "kwargs", "data").(object)
+	switch parts, _ := fields["parts"].([]any); {
+	case inner["content"] != nil && fields["content"] == nil: // as LangChain serialises a message
+		if inner["type"] = fields["type"]; fields["kwargs"] != nil {
+			if class, _ := fields["id"].([]any); len(class) > 0 {
+				inner["type"] = class[len(class)-1]
+			}
+		}
+		return []object{inner}
+	case fields["kind"] == "request" && len(parts) > 0: // Pydantic AI joins neighbouring requests as it goes
+		var each []object
+		for _, part := range parts {
+			member, _ := part.(object)
+			each = append(each, object{"role": "user", "content": part, "timestamp": member["timestamp"]})
+		}
+		return each
+	}
+	return []object{fields}
+}
+
+func readMessage(fields object) (m Message, _ *fault.Error) {
+	kind := kindOf(fields)
+	role := cmp.Or(roles[text(fields, "role")], text(fields, "role"), roles[kind])
+	content := first(fields, "content", "parts", "text", "refusal")
+	switch {
+	case role == "system" || role == "" && unspokenKind.MatchString(kind) || fields["thought"] == true:
+		return Message{Unspoken: true}, nil
+	case role == "tool" || role == "" && (toolKind.MatchString(kind) || content == nil && kind != ""):
+		return Message{NotText: true}, nil
+	case role == "" && !slices.ContainsFunc([]string{"content", "parts", "text", "role", "id"}, func(name string) bool { _, has := fields[name]; return has }):
+		return m, &fault.Error{Code: assertion.CodeObjectInvalid, Detail: "it is no message", Fix: "give a string, or an object with a role and a content"}
+	}
+	m.NotText = first(fields, "tool_calls", "function_call") != nil
+	m.Text = strings.Join(m.words(content), "\n\n")
+	if role == "assistant" && strings.Contains(m.Text, "think>") {
+		spoken := thinking.ReplaceAllString(m.Text, "")
+		m.Text, m.Unspoken = spoken, m.Unspoken || spoken != m.Text
+	}
+	m.Speaker = cmp.Or(text(fields, "name"), text(fields, "speaker"), role)
+	switch id := fields["id"].(type) {
+	case string, float64:
+		m.ID = fmt.Sprint(id)
+	}
+	if given := fields["timestamp"]; given != nil {
+		if m.Timestamp = seconds(given); m.Timestamp == nil {
+			return m, &fault.Error{Code: assertion.CodeInvalidField, Detail: "its timestamp is no time from 1970 on", Fix: "give Unix seconds or an ISO 8601 time"}
+		}
+	}
+	return m, nil
+}
+
+// words returns the texts in a message's content, and notes what else it has.
+func (m *Message) words(content any) (texts []string) {
+	switch content := content.(type) {
+	case nil:
+	case string:
+		return []string{content}
+	case []any:
+		for _, part := range content {
+			texts = append(texts, m.words(part)...)
+		}
+	case object:
+		switch kind, said := kindOf(content), first(content, "text", "content", "refusal", "transcript"); {
+		case content["thought"] == true || unspokenKind.MatchString(kind):
+			m.Unspoken = true
+		case slices.Contains(textKinds, kind) && (said != nil || kind != ""):
+			return m.words(said)
+		case kind != "step-start":
+			m.NotText = true
+		}
+	default:
+		m.NotText = true
+	}
+	return texts
+}
+
+// kindOf is the type of a message or a part. For LangChain's class AIMessageChunk, it is "ai".
+func kindOf(fields object) string {
+	kind := strings.ToLower(cmp.Or(text(fields, "part_kind"), text(fields, "type"), text(fields, "kind")))
+	return strings.TrimSuffix(strings.TrimSuffix(kind, "chunk"), "message")
+}
+
+// first returns the first of some members that is not empty, or nil.
+func first(fields object, names ...string) any {
+	for _, name := range names {
+		if list, isList := fields[name].([]any); fields[name] != nil && fields[name] != "" && (!isList || len(list) > 0) {
+			return fields[name]
+		}
+	}
+	return nil
+}
+
+func text(fields object, name string) string {
+	value, _ := fields[name].(string)
+	return value
+}
+
+// seconds reads Unix seconds, the milliseconds of JavaScript, or an ISO 8601 time, which is in UTC
+// unless it has a zone. It returns nil for anything else.
+func seconds(given any) *uint64 {
+	const latest = 1e11 // in the year 5138
+	at, isNumber := given.(float64)
+	if written, ok := given.(string); ok {
+		for _, layout := range timeLayouts {
+			if t, err := time.Parse(layout, strings.Replace(written, " ", "T", 1)); err == nil {
+				at, isNumber = float64(t.Unix()), true
+				break
+			}
+		}
+	} else if at > latest {
+		at /= 1000
+	}
+	if !isNumber || at < 0 || at > latest {
+		return nil
+	}
+	return new(uint64(at))
+}

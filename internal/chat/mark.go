@@ -1,0 +1,90 @@
+package chat
+
+import (
+	"bytes"
+	"crypto/sha256"
+	"encoding/binary"
+	"encoding/hex"
+	"encoding/json"
+	"fmt"
+	"math"
+	"strings"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// MetaMessage is the name of the Mark in the source_metadata of a passage.
+const MetaMessage = "stemedb:message"
+
+// Mark says which message of a conversation a passage belongs to. Stored data depends on its form.
+type Mark struct {
+	// Number counts the messages from 1. Two calls at once may give two messages the same one.
+	Number int `json:"number"`
+	// First and Last are the numbers of the message's passages.
+	First int `json:"first"`
+	Last  int `json:"last"`
+	// Key is the Digest of what was said, and ID that of the message's id, which may be "".
+	Key string `json:"key"`
+	ID  string `json:"id"`
+	// Extract says that a model was to read the message.
+	Extract bool `json:"extract,omitempty"`
+}
+
+const digestBytes = 7
+
+// Digest is a short hash of texts without NUL.
+func Digest(texts ...string) string {
+	sum := sha256.Sum256([]byte(strings.Join(texts, "\x00")))
+	return hex.EncodeToString(sum[:digestBytes])
+}
+
+// MarkOf returns the mark of a passage, if it has a valid one.
+func MarkOf(passage *assertion.Assertion) (Mark, bool) {
+	var metadata struct {
+		Mark Mark `json:"stemedb:message"`
+	}
+	if !assertion.IsPassage(passage.Predicate) || json.Unmarshal(passage.SourceMetadata, &metadata) != nil {
+		return Mark{}, false
+	}
+	m := metadata.Mark
+	return m, 0 < m.Number && m.Number <= m.First && m.First <= m.Last && m.Last < math.MaxInt32 && m.Last-m.First < v1.MaxPassages &&
+		len(m.Key) == 2*digestBytes && len(m.ID) == len(m.Key)
+}
+
+// A trace is what an erasure keeps of a mark, so that the message is not stored again. The erasure bars
+// it like the hash of a claim, which every format of the log, backups and exports can hold. Its bytes are
+// traceStart, 6 for the conversation, 4 each for Number and Last, and the two digests.
+const traceStart = "\xc4\xa7\x7a\xce"
+
+// Traces is the range of the traces of a conversation, whose passages have subjects like this one.
+func Traces(subject string) assertion.HashPrefix {
+	sum := sha256.Sum256([]byte(strings.TrimRight(subject, "0123456789")))
+	var p assertion.HashPrefix
+	copy(p.Last[:], bytes.Repeat([]byte{0xff}, len(p.Last)))
+	start := append([]byte(traceStart), sum[:6]...)
+	copy(p.First[:], start)
+	copy(p.Last[:], start)
+	return p
+}
+
+// TraceOf returns the trace of a claim, if that is a passage of a conversation.
+func TraceOf(passage *assertion.Assertion) (assertion.Hash, bool) {
+	m, ok := MarkOf(passage)
+	if !ok {
+		return assertion.Hash{}, false
+	}
+	start := Traces(passage.Subject).First
+	trace, err := assertion.ParseHash(fmt.Sprintf("%x%08x%08x%s%s", start[:10], m.Number, m.Last, m.Key, m.ID))
+	return trace, err == nil
+}
+
+// IsTrace tells the traces in an erasure from the hashes of its claims.
+func IsTrace(h assertion.Hash) bool { return string(h[:len(traceStart)]) == traceStart }
+
+// Traced returns what a trace keeps of a mark.
+func Traced(trace assertion.Hash) Mark {
+	last := int(binary.BigEndian.Uint32(trace[14:]))
+	return Mark{Number: int(binary.BigEndian.Uint32(trace[10:])), First: last, Last: last,
+		Key: hex.EncodeToString(trace[18 : 18+digestBytes]), ID: hex.EncodeToString(trace[18+digestBytes:])}
+}

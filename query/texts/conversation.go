@@ -1,0 +1,212 @@
+package texts
+
+import (
+	"fmt"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/chat"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/prose"
+	"github.com/stemedb/stemedb/query"
+)
+
+// namedInNotes bounds the messages that a note names.
+const namedInNotes = 5
+
+// conversation is one call of PrepareText with a history.
+type conversation struct {
+	query.Reader
+	req v1.TextRequest
+	// all are the messages of the history, and messages those of them that have a text.
+	all      []chat.Message
+	messages []message
+	// cleaned are the items that had a NUL.
+	cleaned []int
+	stored  *transcript
+	// repeated says that the call is the very one that stored all of the conversation.
+	repeated bool
+}
+
+func prepareConversation(r query.Reader, req v1.TextRequest) (*v1.TextResponse, error) {
+	c := &conversation{Reader: r, req: req}
+	if err := c.readHistory(); err != nil {
+		return nil, err
+	}
+	if req.Conversation != "" {
+		if err := c.matchNamed(); err != nil {
+			return nil, err
+		}
+		return c.draft()
+	}
+	began, err := c.matchUnnamed()
+	if err != nil {
+		return nil, err
+	}
+	c.repeated = began == len(c.messages) && c.stored.messages() <= began
+	if !c.repeated || began == 0 {
+		return c.draft()
+	}
+	// The same words at another time are another text, and version 0.3 may have stored them as one.
+	plain := req
+	for _, m := range c.messages {
+		plain.Messages = append(plain.Messages, m.TextMessage)
+	}
+	plain.Messages = dated(plain.Messages, req.Timestamp)
+	source := textSource(r.Scope, plain)
+	earlier, err := readTranscript(r, source, recentPassages)
+	if err == nil && !c.stored.whole {
+		if c.stored, err = readTranscript(r, c.stored.source, everyPassage); err == nil {
+			c.place(0)
+		}
+	}
+	if err != nil {
+		return nil, err
+	}
+	if earlier.unmarked || source != c.stored.source && c.storedAtAnotherTime() {
+		return preparePlain(r, plain, c.notes(true))
+	}
+	return c.draft()
+}
+
+func (c *conversation) readHistory() (err error) {
+	if c.all, err = chat.Read(c.req.History); err != nil {
+		return err
+	}
+	for i := range c.all {
+		m := &c.all[i]
+		if clean(&m.TextMessage) {
+			c.cleaned = append(c.cleaned, m.Item)
+		}
+		if len(m.Speaker) > assertion.MaxNameBytes {
+			return &fault.Error{Code: assertion.CodeSourceMetadataInvalid, Field: fmt.Sprintf("message %d", m.Item),
+				Detail: fmt.Sprintf("the name of its speaker has more than %d bytes", assertion.MaxNameBytes), Fix: "shorten it"}
+		}
+		if strings.TrimSpace(m.Text) != "" {
+			c.messages = append(c.messages, message{Message: *m})
+		}
+	}
+	return nil
+}
+
+func (c *conversation) storedAtAnotherTime() bool {
+	return !slices.ContainsFunc(c.stored.turns, func(t *turn) bool { return t.gone }) && slices.ContainsFunc(c.messages, func(m message) bool {
+		return m.Timestamp == nil && m.turn != nil && len(m.turn.held) > 0 && m.turn.held[0].timestamp != *c.req.Timestamp
+	})
+}
+
+// draft returns the passages of the new messages, and those that an interrupted call has not stored.
+func (c *conversation) draft() (*v1.TextResponse, error) {
+	d := newDrafting(c.Reader, c.req, c.stored.source)
+	d.metadata[assertion.MetaList] = d.out.ID // if two calls at once give two passages one subject, both hold
+	// A text that was forgotten as a whole can be stored again, as long as it never grew.
+	again := c.repeated && !slices.ContainsFunc(c.stored.turns, func(t *turn) bool { return len(t.held) > 0 || t.erased })
+	number, last, size := c.stored.messages(), c.stored.passages, 0
+	for i, m := range c.messages {
+		t := m.turn
+		if m.old && (t == nil || t.Key != m.key || !c.repeated && !t.unfinished()) {
+			continue
+		}
+		if size += len(m.Text); size > v1.MaxAssertBytes {
+			return nil, &fault.Error{Code: v1.CodeBodyTooLarge, Field: fmt.Sprintf("message %d", m.Item),
+				Detail: fmt.Sprintf("with it, the new messages have more than %d bytes", v1.MaxAssertBytes), Fix: "add fewer or shorter messages in each call"}
+		}
+		passages := prose.Split(m.Text)
+		if t == nil {
+			if number++; c.req.Conversation == "" {
+				number = i + 1
+			}
+			t = &turn{Mark: chat.Mark{Number: number, First: max(number, last+1), Key: m.key, ID: m.id, Extract: c.req.Extract}}
+			t.Last = t.First + len(passages) - 1
+			last = t.Last
+		}
+		d.metadata[chat.MetaMessage] = t.Mark
+		for j, text := range passages {
+			if held := t.holds(t.First + j); held && c.repeated || !held && (!t.gone || again) {
+				if err := d.add(m.TextMessage, text, t.First+j); err != nil {
+					return nil, assertion.InField(fmt.Sprintf("message %d", m.Item), err)
+				}
+			}
+		}
+	}
+	d.out.Notes = c.notes(again)
+	return d.out, c.leaveToModel(d.out)
+}
+
+// leaveToModel adds the parts that a model has yet to read, and takes out those that it has read.
+func (c *conversation) leaveToModel(out *v1.TextResponse) (err error) {
+	switch {
+	case c.repeated:
+		out.Parts, err = paging.Keep(out.Parts, len(out.Parts), func(part []assertion.Hash) (bool, error) {
+			votes, err := c.View.Votes(part[len(part)-1], query.Forever)
+			return len(votes) == 0, err
+		})
+		out.Parts = append([][]assertion.Hash{}, out.Parts...)
+	case c.req.Extract:
+		if out.Unread, err = c.stored.unread(c.Reader); len(out.Unread) > 0 {
+			out.Notes = append(out.Notes, fmt.Sprintf("passages of an earlier call that the model gets only now: %d", len(slices.Concat(out.Unread...))))
+		}
+	}
+	return err
+}
+
+// notes say what was left out. Earlier calls have said so for the items up to the last old message.
+func (c *conversation) notes(again bool) (notes []string) {
+	told, gone := 0, false
+	var changed, notText, unspoken, empty []int
+	for _, m := range c.messages {
+		if m.old && !c.repeated {
+			told = m.Item
+		}
+		if gone = gone || m.turn != nil && m.turn.gone && !again; m.turn != nil && m.turn.Key != m.key {
+			changed = append(changed, m.Item)
+		}
+	}
+	for _, m := range c.all {
+		if m.Item > told && m.NotText {
+			notText = append(notText, m.Item)
+		}
+		if m.Item > told && m.Unspoken {
+			unspoken = append(unspoken, m.Item)
+		}
+		if m.Item > told && !m.NotText && !m.Unspoken && strings.TrimSpace(m.Text) == "" {
+			empty = append(empty, m.Item)
+		}
+	}
+	note := func(applies bool, text string) {
+		if applies {
+			notes = append(notes, text)
+		}
+	}
+	cleaned := slices.DeleteFunc(c.cleaned, func(item int) bool { return item <= told })
+	note(notText != nil, "what is not text in "+naming(notText)+" was left out, such as tool calls and images")
+	note(unspoken != nil, "system prompts and reasoning in "+naming(unspoken)+" were left out")
+	note(empty != nil, fmt.Sprintf(emptyNote, len(empty)))
+	note(len(cleaned) > 0, "a NUL was removed from "+naming(cleaned))
+	note(changed != nil, "other words are stored under the id of "+naming(changed)+", and they stay")
+	note(gone, "messages that were forgotten or erased were not stored again")
+	note(c.req.Append && c.req.Conversation == "", "append has no effect without the name of a conversation")
+	note(len(c.messages) == 0, "there is nothing to store")
+	note(told > 0 && !slices.ContainsFunc(c.messages, func(m message) bool { return !m.old }), "no message is new")
+	return notes
+}
+
+// naming names some messages by their places in the history.
+func naming(items []int) string {
+	items = slices.Compact(slices.Clone(items))
+	var names []string
+	for _, item := range paging.First(items, namedInNotes) {
+		names = append(names, strconv.Itoa(item))
+	}
+	switch more := len(items) - namedInNotes; {
+	case len(items) == 1:
+		return "message " + names[0]
+	case more > 0:
+		return fmt.Sprintf("messages %s and %d more", strings.Join(names, ", "), more)
+	}
+	return "messages " + strings.Join(names, ", ")
+}

@@ -1,0 +1,171 @@
+package texts
+
+import (
+	"encoding/json"
+	"slices"
+
+	"github.com/zeebo/blake3"
+	"golang.org/x/text/unicode/norm"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/chat"
+)
+
+// message is one of a call, with a text.
+type message struct {
+	chat.Message
+	// key and id are digests. In a conversation without a name, the key covers all earlier messages too.
+	key, id string
+	// old says that it is stored, and turn as what, unless that was not read.
+	old  bool
+	turn *turn
+}
+
+// matchNamed finds the stored messages of a conversation that has a name.
+func (c *conversation) matchNamed() (err error) {
+	for i := range c.messages {
+		m := &c.messages[i]
+		m.key, m.id = chat.Digest(m.Speaker, m.Text), chat.Digest(m.ID)
+	}
+	var source assertion.Hash
+	blake3.DeriveKey("stemedb conversation v1", []byte(c.Scope+"\x00"+norm.NFC.String(c.req.Conversation)), source[:])
+	if c.stored, err = readTranscript(c.Reader, source, recentPassages); err != nil || c.req.Append || len(c.messages) == 0 || c.align() {
+		return err
+	}
+	if c.stored, err = readTranscript(c.Reader, source, everyPassage); err == nil {
+		c.align()
+	}
+	return err
+}
+
+// align marks the old messages, unless it takes more than the end of the conversation to tell them.
+func (c *conversation) align() bool {
+	turns, noID := c.stored.turns, chat.Digest("")
+	stored, sent := make([]string, len(turns)), make([]string, len(c.messages))
+	byID, withoutID := map[string]*turn{}, map[string]bool{}
+	for i, t := range turns {
+		if stored[i] = t.Key; t.ID == noID {
+			withoutID[t.Key] = true
+		} else {
+			byID[t.ID] = t
+		}
+	}
+	for i, m := range c.messages {
+		if t := byID[m.id]; t != nil {
+			sent[i] = t.Key
+		} else if sent[i] = m.key; m.id != noID && !withoutID[m.key] {
+			sent[i] += m.id // a new id makes it a new message, whatever it says
+		}
+	}
+	before := 0 // how many messages of the call come before those that were read
+	if !c.stored.whole {
+		if end := c.stored.messages(); len(stored) <= end && end <= len(sent) && slices.Equal(stored, sent[end-len(stored):end]) {
+			before = end - len(stored)
+		} else if len(sent) > len(stored) || chat.Overlap(stored, sent) == 0 {
+			return false
+		}
+	}
+	places := chat.Align(stored, sent[before:], func(place int) bool { return turns[place].gone })
+	for i := range c.messages {
+		m := &c.messages[i]
+		if m.turn = byID[m.id]; m.turn == nil && i >= before && places[i-before] >= 0 {
+			m.turn = turns[places[i-before]]
+		}
+		m.old = m.turn != nil || i < before
+	}
+	return true
+}
+
+// matchUnnamed finds the conversation of the same source that the call continues. Its hash was made from
+// the messages of its first call, so each beginning of this call is tried. It returns how many messages
+// the hash of the one that it settles on was made from.
+func (c *conversation) matchUnnamed() (began int, err error) {
+	for i, key := 0, ""; i < len(c.messages); i++ {
+		m := &c.messages[i]
+		key = chat.Digest(key, m.Speaker, m.Text)
+		m.key, m.id = key, chat.Digest("")
+	}
+	identity, covered := newIdentity(c.Scope, c.req.Source), 0
+	for i, m := range c.messages {
+		if identity.add(m.TextMessage); i < covered {
+			continue
+		}
+		s, err := readTranscript(c.Reader, identity.sum(), recentPassages)
+		if err == nil && !s.whole && s.messages() > len(c.messages) {
+			s, err = readTranscript(c.Reader, s.source, everyPassage)
+		}
+		if err != nil {
+			return 0, err
+		}
+		if !s.empty() && c.continues(s) { // but one that began later may hold more of the call
+			c.stored, began, covered = s, i+1, s.messages()
+		}
+	}
+	if c.stored == nil {
+		c.stored = &transcript{source: identity.sum(), whole: true}
+		return len(c.messages), nil
+	}
+	before := 0
+	if c.stored.unmarked {
+		before = began
+	} else if !c.stored.whole {
+		before = c.stored.turns[0].Number
+	}
+	c.place(before)
+	return began, nil
+}
+
+// place marks the first messages as old, and those that are stored under their numbers.
+func (c *conversation) place(before int) {
+	for i := range c.messages {
+		c.messages[i].old = i < before
+	}
+	for _, t := range c.stored.turns {
+		if t.Number <= len(c.messages) && c.messages[t.Number-1].key == t.Key {
+			c.messages[t.Number-1].turn, c.messages[t.Number-1].old = t, true
+		}
+	}
+}
+
+// continues reports whether the call begins with the stored messages. A call that was overtaken by the
+// next one has only the first of them.
+func (c *conversation) continues(s *transcript) bool {
+	last, same := 0, true
+	for _, t := range s.turns {
+		if t.Number <= len(c.messages) {
+			last, same = t.Number, t.Key == c.messages[t.Number-1].key || same && t.Number == last
+		}
+	}
+	return same
+}
+
+// identity makes the source hash of a text from the JSON of [scope, source, messages].
+type identity struct {
+	hasher *blake3.Hasher
+	comma  string
+}
+
+func newIdentity(scope, source string) *identity {
+	id := &identity{hasher: blake3.NewDeriveKey("stemedb text v1")}
+	id.write("[", scope)
+	id.write(",", source)
+	_, _ = id.hasher.WriteString(",[") // never fails
+	return id
+}
+
+func (id *identity) write(before string, value any) {
+	text, _ := json.Marshal(value) // strings and numbers cannot fail
+	_, _ = id.hasher.Write(append([]byte(before), norm.NFC.Bytes(text)...))
+}
+
+func (id *identity) add(m v1.TextMessage) {
+	id.write(id.comma, m)
+	id.comma = ","
+}
+
+func (id *identity) sum() assertion.Hash {
+	ended := id.hasher.Clone()
+	_, _ = ended.WriteString("]]") // never fails
+	return assertion.Hash(ended.Sum(nil))
+}

@@ -1,0 +1,174 @@
+package texts
+
+import (
+	"cmp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/chat"
+	"github.com/stemedb/stemedb/query"
+)
+
+const (
+	// recentPassages are read of a conversation at each turn. The others are read only if these do not
+	// tell what is new.
+	recentPassages = 128
+	// everyPassage bounds how many claims of a conversation are read.
+	everyPassage = 1 << 20
+)
+
+// transcript is what is stored of a conversation, or of its end.
+type transcript struct {
+	source assertion.Hash
+	// turns are in the order of the conversation.
+	turns []*turn
+	// whole says that no earlier ones were left unread.
+	whole bool
+	// unmarked says that it began as a plain text, as every conversation of version 0.3 did.
+	unmarked bool
+	// passages is the highest number that a passage has or is to get.
+	passages int
+}
+
+// turn is a stored message.
+type turn struct {
+	chat.Mark
+	// held are its passages, without those that are withdrawn or void.
+	held []heldPassage
+	// gone says that one was forgotten or erased.
+	gone, erased bool
+}
+
+type heldPassage struct {
+	number, size int
+	hash         assertion.Hash
+	timestamp    uint64
+	visible      bool
+}
+
+func (t *turn) holds(number int) bool {
+	return slices.ContainsFunc(t.held, func(p heldPassage) bool { return p.number == number })
+}
+
+// unfinished reports whether a call ended before it had stored all of the message.
+func (t *turn) unfinished() bool { return !t.gone && len(t.held) <= t.Last-t.First }
+
+func (s *transcript) empty() bool { return len(s.turns) == 0 && !s.unmarked }
+
+// messages is the number of the last message.
+func (s *transcript) messages() int {
+	if len(s.turns) == 0 {
+		return 0
+	}
+	return s.turns[len(s.turns)-1].Number
+}
+
+// readTranscript reads the end of a conversation. It reads all of it if that end has a gap.
+func readTranscript(r query.Reader, source assertion.Hash, most int) (*transcript, error) {
+	s, turns := &transcript{source: source}, map[chat.Mark]*turn{}
+	turnOf := func(m chat.Mark) *turn {
+		same := chat.Mark{Number: m.Number, Key: m.Key, ID: m.ID}
+		if turns[same] == nil {
+			turns[same] = &turn{Mark: m}
+			s.turns = append(s.turns, turns[same])
+		}
+		s.passages = max(s.passages, m.Last)
+		return turns[same]
+	}
+	subject := assertion.PassageSubject(r.Scope, source, 0)
+	every := assertion.Filter{Source: &source, Predicate: assertion.PassagePredicate, Lifecycles: assertion.Lifecycles(),
+		Quarantined: true, Retracted: true, Superseded: true, Void: true}
+	read := 0
+	complete, err := r.Walk(every, everyPassage, func(c *assertion.Claim) bool {
+		digits, inScope := strings.CutPrefix(c.Subject, strings.TrimSuffix(subject, "0"))
+		number, err := strconv.ParseUint(digits, 10, 31)
+		if mark, marked := chat.MarkOf(&c.Assertion); inScope && err == nil && marked {
+			turnOf(mark).add(c, int(number))
+		} else if inScope && err == nil {
+			s.unmarked, s.passages = true, max(s.passages, int(number))
+		}
+		read++
+		return read < most
+	})
+	if err != nil {
+		return nil, err
+	}
+	s.whole = complete || most == everyPassage
+	slices.Reverse(s.turns) // of two messages with one number, the older comes first
+	oldest := 0
+	if !s.whole && len(s.turns) > 0 { // some passages of that message may not have been read
+		oldest = slices.MinFunc(s.turns, byNumber).Number
+	}
+	traces, err := r.View.ClaimHashes(chat.Traces(subject), everyPassage)
+	for _, trace := range traces {
+		t := turnOf(chat.Traced(trace))
+		t.gone, t.erased = true, true
+	}
+	s.turns = slices.DeleteFunc(s.turns, func(t *turn) bool { return t.Number <= oldest })
+	slices.SortStableFunc(s.turns, byNumber)
+	if err != nil || s.whole {
+		return s, err
+	}
+	// The newest passages need not be the last ones, since a message may have any date.
+	every.Subject = assertion.PassageSubject(r.Scope, source, s.passages+1)
+	later, _, _, err := r.View.Claims(every, 1, query.ShortScan)
+	if err == nil && (len(later) > 0 || s.hasGap()) {
+		return readTranscript(r, source, everyPassage)
+	}
+	return s, err
+}
+
+func byNumber(a, b *turn) int { return cmp.Compare(a.Number, b.Number) }
+
+func (t *turn) add(c *assertion.Claim, number int) {
+	text, _ := c.Object.Text()
+	if t.gone = t.gone || c.Superseded; !c.Superseded && !c.Void && !t.holds(number) {
+		t.held = append(t.held, heldPassage{number, len(text), c.Hash, c.Timestamp, c.Visible() && !c.SourceRetracted})
+	}
+}
+
+func (s *transcript) hasGap() bool {
+	for i, t := range s.turns {
+		if t.unfinished() || i > 0 && t.Number > s.turns[i-1].Number+1 {
+			return true
+		}
+	}
+	return len(s.turns) == 0 || s.unmarked
+}
+
+// unread returns the passages that a model was to read and has not, in parts. A client votes on the last
+// passage of each part that its model has read, and nothing before the last vote is asked for again.
+func (s *transcript) unread(r query.Reader) ([][]assertion.Hash, error) {
+	var passages []heldPassage
+	reached := false
+	for _, t := range slices.Backward(s.turns) {
+		slices.SortFunc(t.held, func(a, b heldPassage) int { return b.number - a.number })
+		reached = t.gone // its vote may have gone with it
+		for i := 0; i < len(t.held) && !reached; i++ {
+			votes, err := r.View.Votes(t.held[i].hash, query.Forever)
+			if err != nil {
+				return nil, err
+			}
+			if reached = len(votes) > 0; !reached && t.Extract && t.held[i].visible {
+				passages = append(passages, t.held[i])
+			}
+		}
+		if reached {
+			break
+		}
+	}
+	if !reached && !s.whole {
+		whole, err := readTranscript(r, s.source, everyPassage)
+		if err != nil {
+			return nil, err
+		}
+		return whole.unread(r)
+	}
+	var parts partition
+	for _, p := range slices.Backward(passages) {
+		parts.add(p.hash, p.size)
+	}
+	return parts.parts, nil
+}
