@@ -78,7 +78,7 @@ def test_a_conversation_is_kept_in_passages(ann: Memory, db: Client, name: str) 
     assert not ann.recall("otter sanctuary")
     ann.remember_text(chat, "chat")
     assert ann.recall("otter sanctuary")
-    for nothing in (" ", [], [{"words": "x"}]):
+    for nothing in (" ", [{"words": "x"}]):
         with pytest.raises((APIError, InvalidError), match="object_invalid"):
             ann.remember_text(nothing)
 

@@ -33,7 +33,7 @@ test("a conversation is kept in passages", async () => {
   assert.match(String(await ada.recall("otter")), /user: The otter sanctuary opens at nine/);
   assert.equal((await ada.forgetText(text)).count, 3);
   assert.equal((await ada.recall("otter")).length, 0);
-  await assert.rejects(ada.rememberText([]), { code: "object_invalid" });
+  await assert.rejects(ada.rememberText([{ words: "x" }]), { code: "object_invalid" });
 });
 
 test("a time with a fraction is its whole second", async () => {

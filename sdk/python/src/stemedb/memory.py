@@ -156,14 +156,20 @@ class AsyncMemory:
         model: Model | str | None = None,
         source_class: types.SourceClass = "Anecdotal",
         timestamp: datetime | float | None = None,
+        conversation: str | None = None,
+        append: bool = False,
     ) -> RememberedText:
         """Store a text, or a list of chat messages, in passages that `recall` finds.
+
+        Of a history that continues an earlier one from the same source, or the one that is named
+        `conversation`, only the new messages are stored. `append` says that all of them are new.
 
         With a `model`, which is a callable, a ChatModel or an OpenAI-compatible address, also state
         the claims that it finds. The text is kept whatever the model does.
         """
         writer = _Writer(self._inside, self._scope, self.key, self._exact_names)
-        result = await writer.remember(text, source, source_class, timestamp, model)
+        names = {"source": source, "source_class": source_class, "conversation": conversation}
+        result = await writer.remember(text, timestamp, model, {**names, "append": append})
         result.notes += await self._introduction.make(self.client, self.key)
         return result
 

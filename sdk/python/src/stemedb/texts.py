@@ -1,23 +1,26 @@
 """Storing a text in passages, and the claims that a model finds in it."""
 
 import math
-from collections.abc import Mapping, Sequence
+from collections.abc import Iterable
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
-from typing import Any, TypeAlias
+from typing import TypeAlias
 
 from . import _normalize, types
 from ._extraction import ExtractedClaim, _Extraction, _note_findings, _prepare
+from ._history import plain_history
 from ._models import ChatModel, Model, _asker
 from ._scope import Scope
 from .claim import Claim
 from .client import AsyncClient, _BlockingCore
-from .errors import BatchError, InvalidError
+from .entries import Vote
+from .errors import APIError, BatchError, InvalidError
 from .keys import Key
 
 __all__ = ["ChatModel", "ExtractedClaim", "Model", "RememberedText", "StoredPassage", "Text"]
 
-Text: TypeAlias = str | Sequence[str | Mapping[str, Any]]
+#: A text, or chat messages in the form of any library that docs/use/texts.md lists.
+Text: TypeAlias = str | Iterable[object]
 
 
 @dataclass(frozen=True)
@@ -35,7 +38,7 @@ class RememberedText:
     """What became of a text. `forget_text` takes it, or its `id`."""
 
     id: str
-    passages: list[StoredPassage] = field(default_factory=list)
+    passages: list[StoredPassage] = field(default_factory=list)  # of a conversation, the new ones
     claims: list[ExtractedClaim] = field(default_factory=list)
     notes: list[str] = field(default_factory=list)  # what was quarantined or left out, and why
     complete: bool = True  # false if the model failed on some of the passages
@@ -55,25 +58,36 @@ class _Writer:
     exact_names: bool
 
     async def remember(
-        self,
-        text: Text,
-        source: str,
-        source_class: str,
-        timestamp: datetime | float | None,
-        model: Model | str | None,
+        self, text: Text, timestamp: object, model: Model | str | None, request: dict[str, object]
     ) -> RememberedText:
         ask = None if model is None else _asker(model, isinstance(self.client, _BlockingCore))
-        messages, notes = _messages(text, timestamp)
-        request = {"messages": messages, "source": source, "source_class": source_class}
-        prepared: types.TextResponse = await _prepare(
-            self.client, "/v1/texts/prepare", self.key, request
-        )
-        result = RememberedText(prepared["id"], notes=notes + prepared.get("notes", []))
+        history = plain_history(text)
+        when = {} if timestamp is None else {"timestamp": _seconds(timestamp, "timestamp")}
+        request = {name: value for name, value in request.items() if value}
+        grows = not isinstance(text, str) or bool(request.keys() & {"conversation", "append"})
+        if grows:
+            request |= {"history": history, "extract": ask is not None, **when}
+        else:
+            request["messages"] = [{"text": history[0], **when}]
+        try:
+            prepared: types.TextResponse = await _prepare(
+                self.client, "/v1/texts/prepare", self.key, request
+            )
+        except APIError as error:
+            if error.code == "unknown_field":
+                error.add_note("a node of version 0.3 cannot store conversations; upgrade it")
+            raise
+        result = RememberedText(prepared["id"], notes=prepared.get("notes", []))
         await self._store_passages(prepared, result)
         if ask is not None:
             extraction = _Extraction(self.client, self.scope, self.key, self.exact_names, ask)
-            await extraction.run(prepared["parts"], result)
+            for parts in (prepared.get("unread", []), prepared["parts"]):
+                await extraction.run(parts, result, self._mark_read if grows else None)
         return result
+
+    async def _mark_read(self, part: list[str]) -> None:
+        """Tell later calls that the model has read a part."""
+        await self.client.submit(Vote(part[-1], 1).sign(self.key))
 
     async def _store_passages(self, prepared: types.TextResponse, result: RememberedText) -> None:
         claims = [Claim.from_json(each).sign(self.key) for each in prepared["passages"]]
@@ -87,38 +101,6 @@ class _Writer:
             result.passages.append(
                 StoredPassage(claim.hash, str(claim.value), stored["status"], flags)
             )
-
-
-def _messages(text: Text, default: object) -> tuple[list[dict[str, object]], list[str]]:
-    """Return messages in the form that nodes take, and notes on what is no text."""
-    given = [text] if isinstance(text, str) else text
-    if not isinstance(given, list | tuple) or not given:
-        raise InvalidError("object_invalid", "text", "give a text, or a list of chat messages")
-    messages, notes = [], []
-    for number, each in enumerate(given, 1):
-        name, message = f"message {number}", {"content": each} if isinstance(each, str) else each
-        if not isinstance(message, Mapping) or not message.keys() & {"content", "text", "role"}:
-            raise InvalidError("object_invalid", name, "give a string, or a dict with a content")
-        words, whole = _content(message.get("content", message.get("text")))
-        speaker = message.get("name") or message.get("speaker") or message.get("role") or ""
-        sent: dict[str, object] = {
-            "text": _normalize.text(words, name, "object_invalid"),
-            "speaker": _normalize.text(speaker, name, "object_invalid"),
-        }
-        if (said := message.get("timestamp", default)) is not None:
-            sent["timestamp"] = _seconds(said, name)
-        if not whole:
-            notes.append(f"what is not text in {name} was left out")
-        messages.append(sent)
-    return messages, notes
-
-
-def _content(content: object) -> tuple[str, bool]:
-    """Return the text in a message's content, and whether that is all of it."""
-    parts = content if isinstance(content, list) else [] if content is None else [content]
-    found = [part.get("text") if isinstance(part, Mapping) else part for part in parts]
-    texts = [each for each in found if isinstance(each, str)]
-    return "\n\n".join(texts), len(texts) == len(parts)
 
 
 def _seconds(time: object, name: str) -> int:

@@ -14,7 +14,7 @@ import { type ForgetOptions, type Forgotten, forget } from "./forgetting.js";
 import { DEFAULT_AGENT, Introduction } from "./introduction.js";
 import { type ContextOptions, context, OLD_NODE, type Recalled, recall } from "./recall.js";
 import { type Question, Scope } from "./scope.js";
-import { type Author, type ChatMessage, type RememberedText, rememberText, type TextOptions } from "./texts.js";
+import { type Author, type RememberedText, rememberText, type Text, type TextOptions } from "./texts.js";
 
 export interface MemoryOptions extends ClientOptions {
   /** The nodes. By default `STEMEDB_URL`, or http://localhost:18180. `apiKey` defaults to `STEMEDB_API_KEY`. */
@@ -154,13 +154,11 @@ export class Memory {
 
   /**
    * Stores a text, or a list of chat messages, in passages that `recall` finds. With a `model`, it also states the
-   * claims that the model finds. The text is kept whatever the model does.
+   * claims that the model finds. The text is kept whatever the model does. Of a history that continues an earlier one
+   * from the same source, or a named `conversation`, only the new messages are stored.
    * @param options the options, or just the name of the source
    */
-  async rememberText(
-    text: string | readonly (string | ChatMessage)[],
-    options: TextOptions | string = {},
-  ): Promise<RememberedText> {
+  async rememberText(text: Text, options: TextOptions | string = {}): Promise<RememberedText> {
     const author = await this.#author();
     const result = await rememberText(author, text, typeof options === "string" ? { source: options } : options);
     result.notes.push(...(await this.#introduction.make(this.client, author.key)));

@@ -1,16 +1,19 @@
 // Storing a text in passages, and the claims that a model finds in it.
 import type { Client } from "../client.js";
 import { BatchError, StemeDBError } from "../errors.js";
-import { refuse, string } from "../signing/fields.js";
+import { refuse } from "../signing/fields.js";
 import type { Signer } from "../signing/key.js";
-import { cosign, unixSeconds } from "../signing/sign.js";
+import { cosign, signVote, unixSeconds } from "../signing/sign.js";
 import type { Schemas } from "../types.js";
 import { type ExtractedClaim, extract, noteFindings } from "./extraction.js";
+import { plainHistory } from "./history.js";
 import { askerOf, type ChatModel, type Model } from "./model.js";
 import type { Scope } from "./scope.js";
 
 /** One turn of a conversation, as chat libraries keep it. Of a list of parts, the texts are stored. */
 export interface ChatMessage {
+  /** Tells the new messages of a named conversation from the stored ones. */
+  id?: string;
   role?: string;
   /** The speaker, by default the role. */
   name?: string;
@@ -19,9 +22,16 @@ export interface ChatMessage {
   timestamp?: Date | number | string;
 }
 
+/** A text, or chat messages in the form of any library that docs/use/texts.md lists. */
+export type Text = string | readonly (string | ChatMessage | object)[];
+
 export interface TextOptions {
   /** What people call the text. */
   source?: string;
+  /** Names a conversation. Only the messages that it does not have yet are stored. */
+  conversation?: string;
+  /** Says that all the messages are new to that conversation. */
+  append?: boolean;
   source_class?: Schemas["SourceClass"];
   /** When it was said, for messages without a time of their own. By default now. */
   timestamp?: Date | number;
@@ -41,6 +51,7 @@ export interface StoredPassage {
 /** What became of a text. `forgetText` takes it, or its `id`. */
 export interface RememberedText {
   id: string;
+  /** Of a conversation, the new ones. */
   passages: StoredPassage[];
   claims: ExtractedClaim[];
   /** What was quarantined or left out, and why. */
@@ -59,17 +70,30 @@ export interface Author {
 
 export async function rememberText(
   author: Author,
-  text: string | readonly (string | ChatMessage)[],
-  { source, source_class, timestamp, model }: TextOptions,
+  text: Text,
+  { source, source_class, timestamp: time, model, conversation, append }: TextOptions,
 ): Promise<RememberedText> {
+  const { client, key } = author;
   const ask = model === undefined ? undefined : askerOf(model);
-  const { messages, notes } = messagesOf(text, timestamp);
-  const body = { messages, source, source_class, agent_id: author.key.agentId };
-  const prepared = await author.client.request("post", "/v1/texts/prepare", { body });
-  notes.push(...(prepared.notes ?? []));
-  const result: RememberedText = { id: prepared.id, passages: [], claims: [], notes, complete: true };
+  const [history, timestamp] = [plainHistory(text), secondsOf(time, "timestamp")];
+  const grows = typeof text !== "string" || conversation || append;
+  const content = grows
+    ? { history, timestamp, conversation, append, extract: ask !== undefined }
+    : { messages: [{ text: String(history[0]), timestamp }] };
+  const body = { ...content, source, source_class, agent_id: key.agentId };
+  const prepared = await client.request("post", "/v1/texts/prepare", { body }).catch((error) => {
+    if (error.code === "unknown_field") error.message += "; a node of version 0.3 cannot store conversations";
+    throw error;
+  });
+  const { id, notes = [], unread = [] } = prepared;
+  const result: RememberedText = { id, passages: [], claims: [], notes, complete: true };
   await storePassages(author, prepared.passages, result);
-  if (ask) await extract(author, prepared.parts, ask, result);
+  // The vote tells later calls that the model has read a part.
+  const markRead = async (part: string[]) =>
+    client.vote(await signVote(key, { assertion_hash: part.at(-1) ?? "", weight: 1 }));
+  for (const parts of [unread, prepared.parts]) {
+    if (ask) await extract(author, parts, ask, result, grows ? markRead : undefined);
+  }
   return result;
 }
 
@@ -85,34 +109,6 @@ async function storePassages({ client, key }: Author, drafts: Schemas["PreparedA
     const flags = noteFindings(`passage ${i + 1}`, stored, result);
     result.passages.push({ hash, text: String(drafts[i]?.object.value), status, flags });
   }
-}
-
-/** Messages in the form that nodes take, and notes on what is no text. */
-function messagesOf(text: string | readonly (string | ChatMessage)[], fallback: Date | number | undefined) {
-  const given = typeof text === "string" ? [text] : text;
-  if (!Array.isArray(given) || given.length === 0) {
-    refuse("object_invalid", "text", "give a text, or a list of chat messages");
-  }
-  const notes: string[] = [];
-  const messages = given.map((each, i): Schemas["TextMessage"] => {
-    const field = `message ${i + 1}`;
-    const message = typeof each === "string" ? { content: each } : Object(each);
-    if (!["content", "text", "role"].some((name) => name in message)) {
-      refuse("object_invalid", field, "give a string, or an object with a content");
-    }
-    const { words, whole } = contentOf(message.content ?? message.text ?? message.parts);
-    if (!whole) notes.push(`what is not text in ${field} was left out`);
-    const speaker = string(message.name || message.speaker || message.role || "", field);
-    return { text: words, speaker, timestamp: secondsOf(message.timestamp ?? fallback, field) };
-  });
-  return { messages, notes };
-}
-
-/** The text in a message's content, and whether that is all of it. */
-function contentOf(content: unknown): { words: string; whole: boolean } {
-  const parts = [content ?? []].flat().map((part) => (typeof part === "string" ? part : Object(part).text));
-  const texts = parts.filter((part) => typeof part === "string");
-  return { words: texts.join("\n\n"), whole: texts.length === parts.length };
 }
 
 function secondsOf(time: Date | number | string | undefined, field: string): number | undefined {
