@@ -1,0 +1,61 @@
+"""A session for the OpenAI Agents SDK that copies its messages into a memory."""
+
+import asyncio
+import logging
+from typing import Any
+
+from .errors import StemeDBError
+from .memory import AsyncMemory, Memory
+from .texts import Model
+
+_EARLIER_ITEMS = 100  # sent with the new ones, so that a copy that failed is made up for
+_log = logging.getLogger("stemedb")
+
+
+class MemorySession:
+    """Wraps a session of yours, which keeps the history as before.
+
+    The messages also go into the memory, as the conversation that is named by the session's id. If
+    that fails, it is logged, and the next turn copies them. Removing items from the session forgets
+    nothing: call `memory.forget_text(session.text_id)` for that.
+    """
+
+    def __init__(
+        self,
+        session: Any,
+        memory: Memory | AsyncMemory,
+        *,
+        source: str = "chat",
+        model: Model | str | None = None,
+    ) -> None:
+        self._session, self._memory = session, memory
+        self._options: dict[str, Any] = {"source": source, "model": model}
+        self.text_id = ""  # of the conversation, once something was added
+        self.session_id: str = session.session_id
+        self.session_settings = getattr(session, "session_settings", None)
+        # The runner reads their signatures, so these are the session's own methods.
+        self.get_items, self.pop_item = session.get_items, session.pop_item
+        self.clear_session = session.clear_session
+
+    def __getattr__(self, name: str) -> Any:
+        if name.startswith("_"):
+            raise AttributeError(name)
+        return getattr(self._session, name)
+
+    async def add_items(self, items: list[Any], *, wrapper: object = None) -> None:
+        """Add the items to the session, and their messages to the memory."""
+        context = {} if wrapper is None else {"wrapper": wrapper}
+        await self._session.add_items(items, **context)
+        recent = await self._session.get_items(len(items) + _EARLIER_ITEMS, **context)
+        options = {**self._options, "conversation": self.session_id}
+        try:
+            if isinstance(self._memory, AsyncMemory):
+                text = await self._memory.remember_text(recent, **options)
+            else:
+                text = await asyncio.to_thread(self._memory.remember_text, recent, **options)
+        except StemeDBError as error:
+            _log.warning("the session %r was not copied to the memory: %s", self.session_id, error)
+            return
+        self.text_id = text.id
+        if not text.complete:
+            _log.warning("the model has not read all of the session %r: %s", self.session_id, text)
