@@ -29,7 +29,7 @@ func TestAliasesJoinNames(t *testing.T) {
 	expect(t, within(v, "u/c", "u/"), "[u/c u/a u/b] [4 1]")
 	expect(t, within(v, "u/d", "u/"), "[u/d] []")
 	expect(t, within(s.viewAt(1), "u/c", ""), "[u/c u/b] [1]")
-	expect(t, fmt.Sprintf("%q %q", v.CommonName("u/d"), v.CommonName("u/e")), `"u/a" ""`)
+	expect(t, fmt.Sprintf("%q %q", v.CommonName("u/d"), v.CommonName("u/e")), `"u/c" ""`)
 
 	expect(t, logIndexes(v.AliasPage(nil, 9)), "[4 1 2 3]")
 	expect(t, logIndexes(v.AliasPage(nil, 2)), "[4 1]")

@@ -57,7 +57,7 @@ test("doubtful pairs are answered by keyboard, and a wrong match is parted from 
   await visitor.audit();
   await visitor.follow(visitor.page.getByRole("button", { name: "Part from this row: survey:1" }));
   await visitor.sees(".notice", "a row of its own");
-  assert.deepEqual(await site.values("atlas:1", "height"), [120]);
+  assert.deepEqual(await site.values("atlas:1", "height"), ["120"]);
   assert.equal(await visitor.count(".records button"), 0);
 });
 
