@@ -190,8 +190,9 @@ func (m *matcher) chances(between map[[2]int32][]candidate, usual map[[2]int32]f
 			seen, random = seen+share*found[near], random+share*expected[near]
 		}
 		prior := 1 / (1 + math.Exp((evenOdds-float64(level)/levels)/0.07))
-		// Only what exceeds chance by more than the error of these counts speaks for the pair.
-		right := max(0, seen-1-1.3*random-math.Sqrt(seen)/2) + priorPairs*prior
+		// A small excess over chance may be an error of these counts, even among many pairs.
+		excess := seen - 1 - random - math.Sqrt(seen)/2
+		right := max(0, min(excess, 2*excess-0.6*random)) + priorPairs*prior
 		chances[level], weights[level] = right/(right+random+priorPairs*(1-prior)), found[level]+1e-6
 	}
 	return rising(chances, weights)
