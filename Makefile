@@ -84,7 +84,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 .DEFAULT_GOAL := help
 .PHONY: help build build-race up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-cluster test-docker storm fuzz
-.PHONY: bench bench-all bench-growth bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-console screenshots bench-search bench-recall bench-limits costs
+.PHONY: bench bench-all bench-growth bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-console screenshots bench-search bench-recall bench-match bench-limits costs
 .PHONY: mutants test-jobs lens-bench compat lint vuln fmt docs schemas rules image dist test-dist clean
 
 help: ## List the targets
@@ -222,6 +222,9 @@ bench-search: ## Measure search among QUESTIONS questions: rebuild, size, latenc
 
 bench-recall: ## Compare search by words, by meaning (with EMBEDDING_URL) and SQLite's FTS5 on LoCoMo, whose data is in the folder LOCOMO; needs sqlite3
 	$(GO) run ./tests/bench recall -embedding-url '$(EMBEDDING_URL)' $(LOCOMO)
+
+bench-match: ## Grade matching on made-up sets and on the real ones in the folder MATCHING, and time 100,000 records
+	$(GO) run ./tests/bench match -data '$(MATCHING)'
 
 bench-limits: ## Profile writes at 2,000 a second: what keys, quotas, breakers and the content defence take
 	$(GO) test -run '^$$' -bench '^BenchmarkWritesUnderLimits$$' -benchtime 40000x -o bin/limits.test ./cmd/stemedb -limits-profile $(CURDIR)/bin/limits.prof

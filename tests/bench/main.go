@@ -19,6 +19,7 @@ import (
 	"github.com/stemedb/stemedb/tests/bench/harness"
 	"github.com/stemedb/stemedb/tests/bench/importbench"
 	"github.com/stemedb/stemedb/tests/bench/lensbench"
+	"github.com/stemedb/stemedb/tests/bench/matchbench"
 	"github.com/stemedb/stemedb/tests/bench/peerbench"
 	"github.com/stemedb/stemedb/tests/bench/recallbench"
 	"github.com/stemedb/stemedb/tests/bench/searchbench"
@@ -40,6 +41,7 @@ var benchmarks = []benchmark{
 	{"table", "", "the table of the airports beside DuckDB, and the pages of the console", tablebench.Command},
 	{"search", "", "the rebuild, size and latency of the search index", searchbench.Command},
 	{"recall", "FOLDER", "how often search finds the evidence of LoCoMo, beside SQLite's FTS5", recallbench.Command},
+	{"match", "", "how well records without a shared key are matched, and how the cost grows", matchbench.Command},
 	{"lens", "[FOLDER…]", "how often each lens finds the known answer", lensbench.Command},
 	{"backup-drill", "", "backups under load, and a restore as a new cluster", backupdrill.Command},
 	{"write-gap", "", "the longest time without an acknowledged write, on a cluster that is running", writegap.Command},
