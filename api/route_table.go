@@ -57,6 +57,8 @@ func tableRoute() route {
 				description: "Parquet and xlsx begin to arrive when the last row is resolved."},
 			{in: inQuery, name: "verdicts", schema: `{"type":"boolean","default":false}`, example: "false",
 				description: "Adds a column of verdicts to each predicate. In ndjson, every cell has its verdict anyway."},
+			{in: inQuery, name: "ids", schema: `{"type":"boolean","default":false}`, example: "false",
+				description: "Adds a column `SOURCE.id` for each source whose records a job has matched."},
 			{in: inQuery, name: "strict", schema: `{"type":"boolean","default":false}`, example: "false",
 				description: "Fails at a cell that does not fit the described type of its column, instead of counting it in a note."},
 			{in: inQuery, name: "exact_csv", schema: `{"type":"boolean","default":false}`, example: "false",
@@ -108,7 +110,7 @@ func parseTable(c *call) table.TableRequest {
 func (s *Server) table(c *call) error {
 	request := parseTable(c)
 	file := parseTableFile(&c.query, &request)
-	request.Strict = c.query.flag("strict", false)
+	request.Strict, request.IDs = c.query.flag("strict", false), c.query.flag("ids", false)
 	request.Typed = request.Strict || !request.Answers
 	return s.servePass(c, func(r query.Reader) (func() error, error) {
 		rows, err := s.tracker.Table(r, request)

@@ -33,6 +33,8 @@ type TableQuery struct {
 	With string
 	// Strict makes the table fail at a cell that does not fit the described type of its column.
 	Strict bool
+	// IDs adds a column SOURCE.id for each source whose records a job has matched.
+	IDs bool
 }
 
 // Table streams the resolved answers of one state, with a row for each entity. It calls header
@@ -80,6 +82,9 @@ func (c *Client) TableValues(q TableQuery) url.Values {
 	}
 	if q.Exact {
 		v.Set("exact", "true")
+	}
+	if q.IDs {
+		v.Set("ids", "true")
 	}
 	if q.Strict {
 		v.Set("strict", "true")

@@ -23,7 +23,7 @@ func newRoot() (*cobra.Command, *shell.App) {
 	cli.AddGroup(root, "Follow changes", read.DiffCommand(a), read.TraceCommand(a), read.FeedCommand(a), read.WatchCommand(a))
 	cli.AddGroup(root, "Work with claims and sources", imports.ImportsCommand(a), write.SupersedeCommand(a), write.VoteCommand(a), write.SourceCommand(a), write.EpochCommand(a), write.PrepareCommand(a))
 	cli.AddGroup(root, "Curate the data",
-		write.SettleCommand(a), write.ReopenCommand(a), write.DecisionsCommand(a), read.LintCommand(a), write.AliasCommand(a), write.PredicateCommand(a), write.QuarantineCommand(a), archive.EraseCommand(a))
+		write.SettleCommand(a), write.ReopenCommand(a), write.DecisionsCommand(a), imports.PairsCommand(a), read.LintCommand(a), write.AliasCommand(a), write.PredicateCommand(a), write.QuarantineCommand(a), archive.EraseCommand(a))
 	cli.AddGroup(root, "Manage agents and trust",
 		agents.MCPCommand(a), write.TrustCommand(a), write.SigningKeysCommand(a), write.EndorseCommand(a), write.GoldCommand(a), write.AdmissionCommand(a), write.BreakersCommand(a), write.WorkCommand())
 	cli.AddGroup(root, "Back up, export and verify", archive.BackupCommand(a), archive.RestoreCommand(a), archive.ExportCommand(a), archive.VerifyCommand(a), archive.VerifyLogCommand(a), archive.VerifyReceiptCommand(a))

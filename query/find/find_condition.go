@@ -187,7 +187,7 @@ func AssumeUnit(r query.Reader, f assertion.Filter, c *Condition) error {
 }
 
 func (c *Condition) concerns(predicate string) bool {
-	return c.Predicate == "" && !assertion.IsPassage(predicate) || slices.Contains(c.predicates, predicate)
+	return c.Predicate == "" && !assertion.IsReserved(predicate) || slices.Contains(c.predicates, predicate)
 }
 
 // MetBy reports whether the values that answer a question meet the condition.

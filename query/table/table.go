@@ -37,6 +37,8 @@ type TableRequest struct {
 	// Typed gives the table a schema, and cells that keep to it. With Strict, a cell that does not fit
 	// is an error instead of a note.
 	Typed, Strict bool
+	// IDs adds the ids that each source has for a row of matched records.
+	IDs bool
 }
 
 // Table is a request that was found valid. It can be written once, while its Reader is valid.
@@ -94,6 +96,9 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 	reader.Ctx = ctx
 	t.r = reader
 	entities, err := t.entities()
+	if err == nil && t.req.IDs {
+		send, err = t.withIDs(send)
+	}
 	if err != nil {
 		return err
 	}

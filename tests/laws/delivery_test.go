@@ -50,7 +50,7 @@ func (r *run) stemectl(arguments ...string) string {
 
 func (r *run) try(ctx context.Context, arguments ...string) (string, error) {
 	root, a := shell.NewRoot()
-	root.AddCommand(imports.LoadCommand(a), imports.ImportCommand(a), imports.ImportsCommand(a), write.AssertCommand(a), write.SettleCommand(a), read.TableCommand(a))
+	root.AddCommand(imports.LoadCommand(a), imports.ImportCommand(a), imports.ImportsCommand(a), imports.PairsCommand(a), write.AssertCommand(a), write.SettleCommand(a), read.TableCommand(a))
 	var out, notes strings.Builder
 	root.SetOut(&out)
 	root.SetErr(&notes)

@@ -11,6 +11,8 @@
 // in another way or through other tools. These take turns, which keeps a run cheap. A delivery puts
 // its own prefix before the names of subjects, predicates and sources, so that all can share a node.
 //
+// A job that matches records keeps its earlier matches, so it has a test of its own (matching_test.go).
+//
 // To extend the test, add a row to one of three tables: predicates for a kind of value or a rule, ways
 // for a way to run a job, or tools for a way to store claims.
 //

@@ -20,12 +20,19 @@ var (
 // runsOfANode keeps the node small, so that late runs cost no more than early ones.
 const runsOfANode = 20
 
+func startNode(t *testing.T) *clustertest.Cluster {
+	t.Helper()
+	cluster := clustertest.Start(t, clustertest.Options{Nodes: 1, Settings: map[string]string{"search-enabled": "false"}})
+	api := cluster.Client()
+	cluster.WaitFor("the newest command format", func() bool { _, err := api.RaiseFormat(t.Context()); return err == nil })
+	return cluster
+}
+
 func TestLaws(t *testing.T) {
 	for first, end := *seed, *seed+*runs; first < end; first += runsOfANode {
 		t.Run(fmt.Sprint("from ", first), func(t *testing.T) {
-			cluster := clustertest.Start(t, clustertest.Options{Nodes: 1, Settings: map[string]string{"search-enabled": "false"}})
+			cluster := startNode(t)
 			api := cluster.Client()
-			cluster.WaitFor("the newest command format", func() bool { _, err := api.RaiseFormat(t.Context()); return err == nil })
 			for number := first; number < min(first+runsOfANode, end); number++ {
 				t.Run(fmt.Sprint(number), func(t *testing.T) {
 					t.Parallel()

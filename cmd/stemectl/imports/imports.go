@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/rows"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -92,6 +93,10 @@ You need the keyring that signed the import, or --as-admin.`,
 				undone, err := importer.Undo(ctx, c, made.ID, keys, asAdmin)
 				if errors.Is(err, importer.ErrNotUndone) {
 					err = shell.Usage(err)
+				} else if err == nil {
+					if err = rows.Repair(ctx, c); err != nil {
+						err = fmt.Errorf("the import is undone, but rows may not fit the answers on pairs until you run this again: %w", err)
+					}
 				}
 				return &undone, err
 			}, func(w io.Writer, got *importer.Undone) {

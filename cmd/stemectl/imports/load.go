@@ -24,7 +24,7 @@ import (
 func LoadCommand(a *shell.App) *cobra.Command {
 	f := importFlags{batch: defaultBatch, workers: defaultWorkers, snapshot: true}
 	var dir string
-	var prune, allowCommands bool
+	var prune, rematch, allowCommands bool
 	var files []string
 	cmd := &cobra.Command{
 		Use: "load FILE", Short: "Load the sources, descriptions and aliases of a job file",
@@ -52,6 +52,9 @@ In the place of a file, a source can have a "url", with "headers", or a "command
 table. Both take secrets from the environment, as ${NAME}. Outputs are written after the load, and
 their keys are the flags of "stemectl table" and "stemectl conflicts".
 
+If the sources share no key, "match: {by: [name, lat, lon]}" at the top level joins their records into
+rows, and "stemectl pairs" lists the doubtful ones.
+
 Where sources are tied or spell a value differently, the one that the job names first comes first.
 
 A mapping has the keys of "stemectl import --mapping". In a table of aliases, alias and canonical
@@ -60,7 +63,7 @@ are columns.`,
   stemectl load wells.yaml --file survey=survey-june.csv
   stemectl load wells.yaml --data-dir wells-db --allow-commands`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o := job.Options{Dir: dir, Files: map[string]string{}, Keyring: f.keyring, TempDir: f.tempDir(), Prune: prune}
+			o := job.Options{Dir: dir, Files: map[string]string{}, Keyring: f.keyring, TempDir: f.tempDir(), Prune: prune, Rematch: rematch, TakeOver: f.edition.TakeOver}
 			for _, argument := range files {
 				name, path, _ := strings.Cut(argument, "=")
 				if err := shell.Required(path != "" && o.Files[name] == "", "--file takes SOURCE=PATH, once for a source"); err != nil {
@@ -75,6 +78,7 @@ are columns.`,
 	flags := cmd.Flags()
 	flags.BoolVar(&f.dryRun, "dry-run", false, "show what would change, and store nothing")
 	flags.BoolVar(&prune, "prune", false, "remove the sources, aliases and descriptions that this job made and no longer mentions")
+	flags.BoolVar(&rematch, "rematch", false, "match all records anew, also the unchanged ones; people's answers still hold")
 	flags.BoolVar(&allowCommands, "allow-commands", false, "run the commands that the job names as sources, with your rights")
 	flags.StringVar(&dir, "dir", "", "folder where the job's paths start (default: that of FILE)")
 	flags.StringArrayVar(&files, "file", nil, "SOURCE=PATH: read this file instead of the one in the job; may be repeated")
@@ -106,6 +110,7 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 		o.Admit = func() error { return f.budget.Check(cmd.Context(), c) }
 	}
 	o.Adopt, o.Fetch, o.Publishing = f.adopt, fetcher.Open, publishing(f.meter)
+	o.Matching = func() func() { return f.meter.During("matching") }
 	o.Reading = func(source, done string) { f.meter.Detail("%s, %s", source, done) }
 	j, err := job.Open(cmd.Context(), path, o)
 	if read(); err != nil {
@@ -172,6 +177,7 @@ func printLoad(w io.Writer, r *job.Report, where string) {
 	if n := r.Aliases.Unlisted; n > 0 {
 		shell.Row(w, fmt.Sprintf("aliases that the job does not list, but that lead to its names: %d; they stay until stemectl alias --remove", n))
 	}
+	printMatches(w, r.Matches, where)
 	printSourceChanges(w, r.Sources, r.Answers == nil)
 	printChangedAnswers(w, r.Answers)
 	printLeftovers(w, &r.Leftovers)

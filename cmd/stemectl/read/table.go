@@ -62,6 +62,7 @@ does not fit is left empty, and a note says so.`,
 	flags.BoolVar(&layout.Sources, "sources", false, "add a column PREDICATE.sources for each predicate")
 	flags.BoolVar(&layout.Rules, "rules", false, "add a column PREDICATE.rule, which names the standing rule that chose the value")
 	flags.StringVar(&out.Format, "format", "", "csv, ndjson, parquet, sql (for SQLite) or xlsx (default: by the file's extension, else csv)")
+	flags.BoolVar(&q.IDs, "ids", false, "add a column SOURCE.id for each source whose records a job has matched")
 	flags.BoolVar(&q.Strict, "strict", false, "fail if a cell does not fit the described type of its column")
 	out.AddCSVFlag(cmd)
 	return cmd

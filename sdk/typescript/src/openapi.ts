@@ -10841,6 +10841,11 @@ export interface operations {
                  */
                 verdicts?: boolean;
                 /**
+                 * @description Adds a column `SOURCE.id` for each source whose records a job has matched.
+                 * @example false
+                 */
+                ids?: boolean;
+                /**
                  * @description Fails at a cell that does not fit the described type of its column, instead of counting it in a note.
                  * @example false
                  */

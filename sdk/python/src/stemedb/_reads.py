@@ -195,14 +195,17 @@ class Reads:
         lens: str | None = None,
         sources: bool = False,
         strict: bool = False,
+        ids: bool = False,
         **options: Unpack[Read],
     ) -> Table:
         """Return the answers of one state, a row for each entity that meets the conditions.
 
         With `strict`, a cell that does not fit the described type of its column is an error.
+        `ids` adds each source's own id to the rows of a job that matches records.
         """
         query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
         more = {"lens": lens, "with": "sources" if sources else None, "strict": strict or None}
+        more |= {"ids": ids or None}
         call = Call("GET", "/v1/table", {**query, **more, **options}, fresh=True)
         return replace(await self._cluster.send(call, read_table), with_sources=sources)
 
@@ -217,6 +220,7 @@ class Reads:
         sources: bool = False,
         verdicts: bool = False,
         strict: bool = False,
+        ids: bool = False,
         exact_csv: bool = False,
         **options: Unpack[Read],
     ) -> None:
@@ -231,7 +235,7 @@ class Reads:
             )
         query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
         more = {"lens": lens, "with": "sources" if sources else None, "verdicts": verdicts}
-        more |= {"strict": strict or None, "exact_csv": exact_csv or None}
+        more |= {"strict": strict or None, "exact_csv": exact_csv or None, "ids": ids or None}
         call = Call(
             "GET", "/v1/table", {**query, **more, **options, "format": extension}, fresh=True
         )

@@ -1,0 +1,153 @@
+package imports
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/read"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer/rows"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// PairsCommand reviews the matches of jobs.
+func PairsCommand(a *shell.App) *cobra.Command {
+	var csv read.Output
+	var limit int
+	cmd := &cobra.Command{
+		Use: "pairs", Short: "List the doubtful pairs of records, answer them, or part a record from its row", SuggestFor: []string{"match", "matches"},
+		Long: `List the pairs of records that a job with "match" could not decide, the likeliest first. They are not
+joined until you answer. A record is named SOURCE:ID. An answer changes the table at once and outlasts
+every later edition. It needs a reviewer or admin API key, but not the job's files or keyring.`,
+		Example: `  stemectl pairs
+  stemectl pairs --csv pairs.csv      # fill in the column "answer", and then:
+  stemectl pairs answer pairs.csv
+  stemectl pairs part atlas:17`,
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			c, err := a.Client()
+			if err != nil {
+				return err
+			}
+			waiting, err := rows.Waiting(cmd.Context(), c)
+			if err != nil {
+				return err
+			}
+			list := pairList{Total: len(waiting)}
+			if limit > 0 && (cmd.Flags().Changed("limit") || csv.Path == "") {
+				waiting = waiting[:min(len(waiting), limit)]
+			}
+			if list.Pairs, err = withValues(cmd.Context(), c, waiting); err != nil {
+				return err
+			}
+			if csv.Format = "csv"; csv.Path != "" {
+				return writePairs(cmd, csv, list.Pairs)
+			}
+			return a.Show(cmd, list, list.print)
+		},
+	}
+	cmd.Flags().StringVar(&csv.Path, "csv", "", "write the pairs to this file, or with - to standard output")
+	cmd.Flags().IntVar(&limit, "limit", 20, "maximum number of pairs, or 0 for all; a file has all unless you give it")
+	pair := func(same bool) changeRows {
+		return func(ctx context.Context, c *client.Client, args []string, by rows.Author) (*rows.Changes, error) {
+			return rows.Decide(ctx, c, []rows.Answer{{A: args[0], B: args[1], Same: same}}, by)
+		}
+	}
+	cmd.AddCommand(
+		answerCommand(a, "same RECORD RECORD", "Say that two records describe the same thing", "atlas:17 survey:204", pair(true)),
+		answerCommand(a, "different RECORD RECORD", "Say that two records describe different things", "atlas:17 survey:205", pair(false)),
+		answerCommand(a, "answer FILE", `Store the answers in a file of pairs, whose column "answer" says same or different`, "pairs.csv", answerFile),
+		answerCommand(a, "part RECORD", "Take a record out of its row, as different from all others there", "atlas:17",
+			func(ctx context.Context, c *client.Client, args []string, by rows.Author) (*rows.Changes, error) {
+				return rows.Part(ctx, c, args[0], by)
+			}),
+		rowCommand(a))
+	return cmd
+}
+
+type changeRows func(ctx context.Context, c *client.Client, args []string, by rows.Author) (*rows.Changes, error)
+
+func answerCommand(a *shell.App, use, short, example string, change changeRows) *cobra.Command {
+	var by rows.Author
+	cmd := &cobra.Command{
+		Use: use, Short: short, Example: "  stemectl pairs " + strings.Fields(use)[0] + " " + example,
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*rows.Changes, error) {
+				changes, err := change(ctx, c, args, by)
+				if errors.Is(err, rows.ErrRefused) {
+					err = shell.Usage(err)
+				}
+				return changes, err
+			}, func(w io.Writer, changes *rows.Changes) {
+				if printRowChanges(w, changes); len(changes.Joined)+len(changes.Parted) == 0 {
+					shell.Row(w, "the answers are stored, and the rows stay as they are")
+				}
+			})
+		},
+	}
+	cmd.Flags().StringVar(&by.By, "by", "", "name of the person responsible; the id of the API key is recorded as well")
+	cmd.Flags().StringVar(&by.Reason, "reason", "", "why you answer so, for the history of decisions")
+	return cmd
+}
+
+func rowCommand(a *shell.App) *cobra.Command {
+	return &cobra.Command{
+		Use: "row NAME", Short: "Show the records of the row that has this key or record", Example: "  stemectl pairs row atlas:17",
+		RunE: func(cmd *cobra.Command, args []string) error {
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*[]shownRecord, error) {
+				records, err := rows.Records(ctx, c, args[0])
+				if err == nil && len(records) == 0 {
+					return nil, fmt.Errorf("no row of matched records has the name %s; stemectl table --ids lists keys and ids", table.Quote(args[0]))
+				}
+				shown := make([]shownRecord, len(records))
+				for i := 0; i < len(records) && err == nil; i++ {
+					shown[i], err = show(ctx, c, records[i])
+				}
+				return &shown, err
+			}, func(w io.Writer, records *[]shownRecord) {
+				shell.Row(w, "KEY", "RECORD", "VALUES")
+				for _, r := range *records {
+					shell.Row(w, r.Key, r.Name, r.text())
+				}
+			})
+		},
+	}
+}
+
+// printMatches is the part of a load's report about its matches.
+func printMatches(w io.Writer, r *rows.Report, where string) {
+	if r == nil {
+		return
+	}
+	printRowChanges(w, r.Changes)
+	shell.Row(w, fmt.Sprintf("matched: %s in %s; %d joined, %d parted", table.Count(r.Records, "record"), table.Count(r.Rows, "row"), len(r.Joined), len(r.Parted)))
+	if r.Waiting > 0 {
+		shell.Row(w, fmt.Sprintf("pairs that wait for a person: %d; stemectl pairs%s lists them", r.Waiting, where))
+	}
+}
+
+func printRowChanges(w io.Writer, c *rows.Changes) {
+	const shown = 10
+	list := func(what string, changes []rows.Change) {
+		for _, change := range changes[:min(len(changes), shown)] {
+			line := fmt.Sprintf("%s: %s, now %s", what, strings.Join(change.Records, " + "), change.Key)
+			if len(change.From) > 0 {
+				line += " (before: " + strings.Join(change.From, ", ") + ")"
+			}
+			shell.Row(w, line)
+		}
+		if len(changes) > shown {
+			shell.Row(w, fmt.Sprintf("and %d more %s; -o json lists all", len(changes)-shown, what))
+		}
+	}
+	list("parted", c.Parted)
+	list("joined", c.Joined)
+	if len(c.Dropped) > 0 {
+		shell.Row(w, "warning: these earlier names no longer lead to their rows, which have too many: "+table.List(c.Dropped))
+	}
+}

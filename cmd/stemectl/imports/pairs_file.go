@@ -1,0 +1,151 @@
+package imports
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/read"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/rows"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/sheet"
+)
+
+// shownRecord is a record with what it states.
+type shownRecord struct {
+	rows.Record
+	Values map[string][]string `json:"values"`
+}
+
+func show(ctx context.Context, c *client.Client, r rows.Record) (shownRecord, error) {
+	values, err := rows.Values(ctx, c, r.Name)
+	return shownRecord{r, values}, err
+}
+
+func (r shownRecord) value(predicate string) string { return strings.Join(r.Values[predicate], "; ") }
+
+func (r shownRecord) text() string {
+	var parts []string
+	for _, predicate := range slices.Sorted(maps.Keys(r.Values)) {
+		parts = append(parts, predicate+"="+shell.Shorten(r.value(predicate), 60))
+	}
+	return strings.Join(parts, ", ")
+}
+
+type shownPair struct {
+	A          shownRecord `json:"a"`
+	B          shownRecord `json:"b"`
+	Similarity float64     `json:"similarity"`
+	Reason     string      `json:"reason"`
+}
+
+func withValues(ctx context.Context, c *client.Client, pairs []rows.Pair) ([]shownPair, error) {
+	shown := []shownPair{}
+	for _, p := range pairs {
+		first, err := show(ctx, c, p.A)
+		second, unread := show(ctx, c, p.B)
+		if err = cmp.Or(err, unread); err != nil {
+			return nil, err
+		}
+		shown = append(shown, shownPair{first, second, p.Similarity, p.Reason})
+	}
+	return shown, nil
+}
+
+type pairList struct {
+	Pairs []shownPair `json:"pairs"`
+	Total int         `json:"total"`
+}
+
+func (l pairList) print(w io.Writer) {
+	for _, p := range l.Pairs {
+		shell.Row(w, p.A.Name, p.A.text())
+		shell.Row(w, p.B.Name, p.B.text())
+		shell.Row(w, "", p.Reason)
+		shell.Row(w)
+	}
+	shell.Row(w, fmt.Sprintf("pairs that wait for a person: %d", l.Total))
+	if len(l.Pairs) < l.Total {
+		shell.Row(w, "--limit 0 or --csv FILE gives all")
+	}
+}
+
+// writePairs puts the two values of each predicate side by side, after an empty column for the answer.
+func writePairs(cmd *cobra.Command, to read.Output, pairs []shownPair) error {
+	stated := map[string][]string{}
+	for _, p := range pairs {
+		maps.Copy(stated, p.A.Values)
+		maps.Copy(stated, p.B.Values)
+	}
+	predicates, names := slices.Sorted(maps.Keys(stated)), []string{"answer", "a", "b"}
+	for _, predicate := range predicates {
+		names = append(names, "a."+predicate, "b."+predicate)
+	}
+	return to.Write(cmd, sheet.Texts(append(names, "similarity", "reason")...), func(out *read.RowOutput) error {
+		for _, p := range pairs {
+			cells := []any{nil, p.A.Name, p.B.Name}
+			for _, predicate := range predicates {
+				cells = append(cells, p.A.value(predicate), p.B.value(predicate))
+			}
+			if err := out.Row(append(cells, p.Similarity, p.Reason)...); err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
+func answerFile(ctx context.Context, c *client.Client, args []string, by rows.Author) (*rows.Changes, error) {
+	answers, err := readAnswerFile(ctx, args[0])
+	if err == nil && len(answers) == 0 {
+		err = errors.New(`its column "answer" is empty: write same or different there`)
+	}
+	if err != nil {
+		return nil, fmt.Errorf("%w: %s: %w", rows.ErrRefused, args[0], err)
+	}
+	return rows.Decide(ctx, c, answers, by)
+}
+
+// readAnswerFile reads a file of pairs in any form that a spreadsheet may have saved it in.
+func readAnswerFile(ctx context.Context, path string) (answers []rows.Answer, _ error) {
+	in, err := importer.OpenPath(ctx, path, "", table.Resources{})
+	if err != nil {
+		return nil, err
+	}
+	defer in.Close()
+	wanted := []string{"answer", "a", "b"}
+	t, err := table.Open(ctx, in.File, table.Options{}, wanted)
+	if err != nil {
+		return nil, err
+	}
+	err = t.Each(ctx, func(row table.Row) error {
+		var texts [3]string
+		for i, name := range wanted {
+			column, _ := t.Index(name) // Open has found it
+			if texts[i] = row.Cell(column).Trimmed(); len(texts[i]) > 1 && texts[i][0] == '\'' && strings.ContainsAny(texts[i][1:2], "=+-@") {
+				texts[i] = texts[i][1:] // the guard against formulas
+			}
+		}
+		same, known := map[string]bool{"same": true, "s": true, "yes": true, "y": true, "different": false, "d": false, "no": false, "n": false}[strings.ToLower(texts[0])]
+		switch {
+		case row.Problem != "":
+			return fmt.Errorf("line %d: %s", row.Line, row.Problem)
+		case known:
+			answers = append(answers, rows.Answer{A: texts[1], B: texts[2], Same: same})
+		case texts[0] != "":
+			return fmt.Errorf("line %d: the answer is %s: write same or different, or leave it empty", row.Line, table.Quote(texts[0]))
+		}
+		return nil
+	})
+	return answers, err
+}
