@@ -56,6 +56,9 @@ type disputeState struct {
 	swept    bool
 	// stale are the questions that have yet to be resolved, under any of their names.
 	stale map[assertion.Question]bool
+	// renamed and described are the names and predicates of the events that were followed since the list was
+	// last at the end of the log. They bear on all known questions, which are gone through only there.
+	renamed, described map[string]bool
 	// queue has those of them that are next, sorted. Sorting them all can take longer than a step may.
 	queue  []assertion.Question
 	known  map[assertion.Question]*dispute
@@ -202,7 +205,7 @@ func failureOfList(r query.Reader, err error) bool {
 func (s *disputeState) restart(r query.Reader) {
 	s.after, s.subjects, s.swept, s.queue, s.ledger = assertion.EndOf(r.Index()), "", false, nil, newVerdictLedger()
 	s.stale, s.known = map[assertion.Question]bool{}, map[assertion.Question]*dispute{}
-	s.leap.to = 0
+	s.leap.to, s.renamed, s.described = 0, map[string]bool{}, map[string]bool{}
 }
 
 // expire marks the questions that time has changed.
@@ -334,7 +337,7 @@ func (s *disputeState) follow(r query.Reader) error {
 			events, more = events[:i+1], true
 		}
 	}
-	if err := s.markRenamed(&t); err != nil {
+	if err := s.markRenamed(&t, more); err != nil {
 		return err
 	}
 	if !more {
@@ -346,22 +349,33 @@ func (s *disputeState) follow(r query.Reader) error {
 }
 
 // markRenamed marks the questions whose subject, predicate or values have gained or lost a name.
-func (s *disputeState) markRenamed(t *changes.Touched) error {
-	if len(t.Entities)+len(t.Predicates) == 0 {
-		return nil
-	}
-	names, predicates := query.SortedSet(slices.Concat(t.Entities...)), query.SortedSet(slices.Clone(t.Predicates))
-	var filter nameFilter
+// While there are more events, it marks only the subjects, since a load may bring an alias for every record.
+func (s *disputeState) markRenamed(t *changes.Touched, more bool) error {
+	names := query.SortedSet(slices.Concat(t.Entities...))
 	for _, name := range names {
+		s.renamed[name] = true
+	}
+	for _, predicate := range t.Predicates {
+		s.described[predicate] = true
+	}
+	if err := s.markSubjects(t.Reader, names); err != nil || more || len(s.renamed)+len(s.described) == 0 {
+		return err
+	}
+	var filter nameFilter
+	for name := range s.renamed {
 		filter.add(name)
 	}
 	for q, d := range s.known {
-		_, renamed := slices.BinarySearch(names, q.Subject)
-		if _, described := slices.BinarySearch(predicates, q.Predicate); renamed || described || d.values&filter != 0 {
+		if s.renamed[q.Subject] || s.described[q.Predicate] || d.values&filter != 0 {
 			s.stale[q] = true
 		}
 	}
-	return cmp.Or(s.markSubjects(t.Reader, names), t.AddDecisions())
+	t.Predicates = slices.Collect(maps.Keys(s.described))
+	if err := t.AddDecisions(); err != nil {
+		return err
+	}
+	s.renamed, s.described = map[string]bool{}, map[string]bool{}
+	return nil
 }
 
 // resolveStale resolves the marked questions, each once, under its main names.
