@@ -26,7 +26,7 @@ func (w *write) settle(asked *assertion.Settlement) (*v1.AssertResponse, error) 
 				return err
 			}
 			if held != nil && !w.Verbatim && repeats(*decision, held.Entry) { // a condition would make a new decision of a retry
-				if adds, last, err = r.SplitSince(held); err != nil {
+				if adds, last, err = r.RegroupedSince(held); err != nil {
 					return err
 				} else if !adds {
 					decision = new(*held.Entry)

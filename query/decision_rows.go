@@ -21,14 +21,17 @@ func rowKeys(names []string) []string {
 	return slices.DeleteFunc(slices.Clone(names), func(name string) bool { return !assertion.IsRowKey(name) })
 }
 
-// SplitSince reports whether the row of a decision has lost a record since. The same decision is then no
-// retry, and is stored on the condition that last is still the log index of the question's last one.
-func (r Reader) SplitSince(s *assertion.Recorded[*assertion.Settlement]) (split bool, last uint64, _ error) {
-	names, err := SubjectField.Joined(r, s.Entry.Subject)
-	if err == nil {
-		split, err = r.lostRecord(rowKeys(names), names, s.Commit.Position)
+// RegroupedSince reports whether the row of a decision has gained or lost a record since. The same decision is
+// then no retry, and is stored on the condition that last is still the log index of the question's last one.
+func (r Reader) RegroupedSince(s *assertion.Recorded[*assertion.Settlement]) (regrouped bool, last uint64, _ error) {
+	names, joins, err := r.Entity(Ask{Aliases: true}.About(s.Entry.Subject, ""))
+	regrouped = slices.ContainsFunc(joins, func(a assertion.Recorded[*assertion.Alias]) bool {
+		return assertion.IsRowKey(a.Entry.Canonical) && a.Commit.Compare(s.Commit.Position) > 0
+	})
+	if err == nil && !regrouped {
+		regrouped, err = r.lostRecord(rowKeys(names), names, s.Commit.Position)
 	}
-	if !split || err != nil {
+	if !regrouped || err != nil {
 		return false, 0, err
 	}
 	past, err := r.LastDecision(s.Entry.Subject, s.Entry.Predicate)

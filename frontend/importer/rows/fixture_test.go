@@ -120,6 +120,7 @@ func (s *site) tryLoad() (*job.Report, error) {
 		snapshot.Consents = []importer.Consent{importer.AllowRemovals}
 		how := importer.Options{BatchSize: 100, Workers: 1, Node: s.admin, Snapshot: &snapshot}
 		if !dryRun {
+			source.Plan.RememberTime()
 			return importer.Run(s.Context(), source.Plan, s.keyring(), s.admin, how)
 		}
 		summary.Edition, err = importer.Compare(s.Context(), source.Plan, s.keyring(), how)

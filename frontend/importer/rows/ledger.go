@@ -37,6 +37,10 @@ type doubt struct {
 	first, second string
 	Similarity    float64 `json:"similarity"`
 	Reason        string  `json:"reason"`
+	// Duplicates says of the sources of both records whether they may have several in a row.
+	Duplicates [2]bool `json:"duplicates"`
+	// since is the log index of its claim.
+	since uint64
 }
 
 // ledger has notes by their records, and doubts by their subjects.
@@ -48,7 +52,10 @@ type ledger struct {
 func newLedger() *ledger { return &ledger{map[string]note{}, map[string]doubt{}} }
 
 func (l *ledger) equal(other *ledger) bool {
-	return maps.Equal(l.notes, other.notes) && maps.Equal(l.doubts, other.doubts)
+	return maps.Equal(l.notes, other.notes) && maps.EqualFunc(l.doubts, other.doubts, func(a, b doubt) bool {
+		a.since = b.since
+		return a == b
+	})
 }
 
 // readLedger reads the notes and doubts that a query selects. It ignores claims of any other form.
@@ -60,7 +67,7 @@ func readLedger(ctx context.Context, node *client.Client, q client.Query) (*ledg
 			return nil, fmt.Errorf("read the earlier matches: %w", err)
 		}
 		var n note
-		var d doubt
+		d := doubt{since: a.LogIndex}
 		if text, _ := a.Object.Text(); a.Predicate == assertion.RecordPredicate {
 			if _, err := fmt.Sscan(text, &n.round, &n.position, &n.rules, &n.values, &n.whole); err == nil {
 				l.notes[a.Subject] = n
@@ -176,17 +183,27 @@ func (all answers) given() []storedAnswer {
 }
 
 // waiting returns the doubts that a person has yet to look at, the likeliest first. There is one for any
-// two rows, and none for rows that an answer keeps apart.
+// two rows. There is none for rows that an answer keeps apart, nor for a place in a row that one has filled since.
 func (all answers) waiting(doubts map[string]doubt, keys map[string]string) (waiting []doubt) {
 	rows := func(a, b string) [2]string { return [2]string{min(keys[a], keys[b]), max(keys[a], keys[b])} }
 	known := map[[2]string]bool{}
+	place := func(inRowOf, record string) [2]string {
+		source, _, _ := (&assertion.Alias{Name: record, Canonical: keys[record]}).Record()
+		return [2]string{keys[inRowOf], source}
+	}
+	filled := map[[2]string]uint64{}
 	for _, a := range all {
-		known[rows(a.A, a.B)] = true
+		if known[rows(a.A, a.B)] = true; a.Same {
+			for _, at := range [][2]string{place(a.A, a.B), place(a.B, a.A)} {
+				filled[at] = max(filled[at], a.logIndex)
+			}
+		}
 	}
 	for _, d := range slices.SortedFunc(maps.Values(doubts), func(a, b doubt) int {
 		return cmp.Or(cmp.Compare(b.Similarity, a.Similarity), cmp.Compare(a.first, b.first), cmp.Compare(a.second, b.second))
 	}) {
-		if pair := rows(d.first, d.second); pair[0] != "" && pair[0] != pair[1] && !known[pair] {
+		taken := !d.Duplicates[0] && filled[place(d.second, d.first)] > d.since || !d.Duplicates[1] && filled[place(d.first, d.second)] > d.since
+		if pair := rows(d.first, d.second); !taken && pair[0] != "" && pair[0] != pair[1] && !known[pair] {
 			known[pair], waiting = true, append(waiting, d)
 		}
 	}

@@ -253,7 +253,8 @@ func (m *Matching) noteDoubts(records []*record, found match.Result, compared bo
 	}
 	for _, d := range found.Doubts {
 		pair, subject := Answer{A: records[d.Pair[0]].name, B: records[d.Pair[1]].name}.inOrder()
-		all[subject] = doubt{pair.A, pair.B, math.Round(100*d.Similarity) / 100, d.Reason}
+		duplicates := [2]bool{slices.Contains(m.spec.Duplicates, sources[pair.A].name), slices.Contains(m.spec.Duplicates, sources[pair.B].name)}
+		all[subject] = doubt{pair.A, pair.B, math.Round(100*d.Similarity) / 100, d.Reason, duplicates, math.MaxUint64}
 	}
 	for _, s := range m.sources {
 		if !compared {

@@ -140,9 +140,8 @@ func answersLast(s *site) {
 	if got := must(s.reviewer.Concept(s.Context(), first["|6"], client.Query{}))(s); got.Canonical != first["5|"] {
 		s.Errorf("the retired key leads to %s", got.Canonical)
 	}
-	s.answer("atlas:5", "survey:5", false)
 	if pairs := s.waiting(); len(pairs) > 0 {
-		s.Errorf("answered pairs still wait: %+v", pairs)
+		s.Errorf("the answered pair or its rival still waits: %+v", pairs)
 	}
 	s.loadsNothing()
 	s.write("survey.csv", strings.Replace(survey, "3,Birchington,45\n", "", 1))
@@ -195,15 +194,20 @@ func decisions(s *site) {
 	s.settle(keys["3|2"], "300")
 	s.hasVerdict("3|", v1.VerdictSettled)
 
-	for row, height := range map[string]string{"5|": "11", "|5": "11", "|6": "14"} {
-		s.settle(keys[row], height)
+	for other, want := range map[string]string{"120": v1.VerdictSettled, "121": v1.VerdictChallenged} {
+		s.part("survey:4")
+		s.settle(s.record("survey:4"), other)
+		s.settle(keys["1|4"], "120") // which no claim contradicts
+		s.answer("atlas:1", "survey:4", true)
+		s.hasVerdict("1|4", want)
 	}
+	s.settle(keys["5|"], "10")
 	s.answer("atlas:5", "survey:5", true)
-	s.hasVerdict("5|5", v1.VerdictSettled)
-	s.answer("atlas:5", "survey:6", true)
-	s.hasVerdict("5|5; 6", v1.VerdictChallenged)
-	s.settle(keys["5|"], "11")
-	s.hasVerdict("5|5; 6", v1.VerdictSettled)
+	s.hasVerdict("5|5", v1.VerdictChallenged)
+	for row, height := range map[string]string{"1|4": "120", "5|5": "10"} {
+		s.settle(s.keys()[row], height)
+		s.hasVerdict(row, v1.VerdictSettled)
+	}
 
 	s.settle(keys["4|1"], "150")
 	s.write("survey.csv", strings.Replace(survey, "1,Dunstable", "1,Quakers Yard", 1))
