@@ -110,13 +110,14 @@ func checkMatching(plain, other *delivery) {
 	if other.oneIn(2) {
 		undo(other.loadTowns(other.edited(files)))
 	}
-	other.loadTowns(files)
+	command := other.matchingJob(files)
+	other.stemectl(command...)
+	if again := other.stemectl(command...); !strings.Contains(again, `"changed": false`) {
+		other.Errorf("loading the same files again has changed something:\n%s", again)
+	}
 	expect("in another order")
 	undo(other.loadTowns(other.edited(files)))
 	expect("after an undo")
-	if id := other.loadTowns(files); id != "" {
-		other.Errorf("the same files were loaded again, as the import %s", id)
-	}
 	files = plain.edited(files)
 	plain.loadTowns(files)
 	other.loadTowns(files)

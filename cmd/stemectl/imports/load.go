@@ -140,6 +140,7 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 	}
 	if report.Challenged, err = countChallenged(cmd.Context(), c); err != nil {
 		fmt.Fprintf(cmd.ErrOrStderr(), "warning: the challenged decisions could not be counted: %v\n", err)
+		err = nil // the load itself has succeeded
 	}
 	if err := a.Show(cmd, report, func(w io.Writer) { printLoad(w, report, a.Where()) }); err != nil {
 		return err

@@ -21,12 +21,12 @@ func PairsCommand(a *shell.App) *cobra.Command {
 	var csv read.Output
 	var limit int
 	cmd := &cobra.Command{
-		Use: "pairs", Short: "List the doubtful pairs of records, answer them, or part a record from its row", SuggestFor: []string{"match", "matches"},
+		Use: "pairs", Short: "List doubtful pairs of records, answer them, or part a wrong match", SuggestFor: []string{"match", "matches"},
 		Long: `List the pairs of records that a job with "match" could not decide, the likeliest first. They are not
 joined until you answer. A record is named SOURCE:ID. An answer changes the table at once and outlasts
 every later edition. It needs a reviewer or admin API key, but not the job's files or keyring.`,
 		Example: `  stemectl pairs
-  stemectl pairs --csv pairs.csv      # fill in the column "answer", and then:
+  stemectl pairs --csv pairs.csv
   stemectl pairs answer pairs.csv
   stemectl pairs part atlas:17`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -61,7 +61,7 @@ every later edition. It needs a reviewer or admin API key, but not the job's fil
 	cmd.AddCommand(
 		answerCommand(a, "same RECORD RECORD", "Say that two records describe the same thing", "atlas:17 survey:204", pair(true)),
 		answerCommand(a, "different RECORD RECORD", "Say that two records describe different things", "atlas:17 survey:205", pair(false)),
-		answerCommand(a, "answer FILE", `Store the answers in a file of pairs, whose column "answer" says same or different`, "pairs.csv", answerFile),
+		answerCommand(a, "answer FILE", `Store what the column "answer" of a file of pairs says`, "pairs.csv", answerFile),
 		answerCommand(a, "part RECORD", "Take a record out of its row, as different from all others there", "atlas:17",
 			func(ctx context.Context, c *client.Client, args []string, by rows.Author) (*rows.Changes, error) {
 				return rows.Part(ctx, c, args[0], by)
