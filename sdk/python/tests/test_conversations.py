@@ -60,7 +60,7 @@ class Life:
         if event == "locker":
             self.lockers.append(n)
             return self.say(f"My locker{n} is red.", f"locker{n}", "red", "add"), ""
-        return "Thanks.", ""
+        return f"Thanks for tip {n % 7}.", ""
 
     def __call__(self, messages: list[dict[str, str]]) -> str:
         passages = json.loads(messages[1]["content"])["passages"]
