@@ -49,8 +49,8 @@ func (w *csvWriter) Row(cells ...any) error {
 func (w *csvWriter) text(c v1.TableColumn, cell any) string {
 	var items []string
 	for _, item := range itemsOf(cell) {
-		if number, ok := item.(float64); ok && c.Type == assertion.TypeNumber && math.Abs(number) >= 1e21 {
-			item = strconv.FormatFloat(number, 'g', -1, 64) // an import would take all its digits for an identifier
+		if number, ok := item.(float64); ok && c.Type == assertion.TypeNumber && (math.Abs(number) >= 1e21 || math.Abs(number) < 1e-21) {
+			item = strconv.FormatFloat(number, 'g', -1, 64) // with hundreds of digits, it would not be read as a number again
 		}
 		items = append(items, textOf(item))
 	}

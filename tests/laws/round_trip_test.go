@@ -58,7 +58,7 @@ func TestAnExactTableAgreesWithItself(t *testing.T) {
 	}
 	var claims []*assertion.Assertion
 	path := filepath.Join(t.TempDir(), "table.csv")
-	again := []string{"import", path, "--subject-column", "subject", "--source", "the table", "--decimal-mark", "point"}
+	again := []string{"import", path, "--subject-column", "subject", "--decimal-mark", "point"}
 	for _, c := range columns {
 		if again = append(again, "--value-columns="+c.Name); c.most > 1 {
 			again = append(again, "--split="+c.Name+"=;")
@@ -83,7 +83,9 @@ func TestAnExactTableAgreesWithItself(t *testing.T) {
 	r.check(err)
 
 	r.stemectl("table", path, "--exact-csv")
-	r.stemectl(again...)
+	// The ways read cells differently, and one that disagreed would keep a verdict from being confirmed.
+	r.stemectl(append(again, "--source", "as texts", "--object-type", "depth=auto")...)
+	r.stemectl(append(again, "--source", "as an edition", "--edition", "first")...)
 	rows, err := csv.NewReader(strings.NewReader(r.stemectl("table", "--exact-csv", "--verdicts"))).ReadAll()
 	if r.check(err); len(rows) != 41 || len(rows[0]) != 1+2*len(columns) {
 		t.Fatalf("%d rows, with the columns %q", len(rows), rows[0])
@@ -91,7 +93,7 @@ func TestAnExactTableAgreesWithItself(t *testing.T) {
 	for _, row := range rows[1:] {
 		for i := 1; i < len(row); i += 2 {
 			if row[i+1] != v1.VerdictConfirmed && row[i+1] != v1.VerdictNone {
-				t.Errorf("seed %d: %s of %q is %q and %s", *seed, rows[0][i], row[0], row[i], row[i+1])
+				t.Errorf("seed %d: %s of %q is %.80q and %s", *seed, rows[0][i], row[0], row[i], row[i+1])
 			}
 		}
 	}

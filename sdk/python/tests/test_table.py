@@ -123,7 +123,7 @@ def test_arrow_and_parquet_keep_to_the_described_types(
 
     with pytest.raises(StemeDBError, match="does not fit"):
         db.table(subject=name, strict=True)
-    with pytest.raises(InvalidError, match="does not fit"):
+    with pytest.raises(StemeDBError, match="does not fit"):
         db.save_table(path, subject=name, strict=True)
 
 
