@@ -55,9 +55,9 @@ func TestWhatIsJoined(t *testing.T) {
 		{3, within1, mg, "a: 10|b sure=0.3: 0.011 g|c sure=0.3: 10-20 mg", "10 = 0.011 g"},
 		{3, within1, "", "a: 10|b sure=0.3: 11 mg", ""},
 		{3, lens.Grouping{}, "", "a: 100 km|b sure=0.3: 62 mi", "100 km = 62 mi"},
-		{3, lens.Grouping{}, "", "a: Bob|b sure=0.3: Robert", "Bob = Robert"},
-		{3, lens.Grouping{}, `"type":"text"`, "a: Bob|b sure=0.3: Robert", "Bob = Robert"},
-		{3, lens.Grouping{}, `"type":"entity"`, "a: Bob|b sure=0.3: Robert", "Bob = Robert"},
+		{3, lens.Grouping{}, "", "a: Bob|b sure=0.3: Robert", "Robert = Bob"},
+		{3, lens.Grouping{}, `"type":"text"`, "a: Bob|b sure=0.3: Robert", "Robert = Bob"},
+		{3, lens.Grouping{}, `"type":"entity"`, "a: Bob|b sure=0.3: Robert", "Robert = Bob"},
 		{3, lens.Grouping{}, mg, "a: Bob|b sure=0.3: Robert", ""},
 		{3, lens.Grouping{}, "", "a: Robert|b sure=0.6: Bobby|c sure=0.4: Bob|d sure=0.2: bob", "Robert = Bob = bob = Bobby"},
 		{3, paths, "", "a: x://a|b sure=0.5: x://a/b|c sure=0.3: x://a/c|d sure=0.3: x://a/c/d", "x://a/c/d = x://a = x://a/c"},
@@ -68,6 +68,13 @@ func TestWhatIsJoined(t *testing.T) {
 		if got := joined(byVersion(c.version, story(t, c.claims), c.grouping, rules)); got != c.want {
 			t.Errorf("version %d, %+v {%s} %s: got %q, want %q", c.version, c.grouping, c.description, c.claims, got, c.want)
 		}
+	}
+}
+
+func TestEarlierRulesShowTheStrongestOfTwoNames(t *testing.T) {
+	in := byVersion(lens.RulesV3, story(t, "a: Bob|b sure=0.3: Robert"), lens.Grouping{}, lens.Rules{Alias: aliases, Version: lens.RulesV3})
+	if got := joined(in); got != "Bob = Robert" {
+		t.Errorf("got %q, but a receipt of version 0.3 has Bob", got)
 	}
 }
 

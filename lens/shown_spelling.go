@@ -17,7 +17,7 @@ func (j *joining) showCanonical(readings map[assertion.ObjectValue]measure.Readi
 		value := j.candidates[i].Object
 		root, canonical := j.root(value), alias(nameOf(value))
 		said := reader.Read(assertion.Text(canonical))
-		if canonical != "" && root != value && nameOf(root) != canonical && (nameOf(value) == canonical || readings[value] == said && readings[root] != said) {
+		if canonical != "" && root != value && nameOf(root) != alias(nameOf(root)) && (nameOf(value) == canonical || readings[value] == said && readings[root] != said) {
 			delete(j.stands, value)
 			j.stands[root] = value
 		}
