@@ -1984,7 +1984,7 @@ export interface paths {
         put?: never;
         /**
          * Cut a text into passages to sign
-         * @description Returns a claim for each passage, with a subject in the scope of the request. Search finds passages; tables, disputes and lists of names leave them out. Stores nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         * @description Returns a claim for each passage, with a subject in the scope of the request. Search finds passages; tables, disputes and lists of names leave them out. Of a `history`, only the new messages are returned. Stores nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         post: operations["prepareText"];
         delete?: never;
@@ -5868,12 +5868,22 @@ export interface components {
         TextRequest: {
             /** @description The agent that will sign the passages. */
             agent_id: components["schemas"]["AgentID"];
-            /** @description The turns of a conversation. A plain text is one message without a speaker. */
-            messages: components["schemas"]["TextMessage"][];
+            /** @description All of `history` is new to that conversation. */
+            append?: boolean;
+            /** @description Names the one that `history` belongs to. Without a name, a history continues the conversation of the same source whose messages it begins with. */
+            conversation?: string;
+            /** @description A model is to read the new messages. Vote on the last passage of each part that it has read, or the next call returns the part as unread. */
+            extract?: boolean;
+            /** @description A conversation that may grow, in place of `messages`. Its items are strings, or the messages of OpenAI, Anthropic, Gemini, LangChain, Pydantic AI or the Vercel AI SDK. */
+            history?: unknown[];
+            /** @description A text that does not grow. A plain text is one message without a speaker. */
+            messages?: components["schemas"]["TextMessage"][];
             /** @description What people call the text. Texts of the same name are still different sources. */
             source?: string;
             /** @description The kind of source, by default Anecdotal. */
             source_class?: components["schemas"]["SourceClass"];
+            /** @description The time of the messages that have none, in Unix seconds. The default is now. */
+            timestamp?: number;
         };
         /** @description Answers POST /v1/texts/prepare. */
         TextResponse: {
@@ -5886,6 +5896,8 @@ export interface components {
             parts: components["schemas"]["Hash"][][];
             /** @description Claims without signatures. Sign them and send them to POST /v1/assert/batch. */
             passages: components["schemas"]["PreparedAssertion"][];
+            /** @description Parts that earlier calls on the conversation have stored, and that the model has yet to read. */
+            unread?: components["schemas"]["Hash"][][];
         };
         /** @description The answer of one source class. */
         TierResult: {
@@ -11025,7 +11037,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        /** @description The text, in at most 1 MiB. */
+        /** @description The text, in at most 1 MiB. A history may have 8 MiB, if its new messages have at most 1 MiB. */
         requestBody: {
             content: {
                 /**

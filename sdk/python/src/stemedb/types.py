@@ -1004,7 +1004,12 @@ class TextMessage(TypedDict):
 
 
 class TextRequest(TypedDict):
-    messages: list[TextMessage]
+    messages: NotRequired[list[TextMessage]]
+    history: NotRequired[list[Any]]
+    conversation: NotRequired[str]
+    append: NotRequired[bool]
+    extract: NotRequired[bool]
+    timestamp: NotRequired[int]
     agent_id: AgentID
     source: NotRequired[str]
     source_class: NotRequired[SourceClass]
@@ -1246,6 +1251,8 @@ class AssertResponse(TypedDict):
     warnings: NotRequired[list[NameWarning]]
     hint: NotRequired[str]
     still_joined_by: NotRequired[list[AliasContent]]
+    scopes: NotRequired[int]
+    more_scopes: NotRequired[bool]
 
 
 class Assertion(TypedDict):
@@ -1931,6 +1938,7 @@ class TextResponse(TypedDict):
     id: str
     passages: list[PreparedAssertion]
     parts: list[list[Hash]]
+    unread: NotRequired[list[list[Hash]]]
     notes: NotRequired[list[str]]
     index: int
 
@@ -2001,6 +2009,8 @@ class Answer(TypedDict):
             "settled",
             "challenged",
             "none",
+            "quotation",
+            "outdated",
         ]
     ]
     dissent: NotRequired[float]
@@ -2189,6 +2199,11 @@ class DirectoryResponse(TypedDict):
     index: int
 
 
+class Drawn(TypedDict):
+    standing: Literal["current", "disputed", "outdated"]
+    answer: Answer
+
+
 class Event(TypedDict):
     position: str
     kind: str
@@ -2314,6 +2329,7 @@ class ImpactResponse(TypedDict):
     source: Source
     claims: int
     agents: int
+    scopes: NotRequired[int]
     derived: int
     conclusions: NotRequired[list[Conclusion]]
     conclusions_truncated: NotRequired[bool]
@@ -2461,6 +2477,11 @@ class ReceiptStatement(TypedDict):
     evidence_hash: Hash
 
 
+class Reply(TypedDict):
+    answer: Answer
+    drawn: NotRequired[list[Drawn]]
+
+
 class Resolution(TypedDict):
     verdict: NotRequired[
         Literal[
@@ -2509,6 +2530,8 @@ class SearchHit(TypedDict):
     value: NotRequired[AnswerValue]
     standing: NotRequired[Literal["shown", "against", "compatible", "previously"]]
     alone: NotRequired[bool]
+    drawn: NotRequired[list[Drawn]]
+    reply: NotRequired[list[Reply]]
     newest: NotRequired[int]
     score: float
     leading: NotRequired[Object]
@@ -2516,7 +2539,7 @@ class SearchHit(TypedDict):
     unit: NotRequired[str]
     top: list[SearchValue]
     many: NotRequired[bool]
-    status: Literal["NoClaims", "Unanimous", "Agreed", "Contested"]
+    status: Literal["NoClaims", "Unanimous", "Agreed", "Contested", "Quoted"]
     conflict_score: float
     aged: NotRequired[bool]
     values: int
@@ -2699,6 +2722,8 @@ class AnswerResponse(TypedDict):
             "settled",
             "challenged",
             "none",
+            "quotation",
+            "outdated",
         ]
     ]
     dissent: NotRequired[float]
