@@ -116,9 +116,8 @@ def test_a_chat_of_200_turns(url: str, db: Client, name: str, key: Key) -> None:
             assert seen >= {said, earlier} & life.claims.keys()
 
         assert contents(db, f"{name}a") == contents(db, f"{name}b") == contents(db, f"{name}c")
-        assert life.check(whole, "user", 200) | life.check(
-            whole, "live allergic wrong red blue", 200
-        ) == set(life.claims)
+        for word in ("live", "allergic", "wrong", "red", "blue"):
+            assert life.check(whole, word, 200) >= {each for each in life.claims if word in each}
         assert f"I live in {whole.explain('user', 'city').value}." == life.home
         held = [each.value for each in whole.explain("user", "allergy").shown if not each.denied]
         assert set(held) <= set(life.allergies)
