@@ -1,9 +1,9 @@
 package lens
 
 import (
-	"cmp"
 	"iter"
 	"slices"
+	"sort"
 
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -11,8 +11,10 @@ import (
 // bundle is the statements that one statement stands for (weigh_bundles.go). They have its value,
 // source class and stance, and its claim is the newest of theirs.
 type bundle struct {
-	members   []member
+	members   []member // newest first, by their own dates
 	strongest *entry
+	// tally is that of the members alone, once it has been counted.
+	tally *assertion.ValueTally
 	// lastIndex is the highest log index of the members.
 	lastIndex uint64
 }
@@ -105,14 +107,18 @@ func (s statement) only(m member) statement {
 
 // divide adds the members of a bundle that pass a test to one list, and the others to another.
 func (s *statement) divide(passed, failed []statement, test func(member) bool) (_, _ []statement) {
-	first := test(s.bundle.members[0])
-	switch mixed := slices.ContainsFunc(s.bundle.members, func(m member) bool { return test(m) != first }); {
-	case mixed:
-		return s.appendMembers(passed, test), s.appendMembers(failed, func(m member) bool { return !test(m) })
-	case first:
+	members := s.bundle.members
+	first := test(members[0])
+	cut := slices.IndexFunc(members, func(m member) bool { return test(m) != first })
+	switch {
+	case cut < 0 && first:
 		return append(passed, *s), failed
+	case cut < 0:
+		return passed, append(failed, *s)
+	case !first && !slices.ContainsFunc(members[cut:], func(m member) bool { return !test(m) }): // as for most tests of age
+		return append(passed, s.of(members[cut:])), append(failed, s.of(members[:cut]))
 	}
-	return passed, append(failed, *s)
+	return s.appendMembers(passed, test), s.appendMembers(failed, func(m member) bool { return !test(m) })
 }
 
 // withSourcesOf returns those of some statements whose source has made one of others.
@@ -148,32 +154,28 @@ func (in *Input) withSourcesOf(statements, others []statement) (kept []statement
 
 // appendStrongest adds to a list the statement itself, or those of the strongest members of its
 // bundle: at least one for each of so many sources. order ranks those that are equally strong.
-func (s *statement) appendStrongest(list []statement, sources int, order func(a, b *entry) int) []statement {
+func (s *statement) appendStrongest(list []statement, sources int, order memberOrder) []statement {
 	if s.bundle == nil {
 		return append(list, *s)
 	}
 	if sources >= len(s.bundle.members) {
 		return slices.AppendSeq(list, each([]statement{*s}))
 	}
-	stronger := func(a, b member) int {
-		if a.left != b.left {
-			return cmp.Compare(b.left, a.left)
-		}
-		return order(a.entry, b.entry)
+	stronger := func(later, earlier member) bool {
+		return later.left > earlier.left || later.left == earlier.left && order != nil && order(later.entry, earlier.entry)
 	}
 	var best []member
 	for _, m := range s.bundle.members {
-		if len(best) == sources && stronger(m, best[sources-1]) >= 0 {
+		if len(best) == sources && !stronger(m, best[sources-1]) {
 			continue
 		}
 		if same := slices.IndexFunc(best, func(b member) bool { return b.source == m.source }); same >= 0 {
-			if stronger(m, best[same]) >= 0 {
+			if !stronger(m, best[same]) {
 				continue
 			}
 			best = slices.Delete(best, same, same+1)
 		}
-		place, _ := slices.BinarySearchFunc(best, m, stronger)
-		best = slices.Insert(best, place, m)
+		best = slices.Insert(best, sort.Search(len(best), func(i int) bool { return stronger(m, best[i]) }), m)
 		best = best[:min(len(best), sources)]
 	}
 	for _, m := range best {
@@ -225,6 +227,18 @@ func (in *Input) newVoiceCounter() *voiceCounter {
 }
 
 func (c *voiceCounter) count(v *assertion.ValueTally, statements []*statement) {
+	if alone := statements[0].bundle; alone != nil && len(statements) == 1 {
+		if alone.tally == nil {
+			alone.tally = new(assertion.ValueTally)
+			c.countAnew(alone.tally, statements)
+		}
+		v.Tiers, v.Keys = alone.tally.Tiers, alone.tally.Keys
+		return
+	}
+	c.countAnew(v, statements)
+}
+
+func (c *voiceCounter) countAnew(v *assertion.ValueTally, statements []*statement) {
 	voicesBefore, keysBefore, most := c.voices, c.keys, 0
 	for _, s := range statements {
 		if most++; s.bundle != nil {

@@ -78,7 +78,9 @@ func (in *Input) standingsOf(statements []statement) standings {
 			v.add(&in.Rules, in.editionOf(s.claim), s.ownDate())
 		} else {
 			for _, m := range s.bundle.members {
-				v.add(&in.Rules, m.edition, m.ownDate())
+				if v.add(&in.Rules, m.edition, m.ownDate()); v.separate { // so no place counts, and the rest are older
+					break
+				}
 			}
 		}
 		all[side{s.value, s.denies}] = v
@@ -183,23 +185,23 @@ func (in *Input) orderSources(statements []statement) {
 	}
 }
 
+// memberOrder reports whether a member of a bundle goes before an earlier one. nil leaves them in their order.
+type memberOrder func(later, earlier *entry) bool
+
 // memberOrders are the orders that equally strong members of a bundle may come to be in. The first of each
 // are all that orderSources needs, since a separate claim comes first by place.
-func (in *Input) memberOrders() []func(a, b *entry) int {
-	if in.ties == nil {
-		return []func(a, b *entry) int{(*entry).newestFirst}
+func (in *Input) memberOrders() []memberOrder {
+	switch {
+	case in.Version < RulesV4:
+		return []memberOrder{func(later, earlier *entry) bool { return later.newestFirst(earlier) < 0 }}
+	case in.ties == nil:
+		return []memberOrder{nil}
 	}
-	byDate := func(a, b *entry) int { return cmp.Or(cmp.Compare(b.ownDate(), a.ownDate()), b.at.Compare(a.at)) }
-	return []func(a, b *entry) int{byDate, func(a, b *entry) int {
-		switch {
-		case a.edition != nil && b.edition != nil:
-			return cmp.Or(in.Rules.placeOf(a.edition).compare(in.Rules.placeOf(b.edition)), a.claim.Object.Compare(b.claim.Object), a.newestFirst(b))
-		case a.edition != b.edition && a.edition == nil:
-			return -1
-		case a.edition != b.edition:
-			return 1
+	return []memberOrder{nil, func(later, earlier *entry) bool {
+		if earlier.edition == nil || later.edition == nil {
+			return earlier.edition != nil
 		}
-		return byDate(a, b)
+		return cmp.Or(in.Rules.placeOf(later.edition).compare(in.Rules.placeOf(earlier.edition)), later.newestFirst(earlier)) < 0
 	}}
 }
 

@@ -175,7 +175,7 @@ func (b *bundler) survey() {
 // single reports whether the rules must see an entry by itself, together with the others of its speaker.
 func (b *bundler) single(e *entry) bool {
 	source, speaker := &b.sources[e.source], &b.speakers[e.speaker]
-	return b.also || source.copies || b.changes && (source.shared || slices.Contains(b.preferred, e.claim.SourceHash)) ||
+	return b.also || source.copies || b.changes && (source.shared || len(b.preferred) > 0 && slices.Contains(b.preferred, e.claim.SourceHash)) ||
 		speaker.hasList || speaker.hasRows || speaker.denies && speaker.entries > 1
 }
 
