@@ -42,8 +42,11 @@ type publisher struct {
 // continueStage does a slice, and reports whether the job is finished.
 func (b *Batch) continueStage(id assertion.Hash, steps int) (done bool, err error) {
 	s, err := b.db.readStage(b.recall, id)
+	if err != nil {
+		return false, err
+	}
 	if s == nil {
-		return false, errors.Join(err, b.db.explain(fmt.Errorf("%w: the stage %s of a job is missing", ErrCorrupt, id)))
+		return false, b.db.explain(fmt.Errorf("%w: the stage %s of a job is missing", ErrCorrupt, id))
 	}
 	at := b.head.applied
 	p := &publisher{b, s, min(steps, mostStageSteps), assertion.Commit{Position: assertion.Position{Index: at.Index, Offset: sliceOffset}, At: at.CommittedAt}}
