@@ -60,6 +60,6 @@ func (r *run) listAnswers(ctx context.Context) {
 	}
 	var err error
 	if report.Answers, err = ListChangedAnswers(ctx, r.record.node, r.record.ID, listedChanges, countedAnswers); err != nil {
-		r.warn(fmt.Sprintf("the edition is complete, but the changed answers could not be listed (stemectl diff --from %d): %v", r.record.StartedAt, err))
+		r.warn(fmt.Sprintf("the edition is complete, but the changed answers could not be listed (stemectl diff --import %s): %v", r.record.ID.Short(), err))
 	}
 }
