@@ -104,7 +104,7 @@ func TestAPeakIsKeptWithItsParts(t *testing.T) {
 }
 
 func TestSettingsThatMeasureNothingAreRefused(t *testing.T) {
-	good := config{sections: []string{"stored"}, rounds: 1, duration: 1, concurrency: []int{1}, claims: 10_000, hot: 100}
+	good := config{sections: []string{"stored"}, rounds: 1, nodes: 3, duration: 1, concurrency: []int{1}, claims: 10_000, hot: 100}
 	if err := good.check(); err != nil {
 		t.Fatal(err)
 	}
@@ -112,6 +112,7 @@ func TestSettingsThatMeasureNothingAreRefused(t *testing.T) {
 		"section":     func(c *config) { c.sections = []string{"writes", "all"} },
 		"store":       func(c *config) { c.stores = []string{"bolt"} },
 		"rounds":      func(c *config) { c.rounds = 0 },
+		"nodes":       func(c *config) { c.nodes = 1 },
 		"duration":    func(c *config) { c.duration = 0 },
 		"concurrency": func(c *config) { c.concurrency = []int{16, 0} },
 		"steady":      func(c *config) { c.steady = time.Hour },

@@ -19,6 +19,7 @@ type config struct {
 	harness.Setup
 	sections    []string
 	rounds      int
+	nodes       int
 	duration    time.Duration
 	concurrency []int
 	stores      []string
@@ -37,6 +38,7 @@ func Command(flags *flag.FlagSet) harness.Run {
 	var sections, levels, stores string
 	flags.StringVar(&sections, "only", "writes", "what to measure, separated by commas: writes, batches, reads, replicas, gaps, stored, keys, editions")
 	flags.IntVar(&c.rounds, "rounds", 1, "how often; the table has medians")
+	flags.IntVar(&c.nodes, "nodes", 3, "nodes of the cluster; editions can also be measured on 1")
 	flags.DurationVar(&c.duration, "duration", 5*time.Second, "length of each measurement")
 	flags.StringVar(&levels, "concurrency", "1,16,100", "clients of writes")
 	flags.StringVar(&stores, "log-store", "", "log stores, separated by commas: boltdb, wal; default: of writes both, else wal")
@@ -77,6 +79,9 @@ func (c *config) check() error {
 	}
 	if c.rounds < 1 || c.duration <= 0 || slices.Min(c.concurrency) < 1 {
 		return fmt.Errorf("-rounds, -duration and each -concurrency must be positive")
+	}
+	if c.nodes != 3 && (c.nodes != 1 || !slices.Equal(c.sections, []string{"editions"})) {
+		return fmt.Errorf("-nodes is %d: it must be 3, or 1 with -only editions", c.nodes)
 	}
 	if slices.Contains(c.sections, "keys") && c.claims < fewestKeyClaims {
 		return fmt.Errorf("-claims is %d: keys needs at least %d", c.claims, fewestKeyClaims)

@@ -76,7 +76,7 @@ type nodes struct {
 }
 
 func startNodes(ctx context.Context, c *config, store string) (*nodes, error) {
-	cluster, err := c.Start(ctx, 3, map[string]string{"log-store": store})
+	cluster, err := c.Start(ctx, c.nodes, map[string]string{"log-store": store})
 	if err != nil {
 		return nil, err
 	}
@@ -88,10 +88,12 @@ func startNodes(ctx context.Context, c *config, store string) (*nodes, error) {
 	return n, nil
 }
 
-func (n *nodes) prepare(ctx context.Context, c *config) error {
-	first, other, err := loadtest.Roles(ctx, n.URLs())
-	if err != nil {
-		return err
+func (n *nodes) prepare(ctx context.Context, c *config) (err error) {
+	var first, other int
+	if len(n.Nodes) > 1 {
+		if first, other, err = loadtest.Roles(ctx, n.URLs()); err != nil {
+			return err
+		}
 	}
 	n.leader, n.follower = n.Nodes[first].URL, n.Nodes[other].URL
 	n.source, err = newSource(c)
