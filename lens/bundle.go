@@ -17,6 +17,7 @@ type bundle struct {
 	tally *assertion.ValueTally
 	// lastIndex is the highest log index of the members.
 	lastIndex uint64
+	varied    bool // their reports differ in more than their own dates
 }
 
 type member struct {
@@ -28,7 +29,7 @@ type member struct {
 // of returns the statement for some members, of which there must be at least one.
 func (s statement) of(members []member) statement {
 	b := &bundle{members: members}
-	newest, strongest := members[0].entry, members[0]
+	first, newest, strongest := members[0].entry, members[0].entry, members[0]
 	for _, m := range members {
 		if m.newestFirst(newest) < 0 {
 			newest = m.entry
@@ -43,6 +44,7 @@ func (s statement) of(members []member) statement {
 			}
 		}
 		b.lastIndex = max(b.lastIndex, m.at.Index)
+		b.varied = b.varied || m.confidence != first.confidence || m.from != first.from || m.dating != first.dating || m.renewal > 0
 	}
 	b.strongest = strongest.entry
 	s.claim, s.agent, s.origin, s.bundle = newest.claim, newest.signer, newest.claim.SourceHash, b
@@ -105,20 +107,23 @@ func (s statement) only(m member) statement {
 	return s
 }
 
-// divide adds the members of a bundle that pass a test to one list, and the others to another.
+// divide adds the members of a bundle that pass a test to one list, and the others to another. If a
+// member passes, so must an older one that is like it.
 func (s *statement) divide(passed, failed []statement, test func(member) bool) (_, _ []statement) {
 	members := s.bundle.members
-	first := test(members[0])
-	cut := slices.IndexFunc(members, func(m member) bool { return test(m) != first })
-	switch {
-	case cut < 0 && first:
-		return append(passed, *s), failed
-	case cut < 0:
-		return passed, append(failed, *s)
-	case !first && !slices.ContainsFunc(members[cut:], func(m member) bool { return !test(m) }): // as for most tests of age
-		return append(passed, s.of(members[cut:])), append(failed, s.of(members[:cut]))
+	cut := sort.Search(len(members), func(i int) bool { return test(members[i]) })
+	for i := 0; s.bundle.varied && i < len(members); i++ {
+		if test(members[i]) != (i >= cut) {
+			return s.appendMembers(passed, test), s.appendMembers(failed, func(m member) bool { return !test(m) })
+		}
 	}
-	return s.appendMembers(passed, test), s.appendMembers(failed, func(m member) bool { return !test(m) })
+	switch cut {
+	case 0:
+		return append(passed, *s), failed
+	case len(members):
+		return passed, append(failed, *s)
+	}
+	return append(passed, s.of(members[cut:])), append(failed, s.of(members[:cut]))
 }
 
 // withSourcesOf returns those of some statements whose source has made one of others.
