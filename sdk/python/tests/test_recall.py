@@ -2,7 +2,7 @@ from datetime import date
 
 import pytest
 
-from stemedb import InvalidError, Memory
+from stemedb import AgentKeyWarning, InvalidError, Key, Memory
 
 MAY_8 = 1_683_547_200
 
@@ -47,3 +47,25 @@ def test_context_quotes_text_and_says_what_it_left_out(url: str, name: str) -> N
     assert memory.context("zeppelin") == 'Nothing in memory matches.\nNo match for: "zeppelin".'
     with pytest.raises(InvalidError, match="budget"):
         memory.context("gate", 2)
+
+
+def test_any_message_is_searched_for(url: str, name: str) -> None:
+    memory = Memory(url, scope=name)
+    memory.remember("Odile", "allergy", "walnuts", "notes")
+    for before in ("\ud83d", "x" * 1999, '\x01"\n' * 349_000):
+        assert "walnuts" in memory.context(before + " Does Odile have an allergy?", 120)
+
+
+def test_recall_filters_by_agent_and_time(url: str, name: str) -> None:
+    scouts = [Memory(url, scope=name, agent=name, key=Key.generate()) for _ in range(2)]
+    scouts[0].remember("pier", "length", 90, "map", timestamp=MAY_8)
+    with pytest.warns(AgentKeyWarning):
+        scouts[1].remember("pier", "depth", 4, "chart")
+    memory = Memory(url, scope=name)
+    memory.remember("pier", "colour", "grey", "photo")
+    assert {each.predicate for each in memory.recall("pier", agent=name)} == {"length", "depth"}
+    assert [each.value for each in memory.recall("pier", agent=scouts[1].key.agent_id)] == [4]
+    assert [each.value for each in memory.recall("pier", since=None, until=MAY_8 + 0.5)] == [90]
+    assert "no agent has the name" in memory.context("pier", agent="nobody")
+    with pytest.raises(TypeError, match="sorce"):
+        memory.recall("pier", sorce="map")  # type: ignore[call-arg]

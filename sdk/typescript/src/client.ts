@@ -15,6 +15,9 @@ export interface ClientOptions extends TransportOptions {
   readYourWrites?: boolean;
 }
 
+/** Up to how many characters the words of a search are sent in its URL. */
+const LONGEST_IN_URL = 300;
+
 type Stored = Schemas["AssertResponse"];
 type Decision = Omit<Body<"/v1/decisions">, "value" | "denied" | "also" | "basis">;
 type ReasonOptions = CallOptions & { reason?: string };
@@ -199,7 +202,10 @@ export class Client {
 
   /** Questions by words, best first, each with its leading value. */
   search(query: Query<"/v1/search">, options?: CallOptions): Promise<Answer<"/v1/search">> {
-    return this.#read("/v1/search", query, options);
+    const { q = "", ...filters } = query;
+    if (q.length <= LONGEST_IN_URL) return this.#read("/v1/search", query, options);
+    const body = JSON.stringify({ q });
+    return this.#transport.json({ ...options, method: "POST", path: "/v1/search", ...this.#fresh(filters), body });
   }
 
   /** Questions whose claims carry the vectors nearest to this one. With `q`, words count too. */

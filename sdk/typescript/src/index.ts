@@ -18,7 +18,7 @@ export type { Candidate, Evidence, Explanation, Fact, SourcedValue } from "./mem
 export type { ForgetOptions, Forgotten, StillStated } from "./memory/forgetting.js";
 export { Memory, type MemoryOptions, type Remembered, type RememberOptions } from "./memory/memory.js";
 export type { ChatModel, Model } from "./memory/model.js";
-export type { ContextOptions, Recalled } from "./memory/recall.js";
+export type { ContextOptions, Recalled, RecallFilters, RecallOptions } from "./memory/recall.js";
 export type { ChatMessage, RememberedText, StoredPassage, TextOptions } from "./memory/texts.js";
 export type { components, operations, paths } from "./openapi.js";
 export { type Claim, encodeClaim, type SignedClaim, sourceHash } from "./signing/claim.js";

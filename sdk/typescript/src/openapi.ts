@@ -917,6 +917,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/conflicts/recurring": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /**
+         * The pairs of values that recur in disputes
+         * @description Counts in how many waiting disputes each two values stand against each other. POST /v1/concepts/aliases makes two values equal, and the canonical one is shown. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         */
+        get: operations["recurring"];
+        put?: never;
+        post?: never;
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/constraints": {
         parameters: {
             query?: never;
@@ -1660,7 +1680,7 @@ export interface paths {
         put?: never;
         /**
          * Find questions by a vector, by words, or by both
-         * @description Finds the questions whose vectors are nearest by cosine, among those of the same length. With words too, the two rankings are mixed by reciprocal rank. Stores nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         * @description Finds the questions whose vectors are nearest by cosine, among those of the same length. With words too, the two scores are mixed. Stores nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         post: operations["searchByVector"];
         delete?: never;
@@ -2304,7 +2324,7 @@ export interface components {
             share: number;
             /** @description The values that answer the question, a decided one first; at most 100. */
             shown?: components["schemas"]["AnswerValue"][];
-            /** @description The verdict in the words of version 0.2, ignoring any decision: Unanimous, Agreed, Contested, or NoClaims. */
+            /** @description The verdict in the words of version 0.2, ignoring any decision: Unanimous, Agreed, Contested, or NoClaims. A passage is Quoted or Contested. */
             status: string;
             subject?: string;
             /** @description The answer in a few words, such as "20 mg", "peanuts, soy" or "not flu". It is empty if the verdict is none. */
@@ -2320,10 +2340,10 @@ export interface components {
             /** @description Counts all distinct values, listed or not. */
             values: number;
             /**
-             * @description How well the shown values are supported. Several values take the worst verdict, and an outvoted rival can make it worse.
+             * @description How well the shown values are supported. Several values take the worst verdict, and an outvoted rival can make it worse. A passage is a quotation, unless a claim that was drawn from it is outdated or disputed.
              * @enum {string}
              */
-            verdict?: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "none";
+            verdict?: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "none" | "quotation" | "outdated";
             voices: number;
         };
         /** @description Answers GET /v1/answer. */
@@ -2377,7 +2397,7 @@ export interface components {
             share: number;
             /** @description The values that answer the question, a decided one first; at most 100. */
             shown?: components["schemas"]["AnswerValue"][];
-            /** @description The verdict in the words of version 0.2, ignoring any decision: Unanimous, Agreed, Contested, or NoClaims. */
+            /** @description The verdict in the words of version 0.2, ignoring any decision: Unanimous, Agreed, Contested, or NoClaims. A passage is Quoted or Contested. */
             status: string;
             subject?: string;
             /** @description The answer in a few words, such as "20 mg", "peanuts, soy" or "not flu". It is empty if the verdict is none. */
@@ -2393,16 +2413,17 @@ export interface components {
             /** @description Counts all distinct values, listed or not. */
             values: number;
             /**
-             * @description How well the shown values are supported. Several values take the worst verdict, and an outvoted rival can make it worse.
+             * @description How well the shown values are supported. Several values take the worst verdict, and an outvoted rival can make it worse. A passage is a quotation, unless a claim that was drawn from it is outdated or disputed.
              * @enum {string}
              */
-            verdict?: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "none";
+            verdict?: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "none" | "quotation" | "outdated";
             voices: number;
         };
         /** @description One source behind a value. */
         AnswerSource: {
             /** @description The claim that counts for this source. */
             claim: components["schemas"]["Hash"];
+            /** @description The claim's source_hash. For a claim from a named text, it is the hash of that name. */
             hash: components["schemas"]["Hash"];
             /** @description The source's title or URI, as the claim gives it or as it is registered. Without either, it is the first digits of the hash. */
             name: string;
@@ -2447,10 +2468,14 @@ export interface components {
             hint?: string;
             /** @description The log index at which the claim was processed. */
             index: number;
+            /** @description The source has too many claims to read them all, so `scopes` is a lower bound. */
+            more_scopes?: boolean;
             /** @description Other claims that a signer of this one has made on the question, which state another value and still count. The newest comes first. */
             own_claims?: components["schemas"]["OwnClaim"][];
             /** @description The values that stop counting, because a signer of this claim gave them for the same source before. What a list replaces is named with its first claim. */
             replaced?: components["schemas"]["OwnClaim"][];
+            /** @description Counts the scopes that have claims on a source which is retracted or reinstated. The scope of a subject is what stands before its first slash, and the subjects without one count as one more. */
+            scopes?: number;
             /** @enum {string} */
             status: "created" | "exists" | "cosigned" | "quarantined";
             /** @description A chain of other aliases that still joins the two names of a removed alias. */
@@ -3267,6 +3292,16 @@ export interface components {
             predicate: string;
             subject: string;
         };
+        /** @description What has become of the claims that were drawn from a passage, on one question. */
+        Drawn: {
+            /** @description The question's, whichever sources it comes from now. */
+            answer: components["schemas"]["Answer"];
+            /**
+             * @description Outdated if one of them no longer holds, disputed if one is contradicted, and otherwise current.
+             * @enum {string}
+             */
+            standing: "current" | "disputed" | "outdated";
+        };
         /** @description An endorsement in an answer, as it was signed. */
         Endorsement: {
             /** @description The agent that endorses and signs. */
@@ -3749,6 +3784,8 @@ export interface components {
             more_questions?: boolean;
             /** @description The questions with a claim on the source that counts or would count, at most limit of them. */
             questions: components["schemas"]["QuestionImpact"][];
+            /** @description Counts the scopes that have such claims, as the response to a retraction does. */
+            scopes?: number;
             source: components["schemas"]["Source"];
             /** @description The source has more claims than were read, so that the counts are lower bounds. */
             truncated?: boolean;
@@ -4898,6 +4935,31 @@ export interface components {
             /** @description How many claims have been counted since the first of them. */
             claims?: number;
         };
+        /** @description Two values that stand against each other in several disputes. */
+        RecurringPair: {
+            /** @description The number of those disputes. */
+            count: number;
+            /** @description Why the reader cannot make the values equal, if that is so. */
+            obstacle?: string;
+            /** @description At most 5 of theirs. */
+            predicates: string[];
+            /** @description At most 3 of theirs, as examples. */
+            subjects: string[];
+            /** @description The two, in words and in alphabetical order. An alias from one to the other makes them equal. */
+            values: string[];
+        };
+        /** @description Answers GET /v1/conflicts/recurring. */
+        RecurringResponse: {
+            /** @description Counts the waiting disputes that pass the filters. */
+            disputes: number;
+            /** @description Less than `disputes` if there are too many. The counts are then those of an even sample. */
+            examined: number;
+            index: number;
+            /** @description The most frequent first. */
+            pairs: components["schemas"]["RecurringPair"][];
+            /** @description Counts the pairs, also those beyond the limit. */
+            total: number;
+        };
         /** @description A question that has an entity among its values. */
         Referrer: {
             /** @description The entity is an answer to the question, and not a value that lost. */
@@ -4915,6 +4977,13 @@ export interface components {
             position: string;
             /** @description False for a signature that would count again. */
             void: boolean;
+        };
+        /** @description A passage that follows a question in a conversation. */
+        Reply: {
+            /** @description Has the passage as its text, and says in its verdict what has become of it. */
+            answer: components["schemas"]["Answer"];
+            /** @description The current answers to the claims that were drawn from it, as for a hit. */
+            drawn?: components["schemas"]["Drawn"][];
         };
         /** @description What a lens makes of the claims on one question. */
         Resolution: {
@@ -5097,6 +5166,8 @@ export interface components {
             /** @description The whole answer. The fields from `leading` on are a part of it, for clients of version 0.2. */
             answer?: components["schemas"]["Answer"];
             conflict_score: number;
+            /** @description The current answers to the questions on which claims were drawn from a passage, the outdated and disputed ones first; at most 10. */
+            drawn?: components["schemas"]["Drawn"][];
             /** @description What the content defence found in claims for any of the values. */
             findings?: components["schemas"]["Finding"][];
             /** @description The value with the most support. It is absent if no value holds now, as when every claim has expired or the value is denied. */
@@ -5108,6 +5179,8 @@ export interface components {
             /** @description The timestamp of the newest claim for the shown values, or else for `value`, in Unix seconds. */
             newest?: number;
             predicate: string;
+            /** @description The first passages of the next speaker, if the hit is a passage that asks something. */
+            reply?: components["schemas"]["Reply"][];
             /** @description Orders the hits of one search. It means nothing across searches. */
             score: number;
             /** @description An administrator's decision on the question. */
@@ -5120,7 +5193,7 @@ export interface components {
              */
             standing?: "shown" | "against" | "compatible" | "previously";
             /** @enum {string} */
-            status: "NoClaims" | "Unanimous" | "Agreed" | "Contested";
+            status: "NoClaims" | "Unanimous" | "Agreed" | "Contested" | "Quoted";
             subject: string;
             /** @description Up to five values by falling share. */
             top: components["schemas"]["SearchValue"][];
@@ -5151,7 +5224,7 @@ export interface components {
         };
         /** @description The body of POST /v1/search, which says what to look for. Filters and paging are query parameters, as for GET. */
         SearchRequest: {
-            /** @description A name, some words or a whole question. */
+            /** @description A name, some words or a whole message. */
             q?: string;
             /** @description Compared by cosine with the stored vectors of the same length. It must not be all zeros. */
             vector?: number[];
@@ -5878,7 +5951,7 @@ export interface components {
             history?: unknown[];
             /** @description A text that does not grow. A plain text is one message without a speaker. */
             messages?: components["schemas"]["TextMessage"][];
-            /** @description What people call the text. Texts of the same name are still different sources. */
+            /** @description What people call the text. Texts of one name are one voice, together with the source of that name. */
             source?: string;
             /** @description The kind of source, by default Anecdotal. */
             source_class?: components["schemas"]["SourceClass"];
@@ -6789,9 +6862,9 @@ export interface operations {
                 source_class?: string;
                 /** @description Claims that this agent signed. */
                 agent_id?: string;
-                /** @description Claims on this source. */
+                /** @description Claims on this source. A plain list of claims leaves out the texts that only have its name. */
                 source_hash?: string;
-                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                /** @description Claims on the source with this text, such as a URL, and those of the texts with this name; instead of `source_hash`. */
                 source?: string;
                 /**
                  * @description Least stated confidence, before decay.
@@ -7826,6 +7899,51 @@ export interface operations {
             };
         };
     };
+    recurring: {
+        parameters: {
+            query?: {
+                /** @description Any name of one subject, or a prefix that ends in *. */
+                subject?: string;
+                /** @description Any name of one predicate. */
+                predicate?: string;
+                /** @description Questions with a claim on this source. */
+                source_hash?: string;
+                /** @description Questions with a claim on the source with this text, such as a URL; instead of `source_hash`. */
+                source?: string;
+                /**
+                 * @description Most entries in a list of the answer; totals count beyond it. A page of large entries has fewer, so only its cursor says whether it is the last.
+                 * @example 100
+                 */
+                limit?: number;
+                /**
+                 * @description linearizable sees every acknowledged write, bounded those older than `max_stale`, local what this node has applied.
+                 * @example linearizable
+                 */
+                consistency?: "linearizable" | "bounded" | "local";
+                /** @description With bounded: seconds, or a duration such as 500ms; at most an hour. */
+                max_stale?: string;
+                /** @description Waits until the node has applied this log index; send the index of your write to read it back. */
+                min_index?: number;
+                /** @description The cluster that `min_index` or a position is from. Any other cluster, such as a restored one, refuses the read. The header `X-Stemedb-Cluster` does the same. */
+                cluster_id?: string;
+            };
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        requestBody?: never;
+        responses: {
+            /** @description The pairs. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["RecurringResponse"];
+                };
+            };
+        };
+    };
     constraints: {
         parameters: {
             query: {
@@ -7848,9 +7966,9 @@ export interface operations {
                 source_class?: string;
                 /** @description Claims that this agent signed. */
                 agent_id?: string;
-                /** @description Claims on this source. */
+                /** @description Claims on this source. A plain list of claims leaves out the texts that only have its name. */
                 source_hash?: string;
-                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                /** @description Claims on the source with this text, such as a URL, and those of the texts with this name; instead of `source_hash`. */
                 source?: string;
                 /**
                  * @description Least stated confidence, before decay.
@@ -8263,9 +8381,9 @@ export interface operations {
                 source_class?: string;
                 /** @description Claims that this agent signed. */
                 agent_id?: string;
-                /** @description Claims on this source. */
+                /** @description Claims on this source. A plain list of claims leaves out the texts that only have its name. */
                 source_hash?: string;
-                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                /** @description Claims on the source with this text, such as a URL, and those of the texts with this name; instead of `source_hash`. */
                 source?: string;
                 /**
                  * @description Least stated confidence, before decay.
@@ -8656,9 +8774,9 @@ export interface operations {
                 source_class?: string;
                 /** @description Claims that this agent signed. */
                 agent_id?: string;
-                /** @description Claims on this source. */
+                /** @description Claims on this source. A plain list of claims leaves out the texts that only have its name. */
                 source_hash?: string;
-                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                /** @description Claims on the source with this text, such as a URL, and those of the texts with this name; instead of `source_hash`. */
                 source?: string;
                 /**
                  * @description Least stated confidence, before decay.
@@ -8771,9 +8889,9 @@ export interface operations {
                 source_class?: string;
                 /** @description Claims that this agent signed. */
                 agent_id?: string;
-                /** @description Claims on this source. */
+                /** @description Claims on this source. A plain list of claims leaves out the texts that only have its name. */
                 source_hash?: string;
-                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                /** @description Claims on the source with this text, such as a URL, and those of the texts with this name; instead of `source_hash`. */
                 source?: string;
                 /**
                  * @description Least stated confidence, before decay.
@@ -9350,9 +9468,9 @@ export interface operations {
                 source_class?: string;
                 /** @description Claims that this agent signed. */
                 agent_id?: string;
-                /** @description Claims on this source. */
+                /** @description Claims on this source. A plain list of claims leaves out the texts that only have its name. */
                 source_hash?: string;
-                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                /** @description Claims on the source with this text, such as a URL, and those of the texts with this name; instead of `source_hash`. */
                 source?: string;
                 /**
                  * @description Least stated confidence, before decay.
@@ -9769,9 +9887,9 @@ export interface operations {
                 source_class?: string;
                 /** @description Claims that this agent signed. */
                 agent_id?: string;
-                /** @description Claims on this source. */
+                /** @description Claims on this source. A plain list of claims leaves out the texts that only have its name. */
                 source_hash?: string;
-                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                /** @description Claims on the source with this text, such as a URL, and those of the texts with this name; instead of `source_hash`. */
                 source?: string;
                 /**
                  * @description Least stated confidence, before decay.
@@ -9903,7 +10021,7 @@ export interface operations {
         parameters: {
             query?: {
                 /**
-                 * @description A name, some words or a whole question. Without it, every question that passes the filters matches.
+                 * @description A name, some words or a whole question; send a long message by POST. Without it, every question that passes the filters matches.
                  * @example semaglutide nausea
                  */
                 q?: string;
@@ -9914,9 +10032,9 @@ export interface operations {
                 source_class?: string;
                 /** @description Claims that this agent signed. */
                 agent_id?: string;
-                /** @description Claims on this source. */
+                /** @description Claims on this source. A plain list of claims leaves out the texts that only have its name. */
                 source_hash?: string;
-                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                /** @description Claims on the source with this text, such as a URL, and those of the texts with this name; instead of `source_hash`. */
                 source?: string;
                 /** @description Any name of one subject, or a prefix that ends in *. */
                 subject?: string;
@@ -9928,12 +10046,16 @@ export interface operations {
                 since?: string;
                 /** @description Unix seconds or RFC 3339: questions with a claim stored then or earlier. */
                 until?: string;
+                /** @description What since and until bound. With stated, that is the claim's own timestamp, such as the time of a message. */
+                time?: "stored" | "stated";
+                /** @description Questions with a claim by any agent that has this name; instead of `agent_id`. */
+                agent_name?: string;
                 /**
                  * @description Any of Unanimous, Agreed, Contested and Settled, separated by commas.
                  * @example Contested,Agreed
                  */
                 status?: string;
-                /** @description Least cosine of a match. Default: -1 for a vector, 0.3 for the meaning of a text. */
+                /** @description Least cosine of a match. Default: -1 for a vector, 0.2 for the meaning of a text. */
                 min_similarity?: number;
                 /** @description Most hits on the page. */
                 limit?: number;
@@ -9978,9 +10100,9 @@ export interface operations {
                 source_class?: string;
                 /** @description Claims that this agent signed. */
                 agent_id?: string;
-                /** @description Claims on this source. */
+                /** @description Claims on this source. A plain list of claims leaves out the texts that only have its name. */
                 source_hash?: string;
-                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                /** @description Claims on the source with this text, such as a URL, and those of the texts with this name; instead of `source_hash`. */
                 source?: string;
                 /** @description Any name of one subject, or a prefix that ends in *. */
                 subject?: string;
@@ -9992,12 +10114,16 @@ export interface operations {
                 since?: string;
                 /** @description Unix seconds or RFC 3339: questions with a claim stored then or earlier. */
                 until?: string;
+                /** @description What since and until bound. With stated, that is the claim's own timestamp, such as the time of a message. */
+                time?: "stored" | "stated";
+                /** @description Questions with a claim by any agent that has this name; instead of `agent_id`. */
+                agent_name?: string;
                 /**
                  * @description Any of Unanimous, Agreed, Contested and Settled, separated by commas.
                  * @example Contested,Agreed
                  */
                 status?: string;
-                /** @description Least cosine of a match. Default: -1 for a vector, 0.3 for the meaning of a text. */
+                /** @description Least cosine of a match. Default: -1 for a vector, 0.2 for the meaning of a text. */
                 min_similarity?: number;
                 /** @description Most hits on the page. */
                 limit?: number;
@@ -10114,9 +10240,9 @@ export interface operations {
                 source_class?: string;
                 /** @description Claims that this agent signed. */
                 agent_id?: string;
-                /** @description Claims on this source. */
+                /** @description Claims on this source. A plain list of claims leaves out the texts that only have its name. */
                 source_hash?: string;
-                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                /** @description Claims on the source with this text, such as a URL, and those of the texts with this name; instead of `source_hash`. */
                 source?: string;
                 /**
                  * @description Least stated confidence, before decay.
@@ -10632,9 +10758,9 @@ export interface operations {
                 source_class?: string;
                 /** @description Claims that this agent signed. */
                 agent_id?: string;
-                /** @description Claims on this source. */
+                /** @description Claims on this source. A plain list of claims leaves out the texts that only have its name. */
                 source_hash?: string;
-                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                /** @description Claims on the source with this text, such as a URL, and those of the texts with this name; instead of `source_hash`. */
                 source?: string;
                 /**
                  * @description Least stated confidence, before decay.
@@ -10898,9 +11024,9 @@ export interface operations {
                 source_class?: string;
                 /** @description Claims that this agent signed. */
                 agent_id?: string;
-                /** @description Claims on this source. */
+                /** @description Claims on this source. A plain list of claims leaves out the texts that only have its name. */
                 source_hash?: string;
-                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                /** @description Claims on the source with this text, such as a URL, and those of the texts with this name; instead of `source_hash`. */
                 source?: string;
                 /**
                  * @description Least stated confidence, before decay.
@@ -11373,9 +11499,9 @@ export interface operations {
                 source_class?: string;
                 /** @description Claims that this agent signed. */
                 agent_id?: string;
-                /** @description Claims on this source. */
+                /** @description Claims on this source. A plain list of claims leaves out the texts that only have its name. */
                 source_hash?: string;
-                /** @description Claims on the source with this text, such as a URL; instead of `source_hash`. */
+                /** @description Claims on the source with this text, such as a URL, and those of the texts with this name; instead of `source_hash`. */
                 source?: string;
                 /**
                  * @description Least stated confidence, before decay.

@@ -19,6 +19,7 @@ from .table import Table, read_table, warn_of_changed_cells
 
 T = TypeVar("T")
 
+_LONGEST_IN_URL = 300  # characters of a search
 _TRAILER_BYTES = 4096  # more than the last line of any export
 
 
@@ -141,9 +142,10 @@ class Reads:
         self, words: str = "", *, vector: Iterable[float] | None = None, **options: Unpack[Search]
     ) -> types.SearchResponse:
         """Find questions by words, by an embedding, or both; the best come first."""
-        if vector is None:
+        if vector is None and len(words) <= _LONGEST_IN_URL:
             return await self._get(types.SearchResponse, "/v1/search", options, q=words or None)
-        body = encode_json({"q": words, "vector": _normalize.vector(vector)})
+        near = {} if vector is None else {"vector": _normalize.vector(vector)}
+        body = encode_json({"q": words, **near})
         call = Call("POST", "/v1/search", options, body, fresh=True)
         return cast(types.SearchResponse, await self._cluster.send(call, read_json))
 

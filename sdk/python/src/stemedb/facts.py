@@ -53,7 +53,7 @@ class Fact:
 
     subject: str
     predicate: str
-    status: str  # Unanimous, Agreed, Contested, Settled, or Unknown if nothing answers
+    status: str  # Unanimous, Agreed, Contested, Settled, Quoted (a passage), or Unknown
     value: Value | None  # the first shown value, unless that is denied
     unit: str  # of numbers, if the predicate is described
     candidates: list[Candidate]
@@ -70,6 +70,9 @@ class Fact:
     matched: SourcedValue | None = None  # the value that the words of a search matched best
     standing: str = ""  # of that value: shown, against, compatible or previously
     preferred: str = ""  # the source that gave the answer because a standing rule prefers it
+    # For a passage: the answers to the claims from it, each with current, disputed or outdated
+    drawn: list[tuple[str, "Fact"]] = field(default_factory=list)
+    reply: list["Fact"] = field(default_factory=list)  # the next speaker's, if the passage asks
 
     @property
     def passage(self) -> bool:
@@ -94,14 +97,17 @@ class Fact:
         question = " ".join(map(_show if dated else str, (self.subject, self.predicate)))
         if not self.shown and self.value is None and self.matched is None:
             return f"{question} is unknown"
-        notes = "; ".join(self._notes(dated or self.passage))
+        notes = self._notes(dated or self.passage)
+        for standing, answer in self.drawn:
+            notes.append(f"{'now' if standing == 'outdated' else standing}: {answer._line(dated)}")
+        notes += [f"reply: {each._line(dated)}" for each in self.reply]
         values = [each.value for each in self.shown]
         text = _words(self.text, values) if self.shown else _show(self.value)
         if self.passage:
-            return f"passage {text} ({notes})"
+            return f"passage {text} ({'; '.join(notes)})"
         if not self.shown and self.matched:
             text = "nothing"
-        return f"{question} = {text} ({notes})"
+        return f"{question} = {text} ({'; '.join(notes)})"
 
     def _notes(self, dated: bool) -> list[str]:
         notes = [self.verdict if self.shown or self.matched else self.status]
@@ -206,10 +212,12 @@ def _sourced(scope: Scope, value: Mapping[str, Any], answer: Mapping[str, Any]) 
 def _hit(scope: Scope, hit: Mapping[str, Any]) -> Fact:
     answer = hit.get("answer", hit)
     return replace(
-        _fact(scope, answer, hit["top"]),
-        date=_date(hit.get("newest")),
+        _fact(scope, answer, hit.get("top", ())),
+        date=_date(hit.get("newest") if "top" in hit else answer["newest"]),
         matched=_sourced(scope, hit["value"], answer) if "value" in hit else None,
         standing=hit.get("standing", ""),
+        drawn=[(d["standing"], _fact(scope, d["answer"], ())) for d in hit.get("drawn", ())],
+        reply=[_hit(scope, each) for each in hit.get("reply", ())],
     )
 
 

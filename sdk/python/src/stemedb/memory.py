@@ -19,7 +19,7 @@ from .facts import _PASSAGE, Explanation, Remembered, _explanation, _show
 from .forgetting import Forgotten, _Plan
 from .keys import Key, default_key
 from .options import Connection, Read
-from .recall import _OLD_NODE, Recalled, _context, _recall
+from .recall import _OLD_NODE, Recalled, RecallFilters, _context, _recall
 from .texts import Model, RememberedText, Text, _Writer
 from .values import Value, object_of
 
@@ -229,18 +229,25 @@ class AsyncMemory:
     async def _carry_out(self, plan: _Plan, reason: str) -> Forgotten:
         return await plan.carry_out(self.client, self.key, reason)
 
-    async def recall(self, words: str, limit: int = 10) -> Recalled:
+    async def recall(
+        self, words: str, limit: int = 10, **filters: Unpack[RecallFilters]
+    ) -> Recalled:
         """Return the answers, single values and passages that match best, whoever wrote them."""
-        return await _recall(self._inside, self._scope, words, limit)
+        return await _recall(self._inside, self._scope, words, limit, filters)
 
     async def context(
-        self, words: str, budget: int = 1000, *, count_tokens: Callable[[str], int] | None = None
+        self,
+        words: str,
+        budget: int = 1000,
+        *,
+        count_tokens: Callable[[str], int] | None = None,
+        **filters: Unpack[RecallFilters],
     ) -> str:
         """Return what `recall` finds as a block for a prompt, of at most `budget` tokens.
 
         Tokens are estimated on the high side, unless you give your model's `count_tokens`.
         """
-        return await _context(self._inside, self._scope, words, budget, count_tokens)
+        return await _context(self._inside, self._scope, words, budget, count_tokens, filters)
 
     async def explain(self, subject: str, predicate: str, limit: int = 20) -> Explanation:
         """Return the answer to a question, with up to `limit` candidates and claims."""

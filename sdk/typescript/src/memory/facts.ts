@@ -81,7 +81,7 @@ export class Fact {
   readonly preferred: string | undefined;
   /** Whether there are further values, or claims that were not read. */
   readonly incomplete: boolean;
-  readonly status: "Unanimous" | "Agreed" | "Contested" | "Settled" | "Unknown";
+  readonly status: "Unanimous" | "Agreed" | "Contested" | "Settled" | "Quoted" | "Unknown";
   /** The first shown value, unless that is denied. */
   readonly value: Value | undefined;
   readonly candidates: Candidate[];
@@ -92,8 +92,12 @@ export class Fact {
   /** The value that the words of a search matched best, and the part that it plays in the answer. */
   readonly matched: SourcedValue | undefined;
   readonly standing: Schemas["SearchHit"]["standing"];
+  /** For a passage: the current answers to the claims that were drawn from it. */
+  readonly drawn: { standing: Schemas["Drawn"]["standing"]; answer: Fact }[];
+  /** What the next speaker said, if this is a passage that asks something. */
+  readonly reply: Fact[];
 
-  constructor(scope: Scope, answer: Answer, values: Values, hit?: Schemas["SearchHit"]) {
+  constructor(scope: Scope, answer: Answer, values: Values, hit?: Partial<Schemas["SearchHit"]>) {
     const sourced = (list: Schemas["AnswerValue"][] = []) =>
       list.map(({ value, denied = false, text, sources }) => ({
         value: scope.shownValue(value),
@@ -127,6 +131,8 @@ export class Fact {
     this.date = newest > 0 ? new Date(1000 * newest).toISOString().slice(0, 10) : undefined;
     [this.matched] = sourced(hit?.value && [hit.value]);
     this.standing = hit?.standing;
+    this.drawn = (hit?.drawn ?? []).map((each) => ({ ...each, answer: new Fact(scope, each.answer, []) }));
+    this.reply = (hit?.reply ?? []).map((each) => new Fact(scope, each.answer, [], each));
   }
 
   /** Whether this is a passage of a remembered text, which `text` then holds. */
@@ -149,7 +155,7 @@ export class Fact {
     const question = [this.subject, this.predicate].map(dated ? show : String).join(" ");
     if (this.shown.length === 0 && !this.matched) return `${question} is unknown`;
     const sourced = (value: SourcedValue) => [words(value.text, [value]), ...from(value.sources)].join(" ");
-    const notes = [this.verdict, ...from(this.sources)];
+    const notes: string[] = [this.verdict, ...from(this.sources)];
     if (this.preferred) notes.push(`a rule prefers ${show(this.preferred)}`);
     if (this.date && (dated || this.passage)) notes.push(this.date);
     if (this.matched && this.standing === "compatible") notes.push(`compatible: ${sourced(this.matched)}`);
@@ -160,6 +166,10 @@ export class Fact {
     if (this.newer !== undefined) notes.push(`the newest evidence says ${show(this.newer)}`);
     if (this.incomplete) notes.push("more is not listed");
     if (this.flags.length > 0) notes.push(`flagged as ${this.flags.join(", ")}`);
+    for (const { standing, answer } of this.drawn) {
+      notes.push(`${standing === "outdated" ? "now" : standing}: ${answer.toString({ dated })}`);
+    }
+    notes.push(...this.reply.map((each) => `reply: ${each.toString({ dated })}`));
     const text = this.shown.length > 0 ? words(this.text, this.shown) : "nothing";
     return `${this.passage ? "passage" : `${question} =`} ${text} (${notes.join("; ")})`;
   }

@@ -12,7 +12,7 @@ import { Followed } from "./chains.js";
 import { Explanation, PASSAGE, show } from "./facts.js";
 import { type ForgetOptions, type Forgotten, forget } from "./forgetting.js";
 import { DEFAULT_AGENT, Introduction } from "./introduction.js";
-import { type ContextOptions, context, OLD_NODE, type Recalled, recall } from "./recall.js";
+import { type ContextOptions, context, OLD_NODE, type Recalled, type RecallOptions, recall } from "./recall.js";
 import { type Question, Scope } from "./scope.js";
 import { type Author, type RememberedText, rememberText, type Text, type TextOptions } from "./texts.js";
 
@@ -208,8 +208,8 @@ export class Memory {
   }
 
   /** The answers, single values and passages that match the words best, whichever agent wrote them. */
-  async recall(words: string, { limit = 10 } = {}): Promise<Recalled> {
-    return recall(this.#inside, this.#scope, words, limit);
+  async recall(words: string, options: RecallOptions = {}): Promise<Recalled> {
+    return recall(this.#inside, this.#scope, words, options);
   }
 
   /** What `recall` finds, as a block for a prompt within a budget of tokens. */
