@@ -15,11 +15,17 @@ import (
 // npmName is the platform as Node names it, and so the folder in which the SDK looks for its programs.
 func (p platform) npmName() string { return p.os + "-" + strings.Replace(p.arch, "amd64", "x64", 1) }
 
-// launcher is the command of a program. It runs the one for the machine's platform.
-const launcher = `#!/bin/sh
-platform=$(uname -sm | sed 's/Linux /linux-/; s/Darwin /darwin-/; s/x86_64/x64/; s/aarch64/arm64/')
-self=$(readlink -f "$0")
-exec "${self%/bin/*}/programs/$platform/${self##*/}" "$@"
+// launcher is the command of a program, and runs the one for the machine's platform. Yarn gives every script to Node.
+const launcher = `#!/usr/bin/env node
+import { spawn } from "node:child_process";
+import { basename } from "node:path";
+import { fileURLToPath } from "node:url";
+
+const path = ["../programs", process.platform + "-" + process.arch, basename(import.meta.url, ".js")].join("/");
+const child = spawn(fileURLToPath(new URL(path, import.meta.url)), process.argv.slice(2), { stdio: "inherit" });
+process.on("SIGINT", () => {}); // the terminal sends it to the program too
+process.on("SIGTERM", () => child.kill());
+child.on("exit", (code) => process.exit(code ?? 1));
 `
 
 // npmPackage is the TypeScript SDK without the programs.
@@ -78,7 +84,7 @@ func (r *release) createTarball(suffix string, sdk *npmPackage, platforms []*con
 		files = append(files, below("programs/"+c.platform.npmName(), slices.Concat(c.programs, c.licenses()))...)
 		for _, program := range c.programs {
 			if commands[program.name] == "" {
-				commands[program.name] = "bin/" + program.name
+				commands[program.name] = "bin/" + program.name + ".js"
 				files = append(files, file{name: commands[program.name], mode: executable, data: []byte(launcher)})
 			}
 		}
