@@ -156,7 +156,7 @@ func TestTheDefenceKnowsWhoAsks(t *testing.T) {
 	}{{bound.Secret, true}, {rootSecret, false}} {
 		s.signers = nil
 		f.do(http.MethodPost, "/v1/assert", text(t, signed(saying("sober"), "alice")), jsonType, "X-API-Key: "+c.secret)
-		if len(s.signers) != 1 || s.signers[0] != (defense.Subject{Agent: alice, Trust: 0.5, Bound: c.bound}) {
+		if len(s.signers) != 1 || s.signers[0].Agent != alice || s.signers[0].Trust != 0.5 || s.signers[0].Bound != c.bound || s.signers[0].Vouched {
 			t.Errorf("told %+v, want alice, 0.5, %v", s.signers, c.bound)
 		}
 	}

@@ -15,7 +15,7 @@ func TestTheLimitsOfAHistory(t *testing.T) {
 	for _, c := range []struct {
 		fields string
 		status int
-		code   assertion.Code
+		code   string
 	}{
 		{`"history":[]`, http.StatusOK, ""},
 		{`"history":[` + prompt(2*v1.MaxAssertBytes) + `,"Hi"]`, http.StatusOK, ""},
@@ -26,7 +26,7 @@ func TestTheLimitsOfAHistory(t *testing.T) {
 		{`"history":["Hi"],"conversation":"` + strings.Repeat("x", 600) + `"`, http.StatusOK, ""},
 	} {
 		got := f.do(http.MethodPost, "/v1/texts/prepare", `{`+c.fields+`,"agent_id":"`+textAgent.String()+`"}`, jsonType)
-		if got.Code != c.status || !strings.Contains(got.Body.String(), string(c.code)) {
+		if got.Code != c.status || !strings.Contains(got.Body.String(), c.code) {
 			t.Errorf("%.60s: %d %.200s", c.fields, got.Code, got.Body)
 		}
 	}
