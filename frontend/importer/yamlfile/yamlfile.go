@@ -80,6 +80,8 @@ var (
 	quoted = regexp.MustCompile(`^` + curlyQuotes + `(.*` + curlyQuotes + `)?$`)
 	// prose are the keys of names and sentences, which may well have typographic quotes.
 	prose = []string{"aliases", "description", "lookup"}
+	// literal are the keys in whose values an unusual space may be meant.
+	literal = []string{"with", "split", "null_pattern"}
 )
 
 func tidy(n *yaml.Node, isProse bool) error {
@@ -87,8 +89,11 @@ func tidy(n *yaml.Node, isProse bool) error {
 		return fmt.Errorf(`line %d: %s has typographic quotes: replace them with " or ', or put those around it if they belong to the text`, n.Line, table.Name(n.Value))
 	}
 	for i, child := range n.Content {
-		isValue := n.Kind != yaml.MappingNode || i%2 == 1
-		if isValue && child.Kind == yaml.ScalarNode {
+		isValue, key := n.Kind != yaml.MappingNode, ""
+		if !isValue && i%2 == 1 {
+			isValue, key = true, n.Content[i-1].Value
+		}
+		if isValue && child.Kind == yaml.ScalarNode && !slices.Contains(literal, key) {
 			if trimmed := strings.Trim(child.Value, oddSpaces+" "); child.Style == 0 && trimmed != "" && trimmed != child.Value {
 				child.Value, child.Tag = trimmed, ""
 			}
@@ -96,8 +101,7 @@ func tidy(n *yaml.Node, isProse bool) error {
 				child.Style, child.Tag = 0, ""
 			}
 		}
-		under := n.Kind == yaml.MappingNode && isValue && slices.Contains(prose, n.Content[i-1].Value)
-		if err := tidy(child, isProse || under); err != nil {
+		if err := tidy(child, isProse || slices.Contains(prose, key)); err != nil {
 			return err
 		}
 	}

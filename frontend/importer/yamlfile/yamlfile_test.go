@@ -104,3 +104,10 @@ func TestErrorsSayWhatToChange(t *testing.T) {
 		}
 	}
 }
+
+func TestASeparatorKeepsItsUnusualSpaces(t *testing.T) {
+	var got map[string]string
+	if err := Text("with: \u00a0/\u00a0").Decode(&got, nil); err != nil || got["with"] != "\u00a0/\u00a0" {
+		t.Errorf("got %q (%v)", got, err)
+	}
+}
