@@ -161,7 +161,7 @@ func chooseMember(entries []*zip.File, member string) (*zip.File, error) {
 
 // markers matches hidden files, and what Office, Windows, macOS, Spark and Hadoop leave beside tables.
 var markers = regexp.MustCompile(`(?i)^(\..*|~\$.*|(eh)?thumbs\.db|desktop\.ini|icon\r|__macosx|@eadir|\$recycle\.bin|` +
-	`_success|_temporary|(_common)?_metadata|_(started|committed)_.*|.*_\$folder\$|.*\.crc|.*:zone\.identifier)$`)
+	`_success|_temporary|(_common)?_metadata|_(started|committed)_\w*|.*_\$folder\$|.*\.crc|.*:zone\.identifier)$`)
 
 func isMarker(name string) bool { return markers.MatchString(path.Base(name)) }
 

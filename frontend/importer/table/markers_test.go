@@ -11,7 +11,7 @@ import (
 
 func TestMarkerFilesAreSkippedAndNamed(t *testing.T) {
 	markers := []string{"~$stock.csv", "Thumbs.db", "desktop.ini", "_SUCCESS", "_committed_12", "day=1/_SUCCESS", "._stock.csv", "stock.csv.crc", "_temporary/0/part.csv"}
-	tables := []string{"_first.csv", "success.csv"}
+	tables := []string{"_committed_orders.csv", "_first.csv", "success.csv"}
 	dir := t.TempDir()
 	for _, name := range slices.Concat(markers, tables) {
 		path := filepath.Join(dir, name)
