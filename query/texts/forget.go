@@ -99,7 +99,7 @@ func (f *forgetting) take(claim *assertion.Claim) error {
 	f.out.Claims = append(f.out.Claims, claim.Hash)
 	switch {
 	case f.All && f.Erase:
-		return f.takeSource(claim.SourceHash)
+		return f.takeSource(claim.NamedSource()) // retracting the name of a text registers it
 	case f.All || assertion.IsPassage(claim.Predicate):
 	case f.Text != "":
 		return f.saidElsewhere(claim)

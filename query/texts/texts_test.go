@@ -228,3 +228,14 @@ func TestOnlyNewTextsGetTheConfidenceOfFormat6(t *testing.T) {
 		t.Errorf("the confidence is %v at first, %v for the same text, and %v for a new one", before.Confidence, again.Confidence, fresh.Confidence)
 	}
 }
+
+func TestErasingAScopeTakesTheRegisteredNameOfItsTexts(t *testing.T) {
+	f := querytest.Empty(t)
+	passage := querytest.Passages("ann/", "Ann's diary", "one")[0]
+	f.Write(passage, &assertion.Source{Hash: passage.NamedSource(), Title: "Ann's diary"})
+	f.Options.Scope = "ann/"
+	got := querytest.Run(f, texts.PrepareForget, v1.ForgetRequest{AgentID: owner, All: true, Erase: true})
+	if !slices.Equal(got.Sources, []assertion.Hash{passage.NamedSource()}) {
+		t.Errorf("the sources to erase are %v", got.Sources)
+	}
+}
