@@ -85,7 +85,7 @@ func (f *forgetting) selection() (rules lens.Rules, filters []assertion.Filter, 
 		if err != nil || len(sources) == 0 {
 			return rules, nil, err
 		}
-		inScope.Source = &sources[0]
+		inScope.Source, inScope.OwnSource = &sources[0], true // the hash of a name is no id of its texts
 		return rules, []assertion.Filter{inScope}, nil
 	}
 	return everyName(f.Reader, assertion.Question{Subject: f.Subject, Predicate: f.Predicate})

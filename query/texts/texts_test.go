@@ -239,3 +239,12 @@ func TestErasingAScopeTakesTheRegisteredNameOfItsTexts(t *testing.T) {
 		t.Errorf("the sources to erase are %v", got.Sources)
 	}
 }
+
+func TestTheHashOfANameForgetsNoneOfItsTexts(t *testing.T) {
+	f := querytest.Empty(t)
+	text := store(f, "I live in Ghent now.")
+	req := v1.ForgetRequest{AgentID: owner, Text: assertion.TextID(text.Passages[0].NamedSource()), Erase: true}
+	if got := querytest.Run(f, texts.PrepareForget, req); len(got.Claims) > 0 {
+		t.Errorf("it would erase %v", got.Claims)
+	}
+}
