@@ -105,7 +105,7 @@ func (x *extraction) draft(items []prose.Item, exact bool) error {
 			item.Fault = fmt.Errorf("its quotation %q says too little; quote the words that support the claim", fault.Excerpt(item.Quote))
 		case quoted == nil:
 			item.Fault = fmt.Errorf("its quotation %q is not in the text, or in a hidden passage; quote whole words", fault.Excerpt(item.Quote))
-		case assertion.IsPassage(inUse.Predicates[i].Use) || assertion.IsPassageSubject(item.Subject) || strings.HasSuffix(item.Subject, "*"):
+		case assertion.IsReserved(inUse.Predicates[i].Use) || assertion.IsReservedSubject(item.Subject) || strings.HasSuffix(item.Subject, "*"):
 			item.Fault = errors.New("its subject or predicate is reserved")
 		default:
 			item.Subject, item.Predicate = inUse.Subjects[i].Use, inUse.Predicates[i].Use

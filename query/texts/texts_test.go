@@ -143,6 +143,7 @@ func TestAReplyBecomesClaims(t *testing.T) {
 		{[]string{`"quote":"I live in Rome","predicate":"city","value":"Rome"`}, "", `claim 1 was left out: its quotation "I live in Rome" is not in the text`},
 		{[]string{`"quote":"I","predicate":"city","value":"Rome"`}, "", "says too little"},
 		{[]string{quote + `"predicate":"` + assertion.PassagePredicate + `","value":"Rome"`}, "", "reserved"},
+		{[]string{quote + `"predicate":"` + assertion.PairPredicate + `","value":"Rome"`}, "", "reserved"},
 	} {
 		out := querytest.Run(f, texts.Extract, v1.ExtractRequest{AgentID: owner, Passages: text.Parts[0], Reply: reply(c.items...)})
 		got, values := "", map[assertion.Hash]string{liege.ContentHash(): "Liege", namur.ContentHash(): "Namur"}
