@@ -54,7 +54,7 @@ func TestATextIsFoundByTheNameOfItsSource(t *testing.T) {
 	ada.Call(`search {"source":"house log"}`, "boiler | serviced = May", "The boiler was serviced")
 	ada.Call(`search {"query":"boiler","source":"house log"}`, "2 hits")
 	ada.Call(`state {"subject":"roof","predicate":"leaks","value":"no","source":"house log"}`)
-	ada.Call(`search {"source":"house log"}`, "roof | leaks", "give one as source: "+id)
+	ada.Call(`search {"source":"house log"}`, "roof | leaks", "boiler | serviced = May")
 	ada.Call(`search {"source":"`+id+`"}`, "boiler | serviced = May")
 }
 
