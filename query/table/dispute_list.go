@@ -390,9 +390,13 @@ func (s *disputeState) resolveStale(r query.Reader, enough func() bool) error {
 	if len(s.queue) == 0 {
 		s.queue = slices.SortedFunc(maps.Keys(s.stale), assertion.Question.Compare)
 	}
-	stale := s.queue
+	stale, ahead := s.queue, ""
 	for i, q := range stale {
-		if i == 0 || q.Subject != stale[i-1].Subject {
+		if !s.stale[q] { // it was resolved under another name
+			continue
+		}
+		if q.Subject != ahead {
+			ahead = q.Subject
 			if err := readAhead(r, askOfDispute(q), predicatesOfFirst(stale[i:])); err != nil {
 				return err
 			}
@@ -416,11 +420,16 @@ func (s *disputeState) resolveStale(r query.Reader, enough func() bool) error {
 				delete(s.known, main)
 			}
 		}
-		if q != main {
-			delete(s.known, q)
+		if len(subject) >= assertion.MaxEntityNames { // each of so many names may be read with different others
+			subject = []string{q.Subject}
 		}
-		delete(s.stale, q)
-		if s.queue = stale[i+1:]; enough() && len(s.queue) > 0 {
+		for _, name := range subject {
+			other := assertion.Question{Subject: name, Predicate: q.Predicate}
+			if delete(s.stale, other); other != main {
+				delete(s.known, other)
+			}
+		}
+		if s.queue = stale[i+1:]; enough() && len(s.queue) > 0 && len(s.stale) > 0 {
 			return nil
 		}
 	}

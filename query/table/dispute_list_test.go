@@ -163,3 +163,30 @@ func TestAListThatFailsOnAnEventIsBuiltAgain(t *testing.T) {
 		})
 	}
 }
+
+// aheadView tells of the questions that are read ahead.
+type aheadView struct {
+	query.View
+	read map[assertion.Question]int
+}
+
+func (v aheadView) ReadAhead(questions []assertion.Question) error {
+	for _, q := range questions {
+		v.read[q]++
+	}
+	return v.View.ReadAhead(questions)
+}
+
+func TestAQuestionIsReadOnceForAllNamesOfItsSubject(t *testing.T) {
+	f, read := newFixture(t), map[assertion.Question]int{}
+	for i, source := range []string{"one", "two", "three"} {
+		f.Write(querytest.Rent(source+":1", float64(700+100*i), source, now), &assertion.Alias{Name: source + ":1", Canonical: "loft"})
+	}
+	f.Wrap = func(view query.View) query.View { return aheadView{view, read} }
+	for more := true; more; {
+		more = f.advance()
+	}
+	if n := read[assertion.Question{Subject: "loft", Predicate: "rent"}]; n != 1 {
+		t.Errorf("the rent was read %d times, want once", n)
+	}
+}
