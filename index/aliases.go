@@ -98,10 +98,16 @@ func (v *View) AliasesBefore(canonical string, before assertion.Position) ([]ass
 	return holding(slices.DeleteFunc(records, func(a assertion.Recorded[*assertion.Alias]) bool { return a.Commit.Compare(before) >= 0 })), err
 }
 
-// joined returns the aliases below a prefix that hold.
+// joined returns the aliases below a prefix that hold. The caller must not change them.
 func (v *View) joined(prefix []byte) ([]assertion.Recorded[*assertion.Alias], error) {
-	records, err := all[*assertion.Alias](v, prefix)
-	return holding(records), err
+	read := func() ([]assertion.Recorded[*assertion.Alias], error) {
+		records, err := all[*assertion.Alias](v, prefix)
+		return holding(records), err
+	}
+	if p := v.pass; p != nil && p.known == v.known {
+		return p.aliases.get(string(prefix), read)
+	}
+	return read()
 }
 
 // holding keeps the newest record of each pair of names, unless that removes it.

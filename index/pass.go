@@ -39,6 +39,8 @@ type pass struct {
 	sources    memo[assertion.Hash, assertion.SourceRecord]
 	known      *uint64
 	aliased    *bool
+	// The aliases of a subject are asked for again with each of its questions.
+	aliases memo[string, []assertion.Recorded[*assertion.Alias]]
 
 	// ahead has the claims of the last ReadAhead, newest first, and stored holds their bytes.
 	ahead  map[assertion.Question][]*aheadClaim
