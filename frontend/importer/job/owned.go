@@ -69,7 +69,7 @@ func (l *load) readOwned(ctx context.Context) (err error) {
 		switch a, d := record.Alias, record.Description; {
 		case record.Source != nil:
 			l.within.Owned[record.Source.SourceHash], l.owned = true, append(l.owned, *record.Source)
-		case a != nil && !a.Removed && l.aliases[a.Name] == "" && !rows.Owns(a):
+		case a != nil && !a.Removed && l.aliases[a.Name] == "" && (l.matching == nil || !rows.Owns(a)):
 			left.Aliases = append(left.Aliases, *a)
 		case d != nil && !d.Removed && !slices.ContainsFunc(l.predicates, func(p *assertion.Predicate) bool { return p.Name == d.Name }):
 			left.Descriptions = append(left.Descriptions, d.Name)
