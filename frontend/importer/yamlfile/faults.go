@@ -25,7 +25,8 @@ var strayCharacters = []struct {
 	{regexp.MustCompile(`(?:^\s*-?|^[^#"']*[:,{[] *)([` + oddSpaces + `])`), "is a no-break or invisible space: replace it with an ordinary space"},
 	{regexp.MustCompile(`^[^#"']*([` + oddSpaces + `])[:#{[\]}]`), "is a no-break or invisible space: replace it with an ordinary space"},
 	{regexp.MustCompile(`^\s*([–—−•]) `), "is no hyphen: begin the entries of a list with -"},
-	{regexp.MustCompile(`^[^#"']*(：)`), "is a full-width colon: replace it with : and a space"},
+	{regexp.MustCompile(`^[^#"':]*(：)`), "is a full-width colon: replace it with : and a space"},
+	{regexp.MustCompile(`(?:^\s*-? *|^[^#"']*[:,{[] *)(` + curlyQuotes + `)`), `is a typographic quote: unless it belongs to a name, replace it with " or '`},
 	{regexp.MustCompile(`([\x00-\x08\x0b\x0c\x0e-\x1f])`), "is a control character: remove it, and save the file as UTF-8"},
 }
 

@@ -68,7 +68,7 @@ func (d *document) UnmarshalYAML(decode func(any) error) error {
 type tidier struct{}
 
 // UnmarshalYAML changes the decoder's own nodes.
-func (*tidier) UnmarshalYAML(n *yaml.Node) error { return tidy(n, false) }
+func (*tidier) UnmarshalYAML(n *yaml.Node) error { return tidy(n) }
 
 const (
 	oddSpaces   = "\u00a0\u2002\u2003\u2007\u2009\u200b\u202f\u2060\u3000\ufeff"
@@ -77,21 +77,20 @@ const (
 
 var (
 	typed  = regexp.MustCompile(`^(-?(0|[1-9]\d*)(\.\d+)?|true|True|TRUE|false|False|FALSE)$`)
-	quoted = regexp.MustCompile(`^` + curlyQuotes + `(.*` + curlyQuotes + `)?$`)
-	// prose are the keys of names and sentences, which may well have typographic quotes.
-	prose = []string{"aliases", "description", "lookup"}
-	// literal are the keys in whose values an unusual space may be meant.
+	quoted = regexp.MustCompile(`^` + curlyQuotes + `.*` + curlyQuotes + `$`)
+	// literal are the keys of separators and patterns. An unusual space may be meant there, but not a pair of
+	// typographic quotes, which a name may well have.
 	literal = []string{"with", "split", "null_pattern"}
 )
 
-func tidy(n *yaml.Node, isProse bool) error {
-	if n.Kind == yaml.ScalarNode && n.Style == 0 && !isProse && quoted.MatchString(n.Value) {
-		return fmt.Errorf(`line %d: %s has typographic quotes: replace them with " or ', or put those around it if they belong to the text`, n.Line, table.Name(n.Value))
-	}
+func tidy(n *yaml.Node) error {
 	for i, child := range n.Content {
 		isValue, key := n.Kind != yaml.MappingNode, ""
 		if !isValue && i%2 == 1 {
 			isValue, key = true, n.Content[i-1].Value
+		}
+		if slices.Contains(literal, key) && child.Style == 0 && quoted.MatchString(child.Value) {
+			return fmt.Errorf(`line %d: %s has typographic quotes: replace them with " or ', or put those around it if they belong to the text`, child.Line, table.Name(child.Value))
 		}
 		if isValue && child.Kind == yaml.ScalarNode && !slices.Contains(literal, key) {
 			if trimmed := strings.Trim(child.Value, oddSpaces+" "); child.Style == 0 && trimmed != "" && trimmed != child.Value {
@@ -101,7 +100,7 @@ func tidy(n *yaml.Node, isProse bool) error {
 				child.Style, child.Tag = 0, ""
 			}
 		}
-		if err := tidy(child, isProse || slices.Contains(prose, key)); err != nil {
+		if err := tidy(child); err != nil {
 			return err
 		}
 	}

@@ -49,6 +49,7 @@ func TestWhatHasOneMeaningIsRead(t *testing.T) {
 		"\xff\xfen\x00a\x00m\x00e\x00:\x00 \x00a\x00":          {Name: "a"},
 		"---\nname:\ta\n---\n":                                 {Name: "a"},
 		"name: '“a”'\ndescription: “b”\nlookup: {“c”: ‘d’}":    {Name: "“a”", Description: "“b”", Lookup: map[string]string{"“c”": "‘d’"}},
+		"name: „Zeit“\ncolumns: [„]":                           {Name: "„Zeit“", Columns: []string{"„"}},
 		"columns: [Côte d’Ivoire, ‘Ewa]":                       {Columns: []string{"Côte d’Ivoire", "‘Ewa"}},
 	} {
 		if got, err := decode(t, content); err != nil || fmt.Sprint(got) != fmt.Sprint(want) {
@@ -72,9 +73,8 @@ func TestErrorsSayWhatToChange(t *testing.T) {
 		"name\u00a0: a":                        "line 1, column 5 (U+00A0)",
 		"name: a\n\ufeffwait: 1s":              "line 2, column 1 (U+FEFF)",
 		"columns:\n  – a":                      "begin the entries of a list with -",
-		"name: “a”":                            "line 1: “a” has typographic quotes: replace them",
-		"part: {„share“: 1}":                   "typographic quotes",
-		"columns: [“,”]":                       "typographic quotes",
+		"with: “-”":                            "line 1: “-” has typographic quotes: replace them",
+		"part: {„share“: 1}":                   "line 1, column 8 (U+201E) is a typographic quote",
 		"wait: 1s\nname: caf\xe9":              "line 2 is not UTF-8",
 		`name: "\d+"`:                          "in single quotes, as in",
 		"```yaml\nname: a\n```":                "fence of a Markdown block",
