@@ -611,6 +611,22 @@ class Recount(TypedDict):
     claims: NotRequired[int]
 
 
+class RecurringPair(TypedDict):
+    values: list[str]
+    count: int
+    predicates: list[str]
+    subjects: list[str]
+    obstacle: NotRequired[str]
+
+
+class RecurringResponse(TypedDict):
+    pairs: list[RecurringPair]
+    total: int
+    disputes: int
+    examined: int
+    index: int
+
+
 class Referrer(TypedDict):
     subject: str
     predicate: str
