@@ -185,6 +185,10 @@ func checkSubcommand(cmd *cobra.Command, args []string) error {
 	if !cmd.HasSubCommands() || len(args) == 0 {
 		return nil
 	}
+	// Any other word may be a mistyped subcommand, and must not become the name of a file.
+	if strings.Contains(cmd.Use, "[FILE]") && (args[0] == "-" || strings.ContainsAny(args[0], `./\`)) {
+		return nil
+	}
 	cmd.SuggestionsMinimumDistance = 2
 	similar, suggestions := cmd.SuggestionsFor(args[0]), ""
 	for _, other := range Tree(cmd.Root()) {

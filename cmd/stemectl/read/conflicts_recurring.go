@@ -16,7 +16,7 @@ import (
 func recurringCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
 	cmd := &cobra.Command{
-		Use: "recurring", Short: "List the pairs of values that recur in the waiting disputes, with their counts",
+		Use: "recurring", Short: "List the pairs of values that recur in the waiting disputes",
 		Example: "  stemectl conflicts recurring --predicate country",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q, err := f.Query()
