@@ -43,7 +43,8 @@ func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted
 		signer := leastTrusted(claim, scores)
 		signer.Bound = key != nil && key.AgentID != nil && *key.AgentID == signer.Agent
 		signer.Vouched = w.Vouch && auth.May(key, auth.Admin)
-		if signer.Predicates = w; w.corrected != nil {
+		signer.Predicates = descriptions{w.Writer}
+		if w.corrected != nil {
 			signer.Corrects = w.corrected.Supersessions
 		}
 		verdict := w.config.Inspector.Inspect(claim, signer, w.config.Now())
@@ -52,10 +53,12 @@ func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted
 	return nil
 }
 
-// HasManyValues tells the content defence how a predicate is described on this node. If that cannot
-// be read it says yes, which is the cautious answer.
-func (w *write) HasManyValues(predicate string) (many bool) {
-	err := w.config.Open.With(w.ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error {
+// descriptions tell the content defence how predicates are described on this node.
+type descriptions struct{ *Writer }
+
+// HasManyValues says yes if the description cannot be read, which is the cautious answer. A local read does not wait.
+func (d descriptions) HasManyValues(predicate string) (many bool) {
+	err := d.config.Open.With(context.Background(), cluster.Consistency{Level: cluster.Local}, func(v View) error {
 		described, err := v.Predicate(predicate)
 		if many = assertion.ManyValued(predicate, nil); described != nil {
 			many = assertion.ManyValued(predicate, described.Entry)

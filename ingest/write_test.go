@@ -12,6 +12,7 @@ import (
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
+	"github.com/google/go-cmp/cmp/cmpopts"
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -210,7 +211,7 @@ func TestWhatTheContentDefenceIsTold(t *testing.T) {
 		f.must(err)
 	}
 	want := []defense.Subject{{Agent: ann, Trust: 0.5}, {Agent: ann, Trust: 0.5, Bound: true}, {Agent: ann, Trust: 0.5, Vouched: true}, {Agent: ann, Trust: 0.5}}
-	if diff := cmp.Diff(want, i.asked); diff != "" {
+	if diff := cmp.Diff(want, i.asked, cmpopts.IgnoreFields(defense.Subject{}, "Predicates")); diff != "" {
 		t.Error(diff)
 	}
 }
