@@ -6,6 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
 // oneOfEachKind returns entries that bear on as much as they can of an index in which one key has
@@ -85,6 +86,10 @@ func costsOfEntries(t *testing.T, n int) map[assertion.Kind]entryCost {
 	if err := db.Flush(); err != nil { // so that reads go through the cache of blocks
 		t.Fatal(err)
 	}
+	wait.For(t, "Pebble's own work, whose reads would count too, has ended", func() bool {
+		m := db.db.Metrics()
+		return m.Compact.NumInProgress == 0 && m.Table.PendingStatsCollectionCount == 0
+	})
 	for i, e := range oneOfEachKind(claim) {
 		kind, admission := e.Kind(), assertion.Admission{Authority: "ops"}
 		if i == 1 {
