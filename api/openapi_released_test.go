@@ -20,6 +20,11 @@ var restatedInDocument = map[string]string{
 
 	"/paths//v1/diff/get/parameters/from/required is gone": "import can take its place",
 
+	"/paths//v1/search/get/parameters/min_similarity/description no longer mentions 3":   "the default is 0.2 instead of 0.3",
+	"/paths//v1/search/post/parameters/min_similarity/description no longer mentions 3":  "the default is 0.2 instead of 0.3",
+	"/paths//v1/search/get/parameters/q/schema/maxLength is 1.048576e+06, not 2000":      "a query may be as long as a text",
+	"/components/schemas/SearchRequest/properties/q/maxLength is 1.048576e+06, not 2000": "a query may be as long as a text",
+
 	"/paths//v1/lint/get/parameters/kind/schema/pattern is " + kindsPattern("near_subjects|near_sources") +
 		", not " + kindsPattern("near_subjects"): "it accepts one more kind",
 }

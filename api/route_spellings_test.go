@@ -71,12 +71,13 @@ func TestSpellingsInUse(t *testing.T) {
 
 	f = guarded(t)
 	for _, subject := range []string{"North Quay", "ann/Green Tea"} {
-		hash := client.SourceHash("About " + subject)
-		f.record(signed(claim(func(a *assertion.Assertion) { a.Subject, a.SourceHash = subject, hash }), "x"), &assertion.Source{Hash: hash, Title: "About " + subject})
+		title := "About " + strings.ReplaceAll(subject, "/", " ") // with a slash it would be a path, which is exact
+		hash := client.SourceHash(title)
+		f.record(signed(claim(func(a *assertion.Assertion) { a.Subject, a.SourceHash = subject, hash }), "x"), &assertion.Source{Hash: hash, Title: title})
 	}
 	key := "X-API-Key: " + f.newKey(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: "ann/"}).Secret
-	prints(t, "with a scoped key", f.spell(v1.SpellingsRequest{Subjects: names{"north quay", "ann/green tea"}, Sources: names{"about north quay", "about ann/green tea"}}, key),
-		"north quay|ann/Green Tea|about north quay|About ann/Green Tea")
+	prints(t, "with a scoped key", f.spell(v1.SpellingsRequest{Subjects: names{"north quay", "ann/green tea"}, Sources: names{"about north quay", "about ann green tea"}}, key),
+		"north quay|ann/Green Tea|about north quay|About ann Green Tea")
 	narrow := "X-API-Key: " + f.newKey(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: "ann/team"}).Secret
 	f.record(signed(claim(func(a *assertion.Assertion) { a.Subject = "ann/team Harbour" }), "x"))
 	prints(t, "with a key for a part of the scope", f.spell(v1.SpellingsRequest{Subjects: names{"ann/team harbour", "ann/green tea"}, Scope: "ann/"}, narrow),

@@ -16,7 +16,7 @@ func TestAnErasedMessageLeavesItsTraceFirst(t *testing.T) {
 		t.Fatal(err)
 	}
 	passage := claim(assertion.PassageSubject("ann/", assertion.Hash{1}, 1), assertion.PassagePredicate, "Hi", func(a *assertion.Assertion) { a.SourceMetadata = metadata })
-	s := newStore(t, record{entry: passage})
+	s := newStore(t, record{passage, "claim"})
 	p := s.planner(erasure.Request{Prefixes: []string{"ann/"}})
 	trace, _ := chat.TraceOf(passage)
 	if got := s.next(p).Claims; !slices.Equal(got, []assertion.Hash{trace, passage.ContentHash()}) || p.Summary.Claims != 1 {

@@ -63,7 +63,7 @@ func TestUnmatchedWords(t *testing.T) {
 		{Query{Text: "kayak canoe", Filter: Filter{Subject: "bob/", SubjectPrefix: true}}, []string{"kayak"}},
 		{Query{Text: "kayak canoe", Filter: Filter{Source: new(sourceOf("a green canoe"))}}, []string{"kayak"}},
 		{Query{Text: "牛奶 图书馆"}, []string{"图书馆"}},
-		{Query{Text: strings.Repeat("red ", maxWords+1)}, nil},
+		{Query{Text: strings.Repeat("red ", maxShortBytes)}, nil},
 	} {
 		result, err := r.current().Search(view, c.Query)
 		check(t, err)
