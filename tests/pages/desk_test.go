@@ -14,22 +14,22 @@ import (
 func TestTheDeskKeepsItsPlaceAndUndoes(t *testing.T) {
 	s := start(t, 1)
 	for i := range 23 {
-		s.dispute(fmt.Sprintf("rx%02d", i))
+		s.dispute(fmt.Sprintf("drug %02d", i))
 	}
-	s.state("ada", draft("rx00", "form", assertion.Text("pill"), "A leaflet").Metadata(map[string]string{"title": "A leaflet", "quote": "Swallow it whole"}))
-	s.state("ben", draft("rx00", "form", assertion.Text("syrup"), "The trial"))
+	s.state("ada", draft("drug 00", "form", assertion.Text("pill"), "A leaflet").Metadata(map[string]string{"title": "A leaflet", "quote": "Swallow it whole"}))
+	s.state("ben", draft("drug 00", "form", assertion.Text("syrup"), "The trial"))
 	b := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReviewer, Name: "Rae"}).Secret)
 
-	b.open("/console/work").shows("24 disputes wait", "Swallow it whole").click("Next page").shows("rx22")
+	b.open("/console/work").shows("24 disputes wait", "Swallow it whole").click("Next page").shows("drug 22")
 	b.open("/console/work?predicate=form").shows("1 dispute waits").in("queue").lacks("rate")
-	b.open("/console/work?subject=rx1*").shows("10 disputes wait")
+	b.open("/console/work?subject=drug+1*").shows("10 disputes wait")
 	b.open("/console/work?source=A+leaflet").shows("1 dispute waits")
 
-	done := b.open("/console/work?subject=rx07").press("Settle on 44", "reason", "The newer study").shows("rx07 · rate is settled on 44", "0 disputes")
+	done := b.open("/console/work?subject=drug+07").press("Settle on 44", "reason", "The newer study").shows("drug 07 · rate is settled on 44", "0 disputes")
 	b.open(done.Request.URL.RequestURI()).press("Undo").shows("Undone", "is open again", "1 dispute waits")
 	b.open("/console/decisions?by=rae").shows("Rae", "Reopened", "Settled on 44", "The newer study")
-	b.open("/console/decisions?subject=RX07&predicate=Rate").shows("The newer study")
-	b.open("/console/work?subject=RX07").shows("1 dispute waits")
+	b.open("/console/decisions?subject=DRUG+07&predicate=Rate").shows("The newer study")
+	b.open("/console/work?subject=DRUG+07").shows("1 dispute waits")
 	b.open("/console/decisions?by=nobody").shows("No decision passes")
 }
 
