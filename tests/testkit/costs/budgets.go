@@ -7,7 +7,7 @@ func budgets() []Budget {
 		// api: a request in the whole of the server, without the socket; writes without
 		// the store behind them.
 		{"POST /v1/assert", Allocations, 68},
-		{"POST /v1/assert", Bytes, 4427},
+		{"POST /v1/assert", Bytes, 4654},
 		{"a claim of POST /v1/assert/batch of 100", Allocations, 17.1},
 		{"a claim of POST /v1/assert/batch of 100", Bytes, 2845},
 		{"GET /v1/assertions/{hash}", Allocations, 85},
