@@ -78,7 +78,7 @@ class Life:
         return seen
 
 
-def contents(db: Client, scope: str) -> list[object]:
+def contents(db: Client, scope: str) -> list[Any]:
     """All claims of a scope, without what names the scope and the conversation."""
     return sorted(
         (

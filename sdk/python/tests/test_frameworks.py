@@ -131,7 +131,7 @@ def histories() -> dict[str, Any]:
         langchain.HumanMessage(["Hi", {"type": "image", "base64": image.hex()}]),
         langchain.AIMessage("", tool_calls=[{"name": "tide", "args": {}, "id": "1"}]),
         langchain.ToolMessage("High." * (2 << 20), tool_call_id="1"),
-        langchain.AIMessageChunk("Hello"),
+        langchain.AIMessageChunk(content="Hello"),
     ]
     small = [*of_langchain[:1], langchain.HumanMessage("Hi"), *of_langchain[2::2]]
     prompt = ["Hi", pydantic_ai.BinaryContent(b"\x89PNG", media_type="image/png")]
