@@ -5,6 +5,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens/internal/scale"
+	"github.com/stemedb/stemedb/lens/internal/sorted"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
@@ -130,7 +131,7 @@ func (j *joining) joinNear(t Tolerance, readings map[assertion.ObjectValue]measu
 			points = append(points, scale.Point{At: number, Rank: i})
 		}
 	}
-	scale.JoinNear(points, t.Near, j.joinRanks)
+	scale.JoinNear(points, t.near, j.joinRanks)
 	j.elect(false)
 	j.merge()
 }
@@ -177,7 +178,7 @@ func (j *joining) elect(spellings bool) {
 	}
 	for root, group := range groups {
 		if !spellings || !j.ties.byPlace(group) {
-			group = leading(group, level)
+			group = sorted.Leading(group, level)
 		}
 		if j.ties.order(group); group[0].Object != root {
 			delete(j.stands, group[0].Object)

@@ -10,10 +10,17 @@ import (
 )
 
 // Tolerance is how far two numbers may lie apart and still count as one value.
-type Tolerance = measure.Tolerance
+type Tolerance measure.Tolerance
 
 // ParseTolerance reads an absolute tolerance, "0.5", or a relative one, "1%".
-func ParseTolerance(s string) (Tolerance, error) { return measure.ParseTolerance(s) }
+func ParseTolerance(s string) (Tolerance, error) {
+	t, err := measure.ParseTolerance(s)
+	return Tolerance(t), err
+}
+
+func (t Tolerance) String() string { return measure.Tolerance(t).String() }
+
+func (t Tolerance) near(a, b float64) bool { return measure.Tolerance(t).Near(a, b) }
 
 // Grouping says which values count as one. The zero value holds only equal
 // values equal.
@@ -76,7 +83,7 @@ func (g Grouping) joinNumbers(ranked []Candidate, stands map[assertion.ObjectVal
 			points = append(points, scale.Point{At: number, Rank: i})
 		}
 	}
-	scale.JoinNear(points, g.Tolerance.Near, func(from, to int) { stands[ranked[from].Object] = ranked[to].Object })
+	scale.JoinNear(points, g.Tolerance.near, func(from, to int) { stands[ranked[from].Object] = ranked[to].Object })
 }
 
 // joinPaths lets each value that is a concept path count for the strongest of

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/internal/sorted"
 )
 
 // Judgement is the answer to a question from RulesV3 on. A lens only ranks the values; what is shown of
@@ -138,7 +139,7 @@ func (j *judge) reorder() {
 	}
 	slices.SortStableFunc(j.ranked, func(a, b Candidate) int { return cmp.Compare(rank(&a), rank(&b)) })
 	if j.in.Version >= RulesV4 {
-		j.in.ties.order(leading(j.ranked, func(a, b *Candidate) bool { return rank(b) == 0 && tied(j.lens, a, b) }))
+		j.in.ties.order(sorted.Leading(j.ranked, func(a, b *Candidate) bool { return rank(b) == 0 && tied(j.lens, a, b) }))
 	}
 	for i := 1; i < len(j.ranked) && rank(&j.ranked[i]) == 0; i++ {
 		if first, c := &j.ranked[0], &j.ranked[i]; tied(j.lens, first, c) && j.values.contains(first.Object, c.Object) {

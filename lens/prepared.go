@@ -7,6 +7,7 @@ import (
 	"sync"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/internal/sorted"
 )
 
 // Prepared are the claims on a large question in a form that can be weighed again and again, at any
@@ -95,8 +96,8 @@ func (p *Prepared) With(without []assertion.Position, added []*assertion.Claim, 
 	}
 	added = slices.SortedFunc(slices.Values(added), assertion.NewestFirst)
 	entries := next.number(added)
-	next.claims = merged(next.claims, added, assertion.NewestFirst)
-	next.entries = merged(next.entries, entries, (*entry).newestFirst)
+	next.claims = sorted.Merged(next.claims, added, assertion.NewestFirst)
+	next.entries = sorted.Merged(next.entries, entries, (*entry).newestFirst)
 	for _, c := range added {
 		if len(c.DerivedFrom) > 0 {
 			next.derived = append(slices.Clip(next.derived), c)
@@ -196,19 +197,6 @@ func (e *entry) newestFirst(o *entry) int {
 		return 1
 	}
 	return o.at.Compare(e.at)
-}
-
-// merged returns the items of two sorted lists, and changes neither.
-func merged[T any](many, few []T, compare func(a, b T) int) []T {
-	if len(few) == 0 {
-		return many
-	}
-	all := make([]T, 0, len(many)+len(few))
-	for _, item := range few {
-		before, _ := slices.BinarySearchFunc(many, item, compare)
-		all, many = append(append(all, many[:before]...), item), many[before:]
-	}
-	return append(all, many...)
 }
 
 // Copies returns the claims that are derived from others, and those that they are derived from.

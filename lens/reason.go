@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/series"
+	"github.com/stemedb/stemedb/lens/internal/sorted"
 )
 
 // Words returns a value as people read it, with the unit of the predicate's description.
@@ -37,7 +38,7 @@ func (r *Rules) Words(v Value) string {
 
 // Alternative returns the first of some tied values, together with the rest of its list.
 func Alternative(values []Value) []Value {
-	return leading(values, func(_, v *Value) bool { return v.Continues })
+	return sorted.Leading(values, func(_, v *Value) bool { return v.Continues })
 }
 
 // Text returns the shown values of a judgement in a few words. A tie reads "A, B or C", or with a list "(A, B) or C".

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/internal/sorted"
 )
 
 // recency answers with the newest claim: by timestamp, then by log position.
@@ -38,7 +39,7 @@ func (l recency) Resolve(in Input) (*Resolution, error) {
 		return cmp.Or(cmp.Compare(b.Newest, a.Newest), tieRule(&a, &b))
 	})
 	in.ties.settle(all, level)
-	latest := leading(all, func(a, b *Candidate) bool { return a.Newest == b.Newest })
+	latest := sorted.Leading(all, func(a, b *Candidate) bool { return a.Newest == b.Newest })
 	byPlace := len(latest) > 1 && in.ties.byPlace(latest)
 	if byPlace { // the order in which editions were loaded means nothing
 		in.ties.order(latest)

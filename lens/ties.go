@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/internal/sorted"
 )
 
 // The dates of an edition's claims are often only the times of files. So where all claims that are
@@ -127,20 +128,11 @@ func (t standings) order(values []Candidate) {
 // settle puts right the order of ranked values wherever alike does not tell neighbours apart.
 func (t standings) settle(ranked []Candidate, alike func(a, b *Candidate) bool) []Candidate {
 	for rest := ranked; t != nil && len(rest) > 1; {
-		run := leading(rest, alike)
+		run := sorted.Leading(rest, alike)
 		t.order(run)
 		rest = rest[len(run):]
 	}
 	return ranked
-}
-
-// leading returns the first item of a list together with the following ones that are like it.
-func leading[T any](list []T, alike func(a, b *T) bool) []T {
-	n := min(1, len(list))
-	for n < len(list) && alike(&list[0], &list[n]) {
-		n++
-	}
-	return list[:n]
 }
 
 // level reports whether neither score nor support separates two values.
@@ -161,7 +153,7 @@ func (t standings) tieBreak(ranked []Candidate) string {
 	}
 	a, _ := t.of(&ranked[0])
 	b, _ := t.of(&ranked[1])
-	switch byPlace := t.byPlace(leading(ranked, level)); {
+	switch byPlace := t.byPlace(sorted.Leading(ranked, level)); {
 	case byPlace && a.first != b.first:
 		return tieByPosition
 	case !byPlace && a.date != b.date:
@@ -173,7 +165,7 @@ func (t standings) tieBreak(ranked []Candidate) string {
 // orderSources sorts statements by the tie rule where they are equally strong. They must be sorted by strength.
 func (in *Input) orderSources(statements []statement) {
 	for len(statements) > 1 && in.ties != nil {
-		run := leading(statements, func(a, b *statement) bool { return in.compareStrength(*a, *b) == 0 })
+		run := sorted.Leading(statements, func(a, b *statement) bool { return in.compareStrength(*a, *b) == 0 })
 		separate := slices.ContainsFunc(run, func(s statement) bool { return in.editionOf(s.claim) == nil })
 		slices.SortStableFunc(run, func(a, b statement) int {
 			if separate {
