@@ -59,9 +59,9 @@ type sourceSet struct{ hashes unique.Handle[string] }
 const shortSourceLen = 8
 
 func sourcesOf(claims []*assertion.Claim) sourceSet {
-	short := make([]string, len(claims))
-	for i, c := range claims {
-		short[i] = string(c.SourceHash[:shortSourceLen])
+	short := make([]string, 0, len(claims))
+	for _, c := range claims {
+		short = append(short, string(c.SourceHash[:shortSourceLen]))
 		if named := c.NamedSource(); named != c.SourceHash {
 			short = append(short, string(named[:shortSourceLen]))
 		}
