@@ -21,6 +21,7 @@ ONLY_WHEN_VARIED = {
     "until",
     "source",
     "import",
+    "agent_name",
 }
 
 # Refusals, as "code field", by rules that the schemas do not express.
@@ -37,7 +38,7 @@ BEYOND_SCHEMAS = [
     r"invalid_parameter person",
     # Fields and parameters that need or exclude each other.
     r"invalid_parameter (max_stale|tolerance|hierarchy|explain|receipt|source|after_term)",
-    r"invalid_parameter (import|unchanged_since)|invalid_field erasures",
+    r"invalid_parameter (import|unchanged_since|agent_name)|invalid_field (erasures|messages)",
     r"missing_parameter (max_stale|subject|predicate|where|agent_id|from)",
     r"missing_field (hash|hashes|source_hash|agent_id)|unknown_field supersessions",
     r"invalid_field (decisions\[\d+\]\.)?(basis|also|value)",
