@@ -10,7 +10,9 @@ import pytest
 
 from stemedb import APIError, Client, Key, Memory, RememberedText, Supersession, _models
 
-CASES = json.loads((Path(__file__).parents[2] / "conformance" / "model_replies.json").read_text())
+CASES = json.loads(
+    (Path(__file__).parents[2] / "conformance/client/model_replies.json").read_text()
+)
 
 
 def check(case: dict[str, Any], url: str, scope: str, model: Any) -> None:

@@ -23,7 +23,7 @@ const cluster = await Cluster.start({ auth: true });
 after(() => cluster.stop());
 const { url, apiKey } = cluster;
 const cases: Case[] = JSON.parse(
-  readFileSync(new URL("../../../conformance/model_replies.json", import.meta.url), "utf8"),
+  readFileSync(new URL("../../../conformance/client/model_replies.json", import.meta.url), "utf8"),
 );
 
 async function check({ name, values, note }: Case, model: Model | string) {
