@@ -28,7 +28,7 @@ const (
 // typed returns an answer in the column's type, or nil if that is what its plain values are already.
 // Every format and every SDK takes its typed cells from here.
 func (c *tableColumn) typed(shown []lens.Value, plain []any) *v1.TypedValue {
-	if c.Type == "" {
+	if c.Type == "" || len(shown) == 1 && c.holds(shown[0], plain[0]) {
 		return nil
 	}
 	var typed v1.TypedValue
@@ -58,6 +58,15 @@ func (c *tableColumn) typed(shown []lens.Value, plain []any) *v1.TypedValue {
 		return nil
 	}
 	return &typed
+}
+
+// holds reports whether a value evidently has the column's type, as most do. It then need not be read.
+func (c *tableColumn) holds(v lens.Value, plain any) bool {
+	if _, isText := plain.(string); isText {
+		return c.Type == assertion.TypeText
+	}
+	number, isNumber := v.Object.Number()
+	return isNumber && !v.Denied && c.Type == assertion.TypeNumber && plain == number
 }
 
 // convert returns as much of one value as the column's type can hold, and whether that is all of it.
