@@ -1,6 +1,6 @@
 #!/usr/bin/env bash
-# Runs every fuzz target of the module for a time, one after the other: a search
-# for new inputs. The known ones run with the ordinary tests.
+# Runs every fuzz target of the module, or those in one folder, for a time, one after the
+# other: a search for new inputs. The known ones run with the ordinary tests.
 set -euo pipefail
 
 cd "$(dirname "$0")/.."
@@ -15,7 +15,7 @@ corpus=$(go env GOCACHE)/fuzz/$(go list -m)
 case ${2:-all} in
   all) instrument=-fuzz=. ;;
   module) instrument=-gcflags=$(go list -m)/...=-d=libfuzzer ;;
-  *) echo "usage: fuzz.sh [TIME [all|module]]" >&2; exit 2 ;;
+  *) echo "usage: fuzz.sh [TIME [all|module [FOLDER]]]" >&2; exit 2 ;;
 esac
 
 targets=0
@@ -32,6 +32,6 @@ while read -r package; do
     fi
     targets=$((targets + 1))
   done < <(sed -n 's/^func \(Fuzz[A-Za-z0-9_]*\)(.*/\1/p' "$package"/*_test.go)
-done < <(git ls-files --cached --others --exclude-standard '*_test.go' | xargs grep -l '^func Fuzz' | xargs -n 1 dirname | sort -u)
+done < <(git ls-files --cached --others --exclude-standard "${3:-.}/*_test.go" | xargs grep -l '^func Fuzz' | xargs -n 1 dirname | sort -u)
 
 echo "$targets fuzz targets, $time each: no failing input found"
