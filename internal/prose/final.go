@@ -8,17 +8,42 @@ import (
 	"strings"
 )
 
-// The marks around the reasoning of open models, which a server without a reasoning parser leaves in
-// the reply. The first one may be missing, because a chat template has already written it.
-const (
-	reasoningBegins = `<(?:seed:)?(?:think|thinking|reasoning|thought)>|\[THINK\]|◁think▷|<\|channel\|>analysis`
-	reasoningEnds   = `</(?:seed:)?(?:think|thinking|reasoning|thought)>|\[/THINK\]|◁/think▷|<\|channel\|>final`
-)
+// reasoningMarks begin and end the reasoning of open models, which a server without a reasoning parser
+// leaves in the reply. The first may be missing, because a chat template has already written it.
+var reasoningMarks = [][2]string{
+	{"<think>", "</think>"}, {"<thinking>", "</thinking>"}, {"<reasoning>", "</reasoning>"}, {"<thought>", "</thought>"},
+	{"<seed:think>", "</seed:think>"}, {"[THINK]", "[/THINK]"}, {"◁think▷", "◁/think▷"}, {"<|channel|>analysis", "<|channel|>final"},
+}
+
+// anyMark matches one side of the reasoningMarks.
+func anyMark(side int) string {
+	var marks []string
+	for _, pair := range reasoningMarks {
+		marks = append(marks, regexp.QuoteMeta(pair[side]))
+	}
+	return strings.Join(marks, "|")
+}
+
+// Spoken returns a reply in prose without the reasoning that it begins with. A mark that it only talks
+// about stays: one that opens within the text, or that closes after a space or a quotation mark.
+func Spoken(reply string) string {
+	for _, mark := range reasoningMarks {
+		for first := true; ; first = false {
+			before, after, closed := strings.Cut(reply, mark[1])
+			quoted := strings.TrimRight(before, " `\"'(") != before || strings.Contains(before, mark[0])
+			if !strings.HasPrefix(strings.TrimSpace(before), mark[0]) && (!first || !closed || quoted) {
+				break
+			}
+			reply = strings.TrimSpace(strings.TrimPrefix(after, "<|message|>"))
+		}
+	}
+	return reply
+}
 
 var (
-	reasoningEnd = regexp.MustCompile(reasoningEnds)
+	reasoningEnd = regexp.MustCompile(anyMark(1))
 	// landmark matches a mark of reasoning, or the start of a JSON object or of an array of them.
-	landmark = regexp.MustCompile(`(` + reasoningBegins + `)|(` + reasoningEnds + `)|\{\s*"|\[\s*\{`)
+	landmark = regexp.MustCompile(`(` + anyMark(0) + `)|(` + anyMark(1) + `)|\{\s*"|\[\s*\{`)
 	// meantAsClaims tells an answer, even a broken one, from other JSON.
 	meantAsClaims = regexp.MustCompile(`(?is)"claims"|^\[.*"(?:subject|quote)"`)
 	emptyList     = regexp.MustCompile("^\\s*(?:```\\w*\\s*)?\\[\\s*\\]\\s*(?:```\\s*)?$")

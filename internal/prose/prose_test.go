@@ -142,3 +142,17 @@ func TestReadReply(t *testing.T) {
 		}
 	}
 }
+
+func TestSpokenKnowsEveryMarkOfReasoning(t *testing.T) {
+	for _, mark := range reasoningMarks {
+		marks := strings.NewReplacer("(", mark[0], ")", mark[1])
+		for reply, want := range map[string]string{
+			"(Hm.)Yes.": "Yes.", " (Hm. )\n(So.) Yes.": "Yes.", "Hm.\n)\n\nYes.": "Yes.", "Hm.)Yes.": "Yes.", "(Hm.": "", "(Hm.)<|message|>Yes.": "Yes.",
+			"End it with ) there.": "End it with ) there.", "Write `)`.": "Write `)`.", "Use (this) form.": "Use (this) form.", "(Hm.)Write:)": "Write:)",
+		} {
+			if reply = marks.Replace(reply); Spoken(reply) != marks.Replace(want) {
+				t.Errorf("%q: got %q", reply, Spoken(reply))
+			}
+		}
+	}
+}
