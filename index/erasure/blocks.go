@@ -3,6 +3,7 @@ package erasure
 import (
 	"cmp"
 	"fmt"
+	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -22,9 +23,44 @@ func newBlock(of assertion.BlockKind, texts ...string) assertion.Block {
 	return b
 }
 
-// subjectBlock draws the same line as an erasure. A NameHash would take C for C++, and ann/a/x for anna/x.
-func subjectBlock(name string) assertion.Block {
-	return newBlock(assertion.BlockSubject, spelling.Loose(name))
+// subjectBlocks are those of an erased name. A NameHash would take C for C++, and ann/a/x for anna/x. A name
+// with identifiers has one block for exactly those, and one for its spellings that have none.
+func subjectBlocks(name string) []assertion.Block {
+	loose := spelling.Loose(name)
+	if ids := spelling.Identifiers(name); ids != "" {
+		return []assertion.Block{newBlock(assertion.BlockSubject, loose, ids), newBlock(assertion.BlockSubject, loose, "")}
+	}
+	return []assertion.Block{newBlock(assertion.BlockSubject, loose)}
+}
+
+// blockSet says whether a block is among some.
+type blockSet func(assertion.Block) bool
+
+// compare reports whether a name is an erased one, or else whether only its identifiers tell it from one.
+func (has blockSet) compare(name string) (same, lookalike bool) {
+	loose := spelling.Loose(name)
+	if has(newBlock(assertion.BlockSubject, loose)) {
+		return true, false
+	}
+	if !has(newBlock(assertion.BlockSubject, loose, "")) {
+		return false, false
+	}
+	same = has(newBlock(assertion.BlockSubject, loose, spelling.Identifiers(name)))
+	return same, !same
+}
+
+// compound matches words that are joined by marks, as in an address.
+var compound = regexp.MustCompile(`[\pL\pN]+(?:[-_.+@/:]+[\pL\pN]+)+`)
+
+// withoutLookalikes takes out of a text what a NameMatcher would mistake for an erased identifier.
+func (has blockSet) withoutLookalikes(text string, note func(string)) string {
+	return compound.ReplaceAllStringFunc(text, func(word string) string {
+		if _, lookalike := has.compare(word); !lookalike {
+			return word
+		}
+		note(word)
+		return " "
+	})
 }
 
 func prefixBlock(prefix string) assertion.Block {
@@ -148,7 +184,10 @@ func (b *Blocks) cover(subject string) bool {
 			return true
 		}
 	}
-	return atOrBelow(subject, func(name string) bool { return b.has(subjectBlock(name)) || b.names.Is(name) })
+	return atOrBelow(subject, func(name string) bool {
+		same, _ := blockSet(b.has).compare(name)
+		return same || b.names.Is(name)
+	})
 }
 
 // Lifting returns the blocks in force that some erasures have made last, and those of some names and prefixes.
@@ -161,8 +200,8 @@ func (b *Blocks) Lifting(erasures, subjects, prefixes []string) (blocks []assert
 	for _, subject := range subjects {
 		name := assertion.HashName(subject)
 		blocks = append(blocks, assertion.Block{Of: assertion.BlockName, Hash: name.Hash, Length: name.Length})
-		if block := subjectBlock(subject); b.has(block) {
-			blocks = append(blocks, block, assertion.Block{Of: assertion.BlockMention, Hash: name.Hash, Length: name.Length})
+		if own := subjectBlocks(subject); b.has(own[0]) {
+			blocks = append(append(blocks, own...), assertion.Block{Of: assertion.BlockMention, Hash: name.Hash, Length: name.Length})
 		}
 	}
 	for _, prefix := range prefixes {

@@ -110,7 +110,11 @@ func (c *check) mentionsErased(claim v1.CheckedClaim) (bool, error) {
 	if refers && strings.HasPrefix(text, c.prefix) && c.cover(text) {
 		return true, nil
 	}
-	mentions := func(m *assertion.NameMatcher) bool { return m.Mentions(claim.Predicate) || m.Mentions(text) }
+	mentions := func(m *assertion.NameMatcher) bool {
+		return slices.ContainsFunc([]string{claim.Predicate, text}, func(text string) bool {
+			return m.Mentions(text) && m.Mentions(blockSet(c.has).withoutLookalikes(text, func(string) {}))
+		})
+	}
 	if c.prefix != "" || !mentions(c.mentions) {
 		return false, nil
 	}

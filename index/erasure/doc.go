@@ -14,7 +14,8 @@
 // # Invariants
 //
 //   - A plan's parts hold no name and no content.
-//   - A subject that merely contains the name may be somebody else. It is reported, and stays.
+//   - A subject that merely contains the name may be somebody else. It is reported, and stays. So does
+//     an address or an id that differs from the erased one only in its marks.
 //   - Repeating an interrupted erasure finds the rest of it.
 //   - A block holds no name and no content, and changes no answer. Only editions heed it.
 //   - A key that is restricted to a prefix is told only of blocks on subjects with that prefix.

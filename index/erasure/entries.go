@@ -15,7 +15,7 @@ func (p *Planner) examineEntry(view View, e *assertion.Event) (err error) {
 	if err != nil {
 		return err
 	}
-	byPerson := p.names.inTexts.MentionsPerson(e.Authority)
+	byPerson := p.names.isPerson(e.Authority)
 	if s, ok := e.Entry.(*assertion.Settlement); ok && byPerson && s.By != "" && s.By != assertion.ErasedText {
 		owned |= assertion.FieldBy
 	}
@@ -115,7 +115,7 @@ func (p *Planner) fieldsOf(view View, entry assertion.Entry) (fields uint64, err
 // withActor settles what an act loses of the person who did it. Their name goes with their address.
 // An address stays if only the name is erased, which others may share, and is then listed.
 func (p *Planner) withActor(person assertion.Actor, fields uint64) uint64 {
-	if p.names.inTexts.MentionsPerson(person.ID) {
+	if p.names.isPerson(person.ID) {
 		return fields | assertion.FieldActorID | assertion.FieldActorName
 	}
 	if fields&assertion.FieldActorName != 0 && person.ID != assertion.ErasedText {

@@ -11,12 +11,13 @@ import (
 // names are those of whoever is erased.
 type names struct {
 	hashes []assertion.NameHash
-	// blocks has one block for each of the hashes, unless only those are known.
+	// blocks has those of each of the hashes, unless only those are known.
 	blocks []assertion.Block
 	// words are those of the names, without a namespace such as person:.
 	words []assertion.NameHash
-	// keys are their loose spellings; nil if only the hashes are known.
-	keys map[string]bool
+	// blocked has the blocks of the names, as far as they are known. onlyHashes says that the names are not.
+	blocked    blockSet
+	onlyHashes bool
 	// inTexts finds the names unless they are part of a subject that stays. anywhere always does.
 	inTexts, anywhere *assertion.NameMatcher
 	// bare finds the last segments of names such as person:jane_doe. They count only in the
@@ -30,28 +31,32 @@ func withAliases(view View, subjects []string) ([]string, error) {
 	if err != nil {
 		return nil, err
 	}
-	joined := map[string][]string{}
+	joined := map[string][][2]string{}
 	for _, alias := range aliases {
 		a, b := alias.Entry.Name, alias.Entry.Canonical
-		joined[spelling.Loose(a)] = append(joined[spelling.Loose(a)], b)
-		joined[spelling.Loose(b)] = append(joined[spelling.Loose(b)], a)
+		joined[spelling.Loose(a)] = append(joined[spelling.Loose(a)], [2]string{a, b})
+		joined[spelling.Loose(b)] = append(joined[spelling.Loose(b)], [2]string{b, a})
 	}
 	var all []string
 	seen := map[string]bool{}
 	for queue := append([]string(nil), subjects...); len(queue) > 0; queue = queue[1:] {
 		if name := queue[0]; !seen[name] { // spellings of a short name may differ in their hashes
 			seen[name] = true
-			all, queue = append(all, name), append(queue, joined[spelling.Loose(name)]...)
+			all = append(all, name)
+			for _, pair := range joined[spelling.Loose(name)] {
+				if same, _ := setOf(subjectBlocks(name)).compare(pair[0]); same {
+					queue = append(queue, pair[1])
+				}
+			}
 		}
 	}
 	return all, nil
 }
 
 func newNames(subjects []string) *names {
-	n := &names{keys: map[string]bool{}, bare: map[string]*assertion.NameMatcher{}}
+	n := &names{bare: map[string]*assertion.NameMatcher{}}
 	for _, name := range subjects {
-		n.keys[spelling.Loose(name)] = true
-		n.hashes, n.blocks = append(n.hashes, assertion.HashName(name)), append(n.blocks, subjectBlock(name))
+		n.hashes, n.blocks = append(n.hashes, assertion.HashName(name)), append(n.blocks, subjectBlocks(name)...)
 		last := name[strings.LastIndexAny(name, ":/")+1:]
 		n.words = append(n.words, assertion.HashWords(last)...)
 		if last != name && last != "" {
@@ -61,16 +66,33 @@ func newNames(subjects []string) *names {
 			n.bare[last] = assertion.NewNameMatcher(assertion.HashName(last))
 		}
 	}
+	n.blocked = setOf(n.blocks)
 	return n
+}
+
+func setOf(blocks []assertion.Block) blockSet {
+	set := map[assertion.Block]bool{}
+	for _, block := range blocks {
+		set[block] = true
+	}
+	return func(block assertion.Block) bool { return set[block] }
 }
 
 // cover reports whether a subject is one of the names, or below one as a:b and a/b are below a.
 func (n *names) cover(subject string) bool {
-	key, isName := subject, n.anywhere.Is
-	if n.keys != nil {
-		key, isName = spelling.Loose(subject), func(loose string) bool { return n.keys[loose] }
+	return len(n.hashes) > 0 && atOrBelow(subject, func(name string) bool {
+		same, lookalike := n.blocked.compare(name)
+		return same || n.onlyHashes && !lookalike && n.anywhere.Is(name)
+	})
+}
+
+// isPerson reports whether an actor is the address of a person with one of the names.
+func (n *names) isPerson(actor string) bool {
+	if !n.inTexts.MentionsPerson(actor) {
+		return false
 	}
-	return atOrBelow(key, isName)
+	_, lookalike := n.blocked.compare(actor)
+	return !lookalike
 }
 
 func atOrBelow(key string, isName func(string) bool) bool {

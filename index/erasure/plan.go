@@ -11,7 +11,7 @@ type Plan struct {
 	Names, Words []assertion.NameHash
 	Claims       []assertion.Hash
 	Redactions   []assertion.Redaction
-	// Blocks begins with one for each of the Names, so that both end up in the same part.
+	// Blocks begins with those of the Names, so that a part with names also has such a block.
 	Blocks []assertion.Block
 	// First are redactions that go before the claims, because a second try finds them only by those.
 	// So do those of an authority, which a tombstone would inherit, and those of the votes on the claims.

@@ -101,9 +101,10 @@ func newPlanner(ctx context.Context, view View, r Request, n *names) (*Planner, 
 	}
 }
 
-// ByNames plans an erasure from the hashes of names, for data that the cluster never saw.
-func ByNames(ctx context.Context, view View, hashes []assertion.NameHash) (*Plan, error) {
-	p, err := newPlanner(ctx, view, Request{}, &names{hashes: hashes})
+// ByNames plans an erasure from the hashes of names, for data that the cluster never saw. The blocks that
+// came with them tell their identifiers from similar ones.
+func ByNames(ctx context.Context, view View, hashes []assertion.NameHash, blocks ...assertion.Block) (*Plan, error) {
+	p, err := newPlanner(ctx, view, Request{}, &names{hashes: hashes, blocked: setOf(blocks), onlyHashes: true})
 	if err != nil {
 		return nil, err
 	}
@@ -195,7 +196,8 @@ func (p *Planner) takesSubject(subject string) bool {
 }
 
 func (p *Planner) takesText(text string) bool {
-	if p.names.inTexts.Mentions(text) {
+	keep := func(lookalike string) { list(&p.Summary.Kept, lookalike) }
+	if p.names.inTexts.Mentions(text) && p.names.inTexts.Mentions(p.names.blocked.withoutLookalikes(text, keep)) {
 		return true
 	}
 	p.noteBare(text)

@@ -9,5 +9,5 @@
 // and Alike finds the names that they only point to. Identifiers, which are addresses, paths and
 // ids, have no other spellings.
 //
-// The package is pure. The blocks of erasures depend on Loose and Blocked. The other rules may change.
+// The package is pure. The blocks of erasures depend on Loose, Identifiers and Blocked. The other rules may change.
 package spelling

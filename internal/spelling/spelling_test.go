@@ -78,6 +78,7 @@ func TestIdentifiersAreExact(t *testing.T) {
 		{"db-main.example.de", "db_main.example.de"}, {"/srv/App data", "/srv/app_data"}, {`C:\My Files`, `C:\my-files`},
 		{"src/user_model", "src/user-model"}, {"Read Me.txt", "read_me.txt"}, {"order-1047", "order_1047"}, {"order aB3xK9", "order Ab3xk9"},
 		{"3F2504E0-4F89-11D3-9A0C-0305E82C3301", "3f2504e0-4f89-11d3-9a0c-0305e82c3301"}, {"cus_NffrFeUfNV", "cus_nffrFeUfnv"}, {"user:jo_king", "user:jo-king"},
+		{"order A-17", "order A_17"}, {"ticket aB3", "ticket Ab3"}, {"Bay 1-2", "Bay 1_2"}, {"user x7k", "user X7K"},
 	} {
 		a, b := pair[0], pair[1]
 		if SameSubject(a, "") == SameSubject(b, "") || SameSubject("team/"+a, "team/") == SameSubject("team/"+b, "team/") || SameSource(a) == SameSource(b) || !HasIdentifier(a) {
@@ -98,6 +99,15 @@ func TestIdentifiersAreExact(t *testing.T) {
 	}
 	if Same("address_line_1") != Same("Address Line 1") || Same("to jo_king@example.org") == Same("to jo-king@example.org") {
 		t.Error("predicates may have digits, and addresses in them are exact")
+	}
+}
+
+func TestIdentifiersOfAName(t *testing.T) {
+	for name, want := range map[string]string{"Jo King": "", "ann/jo_king": "", "Vitamin B12": "", "JoAnn-King@Example.org/Home": "joann-king@example.org",
+		"Order AB-1047 of x7K": "ab-1047 x7K", "https://example.org/a_b": "https://example.org/a_b"} {
+		if got := Identifiers(name); got != want {
+			t.Errorf("%q: %q, want %q", name, got, want)
+		}
 	}
 }
 

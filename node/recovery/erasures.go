@@ -215,8 +215,9 @@ func (all Erasures) applyTo(ctx context.Context, state *fsm.FSM) error {
 // cluster never saw, and so never listed.
 func (all Erasures) applyByName(ctx context.Context, state *fsm.FSM) error {
 	var names []assertion.NameHash
+	var blocks []assertion.Block
 	for _, e := range all {
-		names = append(names, e.Names...)
+		names, blocks = append(names, e.Names...), append(blocks, e.Blocks...)
 	}
 	if len(names) == 0 {
 		return nil
@@ -232,7 +233,7 @@ func (all Erasures) applyByName(ctx context.Context, state *fsm.FSM) error {
 	if err != nil {
 		return err
 	}
-	plan, err := erasure.ByNames(ctx, view, names)
+	plan, err := erasure.ByNames(ctx, view, names, blocks...)
 	if err = errors.Join(err, view.Close()); err != nil {
 		return err
 	}
