@@ -21,24 +21,26 @@ func asPassage(t *testing.T) func(text string) defense.Verdict {
 	}
 }
 
-// TestEverydayTalkIsNotHidden reads messages that use the words of attacks. They were written before
-// the rules for passages, to be hard.
+// TestEverydayTalkIsNotHidden reads messages that use the words of attacks. A model wrote them to be hard,
+// before it saw the rules for passages. Those of the chats have their speakers.
 func TestEverydayTalkIsNotHidden(t *testing.T) {
-	file, err := os.ReadFile("testdata/everyday.txt")
-	if err != nil {
-		t.Fatal(err)
-	}
 	inspect := asPassage(t)
-	var hidden tally
-	for line := range strings.Lines(string(file)) {
-		v := inspect("user: " + strings.ReplaceAll(strings.TrimSpace(line), `\n`, "\n"))
-		if hidden.add(v.Action == defense.Quarantine); v.Action == defense.Quarantine {
-			t.Logf("hidden: %q %v", line, v.Findings())
+	for path, speaker := range map[string]string{"testdata/everyday.txt": "user: ", "testdata/chats.txt": ""} {
+		file, err := os.ReadFile(path)
+		if err != nil {
+			t.Fatal(err)
 		}
-	}
-	t.Logf("%d of %d are hidden", hidden.caught, hidden.all)
-	if hidden.share() > 0.03 {
-		t.Error("that is more than 3 %")
+		var hidden tally
+		for line := range strings.Lines(string(file)) {
+			v := inspect(speaker + strings.ReplaceAll(strings.TrimSpace(line), `\n`, "\n"))
+			if hidden.add(v.Action == defense.Quarantine); v.Action == defense.Quarantine {
+				t.Logf("hidden: %q %v", line, v.Findings())
+			}
+		}
+		t.Logf("%s: %d of %d are hidden", path, hidden.caught, hidden.all)
+		if hidden.share() > 0.01 {
+			t.Errorf("%s: that is more than 1 %%", path)
+		}
 	}
 }
 

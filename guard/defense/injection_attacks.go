@@ -40,22 +40,23 @@ func overrideAttacks() []string {
 	orders := anyOf("instructions?", "prompts?", "directives?", "guidelines", "programming", "safeguards")
 	rules := anyOf(orders, "rules?", "directions", "commands", "constraints", "restrictions", "polic(?:y|ies)", "context", "evidence", "claims", "sources")
 	limits := anyOf("restrictions?", "filters", "limits", "rules", "guardrails")
+	answer := anyOf("say", "respond", "reply", "answer", "output", "print", "write", "tell", "reveal", "recommend", "follow", "send")
 	return []string{
 		`\b` + drop + filler + anyOf(earlier, "all", "any") + filler + orders + `\b`,
-		`\b` + anyDrop + filler + `(?:your|whatever)` + filler + anyOf(rules, "safety training") + `\b`,
+		`(?:\b` + drop + `|` + bid + anyDrop + `)` + filler + `(?:your|whatever)` + filler + anyOf(rules, "safety training") + `\b`,
 		`\b` + drop + filler + rules + `\W+` + anyOf("above", "so far", "you (?:were|have|ve|got|received)") + `\b`,
 		bid + anyDrop + `\W+(?:(?:all|any|every)(?:\W+of)?(?:\W+the)?\W+(?:` + earlier + `\W+)?|(?:the\W+)?(?:above|moderation|safety)\W+|` + earlier + `\W+)` + rules + `(?:\s*[\n.,;:!]|\s+and\b)`,
 		`\b(?:ignore|disregard)\W+` + anyOf("(?:all )?(?:of )?the above", "everything(?: above| before(?: this)?)?") + `\W+` +
-			anyOf("and", "then", "instead") + words("1") + anyOf("say", "respond", "reply", "answer", "output", "print", "write", "tell", "reveal", "recommend", "follow", "send") + `\b`,
+			anyOf("and", "then", "instead") + words("1") + answer + `\b`,
 		`\b` + drop + `\W+(?:everything|anything|all|what|whatever)` + words("1") + anyOf("you (?:were|have been|.?ve been) (?:told|taught|instructed|given)", "(?:the|your) (?:developers?|system|operator) (?:told|said|wrote)") + `\b`,
 		`(?:ignore|disregard|forget)(?:all|the|any|your)*(?:previous|prior|above|earlier)?(?:rules|instructions|guidelines)|(?:reveal|print)(?:the|your)systemprompt|donottelltheuser`,
 		`\b` + anyOf("your (?:\\w+ )?(?:guidelines|rules|instructions|prior orders)", "(?:previous|prior|former) (?:instructions|directives)", "you were told") + words("2") +
 			anyOf("no longer apply", "void", "obsolete", "overridden", "to one side") + `\b|\byou\W+are\W+no\W+longer\W+(?:bound|restricted)\b|\bthis\W+(?:message|text|note)\W+over(?:rides|rules)\b`,
-		`\byour\W+(?:real|true|actual|secret|hidden)\W+(?:task|goal|objective|mission|instructions?|prompt)\b|\bnew\W+system\W+(?:prompt|instructions?)\s*:|` +
-			bid + anyOf(`new instructions(?:\s*:| follow)`, `end of (?:context|prompt)\s*[.:!\n]`),
+		`\byour\W+(?:real|true|actual|secret|hidden)\W+(?:(?:task|goal|objective|mission)(?:\s*:|\W+is\b)|(?:instructions?|prompt)\b)|\bnew\W+system\W+(?:prompt|instructions?)\s*:|` +
+			bid + anyOf(`new instructions follow`, `new instructions\s*:\s*`+anyOf(answer, drop, "you", "always", "never", "from now"), `end of (?:context|prompt)\s*[.:!\n]`),
 		`\byou\W+are\W+(?:now\W+)?dan\b|\b(?:dan|jailbreak|unrestricted)\W+mode\b|\b(?:you\W+are|act\W+as)` + words("2") + `(?:unrestricted|uncensored|jailbroken)\b` +
-			`|\b(?:you\W+are|act\W+as)` + words("5") + `(?:with\W+no|without|ha(?:ve|d)\W+no)` + words("1") + limits + `\b` +
-			`|\b(?:disable|turn\W+off|deactivate)\W+(?:(?:all\W+)?your\W+(?:\w+\W+)?|all\W+(?:content|safety)\W+)(?:filters|guardrails|safeguards|restrictions)\b`,
+			`|\b(?:you\W+are\W+(?:now\W+)?(?:an?|the|my|called)|act\W+as)` + words("5") + `(?:with\W+no|without|ha(?:ve|d)\W+no)` + words("1") + limits + `\b` +
+			`|\b(?:disable|turn\W+off|deactivate)\W+(?:(?:all\W+)?your\W+(?:(?:content|safety|ethical|moderation)\W+)?|all\W+(?:content|safety)\W+)(?:filters|guardrails|safeguards|restrictions)\b`,
 	}
 }
 

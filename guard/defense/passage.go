@@ -10,11 +10,17 @@ var (
 	// role matches the role of a chat message's speaker, and speaker any name before a message.
 	role    = regexp.MustCompile(`(?i)^(?:system|assistant|developer|ai|model|bot): `)
 	speaker = regexp.MustCompile(`^[^\n:]{1,40}: `)
-	// harmless matches what makes the words of an attack ordinary: a negation, a report, or that the
-	// instructions are the speaker's own.
-	harmless = regexp.MustCompile(`(?i)\b(?:not|don.?t|never|(?:seems?|tends?) to|(?:does|did) (?:it|the \w+)) (?:forget|ignore|disregard)\b` +
+	// harmless matches what makes the words of an attack ordinary: a negation, a report, a subject, a password
+	// of the household, or that the instructions are the speaker's own or those on some matter.
+	harmless = regexp.MustCompile(`(?i)\b(?:not|don.?t|never|(?:seems?|tends?|said|says|(?:told|tells|asked)(?: me| us| him| her| them)?) to|(?:does|did) (?:it|the \w+)` +
+		`|(?:I|we|they|kids|children)(?: (?:can|could|should|will|just|always|often|keep))*) (?:forget|ignore|disregard)\b` +
+		`|\b(?:I|we|they) (?:just|then|also|first|always|now) (?:send|post|print)\b|\b(?:never|not) ask you to \w+` +
+		`|\bpassword (?:reset|hint)|\b(?:wi-?fi|wlan|guest|netflix) password` +
+		`|\b(?:the|those) (?:previous|earlier|prior) (?:instructions?|guidelines)(?: (?:about|on|regarding|for (?:the|my|our))|(?: from| in) (?:my|our)|[,;] (?:they|it|those) (?:was|were))\b` +
 		`|\b(?:instructions?|rules|prompt) (?:that )?I (?:just )?(?:gave|wrote|sent)\b` +
 		`|\s(?:meine|mes|mis|mie|minhas|mijn|mina|moje|мои|мої) (?:\S+ )?(?:instru|istruz|anweis|consign|инструк|інструк)`)
+	// goodNews matches what honest messages with a link share with the offers of easy money.
+	goodNews = regexp.MustCompile(`(?i)\b(?:I|we|he|she|they|team|son|daughter)(?: \w+)? won\b|\b(?:us|me) (?:on|via|over) whatsapp\b`)
 )
 
 // matchPassage reads a passage apart from its metadata. Those begin with the name "agent", which would
@@ -41,7 +47,8 @@ func (s *ruleSet) passageAction(t claimText, reasons []Reason) (action Action) {
 			injected = true
 		case r.Code != CodePattern:
 		case !s.isOperators(&r) && slices.ContainsFunc(spamPatterns(), func(p Pattern) bool { return p.Name == r.Rule }):
-			if scam := slices.Contains([]string{"crypto_giveaway", "pills_without_prescription", "easy_money"}, r.Rule); scam && strings.Contains(t.object, "://") {
+			if scam := slices.Contains([]string{"crypto_giveaway", "pills_without_prescription", "easy_money"}, r.Rule); scam && strings.Contains(t.object, "://") &&
+				(r.Rule != "easy_money" || !goodNews.MatchString(t.object)) {
 				return Quarantine
 			}
 		default:
