@@ -49,6 +49,8 @@ type writer struct {
 	entries  *expander   // of the rest
 	// supported says that spaceSupport counts every claim. Only noteSupport needs to know.
 	supported bool
+	// listsTexts says that keyTextsListed is kept, which an index without texts is spared.
+	listsTexts bool
 	// owes says that there may be derived claims that have yet to be looked at.
 	owes bool
 	// support holds what recent batches wrote, and what the open one wrote to recall.
@@ -159,7 +161,7 @@ func (b *Batch) Commit() error {
 	if err := errors.Join(b.endRun(), b.pay()); err != nil {
 		return err
 	}
-	if err := errors.Join(b.noteSupport(), b.writeSupport(), b.writeAgents(), b.dropEmptyQuestions()); err != nil {
+	if err := errors.Join(b.noteSupport(), b.noteTexts(), b.writeSupport(), b.writeAgents(), b.dropEmptyQuestions()); err != nil {
 		return err
 	}
 	if err := errors.Join(b.writeTurns(), b.writeRun(b.blind)); err != nil {

@@ -51,7 +51,7 @@ var (
 	keyLastKeyChange = []byte{spaceMeta, 'K'}
 	// keyTrust is the place in the log of the last entry that trust rests on.
 	keyTrust = []byte{spaceMeta, 't'}
-	// keyTextsListed says that spaceText is complete for good.
+	// keyTextsListed says up to which entry spaceText is complete (textsNote).
 	keyTextsListed = []byte{spaceMeta, 'X'}
 	// keyWork counts the unfinished jobs (work.go).
 	keyWork = []byte{spaceMeta, 'w'}

@@ -23,7 +23,8 @@ func textKey(s *storedClaim) []byte {
 
 // listTexts makes the list anew if an earlier version may have written to the index since it was made.
 func (d *DB) listTexts() error {
-	if _, err := d.get(d.db, keyTextsListed); !errors.Is(err, pebble.ErrNotFound) {
+	noted, err := d.get(d.db, keyTextsListed)
+	if d.writer.listsTexts = bytes.Equal(noted, d.writer.head.textsNote()); d.writer.listsTexts || err != nil && !errors.Is(err, pebble.ErrNotFound) {
 		return err
 	}
 	stale, err := d.any(d.db, []byte{spaceText})
@@ -41,13 +42,30 @@ func (d *DB) listTexts() error {
 	err = errors.Join(err,
 		d.groups(d.db, namePrefix(spacePredicate, assertion.PassagePredicate), orderLen, func(k, _ []byte) (bool, error) { return list(order(k[len(k)-orderLen:]).seq()) }),
 		d.groups(d.db, []byte{spaceDerived}, seqLen, func(k, _ []byte) (bool, error) { return list(seq(k[len(k)-seqLen:])) }))
-	if err == nil && read > 0 && d.writer.head.format >= SliceFormat { // no earlier version opens it any more
-		err = d.db.Set(keyTextsListed, []byte{1}, pebble.NoSync)
+	if d.writer.listsTexts = read > 0; err == nil && read > 0 {
+		err = d.db.Set(keyTextsListed, d.writer.head.textsNote(), pebble.NoSync)
 	}
 	if err != nil {
 		return fmt.Errorf("list the texts under their names: %w", d.explain(err))
 	}
 	return nil
+}
+
+// textsNote is what keyTextsListed has while the list is complete. An earlier version leaves it behind, as
+// it does the supportNote. From SliceFormat on, none opens the index.
+func (h *head) textsNote() []byte {
+	if h.format >= SliceFormat {
+		return []byte{1}
+	}
+	return h.supportNote()
+}
+
+// noteTexts spares the next start the reading of every passage.
+func (b *Batch) noteTexts() error {
+	if !b.db.writer.listsTexts || b.db.writer.head.format >= SliceFormat {
+		return nil
+	}
+	return b.blind.Set(keyTextsListed, b.head.textsNote(), nil)
 }
 
 // TextName returns the name that a hash was made from, if a text has that name and is not withdrawn.

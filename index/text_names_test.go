@@ -55,5 +55,24 @@ func TestTextsAreFoundByNameWhateverVersionStoredThem(t *testing.T) {
 		db, err = Open("db", options)
 		succeed(t, err)
 	}
+	// While only this version writes, a start leaves the list as it is, even with a key that does not belong.
+	stray := key(spaceText, make([]byte, len(name)), make([]byte, orderLen))
+	for i, byEarlierVersion := range []bool{false, false, true} {
+		note, err := db.get(db.db, keyTextsListed)
+		succeed(t, err)
+		b, err := db.NewBatch()
+		succeed(t, err)
+		b.head.applied.Index = uint64(2 + i)
+		succeed(t, errors.Join(b.Commit(), b.Close(), db.db.Set(stray, nil, pebble.NoSync)))
+		if byEarlierVersion {
+			succeed(t, db.db.Set(keyTextsListed, note, pebble.NoSync))
+		}
+		succeed(t, errors.Join(db.Flush(), db.Close()))
+		db, err = Open("db", options)
+		succeed(t, err)
+		if _, err := db.get(db.db, stray); (err != nil) != byEarlierVersion {
+			t.Errorf("start %d: %v", i+1, err)
+		}
+	}
 	succeed(t, db.Close())
 }
