@@ -8,6 +8,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/prose"
 )
 
 // judgeSupersession lets only an owner of a claim supersede it.
@@ -38,10 +39,11 @@ func (b *Batch) judgeSupersession(e *assertion.Supersession) (cluster.Outcome, e
 
 // ruledOut reports whether an administrator has superseded a claim, or taken its source from an agent,
 // and none has restored it since: then the agent does not bring it back, whatever it has said meanwhile.
+// Reinstating a source only repeats the agent's own updates.
 func (b *Batch) ruledOut(claim assertion.Hash, agent assertion.AgentID) (ruled bool, err error) {
 	var since assertion.Position
 	err = b.hidingOrRestoring(claim, func(e recordedEntry, hides bool) {
-		if e.Authority != "" {
+		if e.Authority != "" && (b.head.format < SliceFormat || e.Entry.(*assertion.Supersession).Reason != prose.UpdateRedone) {
 			ruled, since = hides, e.Commit.Position
 		}
 	})

@@ -1,16 +1,22 @@
 package ingest
 
 import (
-	"cmp"
+	"context"
+	"crypto/ed25519"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/texts"
 )
 
 // setStatus retracts or reinstates a source, and says how many scopes that affects.
 func (w *write) setStatus(status *assertion.SourceStatus) (*v1.AssertResponse, error) {
+	if err := w.followStatus(status); err != nil {
+		return nil, err
+	}
 	if status.Retracted {
 		if err := w.registerTextName(status.Source); err != nil {
 			return nil, err
@@ -34,8 +40,34 @@ func (w *write) setStatus(status *assertion.SourceStatus) (*v1.AssertResponse, e
 	return answer, nil
 }
 
+// followStatus undoes or redoes the updates of a source's texts. It comes before the status, so that the import
+// of an export finds it done. The node signs with a key that it discards, since only the authority counts.
+func (w *write) followStatus(status *assertion.SourceStatus) error {
+	_, key, err := ed25519.GenerateKey(nil)
+	for cursor, more := "", true; more && err == nil; more = cursor != "" {
+		ctx, cancel := context.WithTimeout(w.ctx, w.config.Timeout)
+		var changes []*assertion.Supersession
+		err = w.config.Engine.With(ctx, query.Options{At: w.config.Now()}, func(r query.Reader) (err error) {
+			changes, cursor, err = texts.FollowStatus(r, status, cursor)
+			return err
+		})
+		var entries []assertion.Entry
+		for _, s := range changes {
+			s.Timestamp = w.config.Now()
+			s.Sign(key)
+			entries = append(entries, &assertion.Admitted{Entry: s, Admission: assertion.Admission{Authority: auth.Actor(w.Key)}})
+		}
+		if err == nil && len(entries) > 0 {
+			_, err = w.config.Store.Write(ctx, w.Caller, entries...)
+		}
+		cancel()
+	}
+	return err
+}
+
 // registerTextName describes a source that may be known only as the name of texts. The log refuses to
 // retract a source that is neither described nor a claim's own, and nodes of every version must agree on that.
+// The description leaves out the name, which must not outlive the texts.
 func (w *write) registerTextName(source assertion.Hash) error {
 	var missing []assertion.Entry
 	err := w.config.Open.With(w.bounded(), cluster.Consistency{Level: cluster.Linearizable}, func(v View) error {
@@ -43,8 +75,7 @@ func (w *write) registerTextName(source assertion.Hash) error {
 		every.Quarantined, every.Void = true, true
 		_, err := v.Walk(every, 0, func(c *assertion.Claim) bool {
 			if c.SourceHash != source {
-				bare := &assertion.Source{Hash: source, SourceClass: c.SourceClass}
-				missing = append(missing, cmp.Or(namedSource(source, c.SourceClass, c.TextName()), bare))
+				missing = append(missing, &assertion.Source{Hash: source, SourceClass: c.SourceClass})
 			}
 			return false
 		})

@@ -99,9 +99,9 @@ func (r Reader) SourceInfo(h assertion.Hash) (*v1.Source, error) {
 	return r.titled(FromSource(h, &record))
 }
 
-// titled gives a source that nobody has registered the name of its texts, if it has any.
+// titled gives a source without a title or a URI the name of its texts, if it has any.
 func (r Reader) titled(source v1.Source) (_ *v1.Source, err error) {
-	if !source.Registered {
+	if source.Title == "" && source.URI == "" {
 		source.Title, err = r.View.TextName(source.Hash)
 	}
 	return &source, err

@@ -6,6 +6,7 @@
 //   - Whether a quotation occurs in a text, and in which passages (quote.go).
 //   - What a model is asked in order to extract claims, and how its reply is read (prompt.go, reply.go).
 //   - Which part of a reply is the final answer, and not a draft in its reasoning (final.go).
+//   - How the log marks an update that a node has undone or redone with its source (updates.go).
 //
 // # Invariants
 //

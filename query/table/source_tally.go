@@ -179,7 +179,7 @@ func (t *sourcesTally) source(r query.Reader, hash assertion.Hash, metadata json
 func nameOfSource(r query.Reader, hash assertion.Hash, metadata json.RawMessage) (name string, retracted bool, err error) {
 	record, err := r.View.Source(hash)
 	source := query.FromSource(hash, &record)
-	if err == nil && !source.Registered {
+	if err == nil && source.Title == "" && source.URI == "" {
 		source.Title, err = r.View.TextName(hash)
 	}
 	if name = source.Title; name == "" {

@@ -1,5 +1,6 @@
 // Package texts prepares what a client must sign to store a text (PrepareText), to state what a model
-// found in it (Extract), or to forget something (PrepareForget).
+// found in it (Extract), or to forget something (PrepareForget). It also says which updates a change of a source undoes
+// or redoes (FollowStatus).
 //
 // A conversation is a text that grows. Its passages say which message they belong to (package chat), so a
 // call stores only the messages that are missing, whatever became of earlier calls (conversation*.go).

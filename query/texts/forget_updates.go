@@ -1,12 +1,14 @@
 package texts
 
 import (
+	"cmp"
 	"encoding/json"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/prose"
+	"github.com/stemedb/stemedb/query"
 )
 
 // bringBack adds the claims on a question that only the forgotten text keeps out of the answer. It goes by
@@ -18,23 +20,19 @@ func (f *forgetting) bringBack(q assertion.Question, text assertion.Hash) error 
 	}
 	mayChange := func(c *said) bool { return f.Erase || c.by == f.AgentID }
 	inText := func(c *said) bool { return c.SourceHash == text && mayChange(c) }
-	byHash, restored := map[assertion.Hash]*said{}, map[*said]bool{}
+	restored := map[*said]bool{}
 	for _, c := range h.claims {
-		byHash[c.Hash], c.gone = c, c.gone || inText(c)
+		c.gone = c.gone || inText(c)
 	}
 	for _, c := range h.claims {
 		if c.gone || !c.Superseded || !mayChange(c) {
 			continue
 		}
-		w := withdrawal{byHash: byHash}
-		if err := w.follow(f, c); err != nil {
+		w, err := h.withdrawalOf(f.Reader, c)
+		if err != nil {
 			return err
 		}
-		// An erased update no longer says what has replaced it, so any later claim may have.
-		if w.stands || h.next(c, func(u *said) bool { return !u.gone && (u.updates(c) || w.erased && u.by == c.by) }) != nil {
-			continue
-		}
-		if slices.ContainsFunc(w.through, inText) || h.next(c, func(u *said) bool { return inText(u) && u.updates(c) }) != nil {
+		if h.onlyBecause(w, c, inText) {
 			f.out.Restores, restored[c] = append(f.out.Restores, c.Hash), true
 		}
 	}
@@ -49,30 +47,52 @@ func (f *forgetting) bringBack(q assertion.Question, text assertion.Hash) error 
 	return nil
 }
 
-// withdrawal is why a claim is out of the answers.
+// withdrawal is why a claim is out of the answers, apart from what a node has undone or redone.
 type withdrawal struct {
-	byHash map[assertion.Hash]*said
-	// through are the forgotten claims that have replaced it, or each other.
+	// through are the claims that have replaced it, or each other, and are gone.
 	through []*said
-	// stands says that it was retracted, or that the chain leads to a claim that is not forgotten.
-	// erased says that the chain breaks off at an erased claim.
-	stands, erased bool
+	// by is a claim that keeps it out and is not gone, if there is one.
+	by *assertion.Hash
+	// retracted says that it was retracted, erased that the chain breaks off at an erased claim, and undone
+	// that a node has brought it back.
+	retracted, erased, undone bool
 }
 
-func (w *withdrawal) follow(f *forgetting, c *said) error {
-	supersessions, err := f.View.Supersessions(c.Hash)
-	for i := len(supersessions) - 1; i >= 0 && err == nil && supersessions[i].Entry.Type != assertion.Restores; i-- {
-		switch s := supersessions[i].Entry; {
+func (h *history) withdrawalOf(r query.Reader, c *said) (*withdrawal, error) {
+	w := new(withdrawal)
+	err := w.follow(r, h, c)
+	// An erased update no longer says what has replaced it, so any later claim may have.
+	if later := h.next(c, func(u *said) bool { return !u.gone && (u.updates(c) || w.erased && u.by == c.by) }); later != nil {
+		w.by = cmp.Or(w.by, &later.Hash)
+	}
+	return w, err
+}
+
+// onlyBecause reports whether nothing keeps a claim out but updates that are gone, one of which is meant.
+func (h *history) onlyBecause(w *withdrawal, c *said, meant func(*said) bool) bool {
+	return w.by == nil && !w.retracted && (slices.ContainsFunc(w.through, meant) || h.next(c, func(u *said) bool { return meant(u) && u.updates(c) }) != nil)
+}
+
+func (w *withdrawal) follow(r query.Reader, h *history, c *said) error {
+	supersessions, err := r.View.Supersessions(c.Hash)
+	for i := len(supersessions) - 1; i >= 0 && err == nil; i-- {
+		s := supersessions[i].Entry
+		by := slices.IndexFunc(h.claims, func(u *said) bool { return s.By != nil && u.Hash == *s.By })
+		switch {
+		case supersessions[i].Authority != "" && (s.Reason == prose.UpdateUndone || s.Reason == prose.UpdateRedone):
+			w.undone = w.undone || !c.gone
+		case s.Type == assertion.Restores:
+			return nil
 		case s.Type == assertion.Refines:
 		case s.Type == assertion.Retracts || s.ByImport():
-			w.stands = w.stands || !c.gone
+			w.retracted = w.retracted || !c.gone
 		case s.By == nil:
 			w.erased = true
-		case w.byHash[*s.By] == nil || !w.byHash[*s.By].gone:
-			w.stands = true
-		case !slices.Contains(w.through, w.byHash[*s.By]):
-			w.through = append(w.through, w.byHash[*s.By])
-			err = w.follow(f, w.byHash[*s.By])
+		case by < 0 || !h.claims[by].gone:
+			w.by = s.By
+		case !slices.Contains(w.through, h.claims[by]):
+			w.through = append(w.through, h.claims[by])
+			err = w.follow(r, h, h.claims[by])
 		}
 	}
 	return err

@@ -25,8 +25,9 @@ type said struct {
 	// claim both are those of its passage, however late a model has read that.
 	at    uint64
 	place assertion.Position
-	// drafted says that it is not stored yet, and gone that it is forgotten or about to be withdrawn.
-	extracted, update, drafted, gone bool
+	// drafted says that it is not stored yet, retracted that its source is, and gone that it is that,
+	// forgotten, or about to be withdrawn.
+	extracted, update, drafted, retracted, gone bool
 }
 
 // saidIn dates a claim by a stored one. A client whose clock is fast must not seem to be newer.
@@ -70,7 +71,8 @@ func readHistory(r query.Reader, agent assertion.AgentID, q assertion.Question) 
 			return nil, err
 		}
 		for _, claim := range claims {
-			c := &said{Claim: claim, Qualifiers: claim.Qualifiers(), by: claim.Signatures[0].AgentID, list: claim.List(), gone: claim.SourceRetracted}
+			c := &said{Claim: claim, Qualifiers: claim.Qualifiers(), by: claim.Signatures[0].AgentID, list: claim.List(),
+				retracted: claim.SourceRetracted, gone: claim.SourceRetracted}
 			if claim.Owner(agent) {
 				c.by = agent
 			}
