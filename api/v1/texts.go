@@ -23,8 +23,8 @@ type TextRequest struct {
 	Conversation string `json:"conversation,omitempty"`
 	// Append says that all of History is new to that conversation.
 	Append bool `json:"append,omitempty"`
-	// Extract says that a model is to read the new messages. Vote on the last passage of each part that it has
-	// read, or the next call returns the part as unread.
+	// Extract says that a model is to read the new messages. Vote on each passage that it has
+	// read, or a later call returns the passage as unread.
 	Extract bool `json:"extract,omitempty"`
 	// Timestamp is the time of the messages that have none, in Unix seconds. The default is now.
 	Timestamp *uint64 `json:"timestamp,omitempty"`

@@ -134,7 +134,7 @@ func (c *call) source(ctx context.Context) (*assertion.Hash, error) {
 	if errors.Is(err, client.Code(v1.CodeHashAmbiguous)) {
 		return nil, fmt.Errorf("source: %w", err)
 	} else if err != nil {
-		source = c.sourceCalled(ctx, name)
+		source = client.SourceHash(name)
 	}
 	return &source, nil
 }

@@ -1,6 +1,7 @@
 package mcp
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -11,6 +12,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/chat"
 )
 
 func rememberTool() tool {
@@ -41,6 +43,10 @@ func (c *call) remember(ctx context.Context) (string, error) {
 	}
 	req.Extract = req.History != nil && len(claims) > 0
 	text, err := c.Client.PrepareText(ctx, req)
+	if errors.Is(err, client.Code(assertion.CodeUnknownField)) {
+		req.Extract = false
+		text, err = c.prepareOnOldNode(ctx, req)
+	}
 	if err != nil {
 		return "", err
 	}
@@ -55,13 +61,34 @@ func (c *call) remember(ctx context.Context) (string, error) {
 	if len(parts) == 0 {
 		return lines[0] + "\nNo claim was stored: claims can quote only new messages. Call state instead.", nil
 	}
-	reports, err := c.storeQuoting(ctx, slices.Concat(parts...), claims)
-	for i := 0; i < len(parts) && err == nil && req.Extract; i++ { // tells later calls that the part was read
-		vote := &assertion.Vote{AssertionHash: parts[i][len(parts[i])-1], Weight: 1, Timestamp: now()}
+	passages := slices.Concat(parts...)
+	reports, err := c.storeQuoting(ctx, passages, claims)
+	for i := 0; i < len(passages) && err == nil && req.Extract; i++ { // tells later calls that it was read
+		vote := &assertion.Vote{AssertionHash: passages[i], Weight: 1, Timestamp: now()}
 		vote.Sign(c.Key)
 		_, err = c.Client.Vote(ctx, vote)
 	}
 	return strings.Join(append(lines, reports...), "\n"), err
+}
+
+// prepareOnOldNode sends a history as a plain text, which is all that a node of version 0.3 takes.
+func (c *call) prepareOnOldNode(ctx context.Context, req v1.TextRequest) (*v1.TextResponse, error) {
+	if req.Conversation != "" || req.Append {
+		return nil, errors.New("a node of version 0.3 cannot continue a conversation; upgrade it")
+	}
+	messages, err := chat.Read(req.History)
+	if err != nil {
+		return nil, err
+	}
+	for _, m := range messages {
+		if m.Text = strings.ReplaceAll(m.Text, "\x00", ""); m.Text != "" {
+			m.Timestamp = cmp.Or(m.Timestamp, req.Timestamp)
+			req.Messages = append(req.Messages, m.TextMessage)
+		}
+	}
+	req.History, req.Timestamp = nil, nil
+	c.notes = append(c.notes, "Note: a node of version 0.3 stores each history as a new text; only what was said is kept")
+	return c.Client.PrepareText(ctx, req)
 }
 
 func (c *call) textRequest() (req v1.TextRequest, err error) {
@@ -118,39 +145,6 @@ func (c *call) storePassages(ctx context.Context, text *v1.TextResponse) (lines 
 		lines = append(lines, "quarantined until an administrator approves: "+enumerate(hidden, 0, c.budget/2, oneLine))
 	}
 	return lines, nil
-}
-
-// sourceCalled is the source of a name. Each text is a source of its own whatever its name, so a name that
-// only one text has stands for that text, and otherwise a note lists the texts.
-func (c *call) sourceCalled(ctx context.Context, name string) assertion.Hash {
-	source := client.SourceHash(name)
-	found, err := c.Client.Search(ctx, client.Search{Text: name, Predicate: assertion.PassagePredicate, Limit: maxPageSize})
-	if err != nil {
-		return source // a node without search can still filter by source
-	}
-	var texts []assertion.Hash
-	for _, hit := range found.Hits {
-		if hit.Answer == nil {
-			continue
-		}
-		for _, value := range hit.Answer.Shown {
-			for _, s := range value.Sources {
-				if strings.EqualFold(s.Name, name) && s.Hash != source && !slices.Contains(texts, s.Hash) {
-					texts = append(texts, s.Hash)
-				}
-			}
-		}
-	}
-	if len(texts) == 1 && found.NextCursor == "" {
-		if got, err := c.Client.Query(ctx, client.Query{Subject: c.args.text("subject"), Source: &source, Limit: 1}); err == nil && len(got.Assertions) == 0 {
-			return texts[0]
-		}
-	}
-	if len(texts) > 0 {
-		c.notes = append(c.notes, "Note: this leaves out the texts of that name, each of which is its own source; give one as source: "+
-			enumerate(texts, 0, c.budget/4, assertion.TextID))
-	}
-	return source
 }
 
 // storeQuoting has the node check claims as it checks the reply of a model, and stores the good ones.

@@ -19,10 +19,39 @@ func Overlap(stored, sent []string) int {
 	return border[len(all)-1]
 }
 
-// Align returns for each sent message its place among the stored ones, or -1 if it is new. The longest
-// overlap decides. Without one, the history may have been edited, as when a reply is regenerated or
-// old messages are summarised, and storing all of it again would bring back what is gone.
+// Align returns for each sent message its place among the stored ones, or -1 if it is new. One that is gone
+// is recognised wherever it stands, so its words are new only if the call also has them in their old place.
 func Align(stored, sent []string, gone func(place int) bool) []int {
+	places := byOrder(stored, sent, gone)
+	found, missing := map[int]bool{}, map[string][]int{}
+	for _, place := range places {
+		found[place] = true
+	}
+	for place, key := range stored {
+		if gone(place) && !found[place] {
+			missing[key] = append(missing[key], place)
+		}
+	}
+	var rest []string
+	var items []int
+	for i, key := range sent {
+		if left := missing[key]; places[i] < 0 && len(left) > 0 {
+			places[i], missing[key] = left[0], left[1:]
+		} else {
+			rest, items = append(rest, key), append(items, i)
+		}
+	}
+	if len(rest) < len(sent) { // they may have hidden the order of the others
+		for i, place := range byOrder(stored, rest, gone) {
+			places[items[i]] = max(places[items[i]], place)
+		}
+	}
+	return places
+}
+
+// byOrder is Align by the longest overlap. Without one, the history may have been edited, as when a reply
+// is regenerated or old messages are summarised.
+func byOrder(stored, sent []string, gone func(place int) bool) []int {
 	places := slices.Repeat([]int{-1}, len(sent))
 	if n := Overlap(stored, sent); n > 0 || len(sent) == 0 {
 		for i := range n {

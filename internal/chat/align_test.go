@@ -33,6 +33,11 @@ func TestWhichMessagesAreNew(t *testing.T) {
 		{"a summary and a window", "aybcde", "sdeyg", "syg"},
 		{"the first message and a window", "aybcde", "adeyg", "yg"},
 		{"one that is gone", "xb", "xc", "c"},
+		{"a rewind to one that is gone", "axcd", "ax", "a"},
+		{"a summary before one that is gone", "abxde", "sxf", "sf"},
+		{"a chance overlap before one that is gone", "axca", "axe", "e"},
+		{"one that is gone inside a window", "xbcdef", "exfg", "g"},
+		{"its words once more, after its place", "axc", "axcx", "x"},
 	} {
 		stored, sent, got := strings.Split(c.stored, ""), strings.Split(c.sent, ""), ""
 		for i, place := range chat.Align(stored, sent, func(place int) bool { return stored[place] == "x" }) {
@@ -46,6 +51,22 @@ func TestWhichMessagesAreNew(t *testing.T) {
 			t.Errorf("%s: %q are new, want %q", c.name, got, c.want)
 		}
 	}
+}
+
+func TestNoCallBringsBackWhatIsGone(t *testing.T) {
+	rapid.Check(t, func(t *rapid.T) {
+		keys := rapid.SliceOfN(rapid.SampledFrom([]string{"a", "b", "c", "x"}), 0, 8)
+		stored, sent := keys.Draw(t, "stored"), keys.Draw(t, "sent")
+		allowed := max(strings.Count(strings.Join(sent, ""), "x")-strings.Count(strings.Join(stored, ""), "x"), 0)
+		for i, place := range chat.Align(stored, sent, func(place int) bool { return stored[place] == "x" }) {
+			if place < 0 && sent[i] == "x" {
+				allowed--
+			}
+			if allowed < 0 || place >= 0 && stored[place] != sent[i] {
+				t.Fatalf("message %d has the place %d", i, place)
+			}
+		}
+	})
 }
 
 func TestOverlapIsTheLongest(t *testing.T) {

@@ -11,6 +11,7 @@
 //   - The same conversation gives the same messages in every library's form.
 //   - System messages, reasoning and the results of tools are never stored, since they often hold what
 //     was recalled.
+//   - A message that is gone is recognised wherever a call has it, unless the call has it once more.
 //   - A mark holds no text and no id, only numbers and short hashes.
 //
 // # What it must never do

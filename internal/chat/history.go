@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/prose"
 )
 
 // Message is what an item of a history says. Its text may be empty.
@@ -39,8 +40,8 @@ var (
 	textKinds    = []string{"", "text", "input_text", "output_text", "refusal", "user-prompt", "text-content", "structured-content", "speech"}
 	unspokenKind = regexp.MustCompile(`system|instruction|reasoning|thinking|thought|compaction`)
 	toolKind     = regexp.MustCompile(`(^|[_-])(tool|call)($|[_-])`)
-	// thinking is reasoning before a reply. Some servers send only its closing tag.
-	thinking    = regexp.MustCompile(`(?s)^\s*<think>.*?(</think>|$)|^.*?\n</think>\s*\n`)
+	// bareParts are the members of Gemini's parts that are no text. Such a part has no kind, and may stand for a message.
+	bareParts   = strings.Fields("inline_data inlineData file_data fileData mime_type mimeType function_call functionCall function_response functionResponse")
 	timeLayouts = []string{time.RFC3339, "2006-01-02T15:04:05Z0700", "2006-01-02T15:04Z07:00", "2006-01-02T15:04:05", "2006-01-02T15:04", time.DateOnly}
 )
 
@@ -71,13 +72,40 @@ func Read(history []any) ([]Message, error) {
 	return messages, nil
 }
 
+// AsVersion03 returns an item of a history as the SDKs of version 0.3 sent it, whatever its role. The hash
+// of a text that they stored was made from that.
+func AsVersion03(item any) v1.TextMessage {
+	fields, _ := item.(object)
+	content := first(fields, "content", "text", "parts")
+	if fields == nil {
+		content = item
+	}
+	parts, isList := content.([]any)
+	if !isList {
+		parts = []any{content}
+	}
+	var texts []string
+	for _, part := range parts {
+		if member, ok := part.(object); ok {
+			part = member["text"]
+		}
+		if words, ok := part.(string); ok {
+			texts = append(texts, words)
+		}
+	}
+	return v1.TextMessage{Text: strings.Join(texts, "\n\n"), Timestamp: seconds(fields["timestamp"]),
+		Speaker: cmp.Or(text(fields, "name"), text(fields, "speaker"), text(fields, "role"))}
+}
+
 // unwrap returns the messages in an item, each with its members at the top.
 func unwrap(item any) []object {
 	if words, ok := item.(string); ok {
 		return []object{{"content": words}}
 	}
-	if pair, _ := item.([]any); len(pair) == 2 { // LangChain's role and content
-		return []object{{"role": pair[0], "content": pair[1]}}
+	if list, _ := item.([]any); slices.ContainsFunc(list, func(part any) bool { _, is := part.(object); return is }) { // Gemini's parts
+		return []object{{"content": list}}
+	} else if len(list) == 2 { // LangChain's role and content
+		return []object{{"role": list[0], "content": list[1]}}
 	}
 	fields, _ := item.(object)
 	inner, _ := first(fields, "kwargs", "data").(object)
@@ -107,15 +135,15 @@ func readMessage(fields object) (m Message, _ *fault.Error) {
 	switch {
 	case role == "system" || role == "" && unspokenKind.MatchString(kind) || fields["thought"] == true:
 		return Message{Unspoken: true}, nil
-	case role == "tool" || role == "" && (toolKind.MatchString(kind) || content == nil && kind != ""):
+	case role == "tool" || role == "" && (toolKind.MatchString(kind) || content == nil && (kind != "" || first(fields, bareParts...) != nil)):
 		return Message{NotText: true}, nil
 	case role == "" && !slices.ContainsFunc([]string{"content", "parts", "text", "role", "id"}, func(name string) bool { _, has := fields[name]; return has }):
 		return m, &fault.Error{Code: assertion.CodeObjectInvalid, Detail: "it is no message", Fix: "give a string, or an object with a role and a content"}
 	}
 	m.NotText = first(fields, "tool_calls", "function_call") != nil
 	m.Text = strings.Join(m.words(content), "\n\n")
-	if role == "assistant" && strings.Contains(m.Text, "think>") {
-		spoken := thinking.ReplaceAllString(m.Text, "")
+	if role == "assistant" {
+		spoken := prose.Spoken(m.Text)
 		m.Text, m.Unspoken = spoken, m.Unspoken || spoken != m.Text
 	}
 	m.Speaker = cmp.Or(text(fields, "name"), text(fields, "speaker"), role)

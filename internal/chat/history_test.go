@@ -32,6 +32,8 @@ func TestEveryLibraryGivesTheSameMessages(t *testing.T) {
 			{"type":"message","role":"assistant","content":[{"type":"text","text":"No"}]}`,
 		"Gemini": `{"role":"user","parts":["Hi",{"inline_data":{}}]}, {"role":"user","parts":[{"function_response":{}}]},
 			{"role":"model","parts":[{"text":"secret","thought":true},{"text":"No","thought":null}]}`,
+		"Gemini, bare parts": `{"inline_data":{"data":"secret"}}, {"fileData":{}}, {"mime_type":"image/png","data":"secret"}, {"functionResponse":{}}, [{"inlineData":{}}],
+			{"role":"user","parts":["Hi"]}, {"role":"model","parts":["[THINK]secret[/THINK]No"]}`,
 		"LangChain": `["system","secret"], ["human","Hi"], {"type":"tool","name":"f","content":"secret"}, {"type":"remove","content":"","id":"1"},
 			{"type":"AIMessageChunk","name":null,"content":[{"type":"reasoning","reasoning":"secret"},"No"]}`,
 		"LangChain, serialised": `{"type":"system","data":{"content":"secret"}}, {"type":"human","data":{"content":"Hi"}},
@@ -61,6 +63,7 @@ func TestEveryLibraryGivesTheSameMessages(t *testing.T) {
 func TestSpeakersIDsAndTimes(t *testing.T) {
 	for history, want := range map[string]string{
 		`"A", {"type":"note","content":"B"}, {"role":"caller","content":["C","D"]}`:                                                   "1  A; 2  B; 3 caller C\n\nD; ",
+		`["A", {"inline_data":{}}], ["human", [{"text":"B"}]]`:                                                                        "1  A; 2 user B; ",
 		`{"role":"user","name":"Mara","content":"A"}, {"speaker":"system","text":"B"}`:                                                "1 Mara A; 2 system B; ",
 		`{"role":"assistant","content":"End it with </think> there."}`:                                                                "1 assistant End it with </think> there.; ",
 		`{"id":"a","text":"A"}, {"id":7,"text":"B"}, {"id":"__fake_id__","text":"C"}, {"id":"d","text":"D"}, {"id":"d","text":"E"}`:   "1  A #a; 2  B #7; 3  C; 4  D; 5  E; ",

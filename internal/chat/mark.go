@@ -29,6 +29,15 @@ type Mark struct {
 	ID  string `json:"id"`
 	// Extract says that a model was to read the message.
 	Extract bool `json:"extract,omitempty"`
+	Backlog
+}
+
+// Backlog says how far the model had got when a message was stored, so that the next call need not look further back.
+type Backlog struct {
+	// Unread is the number of the first passage that it had yet to read.
+	Unread int `json:"unread,omitempty"`
+	// Failures counts the calls in which it has read new messages, but not that passage.
+	Failures int `json:"failures,omitempty"`
 }
 
 const digestBytes = 7

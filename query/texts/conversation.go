@@ -48,19 +48,18 @@ func prepareConversation(r query.Reader, req v1.TextRequest) (*v1.TextResponse, 
 		return nil, err
 	}
 	c.repeated = began == len(c.messages) && c.stored.messages() <= began
-	if !c.repeated || began == 0 {
+	// A call that has only the first of the stored messages adds nothing, like one that the next has overtaken.
+	anew := c.stored.messages() > len(c.messages) && saidAtAnotherTime(c.messages[len(c.messages)-1], req.Timestamp)
+	if !anew && (!c.repeated || began == 0) {
 		return c.draft()
 	}
 	// The same words at another time are another text, and version 0.3 may have stored them as one.
 	plain := req
-	for _, m := range c.messages {
-		plain.Messages = append(plain.Messages, m.TextMessage)
-	}
-	plain.Messages = dated(plain.Messages, req.Timestamp)
+	plain.Messages = dated(c.spoken(), req.Timestamp)
 	source := textSource(r.Scope, plain)
 	earlier, err := readTranscript(r, source, recentPassages)
 	if err == nil && !c.stored.whole {
-		if c.stored, err = readTranscript(r, c.stored.source, everyPassage); err == nil {
+		if c.stored, err = c.stored.complete(r); err == nil {
 			c.place(0)
 		}
 	}
@@ -68,8 +67,10 @@ func prepareConversation(r query.Reader, req v1.TextRequest) (*v1.TextResponse, 
 		return nil, err
 	}
 	if earlier.unmarked || source != c.stored.source && c.storedAtAnotherTime() {
+		c.repeated = true
 		return preparePlain(r, plain, c.notes(true))
 	}
+	c.repeated = c.repeated && !c.stored.unmarked
 	return c.draft()
 }
 
@@ -94,21 +95,31 @@ func (c *conversation) readHistory() (err error) {
 }
 
 func (c *conversation) storedAtAnotherTime() bool {
-	return !slices.ContainsFunc(c.stored.turns, func(t *turn) bool { return t.gone }) && slices.ContainsFunc(c.messages, func(m message) bool {
-		return m.Timestamp == nil && m.turn != nil && len(m.turn.held) > 0 && m.turn.held[0].timestamp != *c.req.Timestamp
-	})
+	return !slices.ContainsFunc(c.stored.turns, func(t *turn) bool { return t.gone }) &&
+		slices.ContainsFunc(c.messages, func(m message) bool { return saidAtAnotherTime(m, c.req.Timestamp) })
+}
+
+// saidAtAnotherTime reports whether the time of a call gives a stored message another date.
+func saidAtAnotherTime(m message, at *uint64) bool {
+	return at != nil && m.Timestamp == nil && m.turn != nil && len(m.turn.held) > 0 && m.turn.held[0].timestamp != *at
 }
 
 // draft returns the passages of the new messages, and those that an interrupted call has not stored.
-func (c *conversation) draft() (*v1.TextResponse, error) {
+func (c *conversation) draft() (_ *v1.TextResponse, err error) {
 	d := newDrafting(c.Reader, c.req, c.stored.source)
 	d.metadata[assertion.MetaList] = d.out.ID // if two calls at once give two passages one subject, both hold
 	// A text that was forgotten as a whole can be stored again, as long as it never grew.
 	again := c.repeated && !slices.ContainsFunc(c.stored.turns, func(t *turn) bool { return len(t.held) > 0 || t.erased })
+	var backlog chat.Backlog
+	if c.req.Extract && !c.repeated {
+		if backlog, err = c.leaveUnread(d.out); err != nil {
+			return nil, err
+		}
+	}
 	number, last, size := c.stored.messages(), c.stored.passages, 0
 	for i, m := range c.messages {
 		t := m.turn
-		if m.old && (t == nil || t.Key != m.key || !c.repeated && !t.unfinished()) {
+		if m.gone || m.old && (t == nil || t.Key != m.key || !c.repeated && !t.unfinished()) {
 			continue
 		}
 		if size += len(m.Text); size > v1.MaxAssertBytes {
@@ -120,7 +131,7 @@ func (c *conversation) draft() (*v1.TextResponse, error) {
 			if number++; c.req.Conversation == "" {
 				number = i + 1
 			}
-			t = &turn{Mark: chat.Mark{Number: number, First: max(number, last+1), Key: m.key, ID: m.id, Extract: c.req.Extract}}
+			t = &turn{Mark: chat.Mark{Number: number, First: max(number, last+1), Key: m.key, ID: m.id, Extract: c.req.Extract, Backlog: backlog}}
 			t.Last = t.First + len(passages) - 1
 			last = t.Last
 		}
@@ -133,25 +144,12 @@ func (c *conversation) draft() (*v1.TextResponse, error) {
 			}
 		}
 	}
-	d.out.Notes = c.notes(again)
-	return d.out, c.leaveToModel(d.out)
-}
-
-// leaveToModel adds the parts that a model has yet to read, and takes out those that it has read.
-func (c *conversation) leaveToModel(out *v1.TextResponse) (err error) {
-	switch {
-	case c.repeated:
-		out.Parts, err = paging.Keep(out.Parts, len(out.Parts), func(part []assertion.Hash) (bool, error) {
-			votes, err := c.View.Votes(part[len(part)-1], query.Forever)
-			return len(votes) == 0, err
-		})
-		out.Parts = append([][]assertion.Hash{}, out.Parts...)
-	case c.req.Extract:
-		if out.Unread, err = c.stored.unread(c.Reader); len(out.Unread) > 0 {
-			out.Notes = append(out.Notes, fmt.Sprintf("passages of an earlier call that the model gets only now: %d", len(slices.Concat(out.Unread...))))
-		}
+	if d.out.Notes = append(c.notes(again), d.out.Notes...); c.repeated { // the model may have read some parts
+		unread, err := paging.Keep(d.out.Parts, len(d.out.Parts), func(part []assertion.Hash) (bool, error) { return isUnread(c.Reader, part[len(part)-1]) })
+		d.out.Parts = append([][]assertion.Hash{}, unread...)
+		return d.out, err
 	}
-	return err
+	return d.out, nil
 }
 
 // notes say what was left out. Earlier calls have said so for the items up to the last old message.
@@ -162,7 +160,7 @@ func (c *conversation) notes(again bool) (notes []string) {
 		if m.old && !c.repeated {
 			told = m.Item
 		}
-		if gone = gone || m.turn != nil && m.turn.gone && !again; m.turn != nil && m.turn.Key != m.key {
+		if gone = gone || m.gone || m.turn != nil && m.turn.gone && !again; m.turn != nil && m.turn.Key != m.key {
 			changed = append(changed, m.Item)
 		}
 	}

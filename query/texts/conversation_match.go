@@ -1,7 +1,10 @@
 package texts
 
 import (
+	"cmp"
 	"encoding/json"
+	"iter"
+	"reflect"
 	"slices"
 
 	"github.com/zeebo/blake3"
@@ -20,6 +23,8 @@ type message struct {
 	// old says that it is stored, and turn as what, unless that was not read.
 	old  bool
 	turn *turn
+	// gone says that it was forgotten or erased in a conversation that this one has branched off.
+	gone bool
 }
 
 // matchNamed finds the stored messages of a conversation that has a name.
@@ -30,13 +35,41 @@ func (c *conversation) matchNamed() (err error) {
 	}
 	var source assertion.Hash
 	blake3.DeriveKey("stemedb conversation v1", []byte(c.Scope+"\x00"+norm.NFC.String(c.req.Conversation)), source[:])
-	if c.stored, err = readTranscript(c.Reader, source, recentPassages); err != nil || c.req.Append || len(c.messages) == 0 || c.align() {
+	if c.stored, err = readTranscript(c.Reader, source, recentPassages); err != nil || len(c.messages) == 0 {
 		return err
 	}
-	if c.stored, err = readTranscript(c.Reader, source, everyPassage); err == nil {
+	if c.req.Append {
+		return c.matchGoneIDs()
+	}
+	if c.stored, err = c.stored.withWhatIsGone(c.Reader); err != nil || c.align() {
+		return err
+	}
+	if c.stored, err = c.stored.complete(c.Reader); err == nil {
 		c.align()
 	}
 	return err
+}
+
+// matchGoneIDs finds the appended messages whose ids say that they were forgotten or erased.
+func (c *conversation) matchGoneIDs() (err error) {
+	if !slices.ContainsFunc(c.messages, func(m message) bool { return m.ID != "" }) {
+		return nil
+	}
+	if c.stored, err = c.stored.withWhatIsGone(c.Reader); err != nil {
+		return err
+	}
+	gone := map[string]*turn{}
+	for _, t := range c.stored.turns {
+		if t.gone {
+			gone[t.ID] = t
+		}
+	}
+	for i, m := range c.messages {
+		if t := gone[m.id]; t != nil && m.ID != "" {
+			c.messages[i].turn, c.messages[i].old = t, true
+		}
+	}
+	return nil
 }
 
 // align marks the old messages, unless it takes more than the end of the conversation to tell them.
@@ -62,7 +95,7 @@ func (c *conversation) align() bool {
 	if !c.stored.whole {
 		if end := c.stored.messages(); len(stored) <= end && end <= len(sent) && slices.Equal(stored, sent[end-len(stored):end]) {
 			before = end - len(stored)
-		} else if len(sent) > len(stored) || chat.Overlap(stored, sent) == 0 {
+		} else if len(sent) > len(stored) || chat.Overlap(stored, sent) < min(2, len(sent)) { // one message may overlap by chance
 			return false
 		}
 	}
@@ -86,24 +119,29 @@ func (c *conversation) matchUnnamed() (began int, err error) {
 		key = chat.Digest(key, m.Speaker, m.Text)
 		m.key, m.id = key, chat.Digest("")
 	}
-	identity, covered := newIdentity(c.Scope, c.req.Source), 0
-	for i, m := range c.messages {
-		if identity.add(m.TextMessage); i < covered {
+	covered := 0
+	for b := range c.beginnings() {
+		if b.messages <= covered {
 			continue
 		}
-		s, err := readTranscript(c.Reader, identity.sum(), recentPassages)
-		if err == nil && !s.whole && s.messages() > len(c.messages) {
-			s, err = readTranscript(c.Reader, s.source, everyPassage)
+		s, err := readTranscript(c.Reader, b.sum(), recentPassages)
+		if err == nil && s.messages() > len(c.messages) {
+			s, err = s.complete(c.Reader)
 		}
 		if err != nil {
 			return 0, err
 		}
-		if !s.empty() && c.continues(s) { // but one that began later may hold more of the call
-			c.stored, began, covered = s, i+1, s.messages()
+		if s.empty() || b.legacy && !s.unmarked {
+			continue
+		}
+		if c.continues(s) { // but one that began later may hold more of the call
+			c.stored, began, covered = s, b.messages, s.messages()
+		} else if err := c.branchOff(s); err != nil {
+			return 0, err
 		}
 	}
 	if c.stored == nil {
-		c.stored = &transcript{source: identity.sum(), whole: true}
+		c.stored = &transcript{source: textSource(c.Scope, v1.TextRequest{Source: c.req.Source, Messages: c.spoken()}), whole: true}
 		return len(c.messages), nil
 	}
 	before := 0
@@ -114,6 +152,57 @@ func (c *conversation) matchUnnamed() (began int, err error) {
 	}
 	c.place(before)
 	return began, nil
+}
+
+// beginning is a call that may have begun a conversation.
+type beginning struct {
+	*identity
+	messages int
+	// legacy says that it is hashed as by version 0.3, which also stored system messages.
+	legacy bool
+}
+
+// beginnings yields those of this call, the shortest first. Each is valid until the next.
+func (c *conversation) beginnings() iter.Seq[beginning] {
+	return func(yield func(beginning) bool) {
+		spoken, legacy := newIdentity(c.Scope, c.req.Source), newIdentity(c.Scope, c.req.Source)
+		n, differs := 0, false
+		for i, item := range c.req.History {
+			m := chat.AsVersion03(item)
+			m.Timestamp = cmp.Or(m.Timestamp, c.req.Timestamp)
+			for ; n < len(c.messages) && c.messages[n].Item == i+1; n++ {
+				differs = differs || !reflect.DeepEqual(m, c.messages[n].TextMessage)
+				if spoken.add(c.messages[n].TextMessage); !yield(beginning{spoken, n + 1, false}) {
+					return
+				}
+			}
+			differs = differs || n != i+1
+			if legacy.add(m); differs && !yield(beginning{legacy, n, true}) {
+				return
+			}
+		}
+	}
+}
+
+func (c *conversation) spoken() (messages []v1.TextMessage) {
+	for _, m := range c.messages {
+		messages = append(messages, m.TextMessage)
+	}
+	return messages
+}
+
+// branchOff marks what is gone of the messages that the call shares with a conversation that went on otherwise.
+func (c *conversation) branchOff(s *transcript) error {
+	s, err := s.withWhatIsGone(c.Reader)
+	if err != nil {
+		return err
+	}
+	for _, t := range s.turns {
+		if t.gone && t.Number <= len(c.messages) && c.messages[t.Number-1].key == t.Key {
+			c.messages[t.Number-1].gone = true
+		}
+	}
+	return nil
 }
 
 // place marks the first messages as old, and those that are stored under their numbers.

@@ -28,6 +28,8 @@ type transcript struct {
 	whole bool
 	// unmarked says that it began as a plain text, as every conversation of version 0.3 did.
 	unmarked bool
+	// erased says that a message was erased, however long ago.
+	erased bool
 	// passages is the highest number that a passage has or is to get.
 	passages int
 }
@@ -104,7 +106,7 @@ func readTranscript(r query.Reader, source assertion.Hash, most int) (*transcrip
 	traces, err := r.View.ClaimHashes(chat.Traces(subject), everyPassage)
 	for _, trace := range traces {
 		t := turnOf(chat.Traced(trace))
-		t.gone, t.erased = true, true
+		t.gone, t.erased, s.erased = true, true, true
 	}
 	s.turns = slices.DeleteFunc(s.turns, func(t *turn) bool { return t.Number <= oldest })
 	slices.SortStableFunc(s.turns, byNumber)
@@ -138,37 +140,23 @@ func (s *transcript) hasGap() bool {
 	return len(s.turns) == 0 || s.unmarked
 }
 
-// unread returns the passages that a model was to read and has not, in parts. A client votes on the last
-// passage of each part that its model has read, and nothing before the last vote is asked for again.
-func (s *transcript) unread(r query.Reader) ([][]assertion.Hash, error) {
-	var passages []heldPassage
-	reached := false
-	for _, t := range slices.Backward(s.turns) {
-		slices.SortFunc(t.held, func(a, b heldPassage) int { return b.number - a.number })
-		reached = t.gone // its vote may have gone with it
-		for i := 0; i < len(t.held) && !reached; i++ {
-			votes, err := r.View.Votes(t.held[i].hash, query.Forever)
-			if err != nil {
-				return nil, err
-			}
-			if reached = len(votes) > 0; !reached && t.Extract && t.held[i].visible {
-				passages = append(passages, t.held[i])
-			}
-		}
-		if reached {
-			break
-		}
+// complete returns all of the conversation.
+func (s *transcript) complete(r query.Reader) (*transcript, error) {
+	if s.whole {
+		return s, nil
 	}
-	if !reached && !s.whole {
-		whole, err := readTranscript(r, s.source, everyPassage)
-		if err != nil {
-			return nil, err
-		}
-		return whole.unread(r)
+	return readTranscript(r, s.source, everyPassage)
+}
+
+// withWhatIsGone returns all of the conversation if a part of it was erased or it was forgotten, which
+// takes its first passage too.
+func (s *transcript) withWhatIsGone(r query.Reader) (*transcript, error) {
+	if s.whole || s.erased {
+		return s.complete(r)
 	}
-	var parts partition
-	for _, p := range slices.Backward(passages) {
-		parts.add(p.hash, p.size)
+	first := assertion.Filter{Subject: assertion.PassageSubject(r.Scope, s.source, 1), Predicate: assertion.PassagePredicate, Quarantined: true, Retracted: true}
+	if held, err := r.Exists(first); held || err != nil {
+		return s, err
 	}
-	return parts.parts, nil
+	return s.complete(r)
 }

@@ -69,6 +69,17 @@ func (c *talk) send(words, want string) *v1.TextResponse {
 	return out
 }
 
+// read says that the model has read some parts.
+func (c *talk) read(parts ...[]assertion.Hash) {
+	var votes []assertion.Entry
+	for _, passage := range slices.Concat(parts...) {
+		vote := &assertion.Vote{AssertionHash: passage, Weight: 1, Timestamp: now}
+		vote.Sign(claimtest.Key("owner"))
+		votes = append(votes, vote)
+	}
+	c.Write(votes...)
+}
+
 func (c *talk) forget(passages ...assertion.Assertion) {
 	for _, passage := range passages {
 		c.Write(querytest.Supersede(&passage, assertion.Retracts, now))
@@ -197,6 +208,62 @@ func TestWhatIsGoneIsNotStoredAgain(t *testing.T) {
 	}
 }
 
+func TestAnEditedHistoryBringsNothingBack(t *testing.T) {
+	for how, remove := range map[string]func(*talk, ...assertion.Assertion){"forgotten": (*talk).forget, "erased": (*talk).erase} {
+		t.Run(how, func(t *testing.T) {
+			c := newTalk(t, "trip")
+			remove(c, c.send("x y#7 "+numbered(1, 150), "x y "+numbered(1, 150)).Passages[:2]...)
+			c.send("m149 m150 x z", "z")
+			c.send("summary y w", "summary w")
+			c.req.Append = true
+			c.send("y#7 x", "x")
+
+			c = newTalk(t, "")
+			c.send("a", "a")
+			remove(c, c.send("a x b", "x b").Passages[0])
+			if got := c.send("a x c", "a c"); !strings.Contains(fmt.Sprint(got.Notes), "not stored again") {
+				t.Errorf("the notes of a branch are %v", got.Notes)
+			}
+			c.send("a x c d", "d")
+		})
+	}
+}
+
+func TestTheBeginningOfAConversationIsNewOnlyAtAnotherTime(t *testing.T) {
+	c := newTalk(t, "")
+	c.req.Timestamp = new(now - 900)
+	first := c.send("a", "a")
+	c.req.Timestamp = new(now - 600)
+	c.send("a b", "b")
+	c.send("a b c", "c")
+	c.send("a b", "")
+	c.req.Timestamp = new(now - 300)
+	if got := c.send("a b", "a b"); got.ID == first.ID || len(got.Notes) > 0 {
+		t.Errorf("at another time it is %+v", got)
+	}
+	c.send("a b c d", "d")
+}
+
+func TestATextOfVersion03WithASystemMessageIsContinued(t *testing.T) {
+	c := newTalk(t, "")
+	old := querytest.Run(c.Fixture, texts.PrepareText, v1.TextRequest{AgentID: owner, Source: "a chat",
+		Messages: []v1.TextMessage{{Speaker: "system", Text: "Be brief."}, {Speaker: "human", Text: "a"}, {Speaker: "assistant"}}})
+	c.store(old.Passages...)
+	c.req.History = []any{map[string]any{"role": "system", "content": "Be brief."}, map[string]any{"role": "human", "content": []any{map[string]any{"text": "a"}}},
+		map[string]any{"role": "assistant"}}
+	for _, want := range []string{"", "#3", "#4"} {
+		out, got := querytest.Run(c.Fixture, texts.PrepareText, c.req), ""
+		for _, passage := range out.Passages {
+			got += strings.TrimPrefix(passage.Subject, "ann/text:"+old.ID)
+		}
+		if got != want || out.ID != old.ID {
+			t.Errorf("%q is new in the text %s, want %q", got, out.ID, want)
+		}
+		c.store(out.Passages...)
+		c.req.History = append(c.req.History, "more")
+	}
+}
+
 func TestAConversationThatNeverGrewIsSentAgainLikeAText(t *testing.T) {
 	c := newTalk(t, "")
 	first := c.send("a b", "a b")
@@ -257,25 +324,36 @@ func TestTwoCallsAtOnceLoseNothing(t *testing.T) {
 
 func TestAModelGetsWhatItHasNotRead(t *testing.T) {
 	namedOrNot(t, func(c *talk) {
-		read := func(part []assertion.Hash) {
-			vote := &assertion.Vote{AssertionHash: part[len(part)-1], Weight: 1, Timestamp: now}
-			vote.Sign(claimtest.Key("owner"))
-			c.Write(vote)
-		}
 		c.send("a", "a") // without a model
 		c.req.Extract = true
-		read(c.send("a b", "b").Parts[0])
-		long := c.send("a b "+numbered(1, 200), numbered(1, 200))
-		read(long.Parts[0])
-		next := c.send("a b "+numbered(1, 201), "m201")
-		if len(long.Unread) > 0 || fmt.Sprint(next.Unread) != fmt.Sprint(long.Parts[1:]) {
-			c.t.Errorf("unread are at first %d parts and then %d", len(long.Unread), len(next.Unread))
-		}
-		read(next.Parts[0])
-		if got := c.send("a b "+numbered(1, 202), "m202"); len(got.Unread) > 0 {
-			c.t.Errorf("%d parts are unread", len(got.Unread))
+		c.read(c.send("a b", "b").Parts...)
+		long := c.send("a b "+numbered(1, 450), numbered(1, 450))
+		c.read(long.Parts[0], long.Parts[7], long.Parts[8])
+		for i, want := range [][][]assertion.Hash{long.Parts[1:5], long.Parts[5:7], nil} {
+			next := c.send("a b "+numbered(1, 451+i), numbered(451+i, 451+i))
+			if len(long.Unread) > 0 || fmt.Sprint(next.Unread) != fmt.Sprint(want) {
+				c.t.Errorf("call %d has %d unread parts, want %d; %v", i+1, len(next.Unread), len(want), next.Notes)
+			}
+			c.read(slices.Concat(next.Unread, next.Parts)...)
 		}
 	})
+}
+
+func TestAPartIsGivenUpOnlyIfTheModelReadsOthers(t *testing.T) {
+	c, got := newTalk(t, "trip"), ""
+	c.req.Extract, c.req.Append = true, true
+	for _, works := range "nnnnnyyyyy" {
+		out := c.send("a", "a")
+		if got += fmt.Sprint(len(slices.Concat(out.Unread...))); strings.Contains(fmt.Sprint(out.Notes), "keeps failing on 5 passages from text:"+out.ID+"#1") {
+			got += "!"
+		}
+		if works == 'y' {
+			c.read(out.Parts...)
+		}
+	}
+	if got != "012345550!0" {
+		t.Errorf("the unread passages are %s", got)
+	}
 }
 
 func TestOnlyNewMessagesCountAgainstTheLimit(t *testing.T) {

@@ -16,6 +16,11 @@ _MEMBERS = frozenset(
 )
 _WRAPPERS = ("data", "kwargs")  # of LangChain's serialised messages
 _TOOL_RESULTS = ("tool", "tool_result", "tool-return")
+# Gemini's parts have no type. One of these members says that a part is no text.
+_NO_TEXT = ("inline_data", "file_data", "mime_type", "function_call", "function_response")
+_NO_TEXT_IN_JSON = ("inlineData", "fileData", "mimeType", "functionCall", "functionResponse")
+_SAYING = ("role", "type", "kind", "part_kind", "content", "parts", "text", *_WRAPPERS)
+_UNSPOKEN = ("system", "developer", "tool", "function", "reasoning")
 _DEEPEST = 8
 
 
@@ -30,6 +35,30 @@ def plain_history(history: object) -> list[Any]:
     if not isinstance(history, Iterable) or isinstance(history, bytes):
         raise InvalidError("object_invalid", "text", "give a text, or a list of chat messages")
     return [_plain(each) for each in history]
+
+
+def messages_for_old_node(history: list[Any]) -> list[dict[str, Any]]:
+    """Return what was said in a plain history, since a node of version 0.3 cannot read one."""
+    messages = []
+    for item in history:
+        pair = isinstance(item, list) and len(item) == 2 and isinstance(item[0], str)
+        said = {"role": item[0], "content": item[1]} if pair else item
+        said = said if isinstance(said, dict) else {"content": said}
+        text = _words(said.get("content") or said.get("parts") or said.get("text"))
+        if text and (said.get("role") or said.get("type")) not in _UNSPOKEN:
+            speaker = said.get("name") or said.get("speaker") or said.get("role") or ""
+            messages.append({"text": text, "speaker": speaker, "timestamp": said.get("timestamp")})
+    return messages
+
+
+def _words(content: object) -> str:
+    if isinstance(content, list):
+        return "\n\n".join(filter(None, map(_words, content)))
+    if isinstance(content, dict) and not content.get("thought"):
+        return (
+            _words(content.get("text")) if str(content.get("type", "text")).endswith("text") else ""
+        )
+    return content.replace("\0", "") if isinstance(content, str) else ""
 
 
 def _plain(value: Any, depth: int = 0) -> Any:
@@ -61,6 +90,10 @@ def _members(value: Any) -> dict[str, Any]:
         names = _MEMBERS.intersection(getattr(value, "__dict__", ())) | _of_class(value.__class__)
         found = {name: getattr(value, name, None) for name in names or _MEMBERS}
         found = {name: each for name, each in found.items() if each is not None}
+    if all(found.get(name) is None for name in _SAYING) and (
+        not isinstance(value, Mapping) or any(map(value.get, _NO_TEXT + _NO_TEXT_IN_JSON))
+    ):
+        return {"type": "file"}  # such as an image in place of a message
     if found.get("content") or found.get("parts"):
         found.pop("text", None)  # a copy of them
     if any(found.get(name) in _TOOL_RESULTS for name in ("role", "type", "part_kind")):

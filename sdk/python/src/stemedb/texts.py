@@ -4,11 +4,11 @@ import math
 from collections.abc import Iterable
 from dataclasses import dataclass, field
 from datetime import UTC, datetime
-from typing import TypeAlias
+from typing import TypeAlias, cast
 
 from . import _normalize, types
 from ._extraction import ExtractedClaim, _Extraction, _note_findings, _prepare
-from ._history import plain_history
+from ._history import messages_for_old_node, plain_history
 from ._models import ChatModel, Model, _asker
 from ._scope import Scope
 from .claim import Claim
@@ -21,6 +21,8 @@ __all__ = ["ChatModel", "ExtractedClaim", "Model", "RememberedText", "StoredPass
 
 #: A text, or chat messages in the form of any library that docs/use/texts.md lists.
 Text: TypeAlias = str | Iterable[object]
+
+_OLD_NODE = "a node of version 0.3 stores each history as a new text; only what was said is kept"
 
 
 @dataclass(frozen=True)
@@ -65,18 +67,25 @@ class _Writer:
         when = {} if timestamp is None else {"timestamp": _seconds(timestamp, "timestamp")}
         request = {name: value for name, value in request.items() if value}
         grows = not isinstance(text, str) or bool(request.keys() & {"conversation", "append"})
-        if grows:
-            request |= {"history": history, "extract": ask is not None, **when}
-        else:
-            request["messages"] = [{"text": history[0], **when}]
+        content: dict[str, object] = (
+            {"history": history, "extract": ask is not None, **when}
+            if grows
+            else {"messages": [{"text": history[0], **when}]}
+        )
         try:
-            prepared: types.TextResponse = await _prepare(
-                self.client, "/v1/texts/prepare", self.key, request
-            )
+            prepared = await self._prepare(request | content)
         except APIError as error:
-            if error.code == "unknown_field":
-                error.add_note("a node of version 0.3 cannot store conversations; upgrade it")
-            raise
+            if error.code != "unknown_field":
+                raise
+            if request.keys() & {"conversation", "append"}:
+                error.add_note("a node of version 0.3 cannot continue a conversation; upgrade it")
+                raise
+            messages, grows = messages_for_old_node(history), False
+            for each in messages:
+                said = each.pop("timestamp")
+                each |= when if said is None else {"timestamp": _seconds(said, "timestamp")}
+            prepared = await self._prepare(request | {"messages": messages})
+            prepared.setdefault("notes", []).append(_OLD_NODE)
         result = RememberedText(prepared["id"], notes=prepared.get("notes", []))
         await self._store_passages(prepared, result)
         if ask is not None:
@@ -85,9 +94,14 @@ class _Writer:
                 await extraction.run(parts, result, self._mark_read if grows else None)
         return result
 
+    async def _prepare(self, request: dict[str, object]) -> types.TextResponse:
+        prepared = await _prepare(self.client, "/v1/texts/prepare", self.key, request)
+        return cast(types.TextResponse, prepared)
+
     async def _mark_read(self, part: list[str]) -> None:
         """Tell later calls that the model has read a part."""
-        await self.client.submit(Vote(part[-1], 1).sign(self.key))
+        for passage in part:
+            await self.client.submit(Vote(passage, 1).sign(self.key))
 
     async def _store_passages(self, prepared: types.TextResponse, result: RememberedText) -> None:
         claims = [Claim.from_json(each).sign(self.key) for each in prepared["passages"]]

@@ -1,0 +1,87 @@
+package texts
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/chat"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/query"
+)
+
+const (
+	// unreadParts bounds the parts of earlier calls that one call hands to the model, so that a turn after an
+	// outage does not wait for all of them.
+	unreadParts = 4
+	// maxFailures bounds how often a part is tried in vain while the model reads others.
+	maxFailures = 3
+)
+
+// leaveUnread adds the oldest parts that a model was to read and has not. It returns what the marks of the
+// new messages must say of them.
+func (c *conversation) leaveUnread(out *v1.TextResponse) (chat.Backlog, error) {
+	if c.stored.lastForModel() == nil || c.stored.lastForModel().Unread < c.stored.turns[0].First {
+		whole, err := c.stored.complete(c.Reader)
+		if err != nil {
+			return chat.Backlog{}, err
+		}
+		return whole.unread(c.Reader, out)
+	}
+	return c.stored.unread(c.Reader, out)
+}
+
+// lastForModel is the last message that a model was to read, or nil.
+func (s *transcript) lastForModel() *turn {
+	for _, t := range slices.Backward(s.turns) {
+		if t.Extract {
+			return t
+		}
+	}
+	return nil
+}
+
+func (s *transcript) unread(r query.Reader, out *v1.TextResponse) (next chat.Backlog, _ error) {
+	last := cmp.Or(s.lastForModel(), &turn{})
+	var passages []heldPassage
+	for _, t := range s.turns {
+		for _, p := range t.held {
+			if t.Extract && !t.gone && p.visible && p.number >= last.Unread {
+				passages = append(passages, p)
+			}
+		}
+	}
+	slices.SortStableFunc(passages, func(a, b heldPassage) int { return a.number - b.number })
+	passages, err := paging.Keep(passages, len(passages), func(p heldPassage) (bool, error) { return isUnread(r, p.hash) })
+	if err != nil {
+		return next, err
+	}
+	var all partition
+	for _, p := range passages {
+		all.add(p.hash, p.size)
+	}
+	if len(passages) > 0 && passages[0].number == last.Unread {
+		if next.Failures = last.Failures; passages[len(passages)-1].number < last.First {
+			next.Failures++
+		}
+	}
+	if next.Failures >= maxFailures {
+		n := len(all.parts[0])
+		out.Notes = append(out.Notes, fmt.Sprintf("the model keeps failing on %d passages from %s on, so it does not get them again",
+			n, assertion.PassageSubject("", s.source, passages[0].number)))
+		passages, all.parts, next.Failures = passages[n:], all.parts[1:], 0
+	}
+	if next.Unread = s.passages + 1; len(passages) > 0 {
+		next.Unread, out.Unread = passages[0].number, paging.First(all.parts, unreadParts)
+		out.Notes = append(out.Notes, fmt.Sprintf("passages of earlier calls that the model gets only now: %d of %d", len(slices.Concat(out.Unread...)), len(passages)))
+	}
+	return next, nil
+}
+
+// isUnread relies on clients to vote on each passage that their model has read.
+func isUnread(r query.Reader, passage assertion.Hash) (bool, error) {
+	votes, err := r.View.Votes(passage, query.Forever)
+	return len(votes) == 0, err
+}
