@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/turns"
 )
 
 // call is one request while it is answered: what the server knows of it, for the
@@ -41,6 +42,8 @@ type call struct {
 	after uint64
 	// read is how much of the body was read, -1 before that.
 	read int64
+	// turns is its share of the processors, if it is a read.
+	turns turns.Read
 
 	timeout time.Duration // of waits
 	waits   context.Context

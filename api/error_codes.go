@@ -138,7 +138,7 @@ func kinds() []kind {
 		{v1.CodeNodeDiverged, unavailable, "The node has another history than the cluster", 5},
 		{v1.CodeNoLeader, unavailable, "The cluster has no leader", 1},
 		{v1.CodeOutcomeUnknown, unavailable, "The outcome of the write is unknown", 1},
-		{v1.CodeOverloaded, unavailable, "Too many writes are waiting", 1},
+		{v1.CodeOverloaded, unavailable, "The node has too much to do", 1},
 		{v1.CodeStopping, unavailable, "The node is stopping", 1},
 		{v1.CodeTooStale, unavailable, "The data is not fresh enough", 1},
 		{v1.CodeRecovering, unavailable, "The node is recovering", 1},
@@ -204,5 +204,5 @@ func writeCodes() []string {
 
 func readCodes() []string {
 	return []string{v1.CodeInvalidParameter, v1.CodeMissingParameter, v1.CodeNoLeader, v1.CodeTooStale, v1.CodeStopping, v1.CodeNodeRemoved, v1.CodeNodeDiverged,
-		v1.CodeRecovering, v1.CodeNodeFailed, v1.CodeMinIndexNotReached, v1.CodeDiskUnavailable, v1.CodeTimeout}
+		v1.CodeRecovering, v1.CodeNodeFailed, v1.CodeMinIndexNotReached, v1.CodeDiskUnavailable, v1.CodeTimeout, v1.CodeOverloaded}
 }

@@ -31,7 +31,7 @@ func exportRoute() route {
 			{in: inQuery, name: "signed", schema: `{"type":"boolean","default":false}`, description: "Adds a line after the trailer, whose field `stemedb_signature` is the node's signature over all bytes before that line. Keep it in a separate file."},
 		}, consistencyParams()),
 		answers: []answerDoc{{http.StatusOK, "The lines of an export.", v1.MediaNDJSON, ""}},
-		codes:   append(readCodes(), v1.CodeOverloaded),
+		codes:   readCodes(),
 	}
 }
 
@@ -84,6 +84,9 @@ func (s *Server) streamState(c *call, demand cluster.Consistency, act assertion.
 		return err
 	}
 	defer view.Close()
+	if err := c.takingTurns().Begin(c.bounded()); err != nil {
+		return err
+	}
 	if err := prepare(view); err != nil {
 		return err
 	}
@@ -132,7 +135,10 @@ func (x *exportStream) Write(b []byte) (int, error) {
 	if x.piece.Len() < exportPiece {
 		return len(b), nil
 	}
-	return len(b), x.push()
+	if err := x.push(); err != nil {
+		return len(b), err
+	}
+	return len(b), x.call.turns.Step(x.call.Request().Context())
 }
 
 // push sends what is collected, as long as the client takes it, its key is good

@@ -22,12 +22,8 @@ import (
 	"github.com/stemedb/stemedb/query/table"
 )
 
-const (
-	// tableSlots bounds the tables and reports that are sent at once: each keeps a state of the index alive.
-	tableSlots = 8
-	// tablePulse is how long a table is silent at most.
-	tablePulse = time.Second
-)
+// tablePulse is how long a table is silent at most.
+const tablePulse = time.Second
 
 func tableRoute() route {
 	list := `{"type":"array","items":{"type":"string","minLength":1},"maxItems":%d}`
@@ -132,12 +128,6 @@ func (s *Server) servePass(c *call, prepare func(query.Reader) (respond func() e
 	if c.query.err != nil {
 		return c.query.err
 	}
-	select {
-	case s.tables <- struct{}{}:
-	default:
-		return &fault.Error{Code: v1.CodeOverloaded, Detail: fmt.Sprintf("%d tables or reports are being sent by this node", tableSlots), Fix: "wait for one to end, or ask another node"}
-	}
-	defer func() { <-s.tables }()
 	options.Consistency.After = c.after
 	return s.engine.With(c.bounded(), options, func(r query.Reader) error {
 		respond, err := prepare(r)

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"log/slog"
 	"net/http"
+	"runtime"
 	"slices"
 	"sync"
 	"sync/atomic"
@@ -20,6 +21,7 @@ import (
 	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/tracing"
+	"github.com/stemedb/stemedb/internal/turns"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/prover"
 	"github.com/stemedb/stemedb/query/table"
@@ -55,8 +57,8 @@ type Server struct {
 	tracker  *table.Tracker
 	prover   *prover.Prover
 	writer   *ingest.Writer
+	heavy    *turns.Pool
 	exports  chan struct{} // holds one for each that runs
-	tables   chan struct{} // likewise
 	watches  chan struct{}
 	// lingering holds one for each refused request of which the body is read on.
 	lingering chan struct{}
@@ -89,7 +91,7 @@ func New(config Config) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{config: config, echo: echo.New(), kinds: byCode(), routes: routes(), patterns: map[string]struct{}{}, tracer: tracing.OrNone(config.Tracer), watches: make(chan struct{}, maxWatches), lingering: make(chan struct{}, lingerSlots), exports: make(chan struct{}, exportSlots), tables: make(chan struct{}, tableSlots)}
+	s := &Server{config: config, echo: echo.New(), kinds: byCode(), routes: routes(), patterns: map[string]struct{}{}, tracer: tracing.OrNone(config.Tracer), watches: make(chan struct{}, maxWatches), lingering: make(chan struct{}, lingerSlots), exports: make(chan struct{}, exportSlots), heavy: turns.NewPool(runtime.GOMAXPROCS(0))}
 	s.engine = query.New(func(ctx context.Context, c cluster.Consistency) (query.View, error) { return s.open(ctx, c) }, s.sign, s.tracer)
 	s.engine.UseLogger(config.Logger)
 	s.engine.AgeByClass = config.AgeByClass

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"io"
@@ -19,6 +20,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/tracing"
+	"github.com/stemedb/stemedb/internal/turns"
 	"github.com/stemedb/stemedb/lens/trust"
 	"github.com/stemedb/stemedb/lens/truth"
 	"github.com/stemedb/stemedb/query/prepared"
@@ -27,6 +29,12 @@ import (
 // scanSlots bounds the scans that run at once, and so their memory: one scan holds up to
 // v1.MaxScannedClaims decoded claims.
 const scanSlots = 4
+
+// heavyScan is the number of claims on a question above which scanning them makes a read a heavy one.
+const heavyScan = 2000
+
+// claimsPerStep is how many claims a walk visits between two calls of Step.
+const claimsPerStep = 32
 
 // FollowLimits bound the steps in which diffs, watches and the list of disputes follow the log. They
 // are not constants, so that tests can cross them with small inputs.
@@ -97,6 +105,8 @@ type Options struct {
 	Audited bool
 	// Endpoint names the read in its trace.
 	Endpoint string
+	// Turns, if not nil, makes the read share the processors with other heavy ones. The caller ends it.
+	Turns *turns.Read
 }
 
 // Reader answers reads from one state. Its exported methods are the reads.
@@ -112,12 +122,19 @@ type Reader struct {
 	Known  *uint64 // the time whose knowledge the view shows; nil is now
 	// Background keeps a pass to one processor, since nobody waits for it.
 	Background bool
+	Turns      *turns.Read // as in Options
 }
 
-// Reader opens a view, which the caller closes.
+// Reader opens a view, which the caller closes. A heavy read takes its place only then, so that it
+// keeps no other one out while it waits for a leader.
 func (e *Engine) Reader(ctx context.Context, o Options) (Reader, error) {
 	view, err := e.Open(ctx, o.Consistency)
-	return Reader{Ctx: ctx, Engine: e, At: o.At, Scope: o.Scope, Known: o.Consistency.KnownAt}.On(view), err
+	if err == nil {
+		if err = o.Turns.Begin(ctx); err != nil {
+			return Reader{}, errors.Join(err, view.Close())
+		}
+	}
+	return Reader{Ctx: ctx, Engine: e, At: o.At, Scope: o.Scope, Known: o.Consistency.KnownAt, Turns: o.Turns}.On(view), err
 }
 
 // With calls read with a Reader, which is valid until read returns.
@@ -138,6 +155,10 @@ func (r Reader) Within(patience time.Duration) (Reader, context.CancelFunc) {
 	}
 	return r, cancel
 }
+
+// Step comes before each small piece of a long read. It waits for the read's turn, and fails if the read
+// has to end.
+func (r Reader) Step() error { return cmp.Or(r.Ctx.Err(), r.Turns.Step(r.Ctx)) }
 
 // Index is the log index of the view.
 func (r Reader) Index() uint64 { return r.View.Applied().Index }

@@ -24,12 +24,17 @@ func (r Reader) Sees(subject string) bool { return strings.HasPrefix(subject, r.
 // Walk visits the claims that f selects until visit returns false, and reports whether it
 // saw them all. It reads at most scan claims per index, and may visit a claim twice.
 func (r Reader) Walk(f assertion.Filter, scan int, visit func(*assertion.Claim) bool) (complete bool, err error) {
-	if err := r.Ctx.Err(); err != nil {
-		return false, err
+	ended := r.Step()
+	if ended != nil {
+		return false, ended
 	}
-	wanted, prefix := true, f.Subject
+	defer func() { err = cmp.Or(err, ended) }()
+	wanted, prefix, visited := true, f.Subject, 0
 	inPrefix := func(claim *assertion.Claim) bool {
-		wanted = !strings.HasPrefix(claim.Subject, prefix) || visit(claim)
+		if visited++; visited%claimsPerStep == 0 {
+			ended = r.Turns.Step(r.Ctx)
+		}
+		wanted = ended == nil && (!strings.HasPrefix(claim.Subject, prefix) || visit(claim))
 		return wanted
 	}
 	complete, err = r.View.Walk(f, scan, inPrefix)
@@ -210,7 +215,7 @@ func Union(all, more []string) []string {
 func (r Reader) SubjectsInUse(begin, cursor string, limit int) (subjects []string, next string, _ error) {
 	for batch := limit; ; batch = max(limit, v1.MaxLimit) {
 		read, next, err := r.View.Subjects(begin, cursor, batch)
-		if err = cmp.Or(err, r.Ctx.Err()); err != nil {
+		if err = cmp.Or(err, r.Step()); err != nil {
 			return nil, "", err
 		}
 		for i, subject := range read {

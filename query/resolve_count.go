@@ -2,6 +2,7 @@ package query
 
 import (
 	"cmp"
+	"sync"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -55,17 +56,29 @@ func (r Reader) count(q *Reading, a Ask, questions []assertion.Question, rules l
 }
 
 // countLarge reads the claims of a large question, and with prepare keeps them for later reads. Only
-// scanSlots such scans run at once, because each may hold many claims in memory.
+// scanSlots such scans run at once, because each may hold many claims in memory. A read that finds more
+// than heavyScan claims starts again as a heavy one.
 func (r Reader) countLarge(a Ask, questions []assertion.Question, rules lens.Rules, prepare bool) (in lens.Input, err error) {
 	select {
 	case r.Engine.scans <- struct{}{}:
 	case <-r.Ctx.Done():
 		return in, r.Ctx.Err()
 	}
-	defer func() { <-r.Engine.scans }()
-	all, err := r.scan(a, questions, a.scanLimit())
+	release, most := sync.OnceFunc(func() { <-r.Engine.scans }), a.scanLimit()
+	defer release()
+	if r.Turns.Light() {
+		most = min(most, heavyScan+1)
+	}
+	all, err := r.scan(a, questions, most)
 	if err != nil {
 		return in, err
+	}
+	if all.truncated && most < a.scanLimit() {
+		release()
+		if err := r.Turns.Admit(r.Ctx); err != nil {
+			return in, err
+		}
+		return r.countLarge(a, questions, rules, prepare)
 	}
 	if prepare && !all.truncated && len(all.claims) > SampledForSources {
 		large, err := r.Engine.prepared.Store(r.View, prepared.KeyOf(r.Scope, questions), all.claims)

@@ -134,7 +134,10 @@ func (d *DiffRequest) compare(before, after query.Reader) (*v1.DiffResponse, err
 		}
 		out.Questions = append(out.Questions, *question)
 	}
-	if len(out.Questions) == 0 {
+	if len(out.Questions) == 0 && out.NextCursor != "" && hurried.Ctx.Err() != nil {
+		err = after.Turns.OutOfTime()
+	}
+	if len(out.Questions) == 0 && err == nil {
 		out.DidYouMean, err = after.Suggest(d.Ask)
 	}
 	return out, err

@@ -81,7 +81,7 @@ func (t *stretch) renamedSubjects(before query.Reader) error {
 			continue
 		}
 		predicates, err := t.diff.predicates(before, t.Reader, names[0], query.MaxNames)
-		if err = cmp.Or(err, t.Ctx.Err()); err != nil {
+		if err = cmp.Or(err, t.Step()); err != nil {
 			return err
 		}
 		t.truncated = t.truncated || len(predicates) >= query.MaxNames
@@ -101,7 +101,7 @@ func (t *stretch) joined() ([]assertion.Question, error) {
 		if (asked.Predicate != "" || assertion.IsReserved(q.Predicate)) && !slices.Contains(t.predicates, q.Predicate) {
 			continue
 		}
-		subjects, predicates, err := []string{q.Subject}, []string{asked.Predicate}, t.Ctx.Err()
+		subjects, predicates, err := []string{q.Subject}, []string{asked.Predicate}, t.Step()
 		if err == nil && t.diff.Aliases {
 			subjects, err = query.SubjectField.Joined(t.Reader, q.Subject)
 		}
@@ -159,7 +159,7 @@ func (t *stretch) datedClaims(cursor string) (string, error) {
 	}
 	for ; t.Records < t.Engine.Limits.Stretch; t.Records += t.Engine.Limits.Claims {
 		claims, next, err := t.View.Page(f, cursor, t.Engine.Limits.Claims)
-		if err = cmp.Or(err, t.Ctx.Err()); err != nil {
+		if err = cmp.Or(err, t.Step()); err != nil {
 			return "", err
 		}
 		for _, c := range claims {
@@ -200,7 +200,7 @@ func (t *stretch) feed(start string, since uint64, aspects effects.Aspect) (stri
 	}
 	for {
 		events, _, err := t.View.Feed(at, t.Engine.Limits.Events, aspects.Kinds()...)
-		if err = cmp.Or(err, t.Ctx.Err()); err != nil || len(events) == 0 {
+		if err = cmp.Or(err, t.Step()); err != nil || len(events) == 0 {
 			return "", err
 		}
 		for i := range events {

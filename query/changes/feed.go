@@ -1,6 +1,7 @@
 package changes
 
 import (
+	"cmp"
 	"fmt"
 	"slices"
 	"time"
@@ -34,6 +35,12 @@ func Feed(r query.Reader, req FeedRequest) (_ *v1.FeedResponse, err error) {
 	hurried, cancel := r.Within(req.Patience)
 	defer cancel()
 	for limit := req.Limit; out.More && len(out.Events) == 0 && (limit == req.Limit || hurried.Ctx.Err() == nil); limit = v1.MaxLimit + 1 {
+		if limit != req.Limit && r.Turns.Light() { // it is passing over the events of other scopes
+			err = r.Turns.Admit(r.Ctx)
+		}
+		if err = cmp.Or(err, r.Turns.Step(r.Ctx)); err != nil {
+			return nil, err
+		}
 		var events []assertion.Event
 		if events, out.More, err = inOrder(r, after, limit); err != nil {
 			return nil, err
@@ -49,8 +56,10 @@ func Feed(r query.Reader, req FeedRequest) (_ *v1.FeedResponse, err error) {
 			after = events[i].Commit.Position
 		}
 	}
-	out.Next = v1.FormatPosition(after)
-	return out, nil
+	if out.Next = v1.FormatPosition(after); out.More && len(out.Events) == 0 {
+		err = r.Turns.OutOfTime()
+	}
+	return out, err
 }
 
 // inOrder is the feed for a client that continues after the last event it got. It ends before a

@@ -1,6 +1,7 @@
 package lint
 
 import (
+	"cmp"
 	"math"
 	"slices"
 
@@ -53,7 +54,7 @@ func Lint(r query.Reader, req LintRequest) (*v1.LintResponse, error) {
 	budget := paging.NewBudget(req.Limit)
 	for range lintChunks {
 		findings, next, err := lintStages[stage](l, chunk)
-		if err != nil {
+		if err = cmp.Or(err, r.Step()); err != nil {
 			return nil, err
 		}
 		for ; returned < len(findings) && !budget.Full(); returned++ {

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"errors"
 	"fmt"
-	"runtime"
 	"runtime/debug"
 	"slices"
 
@@ -61,10 +60,7 @@ type batch[T any] struct {
 // inOrder does some work for each entity, in batches that run side by side, and passes the results
 // to use in the order of the entities. One result has about as many cells as width says.
 func inOrder[T any](r query.Reader, entities entityWalk, width int, work func(query.Reader, string) (T, error), use func(string, T) error) error {
-	size, workers := min(1+batchCells/max(width, 1), batchEntities), min(runtime.GOMAXPROCS(0), passWorkers)
-	if r.Background {
-		workers = 0
-	}
+	size := min(1+batchCells/max(width, 1), batchEntities)
 	var names []string
 	var running []*batch[T]
 	defer func() {
@@ -93,7 +89,10 @@ func inOrder[T any](r query.Reader, entities entityWalk, width int, work func(qu
 		if names = append(names, name); len(names) < size {
 			return nil
 		}
-		return advance(workers)
+		if r.Background {
+			return advance(0)
+		}
+		return advance(min(r.Turns.Processors(), passWorkers))
 	})
 	if err != nil {
 		return err
@@ -115,6 +114,6 @@ func (b *batch[T]) run(r query.Reader, work func(query.Reader, string) (T, error
 	b.results = make([]T, len(b.names))
 	for i := 0; i < len(b.names) && b.err == nil; i++ {
 		b.results[i], b.err = work(r, b.names[i])
-		b.err = cmp.Or(b.err, r.Ctx.Err())
+		b.err = cmp.Or(b.err, r.Step())
 	}
 }

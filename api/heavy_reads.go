@@ -1,0 +1,38 @@
+package api
+
+import (
+	"strings"
+
+	"github.com/stemedb/stemedb/internal/turns"
+)
+
+// weight says whether a read goes through many records. One that is taken for small here still has to
+// take turns if it goes on for long.
+func (c *call) weight() turns.Weight {
+	subject, heavy := c.query.Get("subject"), false
+	many := subject == "" || strings.HasSuffix(subject, "*")
+	switch c.Path() {
+	case "/v1/table", "/v1/source-report", "/v1/export", "/v1/log/records":
+		return turns.Endless
+	case "/v1/find", "/v1/lint", "/v1/directory", "/v1/conflicts", "/v1/conflicts/recurring", "/v1/verdicts",
+		"/v1/decisions/preview", "/v1/decisions/report", "/v1/sources", "/v1/sources/:hash/impact":
+		heavy = true
+	case "/v1/diff", "/v1/query":
+		heavy = many
+	case "/v1/predicates":
+		heavy = !c.query.Has("name")
+	}
+	if heavy {
+		return turns.Heavy
+	}
+	return turns.Small
+}
+
+// takingTurns makes a request one of the reads that share the node's processors. guard ends that.
+func (c *call) takingTurns() *turns.Read {
+	c.turns = turns.Read{Pool: c.server.heavy, From: c, Weight: c.weight()}
+	return &c.turns
+}
+
+// SenderName implements turns.Sender.
+func (c *call) SenderName() string { return c.server.sender(c).String() }

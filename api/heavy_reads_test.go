@@ -1,0 +1,65 @@
+package api_test
+
+import (
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/stemedb/stemedb/api/v1"
+)
+
+// unread is a client that takes nothing of the body until it leaves.
+type unread struct {
+	*httptest.ResponseRecorder
+	status chan int
+	leave  chan struct{}
+}
+
+func (u unread) WriteHeader(status int) { u.status <- status }
+
+func (u unread) Write(b []byte) (int, error) {
+	<-u.leave
+	return len(b), nil
+}
+
+func TestASenderWithUnreadTablesKeepsOutOnlyItsOwnHeavyReads(t *testing.T) {
+	f := newFixture(t)
+	nausea(f)
+	var requests sync.WaitGroup
+	u := unread{status: make(chan int), leave: make(chan struct{})}
+	for status := http.StatusOK; status == http.StatusOK; status = <-u.status {
+		u.ResponseRecorder = httptest.NewRecorder()
+		client := u
+		requests.Go(func() { f.server.ServeHTTP(client, httptest.NewRequest(http.MethodGet, "/v1/table", nil)) })
+	}
+	heavy := []string{"/v1/table", "/v1/source-report", "/v1/export", "/v1/find?where=nausea_rate", "/v1/lint", "/v1/directory", "/v1/conflicts",
+		"/v1/conflicts/recurring", "/v1/verdicts", "/v1/verdicts?subject=S*&wait_ms=5000", "/v1/decisions/report", "/v1/sources", "/v1/predicates",
+		"/v1/diff?from=1", "/v1/diff?from=1&subject=S*", "/v1/query"}
+	var asking sync.WaitGroup
+	for _, target := range heavy {
+		asking.Go(func() {
+			if w := f.get(target); w.Code != http.StatusServiceUnavailable || w.Header().Get("Retry-After") == "" ||
+				!strings.Contains(w.Body.String(), v1.CodeOverloaded) || strings.Contains(w.Body.String(), "writes") {
+				t.Errorf("%s: %d %s", target, w.Code, w.Body)
+			}
+		})
+	}
+	asking.Wait()
+	for _, target := range []string{"/readyz", "/v1/answer?" + question, "/v1/query?" + question, "/v1/diff?from=1&" + question, "/v1/feed", "/v1/subjects/Semaglutide"} {
+		if w := f.get(target); w.Code != http.StatusOK {
+			t.Errorf("%s: %d %s", target, w.Code, w.Body)
+		}
+	}
+	for _, target := range heavy {
+		w, request := httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, target, nil)
+		request.RemoteAddr = "192.0.2.2:1234"
+		if f.server.ServeHTTP(w, request); w.Code != http.StatusOK {
+			t.Errorf("%s for another sender: %d %s", target, w.Code, w.Body)
+		}
+	}
+	close(u.leave)
+	requests.Wait()
+	read[v1.LintResponse](t, f.get("/v1/lint"), http.StatusOK)
+}
