@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/tests/bench/backupdrill"
 	"github.com/stemedb/stemedb/tests/bench/clusterbench"
 	"github.com/stemedb/stemedb/tests/bench/harness"
+	"github.com/stemedb/stemedb/tests/bench/heavybench"
 	"github.com/stemedb/stemedb/tests/bench/importbench"
 	"github.com/stemedb/stemedb/tests/bench/lensbench"
 	"github.com/stemedb/stemedb/tests/bench/matchbench"
@@ -39,6 +40,7 @@ var benchmarks = []benchmark{
 	{"peers", "", "a comparison with etcd, rqlite, DuckDB and the newest release", peerbench.Command},
 	{"import", "", "the rate and the memory of stemectl import", importbench.Command},
 	{"table", "", "the table of the airports beside DuckDB, and the pages of the console", tablebench.Command},
+	{"heavy", "", "probes and small questions while one key floods a node with heavy reads", heavybench.Command},
 	{"search", "", "the rebuild, size and latency of the search index", searchbench.Command},
 	{"recall", "FOLDER", "how often search finds the evidence of LoCoMo, beside SQLite's FTS5", recallbench.Command},
 	{"match", "", "how well records without a shared key are matched, and how the cost grows", matchbench.Command},
