@@ -9,6 +9,8 @@ import (
 	"slices"
 	"strings"
 
+	"golang.org/x/text/unicode/norm"
+
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
@@ -21,7 +23,7 @@ import (
 // keeps writing about the subject must not keep it running.
 const eraseRounds = 4
 
-// Erase removes claims, the texts of sources, or everything about a subject, for good. Repeating
+// Erase removes claims, the texts of sources, old passages, or everything about a subject, for good. Repeating
 // it is safe, and finishes an erasure that was interrupted.
 func (w *Writer) Erase(ctx context.Context, req Request, what v1.EraseRequest) (*v1.EraseResponse, error) {
 	x := erasing{config: &w.config, by: req, request: what, id: strings.ToLower(rand.Text()[:16])}
@@ -32,7 +34,7 @@ func (w *Writer) Erase(ctx context.Context, req Request, what v1.EraseRequest) (
 		return nil, x.failure(err)
 	}
 	found := x.planner.Summary
-	answer := &v1.EraseResponse{DryRun: x.request.DryRun, Claims: found.Claims, Mentions: found.Mentions, Entries: found.Entries,
+	answer := &v1.EraseResponse{DryRun: x.request.DryRun, Claims: found.Claims, Mentions: found.Mentions, Passages: found.Passages, Entries: found.Entries,
 		Subjects: found.Subjects, Affected: found.Affected, Kept: found.Kept, Index: x.index}
 	if x.parts > 0 {
 		answer.ID = x.id
@@ -56,8 +58,12 @@ type erasing struct {
 func (x *erasing) validate() error {
 	r := &x.request
 	switch n := len(r.Hashes) + len(r.Sources) + len(r.Subjects); {
-	case n == 0:
-		return &fault.Error{Code: assertion.CodeMissingField, Field: "hashes", Detail: "nothing is named", Fix: "give hashes, sources or subjects"}
+	case r.Texts != nil && n > 0:
+		return &fault.Error{Code: assertion.CodeInvalidField, Field: "texts", Detail: "hashes, sources or subjects are named too", Fix: "send them in another request"}
+	case r.Texts != nil && r.Texts.OlderThanSeconds == 0:
+		return &fault.Error{Code: assertion.CodeMissingField, Field: "texts.older_than_seconds", Detail: "it is missing or 0", Fix: "give the age at which texts are to go"}
+	case r.Texts == nil && n == 0:
+		return &fault.Error{Code: assertion.CodeMissingField, Field: "hashes", Detail: "nothing is named", Fix: "give hashes, sources, subjects or texts"}
 	case n > v1.MaxEraseTargets:
 		return &fault.Error{Code: assertion.CodeInvalidField, Field: "hashes",
 			Detail: fmt.Sprintf("%d hashes, sources and subjects, more than %d", n, v1.MaxEraseTargets), Fix: "send several requests"}
@@ -187,11 +193,22 @@ func (x *erasing) begin(ctx context.Context, view View) (err error) {
 func (x *erasing) targets(view View) (erasure.Request, error) {
 	request := erasure.Request{Claims: x.request.Hashes, Sources: x.request.Sources}
 	keys, err := view.APIKeys()
+	isTeam := func(prefix string) bool {
+		return strings.HasSuffix(prefix, "/") || slices.ContainsFunc(keys, func(k *assertion.APIKey) bool { return k.SubjectPrefix == prefix })
+	}
+	if t := x.request.Texts; t != nil {
+		now := x.config.Now()
+		request.Texts = &erasure.Retention{Before: now - min(now, t.OlderThanSeconds), Prefix: norm.NFC.String(strings.TrimSuffix(t.Prefix, "*"))}
+		if err == nil && t.Prefix != "" && (request.Texts.Prefix == "" || !isTeam(request.Texts.Prefix)) {
+			err = &fault.Error{Code: assertion.CodeInvalidField, Field: "texts.prefix",
+				Detail: "it neither ends in / nor is the scope of an API key", Fix: "give a prefix as in legal/"}
+		}
+	}
 	for i, subject := range x.request.Subjects {
 		switch prefix, starred := strings.CutSuffix(subject, "*"); {
 		case !starred:
 			request.Subjects = append(request.Subjects, subject)
-		case strings.HasSuffix(prefix, "/"), slices.ContainsFunc(keys, func(k *assertion.APIKey) bool { return k.SubjectPrefix == prefix }):
+		case isTeam(prefix):
 			request.Prefixes = append(request.Prefixes, prefix)
 		case err == nil:
 			err = &fault.Error{Code: assertion.CodeInvalidField, Field: fmt.Sprintf("subjects[%d]", i),
@@ -204,7 +221,10 @@ func (x *erasing) targets(view View) (erasure.Request, error) {
 // write commits one part at a time, so that other writes get their turn.
 func (x *erasing) write(ctx context.Context, parts []*assertion.Erasure) error {
 	admission := assertion.Admission{Authority: auth.Actor(x.by.Key)}
-	for _, part := range parts {
+	for i, part := range parts {
+		if i < len(parts)-1 {
+			part.Part |= erasure.MoreParts
+		}
 		bounded, cancel := context.WithTimeout(ctx, x.config.Timeout)
 		written, err := x.config.Store.Write(bounded, x.by.Caller, &assertion.Admitted{Entry: part, Admission: admission})
 		cancel()

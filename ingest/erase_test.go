@@ -2,13 +2,16 @@ package ingest_test
 
 import (
 	"fmt"
+	"math"
 	"slices"
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
 
 func erasable(t *testing.T, format uint16) *fixture {
@@ -18,6 +21,34 @@ func erasable(t *testing.T, format uint16) *fixture {
 
 func erases(subjects ...string) v1.EraseRequest {
 	return v1.EraseRequest{Subjects: subjects, Reason: "ticket 7"}
+}
+
+func oldTexts(seconds uint64, prefix string) v1.EraseRequest {
+	return v1.EraseRequest{Texts: &v1.OldTexts{OlderThanSeconds: seconds, Prefix: prefix}, Reason: "ticket 7"}
+}
+
+func TestOldTextsGoInPartsThatAnnounceEachOther(t *testing.T) {
+	f := erasable(t, 5)
+	var passages []assertion.Entry
+	for _, passage := range querytest.Passages("ops:", "manual", slices.Repeat([]string{"A passage."}, assertion.MaxErased+1)...) {
+		passages = append(passages, passage)
+	}
+	f.Log.Clock = now - 100
+	f.holds(passages...)
+	for _, request := range []v1.EraseRequest{oldTexts(100, ""), oldTexts(math.MaxUint64, ""), oldTexts(99, "legal/")} {
+		if answer, err := f.Erase(t.Context(), ingest.Request{}, request); err != nil || answer.Claims != 0 || len(f.sent) != 0 {
+			t.Fatalf("%+v: %+v, %v, after %d entries", request.Texts, answer, err, len(f.sent))
+		}
+	}
+	answer, err := f.Erase(t.Context(), ingest.Request{}, oldTexts(99, "ops:*"))
+	if err != nil || answer.Claims != len(passages) || answer.Passages != len(passages) || len(f.sent) != 2 {
+		t.Fatalf("%+v, %v, after %d entries", answer, err, len(f.sent))
+	}
+	for i, want := range []uint32{erasure.MoreParts, 1} {
+		if got := f.sent[i].Entry.(*assertion.Erasure).Part; got != want {
+			t.Errorf("part %d has the number %#x", i, got)
+		}
+	}
 }
 
 func TestErasuresThatAreRefused(t *testing.T) {
@@ -34,6 +65,10 @@ func TestErasuresThatAreRefused(t *testing.T) {
 		"half a name":            {erases("legal/*", "Jane*"), invalid + "subjects[1]"},
 		"the name in the reason": {v1.EraseRequest{Subjects: []string{"Jane Doe"}, Reason: "Jane Doe asked"}, invalid + "reason"},
 		"no reason":              {v1.EraseRequest{Subjects: []string{"Jane Doe"}}, invalid + "reason"},
+		"texts without an age":   {oldTexts(0, ""), assertion.CodeMissingField + " texts.older_than_seconds"},
+		"texts of half a name":   {oldTexts(1, "leg"), invalid + "texts.prefix"},
+		"texts of a star":        {oldTexts(1, "*"), invalid + "texts.prefix"},
+		"texts and a subject":    {v1.EraseRequest{Texts: &v1.OldTexts{OlderThanSeconds: 1}, Subjects: []string{"legal/*"}, Reason: "ticket 7"}, invalid + "texts"},
 		"an undescribed source":  {v1.EraseRequest{Sources: []assertion.Hash{{1}}, Reason: "ticket 7"}, v1.CodeNotFound + " sources[0]"},
 	} {
 		if _, err := f.Erase(t.Context(), ingest.Request{}, c.request); refusal(err) != c.want || len(f.sent) != 0 {

@@ -72,10 +72,13 @@ func (n *Node) keepPurged() {
 		}
 		n.clearHeardErasure()
 		before := seen
-		if seen = n.PurgeIndex(); seen == 0 || seen != before { // the parts of an erasure share one purge
+		if seen = n.PurgeIndex(); seen == 0 || seen != before { // erasures in a row share one purge
 			continue
 		}
 		if !n.purging.isFor(seen, n.fsm.Generation()) {
+			if n.Erasing() {
+				continue
+			}
 			next, err := n.newPurge()
 			if err != nil {
 				n.log.Warn("the erasures cannot be read", "error", err)
@@ -86,6 +89,18 @@ func (n *Node) keepPurged() {
 		}
 		current.advance()
 	}
+}
+
+// Erasing reports whether further parts of an erasure are expected. Purging before they have come would
+// have to be repeated.
+func (n *Node) Erasing() bool {
+	view, err := n.fsm.View()
+	if err != nil {
+		return false
+	}
+	defer view.Close()
+	underWay, err := n.erasing.UnderWay(view, time.Now())
+	return underWay && err == nil
 }
 
 func (n *Node) newPurge() (*purge, error) {

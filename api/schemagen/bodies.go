@@ -141,6 +141,7 @@ func bodies() []any {
 		v1.NarrowerAnswer{},
 		v1.NodeKeysResponse{},
 		v1.NodeKey{},
+		v1.OldTexts{},
 		v1.Outcome{},
 		v1.OwnClaim{},
 		v1.OwnRevocation{},

@@ -6,7 +6,7 @@ import "github.com/stemedb/stemedb/assertion"
 const MaxEraseTargets = 500
 
 // EraseRequest is the body of POST /v1/erasures. It names what to erase: 1 to MaxEraseTargets
-// hashes, sources and subjects in all.
+// hashes, sources and subjects in all, or else texts.
 //
 //schema:closed
 type EraseRequest struct {
@@ -17,11 +17,23 @@ type EraseRequest struct {
 	// Subjects are names to erase, with their aliases and whatever mentions them. One that ends in /*,
 	// or is the scope of an API key with a *, is a prefix: all that belongs to it is erased, but neither other names nor mentions.
 	Subjects []string `json:"subjects,omitempty"`
+	// Texts erases old passages and the claims that were extracted from them. It blocks nothing.
+	Texts *OldTexts `json:"texts,omitempty"`
 	// Reason is kept permanently, so it must not contain a name. It is required unless DryRun is
 	// set.
 	Reason string `json:"reason,omitempty"`
 	// DryRun only reports what would be erased.
 	DryRun bool `json:"dry_run,omitempty"`
+}
+
+// OldTexts selects passages by when the cluster stored them, whatever date they were given.
+//
+//schema:closed
+type OldTexts struct {
+	// OlderThanSeconds is how long ago a passage must have been stored.
+	OlderThanSeconds uint64 `json:"older_than_seconds" constraint:"minimum=1"`
+	// Prefix keeps the erasure to the texts under it. It ends in /, or is the scope of an API key.
+	Prefix string `json:"prefix,omitempty"`
 }
 
 // EraseResponse says what was erased, or would be. Each list has at most 100 names.
@@ -33,6 +45,8 @@ type EraseResponse struct {
 	Claims int `json:"claims"`
 	// Mentions is how many of the claims are on other subjects and mention a name.
 	Mentions int `json:"mentions"`
+	// Passages is how many of the claims are passages, if old texts were asked for.
+	Passages int `json:"passages,omitempty"`
 	// Entries counts the other entries that are removed or blanked, by kind.
 	Entries map[string]int `json:"entries"`
 	// Subjects are the subjects that lose all their claims.

@@ -7,7 +7,8 @@
 //   - Which claims and entries go, whole or in part (planner.go, entries.go).
 //   - Which texts go with a prefix (prefixes.go).
 //   - Which stages go, because they hold such a claim or entry (staged.go).
-//   - The order of the parts of an erasure (plan.go).
+//   - Which passages and extracted claims go because of their age (retention.go).
+//   - The order of the parts of an erasure (plan.go), and whether more are to come (progress.go).
 //   - What erasures and rejections block for later editions (blocks.go), and which claims that
 //     keeps out (check.go).
 //

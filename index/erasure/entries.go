@@ -24,6 +24,9 @@ func (p *Planner) examineEntry(view View, e *assertion.Event) (err error) {
 	onErased = onErased && p.claims[vote.AssertionHash]
 	whole = whole || onErased
 	stays := !whole && !p.erasesEntirely(e.Entry)
+	if stays && p.request.Texts != nil {
+		return nil
+	}
 	if stays {
 		if r.Fields, err = p.fieldsOf(view, e.Entry); err != nil || r.Fields|owned == 0 && !byPerson {
 			return err

@@ -55,6 +55,8 @@ const MaxListed = 100
 type Summary struct {
 	// Claims counts all claims, Mentions those of them that are about other subjects.
 	Claims, Mentions int
+	// Passages counts those of the claims that a Retention takes as passages.
+	Passages int
 	// Entries counts redactions by kind.
 	Entries map[string]int
 	// Subjects lose all their claims, Affected subjects only some.

@@ -36,6 +36,8 @@ type Request struct {
 	Subjects []string
 	// Prefixes lose what belongs to them, and nothing that merely mentions them.
 	Prefixes []string
+	// Texts, if not nil, is all that the request erases.
+	Texts *Retention
 }
 
 // Planner finds what a request erases, in one view after another.
@@ -160,9 +162,9 @@ func (p *Planner) Next(ctx context.Context, view View) (*Plan, error) {
 	return &plan, nil
 }
 
-// read returns the next records. Without names and prefixes, old claims need not be read.
+// read returns the next records. Without names, prefixes and texts, old claims need not be read.
 func (p *Planner) read(view View) (events []assertion.Event, more bool, err error) {
-	if len(p.names.hashes)+len(p.scopes) > 0 || p.again {
+	if len(p.names.hashes)+len(p.scopes) > 0 || p.again || p.request.Texts != nil {
 		return view.Records(p.scanned, page)
 	}
 	return view.Feed(p.scanned, page, assertion.KindVote, assertion.KindSupersession, assertion.KindLabel, assertion.KindSettlement, assertion.KindSource, assertion.KindImportStep)
@@ -172,6 +174,12 @@ func (p *Planner) examine(view View, e *assertion.Event) error {
 	c := e.Claim
 	if c == nil {
 		return p.examineEntry(view, e)
+	}
+	if r := p.request.Texts; r != nil && !c.Transition() {
+		if takes, err := r.takes(view, c); !takes || err != nil {
+			return err
+		}
+		return p.takeFamily(view, c)
 	}
 	if p.takesClaim(&c.Assertion) || c.Transition() && p.claims[*c.ParentHash] {
 		return p.takeFamily(view, c)
@@ -254,7 +262,12 @@ func (p *Planner) takeFamily(view View, c *assertion.Claim) error {
 		p.plan.Claims = append(p.plan.Claims, trace)
 	}
 	p.Summary.Claims++
-	if !p.covers(c.Subject) {
+	switch retention := p.request.Texts != nil; {
+	case retention && assertion.IsPassage(c.Predicate):
+		p.Summary.Passages++
+	case retention:
+		list(&p.Summary.Affected, c.Subject)
+	case !p.covers(c.Subject):
 		p.plan.Blocks = append(p.plan.Blocks, blockOf(c))
 		list(&p.Summary.Affected, c.Subject)
 		if !p.values[statement{c.Subject, c.Predicate, c.Object}] {

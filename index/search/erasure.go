@@ -12,8 +12,8 @@ import (
 )
 
 // Segments keep the terms of deleted documents, and an erasure does not say which questions
-// it touched. So the index is rebuilt after each one. Meanwhile the old index stands in for the
-// new one and keeps following the store. Its snapshots are Outdated.
+// it touched. So the index is rebuilt after the last part of each one. Meanwhile the old index
+// stands in for the new one and keeps following the store. Its snapshots are Outdated.
 
 var errErased = errors.New("the search index holds erased content")
 

@@ -48,3 +48,38 @@ func TestErasureRebuildsAndKeepsOtherEmbeddings(t *testing.T) {
 		t.Errorf("%d texts were embedded again, want only the one that changed", again)
 	}
 }
+
+func TestThePartsOfAnErasureShareOneRebuild(t *testing.T) {
+	claims := []assertion.Entry{claim("Ann", "owns", "poodle"), claim("Bob", "owns", "sedan"), claim("Cy", "owns", "yacht")}
+	s := newStore(t, append(claims, claim("Di", "owns", "house"))...)
+	var erased, asked atomic.Uint64
+	var erasing atomic.Bool
+	r := s.start(Config{PurgeIndex: erased.Load, Erasing: func() bool { asked.Add(1); return erasing.Load() }})
+	r.mustFind(Query{Text: "poodle"}, "Ann/owns")
+	erasing.Store(true)
+	for i, c := range claims {
+		erased.Store(s.applied.Load() + 1)
+		s.write(&assertion.Erasure{ID: "e", Part: uint32(i), Reason: "r", Claims: []assertion.Hash{c.(*assertion.Assertion).ContentHash()}})
+		before := asked.Load()
+		wait.For(t, "the rebuild waits for the next part", func() bool { return asked.Load() > before })
+		r.mustFind(Query{Text: "house"}, "Di/owns")
+	}
+	erasing.Store(false)
+	check(t, r.AwaitPurged(t.Context()))
+	if r.mustFind(Query{Text: "yacht"}); r.rebuilds.Load() != 2 {
+		t.Errorf("%d builds, want the first and one more", r.rebuilds.Load())
+	}
+}
+
+func TestAnIndexHasNotReachedWhatItHasNotIndexed(t *testing.T) {
+	s := newStore(t, claim("Ann", "owns", "poodle"))
+	s.diskFull.Store(true)
+	r := s.start(Config{})
+	if r.Reached(0) {
+		t.Error("it is ready before it is built")
+	}
+	s.diskFull.Store(false)
+	if wait.For(t, "it is built", func() bool { return r.Reached(1) }); r.Reached(2) {
+		t.Error("it has reached an entry that is not in the log")
+	}
+}

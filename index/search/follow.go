@@ -63,6 +63,11 @@ func (x *Index) follow(ctx context.Context, retired bool) (err error) {
 	if err := x.startStandIn(ctx, retired); err != nil {
 		return err
 	}
+	for retired && x.config.Erasing != nil && x.config.Erasing() {
+		if err := sleep(ctx, lookEvery); err != nil {
+			return err
+		}
+	}
 	if err := removeBrokenSegments(ctx, x.config.Dir); err != nil {
 		return err
 	}

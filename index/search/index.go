@@ -41,7 +41,9 @@ type Config struct {
 	Embedder embedding.Service
 	// PurgeIndex, if not nil, returns that of the store's newest state.
 	PurgeIndex func() uint64
-	Logger     *slog.Logger
+	// Erasing, if not nil, reports whether further parts of an erasure are expected. A rebuild waits for them.
+	Erasing func() bool
+	Logger  *slog.Logger
 
 	// smallBatch, unless it is 0, takes the place of batchQuestions, so that tests can fill batches.
 	smallBatch int
@@ -186,6 +188,15 @@ func (x *Index) CatchingUp(logIndex uint64) bool {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	return x.engine != nil && x.reached < logIndex
+}
+
+// Reached reports whether the index can be searched and has reached a log index that the store has applied.
+// If it has not, it hurries as it does for a reader.
+func (x *Index) Reached(logIndex uint64) bool {
+	x.mu.Lock()
+	defer x.mu.Unlock()
+	x.wanted = max(x.wanted, logIndex)
+	return x.engine != nil && x.reached >= logIndex
 }
 
 // awaited reports whether a reader has asked for more than the index has.

@@ -21,6 +21,7 @@ type eraseFlags struct {
 	yes, list    bool
 	blocks, lift bool
 	files        eraseStatus
+	texts        eraseTexts
 }
 
 func EraseCommand(a *shell.App) *cobra.Command {
@@ -32,16 +33,21 @@ API key.
 
 It shows what will be erased and asks for confirmation. Hashes, signatures and times remain, so
 anyone who guesses the content can confirm the guess. Later editions leave out what was erased, until
-you lift that block. The full procedure is in docs/runbooks/erasure.md.`,
+you lift that block. With --texts, it erases the passages that were stored long ago and the claims
+that were extracted from them. The full procedure is in docs/runbooks/erasure.md.`,
 		Example: `  stemectl erase --subject "Jane Doe" --dry-run
   stemectl erase --subject "Jane Doe" --reason "GDPR Art. 17, ticket 4711"
   stemectl erase --subject 'legal/*' --dry-run
   stemectl erase 40b0e8ce4901 --reason "a password was stored by mistake"
+  stemectl erase --texts --older-than 90d --prefix support/
   stemectl erase --status
   stemectl erase --blocks
   stemectl erase --lift --subject "Jane Doe" --reason "new consent, ticket 4712"`,
 		RunE: func(cmd *cobra.Command, args []string) error {
 			named := len(args)+len(f.sources)+len(f.request.Subjects) > 0
+			if err := f.texts.addTo(cmd, &f.request, named); err != nil {
+				return err
+			}
 			if f.blocks {
 				if err := shell.Required(!named, "--blocks lists all blocks: use it without HASH, --subject and --source"); err != nil {
 					return err
@@ -57,7 +63,7 @@ you lift that block. The full procedure is in docs/runbooks/erasure.md.`,
 				}
 				return f.files.run(a, cmd)
 			}
-			if err := shell.Required(named != f.list, "name what to erase with HASH, --subject or --source, or use --list or --status alone"); err != nil {
+			if err := shell.Required((named || f.texts.wanted) != f.list, "name what to erase with HASH, --subject, --source or --texts, or use --list or --status alone"); err != nil {
 				return err
 			}
 			if f.list {
@@ -82,6 +88,7 @@ you lift that block. The full procedure is in docs/runbooks/erasure.md.`,
 	flags.BoolVar(&f.blocks, "blocks", false, "list the erasures and rejections that keep rows out of editions")
 	flags.BoolVar(&f.lift, "lift", false, "erase nothing, but lift the blocks of the erasures with the given ids, or of --subject")
 	f.files.addFlags(cmd)
+	f.texts.addFlags(cmd)
 	for _, other := range []string{"list", "source", "dry-run", "status", "rewrite", "wait"} {
 		cmd.MarkFlagsMutuallyExclusive("blocks", "lift", other)
 	}
@@ -108,30 +115,33 @@ func (f *eraseFlags) erase(a *shell.App, cmd *cobra.Command, hashes []string) er
 	}
 	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.EraseResponse, error) {
 		if !f.yes && !f.request.DryRun {
-			if err := confirmErasure(cmd, c, f.request); err != nil {
+			if err := f.confirm(cmd, c); err != nil {
 				return nil, err
 			}
 		}
 		return c.Erase(ctx, f.request)
-	}, printErased)
+	}, f.print)
 }
 
-func confirmErasure(cmd *cobra.Command, c *client.Client, request v1.EraseRequest) error {
+func (f *eraseFlags) confirm(cmd *cobra.Command, c *client.Client) error {
+	request := f.request
 	request.DryRun = true
 	preview, err := c.Erase(cmd.Context(), request)
 	if err != nil {
 		return err
 	}
 	table := tabwriter.NewWriter(cmd.ErrOrStderr(), 0, 0, 2, ' ', 0)
-	printErased(table, preview)
+	f.print(table, preview)
 	if err := table.Flush(); err != nil {
 		return err
 	}
 	return confirm(cmd, "Erase this for good?")
 }
 
-func printErased(w io.Writer, e *v1.EraseResponse) {
+func (f *eraseFlags) print(w io.Writer, e *v1.EraseResponse) {
 	switch {
+	case e.Claims == 0 && f.texts.wanted:
+		shell.Row(w, "No text was stored that long ago.")
 	case e.Claims == 0 && len(e.Entries) == 0:
 		shell.Row(w, "No stored record matches: it is erased already, or spelled differently.")
 	case e.DryRun:
@@ -141,9 +151,13 @@ func printErased(w io.Writer, e *v1.EraseResponse) {
 		shell.Row(w, "erasure", e.ID)
 		shell.Row(w, "index", e.Index)
 	}
-	if e.Mentions > 0 {
+	switch {
+	case f.texts.wanted:
+		shell.Row(w, "passages", e.Passages)
+		shell.Row(w, "extracted claims", e.Claims-e.Passages)
+	case e.Mentions > 0:
 		shell.Row(w, "claims", fmt.Sprintf("%d, including %d on other subjects", e.Claims, e.Mentions))
-	} else {
+	default:
 		shell.Row(w, "claims", e.Claims)
 	}
 	for _, kind := range slices.Sorted(maps.Keys(e.Entries)) {

@@ -1,0 +1,62 @@
+package archive
+
+import (
+	"fmt"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+// eraseTexts is the part of `erase` that selects old texts.
+type eraseTexts struct {
+	wanted      bool
+	age, prefix string
+}
+
+func (t *eraseTexts) addFlags(cmd *cobra.Command) {
+	flags := cmd.Flags()
+	flags.BoolVar(&t.wanted, "texts", false, "erase the passages of old texts and the claims that were extracted from them, and block nothing")
+	flags.StringVar(&t.age, "older-than", "", "with --texts: how long ago a passage must have been stored, such as 90d or 12h")
+	flags.StringVar(&t.prefix, "prefix", "", "with --texts: only the texts under this prefix, such as support/")
+	for _, other := range []string{"list", "blocks", "lift", "status", "rewrite"} {
+		cmd.MarkFlagsMutuallyExclusive("texts", other)
+	}
+}
+
+// addTo puts the selection into a request. named says that the command line names something else.
+func (t *eraseTexts) addTo(cmd *cobra.Command, request *v1.EraseRequest, named bool) error {
+	hasPrefix := cmd.Flags().Changed("prefix")
+	if !t.wanted {
+		return shell.Required(!hasPrefix && !cmd.Flags().Changed("older-than"), "--older-than and --prefix select texts: add --texts")
+	}
+	age := parseAge(t.age)
+	switch {
+	case named:
+		return shell.Required(false, "--texts erases nothing else: leave out HASH, --subject and --source, and narrow it with --prefix")
+	case age < time.Second:
+		return shell.Required(false, "--texts needs --older-than with an age of at least a second, such as 90d or 12h")
+	case hasPrefix && t.prefix == "": // as from a variable that is not set
+		return shell.Required(false, "--prefix is empty: leave it out to erase old texts everywhere")
+	}
+	request.Texts = &v1.OldTexts{OlderThanSeconds: uint64((age + time.Second - 1) / time.Second), Prefix: t.prefix}
+	if request.Reason == "" {
+		request.Reason = fmt.Sprintf("retention of texts for %s", t.age)
+	}
+	return nil
+}
+
+// parseAge reads whole days, or a duration with units. It is 0 for anything else.
+func parseAge(text string) time.Duration {
+	if number, inDays := strings.CutSuffix(text, "d"); inDays {
+		if days, err := strconv.ParseUint(number, 10, 16); err == nil {
+			return time.Duration(days) * 24 * time.Hour
+		}
+	}
+	age, _ := time.ParseDuration(text)
+	return age
+}
