@@ -47,7 +47,9 @@ func readyzRoute() route {
 		id: "readyz", tag: tagOperations, summary: "Should the node receive requests",
 		description: "Recovered, a member, digest in agreement, not far behind, its own key and the root key in the log. A ready node needs no leader. When not ready, the problem's `checks` say why.",
 		params: []paramDoc{{in: inQuery, name: "verbose", schema: `{"type":"string","enum":["","true","1"]}`, example: "true",
-			description: "Lists every check, not only those that fail."}},
+			description: "Lists every check, not only those that fail."},
+			{in: inQuery, name: "search", schema: `{"type":"string","enum":["","true","1"]}`,
+				description: "Also demands that the node answers searches. It does not while it builds its search index, or if search is off."}},
 		answers: []answerDoc{{http.StatusOK, "Ready", v1.MediaJSON, "Readiness"}},
 		codes:   []string{v1.CodeNotReady, v1.CodeRecovering},
 	}
@@ -58,10 +60,16 @@ func (s *Server) readyz(c *call) error {
 		return err
 	}
 	verbose := c.query.Has("verbose")
-	if v := c.query.Get("verbose"); v != "" && v != "true" && v != "1" {
-		return fault.Invalid("verbose", "neither empty nor true", "send ?verbose")
+	for _, name := range []string{"verbose", "search"} {
+		if v := c.query.Get(name); v != "" && v != "true" && v != "1" {
+			return fault.Invalid(name, "neither empty nor true", "send ?"+name)
+		}
 	}
 	r := c.store.Ready(c.Request().Context())
+	if c.query.Has("search") {
+		check := searchCheck(c.store.Cluster(c.Request().Context()))
+		r.Ready, r.Checks = r.Ready && check.OK, append(r.Checks, check)
+	}
 	if !r.Ready {
 		f := &fault.Error{Code: v1.CodeNotReady, Detail: "this node should not receive requests", Fix: "see checks"}
 		for _, check := range r.Checks {
@@ -75,6 +83,19 @@ func (s *Server) readyz(c *call) error {
 		r.Checks = nil
 	}
 	return s.ok(c, r)
+}
+
+// searchCheck says whether the answering node can be searched.
+func searchCheck(status v1.Cluster) v1.Check {
+	for _, m := range status.Members {
+		if m.Node == status.Node && m.Search == "ready" {
+			return v1.Check{Name: "search", OK: true}
+		}
+		if m.Node == status.Node && m.Search == "off" {
+			return v1.Check{Name: "search", Detail: "search is switched off on this node: start it with search-enabled=true"}
+		}
+	}
+	return v1.Check{Name: "search", Detail: "the search index is being built: the node answers other requests meanwhile"}
 }
 
 func metricsRoute() route {

@@ -169,6 +169,16 @@ func TestReadyz(t *testing.T) {
 	if r := read[v1.Readiness](t, f.get("/readyz?verbose"), http.StatusOK); !r.Ready || len(r.Checks) != 1 {
 		t.Errorf("readiness %+v", r)
 	}
+	for state, detail := range map[string]string{"building": "being built", "off": "switched off"} {
+		f.store.search = state
+		read[v1.Readiness](t, f.get("/readyz"), http.StatusOK)
+		if p := refused(t, f.get("/readyz?search"), http.StatusServiceUnavailable, v1.CodeNotReady); len(p.Checks) != 1 || !strings.Contains(p.Checks[0].Detail, detail) {
+			t.Errorf("search is %s: %+v", state, p)
+		}
+	}
+	f.store.search = "ready"
+	read[v1.Readiness](t, f.get("/readyz?search=true"), http.StatusOK)
+	refused(t, f.get("/readyz?search=no"), http.StatusBadRequest, v1.CodeInvalidParameter)
 	f.store.unready = []v1.Check{{Name: "lag", Detail: "5000 entries behind"}}
 	if p := refused(t, f.get("/readyz"), http.StatusServiceUnavailable, v1.CodeNotReady); len(p.Checks) != 1 || p.Checks[0].Name != "lag" {
 		t.Errorf("problem %+v", p)

@@ -49,6 +49,7 @@ type store struct {
 	cut                error // ends the stream of a backup
 	demands            []cluster.Consistency
 	unready            []v1.Check
+	search             string
 	panics             bool
 	scanned            atomic.Int64
 }
@@ -182,7 +183,7 @@ func (s *store) Cluster(context.Context) v1.Cluster {
 	count, digest := s.state()
 	return v1.Cluster{ClusterID: "c1", Node: "n1", Leader: "n1", Term: 1, CommitIndex: s.Entries, AppliedIndex: s.Entries,
 		AssertionsCount: count, Digest: digest, Converged: true, Members: []v1.Member{{Node: "n1", Suffrage: "voter",
-			State: "alive", Leader: true, AppliedIndex: s.Entries, DigestAgrees: true}}}
+			State: "alive", Leader: true, AppliedIndex: s.Entries, DigestAgrees: true, Search: s.search}}}
 }
 
 // state is what must not change when a claim is refused.

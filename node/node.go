@@ -17,6 +17,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/internal/tracing"
 	"github.com/stemedb/stemedb/node/acts"
 	"github.com/stemedb/stemedb/node/datadir"
@@ -88,8 +89,9 @@ type Node struct {
 	replaying      atomic.Bool           // entries up to served are being applied
 	lacking        atomic.Pointer[error] // why less may be applied than they have served
 	recovered      atomic.Bool
-	keyRegistered  atomic.Bool // the log has the node's key for receipts
-	announced      gossip.Meta // what gossip says of this node; only the report loop uses it
+	recoveredAt    atomic.Uint64 // the log index at which it had caught up
+	keyRegistered  atomic.Bool   // the log has the node's key for receipts
+	announced      gossip.Meta   // what gossip says of this node; only the report loop uses it
 	clusterID      atomic.Pointer[string]
 	who            *identity.File
 	contact        contact
@@ -101,6 +103,7 @@ type Node struct {
 	scrubNow       chan struct{}         // has something when a snapshot is damaged
 
 	purging      purgeProgress
+	erasing      erasure.Progress
 	heardErasure atomic.Uint64 // the highest PurgeIndex that another member has told of
 
 	backups   *jobs.Backups
@@ -380,7 +383,7 @@ func (n *Node) meta() gossip.Meta {
 	return gossip.Meta{
 		NodeID: n.id, MemberID: n.memberID(), ClusterID: n.ClusterID(), ClusterAddr: n.address, HTTPAddr: n.cfg.HTTPAdvertise,
 		Version: n.cfg.Version, CommandFormat: fsm.FormatVersion, NonVoter: n.nonVoter(), Disk: n.diskState(),
-		Recovering: n.recovering() != nil,
+		Recovering: n.recovering() != nil, Search: n.searchState(),
 	}
 }
 

@@ -74,6 +74,7 @@ func (n *Node) noteRecovery(applied, commit uint64) {
 	if _, leader := n.raft.LeaderWithID(); leader == "" {
 		return
 	}
+	n.recoveredAt.Store(applied)
 	n.recovered.Store(true)
 	stats := n.fsm.MarkRecovered()
 	n.log.Info("recovered", "replayed_first", stats.First, "replayed_last", stats.Last,

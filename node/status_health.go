@@ -56,6 +56,7 @@ type Member struct {
 	DigestAgrees bool
 	Recovering   bool   // it has less than it served or promised, as far as gossip knows
 	Disk         string // "ok", "low" or "unavailable", as far as gossip knows; "" if it knows nothing
+	Search       string // "ready", "building" or "off"; "" if gossip knows nothing
 }
 
 // Cluster is the cluster as this node sees it.
@@ -211,7 +212,7 @@ func (n *Node) Cluster() Cluster {
 		}
 		m := entry(seen.NodeID)
 		m.HTTPAddr, m.GossipAddr, m.Version, m.State = seen.HTTPAddr, seen.GossipAddr, seen.Version, string(seen.State)
-		m.Disk, m.Recovering = diskName(seen.Disk), seen.Recovering
+		m.Disk, m.Recovering, m.Search = diskName(seen.Disk), seen.Recovering, searchName(seen.Search)
 		if m.ClusterAddr == "" {
 			m.ClusterAddr = seen.ClusterAddr
 		}
@@ -223,7 +224,7 @@ func (n *Node) Cluster() Cluster {
 	}
 	if self := members[n.id]; self != nil {
 		_, behind := n.lag(status)
-		self.Disk, self.Recovering = diskName(n.diskState()), c.Recovering != ""
+		self.Disk, self.Recovering, self.Search = diskName(n.diskState()), c.Recovering != "", searchName(n.searchState())
 		self.AppliedIndex, self.LagEntries, self.DigestAgrees = applied, behind, n.history.err() == nil
 	}
 	for _, id := range order {

@@ -97,6 +97,9 @@ type Member struct {
 	Disk string `json:"disk,omitempty"`
 	// Recovering says that the node answers no reads until it has caught up.
 	Recovering bool `json:"recovering,omitempty"`
+	// Search is "ready" if the node answers searches, "building" while it builds its search index, and
+	// "off". It is absent if gossip knows nothing of it.
+	Search string `json:"search,omitempty"`
 	// DigestAgrees says that the member's digest equals that of the answering node at the same
 	// index.
 	DigestAgrees bool `json:"digest_agrees"`

@@ -61,7 +61,7 @@ func (s store) Cluster(context.Context) v1.Cluster {
 		out.Members = append(out.Members, v1.Member{
 			Node: m.NodeID, ClusterAddr: m.ClusterAddr, HTTPAddr: m.HTTPAddr, GossipAddr: m.GossipAddr, Version: m.Version,
 			Suffrage: m.Suffrage, State: m.State, Leader: m.Leader, AppliedIndex: m.AppliedIndex,
-			LagEntries: m.LagEntries, LagSeconds: m.LagSeconds, DigestAgrees: m.DigestAgrees, Disk: m.Disk, Recovering: m.Recovering,
+			LagEntries: m.LagEntries, LagSeconds: m.LagSeconds, DigestAgrees: m.DigestAgrees, Disk: m.Disk, Recovering: m.Recovering, Search: m.Search,
 		})
 	}
 	return out

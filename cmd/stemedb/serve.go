@@ -155,7 +155,9 @@ func (p *process) serve(ctx context.Context) error {
 	config.Shared = shared
 	config.Examine = p.reporter(config.HTTPAdvertise, registry)
 	files := &derived{dir: config.DataDir, log: p.log, opened: make(chan struct{})}
-	config.Derived = files
+	if config.Derived = files; p.settings.Search.Enabled {
+		config.Searches = files.searches
+	}
 	config.Tracer = traces.tracer
 
 	n, signalled, err := p.start(ctx, config)

@@ -27,10 +27,20 @@ func (p *process) startSearch(n *node.Node, registry prometheus.Registerer) {
 		s.Embedding.Locate = p.private.ModelURL
 	}
 	p.search = search.Start(n, search.Config{
-		Dir: filepath.Join(p.settings.Node.DataDir, datadir.SearchFolder), Logger: p.log, PurgeIndex: n.PurgeIndex,
+		Dir: filepath.Join(p.settings.Node.DataDir, datadir.SearchFolder), Logger: p.log, PurgeIndex: n.PurgeIndex, Erasing: n.Erasing,
 		Embedder: s.Embedding, Lost: func() bool { return errors.Is(n.Files().Check(), disk.ErrLost) },
 	})
 	registry.MustRegister(p.search)
+}
+
+// searches is node.Config.Searches.
+func (d *derived) searches(logIndex uint64) bool {
+	select {
+	case <-d.opened:
+		return d.search.Reached(logIndex)
+	default:
+		return false
+	}
 }
 
 func (p *process) stopSearch() {

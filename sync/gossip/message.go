@@ -24,6 +24,7 @@ type Meta struct {
 	Disk          uint8  `cbor:"8,keyasint,omitempty"`  // the state of the node's disk, one of Disk…
 	MemberID      string `cbor:"9,keyasint,omitempty"`  // its id among the members of the cluster, "" if that is its name
 	Recovering    bool   `cbor:"10,keyasint,omitempty"` // it answers no reads until it has caught up
+	Search        uint8  `cbor:"11,keyasint,omitempty"` // the state of its search index, one of Search…
 }
 
 // Of is the node's id among the members of its cluster.
@@ -35,6 +36,13 @@ const (
 	DiskOK          uint8 = iota
 	DiskLow               // less is free than the node wants for writes
 	DiskUnavailable       // the disk hangs or fails
+)
+
+// The states of a node's search index. An older node reports none of them.
+const (
+	SearchOff uint8 = iota + 1
+	SearchBuilding
+	SearchReady
 )
 
 func (m Meta) encode() ([]byte, error) {

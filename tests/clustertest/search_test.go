@@ -4,6 +4,9 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
 	"testing"
 
 	"github.com/google/go-cmp/cmp"
@@ -13,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
 
 // searched is what a node finds once its search index has caught up. Totals and scores
@@ -95,6 +99,12 @@ func TestSearchIndexRecovers(t *testing.T) {
 	c.do(os.RemoveAll(victim.DataDir))
 	write("amber")
 	c.Restart(victim)
+	c.WaitFor("the others hear that its search is ready", func() bool {
+		return slices.ContainsFunc(c.MustStatus(witness).Members, func(m v1.Member) bool { return m.Node == victim.Name && m.Search == "ready" })
+	})
+	if got, err := as(t, "", victim, client.WithAttempts(1)).Search(t.Context(), client.Search{Text: "amber", Consistency: client.Consistency{Level: "local"}}); err != nil || got.Total == 0 {
+		t.Errorf("a node whose search is ready finds %+v, %v", got, err)
+	}
 	mustEqualFresh("joining anew")
 
 	c.KillAll()
@@ -105,4 +115,26 @@ func TestSearchIndexRecovers(t *testing.T) {
 	written = backedUp
 	write("crimson")
 	mustEqualFresh("a restore that finds the search index of the old cluster")
+
+	var passages []*assertion.Assertion
+	for _, passage := range querytest.Passages("support/", "tickets", slices.Repeat([]string{"The printer on the second floor is jammed."}, 2*assertion.MaxErased+1)...) {
+		passage.Timestamp, passage.Signatures = claimtest.Claim(0).Timestamp, nil
+		passage.Sign(key, passage.Timestamp)
+		passages = append(passages, passage)
+	}
+	for batch := range slices.Chunk(passages, assertion.MaxErased) {
+		_, err := c.Client().AssertBatch(t.Context(), batch)
+		c.do(err)
+	}
+	c.searched(victim)
+	builds, mark := ScrapeMetrics(t, victim).Values["stemedb_search_builds_total"], len(c.Log(victim))
+	retention := []string{"--texts", "--older-than", "1s", "--prefix", "support/"}
+	all := regexp.MustCompile(fmt.Sprintf(`passages +%d\n`, len(passages)))
+	c.WaitFor("the passages are old enough", func() bool { return all.MatchString(c.eraseCommand(0, append(retention, "--dry-run")...)) })
+	c.eraseCommand(0, append(retention, "--yes", "--wait")...)
+	c.WaitLog(victim, mark, "erased content is gone")
+	builds = ScrapeMetrics(t, victim).Values["stemedb_search_builds_total"] - builds
+	if purges := strings.Count(c.Log(victim)[mark:], "erased content is gone"); builds != 1 || purges != 1 {
+		t.Errorf("an erasure of three parts caused %v builds of search and %d purges", builds, purges)
+	}
 }

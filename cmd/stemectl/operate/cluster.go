@@ -1,6 +1,7 @@
 package operate
 
 import (
+	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -61,7 +62,7 @@ func clusterTable(w io.Writer, c *v1.Cluster) {
 }
 
 func memberTable(w io.Writer, c *v1.Cluster) {
-	shell.Row(w, "NODE", "STATE", "SUFFRAGE", "LEADER", "APPLIED", "LAG", "DIGEST", "DISK", "HTTP", "CLUSTER", "VERSION")
+	shell.Row(w, "NODE", "STATE", "SUFFRAGE", "LEADER", "APPLIED", "LAG", "DIGEST", "DISK", "HTTP", "CLUSTER", "VERSION", "SEARCH")
 	for _, m := range c.Members {
 		applied, lag, digest := fmt.Sprint(m.AppliedIndex), fmt.Sprint(m.LagEntries), "agrees"
 		switch {
@@ -70,9 +71,9 @@ func memberTable(w io.Writer, c *v1.Cluster) {
 		case !m.DigestAgrees:
 			digest = "DIFFERS"
 		}
-		disk := shell.OrNone(m.Disk)
+		disk, search := shell.OrNone(m.Disk), cmp.Or(m.Search, "unknown")
 		if m.State != "alive" {
-			disk = "–"
+			disk, search = "–", "–"
 		}
 		state := m.State
 		if m.Recovering && state == "alive" {
@@ -82,7 +83,7 @@ func memberTable(w io.Writer, c *v1.Cluster) {
 		if m.Leader {
 			leader = "leader"
 		}
-		shell.Row(w, m.Node, state, m.Suffrage, leader, applied, lag, digest, disk, m.HTTPAddr, m.ClusterAddr, m.Version)
+		shell.Row(w, m.Node, state, m.Suffrage, leader, applied, lag, digest, disk, m.HTTPAddr, m.ClusterAddr, m.Version, search)
 	}
 }
 
