@@ -86,6 +86,8 @@ var (
 		"Administrative acts that neither the log nor this node could keep.", nil, nil)
 	descNodes = prometheus.NewDesc("stemedb_cluster_nodes",
 		"Nodes that this node's gossip knows, by state; itself included.", []string{"state"}, nil)
+	descInfo = prometheus.NewDesc("stemedb_node_info",
+		"1; the label is the id of this node, which other nodes use in the label peer.", []string{"node"}, nil)
 	descIsLeader = prometheus.NewDesc("stemedb_cluster_is_leader",
 		"1 if this node is the raft leader and its disk neither hangs nor fails, else 0.", nil, nil)
 	descApplied = prometheus.NewDesc("stemedb_applied_index",
@@ -122,7 +124,7 @@ var (
 
 // Describe implements prometheus.Collector for what is read at scrape time.
 func (n *Node) Describe(ch chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{descAssertions, descPending, descActsWaiting, descActsLost, descNodes, descIsLeader, descApplied, descCommit, descTerm, descFormat,
+	for _, d := range []*prometheus.Desc{descAssertions, descPending, descActsWaiting, descActsLost, descNodes, descInfo, descIsLeader, descApplied, descCommit, descTerm, descFormat,
 		descVoters, descVotersAlive, descDigestAgrees, descDiskFree, descDiskSize, descDiskLow, descDiskWritesRefused, descDiskMinFree, descDiskUnavailable, descDiskWaiting, descAside,
 		descClockAhead, descClockFar, descPurgePending} {
 		ch <- d
@@ -141,6 +143,7 @@ func (n *Node) Collect(ch chan<- prometheus.Metric) {
 		ch <- prometheus.MustNewConstMetric(d, prometheus.GaugeValue, v, labels...)
 	}
 	applied, _, count := n.fsm.Current()
+	gauge(descInfo, 1, n.id)
 	gauge(descAssertions, float64(count))
 	gauge(descApplied, float64(applied))
 	if view, err := n.fsm.View(); err == nil {

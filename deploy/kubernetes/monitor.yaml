@@ -10,4 +10,9 @@ spec:
   selector:
     matchLabels: {app.kubernetes.io/name: stemedb, app.kubernetes.io/component: nodes}
   endpoints:
-    - {port: http, path: /metrics, interval: 5s, scrapeTimeout: 4s}
+    - port: http
+      path: /metrics
+      interval: 5s
+      scrapeTimeout: 4s
+      relabelings: # the pod's name is the node's id
+        - {sourceLabels: [__meta_kubernetes_pod_name], targetLabel: instance}

@@ -16,6 +16,9 @@ scrape_configs:
   - job_name: stemedb
     static_configs:
       - targets: ["node1:18180", "node2:18180", "node3:18180"]
+    # Dashboards and alerts call a node by its instance. Without the port, that is its id.
+    relabel_configs:
+      - {source_labels: [__address__], regex: "(.*):.*", target_label: instance}
   - job_name: haproxy
     static_configs:
       - targets: ["haproxy:18404"]

@@ -22,18 +22,21 @@ func (c *Cluster) damage(n *Node, claim *assertion.Assertion) {
 }
 
 // A node whose state is not the one that the committed log leads to answers nothing. It
-// is rebuilt once the others are a majority without it.
+// is rebuilt once the others are a majority without it. The dashboards show each state on the way.
 func TestANodeWithAnotherStateAnswersNothingAndIsRebuilt(t *testing.T) {
 	t.Parallel()
 	c := Start(t, Options{})
+	dashboards := c.monitored()
 	claim := claimtest.Claim(0)
 	hashes := c.Write(0, 20)
+	dashboards.showsHealthUnderLoad(t)
 	c.WaitEqual()
 	damaged := c.Followers()[0]
 	c.damage(damaged, claim)
 	leader := c.Leader()
 	away := others(c, damaged, leader)[0]
 	c.Stop(away)
+	dashboards.showsADeadNode(t, leader, away)
 	mark := len(c.Log(damaged))
 	claim.Sign(claimtest.Key(8), claim.Timestamp)
 	_, err := c.Client(leader).Assert(t.Context(), claim)
@@ -51,6 +54,7 @@ func TestANodeWithAnotherStateAnswersNothingAndIsRebuilt(t *testing.T) {
 	if damaged.Ready(t.Context()) {
 		t.Error("it is ready")
 	}
+	dashboards.showsADivergedNode(t, damaged, away)
 	hashes = append(hashes, c.Write(100, 5, leader)...) // its log is sound
 	c.Restart(away)
 	c.WaitLog(damaged, mark, "the data of this node was set aside")
@@ -89,4 +93,10 @@ func TestANodeWithAnotherStateAnswersNothingAndIsRebuilt(t *testing.T) {
 	}
 	c.waitVoters(leader, 3)
 	c.WaitEqual()
+
+	survivor := c.Leader()
+	for _, n := range others(c, survivor) {
+		c.Kill(n)
+	}
+	dashboards.showsNoQuorum(t, survivor)
 }

@@ -40,6 +40,7 @@ var constants = map[string]string{
 	"stemedb_acts_lost_total":           "it takes ten thousand acts without a leader",
 	"stemedb_audit_lines_dropped_total": "it takes an audit-file that fails; package auditlog tests that",
 	"stemedb_build_info":                "one build",
+	"stemedb_node_info":                 "a node keeps its id",
 	"stemedb_disk_size_bytes":           "one file system",
 	"stemedb_command_format":            "every node understands the same from the start",
 	"stemedb_purge_pending":             "nothing is erased; TestErasureWithinReplacedData moves it",

@@ -33,7 +33,7 @@ const (
 )
 
 // shape is how many rows and panels a dashboard has.
-var shape = map[string][2]int{"stemedb-overview.json": {4, 12}, "stemedb-cluster.json": {5, 30}}
+var shape = map[string][2]int{"stemedb-overview.json": {4, 12}, "stemedb-cluster.json": {7, 40}}
 
 func TestSchema(t *testing.T) {
 	plugins.RegisterDefaultPlugins()
@@ -65,6 +65,15 @@ func TestSchema(t *testing.T) {
 			if len(p.Targets) == 0 {
 				t.Errorf("%s: panel %q asks nothing", name, p.Title)
 			}
+			if d := p.FieldConfig.Defaults; d.Unit == "" || d.NoValue == "" || d.Color.Mode == "" || len(d.Thresholds.Steps) == 0 {
+				t.Errorf("%s: panel %q leaves its unit, its colours or its missing value to Grafana: %+v", name, p.Title, d)
+			}
+			if p.Type == "stat" && !p.Targets[0].Instant {
+				t.Errorf("%s: panel %q would show series that have ended", name, p.Title)
+			}
+		}
+		if first := fmt.Sprint(panels[1].Title, ", ", panels[2].Title, ", ", panels[3].Title); first != "Leader, Nodes up, Keeping up" {
+			t.Errorf("%s begins with %s", name, first)
 		}
 		if got != want {
 			t.Errorf("%s has %d rows and %d panels, want %v", name, got[0], got[1], want)
@@ -261,7 +270,7 @@ func TestQueriesNameWhatNodesShow(t *testing.T) {
 		}
 	}
 	c.WaitEqual()
-	found := series{"up": {"job": true, "instance": true}}
+	found := series{"up": {"job": true, "instance": true}, "ALERTS": {"alertname": true, "alertstate": true, "severity": true, "instance": true}}
 	for _, n := range c.Nodes {
 		found.add(t, n.URL)
 	}

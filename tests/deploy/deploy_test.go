@@ -49,6 +49,10 @@ type serviceMonitor struct {
 			Path          string `json:"path"`
 			Interval      string `json:"interval"`
 			ScrapeTimeout string `json:"scrapeTimeout"`
+			Relabelings   []struct {
+				SourceLabels []string `json:"sourceLabels"`
+				TargetLabel  string   `json:"targetLabel"`
+			} `json:"relabelings"`
 		} `json:"endpoints"`
 	} `json:"spec"`
 }
@@ -282,7 +286,8 @@ func TestSystemd(t *testing.T) {
 	if err := os.WriteFile(path, programs.ReplaceAll([]byte(unit), []byte("ExecStart=/bin/true")), 0o600); err != nil {
 		t.Fatal(err)
 	}
-	for _, name := range []string{"stemedb-backup.service", "stemedb-backup.timer", "stemedb-backup-log.service", "stemedb-backup-log.timer"} {
+	for _, name := range []string{"stemedb-backup.service", "stemedb-backup.timer", "stemedb-backup-log.service", "stemedb-backup-log.timer",
+		"stemedb-retention.service", "stemedb-retention.timer"} {
 		path := filepath.Join(dir, name)
 		if err := os.WriteFile(path, programs.ReplaceAll(read(t, "deploy/systemd/"+name), []byte("ExecStart=/bin/true")), 0o600); err != nil {
 			t.Fatal(err)
