@@ -59,7 +59,7 @@ COMMANDS := stemedb stemectl pharma-ingest load-test
 LDFLAGS  := -s -w -X $(MODULE)/internal/version.number=$(VERSION) -X $(MODULE)/internal/version.commit=$(COMMIT)
 
 # Packages with goroutines of their own: what the race detector is for. The longest first.
-CONCURRENT := ./node/... ./api ./ingest ./query ./query/changes ./query/find ./query/table ./index/search ./frontend/mcp ./api/export ./guard/auth ./guard/limits ./client/... ./fsm/... ./sync/... ./transport/...
+CONCURRENT := ./node/... ./api ./ingest ./query ./query/changes ./query/find ./query/table ./index/search ./frontend/mcp ./api/export ./guard/auth ./guard/limits ./internal/turns ./client/... ./fsm/... ./sync/... ./transport/...
 # The index starts no goroutine. These are its tests that read beside the writer.
 INDEX_READERS := TestViewsHaveTheHead|TestSignersOfAClaim|TestOwnClaimsAreReadDuringWrites
 # These tests are about sizes, costs or many random inputs, and not about goroutines. The race detector makes
@@ -84,7 +84,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 .DEFAULT_GOAL := help
 .PHONY: help build build-race up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-cluster test-docker storm fuzz
-.PHONY: bench bench-all bench-growth bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-console screenshots bench-search bench-recall bench-match bench-limits costs
+.PHONY: bench bench-all bench-growth bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-heavy bench-console screenshots bench-search bench-recall bench-match bench-limits costs
 .PHONY: mutants test-jobs lens-bench compat lint vuln fmt docs schemas rules image dist test-dist clean
 
 help: ## List the targets
@@ -210,6 +210,9 @@ bench-cliffs: ## Answer a question of 20,000 claims while it is written to: plai
 
 bench-table: $(PYTHON_TOOLS)/installed ## Time the table of the airports in the folder DATA beside its duckdb.sql
 	$(GO) run ./tests/bench table -data '$(DATA)' -python $(CURDIR)/$(PYTHON_TOOLS)/bin/python $(ARGS)
+
+bench-heavy: ## Time probes and small questions while one key sends 128 heavy reads at once; ARGS=-h lists options
+	$(GO) run ./tests/bench heavy $(ARGS)
 
 bench-console: ## Time the console's page of a question with 1,000 claims
 	$(GO) test -run '^$$' -bench . ./tests/pages
