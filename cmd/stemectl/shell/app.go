@@ -73,6 +73,7 @@ Exit codes: 0 success, 1 error, 2 wrong command line, 3 not found, 4 refused by 
 	flags.StringVar(&a.DataDir, "data-dir", "", "start or join a private node on this folder, instead of using --url")
 	flags.StringVar(&a.APIKey, "api-key", os.Getenv("STEMEDB_API_KEY"), "API key (STEMEDB_API_KEY)")
 	flags.StringVar(&a.CA, "ca", os.Getenv("STEMECTL_CA"), "PEM file with the CA certificates to trust for https (STEMECTL_CA, default: the system's)")
+	addClientFileFlag(flags)
 	flags.StringVarP(&a.Output, "output", "o", "table", "output format: table or json")
 	flags.DurationVar(&a.timeout, "timeout", 0, "time limit for the whole command (default: none)")
 	flags.Lookup("api-key").DefValue, flags.Lookup("ca").DefValue = "", ""
@@ -82,6 +83,9 @@ Exit codes: 0 success, 1 error, 2 wrong command line, 3 not found, 4 refused by 
 func (a *App) check() error {
 	if a.Output != "table" && a.Output != "json" {
 		return Usage(fmt.Errorf("--output %q is neither table nor json", a.Output))
+	}
+	if err := a.useClientFile(); err != nil {
+		return err
 	}
 	a.URLs, _ = cli.NodeURLs("--url", a.URLs)
 	// An unset variable must not send a command to another node. For mcp, that has always meant --url.
