@@ -2,6 +2,7 @@
 //
 //   - serve runs one node, dev a whole cluster on loopback, and local a private node that
 //     the processes of one user share.
+//   - prepare writes the keys of a secure cluster and a bundle for each node, and setup installs one.
 //   - config prints the effective settings, version says which build this is.
 //   - certs ca makes a certificate authority, certs node the certificate of a node.
 //   - The others work on the data directory of a stopped node: backup saves it, restore

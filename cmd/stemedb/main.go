@@ -46,7 +46,7 @@ func rootCommand() *cobra.Command {
 		Version: cli.Version("stemedb", fmt.Sprintf("command format %d", fsm.FormatVersion)),
 	}
 	cli.AddGroup(root, "Run nodes", serveCommand(), devCommand(), localCommand())
-	cli.AddGroup(root, "Set up a node", configCommand(), certsCommand())
+	cli.AddGroup(root, "Set up a node", prepareCommand(), setupCommand(), configCommand(), certsCommand())
 	cli.AddGroup(root, "Work on the data of a stopped node",
 		backupCommand(), restoreCommand(), exportCommand(), recoverCommand(), compactCommand(), convertLogCommand(), purgeCommand())
 	cli.AddGroup(root, "Other commands", cli.VersionCommand("stemedb"))

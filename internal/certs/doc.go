@@ -13,5 +13,5 @@
 //
 // # What it must never do
 //
-// Log, return or print a private key.
+// Log or print a private key, or return that of an authority.
 package certs

@@ -188,6 +188,12 @@ func (n *Node) Write(dir string, force bool) error {
 	return replace(ca, n.ca, 0o644)
 }
 
+// PEM is the certificate followed by its private key, for a file that serves as both.
+func (n *Node) PEM() ([]byte, error) {
+	key, err := keyPEM(n.key)
+	return append(certificatePEM(n.cert), key...), err
+}
+
 // Expiry is when the certificate expires.
 func (n *Node) Expiry() time.Time { return n.cert.NotAfter }
 
@@ -208,12 +214,20 @@ func certificatePEM(cert *x509.Certificate) []byte {
 	return pem.EncodeToMemory(&pem.Block{Type: "CERTIFICATE", Bytes: cert.Raw})
 }
 
+func keyPEM(key *ecdsa.PrivateKey) ([]byte, error) {
+	der, err := x509.MarshalPKCS8PrivateKey(key)
+	if err != nil {
+		return nil, fmt.Errorf("encode the key: %w", err)
+	}
+	return pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), nil
+}
+
 // writePair writes a key and its certificate; the key first, so that a
 // certificate without its key is never left alone.
 func writePair(dir, certName, keyName string, cert *x509.Certificate, key *ecdsa.PrivateKey, force bool) error {
-	der, err := x509.MarshalPKCS8PrivateKey(key)
+	keyText, err := keyPEM(key)
 	if err != nil {
-		return fmt.Errorf("encode the key: %w", err)
+		return err
 	}
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return fmt.Errorf("make the folder: %w", err)
@@ -224,7 +238,7 @@ func writePair(dir, certName, keyName string, cert *x509.Certificate, key *ecdsa
 			return fmt.Errorf("%s: %w: give another folder, or --force to replace it", path, ErrExists)
 		}
 	}
-	if err := replace(keyPath, pem.EncodeToMemory(&pem.Block{Type: "PRIVATE KEY", Bytes: der}), 0o600); err != nil {
+	if err := replace(keyPath, keyText, 0o600); err != nil {
 		return err
 	}
 	return replace(certPath, certificatePEM(cert), 0o644)

@@ -10,4 +10,5 @@ if [ -d /run/systemd/system ]; then
     exit 0
   fi
 fi
-echo "StemeDB is installed. Check /etc/stemedb/settings.env, then run: systemctl enable --now stemedb"
+echo "StemeDB is installed. For a node of a cluster, run: stemedb setup BUNDLE"
+echo "For a single node, check /etc/stemedb/settings.env, then run: systemctl enable --now stemedb"

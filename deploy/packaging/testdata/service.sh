@@ -99,3 +99,12 @@ test "${#backups[@]}" = 2
 stemectl restore --yes "${backups[1]}"
 knows_well North
 knows_well South
+
+: A bundle is refused beside other data, and then sets up a secure node.
+stemedb prepare cluster db1=127.0.0.1
+fails stemedb setup cluster/db1.bundle
+systemctl stop stemedb
+rm -r /var/lib/stemedb
+stemedb setup cluster/db1.bundle
+stemectl --client-file cluster/client.conf cluster wait --timeout 2m
+says 'root:stemedb 640' stat -c '%U:%G %a' /etc/stemedb/node.pem
