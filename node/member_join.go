@@ -44,7 +44,8 @@ func (n *Node) discover() {
 	complaints := map[string]string{}
 	for {
 		var unheard error
-		peers := n.greet(n.ctx, n.candidates(), complaints, func(p peer) {
+		candidates := n.candidates()
+		peers := n.greet(n.ctx, candidates, complaints, func(p peer) {
 			n.hearErasure(p)
 			if err := n.recall(p); err != nil {
 				unheard = errors.Join(unheard, err)
@@ -62,8 +63,9 @@ func (n *Node) discover() {
 		if err := n.promised.reconsider(peers, n.cfg.Now()); err != nil {
 			n.complain(complaints, "promise", err)
 		}
-		n.connectGossip(peers)
+		silent := n.connectGossip(peers)
 		done, err := n.enter(peers)
+		n.noteObstacles(candidates, complaints, silent, err)
 		if err != nil {
 			n.complain(complaints, "enter", err)
 		}
@@ -169,14 +171,18 @@ func (n *Node) greet(ctx context.Context, addresses []string, complaints map[str
 			defer mu.Unlock()
 			switch {
 			case err != nil:
+				if dial, ok := errors.AsType[*net.OpError](err); ok && dial.Op == "dial" {
+					err = dial.Err // the rest only repeats the address
+				}
 				if ctx.Err() == nil || !errors.Is(err, context.Canceled) {
-					n.complain(complaints, address, fmt.Errorf("greet %s: %w", address, err))
+					n.complain(complaints, address, fmt.Errorf("cannot reach the node at %s: %w", address, err))
 				}
 			case hello.Of() == n.member && hello.Process != n.process && hello.Process != 0:
 				twins = append(twins, address)
 			case hello.NodeID == n.id && hello.ClusterAddr != n.address:
 				n.complain(complaints, address, fmt.Errorf("the node at %s calls itself %q too: give every node a name of its own", address, n.id))
 			case hello.NodeID == n.id:
+				delete(complaints, address)
 			case n.ClusterID() != "" && hello.ClusterID != "" && hello.ClusterID != n.ClusterID():
 				n.complain(complaints, address, fmt.Errorf("%w: %s at %s belongs to cluster %s, this node to %s: each keeps its data; docs/runbooks/quorum-lost.md says how to make one cluster of two", transport.ErrWrongCluster, hello.NodeID, address, hello.ClusterID, n.ClusterID()))
 			default:
@@ -211,7 +217,7 @@ func (n *Node) greeting() transport.HelloRequest {
 
 // connectGossip joins the gossip of every greeted node that gossip does not
 // know as alive.
-func (n *Node) connectGossip(peers []peer) {
+func (n *Node) connectGossip(peers []peer) error {
 	alive := map[string]bool{}
 	for _, member := range n.gossip.Members() {
 		alive[member.NodeID] = member.State == gossip.Alive
@@ -223,11 +229,13 @@ func (n *Node) connectGossip(peers []peer) {
 		}
 	}
 	if len(missing) == 0 {
-		return
+		return nil
 	}
 	if _, err := n.gossip.Join(n.ctx, missing); err != nil && n.ctx.Err() == nil {
 		n.log.Debug("gossip join", "addresses", missing, "error", err)
+		return fmt.Errorf("gossip with %s fails, which a closed port or another gossip key can cause: %w", strings.Join(missing, ", "), err)
 	}
+	return nil
 }
 
 // enter makes this node a member at its present address. Whether it becomes a

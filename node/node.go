@@ -99,8 +99,9 @@ type Node struct {
 	pilot          atomic.Pointer[pilot] // while this node leads
 	removal        removal
 	history        ownHistory
-	noSpace        atomic.Pointer[error] // what writes are refused with for want of space
-	scrubNow       chan struct{}         // has something when a snapshot is damaged
+	obstacles      atomic.Pointer[string] // what kept discover from the others when it last tried
+	noSpace        atomic.Pointer[error]  // what writes are refused with for want of space
+	scrubNow       chan struct{}          // has something when a snapshot is damaged
 
 	purging      purgeProgress
 	erasing      erasure.Progress

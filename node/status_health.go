@@ -110,6 +110,7 @@ func (n *Node) Ready(context.Context) Readiness {
 	add("digest", diverged == nil, "%v", diverged)
 	applied, lag := n.lag(status)
 	add("lag", lag <= readyLag, "%d entries behind the commit index (applied %d, at most %d behind are allowed)", lag, applied, readyLag)
+	r.Checks = n.withPeers(r.Checks)
 	r.Ready = true
 	for _, check := range r.Checks {
 		r.Ready = r.Ready && check.OK

@@ -85,6 +85,7 @@ func diagnose(seen []Sighting, closed map[port]string, now time.Time) Diagnosis 
 	d.leader(views)
 	d.members(views)
 	d.unseen(seen, views[0])
+	d.obstacles(seen)
 	for _, p := range slices.SortedFunc(maps.Keys(closed), func(a, b port) int { return strings.Compare(a.address, b.address) }) {
 		d.add("ports", p.node, Warn, "open it between the nodes, if they cannot reach it either; from elsewhere it need not be open",
 			"the %s port %s cannot be reached from here: %s", p.use, p.address, closed[p])
@@ -119,7 +120,9 @@ func (d *Diagnosis) node(s *Sighting, now time.Time) {
 		d.add("status", s.Health.Node, Warn, "see its log", "it does not report on the cluster: %s", s.Err)
 	}
 	for _, c := range s.Ready.Checks {
-		if !c.OK {
+		if !c.OK && c.Name == peersCheck {
+			d.add(peersCheck, s.Health.Node, Fail, reachPeers, "%s", c.Detail)
+		} else if !c.OK {
 			d.add("ready", s.Health.Node, Fail, "the detail says what to do", "%s: %s", c.Name, c.Detail)
 		}
 	}
@@ -156,7 +159,7 @@ func loopback(endpoint string) bool {
 
 const (
 	certificateMetric = "stemedb_certificate_expiry_timestamp_seconds"
-	renewCertificate  = "renew the certificate with `stemedb certs node --force`; nodes read it without a restart"
+	renewCertificate  = "renew the certificate with `stemedb prepare` and `stemedb setup`, or by hand with `stemedb certs node --force`"
 )
 
 func (d *Diagnosis) certificates(s *Sighting, now time.Time) {

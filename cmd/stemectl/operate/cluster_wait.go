@@ -1,11 +1,14 @@
 package operate
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"net/http"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -13,6 +16,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/doctor"
 	"github.com/stemedb/stemedb/internal/timing"
 )
 
@@ -28,8 +32,8 @@ func clusterWaitCommand(a *shell.App) *cobra.Command {
 members healthy, and new members have become voters. Name the node that you have just started in
 --url, not a load balancer.
 
-Standard error says what the command is waiting for. It fails after --timeout, which is ten minutes
-by default. This command needs an admin API key.`,
+Standard error says what the command is waiting for, and which peers a node cannot reach. It fails
+after --timeout, which is ten minutes by default. This command needs an admin API key.`,
 		Example: "  stemectl cluster wait --timeout 2m",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			await := func(ctx context.Context, c *client.Client) (*v1.Autopilot, error) { return awaitHealth(ctx, a, c) }
@@ -67,39 +71,55 @@ func awaitHealth(ctx context.Context, a *shell.App, c *client.Client) (*v1.Autop
 	}
 }
 
-// checkHealth returns the leader's view of a healthy cluster, or the first thing that is wrong.
-func checkHealth(ctx context.Context, c *client.Client) (*v1.Autopilot, error) {
+// checkHealth returns the leader's view of a healthy cluster, or the first thing that is wrong,
+// together with what keeps any of the nodes from its peers.
+func checkHealth(ctx context.Context, c *client.Client) (health *v1.Autopilot, err error) {
+	var obstacles []string
 	for i, url := range c.Endpoints() {
-		if _, err := c.Ready(ctx, i); err != nil {
-			return nil, whyNotReady(url, err)
+		ready, failed := c.Ready(ctx, i)
+		if refusal, ok := errors.AsType[*client.Error](failed); ok {
+			ready = &v1.Readiness{Checks: refusal.Checks}
+			if at := slices.IndexFunc(refusal.Checks, func(check v1.Check) bool { return !check.OK }); at >= 0 {
+				failed = fmt.Errorf("%s is not ready: %s", url, refusal.Checks[at].Detail)
+			}
 		}
+		err = cmp.Or(err, failed)
+		if obstacle := doctor.Obstacles(ready); obstacle != "" && (err == nil || !strings.Contains(err.Error(), obstacle)) {
+			obstacles = append(obstacles, url+" says: "+obstacle)
+		}
+	}
+	if err == nil {
+		health, err = checkViews(ctx, c)
+	}
+	if err != nil && len(obstacles) > 0 {
+		err = fmt.Errorf("%w; %s", err, strings.Join(obstacles, "; "))
+	}
+	return health, err
+}
+
+// checkViews asks the leader only if every node knows one, because that request would wait for it.
+func checkViews(ctx context.Context, c *client.Client) (*v1.Autopilot, error) {
+	var views []*v1.Cluster
+	for i, url := range c.Endpoints() {
+		view, err := c.Cluster(ctx, i)
+		if err != nil {
+			return nil, fmt.Errorf("%s: %w", url, err)
+		}
+		if view.Leader == "" {
+			return nil, fmt.Errorf("%s: %w", url, &client.Error{Problem: v1.Problem{Status: http.StatusServiceUnavailable, Code: v1.CodeNoLeader, Detail: "the node knows no leader"}})
+		}
+		views = append(views, view)
 	}
 	health, err := c.Autopilot(ctx)
 	if err != nil {
 		return nil, err
 	}
 	for i, url := range c.Endpoints() {
-		view, err := c.Cluster(ctx, i)
-		if err == nil {
-			err = checkMembers(view, health)
-		}
-		if err != nil {
+		if err := checkMembers(views[i], health); err != nil {
 			return nil, fmt.Errorf("%s: %w", url, err)
 		}
 	}
 	return health, nil
-}
-
-// whyNotReady puts the first failed check of a node in the place of its general refusal.
-func whyNotReady(url string, err error) error {
-	if refusal, ok := errors.AsType[*client.Error](err); ok {
-		for _, check := range refusal.Checks {
-			if !check.OK {
-				return fmt.Errorf("%s is not ready: %s", url, check.Detail)
-			}
-		}
-	}
-	return err
 }
 
 // checkMembers compares one node's view with the leader's, since either may be out of date.

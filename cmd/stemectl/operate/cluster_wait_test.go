@@ -2,10 +2,14 @@ package operate
 
 import (
 	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"regexp"
 	"strings"
 	"testing"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
 )
 
 func TestWhatClusterWaitWaitsFor(t *testing.T) {
@@ -36,5 +40,48 @@ func TestWhatClusterWaitWaitsFor(t *testing.T) {
 	}
 	if checkMembers(&v1.Cluster{}, &v1.Autopilot{Leader: "db1"}) == nil {
 		t.Error("a node without a leader counts as healthy")
+	}
+}
+
+func TestClusterWaitNamesThePeerThatCannotBeReached(t *testing.T) {
+	const (
+		obstacle = "db3:18182: connection refused"
+		ready    = `{"ready": true, "checks": [{"name": "peers", "ok": true, "detail": "` + obstacle + `"}]}`
+		stuck    = `{"status": 503, "code": "not_ready", "checks": [{"name": "peers", "detail": "` + obstacle + `"}, {"name": "member"}]}`
+		waiting  = `{"status": 503, "code": "not_ready", "checks": [{"name": "member", "detail": "not part of a cluster"}]}`
+	)
+	for name, tc := range map[string]struct {
+		nodes        []string
+		leader, want string
+	}{
+		"the node itself is stuck":   {[]string{stuck}, "", "is not ready: " + obstacle},
+		"only a later node knows":    {[]string{waiting, stuck}, "", "not part of a cluster; .* says: " + obstacle},
+		"a ready node has no leader": {[]string{ready}, "", "knows no leader.* says: " + obstacle},
+		"the address is not needed":  {[]string{ready}, "db1", "^<nil>$"},
+	} {
+		var urls []string
+		for _, readiness := range tc.nodes {
+			node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+				switch {
+				case r.URL.Path != "/readyz":
+					fmt.Fprintf(w, `{"leader": %q}`, tc.leader)
+					return
+				case readiness != ready:
+					w.Header().Set("Content-Type", v1.MediaProblem)
+					w.WriteHeader(http.StatusServiceUnavailable)
+				}
+				fmt.Fprint(w, readiness)
+			}))
+			defer node.Close()
+			urls = append(urls, node.URL)
+		}
+		c, err := client.New(urls)
+		if err != nil {
+			t.Fatal(err)
+		}
+		_, err = checkHealth(t.Context(), c)
+		if said := fmt.Sprint(err); !regexp.MustCompile(tc.want).MatchString(said) || strings.Count(said, obstacle) > 1 {
+			t.Errorf("%s: %v, want %s", name, err, tc.want)
+		}
 	}
 }
