@@ -1,7 +1,7 @@
 #!/usr/bin/env bash
-# Unpacks HAProxy, Prometheus and Alertmanager with their libraries from Debian's
-# packages into .cache/debian/, one root each, without installing them: `.ci/run`
-# checks rules and runs containers where no image can be pulled. Debian 12.
+# Unpacks HAProxy, nginx, Prometheus and Alertmanager with their libraries from Debian's
+# packages into .cache/debian/, one root each, without installing them: `.ci/run` checks
+# rules, tests the load balancers and runs containers where no image can be pulled. Debian 12.
 set -euo pipefail
 
 cd "$(dirname "$0")/.."
@@ -10,6 +10,7 @@ libraries=(libc6 libgcc-s1)
 declare -A packages=(
   [haproxy]="haproxy=2.6.* liblua5.3-0 libopentracing1 libopentracing-c-wrapper0 libpcre2-8-0 libssl3 libsystemd0
     libcap2 libcrypt1 libgcrypt20 libgpg-error0 liblz4-1 liblzma5 libzstd1 libstdc++6 zlib1g"
+  [nginx]="nginx=1.22.* libcrypt1 libpcre2-8-0 libssl3 zlib1g"
   [prometheus]="prometheus=2.42.*"
   [alertmanager]="prometheus-alertmanager=0.25.*"
 )
