@@ -16,6 +16,8 @@ import (
 	"github.com/stemedb/stemedb/tests/clustertest"
 )
 
+const manual = "../../docs/operate/operations.md"
+
 var (
 	headingOrBlock = regexp.MustCompile("(?ms)^#+ ([^\n]+)|^```\\w*\n(.*?)^```")
 	absolutePath   = regexp.MustCompile(`[\s='"<>]/\w\S*`)
@@ -50,25 +52,38 @@ func read(t *testing.T, path string) string {
 	return string(text)
 }
 
+func TestTheFirstStartTakesFourCommands(t *testing.T) {
+	_, section, _ := strings.Cut(script(read(t, manual)), "begin first_start\n")
+	commands, _, _ := strings.Cut(section, "end first_start")
+	if strings.Count(commands, "\n") != 4 || strings.ContainsAny(commands, ";&|") {
+		t.Errorf("the first start is:\n%s", commands)
+	}
+}
+
 func TestThePageCanBeFollowed(t *testing.T) {
 	if testing.Short() {
 		t.Skip("whole clusters are not run with -short")
 	}
 	// Linux answers on all of 127.0.0.0/8, so the nodes can keep the ports of the page.
 	network := fmt.Sprintf("127.%d.%d.", 1+rand.IntN(254), rand.IntN(256))
-	local := strings.NewReplacer("10.0.0.", network, "/etc/", "etc/", "/var/", "var/")
-	commands := local.Replace(script(read(t, "../../docs/operate/operations.md")))
+	local := strings.NewReplacer("10.0.0.", network, "/etc/", "etc/", "/var/", "var/", "stemedb setup", "stemedb setup --settings-dir etc/stemedb")
+	commands := local.Replace(script(read(t, manual) + read(t, "../../docs/runbooks/standby.md")))
 	if path := absolutePath.FindString(commands); path != "" {
 		t.Fatalf("the page uses %s, which is outside the test's folder", path)
 	}
 	dir := t.TempDir()
+	checkout, err := filepath.Abs("../..")
+	if err != nil {
+		t.Fatal(err)
+	}
 	env := []string{
+		"CHECKOUT=" + checkout, "CI=" + os.Getenv("CI"),
 		"PATH=" + filepath.Dir(clustertest.Binary(t, "stemectl")) + ":" + os.Getenv("PATH"),
 		"HOME=" + dir, "NETWORK=" + network,
 		"THIS_VERSION=" + clustertest.Binary(t, "stemedb"),
 		"NEXT_VERSION=" + clustertest.Binary(t, "stemedb", "-tags=stemedb_next_format"),
 	}
-	session := read(t, "testdata/machines.sh") + read(t, "testdata/checks.sh") + commands + "finish\n"
+	session := read(t, "testdata/machines.sh") + read(t, "testdata/balancers.sh") + read(t, "testdata/checks.sh") + commands + "finish\n"
 
 	ctx, cancel := context.WithTimeout(t.Context(), 12*time.Minute)
 	defer cancel()

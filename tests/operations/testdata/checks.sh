@@ -1,4 +1,6 @@
-# What happens before each section of docs/operate/operations.md, and what must hold after it.
+# What happens before each section of the pages, and what must hold after it.
+
+members="1 2 3" # the last numbers of their addresses
 
 begin() {
   echo "=== $1 (${SECONDS}s)"
@@ -11,14 +13,14 @@ end() { # SECTION STATUS
   "after_$1"
   unset -f "after_$1"
   write_claim
-  for i in 1 2 3; do
-    expect "the claims on db$i" "$(values Ledger --url "https://$NETWORK$i:18180")" "$(sort acknowledged)"
+  for i in $members; do
+    expect "the claims on $NETWORK$i" "$(values Ledger --url "https://$NETWORK$i:18180")" "$(sort acknowledged)"
   done
 }
 
 finish() {
   expect "checks without a section" "$(compgen -A function after_ || true)" ""
-  for node in $nodes; do ssh "$node" systemctl stop stemedb; done
+  ssh standby systemctl stop stemedb
 }
 
 expect() { [ "$2" = "$3" ] || fail "$1: got '$2', want '$3'"; }
@@ -28,14 +30,24 @@ refused() { # MESSAGE COMMAND...
   grep -q "$1" refusal || fail "${*:2} does not say '$1': $(cat refusal)"
 }
 
-claim() { # SUBJECT VALUE
-  stemectl assert --key agent.pem --subject "$1" --predicate entry --number "$2" \
-    --source "page $2" --class Expert --confidence 0.9
+eventually() {
+  local deadline=$((SECONDS + 60))
+  until "$@"; do
+    [ $SECONDS -lt $deadline ] || fail "$* does not succeed"
+    sleep 0.2
+  done
 }
 
-write_claim() {
+says() { grep -q "$1" <<< "$("${@:2}" 2>&1 || true)"; } # MESSAGE COMMAND...
+
+claim() { # SUBJECT VALUE [FLAG...]
+  stemectl assert --key agent.pem --subject "$1" --predicate entry --number "$2" \
+    --source "page $2" --class Expert --confidence 0.9 "${@:3}"
+}
+
+write_claim() { # [FLAG...]
   local value=$((7001 + $(wc -l < acknowledged)))
-  claim Ledger $value > /dev/null || fail "a write was refused"
+  claim Ledger $value "$@" > /dev/null || fail "a write was refused"
   echo $value >> acknowledged
 }
 
@@ -45,20 +57,34 @@ cluster_id() { stemectl cluster status | awk '$1 == "cluster" {print $2}'; }
 format() { stemectl cluster status -o json | sed -nE "s/.*\"$1\": ([0-9]+).*/\\1/p"; } # current or possible
 secret() { awk '$1 == "secret" {print $2}' "$1"; }
 
+admin_key() { sed -n 's/^api-key = //p' cluster/client.conf; }
+holders() { { grep -rlF -- "$1" "${@:2}" || true; } | xargs; } # TEXT PATH...
+
 before_first_start() {
   echo "$THIS_VERSION" > stemedb.deb
+  for node in db1 db2 db3; do scp stemedb.deb $node: && ssh $node apt-get install -y ./stemedb.deb; done
+  ssh db1 'echo STEMEDB_BACKUP_KEEP=3 >> etc/stemedb/settings.env'
   stemectl keys generate agent.pem
   touch acknowledged
 }
 after_first_start() {
+  stemectl --client-file cluster/client.conf cluster wait
+  export STEMECTL_CLIENT_FILE=cluster/client.conf
   expect voters "$(voters)" "db1 db2 db3"
   refused api_key_missing stemectl --api-key= subjects
-  STEMEDB_API_KEY=$(secret app-key.txt) write_claim
+  expect "files with the authority's key" "$(holders "$(sed -n 2p cluster/authority-1/ca-key.pem)" machines/*/etc cluster/*.bundle)" ""
+  expect "what doctor says of encryption" "$(stemectl doctor | grep -c -e encryption -e '^fail' || true)" 0
 }
 
+before_connecting() { unset STEMECTL_CLIENT_FILE; }
+after_connecting() { STEMEDB_API_KEY=$(secret app-key.txt) write_claim; }
+
+before_load_balancers() { ssh lb mkdir -p etc/ssl; }
+after_load_balancers() { test_balancers; }
+
 after_adding_nodes() {
-  stemectl cluster wait # the page has only asked the new nodes
   expect voters "$(voters)" "db1 db2 db3 db4 db5"
+  expect "later files with the admin key" "$(holders "$(admin_key)" machines/db[45]/etc cluster/*.bundle)" ""
 }
 
 before_removing_nodes() { stemectl cluster transfer db5; }
@@ -68,7 +94,10 @@ before_a_machine_is_lost() {
   ssh db3 stop_node KILL 137
   rm -r machines/db3
   write_claim
-  refused "gave up waiting" stemectl cluster wait --timeout 1s
+  test_balancers_without_a_node
+  local cause="cannot reach the node at ${NETWORK}3:18182: connect: connection refused"
+  eventually says "gave up waiting.*$cause" stemectl cluster wait --timeout 1s --url "https://${NETWORK}1:18180"
+  eventually says "peers .*$cause" stemectl doctor
 }
 after_a_machine_is_lost() { expect voters "$(voters)" "db1 db2 db3"; }
 
@@ -83,8 +112,8 @@ after_restore() {
 }
 
 after_api_keys() {
-  [ "$STEMEDB_API_KEY" != "$(cat old-root-keys.txt)" ]
-  STEMEDB_API_KEY=$(cat old-root-keys.txt) write_claim
+  expect "old keys that are the new one" "$(holders "$(admin_key)" cluster/old-root-keys.txt)" ""
+  STEMEDB_API_KEY=$(awk '{print $3}' cluster/old-root-keys.txt) write_claim
   for i in 1 2 3; do # a node that accepts the new secret refuses the old one
     stemectl --api-key "$(secret new-app-key.txt)" --url "https://$NETWORK$i:18180" subjects > /dev/null
     refused forbidden stemectl --api-key "$(secret new-app-key.txt)" --url "https://$NETWORK$i:18180" cluster wait
@@ -93,24 +122,28 @@ after_api_keys() {
   STEMEDB_API_KEY=$(secret new-app-key.txt) write_claim
 }
 
+before_the_authority_and_the_gossip_key() {
+  cp cluster/ca.pem old-ca.pem
+  old_gossip_key=$(cat machines/db1/etc/stemedb/gossip.key)
+}
+after_the_authority_and_the_gossip_key() {
+  stemectl cluster wait
+  refused "unknown authority" stemectl --ca old-ca.pem ready
+  for node in $nodes; do cmp cluster/ca.pem "machines/$node/etc/stemedb/ca.pem"; done
+  expect "files with the old gossip key" "$(holders "$old_gossip_key" machines/db[123]/etc cluster)" ""
+  expect "nodes with an admin key" "$(compgen -G 'machines/db[123]/etc/stemedb/root.key' || true)" ""
+  expect "the operator's own setting" "$(grep -c ^STEMEDB_BACKUP_KEEP=3 machines/db1/etc/stemedb/settings.env)" 1
+  expect voters "$(voters)" "db1 db2 db3"
+}
+
 served_certificate() { openssl s_client -connect "$NETWORK$1:18180" < /dev/null 2> /dev/null | sed -n '/BEGIN CERT/,/END CERT/p'; }
-before_certificates() { old_certificate=$(served_certificate 1); }
+before_certificates() { old_certificate=$(served_certificate 1) processes=$(cat machines/db[123]/pid); }
 after_certificates() {
   [ "$(served_certificate 1)" != "$old_certificate" ]
   for i in 1 2 3; do
-    expect "the certificate of db$i" "$(served_certificate $i)" "$(openssl x509 -in ca/nodes/db$i.pem)"
+    expect "the certificate of db$i" "$(served_certificate $i)" "$(openssl x509 -in machines/db$i/etc/stemedb/node.pem)"
   done
-}
-
-after_the_certificate_authority() {
-  refused "unknown authority" stemectl --ca old-ca/ca.pem ready
-  for node in $nodes; do cmp ca/ca.pem "machines/$node/etc/stemedb/ca.pem"; done
-}
-
-before_the_gossip_key() { old_gossip_key=$(cat gossip.key); }
-after_the_gossip_key() {
-  expect "files with the old key" "$(grep -l "$old_gossip_key" machines/db[123]/etc/stemedb/* || true)" ""
-  expect voters "$(voters)" "db1 db2 db3"
+  expect "the processes" "$(cat machines/db[123]/pid)" "$processes"
 }
 
 # Raft logs are not compressed, so grep finds a name there. tests/clustertest searches the other files.
@@ -139,4 +172,48 @@ after_upgrade() { expect "the format" "$(format current)" "$old_format"; }
 after_raising_the_format() {
   values Ledger --url "https://${NETWORK}1:18180" > /dev/null # a linearizable read lets db1 catch up
   expect "the format" "$(format current)" $((old_format + 1))
+}
+
+# The drill of docs/runbooks/standby.md.
+
+after_setting_up_the_standby() {
+  expect voters "$(voters)" "db1 db2 db3"
+  members="1 2 3 9"
+}
+
+after_watching_the_lag() {
+  eventually says '^stemedb_sync_lag_entries{peer="standby"} 0$' stemectl metrics --url "https://${NETWORK}1:18180"
+}
+
+# The link fails first, and then the site.
+before_taking_over() {
+  old_cluster=$(cluster_id)
+  cp cluster/client.conf old-client.conf
+  stemectl table before.csv --verdicts
+  ssh standby systemctl stop stemedb
+  claim Late 1
+  for node in $nodes; do ssh "$node" stop_node KILL 137; done
+  ssh standby systemctl start stemedb
+}
+after_taking_over() {
+  members=9
+  [ "$(cluster_id)" != "$old_cluster" ]
+  expect voters "$(voters)" standby
+  stemectl table after.csv --verdicts
+  cmp before.csv after.csv
+  expect "the write that did not reach the standby" "$(values Late)" ""
+}
+
+before_keeping_the_old_cluster_from_returning() {
+  old_node=(--client-file old-client.conf --url "https://${NETWORK}1:18180")
+  for node in $nodes; do ssh "$node" systemctl start stemedb; done
+  eventually claim Astray 1 "${old_node[@]}"
+  eventually says "another cluster" cat machines/db1/journal
+  expect "what the old cluster has taken" "$(values Astray "${old_node[@]}")" 1
+  expect "what the new cluster has of it" "$(values Astray)" ""
+  expect voters "$(voters)" standby
+}
+after_keeping_the_old_cluster_from_returning() {
+  stemectl cluster wait
+  refused "verification failed" openssl verify -CAfile cluster/ca.pem machines/db1/etc/stemedb/node.pem
 }

@@ -25,34 +25,47 @@ scp() { # [-r] FILE NODE:
   cp "${@:1:$#-1}" ~/machines/"${node%:}"
 }
 
-chgrp() { [ "$1" = stemedb ] && [ -f "$2" ]; }
-
 apt-get() {
   [ "$1 $2" = "install -y" ] || fail "no stand-in for apt-get $*"
   mkdir -p bin etc/stemedb var/lib/stemedb
   ln -sf "$(cat "$3")" bin/stemedb
+  [ -e etc/stemedb/settings.env ] || sed 's#=/var/#=var/#' "$CHECKOUT/deploy/packaging/linux/settings.env" > etc/stemedb/settings.env
+  # `stemedb setup` runs a program, which calls the function below.
+  { echo '#!/usr/bin/env bash'; declare -f; echo 'systemctl "$@"'; } > bin/systemctl
+  chmod +x bin/systemctl
 }
 
 systemctl() {
   case "$*" in
-    "start stemedb" | "enable --now stemedb") start_node ;;
+    "show stemedb --property=EnvironmentFiles --value") echo "$PWD/etc/stemedb/settings.env (ignore_errors=no)" ;;
+    "enable stemedb") ;;
+    "is-active stemedb") runs ;;
+    "start stemedb") runs || start_node ;;
     "stop stemedb" | "disable --now stemedb") stop_node TERM 0 ;;
-    "restart stemedb") stop_node TERM 0 && (cd && write_claim) && start_node ;; # the others keep serving
+    "restart stemedb")
+      if runs; then
+        stop_node TERM 0
+        [ "${PWD##*/}" = standby ] || (cd && write_claim) || fail "the others do not keep serving"
+      fi
+      start_node
+      ;;
     *) fail "no stand-in for systemctl $*" ;;
   esac
 }
 
+runs() { [ -e pid ] && [ ! -e status ]; }
+
 start_node() {
-  local settings
-  mapfile -t settings < etc/stemedb/settings.env
   rm -f status
+  : > pid
   (
-    env -i STEMEDB_AUTOPILOT_STABILIZATION_TIME=1s STEMEDB_ACCESS_LOG=false "${settings[@]}" bin/stemedb serve &
+    env -i bash --norc -ac '. etc/stemedb/settings.env; STEMEDB_AUTOPILOT_STABILIZATION_TIME=1s STEMEDB_ACCESS_LOG=false exec bin/stemedb serve' &
     echo $! > pid
     status=0
     wait $! || status=$?
     echo $status > status
   ) < /dev/null >> journal 2>&1 &
+  until [ -s pid ]; do sleep 0.01; done
 }
 
 stop_node() { # SIGNAL EXPECTED_STATUS
