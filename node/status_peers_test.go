@@ -12,10 +12,10 @@ import (
 func TestReadinessNamesWhatKeepsANodeFromItsPeers(t *testing.T) {
 	t.Parallel()
 	c := &testCluster{t: t, nodes: make([]*Node, 2)}
-	t.Cleanup(c.stop)
 	for i := range c.nodes {
 		c.configs = append(c.configs, c.config(i, 2, func(i int, cfg *Config) { cfg.GossipKey = bytes.Repeat([]byte{byte(i)}, 16) }))
 	}
+	t.Cleanup(c.stop)
 	peer := c.configs[1].ClusterAddr
 	c.configs[0].Join, c.configs[1].Join = []string{peer}, []string{c.configs[0].ClusterAddr}
 	c.start(0)
