@@ -300,6 +300,10 @@ func calls(t *testing.T) map[string][]call {
 			{target: "/v1/concepts/aliases", body: `{"alias":"Ozempic","canonical":"Semaglutide"}`, headers: bearer},
 			{target: "/v1/concepts/aliases", body: `{"alias":"a","canonical":"a"}`, headers: bearer},
 		},
+		"POST /v1/concepts/aliases/batch": {
+			{target: "/v1/concepts/aliases/batch", body: `[{"alias":"Ozempic","canonical":"Semaglutide"},{"alias":"a","canonical":"a"}]`, headers: bearer},
+			{target: "/v1/concepts/aliases/batch", body: `[]`, headers: bearer},
+		},
 		"GET /v1/concepts/aliases": {{target: "/v1/concepts/aliases", prepare: alias}, {target: "/v1/concepts/aliases?cursor=x"}},
 		"GET /v1/concepts/{path}": {
 			{target: "/v1/concepts/Semaglutide"}, {target: "/v1/concepts/Ozempic", prepare: alias}, {target: "/v1/concepts/fda://nothing/here"},

@@ -2,6 +2,7 @@ package api
 
 import (
 	"bytes"
+	"context"
 	"errors"
 	"fmt"
 	"net/http"
@@ -37,7 +38,7 @@ func assert(c *call, body []byte) (*v1.AssertResponse, error) {
 
 func batchRoute() route {
 	return route{
-		method: http.MethodPost, path: "/v1/assert/batch", access: auth.Write, handler: (*Server).batch,
+		method: http.MethodPost, path: "/v1/assert/batch", access: auth.Write, handler: storeBatch((*ingest.Writer).AssertBatch),
 		id: "assertBatch", tag: tagClaims, summary: "Store many signed claims",
 		description: "Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and an admin key, or without authentication, the built-in rules of the content defence only flag the claims.",
 		body: &bodyDoc{description: "One claim per line, or a JSON array of claims.", media: []string{v1.MediaNDJSON, v1.MediaJSON},
@@ -47,26 +48,29 @@ func batchRoute() route {
 	}
 }
 
-func (s *Server) batch(c *call) error {
-	if err := c.ready(); err != nil {
-		return err
+// storeBatch makes the handler of a route that stores the lines of its body.
+func storeBatch(store func(*ingest.Writer, context.Context, ingest.Request, []ingest.Line) (*v1.BatchResponse, error)) handler {
+	return func(s *Server, c *call) error {
+		if err := c.ready(); err != nil {
+			return err
+		}
+		buffer := s.buffer()
+		defer s.release(buffer) // decoded entries share no memory with it
+		lines, err := batchLines(c, buffer)
+		if err != nil {
+			return err
+		}
+		answer, err := store(s.writer, c.Request().Context(), c.writeRequest(), lines)
+		c.showQuota()
+		if err != nil {
+			return err
+		}
+		if answer.Index > 0 {
+			setIndex(c, answer.Index)
+		}
+		s.noteBatch(c, answer.Results)
+		return s.ok(c, answer)
 	}
-	buffer := s.buffer()
-	defer s.release(buffer) // decoded claims share no memory with it
-	lines, err := batchLines(c, buffer)
-	if err != nil {
-		return err
-	}
-	answer, err := s.writer.AssertBatch(c.Request().Context(), c.writeRequest(), lines)
-	c.showQuota()
-	if err != nil {
-		return err
-	}
-	if answer.Index > 0 {
-		setIndex(c, answer.Index)
-	}
-	s.noteBatch(c, answer.Results)
-	return s.ok(c, answer)
 }
 
 // batchLines reads the body and takes it apart by its media type.
@@ -90,11 +94,11 @@ func splitBatch(body []byte, media string) ([]ingest.Line, error) {
 	lines, err := split(body, v1.MaxBatchClaims)
 	switch {
 	case errors.Is(err, errTooManyLines):
-		return nil, &fault.Error{Code: v1.CodeBatchTooLong, Detail: fmt.Sprintf("more than %d claims", v1.MaxBatchClaims), Fix: "send several batches"}
+		return nil, &fault.Error{Code: v1.CodeBatchTooLong, Detail: fmt.Sprintf("more than %d entries", v1.MaxBatchClaims), Fix: "send several batches"}
 	case err != nil:
 		return nil, err
 	case len(lines) == 0:
-		return nil, &fault.Error{Code: v1.CodeBatchEmpty, Detail: "there is no claim in the body", Fix: "send one claim per line, or a JSON array of claims"}
+		return nil, &fault.Error{Code: v1.CodeBatchEmpty, Detail: "there is no entry in the body", Fix: "send one on each line, or a JSON array of them"}
 	}
 	return lines, nil
 }

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
@@ -97,6 +98,16 @@ func joinNamesRoute() route {
 		body:  entryBody("AliasContent", `{"alias": "Ozempic", "canonical": "Semaglutide"}`),
 		codes: []string{assertion.CodeAliasInvalid},
 	})
+}
+
+func aliasBatchRoute() route {
+	r := batchRoute()
+	r.path, r.access, r.scope, r.handler = "/v1/concepts/aliases/batch", auth.Review, checkedWhenStored, storeBatch((*ingest.Writer).AliasBatch)
+	r.id, r.tag, r.summary = "aliasBatch", tagKnowledge, "Set or remove many aliases"
+	r.description = "They are stored in order, and one that is refused does not touch the others. At most 1000 aliases and 8 MiB."
+	r.body = &bodyDoc{description: "One alias per line, or a JSON array of aliases.", media: r.body.media,
+		schemas: []string{"", "AliasInputs"}, example: `[{"alias": "Ozempic", "canonical": "Semaglutide"}]`}
+	return r
 }
 
 func aliasesRoute() route {

@@ -61,6 +61,12 @@ func (c *Client) SetAlias(ctx context.Context, a *assertion.Alias) (*v1.AssertRe
 	return c.put(ctx, "/v1/concepts/aliases", a)
 }
 
+// SetAliases is SetAlias for up to v1.MaxBatchClaims aliases, which are stored in order. One that is refused
+// says so in its result, and does not affect the others. A node of version 0.3 or older refuses the request.
+func (c *Client) SetAliases(ctx context.Context, aliases []assertion.Alias) (*v1.BatchResponse, error) {
+	return sendJSON[v1.BatchResponse](ctx, c, http.MethodPost, "/v1/concepts/aliases/batch", aliases)
+}
+
 // SetGold states the right answer to a question, or takes it back.
 func (c *Client) SetGold(ctx context.Context, l *assertion.Label) (*v1.AssertResponse, error) {
 	return c.put(ctx, "/v1/admin/gold", l)

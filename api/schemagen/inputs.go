@@ -66,6 +66,7 @@ func unions() jsonschema.Definitions {
 	return jsonschema.Definitions{
 		"Object":          full,
 		"ObjectInput":     short,
+		"AliasInputs":     {Type: "array", Items: ref("AliasContent"), MinItems: new(uint64(1)), MaxItems: new(uint64(v1.MaxBatchClaims))},
 		"AssertionInputs": {Type: "array", Items: ref("AssertionInput"), MinItems: new(uint64(1)), MaxItems: new(uint64(v1.MaxBatchClaims))},
 		"PrepareInput": {
 			Description: "One claim, or a batch.",

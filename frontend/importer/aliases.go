@@ -1,20 +1,15 @@
 package importer
 
 import (
-	"cmp"
 	"context"
 	"fmt"
-
-	"golang.org/x/sync/errgroup"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/delivery"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
-
-// aliasWriters is how many aliases are sent at a time, so that they share log entries.
-const aliasWriters = 16
 
 // ReadAliases returns all aliases that hold.
 func ReadAliases(ctx context.Context, node *client.Client) (all []v1.Alias, _ error) {
@@ -29,20 +24,15 @@ func ReadAliases(ctx context.Context, node *client.Client) (all []v1.Alias, _ er
 	}
 }
 
-// StoreAliases sets and removes aliases, in any order.
+// StoreAliases sets and removes aliases, and stops at the first that is refused.
 func StoreAliases(ctx context.Context, node *client.Client, aliases []assertion.Alias) error {
-	group, sending := errgroup.WithContext(ctx)
-	group.SetLimit(aliasWriters)
-	for _, a := range aliases {
-		if sending.Err() != nil {
-			break
-		}
-		group.Go(func() error {
-			if _, err := node.SetAlias(sending, &a); err != nil {
-				return fmt.Errorf("alias %s of %s: %w", table.Quote(a.Name), table.Quote(a.Canonical), err)
-			}
+	return delivery.SendAliases(ctx, node, aliases, func(i int, status v1.Status) error {
+		if status != v1.StatusRefused {
 			return nil
-		})
-	}
-	return cmp.Or(group.Wait(), ctx.Err())
+		}
+		if _, err := node.SetAlias(ctx, &aliases[i]); err != nil {
+			return fmt.Errorf("alias %s of %s: %w", table.Quote(aliases[i].Name), table.Quote(aliases[i].Canonical), err)
+		}
+		return nil
+	})
 }

@@ -123,6 +123,7 @@ func TestEveryAdministrativeRouteLeavesAnAct(t *testing.T) {
 		{"POST /v1/sources/{hash}/retract", source, `{"reason":"forged"}`, "source retract"},
 		{"POST /v1/sources/{hash}/reinstate", source, `{"reason":"genuine"}`, "source reinstate"},
 		{"POST /v1/concepts/aliases", "", `{"alias":"Dam","canonical":"Weir"}`, "alias add"},
+		{"POST /v1/concepts/aliases/batch", "", `[{"alias":"Barrage","canonical":"Weir"}]`, "alias add"},
 		{"POST /v1/admin/gold", "", `{` + question + `,"object":{"type":"Number","value":2}}`, "label set"},
 		{"POST /v1/trust/seeds", "", `{"agents":[]}`, "seeds set"},
 		{"POST /v1/decisions", "", `{` + question + `,"value":{"type":"Number","value":2},"reason":"measured"}`, "decision settle"},

@@ -18,6 +18,7 @@ import (
 // Taker is what the import of an export needs of a client.
 type Taker interface {
 	delivery.Sender
+	delivery.AliasSender
 	RegisterSource(ctx context.Context, s *assertion.Source) (*v1.AssertResponse, error)
 	SetSourceStatus(ctx context.Context, s *assertion.SourceStatus) (*v1.AssertResponse, error)
 	Epoch(ctx context.Context, e *assertion.Epoch) (*v1.AssertResponse, error)
@@ -269,6 +270,8 @@ func (s *signedRun) sendOthers(ctx context.Context, records []export.Record) err
 		run, send := firstRun(records[:min(len(records), v1.MaxBatchClaims)]), s.sideBySide
 		if run[0].Kind == assertion.KindTombstone || run[0].Kind == assertion.KindErasure {
 			send = s.tombstones
+		} else if run[0].Kind == assertion.KindAlias {
+			send = s.aliases
 		}
 		if err := send(ctx, run); err != nil {
 			return err
@@ -311,6 +314,21 @@ func (s *signedRun) flush(ctx context.Context) error {
 	}
 	s.claims = s.claims[:0]
 	return s.acknowledge(last)
+}
+
+// aliases sends those of some records together.
+func (s *signedRun) aliases(ctx context.Context, records []export.Record) error {
+	aliases := make([]assertion.Alias, len(records))
+	for i := range records {
+		aliases[i] = *records[i].Entry.(*assertion.Alias)
+	}
+	return delivery.SendAliases(ctx, s.to, aliases, func(i int, status v1.Status) error {
+		if status == v1.StatusRefused {
+			return s.put(ctx, &records[i])
+		}
+		s.stored(status)
+		return nil
+	})
 }
 
 // sideBySide sends records of one kind. Those about the same thing follow each

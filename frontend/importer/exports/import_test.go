@@ -91,6 +91,18 @@ func (c *cluster) SetAlias(_ context.Context, a *assertion.Alias) (*v1.AssertRes
 	return c.take("alias " + a.Name)
 }
 
+func (c *cluster) SetAliases(ctx context.Context, aliases []assertion.Alias) (*v1.BatchResponse, error) {
+	out := new(v1.BatchResponse)
+	for i := range aliases {
+		answer, err := c.SetAlias(ctx, &aliases[i])
+		if err != nil {
+			return nil, err
+		}
+		out.Results = append(out.Results, v1.BatchResult{Status: answer.Status})
+	}
+	return out, nil
+}
+
 func (c *cluster) DescribePredicate(_ context.Context, p *assertion.Predicate) (*v1.AssertResponse, error) {
 	return c.take("predicate " + p.Name)
 }

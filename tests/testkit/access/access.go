@@ -86,6 +86,7 @@ func Expected() map[string]auth.Access {
 		"POST /v1/admin/quarantine/{hash}/approve": auth.Review,
 		"POST /v1/admin/quarantine/{hash}/reject":  auth.Review,
 		"POST /v1/concepts/aliases":                auth.Review,
+		"POST /v1/concepts/aliases/batch":          auth.Review,
 		"POST /v1/decisions":                       auth.Review,
 		"POST /v1/decisions/batch":                 auth.Review,
 		"POST /v1/decisions/undo":                  auth.Review,

@@ -87,6 +87,7 @@ func TeamRoutes() map[string]Calls {
 		"POST /v1/assert/prepare":                  {`{"subject":"{subject}","predicate":"price","object":{"type":"Number","value":1},"confidence":0.5,"source":"x","source_class":"Expert","timestamp":1}`},
 		"POST /v1/blocks/check":                    {`{"source_hash":"{source}","agent_id":"{agent}","claims":[{"subject":"{subject}","predicate":"price","object":{"type":"Number","value":1}}]}`},
 		"POST /v1/concepts/aliases":                {`{"alias":"sales/new","canonical":"{subject}"}`, `{"alias":"sales/new","canonical":"{subject}","removed":true}`},
+		"POST /v1/concepts/aliases/batch":          {`[{"alias":"sales/new","canonical":"{subject}"},{"alias":"sales/new","canonical":"{subject}","removed":true}]`},
 		"POST /v1/decisions":                       {`{"subject":"{subject}","predicate":"price","value":{"type":"Number","value":2},"reason":"checked"}`},
 		"POST /v1/decisions/batch":                 {`{"reason":"checked","decisions":[{"subject":"{subject}","predicate":"price","value":{"type":"Number","value":1},"last_decision":{decided}}]}`},
 		"POST /v1/decisions/undo":                  {`{"subject":"{subject}","predicate":"price","log_index":{decided},"reason":"again"}`},
