@@ -98,6 +98,11 @@ func (v *View) AliasesBefore(canonical string, before assertion.Position) ([]ass
 	return holding(slices.DeleteFunc(records, func(a assertion.Recorded[*assertion.Alias]) bool { return a.Commit.Compare(before) >= 0 })), err
 }
 
+// AliasHistory returns every record that has set or removed an alias, oldest first.
+func (v *View) AliasHistory(a *assertion.Alias) ([]assertion.Recorded[*assertion.Alias], error) {
+	return all[*assertion.Alias](v, lookup(aboutAlias, []byte(a.Name), zero, []byte(a.Canonical), zero))
+}
+
 // joined returns the aliases below a prefix that hold. The caller must not change them.
 func (v *View) joined(prefix []byte) ([]assertion.Recorded[*assertion.Alias], error) {
 	read := func() ([]assertion.Recorded[*assertion.Alias], error) {

@@ -36,7 +36,7 @@ func (w *Writer) Restore(ctx context.Context, req Request, records [][]byte) (*v
 // restorable are the entries of records that are to be put into the log, with
 // their indexes among the records. The rest is counted in the answer.
 func (w *write) restorable(view View, records [][]byte, answer *v1.RestoreResponse) (entries []assertion.Entry, indexes []int, err error) {
-	histories, copied := map[assertion.Question]*restoredHistory{}, copiedBlocks{writer: w.Writer, view: view}
+	decisions, aliases, copied := histories[*assertion.Settlement]{}, histories[*assertion.Alias]{}, copiedBlocks{writer: w.Writer, view: view}
 	for i, record := range records {
 		e, admission, err := decodeRecord(record)
 		if err == nil {
@@ -54,10 +54,14 @@ func (w *write) restorable(view View, records [][]byte, answer *v1.RestoreRespon
 		}
 		exists := false
 		switch e := e.(type) {
-		case *assertion.Source, *assertion.SourceStatus, *assertion.Alias, *assertion.Label, *assertion.Seeds, *assertion.Decision, *assertion.Predicate:
+		case *assertion.Source, *assertion.SourceStatus, *assertion.Label, *assertion.Seeds, *assertion.Decision, *assertion.Predicate:
 			exists, err = view.HasEntryOn(e) // the newest counts, and what the cluster has is newer
 		case *assertion.Settlement:
-			exists, err = inHistory(view, histories, e)
+			exists, err = decisions.has([2]string{e.Subject, e.Predicate}, e, func() ([]assertion.Recorded[*assertion.Settlement], error) {
+				return view.SettlementsOn(e.Subject, e.Predicate)
+			})
+		case *assertion.Alias: // a single one has no history, so the cluster keeps its own
+			exists, err = aliases.has([2]string{e.Name, e.Canonical}, e, func() ([]assertion.Recorded[*assertion.Alias], error) { return view.AliasHistory(e) })
 		case *assertion.Erasure:
 			exists, err = copied.adapt(e)
 		}
@@ -89,28 +93,29 @@ func (w *write) restorable(view View, records [][]byte, answer *v1.RestoreRespon
 	return entries, indexes, nil
 }
 
-// restoredHistory compares the decisions of a request on one question with those of the cluster.
-type restoredHistory struct {
-	unmatched []assertion.Recorded[*assertion.Settlement]
+// histories compare the entries of a request with those that the cluster has on the same two names.
+type histories[E assertion.Entry] map[[2]string]*history[E]
+
+type history[E assertion.Entry] struct {
+	unmatched []assertion.Recorded[E]
 	differs   bool
 }
 
-// inHistory reports whether a restored decision must stay out. A request brings a question's history
-// from its beginning, and may add to it only if the cluster has nothing but that beginning.
-func inHistory(view View, histories map[assertion.Question]*restoredHistory, s *assertion.Settlement) (bool, error) {
-	q := assertion.Question{Subject: s.Subject, Predicate: s.Predicate}
-	if histories[q] == nil {
-		stored, err := view.SettlementsOn(q.Subject, q.Predicate)
+// has reports whether a restored entry must stay out. A request brings a history from its beginning,
+// and may add to it only if the cluster has nothing but that beginning.
+func (all histories[E]) has(names [2]string, e E, read func() ([]assertion.Recorded[E], error)) (bool, error) {
+	if all[names] == nil {
+		stored, err := read()
 		if err != nil {
 			return false, err
 		}
-		histories[q] = &restoredHistory{unmatched: stored}
+		all[names] = &history[E]{unmatched: stored}
 	}
-	h := histories[q]
+	h := all[names]
 	if len(h.unmatched) == 0 {
 		return h.differs, nil
 	}
-	h.differs, h.unmatched = h.differs || !reflect.DeepEqual(h.unmatched[0].Entry, s), h.unmatched[1:]
+	h.differs, h.unmatched = h.differs || !reflect.DeepEqual(h.unmatched[0].Entry, e), h.unmatched[1:]
 	return true, nil
 }
 

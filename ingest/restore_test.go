@@ -32,6 +32,7 @@ func TestARestoreOnlyAdds(t *testing.T) {
 		return &assertion.APIKey{ID: "k", Revision: revision, Role: assertion.RoleWrite}
 	}
 	atAPoint := &assertion.Revocation{AgentID: claimtest.Agent("ann"), Timestamp: now, After: &assertion.LogPoint{Index: 1}}
+	joins, leaves := &assertion.Alias{Name: "a", Canonical: "b"}, &assertion.Alias{Name: "a", Canonical: "b", Removed: true}
 	listed := *atAPoint
 	listed.Voids = []assertion.Voided{}
 	for name, c := range map[string]struct {
@@ -46,6 +47,9 @@ func TestARestoreOnlyAdds(t *testing.T) {
 		"an erased claim stays erased": {entries{claim, &assertion.Erasure{ID: "e", Reason: "r", Claims: []assertion.Hash{claim.ContentHash()}}}, entries{claim}, 0, 1, nil},
 		"a history is continued":       {entries{red}, entries{red, blue}, 1, 1, nil},
 		"a history went another way":   {entries{grey, blue}, entries{red, blue, red}, 0, 3, nil},
+		"a newer alias stays":          {entries{joins}, entries{leaves}, 0, 1, nil},
+		"an alias's history goes on":   {entries{joins}, entries{joins, leaves}, 1, 1, nil},
+		"an alias that was set again":  {entries{joins, leaves, joins}, entries{joins, leaves}, 0, 2, nil},
 		"each record by itself": {nil, entries{forged(), votes("ben", claim), claim}, 1, 0,
 			[]string{"0 " + assertion.CodeSignatureInvalid, "1 " + v1.CodeTargetNotFound}},
 		"the cluster's own entries": {nil, entries{&assertion.NodeKey{NodeID: "n1", Key: claimtest.Agent("n1")}}, 0, 0, []string{"0 " + assertion.CodeRecordInvalid}},

@@ -36,6 +36,8 @@ type View interface {
 	HasEntryOn(e assertion.Entry) (bool, error)
 	// SettlementsOn returns every decision and reopening under one pair of names, oldest first.
 	SettlementsOn(subject, predicate string) ([]assertion.Recorded[*assertion.Settlement], error)
+	// AliasHistory returns every record that has set or removed an alias, oldest first.
+	AliasHistory(a *assertion.Alias) ([]assertion.Recorded[*assertion.Alias], error)
 	// APIKeys returns the newest state of every API key.
 	APIKeys() ([]*assertion.APIKey, error)
 	// SignedOutThrough returns the expiry up to which all sessions of an identity have ended, or 0.

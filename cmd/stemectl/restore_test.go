@@ -30,10 +30,21 @@ func TestARestoreKeepsTheChallengesOfDecisions(t *testing.T) {
 	settle("Barn", 1, "counted again")
 	settle("Loft", 3, "a slip")
 	settle("Loft", 1, assertion.RestoredReason("counted", "undone"))
+	row := assertion.RowKey("", 1, assertion.Hash{})
+	change := func(record string, removed bool) {
+		if _, err := c.SetAlias(t.Context(), &assertion.Alias{Name: record, Canonical: row, Removed: removed}); err != nil {
+			t.Fatal(err)
+		}
+	}
+	change("atlas:1", false)
+	change("guide:1", false)
+	settle(row, 1, "before the split")
+	change("guide:1", true)
 	origin.run(rootSecret, "backup create --dir "+backups, 0, ".")
 	made, _ := filepath.Glob(filepath.Join(backups, "stemedb-backup-*"))
 	other.run(rootSecret, "restore --yes "+made[0], 0, `there already +0\b`)
+	other.run(rootSecret, "restore --yes "+made[0], 0, `added +0\b`)
 	for _, n := range []guardedNode{origin, other} {
-		n.run(rootSecret, "table --verdicts", 0, `(?s)Barn,1,settled.*Loft,1,challenged.*Mill,1,challenged`)
+		n.run(rootSecret, "table --verdicts", 0, `(?s)Barn,1,settled.*Loft,1,challenged.*Mill,1,challenged.*row:1-\w+,1,challenged`)
 	}
 }

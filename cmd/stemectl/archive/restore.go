@@ -93,10 +93,13 @@ type restoring struct {
 	// earlier are the decisions on each question that wait for its last one, since a history is sent as a whole.
 	earlier map[string][][]byte
 	// keeping marks the questions on which a decision keeps earlier ones or brings one back. Their
-	// decisions are sent at their own places, since what came after an earlier one may challenge it.
+	// decisions are sent at their own places, since what came after an earlier one may challenge it. So is
+	// each change to the alias of a matched record, since its leaving challenges the decisions on its row.
 	keeping map[string]bool
 	// deciding says that the gathered records may include a decision.
 	deciding bool
+	// gathered marks the aliases whose histories are among them.
+	gathered map[string]bool
 
 	voids   *assertion.VoidList
 	later   []recovery.KeyChange
@@ -216,10 +219,13 @@ func newestCounts(e assertion.Entry) (string, bool) {
 // findLast notes the position of each newest entry, and what revocations void.
 func (r *restoring) findLast(view *index.View) error {
 	r.last, r.earlier, r.keeping = map[string]assertion.Position{}, map[string][][]byte{}, map[string]bool{}
-	r.voids = assertion.NewVoidList(view.Keys())
+	r.voids, r.gathered = assertion.NewVoidList(view.Keys()), map[string]bool{}
 	return r.walk(view, func(e assertion.Event) error {
 		r.voids.Add(&e)
 		if about, counts := newestCounts(e.Entry); counts {
+			if a, ok := e.Entry.(*assertion.Alias); ok && a.Removed {
+				_, _, r.keeping[about] = a.Record()
+			}
 			r.last[about] = e.Commit.Position
 			if s, ok := e.Entry.(*assertion.Settlement); ok && (s.Basis != nil && len(s.Basis.Kept) > 0 || s.Restored()) {
 				r.keeping[about] = true
@@ -258,7 +264,7 @@ func (r *restoring) take(ctx context.Context, view *index.View, e assertion.Even
 	}
 	about, counts := newestCounts(entry)
 	replaced := counts && r.last[about] != e.Commit.Position
-	if replaced && e.Kind != assertion.KindSettlement {
+	if replaced && e.Kind != assertion.KindSettlement && !r.keeping[about] {
 		return nil
 	}
 	if revocation, ok := entry.(*assertion.Revocation); ok && !revocation.Signed() {
@@ -278,7 +284,7 @@ func (r *restoring) take(ctx context.Context, view *index.View, e assertion.Even
 		}
 	}
 	// Only a claim in a later log entry challenges a decision, and a request may have a history only once.
-	if r.deciding && (e.Kind == assertion.KindAssertion || r.keeping[about]) {
+	if r.deciding && (e.Kind == assertion.KindAssertion || r.keeping[about]) || r.gathered[about] {
 		if err := r.send(ctx); err != nil {
 			return err
 		}
@@ -287,7 +293,10 @@ func (r *restoring) take(ctx context.Context, view *index.View, e assertion.Even
 	if r.deciding = r.deciding || e.Kind == assertion.KindSettlement; r.keeping[about] {
 		r.done.Existing -= len(records) - 1 // these were counted when they were first sent
 	}
-	return r.gather(ctx, records)
+	if err = r.gather(ctx, records); e.Kind == assertion.KindAlias {
+		r.gathered[about] = true
+	}
+	return err
 }
 
 // takeRevocation sends an administrator's revocation with a list of what it voids, since its point
@@ -336,7 +345,7 @@ func (r *restoring) send(ctx context.Context) error {
 	if err != nil {
 		return fmt.Errorf("%w: %d records were added before; repeating the command is safe", err, r.done.Added)
 	}
-	r.records, r.bytes = r.records[:0], 0
+	r.records, r.bytes, r.gathered = r.records[:0], 0, map[string]bool{}
 	r.done.Added += answer.Added
 	r.done.Existing += answer.Existing
 	r.done.Refused += len(answer.Refused)
