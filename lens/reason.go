@@ -1,6 +1,7 @@
 package lens
 
 import (
+	"cmp"
 	"fmt"
 	"math"
 	"slices"
@@ -29,6 +30,9 @@ func (r *Rules) Words(v Value) string {
 		}
 	case !isReference:
 		text = v.Object.String()
+	}
+	if r.Spelling != nil {
+		text = cmp.Or(r.Spelling(nameOf(v.Object)), text)
 	}
 	if v.Denied {
 		return "not " + text

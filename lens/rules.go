@@ -35,8 +35,10 @@ type Rules struct {
 	// without any decay.
 	Decay *assertion.Decay
 	// Alias, if not nil, gives every name that aliases join the same one of them, and
-	// "" a name that has no alias. From RulesV4 on, that name is the spelling that is shown.
+	// "" a name that has no alias. From RulesV4 on, that name is the value that is shown, if a claim gives it.
 	Alias func(name string) string
+	// Spelling, if not nil, gives the words for a name, or "" to keep its own. It decides nothing.
+	Spelling func(name string) string
 
 	// The rest is read from RulesV3 on.
 

@@ -194,6 +194,7 @@ func noteNames(e *v1.ReceiptEvidence, in *lens.Input, value assertion.ObjectValu
 	}
 	if ok {
 		note(&e.Aliases, text, in.Rules.Alias)
+		note(&e.Spellings, text, in.Rules.Spelling)
 	}
 }
 

@@ -107,7 +107,8 @@ func counted(r *v1.Receipt, claims []*assertion.Claim, g lens.Grouping) (in lens
 	if s.Version == lens.RulesV1 {
 		return lens.FromClaims(s.Subject, s.Predicate, claims, s.At, g), nil
 	}
-	rules := lens.Rules{Description: s.Description, Agents: s.AgentVoices, Alias: func(text string) string { return r.Evidence.Aliases[text] }}
+	rules := lens.Rules{Description: s.Description, Agents: s.AgentVoices, Alias: func(text string) string { return r.Evidence.Aliases[text] },
+		Spelling: func(text string) string { return r.Evidence.Spellings[text] }}
 	if s.Decay != "" {
 		d, err := assertion.ParseDecay(s.Decay)
 		if err != nil {

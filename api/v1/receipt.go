@@ -102,6 +102,8 @@ type ReceiptEvidence struct {
 	Paths map[string]string `json:"paths,omitempty"`
 	// Aliases are the names that values joined by aliases have in common.
 	Aliases map[string]string `json:"aliases,omitempty"`
+	// Spellings are the words in which the answer shows some of the values.
+	Spellings map[string]string `json:"spellings,omitempty"`
 	// Originals are the withdrawn claims that others are copies of, by their hashes.
 	Originals map[string]ReceiptOriginal `json:"originals,omitempty"`
 	// Rulings are the decided values, with what the node attests about the support that they have lost.

@@ -1,6 +1,7 @@
 package table
 
 import (
+	"cmp"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -58,6 +59,9 @@ func (c *tableColumn) plain(rules *lens.Rules, v lens.Value) any {
 		if read := c.values.Read(v.Object); read.Type == assertion.TypeNumber && read.Low == read.High && c.values.Fits(v.Object) {
 			return read.Low
 		}
+	}
+	if rules.Spelling != nil {
+		return cmp.Or(rules.Spelling(text), text)
 	}
 	return text
 }
