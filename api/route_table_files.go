@@ -81,7 +81,7 @@ func (f *tableFile) write(ctx context.Context, c *call, rows *table.Table, to *e
 	return rows.Write(ctx, func(line v1.TableLine) (err error) {
 		switch {
 		case line.Header != nil:
-			f.layout.Columns = line.Header.Columns
+			f.layout.Begin(line.Header, f.format)
 			out, err = sheet.New(to, f.format, f.layout.Header())
 			return err
 		case line.Row != nil:

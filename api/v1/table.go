@@ -37,7 +37,10 @@ type TableLine struct {
 // TableHeader describes the rows of a table.
 type TableHeader struct {
 	Columns []TableColumn `json:"columns"`
-	Lens    string        `json:"lens"`
+	// Schema has the columns for formats with types, if those are more: a predicate with a described
+	// type is among them even if it has no answer.
+	Schema []TableColumn `json:"schema,omitempty"`
+	Lens   string        `json:"lens"`
 	// Index is the log index of the state that all rows come from.
 	Index uint64 `json:"index"`
 }
@@ -53,6 +56,9 @@ type TableColumn struct {
 	Type assertion.ValueType `json:"type,omitempty" constraint:"enum=text|number|integer|boolean|date"`
 	// List says that its typed cells are lists. A single value stands for a list of one.
 	List bool `json:"list,omitempty"`
+	// Whole says, in a table without rows, that a column without a described type has a whole number in
+	// every row of the full table.
+	Whole bool `json:"whole,omitempty"`
 }
 
 // Widen makes a column without a described type hold a cell's value. A mixture of types is text.

@@ -14,6 +14,15 @@ type Layout struct {
 	Verdicts, Sources, Rules bool
 }
 
+func (f Format) hasTypes() bool { return f.Name != "csv" && f.Name != "ndjson" }
+
+// Begin takes those columns of a table that a format has.
+func (l *Layout) Begin(header *v1.TableHeader, f Format) {
+	if l.Columns = header.Columns; header.Schema != nil && f.hasTypes() {
+		l.Columns = header.Schema
+	}
+}
+
 // Header returns the columns of the file. A name of ours gets underscores until it differs from every predicate.
 func (l *Layout) Header() []v1.TableColumn {
 	taken := map[string]bool{}
@@ -42,14 +51,13 @@ func (l *Layout) Header() []v1.TableColumn {
 	return header
 }
 
-// Cells returns a row, in the order of Header. CSV has no schema to keep, so a value that does not
-// fit its column stays in it, and NDJSON has all values as they are.
+// Cells returns a row, in the order of Header. A format without types has all values as they are.
 func (l *Layout) Cells(r *v1.TableRow, f Format) []any {
 	cells := []any{r.Subject}
 	for _, c := range l.Columns {
 		cell := r.Cells[c.Predicate]
-		if typed := cell.Typed; typed != nil && f.Name != "ndjson" && (f.Name != "csv" || !typed.Misfit && typed.Value != nil && c.Type != assertion.TypeText) {
-			cell.Value = typed.Value
+		if cell.Typed != nil && f.hasTypes() {
+			cell.Value = cell.Typed.Value
 		}
 		cells = append(cells, cell.Value)
 		if l.Verdicts {

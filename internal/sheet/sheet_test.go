@@ -164,12 +164,14 @@ func TestWorkbookHasDates(t *testing.T) {
 	}
 }
 
-func TestOnlyFormatsWithTypesLeaveOutWhatDoesNotFit(t *testing.T) {
-	layout := Layout{Columns: []v1.TableColumn{{Predicate: "depth", Type: "number"}, {Predicate: "built", Type: "date"}}}
+func TestOnlyFormatsWithTypesKeepToTheSchema(t *testing.T) {
+	schema := []v1.TableColumn{{Predicate: "depth", Type: "number"}, {Predicate: "built", Type: "date"}, {Predicate: "unused", Type: "text"}}
+	var layout Layout
 	row := &v1.TableRow{Subject: "a", Cells: map[string]v1.TableCell{
 		"depth": {Value: "deep", Typed: &v1.TypedValue{Misfit: true}}, "built": {Value: "5 March 2024", Typed: &v1.TypedValue{Value: "2024-03-05"}},
 	}}
-	for format, want := range map[string]string{"ndjson": "[a deep 5 March 2024]", "csv": "[a deep 2024-03-05]", "parquet": "[a <nil> 2024-03-05]", "xlsx": "[a <nil> 2024-03-05]"} {
+	for format, want := range map[string]string{"ndjson": "[a deep 5 March 2024]", "csv": "[a deep 5 March 2024]", "parquet": "[a <nil> 2024-03-05 <nil>]", "xlsx": "[a <nil> 2024-03-05 <nil>]"} {
+		layout.Begin(&v1.TableHeader{Columns: schema[:2], Schema: schema}, Format{Name: format})
 		if got := fmt.Sprint(layout.Cells(row, Format{Name: format})); got != want {
 			t.Errorf("%s has %s, want %s", format, got, want)
 		}

@@ -55,8 +55,15 @@ func tableCommand(c *scenario.Call) (any, error) {
 				lines = append(lines, c.Print(line.End, nil))
 			case line.Header != nil:
 				var columns []string
-				for _, c := range line.Header.Columns {
-					columns = append(columns, "{"+c.Predicate+" "+c.Unit+map[bool]string{true: "[]"}[c.List]+map[bool]string{true: ":"}[c.Type != ""]+string(c.Type)+"}")
+				all := line.Header.Columns
+				if line.Header.Schema != nil {
+					all = line.Header.Schema
+				}
+				for _, c := range all {
+					if !slices.Contains(line.Header.Columns, c) {
+						c.Predicate += " only in the schema"
+					}
+					columns = append(columns, "{"+c.Predicate+" "+c.Unit+map[bool]string{true: "whole"}[c.Whole]+map[bool]string{true: "[]"}[c.List]+map[bool]string{true: ":"}[c.Type != ""]+string(c.Type)+"}")
 				}
 				lines = append(lines, fmt.Sprintf("columns %v by %s at %d", columns, line.Header.Lens, line.Header.Index))
 			default:

@@ -49,8 +49,8 @@ type Table struct {
 	conditions []*find.Condition
 	columns    map[string]*tableColumn
 	end        v1.TableEnd
-	// filled are the columns in which a row that was sent has an answer.
-	filled map[string]bool
+	// filled are the columns in which a row that was sent has an answer, and unanswered those in which none can.
+	filled, unanswered map[string]bool
 	// plain says that every visible claim counts, so that one without a period or a denial is enough
 	// for an answer.
 	plain bool
@@ -72,7 +72,7 @@ func (t *Tracker) Table(r query.Reader, req TableRequest) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	table := &Table{r: r, disputes: &t.disputes, req: req, columns: map[string]*tableColumn{}, filled: map[string]bool{}}
+	table := &Table{r: r, disputes: &t.disputes, req: req, columns: map[string]*tableColumn{}, filled: map[string]bool{}, unanswered: map[string]bool{}}
 	table.plain = !retracted && r.Known == nil && !query.Narrowed(req.Filter) && req.Lens.Name() == query.DefaultLens
 	for _, text := range req.Where {
 		c, err := find.ParseCondition(r, text)
@@ -107,7 +107,7 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 		return err
 	}
 	// The header waits for the first row, because a table without rows must state more of its types.
-	begin := sync.OnceValue(func() error { return send(v1.TableLine{Header: header}) })
+	begin := sync.OnceValue(func() error { return send(v1.TableLine{Header: t.withSchema(header)}) })
 	if t.candidates, err = t.withVerdicts(); err != nil {
 		return err
 	}

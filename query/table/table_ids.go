@@ -34,6 +34,9 @@ func (t *Table) withIDs(send func(v1.TableLine) error) (func(v1.TableLine) error
 				}
 			}
 			line.Header.Columns = slices.Insert(line.Header.Columns, 0, columns...)
+			if line.Header.Schema != nil {
+				line.Header.Schema = slices.Insert(line.Header.Schema, 0, columns...)
+			}
 		}
 		if line.Row != nil {
 			_, joins, err := t.r.Entity(t.req.About(line.Row.Subject, ""))

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"reflect"
 	"slices"
 	"strconv"
@@ -28,7 +29,7 @@ const (
 // typed returns an answer in the column's type, or nil if that is what its plain values are already.
 // Every format and every SDK takes its typed cells from here.
 func (c *tableColumn) typed(shown []lens.Value, plain []any) *v1.TypedValue {
-	if c.Type == "" || len(shown) == 1 && c.holds(shown[0], plain[0]) {
+	if c.Type == "" {
 		return nil
 	}
 	var typed v1.TypedValue
@@ -58,15 +59,6 @@ func (c *tableColumn) typed(shown []lens.Value, plain []any) *v1.TypedValue {
 		return nil
 	}
 	return &typed
-}
-
-// holds reports whether a value evidently has the column's type, as most do. It then need not be read.
-func (c *tableColumn) holds(v lens.Value, plain any) bool {
-	if _, isText := plain.(string); isText {
-		return c.Type == assertion.TypeText
-	}
-	number, isNumber := v.Object.Number()
-	return isNumber && !v.Denied && c.Type == assertion.TypeNumber && plain == number
 }
 
 // convert returns as much of one value as the column's type can hold, and whether that is all of it.
@@ -168,6 +160,7 @@ func (t *Table) schema(names []string, entities entityWalk) (_ []string, sample 
 			if _, d, err := t.r.PredicateNames(after); err != nil {
 				return nil, nil, err
 			} else if d != nil && d.Type != "" {
+				t.unanswered[d.Name] = t.unanswered[d.Name] || !slices.Contains(names, d.Name)
 				names = append(names, d.Name)
 			}
 		}
@@ -197,12 +190,25 @@ func (t *Table) inferTypes(header *v1.TableHeader, sample entityWalk) error {
 	if !t.req.Typed || !slices.ContainsFunc(header.Columns, func(c v1.TableColumn) bool { return c.Type == "" }) {
 		return nil
 	}
+	first := true
 	return inOrder(t.r, sample, len(t.columns), t.row, func(_ string, row tableRow) error {
 		for i, c := range header.Columns {
-			if t.columns[c.Predicate].Type == "" {
-				header.Columns[i].Widen(row.cells[c.Predicate].Value)
+			if value := row.cells[c.Predicate].Value; t.columns[c.Predicate].Type == "" && len(row.cells) > 0 {
+				number, isNumber := value.(float64)
+				header.Columns[i].Whole = (first || c.Whole) && isNumber && number == math.Trunc(number) && math.Abs(number) < 1<<63
+				header.Columns[i].Widen(value)
 			}
 		}
+		first = first && len(row.cells) == 0
 		return nil
 	})
+}
+
+// withSchema moves the columns that only their descriptions give to the header's schema.
+func (t *Table) withSchema(header *v1.TableHeader) *v1.TableHeader {
+	answered := slices.DeleteFunc(slices.Clone(header.Columns), func(c v1.TableColumn) bool { return t.unanswered[c.Predicate] })
+	if len(answered) < len(header.Columns) {
+		header.Columns, header.Schema = answered, header.Columns
+	}
+	return header
 }

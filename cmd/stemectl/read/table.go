@@ -23,8 +23,8 @@ func TableCommand(a *shell.App) *cobra.Command {
 	out := Output{Path: "-"}
 	var layout sheet.Layout
 	cmd := &cobra.Command{
-		Use: "table [FILE]", Short: "Write the answers as a table, with a row for each entity",
-		Long: `Write a row for each entity and a column for each predicate, all from one state and with decisions
+		Use: "table [FILE]", Short: "Write the answers as a table, with a row for each subject",
+		Long: `Write a row for each subject and a column for each predicate, all from one state and with decisions
 applied. The file appears only once it is complete. Without FILE, or with -, the table goes to standard
 output. Conditions and sorting are those of "stemectl find".
 
@@ -76,7 +76,7 @@ func writeTable(cmd *cobra.Command, c *client.Client, o Output, q client.TableQu
 	var end *v1.TableEnd
 	err := o.Write(cmd, nil, func(out *RowOutput) (err error) {
 		end, err = ReadTable(cmd.Context(), c, q, func(header *v1.TableHeader) error {
-			layout.Columns = header.Columns
+			layout.Begin(header, out.format)
 			out.columns = layout.Header()
 			return nil
 		}, func(r *v1.TableRow) error { return out.Row(layout.Cells(r, out.format)...) })

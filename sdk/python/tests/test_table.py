@@ -80,6 +80,7 @@ def ports(db: Client, key: Key, name: str) -> list[str]:
         "listed": ["2024-03-05", ["1999-01-01", "2000-01-01"], None],
         "day": ["2024-03-05", None, None],
         "plain": [1, 2e18, None],
+        "whole": [1, -2, 2e18],
     }
     for kind in ("number", "integer", "boolean", "date", "text"):
         db.describe_predicate(name + kind, type=kind)
@@ -98,7 +99,7 @@ def test_arrow_and_parquet_keep_to_the_described_types(
     assert len(warned) == 3
     assert [str(table[column].type) for column in ports] == [
         *("double", "int64", "bool", "date32[day]", "string", "list<item: int64>"),
-        *("string", "list<item: date32[day]>", "date32[day]", "double"),
+        *("string", "list<item: date32[day]>", "date32[day]", "double", "double"),
     ]
     assert [table[column].to_pylist() for column in ports[:7]] == [
         [4.5, None, None],
@@ -132,6 +133,7 @@ def test_a_dataframe_can_be_saved(db: Client, name: str, ports: list[str], tmp_p
     frame = db.table(subject=name, show=ports, sources=True).to_pandas()
     types = ["float64", "Int64", "boolean", "datetime64[s]", "string", "object"]
     assert [str(frame[column].dtype) for column in ports[:6]] == types
+    assert [str(frame[column].dtype) for column in ports[-2:]] == ["float64", "int64"]
     empty = db.table(f"{ports[0]}>100", subject=name, show=ports, sources=True).to_pandas()
     assert empty.dtypes.equals(frame.dtypes)
     frame.to_parquet(tmp_path / "ports.parquet")
@@ -140,6 +142,14 @@ def test_a_dataframe_can_be_saved(db: Client, name: str, ports: list[str], tmp_p
         frame.to_sql("with_sources", sqlite)
         first = sqlite.execute("SELECT * FROM ports").fetchone()
     assert first[1:7] == (4.5, 1200, 1, "1524-03-05 00:00:00", "41", "[1, 2]")
+
+
+def test_a_described_column_needs_no_values(db: Client, key: Key, name: str) -> None:
+    db.describe_predicate(name + "unused", type="date")
+    db.assert_batch([Claim(name, name + "used", 1, "directory").sign(key)])
+    table = db.table(f"{name}used>0")
+    assert name + "unused" not in [column["predicate"] for column in table.columns]
+    assert str(table.to_pandas()[name + "unused"].dtype) == "datetime64[s]"
 
 
 def test_exact_csv(db: Client, key: Key, name: str, tmp_path: Path) -> None:

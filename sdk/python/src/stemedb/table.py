@@ -21,6 +21,7 @@ _TYPES = {
     "text": ("string", "string"),
     "number": ("float64", "double"),
     "integer": ("Int64", "int64"),
+    "whole": ("int64", "double"),  # undescribed, with a whole number in every row
     "boolean": ("boolean", "bool"),
     "date": ("datetime64[s]", "date32"),
 }
@@ -41,7 +42,10 @@ class _Column(NamedTuple):
 
 @dataclass(frozen=True)
 class Table:
-    """The answers of one state. `total` counts the rows of all pages."""
+    """The answers of one state. `total` counts the rows of all pages.
+
+    `schema`, if it is set, has the columns together with the described ones that have no answer.
+    """
 
     columns: list[TableColumn]
     rows: list[TableRow]
@@ -50,6 +54,7 @@ class Table:
     notes: list[str]
     index: int
     with_sources: bool = False
+    schema: list[TableColumn] | None = None
 
     def to_pandas(self, *, verdicts: bool = False) -> "pd.DataFrame":
         """Return the values, indexed by subject, with one type in each column.
@@ -75,11 +80,13 @@ class Table:
         arrays = {}
         for name, (kind, listed, cells) in self._by_column(verdicts).items():
             item = pa.type_for_alias(_TYPES[kind][1])
-            arrays[name] = pa.array(cells, pa.list_(item) if listed else item)
+            values = [float(cell) for cell in cells] if kind == "whole" else cells
+            arrays[name] = pa.array(values, pa.list_(item) if listed else item)
         return pa.table(arrays)
 
     def _by_column(self, verdicts: bool) -> dict[str, _Column]:
-        predicates = [column["predicate"] for column in self.columns]
+        columns = self.schema or self.columns
+        predicates = [column["predicate"] for column in columns]
         sources = self.with_sources or any(
             "sources" in cell for row in self.rows for cell in row["cells"].values()
         )
@@ -88,7 +95,7 @@ class Table:
             return free(name + "_") if name in predicates else name
 
         data = {free("subject"): _Column("text", False, [row["subject"] for row in self.rows])}
-        for column in self.columns:
+        for column in columns:
             name = column["predicate"]
             cells = [row["cells"].get(name) for row in self.rows]
             data[name] = _column(column, cells)
@@ -121,7 +128,9 @@ def _column(column: TableColumn, cells: list[TableCell | None]) -> _Column:
             None if items == [None] else _Values(_as(kind, i) for i in items) for items in lists
         ]
         return _Column(kind, True, typed)
-    return _Column(kind, False, [_as(kind, value) for value in values])
+    if "type" not in column and values and all(type(v) is int and abs(v) < 2**63 for v in values):
+        return _Column("whole", False, values)
+    return _Column("whole" if column.get("whole") else kind, False, [_as(kind, v) for v in values])
 
 
 def _kind(item: object) -> str:
@@ -162,7 +171,8 @@ async def read_table(node: str, reply: Reply) -> Table:
             elif "end" in line and header:
                 end = line["end"]
                 cursor, notes = end.get("next_cursor"), end.get("notes", [])
-                table = Table(header["columns"], rows, end["total"], cursor, notes, header["index"])
+                columns, index, schema = header["columns"], header["index"], header.get("schema")
+                table = Table(columns, rows, end["total"], cursor, notes, index, schema=schema)
     if table is None:
         raise UnreachableError(f"the table from {node} broke off before its end")
     return table

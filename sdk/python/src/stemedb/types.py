@@ -997,6 +997,7 @@ class TableColumn(TypedDict):
     unit: NotRequired[str]
     type: NotRequired[Literal["text", "number", "integer", "boolean", "date"]]
     list: NotRequired[bool]
+    whole: NotRequired[bool]
 
 
 class TableEnd(TypedDict):
@@ -1009,6 +1010,7 @@ class TableEnd(TypedDict):
 
 class TableHeader(TypedDict):
     columns: list[TableColumn]
+    schema: NotRequired[list[TableColumn]]
     lens: str
     index: int
 
