@@ -6,7 +6,6 @@ import (
 	"net/http"
 	"net/url"
 	"slices"
-	"strconv"
 	"strings"
 
 	"github.com/stemedb/stemedb/frontend/importer/rows"
@@ -55,18 +54,17 @@ func (v *visit) recordGrid(records ...rows.Record) (recordGrid, error) {
 	return grid, nil
 }
 
-// doubtfulPairs has the position of the page's first pair as its cursor.
 func (w *workView) doubtfulPairs(cursor string) (next string, err error) {
 	v := w.v
 	waiting, err := rows.Waiting(v.ctx, v.api)
 	if err != nil {
 		return "", err
 	}
-	start, _ := strconv.ParseUint(cursor, 10, 30)
-	if w.Total = len(waiting); int(start)+entriesPerPage < len(waiting) {
-		next = strconv.Itoa(int(start) + entriesPerPage)
+	w.Total = len(waiting)
+	if waiting = rows.From(waiting, cursor); len(waiting) > entriesPerPage {
+		next = waiting[entriesPerPage].Cursor()
 	}
-	for _, p := range first(entriesPerPage, waiting[min(int(start), len(waiting)):]) {
+	for _, p := range first(entriesPerPage, waiting) {
 		grid, err := v.recordGrid(p.A, p.B)
 		if err != nil {
 			return "", err

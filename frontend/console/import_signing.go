@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/rows"
 )
 
 // This file is the node's side of sdk/typescript/console/import-signing.ts. The importer runs here,
@@ -222,7 +223,7 @@ func undoSteps(v *visit) (*page, error) {
 	keys.Steps = stream.steps
 	undone, err := keys.Undo(ctx, v.api, id)
 	if errors.Is(err, importer.ErrKeyMissing) && v.Admin() {
-		undone, err = importer.Undo(ctx, v.api, id, nil, true)
+		undone, err = rows.Undo(ctx, v.api, id, nil, true)
 	}
 	if err != nil { // every refusal comes before the first step
 		return nil, notUndone(err)
@@ -239,7 +240,7 @@ func undoAsAdmin(v *visit, _ url.Values) error {
 	}
 	ctx, cancel := v.atLength()
 	defer cancel()
-	_, err = importer.Undo(ctx, v.api, id, nil, true)
+	_, err = rows.Undo(ctx, v.api, id, nil, true)
 	return notUndone(err)
 }
 

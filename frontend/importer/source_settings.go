@@ -26,7 +26,7 @@ func (r *run) adopt(ctx context.Context, plan *Plan, b *batch) error {
 	m := &plan.mapper.mapping
 	keepsClass := m.DefaultClass && m.SourceClassColumn == "" && r.options.Snapshot != nil
 	keepsConfidence := m.DefaultConfidence && m.ConfidenceColumn == ""
-	if err := r.adoptSpellings(ctx, b); err != nil || !keepsClass && !keepsConfidence || r.options.Node == nil {
+	if err := r.adoptSpellings(ctx, m, b); err != nil || !keepsClass && !keepsConfidence || r.options.Node == nil {
 		return err
 	}
 	if r.settings == nil {

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -76,8 +77,9 @@ func (r *run) eachAdopted(ctx context.Context, plan *Plan, visit func(*MappedRow
 	return flush()
 }
 
-// adoptSpellings gives the claims of a batch the names that are in use.
-func (r *run) adoptSpellings(ctx context.Context, b *batch) error {
+// adoptSpellings gives the claims of a batch the names that are in use. A subject that the mapping has
+// renamed is an id, and stays as it is.
+func (r *run) adoptSpellings(ctx context.Context, m *Mapping, b *batch) error {
 	if r.options.Speller == nil {
 		return nil
 	}
@@ -88,7 +90,10 @@ func (r *run) adoptSpellings(ctx context.Context, b *batch) error {
 	var names []*client.Names
 	for _, row := range b.rows {
 		for _, u := range row.Claims {
-			each := &client.Names{Subject: u.Claim.Subject, Predicate: u.Claim.Predicate}
+			each := &client.Names{Predicate: u.Claim.Predicate}
+			if m.Rename == nil {
+				each.Subject = u.Claim.Subject
+			}
 			if u.Source != r.settledSource {
 				each.Source = u.Source
 			}
@@ -106,7 +111,7 @@ func (r *run) adoptSpellings(ctx context.Context, b *batch) error {
 		for i := range row.Claims {
 			u, use := &row.Claims[i], names[0]
 			r.keepSpellings(use)
-			u.Claim.Subject, u.Claim.Predicate, names = use.Subject, use.Predicate, names[1:]
+			u.Claim.Subject, u.Claim.Predicate, names = cmp.Or(use.Subject, u.Claim.Subject), use.Predicate, names[1:]
 			if use.Source == u.Source {
 				r.settledSource = u.Source
 			} else if use.Source != "" {

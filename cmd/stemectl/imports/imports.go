@@ -74,8 +74,8 @@ func undoCommand(a *shell.App) *cobra.Command {
 	var keyring string
 	var asAdmin bool
 	cmd := &cobra.Command{
-		Use: "undo IMPORT", Short: "Remove what an import added, and restore what it withdrew",
-		Long: `Take the claims that an import added out of the answers, and bring back those that it withdrew.
+		Use: "undo IMPORT", Short: "Remove what an import added, and restore what it retracted",
+		Long: `Take the claims that an import added out of the answers, and bring back those that it retracted.
 A load is undone as a whole, with its aliases and descriptions. The history keeps everything,
 and you can import the file again afterwards. Editions of a source are undone newest first.
 You need the keyring that signed the import, or --as-admin.`,
@@ -90,13 +90,9 @@ You need the keyring that signed the import, or --as-admin.`,
 				if made, err = FindImport(ctx, c, args[0]); err != nil {
 					return nil, err
 				}
-				undone, err := importer.Undo(ctx, c, made.ID, keys, asAdmin)
+				undone, err := rows.Undo(ctx, c, made.ID, keys, asAdmin)
 				if errors.Is(err, importer.ErrNotUndone) {
 					err = shell.Usage(err)
-				} else if err == nil {
-					if err = rows.Repair(ctx, c); err != nil {
-						err = fmt.Errorf("the import is undone, but rows may not fit the answers on pairs until you run this again: %w", err)
-					}
 				}
 				return &undone, err
 			}, func(w io.Writer, got *importer.Undone) {

@@ -156,6 +156,11 @@ func (g *groups) join(candidates []candidate) Result {
 			g.merge(c.a, c.b)
 		}
 	}
+	for _, d := range doubts {
+		if was := g.Records[g.records[d.a].at].Was; was != "" && was == g.Records[g.records[d.b].at].Was && g.compatible(d.a, d.b) {
+			g.merge(d.a, d.b)
+		}
+	}
 	result, asked := Result{Refused: g.refused}, map[[2]int32]bool{}
 	for _, d := range doubts {
 		roots := [2]int32{min(g.root(d.a), g.root(d.b)), max(g.root(d.a), g.root(d.b))}

@@ -19,6 +19,8 @@ type Record struct {
 	// Unchanged says that the record was matched before as it is now. Two such records are not joined by
 	// their likeness, but they can be a doubtful pair.
 	Unchanged bool
+	// Was names the group that the record was in before, if any. A doubt does not part two records of one.
+	Was string
 }
 
 // Pair names two records by their positions in the input.

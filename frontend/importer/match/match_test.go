@@ -96,6 +96,21 @@ func TestDoubtsThatDoNotFitAreCounted(t *testing.T) {
 	}
 }
 
+func TestADoubtPartsNoGroupHoweverManyThereAre(t *testing.T) {
+	var rows []string
+	for i, name := range []string{"Ann Lee", "Tom Cox", "Eva Roy", "Max Ott", "Kim Day"} {
+		rows = append(rows, fmt.Sprintf("a%d|%s", i, name), fmt.Sprintf("b%d|%s", i, name), fmt.Sprintf("b%dtwin|%s", i, name))
+	}
+	in := input("name", rows...)
+	for i := 0; i < len(rows); i += 3 {
+		in.Records[i].Was, in.Records[i+2].Was = rows[i], rows[i]
+	}
+	result := run(t, in)
+	if got := outcome(in, result); got != "a0+b0twin a1+b1twin a2+b2twin a3+b3twin a4+b4twin" || result.MoreDoubts > 0 {
+		t.Errorf("got %q, and %d more doubts", got, result.MoreDoubts)
+	}
+}
+
 func TestADoubtSaysWhy(t *testing.T) {
 	in := input("name|kind|lat|lon", "a1|Lyon||45.76|4.83", "b1|Lyon|city|45.77|4.83", "b2|Lyon|town|45.77|4.83")
 	got := run(t, in).Doubts[0].Reason

@@ -3,7 +3,7 @@
 // all that in the cluster with what people have answered.
 //
 // A job uses it through Matching. A reviewer uses Waiting, Decide and Part, which need neither the job's
-// files nor its keyring. Both come to their aliases by one rule (keys.go).
+// files nor its keyring. Both come to their aliases by one rule (keys.go). Front ends undo imports with Undo.
 //
 // What the cluster holds, under the names of assertion/rows.go
 //   - A record is the subject SOURCE:ID, and an alias of the key of its row. So is a key that a merge has retired.

@@ -118,7 +118,7 @@ func (s *site) tryLoad() (*job.Report, error) {
 	defer j.Close()
 	return j.Load(s.Context(), s.admin, func(source *job.Source, snapshot importer.Snapshot, dryRun bool) (summary importer.Summary, err error) {
 		snapshot.Consents = []importer.Consent{importer.AllowRemovals}
-		how := importer.Options{BatchSize: 100, Workers: 1, Node: s.admin, Snapshot: &snapshot}
+		how := importer.Options{BatchSize: 100, Workers: 1, Node: s.admin, Snapshot: &snapshot, Speller: s.admin, Adopt: o.Adopt}
 		if !dryRun {
 			source.Plan.RememberTime()
 			return importer.Run(s.Context(), source.Plan, s.keyring(), s.admin, how)
@@ -140,8 +140,7 @@ func (s *site) loadsNothing() {
 
 func (s *site) undo(report *job.Report) {
 	s.Helper()
-	must(importer.Undo(s.Context(), s.admin, *report.Import, s.keyring(), false))(s)
-	must(0, rows.Repair(s.Context(), s.admin))(s)
+	must(rows.Undo(s.Context(), s.admin, *report.Import, s.keyring(), false))(s)
 }
 
 // table has the rows by their ids, as in "1|4" for atlas:1 and survey:4.

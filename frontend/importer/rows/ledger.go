@@ -43,6 +43,10 @@ type doubt struct {
 	since uint64
 }
 
+func likeliestFirst(a, b doubt) int {
+	return cmp.Or(cmp.Compare(b.Similarity, a.Similarity), cmp.Compare(a.first, b.first), cmp.Compare(a.second, b.second))
+}
+
 // ledger has notes by their records, and doubts by their subjects.
 type ledger struct {
 	notes  map[string]note
@@ -199,9 +203,7 @@ func (all answers) waiting(doubts map[string]doubt, keys map[string]string) (wai
 			}
 		}
 	}
-	for _, d := range slices.SortedFunc(maps.Values(doubts), func(a, b doubt) int {
-		return cmp.Or(cmp.Compare(b.Similarity, a.Similarity), cmp.Compare(a.first, b.first), cmp.Compare(a.second, b.second))
-	}) {
+	for _, d := range slices.SortedFunc(maps.Values(doubts), likeliestFirst) {
 		taken := !d.Duplicates[0] && filled[place(d.second, d.first)] > d.since || !d.Duplicates[1] && filled[place(d.first, d.second)] > d.since
 		if pair := rows(d.first, d.second); !taken && pair[0] != "" && pair[0] != pair[1] && !known[pair] {
 			known[pair], waiting = true, append(waiting, d)

@@ -62,6 +62,8 @@ type Matching struct {
 	// by and equal are the main names of the spec's predicates, and stated has those of all files.
 	by, equal []string
 	stated    map[string]bool
+	// spellings has the first spelling of each predicate, if the load adopts spellings.
+	spellings map[string]string
 	answers   answers
 	layout    *layout
 	report    Report
@@ -76,7 +78,7 @@ func (m *Matching) Begin(ctx context.Context, o Options) (err error) {
 	if o.Within == nil {
 		return errors.New(`"match" needs the newest format of the cluster: run stemectl cluster raise-format`)
 	}
-	m.options, m.stated, m.report, m.by, m.equal = o, map[string]bool{}, Report{}, nil, nil
+	m.options, m.stated, m.spellings, m.report, m.by, m.equal = o, map[string]bool{}, map[string]string{}, Report{}, nil, nil
 	for i, predicate := range slices.Concat(m.spec.By, m.spec.Equal) {
 		if predicate, err = m.mainName(ctx, predicate); err != nil {
 			return err
@@ -111,12 +113,10 @@ func (m *Matching) Compare(ctx context.Context, files []File, stored []v1.Alias,
 	for i, r := range records {
 		members[i], r.source.wanted.notes[r.name] = r.member, r.note
 	}
-	var found match.Result
-	if changed {
-		found, err = m.matchChanged(ctx, members, in)
-	} else {
-		found, err = m.layout.group(ctx, members, m.answers, match.Input{})
+	if !changed {
+		in = match.Input{}
 	}
+	found, err := m.layout.group(ctx, members, m.answers, in)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -193,36 +193,15 @@ func (m *Matching) input(records []*record, common func(string) string) (in matc
 		earlier := r.source.stored.notes[r.name]
 		in.Records[i] = match.Record{Source: r.source.name, ID: r.name, Values: r.texts.of(m.by), Equal: r.texts.of(m.equal),
 			Unchanged: !m.options.Anew && earlier.rules == r.rules && earlier.values == r.values && m.layout.keys[r.name] != ""}
+		if !m.options.Anew {
+			in.Records[i].Was = m.layout.keys[r.name]
+		}
 		for j, value := range in.Records[i].Equal {
 			in.Records[i].Equal[j] = common(value)
 		}
 		changed = changed || !in.Records[i].Unchanged
 	}
 	return in, changed || before != len(records)
-}
-
-// matchChanged compares the records. One that has changed stays in its row unless it is clearly something
-// else now, since a doubt is no reason to take a row apart.
-func (m *Matching) matchChanged(ctx context.Context, members []member, in match.Input) (match.Result, error) {
-	found, err := m.layout.group(ctx, members, m.answers, in)
-	if err != nil || m.options.Anew {
-		return found, err
-	}
-	var stay []match.Pair
-	found.Doubts = slices.DeleteFunc(found.Doubts, func(d match.Doubt) bool {
-		key := m.layout.keys[members[d.Pair[0]].name]
-		stays := key != "" && key == m.layout.keys[members[d.Pair[1]].name]
-		if stays {
-			stay = append(stay, d.Pair)
-		}
-		return stays
-	})
-	if len(stay) == 0 {
-		return found, nil
-	}
-	joined, err := (&layout{}).group(ctx, members, m.answers, match.Input{Groups: found.Groups, Same: stay})
-	found.Groups = joined.Groups
-	return found, err
 }
 
 // arrange gives the rows their keys. It passes over a round in which an erasure has barred one of them.
@@ -317,5 +296,5 @@ func (m *Matching) Finish(ctx context.Context) error {
 	if err != nil || maps.Equal(now, m.answers) {
 		return err
 	}
-	return Repair(ctx, m.options.Node)
+	return repair(ctx, m.options.Node)
 }

@@ -69,6 +69,9 @@ func TestMatching(t *testing.T) {
 		"an erased row without ids stays away":                erasureWithoutIDs,
 		"equal, duplicates and copies":                        options,
 		"a cell that cannot be read leaves its row as it was": refusedCells,
+		"a split goes by likeness":                            splitByLikeness,
+		"a cursor outlasts answers":                           cursors,
+		"adopted spellings leave ids alone":                   adoption,
 		"faults of a job are named":                           faults,
 	})
 }
@@ -324,6 +327,43 @@ func options(s *site) {
 	s.write("job.yaml", strings.Replace(twoSources, "by: name", "by: name, duplicates: [survey]", 1))
 	s.load()
 	s.hasRows("1|4", "2|3", "3|2", "4|1", "5|5; 6", "6|", "|7")
+}
+
+func splitByLikeness(s *site) {
+	s.write("job.yaml", strings.Replace(twoSources, "by: name", "by: name, duplicates: [survey]", 1))
+	s.write("atlas.csv", "id,name,height\n1,Newport,10\n2,Dunstable,900\n")
+	s.write("survey.csv", "id,name,height\n1,Newport,10\n2,Newport,900\n3,Dunstable,10\n4,Dunstable,900\n")
+	s.load()
+	s.hasRows("1|1; 2", "2|3; 4")
+	s.answer("survey:1", "survey:2", false)
+	s.answer("survey:3", "survey:4", false)
+	s.hasRows("1|1", "|2", "2|4", "|3")
+	s.loadsNothing()
+}
+
+func cursors(s *site) {
+	s.load()
+	pairs := s.waiting()
+	s.answer("atlas:5", "survey:"+pairs[0].B.ID, false)
+	for _, cursor := range []string{pairs[1].Cursor(), pairs[0].Cursor(), "", "20"} {
+		if got := rows.From(s.waiting(), cursor); !slices.Equal(got, pairs[1:]) {
+			s.Errorf("from %q, the pairs are %+v", cursor, got)
+		}
+	}
+	if got := rows.From(pairs, pairs[1].Cursor()); !slices.Equal(got, pairs[1:]) {
+		s.Errorf("the second page has %+v", got)
+	}
+}
+
+func adoption(s *site) {
+	s.options.Adopt = true
+	s.write("job.yaml", strings.Replace(twoSources, "[name, height]}}\nmatch", "[Name, height]}}\nmatch", 1))
+	s.write("atlas.csv", "id,name,height\nold mill,Alderminster,120\nOld Mill,Birchington,45\n")
+	s.write("survey.csv", "id,Name,height\n1,Birchington,45\n")
+	s.load()
+	s.hasRows("old mill|", "Old Mill|1")
+	s.hasVerdict("Old Mill|1", v1.VerdictConfirmed)
+	s.loadsNothing()
 }
 
 func refusedCells(s *site) {

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/spelling"
 )
 
 // record is a record of a file.
@@ -51,6 +52,11 @@ func digest(parts ...[]string) string {
 
 // mainName is the name under which a predicate is read, once the job's descriptions are stored.
 func (m *Matching) mainName(ctx context.Context, predicate string) (string, error) {
+	if m.options.Basis.Adopt {
+		same := spelling.Same(predicate)
+		m.spellings[same] = cmp.Or(m.spellings[same], predicate)
+		predicate = m.spellings[same]
+	}
 	d, err := m.options.Basis.Description(ctx, predicate)
 	if d == nil {
 		return predicate, err

@@ -42,6 +42,21 @@ type Pair struct {
 	Reason     string  `json:"reason"`
 }
 
+// Cursor names the place of a waiting pair. It stays valid while this and other pairs are answered.
+func (p Pair) Cursor() string { return fmt.Sprintf("%v %q %q", p.Similarity, p.A.Name, p.B.Name) }
+
+// From returns the waiting pairs from a cursor on, or all if it is none.
+func From(waiting []Pair, cursor string) []Pair {
+	var at doubt
+	if _, err := fmt.Sscanf(cursor, "%v %q %q", &at.Similarity, &at.first, &at.second); err != nil {
+		return waiting
+	}
+	start, _ := slices.BinarySearchFunc(waiting, at, func(p Pair, at doubt) int {
+		return likeliestFirst(doubt{first: p.A.Name, second: p.B.Name, Similarity: p.Similarity}, at)
+	})
+	return waiting[start:]
+}
+
 // Author says who answers, and why. Both may be empty.
 type Author struct{ By, Reason string }
 
@@ -275,7 +290,11 @@ func planFit(ctx context.Context, node *client.Client, names []string) (*Changes
 	if err != nil {
 		return nil, err
 	}
-	found, err := l.group(ctx, members, all, match.Input{})
+	in, err := l.readLikeness(ctx, node, members, all)
+	if err != nil {
+		return nil, err
+	}
+	found, err := l.group(ctx, members, all, in)
 	if err != nil {
 		return nil, err
 	}
@@ -296,8 +315,49 @@ func planFit(ctx context.Context, node *client.Client, names []string) (*Changes
 	return changes, err
 }
 
-// Repair makes all rows fit the answers. An undo needs that, since it restores aliases without regard to them.
-func Repair(ctx context.Context, node *client.Client) error {
+// readLikeness gives the matcher the values of the rows that an answer splits, so that each of their other
+// records goes with the one that it resembles. Only the job knows what they were matched by, so all values count.
+func (l *layout) readLikeness(ctx context.Context, node *client.Client, members []member, all answers) (in match.Input, err error) {
+	split, sizes := map[string]bool{}, map[string]int{}
+	for _, a := range all.given() {
+		if !a.Same && l.keys[a.A] == l.keys[a.B] {
+			split[l.keys[a.A]] = true
+		}
+	}
+	for _, m := range members {
+		sizes[l.keys[m.name]]++
+	}
+	values, stated := make([]texts, len(members)), texts{}
+	for i, m := range members {
+		if key := l.keys[m.name]; split[key] && sizes[key] > 2 {
+			if values[i], err = Values(ctx, node, m.name); err != nil {
+				return in, err
+			}
+			maps.Copy(stated, values[i])
+		}
+	}
+	in = match.Input{Columns: slices.Sorted(maps.Keys(stated)), Duplicates: map[string]bool{"": true}}
+	for i, m := range members {
+		in.Records = append(in.Records, match.Record{ID: m.name, Values: values[i].of(in.Columns), Unchanged: true})
+	}
+	return in, nil
+}
+
+// Undo is importer.Undo for any import, which may be a load that has matched records. That restores
+// aliases without regard to the answers, so the rows are then fitted to those.
+func Undo(ctx context.Context, node *client.Client, id assertion.Hash, keys *client.Keyring, asAdmin bool) (importer.Undone, error) {
+	undone, err := importer.Undo(ctx, node, id, keys, asAdmin)
+	if err != nil {
+		return undone, err
+	}
+	if err := repair(ctx, node); err != nil {
+		return undone, fmt.Errorf("the import is undone, but rows may not fit the answers on pairs until you undo it again with stemectl, or load the job: %w", err)
+	}
+	return undone, nil
+}
+
+// repair makes all rows fit the answers.
+func repair(ctx context.Context, node *client.Client) error {
 	all, err := readAnswers(ctx, node)
 	if err != nil || len(all) == 0 {
 		return err

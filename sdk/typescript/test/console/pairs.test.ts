@@ -22,22 +22,22 @@ async function press({ page }: Visitor, key: string): Promise<void> {
 }
 
 /** Loads two lists of towns. Alderminster is matched, and the survey has two towns that fit Newport. */
-async function loadTowns(): Promise<void> {
-  const folder = temporaryFolder();
+async function loadTowns(folder: string, lastInSurvey = "Dunstable"): Promise<void> {
   const mapping = { subject_column: "id", value_columns: ["name", "height"] };
   const sources = { atlas: { file: "atlas.csv", mapping }, survey: { file: "survey.csv", mapping } };
   writeFileSync(join(folder, "job.yaml"), JSON.stringify({ sources, match: { by: ["name"] } }));
-  writeFileSync(join(folder, "atlas.csv"), "id,name,height\n1,Alderminster,120\n2,Newport,10\n");
+  writeFileSync(join(folder, "atlas.csv"), "id,name,height\n1,Alderminster,120\n2,Newport,10\n3,Dunstable,150\n");
   writeFileSync(
     join(folder, "survey.csv"),
-    "id,name,height\n1,Alderminster,95\n2,<b>Newport</b>,12\n3,<b>Newport</b>,14\n",
+    `id,name,height\n1,Alderminster,95\n2,<b>Newport</b>,12\n3,<b>Newport</b>,14\n4,${lastInSurvey},7\n`,
   );
   const env = { STEMEDB_KEYRING: join(folder, "keyring"), STEMEDB_URL: cluster.url, STEMEDB_API_KEY: cluster.apiKey };
   await run(program("stemectl"), ["load", "job.yaml"], { cwd: folder, env });
 }
 
 test("doubtful pairs are answered by keyboard, and a wrong match is parted from its row", async (t) => {
-  await loadTowns();
+  const folder = temporaryFolder();
+  await loadTowns(folder);
   const visitor = await site.visitor(t, { access: { role: "reviewer", name: "Rae" } });
   await visitor.open(address("work", { kind: "pairs" }));
   await visitor.audit();
@@ -59,6 +59,17 @@ test("doubtful pairs are answered by keyboard, and a wrong match is parted from 
   await visitor.sees(".notice", "a row of its own");
   assert.deepEqual(await site.values("atlas:1", "height"), ["120"]);
   assert.equal(await visitor.count(".records button"), 0);
+
+  // Undoing the load that has parted two records does not join them against a later answer.
+  await loadTowns(folder, "Quakers Yard");
+  const env = { STEMEDB_URL: cluster.url, STEMEDB_API_KEY: cluster.apiKey };
+  await run(program("stemectl"), ["pairs", "different", "atlas:3", "survey:4"], { env });
+  const admin = await site.visitor(t, { javaScriptEnabled: false });
+  await admin.open("/console/imports");
+  await admin.follow(admin.page.locator("#imports tbody a").first());
+  await admin.submit("Undo this import…", {});
+  await admin.sees("#state", "was undone");
+  assert.deepEqual(await site.values("atlas:3", "height"), ["150"]);
 });
 
 test("one key makes two values equal and says which is shown", async (t) => {
