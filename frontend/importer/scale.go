@@ -6,8 +6,12 @@ import (
 	"math/big"
 	"strconv"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/lens/measure"
 )
+
+var integers = measure.NewReader(&assertion.Predicate{Type: assertion.TypeInteger})
 
 // parseScale reads a factor such as 1000000, 1e-3 or 1/60. It returns nil if there is none.
 func parseScale(text string) *big.Rat {
@@ -21,12 +25,17 @@ func parseScale(text string) *big.Rat {
 // 2e-7 times a million is 0.2.
 func (c *valueColumn) read(cell table.Cell) (table.Value, error) {
 	value, err := c.Read(cell)
-	if err != nil || c.scale == nil || value.Type != table.Number || value.Number == 0 {
+	if err != nil || value.Type != table.Number || value.Number == 0 {
 		return value, err
 	}
-	exact, _ := new(big.Rat).SetString(strconv.FormatFloat(value.Number, 'e', -1, 64)) // it is finite
-	if value.Number, _ = exact.Mul(exact, c.scale).Float64(); value.Number == 0 || math.IsInf(value.Number, 0) {
-		return value, fmt.Errorf("%s is too large or too small for a number once it is scaled", table.Quote(cell.Trimmed()))
+	if c.scale != nil {
+		exact, _ := new(big.Rat).SetString(strconv.FormatFloat(value.Number, 'e', -1, 64)) // it is finite
+		if value.Number, _ = exact.Mul(exact, c.scale).Float64(); value.Number == 0 || math.IsInf(value.Number, 0) {
+			return value, fmt.Errorf("%s is too large or too small for a number once it is scaled", table.Quote(cell.Trimmed()))
+		}
+	}
+	if c.Described != nil && c.Described.Whole && !integers.Fits(assertion.Number(value.Number)) {
+		return table.Value{}, fmt.Errorf("%s does not give a whole number below 2^53: correct it, or describe the predicate as a number", table.Quote(cell.Trimmed()))
 	}
 	return value, nil
 }

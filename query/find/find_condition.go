@@ -90,30 +90,67 @@ func ScalesOf(description *assertion.Predicate) []*measure.Reader {
 
 // ParseCondition reads a condition, taking the longest predicate that is in use.
 func ParseCondition(r query.Reader, text string) (*Condition, error) {
+	chosen, err := chooseClause(text, func(predicate string) (bool, error) {
+		return r.HasClaims(query.Ask{Filter: query.Under(r.Scope, predicate)})
+	})
+	if err != nil {
+		return nil, err
+	}
+	c, err := newCondition(r, chosen)
+	if err != nil {
+		return nil, err
+	}
+	return c, c.checkBounds()
+}
+
+// CheckCondition finds the faults that ParseCondition will find once some predicates are in use. Their
+// descriptions may be nil. It also refuses a predicate that is not among them.
+func CheckCondition(text string, lookUp func(predicate string) (_ *assertion.Predicate, inUse bool, _ error)) error {
+	chosen, err := chooseClause(text, func(predicate string) (bool, error) {
+		_, inUse, err := lookUp(predicate)
+		return inUse, err
+	})
+	if err != nil {
+		return err
+	}
+	description, inUse, err := lookUp(chosen.Predicate)
+	if err != nil {
+		return err
+	}
+	if !inUse {
+		return fault.Invalid("where", fmt.Sprintf("%.80q is no known predicate", chosen.Predicate), "check its spelling, or describe it if it has no values yet")
+	}
+	c := &Condition{clause: chosen, description: description}
+	c.findBounds()
+	return c.checkBounds()
+}
+
+func chooseClause(text string, inUse func(predicate string) (bool, error)) (clause, error) {
 	readings := splitClause(text)
 	chosen := readings[0]
 	for _, reading := range readings[1:] {
-		inUse, err := r.HasClaims(query.Ask{Filter: query.Under(r.Scope, reading.Predicate)})
-		if err != nil {
-			return nil, err
-		}
-		if inUse {
+		if used, err := inUse(reading.Predicate); err != nil {
+			return chosen, err
+		} else if used {
 			chosen = reading
 		}
 	}
 	if chosen.Predicate == "" || chosen.operator != "" && chosen.operand == "" {
-		return nil, fault.Invalid("where", fmt.Sprintf("%.80q lacks a predicate or a value", text), ConditionFix)
+		return chosen, fault.Invalid("where", fmt.Sprintf("%.80q lacks a predicate or a value", text), ConditionFix)
 	}
 	chosen.operand = strings.TrimPrefix(chosen.operand, referenceMark)
 	if unquoted, err := strconv.Unquote(chosen.operand); err == nil && strings.HasPrefix(chosen.operand, `"`) {
 		chosen.operand = unquoted
 	}
-	c, err := newCondition(r, chosen)
-	if err == nil && c.isOrdering() && len(c.bounds) == 0 {
-		return nil, fault.Invalid("where", fmt.Sprintf("%.80q is not a number or date that %.80q can be compared with", c.operand, c.Predicate),
+	return chosen, nil
+}
+
+func (c *Condition) checkBounds() error {
+	if c.isOrdering() && len(c.bounds) == 0 {
+		return fault.Invalid("where", fmt.Sprintf("%.80q is not a number or date that %.80q can be compared with", c.operand, c.Predicate),
 			"give a number, an amount as in 200 EUR, or a date as in 2026-01-31; a unit must convert to the one in the predicate's description")
 	}
-	return c, err
+	return nil
 }
 
 func newCondition(r query.Reader, written clause) (c *Condition, err error) {
@@ -133,12 +170,16 @@ func newCondition(r query.Reader, written clause) (c *Condition, err error) {
 	for _, name := range c.names {
 		c.equals = append(c.equals, c.values.Read(assertion.Text(name)))
 	}
+	c.findBounds()
+	return c, nil
+}
+
+func (c *Condition) findBounds() {
 	for _, scale := range ScalesOf(c.description) {
 		if reading := scale.Read(assertion.Text(c.operand)); reading.Type != "" && (reading.Unit == "" || !c.hasUnit()) {
 			c.bounds = append(c.bounds, scaleBound{scale, reading})
 		}
 	}
-	return c, nil
 }
 
 // alsoEquals lets an equality accept another name.

@@ -29,7 +29,7 @@ func LoadCommand(a *shell.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "load FILE", Short: "Load the sources, descriptions and aliases of a job file",
 		Long: `Bring the sources, predicates and aliases that a YAML file names to the state that it describes.
-Each source's file is imported as an edition: what differs is stored, and what is gone is withdrawn.
+Each source's file is imported as an edition: what differs is stored, and what is gone is retracted.
 The whole load takes effect at once or not at all, and loading the same files again changes
 nothing. Descriptions and aliases need a reviewer or admin API key.
 
@@ -107,12 +107,18 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 	}
 	if !f.ignoreQuota {
 		f.budget = importer.NewBudget()
-		o.Admit = func() error { return f.budget.Check(cmd.Context(), c) }
+	}
+	var j *job.Job
+	o.Admit = func() error {
+		if err := checkConditions(cmd.Context(), j); err != nil || f.budget == nil {
+			return err
+		}
+		return f.budget.Check(cmd.Context(), c)
 	}
 	o.Adopt, o.Fetch, o.Publishing = f.adopt, fetcher.Open, publishing(f.meter)
 	o.Matching = func() func() { return f.meter.During("matching") }
 	o.Reading = func(source, done string) { f.meter.Detail("%s, %s", source, done) }
-	j, err := job.Open(cmd.Context(), path, o)
+	j, err = job.Open(cmd.Context(), path, o)
 	if read(); err != nil {
 		return fmt.Errorf("nothing was stored: %w", err)
 	}

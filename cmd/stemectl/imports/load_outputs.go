@@ -1,6 +1,7 @@
 package imports
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -14,9 +15,12 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/job"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/query/find"
 )
 
 // output is a file of a job with the command that writes it. The keys of an output are the flags
@@ -91,6 +95,19 @@ func (o output) checkPath(reserved []string) error {
 			return fmt.Errorf("no file can be made in %s: %w", dir, errors.Unwrap(err))
 		}
 	}
+}
+
+// checkConditions finds the faults of the outputs' conditions, which show once the job's files are compared.
+func checkConditions(ctx context.Context, j *job.Job) error {
+	lookUp := func(name string) (*assertion.Predicate, bool, error) { return j.Predicate(ctx, name) }
+	for _, o := range j.Outputs {
+		for _, condition := range o.Options["where"] {
+			if err := find.CheckCondition(table.CleanName(condition), lookUp); err != nil {
+				return fmt.Errorf("output %s: %w", o.Path, err)
+			}
+		}
+	}
+	return nil
 }
 
 // write replaces the file once the new one is complete. Whoever could read the old one can read that too.

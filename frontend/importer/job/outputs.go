@@ -1,6 +1,7 @@
 package job
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -10,7 +11,10 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/basis"
 )
 
 // The kinds of outputs.
@@ -65,6 +69,25 @@ func (j *Job) readOutput(spec map[string]yaml.Node) (o Output, _ error) {
 		return o, fmt.Errorf("%s is an earlier output too: choose another path", o.Path)
 	}
 	return o, nil
+}
+
+// Predicate returns the description that a predicate will have once the job is loaded, and whether it is
+// then described or has claims. It may be called from Options.Admit on.
+func (j *Job) Predicate(ctx context.Context, name string) (_ *assertion.Predicate, known bool, _ error) {
+	if (&assertion.Predicate{Name: name, Values: assertion.ValuesOne}).Validate() != nil {
+		return nil, false, nil
+	}
+	d, err := (&basis.Basis{Node: j.options.Node, Descriptions: j.predicates}).Description(ctx, name)
+	if d != nil || err != nil {
+		return d, true, err
+	}
+	for _, s := range j.sources {
+		if _, stated := s.Plan.Names(); slices.Contains(stated, name) {
+			return nil, true, nil
+		}
+	}
+	stored, err := j.options.Node.Predicate(ctx, name, client.Consistency{})
+	return nil, err == nil && stored.Claims > 0, err
 }
 
 // Within reports whether path is other or lies below it, also by way of links. Neither needs to exist.

@@ -73,7 +73,7 @@ type Description struct {
 	// Such a cell stays a text, and any other text is refused.
 	Fits         func(text string) bool
 	DecimalComma bool
-	// Whole says that numbers must pass Fits too.
+	// Whole says that numbers must be whole once they are scaled, which the caller checks.
 	Whole bool
 	// Literal says that the mapping alone would take the cells as texts. They then mean what such texts
 	// would: "none" is a value, and in doubt the decimal mark is a point.
@@ -104,9 +104,6 @@ func (c *Column) Read(cell Cell) (Value, error) {
 		return Value{}, nil
 	}
 	value, err := c.readTyped(cell)
-	if d := c.Described; d != nil && d.Whole && value.Type == Number && !d.Fits(strconv.FormatFloat(value.Number, 'e', -1, 64)) {
-		return Value{}, fmt.Errorf("%s is not a whole number below 2^53: correct it, or describe the predicate as a number", Quote(text))
-	}
 	if d := c.Described; d != nil && d.Fits != nil && (err != nil || value.Type == Text) {
 		_, mistyped := parseNumber(text, otherMark(c.DecimalMark))
 		if d.Fits(text) && (!mistyped || !c.markGiven || c.Type != Number) {
