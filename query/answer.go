@@ -135,6 +135,9 @@ func WinnerOf(r *lens.Resolution) *assertion.ObjectValue {
 // what the content defence found, and decides nothing.
 func (r Reader) AnswerFrom(a Ask, q *Reading, resolution *lens.Resolution) (*v1.Answer, error) {
 	j, conflict := resolution.Judgement, resolution.Conflict
+	if err := r.Spell(q, j); err != nil {
+		return nil, err
+	}
 	out := &v1.Answer{
 		Subject: a.Filter.Subject, Predicate: a.Filter.Predicate, Text: q.Rules.Text(j, MaxWords), Lens: resolution.Explanation.Lens,
 		Verdict: string(j.Verdict), Dissent: j.Dissent, Reason: j.Reason, Settled: q.Settled, Truncated: q.Truncated,

@@ -4,26 +4,39 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/lens"
 )
 
-// chosenSpelling returns lens.Rules.Spelling. A value is shown under the name that its aliases lead to, unless
-// one of its names is a subject. Those aliases identify an entity, and its code must not take the place of its name.
-func (r Reader) chosenSpelling(commonName func(string) string) func(string) string {
-	return func(value string) string {
-		if value == "" || len(value) > assertion.MaxNameBytes {
-			return ""
-		}
-		common := commonName(value)
-		if common == "" || common == value || !r.Sees(common) {
-			return ""
-		}
-		names, _, err := r.View.Aliases(common)
-		if err != nil || slices.ContainsFunc(names, func(name string) bool {
-			isSubject, err := r.Exists(assertion.Filter{Subject: name})
-			return isSubject || err != nil // what the source wrote is never wrong
-		}) {
-			return ""
-		}
-		return common
+// Spell gives the rules of a reading the chosen spellings of a judgement's values, unless they have them.
+func (r Reader) Spell(q *Reading, j *lens.Judgement) (err error) {
+	if j == nil || q.Rules.Alias == nil || q.Rules.Spelling != nil || !q.Rules.ValuesAreNames() {
+		return nil
 	}
+	chosen := map[string]string{}
+	for _, v := range slices.Concat(j.Shown, paging.First(j.Rivals, maxOthers), paging.First(j.Compatible, maxOthers)) {
+		name, isName := v.Object.Text()
+		if !isName {
+			name, isName = v.Object.Reference()
+		}
+		if isName && len(name) <= assertion.MaxNameBytes {
+			if chosen[name], err = r.chosenSpelling(name, q.Rules.Alias(name)); err != nil {
+				return err
+			}
+		}
+	}
+	q.Rules.Spelling = func(name string) string { return chosen[name] }
+	return nil
+}
+
+// chosenSpelling returns the name that the aliases of a value lead to, or "" if one of its names is a subject.
+// Such aliases identify an entity, and its code must not take the place of its name.
+func (r Reader) chosenSpelling(value, common string) (string, error) {
+	if common == "" || common == value || !r.Sees(common) {
+		return "", nil
+	}
+	if isSubject, err := r.HasClaims(Ask{Aliases: true}.About(common, "")); isSubject || err != nil {
+		return "", err
+	}
+	return common, nil
 }

@@ -17,6 +17,9 @@ func (r Reader) receipt(a Ask, l lens.Lens, q *Reading, resolution *lens.Resolut
 	if !a.Receipt {
 		return nil, nil
 	}
+	if err := r.Spell(q, resolution.Judgement); err != nil {
+		return nil, err
+	}
 	applied := r.View.Applied()
 	state := receipt.State{ClusterID: r.View.ClusterID(), Index: applied.Index, CommittedAt: applied.CommittedAt, Digest: r.View.Digest(), Settled: q.Settled}
 	signed, err := receipt.Make(r.forReceipt(q.Input), l, resolution, state, r.counted, r.Engine.sign)

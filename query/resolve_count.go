@@ -14,9 +14,6 @@ import (
 // the stored sums, a scan of a small question, or the prepared claims of a large one. The way depends
 // on the question and the request alone. What is in memory only saves steps that would fail or be cut short.
 func (r Reader) count(q *Reading, a Ask, questions []assertion.Question, rules lens.Rules, needs lens.Needs) (err error) {
-	if rules.Alias != nil && rules.ValuesAreNames() {
-		rules.Spelling = r.chosenSpelling(rules.Alias)
-	}
 	plainly := r.Known == nil && !Narrowed(a.Filter) && !a.Filter.Transitions && !a.Filter.Void && !a.Explain && !a.Receipt
 	summable := plainly && len(questions) == 1 && needs&^(lens.NeedsTally|lens.NeedsNewest) == 0
 	preparable := plainly && needs&^(lens.NeedsTally|lens.NeedsNewest|lens.NeedsClaims) == 0

@@ -175,6 +175,7 @@ func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (
 	}
 	if s.known == nil || basis != s.basis || r.Index() < s.index || r.At < s.at {
 		s.restart(r)
+		s.index = r.Index() // the sweep finds what has been published so far, so its events need not be followed
 	}
 	if s.after.Compare(assertion.EndOf(s.leap.to)) >= 0 {
 		s.leap.from, s.leap.to = s.index, r.Index()

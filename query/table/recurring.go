@@ -107,7 +107,7 @@ func (t *pairTally) count(q assertion.Question, a, b paired) {
 type paired struct{ text, folded, obstacle string }
 
 func pairedOf(r query.Reader, rules *lens.Rules, v lens.Value) paired {
-	p := paired{text: (&lens.Rules{Description: rules.Description}).Words(v)}
+	p := paired{text: rules.Words(v)}
 	_, isText := v.Object.Text()
 	reference, isReference := v.Object.Reference()
 	switch {

@@ -79,6 +79,9 @@ func (t *Table) cell(r query.Reader, a query.Ask, q *query.Reading, resolution *
 	if q.Truncated {
 		row.truncated++
 	}
+	if err := r.Spell(q, j); err != nil {
+		return cell, err
+	}
 	values := make([]any, len(shown))
 	for i, v := range shown {
 		values[i] = column.plain(&q.Rules, v)

@@ -171,8 +171,17 @@ func unlistedMainNames(r query.Reader, a query.Ask) (_ []string, err error) {
 		if err != nil {
 			return nil, err
 		}
+		seen := map[string]bool{} // by canonical name, since one name of an entity tells as much as any
 		for _, alias := range aliases {
-			if err := cmp.Or(consider(alias.Entry.Name), consider(alias.Entry.Canonical)); err != nil {
+			name := alias.Entry.Canonical
+			if !strings.HasPrefix(name, prefix) {
+				name = alias.Entry.Name
+			}
+			if seen[alias.Entry.Canonical] || !strings.HasPrefix(name, prefix) {
+				continue
+			}
+			seen[alias.Entry.Canonical] = true
+			if err := consider(name); err != nil {
 				return nil, err
 			}
 		}
