@@ -15,6 +15,7 @@ import (
 	"golang.org/x/text/unicode/norm"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
@@ -38,6 +39,8 @@ func tableRoute() route {
 			{in: inQuery, name: "exact", schema: `{"type":"boolean","default":false}`, example: "false", description: "Takes `subject` as one name instead of a prefix, unless it ends in `*`."},
 			{in: inQuery, name: "entity", schema: fmt.Sprintf(list, v1.MaxTableEntities), repeated: true,
 				description: "A name, or a prefix that ends in `*`, to have rows for. May be repeated, and takes the place of `subject`."},
+			{in: inQuery, name: "contains", schema: nameSchema, example: "glutide",
+				description: "Only rows that have a name, or an alias, with every word of this text in it. Case and accents do not matter."},
 			verdictParam("Only rows with a cell that has one of these verdicts, separated by commas."),
 			{in: inQuery, name: "verdict_on", schema: nameSchema, description: "The predicate that `verdict` tests. Default: any column."},
 			{in: inQuery, name: "show", schema: fmt.Sprintf(list, v1.MaxLimit), repeated: true,
@@ -92,6 +95,9 @@ func parseTable(c *call) table.TableRequest {
 	t.Verdicts, t.VerdictOn, t.NoTotal = q.verdicts(), norm.NFC.String(q.Get("verdict_on")), !q.flag("total", true)
 	if q.Has("verdict_on") && t.VerdictOn == "" {
 		q.refuse(fault.Invalid("verdict_on", "empty", "name a predicate, or leave it out to test every column"))
+	}
+	if t.Contains = norm.NFC.String(q.Get("contains")); q.Has("contains") && (t.Contains == "" || len(t.Contains) > assertion.MaxNameBytes) {
+		q.refuse(fault.Invalid("contains", fmt.Sprintf("not 1 to %d bytes", assertion.MaxNameBytes), "give a part of a name, or leave it out"))
 	}
 	t.Entities = q.terms("entity", v1.MaxTableEntities)
 	for _, name := range t.Entities {

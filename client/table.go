@@ -25,6 +25,8 @@ type TableQuery struct {
 	Exact bool
 	// Entities, if there are any, take the place of Subject. Each is a name, or a prefix that ends in *.
 	Entities []string
+	// Contains keeps the rows that have a name with all of its words in it, whatever their case and accents.
+	Contains string
 	// VerdictOn is the predicate whose cell must have one of the Verdicts. By default any cell will do.
 	VerdictOn string
 	// NoTotal lets the node stop at the end of an unsorted page instead of counting all rows.
@@ -73,6 +75,9 @@ func (c *Client) TableValues(q TableQuery) url.Values {
 	v["entity"] = q.Entities
 	if len(q.Verdicts) > 0 {
 		v.Set("verdict", strings.Join(q.Verdicts, ","))
+	}
+	if q.Contains != "" {
+		v.Set("contains", q.Contains)
 	}
 	if q.NoTotal {
 		v.Set("total", "false")

@@ -40,6 +40,7 @@ func tableCommand(c *scenario.Call) (any, error) {
 	}
 	req.Ask, req.Lens, req.Where, req.Show, req.Window = c.Ask(), c.Lens(), c.Texts("where"), c.Texts("show"), c.Window(0)
 	req.Sort, req.Descending = strings.CutPrefix(c.Text("sort"), "-")
+	req.Contains = c.Text("contains")
 	onlyNames := c.Flag("names")
 	var lines, names []string
 	err := c.Engine.With(c.Context, c.Options, func(r query.Reader) error {

@@ -26,6 +26,8 @@ type TableRequest struct {
 	// Entities, if there are any, are the only ones to have a row. Each is a name, or a prefix
 	// that ends in *. The subject of the filter then plays no part.
 	Entities []string
+	// Contains keeps the entities that have a name with all of its words in it, whatever their case and accents.
+	Contains string
 	// Verdicts, if there are any, keep the rows with such a cell: on the predicate VerdictOn, or
 	// else in any column.
 	Verdicts  []string
@@ -96,6 +98,9 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 	reader.Ctx = ctx
 	t.r = reader
 	entities, err := t.entities()
+	if err == nil {
+		entities, err = t.containing(entities)
+	}
 	if err == nil && t.req.IDs {
 		send, err = t.withIDs(send)
 	}
