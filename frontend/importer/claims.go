@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/frontend/literal"
 )
 
 // Unsigned is a claim with the cell that it came from and the name of its source.
@@ -129,7 +130,7 @@ func (p *Plan) sharedParts(row *MappedRow) (a assertion.Assertion, source string
 	if row.Cell(p.objects[0].index).Trimmed() != "" { // a row without a value needs no predicate
 		a.Predicate = readField(row, p.predicate, a.Predicate, name)
 	}
-	a.SourceClass = readField(row, p.class, a.SourceClass, parseClass)
+	a.SourceClass = readField(row, p.class, a.SourceClass, literal.Class)
 	a.Confidence = readField(row, p.confidence, a.Confidence, parseConfidence)
 	a.Timestamp = readField(row, p.timestamp, a.Timestamp, func(text string) (uint64, error) {
 		return m.parseTimestamp(text, p.dateFormat)

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/frontend/literal"
 )
 
 // Mapper is a mapping that has been checked and compiled.
@@ -48,7 +49,7 @@ func NewMapper(m Mapping) (*Mapper, error) {
 	if c.recipe, err = compileRecipe(&m); err != nil {
 		return nil, err
 	}
-	if c.class, err = parseClass(cmp.Or(m.SourceClass, "Anecdotal")); err != nil {
+	if c.class, err = literal.Class(cmp.Or(m.SourceClass, "Anecdotal")); err != nil {
 		return nil, err
 	}
 	if c.zone, err = time.LoadLocation(m.Timezone); err != nil {
@@ -104,20 +105,6 @@ func (c *Mapper) claimTime(text string, moment time.Time) (uint64, error) {
 	return 0, fmt.Errorf("%s (%s) is %s: a timestamp says when the source made the claim; "+
 		"when the fact holds belongs in valid_from: use --valid-from-column or --valid-from",
 		table.Quote(text), moment.UTC().Format(time.RFC3339), problem)
-}
-
-// parseClass reads a source class in any letter case.
-func parseClass(text string) (assertion.SourceClass, error) {
-	for class := assertion.Regulatory; class <= assertion.Anecdotal; class++ {
-		if strings.EqualFold(text, class.String()) {
-			return class, nil
-		}
-	}
-	switch strings.ToLower(text) {
-	case "peerreviewed", "peer reviewed", "peer-reviewed":
-		text = "PeerReviewed"
-	}
-	return assertion.ParseSourceClass(text)
 }
 
 // parseConfidence reads 0.9, 0,9 or 90%. Up to 1, a comma can only be a decimal mark.

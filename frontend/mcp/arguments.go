@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/literal"
 	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
@@ -117,15 +118,15 @@ func (p param) decode(raw json.RawMessage) (any, error) {
 	case jsonKind:
 		return text, nil
 	case numberKind:
-		return parseNumber(text)
+		return literal.Number(text)
 	case integerKind:
-		n, err := parseNumber(text)
+		n, err := literal.Number(text)
 		if err != nil || n < 0 || n != math.Trunc(n) {
 			return nil, fmt.Errorf("%.40q is not a whole number of 0 or more", text)
 		}
 		return int(min(n, math.MaxInt32)), nil
 	case booleanKind:
-		return parseBoolean(text)
+		return literal.Boolean(text)
 	case listKind:
 		list, err := decodeList(raw, decodeText)
 		return slices.DeleteFunc(list, func(item string) bool { return item == "" }), err
@@ -149,8 +150,8 @@ func (p param) decode(raw json.RawMessage) (any, error) {
 		return values, err
 	case valueKind:
 		// A JSON number is meant as a number however it is spelled: 4.20, 1e3.
-		if n, err := parseExactNumber(string(raw)); err == nil {
-			return formatNumber(n), nil
+		if n, err := literal.ExactNumber(string(raw)); err == nil {
+			return literal.NumberText(n), nil
 		}
 	}
 	return decodeText(raw)
@@ -189,20 +190,4 @@ func decodeList[T any](raw json.RawMessage, decode func(json.RawMessage) (T, err
 		items = append(items, item)
 	}
 	return items, nil
-}
-
-func parseNumber(text string) (float64, error) {
-	n, err := strconv.ParseFloat(text, 64)
-	if err != nil || math.IsNaN(n) || math.IsInf(n, 0) {
-		return 0, fmt.Errorf("%.40q is not a number", text)
-	}
-	return n, nil
-}
-
-func parseBoolean(text string) (bool, error) {
-	b, err := strconv.ParseBool(text)
-	if err != nil {
-		return false, fmt.Errorf("%.40q is neither true nor false", text)
-	}
-	return b, nil
 }

@@ -7,11 +7,11 @@ import (
 	"errors"
 	"fmt"
 	"slices"
-	"strings"
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/literal"
 	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
@@ -141,7 +141,7 @@ func (c *call) newDraft(ctx context.Context, args arguments, text string) (d dra
 	if err != nil {
 		return d, fmt.Errorf("value: %w", err)
 	}
-	class, err := parseSourceClass(cmp.Or(args.text("source_class"), assertion.Anecdotal.String()))
+	class, err := literal.Class(cmp.Or(args.text("source_class"), assertion.Anecdotal.String()))
 	if err != nil {
 		return d, err
 	}
@@ -244,14 +244,4 @@ func sourceMetadata(source, given string) (map[string]any, error) {
 	}
 	err := json.Unmarshal(checked.SourceMetadata, &metadata)
 	return metadata, err
-}
-
-// parseSourceClass ignores case.
-func parseSourceClass(name string) (assertion.SourceClass, error) {
-	for _, class := range assertion.SourceClasses() {
-		if strings.EqualFold(name, class.String()) {
-			return class, nil
-		}
-	}
-	return assertion.ParseSourceClass(name)
 }

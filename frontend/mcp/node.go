@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/inprocess"
+	"github.com/stemedb/stemedb/frontend/literal"
 	"github.com/stemedb/stemedb/guard/auth"
 )
 
@@ -65,7 +66,7 @@ func (n NodeHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	config := Config{Client: c, Settle: n.maySettle(r.Context(), secret)}
-	if config.ExactNames, err = parseBoolean(cmp.Or(r.URL.Query().Get(exactNamesParam), "false")); err != nil {
+	if config.ExactNames, err = literal.Boolean(cmp.Or(r.URL.Query().Get(exactNamesParam), "false")); err != nil {
 		refuse(w, r, v1.Problem{
 			Status: http.StatusBadRequest, Code: v1.CodeInvalidParameter, Field: exactNamesParam, Detail: err.Error(), Fix: "give true or false",
 		})

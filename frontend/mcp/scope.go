@@ -12,6 +12,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/literal"
 )
 
 // maxCheckedAgents bounds the agents of which one list asks whether they have written in the scope.
@@ -46,9 +47,9 @@ func (c *call) scopeArguments(t tool, sets []arguments) {
 	}
 }
 
-// claimValue is parseValue in the scope. References such as stemedb:unknown mean the same in every scope.
+// claimValue is literal.Value in the scope. References such as stemedb:unknown mean the same in every scope.
 func (c *call) claimValue(text, valueType string) (assertion.ObjectValue, error) {
-	value, err := parseValue(text, valueType)
+	value, err := literal.Value(text, valueType)
 	if name, ok := value.Reference(); ok && !strings.HasPrefix(name, "stemedb:") {
 		value = assertion.Reference(c.scoped(name))
 	}

@@ -9,6 +9,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/literal"
 )
 
 func searchTool() tool {
@@ -49,7 +50,7 @@ func (c *call) searchRequest(ctx context.Context) (s client.Search, err error) {
 	}
 	s.Agent = c.agent
 	if name := c.args.text("source_class"); name != "" {
-		class, err := parseSourceClass(name)
+		class, err := literal.Class(name)
 		if err != nil {
 			return s, err
 		}
