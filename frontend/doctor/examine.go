@@ -28,6 +28,9 @@ func Diagnose(ctx context.Context, seen []Sighting) Diagnosis {
 			break
 		}
 	}
+	if isPrivate(members) {
+		return diagnose(seen, nil, time.Now()).alone()
+	}
 	var ports []port
 	for _, m := range members {
 		if m.State == "alive" {
