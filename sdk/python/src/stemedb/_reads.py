@@ -192,6 +192,7 @@ class Reads:
         self,
         *where: str,
         subject: str | None = None,
+        contains: str | None = None,
         sort: str | None = None,
         show: str | Sequence[str] | None = None,
         lens: str | None = None,
@@ -202,12 +203,13 @@ class Reads:
     ) -> Table:
         """Return the answers of one state, a row for each entity that meets the conditions.
 
+        `contains` keeps the rows that have a name with these words in it, in any case.
         With `strict`, a cell that does not fit the described type of its column is an error.
         `ids` adds each source's own id to the rows of a job that matches records.
         """
         query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
         more = {"lens": lens, "with": "sources" if sources else None, "strict": strict or None}
-        more |= {"ids": ids or None}
+        more |= {"ids": ids or None, "contains": contains}
         call = Call("GET", "/v1/table", {**query, **more, **options}, fresh=True)
         return replace(await self._cluster.send(call, read_table), with_sources=sources)
 
@@ -216,6 +218,7 @@ class Reads:
         path: str | os.PathLike[str],
         *where: str,
         subject: str | None = None,
+        contains: str | None = None,
         sort: str | None = None,
         show: str | Sequence[str] | None = None,
         lens: str | None = None,
@@ -238,6 +241,7 @@ class Reads:
         query = {"where": where or None, "subject": subject, "sort": sort, "show": show}
         more = {"lens": lens, "with": "sources" if sources else None, "verdicts": verdicts}
         more |= {"strict": strict or None, "exact_csv": exact_csv or None, "ids": ids or None}
+        more |= {"contains": contains}
         call = Call(
             "GET", "/v1/table", {**query, **more, **options, "format": extension}, fresh=True
         )
