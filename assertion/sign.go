@@ -63,7 +63,8 @@ type VerifyOptions struct {
 func (a *Assertion) checkSignatures(o VerifyOptions) error {
 	if len(a.Signatures) == 0 {
 		return &Error{Code: CodeUnsigned, Field: "signatures",
-			Detail: "no signature", Fix: "sign the content hash (docs/reference/signing.md)"}
+			Detail: "no signature", Fix: "run stemectl assert SUBJECT PREDICATE VALUE --source NAME, which signs for you as the SDKs do, " +
+				"or sign the content hash yourself (docs/reference/signing.md)"}
 	}
 	if len(a.Signatures) > MaxSignatures {
 		return tooManySignatures(len(a.Signatures))
