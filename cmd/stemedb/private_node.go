@@ -45,6 +45,9 @@ func servePrivately(cmd *cobra.Command, dataDir string) error {
 // waitForUsers is wait, except that a private node announces itself, and stops when nobody uses it.
 func (p *process) waitForUsers(ctx context.Context, n *node.Node, listening net.Addr) error {
 	if p.private == nil {
+		if onTerminal() {
+			fmt.Print(greeting(p.settings, listening))
+		}
 		return p.wait(n, nil)
 	}
 	ctx, cancel := context.WithCancel(ctx)

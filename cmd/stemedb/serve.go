@@ -54,6 +54,9 @@ while running.`,
 			if err != nil {
 				return err
 			}
+			if onTerminal() {
+				quieten(effective, s)
+			}
 			return (&process{settings: s, shown: displayed(effective)}).logAndRun(cmd)
 		},
 	}

@@ -1,0 +1,44 @@
+package main
+
+import (
+	"log/slog"
+	"net"
+	"strings"
+	"testing"
+
+	"github.com/spf13/pflag"
+
+	"github.com/stemedb/stemedb/cmd/stemedb/settings"
+)
+
+func TestWhatAPersonSeesOfServe(t *testing.T) {
+	for _, tc := range []struct {
+		environ []string
+		at      net.TCPAddr
+		level   slog.Level
+		format  string
+		want    string
+	}{
+		{nil, net.TCPAddr{IP: net.IPv4(127, 0, 0, 1), Port: 18180}, slog.LevelWarn, "text",
+			"http://localhost:18180/console\n  Write    stemectl assert Everest height 8849 --source survey\n"},
+		{[]string{"STEMEDB_LOG_LEVEL=info"}, net.TCPAddr{IP: net.IPv6zero, Port: 80}, slog.LevelInfo, "text", "height --url http://localhost:80\n"},
+		{[]string{"STEMEDB_LOG_FORMAT=json"}, net.TCPAddr{IP: net.IPv6loopback, Port: 80}, slog.LevelWarn, "json", "http://[::1]:80/console"},
+	} {
+		flags := pflag.NewFlagSet("serve", pflag.ContinueOnError)
+		settings.AddFlags(flags)
+		effective, err := settings.Resolve(flags, append(tc.environ, "STEMEDB_DATA_DIR=data"))
+		if err != nil {
+			t.Fatal(err)
+		}
+		s, err := settings.Build(effective)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if quieten(effective, s); s.LogLevel.Level() != tc.level || s.LogFormat != tc.format {
+			t.Errorf("with %v the log is %s from %s on, want %s from %s on", tc.environ, s.LogFormat, s.LogLevel, tc.format, tc.level)
+		}
+		if got := greeting(s, &tc.at); !strings.Contains(got, tc.want) {
+			t.Errorf("the greeting at %s lacks %q:%s", &tc.at, tc.want, got)
+		}
+	}
+}
