@@ -70,9 +70,7 @@ func (n guardedNode) run(secret, line string, exit int, pattern string) string {
 	root := rootCommand()
 	root.SetOut(&out)
 	root.SetErr(&out)
-	root.SilenceUsage, root.SilenceErrors = true, true
-	root.SetArgs(append(strings.Fields(line), "--url", n.url))
-	err := root.ExecuteContext(n.Context())
+	err := grammar.Run(n.Context(), root, append(strings.Fields(line), "--url", n.url))
 	text := fmt.Sprintln(out.String(), err)
 	match := regexp.MustCompile(pattern).FindString(text)
 	if shell.ExitCode(err) != exit || match == "" {

@@ -1,10 +1,10 @@
 // Command stemectl is the command line client and administration tool of
 // StemeDB.
 //
-// This package only lists the commands, in root.go. They are declared in the packages read, write,
-// imports, archive, agents and operate, and what they share is in shell. Each command is in the file
-// that is named like it, with its flags and help: `stemectl skeptic` in read/skeptic.go, and
-// `stemectl log-level` in operate/log_level.go. internal/cli checks their arguments.
+// This package only lists the commands, in root.go, and the other words for them, in guesses.go. They are
+// declared in the packages read, write, imports, archive, agents and operate, and what they share is in
+// shell. Each command is in the file that is named like it, with its flags and help: `stemectl skeptic` in
+// read/skeptic.go, and `stemectl log-level` in operate/log_level.go. internal/cli checks their arguments.
 //
 // The tests of this package run whole command lines. Those of single functions are beside them.
 package main
@@ -17,13 +17,12 @@ import (
 	"syscall"
 
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/internal/cli"
 )
 
 func main() {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	root, a := newRoot()
-	err := cli.Execute(ctx, root)
+	err := grammar.Run(ctx, root, os.Args[1:])
 	stop()
 	if stopping := a.Close(); stopping != nil { // which does not undo what the command has done
 		fmt.Fprintln(os.Stderr, "stemectl:", stopping)

@@ -43,8 +43,7 @@ func TestCommandsOnAnOlderNode(t *testing.T) {
 		root := rootCommand()
 		root.SetOut(&out)
 		root.SilenceUsage, root.SilenceErrors = true, true
-		root.SetArgs(strings.Fields(line + " --url " + old.URL))
-		err := root.ExecuteContext(t.Context())
+		err := grammar.Run(t.Context(), root, strings.Fields(line+" --url "+old.URL))
 		return out.String(), err
 	}
 	if out, err := run("conflicts"); err != nil || !strings.Contains(out, "wool") || strings.Contains(out, "0 found") || strings.Contains(out, "%") {

@@ -1,6 +1,9 @@
 package main
 
 import (
+	"regexp"
+	"strings"
+
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/cmd/stemectl/agents"
@@ -15,20 +18,100 @@ import (
 
 func newRoot() (*cobra.Command, *shell.App) {
 	root, a := shell.NewRoot()
-	cli.AddGroup(root, "Most used commands",
-		read.AskCommand(a), write.AssertCommand(a), imports.ImportCommand(a), imports.LoadCommand(a), read.QueryCommand(a), read.SkepticCommand(a), read.DescribeCommand(a),
-		read.SearchCommand(a), read.FindCommand(a), read.FollowCommand(a), read.TableCommand(a), read.GetCommand(a), write.KeysCommand(a), operate.DoctorCommand(a))
-	cli.AddGroup(root, "Explore answers",
-		read.ConflictsCommand(a), read.VerdictsCommand(a), read.LayeredCommand(a), read.ConstraintsCommand(a), read.SubjectsCommand(a), read.ConceptCommand(a), read.LensesCommand(a))
-	cli.AddGroup(root, "Follow changes", read.DiffCommand(a), read.TraceCommand(a), read.FeedCommand(a), read.WatchCommand(a))
-	cli.AddGroup(root, "Work with claims and sources", imports.ImportsCommand(a), write.SupersedeCommand(a), write.VoteCommand(a), write.SourceCommand(a), write.EpochCommand(a), write.PrepareCommand(a))
-	cli.AddGroup(root, "Curate the data",
-		write.SettleCommand(a), write.ReopenCommand(a), write.DecisionsCommand(a), imports.PairsCommand(a), read.LintCommand(a), write.AliasCommand(a), write.PredicateCommand(a), write.QuarantineCommand(a), archive.EraseCommand(a))
-	cli.AddGroup(root, "Manage agents and trust",
-		agents.MCPCommand(a), write.TrustCommand(a), write.SigningKeysCommand(a), write.EndorseCommand(a), write.GoldCommand(a), write.AdmissionCommand(a), write.BreakersCommand(a), write.WorkCommand())
-	cli.AddGroup(root, "Back up, export and verify", archive.BackupCommand(a), archive.RestoreCommand(a), archive.ExportCommand(a), archive.VerifyCommand(a), archive.VerifyLogCommand(a), archive.VerifyReceiptCommand(a))
-	cli.AddGroup(root, "Operate the cluster",
-		operate.ClusterCommand(a), operate.AuditCommand(a), operate.HealthCommand(a), operate.ReadyCommand(a), operate.LiveCommand(a), operate.MetricsCommand(a), operate.LogLevelCommand(a), operate.DebugCommand(a))
-	cli.AddGroup(root, "Other commands", operate.OpenAPICommand(a), cli.VersionCommand("stemectl"))
+	t := tree{root: root, app: a, paths: map[string]string{"conflicts": "disputes"}}
+	claim := noun("claim", "List, inspect, follow, review and erase single claims", "claim list Everest", "claims")
+	answer := noun("answer", "Find, compare and explain answers, and review decisions", "answer diff --from today", "answers")
+	names := noun("names", "List and join subjects, and describe predicates", "names alias Sagarmatha Everest", "name")
+	source, keys, backup, cluster := write.SourceCommand(a), write.KeysCommand(a), archive.BackupCommand(a), operate.ClusterCommand(a)
+	source.Aliases, keys.Aliases, backup.Aliases, cluster.Aliases = []string{"sources"}, []string{"key"}, []string{"backups"}, []string{"node", "nodes"}
+	keys.Short, backup.Short = "Manage signing keys and API keys, and the trust in agents", "Back up, restore and export the database"
+	cli.FlagArguments(below(backup, "create"), "dir")
+	cli.FlagArguments(below(backup, "list"), "dir")
+
+	cli.AddGroup(root, "Read", read.AskCommand(a), read.SearchCommand(a), a.WritesFile(read.TableCommand(a), read.Formats()...), read.DisputesCommand(a), read.HistoryCommand(a))
+	cli.AddGroup(root, "Write", write.AssertCommand(a), write.RetractCommand(a), write.SettleCommand(a), imports.ImportCommand(a), imports.LoadCommand(a))
+	cli.AddGroup(root, "Run", operate.StatusCommand(a), agents.MCPCommand(a))
+	cli.AddGroup(root, "More commands, by what they work on", claim, answer, names, source, keys, backup, cluster)
+
+	t.under(claim, "Read claims", question(read.QueryCommand), read.GetCommand, read.TraceCommand, read.FeedCommand, question(read.WatchCommand))
+	t.under(claim, "Change claims", write.SupersedeCommand, write.VoteCommand, write.EpochCommand, write.PrepareCommand, write.QuarantineCommand, archive.EraseCommand)
+	t.under(answer, "Read many answers", read.DescribeCommand, read.FindCommand, read.FollowCommand, question(read.DiffCommand),
+		taking(read.VerdictsCommand, "subject"), taking(read.ConstraintsCommand, "subject"))
+	t.under(answer, "Explain one answer", question(read.SkepticCommand), question(read.LayeredCommand), read.LensesCommand, archive.VerifyReceiptCommand)
+	t.under(answer, "Review decisions", question(write.DecisionsCommand), write.ReopenCommand, write.GoldCommand)
+	t.under(names, "", taking(read.SubjectsCommand, "prefix"), read.ConceptCommand, write.AliasCommand, write.AliasesCommand, imports.PairsCommand, read.LintCommand, write.PredicateCommand)
+	t.under(source, "", imports.ImportsCommand)
+	t.under(keys, "Agents", write.SigningKeysCommand, write.TrustCommand, write.EndorseCommand, write.AdmissionCommand, write.BreakersCommand,
+		func(*shell.App) *cobra.Command { return write.WorkCommand() })
+	t.under(backup, "", archive.RestoreCommand, archive.VerifyCommand,
+		func(a *shell.App) *cobra.Command {
+			return a.WritesFile(archive.ExportCommand(a), "csv", "xlsx", "ndjson", "jsonl", "json")
+		})
+	t.under(cluster, "Check the nodes", operate.DoctorCommand, operate.HealthCommand, operate.ReadyCommand, operate.LiveCommand, operate.MetricsCommand,
+		operate.LogLevelCommand, operate.DebugCommand, operate.AuditCommand, archive.VerifyLogCommand, operate.OpenAPICommand)
+
+	version := cli.VersionCommand("stemectl")
+	version.Hidden = true // the help has --version
+	root.AddCommand(version)
+	below(root, "predicate").Aliases, below(root, "subjects").Aliases, below(root, "imports").Aliases = []string{"predicates"}, []string{"subject"}, []string{"editions"}
+	t.usePathsInHelp()
+	addHints(root)
 	return root, a
 }
+
+type declaration func(*shell.App) *cobra.Command
+
+// underNoun are the commands that have another name under their noun.
+var underNoun = map[string]string{"query": "list", "get": "show", "subjects": "list", "verify": "verify-export"}
+
+// tree puts commands under nouns.
+type tree struct {
+	root *cobra.Command
+	app  *shell.App
+	// paths says where the help shows a command, by the name that it has without a noun.
+	paths map[string]string
+}
+
+func noun(name, short, example string, aliases ...string) *cobra.Command {
+	return &cobra.Command{Use: name, Short: short, Example: "  stemectl " + example, Aliases: aliases}
+}
+
+// under adds commands to a noun. Each can also be called without the noun, as in earlier versions.
+func (t tree) under(noun *cobra.Command, heading string, declarations ...declaration) {
+	var shown []*cobra.Command
+	for _, declare := range declarations {
+		cmd, short := declare(t.app), declare(t.app)
+		if name := underNoun[cmd.Name()]; name != "" {
+			cmd.Use = name + strings.TrimPrefix(cmd.Use, cmd.Name())
+		}
+		short.Hidden, shown, t.paths[short.Name()] = true, append(shown, cmd), noun.Name()+" "+cmd.Name()
+		t.root.AddCommand(short)
+	}
+	if heading == "" {
+		noun.AddCommand(shown...)
+	} else {
+		cli.AddGroup(noun, heading, shown...)
+	}
+}
+
+var namedCommand = regexp.MustCompile(`stemectl [a-z-]+`)
+
+// usePathsInHelp writes the nouns into descriptions and examples, whose declarations do not know them.
+func (t tree) usePathsInHelp() {
+	withNoun := func(named string) string {
+		if path := t.paths[strings.TrimPrefix(named, "stemectl ")]; path != "" {
+			return "stemectl " + path
+		}
+		return named
+	}
+	for _, cmd := range cli.Visible(t.root) {
+		cmd.Long, cmd.Example = namedCommand.ReplaceAllStringFunc(cmd.Long, withNoun), namedCommand.ReplaceAllStringFunc(cmd.Example, withNoun)
+	}
+}
+
+// taking lets the arguments of a command stand for some of its flags.
+func taking(declare declaration, flags ...string) declaration {
+	return func(a *shell.App) *cobra.Command { return cli.FlagArguments(declare(a), flags...) }
+}
+
+func question(declare declaration) declaration { return taking(declare, "subject", "predicate") }

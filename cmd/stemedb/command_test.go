@@ -5,8 +5,12 @@ import (
 	"encoding/json"
 	"os"
 	"path/filepath"
+	"slices"
 	"strings"
 	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 	"github.com/stemedb/stemedb/internal/cli"
@@ -27,6 +31,13 @@ func command(t *testing.T, args ...string) (output string, code int, err error) 
 
 func TestCommandLine(t *testing.T) {
 	clitest.Program{Root: rootCommand, ExitCode: exitCode, ExitUsage: exitUsage}.Check(t)
+}
+
+func TestTheReferenceIsCurrent(t *testing.T) {
+	isSetting := func(cmd *cobra.Command, flag *pflag.Flag) bool { // which docs/reference/settings.md explains
+		return cmd.Flag("http-addr") != nil && slices.ContainsFunc(settings.All(), func(s settings.Setting) bool { return s.Name == flag.Name })
+	}
+	clitest.Program{Root: rootCommand}.CheckReference(t, "../../docs/reference/cli.md", isSetting)
 }
 
 func TestWrongCommandLinesAreExplained(t *testing.T) {

@@ -3,7 +3,8 @@
 // number of arguments, and flags that are unknown, missing or in conflict.
 //
 // A command declares its arguments only in its Use line. NAME is required, [NAME] is
-// optional, and [NAME...] may be repeated. Flags may follow the arguments.
+// optional, and [NAME...] may be repeated. Flags may follow the arguments. With [FlagArguments], an
+// argument and a flag are two ways to say the same. A [Grammar] reads what people guess.
 package cli
 
 import (
@@ -60,8 +61,10 @@ func VersionCommand(program string) *cobra.Command {
 // help and completion join the last group.
 func AddGroup(parent *cobra.Command, heading string, commands ...*cobra.Command) {
 	parent.AddGroup(&cobra.Group{ID: heading, Title: heading + ":"})
-	parent.SetHelpCommandGroupID(heading)
-	parent.SetCompletionCommandGroupID(heading)
+	if !parent.HasParent() {
+		parent.SetHelpCommandGroupID(heading)
+		parent.SetCompletionCommandGroupID(heading)
+	}
 	for _, cmd := range commands {
 		cmd.GroupID = heading
 		parent.AddCommand(cmd)
@@ -109,14 +112,70 @@ func Tree(cmd *cobra.Command) []*cobra.Command {
 	return all
 }
 
-// checkArguments compares the number of arguments with the command's Use line.
-func checkArguments(cmd *cobra.Command, args []string) error {
-	declared, _, _ := strings.Cut(cmd.Use, " -")
-	names := strings.Fields(declared)[1:]
-	required := len(names) - strings.Count(declared, "[")
-	if len(args) >= required && (len(args) <= len(names) || strings.Contains(declared, "...")) {
-		return nil
+// Visible returns the part of the Tree that the help shows.
+func Visible(cmd *cobra.Command) []*cobra.Command {
+	all := []*cobra.Command{cmd}
+	for _, sub := range cmd.Commands() {
+		if !sub.Hidden {
+			all = append(all, Visible(sub)...)
+		}
 	}
+	return all
+}
+
+// flagArguments is the annotation with the flags that a command's arguments stand for.
+const flagArguments = "cli-flag-arguments"
+
+// FlagArguments lets arguments stand for flags. They fill those that were not given, in this order. It
+// adds them to the Use line, unless that has arguments.
+func FlagArguments(cmd *cobra.Command, flags ...string) *cobra.Command {
+	if len(argumentNames(cmd)) == 0 {
+		cmd.Use += strings.ToUpper(" [" + strings.Join(flags, "] [") + "]")
+	}
+	if cmd.Annotations == nil {
+		cmd.Annotations = map[string]string{}
+	}
+	cmd.Annotations[flagArguments] = strings.Join(flags, " ")
+	return cmd
+}
+
+// FillFlags is what FlagArguments arranges, for a command that must look at its arguments first.
+func FillFlags(cmd *cobra.Command, args []string, names ...string) error {
+	free := slices.DeleteFunc(slices.Clone(names), cmd.Flags().Changed)
+	if len(args) > len(free) && len(free) < len(names) {
+		given := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(free, name) })
+		return flagError(cmd, "there are too many arguments beside "+flagList(given, "and")+": give each only once")
+	}
+	for i := range min(len(args), len(free)) {
+		if err := cmd.Flags().Set(free[i], args[i]); err != nil {
+			return flagError(cmd, err.Error())
+		}
+	}
+	return nil
+}
+
+// argumentNames returns the arguments in a command's Use line.
+func argumentNames(cmd *cobra.Command) []string {
+	declared, _, _ := strings.Cut(cmd.Use, " -")
+	return strings.Fields(declared)[1:]
+}
+
+// takes reports whether the Use line of a command allows a number of arguments.
+func takes(cmd *cobra.Command, n int) bool {
+	names := argumentNames(cmd)
+	declared := strings.Join(names, " ")
+	return n >= len(names)-strings.Count(declared, "[") && (n <= len(names) || strings.Contains(declared, "..."))
+}
+
+// checkArguments compares the arguments with the command's Use line.
+func checkArguments(cmd *cobra.Command, args []string) error {
+	if err := checkSubcommand(cmd, args); err != nil {
+		return err
+	}
+	if takes(cmd, len(args)) {
+		return FillFlags(cmd, args, strings.Fields(cmd.Annotations[flagArguments])...)
+	}
+	names := argumentNames(cmd)
 	expected, given := strings.Join(names, " "), "none"
 	if len(names) == 0 {
 		expected = "no arguments"
@@ -178,27 +237,44 @@ func checkHelpTopic(help *cobra.Command, topic []string) error {
 	return checkSubcommand(cmd, rest)
 }
 
-// checkSubcommand fails if arguments are left over for a command that has subcommands.
-// It suggests those with a similar name, and commands with the same name outside other groups.
-// For the program itself, it looks into all groups.
+// checkSubcommand fails if a word is left over for a command that has subcommands, unless it is an
+// argument and looks like no command.
 func checkSubcommand(cmd *cobra.Command, args []string) error {
-	if !cmd.HasSubCommands() || len(args) == 0 {
+	if !cmd.HasSubCommands() || len(args) == 0 || len(argumentNames(cmd)) > 0 && !isCommandWord(cmd, args[0]) {
 		return nil
 	}
-	// Any other word may be a mistyped subcommand, and must not become the name of a file.
-	if strings.Contains(cmd.Use, "[FILE]") && (args[0] == "-" || strings.ContainsAny(args[0], `./\`)) {
-		return nil
+	var suggested string
+	if paths := suggestions(cmd, args[0]); paths != nil {
+		suggested = "\n\nDid you mean this?\n  " + strings.Join(paths, "\n  ")
 	}
-	cmd.SuggestionsMinimumDistance = 2
-	similar, suggestions := cmd.SuggestionsFor(args[0]), ""
-	for _, other := range Tree(cmd.Root()) {
-		nearby := !cmd.HasParent() || other.Parent() == cmd.Root()
-		if nearby && other.Name() == args[0] || other.Parent() == cmd && slices.Contains(similar, other.Name()) {
-			suggestions += "\n  " + other.CommandPath()
+	return UsageError(fmt.Sprintf("unknown command %q for %q%s\n\nRun \"%[2]s --help\" for a list of commands.", args[0], cmd.CommandPath(), suggested))
+}
+
+// isCommandWord reports whether a word after a command is more likely meant as a subcommand than as a name.
+func isCommandWord(cmd *cobra.Command, word string) bool {
+	return IsVerb(word) || word == "help" || suggestions(cmd, word) != nil
+}
+
+// suggestions returns the commands that a word after a command may mean: those below it that are known by
+// this word, or else by a similar one, or else the commands of this name elsewhere.
+func suggestions(cmd *cobra.Command, word string) []string {
+	var named, similar, elsewhere []string
+	for _, other := range Visible(cmd.Root())[1:] {
+		parent := other.Parent()
+		parent.SuggestionsMinimumDistance = 2
+		switch below := parent == cmd || !cmd.HasParent(); {
+		case below && (other.Name() == word || slices.Contains(other.SuggestFor, strings.ToLower(word))):
+			named = append(named, other.CommandPath())
+		case below && slices.Contains(parent.SuggestionsFor(word), other.Name()):
+			similar = append(similar, other.CommandPath())
+		case other.Name() == word:
+			elsewhere = append(elsewhere, other.CommandPath())
 		}
 	}
-	if suggestions != "" {
-		suggestions = "\n\nDid you mean this?" + suggestions
+	for _, paths := range [][]string{named, similar} {
+		if paths != nil {
+			return paths
+		}
 	}
-	return UsageError(fmt.Sprintf("unknown command %q for %q%s\n\nRun \"%[2]s --help\" for a list of commands.", args[0], cmd.CommandPath(), suggestions))
+	return elsewhere
 }

@@ -29,7 +29,8 @@ func TestReleasedNames(t *testing.T) {
 		}
 		return
 	}
-	today := names(t, "../..", func(name string) string { return clustertest.Binary(t, name) })
+	program := func(name string) string { return clustertest.Binary(t, name) }
+	today := names(t, "../..", program)
 	lists, err := filepath.Glob("../../api/testdata/released/*/names.txt")
 	if err != nil || len(lists) == 0 {
 		t.Fatalf("no list of released names: %v", err)
@@ -37,6 +38,9 @@ func TestReleasedNames(t *testing.T) {
 	for _, list := range lists {
 		for name := range strings.Lines(read(t, list)) {
 			if name = strings.TrimSpace(name); !slices.Contains(today, name) {
+				today = append(today, hidden(t, program, name)...)
+			}
+			if !slices.Contains(today, name) {
 				t.Errorf("%s, which version %s has, is gone", name, filepath.Base(filepath.Dir(list)))
 			}
 		}
@@ -92,6 +96,32 @@ func commands(t *testing.T, program string, path []string, parent []byte) []stri
 		}
 	}
 	return found
+}
+
+// hidden looks for a command or a flag that the help does not list. For a command, it returns its flags too.
+func hidden(t *testing.T, program func(name string) string, name string) []string {
+	t.Helper()
+	words := strings.Fields(name)
+	if words[0] == "metric" || words[0] == "tool" {
+		return nil
+	}
+	isFlag := strings.HasPrefix(words[len(words)-1], "-")
+	args := append(slices.Clone(words[1:]), "--help")
+	if isFlag { // with a value that flags of most types take
+		args[len(args)-2] += "=1"
+	}
+	// A word that a command takes as an argument would print that command's help.
+	help, err := exec.CommandContext(t.Context(), program(words[0]), args...).Output()
+	switch {
+	case err != nil:
+		return nil
+	case isFlag:
+		return []string{name}
+	}
+	if last := words[len(words)-1]; !regexp.MustCompile(`(?m)^(Usage:\n.* |Aliases:\n.* )` + last + `\b`).Match(help) {
+		return nil
+	}
+	return commands(t, program(words[0]), words, nil)
 }
 
 // tools lists the MCP tools and their arguments.

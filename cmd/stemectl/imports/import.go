@@ -26,17 +26,21 @@ func ImportCommand(a *shell.App) *cobra.Command {
 		Long: `Turn the rows of a table into signed claims. FILE is CSV, TSV, JSON, YAML, .xlsx or Parquet, optionally
 in .gz or .zip, a folder of such files, an http or https URL, or - for standard input.
 
+Without --subject-column or --mapping, the command proposes a mapping and prints it as a full command.
+On a terminal it asks for the source and a confirmation, and goes on. Elsewhere it stores nothing,
+unless you give --yes.
+
 The command reads the whole file first and reports how it interprets it. If something is ambiguous,
 it stores nothing and names the flag that you need to give. Bad rows and cells are written to a file
 that you can correct and import. Each source signs with its own signing key from the keyring.
 Importing a file again adds nothing.
 
-With --snapshot the file is a new edition: all that its sources now state. Only what differs is stored,
-and what is gone is withdrawn. "stemectl imports" lists imports, and undoes one.
+With --edition the file is a new edition: all that its sources now state. Only what differs is stored,
+and what is gone is retracted. "stemectl imports" lists imports, and undoes one.
 
 A file written by "stemectl export" needs no mapping. It is verified completely, and then its
 records are stored with their signatures.`,
-		Example: `  stemectl import trials.xlsx --dry-run
+		Example: `  stemectl import trials.xlsx
   stemectl import trials.xlsx --subject-column drug --source-column study --value-columns rate,lot \
     --object-type auto --object-type lot=text --timestamp-column published
   stemectl import claims.ndjson`,
@@ -51,10 +55,10 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 		return shell.Usage(fmt.Errorf("--batch must be 1 to 1000 and --workers at least 1"))
 	}
 	if f.snapshot && f.state != "" {
-		return shell.Usage(errors.New("--snapshot does not take --resume: an interrupted edition changes nothing, so run it again"))
+		return shell.Usage(errors.New("--edition does not take --resume: an interrupted edition changes nothing, so run it again"))
 	}
 	if f.readConsents(); !f.snapshot && (len(f.edition.Consents) > 0 || f.edition.TakeOver) {
-		return shell.Usage(errors.New("--allow-removals, --allow-earlier, --allow-cut-off and --take-over need --snapshot"))
+		return shell.Usage(errors.New("--allow-removals, --allow-earlier, --allow-cut-off and --take-over need --edition"))
 	}
 	mapping, err := f.resolveMapping(cmd.Context(), cmd.Flags())
 	if err != nil {
@@ -71,12 +75,26 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 	file := in.File
 	if file.HasPrefix(export.Magic) {
 		if f.snapshot {
-			return shell.Usage(errors.New("--snapshot takes a table, but this file is an export"))
+			return shell.Usage(errors.New("--edition takes a table, but this file is an export"))
 		}
 		return f.signed(a, cmd, file)
 	}
 	if f.dryRun && mapping.SubjectColumn == "" {
-		return previewColumns(a, cmd, file, mapping.File)
+		if err := previewColumns(a, cmd, file, mapping.File); err != nil {
+			return err
+		}
+		if f.mappingFile == "" && f.propose(a, cmd, file) == nil {
+			shell.Row(cmd.ErrOrStderr(), "proposed: "+f.commandLine(cmd.Flags(), path))
+		}
+		return nil
+	}
+	if mapping.SubjectColumn == "" && f.mappingFile == "" {
+		if err := f.agree(a, cmd, file, path); err != nil {
+			return err
+		}
+		if mapping, err = f.resolveMapping(cmd.Context(), cmd.Flags()); err != nil {
+			return shell.Usage(err)
+		}
 	}
 	if f.snapshot {
 		in.Basis = &basis.Basis{Adopt: f.adopt}
@@ -90,6 +108,11 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 		return shell.Usage(err)
 	} else if err != nil {
 		return fmt.Errorf("nothing was stored: %w", err)
+	}
+	if f.confirm {
+		if err := confirmed(cmd, plan); err != nil {
+			return err
+		}
 	}
 	var result *importResult
 	switch {
@@ -283,5 +306,5 @@ func importOutcome(s importer.Summary) error {
 		return err
 	}
 	return fmt.Errorf("%w: this file was imported before, and later imports have replaced %d of its values; if the source has gone back to it, "+
-		"import it with --snapshot or with a later --timestamp", shell.ErrPartial, s.Outdated)
+		"import it with --edition or with a later --timestamp", shell.ErrPartial, s.Outdated)
 }

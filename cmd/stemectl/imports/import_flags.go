@@ -18,14 +18,17 @@ const (
 )
 
 type importFlags struct {
-	mapping              importer.Mapping
-	mappingFile          string
-	keyring              string
-	state                string
-	refused              string
-	batch                int
-	workers              int
-	dryRun               bool
+	mapping     importer.Mapping
+	mappingFile string
+	keyring     string
+	state       string
+	refused     string
+	batch       int
+	workers     int
+	dryRun      bool
+	// yes accepts a proposed mapping, and confirm says that the user has yet to.
+	yes, confirm         bool
+	subjectPart          string
 	adopt                bool
 	noVouch, ignoreQuota bool
 	snapshot             bool
@@ -43,7 +46,8 @@ type importFlags struct {
 func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.SortFlags = false
 	flags.BoolVar(&f.dryRun, "dry-run", false, "show what was understood and the first claims, and store nothing")
-	flags.BoolVar(&f.snapshot, "snapshot", false, "the file is all that its sources now state: store what differs, and withdraw what is gone")
+	flags.BoolVar(&f.yes, "yes", false, "accept the proposed mapping without asking")
+	flags.BoolVar(&f.snapshot, "edition", false, "the file is all that its sources now state: store what differs, and retract what is gone")
 	f.declareEdition(flags)
 	flags.StringVar(&f.refused, "refused", "", "file for refused rows and cells (default: NAME.refused.csv next to the input)")
 	m := &f.mapping
@@ -53,7 +57,8 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.IntVar(&f.batch, "batch", defaultBatch, "maximum number of claims per request, 1 to 1000; fewer on a slow connection")
 	flags.IntVar(&f.workers, "workers", defaultWorkers, "number of concurrent requests")
 	f.declareGuards(flags)
-	flags.StringVar(&m.SubjectColumn, "subject-column", "", "column of the subject")
+	flags.StringVar(&m.SubjectColumn, "subject-column", "", "column of the subject (default: a mapping is proposed)")
+	flags.StringVar(&f.subjectPart, "subject-part", "", "second column of the subject, if the first does not tell the rows apart")
 	flags.StringSliceVar(&m.ValueColumns, "value-columns", nil, "columns that become one claim each, with the column's name as the predicate")
 	flags.StringVar(&m.PredicateColumn, "predicate-column", "", "column of the predicate, if each row is one claim")
 	flags.StringVar(&m.Predicate, "predicate", "", "predicate of every row")
@@ -134,6 +139,12 @@ func (f *importFlags) resolveMapping(ctx context.Context, given *pflag.FlagSet) 
 			return m, err
 		}
 		m = overlay(given, file, f.mapping)
+	}
+	if f.subjectPart != "" && m.SubjectColumn != "" {
+		joined := m.SubjectColumn + " and " + f.subjectPart
+		fields := map[string]importer.Field{joined: {Join: []string{m.SubjectColumn, f.subjectPart}, With: new(" + ")}}
+		maps.Copy(fields, m.Fields)
+		m.SubjectColumn, m.Fields = joined, fields
 	}
 	// The options for all columns stand under the empty name for now.
 	columns := map[string]importer.ColumnOptions{"": {ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing, Split: m.Split}}

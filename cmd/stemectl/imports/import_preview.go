@@ -36,16 +36,7 @@ func previewPlan(a *shell.App, cmd *cobra.Command, plan *importer.Plan) error {
 	err := a.Show(cmd, plan, func(w io.Writer) {
 		printUnderstood(w, plan.Understood)
 		shell.Row(w)
-		shell.Row(w, "LINE", "SUBJECT", "PREDICATE", "VALUE", "TYPE", "SOURCE", "TIME")
-		for _, u := range plan.FirstClaims {
-			c := u.Claim
-			shell.Row(w, u.Line, table.Name(c.Subject), table.Name(c.Predicate), table.Name(u.Value()), c.Object.Kind(),
-				table.Name(u.Source), shell.Moment(c.Timestamp))
-		}
-		shell.Row(w)
-		for _, refusal := range plan.FirstRefusals {
-			shell.Row(w, refusal)
-		}
+		printFirstClaims(w, plan)
 		fmt.Fprintf(w, "dry run, nothing was stored: %s, %s, %d refused\n",
 			table.Count(plan.Claims, "claim"), table.Count(plan.Nulls, "empty value"), plan.Refused)
 	})
@@ -53,4 +44,17 @@ func previewPlan(a *shell.App, cmd *cobra.Command, plan *importer.Plan) error {
 		return fmt.Errorf("%w: %d", shell.ErrPartial, plan.Refused)
 	}
 	return err
+}
+
+func printFirstClaims(w io.Writer, plan *importer.Plan) {
+	shell.Row(w, "LINE", "SUBJECT", "PREDICATE", "VALUE", "TYPE", "SOURCE", "TIME")
+	for _, u := range plan.FirstClaims {
+		c := u.Claim
+		shell.Row(w, u.Line, table.Name(c.Subject), table.Name(c.Predicate), table.Name(u.Value()), c.Object.Kind(),
+			table.Name(u.Source), shell.Moment(c.Timestamp))
+	}
+	shell.Row(w)
+	for _, refusal := range plan.FirstRefusals {
+		shell.Row(w, refusal)
+	}
 }

@@ -113,15 +113,7 @@ func (r *refusalFile) finish(w io.Writer, flags *pflag.FlagSet, edition bool) er
 		return err
 	}
 	command := fmt.Sprintf("stemectl import %s --mapping %s", shell.Argument(r.name()), shell.Argument(r.name()+".yaml"))
-	for _, name := range []string{"keyring", "url", "ca", "data-dir"} {
-		if flag := flags.Lookup(name); flag.Changed {
-			text := flag.Value.String()
-			if list, ok := flag.Value.(pflag.SliceValue); ok {
-				text = strings.Join(list.GetSlice(), ",")
-			}
-			command += " --" + name + " " + shell.Argument(text)
-		}
-	}
+	command += shell.FlagsAsGiven(flags, "keyring", "url", "ca", "data-dir")
 	fmt.Fprintf(w, "all refusals are in %s; correct them there, then run:\n  %s\n", r.name(), command)
 	return nil
 }

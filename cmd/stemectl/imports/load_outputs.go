@@ -35,7 +35,7 @@ func checkOutputs(a *shell.App, load *cobra.Command, named []job.Output, reserve
 	for _, o := range named {
 		out := output{o.Path, read.TableCommand(a)}
 		if o.Kind == job.DisputesOutput {
-			out.command = read.ConflictsCommand(a)
+			out.command = read.DisputesCommand(a)
 		}
 		out.command.SetContext(load.Context())
 		out.command.SetOut(io.Discard)
@@ -56,7 +56,7 @@ func (o output) setFlags(options map[string][]string) error {
 		}
 	})
 	for _, key := range slices.Sorted(maps.Keys(options)) {
-		flag := flags[key]
+		flag := flags[shell.FlagName(key)]
 		if flag == nil {
 			return fmt.Errorf("unknown key %.60q: the keys are the flags of stemectl %s: %s", key, o.command.Name(), strings.Join(slices.Sorted(maps.Keys(flags)), ", "))
 		}

@@ -6,37 +6,52 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"slices"
+	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/prooffile"
+	"github.com/stemedb/stemedb/internal/cli"
 )
 
 func AskCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
 	var proofFile string
 	cmd := &cobra.Command{
-		Use: "ask SUBJECT PREDICATE", Short: "Answer one question, with a verdict and the sources", SuggestFor: []string{"answer"},
+		Use: "ask [SUBJECT] [PREDICATE...]", Short: "Answer a question, or show all about a subject",
 		Long: `Answer one question. The output has the answer, a verdict on how well it is supported, the reason
 for it, and the sources for and against it.
 
 The verdict is confirmed, single_source, leading, disputed or tied. After a decision it is settled or
-challenged, and without any claim it is none.`,
-		Example: `  stemectl ask Semaglutide nausea_rate
+challenged, and without any claim it is none.
+
+Without a predicate, the command shows all about the subject. If there is no such subject, it searches
+for those words. More than two arguments are taken together in the same way.`,
+		Example: `  stemectl ask Everest height
+  stemectl ask Everest
   stemectl ask Semaglutide nausea_rate --lens authority --as-of 2021-03-01
   stemectl ask Semaglutide nausea_rate --proof nausea.html`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := shell.Required(args[0] != "" && args[1] != "", "the subject and the predicate must not be empty"); err != nil {
-				return err
-			}
 			q, err := f.Query()
 			if err != nil {
 				return err
 			}
-			q.Subject, q.Predicate = args[0], args[1]
+			if len(args) > 2 {
+				q.Subject, q.Predicate = strings.Join(args, " "), ""
+			} else if q.Subject == "" || q.Predicate == "" && cmd.Flags().Changed("predicate") {
+				return shell.Usage(errors.New("the subject and the predicate must not be empty: stemectl ask SUBJECT [PREDICATE]; stemectl table has all answers"))
+			}
+			if q.Predicate == "" {
+				if err := shell.Required(proofFile == "" && !q.Receipt, "--proof and --receipt are for one question: stemectl ask SUBJECT PREDICATE"); err != nil {
+					return err
+				}
+				return askAbout(a, cmd, q)
+			}
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AnswerResponse, error) {
 				q.Receipt = q.Receipt || proofFile != ""
 				got, err := ask(ctx, c, q)
@@ -55,11 +70,41 @@ challenged, and without any claim it is none.`,
 			})
 		},
 	}
-	f.AddExcept(cmd, "subject", "predicate", "limit", "explain")
+	f.AddExcept(cmd, "limit", "explain")
+	cmd.Flags().Lookup("subject").Usage, cmd.Flags().Lookup("predicate").Usage = "subject of the question", "predicate of the question"
+	shell.AddCursor(cmd, &f.Cursor)
 	cmd.Flags().StringVar(&f.Lens, "lens", "", shell.LensUsage)
 	cmd.Flags().StringVar(&proofFile, "proof", "", "also write a proof of the answer to this HTML file, for people to read and print (see verify-receipt)")
-	return cmd
+	return cli.FlagArguments(cmd, "subject", "predicate")
 }
+
+// askAbout shows all about a subject, or searches for its words if there is no such subject.
+func askAbout(a *shell.App, cmd *cobra.Command, q client.Query) error {
+	c, err := a.Client()
+	if err != nil {
+		return err
+	}
+	name := q.Subject
+	q.Subject = ""
+	search := client.Search{Text: name, ByValue: a.Output != "json", Source: q.Source, Agent: q.Agent, SourceClass: q.SourceClass, Consistency: q.Consistency}
+	// A search knows only today's answers, so it would ignore a past state, a lens and most filters.
+	searchable := true
+	cmd.LocalFlags().VisitAll(func(flag *pflag.Flag) {
+		searchable = searchable && (!flag.Changed || slices.Contains(searchedWith, flag.Name))
+	})
+	switch got, err := c.Describe(cmd.Context(), name, q); {
+	case searchable && errors.Is(err, client.Code(v1.CodeOutOfScope)): // words do not begin with the prefix of an API key
+	case err != nil:
+		return err
+	case !searchable || got.Totals != (v1.DescribeTotals{}) || len(got.Aliases) > 0:
+		return a.Show(cmd, got, func(w io.Writer) { entityTable(w, got) })
+	}
+	fmt.Fprintf(cmd.ErrOrStderr(), "there is no subject %.80q, so this is stemectl search for those words\n", name)
+	return shell.Call(a, cmd, (*client.Client).Search, search, hitTable)
+}
+
+// searchedWith are the flags of ask that a search obeys.
+var searchedWith = []string{"subject", "predicate", "source", "source-hash", "agent", "class", "consistency", "max-stale", "min-index", "cluster-id"}
 
 func saveProof(ctx context.Context, c *client.Client, answer *v1.AnswerResponse, path string) error {
 	file, err := prooffile.Make(ctx, c, answer)

@@ -18,7 +18,7 @@ import (
 func DescribeCommand(a *shell.App) *cobra.Command {
 	var f shell.AnswerFlags
 	cmd := &cobra.Command{
-		Use: "describe [NAME]", Short: "Show everything known about an entity, or list the predicates",
+		Use: "describe [NAME]", Short: "Show everything known about a subject, or list the predicates",
 		Example: "  stemectl describe\n  stemectl describe Semaglutide --lens authority",
 		RunE: func(cmd *cobra.Command, args []string) error {
 			q, err := f.Query()

@@ -20,7 +20,7 @@ func FollowCommand(a *shell.App) *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "follow SUBJECT PREDICATE...", Short: "Follow a path of predicates from a subject",
 		Long: `Follow a path of predicates from a subject. A predicate with a leading ^ goes backwards, to the
-subjects that have the entity as their value.
+subjects that have this one as their value.
 
 Each chain has the verdict of its weakest hop. Where an answer is disputed, a further chain shows
 where its rival leads.`,

@@ -19,7 +19,7 @@ import (
 type Output struct {
 	// Path is a file, or - for standard output.
 	Path string
-	// Format is csv, ndjson, parquet, sql or xlsx. If it is empty, the extension of Path decides.
+	// Format is one of Formats. If it is empty, the extension of Path decides.
 	Format   string
 	ExactCSV bool
 }
@@ -29,13 +29,44 @@ func (o *Output) AddCSVFlag(cmd *cobra.Command) {
 	cmd.Flags().BoolVar(&o.ExactCSV, "exact-csv", false, "write CSV for databases, without an apostrophe before texts that a spreadsheet would run")
 }
 
+// Formats are those of a table. jsonl is another name for ndjson, and json has the same rows in one array.
+func Formats() []string { return []string{"csv", "ndjson", "jsonl", "json", "parquet", "sql", "xlsx"} }
+
+func extensionOf(path string) string {
+	return strings.TrimPrefix(strings.ToLower(filepath.Ext(path)), ".")
+}
+
 // Check settles the format, and refuses an unknown one.
 func (o *Output) Check() error {
-	if o.Format = cmp.Or(o.Format, strings.TrimPrefix(strings.ToLower(filepath.Ext(o.Path)), "."), "csv"); o.Format == "jsonl" {
+	if o.Format = cmp.Or(o.Format, extensionOf(o.Path), "csv"); o.Format == "jsonl" {
 		o.Format = "ndjson"
 	}
-	return shell.Required(slices.Contains([]string{"csv", "ndjson", "parquet", "sql", "xlsx"}, o.Format),
-		"the file's extension or --format must be csv, ndjson, parquet, sql or xlsx")
+	return shell.Required(slices.Contains(Formats(), o.Format), "the file's extension or --format must be json, csv, ndjson, parquet, sql or xlsx")
+}
+
+// arrayWriter makes the elements of a JSON array out of lines of JSON.
+type arrayWriter struct {
+	to io.Writer
+	// before is what the next byte needs in front of it.
+	before string
+}
+
+func (w *arrayWriter) Write(p []byte) (int, error) {
+	var out []byte
+	for _, b := range p {
+		if b == '\n' {
+			w.before = ",\n"
+		} else {
+			out, w.before = append(append(out, w.before...), b), ""
+		}
+	}
+	_, err := w.to.Write(out)
+	return len(p), err
+}
+
+func (w *arrayWriter) end() error {
+	_, err := io.WriteString(w.to, strings.TrimPrefix(w.before, ",")+"]\n")
+	return err
 }
 
 // RowOutput takes the rows of a table. Its columns may be set until the first one.
@@ -58,6 +89,11 @@ func (o Output) Write(cmd *cobra.Command, columns []v1.TableColumn, fill func(*R
 	rows := 0
 	var out sheet.Writer
 	err := shell.WriteOutput(cmd, o.Path, func(w io.Writer) error {
+		end := func() error { return nil }
+		if o.Format == "json" {
+			array := &arrayWriter{to: w, before: "[\n"}
+			w, end, format.Name = array, array.end, "ndjson"
+		}
 		// The header waits for the first row, so that a request that is refused writes nothing.
 		to := &RowOutput{format: format, columns: columns}
 		begin := func() (err error) {
@@ -81,7 +117,7 @@ func (o Output) Write(cmd *cobra.Command, columns []v1.TableColumn, fill func(*R
 			err = begin()
 		}
 		if err == nil {
-			return out.Close()
+			return cmp.Or(out.Close(), end())
 		}
 		if out != nil {
 			out.Abort()

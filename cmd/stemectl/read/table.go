@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -31,6 +32,7 @@ output. Conditions and sorting are those of "stemectl find".
 In Parquet, SQL and xlsx, a column has the type with which its predicate is described. A cell that
 does not fit is left empty, and a note says so.`,
 		Example: `  stemectl table drugs.parquet --verdicts --sources
+  stemectl table --contains glutide
   stemectl table --where 'nausea_rate<20' --sort -nausea_rate --show nausea_rate --limit 10`,
 		PreRunE: func(_ *cobra.Command, args []string) (err error) {
 			if len(args) == 1 {
@@ -41,6 +43,9 @@ does not fit is left empty, and a note says so.`,
 			}
 			if q.Query, err = f.Query(); err != nil {
 				return err
+			}
+			if len(q.Subject) > 2 && q.Contains == "" && strings.HasPrefix(q.Subject, "*") && strings.HasSuffix(q.Subject, "*") {
+				q.Contains, q.Subject = strings.ReplaceAll(q.Subject, "*", " "), ""
 			}
 			return out.Check()
 		},
@@ -55,6 +60,7 @@ does not fit is left empty, and a note says so.`,
 	f.Add(cmd)
 	flags := cmd.Flags()
 	flags.Lookup("limit").Usage = "maximum number of rows (default: all)"
+	flags.StringVar(&q.Contains, "contains", "", "only subjects that have a name with these words in it, in any case")
 	flags.StringArrayVar(&q.Where, "where", nil, "a condition such as 'price<200'; may be repeated")
 	flags.StringVar(&q.Sort, "sort", "", "predicate to sort by; a leading - puts the highest first")
 	flags.StringArrayVar(&q.Show, "show", nil, "a predicate to make a column of; may be repeated (default: all)")
@@ -84,6 +90,9 @@ func writeTable(cmd *cobra.Command, c *client.Client, o Output, q client.TableQu
 	})
 	if err != nil {
 		return err
+	}
+	if end.Total == 0 && q.Subject != "" && q.Contains == "" {
+		end.Notes = append(end.Notes, "--subject is the beginning of a name; --contains finds any part of one")
 	}
 	if end.Total != end.Rows {
 		fmt.Fprintf(cmd.ErrOrStderr(), "rows in all pages: %d\n", end.Total)

@@ -1,6 +1,7 @@
 package shell
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -12,6 +13,7 @@ import (
 	"time"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 	"golang.org/x/time/rate"
 
 	"github.com/stemedb/stemedb/client"
@@ -23,7 +25,11 @@ type App struct {
 	URLs   []string
 	APIKey string
 	CA     string
+	// Output is table or json once a command runs.
 	Output string
+	file   string // that --output has named
+	json   bool
+	format string // to which the output is converted
 	// DataDir, if set, is the folder of a private node, which takes the place of URLs.
 	DataDir string
 	private *privateNode
@@ -38,15 +44,21 @@ func NewRoot() (*cobra.Command, *App) {
 	a := &App{}
 	root := &cobra.Command{
 		Use:   "stemectl",
-		Short: "Query, write to and administer a StemeDB cluster",
-		Long: `Query, write to and administer a StemeDB cluster.
+		Short: "Ask, write to and administer a StemeDB database",
+		Long: `Ask, write to and administer a StemeDB database.
+
+A claim is a SUBJECT, a PREDICATE and a VALUE from a source, and commands take them in this order.
+With --data-dir FOLDER you need no server.
 
 Exit codes: 0 success, 1 error, 2 wrong command line, 3 not found, 4 refused by the server,
 5 no node could answer, 6 an import or restore left something out, 7 a check of doctor failed,
 8 claims of an import were quarantined.`,
-		Example: `  stemectl ask Semaglutide nausea_rate
-  stemectl search semaglutide nausea`,
-		Version: cli.Version("stemectl"),
+		Example: `  stemectl assert Everest height 8849 --source "survey of 2020"
+  stemectl ask Everest height
+  stemectl import peaks.csv
+  stemectl table -o peaks.xlsx`,
+		CompletionOptions: cobra.CompletionOptions{HiddenDefaultCmd: true},
+		Version:           cli.Version("stemectl"),
 		PersistentPreRunE: func(cmd *cobra.Command, args []string) error {
 			a.running, a.OnWait = cmd, waitNotice(cmd.ErrOrStderr())
 			if a.timeout > 0 {
@@ -74,15 +86,26 @@ Exit codes: 0 success, 1 error, 2 wrong command line, 3 not found, 4 refused by 
 	flags.StringVar(&a.APIKey, "api-key", os.Getenv("STEMEDB_API_KEY"), "API key (STEMEDB_API_KEY)")
 	flags.StringVar(&a.CA, "ca", os.Getenv("STEMECTL_CA"), "PEM file with the CA certificates to trust for https (STEMECTL_CA, default: the system's)")
 	addClientFileFlag(flags)
-	flags.StringVarP(&a.Output, "output", "o", "table", "output format: table or json")
+	flags.StringVarP(&a.Output, "output", "o", "table", "table, json, csv, or a file such as out.xlsx, whose extension chooses the format")
+	flags.BoolVar(&a.json, "json", false, "print JSON")
 	flags.DurationVar(&a.timeout, "timeout", 0, "time limit for the whole command (default: none)")
 	flags.Lookup("api-key").DefValue, flags.Lookup("ca").DefValue = "", ""
+	root.SetGlobalNormalizationFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
+		return pflag.NormalizedName(FlagName(name))
+	})
+	// Cobra would list the command help among those that do something.
+	root.SetUsageTemplate(strings.ReplaceAll(root.UsageTemplate(), `(or .IsAvailableCommand (eq .Name "help"))`, ".IsAvailableCommand"))
 	return root, a
 }
 
+var renamedFlags = map[string]string{"snapshot": "edition", "decay": "ageing"}
+
+// FlagName returns today's name of a flag that may have been renamed.
+func FlagName(name string) string { return cmp.Or(renamedFlags[name], name) }
+
 func (a *App) check() error {
-	if a.Output != "table" && a.Output != "json" {
-		return Usage(fmt.Errorf("--output %q is neither table nor json", a.Output))
+	if err := a.chooseOutput(a.running); err != nil {
+		return err
 	}
 	if err := a.useClientFile(); err != nil {
 		return err
@@ -140,6 +163,28 @@ func Argument(text string) string {
 		return text
 	}
 	return "'" + strings.ReplaceAll(text, "'", `'\''`) + "'"
+}
+
+// FlagsAsGiven returns those of some flags that were given, for a command that is printed as advice.
+func FlagsAsGiven(flags *pflag.FlagSet, names ...string) (line string) {
+	for _, name := range names {
+		flag := flags.Lookup(name)
+		text := flag.Value.String()
+		switch list, isList := flag.Value.(pflag.SliceValue); {
+		case !flag.Changed:
+		case flag.NoOptDefVal != "":
+			line += strings.TrimSuffix(" --"+name+"="+text, "="+flag.NoOptDefVal)
+		case flag.Value.Type() == "stringArray":
+			for _, item := range list.GetSlice() {
+				line += " --" + name + " " + Argument(item)
+			}
+		case isList: // which prints as CSV in brackets
+			line += " --" + name + " " + Argument(text[1:len(text)-1])
+		default:
+			line += " --" + name + " " + Argument(text)
+		}
+	}
+	return line
 }
 
 // waitNotice says what a command waits for: at once, and then every ten seconds at most.

@@ -36,6 +36,9 @@ func Usage(err error) error { return &usageError{err} }
 // ErrPartial means that some rows of an import, or records of a restore, were refused.
 var ErrPartial = errors.New("some of it was refused")
 
+// ErrNoClaim means that a command found no claim to act on.
+var ErrNoClaim = errors.New("there is no such claim of yours")
+
 // errQuarantined means that some claims of an import are left out of answers until they are reviewed.
 var errQuarantined = errors.New("some claims were quarantined")
 
@@ -78,7 +81,7 @@ func ExitCode(err error) int {
 		return ExitRefused
 	case errors.Is(err, ErrPartial):
 		return ExitPartial
-	case errors.Is(err, importer.ErrNoImport):
+	case errors.Is(err, importer.ErrNoImport), errors.Is(err, ErrNoClaim):
 		return ExitNotFound
 	case errors.Is(err, ErrUnhealthy):
 		return ExitUnhealthy

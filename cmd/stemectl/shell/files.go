@@ -44,5 +44,8 @@ func EnsureKeyFile(path string) error {
 	if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
 		return err
 	}
-	return client.SaveKey(path, key)
+	if err := client.SaveKey(path, key); !errors.Is(err, fs.ErrExist) { // another process may have been faster
+		return err
+	}
+	return nil
 }

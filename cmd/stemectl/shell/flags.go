@@ -12,6 +12,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/literal"
 )
 
 // ReadFlags are the consistency of a read.
@@ -71,10 +72,10 @@ func (f *SelectFlags) Add(cmd *cobra.Command) {
 	flags.BoolVar(&f.noAliases, "no-aliases", false, "do not include claims that were made under an alias")
 	flags.StringVar(&f.tolerance, "tolerance", "", "numbers within this distance count as the same value: 0.5 or 1%")
 	flags.BoolVar(&f.hierarchy, "hierarchy", false, "do not count a concept path as contradicting the paths below it")
-	flags.StringVar(&f.decay, "decay", "", "how evidence ages: class, none, or a half-life as in 180d (default: as the predicate is described)")
+	flags.StringVar(&f.decay, "ageing", "", "how evidence ages: class, none, or a half-life as in 180d (default: as the predicate is described)")
 	flags.BoolVar(&f.agentVoices, "agent-voices", false, "count each signer of a source as a voice, instead of the source")
-	flags.BoolVar(&f.receipt, "receipt", false, "add the node's signed statement of the answer (with -o json; see verify-receipt)")
-	flags.BoolVar(&f.explain, "explain", false, "list the voices behind the answer (with -o json)")
+	flags.BoolVar(&f.receipt, "receipt", false, "add the node's signed statement of the answer (with --json; see verify-receipt)")
+	flags.BoolVar(&f.explain, "explain", false, "list the voices behind the answer (with --json)")
 	HashFlag(cmd, v1.HashOfEpoch, "epoch")
 	HashFlag(cmd, v1.HashOfAgent, "agent")
 }
@@ -116,7 +117,7 @@ func (f *SelectFlags) AddExcept(cmd *cobra.Command, unused ...string) {
 
 // Question is Query for the commands that answer exactly one question.
 func (f *SelectFlags) Question() (client.Query, error) {
-	if err := Required(f.Subject != "" && f.Predicate != "", "a question needs --subject and --predicate"); err != nil {
+	if err := Required(f.Subject != "" && f.Predicate != "", "a question needs --subject and --predicate, or the arguments SUBJECT PREDICATE"); err != nil {
 		return client.Query{}, err
 	}
 	return f.Query()
@@ -155,7 +156,7 @@ func (f *SelectFlags) Query() (client.Query, error) {
 		}
 	}
 	if f.Class != "" {
-		class, err := assertion.ParseSourceClass(f.Class)
+		class, err := literal.Class(f.Class)
 		if err != nil {
 			return bad("class", err)
 		}
@@ -188,24 +189,25 @@ func (f *PageFlags) Query() client.Query {
 }
 
 // SignFlags are the signing key and the timestamp of a record that one agent signs.
-type SignFlags struct{ key, Timestamp string }
+type SignFlags struct {
+	cmd            *cobra.Command
+	key, Timestamp string
+}
 
 func (f *SignFlags) Add(cmd *cobra.Command) {
-	cmd.Flags().StringVar(&f.key, "key", "", "file with the signing key (default: the key in "+SigningKeyVariable+")")
+	f.cmd = cmd
+	cmd.Flags().StringVar(&f.key, "key", "", KeyUsage)
 	cmd.Flags().StringVar(&f.Timestamp, "timestamp", "", "unix seconds or RFC 3339 (default: now)")
 }
 
 func (f *SignFlags) Read() (key assertion.PrivateKey, timestamp uint64, err error) {
-	if err := Required(HasSigningKey(f.key), "this needs a signature: give a signing key with --key"); err != nil {
-		return nil, 0, err
-	}
 	timestamp = uint64(time.Now().Unix())
 	if f.Timestamp != "" {
 		if timestamp, err = ParseTime(f.Timestamp); err != nil {
 			return nil, 0, err
 		}
 	}
-	key, err = SigningKey(f.key)
+	key, err = OwnKey(f.cmd, f.key)
 	return key, timestamp, err
 }
 

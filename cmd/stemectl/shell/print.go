@@ -13,17 +13,29 @@ import (
 
 	"github.com/spf13/cobra"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 )
 
 // Show prints an answer: as JSON for programs, or by table for people.
 func (a *App) Show(cmd *cobra.Command, answer any, table func(w io.Writer)) error {
 	out := cmd.OutOrStdout()
-	if a.Output == "json" {
+	switch {
+	case a.Output == "json":
 		e := json.NewEncoder(out)
-		e.SetIndent("", "  ")
+		if a.format != "ndjson" {
+			e.SetIndent("", "  ")
+		}
 		return e.Encode(answer)
+	case a.format == "csv" || a.format == "xlsx": // whose cells are still separated by tabs
+		table(out)
+		return nil
 	}
+	return Align(out, table)
+}
+
+// Align prints rows in columns.
+func Align(out io.Writer, table func(w io.Writer)) error {
 	w := tabwriter.NewWriter(out, 0, 4, 2, ' ', 0)
 	table(w)
 	return w.Flush()
@@ -80,6 +92,16 @@ func Value(v *assertion.ObjectValue) string {
 		return "–"
 	}
 	return Shorten(v.String(), 60)
+}
+
+// SourceOf names the source of a claim.
+func SourceOf(claim *v1.AssertionDetail) string {
+	return v1.SourceName(claim.SourceHash, claim.SourceMetadata, func() string {
+		if claim.Source == nil {
+			return ""
+		}
+		return cmp.Or(claim.Source.Title, claim.Source.URI)
+	})
 }
 
 func OrNone(s string) string { return cmp.Or(s, "(none)") }

@@ -19,8 +19,9 @@ import (
 	"github.com/stemedb/stemedb/internal/localnode"
 )
 
-// creators are the commands that make a missing --data-dir. For any other, it is more likely a typing error.
-var creators = []string{"assert", "import", "load", "mcp", "mcp import", "predicate set", "predicate import", "restore"}
+// creators are the last words of the commands that make a missing --data-dir. For any other, it is more
+// likely a typing error.
+var creators = []string{"assert", "import", "load", "mcp", "set", "restore", "alias", "register"}
 
 // ServerFor checks a command line with --data-dir, and finds stemedb. It looks beside this
 // program first, because MCP hosts do not pass on the user's PATH.
@@ -65,9 +66,9 @@ func (a *App) choosePrivateNode() (err error) {
 	if node.program, err = ServerFor(cmd); err != nil {
 		return err
 	}
-	if _, err := os.Stat(filepath.Join(a.DataDir, "node.json")); err != nil {
-		if !slices.Contains(creators, strings.TrimPrefix(cmd.CommandPath(), "stemectl ")) {
-			return Usage(fmt.Errorf("--data-dir %s holds no database: check the path, or make one there with stemectl load or import", a.DataDir))
+	if !a.HasDatabase() {
+		if !slices.Contains(creators, cmd.Name()) {
+			return Usage(fmt.Errorf("--data-dir %s holds no database: check the path, or make one there with stemectl assert, import or load", a.DataDir))
 		}
 		if dry, _ := cmd.Flags().GetBool("dry-run"); dry {
 			if node.dataDir, err = os.MkdirTemp("", "stemectl-dry-run-"); err != nil {
@@ -77,6 +78,12 @@ func (a *App) choosePrivateNode() (err error) {
 	}
 	a.private = node
 	return nil
+}
+
+// HasDatabase is false if --data-dir names a folder that holds none yet.
+func (a *App) HasDatabase() bool {
+	_, err := os.Stat(filepath.Join(a.DataDir, "node.json"))
+	return a.DataDir == "" || err == nil
 }
 
 // Close leaves the node of --data-dir, and waits until it has stopped unless another program uses it.

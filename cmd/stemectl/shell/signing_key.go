@@ -1,8 +1,11 @@
 package shell
 
 import (
+	"fmt"
 	"os"
 	"path/filepath"
+
+	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
@@ -19,6 +22,41 @@ func SigningKey(file string) (assertion.PrivateKey, error) {
 		return client.KeyFromEnvironment()
 	}
 	return client.LoadKey(file)
+}
+
+// KeyUsage is the help of a flag that OwnKey reads.
+const KeyUsage = "file with the signing key (default: the key in " + SigningKeyVariable + ", else your own, which is made at first use)"
+
+// DefaultKeyFile holds the key with which a person signs who has named none.
+func DefaultKeyFile() string { return filepath.Join(DefaultKeyring(), "default.pem") }
+
+// OwnKey is SigningKey, with the key in DefaultKeyFile as the last resort.
+func OwnKey(cmd *cobra.Command, file string) (assertion.PrivateKey, error) {
+	if HasSigningKey(file) {
+		return SigningKey(file)
+	}
+	// An unset variable must not sign in another name.
+	if err := Required(!cmd.Flags().Changed("key"), "--key is empty: name a file, or leave it out to sign with your own key"); err != nil {
+		return nil, err
+	}
+	file = DefaultKeyFile()
+	_, missing := os.Stat(file)
+	if err := EnsureKeyFile(file); err != nil {
+		return nil, fmt.Errorf("%w; give another signing key with --key", err)
+	}
+	if missing != nil {
+		fmt.Fprintf(cmd.ErrOrStderr(), "note: made your signing key %s; keep it, because it lets you retract what you sign\n", file)
+	}
+	return SigningKey(file)
+}
+
+// SourceKey returns the key with which imports sign for a source, if the keyring has one.
+func SourceKey(source string) (key assertion.PrivateKey, ok bool) {
+	keys, err := client.OpenKeyring(DefaultKeyring())
+	if err == nil {
+		key, err = client.LoadKey(keys.Path(source))
+	}
+	return key, err == nil
 }
 
 // MemoryKey is SigningKey, with a key of the keyring as the last resort.

@@ -2,7 +2,7 @@ package write
 
 import (
 	"context"
-	"errors"
+	"fmt"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -19,31 +19,38 @@ func AssertCommand(a *shell.App) *cobra.Command {
 	var reason string
 	var adopt bool
 	cmd := &cobra.Command{
-		Use: "assert", Short: "Sign a claim and store it", SuggestFor: []string{"add", "put", "write", "claim"},
-		Long: `Sign a claim and store it. A claim needs a subject, a predicate, a source and one value: --text,
---number, --boolean or --reference.
+		Use: "assert", Short: "Store a claim, signed with your key",
+		Long: `Sign a claim and store it. Without --source, you are its source yourself.
+
+A VALUE such as 48, -3.5 or true is a number or a boolean. Anything else is a text, and so is what would
+print differently as a number, such as 007 or 1.10. Give --type to choose.
 
 To change the stage of a claim, repeat it with --parent HASH and the new --lifecycle. This needs a
 signing key that signed the original, or an admin API key.`,
-		Example: `  stemectl keys generate me.pem
-  stemectl assert --key me.pem --subject Semaglutide --predicate nausea_rate --number 15.8 \
-    --class Regulatory --source "Ozempic label" --confidence 0.95`,
+		Example: `  stemectl assert Everest height 8849 --source "survey of 2020"
+  stemectl assert Semaglutide nausea_rate "15.8 %" --source "Ozempic label" --class regulatory \
+    --confidence 0.95 --key me.pem`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			ownWord := f.file == "" && !cmd.Flags().Changed("source")
+			if ownWord {
+				f.source = "signer"
+			}
 			claim, err := f.claim(cmd)
 			if err != nil {
 				return err
 			}
 			if len(keyFiles) == 0 && len(claim.Signatures) == 0 {
-				if !shell.HasSigningKey("") {
-					return shell.Usage(errors.New("a claim needs a signature: give --key, or a signed claim by --file"))
-				}
 				keyFiles = []string{""}
 			}
 			keys := make([]assertion.PrivateKey, len(keyFiles))
 			for i, file := range keyFiles {
-				if keys[i], err = shell.SigningKey(file); err != nil {
+				if keys[i], err = shell.OwnKey(cmd, file); err != nil {
 					return err
 				}
+			}
+			if ownWord {
+				f.source += " " + assertion.AgentOf(keys[0]).Short()
+				fmt.Fprintf(cmd.ErrOrStderr(), "note: the source is %q, which is you; name another with --source\n", f.source)
 			}
 			if f.file == "" {
 				names := client.Names{Subject: claim.Subject, Predicate: claim.Predicate, Source: f.source}
@@ -56,7 +63,7 @@ signing key that signed the original, or an admin API key.`,
 			for _, key := range keys {
 				claim.Sign(key, uint64(time.Now().Unix()))
 			}
-			others, err := corrected(claim, keyFiles, corrects, reason)
+			others, err := corrected(claim, keys, corrects, reason)
 			if err != nil {
 				return err
 			}
@@ -74,23 +81,19 @@ signing key that signed the original, or an admin API key.`,
 	cmd.Flags().StringSliceVar(&corrects, "corrects", nil, "hashes of your earlier claims that this one replaces")
 	shell.HashFlag(cmd, v1.HashOfClaim, "corrects")
 	cmd.Flags().StringVar(&reason, "reason", "", "why the earlier claims are replaced (with --corrects)")
-	cmd.Flags().StringSliceVar(&keyFiles, "key", nil, "file with the signing key; repeat it to sign with several (default: the key in "+shell.SigningKeyVariable+")")
+	cmd.Flags().StringSliceVar(&keyFiles, "key", nil, shell.KeyUsage+"; repeat it to sign with several")
 	return cmd
 }
 
 // corrected signs, with the first key, that a claim takes the place of others.
-func corrected(claim *assertion.Assertion, keyFiles, hashes []string, reason string) (others []*assertion.Supersession, err error) {
+func corrected(claim *assertion.Assertion, keys []assertion.PrivateKey, hashes []string, reason string) (others []*assertion.Supersession, err error) {
 	if len(hashes) == 0 {
 		return nil, nil
 	}
-	if err := shell.Required(len(keyFiles) > 0, "--corrects needs --key"); err != nil {
+	if err := shell.Required(len(keys) > 0, "--corrects needs --key"); err != nil {
 		return nil, err
 	}
-	key, err := shell.SigningKey(keyFiles[0])
-	if err != nil {
-		return nil, err
-	}
-	if others, err = client.SupersedeBy(key, claim, reason, shell.Hashes(hashes)...); err != nil {
+	if others, err = client.SupersedeBy(keys[0], claim, reason, shell.Hashes(hashes)...); err != nil {
 		return nil, shell.Usage(err)
 	}
 	return others, nil

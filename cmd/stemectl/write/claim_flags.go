@@ -12,30 +12,27 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/literal"
 )
 
 // claimFlags describe one claim on the command line.
 type claimFlags struct {
-	subject, predicate, text, reference string
-	number                              float64
-	boolean                             bool
-	confidence                          float64
-	class, source, metadata, lifecycle  string
-	parent                              string
-	derived                             []string
-	timestamp, validFrom, validUntil    string
-	denies                              bool
-	file                                string
+	valueFlags
+	subject, predicate                 string
+	confidence                         float64
+	class, source, metadata, lifecycle string
+	parent                             string
+	derived                            []string
+	timestamp, validFrom, validUntil   string
+	denies                             bool
+	file                               string
 }
 
 func (f *claimFlags) add(cmd *cobra.Command) {
 	flags := cmd.Flags()
 	flags.StringVar(&f.subject, "subject", "", "what the claim is about")
 	flags.StringVar(&f.predicate, "predicate", "", "the property of the subject that the claim states")
-	flags.StringVar(&f.text, "text", "", "the value, as text")
-	flags.Float64Var(&f.number, "number", 0, "the value, as a number")
-	flags.BoolVar(&f.boolean, "boolean", false, "the value, as true or false")
-	flags.StringVar(&f.reference, "reference", "", "the value, as the name of an entity")
+	f.valueFlags.add(cmd, "the value that the claim states")
 	flags.Float64Var(&f.confidence, "confidence", 1, "how sure the author is, 0 to 1")
 	flags.StringVar(&f.class, "class", "Anecdotal", "source class: Regulatory, Clinical, Observational, Expert, Community, Anecdotal")
 	flags.StringVar(&f.source, "source", "", "name or URL of the source, which readers see; its BLAKE3 hash is the source_hash")
@@ -49,8 +46,7 @@ func (f *claimFlags) add(cmd *cobra.Command) {
 	flags.StringVar(&f.validUntil, "valid-until", "", "end of the time for which the claim is valid, exclusive")
 	flags.BoolVar(&f.denies, "denies", false, "state that this value is not the answer")
 	flags.StringVar(&f.file, "file", "", "take the claim from a JSON file instead, - for standard input")
-	cmd.MarkFlagsOneRequired("text", "number", "boolean", "reference", "file")
-	cmd.MarkFlagsMutuallyExclusive("text", "number", "boolean", "reference", "file")
+	cmd.MarkFlagsMutuallyExclusive(append([]string{"file"}, valueFlagNames...)...)
 }
 
 // claim makes the unsigned, normalised claim that the flags describe.
@@ -58,24 +54,20 @@ func (f *claimFlags) claim(cmd *cobra.Command) (*assertion.Assertion, error) {
 	if f.file != "" {
 		return f.fromFile(cmd)
 	}
-	if f.parent == "" { // a transition repeats its parent's names exactly
-		f.subject, f.predicate, f.reference = strings.TrimSpace(f.subject), strings.TrimSpace(f.predicate), strings.TrimSpace(f.reference)
-	}
-	if err := shell.Required(f.subject != "" && f.predicate != "" && f.source != "", "a claim needs --subject, --predicate and --source"); err != nil {
+	object, err := f.one(cmd)
+	if err != nil {
 		return nil, err
 	}
-	var object assertion.ObjectValue
-	switch flags := cmd.Flags(); {
-	case flags.Changed("number"):
-		object = assertion.Number(f.number)
-	case flags.Changed("boolean"):
-		object = assertion.Boolean(f.boolean)
-	case flags.Changed("reference"):
-		object = assertion.Reference(f.reference)
-	default:
-		object = assertion.Text(f.text)
+	if f.parent == "" { // a transition repeats its parent's names exactly
+		f.subject, f.predicate = strings.TrimSpace(f.subject), strings.TrimSpace(f.predicate)
 	}
-	class, err := assertion.ParseSourceClass(f.class)
+	if f.subject == "" || f.predicate == "" || object == nil || f.source == "" {
+		return nil, shell.Usage(fmt.Errorf("a part of the claim is missing: %s SUBJECT PREDICATE VALUE --source NAME", cmd.CommandPath()))
+	}
+	if name, ok := object.Reference(); ok && f.parent == "" {
+		*object = assertion.Reference(strings.TrimSpace(name))
+	}
+	class, err := literal.Class(f.class)
 	if err != nil {
 		return nil, shell.Usage(err)
 	}
@@ -83,7 +75,7 @@ func (f *claimFlags) claim(cmd *cobra.Command) (*assertion.Assertion, error) {
 	if err != nil {
 		return nil, shell.Usage(err)
 	}
-	b := client.NewClaim(f.subject, f.predicate, object).Source(f.source, class).Confidence(f.confidence).Lifecycle(stage)
+	b := client.NewClaim(f.subject, f.predicate, *object).Source(f.source, class).Confidence(f.confidence).Lifecycle(stage)
 	metadata, err := f.qualified()
 	if err != nil {
 		return nil, err

@@ -28,6 +28,6 @@ func EndorseCommand(a *shell.App) *cobra.Command {
 		},
 	}
 	f.Add(cmd)
-	cmd.Flags().Float64Var(&weight, "weight", 1, "strength of the endorsement, 0 to 1; 0 withdraws it")
+	cmd.Flags().Float64Var(&weight, "weight", 1, "strength of the endorsement, 0 to 1; 0 retracts it")
 	return cmd
 }

@@ -13,29 +13,31 @@ import (
 )
 
 func GoldCommand(a *shell.App) *cobra.Command {
-	var subject, predicate, object string
+	var f valueFlags
+	var subject, predicate string
 	var remove bool
 	cmd := &cobra.Command{
 		Use: "gold", Short: "List or set gold labels: known answers that calibrate trust",
 		Example: `  stemectl gold
-  stemectl gold --subject Semaglutide --predicate nausea_rate --object '{"Number":44.2}'`,
+  stemectl gold Everest height 8849`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if subject == "" && predicate == "" && object == "" {
-				return gold(a, cmd)
-			}
-			if err := shell.Required(subject != "" && predicate != "" && object != "", "a gold label needs --subject, --predicate and --object"); err != nil {
+			value, err := f.one(cmd)
+			if err != nil {
 				return err
 			}
-			l := &assertion.Label{Subject: subject, Predicate: predicate, Removed: remove}
-			if err := l.Object.UnmarshalJSON([]byte(object)); err != nil {
-				return shell.Usage(fmt.Errorf("--object: %w", err))
+			if subject == "" && predicate == "" && value == nil {
+				return gold(a, cmd)
 			}
+			if subject == "" || predicate == "" || value == nil {
+				return shell.Usage(fmt.Errorf("a part of the label is missing: %s SUBJECT PREDICATE VALUE", cmd.CommandPath()))
+			}
+			l := &assertion.Label{Subject: subject, Predicate: predicate, Object: *value, Removed: remove}
 			return shell.Call(a, cmd, (*client.Client).SetGold, l, shell.PrintStored)
 		},
 	}
-	cmd.Flags().StringVar(&subject, "subject", "", "subject")
-	cmd.Flags().StringVar(&predicate, "predicate", "", "predicate")
-	cmd.Flags().StringVar(&object, "object", "", `the right value, as in '{"Number":44.2}'`)
+	cmd.Flags().StringVar(&subject, "subject", "", "subject of the question")
+	cmd.Flags().StringVar(&predicate, "predicate", "", "predicate of the question")
+	f.add(cmd, "the right value")
 	cmd.Flags().BoolVar(&remove, "remove", false, "remove the label")
 	return cmd
 }

@@ -94,7 +94,7 @@ func predicateSetCommand(a *shell.App) *cobra.Command {
 	var kind string
 	var many, remove bool
 	cmd := &cobra.Command{
-		Use: "set NAME", Short: "Describe a predicate's type, unit, tolerance, decay and standing rules",
+		Use: "set NAME", Short: "Describe a predicate's type, unit, tolerance, ageing and standing rules",
 		Long: `Describe a predicate. This replaces its whole description, except that the standing rules --prefer
 and --lens stay unless you give them. If you give nothing but those, the rest stays too.`,
 		Example: `  stemectl predicate set nausea_rate --type number --unit % --alias "nausea incidence"
@@ -140,7 +140,7 @@ and --lens stay unless you give them. If you give nothing but those, the rest st
 	flags.StringVar(&p.Lens, "lens", "", "lens that ranks its values unless a request names one; '' clears the rule")
 	flags.BoolVar(&p.LooseText, "loose-text", false, "texts that differ only in accents and punctuation count as the same value")
 	flags.StringVar(&p.Tolerance, "tolerance", "", "numbers within this distance count as the same value: 0.5 or 1%")
-	flags.StringVar(&p.Decay, "decay", "", "how its evidence ages: class, none, or a half-life as in 180d")
+	flags.StringVar(&p.Decay, "ageing", "", "how its evidence ages: class, none, or a half-life as in 180d")
 	flags.BoolVar(&p.DecimalComma, "decimal-comma", false, "treat a comma in a number as the decimal mark")
 	flags.StringVar(&p.DateOrder, "date-order", "", "order of day and month in 05/03/2024: dmy or mdy")
 	flags.BoolVar(&remove, "remove", false, "remove the description")

@@ -5,15 +5,16 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/cli"
 )
 
 func ReopenCommand(a *shell.App) *cobra.Command {
 	var s assertion.Settlement
 	cmd := &cobra.Command{
-		Use: "reopen", Short: "Reopen a settled question, withdrawing its decision",
-		Example: `  stemectl reopen --subject Semaglutide --predicate nausea_rate --reason "a new trial was published"`,
+		Use: "reopen", Short: "Reopen a settled question, so that the claims answer it again",
+		Example: `  stemectl reopen Everest height --reason "it was measured again"`,
 		RunE:    func(cmd *cobra.Command, _ []string) error { return storeDecision(a, cmd, &s, false) },
 	}
 	questionFlags(cmd, &s)
-	return cmd
+	return cli.FlagArguments(cmd, "subject", "predicate")
 }

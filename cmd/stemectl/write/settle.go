@@ -3,6 +3,7 @@ package write
 import (
 	"context"
 	"fmt"
+	"slices"
 	"strconv"
 	"strings"
 
@@ -17,31 +18,33 @@ import (
 
 func SettleCommand(a *shell.App) *cobra.Command {
 	var s assertion.Settlement
-	var accepted, denied, evidence []string
+	var f valueFlags
+	var denied, evidence []string
 	var force bool
 	cmd := &cobra.Command{
-		Use: "settle", Short: "Settle a question with a decision that every answer shows first", SuggestFor: []string{"decide"},
-		Long: `Settle a question. The values that you give are the whole answer. If the predicate is described as
+		Use: "settle", Short: "Decide the answer to a question, and say why",
+		Long: `Settle a question with a decision, which every answer shows first until you run "stemectl reopen".
+
+The values that you give are the whole answer. If the predicate is described as
 having many values, you accept or deny only those that you name: earlier decisions on other values stay,
 and the rest is judged by the evidence. Several values and denials need command format 6.`,
-		Example: `  stemectl settle --subject Semaglutide --predicate nausea_rate --object '{"Number":20.3}' \
-    --reason "the label applies to our patients"
-  stemectl settle --subject "Plum pie" --predicate contains --object '{"Text":"egg"}' --deny '{"Text":"nuts"}' \
-    --reason "asked the baker"`,
+		Example: `  stemectl settle Everest height 8849 --reason "the newest survey"
+  stemectl settle "Plum pie" contains --value egg --value flour --deny nuts --reason "asked the baker"`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			if err := shell.Required(len(accepted)+len(denied) > 0, "a decision needs --object or --deny"); err != nil {
+			accepted, err := f.all(cmd)
+			if err != nil {
+				return err
+			}
+			refused, err := f.readObjects("--deny", denied)
+			if err != nil {
+				return err
+			}
+			if err := shell.Required(len(accepted)+len(refused) > 0, "a decision needs a value or --deny: stemectl settle SUBJECT PREDICATE VALUE --reason TEXT"); err != nil {
 				return err
 			}
 			var values []assertion.DecidedValue
-			for i, text := range append(accepted, denied...) {
-				values = append(values, assertion.DecidedValue{Denied: i >= len(accepted)})
-				if err := values[i].Value.UnmarshalJSON([]byte(text)); err != nil {
-					flag := "--object"
-					if values[i].Denied {
-						flag = "--deny"
-					}
-					return shell.Usage(fmt.Errorf(`%s takes a typed value, such as '{"Number":48}' or '{"Text":"yes"}': %w`, flag, err))
-				}
+			for i, value := range slices.Concat(accepted, refused) {
+				values = append(values, assertion.DecidedValue{Value: value, Denied: i >= len(accepted)})
 			}
 			s.SetValues(values)
 			s.Evidence = shell.Hashes(evidence)
@@ -49,8 +52,8 @@ and the rest is judged by the evidence. Several values and denials need command 
 		},
 	}
 	questionFlags(cmd, &s)
-	cmd.Flags().StringArrayVar(&accepted, "object", nil, `the value, as in '{"Number":44.2}' or '{"Text":"yes"}'; repeat it for a list`)
-	cmd.Flags().StringArrayVar(&denied, "deny", nil, "a value that does not hold, written like --object; may be repeated")
+	f.add(cmd, "the value that holds; repeat it for a list")
+	cmd.Flags().StringArrayVar(&denied, "deny", nil, "a value that does not hold; may be repeated")
 	cmd.Flags().BoolVar(&force, "force", false, "settle even if the predicate is unknown or a value has the wrong type")
 	cmd.Flags().StringSliceVar(&evidence, "evidence", nil, "hashes of the claims on which the decision is based")
 	shell.HashFlag(cmd, v1.HashOfClaim, "evidence")
@@ -81,8 +84,8 @@ func checkDecision(ctx context.Context, cmd *cobra.Command, c *client.Client, s 
 }
 
 func questionFlags(cmd *cobra.Command, s *assertion.Settlement) {
-	cmd.Flags().StringVar(&s.Subject, "subject", "", "subject")
-	cmd.Flags().StringVar(&s.Predicate, "predicate", "", "predicate")
+	cmd.Flags().StringVar(&s.Subject, "subject", "", "subject of the question")
+	cmd.Flags().StringVar(&s.Predicate, "predicate", "", "predicate of the question")
 	cmd.Flags().StringVar(&s.Reason, "reason", "", "why the question is settled or reopened (required)")
 	cmd.Flags().StringVar(&s.By, "by", "", "name of the person responsible; the id of the API key is recorded as well")
 	cmd.Flags().String("last-decision", "", `refuse unless the last decision or reopening has this log index, as "stemectl decisions --history" shows it; "none" if there was none`)
@@ -92,8 +95,9 @@ func storeDecision(a *shell.App, cmd *cobra.Command, s *assertion.Settlement, ch
 	if s.Value != nil { // reopening takes the exact names, as removing an alias does
 		s.Subject, s.Predicate = strings.TrimSpace(s.Subject), strings.TrimSpace(s.Predicate)
 	}
-	if err := shell.Required(s.Subject != "" && s.Predicate != "" && s.Reason != "", "a decision needs --subject, --predicate and --reason"); err != nil {
-		return err
+	if s.Subject == "" || s.Predicate == "" || s.Reason == "" {
+		arguments := strings.NewReplacer("[", "", "]", "").Replace(strings.TrimPrefix(cmd.Use, cmd.Name()))
+		return shell.Usage(fmt.Errorf("a decision needs a question and a reason: %s%s --reason TEXT", cmd.CommandPath(), arguments))
 	}
 	seen, conditional := cmd.Flag("last-decision").Value.String(), cmd.Flags().Changed("last-decision")
 	last, err := strconv.ParseUint(seen, 10, 64)

@@ -14,11 +14,12 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/literal"
 )
 
 func SourceCommand(a *shell.App) *cobra.Command {
 	cmd := &cobra.Command{
-		Use: "source", Short: "Compare, register, inspect, retract and reinstate sources",
+		Use: "source", Short: "Compare and retract sources, and list or undo their imports",
 		Long: `Compare, register, inspect, retract and reinstate sources. SOURCE is the name or URL that claims give as
 their source, or its full or short hash.`,
 		Example: `  stemectl source list
@@ -32,11 +33,17 @@ their source, or its full or short hash.`,
 func sourceRegisterCommand(a *shell.App) *cobra.Command {
 	var hash, uri, title, class, file string
 	cmd := &cobra.Command{
-		Use: "register", Short: "Register a source's title, URI, class and text",
-		Example: `  stemectl source register --file label.txt --title "Prescribing information" --uri fda://label/215256`,
-		RunE: func(cmd *cobra.Command, _ []string) (err error) {
+		Use: "register [SOURCE]", Short: "Register a source's title, URI, class and text",
+		Example: `  stemectl source register "Ozempic label" --uri https://example.com/label --class regulatory
+  stemectl source register --file label.txt --title "Prescribing information" --uri fda://label/215256`,
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			s := &assertion.Source{URI: uri, Title: title, SourceClass: assertion.Anecdotal}
-			if err := shell.Required(hash != "" || file != "", "give --source-hash, --file or both"); err != nil {
+			if len(args) == 1 {
+				if err := shell.Required(args[0] != "" && hash == "", "give either the name of the source or --source-hash"); err != nil {
+					return err
+				}
+				s.Hash, s.Title = client.SourceHash(args[0]), cmp.Or(title, args[0])
+			} else if err := shell.Required(hash != "" || file != "", "name the source, or give --source-hash, --file or both"); err != nil {
 				return err
 			}
 			if hash != "" {
@@ -46,7 +53,7 @@ func sourceRegisterCommand(a *shell.App) *cobra.Command {
 				s.SourceClass = byScheme
 			}
 			if class != "" {
-				if s.SourceClass, err = assertion.ParseSourceClass(class); err != nil {
+				if s.SourceClass, err = literal.Class(class); err != nil {
 					return shell.Usage(fmt.Errorf("--class: %w", err))
 				}
 			}

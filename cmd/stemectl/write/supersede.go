@@ -17,7 +17,7 @@ func SupersedeCommand(a *shell.App) *cobra.Command {
 	var by, reason string
 	var refines, restore bool
 	cmd := &cobra.Command{
-		Use: "supersede HASH", Short: "Retract, replace, refine or restore one of your claims", SuggestFor: []string{"retract", "delete", "update"},
+		Use: "supersede HASH", Short: "Retract, replace, refine or restore one of your claims",
 		Example: `  stemectl supersede 40b0e8ce4901 --key me.pem --reason "typing error"
   stemectl supersede 40b0e8ce4901 --key me.pem --restore --reason "it was right"
   stemectl supersede 40b0e8ce4901 --key me.pem --by 9c1f27d5a3e8 --reason "new table"`,
@@ -55,9 +55,7 @@ func SupersedeCommand(a *shell.App) *cobra.Command {
 				if err != nil || claim.Superseded != restore {
 					return answer, err
 				}
-				for _, earlier := range slices.Concat(claim.Supersessions, claim.Restorations) {
-					s.Timestamp = max(s.Timestamp, earlier.Timestamp+1)
-				}
+				afterEarlier(s, claim)
 				s.Sign(key)
 				return c.Supersede(ctx, s)
 			}, shell.PrintStored)
@@ -72,4 +70,12 @@ func SupersedeCommand(a *shell.App) *cobra.Command {
 	cmd.MarkFlagsMutuallyExclusive("restore", "refines")
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, which is recorded with the change")
 	return cmd
+}
+
+// afterEarlier dates a supersession after the others of its claim. Within one second, it would be taken
+// for a repeat.
+func afterEarlier(s *assertion.Supersession, claim *v1.AssertionDetail) {
+	for _, earlier := range slices.Concat(claim.Supersessions, claim.Restorations) {
+		s.Timestamp = max(s.Timestamp, earlier.Timestamp+1)
+	}
 }

@@ -1,4 +1,5 @@
-// Package clitest checks the whole command tree of a program against the rules of internal/cli.
+// Package clitest checks the whole command tree of a program against the rules of internal/cli, and
+// generates the command reference from it.
 package clitest
 
 import (
@@ -25,7 +26,7 @@ func (p Program) Check(t *testing.T) {
 	if _, out, err := p.parse(t, "--version"); err != nil || out != root.Version+"\n" || !strings.HasPrefix(out, root.Name()+" ") {
 		t.Errorf("--version prints %q (%v)", out, err)
 	}
-	for _, cmd := range cli.Tree(root) {
+	for _, cmd := range cli.Visible(root) {
 		t.Run(cmd.CommandPath(), func(t *testing.T) {
 			if cmd.Parent() == root && cmd.GroupID == "" {
 				t.Error("the command is in no group: add it with cli.AddGroup")
@@ -57,16 +58,21 @@ func (p Program) parse(t *testing.T, args ...string) (reached, output string, er
 
 var shellWord = regexp.MustCompile(`"([^"]*)"|'([^']*)'|(\S+)`)
 
+// Words splits a command line as a shell does, and leaves out a redirection.
+func Words(line string) (words []string) {
+	for _, word := range shellWord.FindAllStringSubmatch(line, -1) {
+		if word[0] == ">" {
+			break
+		}
+		words = append(words, word[1]+word[2]+word[3])
+	}
+	return words
+}
+
 func (p Program) checkExamples(t *testing.T, cmd *cobra.Command) {
 	shown := false
 	for line := range strings.Lines(strings.ReplaceAll(cmd.Example, "\\\n", "")) {
-		var words []string
-		for _, word := range shellWord.FindAllStringSubmatch(line, -1) {
-			if word[0] == ">" {
-				break
-			}
-			words = append(words, word[1]+word[2]+word[3])
-		}
+		words := Words(line)
 		start := slices.Index(words, cmd.Root().Name())
 		if start < 0 {
 			t.Fatalf("the example %q does not call the program", line)
@@ -96,15 +102,18 @@ func (p Program) checkUsageErrors(t *testing.T, cmd *cobra.Command) {
 		}
 	}
 	for _, sub := range cmd.Commands() {
+		if sub.Hidden {
+			continue
+		}
 		typo := append(slices.Clone(path), sub.Name()+"x")
 		for _, args := range [][]string{typo, append(slices.Clone(typo), "--help"), append(slices.Clone(typo), "--unknown"), append([]string{"help"}, typo...)} {
 			refused(args, "unknown command", "\n  "+sub.CommandPath()+"\n")
 		}
 	}
 	if !cmd.HasSubCommands() && !strings.Contains(cmd.Use, "...") {
-		refused(append(slices.Clone(path), "a", "b", "c"), `but got 3: "a" "b" "c"`, cmd.Use, cmd.Example)
+		refused(append(slices.Clone(path), "a", "b", "c", "d"), `but got 4: "a" "b" "c" "d"`, cmd.Use, cmd.Example)
 	}
-	if required := regexp.MustCompile(`^\S+ ([A-Z ]+)`).FindStringSubmatch(cmd.Use); required != nil {
+	if required := regexp.MustCompile(`^\S+ ([A-Z][A-Z ]*)`).FindStringSubmatch(cmd.Use); required != nil {
 		refused(path, "expects "+required[1], "but got none")
 	}
 }

@@ -17,7 +17,7 @@ func recurringCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
 	cmd := &cobra.Command{
 		Use: "recurring", Short: "List the pairs of values that recur in the waiting disputes",
-		Example: "  stemectl conflicts recurring --predicate country",
+		Example: "  stemectl disputes recurring --predicate country",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			q, err := f.Query()
 			if err != nil {

@@ -1,10 +1,12 @@
 package read
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -12,28 +14,33 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/cli"
 )
 
-func ConflictsCommand(a *shell.App) *cobra.Command {
+func DisputesCommand(a *shell.App) *cobra.Command {
 	var f shell.SelectFlags
 	var q client.Query
 	var sort string
 	var open, outvoted bool
 	var wait time.Duration
-	out := Output{Path: "-"}
+	var out Output
 	cmd := &cobra.Command{
-		Use: "conflicts [FILE]", Short: "List the questions on which sources disagree", SuggestFor: []string{"disputes"},
-		Example: "  stemectl conflicts --limit 10\n  stemectl conflicts --predicate nausea_rate --open\n  stemectl conflicts disputes.csv --open",
-		PreRunE: func(_ *cobra.Command, args []string) (err error) {
+		Use: "disputes [SUBJECT] [PREDICATE]", Aliases: []string{"conflicts", "dispute"}, Short: "List the questions on which sources disagree",
+		Example: "  stemectl disputes --open\n  stemectl disputes Everest\n  stemectl disputes --predicate height -o disputes.csv",
+		PreRunE: func(cmd *cobra.Command, args []string) (err error) {
+			if len(args) == 1 && a.OutputFile(cmd) == "" && namesFile(cmd, args[0]) {
+				out.Path = args[0]
+			} else if err := cli.FillFlags(cmd, args, "subject", "predicate"); err != nil {
+				return err
+			}
 			if q, err = f.Query(); err != nil {
 				return err
 			}
 			q.Sort, q.OmitSettled, q.Outvoted = sort, open, outvoted
-			if len(args) == 1 {
-				out.Path = args[0]
-			} else if out.Format == "" && !out.ExactCSV {
+			if out.Path = cmp.Or(a.OutputFile(cmd), out.Path); out.Path == "" && out.Format == "" && !out.ExactCSV {
 				return nil // a list for people
 			}
+			out.Path = cmp.Or(out.Path, "-")
 			return out.Check()
 		},
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -70,10 +77,15 @@ func ConflictsCommand(a *shell.App) *cobra.Command {
 	flags.StringVar(&sort, "sort", v1.SortByDissent, "what to order by, highest first: dissent or conflict_score; truth begins where the truth model disagrees")
 	shell.TruthWaitFlag(cmd, &wait)
 	flags.IntVar(&f.Limit, "limit", 0, "maximum number of entries (1 to 1000; a file has all by default)")
-	flags.StringVar(&out.Format, "format", "", "write a row for each question, in a format of \"stemectl table\" such as csv (default: by the extension of FILE)")
+	flags.StringVar(&out.Format, "format", "", "write a row for each question, in a format of \"stemectl table\" such as csv (default: by the extension of the file)")
 	out.AddCSVFlag(cmd)
 	cmd.AddCommand(recurringCommand(a))
-	return cmd
+	return a.WritesFile(cmd, Formats()...)
+}
+
+// namesFile reports whether the only argument is a file instead of a subject. A job gives nothing else.
+func namesFile(cmd *cobra.Command, arg string) bool {
+	return !cmd.HasParent() || arg == "-" || slices.Contains(Formats(), extensionOf(arg))
 }
 
 func conflictTable(w io.Writer, got *v1.ConflictsResponse) {

@@ -1,0 +1,35 @@
+package main
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+
+	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/tests/testkit/clitest"
+)
+
+func TestTheReferenceIsCurrent(t *testing.T) {
+	t.Setenv("STEMEDB_KEYRING", "~/.config/stemedb/keys") // a default of some flags
+	clitest.Program{Root: rootCommand}.CheckReference(t, "../../docs/reference/cli.md", nil)
+}
+
+func TestTheFirstHelpIsShort(t *testing.T) {
+	help, _ := inProcess(t, "--help")
+	if listed := regexp.MustCompile(`(?m)^  [a-z-]+  +[A-Z]`).FindAllString(help, -1); len(listed) < 15 || len(listed) > 20 {
+		t.Errorf("the first help lists %d commands; put a new one under a noun:\n%s", len(listed), help)
+	}
+}
+
+func TestTheHelpHasOneWordForOneThing(t *testing.T) {
+	// These are values that the API defines, Raft's own word, and that of the MCP memory server.
+	allowed := strings.NewReplacer("conflict_score", "", "--type entity", "", "boolean, entity", "", "cluster snapshot", "", "Take a snapshot", "",
+		"entities, observations", "")
+	other := regexp.MustCompile(`(?i).*\b(conflict|entit(y|ies)|snapshot|withdr[ae]w|decay|aging).*`)
+	for _, cmd := range cli.Visible(rootCommand()) {
+		help := strings.Join([]string{cmd.Short, cmd.Long, cmd.Example, cmd.LocalFlags().FlagUsages()}, "\n")
+		for _, line := range other.FindAllString(allowed.Replace(help), -1) {
+			t.Errorf("%s: say dispute, subject, edition, retract or ageing in %q", cmd.CommandPath(), line)
+		}
+	}
+}

@@ -1,0 +1,172 @@
+package imports
+
+import (
+	"cmp"
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"maps"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/advice"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// lookupTime bounds the search for the stored subjects, without which a proposal is merely less certain.
+const lookupTime = 3 * time.Second
+
+// agree proposes a mapping, and returns nil if the import is to go on with it.
+func (f *importFlags) agree(a *shell.App, cmd *cobra.Command, file *table.File, path string) error {
+	if err := f.propose(a, cmd, file); err != nil {
+		return fmt.Errorf("nothing was stored: %w", err)
+	}
+	f.confirm = !f.yes && path != "-" && shell.OnTerminal(cmd)
+	if f.confirm && !f.hasSource() {
+		source, err := shell.Prompt(cmd, "Who states this? Name the source, such as its publisher:")
+		if err = cmp.Or(err, cmd.Flags().Set("source", source)); err != nil {
+			return err
+		}
+	}
+	command := f.commandLine(cmd.Flags(), path)
+	if f.hasSource() && (f.yes || f.confirm) {
+		shell.Row(cmd.ErrOrStderr(), "the full command is: "+command)
+		return nil
+	}
+	if err := a.Show(cmd, map[string]string{"command": command}, func(w io.Writer) { shell.Row(w, command) }); err != nil {
+		return err
+	}
+	if !f.hasSource() {
+		return shell.Usage(errors.New("nothing was stored: this mapping is a proposal; name the source of the file in place of NAME, and run it"))
+	}
+	return shell.Usage(errors.New("nothing was stored: this mapping is a proposal; run it, or add --yes to accept it"))
+}
+
+// confirmed shows the first claims, and asks whether to store all.
+func confirmed(cmd *cobra.Command, plan *importer.Plan) error {
+	if err := shell.Align(cmd.ErrOrStderr(), func(w io.Writer) { printFirstClaims(w, plan) }); err != nil {
+		return err
+	}
+	answer, err := shell.Prompt(cmd, fmt.Sprintf("Import %s? [y/N]", table.Count(plan.Claims, "claim")))
+	if err == nil && !slices.Contains([]string{"y", "yes"}, strings.ToLower(answer)) {
+		err = errors.New("nothing was stored; you can change the command above and run it")
+	}
+	return err
+}
+
+func (f *importFlags) hasSource() bool {
+	return f.mapping.SourceColumn != "" || table.CleanName(f.mapping.Source) != ""
+}
+
+// propose sets the flags of the mapping that were not given, from the advice that the console follows too.
+func (f *importFlags) propose(a *shell.App, cmd *cobra.Command, file *table.File) error {
+	flags, m := cmd.Flags(), &f.mapping
+	t, err := table.Open(cmd.Context(), file, m.File, nil)
+	if err != nil {
+		return err
+	}
+	names := make([]string, len(t.Columns))
+	for i, name := range t.Columns {
+		if name = strings.Join(strings.Fields(table.CleanName(name)), " "); !slices.Contains(names, name) {
+			names[i] = name
+		}
+	}
+	survey, err := advice.NewSurvey(cmd.Context(), t, names)
+	if err != nil {
+		return err
+	}
+	if path := survey.RowsPath(); path != "" && !flags.Changed("rows") && slices.Contains([]table.Format{table.JSON, table.NDJSON, table.YAML}, t.Format) {
+		if path == "sources" {
+			fmt.Fprintln(cmd.ErrOrStderr(), "note: if this is a job file, run stemectl load")
+		}
+		return cmp.Or(flags.Set("rows", path), f.propose(a, cmd, file))
+	}
+	given := append([]string{"", m.PredicateColumn, m.ObjectColumn, m.SourceColumn, m.SourceClassColumn, m.ConfidenceColumn,
+		m.TimestampColumn, m.ValidFromColumn, m.ValidUntilColumn}, m.ValueColumns...)
+	free := slices.DeleteFunc(slices.Clone(names), func(name string) bool { return slices.Contains(given, name) })
+	ctx, cancel := context.WithTimeout(cmd.Context(), lookupTime)
+	defer cancel()
+	p := survey.Propose(free, storedSubjects(ctx, a))
+	if p.Subject == "" {
+		return shell.Usage(fmt.Errorf("no column seems to name what the rows are about: add --subject-column; the columns are %s", table.List(t.Columns)))
+	}
+	if flags.Changed("value-columns") {
+		p.Predicate = ""
+	}
+	roles := map[string]string{
+		"subject-column": p.Subject, "subject-part": p.SubjectPart, "predicate-column": p.Predicate, "source-column": p.Source, "class-column": p.SourceClass,
+		"confidence-column": p.Confidence, "timestamp-column": p.Timestamp, "valid-from-column": p.ValidFrom, "valid-until-column": p.ValidUntil,
+	}
+	for flag, column := range roles {
+		if column == "" || flags.Changed(flag) || flags.Changed(strings.TrimSuffix(flag, "-column")) { // as --source is given for every row
+			delete(roles, flag)
+		} else if err := flags.Set(flag, column); err != nil {
+			return err
+		}
+	}
+	values := slices.DeleteFunc(free, func(name string) bool {
+		return slices.Contains(p.Skipped, name) || slices.Contains(slices.Collect(maps.Values(roles)), name)
+	})
+	return f.proposeValues(flags, values)
+}
+
+// proposeValues makes claims of the columns that have no other use, and detects their types.
+func (f *importFlags) proposeValues(flags *pflag.FlagSet, columns []string) error {
+	if m := &f.mapping; len(m.ValueColumns) == 0 && m.ObjectColumn == "" {
+		switch oneClaim := m.PredicateColumn != "" || m.Predicate != ""; {
+		case len(columns) == 0:
+			return shell.Usage(errors.New("no column is left for values: check --separator and --header-row, or add --value-columns"))
+		case oneClaim && len(columns) > 1:
+			return shell.Usage(fmt.Errorf("one of %s must hold the values: add --object-column", table.List(columns)))
+		case oneClaim:
+			m.ObjectColumn, flags.Lookup("object-column").Changed = columns[0], true
+		default:
+			m.ValueColumns, flags.Lookup("value-columns").Changed = columns, true
+		}
+	}
+	if !slices.ContainsFunc(f.objectTypes, func(given string) bool { return !strings.Contains(given, "=") }) {
+		return flags.Set("object-type", "auto")
+	}
+	return nil
+}
+
+// storedSubjects returns a test for the names that have claims, or nil if there is no database to ask.
+func storedSubjects(ctx context.Context, a *shell.App) func(string) bool {
+	if !a.HasDatabase() {
+		return nil
+	}
+	c, err := a.Client()
+	return func(name string) bool {
+		if err != nil || strings.HasSuffix(name, "*") {
+			return false
+		}
+		found, failed := c.Query(ctx, client.Query{Subject: name, Limit: 1})
+		if shell.ExitCode(failed) != shell.ExitRefused { // as is a name outside the prefix of the API key
+			err = failed
+		}
+		return failed == nil && len(found.Assertions) > 0
+	}
+}
+
+// commandLine is the import with the flags as they are now.
+func (f *importFlags) commandLine(flags *pflag.FlagSet, path string) string {
+	var names []string
+	flags.VisitAll(func(flag *pflag.Flag) {
+		if !slices.Contains([]string{"api-key", "yes", "dry-run", "json", "output"}, flag.Name) && (flag.Name != "source" || f.hasSource()) {
+			names = append(names, flag.Name)
+		}
+	})
+	command := "stemectl import " + shell.Argument(path) + shell.FlagsAsGiven(flags, names...)
+	if !f.hasSource() { // the name of the file will not do: a renamed copy would count as a second source
+		command += " --source NAME"
+	}
+	return command
+}

@@ -1,0 +1,86 @@
+package operate
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"net/http"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+// countingWait is how long status waits for the answers to be counted.
+const countingWait = 3 * time.Second
+
+// status is what the command prints. A part that the API key may not read is missing.
+type status struct {
+	Cluster *v1.Cluster          `json:"cluster,omitempty"`
+	Answers *v1.VerdictsResponse `json:"answers,omitempty"`
+}
+
+func StatusCommand(a *shell.App) *cobra.Command {
+	return &cobra.Command{
+		Use: "status", Short: "Show whether the database runs, and what waits for a decision",
+		Long: `Show whether the database runs, how much it holds, and how many answers wait for a decision.
+"stemectl cluster status" shows each node, and "stemectl doctor" looks for problems.`,
+		Example: "  stemectl status",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (s *status, err error) {
+				s = &status{}
+				if s.Cluster, err = a.Cluster(cmd); err != nil && !forbidden(err) {
+					return nil, err
+				}
+				q := client.Query{Limit: 1, Consistency: client.Consistency{Level: "local"}} // which needs no leader
+				if s.Answers, err = c.VerdictsWithin(ctx, q, countingWait); forbidden(err) && s.Cluster != nil {
+					err = nil
+				}
+				return s, err
+			}, func(w io.Writer, s *status) { s.print(w, a) })
+		},
+	}
+}
+
+func forbidden(err error) bool {
+	refusal, ok := errors.AsType[*client.Error](err)
+	return ok && refusal.Status == http.StatusForbidden
+}
+
+func (s *status) print(w io.Writer, a *shell.App) {
+	if a.DataDir != "" {
+		shell.Row(w, "folder", a.DataDir)
+	} else if s.Cluster != nil {
+		alive := 0
+		for _, m := range s.Cluster.Members {
+			if m.State == "alive" {
+				alive++
+			}
+		}
+		shell.Row(w, "nodes", fmt.Sprintf("%d of %d alive", alive, len(s.Cluster.Members)))
+		if shell.Row(w, "leader", shell.OrNone(s.Cluster.Leader)); alive < len(s.Cluster.Members) || s.Cluster.Leader == "" {
+			shell.Row(w, "warning", "something is wrong: run stemectl doctor")
+		}
+	}
+	if s.Cluster != nil {
+		shell.Row(w, "claims", s.Cluster.AssertionsCount)
+	}
+	switch got := s.Answers; {
+	case got == nil:
+	case got.Counting:
+		shell.Row(w, "answers", "they are being counted; ask again in a moment")
+	default:
+		shell.Row(w, "subjects", got.Entities)
+		shell.Row(w, "answers", got.Counts.Total)
+		if shell.Row(w, "open disputes", got.Counts.Open); got.Counts.Open > 0 {
+			shell.Row(w, "", "stemectl disputes --open"+a.Where()+" lists them")
+		}
+		if got.Outdated {
+			shell.Row(w, "counted", shell.Moment(got.CountedAt))
+		}
+	}
+}

@@ -1,0 +1,157 @@
+package read
+
+import (
+	"cmp"
+	"context"
+	"io"
+	"slices"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/cli"
+)
+
+// history is what the command prints.
+type history struct {
+	Events     []historyEvent  `json:"events"`
+	NextCursor string          `json:"next_cursor,omitempty"`
+	DidYouMean []v1.Suggestion `json:"did_you_mean,omitempty"`
+	// MoreDecisions says that earlier decisions are left out.
+	MoreDecisions bool `json:"more_decisions,omitempty"`
+}
+
+type historyEvent struct {
+	v1.Commit
+	Event     string `json:"event"`
+	Subject   string `json:"subject"`
+	Predicate string `json:"predicate"`
+	Value     string `json:"value,omitempty"`
+	// Source is that of a claim, or who made a decision.
+	Source string          `json:"source,omitempty"`
+	Claim  *assertion.Hash `json:"claim,omitempty"`
+	Note   string          `json:"note,omitempty"`
+}
+
+var supersessionEvents = map[assertion.SupersessionType]string{
+	assertion.Retracts: "retracted", assertion.Replaces: "replaced", assertion.Refines: "refined", assertion.Restores: "restored",
+}
+
+func HistoryCommand(a *shell.App) *cobra.Command {
+	var f shell.SelectFlags
+	cmd := &cobra.Command{
+		Use: "history [SUBJECT|HASH] [PREDICATE]", Short: "Show who claimed, retracted and settled what, newest first",
+		Long: `Show the newest claims on a question, on a subject or on anything, or the claim that has a hash. Each
+comes with what became of it, and the decisions stand among them.
+
+To see how answers have changed in a period, run "stemectl diff".`,
+		Example: "  stemectl history Everest height\n  stemectl history Everest\n  stemectl history 40b0e8ce4901",
+		RunE: func(cmd *cobra.Command, _ []string) error {
+			q, err := f.Query()
+			if err != nil {
+				return err
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*history, error) { return readHistory(ctx, c, q) }, printHistory)
+		},
+	}
+	f.AddQuestions(cmd)
+	cmd.Flags().Lookup("source").Usage = "only claims from this source, given by name or URL"
+	cmd.Flags().Lookup("source-hash").Usage = "only claims from the source with this hash"
+	cmd.Flags().IntVar(&f.Limit, "limit", 50, "maximum number of claims, and of decisions (1 to 1000)")
+	return cli.FlagArguments(cmd, "subject", "predicate")
+}
+
+func readHistory(ctx context.Context, c *client.Client, q client.Query) (*history, error) {
+	claims := q
+	claims.Lifecycles, claims.IncludeSuperseded, claims.IncludeRetracted = assertion.Lifecycles(), true, true
+	page, err := c.Query(ctx, claims)
+	if err != nil {
+		return nil, err
+	}
+	h := &history{Events: []historyEvent{}, NextCursor: page.NextCursor, DidYouMean: page.DidYouMean}
+	if len(page.Assertions) == 0 && q.Predicate == "" { // a name that looks like a hash comes first
+		if hash, err := c.ExpandHashAt(ctx, v1.HashOfClaim, q.Subject, q.Consistency); err == nil {
+			page.Assertions, h.DidYouMean = []v1.Assertion{{Hash: hash}}, nil
+		}
+	}
+	for i := range page.Assertions {
+		claim, err := c.Get(ctx, page.Assertions[i].Hash, q.Consistency)
+		if err != nil {
+			return nil, err
+		}
+		h.addClaim(claim)
+	}
+	if q.Cursor == "" && q.Source == nil {
+		decided, err := c.DecisionHistory(ctx, client.HistoryQuery{Query: q})
+		if err != nil {
+			return nil, err
+		}
+		h.addDecisions(decided)
+	}
+	slices.SortStableFunc(h.Events, func(a, b historyEvent) int { return cmp.Compare(b.LogIndex, a.LogIndex) })
+	return h, nil
+}
+
+func (h *history) addClaim(claim *v1.AssertionDetail) {
+	e := historyEvent{Commit: v1.Commit{LogIndex: claim.LogIndex, CommittedAt: claim.CommittedAt}, Event: "claimed",
+		Subject: claim.Subject, Predicate: claim.Predicate, Value: claim.Object.String(), Source: shell.SourceOf(claim), Claim: &claim.Hash}
+	if claim.Signed().Qualifiers().Denies {
+		e.Value = "not " + e.Value
+	}
+	switch {
+	case claim.Void:
+		e.Note = "its signing key is revoked"
+	case claim.SourceRetracted:
+		e.Note = "its source is retracted"
+	case claim.Lifecycle != assertion.Proposed:
+		e.Note = "its stage is " + claim.Lifecycle.String()
+	}
+	h.Events = append(h.Events, e)
+	for _, s := range slices.Concat(claim.Supersessions, claim.Restorations) {
+		if e.Commit, e.Event, e.Note = s.Commit, supersessionEvents[s.Type], s.Reason; s.ByImport {
+			e.Note = cmp.Or(e.Note, "by an import")
+		}
+		h.Events = append(h.Events, e)
+	}
+}
+
+func (h *history) addDecisions(decided *v1.DecisionHistoryResponse) {
+	h.MoreDecisions = decided.NextCursor != ""
+	for _, d := range decided.Decisions {
+		e := historyEvent{Commit: v1.Commit{LogIndex: d.LogIndex, CommittedAt: d.At}, Event: "settled",
+			Subject: d.Subject, Predicate: d.Predicate, Source: v1.Attribution(d.By, d.Authority), Note: d.Reason}
+		switch {
+		case d.Value != nil:
+			e.Value = assertion.DecidedText(d.Values(), assertion.ObjectValue.String)
+		case d.Erased:
+			e.Event, e.Note = "decided", "erased"
+		default:
+			e.Event = "reopened"
+		}
+		h.Events = append(h.Events, e)
+	}
+}
+
+func printHistory(w io.Writer, h *history) {
+	if len(h.Events) == 0 {
+		shell.Row(w, "there is no such claim or decision")
+	} else {
+		shell.Row(w, "STORED", "EVENT", "SUBJECT", "PREDICATE", "VALUE", "SOURCE", "CLAIM", "NOTE")
+	}
+	for _, e := range h.Events {
+		hash := ""
+		if e.Claim != nil {
+			hash = e.Claim.Short()
+		}
+		shell.Row(w, shell.Moment(e.CommittedAt), e.Event, shell.Shorten(e.Subject, 40), shell.Shorten(e.Predicate, 40),
+			shell.Shorten(e.Value, 60), shell.Shorten(e.Source, 40), hash, shell.Shorten(e.Note, 60))
+	}
+	if h.MoreDecisions {
+		shell.Row(w, "there are earlier decisions; stemectl decisions --history lists them all")
+	}
+	didYouMean(w, h.DidYouMean)
+	shell.More(w, h.NextCursor)
+}

@@ -1,0 +1,33 @@
+package shell
+
+import (
+	"bufio"
+	"fmt"
+	"os"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"golang.org/x/term"
+)
+
+// OnTerminal reports whether a person can be asked.
+func OnTerminal(cmd *cobra.Command) bool {
+	in, ok := cmd.InOrStdin().(*os.File)
+	return ok && term.IsTerminal(int(in.Fd()))
+}
+
+// Prompt asks on the terminal, which hands over one line at a time. The answer is empty if the input ends.
+func Prompt(cmd *cobra.Command, question string) (string, error) {
+	fmt.Fprint(cmd.ErrOrStderr(), question+" ")
+	answer := make(chan string, 1)
+	go func() { // a read cannot be cancelled, so this one may end only with the process
+		line, _ := bufio.NewReader(cmd.InOrStdin()).ReadString('\n')
+		answer <- strings.TrimSpace(line)
+	}()
+	select {
+	case line := <-answer:
+		return line, nil
+	case <-cmd.Context().Done():
+		return "", cmd.Context().Err()
+	}
+}

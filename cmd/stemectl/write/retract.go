@@ -1,0 +1,185 @@
+package write
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"io"
+	"slices"
+	"strings"
+	"time"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+)
+
+// retraction is one call of the command.
+type retraction struct {
+	valueFlags
+	request                 v1.ForgetRequest
+	source, reason, keyFile string
+	undo                    bool
+	key                     assertion.PrivateKey
+}
+
+// retracted is what the command prints.
+type retracted struct {
+	Claims      []v1.Assertion   `json:"claims"`
+	StillStated []v1.StillStated `json:"still_stated,omitempty"`
+	// Texts are the ids of the texts from which the claims were extracted.
+	Texts []string `json:"texts,omitempty"`
+}
+
+func RetractCommand(a *shell.App) *cobra.Command {
+	var r retraction
+	cmd := &cobra.Command{
+		Use: "retract [SUBJECT|HASH] [PREDICATE] [VALUE]", Short: "Take claims back; the history keeps them",
+		Long: `Retract your claims on a question, or only those with one value, or the claim that has a hash. They
+leave the answers and stay in the history.
+
+With --source, the command retracts the claims of that source, also imported ones. That needs the
+keyring of the import, or an admin API key. To retract all that a source says, see "stemectl source retract".`,
+		Example: `  stemectl retract Everest height
+  stemectl retract Everest height 8848 --source "old atlas" --reason "measured again"
+  stemectl retract 40b0e8ce4901 --undo`,
+		RunE: func(cmd *cobra.Command, args []string) (err error) {
+			if r.request.Value, err = r.one(cmd); err != nil {
+				return err
+			}
+			_, notHash := assertion.ParseHashPrefix(strings.ToLower(r.request.Subject))
+			byHash := notHash == nil && len(args) == 1 && !slices.ContainsFunc([]string{"predicate", "source"}, cmd.Flags().Changed) && r.request.Value == nil
+			switch {
+			case byHash:
+			case r.undo:
+				return shell.Usage(errors.New("--undo takes the hash of one claim, which stemectl history shows"))
+			case r.request.Subject == "" || r.request.Predicate == "" || strings.HasSuffix(r.request.Subject, "*"):
+				return shell.Usage(errors.New("name a claim: stemectl retract SUBJECT PREDICATE [VALUE], or stemectl retract HASH\n" +
+					"for all claims of a source, run stemectl source retract SOURCE; for an import, stemectl imports undo IMPORT"))
+			case cmd.Flags().Changed("source") && r.source == "":
+				return shell.Usage(errors.New("--source is empty: give the name of a source, or leave it out for your own claims"))
+			}
+			if r.key, err = shell.OwnKey(cmd, r.keyFile); err != nil {
+				return err
+			}
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*retracted, error) {
+				if !byHash {
+					return r.question(ctx, c)
+				}
+				hash, err := a.ExpandHash(cmd, v1.HashOfClaim, args[0])
+				if err != nil {
+					return nil, err
+				}
+				claim, err := c.Get(ctx, hash, client.Consistency{})
+				if err != nil {
+					return nil, err
+				}
+				return &retracted{Claims: []v1.Assertion{claim.Assertion}}, r.send(ctx, c, claim)
+			}, r.print)
+		},
+	}
+	flags := cmd.Flags()
+	flags.StringVar(&r.request.Subject, "subject", "", "subject of the claims")
+	flags.StringVar(&r.request.Predicate, "predicate", "", "predicate of the claims")
+	r.add(cmd, "only the claims with this value, in any spelling or unit")
+	flags.StringVar(&r.source, "source", "", "the claims of this source, whoever signed them")
+	shell.SourceFlag(cmd)
+	flags.StringVar(&r.reason, "reason", "", "reason, which is recorded with the change")
+	flags.BoolVar(&r.undo, "undo", false, "make a retracted claim count again")
+	flags.StringVar(&r.keyFile, "key", "", shell.KeyUsage)
+	return cmd
+}
+
+// question retracts the chosen claims on a question.
+func (r *retraction) question(ctx context.Context, c *client.Client) (*retracted, error) {
+	var stated []v1.StillStated
+	var own []assertion.Hash
+	done := &retracted{}
+	r.request.AgentID = assertion.AgentOf(r.key)
+	for more := true; more; more = r.request.Cursor != "" {
+		page, err := c.PrepareForget(ctx, r.request)
+		if err != nil {
+			return nil, err
+		}
+		r.request.Cursor, own, stated, done.Texts = page.NextCursor, append(own, page.Claims...), append(stated, page.Others...), append(done.Texts, page.Texts...)
+	}
+	for _, hash := range own {
+		stated = append(stated, v1.StillStated{Hash: hash, AgentID: r.request.AgentID})
+	}
+	for _, one := range stated {
+		if one.AgentID == (assertion.AgentID{}) || r.source == "" && !slices.Contains(own, one.Hash) { // a decision, or not yours
+			done.StillStated = append(done.StillStated, one)
+			continue
+		}
+		claim, err := c.Get(ctx, one.Hash, client.Consistency{})
+		if err == nil && r.source != "" && claim.SourceHash != client.SourceHash(r.source) {
+			one.Subject, one.Predicate, one.Object, one.Source = claim.Subject, claim.Predicate, claim.Object, shell.SourceOf(claim)
+			done.StillStated = append(done.StillStated, one)
+			continue
+		}
+		if err == nil {
+			err = r.send(ctx, c, claim)
+		}
+		if err != nil {
+			return nil, fmt.Errorf("%w (claims retracted so far: %d; the same command retracts the rest)", err, len(done.Claims))
+		}
+		done.Claims = append(done.Claims, claim.Assertion)
+	}
+	if len(done.Claims) > 0 {
+		return done, nil
+	}
+	var others strings.Builder
+	printStillStated(&others, done.StillStated)
+	return nil, fmt.Errorf("%w: nothing was retracted\n%sstemectl history lists the claims; to retract those of another signer, add --source NAME",
+		shell.ErrNoClaim, strings.ReplaceAll(others.String(), "\t", ": "))
+}
+
+// send retracts or restores a claim. An imported one is signed with the key of its source, if that is at hand.
+func (r *retraction) send(ctx context.Context, c *client.Client, claim *v1.AssertionDetail) error {
+	s := &assertion.Supersession{Superseded: claim.Hash, Type: assertion.Retracts, Reason: r.reason, Timestamp: uint64(time.Now().Unix())}
+	if r.undo {
+		s.Type = assertion.Restores
+	}
+	if err := s.Normalize(); err != nil {
+		return shell.Usage(err)
+	}
+	key := r.key
+	if imported, ok := shell.SourceKey(shell.SourceOf(claim)); ok && r.keyFile == "" && assertion.AgentOf(imported) == claim.Signatures[0].AgentID {
+		key = imported
+	}
+	afterEarlier(s, claim)
+	s.Sign(key)
+	_, err := c.Supersede(ctx, s)
+	return err
+}
+
+func (r *retraction) print(w io.Writer, done *retracted) {
+	label := "retracted"
+	if r.undo {
+		label = "restored"
+	}
+	for i := range done.Claims {
+		claim := &done.Claims[i]
+		shell.Row(w, label, fmt.Sprintf("%s: %s %s %s", claim.Hash.Short(), claim.Subject, claim.Predicate, shell.Value(&claim.Object)))
+	}
+	printStillStated(w, done.StillStated)
+	if len(done.Texts) > 0 {
+		shell.Row(w, "still stated", "by the stored texts "+strings.Join(slices.Compact(slices.Sorted(slices.Values(done.Texts))), ", "))
+	}
+}
+
+func printStillStated(w io.Writer, all []v1.StillStated) {
+	for _, s := range all {
+		value, by := shell.Value(&s.Object), s.Source
+		if s.Denies {
+			value = "not " + value
+		}
+		if s.AgentID == (assertion.AgentID{}) {
+			by = "a decision, until you run stemectl reopen"
+		}
+		shell.Row(w, "still stated", value+" by "+by)
+	}
+}

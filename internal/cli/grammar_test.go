@@ -1,0 +1,99 @@
+package cli
+
+import (
+	"fmt"
+	"io"
+	"strings"
+	"testing"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+)
+
+// library returns a small program whose commands write into got how they were called.
+func library(got *string) *cobra.Command {
+	command := func(use, short string, flags ...string) *cobra.Command {
+		cmd := &cobra.Command{Use: use, Short: short, RunE: func(cmd *cobra.Command, args []string) error {
+			*got = fmt.Sprint(strings.TrimPrefix(cmd.CommandPath(), "lib "), " ", args)
+			cmd.Flags().Visit(func(flag *pflag.Flag) { *got += " " + flag.Name + "=" + flag.Value.String() })
+			if len(args) > 0 && args[0] == "books" {
+				return fmt.Errorf("there is no %q", args[0])
+			}
+			return nil
+		}}
+		for _, name := range flags {
+			cmd.Flags().String(name, "", "")
+		}
+		cmd.Flags().Bool("undo", false, "")
+		return cmd
+	}
+	root, book := &cobra.Command{Use: "lib"}, &cobra.Command{Use: "book", Aliases: []string{"books"}}
+	root.PersistentFlags().StringP("output", "o", "", "")
+	book.AddCommand(command("list", "List the books"), FlagArguments(command("register", "", "title"), "title"))
+	loans := FlagArguments(command("loans", "List the loans", "reader"), "reader")
+	loans.AddCommand(command("overdue", ""))
+	root.AddCommand(book, loans, command("link A B", ""), command("get ID", ""), command("open FILE", ""),
+		FlagArguments(command("rate", "", "title", "stars", "reason"), "title", "stars"))
+	root.SetOut(io.Discard)
+	return root
+}
+
+func TestGrammar(t *testing.T) {
+	g := Grammar{
+		Phrases: map[string]string{"book": "book register", "books": "book list", "book add": "book register", "link remove": "link --undo", "score": "rate"},
+		Flags:   map[string][]string{"-m": {"--note", "--reason"}, "-f": {"--file"}},
+	}
+	for _, tc := range []struct{ line, want string }{
+		// Arguments stand for the flags that are not given.
+		{"rate Emma 4", "rate [Emma 4] stars=4 title=Emma"},
+		{"rate 4 --title Emma", "rate [4] stars=4 title=Emma"},
+		{"rate Emma 4 --title Emma", "too many arguments beside --title"},
+		{"rate Emma 4 5", "expects [TITLE] [STARS], but got 3"},
+		{"open --file a.txt", "open [a.txt]"},
+		{"open -f=a.txt", "open [a.txt]"},
+
+		// Flags keep their values, and a negative number is none.
+		{"rate Emma -4.5 --undo", "rate [Emma -4.5] stars=-4.5 title=Emma undo=true"},
+		{"-o json rate --reason -1 -.5", "rate [-.5] output=json reason=-1 title=-.5"},
+		{"rate -ojson Emma", "rate [Emma] output=json title=Emma"},
+		{"rate --reason -- Emma", "rate [Emma] reason=-- title=Emma"},
+		{"rate -- --undo", "rate [--undo] title=--undo"},
+		{"rate Emma --reason", "flag needs an argument"},
+		{"rate Emma -x", "unknown shorthand flag"},
+		{"rate Emma -=", "unknown shorthand flag"},
+		{"rate -m dull", "rate [] reason=dull"},
+		{"score --undo Emma -m=dull -1", "rate [Emma -1] reason=dull stars=-1 title=Emma undo=true"},
+
+		// Nouns take the usual verbs, before or after them.
+		{"book ls", "book list []"},
+		{"books", "book list []"},
+		{"list books", "book list []"},
+		{"books new Emma", "book register [Emma] title=Emma"},
+		{"create book Emma", "book register [Emma] title=Emma"},
+		{"loans list Ada", "loans [Ada] reader=Ada"},
+		{"link rm a b", "link [a b] undo=true"},
+		{"book Emma", "book register [Emma] title=Emma"},
+		{"book --title Emma", "book register [] title=Emma"},
+
+		// What is valid as it stands is not rephrased.
+		{"link remove a", "link [remove a]"},
+		{"link --undo a remove", "link [a remove] undo=true"},
+		{"book", ""},
+		{"help book", ""},
+		{"get books", "there is no \"books\"\n\nDid you mean this?\n  lib book list"},
+
+		// A mistyped command does not become an argument.
+		{"book lsit", "Did you mean this?\n  lib book list\n"},
+		{"loans overdu", "Did you mean this?\n  lib loans overdue\n"},
+		{"loans delete", `unknown command "delete"`},
+		{"overdu --undo", "Did you mean this?\n  lib loans overdue\n"},
+		{"book rate", "Did you mean this?\n  lib rate\n"},
+	} {
+		var got string
+		if err := g.Run(t.Context(), library(&got), strings.Fields(tc.line)); err != nil && (tc.want == "" || !strings.Contains(err.Error(), tc.want)) {
+			t.Errorf("%s: %v, want %q", tc.line, err, tc.want)
+		} else if err == nil && got != tc.want {
+			t.Errorf("%s ran %q, want %q", tc.line, got, tc.want)
+		}
+	}
+}
