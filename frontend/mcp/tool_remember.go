@@ -12,6 +12,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/literal"
 	"github.com/stemedb/stemedb/internal/chat"
 )
 
@@ -95,7 +96,7 @@ func (c *call) textRequest() (req v1.TextRequest, err error) {
 	req = v1.TextRequest{AgentID: assertion.AgentOf(c.Key), Source: c.args.text("source"),
 		Conversation: c.args.text("conversation"), Append: argument(c.args, "append", false)}
 	if name := c.args.text("source_class"); name != "" {
-		class, err := parseSourceClass(name)
+		class, err := literal.Class(name)
 		if err != nil {
 			return req, err
 		}
@@ -153,7 +154,7 @@ func (c *call) storeQuoting(ctx context.Context, passages []assertion.Hash, clai
 		var values []any
 		for _, text := range argument(args, "value", []string{args.text("value")}) {
 			var value any = text
-			if typed, _ := parseValue(text, ""); typed.Kind() != assertion.KindText { // without a type it cannot fail
+			if typed, _ := literal.Value(text, ""); typed.Kind() != assertion.KindText { // without a type it cannot fail
 				value = json.RawMessage(text)
 			}
 			values = append(values, value)

@@ -5,9 +5,6 @@ import (
 	"github.com/stemedb/stemedb/frontend/literal"
 )
 
-// Values and classes are read as on the command line.
-var parseValue, parseSourceClass = literal.Value, literal.Class
-
 // valueText is a value as an agent would state it.
 func valueText(v assertion.ObjectValue) string {
 	if n, ok := v.Number(); ok {
