@@ -22,6 +22,7 @@ def _programs(monkeypatch: pytest.MonkeyPatch) -> None:
     monkeypatch.setenv("PATH", f"{STEMECTL.parent}:{os.environ['PATH']}")
     monkeypatch.setenv("STEMEDB_URL", "no node")
     monkeypatch.setenv("STEMEDB_API_KEY", "")
+    monkeypatch.setenv("STEMECTL_CLIENT_FILE", "no file")
 
 
 def stored(db: Client, subject: str) -> dict[str, Any]:

@@ -70,7 +70,7 @@ def import_dataframe(
             ca = str(authorities) if authorities.write_text("".join(trusted)) else None
         ended = subprocess.run(
             [*command, str(rows), f"--mapping={recipe}", f"--refused={refused}"],
-            env={**os.environ, **node, "STEMECTL_CA": ca or ""},
+            env={**os.environ, **node, "STEMECTL_CA": ca or "", "STEMECTL_CLIENT_FILE": ""},
             stdin=subprocess.DEVNULL,
             capture_output=True,
             encoding="utf-8",
