@@ -12,6 +12,7 @@
 //   - No bundle holds the key of an authority. Only those that found a cluster hold the admin key.
 //   - An authority is replaced only by a rotation. Nodes that are one step of it apart understand
 //     each other, and a step is taken only once every node shows a certificate of the one before.
+//     That proves the installation, not the restart, since a running node reloads its certificate.
 //   - Wrong input changes nothing. After an interruption the same command can be repeated: Prepare
 //     saves its state last, and Install records a start only after it has succeeded.
 //   - Install changes only its own block of settings.env, once that exists.
