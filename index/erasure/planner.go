@@ -176,7 +176,7 @@ func (p *Planner) examine(view View, e *assertion.Event) error {
 		return p.examineEntry(view, e)
 	}
 	if r := p.request.Texts; r != nil && !c.Transition() {
-		if takes, err := r.takes(view, c); !takes || err != nil {
+		if takes, err := r.takes(view, c, p.claims); !takes || err != nil {
 			return err
 		}
 		return p.takeFamily(view, c)

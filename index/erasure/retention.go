@@ -22,8 +22,9 @@ func (r *Retention) old(c *assertion.Claim) bool {
 	return c.Commit.At < r.Before && strings.HasPrefix(c.Subject, r.Prefix)
 }
 
-// takes reports whether a claim goes. One that quotes an old passage and a newer one does.
-func (r *Retention) takes(view View, c *assertion.Claim) (bool, error) {
+// takes reports whether a claim goes. One that quotes an old passage and a newer one does. taken are
+// the claims of the plans so far, which the view may no longer have.
+func (r *Retention) takes(view View, c *assertion.Claim, taken map[assertion.Hash]bool) (bool, error) {
 	if assertion.IsPassage(c.Predicate) {
 		return r.old(c), nil
 	}
@@ -33,8 +34,8 @@ func (r *Retention) takes(view View, c *assertion.Claim) (bool, error) {
 	}
 	for _, h := range c.DerivedFrom {
 		switch passage, err := view.Get(h); {
-		case errors.Is(err, cluster.ErrNotFound): // it was erased, or left out of an export, so the claim's own age counts
-			if r.old(c) {
+		case errors.Is(err, cluster.ErrNotFound): // unless this run has erased it, its age is unknown, and the claim's own counts
+			if taken[h] || r.old(c) {
 				return true, nil
 			}
 		case err != nil:

@@ -35,6 +35,8 @@ func TestRetentionTakesOldPassagesAndWhatWasExtractedFromThem(t *testing.T) {
 			t.Errorf("under %q the plan is %+v, and the summary %+v", prefix, plan, p.Summary)
 		}
 		s.add(record{extracted(chat[0], "ann/Ann", "town", "Oslo"), "claim"}) // a model was still reading
+		_, err := s.log.Write(t.Context(), cluster.Caller{}, &assertion.Erasure{ID: "e", Reason: "r", Claims: plan.Claims})
+		s.must(err)
 		s.next(p)
 	}
 }
