@@ -7,6 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/recount"
 	"github.com/stemedb/stemedb/query"
 )
@@ -36,7 +37,7 @@ func (k keptCount[T]) within(r query.Reader, wait time.Duration) (figures T, ind
 	engine, options := r.Engine, query.Options{Consistency: cluster.Consistency{Level: cluster.Local}, At: r.At, Scope: r.Scope}
 	sender := r.Turns.Beside() // the request is over before a long count is
 	r.Turns.Rest()
-	last, err := k.keeper.Get(r.Ctx, recount.Request[dated[T]]{
+	request := recount.Request[dated[T]]{
 		Key: r.Scope + "\x00" + k.key, Basis: fmt.Sprint(r.View.ClusterID(), " ", purged), Index: r.Index(), Wait: wait, Incremental: k.incremental,
 		Count: func(ctx context.Context) (out recount.Result[dated[T]], err error) {
 			options := options
@@ -49,7 +50,11 @@ func (k keptCount[T]) within(r query.Reader, wait time.Duration) (figures T, ind
 			})
 			return out, err
 		},
-	})
+	}
+	last, err := k.keeper.Get(r.Ctx, request)
+	if err != nil && fault.Of(err).Code == v1.CodeOverloaded { // the count that got no place may have been another sender's
+		last, err = k.keeper.Get(r.Ctx, request)
+	}
 	if last == nil {
 		return figures, r.Index(), v1.Freshness{Counting: true}, err
 	}

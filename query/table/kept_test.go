@@ -5,6 +5,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/internal/turns"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/table"
 	"github.com/stemedb/stemedb/tests/testkit/scenario"
@@ -43,5 +44,37 @@ func TestKeptCountsBelongToOnePrefixAndOneScope(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
+	}
+}
+
+func TestACountWithoutAPlaceDoesNotFailAnotherSender(t *testing.T) {
+	w := scenario.New(t)
+	w.Write("one: a/1 rent 700")
+	engine, pool := w.NewEngine(nil), turns.NewPool(2)
+	tracker := table.NewTracker(engine)
+	defer tracker.StopCounting()
+	ask := func(sender string, wait time.Duration) (out *v1.VerdictsResponse) {
+		read := &turns.Read{Pool: pool, From: turns.Name(sender), Weight: turns.Endless}
+		t.Cleanup(read.End)
+		err := engine.With(t.Context(), query.Options{At: w.Log.Clock, Turns: read}, func(r query.Reader) (err error) {
+			out, err = tracker.Verdicts(r, table.VerdictsRequest{Prefix: "a/", Wait: &wait})
+			return err
+		})
+		if err != nil {
+			t.Fatalf("%s: %v", sender, err)
+		}
+		return out
+	}
+	for range 7 { // a sender gets 8 places, so its next read leaves none for the count that it starts
+		held := &turns.Read{Pool: pool, From: turns.Name("greedy"), Weight: turns.Endless}
+		t.Cleanup(held.End)
+		if err := held.Begin(t.Context()); err != nil {
+			t.Fatal(err)
+		}
+		held.Rest()
+	}
+	ask("greedy", 0)
+	if got := ask("other", time.Hour); got.Counts.Total != 1 {
+		t.Errorf("got %+v", got)
 	}
 }
