@@ -40,7 +40,11 @@ func (s *Server) listKeys(c *call) error {
 }
 
 func (s *Server) shown(k *assertion.APIKey) v1.Key {
-	return v1.Key{APIKey: *k, LastUsedAt: s.config.LastUsed.At(k.ID)}
+	key := v1.Key{APIKey: *k, LastUsedAt: s.config.LastUsed.At(k.ID)}
+	if k.Role == assertion.RoleWriteAndReviewer {
+		key.Role, key.SecondRole = assertion.RoleWrite, assertion.RoleReviewer
+	}
+	return key
 }
 
 func createKeyRoute() route {

@@ -40,7 +40,7 @@ func batchRoute() route {
 	return route{
 		method: http.MethodPost, path: "/v1/assert/batch", access: auth.Write, handler: storeBatch((*ingest.Writer).AssertBatch),
 		id: "assertBatch", tag: tagClaims, summary: "Store many signed claims",
-		description: "Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and an admin key, or without authentication, the built-in rules of the content defence only flag the claims.",
+		description: "Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims.",
 		body: &bodyDoc{description: "One claim per line, or a JSON array of claims.", media: []string{v1.MediaNDJSON, v1.MediaJSON},
 			schemas: []string{"", "AssertionInputs"}, example: "[" + exampleJSON(exampleClaim()) + "]"},
 		answers: []answerDoc{{http.StatusOK, "What became of each line.", v1.MediaJSON, "BatchResponse"}},

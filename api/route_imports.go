@@ -19,6 +19,10 @@ func importsRoute() route {
 	parse := func(c *call) query.ImportsRequest {
 		q := &c.query
 		req := query.ImportsRequest{Source: q.hash("source_hash"), Before: cursor(q, v1.ParsePosition), Limit: q.limit()}
+		if k := c.key; k != nil {
+			req.Rights = &v1.KeyRights{Write: auth.May(k, auth.Write), Review: auth.May(k, auth.Review), Admin: auth.May(k, auth.Admin),
+				Describe: auth.May(k, auth.Describe) && k.SubjectPrefix == "", SubjectPrefix: k.SubjectPrefix}
+		}
 		if q.Has("unchanged_since") {
 			if req.UnchangedSince = new(uint64(q.number("unchanged_since", 0, 0, math.MaxInt))); req.Source == nil {
 				q.refuse(fault.Invalid("unchanged_since", "it is asked of one source", "give source_hash too"))

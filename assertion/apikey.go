@@ -68,7 +68,7 @@ func (k *APIKey) Validate() error {
 	switch {
 	case k.ID == "" || len(k.ID) > maxKeyID || strings.Trim(k.ID, "abcdefghijklmnopqrstuvwxyz0123456789-") != "":
 		return refuse("id", "not 1 to 32 characters of a-z, 0-9 and -", "leave it to the server")
-	case roleNames[k.Role] == "":
+	case !k.Role.fitsKey():
 		return refuse("role", "no role", useARole)
 	case len(k.Name) > maxKeyName:
 		return refuse("name", fmt.Sprintf("%d bytes, more than %d", len(k.Name), maxKeyName), "shorten it")
@@ -127,7 +127,9 @@ func (k *APIKey) UnmarshalBinary(b []byte) error {
 	d.ID = r.text()
 	d.Revision = r.uint()
 	d.Name = r.text()
-	d.Role = Role(r.small(uint8(len(roleNames))))
+	if d.Role = Role(r.small(uint8(RoleWriteAndReviewer))); d.Role != 0 && !d.Role.fitsKey() {
+		r.fail("the unknown role %d", d.Role)
+	}
 	r.fixed(d.Secret[:])
 	d.Previous = r.optionalHash()
 	d.PreviousUntil = r.uint()

@@ -21,7 +21,7 @@ const (
 // Erasure removes content for good. It names that content by hashes only. A large erasure
 // is several entries with the same ID.
 type Erasure struct {
-	// ID is random, 1 to 32 bytes. Part counts its entries from 0.
+	// ID is random, 1 to 32 bytes. Part counts its entries from 0; its highest bit says that more follow.
 	ID   string `json:"id"`
 	Part uint32 `json:"part"`
 	// Reason is the legal ground or a ticket number: 1 to MaxReasonBytes bytes without NUL.
@@ -39,6 +39,8 @@ type Erasure struct {
 	// Both need BlockFormat.
 	Blocks []Block `json:"blocks,omitempty"`
 	Lifts  []Block `json:"lifts,omitempty"`
+	// Owners keep sources with their teams, and need TeamFormat. Every team reads erasures, so JSON leaves them out.
+	Owners []SourceOwner `json:"-"`
 }
 
 // Erases reports whether the entry names content to remove, and does not merely make or lift blocks.
@@ -61,6 +63,9 @@ func (e *Erasure) KeepTo(format uint16) {
 	}
 	if format < BlockFormat {
 		e.Blocks, e.Lifts = nil, nil
+	}
+	if format < TeamFormat {
+		e.Owners = nil
 	}
 }
 
@@ -102,7 +107,7 @@ func (e *Erasure) Validate() error {
 		return fault("reason", "empty", "give the legal ground or a ticket number")
 	case len(e.Reason) > MaxReasonBytes:
 		return fault("reason", fmt.Sprintf("%d bytes, more than %d", len(e.Reason), MaxReasonBytes), "shorten it")
-	case max(len(e.Names), len(e.Words), len(e.Claims), len(e.Redactions)) > MaxErased:
+	case max(len(e.Names), len(e.Words), len(e.Claims), len(e.Redactions), len(e.Owners)) > MaxErased:
 		return fault("claims", fmt.Sprintf("a list has more than %d hashes", MaxErased), "split the erasure into parts")
 	case max(len(e.Blocks), len(e.Lifts)) > MaxBlocks:
 		return fault("blocks", fmt.Sprintf("a list has more than %d blocks", MaxBlocks), "split the erasure into parts")
@@ -118,11 +123,12 @@ func (e *Erasure) Validate() error {
 // MarshalBinary returns the record, [id, part, reason, [[hash, length], …], [claim, …],
 // [[index, offset, hash, fields], …]], with the words as a seventh element if there are any.
 // Blocks and lifts, each [[of, hash, length], …], follow the words if there are any of either.
+// Owners, as [[source, [mark, …]], …], follow those if there are any.
 // The error is always nil.
 func (e *Erasure) MarshalBinary() ([]byte, error) {
 	elements := 6 + min(len(e.Words), 1)
-	if len(e.Blocks)+len(e.Lifts) > 0 {
-		elements = 9
+	if len(e.Blocks)+len(e.Lifts)+len(e.Owners) > 0 {
+		elements = 9 + min(len(e.Owners), 1)
 	}
 	b := appendArray(beginRecord(64+len(e.Reason)+48*(len(e.Names)+len(e.Claims)+len(e.Redactions))), elements)
 	b = appendText(appendUint(appendText(b, e.ID), uint64(e.Part)), e.Reason)
@@ -136,8 +142,11 @@ func (e *Erasure) MarshalBinary() ([]byte, error) {
 	if elements > 6 {
 		b = appendNameHashes(b, e.Words)
 	}
-	if elements == 9 {
+	if elements >= 9 {
 		b = appendBlocks(appendBlocks(b, e.Blocks), e.Lifts)
+	}
+	if elements == 10 {
+		b = appendOwners(b, e.Owners)
 	}
 	return b, nil
 }
@@ -175,7 +184,7 @@ func (e *Erasure) UnmarshalBinary(b []byte) error {
 		}
 		return list
 	}
-	elements := r.array(6, 9)
+	elements := r.array(6, 10)
 	decoded := Erasure{ID: r.text(), Part: uint32(upTo(math.MaxUint32)), Reason: r.text(), Names: names(0)}
 	for range r.array(0, MaxErased) {
 		decoded.Claims = append(decoded.Claims, hash())
@@ -189,7 +198,9 @@ func (e *Erasure) UnmarshalBinary(b []byte) error {
 		decoded.Words = names(1)
 	} else if elements > 7 {
 		decoded.Words, decoded.Blocks, decoded.Lifts = names(0), r.blocks(), r.blocks()
-		if elements != 9 || len(decoded.Blocks)+len(decoded.Lifts) == 0 {
+		if elements == 10 {
+			decoded.Owners = r.owners()
+		} else if elements != 9 || len(decoded.Blocks)+len(decoded.Lifts) == 0 {
 			r.fail("an erasure of %d elements without blocks", elements)
 		}
 	}

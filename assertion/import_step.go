@@ -1,6 +1,10 @@
 package assertion
 
-import "fmt"
+import (
+	"cmp"
+	"fmt"
+	"strings"
+)
 
 // importStepContext separates the steps of imports from everything else that is hashed and signed.
 const importStepContext = "stemedb 2026 import step content v1"
@@ -67,6 +71,9 @@ type ImportStep struct {
 	Signature SignatureBytes `json:"signature"`
 	// File names the imported file for people. It is not signed, so that an erasure can remove it.
 	File string `json:"file,omitempty"`
+	// Team is a prefix of subjects. Each team has its own editions of a source, which bear only on its
+	// subjects. It is not signed, because the node sets it for a restricted API key. It needs command format 6.
+	Team string `json:"team,omitempty"`
 }
 
 // Kind implements Entry.
@@ -91,6 +98,7 @@ func DecodeImportStepJSON(b []byte) (*ImportStep, error) {
 			{"agent_id", true, readText(&s.AgentID)},
 			{"signature", false, readText(&s.Signature)},
 			{"file", false, readString(&s.File)},
+			{"team", false, readString(&s.Team)},
 		})
 	})
 	if err != nil {
@@ -138,7 +146,7 @@ func (s *ImportStep) Validate() error {
 	case len(s.File) > MaxFileBytes:
 		return fault("file", fmt.Sprintf("%d bytes in NFC, more than %d", len(s.File), MaxFileBytes), "shorten it")
 	}
-	return checkText(s.File, CodeImportStepInvalid, "file")
+	return cmp.Or(checkText(s.File, CodeImportStepInvalid, "file"), checkTeam(s.Team, CodeImportStepInvalid, "team"))
 }
 
 // CheckTimestamp refuses a timestamp more than MaxFutureSeconds after now.
@@ -171,10 +179,14 @@ func (s *ImportStep) Sign(key PrivateKey) {
 // an *Error with the code agent_ownerless, unsigned or signature_invalid.
 func (s *ImportStep) Verify() error { return verifyHash(&s.AgentID, s.Hash(), &s.Signature) }
 
-// MarshalBinary returns the record, which is [content, signature, file]; the error is always nil.
+// MarshalBinary returns the record, which is [content, signature, file] and ends with the team if there
+// is one; the error is always nil.
 func (s *ImportStep) MarshalBinary() ([]byte, error) {
-	b := appendBytes(appendArray([]byte{recordVersion}, 3), s.ContentBytes())
-	return appendText(appendBytes(b, s.Signature[:]), s.File), nil
+	b := appendBytes(appendArray([]byte{recordVersion}, 3+min(len(s.Team), 1)), s.ContentBytes())
+	if b = appendText(appendBytes(b, s.Signature[:]), s.File); s.Team != "" {
+		b = appendText(b, s.Team)
+	}
+	return b, nil
 }
 
 // UnmarshalBinary reads a record and accepts only the bytes that MarshalBinary
@@ -185,10 +197,12 @@ func (s *ImportStep) UnmarshalBinary(b []byte) error {
 		return err
 	}
 	var d ImportStep
-	outer.array(3, 3)
+	elements := outer.array(3, 4)
 	r := &cborReader{b: outer.bytes()}
 	outer.fixed(d.Signature[:])
-	d.File = outer.text()
+	if d.File = outer.text(); elements == 4 {
+		d.Team = outer.team()
+	}
 	if err := outer.done(); err != nil {
 		return err
 	}
@@ -217,9 +231,10 @@ func (s *ImportStep) UnmarshalBinary(b []byte) error {
 }
 
 // Covers reports whether a claim belongs to an edition, which may be nil. The claims that its signer
-// had made on its source before it do.
+// had made on its source and its team's subjects before it do.
 func Covers(edition *Recorded[*ImportStep], c *Claim) bool {
-	return edition != nil && c.SourceHash == edition.Entry.Source && c.Commit.Index <= edition.Commit.Index && c.HasVoice(edition.Entry.AgentID)
+	return edition != nil && c.SourceHash == edition.Entry.Source && c.Commit.Index <= edition.Commit.Index &&
+		strings.HasPrefix(c.Subject, edition.Entry.Team) && c.HasVoice(edition.Entry.AgentID)
 }
 
 // Renews reports whether an edition, which may be nil, makes a claim that it covers more recent than

@@ -136,6 +136,9 @@ const optionsFormat uint16 = 5
 func FormatOf(e Entry) uint16 {
 	switch e := e.(type) {
 	case *ImportStep:
+		if e.Team != "" {
+			return TeamFormat
+		}
 		if e.Position > 0 {
 			return PositionFormat
 		}
@@ -158,6 +161,9 @@ func FormatOf(e Entry) uint16 {
 	case *APIKey:
 		return e.Role.format()
 	case *Erasure:
+		if len(e.Owners) > 0 {
+			return TeamFormat
+		}
 		if len(e.Blocks)+len(e.Lifts) > 0 {
 			return BlockFormat
 		}

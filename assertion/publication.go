@@ -25,7 +25,8 @@ func Stageable(e Entry) bool {
 	return false
 }
 
-// Membership says which import a record is sent for.
+// Membership says which import a record is sent for. That of a succession or revocation has only a
+// Holder, to whose allowance it counts.
 type Membership struct {
 	// Import is the id of the import, or of the stage.
 	Import Hash
@@ -93,20 +94,22 @@ type Publication struct {
 	// Job identifies the job file that the stage loads. It is zero for any other stage.
 	Job   Hash
 	Bases []Basis
+	// Team is the prefix within which the Bases were read.
+	Team string
 }
 
 // Kind implements Entry.
 func (*Publication) Kind() Kind { return KindPublication }
 
-// MarshalBinary returns the record, [[stage, true, actor, scope], action, job, [[source, edition], …]];
+// MarshalBinary returns the record, [[stage, true, actor, scope], action, job, [[source, edition], …], team];
 // the error is always nil.
 func (p *Publication) MarshalBinary() ([]byte, error) {
-	b := appendMembership(appendArray(beginRecord(128+70*len(p.Bases)), 4), &Membership{p.Stage, true, p.Holder})
+	b := appendMembership(appendArray(beginRecord(128+70*len(p.Bases)), 5), &Membership{p.Stage, true, p.Holder})
 	b = appendArray(appendBytes(appendUint(b, uint64(p.Action)), p.Job[:]), len(p.Bases))
 	for i := range p.Bases {
 		b = appendBytes(appendBytes(appendArray(b, 2), p.Bases[i].Source[:]), p.Bases[i].Edition[:])
 	}
-	return b, nil
+	return appendText(b, p.Team), nil
 }
 
 // UnmarshalBinary reads a record and accepts only the bytes that MarshalBinary
@@ -116,7 +119,7 @@ func (p *Publication) UnmarshalBinary(b []byte) error {
 	if err != nil {
 		return err
 	}
-	r.array(4, 4)
+	r.array(5, 5)
 	stage := r.membership()
 	d := Publication{Stage: stage.Import, Holder: stage.Holder, Action: StageAction(r.small(uint8(Discard)))}
 	if !stage.Staged {
@@ -130,6 +133,7 @@ func (p *Publication) UnmarshalBinary(b []byte) error {
 		r.fixed(basis.Edition[:])
 		d.Bases = append(d.Bases, basis)
 	}
+	d.Team = r.text()
 	if err := r.done(); err != nil {
 		return err
 	}

@@ -20,11 +20,14 @@ const (
 	RoleAuditor                  // asks, and reads the audits and the proofs of the history
 )
 
+// RoleWriteAndReviewer is the one combination of roles that an API key can have. A job needs both.
+const RoleWriteAndReviewer = combined | 1<<RoleWrite | 1<<RoleReviewer
+
 // RolesFormat is the first command format with the roles reviewer, backup and auditor, and with
 // people as the authority of an entry.
 const RolesFormat uint16 = 5
 
-const useARole = "use read-only, write, reviewer, auditor, backup or admin"
+const useARole = "use read-only, write, reviewer, auditor, backup or admin, or write+reviewer for both"
 
 // Roles returns every role, in the order in which people are offered them.
 func Roles() []Role {
@@ -52,8 +55,8 @@ func (r Role) String() string {
 // MarshalText returns the name of the role.
 func (r Role) MarshalText() ([]byte, error) { return []byte(r.String()), nil }
 
-// UnmarshalText reads the name of a role. The error is an *Error with the code
-// api_key_invalid.
+// UnmarshalText reads the name of a role, or write and reviewer with a comma, a plus or "and" between
+// them. The error is an *Error with the code api_key_invalid.
 func (r *Role) UnmarshalText(text []byte) error {
 	for _, role := range Roles() {
 		if role.String() == string(text) {
@@ -61,14 +64,18 @@ func (r *Role) UnmarshalText(text []byte) error {
 			return nil
 		}
 	}
+	both := strings.Fields(strings.NewReplacer(",", " ", "+", " ", " and ", " ").Replace(string(text)))
+	if slices.Sort(both); slices.Equal(both, []string{RoleReviewer.String(), RoleWrite.String()}) {
+		*r = RoleWriteAndReviewer
+		return nil
+	}
 	return &Error{Code: CodeAPIKeyInvalid, Field: "role", Detail: quoted(string(text)) + " is no role", Fix: useARole}
 }
 
 // combined marks a Role that stands for several. Its lower bits say which.
 const combined Role = 0x80
 
-// With returns a role that has the rights of both. A person in several groups has such a role; an
-// API key cannot have one.
+// With returns a role that has the rights of both. A person in several groups has such a role.
 func (r Role) With(other Role) Role {
 	both := combined
 	for _, part := range append(r.Parts(), other.Parts()...) {
@@ -90,11 +97,17 @@ func (r Role) Parts() []Role {
 
 // Restrictable reports whether the role can be restricted to a prefix of subjects.
 func (r Role) Restrictable() bool {
-	return r == RoleReadOnly || r == RoleWrite || r == RoleReviewer
+	return r == RoleReadOnly || r == RoleWrite || r == RoleReviewer || r == RoleWriteAndReviewer
 }
+
+// fitsKey reports whether an API key can have the role.
+func (r Role) fitsKey() bool { return roleNames[r] != "" || r == RoleWriteAndReviewer }
 
 // format is the command format from which on the log may hold an API key with the role.
 func (r Role) format() uint16 {
+	if r == RoleWriteAndReviewer {
+		return TeamFormat
+	}
 	if slices.Contains([]Role{RoleReviewer, RoleBackup, RoleAuditor}, r) {
 		return RolesFormat
 	}

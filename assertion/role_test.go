@@ -20,3 +20,17 @@ func TestNewRolesAndPeopleNeedTheirFormat(t *testing.T) {
 		}
 	}
 }
+
+func TestOnlyWriteAndReviewerCombineInAKey(t *testing.T) {
+	for text, valid := range map[string]bool{"write,reviewer": true, "reviewer+write": true, "write and reviewer": true, "write, reviewer": true,
+		"write,admin": false, "write,write": false, "write,reviewer,auditor": false, ",": false} {
+		var role Role
+		if err := role.UnmarshalText([]byte(text)); (err == nil) != valid || valid && role != RoleWrite.With(RoleReviewer) {
+			t.Errorf("%q is read as %s (%v)", text, role, err)
+		}
+	}
+	other := &APIKey{ID: "a", Role: RoleWrite.With(RoleAdmin)}
+	if record, _ := other.MarshalBinary(); other.Validate() == nil || new(APIKey).UnmarshalBinary(record) == nil {
+		t.Errorf("a key can have the role %s", other.Role)
+	}
+}

@@ -37,6 +37,8 @@ type DecisionBasis struct {
 	Against []uint64 `json:"against,omitempty"`
 	// Lapsed are the cited claims that their sources had already taken back.
 	Lapsed []Hash `json:"lapsed,omitempty"`
+	// Team is the prefix of subjects that the author of the decision was restricted to.
+	Team string `json:"team,omitempty"`
 }
 
 // Ruling is the decision on one value, with what has become of its support since.
@@ -103,7 +105,7 @@ func (s *Settlement) drop(value ObjectValue) {
 	is := func(v DecidedValue) bool { return v.Value == value }
 	named, basis := s.Named(), s.Basis
 	if basis != nil {
-		basis = &DecisionBasis{Kept: slices.DeleteFunc(slices.Clone(basis.Kept), is), Sourced: slices.Clone(basis.Sourced), Against: basis.Against, Lapsed: basis.Lapsed}
+		basis = &DecisionBasis{Kept: slices.DeleteFunc(slices.Clone(basis.Kept), is), Sourced: slices.Clone(basis.Sourced), Against: basis.Against, Lapsed: basis.Lapsed, Team: basis.Team}
 		if i := slices.IndexFunc(named, is); i >= 0 {
 			// Claims of the dropped value were not counted against the others, but would be now.
 			basis.Sourced, basis.Against = slices.Delete(basis.Sourced, i, i+1), nil
@@ -146,7 +148,7 @@ func (s *Settlement) readBasis(r *jsonReader) error {
 	s.Basis = new(DecisionBasis)
 	return r.fields("the basis of a decision", []jsonField{
 		{"kept", false, readList(&s.Basis.Kept, readDecided)}, {"sourced", true, readList(&s.Basis.Sourced, readBool)}, {"lapsed", false, readHashes(&s.Basis.Lapsed)},
-		{"against", false, readList(&s.Basis.Against, readUint)},
+		{"against", false, readList(&s.Basis.Against, readUint)}, {"team", false, readString(&s.Basis.Team)},
 	})
 }
 
@@ -159,7 +161,7 @@ func (s *Settlement) validateValues() error {
 	switch {
 	case s.Value == nil && s.Itemized():
 		return fault("value", "missing, although the decision has other values or a denial", "give the first value")
-	case s.Basis != nil && (len(s.Basis.Sourced) != 1+len(s.Also) || len(s.Basis.Lapsed) > maxEvidence ||
+	case s.Basis != nil && (len(s.Basis.Sourced) != 1+len(s.Also) || len(s.Basis.Lapsed) > maxEvidence || checkTeam(s.Basis.Team, CodeInvalidField, "basis") != nil ||
 		len(s.Basis.Against) > 0 && len(s.Basis.Against) != len(s.Basis.Sourced)):
 		return fault("basis", "it does not fit the decision", "leave it out")
 	}
@@ -199,7 +201,7 @@ func (s *Settlement) appendItems(b []byte) []byte {
 	if b = appendDecided(appendBool(b, s.Denied), s.Also); s.Basis == nil {
 		return append(b, cborNull)
 	}
-	b = appendArray(appendDecided(appendArray(b, 4), s.Basis.Kept), len(s.Basis.Sourced))
+	b = appendArray(appendDecided(appendArray(b, 4+min(len(s.Basis.Team), 1)), s.Basis.Kept), len(s.Basis.Sourced))
 	for _, sourced := range s.Basis.Sourced {
 		b = appendBool(b, sourced)
 	}
@@ -207,7 +209,10 @@ func (s *Settlement) appendItems(b []byte) []byte {
 	for _, voices := range s.Basis.Against {
 		b = appendUint(b, voices)
 	}
-	return appendHashList(b, s.Basis.Lapsed)
+	if b = appendHashList(b, s.Basis.Lapsed); s.Basis.Team != "" {
+		b = appendText(b, s.Basis.Team)
+	}
+	return b
 }
 
 func (r *cborReader) decided() (values []DecidedValue) {
@@ -228,7 +233,7 @@ func (r *cborReader) evidence() (hashes []Hash) {
 
 func (s *Settlement) readItems(r *cborReader) {
 	if s.Denied, s.Also = r.bool(), r.decided(); !r.null() {
-		r.array(4, 4)
+		elements := r.array(4, 5)
 		s.Basis = &DecisionBasis{Kept: r.decided()}
 		for range r.array(1+len(s.Also), 1+len(s.Also)) {
 			s.Basis.Sourced = append(s.Basis.Sourced, r.bool())
@@ -236,7 +241,9 @@ func (s *Settlement) readItems(r *cborReader) {
 		for range r.array(0, 1+len(s.Also)) {
 			s.Basis.Against = append(s.Basis.Against, r.uint())
 		}
-		s.Basis.Lapsed = r.evidence()
+		if s.Basis.Lapsed = r.evidence(); elements == 5 {
+			s.Basis.Team = r.team()
+		}
 	}
 	if s.Value == nil || !s.Itemized() {
 		r.fail("the fields of an itemized decision are written although it is none")

@@ -8,8 +8,8 @@ type vouchKey struct{}
 // built-in rules of the content defence then flag a claim instead of quarantining it. The
 // operator's patterns and the rule on prompt injection still apply.
 //
-// It has an effect only with an admin API key or without authentication, and none on nodes before
-// version 0.3. Never vouch for what an AI agent has written.
+// It has an effect only with an admin API key, one with the roles write and reviewer, or without
+// authentication, and none on nodes before version 0.3. Never vouch for what an AI agent has written.
 func Vouch(ctx context.Context) context.Context { return context.WithValue(ctx, vouchKey{}, true) }
 
 func vouches(ctx context.Context) bool { return ctx.Value(vouchKey{}) != nil }

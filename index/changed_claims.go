@@ -109,7 +109,7 @@ func (b *Batch) noteEntry(e assertion.Entry, s seq) error {
 	case step.Action == assertion.ImportEdition:
 		b.db.writer.changed = append(b.db.writer.changed, claimChange{seq: s, edition: true})
 	}
-	return b.noteImported(step.Source, s.position())
+	return b.noteImported(step, s.position())
 }
 
 // editedAny reports whether the source of one of some editions may have a claim on one of some questions.

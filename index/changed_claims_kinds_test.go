@@ -25,11 +25,11 @@ func TestKeptClaimsEqualThoseReadAfresh(t *testing.T) {
 	}
 	add := func(to map[assertion.Position]prepared, view *index.View, claims []*assertion.Claim) {
 		for _, c := range claims {
-			edition, err := view.Edition(c.SourceHash, ^uint64(0))
+			editions, err := view.Editions(c.SourceHash, ^uint64(0))
 			if err != nil {
 				t.Fatal(err)
 			}
-			to[c.Commit.Position] = prepared{c, edition}
+			to[c.Commit.Position] = prepared{c, editions.On(c.Subject)}
 		}
 	}
 	for seed := range uint64(8) {

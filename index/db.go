@@ -14,6 +14,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/bloom"
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/flushretry"
 	"github.com/stemedb/stemedb/internal/pace"
@@ -78,6 +79,7 @@ type DB struct {
 	rankings rankings
 
 	imported      importedSources
+	firstClaims   scope.Memory
 	importedParts importedParts
 
 	// writable ends when the file system has refused a flush for good.

@@ -18,7 +18,7 @@
 //     view can therefore show what was known at any committed_at (known_at.go), and the feed is a
 //     plain walk.
 //   - The steps of imports, by which editions withdraw claims and imports are undone
-//     (import_writes.go).
+//     (import_writes.go). Each team has its own editions of a source (editions.go).
 //   - Which sources are imported, so that their claims do not fade by default (imported_sources.go).
 //     What they add to the sums is found when those are read (support_imported.go).
 //   - Administrative acts (acts.go), which the digest and the feed leave out.

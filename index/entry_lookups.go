@@ -47,7 +47,7 @@ const (
 	aboutImportOf     = 'J' // id of an import, source, sequence
 	aboutImportEnd    = 'Z' // id of an import, sequence of its last step
 	aboutImportsOf    = 'S' // source, sequence of a step
-	aboutEdition      = 'E' // source, sequence
+	aboutEdition      = 'E' // source, sequence of an edition without a team
 	aboutStanding     = 'U' // source, sequence of an edition that is not undone → sequence of the last takeover
 	aboutNamedStep    = 'N' // hash of a step, sequence of the edition or undo that names it
 	aboutKeyChange    = 'K' // sequence of a succession or revocation
@@ -59,6 +59,9 @@ const (
 	aboutSpan         = 'V' // where a publication ended → where it began (stage_veil.go)
 	aboutMade         = 'M' // id of a stage or of its job, sequence of an alias, a description or an edition
 	aboutMaker        = 'P' // sequence of such an entry → id of its stage
+	aboutTeam         = 'B' // source, aboutEdition or aboutStanding, team 0, and the rest as below those (editions.go)
+	aboutOwner        = 'C' // source → the marks of the team that cited it first, once that claim is erased
+	aboutKeyChanger   = 'F' // Holder.Actor → how many successions and revocations it has sent
 )
 
 func lookup(about byte, parts ...[]byte) []byte {

@@ -60,6 +60,10 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 	if err == nil && outcome == cluster.Created {
 		outcome, err = b.spend(&admission, c.At)
 	}
+	changesKey := e.Kind() == assertion.KindSuccession || e.Kind() == assertion.KindRevocation
+	if err == nil && outcome == cluster.Created && changesKey && admission.Member != nil {
+		outcome, err = b.chargeKeyChange(admission.Member.Holder)
+	}
 	if err != nil || outcome != cluster.Created {
 		return outcome, hash, err
 	}
@@ -76,7 +80,7 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 	if erasure, ok := e.(*assertion.Erasure); ok {
 		return cluster.Created, hash, b.erase(erasure, c)
 	}
-	if e.Kind() == assertion.KindSuccession || e.Kind() == assertion.KindRevocation {
+	if changesKey {
 		return cluster.Created, hash, b.rekey(recordedEntry{Entry: e, Commit: c, Authority: ruling})
 	}
 	if step, ok := e.(*assertion.ImportStep); ok {

@@ -12,6 +12,9 @@ import (
 // erase applies an erasure. Hashes that are not in the index are barred all the same: a
 // restored backup may be older than what they name.
 func (b *Batch) erase(e *assertion.Erasure, c assertion.Commit) error {
+	if err := b.pinOwners(e.Owners); err != nil {
+		return err
+	}
 	if !e.Erases() { // its blocks are read from the entry itself
 		return nil
 	}

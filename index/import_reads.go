@@ -9,43 +9,6 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
-// maxEditionSources bounds the sources with editions that MayBeRenewed looks for.
-const maxEditionSources = 100
-
-// Edition returns the latest edition of a source that is dated up to until and not undone, or nil.
-func (v *View) Edition(source assertion.Hash, until uint64) (edition *recordedStep, err error) {
-	prefix := [2]byte{spaceLookup, aboutEdition}
-	if v.unused(prefix[:]) {
-		return nil, nil
-	}
-	if held, ok := v.editions[source]; ok && held.until == until {
-		return held.edition, nil
-	}
-	err = backwards(v, lookup(aboutEdition, source[:]), nil, func(step recordedStep) (bool, error) {
-		undone, err := v.undone(step.Entry.Hash())
-		if !undone && step.Entry.Timestamp <= until {
-			edition = &step
-		}
-		return edition == nil, err
-	})
-	if err != nil {
-		return nil, err
-	}
-	if v.editions == nil || len(v.editions) >= maxRememberedEditions {
-		v.editions = map[assertion.Hash]editionUntil{}
-	}
-	v.editions[source] = editionUntil{edition, until}
-	return edition, nil
-}
-
-// editionUntil is what a view remembers of one call of Edition, for at most maxRememberedEditions sources.
-type editionUntil struct {
-	edition *recordedStep
-	until   uint64
-}
-
-const maxRememberedEditions = 10_000
-
 // SourceName returns the text that a source's hash was made from, or "" if no description has it.
 // Unlike a title, it cannot be changed.
 func (v *View) SourceName(source assertion.Hash) (name string, err error) {
@@ -65,24 +28,6 @@ func (v *View) SourceName(source assertion.Hash) (name string, err error) {
 	}
 	v.sourceNames[source] = name
 	return name, nil
-}
-
-// MayBeRenewed reports whether a source with an edition may have a claim on a question.
-func (v *View) MayBeRenewed(subject, predicate string) (may bool, err error) {
-	prefix := [2]byte{spaceLookup, aboutEdition}
-	if v.unused(prefix[:]) {
-		return false, nil
-	}
-	sources := 0
-	err = v.db.groups(v.snapshot, lookup(aboutEdition), seqLen, func(k, _ []byte) (bool, error) {
-		statements, err := v.Statements(subject, predicate, assertion.Hash(k[len(prefix):]))
-		sources++
-		if may = statements > 0 || sources > maxEditionSources; may && err == nil {
-			err = errStop
-		}
-		return true, err
-	})
-	return may, err
 }
 
 // undone reports whether an undo names a step.

@@ -10,21 +10,21 @@ import (
 
 func TestTheEditionOfASource(t *testing.T) {
 	x, source := newImports(), assertion.Hash{7}
-	expect(t, logIndexOf(newLedger(t).viewAt(0).Edition(source, shelfTime)), "0")
+	expect(t, newestEdition(newLedger(t).viewAt(0).Editions(source, shelfTime)), "0")
 
 	s := x.ledger(t, x.second, undoing(ann, x.second)) // the editions are in the entries 6 and 8
 	v := s.viewAt(8)
 	for range 2 { // the view remembers what it has found
-		expect(t, logIndexOf(v.Edition(source, shelfTime-40)), "8")
-		expect(t, logIndexOf(v.Edition(source, shelfTime-40)), "8")
-		expect(t, logIndexOf(v.Edition(source, shelfTime-41)), "6")
-		expect(t, logIndexOf(v.Edition(source, shelfTime-51)), "0")
-		expect(t, logIndexOf(v.Edition(assertion.Hash{8}, shelfTime)), "0")
+		expect(t, newestEdition(v.Editions(source, shelfTime-40)), "8")
+		expect(t, newestEdition(v.Editions(source, shelfTime-40)), "8")
+		expect(t, newestEdition(v.Editions(source, shelfTime-41)), "6")
+		expect(t, newestEdition(v.Editions(source, shelfTime-51)), "0")
+		expect(t, newestEdition(v.Editions(assertion.Hash{8}, shelfTime)), "0")
 	}
-	expect(t, logIndexOf(v.Edition(source, shelfTime)), "8")
+	expect(t, newestEdition(v.Editions(source, shelfTime)), "8")
 	v.KnownAt(shelfTime + 7)
-	expect(t, logIndexOf(v.Edition(source, shelfTime)), "6")
-	expect(t, logIndexOf(s.viewAt(0).Edition(source, shelfTime)), "6")
+	expect(t, newestEdition(v.Editions(source, shelfTime)), "6")
+	expect(t, newestEdition(s.viewAt(0).Editions(source, shelfTime)), "6")
 }
 
 func TestTheNameOfASourceOutlastsItsTitle(t *testing.T) {

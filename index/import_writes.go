@@ -27,7 +27,7 @@ func stepLookups(e *assertion.ImportStep, s seq) [][]byte {
 	}
 	switch e.Action {
 	case assertion.ImportEdition:
-		keys = append(keys, lookup(aboutEdition, e.Source[:], s[:]))
+		keys = append(keys, append(lineOf(aboutEdition, e.Source, e.Team), s[:]...))
 		for _, gone := range e.Hashes {
 			keys = append(keys, lookup(aboutNamedStep, gone[:], s[:]))
 		}
@@ -83,7 +83,7 @@ func (b *Batch) judgeStep(e *assertion.ImportStep) (cluster.Outcome, error) {
 	return cluster.Created, nil
 }
 
-// judgeAction lets only the signer of a source's edition make the next one, and only the signer of
+// judgeAction lets only the signer of a team's edition make its next one, and only the signer of
 // a step undo it, as long as no later edition rests on it.
 func (b *Batch) judgeAction(e *assertion.ImportStep) (cluster.Outcome, error) {
 	outcome := cluster.Created
@@ -93,7 +93,7 @@ func (b *Batch) judgeAction(e *assertion.ImportStep) (cluster.Outcome, error) {
 	case assertion.ImportAdded:
 		return cluster.Created, nil
 	}
-	latest, err := b.edition(e.Source)
+	latest, err := b.edition(e)
 	if err != nil {
 		return 0, err
 	}
@@ -106,14 +106,15 @@ func (b *Batch) judgeAction(e *assertion.ImportStep) (cluster.Outcome, error) {
 			return cluster.TargetNotFound, err
 		}
 		naming, err := b.newestInEffect(lookup(aboutNamedStep, h[:]))
+		standing, unread := b.standing(named.Entry)
 		switch taken := naming != nil; {
-		case err != nil:
-			return 0, err
+		case err != nil || unread != nil:
+			return 0, errors.Join(err, unread)
 		case taken && e.Action == assertion.ImportUndo:
 			return cluster.Exists, nil
 		case taken, slices.Contains(e.Hashes[:i], h): // by another edition, or by this one
 			return cluster.TargetNotFound, nil
-		case e.Action == assertion.ImportUndo && latest.restsOn(named, b.head.keys):
+		case e.Action == assertion.ImportUndo && slices.ContainsFunc(standing, func(later *standingEdition) bool { return later.restsOn(named, b.head.keys) }):
 			return cluster.Outdated, nil
 		case !b.head.keys.Inherits(e.AgentID, named.Entry.AgentID):
 			outcome = cluster.NotOwner
@@ -163,65 +164,11 @@ func (b *Batch) namedStep(by *assertion.ImportStep, h assertion.Hash) (*recorded
 	return &recordedStep{Entry: step, Commit: found.Commit, Authority: found.Authority}, nil
 }
 
-// standingEdition is what writes need to know of an edition that is not undone.
-type standingEdition struct {
-	at    assertion.Position
-	id    assertion.Hash // of its import
-	agent assertion.AgentID
-	// takeover is where an administrator last gave the source to the agent, or zero.
-	takeover assertion.Position
-}
-
-// restsOn reports whether an edition, which may be nil, has compared its file with a step's claims.
-func (e *standingEdition) restsOn(step *recordedStep, keys *assertion.KeyHistory) bool {
-	return e != nil && e.id != step.Entry.Import &&
-		(step.Commit.Compare(e.takeover) < 0 || step.Commit.Compare(e.at) < 0 && keys.Inherits(e.agent, step.Entry.AgentID))
-}
-
-// inherits reports whether a signer has got a claim by taking its source over. It becomes only a
-// co-signer of the claims that stay exactly the same.
-func (e *standingEdition) inherits(signer assertion.AgentID, c *assertion.Claim) bool {
-	return e != nil && c.Keys.Inherits(signer, e.agent) && c.Commit.Compare(e.takeover) < 0 && c.HasVoice(signer)
-}
-
-// edition returns the latest edition of a source that is not undone, or nil.
-func (b *Batch) edition(source assertion.Hash) (*standingEdition, error) {
-	found, _, err := b.newest(lookup(aboutStanding, source[:]))
-	step, ok := found.Entry.(*assertion.ImportStep)
-	if err != nil || !ok {
-		return nil, err
-	}
-	value, err := b.db.get(b.recall, standingKey(source, found.Commit.Position))
-	var takeover seq
-	copy(takeover[:], value)
-	return &standingEdition{found.Commit.Position, step.Import, step.AgentID, takeover.position()}, err
-}
-
-func standingKey(source assertion.Hash, at assertion.Position) []byte {
-	s := newSeq(at)
-	return lookup(aboutStanding, source[:], s[:])
-}
-
-// stand makes an edition the latest of its source.
-func (b *Batch) stand(edition recordedStep) error {
-	previous, err := b.edition(edition.Entry.Source)
-	if err != nil {
-		return err
-	}
-	var takeover seq
-	if edition.Authority != "" {
-		takeover = newSeq(edition.Commit.Position)
-	} else if previous != nil {
-		takeover = newSeq(previous.takeover)
-	}
-	return b.recall.Set(standingKey(edition.Entry.Source, edition.Commit.Position), takeover[:], nil)
-}
-
 // listed visits the claims that a step lists on its source, and says whether the step may withdraw
 // and restore them. Claims that are not stored, as after an erasure or in a partial export, are left out.
 func (b *Batch) listed(step recordedStep, visit func(s *storedClaim, owned bool) error) error {
 	e := step.Entry
-	latest, err := b.edition(e.Source)
+	latest, err := b.edition(e)
 	for i := 0; i < len(e.Hashes) && err == nil; i++ {
 		var s *storedClaim
 		if s, err = b.find(e.Hashes[i]); errors.Is(err, pebble.ErrNotFound) {
@@ -320,7 +267,7 @@ func (b *Batch) turnFrom(step recordedStep, at *turnCursor, left *int) (done boo
 		}
 	}
 	if edition && of != &step {
-		err = b.recall.Delete(standingKey(step.Entry.Source, of.Commit.Position), nil)
+		err = b.recall.Delete(standingKey(of.Entry, of.Commit.Position), nil)
 	}
 	return true, err
 }

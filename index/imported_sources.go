@@ -1,6 +1,8 @@
 package index
 
 import (
+	"slices"
+	"strings"
 	"sync"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -10,6 +12,7 @@ import (
 
 // A source is imported while it has a step that adds or restores claims, or an edition, which is
 // neither undone nor void. By default the claims of such a source do not fade (assertion.HearsayDecay).
+// A team's step does that only for the subjects of the team.
 
 const (
 	// maxRememberedSources bounds the sources of which it is kept whether they are imported.
@@ -23,30 +26,42 @@ const (
 type importedSources struct {
 	sync.RWMutex
 	since uint64 // the log index of that batch
-	known map[assertion.Hash]bool
+	known map[assertion.Hash]importers
 }
 
-func (s *importedSources) get(source assertion.Hash, since uint64) (imported, known bool) {
+// importers are the teams that were found to import a source. all says that there are no others.
+type importers struct {
+	teams []string
+	all   bool
+}
+
+func (i importers) have(subject string) bool {
+	return slices.ContainsFunc(i.teams, func(team string) bool { return strings.HasPrefix(subject, team) })
+}
+
+func (s *importedSources) get(source assertion.Hash, since uint64) importers {
 	s.RLock()
 	defer s.RUnlock()
-	imported, known = s.known[source]
-	return imported, known && s.since == since
+	if s.since != since {
+		return importers{}
+	}
+	return s.known[source]
 }
 
-func (s *importedSources) keep(source assertion.Hash, since uint64, imported bool) {
+func (s *importedSources) keep(source assertion.Hash, since uint64, found importers) {
 	s.Lock()
 	defer s.Unlock()
 	if since < s.since {
 		return
 	}
 	if since > s.since || s.known == nil || len(s.known) >= maxRememberedSources {
-		s.since, s.known = since, map[assertion.Hash]bool{}
+		s.since, s.known = since, map[assertion.Hash]importers{}
 	}
-	s.known[source] = imported
+	s.known[source] = found
 }
 
-// isImported reports whether a source is imported, as was known.
-func (v *View) isImported(source assertion.Hash) (bool, error) {
+// isImported reports whether a source is imported for a subject, as was known.
+func (v *View) isImported(source assertion.Hash, subject string) (bool, error) {
 	if v.db.used.lacks(aboutImportsOf) {
 		return false, nil
 	}
@@ -57,25 +72,34 @@ func (v *View) isImported(source assertion.Hash) (bool, error) {
 		}
 		memory, since = v.imported, 0
 	}
-	if imported, known := memory.get(source, since); known {
-		return imported, nil
+	found := memory.get(source, since)
+	if found.all || found.have(subject) {
+		return found.have(subject), nil
 	}
-	imported, err := v.importedBefore(source, nil)
+	found, err := v.findImporters(source, subject, nil)
 	if err == nil {
-		memory.keep(source, since, imported)
+		memory.keep(source, since, found)
 	}
-	return imported, err
+	return found.have(subject), err
 }
 
-// importedBefore reports whether a source has a step that makes it imported, before a position if one is given.
-func (v *View) importedBefore(source assertion.Hash, before *assertion.Position) (found bool, err error) {
+// findImporters reads the steps on a source, before a position if one is given, until one makes it imported
+// for a subject or a prefix.
+func (v *View) findImporters(source assertion.Hash, subject string, before *assertion.Position) (found importers, err error) {
 	prefix := lookup(aboutImportsOf, source[:])
-	if v.unused(prefix) {
-		return false, nil
+	if found.all = true; v.unused(prefix) {
+		return found, nil
 	}
-	err = backwards(v, prefix, before, func(step recordedStep) (more bool, err error) {
-		found, err = v.imports(step.Entry)
-		return !found, err
+	err = backwards(v, prefix, before, func(step recordedStep) (bool, error) {
+		team := step.Entry.Team
+		if slices.Contains(found.teams, team) {
+			return true, nil
+		}
+		imports, err := v.imports(step.Entry)
+		if imports {
+			found.teams, found.all = append(found.teams, team), !strings.HasPrefix(subject, team)
+		}
+		return found.all, err
 	})
 	return found, err
 }
@@ -99,15 +123,15 @@ func (v *View) TurnsSource(step *assertion.ImportStep, at assertion.Position) (t
 		if imports, err := v.imports(step); err != nil || !imports {
 			return false, err
 		}
-		earlier, err := v.importedBefore(step.Source, &at)
-		return !earlier, err
+		earlier, err := v.findImporters(step.Source, step.Team, &at)
+		return !earlier.have(step.Team), err
 	}
-	if imported, err := v.isImported(step.Source); err != nil || imported {
+	if imported, err := v.isImported(step.Source, step.Team); err != nil || imported {
 		return false, err
 	}
 	err = backwards(v, lookup(aboutImportsOf, step.Source[:]), nil, func(last recordedStep) (bool, error) {
 		turns = last.Commit.Position == at
-		return last.Entry.Action != assertion.ImportUndo, nil
+		return last.Entry.Action != assertion.ImportUndo || last.Entry.Team != step.Team, nil
 	})
 	return turns, err
 }
@@ -142,7 +166,7 @@ func (v *View) WalkHearsay(source assertion.Hash, before assertion.Position, vis
 
 // noteImported makes a batch a sweeping one if the step at a position is the first to import its source.
 // An undo, which can change that back, always does.
-func (b *Batch) noteImported(source assertion.Hash, at assertion.Position) error {
+func (b *Batch) noteImported(step *assertion.ImportStep, at assertion.Position) error {
 	if b.sweeping {
 		return nil
 	}
@@ -150,7 +174,7 @@ func (b *Batch) noteImported(source assertion.Hash, at assertion.Position) error
 	if err != nil {
 		return err
 	}
-	earlier, err := v.importedBefore(source, &at)
-	b.sweeping = !earlier
+	earlier, err := v.findImporters(step.Source, step.Team, &at)
+	b.sweeping = !earlier.have(step.Team)
 	return err
 }

@@ -1,6 +1,7 @@
 package index
 
 import (
+	"encoding/binary"
 	"errors"
 	"maps"
 	"math"
@@ -15,6 +16,9 @@ import (
 // maxKeyChanges bounds the history of keys, which is held in memory. An administrator's changes are
 // taken beyond it.
 const maxKeyChanges = 50_000
+
+// maxKeyChangesOfOne is how many of those one API key or person may send, from assertion.TeamFormat on.
+const maxKeyChangesOfOne = 1000
 
 // view shows what the batch has written to recall, and needs no closing.
 func (b *Batch) view() (*View, error) {
@@ -57,6 +61,21 @@ func (b *Batch) judgeKeyChange(e assertion.Entry) cluster.Outcome {
 		}
 	}
 	return cluster.Created
+}
+
+// chargeKeyChange counts a succession or revocation to the allowance of its sender, or refuses it.
+func (b *Batch) chargeKeyChange(sender assertion.Holder) (cluster.Outcome, error) {
+	k := lookup(aboutKeyChanger, sender.Actor[:])
+	sent, err := uint64(0), error(nil)
+	if found, unread := b.db.any(b.recall, k); unread != nil {
+		return 0, unread
+	} else if found {
+		sent, err = b.db.readCount(b.recall, k)
+	}
+	if err != nil || sent >= maxKeyChangesOfOne {
+		return cluster.KeyHistoryFull, err
+	}
+	return cluster.Created, b.recall.Set(k, binary.BigEndian.AppendUint64(nil, sent+1), nil)
 }
 
 // rekey puts a succession or revocation into effect.
@@ -148,32 +167,6 @@ func (b *Batch) eachClaim(claims []seq, visit func(*storedClaim) error) error {
 		}
 	}
 	return nil
-}
-
-// restand works out again which editions of a source stand, and returns how many it has.
-func (b *Batch) restand(source assertion.Hash) (int, error) {
-	v, err := b.view()
-	if err != nil {
-		return 0, err
-	}
-	standing, err := b.keysBelow(lookup(aboutStanding, source[:]))
-	for _, k := range standing {
-		err = errors.Join(err, b.recall.Delete(k, nil))
-	}
-	editions, unread := all[*assertion.ImportStep](v, lookup(aboutEdition, source[:]))
-	if err = errors.Join(err, unread); err != nil {
-		return 0, err
-	}
-	for _, edition := range editions {
-		undone, err := v.undone(edition.Entry.Hash())
-		if err == nil && !undone {
-			err = b.stand(edition)
-		}
-		if err != nil {
-			return 0, err
-		}
-	}
-	return len(editions), nil
 }
 
 // outdateTrust has the leader compute the trust in agents again, if there is anything that it rests on.

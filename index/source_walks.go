@@ -12,23 +12,6 @@ import (
 
 // The reads in this file find some claims of a source without going through all of them.
 
-// EditionBefore returns the log index of an edition, and the latest edition of its source before it
-// that is not undone. That is nil if there is none, or if the view does not know the given one.
-func (v *View) EditionBefore(edition *assertion.ImportStep) (index uint64, previous *recordedStep, err error) {
-	own, found, err := v.latest(lookup(aboutHash, new(edition.Hash())[:]))
-	if err != nil || !found {
-		return v.head.applied.Index, nil, err
-	}
-	err = backwards(v, lookup(aboutEdition, edition.Source[:]), &own.Commit.Position, func(step recordedStep) (bool, error) {
-		undone, err := v.undone(step.Entry.Hash())
-		if !undone {
-			previous = &step
-		}
-		return undone, err
-	})
-	return own.Commit.Index, previous, err
-}
-
 // StepsSince visits the steps on a source after a log index, newest first, until visit returns false.
 func (v *View) StepsSince(source assertion.Hash, since uint64, visit func(*assertion.ImportStep) (bool, error)) error {
 	return backwards(v, lookup(aboutImportsOf, source[:]), nil, func(step recordedStep) (bool, error) {

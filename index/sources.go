@@ -2,8 +2,13 @@ package index
 
 import (
 	"bytes"
+	"errors"
+	"slices"
+
+	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
@@ -40,7 +45,7 @@ func (b *Batch) judgeStatus(e *assertion.SourceStatus, record []byte) (cluster.O
 	return cluster.TargetNotFound, nil
 }
 
-// Source returns what is known of a source; both fields are empty if that is
+// Source returns what is known of a source to a reader of all subjects; both fields are empty if that is
 // nothing.
 func (v *View) Source(h assertion.Hash) (assertion.SourceRecord, error) {
 	if p := v.pass; p != nil && p.known == v.known {
@@ -53,8 +58,42 @@ func (v *View) readSource(h assertion.Hash) (out assertion.SourceRecord, err err
 	if out.Statuses, err = all[*assertion.SourceStatus](v, lookup(aboutStatus, h[:])); err != nil {
 		return out, err
 	}
-	err = v.Descriptions(h, func(d assertion.Recorded[*assertion.Source]) (bool, error) { return out.Add(d), nil })
+	out.Source, err = scope.Common(v, &v.db.firstClaims, h)
 	return out, err
+}
+
+// pinOwners records who has cited sources first. The first record on a source stays.
+func (b *Batch) pinOwners(owners []assertion.SourceOwner) error {
+	for _, owner := range owners {
+		k, marks := lookup(aboutOwner, owner.Source[:]), []byte{}
+		for _, mark := range owner.Marks {
+			marks = append(marks, mark[:]...)
+		}
+		_, err := b.db.get(b.recall, k)
+		if errors.Is(err, pebble.ErrNotFound) {
+			err = b.setLookup(k, marks)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// PinnedOwner returns what an erasure has recorded of who cited a source first, or nil.
+func (v *View) PinnedOwner(source assertion.Hash) (*assertion.SourceOwner, error) {
+	if v.db.used.lacks(aboutOwner) {
+		return nil, nil
+	}
+	marks, err := v.db.get(v.snapshot, lookup(aboutOwner, source[:]))
+	if errors.Is(err, pebble.ErrNotFound) {
+		return nil, nil
+	}
+	owner := &assertion.SourceOwner{Source: source}
+	for mark := range slices.Chunk(marks, len(source)) {
+		owner.Marks = append(owner.Marks, assertion.Hash(mark))
+	}
+	return owner, err
 }
 
 // Descriptions visits those of a source, the newest first, until visit returns false.

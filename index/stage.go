@@ -19,7 +19,7 @@ import (
 
 // The parts of spaceStage, each behind the id of its stage. Publishing goes through them in this order.
 const (
-	stagedBasis  = 'a' // source → the edition that was compared with
+	stagedBasis  = 'a' // source → the edition that was compared with, and the team that read it
 	stagedSigner = 'b' // agent, source
 	stagedGone   = 'c' // hash of a step that lists what is gone
 	stagedRun    = 'd' // sequence → records that came one after the other, each behind its length
@@ -290,7 +290,7 @@ func (b *Batch) decide(p *assertion.Publication, c assertion.Commit) (cluster.Ou
 		return cluster.StageClosed, err
 	}
 	for i := range p.Bases {
-		err = errors.Join(err, b.recall.Set(stageKey(s.ID, stagedBasis, p.Bases[i].Source[:]), p.Bases[i].Edition[:], nil))
+		err = errors.Join(err, b.recall.Set(stageKey(s.ID, stagedBasis, p.Bases[i].Source[:]), slices.Concat(p.Bases[i].Edition[:], []byte(p.Team)), nil))
 	}
 	if s.ActiveAt = c.At; !p.Job.IsZero() {
 		s.Job = p.Job

@@ -117,7 +117,7 @@ func (p *publisher) advance() (err error) {
 	name := k[1+len(p.ID)+1:]
 	switch p.left -= stepsPerRead; k[1+len(p.ID)] {
 	case stagedBasis:
-		err = p.checkBasis(assertion.Hash(name), assertion.Hash(value))
+		err = p.checkBasis(assertion.Hash(name), assertion.Hash(value), string(value[len(assertion.Hash{}):]))
 	case stagedSigner:
 		if p.head.keys.Revoked(assertion.AgentID(name)) {
 			p.State = cluster.KeyRevoked
@@ -132,13 +132,15 @@ func (p *publisher) advance() (err error) {
 	return err
 }
 
-func (p *publisher) checkBasis(source, compared assertion.Hash) error {
+// checkBasis ends a stage whose source has got another edition. A team without one of its own may not
+// have been told of a wider one.
+func (p *publisher) checkBasis(source, compared assertion.Hash, team string) error {
 	v, err := p.view()
 	if err != nil {
 		return err
 	}
-	edition, err := v.Edition(source, ^uint64(0))
-	if edition == nil && !compared.IsZero() || edition != nil && edition.Entry.Hash() != compared {
+	editions, err := v.Editions(source, ^uint64(0))
+	if newest, own := editions.For(team); compared.IsZero() && own || !compared.IsZero() && (newest == nil || newest.Entry.Hash() != compared) {
 		p.State, p.Overtaking = cluster.Overtaken, source
 	}
 	return err

@@ -154,7 +154,7 @@ func historyOf(e assertion.Entry) []byte {
 	case *assertion.Predicate:
 		return lookup(aboutPredicate, []byte(e.Name), zero)
 	case *assertion.ImportStep:
-		return lookup(aboutEdition, e.Source[:])
+		return lineOf(aboutEdition, e.Source, e.Team)
 	}
 	return nil
 }

@@ -49,7 +49,7 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 	if about.owed > 0 {
 		return nil, false, nil
 	}
-	c := counter{view: v, question: about.id, many: how.Many}
+	c := counter{view: v, subject: subject, question: about.id, many: how.Many}
 	defer func() { err = errors.Join(err, v.db.explain(c.close())) }()
 	if about.qualified > 0 {
 		var holds bool
@@ -106,6 +106,7 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 // counter counts one question.
 type counter struct {
 	view     *View
+	subject  string
 	question seq
 	many     bool
 	values   []*counted // in the order of their canonical bytes

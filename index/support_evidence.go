@@ -40,7 +40,7 @@ func (v *View) Evidence(subject, predicate string, how assertion.Counting, group
 	if err != nil {
 		return nil, false, v.db.explain(err)
 	}
-	c, wanted := counter{view: v, question: t.id, many: how.Many}, map[seq]bool{}
+	c, wanted := counter{view: v, subject: subject, question: t.id, many: how.Many}, map[seq]bool{}
 	defer func() { err = v.db.explain(errors.Join(err, c.close())) }()
 	if err := c.earlier(wanted); err != nil {
 		return nil, false, err
@@ -255,7 +255,7 @@ func (c *counter) ranked(by ranking, name uint32) (map[league][]witness, error) 
 	offer := func(w witness) (err error) {
 		in := league{value: w.value}
 		if by.decay == assertion.HearsayDecay() && w.class.Hearsay() {
-			if in.imported, err = c.view.isImported(w.source); err != nil {
+			if in.imported, err = c.view.isImported(w.source, c.subject); err != nil {
 				return err
 			}
 		}

@@ -99,7 +99,7 @@ func (c *counter) keptImported(name uint32) (map[valueID]*tally, error) {
 		if err != nil {
 			return nil, err
 		}
-		if imported, err := c.view.isImported(stored.claim.SourceHash); err != nil || imported {
+		if imported, err := c.view.isImported(stored.claim.SourceHash, c.subject); err != nil || imported {
 			return nil, err
 		}
 	}
@@ -120,7 +120,7 @@ func (c *counter) readImported() (parts map[valueID]*tally, looked int, err erro
 	}
 	looked, err = c.sourcesWith(aboutImportsOf, func(source assertion.Hash, record []byte) error {
 		_, gone := c.gone[source]
-		if imported, err := c.view.isImported(source); err != nil || !imported || gone {
+		if imported, err := c.view.isImported(source, c.subject); err != nil || !imported || gone {
 			return err
 		}
 		switch r, err := decodeSource(record); {

@@ -102,7 +102,7 @@ func (c *counter) joinSource(source assertion.Hash) error {
 	if err != nil {
 		return err
 	}
-	imported, err := c.view.isImported(source)
+	imported, err := c.view.isImported(source, c.subject)
 	if err != nil {
 		return err
 	}

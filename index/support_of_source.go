@@ -23,7 +23,7 @@ func (v *View) CountedFor(subject, predicate string, how assertion.Counting, sou
 	if err != nil {
 		return nil, v.db.explain(err)
 	}
-	c, wanted := counter{view: v, question: t.id, many: how.Many}, map[seq]bool{}
+	c, wanted := counter{view: v, subject: subject, question: t.id, many: how.Many}, map[seq]bool{}
 	defer func() { err = v.db.explain(errors.Join(err, c.close())) }()
 	for e := range t.roll.entries {
 		wanted[e.seq()] = true

@@ -31,7 +31,7 @@ type View struct {
 	// pass is nil until a reader of many subjects asks for one (pass.go).
 	pass *pass
 	// editions remembers the latest editions of sources.
-	editions map[assertion.Hash]editionUntil
+	editions map[assertion.Hash]editionsUntil
 	// sourceNames remembers the results of SourceName.
 	sourceNames map[assertion.Hash]string
 	// imported is nil unless the view cannot share what the DB remembers of imported sources.
@@ -207,7 +207,7 @@ func (v *View) asKnown(stored *storedClaim) (_ *assertion.Claim, err error) {
 	c.JudgeBy(v.Keys())
 	c.DropVoidSignatures()
 	if c.SourceRetracted, err = v.sourceRetracted(c); err == nil && c.SourceClass.Hearsay() {
-		c.Imported, err = v.isImported(c.SourceHash)
+		c.Imported, err = v.isImported(c.SourceHash, c.Subject)
 	}
 	return c, err
 }

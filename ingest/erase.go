@@ -171,7 +171,11 @@ func (x *erasing) begin(ctx context.Context, view View) (err error) {
 		return fmt.Errorf("%w: an erasure needs format %d, the cluster writes %d", cluster.ErrFormat, assertion.ErasureFormat, view.Format())
 	}
 	for i, hash := range r.Sources {
-		if record, err := view.Source(hash); err != nil || record.Source == nil {
+		described := false // by any team
+		if err := view.Descriptions(hash, func(assertion.Recorded[*assertion.Source]) (bool, error) {
+			described = true
+			return false, nil
+		}); err != nil || !described {
 			return cmp.Or[error](err, &fault.Error{Code: v1.CodeNotFound, Field: fmt.Sprintf("sources[%d]", i),
 				Detail: "no URI, title or text is registered for the source " + hash.String(), Fix: "check the hash"})
 		}

@@ -34,7 +34,7 @@ func newFixture(t *testing.T, options ...func(*ingest.Config)) *fixture {
 	config := ingest.Config{
 		Store:  f,
 		Open:   func(ctx context.Context, c cluster.Consistency) (ingest.View, error) { return f.Read(ctx, c) },
-		Engine: query.New(func(ctx context.Context, c cluster.Consistency) (query.View, error) { return f.Read(ctx, c) }, nil, nil),
+		Engine: query.New(f.openForQuery, nil, nil),
 		Now:    func() uint64 { return now }, Timeout: time.Minute, Stopping: t.Context(), Logger: slog.New(slog.DiscardHandler),
 	}
 	for _, option := range options {
@@ -42,6 +42,10 @@ func newFixture(t *testing.T, options ...func(*ingest.Config)) *fixture {
 	}
 	f.Writer = ingest.New(config)
 	return f
+}
+
+func (f *fixture) openForQuery(ctx context.Context, c cluster.Consistency) (query.View, error) {
+	return f.Read(ctx, c)
 }
 
 func newWriter(t *testing.T) (*ingest.Writer, *indextest.Log) {

@@ -9,7 +9,6 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/query"
 )
 
 // RecordSteps stores steps of imports. If one is invalid, none is stored. If the cluster refuses
@@ -66,26 +65,6 @@ func (w *Writer) RecordSteps(ctx context.Context, req Request, steps []*assertio
 		_, _ = record.decide(assertion.Publication{Stage: record.member.Import, Action: assertion.Discard}) // or else it expires
 	}
 	return answer, err
-}
-
-// keepStepsInScope refuses the steps of a restricted key that list claims outside its scope, or add
-// to an import that does.
-func (w *write) keepStepsInScope(steps []*assertion.ImportStep) error {
-	if auth.Scope(w.Key) == "" {
-		return nil
-	}
-	return w.config.Engine.With(w.bounded(), query.Options{Scope: w.Key.SubjectPrefix}, func(r query.Reader) error {
-		for i, step := range steps {
-			if inside, err := r.HasStep(step, w.member); err != nil {
-				return err
-			} else if !inside {
-				return fault.OutOfScope(fmt.Sprintf("steps[%d]", i),
-					fmt.Sprintf("the key %s is restricted to subjects that begin with %q, and this step or its import is not about stored claims on them", w.Key.ID, w.Key.SubjectPrefix),
-					"store the claims first, and record them in an import of their own")
-			}
-		}
-		return nil
-	})
 }
 
 // stepRefusal is the fault of an outcome that refuses a step of an import; nil if it does not.

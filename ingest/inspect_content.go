@@ -32,6 +32,9 @@ func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted
 		if a.Member, err = w.membershipOf(e); err != nil {
 			return err
 		}
+		if err := w.noteTeam(e, a); err != nil {
+			return err
+		}
 		claim, ok := e.(*assertion.Assertion)
 		if !ok || w.config.Inspector == nil || admitted[i].Refused != nil {
 			continue
@@ -42,7 +45,7 @@ func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted
 		}
 		signer := leastTrusted(claim, scores)
 		signer.Bound = key != nil && key.AgentID != nil && *key.AgentID == signer.Agent
-		signer.Vouched = w.Vouch && auth.May(key, auth.Admin)
+		signer.Vouched = w.Vouch && auth.May(key, auth.Write) && auth.May(key, auth.Review)
 		signer.Predicates = descriptions{w.Writer}
 		if w.corrected != nil {
 			signer.Corrects = w.corrected.Supersessions

@@ -26,8 +26,8 @@ func keyRefusal(o cluster.Outcome) *fault.Error {
 		return &fault.Error{Code: v1.CodeSuccessionConflict, Detail: "the key has a successor already, or the new key is part of another succession",
 			Fix: "let the newest key name a new one; if you did not name the successor, have an administrator revoke the key"}
 	case cluster.KeyHistoryFull:
-		return &fault.Error{Code: v1.CodeSuccessionConflict, Detail: "the cluster holds as many successions and revocations as it takes from keys",
-			Fix: "ask an administrator to make this one"}
+		return &fault.Error{Code: v1.CodeSuccessionConflict, Detail: "the cluster holds as many successions and revocations as it takes from this API key, or from all together",
+			Fix: "ask an administrator to make this one, or for a new API key"}
 	}
 	return admissionRefusal(o)
 }

@@ -96,8 +96,8 @@ func (w *write) mayDecide(stage *cluster.Stage, action assertion.StageAction, pr
 // it like for any write, unless it discards.
 func (w *write) decide(p assertion.Publication) (index uint64, err error) {
 	var parts []assertion.Entry
-	for p.Holder = w.holder(); len(p.Bases) > assertion.MaxBases; p.Bases = p.Bases[assertion.MaxBases:] {
-		parts = append(parts, &assertion.Publication{Stage: p.Stage, Holder: p.Holder, Bases: p.Bases[:assertion.MaxBases]})
+	for p.Holder, p.Team = w.holder(), w.scope(); len(p.Bases) > assertion.MaxBases; p.Bases = p.Bases[assertion.MaxBases:] {
+		parts = append(parts, &assertion.Publication{Stage: p.Stage, Holder: p.Holder, Team: p.Team, Bases: p.Bases[:assertion.MaxBases]})
 	}
 	if parts = append(parts, &p); w.member != nil || p.Action == assertion.Discard {
 		written, err := w.config.Store.Write(w.bounded(), w.Caller, parts...)

@@ -56,18 +56,26 @@ func (w *write) mayStore(e assertion.Entry) error {
 		return nil
 	}
 	err := auth.CheckEntry(w.Key, e, w.subjectOf)
-	if _, source := e.(*assertion.Source); source && err == nil && w.Key.SubjectPrefix != "" {
-		return w.mayDescribe()
-	}
 	if errors.Is(err, auth.ErrOutOfScope) {
 		return fault.OutOfScope("", err.Error(), "sign as the agent that the key is bound to, on a subject in its scope, or use another key")
 	}
-	return err
+	if err != nil || w.Key.SubjectPrefix == "" {
+		return err
+	}
+	switch e := e.(type) {
+	case *assertion.Source:
+		return w.mayDescribe()
+	case *assertion.Settlement:
+		return w.mayDecideFor(e.If(0))
+	case *assertion.Settlements:
+		return w.mayDecideFor(e)
+	}
+	return nil
 }
 
 // mayDescribe refuses a restricted key's description of a source until the log can say whose it is.
 func (w *write) mayDescribe() error {
-	if len(scope.Owner(w.Key)) > assertion.MaxActor {
+	if len(scope.OwnerOfShared(w.Key)) > assertion.MaxActor {
 		return fault.OutOfScope("", "the prefix is too long to be recorded with the description of a source", "describe the source with an API key")
 	}
 	return w.config.Open.With(w.bounded(), cluster.Consistency{}, func(v View) error {

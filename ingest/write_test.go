@@ -204,13 +204,15 @@ func inspected(t *testing.T) (*fixture, *inspector) {
 func TestWhatTheContentDefenceIsTold(t *testing.T) {
 	ann := claimtest.Agent("ann")
 	bound, vouching, presuming := with(assertion.RoleWrite, ""), with(assertion.RoleAdmin, ""), with(assertion.RoleWrite, "")
-	bound.Key.AgentID, vouching.Vouch, presuming.Vouch = &ann, true, true
+	job := with(assertion.RoleWriteAndReviewer, "")
+	bound.Key.AgentID, vouching.Vouch, presuming.Vouch, job.Vouch = &ann, true, true, true
 	f, i := inspected(t)
-	for _, request := range []ingest.Request{with(assertion.RoleAdmin, ""), bound, vouching, presuming} {
+	for _, request := range []ingest.Request{with(assertion.RoleAdmin, ""), bound, vouching, presuming, job} {
 		_, err := f.Assert(t.Context(), request, text(t, says("ann", "sky", "blue")))
 		f.must(err)
 	}
-	want := []defense.Subject{{Agent: ann, Trust: 0.5}, {Agent: ann, Trust: 0.5, Bound: true}, {Agent: ann, Trust: 0.5, Vouched: true}, {Agent: ann, Trust: 0.5}}
+	want := []defense.Subject{{Agent: ann, Trust: 0.5}, {Agent: ann, Trust: 0.5, Bound: true}, {Agent: ann, Trust: 0.5, Vouched: true}, {Agent: ann, Trust: 0.5},
+		{Agent: ann, Trust: 0.5, Vouched: true}}
 	if diff := cmp.Diff(want, i.asked, cmpopts.IgnoreFields(defense.Subject{}, "Predicates")); diff != "" {
 		t.Error(diff)
 	}

@@ -108,8 +108,8 @@ type Request struct {
 	Bytes int64
 	// Nonce and Timestamp are the proof of work that the request brings, in decimal.
 	Nonce, Timestamp string
-	// Vouch asks that the content defence trust the claims. Only an administrator may, so it is
-	// ignored with any other Key.
+	// Vouch asks that the content defence trust the claims. It is ignored unless the Key may
+	// both write and review.
 	Vouch bool
 	// Verbatim asks that decisions be stored as they are, without a new basis.
 	Verbatim bool

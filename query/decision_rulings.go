@@ -23,6 +23,9 @@ type ruled struct {
 // nil if it is open. With as_of it is the one that was in force then, by the time at which it was stored.
 func (r Reader) decision(a Ask, names []string, description *assertion.Predicate) (settled *v1.Settled, values []ruled, err error) {
 	stored, err := r.Settlements(names, a.Filter.Predicate, description, Until(a.Filter.AsOf))
+	if err == nil {
+		stored, err = r.withoutOtherTeams(a.Filter.Subject, stored)
+	}
 	if err != nil || len(stored) == 0 {
 		return nil, nil, err
 	}
@@ -149,7 +152,7 @@ func (r Reader) lapsed(in *lens.Input, subjects []string, cited []assertion.Hash
 
 // basisIn returns the support that a decision has in an input.
 func (r Reader) basisIn(in *lens.Input, subjects []string, s *assertion.Settlement) (basis *assertion.DecisionBasis, err error) {
-	basis = new(assertion.DecisionBasis)
+	basis = &assertion.DecisionBasis{Team: r.Scope}
 	for _, v := range s.Named() {
 		if basis.Sourced = append(basis.Sourced, in.Says(nil, v)); !in.Truncated {
 			basis.Against = append(basis.Against, in.VoicesAgainst(v, s.Named()))

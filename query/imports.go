@@ -25,12 +25,14 @@ type ImportsRequest struct {
 	Limit  int
 	// UnchangedSince, if not nil, is a log index for v1.ImportsResponse.Unchanged. It needs Source.
 	UnchangedSince *uint64
+	// Rights are those of the request's API key, or nil.
+	Rights *v1.KeyRights
 }
 
 // Imports sums up the steps of each import.
 func (r Reader) Imports(req ImportsRequest) (*v1.ImportsResponse, error) {
 	out := &v1.ImportsResponse{Imports: []v1.Import{}, Index: r.Index(), CommittedAt: r.View.Applied().CommittedAt, ClusterID: r.View.ClusterID(),
-		Recorded: r.View.Format() >= assertion.ImportFormat, Positions: r.View.Format() >= assertion.PositionFormat}
+		Recorded: r.View.Format() >= assertion.ImportFormat, Positions: r.View.Format() >= assertion.PositionFormat, Rights: req.Rights}
 	if req.UnchangedSince != nil {
 		var err error
 		out.Unchanged, err = r.unchangedSince(*req.Source, *req.UnchangedSince)
@@ -67,15 +69,18 @@ func (r Reader) Imports(req ImportsRequest) (*v1.ImportsResponse, error) {
 
 // currentEdition returns the hash of a source's edition. It is zero if there is none, or if only other scopes cite the source.
 func (r Reader) currentEdition(source assertion.Hash) (hash assertion.Hash, _ error) {
-	current, err := r.Whole.Edition(source, Forever)
+	editions, err := r.Whole.Editions(source, Forever)
+	current, told := editions.For(r.Scope)
 	if current == nil {
 		return hash, err
 	}
-	told, err := r.Inside.Cites(source)
+	if !told {
+		told, err = r.Inside.Cites(source)
+	}
 	if !told && err == nil { // as after an erasure of all its claims
 		told, err = r.Whole.WalkStored(source, 0, Forever, 0, nil)
 	}
-	if told || r.Scope == "" {
+	if told {
 		hash = current.Entry.Hash()
 	}
 	return hash, err
@@ -97,7 +102,7 @@ func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import,
 		if !known {
 			place = len(places)
 			if places[e.Source] = place; place < v1.MaxImportSources {
-				out.Sources = append(out.Sources, v1.ImportSource{SourceHash: e.Source, AgentID: e.AgentID})
+				out.Sources = append(out.Sources, v1.ImportSource{SourceHash: e.Source, AgentID: e.AgentID, Team: e.Team})
 			}
 		}
 		switch e.Action {
@@ -112,7 +117,7 @@ func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import,
 				out.Withdrawn += gone[h]
 			}
 			if place < len(out.Sources) {
-				out.Sources[place].Edition = new(v1.FromImportStep(&step))
+				out.Sources[place].Edition, out.Sources[place].Team = new(v1.FromImportStep(&step)), e.Team
 			}
 		default:
 			out.Added += len(e.Hashes)
@@ -179,22 +184,55 @@ func (r Reader) HasStep(step *assertion.ImportStep, stage *assertion.Membership)
 	return r.Inside.HasStep(step)
 }
 
+// AnotherSignsFor reports whether the first edition that a team records as its own would take the source from
+// another of its signers, whose edition was recorded without a team.
+func (r Reader) AnotherSignsFor(step *assertion.ImportStep) (bool, error) {
+	editions, err := r.Whole.Editions(step.Source, Forever)
+	latest, own := editions.For(r.Scope)
+	if latest == nil || own || r.View.Keys().Inherits(step.AgentID, latest.Entry.AgentID) {
+		return false, err
+	}
+	return r.Inside.HasImport(latest.Entry.Import)
+}
+
+// shareImported makes a source imported for all names of a subject if it is for one of them, because a
+// receipt says that of whole sources.
+func shareImported(claims []*assertion.Claim) {
+	if !slices.ContainsFunc(claims, func(c *assertion.Claim) bool { return c.Imported }) ||
+		!slices.ContainsFunc(claims, func(c *assertion.Claim) bool { return c.Subject != claims[0].Subject }) {
+		return
+	}
+	imported := map[assertion.Hash]bool{}
+	for _, c := range claims {
+		imported[c.SourceHash] = imported[c.SourceHash] || c.Imported
+	}
+	for _, c := range claims {
+		if !c.Imported && c.SourceClass.Hearsay() && imported[c.SourceHash] {
+			c.Imported = true
+		}
+	}
+}
+
 // addEditions gives rules the latest editions that some claims belong to, and the names of their
 // sources if the positions do not order them.
 func (r Reader) addEditions(rules *lens.Rules, claims []*assertion.Claim, until uint64) (err error) {
 	rules.Editions, rules.SourceNames = nil, nil
-	positions := map[uint64]bool{}
+	shareImported(claims)
 	for _, c := range claims {
-		edition, err := r.View.Edition(c.SourceHash, until)
+		editions, err := r.View.Editions(c.SourceHash, until)
 		if err != nil {
 			return err
 		}
-		if assertion.Covers(edition, c) {
+		if edition := editions.Of(c); edition != nil {
 			if rules.Editions == nil {
 				rules.Editions = map[assertion.Hash]*recordedStep{}
 			}
-			rules.Editions[c.SourceHash], positions[edition.Entry.Position] = edition, true
+			assertion.KeepNewest(rules.Editions, edition)
 		}
+	}
+	positions := map[uint64]bool{}
+	for _, edition := range rules.Editions {
+		positions[edition.Entry.Position] = true
 	}
 	if len(positions) == len(rules.Editions) {
 		return nil

@@ -60,10 +60,11 @@ func (r Reader) unchangedSince(source assertion.Hash, since uint64) (bool, error
 // addedByLatestEdition counts the claims that the import of a source's latest edition has added after a log
 // index, and reports whether no other import has a step on the source since then, and none was undone.
 func (r Reader) addedByLatestEdition(source assertion.Hash, since uint64) (added int, alone bool, err error) {
-	latest, err := r.View.Edition(source, Forever)
+	editions, err := r.View.Editions(source, Forever)
 	if err != nil {
 		return 0, false, err
 	}
+	latest, _ := editions.For(r.Scope)
 	alone = true
 	err = r.Whole.StepsSince(source, since, func(step *assertion.ImportStep) (bool, error) {
 		if latest == nil || step.Import != latest.Entry.Import || step.Action == assertion.ImportUndo {

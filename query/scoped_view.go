@@ -78,15 +78,17 @@ func (v scopedView) Sources(after *assertion.Hash, limit int) ([]assertion.Hash,
 	})
 }
 
-// Edition leaves out the name of the file, which is not signed and may be that of another scope's import.
-func (v scopedView) Edition(source assertion.Hash, until uint64) (*recordedStep, error) {
-	edition, err := v.View.Edition(source, until)
-	if edition == nil {
-		return nil, err
+// Editions leaves out those of other teams, and the names of files, which are not signed and may be those of
+// another scope's import.
+func (v scopedView) Editions(source assertion.Hash, until uint64) (seen assertion.Editions, _ error) {
+	all, err := v.View.Editions(source, until)
+	for _, edition := range all {
+		if step := *edition.Entry; v.inside.Overlaps(step.Team) {
+			step.File = ""
+			seen = append(seen, &recordedStep{Entry: &step, Commit: edition.Commit, Authority: edition.Authority})
+		}
 	}
-	step := *edition.Entry
-	step.File = ""
-	return &recordedStep{Entry: &step, Commit: edition.Commit, Authority: edition.Authority}, err
+	return seen, err
 }
 
 func (v scopedView) Imports(source *assertion.Hash, before *assertion.Position, visit func(assertion.Hash, assertion.Position) (bool, error)) error {

@@ -2,7 +2,6 @@ package query
 
 import (
 	"fmt"
-	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -70,15 +69,20 @@ func (r Reader) addPreferred(q *Reading, asked assertion.Question, how assertion
 // say who speaks for those sources, also on a question that their files do not have.
 func (r Reader) addPreferredEditions(rules *lens.Rules, claims []*assertion.Claim) error {
 	for _, source := range rules.Description.Preferred() {
-		edition, err := r.View.Edition(source, r.At)
+		editions, err := r.View.Editions(source, r.At)
 		if err != nil {
 			return err
 		}
-		if edition != nil && rules.Editions[source] == nil && slices.ContainsFunc(claims, func(c *assertion.Claim) bool { return c.RestsOn(source) }) {
-			if rules.Editions == nil {
-				rules.Editions = map[assertion.Hash]*recordedStep{}
+		if editions == nil || rules.Editions[source] != nil {
+			continue
+		}
+		for _, c := range claims {
+			if edition := editions.On(c.Subject); edition != nil && c.RestsOn(source) {
+				if rules.Editions == nil {
+					rules.Editions = map[assertion.Hash]*recordedStep{}
+				}
+				assertion.KeepNewest(rules.Editions, edition)
 			}
-			rules.Editions[source] = edition
 		}
 	}
 	return nil

@@ -185,8 +185,8 @@ type ProvenanceView interface {
 
 // ImportView reads the steps of imports.
 type ImportView interface {
-	// Edition returns the latest edition of a source that is dated up to until, or nil.
-	Edition(source assertion.Hash, until uint64) (*recordedStep, error)
+	// Editions returns the latest edition of each team on a source that is dated up to until.
+	Editions(source assertion.Hash, until uint64) (assertion.Editions, error)
 	// SourceName returns the text that a source's hash was made from, or "". It ignores scopes, so it
 	// serves only to order sources.
 	SourceName(source assertion.Hash) (string, error)

@@ -117,6 +117,7 @@ func bodies() []any {
 		v1.KeyRequest{},
 		v1.KeyResponse{},
 		v1.KeyRevocation{},
+		v1.KeyRights{},
 		v1.KeyRotation{},
 		v1.KeySecret{},
 		v1.KeyUpdate{},

@@ -174,7 +174,7 @@ func spellings(t reflect.Type) []any {
 	var texts []any
 	for n := range uint64(256) {
 		value.Elem().SetUint(n)
-		if text, err := enum.MarshalText(); err == nil && enum.UnmarshalText(text) == nil {
+		if text, err := enum.MarshalText(); err == nil && enum.UnmarshalText(text) == nil && value.Elem().Uint() == n {
 			texts = append(texts, string(text))
 		}
 	}

@@ -26,7 +26,7 @@ const (
 	HeaderPoWNonce     = "X-PoW-Nonce"
 	HeaderPoWTimestamp = "X-PoW-Timestamp"
 	// HeaderVouch, with the value true, vouches for the claims of a request, so that the built-in
-	// rules of the content defence only flag them. It is ignored with an API key that is not an admin's.
+	// rules of the content defence only flag them. It needs the role admin, or write and reviewer, and is ignored otherwise.
 	HeaderVouch = "X-Vouch"
 	// HeaderStage, with an id, stages what the request brings. It counts once that stage is published.
 	HeaderStage = "X-Stage"

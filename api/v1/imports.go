@@ -61,6 +61,8 @@ type ImportSource struct {
 	// Name is the source's title or URI, or else the beginning of its hash.
 	Name    string            `json:"name"`
 	AgentID assertion.AgentID `json:"agent_id"`
+	// Team is the prefix of subjects that the import was restricted to, or whose edition it has taken over.
+	Team string `json:"team,omitempty"`
 	// Edition is present if the import made an edition of the source.
 	Edition *ImportStep `json:"edition,omitempty"`
 }
@@ -94,6 +96,8 @@ type ImportsResponse struct {
 	Positions bool `json:"positions,omitempty"`
 	// Edition is the hash of the current edition of the source that was asked for. A stage names it as its basis.
 	Edition assertion.Hash `json:"edition,omitzero"`
+	// Rights are those of the API key, which an importer can check before it begins. They are absent if the request needs no API key.
+	Rights *KeyRights `json:"rights,omitempty"`
 	// Unchanged answers the parameter unchanged_since.
 	Unchanged bool `json:"unchanged,omitempty"`
 }

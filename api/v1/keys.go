@@ -54,9 +54,29 @@ const MaxKeyOverlap = 30 * 24 * 3600
 // Key is an API key without its secret.
 type Key struct {
 	assertion.APIKey
+	// SecondRole is reviewer for an API key that has the roles write and reviewer. Its role is then write,
+	// which programs for earlier versions can read.
+	SecondRole assertion.Role `json:"second_role,omitempty"`
 	// LastUsedAt is when a node last saw the API key, in Unix seconds, as far as the answering node
 	// has heard. It survives restarts, and is absent if no use is known.
 	LastUsedAt uint64 `json:"last_used_at,omitempty"`
+}
+
+// Roles returns the role of the key together with its second one.
+func (k Key) Roles() assertion.Role { return k.Role.With(k.SecondRole) }
+
+// KeyRights says what the API key of a request may store.
+type KeyRights struct {
+	// Write allows claims and imports.
+	Write bool `json:"write"`
+	// Review allows aliases and decisions.
+	Review bool `json:"review"`
+	// Describe allows descriptions of predicates.
+	Describe bool `json:"describe"`
+	// Admin allows taking a source over.
+	Admin bool `json:"admin"`
+	// SubjectPrefix is what the key is restricted to.
+	SubjectPrefix string `json:"subject_prefix,omitempty"`
 }
 
 // KeySecret answers a request that creates or rotates an API key.

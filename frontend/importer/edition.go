@@ -109,6 +109,8 @@ type sourceEdition struct {
 	// latest is the source's latest edition, or nil, and others are the signers that it is taken from.
 	latest *v1.ImportStep
 	others []*assertion.AgentID
+	// takenFrom is the team that it is taken from, if that is another.
+	takenFrom string
 	// basis is the edition that must still be the current one when the next is published.
 	basis assertion.Hash
 
@@ -415,6 +417,7 @@ func (e *edition) readImports(ctx context.Context, s *sourceEdition) (err error)
 		return err
 	}
 	var owner *assertion.AgentID
+	var theirs *v1.ImportSource // the latest edition of another team
 	err = eachImportOn(ctx, e.record.node, &s.hash, &s.basis, func(made *v1.Import) bool {
 		of := &made.Sources[0]
 		ours := slices.Contains(s.line, of.AgentID)
@@ -423,6 +426,10 @@ func (e *edition) readImports(ctx context.Context, s *sourceEdition) (err error)
 			if !ours {
 				e.undoneUntil = max(e.undoneUntil, made.CommittedAt, cmp.Or(of.Edition, new(v1.ImportStep)).Timestamp)
 			}
+		case !ours && of.Team != "" && of.Team != e.record.team:
+			if theirs == nil && of.Edition != nil {
+				theirs = of
+			}
 		case of.Edition != nil:
 			s.latest, owner = of.Edition, &of.AgentID
 		case owner == nil, ours && !e.TakeOver:
@@ -430,6 +437,9 @@ func (e *edition) readImports(ctx context.Context, s *sourceEdition) (err error)
 		}
 		return s.latest == nil
 	})
+	if e.TakeOver && owner == nil && theirs != nil {
+		s.latest, owner, s.takenFrom = theirs.Edition, &theirs.AgentID, theirs.Team
+	}
 	switch ours := owner != nil && slices.Contains(s.line, *owner); {
 	case err != nil:
 		return err

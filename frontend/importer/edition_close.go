@@ -38,7 +38,7 @@ func (e *edition) close(ctx context.Context) (made bool, err error) {
 			return false, err
 		}
 		more, ending := e.record.withdrawing(assertion.ImportStep{
-			Source: s.hash, Timestamp: s.date, KeepsDates: e.keepsDates(), Position: s.position,
+			Source: s.hash, Team: s.takenFrom, Timestamp: s.date, KeepsDates: e.keepsDates(), Position: s.position,
 			Added: s.counts[Added], Changed: s.counts[Changed], Removed: s.counts[Removed], Last: i == len(due)-1 && (e.record.within == nil || e.record.alone),
 		}, s.withdraw, signers[s.name])
 		gone, editions = append(gone, more...), append(editions, ending...)
@@ -57,7 +57,7 @@ func (r *record) withdrawing(edition assertion.ImportStep, claims []assertion.Ha
 	slices.SortFunc(claims, func(a, b assertion.Hash) int { return slices.Compare(a[:], b[:]) })
 	var named []assertion.Hash
 	for some := range slices.Chunk(slices.Compact(claims), assertion.MaxStepClaims) {
-		step := r.sign(assertion.ImportStep{Source: edition.Source, Action: assertion.ImportGone, Hashes: some}, by)
+		step := r.sign(assertion.ImportStep{Source: edition.Source, Team: edition.Team, Action: assertion.ImportGone, Hashes: some}, by)
 		gone, named = append(gone, step), append(named, step.Hash())
 	}
 	for len(editions) == 0 || len(named) > 0 {

@@ -44,6 +44,8 @@ type record struct {
 	// positions says that the cluster's editions can have a position, and are staged.
 	positions bool
 	cluster   string
+	// team is the prefix that the API key is restricted to.
+	team string
 	// within is nil unless the import is staged. alone says that no other file is part of it.
 	within *Transaction
 	alone  bool
@@ -71,6 +73,12 @@ func openRecord(ctx context.Context, plan *Plan, keys holder, node *client.Clien
 	}
 	r := &record{node: node, keys: keys, file: fileName(plan.name), opened: time.Now(), fresh: Journal{Start: state.Index, StartedAt: state.CommittedAt}}
 	r.positions, r.cluster, r.fresh.ID = state.Positions, state.ClusterID, assertion.NewStageID()
+	if may := state.Rights; may != nil {
+		if r.team = may.SubjectPrefix; snapshot != nil && snapshot.TakeOver && !may.Admin {
+			return nil, &client.Error{Problem: v1.Problem{Status: http.StatusForbidden, Code: v1.CodeForbidden,
+				Detail: "only an administrator can take a source over", Fix: "use an admin API key"}}
+		}
+	}
 	how, err := json.Marshal([]any{state.ClusterID, plan.content, plan.givenMapping(), snapshot != nil})
 	if err != nil {
 		return nil, fmt.Errorf("fingerprint the mapping: %w", err)

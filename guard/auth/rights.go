@@ -68,5 +68,10 @@ func May(key *assertion.APIKey, right Access) bool {
 
 // includes reports whether a role has every right of another.
 func includes(role, other assertion.Role) bool {
-	return !slices.ContainsFunc(rightsOf[other], func(right Access) bool { return !right.Permits(role) })
+	for right := range Admin + 1 {
+		if right.Permits(other) && !right.Permits(role) {
+			return false
+		}
+	}
+	return true
 }

@@ -16,7 +16,7 @@ type Subject struct {
 	Trust float64
 	// Bound says that the request's API key is bound to the agent.
 	Bound bool
-	// Vouched says that an administrator vouches for the claim, as for a file of their own.
+	// Vouched says that somebody who could approve it vouches for the claim, as for a file of their own.
 	Vouched bool
 	// Corrects are the supersessions that come with the claim.
 	Corrects []*assertion.Supersession

@@ -16,6 +16,8 @@ type Plan struct {
 	// First are redactions that go before the claims, because a second try finds them only by those.
 	// So do those of an authority, which a tombstone would inherit, and those of the votes on the claims.
 	First []assertion.Redaction
+	// Owners go before the claims too.
+	Owners []assertion.SourceOwner
 	// Stages are to be discarded before the parts are written.
 	Stages []assertion.Hash
 }
@@ -23,9 +25,9 @@ type Plan struct {
 // Parts splits the plan into log entries, numbered from first. Claims go before
 // redactions: once an alias is gone, a second try would not find the claims behind it.
 func (p *Plan) Parts(id, reason string, first uint32) (parts []*assertion.Erasure) {
-	for rest := *p; len(rest.Names)+len(rest.Words)+len(rest.Claims)+len(rest.Redactions)+len(rest.First)+len(rest.Blocks) > 0; {
+	for rest := *p; len(rest.Names)+len(rest.Words)+len(rest.Claims)+len(rest.Redactions)+len(rest.First)+len(rest.Blocks)+len(rest.Owners) > 0; {
 		part := &assertion.Erasure{ID: id, Part: first + uint32(len(parts)), Reason: reason}
-		if part.Redactions = take(&rest.First); len(part.Redactions) > 0 {
+		if part.Owners, part.Redactions = take(&rest.Owners), take(&rest.First); len(part.Redactions)+len(rest.Owners) > 0 {
 			parts = append(parts, part)
 			continue
 		}

@@ -16,6 +16,7 @@ import (
 type View interface {
 	scope.View
 	Applied() cluster.Applied
+	Format() uint16
 	Unfinished() ([]*cluster.Stage, error)
 	WalkStaged(id assertion.Hash, visit func(assertion.Entry, assertion.Hash) error) error
 	Transitions(claim assertion.Hash) ([]*assertion.Claim, error)
@@ -159,7 +160,11 @@ func (p *Planner) Next(ctx context.Context, view View) (*Plan, error) {
 	p.plan, p.again = Plan{}, true
 	// Transitions go before their parents, by which a second try would find them.
 	slices.Reverse(plan.Claims)
-	return &plan, nil
+	var err error
+	if view.Format() >= assertion.TeamFormat {
+		plan.Owners, err = scope.OwnersToPin(ctx, view, plan.Claims)
+	}
+	return &plan, err
 }
 
 // read returns the next records. Without names, prefixes and texts, old claims need not be read.

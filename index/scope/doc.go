@@ -7,7 +7,8 @@
 //     belong to every prefix in whose claims they occur (scope.go).
 //   - A description of a source belongs to the prefix of the restricted key that wrote it, and any
 //     other to the prefix that cited the source first. The rest get only the name that the source's
-//     hash was made from (sources.go).
+//     hash was made from. Readers of all subjects get no team's title for another's claims (sources.go).
+//   - Who cited a source first stays so when that claim is erased (owners.go).
 //   - An import belongs to a prefix if all the claims that it lists do (imports.go).
 //   - Which events of the log a prefix is told of (events.go). Those of a new kind are told to none
 //     until they are listed there.

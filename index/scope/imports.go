@@ -40,10 +40,13 @@ func (s *Scope) HasStored(step *assertion.ImportStep) (bool, error) {
 
 // HasStep reports whether the prefix has all the claims that a step lists, apart from erased ones.
 // Of a step that lists none, it must have the source and the signer. An undo has no say: it names
-// another step of its import.
+// another step of its import. The step of another team is never the prefix's.
 func (s *Scope) HasStep(step *assertion.ImportStep) (bool, error) {
 	if s.prefix == "" || step.Action == assertion.ImportUndo {
 		return true, nil
+	}
+	if !s.Overlaps(step.Team) {
+		return false, nil
 	}
 	if step.Action != assertion.ImportEdition {
 		if inside, outside, err := s.listed(step); inside || outside || err != nil {

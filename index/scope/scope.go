@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -20,6 +21,8 @@ type View interface {
 	Epoch(h assertion.Hash) (assertion.Recorded[*assertion.Epoch], error)
 	ImportSteps(id assertion.Hash, source *assertion.Hash, after assertion.Position, visit func(assertion.Recorded[*assertion.ImportStep]) bool) error
 	APIKey(id string) (*assertion.APIKey, error)
+	APIKeys() ([]*assertion.APIKey, error)
+	PinnedOwner(source assertion.Hash) (*assertion.SourceOwner, error)
 }
 
 // Scope is the part of one view that belongs to a prefix. One goroutine may use it at a time.
@@ -52,6 +55,22 @@ var Everything = new(Scope)
 
 // HasSubject reports whether a subject has the prefix.
 func (s *Scope) HasSubject(subject string) bool { return strings.HasPrefix(subject, s.prefix) }
+
+// Overlaps reports whether the prefix shares subjects with that of a team.
+func (s *Scope) Overlaps(team string) bool { return assertion.Overlap(s.prefix, team) }
+
+// OfATeam reports whether a name lies within the prefix of some team. The prefixes of people are not
+// stored, so any name with a slash does, unless it is a URL.
+func OfATeam(keys []*assertion.APIKey, name string) bool {
+	return strings.Contains(name, "/") && !strings.Contains(name, "://") || HasKey(keys, name)
+}
+
+// HasKey reports whether one of some API keys is restricted to a prefix of a name.
+func HasKey(keys []*assertion.APIKey, name string) bool {
+	return slices.ContainsFunc(keys, func(k *assertion.APIKey) bool {
+		return k.SubjectPrefix != "" && strings.HasPrefix(name, k.SubjectPrefix)
+	})
+}
 
 // HasAlias reports whether both names of an alias have the prefix.
 func (s *Scope) HasAlias(a *assertion.Alias) bool {

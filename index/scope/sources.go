@@ -1,6 +1,7 @@
 package scope
 
 import (
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -28,17 +29,23 @@ func (s *Scope) Source(h assertion.Hash) (out assertion.SourceRecord, err error)
 	for i := 0; i < len(out.Statuses) && err == nil; i++ {
 		out.Statuses[i].Entry, err = s.status(out.Statuses[i].Entry)
 	}
-	if whole.Source == nil || err != nil {
+	if err != nil {
 		return out, err
 	}
 	var name *description
+	onlyNamed := false
 	err = s.view.Descriptions(h, func(d description) (bool, error) {
 		bare := NameOnly(d.Entry)
 		if *bare == *d.Entry && d.Authority == "" { // as claims name their sources, which is the usual case
+			onlyNamed = onlyNamed || out.Source == nil
 			return out.Add(d), nil
 		}
 		own, err := s.Owns(d)
 		if own {
+			if onlyNamed && d.Authority != "" { // any team's claim may have brought the name
+				out.Source = nil
+			}
+			onlyNamed = false
 			return out.Add(d), err
 		}
 		if name == nil && bare.URI+bare.Title != "" {
@@ -50,6 +57,41 @@ func (s *Scope) Source(h assertion.Hash) (out assertion.SourceRecord, err error)
 		out.Source = name
 	}
 	return out, err
+}
+
+// Common returns the description of a source for readers of all subjects, or nil. That of a restricted key
+// counts only if it cannot change what stands behind another team's answers: its team has cited the
+// source first or nobody has, and no other team did when it was written.
+func Common(view View, memory *Memory, source assertion.Hash) (*description, error) {
+	var counted, others assertion.SourceRecord
+	err := view.Descriptions(source, func(d description) (bool, error) {
+		counts, err := countsForAll(view, memory, d)
+		if counts {
+			return counted.Add(d), err
+		}
+		// Its name and its content are all that the hash allows, whoever wrote them.
+		if bare := NameOnly(d.Entry); bare.URI+bare.Title != "" || d.Entry.Content != "" {
+			bare.Content = d.Entry.Content
+			others.Add(description{Entry: bare, Commit: d.Commit})
+		}
+		return true, err
+	})
+	if others.Source != nil {
+		counted.Add(*others.Source)
+	}
+	return counted.Source, err
+}
+
+func countsForAll(view View, memory *Memory, d description) (bool, error) {
+	if d.Authority == "" || strings.HasPrefix(d.Authority, onlyFor) {
+		return d.Authority == "", nil
+	}
+	prefix, known, err := prefixOf(view, d.Authority)
+	if !known {
+		return false, err
+	}
+	first, cited, err := citedFirst(view, memory, d.Entry.Hash, prefix)
+	return first || !cited, err
 }
 
 // NameOnly is a description without the texts that its hash was not made from, and without content.
@@ -79,8 +121,12 @@ func (s *Scope) HasSource(h assertion.Hash) (has bool, err error) {
 	return has, err
 }
 
-// ofPerson begins an Owner that is a prefix, and no id of a key.
-const ofPerson = "@"
+const (
+	// ofPerson begins an Owner that is a prefix, and no id of a key.
+	ofPerson = "@"
+	// onlyFor comes before the Owner of a description that was written while other teams cited its source.
+	onlyFor = "only:"
+)
 
 // Owner is the authority that the log records with a key's description of a source: none without a
 // prefix, else the key's id. A person who has signed in has no stored key, so theirs is the prefix.
@@ -94,32 +140,52 @@ func Owner(key *assertion.APIKey) string {
 	return key.ID
 }
 
+// OwnerOfShared is Owner for a source that other teams cite. It needs assertion.TeamFormat.
+func OwnerOfShared(key *assertion.APIKey) string { return onlyFor + Owner(key) }
+
+// CitedOutside reports whether a claim outside the prefix rests on a source. It says yes if there are more
+// than scan claims to look at.
+func (s *Scope) CitedOutside(source assertion.Hash, scan int) (outside bool, _ error) {
+	complete, err := s.view.Walk(inAnyState(assertion.Filter{Source: &source}), scan, func(c *assertion.Claim) bool {
+		outside = !s.HasSubject(c.Subject)
+		return !outside && s.ctx.Err() == nil
+	})
+	return outside || !complete, cmp.Or(err, s.ctx.Err())
+}
+
 // IsPrefix reports whether an Owner is a prefix, which means the same in every cluster.
-func IsPrefix(owner string) bool { return strings.HasPrefix(owner, ofPerson) }
+func IsPrefix(owner string) bool {
+	return strings.HasPrefix(strings.TrimPrefix(owner, onlyFor), ofPerson)
+}
 
 // AsPrefix returns an Owner that is the id of a key as the prefix of that key, and any other as it is.
 func AsPrefix(view View, owner string) (string, error) {
 	if owner == "" || IsPrefix(owner) {
 		return owner, nil
 	}
-	key, err := view.APIKey(owner)
+	id := strings.TrimPrefix(owner, onlyFor)
+	key, err := view.APIKey(id)
 	if err != nil {
 		return "", err
 	}
-	return ofPerson + key.SubjectPrefix, nil
+	return strings.TrimSuffix(owner, id) + ofPerson + key.SubjectPrefix, nil
+}
+
+// prefixOf returns the prefix of an Owner. It is unknown if the cluster lacks the key.
+func prefixOf(view View, owner string) (prefix string, known bool, err error) {
+	if owner, err = AsPrefix(view, owner); errors.Is(err, cluster.ErrNotFound) {
+		return "", false, nil
+	}
+	return strings.TrimPrefix(strings.TrimPrefix(owner, onlyFor), ofPerson), err == nil, err
 }
 
 // Owns reports whether a description belongs to the prefix. One by a key with a wider prefix, or with
 // none, does if the prefix cited the source first.
 func (s *Scope) Owns(d description) (bool, error) {
-	owner, err := AsPrefix(s.view, d.Authority)
-	if errors.Is(err, cluster.ErrNotFound) {
-		return false, nil
-	}
-	if err != nil {
+	prefix, known, err := prefixOf(s.view, d.Authority)
+	if !known {
 		return false, err
 	}
-	prefix := strings.TrimPrefix(owner, ofPerson)
 	if own := s.HasSubject(prefix); own || !strings.HasPrefix(s.prefix, prefix) {
 		return own, nil
 	}
@@ -134,17 +200,28 @@ func (s *Scope) status(whole *assertion.SourceStatus) (*assertion.SourceStatus, 
 	return &assertion.SourceStatus{Source: whole.Source, Retracted: whole.Retracted, Reason: WithheldReason}, nil
 }
 
-// CitedFirst reports whether the prefix has the claim that was stored first of those on a source.
+// CitedFirst reports whether the prefix has the claim that was stored first of those on a source, or had it
+// until it was erased.
 func (s *Scope) CitedFirst(source assertion.Hash) (bool, error) {
-	if h, ok := s.memory.get(finding{about: source}); ok {
-		if first, err := s.view.Get(h); !errors.Is(err, cluster.ErrNotFound) {
-			return err == nil && s.HasSubject(first.Subject), err
+	first, _, err := citedFirst(s.view, s.memory, source, s.prefix)
+	return first, err
+}
+
+func citedFirst(view View, memory *Memory, source assertion.Hash, prefix string) (first, cited bool, _ error) {
+	if owner, err := view.PinnedOwner(source); err != nil {
+		return false, true, err
+	} else if owner != nil {
+		return prefix == "" || slices.Contains(owner.Marks, assertion.OwnerMark(source, prefix)), true, nil
+	}
+	if h, ok := memory.get(finding{about: source}); ok {
+		if claim, err := view.Get(h); !errors.Is(err, cluster.ErrNotFound) {
+			return err == nil && strings.HasPrefix(claim.Subject, prefix), true, err
 		}
 	}
-	first, err := s.view.FirstOnSource(source)
-	if first == nil || err != nil {
-		return false, err
+	claim, err := view.FirstOnSource(source)
+	if claim == nil || err != nil {
+		return false, false, err
 	}
-	s.memory.put(finding{about: source}, first.Hash)
-	return s.HasSubject(first.Subject), nil
+	memory.put(finding{about: source}, claim.Hash)
+	return strings.HasPrefix(claim.Subject, prefix), true, nil
 }

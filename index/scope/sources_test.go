@@ -20,7 +20,7 @@ func TestWhomADescriptionBelongsTo(t *testing.T) {
 	x := newTeams(t)
 	x.write(keyFor("of-a", "a/"), keyFor("of-b", "b/"), keyFor("below-b", "b/x/"), keyFor("above-a", "a"), keyFor("above-b", "b"),
 		claim("a/1 size ann atlas"), claim("b/1 size bob atlas"))
-	for authority, want := range map[string]string{"": "a", "of-a": "a", "of-b": "b", "below-b": "b", "@b/": "b", "above-a": "a", "above-b": "", "unknown": ""} {
+	for authority, want := range map[string]string{"": "a", "of-a": "a", "of-b": "b", "below-b": "b", "@b/": "b", "only:of-b": "b", "only:@b/": "b", "above-a": "a", "above-b": "", "unknown": ""} {
 		x.only(want, "a description by "+authority, func(s *scope.Scope) (bool, error) {
 			return s.Owns(assertion.Recorded[*assertion.Source]{Entry: described("atlas", "", "Atlas", ""), Authority: authority})
 		})
@@ -59,6 +59,7 @@ func TestWhatAPrefixIsToldOfASource(t *testing.T) {
 		"a description by each": {[]assertion.Entry{by("of-b", described("atlas", "", "Ours", "")), described("atlas", "https://a", "atlas", "")},
 			"https://a|atlas|", "|Ours|"},
 		"the name by another's key": {[]assertion.Entry{described("atlas", "", "Ours", ""), by("of-b", described("atlas", "", "atlas", ""))}, "|Ours|", "|atlas|"},
+		"the name after its own":    {[]assertion.Entry{by("of-b", described("atlas", "", "Ours", "")), described("atlas", "", "atlas", "")}, "|atlas|", "|Ours|"},
 		"a retraction":              {[]assertion.Entry{retracted}, " true forged", " true " + scope.WithheldReason},
 	} {
 		t.Run(name, func(t *testing.T) {
@@ -81,12 +82,66 @@ func TestWhatAPrefixIsToldOfASource(t *testing.T) {
 	}
 }
 
-func TestAnErasureHandsASourceToTheNextPrefixThatCitedIt(t *testing.T) {
-	x, first := newTeams(t), claim("a/1 size ann atlas")
+func TestNoTeamChangesTheTitleBehindAnothersClaims(t *testing.T) {
+	type entries = []assertion.Entry
+	a, b, named := claim("a/1 size ann atlas"), claim("b/1 size bob atlas"), described("atlas", "", "atlas", "")
+	titled := func(owner, title string) assertion.Entry { return by(owner, described("atlas", "", title, "")) }
+	for name, c := range map[string]struct {
+		entries entries
+		want    string
+	}{
+		"nobody cites it":            {entries{titled("of-b", "B")}, "B"},
+		"its own source":             {entries{a, named, titled("of-a", "A")}, "A"},
+		"a person's":                 {entries{a, named, titled("@a/", "A")}, "A"},
+		"another team's source":      {entries{a, named, titled("of-b", "B")}, "atlas"},
+		"described before its use":   {entries{titled("of-b", "B"), a}, "<nil>"},
+		"only the name counts":       {entries{a, by("of-b", described("atlas", "atlas", "B", ""))}, "atlas"},
+		"cited by another later":     {entries{a, titled("of-a", "A"), b, titled("of-b", "B")}, "A"},
+		"written while it is shared": {entries{a, titled("of-a", "A"), b, titled("only:of-a", "A2")}, "A"},
+		"an administrator's":         {entries{a, titled("of-a", "A"), titled("", "All")}, "All"},
+		"an unknown key":             {entries{named, titled("unknown", "U")}, "atlas"},
+	} {
+		x := newTeams(t)
+		x.write(append(entries{keyFor("of-a", "a/"), keyFor("of-b", "b/")}, c.entries...)...)
+		record, err := x.view().Source(hashOf("atlas"))
+		got := "<nil>"
+		if record.Source != nil {
+			got = record.Source.Entry.URI + record.Source.Entry.Title
+		}
+		if got != c.want || err != nil {
+			t.Errorf("%s: readers of all subjects get %q (%v), want %q", name, got, err, c.want)
+		}
+	}
+}
+
+func TestAnErasureHandsNoSourceToAnotherTeam(t *testing.T) {
+	x := newTeams(t)
+	first, second, last := claim("a/1 size ann atlas"), claim("b/1 size bob atlas"), claim("a/2 size ann atlas")
+	alone, retracted, titled := claim("a/1 size ann diary"), claim("a/1 size ann forgery"), claim("ab size ann memo")
 	citedFirst := func(s *scope.Scope) (bool, error) { return s.CitedFirst(first.SourceHash) }
+	erase := func(pins int, c *assertion.Assertion) {
+		t.Helper()
+		e := erasing(c).(*assertion.Erasure)
+		owners, err := scope.OwnersToPin(t.Context(), x.view(), append(e.Claims, assertion.Hash{1}))
+		if e.ID, e.Owners = fmt.Sprint(x.log.Entries), owners; len(owners) != pins || err != nil {
+			t.Fatalf("erasing a claim on %s pins %d owners, want %d (%v)", c.Subject, len(owners), pins, err)
+		}
+		x.write(e)
+	}
 	x.only("", "a source without claims", citedFirst)
-	x.write(first, claim("b/1 size bob atlas"))
+	x.write(keyFor("of-a", "a"), first, second, last, alone, retracted, titled, described("diary", "", "diary", ""), described("memo", "", "Secret", ""),
+		&assertion.SourceStatus{Source: hashOf("forgery"), Retracted: true, Reason: "forged"})
 	x.only("a", "the source", citedFirst)
-	x.write(erasing(first))
-	x.only("b", "the source after the erasure", citedFirst)
+	erase(0, last)
+	erase(0, alone)
+	erase(1, retracted)
+	erase(1, titled)
+	erase(1, first)
+	x.only("a", "the source after the erasure", citedFirst)
+	erase(0, second)
+	x.write(claim("b/2 size bob memo"))
+	x.only("", "a source whose claims were all erased", func(s *scope.Scope) (bool, error) { return s.CitedFirst(hashOf("memo")) })
+	if owns, err := x.scope("a").CitedFirst(hashOf("memo")); !owns || err != nil {
+		t.Errorf("a prefix without a slash has lost its source: %v", err)
+	}
 }

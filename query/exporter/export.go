@@ -73,9 +73,9 @@ type exporting struct {
 	// stated and epochs are the predicates and epochs that the selected claims need, if they are narrowed.
 	stated map[string]bool
 	epochs map[assertion.Hash]bool
-	// team is the scope that the export keeps to, if any, and teams are the prefixes of API keys.
-	team  *scope.Scope
-	teams []string
+	// team is the scope that the export keeps to, if any, and keys say which teams there are.
+	team *scope.Scope
+	keys []*assertion.APIKey
 }
 
 // Write writes everything that is signed, and whatever else answers rest on, in the format of

@@ -2,7 +2,6 @@ package exporter
 
 import (
 	"context"
-	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -15,25 +14,12 @@ func (x *exporting) findTeam() error {
 	if !x.Filter.SubjectPrefix || x.Filter.Subject == "" {
 		return nil
 	}
-	keys, err := x.view.APIKeys()
-	for _, key := range keys {
-		if key.SubjectPrefix != "" {
-			x.teams = append(x.teams, key.SubjectPrefix)
-		}
-	}
-	if prefix := x.Filter.Subject; x.ofTeam(prefix) && (strings.HasSuffix(prefix, "/") || x.hasKey(prefix)) {
+	var err error
+	x.keys, err = x.view.APIKeys()
+	if prefix := x.Filter.Subject; scope.OfATeam(x.keys, prefix) && (strings.HasSuffix(prefix, "/") || scope.HasKey(x.keys, prefix)) {
 		x.team = scope.New(context.Background(), x.view, prefix, new(scope.Memory))
 	}
 	return err
-}
-
-// ofTeam reports whether a name lies within the prefix of some team.
-func (x *exporting) ofTeam(name string) bool {
-	return strings.Contains(name, "/") && !strings.Contains(name, "://") || x.hasKey(name)
-}
-
-func (x *exporting) hasKey(name string) bool {
-	return slices.ContainsFunc(x.teams, func(prefix string) bool { return strings.HasPrefix(name, prefix) })
 }
 
 // crosses reports whether an alias leads out of the exported team's prefix, or has a name of another team.
@@ -42,7 +28,7 @@ func (x *exporting) crosses(a assertion.Recorded[*assertion.Alias]) bool {
 		return false
 	}
 	name, other := a.Entry.Name, a.Entry.Canonical
-	return x.ofTeam(name) || x.ofTeam(other)
+	return scope.OfATeam(x.keys, name) || scope.OfATeam(x.keys, other)
 }
 
 // source is what the export may say of a source.
@@ -59,7 +45,7 @@ func (x *exporting) keepsStep(e *assertion.Event, step *assertion.ImportStep) (b
 	if x.team == nil {
 		return true, nil
 	}
-	if own, err := x.team.HasStored(step); own || err != nil {
+	if own, err := x.team.HasStored(step); own || err != nil || !x.team.Overlaps(step.Team) {
 		return own, err
 	}
 	unnamed := *step

@@ -103,8 +103,8 @@ func (c claimChecker) faded(claim *assertion.Claim, decay assertion.Decay) (bool
 	if until := claim.Qualifiers().Until; until != nil {
 		return *until <= int64(c.At), nil
 	}
-	edition, err := c.View.Edition(claim.SourceHash, c.At)
-	return decay.Of(claim).Left(claim.SourceClass, 1, assertion.Renewed(edition, claim).EffectiveTime(), c.At) < staleBelow, err
+	editions, err := c.View.Editions(claim.SourceHash, c.At)
+	return decay.Of(claim).Left(claim.SourceClass, 1, assertion.Renewed(editions.Of(claim), claim).EffectiveTime(), c.At) < staleBelow, err
 }
 
 // newestIfStale returns the newest claim on a question if every claim under any of its names

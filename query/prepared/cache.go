@@ -22,7 +22,7 @@ const (
 type View interface {
 	Mark() cluster.Mark
 	ClaimsChanged(questions []assertion.Question, since cluster.Mark) (stale []assertion.Position, fresh []*assertion.Claim, known bool, err error)
-	Edition(source assertion.Hash, until uint64) (*assertion.Recorded[*assertion.ImportStep], error)
+	Editions(source assertion.Hash, until uint64) (assertion.Editions, error)
 	SourceName(source assertion.Hash) (string, error)
 }
 
@@ -92,15 +92,16 @@ func (c *Cache) Store(view View, key Key, claims []*assertion.Claim) (*Question,
 func (c *Cache) update(view View, key Key, q Question, stale []assertion.Position, fresh []*assertion.Claim) (*Question, error) {
 	editions := map[assertion.Hash]*assertion.Recorded[*assertion.ImportStep]{}
 	for _, claim := range fresh {
-		edition, err := view.Edition(claim.SourceHash, ^uint64(0))
+		latest, err := view.Editions(claim.SourceHash, ^uint64(0))
 		if err != nil {
 			return nil, err
 		}
-		if edition != nil {
+		for _, edition := range latest {
 			q.NewestEdition = max(q.NewestEdition, edition.Entry.Timestamp)
 		}
-		if assertion.Covers(edition, claim) {
-			editions[claim.SourceHash], q.bytes = edition, q.bytes+bytesPerClaim
+		if edition := latest.Of(claim); edition != nil {
+			assertion.KeepNewest(editions, edition)
+			q.bytes += bytesPerClaim
 		}
 		q.bytes += claim.Size() + bytesPerClaim
 	}

@@ -159,7 +159,8 @@ func (t *sourcesTally) source(r query.Reader, hash assertion.Hash, metadata json
 		return nil, err
 	}
 	t.sources[hash] = s
-	edition, err := r.Whole.Edition(hash, r.At)
+	editions, err := r.Whole.Editions(hash, r.At)
+	edition, _ := editions.For(r.Scope)
 	if edition == nil {
 		return s, err
 	}

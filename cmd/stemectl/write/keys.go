@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -96,19 +97,20 @@ func keyRow(w io.Writer, k v1.Key) {
 	if k.LastUsedAt != 0 {
 		used = shell.Moment(k.LastUsedAt)
 	}
-	shell.Row(w, k.ID, k.Name, k.Role, state, agent, k.SubjectPrefix+"*", k.RatePerSecond, used)
+	shell.Row(w, k.ID, k.Name, k.Roles(), state, agent, k.SubjectPrefix+"*", k.RatePerSecond, used)
 }
 
 // apiKeyFlags say what an API key may do.
 type apiKeyFlags struct {
-	name, role, agent, subjects string
-	expires                     time.Duration
-	rate, quota                 uint64
+	name, agent, subjects string
+	roles                 []string
+	expires               time.Duration
+	rate, quota           uint64
 }
 
 func (f *apiKeyFlags) add(cmd *cobra.Command) {
 	cmd.Flags().StringVar(&f.name, "name", "", "name that identifies the API key in lists")
-	cmd.Flags().StringVar(&f.role, "role", "", "read-only, write, reviewer, auditor, backup or admin")
+	cmd.Flags().StringSliceVar(&f.roles, "role", nil, "read-only, write, reviewer, auditor, backup or admin; a job needs write,reviewer")
 	cmd.Flags().DurationVar(&f.expires, "expires-in", 0, "how long the API key is valid, such as 720h (default: no expiry)")
 	cmd.Flags().Uint64Var(&f.quota, "quota", 0, "units per hour, also for claims that exceed their agent's quota (default: the cluster's quota)")
 	cmd.Flags().Uint64Var(&f.rate, "rate", 0, "requests per second across the cluster (default: unlimited)")
@@ -128,14 +130,15 @@ func createAPIKeyCommand(a *shell.App) *cobra.Command {
 	var f apiKeyFlags
 	cmd := &cobra.Command{
 		Use: "create", Short: "Create an API key and print its secret once",
-		Example: "  stemectl keys create --name ingest --role write --subjects Semaglutide",
+		Example: `  stemectl keys create --name ingest --role write --subjects Semaglutide
+  stemectl keys create --name nightly-job --role write,reviewer`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			expires, err := f.expiresAt()
 			if err != nil {
 				return err
 			}
 			want := v1.KeyRequest{Name: f.name, ExpiresAt: expires, SubjectPrefix: f.subjects, RatePerSecond: f.rate, QuotaPerHour: f.quota}
-			if err := want.Role.UnmarshalText([]byte(f.role)); err != nil {
+			if err := want.Role.UnmarshalText([]byte(strings.Join(f.roles, ","))); err != nil {
 				return shell.Usage(fmt.Errorf("--role: %w", err))
 			}
 			if f.agent != "" {
@@ -153,7 +156,7 @@ func createAPIKeyCommand(a *shell.App) *cobra.Command {
 
 func secretTable(w io.Writer, k *v1.KeySecret) {
 	shell.Row(w, "id", k.ID)
-	shell.Row(w, "role", k.Role)
+	shell.Row(w, "role", k.Roles())
 	shell.Row(w, "secret", k.Secret)
 	shell.Row(w, "", "Save the secret now. It cannot be shown again.")
 }
@@ -171,7 +174,7 @@ func updateAPIKeyCommand(a *shell.App) *cobra.Command {
 			}
 			if given("role") {
 				want.Role = new(assertion.Role)
-				if err := want.Role.UnmarshalText([]byte(f.role)); err != nil {
+				if err := want.Role.UnmarshalText([]byte(strings.Join(f.roles, ","))); err != nil {
 					return shell.Usage(fmt.Errorf("--role: %w", err))
 				}
 			}

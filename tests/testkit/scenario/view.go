@@ -216,11 +216,11 @@ func (v view) HasRetractedSources() (bool, error) {
 	return v.View.HasRetractedSources()
 }
 
-func (v view) Edition(source assertion.Hash, until uint64) (*assertion.Recorded[*assertion.ImportStep], error) {
+func (v view) Editions(source assertion.Hash, until uint64) (assertion.Editions, error) {
 	if v.failed.strike() {
 		return nil, errDisk
 	}
-	return v.View.Edition(source, until)
+	return v.View.Editions(source, until)
 }
 
 func (v view) ComputedAt(k assertion.Kind) (assertion.Position, bool, error) {

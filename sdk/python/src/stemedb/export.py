@@ -226,10 +226,11 @@ class _Verifier:
 
 
 def _import_step_hash(data: object) -> str:
-    """The hash of a step of an import. The name of its file is not signed."""
+    """The hash of a step of an import. Its file and its team are not signed."""
     flags, counts = ("last", "keeps_dates"), ("added", "changed", "removed")
     required = ("import", "source_hash", "action", "timestamp", "agent_id", "signature")
-    step = _normalize.members(data, required, ("hashes", "file", "position", *flags, *counts))
+    optional = ("hashes", "file", "team", "position", *flags, *counts)
+    step = _normalize.members(data, required, optional)
     content: list[_cbor.Item] = [
         _normalize.binary(step["import"], "import"),
         _normalize.binary(step["source_hash"], "source_hash"),

@@ -10,14 +10,14 @@ const FLAGS = ["last", "keeps_dates"];
 const COUNTS = ["added", "changed", "removed"];
 
 /**
- * Verifies a step and returns its hash. The name of its file is not signed.
+ * Verifies a step and returns its hash. The name of its file and its team are not signed.
  * @throws ValidationError
  */
 export async function verifyImportStep(input: unknown): Promise<string> {
   const step = fields.members(
     input,
     ["import", "source_hash", "action", "timestamp", "agent_id", "signature"],
-    ["hashes", "file", "position", ...FLAGS, ...COUNTS],
+    ["hashes", "file", "team", "position", ...FLAGS, ...COUNTS],
   );
   const hashes = fields.list(step.hashes, "hashes", CODE, MAX_HASHES);
   const agentId = fields.hex(step.agent_id, "agent_id");

@@ -1,0 +1,233 @@
+package index
+
+import (
+	"bytes"
+	"errors"
+	"slices"
+	"strings"
+
+	"github.com/cockroachdb/pebble/v2"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// A source has a line of editions for each team, and one for those without a team, to which all
+// from before assertion.TeamFormat belong. Each line has one signer at a time.
+
+const (
+	// maxEditionSources bounds the lines of editions that MayBeRenewed looks at.
+	maxEditionSources = 100
+	// maxRememberedEditions bounds the sources whose editions and names a view remembers.
+	maxRememberedEditions = 10_000
+)
+
+// lineOf is the prefix of one line's keys of aboutEdition or aboutStanding.
+func lineOf(about byte, source assertion.Hash, team string) []byte {
+	if team == "" {
+		return lookup(about, source[:])
+	}
+	return lookup(aboutTeam, source[:], []byte{about}, []byte(team), zero)
+}
+
+// eachLine visits the teams that may have editions of a source, the empty one first.
+func (d *DB) eachLine(r pebble.Reader, source assertion.Hash, visit func(team string) error) error {
+	if err := visit(""); err != nil || d.used.lacks(aboutTeam) {
+		return err
+	}
+	prefix := lookup(aboutTeam, source[:], []byte{aboutEdition})
+	return d.groups(r, prefix, seqLen, func(k, _ []byte) (bool, error) {
+		return true, visit(string(k[len(prefix) : len(k)-seqLen-len(zero)]))
+	})
+}
+
+// Editions returns the latest edition of each team on a source that is dated up to until and not undone.
+// The caller must not change them.
+func (v *View) Editions(source assertion.Hash, until uint64) (editions assertion.Editions, err error) {
+	if v.db.used.lacks(aboutEdition) && v.db.used.lacks(aboutTeam) {
+		return nil, nil
+	}
+	if held, ok := v.editions[source]; ok && held.until == until {
+		return held.editions, nil
+	}
+	err = v.db.eachLine(v.snapshot, source, func(team string) error {
+		return backwards(v, lineOf(aboutEdition, source, team), nil, func(step recordedStep) (bool, error) {
+			undone, err := v.undone(step.Entry.Hash())
+			if undone || step.Entry.Timestamp > until {
+				return true, err
+			}
+			editions = append(editions, &step)
+			return false, err
+		})
+	})
+	if err != nil {
+		return nil, err
+	}
+	slices.SortFunc(editions, func(a, b *recordedStep) int { return b.Commit.Compare(a.Commit.Position) })
+	if v.editions == nil || len(v.editions) >= maxRememberedEditions {
+		v.editions = map[assertion.Hash]editionsUntil{}
+	}
+	v.editions[source] = editionsUntil{editions, until}
+	return editions, nil
+}
+
+// editionsUntil is what a view remembers of one call of Editions.
+type editionsUntil struct {
+	editions assertion.Editions
+	until    uint64
+}
+
+// EditionBefore returns the log index of an edition, and the latest edition of its line before it that is
+// not undone. That is nil if there is none, if the view does not know the given one, or if another line
+// bears on the same subjects.
+func (v *View) EditionBefore(edition *assertion.ImportStep) (index uint64, previous *recordedStep, err error) {
+	own, found, err := v.latest(lookup(aboutHash, new(edition.Hash())[:]))
+	if err != nil || !found {
+		return v.head.applied.Index, nil, err
+	}
+	mixed := false
+	err = v.db.eachLine(v.snapshot, edition.Source, func(team string) (err error) {
+		if !mixed && team != edition.Team && assertion.Overlap(team, edition.Team) {
+			mixed, err = v.has(lineOf(aboutEdition, edition.Source, team))
+		}
+		return err
+	})
+	if err != nil || mixed {
+		return own.Commit.Index, nil, err
+	}
+	err = backwards(v, lineOf(aboutEdition, edition.Source, edition.Team), &own.Commit.Position, func(step recordedStep) (bool, error) {
+		undone, err := v.undone(step.Entry.Hash())
+		if !undone {
+			previous = &step
+		}
+		return undone, err
+	})
+	return own.Commit.Index, previous, err
+}
+
+// MayBeRenewed reports whether a source with an edition may have a claim on a question.
+func (v *View) MayBeRenewed(subject, predicate string) (may bool, err error) {
+	lines := 0
+	for _, about := range [...]byte{aboutEdition, aboutTeam} {
+		if may || err != nil || v.db.used.lacks(about) {
+			continue
+		}
+		prefix := lookup(about)
+		err = v.db.groups(v.snapshot, prefix, seqLen, func(k, _ []byte) (_ bool, err error) {
+			source, rest := assertion.Hash(k[len(prefix):]), k[len(prefix)+len(assertion.Hash{}):len(k)-seqLen]
+			if about == aboutTeam && rest[0] != aboutEdition {
+				return true, nil
+			}
+			var statements uint64
+			if about == aboutEdition || strings.HasPrefix(subject, string(bytes.TrimSuffix(rest[1:], zero))) {
+				statements, err = v.Statements(subject, predicate, source)
+			}
+			lines++
+			if may = statements > 0 || lines > maxEditionSources; may && err == nil {
+				err = errStop
+			}
+			return true, err
+		})
+	}
+	return may, err
+}
+
+// standingEdition is what writes need to know of an edition that is not undone.
+type standingEdition struct {
+	at    assertion.Position
+	id    assertion.Hash // of its import
+	agent assertion.AgentID
+	team  string
+	// takeover is where an administrator last gave the source to the agent, or zero.
+	takeover assertion.Position
+}
+
+// restsOn reports whether an edition has compared its file with a step's claims.
+func (e *standingEdition) restsOn(step *recordedStep, keys *assertion.KeyHistory) bool {
+	return e.id != step.Entry.Import &&
+		(step.Commit.Compare(e.takeover) < 0 || step.Commit.Compare(e.at) < 0 && keys.Inherits(e.agent, step.Entry.AgentID))
+}
+
+// inherits reports whether a signer has got a claim by taking its source over. It becomes only a
+// co-signer of the claims that stay exactly the same.
+func (e *standingEdition) inherits(signer assertion.AgentID, c *assertion.Claim) bool {
+	return e != nil && c.Keys.Inherits(signer, e.agent) && c.Commit.Compare(e.takeover) < 0 && c.HasVoice(signer)
+}
+
+// standing returns the latest edition that is not undone of each line that shares subjects with a step.
+func (b *Batch) standing(step *assertion.ImportStep) (editions []*standingEdition, err error) {
+	err = b.db.eachLine(b.recall, step.Source, func(team string) error {
+		if !assertion.Overlap(team, step.Team) {
+			return nil
+		}
+		found, _, err := b.newest(lineOf(aboutStanding, step.Source, team))
+		edition, ok := found.Entry.(*assertion.ImportStep)
+		if err != nil || !ok {
+			return err
+		}
+		value, err := b.db.get(b.recall, standingKey(edition, found.Commit.Position))
+		var takeover seq
+		copy(takeover[:], value)
+		editions = append(editions, &standingEdition{found.Commit.Position, edition.Import, edition.AgentID, team, takeover.position()})
+		return err
+	})
+	return editions, err
+}
+
+// edition returns the edition that a step follows, or nil. That is the latest of its line, unless its
+// signer has made a later one with an API key of a wider or narrower scope.
+func (b *Batch) edition(step *assertion.ImportStep) (latest *standingEdition, _ error) {
+	editions, err := b.standing(step)
+	for _, e := range editions {
+		if (e.team == step.Team || b.head.keys.Inherits(step.AgentID, e.agent)) && (latest == nil || e.at.Compare(latest.at) > 0) {
+			latest = e
+		}
+	}
+	return latest, err
+}
+
+func standingKey(edition *assertion.ImportStep, at assertion.Position) []byte {
+	s := newSeq(at)
+	return append(lineOf(aboutStanding, edition.Source, edition.Team), s[:]...)
+}
+
+// stand makes an edition the latest of its line.
+func (b *Batch) stand(edition recordedStep) error {
+	previous, err := b.edition(edition.Entry)
+	if err != nil {
+		return err
+	}
+	var takeover seq
+	if edition.Authority != "" {
+		takeover = newSeq(edition.Commit.Position)
+	} else if previous != nil {
+		takeover = newSeq(previous.takeover)
+	}
+	return b.recall.Set(standingKey(edition.Entry, edition.Commit.Position), takeover[:], nil)
+}
+
+// restand works out again which editions of a source stand, and returns how many it has.
+func (b *Batch) restand(source assertion.Hash) (int, error) {
+	v, err := b.view()
+	if err != nil {
+		return 0, err
+	}
+	var standing [][]byte
+	var editions []recordedStep
+	err = b.db.eachLine(b.recall, source, func(team string) error {
+		keys, err := b.keysBelow(lineOf(aboutStanding, source, team))
+		line, unread := all[*assertion.ImportStep](v, lineOf(aboutEdition, source, team))
+		standing, editions = append(standing, keys...), append(editions, line...)
+		return errors.Join(err, unread)
+	})
+	for _, k := range standing {
+		err = errors.Join(err, b.recall.Delete(k, nil))
+	}
+	slices.SortFunc(editions, func(a, b recordedStep) int { return a.Commit.Compare(b.Commit.Position) })
+	for i := 0; i < len(editions) && err == nil; i++ {
+		var undone bool
+		if undone, err = v.undone(editions[i].Entry.Hash()); err == nil && !undone {
+			err = b.stand(editions[i])
+		}
+	}
+	return len(editions), err
+}

@@ -1,0 +1,98 @@
+package ingest
+
+import (
+	"fmt"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/index/scope"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/query"
+)
+
+// The functions in this file keep the writes of one team from bearing on another.
+
+// inTeam reads the newest state within the prefix of the API key, unless the key has none.
+func (w *write) inTeam(read func(query.Reader) error) error {
+	if auth.Scope(w.Key) == "" {
+		return nil
+	}
+	return w.config.Engine.With(w.bounded(), query.Options{Scope: w.Key.SubjectPrefix}, read)
+}
+
+// keepStepsInScope makes the steps of a restricted key those of its team. It refuses those that list claims
+// outside its scope, or add to an import that does.
+func (w *write) keepStepsInScope(steps []*assertion.ImportStep) error {
+	return w.inTeam(func(r query.Reader) error {
+		for i, step := range steps {
+			if step.Team = ""; r.View.Format() >= assertion.TeamFormat {
+				step.Team = r.Scope
+			}
+			field := fmt.Sprintf("steps[%d]", i)
+			if inside, err := r.HasStep(step, w.member); err != nil {
+				return err
+			} else if !inside {
+				return fault.OutOfScope(field,
+					fmt.Sprintf("the key %s is restricted to subjects that begin with %q, and this step or its import is not about stored claims on them", w.Key.ID, r.Scope),
+					"store the claims first, and record them in an import of their own")
+			}
+			if step.Action != assertion.ImportEdition {
+				continue
+			}
+			if taken, err := r.AnotherSignsFor(step); err != nil {
+				return err
+			} else if taken {
+				refusal := stepRefusal(cluster.NotOwner)
+				refusal.Field = field
+				return refusal
+			}
+		}
+		return nil
+	})
+}
+
+// mayDecideFor refuses a restricted key's decisions that would replace one which counts for another team too.
+func (w *write) mayDecideFor(s *assertion.Settlements) error {
+	return w.inTeam(func(r query.Reader) error {
+		for _, d := range s.Decisions {
+			if shared, err := r.DecidedForOthers(assertion.Question{Subject: d.Subject, Predicate: d.Predicate}); err != nil {
+				return err
+			} else if shared {
+				return fault.OutOfScope("", fmt.Sprintf("the decision that stands on %q was made for subjects beyond %q too", fault.Excerpt(d.Subject), r.Scope),
+					"ask a reviewer without a scope to change or reopen it")
+			}
+		}
+		return nil
+	})
+}
+
+// noteTeam adds to the admission of an entry what keeps it from other teams. A description is marked if
+// they cite its source, and a change of a signing key is charged to its sender unless that is an administrator.
+func (w *write) noteTeam(e assertion.Entry, a *assertion.Admission) error {
+	switch e := e.(type) {
+	case *assertion.Source:
+		return w.inTeam(func(r query.Reader) error {
+			if r.View.Format() < assertion.TeamFormat {
+				return nil
+			}
+			shared, err := r.Inside.CitedOutside(e.Hash, v1.MaxScannedClaims)
+			if shared {
+				a.Authority = scope.OwnerOfShared(w.Key)
+			}
+			return err
+		})
+	case *assertion.Succession, *assertion.Revocation:
+		if auth.May(w.Key, auth.Admin) {
+			return nil
+		}
+		return w.config.Open.With(w.bounded(), cluster.Consistency{}, func(v View) error {
+			if v.Format() >= assertion.TeamFormat {
+				a.Member = &assertion.Membership{Holder: w.holder()}
+			}
+			return nil
+		})
+	}
+	return nil
+}
