@@ -62,7 +62,7 @@ func ask(t *testing.T, n *Node, method, target, secret string) (status int, body
 
 // Over real HTTP, through the leader and a follower: every route that a node
 // documents × every kind of key gets what the fixed table says. Then one team calls
-// every route, MCP tool and console page, and finds nothing of another.
+// every route, MCP tool and console page, finds nothing of another, and changes none of its answers.
 func TestEveryRouteByEveryKindOfKey(t *testing.T) {
 	t.Parallel()
 	c := Start(t, Options{Settings: map[string]string{"auth-enabled": "true", "root-api-key": rootSecret,
@@ -139,9 +139,11 @@ func TestEveryRouteByEveryKindOfKey(t *testing.T) {
 	teams := newTeams(t, c, follower)
 	t.Run("a team's own data", teams.inside)
 	t.Run("a team's sources", teams.sources)
+	teams.noteAnswers(t)
 	t.Run("a team's routes", teams.routes)
 	t.Run("a team's tools", teams.tools)
 	t.Run("a team's pages", teams.pages)
+	t.Run("the teams' jobs", teams.jobs)
 	t.Run("a team leaves", teams.leaving)
 }
 

@@ -42,6 +42,9 @@ func (s *teams) cover(t *testing.T, table string, exist []string, calls map[stri
 		}
 		for _, call := range calls[name] {
 			s.try(t, name, call, callers)
+			if !strings.HasPrefix(name, "GET ") && call != access.Closed {
+				s.unchanged(t, name+" "+call)
+			}
 		}
 	}
 }
@@ -147,13 +150,16 @@ func (s *teams) readWatch(stream io.Reader, into *strings.Builder) {
 
 func (s *teams) routes(t *testing.T) {
 	calls, demands := access.TeamRoutes(), access.Expected()
+	// Writes that aim at the sources which legal cites.
+	calls["POST /v1/sources"] = append(calls["POST /v1/sources"], `{"hash":"{lease}","title":"A draft","source_class":"Anecdotal"}`)
+	calls["POST /v1/imports"] = append(calls["POST /v1/imports"], `{"steps":[{shared_edition}]}`, `{"steps":[{shared_step}]}`)
 	var exist []string
 	for _, route := range routesOf(t, s.node) {
 		name := route[0] + " " + route[1]
 		exist = append(exist, name)
 		switch demands[name] {
 		case auth.Read, auth.Write, auth.Review:
-		case auth.Probe, auth.Docs, auth.Metrics:
+		case auth.Probe, auth.Docs:
 			calls[name] = access.Calls{""}
 		default:
 			calls[name] = access.Calls{access.Closed}

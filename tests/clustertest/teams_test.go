@@ -14,7 +14,11 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
-const sharedPage = "https://wiki.example/42"
+// Both teams cite these sources. Claims on the forum fade unless it is imported.
+const sharedPage, forum = "https://wiki.example/42", "forum"
+
+// lease is a source that only legal cites, and whose name sales can guess.
+const lease = "signed lease"
 
 // team is one of two that share a cluster. Its word is in every text that it writes.
 type team struct {
@@ -34,6 +38,8 @@ type teams struct {
 	legal, sales *team
 	// marks counts the claims that have ended a watch.
 	marks byte
+	// answers are those of legal before sales tries every write.
+	answers map[string]string
 }
 
 func (s *teams) must(_ any, err error) {
@@ -53,6 +59,7 @@ func newTeams(t *testing.T, c *Cluster, n *Node) *teams {
 		m.db = as(t, m.writer, n)
 		s.write(m)
 	}
+	s.state(s.legal, 0, modest("legal/deal", "notice", assertion.Number(6)).Source(lease, assertion.Expert))
 	// An administrator, and legal, refer to what sales has.
 	ctx := t.Context()
 	s.state(s.legal, 0, modest("legal/zebra", "rival", assertion.Reference("sales/deal")).Source("zebra memo", assertion.Expert).DerivedFrom(s.sales.claim))
@@ -106,6 +113,7 @@ func (s *teams) write(m *team) {
 	s.state(m, 0, modest(deal, "owner", assertion.Reference(m.prefix+m.word)).Source(memo, assertion.Expert))
 	s.state(m, 0, modest(deal, m.word+"_bid", assertion.Text("for the "+m.word)).Source(memo, assertion.Expert))
 	s.state(m, 0, modest(deal, m.word+"_fee", assertion.Number(5)).Source(memo, assertion.Expert))
+	s.state(m, 0, modest(deal, "rumour", assertion.Number(1)).At(now-1e8).Source(forum, assertion.Anecdotal))
 	m.held = s.state(m, 0, modest(deal, "note", assertion.Text(strings.Repeat("hjkl ", 9))).Source(memo, assertion.Expert))
 	text := client.SourceHash(m.word + " text")
 	m.passage = s.state(m, 0, modest(assertion.PassageSubject(m.prefix, text, 1), assertion.PassagePredicate,
@@ -117,7 +125,7 @@ func (s *teams) write(m *team) {
 	edition.Action, edition.Hashes = assertion.ImportEdition, nil
 	step.Sign(key)
 	edition.Sign(key)
-	s.must(m.db.RecordImport(ctx, []assertion.ImportStep{step, edition}, false))
+	s.must(m.db.RecordImport(ctx, []assertion.ImportStep{step, edition, *m.sharedEdition(m.imported, now-50)}, false))
 	vote := &assertion.Vote{AssertionHash: m.claim, Weight: 1, Timestamp: now}
 	vote.Sign(key)
 	s.must(m.db.Vote(ctx, vote))
@@ -125,6 +133,13 @@ func (s *teams) write(m *team) {
 	for _, subject := range []string{deal, m.prefix + m.word} {
 		s.must(reviewer.Settle(ctx, &assertion.Settlement{Subject: subject, Predicate: "price", Value: new(assertion.Number(1)), Reason: "the " + m.word + " says so"}))
 	}
+}
+
+// sharedEdition is a team's edition of the page that both cite.
+func (m *team) sharedEdition(id assertion.Hash, date uint64) *assertion.ImportStep {
+	step := &assertion.ImportStep{Import: id, Source: client.SourceHash(sharedPage), Action: assertion.ImportEdition, Timestamp: date, File: m.word + ".csv"}
+	step.Sign(claimtest.Key(m.signer + 1))
+	return step
 }
 
 // nobody is a team that has stored nothing.
@@ -152,7 +167,7 @@ func (s *teams) fill(call string, m *team, inURL bool) string {
 	}
 	for name, value := range map[string]any{
 		"subject": m.prefix + "deal", "alias": m.prefix + "contract", "prefix": m.prefix, "claim": m.claim, "held": m.held, "passage": m.passage,
-		"source": m.source, "shared": client.SourceHash(sharedPage), "agent": claimtest.Agent(m.signer), "epoch": m.epoch, "import": m.imported,
+		"source": m.source, "shared": client.SourceHash(sharedPage), "lease": client.SourceHash(lease), "agent": claimtest.Agent(m.signer), "epoch": m.epoch, "import": m.imported,
 	} {
 		text := fmt.Sprint(value)
 		if inURL {
@@ -160,7 +175,10 @@ func (s *teams) fill(call string, m *team, inURL bool) string {
 		}
 		pairs = append(pairs, "{"+name+"}", text)
 	}
-	for name, entry := range map[string]any{"assertion": claim, "vote": vote, "retraction": retraction, "step": step} {
+	ofForum := &assertion.ImportStep{Import: s.sales.imported, Source: client.SourceHash(forum), Action: assertion.ImportAdded, Timestamp: now, Team: s.legal.prefix}
+	ofForum.Sign(key)
+	for name, entry := range map[string]any{"assertion": claim, "vote": vote, "retraction": retraction, "step": step,
+		"shared_edition": s.sales.sharedEdition(s.sales.imported, now), "shared_step": ofForum} {
 		raw, err := json.Marshal(entry)
 		s.must(nil, err)
 		pairs = append(pairs, "{"+name+"}", string(raw))

@@ -31,7 +31,8 @@ func LoadCommand(a *shell.App) *cobra.Command {
 		Long: `Bring the sources, predicates and aliases that a YAML file names to the state that it describes.
 Each source's file is imported as an edition: what differs is stored, and what is gone is retracted.
 The whole load takes effect at once or not at all, and loading the same files again changes
-nothing. Descriptions and aliases need a reviewer or admin API key.
+nothing. A job needs an API key with the roles write and reviewer, which is checked before
+anything is stored.
 
   sources:
     survey:

@@ -6,7 +6,8 @@
 // matches records, package rows names them and gives their rows keys.
 //
 // Invariants
-//   - Nothing is written before all files have been read and compared with the cluster.
+//   - Nothing is written before all files have been read and compared with the cluster, and the API key
+//     has been found to allow every change (rights.go).
 //   - A load is one import, which counts all at once. Until the cluster's format is raised it is not, and
 //     loading again completes one that was interrupted.
 //   - No output lies where the job reads (outputs.go).

@@ -55,8 +55,10 @@ type SourceReport struct {
 type load struct {
 	*Job
 	node *client.Client
-	// within is nil until the cluster's format is raised.
+	// within is nil until the cluster's format is raised, and for an API key that cannot publish.
 	within *importer.Transaction
+	// notAtomic says why it is nil.
+	notAtomic string
 	// owned are the sources that the job owns, and after the comparison those that it has left.
 	owned   []v1.ImportSource
 	run     Import
@@ -70,7 +72,7 @@ type load struct {
 
 // Load compares the whole job with the cluster and then, unless it is a dry run, stores what differs.
 func (j *Job) Load(ctx context.Context, node *client.Client, run Import, dryRun bool) (*Report, error) {
-	l := &load{Job: j, node: node, run: run, report: Report{DryRun: dryRun, Sources: []SourceReport{}}, entries: map[string]*Source{}, stated: map[string]bool{}}
+	l := &load{Job: j, node: node, run: run, notAtomic: importer.NotAtomic, report: Report{DryRun: dryRun, Sources: []SourceReport{}}, entries: map[string]*Source{}, stated: map[string]bool{}}
 	l.report.Leftovers = Leftovers{Sources: []string{}, Aliases: []assertion.Alias{}, Descriptions: []string{}, Pruned: j.options.Prune}
 	switch err := l.compare(ctx); {
 	case errors.Is(err, importer.ErrNoEdition): // which says that nothing was stored
@@ -81,7 +83,7 @@ func (j *Job) Load(ctx context.Context, node *client.Client, run Import, dryRun 
 		return &l.report, nil
 	}
 	if l.within == nil {
-		l.report.Warnings = append(l.report.Warnings, importer.NotAtomic)
+		l.report.Warnings = append(l.report.Warnings, l.notAtomic)
 		if err := l.store(ctx); err != nil {
 			return nil, fmt.Errorf("%w; the job's earlier parts are stored, and loading again stores the rest", err)
 		}
@@ -159,8 +161,8 @@ func (l *load) compare(ctx context.Context) (err error) {
 		return err
 	}
 	r.Changed = r.Changed || l.options.Prune && len(l.owned) > 0
-	if l.options.Admit == nil {
-		return nil
+	if err := l.checkRights(ctx); err != nil || l.options.Admit == nil {
+		return err
 	}
 	return l.options.Admit()
 }

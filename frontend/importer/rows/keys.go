@@ -31,6 +31,9 @@ type Changes struct {
 	added, removed []assertion.Alias
 }
 
+// ChangesAliases reports whether any alias is to be stored or removed.
+func (c *Changes) ChangesAliases() bool { return c != nil && len(c.added)+len(c.removed) > 0 }
+
 // Change names some records, the key of their row, and the other keys that they had.
 type Change struct {
 	Key     string   `json:"key"`

@@ -1,0 +1,95 @@
+package job
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"net/http"
+	"slices"
+	"strings"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// checkRights refuses a load of which the API key may not store every part. A dry run only warns.
+func (l *load) checkRights(ctx context.Context) error {
+	state, err := l.node.Imports(ctx, &assertion.Hash{}, "", 1)
+	if errors.Is(err, client.Code(v1.CodeNotFound)) || err == nil && state.Rights == nil { // the node needs no key, or is too old to tell
+		return nil
+	} else if err != nil {
+		return err
+	}
+	problem := l.missingRights(state.Rights)
+	if problem == nil && state.Rights.SubjectPrefix != "" {
+		if problem, err = l.outsideScope(ctx, state.Rights.SubjectPrefix); err != nil {
+			return err
+		}
+	}
+	switch {
+	case problem != nil && l.report.DryRun:
+		l.report.Warnings = append(l.report.Warnings, "the load would be refused: "+problem.Detail+"; "+problem.Fix)
+	case problem != nil:
+		return &client.Error{Problem: *problem}
+	case !state.Rights.Write && l.within != nil: // publishing needs that role
+		l.within, l.notAtomic = nil, "this load is not atomic, and the job does not own what it stores, because the API key lacks the role write"
+	}
+	return nil
+}
+
+// missingRights names the changes that the key's roles do not allow, or returns nil.
+func (l *load) missingRights(may *v1.KeyRights) *v1.Problem {
+	r := &l.report
+	imports := slices.ContainsFunc(r.Sources, func(s SourceReport) bool { return s.Edition.Editions > 0 }) || l.options.Prune && len(l.owned) > 0
+	joins := len(r.Aliases.Added)+len(r.Aliases.Removed) > 0
+	if m := r.Matches; m != nil && m.Changed {
+		imports, joins = true, joins || m.ChangesAliases()
+	}
+	var missing []string
+	need := func(needed, allowed bool, what string) {
+		if needed && !allowed {
+			missing = append(missing, what)
+		}
+	}
+	need(imports, may.Write, "importing its sources needs the role write")
+	need(joins, may.Review, "changing its aliases needs the role reviewer")
+	need(len(r.Predicates) > 0, may.Describe, "describing its predicates needs the role reviewer without a scope")
+	if missing == nil {
+		return nil
+	}
+	return &v1.Problem{Status: http.StatusForbidden, Code: v1.CodeForbidden, Detail: "the API key may not store all of the job: " + strings.Join(missing, ", and "),
+		Fix: "use a key with both roles: stemectl keys create --role write,reviewer"}
+}
+
+// outsideScope names the first subject that the load would store and that lacks a prefix, or returns nil.
+func (l *load) outsideScope(ctx context.Context, prefix string) (problem *v1.Problem, _ error) {
+	check := func(where, subject string) {
+		if problem == nil && !strings.HasPrefix(subject, prefix) {
+			problem = &v1.Problem{Status: http.StatusForbidden, Code: v1.CodeOutOfScope,
+				Detail: fmt.Sprintf("the API key is restricted to subjects that begin with %q, and %s has %s", prefix, where, table.Quote(subject)),
+				Fix:    "give every subject that prefix, or use a key without a scope"}
+		}
+	}
+	for _, a := range slices.Concat(l.report.Aliases.Added, l.report.Aliases.Removed) {
+		check("an alias", a.Name)
+		check("an alias", a.Canonical)
+	}
+	for i, s := range l.sources {
+		if problem != nil || l.report.Sources[i].Edition.Editions == 0 {
+			continue
+		}
+		where := "the source " + table.Name(s.Name)
+		if err := s.Plan.Each(ctx, func(row importer.MappedRow) error {
+			for _, u := range row.Claims {
+				check(where, u.Claim.Subject)
+			}
+			return nil
+		}); err != nil {
+			return nil, err
+		}
+	}
+	return problem, nil
+}
