@@ -16,12 +16,13 @@ import (
 
 // roleTexts say what each role may do.
 var roleTexts = map[assertion.Role]string{
-	assertion.RoleReadOnly: "Searches and reads answers.",
-	assertion.RoleWrite:    "Reads, states claims and imports files.",
-	assertion.RoleReviewer: "Reads, settles disputes, reviews the quarantine, joins names and describes predicates.",
-	assertion.RoleAuditor:  "Reads answers and the audit of who did what. Changes nothing.",
-	assertion.RoleBackup:   "Only takes backups. For a timer, not for a person.",
-	assertion.RoleAdmin:    "Does everything, including erasing data and creating keys.",
+	assertion.RoleReadOnly:         "Searches and reads answers.",
+	assertion.RoleWrite:            "Reads, states claims and imports files.",
+	assertion.RoleReviewer:         "Reads, settles disputes, reviews the quarantine, joins names and describes predicates.",
+	assertion.RoleWriteAndReviewer: "Does what the roles write and reviewer do. For a job that loads sources, aliases and descriptions.",
+	assertion.RoleAuditor:          "Reads answers and the audit of who did what. Changes nothing.",
+	assertion.RoleBackup:           "Only takes backups. For a timer, not for a person.",
+	assertion.RoleAdmin:            "Does everything, including erasing data and creating keys.",
 }
 
 type accessView struct {
@@ -59,6 +60,7 @@ func (c *Console) listKeys(v *visit, view accessView) (*page, error) {
 		}
 	}
 	view.Roles, view.Order, view.Now = roleTexts, assertion.Roles(), v.now.Unix()
+	view.Order = slices.Insert(view.Order, slices.Index(view.Order, assertion.RoleReviewer)+1, assertion.RoleWriteAndReviewer)
 	if c.config.OpenID != nil {
 		view.Rules = c.config.OpenID.Rules
 	}
@@ -113,7 +115,7 @@ func (v *visit) newKey(form url.Values) (*v1.KeySecret, error) {
 func (v *visit) refuseRepeatedKey(want v1.KeyRequest, shown uint64) error {
 	listed, err := v.api.APIKeys(v.ctx)
 	if err == nil && slices.ContainsFunc(listed.Keys, func(k v1.Key) bool {
-		return k.CreatedAt >= shown && k.Name == want.Name && k.Role == want.Role && k.SubjectPrefix == want.SubjectPrefix
+		return k.CreatedAt >= shown && k.Name == want.Name && k.Roles() == want.Role && k.SubjectPrefix == want.SubjectPrefix
 	}) {
 		return &refusal{http.StatusConflict, "This form has created its key already, and a secret is shown only once. If it is lost, revoke that key and create another."}
 	}

@@ -7,6 +7,7 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
+	"net/url"
 	"strings"
 	"time"
 
@@ -32,6 +33,10 @@ const (
 	// at this browser in as the last.
 	signedOutCookie   = "stemedb_signed_out"
 	signedOutLifetime = 90 * 24 * time.Hour
+
+	// teamsCookie lists the teams of a person, for their links only: switching is a new sign-in.
+	teamsCookie = "stemedb_teams"
+	maxTeams    = 3500 // bytes
 )
 
 // attempt is what the browser keeps while it is at the provider.
@@ -58,6 +63,7 @@ func (c *Console) beginCompanySignIn(v *visit) (*page, error) {
 	if err != nil {
 		return c.signInFailed(v, back, err), nil
 	}
+	begun.Team = v.Param("team")
 	if len(back) > maxBack {
 		back, _, _ = strings.Cut(back[:maxBack], "?")
 	}
@@ -83,7 +89,7 @@ func (c *Console) finishCompanySignIn(v *visit) (*page, error) {
 	person, err := c.config.OpenID.Finish(v.ctx, a.Attempt, v.Param("code"))
 	var token string
 	if err == nil {
-		token, err = c.config.API.SignInPerson(v.ctx, person)
+		token, err = c.config.API.SignInPerson(v.ctx, person.Person)
 	}
 	if errors.Is(err, auth.ErrSignInRefused) { // the person may have another account
 		v.setCookie(signedOutCookie, "1", attemptLifetime)
@@ -94,7 +100,27 @@ func (c *Console) finishCompanySignIn(v *visit) (*page, error) {
 	c.config.Logger.InfoContext(v.ctx, "a person signed in to the console",
 		"person", person.Address, "role", person.Role.String(), "prefix", person.SubjectPrefix, "remote", v.r.RemoteAddr)
 	v.deleteCookie(signedOutCookie)
+	teams := url.Values{"of": {person.Address}, "team": person.Teams}
+	for len(teams.Encode()) > maxTeams {
+		teams["team"], teams["more"] = teams["team"][:len(teams["team"])-1], []string{"1"}
+	}
+	v.setCookie(teamsCookie, teams.Encode(), auth.SessionLifetime)
 	return c.enter(v, token, back)
+}
+
+// teamChoice offers the teams of a person. More says that the browser cannot keep the names of all.
+type teamChoice struct {
+	Prefixes []string
+	More     bool
+}
+
+// Teams returns nil unless the visitor can work in several teams.
+func (v *visit) Teams() *teamChoice {
+	teams, _ := url.ParseQuery(cookie(v.r, teamsCookie))
+	if v.Key == nil || teams.Get("of") != v.Key.ID || len(teams["team"]) < 2 && !teams.Has("more") {
+		return nil
+	}
+	return &teamChoice{teams["team"], teams.Has("more")}
 }
 
 // attempt returns the sign-in that this browser has begun with the state in the page's address.

@@ -11,4 +11,5 @@
 //   - The provider is first asked when somebody signs in, so a node starts and serves without it.
 //   - The client secret, codes and tokens appear in no error, and tokens are not kept.
 //   - A person never gets a right on a subject that no single rule gives them there.
+//   - Groups that cannot be read refuse the sign-in. They never count as having no groups.
 package openid

@@ -15,16 +15,20 @@ import (
 
 func TestParseRule(t *testing.T) {
 	for text, want := range map[string]Rule{
-		"*=read-only":               {"*", assertion.RoleReadOnly, ""},
-		"/Sales Team=write:sales/*": {"/Sales Team", assertion.RoleWrite, "sales/"},
-		"cn=ops%2Cou=groups=admin":  {"cn=ops,ou=groups", assertion.RoleAdmin, ""},
-		"org:qa=reviewer:fda://a=b": {"org:qa", assertion.RoleReviewer, "fda://a=b"},
+		"*=read-only":                  {"*", assertion.RoleReadOnly, "", ""},
+		"/Sales Team=write:sales/*":    {"/Sales Team", assertion.RoleWrite, "sales/", ""},
+		"cn=ops%2Cou=groups=admin":     {"cn=ops,ou=groups", assertion.RoleAdmin, "", ""},
+		"org:qa=reviewer:fda://a=b":    {"org:qa", assertion.RoleReviewer, "fda://a=b", ""},
+		"*@Example.com=read-only":      {"*", assertion.RoleReadOnly, "", "example.com"},
+		"qa@example.com=write":         {"qa@example.com", assertion.RoleWrite, "", ""},
+		"r&d&*@b.cd=write+reviewer:r/": {"r&d", assertion.RoleWriteAndReviewer, "r/", "b.cd"},
 	} {
 		if got, err := ParseRule(text); got != want || err != nil {
 			t.Errorf("%s: %+v, %v", text, got, err)
 		}
 	}
-	for _, text := range []string{"", "ops", "=admin", "ops=boss", "ops=backup", "ops=admin:a/", "ops=auditor:a/", "ops=write:", "ops=write:*", "50%=write", "ops=write:a%0A"} {
+	for _, text := range []string{"", "ops", "=admin", "ops=boss", "ops=backup", "ops=admin:a/", "ops=auditor:a/", "ops=write:", "ops=write:*", "50%=write", "ops=write:a%0A",
+		"*@=write", "&*@b.cd=write", "*@*.b.cd=write", "*@bü.cd=write"} {
 		if got, err := ParseRule(text); err == nil {
 			t.Errorf("%q is read as %+v", text, got)
 		}
@@ -41,16 +45,27 @@ func TestGroupsAddUpButNeverBeyondTheirPrefix(t *testing.T) {
 		rules = append(rules, rule)
 	}
 	for groups, want := range map[string]string{
-		"guests": "Role(0) ", "Staff": "Role(0) ", "staff": "read-only ", "staff editors": "write ",
+		"guests": "", "Staff": "", "staff": "read-only ", "staff editors": "write ",
 		"judges editors audit": "write and reviewer and auditor ", "sales ops": "admin ", "sales staff audit": "reviewer sales/",
-		"sales editors": "write and reviewer sales/", "sales legal": "reviewer sales/", "sales north": "reviewer sales/",
+		"sales editors": "write and reviewer sales/", "sales legal": "reviewer sales/|write legal/",
+		"sales north": "reviewer sales/|write and reviewer sales/north/",
 	} {
-		if role, prefix := grant(rules, strings.Fields(groups)); fmt.Sprint(role, " ", prefix) != want {
-			t.Errorf("%s: %s on %q, want %s", groups, role, prefix, want)
+		config, said := Config{UserClaim: "email", GroupsClaim: "groups", Rules: rules}, claims{"email": "a@b.cd"}
+		for _, group := range strings.Fields(groups) {
+			listed, _ := said["groups"].([]any)
+			said["groups"] = append(listed, group)
 		}
-	}
-	if role, _ := grant([]Rule{{Group: Everybody, Role: assertion.RoleReadOnly}}, nil); role != assertion.RoleReadOnly {
-		t.Errorf("a person without groups is %s under a rule for everybody", role)
+		var got []string
+		first, _ := config.member(said, "")
+		for i, team := range first.Teams {
+			in, err := config.member(said, team+"*")
+			if got = append(got, fmt.Sprint(in.Role, " ", in.SubjectPrefix)); err != nil || i == 0 && in.Person != first.Person {
+				t.Errorf("%s in %q: %+v, %v", groups, team, in, err)
+			}
+		}
+		if strings.Join(got, "|") != want {
+			t.Errorf("%s: %q, want %s", groups, got, want)
+		}
 	}
 }
 
@@ -62,6 +77,16 @@ func TestSignIn(t *testing.T) {
 		maps.DeleteFunc(token, func(_ string, value any) bool { return value == nil })
 		return idptest.Behaviour{Token: token}
 	}
+	ruled := func(texts ...string) func(*Config) {
+		return func(c *Config) {
+			c.Rules = make([]Rule, len(texts))
+			for i, text := range texts {
+				c.Rules[i], _ = ParseRule(text)
+			}
+		}
+	}
+	const reader = "{ada@example.com Ada Byron read-only }"
+	open, ofDomain := ruled("qa=reviewer:qa/", "*=read-only"), ruled("*@example.com=read-only")
 	idp := idptest.Start(t)
 	for name, tc := range map[string]struct {
 		does      idptest.Behaviour
@@ -76,20 +101,37 @@ func TestSignIn(t *testing.T) {
 		"other claims": {does: ada(claims{"login": "root", "realm": claims{"roles": []string{"qa"}}}), want: "{root@127.0.0.1 Ada Byron reviewer }",
 			configure: func(c *Config) { c.UserClaim, c.GroupsClaim = "login", "realm.roles" }},
 
-		"no groups":            {does: ada(claims{"groups": nil}), refused: "lists no groups"},
-		"other groups":         {does: ada(claims{"groups": []string{"a", "b"}}), refused: "your groups: a, b"},
-		"no address":           {does: ada(claims{"email": nil}), refused: `no claim "email"`},
-		"unverified":           {does: ada(claims{"email_verified": false}), refused: "not verified"},
-		"invisible characters": {does: ada(claims{"email": "ada\u202e@example.com"}), refused: "invisible"},
-		"long address":         {does: ada(claims{"email": strings.Repeat("a", 250) + "@b.cd"}), refused: "more than 254"},
-		"somebody else's info": {does: idptest.Behaviour{Info: ada(claims{"sub": "2"}).Token}, refused: "somebody else"},
-		"another nonce":        {does: ada(claims{"nonce": "old"}), refused: "another sign-in"},
-		"another audience":     {does: ada(claims{"aud": "wiki"}), refused: "audience"},
-		"another issuer":       {does: ada(claims{"iss": "elsewhere"}), refused: "different provider"},
-		"expired":              {does: ada(claims{"exp": 1}), refused: "expired"},
-		"unpublished key":      {does: idptest.Behaviour{Token: ada(nil).Token, WrongKey: true}, refused: "signature"},
-		"another verifier":     {does: ada(nil), tamper: func(a *Attempt) { a.Verifier += "x" }, refused: "invalid_grant"},
-		"wrong secret":         {does: ada(nil), configure: func(c *Config) { c.ClientSecret += "x" }, refused: "oidc-client-secret"},
+		"everybody":                   {does: ada(claims{"groups": nil}), configure: open, want: reader},
+		"a verified address":          {does: ada(claims{"email_verified": true}), configure: ofDomain, want: reader},
+		"verified by Entra ID":        {does: ada(claims{"xms_edov": true}), configure: ofDomain, want: reader},
+		"a hosted domain":             {does: ada(claims{"hd": "Example.COM"}), configure: ofDomain, want: reader},
+		"verified in the information": {does: idptest.Behaviour{Token: ada(nil).Token, Info: ada(claims{"email_verified": true}).Token}, configure: ofDomain, want: reader},
+
+		"an address without a word on it": {does: ada(nil), configure: ofDomain, refused: "verified no domain"},
+		"a subdomain":                     {does: ada(claims{"email": "ada@x.example.com", "email_verified": true}), configure: ofDomain, refused: "verified x.example.com"},
+		"a domain in the name":            {does: ada(claims{"email": "ada@example.com@b.cd", "email_verified": true}), configure: ofDomain, refused: "verified b.cd"},
+		"a group of another domain":       {does: ada(claims{"hd": "b.cd"}), configure: ruled("qa&*@example.com=admin"), refused: "mail domain"},
+		"another address is verified":     {does: idptest.Behaviour{Token: ada(nil).Token, Info: claims{"email": "ada@b.cd", "email_verified": true}}, configure: ofDomain, refused: "no domain"},
+		"too many groups":                 {does: ada(claims{"groups": nil, "_claim_names": claims{"groups": "src1"}, "_claim_sources": claims{"src1": claims{"endpoint": idp.URL}}}), configure: open, refused: "elsewhere"},
+		"groups that are left out":        {does: ada(claims{"groups": nil, "hasgroups": true}), configure: open, refused: "elsewhere"},
+		"groups that cannot be fetched":   {does: idptest.Behaviour{Token: ada(claims{"groups": nil}).Token, NoInfo: true}, configure: open, refused: "no usable answer"},
+		"groups that are no names":        {does: ada(claims{"groups": []claims{{"name": "qa"}}}), configure: open, refused: "no list of names"},
+		"a team of others":                {does: ada(nil), configure: open, tamper: func(a *Attempt) { a.Team = "legal/*" }, refused: `"legal/*"`},
+		"leaving the team":                {does: ada(nil), configure: open, tamper: func(a *Attempt) { a.Team = "*" }, refused: `a role in "*"`},
+		"no groups":                       {does: ada(claims{"groups": nil}), refused: "lists no groups"},
+		"other groups":                    {does: ada(claims{"groups": []string{"a", "b"}}), refused: "your groups: a, b"},
+		"no address":                      {does: ada(claims{"email": nil}), refused: `no claim "email"`},
+		"unverified":                      {does: ada(claims{"email_verified": false}), refused: "not verified"},
+		"invisible characters":            {does: ada(claims{"email": "ada\u202e@example.com"}), refused: "invisible"},
+		"long address":                    {does: ada(claims{"email": strings.Repeat("a", 250) + "@b.cd"}), refused: "more than 254"},
+		"somebody else's info":            {does: idptest.Behaviour{Info: ada(claims{"sub": "2"}).Token}, refused: "somebody else"},
+		"another nonce":                   {does: ada(claims{"nonce": "old"}), refused: "another sign-in"},
+		"another audience":                {does: ada(claims{"aud": "wiki"}), refused: "audience"},
+		"another issuer":                  {does: ada(claims{"iss": "elsewhere"}), refused: "different provider"},
+		"expired":                         {does: ada(claims{"exp": 1}), refused: "expired"},
+		"unpublished key":                 {does: idptest.Behaviour{Token: ada(nil).Token, WrongKey: true}, refused: "signature"},
+		"another verifier":                {does: ada(nil), tamper: func(a *Attempt) { a.Verifier += "x" }, refused: "invalid_grant"},
+		"wrong secret":                    {does: ada(nil), configure: func(c *Config) { c.ClientSecret += "x" }, refused: "oidc-client-secret"},
 	} {
 		idp.Behave(tc.does)
 		config := Config{Issuer: idp.URL, ClientID: idptest.ClientID, ClientSecret: idptest.ClientSecret, UserClaim: "email", GroupsClaim: "groups",
@@ -106,7 +148,7 @@ func TestSignIn(t *testing.T) {
 		}
 		person, err := New(config).Finish(t.Context(), attempt, codeFrom(t, address)) // as another node does
 		switch {
-		case tc.refused == "" && (err != nil || fmt.Sprint(person) != tc.want):
+		case tc.refused == "" && (err != nil || fmt.Sprint(person.Person) != tc.want):
 			t.Errorf("%s: %v, %v", name, person, err)
 		case tc.refused != "" && (!errors.Is(err, auth.ErrSignInRefused) || !strings.Contains(err.Error(), tc.refused) || strings.Contains(err.Error(), idptest.ClientSecret)):
 			t.Errorf("%s: %v, want a refusal with %q and without the secret", name, err, tc.refused)

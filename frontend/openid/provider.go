@@ -49,6 +49,9 @@ func (c *Config) Fingerprint() string {
 	text := fmt.Appendf(nil, "%q %q %q %q %q", c.Issuer, c.ClientID, c.UserClaim, c.GroupsClaim, scopes)
 	for _, rule := range c.Rules { // their order decides a person's prefix
 		text = fmt.Appendf(text, " %q %d %q", rule.Group, rule.Role, rule.Prefix)
+		if rule.Domain != "" {
+			text = fmt.Appendf(text, " @%s", rule.Domain)
+		}
 	}
 	sum := sha256.Sum256(text)
 	return hex.EncodeToString(sum[:16])
@@ -71,6 +74,8 @@ func New(config Config) *Provider {
 type Attempt struct {
 	State, Nonce, Verifier string
 	RedirectURL            string
+	// Team is the prefix in which the person wants to work, followed by *. Without it, the rules choose.
+	Team string `json:",omitempty"`
 }
 
 // Begin returns a new attempt, and the provider's address to send the browser to. With again, the
@@ -91,7 +96,7 @@ func (p *Provider) Begin(ctx context.Context, redirectURL string, again bool) (A
 // Finish exchanges the code that the browser has brought back for the person. The caller has found
 // the attempt by the state that came with the code. An error wraps auth.ErrSignInRefused unless the
 // provider could not be asked.
-func (p *Provider) Finish(ctx context.Context, a Attempt, code string) (none auth.Person, _ error) {
+func (p *Provider) Finish(ctx context.Context, a Attempt, code string) (none Member, _ error) {
 	ctx = oidc.ClientContext(ctx, p.http)
 	provider, client, err := p.discover(ctx, a.RedirectURL)
 	if err != nil {
@@ -117,12 +122,18 @@ func (p *Provider) Finish(ctx context.Context, a Attempt, code string) (none aut
 	if err != nil {
 		return none, fmt.Errorf("%w: the provider's ID token is not valid: %w", auth.ErrSignInRefused, err)
 	}
-	if (said.at(p.UserClaim) == nil || said.at(p.GroupsClaim) == nil) && provider.UserInfoEndpoint() != "" {
+	if p.lacksClaims(said) && provider.UserInfoEndpoint() != "" {
 		if said, err = withUserInfo(ctx, provider, tokens, token.Subject, said); err != nil {
 			return none, err
 		}
 	}
-	return p.person(said)
+	return p.member(said, a.Team)
+}
+
+// lacksClaims reports whether an ID token leaves out something that the rules need, without saying where it is.
+func (c *Config) lacksClaims(said claims) bool {
+	lacksDomain := said["email_verified"] == nil && said.domains() == nil && slices.ContainsFunc(c.Rules, func(r Rule) bool { return r.Domain != "" })
+	return said.at(c.UserClaim) == nil || !said.elsewhere(c.GroupsClaim) && (said.at(c.GroupsClaim) == nil || lacksDomain)
 }
 
 // withUserInfo adds the claims that some providers leave out of the ID token.
@@ -131,9 +142,16 @@ func withUserInfo(ctx context.Context, provider *oidc.Provider, tokens *oauth2.T
 	info, err := provider.UserInfo(ctx, oauth2.StaticTokenSource(tokens))
 	switch {
 	case err != nil || info.Claims(&all) != nil: // the library's error holds the response, which may repeat the token
-		return nil, fmt.Errorf("the ID token lacks your name or your groups, and %s gave no usable answer", provider.UserInfoEndpoint())
+		return nil, fmt.Errorf("%w: the ID token lacks your name, your groups or your domain, and %s gave no usable answer; try again, and if that fails too, tell an administrator",
+			auth.ErrSignInRefused, provider.UserInfoEndpoint())
 	case info.Subject != subject:
 		return nil, fmt.Errorf("%w: the provider's user information is about somebody else than its ID token", auth.ErrSignInRefused)
+	}
+	maps.DeleteFunc(said, func(_ string, value any) bool { return value == nil })
+	if email, _ := said["email"].(string); email != "" && !auth.SamePerson(email, info.Email) && all.says("email_verified") { // of another address
+		delete(all, "email_verified")
+	} else if email == "" && said.says("email_verified") {
+		delete(said, "email_verified")
 	}
 	maps.Copy(all, said)
 	return all, nil

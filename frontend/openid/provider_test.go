@@ -9,7 +9,7 @@ import (
 func TestTheFingerprintCoversWhatDecidesAPersonsRights(t *testing.T) {
 	base := func() *Config {
 		return &Config{Issuer: "https://login.example.com", ClientID: "db", UserClaim: "email", GroupsClaim: "groups", Scopes: []string{"email", "groups"},
-			Rules: []Rule{{"sales", assertion.RoleWrite, "sales/"}, {"legal", assertion.RoleWrite, "legal/"}}}
+			Rules: []Rule{{"sales", assertion.RoleWrite, "sales/", ""}, {"legal", assertion.RoleWrite, "legal/", ""}}}
 	}
 	// Another value would sign everybody out at an upgrade.
 	const want = "4eab4f26bd73d4c5eea891a66b773812"
@@ -27,6 +27,7 @@ func TestTheFingerprintCoversWhatDecidesAPersonsRights(t *testing.T) {
 		"the groups claim":    {func(c *Config) { c.GroupsClaim = "roles" }, false},
 		"the scopes":          {func(c *Config) { c.Scopes = nil }, false},
 		"a group":             {func(c *Config) { c.Rules[1].Group = "lawyers" }, false},
+		"a domain":            {func(c *Config) { c.Rules[1].Domain = "example.com" }, false},
 		"a role":              {func(c *Config) { c.Rules[1].Role = assertion.RoleReadOnly }, false},
 		"a prefix":            {func(c *Config) { c.Rules[1].Prefix = "legal/eu/" }, false},
 		"the number of rules": {func(c *Config) { c.Rules = c.Rules[:1] }, false},

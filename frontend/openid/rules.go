@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"net/url"
+	"regexp"
 	"slices"
 	"strings"
 
@@ -21,22 +22,37 @@ type Rule struct {
 	Role  assertion.Role
 	// Prefix restricts the role to subjects that begin with it.
 	Prefix string
+	// Domain, if it is set, keeps the rule to people who are proven to belong to this mail domain.
+	Domain string
 }
 
+// withDomain follows the group in a rule that requires a mail domain.
+const withDomain = "&*@"
+
+var domainName = regexp.MustCompile(`^[a-z0-9-]+(\.[a-z0-9-]+)*$`)
+
 // ParseRule reads GROUP=ROLE or GROUP=ROLE:PREFIX. Group and prefix may be percent-encoded, and
-// the prefix may end in *.
+// the prefix may end in *. In the place of GROUP, *@DOMAIN is everybody of a mail domain, and
+// GROUP&*@DOMAIN those of them who are in the group.
 func ParseRule(text string) (rule Rule, _ error) {
 	for i, c := range text { // the names of groups in a directory contain = too
 		role, prefix, restricted := strings.Cut(text[i:], ":")
 		if c != '=' || i == 0 || rule.Role.UnmarshalText([]byte(role[1:])) != nil {
 			continue
 		}
-		group, groupErr := url.PathUnescape(text[:i])
+		who := text[:i]
+		if strings.HasPrefix(who, "*@") {
+			who = Everybody + "&" + who
+		}
+		who, domain, ofDomain := strings.Cut(who, withDomain)
+		group, groupErr := url.PathUnescape(who)
 		prefix, prefixErr := url.PathUnescape(strings.TrimSuffix(prefix, "*"))
-		rule.Group, rule.Prefix = group, norm.NFC.String(prefix)
+		rule.Group, rule.Prefix, rule.Domain = group, norm.NFC.String(prefix), lowerASCII(domain)
 		switch err := errors.Join(groupErr, prefixErr); {
 		case err != nil:
 			return Rule{}, fmt.Errorf("%q: %w: write a percent sign as %%25", text, err)
+		case ofDomain && (group == "" || !domainName.MatchString(rule.Domain)):
+			return Rule{}, fmt.Errorf("%q: write *@DOMAIN or GROUP&*@DOMAIN, with one whole domain in ASCII such as example.com", text)
 		case rule.Role == assertion.RoleBackup:
 			return Rule{}, fmt.Errorf("%q: the role backup cannot use the console: give it to an API key", text)
 		case restricted && prefix == "":
@@ -52,20 +68,45 @@ func ParseRule(text string) (rule Rule, _ error) {
 	return Rule{}, fmt.Errorf("%q is not GROUP=ROLE or GROUP=ROLE:PREFIX with the role read-only, write, reviewer, auditor or admin", text)
 }
 
-// grant returns what the members of some groups may do; the role is 0 if no rule applies. A
-// session has one prefix. That is the prefix of the first rule that applies, and every rule that
-// holds on all of it adds its role. An administrator has no prefix.
-func grant(rules []Rule, groups []string) (role assertion.Role, prefix string) {
+// applies reports whether a rule is for a person with some groups and proven mail domains.
+func (r Rule) applies(groups, domains []string) bool {
+	return (r.Group == Everybody || slices.Contains(groups, r.Group)) && (r.Domain == "" || slices.Contains(domains, r.Domain))
+}
+
+// teamsOf returns the prefixes in which a person can work, given the rules that apply to them. A session
+// has one, which is the first unless they choose another. Only the first rule can offer all subjects, so
+// that a rule for everybody does not lift the restriction of a team. An administrator has no prefix.
+func teamsOf(rules []Rule) (prefixes []string) {
+	for i, rule := range rules {
+		if rule.Role == assertion.RoleAdmin {
+			return []string{""}
+		}
+		if (i == 0 || rule.Prefix != "") && !slices.Contains(prefixes, rule.Prefix) {
+			prefixes = append(prefixes, rule.Prefix)
+		}
+	}
+	return prefixes
+}
+
+// roleIn adds up the roles of those rules that hold on all of a prefix.
+func roleIn(rules []Rule, prefix string) (role assertion.Role) {
 	for _, rule := range rules {
-		switch {
-		case rule.Group != Everybody && !slices.Contains(groups, rule.Group):
-		case rule.Role == assertion.RoleAdmin:
-			return rule.Role, ""
-		case role == 0:
-			role, prefix = rule.Role, rule.Prefix
-		case strings.HasPrefix(prefix, rule.Prefix) && (prefix == "" || rule.Role.Restrictable()):
+		if rule.Role == assertion.RoleAdmin {
+			return rule.Role
+		}
+		if strings.HasPrefix(prefix, rule.Prefix) && (prefix == "" || rule.Role.Restrictable()) {
 			role = role.With(rule.Role)
 		}
 	}
-	return role, prefix
+	return role
+}
+
+// lowerASCII leaves other letters alone, since some of them would become those of another domain.
+func lowerASCII(domain string) string {
+	return strings.Map(func(r rune) rune {
+		if 'A' <= r && r <= 'Z' {
+			return r + 'a' - 'A'
+		}
+		return r
+	}, domain)
 }

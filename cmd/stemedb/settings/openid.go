@@ -30,7 +30,7 @@ func openIDSettings() []Setting {
 		{Name: "oidc-client-secret-file", Kind: Path, set: text(func(s *Server) *string { return &s.OpenID.secretFile }),
 			Help: "File that holds oidc-client-secret."},
 		{Name: "oidc-roles", Kind: List, set: list(func(s *Server) *[]string { return &s.OpenID.roles }),
-			Help: "Rules `GROUP=ROLE` or `GROUP=ROLE:PREFIX`, with commas in names as `%2C`."},
+			Help: "Rules `GROUP=ROLE` or `GROUP=ROLE:PREFIX`, with commas in names as `%2C`. `*@DOMAIN` or `GROUP&*@DOMAIN` requires a mail domain."},
 		{Name: "oidc-redirect-url", Kind: URL, set: text(func(s *Server) *string { return &s.OpenID.RedirectURL }),
 			Help: "Default: `" + console.CallbackPath + "` at the browser's address."},
 		{Name: "oidc-scopes", Kind: List, set: list(func(s *Server) *[]string { return &s.OpenID.Scopes }),

@@ -34,8 +34,8 @@ type Behaviour struct {
 	// Token are the claims of the ID token, which may replace the standard ones. Info is the user information.
 	Token, Info Claims
 	// Down answers every request with 503, Denies refuses the person, and WrongKey signs with a key
-	// that the provider has not published.
-	Down, Denies, WrongKey bool
+	// that the provider has not published. NoInfo refuses the request for user information.
+	Down, Denies, WrongKey, NoInfo bool
 }
 
 // Provider is a running provider.
@@ -90,7 +90,7 @@ func (p *Provider) serve(w http.ResponseWriter, r *http.Request) {
 	defer p.mu.Unlock()
 	w.Header().Set("Content-Type", "application/json")
 	switch {
-	case p.behaviour.Down:
+	case p.behaviour.Down, p.behaviour.NoInfo && r.URL.Path == "/info":
 		w.WriteHeader(http.StatusServiceUnavailable)
 	case r.URL.Path == "/.well-known/openid-configuration":
 		_, _ = w.Write(p.encode(Claims{
