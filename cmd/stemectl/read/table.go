@@ -6,7 +6,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"strings"
 
 	"github.com/spf13/cobra"
 
@@ -43,9 +42,6 @@ does not fit is left empty, and a note says so.`,
 			}
 			if q.Query, err = f.Query(); err != nil {
 				return err
-			}
-			if len(q.Subject) > 2 && q.Contains == "" && strings.HasPrefix(q.Subject, "*") && strings.HasSuffix(q.Subject, "*") {
-				q.Contains, q.Subject = strings.ReplaceAll(q.Subject, "*", " "), ""
 			}
 			return out.Check()
 		},
