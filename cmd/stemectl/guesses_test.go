@@ -179,6 +179,11 @@ var traps = []guess{
 	{`ask Everest ""`, 2, `must not be empty`},
 	{`ask Everest country --lens horoscope -o all.json`, 4, `all.json: "Everest"`},
 	{`table all.csv -o other.csv`, 2, `only once`},
+	{`import huts.csv --source club --yes -o ./huts.csv`, 2, `would replace a file`},
+	{`assert --file k2.json -o k2.json`, 2, `k2.json: "value": "01234"`},
+	{`backup nightly.json`, 0, `nightly.json/stemedb-backup-`},
+	{`assert Nowhere height 1 -o nightly.json`, 2, `is a folder`},
+	{`disputes k2.json`, 2, `k2.json: "value": "01234"`},
 
 	// retract takes only your own claims, unless you name a source.
 	{`retract Bergli beds`, 3, `nothing was retracted\nstill stated: 12 by club`},

@@ -6,6 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"slices"
 	"time"
 
@@ -30,6 +31,9 @@ func DisputesCommand(a *shell.App) *cobra.Command {
 		PreRunE: func(cmd *cobra.Command, args []string) (err error) {
 			if len(args) == 1 && a.OutputFile(cmd) == "" && namesFile(cmd, args[0]) {
 				out.Path = args[0]
+				if _, err := os.Stat(out.Path); err == nil && cmd.HasParent() && cmd.CalledAs() != "conflicts" { // a subject may be named like a file
+					return shell.Usage(fmt.Errorf("%s is a file: give -o %[1]s to replace it, or --subject %[1]s for the disputes on that subject", shell.Argument(out.Path)))
+				}
 			} else if err := cli.FillFlags(cmd, args, "subject", "predicate"); err != nil {
 				return err
 			}

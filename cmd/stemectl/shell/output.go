@@ -6,12 +6,14 @@ import (
 	"errors"
 	"fmt"
 	"io"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
 
 	"github.com/stemedb/stemedb/internal/atomicfile"
 	"github.com/stemedb/stemedb/internal/sheet"
@@ -59,6 +61,9 @@ func (a *App) chooseOutput(cmd *cobra.Command) error {
 	format := given
 	if extension := filepath.Ext(given); extension != "" {
 		a.file, format = given, strings.ToLower(extension[1:])
+		if err := checkReplaceable(cmd, given); err != nil {
+			return err
+		}
 	}
 	plain := a.file == "" && (format == "table" || format == "json")
 	if a.json && cmd.Flags().Changed("output") && !strings.Contains(format, "json") {
@@ -91,6 +96,32 @@ func (a *App) chooseOutput(cmd *cobra.Command) error {
 		}
 	}
 	return nil
+}
+
+// checkReplaceable refuses a folder, which would show only once the command has run, and a file that the
+// command is also given to read.
+func checkReplaceable(cmd *cobra.Command, path string) error {
+	is := func(name string, test func(os.FileInfo) bool) bool {
+		info, err := os.Stat(name)
+		return err == nil && test(info)
+	}
+	if is(path, os.FileInfo.IsDir) {
+		return Usage(fmt.Errorf("--output %s is a folder: name a file%s", Argument(path), otherOutput(cmd)))
+	}
+	named := slices.Clone(cmd.Flags().Args())
+	cmd.Flags().VisitAll(func(flag *pflag.Flag) {
+		if list, ok := flag.Value.(pflag.SliceValue); ok {
+			named = append(named, list.GetSlice()...)
+		} else if flag.Name != "output" {
+			named = append(named, flag.Value.String())
+		}
+	})
+	isUsed := func(target os.FileInfo) bool {
+		return slices.ContainsFunc(named, func(name string) bool {
+			return is(name, func(other os.FileInfo) bool { return os.SameFile(target, other) })
+		})
+	}
+	return Required(!is(path, isUsed), "--output would replace a file that the command is also given: name another one")
 }
 
 // otherOutput names the flag by which a command is told where to put what it makes.
