@@ -164,6 +164,11 @@ var traps = []guess{
 	{`--limit 1 query --subject K2 --predicate name --decay none -o=json`, 0, `"value": "2"`},
 
 	// A mistake changes nothing.
+	{`join node2 Everest`, 2, `\n  stemectl names alias\n(?s).*stemectl cluster join\n`},
+	{`set predicate height number`, 2, `expects NAME, but got 2`},
+	{`gold show Everest height`, 2, `a part of the label is missing`},
+	{`epoch list`, 2, `only declares epochs`},
+	{`table -f json`, 2, `unknown shorthand flag`},
 	{`backup craete`, 2, `\n  stemectl backup create\n`},
 	{`assert Nowhere height 1 -o missing/out.json`, 1, `--output`},
 	{`assert Nowhere height 1 -o out.pdf`, 2, `neither table nor json`},

@@ -27,7 +27,7 @@ type Grammar struct {
 // usualVerbs maps the verbs of other programs to the four that phrases are written with.
 var usualVerbs = map[string]string{
 	"list": "list", "ls": "list",
-	"add": "add", "create": "add", "new": "add",
+	"add": "add", "create": "add", "new": "add", "set": "add",
 	"remove": "remove", "rm": "remove", "delete": "remove",
 	"show": "show", "get": "show", "view": "show", "describe": "show",
 }
@@ -156,7 +156,12 @@ func (g Grammar) flag(cmd *cobra.Command, typed string) (*pflag.Flag, string) {
 // namesArgument reports whether a flag is named like the first argument of a command, as --file is like FILE.
 func (g Grammar) namesArgument(cmd *cobra.Command, typed string) bool {
 	names := argumentNames(cmd)
-	return len(names) == 1 && slices.Contains(append([]string{typed}, g.Flags[typed]...), "--"+strings.ToLower(strings.Trim(names[0], "[].")))
+	if len(names) != 1 {
+		return false
+	}
+	// Before an optional FILE, -f may as well mean a format.
+	flag := "--" + strings.ToLower(strings.Trim(names[0], "[]."))
+	return typed == flag || names[0][0] != '[' && slices.Contains(g.Flags[typed], flag)
 }
 
 // isMeant chooses between a line as it was typed, and what it says in other words.
