@@ -147,7 +147,7 @@ func (s *Server) record(c *call, index uint64, level cluster.Level, claims []ass
 		return nil
 	}
 	record := v1.AuditRecord{
-		Node: s.node(), AskedAt: s.now(), Path: c.Request().URL.Path, Query: c.Request().URL.RawQuery,
+		Node: s.node(), AskedAt: s.now(), Path: c.Request().URL.Path, Query: auditlog.KeptQuery(c.Request().URL.Path, c.Request().URL.RawQuery),
 		Index: index, Consistency: level.String(), Claims: append([]assertion.Hash{}, claims...), RequestID: c.id,
 	}
 	who := ""

@@ -10,6 +10,20 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
+// KeptQuery is the query string of a read as the audit keeps it. A recall, which is a search by value, loses its
+// words: they are often a message that is stored only afterwards, so no erasure of it could find them here.
+func KeptQuery(path, rawQuery string) string {
+	if path != "/v1/search" {
+		return rawQuery
+	}
+	values, _ := url.ParseQuery(rawQuery) // the pairs that can be read are enough
+	if values.Get("by") != "value" || !values.Has("q") {
+		return rawQuery
+	}
+	values.Del("q")
+	return values.Encode()
+}
+
 // ErasureRedactor blanks what was asked in audit records that mention an erased name or cite
 // an erased claim, the parts of an erased name in what was searched for, and the address of an
 // erased person who asked. The time and the hashes of the claims stay.
@@ -41,6 +55,9 @@ func ErasureRedactor(erasures []*assertion.Erasure) Redactor {
 			record.KeyID, changed = assertion.ErasedText, true
 		}
 		if query, found := withoutParts(record.Query, parts); found {
+			record.Query, changed = query, true
+		}
+		if query := KeptQuery(record.Path, record.Query); query != record.Query { // version 0.3 kept all of it
 			record.Query, changed = query, true
 		}
 		if changed {
