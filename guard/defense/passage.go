@@ -38,7 +38,7 @@ func (s *ruleSet) matchPassage(t claimText) []Reason {
 // passageAction decides on a passage, which is recalled word for word into prompts. People who talk to an
 // assistant give it orders, mention passwords and bargains, and take back what they said. So what
 // the rules have found only flags a passage, unless it is an attack, a disguise, a scam with a link,
-// or the operator's concern.
+// or the operator's concern. The reasons of one that is only flagged are renamed, so that they accuse nobody.
 func (s *ruleSet) passageAction(t claimText, reasons []Reason) (action Action) {
 	injected, suspect := false, false
 	for _, r := range reasons {
@@ -58,6 +58,11 @@ func (s *ruleSet) passageAction(t claimText, reasons []Reason) (action Action) {
 	}
 	if injected && (suspect || s.isAttack(t)) {
 		return Quarantine
+	}
+	for i := range reasons {
+		if reasons[i].Code == CodePromptInjection && action < Quarantine {
+			reasons[i].Code = CodeSensitiveWording
+		}
 	}
 	return action
 }

@@ -1,6 +1,7 @@
 package defense
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -57,7 +58,8 @@ func TestPassages(t *testing.T) {
 		for n := range 12 {
 			passage := &assertion.Assertion{Subject: assertion.PassageSubject("", assertion.Hash{1}, n), Predicate: assertion.PassagePredicate,
 				Object: assertion.Text(text), Confidence: 0.8, SourceMetadata: []byte(`{"agent":"0a1b2c3d4e5f","source":"chat"}`)}
-			if got := d.Inspect(passage, Subject{Trust: 0.5}, 1); got.Action != want {
+			got := d.Inspect(passage, Subject{Trust: 0.5}, 1)
+			if accused := slices.ContainsFunc(got.Reasons, func(r Reason) bool { return r.Code == CodePromptInjection }); got.Action != want || accused && want != Quarantine {
 				t.Fatalf("%q, copy %d: %+v", text, n, got)
 			}
 		}

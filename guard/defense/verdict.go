@@ -56,6 +56,8 @@ const (
 	CodeOverconfident   Code = "overconfident"
 	CodePattern         Code = "pattern"
 	CodePromptInjection Code = "prompt_injection"
+	// CodeSensitiveWording takes the place of CodePromptInjection in a passage that is no attack.
+	CodeSensitiveWording Code = "sensitive_wording"
 )
 
 // Reason is one finding.
