@@ -36,5 +36,14 @@ func TestMeaningBeatsAChanceWordButNotSeveralOrAName(t *testing.T) {
 				t.Errorf("with unrelated texts at %v, %q finds %q, want %q", unrelated, text, got, want)
 			}
 		}
+		view, err := r.db.View()
+		check(t, err)
+		for least, unmatched := range map[float64]int{0.2: 0, 0.99: 1} {
+			got, err := r.current().Search(view, Query{Text: "profession", Vector: []float32{1, 0}, MinSimilarity: least, ByValue: true, Depth: 5})
+			if check(t, err); len(got.Unmatched) != unmatched {
+				t.Errorf("a recall by meaning finds %d, and misses the words %q", got.Total, got.Unmatched)
+			}
+		}
+		check(t, view.Close())
 	}
 }

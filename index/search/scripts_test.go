@@ -62,6 +62,7 @@ func TestUnmatchedWords(t *testing.T) {
 		{Query{Text: "kayak canoe", Scope: "ann/"}, []string{"canoe"}},
 		{Query{Text: "kayak canoe", Filter: Filter{Subject: "bob/", SubjectPrefix: true}}, []string{"kayak"}},
 		{Query{Text: "kayak canoe", Filter: Filter{Source: new(sourceOf("a green canoe"))}}, []string{"kayak"}},
+		{Query{Text: "kayak canoe raft", ByValue: true, Filter: Filter{Source: new(sourceOf("a green canoe"))}}, []string{"raft"}},
 		{Query{Text: "牛奶 图书馆"}, []string{"图书馆"}},
 		{Query{Text: strings.Repeat("red ", maxShortBytes)}, nil},
 	} {

@@ -50,7 +50,8 @@ type Result struct {
 	// questions that still wait for their embedding, and Refused those whose text the service refused.
 	NoVectors           bool
 	Unembedded, Refused int
-	// Unmatched are the words that match nothing within the scope and the filter. TooLong says that
+	// Unmatched are the words that match nothing within the scope and the filter. A search by value ignores
+	// the filters on claims for this, and lists none if it has found something with a vector. TooLong says that
 	// the text has more words than count.
 	Unmatched []string
 	TooLong   bool
@@ -88,8 +89,12 @@ func (r *Result) find(s *Snapshot) error {
 	}
 	fields := slices.DeleteFunc(slices.Clone(allFields), func(f *field) bool { return f.shared && q.Scope != "" })
 	r.matcher = newMatcher(s, q.Text, allowed.Clone(), fields)
+	known := allowed
+	if q.ByValue { // its reader would take a word that a filter has excluded for one that was never said
+		known = allowed.Clone()
+	}
 	r.Exact = q.narrowByClaims(s, allowed)
-	r.Unmatched, r.TooLong = r.matcher.unmatchedIn(allowed), r.matcher.tooLong
+	r.Unmatched, r.TooLong = r.matcher.unmatchedIn(known), r.matcher.tooLong
 
 	hasText, hasVector := len(r.matcher.words) > 0, HasDirection(q.Vector)
 	matches := allowed
@@ -121,7 +126,9 @@ func (r *Result) find(s *Snapshot) error {
 	for doc := range r.neighbours {
 		matches.Add(doc)
 	}
-	r.list(s, ranking, matches)
+	if r.list(s, ranking, matches); q.ByValue && len(r.Candidates) > 0 {
+		r.Unmatched = nil // their meaning may have matched
+	}
 	return nil
 }
 
