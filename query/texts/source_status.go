@@ -1,6 +1,8 @@
 package texts
 
 import (
+	"slices"
+
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/prose"
@@ -69,16 +71,12 @@ func (h *history) followStatus(r query.Reader, status *assertion.SourceStatus) (
 
 // assume gives a claim the state that it has with a status. Its text can be retracted by hash and by name.
 func (c *said) assume(r query.Reader, status *assertion.SourceStatus) error {
-	c.retracted = status.Retracted
-	for _, other := range []assertion.Hash{c.SourceHash, c.NamedSource()} {
-		if other != status.Source {
-			record, err := r.View.Source(other)
-			if err != nil {
-				return err
-			}
-			c.retracted = c.retracted || query.FromSource(other, &record).Status == v1.SourceRetracted
-		}
+	others := slices.DeleteFunc([]assertion.Hash{c.SourceHash, c.NamedSource()}, func(h assertion.Hash) bool { return h == status.Source })
+	otherwise, err := anyRetracted(r, others...)
+	if err != nil {
+		return err
 	}
+	c.retracted = status.Retracted || otherwise
 	c.gone = c.retracted
 	return c.date(r)
 }

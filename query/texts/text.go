@@ -28,6 +28,28 @@ const (
 // PrepareText cuts a text, or the new messages of a conversation, into passages, and returns their claims
 // for an agent to sign.
 func PrepareText(r query.Reader, req v1.TextRequest) (*v1.TextResponse, error) {
+	out, err := prepare(r, req)
+	if err != nil || len(out.Passages) == 0 {
+		return out, err
+	}
+	retracted, err := anyRetracted(r, out.Passages[0].SourceHash, out.Passages[0].NamedSource())
+	if retracted {
+		out.Notes = append(out.Notes, "its source is retracted, so the text is not recalled until an administrator reinstates the source")
+	}
+	return out, err
+}
+
+func anyRetracted(r query.Reader, sources ...assertion.Hash) (bool, error) {
+	for _, source := range sources {
+		record, err := r.Whole.Source(source)
+		if err != nil || query.FromSource(source, &record).Status == v1.SourceRetracted {
+			return err == nil, err
+		}
+	}
+	return false, nil
+}
+
+func prepare(r query.Reader, req v1.TextRequest) (*v1.TextResponse, error) {
 	if req.History != nil {
 		return prepareConversation(r, req)
 	}
