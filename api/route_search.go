@@ -69,8 +69,8 @@ func searchParams() []paramDoc {
 		{in: inQuery, name: "predicate", schema: nameSchema, description: "Any name of one predicate."},
 		{in: inQuery, name: "by", schema: `{"type":"string","enum":["question","value"],"default":"question"}`,
 			description: "What is ranked. With value, each hit names the value that matched, and a question with many values has a hit for each one that matches."},
-		{in: inQuery, name: "since", schema: text, description: "Unix seconds or RFC 3339: questions with a claim stored then or later."},
-		{in: inQuery, name: "until", schema: text, description: "Unix seconds or RFC 3339: questions with a claim stored then or earlier."},
+		{in: inQuery, name: "since", schema: text, description: "Unix seconds, RFC 3339 or a date: questions with a claim stored then or later."},
+		{in: inQuery, name: "until", schema: text, description: "Unix seconds, RFC 3339 or a date: questions with a claim stored then or earlier."},
 		{in: inQuery, name: "time", schema: `{"type":"string","enum":["stored","stated"],"default":"stored"}`,
 			description: "What since and until bound. With stated, that is the claim's own timestamp, such as the time of a message."},
 		{in: inQuery, name: "agent_name", schema: nameSchema, description: "Questions with a claim by any agent that has this name; instead of `agent_id`."},
@@ -96,8 +96,11 @@ func parseSearch(c *call, wanted func(*call) (v1.SearchRequest, error)) (req fin
 		Text: strings.TrimSpace(request.Text), Vector: request.Vector,
 		Statuses: q.statuses(), Limit: q.number("limit", defaultSearchLimit, 1, v1.MaxLimit), From: q.searchCursor(request),
 		Consistency: q.consistency(), MinSimilarity: q.minSimilarity(request),
-		Filter: q.selection(), Since: q.instant("since"), Until: q.instant("until"),
+		Filter: q.selection(), Until: q.answerTime("until"),
 		ByValue: q.Get("by") == "value", Stated: q.Get("time") == "stated", AgentName: strings.TrimSpace(q.Get("agent_name")),
+	}
+	if q.Has("since") {
+		req.Since = new(q.start("since"))
 	}
 	if q.Has("time") && !req.Stated && q.Get("time") != "stored" {
 		q.refuse(fault.Invalid("time", fmt.Sprintf("%.40q is no kind of time", q.Get("time")), "use stored or stated"))

@@ -82,7 +82,7 @@ func decodeArguments(params []param, raw json.RawMessage) (arguments, error) {
 	// encoding/json silently replaces broken Unicode, which must not be signed. A list of
 	// claims may be too large for this check, which each of them gets by itself.
 	if len(given) > 0 && params[0].kind != objectsKind {
-		if err := assertion.CheckPlainJSON(raw); err != nil {
+		if err := assertion.CheckPlainJSON(withoutProse(params, given, raw)); err != nil {
 			return nil, err
 		}
 	}
@@ -100,6 +100,20 @@ func decodeArguments(params []param, raw json.RawMessage) (arguments, error) {
 		}
 	}
 	return args, nil
+}
+
+// withoutProse returns the JSON of a call without the arguments that are prose.
+func withoutProse(params []param, given map[string]json.RawMessage, raw json.RawMessage) json.RawMessage {
+	rest := maps.Clone(given)
+	for _, p := range params {
+		if p.prose {
+			delete(rest, p.name)
+		}
+	}
+	if len(rest) < len(given) {
+		raw, _ = json.Marshal(rest) // they were read from JSON
+	}
+	return raw
 }
 
 // plainText is a JSON string without surrounding spaces, "" for null, and any other

@@ -33,6 +33,10 @@ func TestArgumentsAsClientsSendThem(t *testing.T) {
 		{findTool(), `{"where":[{}]}`, `where: item 1: expected a string`},
 		{findTool(), `{"where":[1` + strings.Repeat(",1", maxListItems) + `]}`, `more than 100 items`},
 		{stateTool(), strings.Replace(claim, "4.2", `\ud800`, 1), `surrogate`},
+		{rememberTool(), `{"text":"kiwi \ud83d","source":"\ud83d"}`, `surrogate`},
+		{rememberTool(), `{"messages":["kiwi \ud83d"],"source":"chat"}`, `"source":"chat"`},
+		{rememberTool(), `{"text":"` + strings.Repeat("kiwi ", 60_000) + `\ud83d"}`, "kiwi \ufffd"},
+		{searchTool(), `{"query":"kiwi \ud83d"}`, "kiwi \ufffd"},
 		{voteTool(), `{"hash":"a","weight":"NaN"}`, `not a number`},
 		{stateTool(), `{"claims":[` + claim + `,null]}`, `claims: item 2: subject is missing`},
 	} {

@@ -23,8 +23,8 @@ func rememberTool() tool {
 		name: "remember", summary: "Store a text, and claims that quote it.", effect: signs, ownNames: true,
 		example: `{"text":"Jo left"}`,
 		params: []param{
-			{name: "text", description: "In full, e.g. a note"},
-			{name: "conversation", description: "To add to, e.g. trip"}, {name: "messages", kind: jsonKind}, {name: "append", kind: booleanKind},
+			{name: "text", description: "In full, e.g. a note", prose: true},
+			{name: "conversation", description: "To add to, e.g. trip"}, {name: "messages", kind: jsonKind, prose: true}, {name: "append", kind: booleanKind},
 			{name: "source", description: "Name, e.g. chat"},
 			{name: "claims", kind: objectsKind, description: "Facts, e.g. dates", fields: []param{
 				subjectParam, predicateParam, value, {name: "quote", description: "Verbatim, e.g. left", required: true},

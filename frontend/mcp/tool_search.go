@@ -5,11 +5,13 @@ import (
 	"errors"
 	"slices"
 	"strings"
+	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/literal"
+	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
 func searchTool() tool {
@@ -17,7 +19,7 @@ func searchTool() tool {
 		name: "search", summary: "Start here: search by words, best answers first.",
 		example: `{"query":"aspirin dose","source":"FDA label"}`,
 		params: paged(
-			param{name: "query", description: "Words, e.g. aspirin dose"}, prefixParam,
+			param{name: "query", description: "Words, e.g. aspirin dose", prose: true}, prefixParam,
 			param{name: "source", description: "What rests on it, e.g. FDA label"},
 			agentParam,
 			param{name: "predicate"}, param{name: "source_class"}, param{name: "since"}, param{name: "until"}, param{name: "time"}, param{name: "status", kind: listKind},
@@ -60,7 +62,9 @@ func (c *call) searchRequest(ctx context.Context) (s client.Search, err error) {
 		return s, errors.New("time: give stored or stated, which says what since and until bound")
 	}
 	for name, bound := range map[string]**uint64{"since": &s.Since, "until": &s.Until} {
-		if *bound, err = c.args.instant(name); err != nil {
+		if day, ok := unixtime.ParseDay(c.args.text(name), time.Now()); ok { // as the node reads it
+			*bound = new(map[string]uint64{"since": day.Start, "until": day.AsOf()}[name])
+		} else if *bound, err = c.args.instant(name); err != nil {
 			return s, err
 		} else if *bound != nil {
 			c.args[name] = timeText(**bound) // the next page must have the same filter

@@ -3,6 +3,7 @@
 import asyncio
 import copy
 import fcntl
+import json
 import multiprocessing
 import os
 import pickle
@@ -16,7 +17,7 @@ from pathlib import Path
 import pytest
 
 from nodes import ROOT, STEMEDB, wait_for
-from stemedb import AsyncMemory, FolderWarning, Memory, StemeDBError
+from stemedb import AsyncMemory, FolderWarning, Memory, StemeDBError, TextRemainsWarning
 
 
 @pytest.fixture
@@ -197,3 +198,17 @@ def test_closing_purges_what_was_erased_while_others_go_on(folder: Path) -> None
         assert "erased content may remain" in str(caught[-1].message)
         assert holders() == ["notes (1).txt"]
         assert state(other, 1) == "created"
+
+
+def test_an_erased_message_is_in_no_file_although_it_was_recalled_with(folder: Path) -> None:
+    said = "My locker code is zebra7731."
+    found = [{"subject": "user", "predicate": "locker", "value": "zebra7731", "quote": said}]
+    with Memory(path=folder, scope="ann") as memory:
+        for words in (said, f"{said} {'And so on. ' * 500}"):
+            memory.context(words)
+        text = memory.remember_text([said], "chat", model=lambda _: json.dumps(found))
+        with pytest.warns(TextRemainsWarning, match=f"{text.id}.*forget_text"):
+            memory.forget("user", "locker", erase=True)
+        memory.forget_text(text, erase=True)
+    files = [each for each in folder.rglob("*") if each.is_file()]
+    assert [each for each in files if b"zebra7731" in each.read_bytes()] == []

@@ -66,6 +66,8 @@ def test_recall_filters_by_agent_and_time(url: str, name: str) -> None:
     assert {each.predicate for each in memory.recall("pier", agent=name)} == {"length", "depth"}
     assert [each.value for each in memory.recall("pier", agent=scouts[1].key.agent_id)] == [4]
     assert [each.value for each in memory.recall("pier", since=None, until=MAY_8 + 0.5)] == [90]
+    day = date(2023, 5, 8)
+    assert [each.value for each in memory.recall("pier", since=day, until=day)] == [90]
     assert "no agent has the name" in memory.context("pier", agent="nobody")
     with pytest.raises(TypeError, match="sorce"):
         memory.recall("pier", sorce="map")  # type: ignore[call-arg]

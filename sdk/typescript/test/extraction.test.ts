@@ -58,3 +58,13 @@ test("erasing an update brings back what it replaced", async () => {
   assert.deepEqual((await memory.forgetText(text, { erase: true })).restored, [hash]);
   assert.equal((await memory.explain("Noor", "city")).value, "Malmo");
 });
+
+test("erasing a claim warns of the text that still says it", async () => {
+  const memory = new Memory({ url, apiKey, scope: "locker" });
+  const model = () => [{ subject: "Noor", predicate: "locker", value: "zebra", quote: "zebra" }];
+  const { id } = await memory.rememberText("My code is zebra.", { model });
+  const warned = once(process, "warning");
+  await memory.forget("Noor", "locker", { erase: true });
+  assert.match(String(await warned), new RegExp(`TextRemainsWarning.*${id}.*forgetText`));
+  assert.equal((await memory.recall("zebra", { agent: "me" })).length, 1);
+});

@@ -22,7 +22,7 @@ from .errors import (
 )
 from .export import ExportReport, verify_export
 from .facts import Explanation, Fact, Remembered
-from .forgetting import Forgotten
+from .forgetting import Forgotten, TextRemainsWarning
 from .keys import Key, Keyring
 from .memory import AsyncMemory, Memory
 from .recall import Recalled
@@ -62,6 +62,7 @@ __all__ = [
     "StemeDBError",
     "Supersession",
     "Table",
+    "TextRemainsWarning",
     "UnreachableError",
     "Value",
     "VerificationError",

@@ -1,5 +1,6 @@
 """Retracting or erasing a value, a question, a text or a scope."""
 
+import warnings
 from collections.abc import Mapping, Sequence
 from dataclasses import dataclass, field
 from typing import Any, Self, cast
@@ -17,6 +18,10 @@ from .values import Value
 _MAX_ERASED = 500  # by one request
 _SHOWN_OTHERS = 10
 _BROUGHT_BACK = "the text that had outdated it was forgotten"
+
+
+class TextRemainsWarning(UserWarning):
+    """Claims were erased, but the text that they were drawn from still says the same."""
 
 
 @dataclass(frozen=True)
@@ -114,6 +119,9 @@ class _Plan:
                 part = hashes[start : start + _MAX_ERASED]
                 body = {name: part, "reason": reason or "forgotten on request"}
                 await client.request("POST", "/v1/erasures", body)
+        if texts := ", ".join(self.left.texts):
+            problem = f"what was erased is still in the text {texts}; erase that with forget_text"
+            warnings.warn(problem, TextRemainsWarning, stacklevel=1)
         return self.left
 
     async def _bring_back(self, client: AsyncClient, key: Key) -> None:

@@ -233,7 +233,10 @@ class AsyncMemory:
         self, words: str, limit: int = 10, **filters: Unpack[RecallFilters]
     ) -> Recalled:
         """Return the answers, single values and passages that match best, whoever wrote them."""
-        return await _recall(self._inside, self._scope, words, limit, filters)
+        return await _recall(self._inside, self._scope, words, limit, self._with_me(filters))
+
+    def _with_me(self, filters: RecallFilters) -> RecallFilters:
+        return {**filters, "agent": self.key.agent_id} if filters.get("agent") == "me" else filters
 
     async def context(
         self,
@@ -247,6 +250,7 @@ class AsyncMemory:
 
         Tokens are estimated on the high side, unless you give your model's `count_tokens`.
         """
+        filters = self._with_me(filters)
         return await _context(self._inside, self._scope, words, budget, count_tokens, filters)
 
     async def explain(self, subject: str, predicate: str, limit: int = 20) -> Explanation:

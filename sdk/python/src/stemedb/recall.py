@@ -2,7 +2,7 @@
 
 import re
 from collections.abc import Callable, Iterable
-from datetime import datetime
+from datetime import date
 from typing import Any, TypedDict
 
 from ._scope import Scope
@@ -25,9 +25,9 @@ class RecallFilters(TypedDict, total=False):
     """Only what has a claim that meets all of these is recalled. Its answer still rests on all."""
 
     source: str | None  # the name of a source, or of texts
-    agent: str | None  # a name or an id
-    since: datetime | float | str | None  # the time of the claim or message, not that of storing it
-    until: datetime | float | str | None
+    agent: str | None  # a name, an id, or "me"
+    since: date | float | str | None  # the time of the claim or message, not that of storing it
+    until: date | float | str | None  # a date without a time includes its whole day, in UTC
 
 
 class Recalled(list[Fact]):

@@ -1,4 +1,5 @@
 // Retracting or erasing a value, a question, a text or a scope.
+import { warn } from "#platform";
 import { StemeDBError } from "../errors.js";
 import { encodeClaim } from "../signing/claim.js";
 import { cosign } from "../signing/sign.js";
@@ -83,6 +84,8 @@ export async function forget(
         await client.request("post", "/v1/erasures", { body });
       }
     }
+    const texts = all("texts").join(", ");
+    if (texts) warn(`what was erased is still in the text ${texts}; erase that with forgetText`, "TextRemainsWarning");
   } else {
     for (const hash of claims) await client.retract(key, hash, { reason });
   }

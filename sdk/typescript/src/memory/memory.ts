@@ -209,12 +209,16 @@ export class Memory {
 
   /** The answers, single values and passages that match the words best, whichever agent wrote them. */
   async recall(words: string, options: RecallOptions = {}): Promise<Recalled> {
-    return recall(this.#inside, this.#scope, words, options);
+    return recall(this.#inside, this.#scope, words, await this.#withMe(options));
+  }
+
+  async #withMe<T extends { agent?: string }>(options: T): Promise<T> {
+    return options.agent === "me" ? { ...options, agent: (await this.key()).agentId } : options;
   }
 
   /** What `recall` finds, as a block for a prompt within a budget of tokens. */
   async context(words: string, options: ContextOptions = {}): Promise<string> {
-    return context(this.#inside, this.#scope, words, options);
+    return context(this.#inside, this.#scope, words, await this.#withMe(options));
   }
 
   /** The answer to a question, with up to `limit` candidates and claims. */

@@ -18,9 +18,9 @@ export type Recalled = Fact[] & {
 export interface RecallFilters {
   /** The name of a source, or of texts. */
   source?: string;
-  /** A name or an id. */
+  /** A name, an id, or "me". */
   agent?: string;
-  /** The time of the claim or message, not that of storing it: a Date, Unix seconds or RFC 3339. */
+  /** The time of the claim or message, not that of storing it: a Date, Unix seconds, RFC 3339 or a day in UTC. */
   since?: Date | number | string;
   until?: Date | number | string;
 }
