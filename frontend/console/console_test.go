@@ -1,11 +1,8 @@
 package console
 
 import (
-	"math"
 	"strings"
 	"testing"
-
-	"pgregory.net/rapid"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -62,46 +59,6 @@ func TestAVisitEndsAfterAPause(t *testing.T) {
 			t.Errorf("%q: since %d, latest %d", stored, since, latest)
 		}
 	}
-}
-
-func TestAnAxisHoldsItsNumbers(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		a := rapid.Float64().Draw(t, "a")
-		b := rapid.OneOf(rapid.Float64(), rapid.Just(a), rapid.Just(math.Nextafter(a, 0))).Draw(t, "b")
-		scale, ok := newAxis(min(a, b), max(a, b))
-		if size := max(math.Abs(a), math.Abs(b)); !ok && (size < 1e-280 || size > 1e280) {
-			return
-		}
-		if ticks := scale.ticks(); len(ticks) < 2 || len(ticks) > axisSteps+3 || ticks[0].Label == ticks[1].Label {
-			t.Fatalf("ticks %v", ticks)
-		}
-		for _, n := range []float64{a, b} {
-			if x := scale.x(n); !(x >= 0 && x <= 100) {
-				t.Fatalf("%g is at %g %%", n, x)
-			}
-		}
-	})
-}
-
-func TestBoxesOfAnyGraphDoNotOverlap(t *testing.T) {
-	rapid.Check(t, func(t *rapid.T) {
-		g := &graph{Boxes: []*box{{}, {}, {}, {}, {}}}
-		anyBox := rapid.SampledFrom(g.Boxes)
-		for range rapid.IntRange(0, 8).Draw(t, "edges") {
-			g.Edges = append(g.Edges, edge{From: anyBox.Draw(t, "from"), To: anyBox.Draw(t, "to")})
-		}
-		g.layOut()
-		for i, a := range g.Boxes {
-			if a.X < 0 || a.Y < 0 || a.X+boxWidth > g.Width || a.Y+boxHeight > g.Height {
-				t.Fatalf("%+v is outside %d × %d", a, g.Width, g.Height)
-			}
-			for _, b := range g.Boxes[:i] {
-				if a.Y == b.Y && max(a.X-b.X, b.X-a.X) < boxWidth {
-					t.Fatalf("%+v covers %+v", a, b)
-				}
-			}
-		}
-	})
 }
 
 func TestOnlyAReportedDigestDiffers(t *testing.T) {

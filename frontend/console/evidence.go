@@ -8,6 +8,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/console/picture"
 )
 
 const (
@@ -21,7 +22,7 @@ type evidenceView struct {
 	Claims, Sources, Agents int
 	// Partial says that the question has more claims than the v1.MaxLimit shown.
 	Partial bool
-	Line    *numberLine
+	Line    *picture.Line
 	Classes []assertion.SourceClass
 	// Basis is what the lens has weighed the claims by: "reliability", "trust", "votes" or "weight".
 	Basis string

@@ -7,6 +7,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/console/tableview"
 )
 
 // This file lays out the counts of the API, for the pages that show many questions at once.
@@ -36,7 +37,7 @@ func shares(c v1.VerdictCounts, predicate string) []share {
 	from := 0.0
 	for i := range all {
 		s := &all[i]
-		s.URL = address(tablePath, "show", predicate, "verdict", s.Word.Code())
+		s.URL = address(tableview.Path, "show", predicate, "verdict", s.Word.Code())
 		s.From, s.Width = from, 100*float64(s.Count)/float64(max(c.Total, 1))
 		from += s.Width
 	}
@@ -55,7 +56,7 @@ type predicateRow struct {
 func (v *visit) predicateRows(counts *v1.VerdictsResponse) []predicateRow {
 	rows := make([]predicateRow, len(counts.Predicates))
 	for i, p := range counts.Predicates {
-		rows[i] = predicateRow{p, shares(p.Counts, p.Predicate), address(tablePath, "show", p.Predicate), v.disputesOn(p.Predicate)}
+		rows[i] = predicateRow{p, shares(p.Counts, p.Predicate), address(tableview.Path, "show", p.Predicate), v.disputesOn(p.Predicate)}
 	}
 	slices.SortStableFunc(rows, func(a, b predicateRow) int { return cmp.Compare(b.Counts.Total, a.Counts.Total) })
 	return rows

@@ -9,6 +9,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/console/picture"
 )
 
 const (
@@ -23,7 +24,7 @@ type claimView struct {
 	Fields []metadataField
 	// Cut says that some text is not shown in full.
 	Cut    bool
-	Graph  *graph
+	Graph  *picture.Graph
 	Votes  []v1.Vote
 	Events []claimEvent
 	// OlderEvents counts those that are not shown.

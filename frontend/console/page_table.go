@@ -12,14 +12,15 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/console/tableview"
 )
 
 type tableView struct {
-	tableAddress
+	tableview.Address
 	// Choices are the predicates that the form offers, and FormFilters its filters, the last one empty.
 	Choices     []columnChoice
-	FormFilters []tableFilter
-	Operators   []option
+	FormFilters []tableview.Filter
+	Operators   []tableview.Operator
 	Lenses      []option
 	Behind      *behind
 	// Problem says what is wrong with the form. There is no table then.
@@ -75,7 +76,7 @@ func (c *tableCell) MoreValues() int { return len(c.Listed()) - len(c.Evidence()
 var errTooWide = errors.New("the table has more columns than a page")
 
 func tablePage(v *visit) (*page, error) {
-	view := &tableView{Operators: filterOperators, Lenses: lensOptions}
+	view := &tableView{Operators: tableview.Operators, Lenses: lensOptions}
 	p := &page{Template: "table", Title: "Table", Data: view}
 	// The counts are read beside the rows, since the page may have to wait for both.
 	consistency := v.consistency()
@@ -85,7 +86,9 @@ func tablePage(v *visit) (*page, error) {
 	defer counting.Wait()
 
 	var err error
-	if view.tableAddress, err = parseTableAddress(v.params); err == nil {
+	if view.Address, err = tableview.Parse(v.params); err != nil {
+		err = badRequest("%v", err)
+	} else {
 		view.respell(v)
 		err = view.read(v, consistency, counted)
 	}
@@ -114,12 +117,12 @@ func (view *tableView) respell(v *visit) {
 	for i, n := range names {
 		view.Entities[i] = n.Subject
 	}
-	view.Entities = lines(view.Entities)
+	view.Entities = tableview.Lines(view.Entities)
 }
 
 // read fills in the page's rows. Unless columns were chosen, those with most answers come first.
 func (view *tableView) read(v *visit, consistency client.Consistency, counted func() (*v1.VerdictsResponse, error)) error {
-	query := view.query()
+	query := view.Query()
 	query.With, query.Limit, query.Consistency = v1.TableWithAnswers, rowsPerPage, consistency
 	query.Cursor = strconv.Itoa((view.Page - 1) * rowsPerPage)
 	// The rows of the whole table are the entities, which the node keeps counted.
@@ -128,7 +131,7 @@ func (view *tableView) read(v *visit, consistency client.Consistency, counted fu
 	var rows []*v1.TableRow
 	ask := func() (*v1.TableEnd, error) {
 		return v.api.Table(v.ctx, query, func(h *v1.TableHeader) error {
-			if columns = h.Columns; len(columns) > maxColumns {
+			if columns = h.Columns; len(columns) > tableview.MaxColumns {
 				return errTooWide
 			}
 			return nil
@@ -148,11 +151,11 @@ func (view *tableView) read(v *visit, consistency client.Consistency, counted fu
 	if len(view.Show) == 0 {
 		answers := answersByPredicate(counts)
 		slices.SortStableFunc(columns, func(a, b v1.TableColumn) int { return cmp.Compare(answers[b.Predicate], answers[a.Predicate]) })
-		for _, c := range first(maxColumns, columns) {
+		for _, c := range first(tableview.MaxColumns, columns) {
 			query.Show = append(query.Show, c.Predicate)
 		}
 	}
-	if view.Omitted = max(len(columns)-maxColumns, 0); view.Omitted > 0 {
+	if view.Omitted = max(len(columns)-tableview.MaxColumns, 0); view.Omitted > 0 {
 		query.NoTotal = false
 		if end, err = ask(); err != nil {
 			return err
@@ -214,11 +217,11 @@ func (view *tableView) paginate(end *v1.TableEnd) {
 	view.Total, view.From, view.To, view.Notes = end.Total, skipped+1, skipped+end.Rows, append(view.Notes, end.Notes...)
 	view.Pages = max((end.Total+rowsPerPage-1)/rowsPerPage, 1)
 	if view.Page > 1 {
-		view.First, view.Prev = view.onPage(1), view.onPage(min(view.Page-1, view.Pages))
+		view.First, view.Prev = view.OnPage(1), view.OnPage(min(view.Page-1, view.Pages))
 	}
 	if view.Page < view.Pages {
-		if view.Next = view.onPage(view.Page + 1); !view.Uncounted {
-			view.Last = view.onPage(view.Pages)
+		if view.Next = view.OnPage(view.Page + 1); !view.Uncounted {
+			view.Last = view.OnPage(view.Pages)
 		}
 	}
 }
@@ -226,7 +229,7 @@ func (view *tableView) paginate(end *v1.TableEnd) {
 // download is the address of all pages of the view as a file. It has the verdicts too, since a
 // value alone would hide a dispute.
 func (view *tableView) download(v *visit, columns []string, format string) string {
-	query := view.query()
+	query := view.Query()
 	if query.Show = columns; v.Leaderless {
 		query.Consistency = v.consistency()
 	}
@@ -249,18 +252,18 @@ func (view *tableView) offer(v *visit, counts *v1.VerdictsResponse) {
 		names = append(names, f.Column)
 	}
 	answers := answersByPredicate(counts)
-	for i, name := range lines(append(names, view.VerdictOn)) {
+	for i, name := range tableview.Lines(append(names, view.VerdictOn)) {
 		view.Choices = append(view.Choices, columnChoice{name, i < len(view.Show), answers[name]})
 	}
 	view.Behind = v.behind("The answers of each column", counts.Freshness)
 	view.FormFilters = slices.Clone(view.Filters)
 	if len(view.Filters) < v1.MaxFindConditions {
-		view.FormFilters = append(view.FormFilters, tableFilter{})
+		view.FormFilters = append(view.FormFilters, tableview.Filter{})
 	}
 }
 
 // Narrowed reports whether the view differs from the whole table.
-func (view *tableView) Narrowed() bool { return view.onPage(1) != tablePath }
+func (view *tableView) Narrowed() bool { return view.OnPage(1) != tableview.Path }
 
 // SortColumn is the predicate that the rows are sorted by, if any.
 func (view *tableView) SortColumn() string { return strings.TrimPrefix(view.Sort, "-") }

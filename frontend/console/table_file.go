@@ -7,10 +7,11 @@ import (
 	"net/http"
 
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/console/tableview"
 )
 
 // tableFilePath takes the parameters of GET /v1/table.
-const tableFilePath = tablePath + "/file"
+const tableFilePath = tableview.Path + "/file"
 
 // tableFile lets the API stream a table to the visitor, for as long as that takes. Only a refusal
 // becomes a page.
