@@ -56,6 +56,8 @@ func tableRoute() route {
 				description: "Parquet and xlsx begin to arrive when the last row is resolved."},
 			{in: inQuery, name: "verdicts", schema: `{"type":"boolean","default":false}`, example: "false",
 				description: "Adds a column of verdicts to each predicate. In ndjson, every cell has its verdict anyway."},
+			{in: inQuery, name: "rivals", schema: `{"type":"boolean","default":false}`, example: "false",
+				description: "Adds to each cell the values that are tied with it or stand against it, in a file as a column `PREDICATE.rivals`."},
 			{in: inQuery, name: "ids", schema: `{"type":"boolean","default":false}`, example: "false",
 				description: "Adds a column `SOURCE.id` for each source whose records a job has matched."},
 			{in: inQuery, name: "strict", schema: `{"type":"boolean","default":false}`, example: "false",
@@ -89,6 +91,7 @@ func parseTable(c *call) table.TableRequest {
 	t.Window = paging.Window{Offset: q.offset(), Limit: q.number("limit", 0, 1, math.MaxInt32)}
 	t.Exact = q.flag("exact", false) && q.Get("subject") != "" && !strings.HasSuffix(q.Get("subject"), "*")
 	t.Sources, t.Answers = q.Get("with") == v1.TableWithSources, q.Get("with") == v1.TableWithAnswers
+	t.Rivals = q.flag("rivals", false)
 	if q.Has("with") && !t.Sources && !t.Answers {
 		q.refuse(fault.Invalid("with", "neither sources nor answers", "use sources or answers; every cell has its verdict"))
 	}

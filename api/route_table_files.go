@@ -26,7 +26,7 @@ type tableFile struct {
 // parseTableFile returns nil for NDJSON. A file has no room for whole answers, so it gets their sources.
 func parseTableFile(q *queryString, request *table.TableRequest) *tableFile {
 	format := sheet.Format{Name: cmp.Or(q.Get("format"), "ndjson"), ExactCSV: q.flag("exact_csv", false)}
-	file := &tableFile{format, sheet.Layout{Verdicts: q.flag("verdicts", false), Sources: request.Sources || request.Answers}}
+	file := &tableFile{format, sheet.Layout{Verdicts: q.flag("verdicts", false), Rivals: request.Rivals, Sources: request.Sources || request.Answers}}
 	if tableMedia[format.Name] == "" {
 		q.refuse(fault.Invalid("format", "not a format of tables", "use ndjson, csv, parquet or xlsx"))
 	}

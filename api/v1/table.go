@@ -108,6 +108,8 @@ type TableCell struct {
 	Rule *StandingRule `json:"rule,omitempty"`
 	// Sources are the names of the strongest sources, at most 5 for each value, if they were asked for.
 	Sources []string `json:"sources,omitempty"`
+	// Rivals are the values that are tied with Value, and the 10 strongest against it, in words, if they were asked for.
+	Rivals []string `json:"rivals,omitempty"`
 	// Answer is the whole answer, if it was asked for. Its shown values are not limited to 100.
 	Answer *Answer `json:"answer,omitempty"`
 }

@@ -10,8 +10,8 @@ import (
 // Layout spreads the cells of a resolved table over the columns of a file.
 type Layout struct {
 	Columns []v1.TableColumn
-	// Verdicts, Sources and Rules each add a column to every predicate.
-	Verdicts, Sources, Rules bool
+	// Verdicts, Rivals, Sources and Rules each add a column to every predicate.
+	Verdicts, Rivals, Sources, Rules bool
 }
 
 func (f Format) hasTypes() bool { return f.Name != "csv" && f.Name != "ndjson" }
@@ -41,6 +41,9 @@ func (l *Layout) Header() []v1.TableColumn {
 		if l.Verdicts {
 			header = append(header, ours(c.Predicate+".verdict", false))
 		}
+		if l.Rivals {
+			header = append(header, ours(c.Predicate+".rivals", true))
+		}
 		if l.Sources {
 			header = append(header, ours(c.Predicate+".sources", true))
 		}
@@ -63,16 +66,23 @@ func (l *Layout) Cells(r *v1.TableRow, f Format) []any {
 		if l.Verdicts {
 			cells = append(cells, cmp.Or(cell.Verdict, v1.VerdictNone))
 		}
+		if l.Rivals {
+			cells = append(cells, listOf(cell.Rivals))
+		}
 		if l.Sources {
-			sources := make([]any, len(cell.Sources))
-			for i, name := range cell.Sources {
-				sources[i] = name
-			}
-			cells = append(cells, sources)
+			cells = append(cells, listOf(cell.Sources))
 		}
 		if l.Rules {
 			cells = append(cells, cell.Rule.String())
 		}
 	}
 	return cells
+}
+
+func listOf(texts []string) []any {
+	list := make([]any, len(texts))
+	for i, text := range texts {
+		list[i] = text
+	}
+	return list
 }

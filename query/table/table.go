@@ -34,8 +34,8 @@ type TableRequest struct {
 	VerdictOn string
 	// NoTotal ends an unsorted page without counting the rows after it.
 	NoTotal bool
-	// Sources and Answers ask for those fields of each cell.
-	Sources, Answers bool
+	// Sources, Rivals and Answers ask for those fields of each cell.
+	Sources, Rivals, Answers bool
 	// Typed gives the table a schema, and cells that keep to it. With Strict, a cell that does not fit
 	// is an error instead of a note.
 	Typed, Strict bool

@@ -90,6 +90,12 @@ func (t *Table) cell(r query.Reader, a query.Ask, q *query.Reading, resolution *
 		cell.Value = values[0]
 	}
 	cell.Typed = column.typed(shown, values)
+	if t.req.Rivals {
+		const most = 10
+		for _, v := range slices.Concat(j.Shown[len(shown):], paging.First(j.Rivals, most)) {
+			cell.Rivals = append(cell.Rivals, q.Rules.Words(v))
+		}
+	}
 	var err error
 	if cell.Rule, err = r.RuleOf(q, j); err != nil || !t.req.Sources && !t.req.Answers {
 		return cell, err
