@@ -17,13 +17,13 @@ func prepareForgetRoute() route {
 	return read(parseForget, texts.PrepareForget, route{
 		method: http.MethodPost, path: "/v1/forget/prepare", access: auth.Read, scope: noSubject,
 		id: "prepareForget", tag: tagClaims, summary: "The claims to retract or erase in order to forget something",
-		description: "Selects a value, a question, a text with the claims extracted from it, or the whole scope of the request. " +
+		description: "Selects a value, a question, a text or one of its passages with the claims extracted from it, or the whole scope of the request. " +
 			"Returns the agent's claims, and what others still state. Read all pages first, then use `/v1/supersede` or `/v1/erasures`. Changes nothing.",
 		body: &bodyDoc{description: "What to forget.", media: []string{v1.MediaJSON}, schemas: []string{"ForgetRequest"},
 			example: `{"subject":"pantry","predicate":"stocks","value":{"type":"Text","value":"rice"},` + exampleAgent + `}`},
 		answers: []answerDoc{{http.StatusOK, "A page of the claims.", v1.MediaJSON, "ForgetResponse"}},
 		codes: append(bodyCodes(), assertion.CodeMissingField, assertion.CodeObjectInvalid, assertion.CodeNumberNotFinite,
-			assertion.CodeSubjectInvalid, v1.CodeBadCursor),
+			assertion.CodeSubjectInvalid, v1.CodeBadCursor, v1.CodeAssertionNotFound, v1.CodeErased),
 	})
 }
 
@@ -37,15 +37,15 @@ func parseForget(c *call) (req v1.ForgetRequest) {
 	refuse := func(field, detail, fix string) {
 		q.refuse(&fault.Error{Code: assertion.CodeSubjectInvalid, Field: field, Detail: detail, Fix: fix})
 	}
-	const choose = "give either subject and predicate, or text, or all"
+	const choose = "give either subject and predicate, or text, or passage, or all"
 	switch question := req.Subject != "" || req.Predicate != "" || req.Value != nil; {
-	case question && (req.Text != "" || req.All), req.Text != "" && req.All:
+	case question && (req.Text != "" || req.All), req.Text != "" && req.All, req.Passage != nil && (question || req.Text != "" || req.All):
 		refuse("subject", "more than one thing to forget is named", choose)
 	case req.All && c.scope == "":
 		refuse("all", "the request has no scope", "name a scope; nothing forgets everything at once")
 	case req.Text != "" && !textID.MatchString(req.Text):
 		refuse("text", "not the id of a text", "give the 16 digits that storing the text returned")
-	case req.All, req.Text != "":
+	case req.All, req.Text != "", req.Passage != nil:
 	case req.Subject == "" || req.Predicate == "":
 		refuse("subject", "the subject or the predicate is missing", choose)
 	default:

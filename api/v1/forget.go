@@ -3,7 +3,7 @@ package v1
 import "github.com/stemedb/stemedb/assertion"
 
 // ForgetRequest is the body of POST /v1/forget/prepare. It names a question, which a value may
-// narrow, or a text, or all of the request's scope.
+// narrow, or a text, or one passage, or all of the request's scope.
 //
 //schema:closed
 type ForgetRequest struct {
@@ -15,6 +15,8 @@ type ForgetRequest struct {
 	Value *assertion.ObjectValue `json:"value,omitempty"`
 	// Text is the id of a text. It selects the passages and the claims that were extracted from them.
 	Text string `json:"text,omitempty"`
+	// Passage is the hash of one passage of a text. It selects that and the claims that were extracted from it.
+	Passage *assertion.Hash `json:"passage,omitempty"`
 	// All selects every claim in the scope of the request, which must have one.
 	All bool `json:"all,omitempty"`
 	// Erase asks for what an erasure must remove: the claims of every agent, withdrawn ones too.

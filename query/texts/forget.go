@@ -6,9 +6,11 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/records"
 )
 
 // forgetting is one call of PrepareForget.
@@ -24,6 +26,9 @@ type forgetting struct {
 // will still state it, and of those that come back because a forgotten text had updated them.
 func PrepareForget(r query.Reader, req v1.ForgetRequest) (*v1.ForgetResponse, error) {
 	f := forgetting{r, req, &v1.ForgetResponse{Claims: []assertion.Hash{}, Others: []v1.StillStated{}, Index: r.Index()}, map[assertion.Hash]bool{}}
+	if req.Passage != nil {
+		return f.out, f.takePassage()
+	}
 	rules, filters, err := f.selection()
 	if err != nil || len(filters) == 0 {
 		return f.out, err
@@ -47,19 +52,8 @@ func PrepareForget(r query.Reader, req v1.ForgetRequest) (*v1.ForgetResponse, er
 	if err != nil {
 		return nil, err
 	}
-	touched := map[assertion.Question]bool{}
-	for _, claim := range claims {
-		if q := (assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}); req.Text != "" && !assertion.IsPassage(q.Predicate) && !touched[q] {
-			touched[q] = true
-			if err := f.bringBack(q, claim.SourceHash); err != nil {
-				return nil, err
-			}
-		}
-		if (req.Erase || !claim.Superseded) && (req.Value == nil || sameValue(rules, *req.Value, claim.Object)) {
-			if err := f.take(claim); err != nil {
-				return nil, err
-			}
-		}
+	if err := f.takeAll(claims, rules); err != nil {
+		return nil, err
 	}
 	if next == "" {
 		i++
@@ -68,6 +62,48 @@ func PrepareForget(r query.Reader, req v1.ForgetRequest) (*v1.ForgetResponse, er
 		f.out.NextCursor = paging.JoinCursor(i, next)
 	}
 	return f.out, nil
+}
+
+// takeAll takes those of some selected claims that are still there, and brings back what those of a text had updated.
+func (f *forgetting) takeAll(claims []*assertion.Claim, rules lens.Rules) error {
+	touched := map[assertion.Question]bool{}
+	for _, claim := range claims {
+		if q := (assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}); f.Text != "" && !assertion.IsPassage(q.Predicate) && !touched[q] {
+			touched[q] = true
+			if err := f.bringBack(q, claim.SourceHash); err != nil {
+				return err
+			}
+		}
+		if (f.Erase || !claim.Superseded) && (f.Value == nil || sameValue(rules, *f.Value, claim.Object)) {
+			if err := f.take(claim); err != nil {
+				return err
+			}
+		}
+	}
+	return nil
+}
+
+// takePassage forgets one passage as if it were a text of its own. The passage is the last of the claims.
+func (f *forgetting) takePassage() error {
+	passage, err := records.ClaimUntil(f.Reader, *f.Passage, query.Forever)
+	if err != nil {
+		return err
+	}
+	if !assertion.IsPassage(passage.Predicate) {
+		return &fault.Error{Code: v1.CodeAssertionNotFound, Field: "passage", Detail: passage.Hash.Short() + " is no passage", Fix: "give its subject, predicate and value instead"}
+	}
+	drawn, err := f.View.Derived(passage.Hash, v1.MaxScannedClaims)
+	if err != nil {
+		return err
+	}
+	f.Text = assertion.TextID(passage.SourceHash)
+	drawn = slices.DeleteFunc(drawn, func(c *assertion.Claim) bool { return !f.Sees(c.Subject) || !f.isFrom(c, passage.SourceHash) })
+	return f.takeAll(append(drawn, passage), lens.Rules{})
+}
+
+// isFrom reports whether a claim was extracted from the text that is being forgotten, or from its chosen passage.
+func (f *forgetting) isFrom(c *assertion.Claim, text assertion.Hash) bool {
+	return c.SourceHash == text && (f.Passage == nil || slices.Contains(c.DerivedFrom, *f.Passage))
 }
 
 // selection returns filters for the claims that the request names, and the rules of their values.

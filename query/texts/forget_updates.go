@@ -19,7 +19,7 @@ func (f *forgetting) bringBack(q assertion.Question, text assertion.Hash) error 
 		return err
 	}
 	mayChange := func(c *said) bool { return f.Erase || c.by == f.AgentID }
-	inText := func(c *said) bool { return c.SourceHash == text && mayChange(c) }
+	inText := func(c *said) bool { return f.isFrom(c.Claim, text) && mayChange(c) }
 	restored := map[*said]bool{}
 	for _, c := range h.claims {
 		c.gone = c.gone || inText(c)

@@ -20,7 +20,9 @@ type diary struct {
 	*querytest.Fixture
 	subject string
 	ids     []string
-	steps   uint64
+	// passages are those of all texts, in order.
+	passages []assertion.Hash
+	steps    uint64
 }
 
 // tell stores a text such as "add Graz; update Porto", which has a message for each item. "3: " before it
@@ -49,7 +51,7 @@ func (d *diary) tell(line string) {
 	for _, claim := range querytest.Run(d.Fixture, texts.Extract, v1.ExtractRequest{AgentID: owner, Passages: text.Parts[0], Reply: new(string(reply))}).Claims {
 		d.state(claim)
 	}
-	d.ids = append(d.ids, text.ID)
+	d.ids, d.passages = append(d.ids, text.ID), append(d.passages, text.Parts[0]...)
 }
 
 func (d *diary) state(claim v1.ExtractedClaim) {
@@ -66,8 +68,10 @@ func (d *diary) supersede(h assertion.Hash, how assertion.SupersessionType, by *
 	d.Write(s)
 }
 
-func (d *diary) forget(n int) {
-	plan := querytest.Run(d.Fixture, texts.PrepareForget, v1.ForgetRequest{AgentID: owner, Text: d.ids[n]})
+func (d *diary) forget(n int) { d.carryOut(v1.ForgetRequest{AgentID: owner, Text: d.ids[n]}) }
+
+func (d *diary) carryOut(req v1.ForgetRequest) {
+	plan := querytest.Run(d.Fixture, texts.PrepareForget, req)
 	for _, h := range plan.Restores {
 		d.supersede(h, assertion.Restores, nil)
 	}
@@ -191,6 +195,31 @@ func TestAnOlderUpdateGivesWayToOthersOnlyIfTheyAreAsStrong(t *testing.T) {
 	out := querytest.Run(f, texts.Extract, v1.ExtractRequest{AgentID: owner, Passages: text.Parts[0], Reply: reply(`"quote":"moved to Linz","predicate":"p","value":"Linz","action":"update"`)})
 	if out.Claims[0].Assertion.Qualified() {
 		t.Errorf("a weaker source has ended %s", out.Claims[0].Assertion.SourceMetadata)
+	}
+}
+
+func TestForgettingOnePassageLeavesTheRestOfItsText(t *testing.T) {
+	f := querytest.Empty(t)
+	for i, c := range []struct {
+		text     string
+		passages []int
+		want     string
+	}{
+		{"add Graz; update Porto", []int{1}, "Graz"},
+		{"add Graz; update Porto", []int{0}, "Porto"},
+		{"add Graz; update Porto", []int{0, 1}, ""},
+		{"add Graz; update Porto; update Faro", []int{1}, "Faro"},
+		{"add Graz; update Porto; update Faro", []int{1, 2}, "Graz"},
+		{"add nuts; also soy; also egg", []int{1, 1}, "egg nuts"},
+	} {
+		d := diary{Fixture: f, subject: fmt.Sprint("case ", i)}
+		d.tell(c.text)
+		for _, n := range c.passages {
+			d.carryOut(v1.ForgetRequest{AgentID: owner, Passage: &d.passages[n]})
+		}
+		if got := d.answer(); got != c.want {
+			t.Errorf("%s without %v: %q, want %q", c.text, c.passages, got, c.want)
+		}
 	}
 }
 
