@@ -13,7 +13,7 @@ import (
 // if it records none.
 func (w *write) authority(ctx context.Context, e assertion.Entry) (id string, err error) {
 	switch {
-	case w.asAdmin:
+	case w.asAdmin, w.overrules(ctx, e):
 		id = auth.Actor(w.Key)
 	case w.Key == nil:
 	case attributed(e):
@@ -28,6 +28,19 @@ func (w *write) authority(ctx context.Context, e assertion.Entry) (id string, er
 		id = w.Key.ID
 	}
 	return id, err
+}
+
+type overrulingKey struct{}
+
+// Overruling returns a context in which an administrator's supersessions, and those that come with a
+// correction, apply to anybody's claims, also on a node without API keys. No request over the network
+// can have it, so an agent's own call never overrules another agent by mistake.
+func Overruling(ctx context.Context) context.Context {
+	return context.WithValue(ctx, overrulingKey{}, true)
+}
+
+func (w *write) overrules(ctx context.Context, e assertion.Entry) bool {
+	return (w.corrected != nil || e.Kind() == assertion.KindSupersession) && ctx.Value(overrulingKey{}) != nil && auth.May(w.Key, auth.Admin)
 }
 
 // attributed reports whether an entry records its key only from assertion.AttributionFormat on.

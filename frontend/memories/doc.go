@@ -1,0 +1,13 @@
+// Package memories lists what agents have remembered, and lets a person correct or forget it, so
+// that the agents recall the new state. A memory is one claim: a passage of a text, or a value for a question.
+//
+// The person does not have the agent's signing key. An [Editor] therefore acts as an administrator,
+// whose API key the log records, and signs with a key that it makes for one change and then forgets.
+//
+// Invariants:
+//   - What must go for something to be forgotten is decided by the node, as for the SDKs.
+//   - A forgotten memory is retracted last, so that an interrupted attempt can be repeated.
+//   - Other agents' values stay. If they stand against a correction, a decision makes it the answer.
+//
+// It must never erase anything, or sign in an agent's name.
+package memories

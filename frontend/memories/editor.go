@@ -1,0 +1,147 @@
+package memories
+
+import (
+	"context"
+	"crypto/ed25519"
+	"errors"
+	"fmt"
+	"slices"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+// The refusals of an Editor. Nothing has changed after either.
+var (
+	ErrGone        = errors.New("this memory was corrected or forgotten in the meantime")
+	ErrQuarantined = errors.New("the content defence holds the correction for review, so the memory stays as it was")
+)
+
+// Editor changes one memory.
+type Editor struct {
+	api    *client.Client
+	by     string
+	now    uint64
+	key    ed25519.PrivateKey
+	Memory *v1.Assertion
+}
+
+// Edit begins a change by a person with a name, at a time in Unix seconds. api must be able to
+// supersede anybody's claims.
+func Edit(ctx context.Context, api *client.Client, memory assertion.Hash, by string, now uint64) (*Editor, error) {
+	found, err := api.Get(ctx, memory, client.Consistency{})
+	if err != nil {
+		return nil, err
+	}
+	if found.Superseded {
+		return nil, ErrGone
+	}
+	key, err := client.GenerateKey()
+	return &Editor{api, by, now, key, &found.Assertion}, err
+}
+
+func (e *Editor) question() client.Query {
+	return client.Query{Subject: e.Memory.Subject, Predicate: e.Memory.Predicate}
+}
+
+// claims reads all pages of a query.
+func (e *Editor) claims(ctx context.Context, query client.Query) (all []v1.Assertion, _ error) {
+	for query.Limit = v1.MaxLimit; ; {
+		page, err := e.api.Query(ctx, query)
+		if err != nil {
+			return nil, err
+		}
+		if all, query.Cursor = append(all, page.Assertions...), page.NextCursor; query.Cursor == "" {
+			return all, nil
+		}
+	}
+}
+
+// plan joins all that the node says about forgetting the memory. Of a passage, that covers the
+// copies of other agents, and the wordings that were corrected, from which claims may be left.
+func (e *Editor) plan(ctx context.Context) (all v1.ForgetResponse, _ error) {
+	m := e.Memory
+	requests := []v1.ForgetRequest{{AgentID: m.Signatures[0].AgentID, Subject: m.Subject, Predicate: m.Predicate, Value: &m.Object}}
+	if assertion.IsPassage(m.Predicate) {
+		query := e.question()
+		query.IncludeSuperseded, query.NoAliases = true, true
+		versions, err := e.claims(ctx, query)
+		if err != nil {
+			return all, err
+		}
+		requests = nil
+		for i := range versions { // two messages that were stored at once may share a subject
+			if p := &versions[i]; p.Object == m.Object || p.Superseded && CorrectedBy(m) != "" {
+				requests = append(requests, v1.ForgetRequest{AgentID: p.Signatures[0].AgentID, Passage: &p.Hash})
+			}
+		}
+	}
+	for _, request := range requests {
+		for more := true; more; more = request.Cursor != "" {
+			page, err := e.api.PrepareForget(ctx, request)
+			if err != nil {
+				return all, err
+			}
+			request.Cursor = page.NextCursor
+			all.Claims, all.Others, all.Texts = append(all.Claims, page.Claims...), append(all.Others, page.Others...), append(all.Texts, page.Texts...)
+			all.Restores, all.Resumed = append(all.Restores, page.Restores...), append(all.Resumed, page.Resumed...)
+		}
+	}
+	return all, nil
+}
+
+// set retracts or restores claims, one by one.
+func (e *Editor) set(ctx context.Context, how assertion.SupersessionType, reason string, claims ...assertion.Hash) error {
+	for _, h := range claims {
+		s := &assertion.Supersession{Superseded: h, Type: how, Reason: reason, Timestamp: e.now}
+		s.Sign(e.key)
+		if _, err := e.api.Supersede(ctx, s); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// replace signs a claim and stores it in place of others. The first of these go in the same instant.
+func (e *Editor) replace(ctx context.Context, claim *assertion.Assertion, reason string, others []assertion.Hash) error {
+	claim.Sign(e.key, e.now)
+	supersessions, err := client.SupersedeBy(e.key, claim, reason, others...)
+	if err != nil {
+		return err
+	}
+	atOnce := min(len(supersessions), assertion.MaxCorrected)
+	stored, err := e.api.Correct(client.Vouch(ctx), claim, supersessions[:atOnce]...)
+	if err != nil {
+		return err
+	}
+	if stored.Status == v1.StatusQuarantined {
+		return ErrQuarantined
+	}
+	for _, s := range supersessions[atOnce:] {
+		if _, err := e.api.Supersede(ctx, s); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// decide replaces the decision on the memory's question. Without values, it only reopens the question.
+func (e *Editor) decide(ctx context.Context, settled bool, values []assertion.DecidedValue, reason string) (err error) {
+	s := assertion.Settlement{Subject: e.Memory.Subject, Predicate: e.Memory.Predicate, Reason: reason, By: e.by}
+	if settled { // where a predicate has many values, a decision keeps those of the one before
+		_, err = e.api.Settle(ctx, &s)
+	}
+	if err == nil && len(values) > 0 {
+		s.SetValues(values)
+		_, err = e.api.Settle(ctx, &s)
+	}
+	if err != nil {
+		return fmt.Errorf("change the decision on the question: %w", err)
+	}
+	return nil
+}
+
+func without(hashes []assertion.Hash, one assertion.Hash) []assertion.Hash {
+	return slices.DeleteFunc(slices.Clone(hashes), func(h assertion.Hash) bool { return h == one })
+}
