@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/console"
 	"github.com/stemedb/stemedb/frontend/doctor"
 	"github.com/stemedb/stemedb/frontend/openid"
+	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/node"
 )
 
@@ -26,6 +27,7 @@ func (p *process) console(server *api.Server) (*console.Console, error) {
 	}
 	return console.New(console.Config{
 		API: server, AuthEnabled: p.settings.AuthEnabled, OpenID: provider, Examine: p.examine, Logger: p.log,
+		Private: p.private != nil, Overruling: ingest.Overruling,
 		TempDir: p.settings.Node.DataDir, // the only writable folder in a container
 	})
 }

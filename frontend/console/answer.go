@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 )
 
 // This file lays out a v1.Answer. The server has decided everything in it.
@@ -15,12 +16,37 @@ func (a answer) Question() question { return question{a.Subject, a.Predicate} }
 
 func (a answer) Word() verdict { return verdict(a.Verdict) }
 
-// Headline is the answer's text. That of a single value can link to an entity or to its full text.
+// Numeric reports whether the answer consists of numbers. A text of digits may be a code, and is none.
+func (a answer) Numeric() bool {
+	return len(a.Shown) > 0 && !slices.ContainsFunc(a.Shown, func(x v1.AnswerValue) bool { return !isNumber(x.Value) })
+}
+
+// Text is the answer in a few words, with the digits of its numbers grouped.
+func (a answer) Text() string {
+	if a.Numeric() {
+		return grouped(a.Answer.Text)
+	}
+	return a.Answer.Text
+}
+
+func isNumber(x assertion.ObjectValue) bool {
+	_, ok := x.Number()
+	return ok
+}
+
+func valueText(x v1.AnswerValue) string {
+	if isNumber(x.Value) {
+		return grouped(x.Text)
+	}
+	return x.Text
+}
+
+// Headline is the answer's text. That of a single value can link to a subject or to its full text.
 func (a answer) Headline() value {
 	if len(a.Shown) == 1 {
 		return answerValue{AnswerValue: a.Shown[0]}.Label()
 	}
-	return textValue(a.Text)
+	return textValue(a.Text())
 }
 
 // answerValue is a value of an answer, with the part that it plays there.
@@ -45,9 +71,11 @@ func inRole(role string, values []v1.AnswerValue) []answerValue {
 
 func (x answerValue) Word() verdict { return verdict(x.Verdict) }
 
+func (x answerValue) Text() string { return valueText(x.AnswerValue) }
+
 func (x answerValue) Label() value {
-	label := textValue(x.Text)
-	if name, ok := x.Value.Reference(); ok && name == x.Text {
+	label := textValue(x.Text())
+	if name, ok := x.Value.Reference(); ok && name == x.Text() {
 		label.Entity = name
 	}
 	label.Key = valueKey(x.Value)

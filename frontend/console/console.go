@@ -41,6 +41,10 @@ type Config struct {
 	API API
 	// AuthEnabled says that the API demands keys, so visitors must sign in.
 	AuthEnabled bool
+	// Private says that this is the private node of a folder, which is part of no cluster.
+	Private bool
+	// Overruling lets an administrator's corrections and retractions under a context apply to anybody's claims.
+	Overruling func(context.Context) context.Context
 	// OpenID signs people in with their company account, unless it is nil.
 	OpenID *openid.Provider
 	// Examine asks a member, which may be this node, for its report over the node port.
@@ -57,7 +61,8 @@ type Console struct {
 	handler   http.Handler
 	uploads   chan struct{} // a slot for each file that is being read
 
-	loadingDemo sync.Mutex
+	loadingExample sync.Mutex
+	links          links
 }
 
 const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; " +
@@ -89,6 +94,7 @@ func New(config Config) (*Console, error) {
 func (c *Console) routes() map[string]http.Handler {
 	return map[string]http.Handler{
 		"GET /{$}":                       c.page(findPage),
+		"GET /console/memory":            c.page(memoryPage),
 		"GET /console/question":          c.page(questionPage),
 		"GET /console/receipt":           c.page(downloadReceipt),
 		"GET /console/work":              c.page(workPage),
@@ -124,7 +130,9 @@ func (c *Console) routes() map[string]http.Handler {
 		"POST /console/equal":            c.page(pairForm(makeEqual)),
 		"POST /console/pair":             c.page(pairForm(answerPair)),
 		"POST /console/part":             c.action(partRecord),
-		"POST /console/demo":             c.page(c.loadDemo),
+		"POST /console/demo":             c.page(c.loadExample),
+		"POST /console/correct":          c.editMemory(correctMemory),
+		"POST /console/forget":           c.editMemory(forgetMemory),
 		"POST /console/describe":         c.action(describePredicate),
 		"POST /console/retract-source":   c.action(retractSource),
 		"POST /console/reinstate-source": c.action(reinstateSource),
@@ -160,6 +168,8 @@ func (c *Console) routes() map[string]http.Handler {
 		"GET /console/sign-in":       c.public(c.signInPage),
 		"POST /console/sign-in":      c.public(c.signIn),
 		"POST /console/sign-out":     c.public(c.signOut),
+		"POST /console/link":         c.public(c.makeLink),
+		"GET /console/link":          c.public(c.followLink),
 		"GET /console/static/{name}": http.HandlerFunc(serveStatic),
 		"GET /console/{$}":           http.RedirectHandler("/", http.StatusSeeOther),
 		"/console/":                  c.public(refuse(http.StatusNotFound, "The console has no page at this address.")),

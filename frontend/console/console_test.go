@@ -3,9 +3,11 @@ package console
 import (
 	"strings"
 	"testing"
+	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/console/status"
 )
 
 func TestExcerpt(t *testing.T) {
@@ -61,6 +63,38 @@ func TestAVisitEndsAfterAPause(t *testing.T) {
 	}
 }
 
+func TestDigitsAreGroupedFromFiveOn(t *testing.T) {
+	for text, want := range map[string]string{
+		"1984": "1984", "10000": "10,000", "-1234567.123456 m": "-1,234,567.123456 m", "0.000012345": "0.000012345",
+		"(12000, 13000) or not 999999": "(12,000, 13,000) or not 999,999", "1.5e+300": "1.5e+300",
+	} {
+		if got := grouped(text); got != want {
+			t.Errorf("%q is shown as %q", text, got)
+		}
+	}
+	if code := (v1.AnswerValue{Value: assertion.Text("90210"), Text: "90210"}); valueText(code) != "90210" {
+		t.Errorf("a text of digits is shown as %q", valueText(code))
+	}
+}
+
+func TestALinkWorksOnceAndNotForLong(t *testing.T) {
+	var all links
+	now := time.Now()
+	oldest, late, good := all.add("a", now), all.add("b", now), all.add("c", now)
+	for range maxLinks - 2 {
+		all.add("d", now)
+	}
+	for i, c := range []struct {
+		token string
+		after time.Duration
+		valid bool
+	}{{oldest, 0, false}, {"", 0, false}, {late, linkLifetime, false}, {good, linkLifetime - 1, true}, {good, 0, false}} {
+		if session, valid := all.take(c.token, now.Add(c.after)); valid != c.valid || valid && session != "c" {
+			t.Errorf("attempt %d: %q, %t", i, session, valid)
+		}
+	}
+}
+
 func TestOnlyAReportedDigestDiffers(t *testing.T) {
 	templates, err := parseTemplates()
 	if err != nil {
@@ -72,7 +106,7 @@ func TestOnlyAReportedDigestDiffers(t *testing.T) {
 		"agrees":  {State: "alive", AppliedIndex: 7, DigestAgrees: true},
 	} {
 		var row strings.Builder
-		err := templates["cluster"].ExecuteTemplate(&row, "node", nodeRowOf(member, nil))
+		err := templates["cluster"].ExecuteTemplate(&row, "node", status.NodeOf(member, nil))
 		if err != nil || !strings.Contains(row.String(), want) {
 			t.Errorf("the row does not say %q (%v): %s", want, err, row.String())
 		}

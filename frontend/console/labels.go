@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"maps"
 	"slices"
+	"strings"
 	"unicode/utf8"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -19,6 +20,26 @@ type question struct{ Subject, Predicate string }
 
 func (q question) URL() string {
 	return address("/console/question", "subject", q.Subject, "predicate", q.Predicate)
+}
+
+// Passage describes the subject of one, which nobody could read. It is "" for any other question.
+func (q question) Passage() string {
+	if !assertion.IsPassage(q.Predicate) || !assertion.IsPassageSubject(q.Subject) {
+		return ""
+	}
+	text := "Passage " + q.Subject[strings.LastIndex(q.Subject, "#")+1:] + " of a text"
+	if scope := q.PassageScope(); scope != "" {
+		text += " in the scope " + scope
+	}
+	return text
+}
+
+// PassageScope is the scope of a passage, if the question is that of one.
+func (q question) PassageScope() string {
+	if at := strings.LastIndex(q.Subject, "text:"); at > 0 && assertion.IsPassage(q.Predicate) {
+		return strings.TrimSuffix(q.Subject[:at], "/")
+	}
+	return ""
 }
 
 func (q question) title() string { return clip(60, q.Subject) + " · " + clip(60, words(q.Predicate)) }
@@ -49,7 +70,7 @@ func textValue(text string) (x value) {
 func (v *visit) value(predicate string, object assertion.ObjectValue) value {
 	text, entity := object.String(), ""
 	if n, ok := object.Number(); ok {
-		text = number(n)
+		text = grouped(number(n))
 		if unit := v.unit(predicate); unit != "" && unit != "1" {
 			text += "\u00a0" + unit
 		}

@@ -4,7 +4,6 @@ import (
 	"fmt"
 	"io"
 	"net/http"
-	"strings"
 
 	"github.com/stemedb/stemedb/api/receipt"
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -70,9 +69,4 @@ func (c *Console) checkProof(v *visit) (*page, error) {
 	}
 	view.Signed, view.Question = &signed.Statement, question{signed.Statement.Subject, signed.Statement.Predicate}
 	return &page{Template: "check", Title: "The proof holds", Data: view}, nil
-}
-
-// Proof is the address of the proof for the view that a question's page shows.
-func (view *questionView) Proof() string {
-	return strings.Replace(view.Receipt, "/console/receipt", "/console/proof", 1)
 }

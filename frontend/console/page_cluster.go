@@ -8,6 +8,7 @@ import (
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/frontend/console/status"
 	"github.com/stemedb/stemedb/frontend/doctor"
 )
 
@@ -20,26 +21,12 @@ const (
 
 type clusterView struct {
 	*v1.Cluster
-	Nodes            []nodeRow
-	Backups          backups
-	Worst            string
+	Nodes   []status.Node
+	Backups status.Backups
+	// Headline sums the page up, and Alarm says that it needs somebody.
+	Headline         string
+	Alarm            bool
 	Problems, Passed doctor.Diagnosis
-}
-
-type nodeRow struct {
-	v1.Member
-	// Reported says that the member's index, lag and agreement are known.
-	Reported bool
-	// Digest and Space are known only of nodes that were examined.
-	Digest, Space string
-}
-
-type backups struct {
-	Interval time.Duration
-	Newest   uint64
-	Size     string
-	Failures int
-	Overdue  bool
 }
 
 func (c *Console) clusterPage(v *visit) (*page, error) {
@@ -60,16 +47,17 @@ func (c *Console) clusterPage(v *visit) (*page, error) {
 		}
 	}
 
-	view := clusterView{Cluster: cluster, Worst: diagnosis.Worst(), Backups: backupsOf(seen, v.now)}
+	view := clusterView{Cluster: cluster, Backups: status.BackupsOf(seen, v.now)}
+	view.Headline, view.Alarm = status.Headline(cluster, failed, diagnosis.Worst())
 	byVerdict := map[string]doctor.Diagnosis{}
-	for _, finding := range merged(diagnosis) {
+	for _, finding := range status.Merged(diagnosis) {
 		byVerdict[finding.Verdict] = append(byVerdict[finding.Verdict], finding)
 	}
 	view.Problems, view.Passed = slices.Concat(byVerdict[doctor.Fail], byVerdict[doctor.Warn]), byVerdict[doctor.OK]
 	for _, member := range cluster.Members {
-		view.Nodes = append(view.Nodes, nodeRowOf(member, seen))
+		view.Nodes = append(view.Nodes, status.NodeOf(member, seen))
 	}
-	p := &page{Template: "cluster", Title: "Cluster", Poll: meteredClusterPoll, Data: view}
+	p := &page{Template: "cluster", Title: "Status", Poll: meteredClusterPoll, Data: view}
 	if v.Admin() {
 		p.Poll = clusterPoll
 	}
@@ -111,61 +99,9 @@ func (c *Console) examine(v *visit, cluster *v1.Cluster) (seen []doctor.Sighting
 	return seen, failed
 }
 
-// merged joins findings that differ only in their node.
-func merged(findings doctor.Diagnosis) (all doctor.Diagnosis) {
-	for _, f := range findings {
-		at := slices.IndexFunc(all, func(other doctor.Finding) bool {
-			other.About = f.About
-			return other == f
-		})
-		if at < 0 {
-			all = append(all, f)
-		} else {
-			all[at].About += ", " + f.About
-		}
-	}
-	return all
-}
-
 func scheme(encrypted bool) string {
 	if encrypted {
 		return "https://"
 	}
 	return "http://"
-}
-
-func nodeRowOf(member v1.Member, seen []doctor.Sighting) nodeRow {
-	row := nodeRow{Member: member, Reported: doctor.Reported(member)}
-	for _, s := range seen {
-		if s.Cluster == nil || s.Cluster.Node != member.Node {
-			continue
-		}
-		row.Digest, row.AppliedIndex = s.Cluster.Digest.Short(), s.Cluster.AppliedIndex
-		if size := s.Metrics["stemedb_disk_size_bytes"]; size > 0 {
-			row.Space = byteSize(s.Metrics["stemedb_disk_free_bytes"]) + " of " + byteSize(size) + " free"
-		}
-	}
-	return row
-}
-
-// backupsOf asks all nodes, because each knows only the backups that it took as leader.
-func backupsOf(seen []doctor.Sighting, now time.Time) (b backups) {
-	for _, s := range seen {
-		b.Interval = max(b.Interval, time.Duration(s.Metrics["stemedb_backup_interval_seconds"]*float64(time.Second)))
-		b.Failures += int(s.Metrics["stemedb_backup_failures_total"])
-		if at := uint64(s.Metrics["stemedb_backup_last_success_timestamp_seconds"]); at > b.Newest {
-			b.Newest, b.Size = at, byteSize(s.Metrics["stemedb_backup_size_bytes"])
-		}
-	}
-	b.Overdue = b.Newest > 0 && now.Sub(time.Unix(int64(b.Newest), 0)) > 2*b.Interval
-	return b
-}
-
-func byteSize(n float64) string {
-	for _, unit := range []string{"KiB", "MiB", "GiB"} {
-		if n /= 1024; n < 1024 {
-			return fmt.Sprintf("%.1f\u00a0%s", n, unit)
-		}
-	}
-	return fmt.Sprintf("%.1f\u00a0TiB", n/1024)
 }

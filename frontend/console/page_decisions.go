@@ -25,15 +25,9 @@ type decisionRow struct {
 	Back string
 }
 
-type decisionList struct {
-	Rows []decisionRow
-	// OneQuestion says that the rows need not name their question.
-	OneQuestion bool
-	Next        string
-}
-
 type decisionsView struct {
-	decisionList
+	Rows     []decisionRow
+	Next     string
 	Filtered bool
 	Outcome  *outcome
 }
@@ -81,21 +75,17 @@ func decisionsPage(v *visit) (*page, error) {
 	return &page{Template: "decisions", Title: "Who decided what", Data: view}, err
 }
 
-// decisionsOn returns the newest decisions and reopenings on a question.
-func (v *visit) decisionsOn(q question) (*decisionList, error) {
-	found, err := v.api.DecisionHistory(v.ctx, client.HistoryQuery{
-		Query: client.Query{Subject: q.Subject, Predicate: q.Predicate, Limit: rowsPerPage, Consistency: v.consistency()},
-	})
+// decisionsOn returns the newest decisions and reopenings on a question, and the address of the older ones.
+func (v *visit) decisionsOn(q question) (rows []decisionRow, older string, _ error) {
+	found, err := v.api.DecisionHistory(v.ctx, client.HistoryQuery{Query: v.about(q, rowsPerPage)})
 	if err != nil {
-		return nil, err
+		return nil, "", err
 	}
-	list := &decisionList{OneQuestion: true}
 	for i := range found.Decisions {
-		list.Rows = append(list.Rows, v.decisionRow(&found.Decisions[i], ""))
-		list.OneQuestion = list.OneQuestion && list.Rows[i].Question == q
+		rows = append(rows, v.decisionRow(&found.Decisions[i], ""))
 	}
 	if found.NextCursor != "" {
-		list.Next = address(decisionsPath, "subject", q.Subject, "predicate", q.Predicate, "cursor", found.NextCursor)
+		older = address(decisionsPath, "subject", q.Subject, "predicate", q.Predicate, "cursor", found.NextCursor)
 	}
-	return list, nil
+	return rows, older, nil
 }

@@ -22,7 +22,7 @@ type entityView struct {
 func entityPage(v *visit) (*page, error) {
 	name := v.Param("name")
 	if name == "" {
-		return nil, badRequest("The address names no entity.")
+		return nil, badRequest("The address names no subject.")
 	}
 	query := v.list(rowsPerPage)
 	entity, err := v.api.Describe(v.ctx, name, query)

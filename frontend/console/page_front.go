@@ -11,6 +11,7 @@ import (
 const (
 	frontImports    = 5
 	frontPredicates = 12
+	frontMemories   = 8
 )
 
 type frontView struct {
@@ -25,6 +26,7 @@ type frontView struct {
 	Disputed         []answer
 	Disputes         string
 	Imports          []v1.Import
+	Memories         []memoryRow
 }
 
 // Empty reports whether there are known to be no answers.
@@ -67,5 +69,6 @@ func frontPage(v *visit) (*page, error) {
 		}
 		view.Imports = imports.Imports
 	}
-	return &page{Template: "front", Title: "Overview", Poll: view.Behind.poll(livePoll), Data: view}, nil
+	view.Memories, err = v.latestMemories()
+	return &page{Template: "front", Title: "Overview", Poll: view.Behind.poll(livePoll), Data: view}, err
 }

@@ -68,6 +68,12 @@ func (v *visit) preview() (*preferView, error) {
 			view.Predicates = append(view.Predicates, d.Predicate)
 		}
 		key := digest(d.Subject, d.Predicate, valueKey(*d.Value), strconv.FormatUint(d.LastDecision, 10))
+		if isNumber(*d.Value) {
+			p.Text = grouped(p.Text)
+			for i := range p.Over {
+				p.Over[i] = grouped(p.Over[i])
+			}
+		}
 		if view.Proposals = append(view.Proposals, proposalRow{p, question{d.Subject, d.Predicate}, key}); p.Changes {
 			view.Changes++
 		}

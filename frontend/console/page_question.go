@@ -21,11 +21,12 @@ type questionView struct {
 	Decays      []option
 	// Past says that the page shows an earlier state, in which nothing should be settled.
 	Past bool
+	// Unusual says that the address asks for another lens, ageing or time than the default.
+	Unusual bool
 
 	Answer answer
-	// LastDecision goes with each form that decides, and Decisions are the newest decisions and reopenings.
+	// LastDecision goes with each form that decides.
 	LastDecision uint64
-	Decisions    *decisionList
 	// Respelled says that the page reads other names than its address gives, and Exact is the
 	// address that reads those.
 	Respelled []string
@@ -34,7 +35,7 @@ type questionView struct {
 	OtherSpellings, DidYouMean []question
 	Narrower                   []narrowerView
 	NarrowerTruncated          bool
-	Receipt                    string
+	Proof                      string
 
 	// One of these two is shown.
 	Evidence *evidenceView
@@ -70,12 +71,9 @@ func questionPage(v *visit) (*page, error) {
 	}
 	view.fill(v, query, found)
 	view.LastDecision = found.LastDecision
-	if view.Decisions, err = v.decisionsOn(view.Question); err != nil {
-		return nil, err
-	}
 	p := &page{Template: "question", Title: view.Question.title(), Data: view}
 	if axis := v.Param("history"); axis != "" {
-		view.History, err = v.history(query, axis == "known_at", view.Answer, view.Decisions.Rows)
+		view.History, err = v.history(query, axis == "known_at", view.Answer)
 		return p, err
 	}
 	if query.KnownAt == nil {
@@ -106,9 +104,10 @@ func (v *visit) TimeInput(name string) string {
 func (view *questionView) fill(v *visit, query client.Query, found *v1.AnswerResponse) {
 	q := question{query.Subject, query.Predicate}
 	v.units[q.Predicate] = found.Unit
-	view.Question, view.Answer, view.Receipt = q, answer{&found.Answer}, "/console/receipt?"+v.params.Encode()
+	view.Question, view.Answer, view.Proof = q, answer{&found.Answer}, "/console/proof?"+v.params.Encode()
 	view.Lens, view.Lenses, view.Decays = query.Lens, lensOptions, decayOptions
 	view.Past = query.AsOf != nil || query.KnownAt != nil
+	view.Unusual = view.Past || query.Lens != defaultLens || query.Decay != ""
 	if !slices.ContainsFunc(lensOptions, func(o option) bool { return o.Value == query.Lens }) {
 		view.Lenses = append(slices.Clone(lensOptions), option{Value: query.Lens})
 	}

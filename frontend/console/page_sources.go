@@ -2,7 +2,9 @@ package console
 
 import (
 	"cmp"
+	"slices"
 	"strconv"
+	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 )
@@ -14,12 +16,14 @@ type sourcesView struct {
 	Behind *behind
 	Sort   string
 	Orders []option
-	Rows   []sourceRow
-	Next   string
+	// Rows are ranked, and Unranked come after them.
+	Rows, Unranked []sourceRow
+	Next           string
 }
 
 type sourceRow struct {
 	v1.SourceSummary
+	// Rank is 0 if the order is by a share that rests on too few questions to judge.
 	Rank int
 	// Namesake says that another source on the page has the same name.
 	Namesake bool
@@ -44,8 +48,14 @@ func sourcesPage(v *visit) (*page, error) {
 	for i := range report.Sources {
 		named[report.Sources[i].Name]++
 	}
-	for i := range report.Sources {
-		view.Rows = append(view.Rows, sourceRow{report.Sources[i], skipped + i + 1, named[report.Sources[i].Name] > 1})
+	byShare := strings.HasSuffix(query.Sort, v1.SourcesByReliability) || strings.HasSuffix(query.Sort, v1.SourcesByAgreement)
+	for i, s := range report.Sources {
+		if byShare && s.FewCompared {
+			view.Unranked = append(view.Unranked, sourceRow{s, 0, named[s.Name] > 1})
+		} else {
+			view.Rows = append(view.Rows, sourceRow{s, skipped + i + 1, named[s.Name] > 1})
+		}
 	}
+	slices.SortStableFunc(view.Unranked, func(a, b sourceRow) int { return cmp.Compare(b.Claims, a.Claims) })
 	return &page{Template: "sources", Title: "Sources", Poll: view.Behind.poll(0), Data: view}, nil
 }

@@ -53,6 +53,8 @@ type tableColumn struct {
 	v1.TableColumn
 	// Order is the value of aria-sort, and Toggle the address that sorts by the column or reverses that.
 	Order, Toggle string
+	// Numeric says that most of its cells on this page are numbers.
+	Numeric bool
 }
 
 type tableRow struct {
@@ -162,7 +164,7 @@ func (view *tableView) read(v *visit, consistency client.Consistency, counted fu
 		}
 	}
 	if end.AtLeast {
-		end.Total, view.Uncounted, view.TotalBehind = max(end.Total, counts.Entities), counts.Counting, v.behind("The entities", counts.Freshness)
+		end.Total, view.Uncounted, view.TotalBehind = max(end.Total, counts.Entities), counts.Counting, v.behind("The subjects", counts.Freshness)
 	}
 	view.layOut(columns, rows)
 	view.paginate(end)
@@ -181,7 +183,7 @@ func answersByPredicate(counts *v1.VerdictsResponse) map[string]int {
 
 func (view *tableView) layOut(columns []v1.TableColumn, rows []*v1.TableRow) {
 	for _, c := range columns {
-		column := tableColumn{c, "none", view.SortedBy(c.Predicate)}
+		column := tableColumn{TableColumn: c, Order: "none", Toggle: view.SortedBy(c.Predicate)}
 		switch view.Sort {
 		case c.Predicate:
 			column.Order, column.Toggle = "ascending", view.SortedBy("-"+c.Predicate)
@@ -190,7 +192,7 @@ func (view *tableView) layOut(columns []v1.TableColumn, rows []*v1.TableRow) {
 		}
 		view.Columns = append(view.Columns, column)
 	}
-	onPage := map[verdict]int{}
+	onPage, numbersAhead := map[verdict]int{}, make([]int, len(columns))
 	for y, row := range rows {
 		cells := make([]*tableCell, len(columns))
 		for x, c := range columns {
@@ -203,6 +205,10 @@ func (view *tableView) layOut(columns []v1.TableColumn, rows []*v1.TableRow) {
 				URL: address("/console/question", "subject", row.Subject, "predicate", c.Predicate, "lens", view.Lens),
 			}
 			onPage[verdict(cell.Verdict)]++
+			if numbersAhead[x]--; cells[x].Numeric() {
+				numbersAhead[x] += 2
+			}
+			view.Columns[x].Numeric = numbersAhead[x] > 0
 		}
 		view.Rows = append(view.Rows, tableRow{row.Subject, cells})
 	}
@@ -226,8 +232,8 @@ func (view *tableView) paginate(end *v1.TableEnd) {
 	}
 }
 
-// download is the address of all pages of the view as a file. It has the verdicts too, since a
-// value alone would hide a dispute.
+// download is the address of all pages of the view as a file. It has the verdicts and the rival
+// values too, since a value alone would hide a dispute.
 func (view *tableView) download(v *visit, columns []string, format string) string {
 	query := view.Query()
 	if query.Show = columns; v.Leaderless {
@@ -236,6 +242,7 @@ func (view *tableView) download(v *visit, columns []string, format string) strin
 	params := v.api.TableValues(query)
 	params.Set("format", format)
 	params.Set("verdicts", "true")
+	params.Set("rivals", "true")
 	return tableFilePath + "?" + params.Encode()
 }
 

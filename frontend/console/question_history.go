@@ -20,6 +20,17 @@ type historyView struct {
 	Sampled bool
 	// Periods are newest first.
 	Periods []period
+	// Events are the periods and the decisions in one list, newest first.
+	Events []historyEvent
+	// Older is the address of the decisions that it has no room for.
+	Older string
+}
+
+// historyEvent is a period or a decision.
+type historyEvent struct {
+	At       uint64
+	Period   *period
+	Decision *decisionRow
 }
 
 // period is a stretch of time with one answer and one verdict.
@@ -35,7 +46,11 @@ type period struct {
 }
 
 // history resolves a question at the times of its claims and decisions, up to the current answer.
-func (v *visit) history(query client.Query, known bool, current answer, decisions []decisionRow) (*historyView, error) {
+func (v *visit) history(query client.Query, known bool, current answer) (*historyView, error) {
+	decisions, older, err := v.decisionsOn(question{query.Subject, query.Predicate})
+	if err != nil {
+		return nil, err
+	}
 	claims, err := v.everyClaim(query, "")
 	if err != nil {
 		return nil, err
@@ -52,9 +67,9 @@ func (v *visit) history(query client.Query, known bool, current answer, decision
 	slices.Sort(times)
 	times = slices.Compact(times)
 
-	view := &historyView{Known: known, Sampled: len(times) > historySamples || claims.NextCursor != ""}
+	view := &historyView{Known: known, Older: older, Sampled: len(times) > historySamples || claims.NextCursor != ""}
 	record := func(at uint64, a answer, latest bool) {
-		if len(view.Periods) == 0 || view.Periods[0].Answer.Text != a.Text || view.Periods[0].Answer.Verdict != a.Verdict {
+		if len(view.Periods) == 0 || view.Periods[0].Answer.Text() != a.Text() || view.Periods[0].Answer.Verdict != a.Verdict {
 			url := v.With("history", "", axis, time.Unix(int64(at), 0).UTC().Format(time.RFC3339))
 			view.Periods = slices.Insert(view.Periods, 0, period{From: at, Answer: a, URL: url, Latest: latest})
 		}
@@ -69,6 +84,13 @@ func (v *visit) history(query client.Query, known bool, current answer, decision
 	}
 	record(end, current, true)
 	view.place(end)
+	for i := range view.Periods {
+		view.Events = append(view.Events, historyEvent{At: view.Periods[i].From, Period: &view.Periods[i]})
+	}
+	for i := range decisions {
+		view.Events = append(view.Events, historyEvent{At: decisions[i].At, Decision: &decisions[i]})
+	}
+	slices.SortStableFunc(view.Events, func(a, b historyEvent) int { return cmp.Compare(b.At, a.At) })
 	return view, nil
 }
 

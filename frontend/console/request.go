@@ -34,6 +34,8 @@ type visit struct {
 	Key *assertion.APIKey
 	// Leaderless says that the page shows this node's own state, which may be behind.
 	Leaderless bool
+	// Private says that the node is that of a folder.
+	Private bool
 
 	caughtUp   bool
 	predicates map[string]v1.Predicate
@@ -51,6 +53,7 @@ func (c *Console) public(build pageFunc) http.Handler {
 		v := &visit{
 			w: w, r: r, ctx: c.config.API.ChargeOnce(r.Context()), params: r.URL.Query(), now: time.Now(),
 			server:     c.config.API,
+			Private:    c.config.Private,
 			predicates: map[string]v1.Predicate{},
 			units:      map[string]string{},
 			sources:    map[assertion.Hash]string{},

@@ -2,10 +2,13 @@ package console
 
 import (
 	"encoding/json"
+	"errors"
 	"net/http"
 	"strconv"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/guard/limits"
 )
 
 // scriptAPI is the base URL under which the script reaches scriptRoutes with the cookie.
@@ -33,12 +36,19 @@ func (c *Console) forward(w http.ResponseWriter, r *http.Request) {
 		api.ServeHTTP(w, r)
 		return
 	}
+	sendProblem(w, scriptAPI+r.URL.Path, err, "sign in again")
+}
+
+// sendProblem tells a program why it has no session. fix is what to do about a key or a session that is not valid.
+func sendProblem(w http.ResponseWriter, path string, err error, fix string) {
 	problem := v1.Problem{Status: http.StatusServiceUnavailable, Code: v1.CodeRecovering, Fix: "try again in a moment"}
-	if signedOut(err) {
-		problem = v1.Problem{Status: http.StatusUnauthorized, Code: v1.CodeAPIKeyMissing, Fix: "sign in again"}
+	if refused, ok := errors.AsType[*limits.Refusal](err); ok {
+		problem = v1.Problem{Status: http.StatusTooManyRequests, Code: refused.Code, Fix: refused.Fix}
+	} else if signedOut(err) || errors.Is(err, auth.ErrSignInRefused) {
+		problem = v1.Problem{Status: http.StatusUnauthorized, Code: v1.CodeAPIKeyMissing, Fix: fix}
 	}
 	problem.Type, problem.Title = "about:blank", http.StatusText(problem.Status)
-	problem.Detail, problem.Instance = err.Error(), scriptAPI+r.URL.Path
+	problem.Detail, problem.Instance = err.Error(), path
 	w.Header().Set("Content-Type", v1.MediaProblem)
 	w.WriteHeader(problem.Status)
 	_ = json.NewEncoder(w).Encode(problem) // fails only if the browser has left

@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"math"
 	"net/url"
+	"regexp"
 	"strconv"
 	"strings"
 	"time"
@@ -109,6 +110,17 @@ func digits(n any) string {
 		text = text[:i] + "," + text[i:]
 	}
 	return text
+}
+
+// longNumber matches a number of five or more digits before its point, with what precedes it.
+var longNumber = regexp.MustCompile(`(^|[\s(-])\d{5,}`)
+
+// grouped writes the numbers in a text in groups of three. Those of four digits may be years.
+func grouped(text string) string {
+	return longNumber.ReplaceAllStringFunc(text, func(match string) string {
+		n := strings.TrimLeftFunc(match, func(r rune) bool { return !unicode.IsDigit(r) })
+		return match[:len(match)-len(n)] + digits(n)
+	})
 }
 
 // count writes an integer of any type with its noun: "1 claim", "1,200 claims".

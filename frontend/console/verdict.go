@@ -21,7 +21,7 @@ var verdictTexts = map[verdict]struct{ word, mark, gloss, meaning string }{
 	v1.VerdictSettled:      {"Settled", "§", "a person has decided", "A person has decided this question."},
 	v1.VerdictChallenged:   {"Challenged", "!", "changed since it was decided", "A person has decided this question, but a later claim disagrees or the decision has lost its support."},
 	v1.VerdictQuotation:    {"Quotation", "", "", "This shows what was said, and not whether that is true."},
-	v1.VerdictOutdated:     {"Outdated", "!", "", "A claim that was drawn from this passage no longer holds."},
+	v1.VerdictOutdated:     {"Outdated", "!", "", "This no longer holds, or a claim that was drawn from it does not."},
 	v1.VerdictNone:         {"No claims", "", "", "Nobody has stated anything that counts."},
 }
 

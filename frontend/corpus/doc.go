@@ -1,4 +1,4 @@
-// Package corpus is the demonstration corpus of pharma-ingest and the console: published
+// Package corpus is the demonstration corpus of pharma-ingest: published
 // figures about drugs for diabetes and obesity, and figures that contradict
 // them.
 //

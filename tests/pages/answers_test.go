@@ -33,19 +33,19 @@ func TestEveryPageGivesTheOneAnswer(t *testing.T) {
 		s.state("ada", claim)
 	}
 	for predicate, want := range map[string]struct{ word, values string }{
-		"flag":    {"One source", "Answer Malta A register Clinical"},
-		"voyage":  {"Confirmed", "wrote “"},
-		"hull":    {"Leading", "Against wood A blog"},
-		"colour":  {"Disputed", "Answer red A register Clinical Against blue A blog"},
-		"port":    {"Tied", "Answer Leith Tied A timetable"},
-		"engine":  {"One source", "Answer not steam A register"},
-		"cargo":   {"One source", "Answer mail One source A timetable"},
-		"captain": {"Leading", "Previously Ada A register"},
+		"flag":    {"One source", "Malta A register Clinical"},
+		"voyage":  {"Confirmed", "42 days A timetable"},
+		"hull":    {"Leading", "Against wood"},
+		"colour":  {"Disputed", "Answer red Against blue"},
+		"port":    {"Tied", "Answer Leith Tied"},
+		"engine":  {"One source", "not steam A register"},
+		"cargo":   {"One source", "Answer mail One source"},
+		"captain": {"Leading", "Previously Ada"},
 	} {
 		a, err := s.api.Answer(t.Context(), client.Query{Subject: "ferry", Predicate: predicate})
 		s.must(nil, err)
 		line := a.Text + " " + want.word
-		b.open(question("ferry", predicate)).shows(line, a.Reason).in("values").shows(want.values)
+		b.open(question("ferry", predicate)).shows(line, a.Reason).in("evidence").shows(want.values)
 		for _, list := range []string{
 			"/console/table", "/?q=ferry+" + predicate, "/console/entity?name=ferry",
 			question("ferry", predicate) + "&history=as_of", question("ferry", predicate) + "&history=known_at",
@@ -64,7 +64,8 @@ func TestEveryPageGivesTheOneAnswer(t *testing.T) {
 	b.open("/console/work").lacks("colour")
 	b.counted("/").in("disputes").shows("ferry · port").lacks("colour")
 	var signed v1.Receipt
-	raw := b.open(question("ferry", "colour")).shows("blue Settled").click("Download receipt").raw
+	b.open(question("ferry", "colour")).shows("blue Settled")
+	raw := b.open(receiptOf(question("ferry", "colour"))).raw
 	s.must(nil, json.Unmarshal([]byte(raw), &signed))
 	s.must(receipt.Verify(&signed))
 	if proven, _ := json.Marshal(signed.Statement.Answer); !strings.Contains(string(proven), `"settled"`) || !strings.Contains(string(proven), "blue") {
@@ -78,8 +79,8 @@ func TestAQuestionIsReadInTheSpellingInUse(t *testing.T) {
 	s.state("ada", draft("Outer Harbour", "berth_count", assertion.Number(5), "A chart"))
 	p := b.open(question("outer_harbour", "Berth count")).shows("5 One source", "outer_harbour")
 	p.click("Use my spelling").shows("No answer")
-	if raw := p.click("Download receipt").raw; !strings.Contains(raw, "Outer Harbour") {
-		t.Errorf("the receipt is for another question: %s", raw)
+	if raw := p.click("Download proof").raw; !strings.Contains(raw, "Outer Harbour") {
+		t.Errorf("the proof is for another question: %s", raw)
 	}
 	s.state("ben", draft("outer_harbour", "berth_count", assertion.Number(6), "A pilot"))
 	b.open(question("outer_harbour", "berth_count")).shows("6 One source", "under another spelling", "Outer Harbour · berth count")

@@ -23,8 +23,8 @@ func TestTheQuestionPageShowsTheFiguresThatDecided(t *testing.T) {
 	}
 	b, address := s.signIn(rootKey), question("lighthouse 3", "height")
 	b.open(address).shows("How fast old claims lose weight.", "Leaves out claims dated later.", "skeptic: the most weight of evidence").
-		in("evidence").shows("reduced by ageing", "A trial or other peer-reviewed work. It weighs 0.85, and by default does not age.")
-	b.open(address+"&lens=trust").in("evidence").shows("How far the agent is trusted", "0.80 0.50")
+		shows("reduced by ageing", "A trial or other peer-reviewed work. It weighs 0.85, and by default does not age.")
+	b.open(address+"&lens=trust").shows("How far the agent is trusted", "0.80 0.50")
 
 	// The leader may learn again at any time, so the page and the API are compared until they agree.
 	s.WaitFor("the page to show the reliabilities that the API explains", func() bool {
@@ -37,7 +37,7 @@ func TestTheQuestionPageShowsTheFiguresThatDecided(t *testing.T) {
 			}
 		}
 		page.in("values").shows("score 0.")
-		page.in("evidence").shows("A few reliable sources can outweigh many others.")
+		page.shows("A few reliable sources can outweigh many others.")
 		return true
 	})
 }

@@ -22,6 +22,8 @@ func (s *site) name(author, whom, name string, at uint64) {
 	s.state(author, draft(self, client.AgentNamePredicate, assertion.Text(name), self).At(at))
 }
 
+func receiptOf(question string) string { return strings.Replace(question, "/question", "/receipt", 1) }
+
 func TestWhoSaidWhatIsOneClickAway(t *testing.T) {
 	s := start(t, 1, "trust-interval", "1s")
 	b := s.signIn(rootKey)
@@ -82,13 +84,13 @@ func TestViewsOfAQuestion(t *testing.T) {
 
 	p := b.open(address).shows("25 Disputed", "because the evidence for it is newer", "Narrower child 5 One source", "Aged")
 	p.in("values").click("10").in("claims").shows("Old trial").lacks("New trial")
-	p.click("History of the evidence").in("history").shows("1 Jan 2022 25 Disputed", "1 Jan 2020 10 One source")
+	p.click("History").in("history").shows("1 Jan 2022 25 Disputed", "1 Jan 2020 10 One source")
 	p.click("drug").shows("dose 25", "drug:child", "brand · contains")
 	p.in("claims").click("25").in("provenance").shows("Old trial", "basis of", "New trial")
 	p.in("claims").click("New trial").in("impact").shows("drug · dose 25 10")
 	b.open(address + "&decay=none").shows("10 Disputed")
 	b.open(address + "&as_of=2020-01-01").shows("10 One source").lacks("Settle")
-	p.click("History as known").in("history").shows("25 Disputed")
+	p.click("History").click("Go by when it was stored").in("history").shows("25 Disputed")
 	b.open(address + "&known_at=2021-01-01").shows("No answer")
 	b.open(question("DRUG", "dose")).shows("Did you mean").click("drug · dose").shows("New trial")
 	for _, lens := range elements(p.in("lens").root, "option") {
@@ -99,7 +101,7 @@ func TestViewsOfAQuestion(t *testing.T) {
 	}
 
 	var signed v1.Receipt
-	s.must(nil, json.Unmarshal([]byte(p.click("Download receipt").raw), &signed))
+	s.must(nil, json.Unmarshal([]byte(b.open(receiptOf(address)).raw), &signed))
 	s.must(receipt.Verify(&signed))
 
 	p.in("claims").click("Old trial").press("Retract", "reason", "Fabricated").shows("This source is retracted", "Fabricated")

@@ -55,13 +55,13 @@ func TestEveryViewOfTheTableIsAlsoAFile(t *testing.T) {
 	}
 	s.stateAll("ada", append(drafts, draft("pond", "area", assertion.Number(2), "The diary")))
 	b := s.signIn(rootKey)
-	b.counted("/").in("figures").shows("61 entities", "2 predicates", "64 questions", "3 sources", "3 open disputes")
+	b.counted("/").in("figures").shows("61 subjects", "2 predicates", "64 questions", "3 sources", "3 open disputes")
 
-	first := b.open("/console/table").shows("61 entities in 2 columns", "Rows 1 to 50 of 61", "100, Disputed", "Against 1 A blog")
+	first := b.open("/console/table").shows("61 subjects in 2 columns", "Rows 1 to 50 of 61", "100, Disputed", "Against 1 A blog")
 	if got := first.click("Next page").shows("Rows 51 to 61 of 61").lacks("Next page").subjects(); got[10] != "pond" {
 		t.Errorf("the second page has %q", got)
 	}
-	if file := first.file(); len(file) != 62 || fmt.Sprint(file[:2]) != "[[subject depth depth.verdict area area.verdict] [lake:00 100 disputed 5 single_source]]" {
+	if file := first.file(); len(file) != 62 || fmt.Sprint(file[:2]) != "[[subject depth depth.verdict depth.rivals area area.verdict area.rivals] [lake:00 100 disputed 1 5 single_source ]]" {
 		t.Errorf("%d lines, beginning with %q", len(file), file[:2])
 	}
 	for view, want := range map[string]string{
@@ -70,6 +70,9 @@ func TestEveryViewOfTheTableIsAlsoAFile(t *testing.T) {
 		"column=area&op=any&value=&column=depth&op=%3E&value=70": "lake:00 lake:20",
 		"entity=pond%0D%0Alake:07&entity=lake:07":                "lake:07 pond",
 		"entity=po*&entity=lake:4*&show=area":                    "lake:40 pond",
+		"find=KE:2&show=area":                                    "lake:20",
+		"entity=*on*":                                            "pond",
+		"find=4&verdict=open&entity=lake*":                       "lake:40",
 		"verdict=open&sort=depth":                                "lake:40 lake:20 lake:00",
 		"verdict=single_source&verdict_on=area&entity=lake*":     "lake:00 lake:20 lake:40",
 	} {
@@ -82,8 +85,9 @@ func TestEveryViewOfTheTableIsAlsoAFile(t *testing.T) {
 			t.Errorf("%s: the page has %q and the file %q, want %s", view, got, inFile, want)
 		}
 	}
-	b.open("/console/table?entity=Pond&entity=lake:01").shows("1 entity", `"Pond" has no answer in any column; a similar name is "pond"`)
-	b.open("/console/table?entity=LAKE:01&entity=lake:01&entity=po*").shows("2 entities", `"LAKE:01" has no answer in any column`) // ids are exact
+	b.open("/console/table?entity=Pond&entity=lake:01").shows("1 subject", `"Pond" has no answer in any column; a similar name is "pond"`)
+	b.open("/console/table?entity=LAKE:01&entity=lake:01&entity=po*").shows("2 subjects", `"LAKE:01" has no answer in any column`) // ids are exact
+	b.open("/console/table?entity=ond").click("Find the names that contain it").shows("1 subject in 1 column, with “ond” in the name")
 	b.open("/console/table?page=9").click("Go to its last page").shows("Rows 51 to 61")
 	for view, problem := range map[string]string{
 		"column=depth&op=%3C&value=deep": "not a number", "column=depth&op=%3D&value=": "needs a value", "column=&op=%3D&value=7": "Choose a column",
@@ -93,7 +97,7 @@ func TestEveryViewOfTheTableIsAlsoAFile(t *testing.T) {
 	}
 
 	scoped := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: "lake:2"}).Secret)
-	scoped.counted("/").shows("10 entities", "11 questions", "2 sources", "1 open dispute", "lake:20 · depth")
+	scoped.counted("/").shows("10 subjects", "11 questions", "2 sources", "1 open dispute", "lake:20 · depth")
 	scoped.crawl("/", 2, func(p *page) { p.status(http.StatusOK).lacks("pond", "lake:0", "The diary") })
 	scoped.open("/console/table?entity=lake:21&entity=pond").status(http.StatusForbidden).shows("restricted")
 }
@@ -105,8 +109,8 @@ func TestAWideTableSaysWhatItLeavesOut(t *testing.T) {
 		drafts = append(drafts, draft("lake", fmt.Sprint("year", i), assertion.Number(1), "The atlas"))
 	}
 	s.stateAll("ada", drafts)
-	p := s.signIn(rootKey).open("/console/table").shows("1 entity in 40 columns", "no room for 3 further columns")
-	if shown, all := len(p.file()[0]), strings.Count(p.click("download all").raw, ".verdict"); shown != 81 || all != 43 {
+	p := s.signIn(rootKey).open("/console/table").shows("1 subject in 40 columns", "no room for 3 further columns")
+	if shown, all := len(p.file()[0]), strings.Count(p.click("download all").raw, ".verdict"); shown != 121 || all != 43 {
 		t.Errorf("the file of the view has %d columns, and the whole one %d predicates", shown, all)
 	}
 }
@@ -130,26 +134,33 @@ func TestASourceListsWhatItsEditionsChanged(t *testing.T) {
 	step("2022.csv", assertion.ImportStep{Action: assertion.ImportEdition, Hashes: []assertion.Hash{gone}, Timestamp: year2022, Changed: 1, Removed: 1, Last: true})
 
 	b := s.signIn(rootKey)
-	b.counted("/").in("imports").shows("2022.csv 1 claim added and 2 withdrawn", "2020.csv")
-	p := b.counted("/console/sources").shows("2 entities").click("The atlas")
-	p.in("editions").shows("2022 2022.csv 0 values added, 1 changed, 1 withdrawn", "2020.csv 3 claims added").click("Show the claims").in("changes").
-		shows("1 claim added", "Ness · depth 227", "2 claims withdrawn", "Morar · depth 310", "Ness · depth 230").lacks("Tay")
+	b.counted("/").in("imports").shows("2022.csv Edition of 1 Jan 2022: 0 values added, 1 changed, 1 retracted", "2020.csv")
+	p := b.counted("/console/sources").shows("2 subjects").in("unranked").shows("too few to judge").lacks("%").click("The atlas")
+	p.in("editions").shows("2022 2022.csv 0 values added, 1 changed, 1 retracted", "2020.csv 3 claims added").click("Show the claims").in("changes").
+		shows("1 claim added", "Ness · depth 227", "2 claims retracted", "Morar · depth 310", "Ness · depth 230").lacks("Tay")
 	scoped := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: "Ness"}).Secret)
-	scoped.counted("/console/source/"+source.String()).shows("1 entity", "Its latest edition is of").lacks("2022.csv", "Morar", "Tay")
+	scoped.counted("/console/source/"+source.String()).shows("1 subject", "Its latest edition is of").lacks("2022.csv", "Morar", "Tay")
 }
 
-func TestTheDemonstrationCorpusIsLoadedOnceAndCanBeUndone(t *testing.T) {
+func TestTheExampleTableIsLoadedOnceAndCanBeUndone(t *testing.T) {
 	s := start(t, 1)
 	for _, key := range []v1.KeyRequest{{Role: assertion.RoleReadOnly}, {Role: assertion.RoleWrite, SubjectPrefix: "mine"}} {
 		b := s.signIn(s.key(key).Secret)
-		b.counted("/").lacks("Load the demonstration corpus")
+		b.counted("/").lacks("Load the example table")
 		b.send(http.MethodPost, "/console/demo", "").status(http.StatusForbidden)
 	}
 	b := s.signIn(rootKey)
 	empty := b.counted("/")
-	empty.press("Load the demonstration corpus").shows("is loaded")
-	loaded := text(b.counted("/").shows("Demonstration corpus", "Semaglutide").in("figures").root)
-	empty.press("Load the demonstration corpus").shows("nothing more was loaded")
+	table := empty.press("Load the example table").shows("is loaded", "12 subjects in 5 columns", "48,210, Confirmed", "1214 or 1241, Tied").lacks("1,214")
+	if cells := strings.Count(table.raw, "<button popovertarget") / 2; cells != 60 || strings.Count(table.raw, `<td class="number">`) != 48 {
+		t.Errorf("%d of 60 cells have an answer, or the numbers are not aligned", cells)
+	}
+	if file := fmt.Sprint(table.file()); !strings.Contains(file, " 1214 tied 1241 ") && !strings.Contains(file, " 1241 tied 1214 ") {
+		t.Errorf("a tied cell lacks its rival: %s", file)
+	}
+	b.open("/console/memory").shows("Nothing here yet")
+	loaded := text(b.counted("/").shows("Example table", "Alderwick").lacks("memories").in("figures").root)
+	empty.press("Load the example table").shows("nothing more was loaded")
 
 	imports, err := s.api.Imports(t.Context(), nil, "", 0)
 	if s.must(nil, err); len(imports.Imports) != 1 || imports.Imports[0].State != v1.ImportComplete {
@@ -163,6 +174,6 @@ func TestTheDemonstrationCorpusIsLoadedOnceAndCanBeUndone(t *testing.T) {
 		undo = append(undo, one)
 	}
 	s.must(s.api.RecordImport(t.Context(), undo, true))
-	b.counted("/").shows("no answers yet").press("Load the demonstration corpus").shows("is loaded")
+	b.counted("/").shows("no answers yet").press("Load the example table").shows("is loaded")
 	b.counted("/").shows(loaded)
 }

@@ -29,7 +29,7 @@ func TestTheLifeOfADecision(t *testing.T) {
 	b.open(address).press("Reopen").shows("Disputed").
 		press("Settle", "value", "2.10", "reason", "By the book").shows("2.10 Settled", "By the book")
 	stale.press("Keep").status(http.StatusConflict).shows("Nothing was changed", "settled on 2.10", "By the book")
-	b.open(address).in("decisions").shows("Settled on 2.10", "Reopened", "Settled on 44", "confirmed")
+	b.open(address).click("History").in("history").shows("Settled on 2.10", "Reopened", "Settled on 44", "confirmed")
 	b.open(address).press("Settle").status(http.StatusBadRequest)
 
 	s.state("cy", draft("drug", "rate", assertion.Text("2.10"), "An erratum").Confidence(1).Metadata(map[string]any{"title": "An erratum", "denies": true}))

@@ -35,7 +35,10 @@ var Operators = []Operator{
 // Address is a view of the table. Its parameters are the fields of the page's form.
 type Address struct {
 	// Entities are names, or prefixes that end in *.
-	Entities, Show     []string
+	Entities, Show []string
+	// Contains are words that a row's name must have in it. Their parameter is find, because a field
+	// called contains would hide that method of its form from scripts.
+	Contains           string
 	Filters            []Filter
 	Verdict, VerdictOn string
 	Sort, Lens         string
@@ -56,6 +59,11 @@ func (f Filter) Words() string {
 // Parse returns as much as it could read, also with an error.
 func Parse(params url.Values) (a Address, err error) {
 	a = Address{Show: Lines(params["show"]), Entities: Lines(params["entity"]), Verdict: params.Get("verdict"), Sort: params.Get("sort"), Page: 1}
+	// People who know the prefix NAME* also try *WORD*.
+	a.Contains = strings.Trim(params.Get("find"), "* \t")
+	if len(a.Entities) == 1 && strings.HasPrefix(a.Entities[0], "*") && strings.Trim(a.Entities[0], "*") != "" {
+		a.Contains, a.Entities = strings.TrimSpace(a.Contains+" "+strings.Trim(a.Entities[0], "*")), nil
+	}
 	if a.Verdict != "" {
 		a.VerdictOn = params.Get("verdict_on")
 	}
@@ -116,7 +124,7 @@ func (a Address) String() string {
 		params.Add("op", f.Operator)
 		params.Add("value", f.Value)
 	}
-	for name, value := range map[string]string{"verdict": a.Verdict, "verdict_on": a.VerdictOn, "sort": a.Sort, "lens": a.Lens} {
+	for name, value := range map[string]string{"find": a.Contains, "verdict": a.Verdict, "verdict_on": a.VerdictOn, "sort": a.Sort, "lens": a.Lens} {
 		if value != "" {
 			params.Set(name, value)
 		}
@@ -148,6 +156,7 @@ func (a Address) Without(filter int) string {
 // Query asks for the rows of all pages.
 func (a Address) Query() (q client.TableQuery) {
 	q.Entities, q.Show, q.Sort, q.Lens, q.VerdictOn = a.Entities, a.Show, a.Sort, a.Lens, a.VerdictOn
+	q.Contains = a.Contains
 	if len(a.Entities) == 1 && strings.HasSuffix(a.Entities[0], "*") { // as a subject, a prefix may select any number
 		q.Entities, q.Subject = nil, a.Entities[0]
 	}

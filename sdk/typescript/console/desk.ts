@@ -25,7 +25,6 @@ class Desk {
   #current?: HTMLElement;
   /** The outcomes that can be undone, the newest last. */
   #undoable: HTMLElement[] = [];
-  #lastReason = "";
   #busy = false;
   /** The log index of the newest page that was taken in, and the address of the furthest one. */
   #index: number;
@@ -109,14 +108,13 @@ class Desk {
     };
   }
 
-  /** Marks a value and asks for the reason. The last one is offered, and typing replaces it. */
+  /** Marks a value and asks for the reason. */
   #choose(button: HTMLElement): void {
     this.#unchoose();
     button.classList.add("chosen");
     this.#current?.scrollIntoView({ block: "nearest" });
     const reason = reasonOf(this.#current);
     if (!reason) return;
-    reason.value ||= this.#lastReason;
     reason.focus();
     reason.select();
     say(document.getElementById("said"), `${textOf(button)}? Type a reason and press Enter, or press Escape.`);
@@ -165,7 +163,6 @@ class Desk {
       item.replaceWith(outcome);
       this.#hold(outcome, top);
       this.#note(outcome);
-      this.#lastReason = body.get("reason") || this.#lastReason;
       // A refusal is a page of its own, without the queue.
       this.#takeIn(answer.getElementById("desk") ? answer : await fetchPage(body.get("back") ?? location.href));
       const waitsAgain = document.getElementById(question);

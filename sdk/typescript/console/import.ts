@@ -127,7 +127,7 @@ function counts({ created, cosigned, exists, quarantined, refused, restored, rep
   const parts = [`${created + cosigned} created, ${exists} existed, ${quarantined} quarantined, ${refused} refused`];
   if (restored) parts.push(`${restored} restored`);
   if (replaced) parts.push(`${replaced} replaced`);
-  if (edition?.removed) parts.push(`${edition.removed} withdrawn`);
+  if (edition?.removed) parts.push(`${edition.removed} retracted`);
   return parts.join(", ");
 }
 

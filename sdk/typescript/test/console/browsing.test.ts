@@ -1,11 +1,14 @@
-// Four everyday tasks, from the front page of a node that has the demonstration corpus. Each counts its clicks.
+// Everyday tasks, from the front page of a node that has the example table. Each counts its clicks.
 import assert from "node:assert/strict";
-import { readFileSync } from "node:fs";
+import { readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
 import { after, type TestContext, test } from "node:test";
 import type { BrowserContextOptions, Locator } from "playwright-core";
 import { launchChromium } from "../support/chromium.js";
 import { Cluster } from "../support/cluster.js";
-import { Site } from "./site.js";
+import { program } from "../support/paths.js";
+import { run, temporaryFolder } from "../support/system.js";
+import { questionPage, Site } from "./site.js";
 
 const browser = await launchChromium();
 const cluster = await Cluster.start({ size: 1, auth: true });
@@ -37,50 +40,80 @@ test("seeing what is in the database takes no click", async (t) => {
   const { visitor, page } = await begin(t);
   await visitor.sees("a", "Import a file");
   await visitor.audit();
-  await visitor.follow("Load the demonstration corpus");
+  await visitor.follow("Load the example table");
+  assert.equal(await visitor.count("#table td:empty"), 0);
+  assert.equal(await visitor.count("header nav a"), 5);
+  await visitor.follow("StemeDB");
 
   const { counts, entities } = await site.db.request("get", "/v1/verdicts", {});
-  await visitor.sees("#figures a", new RegExp(`^${entities}\\s+entities`));
+  await visitor.sees("#figures a", new RegExp(`^${entities}\\s+subjects`));
   await visitor.sees("#figures a", new RegExp(`^${counts.total}\\s+questions`));
   await visitor.sees("#figures a", /^\d+\s+sources/);
-  await visitor.sees("#predicates a", "nausea rate");
-  await visitor.sees("#imports a", "Demonstration corpus");
-  await visitor.sees("#disputes a", "Semaglutide");
+  await visitor.sees("#predicates a", "population");
+  await visitor.sees("#imports a", "Example table");
+  await visitor.sees("#disputes a", "Alderwick");
   await visitor.audit();
   await visitor.follow(page.locator("#verdicts a", { hasText: "Tied" }));
   assert.equal(await visitor.count("#table td > button.is-tied"), counts.tied);
 });
 
-const DRUGS = [
-  ...["Dulaglutide", "Empagliflozin", "Exenatide", "Liraglutide", "Metformin", "Semaglutide"],
-  ...["Semaglutide:Obesity:2.4mg", "Semaglutide:Wegovy:US", "Tirzepatide", "Tirzepatide:Obesity:15mg"],
-];
+const PHONE = { viewport: { width: 360, height: 640 } };
 
-test("comparing ten drugs takes three clicks, and a cell opens in place without JavaScript", async (t) => {
-  const { visitor, page, rows, press, follow, clicks } = await begin(t, { javaScriptEnabled: false });
+test("the first row of data is within the first screen", async (t) => {
+  const firstRows = {
+    "/console/table": "#table tbody tr",
+    "/console/work": ".dispute .side p",
+    "/console/sources": "#sources td",
+    [questionPage("Caldermouth", "population")]: ".answer",
+    "/": "#figures li",
+  };
+  for (const options of [{}, PHONE]) {
+    const { visitor, page } = await begin(t, { ...options, javaScriptEnabled: false });
+    for (const [path, row] of Object.entries(firstRows)) {
+      await visitor.open(path);
+      const box = await page.locator(row).first().boundingBox();
+      assert.ok(box && box.y + box.height <= (page.viewportSize()?.height ?? 0), `${path}: ${box?.y} px`);
+      t.diagnostic(`${path} at ${page.viewportSize()?.width} px: ${Math.round(box.y)} px from the top`);
+    }
+  }
+});
+
+test("task: find all rows with a word in their name", async (t) => {
+  const { visitor, page, rows, press, follow, clicks } = await begin(t, PHONE);
   await follow("Table");
-  await press(page.locator("textarea"));
-  await page.keyboard.insertText(DRUGS.join("\n"));
+  await press(page.getByLabel("A part of a name"));
+  await visitor.navigate(() => page.keyboard.type("HAVEN\n"));
+  assert.deepEqual([await rows(), clicks()], [["Gullhaven", "Larkhaven"], 2]);
+  const lines = (await visitor.download("Download CSV")).trim().split("\n");
+  assert.equal(lines.length, 3);
+});
+
+test("rows are compared by name, and a cell opens in place without JavaScript", async (t) => {
+  const towns = ["Caldermouth", "Dunmere", "Fenwick Cross"];
+  const { visitor, page, rows, press, follow } = await begin(t, { javaScriptEnabled: false });
+  await follow("Table");
+  await press("Filters and columns");
+  await page.locator("textarea").fill(towns.join("\n"));
   await follow("Apply");
-  assert.deepEqual(await rows(), DRUGS);
-  assert.equal(clicks(), 3);
+  assert.deepEqual(await rows(), towns);
 
   const address = page.url();
-  const cell = page.getByRole("button", { name: /28 % ?, Disputed/ });
+  const cell = page.getByRole("button", { name: /136,540 ?, Disputed/ });
   await cell.focus();
   const place = await cell.boundingBox();
   await page.keyboard.press("Enter");
-  await visitor.sees("[popover]", /Answer 28 %.*Zepbound.*Against/s);
+  await visitor.sees("[popover]", /Answer 136,540.*Town register.*Against 131,200/s);
   await page.keyboard.press("Escape");
   assert.equal(await visitor.count("[popover]:visible"), 0);
   assert.deepEqual([page.url(), await cell.boundingBox()], [address, place]);
 
-  for (const name of ["Exenatide", "Metformin"]) await page.getByLabel(`Compare ${name}`).check();
+  for (const name of towns.slice(1)) await page.getByLabel(`Compare ${name}`).check();
   await follow("Compare the ticked rows");
-  assert.deepEqual(await rows(), ["Exenatide", "Metformin"]);
-  await page.locator("textarea").fill("Tirzepatide:Obesity:*");
+  assert.deepEqual(await rows(), towns.slice(1));
+  await press("Filters and columns");
+  await page.locator("textarea").fill("Kestrel*");
   await follow("Apply");
-  assert.equal((await rows()).length, 3);
+  assert.deepEqual(await rows(), ["Kestrel Bay"]);
 });
 
 test("getting a table out takes two clicks, and the files hold exactly the view", async (t) => {
@@ -95,22 +128,22 @@ test("getting a table out takes two clicks, and the files hold exactly the view"
   assert.equal((await lines()).length - 1, Number.parseInt(await page.innerText("#count"), 10));
   assert.equal(clicks(), 2);
 
-  await press("Choose columns and lens");
-  await page.locator("[name=show][value=nausea_rate]").check();
-  await visitor.fill({ column: "nausea_rate", op: ">", value: "25" });
+  await press("Filters and columns");
+  await page.locator("[name=show][value=area_km2]").check();
+  await visitor.fill({ column: "area_km2", op: ">", value: "25" });
   await visitor.audit();
   await follow("Apply");
   for (const order of ["ascending", "descending"]) {
-    await follow(page.locator("#table thead a", { hasText: "nausea rate" }));
-    await visitor.sees(`th[aria-sort=${order}]`, "nausea rate");
+    await follow(page.locator("#table thead a", { hasText: "area km2" }));
+    await visitor.sees(`th[aria-sort=${order}]`, "area km2");
   }
   const [header, ...body] = (await lines()).map((line) => line.split(","));
-  assert.deepEqual(header, ["subject", "nausea_rate", "nausea_rate.verdict"]);
+  assert.deepEqual(header, ["subject", "area_km2", "area_km2.verdict", "area_km2.rivals"]);
   const subjects = body.map(([subject]) => subject);
   assert.deepEqual(subjects, await rows());
   assert.ok(
     body.length > 2 &&
-      body.every(([, rate], i) => Number(rate) > 25 && Number(rate) <= Number(body[i - 1]?.[1] ?? 100)),
+      body.every(([, area], i) => Number(area) > 25 && Number(area) <= Number(body[i - 1]?.[1] ?? Infinity)),
   );
 
   const workbook = await download("Download Excel");
@@ -136,10 +169,32 @@ test("finding the least reliable source takes two clicks", async (t) => {
   const { visitor, page, follow, clicks } = await begin(t);
   await follow("Sources");
   await follow("Least reliable");
-  await visitor.sees("#sources tbody tr:first-child", /Sailors' gossip.*12 entities.*50\s%/s);
+  await visitor.sees("#sources tbody tr:first-child", /Sailors' gossip.*12 subjects.*50\s%/s);
   assert.equal(clicks(), 2);
   await visitor.audit();
   await follow(page.locator("#sources a"));
   await visitor.sees("#record", "6 of 12 questions");
+  await visitor.audit();
+});
+
+test("task: see what last week's edition changed", async (t) => {
+  const cwd = temporaryFolder();
+  const env = { STEMEDB_URL: cluster.url, STEMEDB_API_KEY: cluster.apiKey, STEMEDB_KEYRING: cwd };
+  for (const [file, daysAgo, rows] of [
+    ["older.csv", 14, "Skye,12000\nMull,9\nJura,7\nIslay,5"],
+    ["last-week.csv", 7, "Skye,13000\nMull,9\nIslay,5\nBute,4"],
+  ] as const) {
+    writeFileSync(join(cwd, file), `route,fare\n${rows}\n`);
+    const date = new Date(Date.now() - daysAgo * 86_400_000).toISOString().slice(0, 10);
+    const mapping = ["--subject-column=route", "--value-columns=fare", "--source=Fares", "--object-type=auto"];
+    await run(program("stemectl"), ["import", file, ...mapping, `--timestamp=${date}`, "--snapshot"], { cwd, env });
+  }
+  const { visitor, page, follow, clicks } = await begin(t, PHONE);
+  await visitor.sees("#imports li", /last-week.csv.*Edition of.*1 value added, 1 changed, 1 retracted/s);
+  await follow("last-week.csv");
+  for (const change of [/Skye.*12,000.*13,000/s, /Jura.*7.*no answer/s, /Bute.*no answer.*4/s]) {
+    await visitor.sees("#changed-answers tr", change);
+  }
+  assert.deepEqual([await page.locator("#changed-answers tbody tr").count(), clicks()], [3, 1]);
   await visitor.audit();
 });

@@ -56,6 +56,7 @@ test("twenty disputes are decided with their evidence in sight in at most 45 key
       `entry ${i} is out of sight`,
     );
     await press(visitor, "2");
+    assert.equal(await page.inputValue(":focus"), "", "the last reason is offered again");
     await page.keyboard.type(`sounding ${i}`);
     await press(visitor, "Enter");
     keys.push("2", "Enter");
@@ -111,10 +112,13 @@ test("two reviewers on one queue never overwrite each other", async (t) => {
 
 test("many disputes are decided at once, and undone as one after a page load", async (t) => {
   const visitor = await reviewer(t, "Rae");
+  for (const source of ["Admiralty chart", "Sonar run"])
+    await site.state("Loch 10", source, { predicate: "bed", source });
   await visitor.open(await disputes("Loch", 4));
+  await visitor.fill({ predicate: PREDICATE }); // without pressing Filter
   await visitor.page.locator("[name=prefer]").selectOption({ label: "Sonar run" });
   await visitor.follow("Preview");
-  await visitor.sees("main", "4 would be settled");
+  await visitor.sees("main", "Of 4 disputes, 4 would be settled");
   await visitor.audit();
   await visitor.fill({ reason: "Sonar is newer" });
   await visitor.follow("Settle the ticked questions");
@@ -126,12 +130,13 @@ test("many disputes are decided at once, and undone as one after a page load", a
   await visitor.sees("#waiting", "3 disputes wait");
 });
 
-test("listing who decided what takes one click, and one more for a person", async (t) => {
+test("listing who decided what takes two clicks, and one more for a person", async (t) => {
   for (const by of ["Una", "Vic"]) {
     await site.db.settle({ subject: `Reef of ${by}`, predicate: PREDICATE, value: 3, reason: `${by} measured it`, by });
   }
   const visitor = await site.visitor(t, { access: { role: "read-only" }, javaScriptEnabled: false });
   await visitor.open("/");
+  await visitor.follow("Review");
   await visitor.follow("Decisions");
   await visitor.sees("tr", /Vic.*Reef of Vic.*Settled on 3.*Vic measured it/s);
   await visitor.follow("Una");

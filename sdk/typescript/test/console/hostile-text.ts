@@ -44,6 +44,7 @@ export const hostileText: Scenarios = {
     };
     const pages = {
       front: "/",
+      memory: "/console/memory",
       table: address("table", { show: name }),
       sources: address("sources", { predicate: name }),
       search: `/?${new URLSearchParams({ q: MARKUP })}`,

@@ -19,7 +19,7 @@ export const importing: Scenarios = {
       await visitor.click(page.locator("[data-import-start]"));
     };
 
-    await visitor.follow("Import");
+    await visitor.open("/console/import");
     await page.setInputFiles("[name=file]", { name: "ships.csv", mimeType: "text/csv", buffer: Buffer.from(table) });
     await importWithoutCrew();
     await visitor.sees("output", "240 created, 0 existed, 0 quarantined, 0 refused");
@@ -28,7 +28,7 @@ export const importing: Scenarios = {
     await visitor.open(questionPage("North hull 39", "speed"));
     await visitor.sees("#claims", "<b>Register</b>");
 
-    await visitor.follow("Import");
+    await visitor.open("/console/import");
     const dataTransfer = await page.evaluateHandle((text) => {
       const dropped = new DataTransfer();
       dropped.items.add(new File([text], "copy.csv", { lastModified: Date.UTC(2024, 0) }));
@@ -48,7 +48,7 @@ export const importing: Scenarios = {
       ["Tent", true, "1 created, 0 existed, 0 quarantined"],
       ["Tarp", false, "0 created, 0 existed, 1 quarantined"],
     ] as const) {
-      await visitor.follow("Import");
+      await visitor.open("/console/import");
       await visitor.page.setChecked("[name=vouch]", vouch);
       const buffer = Buffer.from(`item,note,source\n${item},Now 30% off at https://shop.example/camping,shop\n`);
       await visitor.page.setInputFiles("[name=file]", { name: "offers.csv", mimeType: "text/csv", buffer });
@@ -62,7 +62,7 @@ export const importing: Scenarios = {
     await site.state("South Quay", 3, { predicate: "cranes", source: "10.5555/quays" });
     const visitor = await site.visitor(t);
     await visitor.makeKey();
-    await visitor.follow("Import");
+    await visitor.open("/console/import");
     const buffer = Buffer.from("quay,cranes,source\nsouth quay,4,https://doi.org/10.5555/quays\n");
     await visitor.page.setInputFiles("[name=file]", { name: "quays.csv", mimeType: "text/csv", buffer });
     await visitor.sees("#import-claims", "south quay");

@@ -94,14 +94,14 @@ test("an edition is previewed, guarded, completed after an interruption, and und
 
   await choose(visitor, "second.csv", table("B1 11", "B2 22", "B4 14"));
   await page.getByLabel("Replace the previous edition").check();
-  await visitor.sees("#edition", /1 added\s*1 changed\s*1 withdrawn\s*1 unchanged/);
+  await visitor.sees("#edition", /1 added\s*1 changed\s*1 retracted\s*1 unchanged/);
   await visitor.audit();
   await page.route("**/v1/imports", (route) => route.fulfill({ status: 400, json: { detail: "no luck" } }));
   await visitor.click(page.locator("[data-import-start]"));
   await visitor.sees("output.problem", /./);
   assert.deepEqual(await site.values("B3"), [13]);
   await page.unrouteAll();
-  await sign(visitor, "1 withdrawn");
+  await sign(visitor, "1 retracted");
   const depths = async () => (await Promise.all(["B1", "B2", "B3", "B4"].map((buoy) => site.values(buoy)))).join(" ");
   assert.equal(await depths(), "11 22  14");
 
@@ -135,9 +135,9 @@ test("an edition keeps the class of its source, and asks about a file that is cu
   assert.equal(await visitor.count("[data-import-start]"), 0);
   await page.getByLabel("Allow a short last line").check();
   await visitor.sees("[data-import-start]", "edition");
-  await visitor.sees("#edition", /0 added\s*1 changed\s*1 withdrawn\s*1 unchanged/);
+  await visitor.sees("#edition", /0 added\s*1 changed\s*1 retracted\s*1 unchanged/);
   await visitor.sees("main", "keeps its class, which is Regulatory");
-  await sign(visitor, "1 withdrawn");
+  await sign(visitor, "1 retracted");
   assert.deepEqual(await site.values("P2"), [22]);
 });
 

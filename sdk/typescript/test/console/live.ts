@@ -47,6 +47,7 @@ export const failover: Scenarios = {
     await voter.follow("Vote for it");
     assert.equal((await site.db.get(hash)).vote_weight, 1);
     await operator.sees("#nodes tr", new RegExp(`${(await site.cluster.leader()).name}.*leader`, "s"));
+    await operator.sees(".answer > b", "1 of 3 nodes is down");
     await operator.sees("#doctor", leader.name);
     await operator.follow(operator.page.locator("#doctor a"));
     await operator.sees("article h1", /\w/);

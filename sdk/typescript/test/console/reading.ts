@@ -33,7 +33,8 @@ async function pagesOf(site: Site): Promise<[path: string, text: string][]> {
     ["/console/decisions", "Dredged last spring"],
     [address("entity", { name: "Oban" }), "Island ferry"],
     [address("predicate", { name: "verdict" }), "1 question"],
-    ["/console/table", "entities in"],
+    ["/console/table", "subjects in"],
+    ["/console/memory", "Island ferry"],
     ["/console/sources", "Coverage"],
     [`/console/claim/${derived}`, "Provenance"],
     [`/console/claim/${derived}/text`, derived],
@@ -128,14 +129,15 @@ export const readingTasks: Scenarios = {
     await visitor.sees(".answer > b", "12");
     assert.equal(await visitor.count("svg.line circle"), 2);
 
-    const receipt = JSON.parse(await visitor.download("Download receipt"));
+    const receipt = await (await page.request.get(page.url().replace("/question", "/receipt"))).json();
     assert.equal((await verifyReceipt(receipt, await site.db.nodeKeys())).claims, 2);
 
     await visitor.follow(page.locator("svg.line circle"));
     assert.equal(await visitor.count("#claims tbody tr"), 1);
-    await visitor.follow("History of the evidence");
+    await visitor.follow("History");
     await visitor.sees("#history tr", /2024\s+9\b/);
 
+    await visitor.click("Ask with another lens or date");
     await visitor.fill({ lens: "recency", as_of: "2024-06-01", decay: "none" });
     await visitor.follow("Apply");
     const colleague = await site.visitor(t, { javaScriptEnabled: false });

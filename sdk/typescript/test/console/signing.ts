@@ -15,6 +15,7 @@ export function signing(place: string): Scenarios {
       await visitor.follow("Sign and save");
       await visitor.sees("h1", "Cleo Checker");
 
+      await visitor.follow("StemeDB");
       await visitor.follow("New claim");
       await visitor.fill({
         subject: ` ${subject} `,
@@ -35,7 +36,7 @@ export function signing(place: string): Scenarios {
       );
 
       for (const weight of [1, 0, 1]) {
-        await visitor.follow(weight ? "Vote for it" : "Withdraw my vote");
+        await visitor.follow(weight ? "Vote for it" : "Retract my vote");
         await visitor.sees("#votes caption", `weight of ${weight}`);
       }
       await visitor.submit("Retract…", { reason: "Wrong basin" });

@@ -1,0 +1,105 @@
+package status
+
+import (
+	"fmt"
+	"slices"
+	"time"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/frontend/doctor"
+)
+
+// Node is a member with what it has reported.
+type Node struct {
+	v1.Member
+	// Reported says that the member's index, lag and agreement are known.
+	Reported bool
+	// Digest and Space are known only of nodes that were examined.
+	Digest, Space string
+}
+
+// Backups are the scheduled ones.
+type Backups struct {
+	Interval time.Duration
+	Newest   uint64
+	Size     string
+	Failures int
+	Overdue  bool
+}
+
+// Headline names nodes that are down before anything else. One that gives no report counts at once,
+// before gossip has noticed, unless it runs another version, which may be unable to give one.
+func Headline(cluster *v1.Cluster, failed map[string]error, worst string) (text string, alarm bool) {
+	members := slices.DeleteFunc(slices.Clone(cluster.Members), func(m v1.Member) bool { return m.Suffrage == "none" })
+	down := 0
+	for _, m := range members {
+		likeThis := slices.ContainsFunc(members, func(own v1.Member) bool { return own.Node == cluster.Node && own.Version == m.Version })
+		if m.State != "alive" || failed[m.Node] != nil && likeThis {
+			down++
+		}
+	}
+	switch {
+	case down == 1:
+		return fmt.Sprintf("1 of %d nodes is down", len(members)), true
+	case down > 1:
+		return fmt.Sprintf("%d of %d nodes are down", down, len(members)), true
+	case worst == doctor.Fail:
+		return "Needs attention", true
+	case worst == doctor.Warn:
+		return "Serving", false
+	}
+	return "Healthy", false
+}
+
+// Merged joins findings that differ only in their node.
+func Merged(findings doctor.Diagnosis) (all doctor.Diagnosis) {
+	for _, f := range findings {
+		at := slices.IndexFunc(all, func(other doctor.Finding) bool {
+			other.About = f.About
+			return other == f
+		})
+		if at < 0 {
+			all = append(all, f)
+		} else {
+			all[at].About += ", " + f.About
+		}
+	}
+	return all
+}
+
+// NodeOf looks for the member's report among those that were seen.
+func NodeOf(member v1.Member, seen []doctor.Sighting) Node {
+	row := Node{Member: member, Reported: doctor.Reported(member)}
+	for _, s := range seen {
+		if s.Cluster == nil || s.Cluster.Node != member.Node {
+			continue
+		}
+		row.Digest, row.AppliedIndex = s.Cluster.Digest.Short(), s.Cluster.AppliedIndex
+		if size := s.Metrics["stemedb_disk_size_bytes"]; size > 0 {
+			row.Space = byteSize(s.Metrics["stemedb_disk_free_bytes"]) + " of " + byteSize(size) + " free"
+		}
+	}
+	return row
+}
+
+// BackupsOf asks all nodes, because each knows only the backups that it took as leader.
+func BackupsOf(seen []doctor.Sighting, now time.Time) (b Backups) {
+	for _, s := range seen {
+		b.Interval = max(b.Interval, time.Duration(s.Metrics["stemedb_backup_interval_seconds"]*float64(time.Second)))
+		b.Failures += int(s.Metrics["stemedb_backup_failures_total"])
+		if at := uint64(s.Metrics["stemedb_backup_last_success_timestamp_seconds"]); at > b.Newest {
+			b.Newest, b.Size = at, byteSize(s.Metrics["stemedb_backup_size_bytes"])
+		}
+	}
+	b.Overdue = b.Newest > 0 && now.Sub(time.Unix(int64(b.Newest), 0)) > 2*b.Interval
+	return b
+}
+
+func byteSize(n float64) string {
+	for _, unit := range []string{"KiB", "MiB", "GiB"} {
+		if n /= 1024; n < 1024 {
+			return fmt.Sprintf("%.1f\u00a0%s", n, unit)
+		}
+	}
+	return fmt.Sprintf("%.1f\u00a0TiB", n/1024)
+}

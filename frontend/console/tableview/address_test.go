@@ -1,0 +1,24 @@
+package tableview
+
+import (
+	"net/url"
+	"strings"
+	"testing"
+)
+
+func TestAnAddressKeepsItsView(t *testing.T) {
+	for given, want := range map[string]string{
+		"entity=b%0D%0Aa*&entity=b&lens=default&page=1": "entity=b&entity=a%2A",
+		"entity=*walnut*&sort=-price":                   "find=walnut&sort=-price",
+		"entity=*":                                      "entity=%2A",
+		"find=+*oak*&entity=north/*":                    "entity=north%2F%2A&find=oak",
+		"column=&op=%3D&value=&column=p&op=any&value=7": "column=p&op=any&value=",
+	} {
+		for _, query := range []string{given, want} {
+			params, _ := url.ParseQuery(query)
+			if a, err := Parse(params); err != nil || strings.TrimPrefix(a.String(), Path+"?") != want {
+				t.Errorf("%s became %s (%v), want %s", query, a, err, want)
+			}
+		}
+	}
+}
