@@ -30,7 +30,7 @@ func newRoot() (*cobra.Command, *shell.App) {
 
 	cli.AddGroup(root, "Read", read.AskCommand(a), read.SearchCommand(a), a.WritesFile(read.TableCommand(a), read.Formats()...), read.DisputesCommand(a), read.HistoryCommand(a))
 	cli.AddGroup(root, "Write", write.AssertCommand(a), write.RetractCommand(a), write.SettleCommand(a), imports.ImportCommand(a), imports.LoadCommand(a))
-	cli.AddGroup(root, "Run", operate.StatusCommand(a), agents.MCPCommand(a))
+	cli.AddGroup(root, "Run", operate.ConsoleCommand(a), operate.StatusCommand(a), agents.MCPCommand(a))
 	cli.AddGroup(root, "More commands, by what they work on", claim, answer, names, source, keys, backup, cluster)
 
 	t.under(claim, "Read claims", question(read.QueryCommand), read.GetCommand, read.TraceCommand, read.FeedCommand, question(read.WatchCommand))
