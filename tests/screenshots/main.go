@@ -1,6 +1,6 @@
-// Command screenshots takes the pictures of the console in docs/images. It starts three
-// nodes, loads the demonstration corpus and a few claims that make work for a reviewer,
-// and has Chromium draw each page. Run it with `make screenshots`, with the font Inter installed.
+// Command screenshots takes the pictures of the console in docs/images. It starts three nodes with
+// the demonstration corpus, one with the example table and one with an agent's memory, and has
+// Chromium draw each page. Run it with `make screenshots`, with the font Inter installed.
 package main
 
 import (
@@ -49,7 +49,7 @@ func defaultBrowser() string {
 }
 
 type picture struct {
-	name, path string
+	name, address string
 	// shows is a text that the page has once the node has learnt what the picture is about.
 	shows  string
 	height int
@@ -59,32 +59,36 @@ type picture struct {
 func run(o options) error {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	defer stop()
-	cluster, err := localcluster.TemporaryOf(ctx, filepath.Join(o.bin, "stemedb"), "", 3, map[string]string{"truth-interval": "1s"})
-	if err != nil {
-		return err
+	var nodes [3]string
+	var folder string
+	for i, scene := range []struct {
+		nodes int
+		stage func(ctx context.Context, node, keys string) error
+	}{{3, o.stageCorpus}, {1, stageExample}, {1, stageMemory}} {
+		cluster, err := localcluster.TemporaryOf(ctx, filepath.Join(o.bin, "stemedb"), "", scene.nodes, map[string]string{"truth-interval": "1s"})
+		if err != nil {
+			return err
+		}
+		defer cluster.Close()
+		nodes[i], folder = cluster.URLs()[0], cluster.Dir()
+		if err := scene.stage(ctx, nodes[i], filepath.Join(folder, "keys")); err != nil {
+			return fmt.Errorf("load the claims: %w", err)
+		}
 	}
-	defer cluster.Close()
-	if err := o.stage(ctx, cluster.URLs()[0], filepath.Join(cluster.Dir(), "keys")); err != nil {
-		return fmt.Errorf("load the claims: %w", err)
-	}
-	question := url.Values{"subject": {subject}, "predicate": {"nausea_rate"}}
-	table := url.Values{
-		"entity": {"Liraglutide:Obesity:*", "Semaglutide:Obesity:*", "Semaglutide:Type2Diabetes:*", "Tirzepatide:Obesity:*", "Dulaglutide:Type2Diabetes:*"},
-		"show":   {"nausea_rate", "weight_change_percent", "hba1c_change_percent", "mace_hazard_ratio", "diarrhea_rate"},
-		"sort":   {"-nausea_rate"},
-	}
+	corpus, example, memory := nodes[0], nodes[1], nodes[2]
+	question := url.Values{"subject": {"Semaglutide:Obesity:2.4mg"}, "predicate": {"nausea_rate"}}
 	for _, p := range []picture{
-		{name: "overview", path: "/", height: 756},
-		{name: "table", path: "/console/table?" + table.Encode(), height: 910},
-		{name: "question", path: "/console/question?" + question.Encode(), height: 1192},
-		{name: "work", path: "/console/work", height: 819},
-		{name: "sources", path: "/console/sources", shows: "likely", height: 599},
-		{name: "cluster", path: "/console/cluster", height: 775, dark: true},
+		{name: "overview", address: example + "/", height: 800},
+		{name: "table", address: example + "/console/table", height: 712},
+		{name: "work", address: example + "/console/work", height: 760},
+		{name: "sources", address: example + "/console/sources", shows: `<td data-label="Reliability"><b>`, height: 470},
+		{name: "memory", address: memory + "/console/memory", height: 640},
+		{name: "question", address: corpus + "/console/question?" + question.Encode(), height: 926},
+		{name: "cluster", address: corpus + "/console/cluster", height: 775, dark: true},
 	} {
-		address := cluster.URLs()[0] + p.path
 		if o.serve > 0 {
-			fmt.Println(address)
-		} else if err := o.take(ctx, p, address, filepath.Join(cluster.Dir(), "browser")); err != nil {
+			fmt.Println(p.address)
+		} else if err := o.take(ctx, p, filepath.Join(folder, "browser")); err != nil {
 			return err
 		}
 	}
@@ -95,11 +99,11 @@ func run(o options) error {
 	return nil
 }
 
-func (o options) take(ctx context.Context, p picture, address, profile string) error {
+func (o options) take(ctx context.Context, p picture, profile string) error {
 	ctx, cancel := context.WithTimeout(ctx, 2*time.Minute)
 	defer cancel()
-	if err := awaitFigures(ctx, address, p.shows); err != nil {
-		return fmt.Errorf("wait for the figures of %s: %w", address, err)
+	if err := awaitFigures(ctx, p.address, p.shows); err != nil {
+		return fmt.Errorf("wait for the figures of %s: %w", p.address, err)
 	}
 	file := filepath.Join(o.out, "console-"+p.name+".png")
 	args := []string{
@@ -113,7 +117,7 @@ func (o options) take(ctx context.Context, p picture, address, profile string) e
 	if p.dark {
 		args = append(args, "--blink-settings=preferredColorScheme=0")
 	}
-	if output, err := exec.CommandContext(ctx, o.browser, append(args, address)...).CombinedOutput(); err != nil {
+	if output, err := exec.CommandContext(ctx, o.browser, append(args, p.address)...).CombinedOutput(); err != nil {
 		return fmt.Errorf("take %s (install Chromium, or name it with -browser): %w\n%s", file, err, output)
 	}
 	fmt.Println(file)

@@ -2,93 +2,75 @@ package main
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"os/exec"
 	"path/filepath"
+	"time"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/example"
 )
 
-const subject = "Semaglutide:Obesity:2.4mg"
-
-// stage loads what the pictures show.
-func (o options) stage(ctx context.Context, node, keys string) error {
+func (o options) stageCorpus(ctx context.Context, node, keys string) error {
 	ingest := exec.CommandContext(ctx, filepath.Join(o.bin, "pharma-ingest"), "--api-url", node, "--keyring", keys, "--with-conflicts")
 	if output, err := ingest.CombinedOutput(); err != nil {
 		return fmt.Errorf("%w\n%s", err, output)
 	}
+	return nil
+}
+
+func stageExample(ctx context.Context, node, _ string) error {
 	c, err := client.New([]string{node})
 	if err != nil {
 		return err
 	}
 	defer c.Close()
-	ring, err := client.OpenKeyring(keys)
-	if err != nil {
+	if err := example.Load(ctx, c, uint64(time.Now().Unix())); err != nil {
 		return err
 	}
 	_, err = c.Settle(ctx, &assertion.Settlement{
-		Subject: subject, Predicate: "weight_change_percent", Value: new(assertion.Number(-14.9)), By: "Pharmacy", Reason: "We quote the pivotal trial.",
+		Subject: "Kestrel Bay", Predicate: "founded", Value: new(assertion.Number(1555)), By: "Archive", Reason: "The charter is dated 1555.",
 	})
-	if err != nil {
-		return err
-	}
-	products, err := c.Query(ctx, client.Query{Predicate: "approval_date"})
-	if err != nil {
-		return err
-	}
-	s := &scene{ctx: ctx, client: c, ring: ring}
-	for i := range products.Assertions {
-		s.prices(products.Assertions[i].Subject, i)
-	}
-	return s.err
+	return err
 }
 
-// prices states made-up prices of the nth product. No source of the corpus shares enough questions
-// with others to be judged, while these do. The last two make the same mistakes.
-func (s *scene) prices(product string, n int) {
-	for _, list := range []struct {
-		name      string
-		class     assertion.SourceClass
-		wrongEach int
-		by        float64
-	}{
-		{"National price register", assertion.Regulatory, 100, 0},
-		{"Hospital formulary", assertion.Expert, 13, 4},
-		{"Wholesaler's catalogue", assertion.Expert, 7, 9},
-		{"Price comparison site", assertion.Community, 3, 15},
-		{"Discount newsletter", assertion.Community, 3, 15},
+// stageMemory stores what an agent has learnt over a few days.
+func stageMemory(ctx context.Context, node, _ string) error {
+	c, err := client.New([]string{node})
+	if err != nil {
+		return err
+	}
+	defer c.Close()
+	key, err := client.GenerateKey()
+	if err != nil {
+		return err
+	}
+	agent, now := assertion.AgentOf(key), uint64(time.Now().Unix())
+	self := client.AgentSubjectPrefix + agent.String()
+	name, err := client.NewClaim(self, client.AgentNamePredicate, assertion.Text("Travel planner")).Source(self, assertion.Anecdotal).Sign(key)
+	if err != nil {
+		return err
+	}
+	claims := []*assertion.Assertion{name}
+	for daysAgo, told := range [][2]string{
+		{"chat with Mara", "Mara wants a quiet room on a high floor, away from the lift."},
+		{"booking confirmation", "The ferry to Gullhaven leaves at 9:40 on Friday. Check-in closes half an hour earlier."},
+		{"chat with Jon", "Jon is allergic to shellfish, and would rather not eat late."},
+		{"company travel policy", "Hotels may cost up to 180 euros a night. Journeys under five hours are made by train."},
+		{"chat with Mara", "Mara has moved to Porto, so her trips now start there."},
+		{"chat with Jon", "Jon's passport expires in March."},
 	} {
-		price := float64(80 + 23*n)
-		if (n+1)%list.wrongEach == 0 {
-			price += list.by
+		text, err := c.PrepareText(ctx, v1.TextRequest{
+			AgentID: agent, Source: told[0], Messages: []v1.TextMessage{{Text: told[1]}}, Timestamp: new(now - uint64(daysAgo)*86400),
+		})
+		if err != nil {
+			return err
 		}
-		s.state(list.name, madeUp(product, "list_price", assertion.Number(price), list.name, list.class))
+		text.Passages[0].Sign(key, now)
+		claims = append(claims, &text.Passages[0])
 	}
-}
-
-func madeUp(subject, predicate string, value assertion.ObjectValue, source string, class assertion.SourceClass) *client.ClaimBuilder {
-	return client.NewClaim(subject, predicate, value).Source(source, class).Confidence(0.7).
-		Metadata(map[string]string{"title": source, "note": "made up for this picture"})
-}
-
-// scene stores claims until the first error.
-type scene struct {
-	ctx    context.Context
-	client *client.Client
-	ring   *client.Keyring
-	err    error
-}
-
-func (s *scene) state(author string, draft *client.ClaimBuilder) {
-	key, err := s.ring.Key(author)
-	if s.err = errors.Join(s.err, err); s.err != nil {
-		return
-	}
-	claim, err := draft.Sign(key)
-	if s.err = err; err != nil {
-		return
-	}
-	_, s.err = s.client.Assert(s.ctx, claim)
+	_, err = c.AssertBatch(ctx, claims)
+	return err
 }
