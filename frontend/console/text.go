@@ -140,11 +140,12 @@ func webLink(text string) string {
 }
 
 var findingTexts = map[string]string{
-	"low_quality":      "The text is of low quality",
-	"near_copy":        "Its author has repeated it many times",
-	"overconfident":    "More confident than its author is trusted",
-	"pattern":          "The text matches a blocked pattern",
-	"prompt_injection": "The text tries to instruct its reader",
+	"low_quality":       "The text is of low quality",
+	"near_copy":         "Its author has repeated it many times",
+	"overconfident":     "More confident than its author is trusted",
+	"pattern":           "The text matches a blocked pattern",
+	"prompt_injection":  "The text tries to instruct its reader",
+	"sensitive_wording": "The text mentions a secret or gives an order",
 }
 
 func findingText(f assertion.Finding) string { return cmp.Or(findingTexts[f.Code], f.String()) }
