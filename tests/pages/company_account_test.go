@@ -32,7 +32,7 @@ func ada(groups ...string) idptest.Behaviour {
 
 func withProvider(idp *idptest.Provider) []string {
 	return []string{"oidc-issuer", idp.URL, "oidc-client-id", idptest.ClientID, "oidc-client-secret", idptest.ClientSecret,
-		"oidc-roles", "qa=reviewer,editors=write,sales=read-only:sales/*", "log-level", "debug"}
+		"oidc-roles", "qa=reviewer,editors=write,sales=read-only:sales/*,legal=reviewer:legal/", "log-level", "debug"}
 }
 
 func TestAPersonSignsInWithACompanyAccountAndDecides(t *testing.T) {
@@ -75,6 +75,11 @@ func TestAPersonSignsInWithACompanyAccountAndDecides(t *testing.T) {
 	if idp.Asked().Get("prompt") != "login" {
 		t.Errorf("after a sign-out the provider is not told to ask again: %v", idp.Asked())
 	}
+	idp.Behave(ada("sales", "legal"))
+	b.open("/console/sign-in/company").click("legal/").status(http.StatusOK)
+	b.open("/console/key").shows("reviewer", "begin with legal/")
+	idp.Behave(ada("legal"))
+	b.open("/").click("sales/").status(http.StatusForbidden).shows(`has a role in "sales/*"`)
 	for _, n := range s.Nodes {
 		if log := s.Log(n); strings.Contains(log, idptest.ClientSecret) || strings.Contains(log, callback.Query().Get("code")) {
 			t.Errorf("the log of %s holds the secret or a code", n.Name)
