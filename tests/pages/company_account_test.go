@@ -57,7 +57,7 @@ func TestAPersonSignsInWithACompanyAccountAndDecides(t *testing.T) {
 		}
 		return nil
 	}
-	b.open(address).click(companyLink).status(http.StatusOK).shows("Wegovy", "New claim")
+	b.open(address).click(companyLink).status(http.StatusOK).shows("Wegovy", "State a claim")
 	b.open(callback.RequestURI()).status(http.StatusForbidden).shows("start it again")
 	s.visitor().open(callback.RequestURI()).status(http.StatusForbidden).shows("start it again")
 
