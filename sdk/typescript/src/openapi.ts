@@ -420,7 +420,7 @@ export interface paths {
         put?: never;
         /**
          * Store many signed claims
-         * @description Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and an admin key, or without authentication, the built-in rules of the content defence only flag the claims. With authentication on: the role write or admin.
+         * @description Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. With authentication on: the role write or admin.
          */
         post: operations["assertBatch"];
         delete?: never;
@@ -877,6 +877,26 @@ export interface paths {
         patch?: never;
         trace?: never;
     };
+    "/v1/concepts/aliases/batch": {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        get?: never;
+        put?: never;
+        /**
+         * Set or remove many aliases
+         * @description They are stored in order, and one that is refused does not touch the others. At most 1000 aliases and 8 MiB. With authentication on: the role reviewer or admin.
+         */
+        post: operations["aliasBatch"];
+        delete?: never;
+        options?: never;
+        head?: never;
+        patch?: never;
+        trace?: never;
+    };
     "/v1/concepts/{path}": {
         parameters: {
             query?: never;
@@ -1276,7 +1296,7 @@ export interface paths {
         put?: never;
         /**
          * The claims to retract or erase in order to forget something
-         * @description Selects a value, a question, a text with the claims extracted from it, or the whole scope of the request. Returns the agent's claims, and what others still state. Read all pages first, then use `/v1/supersede` or `/v1/erasures`. Changes nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         * @description Selects a value, a question, a text or one of its passages with the claims extracted from it, or the whole scope of the request. Returns the agent's claims, and what others still state. Read all pages first, then use `/v1/supersede` or `/v1/erasures`. Changes nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         post: operations["prepareForget"];
         delete?: never;
@@ -2280,6 +2300,7 @@ export interface components {
             /** @description Takes the alias back. */
             removed?: boolean;
         };
+        AliasInputs: components["schemas"]["AliasContent"][];
         /** @description Answers GET /v1/concepts/aliases. */
         AliasesResponse: {
             aliases: components["schemas"]["Alias"][];
@@ -3122,6 +3143,8 @@ export interface components {
             lapsed?: components["schemas"]["Hash"][];
             /** @description Has one entry for each value that the decision names, which tells whether a source said the same. */
             sourced: boolean[];
+            /** @description The prefix of subjects that the author of the decision was restricted to. */
+            team?: string;
         };
         /** @description A review of a claim that was quarantined. The newest review of a claim counts. */
         DecisionContent: {
@@ -3372,7 +3395,7 @@ export interface components {
             /** @description When the epoch was declared, in Unix seconds. */
             timestamp: number;
         };
-        /** @description The body of POST /v1/erasures. It names what to erase: 1 to 500 hashes, sources and subjects in all. */
+        /** @description The body of POST /v1/erasures. It names what to erase: 1 to 500 hashes, sources and subjects in all, or else texts. */
         EraseRequest: {
             /** @description Only reports what would be erased. */
             dry_run?: boolean;
@@ -3384,6 +3407,8 @@ export interface components {
             sources?: components["schemas"]["Hash"][];
             /** @description Names to erase, with their aliases and whatever mentions them. One that ends in /*, or is the scope of an API key with a *, is a prefix: all that belongs to it is erased, but neither other names nor mentions. */
             subjects?: string[];
+            /** @description Erases old passages and the claims that were extracted from them. It blocks nothing. */
+            texts?: components["schemas"]["OldTexts"];
         };
         /** @description What was erased, or would be. Each list has at most 100 names. */
         EraseResponse: {
@@ -3404,6 +3429,8 @@ export interface components {
             kept?: string[];
             /** @description How many of the claims are on other subjects and mention a name. */
             mentions: number;
+            /** @description How many of the claims are passages, if old texts were asked for. */
+            passages?: number;
             /** @description The subjects that lose all their claims. */
             subjects?: string[];
         };
@@ -3644,7 +3671,7 @@ export interface components {
              */
             verdict: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "none";
         };
-        /** @description The body of POST /v1/forget/prepare. It names a question, which a value may narrow, or a text, or all of the request's scope. */
+        /** @description The body of POST /v1/forget/prepare. It names a question, which a value may narrow, or a text, or one passage, or all of the request's scope. */
         ForgetRequest: {
             /** @description The agent that wants to forget. */
             agent_id: components["schemas"]["AgentID"];
@@ -3654,6 +3681,8 @@ export interface components {
             cursor?: string;
             /** @description Asks for what an erasure must remove: the claims of every agent, withdrawn ones too. */
             erase?: boolean;
+            /** @description The hash of one passage of a text. It selects that and the claims that were extracted from it. */
+            passage?: components["schemas"]["Hash"];
             predicate?: string;
             subject?: string;
             /** @description The id of a text. It selects the passages and the claims that were extracted from them. */
@@ -3849,6 +3878,8 @@ export interface components {
             /** @description The source's title or URI, or else the beginning of its hash. */
             name: string;
             source_hash: components["schemas"]["Hash"];
+            /** @description The prefix of subjects that the import was restricted to, or whose edition it has taken over. */
+            team?: string;
         };
         /** @description A step of an import in an answer, as it was signed. */
         ImportStep: {
@@ -3882,6 +3913,8 @@ export interface components {
             removed?: number;
             signature: string;
             source_hash: components["schemas"]["Hash"];
+            /** @description A prefix of subjects. Each team has its own editions of a source, which bear only on its subjects. It is not signed, because the node sets it for a restricted API key. It needs command format 6. */
+            team?: string;
             /** @description The date of an edition, or else when the step was made, in Unix seconds. */
             timestamp: number;
         };
@@ -3910,6 +3943,8 @@ export interface components {
             removed?: number;
             signature: string;
             source_hash: components["schemas"]["Hash"];
+            /** @description A prefix of subjects. Each team has its own editions of a source, which bear only on its subjects. It is not signed, because the node sets it for a restricted API key. It needs command format 6. */
+            team?: string;
             /** @description The date of an edition, or else when the step was made, in Unix seconds. */
             timestamp: number;
         };
@@ -3941,6 +3976,8 @@ export interface components {
             positions?: boolean;
             /** @description False while the cluster's format is too low for imports to be recorded. */
             recorded: boolean;
+            /** @description Those of the API key, which an importer can check before it begins. They are absent if the request needs no API key. */
+            rights?: components["schemas"]["KeyRights"];
             /** @description Answers the parameter unchanged_since. */
             unchanged?: boolean;
         };
@@ -3985,7 +4022,12 @@ export interface components {
             revision: number;
             revoked?: boolean;
             /** @enum {string} */
-            role: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor";
+            role: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor" | "write and reviewer";
+            /**
+             * @description Reviewer for an API key that has the roles write and reviewer. Its role is then write, which programs for earlier versions can read.
+             * @enum {string}
+             */
+            second_role?: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor" | "write and reviewer";
             /** @description Restricts the key to subjects that begin with it. */
             subject_prefix?: string;
         };
@@ -4037,7 +4079,7 @@ export interface components {
             /** @description Bounds the API key's requests over the whole cluster. If it is 0 or absent, there is no bound. */
             rate_per_second?: number;
             /** @enum {string} */
-            role: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor";
+            role: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor" | "write and reviewer";
             /** @description Restricts the API key to subjects that begin with it. */
             subject_prefix?: string;
         };
@@ -4066,7 +4108,12 @@ export interface components {
             revision: number;
             revoked?: boolean;
             /** @enum {string} */
-            role: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor";
+            role: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor" | "write and reviewer";
+            /**
+             * @description Reviewer for an API key that has the roles write and reviewer. Its role is then write, which programs for earlier versions can read.
+             * @enum {string}
+             */
+            second_role?: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor" | "write and reviewer";
             /** @description Restricts the key to subjects that begin with it. */
             subject_prefix?: string;
         };
@@ -4084,6 +4131,19 @@ export interface components {
             imported?: boolean;
             /** @description The log index of the commit. */
             log_index: number;
+        };
+        /** @description What the API key of a request may store. */
+        KeyRights: {
+            /** @description Allows taking a source over. */
+            admin: boolean;
+            /** @description Allows descriptions of predicates. */
+            describe: boolean;
+            /** @description Allows aliases and decisions. */
+            review: boolean;
+            /** @description What the key is restricted to. */
+            subject_prefix?: string;
+            /** @description Allows claims and imports. */
+            write: boolean;
         };
         /** @description The body of POST /v1/keys/{id}/rotate. */
         KeyRotation: {
@@ -4116,7 +4176,12 @@ export interface components {
             revision: number;
             revoked?: boolean;
             /** @enum {string} */
-            role: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor";
+            role: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor" | "write and reviewer";
+            /**
+             * @description Reviewer for an API key that has the roles write and reviewer. Its role is then write, which programs for earlier versions can read.
+             * @enum {string}
+             */
+            second_role?: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor" | "write and reviewer";
             /** @description Shown only this once. */
             secret: string;
             /** @description Restricts the key to subjects that begin with it. */
@@ -4132,7 +4197,7 @@ export interface components {
             /** @description Bounds the API key's requests over the whole cluster; 0 means no bound. */
             rate_per_second?: number;
             /** @enum {string} */
-            role?: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor";
+            role?: "read-only" | "write" | "admin" | "reviewer" | "backup" | "auditor" | "write and reviewer";
         };
         /** @description Answers GET /v1/keys. */
         KeysResponse: {
@@ -4303,6 +4368,8 @@ export interface components {
             node: string;
             /** @description The node answers no reads until it has caught up. */
             recovering?: boolean;
+            /** @description "ready" if the node answers searches, "building" while it builds its search index, and "off". It is absent if gossip knows nothing of it. */
+            search?: string;
             /**
              * @description The state that gossip reports. It is unknown if gossip never saw the node.
              * @enum {string}
@@ -4402,6 +4469,13 @@ export interface components {
             Boolean: boolean;
         } | {
             Reference: string;
+        };
+        /** @description Selects passages by when the cluster stored them, whatever date they were given. */
+        OldTexts: {
+            /** @description How long ago a passage must have been stored. */
+            older_than_seconds: number;
+            /** @description Keeps the erasure to the texts under it. It ends in /, or is the scope of an API key. */
+            prefix?: string;
         };
         /** @description The short form of a resolution. */
         Outcome: {
@@ -4858,6 +4932,10 @@ export interface components {
             };
             /** @description The decided values, with what the node attests about the support that they have lost. */
             rulings?: components["schemas"]["RulingContent"][];
+            /** @description The words in which the answer shows some of the values. */
+            spellings?: {
+                [key: string]: string;
+            };
             /** @description Make the keys of signers and voters one voice with others. The node attests those of administrators, which have no signatures. */
             successions?: components["schemas"]["SuccessionContent"][];
             /** @description Maps epochs of the claims to those that replace or retract them. */
@@ -5868,6 +5946,8 @@ export interface components {
         TableCell: {
             /** @description The whole answer, if it was asked for. Its shown values are not limited to 100. */
             answer?: components["schemas"]["Answer"];
+            /** @description The values that are tied with `value`, and the 10 strongest against it, in words, if they were asked for. */
+            rivals?: string[];
             /** @description The standing rule of the predicate that chose the value, if one did. */
             rule?: components["schemas"]["StandingRule"];
             /** @description The names of the strongest sources, at most 5 for each value, if they were asked for. */
@@ -5891,6 +5971,8 @@ export interface components {
             type?: "text" | "number" | "integer" | "boolean" | "date";
             /** @description The unit of its numbers, if its description has one. */
             unit?: string;
+            /** @description Says, in a table without rows, that a column without a described type has a whole number in every row of the full table. */
+            whole?: boolean;
         };
         /** @description The last line of a complete table. */
         TableEnd: {
@@ -5910,6 +5992,8 @@ export interface components {
             /** @description The log index of the state that all rows come from. */
             index: number;
             lens: string;
+            /** @description Has the columns for formats with types, if those are more: a predicate with a described type is among them even if it has no answer. */
+            schema?: components["schemas"]["TableColumn"][];
         };
         /** @description One line of GET /v1/table. The header comes first, then the rows, then the end or an error. A line without any field only keeps the connection alive. */
         TableLine: {
@@ -5945,7 +6029,7 @@ export interface components {
             append?: boolean;
             /** @description Names the one that `history` belongs to. Without a name, a history continues the conversation of the same source whose messages it begins with. */
             conversation?: string;
-            /** @description A model is to read the new messages. Vote on the last passage of each part that it has read, or the next call returns the part as unread. */
+            /** @description A model is to read the new messages. Vote on each passage that it has read, or a later call returns the passage as unread. */
             extract?: boolean;
             /** @description A conversation that may grow, in place of `messages`. Its items are strings, or the messages of OpenAI, Anthropic, Gemini, LangChain, Pydantic AI or the Vercel AI SDK. */
             history?: unknown[];
@@ -6372,6 +6456,8 @@ export interface operations {
                  * @example true
                  */
                 verbose?: "" | "true" | "1";
+                /** @description Also demands that the node answers searches. It does not while it builds its search index, or if search is off. */
+                search?: "" | "true" | "1";
             };
             header?: never;
             path?: never;
@@ -7791,6 +7877,40 @@ export interface operations {
                 };
                 content: {
                     "application/json": components["schemas"]["AssertResponse"];
+                };
+            };
+        };
+    };
+    aliasBatch: {
+        parameters: {
+            query?: never;
+            header?: never;
+            path?: never;
+            cookie?: never;
+        };
+        /** @description One alias per line, or a JSON array of aliases. */
+        requestBody: {
+            content: {
+                /**
+                 * @example [
+                 *       {
+                 *         "alias": "Ozempic",
+                 *         "canonical": "Semaglutide"
+                 *       }
+                 *     ]
+                 */
+                "application/json": components["schemas"]["AliasInputs"];
+                "application/x-ndjson": string;
+            };
+        };
+        responses: {
+            /** @description What became of each line. */
+            200: {
+                headers: {
+                    [name: string]: unknown;
+                };
+                content: {
+                    "application/json": components["schemas"]["BatchResponse"];
                 };
             };
         };
@@ -10042,9 +10162,9 @@ export interface operations {
                 predicate?: string;
                 /** @description What is ranked. With value, each hit names the value that matched, and a question with many values has a hit for each one that matches. */
                 by?: "question" | "value";
-                /** @description Unix seconds or RFC 3339: questions with a claim stored then or later. */
+                /** @description Unix seconds, RFC 3339 or a date: questions with a claim stored then or later. */
                 since?: string;
-                /** @description Unix seconds or RFC 3339: questions with a claim stored then or earlier. */
+                /** @description Unix seconds, RFC 3339 or a date: questions with a claim stored then or earlier. */
                 until?: string;
                 /** @description What since and until bound. With stated, that is the claim's own timestamp, such as the time of a message. */
                 time?: "stored" | "stated";
@@ -10110,9 +10230,9 @@ export interface operations {
                 predicate?: string;
                 /** @description What is ranked. With value, each hit names the value that matched, and a question with many values has a hit for each one that matches. */
                 by?: "question" | "value";
-                /** @description Unix seconds or RFC 3339: questions with a claim stored then or later. */
+                /** @description Unix seconds, RFC 3339 or a date: questions with a claim stored then or later. */
                 since?: string;
-                /** @description Unix seconds or RFC 3339: questions with a claim stored then or earlier. */
+                /** @description Unix seconds, RFC 3339 or a date: questions with a claim stored then or earlier. */
                 until?: string;
                 /** @description What since and until bound. With stated, that is the claim's own timestamp, such as the time of a message. */
                 time?: "stored" | "stated";
@@ -10945,6 +11065,11 @@ export interface operations {
                 exact?: boolean;
                 /** @description A name, or a prefix that ends in `*`, to have rows for. May be repeated, and takes the place of `subject`. */
                 entity?: string[];
+                /**
+                 * @description Only rows that have a name, or an alias, with every word of this text in it. Case and accents do not matter.
+                 * @example glutide
+                 */
+                contains?: string;
                 /** @description Only rows with a cell that has one of these verdicts, separated by commas. */
                 verdict?: string;
                 /** @description The predicate that `verdict` tests. Default: any column. */
@@ -10978,6 +11103,11 @@ export interface operations {
                  * @example false
                  */
                 verdicts?: boolean;
+                /**
+                 * @description Adds to each cell the values that are tied with it or stand against it, in a file as a column `PREDICATE.rivals`.
+                 * @example false
+                 */
+                rivals?: boolean;
                 /**
                  * @description Adds a column `SOURCE.id` for each source whose records a job has matched.
                  * @example false

@@ -26,6 +26,9 @@ class AliasContent(TypedDict):
     removed: NotRequired[bool]
 
 
+AliasInputs: TypeAlias = list[AliasContent]
+
+
 class AliasesResponse(TypedDict):
     aliases: list[Alias]
     next_cursor: NotRequired[str]
@@ -139,6 +142,7 @@ class EraseResponse(TypedDict):
     dry_run: NotRequired[bool]
     claims: int
     mentions: int
+    passages: NotRequired[int]
     entries: dict[str, int]
     subjects: NotRequired[list[str]]
     affected: NotRequired[list[str]]
@@ -221,6 +225,7 @@ ImportStep = TypedDict(
         "agent_id": AgentID,
         "signature": str,
         "file": NotRequired[str],
+        "team": NotRequired[str],
         "authority": NotRequired[str],
         "log_index": int,
         "committed_at": int,
@@ -245,6 +250,7 @@ ImportStepContent = TypedDict(
         "agent_id": AgentID,
         "signature": str,
         "file": NotRequired[str],
+        "team": NotRequired[str],
     },
 )
 
@@ -270,7 +276,9 @@ class Key(TypedDict):
     id: str
     revision: int
     name: str
-    role: Literal["read-only", "write", "admin", "reviewer", "backup", "auditor"]
+    role: Literal[
+        "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
+    ]
     previous_until: NotRequired[int]
     created_at: int
     expires_at: NotRequired[int]
@@ -279,6 +287,11 @@ class Key(TypedDict):
     rate_per_second: NotRequired[int]
     quota_per_hour: NotRequired[int]
     revoked: NotRequired[bool]
+    second_role: NotRequired[
+        Literal[
+            "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
+        ]
+    ]
     last_used_at: NotRequired[int]
 
 
@@ -291,7 +304,9 @@ class KeyLink(TypedDict):
 
 class KeyRequest(TypedDict):
     name: NotRequired[str]
-    role: Literal["read-only", "write", "admin", "reviewer", "backup", "auditor"]
+    role: Literal[
+        "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
+    ]
     expires_at: NotRequired[int]
     agent_id: NotRequired[AgentID]
     subject_prefix: NotRequired[str]
@@ -303,7 +318,9 @@ class KeyResponse(TypedDict):
     id: str
     revision: int
     name: str
-    role: Literal["read-only", "write", "admin", "reviewer", "backup", "auditor"]
+    role: Literal[
+        "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
+    ]
     previous_until: NotRequired[int]
     created_at: int
     expires_at: NotRequired[int]
@@ -312,6 +329,11 @@ class KeyResponse(TypedDict):
     rate_per_second: NotRequired[int]
     quota_per_hour: NotRequired[int]
     revoked: NotRequired[bool]
+    second_role: NotRequired[
+        Literal[
+            "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
+        ]
+    ]
     last_used_at: NotRequired[int]
     index: int
 
@@ -325,6 +347,14 @@ class KeyRevocation(TypedDict):
     committed_at: int
 
 
+class KeyRights(TypedDict):
+    write: bool
+    review: bool
+    describe: bool
+    admin: bool
+    subject_prefix: NotRequired[str]
+
+
 class KeyRotation(TypedDict):
     overlap_seconds: NotRequired[int]
 
@@ -333,7 +363,9 @@ class KeySecret(TypedDict):
     id: str
     revision: int
     name: str
-    role: Literal["read-only", "write", "admin", "reviewer", "backup", "auditor"]
+    role: Literal[
+        "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
+    ]
     previous_until: NotRequired[int]
     created_at: int
     expires_at: NotRequired[int]
@@ -342,6 +374,11 @@ class KeySecret(TypedDict):
     rate_per_second: NotRequired[int]
     quota_per_hour: NotRequired[int]
     revoked: NotRequired[bool]
+    second_role: NotRequired[
+        Literal[
+            "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
+        ]
+    ]
     last_used_at: NotRequired[int]
     secret: str
     index: int
@@ -349,7 +386,11 @@ class KeySecret(TypedDict):
 
 class KeyUpdate(TypedDict):
     name: NotRequired[str]
-    role: NotRequired[Literal["read-only", "write", "admin", "reviewer", "backup", "auditor"]]
+    role: NotRequired[
+        Literal[
+            "read-only", "write", "admin", "reviewer", "backup", "auditor", "write and reviewer"
+        ]
+    ]
     expires_at: NotRequired[int]
     rate_per_second: NotRequired[int]
     quota_per_hour: NotRequired[int]
@@ -422,6 +463,7 @@ class Member(TypedDict):
     lag_seconds: float
     disk: NotRequired[str]
     recovering: NotRequired[bool]
+    search: NotRequired[str]
     digest_agrees: bool
 
 
@@ -495,6 +537,11 @@ class ObjectInput4(TypedDict):
 
 
 ObjectInput: TypeAlias = Object | ObjectInput1 | ObjectInput2 | ObjectInput3 | ObjectInput4
+
+
+class OldTexts(TypedDict):
+    older_than_seconds: int
+    prefix: NotRequired[str]
 
 
 class OwnClaim(TypedDict):
@@ -1509,6 +1556,7 @@ class DecisionBasisContent(TypedDict):
     sourced: list[bool]
     against: NotRequired[list[int]]
     lapsed: NotRequired[list[Hash]]
+    team: NotRequired[str]
 
 
 class DecisionContent(TypedDict):
@@ -1563,6 +1611,7 @@ class EraseRequest(TypedDict):
     hashes: NotRequired[list[Hash]]
     sources: NotRequired[list[Hash]]
     subjects: NotRequired[list[str]]
+    texts: NotRequired[OldTexts]
     reason: NotRequired[str]
     dry_run: NotRequired[bool]
 
@@ -1591,6 +1640,7 @@ class ForgetRequest(TypedDict):
     predicate: NotRequired[str]
     value: NotRequired[Object]
     text: NotRequired[str]
+    passage: NotRequired[Hash]
     all: NotRequired[bool]
     erase: NotRequired[bool]
     cursor: NotRequired[str]
@@ -1623,6 +1673,7 @@ class ImportSource(TypedDict):
     source_hash: Hash
     name: str
     agent_id: AgentID
+    team: NotRequired[str]
     edition: NotRequired[ImportStep]
 
 
@@ -1809,6 +1860,7 @@ class ReceiptEvidence(TypedDict):
     truth: NotRequired[str]
     paths: NotRequired[dict[str, str]]
     aliases: NotRequired[dict[str, str]]
+    spellings: NotRequired[dict[str, str]]
     originals: NotRequired[dict[str, ReceiptOriginal]]
     rulings: NotRequired[list[RulingContent]]
     editions: NotRequired[list[ImportStep]]
@@ -2395,6 +2447,7 @@ class ImportsResponse(TypedDict):
     recorded: bool
     positions: NotRequired[bool]
     edition: NotRequired[Hash]
+    rights: NotRequired[KeyRights]
     unchanged: NotRequired[bool]
 
 
@@ -2592,6 +2645,7 @@ class TableCell(TypedDict):
     typed: NotRequired[TypedValue]
     rule: NotRequired[StandingRule]
     sources: NotRequired[list[str]]
+    rivals: NotRequired[list[str]]
     answer: NotRequired[Answer]
 
 
