@@ -1,0 +1,173 @@
+package client_test
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"os"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+// This signs a claim, stores it and asks its question. In all examples, nodeURL is an address
+// such as http://localhost:18180, and check stops at an error. The others begin with connect,
+// which returns a client and a signing key, and some store a claim with state.
+func Example() {
+	ctx := context.Background()
+	folder, err := os.MkdirTemp("", "keys")
+	check(err)
+	defer os.RemoveAll(folder) // a real program keeps its keys, so that it can correct its claims
+
+	db, err := client.New([]string{nodeURL()}, client.ReadYourWrites())
+	check(err)
+	defer db.Close()
+	keys, err := client.OpenKeyring(folder)
+	check(err)
+	key, err := keys.Key("surveyor")
+	check(err)
+
+	claim, err := client.NewClaim("Everest", "height", assertion.Number(8849)).
+		Source("survey of 2020", assertion.Expert).Confidence(0.95).Sign(key)
+	check(err)
+	stored, err := db.AssertWithSource(ctx, claim, "survey of 2020")
+	check(err)
+	answer, err := db.Answer(ctx, client.Query{Subject: "Everest", Predicate: "height"})
+	check(err)
+	fmt.Println(stored.Status, answer.Text, answer.Verdict)
+	// Output: created 8849 single_source
+}
+
+// A claim is identified by its content, so sending it twice stores it once.
+func ExampleClient_AssertBatch() {
+	db, key := connect()
+	defer db.Close()
+
+	claim, err := client.NewClaim("Nile", "length", assertion.Text("6650 km")).Source("atlas", assertion.Expert).Sign(key)
+	check(err)
+	for range 2 {
+		batch, err := db.AssertBatch(context.Background(), []*assertion.Assertion{claim})
+		check(err)
+		for _, result := range batch.Results {
+			fmt.Println(result.Line, result.Status)
+		}
+	}
+	// Output:
+	// 1 created
+	// 1 exists
+}
+
+func ExampleClient_Correct() {
+	ctx := context.Background()
+	db, key := connect()
+	defer db.Close()
+
+	wrong, err := client.NewClaim("Elm Bridge", "span", assertion.Number(124)).Source("notes", assertion.Expert).Sign(key)
+	check(err)
+	_, err = db.Assert(ctx, wrong)
+	check(err)
+
+	right, err := client.NewClaim("Elm Bridge", "span", assertion.Number(142)).Source("survey", assertion.Expert).Sign(key)
+	check(err)
+	replaces, err := client.SupersedeBy(key, right, "swapped digits", wrong.ContentHash())
+	check(err)
+	_, err = db.Correct(ctx, right, replaces...)
+	check(err)
+
+	answer, err := db.Answer(ctx, client.Query{Subject: "Elm Bridge", Predicate: "span"})
+	check(err)
+	fmt.Println(answer.Text, answer.Verdict)
+	// Output: 142 single_source
+}
+
+// Two sources of equal weight are tied until a reviewer decides.
+func ExampleClient_Settle() {
+	ctx := context.Background()
+	db, key := connect()
+	defer db.Close()
+	state(db, key, "W-1", "depth", 41.5, "survey")
+	state(db, key, "W-1", "depth", 48, "drilling log")
+
+	question := client.Query{Subject: "W-1", Predicate: "depth"}
+	before, err := db.Answer(ctx, question)
+	check(err)
+	_, err = db.Settle(ctx, &assertion.Settlement{
+		Subject: "W-1", Predicate: "depth", Value: new(assertion.Number(48)), Reason: "measured again",
+	})
+	check(err)
+	after, err := db.Answer(ctx, question)
+	check(err)
+	fmt.Println(before.Verdict, "and then", after.Text, after.Verdict)
+	// Output: tied and then 48 settled
+}
+
+// Search needs neither the exact names nor their right spelling.
+func ExampleClient_Search() {
+	db, key := connect()
+	defer db.Close()
+	state(db, key, "Kestrel Viaduct", "max_train_speed", 80, "line handbook")
+
+	found, err := db.Search(context.Background(), client.Search{Text: "kestral speed"})
+	check(err)
+	for _, hit := range found.Hits {
+		fmt.Println(hit.Subject, hit.Predicate, hit.Answer.Text)
+	}
+	// Output: Kestrel Viaduct max_train_speed 80
+}
+
+// The rows arrive one by one, so a table need not fit into memory.
+func ExampleClient_Table() {
+	db, key := connect()
+	defer db.Close()
+	state(db, key, "Alder Hut", "beds", 12, "alpine club")
+	state(db, key, "Birch Hut", "beds", 30, "alpine club")
+	state(db, key, "Cold Hut", "beds", 8, "alpine club")
+
+	large := client.TableQuery{FindQuery: client.FindQuery{Where: []string{"beds>10"}, Sort: "-beds"}}
+	_, err := db.Table(context.Background(), large,
+		func(*v1.TableHeader) error { return nil },
+		func(row *v1.TableRow) error {
+			fmt.Println(row.Subject, row.Cells["beds"].Value)
+			return nil
+		})
+	check(err)
+	// Output:
+	// Birch Hut 30
+	// Alder Hut 12
+}
+
+// With a lens, a watch yields the present answer and then every change of it.
+func ExampleClient_Watch() {
+	db, key := connect()
+	defer db.Close()
+	state(db, key, "Rowan Weir", "level", 2.1, "gauge")
+
+	question := client.Query{Subject: "Rowan Weir", Predicate: "level", Lens: "default"}
+	for change, err := range db.Watch(context.Background(), "", question) {
+		check(err)
+		verdict := change.Resolution.After.Answer.Verdict
+		fmt.Println(verdict)
+		if verdict != "single_source" {
+			break
+		}
+		state(db, key, "Rowan Weir", "level", 2.1, "second gauge")
+	}
+	// Output:
+	// single_source
+	// confirmed
+}
+
+func ExampleCode() {
+	db, _ := connect()
+	defer db.Close()
+
+	_, err := db.Get(context.Background(), assertion.Hash{1}, client.Consistency{})
+	switch {
+	case errors.Is(err, client.Code(v1.CodeAssertionNotFound)):
+		fmt.Println("there is no such claim")
+	case errors.Is(err, client.ErrUnreachable):
+		fmt.Println("no node answered")
+	}
+	// Output: there is no such claim
+}
