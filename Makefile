@@ -52,6 +52,7 @@ ACTIONLINT         := .cache/actionlint-$(ACTIONLINT_VERSION)/actionlint
 NPM          := npm --prefix sdk/typescript
 NODE_MODULES := sdk/typescript/node_modules/.package-lock.json
 PYTHON_TOOLS := .cache/sdk-python
+SITE_TOOLS   := .cache/site-tools
 WITH_PYTHON  := export PATH="$(CURDIR)/$(PYTHON_TOOLS)/bin:$$PATH";
 
 MODULE   := github.com/stemedb/stemedb
@@ -85,7 +86,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 .PHONY: help build build-race up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-cluster test-docker storm fuzz
 .PHONY: bench bench-all bench-growth bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-heavy bench-console screenshots bench-search bench-recall bench-match bench-limits costs
-.PHONY: mutants test-jobs lens-bench compat lint vuln fmt docs schemas rules image dist test-dist clean
+.PHONY: mutants test-jobs lens-bench compat lint vuln fmt docs site schemas rules image dist test-dist clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -263,6 +264,10 @@ docs: ## Check the documentation: links, settings, targets, and the examples by 
 	$(GO) test ./tests/docs ./tests/tutorials ./tests/operations
 	$(GO) test -run 'Doc|Page|OpenSSL' ./api ./assertion ./cmd/stemedb/settings
 
+site: $(SITE_TOOLS)/installed ## Build the manual as a searchable website in .cache/site/html; needs Python 3.11+
+	$(SITE_TOOLS)/bin/python docs/site/build.py .cache/site
+	@echo 'To read it, run: python3 -m http.server --bind 127.0.0.1 --directory .cache/site/html'
+
 rules: ## Check the alert rules by their unit tests, and the configurations of Prometheus, Alertmanager and HAProxy
 	scripts/check-rules.sh
 
@@ -289,6 +294,11 @@ $(ACTIONLINT):
 
 $(NODE_MODULES): sdk/typescript/package-lock.json
 	$(NPM) ci --ignore-scripts --include=dev --no-audit --no-fund
+
+$(SITE_TOOLS)/installed: docs/site/requirements.txt
+	python3 -m venv --clear $(SITE_TOOLS)
+	$(SITE_TOOLS)/bin/pip install --quiet --no-compile --disable-pip-version-check -r $<
+	touch $@
 
 $(PYTHON_TOOLS)/installed: sdk/python/requirements-dev.txt
 	python3 -m venv --clear $(PYTHON_TOOLS)

@@ -24,7 +24,7 @@ updates:
       - {dependency-name: "@types/node", update-types: ["version-update:semver-major"]}
 
   - package-ecosystem: pip
-    directories: [/sdk/python]
+    directories: [/docs/site, /sdk/python]
     schedule: {interval: weekly}
     cooldown: {default-days: 7}
     versioning-strategy: increase-if-necessary
