@@ -13,5 +13,5 @@
 // that no registry can satisfy (wheels.go), and the npm package holds the programs itself (npm.go).
 //
 // `make test-dist` installs a release in containers, with the scripts in testdata,
-// and the SDKs in empty folders, by the commands of the README.
+// and the SDKs in empty folders, by the commands of docs/start/memory.md.
 package main

@@ -76,21 +76,21 @@ func TestEachPlatformGetsItsOwnPrograms(t *testing.T) {
 	}
 }
 
-// readmeBlock returns the first block of a language in the README's section for agents.
-func readmeBlock(t *testing.T, language string) string {
+// tutorialBlock returns the first block of a language in the tutorial for agents.
+func tutorialBlock(t *testing.T, language string) string {
 	t.Helper()
-	readme, err := os.ReadFile("../../README.md")
+	page, err := os.ReadFile("../../docs/start/memory.md")
 	must(t, err)
-	_, section, _ := strings.Cut(string(readme), "\n## A memory for agents\n")
-	block := regexp.MustCompile("(?s)```" + language + "\n(.*?)```").FindStringSubmatch(section)
+	block := regexp.MustCompile("(?s)```" + language + "\n(.*?)```").FindStringSubmatch(string(page))
 	if block == nil {
-		t.Fatalf("the README has no %s block for agents", language)
+		t.Fatalf("the tutorial for agents has no %s block", language)
 	}
 	return block[1]
 }
 
-// testReadme follows the README in an empty folder, with neither Go nor the programs on PATH.
-func testReadme(t *testing.T, dist, installer, language string) {
+// testTutorial follows the tutorial for agents, which the README quotes, in an empty folder,
+// with neither Go nor the programs on PATH.
+func testTutorial(t *testing.T, dist, installer, language string) {
 	dir, tools := t.TempDir(), t.TempDir()
 	python := run(t, "python3", "-c", "import sys; print(sys.executable)")
 	must(t, os.Symlink(python, filepath.Join(tools, "python3")))
@@ -108,10 +108,10 @@ func testReadme(t *testing.T, dist, installer, language string) {
 		}, args...)...)
 	}
 	version, _ := pythonVersions(testVersion)
-	commands := regexp.MustCompile(`stemedb-[^-]+-py3`).ReplaceAllString(readmeBlock(t, "sh"), "stemedb-"+version+"-py3")
+	commands := regexp.MustCompile(`stemedb-[^-]+-py3`).ReplaceAllString(tutorialBlock(t, "sh"), "stemedb-"+version+"-py3")
 	commands = regexp.MustCompile(`stemedb-\S+\.tgz`).ReplaceAllString(commands, "stemedb-"+testVersion+".tgz")
 	install := "dist=$0\n" + regexp.MustCompile("(?m)^"+installer+" install .*").FindString(commands)
-	program := readmeBlock(t, language)
+	program := tutorialBlock(t, language)
 	if lines := strings.Count(program, "\n"); lines > 10 {
 		t.Errorf("the example has %d lines", lines)
 	}
@@ -126,7 +126,7 @@ func testReadme(t *testing.T, dist, installer, language string) {
 	// The private node stops after its last user, and writes to its folder until it lets go of this lock.
 	run(t, "flock", "--wait", "60", filepath.Join(dir, "memory", "local", "running"), "true")
 	date := regexp.MustCompile(`\d{4}-\d\d-\d\d`)
-	if want := strings.TrimSpace(readmeBlock(t, "text")); date.ReplaceAllString(printed, "") != date.ReplaceAllString(want, "") {
-		t.Errorf("the example printed\n%s\nbut the README shows\n%s", printed, want)
+	if want := strings.TrimSpace(tutorialBlock(t, "text")); date.ReplaceAllString(printed, "") != date.ReplaceAllString(want, "") {
+		t.Errorf("the example printed\n%s\nbut the tutorial shows\n%s", printed, want)
 	}
 }

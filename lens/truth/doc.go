@@ -5,7 +5,7 @@
 //
 // It owns
 //   - the methods: PopAccu, Accu, PooledInvestment and CRH, one file each, as
-//     their authors published them but for the departures that README.md
+//     their authors published them but for the departures that docs/design/truth-methods.md
 //     lists, and for one more: an agent's reliability is learnt over all
 //     predicates first and then on each predicate, where it stays close to the
 //     overall figure if the predicate gives little evidence;
@@ -27,6 +27,6 @@
 //   - What a model says of a question rests on the voices given alone; a model
 //     never adds a value that nobody stated.
 //
-// The package does no I/O and reads no clock. README.md has the formulas,
+// The package does no I/O and reads no clock. That page has the formulas,
 // their sources and worked examples.
 package truth

@@ -36,6 +36,17 @@ func TestReleasedPathsLeadToAPage(t *testing.T) {
 	}
 }
 
+// The page on imports of version 0.3 was split. Links to its sections lead to a row that names their new page.
+func TestReleasedSectionsOfImports(t *testing.T) {
+	page := read(t, "docs/use/import.md")
+	for section := range strings.FieldsSeq(`mapping nested-records computed-columns files types lists dates refusals
+		importing-again editions undoing-an-import job-files in-the-console`) {
+		if !slices.Contains(anchors(page), section) && !strings.Contains(page, `<a id="`+section+`">`) {
+			t.Errorf("docs/use/import.md#%s leads nowhere", section)
+		}
+	}
+}
+
 func TestCodeNamesRealPages(t *testing.T) {
 	kinds := []string{".go", ".py", ".ts", ".js", ".html", ".sh", ".json", ".yml", ".yaml", ".env", ".conf", ".cfg", ".service", ".timer"}
 	// Readiness rows name a missing page on purpose, to check that this is noticed.

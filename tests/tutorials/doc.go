@@ -1,5 +1,10 @@
-// Package tutorials runs the console blocks of README.md, the tutorials in docs/start,
-// docs/use/find.md and docs/use/import.md against a node, and compares what each command
-// prints with what the page shows. The tutorial runs twice: after the README on the same
-// node, and alone. go test ./tests/tutorials -update writes the outputs into the pages.
+// Package tutorials runs the console blocks of README.md and of every page of the manual against
+// a node, and compares what each command prints with what the page shows.
+// go test ./tests/tutorials -update writes the outputs into the pages.
+//
+// Each page is typed into one shell, in a folder of its own that has bin and docs/examples. Nodes
+// are shared to save time: the pages in docs/operate and docs/runbooks get one that requires API
+// keys, and the others one that does not. So a page must store all that it reads, under subjects
+// and predicates that no other page uses. Only the tutorials in docs/start and docs/use/find.md
+// get a node each.
 package tutorials

@@ -19,7 +19,7 @@ import (
 
 // Every row of the table in docs/use/find.md gives its answer by stemectl, HTTP and the SDK.
 func TestSevenQuestions(t *testing.T) {
-	page, err := os.ReadFile(findPage)
+	page, err := os.ReadFile(root + findPage)
 	if err != nil {
 		t.Fatal(err)
 	}

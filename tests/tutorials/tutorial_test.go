@@ -6,16 +6,19 @@ import (
 	"errors"
 	"flag"
 	"fmt"
+	"io/fs"
 	"os"
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/google/go-cmp/cmp"
 
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/clustertest"
 )
@@ -23,11 +26,8 @@ import (
 var update = flag.Bool("update", false, "write what the commands print into the pages")
 
 const (
-	readme       = "../../README.md"
-	tutorialPage = "../../docs/start/tutorial.md"
-	tablesPage   = "../../docs/start/tables.md"
-	findPage     = "../../docs/use/find.md"
-	importPage   = "../../docs/use/import.md"
+	root     = "../../"
+	findPage = "docs/use/find.md"
 
 	// defaultURL is where the pages expect the node.
 	defaultURL = "http://localhost:18180"
@@ -103,32 +103,52 @@ func render(page string, outputs []string) string {
 
 // What differs with each run is shown by a name.
 var (
-	hash     = regexp.MustCompile(`\b[0-9a-f]{64}\b`)
-	brief    = regexp.MustCompile(`\b[0-9a-f]{12}\b`)
-	logIndex = regexp.MustCompile(`(log index|^index) +\d+`)
 	today    = time.Now().UTC().Format(time.DateOnly)
+	hash     = regexp.MustCompile(`\b([0-9a-f]{64}|[0-9a-f]{12})\b(  )?`)
+	keyID    = regexp.MustCompile(`\b([0-9a-f]{32}|[0-9a-f]{16})\b(  | |$)`)
+	moment   = regexp.MustCompile(today + `[T ]\d\d:\d\d(:\d\d)?Z?(  )?`)
+	date     = regexp.MustCompile(today + `(  )?`)
+	position = regexp.MustCompile(`(log index |^index +|^leaves +|checkpoint of |as leaf )\d+`)
 )
+
+// rename puts a name in the place of each match. One that ends a column keeps its width, so that tables stay aligned.
+func rename(line string, what *regexp.Regexp, name string) string {
+	return what.ReplaceAllStringFunc(line, func(match string) string {
+		if strings.HasSuffix(match, "  ") {
+			return fmt.Sprintf("%-*s", len(match), name)
+		}
+		return name + match[len(strings.TrimRight(match, " ")):]
+	})
+}
 
 func normalise(output string) string {
 	var lines []string
 	for _, line := range strings.Split(output, "\n") {
-		line = hash.ReplaceAllString(line, "<hash>")
-		line = brief.ReplaceAllString(line, "<hash>")
-		line = logIndex.ReplaceAllString(line, "$1 <n>")
-		lines = append(lines, strings.TrimRight(strings.ReplaceAll(line, today, "<today>"), " "))
+		if !strings.Contains(line, "towns/") { // the ids of matched records are the same in every run
+			line = rename(line, keyID, "<id>")
+		}
+		line = rename(rename(rename(line, hash, "<hash>"), moment, "<time>"), date, "<today>")
+		lines = append(lines, strings.TrimRight(position.ReplaceAllString(line, "$1<n>"), " "))
 	}
 	return strings.Join(lines, "\n")
 }
 
 // checkout returns a folder that has what the pages use of a repository after
-// make build: bin and docs/examples.
+// make build: bin and docs/examples. It is also the home of a user who has a signing key.
 func checkout(t *testing.T) string {
 	t.Helper()
 	dir, bin := t.TempDir(), filepath.Dir(clustertest.Binary(t, "stemectl"))
-	clustertest.Binary(t, "pharma-ingest") // into the same folder
+	clustertest.Binary(t, "stemedb") // into the same folder, for private nodes
+	keyring := filepath.Join(dir, ".config", "stemedb", "keys")
+	key, err := client.GenerateKey()
+	if err != nil {
+		t.Fatal(err)
+	}
 	if err := errors.Join(
+		os.MkdirAll(keyring, 0o700),
+		client.SaveKey(filepath.Join(keyring, "default.pem"), key),
 		os.Symlink(bin, filepath.Join(dir, "bin")),
-		os.CopyFS(filepath.Join(dir, "docs", "examples"), os.DirFS("../../docs/examples")),
+		os.CopyFS(filepath.Join(dir, "docs", "examples"), os.DirFS(root+"docs/examples")),
 	); err != nil {
 		t.Fatal(err)
 	}
@@ -137,7 +157,7 @@ func checkout(t *testing.T) string {
 
 // run runs the commands in one shell in a checkout and returns what each prints. The
 // node at url takes the place of the default one.
-func run(t *testing.T, steps []step, dir, url string) []string {
+func run(t *testing.T, steps []step, dir, url string, env ...string) []string {
 	t.Helper()
 	const mark = "---- step %d ----\n"
 	var script strings.Builder
@@ -150,8 +170,10 @@ func run(t *testing.T, steps []step, dir, url string) []string {
 	shell := exec.CommandContext(ctx, "bash", "-e", "-o", "pipefail")
 	shell.Stdin = strings.NewReader(script.String())
 	shell.Dir = dir
-	// Keyrings go below the home folder.
-	shell.Env = append(localcluster.CleanEnv(), "STEMEDB_URL="+url, "HOME="+dir, "XDG_CONFIG_HOME="+dir, "TMPDIR="+dir, "TZ=UTC", "LC_ALL=C")
+	shell.Env = slices.Concat(localcluster.CleanEnv(), env, []string{
+		"STEMEDB_URL=" + url, "PATH=" + filepath.Join(dir, "bin") + ":" + os.Getenv("PATH"),
+		"HOME=" + dir, "XDG_CONFIG_HOME=" + filepath.Join(dir, ".config"), "TMPDIR=" + dir, "TZ=UTC", "LC_ALL=C",
+	})
 	raw, err := shell.CombinedOutput()
 	if err != nil {
 		t.Fatalf("%v:\n%s", err, raw)
@@ -163,36 +185,65 @@ func run(t *testing.T, steps []step, dir, url string) []string {
 		if !found {
 			t.Fatalf("step %d did not end:\n%s", i, raw)
 		}
-		outputs[i] = normalise(string(output))
+		outputs[i] = normalise(strings.NewReplacer(dir, "~", url, defaultURL).Replace(string(output)))
 	}
 	return outputs
 }
 
-// Each sequence of pages is typed in order against one new node with the default settings.
+// pagesByNode finds all pages with examples, and says which of them share a node.
+func pagesByNode(t *testing.T) map[string][]string {
+	t.Helper()
+	paths, err := fs.Glob(os.DirFS(root), "docs/*/*.md")
+	if err != nil {
+		t.Fatal(err)
+	}
+	nodes := map[string][]string{"tutorial": {"README.md"}}
+	for _, path := range paths {
+		page, err := os.ReadFile(root + path)
+		if err != nil {
+			t.Fatal(err)
+		}
+		if len(parse(string(page))) == 0 {
+			continue
+		}
+		node := "shared"
+		switch folder := filepath.Dir(path); {
+		case folder == "docs/start" || path == findPage: // they list all that a node holds
+			node = strings.TrimSuffix(filepath.Base(path), ".md")
+		case folder == "docs/operate" || folder == "docs/runbooks":
+			node = secured
+		}
+		nodes[node] = append(nodes[node], path)
+	}
+	return nodes
+}
+
+// secured names the node that requires API keys.
+const secured = "secured"
+
 func TestTutorials(t *testing.T) {
-	for name, pages := range map[string][]string{
-		"the README, then the tutorial": {readme, tutorialPage},
-		"the tutorial alone":            {tutorialPage},
-		"tables":                        {tablesPage},
-		"find":                          {findPage},
-		"import":                        {importPage},
-	} {
+	for name, pages := range pagesByNode(t) {
 		t.Run(name, func(t *testing.T) {
-			cluster, err := localcluster.Temporary(t.Context(), 1, nil)
+			settings, env := map[string]string{"truth-interval": "200ms", "trust-interval": "200ms"}, []string(nil)
+			if name == secured {
+				const rootKey = "3f9c2a7be1d84065b7aa91c05e6df832"
+				settings["auth-enabled"], settings["root-api-key"] = "true", rootKey
+				env = []string{"STEMEDB_API_KEY=" + rootKey}
+			}
+			cluster, err := localcluster.Temporary(t.Context(), 1, settings)
 			if err != nil {
 				t.Fatal(err)
 			}
 			defer cluster.Close()
-			dir := checkout(t)
 			for _, path := range pages {
-				checkPage(t, path, dir, cluster.URLs()[0])
+				t.Run(filepath.Base(path), func(t *testing.T) { checkPage(t, root+path, cluster.URLs()[0], env) })
 			}
 		})
 	}
 }
 
 // checkPage runs the commands of a page and compares their outputs with the page's.
-func checkPage(t *testing.T, path, dir, url string) {
+func checkPage(t *testing.T, path, url string, env []string) {
 	t.Helper()
 	raw, err := os.ReadFile(path)
 	if err != nil {
@@ -202,7 +253,7 @@ func checkPage(t *testing.T, path, dir, url string) {
 	if len(steps) == 0 {
 		t.Fatalf("%s has no commands", path)
 	}
-	outputs := run(t, steps, dir, url)
+	outputs := run(t, steps, checkout(t), url, env...)
 	if *update {
 		if err := os.WriteFile(path, []byte(render(string(raw), outputs)), 0o644); err != nil {
 			t.Fatal(err)

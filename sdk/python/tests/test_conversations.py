@@ -212,13 +212,11 @@ def test_erased_messages_are_not_stored_again(
                 assert admin.forget_all(erase=True) == erased
 
 
-def test_the_chat_loop_of_the_readme(tmp_path: Path) -> None:
-    (loop,) = {
-        next(block for block in blocks if "while " in block)
-        for page in ("README.md", "docs/use/texts.md")
-        for blocks in [re.findall(r"```python\n(.*?)```", (ROOT / page).read_text("utf-8"), re.S)]
-    }
+def test_the_chat_loop_of_the_manual(tmp_path: Path) -> None:
+    page = (ROOT / "docs/use/texts.md").read_text("utf-8")
+    (loop,) = (each for each in re.findall(r"```python\n(.*?)```", page, re.S) if "while " in each)
     assert len(loop.splitlines()) <= 15
+    assert "conversation=" in loop, "a trimmed history would store erased messages again"
     life = Life()
 
     class Handler(BaseHTTPRequestHandler):

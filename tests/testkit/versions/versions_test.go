@@ -62,7 +62,7 @@ func TestFilesNameTheCurrentVersion(t *testing.T) {
 		"sdk/typescript/package.json":          npm,
 		"sdk/typescript/package-lock.json":     npm,
 		"sdk/python/pyproject.toml":            `(?m)(?:^version = "|stemedb-bin==)([\w.]+)`,
-		"README.md":                            `stemedb-(\d[\w.-]*)\.tgz`,
+		"docs/start/memory.md":                 `stemedb-(\d[\w.-]*)\.tgz`,
 		"sdk/typescript/README.md":             `stemedb-(\d[\w.-]*)\.tgz`,
 		"docs/operate/install.md":              `stemedb[_:](\d[a-z\d.-]*)`,
 	} {

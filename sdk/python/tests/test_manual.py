@@ -1,0 +1,33 @@
+"""The Python examples of the manual print what their pages show."""
+
+import os
+import re
+import sys
+from pathlib import Path
+
+import pytest
+
+from nodes import ROOT, STEMEDB, run
+
+# A program, and the next block if that is its output.
+EXAMPLE = re.compile(r"```python\n([^`]*)```\n(?:[^`#]|`[^`]+`)*```text\n([^`]*)```")
+DATE = re.compile(r"\d{4}-\d\d-\d\d")
+EXAMPLES = [
+    pytest.param(program, shown, id=page.stem)
+    for page in sorted(ROOT.glob("docs/use/*.md"))
+    for program, shown in EXAMPLE.findall(page.read_text("utf-8"))
+]
+
+
+def test_examples_are_found() -> None:
+    assert {"extraction", "texts"} <= {each.id for each in EXAMPLES}
+
+
+@pytest.mark.parametrize(("program", "shown"), EXAMPLES)
+def test_example(program: str, shown: str, tmp_path: Path) -> None:
+    paths = {
+        "PATH": f"{STEMEDB.parent}:{os.environ['PATH']}",
+        "PYTHONPATH": str(ROOT / "sdk/python/src"),
+    }
+    printed = run(sys.executable, "-c", program, cwd=tmp_path, **paths)
+    assert DATE.sub("", printed) == DATE.sub("", shown)

@@ -1,0 +1,57 @@
+package docs
+
+import (
+	"regexp"
+	"strings"
+	"testing"
+)
+
+// section returns the text under a heading of the second level.
+func section(t *testing.T, page, heading string) string {
+	t.Helper()
+	_, rest, found := strings.Cut(read(t, page), "\n## "+heading+"\n")
+	if !found {
+		t.Fatalf("%s has no section %q", page, heading)
+	}
+	text, _, _ := strings.Cut(rest, "\n## ")
+	return strings.TrimSpace(text)
+}
+
+// Code that no test runs where it stands is copied from a file that a test does run.
+func TestExcerptsAreFromTestedCode(t *testing.T) {
+	for original, excerpt := range map[string]string{
+		"docs/start/memory.md":   section(t, "README.md", "A memory for agents"),
+		"client/example_test.go": read(t, "docs/use/go-sdk.md"),
+	} {
+		text, blocks := read(t, original), fence.FindAllString(excerpt, -1)
+		if len(blocks) == 0 {
+			t.Errorf("nothing is copied from %s", original)
+		}
+		for line := range strings.Lines(strings.Join(blocks, "\n")) {
+			if !strings.HasPrefix(line, "```") && !strings.Contains(text, strings.TrimSpace(line)+"\n") {
+				t.Errorf("%s does not have the line %q", original, line)
+			}
+		}
+	}
+}
+
+func TestTheReadmeIsShortForEachKindOfUser(t *testing.T) {
+	for _, heading := range []string{"A memory for agents", "A table from several sources", "A cluster"} {
+		if lines := strings.Count(section(t, "README.md", heading), "\n") + 1; lines > 15 {
+			t.Errorf("the section %q of the README has %d lines; move some into its tutorial", heading, lines)
+		}
+	}
+}
+
+// The API and the outputs keep their older names, so only prose is checked.
+func TestTheManualHasOneWordForOneThing(t *testing.T) {
+	older := regexp.MustCompile(`(?i)\b(conflicts|entity|entities|decays?|fades?|faded|withdraws?|withdrawn|withdrawals?)\b`)
+	for _, page := range files(t, func(p string) bool {
+		// The reference follows the names of the API, and the page on MCP describes another server's entities.
+		return p == "README.md" || isPage(p) && strings.HasPrefix(p, "docs/") && !strings.HasPrefix(p, "docs/reference/") && p != "docs/use/mcp.md"
+	}) {
+		for _, word := range older.FindAllString(prose(read(t, page)), -1) {
+			t.Errorf("%s says %q; the glossary has dispute, subject, ageing and retract", page, word)
+		}
+	}
+}
