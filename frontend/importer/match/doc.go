@@ -10,7 +10,8 @@
 //     A pair is likely if far more pairs are that similar than chance explains.
 //  4. It joins the likely pairs, best first, and leaves the doubtful ones to a person (groups.go).
 //
-// Follow uses the same steps to find the rows of an edition without ids in the edition before.
+// Follow uses the same steps to find the rows of an edition without ids in the edition before, and
+// Replaced to see whether the ids of an edition still name the same things.
 //
 // Invariants
 //   - The result does not depend on the order of records or sources. Ids only order records that are alike in all else.

@@ -2,6 +2,7 @@ package match
 
 import (
 	"context"
+	"fmt"
 	"slices"
 	"strings"
 	"unicode"
@@ -12,15 +13,10 @@ import (
 const maxAlike = 50
 
 // Follow finds the rows of an edition in the edition before. It returns the position in before for each row
-// of after, or -1 for a new one. Equal rows are paired in their order, and a doubtful row counts as new.
-func Follow(ctx context.Context, columns []string, before, after [][]string) ([]int, error) {
-	in := Input{Columns: columns}
-	for _, row := range before {
-		in.Records = append(in.Records, Record{Source: "before", Values: row})
-	}
-	for _, row := range after {
-		in.Records = append(in.Records, Record{Source: "after", Values: row})
-	}
+// of after, or -1 for a new one. Equal rows are paired in their order, and then those that alone have
+// the same texts in the columns of by. A doubtful row counts as new.
+func Follow(ctx context.Context, columns, by []string, before, after [][]string) ([]int, error) {
+	in := editions(columns, before, after)
 	paired := make([]bool, len(in.Records))
 	// pairUp pairs the rows that are equal apart from one column, or in all if that is -1.
 	pairUp := func(column int) {
@@ -45,7 +41,11 @@ func Follow(ctx context.Context, columns []string, before, after [][]string) ([]
 			}
 		}
 	}
-	pairUp(-1)
+	if pairUp(-1); len(in.Groups) < min(len(before), len(after)) {
+		for _, pair := range namesakes(in, by, paired) {
+			in.Groups, paired[pair[0]], paired[pair[1]] = append(in.Groups, pair), true, true
+		}
+	}
 	if len(in.Groups) < min(len(before), len(after)) {
 		result, err := Match(ctx, in)
 		if err != nil {
@@ -65,6 +65,76 @@ func Follow(ctx context.Context, columns []string, before, after [][]string) ([]
 		earlier[slices.Max(group)-len(before)] = slices.Min(group)
 	}
 	return earlier, nil
+}
+
+func editions(columns []string, before, after [][]string) Input {
+	in := Input{Columns: columns}
+	for _, row := range before {
+		in.Records = append(in.Records, Record{Source: "before", Values: row})
+	}
+	for _, row := range after {
+		in.Records = append(in.Records, Record{Source: "after", Values: row})
+	}
+	return in
+}
+
+// namesakes pairs the rows of two editions that no other unpaired row shares its texts with, unless their places are far apart.
+func namesakes(all Input, by []string, paired []bool) (pairs [][]int) {
+	in := Input{Columns: slices.DeleteFunc(slices.Clone(by), func(name string) bool { return !slices.Contains(all.Columns, name) })}
+	for _, r := range all.Records {
+		values := make([]string, len(in.Columns))
+		for i, name := range in.Columns {
+			values[i] = r.Values[slices.Index(all.Columns, name)]
+		}
+		in.Records = append(in.Records, Record{Source: r.Source, Values: values})
+	}
+	m, named := newMatcher(in), map[string][]int{}
+	for i, at := range m.position {
+		var name []byte
+		for _, t := range m.records[at].words {
+			name = fmt.Appendf(name, "%d:%d ", t.column, t.id)
+		}
+		if !paired[i] && name != nil {
+			named[string(name)] = append(named[string(name)], i)
+		}
+	}
+	for _, rows := range named {
+		if len(rows) == 2 && in.Records[rows[0]].Source != in.Records[rows[1]].Source && !m.unlike(rows[0], rows[1]) {
+			pairs = append(pairs, rows)
+		}
+	}
+	return pairs
+}
+
+// unlike says whether two records of the input have something to compare, and are clearly different things.
+func (m *matcher) unlike(i, j int) bool {
+	a, b := &m.records[m.position[i]], &m.records[m.position[j]]
+	for k := range m.columns {
+		if has(a.cells[k]) && has(b.cells[k]) {
+			return m.compare(a, b) < leastSimilarity
+		}
+	}
+	return false
+}
+
+// Replaced finds the rows that are clearly something else than the row that had their id. The first n rows of both
+// editions have the same ids. It also counts those among them that the edition before had under another id.
+func Replaced(ctx context.Context, columns []string, before, after [][]string, n int) (replaced []int, moved int, _ error) {
+	earlier, err := Follow(ctx, columns, columns, before, after)
+	if err != nil {
+		return nil, 0, err
+	}
+	m := newMatcher(editions(columns, before, after))
+	for i, at := range earlier[:n] {
+		switch {
+		case slices.Equal(before[i], after[i]):
+		case at >= 0 && !slices.Equal(before[at], before[i]):
+			replaced, moved = append(replaced, i), moved+1
+		case m.unlike(i, len(before)+i):
+			replaced = append(replaced, i)
+		}
+	}
+	return replaced, moved, nil
 }
 
 // mistyped says whether two texts differ by one slip, which is not in a number.

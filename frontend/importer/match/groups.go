@@ -126,14 +126,14 @@ func (g *groups) coherent(c candidate) bool {
 
 // hesitation says why a pair is not joined without a person. It is empty if there is no such reason.
 func (g *groups) hesitation(c candidate) string {
-	switch {
-	case c.tied:
+	switch a, b := &g.records[c.a], &g.records[c.b]; {
+	case c.tied, a.vague && g.vaguer(a, b), b.vague && g.vaguer(b, a):
 		return "Another record fits one of them just as well."
 	case c.chance < likely || c.similarity < leastSimilarity:
 		return "Different things can be as similar as these."
 	case !g.coherent(c):
 		return "One of them is already joined with records that are unlike the other."
-	case g.Records[g.records[c.a].at].Unchanged && g.Records[g.records[c.b].at].Unchanged:
+	case g.Records[a.at].Unchanged && g.Records[b.at].Unchanged:
 		return "They were left apart before, and neither has changed."
 	}
 	return ""
@@ -157,7 +157,7 @@ func (g *groups) join(candidates []candidate) Result {
 		}
 	}
 	for _, d := range doubts {
-		if was := g.Records[g.records[d.a].at].Was; was != "" && was == g.Records[g.records[d.b].at].Was && g.compatible(d.a, d.b) {
+		if g.wereJoined(d.a, d.b) && g.compatible(d.a, d.b) {
 			g.merge(d.a, d.b)
 		}
 	}

@@ -226,7 +226,6 @@ func unequal(a, b []string) bool {
 
 // measureNearness learns from records with the same texts whether the places are shops or cities.
 func (s *search) measureNearness() {
-	s.nearKm = 10
 	column := slices.IndexFunc(s.columns, func(c column) bool { return c.kind == latitude })
 	var distances []float64
 	for i := 0; column >= 0 && i < len(s.records); i += len(s.records)/2000 + 1 {

@@ -19,7 +19,7 @@ type Record struct {
 	// Unchanged says that the record was matched before as it is now. Two such records are not joined by
 	// their likeness, but they can be a doubtful pair.
 	Unchanged bool
-	// Was names the group that the record was in before, if any. A doubt does not part two records of one.
+	// Was names the group that the record was in before, if any. Neither a doubt nor a slightly better partner parts two records of one.
 	Was string
 }
 
@@ -93,7 +93,9 @@ type record struct {
 	cells []float32
 	equal []string
 	// repeats says that the record before it is the same, in a source with duplicates. The index has only the first of them.
-	repeats    bool
+	repeats bool
+	// vague says that several records of one source have all its words, and further ones.
+	vague      bool
 	neighbours []neighbour // by source, and then the most similar first
 }
 
@@ -108,7 +110,7 @@ func Match(ctx context.Context, in Input) (Result, error) {
 }
 
 func newMatcher(in Input) *matcher {
-	m := &matcher{Input: in, records: make([]record, len(in.Records)), position: make([]int32, len(in.Records))}
+	m := &matcher{Input: in, nearKm: 10, records: make([]record, len(in.Records)), position: make([]int32, len(in.Records))}
 	order := make([]int32, len(in.Records))
 	for i := range order {
 		order[i] = int32(i)

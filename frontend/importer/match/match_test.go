@@ -63,25 +63,29 @@ func TestSmallFiles(t *testing.T) {
 		in   match.Input
 		want string
 	}{
-		"nothing":                 {input("name"), ""},
-		"empty values":            {input("name", "a1|", "b1|", "a2|N/A", "b2|n/a", "x1|", "x2|"), ""},
-		"case, accents, entities": {input("name", "a1|Saint-Étienne", "b1|SAINT ETIENNE", "a2|Gie&#223;en", "b2|Giessen"), "a1+b1 a2+b2"},
-		"typing errors":           {input("name", "a1|Jonathan Smith", "b1|Jonathon Smith", "a2|Maria Garcia", "b2|Garcia, Maira", "a3|Li Wei", "b3|Tom Baker"), "a1+b1 a2+b2"},
-		"legal forms":             {input("name", "a1|Acme Corporation", "b1|ACME Corp.", "a2|Globex Limited", "b2|Globex Ltd", "a3|Initech Inc", "b3|Hooli Inc"), "a1+b1 a2+b2"},
-		"model numbers":           {input("name", "a1|Sony turntable PS-LX350", "b1|Sony PSLX350 turntable", "a2|Canon camera A590", "b2|Canon camera A570"), "a1+b1"},
-		"other scripts":           {input("name", "a1|Нижний Новгород", "b1|НИЖНИЙ НОВГОРОД г.", "a2|北京大学", "b2|北京大学（本部）", "a3|दिल्ली", "b3|दाल"), "a1+b1 a2+b2"},
-		"namesakes far apart":     {input("name|lat|lon", "a1|Paris|48.85|2.35", "b1|Paris|33.66|-95.55", "b2|Paris (France)|48.86|2.34", "a2|Perth|56.4|-3.4", "b3|Perth|-31.9|115.8"), "a1+b2"},
-		"coordinates in one cell": {input("name|place", "a1|Paris|[2.35, 48.85]", "b1|Paris|[-95.55, 33.66]", "b2|Paris|[2.34, 48.86]"), "a1+b2"},
-		"only coordinates":        {input("Latitude|Longitude", "a1|48.851|2.351", "b1|48.852|2.352", "a2|10.5|10.5", "b2|-10.5|10.5"), "a1+b1"},
-		"0, 0 is no place":        {input("name|lat|lon", "a1|Lyon|45.76|4.83", "b1|Lyon|0|0"), "a1+b1"},
-		"across the date line":    {input("name|lat|lon", "a1|Taveuni|-16.8|179.99", "b1|Taveuni|-16.8|-179.99"), "a1+b1"},
-		"years":                   {input("title|year", "a1|Dune|1984", "b1|Dune|2021", "b2|Dune|1984", "a2|Solaris|1972", "b3|Solaris|2002"), "a1+b2 a2?b3"},
-		"dates":                   {input("name|born", "a1|Ann Lee|1980-03-25", "b1|Ann Lee|25/03/1980", "b2|Ann Lee|2 May 1951"), "a1+b1"},
-		"quantities":              {input("name|population", "a1|Springfield|114,000", "b1|Springfield|900", "b2|Springfield|113500"), "a1+b2"},
-		"a tie":                   {input("name", "a1|John Smith", "b1|John Smith", "b2|John Smith"), "a1?b1 a1?b2"},
-		"twins on both sides":     {input("name", "a1|John Smith", "a2|John Smith", "b1|John Smith", "b2|John Smith"), "a1?b1 a1?b2 a2?b1"},
-		"duplicates":              {input("name", "a1|John Smith", "x1|John Smith", "x2|John Smith", "x3|Smith, John", "x4|Ann Lee"), "a1+x1+x2+x3"},
-		"must be equal":           {input("name", "a1|Paris=FR", "b1|Paris=US", "b2|Paris= fr", "a2|Rome=IT", "b3|Rome="), "a1+b2 a2+b3"},
+		"nothing":                          {input("name"), ""},
+		"empty values":                     {input("name", "a1|", "b1|", "a2|N/A", "b2|n/a", "x1|", "x2|"), ""},
+		"case, accents, entities":          {input("name", "a1|Saint-Étienne", "b1|SAINT ETIENNE", "a2|Gie&#223;en", "b2|Giessen"), "a1+b1 a2+b2"},
+		"typing errors":                    {input("name", "a1|Jonathan Smith", "b1|Jonathon Smith", "a2|Maria Garcia", "b2|Garcia, Maira", "a3|Li Wei", "b3|Tom Baker"), "a1+b1 a2+b2"},
+		"legal forms":                      {input("name", "a1|Acme Corporation", "b1|ACME Corp.", "a2|Globex Limited", "b2|Globex Ltd", "a3|Initech Inc", "b3|Hooli Inc"), "a1+b1 a2+b2"},
+		"model numbers":                    {input("name", "a1|Sony turntable PS-LX350", "b1|Sony PSLX350 turntable", "a2|Canon camera A590", "b2|Canon camera A570"), "a1+b1"},
+		"other scripts":                    {input("name", "a1|Нижний Новгород", "b1|НИЖНИЙ НОВГОРОД г.", "a2|北京大学", "b2|北京大学（本部）", "a3|दिल्ली", "b3|दाल"), "a1+b1 a2+b2"},
+		"namesakes far apart":              {input("name|lat|lon", "a1|Paris|48.85|2.35", "b1|Paris|33.66|-95.55", "b2|Paris (France)|48.86|2.34", "a2|Perth|56.4|-3.4", "b3|Perth|-31.9|115.8"), "a1+b2"},
+		"coordinates in one cell":          {input("name|place", "a1|Paris|[2.35, 48.85]", "b1|Paris|[-95.55, 33.66]", "b2|Paris|[2.34, 48.86]"), "a1+b2"},
+		"only coordinates":                 {input("Latitude|Longitude", "a1|48.851|2.351", "b1|48.852|2.352", "a2|10.5|10.5", "b2|-10.5|10.5"), "a1+b1"},
+		"0, 0 is no place":                 {input("name|lat|lon", "a1|Lyon|45.76|4.83", "b1|Lyon|0|0"), "a1+b1"},
+		"across the date line":             {input("name|lat|lon", "a1|Taveuni|-16.8|179.99", "b1|Taveuni|-16.8|-179.99"), "a1+b1"},
+		"years":                            {input("title|year", "a1|Dune|1984", "b1|Dune|2021", "b2|Dune|1984", "a2|Solaris|1972", "b3|Solaris|2002"), "a1+b2 a2?b3"},
+		"dates":                            {input("name|born", "a1|Ann Lee|1980-03-25", "b1|Ann Lee|25/03/1980", "b2|Ann Lee|2 May 1951"), "a1+b1"},
+		"quantities":                       {input("name|population", "a1|Springfield|114,000", "b1|Springfield|900", "b2|Springfield|113500"), "a1+b2"},
+		"a tie":                            {input("name", "a1|John Smith", "b1|John Smith", "b2|John Smith"), "a1?b1 a1?b2"},
+		"a vague name":                     {input("name", "a1|Elkton Museum", "b1|Elkton Toy Museum", "b2|Elkton Natural History Museum"), "a1?b1 a1?b2"},
+		"a vague name, and a third source": {input("name", "a1|Elkton Museum", "b1|Elkton Toy Museum", "b2|Elkton Natural History Museum", "c1|Elkton Toy Museum"), "a1?b2 a1?c1 b1+c1"},
+		"a vague name with a place":        {input("name|lat|lon", "a1|Elkton Museum|40.1|-80.1", "b1|Elkton Toy Museum|40.1|-80.1", "b2|Elkton Glass Museum|40.2|-80.2"), "a1+b1"},
+		"a full name":                      {input("name", "a1|Elkton Museum", "b1|Elkton Museum", "b2|Elkton Toy Museum"), "a1+b1"},
+		"twins on both sides":              {input("name", "a1|John Smith", "a2|John Smith", "b1|John Smith", "b2|John Smith"), "a1?b1 a1?b2 a2?b1"},
+		"duplicates":                       {input("name", "a1|John Smith", "x1|John Smith", "x2|John Smith", "x3|Smith, John", "x4|Ann Lee"), "a1+x1+x2+x3"},
+		"must be equal":                    {input("name", "a1|Paris=FR", "b1|Paris=US", "b2|Paris= fr", "a2|Rome=IT", "b3|Rome="), "a1+b2 a2+b3"},
 	} {
 		if got := outcome(c.in, run(t, c.in)); got != c.want {
 			t.Errorf("%s: got %q, want %q", name, got, c.want)
@@ -108,6 +112,16 @@ func TestADoubtPartsNoGroupHoweverManyThereAre(t *testing.T) {
 	result := run(t, in)
 	if got := outcome(in, result); got != "a0+b0twin a1+b1twin a2+b2twin a3+b3twin a4+b4twin" || result.MoreDoubts > 0 {
 		t.Errorf("got %q, and %d more doubts", got, result.MoreDoubts)
+	}
+}
+
+func TestOnlyAClearlyBetterPartnerPartsAGroup(t *testing.T) {
+	for partner, want := range map[string]string{"Elkton Glass Museum|40.19|-80.1": "a1+b1", "Elkton Folk Museum|40.12|-80.1": "a1+b2"} {
+		in := input("name|lat|lon", "a1|Elkton Glass Museum|40.12|-80.1", "b1|"+partner, "b2|Elkton Glass Museum|40.12|-80.1")
+		in.Records[0].Was, in.Records[1].Was, in.Records[2].Was = "one", "one", "other"
+		if got := outcome(in, run(t, in)); got != want {
+			t.Errorf("%s: got %q, want %q", partner, got, want)
+		}
 	}
 }
 
@@ -245,15 +259,34 @@ func TestThousandsOfEqualRecordsCostNoMoreEach(t *testing.T) {
 func TestFollow(t *testing.T) {
 	before := [][]string{{"Mnuich", "Germany"}, {"Lyon", "France"}, {"Lyon", "France"}, {"Graz", "Austria"}, {"Bonn", "Germany"}}
 	after := [][]string{{"Lyon", "France"}, {"Porto", "Portugal"}, {"Munich", "Germany"}, {"Lyon", "France"}, {"Lyon", "France"}, {"Ulm", "Germany"}}
-	got, err := match.Follow(t.Context(), []string{"name", "country"}, before, after)
+	got, err := match.Follow(t.Context(), []string{"name", "country"}, []string{"name"}, before, after)
 	if want := []int{1, -1, 0, 2, -1, -1}; err != nil || !slices.Equal(got, want) {
 		t.Errorf("got %v, %v, want %v", got, err, want)
 	}
 	for _, typo := range [][2]string{{"Berlni", "Berlin"}, {"Lodnon", "London"}, {"Pariss", "Paris"}, {"Rme", "Rome"}} {
-		got, err := match.Follow(t.Context(), []string{"name", "size"}, [][]string{{"Oslo", "7"}, {typo[0], "30"}, {"Bern", "1"}}, [][]string{{"Oslo", "7"}, {typo[1], "30"}, {"Bern", "1"}})
+		got, err := match.Follow(t.Context(), []string{"name", "size"}, []string{"name"}, [][]string{{"Oslo", "7"}, {typo[0], "30"}, {"Bern", "1"}}, [][]string{{"Oslo", "7"}, {typo[1], "30"}, {"Bern", "1"}})
 		if err != nil || got[1] != 1 {
 			t.Errorf("%v: got %v, %v", typo, got, err)
 		}
+	}
+}
+
+func TestAUniqueNameIsFollowedUnlessItIsFarAway(t *testing.T) {
+	columns := []string{"name", "lat", "lon", "curator"}
+	before := [][]string{{"Elkton Glass Museum", "40.89", "-87.76", "Ann Lee Whitcombe"}, {"Elkton Museum", "40.89", "-87.77", "Tom Cox Abernathy"}, {"Paris", "48.85", "2.35", ""}}
+	after := [][]string{{"Elkton Museum", "40.891", "-87.77", "Ann Lee Whitcombe"}, {"Elkton Glass Museum", "40.891", "-87.76", "Tom Cox Abernathy"}, {"Paris", "33.66", "-95.55", ""}}
+	got, err := match.Follow(t.Context(), columns, columns[:3], before, after)
+	if want := []int{1, 0, -1}; err != nil || !slices.Equal(got, want) {
+		t.Errorf("got %v, %v, want %v", got, err, want)
+	}
+}
+
+func TestReplaced(t *testing.T) {
+	before := [][]string{{"Elkton Toy Museum"}, {"Elkton Art Museum"}, {"Mnuich"}, {"Lyon"}, {""}, {"Graz"}}
+	after := [][]string{{"Elkton Art Museum"}, {"Elkton Toy Museum"}, {"Mnuich City"}, {"Porto"}, {"Bonn"}, {"Graz"}, {"Ulm"}}
+	replaced, moved, err := match.Replaced(t.Context(), []string{"name"}, before, after, len(before))
+	if err != nil || !slices.Equal(replaced, []int{0, 1, 3}) || moved != 2 {
+		t.Errorf("got %v, of which %d moved, and %v", replaced, moved, err)
 	}
 }
 

@@ -10,6 +10,8 @@ import (
 const (
 	// tie is the difference in strength within which nobody can tell which of two partners is the right one.
 	tie = 0.01
+	// loyalty is how much stronger another pair must be to part two records that were joined before.
+	loyalty = 0.15
 	// levels is the number of steps in which strengths are counted, and blur how many are taken together on each side.
 	levels, blur = 100, 8
 	// weakest is the strength below which a pair is not looked at.
@@ -25,13 +27,23 @@ type candidate struct {
 	similarity float32
 	// strength is the similarity, lowered if the records are much like others too.
 	strength float32
-	chance   float32
-	tied     bool
+	// bonus is the loyalty of a pair that was joined before. It is left out when pairs are counted.
+	bonus  float32
+	chance float32
+	tied   bool
 	// rival says that the pair lost a tie, so it is not counted.
 	rival bool
 }
 
-func (c *candidate) level() int { return int(c.strength * levels) }
+func (c *candidate) rank() float32 { return c.strength + c.bonus }
+
+func (c *candidate) level() int { return int(min(c.rank(), 1) * levels) }
+
+// wereJoined says whether two records were in one group before.
+func (m *matcher) wereJoined(a, b int32) bool {
+	was := m.Records[m.records[a].at].Was
+	return was != "" && was == m.Records[m.records[b].at].Was
+}
 
 // candidates returns the pairs that are not joined yet, the likeliest first.
 func (m *matcher) candidates(g *groups) []candidate {
@@ -55,7 +67,11 @@ func (m *matcher) candidates(g *groups) []candidate {
 				crowd = min(crowd, usual[sources]) // it may consist of duplicates
 			}
 			if strength := (n.score - crowd/2) / (1 - crowd/2); strength > weakest {
-				between[sources] = append(between[sources], candidate{a: a, b: b, similarity: n.score, strength: strength})
+				c := candidate{a: a, b: b, similarity: n.score, strength: strength}
+				if m.wereJoined(a, b) {
+					c.bonus = loyalty
+				}
+				between[sources] = append(between[sources], c)
 			}
 		}
 	}
@@ -78,7 +94,7 @@ func (m *matcher) candidates(g *groups) []candidate {
 }
 
 func byChance(x, y candidate) int {
-	return cmp.Or(cmp.Compare(y.chance, x.chance), cmp.Compare(y.strength, x.strength), cmp.Compare(x.a, y.a), cmp.Compare(x.b, y.b))
+	return cmp.Or(cmp.Compare(y.chance, x.chance), cmp.Compare(y.rank(), x.rank()), cmp.Compare(x.a, y.a), cmp.Compare(x.b, y.b))
 }
 
 // crowd is how similar a record is to the other records in its partner's source.
@@ -121,9 +137,13 @@ func (m *matcher) pairUp(pairs []candidate) []candidate {
 		x, hasA := taken[c.a]
 		y, hasB := taken[c.b]
 		if hasA != hasB {
-			if winner := &chosen[max(x, y)]; winner.strength-c.strength <= tie {
+			winner := &chosen[max(x, y)]
+			even := winner.rank()-c.rank() <= tie
+			if even {
+				contested[c.a], contested[c.b] = c.rank(), c.rank()
+			}
+			if m.fitsBoth(*winner, c) || even {
 				winner.tied, c.tied, c.rival = true, true, true
-				contested[c.a], contested[c.b] = c.strength, c.strength
 				chosen = append(chosen, c)
 			}
 		}
@@ -133,12 +153,25 @@ func (m *matcher) pairUp(pairs []candidate) []candidate {
 		for _, p := range [][2]int32{{c.a, c.b}, {c.b, c.a}} {
 			if !m.sources[m.sourceOf[p[1]]].duplicates {
 				taken[p[0]] = len(chosen)
-				c.tied = c.tied || contested[p[0]] > 0 && contested[p[0]]-c.strength <= tie
+				c.tied = c.tied || contested[p[0]] > 0 && contested[p[0]]-c.rank() <= tie
 			}
 		}
 		chosen = append(chosen, c)
 	}
 	return chosen
+}
+
+// fitsBoth says whether the record that two pairs share is too vague to choose between its partners, and the
+// numbers do not choose either. The winner then only has the shorter name. It marks such a record as vague.
+func (m *matcher) fitsBoth(winner, rival candidate) bool {
+	if winner.a != rival.a {
+		winner.a, winner.b, rival.b = winner.b, winner.a, rival.a
+	}
+	shared, first, second := &m.records[winner.a], &m.records[winner.b], &m.records[rival.b]
+	fits := winner.bonus == 0 && shared.source != first.source && m.vaguer(shared, first) && m.vaguer(shared, second) &&
+		m.withNumbers(shared, first, 1)-m.withNumbers(shared, second, 1) <= tie
+	shared.vague = shared.vague || fits
+	return fits
 }
 
 func countByLevel(pairs []candidate, power float64) (counts [levels + 1]float64) {

@@ -74,6 +74,14 @@ func (m *matcher) explained(a, b *record) float64 {
 	return found / max(total, 1e-9)
 }
 
+// mostWords is the share of a record's words below which another record lacks something that matters.
+const mostWords = 0.8
+
+// vaguer says whether b has all the words of a and tells more, as "Elkton Toy Museum" does beside "Elkton Museum".
+func (m *matcher) vaguer(a, b *record) bool {
+	return m.explained(a, b) == 1 && m.explained(b, a) < mostWords
+}
+
 // alike says how well two different words can stand for each other.
 func alike(v, w *word, sameColumn bool) float64 {
 	if len(v.text) > len(w.text) {

@@ -19,6 +19,7 @@
 //   - The same files give the same keys on an empty cluster, and loading them again writes nothing.
 //   - Answers prevail over matches. They are stored before the aliases that follow from them, and every
 //     later load or answer completes what an interruption has left.
+//   - An edition whose ids seem to be renumbered is stopped (renumbered.go).
 //   - A row has at most MaxRecords records, and never more names than a node reads.
 //   - No note, pair or key holds a value, and each is erased with its records.
 //

@@ -51,9 +51,11 @@ func likeliestFirst(a, b doubt) int {
 type ledger struct {
 	notes  map[string]note
 	doubts map[string]doubt
+	// newest is the highest log index of their claims.
+	newest uint64
 }
 
-func newLedger() *ledger { return &ledger{map[string]note{}, map[string]doubt{}} }
+func newLedger() *ledger { return &ledger{notes: map[string]note{}, doubts: map[string]doubt{}} }
 
 func (l *ledger) equal(other *ledger) bool {
 	return maps.Equal(l.notes, other.notes) && maps.EqualFunc(l.doubts, other.doubts, func(a, b doubt) bool {
@@ -70,6 +72,7 @@ func readLedger(ctx context.Context, node *client.Client, q client.Query) (*ledg
 		if err != nil {
 			return nil, fmt.Errorf("read the earlier matches: %w", err)
 		}
+		l.newest = max(l.newest, a.LogIndex)
 		var n note
 		d := doubt{since: a.LogIndex}
 		if text, _ := a.Object.Text(); a.Predicate == assertion.RecordPredicate {

@@ -8,6 +8,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -30,6 +31,8 @@ type Options struct {
 	TakeOver bool
 	// Anew matches the unchanged records too. People's answers still hold.
 	Anew bool
+	// Renumbered accepts an edition in which many ids name something else than before.
+	Renumbered bool
 }
 
 // File is the file of a source, read by the mapping that Matching.Name has completed.
@@ -113,12 +116,18 @@ func (m *Matching) Compare(ctx context.Context, files []File, stored []v1.Alias,
 	for i, r := range records {
 		members[i], r.source.wanted.notes[r.name] = r.member, r.note
 	}
-	if !changed {
+	parted := m.partedRows()
+	if !changed && len(parted) == 0 {
 		in = match.Input{}
 	}
 	found, err := m.layout.group(ctx, members, m.answers, in)
 	if err != nil {
 		return nil, nil, err
+	}
+	if !changed {
+		found.Doubts = slices.DeleteFunc(found.Doubts, func(d match.Doubt) bool {
+			return !parted[m.layout.keys[records[d.Pair[0]].name]] && !parted[m.layout.keys[records[d.Pair[1]].name]]
+		})
 	}
 	rows := rowsOf(members, found.Groups)
 	added, removed := m.layout.moveHandles(records)
@@ -132,6 +141,26 @@ func (m *Matching) Compare(ctx context.Context, files []File, stored []v1.Alias,
 	r.Changed = len(r.added)+len(r.removed) > 0 || slices.ContainsFunc(slices.Collect(maps.Values(m.sources)), m.due)
 	m.warnOfLimits(members, rows, found)
 	return r, r.applied(stored), nil
+}
+
+// partedRows are the keys of the rows that people have parted since pairs were last stored. They may have other partners.
+func (m *Matching) partedRows() map[string]bool {
+	parted, answers, since := map[string]bool{}, maps.Clone(m.answers), uint64(0)
+	own := func(record string) bool {
+		return slices.ContainsFunc(slices.Collect(maps.Values(m.sources)), func(s *source) bool { return strings.HasPrefix(record, s.base) })
+	}
+	for _, s := range m.sources {
+		since = max(since, s.stored.newest)
+		for subject := range s.stored.doubts { // which were never joined
+			delete(answers, subject)
+		}
+	}
+	for _, a := range answers {
+		if !a.Same && a.logIndex > since && own(a.A) {
+			parted[m.layout.keys[a.A]], parted[m.layout.keys[a.B]] = true, true
+		}
+	}
+	return parted
 }
 
 // read returns the records of all files with their names and notes, and the round of what is new.
@@ -172,6 +201,8 @@ func (m *Matching) readNamed(ctx context.Context, s *source, file File) ([]*reco
 	if err == nil && !s.hasIDs {
 		err = m.follow(ctx, s, records)
 		m.layout.nameRest(s, records)
+	} else if err == nil && !m.options.Renumbered {
+		err = m.checkIDs(ctx, s, records)
 	}
 	if err == nil {
 		records, err = m.leaveOutErased(ctx, s, records)
@@ -223,9 +254,9 @@ func (m *Matching) arrange(ctx context.Context, rows [][]member, round int) (key
 	return nil, errors.New(`match: an erasure blocks the keys of the rows: lift its block, or give "match" another prefix`)
 }
 
-// noteDoubts puts each doubt into the ledger of its first record, and returns all. If nothing was compared,
+// noteDoubts puts each doubt into the ledger of its first record, and returns all. If no record has changed,
 // the stored ones stay.
-func (m *Matching) noteDoubts(records []*record, found match.Result, compared bool) map[string]doubt {
+func (m *Matching) noteDoubts(records []*record, found match.Result, changed bool) map[string]doubt {
 	all, sources := map[string]doubt{}, make(map[string]*source, len(records))
 	for _, r := range records {
 		sources[r.name] = r.source
@@ -236,7 +267,7 @@ func (m *Matching) noteDoubts(records []*record, found match.Result, compared bo
 		all[subject] = doubt{pair.A, pair.B, math.Round(100*d.Similarity) / 100, d.Reason, duplicates, math.MaxUint64}
 	}
 	for _, s := range m.sources {
-		if !compared {
+		if !changed {
 			maps.Copy(all, s.stored.doubts)
 		}
 	}

@@ -69,6 +69,8 @@ func TestMatching(t *testing.T) {
 		"an erased row without ids stays away":                erasureWithoutIDs,
 		"equal, duplicates and copies":                        options,
 		"a cell that cannot be read leaves its row as it was": refusedCells,
+		"a renumbered source is stopped":                      renumbered,
+		"a parted record is proposed again":                   proposedAgain,
 		"a split goes by likeness":                            splitByLikeness,
 		"a cursor outlasts answers":                           cursors,
 		"adopted spellings leave ids alone":                   adoption,
@@ -327,6 +329,38 @@ func options(s *site) {
 	s.write("job.yaml", strings.Replace(twoSources, "by: name", "by: name, duplicates: [survey]", 1))
 	s.load()
 	s.hasRows("1|4", "2|3", "3|2", "4|1", "5|5; 6", "6|", "|7")
+}
+
+func renumbered(s *site) {
+	s.write("job.yaml", strings.ReplaceAll(twoSources, "name", "town")+"predicates: {town: {changes: true}}\n") // so that old names stay as history
+	write := func(file, text string) { s.write(file, strings.Replace(text, "name", "town", 1)) }
+	write("atlas.csv", atlas)
+	write("survey.csv", survey)
+	s.load()
+	write("survey.csv", strings.NewReplacer("Dunstable", "Dunstable Town", "Coldharbour", "Coldharbor", "Wroxeter", "WROXETER").Replace(survey))
+	s.load()
+	keys := s.keys()
+	write("survey.csv", "id,name,height\n1,Coldharbour,310\n2,Birchington,45\n3,Alderminster,120\n4,Newport,12\n5,Newport,14\n6,Wroxeter,60\n")
+	if _, err := s.tryLoad(); !errors.Is(err, importer.ErrNoEdition) || !strings.Contains(err.Error(), `5 of its 6 earlier ids now name something else: "1" was "Dunstable Town" and is "Coldharbour"`) {
+		s.Errorf("the load gives %v", err)
+	}
+	s.hasKeys(keys)
+	s.options.Renumbered = true
+	s.load()
+	s.hasRows("1|3", "2|2", "3|1", "4|", "5|", "6|", "|4", "|5", "|6")
+}
+
+func proposedAgain(s *site) {
+	s.write("survey.csv", strings.Replace(survey, "6,Newport", "6,Newport Town", 1))
+	s.load()
+	s.part("survey:5")
+	keys := s.keys()
+	s.load()
+	if pairs := s.waiting(); len(pairs) != 1 || pairs[0].A.ID != "5" || pairs[0].B.ID != "6" {
+		s.Errorf("the pairs are %+v", pairs)
+	}
+	s.hasKeys(keys)
+	s.loadsNothing()
 }
 
 func splitByLikeness(s *site) {

@@ -60,26 +60,41 @@ func (m *Matching) follow(ctx context.Context, s *source, records []*record) err
 	return m.followChanged(ctx, s, records, left)
 }
 
-// followChanged compares all values of the records with those that the cluster has of the ones that are left.
-func (m *Matching) followChanged(ctx context.Context, s *source, records []*record, left map[string]note) error {
+// readStored returns the values that the cluster has of some records of a source, and all their predicates.
+func (m *Matching) readStored(ctx context.Context, s *source, wanted map[string]note) (map[string]texts, []string, error) {
 	stored, predicates := map[string]texts{}, map[string]bool{}
 	for a, err := range m.options.Node.All(ctx, client.Query{Source: new(client.SourceHash(s.name)), IncludeRetracted: true, Limit: v1.MaxLimit}) {
 		if err != nil {
-			return fmt.Errorf("read its last edition: %w", err)
+			return nil, nil, fmt.Errorf("read its last edition: %w", err)
 		}
-		if _, wanted := left[a.Subject]; !wanted {
+		if _, is := wanted[a.Subject]; !is {
 			continue
 		}
 		predicate, err := m.mainName(ctx, a.Predicate)
 		if err != nil {
-			return err
+			return nil, nil, err
+		}
+		d, err := m.options.Basis.Description(ctx, predicate)
+		if err != nil {
+			return nil, nil, err
+		} else if d != nil && d.Changes && stored[a.Subject][predicate] != nil {
+			continue // the older values are history
 		}
 		if stored[a.Subject] == nil {
 			stored[a.Subject] = texts{}
 		}
 		stored[a.Subject][predicate], predicates[predicate] = append(stored[a.Subject][predicate], textOf(a)), true
 	}
-	columns, names := slices.Sorted(maps.Keys(predicates)), slices.Sorted(maps.Keys(stored))
+	return stored, slices.Sorted(maps.Keys(predicates)), nil
+}
+
+// followChanged compares all values of the records with those that the cluster has of the ones that are left.
+func (m *Matching) followChanged(ctx context.Context, s *source, records []*record, left map[string]note) error {
+	stored, columns, err := m.readStored(ctx, s, left)
+	if err != nil {
+		return err
+	}
+	names := slices.Sorted(maps.Keys(stored))
 	var before, after [][]string
 	for _, r := range records { // those that are known show the matcher how alike different records are
 		if after = append(after, r.texts.of(columns)); r.name != "" {
@@ -90,7 +105,7 @@ func (m *Matching) followChanged(ctx context.Context, s *source, records []*reco
 	for _, name := range names {
 		before = append(before, stored[name].of(columns))
 	}
-	earlier, err := match.Follow(ctx, columns, before, after)
+	earlier, err := match.Follow(ctx, columns, m.by, before, after)
 	for i, at := range earlier {
 		if records[i].name == "" && at >= known {
 			records[i].name = names[at-known]

@@ -1,0 +1,61 @@
+package rows
+
+import (
+	"context"
+	"fmt"
+	"maps"
+	"slices"
+	"strings"
+
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/match"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// An edition seems renumbered if at least fewReplaced of its ids, and more than a tenth, name something else
+// than before. In a source of any size, it is enough that manyMoved records have taken the ids of others.
+const fewReplaced, manyMoved = 3, 10
+
+// checkIDs stops an edition that seems renumbered, since keys, answers and decisions would stay with the ids.
+func (m *Matching) checkIDs(ctx context.Context, s *source, records []*record) error {
+	var changed, added []*record
+	left := maps.Clone(s.stored.notes)
+	for _, r := range records {
+		switch earlier, known := left[r.name]; {
+		case !known:
+			added = append(added, r)
+		case earlier.values == r.values:
+			delete(left, r.name)
+		default:
+			changed = append(changed, r)
+		}
+	}
+	if len(changed) < fewReplaced {
+		return nil
+	}
+	stored, _, err := m.readStored(ctx, s, left)
+	if err != nil {
+		return err
+	}
+	var before, after [][]string
+	for _, r := range changed {
+		before = append(before, stored[r.name].of(m.by))
+		delete(stored, r.name)
+	}
+	for _, gone := range slices.Sorted(maps.Keys(stored)) {
+		before = append(before, stored[gone].of(m.by))
+	}
+	for _, r := range slices.Concat(changed, added) {
+		after = append(after, r.texts.of(m.by))
+	}
+	replaced, moved, err := match.Replaced(ctx, m.by, before, after, len(changed))
+	kept := len(records) - len(added)
+	if err != nil || moved < manyMoved && (len(replaced) < fewReplaced || 10*len(replaced) <= kept) {
+		return err
+	}
+	first := replaced[0]
+	return fmt.Errorf("%w: it seems to have renumbered its records, because %d of its %d earlier ids now name something else: %s was %s and is %s; "+
+		"keys, answers on pairs and decisions would stay with the ids, so choose a subject_column that lasts or leave it out, or add --%s if the file is right",
+		importer.ErrNoEdition, len(replaced), kept, table.Quote(changed[first].id), table.Quote(strings.Join(before[first], ", ")),
+		table.Quote(strings.Join(after[first], ", ")), importer.AllowRemovals)
+}
