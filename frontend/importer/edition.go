@@ -7,6 +7,7 @@ import (
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -510,7 +511,7 @@ func (e *edition) readHeld(ctx context.Context, s *sourceEdition, sorted *sorted
 	if len(s.others) > 0 || s.latest == nil {
 		q.Agent = nil
 	}
-	strangers := 0
+	strangers, checked := 0, false
 	for a, err := range e.record.node.All(ctx, q) {
 		if err != nil {
 			return 0, fmt.Errorf("read the claims of the source %s: %w", table.Quote(s.name), err)
@@ -523,6 +524,11 @@ func (e *edition) readHeld(ctx context.Context, s *sourceEdition, sorted *sorted
 		if !ours && !slices.ContainsFunc(s.others, func(a *assertion.AgentID) bool { return a == nil || claim.HasSigner(*a) }) {
 			strangers++
 			continue
+		}
+		if !checked && strings.Contains(a.Subject, s.name+":") {
+			if checked, err = true, e.checkUnmatched(ctx, s, a.Subject); err != nil {
+				return 0, err
+			}
 		}
 		sorted.addHeld(s, a, claim, !ours)
 		newest = max(newest, a.Timestamp)

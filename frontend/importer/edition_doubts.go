@@ -1,10 +1,13 @@
 package importer
 
 import (
+	"context"
 	"fmt"
 	"slices"
 	"time"
 
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -13,7 +16,7 @@ type Consent string
 
 // The kinds of consent.
 const (
-	// AllowRemovals accepts an edition that removes more than half of what a source stated.
+	// AllowRemovals accepts an edition that removes more than half of what a source stated, or that renumbers matched records.
 	AllowRemovals Consent = "allow-removals"
 	// AllowEarlier accepts an edition whose timestamp is before that of the current one.
 	AllowEarlier Consent = "allow-earlier"
@@ -30,6 +33,20 @@ func (e *edition) doubt(needed Consent, reason string) {
 	if e.stopped == nil && !slices.Contains(e.Consents, needed) {
 		e.stopped = fmt.Errorf("%w: %s", ErrNoEdition, reason)
 	}
+}
+
+// checkUnmatched refuses an edition from elsewhere if a subject of the source is a record of a job that matches.
+// The file's rows would stand beside those of the job, so no consent helps.
+func (e *edition) checkUnmatched(ctx context.Context, s *sourceEdition, subject string) error {
+	if e.plan.mapper.mapping.Rename != nil || e.Within != nil && e.Within.Owned[s.hash] {
+		return nil
+	}
+	notes, err := e.record.node.Query(ctx, client.Query{Subject: subject, Source: new(client.SourceHash(assertion.MatchesOf + s.name)), Limit: 1})
+	if err != nil || len(notes.Assertions) == 0 {
+		return err
+	}
+	return fmt.Errorf("%w: the source %s belongs to a job that matches records, and only that job can make its editions; "+
+		"give it these rows as a file, with stemectl load JOB --file %s=FILE, or import them as another source", ErrNoEdition, table.Quote(s.name), table.Name(s.name))
 }
 
 // checkEnd doubts a file that looks like an interrupted download.

@@ -66,7 +66,7 @@ func (p *Plan) reportSets() (lines []string) {
 		lines = append(lines, "warning: the same holds for "+table.Count(rest, "more predicate"))
 	}
 	if len(names) > 0 {
-		lines = append(lines, fmt.Sprintf(`  --ordered %s keeps each list as one value; in a mapping write "columns: {%[1]s: {ordered: true}}", or false if it is a set`, table.Name(names[0])))
+		lines = append(lines, fmt.Sprintf(`  to keep each list as one value, write "columns: {%s: {ordered: true}}" in the mapping (false if it is a set), or add --ordered %[1]s`, table.Name(names[0])))
 	}
 	return lines
 }

@@ -165,6 +165,14 @@ type importResult struct {
 	DryRun      bool     `json:"dry_run,omitempty"`
 }
 
+// worded gives remarks on a file the terms of a job, if the file has a position in one.
+func (f *importFlags) worded(remarks ...string) []string {
+	if f.edition.Position > 0 {
+		return job.InJobTerms(remarks...)
+	}
+	return remarks
+}
+
 // compare is the dry run of an edition. It explains the file on stderr.
 func (f *importFlags) compare(a *shell.App, cmd *cobra.Command, plan *importer.Plan, stderr io.Writer) (*importResult, error) {
 	keys, err := client.OpenKeyring(f.keyring)
@@ -175,9 +183,9 @@ func (f *importFlags) compare(a *shell.App, cmd *cobra.Command, plan *importer.P
 	if err != nil {
 		return nil, err
 	}
-	printUnderstood(stderr, plan.Understood)
+	printUnderstood(stderr, f.worded(plan.Understood...))
 	for _, refusal := range plan.FirstRefusals {
-		fmt.Fprintln(stderr, refusal)
+		fmt.Fprintln(stderr, f.worded(refusal.String())[0])
 	}
 	defer f.meter.During("comparing")()
 	r := &importResult{Summary: importer.Summary{Rows: plan.Rows, Claims: plan.Claims, Nulls: plan.Nulls, Refused: plan.Refused}, Understood: plan.Understood, DryRun: true}
@@ -207,7 +215,7 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *importer.Plan
 	}
 	plan.RememberTime()
 	stderr := shell.NewMeter(cmd.ErrOrStderr()) // whose rate counts from now
-	printUnderstood(stderr, plan.Understood)
+	printUnderstood(stderr, f.worded(plan.Understood...))
 	var notes []string
 	unlisted := 0
 	var snapshot *importer.Snapshot
@@ -231,7 +239,7 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *importer.Plan
 		},
 		Refused: func(r importer.Refusal) error {
 			if refusals.count < shownRefusals {
-				fmt.Fprintln(stderr, r)
+				fmt.Fprintln(stderr, f.worded(r.String())[0])
 			}
 			return refusals.add(r)
 		},

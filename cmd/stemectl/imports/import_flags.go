@@ -111,7 +111,7 @@ func (f *importFlags) declareGuards(flags *pflag.FlagSet) {
 func (f *importFlags) declareEdition(flags *pflag.FlagSet) {
 	f.consents = map[importer.Consent]*bool{}
 	allow := func(c importer.Consent, usage string) { f.consents[c] = flags.Bool(string(c), false, usage) }
-	allow(importer.AllowRemovals, "accept an edition that removes more than half of a source")
+	allow(importer.AllowRemovals, "accept an edition that removes more than half of a source, or renumbers records that a job matches")
 	allow(importer.AllowEarlier, "accept an edition whose timestamp is before that of the current one")
 	allow(importer.AllowCutOff, "accept a file whose last line lacks both its line end and some cells")
 	flags.BoolVar(&f.edition.TakeOver, "take-over", false, "as an administrator, replace the claims of the signing key that imported a source before")

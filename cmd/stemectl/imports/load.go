@@ -73,6 +73,7 @@ are columns.`,
 				o.Files[name] = path
 			}
 			f.readConsents()
+			o.Renumbered = slices.Contains(f.edition.Consents, importer.AllowRemovals)
 			return f.load(a, cmd, args[0], o, allowCommands)
 		},
 	}
@@ -142,7 +143,9 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 		}
 		return r.Summary, nil
 	}, f.dryRun)
-	if f.meter.EndLine(); err != nil {
+	if f.meter.EndLine(); errors.Is(err, importer.ErrNoEdition) {
+		return shell.Usage(err)
+	} else if err != nil {
 		return err
 	}
 	if report.Challenged, err = countChallenged(cmd.Context(), c); err != nil {
@@ -195,6 +198,8 @@ func printLoad(w io.Writer, r *job.Report, where string) {
 	switch {
 	case !r.Changed && r.Leftovers.Count() > 0:
 		shell.Row(w, "nothing was changed")
+	case !r.Changed && slices.ContainsFunc(r.Sources, func(s job.SourceReport) bool { return s.Refused > 0 }):
+		shell.Row(w, "nothing to change, but the refused rows and cells are still missing: correct them, or the job")
 	case !r.Changed:
 		shell.Row(w, "nothing to change: the cluster is as the job describes it")
 	case r.DryRun:
@@ -260,7 +265,7 @@ func printSourceChanges(w io.Writer, sources []job.SourceReport, withAnswers boo
 	}
 	for _, s := range sources {
 		if s.Edition.Editions == 0 && len(s.FirstRefusals) > 0 {
-			shell.Row(w, fmt.Sprintf("the first refusal in %s: %s", s.File, s.FirstRefusals[0]))
+			shell.Row(w, fmt.Sprintf("the first refusal in %s: %s", s.File, job.InJobTerms(s.FirstRefusals[0].String())[0]))
 		}
 		if s.Edition.Editions == 0 { // otherwise its import has said so
 			for _, note := range s.Edition.KeptSettings {

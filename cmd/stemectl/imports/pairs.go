@@ -86,6 +86,8 @@ func answerCommand(a *shell.App, use, short, example string, change changeRows) 
 			}, func(w io.Writer, changes *rows.Changes) {
 				if printRowChanges(w, changes); len(changes.Joined)+len(changes.Parted) == 0 {
 					shell.Row(w, "the answers are stored, and the rows stay as they are")
+				} else if len(changes.Parted) > 0 {
+					shell.Row(w, "the next load proposes other partners for these records; with --rematch it joins the likely ones")
 				}
 			})
 		},

@@ -43,6 +43,8 @@ type Options struct {
 	Prune bool
 	// Rematch matches the unchanged records anew, and TakeOver is as in importer.Snapshot.
 	Rematch, TakeOver bool
+	// Renumbered is as in rows.Options.
+	Renumbered bool
 	// Matching, if set, is called before records are matched, and its result afterwards.
 	Matching func() (done func())
 	// Publishing, if set, hears how many records of a large load the cluster has published, and of how many.

@@ -65,7 +65,8 @@ func TestFaultsOfAJobAreNamed(t *testing.T) {
 		{"sources:\n  a: " + wells + ", copies: b}", `a copies "b", but the job's sources are a`},
 		{"sources:\n  a: " + wells + ", copies: b}\n  b: " + wells + ", copies: a}", "a copies itself"},
 		{"predicates: {depth: {tolerance: 1}}", "predicate depth: tolerance: only numbers"},
-		{"predicates: {depth: {typ: number}}", "typ"},
+		{"predicates: {depth: {typ: number}}", `unknown key "typ": the keys are aliases, changes, `},
+		{"predicates: {tags: {many: true}}", `unknown key "many": write "values: many"`},
 		{"predicates: {depth: {type: [number]}}", "line 1: type has a list"},
 		{"predicates: {depth: {type: number, unit: USD}}", `the unit "USD" is unknown`},
 		{"predicates: {depth: {aliases: deep}, deep: {}}", `both have the name "deep"`},
@@ -78,6 +79,19 @@ func TestFaultsOfAJobAreNamed(t *testing.T) {
 	} {
 		if _, err := open(t, c.job); err == nil || !strings.Contains(err.Error(), c.want) {
 			t.Errorf("%s\ngives %v, want %q", c.job, err, c.want)
+		}
+	}
+}
+
+func TestRemarksNameTheKeysOfAMapping(t *testing.T) {
+	for remark, want := range map[string]string{
+		`(false if it is a set), or add --ordered tags`: `(false if it is a set)`,
+		`keep them all with --rows-as-list`:             `keep them all with "rows_as_list: true" in the mapping`,
+		`(for versions use --object-type v=text)`:       `(for versions use "columns: {v: {object_type: text}}" in the mapping)`,
+		`"a \" --dash" is no date: see --date-format`:   `"a \" --dash" is no date: see the mapping's date_format`,
+	} {
+		if got := InJobTerms(remark)[0]; got != want {
+			t.Errorf("got %s, want %s", got, want)
 		}
 	}
 }

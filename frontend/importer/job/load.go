@@ -154,7 +154,7 @@ func (l *load) compare(ctx context.Context) (err error) {
 		if err != nil {
 			return err
 		}
-		r.Sources = append(r.Sources, SourceReport{s.Name, s.Input.Path, summary, s.Plan.Understood, s.Plan.FirstRefusals})
+		r.Sources = append(r.Sources, SourceReport{s.Name, s.Input.Path, summary, InJobTerms(s.Plan.Understood...), s.Plan.FirstRefusals})
 		r.Changed = r.Changed || summary.Edition.Editions > 0
 	}
 	if err := cmp.Or(l.findLeftSources(ctx), l.findOtherRules(ctx), l.checkPreferred(ctx)); err != nil {

@@ -56,14 +56,19 @@ func readPredicate(name string, keys map[string]yaml.Node) (*assertion.Predicate
 			return nil, fmt.Errorf(`line %d: its name is the key that it stands under: leave "name" out`, node.Line)
 		}
 		var err error
-		switch {
+		kinds := descriptionKinds()
+		switch kind, known := kinds[key]; {
+		case key == assertion.ValuesMany || key == assertion.ValuesOne:
+			return nil, fmt.Errorf(`line %d: unknown key %q: write "values: %[2]s"`, node.Line, key)
+		case !known:
+			return nil, fmt.Errorf("line %d: unknown key %s: the keys are %s", node.Line, table.Quote(key), strings.Join(slices.Sorted(maps.Keys(kinds)), ", "))
 		case key == "aliases":
 			fields[key], err = decodeAs[importer.OneOrMore](&node)
 		case key == "prefer":
 			var sources importer.OneOrMore
 			sources, err = decodeAs[importer.OneOrMore](&node)
 			fields[key] = slices.DeleteFunc(append([]string{}, sources...), func(name string) bool { return name == "" })
-		case isSwitch(key):
+		case kind == reflect.Bool:
 			if fields[key], err = decodeAs[bool](&node); err != nil {
 				return nil, fmt.Errorf("line %d: %s takes true or false", node.Line, key)
 			}
@@ -92,14 +97,15 @@ func readPredicate(name string, keys map[string]yaml.Node) (*assertion.Predicate
 	return p, err
 }
 
-// isSwitch reports whether a key of a description takes a boolean.
-func isSwitch(key string) bool {
+// descriptionKinds has the keys of a description in a job, and what they take.
+func descriptionKinds() map[string]reflect.Kind {
+	kinds := map[string]reflect.Kind{}
 	for field := range reflect.TypeFor[assertion.Predicate]().Fields() {
-		if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); name == key {
-			return field.Type.Kind() == reflect.Bool
+		if name, _, _ := strings.Cut(field.Tag.Get("json"), ","); name != "name" {
+			kinds[name] = field.Type.Kind()
 		}
 	}
-	return false
+	return kinds
 }
 
 func decodeAs[T any](node *yaml.Node) (value T, _ error) {

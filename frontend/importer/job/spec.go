@@ -101,6 +101,30 @@ var shapes = map[string]string{
 
 var importFlag = regexp.MustCompile(` --([a-z][a-z-]+)`)
 
+// advice rewrites what the importer says of the flags that "stemectl load" lacks. Quoted texts are the user's.
+var advice = regexp.MustCompile(`"(?:[^"\\]|\\.)*"|, or add --ordered .*|--object-type (\S+)=(\w+)|\B--[a-z][a-z-]+`)
+
+// InJobTerms names the keys of a mapping where the importer's remarks on a file name flags.
+func InJobTerms(remarks ...string) []string {
+	worded := make([]string, len(remarks))
+	for i, remark := range remarks {
+		worded[i] = advice.ReplaceAllStringFunc(remark, func(found string) string {
+			switch parts := advice.FindStringSubmatch(found); {
+			case found[0] == '"':
+				return found
+			case found[0] == ',':
+				return ""
+			case parts[1] != "":
+				return fmt.Sprintf(`"columns: {%s: {object_type: %s}}" in the mapping`, parts[1], parts[2])
+			case found == "--rows-as-list":
+				return `"rows_as_list: true" in the mapping`
+			}
+			return "the mapping's " + strings.ReplaceAll(found[2:], "-", "_")
+		})
+	}
+	return worded
+}
+
 // inJobTerms says where a flag of "stemectl import" goes, if the error asks for one.
 func inJobTerms(err error) error {
 	m := importFlag.FindStringSubmatch(" " + err.Error())

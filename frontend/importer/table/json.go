@@ -24,8 +24,8 @@ var (
 
 func (t *Table) openJSON(ctx context.Context, head string, wanted []string) error {
 	array := strings.Contains(jsonStart.FindString(head), "[")
-	perLine := !array && objectOnOneLine.MatchString(head)
-	if t.Format = JSON; perLine {
+	t.perLine = !array && objectOnOneLine.MatchString(head)
+	if t.Format = JSON; t.perLine && strings.ContainsAny(strings.TrimSpace(head), "\r\n") {
 		t.Format = NDJSON
 	}
 	return t.openRecords(ctx, t.text, wanted)
@@ -38,7 +38,7 @@ func (t *Table) hasRecords() bool { return t.Format == JSON || t.Format == NDJSO
 func (t *Table) openRecords(ctx context.Context, text func(context.Context) io.Reader, wanted []string) error {
 	wanted = slices.Compact(slices.Sorted(slices.Values(wanted)))
 	records := func(ctx context.Context, visit func(line int, raw string) error) error {
-		s := jsonSplitter{in: bufio.NewReaderSize(text(ctx), 64<<10), line: 1, perLine: t.Format == NDJSON}
+		s := jsonSplitter{in: bufio.NewReaderSize(text(ctx), 64<<10), line: 1, perLine: t.perLine}
 		if t.options.Rows == "" {
 			return s.each(visit)
 		}

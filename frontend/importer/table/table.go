@@ -91,6 +91,7 @@ type Table struct {
 	headerLine int
 	safeWidth  int // a row with surplus cells is refused if its content goes further
 	wanted     []int
+	perLine    bool // each object of JSON has a line of its own
 	layout     []string
 	notes      notes
 	cutOff     string

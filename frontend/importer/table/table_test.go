@@ -138,6 +138,14 @@ func TestALastLineWithoutItsEndAndSomeCellsIsCutOff(t *testing.T) {
 	}
 }
 
+func TestOneLineOfJSONIsNotCalledNDJSON(t *testing.T) {
+	for content, want := range map[string]Format{`{"data":[{"a":1}]}` + "\n": JSON, strings.Repeat(`{"data":[{"a":1}]}`+"\n", 2): NDJSON} {
+		if got, err := open(t, content, Options{Rows: "data"}, "a"); err != nil || got.Format != want {
+			t.Errorf("%q: got %+v, %v, want %s", content, got, err, want)
+		}
+	}
+}
+
 func TestJSON(t *testing.T) {
 	for content, want := range map[string]string{
 		`[{"a":1.10,"b":"}\""},7,{"a":null,"b":true}]`:    `1:1.10|}" 1:! 1:|true`,
