@@ -89,8 +89,8 @@ func makeSignedDist(t *testing.T) string {
 func TestRelease(t *testing.T) {
 	t.Parallel()
 	dist := makeDist(t, "../..")
-	inParallel(t, "pip", func(t *testing.T) { testReadme(t, dist, "pip", "python") })
-	inParallel(t, "npm", func(t *testing.T) { testReadme(t, dist, "npm", "js") })
+	inParallel(t, "pip", func(t *testing.T) { testTutorial(t, dist, "pip", "python") })
+	inParallel(t, "npm", func(t *testing.T) { testTutorial(t, dist, "npm", "js") })
 	if os.Getenv("DEBIAN_IMAGE") == "" {
 		t.Run("containers", func(t *testing.T) { t.Skip("needs a Docker engine and an image: run make test-dist") })
 		return
