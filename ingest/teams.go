@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"fmt"
+	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -25,16 +26,18 @@ func (w *write) inTeam(read func(query.Reader) error) error {
 // keepStepsInScope makes the steps of a restricted key those of its team. It refuses those that list claims
 // outside its scope, or add to an import that does.
 func (w *write) keepStepsInScope(steps []*assertion.ImportStep) error {
+	if auth.Scope(w.Key) == "" {
+		return w.mayNameTeams(steps)
+	}
 	return w.inTeam(func(r query.Reader) error {
 		for i, step := range steps {
 			if step.Team = ""; r.View.Format() >= assertion.TeamFormat {
 				step.Team = r.Scope
 			}
-			field := fmt.Sprintf("steps[%d]", i)
 			if inside, err := r.HasStep(step, w.member); err != nil {
 				return err
 			} else if !inside {
-				return fault.OutOfScope(field,
+				return fault.OutOfScope(fmt.Sprintf("steps[%d]", i),
 					fmt.Sprintf("the key %s is restricted to subjects that begin with %q, and this step or its import is not about stored claims on them", w.Key.ID, r.Scope),
 					"store the claims first, and record them in an import of their own")
 			}
@@ -44,13 +47,45 @@ func (w *write) keepStepsInScope(steps []*assertion.ImportStep) error {
 			if taken, err := r.AnotherSignsFor(step); err != nil {
 				return err
 			} else if taken {
-				refusal := stepRefusal(cluster.NotOwner)
-				refusal.Field = field
-				return refusal
+				return notOwnerOf(i)
 			}
 		}
 		return nil
 	})
+}
+
+// mayNameTeams lets only an administrator give a team an edition that shares subjects with another signer's.
+// Otherwise any write key could come to speak for a source by naming a team.
+func (w *write) mayNameTeams(steps []*assertion.ImportStep) error {
+	ofTeam := func(step *assertion.ImportStep) bool {
+		return step.Team != "" && step.Action == assertion.ImportEdition
+	}
+	if auth.May(w.Key, auth.Admin) || !slices.ContainsFunc(steps, ofTeam) {
+		return nil
+	}
+	return w.config.Engine.With(w.bounded(), query.Options{}, func(r query.Reader) error {
+		for i, step := range steps {
+			if !ofTeam(step) {
+				continue
+			}
+			editions, err := r.View.Editions(step.Source, query.Forever)
+			if err != nil {
+				return err
+			}
+			for _, other := range editions {
+				if assertion.Overlap(other.Entry.Team, step.Team) && !r.View.Keys().Inherits(step.AgentID, other.Entry.AgentID) {
+					return notOwnerOf(i)
+				}
+			}
+		}
+		return nil
+	})
+}
+
+func notOwnerOf(step int) error {
+	refusal := stepRefusal(cluster.NotOwner)
+	refusal.Field = fmt.Sprintf("steps[%d]", step)
+	return refusal
 }
 
 // mayDecideFor refuses a restricted key's decisions that would replace one which counts for another team too.

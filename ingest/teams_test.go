@@ -77,6 +77,32 @@ func TestAnEditionOfAnEarlierVersionStaysWithItsSignerAndItsTeam(t *testing.T) {
 	}
 }
 
+func TestNamingATeamTakesNoSourceOver(t *testing.T) {
+	edition := func(id byte, signer, team string) *assertion.ImportStep {
+		step := &assertion.ImportStep{Import: assertion.Hash{id}, Source: assertion.Hash{7}, Action: assertion.ImportEdition, Timestamp: now, Team: team}
+		step.Sign(claimtest.Key(signer))
+		return step
+	}
+	const taken = v1.CodeNotOwner + " steps[0]"
+	for _, c := range []struct {
+		role                     assertion.Role
+		annsTeam, signer, refuse string
+	}{
+		{assertion.RoleWrite, "", "eve", taken},
+		{assertion.RoleWrite, "a/b/", "eve", taken},
+		{assertion.RoleWrite, "b/", "eve", ""},
+		{assertion.RoleWrite, "", "ann", ""},
+		{assertion.RoleAdmin, "", "eve", ""},
+	} {
+		f := newFixture(t).raiseFormat(assertion.TeamFormat).holds(edition(1, "ann", c.annsTeam))
+		request := with(c.role, "")
+		request.Staged, request.Import = true, assertion.Hash{2}.String()
+		if _, err := f.RecordSteps(t.Context(), request, []*assertion.ImportStep{edition(2, c.signer, "a/")}, false); refusal(err) != c.refuse {
+			t.Errorf("%+v: %v", c, err)
+		}
+	}
+}
+
 func TestATeamDecidesOnlyForItsOwnNames(t *testing.T) {
 	key := &assertion.APIKey{ID: "of-b", Revision: 1, Role: assertion.RoleReviewer, SubjectPrefix: "b/"}
 	f := newFixture(t).raiseFormat(assertion.TeamFormat-1).holds(key, says("ann", "a/firm", "red"), says("bob", "b/firm", "blue"),
