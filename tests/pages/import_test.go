@@ -141,6 +141,7 @@ func TestTheImportPageMindsRolesAndQuotas(t *testing.T) {
 	admin, writer := s.signIn(rootKey), s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleWrite}).Secret)
 	admin.open("/console/import").shows("Vouch for the file")
 	writer.open("/console/import").lacks("Vouch for the file")
+	s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleWriteAndReviewer}).Secret).open("/console/import").shows("Vouch for the file")
 
 	var wells strings.Builder
 	wells.WriteString("well,depth\n")
