@@ -22,7 +22,8 @@ const (
 	// partBytes and partPassages bound what a model reads in one call, so that small models can follow.
 	partBytes, partPassages = 6000, 50
 
-	emptyNote = "messages without text were left out: %d"
+	emptyNote     = "messages without text were left out: %d"
+	correctedNote = "passages that were corrected since were not stored again, so the corrections stand"
 )
 
 // PrepareText cuts a text, or the new messages of a conversation, into passages, and returns their claims
@@ -72,15 +73,15 @@ func preparePlain(r query.Reader, req v1.TextRequest, notes []string) (*v1.TextR
 			empty++
 		}
 		for _, text := range passages {
-			if err := d.add(message, text, len(d.out.Passages)+1); err != nil {
+			if err := d.add(message, text, d.seen+1); err != nil {
 				return nil, assertion.InField(fmt.Sprintf("messages[%d]", i), err)
 			}
 		}
 	}
-	if len(d.out.Passages) == 0 {
+	if d.seen == 0 {
 		return nil, &fault.Error{Code: assertion.CodeObjectInvalid, Field: "messages", Detail: "the text is empty", Fix: "give at least one word"}
 	}
-	if d.out.Notes = notes; empty > 0 {
+	if d.out.Notes = append(notes, d.out.Notes...); empty > 0 {
 		d.out.Notes = append(d.out.Notes, fmt.Sprintf(emptyNote, empty))
 	}
 	return d.out, nil
@@ -120,6 +121,8 @@ type drafting struct {
 	metadata map[string]any
 	parts    partition
 	out      *v1.TextResponse
+	// seen counts the passages, including those that are left out because they were corrected.
+	seen int
 }
 
 func newDrafting(r query.Reader, req v1.TextRequest, source assertion.Hash) *drafting {
@@ -132,7 +135,7 @@ func newDrafting(r query.Reader, req v1.TextRequest, source assertion.Hash) *dra
 
 // add drafts the passage with a number, whose text is a piece of a message.
 func (d *drafting) add(message v1.TextMessage, text string, number int) error {
-	if len(d.out.Passages) == v1.MaxPassages {
+	if d.seen++; d.seen > v1.MaxPassages {
 		return &fault.Error{Code: assertion.CodeObjectInvalid, Field: "messages",
 			Detail: fmt.Sprintf("more than %d passages", v1.MaxPassages), Fix: "store it in several calls"}
 	}
@@ -142,8 +145,14 @@ func (d *drafting) add(message v1.TextMessage, text string, number int) error {
 	claim := d.model
 	claim.Subject, claim.Object = assertion.PassageSubject(d.Scope, claim.SourceHash, number), assertion.Text(text)
 	message.Timestamp = cmp.Or(message.Timestamp, d.req.Timestamp)
-	if err := stamp(d.Reader, &claim, message, d.req.AgentID); err != nil {
+	switch corrected, err := stamp(d.Reader, &claim, message, d.req.AgentID); {
+	case err != nil:
 		return err
+	case corrected:
+		if !slices.Contains(d.out.Notes, correctedNote) {
+			d.out.Notes = append(d.out.Notes, correctedNote)
+		}
+		return nil
 	}
 	if err := complete(d.Reader, &claim, d.metadata); err != nil {
 		return err
@@ -178,19 +187,24 @@ func defaultConfidence(r query.Reader) float64 {
 }
 
 // stamp dates a passage. One that the agent has stored already keeps its time and its confidence, so
-// that sending a text again changes nothing.
-func stamp(r query.Reader, passage *assertion.Assertion, message v1.TextMessage, agent assertion.AgentID) error {
+// that sending a text again changes nothing. It reports whether the passage was corrected: its words were
+// withdrawn, and others stand in their place.
+func stamp(r query.Reader, passage *assertion.Assertion, message v1.TextMessage, agent assertion.AgentID) (corrected bool, _ error) {
 	passage.Timestamp = r.At
-	_, err := r.Walk(assertion.Filter{Subject: passage.Subject, Predicate: assertion.PassagePredicate, Quarantined: true}, query.ShortScan, func(c *assertion.Claim) bool {
-		if c.Owner(agent) {
-			passage.Timestamp, passage.Confidence = c.Timestamp, c.Confidence
+	var stored, withdrawn, reworded bool
+	versions := assertion.Filter{Subject: passage.Subject, Predicate: assertion.PassagePredicate, Quarantined: true, Retracted: true, Superseded: true}
+	_, err := r.Walk(versions, query.ShortScan, func(c *assertion.Claim) bool {
+		same := c.Object == passage.Object
+		withdrawn, reworded = withdrawn || same && c.Superseded, reworded || !same && c.Visible()
+		if !stored && !c.Superseded && c.Owner(agent) {
+			stored, passage.Timestamp, passage.Confidence = true, c.Timestamp, c.Confidence
 		}
-		return !c.Owner(agent)
+		return true
 	})
 	if message.Timestamp != nil {
 		passage.Timestamp = *message.Timestamp
 	}
-	return err
+	return withdrawn && reworded, err
 }
 
 // complete gives a claim its metadata and checks it. If that very claim was withdrawn or erased,

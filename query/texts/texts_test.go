@@ -249,3 +249,30 @@ func TestTheHashOfANameForgetsNoneOfItsTexts(t *testing.T) {
 		t.Errorf("it would erase %v", got.Claims)
 	}
 }
+
+func TestATextThatIsSentAgainLeavesItsCorrectionStanding(t *testing.T) {
+	for name, req := range map[string]v1.TextRequest{
+		"plain": request("Jon is allergic to nuts.", "He has a cat."),
+		"chat":  {AgentID: owner, Source: "a chat", History: []any{"Jon is allergic to nuts.", "He has a cat."}},
+	} {
+		f := querytest.Empty(t)
+		first := querytest.Run(f, texts.PrepareText, req).Passages
+		sign(f, first[0])
+		sign(f, first[1])
+		correction := first[0]
+		correction.Object = assertion.Text("Jon is allergic to shellfish.")
+		correction.Sign(claimtest.Key("editor"), now)
+		f.Write(&correction, querytest.Supersede(&first[0], assertion.Retracts, now))
+		f.Options.At += 100
+		for _, req.AgentID = range []assertion.AgentID{owner, claimtest.Agent("another")} {
+			again := querytest.Run(f, texts.PrepareText, req)
+			if len(again.Passages) != 1 || again.Passages[0].Subject != first[1].Subject || !strings.Contains(fmt.Sprint(again.Notes), "corrections stand") {
+				t.Errorf("%s: sent again, it is %+v", name, again)
+			}
+		}
+		left := querytest.Run(f, texts.PrepareForget, v1.ForgetRequest{AgentID: owner, All: true}).Others
+		if len(left) != 1 || left[0].Object != correction.Object {
+			t.Errorf("%s: forgetting everything reports that %+v stays", name, left)
+		}
+	}
+}
