@@ -10,6 +10,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/memories"
 )
 
 // This file turns values, agents and sources into what people read. Units, names and
@@ -220,6 +221,9 @@ func (v *visit) claimRow(claim *v1.Assertion) claimRow {
 	}
 	for _, signature := range claim.Signatures {
 		row.Authors = append(row.Authors, v.author(signature.AgentID, claim.SourceHash))
+	}
+	if by := memories.CorrectedBy(claim); by != "" { // each correction has a key of its own, which has no name
+		row.Authors[0].Name = by
 	}
 	return row
 }

@@ -130,6 +130,9 @@ func (b *browser) editValues() {
 		salary = b.answers("Bo", "salary", value+" single_source")
 	}
 
+	b.open(question("Bo", "salary")).lacks("Unnamed agent")
+	b.open("/console/table").shows("One source: 1 cell")
+
 	// Another agent's claim stays, and a decision makes the correction the answer.
 	b.remember("ben", "Bo", "city", "a form", text("Graz"))
 	b.edit("correct", b.remember("ada", "Bo", "city", "a call", text("Graz")), "Linz").shows("Graz Disputed: the answer is Linz")
