@@ -81,6 +81,42 @@ func Caution(ctx context.Context, node Node, s *assertion.Settlement, now *v1.An
 	return "", nil
 }
 
+// Unstated names the first accepted value that no source states, and some that they do state. It is empty if
+// there is none, if the question has no claims, or if the answer does not list all of its values.
+func Unstated(ctx context.Context, node Node, s *assertion.Settlement, now *v1.AnswerResponse) (string, error) {
+	const named = 5
+	var stated []assertion.ObjectValue
+	var texts []string
+	for _, v := range slices.Concat(now.Shown, now.Against, now.Compatible, now.Previously) {
+		if v.Denied || v.Voices == 0 { // a value without voices is that of an earlier decision
+			continue
+		}
+		stated, texts = append(stated, v.Value), append(texts, fmt.Sprintf("%.40q", v.Text))
+		for _, source := range v.Sources {
+			stated = append(stated, source.Wrote)
+		}
+	}
+	if len(stated) == 0 || now.Unlisted > 0 || now.Truncated {
+		return "", nil
+	}
+	if len(texts) > named {
+		texts = append(texts[:named], "…")
+	}
+	p, err := node.Predicate(ctx, s.Predicate, client.Consistency{})
+	if err != nil {
+		return "", err
+	}
+	in := lens.Input{Rules: lens.Rules{Description: p.Description}}
+	for _, v := range s.Named() {
+		if !v.Denied && !slices.ContainsFunc(stated, func(other assertion.ObjectValue) bool {
+			return in.SameValues([]lens.Value{{Object: v.Value}}, []lens.Value{{Object: other}})
+		}) {
+			return fmt.Sprintf("no source states %.80q (they state %s)", v.Value.String(), strings.Join(texts, ", ")), nil
+		}
+	}
+	return "", nil
+}
+
 // typeOf returns the description of a predicate. If that names no type, it gets the one of its claims,
 // provided that they are all numbers or all booleans.
 func typeOf(p *v1.Predicate) (d assertion.Predicate) {

@@ -87,3 +87,30 @@ func TestADenialAloneCautionsThatItDropsTheRestOfAList(t *testing.T) {
 		}
 	}
 }
+
+func TestAValueThatNoSourceStatesIsNamed(t *testing.T) {
+	value := func(text string) v1.AnswerValue {
+		return v1.AnswerValue{Value: assertion.Text(text), Text: text, Voices: 1}
+	}
+	decided, denied := value("cow"), value("yak")
+	decided.Voices, denied.Denied = 0, true
+	for _, c := range []struct {
+		value    string
+		unlisted bool
+		want     string
+	}{
+		{"shep", false, `no source states "shep" (they state "sheep", "goat")`},
+		{"cow", false, `no source states "cow" (they state "sheep", "goat")`},
+		{"yak", false, `no source states "yak" (they state "sheep", "goat")`},
+		{"Goat", false, ""},
+		{"shep", true, ""},
+	} {
+		now := &v1.AnswerResponse{Answer: v1.Answer{Shown: []v1.AnswerValue{decided}, Against: []v1.AnswerValue{value("sheep"), value("goat"), denied}}}
+		if c.unlisted {
+			now.Unlisted = 1
+		}
+		if got, err := settling.Unstated(t.Context(), node{}, &assertion.Settlement{Value: new(assertion.Text(c.value))}, now); err != nil || got != c.want {
+			t.Errorf("%+v: %q, %v", c, got, err)
+		}
+	}
+}

@@ -27,8 +27,11 @@ func listBlocks(a *shell.App, cmd *cobra.Command) error {
 }
 
 func liftBlocks(a *shell.App, cmd *cobra.Command, request v1.LiftRequest) error {
-	if err := shell.Required(len(request.Erasures)+len(request.Subjects) > 0 && request.Reason != "",
-		"--lift needs the id of an erasure or --subject, and a --reason"); err != nil {
+	const missing = "--lift needs the id of an erasure or --subject, and a --reason"
+	if err := shell.Required(len(request.Erasures)+len(request.Subjects) > 0, missing); err != nil {
+		return err
+	}
+	if err := shell.NeedReason(cmd, &request.Reason, missing); err != nil {
 		return err
 	}
 	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.LiftResponse, error) {

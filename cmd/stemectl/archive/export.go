@@ -34,8 +34,8 @@ func ExportCommand(a *shell.App) *cobra.Command {
 		Use: "export [FILE]", Short: "Export signed data, or write claims or answers to a spreadsheet",
 		Long: `Export all claims with their signatures, and everything else that answers depend on. The result is
 NDJSON, which "stemectl verify" checks offline and "stemectl import" loads into another cluster. The
-file appears only once it is complete. FILE may be - for standard output, and may be left out with
---format csv or ndjson. A signed export needs an admin API key.
+file appears only once it is complete. Without FILE, or with -, it goes to standard output, but to a
+terminal only with - or --format. A signed export needs an admin API key.
 
 The node signs what it has sent, and the command writes that signature to FILE.sig. For an export to
 standard output, name its file with --signature.
@@ -47,12 +47,14 @@ As csv or xlsx, the export has a row for each claim that queries show. With --an
 format, it has a row for each value of each answer. A read-only API key is enough for both.`,
 		Example: "  stemectl export all.ndjson\n  stemectl export answers.xlsx --answers --lens authority",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := shell.Required(len(args) == 1 || format == "csv" || format == "ndjson", "FILE is missing: name a file, or - for standard output"); err != nil {
+			if err := shell.Required(len(args) == 1 || format == "csv" || format == "ndjson" || shell.Redirected(cmd), "FILE is missing: name a file, or - for standard output"); err != nil {
 				return err
 			}
 			path := "-"
 			if len(args) == 1 {
 				path = args[0]
+			} else if format == "" {
+				fmt.Fprintln(cmd.ErrOrStderr(), "note: the output is NDJSON; for a spreadsheet, or for the node's signature beside it, name the file: stemectl export FILE")
 			}
 			format = cmp.Or(format, formatOf(path))
 			if err := shell.Required(format == "csv" || format == "ndjson" || format == "xlsx", "--format takes csv, ndjson or xlsx"); err != nil {
@@ -77,7 +79,13 @@ format, it has a row for each value of each answer. A read-only API key is enoug
 				Lens: lens, Subject: q.Subject, Predicate: q.Predicate, NoAliases: noAliases, Limit: v1.MaxLimit, Consistency: q.Consistency,
 			}}
 			table.Path, table.Format = path, format
-			return rows.run(cmd, table)
+			if err := rows.run(cmd, table); err != nil {
+				return err
+			}
+			if !answers && cmd.CalledAs() != "" { // and not by a job
+				fmt.Fprintf(cmd.ErrOrStderr(), "note: each row is a claim; for the answers, with a row for each subject, run stemectl table -o FILE.%s%s\n", format, a.Where())
+			}
+			return nil
 		},
 	}
 	f.Add(cmd)

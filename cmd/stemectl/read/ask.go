@@ -96,8 +96,13 @@ func askAbout(a *shell.App, cmd *cobra.Command, q client.Query) error {
 	case searchable && errors.Is(err, client.Code(v1.CodeOutOfScope)): // words do not begin with the prefix of an API key
 	case err != nil:
 		return err
-	case !searchable || got.Totals != (v1.DescribeTotals{}) || len(got.Aliases) > 0:
-		return a.Show(cmd, got, func(w io.Writer) { entityTable(w, got) })
+	case !searchable || got.Totals.Answers+got.Totals.Narrower+len(got.Aliases) > 0:
+		return a.Show(cmd, got, func(w io.Writer) {
+			for i := range got.ReferredBy {
+				got.ReferredBy[i].Status = "" // which is not in the words of verdicts
+			}
+			entityTable(w, got)
+		})
 	}
 	fmt.Fprintf(cmd.ErrOrStderr(), "there is no subject %.80q, so this is stemectl search for those words\n", name)
 	return shell.Call(a, cmd, (*client.Client).Search, search, hitTable)

@@ -51,9 +51,9 @@ func entityTable(w io.Writer, got *v1.DescribeResponse) {
 	for _, r := range got.ReferredBy {
 		status := r.Status
 		if !r.Holds {
-			status += ", not the answer"
+			status = strings.TrimPrefix(status+", not the answer", ", ")
 		}
-		shell.Row(w, "referred to by", fmt.Sprintf("%s/%s (%s)", r.Subject, r.Predicate, status))
+		shell.Row(w, "referred to by", strings.TrimSuffix(fmt.Sprintf("%s/%s (%s)", r.Subject, r.Predicate, status), " ()"))
 	}
 	if got.Totals.Answers == 0 {
 		shell.Row(w, "answers", "none")

@@ -76,12 +76,18 @@ func writeTable(cmd *cobra.Command, c *client.Client, o Output, q client.TableQu
 		q.With = v1.TableWithSources
 	}
 	var end *v1.TableEnd
+	doubtful := false
 	err := o.Write(cmd, nil, func(out *RowOutput) (err error) {
 		end, err = ReadTable(cmd.Context(), c, q, func(header *v1.TableHeader) error {
 			layout.Begin(header, out.format)
 			out.columns = layout.Header()
 			return nil
-		}, func(r *v1.TableRow) error { return out.Row(layout.Cells(r, out.format)...) })
+		}, func(r *v1.TableRow) error {
+			for _, cell := range r.Cells {
+				doubtful = doubtful || cell.Verdict == v1.VerdictTied || cell.Verdict == v1.VerdictChallenged
+			}
+			return out.Row(layout.Cells(r, out.format)...)
+		})
 		return err
 	})
 	if err != nil {
@@ -89,6 +95,9 @@ func writeTable(cmd *cobra.Command, c *client.Client, o Output, q client.TableQu
 	}
 	if end.Total == 0 && q.Subject != "" && q.Contains == "" {
 		end.Notes = append(end.Notes, "--subject is the beginning of a name; --contains finds any part of one")
+	}
+	if doubtful && !layout.Verdicts && cmd.CalledAs() != "" { // a job has no flags
+		end.Notes = append(end.Notes, "this table leaves out the verdicts; add --verdicts to see which cells are tied or challenged")
 	}
 	if end.Total != end.Rows {
 		fmt.Fprintf(cmd.ErrOrStderr(), "rows in all pages: %d\n", end.Total)

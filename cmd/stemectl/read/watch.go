@@ -32,6 +32,9 @@ the posts are signed as Standard Webhooks specifies.`,
 		Example: `  stemectl watch --subject Semaglutide --predicate nausea_rate --lens default
   stemectl watch --subject 'Semaglutide*' --webhook http://localhost:8080/changes`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
+			if err := shell.Required(a.Streams(), "a watch has no end, so it prints only lines of JSON: instead of --output, add > FILE"); err != nil {
+				return err
+			}
 			if err := shell.Required(relay.URL != "" || q.Lens == "" || q.Subject != "" && q.Predicate != "", "--lens needs --subject and --predicate"); err != nil {
 				return err
 			}

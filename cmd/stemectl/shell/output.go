@@ -55,6 +55,11 @@ func (a *App) OutputFile(cmd *cobra.Command) string {
 	return a.file
 }
 
+// Streams reports whether what a command prints appears at once. A file and a sheet wait for its end.
+func (a *App) Streams() bool { return a.file == "" && !a.isSheet() }
+
+func (a *App) isSheet() bool { return a.format == "csv" || a.format == "xlsx" }
+
 // chooseOutput reads --json and --output, and makes the command write there.
 func (a *App) chooseOutput(cmd *cobra.Command) error {
 	given := a.Output
@@ -83,7 +88,11 @@ func (a *App) chooseOutput(cmd *cobra.Command) error {
 	case slices.Contains(own, format):
 		return nil
 	case len(own) > 0:
-		return Usage(fmt.Errorf("--output %q is neither table nor json, nor a format or file of %s; stemectl table has the most formats", given, strings.Join(own, ", ")))
+		formats := strings.Join(own, ", ")
+		if cmd.Name() != "table" {
+			formats += "; stemectl table has the most formats"
+		}
+		return Usage(fmt.Errorf("--output %q is neither table nor json, nor a format or file of %s", given, formats))
 	case outputFormats[format] == "":
 		return Usage(fmt.Errorf("--output %q is neither table nor json, nor a format or file of csv, xlsx, ndjson or txt%s", given, otherOutput(cmd)))
 	}
@@ -133,13 +142,17 @@ func otherOutput(cmd *cobra.Command) string {
 }
 
 // redirect runs a command with its output in the chosen format and file. The file is begun first, so that a
-// wrong path changes nothing. It is kept unless the command fails without a word, since a report may be what
-// explains a failure.
+// wrong path changes nothing. It is kept only if the command runs to its end.
 func (a *App) redirect(cmd *cobra.Command, run func() error) (failure error) {
 	fill := func(w io.Writer) error {
 		out := &converter{to: w, format: a.format}
 		cmd.SetOut(out)
-		if failure = run(); failure != nil && !out.begun {
+		switch failure = run(); {
+		case failure == nil:
+		case !out.begun:
+			return failure
+		case a.file != "" && !isFinding(failure):
+			failure = fmt.Errorf("%w\n%s was not written, because the output may be incomplete; without --output you see it", failure, Argument(a.file))
 			return failure
 		}
 		return out.finish(cmd.ErrOrStderr())
@@ -154,6 +167,11 @@ func (a *App) redirect(cmd *cobra.Command, run func() error) (failure error) {
 		return failure
 	}
 	return errors.Join(failure, fmt.Errorf("--output: %w", err))
+}
+
+// isFinding reports whether an error only sums up a complete report, as that of an import with refused rows.
+func isFinding(err error) bool {
+	return slices.Contains([]int{ExitPartial, ExitUnhealthy, ExitQuarantined}, ExitCode(err))
 }
 
 // converter passes on what is already in its format, and keeps the rest until the end.

@@ -27,7 +27,7 @@ func (a *App) Show(cmd *cobra.Command, answer any, table func(w io.Writer)) erro
 			e.SetIndent("", "  ")
 		}
 		return e.Encode(answer)
-	case a.format == "csv" || a.format == "xlsx": // whose cells are still separated by tabs
+	case a.isSheet(): // whose cells are still separated by tabs
 		table(out)
 		return nil
 	}

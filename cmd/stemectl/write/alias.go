@@ -1,11 +1,13 @@
 package write
 
 import (
+	"context"
 	"fmt"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
@@ -28,9 +30,26 @@ func AliasCommand(a *shell.App) *cobra.Command {
 			if cli.IsVerb(args[0]) && !remove {
 				fmt.Fprintf(cmd.ErrOrStderr(), "warning: %q is taken as a name; if you did not mean that, add --remove to undo it, and see stemectl aliases\n", args[0])
 			}
-			return shell.Call(a, cmd, (*client.Client).SetAlias, alias, shell.PrintStored)
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+				stored, err := c.SetAlias(ctx, alias)
+				if err == nil && !remove {
+					noteShownName(a, cmd, c, alias)
+				}
+				return stored, err
+			}, shell.PrintStored)
 		},
 	}
 	cmd.Flags().BoolVar(&remove, "remove", false, "separate the names again")
 	return cmd
+}
+
+// noteShownName says what an alias has done, and how to take that back.
+func noteShownName(a *shell.App, cmd *cobra.Command, c *client.Client, alias *assertion.Alias) {
+	shown := alias.Canonical
+	// That may be an alias itself. The write has succeeded, so a failure of this read is none of the command.
+	if concept, err := c.Concept(cmd.Context(), shown, client.Query{}); err == nil {
+		shown = concept.Canonical
+	}
+	shell.Row(cmd.ErrOrStderr(), fmt.Sprintf("note: %q is now shown as %q; to undo that, run stemectl alias %s %s --remove%s",
+		alias.Name, shown, shell.Argument(alias.Name), shell.Argument(alias.Canonical), a.Where()))
 }

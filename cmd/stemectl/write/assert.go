@@ -3,6 +3,7 @@ package write
 import (
 	"context"
 	"fmt"
+	"io"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -30,7 +31,8 @@ signing key that signed the original, or an admin API key.`,
 		Example: `  stemectl assert Everest height 8849 --source "survey of 2020"
   stemectl assert Semaglutide nausea_rate "15.8 %" --source "Ozempic label" --class regulatory \
     --confidence 0.95 --key me.pem`,
-		RunE: func(cmd *cobra.Command, _ []string) error {
+		RunE: func(cmd *cobra.Command, args []string) error {
+			asIn03 := len(args) == 0 && len(keyFiles) > 0 // which keeps its output
 			ownWord := f.file == "" && !cmd.Flags().Changed("source")
 			if ownWord {
 				f.source = "signer"
@@ -67,12 +69,25 @@ signing key that signed the original, or an admin API key.`,
 			if err != nil {
 				return err
 			}
+			var rivals []string
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
 				if f.file != "" {
 					return c.Correct(ctx, claim, others...)
 				}
-				return c.AssertWithSource(ctx, claim, f.source, others...)
-			}, shell.PrintStored)
+				stored, err := c.AssertWithSource(ctx, claim, f.source, others...)
+				if err == nil && !asIn03 && a.Output != "json" {
+					stored.OwnClaims, rivals = bySource(ctx, c, claim, stored.OwnClaims)
+				}
+				return stored, err
+			}, func(w io.Writer, stored *v1.AssertResponse) {
+				shell.PrintStored(w, stored)
+				for _, rival := range rivals {
+					shell.Row(w, "differs from", rival)
+				}
+				if len(rivals) > 0 {
+					shell.Row(w, "", "each source counts; stemectl ask weighs them, and stemectl retract takes a claim back")
+				}
+			})
 		},
 	}
 	f.add(cmd)
@@ -83,6 +98,19 @@ signing key that signed the original, or an admin API key.`,
 	cmd.Flags().StringVar(&reason, "reason", "", "why the earlier claims are replaced (with --corrects)")
 	cmd.Flags().StringSliceVar(&keyFiles, "key", nil, shell.KeyUsage+"; repeat it to sign with several")
 	return cmd
+}
+
+// bySource parts the signer's other claims into those that cite the claim's source, and descriptions of those
+// that the signer has only entered for other sources. One that cannot be read stays among the first.
+func bySource(ctx context.Context, c *client.Client, claim *assertion.Assertion, signed []v1.OwnClaim) (own []v1.OwnClaim, rivals []string) {
+	for _, one := range signed {
+		if other, err := c.Get(ctx, one.Hash, client.Consistency{}); err == nil && other.SourceHash != claim.SourceHash {
+			rivals = append(rivals, fmt.Sprintf("%s by %s (%s)", shell.Value(&one.Object), shell.Shorten(shell.SourceOf(other), 80), shell.Day(one.Timestamp)))
+		} else {
+			own = append(own, one)
+		}
+	}
+	return own, rivals
 }
 
 // corrected signs, with the first key, that a claim takes the place of others.

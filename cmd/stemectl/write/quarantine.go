@@ -1,7 +1,6 @@
 package write
 
 import (
-	"cmp"
 	"context"
 	"fmt"
 	"io"
@@ -81,8 +80,10 @@ func reviewCommand(a *shell.App, verb, short string, review func(c *client.Clien
   stemectl quarantine ` + verb + ` --import 5f0c91ab27d3 --reason "read all of them"`,
 		Annotations: shell.HashArgument(v1.HashOfClaim),
 		RunE: func(cmd *cobra.Command, args []string) error {
-			if err := cmp.Or(shell.Required((len(args) == 0) != (ofImport == ""), "give either the HASH of a claim or --import"),
-				shell.Required(reason != "", "--reason is missing: a review must record its reason")); err != nil {
+			if err := shell.Required((len(args) == 0) != (ofImport == ""), "give either the HASH of a claim or --import"); err != nil {
+				return err
+			}
+			if err := shell.NeedReason(cmd, &reason, "--reason is missing: a review must record its reason"); err != nil {
 				return err
 			}
 			if ofImport != "" {

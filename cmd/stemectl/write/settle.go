@@ -60,7 +60,7 @@ and the rest is judged by the evidence. Several values and denials need command 
 	return cmd
 }
 
-// checkDecision refuses a decision that looks like a typing error, and warns if its question is new.
+// checkDecision refuses a decision that looks like a typing error, and warns if its question or a value is new.
 func checkDecision(ctx context.Context, cmd *cobra.Command, c *client.Client, s *assertion.Settlement) error {
 	now, err := c.Answer(ctx, client.Query{Subject: s.Subject, Predicate: s.Predicate})
 	if err != nil {
@@ -75,6 +75,13 @@ func checkDecision(ctx context.Context, cmd *cobra.Command, c *client.Client, s 
 	}
 	if now.Verdict == v1.VerdictNone {
 		fmt.Fprintf(cmd.ErrOrStderr(), "warning: no claim answers this question%s\n", settling.DidYouMean(now))
+	}
+	unstated, err := settling.Unstated(ctx, c, s, now)
+	if err != nil {
+		return err
+	}
+	if unstated != "" {
+		fmt.Fprintf(cmd.ErrOrStderr(), "note: %s; if that is a slip, settle again or reopen\n", unstated)
 	}
 	caution, err := settling.Caution(ctx, c, s, now)
 	if caution != "" {
@@ -95,9 +102,13 @@ func storeDecision(a *shell.App, cmd *cobra.Command, s *assertion.Settlement, ch
 	if s.Value != nil { // reopening takes the exact names, as removing an alias does
 		s.Subject, s.Predicate = strings.TrimSpace(s.Subject), strings.TrimSpace(s.Predicate)
 	}
-	if s.Subject == "" || s.Predicate == "" || s.Reason == "" {
-		arguments := strings.NewReplacer("[", "", "]", "").Replace(strings.TrimPrefix(cmd.Use, cmd.Name()))
-		return shell.Usage(fmt.Errorf("a decision needs a question and a reason: %s%s --reason TEXT", cmd.CommandPath(), arguments))
+	arguments := strings.NewReplacer("[", "", "]", "").Replace(strings.TrimPrefix(cmd.Use, cmd.Name()))
+	missing := fmt.Sprintf("a decision needs a question and a reason: %s%s --reason TEXT", cmd.CommandPath(), arguments)
+	if err := shell.Required(s.Subject != "" && s.Predicate != "", missing); err != nil {
+		return err
+	}
+	if err := shell.NeedReason(cmd, &s.Reason, missing); err != nil {
+		return err
 	}
 	seen, conditional := cmd.Flag("last-decision").Value.String(), cmd.Flags().Changed("last-decision")
 	last, err := strconv.ParseUint(seen, 10, 64)

@@ -91,11 +91,14 @@ func sourceStatusCommand(a *shell.App, retract bool) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			if err := shell.NeedReason(cmd, &reason, "--reason is missing: "+cmd.CommandPath()+" SOURCE --reason TEXT"); err != nil {
+				return err
+			}
 			s := &assertion.SourceStatus{Source: h, Retracted: retract, Reason: reason}
 			return shell.Call(a, cmd, (*client.Client).SetSourceStatus, s, printStatus)
 		},
 	}
-	cmd.Flags().StringVar(&reason, "reason", "", "reason, which is recorded with the change")
+	cmd.Flags().StringVar(&reason, "reason", "", "reason, which is recorded with the change (required)")
 	return cmd
 }
 
