@@ -177,7 +177,7 @@ func TestEveryAdministrativeRouteLeavesAnAct(t *testing.T) {
 	}
 	for query, want := range map[client.ActsQuery][]string{
 		{Kind: "member", By: at.Name}:        {at.Name + " member promote"}, // by the autopilot
-		{Subject: "We*"}:                     {admin.ID + " alias add", admin.ID + " label set", admin.ID + " decision settle"},
+		{Subject: "We*"}:                     {admin.ID + " alias add", admin.ID + " alias add", admin.ID + " label set", admin.ID + " decision settle"},
 		{Subject: admin.ID}:                  {"root api_key create"},
 		{Until: "2001-01-01"}:                nil,
 		{Since: "2001-01-01", Kind: "seeds"}: {admin.ID + " seeds set"},

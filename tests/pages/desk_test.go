@@ -95,7 +95,7 @@ func TestTheFormRefusesAValueOfTheWrongTypeAndSettlesOnAList(t *testing.T) {
 	}
 	form.Set("force", "on")
 	form.Set("denied", "on")
-	b.send(http.MethodPost, "/console/settle", form.Encode()).shows("Settled on not 2o, ")
+	b.send(http.MethodPost, "/console/settle", form.Encode()).shows("The question is settled.", "not 2o, 20, 44 Settled")
 	if got, err := s.api.Answer(t.Context(), client.Query{Subject: "a", Predicate: "rate"}); err != nil || len(got.Shown) != 3 || got.Verdict != v1.VerdictSettled {
 		t.Errorf("%+v, %v", got, err)
 	}
