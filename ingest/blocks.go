@@ -130,8 +130,12 @@ func (w *Writer) ListBlocks(ctx context.Context) (*v1.BlocksResponse, error) {
 func countBlocks(blocks []assertion.Block, subjects, prefixes, values *int) {
 	for _, block := range blocks {
 		switch block.Of {
-		case assertion.BlockSubject, assertion.BlockName:
+		case assertion.BlockName:
 			*subjects++
+		case assertion.BlockSubject:
+			if block.Length == 0 { // one with a length is the second block of a name with identifiers
+				*subjects++
+			}
 		case assertion.BlockPrefix:
 			*prefixes++
 		case assertion.BlockValue:

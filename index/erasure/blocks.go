@@ -28,9 +28,17 @@ func newBlock(of assertion.BlockKind, texts ...string) assertion.Block {
 func subjectBlocks(name string) []assertion.Block {
 	loose := spelling.Loose(name)
 	if ids := spelling.Identifiers(name); ids != "" {
-		return []assertion.Block{newBlock(assertion.BlockSubject, loose, ids), newBlock(assertion.BlockSubject, loose, "")}
+		return []assertion.Block{newBlock(assertion.BlockSubject, loose, ids), withoutIdentifiers(loose)}
 	}
 	return []assertion.Block{newBlock(assertion.BlockSubject, loose)}
+}
+
+// withoutIdentifiers is the second block of a name with identifiers. Only it has a length, so that
+// a report can count each name once.
+func withoutIdentifiers(loose string) assertion.Block {
+	b := newBlock(assertion.BlockSubject, loose, "")
+	b.Length = len(loose)
+	return b
 }
 
 // blockSet says whether a block is among some.
@@ -38,15 +46,12 @@ type blockSet func(assertion.Block) bool
 
 // compare reports whether a name is an erased one, or else whether only its identifiers tell it from one.
 func (has blockSet) compare(name string) (same, lookalike bool) {
-	loose := spelling.Loose(name)
-	if has(newBlock(assertion.BlockSubject, loose)) {
+	loose, ids := spelling.Loose(name), spelling.Identifiers(name)
+	if has(newBlock(assertion.BlockSubject, loose)) || ids != "" && has(newBlock(assertion.BlockSubject, loose, ids)) {
 		return true, false
 	}
-	if !has(newBlock(assertion.BlockSubject, loose, "")) {
-		return false, false
-	}
-	same = has(newBlock(assertion.BlockSubject, loose, spelling.Identifiers(name)))
-	return same, !same
+	similar := has(withoutIdentifiers(loose))
+	return similar && ids == "", similar && ids != ""
 }
 
 // compound matches words that are joined by marks, as in an address.

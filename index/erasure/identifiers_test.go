@@ -45,3 +45,18 @@ func TestAnErasureLeavesSimilarIdentifiers(t *testing.T) {
 		}
 	}
 }
+
+func TestLiftingOneAddressKeepsASimilarOneBlocked(t *testing.T) {
+	const hers, other = "jo-king@example.org", "jo_king@example.org"
+	s := newStore(t, record{claim(hers, "allergy", "nuts"), "claim"}, record{claim(other, "allergy", "soy"), "claim"})
+	plan := s.next(s.planner(erasure.Request{Subjects: []string{hers, other}}))
+	parts := []assertion.Recorded[*assertion.Erasure]{{Entry: plan.Parts("e", "asked", 0)[0]}}
+	lift := &assertion.Erasure{Lifts: erasure.NewBlocks(parts).Lifting(nil, []string{hers}, nil)}
+	blocks := erasure.NewBlocks(append(parts, assertion.Recorded[*assertion.Erasure]{Entry: lift}))
+	for name, want := range map[string]int{hers: 0, other: 1} {
+		got, err := blocks.Check(s.view(), "", v1.BlockCheckRequest{Claims: []v1.CheckedClaim{{Subject: name}}})
+		if s.must(err); len(got.Blocked) != want {
+			t.Errorf("of one row with %s, an edition leaves out %+v", name, got.Blocked)
+		}
+	}
+}
