@@ -269,7 +269,7 @@ func TestDeepAndUnknownJSONIsRefused(t *testing.T) {
 			"rest":             `{} {}`,
 		} {
 			w := f.do(r.Method, target, body, jsonType)
-			if w.Code == http.StatusOK && strings.HasPrefix(r.Path, "/v1/assert/") { // a batch is answered line by line
+			if w.Code == http.StatusOK && (strings.HasPrefix(r.Path, "/v1/assert/") || strings.HasSuffix(r.Path, "/batch")) { // a batch is answered line by line
 				answer := read[v1.BatchResponse](t, w, http.StatusOK)
 				for _, line := range answer.Results {
 					if line.Code == "" || line.Code == v1.CodeInternal {

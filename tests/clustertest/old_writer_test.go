@@ -92,7 +92,8 @@ func (w *oldWriter) round() {
 			"--source", fmt.Sprint(source, "-", round%5), "--class", "Expert", "--timestamp", at,
 		}, value...)...)
 		var answer v1.AssertResponse
-		if err := json.NewDecoder(strings.NewReader(output)).Decode(&answer); err != nil {
+		start := max(strings.Index(output, "{"), 0) // during an election, a note on trying again comes first
+		if err := json.NewDecoder(strings.NewReader(output[start:])).Decode(&answer); err != nil {
 			w.c.t.Errorf("%v in %s", err, output)
 		}
 		if signer == "ana" { // ben only signs her claims
