@@ -112,6 +112,8 @@ func TestSignIn(t *testing.T) {
 		"a domain in the name":            {does: ada(claims{"email": "ada@example.com@b.cd", "email_verified": true}), configure: ofDomain, refused: "verified b.cd"},
 		"a group of another domain":       {does: ada(claims{"hd": "b.cd"}), configure: ruled("qa&*@example.com=admin"), refused: "mail domain"},
 		"another address is verified":     {does: idptest.Behaviour{Token: ada(nil).Token, Info: claims{"email": "ada@b.cd", "email_verified": true}}, configure: ofDomain, refused: "no domain"},
+		"Entra ID verifies another":       {does: idptest.Behaviour{Token: ada(nil).Token, Info: claims{"email": "ada@b.cd", "xms_edov": true}}, configure: ofDomain, refused: "no domain"},
+		"Entra ID verifies no address":    {does: idptest.Behaviour{Token: ada(claims{"email": nil, "xms_edov": true}).Token, Info: ada(nil).Token}, configure: ofDomain, refused: "no domain"},
 		"too many groups":                 {does: ada(claims{"groups": nil, "_claim_names": claims{"groups": "src1"}, "_claim_sources": claims{"src1": claims{"endpoint": idp.URL}}}), configure: open, refused: "elsewhere"},
 		"groups that are left out":        {does: ada(claims{"groups": nil, "hasgroups": true}), configure: open, refused: "elsewhere"},
 		"groups that cannot be fetched":   {does: idptest.Behaviour{Token: ada(claims{"groups": nil}).Token, NoInfo: true}, configure: open, refused: "no usable answer"},

@@ -148,10 +148,13 @@ func withUserInfo(ctx context.Context, provider *oidc.Provider, tokens *oauth2.T
 		return nil, fmt.Errorf("%w: the provider's user information is about somebody else than its ID token", auth.ErrSignInRefused)
 	}
 	maps.DeleteFunc(said, func(_ string, value any) bool { return value == nil })
-	if email, _ := said["email"].(string); email != "" && !auth.SamePerson(email, info.Email) && all.says("email_verified") { // of another address
-		delete(all, "email_verified")
-	} else if email == "" && said.says("email_verified") {
-		delete(said, "email_verified")
+	email, _ := said["email"].(string)
+	for _, verified := range []string{"email_verified", "xms_edov"} { // neither may vouch for another address
+		if email != "" && !auth.SamePerson(email, info.Email) && all.says(verified) {
+			delete(all, verified)
+		} else if email == "" && said.says(verified) {
+			delete(said, verified)
+		}
 	}
 	maps.Copy(all, said)
 	return all, nil
