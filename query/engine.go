@@ -27,7 +27,7 @@ import (
 )
 
 // scanSlots bounds the scans that run at once, and so their memory: one scan holds up to
-// v1.MaxScannedClaims decoded claims.
+// v1.MaxScannedClaims decoded claims. Reads that are not heavy have as many slots of their own.
 const scanSlots = 4
 
 // heavyScan is the number of claims on a question above which scanning them makes a read a heavy one.
@@ -68,7 +68,8 @@ type Engine struct {
 	// AgeByClass is as in lens.Rules. Set it before the first read.
 	AgeByClass bool
 
-	scans    chan struct{} // holds one element for each scan that runs
+	scans, lightScans chan struct{} // hold one element for each scan that runs
+
 	scores   atomic.Pointer[computed[trust.Scores]]
 	model    atomic.Pointer[computed[truth.Model]]
 	search   atomic.Pointer[search.Index]
@@ -80,7 +81,7 @@ type Engine struct {
 
 // New returns an Engine that reads the views of open and signs receipts with sign. The tracer may be nil.
 func New(open Opener[View], sign receipt.Sign, tracer trace.Tracer) *Engine {
-	return &Engine{Open: open, sign: sign, tracer: tracing.OrNone(tracer), scans: make(chan struct{}, scanSlots),
+	return &Engine{Open: open, sign: sign, tracer: tracing.OrNone(tracer), scans: make(chan struct{}, scanSlots), lightScans: make(chan struct{}, scanSlots),
 		Logger: slog.Default(), Limits: FollowLimits{Events: 256, Claims: v1.DefaultLimit, Stretch: 10_000, Stale: 10_000},
 		sources: sourceSpellings{turn: make(chan struct{}, 1)}}
 }

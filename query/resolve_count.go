@@ -59,16 +59,17 @@ func (r Reader) count(q *Reading, a Ask, questions []assertion.Question, rules l
 // scanSlots such scans run at once, because each may hold many claims in memory. A read that finds more
 // than heavyScan claims starts again as a heavy one.
 func (r Reader) countLarge(a Ask, questions []assertion.Question, rules lens.Rules, prepare bool) (in lens.Input, err error) {
+	slots, most := r.Engine.scans, a.scanLimit()
+	if r.Turns.Light() {
+		slots, most = r.Engine.lightScans, min(most, heavyScan+1)
+	}
 	select {
-	case r.Engine.scans <- struct{}{}:
+	case slots <- struct{}{}:
 	case <-r.Ctx.Done():
 		return in, r.Ctx.Err()
 	}
-	release, most := sync.OnceFunc(func() { <-r.Engine.scans }), a.scanLimit()
+	release := sync.OnceFunc(func() { <-slots })
 	defer release()
-	if r.Turns.Light() {
-		most = min(most, heavyScan+1)
-	}
 	all, err := r.scan(a, questions, most)
 	if err != nil {
 		return in, err

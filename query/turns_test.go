@@ -1,8 +1,11 @@
 package query_test
 
 import (
+	"context"
 	"fmt"
+	"sync"
 	"testing"
+	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -81,4 +84,39 @@ func TestOnlyTheScanOfAVeryLargeQuestionIsHeavy(t *testing.T) {
 			t.Fatal(err)
 		}
 	}
+}
+
+func TestASmallQuestionDoesNotWaitForTheScansOfHeavyReads(t *testing.T) {
+	const scanSlots = 4
+	f, pool := querytest.Empty(t), turns.NewPool(2*scanSlots)
+	var poll []assertion.Entry
+	for n := range query.SampledForSources + 1 {
+		poll = append(poll, vote(n))
+	}
+	f.Write(poll...)
+	scanning, finish := make(chan struct{}), make(chan struct{})
+	watchScans(f, func() { scanning <- struct{}{}; <-finish })
+	ask, lens := querytest.Ask("loft", "rent"), f.Lens("consensus")
+	ask.Explain = true
+	read := func(weight turns.Weight) {
+		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
+		defer cancel()
+		o := f.Options
+		o.Turns = &turns.Read{Pool: pool, From: turns.Name("reader"), Weight: weight}
+		defer o.Turns.End()
+		if err := f.Engine.With(ctx, o, func(r query.Reader) error {
+			_, err := r.InputFor(ask, lens, 0)
+			return err
+		}); err != nil {
+			t.Errorf("a read of weight %d: %v", weight, err)
+		}
+	}
+	var heavy sync.WaitGroup
+	for range scanSlots {
+		heavy.Go(func() { read(turns.Heavy) })
+		<-scanning
+	}
+	read(turns.Small)
+	close(finish)
+	heavy.Wait()
 }
