@@ -54,8 +54,9 @@ func (n NodeHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	}
 	r = r.WithContext(n.API.ChargeOnce(r.Context()))
 	secret := presentedKey(r)
-	c, err := client.New([]string{inprocess.URL},
-		client.WithHTTPClient(inprocess.Client(n.API, r)), client.WithAPIKey(secret), client.WithAttempts(1))
+	api := inprocess.Client(n.API, r)
+	api.Transport = patient{api.Transport, overloadPatience}
+	c, err := client.New([]string{inprocess.URL}, client.WithHTTPClient(api), client.WithAPIKey(secret), client.WithAttempts(1))
 	if err == nil {
 		// Every key may list the lenses. Asking for them lets the API judge the key and
 		// charge the request before its body is read, also if no tool is called.
