@@ -359,3 +359,28 @@ func TestEveryAlertHasARunbookAndATest(t *testing.T) {
 		}
 	}
 }
+
+func TestRefusedWritesCoversTheRoutesThatWrite(t *testing.T) {
+	panels, err := dashboards.Panels(filepath.Join(folder, "stemedb-cluster.json"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	var patterns []string
+	for _, p := range panels {
+		if p.Title == "Refused writes" {
+			for _, m := range regexp.MustCompile(`route=~"(.*?)"`).FindAllStringSubmatch(p.Targets[0].Expr, -1) {
+				patterns = append(patterns, m[1])
+			}
+		}
+	}
+	counted := regexp.MustCompile("^(" + strings.Join(patterns, "|") + ")$")
+	for route, want := range map[string]bool{
+		"assert": true, "assert/batch": true, "vote": true, "supersede": true, "decisions": true, "decisions/batch": true, "decisions/undo": true,
+		"imports": true, "imports/:hash": true, "concepts/aliases/batch": true, "sources/:hash/retract": true,
+		"assert/prepare": false, "decisions/report": false, "query": false,
+	} {
+		if counted.MatchString("/v1/"+route) != want {
+			t.Errorf("/v1/%s is counted: %t", route, !want)
+		}
+	}
+}
