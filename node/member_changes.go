@@ -194,7 +194,7 @@ func (c *memberChanges) acquire(ctx context.Context) (unlock func(), err error) 
 func (n *Node) lockMembers(ctx context.Context) (unlock func(), err error) {
 	term, err := n.waitTermApplied(ctx)
 	if err != nil {
-		return nil, fmt.Errorf("%w: %w", cluster.ErrNoLeader, err)
+		return nil, noLeader(err)
 	}
 	if unlock, err = n.changes.acquire(ctx); err != nil {
 		return nil, err
@@ -261,7 +261,7 @@ func (n *Node) reconfigure(ctx context.Context, req MemberRequest, begin func() 
 		}
 		return future.Index(), nil
 	case errors.Is(err, raft.ErrNotLeader), errors.Is(err, raft.ErrLeadershipTransferInProgress), errors.Is(err, raft.ErrEnqueueTimeout):
-		return 0, fmt.Errorf("%w: %w", cluster.ErrNoLeader, err)
+		return 0, noLeader(err)
 	default:
 		n.changes.pending = true
 		return 0, fmt.Errorf("%w: %w: ask for the members to see whether it took effect", cluster.ErrOutcomeUnknown, err)

@@ -78,6 +78,9 @@ func TestWithoutQuorumNothingHangsAndNothingIsInvented(t *testing.T) {
 	if _, err := leader.Read(t.Context(), cluster.Consistency{}); !errors.Is(err, cluster.ErrNoLeader) {
 		t.Errorf("a linearizable read without quorum: %v, want ErrNoLeader", err)
 	}
+	if said := noLeader(noLeader(raft.ErrNotLeader)).Error(); said != cluster.ErrNoLeader.Error()+": "+raft.ErrNotLeader.Error() {
+		t.Errorf("the lack of a leader is not named exactly once: %s", said)
+	}
 	if _, err := leader.Read(t.Context(), cluster.Consistency{Level: cluster.Bounded, MaxStale: time.Nanosecond}); !errors.Is(err, cluster.ErrTooStale) {
 		t.Errorf("a tightly bounded read without quorum: %v, want ErrTooStale", err)
 	}

@@ -129,9 +129,17 @@ func (n *Node) fetchReadIndex(parent trace.SpanContext) (index uint64, err error
 			return index, nil
 		}
 		if !leaderNews(ctx, changed) {
-			return 0, fmt.Errorf("%w: %w", cluster.ErrNoLeader, err)
+			return 0, noLeader(err)
 		}
 	}
+}
+
+// noLeader makes a cause an ErrNoLeader, unless it is one.
+func noLeader(cause error) error {
+	if errors.Is(cause, cluster.ErrNoLeader) {
+		return cause
+	}
+	return fmt.Errorf("%w: %w", cluster.ErrNoLeader, cause)
 }
 
 func (n *Node) tryReadIndex(ctx context.Context) (uint64, error) {
