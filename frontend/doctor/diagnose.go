@@ -79,7 +79,11 @@ func diagnose(seen []Sighting, closed map[port]string, now time.Time) Diagnosis 
 		return d
 	}
 	if len(views) == 0 {
-		d.add("cluster", "", Fail, "start the nodes, and give the --url of each", "no node reports on the cluster")
+		fix := "start the nodes, and give the --url of each"
+		if slices.ContainsFunc(seen, func(s Sighting) bool { return s.cutOff() }) {
+			fix = reachPeers
+		}
+		d.add("cluster", "", Fail, fix, "no node reports on the cluster")
 		return d
 	}
 	d.leader(views)
@@ -110,7 +114,9 @@ func (d *Diagnosis) node(s *Sighting, now time.Time) {
 	if s.Health.Status != "ok" {
 		verdict = Fail
 	}
-	if s.recovering() {
+	if s.cutOff() {
+		fix = reachPeers
+	} else if s.Health.Status == v1.HealthRecovering {
 		fix = "nothing, unless it goes on: the checks of readiness say what it lacks"
 	}
 	d.add("status", s.Health.Node, verdict, fix, "%s, %s", s.Health.Status, orNone(s.Health.Role))
@@ -189,9 +195,11 @@ func (d *Diagnosis) disk(s *Sighting) {
 		return
 	}
 	if s.Metrics == nil {
-		fix := "give an --api-key that may read metrics"
+		fix := "see its log, and the checks of readiness"
 		if s.metricsHidden {
 			fix = "ask the nodes themselves: a proxy keeps /metrics back"
+		} else if s.metricsDenied {
+			fix = "give an --api-key that may read metrics"
 		}
 		d.add("disk", s.Health.Node, Warn, fix, "its metrics could not be read")
 		return
@@ -316,7 +324,7 @@ func (d *Diagnosis) members(views []*v1.Cluster) {
 			c = v
 		}
 	}
-	voters, live, versions := 0, 0, map[string]bool{}
+	versions := map[string]bool{}
 	for _, m := range c.Members {
 		if m.Suffrage == "none" {
 			d.add("members", m.Node, Warn, "if it was removed, stop it; if it should join, see its log", "it gossips and is no member")
@@ -325,15 +333,8 @@ func (d *Diagnosis) members(views []*v1.Cluster) {
 		if m.Version != "" {
 			versions[m.Version] = true
 		}
-		alive := m.State == "alive"
-		if m.Suffrage == "voter" {
-			voters++
-			if alive && m.Disk != "unavailable" {
-				live++
-			}
-		}
 		switch {
-		case !alive:
+		case m.State != "alive":
 			d.add("members", m.Node, Warn, "start it; if it is gone for good, start an empty machine under its name, or `stemectl cluster remove` it", "this %s has the state %s", m.Suffrage, m.State)
 		case Reported(m) && !m.DigestAgrees:
 			d.add("digest", m.Node, Fail, "nothing, unless it goes on: the node that differs from the cluster is rebuilt from the others, and its readiness says what it waits for: docs/runbooks/divergence.md", "its state differs from that of %s at the same log index", c.Node)
@@ -347,7 +348,8 @@ func (d *Diagnosis) members(views []*v1.Cluster) {
 			d.add("lag", m.Node, Warn, "look at its disk, CPU and network", "%d entries behind, for %.1f s", m.LagEntries, m.LagSeconds)
 		}
 	}
-	need, verdict, fix, held := voters/2+1, OK, "", ""
+	live, voters, need := Quorum(c)
+	verdict, fix, held := OK, "", ""
 	switch {
 	case live < need:
 		verdict, fix = Fail, "start the missing voters; if they are gone for good, docs/runbooks/quorum-lost.md"
@@ -363,6 +365,19 @@ func (d *Diagnosis) members(views []*v1.Cluster) {
 	d.add("versions", "", verdict, "finish the upgrade: nodes of different versions are for its duration only", "%s", strings.Join(slices.Sorted(maps.Keys(versions)), ", "))
 	d.format(c.CommandFormat)
 	d.agreement(c)
+}
+
+// Quorum counts the voters that take part, all voters, and how many the cluster needs.
+func Quorum(c *v1.Cluster) (live, voters, need int) {
+	for _, m := range c.Members {
+		if m.Suffrage == "voter" {
+			voters++
+			if m.State == "alive" && m.Disk != "unavailable" {
+				live++
+			}
+		}
+	}
+	return live, voters, voters/2 + 1
 }
 
 // Reported tells whether a member's applied index, lag and digest are known. Without a

@@ -63,13 +63,15 @@ type Sighting struct {
 	Open bool
 
 	metricsHidden bool // a proxy refused /metrics, not the node
+	metricsDenied bool // the node refused /metrics to the API key
+	keyUnchecked  bool // the node has no state in which it could look the API key up
 	// keyProblem says why the API key may not read the state of the cluster, or is empty.
 	keyProblem string
 }
 
 // recovering tells whether the node answers nothing that needs its state yet, a check of
 // an API key included.
-func (s *Sighting) recovering() bool { return s.Health.Status == v1.HealthRecovering }
+func (s *Sighting) recovering() bool { return s.keyUnchecked || s.Health.Status == v1.HealthRecovering }
 
 // touch asks without a key: what the node's clock says, what its certificate is,
 // and whether it needs one.
@@ -112,13 +114,14 @@ func Look(ctx context.Context, c *client.Client, i int, plain *http.Client) Sigh
 		s.Ready = notReady(err)
 	}
 	if s.Cluster, err = c.Cluster(ctx, i); err != nil {
-		s.Err, s.keyProblem = err.Error(), keyProblem(err)
+		s.Err, s.keyProblem, s.keyUnchecked = err.Error(), keyProblem(err), errors.Is(err, client.Code(v1.CodeRecovering))
 	}
 	if s.MetricsText, err = c.Document(ctx, i, "/metrics"); err == nil {
 		s.Metrics = samples(s.MetricsText)
 	} else if problem, ok := asProblem(err); ok {
 		s.metricsHidden = problem.Status == http.StatusNotFound ||
 			problem.Status == http.StatusForbidden && problem.Code != v1.CodeForbidden
+		s.metricsDenied = problem.Status == http.StatusUnauthorized || problem.Status == http.StatusForbidden
 	}
 	return s
 }

@@ -41,6 +41,7 @@ func TestAdviceOnAnExpiredCertificate(t *testing.T) {
 func TestAdviceOnMissingMetrics(t *testing.T) {
 	for status, advice := range map[int]string{
 		http.StatusNotFound: "a proxy", http.StatusForbidden: "a proxy", http.StatusUnauthorized: "may read metrics",
+		http.StatusInternalServerError: "see its log",
 	} {
 		proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 			if r.URL.Path == "/metrics" {
@@ -71,6 +72,31 @@ func TestAdviceOnARefusedKey(t *testing.T) {
 		said := fmt.Sprint(wantAdvice(t, node.URL, node.Client(), time.Now(), "not restricted to a prefix"))
 		if !strings.Contains(said, want) || strings.Contains(said, "start the nodes") || strings.Contains(said, "ask by subject") {
 			t.Errorf("%s: %s", problem.Code, said)
+		}
+		node.Close()
+	}
+}
+
+func TestANodeThatReachesNoPeerIsNotExpectedToRecover(t *testing.T) {
+	for _, status := range []string{"no_leader", v1.HealthRecovering} {
+		node := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/v1/health" {
+				fmt.Fprintf(w, `{"status": %q}`, status)
+				return
+			}
+			w.Header().Set("Content-Type", v1.MediaProblem)
+			w.WriteHeader(http.StatusServiceUnavailable)
+			if r.URL.Path == "/readyz" {
+				fmt.Fprint(w, `{"status": 503, "code": "not_ready", "checks": [{"name": "peers", "detail": "db1:1: connection refused"}]}`)
+				return
+			}
+			fmt.Fprint(w, `{"status": 503, "code": "recovering", "detail": "which it does by itself"}`)
+		}))
+		said := fmt.Sprint(wantAdvice(t, node.URL, node.Client(), time.Now(), "addresses in join"))
+		for _, wrong := range []string{"by itself", "--api-key", "nothing, unless", "give the --url"} {
+			if strings.Contains(said, wrong) {
+				t.Errorf("%s: %q in %s", status, wrong, said)
+			}
 		}
 		node.Close()
 	}

@@ -34,3 +34,8 @@ func (d *Diagnosis) obstacles(seen []Sighting) {
 		}
 	}
 }
+
+// cutOff tells whether the node is not ready because it cannot reach its peers.
+func (s *Sighting) cutOff() bool {
+	return s.Ready != nil && slices.ContainsFunc(s.Ready.Checks, func(c v1.Check) bool { return c.Name == peersCheck && !c.OK })
+}
