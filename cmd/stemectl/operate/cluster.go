@@ -37,8 +37,19 @@ func clusterStatusCommand(a *shell.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			defer noteOutage(cmd, answer)
 			return a.Show(cmd, answer, func(w io.Writer) { clusterTable(w, answer) })
 		},
+	}
+}
+
+// noteOutage says if the cluster cannot take writes, which its tables only imply.
+func noteOutage(cmd *cobra.Command, c *v1.Cluster) {
+	if live, voters, need := doctor.Quorum(c); voters > 0 && live < need {
+		cmd.PrintErrf("note: the quorum is lost as %s sees it: %d of %d voters answer, and %d must. Writes and linearizable reads fail, even if the live nodes have converged. "+
+			"Start the missing voters, or see docs/runbooks/quorum-lost.md\n", c.Node, live, voters, need)
+	} else if c.Leader == "" {
+		cmd.PrintErrf("note: %s knows no leader, so it cannot take writes. If that lasts longer than an election, run stemectl doctor\n", c.Node)
 	}
 }
 
@@ -172,6 +183,7 @@ func membersCommand(a *shell.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
+			defer noteOutage(cmd, answer)
 			return a.Show(cmd, answer.Members, func(w io.Writer) { memberTable(w, answer) })
 		},
 	}

@@ -75,6 +75,7 @@ func awaitHealth(ctx context.Context, a *shell.App, c *client.Client) (*v1.Autop
 // together with what keeps any of the nodes from its peers.
 func checkHealth(ctx context.Context, c *client.Client) (health *v1.Autopilot, err error) {
 	var obstacles []string
+	var answering []int
 	for i, url := range c.Endpoints() {
 		ready, failed := c.Ready(ctx, i)
 		if refusal, ok := errors.AsType[*client.Error](failed); ok {
@@ -83,18 +84,46 @@ func checkHealth(ctx context.Context, c *client.Client) (health *v1.Autopilot, e
 				failed = fmt.Errorf("%s is not ready: %s", url, refusal.Checks[at].Detail)
 			}
 		}
-		err = cmp.Or(err, failed)
+		if err = cmp.Or(err, failed); ready != nil {
+			answering = append(answering, i)
+		}
 		if obstacle := doctor.Obstacles(ready); obstacle != "" && (err == nil || !strings.Contains(err.Error(), obstacle)) {
 			obstacles = append(obstacles, url+" says: "+obstacle)
 		}
 	}
 	if err == nil {
 		health, err = checkViews(ctx, c)
+	} else if len(answering) > 0 && len(answering) < len(c.Endpoints()) {
+		err = withMissingMembers(ctx, c, answering, err)
 	}
 	if err != nil && len(obstacles) > 0 {
 		err = fmt.Errorf("%w; %s", err, strings.Join(obstacles, "; "))
 	}
 	return health, err
+}
+
+// withMissingMembers adds to an error which members the nodes that do answer have lost.
+func withMissingMembers(ctx context.Context, c *client.Client, answering []int, err error) error {
+	if errors.Is(err, client.ErrUnreachable) { // its cause would bring the advice to start a first node
+		err = fmt.Errorf("%w%s", client.ErrUnreachable, strings.TrimPrefix(err.Error(), client.ErrUnreachable.Error()))
+	}
+	for _, i := range answering {
+		view, failed := c.Cluster(ctx, i)
+		if failed != nil {
+			continue
+		}
+		for _, m := range slices.Backward(view.Members) {
+			if m.Suffrage != "none" && m.State != "alive" {
+				err = fmt.Errorf("%w; %w", notAlive(m), err)
+			}
+		}
+		break
+	}
+	return err
+}
+
+func notAlive(m v1.Member) error {
+	return fmt.Errorf("the state of %s is %q: start it, or remove it from the cluster", m.Node, m.State)
 }
 
 // checkViews asks the leader only if every node knows one, because that request would wait for it.
@@ -132,7 +161,7 @@ func checkMembers(view *v1.Cluster, health *v1.Autopilot) error {
 		switch {
 		case m.Suffrage == "none" && at < 0: // removed, but gossip remembers it
 		case m.State != "alive":
-			return fmt.Errorf("the state of %s is %q: start it, or remove it from the cluster", m.Node, m.State)
+			return notAlive(m)
 		case m.Recovering || at < 0 || !health.Servers[at].Healthy:
 			return fmt.Errorf("%s has not caught up with the leader", m.Node)
 		case !health.Servers[at].ReadReplica && (m.Suffrage != "voter" || health.Servers[at].Suffrage != "voter"):

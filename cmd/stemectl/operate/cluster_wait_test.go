@@ -10,6 +10,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 )
 
 func TestWhatClusterWaitWaitsFor(t *testing.T) {
@@ -83,5 +84,18 @@ func TestClusterWaitNamesThePeerThatCannotBeReached(t *testing.T) {
 		if said := fmt.Sprint(err); !regexp.MustCompile(tc.want).MatchString(said) || strings.Count(said, obstacle) > 1 {
 			t.Errorf("%s: %v, want %s", name, err, tc.want)
 		}
+	}
+}
+
+func TestClusterWaitNamesTheDeadMember(t *testing.T) {
+	c, err := client.New(afterALoss(t, "db2", "dead", "alive", "alive"))
+	if err != nil {
+		t.Fatal(err)
+	}
+	_, err = checkHealth(t.Context(), c)
+	said := fmt.Sprint(shell.WithAdvice(err))
+	if !strings.HasPrefix(said, `the state of db1 is "dead"`) || !strings.Contains(said, "no answer from "+c.Endpoints()[0]) ||
+		strings.Contains(said, "stemedb serve") || shell.ExitCode(err) != shell.ExitUnavailable {
+		t.Errorf("exit code %d: %s", shell.ExitCode(err), said)
 	}
 }

@@ -55,16 +55,22 @@ func PrintStored(w io.Writer, answer *v1.AssertResponse) {
 	}
 }
 
-// Cluster is the cluster as the first node that answers sees it.
+// Cluster is the cluster as the first node that answers sees it. A note names the nodes before that one.
 func (a *App) Cluster(cmd *cobra.Command) (answer *v1.Cluster, err error) {
 	c, err := a.Client()
 	if err != nil {
 		return nil, err
 	}
+	var failures []error
 	for i := range c.Endpoints() {
-		if answer, err = c.Cluster(cmd.Context(), i); err == nil {
-			return answer, nil
+		if answer, err = c.Cluster(cmd.Context(), i); err != nil {
+			failures = append(failures, err)
+			continue
 		}
+		for _, failure := range failures {
+			cmd.PrintErrf("note: %v; %s has answered instead, and may take some seconds to notice that a node is gone\n", failure, answer.Node)
+		}
+		return answer, nil
 	}
 	return nil, err
 }
