@@ -212,6 +212,9 @@ func (r *run) prepare(ctx context.Context, plan *Plan) (err error) {
 	if !known && err == nil {
 		err = e.compareFile(ctx)
 	}
+	if err == nil {
+		err = e.checkScope(ctx)
+	}
 	if err != nil {
 		return err
 	}

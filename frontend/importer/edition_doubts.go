@@ -83,3 +83,16 @@ func (e *edition) checkRemovals(s *sourceEdition, before, emptied int) {
 			"check that it is complete, and add --%s if it is", removed, table.Count(before, "value"), table.Quote(s.name), AllowRemovals))
 	}
 }
+
+// checkScope comes before asking for a consent. A file with subjects that the API key may not write is
+// probably the wrong one, and nobody should be told to accept it.
+func (e *edition) checkScope(ctx context.Context) error {
+	if e.stopped == nil || e.record.team == "" {
+		return nil
+	}
+	problem, err := e.plan.OutsideScope(ctx, e.record.team, "the file")
+	if problem != nil {
+		return fmt.Errorf("%w: %w", ErrNoEdition, problem)
+	}
+	return err
+}

@@ -60,9 +60,15 @@ func (s *teams) unchanged(t *testing.T, write string) {
 	}
 }
 
-// loadJob loads a job whose source crm has some rows, with the keyring in a folder.
+// withoutConsent is a comment in a job that keeps loadJob from allowing removals.
+const withoutConsent = "# without consent"
+
+// loadJob loads a job whose source crm has some rows, with the keyring in a folder. Without rows it has no source.
 func loadJob(t *testing.T, db *client.Client, dir, rows, more string, takeOver bool) error {
 	spec := "sources:\n  crm: {file: crm.csv, mapping: {subject_column: id, value_columns: [state]}}\n" + more
+	if rows == "" {
+		spec = more
+	}
 	keys, err := client.OpenKeyring(filepath.Join(dir, "keys"))
 	if err = errors.Join(err, os.WriteFile(filepath.Join(dir, "job.yaml"), []byte(spec), 0o600),
 		os.WriteFile(filepath.Join(dir, "crm.csv"), []byte("id,state\n"+strings.ReplaceAll(rows, " ", "\n")+"\n"), 0o600)); err != nil {
@@ -75,7 +81,9 @@ func loadJob(t *testing.T, db *client.Client, dir, rows, more string, takeOver b
 	}
 	defer j.Close()
 	_, err = j.Load(t.Context(), db, func(s *job.Source, snapshot importer.Snapshot, dryRun bool) (summary importer.Summary, err error) {
-		snapshot.TakeOver, snapshot.Consents = takeOver, []importer.Consent{importer.AllowRemovals}
+		if snapshot.TakeOver = takeOver; !strings.Contains(more, withoutConsent) {
+			snapshot.Consents = []importer.Consent{importer.AllowRemovals}
+		}
 		o := importer.Options{BatchSize: 100, Workers: 1, Node: db, Snapshot: &snapshot}
 		if !dryRun {
 			return importer.Run(t.Context(), s.Plan, keys, db, o)
@@ -94,7 +102,7 @@ func (s *teams) jobs(t *testing.T) {
 	}
 	both, reviewer := as(t, made.Secret, s.node), as(t, s.sales.reviewer, s.node)
 	legal, sales, admin := t.TempDir(), t.TempDir(), t.TempDir()
-	const alias, described = "aliases: [{alias: sales/first, canonical: sales/a}]", "predicates: {state: {type: text}}"
+	const alias, described = "aliases: [{alias: sales/first, canonical: sales/a}]", "predicates: {stage: {type: text}}"
 	for i, c := range []struct {
 		db                      *client.Client
 		dir, rows, more         string
@@ -104,10 +112,15 @@ func (s *teams) jobs(t *testing.T) {
 		{s.legal.db, legal, "legal/a,open legal/b,open", "", false, "", "legal/a,open legal/b,open"},
 		{s.sales.db, sales, "sales/a,won", alias, false, "aliases needs the role reviewer", ""},
 		{reviewer, sales, "sales/a,won", alias, false, "sources needs the role write", ""},
-		{both, sales, "sales/a,won", described, false, "without a scope", ""},
+		{reviewer, sales, "sales/a,won", alias, false, "write,reviewer --subjects 'sales/*'", ""},
+		{both, sales, "sales/a,won", described, false, "without a scope; descriptions hold for all teams, so have an administrator", ""},
 		{both, sales, "sales/a,won legal/a,lost", alias, false, `has "legal/a"`, ""},
 		{both, sales, "sales/a,won", alias, true, "only an administrator", ""},
 		{both, sales, "sales/a,won", alias, false, "", "legal/a,open legal/b,open sales/a,won"},
+		{both, sales, "legal/a,lost", withoutConsent, false, `the file has "legal/a"`, ""},
+		{both, sales, "sales/b,lost", withoutConsent, false, "--allow-removals", ""},
+		{s.root, t.TempDir(), "", described, false, "", "legal/a,open legal/b,open sales/a,won"},
+		{both, sales, "sales/a,won", alias + "\n" + described, false, "", "legal/a,open legal/b,open sales/a,won"},
 		{s.legal.db, legal, "legal/a,closed", "", false, "", "legal/a,closed sales/a,won"},
 		{s.legal.db, admin, "legal/a,open", "", false, "signing key", ""},
 		{s.root, admin, "legal/c,open", "", true, "", "legal/c,open sales/a,won"},

@@ -1,9 +1,9 @@
 package job
 
 import (
+	"cmp"
 	"context"
 	"errors"
-	"fmt"
 	"net/http"
 	"slices"
 	"strings"
@@ -61,35 +61,34 @@ func (l *load) missingRights(may *v1.KeyRights) *v1.Problem {
 		return nil
 	}
 	return &v1.Problem{Status: http.StatusForbidden, Code: v1.CodeForbidden, Detail: "the API key may not store all of the job: " + strings.Join(missing, ", and "),
-		Fix: "use a key with both roles: stemectl keys create --role write,reviewer"}
+		Fix: rightsAdvice(may, imports && !may.Write || joins && !may.Review, len(r.Predicates) > 0)}
+}
+
+// rightsAdvice never sends the holder of a restricted key to an unrestricted one.
+func rightsAdvice(may *v1.KeyRights, lacksRole, describes bool) string {
+	const bothRoles = "use a key with both roles: stemectl keys create --role write,reviewer"
+	if may.SubjectPrefix == "" {
+		return bothRoles
+	}
+	var steps []string
+	if lacksRole {
+		steps = append(steps, bothRoles+" --subjects '"+strings.ReplaceAll(may.SubjectPrefix, "'", `'\''`)+"*'")
+	}
+	if describes {
+		steps = append(steps, `descriptions hold for all teams, so have an administrator load a job with only the "predicates" of this one, once; then load this job again as it is`)
+	}
+	return strings.Join(steps, "; ")
 }
 
 // outsideScope names the first subject that the load would store and that lacks a prefix, or returns nil.
-func (l *load) outsideScope(ctx context.Context, prefix string) (problem *v1.Problem, _ error) {
-	check := func(where, subject string) {
-		if problem == nil && !strings.HasPrefix(subject, prefix) {
-			problem = &v1.Problem{Status: http.StatusForbidden, Code: v1.CodeOutOfScope,
-				Detail: fmt.Sprintf("the API key is restricted to subjects that begin with %q, and %s has %s", prefix, where, table.Quote(subject)),
-				Fix:    "give every subject that prefix, or use a key without a scope"}
-		}
-	}
+func (l *load) outsideScope(ctx context.Context, prefix string) (problem *v1.Problem, err error) {
 	for _, a := range slices.Concat(l.report.Aliases.Added, l.report.Aliases.Removed) {
-		check("an alias", a.Name)
-		check("an alias", a.Canonical)
+		problem = cmp.Or(problem, importer.OutsideScope(prefix, "an alias", a.Name), importer.OutsideScope(prefix, "an alias", a.Canonical))
 	}
 	for i, s := range l.sources {
-		if problem != nil || l.report.Sources[i].Edition.Editions == 0 {
-			continue
-		}
-		where := "the source " + table.Name(s.Name)
-		if err := s.Plan.Each(ctx, func(row importer.MappedRow) error {
-			for _, u := range row.Claims {
-				check(where, u.Claim.Subject)
-			}
-			return nil
-		}); err != nil {
-			return nil, err
+		if problem == nil && err == nil && l.report.Sources[i].Edition.Editions > 0 {
+			problem, err = s.Plan.OutsideScope(ctx, prefix, "the source "+table.Name(s.Name))
 		}
 	}
-	return problem, nil
+	return problem, err
 }

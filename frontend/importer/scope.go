@@ -1,0 +1,32 @@
+package importer
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"strings"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// OutsideScope is the refusal of a subject that lacks the prefix of an API key, or nil. where says what has the subject.
+func OutsideScope(prefix, where, subject string) *v1.Problem {
+	if strings.HasPrefix(subject, prefix) {
+		return nil
+	}
+	return &v1.Problem{Status: http.StatusForbidden, Code: v1.CodeOutOfScope,
+		Detail: fmt.Sprintf("the API key is restricted to subjects that begin with %q, and %s has %s", prefix, where, table.Quote(subject)),
+		Fix:    "give every subject that prefix, or use a key without a scope"}
+}
+
+// OutsideScope is the refusal of the plan's first subject that lacks a prefix, or nil.
+func (p *Plan) OutsideScope(ctx context.Context, prefix, where string) (problem *v1.Problem, err error) {
+	err = p.Each(ctx, func(row MappedRow) error {
+		for i := 0; i < len(row.Claims) && problem == nil; i++ {
+			problem = OutsideScope(prefix, where, row.Claims[i].Claim.Subject)
+		}
+		return nil
+	})
+	return problem, err
+}
