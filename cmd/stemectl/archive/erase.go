@@ -121,7 +121,9 @@ func (f *eraseFlags) erase(a *shell.App, cmd *cobra.Command, hashes []string) er
 				return nil, err
 			}
 		}
-		return c.Erase(ctx, f.request)
+		erased, err := c.Erase(ctx, f.request)
+		f.files.recorded = err == nil && erased.ID != ""
+		return erased, err
 	}, f.print)
 }
 

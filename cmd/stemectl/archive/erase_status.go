@@ -27,6 +27,8 @@ type eraseStatus struct {
 	status, rewrite, wait bool
 	backups               backupLocation
 	retention             backup.Retention
+	// recorded says that this command has written an erasure, which only a newer backup can have.
+	recorded bool
 }
 
 func (s *eraseStatus) addFlags(cmd *cobra.Command) {
@@ -90,7 +92,7 @@ func (s *eraseStatus) afterErasure(a *shell.App, cmd *cobra.Command) error {
 			return fmt.Errorf("the content is erased, but no new backup was taken: run `stemectl backup create`: %w", err)
 		}
 		fmt.Fprintln(cmd.ErrOrStderr(), "new backup:", done.Path)
-	case status.BackupStore == "":
+	case status.BackupStore == "" && s.recorded:
 		fmt.Fprintln(cmd.ErrOrStderr(), "if you keep backups, run `stemectl backup create` now: a restore learns of this erasure from newer backups")
 	}
 	if s.wait && !status.Done {
