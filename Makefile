@@ -148,8 +148,9 @@ test-sdk-openapi: build $(PYTHON_TOOLS)/installed ## Test /openapi.json with a g
 sdk-python-types: $(PYTHON_TOOLS)/installed ## Generate the Python SDK's types from api/schemas.json
 	$(WITH_PYTHON) scripts/python-types.sh
 
+test-race: export GOGC := 300
 test-race: ## Run the tests of concurrent packages under the race detector
-	CGO_ENABLED=1 RAPID_CHECKS=10 $(GO) test -vet=off -race -timeout 30m -skip '$(BULKY)' $(CONCURRENT)
+	CGO_ENABLED=1 RAPID_CHECKS=10 $(GO) test -vet=off -race -timeout 30m -p 3 -skip '$(BULKY)' $(CONCURRENT)
 	CGO_ENABLED=1 $(GO) test -vet=off -race -run '$(INDEX_READERS)' ./index
 
 build-race: ## Compile for test-race ahead of time
