@@ -88,7 +88,7 @@ func tutorialBlock(t *testing.T, language string) string {
 	return block[1]
 }
 
-// testTutorial follows the tutorial for agents, which the README quotes, in an empty folder,
+// testTutorial follows the tutorial for agents, in an empty folder,
 // with neither Go nor the programs on PATH.
 func testTutorial(t *testing.T, dist, installer, language string) {
 	dir, tools := t.TempDir(), t.TempDir()
