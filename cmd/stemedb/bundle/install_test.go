@@ -227,8 +227,8 @@ func TestAWrongBundleChangesNothing(t *testing.T) {
 			c.prepare(Request{Settings: []string{"log-level=loud"}})
 			return c.bundle("db1")
 		},
-		"STEMEDB_LOG_LEVLE is no setting": func(m *testMachine, c cluster) *Bundle {
-			m.write(settingsFile, m.files()[settingsFile]+"STEMEDB_LOG_LEVLE=warn\n")
+		"STEMEDB_LOG_DEPTH is no setting": func(m *testMachine, c cluster) *Bundle {
+			m.write(settingsFile, m.files()[settingsFile]+"STEMEDB_LOG_DEPTH=warn\n")
 			return c.bundle("db1")
 		},
 		"leave out --data-dir": func(m *testMachine, c cluster) *Bundle {

@@ -227,7 +227,7 @@ func TestAWrongRequestChangesNothing(t *testing.T) {
 		{Request{Replicas: []string{"db3"}, Voters: []string{"db3"}}, "both"},
 		{Request{Rotate: []string{"ca"}}, "authority, gossip-key or both"},
 		{Request{Adopt: c.dir}, "prepared already"},
-		{set("log-levle=warn"), "not a setting"},
+		{set("log-depth=warn"), "not a setting"},
 		{set("log-level"), "log-level=VALUE"},
 		{set("log-level=warn\nSTEMEDB_AUTH_ENABLED=false"), "control character"},
 		{set("auth-enabled=false"), "cannot be set"},

@@ -75,7 +75,7 @@ func (j *Job) readOutput(spec map[string]yaml.Node) (o Output, _ error) {
 // then described or has claims. It may be called from Options.Admit on.
 func (j *Job) Predicate(ctx context.Context, name string) (_ *assertion.Predicate, known bool, _ error) {
 	if (&assertion.Predicate{Name: name, Values: assertion.ValuesOne}).Validate() != nil {
-		return nil, false, nil
+		return nil, false, nil //nolint:nilerr // no predicate can have such a name, so it is unknown
 	}
 	d, err := (&basis.Basis{Node: j.options.Node, Descriptions: j.predicates}).Description(ctx, name)
 	if d != nil || err != nil {
