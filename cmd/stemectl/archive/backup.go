@@ -244,7 +244,7 @@ fails if one of them is damaged.`,
 	return cmd
 }
 
-// find returns the backups that are named, or all if none is.
+// find returns the backups that are named, or all if none is. A folder of backups names all that it holds.
 func (p *backupLocation) find(ctx context.Context, locations []string) (found []backup.Found, err error) {
 	if len(locations) == 0 {
 		return p.list(ctx)
@@ -254,6 +254,11 @@ func (p *backupLocation) find(ctx context.Context, locations []string) (found []
 		return nil, err
 	}
 	for _, location := range locations {
+		folder := backupLocation{dir: location, identity: p.identity}
+		if inside, _ := folder.list(ctx); len(inside) > 0 { // otherwise it is read as one backup, which says what is wrong
+			found = append(found, inside...)
+			continue
+		}
 		store, name, err := backup.Locate(location, keys)
 		if err != nil {
 			return nil, err
