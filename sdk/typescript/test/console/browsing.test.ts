@@ -8,10 +8,11 @@ import { launchChromium } from "../support/chromium.js";
 import { Cluster } from "../support/cluster.js";
 import { program } from "../support/paths.js";
 import { run, temporaryFolder } from "../support/system.js";
+import { waitFor } from "../support/wait.js";
 import { questionPage, Site } from "./site.js";
 
 const browser = await launchChromium();
-const cluster = await Cluster.start({ size: 1, auth: true });
+const cluster = await Cluster.start({ size: 1, auth: true, flags: ["--truth-interval=1s"] });
 after(() => Promise.all([browser.close(), cluster.stop()]));
 const site = new Site(cluster, browser);
 
@@ -166,6 +167,10 @@ test("finding the least reliable source takes two clicks", async (t) => {
       }
     }),
   );
+  await waitFor("the reliability of the new sources to be learnt", async () => {
+    const { sources } = await site.db.request("get", "/v1/source-report", { query: { sort: "reliability" } });
+    return sources[0]?.name === "Sailors' gossip" && sources[0].reliability;
+  });
   const { visitor, page, follow, clicks } = await begin(t);
   await follow("Sources");
   await follow("Least reliable");
