@@ -38,7 +38,7 @@ BEYOND_SCHEMAS = [
     r"invalid_parameter person",
     # Fields and parameters that need or exclude each other.
     r"invalid_parameter (max_stale|tolerance|hierarchy|explain|receipt|source|after_term)",
-    r"invalid_parameter (import|unchanged_since|agent_name)|invalid_field (erasures|messages)",
+    r"invalid_parameter (import|unchanged_since|agent_name)|invalid_field (erasures|messages|texts)",
     r"missing_parameter (max_stale|subject|predicate|where|agent_id|from)",
     r"missing_field (hash|hashes|source_hash|agent_id)|unknown_field supersessions",
     r"invalid_field (decisions\[\d+\]\.)?(basis|also|value)",
@@ -94,8 +94,9 @@ def invalid_requests_are_refused(
 
 
 def refuses_a_line(response: Response, case: Case[Any]) -> bool:
-    """A batch is answered with 200, and its claims are refused one by one."""
-    if response.status_code != 200 or not case.path.startswith("/v1/assert/"):
+    """A batch is answered with 200, and its claims or aliases are refused one by one."""
+    is_batch = case.path.startswith("/v1/assert/") or case.path.endswith("/batch")
+    if response.status_code != 200 or not is_batch:
         return False
     return any("code" in result for result in response.json().get("results", []))
 
