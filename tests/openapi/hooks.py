@@ -38,7 +38,8 @@ BEYOND_SCHEMAS = [
     r"invalid_parameter person",
     # Fields and parameters that need or exclude each other.
     r"invalid_parameter (max_stale|tolerance|hierarchy|explain|receipt|source|after_term)",
-    r"invalid_parameter (import|unchanged_since|agent_name)|invalid_field (erasures|messages|texts)",
+    r"invalid_parameter (import|unchanged_since|agent_name)",
+    r"invalid_field (erasures|messages|texts)",
     r"missing_parameter (max_stale|subject|predicate|where|agent_id|from)",
     r"missing_field (hash|hashes|source_hash|agent_id)|unknown_field supersessions",
     r"invalid_field (decisions\[\d+\]\.)?(basis|also|value)",

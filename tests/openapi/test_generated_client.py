@@ -46,8 +46,8 @@ class Generated:
     def body(self, operation: Json) -> object:
         schema = operation["requestBody"]["content"]["application/json"]["schema"]
         name, example = schema["$ref"].rpartition("/")[2], body_example(operation)
-        if name.endswith("Inputs"):
-            return [getattr(self.models, name[:-1]).from_dict(each) for each in example]
+        if item := {"AssertionInputs": "AssertionInput", "AliasInputs": "AliasContent"}.get(name):
+            return [getattr(self.models, item).from_dict(each) for each in example]
         model = getattr(self.models, "AssertionInput" if name == "PrepareInput" else name)
         return model.from_dict(example)
 
