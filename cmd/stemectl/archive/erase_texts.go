@@ -1,6 +1,7 @@
 package archive
 
 import (
+	"errors"
 	"fmt"
 	"strconv"
 	"strings"
@@ -37,11 +38,11 @@ func (t *eraseTexts) addTo(cmd *cobra.Command, request *v1.EraseRequest, named b
 	age := parseAge(t.age)
 	switch {
 	case named:
-		return shell.Required(false, "--texts erases nothing else: leave out HASH, --subject and --source, and narrow it with --prefix")
+		return shell.Usage(errors.New("--texts erases nothing else: leave out HASH, --subject and --source, and narrow it with --prefix"))
 	case age < time.Second:
-		return shell.Required(false, "--texts needs --older-than with an age of at least a second, such as 90d or 12h")
+		return shell.Usage(errors.New("--texts needs --older-than with an age of at least a second, such as 90d or 12h"))
 	case hasPrefix && t.prefix == "": // as from a variable that is not set
-		return shell.Required(false, "--prefix is empty: leave it out to erase old texts everywhere")
+		return shell.Usage(errors.New("--prefix is empty: leave it out to erase old texts everywhere"))
 	}
 	request.Texts = &v1.OldTexts{OlderThanSeconds: uint64((age + time.Second - 1) / time.Second), Prefix: t.prefix}
 	if request.Reason == "" {
