@@ -2,6 +2,7 @@ package assertion
 
 import (
 	"crypto"
+	"slices"
 
 	"github.com/oasisprotocol/curve25519-voi/primitives/ed25519"
 	"github.com/oasisprotocol/curve25519-voi/primitives/ed25519/extra/cache"
@@ -69,16 +70,22 @@ func verifyAll(as []*Assertion, origins []batchedSignature) []bool {
 		s := &a.Signatures[origins[0].signature]
 		return []bool{verifySignature(&s.AgentID, a.messageOf(s.Version), &s.Signature)}
 	}
-	options := zip215()
-	batch := ed25519.NewBatchVerifierWithCapacity(len(origins))
+	all := make([]signedMessage, len(origins))
 	var message []byte
-	for _, origin := range origins {
+	for i, origin := range origins {
 		a := as[origin.assertion]
 		s := &a.Signatures[origin.signature]
 		if origin.signature == 0 { // one version, so one message, per assertion
 			message = a.messageOf(s.Version)
 		}
-		agentKeys.AddWithOptions(batch, s.AgentID[:], message, s.Signature[:], options)
+		all[i] = signedMessage{s, message}
+	}
+	if hasFewKeys(all) && sumHolds(all) {
+		return slices.Repeat([]bool{true}, len(all))
+	}
+	options, batch := zip215(), ed25519.NewBatchVerifierWithCapacity(len(all))
+	for _, s := range all {
+		agentKeys.AddWithOptions(batch, s.AgentID[:], s.message, s.Signature.Signature[:], options)
 	}
 	_, valid := batch.Verify(nil)
 	return valid
