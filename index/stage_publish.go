@@ -151,30 +151,23 @@ func (p *publisher) storeRun(records []byte) (err error) {
 	if p.First.Index == 0 {
 		p.First, p.head.work.veil = p.next, p.next.Index
 	}
-	for err == nil && p.left > 0 && p.Cursor.Offset < len(records) && p.Cursor.Turning.Index == 0 {
-		whole, rest := nextStaged(records[p.Cursor.Offset:])
-		if whole == nil {
-			return p.db.explain(fmt.Errorf("%w: a record of the stage %s ends early", ErrCorrupt, p.ID))
+	for r := range decodeRun(records[p.Cursor.Offset:], (p.left+stepsPerRewrite-1)/stepsPerRewrite) {
+		if r.err != nil {
+			return p.db.damagedStage(p.ID, r.err)
 		}
-		p.Cursor.Offset, err = len(records)-len(rest), p.store(whole)
+		p.Cursor.Offset += r.size
+		if err = p.store(r.entry, r.record, r.hash, r.admission); err != nil || p.left <= 0 || p.Cursor.Turning.Index != 0 {
+			break
+		}
 	}
 	return err
 }
 
-// nextStaged returns the first of some records in a run, or nil if it is cut short.
-func nextStaged(records []byte) (whole, rest []byte) {
-	size, n := binary.Uvarint(records)
-	if n <= 0 || size == 0 || size > uint64(len(records)-n) {
-		return nil, nil
-	}
-	return records[n : n+int(size)], records[n+int(size):]
+func (d *DB) damagedStage(id assertion.Hash, err error) error {
+	return d.explain(fmt.Errorf("%w: a record of the stage %s: %w", ErrCorrupt, id, err))
 }
 
-func (p *publisher) store(whole []byte) error {
-	e, record, h, admission, err := openRecord(whole)
-	if err != nil {
-		return p.db.explain(fmt.Errorf("%w: a record of the stage %s: %w", ErrCorrupt, p.ID, err))
-	}
+func (p *publisher) store(e assertion.Entry, record []byte, h assertion.Hash, admission assertion.Admission) (err error) {
 	admission.Work, admission.Member = nil, nil // the proof was spent when the record was staged
 	c := p.next
 	var outcome cluster.Outcome

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"cmp"
 	"errors"
-	"fmt"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -55,17 +54,14 @@ func (v *View) StagesFor(id assertion.Hash, agent assertion.AgentID, source asse
 func (v *View) WalkStaged(id assertion.Hash, visit func(assertion.Entry, assertion.Hash) error) error {
 	return v.db.groups(v.snapshot, stageKey(id, stagedRun), 0, func(_, records []byte) (bool, error) {
 		for len(records) > 0 {
-			var whole []byte
-			if whole, records = nextStaged(records); whole == nil {
-				return false, v.db.explain(fmt.Errorf("%w: a record of the stage %s ends early", ErrCorrupt, id))
+			r := decodeStaged(records)
+			if r.err != nil {
+				return false, v.db.damagedStage(id, r.err)
 			}
-			e, _, h, _, err := openRecord(whole)
-			if err == nil {
-				err = visit(e, h)
-			}
-			if err != nil {
+			if err := visit(r.entry, r.hash); err != nil {
 				return false, err
 			}
+			records = records[r.size:]
 		}
 		return false, nil
 	})
