@@ -15,11 +15,11 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
-// page is how many events, claims or subjects are read at once. An event may hold a megabyte.
-const page = 64
+// page is how many claims or subjects are read at once, and feedPage how many events. Large ones end a page early.
+const page, feedPage = 64, 1024
 
 // These bound a stretch of the feed, in batches. In a long one, many claims on a question lead to a
-// single update of its document, and one batch is written while the next is made.
+// single update of its document.
 const maxEvents, maxTouched = 16, 12
 
 // indexed are the aspects that documents depend on. Erasures have their own way (erasure.go).
@@ -32,6 +32,9 @@ type changes struct {
 	recounted bool
 	events    int
 	last      assertion.Position // where the stretch ends
+	// A document that was read at the log index changed reflects the whole stretch, and one that was read
+	// at renamed its aliases and descriptions.
+	changed, renamed uint64
 	// reached is the last log entry that the stretch covers in full, applied the store's last.
 	reached, applied uint64
 	stored           uint64 // claims in the store
@@ -54,15 +57,19 @@ func (f *follower) readChanges(view *index.View) (_ *changes, err error) {
 	c := &changes{Changes: effects.Changes{Wanted: indexed}, last: f.at.After, applied: view.Applied().Index, stored: view.Count()}
 	batch, kinds := f.config.batch(), indexed.Kinds()
 	for began := time.Now(); c.size() < maxTouched*batch && c.events < maxEvents*batch && time.Since(began) < longestView; {
-		events, more, err := view.Feed(c.last, min(page, batch), kinds...)
+		events, more, err := view.Feed(c.last, min(feedPage, batch), kinds...)
 		if err != nil {
 			return nil, err
 		}
 		for i := range events {
+			at, names := events[i].Commit.Position, len(c.Entities)+len(c.Predicates)
 			if err := c.Add(view, &events[i]); err != nil {
 				return nil, err
 			}
-			c.last, c.reached = events[i].Commit.Position, events[i].Commit.Index-1
+			if len(c.Entities)+len(c.Predicates) > names {
+				c.renamed = at.Index
+			}
+			c.last, c.changed, c.reached = at, at.Index, at.Index-1
 		}
 		if c.events += len(events); !more {
 			c.last, c.reached = assertion.EndOf(c.applied), c.applied
@@ -152,7 +159,11 @@ func (f *follower) spread(ctx context.Context, c *changes) error {
 	}
 	return f.open.inspect(func(s *Snapshot) error {
 		for docs := s.with(distinct(terms)...).Iterator(); docs.HasNext(); {
-			q := questionOf(string(s.id(docs.Next())))
+			doc := docs.Next()
+			if s.record(doc).Read >= c.renamed {
+				continue
+			}
+			q := questionOf(string(s.id(doc)))
 			c.Touch(q.Subject, q.Predicate)
 			if err := flush(); err != nil {
 				return err
@@ -162,11 +173,11 @@ func (f *follower) spread(ctx context.Context, c *changes) error {
 	})
 }
 
-// questionsAfter returns about a batch of the store's questions; next is "" at their end.
-func questionsAfter(view *index.View, cursor string, batch int) (questions []assertion.Question, next string, err error) {
-	for range max(batch/page, 1) {
+// questionsAfter returns about so many of the store's questions; next is "" at their end.
+func questionsAfter(view *index.View, cursor string, wanted int) (questions []assertion.Question, next string, err error) {
+	for range max(wanted/page, 1) {
 		var subjects []string
-		if subjects, cursor, err = view.Subjects("", cursor, min(page, batch)); err != nil {
+		if subjects, cursor, err = view.Subjects("", cursor, min(page, wanted)); err != nil {
 			return nil, "", err
 		}
 		for _, subject := range subjects {
@@ -178,7 +189,7 @@ func questionsAfter(view *index.View, cursor string, batch int) (questions []ass
 				questions = append(questions, assertion.Question{Subject: subject, Predicate: predicate})
 			}
 		}
-		if cursor == "" || len(questions) >= batch {
+		if cursor == "" || len(questions) >= wanted {
 			break
 		}
 	}

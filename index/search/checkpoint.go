@@ -13,7 +13,7 @@ import (
 
 // formatVersion names the way documents are made, including how lens/measure reads
 // values. An index of another version is rebuilt.
-const formatVersion = 6
+const formatVersion = 7
 
 // checkpoint says how far an index has come, and in which history.
 type checkpoint struct {
@@ -30,8 +30,6 @@ type checkpoint struct {
 	After assertion.Position
 	// Again is where the feed must be read once more, since a publication has taken effect behind After.
 	Again *assertion.Position `json:",omitempty"`
-	// Digest is the sum of the documents' hashes.
-	Digest uint64
 
 	// The rest describes the newest state that any document was read from.
 	Cluster     string
@@ -47,11 +45,11 @@ func (c *checkpoint) encode() ([]byte, error) {
 	if err != nil {
 		return nil, fmt.Errorf("encode the checkpoint: %w", err)
 	}
-	return append([]byte(sortableUint(hashOf(string(body)))), body...), nil
+	return body, nil
 }
 
 func decodeCheckpoint(raw []byte) (c checkpoint, err error) {
-	if len(raw) < 8 || string(raw[:8]) != sortableUint(hashOf(string(raw[8:]))) || json.Unmarshal(raw[8:], &c) != nil {
+	if json.Unmarshal(raw, &c) != nil {
 		return c, fmt.Errorf("%w: its checkpoint is damaged", errUnusable)
 	}
 	return c, nil
@@ -102,10 +100,8 @@ func (c *checkpoint) continuedBy(view *index.View) (bool, error) {
 }
 
 // anchor keeps the claim that was committed last.
-func (c *checkpoint) anchor(claims []*assertion.Claim) {
-	for _, claim := range claims {
-		if claim.Commit.Compare(c.AnchorAt.Position) > 0 {
-			c.Anchor, c.AnchorAt = claim.Hash, claim.Commit
-		}
+func (c *checkpoint) anchor(claim assertion.Hash, at assertion.Commit) {
+	if at.Compare(c.AnchorAt.Position) > 0 {
+		c.Anchor, c.AnchorAt = claim, at
 	}
 }

@@ -3,13 +3,13 @@
 //
 // # What it owns
 //
-//   - One document for each question with a visible claim (facts.go, document.go), kept in
-//     scorch, the inverted index of bleve (engine.go, snapshot.go), and the merging of its
-//     segments (merge.go).
-//   - The follower that keeps the documents current (follow.go), and the checks that
-//     decide whether an index on disk can be trusted (checkpoint.go, damage.go).
-//   - Text analysis (text.go, scripts.go), matching (words.go) and ranking (rank.go, rank_ties.go, fuse.go).
-//     Scores are summed over posting bitmaps here instead of by bleve's searchers, so that they depend
+//   - One document for each question with a visible claim (facts.go, document.go). Package segments
+//     stores them (engine.go, snapshot.go).
+//   - The follower that keeps the documents current (follow.go, update.go), how much of the processors
+//     it takes (throttle.go), and whether it waits until somebody needs it (demand.go).
+//   - The checks that decide whether an index on disk can be trusted (checkpoint.go).
+//   - Text analysis (text.go, scripts.go), matching (words.go) and ranking (rank.go, fuse.go).
+//     Scores are summed over posting bitmaps, so that they depend
 //     neither on the layout of the segments nor on anything outside an API key's scope.
 //   - The ranking of single values (values.go), which reads them from the store and adds
 //     nothing to the index.

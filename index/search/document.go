@@ -10,13 +10,14 @@ import (
 	"unicode"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/search/segments"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
 // document is a question as the index holds it.
 type document struct {
-	id    string
-	terms []string
+	// terms has it as its draft.
+	terms *segments.Batch
 	record
 }
 
@@ -25,7 +26,7 @@ type record struct {
 	_ struct{} `cbor:",toarray"`
 	// Sum is a hash of the document without its embedding. An unchanged one is not rewritten.
 	Sum uint64
-	// Read is the log index of the state that it was written from.
+	// Read is the log index up to which the state that it was written from knew every record.
 	Read uint64
 	// Group is the same for all names of one question; "" if it has only one.
 	Group   string
@@ -52,16 +53,11 @@ func questionOf(id string) assertion.Question {
 	return assertion.Question{Subject: subject, Predicate: predicate}
 }
 
-func (r *factReader) document(f *facts) *document {
-	d := &document{id: documentID(f.Question), terms: make([]string, 0, 32)}
-	seen := map[string]bool{} // values share most of their words, and sorting those costs more
+// document adds the terms of a question to the draft of a batch.
+func (r *factReader) document(f *facts, into *segments.Batch) *document {
+	d := &document{terms: into}
 	for _, p := range f.texts {
-		for _, term := range r.termsOf(p) {
-			if !seen[term] {
-				seen[term] = true
-				d.add(term)
-			}
-		}
+		d.add(r.termsOf(p)...)
 	}
 	d.addNames(f)
 	d.addValues(f)
@@ -80,18 +76,18 @@ func (r *factReader) document(f *facts) *document {
 	d.flag(flagRecounting, f.recounting)
 	d.flag(flagSettled, f.settled)
 	d.flag(flagDisputable, len(f.values) > 1 || f.qualified || f.partial)
-	slices.Sort(d.terms)
-	d.terms = slices.Compact(d.terms)
-
-	content := append([]string{d.id, d.Group}, d.terms...)
+	d.Sum = into.Sum() + hashOf(d.Group)
 	for _, v := range d.Vectors {
-		content = append(content, string(v.Claim))
+		d.Sum = hashOf(sortableUint(d.Sum), string(v.Claim))
 	}
-	d.Sum = hashOf(content...)
 	return d
 }
 
-func (d *document) add(terms ...string) { d.terms = append(d.terms, terms...) }
+func (d *document) add(terms ...string) {
+	for _, term := range terms {
+		d.terms.Add(term)
+	}
+}
 
 func (d *document) flag(term string, set bool) {
 	if set {

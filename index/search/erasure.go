@@ -27,6 +27,9 @@ func discard(dir string) error { return ownfiles.RemoveAll(ownfiles.Disk{}, dir)
 
 // AwaitPurged waits until the files of the index hold nothing that the store has erased.
 func (x *Index) AwaitPurged(ctx context.Context) error {
+	if purged, err := x.purgeDormant(ctx); purged {
+		return err
+	}
 	for ctx.Err() == nil {
 		if erased := x.purgeIndex(); x.await(ctx, erased, true) && erased == x.purgeIndex() {
 			return nil
@@ -80,15 +83,12 @@ func (x *Index) startStandIn(ctx context.Context, wasOpen bool) error {
 	}
 	f := &follower{Index: x, retired: true}
 	var err error
-	if !wasOpen {
-		err = removeBrokenSegments(ctx, dir)
-	}
-	if err == nil {
-		f.open, err = openEngine(dir)
-	}
-	if err == nil {
-		if err = f.open.inspect(f.readCheckpoint); err != nil {
-			err = errors.Join(err, f.open.close())
+	if f.open, err = x.openEngine(ctx, dir); err == nil {
+		if !wasOpen {
+			err = f.open.scrub(ctx)
+		}
+		if err = errors.Join(err, f.open.inspect(f.readCheckpoint)); err != nil {
+			err = errors.Join(err, f.open.Close())
 		}
 	}
 	if err != nil && ctx.Err() == nil {
@@ -112,7 +112,6 @@ func (f *follower) serveRetired(ctx context.Context) *standIn {
 	if f.embedder != nil {
 		f.model.Store(&s.fingerprint)
 	}
-	workers.Go(func() { f.keepSegmentsSorted(ctx) })
 	workers.Go(func() {
 		if err := f.tail(ctx); ctx.Err() == nil {
 			f.withdraw(f.open)
@@ -127,7 +126,7 @@ func (x *Index) closeStandIn() {
 	if s := x.standIn; s != nil {
 		s.stop()
 		x.withdraw(s.open)
-		_ = s.open.close() // nothing that it failed to save is needed
+		_ = s.open.Close() // nothing that it failed to save is needed
 		x.standIn = nil
 	}
 }
@@ -135,10 +134,7 @@ func (x *Index) closeStandIn() {
 // takeOver builds the index if that is necessary, and then replaces and deletes the stand-in.
 func (f *follower) takeOver(ctx context.Context) error {
 	old := f.standIn
-	if err := f.buildWith(ctx, old); err != nil {
-		return err
-	}
-	if err := f.open.inspect(func(s *Snapshot) error { return s.sortSegments(ctx) }); err != nil || old == nil {
+	if err := f.buildWith(ctx, old); err != nil || old == nil {
 		return err
 	}
 	var reached uint64
@@ -166,20 +162,18 @@ func (f *follower) buildWith(ctx context.Context, old *standIn) error {
 	if f.at.Fingerprint == nil {
 		f.at.Fingerprint = old.fingerprint
 	}
-	if donor, err := old.open.snapshot(); err == nil {
-		defer donor.Close()
-		if f.at.Fingerprint.Matches(old.fingerprint) {
-			f.donor = donor
-			defer func() { f.donor = nil }()
-		}
+	if f.at.Fingerprint.Matches(old.fingerprint) {
+		f.donor = old.open.snapshot()
+		defer f.donor.Close()
+		defer func() { f.donor = nil }()
 	}
 	return f.build(ctx)
 }
 
 // inherit gives a document the donor's embedding if that was made from the very same text.
-func (d *document) inherit(donor *Snapshot, text uint64) {
+func (d *document) inherit(donor *Snapshot, id string, text uint64) {
 	_ = donor.read(func() error { // damage only costs the embedding
-		if old := donor.find(d.id); old.Embedded == text {
+		if old := donor.find(id); old.Embedded == text {
 			d.Embedded, d.Embedding = text, old.Embedding
 		}
 		return nil

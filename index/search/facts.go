@@ -235,6 +235,15 @@ func cached[K comparable, V any](cache map[K]V, key K, load func(K) (V, error)) 
 
 // distinct removes repetitions in place and keeps the order.
 func distinct[T comparable](list []T) []T {
+	if len(list) <= 16 { // comparing is cheaper than hashing
+		kept := list[:0]
+		for _, item := range list {
+			if !slices.Contains(kept, item) {
+				kept = append(kept, item)
+			}
+		}
+		return kept
+	}
 	seen := make(map[T]bool, len(list))
 	return slices.DeleteFunc(list, func(item T) bool {
 		repeated := seen[item]

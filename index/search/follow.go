@@ -46,7 +46,7 @@ type follower struct {
 	// writing guards at, and makes the follower and the embedding worker take turns.
 	writing sync.Mutex
 	at      checkpoint
-	// lastRead is the log index of the newest state that it has written documents from.
+	// lastRead is the highest Read of the documents that it has written.
 	lastRead atomic.Uint64
 	// recounted is after how many changes of keys it has last renewed the documents with flagRecounting.
 	recounted int
@@ -68,37 +68,29 @@ func (x *Index) follow(ctx context.Context, retired bool) (err error) {
 			return err
 		}
 	}
-	if err := removeBrokenSegments(ctx, x.config.Dir); err != nil {
-		return err
-	}
-	e, err := openEngine(x.config.Dir)
+	e, err := x.openEngine(ctx, x.config.Dir)
 	if err != nil {
 		return err
 	}
-	running := ctx
 	ctx, cancel := context.WithCancel(ctx)
 	var workers sync.WaitGroup
 	defer func() {
 		cancel()
 		workers.Wait()
-		if errors.Is(err, errErased) && x.standIn == nil {
-			_ = e.waitSaved(running, 0) // it is about to stand in, with what has reached the disk
-		}
 		x.withdraw(e)
 		if damage := e.damage.Load(); damage != nil {
 			err = *damage
 		}
-		err = errors.Join(err, e.close())
+		err = errors.Join(err, explain(e.Close()))
 	}()
 	f := &follower{Index: x, open: e}
-	if err := e.inspect(func(s *Snapshot) error { return f.resume(ctx, s) }); err != nil {
+	if err := errors.Join(e.scrub(ctx), e.inspect(f.readCheckpoint)); err != nil {
 		return err
 	}
 	if err := f.takeOver(ctx); err != nil {
 		return err
 	}
 	workers.Go(func() { f.scrub(ctx) })
-	workers.Go(func() { f.keepSegmentsSorted(ctx) })
 	if x.embedder != nil {
 		x.model.Store(new(f.at.Fingerprint))
 		workers.Go(func() { f.embedQuestions(ctx) })
@@ -106,21 +98,10 @@ func (x *Index) follow(ctx context.Context, retired bool) (err error) {
 	return f.tail(ctx)
 }
 
-// resume reads the checkpoint and holds the documents against it.
-func (f *follower) resume(ctx context.Context, s *Snapshot) error {
-	if err := f.readCheckpoint(s); err != nil {
-		return err
-	}
-	if s.digest(ctx) != f.at.Digest && ctx.Err() == nil {
-		return fmt.Errorf("%w: its documents do not match its checkpoint", errUnusable)
-	}
-	return ctx.Err()
-}
-
 func (f *follower) readCheckpoint(s *Snapshot) (err error) {
 	model := modelName(f.config.Embedder)
 	f.at = checkpoint{Format: formatVersion, Model: model}
-	if raw := s.reader.Internal()[checkpointKey]; raw != nil {
+	if raw := s.stored.Note; raw != nil {
 		if f.at, err = decodeCheckpoint(raw); err != nil {
 			return err
 		}
@@ -140,6 +121,8 @@ func (f *follower) build(ctx context.Context) error {
 	}
 	began := time.Now()
 	f.rebuilds.Add(1)
+	f.building.Store(true)
+	defer f.building.Store(false)
 	f.config.Logger.Info("building the search index")
 	for !f.at.Built {
 		var questions []assertion.Question
@@ -148,7 +131,7 @@ func (f *follower) build(ctx context.Context) error {
 			if f.at.After == (assertion.Position{}) {
 				f.at.After = assertion.EndOf(view.Applied().Index)
 			}
-			questions, next, err = questionsAfter(view, f.at.Cursor, f.config.batch())
+			questions, next, err = questionsAfter(view, f.at.Cursor, maxTouched*f.config.batch())
 			return err
 		})
 		if err != nil {
@@ -209,6 +192,7 @@ func (f *follower) advance(ctx context.Context) (c *changes, err error) {
 			}
 			if changes := len(view.Keys().Changes()); err == nil && (changes > f.recounted || f.unveiled) && !view.LacksSums() && c.reached == c.applied {
 				c.recounted, f.recounted, f.unveiled = true, changes, false
+				c.changed, c.renamed = c.applied, c.applied
 			}
 			return err
 		})
@@ -289,7 +273,7 @@ func (x *Index) rest(ctx context.Context, d time.Duration) {
 // scrub looks for damage from time to time; a finding reaches the follower through health.
 func (f *follower) scrub(ctx context.Context) {
 	for sleep(ctx, scrubInterval) == nil {
-		if f.open.inspect((*Snapshot).scrub) != nil {
+		if f.open.scrub(ctx) != nil {
 			return
 		}
 	}

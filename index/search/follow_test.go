@@ -78,10 +78,10 @@ func TestFollowingEqualsBuilding(t *testing.T) {
 }
 
 func TestChangesLargerThanABatch(t *testing.T) {
-	r := newStore(t, claim("kept", "p", "kept")).start(Config{})
+	r := newStore(t, claim("kept", "p", "kept")).start(Config{smallBatch: 16})
 	r.current()
 	var entries []assertion.Entry
-	for i := range batchQuestions + 200 {
+	for i := range 500 {
 		entries = append(entries, claim(fmt.Sprint("s", i), "p", "shared"))
 	}
 	r.write(entries...)
@@ -90,6 +90,28 @@ func TestChangesLargerThanABatch(t *testing.T) {
 	r.mustEqualFresh()
 	r.write(&assertion.SourceStatus{Source: sourceOf("shared"), Retracted: true, Reason: "forged"})
 	r.mustEqualFresh()
+}
+
+// A load has several sources for a question, and describes its predicates at the end.
+func TestABacklogReadsEachQuestionOnce(t *testing.T) {
+	const questions, sources = 300, 3
+	r := newStore(t).start(Config{smallBatch: 4})
+	r.saveAndStop()
+	for source := range sources {
+		var entries []assertion.Entry
+		for i := range questions {
+			entries = append(entries, claim(fmt.Sprint("s", i), "p", fmt.Sprint("value ", source)))
+		}
+		r.write(entries...)
+	}
+	r.write(&assertion.Predicate{Name: "p", Description: "described", Values: assertion.ValuesOne})
+	loaded := r.applied.Load()
+	x := Start(interrupting{r.store, func() { r.write() }}, r.config) // and the log goes on meanwhile
+	defer x.Stop(t.Context())
+	check(t, x.Complete(t.Context(), loaded))
+	if read := x.claimsRead.Load(); read != questions*sources {
+		t.Errorf("%d claims were read, of %d", read, questions*sources)
+	}
 }
 
 // interrupting calls a function before each batch.
@@ -105,24 +127,25 @@ func (s interrupting) DiskTrouble() error {
 
 func TestInterruptedBuildContinues(t *testing.T) {
 	var entries []assertion.Entry
-	for i := range batchQuestions + 200 {
+	for i := range 200 {
 		entries = append(entries, claim(fmt.Sprint("s", i), "p", "v"))
 	}
 	s, dir := newStore(t, entries...), t.TempDir()
-	e, err := openEngine(dir)
-	check(t, err)
 	ctx, cancel := context.WithCancel(t.Context())
 	defer cancel()
-	f := &follower{Index: &Index{config: Config{Logger: slog.New(slog.DiscardHandler)}}, open: e, at: checkpoint{Format: formatVersion}}
+	f := &follower{Index: &Index{config: Config{Logger: slog.New(slog.DiscardHandler), smallBatch: 8}}, at: checkpoint{Format: formatVersion}}
 	f.store = interrupting{s, func() {
 		if f.at.Cursor != "" {
 			cancel()
 		}
 	}}
+	var err error
+	f.open, err = f.openEngine(ctx, dir)
+	check(t, err)
 	if err := f.build(ctx); !errors.Is(err, context.Canceled) {
 		t.Fatalf("the build was not interrupted: %v", err)
 	}
-	check(t, errors.Join(e.waitSaved(t.Context(), 0), e.close()))
+	check(t, f.open.Close())
 
 	s.write(retraction(claim("s0", "p", "v")), claim("before the cursor", "p", "v"))
 	r := s.start(Config{Dir: dir})
@@ -143,7 +166,6 @@ func TestIndexOnDiskIsResumedOrRebuilt(t *testing.T) {
 	saved := storeOf(t, entries[:100]).start(Config{})
 	saved.saveAndStop()
 	flip := func(data []byte) []byte { data[len(data)/2] ^= 1; return data }
-	noise := func(data []byte) []byte { rand.NewChaCha8([32]byte{}).Read(data[2*os.Getpagesize():]); return data }
 	halve := func(data []byte) []byte { return data[:len(data)/2] }
 	for name, tc := range map[string]struct {
 		log     []assertion.Entry
@@ -158,8 +180,8 @@ func TestIndexOnDiskIsResumedOrRebuilt(t *testing.T) {
 		"a longer, forked history": {log: append(entries[:50:50], history(8, 100)...)},
 		"a flipped bit":            {log: entries, files: "*.zap", damage: flip},
 		"a short segment":          {log: entries, files: "*.zap", damage: halve},
-		"a garbled root":           {log: entries, files: "root.bolt", damage: noise},
-		"an empty root":            {log: entries, files: "root.bolt", damage: func([]byte) []byte { return nil }},
+		"a garbled manifest":       {log: entries, files: "CURRENT", damage: flip},
+		"an empty manifest":        {log: entries, files: "CURRENT", damage: func([]byte) []byte { return nil }},
 	} {
 		t.Run(name, func(t *testing.T) {
 			dir := t.TempDir()
@@ -202,7 +224,7 @@ func TestDamageUnderARunningIndex(t *testing.T) {
 		},
 	} {
 		r := newStore(t, history(1, 50)...).start(Config{})
-		check(t, r.current().engine.waitSaved(t.Context(), 0))
+		check(t, r.current().engine.Flush(t.Context()))
 		damage(r)
 		wait.For(t, "the "+name+" index is rebuilt", func() bool { return r.rebuilds.Load() > 1 })
 		r.mustEqualFresh()

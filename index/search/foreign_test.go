@@ -5,8 +5,6 @@ import (
 	"sync/atomic"
 	"testing"
 
-	"github.com/blevesearch/bleve/v2/index/scorch"
-
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/tests/testkit/remnants"
 	"github.com/stemedb/stemedb/tests/testkit/strays"
@@ -17,13 +15,6 @@ func TestForeignFilesStayBesideTheIndex(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			secret := claim("Ann", "owns", "poodle zyxwquorv")
 			s := newStore(t, secret, claim("Bob", "owns", "sedan"))
-			// Files that appear in the middle of a purge are not spared, so none runs until they are there.
-			var planted atomic.Bool
-			spareForeign := scorch.RegistryEventCallbacks[spareForeignEvents]
-			scorch.RegistryEventCallbacks[spareForeignEvents] = func(e scorch.Event) bool {
-				return (planted.Load() || e.Kind != scorch.EventKindPurgerCheck) && spareForeign(e)
-			}
-			defer func() { scorch.RegistryEventCallbacks[spareForeignEvents] = spareForeign }()
 			var erased atomic.Uint64
 			r := s.start(Config{PurgeIndex: erased.Load})
 			r.saveAndStop()
@@ -32,7 +23,6 @@ func TestForeignFilesStayBesideTheIndex(t *testing.T) {
 				r.mustFind(Query{Text: "sedan"}, "Bob/owns")
 			}
 			foreign := strays.Plant(t, r.config.Dir)
-			planted.Store(true)
 			for _, owner := range []string{"Cy", "Di"} {
 				if !whileRunning {
 					r = s.start(r.config)

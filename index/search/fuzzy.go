@@ -5,8 +5,9 @@ import (
 	"sync"
 
 	"github.com/RoaringBitmap/roaring/v2"
-	segment "github.com/blevesearch/scorch_segment_api/v2"
 	"github.com/blevesearch/vellum/levenshtein"
+
+	"github.com/stemedb/stemedb/index/search/segments"
 )
 
 // maxExpansions bounds the terms that one misspelt or unfinished word stands for.
@@ -14,16 +15,18 @@ const maxExpansions = 50
 
 // expand returns the first terms with a prefix that an automaton accepts (nil accepts all)
 // and that occur in scope.
-func (s *Snapshot) expand(prefix string, accept segment.Automaton, scope *roaring.Bitmap) (terms []string) {
+func (s *Snapshot) expand(prefix string, accept segments.Automaton, scope *roaring.Bitmap) (terms []string) {
 	for i := range s.parts {
 		p, enough := &s.parts[i], len(terms)+maxExpansions
-		s.walk(p, accept, prefix, prefix+afterText, func(term string) bool {
+		for term, having := range p.Terms(prefix, prefix+afterText, accept) {
 			docs := roaring.New()
-			if s.addPostings(p.terms, []byte(term), docs); roaring.AddOffset(docs, p.base).Intersects(scope) {
-				terms = append(terms, term)
+			if having.AddTo(docs); roaring.AddOffset(docs, p.base).Intersects(scope) {
+				terms = append(terms, string(term))
 			}
-			return len(terms) < enough
-		})
+			if len(terms) == enough {
+				break
+			}
+		}
 	}
 	slices.Sort(terms)
 	terms = slices.Compact(terms)
@@ -66,7 +69,6 @@ type afterPrefix struct {
 func (a afterPrefix) Start() int              { return -len(a.prefix) }
 func (a afterPrefix) IsMatch(state int) bool  { return state >= 0 && a.rest.IsMatch(state) }
 func (a afterPrefix) CanMatch(state int) bool { return state < 0 || a.rest.CanMatch(state) }
-func (afterPrefix) WillAlwaysMatch(int) bool  { return false }
 
 func (a afterPrefix) Accept(state int, b byte) int {
 	switch {

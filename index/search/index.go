@@ -43,7 +43,9 @@ type Config struct {
 	PurgeIndex func() uint64
 	// Erasing, if not nil, reports whether further parts of an erasure are expected. A rebuild waits for them.
 	Erasing func() bool
-	Logger  *slog.Logger
+	// OnDemand leaves the index dormant until somebody needs it (demand.go).
+	OnDemand bool
+	Logger   *slog.Logger
 
 	// smallBatch, unless it is 0, takes the place of batchQuestions, so that tests can fill batches.
 	smallBatch int
@@ -59,6 +61,9 @@ type Index struct {
 	done   chan struct{}
 	// hurry wakes the follower when a reader waits for it.
 	hurry chan struct{}
+	// needed is closed, under waking, when the index ceases to be dormant. It is nil if it never was.
+	needed chan struct{}
+	waking sync.Mutex
 
 	embedder *embedding.Client // nil without a service
 	// model made the stored embeddings; see checkpoint.Fingerprint.
@@ -71,6 +76,9 @@ type Index struct {
 	rebuilds, failures, modelChanges atomic.Uint64
 
 	reads atomic.Uint64 // by clients of the node
+	// claimsRead and claimsStored are what Progress returns.
+	claimsRead, claimsStored atomic.Uint64
+	building                 atomic.Bool
 
 	standIn *standIn // of the goroutine run; nil unless an erasure is being purged
 
@@ -93,11 +101,14 @@ func Start(store Store, config Config) *Index {
 	if config.Embedder.URL != "" || config.Embedder.Locate != nil {
 		x.embedder, x.doubt = embedding.NewClient(config.Embedder, config.Logger), make(chan struct{}, 1)
 	}
+	if config.OnDemand {
+		x.needed = make(chan struct{})
+	}
 	go x.run(ctx)
 	return x
 }
 
-// Stop closes the index, and waits for that no longer than ctx allows, since the disk may
+// Stop saves and closes the index, and waits for that no longer than ctx allows, since the disk may
 // hang. What was not saved is indexed again after the next start.
 func (x *Index) Stop(ctx context.Context) {
 	if x == nil {
@@ -122,10 +133,7 @@ func (x *Index) Snapshot() (*Snapshot, error) {
 	if x.engine == nil {
 		return nil, fmt.Errorf("%w: it is being opened or rebuilt", ErrUnavailable)
 	}
-	s, err := x.engine.snapshot()
-	if err != nil {
-		return nil, err
-	}
+	s := x.engine.snapshot()
 	s.index, s.outdated = x.reached, x.purging || x.reached < erased
 	s.hasModel = len(x.storedModel()) > 0
 	return s, nil
@@ -143,6 +151,7 @@ func (x *Index) Await(ctx context.Context, logIndex uint64) (*Snapshot, error) {
 // await reports whether the index got to a log index before ctx ended. With purged, a stand-in
 // does not count.
 func (x *Index) await(ctx context.Context, logIndex uint64, purged bool) bool {
+	x.Need()
 	for ctx.Err() == nil {
 		x.mu.Lock()
 		reached, changed := x.engine != nil && x.reached >= logIndex && (!purged || !x.purging), x.changed
@@ -180,19 +189,22 @@ func (x *Index) withdraw(e *engine) {
 	}
 }
 
-// CatchingUp reports whether the index is open and has yet to reach a log index.
+// CatchingUp reports whether the index is being built, or is open and has yet to reach a log index.
 func (x *Index) CatchingUp(logIndex uint64) bool {
 	if x == nil {
 		return false
 	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
-	return x.engine != nil && x.reached < logIndex
+	return x.building.Load() || x.engine != nil && x.reached < logIndex
 }
 
 // Reached reports whether the index can be searched and has reached a log index that the store has applied.
-// If it has not, it hurries as it does for a reader.
+// If it has not, it hurries as it does for a reader. Nobody has to wait for a dormant index, so that has reached any.
 func (x *Index) Reached(logIndex uint64) bool {
+	if x.Dormant() {
+		return true
+	}
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	x.wanted = max(x.wanted, logIndex)
@@ -218,6 +230,13 @@ func (x *Index) run(ctx context.Context) {
 	if x.embedder != nil {
 		defer x.embedder.Close()
 	}
+	if x.needed != nil {
+		select {
+		case <-x.needed:
+		case <-ctx.Done():
+			return
+		}
+	}
 	defer x.closeStandIn()
 	var retired bool
 	for pause := firstRetry; ; pause = min(2*pause, lastRetry) {
@@ -236,7 +255,7 @@ func (x *Index) run(ctx context.Context) {
 			pause = firstRetry
 		}
 		x.failures.Add(1)
-		// An index that fails to save again and again may have a damaged root file.
+		// If saving fails again and again, the index may be what fills the disk.
 		if errors.Is(err, errUnusable) || errors.Is(err, errNotSaved) && pause == lastRetry {
 			x.config.Logger.Warn("discarding the search index", "reason", err.Error())
 			err = discard(x.config.Dir)

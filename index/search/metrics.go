@@ -35,11 +35,8 @@ func (x *Index) Collect(out chan<- prometheus.Metric) {
 		err := s.read(func() error {
 			applied, unembedded = s.Index(), s.with(flagUnembedded).GetCardinality()
 			refused = s.with(flagRefused).GetCardinality()
-			healthyDisk := x.store.DiskTrouble() == nil // a scrape must not hang with the disk
 			for _, p := range s.parts {
-				if questions += p.Count(); healthyDisk {
-					size += uint64(p.FileSize())
-				}
+				questions, size = questions+uint64(p.Len())-p.Deleted.GetCardinality(), size+uint64(p.FileSize())
 			}
 			return nil
 		})

@@ -1,12 +1,13 @@
 package search
 
 import (
-	"bytes"
 	"cmp"
 	"math"
 	"slices"
 
 	"github.com/RoaringBitmap/roaring/v2"
+
+	"github.com/stemedb/stemedb/index/search/segments"
 )
 
 // ranked is a document with its score.
@@ -21,10 +22,10 @@ type ranked struct {
 // bestFirst breaks ties by the shorter name, of which a match covers more, and then
 // alphabetically, so that every node gives the same order.
 func bestFirst(a, b ranked) int {
-	if order := cmp.Or(cmp.Compare(b.score, a.score), cmp.Compare(len(a.id), len(b.id))); order != 0 {
+	if order := cmp.Compare(b.score, a.score); order != 0 {
 		return order
 	}
-	return bytes.Compare(a.id, b.id)
+	return segments.CompareIDs(a.id, b.id)
 }
 
 // top keeps the best of the documents that it is offered.
@@ -55,6 +56,21 @@ func (t *top) offer(doc uint32, score float64) bool {
 		t.bar = t.sorted()[t.limit-1]
 	}
 	return true
+}
+
+// offerTied offers documents of one score. A common word gives very many the same one, but a segment
+// numbers its documents in the order that breaks ties, so only the names of its first ones are read.
+func (t *top) offerTied(docs *roaring.Bitmap, score float64) {
+	for tied := docs.Iterator(); tied.HasNext(); {
+		p, _ := t.snapshot.locate(tied.PeekNext())
+		end := p.base + p.Len()
+		for wanted := t.limit; wanted > 0 && tied.HasNext() && tied.PeekNext() < end; wanted-- {
+			if !t.offer(tied.Next(), score) {
+				break
+			}
+		}
+		tied.AdvanceIfNeeded(end)
+	}
 }
 
 func (t *top) sorted() []ranked {

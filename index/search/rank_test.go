@@ -14,13 +14,13 @@ import (
 func TestRankingEqualsSortingEverything(t *testing.T) {
 	random := rand.New(rand.NewPCG(24, 1))
 	r := newStore(t).start(Config{})
-	for _, size := range []int{largeSegment, 7, largeSegment + 100, 30} {
+	for _, size := range []int{1000, 7, 1100, 30} {
 		var entries []assertion.Entry
 		for range size {
 			entries = append(entries, claim(fmt.Sprint(random.Uint32()), "p", "same"))
 		}
 		r.write(entries...)
-		check(t, r.current().sortSegments(t.Context()))
+		r.current()
 	}
 	s := r.current()
 	some := func() *roaring.Bitmap {

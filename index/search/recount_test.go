@@ -38,6 +38,25 @@ func TestAPublicationIsFoundOnceItHasEnded(t *testing.T) {
 	r.mustEqualFresh()
 }
 
+// A document that was written during a publication has not seen it, however late that was.
+func TestAWriteDuringAPublicationDoesNotHideIt(t *testing.T) {
+	s, stage := newStore(t), assertion.Hash{1}
+	s.apply(func(b *index.Batch) error { return b.RaiseFormat(index.SliceFormat) })
+	var staged []assertion.Entry
+	for i := range 3 * maxEvents {
+		staged = append(staged, claim(fmt.Sprint("s", i), "note", "staged"))
+	}
+	s.write(indextest.Staged(stage, staged...)...)
+	s.write(indextest.Publishing(stage))
+	r := s.start(Config{smallBatch: 1})
+	s.apply(func(b *index.Batch) error { return b.Slice(8 * 2 * maxEvents) })
+	s.write(claim("s0", "note", "direct"))
+	r.mustFind(Query{Text: "direct"}, "s0/note")
+	r.mustFind(Query{Text: "staged"})
+	s.apply(func(b *index.Batch) error { return b.Slice(index.SliceSteps) })
+	r.mustEqualFresh()
+}
+
 // Without sums, the document of a large question is made in another way. It must not stay so.
 func TestDocumentsMadeDuringARecountAreMadeAgain(t *testing.T) {
 	s := newStore(t)

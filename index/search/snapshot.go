@@ -9,16 +9,16 @@ import (
 	"strings"
 
 	"github.com/RoaringBitmap/roaring/v2"
-	"github.com/blevesearch/bleve/v2/index/scorch"
-	segment "github.com/blevesearch/scorch_segment_api/v2"
 	"github.com/fxamacker/cbor/v2"
+
+	"github.com/stemedb/stemedb/index/search/segments"
 )
 
 // Snapshot is the search index at one moment. It may be used by one goroutine at a time,
 // and must be closed.
 type Snapshot struct {
 	engine   *engine
-	reader   *scorch.IndexSnapshot
+	stored   *segments.Snapshot
 	parts    []part
 	size     uint32 // above every document number
 	index    uint64
@@ -30,40 +30,23 @@ type Snapshot struct {
 
 // part is one segment, whose documents are numbered from base.
 type part struct {
-	*scorch.SegmentSnapshot
-	base       uint32
-	terms, ids segment.TermDictionary
-	order      []uint32 // see tieOrders; may be nil
+	segments.Part
+	base uint32
 }
 
-func (e *engine) snapshot() (*Snapshot, error) {
-	reader, err := e.scorch.Reader()
-	if err != nil {
-		return nil, err
+func (e *engine) snapshot() *Snapshot {
+	s := &Snapshot{engine: e, stored: e.Snapshot()}
+	s.parts = make([]part, len(s.stored.Parts))
+	for i, p := range s.stored.Parts {
+		s.parts[i] = part{p, s.size}
+		s.size += p.Len()
 	}
-	s := &Snapshot{engine: e, reader: reader.(*scorch.IndexSnapshot)}
-	err = s.read(func() error {
-		for _, seg := range s.reader.Segments() {
-			terms, termsErr := seg.Segment().Dictionary(termsField)
-			ids, idsErr := seg.Segment().Dictionary(idField)
-			s.ok(errors.Join(termsErr, idsErr))
-			s.parts = append(s.parts, part{seg, s.size, terms, ids, (*e.orders.Load())[seg.Id()]})
-			s.size += uint32(seg.FullSize())
-		}
-		return nil
-	})
-	if err != nil {
-		return nil, errors.Join(err, s.Close())
-	}
-	return s, nil
+	return s
 }
 
 // inspect reads from a snapshot of its own.
 func (e *engine) inspect(look func(*Snapshot) error) error {
-	s, err := e.snapshot()
-	if err != nil {
-		return err
-	}
+	s := e.snapshot()
 	defer s.Close()
 	return s.read(func() error { return look(s) })
 }
@@ -76,7 +59,7 @@ func (s *Snapshot) Index() uint64 { return s.index }
 func (s *Snapshot) Outdated() bool { return s.outdated }
 
 // Close releases the snapshot.
-func (s *Snapshot) Close() error { return s.reader.Close() }
+func (s *Snapshot) Close() error { return s.stored.Close() }
 
 // read runs lookups. If they meet damage, it has the index rebuilt and returns ErrUnavailable.
 func (s *Snapshot) read(lookups func() error) error {
@@ -91,21 +74,14 @@ func (s *Snapshot) read(lookups func() error) error {
 	return err
 }
 
-func (s *Snapshot) ok(err error) bool {
-	if s.err == nil {
-		s.err = err
-	}
-	return err == nil
-}
-
 // finder adds documents of one segment to a set, by their numbers in it.
 type finder func(p *part, into *roaring.Bitmap)
 
 // collect unites the live documents that find adds for each segment.
 func (s *Snapshot) collect(find finder) *roaring.Bitmap {
 	return s.unite(func(p *part, into *roaring.Bitmap) {
-		if find(p, into); !into.IsEmpty() && p.Deleted() != nil {
-			into.AndNot(p.Deleted())
+		if find(p, into); !into.IsEmpty() {
+			into.AndNot(p.Deleted)
 		}
 	})
 }
@@ -123,46 +99,27 @@ func (s *Snapshot) unite(find finder) *roaring.Bitmap {
 	return docs
 }
 
-func (s *Snapshot) addPostings(dictionary segment.TermDictionary, term []byte, into *roaring.Bitmap) {
-	list, err := dictionary.PostingsList(term, nil, nil)
-	if !s.ok(err) || list.Count() == 0 {
-		return
-	}
-	postings := list.Iterator(false, false, false, nil).(segment.OptimizablePostingsIterator)
-	if doc, single := postings.DocNum1Hit(); single {
-		into.Add(uint32(doc))
-	} else if docs := postings.ActualBitmap(); list.Count() < 64 { // a union would copy whole containers
-		into.AddMany(docs.ToArray())
-	} else {
-		into.Or(docs)
-	}
-}
-
 // all returns the live documents. It avoids AddRange, whose run containers become slow
 // once deletions have cut them up.
 func (s *Snapshot) all() *roaring.Bitmap {
 	dense := slices.Repeat([]uint64{math.MaxUint64}, int(s.size/64)+1)
 	dense[s.size/64] = 1<<(s.size%64) - 1
 	for _, p := range s.parts {
-		if deleted := p.Deleted(); deleted != nil {
-			for local := range deleted.Iterate {
-				doc := p.base + local
-				dense[doc/64] &^= 1 << (doc % 64)
-			}
+		for local := range p.Deleted.Iterate {
+			doc := p.base + local
+			dense[doc/64] &^= 1 << (doc % 64)
 		}
 	}
 	return roaring.FromDense(dense, false)
 }
 
 // with returns the documents that have any of the terms.
-func (s *Snapshot) with(terms ...string) *roaring.Bitmap { return s.collect(s.postings(terms)) }
+func (s *Snapshot) with(terms ...string) *roaring.Bitmap { return s.collect(postings(terms)) }
 
-func (s *Snapshot) postings(terms []string) finder {
-	var key []byte
+func postings(terms []string) finder {
 	return func(p *part, into *roaring.Bitmap) {
 		for _, term := range terms {
-			key = append(key[:0], term...)
-			s.addPostings(p.terms, key, into)
+			p.Postings(term).AddTo(into)
 		}
 	}
 }
@@ -170,10 +127,9 @@ func (s *Snapshot) postings(terms []string) finder {
 // between returns the documents with a term from first to last, both included.
 func (s *Snapshot) between(first, last string) *roaring.Bitmap {
 	return s.collect(func(p *part, into *roaring.Bitmap) {
-		s.walk(p, nil, first, last, func(term string) bool {
-			s.addPostings(p.terms, []byte(term), into)
-			return true
-		})
+		for _, docs := range p.Terms(first, last, nil) {
+			docs.AddTo(into)
+		}
 	})
 }
 
@@ -191,45 +147,36 @@ func (s *Snapshot) below(prefix string) *roaring.Bitmap {
 	return s.between(termSubject+prefix, termSubject+prefix+afterText)
 }
 
-func (s *Snapshot) walk(p *part, accept segment.Automaton, first, last string, visit func(term string) bool) {
-	if first > last {
-		return
-	}
-	for terms := p.terms.AutomatonIterator(accept, []byte(first), []byte(last+"\x00")); ; {
-		entry, err := terms.Next()
-		if !s.ok(err) || entry == nil || !visit(entry.Term) {
-			return
-		}
-	}
-}
-
-func (s *Snapshot) locate(doc uint32) (p *part, local uint64) {
+func (s *Snapshot) locate(doc uint32) (p *part, local uint32) {
 	p = &s.parts[sort.Search(len(s.parts), func(i int) bool { return s.parts[i].base > doc })-1]
-	return p, uint64(doc - p.base)
+	return p, doc - p.base
 }
 
 // id is valid until the snapshot is closed.
 func (s *Snapshot) id(doc uint32) []byte {
 	p, local := s.locate(doc)
-	id, err := p.DocID(local)
-	s.ok(err)
+	id, _ := p.Document(local)
 	return id
 }
 
-func (s *Snapshot) record(doc uint32) (r record) {
+func (s *Snapshot) record(doc uint32) record {
 	p, local := s.locate(doc)
-	s.ok(p.VisitDocument(local, func(field string, _ byte, value []byte, _ []uint64) bool {
-		return field != termsField || s.ok(cbor.Unmarshal(value, &r))
-	}))
-	return r
+	_, stored := p.Document(local)
+	return s.decode(stored)
 }
 
 // find returns the record of a document; the zero record if there is none.
 func (s *Snapshot) find(id string) record {
-	key := []byte(id)
-	docs := s.collect(func(p *part, into *roaring.Bitmap) { s.addPostings(p.ids, key, into) })
-	if docs.IsEmpty() {
+	stored, found := s.stored.Find([]byte(id))
+	if !found {
 		return record{}
 	}
-	return s.record(docs.Minimum())
+	return s.decode(stored)
+}
+
+func (s *Snapshot) decode(stored []byte) (r record) {
+	if err := cbor.Unmarshal(stored, &r); s.err == nil {
+		s.err = err
+	}
+	return r
 }

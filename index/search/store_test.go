@@ -149,7 +149,7 @@ func (r running) current() *Snapshot {
 
 // saveAndStop leaves a current index on disk.
 func (r running) saveAndStop() {
-	check(r.t, r.current().engine.waitSaved(r.t.Context(), 0))
+	check(r.t, r.current().engine.Flush(r.t.Context()))
 	r.Stop(r.t.Context())
 }
 
@@ -203,14 +203,13 @@ func (r running) contents() map[string][]string {
 		contents[id] = append(contents[id], fmt.Sprint(r))
 	}
 	for _, p := range s.parts {
-		s.walk(&p, nil, "\x00", afterText, func(term string) bool {
+		for term, having := range p.Terms("", afterText, nil) {
 			docs := roaring.New()
-			s.addPostings(p.terms, []byte(term), docs)
+			having.AddTo(docs)
 			for doc := range roaring.Values(roaring.And(roaring.AddOffset(docs, p.base), live)) {
-				contents[string(s.id(doc))] = append(contents[string(s.id(doc))], term)
+				contents[string(s.id(doc))] = append(contents[string(s.id(doc))], string(term))
 			}
-			return true
-		})
+		}
 	}
 	check(r.t, s.err)
 	return contents

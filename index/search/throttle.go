@@ -2,62 +2,36 @@ package search
 
 import (
 	"context"
-	"time"
+	"runtime"
 
 	"github.com/stemedb/stemedb/internal/pace"
 )
 
-// Clients are active if they read or write at least activeClaims in a throttleWindow.
-const (
-	throttleWindow = 100 * time.Millisecond
-	activeClaims   = 10
-	// calmWindows without them end the throttling: large writes arrive far apart.
-	calmWindows = 3
-)
+// maxLanes bounds the goroutines that index a backlog, each of which holds a batch in memory.
+const maxLanes = 4
 
 // NoteRead tells the index of a client's read, so that indexing can give way to it.
 func (x *Index) NoteRead() { x.reads.Add(1) }
 
-// throttle cuts the indexing of a backlog into small slices, from when it finds the machine
-// busy with clients until they have gone.
-type throttle struct {
-	activity     func() uint64 // grows with each read and each new claim
-	busy, urgent func() bool
+// activity grows with each read of a client and with each new claim.
+func (x *Index) activity(ctx context.Context) uint64 { return x.reads.Load() + x.storedClaims(ctx) }
 
-	pacer    pace.Pacer
-	lookedAt time.Time
-	seen     uint64
-	left     int // windows until the throttling ends
+func (x *Index) newThrottle(ctx context.Context, urgent func() bool) *pace.Throttle {
+	return &pace.Throttle{Activity: func() uint64 { return x.activity(ctx) }, Awaited: urgent}
 }
 
-func (f *follower) newThrottle(ctx context.Context) *throttle {
-	return &throttle{
-		activity: func() uint64 { return f.reads.Load() + f.storedClaims(ctx) },
-		busy:     new(pace.Gauge).Busy,
-		urgent:   func() bool { return !f.at.Built || f.awaited() },
-	}
+// laneCount decides, round by round, how many goroutines index a backlog.
+type laneCount struct {
+	looked bool
+	seen   uint64 // the activity before the last round
 }
 
-// step is called between two documents. It returns the error of a context that has ended.
-func (t *throttle) step(ctx context.Context) error {
-	if t.urgent() {
-		return ctx.Err()
+// next gives a backlog all processors if a search waits for it, or if clients have left the node
+// alone during the last round.
+func (l *laneCount) next(activity uint64, awaited bool) int {
+	alone := l.looked && activity < l.seen+fewClaims
+	if l.looked, l.seen = true, activity; alone || awaited {
+		return min(runtime.GOMAXPROCS(0), maxLanes)
 	}
-	if time.Since(t.lookedAt) >= throttleWindow {
-		t.look()
-	}
-	if t.left == 0 {
-		return ctx.Err()
-	}
-	return t.pacer.Step(ctx)
-}
-
-func (t *throttle) look() {
-	activity, busy := t.activity(), t.busy()
-	if active := !t.lookedAt.IsZero() && activity >= t.seen+activeClaims; active && (busy || t.left > 0) {
-		t.left = calmWindows
-	} else {
-		t.left = max(0, t.left-1)
-	}
-	t.lookedAt, t.seen = time.Now(), activity
+	return 1
 }

@@ -3,20 +3,27 @@ package search
 import (
 	"context"
 	"errors"
+	"fmt"
 	"maps"
 	"slices"
+	"sync"
 	"time"
+
+	"github.com/fxamacker/cbor/v2"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/index/search/segments"
 )
 
-// A batch is gathered from about batchQuestions. It is cut short at batchTerms, which
+// A batch is gathered from at most batchQuestions. It is cut short at batchBytes, which
 // bounds its memory, and after longestView.
 const (
 	batchQuestions = 4096
-	batchTerms     = 200_000
+	batchBytes     = 4 << 20
 	longestView    = time.Second
+	// aheadQuestions are read from the store together.
+	aheadQuestions = 256
 )
 
 // embeddings are vectors by the hash of their text.
@@ -25,10 +32,10 @@ type embeddings map[uint64][]float32
 // catchUp is update for the questions of some changes. Documents are always made from
 // the newest state, so in a backlog many of them reflect that change already.
 func (f *follower) catchUp(ctx context.Context, c *changes, progress func(*checkpoint)) error {
-	questions, changed := slices.Collect(maps.Keys(c.Questions)), c.last.Index
-	if changed <= f.lastRead.Load() {
+	questions := slices.Collect(maps.Keys(c.Questions))
+	if c.changed <= f.lastRead.Load() {
 		err := f.open.inspect(func(s *Snapshot) error {
-			questions = slices.DeleteFunc(questions, func(q assertion.Question) bool { return s.find(documentID(q)).Read >= changed })
+			questions = slices.DeleteFunc(questions, func(q assertion.Question) bool { return s.find(documentID(q)).Read >= c.changed })
 			return nil
 		})
 		if err != nil {
@@ -38,125 +45,132 @@ func (f *follower) catchUp(ctx context.Context, c *changes, progress func(*check
 	return f.update(ctx, questions, nil, progress)
 }
 
-// update computes the documents of questions again and writes those that differ. If
-// progress is not nil, it moves the checkpoint of the last batch.
-func (f *follower) update(ctx context.Context, questions []assertion.Question, fresh embeddings, progress func(*checkpoint)) (err error) {
+// update computes the documents of questions again and writes those that differ. It works in rounds,
+// each of which fills some batches from one view. If progress is not nil, it moves the checkpoint of the last round.
+func (f *follower) update(ctx context.Context, questions []assertion.Question, fresh embeddings, progress func(*checkpoint)) error {
 	f.writing.Lock()
 	defer f.writing.Unlock()
 	questions = slices.Compact(slices.SortedFunc(slices.Values(questions), assertion.Question.Compare))
-	throttle := f.newThrottle(ctx)
-	writer := batchWriter{follower: f}
-	defer func() { err = errors.Join(err, writer.wait()) }()
+	throttle := f.newThrottle(ctx, func() bool { return !f.at.Built || f.awaited() })
+	var lanes laneCount
 	for more := true; more; more = len(questions) > 0 {
 		if err := f.waitForDisk(ctx); err != nil {
 			return err
 		}
-		// The snapshot may lack the batch that is being written, which has other questions.
-		err := f.open.inspect(func(before *Snapshot) error {
-			u := revision{batch: newBatch(), before: before, embeds: f.Embeds(), fresh: fresh, donor: f.donor}
-			err := f.withView(ctx, func(view *index.View) (err error) {
-				u.at, u.reader = f.at, newFactReader(view)
-				questions, err = u.fill(ctx, view, questions, throttle)
-				return err
-			})
-			if err != nil {
-				return err
-			}
-			if len(questions) == 0 && progress != nil {
-				progress(&u.at)
-			}
-			return writer.start(ctx, u.batch, u.at)
-		})
-		if err != nil {
+		var round []*revision
+		round, questions = f.divide(questions, lanes.next(f.activity(ctx), f.awaited()), fresh)
+		if err := f.withView(ctx, func(view *index.View) error { return f.fillAll(ctx, view, round, throttle.Step) }); err != nil {
 			return err
 		}
-	}
-	return nil
-}
-
-// batchWriter writes one batch while the follower fills the next, which takes about as long.
-type batchWriter struct {
-	*follower
-	done chan error // nil unless a batch is being written
-	// before is the checkpoint that holds if that fails.
-	before checkpoint
-}
-
-// start waits for the previous batch, and moves the follower's checkpoint to that of the new one.
-func (w *batchWriter) start(ctx context.Context, b *batch, at checkpoint) error {
-	if err := w.wait(); err != nil {
-		return err
-	}
-	done := make(chan error, 1)
-	w.done, w.before, w.at = done, w.at, at
-	w.lastRead.Store(at.Seen.Index)
-	go func() { done <- w.open.inspect(func(*Snapshot) error { return w.open.write(ctx, b, at) }) }()
-	return nil
-}
-
-func (w *batchWriter) wait() error {
-	if w.done == nil {
-		return nil
-	}
-	err := <-w.done
-	if w.done = nil; err != nil {
-		w.at = w.before
-	}
-	return err
-}
-
-// revision is a batch in the making, with the checkpoint that holds once it is written.
-type revision struct {
-	batch  *batch
-	at     checkpoint
-	before *Snapshot
-	donor  *Snapshot
-	reader *factReader
-	embeds bool
-	fresh  embeddings
-}
-
-// fill revises questions until the batch is full, and returns the rest.
-func (u *revision) fill(ctx context.Context, view *index.View, questions []assertion.Question, t *throttle) ([]assertion.Question, error) {
-	began := time.Now()
-	for n := 0; len(questions) > 0 && u.batch.terms < batchTerms && time.Since(began) < longestView; n++ {
-		if err := t.step(ctx); err != nil {
-			return nil, err
-		}
-		if n%page == 0 {
-			if err := view.ReadAhead(questions[:min(len(questions), page)]); err != nil {
-				return nil, err
+		at, batches := f.at, make([]*segments.Batch, len(round))
+		for i, u := range slices.Backward(round) {
+			if batches[i] = &u.batch; len(u.questions) > 0 {
+				questions = slices.Concat(u.questions, questions)
 			}
+			at.anchor(u.at.Anchor, u.at.AnchorAt)
+			f.lastRead.Store(u.horizon)
 		}
-		if err := u.revise(questions[0]); err != nil {
-			return nil, err
+		if len(questions) == 0 && progress != nil {
+			progress(&at)
 		}
-		questions = questions[1:]
+		if err := f.open.write(ctx, at, batches...); err != nil {
+			return err
+		}
+		f.at = at
 	}
-	return questions, ctx.Err()
+	return nil
+}
+
+// divide gives the first questions to the revisions of one round, of which there is at least one.
+func (f *follower) divide(questions []assertion.Question, lanes int, fresh embeddings) (round []*revision, rest []assertion.Question) {
+	batch := f.config.batch()
+	lanes = min(lanes, 1+4*len(questions)/batch)
+	for share := min(batch, len(questions)/lanes+1); len(round) == 0 || len(round) < lanes && len(questions) > 0; {
+		n := min(share, len(questions))
+		round, questions = append(round, &revision{follower: f, questions: questions[:n], fresh: fresh}), questions[n:]
+	}
+	return round, questions
+}
+
+// fillAll fills the batches of a round in parallel. Only the first one is paced, since there are no
+// others while clients need the processors.
+func (f *follower) fillAll(ctx context.Context, view *index.View, round []*revision, pace func(context.Context) error) error {
+	f.claimsStored.Store(view.Count())
+	errs := make([]error, len(round))
+	var others sync.WaitGroup
+	for i, u := range round[1:] {
+		fork := view.Fork().(*index.View)
+		others.Go(func() { errs[1+i] = errors.Join(u.fill(ctx, fork, context.Context.Err), fork.Close()) })
+	}
+	errs[0] = round[0].fill(ctx, view, pace)
+	others.Wait()
+	return errors.Join(errs...)
+}
+
+// revision is a batch in the making.
+type revision struct {
+	follower *follower
+	// questions are those that it has yet to revise.
+	questions []assertion.Question
+	fresh     embeddings
+
+	batch         segments.Batch
+	at            checkpoint // a copy of the follower's
+	horizon       uint64     // of the view
+	before, donor *Snapshot
+	reader        *factReader
+}
+
+// fill revises questions until the batch is full.
+func (u *revision) fill(ctx context.Context, view *index.View, pace func(context.Context) error) error {
+	u.at, u.horizon, u.reader = u.follower.at, view.Horizon(), newFactReader(view)
+	if donor := u.follower.donor; donor != nil {
+		u.donor = new(*donor) // which has its own failures
+	}
+	return u.follower.open.inspect(func(before *Snapshot) error {
+		u.before = before
+		for n, began := 0, time.Now(); len(u.questions) > 0 && u.batch.Size() < batchBytes && (n == 0 || time.Since(began) < longestView); n++ {
+			if err := pace(ctx); err != nil {
+				return err
+			}
+			if n%aheadQuestions == 0 {
+				if err := view.ReadAhead(u.questions[:min(len(u.questions), aheadQuestions)]); err != nil {
+					return err
+				}
+			}
+			if err := u.revise(u.questions[0]); err != nil {
+				return err
+			}
+			u.questions = u.questions[1:]
+		}
+		u.batch.Seal()
+		return ctx.Err()
+	})
 }
 
 func (u *revision) revise(q assertion.Question) error {
-	old := u.before.find(documentID(q))
+	id := documentID(q)
 	facts, err := u.reader.read(q)
 	if err != nil {
 		return err
 	}
 	if facts == nil {
-		u.batch.Delete(documentID(q))
-		u.at.Digest -= old.Sum
+		u.batch.Delete(id)
 		return nil
 	}
-	u.at.anchor(facts.claims)
-	d := u.reader.document(facts)
-	if u.embeds || u.at.Fingerprint != nil { // embeddings outlast a time without their model
+	for _, claim := range facts.claims {
+		u.at.anchor(claim.Hash, claim.Commit)
+	}
+	u.follower.claimsRead.Add(uint64(len(facts.claims)))
+	old, d := u.before.find(id), u.reader.document(facts, &u.batch)
+	if u.follower.Embeds() || u.at.Fingerprint != nil { // embeddings outlast a time without their model
 		text := hashOf(facts.sentence())
 		if vector, ok := u.fresh[text]; ok {
 			d.Embedded, d.Embedding = text, vector
 		} else if old.Embedded == text && len(u.at.Fingerprint) > 0 {
 			d.Embedded, d.Embedding = text, old.Embedding
 		} else if u.donor != nil {
-			d.inherit(u.donor, text)
+			d.inherit(u.donor, id, text)
 		}
 		d.flag(flagUnembedded, d.Embedded == 0)
 		d.flag(flagRefused, d.Embedded != 0 && len(d.Embedding) == 0)
@@ -164,9 +178,14 @@ func (u *revision) revise(q assertion.Question) error {
 	}
 	adopting := u.at.Fingerprint != nil && len(u.at.Fingerprint) == 0 // the old document may lack flagUnembedded
 	if !adopting && d.Sum == old.Sum && d.Embedded == old.Embedded && len(d.Embedding) == len(old.Embedding) {
+		u.batch.Drop()
 		return nil
 	}
-	u.at.Digest += d.Sum - old.Sum
-	d.Read = u.at.Seen.Index
-	return u.batch.put(d)
+	d.Read = u.horizon
+	stored, err := cbor.Marshal(&d.record)
+	if err != nil {
+		return fmt.Errorf("encode a document: %w", err)
+	}
+	u.batch.Put(id, stored)
+	return nil
 }

@@ -5,10 +5,12 @@ import (
 	"errors"
 	"slices"
 	"sync"
+	"weak"
 
 	"github.com/RoaringBitmap/roaring/v2"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/search/segments"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
@@ -29,7 +31,7 @@ type codeTable struct {
 // Segments never change, so deletions and restarts need no care here.
 type codeCache struct {
 	mu       sync.Mutex
-	segments map[uint64]map[int]codeTable
+	segments map[weak.Pointer[segments.Segment]]map[int]codeTable
 }
 
 // codeTables returns a table for each part, and forgets the segments that are gone.
@@ -37,14 +39,15 @@ func (s *Snapshot) codeTables(length int) []codeTable {
 	cache := &s.engine.codes
 	cache.mu.Lock()
 	defer cache.mu.Unlock()
-	tables, live := make([]codeTable, len(s.parts)), map[uint64]map[int]codeTable{}
+	tables, live := make([]codeTable, len(s.parts)), map[weak.Pointer[segments.Segment]]map[int]codeTable{}
 	for i := range s.parts {
 		p := &s.parts[i]
-		byLength, ok := cache.segments[p.Id()]
+		key := weak.Make(p.Segment)
+		byLength, ok := cache.segments[key]
 		if !ok {
 			byLength = s.loadCodes(p)
 		}
-		live[p.Id()], tables[i] = byLength, byLength[length]
+		live[key], tables[i] = byLength, byLength[length]
 	}
 	cache.segments = live
 	return tables
@@ -52,7 +55,7 @@ func (s *Snapshot) codeTables(length int) []codeTable {
 
 func (s *Snapshot) loadCodes(p *part) map[int]codeTable {
 	byLength, docs := map[int]codeTable{}, roaring.New()
-	s.addPostings(p.terms, []byte(flagVectors), docs)
+	p.Postings(flagVectors).AddTo(docs)
 	for doc := range roaring.Values(docs) {
 		for _, v := range s.record(p.base + doc).Vectors {
 			t := byLength[v.Len]

@@ -161,7 +161,7 @@ func (m *matcher) plausible(parts []string) bool {
 
 // add lets the documents with any of the terms match some words, and reports whether there are any.
 func (m *matcher) add(words []*word, weight float64, terms ...string) bool {
-	docs := m.snapshot.unite(m.snapshot.postings(terms)) // the scope has no deleted ones
+	docs := m.snapshot.unite(postings(terms)) // the scope has no deleted ones
 	if docs.And(m.scope); docs.IsEmpty() {
 		return false
 	}

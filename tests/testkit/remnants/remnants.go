@@ -1,6 +1,6 @@
 // Package remnants searches files for a word as an examiner of the disk would: in their raw
-// bytes, in the decompressed keys and values of Pebble's tables, deleted ones included, and in
-// the dictionaries and stored fields of search segments.
+// bytes, and in the decompressed keys and values of Pebble's tables, deleted ones included. The
+// segments of the search index are not compressed.
 package remnants
 
 import (
@@ -13,8 +13,6 @@ import (
 	"strings"
 	"testing"
 
-	segment "github.com/blevesearch/scorch_segment_api/v2"
-	zap "github.com/blevesearch/zapx/v17"
 	"github.com/cockroachdb/pebble/v2"
 	"github.com/cockroachdb/pebble/v2/sstable"
 )
@@ -55,8 +53,6 @@ func decode(path string, see func([]byte)) error {
 	switch filepath.Ext(path) {
 	case ".sst":
 		return decodeTable(content, see)
-	case ".zap":
-		return decodeSegment(path, see)
 	case ".blob":
 		return errors.New("blob files are compressed, and this package cannot read them")
 	}
@@ -85,36 +81,4 @@ func decodeTable(content []byte, see func([]byte)) error {
 		see(value)
 	}
 	return it.Error()
-}
-
-func decodeSegment(path string, see func([]byte)) error {
-	s, err := new(zap.ZapPlugin).Open(path)
-	if err != nil {
-		return err
-	}
-	defer s.Close()
-	for _, field := range s.Fields() {
-		err = errors.Join(err, decodeTerms(s, field, see))
-	}
-	for doc := range s.Count() {
-		err = errors.Join(err, s.VisitStoredFields(doc, func(_ string, _ byte, value []byte, _ []uint64) bool {
-			see(value)
-			return true
-		}))
-	}
-	return err
-}
-
-func decodeTerms(s segment.Segment, field string, see func([]byte)) error {
-	dictionary, err := s.Dictionary(field)
-	if err != nil {
-		return err
-	}
-	for terms := dictionary.AutomatonIterator(nil, nil, nil); ; {
-		entry, err := terms.Next()
-		if err != nil || entry == nil {
-			return err
-		}
-		see([]byte(entry.Term))
-	}
 }
