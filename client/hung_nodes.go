@@ -161,9 +161,13 @@ func (b beating) Read(p []byte) (int, error) {
 
 func (p *pulse) of(body io.ReadCloser) io.ReadCloser { return beating{body, p} }
 
-// ofRequest watches the body of a request, also where the transport sends it again.
+// smallBody is what the network takes at once, so that watching it says nothing.
+const smallBody = 4 << 10
+
+// ofRequest watches the body of a request, also where the transport sends it again. net/http sends
+// the headers ahead of a body that is watched, which wakes the node twice.
 func (p *pulse) ofRequest(r *http.Request) {
-	if r.ContentLength == 0 {
+	if r.ContentLength <= smallBody {
 		return
 	}
 	again := r.GetBody
