@@ -2,7 +2,6 @@ package console
 
 import (
 	"context"
-	"html/template"
 	"log/slog"
 	"net/http"
 	"strings"
@@ -57,7 +56,7 @@ type Config struct {
 // Console is the http.Handler for / and everything below /console.
 type Console struct {
 	config    Config
-	templates map[string]*template.Template
+	templates sync.Map // by name, the function that returns the parsed template
 	handler   http.Handler
 	uploads   chan struct{} // a slot for each file that is being read
 
@@ -70,11 +69,7 @@ const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 
 
 // New makes a Console.
 func New(config Config) (*Console, error) {
-	templates, err := parseTemplates()
-	if err != nil {
-		return nil, err
-	}
-	c := &Console{config: config, templates: templates, uploads: make(chan struct{}, concurrentUploads)}
+	c := &Console{config: config, uploads: make(chan struct{}, concurrentUploads)}
 	mux := http.NewServeMux()
 	for pattern, handler := range c.routes() {
 		mux.Handle(pattern, gzhttp.GzipHandler(handler))

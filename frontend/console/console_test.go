@@ -1,6 +1,8 @@
 package console
 
 import (
+	"io/fs"
+	"path"
 	"strings"
 	"testing"
 	"time"
@@ -95,8 +97,23 @@ func TestALinkWorksOnceAndNotForLong(t *testing.T) {
 	}
 }
 
+func TestEveryPageParsesAndNoneBeforeItIsShown(t *testing.T) {
+	pages, err := fs.Glob(files, "templates/*.html")
+	if err != nil || len(pages) == 0 {
+		t.Fatalf("%d pages: %v", len(pages), err)
+	}
+	for _, file := range pages {
+		if page, err := parsePage(strings.TrimSuffix(path.Base(file), ".html")); err != nil || page.Lookup("main") == nil {
+			t.Errorf("%s defines no main: %v", file, err)
+		}
+	}
+	if allocations := testing.AllocsPerRun(1, func() { _, _ = New(Config{}) }); allocations > 20_000 {
+		t.Errorf("a console that nobody has visited took %.0f allocations", allocations)
+	}
+}
+
 func TestOnlyAReportedDigestDiffers(t *testing.T) {
-	templates, err := parseTemplates()
+	cluster, err := parsePage("cluster")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -106,7 +123,7 @@ func TestOnlyAReportedDigestDiffers(t *testing.T) {
 		"agrees":  {State: "alive", AppliedIndex: 7, DigestAgrees: true},
 	} {
 		var row strings.Builder
-		err := templates["cluster"].ExecuteTemplate(&row, "node", status.NodeOf(member, nil))
+		err := cluster.ExecuteTemplate(&row, "node", status.NodeOf(member, nil))
 		if err != nil || !strings.Contains(row.String(), want) {
 			t.Errorf("the row does not say %q (%v): %s", want, err, row.String())
 		}

@@ -4,10 +4,10 @@ import (
 	"bytes"
 	"cmp"
 	"embed"
-	"fmt"
 	"html/template"
+	"io"
 	"net/http"
-	"strings"
+	"sync"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -34,43 +34,32 @@ type page struct {
 	Notice string
 }
 
-// parseTemplates joins each page with the layout and the shared parts.
-func parseTemplates() (map[string]*template.Template, error) {
-	shared, err := template.New("").Funcs(template.FuncMap{
+// parsePage joins a page with the layout and the shared parts.
+func parsePage(name string) (*template.Template, error) {
+	return template.New("").Funcs(template.FuncMap{
 		"address": address, "clip": clip, "visible": visible, "sentence": sentence, "words": words,
 		"day": day, "moment": moment, "percent": percent, "count": count, "digits": digits, "fixed": fixed,
 		"finding": findingText, "attribution": v1.Attribution, "classes": assertion.SourceClasses,
 		"classExample": classExample, "classAgeing": classAgeing, "fullStop": fullStop, "valueText": valueText,
 		"list": func(items ...string) []string { return items },
-	}).ParseFS(files, "templates/shared/*.html")
+	}).ParseFS(files, "templates/shared/*.html", "templates/"+name+".html")
+}
+
+// execute writes a page. Each template is parsed when it is first shown: together they are half of
+// the objects that the garbage collector of a new node would have to mark.
+func (c *Console) execute(w io.Writer, p *page) error {
+	parse, _ := c.templates.LoadOrStore(p.Template, sync.OnceValues(func() (*template.Template, error) { return parsePage(p.Template) }))
+	t, err := parse.(func() (*template.Template, error))()
 	if err != nil {
-		return nil, fmt.Errorf("console: %w", err)
+		return err
 	}
-	entries, err := files.ReadDir("templates")
-	if err != nil {
-		return nil, fmt.Errorf("console: %w", err)
-	}
-	pages := map[string]*template.Template{}
-	for _, entry := range entries {
-		name, isPage := strings.CutSuffix(entry.Name(), ".html")
-		if !isPage {
-			continue
-		}
-		t, err := shared.Clone()
-		if err == nil {
-			pages[name], err = t.ParseFS(files, "templates/"+entry.Name())
-		}
-		if err != nil {
-			return nil, fmt.Errorf("console: %w", err)
-		}
-	}
-	return pages, nil
+	return t.ExecuteTemplate(w, "layout.html", p)
 }
 
 func (c *Console) render(v *visit, p *page) {
 	p.Visit, p.Notice = v, v.takeNotice()
 	var body bytes.Buffer
-	if err := c.templates[p.Template].ExecuteTemplate(&body, "layout.html", p); err != nil {
+	if err := c.execute(&body, p); err != nil {
 		c.config.Logger.ErrorContext(v.ctx, "a page of the console failed", "page", p.Template, "error", err)
 		http.Error(v.w, "This page could not be shown. The node's log says why.", http.StatusInternalServerError)
 		return
