@@ -58,6 +58,8 @@
 //     (TestTheNameOfASegmentIsSynced).
 //   - After a crash while a segment was sealed it refuses every append
 //     (TestAPartOfTheLastAppendCostsNothingElse).
+//   - Appends wait while it removes segments, so their blocks are freed afterwards
+//     (TestSegmentsAreFreedAfterAppendsGoOn).
 //   - Without its list of segments it deletes them (TestSegmentsWithoutTheirListAreDamage).
 //   - It calls a log corrupt if a foreign file in its folder ends in .wal
 //     (TestForeignFilesStayBesideALog).

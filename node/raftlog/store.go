@@ -270,6 +270,8 @@ func (s *Store) DeleteRange(minimum, maximum uint64) error {
 				return err
 			}
 		}
+	} else {
+		defer pinSegments(s.dir)()
 	}
 	return s.deleteRange(minimum, maximum)
 }

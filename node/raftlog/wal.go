@@ -167,6 +167,24 @@ func (s *walStore) DeleteRange(minimum, maximum uint64) error {
 	return s.write(func(log *wal.WAL) error { return log.DeleteRange(minimum, maximum) }, func(error) bool { return true })
 }
 
+// pinSegments keeps the segments of a log open until release is called. raft-wal removes segments
+// while appends wait, and most of that time, 5 to 15 ms for each, goes into freeing their blocks.
+// For a file that is open, that happens when it is closed. What cannot be opened is freed at once.
+func pinSegments(dir string) (release func()) {
+	var pinned []*os.File
+	names, _ := segmentFiles(dir)
+	for name := range names {
+		if file, err := os.Open(filepath.Join(walPath(dir), name)); err == nil {
+			pinned = append(pinned, file)
+		}
+	}
+	return func() {
+		for _, file := range pinned {
+			file.Close()
+		}
+	}
+}
+
 // Set implements raft.StableStore.
 func (s *walStore) Set(key, value []byte) error {
 	return s.write(func(log *wal.WAL) error { return log.Set(key, value) }, func(error) bool { return false })
