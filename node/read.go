@@ -141,6 +141,9 @@ func (n *Node) freshIndex(ctx context.Context, c cluster.Consistency) (uint64, e
 }
 
 func (n *Node) provenIndex(ctx context.Context, c cluster.Consistency) (uint64, error) {
+	if index, ok := n.unopposedReadIndex(); ok {
+		return index, nil
+	}
 	if c.Level == cluster.Bounded {
 		if index, ok := n.reads.remembered(c.MaxStale); ok {
 			return index, nil

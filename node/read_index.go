@@ -221,6 +221,19 @@ func (n *Node) witnessedReadIndex(witness raft.ServerID, term uint64) (uint64, b
 	return index, n.raft.CurrentTerm() == term
 }
 
+// unopposedReadIndex is the read index of a leader that is the only voter, in the order of
+// leaderReadIndex. It has nobody to ask, so the read need not wait for a round's goroutine to get
+// a processor, and then again for its own. It reports false if a round is needed.
+func (n *Node) unopposedReadIndex() (uint64, bool) {
+	term := n.raft.CurrentTerm()
+	if n.raft.State() != raft.Leader || n.appliedTerm.Load() != term {
+		return 0, false
+	}
+	index := n.raft.CommitIndex()
+	_, missing := confirming(n.servers(), raft.ServerID(n.member))
+	return index, missing == 0 && n.raft.CurrentTerm() == term
+}
+
 // waitTermApplied waits until this node, as leader, has applied its own first
 // entry of the current term, and returns that term.
 func (n *Node) waitTermApplied(ctx context.Context) (uint64, error) {

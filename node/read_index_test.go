@@ -10,6 +10,17 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
+func TestTheOnlyVoterReadsWithoutARound(t *testing.T) {
+	t.Parallel()
+	n := startCluster(t, 1, nil).leader()
+	hashes := write(t, n, 0, 3)
+	applied := n.fsm.AppliedIndex()
+	if index, ok := n.unopposedReadIndex(); !ok || index < applied {
+		t.Errorf("the read index is %d (%t), and %d is applied", index, ok, applied)
+	}
+	mustHold(t, n, cluster.Consistency{Level: cluster.Linearizable}, hashes)
+}
+
 func TestAFollowerReadsWithoutWaitingForTheNextAppend(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, 3, nil)
@@ -27,6 +38,11 @@ func TestAFollowerReadsWithoutWaitingForTheNextAppend(t *testing.T) {
 		return leader.leads()
 	})
 	follower := c.follower()
+	for _, n := range []*Node{leader, follower} {
+		if _, ok := n.unopposedReadIndex(); ok {
+			t.Errorf("%s, one of three voters, would read without asking another", n.id)
+		}
+	}
 	for i := range 5 {
 		hashes := write(t, leader, i, 1)
 		waitFor(t, func() bool { // the first read may come before the entry
