@@ -14,7 +14,7 @@ import (
 const (
 	leastGarbagePercent = 50
 	mostGarbagePercent  = 300
-	leastGarbage        = 128 << 20
+	leastGarbage        = 256 << 20
 )
 
 // boundGarbage paces the collector for the rest of the process, unless GOGC is set.
@@ -36,6 +36,6 @@ func paceCollector(current int) {
 }
 
 func garbagePercent(live uint64) int {
-	const step = 25
+	const step = 10
 	return int(min(max(100*leastGarbage/max(live, 1)/step*step, leastGarbagePercent), mostGarbagePercent))
 }
