@@ -33,6 +33,8 @@ folder=${LOAD_TEST_RESULTS:-uat/production-readiness/results}
 
 make --no-print-directory build
 mkdir -p "$folder"
+# If the system wrote out what was just built during the test, the nodes' syncs would wait for it.
+sync
 result=$folder/$(date -u +%Y-%m-%d-load-test-%H%M%S)
 bin/load-test --scenario "$scenarios" --output table --output "$result.md" --output "$result.json" --output "$result.html" "${flags[@]}" &
 test=$!

@@ -78,7 +78,8 @@ The scenarios, with their default load and their targets:
   sustained   1,000 claims a second for 5 minutes; p99 < 200 ms throughout, the
               rate kept up, memory flat, no gap of 400 ms in acknowledgements
   concurrent  1,000 claims a second, 100 readers with 1,000 reads a second, each
-              alone and both together for 30 s; p99 of both less than doubles
+              alone and both together for 30 s; p99 of both less than doubles,
+              with --rounds in the median of several rounds
   mixed       one write in five operations, closed loop, 30 s; p99 < 200 ms
   hotspot     every claim on one (subject, predicate), closed loop, 30 s; p99 < 200 ms
   failover    500 claims a second for 20 s, the leader killed after half of it;
@@ -153,6 +154,7 @@ asked for and quotas are on.`,
 		f.IntVar(&o.Assertions, "assertions", o.Assertions, "end each phase after this many claims")
 	})
 	chosen(f, func() { f.IntVar(&o.Readers, "readers", o.Readers, "number of readers that run alongside the writers") })
+	f.IntVar(&o.Rounds, "rounds", 0, "run the phases of concurrent this often (5 or more), each once the nodes have caught up, and judge the medians")
 	f.IntVar(&o.Batch, "batch", o.Batch, "number of claims per request")
 	chosen(f, func() {
 		f.IntVar(&o.Concurrency, "concurrency", o.Concurrency, "maximum number of concurrent write requests; 16 in a closed loop, 256 in an open one")
@@ -200,7 +202,7 @@ func settings(f *pflag.FlagSet) map[string]string {
 		switch g.Name {
 		case "api-key", "ca", "output", "progress", "server", "dir", "help", "version":
 			return
-		case "nodes", "report-speed":
+		case "nodes", "report-speed", "rounds":
 			if !g.Changed {
 				return
 			}

@@ -80,6 +80,8 @@ func TestWrongCommandLines(t *testing.T) {
 		{[]string{"--duration", "fast=1h"}, "--duration"},
 		{[]string{"--readers", "0"}, "--readers"},
 		{[]string{"--assertions", "-1"}, "--assertions"},
+		{[]string{"--scenario", "concurrent", "--rounds", "4"}, "5 or more"},
+		{[]string{"--rounds", "5"}, "only the scenario concurrent"},
 		{[]string{"surplus"}, "surplus"},
 	} {
 		_, err := execute(t, c.args...)

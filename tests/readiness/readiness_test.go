@@ -169,7 +169,7 @@ func TestRunsAreJudged(t *testing.T) {
 		"bad":             {"echo so and so >&2; exit 3", false, "so and so"},
 		"not there":       {"./nothing-is-here", false, "nothing-is-here"},
 		"naming a file":   {`echo "see $PWD/report.md"`, true, "see report.md"},
-		"of load":         {"echo {sustained} {others}", true, "1s 1s"},
+		"of load":         {"echo {sustained} {others} {round}", true, "1s 1s 250ms"},
 		"ended by signal": {"kill -KILL $$", false, ""},
 	} {
 		t.Run(name, func(t *testing.T) {

@@ -49,7 +49,8 @@ func (r *Row) command(d load) string {
 	if len(r.Tests) > 0 {
 		return fmt.Sprintf("go test -vet=off -count=1 -v -timeout 10m -run '^(%s)$' ./%s", strings.Join(r.Tests, "|"), r.Package)
 	}
-	return strings.NewReplacer("{sustained}", time.Duration(d).String(), "{others}", time.Duration(min(d, mostOfOthers)).String()).Replace(r.Script)
+	others := time.Duration(min(d, mostOfOthers))
+	return strings.NewReplacer("{sustained}", time.Duration(d).String(), "{others}", others.String(), "{round}", (others / 4).String()).Replace(r.Script)
 }
 
 const checks = "uat/production-readiness/checks/"
@@ -177,8 +178,8 @@ func loadRows() []Row {
 			Fault: fault{"the node stalls for 0.6 s of every 3 s",
 				beforeCommit("for time.Now().UnixMilli()%3000 < 600 { time.Sleep(10 * time.Millisecond) }"), "p99 throughout is"}},
 		{Name: "load-readers", Group: "load", Area: areaLoad,
-			Shows:  "on one node, 100 readers and 1,000 writes a second less than double each other's p99",
-			Script: onOneNode + "concurrent --duration {others}",
+			Shows:  "on one node, 100 readers and 1,000 writes a second less than double each other's p99, in the median of five rounds",
+			Script: onOneNode + "concurrent --rounds 5 --duration {round}",
 			Fault: fault{"writes take every processor for 0.2 s of every second",
 				beforeCommit("for range 64 { go func() { for time.Now().UnixMilli()%1000 < 200 {} }() }"), "read p99 under both loads / alone is"}},
 		{Name: "load-mixed", Group: "load", Area: areaLoad,

@@ -149,11 +149,12 @@ type supply struct {
 	done    sync.WaitGroup
 	fault   atomic.Pointer[error]
 	method  string
+	next    atomic.Uint64 // no request from this number on was signed
 }
 
-// newSupply starts signing requests of n claims each. With a known number of
-// requests that is small enough it returns when all are signed. close ends it.
-func newSupply(ctx context.Context, c *corpus, n int, requests uint64) *supply {
+// newSupply starts signing requests of n claims each, from number first on. With a known
+// number of requests that is small enough it returns when all are signed. close ends it.
+func newSupply(ctx context.Context, c *corpus, n int, first, requests uint64) *supply {
 	s := &supply{method: signedAhead}
 	capacity := uint64(aheadRequests)
 	before := requests > 0 && requests*uint64(n) <= mostSignedBefore
@@ -163,12 +164,12 @@ func newSupply(ctx context.Context, c *corpus, n int, requests uint64) *supply {
 	s.ready = make(chan request, capacity)
 	ctx, s.stop = context.WithCancel(ctx)
 	s.stopped = ctx.Done()
-	var next atomic.Uint64
+	s.next.Store(first)
 	for range runtime.NumCPU() {
 		s.done.Go(func() {
 			for {
-				k := next.Add(1) - 1
-				if requests > 0 && k >= requests {
+				k := s.next.Add(1) - 1
+				if requests > 0 && k >= first+requests {
 					return
 				}
 				r, err := c.sign(k, n)

@@ -78,7 +78,7 @@ func TestASupplyGivesEveryRequestOnce(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		s := newSupply(t.Context(), corpus, c.n, c.requests)
+		s := newSupply(t.Context(), corpus, c.n, 0, c.requests)
 		if s.method != c.method {
 			t.Errorf("%d requests of %d claims: signed %s", c.requests, c.n, s.method)
 		}

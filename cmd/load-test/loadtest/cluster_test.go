@@ -148,6 +148,14 @@ func runWithKeysAndQuotas(t *testing.T, server string) {
 	for _, r := range report.Results {
 		mustBeClean(t, r)
 	}
+	n, err := openNodes(o.URLs, &o)
+	if err != nil {
+		t.Fatal(err)
+	}
+	defer n.close()
+	if err := n.caughtUp(ctx, calmFor); err != nil {
+		t.Errorf("a round could not begin: %v", err)
+	}
 	o.APIKey, o.Scenarios = "", []string{Baseline}
 	if _, err := Run(ctx, o); !errors.Is(err, client.Code(v1.CodeAPIKeyMissing)) {
 		t.Errorf("without a key: %v", err)

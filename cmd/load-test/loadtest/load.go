@@ -29,6 +29,8 @@ type Load struct {
 	Duration time.Duration
 	// Count bounds the number of operations; 0: no bound.
 	Count uint64
+	// Punctual begins the operations of an open loop when they are due, and not up to a millisecond later.
+	Punctual bool
 	// Do is operation number k, which no other one has. Its error is that of the
 	// operation; the load goes on.
 	Do func(ctx context.Context, worker int, k uint64) error
@@ -65,6 +67,14 @@ func (l Load) Run(ctx context.Context, recorders ...*Recorder) {
 		s.size = l.size()
 		// The operations that are left at the deadline are never sent.
 		s.deadline = l.due(start, s.size).Add(grace)
+	}
+	if l.Rate > 0 && l.Punctual {
+		stop, err := wakeEvery(time.Duration(math.Ceil(float64(time.Second) / l.Rate)))
+		if err != nil {
+			recorders[0].failure(err)
+		} else {
+			defer stop()
+		}
 	}
 	var workers sync.WaitGroup
 	for w := range l.Workers {

@@ -5,6 +5,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"strconv"
 	"sync"
 	"time"
@@ -42,11 +43,11 @@ func (n *nodes) close() {
 
 // clients makes one client for each worker. They begin at different nodes, and
 // each goes to another when its own does not answer.
-func (n *nodes) clients(workers int) ([]*client.Client, error) {
+func (n *nodes) clients(workers int, options ...client.Option) ([]*client.Client, error) {
 	clients := make([]*client.Client, workers)
 	for w := range clients {
 		var err error
-		if clients[w], err = client.New(n.urls, append([]client.Option{client.StartAt(w)}, n.options...)...); err != nil {
+		if clients[w], err = client.New(n.urls, slices.Concat(n.options, options, []client.Option{client.StartAt(w)})...); err != nil {
 			return nil, err
 		}
 	}

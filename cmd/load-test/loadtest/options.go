@@ -56,6 +56,8 @@ type Options struct {
 	Assertions int
 	// Readers and Concurrency are how many reads and writes are under way at most.
 	Readers, Concurrency int
+	// Rounds is how often the scenario concurrent runs its phases, to be judged by medians; 0: once.
+	Rounds int
 	// Batch is how many claims a request has.
 	Batch int
 	// Agents is how many agents sign.
@@ -147,6 +149,10 @@ func (o *Options) checkNumbers() error {
 		return fmt.Errorf("--readers %d is not positive", o.Readers)
 	case o.Concurrency < 1 && o.Concurrency != Unset:
 		return fmt.Errorf("--concurrency %d is not positive", o.Concurrency)
+	case o.Rounds != 0 && o.Rounds < leastRounds:
+		return fmt.Errorf("--rounds %d: give %d or more, so that the median says something", o.Rounds, leastRounds)
+	case o.Rounds != 0 && !slices.Contains(o.Scenarios, Concurrent):
+		return errors.New("--rounds: only the scenario concurrent has rounds, so add it to --scenario")
 	case !slices.Contains([]string{"linearizable", "bounded", "local"}, o.Consistency):
 		return fmt.Errorf("--consistency %q is none of linearizable, bounded, local", o.Consistency)
 	}
@@ -195,6 +201,8 @@ type plan struct {
 	rate, readRate float64
 	readers        int
 	concurrency    int
+	rounds         int
+	calm           time.Duration // for how long the nodes must be idle before a phase of a round
 }
 
 // plan is the scenario's own choice where the options leave it open.
@@ -202,7 +210,7 @@ func (o *Options) plan(scenario string) plan {
 	p := map[string]plan{
 		Baseline:   {assertions: 10_000},
 		Sustained:  {duration: 5 * time.Minute, rate: 1000},
-		Concurrent: {duration: 30 * time.Second, rate: 1000, readRate: 1000, readers: 100},
+		Concurrent: {duration: 30 * time.Second, rate: 1000, readRate: 1000, readers: 100, rounds: o.Rounds, calm: calmFor},
 		Mixed:      {duration: 30 * time.Second},
 		Hotspot:    {duration: 30 * time.Second},
 		Failover:   {duration: 20 * time.Second, rate: 500},

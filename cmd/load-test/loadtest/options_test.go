@@ -67,7 +67,10 @@ func TestPlans(t *testing.T) {
 	}
 	o.Duration, o.Rate, o.Assertions, o.Readers, o.Concurrency, o.ReadRate = time.Hour, 0, 5, 3, 2, 7
 	for _, s := range Scenarios {
-		want := plan{time.Hour, 5, 0, 7, 3, 2}
+		want := plan{duration: time.Hour, assertions: 5, readRate: 7, readers: 3, concurrency: 2}
+		if s == Concurrent {
+			want.calm = calmFor
+		}
 		if s == Baseline {
 			want.duration = 0
 		}

@@ -50,7 +50,7 @@ func diskNeeded(o *Options) uint64 {
 			most = float64(p.assertions)
 		}
 		if s == Concurrent {
-			most *= 2 // of its three phases two write
+			most *= 2 * float64(max(p.rounds, 1)) // of its three phases two write
 		}
 		claims += most
 	}

@@ -53,7 +53,11 @@ func (s *scenario) run(ctx context.Context) (*Result, error) {
 		return nil, err
 	}
 	defer s.close()
-	stopMemory, stopProcessors := s.nodes.watchMemory(ctx, s.window()), watchProcessors(ctx, s.window())
+	memoryEvery := s.window()
+	if s.plan.rounds > 0 {
+		memoryEvery = scrapeEvery
+	}
+	stopMemory, stopProcessors := s.nodes.watchMemory(ctx, memoryEvery), watchProcessors(ctx, s.window())
 	err := s.phases(ctx)
 	s.result.Memory, s.result.Processors = stopMemory(), stopProcessors()
 	if err := errors.Join(err, s.supply.close(), ctx.Err()); err != nil {
@@ -77,16 +81,20 @@ func (s *scenario) prepare(ctx context.Context) (err error) {
 	if s.corpus, err = newCorpus(s.options.Agents, s.options.ValueBytes, s.name == Hotspot); err != nil {
 		return err
 	}
-	if s.writers, err = s.nodes.clients(s.plan.concurrency); err != nil {
+	var writing, reading []client.Option
+	if s.plan.rounds > 0 {
+		writing, reading = append(writing, lean(s.options.RootCAs, false)), append(reading, lean(s.options.RootCAs, true))
+	}
+	if s.writers, err = s.nodes.clients(s.plan.concurrency, writing...); err != nil {
 		return err
 	}
-	if s.readers, err = s.nodes.clients(s.plan.readers); err != nil {
+	if s.readers, err = s.nodes.clients(s.plan.readers, reading...); err != nil {
 		return err
 	}
 	if err := s.introduce(ctx); err != nil {
 		return fmt.Errorf("introduce the agents: %w", err)
 	}
-	s.supply = newSupply(ctx, s.corpus, s.options.Batch, s.requests())
+	s.supply = newSupply(ctx, s.corpus, s.options.Batch, 0, s.requests())
 	s.result.Signing = s.supply.method
 	return nil
 }
@@ -134,9 +142,7 @@ func (s *scenario) introduce(ctx context.Context) error {
 func (s *scenario) phases(ctx context.Context) error {
 	switch s.name {
 	case Concurrent:
-		s.phase(ctx, "writers alone", true, false)
-		s.phase(ctx, "readers alone", false, true)
-		s.phase(ctx, "both", true, true)
+		return s.concurrent(ctx)
 	case Mixed:
 		s.mixed(ctx)
 	case Failover:
@@ -156,7 +162,7 @@ func (s *scenario) window() time.Duration {
 // writeLoad is the load of the scenario's writers.
 func (s *scenario) writeLoad() Load {
 	return Load{
-		Workers: s.plan.concurrency, Rate: s.plan.rate / float64(s.options.Batch), Duration: s.plan.duration,
+		Workers: s.plan.concurrency, Rate: s.plan.rate / float64(s.options.Batch), Duration: s.plan.duration, Punctual: s.plan.rounds > 0,
 		Count: uint64(math.Ceil(float64(s.plan.assertions) / float64(s.options.Batch))),
 		Do:    func(ctx context.Context, worker int, _ uint64) error { return s.write(ctx, s.writers[worker]) },
 	}
@@ -166,7 +172,7 @@ func (s *scenario) writeLoad() Load {
 // the time is not bounded.
 func (s *scenario) readLoad() Load {
 	return Load{
-		Workers: s.plan.readers, Rate: s.plan.readRate, Duration: cmp.Or(s.plan.duration, 24*time.Hour),
+		Workers: s.plan.readers, Rate: s.plan.readRate, Duration: cmp.Or(s.plan.duration, 24*time.Hour), Punctual: s.plan.rounds > 0,
 		Do: func(ctx context.Context, worker int, k uint64) error { return s.read(ctx, s.readers[worker], k) },
 	}
 }
@@ -178,8 +184,8 @@ func (s *scenario) requests() uint64 {
 	if l.Rate > 0 {
 		n = l.size() + 1 // of the scenario mixed, whose fifths may not come out even
 	}
-	if s.name == Concurrent {
-		n *= 2 // two phases write
+	if s.name == Concurrent && s.plan.rounds == 0 {
+		n *= 2 // two phases write; in rounds each has a supply of its own
 	}
 	return n
 }

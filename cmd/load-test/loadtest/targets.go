@@ -102,27 +102,32 @@ func judgeLatency(name string, ms float64, m *Measurement) Target {
 	return t
 }
 
-// judgeDegradation compares the last phase, in which all run, with those in
-// which one runs alone.
+// judgeDegradation compares the p99 of the phases in which all run with that of the phases in which
+// one runs alone. Of several rounds it takes the medians.
 func judgeDegradation(phases []*Phase) []Target {
-	alone := map[string]*Measurement{}
-	var together *Phase
-	for _, p := range phases {
-		if all := p.measurements(); len(all) == 1 {
-			alone[all[0].Kind] = all[0]
-		} else {
-			together = p
-		}
-	}
 	var targets []Target
 	for _, kind := range []string{KindRead, KindWrite} {
-		t := Target{Name: kind + " p99 under both loads / alone", Limit: degradationLimit, Unit: "x", Below: true, Note: "nothing was measured"}
-		if together != nil {
-			for _, m := range together.measurements() {
-				if by := alone[kind]; m.Kind == kind && by != nil && by.P99 > 0 && m.Operations > 0 {
-					t = below(t.Name, m.P99/by.P99, degradationLimit, "x")
-					t.Note = fmt.Sprintf("%.3g ms over %.3g ms", m.P99, by.P99)
+		var alone, both []float64
+		measured := true
+		for _, p := range phases {
+			all := p.measurements()
+			for _, m := range all {
+				switch {
+				case m.Kind != kind:
+				case m.Operations == 0 || m.P99 <= 0:
+					measured = false
+				case len(all) == 1:
+					alone = append(alone, m.P99)
+				default:
+					both = append(both, m.P99)
 				}
+			}
+		}
+		t := Target{Name: kind + " p99 under both loads / alone", Limit: degradationLimit, Unit: "x", Below: true, Note: "nothing was measured"}
+		if measured && len(alone) > 0 && len(both) > 0 {
+			t = below(t.Name, Median(both)/Median(alone), degradationLimit, "x")
+			if t.Note = fmt.Sprintf("%.3g ms over %.3g ms", Median(both), Median(alone)); len(both) > 1 {
+				t.Note += fmt.Sprintf(", the medians of %.3g and of %.3g", both, alone)
 			}
 		}
 		targets = append(targets, t)

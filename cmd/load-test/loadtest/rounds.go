@@ -1,0 +1,132 @@
+package loadtest
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"runtime"
+	"runtime/debug"
+	"slices"
+	"time"
+
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/timing"
+)
+
+const (
+	// leastRounds is the fewest rounds whose median two unlucky ones cannot move.
+	leastRounds = 5
+	// A node has caught up when it has used less than idleShare of a processor for calmFor. Its paced
+	// background work takes an eighth.
+	idleShare = 0.06
+	calmFor   = 500 * time.Millisecond
+	// catchUpWithin is how long a phase waits for that.
+	catchUpWithin = 5 * time.Minute
+	// mostGarbage is the heap at which this program collects garbage even during a phase.
+	mostGarbage = 2 << 30
+	// scrapeEvery is how often rounds read the nodes' memory: as often as a monitor would, since
+	// each reading holds up some requests.
+	scrapeEvery = 15 * time.Second
+)
+
+// turns are the phases of the scenario concurrent.
+var turns = []struct {
+	name        string
+	write, read bool
+}{{"writers alone", true, false}, {"readers alone", false, true}, {"both", true, true}}
+
+// concurrent runs writers, readers and both: once, or in rounds.
+func (s *scenario) concurrent(ctx context.Context) error {
+	if s.plan.rounds == 0 {
+		for _, t := range turns {
+			s.phase(ctx, t.name, t.write, t.read)
+		}
+		return nil
+	}
+	for round := 1; round <= s.plan.rounds; round++ {
+		for _, t := range turns {
+			name := fmt.Sprintf("%s, round %d", t.name, round)
+			if err := s.readyFor(ctx, t.write); err != nil {
+				return fmt.Errorf("before %s: %w", name, err)
+			}
+			withoutCollector(func() { s.phase(ctx, name, t.write, t.read) })
+		}
+	}
+	return nil
+}
+
+// readyFor does what must not happen during a phase: it signs, opens the connections, and lets the
+// nodes catch up.
+func (s *scenario) readyFor(ctx context.Context, write bool) error {
+	if write && len(s.result.Phases) > 0 { // prepare has signed for the first phase
+		if err := s.supply.close(); err != nil {
+			return err
+		}
+		s.supply = newSupply(ctx, s.corpus, s.options.Batch, s.supply.next.Load(), s.requests())
+	}
+	for _, clients := range [][]*client.Client{s.writers, s.readers} {
+		for worker, c := range clients {
+			if _, err := c.Live(ctx, worker%len(s.nodes.urls)); err != nil {
+				return err
+			}
+		}
+	}
+	ctx, cancel := context.WithTimeout(ctx, catchUpWithin)
+	defer cancel()
+	return s.nodes.caughtUp(ctx, s.plan.calm)
+}
+
+// withoutCollector measures while this program's garbage collector rests. Each collection would
+// delay requests by 10 to 40 ms, and would do so more often the more requests there are.
+func withoutCollector(measure func()) {
+	runtime.GC()
+	defer debug.SetMemoryLimit(debug.SetMemoryLimit(min(debug.SetMemoryLimit(-1), mostGarbage)))
+	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	measure()
+}
+
+// caughtUp waits until the list of disputes and the search index of every node are current, and
+// until the nodes have then been idle for a while, which covers flushes, merges and compactions.
+func (n *nodes) caughtUp(ctx context.Context, calm time.Duration) error {
+	for i, c := range n.each {
+		if _, err := c.Conflicts(ctx, client.Query{Limit: 1}); err != nil { // it waits for the list
+			return fmt.Errorf("wait for the list of disputes of %s: %w", n.urls[i], err)
+		}
+	}
+	var before []backlog
+	for {
+		now := make([]backlog, len(n.each))
+		for i, c := range n.each {
+			var err error
+			if now[i], err = backlogOf(ctx, c); err != nil && ctx.Err() == nil {
+				return fmt.Errorf("ask %s whether it has caught up: %w; give the URLs of the nodes, not of a proxy", n.urls[i], err)
+			}
+			now[i].busy = before == nil || now[i].behind || now[i].worked-before[i].worked > idleShare*calm.Seconds()
+		}
+		busy := slices.IndexFunc(now, func(b backlog) bool { return b.busy })
+		if busy < 0 && ctx.Err() == nil {
+			return nil
+		}
+		if err := timing.Sleep(ctx, calm); err != nil {
+			return fmt.Errorf("%s is still at work: %w; rounds need a cluster that nobody else uses", n.urls[max(busy, 0)], err)
+		}
+		before = now
+	}
+}
+
+// backlog is what a node's metrics say about its background work.
+type backlog struct {
+	worked       float64 // seconds of processor time
+	behind, busy bool
+}
+
+func backlogOf(ctx context.Context, c *client.Client) (backlog, error) {
+	page, err := c.Document(ctx, 0, "/metrics")
+	if err != nil {
+		return backlog{}, err
+	}
+	worked, noTime := MetricIn(page, "process_cpu_seconds_total")
+	applied, noIndex := MetricIn(page, "stemedb_applied_index")
+	searchable, noSearch := MetricIn(page, "stemedb_search_applied_index")
+	return backlog{worked: worked, behind: noSearch == nil && searchable < applied}, errors.Join(noTime, noIndex)
+}

@@ -1,0 +1,166 @@
+package loadtest
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"net/http"
+	"net/http/httptest"
+	"runtime/debug"
+	"runtime/metrics"
+	"slices"
+	"strings"
+	"sync"
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// serveNode makes a node of a handler.
+func serveNode(t *testing.T, handler http.HandlerFunc) *nodes {
+	t.Helper()
+	server := httptest.NewServer(handler)
+	t.Cleanup(server.Close)
+	n, err := openNodes([]string{server.URL}, &Options{})
+	if err != nil {
+		t.Fatal(err)
+	}
+	t.Cleanup(n.close)
+	return n
+}
+
+func metricsPage(worked float64, applied, searchable int) string {
+	return fmt.Sprintf("process_cpu_seconds_total %g\nstemedb_applied_index %d\nstemedb_search_applied_index %d\n", worked, applied, searchable)
+}
+
+func TestAPhaseWaitsUntilTheNodesHaveCaughtUp(t *testing.T) {
+	const noSearch = "process_cpu_seconds_total 1\nstemedb_applied_index 9\n"
+	for name, c := range map[string]struct {
+		pages []string // all of them are to be read
+		fault string
+	}{
+		"idle":           {pages: []string{metricsPage(1, 9, 9), metricsPage(1, 9, 9)}},
+		"search rests":   {pages: []string{metricsPage(1, 9, 5), metricsPage(1, 9, 5), metricsPage(1, 9, 8), metricsPage(1, 9, 9)}},
+		"a compaction":   {pages: []string{metricsPage(1, 9, 9), metricsPage(2, 9, 9), metricsPage(3, 9, 9), metricsPage(3, 9, 9)}},
+		"without search": {pages: []string{noSearch, noSearch}},
+		"a proxy":        {pages: []string{"up 1\n"}, fault: "not of a proxy"},
+		"never":          {pages: []string{metricsPage(1, 9, 5), metricsPage(1, 9, 5), ""}, fault: "is still at work"},
+	} {
+		ctx, giveUp := context.WithCancel(t.Context())
+		var read, lists atomic.Int32
+		n := serveNode(t, func(w http.ResponseWriter, r *http.Request) {
+			if r.URL.Path == "/v1/conflicts" {
+				lists.Add(1)
+				fmt.Fprint(w, "{}")
+				return
+			}
+			page := c.pages[min(int(read.Add(1)), len(c.pages))-1]
+			if page == "" {
+				giveUp()
+			}
+			fmt.Fprint(w, page)
+		})
+		err := n.caughtUp(ctx, time.Millisecond)
+		giveUp()
+		if (err != nil) != (c.fault != "") || err != nil && !strings.Contains(err.Error(), c.fault) || int(read.Load()) != len(c.pages) || lists.Load() != 1 {
+			t.Errorf("%s: %v after %d of %d readings and %d lists of disputes", name, err, read.Load(), len(c.pages), lists.Load())
+		}
+	}
+}
+
+func collectorRests() bool {
+	percent := []metrics.Sample{{Name: "/gc/gogc:percent"}}
+	metrics.Read(percent)
+	return int64(percent[0].Value.Uint64()) < 0
+}
+
+func TestRoundsMeasureNothingButTheNode(t *testing.T) {
+	defer debug.SetGCPercent(debug.SetGCPercent(100))
+	var mu sync.Mutex
+	var seen []byte // c for catching up, l for load; repetitions are left out
+	opened, claims := map[string]bool{}, map[assertion.Hash]bool{}
+	n := serveNode(t, func(w http.ResponseWriter, r *http.Request) {
+		mu.Lock()
+		defer mu.Unlock()
+		step, answer := byte('l'), any(struct{}{})
+		switch r.URL.Path {
+		case "/metrics":
+			fmt.Fprint(w, metricsPage(1, 1, 1))
+			return
+		case "/livez":
+			step, opened[r.RemoteAddr] = 'c', true
+		case "/v1/conflicts", "/v1/admission/status":
+			step = 'c'
+		case "/v1/assert":
+			body, _ := io.ReadAll(r.Body)
+			claim, err := assertion.DecodeJSON(body)
+			if err != nil {
+				t.Error(err)
+				return
+			}
+			claims[claim.ContentHash()], answer = true, map[string]any{"hash": claim.ContentHash()}
+		}
+		if step == 'l' && (!opened[r.RemoteAddr] || !collectorRests()) {
+			t.Errorf("%s: its connection was open: %t; the collector rests: %t", r.URL.Path, opened[r.RemoteAddr], collectorRests())
+		}
+		seen = slices.Compact(append(seen, step))
+		json.NewEncoder(w).Encode(answer)
+	})
+	o := Defaults()
+	o.Rounds, o.Duration, o.Readers, o.Concurrency = leastRounds, 8*time.Millisecond, 2, 2
+	s := &scenario{name: Concurrent, options: &o, plan: o.plan(Concurrent), nodes: n, progress: &progress{}, result: &Result{}}
+	s.plan.calm = time.Millisecond
+	if err := s.prepare(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	defer s.close()
+	if err := s.phases(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	mu.Lock()
+	defer mu.Unlock()
+	if want := strings.Repeat("cl", 3*leastRounds); string(seen) != want || collectorRests() {
+		t.Errorf("the node saw %s, want %s; the collector still rests: %t", seen, want, collectorRests())
+	}
+	if want := 2 * leastRounds * 8; len(claims) != want || s.ledger.acknowledged() != uint64(want) {
+		t.Errorf("%d different claims, %d acknowledged, want %d", len(claims), s.ledger.acknowledged(), want)
+	}
+	for i, p := range s.result.Phases {
+		turn := turns[i%len(turns)]
+		if p.Name != fmt.Sprintf("%s, round %d", turn.name, i/len(turns)+1) || (p.Writes != nil) != turn.write || (p.Reads != nil) != turn.read {
+			t.Errorf("phase %d: %+v", i, p)
+		}
+		for _, m := range p.measurements() {
+			if m.Operations != 8 || m.Failed != 0 {
+				t.Errorf("%s: %d %ss, %d failed: %s", p.Name, m.Operations, m.Kind, m.Failed, m.FirstFailure)
+			}
+		}
+	}
+}
+
+func TestRoundsAreJudgedByTheirMedians(t *testing.T) {
+	for name, c := range map[string]struct {
+		alone, both []float64 // 0: nothing was measured
+		ratio       float64
+		met         bool
+	}{
+		"two bad rounds":         {[]float64{4, 4, 4, 4, 4}, []float64{300, 6, 5, 300, 5}, 1.5, true},
+		"three bad rounds":       {[]float64{4, 4, 4, 4, 4}, []float64{300, 8, 5, 300, 5}, 2, false},
+		"two slow phases alone":  {[]float64{90, 2, 2, 90, 2}, []float64{6, 6, 6, 6, 6}, 3, false},
+		"a round without a read": {[]float64{4, 4, 4, 4, 4}, []float64{5, 0, 5, 5, 5}, 0, false},
+	} {
+		var phases []*Phase
+		for i := range c.alone {
+			round := sound(Concurrent).Phases
+			round[1].Reads.P99, round[2].Reads.P99, round[2].Reads.Operations = c.alone[i], c.both[i], uint64(c.both[i])
+			phases = append(phases, round...)
+		}
+		got := judgeDegradation(phases)
+		if reads, writes := got[0], got[1]; reads.Value != c.ratio || reads.Met != c.met || writes.Value != 1 || !strings.Contains(writes.Note, "medians of [10 10 10 10 10]") {
+			t.Errorf("%s: %+v", name, got)
+		}
+	}
+}
