@@ -82,8 +82,11 @@ func (a *Assertion) appendContent(b []byte) []byte {
 func (a *Assertion) decodeContent(content []byte) error {
 	r := cborReader{b: content}
 	r.array(contentFields, contentFields)
-	a.Subject = r.text()
-	a.Predicate = r.text()
+	for _, name := range [...]*string{&a.Subject, &a.Predicate} {
+		if text := r.textBytes(); string(text) != *name {
+			*name = string(text)
+		}
+	}
 	a.Object = r.object()
 	a.Confidence = r.float()
 	a.SourceClass = SourceClass(r.small(uint8(Anecdotal)))

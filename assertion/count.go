@@ -91,9 +91,12 @@ func (how Counting) statements(claims []*Claim) []statement {
 		voice
 		value ObjectValue
 	}
-	among := make(map[Hash]*Claim, len(claims))
-	for _, c := range claims {
-		among[c.Hash] = c
+	var among map[Hash]*Claim
+	if slices.ContainsFunc(claims, func(c *Claim) bool { return len(c.DerivedFrom) > 0 }) {
+		among = make(map[Hash]*Claim, len(claims))
+		for _, c := range claims {
+			among[c.Hash] = c
+		}
 	}
 	repeats := func(c *Claim) bool {
 		return !how.Agents && slices.ContainsFunc(c.DerivedFrom, func(h Hash) bool {
@@ -130,6 +133,7 @@ func (how Counting) statements(claims []*Claim) []statement {
 
 // strongest is what counts of several claims that one source gives for one value.
 type strongest struct {
+	value        int // its place
 	class        SourceClass
 	left, stated float64
 }
@@ -146,8 +150,8 @@ func (how Counting) weigh(said []statement, at uint64, stands func(ObjectValue) 
 		value int
 	}
 	var values []ValueTally
-	var speakers []speaker // in the order in which they are met, for the sums
-	positions, heard, agents := map[ObjectValue]int{}, map[speaker]*strongest{}, map[listener]struct{}{}
+	speakers := make([]strongest, 0, len(said)) // in the order in which they are met, for the sums
+	positions, heard, agents := map[ObjectValue]int{}, make(map[speaker]int, len(said)), make(map[listener]struct{}, len(said))
 	for _, s := range said {
 		object := stands(s.claim.Object)
 		position, ok := positions[object]
@@ -164,19 +168,20 @@ func (how Counting) weigh(said []statement, at uint64, stands func(ObjectValue) 
 			who.agent = s.agent
 		}
 		left := how.Decay.Of(s.claim).Left(class, s.claim.Confidence, s.claim.EffectiveTime(), at)
-		switch held := heard[who]; {
-		case held == nil:
-			heard[who] = &strongest{class, left, s.claim.Confidence}
-			speakers = append(speakers, who)
+		own := strongest{position, class, left, s.claim.Confidence}
+		n, known := heard[who]
+		if !known {
+			n, heard[who], speakers = len(speakers), len(speakers), append(speakers, own)
+		}
+		switch held := &speakers[n]; {
 		case class < held.class:
-			*held = strongest{class, left, s.claim.Confidence}
+			*held = own
 		case class == held.class:
 			held.left, held.stated = max(held.left, left), max(held.stated, s.claim.Confidence)
 		}
 	}
-	for _, who := range speakers {
-		s := heard[who]
-		tier := &values[who.value].Tiers[s.class]
+	for _, s := range speakers {
+		tier := &values[s.value].Tiers[s.class]
 		tier.Voices++
 		tier.Confidence += s.left
 		tier.Stated += s.stated

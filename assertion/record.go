@@ -53,11 +53,21 @@ func (a *Assertion) UnmarshalBinary(b []byte) error {
 // content hash, computed from the content bytes inside the record.
 func DecodeRecord(b []byte) (*Assertion, Hash, error) {
 	a := new(Assertion)
-	content, err := a.decodeRecord(b)
+	h, err := DecodeRecordInto(a, b)
 	if err != nil {
 		return nil, Hash{}, err
 	}
-	return a, hashContent(contentContext, content), nil
+	return a, h, nil
+}
+
+// DecodeRecordInto is DecodeRecord with fewer allocations. The assertion must be zero, except that it may
+// have room for signatures, and the subject and predicate that are expected. After an error it is not to be used.
+func DecodeRecordInto(a *Assertion, b []byte) (Hash, error) {
+	content, err := a.decodeRecord(b)
+	if err != nil {
+		return Hash{}, err
+	}
+	return hashContent(contentContext, content), nil
 }
 
 // decodeRecord fills a zero assertion and returns the content bytes, a part of
@@ -73,7 +83,10 @@ func (a *Assertion) decodeRecord(b []byte) ([]byte, error) {
 		r.fail("%d bytes of content, more than %d", len(content), MaxContentBytes)
 	}
 	if n := r.array(0, MaxSignatures); n > 0 {
-		a.Signatures = make([]Signature, n)
+		if n > cap(a.Signatures) {
+			a.Signatures = make([]Signature, n)
+		}
+		a.Signatures = a.Signatures[:n]
 		for i := range a.Signatures {
 			s := &a.Signatures[i]
 			r.array(4, 4)
@@ -90,16 +103,18 @@ func (a *Assertion) decodeRecord(b []byte) ([]byte, error) {
 }
 
 // openRecord checks the version byte and returns a reader of what follows.
-func openRecord(b []byte) (*cborReader, error) {
+func openRecord(b []byte) (*cborReader, error) { return &cborReader{b: b, off: 1}, checkVersion(b) }
+
+func checkVersion(b []byte) error {
 	if len(b) == 0 {
-		return nil, &Error{Code: CodeRecordInvalid, Detail: "an empty record"}
+		return &Error{Code: CodeRecordInvalid, Detail: "an empty record"}
 	}
 	if b[0] != recordVersion {
-		return nil, &Error{Code: CodeRecordInvalid,
+		return &Error{Code: CodeRecordInvalid,
 			Detail: fmt.Sprintf("record version %d, this program knows %d", b[0], recordVersion),
 			Fix:    "read it with a version of the program that knows it"}
 	}
-	return &cborReader{b: b, off: 1}, nil
+	return nil
 }
 
 // beginRecord begins a record whose body takes about size bytes.
