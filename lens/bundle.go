@@ -216,7 +216,7 @@ func (in *Input) tallyBundles(statements []statement, denials bool) *assertion.T
 
 // voiceCounter counts the voices of one value after another.
 type voiceCounter struct {
-	in *Input
+	in Input // a copy, so that no input has to live on the heap
 	// heard and signed have, for each voice and each agent, how many voices or keys had been counted
 	// when it last was. A figure from before the current value says that this value lacks it.
 	heard, signed []int32
@@ -228,7 +228,7 @@ type voiceCounter struct {
 
 func (in *Input) newVoiceCounter() *voiceCounter {
 	p := in.prepared
-	return &voiceCounter{in: in, heard: make([]int32, max(p.sources, p.speakers)+len(p.derived)), signed: make([]int32, p.agents)}
+	return &voiceCounter{in: *in, heard: make([]int32, max(p.sources, p.speakers)+len(p.derived)), signed: make([]int32, p.agents)}
 }
 
 func (c *voiceCounter) count(v *assertion.ValueTally, statements []*statement) {

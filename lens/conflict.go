@@ -106,7 +106,7 @@ func (in *Input) conflict(all []Candidate) Conflict {
 // conflictBy is the conflict by one way of weighing what stands for and against a
 // value. Who does not know the answer contradicts nobody.
 func (in *Input) conflictBy(all []Candidate, weigh func(*Candidate) (pro, contra weight)) Conflict {
-	var weights []weight
+	weights := make([]weight, 0, 2)
 	var none weight // of who says that there is no value
 	most := Conflict{Status: Unanimous}
 	for i := range all {

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/internal/few"
 	"github.com/stemedb/stemedb/lens/internal/scale"
 	"github.com/stemedb/stemedb/lens/internal/sorted"
 	"github.com/stemedb/stemedb/lens/measure"
@@ -18,7 +19,7 @@ func (r *Rules) joiner(g Grouping, version int) func([]assertion.ValueTally) []i
 }
 
 // joinerWith is joiner for values that may come from editions.
-func (r *Rules) joinerWith(ties standings, g Grouping, version int) func([]assertion.ValueTally) []int {
+func (r *Rules) joinerWith(ties *standings, g Grouping, version int) func([]assertion.ValueTally) []int {
 	reader, alias := r.reader(version), r.valueAlias()
 	if d := r.Description; d != nil && !d.Removed && d.Tolerance != "" && g.Tolerance == (Tolerance{}) {
 		if t, err := ParseTolerance(d.Tolerance); err == nil {
@@ -58,13 +59,13 @@ type joining struct {
 	// the support of what counts for them.
 	candidates []Candidate
 	stands     map[assertion.ObjectValue]assertion.ObjectValue
-	ties       standings
+	ties       *standings
 }
 
 // joinSame joins values that say the same, and returns what each that is left says.
 func (j *joining) joinSame(reader *measure.Reader, alias func(string) string, version int) map[assertion.ObjectValue]measure.Reading {
 	readings := make(map[assertion.ObjectValue]measure.Reading, len(j.candidates))
-	first := make(map[measure.Reading]assertion.ObjectValue, len(j.candidates))
+	var first few.Map[measure.Reading, assertion.ObjectValue]
 	ranks := positionsOf(j.candidates)
 	for i := range j.candidates {
 		object := j.candidates[i].Object
@@ -76,9 +77,8 @@ func (j *joining) joinSame(reader *measure.Reader, alias func(string) string, ve
 			}
 		}
 		for _, key := range keys {
-			held, known := first[key]
+			held, known := first.Add(key, object)
 			if !known {
-				first[key] = object
 				continue
 			}
 			if a, b := j.root(held), j.root(object); ranks[a] < ranks[b] {
@@ -214,13 +214,13 @@ func (j *joining) merge() {
 
 // positions returns for each value the place of the one that it counts for.
 func (j *joining) positions(values []assertion.ValueTally) []int {
-	at := make(map[assertion.ObjectValue]int, len(values))
+	var at few.Map[assertion.ObjectValue, int]
 	for i := range values {
-		at[values[i].Object] = i
+		at.Set(values[i].Object, i)
 	}
 	out := make([]int, len(values))
 	for i := range values {
-		out[i] = at[j.root(values[i].Object)]
+		out[i] = at.At(j.root(values[i].Object))
 	}
 	return out
 }

@@ -56,6 +56,9 @@ func (in *Input) voices() iter.Seq[voice] {
 	if in.Version < RulesV2 {
 		return voices(in.Claims)
 	}
+	if in.heard == nil && in.Version >= RulesV3 && in.prepared == nil {
+		return slices.Values(in.oneOfEachVoice(func(a, b *statement) bool { return in.compareStrength(*a, *b) < 0 }))
+	}
 	return slices.Values(in.heard)
 }
 

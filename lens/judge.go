@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/internal/few"
 	"github.com/stemedb/stemedb/lens/internal/sorted"
 )
 
@@ -79,6 +80,8 @@ type side struct {
 	value  assertion.ObjectValue
 	denies bool
 }
+
+type sides = few.Map[side, bool]
 
 // shown is a value that answers the question.
 type shown struct {
@@ -240,9 +243,9 @@ func (c *Candidate) value(denied bool) Value {
 // those of the shown values, and then those of the outvoted ones.
 func (j *judge) judgement(answer []shown) (*Judgement, []balance) {
 	out, balances := &Judgement{Verdict: Unclaimed}, make([]balance, 0, len(answer))
-	showing := make(map[side]bool, len(answer))
+	showing := new(sides)
 	for _, s := range answer {
-		showing[side{s.Object, s.denied}] = true
+		showing.Set(side{s.Object, s.denied}, true)
 	}
 	replaced := j.sortOvertaken(showing)
 	for i, s := range answer {
@@ -266,7 +269,7 @@ func (j *judge) judgement(answer []shown) (*Judgement, []balance) {
 }
 
 // addOthers adds the values that are not shown.
-func (j *judge) addOthers(out *Judgement, answer []shown, showing map[side]bool) {
+func (j *judge) addOthers(out *Judgement, answer []shown, showing *sides) {
 	first, newest := answer[0], uint64(0)
 	for _, s := range answer {
 		newest = max(newest, s.value(s.denied).Newest)
@@ -288,7 +291,7 @@ func (j *judge) addOthers(out *Judgement, answer []shown, showing map[side]bool)
 	for _, others := range [][]Candidate{j.ranked, j.deniedOnly, outdated} {
 		for i := range others {
 			c := &others[i]
-			held, denied := showing[side{c.Object, false}], showing[side{c.Object, true}]
+			held, denied := showing.At(side{c.Object, false}), showing.At(side{c.Object, true})
 			switch {
 			case c.Denied.Voices == 0, denied:
 			case held, j.deniesShown(c, answer):
@@ -309,12 +312,12 @@ func (j *judge) addOthers(out *Judgement, answer []shown, showing map[side]bool)
 
 // sortOvertaken returns the statements that a shown value or a denial has overtaken. Those that only
 // a rival has overtaken stay dissent, or else one more rival could improve the verdict.
-func (j *judge) sortOvertaken(showing map[side]bool) (replaced []statement) {
+func (j *judge) sortOvertaken(showing *sides) (replaced []statement) {
 	if len(j.in.overtaken) == 0 {
 		return nil
 	}
-	replaced, outdated := j.in.overtake(j.in.overtaken, func(u *update) bool { return u.denies || u.ended || showing[u.side] }, j.in.contradiction())
-	j.outdatedStatements = slices.DeleteFunc(outdated, func(s statement) bool { return showing[side{s.value, false}] })
+	replaced, outdated := j.in.overtake(j.in.overtaken, func(u *update) bool { return u.denies || u.ended || showing.At(u.side) }, j.in.contradiction())
+	j.outdatedStatements = slices.DeleteFunc(outdated, func(s statement) bool { return showing.At(side{s.value, false}) })
 	j.outdated = candidates(j.in.tally(j.outdatedStatements, false))
 	for i := range j.outdated {
 		j.outdated[i].Share = 0
@@ -324,13 +327,13 @@ func (j *judge) sortOvertaken(showing map[side]bool) (replaced []statement) {
 
 // addPrevious adds what held before: values whose period has ended, that a shown value has
 // overtaken, or that a source gave before it gave a shown one. No source may still give them.
-func (j *judge) addPrevious(out *Judgement, showing map[side]bool, overtaken []statement) {
+func (j *judge) addPrevious(out *Judgement, showing *sides, overtaken []statement) {
 	if len(overtaken)+len(j.in.ended)+len(j.in.replaced) == 0 {
 		return
 	}
 	var replaced []statement
 	if len(j.in.replaced) > 0 {
-		agreeing := slices.DeleteFunc(slices.Clone(j.in.statements), func(s statement) bool { return !showing[side{s.value, s.denies}] })
+		agreeing := slices.DeleteFunc(slices.Clone(j.in.statements), func(s statement) bool { return !showing.At(side{s.value, s.denies}) })
 		replaced = j.in.withSourcesOf(j.in.replaced, agreeing)
 	}
 	current := map[assertion.ObjectValue]bool{}
@@ -431,11 +434,11 @@ func (in *Input) Previous(of *Judgement) []Value {
 	if len(in.replaced)+len(in.ended) == 0 {
 		return nil
 	}
-	out, showing := *of, map[side]bool{}
+	out, showing := *of, new(sides)
 	out.Shown = slices.Clone(of.Shown)
 	for i, v := range of.Shown[:min(len(of.Shown), maxTied)] {
 		out.Shown[i].Object = in.countsAs(v.Object)
-		showing[side{out.Shown[i].Object, v.Denied}] = true
+		showing.Set(side{out.Shown[i].Object, v.Denied}, true)
 	}
 	out.Previous = nil
 	(&judge{in: in}).addPrevious(&out, showing, nil)

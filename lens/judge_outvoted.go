@@ -20,7 +20,7 @@ type outvoted struct {
 // addOutvoted lets the outvoted values worsen the verdict of a judgement, so that one with a rival is
 // never calm. It returns their balances, in which they are what is against. If one of them has more
 // dissent than any shown value, j.outvoted is set.
-func (j *judge) addOutvoted(out *Judgement, showing map[side]bool) (balances []balance) {
+func (j *judge) addOutvoted(out *Judgement, showing *sides) (balances []balance) {
 	if j.outvoted = (outvoted{}); j.in.Version < RulesV4 || len(out.Rivals) == 0 {
 		return nil
 	}
@@ -43,7 +43,7 @@ func (j *judge) addOutvoted(out *Judgement, showing map[side]bool) (balances []b
 }
 
 // outvotedRivals returns the strongest of the rivals that the dissent of the shown values leaves out.
-func (j *judge) outvotedRivals(out *Judgement, showing map[side]bool) (found []*Candidate) {
+func (j *judge) outvotedRivals(out *Judgement, showing *sides) (found []*Candidate) {
 	first := out.Shown[0]
 	if j.ballots == nil && j.denials == nil && !j.values.many { // as for most questions
 		return nil
@@ -52,7 +52,7 @@ func (j *judge) outvotedRivals(out *Judgement, showing map[side]bool) (found []*
 	for _, others := range [][]Candidate{j.ranked, j.outdated} {
 		for i := range others {
 			c := &others[i]
-			if !rivals[c.Object] || showing[side{c.Object, true}] {
+			if !rivals[c.Object] || showing.At(side{c.Object, true}) {
 				continue
 			}
 			delete(rivals, c.Object) // it may be outdated too

@@ -67,7 +67,7 @@ type Input struct {
 	Denied *assertion.Tally
 	// Elsewhen is how many claims hold at other times only.
 	Elsewhen int
-	// heard are the claims behind the voices, by RulesV2.
+	// heard are the claims behind the voices. From RulesV3 on it is nil unless a lens has chosen them.
 	heard []voice
 	// Terse leaves out the sentences that explain a result, for a reader that shows none.
 	Terse bool
@@ -77,7 +77,7 @@ type Input struct {
 	statements, replaced, overtaken, ended []statement
 	updates                                []update
 	// ties are the standings of the values that count.
-	ties standings
+	ties *standings
 	// preferable are those of the preferred sources, if the input is from sums.
 	preferable []statement
 	// prepared is nil unless the statements have bundles. The claims outside them are unbundled.

@@ -141,7 +141,7 @@ func (in *Input) asWritten(c *Candidate) string {
 func quoteText(text string) string {
 	const most = 80
 	if utf8.RuneCountInString(text) > most {
-		return strconv.Quote(string([]rune(text)[:most])) + "…"
+		return fmt.Sprintf("%.*q…", most, text)
 	}
 	return strconv.Quote(text)
 }

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/internal/few"
 	"github.com/stemedb/stemedb/lens/internal/sorted"
 )
 
@@ -62,19 +63,37 @@ func (s *standing) add(r *Rules, edition *assertion.ImportStep, date uint64) {
 }
 
 // standings is nil if no source has an edition. The candidates then have all that the tie rule needs.
-type standings map[side]standing
+// They are worked out on first use, since most questions have only one value.
+type standings struct {
+	statements []statement
+	editions   map[assertion.Hash]*assertion.Recorded[*assertion.ImportStep]
+	names      map[assertion.Hash]string
+	bySide     *few.Map[side, standing]
+}
 
-func (in *Input) standingsOf(statements []statement) standings {
+func (in *Input) standingsOf(statements []statement) *standings {
 	if in.Version < RulesV4 || len(in.Rules.Editions) == 0 {
 		return nil
 	}
-	all := standings{}
-	for i := range statements {
-		s := &statements[i]
-		v, known := all[side{s.value, s.denies}]
-		if !known {
-			v.first = lastPlace
-		}
+	return &standings{statements: statements, editions: in.Rules.Editions, names: in.Rules.SourceNames}
+}
+
+// at returns the standing of a side, which is zero if no current claim takes it.
+func (t *standings) at(s side) standing {
+	if t == nil {
+		return standing{}
+	} else if t.bySide == nil {
+		t.workOut()
+	}
+	return t.bySide.At(s)
+}
+
+func (t *standings) workOut() {
+	in := Input{Rules: Rules{Editions: t.editions, SourceNames: t.names}}
+	t.bySide = new(few.Map[side, standing])
+	for i := range t.statements {
+		s := &t.statements[i]
+		v, _ := t.bySide.Add(side{s.value, s.denies}, standing{first: lastPlace})
 		if s.bundle == nil {
 			v.add(&in.Rules, in.editionOf(s.claim), s.ownDate())
 		} else {
@@ -84,24 +103,22 @@ func (in *Input) standingsOf(statements []statement) standings {
 				}
 			}
 		}
-		all[side{s.value, s.denies}] = v
+		t.bySide.Set(side{s.value, s.denies}, v)
 	}
-	return all
 }
 
 // of returns the standing of a value, or else of its denials. A value that only held before has none.
-func (t standings) of(c *Candidate) (s standing, current bool) {
-	if s, current = t[side{c.Object, false}]; !current {
-		s, current = t[side{c.Object, true}]
+func (t *standings) of(c *Candidate) (s standing, current bool) {
+	for _, denies := range [...]bool{false, true} {
+		if s = t.at(side{c.Object, denies}); s != (standing{}) {
+			return s, true
+		}
 	}
-	if !current {
-		s = standing{first: lastPlace, date: c.Newest}
-	}
-	return s, current
+	return standing{first: lastPlace, date: c.Newest}, false
 }
 
 // byPlace reports whether all current claims on some values belong to editions.
-func (t standings) byPlace(values []Candidate) (all bool) {
+func (t *standings) byPlace(values []Candidate) (all bool) {
 	for i := 0; t != nil && i < len(values); i++ {
 		s, current := t.of(&values[i])
 		if all = all || current; s.separate {
@@ -112,8 +129,8 @@ func (t standings) byPlace(values []Candidate) (all bool) {
 }
 
 // order sorts values that are tied or equal.
-func (t standings) order(values []Candidate) {
-	byPlace := t.byPlace(values)
+func (t *standings) order(values []Candidate) {
+	byPlace := len(values) > 1 && t.byPlace(values)
 	slices.SortFunc(values, func(a, b Candidate) int {
 		x, _ := t.of(&a)
 		y, _ := t.of(&b)
@@ -126,7 +143,7 @@ func (t standings) order(values []Candidate) {
 }
 
 // settle puts right the order of ranked values wherever alike does not tell neighbours apart.
-func (t standings) settle(ranked []Candidate, alike func(a, b *Candidate) bool) []Candidate {
+func (t *standings) settle(ranked []Candidate, alike func(a, b *Candidate) bool) []Candidate {
 	for rest := ranked; t != nil && len(rest) > 1; {
 		run := sorted.Leading(rest, alike)
 		t.order(run)
@@ -141,13 +158,13 @@ func level(a, b *Candidate) bool {
 }
 
 // rank is the function rank with the whole tie rule.
-func (t standings) rank(all []Candidate) {
+func (t *standings) rank(all []Candidate) {
 	rank(all)
 	t.settle(all, level)
 }
 
 // tieBreak is the function tieBreak with the whole tie rule.
-func (t standings) tieBreak(ranked []Candidate) string {
+func (t *standings) tieBreak(ranked []Candidate) string {
 	if t == nil || len(ranked) < 2 || !level(&ranked[0], &ranked[1]) {
 		return tieBreak(ranked)
 	}
@@ -199,18 +216,18 @@ func (in *Input) memberOrders() []memberOrder {
 
 // datable reports whether the date of a rival can be compared with those of an answer. The
 // times of files cannot.
-func (t standings) datable(rival Value, answer []shown) bool {
-	return t == nil || t[side{rival.Object, rival.Denied}].dated || slices.ContainsFunc(answer, func(s shown) bool { return t[side{s.Object, s.denied}].dated })
+func (t *standings) datable(rival Value, answer []shown) bool {
+	return t == nil || t.at(side{rival.Object, rival.Denied}).dated || slices.ContainsFunc(answer, func(s shown) bool { return t.at(side{s.Object, s.denied}).dated })
 }
 
 // newerOfTied returns the tied value that is newer than all that it contradicts, or nil. Between
 // editions there is none.
 func (j *judge) newerOfTied(values []Value) (newer *Value) {
 	t, separate := j.in.ties, j.in.ties == nil
-	date := func(v *Value) uint64 { return cmp.Or(t[side{v.Object, v.Denied}].date, v.Newest) }
+	date := func(v *Value) uint64 { return cmp.Or(t.at(side{v.Object, v.Denied}).date, v.Newest) }
 	for i := range values {
 		if v := &values[i]; v.Verdict == Tied {
-			if separate = separate || t[side{v.Object, v.Denied}].separate; newer == nil || date(v) > date(newer) {
+			if separate = separate || t.at(side{v.Object, v.Denied}).separate; newer == nil || date(v) > date(newer) {
 				newer = v
 			}
 		}

@@ -109,32 +109,15 @@ func weighed(in Input, all []Candidate) TruthVerdict {
 	return in.Truth.Weigh(in.LearntAs(in.Predicate), len(all), heard)
 }
 
-// mostReliable returns in.heard, but where several signers give one voice, with the one whose
-// reliability and confidence weigh most. Otherwise anybody could replace a source's record with
-// their own by repeating its claim.
+// mostReliable returns the voices, each with the signer whose reliability and confidence weigh most.
+// Otherwise anybody could replace a source's record with their own by repeating its claim.
 func (in *Input) mostReliable() []voice {
-	if in.Version < RulesV3 || len(in.statements) == len(in.heard) {
+	if in.Version < RulesV3 {
 		return in.heard
 	}
-	type key struct {
-		speaker
-		value assertion.ObjectValue
-	}
-	var heard []voice
-	var weights []float64
-	positions := map[key]int{}
-	for _, s := range in.statements {
-		if s.denies {
-			continue
-		}
+	weight := func(s *statement) float64 {
 		alone := []TruthVoice{{Agent: s.agent, Source: in.sourceOf(s.claim), Confidence: s.claim.Confidence}}
-		weight := s.claim.Confidence * in.Truth.Weigh(in.LearntAs(in.Predicate), 1, alone).Weights[0].Reliability
-		k := key{in.speakerOf(&s), s.value}
-		if at, ok := positions[k]; !ok {
-			positions[k], heard, weights = len(heard), append(heard, voice{s.counted(), s.agent}), append(weights, weight)
-		} else if weight > weights[at] {
-			heard[at], weights[at] = voice{s.counted(), s.agent}, weight
-		}
+		return s.claim.Confidence * in.Truth.Weigh(in.LearntAs(in.Predicate), 1, alone).Weights[0].Reliability
 	}
-	return heard
+	return in.oneOfEachVoice(func(a, b *statement) bool { return weight(a) > weight(b) })
 }

@@ -6,6 +6,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/internal/few"
 )
 
 // Weigh makes the Input of a question out of the claims that were read for it. The
@@ -118,7 +119,9 @@ func (s *statement) counted() *assertion.Claim {
 // period has ended go to in.ended.
 func (in *Input) timely() []statement {
 	timely := make([]statement, 0, len(in.Stated))
-	for _, c := range slices.SortedFunc(slices.Values(in.Stated), assertion.NewestFirst) {
+	claims := append(make([]*assertion.Claim, 0, few.Inline), in.Stated...)
+	slices.SortFunc(claims, assertion.NewestFirst)
+	for _, c := range claims {
 		q, into := c.Qualifiers(), &timely
 		if !q.HoldsAt(in.At) {
 			in.Elsewhen++
@@ -257,12 +260,6 @@ func (in *Input) count(current []statement) {
 	}
 	if in.prepared != nil { // no lens that reads single voices is given such an input
 		slices.SortStableFunc(in.Claims, assertion.NewestFirst)
-		return
-	}
-	for _, s := range in.strongestOfEachVoice(current) {
-		if !s.denies {
-			in.heard = append(in.heard, voice{s.counted(), s.agent})
-		}
 	}
 }
 
@@ -271,23 +268,26 @@ func (in *Input) compareStrength(a, b statement) int {
 	return cmp.Or(cmp.Compare(a.claim.SourceClass, b.claim.SourceClass), cmp.Compare(in.left(b.claim), in.left(a.claim)))
 }
 
-// strongestOfEachVoice keeps one statement of each voice for each value, and one against it.
-func (in *Input) strongestOfEachVoice(statements []statement) (kept []statement) {
+// oneOfEachVoice returns one statement of each voice for each value: the first, unless a later one is better.
+func (in *Input) oneOfEachVoice(better func(later, earlier *statement) bool) (heard []voice) {
 	type key struct {
 		speaker
-		value  assertion.ObjectValue
-		denies bool
+		value assertion.ObjectValue
 	}
-	positions := make(map[key]int, len(statements))
-	for _, s := range statements {
-		k := key{in.speakerOf(&s), s.value, s.denies}
-		if at, ok := positions[k]; !ok {
-			positions[k], kept = len(kept), append(kept, s)
-		} else if in.compareStrength(s, kept[at]) < 0 {
+	positions, kept := few.Map[key, int]{}, make([]*statement, 0, few.Inline)
+	for i := range in.statements {
+		if s := &in.statements[i]; s.denies {
+			continue
+		} else if at, known := positions.Add(key{in.speakerOf(s), s.value}, len(kept)); !known {
+			kept = append(kept, s)
+		} else if better(s, kept[at]) {
 			kept[at] = s
 		}
 	}
-	return kept
+	for _, s := range kept {
+		heard = append(heard, voice{s.counted(), s.agent})
+	}
+	return heard
 }
 
 // strength is what one voice gives a value.
@@ -330,29 +330,26 @@ func (in *Input) tally(statements []statement, denials bool) *assertion.Tally {
 		strength
 	}
 	t := &assertion.Tally{Subject: in.Subject, Predicate: in.Predicate, At: in.At}
-	var strengths []voice // in the order of the statements, because sums of floats depend on it
-	values, voices, agents := map[assertion.ObjectValue]int{}, map[key]int{}, map[key]bool{}
+	strengths := make([]voice, 0, few.Inline) // in the order of the statements, because sums of floats depend on it
+	values, voices, agents := few.Map[assertion.ObjectValue, int]{}, few.Map[key, int]{}, few.Map[key, bool]{}
 	for i := range statements {
 		s := &statements[i]
 		if s.denies != denials {
 			continue
 		}
-		at, known := values[s.value]
+		at, known := values.Add(s.value, len(t.Values))
 		if !known {
-			at = len(t.Values)
-			values[s.value], t.Values = at, append(t.Values, assertion.ValueTally{Object: s.value})
+			t.Values = append(t.Values, assertion.ValueTally{Object: s.value})
 		}
 		v, own := &t.Values[at], in.strengthOf(s)
 		v.Tiers[own.class].Newest = max(v.Tiers[own.class].Newest, s.claim.Timestamp)
-		if agent := (key{speaker{agent: s.agent}, at}); !agents[agent] {
-			agents[agent] = true
+		if _, known := agents.Add(key{speaker{agent: s.agent}, at}, true); !known {
 			v.Keys++
 		}
-		who := key{in.speakerOf(s), at}
-		if n, heard := voices[who]; heard {
+		if n, heard := voices.Add(key{in.speakerOf(s), at}, len(strengths)); heard {
 			strengths[n].raise(own)
 		} else {
-			voices[who], strengths = len(strengths), append(strengths, voice{at, own})
+			strengths = append(strengths, voice{at, own})
 		}
 	}
 	for _, s := range strengths {

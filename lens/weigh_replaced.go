@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/internal/few"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
@@ -124,34 +125,33 @@ func (in *Input) unreplaced(timely []statement) []statement {
 	}
 	in.numberRows(timely)
 	in.setApart(timely)
-	many, meaning, leads := in.Rules.many(in.Predicate), in.meanings(), in.leadingPeriods(timely)
-	anyDenial := slices.ContainsFunc(timely, func(s statement) bool { return s.denies })
-	newestList, newestDenies, said := map[row]string{}, map[stance]bool{}, map[saying]bool{}
+	many, leads := in.Rules.many(in.Predicate), in.leadingPeriods(timely)
+	var meaning func(assertion.ObjectValue) measure.Reading // nil unless something is denied
+	if slices.ContainsFunc(timely, func(s statement) bool { return s.denies }) {
+		meaning = in.meanings()
+	}
+	newestList, newestDenies, said := few.Map[row, string]{}, few.Map[stance, bool]{}, few.Map[saying, bool]{}
 	current := make([]statement, 0, len(timely))
 	for _, s := range timely {
 		who, replaced := s.inRow(), false
 		if !many && !s.denies {
 			if lead := leads[who]; lead != nil && comparePeriods(s.claim, lead) != 0 {
 				replaced = true
-			} else if list, ok := newestList[who]; ok {
+			} else if list, ok := newestList.Add(who, s.list); ok {
 				replaced = list == "" || list != s.list
-			} else {
-				newestList[who] = s.list
 			}
 		}
 		ended := false // by a denial, where that makes it a previous value
-		if anyDenial {
-			about := stance{who, meaning(s.value)}
-			if denies, ok := newestDenies[about]; ok {
+		if meaning != nil {
+			if denies, ok := newestDenies.Add(stance{who, meaning(s.value)}, s.denies); ok {
 				replaced, ended = replaced || denies != s.denies, denies && !s.denies && in.Version >= RulesV4 && in.changes()
-			} else {
-				newestDenies[about] = s.denies
 			}
 		}
 		switch {
-		case said[saying{who, s.value}] && !ended: // a repetition
+		case said.At(saying{who, s.value}) && !ended: // a repetition
 		case !replaced:
-			said[saying{who, s.value}], current = true, append(current, s)
+			said.Set(saying{who, s.value}, true)
+			current = append(current, s)
 		case !s.denies:
 			in.replaced = append(in.replaced, s)
 		}

@@ -176,7 +176,7 @@ func (in *Input) contradiction() func(*update, *statement) bool {
 		value assertion.ObjectValue
 		list  string
 	}
-	values, listed := in.relations(), map[item]bool{}
+	values, listed, version := in.relations(), map[item]bool{}, in.Version
 	for i := range in.updates {
 		if u := &in.updates[i]; u.list != "" && !u.denies {
 			listed[item{u.value, u.list}] = true
@@ -187,7 +187,7 @@ func (in *Input) contradiction() func(*update, *statement) bool {
 		case u.denies:
 			return !s.denies && (u.value == s.value || values.contains(u.value, s.value))
 		case s.denies:
-			return in.Version >= RulesV4 && (u.value == s.value || values.contains(s.value, u.value))
+			return version >= RulesV4 && (u.value == s.value || values.contains(s.value, u.value))
 		}
 		return values.exclude(u.value, s.value) && !listed[item{s.value, u.list}]
 	}

@@ -98,7 +98,9 @@ func NewReader(p *assertion.Predicate) *Reader {
 	if r.whole = p.Type == assertion.TypeInteger; r.whole {
 		r.kind = assertion.TypeNumber
 	}
-	r.unit, r.hasUnit = unitOfCode(p.Unit)
+	if p.Unit != "" {
+		r.unit, r.hasUnit = unitOfCode(p.Unit)
+	}
 	return r
 }
 
