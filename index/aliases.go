@@ -1,10 +1,13 @@
 package index
 
 import (
+	"bytes"
+	"cmp"
 	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/paging"
 )
 
 // CommonName is where the aliases of a name lead, the same for all names that they join; "" if there
@@ -35,11 +38,9 @@ func (v *View) AliasesWithin(name, prefix string) (names []string, joins []asser
 	if v.db.used.lacks(aboutAlias) {
 		return names, nil, nil
 	}
-	seen := map[string]bool{name: true}
-	joined := map[assertion.Alias]bool{}
 	for i := 0; i < len(names); i++ {
 		for _, about := range []byte{aboutAlias, aboutCanonical} {
-			near, err := v.joined(lookup(about, []byte(names[i]), zero))
+			near, err := v.joined(about, names[i])
 			if err != nil {
 				return nil, nil, err
 			}
@@ -47,20 +48,42 @@ func (v *View) AliasesWithin(name, prefix string) (names []string, joins []asser
 				if !strings.HasPrefix(a.Entry.Name, prefix) || !strings.HasPrefix(a.Entry.Canonical, prefix) {
 					continue
 				}
-				if !joined[*a.Entry] {
-					joined[*a.Entry] = true
+				other := a.Entry.Canonical
+				if about == aboutCanonical {
+					other = a.Entry.Name
+				}
+				at := slices.Index(names, other)
+				if at < 0 || at > i || at == i && about == aboutAlias { // else it was met from its other end
 					joins = append(joins, a)
 				}
-				for _, other := range []string{a.Entry.Name, a.Entry.Canonical} {
-					if !seen[other] && len(names) < assertion.MaxEntityNames {
-						seen[other] = true
-						names = append(names, other)
-					}
+				if at < 0 && len(names) < assertion.MaxEntityNames {
+					names = append(names, other)
 				}
 			}
 		}
 	}
 	return names, joins, nil
+}
+
+// AliasNames returns, sorted, up to limit names after one that have a prefix and that an alias has ever
+// joined. It may have been removed, or be later than the view's time.
+func (v *View) AliasNames(begin, after string, limit int) (names []string, _ error) {
+	for _, about := range []byte{aboutAlias, aboutCanonical} {
+		if v.db.used.lacks(about) {
+			continue
+		}
+		prefix, start, first := lookup(about, []byte(begin)), lookup(about, []byte(max(begin, after+"\x01"))), len(names)
+		c := new(cursor)
+		for len(names)-first < limit && c.seek(v, start, 2, nearKeys) && bytes.HasPrefix(c.Key(), prefix) {
+			name, _, _ := bytes.Cut(c.Key()[2:], zero)
+			names, start = append(names, string(name)), append(append(start[:2], name...), 1)
+		}
+		if err := cmp.Or(c.err, c.close()); err != nil {
+			return nil, v.db.explain(err)
+		}
+	}
+	slices.Sort(names)
+	return paging.First(slices.Compact(names), limit), nil
 }
 
 // AliasPage returns up to limit aliases that hold, by name and canonical name,
@@ -103,11 +126,15 @@ func (v *View) AliasHistory(a *assertion.Alias) ([]assertion.Recorded[*assertion
 	return all[*assertion.Alias](v, lookup(aboutAlias, []byte(a.Name), zero, []byte(a.Canonical), zero))
 }
 
-// joined returns the aliases below a prefix that hold. The caller must not change them.
-func (v *View) joined(prefix []byte) ([]assertion.Recorded[*assertion.Alias], error) {
+// joined returns the aliases that hold, of those that a kind of lookup has for a name. The caller must not change them.
+func (v *View) joined(about byte, name string) ([]assertion.Recorded[*assertion.Alias], error) {
+	if held := v.heldAliases(about); held != nil {
+		return held.holding[name], nil
+	}
+	prefix := lookup(about, []byte(name), zero)
 	read := func() ([]assertion.Recorded[*assertion.Alias], error) {
 		records, err := all[*assertion.Alias](v, prefix)
-		return holding(records), err
+		return holding(records), cmp.Or(err, v.noteAliasLookup())
 	}
 	if p := v.pass; p != nil && p.known == v.known {
 		return p.aliases.get(string(prefix), read)

@@ -41,7 +41,8 @@
 //     (raft_terms.go).
 //   - Batches (one writer), views (any number of readers), iterators, cursors and checkpoints.
 //     Readers do not wait for an open batch. Only hints may wait for an update of the cache.
-//   - Passes, in which a view keeps its iterators open for a reader of many subjects (pass.go).
+//   - Passes, in which a view keeps its iterators open for a reader of many subjects (pass.go), reads
+//     claims ahead (pass_ahead.go), and holds all aliases once it has looked up many (pass_aliases.go).
 //   - A filter of the stored hashes, at two bytes for each claim, and a cache of recently written
 //     support. They save the writer most of its reads (batch_reads.go). The hints in the response
 //     to a write (own_claims_cache.go) also come from that cache.

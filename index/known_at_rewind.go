@@ -12,6 +12,9 @@ import (
 
 // isRetracted reports whether a source is retracted, as was known.
 func (v *View) isRetracted(source assertion.Hash) (bool, error) {
+	if v.known == nil && v.db.used.lacks(aboutRetracted) {
+		return false, nil
+	}
 	if held, ok := v.retracted[source]; ok {
 		return held, nil
 	}

@@ -50,13 +50,23 @@ func TestAPassChangesNoResult(t *testing.T) {
 
 	for round := range 12 {
 		plain := s.viewAt(uint64(round % 3 / 2 * 20))
+		earlier := plain.Fork().(*View) // whose pass the next one inherits
+		succeed(t, earlier.ReadAhead(questions[:9]))
+		readsOn(earlier, questions[0], nil, false)
+		succeed(t, earlier.Close())
 		fork := plain.Fork().(*View)
 		var asOf *uint64
 		if round%2 == 1 {
 			asOf = new(shelfTime - 100 + random.Uint64N(10))
 		}
 		for some := range slices.Chunk(questions, 1+random.IntN(20)) {
-			succeed(t, fork.ReadAhead(some))
+			announced := slices.Clone(some)
+			for i := range announced {
+				if random.IntN(3) == 0 {
+					announced[i].Predicate = ""
+				}
+			}
+			succeed(t, fork.ReadAhead(announced))
 			for _, q := range append(slices.Clone(some), questions[random.IntN(len(questions))]) {
 				if got, want := readsOn(fork, q, asOf, round == 1), readsOn(plain, q, asOf, round == 1); got != want {
 					t.Errorf("round %d, %v:\n got %s\nwant %s", round, q, got, want)
@@ -72,12 +82,119 @@ func TestAPassChangesNoResult(t *testing.T) {
 	v := s.viewAt(0)
 	most, tooMany := assertion.Filter{Subject: "s05", Predicate: "p"}, assertion.Filter{Subject: "s10", Predicate: "p"}
 	succeed(t, v.ReadAhead([]assertion.Question{{Subject: "s05", Predicate: "p"}, {Subject: "s10", Predicate: "p"}}))
-	expect(t, printed(v.scanAhead(most) != nil, v.scanAhead(tooMany) != nil), "true false")
-	succeed(t, v.ReadAhead(nil))
-	expect(t, printed(v.scanAhead(most) != nil), "false")
+	isAhead := func(f assertion.Filter) bool {
+		it := v.Scan(f)
+		defer it.Close()
+		return it.iter == nil
+	}
+	expect(t, printed(isAhead(most), isAhead(tooMany)), "true false")
+
+	// An open iterator keeps its claims when others are read ahead.
+	it, walked := v.Scan(most), 0
+	succeed(t, v.ReadAhead([]assertion.Question{{Subject: "s01"}, {Subject: "s20"}}))
+	for ; it.Next(); walked++ {
+	}
+	expect(t, printed(walked, isAhead(most), it.Close()), printed(aheadOfQuestion, false, nil))
 
 	// What a pass remembers is for the time that it began with.
 	expect(t, logIndexOf(v.Predicate("p")), printed(s.now-shelfTime))
 	v.KnownAt(shelfTime + 20)
 	expect(t, readsOn(v, assertion.Question{Subject: "s03", Predicate: "p"}, nil, false), readsOn(s.viewAt(20), assertion.Question{Subject: "s03", Predicate: "p"}, nil, false))
+}
+
+func TestReadingAheadTakesEachKeyOnce(t *testing.T) {
+	s := newLedger(t)
+	var subjects []assertion.Question
+	for i := range 20 {
+		subject := fmt.Sprintf("s%02d", i)
+		s.store(stating(ann, subject, "p", "1"), stating(bob, subject, "p", "2"), stating(ann, subject, "q", "1"))
+		subjects = append(subjects, assertion.Question{Subject: subject})
+	}
+	keys := keysRead(t, s.db, func(v *View) error {
+		succeed(t, v.ReadAhead(subjects))
+		for _, q := range subjects {
+			succeed(t, v.ReadAhead([]assertion.Question{{Subject: q.Subject, Predicate: "p"}, q}))
+			expect(t, printed(v.StatedPredicates(q.Subject, 9)), "[p q]")
+			for predicate, want := range map[string]int{"p": 2, "q": 1, "none": 0} {
+				claims, _, _, err := v.Claims(assertion.Filter{Subject: q.Subject, Predicate: predicate}, 9, 9)
+				expect(t, printed(len(claims), err), printed(want, nil))
+			}
+		}
+		return nil
+	})
+	if claims := 3.0 * 20; keys > 2*claims+2 {
+		t.Errorf("%v keys were read for %v claims", keys, claims)
+	}
+}
+
+func TestReadingAheadStopsAtItsBound(t *testing.T) {
+	s := newLedger(t)
+	s.store(stating(ann, "a", "p", "1"), stating(ann, "z", "p", "1"), stating(ann, "z", "q", "1"))
+	for _, n := range []int{aheadClaims - 3, aheadClaims} {
+		questions := make([]assertion.Question, n, n+1)
+		for i := range questions {
+			questions[i] = assertion.Question{Subject: "a", Predicate: fmt.Sprintf("%05d", i)}
+		}
+		v, last := s.viewAt(0), assertion.Question{Subject: "z", Predicate: "q"}
+		succeed(t, v.ReadAhead(append(questions, assertion.Question{Subject: "z"})))
+		expect(t, printed(v.pass.ahead.hasAll([]assertion.Question{last})), printed(n < aheadClaims))
+		expect(t, readsOn(v, last, nil, false), readsOn(s.viewAt(0), last, nil, false))
+	}
+}
+
+func TestAPassHoldsAllAliasesOnceThatIsCheaper(t *testing.T) {
+	s, random := newLedger(t), rand.New(rand.NewPCG(3, 4))
+	name := func(i int) string { return fmt.Sprint([]string{"n ", "N-"}[i%2], i/2) }
+	const names, few = 1500, aliasesPerLookup * leastAliasLookups
+	store := func(n int) {
+		s.inBatch(func(b *Batch, c assertion.Commit) error {
+			for i := range n {
+				c.Offset = uint16(i)
+				from := random.IntN(names)
+				putInBatch(t, b, &assertion.Alias{Name: name(from), Canonical: name(from + 1 + random.IntN(3)), Removed: random.IntN(5) == 0}, c, "")
+			}
+			return nil
+		})
+	}
+	store(few / 2)
+	early := s.now - shelfTime
+	store(few + few/2)
+	reads := func(v *View, name string) string {
+		found, joins, err := v.Aliases(name)
+		var aliases []assertion.Alias
+		for _, a := range joins {
+			aliases = append(aliases, *a.Entry)
+		}
+		return printed(found, aliases, logIndexes(joins, err), v.CommonName(name), printed(v.AliasSpellings(name)))
+	}
+	for _, known := range []uint64{0, early} {
+		plain := s.viewAt(known)
+		fork := plain.Fork().(*View)
+		for i := 0; i < names; i += 3 {
+			if got, want := reads(fork, name(i)), reads(plain, name(i)); got != want {
+				t.Fatalf("known at %d:\n got %s\nwant %s", known, got, want)
+			}
+			// There are too many for the first try, and few enough for the second.
+			if lookups := fork.family.aliases.lookups.Load(); (fork.heldAliases(aboutAlias) != nil) != (lookups >= 2*leastAliasLookups) {
+				t.Fatalf("after %d lookups, the aliases are held: %v", lookups, fork.heldAliases(aboutAlias) != nil)
+			}
+		}
+		other := plain.Fork().(*View)
+		expect(t, printed(other.heldAliases(aboutCanonical) != nil), "true")
+		other.KnownAt(shelfTime)
+		expect(t, printed(len(other.CommonName(name(3))), other.heldAliases(aboutAlias) == nil), "0 true")
+		succeed(t, other.Close())
+		succeed(t, fork.Close())
+	}
+}
+
+func TestTheNamesOfAliases(t *testing.T) {
+	s := newLedger(t)
+	expect(t, printed(s.viewAt(0).AliasNames("", "", 9)), "[]")
+	s.store(&assertion.Alias{Name: "u/b", Canonical: "u/a"}, &assertion.Alias{Name: "u/b", Canonical: "v"}, &assertion.Alias{Name: "t", Canonical: "u/b"},
+		&assertion.Alias{Name: "u/", Canonical: "u/bb"})
+	v := s.viewAt(0)
+	expect(t, printed(v.AliasNames("", "", 9)), "[t u/ u/a u/b u/bb v]")
+	expect(t, printed(v.AliasNames("u/", "", 3)), "[u/ u/a u/b]")
+	expect(t, printed(v.AliasNames("u/", "u/b", 3)), "[u/bb]")
 }

@@ -26,7 +26,8 @@ type Iterator struct {
 	iter     *pebble.Iterator
 	line     []*pebble.Iterator // if not nil, iter is the one of these that is at the newest claim
 	prefix   []byte
-	ahead    []*aheadClaim // is walked instead if iter is nil, and begins with the current claim
+	ahead    []aheadClaim // is walked instead if iter is nil, and begins with the current claim
+	from     *ahead       // what that is a part of, or nil
 	started  bool
 	resume   []byte // key after which to begin
 	claim    *assertion.Claim
@@ -59,11 +60,23 @@ func (v *View) prefixOf(f *assertion.Filter) []byte {
 }
 
 // Scan begins at the first claim that matches. Close the iterator.
-func (v *View) Scan(f assertion.Filter) *Iterator { return v.scanAfter(f, nil) }
+func (v *View) Scan(f assertion.Filter) *Iterator {
+	it := &Iterator{view: v, filter: f}
+	it.begin()
+	return it
+}
 
-func (v *View) scanAfter(f assertion.Filter, after []byte) *Iterator {
-	prefix := v.prefixOf(&f)
-	it := &Iterator{view: v, filter: f, prefix: prefix, resume: after, bySigner: prefix[0] == spaceAgent}
+func (it *Iterator) begin() {
+	if !it.beginAhead() {
+		it.beginAfter(nil)
+	}
+}
+
+// beginAfter opens the lists of keys. It begins behind one, unless that is nil.
+func (it *Iterator) beginAfter(after []byte) {
+	v, f := it.view, &it.filter
+	prefix := v.prefixOf(f)
+	it.prefix, it.resume, it.bySigner = prefix, after, prefix[0] == spaceAgent
 	it.iter = it.open(prefix)
 	if prefix[0] == spaceSource && !f.OwnSource && !v.unused([]byte{spaceText}) {
 		it.line = []*pebble.Iterator{it.open(key(spaceText, f.Source[:])), it.iter}
@@ -76,7 +89,6 @@ func (v *View) scanAfter(f assertion.Filter, after []byte) *Iterator {
 			it.line = append(it.line, it.iter)
 		}
 	}
-	return it
 }
 
 // open returns an iterator of the keys below a prefix, or nil after an error.
@@ -94,10 +106,7 @@ func (it *Iterator) open(prefix []byte) *pebble.Iterator {
 // scan for them (see StopAfter). Scanned is how many it read, truncated whether a
 // bound has cut off the rest.
 func (v *View) Claims(f assertion.Filter, most, scan int) (claims []*assertion.Claim, scanned int, truncated bool, err error) {
-	it := v.scanAhead(f)
-	if it == nil {
-		it = v.Scan(f)
-	}
+	it := v.Scan(f)
 	it.StopAfter(scan)
 	defer func() { err = errors.Join(err, it.Close()) }()
 	for it.Next() {
@@ -188,7 +197,7 @@ func (it *Iterator) read(s seq) (*assertion.Claim, error) {
 // load reads the current claim. It may return nil for one that the filter's agent has not signed.
 func (it *Iterator) load(s seq) (*storedClaim, error) {
 	if it.iter == nil && it.ahead[0].stored != nil {
-		stored, err := decodeStored(s, it.ahead[0].stored)
+		stored, err := decodeStoredOn(it.filter.Subject, it.filter.Predicate, s, it.ahead[0].stored)
 		return stored, it.view.db.explain(err)
 	}
 	var signer []byte
@@ -278,6 +287,10 @@ func (it *Iterator) Err() error { return it.err }
 // Close releases the iterator.
 func (it *Iterator) Close() error {
 	err := it.err
+	if it.from != nil {
+		it.from.walks--
+		it.from, it.ahead = nil, nil
+	}
 	for _, list := range it.line {
 		if list != nil && list != it.iter {
 			err = errors.Join(err, it.view.db.explain(list.Close()))
@@ -325,7 +338,8 @@ func (v *View) page(f assertion.Filter, cursor string, limit, most int) (claims 
 	if err != nil {
 		return nil, "", err
 	}
-	it := v.scanAfter(f, after)
+	it := &Iterator{view: v, filter: f}
+	it.beginAfter(after)
 	defer func() { err = errors.Join(err, it.Close()) }()
 	it.StopAfter(most)
 	var last []byte

@@ -24,6 +24,9 @@ func (v *View) SubjectSpellings(names ...string) (map[string][]string, error) {
 
 // AliasSpellings returns the other names with the same spelling.Loose key that an alias has ever joined.
 func (v *View) AliasSpellings(name string) ([]string, error) {
+	if err := v.noteAliasLookup(); err != nil {
+		return nil, err
+	}
 	found, err := v.spellings([]string{name}, lookup(aboutAlias), lookup(aboutCanonical))
 	return found[name], err
 }
@@ -62,6 +65,9 @@ func (v *View) spellings(names []string, spaces ...[]byte) (found map[string][]s
 func (v *View) StatedPredicates(subject string, limit int) (predicates []string, err error) {
 	var c *cursor
 	if v.pass != nil {
+		if predicates, known := v.pass.ahead.predicatesOf(subject, limit); known {
+			return predicates, nil
+		}
 		c = &v.pass.questions
 	} else {
 		c = new(cursor)
@@ -77,6 +83,12 @@ func (v *View) StatedPredicates(subject string, limit int) (predicates []string,
 
 // seekNames lets use seek among the zero-terminated names that follow a key prefix.
 func (v *View) seekNames(prefix []byte, use func(spelling.Seek)) error {
+	if about := prefix[len(prefix)-1]; prefix[0] == spaceLookup && (about == aboutAlias || about == aboutCanonical) {
+		if held := v.heldAliases(about); held != nil {
+			use(held.seeker())
+			return nil
+		}
+	}
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
 	if err != nil {
 		return v.db.explain(err)

@@ -142,12 +142,21 @@ func isStoredClaim(b []byte) bool {
 	return len(b) >= storedHead && (b[0] == storedVersion || b[0] == recountedVersion)
 }
 
-func decodeStored(q seq, b []byte) (*storedClaim, error) {
+func decodeStored(q seq, b []byte) (*storedClaim, error) { return decodeStoredOn("", "", q, b) }
+
+// decodeStoredOn is decodeStored for a claim that is expected to have some names. It shares them if it does.
+func decodeStoredOn(subject, predicate string, q seq, b []byte) (*storedClaim, error) {
 	if !isStoredClaim(b) {
 		return nil, fmt.Errorf("%w: stored claim %x has no known form", ErrCorrupt, q)
 	}
-	flags := b[2]
-	s := &storedClaim{seq: q, moved: flags&flagMoved != 0}
+	room := new(struct { // most claims have one signature, and so take one allocation
+		storedClaim
+		signature [1]assertion.Signature
+		commit    [1]assertion.Commit
+	})
+	s, flags := &room.storedClaim, b[2]
+	s.seq, s.moved = q, flags&flagMoved != 0
+	s.claim.Subject, s.claim.Predicate, s.claim.Signatures, s.claim.SignatureCommits = subject, predicate, room.signature[:0], room.commit[:0]
 	s.claim.Stage = assertion.Lifecycle(b[1])
 	s.claim.Superseded = flags&flagSuperseded != 0
 	s.claim.Review = assertion.Review(flags / flagReview & 3)
@@ -169,14 +178,12 @@ func decodeStored(q seq, b []byte) (*storedClaim, error) {
 	if err != nil {
 		return nil, fmt.Errorf("%w: stored claim %x: %w", ErrCorrupt, q, err)
 	}
-	a, h, err := assertion.DecodeRecord(b)
-	if err != nil {
+	if s.claim.Hash, err = assertion.DecodeRecordInto(&s.claim.Assertion, b); err != nil {
 		return nil, fmt.Errorf("%w: stored claim %x: %w", ErrCorrupt, q, err)
 	}
-	if len(a.Signatures) != n {
-		return nil, fmt.Errorf("%w: stored claim %x has %d signatures and %d commits", ErrCorrupt, q, len(a.Signatures), n)
+	if len(s.claim.Signatures) != n {
+		return nil, fmt.Errorf("%w: stored claim %x has %d signatures and %d commits", ErrCorrupt, q, len(s.claim.Signatures), n)
 	}
-	s.claim.Assertion, s.claim.Hash = *a, h
 	return s, nil
 }
 

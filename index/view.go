@@ -26,14 +26,10 @@ type View struct {
 	unknown *boundary
 	// end, unless it is 0, is the first log index that a view of the past does not know.
 	end uint64
-	// retracted remembers which sources are retracted.
-	retracted map[assertion.Hash]bool
-	// pass is nil until a reader of many subjects asks for one (pass.go).
-	pass *pass
-	// editions remembers the latest editions of sources.
-	editions map[assertion.Hash]editionsUntil
-	// sourceNames remembers the results of SourceName.
-	sourceNames map[assertion.Hash]string
+	sourceMemos
+	// pass is nil until a reader of many subjects asks for one, and family until then or the first Fork (pass.go).
+	pass   *pass
+	family *family
 	// imported is nil unless the view cannot share what the DB remembers of imported sources.
 	imported *importedSources
 	// keys is nil unless the history of keys may differ from that of the head.
@@ -42,6 +38,14 @@ type View struct {
 	asStored bool
 	// forked says that the snapshot belongs to another view.
 	forked bool
+}
+
+// sourceMemos is what a view remembers of sources: which are retracted, their latest editions, and the
+// results of SourceName.
+type sourceMemos struct {
+	retracted   map[assertion.Hash]bool
+	editions    map[assertion.Hash]editionsUntil
+	sourceNames map[assertion.Hash]string
 }
 
 // View opens a view of the newest state. ErrClosed if the index was closed.
@@ -132,7 +136,7 @@ func (v *View) Close() error {
 	if v.snapshot == nil {
 		return nil
 	}
-	err := v.db.explain(v.pass.close())
+	err := v.db.explain(v.endPass())
 	if v.unread != nil {
 		err = errors.Join(*v.unread, err)
 	}
@@ -140,7 +144,7 @@ func (v *View) Close() error {
 		err = errors.Join(err, v.snapshot.Close())
 		v.db.views.Done()
 	}
-	v.snapshot, v.pass = nil, nil
+	v.snapshot, v.pass, v.family = nil, nil, nil
 	return err
 }
 
