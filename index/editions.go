@@ -2,6 +2,7 @@ package index
 
 import (
 	"bytes"
+	"cmp"
 	"errors"
 	"slices"
 	"strings"
@@ -14,12 +15,8 @@ import (
 // A source has a line of editions for each team, and one for those without a team, to which all
 // from before assertion.TeamFormat belong. Each line has one signer at a time.
 
-const (
-	// maxEditionSources bounds the lines of editions that MayBeRenewed looks at.
-	maxEditionSources = 100
-	// maxRememberedEditions bounds the sources whose editions and names a view remembers.
-	maxRememberedEditions = 10_000
-)
+// maxRememberedEditions bounds the sources whose editions and names a view remembers.
+const maxRememberedEditions = 10_000
 
 // lineOf is the prefix of one line's keys of aboutEdition or aboutStanding.
 func lineOf(about byte, source assertion.Hash, team string) []byte {
@@ -104,31 +101,62 @@ func (v *View) EditionBefore(edition *assertion.ImportStep) (index uint64, previ
 	return own.Commit.Index, previous, err
 }
 
-// MayBeRenewed reports whether a source with an edition may have a claim on a question.
+// MayBeRenewed reports whether a source with an edition may have a claim on a question. It takes a few
+// seeks for each source of the question at most, however many others have editions.
 func (v *View) MayBeRenewed(subject, predicate string) (may bool, err error) {
-	lines := 0
+	if used := !v.db.used.lacks(aboutEdition) || !v.db.used.lacks(aboutTeam); !used || v.recounting() {
+		return used, nil
+	}
+	raw, err := v.stateOf(questionStateKey(question(subject, predicate)))
+	if errors.Is(err, pebble.ErrNotFound) {
+		return false, nil
+	}
+	if err != nil {
+		return false, err
+	}
+	t, err := decodeQuestionState(raw)
 	for _, about := range [...]byte{aboutEdition, aboutTeam} {
-		if may || err != nil || v.db.used.lacks(about) {
-			continue
+		if !may && err == nil && !v.db.used.lacks(about) {
+			may, err = v.citesEdition(&t, about, subject)
 		}
-		prefix := lookup(about)
-		err = v.db.groups(v.snapshot, prefix, seqLen, func(k, _ []byte) (_ bool, err error) {
-			source, rest := assertion.Hash(k[len(prefix):]), k[len(prefix)+len(assertion.Hash{}):len(k)-seqLen]
-			if about == aboutTeam && rest[0] != aboutEdition {
-				return true, nil
+	}
+	return may, v.db.explain(err)
+}
+
+// citesEdition is MayBeRenewed for the lines of editions in one kind of lookup.
+func (v *View) citesEdition(t *questionState, about byte, subject string) (found bool, err error) {
+	var lines cursor
+	// look goes through those of the sources whose hashes begin with some bytes.
+	look := func(source []byte) {
+		prefix := lookup(about, source)
+		for next := prefix; !found && lines.seek(v, next, 2, 0) && bytes.HasPrefix(lines.Key(), prefix); {
+			line := lines.Key()[:len(lines.Key())-seqLen]
+			rest := line[2+len(assertion.Hash{}):]
+			found = about == aboutEdition || rest[0] == aboutEdition && strings.HasPrefix(subject, string(bytes.TrimSuffix(rest[1:], zero)))
+			next = upperBound(line)
+		}
+	}
+	if t.rolled {
+		tags := make([]nameTag, 0, maxRoll)
+		for e := range t.roll.entries {
+			tags = append(tags, e.source())
+		}
+		slices.SortFunc(tags, func(a, b nameTag) int { return bytes.Compare(a[:], b[:]) })
+		for _, tag := range slices.Compact(tags) {
+			look(tag[:])
+		}
+	} else {
+		_, err = (&counter{view: v, question: t.id}).sourcesWith(about, func(source assertion.Hash, _ []byte) error {
+			if look(source[:]); found {
+				return errStop
 			}
-			var statements uint64
-			if about == aboutEdition || strings.HasPrefix(subject, string(bytes.TrimSuffix(rest[1:], zero))) {
-				statements, err = v.Statements(subject, predicate, source)
-			}
-			lines++
-			if may = statements > 0 || lines > maxEditionSources; may && err == nil {
-				err = errStop
-			}
-			return true, err
+			return lines.err
 		})
 	}
-	return may, err
+	if found {
+		return true, lines.close()
+	}
+	return false, cmp.Or(err, lines.err, lines.close())
 }
 
 // standingEdition is what writes need to know of an edition that is not undone.

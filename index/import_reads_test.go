@@ -43,18 +43,56 @@ func TestTheNameOfASourceOutlastsItsTitle(t *testing.T) {
 func TestWhichQuestionsAnEditionMayRenew(t *testing.T) {
 	expect(t, printed(newLedger(t).viewAt(0).MayBeRenewed("a", "p")), "false")
 	s := newImports().ledger(t)
-	editionOf := func(source int) {
-		step := importStep(ann, 9, assertion.ImportEdition, 0)
-		step.Source = assertion.Hash{9, byte(source)}
-		s.store(step)
-	}
-	for source := 1; source < maxEditionSources; source++ {
-		editionOf(source)
-	}
 	expect(t, printed(s.viewAt(0).MayBeRenewed("a", "p")), "true")
 	expect(t, printed(s.viewAt(0).MayBeRenewed("d", "p")), "false")
-	editionOf(0) // too many to look at
-	expect(t, printed(s.viewAt(0).MayBeRenewed("d", "p")), "true")
+}
+
+func TestEditionsOfOtherSourcesCostAQuestionNothing(t *testing.T) {
+	s := newLedger(t)
+	s.inBatch(func(b *Batch, _ assertion.Commit) error { return b.RaiseFormat(assertion.TeamFormat) })
+	sizes := map[string]int{"roll": maxRoll, "sums": maxRoll + 1}
+	for subject, n := range sizes {
+		for source := range n {
+			s.store(stating(ann, subject, "p", "1", citing(byte(2*source+2))))
+		}
+	}
+	editionsOf := func(team string, sources ...assertion.Hash) {
+		for _, source := range sources {
+			step := ofTeam(team, importStep(ann, 9, assertion.ImportEdition, 0))
+			step.Import, step.Source = blake3.Sum256(append(source[:], team...)), source
+			s.store(step)
+		}
+	}
+	check := func(subject string, want bool) float64 {
+		t.Helper()
+		return keysRead(t, s.db, func(v *View) error {
+			expect(t, printed(v.MayBeRenewed(subject, "p")), printed(want))
+			return nil
+		})
+	}
+	for round := range byte(5) { // the hashes of the editions' sources lie between those of the questions
+		var sources []assertion.Hash
+		for i := range byte(50) {
+			sources = append(sources, assertion.Hash{2*i + 1, round})
+		}
+		editionsOf("", sources...)
+		editionsOf("team/", sources...)
+		for subject, n := range sizes {
+			if keys := check(subject, false); keys > float64(4*n+5) {
+				t.Errorf("round %d: %v keys for the %d sources of %s", round, keys, n, subject)
+			}
+		}
+		if keys := check("nothing", false); keys != 1 {
+			t.Errorf("round %d: %v keys for a question without claims", round, keys)
+		}
+	}
+	last := assertion.Hash{2 * maxRoll}
+	editionsOf("other/", last)
+	editionsOf("s", last)
+	check("roll", false)
+	check("sums", true)
+	editionsOf("", last)
+	check("roll", true)
 }
 
 func TestImportsAndTheirStepsAreListed(t *testing.T) {

@@ -48,3 +48,31 @@ func TestOnlyListsCopiesAndChangingFactsAreScanned(t *testing.T) {
 		})
 	}
 }
+
+func TestAQuestionKeepsItsSumsAmongManyEditions(t *testing.T) {
+	f := querytest.Empty(t)
+	var entries []assertion.Entry
+	for i := range 150 {
+		source := fmt.Sprint("file ", i)
+		entries = append(entries, querytest.Rent("barn", float64(i%2), source, now-900), querytest.Edition(source, now-800))
+	}
+	for i := range 33 { // one more than a question has without sums
+		entries = append(entries, querytest.Rent("loft", float64(i%3), fmt.Sprint("site ", i), now-900))
+		if i > 0 {
+			entries = append(entries, querytest.Rent("attic", float64(i%3), fmt.Sprint("site ", i), now-900))
+		}
+	}
+	f.Write(entries...)
+	for subject, want := range map[string]lens.Source{"loft": lens.FromAggregates, "attic": lens.FromAggregates, "barn": lens.FromScan} {
+		request := query.Request{Ask: querytest.Ask(subject, "rent"), Lens: f.Lens("skeptic"), Limit: 1}
+		got := querytest.Run(f, query.Reader.Query, request).Resolution
+		request.Explain = true // which takes a scan
+		scanned := querytest.Run(f, query.Reader.Query, request).Resolution
+		if got.Explanation.Source != string(want) || scanned.Explanation.Source != string(lens.FromScan) {
+			t.Errorf("%s: the answer comes from %s, and its explanation from %s", subject, got.Explanation.Source, scanned.Explanation.Source)
+		}
+		if got.Explanation.Decision != scanned.Explanation.Decision || got.Explanation.Voices != scanned.Explanation.Voices {
+			t.Errorf("%s: %s, but a scan gives %s", subject, querytest.AsJSON(got), querytest.AsJSON(scanned))
+		}
+	}
+}
