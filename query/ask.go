@@ -27,7 +27,7 @@ type Ask struct {
 	Scan int
 	// WithSources asks for the claims that name the sources of an answer.
 	WithSources bool
-	// Terse is lens.Input.Terse.
+	// Terse is lens.Input.Terse. It also leaves the parameters out of the explanation.
 	Terse bool
 	// EverySource asks for those of every source, and not only of the strongest.
 	EverySource bool
@@ -79,6 +79,9 @@ func Under(prefix, predicate string) assertion.Filter {
 
 // parameters are what was asked for besides the question, for the explanation.
 func parameters(a Ask, r Reader) map[string]any {
+	if a.Terse {
+		return nil
+	}
 	f, p := a.Filter, map[string]any{}
 	set := func(name string, given bool, value any) {
 		if given {

@@ -107,6 +107,7 @@ func (r Reader) pageOf(a Ask, predicates []string, cursor string, limit int) (_ 
 		if err != nil {
 			return nil, nil, err
 		}
+		page.Assertions = slices.Grow(page.Assertions, len(claims))
 		for _, claim := range claims {
 			page.Assertions = append(page.Assertions, v1.FromClaim(claim))
 			budget.Add(claim.Size())

@@ -230,6 +230,9 @@ func (r Reader) addEditions(rules *lens.Rules, claims []*assertion.Claim, until 
 			assertion.KeepNewest(rules.Editions, edition)
 		}
 	}
+	if len(rules.Editions) < 2 {
+		return nil
+	}
 	positions := map[uint64]bool{}
 	for _, edition := range rules.Editions {
 		positions[edition.Entry.Position] = true

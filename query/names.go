@@ -132,7 +132,11 @@ func (r Reader) StatedPredicates(a Ask) (predicates []string, complete bool, err
 		if err != nil {
 			return nil, false, err
 		}
-		predicates = append(predicates, stated...)
+		if predicates == nil {
+			predicates = stated
+		} else {
+			predicates = append(predicates, stated...)
+		}
 	}
 	complete = len(predicates) <= MaxNames
 	return SortedSet(slices.DeleteFunc(predicates, assertion.IsReserved)), complete, nil
@@ -168,8 +172,8 @@ var SubjectField = NameField{
 	},
 	Joined: func(r Reader, name string) ([]string, error) {
 		names, joins, err := r.Entity(Ask{Aliases: true}.About(name, ""))
-		if err != nil {
-			return nil, err
+		if err != nil || len(joins) == 0 {
+			return names, err
 		}
 		slices.Sort(names)
 		return Union([]string{CanonicalName(names, joins)}, names), nil

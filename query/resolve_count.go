@@ -203,7 +203,10 @@ func (r Reader) scan(a Ask, questions []assertion.Question, most int) (*scanned,
 		if err != nil {
 			return nil, err
 		}
-		s.claims, s.read, s.truncated = append(s.claims, more...), s.read+read, s.truncated || cut
+		if s.claims != nil {
+			more = append(s.claims, more...)
+		}
+		s.claims, s.read, s.truncated = more, s.read+read, s.truncated || cut
 	}
 	return s, nil
 }

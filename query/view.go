@@ -65,7 +65,8 @@ type ClaimView interface {
 type PassView interface {
 	// Fork returns a View of the same state, for another goroutine. It is to be closed soon, and first.
 	Fork() io.Closer
-	// ReadAhead says which questions Claims will be asked for next. The view is to be closed soon.
+	// ReadAhead says which questions will be asked for next. One without a predicate stands for all of
+	// its subject. The view is to be closed soon.
 	ReadAhead(questions []assertion.Question) error
 }
 
@@ -124,6 +125,9 @@ type NameView interface {
 	// CommonName is the same for all names of an entity, and "" for a name without aliases.
 	CommonName(name string) string
 	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
+	// AliasNames returns up to limit names that an alias has ever joined and that have a prefix, in order,
+	// after one. It ignores scopes.
+	AliasNames(begin, after string, limit int) ([]string, error)
 	// AliasesBefore returns the aliases of a canonical name that held before a position.
 	AliasesBefore(canonical string, before assertion.Position) ([]assertion.Recorded[*assertion.Alias], error)
 }

@@ -27,15 +27,27 @@ func forked(r query.Reader) query.Reader {
 	return r.On(r.Whole.Fork().(query.View)) //nolint:forcetypeassert // as PassView promises
 }
 
+// everyPredicate stands for all that an entity has, in what is read ahead.
+var everyPredicate = []string{""}
+
 // readAhead announces that some predicates of an entity will be resolved, under all their names.
 func readAhead(r query.Reader, a query.Ask, predicates []string) error {
-	subjects, _, err := r.Entity(a)
-	if err != nil {
-		return err
-	}
-	questions := make([]assertion.Question, 0, len(predicates))
+	return readAheadAll(r, a, []string{a.Filter.Subject}, predicates)
+}
+
+// readAheadAll is readAhead for many entities, which is much cheaper than for one after the other.
+func readAheadAll(r query.Reader, a query.Ask, entities, predicates []string) error {
+	var names []string
 	for _, predicate := range predicates {
-		names, _, err := r.PredicateNames(predicate)
+		own, _, err := r.PredicateNames(predicate)
+		if err != nil {
+			return err
+		}
+		names = append(names, own...)
+	}
+	questions := make([]assertion.Question, 0, len(entities)*len(names))
+	for _, entity := range entities {
+		subjects, _, err := r.Entity(a.About(entity, ""))
 		if err != nil {
 			return err
 		}
@@ -49,6 +61,12 @@ func readAhead(r query.Reader, a query.Ask, predicates []string) error {
 	return r.View.ReadAhead(slices.Compact(questions))
 }
 
+// reading is what the work on each entity of a pass is likely to read. The zero value announces nothing.
+type reading struct {
+	ask        query.Ask
+	predicates []string
+}
+
 // batch is some entities of a pass with their results, which are there once done is closed.
 type batch[T any] struct {
 	names   []string
@@ -60,6 +78,11 @@ type batch[T any] struct {
 // inOrder does some work for each entity, in batches that run side by side, and passes the results
 // to use in the order of the entities. One result has about as many cells as width says.
 func inOrder[T any](r query.Reader, entities entityWalk, width int, work func(query.Reader, string) (T, error), use func(string, T) error) error {
+	return inOrderAhead(r, entities, width, reading{}, work, use)
+}
+
+// inOrderAhead is inOrder that reads ahead for each batch.
+func inOrderAhead[T any](r query.Reader, entities entityWalk, width int, ahead reading, work func(query.Reader, string) (T, error), use func(string, T) error) error {
 	size := min(1+batchCells/max(width, 1), batchEntities)
 	var names []string
 	var running []*batch[T]
@@ -73,7 +96,7 @@ func inOrder[T any](r query.Reader, entities entityWalk, width int, work func(qu
 		if len(names) > 0 {
 			b, fork := &batch[T]{names: names, done: make(chan struct{})}, forked(r)
 			names, running = nil, append(running, b)
-			go b.run(fork, work)
+			go b.run(fork, ahead, work)
 		}
 		for len(running) > most && err == nil {
 			b := running[0]
@@ -101,7 +124,7 @@ func inOrder[T any](r query.Reader, entities entityWalk, width int, work func(qu
 }
 
 // run turns a panic into an error, as the goroutine of a request would.
-func (b *batch[T]) run(r query.Reader, work func(query.Reader, string) (T, error)) {
+func (b *batch[T]) run(r query.Reader, ahead reading, work func(query.Reader, string) (T, error)) {
 	defer close(b.done)
 	defer func() {
 		if cause := recover(); cause != nil {
@@ -111,7 +134,9 @@ func (b *batch[T]) run(r query.Reader, work func(query.Reader, string) (T, error
 			b.err = errors.Join(b.err, err)
 		}
 	}()
-	b.results = make([]T, len(b.names))
+	if b.results = make([]T, len(b.names)); len(ahead.predicates) > 0 {
+		b.err = readAheadAll(r, ahead.ask, b.names, ahead.predicates)
+	}
 	for i := 0; i < len(b.names) && b.err == nil; i++ {
 		b.results[i], b.err = work(r, b.names[i])
 		b.err = cmp.Or(b.err, r.Step())

@@ -121,7 +121,7 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 	if selects {
 		entities = t.page(entities)
 	}
-	err = inOrder(t.r, entities, len(t.columns), t.row, func(name string, row tableRow) error {
+	err = inOrderAhead(t.r, entities, len(t.columns), t.shown(), t.row, func(name string, row tableRow) error {
 		if len(row.cells) == 0 && !selects {
 			return nil
 		}
@@ -172,7 +172,7 @@ func (t *Table) page(entities entityWalk) entityWalk {
 		if t.req.Sort != "" {
 			return t.sorted(entities, end, visit)
 		}
-		err := inOrder(t.r, entities, 1, t.match, func(name string, m tableMatch) error {
+		err := inOrderAhead(t.r, entities, 1, t.tested(), t.match, func(name string, m tableMatch) error {
 			if !m.matches {
 				return nil
 			}
@@ -201,7 +201,7 @@ func (t *Table) sorted(entities entityWalk, end int, visit func(string) error) e
 		return err
 	}
 	order := find.NewRanking(find.ScalesOf(description), t.req.Descending, end)
-	err = inOrder(t.r, entities, 1, t.match, func(name string, m tableMatch) error {
+	err = inOrderAhead(t.r, entities, 1, t.tested(), t.match, func(name string, m tableMatch) error {
 		if m.matches {
 			order.Add(name, m.sortedBy)
 		}
@@ -219,6 +219,21 @@ func (t *Table) sorted(entities entityWalk, end int, visit func(string) error) e
 type tableMatch struct {
 	matches  bool
 	sortedBy []assertion.ObjectValue
+}
+
+// tested is what match is likely to read of an entity.
+func (t *Table) tested() reading {
+	if len(t.req.Verdicts) > 0 { // which few have
+		return reading{}
+	}
+	tested := reading{ask: t.req.Ask}
+	for _, c := range t.conditions {
+		tested.predicates = append(tested.predicates, c.Predicate)
+	}
+	if t.req.Sort != "" {
+		tested.predicates = append(tested.predicates, t.req.Sort)
+	}
+	return tested
 }
 
 // match gives a row to an entity that meets the conditions or, without any, has an answer in a column.
@@ -263,7 +278,7 @@ func (t *Table) match(r query.Reader, name string) (m tableMatch, err error) {
 // predicates, so the last one that had an answer mostly saves listing them.
 func (t *Table) hasAnswer(r query.Reader, name string) (bool, error) {
 	if likely := t.likely.Load(); likely != nil && t.plain && !assertion.IsAgentName(name, assertion.AgentNamePredicate) {
-		if ok, err := plainlyAnswered(r, name, *likely); ok || err != nil {
+		if ok, err := t.plainlyAnswered(r, name, *likely); ok || err != nil {
 			return ok, err
 		}
 	}
@@ -311,13 +326,21 @@ type tableRow struct {
 	tied, challenged, truncated int
 }
 
+// shown is what a row reads.
+func (t *Table) shown() reading {
+	if len(t.req.Show) > 0 {
+		return reading{t.req.Ask, t.req.Show}
+	}
+	return reading{t.req.Ask, everyPredicate}
+}
+
 // row answers the columns of an entity.
 func (t *Table) row(r query.Reader, name string) (row tableRow, err error) {
-	predicates, err := t.columnsOf(r, name)
-	if err != nil {
+	if err := readAhead(r, t.req.About(name, ""), t.shown().predicates); err != nil { // in case the batch was too large
 		return row, err
 	}
-	if err := readAhead(r, t.req.About(name, ""), predicates); err != nil {
+	predicates, err := t.columnsOf(r, name)
+	if err != nil {
 		return row, err
 	}
 	row.cells = make(map[string]v1.TableCell, len(predicates))

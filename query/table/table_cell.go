@@ -82,12 +82,14 @@ func (t *Table) cell(r query.Reader, a query.Ask, q *query.Reading, resolution *
 	if err := r.Spell(q, j); err != nil {
 		return cell, err
 	}
-	values := make([]any, len(shown))
-	for i, v := range shown {
-		values[i] = column.plain(&q.Rules, v)
+	values := make([]any, 0, 1)
+	for _, v := range shown {
+		values = append(values, column.plain(&q.Rules, v))
 	}
-	if cell.Value = values; len(values) == 1 {
+	if len(values) == 1 {
 		cell.Value = values[0]
+	} else {
+		cell.Value = append([]any{}, values...)
 	}
 	cell.Typed = column.typed(shown, values)
 	if t.req.Rivals {

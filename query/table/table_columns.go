@@ -132,7 +132,7 @@ func (t *Table) predicatesOf(r query.Reader, name string) ([]string, error) {
 // isAnswered reports whether a question has an answer. Most need not be resolved for that.
 func (t *Table) isAnswered(r query.Reader, name, predicate string) (bool, error) {
 	if t.plain {
-		if ok, err := plainlyAnswered(r, name, predicate); ok || err != nil {
+		if ok, err := t.plainlyAnswered(r, name, predicate); ok || err != nil {
 			return ok, err
 		}
 	}
@@ -145,7 +145,13 @@ func (t *Table) isAnswered(r query.Reader, name, predicate string) (bool, error)
 }
 
 // plainlyAnswered reports whether a question of a plain table is sure to have an answer.
-func plainlyAnswered(r query.Reader, name, predicate string) (bool, error) {
-	values, qualified, err := r.View.Outline(name, predicate)
-	return err == nil && values > 0 && qualified == 0, err
+func (t *Table) plainlyAnswered(r query.Reader, name, predicate string) (bool, error) {
+	subjects, _, err := r.Entity(t.req.About(name, predicate))
+	for i := 0; i < len(subjects) && err == nil; i++ {
+		var values, qualified uint64
+		if values, qualified, err = r.View.Outline(subjects[i], predicate); err == nil && values > 0 && qualified == 0 {
+			return true, nil
+		}
+	}
+	return false, err
 }

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"maps"
-	"math"
 	"slices"
 	"strings"
 
@@ -99,23 +98,17 @@ func tableEntities(r query.Reader, a query.Ask, exact bool) (entityWalk, error) 
 		return func(visit func(string) error) error { return visit(name) }, err
 	}
 	unlisted, err := unlistedMainNames(r, a)
+	first := entityPages{unlisted: unlisted, moreSubjects: true, moreAliases: a.Aliases}
 	return func(visit func(string) error) error {
-		waiting := unlisted
-		for cursor, more := "", true; more; more = cursor != "" {
-			subjects, next, err := r.View.Subjects(a.Filter.Subject, cursor, v1.MaxLimit)
+		for pages, begun := first, false; pages.more(); {
+			names, err := pages.next(r, a)
 			if err != nil {
 				return err
 			}
-			names, err := onlyMainNames(r, a, subjects)
-			if err != nil {
-				return err
+			if begun = begun || len(names) > 0; !begun { // so the next walk skips the records that stand before their rows
+				first = pages
 			}
-			due := len(waiting)
-			if cursor = next; cursor != "" {
-				due, _ = slices.BinarySearch(waiting, subjects[len(subjects)-1])
-			}
-			names, waiting = append(names, waiting[:due]...), waiting[due:]
-			for _, name := range query.SortedSet(names) {
+			for _, name := range names {
 				if err := r.Ctx.Err(); err != nil {
 					return err
 				}
@@ -128,22 +121,71 @@ func tableEntities(r query.Reader, a query.Ask, exact bool) (entityWalk, error) 
 	}, err
 }
 
-// onlyMainNames leaves out the subjects that are other names of an entity.
-func onlyMainNames(r query.Reader, a query.Ask, subjects []string) (_ []string, err error) {
-	r = forked(r)
-	defer func() { err = cmp.Or(err, r.View.Close()) }()
-	mainName, err := find.MainNames(r, a)
-	if err != nil {
+// entityPages is a place in the sorted lists that have the main names of entities. It holds what has been
+// read of each but is not due yet.
+type entityPages struct {
+	subjects, aliases, unlisted []string
+	cursor, lastAlias           string
+	moreSubjects, moreAliases   bool
+}
+
+func (p *entityPages) more() bool { return p.moreSubjects || p.moreAliases }
+
+// next returns the next main names, which may be none.
+func (p *entityPages) next(r query.Reader, a query.Ask) (_ []string, err error) {
+	if err := r.Ctx.Err(); err != nil {
 		return nil, err
 	}
-	return paging.Keep(subjects, len(subjects), func(subject string) (bool, error) {
-		main, err := mainName(subject)
-		return main == subject, err
+	if p.moreSubjects && len(p.subjects) == 0 {
+		if p.subjects, p.cursor, err = r.View.Subjects(a.Filter.Subject, p.cursor, v1.MaxLimit); err != nil {
+			return nil, err
+		}
+		p.moreSubjects = p.cursor != ""
+	}
+	if p.moreAliases && len(p.aliases) == 0 {
+		if p.aliases, err = r.View.AliasNames(a.Filter.Subject, p.lastAlias, v1.MaxLimit); err != nil {
+			return nil, err
+		}
+		if p.moreAliases = len(p.aliases) == v1.MaxLimit; p.moreAliases {
+			p.lastAlias = p.aliases[len(p.aliases)-1]
+		}
+	}
+	var ends []string // of the lists that go on
+	if p.moreSubjects {
+		ends = append(ends, p.subjects[len(p.subjects)-1])
+	}
+	if p.moreAliases {
+		ends = append(ends, p.lastAlias)
+	}
+	take := func(list *[]string) (due []string) {
+		n := len(*list)
+		if ends != nil {
+			n, _ = slices.BinarySearch(*list, slices.Min(ends)+"\x00")
+		}
+		due, *list = (*list)[:n], (*list)[n:]
+		return due
+	}
+	names, err := onlyMainNames(r, a, take(&p.subjects), take(&p.aliases))
+	return query.SortedSet(append(names, take(&p.unlisted)...)), err
+}
+
+// onlyMainNames returns those of some subjects and names of aliases, both sorted, that are the main names of entities.
+func onlyMainNames(r query.Reader, a query.Ask, subjects, aliases []string) (_ []string, err error) {
+	if aliased, err := r.View.HasAliases(); err != nil || !aliased || !a.Aliases {
+		return slices.Clone(subjects), err
+	}
+	r = forked(r)
+	defer func() { err = cmp.Or(err, r.View.Close()) }()
+	names := query.SortedSet(slices.Concat(subjects, aliases))
+	return paging.Keep(names, len(names), func(name string) (bool, error) {
+		joined, err := query.SubjectField.Joined(r, name)
+		_, isSubject := slices.BinarySearch(subjects, name)
+		return err == nil && joined[0] == name && (isSubject || len(joined) > 1), err
 	})
 }
 
-// unlistedMainNames returns, sorted, the main names that a list of the subjects with a prefix
-// lacks: those that only an alias or a decision has, and those outside the prefix.
+// unlistedMainNames returns, sorted, the main names that the subjects and aliases with a prefix may
+// lack: those that only a decision has, and those outside the prefix.
 func unlistedMainNames(r query.Reader, a query.Ask) (_ []string, err error) {
 	r = forked(r)
 	defer func() { err = cmp.Or(err, r.View.Close()) }()
@@ -152,41 +194,25 @@ func unlistedMainNames(r query.Reader, a query.Ask) (_ []string, err error) {
 		return nil, err
 	}
 	prefix, unlisted := a.Filter.Subject, map[string]bool{}
-	consider := func(name string) error {
-		if !strings.HasPrefix(name, prefix) {
-			return nil
-		}
-		main, err := mainName(name)
-		if err != nil {
-			return err
-		}
-		first, _, err := r.View.Subjects(main, "", 1)
-		if !strings.HasPrefix(main, prefix) || !slices.Contains(first, main) {
-			unlisted[main] = true
-		}
-		return cmp.Or(err, r.Ctx.Err())
-	}
-	if a.Aliases {
-		aliases, err := r.View.AliasPage(nil, math.MaxInt) // each page would read all of them
-		if err != nil {
+	for after, more := "", a.Aliases && prefix != r.Scope; more; { // no alias leads out of the scope
+		names, err := r.View.AliasNames(prefix, after, v1.MaxLimit)
+		if err = cmp.Or(err, r.Ctx.Err()); err != nil {
 			return nil, err
 		}
-		seen := map[string]bool{} // by canonical name, since one name of an entity tells as much as any
-		for _, alias := range aliases {
-			name := alias.Entry.Canonical
-			if !strings.HasPrefix(name, prefix) {
-				name = alias.Entry.Name
-			}
-			if seen[alias.Entry.Canonical] || !strings.HasPrefix(name, prefix) {
-				continue
-			}
-			seen[alias.Entry.Canonical] = true
-			if err := consider(name); err != nil {
+		for _, after = range names {
+			if main, err := mainName(after); err != nil {
 				return nil, err
+			} else if !strings.HasPrefix(main, prefix) {
+				unlisted[main] = true
 			}
 		}
+		more = len(names) == v1.MaxLimit
 	}
-	err = r.EachDecision(prefix, query.Until(a.Filter.AsOf), func(q assertion.Question) error { return consider(q.Subject) })
+	err = r.EachDecision(prefix, query.Until(a.Filter.AsOf), func(q assertion.Question) error {
+		main, err := mainName(q.Subject)
+		unlisted[main] = true
+		return err
+	})
 	return slices.Sorted(maps.Keys(unlisted)), err
 }
 

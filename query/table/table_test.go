@@ -2,8 +2,10 @@ package table_test
 
 import (
 	"fmt"
+	"io"
 	"math/rand/v2"
 	"slices"
+	"sync/atomic"
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -92,5 +94,66 @@ func TestTableFindsColumnsAndClaimsBeyondWhatItReadsAhead(t *testing.T) {
 	at := slices.IndexFunc(got.rows, func(row v1.TableRow) bool { return row.Subject == "flat 007" })
 	if voices := got.rows[at].Cells["rent"].Answer.Voices; voices != 101 || !slices.Contains(got.columns, "keeper") || got.rows[got.Total-1].Subject != "zoo" {
 		t.Errorf("%d voices, the columns %q and %d rows", voices, got.columns, got.Total)
+	}
+}
+
+// namesView counts the aliases and their names that are listed.
+type namesView struct {
+	query.View
+	listed *atomic.Int64
+}
+
+func (v namesView) Fork() io.Closer { return namesView{v.View.Fork().(query.View), v.listed} }
+
+func (v namesView) AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error) {
+	page, err := v.View.AliasPage(after, limit)
+	v.listed.Add(int64(len(page)))
+	return page, err
+}
+
+func (v namesView) AliasNames(begin, after string, limit int) ([]string, error) {
+	names, err := v.View.AliasNames(begin, after, limit)
+	v.listed.Add(int64(len(names)))
+	return names, err
+}
+
+func TestATableOfMatchedRecordsHasEachRowOnce(t *testing.T) {
+	const pairs = v1.MaxLimit/2 + 50 // so both the subjects and the names of aliases take more than a page
+	f, listed := tracking(querytest.Empty(t)), new(atomic.Int64)
+	entries := []assertion.Entry{querytest.Rent("z/own", 1, "site", now), querytest.Rent("z/moved", 1, "site", now), &assertion.Alias{Name: "z/moved", Canonical: "c/new"},
+		&assertion.Alias{Name: "z/own", Canonical: "z/removed"}, &assertion.Settlement{Subject: "row/0007", Predicate: "rent", Value: new(assertion.Number(7)), Reason: "seen"}}
+	want := []string{"c/new"}
+	for i := range pairs {
+		want = append(want, fmt.Sprintf("row/%04d", i))
+		for _, source := range []string{"a", "b"} {
+			record := fmt.Sprintf("%s/%d", source, i)
+			entries = append(entries, querytest.Rent(record, float64(i), source, now), &assertion.Alias{Name: record, Canonical: want[i+1]})
+		}
+	}
+	for some := range slices.Chunk(entries, 500) {
+		f.Write(some...)
+	}
+	f.Write(&assertion.Alias{Name: "z/own", Canonical: "z/removed", Removed: true})
+	f.Wrap = func(view query.View) query.View { return namesView{view, listed} }
+	rowsUnder := func(prefix string) (names []string) {
+		var req table.TableRequest
+		req.Filter = query.Under(prefix, "")
+		for _, row := range f.table(req).rows {
+			names = append(names, row.Subject)
+		}
+		return names
+	}
+	if got := rowsUnder("z/"); !slices.Equal(got, []string{"c/new", "z/own"}) || listed.Load() > 10 {
+		t.Errorf("the rows %q, after listing %d aliases", got, listed.Load())
+	}
+	for prefix, want := range map[string][]string{"": append(want, "z/own"), "b/": want[1:], "row/": want[1:]} {
+		if got := rowsUnder(prefix); !slices.Equal(got, want) {
+			t.Errorf("%d rows under %q, want %d", len(got), prefix, len(want))
+		}
+	}
+	var page table.TableRequest
+	page.Window.Offset, page.Window.Limit = pairs, 1
+	if got := f.table(page); got.Total != pairs+2 || got.rows[0].Subject != want[pairs] || got.rows[0].Cells["rent"].Verdict != v1.VerdictConfirmed {
+		t.Errorf("the page has %s of %d rows", querytest.AsJSON(got.rows), got.Total)
 	}
 }

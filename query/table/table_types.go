@@ -5,7 +5,6 @@ import (
 	"fmt"
 	"maps"
 	"math"
-	"reflect"
 	"slices"
 	"strconv"
 	"strings"
@@ -33,7 +32,7 @@ func (c *tableColumn) typed(shown []lens.Value, plain []any) *v1.TypedValue {
 		return nil
 	}
 	var typed v1.TypedValue
-	var values []any
+	values := make([]any, 0, 1)
 	for i, v := range shown {
 		value, fits := c.convert(v, plain[i])
 		if typed.Misfit = typed.Misfit || !fits; value != nil {
@@ -45,7 +44,7 @@ func (c *tableColumn) typed(shown []lens.Value, plain []any) *v1.TypedValue {
 	case len(values) == 1:
 		typed.Value = values[0]
 	case c.List:
-		typed.Value = values
+		typed.Value = slices.Clone(values)
 	case c.Type == assertion.TypeText:
 		texts := make([]string, len(values))
 		for i, value := range values {
@@ -55,18 +54,19 @@ func (c *tableColumn) typed(shown []lens.Value, plain []any) *v1.TypedValue {
 	default:
 		typed.Misfit = true
 	}
-	if !typed.Misfit && (len(plain) == 1 || c.List) && reflect.DeepEqual(values, plain) {
+	if !typed.Misfit && (len(plain) == 1 || c.List && len(plain) > 1) && slices.Equal(values, plain) {
 		return nil
 	}
-	return &typed
+	return new(typed)
 }
 
 // convert returns as much of one value as the column's type can hold, and whether that is all of it.
 func (c *tableColumn) convert(v lens.Value, plain any) (_ any, fits bool) {
 	number, isNumber := plain.(float64)
+	_, isText := plain.(string)
 	switch {
-	case plain == nil:
-		return nil, true
+	case plain == nil, c.Type == assertion.TypeText && isText:
+		return plain, true
 	case c.Type == assertion.TypeText && isNumber:
 		return strconv.FormatFloat(number, 'f', -1, 64), true
 	case c.Type == assertion.TypeText:

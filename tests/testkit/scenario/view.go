@@ -125,6 +125,13 @@ func (v view) AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded
 	return v.View.AliasPage(after, limit)
 }
 
+func (v view) AliasNames(begin, after string, limit int) ([]string, error) {
+	if v.failed.strike() {
+		return nil, errDisk
+	}
+	return v.View.AliasNames(begin, after, limit)
+}
+
 func (v view) HasAliases() (bool, error) {
 	if v.failed.strike() {
 		return false, errDisk
