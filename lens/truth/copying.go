@@ -53,12 +53,9 @@ func (c *copying) of(a, b int) float64 {
 
 // weights are the independence of every voice of a problem.
 func (c *copying) weights(p *problem) [][]float64 {
-	out := make([][]float64, len(p.questions))
-	for i := range p.questions {
-		voices := p.questions[i].voices
-		out[i] = independence(len(voices), func(j int) (agent, value int) { return voices[j].agent, voices[j].value }, c.of)
-	}
-	return out
+	return p.forEach(func(_ int, q *question) []float64 {
+		return independence(len(q.voices), func(j int) (agent, value int) { return q.voices[j].agent, q.voices[j].value }, c.of)
+	})
 }
 
 // independence is the part of each of n voices that counts: 1 / (1 + copyRate ×

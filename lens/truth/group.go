@@ -13,7 +13,7 @@ func (b *Builder) grouped() *problem {
 	out := b.problem
 	out.questions = make([]question, len(b.questions))
 	for i, q := range b.questions {
-		if len(q.voices) > 1 {
+		if b.pause(i); len(q.voices) > 1 {
 			out.questions[i] = b.group(i)
 		}
 	}

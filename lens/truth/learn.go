@@ -19,6 +19,8 @@ type rates struct {
 	voices  []float64 // by key: how many each rate rests on, by their weight
 	norm    []float64 // by predicate
 	overall []float64 // by agent, over all predicates
+
+	weighed []weighed // the last result of weigh
 }
 
 // learn runs a method on a problem. At first an agent has one rate for all
@@ -34,15 +36,13 @@ func learn(p *problem, m method, c *copying) *rates {
 		return r
 	}
 	weights := c.weights(p)
-	beliefs := make([][]float64, len(p.questions))
-	for i := range p.questions {
-		q := &p.questions[i]
+	beliefs := p.forEach(func(_ int, q *question) []float64 {
 		votes := make([]float64, q.values)
 		for _, v := range q.voices {
 			votes[v.value] += v.weight
 		}
-		beliefs[i] = held(q, shares(votes))
-	}
+		return held(q, shares(votes))
+	})
 	if p.labels() >= minLabels { // begin where the labels point
 		r.calibrate(p, m)
 		beliefs = r.beliefs(p, m, weights)
@@ -139,34 +139,36 @@ func held(q *question, beliefs []float64) []float64 {
 
 // beliefs are those on every question.
 func (r *rates) beliefs(p *problem, m method, weights [][]float64) [][]float64 {
-	out := make([][]float64, len(p.questions))
-	for i := range p.questions {
-		q := &p.questions[i]
-		out[i] = held(q, m.beliefs(q.values, r.weigh(q, weights[i]), r.norm[q.predicate]))
-	}
-	return out
+	return p.forEach(func(i int, q *question) []float64 {
+		return held(q, m.beliefs(q.values, r.weigh(q, weights[i]), r.norm[q.predicate]))
+	})
 }
 
-// weigh puts the rates beside the voices of a question.
+// weigh puts the rates beside the voices of a question. The result is valid until the next call.
 func (r *rates) weigh(q *question, independence []float64) []weighed {
-	out := make([]weighed, len(q.voices))
+	r.weighed = r.weighed[:0]
 	for i, v := range q.voices {
-		out[i] = weighed{value: v.value, weight: v.weight * independence[i], rate: r.of[v.key]}
+		r.weighed = append(r.weighed, weighed{value: v.value, weight: v.weight * independence[i], rate: r.of[v.key]})
 	}
-	return out
+	return r.weighed
 }
 
 // update learns the rates from the beliefs and returns how far one moved at
 // most. With own, each predicate has its own rate for an agent, held towards the
 // agent's whole as by partial more voices.
 func (r *rates) update(p *problem, m method, beliefs, weights [][]float64, own bool) (moved float64) {
+	credits := p.forEach(func(i int, q *question) []float64 {
+		voices := r.weigh(q, weights[i])
+		credit, back := make([]float64, len(voices)), backing(q.values, voices)
+		for j, v := range voices {
+			credit[j] = m.credit(v, beliefs[i], back)
+		}
+		return credit
+	})
 	e := newEarned(p)
 	for i := range p.questions {
-		q := &p.questions[i]
-		voices := r.weigh(q, weights[i])
-		back := backing(q.values, voices)
-		for j, v := range q.voices {
-			e.take(v, m.credit(voices[j], beliefs[i], back))
+		for j, v := range p.questions[i].voices {
+			e.take(v, credits[i][j])
 		}
 	}
 	prior, voices := m.prior()

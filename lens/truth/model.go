@@ -108,6 +108,7 @@ func (c Copy) speakers() (a, b Speaker) { return Speaker{c.A, c.SourceOfA}, Spea
 func (b *Builder) Learn(index, at uint64) (*Model, error) {
 	p := b.grouped().corroborated()
 	sole := b.seat(p)
+	p.findRepeats()
 	c := learnCopying(p)
 	choices, err := b.choices(p)
 	if err != nil {

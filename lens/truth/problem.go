@@ -1,6 +1,11 @@
 package truth
 
 import (
+	"encoding/binary"
+	"math"
+
+	"github.com/zeebo/blake3"
+
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens"
 )
@@ -15,6 +20,16 @@ type problem struct {
 	// keysOf are the keys of each predicate, for learning.
 	keysOf    [][]int
 	questions []question
+	// Pause, if not nil, is called between small pieces of learning, and may let other work run.
+	Pause func()
+}
+
+// pause calls Pause at some of the places in a loop over the questions.
+func (p *problem) pause(place int) {
+	const questions = 1024
+	if p.Pause != nil && place%questions == 0 {
+		p.Pause()
+	}
 }
 
 // key is what reliability is learnt for.
@@ -32,6 +47,9 @@ type question struct {
 	gold int
 	// fold says in which half of the labels this one is hidden.
 	fold int
+	// repeats is how many places before this one lies the first question with the same voices, or 0.
+	// What is worked out for that one holds for this one too.
+	repeats int
 }
 
 const (
@@ -123,7 +141,12 @@ func (b *Builder) placeLabels() {
 // Comparable reports whether a claim can tell anything about reliability. It cannot if values that
 // differ may all be right, together or one after the other.
 func Comparable(c *assertion.Claim, d *assertion.Predicate) bool {
-	return !assertion.ManyValued(c.Predicate, d) && (d == nil || !d.Changes) && c.Qualifiers().Until == nil
+	return ComparableOn(c.Predicate, d) && c.Qualifiers().Until == nil
+}
+
+// ComparableOn reports whether any claim on a predicate can be Comparable.
+func ComparableOn(predicate string, d *assertion.Predicate) bool {
+	return !assertion.ManyValued(predicate, d) && (d == nil || !d.Changes)
 }
 
 // QuestionID names a question by a hash, which holds no pointer.
@@ -241,6 +264,44 @@ func (p *problem) corroborated() *problem {
 		}
 	}
 	return &out
+}
+
+// findRepeats finds the questions on which the same speakers agree and differ in the same way, as
+// they do in most rows of a table. A question with a label stays one of its own.
+func (p *problem) findRepeats() {
+	first := map[assertion.Hash]int{}
+	var pattern []byte
+	for i := range p.questions {
+		q := &p.questions[i]
+		if q.gold != unlabelled {
+			continue
+		}
+		pattern = binary.AppendUvarint(pattern[:0], uint64(q.values))
+		for _, v := range q.voices {
+			pattern = binary.AppendUvarint(binary.AppendUvarint(pattern, uint64(v.key)), uint64(v.value))
+			pattern = binary.LittleEndian.AppendUint64(pattern, math.Float64bits(v.weight))
+		}
+		id := blake3.Sum256(pattern)
+		if at, seen := first[id]; seen {
+			q.repeats = i - at
+		} else {
+			first[id] = i
+		}
+	}
+}
+
+// forEach works out some figures for each question, and only once for those that repeat another.
+func (p *problem) forEach(figures func(i int, q *question) []float64) [][]float64 {
+	out := make([][]float64, len(p.questions))
+	for i := range p.questions {
+		p.pause(i)
+		if q := &p.questions[i]; q.repeats > 0 {
+			out[i] = out[i-q.repeats]
+		} else {
+			out[i] = figures(i, q)
+		}
+	}
+	return out
 }
 
 // everyFold hides all gold labels.
