@@ -1,0 +1,38 @@
+package index
+
+import (
+	"slices"
+	"testing"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+func TestRollsCountClaimsWithoutReadingThem(t *testing.T) {
+	s := newLedger(t)
+	s.raise(t, rollFormat)
+	for i, subject := range []string{"b", "a", "b", "ab", "c"} {
+		a := onSource(i, i)
+		if a.Subject = subject; subject == "c" {
+			a.DerivedFrom = []assertion.Hash{{1}}
+		}
+		s.put(a, "")
+	}
+	about := func(subject string) assertion.Question {
+		return assertion.Question{Subject: subject, Predicate: onSource(0, 0).Predicate}
+	}
+	s.view(func(v *View) {
+		first, err := v.Rolls(assertion.Question{}, 1)
+		succeed(t, err)
+		rest, err := v.Rolls(first[0].Question, 10)
+		succeed(t, err)
+		want := []Roll{{about("a"), 1, true}, {about("ab"), 1, true}, {about("b"), 2, true}, {about("c"), 1, false}}
+		if got := slices.Concat(first, rest); !slices.Equal(got, want) {
+			t.Errorf("got %v, want %v", got, want)
+		}
+		for _, r := range append(want, Roll{about("unknown"), 0, true}) {
+			if claims, plain, err := v.PlainClaims(r.Subject, r.Predicate); claims != r.Claims || plain != r.Plain || err != nil {
+				t.Errorf("%s has %d claims, plain: %t (%v)", r.Subject, claims, plain, err)
+			}
+		}
+	})
+}
