@@ -150,6 +150,7 @@ func kinds() []kind {
 		{v1.CodeMinIndexNotReached, unavailable, "The node has not applied min_index in time", 1},
 		{v1.CodeSearchDisabled, conflict, "Search is switched off on this node", 0},
 		{v1.CodeSearchUnavailable, unavailable, "The search index is not ready", 1},
+		{v1.CodeBuilding, unavailable, "A private node is building what the request needs", 1},
 		{v1.CodeTimeout, timeout, "The request took too long", 1},
 		{v1.CodeClientClosed, clientClosed, "The client went away", 0},
 		{v1.CodeInternal, http.StatusInternalServerError, "The server failed", 0},
@@ -204,5 +205,5 @@ func writeCodes() []string {
 
 func readCodes() []string {
 	return []string{v1.CodeInvalidParameter, v1.CodeMissingParameter, v1.CodeNoLeader, v1.CodeTooStale, v1.CodeStopping, v1.CodeNodeRemoved, v1.CodeNodeDiverged,
-		v1.CodeRecovering, v1.CodeNodeFailed, v1.CodeMinIndexNotReached, v1.CodeDiskUnavailable, v1.CodeTimeout, v1.CodeOverloaded}
+		v1.CodeRecovering, v1.CodeNodeFailed, v1.CodeMinIndexNotReached, v1.CodeDiskUnavailable, v1.CodeTimeout, v1.CodeOverloaded, v1.CodeBuilding}
 }

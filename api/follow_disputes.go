@@ -10,13 +10,14 @@ import (
 
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/pace"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 const (
 	// The list of disputes is worked on for disputeSlice at a time, which is about as long as a read
-	// waits for it. A rest of the same length follows, or one that is restForWrites times as long if
-	// the log has grown meanwhile or the processors are busy. It is restWhileBusy times as long if it
-	// is writes, or the search indexing that follows them, that keep them busy.
+	// waits for it. A rest follows that is restForWrites times as long if the log has grown meanwhile or
+	// clients keep the processors busy. It is restWhileBusy times as long if both hold, or if the node
+	// is Occupied. During a load, nothing is done at all.
 	disputeSlice  = 25 * time.Millisecond
 	restForWrites = 19
 	restWhileBusy = 79
@@ -25,13 +26,21 @@ const (
 	longestDisputeRest = 10 * time.Second
 )
 
-// FollowDisputes keeps what /v1/conflicts and /v1/verdicts read close to the log, until stop is
-// called, which waits for the work to end. Without it, reads do all of that work. stop also ends
-// the counts that reads with the parameter wait have left running.
-func (s *Server) FollowDisputes() (stop func()) {
+// FollowDisputes keeps what /v1/conflicts and /v1/verdicts read close to the log, from when begin is
+// closed or nil until stop is called, which waits for the work to end. Without it, reads do all of that
+// work. stop also ends the counts that reads with the parameter wait have left running.
+func (s *Server) FollowDisputes(begin <-chan struct{}) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var following sync.WaitGroup
-	following.Go(func() { s.followDisputes(ctx) })
+	following.Go(func() {
+		if begin != nil {
+			select {
+			case <-begin:
+			case <-ctx.Done():
+			}
+		}
+		s.followDisputes(ctx)
+	})
 	return func() {
 		cancel()
 		following.Wait()
@@ -41,18 +50,24 @@ func (s *Server) FollowDisputes() (stop func()) {
 
 func (s *Server) followDisputes(ctx context.Context) {
 	var seen uint64
-	gauge := pace.NewGauge()
+	throttle := pace.Throttle{Activity: func() uint64 { return s.Reads() + seen }}
 	for failing := false; ctx.Err() == nil; {
+		if loading, _ := s.loading(ctx); loading {
+			_ = timing.Sleep(ctx, disputeInterval) // the loop notices its end
+			continue
+		}
 		began := time.Now()
 		index, more, err := s.advanceDisputes(ctx, began.Add(disputeSlice))
-		rest := time.Since(began)
-		switch busy := gauge.Busy(); {
-		case busy && (index != seen || s.engine.SearchCatchingUp(index)):
-			rest *= restWhileBusy
-		case busy || index != seen:
-			rest *= restForWrites
-		}
+		rest, grown := time.Since(began), index != seen
 		seen = index
+		switch busy := throttle.GivesWay(); {
+		case busy && grown, more && s.Occupied(ctx):
+			rest *= restWhileBusy
+		case busy || grown:
+			rest *= restForWrites
+		default:
+			rest = 0
+		}
 		switch {
 		case ctx.Err() != nil, errors.Is(err, cluster.ErrRecovering), errors.Is(err, cluster.ErrStopping):
 			rest = disputeInterval

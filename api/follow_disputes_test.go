@@ -49,7 +49,7 @@ func TestDisputesAreListedInTheBackgroundDespiteFaults(t *testing.T) {
 		}
 		return nil
 	}})
-	stop := f.server.FollowDisputes()
+	stop := f.server.FollowDisputes(nil)
 	defer stop()
 	wait.For(t, "work after the faults", func() bool { return looked.Load() > 2 })
 	stop()

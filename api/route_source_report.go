@@ -61,6 +61,6 @@ func (s *Server) sourceReport(c *call) error {
 				}
 				return send(v1.SourceReportLine{Report: report})
 			})
-		}, nil
+		}, request.AwaitNeeds(r)
 	})
 }

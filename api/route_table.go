@@ -119,6 +119,9 @@ func (s *Server) table(c *call) error {
 	request.Typed = request.Strict || !request.Answers
 	return s.servePass(c, func(r query.Reader) (func() error, error) {
 		rows, err := s.tracker.Table(r, request)
+		if err == nil {
+			err = rows.AwaitNeeds()
+		}
 		return func() error {
 			if file != nil {
 				return s.sendTableFile(c, rows, file)

@@ -11,7 +11,7 @@ import (
 
 func TestFiguresThatAreNotWaitedForSayHowOldTheyAre(t *testing.T) {
 	f := guarded(t)
-	defer f.server.FollowDisputes()()
+	defer f.server.FollowDisputes(nil)()
 	root := "X-API-Key: " + rootSecret
 	scoped := "X-API-Key: " + f.newKey(v1.KeyRequest{Role: assertion.RoleReadOnly, SubjectPrefix: "pond"}).Secret
 	for n, subject := range []string{"lake", "pond", "tarn"} {

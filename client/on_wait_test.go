@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"net/http"
 	"strings"
+	"sync/atomic"
 	"testing"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -44,5 +45,30 @@ func TestOnWaitHearsWhyARequestIsHeld(t *testing.T) {
 	}
 	if reason := context.Cause(held); !strings.Contains(reason.Error(), "has no leader") {
 		t.Errorf("the reason is %v", reason)
+	}
+}
+
+func TestTheClientWaitsForAsLongAsAPrivateNodeBuilds(t *testing.T) {
+	var asked atomic.Int32
+	node, _ := server(t, func(_ int32, w http.ResponseWriter, _ *http.Request) {
+		if asked.Add(1) == 4 {
+			created(w, "7")
+		} else {
+			problem(w, http.StatusServiceUnavailable, v1.CodeBuilding)
+		}
+	})
+	ctx, cancel := context.WithCancel(t.Context())
+	defer cancel()
+	heard := 0
+	c := newClient(t, []string{node.URL}, WithAttempts(1), OnWait(func(error) {
+		if heard++; heard == 5 {
+			cancel()
+		}
+	}))
+	if _, err := c.AssertJSON(ctx, []byte("{}")); err != nil || heard != 3 {
+		t.Errorf("heard of the progress %d times: %v", heard, err)
+	}
+	if _, err := c.AssertJSON(ctx, []byte("{}")); !errors.Is(err, context.Canceled) || !errors.Is(err, Code(v1.CodeBuilding)) {
+		t.Errorf("a caller who gives up gets %v", err)
 	}
 }

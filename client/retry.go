@@ -28,6 +28,7 @@ func (c *Client) do(ctx context.Context, k call, out any) error {
 	var asked time.Duration // longest Retry-After since the last pause
 	pauses, proofs := 0, 0
 	began := time.Now()
+	var building error // the last progress that a private node has reported
 	for attempt := 1; ; attempt++ {
 		answered := c.explainSilence(ctx, c.endpoints[at])
 		err := c.attempt(ctx, c.endpoints[at], k, out)
@@ -35,6 +36,17 @@ func (c *Client) do(ctx context.Context, k call, out any) error {
 		c.learn(at, err)
 		if err == nil {
 			return nil
+		}
+		if errors.Is(err, Code(v1.CodeBuilding)) { // the node has held the request, and is making progress
+			building = err
+			c.announcePause(began, noticeableWait, err)
+			if c.pause(ctx, firstPause) == nil {
+				attempt--
+				continue
+			}
+		}
+		if building != nil && ctx.Err() != nil {
+			return fmt.Errorf("%w; stopped waiting: %w", building, ctx.Err())
 		}
 		if wanted := workWanted(err); wanted && proofs < maxProofs {
 			if k.work, err = c.prove(ctx, err); err != nil {

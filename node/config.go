@@ -157,6 +157,10 @@ type Config struct {
 	// TruthInterval is how often the leader looks whether so much was claimed or
 	// labelled that the model of the truth lens is to be learnt anew.
 	TruthInterval time.Duration
+	// KeepTruth, if not nil, puts that off until it is closed. Until then, only Node.TruthWork learns.
+	KeepTruth <-chan struct{}
+	// Foreground, if not nil, is what learning gives way to.
+	Foreground jobs.Foreground
 	// MaxQueuedClaims bounds the claims that wait for a proposal; more are
 	// refused as overload.
 	MaxQueuedClaims int

@@ -8,8 +8,14 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/demand"
 	"github.com/stemedb/stemedb/node/backup"
 )
+
+// TruthWork says how the model of the truth lens is learnt on demand.
+func (n *Node) TruthWork() demand.Work {
+	return demand.Work{Build: func(ctx context.Context, _ uint64) error { return n.truth.Complete(ctx) }, Progress: n.truth.Progress}
+}
 
 // jobHost is the node as package jobs sees it. It implements jobs.Node and jobs.BackupSource.
 type jobHost struct{ *Node }

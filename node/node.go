@@ -49,6 +49,7 @@ type Node struct {
 	ctx    context.Context // ends when the node stops
 	cancel context.CancelFunc
 	loops  sync.WaitGroup
+	truth  *jobs.Truth
 
 	lock      io.Closer
 	files     *disk.Files
@@ -374,7 +375,8 @@ func (n *Node) run() {
 	n.loops.Go(n.keepPublishingSignOuts)
 	n.loops.Go(n.keepPublishingActs)
 	n.loops.Go(func() { jobs.KeepTrust(n.ctx, jobHost{n}, n.cfg.TrustInterval, n.log) })
-	n.loops.Go(func() { jobs.KeepTruth(n.ctx, jobHost{n}, n.cfg.TruthInterval, n.log) })
+	n.truth = jobs.NewTruth(jobHost{n}, n.cfg.Foreground, n.log)
+	n.loops.Go(func() { n.truth.Keep(n.ctx, n.cfg.KeepTruth, n.cfg.TruthInterval) })
 	n.transport.Serve(rpcHandler{n})
 	n.log.Info("started", "cluster_addr", n.address, "gossip_addr", n.gossip.Addr(), "cluster", n.ClusterID(),
 		"applied", n.fsm.AppliedIndex(), "last_log", n.raft.LastIndex())

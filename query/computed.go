@@ -5,6 +5,8 @@ import (
 	"sync/atomic"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/demand"
 	"github.com/stemedb/stemedb/lens/trust"
 	"github.com/stemedb/stemedb/lens/truth"
 )
@@ -15,8 +17,21 @@ func (r Reader) TrustScores() (*trust.Scores, error) {
 	return scores.WithKeys(r.View.Keys()), err
 }
 
-// TruthModel is the newest model of the truth lens; nil if none was learnt yet.
+// TruthModel is the newest model of the truth lens; nil if none was learnt yet. A private node may
+// have to learn it first. That model is of the Reader's state, but only a later state has it.
 func (r Reader) TruthModel() (*truth.Model, error) {
+	if r.Known == nil {
+		model, waited, err := demand.Result(r.Ctx, demand.Truth, r.Index(), func() (model *truth.Model, err error) {
+			err = r.Engine.Open.With(r.Ctx, cluster.Consistency{}, func(later View) (err error) {
+				model, err = newest(later, nil, assertion.KindTruth, &r.Engine.model, truth.Decode)
+				return err
+			})
+			return model, err
+		})
+		if waited {
+			return model, err
+		}
+	}
 	return newest(r.View, r.Known, assertion.KindTruth, &r.Engine.model, truth.Decode)
 }
 

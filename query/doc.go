@@ -18,6 +18,7 @@
 //   - Which decisions stand on a question, and what support they have lost since they were made
 //     (decision_rulings.go, decision_past.go).
 //   - What to suggest for a question without an answer (suggest.go).
+//   - Where a read waits for what a private node builds on demand (needs.go).
 //   - The hints that come with the response to a write (own_claims.go, replaced_claims.go and
 //     name_warnings.go).
 //   - Which spelling of a name is in use (spellings.go). Sources are found by spelling through a

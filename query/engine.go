@@ -70,6 +70,8 @@ type Engine struct {
 
 	scans, lightScans chan struct{} // hold one element for each scan that runs
 
+	reads, truthMisses atomic.Uint64
+
 	scores   atomic.Pointer[computed[trust.Scores]]
 	model    atomic.Pointer[computed[truth.Model]]
 	search   atomic.Pointer[search.Index]
@@ -179,6 +181,7 @@ func Run[Request, Response any](ctx context.Context, e *Engine, o Options, read 
 	if err != nil {
 		return out, err
 	}
+	e.reads.Add(1)
 	if x := e.search.Load(); x != nil {
 		x.NoteRead()
 	}
@@ -197,6 +200,12 @@ func Run[Request, Response any](ctx context.Context, e *Engine, o Options, read 
 	}
 	return out, err
 }
+
+// Reads counts the calls of Run.
+func (e *Engine) Reads() uint64 { return e.reads.Load() }
+
+// TruthMisses counts the reads that were told to come back for a newer truth model.
+func (e *Engine) TruthMisses() uint64 { return e.truthMisses.Load() }
 
 // SearchCatchingUp reports whether the search index has yet to reach a log index.
 func (e *Engine) SearchCatchingUp(logIndex uint64) bool { return e.search.Load().CatchingUp(logIndex) }

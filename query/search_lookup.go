@@ -14,13 +14,16 @@ func TrySearch(open func() (*search.Snapshot, error), lookUp func(*search.Snapsh
 }
 
 // indexedSubjects returns the subjects that the search index finds similar to a name.
-func (r Reader) indexedSubjects(name string) (near []string) {
+func (r Reader) indexedSubjects(name string) (near []string, _ error) {
 	if r.Known != nil { // the answer must not change with later writes
-		return nil
+		return nil, nil
+	}
+	if err := r.NeedSearch(); err != nil {
+		return nil, err
 	}
 	TrySearch(r.Engine.SearchIndex().Snapshot, func(s *search.Snapshot) (err error) {
 		near, err = s.NearSubjects(name, r.Scope, maxChecked)
 		return err
 	})
-	return near
+	return near, nil
 }

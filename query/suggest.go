@@ -176,7 +176,11 @@ func (r Reader) subjectsToCompare(asked string) ([]string, error) {
 	if next == "" {
 		return names, nil
 	}
-	names = append(names, r.indexedSubjects(asked)...)
+	indexed, err := r.indexedSubjects(asked)
+	if err != nil {
+		return nil, err
+	}
+	names = append(names, indexed...)
 	rest := strings.TrimPrefix(asked, r.Scope)
 	_, size := utf8.DecodeRuneInString(rest)
 	capitalized := strings.ToUpper(rest[:size]) + rest[size:]

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/demand"
 	"github.com/stemedb/stemedb/lens/truth"
 )
 
@@ -31,6 +32,12 @@ func (r Reader) TruthState() (s TruthState, err error) {
 		return s, err
 	}
 	note := "The truth model is missing. It needs questions on which sources differ about a single value, and the leader looks for those every STEMEDB_TRUTH_INTERVAL."
+	if r.Known == nil && demand.Gates(r.Ctx, demand.Truth) { // the read has waited for it
+		if s.Model == nil {
+			s.Notes = []string{"The truth model is missing. It needs questions on which sources differ about a single value."}
+		}
+		return s, nil
+	}
 	if s.Model != nil {
 		slack := int(truthSlack * float64(s.Model.Claims))
 		later, more, err := r.View.Feed(assertion.EndOf(s.Model.Index), slack+1, assertion.KindAssertion)
@@ -45,6 +52,7 @@ func (r Reader) TruthState() (s TruthState, err error) {
 	}
 	recent, _, err := r.View.Feed(lately, 1, assertion.KindAssertion)
 	if s.Learning = len(recent) > 0; s.Learning {
+		r.Engine.truthMisses.Add(1)
 		note = "The truth model has not been learnt from the newest claims yet. That usually takes up to 20 seconds after the last write, so ask again then."
 	}
 	s.Notes = []string{note}

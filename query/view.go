@@ -83,6 +83,9 @@ type SumView interface {
 	// Outline says how many values a question has, and how many of its claims hold only for a
 	// time or deny a value. Both are 0 if no claim answers it.
 	Outline(subject, predicate string) (values, qualified uint64, err error)
+	// PlainClaims counts the visible claims on a question, including those of retracted sources. It reports
+	// false if it cannot, or if one has several signers or is a copy, a denial or limited to a period.
+	PlainClaims(subject, predicate string) (claims int, plain bool, err error)
 	// SeveralValues returns up to limit questions of subjects with a prefix that have several values
 	// now, whatever time the view is of.
 	SeveralValues(prefix string, limit int) ([]assertion.Question, error)

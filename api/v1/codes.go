@@ -81,6 +81,7 @@ const (
 	CodeMinIndexNotReached = "min_index_not_reached"
 	CodeSearchDisabled     = "search_disabled"
 	CodeSearchUnavailable  = "search_unavailable"
+	CodeBuilding           = "building"
 	CodeTimeout            = "timeout"
 	// CodeClientClosed is in access logs only: its client is gone.
 	CodeClientClosed = "client_closed"

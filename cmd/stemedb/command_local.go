@@ -79,6 +79,9 @@ func useLocalNode(cmd *cobra.Command, dataDir string) error {
 	if err != nil {
 		return err
 	}
+	if err := user.Last(ctx); err != nil {
+		return errors.Join(err, user.Leave(ctx))
+	}
 	user.ReadWarnings()
 	if err := json.NewEncoder(cmd.OutOrStdout()).Encode(user); err != nil { //nolint:gosec // the caller asks for the key
 		return err

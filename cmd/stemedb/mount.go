@@ -18,7 +18,7 @@ func (p *process) handler(server *api.Server) (http.Handler, error) {
 	if err != nil {
 		return nil, err
 	}
-	return mount(mount(handler, "/console", pages), "/", pages), nil
+	return p.onDemand(mount(mount(handler, "/console", pages), "/", pages)), nil
 }
 
 // mount sends requests for path, and for everything below it, to mounted and all

@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/demand"
 	"github.com/stemedb/stemedb/internal/exitcode"
 	"github.com/stemedb/stemedb/internal/localnode"
 	"github.com/stemedb/stemedb/internal/timing"
@@ -39,7 +40,10 @@ func servePrivately(cmd *cobra.Command, dataDir string) error {
 	}
 	defer private.Close()
 	s.Node.OnRecovery = private.Warn
-	return (&process{settings: s, shown: displayed(effective), private: private}).logAndRun(cmd)
+	needs := demand.New()
+	defer needs.Stop()
+	s.Node.KeepTruth = needs.Kept()
+	return (&process{settings: s, shown: displayed(effective), private: private, demand: needs}).logAndRun(cmd)
 }
 
 // waitForUsers is wait, except that a private node announces itself, and stops when nobody uses it.

@@ -23,6 +23,7 @@ import (
 	"github.com/stemedb/stemedb/guard/defense"
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/ingest"
+	"github.com/stemedb/stemedb/internal/demand"
 	"github.com/stemedb/stemedb/internal/exitcode"
 	"github.com/stemedb/stemedb/internal/localnode"
 	"github.com/stemedb/stemedb/internal/version"
@@ -74,9 +75,10 @@ type process struct {
 	node     atomic.Pointer[node.Node] // nil until it has started
 	search   *search.Index
 	private  *localnode.Node // nil unless this is a private node
-	// stopDisputes ends the work on the list of disputes, and waits for it.
-	stopDisputes func()
-	signals      chan os.Signal
+	demand   *demand.Node    // likewise
+	// stopDerived ends the work of keepDerived, and waits for it.
+	stopDerived func()
+	signals     chan os.Signal
 	// again is why the node has to start over, nil while it has not. signalled is true
 	// if a signal came while it stopped for that: it does not start again then.
 	again     error
@@ -156,6 +158,7 @@ func (p *process) serve(ctx context.Context) error {
 	config.NoFsync = noFsync
 	config.NoReadIndex = noReadIndex
 	config.Shared = shared
+	config.Foreground = server
 	config.Examine = p.reporter(config.HTTPAdvertise, registry)
 	files := &derived{dir: config.DataDir, log: p.log, opened: make(chan struct{})}
 	if config.Derived = files; p.settings.Search.Enabled {
@@ -183,7 +186,7 @@ func (p *process) serve(ctx context.Context) error {
 	served, endRootKey := p.ensureRootKey(ctx, n)
 	defer endRootKey()
 	server.Attach(n.ID(), served)
-	p.stopDisputes = server.FollowDisputes()
+	p.stopDerived = p.keepDerived(server, n)
 	audit, failure := p.openAudit(n) // behind the node's lock of the data directory
 	if audit != nil {
 		server.KeepAudit(audit)
@@ -328,7 +331,7 @@ func (p *process) stop(n *node.Node, graceful bool) error {
 	if err := p.web.Shutdown(ctx); err != nil {
 		errs = append(errs, fmt.Errorf("requests did not end within %v: %w", p.settings.ShutdownTimeout, err), p.web.Close())
 	}
-	p.stopDisputes()
+	p.stopDerived()
 	p.stopSearch()
 	errs = append(errs, n.Stop(ctx))
 	if err := errors.Join(errs...); err != nil {

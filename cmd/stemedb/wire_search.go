@@ -28,7 +28,7 @@ func (p *process) startSearch(n *node.Node, registry prometheus.Registerer) {
 	}
 	p.search = search.Start(n, search.Config{
 		Dir: filepath.Join(p.settings.Node.DataDir, datadir.SearchFolder), Logger: p.log, PurgeIndex: n.PurgeIndex, Erasing: n.Erasing,
-		Embedder: s.Embedding, Lost: func() bool { return errors.Is(n.Files().Check(), disk.ErrLost) },
+		OnDemand: p.demand != nil, Embedder: s.Embedding, Lost: func() bool { return errors.Is(n.Files().Check(), disk.ErrLost) },
 	})
 	registry.MustRegister(p.search)
 }

@@ -9,6 +9,8 @@
 //
 //   - users: each user holds a shared lock on it. The node stops as soon as it gets an exclusive
 //     one, and keeps that until it has ended, so that a new user waits rather than joins it.
+//   - lasting: a user that stays, such as a memory, holds a shared lock on it too. The node then keeps
+//     current what it would otherwise build only on demand.
 //   - running: whoever gets its lock starts the node, which inherits the lock for its lifetime.
 //   - address: the URL of a node that is ready. It counts only while that node has it locked.
 //   - model: in its first line, the URL of an embedding service for the node. The Python SDK writes

@@ -15,6 +15,7 @@ import (
 
 const (
 	usersFile     = "users"
+	lastingFile   = "lasting"
 	runningFile   = "running"
 	addressFile   = "address"
 	modelFile     = "model"

@@ -27,8 +27,8 @@ type User struct {
 	// Warnings tell of a recovery and of foreign files, once ReadWarnings has been called.
 	Warnings []string `json:"warnings,omitempty"`
 
-	folder         folder
-	users, address *os.File
+	folder                  folder
+	users, address, lasting *os.File
 }
 
 // Join returns once the node of a data directory is ready. If none runs, it starts program, which
@@ -162,7 +162,7 @@ func (u *User) Leave(ctx context.Context) error {
 }
 
 func (u *User) close() {
-	_, _ = u.users.Close(), u.address.Close() // nothing was written, and either may be nil
+	_, _, _ = u.lasting.Close(), u.users.Close(), u.address.Close() // nothing was written, and each may be nil
 }
 
 // inUse reports whether the node has users, and not merely a lock of its own because it stops.

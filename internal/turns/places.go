@@ -64,6 +64,13 @@ func NewPool(processors int) *Pool {
 	return &Pool{processors: processors, turns: turns, places: max(leastPlaces, placesPerTurn*turns), senders: map[string]*sender{}}
 }
 
+// InUse reports whether a heavy read has a place.
+func (p *Pool) InUse() bool {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	return p.taken > 0
+}
+
 // enter waits for a place.
 func (p *Pool) enter(ctx context.Context, name string, timed bool) (*place, error) {
 	p.mu.Lock()

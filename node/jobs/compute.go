@@ -10,7 +10,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
-// Node is what KeepTrust and KeepTruth need of the node that they run on.
+// Node is what KeepTrust and Truth need of the node that they run on.
 type Node interface {
 	// Leads reports whether the node is a working leader that is not stopping.
 	Leads() bool

@@ -1,12 +1,14 @@
 // Package jobs holds the work that the leader does in the background. None of it takes part in
-// consensus, and no write or read waits for it.
+// consensus, and no write waits for it. A read does only on a private node, for the truth model.
 //
 // # What it owns
 //
 //   - Trust in agents (trust_refresh.go), which is computed again when gold labels, aliases, descriptions,
 //     endorsements or seeds have changed.
 //   - The model of the truth lens (truth_refresh.go), which is learnt again when enough has been claimed
-//     or labelled. Of too many claims it takes a sample in which every source is heard (truth_sample.go).
+//     or labelled, or on demand. Of many claims it reads only those that can be compared, and of too many
+//     a sample in which every source is heard (truth_sample.go).
+//   - When learning gives way to loads, reads and the search index (truth_schedule.go).
 //   - Scheduled backups (scheduled_backups.go): when one is due, which old ones are removed, and
 //     the metrics stemedb_backup_….
 //

@@ -4,16 +4,12 @@ import (
 	"cmp"
 	"context"
 	"errors"
-	"log/slog"
 	"slices"
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/effects"
-	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/internal/pace"
-	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/truth"
 )
 
@@ -31,10 +27,8 @@ const (
 	// learnt after it: where claims grow fast, learning takes at most a twentieth of a
 	// processor.
 	truthRest = 19
-	// While the machine is busy and truthFlood claims arrive in each interval, learning waits
-	// for up to truthPatience: requests need the processors, and the model would soon be stale.
-	truthFlood    = 1000
-	truthPatience = time.Minute
+	// truthLarge is from how many claims on learning is work that others would notice.
+	truthLarge = 10_000
 )
 
 // learner remembers what the last model was learnt from.
@@ -50,90 +44,46 @@ type learner struct {
 // resting reports whether it is too soon to learn again.
 func (l *learner) resting(now time.Time) bool { return now.Sub(l.at) < truthRest*l.took }
 
-// writeLoad determines whether learning gives way to writes.
-type writeLoad struct {
-	claims   uint64    // at the last look
-	released time.Time // when learning was last let through
-}
-
-func (w *writeLoad) postpones(claims uint64, busy bool, now time.Time) bool {
-	flood := claims >= w.claims+truthFlood
-	if w.claims = claims; flood && busy && now.Sub(w.released) < truthPatience {
-		return true
-	}
-	w.released = now
-	return false
-}
-
-// KeepTruth learns the model of the truth lens while the node leads, until ctx ends. Each model
-// stays in the log for answers about the past, so a new one is learnt only when much has changed.
-func KeepTruth(ctx context.Context, n Node, interval time.Duration, log *slog.Logger) {
-	var l learner
-	forget := func() { l = learner{} } // another leader may learn meanwhile
-	load, gauge := writeLoad{released: time.Now()}, pace.NewGauge()
-	whileLeading(ctx, n, interval, forget, func() {
-		claims := n.Claims()
-		quiet := claims == load.claims
-		if load.postpones(claims, gauge.Busy(), time.Now()) {
-			return
-		}
-		if err := l.refresh(ctx, n, quiet, log); err != nil && ctx.Err() == nil && !transient(err) {
-			log.Warn("the model of the truth lens was not learnt anew", "error", err)
-		}
-	})
-}
-
-// refresh learns a new model if it is due, and writes it if it says
-// something new. quiet says that no claim has arrived since the last look.
-func (l *learner) refresh(ctx context.Context, n Node, quiet bool, log *slog.Logger) error {
-	if l.resting(time.Now()) {
-		return nil
-	}
-	learnt, err := l.learn(ctx, n, quiet)
-	if err != nil || learnt == nil {
+// learn learns from a view, and writes the model if it says something new or if that is asked for.
+// It closes the view. quiet says that no claim has arrived since the last look.
+func (t *Truth) learn(ctx context.Context, view *index.View, quiet, always bool) error {
+	began, pacing := time.Now(), t.newPacing(view.Count())
+	model, err := learnFrom(view, truth.MaxClaims, func() error { return pacing.step(ctx) })
+	learnt := learner{index: view.Applied().Index, claims: view.Count(), at: time.Now(), took: time.Since(began) - pacing.paused(), model: model, midway: !quiet}
+	if err := errors.Join(err, view.Close()); err != nil {
 		return err
 	}
-	model := learnt.model
-	if model.Same(l.model) || l.model == nil && model.Questions == 0 {
-		learnt.model = l.model
-		*l = *learnt
+	if learnt.bySource = model.BySource(); model.Same(t.model) && !always || t.model == nil && model.Questions == 0 {
+		learnt.model = t.model
+		t.learner = learnt
 		return nil
 	}
-	size, err := writeComputed(ctx, n, assertion.KindTruth, model.Index, model.Encode)
+	size, err := writeComputed(ctx, t.node, assertion.KindTruth, model.Index, model.Encode)
 	if err != nil {
 		return err
 	}
-	*l = *learnt // only now: what was not written is learnt again
-	log.Info("learnt the model of the truth lens", "hash", model.Hash(), "claims", model.Claims, "questions", model.Questions,
+	t.learner = learnt // only now: what was not written is learnt again
+	t.log.Info("learnt the model of the truth lens", "hash", model.Hash(), "claims", model.Claims, "questions", model.Questions,
 		"sampled", model.Truncated, "bytes", size, "took", learnt.took.Round(time.Millisecond).String())
 	return nil
 }
 
-// learn learns from the current state. It returns nil if no model is due.
-func (l *learner) learn(ctx context.Context, n Node, quiet bool) (*learner, error) {
-	began := time.Now()
-	view, err := n.View()
-	if err != nil {
-		return nil, err
-	}
-	defer view.Close()
-	if due, err := l.due(view, quiet); err != nil || !due {
-		return nil, err
-	}
-	var pacer pace.Pacer
-	model, err := learnFrom(view, truth.MaxClaims, func() error {
-		// Learning stops when the node loses leadership, because the view would hold up a snapshot
-		// from the next leader. It also stops when the leader is stopping or has disk trouble.
-		if !n.Leads() {
-			return cluster.ErrNoLeader
+// taught are the kinds of records that may change a model.
+var taught = append((effects.Answers&^effects.Decisions | effects.Erasures).Kinds(), assertion.KindLabel)
+
+// outdated reports whether a model of a view may differ at all from the last one.
+func (l *learner) outdated(view *index.View) (bool, error) {
+	since, bySource := l.index, l.bySource
+	if l.at.IsZero() {
+		// A small model is learnt once more, as by every new leader, since the last one may have had older rules.
+		due, err := l.due(view, true)
+		if err != nil || l.model == nil || view.Count() < truthLarge {
+			return due || l.model != nil, err
 		}
-		return pacer.Step(ctx)
-	})
-	if err != nil {
-		return nil, err
+		since, bySource = l.model.Index, l.model.BySource()
 	}
-	return &learner{index: view.Applied().Index, claims: view.Count(), at: time.Now(), took: time.Since(began) - pacer.Paused, model: model,
-		midway: !quiet, bySource: model.BySource()}, nil
+	events, _, err := view.Records(assertion.EndOf(since), 1, taught...)
+	return len(events) > 0 || !bySource && view.Format() >= truth.SourcesFormat, err
 }
 
 // due reports whether a new model may say something new.
@@ -200,33 +150,19 @@ func turnedSince(view *index.View, since, enough uint64) (bool, error) {
 }
 
 // learnFrom learns from the claims that a view shows, or from a sample if there are more than most.
-// It calls step after each.
+// It calls step between small pieces of the work.
 func learnFrom(view *index.View, most int, step func() error) (model *truth.Model, err error) {
-	labels, err := view.Labels()
-	if err != nil {
+	s := &sampler{view: view, step: step}
+	defer func() { err = errors.Join(err, s.close()) }()
+	if err := s.collect(most); err != nil {
 		return nil, err
 	}
-	builder := truth.NewBuilder(labels)
-	builder.BySource = view.Format() >= truth.SourcesFormat
-	var unread error
-	builder.Rules = func(predicate string) lens.Rules {
-		rules, err := rulesOf(view, predicate)
-		unread = cmp.Or(unread, err)
-		return rules
-	}
-	if view.Count() > uint64(most) {
-		var complete bool
-		complete, err = (&sampler{view: view, builder: builder, step: step}).sample(most)
-		builder.Sampled = !complete
-	} else {
-		it := view.Scan(assertion.Filter{})
-		for err == nil && it.Next() && builder.Add(it.Claim()) {
-			err = step()
+	var stopped error
+	s.builder.Pause = func() {
+		if stopped == nil {
+			stopped = step()
 		}
-		err = errors.Join(err, it.Close())
 	}
-	if err := cmp.Or(err, unread); err != nil {
-		return nil, err
-	}
-	return builder.Learn(view.Applied().Index, view.Applied().CommittedAt)
+	model, err = s.builder.Learn(view.Applied().Index, view.Applied().CommittedAt)
+	return model, cmp.Or(err, stopped)
 }

@@ -36,8 +36,10 @@ func TestLearningGivesWayToAFloodForAWhile(t *testing.T) {
 		{0, true, false},
 	} {
 		now = now.Add(truthPatience / 3)
-		if got := load.postpones(load.claims+step.more, step.busy, now); got != step.postpone {
+		if got := load.postpones(load.claims+step.more, step.busy, false, now); got != step.postpone {
 			t.Errorf("step %d: postponed is %v", i, got)
+		} else if !got {
+			load.released = now
 		}
 	}
 }

@@ -3,11 +3,13 @@ package jobs
 import (
 	"bytes"
 	"cmp"
+	"errors"
 	"math"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/truth"
 )
 
@@ -18,20 +20,142 @@ const (
 	maxSampledOnQuestion = 1000
 	// maxTurn bounds the claims that one source offers at a time.
 	maxTurn = 256
+	// sampledTogether is how many questions are listed and read at once.
+	sampledTogether = 1024
 )
 
-// sampler chooses what is learnt from where there are too many claims. It takes whole questions,
+// sampler chooses what is learnt from. Where there are many claims it takes whole questions,
 // because a claim says nothing about its source without those of the others.
 type sampler struct {
 	view    *index.View
 	builder *truth.Builder
 	step    func() error
+	// fork reads faster than the view, but keeps memory in use. It is renewed after some uses.
+	fork *index.View
+	uses int
+	// unread is the first error in reading the rules of a predicate.
+	unread error
 
 	// room and reads are how many more claims may be kept and read.
 	room, reads int
 	taken       map[assertion.Hash]struct{}
 	// cut says that a question had too many claims.
 	cut bool
+}
+
+// collect fills a new builder with all claims if there are up to most, else with all that can be
+// compared if those fit, and else with a sample.
+func (s *sampler) collect(most int) (err error) {
+	if err := s.begin(most); err != nil {
+		return err
+	}
+	if s.view.Count() <= uint64(most) {
+		it := s.view.Scan(assertion.Filter{})
+		for err == nil && it.Next() && s.builder.Add(it.Claim()) {
+			err = cmp.Or(s.use(1), s.step())
+		}
+		return cmp.Or(errors.Join(err, it.Close()), s.unread)
+	}
+	fits, err := s.takeAll(most)
+	complete := !s.cut
+	if err == nil && !fits {
+		if err = s.begin(most); err == nil {
+			complete, err = s.sample(most)
+		}
+	}
+	s.builder.Sampled = !complete
+	return cmp.Or(err, s.unread)
+}
+
+func (s *sampler) begin(most int) error {
+	labels, err := s.view.Labels()
+	s.room, s.reads, s.taken, s.cut = most, readsPerClaim*most, map[assertion.Hash]struct{}{}, false
+	s.builder = truth.NewBuilder(labels)
+	s.builder.BySource = s.view.Format() >= truth.SourcesFormat
+	s.builder.Rules = func(predicate string) lens.Rules {
+		rules, err := rulesOf(s.view, predicate)
+		if s.unread = cmp.Or(s.unread, err); rules.Alias != nil {
+			rules.Alias = func(name string) string { return s.fork.CommonName(name) }
+		}
+		return rules
+	}
+	return cmp.Or(err, s.use(0))
+}
+
+// use makes sure that there is a fork for some more reads.
+func (s *sampler) use(reads int) (err error) {
+	if s.uses += reads; s.fork == nil || s.uses > 4*sampledTogether {
+		err = s.close()
+		s.fork, s.uses = s.view.Fork().(*index.View), 0 //nolint:forcetypeassert // as Fork promises
+	}
+	return err
+}
+
+func (s *sampler) close() error {
+	if s.fork == nil {
+		return nil
+	}
+	return s.fork.Close()
+}
+
+// takeAll passes on every question that has something to compare, in the order of their names, unless
+// they have too many claims. A question with a single claim is not read.
+func (s *sampler) takeAll(most int) (fits bool, err error) {
+	if s.view.Count() > uint64(s.reads) {
+		return false, nil
+	}
+	least := 0
+	err = s.walk(func(page []index.Roll) (bool, error) {
+		for _, q := range page {
+			if q.Claims > 1 {
+				least += min(q.Claims, maxSampledOnQuestion)
+			}
+		}
+		return least < most, nil
+	})
+	if err != nil || least >= most {
+		return false, err
+	}
+	err = s.walk(func(page []index.Roll) (bool, error) {
+		var offered []assertion.Question
+		for _, q := range page {
+			names, err := s.namesOf(q.Question)
+			if err != nil {
+				return false, err
+			}
+			if !q.Plain || q.Claims > 1 || len(names) > 1 {
+				offered = append(offered, q.Question)
+			}
+		}
+		err := s.take(offered)
+		return !s.full(), err
+	})
+	return !s.full(), err
+}
+
+// walk visits pages of the questions whose values can be compared, until visit returns false.
+func (s *sampler) walk(visit func([]index.Roll) (bool, error)) error {
+	for after := (assertion.Question{}); ; {
+		page, err := s.view.Rolls(after, sampledTogether)
+		if err = cmp.Or(err, s.step()); err != nil || len(page) == 0 {
+			return err
+		}
+		after = page[len(page)-1].Question
+		page = slices.DeleteFunc(page, func(q index.Roll) bool {
+			return assertion.IsReserved(q.Predicate) || !truth.ComparableOn(q.Predicate, s.builder.RulesOf(q.Predicate).Description)
+		})
+		if more, err := visit(page); err != nil || !more {
+			return err
+		}
+	}
+}
+
+func (s *sampler) namesOf(q assertion.Question) ([]assertion.Question, error) {
+	return namesOf(s.fork, q.Subject, q.Predicate, s.builder.RulesOf(q.Predicate).Description)
+}
+
+func (s *sampler) canCompare(c *assertion.Claim) bool {
+	return truth.Comparable(c, s.builder.RulesOf(c.Predicate).Description)
 }
 
 // turn is where a source, or with a zero filter the whole database, has got to.
@@ -45,7 +169,6 @@ type turn struct {
 // as a large one. The newest questions overall come first, with a tenth of the room, for the
 // signers that cite another source each time.
 func (s *sampler) sample(most int) (complete bool, err error) {
-	s.room, s.reads, s.taken = most, readsPerClaim*most, map[assertion.Hash]struct{}{}
 	for newest, more := new(turn), true; more && 10*s.room > 9*most && 10*s.reads > 9*readsPerClaim*most; {
 		if more, err = s.offer(newest, min(1+most/100, maxTurn)); err != nil {
 			return false, err
@@ -82,31 +205,47 @@ func (s *sampler) full() bool { return s.room <= 0 || s.reads <= 0 }
 func (s *sampler) offer(t *turn, size int) (more bool, err error) {
 	claims, next, err := s.view.Page(t.filter, t.cursor, size)
 	t.cursor, s.reads = next, s.reads-len(claims)
+	var offered []assertion.Question
 	for _, c := range claims {
-		if err == nil && !s.full() {
-			err = cmp.Or(s.take(c), s.step())
+		if s.canCompare(c) {
+			offered = append(offered, assertion.Question{Subject: c.Subject, Predicate: c.Predicate})
 		}
 	}
-	return next != "", err
+	return next != "", cmp.Or(err, s.step(), s.take(offered))
 }
 
-// take passes on the claims on the question of one, unless there is nothing to compare.
-func (s *sampler) take(offered *assertion.Claim) error {
-	rules := s.builder.RulesOf(offered.Predicate)
-	if !truth.Comparable(offered, rules.Description) {
-		return nil
-	}
-	id := truth.QuestionID(rules.Question(offered.Subject, offered.Predicate))
-	if _, taken := s.taken[id]; taken {
-		return nil
-	}
-	s.taken[id] = struct{}{}
-	questions, err := namesOf(s.view, offered.Subject, offered.Predicate, rules.Description)
-	if err != nil {
+// take passes on the claims on some questions while there is room, except where there is nothing to compare.
+func (s *sampler) take(offered []assertion.Question) error {
+	if err := s.use(len(offered)); err != nil {
 		return err
 	}
-	claims, cut, err := claimsOn(s.view, questions, maxSampledOnQuestion)
-	if s.reads, s.cut = s.reads-len(claims), s.cut || cut; err != nil || len(claims) == 1 && len(claims[0].Signatures) == 1 {
+	var wanted [][]assertion.Question
+	for _, q := range offered {
+		rules := s.builder.RulesOf(q.Predicate)
+		id := truth.QuestionID(rules.Question(q.Subject, q.Predicate))
+		if _, taken := s.taken[id]; taken {
+			continue
+		}
+		names, err := s.namesOf(q)
+		if err != nil {
+			return err
+		}
+		s.taken[id], wanted = struct{}{}, append(wanted, names)
+	}
+	ahead := slices.Concat(wanted...)
+	slices.SortFunc(ahead, assertion.Question.Compare)
+	err := s.fork.ReadAhead(ahead)
+	for i := 0; i < len(wanted) && err == nil && !s.full(); i++ {
+		err = cmp.Or(s.add(wanted[i]), s.step())
+	}
+	return err
+}
+
+// add passes on the claims on one question, given all its names.
+func (s *sampler) add(names []assertion.Question) error {
+	claims, cut, err := claimsOn(s.fork, names, maxSampledOnQuestion)
+	s.reads, s.cut = s.reads-len(claims), s.cut || cut
+	if err != nil || len(claims) == 1 && len(claims[0].Signatures) == 1 || !slices.ContainsFunc(claims, s.canCompare) {
 		return err
 	}
 	slices.SortFunc(claims, assertion.NewestFirst)

@@ -2,6 +2,7 @@ package jobs
 
 import (
 	"fmt"
+	"math"
 	"testing"
 	"time"
 
@@ -114,5 +115,41 @@ func TestNothingIsLearntDuringARecount(t *testing.T) {
 	h.write(succession)
 	if due, err := l.due(h.view(), true); due || err != nil {
 		t.Errorf("with %d jobs: due %v, %v", h.view().Work().Jobs, due, err)
+	}
+}
+
+func TestOfManyClaimsOnlyThoseThatCanBeComparedAreRead(t *testing.T) {
+	h := newHistory(t)
+	h.raiseFormat(truth.SourcesFormat)
+	h.write(&assertion.Alias{Name: "knoll 0", Canonical: "mound 0"}, &assertion.Predicate{Name: "height", Aliases: []string{"top"}})
+	h.says("first", "knoll 0", "top", saying{"1 m"})
+	h.says("second", "mound 0", "height", saying{"2 m"})
+	for i := range 12 {
+		for n, source := range []string{"first", "second", "third"} {
+			h.says(source, fmt.Sprint("hill ", i), "area", saying{fmt.Sprint(i%(n+1)/2, " ha")})
+		}
+	}
+	for i := range 100 {
+		h.says("alone", fmt.Sprint("dune ", i), "area", saying{"1 ha"})
+	}
+	cosigned := &assertion.Assertion{Subject: "dune", Predicate: "area", Object: assertion.Text("2 ha"), Confidence: 0.9, SourceHash: assertion.Hash{1}, Timestamp: now}
+	cosigned.Sign(claimtest.Key("first"), now)
+	cosigned.Sign(claimtest.Key("third"), now)
+	h.write(cosigned)
+
+	const most = 100
+	s := &sampler{view: h.view(), step: func() error { return nil }}
+	defer s.close()
+	if err := s.collect(most); err != nil || readsPerClaim*most-s.reads != 39 {
+		t.Errorf("%d claims were read: %v", readsPerClaim*most-s.reads, err)
+	}
+	want, got := h.learn(truth.MaxClaims), h.learn(most)
+	if got.Truncated || got.Questions != want.Questions || len(got.Records) != len(want.Records) || want.Questions != 14 {
+		t.Fatalf("learnt %+v, and from all claims %+v", got, want)
+	}
+	for i, r := range want.Records {
+		if g := got.Records[i]; g.Speaker != r.Speaker || math.Abs(g.Rate-r.Rate)+math.Abs(g.Voices-r.Voices) > 1e-9 {
+			t.Errorf("learnt %+v, and from all claims %+v", g, r)
+		}
 	}
 }

@@ -155,6 +155,9 @@ func (d *directory) count(name string, scan int, onlyName bool) (indexed int, ex
 	if exact, err = d.Walk(f, min(scan, query.ShortScan), d.seen.add); exact || err != nil {
 		return 0, exact, err
 	}
+	if err := d.NeedSearch(); err != nil {
+		return 0, false, err
+	}
 	indexed, current := indexedCount(d.Reader, name, d.prefix, !d.waited)
 	d.waited = true
 	if current && onlyName {

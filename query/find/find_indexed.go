@@ -38,6 +38,9 @@ func addIndexed(r query.Reader, f assertion.Filter, c *Condition, found *claimed
 	if r.Known != nil || f.AsOf != nil || f.Lifecycles != nil || f.Superseded || f.Retracted || f.Quarantined {
 		return nil // the index has only what is visible now
 	}
+	if err := r.NeedSearch(); err != nil {
+		return err
+	}
 	waiting := func() (*search.Snapshot, error) { return searchSnapshot(r) }
 	// Waiting makes the index write a small batch, so try without it first.
 	for _, open := range []func() (*search.Snapshot, error){r.Engine.SearchIndex().Snapshot, waiting} {

@@ -6,11 +6,13 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/demand"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
@@ -49,6 +51,8 @@ type SearchRequest struct {
 
 	embedded bool // Vector is that of Text
 	warnings []string
+	// unready is why Embed has given up on the search index.
+	unready error
 }
 
 // Embed adds the vector of its text to a request without one, if the node has an embedding
@@ -57,6 +61,13 @@ func Embed(ctx context.Context, e *query.Engine, req *SearchRequest) {
 	index := e.SearchIndex()
 	if !index.Embeds() || req.Text == "" || req.Vector != nil {
 		return
+	}
+	if demand.Gates(ctx, demand.Search) { // embeddings can only be awaited once the questions are indexed
+		bounded, cancel := context.WithTimeout(ctx, time.Minute)
+		defer cancel()
+		if req.unready = e.With(bounded, query.Options{Consistency: req.Consistency}, query.Reader.NeedSearch); req.unready != nil {
+			return
+		}
 	}
 	var err error
 	req.Vector, err = index.Embed(ctx, search.Gist(req.Text))
@@ -117,6 +128,12 @@ func (c *SearchCursor) Continue(text string) error {
 // Search finds questions in the search index, and answers each from the view.
 func Search(r query.Reader, p SearchRequest) (_ *v1.SearchResponse, err error) {
 	defer func() { err = searchFault(err) }()
+	if p.unready != nil {
+		return nil, p.unready
+	}
+	if err := r.NeedSearch(); err != nil {
+		return nil, err
+	}
 	snapshot, err := searchSnapshotFor(r, p.Consistency)
 	if err != nil {
 		return nil, err

@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/demand"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query"
 )
@@ -19,6 +20,17 @@ const (
 	searchPatience   = 2 * time.Second
 	minIndexPatience = 5 * time.Second
 )
+
+// SearchWork says how a search index is built on demand.
+func SearchWork(index *search.Index) demand.Work {
+	return demand.Work{
+		Build: func(ctx context.Context, logIndex uint64) error { return searchFault(index.Complete(ctx, logIndex)) },
+		Progress: func() string {
+			done, total := index.Progress()
+			return fmt.Sprintf("building the search index: %d of %d claims", done, total)
+		},
+	}
+}
 
 // searchSnapshot opens the search index, at the reader's log index if it gets there in time.
 func searchSnapshot(r query.Reader) (*search.Snapshot, error) {

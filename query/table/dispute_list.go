@@ -9,6 +9,7 @@ import (
 	"math"
 	"runtime/debug"
 	"slices"
+	"sync/atomic"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -65,6 +66,8 @@ type disputeState struct {
 	ledger verdictLedger
 	// needs are those of the lenses that have resolved its questions.
 	needs lens.Needs
+	// resolved counts the questions that were resolved. It may be read without the turn.
+	resolved atomic.Uint64
 	// advanced says that AdvanceDisputes has had a turn since the last first page.
 	advanced bool
 }
@@ -103,6 +106,9 @@ func (t *Tracker) AdvanceDisputes(ctx context.Context, at uint64, enough func() 
 // is newer than r's if another read has already taken the list further. With rerank, figures that
 // have aged are worked out again.
 func withDisputes[T any](r query.Reader, list *disputeList, rerank bool, take func(*disputeState) T, use func(query.Reader, T) error) (err error) {
+	if err := needDisputes(r); err != nil {
+		return err
+	}
 	select {
 	case list.turn <- struct{}{}:
 	case <-r.Ctx.Done():
@@ -377,76 +383,4 @@ func (s *disputeState) markRenamed(t *changes.Touched, more bool) error {
 	}
 	s.renamed, s.described = map[string]bool{}, map[string]bool{}
 	return nil
-}
-
-// resolveStale resolves the marked questions, each once, under its main names.
-func (s *disputeState) resolveStale(r query.Reader, enough func() bool) error {
-	subjects, predicates, done := map[string][]string{}, map[string][]string{}, map[assertion.Question]bool{}
-	names := func(field query.NameField, known map[string][]string, name string) (_ []string, err error) {
-		if known[name] == nil {
-			known[name], err = field.Joined(r, name)
-		}
-		return known[name], err
-	}
-	if len(s.queue) == 0 {
-		s.queue = slices.SortedFunc(maps.Keys(s.stale), assertion.Question.Compare)
-	}
-	stale, ahead := s.queue, ""
-	for i, q := range stale {
-		if !s.stale[q] { // it was resolved under another name
-			continue
-		}
-		if q.Subject != ahead {
-			ahead = q.Subject
-			if err := readAhead(r, askOfDispute(q), predicatesOfFirst(stale[i:])); err != nil {
-				return err
-			}
-		}
-		subject, err1 := names(query.SubjectField, subjects, q.Subject)
-		predicate, err2 := names(query.PredicateField, predicates, q.Predicate)
-		if err := cmp.Or(err1, err2, r.Ctx.Err()); err != nil {
-			return err
-		}
-		main := assertion.Question{Subject: subject[0], Predicate: predicate[0]}
-		if !done[main] {
-			d, stated, err := resolveDispute(r, subject, predicate)
-			if err != nil {
-				return err
-			}
-			s.ledger.replace(d, stated, predicate)
-			s.needs |= d.needs
-			if done[main] = true; d.watched {
-				s.known[main] = d
-			} else {
-				delete(s.known, main)
-			}
-		}
-		if len(subject) >= assertion.MaxEntityNames { // each of so many names may be read with different others
-			subject = []string{q.Subject}
-		}
-		for _, name := range subject {
-			other := assertion.Question{Subject: name, Predicate: q.Predicate}
-			if delete(s.stale, other); other != main {
-				delete(s.known, other)
-			}
-		}
-		if s.queue = stale[i+1:]; enough() && len(s.queue) > 0 && len(s.stale) > 0 {
-			return nil
-		}
-	}
-	if s.queue = nil; len(s.stale) == 0 {
-		s.stale = map[assertion.Question]bool{} // an emptied map keeps its memory
-	}
-	return nil
-}
-
-// predicatesOfFirst returns the predicates of the first subject of some sorted questions.
-func predicatesOfFirst(questions []assertion.Question) (predicates []string) {
-	for _, q := range paging.First(questions, batchEntities) {
-		if q.Subject != questions[0].Subject {
-			break
-		}
-		predicates = append(predicates, q.Predicate)
-	}
-	return predicates
 }

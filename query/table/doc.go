@@ -6,7 +6,8 @@
 //
 //   - The list of disputes and the counts by verdict, which follow the log in memory (dispute_list.go,
 //     verdicts.go). The caller keeps them close to the log with Tracker.AdvanceDisputes. If the list
-//     fails on an event, it logs that and is built again.
+//     fails on an event, it logs that and is built again. A question with a single plain claim is counted
+//     without reading that (dispute_resolve.go). A private node builds the list on demand (needs.go).
 //   - The last counts by verdict and reports on sources, for reads that cannot wait (kept.go). They
 //     are counted again in the background until Tracker.StopCounting.
 //   - The schema of the table, and the one rule that turns an answer into a typed cell (table_types.go).

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/demand"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
@@ -36,6 +37,9 @@ type answerCensus struct {
 // Verdicts counts the cells of the table. The Tracker's disputeList has the counts of all subjects in
 // the present state. Any others are made from the table itself.
 func (t *Tracker) Verdicts(r query.Reader, req VerdictsRequest) (out *v1.VerdictsResponse, err error) {
+	if err := r.NeedTruthFor(query.ParsedDefaultLens, nil); err != nil { // a count in the background does not ask for it
+		return nil, err
+	}
 	prefix := cmp.Or(req.Prefix, r.Scope)
 	if req.Wait == nil || r.Known != nil {
 		err = t.census(r, prefix, func(r query.Reader, c answerCensus) (err error) {
@@ -128,12 +132,13 @@ func (c *answerCensus) consider(d *dispute) {
 
 // withVerdicts returns the entities that the ledger has one of a table's verdicts for, which saves
 // resolving all others. It returns nil unless the ledger has counted the same cells as the table has.
+// A list that would first have to be built saves nothing.
 func (t *Table) withVerdicts() (found map[[8]byte]bool, _ error) {
 	req, asked := t.req, t.r.Index()
 	sameAnswers := req.Lens == query.ParsedDefaultLens && !query.Narrowed(req.Filter) && t.r.Known == nil && t.r.Scope == "" &&
 		req.Aliases && !req.AgentVoices && req.Decay == nil && !req.Grouping.Hierarchy && req.Grouping.Tolerance == lens.Tolerance{}
 	sameCells := len(req.Show)+len(req.Entities) == 0 && req.VerdictOn == "" && req.Filter.Subject == ""
-	if len(req.Verdicts) == 0 || !sameAnswers || !sameCells {
+	if len(req.Verdicts) == 0 || !sameAnswers || !sameCells || demand.Gates(t.r.Ctx, demand.Disputes) {
 		return nil, nil
 	}
 	err := withDisputes(t.r, t.disputes, false, func(s *disputeState) map[[8]byte]bool {

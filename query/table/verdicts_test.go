@@ -62,6 +62,9 @@ func TestVerdictsAgreeWithTheTable(t *testing.T) {
 	flats, predicates := []string{"a", "b", "c"}, []string{"rent", "price"}
 	for seed := range uint64(40) {
 		f, random := newFixture(t), rand.New(rand.NewPCG(seed, 3))
+		if seed%3 > 0 {
+			f.useRolls()
+		}
 		if seed >= 20 {
 			f.LowerLimits(1 + int(seed%5))
 		}

@@ -16,6 +16,7 @@ import (
 	"github.com/spf13/pflag"
 	"golang.org/x/time/rate"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/cli"
 )
@@ -187,10 +188,15 @@ func FlagsAsGiven(flags *pflag.FlagSet, names ...string) (line string) {
 	return line
 }
 
-// waitNotice says what a command waits for: at once, and then every ten seconds at most.
+// waitNotice says what a command waits for: at once, and then every ten seconds at most, or
+// every other second if it is the progress of a private node.
 func waitNotice(w io.Writer) func(reason error) {
-	sometimes := rate.Sometimes{Interval: 10 * time.Second}
+	sometimes, often := rate.Sometimes{Interval: 10 * time.Second}, rate.Sometimes{Interval: 2 * time.Second}
 	return func(reason error) {
+		if refusal, ok := errors.AsType[*client.Error](reason); ok && refusal.Code == v1.CodeBuilding {
+			often.Do(func() { fmt.Fprintln(w, "stemectl:", printable(refusal.Detail)) })
+			return
+		}
 		sometimes.Do(func() { fmt.Fprintln(w, "stemectl: still trying:", printable(reason.Error())) })
 	}
 }

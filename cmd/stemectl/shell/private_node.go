@@ -23,6 +23,13 @@ import (
 // likely a typing error.
 var creators = []string{"assert", "import", "load", "mcp", "set", "restore", "alias", "register"}
 
+// lasting are the commands that stay, so that their node keeps search and the truth model current. The
+// loaders ask about many names that are not stored, and show no suggestions for them.
+var (
+	lasting = []string{"mcp", "console", "watch"}
+	loaders = []string{"import", "load", "restore"}
+)
+
 // ServerFor checks a command line with --data-dir, and finds stemedb. It looks beside this
 // program first, because MCP hosts do not pass on the user's PATH.
 func ServerFor(cmd *cobra.Command) (string, error) {
@@ -63,6 +70,7 @@ func (a *App) privateClient() (*client.Client, error) {
 func (a *App) choosePrivateNode() (err error) {
 	cmd := a.running
 	node := &privateNode{dataDir: a.DataDir, warnings: cmd.ErrOrStderr(), transport: http.Transport{MaxIdleConnsPerHost: 64}}
+	node.lasting, node.loads = slices.Contains(lasting, cmd.Name()), slices.Contains(loaders, cmd.Name())
 	if node.program, err = ServerFor(cmd); err != nil {
 		return err
 	}
@@ -103,6 +111,7 @@ type privateNode struct {
 	program, dataDir string
 	transport        http.Transport
 	warnings         io.Writer
+	lasting, loads   bool
 
 	mu   sync.Mutex
 	user *localnode.User
@@ -121,6 +130,11 @@ func (n *privateNode) current(ctx context.Context) (*localnode.User, error) {
 	done()
 	if err != nil {
 		return nil, err
+	}
+	if n.lasting {
+		if err := next.Last(ctx); err != nil {
+			return nil, errors.Join(err, next.Leave(ctx))
+		}
 	}
 	next.ReadWarnings()
 	for _, warning := range next.Warnings {
@@ -145,6 +159,9 @@ func (n *privateNode) RoundTrip(request *http.Request) (*http.Response, error) {
 	request = request.Clone(request.Context())
 	request.URL.Host, request.Host = strings.TrimPrefix(user.URL, "http://"), ""
 	request.Header.Set("X-API-Key", user.APIKey)
+	if n.loads {
+		request.Header.Set(localnode.HeaderNoSuggestions, "true")
+	}
 	return n.transport.RoundTrip(request)
 }
 

@@ -143,6 +143,12 @@ def test_a_watch_resumes_after_its_last_whole_event(fake: FakeNodes, pauses: lis
     assert pauses[1] >= 7
 
 
+def test_waiting_for_a_private_node_uses_up_no_attempts(fake: FakeNodes) -> None:
+    building = problem(503, "building", 1)
+    Client(fake.play(building, building, OK), attempts=1).health()
+    assert len(fake.requests) == 3
+
+
 def test_a_watched_answer_is_not_repeated(fake: FakeNodes) -> None:
     statuses = ("Agreed", "Agreed", "Contested")
     streams = [events("resolution", {"first": True, "after": {"status": s}}) for s in statuses]

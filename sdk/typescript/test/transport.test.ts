@@ -92,6 +92,11 @@ test("requests and watches keep to Retry-After", async (t) => {
   assert.equal((await new Client((await scripted(t, limited(1), ok)).url).query()).index, 7);
 });
 
+test("waiting for a private node uses up no attempts", async (t) => {
+  const building = json({ code: "building" }, 503);
+  assert.equal((await new Client((await scripted(t, building, building, ok)).url, { attempts: 1 }).query()).index, 7);
+});
+
 test("creating an API key is only repeated if it had no effect", async (t) => {
   const create = async (first: Reply) =>
     new Client((await scripted(t, first, ok)).url).request("post", "/v1/keys", { body: { role: "write" } });

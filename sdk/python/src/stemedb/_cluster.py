@@ -106,6 +106,9 @@ class Cluster:
             except (APIError, UnreachableError) as error:
                 if not is_transient(error) or not (call.idempotent or _had_no_effect(error)):
                     raise
+                building = isinstance(error, APIError) and error.code == "building"
+                if building and time.monotonic() + _SHORTEST_SILENCE < deadline:
+                    continue  # a private node has held the request, and is making progress
                 attempts += 1
                 asked, wait = max(asked, retry_after(error)), 0.0
                 limited = isinstance(error, APIError) and error.status == 429

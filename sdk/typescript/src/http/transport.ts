@@ -146,6 +146,7 @@ export class Transport {
           progress.work = await this.#prove(refusal, progress.signal);
           continue;
         }
+        if (refusal?.code === "building") continue; // a private node has held the request, and is making progress
         if (!isTransient(error) || (call.once && !hadNoEffect(error)) || ++failures >= this.#attempts) throw error;
         const limited = refusal?.status === 429; // limits hold on every node alike
         askedMs = Math.max(askedMs, refusal?.retryAfterMs ?? 0);

@@ -1,0 +1,114 @@
+package jobs
+
+import (
+	"context"
+	"log/slog"
+	"testing"
+	"testing/synctest"
+	"time"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/lens/truth"
+	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+)
+
+// leader is a Node on a history, and its Foreground.
+type leader struct {
+	history
+	noForeground
+	models   int
+	occupied func() bool
+	misses   uint64
+	// claims is what it says that it has.
+	claims uint64
+}
+
+func (l *leader) Leads() bool                   { return true }
+func (l *leader) HasSpace() bool                { return true }
+func (l *leader) Claims() uint64                { return l.claims }
+func (l *leader) View() (*index.View, error)    { return l.log.DB.View() }
+func (l *leader) Occupied(context.Context) bool { return l.occupied() }
+func (l *leader) TruthMisses() uint64           { return l.misses }
+
+func (l *leader) WriteComputed(_ context.Context, result *assertion.Computed) error {
+	l.models++
+	l.write(result)
+	return nil
+}
+
+func (l *leader) newTruth() *Truth {
+	t := NewTruth(l, l, slog.New(slog.DiscardHandler))
+	t.load.released = time.Now()
+	return t
+}
+
+func disputedHills(t *testing.T) *leader {
+	l := &leader{history: newHistory(t), occupied: func() bool { return true }, claims: truthLarge}
+	l.raiseFormat(truth.SourcesFormat)
+	l.lists("first", "hill ", 3)
+	l.lists("second", "hill ", 3)
+	l.says("third", "hill 0", "height", saying{"9 m"})
+	return l
+}
+
+func TestAModelOnDemandIsThatOfThePresentEvidence(t *testing.T) {
+	l := disputedHills(t)
+	learning := l.newTruth()
+	for i, c := range []struct {
+		change func()
+		learns bool
+		models int
+	}{
+		{func() {}, true, 1},
+		{func() {}, false, 1},
+		{func() {
+			l.write(&assertion.Settlement{Subject: "hill 0", Predicate: "height", Value: new(assertion.Text("9 m")), Reason: "a test"})
+		}, false, 1},
+		{func() { learning = l.newTruth() }, true, 1},
+		{func() { l.says("third", "hill 1", "height", saying{"9 m"}) }, true, 2},
+		{func() {
+			l.write(&assertion.SourceStatus{Source: assertion.Hash(claimtest.Agent("third")), Retracted: true, Reason: "a test"})
+		}, true, 3},
+	} {
+		c.change()
+		learning.steps.Store(0)
+		if err := learning.Complete(t.Context()); err != nil || (learning.steps.Load() > 0) != c.learns || l.models != c.models {
+			t.Fatalf("step %d: %s, and %d models: %v", i, learning.Progress(), l.models, err)
+		}
+		if !learning.model.Same(l.learn(truth.MaxClaims)) {
+			t.Errorf("step %d: the model is not that of the state", i)
+		}
+	}
+}
+
+func TestLearningBeginsAfterOtherWorkUnlessSomebodyWaits(t *testing.T) {
+	for name, release := range map[string]func(*leader, *Truth){
+		"the other work ends":   func(l *leader, _ *Truth) { l.occupied = func() bool { return false } },
+		"a reader was put off":  func(l *leader, _ *Truth) { l.misses++ },
+		"the database is small": func(l *leader, _ *Truth) { l.claims-- },
+		"patience ends":         func(_ *leader, t *Truth) { t.load.released = time.Now().Add(-truthPatience) },
+	} {
+		l := disputedHills(t)
+		learning := l.newTruth()
+		for want := range 2 {
+			if err := learning.refresh(t.Context(), false); err != nil || l.models != want {
+				t.Errorf("%s: %d models, want %d: %v", name, l.models, want, err)
+			}
+			release(l, learning)
+		}
+	}
+}
+
+func TestLearningStandsStillWhileTheNodeIsOccupied(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		for lasts, want := range map[time.Duration]time.Duration{3 * time.Second: 3 * time.Second, time.Hour: truthPatience} {
+			until := time.Now().Add(lasts)
+			p := (&leader{occupied: func() bool { return time.Now().Before(until) }}).newTruth().newPacing(truthLarge)
+			p.lookedAt = time.Time{}
+			if err := p.step(t.Context()); err != nil || p.paused() != want {
+				t.Errorf("beside work of %v, it has paused for %v: %v", lasts, p.paused(), err)
+			}
+		}
+	})
+}
