@@ -60,7 +60,10 @@ func (r *factReader) document(f *facts, into *segments.Batch) *document {
 		d.add(r.termsOf(p)...)
 	}
 	d.addNames(f)
-	d.addValues(f)
+	if r.readers[f.description] == nil {
+		r.readers[f.description] = measure.NewReader(f.description)
+	}
+	d.addValues(f, r.readers[f.description])
 	for _, claim := range f.claims {
 		d.add(sourceTerm(claim.SourceHash), termClass+claim.SourceClass.String(), termCommitted+sortableUint(claim.Commit.At), termStated+sortableUint(claim.Timestamp))
 		if named := claim.NamedSource(); named != claim.SourceHash {
@@ -116,8 +119,7 @@ func (d *document) addNames(f *facts) {
 	}
 }
 
-func (d *document) addValues(f *facts) {
-	reader := measure.NewReader(f.description)
+func (d *document) addValues(f *facts, reader *measure.Reader) {
 	for _, value := range f.values {
 		folded, reading := measure.Fold(value), reader.Read(value)
 		d.add(termValue + bounded(folded))

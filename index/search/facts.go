@@ -6,6 +6,7 @@ import (
 	"strconv"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/measure"
 )
 
 // View is the part of a store's state that documents are made from.
@@ -51,13 +52,17 @@ type factReader struct {
 	names        map[string][]string
 	descriptions map[string]*assertion.Recorded[*assertion.Predicate]
 	titles       map[assertion.Hash]string
-	terms, words map[fieldText][]string
+	terms        map[fieldText][]string
+	words        knownWords
+	// latest has the terms of the last value.
+	latest  []string
+	readers map[*assertion.Predicate]*measure.Reader
 }
 
 func newFactReader(view View) *factReader {
 	return &factReader{
 		view: view, names: map[string][]string{}, titles: map[assertion.Hash]string{}, terms: map[fieldText][]string{},
-		descriptions: map[string]*assertion.Recorded[*assertion.Predicate]{}, words: map[fieldText][]string{},
+		descriptions: map[string]*assertion.Recorded[*assertion.Predicate]{}, words: knownWords{}, readers: map[*assertion.Predicate]*measure.Reader{},
 	}
 }
 
@@ -192,13 +197,17 @@ func (r *factReader) title(source assertion.Hash) (string, error) {
 	return record.Source.Entry.Title, nil
 }
 
-// termsOf analyses a text. Values seldom repeat and may be large, so they are not kept.
+// termsOf analyses a text. Values seldom repeat and may be large, so their terms are kept only until the next call.
 func (r *factReader) termsOf(p fieldText) []string {
+	if p.field == fieldValue {
+		r.latest = p.appendTerms(r.latest[:0], r.words)
+		return r.latest
+	}
 	terms, ok := r.terms[p]
 	if !ok {
-		if terms = p.terms(r.words); p.field != fieldValue {
-			r.terms[p] = terms
-		}
+		r.latest = p.appendTerms(r.latest[:0], r.words)
+		terms = slices.Clone(r.latest)
+		r.terms[p] = terms
 	}
 	return terms
 }

@@ -24,9 +24,25 @@ const (
 	arabic
 )
 
+// commonScript knows without Unicode's tables the usual letters of some scripts, which normalising
+// leaves as they are. It returns spaced for any other character.
+func commonScript(r rune) script {
+	switch {
+	case '\u0627' <= r && r <= '\u064a':
+		return arabic
+	case '\u4e00' <= r && r <= '\u9fff':
+		return cjk
+	case '\uac00' <= r && r <= '\ud7a3':
+		return hangul
+	}
+	return spaced
+}
+
 func scriptOf(r rune) script {
 	switch {
 	case r < '\u0600':
+	case commonScript(r) != spaced:
+		return commonScript(r)
 	case unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana), r == 'ー':
 		return cjk
 	case unicode.Is(unicode.Hangul, r):
@@ -61,16 +77,16 @@ func (s script) gramSize() int {
 // grams returns each n characters in a row, with their marks, or the whole of a shorter run.
 // bleve's bigram filter knows neither Thai nor marks.
 func grams(run string, n int) (all []string) {
-	var starts []int
+	starts := make([]int, 0, 64)
 	for i, r := range run {
-		if i == 0 || !unicode.IsMark(r) {
+		if i == 0 || commonScript(r) != spaced || !unicode.IsMark(r) {
 			starts = append(starts, i)
 		}
 	}
 	if len(starts) <= n {
 		return []string{run}
 	}
-	starts = append(starts, len(run))
+	starts, all = append(starts, len(run)), make([]string, 0, len(starts))
 	for i := range len(starts) - n {
 		all = append(all, run[starts[i]:starts[i+n]])
 	}
@@ -185,7 +201,7 @@ func arabicStems(word string) (stems []string) {
 		// Behind an article, a first letter و is kept as a part of the word.
 		stems = append(stems, arabicStem(reading), arabicStem("ال"+reading))
 	}
-	own := arabicStem(word)
+	own := stems[0]
 	return slices.DeleteFunc(distinct(stems), func(s string) bool { return s == own })
 }
 

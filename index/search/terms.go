@@ -3,6 +3,7 @@ package search
 import (
 	"encoding/binary"
 	"math"
+	"slices"
 	"strings"
 
 	"github.com/zeebo/blake3"
@@ -74,13 +75,14 @@ type fieldText struct {
 	text  string
 }
 
-// maxKnownWords bounds the tokens whose terms are remembered.
-const maxKnownWords = 20_000
+// knownWords remembers the terms of up to maxKnownWords tokens of each field, because stemming is most
+// of the work of analysing a text.
+type knownWords map[*field]map[string][]string
 
-// terms analyses the text. Stemming is most of that work, so known keeps the terms of tokens.
-func (p fieldText) terms(known map[fieldText][]string) (terms []string) {
+const maxKnownWords = 10_000
+
+func (p fieldText) appendTerms(terms []string, words knownWords) []string {
 	tokens := tokenize(p.text)
-	terms = make([]string, 0, 2*len(tokens)+2)
 	if p.field.keys != "" && len(tokens) > 0 {
 		terms = append(terms, p.field.keys+bounded(nameKey(tokens)))
 	}
@@ -90,25 +92,31 @@ func (p fieldText) terms(known map[fieldText][]string) (terms []string) {
 	case fieldPredicate:
 		terms = append(terms, termPredicate+p.text)
 	}
+	if words[p.field] == nil {
+		words[p.field] = map[string][]string{}
+	}
+	known := words[p.field]
 	for _, token := range tokens {
-		of, ok := known[fieldText{p.field, token}]
-		if !ok {
-			if of = p.field.termsOf(token); len(known) < maxKnownWords && len(token) <= maxCompound {
-				known[fieldText{p.field, strings.Clone(token)}] = of // the token may be part of a long text
-			}
+		before := len(terms)
+		if n := scriptOfToken(token).gramSize(); n > 0 {
+			terms = p.field.appendGrams(p.field.appendGrams(terms, token, n), token, n-1)
+		} else if of, ok := known[token]; ok {
+			terms = append(terms, of...)
+		} else if terms = p.field.appendWords(terms, token); len(known) < maxKnownWords && len(token) <= maxCompound && alphabetic(token) {
+			known[strings.Clone(token)] = slices.Clone(terms[before:]) // the token may be part of a long text
 		}
-		terms = append(terms, of...)
 	}
 	return terms
 }
 
-func (f *field) termsOf(token string) (terms []string) {
-	if n := scriptOfToken(token).gramSize(); n > 0 {
-		for _, gram := range append(grams(token, n), grams(token, n-1)...) {
-			terms = append(terms, f.stems+bounded(gram))
-		}
-		return terms
+func (f *field) appendGrams(terms []string, run string, n int) []string {
+	for _, gram := range grams(run, n) {
+		terms = append(terms, f.stems+bounded(gram))
 	}
+	return terms
+}
+
+func (f *field) appendWords(terms []string, token string) []string {
 	for _, word := range append(compoundParts(token), token) {
 		word = fold(word)
 		terms = append(terms, f.stems+bounded(stem(word)))

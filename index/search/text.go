@@ -32,15 +32,17 @@ var stopWords = func() map[string]bool {
 // tokenize splits a text into words without accents, keeping their case. A decimal number is one
 // token, and so is a run of characters in a script that is written without spaces.
 func tokenize(text string) (tokens []string) {
-	runes := []rune(norm.NFKD.String(text))
+	runes := decomposed(text)
 	ascii := !strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf })
-	var token []rune
+	token := make([]rune, 0, 32)
 	written := spaced // the script of the token
 	end := func(at int) {
 		switch {
 		case len(token) == 0:
 		case ascii: // saves a copy
 			tokens = append(tokens, text[at-len(token):at])
+		case !slices.ContainsFunc(token, unusual):
+			tokens = append(tokens, string(token))
 		default:
 			tokens = append(tokens, norm.NFC.String(string(token)))
 		}
@@ -50,11 +52,11 @@ func tokenize(text string) (tokens []string) {
 		switch {
 		case (r == '\u3099' || r == '\u309a') && len(token) > 0: // these marks tell パ from バ and ハ
 			token = append(token, r)
-		case r >= utf8.RuneSelf && unicode.In(r, unicode.Inherited, unicode.Cf): // accents and joiners
-		case r >= utf8.RuneSelf && unicode.Is(unicode.So, r):
+		case unusual(r) && unicode.In(r, unicode.Inherited, unicode.Cf): // accents and joiners
+		case unusual(r) && unicode.Is(unicode.So, r):
 			end(i)
 			tokens = append(tokens, string(r))
-		case unicode.IsLetter(r), unicode.IsNumber(r), unicode.IsMark(r),
+		case commonScript(r) != spaced, unicode.IsLetter(r), unicode.IsNumber(r), unicode.IsMark(r),
 			r == '.' && i > 0 && i+1 < len(runes) && unicode.IsDigit(runes[i-1]) && unicode.IsDigit(runes[i+1]):
 			if s := scriptOf(r); s != written {
 				end(i)
@@ -70,6 +72,30 @@ func tokenize(text string) (tokens []string) {
 	}
 	end(len(runes))
 	return tokens
+}
+
+// unusual reports whether a character has to be looked up in Unicode's tables.
+func unusual(r rune) bool { return r >= utf8.RuneSelf && commonScript(r) == spaced }
+
+// decomposed returns a text in the form NFKD, except that Korean syllables stay whole.
+func decomposed(text string) []rune {
+	runes := make([]rune, 0, utf8.RuneCountInString(text))
+	for text != "" {
+		end := strings.IndexFunc(text, func(r rune) bool { return commonScript(r) != spaced })
+		if end < 0 {
+			end = len(text)
+		}
+		if end > 0 {
+			for _, r := range norm.NFKD.String(text[:end]) {
+				runes = append(runes, r)
+			}
+		}
+		if text = text[end:]; text != "" {
+			r, size := utf8.DecodeRuneInString(text)
+			runes, text = append(runes, r), text[size:]
+		}
+	}
+	return runes
 }
 
 // maxCompound is the length above which a token is taken for a hash or an encoding.

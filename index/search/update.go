@@ -26,6 +26,8 @@ const (
 	aheadQuestions = 256
 )
 
+var spareBatches = sync.Pool{New: func() any { return new(segments.Batch) }}
+
 // embeddings are vectors by the hash of their text.
 type embeddings map[uint64][]float32
 
@@ -64,7 +66,7 @@ func (f *follower) update(ctx context.Context, questions []assertion.Question, f
 		}
 		at, batches := f.at, make([]*segments.Batch, len(round))
 		for i, u := range slices.Backward(round) {
-			if batches[i] = &u.batch; len(u.questions) > 0 {
+			if batches[i] = u.batch; len(u.questions) > 0 {
 				questions = slices.Concat(u.questions, questions)
 			}
 			at.anchor(u.at.Anchor, u.at.AnchorAt)
@@ -77,6 +79,10 @@ func (f *follower) update(ctx context.Context, questions []assertion.Question, f
 			return err
 		}
 		f.at = at
+		for _, b := range batches {
+			b.Reset()
+			spareBatches.Put(b)
+		}
 	}
 	return nil
 }
@@ -114,7 +120,7 @@ type revision struct {
 	questions []assertion.Question
 	fresh     embeddings
 
-	batch         segments.Batch
+	batch         *segments.Batch
 	at            checkpoint // a copy of the follower's
 	horizon       uint64     // of the view
 	before, donor *Snapshot
@@ -123,6 +129,7 @@ type revision struct {
 
 // fill revises questions until the batch is full.
 func (u *revision) fill(ctx context.Context, view *index.View, pace func(context.Context) error) error {
+	u.batch = spareBatches.Get().(*segments.Batch)
 	u.at, u.horizon, u.reader = u.follower.at, view.Horizon(), newFactReader(view)
 	if donor := u.follower.donor; donor != nil {
 		u.donor = new(*donor) // which has its own failures
@@ -162,7 +169,7 @@ func (u *revision) revise(q assertion.Question) error {
 		u.at.anchor(claim.Hash, claim.Commit)
 	}
 	u.follower.claimsRead.Add(uint64(len(facts.claims)))
-	old, d := u.before.find(id), u.reader.document(facts, &u.batch)
+	old, d := u.before.find(id), u.reader.document(facts, u.batch)
 	if u.follower.Embeds() || u.at.Fingerprint != nil { // embeddings outlast a time without their model
 		text := hashOf(facts.sentence())
 		if vector, ok := u.fresh[text]; ok {

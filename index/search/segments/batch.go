@@ -13,10 +13,11 @@ import (
 // terms and which Put or Drop ends. The zero value is ready, and belongs to one goroutine at a time.
 type Batch struct {
 	// texts holds all terms, ids and records, so that the rest needs no pointers.
-	texts   []byte
-	terms   []batchTerm
-	numbers map[uint64]uint32 // of the terms by their hash, or by the next free number after it
-	docs    []batchDoc
+	texts []byte
+	terms []batchTerm
+	// slots is a hash table of the terms. It has their numbers, counted from 1, and is at most half full.
+	slots []uint32
+	docs  []batchDoc
 	// uses are the numbers of each document's terms. Those of the draft begin at draft.
 	uses    []uint32
 	draft   int
@@ -32,6 +33,7 @@ type span struct{ from, to uint32 }
 
 type batchTerm struct {
 	text span
+	hash uint32
 	// usedBy is the last draft that has it, counted from 1.
 	usedBy uint32
 }
@@ -47,23 +49,40 @@ func keep[T string | []byte](b *Batch, text T) span {
 
 // Add gives the draft a term. Adding it again changes nothing.
 func (b *Batch) Add(term string) {
-	if b.numbers == nil {
-		b.numbers = map[uint64]uint32{}
+	if 2*len(b.terms) >= len(b.slots) {
+		b.grow()
 	}
 	hash := xxhash.Sum64String(term)
-	for slot := hash; ; slot++ {
-		n, known := b.numbers[slot]
-		if !known {
-			n = uint32(len(b.terms))
-			b.numbers[slot], b.terms = n, append(b.terms, batchTerm{text: keep(b, term)})
-		} else if string(b.text(b.terms[n].text)) != term {
-			continue
-		}
-		if t := &b.terms[n]; t.usedBy <= b.drafts {
-			t.usedBy, b.uses, b.sum = b.drafts+1, append(b.uses, n), b.sum+hash
-		}
-		return
+	slot := b.slot(uint32(hash), func(t *batchTerm) bool { return t.hash == uint32(hash) && string(b.text(t.text)) == term })
+	if *slot == 0 {
+		b.terms = append(b.terms, batchTerm{text: keep(b, term), hash: uint32(hash)})
+		*slot = uint32(len(b.terms))
 	}
+	if t := &b.terms[*slot-1]; t.usedBy <= b.drafts {
+		t.usedBy, b.uses, b.sum = b.drafts+1, append(b.uses, *slot-1), b.sum+hash
+	}
+}
+
+// slot returns that of a term, or the free one that it would take.
+func (b *Batch) slot(hash uint32, is func(*batchTerm) bool) *uint32 {
+	for ; ; hash++ {
+		if slot := &b.slots[hash&uint32(len(b.slots)-1)]; *slot == 0 || is(&b.terms[*slot-1]) {
+			return slot
+		}
+	}
+}
+
+func (b *Batch) grow() {
+	size := max(64, 2*len(b.slots))
+	b.slots = append(b.slots[:0], make([]uint32, size)...)
+	for n, t := range b.terms {
+		*b.slot(t.hash, func(*batchTerm) bool { return false }) = uint32(n + 1)
+	}
+}
+
+// Reset empties a batch, which may have been applied, and keeps its memory for the next one.
+func (b *Batch) Reset() {
+	*b = Batch{texts: b.texts[:0], terms: b.terms[:0], slots: b.slots[:0], docs: b.docs[:0], uses: b.uses[:0]}
 }
 
 // Sum is a hash of the draft's terms, which does not depend on their order.
@@ -91,7 +110,7 @@ func (b *Batch) Seal() {
 		return
 	}
 	slices.SortFunc(b.docs, func(x, y batchDoc) int { return CompareIDs(b.text(x.id), b.text(y.id)) })
-	out := bytes.NewBuffer(make([]byte, 0, b.Size()))
+	out := bytes.NewBuffer(make([]byte, 0, len(b.texts)+b.draft+8*(len(b.terms)+len(b.docs))+footerBytes))
 	w := newWriter(out, len(b.docs), len(b.terms))
 	// A counting sort turns the terms of each document into the documents of each term.
 	bounds, postings := make([]uint32, len(b.terms)+2), make([]uint32, b.draft)

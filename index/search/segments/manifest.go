@@ -90,13 +90,34 @@ func (s *Set) writeFile(name string, fill func(io.Writer) error) error {
 	if err != nil {
 		return err
 	}
-	if err = fill(file); err == nil {
+	if err = fill(&syncingWriter{file: file}); err == nil {
 		err = file.Sync()
 	}
 	if err = errors.Join(err, file.Close()); err != nil {
 		return errors.Join(err, s.folder.Remove(name))
 	}
 	return nil
+}
+
+// syncBytes bounds what one sync has to write, because a sync of the node's log waits for it.
+const syncBytes = 1 << 20
+
+type syncingWriter struct {
+	file     *os.File
+	unsynced int
+}
+
+func (w *syncingWriter) Write(b []byte) (written int, err error) {
+	for piece := range slices.Chunk(b, syncBytes) {
+		n, err := w.file.Write(piece)
+		if written, w.unsynced = written+n, w.unsynced+n; err == nil && w.unsynced >= syncBytes {
+			w.unsynced, err = 0, w.file.Sync()
+		}
+		if err != nil {
+			return written, err
+		}
+	}
+	return written, nil
 }
 
 // removeAllBut removes our files, except the manifest and those of some parts.

@@ -81,6 +81,20 @@ func TestSumDependsOnlyOnTheSetOfTerms(t *testing.T) {
 	}
 }
 
+func TestAResetBatchKnowsNothingAndLeavesItsSegmentAlone(t *testing.T) {
+	s, want := open(t, t.TempDir()), model{}
+	defer s.Close()
+	var b Batch
+	for round := range 3 {
+		for i := range 100 >> round {
+			want.put(&b, fmt.Sprint(round, i), "record", "all", fmt.Sprint(i*round))
+		}
+		check(t, s.Apply(t.Context(), nil, &b))
+		b.Reset()
+	}
+	want.mustHold(t, s.Snapshot())
+}
+
 func TestMergesAreBoundedAndFew(t *testing.T) {
 	room := make([]byte, maxMergeBytes) // which is never touched
 	sized := func(bytes int) Part {

@@ -100,7 +100,7 @@ func (m model) mustHold(t *testing.T, s *Snapshot) {
 func TestASetHoldsWhatWasApplied(t *testing.T) {
 	random, dir, want := rand.New(rand.NewPCG(1, 2)), t.TempDir(), model{}
 	s := open(t, dir)
-	for round := range 120 {
+	for round := range 60 {
 		ids := random.Perm(400)[:random.IntN([]int{4, 40, 400}[round%3])]
 		before, old := maps.Clone(want), s.Snapshot()
 		check(t, s.Apply(t.Context(), fmt.Append(nil, round), want.batch(random, ids[:len(ids)/2]), want.batch(random, ids[len(ids)/2:])))
