@@ -42,15 +42,17 @@ func TestAPublicationIsFoundOnceItHasEnded(t *testing.T) {
 func TestAWriteDuringAPublicationDoesNotHideIt(t *testing.T) {
 	s, stage := newStore(t), assertion.Hash{1}
 	s.apply(func(b *index.Batch) error { return b.RaiseFormat(index.SliceFormat) })
-	var staged []assertion.Entry
+	var staged, others []assertion.Entry
 	for i := range 3 * maxEvents {
 		staged = append(staged, claim(fmt.Sprint("s", i), "note", "staged"))
+		others = append(others, claim(fmt.Sprint("other", i), "note", "filling a stretch of the feed"))
 	}
 	s.write(indextest.Staged(stage, staged...)...)
 	s.write(indextest.Publishing(stage))
 	r := s.start(Config{smallBatch: 1})
 	s.apply(func(b *index.Batch) error { return b.Slice(8 * 2 * maxEvents) })
 	s.write(claim("s0", "note", "direct"))
+	s.write(others...)
 	r.mustFind(Query{Text: "direct"}, "s0/note")
 	r.mustFind(Query{Text: "staged"})
 	s.apply(func(b *index.Batch) error { return b.Slice(index.SliceSteps) })
