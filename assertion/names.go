@@ -9,8 +9,21 @@ import (
 	"golang.org/x/text/unicode/norm"
 )
 
+// printableASCII reports whether s has nothing else. Most texts do, and are normal as they are.
+func printableASCII(s string) bool {
+	for i := range len(s) {
+		if s[i] < ' ' || s[i] > '~' {
+			return false
+		}
+	}
+	return true
+}
+
 // normalText brings s to NFC. Text that is not UTF-8 has no normal form.
 func normalText(s, code, field string) (string, error) {
+	if printableASCII(s) {
+		return s, nil
+	}
 	if !utf8.ValidString(s) {
 		return "", &Error{Code: code, Field: field,
 			Detail: "not valid UTF-8", Fix: "send it as UTF-8"}
@@ -37,6 +50,9 @@ func checkName(s, code, field string) error {
 		return &Error{Code: code, Field: field,
 			Detail: fmt.Sprintf("%d bytes in NFC, more than %d", len(s), MaxNameBytes), Fix: "shorten it"}
 	}
+	if printableASCII(s) {
+		return nil
+	}
 	if err := checkNormal(s, code, field); err != nil {
 		return err
 	}
@@ -50,6 +66,9 @@ func checkName(s, code, field string) error {
 // checkText checks a normalised free text against its rule: NFC without NUL. How long
 // it may be is the caller's to say.
 func checkText(s, code, field string) error {
+	if printableASCII(s) {
+		return nil
+	}
 	if err := checkNormal(s, code, field); err != nil {
 		return err
 	}
