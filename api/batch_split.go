@@ -31,6 +31,23 @@ func splitLines(body []byte, most int) ([]ingest.Line, error) {
 	return lines, nil
 }
 
+// splitCanonical takes a sequence of canonical lines apart. One whose end cannot be found spoils all.
+func splitCanonical(body []byte, most int) (lines []ingest.Line, err error) {
+	for len(body) > 0 {
+		if len(lines) == most {
+			return nil, errTooManyLines
+		}
+		line := ingest.Line{Number: len(lines) + 1, Canonical: true}
+		if line.Text, body, err = assertion.CutLine(body); err != nil {
+			f := *fault.Of(err)
+			f.Detail = fmt.Sprintf("line %d: %s", line.Number, f.Detail)
+			return nil, &f
+		}
+		lines = append(lines, line)
+	}
+	return lines, nil
+}
+
 // splitArray takes a JSON array apart without reading its elements: it follows
 // strings and brackets only, so that an element that is no valid claim, or no
 // valid JSON, is that element's fault alone. What is not an array at all is

@@ -232,7 +232,7 @@ func content(media, schema string, example any) object {
 		out["schema"] = object{"$ref": "#/components/schemas/" + schema}
 	case media == v1.MediaJSON:
 		out["schema"] = object{"type": "object"}
-	case media == v1.MediaBinary, media == v1.MediaTar, media == v1.MediaParquet, media == v1.MediaXLSX:
+	case media == v1.MediaBinary, media == v1.MediaTar, media == v1.MediaParquet, media == v1.MediaXLSX, media == v1.MediaClaims:
 		out["schema"] = object{"type": "string", "format": "binary"}
 	default:
 		out["schema"] = object{"type": "string"}

@@ -38,25 +38,38 @@ func assert(c *call, body []byte) (*v1.AssertResponse, error) {
 
 func batchRoute() route {
 	return route{
-		method: http.MethodPost, path: "/v1/assert/batch", access: auth.Write, handler: storeBatch((*ingest.Writer).AssertBatch),
+		method: http.MethodPost, path: "/v1/assert/batch", access: auth.Write, handler: assertBatch(),
 		id: "assertBatch", tag: tagClaims, summary: "Store many signed claims",
-		description: "Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims.",
-		body: &bodyDoc{description: "One claim per line, or a JSON array of claims.", media: []string{v1.MediaNDJSON, v1.MediaJSON},
-			schemas: []string{"", "AssertionInputs"}, example: "[" + exampleJSON(exampleClaim()) + "]"},
+		description: "Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. Once the answers name `application/cbor-seq` in the header `Accept-Post`, all nodes also take the claims as canonical bytes, which is cheaper, and answer those with `created` in the place of most results.",
+		body: &bodyDoc{description: "One claim per line, a JSON array of claims, or a CBOR sequence with an array for each claim: its signed record as a byte string, and the text of its source, which may be empty.",
+			media: []string{v1.MediaNDJSON, v1.MediaJSON, v1.MediaClaims}, schemas: []string{"", "AssertionInputs", ""}, example: "[" + exampleJSON(exampleClaim()) + "]"},
 		answers: []answerDoc{{http.StatusOK, "What became of each line.", v1.MediaJSON, "BatchResponse"}},
-		codes:   slices.Concat(bodyCodes(), writeCodes(), []string{assertion.CodeInvalidJSON, v1.CodeBatchEmpty, v1.CodeBatchTooLong}),
+		codes:   slices.Concat(bodyCodes(), writeCodes(), []string{assertion.CodeInvalidJSON, assertion.CodeRecordInvalid, v1.CodeBatchEmpty, v1.CodeBatchTooLong}),
 	}
 }
 
-// storeBatch makes the handler of a route that stores the lines of its body.
-func storeBatch(store func(*ingest.Writer, context.Context, ingest.Request, []ingest.Line) (*v1.BatchResponse, error)) handler {
+// assertBatch makes the handler of batches of claims, which offers to take canonical bytes.
+func assertBatch() handler {
+	store := storeBatch((*ingest.Writer).AssertBatch, v1.MediaClaims)
+	accepted := []string{v1.MediaNDJSON + ", " + v1.MediaJSON + ", " + v1.MediaClaims}
+	return func(s *Server, c *call) error {
+		if c.ready() == nil && s.writer.AllReadCanonical(c.Request().Context()) {
+			c.Response().Header()[v1.HeaderAcceptPost] = accepted
+		}
+		return store(s, c)
+	}
+}
+
+// storeBatch makes the handler of a route that stores the lines of its body, which is JSON or of a further media type.
+func storeBatch(store func(*ingest.Writer, context.Context, ingest.Request, []ingest.Line) (*v1.BatchResponse, error), further ...string) handler {
+	accepted := append([]string{v1.MediaNDJSON, v1.MediaJSON}, further...)
 	return func(s *Server, c *call) error {
 		if err := c.ready(); err != nil {
 			return err
 		}
 		buffer := s.buffer()
 		defer s.release(buffer) // decoded entries share no memory with it
-		lines, err := batchLines(c, buffer)
+		lines, err := batchLines(c, buffer, accepted)
 		if err != nil {
 			return err
 		}
@@ -68,14 +81,16 @@ func storeBatch(store func(*ingest.Writer, context.Context, ingest.Request, []in
 		if answer.Index > 0 {
 			setIndex(c, answer.Index)
 		}
-		s.noteBatch(c, answer.Results)
+		if s.noteBatch(c, answer.Results); lines[0].Canonical {
+			answer.Shorten()
+		}
 		return s.ok(c, answer)
 	}
 }
 
 // batchLines reads the body and takes it apart by its media type.
-func batchLines(c *call, buffer *bytes.Buffer) ([]ingest.Line, error) {
-	media, err := mediaType(c.Request(), v1.MediaNDJSON, v1.MediaJSON)
+func batchLines(c *call, buffer *bytes.Buffer, accepted []string) ([]ingest.Line, error) {
+	media, err := mediaType(c.Request(), accepted...)
 	if err != nil {
 		return nil, err
 	}
@@ -88,8 +103,11 @@ func batchLines(c *call, buffer *bytes.Buffer) ([]ingest.Line, error) {
 
 func splitBatch(body []byte, media string) ([]ingest.Line, error) {
 	split := splitLines
-	if media == v1.MediaJSON {
+	switch media {
+	case v1.MediaJSON:
 		split = splitArray
+	case v1.MediaClaims:
+		split = splitCanonical
 	}
 	lines, err := split(body, v1.MaxBatchClaims)
 	switch {

@@ -15,6 +15,8 @@ type Line struct {
 	// Number is its line, or its position in an array, from 1.
 	Number int
 	Text   []byte
+	// Canonical says that Text is for assertion.DecodeLine, and no JSON.
+	Canonical bool
 }
 
 // AssertBatch stores many claims, in order. A line that is refused does not affect the others.
@@ -34,10 +36,7 @@ func (w *write) assertBatch(lines []Line) (*v1.BatchResponse, error) {
 	indexes := make([]int, 0, len(lines)) // of claims in results
 	for i, line := range lines {
 		results[i].Line = line.Number
-		claim, err := w.readClaim(line.Text)
-		if err == nil {
-			err = w.mayStore(claim)
-		}
+		claim, err := w.readLine(line)
 		if err != nil {
 			refuse(&results[i], fault.Of(err))
 			continue
@@ -45,7 +44,6 @@ func (w *write) assertBatch(lines []Line) (*v1.BatchResponse, error) {
 		if w.batched != nil {
 			w.batched[claim.ContentHash()] = claim.Subject
 		}
-		w.noteSourceName(claim, line.Text)
 		claims, indexes = append(claims, claim), append(indexes, i)
 	}
 	claims, indexes = w.verifyLines(claims, indexes, results)

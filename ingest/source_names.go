@@ -17,13 +17,16 @@ func (w *write) noteSourceName(claim *assertion.Assertion, text []byte) {
 		return
 	}
 	var given struct{ Source string }
-	if json.Unmarshal(text, &given) != nil || given.Source == "" {
-		return
+	if json.Unmarshal(text, &given) == nil && given.Source != "" {
+		w.nameSource(claim.SourceHash, given.Source)
 	}
+}
+
+func (w *write) nameSource(source assertion.Hash, name string) {
 	if w.sourceNames == nil {
 		w.sourceNames = map[assertion.Hash]string{}
 	}
-	w.sourceNames[claim.SourceHash] = given.Source
+	w.sourceNames[source] = name
 }
 
 // registerSourceNames describes the sources of accepted claims by the text that they

@@ -85,6 +85,8 @@ type Writer struct {
 	verifier verifier
 	metrics  metrics
 	blocks   atomic.Pointer[erasure.Blocks] // see blocksIn
+	// canonical caches AllReadCanonical.
+	canonical atomic.Bool
 }
 
 // New returns a Writer.

@@ -45,6 +45,8 @@ const (
 	// keep to those subjects as they do for an API key with that prefix. The answer has the header too,
 	// except from nodes of version 0.2, which ignore it.
 	HeaderScope = "X-Stemedb-Scope"
+	// HeaderAcceptPost, in the answer to a batch of claims, names MediaClaims once every member of the cluster reads that.
+	HeaderAcceptPost = "Accept-Post"
 	// HeaderAgentID names the agent on whose behalf a request is made. Nothing
 	// proves it; it is for the audit of queries.
 	HeaderAgentID = "X-Agent-Id"
@@ -77,4 +79,6 @@ const (
 	MediaCSV     = "text/csv"
 	MediaParquet = "application/vnd.apache.parquet"
 	MediaXLSX    = "application/vnd.openxmlformats-officedocument.spreadsheetml.sheet"
+	// MediaClaims is a batch of claims as canonical bytes, each written by assertion.Assertion.AppendLine.
+	MediaClaims = "application/cbor-seq"
 )

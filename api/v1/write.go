@@ -64,8 +64,11 @@ const MaxOwnClaims = 10
 
 // BatchResponse answers POST /v1/assert/batch.
 type BatchResponse struct {
-	// Results has one entry per claim sent, in order.
+	// Results has one entry per claim sent, in order, apart from those in Created.
 	Results []BatchResult `json:"results"`
+	// Created is only in the answer to canonical bytes. It stands for the results that would only say that
+	// a claim is new, and has their hashes in hexadecimal, one after another in the order of the lines.
+	Created string `json:"created,omitempty" constraint:"pattern=^([0-9a-f]{64})+$"`
 	// Index is the highest log index at which a line was processed; 0 if every line was refused
 	// before it reached the log.
 	Index uint64 `json:"index"`

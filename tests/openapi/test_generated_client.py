@@ -14,8 +14,8 @@ from cryptography.hazmat.primitives.asymmetric.ed25519 import Ed25519PrivateKey
 from nodes import wait_for
 from served import ROOT_KEY, Json, Served, body_example
 
-# The generator knows neither; it hands such answers over as bytes.
-UNPARSED = ("application/x-ndjson", "application/x-tar")
+# The generator knows none of these; it hands such answers over as bytes.
+UNPARSED = ("application/x-ndjson", "application/x-tar", "application/cbor-seq")
 
 
 class Generated:
