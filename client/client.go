@@ -34,6 +34,7 @@ type Client struct {
 	hangs     hangs
 	seen      seen
 	origins   origins
+	form      batchForm
 
 	namesRefused atomic.Bool // a node did not know the field source in a batch
 	sure         atomic.Bool // the cluster's default confidence is 1, which is final

@@ -207,14 +207,14 @@ func TestChunksKeepTheLimits(t *testing.T) {
 		}
 		for at := 0; at < len(lines); {
 			end := chunk(lines, at)
-			size := end - at // line ends
+			size := 0
 			for _, line := range lines[at:end] {
 				size += len(line)
 			}
 			if end <= at || end-at > v1.MaxBatchClaims || size > v1.MaxBatchBytes && end-at > 1 {
 				t.Fatalf("a chunk of %d lines and %d bytes", end-at, size)
 			}
-			if end < len(lines) && end-at < v1.MaxBatchClaims && size+len(lines[end])+1 <= v1.MaxBatchBytes {
+			if end < len(lines) && end-at < v1.MaxBatchClaims && size+len(lines[end]) <= v1.MaxBatchBytes {
 				t.Fatalf("a chunk ends at %d, though the next line would fit", end)
 			}
 			at = end

@@ -86,6 +86,7 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 		return noAnswer(endpoint, pulse.why(err))
 	}
 	c.seen.note(current, k.method, resp.Header)
+	c.form.note(resp.Header)
 	if scopeIgnored(req, resp) {
 		return errors.Join(fmt.Errorf("%s: %w", endpoint, ErrScopeIgnored), resp.Body.Close())
 	}

@@ -1,17 +1,17 @@
 package client
 
 import (
-	"bytes"
 	"context"
 	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
-	"unicode/utf8"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 )
+
+const batchPath = "/v1/assert/batch"
 
 // Assert stores a signed claim. An answer with the status `exists` is a success
 // too: the claim was there, or an earlier try of this call stored it.
@@ -51,57 +51,45 @@ func (c *Client) AssertBatchWithSources(ctx context.Context, claims []*assertion
 	return c.assertBatch(ctx, claims, nil)
 }
 
-func (c *Client) assertBatch(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string) (*v1.BatchResponse, error) {
-	lines := make([][]byte, len(claims))
-	for i, a := range claims {
-		line, err := json.Marshal(withSourceName(a, sources))
-		if err != nil {
-			return nil, fmt.Errorf("encode claim %d: %w", i+1, err)
+func (c *Client) assertBatch(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string) (_ *v1.BatchResponse, err error) {
+	var media string
+	var lines [][]byte
+	all, canonical := &v1.BatchResponse{}, false
+	for at := 0; at < len(claims); {
+		if now := c.form.canonical(); lines == nil || now != canonical {
+			canonical = now
+			if media, lines, err = encodeBatch(claims, sources, canonical); err != nil {
+				return nil, err
+			}
 		}
-		lines[i] = line
-	}
-	all := &v1.BatchResponse{}
-	for at := 0; at < len(lines); {
 		end := chunk(lines, at)
-		part, err := c.AssertNDJSON(ctx, append(bytes.Join(lines[at:end], []byte{'\n'}), '\n'))
-		if err == nil && len(part.Results) != end-at {
-			err = fmt.Errorf("%d results for %d claims", len(part.Results), end-at)
+		part, err := c.postLines(ctx, media, lines[at:end])
+		if err == nil {
+			err = c.proveAgain(ctx, media, lines[at:end], part)
 		}
-		if err != nil {
-			return all, fmt.Errorf("claims %d to %d: %w", at+1, end, err)
-		}
-		if err := c.proveAgain(ctx, lines[at:end], part); err != nil {
+		if media == v1.MediaClaims && turnsAway(err) {
+			c.form.refused.Store(true)
+			continue
+		} else if err != nil {
 			return all, fmt.Errorf("claims %d to %d: %w", at+1, end, err)
 		}
 		for i := range part.Results {
 			part.Results[i].Line = at + i + 1
 		}
-		all.Results = append(all.Results, part.Results...)
-		all.Index = max(all.Index, part.Index)
+		if at == 0 {
+			all = part
+		} else {
+			all.Results, all.Index = append(all.Results, part.Results...), max(all.Index, part.Index)
+		}
 		at = end
 	}
 	return all, nil
 }
 
-// withSourceName adds the name of its source to a claim's JSON, if a node can take it.
-func withSourceName(a *assertion.Assertion, sources map[assertion.Hash]string) any {
-	if a == nil {
-		return a
-	}
-	name := sources[a.SourceHash]
-	if name == "" || len(name) > assertion.MaxURIBytes || !utf8.ValidString(name) {
-		return a
-	}
-	return struct {
-		*assertion.Assertion
-		Source string `json:"source"`
-	}{a, name}
-}
-
 // proveAgain sends the lines of a batch again whose proof of work was good for
 // nothing any more when the cluster applied them, as after an answer that was
 // lost.
-func (c *Client) proveAgain(ctx context.Context, lines [][]byte, answer *v1.BatchResponse) error {
+func (c *Client) proveAgain(ctx context.Context, media string, lines [][]byte, answer *v1.BatchResponse) error {
 	for range maxProofs {
 		var positions []int
 		var again [][]byte
@@ -113,10 +101,7 @@ func (c *Client) proveAgain(ctx context.Context, lines [][]byte, answer *v1.Batc
 		if len(again) == 0 {
 			return nil
 		}
-		part, err := c.AssertNDJSON(ctx, append(bytes.Join(again, []byte{'\n'}), '\n'))
-		if err == nil && len(part.Results) != len(again) {
-			err = fmt.Errorf("%d results for %d claims", len(part.Results), len(again))
-		}
+		part, err := c.postLines(ctx, media, again)
 		if err != nil {
 			return err
 		}
@@ -133,7 +118,7 @@ func (c *Client) proveAgain(ctx context.Context, lines [][]byte, answer *v1.Batc
 func chunk(lines [][]byte, at int) int {
 	size, end := 0, at
 	for end < len(lines) && end-at < v1.MaxBatchClaims {
-		size += len(lines[end]) + 1
+		size += len(lines[end])
 		if size > v1.MaxBatchBytes && end > at {
 			break
 		}
@@ -145,7 +130,7 @@ func chunk(lines [][]byte, at int) int {
 // AssertNDJSON stores the claims of one request that is encoded already: one
 // claim a line, within the limits of a batch.
 func (c *Client) AssertNDJSON(ctx context.Context, body []byte) (*v1.BatchResponse, error) {
-	return exchange[v1.BatchResponse](ctx, c, call{method: http.MethodPost, path: "/v1/assert/batch", contentType: v1.MediaNDJSON, body: body}, nil)
+	return exchange[v1.BatchResponse](ctx, c, call{method: http.MethodPost, path: batchPath, contentType: v1.MediaNDJSON, body: body}, nil)
 }
 
 // Prepare asks a node for the canonical bytes and the hash of a claim, to
