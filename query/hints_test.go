@@ -3,6 +3,7 @@ package query_test
 import (
 	"errors"
 	"fmt"
+	"slices"
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -15,6 +16,10 @@ import (
 func TestAWriteIsToldWhatItReplacesAndWhatStillCounts(t *testing.T) {
 	type claims = []*assertion.Assertion
 	rent, listed := querytest.Rent, withMetadata(`{"`+assertion.MetaList+`":"1"}`)
+	var run claims // long enough for its source to be looked up as a whole
+	for i := range 16 {
+		run = append(run, rent(fmt.Sprint("flat ", i), 1, "a", now))
+	}
 	for name, c := range map[string]struct {
 		before, written claims
 		many            bool
@@ -30,6 +35,8 @@ func TestAWriteIsToldWhatItReplacesAndWhatStillCounts(t *testing.T) {
 		"a value of a list": {claims{rent("loft", 1, "a", now-5, listed)}, claims{rent("loft", 2, "a", now, listed)}, false, "", ""},
 		"a denial":          {claims{rent("loft", 1, "a", now-5)}, claims{rent("loft", 2, "a", now, withMetadata(`{"denies":true}`))}, false, "", ""},
 		"one request":       {nil, claims{rent("loft", 1, "a", now), rent("loft", 2, "a", now)}, false, "1", ""},
+		"a new source":      {nil, slices.Concat(claims{rent("loft", 1, "a", now)}, run, claims{rent("loft", 2, "a", now)}), false, "1", ""},
+		"a known source":    {claims{rent("loft", 1, "a", now-5)}, slices.Concat(run, claims{rent("loft", 2, "a", now)}), false, "1", ""},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := querytest.Empty(t)

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"hash/maphash"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -23,23 +24,31 @@ type speaker struct {
 // first claim. A follower may not have applied the write yet, which has the given index.
 func (r Reader) Replaced(index uint64, created ...*assertion.Assertion) (map[*assertion.Assertion][]v1.OwnClaim, error) {
 	applied := r.Index() >= index
+	var corrected []bool
+	var unheard *assertion.Hash
+	if !applied {
+		var err error
+		if unheard, err = r.unheardSource(created); err != nil {
+			return nil, err
+		}
+		corrected = correctedLater(created)
+	}
 	var written map[speaker][]*assertion.Assertion
 	var last speaker
 	var several bool // of last, since the values of a list follow each other
 	for i, a := range created {
 		for s := range a.Signatures {
 			who := speaker{assertion.Question{Subject: a.Subject, Predicate: a.Predicate}, a.SourceHash, a.Signatures[s].AgentID}
-			if who != last {
+			if unheard != nil && who.source == *unheard {
+				several, last = false, who
+			} else if who != last {
 				var err error
 				if several, err = r.saysSeveral(who, applied); err != nil {
 					return nil, err
 				}
 				last = who
 			}
-			follows := func(b *assertion.Assertion) bool {
-				return b.Subject == a.Subject && b.Predicate == a.Predicate && b.SourceHash == a.SourceHash && b.Object != a.Object
-			}
-			if several || !applied && (written[who] != nil || slices.ContainsFunc(created[i:], follows)) {
+			if several || !applied && (written[who] != nil || corrected[i]) {
 				if written == nil {
 					written = map[speaker][]*assertion.Assertion{}
 				}
@@ -57,6 +66,33 @@ func (r Reader) Replaced(index uint64, created ...*assertion.Assertion) (map[*as
 		}
 	}
 	return replaced, nil
+}
+
+// unheardSource returns the source of a long run of claims if it has no claim yet, as while its first edition
+// is staged. One read then stands for one about each question.
+func (r Reader) unheardSource(created []*assertion.Assertion) (*assertion.Hash, error) {
+	const longRun = 16
+	if len(created) < longRun || created[0].SourceHash != created[len(created)-1].SourceHash {
+		return nil, nil
+	}
+	source := &created[0].SourceHash
+	if none, err := r.View.Walk(assertion.Filter{Source: source, OwnSource: true}, 1, func(*assertion.Claim) bool { return false }); !none || err != nil {
+		return nil, err
+	}
+	return source, nil
+}
+
+// correctedLater says of each claim whether a later one has another value for its source and question.
+func correctedLater(claims []*assertion.Assertion) []bool {
+	corrected, next, seed := make([]bool, len(claims)), make(map[uint64]int, len(claims)), maphash.MakeSeed()
+	for i, a := range slices.Backward(claims) {
+		key := maphash.Comparable(seed, speaker{Question: assertion.Question{Subject: a.Subject, Predicate: a.Predicate}, source: a.SourceHash})
+		if later, found := next[key]; found {
+			corrected[i] = corrected[later] || claims[later].Object != a.Object
+		}
+		next[key] = i
+	}
+	return corrected
 }
 
 // saysSeveral reports, without reading claims, whether a speaker may have given several values.
