@@ -5,6 +5,7 @@ import (
 	"encoding/binary"
 	"fmt"
 	"hash/maphash"
+	"slices"
 )
 
 const (
@@ -87,16 +88,21 @@ func (l *Log) Partitions(ctx context.Context, visit func(Replay) error) error {
 
 func (l *Log) replay(partition int, visit func(key, value string) error) error {
 	each := func(records []byte) (err error) {
-		for len(records) > 0 && err == nil {
-			var key, value string
-			key, records = cutField(records)
-			value, records = cutField(records)
-			err = visit(key, value)
+		text := string(records) // one copy for all fields of the block
+		field := func() string {
+			length, n := binary.Uvarint(records[len(records)-len(text):])
+			field := text[n:][:length]
+			text = text[n:][length:]
+			return field
+		}
+		for len(text) > 0 && err == nil {
+			err = visit(field(), field())
 		}
 		return err
 	}
+	var records []byte
 	for _, b := range l.written[partition] {
-		records := make([]byte, b.length)
+		records = slices.Grow(records[:0], b.length)[:b.length]
 		if _, err := l.file.ReadAt(records, b.offset); err != nil {
 			return fmt.Errorf("read a temporary file: %w", err)
 		}
@@ -117,9 +123,4 @@ func (l *Log) Close() error {
 
 func appendField(records, field []byte) []byte {
 	return append(binary.AppendUvarint(records, uint64(len(field))), field...)
-}
-
-func cutField(records []byte) (field string, rest []byte) {
-	length, n := binary.Uvarint(records)
-	return string(records[n:][:length]), records[n:][length:]
 }

@@ -14,6 +14,9 @@ const (
 	maxQuotedLines = 100_000
 )
 
+// decorationStarts are the characters with which a decoration can begin.
+const decorationStarts = "`|+: -\x1a\\"
+
 var (
 	separatorLine = regexp.MustCompile(`^"?(?i:sep)=([^"\r\n])"?[\r\n]`)
 	// decoration is a Markdown code fence, a rule in a Markdown, psql or mysql table,
@@ -79,7 +82,7 @@ type delimitedReader struct {
 
 func (r *delimitedReader) each(visit func(Row) error) error {
 	for first, ok := r.lines.peek(0); ok; first, ok = r.lines.peek(0) {
-		if first.text == "" || decoration.MatchString(first.text) ||
+		if first.text == "" || strings.IndexByte(decorationStarts, first.text[0]) >= 0 && decoration.MatchString(first.text) ||
 			r.lines.number == 1 && separatorLine.MatchString(first.text+"\n") {
 			r.lines.skip(1)
 			continue
@@ -218,17 +221,21 @@ func (r *delimitedReader) untilClosingQuote(at position, multiline, backslash bo
 			at = position{at.line + 1, next.text}
 			continue
 		}
-		text.WriteString(at.rest[:i])
+		part := at.rest[:i]
 		switch pair := at.rest[i:min(i+2, len(at.rest))]; {
 		case pair == `""` || pair == `\"` || pair == `\\`:
+			text.WriteString(part)
 			text.WriteByte(pair[1])
 			at.rest = at.rest[i+2:]
 		case pair[0] == '\\':
-			text.WriteByte('\\')
+			text.WriteString(at.rest[:i+1])
 			at.rest = at.rest[i+1:]
 		default:
-			at.rest = r.trimPadding(at.rest[i+1:])
-			return text.String(), at, at.rest == "" || strings.HasPrefix(at.rest, r.separator)
+			if at.rest = r.trimPadding(at.rest[i+1:]); text.Len() > 0 { // most cells need no copy
+				text.WriteString(part)
+				part = text.String()
+			}
+			return part, at, at.rest == "" || strings.HasPrefix(at.rest, r.separator)
 		}
 	}
 }

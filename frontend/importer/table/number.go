@@ -38,7 +38,10 @@ func parseNumber(text, mark string) (n number, ok bool) {
 	if len(text) > maxNumberBytes {
 		return n, false
 	}
-	unsigned := strings.TrimLeft(text, "+-−")
+	unsigned := text
+	if !isDigits(text[:min(len(text), 1)]) {
+		unsigned = strings.TrimLeft(text, "+-−")
+	}
 	sign := text[:len(text)-len(unsigned)]
 	mantissa, exponent := unsigned, ""
 	if i := strings.IndexAny(unsigned, "eE"); i >= 0 {
@@ -68,6 +71,10 @@ func parseNumber(text, mark string) (n number, ok bool) {
 func ungroup(whole string) (string, bool) {
 	if whole == "" || isDigits(whole) {
 		return whole, true
+	}
+	const lastGroup = 3 // digits, behind a mark
+	if end := len(whole) - lastGroup; end < 2 || isDigits(whole[end-1:]) || !isDigits(whole[end:]) {
+		return "", false
 	}
 	if !isDigits(whole[:1]) || strings.Contains(whole, "_") {
 		return "", false
@@ -99,7 +106,12 @@ func isIPv4(text string) bool {
 }
 
 func isDigits(text string) bool {
-	return text != "" && !strings.ContainsFunc(text, func(r rune) bool { return r < '0' || r > '9' })
+	for i := range len(text) {
+		if text[i] < '0' || text[i] > '9' {
+			return false
+		}
+	}
+	return text != ""
 }
 
 // floatCell writes a binary number with the fewest digits that identify it.

@@ -88,7 +88,7 @@ type lineReader struct {
 
 func newLineReader(r io.Reader) *lineReader {
 	scanner := bufio.NewScanner(r)
-	scanner.Buffer(nil, MaxRowBytes)
+	scanner.Buffer(make([]byte, 32<<10), MaxRowBytes)
 	scanner.Split(splitLines)
 	return &lineReader{scanner: scanner, number: 1}
 }
@@ -119,7 +119,11 @@ func (r *lineReader) peek(n int) (line, bool) {
 }
 
 func (r *lineReader) skip(n int) {
-	r.ahead = r.ahead[n:]
+	if n == len(r.ahead) { // as after most lines, whose room is then used again
+		r.ahead = r.ahead[:0]
+	} else {
+		r.ahead = r.ahead[n:]
+	}
 	r.number += n
 }
 
