@@ -23,7 +23,7 @@ type Unsigned struct {
 	row     int // among its rows
 	field   field
 	typedBy *valueColumn
-	value   table.Value
+	kind    table.Type
 	cell    string // as it is written
 }
 
@@ -51,7 +51,13 @@ type MappedRow struct {
 	Unchanged int
 }
 
-func (p *Plan) mapRow(read table.Row) MappedRow {
+// room is where the claims of a row are made. Whoever keeps none of them can use it for the next row too.
+type room struct {
+	claims   []assertion.Assertion
+	unsigned []Unsigned
+}
+
+func (p *Plan) mapRow(read table.Row, in *room) MappedRow {
 	row := MappedRow{Row: read}
 	if row.Problem != "" {
 		row.refuseRow("", row.Problem)
@@ -61,13 +67,19 @@ func (p *Plan) mapRow(read table.Row) MappedRow {
 	if len(row.Refusals) > 0 {
 		return row
 	}
+	filled := 0
 	for _, object := range p.objects {
-		claims, err := p.cellClaims(read, object, &shared, source)
+		filled += min(len(read.Cell(object.index).Text), 1)
+	}
+	in.claims, in.unsigned = slices.Grow(in.claims[:0], filled), slices.Grow(in.unsigned[:0], filled)
+	for _, object := range p.objects {
+		in.unsigned = in.unsigned[:len(row.Claims)]
+		err := p.cellClaims(&row.Row, object, &shared, source, in)
 		switch invalid, _ := errors.AsType[*assertion.Error](err); {
-		case err == nil && len(claims) == 0:
+		case err == nil && len(in.unsigned) == len(row.Claims):
 			row.Nulls++
 		case err == nil:
-			row.Claims = append(row.Claims, claims...)
+			row.Claims = in.unsigned
 		case invalid != nil && invalid.Field == "subject":
 			row.refuseRow(p.subject.name, err.Error())
 			return row
@@ -80,19 +92,21 @@ func (p *Plan) mapRow(read table.Row) MappedRow {
 	return row
 }
 
-// cellClaims makes a claim of each value in a cell. A list is taken whole or not at all, because
+// cellClaims adds a claim of each value in a cell. A list is taken whole or not at all, because
 // a part of it would say that the source does not give the rest.
-func (p *Plan) cellClaims(row table.Row, object field, shared *assertion.Assertion, source string) (claims []Unsigned, _ error) {
+func (p *Plan) cellClaims(row *table.Row, object field, shared *assertion.Assertion, source string, in *room) error {
 	column, cells := p.objectCells(row, object)
+	before := len(in.unsigned)
 	for _, cell := range cells {
 		value, err := column.read(cell)
 		if err != nil {
-			return nil, err
+			return err
 		}
 		if value.Type == "" {
 			continue
 		}
-		claim := *shared
+		in.claims = append(in.claims, *shared) // if that moves them, the earlier claims stay in use where they were
+		claim := &in.claims[len(in.claims)-1]
 		if claim.Object = column.object(value); p.mapper.mapping.ObjectColumn == "" {
 			claim.Predicate = object.name
 		}
@@ -100,20 +114,20 @@ func (p *Plan) cellClaims(row table.Row, object field, shared *assertion.Asserti
 			err = claim.Validate()
 		}
 		if err != nil {
-			return nil, err
+			return err
 		}
-		claims = append(claims, Unsigned{
-			Line: row.Line, Column: object.name, Source: source, Claim: &claim, field: object, typedBy: column, value: value, cell: cell.Trimmed(),
+		in.unsigned = append(in.unsigned, Unsigned{
+			Line: row.Line, Column: object.name, Source: source, Claim: claim, field: object, typedBy: column, kind: value.Type, cell: cell.Text,
 		})
 	}
-	if len(claims) < 2 {
-		return claims, nil
+	if len(in.unsigned)-before < 2 {
+		return nil
 	}
-	list := make([]*assertion.Assertion, len(claims))
-	for i := range claims {
-		list[i] = claims[i].Claim
+	var list []*assertion.Assertion
+	for _, u := range in.unsigned[before:] {
+		list = append(list, u.Claim)
 	}
-	return claims, assertion.MarkLists(list...)
+	return assertion.MarkLists(list...)
 }
 
 // sharedParts reads what all claims of a row have in common, or refuses the row.
@@ -136,7 +150,10 @@ func (p *Plan) sharedParts(row *MappedRow) (a assertion.Assertion, source string
 		return m.parseTimestamp(text, p.dateFormat)
 	})
 	a.SourceMetadata = p.readPeriod(row)
-	a.SourceHash = client.SourceHash(source)
+	if source != p.lastSource || p.lastSourceHash.IsZero() {
+		p.lastSource, p.lastSourceHash = source, client.SourceHash(source)
+	}
+	a.SourceHash = p.lastSourceHash
 	return a, source
 }
 
@@ -164,21 +181,24 @@ func readField[T any](row *MappedRow, f field, fixed T, parse func(string) (T, e
 	return fixed
 }
 
-// objectCells returns the values in a cell, with the column that types them.
-func (p *Plan) objectCells(row table.Row, object field) (*valueColumn, []table.Cell) {
+// objectCells returns the values in a cell, with the column that types them. They are valid until the next call.
+func (p *Plan) objectCells(row *table.Row, object field) (*valueColumn, []table.Cell) {
 	name := object.name
 	if p.predicate.name != "" {
 		name = table.CleanName(row.Cell(p.predicate.index).Text)
 	}
 	column, cell := p.columns.named(name), row.Cell(object.index)
-	if slices.Contains(column.Missing, cell.Trimmed()) {
+	if len(column.Missing) > 0 && slices.Contains(column.Missing, cell.Trimmed()) {
 		return column, []table.Cell{cell}
 	}
 	column.lists = column.lists || cell.List
 	if column.ordered != nil && *column.ordered {
 		return column, []table.Cell{cell.Ordered(column.split, func(item table.Cell) table.Cell { return p.cleaned(column, item) })}
 	}
-	cells := cell.Items(column.split)
+	cells := p.oneCell[:]
+	if cells[0] = cell; cell.List || column.split != "" {
+		cells = cell.Items(column.split)
+	}
 	for i := range cells {
 		cells[i] = p.cleaned(column, cells[i])
 	}
@@ -187,6 +207,9 @@ func (p *Plan) objectCells(row table.Row, object field) (*valueColumn, []table.C
 
 // cleaned applies the null pattern and the normalisations to a value.
 func (p *Plan) cleaned(column *valueColumn, cell table.Cell) table.Cell {
+	if p.mapper.null == nil && len(p.mapper.rules) == 0 {
+		return cell
+	}
 	text := cell.Trimmed()
 	if text == "" || slices.Contains(column.Missing, text) {
 		return cell

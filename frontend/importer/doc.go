@@ -13,7 +13,10 @@
 // Invariants
 //   - Nothing is sent before the whole input has been read without ambiguity.
 //   - An edition is compared in bounded memory (edition_sort.go), and not at all while everything that its
-//     last comparison rested on is the same (edition_memo.go).
+//     last comparison rested on is the same (edition_memo.go). The first edition of a source is usually
+//     not read for that (edition_first.go), and comes out as if it had been.
+//   - With Input.Recall, a file is not read at all while its content, its mapping, the descriptions of its
+//     predicates and its source's claims are those of its last comparison (plan_memo.go).
 //   - A file and a mapping always give the same claims, so importing again adds nothing.
 //   - Claims with the same question and time reach the log in the order of their rows, also
 //     under aliases. Only batches that have no such claims in common overlap (order.go), and

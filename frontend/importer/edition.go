@@ -209,6 +209,12 @@ func (r *run) prepare(ctx context.Context, plan *Plan) (err error) {
 	if !known && err == nil {
 		known, err = e.recall(ctx)
 	}
+	if !known && err == nil && plan.unread {
+		if err := plan.read(ctx); err != nil {
+			return err
+		}
+		return r.prepare(ctx, plan) // since the cluster has changed, the file may read differently
+	}
 	if !known && err == nil {
 		err = e.compareFile(ctx)
 	}
@@ -240,9 +246,6 @@ func (e *edition) compareFile(ctx context.Context) error {
 	sorted := &sortedCells{Sorter: spill.NewSorter(e.plan.file.TempDir)}
 	defer sorted.Close()
 	clear(e.sources)
-	if err := e.readFile(ctx, sorted); err != nil {
-		return err
-	}
 	if err := e.compare(ctx, sorted); err != nil {
 		return err
 	}
@@ -320,6 +323,12 @@ func (e *edition) checkJournal() {
 }
 
 func (e *edition) compare(ctx context.Context, sorted *sortedCells) error {
+	counted := e.countedSource()
+	if counted == nil { // only the file tells its sources
+		if err := e.readFile(ctx, sorted); err != nil {
+			return err
+		}
+	}
 	sources := e.byName()
 	for _, s := range sources {
 		if err := e.readImports(ctx, s); err != nil {
@@ -334,6 +343,15 @@ func (e *edition) compare(ctx context.Context, sorted *sortedCells) error {
 			return err
 		}
 		newest = max(newest, latest)
+	}
+	if counted != nil {
+		added, err := e.addAll(ctx, counted)
+		if !added && err == nil {
+			err = e.readFile(ctx, sorted)
+		}
+		if err != nil {
+			return err
+		}
 	}
 	chunks := func(visit func(*sourceEdition) error) error { return e.eachChunk(ctx, sorted, visit) }
 	if err := e.refused.identify(&e.plan.mapper.mapping, chunks); err != nil {

@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"crypto/subtle"
 	"encoding/json"
@@ -209,6 +210,7 @@ func (e *edition) remember() {
 	r.Editions, r.Date, r.Moved, r.Joined, r.Added, r.Changed, r.Removed = 0, 0, 0, 0, 0, 0, 0
 	if raw, err := json.Marshal(m); err == nil && os.MkdirAll(filepath.Dir(path), 0o700) == nil {
 		_ = atomicfile.WriteBytes(path, raw)
+		e.plan.rememberReading()
 	}
 }
 
@@ -224,6 +226,11 @@ func (e *edition) compareOriginals(ctx context.Context) error {
 		skipped := plan.compared
 		if !skipped.skipped {
 			continue
+		}
+		if plan.unread {
+			if err := cmp.Or(plan.read(ctx), skipped.run.keepTexts(ctx, plan)); err != nil {
+				return err
+			}
 		}
 		original, err := skipped.run.newEdition(plan, skipped.Snapshot)
 		if err == nil {

@@ -41,6 +41,7 @@ func (c *sortedCells) begin(kind byte, s *sourceEdition, key cellKey) {
 	if key.denies {
 		c.key = append(c.key, 1)
 	}
+	c.key = append(c.key, 0, kind) // so that the file's claims come first in a cell, whenever they were added
 }
 
 func (c *sortedCells) end(claim *assertion.Assertion) {
@@ -69,7 +70,7 @@ func (c *sortedCells) addStated(s *sourceEdition, u *Unsigned) {
 	c.end(u.Claim)
 }
 
-// addHeld must be called after all claims of the file are added, and for the newest claims first.
+// addHeld must be called for the newest claims first.
 func (c *sortedCells) addHeld(s *sourceEdition, a *v1.Assertion, claim *assertion.Assertion, foreign bool) {
 	if c.begin(heldRecord, s, keyOf(claim)); foreign {
 		c.value[0] = foreignRecord
@@ -98,7 +99,7 @@ func (e *edition) eachChunk(ctx context.Context, sorted *sortedCells, visit func
 		if next == nil { // a blank row is all that the file has of this source
 			return nil
 		}
-		if next != s || len(s.cells) >= chunkCells && !bytes.Equal(key, last) {
+		if key = key[:len(key)-1]; next != s || len(s.cells) >= chunkCells && !bytes.Equal(key, last) {
 			if err := flush(); err != nil {
 				return err
 			}

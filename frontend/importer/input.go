@@ -22,7 +22,10 @@ type Input struct {
 	// Modified is zero for a stream.
 	Modified time.Time
 	// Basis, if set, has the input read as an edition: by the descriptions of its predicates, and as the last edition was.
-	Basis  *basis.Basis
+	Basis *basis.Basis
+	// Recall lets Plan leave an edition unread if the keyring remembers how the same content was read by the same
+	// mapping. The comparison then reads it if the cluster may lack something. Until then the plan has no FirstClaims.
+	Recall bool
 	opened io.Closer
 }
 
@@ -83,13 +86,25 @@ func (in *Input) Plan(ctx context.Context, m Mapping, keyring string) (plan *Pla
 	if err != nil {
 		return nil, MappingError{err}
 	}
-	if plan, err = newPlan(ctx, in.File, mapper, in.Basis, fileTime.Remembered); err != nil {
+	if plan, err = openPlan(ctx, in.File, mapper); err != nil {
 		return nil, err
 	}
-	if plan.content, err = in.File.Digest(); err != nil {
+	plan.name, plan.fileTime, plan.basis = in.Path, fileTime, in.Basis
+	var secret [32]byte
+	if plan.content, secret, err = in.File.Identify(); err != nil {
 		return nil, err
 	}
-	if plan.name, plan.fileTime = in.Path, fileTime; fileTime.Timestamp != "" {
+	if plan.kept, err = in.readingFile(&m, keyring, secret); err != nil {
+		return nil, err
+	}
+	recalled, err := plan.recallReading(ctx)
+	if !recalled && err == nil {
+		err = plan.read(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	if fileTime.Timestamp != "" {
 		plan.Understood = append(plan.Understood, "that is "+origin+"; --timestamp sets another")
 	}
 	return plan, nil

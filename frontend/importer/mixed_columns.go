@@ -20,10 +20,10 @@ type sample struct {
 }
 
 // count notes a claim of the column.
-func (c *valueColumn) count(u Unsigned) {
-	if c.counts[u.value.Type]++; c.Mixed() && !c.recalled && u.value.Type != table.Text && len(c.samples) < maxSamples {
+func (c *valueColumn) count(u *Unsigned) {
+	if c.counts[u.kind]++; c.Mixed() && !c.recalled && u.kind != table.Text && len(c.samples) < maxSamples {
 		names := client.Names{Subject: u.Claim.Subject, Predicate: u.Claim.Predicate, Source: u.Source}
-		c.samples = append(c.samples, sample{names, u.Claim.Object, assertion.Text(u.cell)})
+		c.samples = append(c.samples, sample{names, u.Claim.Object, assertion.Text(table.Cell{Text: u.cell}.Trimmed())})
 	}
 }
 

@@ -45,15 +45,17 @@ func (o *order) place(ctx context.Context, b *batch) error {
 			return fmt.Errorf("read the aliases: %w", err)
 		}
 	}
-	b.slots = make(map[slot]bool, b.claims)
+	b.slots = make(map[slot]bool, len(b.rows))
 	for _, row := range b.rows {
-		for _, u := range row.Claims {
-			at := slot{timestamp: u.Claim.Timestamp}
-			if !o.unsure {
-				at.entity = o.entities.Root(u.Claim.Subject)
-			}
-			b.slots[at] = true
+		if len(row.Claims) == 0 {
+			continue
 		}
+		first := row.Claims[0].Claim // the others have its subject and its time
+		at := slot{timestamp: first.Timestamp}
+		if !o.unsure {
+			at.entity = o.entities.Root(first.Subject)
+		}
+		b.slots[at] = true
 	}
 	return nil
 }

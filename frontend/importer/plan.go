@@ -3,15 +3,16 @@ package importer
 import (
 	"cmp"
 	"context"
-	"encoding/binary"
 	"errors"
 	"fmt"
+	"strings"
 
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/delivery"
+	"github.com/stemedb/stemedb/frontend/importer/sealed"
 	"github.com/stemedb/stemedb/frontend/importer/spill"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
@@ -36,7 +37,7 @@ type Plan struct {
 	FirstRefusals []Refusal  `json:"first_refusals"`
 	// Bytes is about the size of all claims.
 	Bytes int `json:"-"`
-	// Amend, if set, may add to each claim before Each hands it on.
+	// Amend, if set, may add to each claim before Each hands it on, but must leave its question and its period.
 	Amend func(*assertion.Assertion) `json:"-"`
 	// Copies are the plans whose claims Amend names, as Snapshot.Stands has heard of them. They must be
 	// compared first. Joins is the digest of whatever else Amend depends on.
@@ -53,8 +54,8 @@ type Plan struct {
 	objects    []field
 	columns    *valueColumns
 	dateFormat table.DateFormat
-	// repeated has a bit for each claim, set if the same claim comes again later.
-	repeated         bits
+	// predicates are those of the claims. It stops growing beyond maxValueColumns.
+	predicates       map[string]bool
 	earliest, latest uint64
 	shared           *sharedKeys
 	fileTime         FileTime
@@ -62,6 +63,9 @@ type Plan struct {
 	reported int
 	// name is the path of the input, and content its digest.
 	name, content string
+	// unread is true until the rows have been read. kept, if set, is where the outcome of that is remembered.
+	unread bool
+	kept   *sealed.File
 	// basis is nil unless the file was read as an edition.
 	basis *basis.Basis
 	// edition, if set, chooses and dates the claims that Each hands on.
@@ -69,6 +73,10 @@ type Plan struct {
 	// compared is the last comparison of the plan as an edition, and claimsDigest stands for all of its claims.
 	compared     *edition
 	claimsDigest []byte
+	// These save work from one row or cell to the next.
+	lastSource     string
+	lastSourceHash assertion.Hash
+	oneCell        [1]table.Cell
 }
 
 // field is a column that the mapping names. Without a name it is not in use.
@@ -80,11 +88,18 @@ type field struct {
 // NewPlan reads a whole file, which must stay open while the plan is used. It
 // fails if the file does not fit the mapping, or can be read in more than one way.
 func NewPlan(ctx context.Context, file *table.File, mapper *Mapper) (*Plan, error) {
-	return newPlan(ctx, file, mapper, nil, false)
+	p, err := openPlan(ctx, file, mapper)
+	if err == nil {
+		err = p.read(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return p, nil
 }
 
-// newPlan reads the file as an edition if against is set. repeats says that it was imported before.
-func newPlan(ctx context.Context, file *table.File, mapper *Mapper, against *basis.Basis, repeats bool) (*Plan, error) {
+// openPlan finds the columns of the mapping, and reads no rows yet.
+func openPlan(ctx context.Context, file *table.File, mapper *Mapper) (*Plan, error) {
 	m := &mapper.mapping
 	t, err := mapper.openTable(ctx, file)
 	if err != nil {
@@ -98,7 +113,7 @@ func newPlan(ctx context.Context, file *table.File, mapper *Mapper, against *bas
 		return field{table.CleanName(name), index}
 	}
 	p := &Plan{
-		mapper: mapper, file: file, table: t.table, fields: t, columns: newValueColumns(m), dateFormat: m.DateFormat,
+		mapper: mapper, file: file, table: t.table, fields: t, columns: newValueColumns(m), dateFormat: m.DateFormat, unread: true,
 		subject: locate(m.SubjectColumn), source: locate(m.SourceColumn), class: locate(m.SourceClassColumn),
 		confidence: locate(m.ConfidenceColumn), timestamp: locate(m.TimestampColumn), predicate: locate(""),
 		validFrom: locate(m.ValidFromColumn), validUntil: locate(m.ValidUntilColumn),
@@ -109,22 +124,36 @@ func newPlan(ctx context.Context, file *table.File, mapper *Mapper, against *bas
 	for _, name := range m.objectColumns() {
 		p.objects = append(p.objects, locate(name))
 	}
-	var unread error
-	if p.basis = against; against != nil {
+	return p, nil
+}
+
+// read goes through the whole file unless it has done so, and as an edition if the plan has a basis.
+func (p *Plan) read(ctx context.Context) error {
+	if !p.unread {
+		return nil
+	}
+	var unheld error
+	if p.basis != nil {
 		p.columns.complete = func(c *valueColumn, objectType string) {
-			if c.Repeats = repeats; unread == nil {
-				unread = p.holdAgainstBasis(ctx, c, objectType)
+			if c.Repeats = p.fileTime.Remembered; unheld == nil {
+				unheld = p.holdAgainstBasis(ctx, c, objectType)
 			}
 		}
 	}
-	if err := p.infer(ctx); err != nil || unread != nil {
-		return nil, cmp.Or(unread, err)
+	if err := p.infer(ctx); err != nil || unheld != nil {
+		return cmp.Or(unheld, err)
 	}
 	p.columns.complete = nil // the other rows give no claims
 	if err := p.rehearse(ctx); err != nil {
-		return nil, err
+		return err
 	}
-	return p, nil
+	if p.kept != nil { // the reading must be that of the content that it is kept for
+		if content, err := p.file.Digest(); err != nil || content != p.content {
+			return cmp.Or(err, errChanged)
+		}
+	}
+	p.unread = false
+	return nil
 }
 
 // infer determines the types of the columns and the format of the dates.
@@ -140,7 +169,7 @@ func (p *Plan) infer(ctx context.Context) error {
 		}
 		p.surveyBounds(row, &bounds)
 		for _, object := range p.objects {
-			column, cells := p.objectCells(row, object)
+			column, cells := p.objectCells(&row, object)
 			for _, cell := range cells {
 				to(&column.Column, cell)
 			}
@@ -165,29 +194,30 @@ func (p *Plan) rehearse(ctx context.Context) error {
 	for _, c := range p.columns.inOrder {
 		c.counts, c.samples, c.losses = map[table.Type]int{}, nil, setLosses{}
 	}
-	hashes, keys := spill.New(p.file.TempDir), spill.New(p.file.TempDir)
-	defer hashes.Close()
+	p.predicates = map[string]bool{}
+	keys := &keyLog{Log: spill.New(p.file.TempDir), all: blake3.New()}
 	defer keys.Close()
-	all := blake3.New()
+	var in room
 	err := p.table.Each(ctx, func(read table.Row) error {
-		row := p.mapRow(read)
-		p.Rows++
+		row := p.mapRow(read, &in)
+		if p.Rows++; len(p.FirstClaims) < previewClaims {
+			in = room{}
+		}
 		p.Nulls += row.Nulls
 		p.Refused += len(row.Refusals)
 		p.FirstRefusals = appendUpTo(previewRefusals, p.FirstRefusals, row.Refusals)
 		p.FirstClaims = appendUpTo(previewClaims, p.FirstClaims, row.Claims)
 		noteSets(row.Claims)
-		for _, u := range row.Claims {
+		for i := range row.Claims {
+			u := &row.Claims[i]
 			if p.latest = max(p.latest, u.Claim.Timestamp); p.Claims == 0 || u.Claim.Timestamp < p.earliest {
 				p.earliest = u.Claim.Timestamp
 			}
-			hash := u.Claim.ContentHash()
-			_, _ = all.Write(hash[:]) // it never fails
-			if err := hashes.Add(hash[:16], binary.AppendUvarint(nil, uint64(p.Claims))); err != nil {
+			if err := keys.add(p.Claims, place{p.Rows, row.Line, row.File}, u.Claim); err != nil {
 				return err
 			}
-			if err := addKey(keys, p.Claims, place{p.Rows, row.Line, row.File}, u); err != nil {
-				return err
+			if !p.predicates[u.Claim.Predicate] && len(p.predicates) <= maxValueColumns {
+				p.predicates[strings.Clone(u.Claim.Predicate)] = true
 			}
 			p.Claims, p.Bytes = p.Claims+1, p.Bytes+delivery.WireSize(u.Claim)
 			u.typedBy.count(u)
@@ -197,7 +227,7 @@ func (p *Plan) rehearse(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if p.shared, err = findSharedKeys(ctx, keys, p.file, p.mapper.mapping.RowsAsList); err != nil {
+	if p.shared, err = findSharedKeys(ctx, keys.Log, p.Claims, p.file, p.mapper.mapping.RowsAsList); err != nil {
 		return err
 	}
 	mark := p.shared.marker()
@@ -208,11 +238,8 @@ func (p *Plan) rehearse(ctx context.Context) error {
 	}
 	lines := p.report()
 	p.Understood, p.reported = append(lines, p.Understood[p.reported:]...), len(lines)
-	p.repeated, p.claimsDigest = make(bits, p.Claims/8+1), all.Sum(nil)
-	return hashes.Repeats(ctx, func(_, previous, _ string) {
-		n, _ := binary.Uvarint([]byte(previous))
-		p.repeated.add(int(n))
-	})
+	p.claimsDigest = keys.all.Sum(nil)
+	return nil
 }
 
 func appendUpTo[T any](limit int, list, more []T) []T {
@@ -223,9 +250,12 @@ var errChanged = errors.New("the file changed while it was being imported: impor
 
 // Each calls visit with what each row gives. Claims must be stored in this order.
 func (p *Plan) Each(ctx context.Context, visit func(MappedRow) error) error {
+	if err := p.read(ctx); err != nil {
+		return err
+	}
 	n, rows, mark := 0, 0, p.shared.marker()
 	err := p.table.Each(ctx, func(read table.Row) error {
-		row := p.mapRow(read)
+		row := p.mapRow(read, new(room))
 		if rows++; n+len(row.Claims) > p.Claims {
 			return errChanged
 		}
@@ -239,7 +269,7 @@ func (p *Plan) Each(ctx context.Context, visit func(MappedRow) error) error {
 				p.Amend(u.Claim)
 			}
 			switch u.number, u.row = n, rows; {
-			case p.repeated.has(n):
+			case p.shared.repeated.has(n):
 				row.Repeated++
 			case p.edition != nil && !p.edition.wanted.has(n):
 				row.Unchanged++

@@ -131,8 +131,8 @@ func (b *batch) add(row MappedRow) {
 func (b *batch) sources() []string {
 	names := map[string]bool{}
 	for _, row := range b.rows {
-		for _, u := range row.Claims {
-			names[u.Source] = true
+		if len(row.Claims) > 0 { // all have one source
+			names[row.Claims[0].Source] = true
 		}
 	}
 	return slices.Collect(maps.Keys(names))

@@ -2,8 +2,10 @@ package importer
 
 import (
 	"bufio"
+	"bytes"
 	"cmp"
 	"context"
+	"crypto/subtle"
 	"encoding/binary"
 	"encoding/hex"
 	"errors"
@@ -32,6 +34,9 @@ const (
 // The last of them replaces the others, unless they are read as a list or hold at different times.
 type sharedKeys struct {
 	asList bool
+	// keys counts all keys, and repeated has a bit for each claim, set if the same claim comes again later.
+	keys     int
+	repeated bits
 	// questions counts the keys with different values, and first has those that begin earliest.
 	questions int
 	first     []clash
@@ -77,28 +82,60 @@ type keyedClaim struct {
 	span        span
 }
 
-// addKey records the claim with a given number in the file.
-func addKey(log *spill.Log, number int, at place, u Unsigned) error {
-	a := u.Claim
-	origin := digestOf(binary.AppendUvarint(a.SourceHash[:], a.Timestamp))
-	value := digestOf(a.Object.Canonical())
-	cell := value
-	if list := a.List(); list != "" {
-		cell = digestOf([]byte(list))
+// identity stands for all of a claim that its key does not have.
+type identity [16]byte
+
+// A record of a keyLog begins with the digests of the claim's value and of its cell, and with its identity.
+const (
+	cellAt     = len(digest{})
+	identityAt = cellAt + len(digest{})
+	numbersAt  = identityAt + len(identity{})
+)
+
+// keyLog records the claims of a file by their keys. It hashes only their values, and the rest
+// where that differs from the claim before.
+type keyLog struct {
+	*spill.Log
+	// all has had every claim.
+	all *blake3.Hasher
+
+	last        *assertion.Assertion
+	origin      digest   // of its source and time
+	rest        identity // of its class, confidence and metadata
+	list        digest   // zero if it is in none
+	span        span
+	key, record []byte
+}
+
+// add records the claim with a given number in the file.
+func (l *keyLog) add(number int, at place, a *assertion.Assertion) error {
+	if b := l.last; b == nil || a.SourceHash != b.SourceHash || a.Timestamp != b.Timestamp || a.SourceClass != b.SourceClass ||
+		a.Confidence != b.Confidence || !bytes.Equal(a.SourceMetadata, b.SourceMetadata) {
+		l.last, l.origin, l.span, l.list = new(*a), digestOf(binary.AppendUvarint(a.SourceHash[:], a.Timestamp)), spanOf(a), digest{}
+		rest := blake3.Sum256(append(binary.BigEndian.AppendUint64([]byte{0, byte(a.SourceClass)}, math.Float64bits(a.Confidence)), a.SourceMetadata...))
+		if l.rest = identity(rest[:]); a.List() != "" {
+			l.list = digestOf([]byte(a.List()))
+		}
 	}
-	record := slices.Concat(value[:], cell[:])
-	for _, n := range []int{number, at.row, at.line} {
-		record = binary.AppendUvarint(record, uint64(n))
+	sum := a.Object.Key()
+	value, id := digest(sum[:]), identity(sum[len(digest{}):])
+	subtle.XORBytes(id[:], id[:], l.rest[:])
+	cell := cmp.Or(l.list, value)
+	l.record = append(append(append(l.record[:0], value[:]...), cell[:]...), id[:]...)
+	// An open end of the span takes one byte.
+	for _, n := range [...]uint64{uint64(number), uint64(at.row), uint64(at.line), uint64(l.span.from ^ math.MinInt64), uint64(l.span.until ^ math.MaxInt64)} {
+		l.record = binary.AppendUvarint(l.record, n)
 	}
-	s := spanOf(a) // an open end takes one byte
-	record = binary.AppendUvarint(binary.AppendUvarint(record, uint64(s.from^math.MinInt64)), uint64(s.until^math.MaxInt64))
-	record = append(record, at.file...)
-	return log.Add(slices.Concat(origin[:], []byte(a.Subject+"\x00"+a.Predicate)), record)
+	l.record = append(l.record, at.file...)
+	l.key = append(append(append(append(l.key[:0], l.origin[:]...), a.Subject...), 0), a.Predicate...)
+	_, _ = l.all.Write(l.key) // it never fails
+	_, _ = l.all.Write(l.record[identityAt:numbersAt])
+	return l.Add(l.key, l.record)
 }
 
 func decodeKeyed(text string) keyedClaim {
 	record := []byte(text)
-	c, rest := keyedClaim{value: digest(record), cell: digest(record[8:])}, record[16:]
+	c, rest := keyedClaim{value: digest(record), cell: digest(record[cellAt:])}, record[numbersAt:]
 	for _, field := range []*int{&c.number, &c.at.row, &c.at.line} {
 		n, length := binary.Uvarint(rest)
 		*field, rest = int(n), rest[length:]
@@ -127,21 +164,34 @@ type keyGroup struct {
 	timeless bool
 }
 
-// findSharedKeys goes through what addKey has recorded. The result is valid while file is open.
-func findSharedKeys(ctx context.Context, log *spill.Log, file *table.File, asList bool) (*sharedKeys, error) {
-	s := &sharedKeys{asList: asList}
-	return s, log.Partitions(ctx, func(each spill.Replay) error {
-		cells, groups := map[string]digest{}, map[string]*keyGroup{}
+// findSharedKeys goes through the claims that a keyLog has recorded. The result is valid while file is open.
+func findSharedKeys(ctx context.Context, log *spill.Log, claims int, file *table.File, asList bool) (*sharedKeys, error) {
+	s := &sharedKeys{asList: asList, repeated: make(bits, claims/8+1)}
+	// The claims whose key is not theirs alone are spread out again, since one key may have any number.
+	alike, firsts := spill.New(file.TempDir), map[string]string{}
+	defer alike.Close()
+	addAlike := func(key, record string) error {
+		return alike.Add([]byte(record[identityAt:numbersAt]+key), []byte(record))
+	}
+	err := log.Partitions(ctx, func(each spill.Replay) error {
+		clear(firsts)
+		groups, shared := map[string]*keyGroup{}, map[string]bool{}
 		err := each(func(key, record string) error {
-			cell := decodeKeyed(record).cell
-			if first, seen := cells[key]; !seen {
-				cells[key] = cell
-			} else if first != cell && groups[key] == nil {
+			first, seen := firsts[key]
+			if !seen {
+				firsts[key] = record
+				return nil
+			}
+			if first[cellAt:identityAt] != record[cellAt:identityAt] && groups[key] == nil {
 				groups[key] = &keyGroup{values: map[digest]bool{}}
 			}
-			return nil
+			if shared[key] {
+				return addAlike(key, record)
+			}
+			shared[key] = true
+			return errors.Join(addAlike(key, first), addAlike(key, record))
 		})
-		if err != nil || len(groups) == 0 {
+		if s.keys += len(firsts); err != nil || len(groups) == 0 {
 			return err
 		}
 		if err := each(func(key, record string) error { return s.gather(groups[key], key, record) }); err != nil {
@@ -156,6 +206,10 @@ func findSharedKeys(ctx context.Context, log *spill.Log, file *table.File, asLis
 		}
 		return s.writeMarks(each, groups, file)
 	})
+	if err != nil {
+		return nil, err
+	}
+	return s, alike.Repeats(ctx, func(_, previous, _ string) { s.repeated.add(decodeKeyed(previous).number) })
 }
 
 func (s *sharedKeys) gather(g *keyGroup, key, record string) error {

@@ -5,6 +5,11 @@ import (
 	"slices"
 	"strings"
 	"testing"
+
+	"pgregory.net/rapid"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 func shelfMapping(asList bool) Mapping {
@@ -40,6 +45,41 @@ func TestReportNamesRowsWithOneKey(t *testing.T) {
 			t.Errorf("%s: want %q in\n%s", tc.name, tc.want, report)
 		}
 	}
+}
+
+// The rehearsal finds repeated claims and counts cells without encoding a claim.
+func TestRepeatsAndKeysAreThoseOfTheWholeClaims(t *testing.T) {
+	m := shelfMapping(false)
+	m.ConfidenceColumn, m.SourceClassColumn, m.ValidFromColumn = "sure", "class", "from"
+	choices := [][]string{{"a", "b"}, {"1", "2", "1;2", "1;1"}, {"", "1"}, {"x", "y"}, {"2020", "2021"}, {"1", "0.5"}, {"Expert", "Clinical"}, {"", "1999"}}
+	rapid.Check(t, func(t *rapid.T) {
+		text, cells := "s,v,w,src,at,sure,class,from\n", []string{"a", "1", "", "x", "2020", "1", "Expert", ""}
+		for range rapid.IntRange(1, 12).Draw(t, "rows") {
+			column := rapid.IntRange(0, len(choices)-1).Draw(t, "column")
+			cells[column] = rapid.SampledFrom(choices[column]).Draw(t, "cell")
+			text += strings.Join(cells, ",") + "\n"
+		}
+		plan, err := planOf(m, text)
+		if err != nil {
+			t.Fatal(err)
+		}
+		var hashes []assertion.Hash
+		keys := map[string]bool{}
+		_ = plan.table.Each(t.Context(), func(row table.Row) error {
+			for _, u := range plan.mapRow(row, new(room)).Claims {
+				hashes, keys[fmt.Sprint(u.Source, u.Claim.Timestamp, u.Claim.Subject, u.Claim.Predicate)] = append(hashes, u.Claim.ContentHash()), true
+			}
+			return nil
+		})
+		if plan.Refused > 0 || plan.shared.keys != len(keys) {
+			t.Fatalf("%d refusals and %d keys, want %d", plan.Refused, plan.shared.keys, len(keys))
+		}
+		for n, hash := range hashes {
+			if want := slices.Contains(hashes[n+1:], hash); plan.shared.repeated.has(n) != want {
+				t.Fatalf("that claim %d comes again should be %v in\n%s", n, want, text)
+			}
+		}
+	})
 }
 
 func TestRowsAsList(t *testing.T) {

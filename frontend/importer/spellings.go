@@ -3,6 +3,7 @@ package importer
 import (
 	"cmp"
 	"context"
+	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
@@ -84,6 +85,9 @@ func (r *run) adoptSpellings(ctx context.Context, m *Mapping, b *batch) error {
 		return nil
 	}
 	b.noteSpellings(r.options.Adopt)
+	if !r.options.Adopt && !slices.ContainsFunc(b.sources(), func(name string) bool { return name != r.settledSource }) {
+		return nil
+	}
 	if err := r.collectThrough(b.respells); err != nil {
 		return err
 	}

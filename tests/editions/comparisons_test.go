@@ -15,10 +15,14 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/google/go-cmp/cmp"
+
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/job"
+	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/clustertest"
 )
@@ -103,7 +107,7 @@ func (j *watchedJob) load(when, read, edited string) (first job.Report) {
 
 func TestASourceIsComparedOnceAndOnlyIfSomethingHasChanged(t *testing.T) {
 	t.Parallel()
-	j := newWatchedJob(t, "survey", "atlas", "guide")
+	j := newWatchedJob(t, "survey", "atlas", "guide", "coded")
 	const mapping = "mapping: {subject_column: id, value_columns: [height], object_type: auto}"
 	const sources = "sources:\n  survey: {file: survey.csv, " + mapping + "}\n  atlas: {file: atlas.csv, " + mapping + "}\n" +
 		"  guide: {file: guide.csv, copies: atlas, " + mapping + "}\n"
@@ -142,6 +146,50 @@ func TestASourceIsComparedOnceAndOnlyIfSomethingHasChanged(t *testing.T) {
 	j.load("an alias joins a copy to its original", "atlas guide", "guide")
 	must(j.node.DescribePredicate(t.Context(), &assertion.Predicate{Name: "height", Values: assertion.ValuesMany}))
 	j.load("the predicate is described", "atlas guide survey", "")
+
+	// None of these changes the file, or anything that the memo of its comparison has.
+	const coded = "sources:\n  coded: {file: coded.csv, mapping: {subject_column: id, value_columns: [code], object_type: auto, last_row: %d,\n" +
+		"    fields: {code: {from: n, lookup_file: {path: codes.csv, from: a, to: b}}}}}\n"
+	j.write("coded.csv", "id,n\nx,1\ny,2\nz,3\n")
+	j.write("codes.csv", "a,b\n1,10\n")
+	j.write("job.yaml", fmt.Sprintf(coded, 3))
+	j.load("another job", "coded", "coded")
+	j.write("job.yaml", fmt.Sprintf(coded, 4))
+	j.load("an option of the file has changed", "coded", "coded")
+	j.write("codes.csv", "a,b\n1,11\n")
+	j.load("the lookup file has changed", "coded", "coded")
+	must(j.node.DescribePredicate(t.Context(), &assertion.Predicate{Name: "code", Values: assertion.ValuesOne, Type: assertion.TypeText}))
+	j.load("the numbers are described as texts", "coded", "coded")
+	unchanged := func(recall bool) *importer.Plan {
+		loaded := must(job.Open(t.Context(), filepath.Join(j.dir, "job.yaml"), job.Options{Keyring: j.keyring, Node: j.node, Recall: recall}))
+		defer loaded.Close()
+		var plan *importer.Plan
+		must(loaded.Load(t.Context(), j.node, func(s *job.Source, how importer.Snapshot, _ bool) (done importer.Summary, err error) {
+			plan = s.Plan
+			done.Edition, err = importer.Compare(t.Context(), plan, must(client.OpenKeyring(j.keyring)), importer.Options{Node: j.node, Snapshot: &how})
+			return done, err
+		}, true))
+		return plan
+	}
+	if recalled, read := unchanged(true), unchanged(false); !recalled.Unread() || read.Unread() || recalled.Claims != 3 || !slices.Equal(recalled.Understood, read.Understood) {
+		t.Errorf("an unchanged file is read (%v), or explained as %q instead of %q", !recalled.Unread(), recalled.Understood, read.Understood)
+	}
+
+	// The first edition of a source is only counted, unless it is copied. Both ways must agree.
+	j.write("new.csv", "id,height,width\ng,1,\ng,1,2\nh,3,4\nh,5,4\n,6,7\n")
+	var reports []*importer.EditionReport
+	for _, stands := range []func(importer.Unsigned, func() assertion.Hash){nil, func(importer.Unsigned, func() assertion.Hash) {}} {
+		in := must(importer.OpenPath(t.Context(), filepath.Join(j.dir, "new.csv"), "", table.Resources{}))
+		defer in.Close()
+		plan := must(in.Plan(t.Context(), importer.Mapping{SubjectColumn: "id", ValueColumns: []string{"height", "width"}, Source: "new", Timestamp: "2025-01-01"}, ""))
+		report := must(importer.Compare(t.Context(), plan, must(client.OpenKeyring(j.keyring)), importer.Options{Node: j.node, Snapshot: &importer.Snapshot{Stands: stands}}))
+		if reports = append(reports, report); fmt.Sprint(plan.Names()) != "[new] [height width]" {
+			t.Errorf("the names are %s", fmt.Sprint(plan.Names()))
+		}
+	}
+	if diff := cmp.Diff(reports[1], reports[0]); diff != "" || reports[0].Added != 4 {
+		t.Errorf("%d cells are added (-compared +counted):\n%s", reports[0].Added, diff)
+	}
 }
 
 func TestAnEditionOfMoreCellsThanAreInMemoryAtOnce(t *testing.T) {

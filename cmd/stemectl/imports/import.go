@@ -5,6 +5,7 @@ import (
 	"fmt"
 	"io"
 	"os"
+	"runtime"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -50,7 +51,13 @@ records are stored with their signatures.`,
 	return cmd
 }
 
+// newBallast returns memory that is never touched, but counts as live. An import keeps little and drops
+// much, so it would collect its garbage a hundred times a second. Unlike a higher GOGC, this spaces the
+// collections by a fixed amount, also for a job that holds a lot.
+func newBallast() []byte { return make([]byte, 24<<20) }
+
 func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err error) {
+	defer runtime.KeepAlive(newBallast())
 	if f.batch < 1 || f.batch > 1000 || f.workers < 1 {
 		return shell.Usage(fmt.Errorf("--batch must be 1 to 1000 and --workers at least 1"))
 	}
@@ -188,15 +195,15 @@ func (f *importFlags) compare(a *shell.App, cmd *cobra.Command, plan *importer.P
 		fmt.Fprintln(stderr, f.worded(refusal.String())[0])
 	}
 	defer f.meter.During("comparing")()
-	r := &importResult{Summary: importer.Summary{Rows: plan.Rows, Claims: plan.Claims, Nulls: plan.Nulls, Refused: plan.Refused}, Understood: plan.Understood, DryRun: true}
-	r.Edition, err = importer.Compare(cmd.Context(), plan, keys, importer.Options{Node: c, Snapshot: &f.edition, Speller: c, Adopt: f.adopt,
+	edition, err := importer.Compare(cmd.Context(), plan, keys, importer.Options{Node: c, Snapshot: &f.edition, Speller: c, Adopt: f.adopt,
 		IgnoreQuota: f.ignoreQuota, Budget: f.budget, Warned: func(note string) { fmt.Fprintln(stderr, "note:", note) }})
 	if errors.Is(err, importer.ErrNoEdition) {
 		err = shell.Usage(err)
 	} else if errors.Is(err, importer.ErrQuota) {
 		err = shell.NotStarted(err)
 	}
-	return r, err
+	summary := importer.Summary{Rows: plan.Rows, Claims: plan.Claims, Nulls: plan.Nulls, Refused: plan.Refused, Edition: edition}
+	return &importResult{Summary: summary, Understood: plan.Understood, DryRun: true}, err
 }
 
 // send stores the claims of a plan, and reports on standard error while it does.

@@ -7,11 +7,13 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"runtime"
 	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/fetch"
@@ -22,7 +24,7 @@ import (
 )
 
 func LoadCommand(a *shell.App) *cobra.Command {
-	f := importFlags{batch: defaultBatch, workers: defaultWorkers, snapshot: true}
+	f := importFlags{batch: v1.MaxBatchClaims, workers: defaultWorkers, snapshot: true}
 	var dir string
 	var prune, rematch, allowCommands bool
 	var files []string
@@ -64,7 +66,8 @@ are columns.`,
   stemectl load wells.yaml --file survey=survey-june.csv
   stemectl load wells.yaml --data-dir wells-db --allow-commands`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o := job.Options{Dir: dir, Files: map[string]string{}, Keyring: f.keyring, TempDir: f.tempDir(), Prune: prune, Rematch: rematch, TakeOver: f.edition.TakeOver}
+			o := job.Options{Dir: dir, Files: map[string]string{}, Keyring: f.keyring, TempDir: f.tempDir(), Prune: prune, Rematch: rematch, TakeOver: f.edition.TakeOver,
+				Recall: !f.dryRun}
 			for _, argument := range files {
 				name, path, _ := strings.Cut(argument, "=")
 				if err := shell.Required(path != "" && o.Files[name] == "", "--file takes SOURCE=PATH, once for a source"); err != nil {
@@ -91,6 +94,7 @@ are columns.`,
 }
 
 func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.Options, allowCommands bool) (err error) {
+	defer runtime.KeepAlive(newBallast())
 	var c *client.Client
 	var outputs []output
 	f.meter = shell.NewMeter(cmd.ErrOrStderr())

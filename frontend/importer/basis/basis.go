@@ -3,6 +3,7 @@ package basis
 import (
 	"cmp"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -43,6 +44,30 @@ func (b *Basis) Description(ctx context.Context, predicate string) (*assertion.P
 	}
 	b.described[predicate] = d
 	return d, nil
+}
+
+// Described returns a fingerprint of each description that has been asked for.
+func (b *Basis) Described() map[string]string {
+	all := map[string]string{}
+	for predicate, d := range b.described {
+		all[predicate] = fingerprint(d)
+	}
+	return all
+}
+
+// StillDescribes reports whether the predicates are described as they were when Described was called.
+func (b *Basis) StillDescribes(ctx context.Context, described map[string]string) (bool, error) {
+	for predicate, then := range described {
+		if d, err := b.Description(ctx, predicate); err != nil || fingerprint(d) != then {
+			return false, err
+		}
+	}
+	return true, nil
+}
+
+func fingerprint(d *assertion.Predicate) string {
+	raw, _ := json.Marshal(d) // a valid description always encodes
+	return string(raw)
 }
 
 func (b *Basis) describe(ctx context.Context, predicate string) (*assertion.Predicate, error) {

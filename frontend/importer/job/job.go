@@ -43,6 +43,8 @@ type Options struct {
 	Prune bool
 	// Rematch matches the unchanged records anew, and TakeOver is as in importer.Snapshot.
 	Rematch, TakeOver bool
+	// Recall is as in importer.Input. A dry run should not set it, since it explains each file before comparing it.
+	Recall bool
 	// Renumbered is as in rows.Options.
 	Renumbered bool
 	// Matching, if set, is called before records are matched, and its result afterwards.
@@ -172,6 +174,7 @@ func (j *Job) planSources(ctx context.Context) error {
 			var err error
 			if s.Input, err = j.openSource(ctx, s); err == nil {
 				s.Input.Basis = &basis.Basis{Node: j.options.Node, Adopt: j.options.Adopt, Descriptions: j.predicates}
+				s.Input.Recall = j.options.Recall
 				s.Plan, err = s.Input.Plan(ctx, s.mapping, j.options.Keyring)
 			}
 			if err != nil {

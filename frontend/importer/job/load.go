@@ -204,6 +204,9 @@ func (l *load) store(ctx context.Context) error {
 // edition imports a source, with its claims derived from those of the sources that it copies.
 func (l *load) edition(s *Source, dryRun bool) (importer.Summary, error) {
 	summary, err := l.run(s, importer.Snapshot{Position: s.Position, Within: l.within, Stands: l.lineage.attach(s)}, dryRun)
+	if err != nil && s.Plan.Unread() { // the fault may be one of reading
+		err = inJobTerms(err)
+	}
 	if err = cmp.Or(l.noteNames(s), err); err != nil {
 		return summary, fmt.Errorf("source %s: %w", table.Name(s.Name), err)
 	}

@@ -217,6 +217,12 @@ func readHead(r io.Reader, length int64) string {
 
 // Digest identifies the unpacked content.
 func (f *File) Digest() (string, error) {
+	digest, _, err := f.Identify()
+	return digest, err
+}
+
+// Identify returns the Digest, and a secret that follows from the content but not from that digest.
+func (f *File) Identify() (digest string, secret [32]byte, _ error) {
 	hasher := blake3.New()
 	_, err := io.Copy(hasher, f.reader())
 	if f.folder != nil {
@@ -227,9 +233,11 @@ func (f *File) Digest() (string, error) {
 		})
 	}
 	if err != nil {
-		return "", fmt.Errorf("read the file: %w", err)
+		return "", secret, fmt.Errorf("read the file: %w", err)
 	}
-	return hex.EncodeToString(hasher.Sum(nil)), nil
+	var long [2 * len(secret)]byte
+	_, _ = hasher.Digest().Read(long[:]) // BLAKE3 gives any number of bytes, of which the first are the usual hash
+	return hex.EncodeToString(long[:len(secret)]), [len(secret)]byte(long[len(secret):]), nil
 }
 
 // Close removes the temporary files. Tables of the file cannot be read afterwards.
