@@ -1,36 +1,149 @@
 package pace
 
-import "github.com/prometheus/procfs"
+import (
+	"io/fs"
+	"math"
+	"os"
+	"strconv"
+	"strings"
+	"sync"
+	"time"
+)
 
-// busyShare is the use of the processors above which further work delays requests.
-const busyShare = 0.6
+const (
+	// busyShare is the use of the processors, or of a quota, above which further work delays requests.
+	busyShare = 0.6
+	// waitingShare is the part of the time for which a node that is not busy may be kept from running.
+	waitingShare = 0.1
+	// usualDelay is how long threads wait to be woken even on an idle machine, at most, for each second that they run.
+	usualDelay = 0.5
+)
 
-// Gauge measures the use of all the machine's processors. The zero value starts at boot.
-type Gauge struct{ last procfs.CPUStat }
+// Gauge measures whether the node is short of processor time. The zero value starts at its first use.
+type Gauge struct {
+	last     reading
+	lookedAt time.Time
+}
 
 // NewGauge starts to measure.
-func NewGauge() *Gauge { return &Gauge{last: processorTimes()} }
+func NewGauge() *Gauge { return &Gauge{last: thisSystem().read(), lookedAt: time.Now()} }
 
-// Busy reports whether the processors were mostly in use since the last call. It is false
-// on systems other than Linux.
+// Busy reports whether, since the last call, the processors that the node may use were mostly in
+// use, its container or a group around that came near its quota or was throttled, or its threads
+// waited for a processor. It is false on systems other than Linux.
 func (g *Gauge) Busy() bool {
-	before := g.last
-	g.last = processorTimes()
-	return busy(before, g.last)
+	before := *g
+	*g = *NewGauge()
+	return g.last.busySince(before.last, g.lookedAt.Sub(before.lookedAt))
 }
 
-func processorTimes() procfs.CPUStat {
-	if fs, err := procfs.NewDefaultFS(); err == nil {
-		if stat, err := fs.Stat(); err == nil {
-			return stat.CPUTotal
+// reading has the signs of being busy that a system offers, by name.
+type reading map[string]sign
+
+// sign is a count that says "busy" if it grows by more than limit in a second.
+type sign struct{ count, limit float64 }
+
+func (r reading) busySince(before reading, elapsed time.Duration) bool {
+	for name, now := range r {
+		if then, ok := before[name]; ok && now.count-then.count > now.limit*elapsed.Seconds() {
+			return true
 		}
 	}
-	return procfs.CPUStat{}
+	return false
 }
 
-func busy(before, after procfs.CPUStat) bool {
-	usedOf := func(s procfs.CPUStat) float64 { return s.User + s.System + s.IRQ + s.SoftIRQ + s.Steal }
-	spareOf := func(s procfs.CPUStat) float64 { return s.Idle + s.Iowait + s.Nice } // nice processes give way
-	used, spare := usedOf(after)-usedOf(before), spareOf(after)-spareOf(before)
-	return used > 0 && used > busyShare*(used+spare)
+// system is the files of a Linux system.
+type system struct {
+	files  fs.FS
+	mounts []mount
+}
+
+var thisSystem = sync.OnceValue(func() system { return newSystem(os.DirFS("/")) })
+
+func newSystem(files fs.FS) system {
+	s := system{files: files}
+	s.mounts = cgroupMounts(s.text("proc/self/mountinfo"))
+	return s
+}
+
+// read looks at everything anew, because limits can change and a process can be moved.
+func (s system) read() reading {
+	r := reading{}
+	allowed := field(s.text("proc/self/status"), "Cpus_allowed_list:")
+	r["processors "+allowed] = sign{count: excessUse(s.text("proc/stat"), allowed)}
+	ran, waited := s.threadTimes()
+	if ran > 0 {
+		r["waiting"] = sign{waited - usualDelay*ran, waitingShare}
+	}
+	s.readGroups(r, ran)
+	return r
+}
+
+// excessUse returns by how many hundredths of a tick the use of the allowed processors has exceeded busyShare.
+func excessUse(stat, allowed string) float64 {
+	var all, own float64
+	found := false
+	for line := range strings.Lines(stat) {
+		if !strings.HasPrefix(line, "cpu") {
+			break
+		}
+		var ticks [8]float64
+		words := strings.Fields(line)
+		for i, word := range words[1:min(len(words), len(ticks)+1)] {
+			ticks[i] = number(word)
+		}
+		user, nice, kernel, idle, iowait, irq, softirq, steal := ticks[0], ticks[1], ticks[2], ticks[3], ticks[4], ticks[5], ticks[6], ticks[7]
+		used, spare := user+kernel+irq+softirq+steal, idle+iowait+nice // nice processes give way
+		excess := math.Round(100 * (used - busyShare*(used+spare)))    // whole, so that no rounding counts as growth
+		if id := words[0][len("cpu"):]; id == "" {
+			all = excess
+		} else if inList(allowed, number(id)) {
+			own, found = own+excess, true
+		}
+	}
+	if !found { // as where LXCFS numbers the processors of a container from 0
+		return all
+	}
+	return own
+}
+
+// inList reports whether a list such as 0-3,8 has a number.
+func inList(list string, n float64) bool {
+	for part := range strings.SplitSeq(list, ",") {
+		low, high, isRange := strings.Cut(part, "-")
+		if part != "" && (n == number(low) || isRange && number(low) < n && n <= number(high)) {
+			return true
+		}
+	}
+	return false
+}
+
+// threadTimes returns for how many seconds the threads of the process have run, and have waited to run.
+func (s system) threadTimes() (ran, waited float64) {
+	threads, _ := fs.ReadDir(s.files, "proc/self/task") // see text
+	for _, thread := range threads {
+		if times := strings.Fields(s.text("proc/self/task/" + thread.Name() + "/schedstat")); len(times) >= 2 {
+			ran, waited = ran+number(times[0])/1e9, waited+number(times[1])/1e9
+		}
+	}
+	return ran, waited
+}
+
+// text returns what a file holds. One that cannot be read is a sign that this system does not offer.
+func (s system) text(name string) string {
+	text, _ := fs.ReadFile(s.files, name)
+	return string(text)
+}
+
+// field returns the rest of the line that starts with a name.
+func field(text, name string) string {
+	_, rest, _ := strings.Cut("\n"+text, "\n"+name)
+	rest, _, _ = strings.Cut(rest, "\n")
+	return strings.TrimSpace(rest)
+}
+
+// number is 0 for a text that is none, such as "max".
+func number(text string) float64 {
+	n, _ := strconv.ParseFloat(strings.TrimSpace(text), 64)
+	return n
 }

@@ -6,8 +6,6 @@ import (
 	"testing"
 	"testing/synctest"
 	"time"
-
-	"github.com/prometheus/procfs"
 )
 
 func TestOnlyLongWorkIsPaused(t *testing.T) {
@@ -33,20 +31,4 @@ func TestOnlyLongWorkIsPaused(t *testing.T) {
 			t.Errorf("after the context ended: %v", err)
 		}
 	})
-}
-
-func TestBusy(t *testing.T) {
-	before := procfs.CPUStat{User: 100, Idle: 9000}
-	for after, want := range map[procfs.CPUStat]bool{
-		{User: 105, System: 4, Idle: 9001}: true,
-		{User: 105, Idle: 9005}:            false,
-		{User: 101, Iowait: 9, Idle: 9000}: false,
-		{User: 101, Nice: 9, Idle: 9000}:   false,
-		before:                             false,
-		{}:                                 false,
-	} {
-		if got := busy(before, after); got != want {
-			t.Errorf("%+v: busy is %t", after, got)
-		}
-	}
 }
