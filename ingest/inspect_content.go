@@ -23,6 +23,7 @@ type Inspector interface {
 // whatever it knows by then.
 func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted []limits.Entry) error {
 	key := w.Key
+	var described *descriptions
 	for i, e := range entries {
 		a := &admitted[i].Admission
 		var err error
@@ -46,7 +47,10 @@ func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted
 		signer := leastTrusted(claim, scores)
 		signer.Bound = key != nil && key.AgentID != nil && *key.AgentID == signer.Agent
 		signer.Vouched = w.Vouch && auth.May(key, auth.Write) && auth.May(key, auth.Review)
-		signer.Predicates = descriptions{w.Writer}
+		if described == nil {
+			described = &descriptions{Writer: w.Writer}
+		}
+		signer.Predicates = described
 		if w.corrected != nil {
 			signer.Corrects = w.corrected.Supersessions
 		}
@@ -56,11 +60,24 @@ func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted
 	return nil
 }
 
-// descriptions tell the content defence how predicates are described on this node.
-type descriptions struct{ *Writer }
+// descriptions tell the content defence how the predicates of one request are described on this node.
+type descriptions struct {
+	*Writer
+	// The claims of a batch take turns among few predicates, so the latest answers are kept.
+	latest [8]struct {
+		predicate string
+		many      bool
+	}
+	reads int
+}
 
 // HasManyValues says yes if the description cannot be read, which is the cautious answer. A local read does not wait.
-func (d descriptions) HasManyValues(predicate string) (many bool) {
+func (d *descriptions) HasManyValues(predicate string) (many bool) {
+	for _, known := range d.latest[:min(d.reads, len(d.latest))] {
+		if known.predicate == predicate {
+			return known.many
+		}
+	}
 	err := d.config.Open.With(context.Background(), cluster.Consistency{Level: cluster.Local}, func(v View) error {
 		described, err := v.Predicate(predicate)
 		if many = assertion.ManyValued(predicate, nil); described != nil {
@@ -68,7 +85,10 @@ func (d descriptions) HasManyValues(predicate string) (many bool) {
 		}
 		return err
 	})
-	return many || err != nil
+	known := &d.latest[d.reads%len(d.latest)]
+	known.predicate, known.many = predicate, many || err != nil
+	d.reads++
+	return known.many
 }
 
 // leastTrusted is the signer of a claim whom the cluster trusts least: each of
