@@ -1,43 +1,58 @@
 package defense_test
 
 import (
+	"encoding/binary"
 	"fmt"
+	"math/rand/v2"
 	"strings"
 	"sync/atomic"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/defense"
+	"github.com/stemedb/stemedb/tests/testkit/content"
 )
 
-// BenchmarkInspect measures one claim: a number, a short text, a sentence that
-// the flood rule compares, an abstract of 300 words, and a sentence in Chinese.
+// BenchmarkInspect measures one claim with each kind of content: as its subject, as a short value,
+// and as values of a paragraph and a page. A hundred agents take turns, so their memories fill up.
 func BenchmarkInspect(b *testing.B) {
-	sentence := "Patients in the higher dose arm reported nausea more often than those on placebo"
-	for _, c := range []struct {
-		name   string
-		object assertion.ObjectValue
-	}{
-		{"number", assertion.Number(44.2)},
-		{"short_text", assertion.Text("7:10 a.m.")},
-		{"short_sentence", assertion.Text("mild to moderate nausea")},
-		{"sentence", assertion.Text(sentence)},
-		{"abstract", assertion.Text(strings.Repeat(sentence+" and this was so. ", 15))},
-		{"chinese", assertion.Text("司美格鲁肽治疗组患者的恶心发生率高于安慰剂组，多为轻至中度")},
-	} {
-		b.Run(c.name, func(b *testing.B) {
-			d, err := defense.New(defense.DefaultConfig())
-			if err != nil {
-				b.Fatal(err)
-			}
-			a := &assertion.Assertion{Subject: "Semaglutide:Obesity", Predicate: "nausea_rate", Object: c.object, Confidence: 0.7}
-			who := defense.Subject{Agent: agent("a"), Trust: 0.5}
-			b.ReportAllocs()
-			for i := 0; b.Loop(); i++ {
-				a.Timestamp = uint64(i)
-				d.Inspect(a, who, 1_780_000_000)
-			}
-		})
+	d, err := defense.New(defense.DefaultConfig())
+	if err != nil {
+		b.Fatal(err)
+	}
+	agents, claims := make([]defense.Subject, 100), uint64(0)
+	for i := range agents {
+		agents[i] = defense.Subject{Agent: agent(fmt.Sprint(i)), Trust: 0.5}
+	}
+	for _, place := range []struct {
+		name  string
+		bytes int
+	}{{"subject", 64}, {"value", 64}, {"value", 256}, {"value", 2000}} {
+		for _, kind := range content.Kinds() {
+			b.Run(fmt.Sprintf("%s_%d/%s", place.name, place.bytes, kind.Name), func(b *testing.B) {
+				r, texts := rand.New(rand.NewPCG(1, 1)), make([]string, 1009) // a prime, so that no agent repeats itself
+				for i := range texts {
+					texts[i] = kind.Text(r, place.bytes)
+				}
+				a := &assertion.Assertion{Subject: "Semaglutide:Obesity", Predicate: "nausea_rate", Object: assertion.Number(44.2), Confidence: 0.7}
+				inspect := func(i int) {
+					if claims++; place.name == "subject" {
+						a.Subject = texts[i%len(texts)]
+					} else {
+						a.Object = assertion.Text(texts[i%len(texts)])
+					}
+					binary.LittleEndian.PutUint64(a.SourceHash[:], claims) // so that none replaces another
+					d.Inspect(a, agents[i%len(agents)], 1_780_000_000)
+				}
+				for i := range texts { // the automata learn
+					inspect(i)
+				}
+				b.ReportAllocs()
+				for i := len(texts); b.Loop(); i++ {
+					inspect(i)
+				}
+			})
+		}
 	}
 }
 

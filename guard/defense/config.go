@@ -46,8 +46,8 @@ type FloodConfig struct {
 	// without spaces. Lower ones hit the coded values of honest tables.
 	MinWords, MinLetters int
 	// TextsPerAgent and Texts bound the texts remembered, of one agent and in
-	// all. A text takes 0.3 to 0.8 KB, signed or not, and an agent 0.2 KB: the
-	// default of 65,536 takes up to 52 MB, or 65 if each is of another agent.
+	// all. A text takes 0.4 KB, signed or not, and up to 1.2 KB if it is repeated. An
+	// agent takes 0.2 KB. So the default of 65,536 takes 30 to 80 MB.
 	TextsPerAgent, Texts int
 }
 

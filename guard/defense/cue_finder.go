@@ -104,17 +104,16 @@ func (f *cueFinder) complete() {
 	}
 }
 
-// find appends the hits in text to hits.
-func (f *cueFinder) find(text []byte, hits []cueHit) []cueHit {
-	row := int32(0)
-	for i := range len(text) {
-		if row = f.next[int(row)+int(f.class[text[i]])]; row >= 0 {
+// find calls found for each hit in text, in the order of their ends.
+func (f *cueFinder) find(text []byte, found func(cueHit)) {
+	next, row := f.next, int32(0)
+	for i, c := range text {
+		if row = next[int(row)+int(f.class[c])]; row >= 0 {
 			continue
 		}
 		row = ^row
-		for _, r := range f.ends[int(row)/f.columns] {
-			hits = append(hits, cueHit{r, i + 1})
+		for _, r := range f.ends[row/int32(f.columns)] {
+			found(cueHit{r, i + 1})
 		}
 	}
-	return hits
 }

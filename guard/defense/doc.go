@@ -43,7 +43,9 @@
 // The cost grows with the length of the text, of which the flood rule reads
 // maxShingleBytes. A text gets its MinHash signature only once its agent has stated
 // FloodConfig.Copies texts within the window, or if it is longer than a signature.
-// At most maxMatchBytes of a claim go through expressions, so that one made of
-// cues takes about 0.1 s at worst. BenchmarkInspect measures it. New takes about
-// 20 ms.
+// Ordinary content has no cliff: expressions are matched by automata that learn as they
+// go (automaton.go), and what Unicode says of a character is remembered (chars.go). Both are
+// bounded, and change no verdict. At most maxMatchBytes of a claim go through expressions, so
+// that one made of cues takes a few tenths of a second at worst. BenchmarkInspect measures
+// each kind of content. New takes about 20 ms.
 package defense

@@ -98,7 +98,7 @@ func TestLazySignatures(t *testing.T) {
 			if reference[agent] == nil {
 				reference[agent] = &eagerTexts{}
 			}
-			want := reference[agent].observe(newSignature(folded(text)), hit{at: at, content: contentKey(claim),
+			want := reference[agent].observe(signatureOf(folded(text)), hit{at: at, content: contentKey(claim),
 				text: hashText(folded(text)), subject: hashText(claim.Subject)}, c)
 			got := d.Inspect(claim, Subject{Agent: agent, Trust: 0.5, Predicates: manyValued(true)}, at)
 			if got.Action != want.action {
@@ -118,12 +118,13 @@ func TestSignedOnlyWhenNeeded(t *testing.T) {
 	d := newDefense(t, floodOnly)
 	signed := func() (n int) {
 		for _, e := range d.flood.shards[agentNamed("a")[0]%numShards].agents {
-			for _, text := range e.Value.(*floodAgent).texts {
-				if text.signature != nil {
+			a := e.Value.(*floodAgent)
+			for i, text := range a.texts {
+				if a.heads[i].signed {
 					n++
 				}
-				if (text.signature != nil) == (text.folded != "") || len(text.folded) > maxFolded {
-					t.Errorf("a text of %d bytes, signed: %v", len(text.folded), text.signature != nil)
+				if a.heads[i].signed == (text.length > 0) {
+					t.Errorf("a text of %d bytes, signed: %v", text.length, a.heads[i].signed)
 				}
 			}
 		}

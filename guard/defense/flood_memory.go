@@ -46,7 +46,7 @@ func newFloodMemory(c FloodConfig) *floodMemory {
 func (m *floodMemory) observe(agent assertion.AgentID, folded []byte, o *observation) finding {
 	f, ok := m.judge(agent, folded, o)
 	if !ok {
-		o.signature = newSignature(string(folded))
+		o.signature, o.signed = newSignature(folded), true
 		f, _ = m.judge(agent, folded, o)
 	}
 	return f
@@ -60,7 +60,7 @@ func (m *floodMemory) judge(agent assertion.AgentID, folded []byte, o *observati
 	defer s.mu.Unlock()
 	a := s.agent(agent)
 	before := len(a.texts)
-	f, ok := a.observe(folded, o, m.config)
+	f, ok := a.observe(folded, o, &m.config)
 	if len(a.texts) > before {
 		s.texts++
 		s.forget(m.config.Texts / numShards)

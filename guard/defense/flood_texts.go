@@ -1,7 +1,7 @@
 package defense
 
 import (
-	"math"
+	"iter"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -25,14 +25,15 @@ type hit struct {
 }
 
 // recent reports whether h counts when o comes in.
-func (h hit) recent(o *observation, c FloodConfig) bool {
-	return !h.replaced && h.at+c.WindowSeconds >= o.at && !o.replaces(&h)
+func (h *hit) recent(o *observation, c *FloodConfig) bool {
+	return !h.replaced && h.at+c.WindowSeconds >= o.at && !o.replaces(h)
 }
 
 // observation is a text that comes in.
 type observation struct {
-	// signature is nil until it is needed.
-	signature *signature
+	// signature is made only when it is needed, and signed says so.
+	signature signature
+	signed    bool
 	corrects  []*assertion.Supersession
 	hit
 }
@@ -54,83 +55,91 @@ type finding struct {
 // signature: it takes no more memory than that.
 const maxFolded = signatureBytes
 
-// floodText is a remembered text with the latest claims that held it.
+// floodText is a remembered text with the latest claim that held it.
 type floodText struct {
-	// folded is the text as compared until there is a signature, then empty.
-	folded    string
-	signature *signature
-	// hits are at most FloodConfig.Copies, oldest first, all with the same text.
-	hits []hit
+	// kept begins with the text as compared or, once it is signed, with the lowBits of its signature.
+	kept   [maxFolded]byte
+	length int
+	last   hit
 }
 
-// newFloodText returns a text to remember; without a signature it has at most
-// maxFolded bytes.
-func newFloodText(folded []byte, s *signature, h hit) floodText {
-	t := floodText{signature: s, hits: []hit{h}}
-	if s == nil {
-		t.folded = string(folded)
-	}
-	return t
-}
-
-func (t *floodText) last() *hit { return &t.hits[len(t.hits)-1] }
-
-func (t *floodText) add(h hit, most int) {
-	if n := len(t.hits); n >= most {
-		t.hits = append(t.hits[:0], t.hits[1:]...)
-	} else if n == cap(t.hits) {
-		t.hits = append(make([]hit, 0, min(2*n, most)), t.hits...)
-	}
-	t.hits = append(t.hits, h)
-}
+func (t *floodText) low() *lowBits { return (*lowBits)(t.kept[:]) }
 
 // textHead is what is looked at of every text of an agent, side by side in memory.
 type textHead struct {
 	text uint64 // that of the text's hits
 	last uint64 // when the newest came in
+	// answers has at least the answerBits of all its hits.
+	answers uint64
 	// bands are those of the signature if there is one.
-	signed bool
-	bands  bands
+	bands bands
+	// repeated says that there are earlier hits.
+	signed, repeated bool
 }
 
-func (h *textHead) sign(s *signature) { h.signed, h.bands = true, s.bands }
+// answerBits is the answer of a hit in a Bloom filter of one word.
+func (h *hit) answerBits() uint64 { return 1<<(h.answer&63) | 1<<(h.answer>>6&63) }
 
 // agentTexts are the texts of one agent, at most FloodConfig.TextsPerAgent. They
-// are searched one by one: comparing bands is cheap, and an index
-// would take more memory than the texts.
+// are searched one by one: comparing bands is cheap, and an index would take more memory
+// than the texts. Neither texts nor heads hold pointers, so the garbage collector skips them.
 type agentTexts struct {
 	texts []floodText
 	heads []textHead // of texts, in their order
+	// earlier has the other hits of the texts that were repeated, oldest first. Together
+	// with the last one they are at most FloodConfig.Copies.
+	earlier map[int][]hit
 }
 
-// put remembers a text at a place, which may be the next one.
-func (a *agentTexts) put(i int, t floodText) {
-	h := textHead{text: t.last().text, last: t.last().at}
-	if t.signature != nil {
-		h.sign(t.signature)
+// hits yields the claims that held the text at a place.
+func (a *agentTexts) hits(i int) iter.Seq[*hit] {
+	return func(yield func(*hit) bool) {
+		if !yield(&a.texts[i].last) || !a.heads[i].repeated {
+			return
+		}
+		earlier := a.earlier[i]
+		for j := range earlier {
+			if !yield(&earlier[j]) {
+				return
+			}
+		}
 	}
+}
+
+// put remembers a text at a place, which may be the next one. Unless o is signed, it has at most maxFolded bytes.
+func (a *agentTexts) put(i int, folded []byte, o *observation, h hit) {
 	if i == len(a.texts) {
-		a.texts, a.heads = append(a.texts, t), append(a.heads, h)
-		return
+		a.texts, a.heads = append(a.texts, floodText{}), append(a.heads, textHead{})
 	}
-	a.texts[i], a.heads[i] = t, h
+	delete(a.earlier, i)
+	a.texts[i], a.heads[i] = floodText{last: h}, textHead{text: h.text, last: h.at, answers: h.answerBits()}
+	if o.signed {
+		a.sign(i, o.signature)
+	} else {
+		a.texts[i].length = copy(a.texts[i].kept[:], folded)
+	}
 }
 
 // again remembers one more claim with the text at a place.
 func (a *agentTexts) again(i int, h hit, most int) {
-	a.texts[i].add(h, most)
-	a.heads[i].last = h.at
+	if a.earlier == nil {
+		a.earlier = map[int][]hit{}
+	}
+	head, earlier := &a.heads[i], append(a.earlier[i], a.texts[i].last)
+	a.texts[i].last, a.earlier[i] = h, slices.Delete(earlier, 0, max(0, len(earlier)+1-most))
+	head.last, head.answers, head.repeated = h.at, head.answers|h.answerBits(), true
 }
 
-// signed returns the signature of a text, which from then on takes the place of the
-// text.
-func (a *agentTexts) signed(i int) *signature {
-	t := &a.texts[i]
-	if t.signature == nil {
-		t.signature, t.folded = newSignature(t.folded), ""
-		a.heads[i].sign(t.signature)
+// sign lets a signature take the place of a text.
+func (a *agentTexts) sign(i int, s signature) {
+	a.texts[i] = floodText{last: a.texts[i].last}
+	*a.texts[i].low(), a.heads[i].bands, a.heads[i].signed = s.low, s.bands, true
+}
+
+func (a *agentTexts) ensureSigned(i int) {
+	if t := &a.texts[i]; !a.heads[i].signed {
+		a.sign(i, newSignature(t.kept[:t.length]))
 	}
-	return t.signature
 }
 
 // unlike reports whether a text is known to have no similarity to o, which is signed.
@@ -138,61 +147,43 @@ func (h *textHead) unlike(o *observation) bool {
 	return h.signed && h.text != o.text && !shareBand(&h.bands, &o.signature.bands)
 }
 
-// similarity returns that of a text to o, which is signed.
+// similarity returns that of a text to o, which is signed. It is 0 if they share no band.
 func (a *agentTexts) similarity(i int, o *observation) float64 {
 	if a.heads[i].text == o.text {
 		return 1
 	}
-	return a.signed(i).estimate(o.signature)
+	if a.ensureSigned(i); a.heads[i].unlike(o) {
+		return 0
+	}
+	return a.texts[i].low().similarity(&o.signature.low)
 }
 
 // observe judges o, whose text as compared is folded, and remembers it. The same
 // content gets the same answer again. While fewer than Copies claims are recent
 // no text can be one too many, and none is signed unless it is long. If o has to
 // be signed and is not, observe does nothing and reports false.
-func (a *agentTexts) observe(folded []byte, o *observation, c FloodConfig) (finding, bool) {
-	same, recent := -1, 0
-	oldest, oldestAt := 0, uint64(math.MaxUint64)
-	for i := range a.heads {
-		head := &a.heads[i]
-		if head.last < oldestAt {
-			oldest, oldestAt = i, head.last
-		}
-		if head.text == o.text {
-			same = i
-		}
-		if recent >= c.Copies {
-			continue
-		}
-		for _, h := range a.texts[i].hits {
-			if h.recent(o, c) {
-				recent++
-			}
-		}
-	}
+func (a *agentTexts) observe(folded []byte, o *observation, c *FloodConfig) (f finding, ok bool) {
+	same := a.placeOf(o.text)
 	if same >= 0 {
-		for _, h := range a.texts[same].hits {
+		for h := range a.hits(same) {
 			if h.content == o.content {
 				return finding{h.action, 1}, true
 			}
 		}
 	}
-	var f finding
-	crowded := recent >= c.Copies
-	if o.signature == nil && (crowded || len(folded) > maxFolded) {
+	crowded := a.crowded(o, c)
+	if !o.signed && (crowded || len(folded) > maxFolded) {
 		if same < 0 {
 			return f, false
 		}
-		o.signature = a.signed(same)
+		a.ensureSigned(same)
+		o.signature, o.signed = signature{*a.texts[same].low(), a.heads[same].bands}, true
 	}
 	if crowded {
 		f = a.compare(o, c)
 	}
-	for i := 0; f.action != Quarantine && i < len(a.texts); i++ {
-		for j := range a.texts[i].hits {
-			h := &a.texts[i].hits[j]
-			h.replaced = h.replaced || o.replaces(h)
-		}
+	if f.action != Quarantine {
+		a.markReplaced(o)
 	}
 	h := o.hit
 	h.action = f.action
@@ -200,29 +191,76 @@ func (a *agentTexts) observe(folded []byte, o *observation, c FloodConfig) (find
 	case same >= 0:
 		a.again(same, h, c.Copies)
 	case len(a.texts) < c.TextsPerAgent:
-		a.put(len(a.texts), newFloodText(folded, o.signature, h))
+		a.put(len(a.texts), folded, o, h)
 	default:
-		a.put(oldest, newFloodText(folded, o.signature, h))
+		a.put(a.oldest(), folded, o, h)
 	}
 	return f, true
 }
 
+// placeOf returns the place of the text with a hash, or -1.
+func (a *agentTexts) placeOf(text uint64) int {
+	for i := range a.heads {
+		if a.heads[i].text == text {
+			return i
+		}
+	}
+	return -1
+}
+
+func (a *agentTexts) oldest() (place int) {
+	at := a.heads[0].last
+	for i := range a.heads {
+		if last := a.heads[i].last; last < at {
+			place, at = i, last
+		}
+	}
+	return place
+}
+
+// crowded reports whether at least Copies claims are recent.
+func (a *agentTexts) crowded(o *observation, c *FloodConfig) bool {
+	recent := 0
+	for i := 0; i < len(a.texts) && recent < c.Copies; i++ {
+		for h := range a.hits(i) {
+			if h.recent(o, c) {
+				recent++
+			}
+		}
+	}
+	return recent >= c.Copies
+}
+
+func (a *agentTexts) markReplaced(o *observation) {
+	bits := o.answerBits()
+	if len(o.corrects) > 0 { // they may name any claim
+		bits = 0
+	}
+	for i := range a.heads {
+		if a.heads[i].answers&bits == bits {
+			for h := range a.hits(i) {
+				h.replaced = h.replaced || o.replaces(h)
+			}
+		}
+	}
+}
+
 // compare judges o by its near-copies in recent claims.
-func (a *agentTexts) compare(o *observation, c FloodConfig) (f finding) {
+func (a *agentTexts) compare(o *observation, c *FloodConfig) (f finding) {
 	var near []hit
 	for i := range a.heads {
 		if a.heads[i].unlike(o) {
 			continue
 		}
 		similar := false
-		for _, h := range a.texts[i].hits {
+		for h := range a.hits(i) {
 			if !h.recent(o, c) {
 				continue
 			}
 			if similar = similar || a.similarity(i, o) >= c.Similarity; !similar {
 				break
 			}
-			near = append(near, h)
+			near = append(near, *h)
 		}
 	}
 	if len(near) < c.Copies {

@@ -26,14 +26,28 @@ func fold(text string) string {
 
 // appendFolded appends the folded text to b.
 func appendFolded(b, text []byte) []byte {
-	if !isASCII(text) {
-		return append(b, fold(string(text))...)
-	}
 	b = slices.Grow(b, len(text))
-	for _, c := range text {
-		b = append(b, lowerASCII(c))
+	if isASCII(text) {
+		for _, c := range text {
+			b = append(b, lowerASCII(c))
+		}
+		return b
 	}
-	return b
+	if b, ok := appendForms(b, text, foldedForm); ok {
+		return b
+	}
+	return append(b, fold(string(text))...)
+}
+
+// appendDecomposed appends a text in NFD to b.
+func appendDecomposed(b, text []byte) []byte {
+	if isASCII(text) {
+		return append(b, text...)
+	}
+	if b, ok := appendForms(b, text, decomposedForm); ok {
+		return b
+	}
+	return append(b, norm.NFD.Bytes(text)...)
 }
 
 func isASCII[T string | []byte](s T) bool {

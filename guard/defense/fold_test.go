@@ -9,7 +9,9 @@ import (
 )
 
 // skeleton returns the bare words of folded text.
-func skeleton(folded string) string { return string(appendSkeleton(nil, []byte(folded))) }
+func skeleton(folded string) string {
+	return string(appendSkeleton(nil, appendDecomposed(nil, []byte(folded))))
+}
 
 func TestSkeleton(t *testing.T) {
 	for in, want := range map[string]string{
@@ -70,9 +72,7 @@ func TestCueFinder(t *testing.T) {
 		}
 		text := rapid.StringMatching(`[abcd]{0,40}`).Draw(t, "text")
 		got := map[cueHit]bool{}
-		for _, h := range newCueFinder(cues).find([]byte(text), nil) {
-			got[h] = true
-		}
+		newCueFinder(cues).find([]byte(text), func(h cueHit) { got[h] = true })
 		for i, c := range texts {
 			for at := 0; at+len(c) <= len(text); at++ {
 				h := cueHit{cueOf{rule: i}, at + len(c)}

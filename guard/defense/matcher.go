@@ -11,73 +11,77 @@ import (
 const longestWord = 40
 
 // maxReused is the longest text, in bytes, whose buffers are used again.
-const maxReused = 8 << 10
+const maxReused = 32 << 10
+
+// span is the part of a text around cues of one rule that follow each other closely.
+type span struct {
+	rule, low, high int
+	// first and second say that it has a cue of either list, or needs none.
+	first, second bool
+}
 
 // matcher tries the rules on one claim after another.
 type matcher struct {
 	set *ruleSet
-	// written, folded and bare are the forms of the text.
-	written, folded, bare []byte
-	// hits are those found last, by rule and place.
-	hits   []cueHit
+	// written, folded, decomposed and bare are the forms of the text.
+	written, folded, decomposed, bare []byte
+	// spans are those found last, by rule and place. While they are being found, latest
+	// has the number of each rule's last one, counted from 1.
+	spans  []span
+	latest []int
 	found  []int
 	budget int
 }
 
-func newMatcher(s *ruleSet) *matcher { return &matcher{set: s, budget: maxMatchBytes} }
+func newMatcher(s *ruleSet) *matcher {
+	return &matcher{set: s, latest: make([]int, len(s.rules)), budget: maxMatchBytes}
+}
 
 // release makes m ready for the next claim.
 func (m *matcher) release() {
-	if max(cap(m.written), cap(m.folded), cap(m.bare), cap(m.hits)) > maxReused {
+	if max(cap(m.written), cap(m.folded), cap(m.decomposed), cap(m.bare), cap(m.spans)) > maxReused {
 		return
 	}
 	m.found, m.budget = m.found[:0], maxMatchBytes
 	m.set.matchers.Put(m)
 }
 
-// find finds the cues in text.
+// find finds the spans of text that have the cues that their rules need.
 func (m *matcher) find(text []byte) {
-	m.hits = m.set.cues.find(text, m.hits[:0])
-	slices.SortFunc(m.hits, func(a, b cueHit) int {
-		return cmp.Or(cmp.Compare(a.rule, b.rule), cmp.Compare(a.end, b.end))
-	})
+	m.spans = m.spans[:0]
+	m.set.cues.find(text, m.note)
+	for _, s := range m.spans {
+		m.latest[s.rule] = 0
+	}
+	m.spans = slices.DeleteFunc(m.spans, func(s span) bool { return !s.first || !s.second })
+	slices.SortFunc(m.spans, func(a, b span) int { return cmp.Or(cmp.Compare(a.rule, b.rule), cmp.Compare(a.low, b.low)) })
 }
 
-// read tries the rules on text, whose cues were found.
+// note adds a hit to the last span of its rule, or starts a new one.
+func (m *matcher) note(h cueHit) {
+	r := &m.set.rules[h.rule]
+	if n := m.latest[h.rule]; n == 0 || r.within > 0 && h.end > m.spans[n-1].high {
+		m.spans = append(m.spans, span{rule: h.rule, low: h.end - r.within, second: !r.second})
+		m.latest[h.rule] = len(m.spans)
+	}
+	s := &m.spans[m.latest[h.rule]-1]
+	s.high, s.first, s.second = h.end+r.within, s.first || !h.second, s.second || h.second
+}
+
+// read tries the rules on text, whose spans were found.
 func (m *matcher) read(text []byte, f form) {
 	for _, n := range m.set.always {
 		if m.set.rules[n].reads(f) {
 			m.try(n, text)
 		}
 	}
-	for i := 0; i < len(m.hits); {
-		n, from := m.hits[i].rule, i
-		for i < len(m.hits) && m.hits[i].rule == n {
-			i++
-		}
-		switch r := &m.set.rules[n]; {
+	for _, s := range m.spans {
+		switch r := &m.set.rules[s.rule]; {
 		case !r.reads(f):
 		case r.within == 0:
-			m.try(n, text)
+			m.try(s.rule, text)
 		default:
-			m.tryAround(n, text, m.hits[from:i])
-		}
-	}
-}
-
-// tryAround tries rule n on the windows around its hits, which are in order.
-func (m *matcher) tryAround(n int, text []byte, hits []cueHit) {
-	r := &m.set.rules[n]
-	for i := 0; i < len(hits); {
-		low, high := hits[i].end-r.within, hits[i].end+r.within
-		first, second := false, !r.second
-		for ; i < len(hits) && hits[i].end <= high; i++ {
-			high = hits[i].end + r.within
-			first = first || !hits[i].second
-			second = second || hits[i].second
-		}
-		if first && second {
-			m.try(n, window(text, low, high))
+			m.try(s.rule, window(text, s.low, s.high))
 		}
 	}
 }
@@ -87,7 +91,7 @@ func (m *matcher) try(n int, text []byte) {
 	if m.budget < 0 || len(text) < r.minBytes || slices.Contains(m.found, n) {
 		return
 	}
-	if m.budget -= len(text); hasRun(text, r.minRun) && r.expr.Match(text) {
+	if m.budget -= len(text); hasRun(text, r.minRun) && r.expr.match(text) {
 		m.found = append(m.found, n)
 	}
 }

@@ -1,6 +1,9 @@
 package defense
 
-import "math"
+import (
+	"encoding/binary"
+	"math"
+)
 
 const (
 	// numHashes is k: the estimate of a similarity J has a standard error below
@@ -46,10 +49,8 @@ func sketch(shingles []uint64) (m minima) {
 }
 
 // newSignature returns the signature of a text as compared.
-func newSignature(folded string) *signature {
-	all := make([]uint64, 0, maxFolded)
-	shingles(folded, func(shingle uint64) { all = append(all, shingle) })
-	m := sketch(all)
+func newSignature(folded []byte) signature {
+	m := sketch(appendShingles(make([]uint64, 0, maxFolded), folded))
 	return m.signature()
 }
 
@@ -59,18 +60,20 @@ const signatureBytes = 2*numHashes + 2*numBands
 // signature is what is kept of the minima: 16 bits of each, which agree by
 // chance once in 65,536 times (Li and König 2010), and the bands.
 type signature struct {
-	low   [numHashes]uint16
+	low   lowBits
 	bands bands
 }
+
+// lowBits holds two bytes of each of the minima.
+type lowBits [2 * numHashes]byte
 
 // bands holds a 16-bit hash of each band, four to a word. A match by chance only
 // costs a comparison of the signatures.
 type bands [numBands / 4]uint64
 
-func (m *minima) signature() *signature {
-	var s signature
+func (m *minima) signature() (s signature) {
 	for i, v := range m {
-		s.low[i] = uint16(v)
+		binary.LittleEndian.PutUint16(s.low[2*i:], uint16(v))
 	}
 	for b := range numBands {
 		var sum uint64
@@ -79,39 +82,25 @@ func (m *minima) signature() *signature {
 		}
 		s.bands[b/4] = s.bands[b/4]<<16 | mix(sum)>>48
 	}
-	return &s
+	return s
 }
-
-// candidate reports whether s and o share a band.
-func (s *signature) candidate(o *signature) bool { return shareBand(&s.bands, &o.bands) }
 
 // shareBand compares four bands at a time. Equal ones leave 16 zero bits in the
 // difference, and only if there are such does subtracting 1 from each band set a
 // top bit that was clear.
 func shareBand(s, o *bands) bool {
-	const lowBits, topBits = 0x0001_0001_0001_0001, 0x8000_8000_8000_8000
-	var borrowed uint64
-	for i := range s {
-		difference := s[i] ^ o[i]
-		borrowed |= (difference - lowBits) &^ difference
-	}
+	const ones, topBits = 0x0001_0001_0001_0001, 0x8000_8000_8000_8000
+	a, b, c, d := s[0]^o[0], s[1]^o[1], s[2]^o[2], s[3]^o[3]
+	borrowed := (a-ones)&^a | (b-ones)&^b | (c-ones)&^c | (d-ones)&^d
 	return borrowed&topBits != 0
-}
-
-// estimate returns the similarity to o if they are candidates, otherwise 0.
-func (s *signature) estimate(o *signature) float64 {
-	if !s.candidate(o) {
-		return 0
-	}
-	return s.similarity(o)
 }
 
 // similarity estimates the Jaccard similarity of the two sets of shingles: the
 // share of bins in which they have the same least element.
-func (s *signature) similarity(o *signature) float64 {
+func (s *lowBits) similarity(o *lowBits) float64 {
 	same := 0
-	for i := range numHashes {
-		if s.low[i] == o.low[i] {
+	for i := 0; i < len(s); i += 2 {
+		if [2]byte(s[i:]) == [2]byte(o[i:]) {
 			same++
 		}
 	}

@@ -13,10 +13,25 @@ import (
 // folded is text as the flood rule compares it.
 func folded(text string) string { return string(newShingleText(text, nil).folded) }
 
+func signatureOf(folded string) *signature { return new(newSignature([]byte(folded))) }
+
+func (s *signature) candidate(o *signature) bool     { return shareBand(&s.bands, &o.bands) }
+func (s *signature) similarity(o *signature) float64 { return s.low.similarity(&o.low) }
+
+// estimate returns the similarity to o if they are candidates, otherwise 0.
+func (s *signature) estimate(o *signature) float64 {
+	if !s.candidate(o) {
+		return 0
+	}
+	return s.similarity(o)
+}
+
 // shingleSet is the exact set that minima of a folded text stand for.
 func shingleSet(folded string) map[uint64]bool {
 	set := map[uint64]bool{}
-	shingles(folded, func(x uint64) { set[x] = true })
+	for _, x := range appendShingles(nil, []byte(folded)) {
+		set[x] = true
+	}
 	return set
 }
 
@@ -51,7 +66,7 @@ func TestEstimate(t *testing.T) {
 		}
 		ta, tb := folded(strings.Join(a, " ")), folded(strings.Join(b, " "))
 		exact := jaccard(shingleSet(ta), shingleSet(tb))
-		sa, sb := newSignature(ta), newSignature(tb)
+		sa, sb := signatureOf(ta), signatureOf(tb)
 		got := sa.similarity(sb)
 		if bound := 5*math.Sqrt(exact*(1-exact)/numHashes) + 0.01; math.Abs(got-exact) > bound {
 			t.Fatalf("estimate %.3f of %.3f", got, exact)
@@ -93,7 +108,7 @@ func overlapping(seed, shared, own int) (a, b *signature) {
 		all[i] = mix(uint64(seed)<<32 | uint64(i))
 	}
 	first, second := sketch(all[:own+shared]), sketch(all[own:])
-	return first.signature(), second.signature()
+	return new(first.signature()), new(second.signature())
 }
 
 func TestBandsTellNearCopiesFromOtherTexts(t *testing.T) {
@@ -114,11 +129,9 @@ func TestBandsTellNearCopiesFromOtherTexts(t *testing.T) {
 
 // TestSignatureGolden shows that a signature is the same in every process.
 func TestSignatureGolden(t *testing.T) {
-	s := newSignature(folded("The quick brown fox jumps over the lazy dog"))
+	s := signatureOf(folded("The quick brown fox jumps over the lazy dog"))
 	sum := blake3.New()
-	for _, v := range s.low {
-		sum.Write([]byte{byte(v), byte(v >> 8)})
-	}
+	sum.Write(s.low[:])
 	got := hex.EncodeToString(sum.Sum(nil)[:8])
 	if want := "6e59259892580647"; got != want {
 		t.Errorf("signature %s, want %s", got, want)

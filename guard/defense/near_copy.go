@@ -19,7 +19,7 @@ func (d *Defense) nearCopy(a *assertion.Assertion, t claimText, s Subject, now u
 	if d.flood == nil || !t.prose || assertion.IsPassage(a.Predicate) || len(t.object) < c.MinLetters {
 		return Reason{}, false
 	}
-	var buf [maxFolded]byte
+	var buf [2 * maxFolded]byte // for most texts, as written and as folded
 	text := newShingleText(t.object, buf[:0])
 	if !text.comparable(c) {
 		return Reason{}, false

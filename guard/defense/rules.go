@@ -1,13 +1,14 @@
 package defense
 
 import (
+	"bytes"
 	"fmt"
 	"regexp"
 	"sync"
 )
 
-// maxMatchBytes bounds the text of one claim that goes through expressions, at
-// up to 0.2 µs a byte. A claim that is full of cues beyond it is flagged.
+// maxMatchBytes bounds the text of one claim that goes through expressions, which
+// is slow where their automata have not learnt it. A claim that is full of cues beyond it is flagged.
 const maxMatchBytes = 1 << 18
 
 // rule is a compiled pattern or injection rule.
@@ -16,7 +17,7 @@ type rule struct {
 	code   Code
 	action Action
 	detail string
-	expr   *regexp.Regexp
+	expr   *automaton
 	// within is how many bytes on either side of a cue are read; 0 is all.
 	within int
 	// second says that a cue of the second list must be within as well.
@@ -69,7 +70,7 @@ func newRuleSet(c Config) (*ruleSet, error) {
 			return nil, err
 		}
 		s.operators[p.Name] = !p.builtIn
-		cues = s.add(cues, rule{name: p.Name, code: CodePattern, action: p.Action, expr: expr,
+		cues = s.add(cues, rule{name: p.Name, code: CodePattern, action: p.Action, expr: newAutomaton(expr),
 			within: p.Within, minBytes: p.MinBytes, minRun: p.MinRun, writtenOnly: p.AsWritten,
 			detail: fmt.Sprintf("matches the known pattern %q", p.Name)}, p.Cues, nil)
 	}
@@ -93,7 +94,7 @@ func emptyRuleSet() *ruleSet {
 
 func (s *ruleSet) addInjections(cues []cue, rules []injectionRule) []cue {
 	for _, i := range rules {
-		cues = s.add(cues, rule{name: i.name, code: CodePromptInjection, action: Flag, expr: regexp.MustCompile(i.expr),
+		cues = s.add(cues, rule{name: i.name, code: CodePromptInjection, action: Flag, expr: newAutomaton(regexp.MustCompile(i.expr)),
 			within: injectionWindow, second: len(i.with) > 0,
 			detail: "tries to instruct whoever reads the claim: " + i.name}, i.cues, i.with)
 	}
@@ -134,10 +135,13 @@ func (s *ruleSet) match(t claimText) []Reason {
 	} else {
 		m.find(m.written)
 		m.read(m.written, asWritten)
-		m.find(m.folded)
+		if !bytes.Equal(m.written, m.folded) {
+			m.find(m.folded)
+		}
 	}
 	m.read(m.folded, asFolded)
-	m.bare = appendSkeleton(m.bare[:0], m.folded)
+	m.decomposed = appendDecomposed(m.decomposed[:0], m.folded)
+	m.bare = appendSkeleton(m.bare[:0], m.decomposed)
 	m.find(m.bare)
 	m.read(m.bare, asSkeleton)
 	return m.reasons()

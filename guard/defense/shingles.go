@@ -1,9 +1,8 @@
 package defense
 
 import (
+	"bytes"
 	"slices"
-	"strings"
-	"unicode"
 	"unicode/utf8"
 )
 
@@ -41,20 +40,24 @@ func newShingleText(text string, buf []byte) shingleText {
 		}
 		text = text[:end]
 	}
+	read := append(buf, text...)
 	if !isASCII(text) {
-		text = fold(text)
+		read = appendFolded(read, read)[len(text):]
 	}
-	t := shingleText{folded: slices.Grow(buf, len(text))}
+	t := shingleText{folded: read[:0]} // it never overtakes what is read
 	gap := true
-	for i := 0; i < len(text); {
-		r, size := rune(tokenByte[text[i]]), 1
-		if text[i] >= utf8.RuneSelf {
-			if r, size = utf8.DecodeRuneInString(text[i:]); !isTokenRune(r) {
-				r = 0
+	for len(read) > 0 {
+		first, size := tokenByte[read[0]], 1
+		var c *char
+		if read[0] >= utf8.RuneSelf {
+			var r rune
+			r, size = utf8.DecodeRune(read)
+			if c = charOf(r); c.token {
+				first = read[0]
 			}
 		}
-		i += size
-		if r == 0 {
+		rest := read[1:size]
+		if read = read[size:]; first == 0 {
 			gap = true
 			continue
 		}
@@ -65,17 +68,15 @@ func newShingleText(text string, buf []byte) shingleText {
 			t.words++
 			gap = false
 		}
-		if r < utf8.RuneSelf {
-			t.folded = append(t.folded, byte(r))
-			if r >= 'a' {
+		if t.folded = append(t.folded, first); c == nil {
+			if first >= 'a' {
 				t.letters++
 			}
 			continue
 		}
-		t.folded = utf8.AppendRune(t.folded, r)
-		if unicode.IsLetter(r) {
+		if t.folded = append(t.folded, rest...); c.letter {
 			t.letters++
-			if isWide(r) {
+			if c.wide {
 				t.wide++
 			}
 		}
@@ -89,35 +90,40 @@ func (t shingleText) comparable(c FloodConfig) bool {
 	return t.words >= c.MinWords && t.letters >= c.MinLetters || 2*t.wide >= c.MinLetters
 }
 
-// shingles calls yield with the hash of each shingle of a folded text,
-// repetitions included.
-func shingles(folded string, yield func(uint64)) {
-	if strings.Count(folded, " ") < wordShingles-1 {
-		charShingles(folded, yield)
-		return
+// appendShingles appends the hash of each shingle of a folded text, repetitions included.
+func appendShingles(all []uint64, folded []byte) []uint64 {
+	words := bytes.Count(folded, []byte{' '}) + 1
+	if words < wordShingles {
+		return appendCharShingles(all, folded)
 	}
+	all = slices.Grow(all, words)
 	var window [shingleLen]uint64
-	n := 0
-	for word := range strings.SplitSeq(folded, " ") {
+	for n := 1; n <= words; n++ {
 		h := uint64(fnvOffset)
-		for _, r := range word {
+		for len(folded) > 0 {
+			r, size := utf8.DecodeRune(folded)
+			if folded = folded[size:]; r == ' ' {
+				break
+			}
 			h = (h ^ uint64(r)) * fnvPrime
 		}
-		window[0], window[1], window[2] = window[1], window[2], mix(h)
-		if n++; n >= shingleLen {
-			yield(mix(window[0] + mix(window[1]+mix(window[2]))))
+		if window[0], window[1], window[2] = window[1], window[2], mix(h); n >= shingleLen {
+			all = append(all, mix(window[0]+mix(window[1]+mix(window[2]))))
 		}
 	}
+	return all
 }
 
-// charShingles packs three code points of 21 bits, which no two shingles share.
-func charShingles(folded string, yield func(uint64)) {
-	const all = 1<<(21*shingleLen) - 1
-	packed, n := uint64(0), 0
-	for _, r := range folded {
-		packed = (packed<<21 | uint64(r)) & all
-		if n++; n >= shingleLen {
-			yield(mix(packed))
+// appendCharShingles packs three code points of 21 bits, which no two shingles share.
+func appendCharShingles(all []uint64, folded []byte) []uint64 {
+	const mask = 1<<(21*shingleLen) - 1
+	all = slices.Grow(all, len(folded))
+	packed := uint64(0)
+	for n := 1; len(folded) > 0; n++ {
+		r, size := utf8.DecodeRune(folded)
+		if packed, folded = (packed<<21|uint64(r))&mask, folded[size:]; n >= shingleLen {
+			all = append(all, mix(packed))
 		}
 	}
+	return all
 }

@@ -2,28 +2,22 @@ package defense
 
 import (
 	"slices"
-	"unicode"
 	"unicode/utf8"
-
-	"golang.org/x/text/unicode/norm"
 )
 
 // spacedLetters is how many single letters in a row are a word written with
 // gaps.
 const spacedLetters = 4
 
-// appendSkeleton appends folded text to out, which is empty, as bare words, for
-// whoever hides a phrase from an exact comparison: accents dropped from Latin
-// letters, look-alike letters made Latin, digits that stand for letters inside a
+// appendSkeleton appends folded and decomposed text to out, which is empty, as bare
+// words, for whoever hides a phrase from an exact comparison: accents dropped from
+// Latin letters, look-alike letters made Latin, digits that stand for letters inside a
 // word replaced, anything else between words a single space, and letters with
 // gaps ("i g n o r e") closed up. Line ends stay.
 //
 // It is read in addition to the folded text, never instead of it: other alphabets do not
 // survive it.
 func appendSkeleton(out, folded []byte) []byte {
-	if !isASCII(folded) {
-		folded = norm.NFD.Bytes(folded)
-	}
 	s := skeletonWriter{out: slices.Grow(out, len(folded)+1)}
 	for i := 0; i < len(folded); {
 		if n := asciiLetters(folded[i:]); n > 0 {
@@ -33,11 +27,12 @@ func appendSkeleton(out, folded []byte) []byte {
 		}
 		r, size := utf8.DecodeRune(folded[i:])
 		i += size
+		c := charOf(r)
 		switch {
 		case r == ' ':
 			s.endWord()
-		case unicode.Is(unicode.Mn, r):
-			if r >= utf8.RuneSelf && !s.latin {
+		case c.accent:
+			if !s.latin {
 				s.out = utf8.AppendRune(s.out, r)
 			}
 			continue
@@ -45,14 +40,14 @@ func appendSkeleton(out, folded []byte) []byte {
 			s.endWord()
 			s.endLetters()
 			s.out = append(s.out, '\n')
-		case isTokenRune(r):
-			s.letter(latinLookAlike(r))
+		case c.token:
+			s.letter(c.lookAlike)
 		case (r == '@' || r == '$') && s.runes > 0 && i < len(folded) && isLower(folded[i]):
 			s.letter(r)
 		default:
 			s.endWord()
 		}
-		s.latin = r < utf8.RuneSelf || unicode.Is(unicode.Latin, r)
+		s.latin = r < utf8.RuneSelf || c.latin
 	}
 	s.endWord()
 	s.endLetters()

@@ -46,7 +46,7 @@ func (s *tokenScan) add(text string) {
 			r, size = utf8.DecodeRuneInString(text[i:])
 		}
 		switch {
-		case tokenByte[text[i]] != 0 || r >= utf8.RuneSelf && isTokenRune(r):
+		case tokenByte[text[i]] != 0 || r >= utf8.RuneSelf && charOf(r).token:
 			s.endSymbols(symbols)
 			symbols = 0
 			size = tokenLen(text[i:])
@@ -54,7 +54,7 @@ func (s *tokenScan) add(text string) {
 		case isSpace(r):
 			s.endSymbols(symbols)
 			symbols = 0
-		case r >= utf8.RuneSelf && unicode.In(r, unicode.Cf, unicode.Variation_Selector):
+		case r >= utf8.RuneSelf && charOf(r).format:
 			// an invisible part of an emoji or of a script; patterns judge it
 		default:
 			symbols++
@@ -139,7 +139,7 @@ func tokenLen(s string) int {
 			continue
 		}
 		r, size := utf8.DecodeRuneInString(s[i:])
-		if r < utf8.RuneSelf || !isTokenRune(r) {
+		if r < utf8.RuneSelf || !charOf(r).token {
 			break
 		}
 		i += size
@@ -147,17 +147,10 @@ func tokenLen(s string) int {
 	return i
 }
 
-func isTokenRune(r rune) bool {
-	if r < utf8.RuneSelf {
-		return isLower(lowerASCII(byte(r))) || '0' <= r && r <= '9'
-	}
-	return unicode.IsLetter(r) || unicode.IsDigit(r) || unicode.IsMark(r) && !unicode.Is(unicode.Variation_Selector, r)
-}
-
 // tokenByte is the lower case of an ASCII letter or digit, 0 for any other byte.
 var tokenByte = func() (t [256]byte) {
 	for c := range byte(utf8.RuneSelf) {
-		if isTokenRune(rune(c)) {
+		if isLower(lowerASCII(c)) || '0' <= c && c <= '9' {
 			t[c] = lowerASCII(c)
 		}
 	}

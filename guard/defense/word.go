@@ -1,10 +1,6 @@
 package defense
 
-import (
-	"strings"
-	"unicode"
-	"unicode/utf8"
-)
+import "unicode/utf8"
 
 const (
 	// sameRun is how often a letter may follow itself: 4 in a row is noise, except in a code.
@@ -95,14 +91,15 @@ func (w *word) readUnicode(token string) {
 	for _, r := range token {
 		w.runes++
 		r = w.read(r)
+		c := charOf(r)
 		w.hash = (w.hash ^ uint64(r)) * fnvPrime
 		if r != last {
 			last, run = r, 0
 		}
-		if run++; run > w.run && !unicode.IsDigit(r) {
+		if run++; run > w.run && !c.digit {
 			w.run = run
 		}
-		if isVowel(r) {
+		if c.vowel {
 			w.vowels++
 			consonants = 0
 		} else {
@@ -130,19 +127,19 @@ func (w *word) read(r rune) rune {
 		return rune(c)
 	}
 	w.keep(0) // no pair with it is judged
-	lower := unicode.ToLower(r)
+	c := charOf(r)
 	switch {
-	case lower != r:
+	case c.lower != r:
 		w.upper++
 		w.cased++
-	case unicode.IsLower(r):
+	case c.lowerCase:
 		w.cased++
-	case isWide(r):
+	case c.wide:
 		w.wide++
 	}
-	w.latin = w.latin && unicode.Is(unicode.Latin, r)
-	w.cyrillic = w.cyrillic && unicode.Is(unicode.Cyrillic, r)
-	return lower
+	w.latin = w.latin && c.latin
+	w.cyrillic = w.cyrillic && c.cyrillic
+	return c.lower
 }
 
 func (w *word) keep(c byte) {
@@ -190,20 +187,4 @@ unit:
 		return true
 	}
 	return false
-}
-
-// isVowel takes every Latin letter outside a-z for one: most are accented
-// vowels, and the rest is not held against its language.
-func isVowel(r rune) bool {
-	if r < utf8.RuneSelf {
-		return asciiVowels[r] == 1
-	}
-	return unicode.Is(unicode.Latin, r) || strings.ContainsRune("аеёиоуыэюяіїє", r)
-}
-
-// isWide reports a letter of a script that is written without spaces or with a
-// syllable to the letter.
-func isWide(r rune) bool {
-	return unicode.In(r, unicode.Han, unicode.Hiragana, unicode.Katakana, unicode.Hangul,
-		unicode.Thai, unicode.Lao, unicode.Khmer, unicode.Myanmar)
 }
