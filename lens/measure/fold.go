@@ -2,6 +2,7 @@ package measure
 
 import (
 	"bytes"
+	"sync/atomic"
 	"unicode"
 	"unicode/utf8"
 
@@ -24,6 +25,9 @@ func foldText(s string) string {
 	for i := range len(s) {
 		c := s[i]
 		if c >= utf8.RuneSelf {
+			if folded, ok := foldEach(s); ok {
+				return folded
+			}
 			return foldUnicode(s)
 		}
 		changes = changes || 'A' <= c && c <= 'Z' || '\t' <= c && c <= '\r' || c == ' ' && s[i-1] == ' '
@@ -70,6 +74,57 @@ func foldUnicode(s string) string {
 		s = next
 	}
 	return s
+}
+
+// foldEach is foldUnicode at a fraction of the cost, for a text whose characters are folded one by one.
+func foldEach(s string) (folded string, ok bool) {
+	b, space := make([]byte, 0, 512), false
+	for _, c := range s {
+		switch c = foldOfChar(c); {
+		case c < 0:
+			return "", false
+		case c == ' ':
+			space = len(b) > 0
+			continue
+		case space:
+			b, space = append(b, ' '), false
+		}
+		b = utf8.AppendRune(b, c)
+	}
+	return string(b), true
+}
+
+const charsInPage = 128
+
+// charFolds is a cache for foldOfChar. A page is filled when a text first has one of its characters.
+var charFolds [0x20000 / charsInPage]atomic.Pointer[[charsInPage]rune]
+
+// foldOfChar returns the fold of a character, or -1 unless that is one character whatever stands beside it.
+func foldOfChar(c rune) rune {
+	if int(c/charsInPage) >= len(charFolds) {
+		return -1
+	}
+	page := charFolds[c/charsInPage].Load()
+	if page == nil {
+		page = new([charsInPage]rune)
+		for i := range page {
+			page[i] = foldAlone(c - c%charsInPage + rune(i))
+		}
+		charFolds[c/charsInPage].Store(page)
+	}
+	return page[c%charsInPage]
+}
+
+func foldAlone(c rune) rune {
+	if unicode.IsSpace(c) {
+		return ' '
+	}
+	separate := func(s string) bool { return norm.NFKC.PropertiesString(norm.NFKD.String(s)).BoundaryBefore() }
+	folded := foldUnicode(string(c))
+	if r, size := utf8.DecodeRuneInString(folded); size > 0 && size == len(folded) && separate(string(c)) && separate(folded) {
+		return r
+	}
+	return -1
 }
 
 var foldCase = cases.Fold()

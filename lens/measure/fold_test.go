@@ -77,3 +77,31 @@ func TestFoldOfSpellings(t *testing.T) {
 		}
 	})
 }
+
+func checkFoldEach(t rapid.TB, s string) {
+	t.Helper()
+	if got, ok := foldEach(s); ok && got != foldUnicode(s) {
+		t.Fatalf("%+q folds to %+q, but character by character to %+q", s, foldUnicode(s), got)
+	}
+}
+
+func TestFoldingEachCharacterIsFoldingTheText(t *testing.T) {
+	for c := range rune(0x20001) {
+		if !unicode.Is(unicode.Unified_Ideograph, c) || c%64 == 0 { // those are all alike
+			// Marks, vowels and sound marks combine with the characters before it.
+			checkFoldEach(t, strings.ReplaceAll("%É%ᄀ%가%か% %%", "%", string(c)))
+		}
+	}
+	tricky := rapid.SampledFrom(strings.Split("e|É|\u0301|\u0345|ᄀ|ᅡ|가|ㅏ|ｶ|ﾞ|，|İ|ß|ς|²| |\t|\u3000|\x00|େ|ା|\xff|й", "|"))
+	rapid.Check(t, func(t *rapid.T) {
+		checkFoldEach(t, strings.Join(rapid.SliceOfN(rapid.OneOf(tricky, rapid.StringN(1, 1, -1)), 0, 6).Draw(t, "text"), ""))
+	})
+}
+
+func TestOrdinaryScriptsAreFoldedByCharacter(t *testing.T) {
+	for _, s := range []string{"São Paulo – Čáslav", "Нижний Новгород", "北京首都国际机场，２号", "مطار أبوظبي", "인천 국제공항", "fine 😀"} {
+		if _, ok := foldEach(s); !ok {
+			t.Errorf("%q takes the slow way", s)
+		}
+	}
+}
