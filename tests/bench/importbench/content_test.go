@@ -3,6 +3,7 @@ package importbench
 import (
 	"bytes"
 	"encoding/csv"
+	"flag"
 	"fmt"
 	"math/rand/v2"
 	"os"
@@ -17,6 +18,8 @@ import (
 	"github.com/stemedb/stemedb/tests/bench/harness"
 	"github.com/stemedb/stemedb/tests/testkit/content"
 )
+
+var binary = flag.String("binary", "", "path of the stemedb to measure, which has its stemectl beside it; default: build this checkout")
 
 // shape says how many rows a table has, and how many bytes of the content its subjects and its four values have.
 // Those without any are plain words.
@@ -82,7 +85,7 @@ func (s shape) table(b *testing.B, kind content.Kind) (path string) {
 // load returns seconds of processor time.
 func load(b *testing.B, table string) (node, importer float64) {
 	b.Helper()
-	var setup harness.Setup
+	setup := harness.Setup{Binary: *binary}
 	stemectl, err := setup.Program(b.Context(), "stemectl")
 	must(b, err)
 	cluster, err := setup.Start(b.Context(), 1, nil)
