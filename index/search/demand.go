@@ -84,7 +84,7 @@ func (x *Index) purgeDormant(ctx context.Context) (purged bool, err error) {
 		if err = f.open.inspect(f.readCheckpoint); err == nil {
 			err = f.viewing(ctx, func(*index.View) error { return nil }) // which holds the checkpoint against the store
 		}
-		err = errors.Join(err, f.open.Close())
+		err = errors.Join(err, f.open.health(), f.open.Close()) // only health tells what inspect found unusable
 	}
 	switch erased := errors.Is(err, errErased); {
 	case erased && len(f.at.Fingerprint) > 0:

@@ -83,3 +83,20 @@ func TestADormantIndexIsPurged(t *testing.T) {
 		})
 	}
 }
+
+func TestADormantIndexOfAnotherModelIsPurged(t *testing.T) {
+	server := httptest.NewServer(new(service))
+	t.Cleanup(server.Close)
+	secret := claim("Ann", "owns", "zyxwquorv")
+	s := newStore(t, secret)
+	r := s.start(Config{Embedder: embedding.Service{URL: server.URL, Model: "m", APIKey: "token"}})
+	r.saveAndStop()
+	s.write(&assertion.Erasure{ID: "e", Reason: "r", Claims: []assertion.Hash{secret.ContentHash()}})
+
+	config := r.config
+	config.OnDemand, config.Embedder.Model = true, "another"
+	check(t, s.start(config).AwaitPurged(t.Context()))
+	if files := remnants.Find(t, filepath.Dir(config.Dir), "zyxwquorv"); files != nil {
+		t.Errorf("the value is still in %v", files)
+	}
+}
