@@ -15,7 +15,7 @@ import (
 // A source has a line of editions for each team, and one for those without a team, to which all
 // from before assertion.TeamFormat belong. Each line has one signer at a time.
 
-// maxRememberedEditions bounds the sources whose editions and names a view remembers.
+// maxRememberedEditions bounds the sources in each of the sourceMemos.
 const maxRememberedEditions = 10_000
 
 // lineOf is the prefix of one line's keys of aboutEdition or aboutStanding.

@@ -37,7 +37,7 @@ func (v *View) isRetracted(source assertion.Hash) (bool, error) {
 		s, ok := status.Entry.(*assertion.SourceStatus)
 		retracted = found && ok && s.Retracted
 	}
-	if v.retracted == nil {
+	if v.retracted == nil || len(v.retracted) >= maxRememberedEditions {
 		v.retracted = map[assertion.Hash]bool{}
 	}
 	v.retracted[source] = retracted
