@@ -20,7 +20,7 @@ func (r Reader) TrustScores() (*trust.Scores, error) {
 // TruthModel is the newest model of the truth lens; nil if none was learnt yet. A private node may
 // have to learn it first. That model is of the Reader's state, but only a later state has it.
 func (r Reader) TruthModel() (*truth.Model, error) {
-	if r.Known == nil {
+	if r.Known == nil || *r.Known == Forever { // the preview of a key change supposes another present
 		model, waited, err := demand.Result(r.Ctx, demand.Truth, r.Index(), func() (model *truth.Model, err error) {
 			err = r.Engine.Open.With(r.Ctx, cluster.Consistency{}, func(later View) (err error) {
 				model, err = newest(later, nil, assertion.KindTruth, &r.Engine.model, truth.Decode)
