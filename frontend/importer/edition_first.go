@@ -34,6 +34,10 @@ func (e *edition) addAll(ctx context.Context, s *sourceEdition) (bool, error) {
 	if _, err := e.screen.Blocked(ctx, probe); err != nil || !e.screen.Open {
 		return false, err
 	}
+	// One claim is enough to hear if the source is another spelling of one in use.
+	if err := e.run.adoptSpellings(ctx, &e.plan.mapper.mapping, &batch{rows: []MappedRow{{Claims: e.plan.FirstClaims[:1]}}}); err != nil {
+		return false, err
+	}
 	for predicate := range e.plan.predicates {
 		if _, err := e.rulesOf(ctx, predicate); err != nil {
 			return false, err

@@ -178,14 +178,19 @@ func TestASourceIsComparedOnceAndOnlyIfSomethingHasChanged(t *testing.T) {
 	// The first edition of a source is only counted, unless it is copied. Both ways must agree.
 	j.write("new.csv", "id,height,width\ng,1,\ng,1,2\nh,3,4\nh,5,4\n,6,7\n")
 	var reports []*importer.EditionReport
+	var notes []string
 	for _, stands := range []func(importer.Unsigned, func() assertion.Hash){nil, func(importer.Unsigned, func() assertion.Hash) {}} {
 		in := must(importer.OpenPath(t.Context(), filepath.Join(j.dir, "new.csv"), "", table.Resources{}))
 		defer in.Close()
-		plan := must(in.Plan(t.Context(), importer.Mapping{SubjectColumn: "id", ValueColumns: []string{"height", "width"}, Source: "new", Timestamp: "2025-01-01"}, ""))
-		report := must(importer.Compare(t.Context(), plan, must(client.OpenKeyring(j.keyring)), importer.Options{Node: j.node, Snapshot: &importer.Snapshot{Stands: stands}}))
-		if reports = append(reports, report); fmt.Sprint(plan.Names()) != "[new] [height width]" {
+		plan := must(in.Plan(t.Context(), importer.Mapping{SubjectColumn: "id", ValueColumns: []string{"height", "width"}, Source: "Survey", Timestamp: "2025-01-01"}, ""))
+		report := must(importer.Compare(t.Context(), plan, must(client.OpenKeyring(j.keyring)), importer.Options{Node: j.node, Snapshot: &importer.Snapshot{Stands: stands},
+			Speller: j.node, Warned: func(note string) { notes = append(notes, note) }}))
+		if reports = append(reports, report); fmt.Sprint(plan.Names()) != "[Survey] [height width]" {
 			t.Errorf("the names are %s", fmt.Sprint(plan.Names()))
 		}
+	}
+	if strings.Count(strings.Join(notes, "\n"), "differs only in spelling") != len(reports) {
+		t.Errorf("each way must say once that the source resembles another: %q", notes)
 	}
 	if diff := cmp.Diff(reports[1], reports[0]); diff != "" || reports[0].Added != 4 {
 		t.Errorf("%d cells are added (-compared +counted):\n%s", reports[0].Added, diff)
