@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"os"
 	"path/filepath"
+	"slices"
 	"strconv"
 	"strings"
 	"sync"
@@ -25,6 +26,8 @@ const (
 	lakeClaims = 210
 	// manyForged is more claims than one slice of a revocation takes from command format 6 on.
 	manyForged = 1100
+	// tarns is the number of rows in each edition of the job.
+	tarns = 10
 )
 
 // oldWriter writes in rounds with the stemectl of the previous version. All its questions are about
@@ -38,9 +41,10 @@ type oldWriter struct {
 	// stop lets the round end that has begun, and waits for it.
 	stop func()
 
-	mu      sync.Mutex // is held during a round
-	imports int
-	claims  []assertion.Hash // all that were acknowledged
+	mu       sync.Mutex // is held during a round
+	imports  int
+	editions int
+	claims   []assertion.Hash // all that were acknowledged
 	// keyChanges are the revocations and rotations so far.
 	keyChanges []*keyChanges
 	// mentions has, for some words, the subjects that have a value with that word.
@@ -57,6 +61,7 @@ func startOldWriter(c *Cluster) *oldWriter {
 	w.run("keys", "generate", w.key("ben"))
 	w.run("alias", "Old Mere", "lake-mixed")
 	w.importTable()
+	w.loadEdition(w.program)
 	ctx, cancel := context.WithCancel(c.t.Context())
 	var wg sync.WaitGroup
 	w.stop = func() { cancel(); wg.Wait() }
@@ -169,6 +174,37 @@ func (w *oldWriter) importTable() {
 	}
 	if len(w.claims) != want {
 		w.c.t.Fatalf("%d claims after the import of %s, want %d", len(w.claims), file, want)
+	}
+}
+
+// tarnsTable is the table of the current edition. From one to the next, a tarn goes, one comes, and every other one changes.
+func (w *oldWriter) tarnsTable() string {
+	table := "subject,depth\n"
+	for i := w.editions; i < w.editions+tarns; i++ {
+		table += fmt.Sprintf("tarn-%02d,%d\n", i, 100*i+i%2*w.editions)
+	}
+	return table
+}
+
+// loadEdition loads the next edition of a job with the stemectl of either version.
+func (w *oldWriter) loadEdition(program string) {
+	w.mu.Lock()
+	defer w.mu.Unlock()
+	const spec = `
+sources:
+  soundings: {file: tarns.csv, mapping: {subject_column: subject, value_columns: [depth], object_type: number}}
+predicates:
+  depth: {type: number, decay: none}
+`
+	c, job := w.c, filepath.Join(w.c.Dir, "tarns.yaml")
+	w.editions++
+	c.do(os.WriteFile(job, []byte(spec), 0o600))
+	c.do(os.WriteFile(filepath.Join(c.Dir, "tarns.csv"), []byte(w.tarnsTable()), 0o600))
+	c.ctlOf(program, c.Nodes...)("load", job, "--keyring", filepath.Join(c.Dir, "keyring"))
+	for claim, err := range c.Client().All(c.t.Context(), client.Query{Predicate: "depth"}) {
+		if c.do(err); !slices.Contains(w.claims, claim.Hash) {
+			w.claims = append(w.claims, claim.Hash)
+		}
 	}
 }
 

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"os"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -21,7 +22,8 @@ import (
 // A loaded cluster of the previous version is upgraded node by node as docs/operate/operations.md
 // describes, goes back, is upgraded again, gets the new format and is restarted. The previous
 // version's stemectl writes throughout, and none of its commands may fail. In each phase it also
-// revokes and rotates signing keys, which nodes of both versions must apply alike.
+// loads an edition, and revokes and rotates signing keys, which nodes of both versions must apply
+// alike. The current stemectl loads the same job before and after the format is raised.
 func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 	t.Parallel()
 	previous, oldFormat := BinaryOf(t, versions.Previous, "stemedb"), versions.Previous.CommandFormat
@@ -51,6 +53,7 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 			w.nextRound()
 		}
 		w.importTable()
+		w.loadEdition(w.program)
 		w.changeKeys()
 		w.check(phase)
 	}
@@ -68,6 +71,7 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 		t.Errorf("the cluster waits for %+v, and says no time", got)
 	}
 
+	w.loadEdition(Binary(t, "stemectl"))
 	roll("taking one node back", previous, first)
 	c.waitFormat(c.Nodes[1], oldFormat, oldFormat)
 	roll("going back", previous, c.Nodes[1:]...)
@@ -81,6 +85,8 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 	}
 	w.nextRound()
 	roll("raising the format", current)
+	w.loadEdition(Binary(t, "stemectl"))
+	w.check("a load with the current stemectl")
 	roll("a restart", current, c.Nodes...)
 	w.stop()
 	c.verifyLog(first, 0, "includes", w.checkpoint(), "--full", "--claim", w.claims[0].String())
@@ -111,6 +117,13 @@ func (w *oldWriter) check(after string) {
 	byVersion := map[string]map[string]gist{}
 	for _, n := range c.Nodes {
 		c.MustHold(n, client.Consistency{}, w.claims)
+		file := filepath.Join(c.Dir, "table.csv")
+		c.ctlOf(w.program, n)("table", file, "--subject", "tarn-")
+		table, err := os.ReadFile(file)
+		c.do(err)
+		if diff := cmp.Diff(w.tarnsTable(), string(table)); diff != "" {
+			c.t.Fatalf("the table of %s after %s (-loaded +read):\n%s", n.Name, after, diff)
+		}
 		answers := w.answers(n, false)
 		c.mustAgree(n.Name+" differs from its own claims", w.answers(n, true), answers)
 		if others, ok := byVersion[n.Binary]; ok {
