@@ -12,18 +12,16 @@ import (
 	"time"
 )
 
-// The job of the countries lies beside its data. It gives the same results if its author leaves out
-// decay: none, because imported files do not fade.
+// The job of the countries gives the same results with and without decay: none, because imported files do not age.
 func TestCountries(t *testing.T) {
 	for name, edit := range map[string]*strings.Replacer{
-		"as it is":            strings.NewReplacer(),
-		"without decay: none": strings.NewReplacer(", decay: none", ""),
+		"as it is":         strings.NewReplacer(),
+		"with decay: none": strings.NewReplacer("{type: ", "{decay: none, type: "),
 	} {
 		t.Run(name, func(t *testing.T) {
 			e, other := start(t, "countries"), start(t, "countries")
 			job := filepath.Join(t.TempDir(), "job.yaml")
-			spec := edit.Replace(string(e.read("job.yaml")))
-			e.write(job, []byte(spec), time.Now())
+			e.write(job, []byte(edit.Replace(e.job())), time.Now())
 			e.copyFiles(400, 30, 3000, 1, 700, 90, 2)
 			other.copyFiles(1, 2000, 5, 900, 3, 1500, 365)
 			load := func(e *example, flags ...string) map[string]map[string]string {
@@ -51,14 +49,13 @@ func TestCountries(t *testing.T) {
 				t.Errorf("another population of AT changes %d cells: %q", len(cells), cells[:min(len(cells), 20)])
 			}
 
-			for predicate, source := range map[string]string{"name": "mledoze", "area": "mledoze", "currency": "codes", "currency_name": "codes", "capital": "dr5hn"} {
+			for predicate, source := range map[string]string{"name": "mledoze", "area": "mledoze", "currency": "codes", "capital": "dr5hn"} {
 				e.stemectl("predicate", "set", predicate, "--prefer", source)
 			}
 			var editions []string
 			for source, file := range map[string]string{"mledoze": "mledoze-2026.json.gz", "codes": "codes-2026.csv.gz", "dr5hn": "dr5hn-2026.csv.gz"} {
 				editions = append(editions, "--file", source+"="+filepath.Join(e.dir, file))
 			}
-			e.write(job, []byte(strings.Replace(spec, "phone_code", "phonecode", 1)), time.Now()) // dr5hn has renamed the column
 			after := load(e, editions...)
 			for cell, want := range map[[2]string]string{
 				{"HR", "currency"}: "EUR", {"SL", "currency"}: "SLE", {"ZW", "currency"}: "ZWG", {"CW", "currency"}: "XCG", {"UA", "capital"}: "Kyiv",
@@ -102,6 +99,12 @@ func (e *example) check(err error) {
 	if err != nil {
 		e.Fatal(err)
 	}
+}
+
+func (e *example) job() string {
+	content, err := os.ReadFile(e.jobFile())
+	e.check(err)
+	return string(content)
 }
 
 func (e *example) read(name string) []byte {

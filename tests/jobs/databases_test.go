@@ -18,10 +18,9 @@ func TestCountriesInDatabases(t *testing.T) {
 			t.Skipf("skipped: it needs sqlite3, and the DuckDB that make test-sdk installs: %v", err)
 		}
 	}
-	spec := strings.Replace(string(e.read("job.yaml")), "population: {type: number", "population: {type: integer", 1)
 	e.copyFiles(1)
 	job := filepath.Join(e.dir, "job.yaml")
-	e.write(job, []byte(spec+"outputs: [{table: countries.sql}, {table: countries.parquet}]\n"), time.Now())
+	e.write(job, []byte(e.job()+"outputs: [{table: countries.sql}, {table: countries.parquet}]\n"), time.Now())
 	e.stemectl("load", job)
 
 	const query = `SELECT count(*) AS n, typeof(max(name)), typeof(max(population)), typeof(max(area)), min(lon) < -170, count(lat) < count(*),

@@ -35,7 +35,7 @@ func start(t *testing.T, name string) *example {
 	}
 	dir := filepath.Join(*data, name)
 	if _, err := os.Stat(dir); err != nil {
-		t.Skipf("skipped: its data is missing: %v", err)
+		t.Skipf("skipped: its data is missing, which make datasets fetches: %v", err)
 	}
 	cluster, err := localcluster.Temporary(t.Context(), 1, nil)
 	if err != nil {
@@ -60,10 +60,12 @@ func (e *example) stemectl(args ...string) []byte {
 	return out
 }
 
+func (e *example) jobFile() string { return "../../docs/examples/jobs/" + e.name + ".yaml" }
+
 // load returns the report, and how many claims were stored.
 func (e *example) load(flags ...string) (r job.Report, stored int) {
 	e.Helper()
-	out := e.stemectl(append([]string{"load", "../../docs/examples/jobs/" + e.name + ".yaml", "--dir", e.dir, "-o", "json"}, flags...)...)
+	out := e.stemectl(append([]string{"load", e.jobFile(), "--dir", e.dir, "-o", "json"}, flags...)...)
 	if err := json.Unmarshal(out, &r); err != nil {
 		e.Fatal(err)
 	}
@@ -100,7 +102,7 @@ func TestAirports(t *testing.T) {
 	e.load()
 	table := e.table("--verdicts")
 
-	// These are the 4,451 disagreements that duckdb.sql finds, which lies beside the data.
+	// These are the 4,451 disagreements that tests/bench/airports/airports.sql finds.
 	want := map[string]int{"country": 31, "elevation": 150, "iata": 29, "lat": 165, "lon": 173, "name": 3414, "tz": 489}
 	for _, difference := range []struct {
 		reason, column string
@@ -122,7 +124,7 @@ func TestAirports(t *testing.T) {
 			}
 		}
 	}
-	want["country"] += 47 // on which only openflights differs, whose countries duckdb.sql does not read
+	want["country"] += 47 // on which only openflights differs, whose countries airports.sql does not read
 	got := map[string]int{}
 	for _, row := range table {
 		for column := range want {
