@@ -4,72 +4,199 @@ import (
 	"context"
 	"fmt"
 	"os/exec"
+	"slices"
+	"syscall"
 	"time"
 
 	"github.com/stemedb/stemedb/tests/bench/airports"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
-// airportsJob is the name of the workload. It has a node of its own, and so is not among workloads.
-const airportsJob = "airports"
+// airportsJobs is what -only selects by default. The other jobs take loads of their own, and so are slow.
+const airportsJobs = "airports"
+
+// job is work with the airports. Each has a turn of its own.
+type job struct {
+	workload
+	nodes   int
+	systems []string
+}
+
+var jobs = []job{
+	{workload{"airports-server", onServer}, 1, []string{nameBaseline, nameStemeDB}},
+	{workload{"airports-private", byOneCommand}, 0, []string{nameStemeDB}},
+	{workload{"airports-duckdb", inDuckDB}, 0, []string{nameDuckDB}},
+	{workload{"searchable", withoutTable}, 1, []string{nameBaseline, nameStemeDB}},
+	{workload{"tenfold-1", multiplied(1)}, 1, []string{nameStemeDB}},
+	{workload{"tenfold-10", multiplied(10)}, 1, []string{nameStemeDB}},
+}
 
 var (
 	airportsClaims     = metric{tableAirports, "claims"}
-	airportsStored     = metric{tableAirports, "until all are stored (s)"}
-	airportsSearchable = metric{tableAirports, "until all can be searched (s)"}
-	airportsProcessor  = metric{tableAirports, "processor time of the node (µs per claim)"}
-	airportsTable      = metric{tableAirports, "the resolved table (s)"}
-	airportsWhole      = metric{tableAirports, "from the files to the table (s)"}
+	airportsStored     = metric{tableAirports, "the first load (s)"}
+	airportsWhole      = metric{tableAirports, "from the files to the written table (s)"}
+	airportsSearchable = metric{tableAirports, "until that table is written and all can be searched (s)"}
+	airportsClient     = metric{tableAirports, "processor time of the client until then (s)"}
+	airportsNode       = metric{tableAirports, "processor time of the node until then (s)"}
+	airportsTable      = metric{tableAirports, "the table again (s)"}
+	airportsReload     = metric{tableAirports, "loading the same files again (s)"}
+	airportsPrivate    = metric{tableAirports, "from the files to the written table, by one command (s)"}
+	airportsOnlySearch = metric{tableAirports, "until all can be searched, without a table (s)"}
 )
 
-// loadAirports is the whole turn of a version of StemeDB, on one new node.
-func loadAirports(ctx context.Context, t *turn) error {
-	c := t.cluster
-	stemectl := airports.Stemectl{Program: c.stemectl, URL: c.nodes[0].url, Dir: t.dir}
-	before, err := c.waitIdle()
+// What is measured of a load with several copies of each airport.
+const (
+	copiesSeconds = "the load (s)"
+	copiesClient  = "peak memory of the client (MiB)"
+	copiesNode    = "peak memory of the node (MiB)"
+)
+
+func ofCopies(copies int, label string) metric {
+	return metric{tableTenfold, fmt.Sprintf("%d × the rows: %s", copies, label)}
+}
+
+func (t *turn) stemectl() airports.Stemectl {
+	s := airports.Stemectl{Program: t.cluster.stemectl, Dir: t.dir, Ages: t.cluster.name == nameBaseline}
+	if len(t.cluster.nodes) > 0 {
+		s.URL = t.cluster.nodes[0].url
+	}
+	return s
+}
+
+// onServer does what a user would, without a pause: it loads, writes the table and searches.
+func onServer(ctx context.Context, t *turn) error {
+	c, stemectl := t.cluster, t.stemectl()
+	before, err := c.processorSeconds()
 	if err != nil {
 		return err
 	}
 	began := time.Now()
-	stored, err := stemectl.Load(ctx, t.config.data)
+	load, err := stemectl.Load(ctx, t.config.data)
 	if err != nil {
 		return err
 	}
-	node, err := c.status(ctx, c.nodes[0])
+	table, err := stemectl.WriteTable(ctx)
 	if err != nil {
 		return err
 	}
-	if _, err := c.waitFor(ctx, node.records); err != nil {
-		return err
-	}
-	searchable := time.Since(began).Seconds()
-	after, err := c.waitIdle()
+	t.note(airportsStored, load.Seconds)
+	t.note(airportsWhole, load.Seconds+table.Seconds)
+	claims, err := t.noteSearchable(ctx, airportsSearchable, began)
 	if err != nil {
 		return err
 	}
-	t.note(airportsClaims, float64(node.records))
-	t.note(airportsStored, stored)
-	if node.hasSearch {
-		t.note(airportsSearchable, searchable)
-	}
-	t.note(airportsProcessor, (after-before)*1e6/float64(node.records))
-	table, err := stemectl.Run(ctx, "table")
+	after, err := c.processorSeconds()
 	if err != nil {
 		return err
 	}
-	t.note(airportsTable, table)
-	t.note(airportsWhole, searchable+table)
-	return nil
+	t.note(airportsClient, load.ProcessorSeconds+table.ProcessorSeconds)
+	t.note(airportsNode, after-before)
+	t.note(airportsClaims, float64(claims))
+	if err := t.same.claims(claims); err != nil {
+		return err
+	}
+	if err := t.same.rows(stemectl.TableFile()); err != nil {
+		return err
+	}
+	return again(ctx, t, claims)
 }
 
-// duckDBTurn notes one time twice, because DuckDB makes the table straight from the files.
-func duckDBTurn(ctx context.Context, c *config, note func(metric, float64)) error {
-	took, err := airports.DuckDB(ctx, c.python, c.data)
+// again repeats the table and the load on a node that has the airports.
+func again(ctx context.Context, t *turn, claims int) error {
+	if _, err := t.cluster.waitIdle(); err != nil {
+		return err
+	}
+	table, err := t.stemectl().WriteTable(ctx)
 	if err != nil {
 		return err
 	}
-	note(airportsTable, took)
-	note(airportsWhole, took)
-	return nil
+	t.note(airportsTable, table.Seconds)
+	if t.cluster.name != nameStemeDB { // no goal needs the baseline's second load
+		return nil
+	}
+	load, err := t.stemectl().Load(ctx, t.config.data)
+	if err != nil {
+		return err
+	}
+	t.note(airportsReload, load.Seconds)
+	node, err := t.cluster.status(ctx, t.cluster.nodes[0])
+	if err == nil && node.records != claims {
+		err = fmt.Errorf("loading the same files again has made %d claims of %d", node.records, claims)
+	}
+	return err
+}
+
+// noteSearchable waits until the node can search all that it holds, and returns how many claims that is.
+func (t *turn) noteSearchable(ctx context.Context, m metric, began time.Time) (claims int, err error) {
+	node, err := t.cluster.status(ctx, t.cluster.nodes[0])
+	if err != nil {
+		return 0, err
+	}
+	if _, err = t.cluster.waitFor(ctx, node.records); err == nil && node.hasSearch {
+		t.note(m, time.Since(began).Seconds())
+	}
+	return node.records, err
+}
+
+func withoutTable(ctx context.Context, t *turn) error {
+	began := time.Now()
+	if _, err := t.stemectl().Load(ctx, t.config.data); err != nil {
+		return err
+	}
+	claims, err := t.noteSearchable(ctx, airportsOnlySearch, began)
+	if err != nil {
+		return err
+	}
+	return t.same.claims(claims)
+}
+
+func byOneCommand(ctx context.Context, t *turn) error {
+	syscall.Sync() // as before the start of a server
+	took, err := t.stemectl().LoadPrivately(ctx, t.config.data)
+	if err != nil {
+		return err
+	}
+	t.note(airportsPrivate, took.Seconds)
+	return t.same.rows(t.stemectl().TableFile())
+}
+
+// inDuckDB notes one time for each way to the table, because DuckDB makes it straight from the files.
+func inDuckDB(ctx context.Context, t *turn) error {
+	table := t.stemectl().TableFile()
+	took, err := airports.DuckDB(ctx, t.config.python, t.config.data, table)
+	if err != nil {
+		return err
+	}
+	for _, m := range []metric{airportsWhole, airportsTable, airportsPrivate} {
+		t.note(m, took)
+	}
+	return t.same.rows(table)
+}
+
+// multiplied loads so many copies of each airport. The peaks are those until the load has ended.
+func multiplied(copies int) func(context.Context, *turn) error {
+	return func(ctx context.Context, t *turn) error {
+		if err := airports.Multiply(t.config.data, t.dir, copies); err != nil {
+			return err
+		}
+		load, err := t.stemectl().Load(ctx, t.dir)
+		if err != nil {
+			return err
+		}
+		memory, err := harness.ResidentOf(t.cluster.processes.Nodes[0].PID())
+		if err != nil {
+			return err
+		}
+		node, err := t.cluster.status(ctx, t.cluster.nodes[0])
+		if err != nil {
+			return err
+		}
+		t.note(ofCopies(copies, airportsClaims.label), float64(node.records))
+		t.note(ofCopies(copies, copiesSeconds), load.Seconds)
+		t.note(ofCopies(copies, copiesClient), float64(load.Peak)/(1<<20))
+		t.note(ofCopies(copies, copiesNode), float64(memory.Most)/(1<<20))
+		return nil
+	}
 }
 
 func duckDBTitle(ctx context.Context, python string) (string, error) {
@@ -80,10 +207,29 @@ func duckDBTitle(ctx context.Context, python string) (string, error) {
 	return "DuckDB " + string(versionNumber.Find(output)), nil
 }
 
-// checkAirports fails if the two versions were not given the same work.
-func (r *report) checkAirports() error {
-	if ratio, ok := r.ratio(airportsClaims, nameBaseline); ok && ratio != 1 {
-		return fmt.Errorf("StemeDB stored %g times the claims of the baseline from the airports, so their times cannot be compared", ratio)
+// sameWork holds every turn to the results of the first, so that their times can be compared.
+type sameWork struct {
+	stored   int
+	subjects []string
+}
+
+func (s *sameWork) claims(stored int) error {
+	if s.stored == 0 {
+		s.stored = stored
+	}
+	if stored != s.stored {
+		return fmt.Errorf("the airports gave %d claims, but %d in the first turn", stored, s.stored)
 	}
 	return nil
+}
+
+func (s *sameWork) rows(table string) error {
+	subjects, err := airports.Subjects(table)
+	if s.subjects == nil {
+		s.subjects = subjects
+	}
+	if err == nil && !slices.Equal(subjects, s.subjects) {
+		err = fmt.Errorf("the %d rows of %s are not the %d of the first turn", len(subjects), table, len(s.subjects))
+	}
+	return err
 }

@@ -19,7 +19,6 @@ func inventedAirports(t *testing.T) (dir string) {
 	t.Helper()
 	dir = t.TempDir()
 	for name, text := range map[string]string{
-		"duckdb.sql": "",
 		"airportsdata.csv.gz": "icao,iata,name,country,elevation,lat,lon,tz\n" +
 			"XAAA,XAA,North Field,NO,120,61.25,8.5,Europe/Oslo\nXBBB,,South Strip,NO,15,58.75,7.25,Europe/Oslo\n",
 		"ip2location-old.csv.gz": "country_code,region_name,iata,icao,airport,latitude,longitude\n" +
@@ -42,7 +41,23 @@ func TestBothVersionsLoadTheSameAirports(t *testing.T) {
 		t.Skip("processor time is read from /proc")
 	}
 	t.Chdir(filepath.Join("..", "..", ".."))
-	c, err := parseFlags([]string{"-only=airports", "-rounds=1", "-data=" + inventedAirports(t), "-dir=" + t.TempDir()})
+	flags := []string{"-only=airports,searchable,tenfold", "-rounds=1", "-data=" + inventedAirports(t), "-dir=" + t.TempDir()}
+	wanted := []string{
+		"| claims | 24.0 | 24.0 |", "| 1 × the rows: claims | 24.0 |", "| 10 × the rows: claims | 240 |",
+		"at most 0.7 × version " + versions.Previous.Name + ", " + airportsWhole.label,
+	}
+	for _, g := range goals {
+		if g.metric.table != tableSpeed {
+			wanted = append(wanted, "| "+g.metric.label+" | "+g.relation)
+		}
+	}
+	python, _ := filepath.Abs(".cache/sdk-python/bin/python")
+	if title, err := duckDBTitle(t.Context(), python); err == nil {
+		flags, wanted = append(flags, "-python="+python), append(wanted, "ratio to "+title)
+	} else {
+		t.Log("DuckDB is left out, because make test-sdk has not installed it yet:", err)
+	}
+	c, err := parseFlags(flags)
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -52,20 +67,32 @@ func TestBothVersionsLoadTheSameAirports(t *testing.T) {
 	} else if err != nil {
 		t.Fatal(err, &out)
 	}
-	for _, want := range []string{"| claims | 24.0 | 24.0 | 1.00 |", "| " + airportsTable.label + " | ", "at most 1 × version " + versions.Previous.Name} {
+	for _, want := range wanted {
 		if !shows(&out, want) {
 			t.Errorf("no %q in:\n%s", want, &out)
 		}
 	}
 }
 
-func TestDifferentNumbersOfClaimsAreNoComparison(t *testing.T) {
-	for claims, alike := range map[float64]bool{1000: true, 999: false, 1001: false} {
-		var r report
-		r.add(nameBaseline, airportsClaims, 1000)
-		r.add(nameStemeDB, airportsClaims, claims)
-		if err := r.checkAirports(); (err == nil) != alike {
-			t.Errorf("%v claims against 1000: %v", claims, err)
+func TestOtherClaimsOrRowsAreNoComparison(t *testing.T) {
+	var same sameWork
+	for _, turn := range []struct {
+		claims int
+		table  string
+		alike  bool
+	}{
+		{1000, "subject,name\nA,x\nB,y\n", true},
+		{1000, "subject,name\nB,y\nA,X\n", true},
+		{999, "subject,name\nA,x\n", false},
+		{1001, "subject,name\nA,x\nC,y\n", false},
+		{0, "subject,name\n", false},
+	} {
+		table := filepath.Join(t.TempDir(), "table.csv")
+		if err := os.WriteFile(table, []byte(turn.table), 0o600); err != nil {
+			t.Fatal(err)
+		}
+		if claims, rows := same.claims(turn.claims), same.rows(table); (claims == nil) != turn.alike || (rows == nil) != turn.alike {
+			t.Errorf("%+v: %v, %v", turn, claims, rows)
 		}
 	}
 }

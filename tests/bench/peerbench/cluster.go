@@ -81,7 +81,9 @@ func (c *cluster) start(ctx context.Context, dir string) (err error) {
 
 func (c *cluster) close() error {
 	var errs []error
-	c.client.CloseIdleConnections()
+	if c.client != nil {
+		c.client.CloseIdleConnections()
+	}
 	if c.processes != nil {
 		errs = append(errs, c.processes.Close())
 	}

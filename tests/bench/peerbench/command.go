@@ -32,7 +32,7 @@ type config struct {
 	harness.Setup
 	systems    []string
 	workloads  []workload
-	airports   bool
+	jobs       []job
 	skipped    []string // what the report says was left out, and why
 	nodes      int
 	rounds     int
@@ -60,7 +60,8 @@ func Command(flags *flag.FlagSet) harness.Run {
 func declare(flags *flag.FlagSet) func() (*config, error) {
 	c := &config{settings: map[string]string{}}
 	systems := flags.String("systems", "", "some of etcd,rqlite,baseline,stemedb,duckdb; default: all that are available")
-	only := flags.String("only", "", "some of "+workloadNames()+"; writes and batches stand for all of their sizes; default: all that can run")
+	only := flags.String("only", "", "some of "+strings.Join(workloadNames(), ",")+
+		"; the part before a hyphen stands for all that begin so; default: all that can run, except searchable and tenfold")
 	flags.IntVar(&c.nodes, "nodes", 3, "nodes of each cluster, 1 or 3; the airports always have one")
 	flags.IntVar(&c.rounds, "rounds", 5, "number of rounds; the tables show medians")
 	flags.DurationVar(&c.duration, "duration", 2*time.Second, "length of each load")
@@ -69,7 +70,7 @@ func declare(flags *flag.FlagSet) func() (*config, error) {
 	flags.StringVar(&c.etcd, nameEtcd, "", "path of etcd")
 	flags.StringVar(&c.rqlite, nameRqlite, "", "path of rqlited")
 	flags.StringVar(&c.baseline, nameBaseline, "", "path of the stemedb to compare with, which has its stemectl beside it; default: build version "+versions.Previous.Name)
-	flags.StringVar(&c.data, "data", "", "folder with the lists of airports and duckdb.sql")
+	flags.StringVar(&c.data, "data", "", "folder with the lists of airports")
 	flags.StringVar(&c.python, "python", "", "absolute path of a Python that has the package duckdb")
 	flags.Func("set", "a setting of the measured stemedb as `name=value`; may be repeated", func(pair string) error {
 		name, value, ok := strings.Cut(pair, "=")
@@ -97,24 +98,28 @@ func (c *config) complete(only, systems string) error {
 }
 
 // selectWork leaves out what cannot run. That is an error if the list names it.
-func (c *config) selectWork(list string) (err error) {
-	names := strings.Split(cmp.Or(list, workloadNames()), ",")
-	leaveOut := func(name string, reason error) {
-		if reason != nil && slices.Contains(names, name) {
-			names = slices.DeleteFunc(names, func(other string) bool { return other == name })
-			c.skipped = append(c.skipped, fmt.Sprintf("%s: %v", name, reason))
+func (c *config) selectWork(list string) error {
+	words := strings.Split(cmp.Or(list, "writes,reads,latency,batches,failover,"+airportsJobs), ",")
+	for _, word := range words {
+		if !slices.ContainsFunc(workloadNames(), func(name string) bool { return selects(word, name) }) {
+			return fmt.Errorf("-only: %q is not one of %s", word, strings.Join(workloadNames(), ","))
 		}
 	}
-	leaveOut(airportsJob, airports.Check(c.data))
-	if c.nodes == 1 {
-		leaveOut(failoverWorkload, errors.New("it needs three nodes"))
+	unwanted := func(w workload) bool {
+		return !slices.ContainsFunc(words, func(word string) bool { return selects(word, w.name) })
+	}
+	c.workloads = slices.DeleteFunc(slices.Clone(workloads), unwanted)
+	c.jobs = slices.DeleteFunc(slices.Clone(jobs), func(j job) bool { return unwanted(j.workload) })
+	if err := airports.Check(c.data); err != nil && len(c.jobs) > 0 {
+		c.jobs, c.skipped = nil, append(c.skipped, fmt.Sprintf("%s: %v", airportsJobs, err))
+	}
+	if at := slices.IndexFunc(c.workloads, func(w workload) bool { return w.name == failoverWorkload }); at >= 0 && c.nodes == 1 {
+		c.workloads, c.skipped = slices.Delete(c.workloads, at, at+1), append(c.skipped, failoverWorkload+": it needs three nodes")
 	}
 	if list != "" && len(c.skipped) > 0 {
 		return fmt.Errorf("-only %s", c.skipped[0])
 	}
-	c.airports = slices.Contains(names, airportsJob)
-	c.workloads, err = selectWorkloads(names)
-	return err
+	return nil
 }
 
 func (c *config) selectSystems(list string) error {
@@ -139,7 +144,7 @@ func (c *config) selectSystems(list string) error {
 		}
 	}
 	c.systems = slices.DeleteFunc(slices.Clone(c.systems), func(name string) bool {
-		return !slices.Contains(wanted, name) || !c.takesLoads(name) && !c.takesAirports(name)
+		return !slices.Contains(wanted, name) || !c.takesLoads(name) && len(c.jobsOf(name)) == 0
 	})
 	if len(c.systems) == 0 {
 		return errors.New("none of -systems can run any of the workloads")
@@ -149,8 +154,8 @@ func (c *config) selectSystems(list string) error {
 
 func (c *config) takesLoads(system string) bool { return len(c.workloads) > 0 && system != nameDuckDB }
 
-func (c *config) takesAirports(system string) bool {
-	return c.airports && system != nameEtcd && system != nameRqlite
+func (c *config) jobsOf(system string) []job {
+	return slices.DeleteFunc(slices.Clone(c.jobs), func(j job) bool { return !slices.Contains(j.systems, system) })
 }
 
 // system describes the system of that name, and builds its programs if necessary.
@@ -183,29 +188,52 @@ func (c *config) system(ctx context.Context, name string) (s system, err error) 
 // version is the version of StemeDB whose programs a function finds or builds.
 func (c *config) version(ctx context.Context, program func(context.Context, string) (string, error)) (s system, err error) {
 	s.protocol = stemedb{}
-	if s.binary, err = program(ctx, "stemedb"); err == nil && c.airports {
+	if s.binary, err = program(ctx, "stemedb"); err == nil && len(c.jobs) > 0 {
 		s.stemectl, err = program(ctx, "stemectl")
 	}
 	return s, err
 }
 
 // takeTurns runs a system's part of one round.
-func (c *config) takeTurns(ctx context.Context, s system, data *dataset, note func(metric, float64)) error {
-	if s.name == nameDuckDB {
-		return duckDBTurn(ctx, c, note)
-	}
-	t := &turn{config: c, data: data, note: note}
-	if c.takesLoads(s.name) {
-		if err := t.run(ctx, s, c.nodes, runWorkloads); err != nil {
+func (t *turn) takeTurns(ctx context.Context, s system) error {
+	if t.config.takesLoads(s.name) {
+		if err := t.run(ctx, s, t.config.nodes, runWorkloads); err != nil {
 			return err
 		}
 	}
-	if c.takesAirports(s.name) {
-		return t.run(ctx, s, 1, loadAirports)
+	for _, j := range t.config.jobsOf(s.name) {
+		if err := t.run(ctx, s, j.nodes, j.run); err != nil {
+			return fmt.Errorf("%s: %w", j.name, err)
+		}
 	}
 	return nil
 }
 
+// measure runs the rounds, and tells each figure as it comes.
+func (r *report) measure(ctx context.Context, c *config, progress io.Writer) error {
+	claim, err := loadtest.SignedClaims(c.valueBytes)
+	if err != nil {
+		return err
+	}
+	data, same, began := &dataset{claim: claim}, &sameWork{}, time.Now()
+	for round := range c.rounds {
+		for i := range r.systems {
+			s := r.systems[(round+i)%len(r.systems)]
+			t := turn{config: c, data: data, same: same, note: func(m metric, value float64) {
+				r.add(s.name, m, value)
+				if m.table != tableProcessor && m.table != tableSearch {
+					fmt.Fprintf(progress, "%4.0f s, round %d, %s, %s: %s\n", time.Since(began).Seconds(), round+1, s.title, m.label, number(value))
+				}
+			}}
+			if err := t.takeTurns(ctx, s); err != nil {
+				return fmt.Errorf("round %d, %s: %w", round+1, s.title, err)
+			}
+		}
+	}
+	return nil
+}
+
+// run prints what was measured even if a round fails or is interrupted.
 func run(ctx context.Context, c *config, out, progress io.Writer) error {
 	var results report
 	for _, name := range c.systems {
@@ -215,26 +243,12 @@ func run(ctx context.Context, c *config, out, progress io.Writer) error {
 		}
 		results.systems = append(results.systems, s)
 	}
-	claim, err := loadtest.SignedClaims(c.valueBytes)
-	if err != nil {
-		return err
+	err := results.measure(ctx, c, progress)
+	if err == nil {
+		fmt.Fprintf(out, "%s. Medians of %d rounds.\n", harness.Machine(), c.rounds)
+	} else {
+		fmt.Fprintf(out, "%s. The run is incomplete, so these are medians of fewer than %d rounds.\n", harness.Machine(), c.rounds)
 	}
-	data, began := &dataset{claim: claim}, time.Now()
-	for round := range c.rounds {
-		for i := range results.systems {
-			s := results.systems[(round+i)%len(results.systems)]
-			err := c.takeTurns(ctx, s, data, func(m metric, value float64) {
-				results.add(s.name, m, value)
-				if m.table == tableSpeed || m.table == tableAirports {
-					fmt.Fprintf(progress, "%4.0f s, round %d, %s, %s: %s\n", time.Since(began).Seconds(), round+1, s.title, m.label, number(value))
-				}
-			})
-			if err != nil {
-				return fmt.Errorf("round %d, %s: %w", round+1, s.title, err)
-			}
-		}
-	}
-	fmt.Fprintf(out, "%s. Medians of %d rounds.\n", harness.Machine(), c.rounds)
 	if len(c.workloads) > 0 {
 		fmt.Fprintf(out, "Loads of %v on clusters of %d, with values of %d bytes.\n", c.duration, c.nodes, c.valueBytes)
 	}
@@ -245,5 +259,5 @@ func run(ctx context.Context, c *config, out, progress io.Writer) error {
 		fmt.Fprintln(out, "Skipped", skipped)
 	}
 	results.print(out)
-	return results.checkAirports()
+	return err
 }

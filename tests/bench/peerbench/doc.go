@@ -1,5 +1,5 @@
 // Package peerbench compares StemeDB with etcd, rqlite, DuckDB and its own previous release,
-// and prints the comparison as Markdown. `make bench-peers` runs it. It
+// judges the goals in goals.go, and prints the comparison as Markdown. `make bench-peers` runs it. It
 // needs Linux, where it reads the nodes' processor time from /proc.
 //
 // What keeps the comparison fair:
@@ -21,8 +21,8 @@
 //   - After each load every live node must hold exactly as many records as were
 //     acknowledged, and a sample is read back. A failed request fails the run,
 //     except while the leader is being replaced.
-//   - The airports go into one new node, and both versions of StemeDB must store
-//     the same number of claims.
+//   - The airports go into one new node. Both versions of StemeDB must store the same
+//     number of claims, and every table must have the same rows, DuckDB's too.
 //
 // What the rates leave out:
 //

@@ -30,15 +30,21 @@ func shows(out *strings.Builder, want string) bool {
 func TestGoalsAreJudgedByRatiosOfMedians(t *testing.T) {
 	r := report{systems: []system{{name: nameEtcd, title: "etcd 3"}, {name: nameBaseline, title: "0.3"}, {name: nameStemeDB, title: "StemeDB"}}}
 	for c, values := range map[cell][]float64{
-		{nameEtcd, rateOf(writesBy1)}:      {1000, 9000, 900},
-		{nameStemeDB, rateOf(writesBy1)}:   {10, 1200, 1300},
-		{nameEtcd, rateOf(writesBy16)}:     {1000},
-		{nameStemeDB, rateOf(writesBy16)}:  {1090},
-		{nameStemeDB, rateOf(batchesOf10)}: {5000},
-		{nameBaseline, airportsSearchable}: {40},
-		{nameStemeDB, airportsSearchable}:  {20},
-		{nameStemeDB, p99Alone}:            {3},
-		{nameStemeDB, p99WithWrites}:       {6},
+		{nameEtcd, rateOf(writesBy1)}:           {1000, 9000, 900},
+		{nameStemeDB, rateOf(writesBy1)}:        {10, 1200, 1300},
+		{nameBaseline, rateOf(writesBy1)}:       {1000, 1200, 1300},
+		{nameBaseline, rateOf(batchesOf100)}:    {1000},
+		{nameStemeDB, rateOf(batchesOf100)}:     {1090},
+		{nameStemeDB, rateOf(batchesOf10)}:      {5000},
+		{nameBaseline, airportsWhole}:           {40},
+		{nameStemeDB, airportsWhole}:            {30},
+		{nameStemeDB, airportsPrivate}:          {20},
+		{nameStemeDB, airportsStored}:           {20},
+		{nameStemeDB, airportsReload}:           {2},
+		{nameStemeDB, ofCopies(1, copiesNode)}:  {400},
+		{nameStemeDB, ofCopies(10, copiesNode)}: {800},
+		{nameStemeDB, p99Alone}:                 {3},
+		{nameStemeDB, p99WithWrites}:            {6},
 	} {
 		for _, value := range values {
 			r.add(c.system, c.metric, value)
@@ -47,11 +53,14 @@ func TestGoalsAreJudgedByRatiosOfMedians(t *testing.T) {
 	var out strings.Builder
 	r.print(&out)
 	for _, want := range []string{
-		"| writes, 1 client (per second) | 1,000 | 1,200 | 1.20 |",
-		"| at least 1.1 × etcd 3 | 1.200 × | met |",
-		"| at least 1.1 × etcd 3 | 1.090 × | **missed** |",
-		"| at most 1 × 0.3 | 0.500 × | met |",
-		"| records in batches of 10 (per second) | – | 5,000 | – |",
+		"| writes, 1 client (per second) | 1,000 | 1,200 | 1,200 | 1.20 | 1.00 |",
+		"| at least 1 × 0.3 | 1.000 × | 0.01 to 1.00 | met |",
+		"| at least 1.1 × 0.3 | 1.090 × | 1.09 to 1.09 | **missed** |",
+		"| at most 0.7 × 0.3 | 0.750 × | 0.75 to 0.75 | **missed** |",
+		"| at most 0.7 × 0.3, " + airportsWhole.label + " | 0.500 × | 0.50 to 0.50 | met |",
+		"| less than 0.1 × StemeDB, the first load (s) | 0.100 × | 0.10 to 0.10 | **missed** |",
+		"| at most 2 × StemeDB, 1 × the rows: peak memory of the node (MiB) | 2.000 × | 2.00 to 2.00 | met |",
+		"| records in batches of 10 (per second) | – | – | 5,000 | – | – |",
 		"| the airports on one node | 0.3 | StemeDB | ratio to 0.3 |",
 		"| StemeDB | 2.0 |",
 	} {
@@ -59,7 +68,7 @@ func TestGoalsAreJudgedByRatiosOfMedians(t *testing.T) {
 			t.Errorf("no %q in:\n%s", want, &out)
 		}
 	}
-	if got := r.verdicts(); len(got) != 3 {
+	if got := r.verdicts(); len(got) != 6 {
 		t.Errorf("goals that were not measured have a verdict: %v", got)
 	}
 }
@@ -78,7 +87,7 @@ func TestFlagsSelectSystemsAndWorkloads(t *testing.T) {
 	}
 	for _, bad := range []string{
 		"-systems rqlite", "-only write", "-rounds 0", "-duration 1ms",
-		"-nodes 2", "-nodes 1 -only failover", "-only airports", "-python path -systems duckdb",
+		"-nodes 2", "-nodes 1 -only failover", "-only airports", "-only tenfold", "-python path -systems duckdb",
 	} {
 		if _, err := parseFlags(strings.Fields(bad)); err == nil {
 			t.Errorf("%s was accepted", bad)

@@ -19,6 +19,7 @@ const (
 	tableProcessor = "processor time of the servers (µs per record)"
 	tableSearch    = "search has caught up after (s)"
 	tableAirports  = "the airports on one node"
+	tableTenfold   = "more airports"
 )
 
 // metric is a row of a table.
@@ -28,34 +29,6 @@ type metric struct{ table, label string }
 type cell struct {
 	system string
 	metric metric
-}
-
-// goal bounds the ratio of one of StemeDB's medians to that of another system.
-type goal struct {
-	metric   metric
-	relation string
-	factor   float64
-	of       string
-}
-
-const (
-	atLeast = "at least"
-	atMost  = "at most"
-)
-
-var goals = []goal{
-	{rateOf(writesBy1), atLeast, 1.1, nameEtcd},
-	{rateOf(writesBy16), atLeast, 1.1, nameEtcd},
-	{rateOf(writesBy100), atLeast, 1.1, nameEtcd},
-	{rateOf(batchesOf100), atLeast, 1, nameBaseline},
-	{airportsSearchable, atMost, 1, nameBaseline},
-}
-
-func (g goal) metBy(ratio float64) bool {
-	if g.relation == atLeast {
-		return ratio >= g.factor
-	}
-	return ratio <= g.factor
 }
 
 // report collects one value per cell and round.
@@ -89,12 +62,12 @@ func (r *report) ratio(m metric, to string) (float64, bool) {
 }
 
 func (r *report) print(w io.Writer) {
-	for _, table := range []string{tableSpeed, tableProcessor, tableSearch, tableAirports} {
+	for _, table := range []string{tableSpeed, tableProcessor, tableSearch, tableAirports, tableTenfold} {
 		heading, rows := r.table(table)
 		harness.PrintTable(w, heading, rows)
 	}
 	harness.PrintTable(w, []string{"system", "p99 of reads during writes, divided by that of reads alone"}, r.readersRatios())
-	harness.PrintTable(w, []string{"load", "goal", "measured", "result"}, r.verdicts())
+	harness.PrintTable(w, []string{"load", "goal", "measured", "single rounds", "result"}, r.verdicts())
 }
 
 // table has the medians of the systems that have any of its metrics, then StemeDB's ratios to them.
@@ -137,27 +110,6 @@ func (r *report) readersRatios() (rows [][]string) {
 		if ratio, ok := r.quotient(cell{s.name, p99WithWrites}, cell{s.name, p99Alone}); ok {
 			rows = append(rows, []string{s.title, fmt.Sprintf("%.1f", ratio)})
 		}
-	}
-	return rows
-}
-
-// verdicts has a row for each goal that was measured.
-func (r *report) verdicts() (rows [][]string) {
-	for _, g := range goals {
-		ratio, ok := r.ratio(g.metric, g.of)
-		if !ok {
-			continue
-		}
-		label, verdict := g.metric.label, "**missed**"
-		if g.metric.table == tableAirports {
-			label = airportsJob + ", " + label
-		}
-		if g.metBy(ratio) {
-			verdict = "met"
-		}
-		reference := r.systems[slices.IndexFunc(r.systems, func(s system) bool { return s.name == g.of })]
-		bound := fmt.Sprintf("%s %g × %s", g.relation, g.factor, reference.title)
-		rows = append(rows, []string{label, bound, fmt.Sprintf("%.3f ×", ratio), verdict})
 	}
 	return rows
 }

@@ -21,10 +21,11 @@ const (
 	stride = 1_000_003
 )
 
-// turn is one system's part of a round: all workloads on one new cluster, or the airports on one new node.
+// turn is one system's part of a round: all workloads on one new cluster, or one job with the airports.
 type turn struct {
 	config  *config
 	data    *dataset
+	same    *sameWork
 	note    func(metric, float64)
 	dir     string // of the nodes' data and logs
 	cluster *cluster
@@ -36,7 +37,10 @@ func (t *turn) run(ctx context.Context, s system, nodes int, work func(context.C
 		return err
 	}
 	t.cluster = &cluster{system: s, size: nodes}
-	if err = t.cluster.start(ctx, t.dir); err == nil {
+	if nodes > 0 {
+		err = t.cluster.start(ctx, t.dir)
+	}
+	if err == nil {
 		err = work(ctx, t)
 	}
 	if err = errors.Join(err, t.cluster.close()); err != nil && ctx.Err() == nil {

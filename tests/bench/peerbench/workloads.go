@@ -3,7 +3,6 @@ package peerbench
 import (
 	"context"
 	"errors"
-	"fmt"
 	"slices"
 	"strings"
 	"sync"
@@ -64,27 +63,19 @@ var workloads = []workload{
 	{failoverWorkload, failover},
 }
 
-func workloadNames() string {
-	var names []string
+// workloadNames lists what -only accepts.
+func workloadNames() (names []string) {
 	for _, w := range workloads {
 		names = append(names, w.name)
 	}
-	return strings.Join(append(names, airportsJob), ",")
-}
-
-func (w workload) matches(name string) bool {
-	return w.name == name || strings.HasPrefix(w.name, name+"-")
-}
-
-func selectWorkloads(names []string) ([]workload, error) {
-	for _, name := range names {
-		if name != airportsJob && !slices.ContainsFunc(workloads, func(w workload) bool { return w.matches(name) }) {
-			return nil, fmt.Errorf("-only: %q is not one of %s", name, workloadNames())
-		}
+	for _, j := range jobs {
+		names = append(names, j.name)
 	}
-	unwanted := func(w workload) bool { return !slices.ContainsFunc(names, w.matches) }
-	return slices.DeleteFunc(slices.Clone(workloads), unwanted), nil
+	return names
 }
+
+// selects reports whether a word of -only stands for the workload or job of that name.
+func selects(word, name string) bool { return name == word || strings.HasPrefix(name, word+"-") }
 
 func warmUp(ctx context.Context, t *turn) error {
 	const batch = 10

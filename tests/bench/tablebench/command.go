@@ -8,6 +8,7 @@ import (
 	"io"
 	"net/http"
 	"os"
+	"path/filepath"
 	"time"
 
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
@@ -29,7 +30,7 @@ type bench struct {
 func Command(flags *flag.FlagSet) harness.Run {
 	var b bench
 	b.AddFlags(flags)
-	flags.StringVar(&b.data, "data", "", "folder with the lists of airports and duckdb.sql")
+	flags.StringVar(&b.data, "data", "", "folder with the lists of airports")
 	flags.StringVar(&b.python, "python", "python3", "a Python that has the package duckdb")
 	flags.StringVar(&b.stemectl.URL, "url", "", "a node that has the airports already, instead of a new one")
 	flags.IntVar(&b.rounds, "rounds", 5, "how often each thing is timed")
@@ -60,7 +61,7 @@ func (b *bench) run(ctx context.Context) (err error) {
 		if err != nil {
 			return err
 		}
-		fmt.Printf("stemectl load took %.1f s\n", took)
+		fmt.Printf("stemectl load took %.1f s\n", took.Seconds)
 	}
 	if !b.onlyPages {
 		if err := b.compare(ctx); err != nil {
@@ -76,9 +77,19 @@ func (b *bench) compare(ctx context.Context) error {
 		run   func() (float64, error)
 		times []float64
 	}
+	dir, err := os.MkdirTemp(b.Dir, "tablebench-")
+	if err != nil {
+		return err
+	}
+	defer os.RemoveAll(dir)
 	tasks := []task{
-		{name: "DuckDB", run: func() (float64, error) { return airports.DuckDB(ctx, b.python, b.data) }},
-		{name: "stemectl table", run: func() (float64, error) { return b.stemectl.Run(ctx, "table") }},
+		{name: "DuckDB", run: func() (float64, error) {
+			return airports.DuckDB(ctx, b.python, b.data, filepath.Join(dir, "airports.csv"))
+		}},
+		{name: "stemectl table", run: func() (float64, error) {
+			took, err := b.stemectl.Run(ctx, "table")
+			return took.Seconds, err
+		}},
 	}
 	for _, path := range []string{
 		"table?format=csv", "table?format=parquet", "table?format=xlsx", "table?limit=50", "table?limit=50&sort=-elevation", "table?limit=50&where=country=DE", "verdicts",

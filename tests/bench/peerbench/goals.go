@@ -1,0 +1,84 @@
+package peerbench
+
+import (
+	"fmt"
+	"slices"
+
+	"github.com/stemedb/stemedb/tests/bench/harness"
+)
+
+// goal bounds the ratio of one of StemeDB's medians to another median.
+type goal struct {
+	metric   metric
+	relation string
+	factor   float64
+	of       cell
+}
+
+const (
+	atLeast  = "at least"
+	atMost   = "at most"
+	lessThan = "less than"
+)
+
+func ofBaseline(m metric, relation string, factor float64) goal {
+	return goal{m, relation, factor, cell{nameBaseline, m}}
+}
+
+func ofOneCopy(label string, factor float64) goal {
+	return goal{ofCopies(10, label), atMost, factor, cell{nameStemeDB, ofCopies(1, label)}}
+}
+
+var goals = []goal{
+	ofBaseline(airportsWhole, atMost, 0.7),
+	{airportsPrivate, atMost, 0.7, cell{nameBaseline, airportsWhole}},
+	ofBaseline(airportsSearchable, atMost, 0.7),
+	ofBaseline(airportsOnlySearch, atMost, 0.7),
+	{airportsReload, lessThan, 0.1, cell{nameStemeDB, airportsStored}},
+	ofOneCopy(copiesSeconds, 12),
+	ofOneCopy(copiesClient, 2),
+	ofOneCopy(copiesNode, 2),
+	ofBaseline(rateOf(batchesOf100), atLeast, 1.1),
+	ofBaseline(rateOf(writesBy1), atLeast, 1),
+	ofBaseline(rateOf(writesBy16), atLeast, 1),
+	ofBaseline(rateOf(writesBy100), atLeast, 1),
+	ofBaseline(rateOf(pointReads), atLeast, 1),
+	ofBaseline(airportsTable, atMost, 1),
+	ofBaseline(failoverGap, atMost, 1),
+}
+
+func (g goal) metBy(ratio float64) bool {
+	switch g.relation {
+	case atLeast:
+		return ratio >= g.factor
+	case atMost:
+		return ratio <= g.factor
+	}
+	return ratio < g.factor
+}
+
+// verdicts has a row for each goal that was measured. The ratios of single rounds show how far chance reaches.
+func (r *report) verdicts() (rows [][]string) {
+	for _, g := range goals {
+		own := cell{nameStemeDB, g.metric}
+		ratio, ok := r.quotient(own, g.of)
+		if !ok {
+			continue
+		}
+		verdict := "**missed**"
+		if g.metBy(ratio) {
+			verdict = "met"
+		}
+		reference := r.systems[slices.IndexFunc(r.systems, func(s system) bool { return s.name == g.of.system })].title
+		if g.of.metric != g.metric {
+			reference += ", " + g.of.metric.label
+		}
+		var rounds []float64
+		for i := range min(len(r.values[own]), len(r.values[g.of])) {
+			rounds = append(rounds, r.values[own][i]/r.values[g.of][i])
+		}
+		bound := fmt.Sprintf("%s %g × %s", g.relation, g.factor, reference)
+		rows = append(rows, []string{g.metric.label, bound, fmt.Sprintf("%.3f ×", ratio), harness.Range(rounds, 2), verdict})
+	}
+	return rows
+}
