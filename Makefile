@@ -33,8 +33,11 @@ KINDS    ?=
 BINARY   ?=
 # The claims of each signing key that a storm changes; 0 is a few thousand.
 KEY_CLAIMS ?= 0
-# The folder of the airports, for the benchmarks.
-DATA     ?= ../shared/data/airports
+# The public data that make datasets fetches, and its parts: see tests/bench/datasets/README.md.
+DATASETS ?= $(firstword $(wildcard .cache/data ../shared/data) .cache/data)
+DATA     ?= $(DATASETS)/airports
+MATCHING ?= $(wildcard $(DATASETS)/matching)
+LOCOMO   ?= $(DATASETS)/locomo
 
 # What make dist builds: see docs/operate/install.md.
 PLATFORMS   ?= all
@@ -86,7 +89,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 .PHONY: help build build-race up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-cluster test-docker storm fuzz
 .PHONY: bench bench-all bench-growth bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-heavy bench-console screenshots bench-search bench-recall bench-match bench-limits costs
-.PHONY: mutants test-jobs lens-bench compat lint vuln fmt docs site schemas rules image dist test-dist clean
+.PHONY: datasets mutants test-jobs lens-bench compat lint vuln fmt docs site schemas rules image dist test-dist clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -186,11 +189,14 @@ bench-keys: ## Rotate and revoke a key with two thirds of CLAIMS=1000000 claims,
 bench-editions: ## Withdraw CLAIMS=1000000 claims by an edition and undo it, beside their import; BINARY= is another server
 	$(GO) run ./tests/bench cluster -only editions -claims '$(CLAIMS)' -binary '$(BINARY)'
 
-# DuckDB is installed only if there are airports for it.
-DUCKDB := $(if $(wildcard $(DATA)/duckdb.sql),$(PYTHON_TOOLS))
+datasets: ## Fetch the public data of the benchmarks into .cache/data, and derive their inputs; SETS= names some; needs pip
+	$(GO) run ./tests/bench data -into '$(if $(filter file,$(origin DATASETS)),.cache/data,$(DATASETS))' $(SETS)
 
-bench-peers: .cache/etcd $(DUCKDB:=/installed) ## Compare with etcd, the newest release, rqlite (RQLITE) and DuckDB (DATA); ARGS=-h lists options
-	$(GO) run ./tests/bench peers -etcd .cache/etcd -rqlite '$(RQLITE)' -data '$(DATA)' -python '$(DUCKDB:%=$(CURDIR)/%/bin/python)' $(ARGS)
+# DuckDB is installed only if there are airports for it.
+DUCKDB := $(if $(wildcard $(DATA)/airportsdata.csv.gz),$(PYTHON_TOOLS))
+
+bench-peers: .cache/etcd $(DUCKDB:=/installed) ## Compare with etcd, the newest release, rqlite (RQLITE) and DuckDB (DATA); BINARY= is another server; ARGS=-h lists options
+	$(GO) run ./tests/bench peers -etcd .cache/etcd -rqlite '$(RQLITE)' -binary '$(BINARY)' -data '$(DATA)' -python '$(DUCKDB:%=$(CURDIR)/%/bin/python)' $(ARGS)
 
 .cache/etcd: $(wildcard tests/bench/etcd/*)
 	$(GO) build -C tests/bench/etcd -o $(CURDIR)/$@ .
@@ -210,7 +216,7 @@ bench-reads: ## Answer one question by skeptic, consensus, layered with 1,000 an
 bench-cliffs: ## Answer a question of 20,000 claims while it is written to: plain, with a denial, an alias, periods and so on
 	$(GO) test -run '^$$' -bench '^BenchmarkLargeQuestion$$' -benchtime 200x -count 5 ./query
 
-bench-table: $(PYTHON_TOOLS)/installed ## Time the table of the airports in the folder DATA beside its duckdb.sql
+bench-table: $(PYTHON_TOOLS)/installed ## Time the table of the airports in the folder DATA beside DuckDB
 	$(GO) run ./tests/bench table -data '$(DATA)' -python $(CURDIR)/$(PYTHON_TOOLS)/bin/python $(ARGS)
 
 bench-heavy: ## Time probes and small questions while one key sends 128 heavy reads at once; ARGS=-h lists options
@@ -239,11 +245,11 @@ bench-limits: ## Profile writes at 2,000 a second: what keys, quotas, breakers a
 costs: ## Print what operations cost in allocations, bytes, keys, log entries and syncs, beside the budgets
 	@$(GO) test -v -count=1 -run '^TestCost' ./api ./assertion ./node ./fsm ./index | grep -E 'cost: |budgets.go|^(ok|FAIL)'
 
-lens-bench: ## Test every lens on claim sets with known answers (../shared/data)
-	$(GO) run ./tests/bench lens
+lens-bench: ## Test every lens on claim sets with known answers, generated and in DATASETS
+	$(GO) run ./tests/bench lens -data '$(DATASETS)'
 
-test-jobs: ## Run the job files in docs/examples/jobs on their real data (../shared/data), which takes minutes
-	$(GO) test -count=1 -timeout 30m -v ./tests/jobs -data '$(abspath ../shared/data)'
+test-jobs: ## Run the job files in docs/examples/jobs on their real data in DATASETS, which takes minutes
+	$(GO) test -count=1 -timeout 30m -v ./tests/jobs -data '$(abspath $(DATASETS))'
 
 compat: ## Check that programs written against the released versions keep working
 	scripts/compat.sh

@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/tests/bench/backupdrill"
 	"github.com/stemedb/stemedb/tests/bench/clusterbench"
+	"github.com/stemedb/stemedb/tests/bench/datasets"
 	"github.com/stemedb/stemedb/tests/bench/harness"
 	"github.com/stemedb/stemedb/tests/bench/heavybench"
 	"github.com/stemedb/stemedb/tests/bench/importbench"
@@ -47,6 +48,7 @@ var benchmarks = []benchmark{
 	{"lens", "[FOLDER…]", "how often each lens finds the known answer", lensbench.Command},
 	{"backup-drill", "", "backups under load, and a restore as a new cluster", backupdrill.Command},
 	{"write-gap", "", "the longest time without an acknowledged write, on a cluster that is running", writegap.Command},
+	{"data", "[SET…]", "no benchmark: it fetches the public data that some of them need", datasets.Command},
 }
 
 func main() {

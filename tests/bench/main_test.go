@@ -19,6 +19,8 @@ func TestCommandLinesThatMeasureNothing(t *testing.T) {
 		"peers -only reads write": {2, `unexpected argument "write"`},
 		"peers -nodes 2":          {2, "must be 1 or 3"},
 		"cluster -only all":       {2, "-only all"},
+		"data":                    {2, "-into"},
+		"data airport":            {2, "not one of the sets airports,"},
 		"table":                   {2, "-data"},
 		"recall":                  {2, "locomo10.json"},
 		"recall no-such-folder":   {1, "bench recall: open no-such-folder"},

@@ -21,7 +21,7 @@ func Command(flags *flag.FlagSet) harness.Run {
 		if _, err := os.Stat(*data); err == nil {
 			return reportCollected(*data)
 		}
-		fmt.Printf("skipped: the claim sets are not at %s (--data names another folder)\n", *data)
+		fmt.Printf("skipped: the claim sets are not at %s (make datasets fetches them, and -data names another folder)\n", *data)
 		return nil
 	}
 }

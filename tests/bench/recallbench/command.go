@@ -50,7 +50,7 @@ func Command(flags *flag.FlagSet) harness.Run {
 	embeddingURL := flags.String("embedding-url", "", "also search by meaning, with this service")
 	return func(ctx context.Context) error {
 		if flags.NArg() != 1 {
-			return cli.UsageError("give the folder that holds locomo10.json, as in make bench-recall LOCOMO=../LoCoMo/data")
+			return cli.UsageError("give the folder that holds locomo10.json, which make datasets fetches")
 		}
 		return run(ctx, setup, flags.Arg(0), *embeddingURL)
 	}
