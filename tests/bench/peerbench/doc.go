@@ -14,7 +14,8 @@
 //     new cluster and ends by killing and deleting it, so one system's background
 //     work never runs during another's turn.
 //   - One HTTP client sends the same values to all of them. Writes are signed and
-//     encoded before the clock starts.
+//     encoded before the clock starts. Each version of StemeDB gets its batches in the
+//     form that its own Go client sends.
 //   - After each load the cluster finishes what it has put off, such as search
 //     indexing, and that counts towards the processor time of the load. Searches wait
 //     for the index meanwhile, so that it does not pause.

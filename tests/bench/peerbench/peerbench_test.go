@@ -10,6 +10,7 @@ import (
 	"strings"
 	"testing"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 )
 
@@ -114,6 +115,28 @@ func TestAFailureWithStatus200IsNoAcknowledgement(t *testing.T) {
 		server.Close()
 		if err == nil || !strings.Contains(err.Error(), answer) {
 			t.Errorf("%s: got %v", answer, err)
+		}
+	}
+}
+
+func TestBatchesHaveTheFormThatTheNodeOffers(t *testing.T) {
+	claim, err := loadtest.SignedClaims(32)
+	if err != nil {
+		t.Fatal(err)
+	}
+	records, err := (&dataset{claim: claim}).slice(0, 2)
+	if err != nil {
+		t.Fatal(err)
+	}
+	for offer, want := range map[string]string{"": v1.MediaNDJSON, v1.MediaNDJSON + ", " + v1.MediaClaims: v1.MediaClaims} {
+		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, _ *http.Request) {
+			w.Header().Set(v1.HeaderAcceptPost, offer)
+			io.WriteString(w, records[1].hash.String())
+		}))
+		s, err := negotiate(t.Context(), endpoint{server.Client(), server.URL}, records)
+		server.Close()
+		if got := s.write(records).mediaType; err != nil || got != want {
+			t.Errorf("after the offer %q, a batch is %s (%v), want %s", offer, got, err, want)
 		}
 	}
 }

@@ -2,29 +2,45 @@ package peerbench
 
 import (
 	"context"
+	"net/http"
+	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
 )
 
 // stemedb stores each record as a signed claim, and reads it by its hash.
-type stemedb struct{}
+type stemedb struct {
+	canonical bool // batches are canonical bytes instead of JSON
+}
 
 // notAccepted are the statuses of claims that no answer would count.
 var notAccepted = []string{`"status":"refused"`, `"status":"quarantined"`}
 
 func (stemedb) schema() []request { return nil }
 
-func (stemedb) write(records []record) request {
+func (s stemedb) write(records []record) request {
 	lastHash := records[len(records)-1].hash.String()
 	if len(records) == 1 {
 		return request{path: "/v1/assert", body: records[0].encoded, want: lastHash, faults: notAccepted}
 	}
-	var lines []byte
+	batch := request{path: "/v1/assert/batch", mediaType: v1.MediaNDJSON, want: lastHash, faults: notAccepted}
 	for _, r := range records {
-		lines = append(append(lines, r.encoded...), '\n')
+		if s.canonical {
+			batch.mediaType, batch.body = v1.MediaClaims, r.claim.AppendLine(batch.body, "")
+		} else {
+			batch.body = append(append(batch.body, r.encoded...), '\n')
+		}
 	}
-	return request{path: "/v1/assert/batch", body: lines, mediaType: v1.MediaNDJSON, want: lastHash, faults: notAccepted}
+	return batch
+}
+
+// negotiate chooses the form of batches as the Go client does: by what the answer to a batch of JSON offers.
+func negotiate(ctx context.Context, node endpoint, records []record) (s stemedb, err error) {
+	batch := s.write(records)
+	batch.noteHeader = func(h http.Header) { s.canonical = strings.Contains(h.Get(v1.HeaderAcceptPost), v1.MediaClaims) }
+	err = node.send(ctx, batch)
+	return s, err
 }
 
 func (stemedb) read(r record) request {

@@ -49,11 +49,12 @@ type status struct {
 // request is a POST if it has a body, and a GET otherwise. Answers are searched
 // rather than decoded, because the client shares its processors with the nodes.
 type request struct {
-	path      string
-	body      []byte
-	mediaType string   // of the body; empty means JSON
-	want      string   // is in a good answer
-	faults    []string // are not
+	path       string
+	body       []byte
+	mediaType  string            // of the body; empty means JSON
+	want       string            // is in a good answer
+	faults     []string          // are not
+	noteHeader func(http.Header) // if set, it is shown the header of the answer
 }
 
 // endpoint is the HTTP port of a node.
@@ -89,6 +90,9 @@ func (e endpoint) fetch(ctx context.Context, r request) ([]byte, error) {
 		return nil, err
 	}
 	defer resp.Body.Close()
+	if r.noteHeader != nil {
+		r.noteHeader(resp.Header)
+	}
 	answer, err := io.ReadAll(resp.Body)
 	if err != nil {
 		return nil, err

@@ -83,7 +83,12 @@ func warmUp(ctx context.Context, t *turn) error {
 	if err != nil {
 		return err
 	}
-	_, err = t.measure(ctx, l)
+	if _, err = t.measure(ctx, l); err != nil {
+		return err
+	}
+	if _, ours := t.cluster.protocol.(stemedb); ours {
+		t.cluster.protocol, err = negotiate(ctx, t.cluster.nodes[t.cluster.leader], t.data.records[:batch])
+	}
 	return err
 }
 
