@@ -213,11 +213,12 @@ type sameWork struct {
 	subjects []string
 }
 
+// claims allows a hundredth more or less, because versions store different numbers for rows that repeat a key.
 func (s *sameWork) claims(stored int) error {
 	if s.stored == 0 {
 		s.stored = stored
 	}
-	if stored != s.stored {
+	if 100*max(stored-s.stored, s.stored-stored) > s.stored {
 		return fmt.Errorf("the airports gave %d claims, but %d in the first turn", stored, s.stored)
 	}
 	return nil

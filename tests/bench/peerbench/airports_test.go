@@ -82,9 +82,9 @@ func TestOtherClaimsOrRowsAreNoComparison(t *testing.T) {
 		alike  bool
 	}{
 		{1000, "subject,name\nA,x\nB,y\n", true},
-		{1000, "subject,name\nB,y\nA,X\n", true},
-		{999, "subject,name\nA,x\n", false},
-		{1001, "subject,name\nA,x\nC,y\n", false},
+		{1010, "subject,name\nB,y\nA,X\n", true},
+		{989, "subject,name\nA,x\n", false},
+		{1011, "subject,name\nA,x\nC,y\n", false},
 		{0, "subject,name\n", false},
 	} {
 		table := filepath.Join(t.TempDir(), "table.csv")

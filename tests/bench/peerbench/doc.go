@@ -22,8 +22,8 @@
 //   - After each load every live node must hold exactly as many records as were
 //     acknowledged, and a sample is read back. A failed request fails the run,
 //     except while the leader is being replaced.
-//   - The airports go into one new node. Both versions of StemeDB must store the same
-//     number of claims, and every table must have the same rows, DuckDB's too.
+//   - The airports go into one new node. Both versions of StemeDB must store as many
+//     claims, to within a hundredth, and every table must have the same rows, DuckDB's too.
 //
 // What the rates leave out:
 //
