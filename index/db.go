@@ -81,6 +81,7 @@ type DB struct {
 	imported      importedSources
 	firstClaims   scope.Memory
 	importedParts importedParts
+	aliases       newestAliases
 
 	// writable ends when the file system has refused a flush for good.
 	writable context.Context

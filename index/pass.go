@@ -50,7 +50,7 @@ type cursors struct {
 type family struct {
 	known   *uint64
 	keys    *viewKeys
-	aliases heldAliases
+	aliases *heldAliases
 
 	mu sync.Mutex
 	// idle are the passes of forks that were closed. They have their memory, but no iterators.
@@ -93,7 +93,7 @@ func (v *View) Fork() io.Closer {
 func (v *View) ownFamily() *family {
 	v.Keys() // which a view of the past works out on first use
 	if !v.belongsTo(v.family) {
-		v.family = &family{known: v.known, keys: v.keys}
+		v.family = &family{known: v.known, keys: v.keys, aliases: v.aliasesToShare()}
 	}
 	return v.family
 }

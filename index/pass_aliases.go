@@ -4,7 +4,9 @@ import (
 	"bytes"
 	"slices"
 	"sort"
+	"sync"
 	"sync/atomic"
+	"weak"
 
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -19,10 +21,34 @@ const (
 	maxHeldAliases    = 250_000
 )
 
-// heldAliases is shared by the passes of a family.
+// heldAliases is shared by the passes of a family, and by the families of the newest state.
 type heldAliases struct {
 	lookups atomic.Int64
 	all     atomic.Pointer[aliasTable]
+}
+
+// newestAliases finds the heldAliases of the newest state while any pass has them, so that work in short
+// steps, each with a view of its own, does not start from nothing again and again.
+type newestAliases struct {
+	sync.Mutex
+	of   *head
+	held weak.Pointer[heldAliases]
+}
+
+// aliasesToShare returns the heldAliases for a new family.
+func (v *View) aliasesToShare() *heldAliases {
+	if v.known != nil || v.keys != nil || v.head != v.db.head.Load() {
+		return new(heldAliases)
+	}
+	newest := &v.db.aliases
+	newest.Lock()
+	defer newest.Unlock()
+	held := newest.held.Value()
+	if held == nil || newest.of != v.head {
+		held = new(heldAliases)
+		newest.of, newest.held = v.head, weak.Make(held)
+	}
+	return held
 }
 
 // aliasTable has the keys of aboutAlias, and those of aboutCanonical.
@@ -54,7 +80,7 @@ func (v *View) noteAliasLookup() error {
 	if v.pass == nil || v.pass.known != v.known || v.heldAliases(aboutAlias) != nil {
 		return nil
 	}
-	held := &v.pass.family.aliases
+	held := v.pass.family.aliases
 	lookups := int(held.lookups.Add(1))
 	if lookups < leastAliasLookups || lookups&(lookups-1) != 0 || aliasesPerLookup*lookups >= 2*maxHeldAliases {
 		return nil

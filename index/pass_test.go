@@ -186,6 +186,14 @@ func TestAPassHoldsAllAliasesOnceThatIsCheaper(t *testing.T) {
 		succeed(t, other.Close())
 		succeed(t, fork.Close())
 	}
+
+	// Another view of the newest state finds them too, until that changes.
+	for _, want := range []string{"true", "false"} {
+		v := s.viewAt(0)
+		succeed(t, v.ReadAhead(nil))
+		expect(t, printed(v.heldAliases(aboutAlias) != nil), want)
+		s.store(&assertion.Alias{Name: want, Canonical: name(0)})
+	}
 }
 
 func TestTheNamesOfAliases(t *testing.T) {

@@ -11,7 +11,8 @@
 //   - The last counts by verdict and reports on sources, for reads that cannot wait (kept.go). They
 //     are counted again in the background until Tracker.StopCounting.
 //   - The schema of the table, and the one rule that turns an answer into a typed cell (table_types.go).
-//   - Passes over many entities, which resolve batches side by side and keep their order (pass.go).
+//   - Passes over many entities, which read ahead for each batch, resolve batches side by side, and keep
+//     their order (pass.go).
 //
 // The invariants of package query apply, except that a table and a report take as long as their
 // entities need.
