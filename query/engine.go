@@ -181,10 +181,7 @@ func Run[Request, Response any](ctx context.Context, e *Engine, o Options, read 
 	if err != nil {
 		return out, err
 	}
-	e.reads.Add(1)
-	if x := e.search.Load(); x != nil {
-		x.NoteRead()
-	}
+	e.NoteRead()
 	ctx, span := tracing.Start(ctx, e.tracer, "resolve")
 	defer func() {
 		err = errors.Join(err, r.View.Close())
@@ -199,6 +196,14 @@ func Run[Request, Response any](ctx context.Context, e *Engine, o Options, read 
 		out.Claims, err = r.ClaimsBehind(request, out.Response)
 	}
 	return out, err
+}
+
+// NoteRead counts a read of a client, or a row of a long one, so that background work gives way to it.
+func (e *Engine) NoteRead() {
+	e.reads.Add(1)
+	if x := e.search.Load(); x != nil {
+		x.NoteRead()
+	}
 }
 
 // Reads counts the calls of Run.

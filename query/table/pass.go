@@ -138,6 +138,9 @@ func (b *batch[T]) run(r query.Reader, ahead reading, work func(query.Reader, st
 		b.err = readAheadAll(r, ahead.ask, b.names, ahead.predicates)
 	}
 	for i := 0; i < len(b.names) && b.err == nil; i++ {
+		if !r.Background {
+			r.Engine.NoteRead()
+		}
 		b.results[i], b.err = work(r, b.names[i])
 		b.err = cmp.Or(b.err, r.Step())
 	}

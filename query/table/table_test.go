@@ -157,3 +157,11 @@ func TestATableOfMatchedRecordsHasEachRowOnce(t *testing.T) {
 		t.Errorf("the page has %s of %d rows", querytest.AsJSON(got.rows), got.Total)
 	}
 }
+
+func TestEachRowOfATableCountsAsAReadThatBackgroundWorkGivesWayTo(t *testing.T) {
+	f := tracking(querytest.Empty(t))
+	f.Lakes(300)
+	if rows, reads := len(f.table(table.TableRequest{}).rows), f.Engine.Reads(); rows != 300 || reads < 300 {
+		t.Errorf("%d rows have counted as %d reads", rows, reads)
+	}
+}
