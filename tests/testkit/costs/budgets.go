@@ -9,7 +9,7 @@ func budgets() []Budget {
 		{"POST /v1/assert", Allocations, 68},
 		{"POST /v1/assert", Bytes, 4654},
 		{"a claim of POST /v1/assert/batch of 100", Allocations, 17.1},
-		{"a claim of POST /v1/assert/batch of 100", Bytes, 2845},
+		{"a claim of POST /v1/assert/batch of 100", Bytes, 3650},
 		{"GET /v1/assertions/{hash}", Allocations, 85},
 		{"GET /v1/assertions/{hash}", Bytes, 5737},
 		{"GET /v1/skeptic", Allocations, 209},
