@@ -149,3 +149,32 @@ func TestABuildThatFailsOrStallsEndsTheWaiting(t *testing.T) {
 		}
 	})
 }
+
+func TestARequestDoesNotTakeABuildFromBeforeItsWrite(t *testing.T) {
+	withNode(t, 300*time.Millisecond, func(t *testing.T, f *fixture) {
+		errs := make(chan error, 2)
+		for logIndex := range uint64(2) { // the second sits out the first one's build, and starts its own
+			go func() { errs <- f.ask(logIndex) }()
+			synctest.Wait()
+		}
+		first := <-errs
+		synctest.Wait()
+		if err := errors.Join(first, f.ask(2), <-errs); err != nil || f.builds.Load() != 3 {
+			t.Errorf("%d builds: %v", f.builds.Load(), err)
+		}
+	})
+}
+
+func TestARequestDoesWithoutAPartThatHasNoDiskSpace(t *testing.T) {
+	withNode(t, time.Millisecond, func(t *testing.T, f *fixture) {
+		f.fail = func() error { return cluster.ErrDiskSpace }
+		ctx := f.Serve(t.Context())
+		if err := errors.Join(Need(ctx, Search, 1), Need(ctx, Search, 1)); err != nil || Gates(ctx, Search) || f.builds.Load() != 1 {
+			t.Errorf("%d builds: %v", f.builds.Load(), err)
+		}
+		f.fail = func() error { return nil }
+		if err := f.ask(1); err != nil || f.builds.Load() != 2 {
+			t.Errorf("with space again, %d builds: %v", f.builds.Load(), err)
+		}
+	})
+}

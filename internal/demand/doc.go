@@ -12,7 +12,8 @@
 // # Invariants
 //
 //   - Need returns nil only if the part is complete for the state that the request reads. The one
-//     exception is a request that has sat out two builds because others keep writing.
+//     exception is a part that is waived, for which Gates is false afterwards.
+//   - One request waits for at most two builds of a part for one state.
 //   - On a node that keeps the parts current, requests wait for each part until it has been complete once.
 //   - A request is not asked to come back for a build that has stopped making progress.
 //

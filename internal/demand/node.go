@@ -51,17 +51,18 @@ type offer struct {
 	Work
 	// settled says that it has been complete since the node began to keep it current.
 	settled atomic.Bool
-	// The Node's lock guards these. complete is the log index of the last build that succeeded.
+	// The Node's lock guards these. complete is the log index of the last build that succeeded, and
+	// wanted the highest that a request has asked for.
 	complete *uint64
+	wanted   uint64
 	running  *build
 }
 
 // build is one call of Work.Build. The Node's lock guards it.
 type build struct {
-	ended chan struct{}
-	err   error
-	// repeated says that a request has waited for the build before this one too.
-	repeated bool
+	logIndex uint64
+	ended    chan struct{}
+	err      error
 	// progress has been the same since a time.
 	progress string
 	since    time.Time
@@ -102,19 +103,20 @@ func (n *Node) Stop() {
 }
 
 // join returns the build to wait for, which it starts if none runs. It returns nil if the part is complete.
-func (n *Node) join(o *offer, logIndex uint64, repeated bool) (*build, error) {
+func (n *Node) join(o *offer, logIndex uint64) (*build, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	o.wanted = max(o.wanted, logIndex)
 	switch {
 	case o.complete != nil && *o.complete >= logIndex:
 		return nil, nil
 	case n.ctx.Err() != nil:
 		return nil, cluster.ErrStopping
 	case o.running == nil:
-		o.running = &build{ended: make(chan struct{}), since: time.Now()}
-		n.building.Go(func() { n.run(o, logIndex) })
+		b := &build{logIndex: o.wanted, ended: make(chan struct{}), since: time.Now()}
+		o.running = b
+		n.building.Go(func() { n.run(o, b.logIndex) })
 	}
-	o.running.repeated = o.running.repeated || repeated
 	return o.running, nil
 }
 

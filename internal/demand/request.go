@@ -2,12 +2,14 @@ package demand
 
 import (
 	"context"
+	"errors"
 	"fmt"
-	"slices"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 )
 
@@ -16,7 +18,7 @@ type requestKey struct{}
 // request is what the context of a request knows.
 type request struct {
 	node   *Node
-	waived []Part
+	waived [parts]atomic.Bool
 	needs  [parts]need
 }
 
@@ -30,13 +32,24 @@ type need struct {
 
 // Serve returns the context for one request. It does without the parts that are waived.
 func (n *Node) Serve(ctx context.Context, waived ...Part) context.Context {
-	return context.WithValue(ctx, requestKey{}, &request{node: n, waived: waived})
+	ctx = context.WithValue(ctx, requestKey{}, &request{node: n})
+	for _, part := range waived {
+		Waive(ctx, part)
+	}
+	return ctx
+}
+
+// Waive makes a request use a part as it is from now on, as on a server.
+func Waive(ctx context.Context, part Part) {
+	if r, ok := ctx.Value(requestKey{}).(*request); ok {
+		r.waived[part].Store(true)
+	}
 }
 
 // gated returns nil unless a request has to wait for a part.
 func gated(ctx context.Context, part Part) (*request, *offer) {
 	r, _ := ctx.Value(requestKey{}).(*request)
-	if r == nil || slices.Contains(r.waived, part) {
+	if r == nil || r.waived[part].Load() {
 		return nil, nil
 	}
 	o := r.node.offered[part].Load()
@@ -62,7 +75,8 @@ func Gates(ctx context.Context, part Part) bool {
 
 // Need returns nil when a part is complete for the state at a log index. If that takes long, a request
 // with a deadline is refused with the code building while the work goes on. One without a deadline has
-// begun its response and cannot be repeated, so it waits to the end.
+// begun its response and cannot be repeated, so it waits to the end. A part that cannot be stored for
+// lack of disk space is waived.
 func Need(ctx context.Context, part Part, logIndex uint64) error {
 	_, _, err := Result(ctx, part, logIndex, func() (any, error) { return nil, nil })
 	return err
@@ -79,7 +93,10 @@ func Result[T any](ctx context.Context, part Part, logIndex uint64, read func() 
 	need.Lock()
 	defer need.Unlock()
 	if !need.met || need.logIndex < logIndex {
-		if err := r.node.await(ctx, o, logIndex); err != nil {
+		if err := r.node.await(ctx, o, logIndex); errors.Is(err, cluster.ErrDiskSpace) {
+			Waive(ctx, part)
+			return result, false, nil
+		} else if err != nil {
 			return result, true, err
 		}
 		need.met, need.logIndex, need.result = true, logIndex, nil
@@ -94,8 +111,12 @@ func Result[T any](ctx context.Context, part Part, logIndex uint64, read func() 
 }
 
 func (n *Node) await(ctx context.Context, o *offer, logIndex uint64) error {
+	b, err := n.join(o, logIndex)
+	if b == nil {
+		return err
+	}
 	hold := n.hold
-	if n.keeps() {
+	if n.keeps() || b.logIndex < logIndex { // others are writing, so it would need a still later state if it came back
 		hold = n.keptHold
 	}
 	deadline, repeatable := ctx.Deadline()
@@ -104,19 +125,17 @@ func (n *Node) await(ctx context.Context, o *offer, logIndex uint64) error {
 	}
 	looks := time.NewTicker(hold)
 	defer looks.Stop()
-	for repeated := false; ; {
-		b, err := n.join(o, logIndex, repeated)
-		if b == nil {
-			return err
-		}
+	for {
 		select {
 		case <-ctx.Done():
 			return ctx.Err()
 		case <-b.ended:
-			if b.err != nil || b.repeated {
+			if b.err != nil {
 				return b.err
 			}
-			repeated = true
+			if b, err = n.join(o, logIndex); b == nil {
+				return err
+			}
 		case <-looks.C:
 			if progress, stalled := n.look(o, b); stalled {
 				return &fault.Error{Code: v1.CodeTimeout, Detail: fmt.Sprintf("%s, and that has not changed for %v", progress, n.stall),

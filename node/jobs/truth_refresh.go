@@ -82,6 +82,9 @@ func (l *learner) outdated(view *index.View) (bool, error) {
 		}
 		since, bySource = l.model.Index, l.model.BySource()
 	}
+	if _, unveiled, err := view.Unveiled(since); unveiled || err != nil {
+		return unveiled, err
+	}
 	events, _, err := view.Records(assertion.EndOf(since), 1, taught...)
 	return len(events) > 0 || !bySource && view.Format() >= truth.SourcesFormat, err
 }

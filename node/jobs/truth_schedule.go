@@ -132,6 +132,7 @@ func (t *Truth) refresh(ctx context.Context, busy bool) error {
 }
 
 // Complete returns when the log has the model of the node's present state, which it learns at full speed.
+// It returns cluster.ErrDiskSpace if a model is due and could not be written.
 func (t *Truth) Complete(ctx context.Context) error {
 	t.waiting.Add(1)
 	defer t.waiting.Add(-1)
@@ -149,6 +150,9 @@ func (t *Truth) Complete(ctx context.Context) error {
 		}
 		if outdated, err := t.outdated(view); err != nil || !outdated {
 			return errors.Join(err, view.Close())
+		}
+		if !t.node.HasSpace() {
+			return errors.Join(cluster.ErrDiskSpace, view.Close())
 		}
 		// A large model is written even if it says nothing new, so that the next process finds it current.
 		return t.learn(ctx, view, true, view.Count() >= truthLarge)

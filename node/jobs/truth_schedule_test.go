@@ -2,6 +2,7 @@ package jobs
 
 import (
 	"context"
+	"errors"
 	"log/slog"
 	"testing"
 	"testing/synctest"
@@ -9,8 +10,10 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/lens/truth"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/indextest"
 )
 
 // leader is a Node on a history, and its Foreground.
@@ -20,12 +23,13 @@ type leader struct {
 	models   int
 	occupied func() bool
 	misses   uint64
+	full     bool
 	// claims is what it says that it has.
 	claims uint64
 }
 
 func (l *leader) Leads() bool                   { return true }
-func (l *leader) HasSpace() bool                { return true }
+func (l *leader) HasSpace() bool                { return !l.full }
 func (l *leader) Claims() uint64                { return l.claims }
 func (l *leader) View() (*index.View, error)    { return l.log.DB.View() }
 func (l *leader) Occupied(context.Context) bool { return l.occupied() }
@@ -111,4 +115,34 @@ func TestLearningStandsStillWhileTheNodeIsOccupied(t *testing.T) {
 			}
 		}
 	})
+}
+
+func TestNoModelIsLearntWithoutDiskSpace(t *testing.T) {
+	l := disputedHills(t)
+	l.full = true
+	learning := l.newTruth()
+	if err := learning.Complete(t.Context()); !errors.Is(err, cluster.ErrDiskSpace) || learning.steps.Load() > 0 {
+		t.Errorf("%s: %v", learning.Progress(), err)
+	}
+}
+
+func TestAModelFromDuringAPublicationIsOutdatedByItsEnd(t *testing.T) {
+	h, stage := newHistory(t), assertion.Hash{1}
+	h.raiseFormat(index.SliceFormat)
+	h.write(indextest.Staged(stage, &assertion.Alias{Name: "knoll", Canonical: "hill"},
+		&assertion.Settlement{Subject: "hill", Predicate: "height", Value: new(assertion.Text("9 m")), Reason: "a test"},
+		&assertion.Settlement{Subject: "dune", Predicate: "height", Value: new(assertion.Text("2 m")), Reason: "a test"})...)
+	h.write(indextest.Publishing(stage))
+	l := learner{at: time.Now(), bySource: true}
+	for range 10 { // slices that store one record each
+		if h.view().Horizon() < h.log.Entries {
+			l.index = h.log.Entries
+		}
+		if _, err := h.log.Slice(12); err != nil {
+			t.Fatal(err)
+		}
+	}
+	if outdated, err := l.outdated(h.view()); l.index == 0 || !outdated || err != nil {
+		t.Errorf("learnt at log index %d of %d: outdated %t, %v", l.index, h.log.Entries, outdated, err)
+	}
 }
