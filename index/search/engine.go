@@ -27,6 +27,9 @@ type engine struct {
 // openEngine does not verify the checksums of the files; scrub does.
 func (x *Index) openEngine(ctx context.Context, dir string) (*engine, error) {
 	set, err := segments.Open(dir, x.newThrottle(ctx, x.awaited).Step)
+	if segments.Exhausted(err) {
+		return nil, fmt.Errorf("open the search index: %w", err)
+	}
 	if err != nil {
 		return nil, fmt.Errorf("%w: %w", errUnusable, err)
 	}
@@ -44,8 +47,8 @@ func (e *engine) health() error {
 // explain says what an error of saving means for the index.
 func explain(err error) error {
 	switch {
-	case err == nil:
-		return nil
+	case err == nil, segments.Exhausted(err):
+		return err
 	case errors.Is(err, segments.ErrDamaged):
 		return fmt.Errorf("%w: %w", errUnusable, err)
 	}

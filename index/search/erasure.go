@@ -8,6 +8,7 @@ import (
 
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/search/embedding"
+	"github.com/stemedb/stemedb/index/search/segments"
 	"github.com/stemedb/stemedb/internal/ownfiles"
 )
 
@@ -90,6 +91,9 @@ func (x *Index) startStandIn(ctx context.Context, wasOpen bool) error {
 		if err = errors.Join(err, f.open.inspect(f.readCheckpoint)); err != nil {
 			err = errors.Join(err, f.open.Close())
 		}
+	}
+	if segments.Exhausted(err) {
+		return err
 	}
 	if err != nil && ctx.Err() == nil {
 		x.config.Logger.Warn("the search index from before an erasure cannot be used, so searches must wait for the new one", "error", err.Error())

@@ -50,6 +50,9 @@ func (s *Set) readManifest() error {
 	s.current.Note, s.lastFile = m.Note, m.LastFile
 	for _, listed := range m.Segments {
 		segment, err := openSegment(s.folder, listed.Name)
+		if Exhausted(err) {
+			return fmt.Errorf("%s: %w", listed.Name, err)
+		}
 		if err != nil {
 			return fmt.Errorf("%w: %s: %w", ErrDamaged, listed.Name, err)
 		}

@@ -12,6 +12,7 @@ import (
 	"os"
 	"sort"
 	"sync/atomic"
+	"syscall"
 
 	"github.com/blevesearch/mmap-go"
 )
@@ -31,6 +32,11 @@ const (
 
 // ErrDamaged means that a file is missing, or does not hold what was written.
 var ErrDamaged = errors.New("a file of the index is damaged")
+
+// Exhausted reports whether an error is a lack of file descriptors or mappings, which says nothing about the files.
+func Exhausted(err error) bool {
+	return errors.Is(err, syscall.EMFILE) || errors.Is(err, syscall.ENFILE) || errors.Is(err, syscall.ENOMEM)
+}
 
 // checksums are not those of version 0.3, which therefore deletes our segments as damaged ones of its own.
 var checksums = crc32.MakeTable(crc32.Castagnoli)
