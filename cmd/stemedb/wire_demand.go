@@ -60,7 +60,7 @@ func (p *process) onDemand(next http.Handler) http.Handler {
 		switch path := r.URL.Path; {
 		case strings.HasPrefix(path, "/console"), strings.HasPrefix(path, mcp.Path), path == "/v1/watch":
 			p.demand.Keep()
-		case path == "/v1/query" && r.Header.Get(localnode.HeaderNoSuggestions) != "":
+		case (path == "/v1/query" || strings.HasPrefix(path, "/v1/concepts/")) && r.Header.Get(localnode.HeaderNoSuggestions) != "":
 			waived = append(waived, demand.Search)
 		}
 		next.ServeHTTP(w, r.WithContext(p.demand.Serve(r.Context(), waived...)))

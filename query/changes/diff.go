@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/demand"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
@@ -93,6 +94,7 @@ func Diff(ctx context.Context, e *query.Engine, o query.Options, d DiffRequest) 
 	before := after
 	before.At = d.From
 	if d.Axis == AxisKnown {
+		demand.Waive(ctx, demand.Truth) // a model that is learnt now would change only the later answers
 		if before, err = open("from", d.From, true); err != nil {
 			return out, err
 		}

@@ -37,7 +37,7 @@ type answerCensus struct {
 // Verdicts counts the cells of the table. The Tracker's disputeList has the counts of all subjects in
 // the present state. Any others are made from the table itself.
 func (t *Tracker) Verdicts(r query.Reader, req VerdictsRequest) (out *v1.VerdictsResponse, err error) {
-	if err := r.NeedTruthFor(query.ParsedDefaultLens, nil); err != nil { // a count in the background does not ask for it
+	if err := r.NeedTruthFor(query.ParsedDefaultLens, nil); err != nil { // a count in the background would wait for it without telling the progress
 		return nil, err
 	}
 	prefix := cmp.Or(req.Prefix, r.Scope)
