@@ -18,7 +18,9 @@ const (
 	// leastAliasLookups is after how many they first consider it. They do so again after twice as many.
 	leastAliasLookups = 256
 	aliasesPerLookup  = 4
-	maxHeldAliases    = 250_000
+	// A record takes about heldAliasBytes, and twice the length of its names.
+	heldAliasBytes    = 400
+	maxHeldAliasBytes = 32 << 20
 )
 
 // heldAliases is shared by the passes of a family, and by the families of the newest state.
@@ -82,28 +84,29 @@ func (v *View) noteAliasLookup() error {
 	}
 	held := v.pass.family.aliases
 	lookups := int(held.lookups.Add(1))
-	if lookups < leastAliasLookups || lookups&(lookups-1) != 0 || aliasesPerLookup*lookups >= 2*maxHeldAliases {
+	if lookups < leastAliasLookups || lookups&(lookups-1) != 0 || aliasesPerLookup*lookups >= 2*maxHeldAliasBytes/heldAliasBytes {
 		return nil
 	}
-	table, err := v.readAliases(min(aliasesPerLookup*lookups, maxHeldAliases))
+	table, err := v.readAliases(aliasesPerLookup*lookups, maxHeldAliasBytes)
 	if table != nil {
 		held.all.Store(table)
 	}
 	return err
 }
 
-// readAliases returns nil if there are more than so many records.
-func (v *View) readAliases(most int) (*aliasTable, error) {
+// readAliases returns nil if there are more than so many records, or if they need more bytes than there is room for.
+func (v *View) readAliases(most, room int) (*aliasTable, error) {
 	var names, canonicals []string
 	prefix := lookup(aboutAlias)
 	err := v.db.groups(v.snapshot, prefix, seqLen+len(zero), func(k, _ []byte) (bool, error) {
 		name, canonical, _ := bytes.Cut(k[len(prefix):len(k)-seqLen-len(zero)], zero)
-		if names, canonicals = append(names, string(name)), append(canonicals, string(canonical)); len(names) > most {
+		room -= heldAliasBytes + 2*(len(name)+len(canonical))
+		if names, canonicals = append(names, string(name)), append(canonicals, string(canonical)); len(names) > most || room < 0 {
 			return false, errStop
 		}
 		return false, nil
 	})
-	if err != nil || len(names) > most {
+	if err != nil || len(names) > most || room < 0 {
 		return nil, err
 	}
 	records, err := all[*assertion.Alias](v, prefix)

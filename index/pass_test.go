@@ -196,6 +196,16 @@ func TestAPassHoldsAllAliasesOnceThatIsCheaper(t *testing.T) {
 	}
 }
 
+func TestHeldAliasesAreBoundedByTheirBytes(t *testing.T) {
+	for length, fits := range map[int]bool{100: true, 500: false} {
+		s := newLedger(t)
+		s.store(&assertion.Alias{Name: fmt.Sprintf("%0*d", length, 1), Canonical: fmt.Sprintf("%0*d", length, 2)})
+		table, err := s.viewAt(0).readAliases(1, maxHeldAliasBytes/20_000) // the share of one of that many records
+		succeed(t, err)
+		expect(t, printed(table != nil), printed(fits))
+	}
+}
+
 func TestTheNamesOfAliases(t *testing.T) {
 	s := newLedger(t)
 	expect(t, printed(s.viewAt(0).AliasNames("", "", 9)), "[]")
