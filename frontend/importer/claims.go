@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"encoding/json"
 	"errors"
 	"fmt"
@@ -110,11 +111,10 @@ func (p *Plan) cellClaims(row *table.Row, object field, shared *assertion.Assert
 		if claim.Object = column.object(value); p.mapper.mapping.ObjectColumn == "" {
 			claim.Predicate = object.name
 		}
-		if err = claim.Normalize(); err == nil {
-			err = claim.Validate()
-		}
-		if err != nil {
-			return err
+		if claim.Validate() != nil { // a valid claim is normal already, and to find that out is dear in most scripts
+			if err := cmp.Or(claim.Normalize(), claim.Validate()); err != nil {
+				return err
+			}
 		}
 		in.unsigned = append(in.unsigned, Unsigned{
 			Line: row.Line, Column: object.name, Source: source, Claim: claim, field: object, typedBy: column, kind: value.Type, cell: cell.Text,

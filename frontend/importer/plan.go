@@ -148,8 +148,8 @@ func (p *Plan) read(ctx context.Context) error {
 		return err
 	}
 	if p.kept != nil { // the reading must be that of the content that it is kept for
-		if content, err := p.file.Digest(); err != nil || content != p.content {
-			return cmp.Or(err, errChanged)
+		if err := p.checkContent(); err != nil {
+			return err
 		}
 	}
 	p.unread = false
@@ -248,6 +248,17 @@ func appendUpTo[T any](limit int, list, more []T) []T {
 
 var errChanged = errors.New("the file changed while it was being imported: import it again")
 
+// checkContent fails if the file no longer has the digest that records and memos will give for it.
+func (p *Plan) checkContent() error {
+	if p.content == "" {
+		return nil
+	}
+	if content, err := p.file.Digest(); err != nil || content != p.content {
+		return cmp.Or(err, errChanged)
+	}
+	return nil
+}
+
 // Each calls visit with what each row gives. Claims must be stored in this order.
 func (p *Plan) Each(ctx context.Context, visit func(MappedRow) error) error {
 	if err := p.read(ctx); err != nil {
@@ -283,10 +294,10 @@ func (p *Plan) Each(ctx context.Context, visit func(MappedRow) error) error {
 		}
 		return visit(row)
 	})
-	if err == nil && n != p.Claims {
-		return errChanged
+	if err != nil || n != p.Claims {
+		return cmp.Or(err, errChanged)
 	}
-	return err
+	return p.checkContent()
 }
 
 // sharedFields are the columns that all claims of a row draw on.

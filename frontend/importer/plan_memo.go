@@ -29,7 +29,7 @@ type reading struct {
 // readingFile returns where the reading of an input is kept. Its secret follows from the content, and from all
 // else that decides the reading and is not in the cluster. It is nil if readings are not kept for such an input.
 func (in *Input) readingFile(m *Mapping, keyring string, content [32]byte) (*sealed.File, error) {
-	if !in.Recall || in.Basis == nil || keyring == "" || m.Rename != nil {
+	if !in.Recall || in.Basis == nil || keyring == "" || m.Rename != nil || m.Timezone == "Local" { // which may be another zone next time
 		return nil, nil
 	}
 	with := map[string]*string{} // the JSON of a mapping lacks these parts

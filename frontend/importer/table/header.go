@@ -8,6 +8,7 @@ import (
 	"slices"
 	"strings"
 	"unicode"
+	"unicode/utf8"
 
 	"golang.org/x/text/unicode/norm"
 )
@@ -43,6 +44,29 @@ func foldedSet(names []string) map[string]bool {
 		set[foldName(name)] = true
 	}
 	return set
+}
+
+// letterLimit tells long values from names without folding them, which is dear in most scripts.
+type letterLimit int
+
+// mostLetters is how many letters a text can have that folds to the same as one of the names.
+// Folding drops no letter, and joins at most four characters into one.
+func mostLetters(names []string) (most letterLimit) {
+	for _, name := range names {
+		most = max(most, letterLimit(4*utf8.RuneCountInString(foldName(name))))
+	}
+	return most
+}
+
+func (l letterLimit) exceededBy(text string) bool {
+	for _, r := range text {
+		if unicode.IsLetter(r) {
+			if l--; l < 0 {
+				return true
+			}
+		}
+	}
+	return false
 }
 
 var errNoColumn = errors.New("there is no column")
@@ -114,10 +138,10 @@ func (t *Table) guessHeader(ctx context.Context, source rowSource, wanted []stri
 		candidates = rows[:1]
 	}
 	guess := headerGuess{row: firstWideRow(candidates)}
-	sought := foldedSet(wanted)
+	sought, letters := foldedSet(wanted), mostLetters(wanted)
 	for _, row := range candidates {
 		found := 0
-		for name := range foldedSet(row.texts()) {
+		for name := range foldedSet(slices.DeleteFunc(row.texts(), letters.exceededBy)) {
 			if sought[name] {
 				found++
 			}
@@ -194,21 +218,24 @@ func (t *Table) useHeader(header Row) error {
 }
 
 // headerSet recognises the header when it comes again, as in concatenated files.
-type headerSet map[string]bool
+type headerSet struct {
+	names   map[string]bool
+	letters letterLimit
+}
 
 func newHeaderSet(columns []string) headerSet {
 	set := foldedSet(columns)
 	delete(set, "")
-	return set
+	return headerSet{set, mostLetters(columns)}
 }
 
 func (h headerSet) matches(row Row) bool {
 	for _, cell := range row.Cells {
-		if cell.filled() && !h[foldName(cell.Text)] {
+		if cell.filled() && (h.letters.exceededBy(cell.Text) || !h.names[foldName(cell.Text)]) {
 			return false
 		}
 	}
-	return len(h) > 1 && len(newHeaderSet(row.texts())) == len(h)
+	return len(h.names) > 1 && len(newHeaderSet(row.texts()).names) == len(h.names)
 }
 
 func (t *Table) skipRepeatedHeader(row Row) error {
