@@ -32,7 +32,8 @@
 // AssertBatch stores claims in their order, however many there are. It sends one request at a
 // time, repeats a request as a whole, and sends nothing after one that has failed. Calls that run
 // concurrently have no order among each other. Once a node has offered to take canonical bytes,
-// batches are sent so instead of as JSON. That is cheaper, and changes no result.
+// batches are sent so instead of as JSON. That takes less time and stores the same claims.
+// It uses about as much of a quota.
 //
 // # Reading one's own writes
 //

@@ -11,8 +11,11 @@ import (
 )
 
 // jsonSurplus is about how much longer the JSON of a claim is than its canonical line. It is charged
-// too, so that a quota lasts for as many claims in either form.
-const jsonSurplus = 320
+// too, so that a quota lasts for about as many claims in either form.
+func jsonSurplus(a *assertion.Assertion) int64 {
+	const fixedFields, signature, vectorComponent, hash = 170, 150, 8, 33
+	return int64(fixedFields + signature*len(a.Signatures) + vectorComponent*len(a.Vector) + hash*len(a.DerivedFrom))
+}
 
 // AllReadCanonical reports whether every member is known to read canonical lines. An older one would
 // count them against the sender's circuit breaker, so clients are not invited to send them before.
@@ -31,8 +34,9 @@ func (w *Writer) AllReadCanonical(ctx context.Context) bool {
 func (w *write) readLine(line Line) (claim *assertion.Assertion, err error) {
 	var source []byte
 	if line.Canonical {
-		w.Bytes += jsonSurplus
-		claim, source, err = assertion.DecodeLine(line.Text)
+		if claim, source, err = assertion.DecodeLine(line.Text); err == nil {
+			w.Bytes += jsonSurplus(claim)
+		}
 	} else {
 		claim, err = assertion.DecodeJSON(line.Text)
 	}
