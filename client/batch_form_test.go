@@ -67,3 +67,28 @@ func TestCanonicalBytesAreSentOnlyWhereTheyAreWelcome(t *testing.T) {
 		})
 	}
 }
+
+func TestOnlyWhatIsLeftIsSentAgainAsJSON(t *testing.T) {
+	stored, stale := v1.BatchResult{Status: v1.StatusCreated}, v1.BatchResult{Status: v1.StatusRefused, Code: v1.CodeWorkStale}
+	node, asked := server(t, func(n int32, w http.ResponseWriter, r *http.Request) {
+		body, _ := io.ReadAll(r.Body)
+		switch {
+		case n == 1:
+			json.NewEncoder(w).Encode(v1.BatchResponse{Results: []v1.BatchResult{stored, stale}})
+		case r.Header.Get("Content-Type") == v1.MediaClaims:
+			problem(w, http.StatusUnsupportedMediaType, v1.CodeUnsupportedMediaType)
+		case bytes.Contains(body, []byte("first")):
+			t.Errorf("a stored claim was sent again: %s", body)
+		default:
+			json.NewEncoder(w).Encode(v1.BatchResponse{Results: []v1.BatchResult{stored}})
+		}
+	})
+	db := newClient(t, []string{node.URL})
+	db.form.offered.Store(true)
+	got, err := db.AssertBatch(t.Context(), []*assertion.Assertion{
+		{Subject: "first", Predicate: "p", Object: assertion.Number(1)}, {Subject: "second", Predicate: "p", Object: assertion.Number(1)},
+	})
+	if err != nil || asked.Load() != 3 || got.Results[0].Status != v1.StatusCreated || got.Results[1].Status != v1.StatusCreated || got.Results[1].Line != 2 {
+		t.Errorf("%+v, %v after %d requests", got, err, asked.Load())
+	}
+}

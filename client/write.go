@@ -1,8 +1,10 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"encoding/json"
+	"errors"
 	"fmt"
 	"net/http"
 	"slices"
@@ -34,24 +36,24 @@ func (c *Client) AssertJSON(ctx context.Context, body []byte) (*v1.AssertRespons
 // error means that the claims it names and those after them may not have been
 // stored; the results up to there are returned with it.
 func (c *Client) AssertBatch(ctx context.Context, claims []*assertion.Assertion) (*v1.BatchResponse, error) {
-	return c.assertBatch(ctx, claims, nil)
+	return c.assertBatch(ctx, claims, nil, true)
 }
 
 // AssertBatchWithSources is AssertBatch that also sends the texts that the source
 // hashes were made from, as AssertWithSource does for one claim.
 func (c *Client) AssertBatchWithSources(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string) (*v1.BatchResponse, error) {
 	if len(sources) > 0 && !c.namesRefused.Load() {
-		answer, err := c.assertBatch(ctx, claims, sources)
+		answer, err := c.assertBatch(ctx, claims, sources, true)
 		if err != nil || !slices.ContainsFunc(answer.Results, func(r v1.BatchResult) bool { return r.Code == assertion.CodeUnknownField }) {
 			return answer, err
 		}
 		// A node of version 0.1. Asking it again and again would open a circuit breaker.
 		c.namesRefused.Store(true)
 	}
-	return c.assertBatch(ctx, claims, nil)
+	return c.assertBatch(ctx, claims, nil, true)
 }
 
-func (c *Client) assertBatch(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string) (_ *v1.BatchResponse, err error) {
+func (c *Client) assertBatch(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string, prove bool) (_ *v1.BatchResponse, err error) {
 	var media string
 	var lines [][]byte
 	all, canonical := &v1.BatchResponse{}, false
@@ -64,13 +66,14 @@ func (c *Client) assertBatch(ctx context.Context, claims []*assertion.Assertion,
 		}
 		end := chunk(lines, at)
 		part, err := c.postLines(ctx, media, lines[at:end])
-		if err == nil {
-			err = c.proveAgain(ctx, media, lines[at:end], part)
-		}
 		if media == v1.MediaClaims && turnsAway(err) {
 			c.form.refused.Store(true)
 			continue
-		} else if err != nil {
+		}
+		if err == nil && prove {
+			err = c.proveAgain(ctx, claims[at:end], sources, part)
+		}
+		if err != nil {
 			return all, fmt.Errorf("claims %d to %d: %w", at+1, end, err)
 		}
 		for i := range part.Results {
@@ -86,24 +89,24 @@ func (c *Client) assertBatch(ctx context.Context, claims []*assertion.Assertion,
 	return all, nil
 }
 
-// proveAgain sends the lines of a batch again whose proof of work was good for
+// proveAgain sends the claims of a batch again whose proof of work was good for
 // nothing any more when the cluster applied them, as after an answer that was
 // lost.
-func (c *Client) proveAgain(ctx context.Context, media string, lines [][]byte, answer *v1.BatchResponse) error {
+func (c *Client) proveAgain(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string, answer *v1.BatchResponse) error {
 	for range maxProofs {
 		var positions []int
-		var again [][]byte
+		var again []*assertion.Assertion
 		for i, r := range answer.Results {
 			if r.Code == v1.CodeWorkReused || r.Code == v1.CodeWorkStale {
-				positions, again = append(positions, i), append(again, lines[i])
+				positions, again = append(positions, i), append(again, claims[i])
 			}
 		}
 		if len(again) == 0 {
 			return nil
 		}
-		part, err := c.postLines(ctx, media, again)
+		part, err := c.assertBatch(ctx, again, sources, false)
 		if err != nil {
-			return err
+			return cmp.Or(errors.Unwrap(err), err) // without its numbers, which are not the caller's
 		}
 		for j, i := range positions {
 			answer.Results[i] = part.Results[j]
