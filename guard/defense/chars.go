@@ -1,6 +1,7 @@
 package defense
 
 import (
+	"bytes"
 	"strings"
 	"sync/atomic"
 	"unicode"
@@ -22,7 +23,10 @@ type char struct {
 	lowerCase, wide, latin, cyrillic, vowel bool
 	// alone says that no normal form joins it to the character before it, and that forms is set.
 	alone bool
-	forms [2]shortText
+	// mark is the combining class of a mark that no normal form changes or joins to a letter, as most
+	// in Hindi and Thai. Its forms are set too. lastClass is that of the end of the decomposed character.
+	mark, lastClass uint8
+	forms           [2]shortText
 }
 
 // The forms of a char.
@@ -67,9 +71,14 @@ func newChar(r rune) *char {
 	for i := range page {
 		c, text := &page[i], string(first+rune(i))
 		*c = describe(first + rune(i))
-		c.alone = text != string(utf8.RuneError) && norm.NFKC.PropertiesString(text).BoundaryBefore() &&
-			norm.NFKC.PropertiesString(norm.NFKD.String(text)).BoundaryBefore() &&
-			c.forms[foldedForm].set(fold(text)) && c.forms[decomposedForm].set(norm.NFD.String(text))
+		if text == string(utf8.RuneError) || !c.forms[foldedForm].set(fold(text)) || !c.forms[decomposedForm].set(norm.NFD.String(text)) {
+			continue
+		}
+		is, parts := norm.NFKC.PropertiesString(text), norm.NFKD.String(text)
+		c.alone, c.lastClass = is.BoundaryBefore() && norm.NFKC.PropertiesString(parts).BoundaryBefore(), is.TrailCCC()
+		if parts == text && norm.NFKC.QuickSpanString(text) == len(text) {
+			c.mark = is.CCC()
+		}
 	}
 	charPages[r/charsInPage].Store(page)
 	return &page[r%charsInPage]
@@ -91,18 +100,31 @@ func describe(r rune) char {
 	return c
 }
 
-// appendForms appends a form of each character of a text to b. It reports false, and returns b as it
-// was, if the form of the text may not be that of its characters one by one.
-func appendForms(b, text []byte, form int) ([]byte, bool) {
-	out := b
-	for len(text) > 0 {
-		r, size := utf8.DecodeRune(text)
+// appendForms appends a form of a text to b, character by character. Where characters may join or
+// change places, package norm gets them from the last one that is alone up to the next.
+func appendForms(b, text []byte, form int) []byte {
+	const fewMarks = 16 // in bytes; package norm breaks up long runs
+	start, written, class := 0, len(b), uint8(0)
+	for i := 0; i < len(text); {
+		r, size := utf8.DecodeRune(text[i:])
 		c := charOf(r)
-		if !c.alone {
-			return b, false
+		if c.alone {
+			start, written = i, len(b)
+		} else if c.mark <= class || i-start > fewMarks {
+			if n := bytes.IndexFunc(text[i:], func(r rune) bool { return charOf(r).alone }); n >= 0 {
+				i += n
+			} else {
+				i = len(text)
+			}
+			if form == foldedForm {
+				b = append(b[:written], fold(string(text[start:i]))...)
+			} else {
+				b = append(b[:written], norm.NFD.String(string(text[start:i]))...) // a copy, so that text can stay on its stack
+			}
+			continue
 		}
 		f := &c.forms[form]
-		out, text = append(out, f.bytes[:]...)[:len(out)+int(f.length)], text[size:] // a fixed length is quicker to copy
+		b, i, class = append(b, f.bytes[:]...)[:len(b)+int(f.length)], i+size, c.lastClass // a fixed length is quicker to copy
 	}
-	return out, true
+	return b
 }

@@ -33,10 +33,7 @@ func appendFolded(b, text []byte) []byte {
 		}
 		return b
 	}
-	if b, ok := appendForms(b, text, foldedForm); ok {
-		return b
-	}
-	return append(b, fold(string(text))...)
+	return appendForms(b, text, foldedForm)
 }
 
 // appendDecomposed appends a text in NFD to b.
@@ -44,10 +41,7 @@ func appendDecomposed(b, text []byte) []byte {
 	if isASCII(text) {
 		return append(b, text...)
 	}
-	if b, ok := appendForms(b, text, decomposedForm); ok {
-		return b
-	}
-	return append(b, norm.NFD.Bytes(text)...)
+	return appendForms(b, text, decomposedForm)
 }
 
 func isASCII[T string | []byte](s T) bool {

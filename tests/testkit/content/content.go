@@ -41,6 +41,12 @@ func Kinds() []Kind {
 		}},
 		{"cyrillic", func(m maker) string { return m.syllables("бдйклмнрст", "аеиоу") }},
 		{"arabic", func(m maker) string { return m.syllables("بتجحدرسشعفقكلمن", "اويهأ") }},
+		{"hindi", func(m maker) string {
+			if m.IntN(30) == 0 {
+				return "बड\u093cा" // this dot joins some letters, unlike the other marks
+			}
+			return m.syllables("कगतदनपमरलसह", "ािीुेो्")
+		}},
 		{"korean", func(m maker) string { return m.between('가', '가'+2000, 2+m.IntN(3)) }},
 		{"accents", func(m maker) string { return m.syllables("bdklmnrstčñ", "aeiouéèöå") }},
 		{"emoji", func(m maker) string { return m.word() + " " + m.between('😀', '🙀', 1) }},
