@@ -25,6 +25,7 @@ func cgroupMounts(mountinfo string) (mounts []mount) {
 		}
 		root := strings.ReplaceAll(place[3], `\134`, `\`) // which systemd has in the names of groups
 		m := mount{controllers: []string{unified}, root: strings.TrimSuffix(root, "/"), folder: strings.TrimPrefix(place[4], "/")}
+		mounts = slices.DeleteFunc(mounts, func(hidden mount) bool { return hidden.folder == m.folder })
 		if kind[0] == "cgroup" {
 			m.controllers = strings.Split(kind[2], ",")
 		}
@@ -37,7 +38,7 @@ func cgroupMounts(mountinfo string) (mounts []mount) {
 
 // groups returns the process's group for a controller, given its /proc/self/cgroup. The folders
 // are that of the group, and then those of the groups around it that it can see.
-func (s system) groups(membership, controller string) (group string, folders []string) {
+func (s *system) groups(membership, controller string) (group string, folders []string) {
 	for line := range strings.Lines(membership) {
 		if parts := strings.SplitN(strings.TrimSpace(line), ":", 3); len(parts) == 3 && slices.Contains(strings.Split(parts[1], ","), controller) {
 			group = parts[2]
@@ -58,7 +59,7 @@ func (s system) groups(membership, controller string) (group string, folders []s
 
 // readGroups adds the signs of the control groups. ran is for how many seconds the process has run,
 // or 0 if the kernel does not keep the times of threads. It is the least that its groups have used.
-func (s system) readGroups(r reading, ran float64) {
+func (s *system) readGroups(r reading, ran float64) {
 	membership := s.text("proc/self/cgroup")
 	// cpu.stat.local also counts the throttling of groups further out, which a container cannot see.
 	_, folders := s.groups(membership, unified)

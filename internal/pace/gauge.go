@@ -1,6 +1,7 @@
 package pace
 
 import (
+	"cmp"
 	"io/fs"
 	"math"
 	"os"
@@ -23,18 +24,25 @@ const (
 type Gauge struct {
 	last     reading
 	lookedAt time.Time
+	busy     bool
 }
 
 // NewGauge starts to measure.
-func NewGauge() *Gauge { return &Gauge{last: thisSystem().read(), lookedAt: time.Now()} }
+func NewGauge() *Gauge {
+	g := new(Gauge)
+	g.Busy()
+	return g
+}
 
 // Busy reports whether, since the last call, the processors that the node may use were mostly in
 // use, its container or a group around that came near its quota or was throttled, or its threads
-// waited for a processor. It is false on systems other than Linux.
+// waited for a processor. It is false on systems other than Linux. All gauges share one reading
+// for a tenth of a second, and repeat their answer until there is a new one.
 func (g *Gauge) Busy() bool {
-	before := *g
-	*g = *NewGauge()
-	return g.last.busySince(before.last, g.lookedAt.Sub(before.lookedAt))
+	if now, at := thisSystem().latest(time.Now()); !at.Equal(g.lookedAt) {
+		*g = Gauge{now, at, now.busySince(g.last, at.Sub(g.lookedAt))}
+	}
+	return g.busy
 }
 
 // reading has the signs of being busy that a system offers, by name.
@@ -56,18 +64,36 @@ func (r reading) busySince(before reading, elapsed time.Duration) bool {
 type system struct {
 	files  fs.FS
 	mounts []mount
+
+	mu     sync.Mutex
+	last   reading
+	readAt time.Time
+	// threads keeps those that have ended too, or the sums would jump. Go hardly ever ends one.
+	threads map[string]threadTime
 }
 
-var thisSystem = sync.OnceValue(func() system { return newSystem(os.DirFS("/")) })
+type threadTime struct{ ran, waited float64 }
 
-func newSystem(files fs.FS) system {
-	s := system{files: files}
+var thisSystem = sync.OnceValue(func() *system { return newSystem(os.DirFS("/")) })
+
+func newSystem(files fs.FS) *system {
+	s := &system{files: files, threads: map[string]threadTime{}}
 	s.mounts = cgroupMounts(s.text("proc/self/mountinfo"))
 	return s
 }
 
+// latest returns a recent reading and its time.
+func (s *system) latest(now time.Time) (reading, time.Time) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if now.Sub(s.readAt) >= throttleWindow {
+		s.last, s.readAt = s.read(), now
+	}
+	return s.last, s.readAt
+}
+
 // read looks at everything anew, because limits can change and a process can be moved.
-func (s system) read() reading {
+func (s *system) read() reading {
 	r := reading{}
 	allowed := field(s.text("proc/self/status"), "Cpus_allowed_list:")
 	r["processors "+allowed] = sign{count: excessUse(s.text("proc/stat"), allowed)}
@@ -81,8 +107,7 @@ func (s system) read() reading {
 
 // excessUse returns by how many hundredths of a tick the use of the allowed processors has exceeded busyShare.
 func excessUse(stat, allowed string) float64 {
-	var all, own float64
-	found := false
+	excess := map[string]float64{}
 	for line := range strings.Lines(stat) {
 		if !strings.HasPrefix(line, "cpu") {
 			break
@@ -93,44 +118,39 @@ func excessUse(stat, allowed string) float64 {
 			ticks[i] = number(word)
 		}
 		user, nice, kernel, idle, iowait, irq, softirq, steal := ticks[0], ticks[1], ticks[2], ticks[3], ticks[4], ticks[5], ticks[6], ticks[7]
-		used, spare := user+kernel+irq+softirq+steal, idle+iowait+nice // nice processes give way
-		excess := math.Round(100 * (used - busyShare*(used+spare)))    // whole, so that no rounding counts as growth
-		if id := words[0][len("cpu"):]; id == "" {
-			all = excess
-		} else if inList(allowed, number(id)) {
-			own, found = own+excess, true
-		}
+		used, spare := user+kernel+irq+softirq+steal, idle+iowait+nice       // nice processes give way
+		excess[words[0]] = math.Round(100 * (used - busyShare*(used+spare))) // whole, so that no rounding counts as growth
 	}
-	if !found { // as where LXCFS numbers the processors of a container from 0
-		return all
+	own := 0.0
+	for part := range strings.SplitSeq(allowed, ",") { // such as 0-3,8
+		low, high, _ := strings.Cut(part, "-")
+		for id := int(number(low)); id <= int(number(cmp.Or(high, low))); id++ {
+			one, listed := excess["cpu"+strconv.Itoa(id)]
+			if !listed || part == "" { // as where LXCFS numbers the processors of a container from 0
+				return excess["cpu"]
+			}
+			own += one
+		}
 	}
 	return own
 }
 
-// inList reports whether a list such as 0-3,8 has a number.
-func inList(list string, n float64) bool {
-	for part := range strings.SplitSeq(list, ",") {
-		low, high, isRange := strings.Cut(part, "-")
-		if part != "" && (n == number(low) || isRange && number(low) < n && n <= number(high)) {
-			return true
-		}
-	}
-	return false
-}
-
 // threadTimes returns for how many seconds the threads of the process have run, and have waited to run.
-func (s system) threadTimes() (ran, waited float64) {
+func (s *system) threadTimes() (ran, waited float64) {
 	threads, _ := fs.ReadDir(s.files, "proc/self/task") // see text
 	for _, thread := range threads {
 		if times := strings.Fields(s.text("proc/self/task/" + thread.Name() + "/schedstat")); len(times) >= 2 {
-			ran, waited = ran+number(times[0])/1e9, waited+number(times[1])/1e9
+			s.threads[thread.Name()] = threadTime{number(times[0]) / 1e9, number(times[1]) / 1e9}
 		}
+	}
+	for _, t := range s.threads {
+		ran, waited = ran+t.ran, waited+t.waited
 	}
 	return ran, waited
 }
 
 // text returns what a file holds. One that cannot be read is a sign that this system does not offer.
-func (s system) text(name string) string {
+func (s *system) text(name string) string {
 	text, _ := fs.ReadFile(s.files, name)
 	return string(text)
 }

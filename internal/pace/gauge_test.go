@@ -86,6 +86,10 @@ func TestWhatMakesANodeBusy(t *testing.T) {
 		{name: "not counted, and near the quota", system: "hybrid", always: apart, later: []edit{thread("7400000000 200000000")}, busy: true},
 		{name: "not counted, beside others", system: "hybrid", always: apart, later: []edit{{"cpuacct/cpuacct.usage", "96", "98"}}},
 		{name: "the renumbered processors are in use", system: "hybrid", later: []edit{{"proc/stat", "cpu  4000", "cpu  4400"}}, busy: true},
+		{name: "some numbers are its own by chance", system: "hybrid", always: []edit{{"status", "8-11", "3-6"}}, later: []edit{{"proc/stat", "cpu  4000", "cpu  4400"}}, busy: true},
+		{name: "its group is mounted over the host's", system: "docker-v2", always: []edit{
+			{"self/cgroup", "/", "/db"}, {"mountinfo", "nsdelegate\n", "nsdelegate\n32 31 0:27 /db /sys/fs/cgroup rw - cgroup2 cgroup2 rw\n"},
+		}, later: []edit{{"cpu.stat.local", "70000", "270000"}}, busy: true},
 	} {
 		before, after := recorded(t, c.system, c.always), recorded(t, c.system, append(c.later, c.always...))
 		if got := after.busySince(before, time.Second); got != c.busy {
@@ -98,6 +102,20 @@ func TestASystemWithoutTheseFilesIsNeverBusy(t *testing.T) {
 	s := newSystem(fstest.MapFS{})
 	if s.read().busySince(s.read(), time.Second) || new(Gauge).Busy() {
 		t.Error("it is busy")
+	}
+}
+
+func TestReadingsAreSharedAndOutlastAThread(t *testing.T) {
+	const ending = "proc/self/task/7/schedstat"
+	files := fstest.MapFS{"proc/self/task/1/schedstat": {Data: []byte("5000000000 0 1")}, ending: {Data: []byte("7000000000 0 1")}}
+	s, start := newSystem(files), time.Now()
+	before, _ := s.latest(start)
+	delete(files, ending)
+	if _, at := s.latest(start.Add(throttleWindow / 2)); !at.Equal(start) {
+		t.Error("the files were read again at once")
+	}
+	if after, at := s.latest(start.Add(throttleWindow)); at.Equal(start) || after.busySince(before, throttleWindow) {
+		t.Errorf("from %v to %v after %v", before, after, at.Sub(start))
 	}
 }
 
