@@ -420,7 +420,7 @@ export interface paths {
         put?: never;
         /**
          * Store many signed claims
-         * @description Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. With authentication on: the role write or admin.
+         * @description Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. Once the answers name `application/cbor-seq` in the header `Accept-Post`, all nodes also take the claims as canonical bytes, which is cheaper, and answer those with `created` in the place of most results. With authentication on: the role write or admin.
          */
         post: operations["assertBatch"];
         delete?: never;
@@ -2744,9 +2744,11 @@ export interface components {
         };
         /** @description Answers POST /v1/assert/batch. */
         BatchResponse: {
+            /** @description Only in the answer to canonical bytes. It stands for the results that would only say that a claim is new, and has their hashes in hexadecimal, one after another in the order of the lines. */
+            created?: string;
             /** @description The highest log index at which a line was processed; 0 if every line was refused before it reached the log. */
             index: number;
-            /** @description Has one entry per claim sent, in order. */
+            /** @description Has one entry per claim sent, in order, apart from those in `created`. */
             results: components["schemas"]["BatchResult"][];
         };
         /** @description What became of one claim of a batch. */
@@ -7098,9 +7100,10 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        /** @description One claim per line, or a JSON array of claims. */
+        /** @description One claim per line, a JSON array of claims, or a CBOR sequence with an array for each claim: its signed record as a byte string, and the text of its source, which may be empty. */
         requestBody: {
             content: {
+                "application/cbor-seq": string;
                 /**
                  * @example [
                  *       {

@@ -2151,6 +2151,7 @@ class AssertionDetail(TypedDict):
 
 class BatchResponse(TypedDict):
     results: list[BatchResult]
+    created: NotRequired[str]
     index: int
 
 
