@@ -47,7 +47,7 @@ func PrepareForget(r query.Reader, req v1.ForgetRequest) (*v1.ForgetResponse, er
 		return nil, err
 	}
 	// What is hidden today may count again after a review, or when its source is reinstated.
-	filter.Lifecycles, filter.Quarantined, filter.Retracted, filter.Superseded, filter.Void = assertion.Lifecycles(), true, true, req.Erase || req.Text != "", req.Erase
+	filter.Lifecycles, filter.Quarantined, filter.Retracted, filter.Superseded, filter.Void = assertion.Lifecycles(), true, true, true, req.Erase
 	claims, next, err := r.View.Page(filter, cursor, v1.MaxEraseTargets/2) // each may bring a source
 	if err != nil {
 		return nil, err
@@ -74,10 +74,15 @@ func (f *forgetting) takeAll(claims []*assertion.Claim, rules lens.Rules) error 
 				return err
 			}
 		}
-		if (f.Erase || !claim.Superseded) && (f.Value == nil || sameValue(rules, *f.Value, claim.Object)) {
-			if err := f.take(claim); err != nil {
-				return err
-			}
+		if f.Value != nil && !sameValue(rules, *f.Value, claim.Object) {
+			continue
+		}
+		goes, err := f.mustGo(claim)
+		if err == nil && goes {
+			err = f.take(claim)
+		}
+		if err != nil {
+			return err
 		}
 	}
 	return nil

@@ -3,10 +3,12 @@ package texts
 import (
 	"cmp"
 	"encoding/json"
+	"errors"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/prose"
 	"github.com/stemedb/stemedb/query"
 )
@@ -45,6 +47,43 @@ func (f *forgetting) bringBack(q assertion.Question, text assertion.Hash) error 
 		}
 	}
 	return nil
+}
+
+// mustGo reports whether a selected claim is still to be forgotten. One that is only replaced is, if it or its
+// replacement is from a text: otherwise bringBack or FollowStatus would restore it when a later text goes.
+func (f *forgetting) mustGo(claim *assertion.Claim) (bool, error) {
+	if f.Erase || !claim.Superseded {
+		return true, nil
+	}
+	if f.Text != "" || assertion.IsPassage(claim.Predicate) || !claim.Owner(f.AgentID) {
+		return false, nil
+	}
+	c := &said{Claim: claim}
+	if err := c.date(f.Reader); err != nil || c.gone {
+		return false, err
+	}
+	supersessions, err := f.View.Supersessions(claim.Hash)
+	if err != nil {
+		return false, err
+	}
+	ofText := c.extracted
+	for _, s := range slices.Backward(supersessions) {
+		switch e := s.Entry; {
+		case e.Type == assertion.Restores && e.Reason != prose.UpdateUndone:
+			return ofText, nil
+		case e.Type == assertion.Retracts || e.ByImport():
+			return false, nil
+		case e.Type == assertion.Replaces && e.By != nil && !ofText:
+			by, err := f.View.Get(*e.By)
+			if err != nil && !errors.Is(err, cluster.ErrErased) && !errors.Is(err, cluster.ErrNotFound) {
+				return false, err
+			}
+			ofText = err != nil || textOf(by) != ""
+		case e.Type == assertion.Replaces: // an erased replacement may have been from a text
+			ofText = true
+		}
+	}
+	return ofText, nil
 }
 
 // withdrawal is why a claim is out of the answers, apart from what a node has undone or redone.

@@ -5,6 +5,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/texts"
@@ -32,7 +33,7 @@ func (d *diary) setStatus(n int, retracted bool) {
 
 func TestARetractedNameGivesBackWhatItHadUpdated(t *testing.T) {
 	f := querytest.Empty(t)
-	// x retracts the name of a text, + reinstates it, and - forgets the text.
+	// x retracts the name of a text, + reinstates it, and - forgets the text. ? forgets the question, or the value that follows.
 	for steps, want := range map[string]string{
 		"add Graz|update Porto|x1":                   "Graz",
 		"add Graz|update Porto|x1|+1":                "Porto",
@@ -47,12 +48,28 @@ func TestARetractedNameGivesBackWhatItHadUpdated(t *testing.T) {
 		"add Graz|update Porto|x1|-1|+1":             "Graz",
 		"add Graz|update Porto|-0|x1":                "",
 		"add nuts|also soy|update !nuts|x2":          "nuts soy",
+		"add Graz|update Porto|?|x1":                 "",
+		"add Graz|update Porto|?|-1":                 "",
+		"add Graz|update Porto|?|x1|+1":              "",
+		"add Graz|update Porto|x1|?|+1|-1":           "",
+		"add Graz|update Porto|x0|?|+0|-1":           "",
+		"add Graz|update Porto|update Faro|?|-2|-1":  "",
+		"add Graz|update Porto|?|add Linz|-1":        "Linz",
+		"add Graz|update Porto|?Graz":                "Porto",
+		"add Graz|update Porto|?Graz|-1":             "",
+		"add Graz|update Porto|?Porto|-1":            "Graz",
 	} {
 		d := diary{Fixture: f, subject: steps}
 		for step := range strings.SplitSeq(steps, "|") {
 			switch step[0] {
 			case '-':
 				d.forget(int(step[1] - '0'))
+			case '?':
+				req := v1.ForgetRequest{AgentID: owner, Subject: d.subject, Predicate: "p"}
+				if step != "?" {
+					req.Value = new(assertion.Text(step[1:]))
+				}
+				d.carryOut(req)
 			case 'x', '+':
 				d.setStatus(int(step[1]-'0'), step[0] == 'x')
 			default:

@@ -234,6 +234,30 @@ func TestWhatWasRetractedDoesNotComeBack(t *testing.T) {
 	}
 }
 
+func TestForgettingTakesWhatATextHasReplacedOnce(t *testing.T) {
+	for _, req := range []v1.ForgetRequest{{AgentID: owner, Subject: "Ada", Predicate: "p"}, {AgentID: owner, All: true}} {
+		d := diary{Fixture: querytest.Empty(t), subject: "Ada"}
+		d.Write(querytest.Says("Ada", "p", "Graz", "form"))
+		d.tell("update Linz")
+		d.tell("update Porto")
+		d.tell("update Faro")
+		d.forget(0)
+		got := querytest.Run(d.Fixture, texts.PrepareForget, req).Texts
+		if !req.All && (len(got) != 2 || slices.Contains(got, d.ids[0])) {
+			t.Errorf("the texts %v are said to stay, want %v", got, d.ids[1:])
+		}
+		d.carryOut(req)
+		if again := querytest.Run(d.Fixture, texts.PrepareForget, req).Claims; len(again) > 0 {
+			t.Errorf("%+v takes %v again", req, again)
+		}
+		for n := range d.ids {
+			if d.forget(n); d.answer() != "" {
+				t.Errorf("%+v and text %d: the answer is %s", req, n, d.answer())
+			}
+		}
+	}
+}
+
 func TestAModelIsNotShownTheFactsOfASimilarAddress(t *testing.T) {
 	f := querytest.Empty(t)
 	f.Write(querytest.Says("jo_king@example.org", "allergy", "nuts", "a"), querytest.Says("jo-king@example.org", "allergy", "soy", "a"))

@@ -87,6 +87,20 @@ def test_erasing_updates_brings_back_what_they_replaced(
         assert agent.explain("Noor", "city").text == "Malmo"
 
 
+def test_a_forgotten_question_stays_unknown_when_its_last_text_is_erased(
+    secured: tuple[str, str], name: str
+) -> None:
+    url, root = secured
+    with Memory(url, key=Key.generate(), scope=name, api_key=root) as memory:
+        memory.remember("Noor", "city", "Malmo", "form")
+        turku, bergen, ghent = (move(memory, city) for city in ("Turku", "Bergen", "Ghent"))
+        memory.forget_text(turku, erase=True)
+        assert memory.forget("Noor", "city").texts == sorted([bergen.id, ghent.id])
+        for text in (ghent, bergen):
+            assert memory.forget_text(text, erase=True).restored == []
+        assert memory.explain("Noor", "city").status == "Unknown"
+
+
 def test_what_an_administrator_has_replaced_does_not_stop_forgetting(
     secured: tuple[str, str], name: str
 ) -> None:
