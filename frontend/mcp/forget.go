@@ -102,7 +102,7 @@ func (c *call) forgotten(ctx context.Context, req v1.ForgetRequest, got *v1.Forg
 	}
 	if slices.Sort(got.Texts); len(got.Texts) > 0 {
 		retract := func(id string) string { return callText("retract", arguments{"text": id}) }
-		lines = append(lines, "A stored text still says it; to forget that too: "+enumerate(slices.Compact(got.Texts), 0, c.budget/4, retract))
+		lines = append(lines, "A stored text still says it; to forget that whole text or conversation too: "+enumerate(slices.Compact(got.Texts), 0, c.budget/4, retract))
 	}
 	return strings.Join(lines, "\n")
 }

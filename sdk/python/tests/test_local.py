@@ -207,7 +207,7 @@ def test_an_erased_message_is_in_no_file_although_it_was_recalled_with(folder: P
         for words in (said, f"{said} {'And so on. ' * 500}"):
             memory.context(words)
         text = memory.remember_text([said], "chat", model=lambda _: json.dumps(found))
-        with pytest.warns(TextRemainsWarning, match=f"{text.id}.*forget_text"):
+        with pytest.warns(TextRemainsWarning, match=f"{text.id}.*forget_text.*whole.*one message"):
             memory.forget("user", "locker", erase=True)
         memory.forget_text(text, erase=True)
     files = [each for each in folder.rglob("*") if each.is_file()]

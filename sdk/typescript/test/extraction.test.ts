@@ -65,6 +65,6 @@ test("erasing a claim warns of the text that still says it", async () => {
   const { id } = await memory.rememberText("My code is zebra.", { model });
   const warned = once(process, "warning");
   await memory.forget("Noor", "locker", { erase: true });
-  assert.match(String(await warned), new RegExp(`TextRemainsWarning.*${id}.*forgetText`));
+  assert.match(String(await warned), new RegExp(`TextRemainsWarning.*${id}.*forgetText.*whole.*one message`));
   assert.equal((await memory.recall("zebra", { agent: "me" })).length, 1);
 });

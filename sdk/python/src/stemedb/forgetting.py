@@ -66,7 +66,8 @@ class Forgotten(int):
             notes.append(f"further claims that stay: {len(self.others) - _SHOWN_OTHERS}")
         if self.restored:
             notes.append(f"claims that the text had updated count again: {len(self.restored)}")
-        return notes + [f"the text {each} still says it; see forget_text" for each in self.texts]
+        advice = "forget_text forgets that whole text or conversation"
+        return notes + [f"the text {each} still says it; {advice}" for each in self.texts]
 
 
 @dataclass
@@ -120,7 +121,11 @@ class _Plan:
                 body = {name: part, "reason": reason or "forgotten on request"}
                 await client.request("POST", "/v1/erasures", body)
         if texts := ", ".join(self.left.texts):
-            problem = f"what was erased is still in the text {texts}; erase that with forget_text"
+            problem = (
+                f"what was erased is still in the text {texts}; forget_text with erase=True "
+                "erases a whole text or conversation for good, with all its messages and claims; "
+                "to erase one message, see Forgetting in docs/use/texts.md"
+            )
             warnings.warn(problem, TextRemainsWarning, stacklevel=1)
         return self.left
 

@@ -85,7 +85,10 @@ export async function forget(
       }
     }
     const texts = all("texts").join(", ");
-    if (texts) warn(`what was erased is still in the text ${texts}; erase that with forgetText`, "TextRemainsWarning");
+    const advice =
+      "forgetText with erase erases a whole text or conversation for good, with all its messages and claims; " +
+      "to erase one message, see Forgetting in docs/use/texts.md";
+    if (texts) warn(`what was erased is still in the text ${texts}; ${advice}`, "TextRemainsWarning");
   } else {
     for (const hash of claims) await client.retract(key, hash, { reason });
   }
