@@ -174,6 +174,9 @@ func (r Reader) AnswerFrom(a Ask, q *Reading, resolution *lens.Resolution) (*v1.
 			*list.into, out.Findings = append(*list.into, one), WithFindings(out.Findings, one.Findings)
 		}
 	}
+	if r.MissesTruth(resolution) && out.Reason != "" {
+		out.Reason += " No reliability has been learnt yet, so the lens truth answers like consensus."
+	}
 	fillReleasedFields(out, j)
 	if assertion.IsPassage(out.Predicate) && len(out.Shown) > 0 {
 		markPassage(out, v1.VerdictQuotation)

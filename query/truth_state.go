@@ -5,6 +5,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/demand"
+	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/truth"
 )
 
@@ -57,6 +58,19 @@ func (r Reader) TruthState() (s TruthState, err error) {
 	}
 	s.Notes = []string{note}
 	return s, err
+}
+
+// MissesTruth reports whether the lens truth has chosen an answer by consensus, because there is no model.
+// The reader then counts as waiting for one, unless it reads the past.
+func (r Reader) MissesTruth(resolution *lens.Resolution) bool {
+	model, j := resolution.Explanation.TruthHash, resolution.Judgement
+	if model == nil || !model.IsZero() || len(j.Shown) == 0 || j.Preferred != nil || j.Verdict == lens.Settled || j.Verdict == lens.Challenged {
+		return false
+	}
+	if r.Known == nil {
+		r.Engine.truthMisses.Add(1)
+	}
+	return true
 }
 
 // teaches reports whether an event is a claim that a model would be learnt from.

@@ -42,3 +42,20 @@ func TestTheReaderIsToldWhetherTheTruthModelIsCurrent(t *testing.T) {
 		})
 	}
 }
+
+func TestAnAnswerWithoutATruthModelSaysSoAndCountsAsWaiting(t *testing.T) {
+	f := querytest.Empty(t)
+	f.Gates()
+	check := func(name string, want bool) {
+		t.Helper()
+		before := f.Engine.TruthMisses()
+		got := querytest.Run(f, query.Reader.Answer, query.AnswerRequest{Ask: querytest.Ask("flight:00", "gate"), Lens: f.Lens(name)})
+		if waits := f.Engine.TruthMisses() > before; waits != want || strings.Contains(got.Reason, "answers like consensus") != want {
+			t.Errorf("%s: waits: %v, reason: %s", name, waits, got.Reason)
+		}
+	}
+	check("consensus", false)
+	check("truth", true)
+	f.LearnTruth()
+	check("truth", false)
+}

@@ -12,6 +12,8 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/effects"
+	"github.com/stemedb/stemedb/internal/demand"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens/truth"
 	"github.com/stemedb/stemedb/query"
@@ -166,9 +168,12 @@ func modelForReport(r query.Reader, out *v1.SourceReport) (*truth.Model, error) 
 	if !model.BySource() {
 		note("reliability is learnt only for signers until the command format is %d", truth.SourcesFormat)
 	}
-	later, _, err := r.View.Feed(assertion.EndOf(model.Index), 1, assertion.KindAssertion)
+	if r.Known == nil && demand.Gates(r.Ctx, demand.Truth) { // the read has waited for a current model
+		return model, nil
+	}
+	later, _, err := r.View.Feed(assertion.EndOf(model.Index), 1, (effects.Claims | effects.Sources | effects.Keys | effects.Erasures).Kinds()...)
 	if len(later) > 0 {
-		note("reliability was learnt at log index %d, before the newest claims", model.Index)
+		note("reliability was learnt at log index %d, before the newest claims were added or removed", model.Index)
 	}
 	return model, err
 }

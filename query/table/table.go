@@ -64,6 +64,8 @@ type Table struct {
 	tied, challenged, truncated int
 	// ruled counts those whose value is a preferred source's, and outvoted those of them that the evidence is against.
 	ruled, outvoted int
+	// unlearnt says that the lens truth had no model for one of them.
+	unlearnt bool
 }
 
 // Table checks a request, so that mistakes are reported before anything is sent.
@@ -139,6 +141,7 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 			}
 		}
 		t.end.Rows, t.tied, t.challenged, t.truncated = t.end.Rows+1, t.tied+row.tied, t.challenged+row.challenged, t.truncated+row.truncated
+		t.unlearnt = t.unlearnt || row.unlearnt
 		return send(v1.TableLine{Row: &v1.TableRow{Subject: name, Cells: row.cells}})
 	})
 	if err == nil && t.end.Rows == 0 {
@@ -324,6 +327,7 @@ func (t *Table) columnsOf(r query.Reader, name string) ([]string, error) {
 type tableRow struct {
 	cells                       map[string]v1.TableCell
 	tied, challenged, truncated int
+	unlearnt                    bool
 }
 
 // shown is what a row reads.
@@ -359,6 +363,9 @@ func (t *Table) row(r query.Reader, name string) (row tableRow, err error) {
 
 func (t *Table) addNotes() error {
 	t.noteMisfits()
+	if t.unlearnt {
+		t.end.Notes = append(t.end.Notes, "no reliability has been learnt yet, so the lens truth answers like consensus")
+	}
 	if t.tied > 0 && !t.req.Answers {
 		t.end.Notes = append(t.end.Notes, fmt.Sprintf("tied cells hold the first of their values, and have the verdict tied: %d", t.tied))
 	}

@@ -79,6 +79,7 @@ func (t *Table) cell(r query.Reader, a query.Ask, q *query.Reading, resolution *
 	if q.Truncated {
 		row.truncated++
 	}
+	row.unlearnt = r.MissesTruth(resolution) || row.unlearnt
 	if err := r.Spell(q, j); err != nil {
 		return cell, err
 	}
