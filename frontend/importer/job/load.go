@@ -36,7 +36,8 @@ type Report struct {
 	Import *assertion.Hash `json:"import,omitempty"`
 	// OtherRules are the standing rules that stay although the job lacks them.
 	OtherRules []Rules `json:"other_rules,omitempty"`
-	// Warnings name the preferred sources that neither the job nor the cluster has, and say if the load is not atomic.
+	// Warnings name the preferred sources that neither the job nor the cluster has and the job's retracted sources,
+	// and say if the load is not atomic.
 	Warnings []string `json:"warnings,omitempty"`
 	// Challenged counts the cluster's challenged decisions after the load. The caller fills it in.
 	Challenged int `json:"challenged"`
@@ -157,7 +158,7 @@ func (l *load) compare(ctx context.Context) (err error) {
 		r.Sources = append(r.Sources, SourceReport{s.Name, s.Input.Path, summary, InJobTerms(s.Plan.Understood...), s.Plan.FirstRefusals})
 		r.Changed = r.Changed || summary.Edition.Editions > 0
 	}
-	if err := cmp.Or(l.findLeftSources(ctx), l.findOtherRules(ctx), l.checkPreferred(ctx)); err != nil {
+	if err := cmp.Or(l.findLeftSources(ctx), l.findOtherRules(ctx), l.checkPreferred(ctx), l.checkRetracted(ctx)); err != nil {
 		return err
 	}
 	r.Changed = r.Changed || l.options.Prune && len(l.owned) > 0

@@ -76,3 +76,17 @@ func (l *load) checkPreferred(ctx context.Context) error {
 	}
 	return nil
 }
+
+// checkRetracted warns of the job's sources that are retracted, which no load changes.
+func (l *load) checkRetracted(ctx context.Context) error {
+	for _, name := range slices.Sorted(maps.Keys(l.entries)) {
+		source, err := l.node.Source(ctx, client.SourceHash(name), client.Query{})
+		if err != nil && !errors.Is(err, client.Code(v1.CodeNotFound)) {
+			return fmt.Errorf("look for the source %s: %w", table.Quote(name), err)
+		}
+		if err == nil && source.Status == v1.SourceRetracted {
+			l.report.Warnings = append(l.report.Warnings, fmt.Sprintf("the source %s is retracted, so its claims count for nothing; stemectl source reinstate brings them back", table.Quote(name)))
+		}
+	}
+	return nil
+}
