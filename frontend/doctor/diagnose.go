@@ -87,7 +87,7 @@ func diagnose(seen []Sighting, closed map[port]string, now time.Time) Diagnosis 
 		return d
 	}
 	d.leader(views)
-	d.members(views)
+	d.members(views, seen)
 	d.unseen(seen, views[0])
 	d.obstacles(seen)
 	for _, p := range slices.SortedFunc(maps.Keys(closed), func(a, b port) int { return strings.Compare(a.address, b.address) }) {
@@ -317,7 +317,7 @@ func (d *Diagnosis) leader(views []*v1.Cluster) {
 }
 
 // members judges the members as the leader sees them, if it answers.
-func (d *Diagnosis) members(views []*v1.Cluster) {
+func (d *Diagnosis) members(views []*v1.Cluster, seen []Sighting) {
 	c := views[0]
 	for _, v := range views {
 		if v.Node == v.Leader {
@@ -325,6 +325,7 @@ func (d *Diagnosis) members(views []*v1.Cluster) {
 		}
 	}
 	versions := map[string]bool{}
+	var silent []string // voters that the cluster may not have missed yet
 	for _, m := range c.Members {
 		if m.Suffrage == "none" {
 			d.add("members", m.Node, Warn, "if it was removed, stop it; if it should join, see its log", "it gossips and is no member")
@@ -332,6 +333,9 @@ func (d *Diagnosis) members(views []*v1.Cluster) {
 		}
 		if m.Version != "" {
 			versions[m.Version] = true
+		}
+		if takesPart(m) && failedAt(seen, m) {
+			silent = append(silent, m.Node)
 		}
 		switch {
 		case m.State != "alive":
@@ -354,8 +358,12 @@ func (d *Diagnosis) members(views []*v1.Cluster) {
 	case live < need:
 		verdict, fix = Fail, "start the missing voters; if they are gone for good, docs/runbooks/quorum-lost.md"
 		held = "; the cluster waits. " + holdings(views)
-	case live == need:
+	case live-len(silent) <= need:
 		verdict, fix = Warn, "start the missing voters, or add nodes: three voters survive the loss of one"
+	}
+	if len(silent) > 0 {
+		live -= len(silent)
+		held += fmt.Sprintf("; %s did not answer here, but %s has not noticed a failure", strings.Join(silent, " and "), c.Node)
 	}
 	d.add("quorum", "", verdict, fix, "%d of %d voters answer, %d must: %d more may be lost%s", live, voters, need, max(live-need, 0), held)
 	verdict = OK
@@ -372,12 +380,32 @@ func Quorum(c *v1.Cluster) (live, voters, need int) {
 	for _, m := range c.Members {
 		if m.Suffrage == "voter" {
 			voters++
-			if m.State == "alive" && m.Disk != "unavailable" {
+			if takesPart(m) {
 				live++
 			}
 		}
 	}
 	return live, voters, voters/2 + 1
+}
+
+// takesPart tells whether a member is a voter that the cluster counts on.
+func takesPart(m v1.Member) bool {
+	return m.Suffrage == "voter" && m.State == "alive" && m.Disk != "unavailable"
+}
+
+// examined tells whether a member has answered at one of the URLs.
+func examined(seen []Sighting, m v1.Member) bool {
+	return slices.ContainsFunc(seen, func(s Sighting) bool { return s.Health != nil && s.Health.Node == m.Node })
+}
+
+// failedAt tells whether a member was asked at its own address in vain, and has answered at no other.
+func failedAt(seen []Sighting, m v1.Member) bool {
+	own := &url.URL{Scheme: "http", Host: m.HTTPAddr}
+	return !examined(seen, m) && slices.ContainsFunc(seen, func(s Sighting) bool {
+		asked, err := url.Parse(s.URL)
+		return s.Health == nil && err == nil && asked.Port() == own.Port() &&
+			(asked.Hostname() == own.Hostname() || asked.Hostname() == "localhost" && loopback(own.String()))
+	})
 }
 
 // Reported tells whether a member's applied index, lag and digest are known. Without a
@@ -413,8 +441,7 @@ const NotExamined = "it was not examined itself"
 // unseen names the live members that nobody asked.
 func (d *Diagnosis) unseen(seen []Sighting, c *v1.Cluster) {
 	for _, m := range c.Members {
-		asked := slices.ContainsFunc(seen, func(s Sighting) bool { return s.Health != nil && s.Health.Node == m.Node })
-		if m.State == "alive" && m.Suffrage != "none" && !asked {
+		if m.State == "alive" && m.Suffrage != "none" && !examined(seen, m) && !failedAt(seen, m) {
 			d.add("members", m.Node, Warn, "give its --url too, such as that of "+m.HTTPAddr, NotExamined)
 		}
 	}

@@ -120,3 +120,28 @@ func TestDiagnose(t *testing.T) {
 		t.Errorf("no node at all: %+v", d)
 	}
 }
+
+// The cluster takes some seconds to miss a node that was killed.
+func TestAMemberThatHasJustFailedToAnswerIsNeitherCountedNorAskedFor(t *testing.T) {
+	for _, tc := range []struct {
+		address, url, quorum, verdict string
+		askedFor                      bool
+	}{
+		{"n3:18180", "https://n3:18180", "2 of 3 voters answer, 2 must: 0 more may be lost; n3 did not answer", Warn, false},
+		{"127.0.0.1:18180", "http://localhost:18180/", "2 of 3", Warn, false},
+		{"n3:18180", "https://n3:18181", "3 of 3", OK, true},
+	} {
+		seen := healthy()
+		seen[0].Cluster.Members[2].HTTPAddr, seen[2] = tc.address, Sighting{URL: tc.url, Err: "refused"}
+		askedFor := false
+		for _, f := range diagnose(seen, nil, diagnosed) {
+			askedFor = askedFor || f.Detail == NotExamined
+			if f.Check == "quorum" && (f.Verdict != tc.verdict || !strings.HasPrefix(f.Detail, tc.quorum)) {
+				t.Errorf("%s: %+v", tc.url, f)
+			}
+		}
+		if askedFor != tc.askedFor {
+			t.Errorf("%s: the URL of n3 is asked for: %v", tc.url, askedFor)
+		}
+	}
+}
