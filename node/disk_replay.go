@@ -46,7 +46,7 @@ func (n *Node) openCommitted() error {
 	if served > applied {
 		n.served = served
 		n.replaying.Store(true)
-		n.lack(fmt.Errorf("it has once served log index %d, and had %d on its disk when it started", served, applied))
+		n.lack(fmt.Errorf("it is replaying its log from index %d to %d after a restart", applied+1, served))
 	}
 	if !n.committed.Holds() && last > max(applied, served) { // any of these may have been served
 		n.lack(errUnknownCommit)

@@ -25,7 +25,7 @@ type clusterFault struct {
 }
 
 var clusterFaults = []clusterFault{
-	{cluster.ErrOutcomeUnknown, v1.CodeOutcomeUnknown, "send the same claims again: what is there already answers exists", ""}, // first: it may wrap one of the others
+	{cluster.ErrOutcomeUnknown, v1.CodeOutcomeUnknown, "it is safe to send the same claims again, because none is stored twice", ""}, // first: it may wrap one of the others
 	{cluster.ErrNoMember, v1.CodeMemberNotFound, "see GET /v1/cluster for the members", "node"},
 	{cluster.ErrQuorumAtRisk, v1.CodeQuorumAtRisk, "see detail; force=true goes ahead all the same, but for the last voter, and may cost the quorum", "node"},
 	{cluster.ErrMembership, v1.CodeMembershipConflict, "see detail; force=true skips what is only a precaution", "node"},

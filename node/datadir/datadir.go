@@ -41,7 +41,7 @@ func Lock(dir string) (io.Closer, error) {
 		return nil, fmt.Errorf("lock the data directory: %w", err)
 	}
 	if err != nil {
-		return nil, fmt.Errorf("%w: %s (%w): stop that process or give another --data-dir", ErrInUse, dir, err)
+		return nil, fmt.Errorf("%w: %s (%w): stop that process or give another --data-dir; if it is a server, use stemectl with its --url instead", ErrInUse, dir, err)
 	}
 	return lock, nil
 }
