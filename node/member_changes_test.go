@@ -1,7 +1,6 @@
 package node
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"testing"
@@ -236,9 +235,8 @@ func TestADeadNodeIsRemovedInTimeAndNotBelowTheSmallestQuorum(t *testing.T) {
 	if c.suffrageOf(third.id) != "voter" {
 		t.Error("a dead node was removed below the smallest quorum")
 	}
-	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Second)
-	defer cancel()
-	if _, err := leader.ChangeMembers(ctx, MemberRequest{Action: transport.ActionSnapshot}); err != nil {
-		t.Errorf("snapshot: %v", err)
-	}
+	waitFor(t, func() bool { // raft refuses until it has applied the last change of members
+		_, err := leader.ChangeMembers(t.Context(), MemberRequest{Action: transport.ActionSnapshot})
+		return err == nil
+	})
 }

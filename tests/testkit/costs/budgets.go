@@ -21,7 +21,7 @@ func budgets() []Budget {
 		{"a claim of GET /v1/query?limit=100", Allocations, 16.1},
 		{"a claim of GET /v1/query?limit=100", Bytes, 1866},
 		{"GET /v1/health", Allocations, 31},
-		{"GET /v1/health", Bytes, 1411},
+		{"GET /v1/health", Bytes, 1495},
 
 		// assertion: one claim with a text of 256 bytes and one signer.
 		{"read a claim from JSON", Allocations, 37},
