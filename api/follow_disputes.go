@@ -16,8 +16,8 @@ import (
 const (
 	// The list of disputes is worked on for disputeSlice at a time, which is about as long as a read
 	// waits for it. A rest follows that is restForWrites times as long if the log has grown meanwhile or
-	// clients keep the processors busy. It is restWhileBusy times as long if both hold, or if the node
-	// is Occupied. During a load, nothing is done at all.
+	// readers keep the processors busy. It is restWhileBusy times as long if writes keep them busy, or if
+	// the node is Occupied. During a load, nothing is done at all.
 	disputeSlice  = 25 * time.Millisecond
 	restForWrites = 19
 	restWhileBusy = 79
@@ -50,7 +50,7 @@ func (s *Server) FollowDisputes(begin <-chan struct{}) (stop func()) {
 
 func (s *Server) followDisputes(ctx context.Context) {
 	var seen uint64
-	throttle := pace.Throttle{Activity: func() uint64 { return s.Reads() + seen }}
+	gauge, readers := pace.NewGauge(), pace.Throttle{Activity: s.Reads}
 	for failing := false; ctx.Err() == nil; {
 		if loading, _ := s.loading(ctx); loading {
 			_ = timing.Sleep(ctx, disputeInterval) // the loop notices its end
@@ -58,16 +58,9 @@ func (s *Server) followDisputes(ctx context.Context) {
 		}
 		began := time.Now()
 		index, more, err := s.advanceDisputes(ctx, began.Add(disputeSlice))
-		rest, grown := time.Since(began), index != seen
+		rest := time.Since(began)
+		rest *= disputeRest(index != seen, gauge.Busy(), readers.GivesWay(), more && s.Occupied(ctx))
 		seen = index
-		switch busy := throttle.GivesWay(); {
-		case busy && grown, more && s.Occupied(ctx):
-			rest *= restWhileBusy
-		case busy || grown:
-			rest *= restForWrites
-		default:
-			rest = 0
-		}
 		switch {
 		case ctx.Err() != nil, errors.Is(err, cluster.ErrRecovering), errors.Is(err, cluster.ErrStopping):
 			rest = disputeInterval
@@ -84,6 +77,18 @@ func (s *Server) followDisputes(ctx context.Context) {
 		case <-time.After(min(rest, longestDisputeRest)):
 		}
 	}
+}
+
+// disputeRest is how many times as long as its work the list of disputes rests. Any growth of the log
+// counts as writing, because one entry may hold hundreds of claims.
+func disputeRest(grown, busy, readers, occupied bool) time.Duration {
+	switch {
+	case grown && busy, occupied:
+		return restWhileBusy
+	case grown, readers:
+		return restForWrites
+	}
+	return 0
 }
 
 // advanceDisputes turns a panic into an error, as a request would: otherwise one stored question
