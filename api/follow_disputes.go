@@ -59,7 +59,7 @@ func (s *Server) followDisputes(ctx context.Context) {
 		began := time.Now()
 		index, more, err := s.advanceDisputes(ctx, began.Add(disputeSlice))
 		rest := time.Since(began)
-		rest *= disputeRest(index != seen, gauge.Busy(), readers.GivesWay(), more && s.Occupied(ctx))
+		rest *= time.Duration(disputeRest(index != seen, gauge.Busy(), readers.GivesWay(), more && s.Occupied(ctx)))
 		seen = index
 		switch {
 		case ctx.Err() != nil, errors.Is(err, cluster.ErrRecovering), errors.Is(err, cluster.ErrStopping):
@@ -81,7 +81,7 @@ func (s *Server) followDisputes(ctx context.Context) {
 
 // disputeRest is how many times as long as its work the list of disputes rests. Any growth of the log
 // counts as writing, because one entry may hold hundreds of claims.
-func disputeRest(grown, busy, readers, occupied bool) time.Duration {
+func disputeRest(grown, busy, readers, occupied bool) int {
 	switch {
 	case grown && busy, occupied:
 		return restWhileBusy

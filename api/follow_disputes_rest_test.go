@@ -1,14 +1,11 @@
 package api
 
-import (
-	"testing"
-	"time"
-)
+import "testing"
 
 func TestTheListOfDisputesGivesWayMostToBusyWriters(t *testing.T) {
 	for name, c := range map[string]struct {
 		grown, busy, readers, occupied bool
-		want                           time.Duration
+		want                           int
 	}{
 		"a few large batches": {grown: true, busy: true, want: restWhileBusy},
 		"a table or search":   {occupied: true, want: restWhileBusy},
