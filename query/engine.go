@@ -206,7 +206,7 @@ func (e *Engine) NoteRead() {
 	}
 }
 
-// Reads counts the calls of Run.
+// Reads is how many reads and rows NoteRead has counted.
 func (e *Engine) Reads() uint64 { return e.reads.Load() }
 
 // TruthMisses counts the reads that were told to come back for a newer truth model.
