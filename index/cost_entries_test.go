@@ -86,9 +86,10 @@ func costsOfEntries(t *testing.T, n int) map[assertion.Kind]entryCost {
 	if err := db.Flush(); err != nil { // so that reads go through the cache of blocks
 		t.Fatal(err)
 	}
-	wait.For(t, "Pebble's own work, whose reads would count too, has ended", func() bool {
+	// Pebble compacts the new table because of its deletions, but only once it has counted them.
+	wait.For(t, "Pebble's compaction, whose reads would count too, has ended", func() bool {
 		m := db.db.Metrics()
-		return m.Compact.NumInProgress == 0 && m.Table.PendingStatsCollectionCount == 0
+		return m.Levels[0].TablesCount == 0 && m.Compact.NumInProgress == 0
 	})
 	for i, e := range oneOfEachKind(claim) {
 		kind, admission := e.Kind(), assertion.Admission{Authority: "ops"}
