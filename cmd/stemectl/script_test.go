@@ -18,6 +18,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/testkit/clitest"
+	"github.com/stemedb/stemedb/tests/testkit/disk"
 )
 
 func TestMain(m *testing.M) {
@@ -35,7 +36,7 @@ func TestScripts(t *testing.T) {
 	testscript.Run(t, testscript.Params{
 		Dir: "testdata",
 		// hashof NAME sets the variable NAME to the hash in the last output.
-		Cmds: map[string]func(*testscript.TestScript, bool, []string){"hashof": hashOf, "idof": idOf, "shortof": shortOf},
+		Cmds: map[string]func(*testscript.TestScript, bool, []string){"hashof": hashOf, "idof": idOf, "shortof": shortOf, "doctor": doctorPasses},
 		Setup: func(env *testscript.Env) error {
 			// What is computed of a script's claims would be an entry at any time.
 			cluster, err := localcluster.Temporary(context.Background(), 1, map[string]string{"trust-interval": "1h", "truth-interval": "1h"})
@@ -52,6 +53,13 @@ func TestScripts(t *testing.T) {
 			return nil
 		},
 	})
+}
+
+// doctorPasses runs stemectl doctor, which must succeed unless this machine's disk is nearly full.
+func doctorPasses(ts *testscript.TestScript, _ bool, _ []string) {
+	if err := ts.Exec("stemectl", "doctor"); err != nil && !disk.OnlySpaceFails(ts.ReadFile("stdout")) {
+		ts.Fatalf("stemectl doctor: %v", err)
+	}
 }
 
 // shortOf sets a variable to the short form of a hash in the last output.

@@ -13,6 +13,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/tests/testkit/disk"
 )
 
 // stemectl runs the admin tool against all nodes of a cluster, as root.
@@ -51,7 +52,10 @@ func TestDoctorAndSupportBundle(t *testing.T) {
 	root := as(t, rootSecret, c.Nodes[0])
 	made := c.newKey(root, v1.KeyRequest{Role: assertion.RoleWrite})
 	c.Write(0, 20)
-	c.WaitFor("doctor finds nothing that fails", func() bool { _, exit := stemectl(c, "doctor"); return exit == 0 })
+	c.WaitFor("doctor finds nothing that fails", func() bool {
+		output, exit := stemectl(c, "doctor")
+		return exit == 0 || disk.OnlySpaceFails(output)
+	})
 	output, exit := stemectl(c, "doctor")
 	for _, check := range []string{"quorum", "leader", "digest", "lag", "clocks", "versions", "ports", "disk", "authentication", "3 of 3 voters"} {
 		if !strings.Contains(output, check) {
@@ -95,7 +99,7 @@ func TestDoctorAndSupportBundle(t *testing.T) {
 		c.Kill(n)
 	}
 	output, exit = stemectl(c, "doctor")
-	if exit != 7 || !strings.Contains(output, "fail") {
+	if exit != 7 || !strings.Contains(output, "fail") || disk.OnlySpaceFails(output) {
 		t.Errorf("doctor without a quorum: exit code %d, %s", exit, output)
 	}
 }

@@ -9,6 +9,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/tests/testkit/disk"
 	"github.com/stemedb/stemedb/tests/testkit/history"
 )
 
@@ -121,7 +122,10 @@ func (s *storm) verify(ctx context.Context) error {
 // content waits until stemectl finds nothing wrong with any member.
 func (s *storm) content(ctx context.Context, command ...string) error {
 	return s.until(ctx, fmt.Sprintf("stemectl %v is content", command), func(ctx context.Context) error {
-		_, err := s.stemectl(ctx, s.members(), command...)
+		output, err := s.stemectl(ctx, s.members(), command...)
+		if s.nodes[0].disk == nil && disk.OnlySpaceFails(string(output)) {
+			return nil
+		}
 		return err
 	})
 }

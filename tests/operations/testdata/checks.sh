@@ -73,7 +73,8 @@ after_first_start() {
   expect voters "$(voters)" "db1 db2 db3"
   refused api_key_missing stemectl --api-key= subjects
   expect "files with the authority's key" "$(holders "$(sed -n 2p cluster/authority-1/ca-key.pem)" machines/*/etc cluster/*.bundle)" ""
-  expect "what doctor says of encryption" "$(stemectl doctor | grep -c -e encryption -e '^fail' || true)" 0
+  # The free space is that of the machine that runs the test.
+  expect "what doctor says of encryption" "$(stemectl doctor | grep -v '^fail  *space ' | grep -c -e encryption -e '^fail' || true)" 0
 }
 
 before_connecting() { unset STEMECTL_CLIENT_FILE; }
