@@ -129,6 +129,16 @@ func TestANodeThatKeepsItsPartsWaitsForEachOnce(t *testing.T) {
 	})
 }
 
+func TestALongRequestOnANodeThatKeepsItsPartsWaitsOnlyForItsFirstState(t *testing.T) {
+	withNode(t, time.Second, func(t *testing.T, f *fixture) {
+		f.Keep()
+		watch := f.Serve(t.Context())
+		if err := errors.Join(Need(watch, Search, 1), Need(watch, Search, 2), Need(watch, Search, 3)); err != nil || f.builds.Load() != 1 || Gates(watch, Search) {
+			t.Errorf("%d builds: %v", f.builds.Load(), err)
+		}
+	})
+}
+
 func TestABuildThatFailsOrStallsEndsTheWaiting(t *testing.T) {
 	withNode(t, time.Millisecond, func(t *testing.T, f *fixture) {
 		for want, fail := range map[string]func() error{"a bad block": func() error { return errors.New("a bad block") }, "a bug": func() error { panic("a bug") }} {

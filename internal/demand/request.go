@@ -92,6 +92,10 @@ func Result[T any](ctx context.Context, part Part, logIndex uint64, read func() 
 	need := &r.needs[part]
 	need.Lock()
 	defer need.Unlock()
+	if need.met && need.logIndex < logIndex && o.settled.Load() { // such as a watch, which would have it built after every write
+		Waive(ctx, part)
+		return result, false, nil
+	}
 	if !need.met || need.logIndex < logIndex {
 		if err := r.node.await(ctx, o, logIndex); errors.Is(err, cluster.ErrDiskSpace) {
 			Waive(ctx, part)
