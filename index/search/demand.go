@@ -6,6 +6,7 @@ import (
 	"fmt"
 
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/ownfiles"
 )
 
@@ -40,7 +41,8 @@ func (x *Index) Dormant() bool {
 }
 
 // Complete waits until the index is built and has reached a log index that the store has applied.
-// It returns ErrUnavailable if the index keeps failing, and nil at once if it is switched off.
+// It returns ErrUnavailable if the index keeps failing, cluster.ErrDiskSpace if it is waiting for space,
+// and nil at once if it is switched off.
 func (x *Index) Complete(ctx context.Context, logIndex uint64) error {
 	if x == nil {
 		return nil
@@ -52,6 +54,9 @@ func (x *Index) Complete(ctx context.Context, logIndex uint64) error {
 			return nil
 		}
 		if err := ctx.Err(); err != nil {
+			return err
+		}
+		if err := x.store.DiskTrouble(); errors.Is(err, cluster.ErrDiskSpace) {
 			return err
 		}
 	}

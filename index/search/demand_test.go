@@ -10,6 +10,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/search/embedding"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/tests/testkit/remnants"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
@@ -45,6 +46,17 @@ func TestCompleteGivesUpOnAnIndexThatKeepsFailing(t *testing.T) {
 	if err := r.Complete(t.Context(), 1); !errors.Is(err, ErrUnavailable) {
 		t.Errorf("got %v", err)
 	}
+}
+
+func TestCompleteDoesNotWaitForDiskSpace(t *testing.T) {
+	s := newStore(t, claim("Ann", "owns", "poodle"))
+	s.diskFull.Store(true)
+	r := s.start(Config{OnDemand: true})
+	if err := r.Complete(t.Context(), 1); !errors.Is(err, cluster.ErrDiskSpace) {
+		t.Errorf("got %v", err)
+	}
+	s.diskFull.Store(false)
+	check(t, r.Complete(t.Context(), 1))
 }
 
 func TestADormantIndexIsPurged(t *testing.T) {

@@ -140,6 +140,9 @@ func (t *Truth) Complete(ctx context.Context) error {
 		defer t.held.Store(0)
 		view, err := t.node.View()
 		for ; err == nil && (view.Work().Jobs > 0 || !t.node.Leads()); view, err = t.node.View() {
+			if !t.node.HasSpace() { // so the earlier work stands still
+				return errors.Join(cluster.ErrDiskSpace, view.Close())
+			}
 			t.held.Store(view.Applied().Index)
 			if err := errors.Join(view.Close(), timing.Sleep(ctx, truthLook)); err != nil {
 				return err

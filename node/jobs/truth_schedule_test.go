@@ -126,6 +126,19 @@ func TestNoModelIsLearntWithoutDiskSpace(t *testing.T) {
 	}
 }
 
+func TestNobodyWaitsForAPublicationThatHasNoDiskSpace(t *testing.T) {
+	l, stage := disputedHills(t), assertion.Hash{1}
+	l.raiseFormat(index.SliceFormat)
+	l.write(indextest.Staged(stage, &assertion.Alias{Name: "knoll", Canonical: "hill"})...)
+	l.write(indextest.Publishing(stage))
+	if l.full = true; l.view().Work().Jobs == 0 {
+		t.Fatal("the publication has ended")
+	}
+	if err := l.newTruth().Complete(t.Context()); !errors.Is(err, cluster.ErrDiskSpace) {
+		t.Errorf("got %v", err)
+	}
+}
+
 func TestAModelFromDuringAPublicationIsOutdatedByItsEnd(t *testing.T) {
 	h, stage := newHistory(t), assertion.Hash{1}
 	h.raiseFormat(index.SliceFormat)
