@@ -154,7 +154,7 @@ sdk-python-types: $(PYTHON_TOOLS)/installed ## Generate the Python SDK's types f
 test-race: export GOGC := 300
 test-race: ## Run the tests of concurrent packages under the race detector
 	CGO_ENABLED=1 RAPID_CHECKS=10 $(GO) test -vet=off -race -timeout 30m -p 3 -skip '$(BULKY)' $(CONCURRENT)
-	CGO_ENABLED=1 $(GO) test -vet=off -race -run '$(INDEX_READERS)' ./index
+	CGO_ENABLED=1 $(GO) test -vet=off -race -run '$(INDEX_READERS)|TestGoroutinesThatShareAnInput' ./index ./lens
 
 build-race: ## Compile for test-race ahead of time
 	CGO_ENABLED=1 $(GO) build -race $(CONCURRENT)
@@ -204,7 +204,7 @@ bench-peers: .cache/etcd $(DUCKDB:=/installed) ## Compare with etcd, the newest 
 load-test: ## Load a three-node cluster for about 7 minutes; dated results in uat/production-readiness/results
 	scripts/run-load-test.sh
 
-readiness: ## Run the production-readiness checklist for about 7 minutes; a dated report in uat/production-readiness/results
+readiness: ## Run the production-readiness checklist for about 11 minutes; a dated report in uat/production-readiness/results
 	scripts/verify-production-readiness.sh
 
 readiness-hour: ## Write 1,000 claims a second to one node for an hour; a dated report beside that of the checklist

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"math"
 	"slices"
+	"sync"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens/internal/few"
@@ -68,6 +69,7 @@ type standings struct {
 	statements []statement
 	editions   map[assertion.Hash]*assertion.Recorded[*assertion.ImportStep]
 	names      map[assertion.Hash]string
+	once       sync.Once // the copies of an Input share its standings
 	bySide     *few.Map[side, standing]
 }
 
@@ -82,9 +84,8 @@ func (in *Input) standingsOf(statements []statement) *standings {
 func (t *standings) at(s side) standing {
 	if t == nil {
 		return standing{}
-	} else if t.bySide == nil {
-		t.workOut()
 	}
+	t.once.Do(t.workOut)
 	return t.bySide.At(s)
 }
 

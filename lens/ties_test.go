@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"math/rand/v2"
 	"strings"
+	"sync"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -192,5 +193,26 @@ func TestAnswersOfEditionsDependOnNeitherDatesNorOrder(t *testing.T) {
 				}
 			}
 		}
+	}
+}
+
+func TestGoroutinesThatShareAnInputBreakItsTieAlike(t *testing.T) {
+	rules := inJob(described(t, timeless), "f e d c b a", "")
+	claims := story(t, "a: u|b: v|c: w|d: x|e: y|f: z")
+	skeptic, err := lens.Parse("skeptic")
+	if err != nil {
+		t.Fatal(err)
+	}
+	for range 50 {
+		var readers sync.WaitGroup
+		in := weigh(claims, rules)
+		for range 4 {
+			readers.Go(func() {
+				if r, err := skeptic.Resolve(in); err != nil || r.Winner.Object != assertion.Text("z") {
+					t.Errorf("got %+v: %v", r, err)
+				}
+			})
+		}
+		readers.Wait()
 	}
 }
