@@ -203,10 +203,10 @@ func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (
 	return fmt.Errorf("update the list of conflicts: %w", err)
 }
 
-// failureOfList reports whether an error is the list's own, rather than the end of the read or the
-// failure of the whole node.
+// failureOfList reports whether an error is the list's own, rather than the end of the read, the
+// failure of the whole node, or a wait for the truth model.
 func failureOfList(r query.Reader, err error) bool {
-	return err != nil && r.Ctx.Err() == nil && !errors.Is(err, cluster.ErrFailed)
+	return err != nil && r.Ctx.Err() == nil && !errors.Is(err, cluster.ErrFailed) && fault.Of(err).Code != v1.CodeBuilding
 }
 
 func (s *disputeState) restart(r query.Reader) {

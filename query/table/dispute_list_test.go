@@ -133,6 +133,7 @@ func TestAListThatFailsOnAnEventIsBuiltAgain(t *testing.T) {
 		"a panic":              {func() error { panic("a bug") }, works, "", "a bug"},
 		"building fails too":   {returning(errors.New("unreadable")), returning(cluster.ErrBadCursor), v1.CodeInternal, "unreadable"},
 		"the node has failed":  {returning(cluster.ErrFailed), works, v1.CodeNodeFailed, ""},
+		"a model is learnt":    {returning(&fault.Error{Code: v1.CodeBuilding}), works, v1.CodeBuilding, ""},
 		"the client went away": {func() error { cancel(); return context.Canceled }, works, v1.CodeClientClosed, ""},
 	} {
 		t.Run(name, func(t *testing.T) {
