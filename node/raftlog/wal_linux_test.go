@@ -14,6 +14,7 @@ import (
 
 // unfreed counts the files below a folder that are removed but still open.
 func unfreed(dir string) (count int) {
+	dir, _ = filepath.EvalSymlinks(dir)
 	links, _ := filepath.Glob("/proc/self/fd/*")
 	for _, link := range links {
 		if file, _ := os.Readlink(link); strings.HasPrefix(file, dir) && strings.HasSuffix(file, " (deleted)") {
