@@ -22,8 +22,8 @@
 //     and ten claims on a subject.
 //   - With Options.Rounds, the scenario concurrent repeats its three phases, and the median
 //     p99 under both loads is divided by the median p99 alone. The tester then keeps out of the
-//     way. Before each phase it signs, opens its connections, and waits until the nodes have
-//     caught up. During it, it sends punctually, collects no garbage, and receives the answers
+//     way. Before each phase it signs, waits until the nodes have caught up, and opens its
+//     connections. During it, it sends punctually, collects no garbage, and receives the answers
 //     to reads without decoding them.
 //   - Memory is flat if the median resident size in the last quarter of a run is at most
 //     15 % or 64 MiB, whichever is more, above that in the second quarter. New nodes fill

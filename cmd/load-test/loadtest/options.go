@@ -203,6 +203,7 @@ type plan struct {
 	concurrency    int
 	rounds         int
 	calm           time.Duration // for how long the nodes must be idle before a phase of a round
+	settle         time.Duration // the least pause after a phase of a round that has written
 }
 
 // plan is the scenario's own choice where the options leave it open.
@@ -210,7 +211,7 @@ func (o *Options) plan(scenario string) plan {
 	p := map[string]plan{
 		Baseline:   {assertions: 10_000},
 		Sustained:  {duration: 5 * time.Minute, rate: 1000},
-		Concurrent: {duration: 30 * time.Second, rate: 1000, readRate: 1000, readers: 100, rounds: o.Rounds, calm: calmFor},
+		Concurrent: {duration: 30 * time.Second, rate: 1000, readRate: 1000, readers: 100, rounds: o.Rounds, calm: calmFor, settle: settleFor},
 		Mixed:      {duration: 30 * time.Second},
 		Hotspot:    {duration: 30 * time.Second},
 		Failover:   {duration: 20 * time.Second, rate: 500},

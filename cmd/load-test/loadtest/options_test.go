@@ -69,7 +69,7 @@ func TestPlans(t *testing.T) {
 	for _, s := range Scenarios {
 		want := plan{duration: time.Hour, assertions: 5, readRate: 7, readers: 3, concurrency: 2}
 		if s == Concurrent {
-			want.calm = calmFor
+			want.calm, want.settle = calmFor, settleFor
 		}
 		if s == Baseline {
 			want.duration = 0

@@ -20,6 +20,9 @@ const (
 	// background work takes an eighth.
 	idleShare = 0.06
 	calmFor   = 500 * time.Millisecond
+	// settleFor is the pause after writes. A leader looks every ten seconds whether to learn the truth
+	// model, and may need two looks to see that the writes have ended. Until then it seems idle.
+	settleFor = 21 * time.Second
 	// catchUpWithin is how long a phase waits for that.
 	catchUpWithin = 5 * time.Minute
 	// mostGarbage is the heap at which this program collects garbage even during a phase.
@@ -43,37 +46,51 @@ func (s *scenario) concurrent(ctx context.Context) error {
 		}
 		return nil
 	}
+	var settled time.Time
 	for round := 1; round <= s.plan.rounds; round++ {
 		for _, t := range turns {
 			name := fmt.Sprintf("%s, round %d", t.name, round)
-			if err := s.readyFor(ctx, t.write); err != nil {
+			if err := s.readyFor(ctx, t.write, settled); err != nil {
 				return fmt.Errorf("before %s: %w", name, err)
 			}
 			withoutCollector(func() { s.phase(ctx, name, t.write, t.read) })
+			if t.write {
+				settled = time.Now().Add(s.plan.settle)
+			}
 		}
 	}
 	return nil
 }
 
-// readyFor does what must not happen during a phase: it signs, opens the connections, and lets the
-// nodes catch up.
-func (s *scenario) readyFor(ctx context.Context, write bool) error {
+// readyFor does what must not happen during a phase: it signs, lets the nodes catch up, which it
+// asks them only once they have settled, and opens the connections.
+func (s *scenario) readyFor(ctx context.Context, write bool, settled time.Time) error {
 	if write && len(s.result.Phases) > 0 { // prepare has signed for the first phase
 		if err := s.supply.close(); err != nil {
 			return err
 		}
 		s.supply = newSupply(ctx, s.corpus, s.options.Batch, s.supply.next.Load(), s.requests())
 	}
+	ctx, cancel := context.WithTimeout(ctx, catchUpWithin)
+	defer cancel()
+	if err := timing.Sleep(ctx, time.Until(settled)); err != nil {
+		return err
+	}
+	if err := s.nodes.caughtUp(ctx, s.plan.calm); err != nil {
+		return err
+	}
 	for _, clients := range [][]*client.Client{s.writers, s.readers} {
 		for worker, c := range clients {
-			if _, err := c.Live(ctx, worker%len(s.nodes.urls)); err != nil {
+			_, err := c.Live(ctx, worker%len(s.nodes.urls))
+			if err != nil { // the node may have closed an idle connection
+				_, err = c.Live(ctx, worker%len(s.nodes.urls))
+			}
+			if err != nil {
 				return err
 			}
 		}
 	}
-	ctx, cancel := context.WithTimeout(ctx, catchUpWithin)
-	defer cancel()
-	return s.nodes.caughtUp(ctx, s.plan.calm)
+	return nil
 }
 
 // withoutCollector measures while this program's garbage collector rests. Each collection would

@@ -112,7 +112,7 @@ func TestRoundsMeasureNothingButTheNode(t *testing.T) {
 	o := Defaults()
 	o.Rounds, o.Duration, o.Readers, o.Concurrency = leastRounds, 8*time.Millisecond, 2, 2
 	s := &scenario{name: Concurrent, options: &o, plan: o.plan(Concurrent), nodes: n, progress: &progress{}, result: &Result{}}
-	s.plan.calm = time.Millisecond
+	s.plan.calm, s.plan.settle = time.Millisecond, time.Millisecond
 	if err := s.prepare(t.Context()); err != nil {
 		t.Fatal(err)
 	}
@@ -138,6 +138,35 @@ func TestRoundsMeasureNothingButTheNode(t *testing.T) {
 				t.Errorf("%s: %d %ss, %d failed: %s", p.Name, m.Operations, m.Kind, m.Failed, m.FirstFailure)
 			}
 		}
+	}
+}
+
+func TestAPhaseWaitsForTheNodesToSettleAndReplacesClosedConnections(t *testing.T) {
+	var asked atomic.Int32
+	n := serveNode(t, func(w http.ResponseWriter, r *http.Request) {
+		if r.URL.Path == "/metrics" {
+			fmt.Fprint(w, metricsPage(1, 1, 1))
+		} else if r.URL.Path == "/livez" && asked.Add(1) == 1 {
+			panic(http.ErrAbortHandler)
+		} else {
+			fmt.Fprint(w, "{}")
+		}
+	})
+	o := Defaults()
+	o.Rounds, o.Duration, o.Readers, o.Concurrency = leastRounds, time.Millisecond, 1, 1
+	s := &scenario{name: Concurrent, options: &o, plan: o.plan(Concurrent), nodes: n, progress: &progress{}, result: &Result{}}
+	s.plan.calm = time.Millisecond
+	if err := s.prepare(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	defer s.close()
+	briefly, cancel := context.WithTimeout(t.Context(), 50*time.Millisecond)
+	defer cancel()
+	if err := s.readyFor(briefly, false, time.Now().Add(time.Hour)); err == nil || asked.Load() > 0 {
+		t.Errorf("before the nodes have settled, %d connections were opened: %v", asked.Load(), err)
+	}
+	if err := s.readyFor(t.Context(), false, time.Time{}); err != nil || asked.Load() != 3 {
+		t.Errorf("%d requests for a writer, whose first fails, and a reader: %v", asked.Load(), err)
 	}
 }
 
