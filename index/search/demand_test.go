@@ -39,6 +39,16 @@ func TestADormantIndexWaitsUntilItIsNeeded(t *testing.T) {
 	}
 }
 
+func TestAnIndexThatWakesDoesNotMakeADeletedFolderAgain(t *testing.T) {
+	deleted := filepath.Join(t.TempDir(), "memory")
+	r := newStore(t, claim("Ann", "owns", "poodle")).start(Config{Dir: filepath.Join(deleted, "search"), OnDemand: true, Lost: func() bool { return true }})
+	r.Need()
+	<-r.done
+	if _, err := os.Stat(deleted); !errors.Is(err, os.ErrNotExist) {
+		t.Errorf("the folder was made: %v", err)
+	}
+}
+
 func TestCompleteGivesUpOnAnIndexThatKeepsFailing(t *testing.T) {
 	file := filepath.Join(t.TempDir(), "file")
 	check(t, os.WriteFile(file, nil, 0o600))

@@ -132,7 +132,8 @@ def test_a_pickle_starts_the_node_again_from_any_folder(
 def test_a_removed_folder_starts_empty(folder: Path) -> None:
     with Memory(path=folder) as old:
         state(old, 1)
-        shutil.rmtree(folder, ignore_errors=True)
+        while folder.exists():  # the node may add a file during the removal
+            shutil.rmtree(folder, ignore_errors=True)
         with Memory(path=folder) as new:
             assert new.recall("kiln") == []
 
