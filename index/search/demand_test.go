@@ -5,6 +5,7 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
+	"strings"
 	"sync/atomic"
 	"testing"
 
@@ -64,6 +65,9 @@ func TestCompleteDoesNotWaitForDiskSpace(t *testing.T) {
 	r := s.start(Config{OnDemand: true})
 	if err := r.Complete(t.Context(), 1); !errors.Is(err, cluster.ErrDiskSpace) {
 		t.Errorf("got %v", err)
+	}
+	if _, err := r.Snapshot(); !errors.Is(err, ErrUnavailable) || !strings.Contains(err.Error(), "space") {
+		t.Errorf("a search gets %v", err)
 	}
 	s.diskFull.Store(false)
 	check(t, r.Complete(t.Context(), 1))

@@ -131,6 +131,9 @@ func (x *Index) Snapshot() (*Snapshot, error) {
 	x.mu.Lock()
 	defer x.mu.Unlock()
 	if x.engine == nil {
+		if errors.Is(x.store.DiskTrouble(), cluster.ErrDiskSpace) {
+			return nil, fmt.Errorf("%w: it is not opened until there is more space on the node's disk", ErrUnavailable)
+		}
 		return nil, fmt.Errorf("%w: it is being opened or rebuilt", ErrUnavailable)
 	}
 	s := x.engine.snapshot()
