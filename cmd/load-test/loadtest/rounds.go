@@ -23,7 +23,7 @@ const (
 	// settleFor is the pause after writes. A leader looks every ten seconds whether to learn the truth
 	// model, and may need two looks to see that the writes have ended. Until then it seems idle.
 	settleFor = 21 * time.Second
-	// catchUpWithin is how long a phase waits for that.
+	// catchUpWithin is how long a phase waits for the nodes to catch up, that pause included.
 	catchUpWithin = 5 * time.Minute
 	// mostGarbage is the heap at which this program collects garbage even during a phase.
 	mostGarbage = 2 << 30
