@@ -21,7 +21,7 @@ type Batch struct {
 	recall, blind *pebble.Batch
 	// recollection is an iterator of recall, opened for the first key that seek wants.
 	recollection *pebble.Iterator
-	// observed is how many bytes of recall the filter and the cache have seen.
+	// observed is how many bytes of recall the filters and the cache have seen.
 	observed int
 	// sources are those of the batch's new claims, whose keys are in blind.
 	sources        map[assertion.Hash]struct{}
@@ -193,8 +193,10 @@ func (b *Batch) publish() error {
 	b.db.head.Store(b.head)
 	b.db.commits.Add(1)
 	b.db.writer.support.trim(b.head.applied.Index)
-	if err := b.db.hashes.load(b.db.db, claimsBefore, b.head.count); err != nil {
-		return fmt.Errorf("read the hashes of the index: %w", b.db.explain(err))
+	for _, filter := range [...]*keyFilter{b.db.hashes, b.db.questions} {
+		if err := filter.load(b.db.db, claimsBefore, b.head.count); err != nil {
+			return fmt.Errorf("read the keys of the index: %w", b.db.explain(err))
+		}
 	}
 	return b.db.flushFirst(size)
 }

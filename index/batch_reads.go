@@ -8,8 +8,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/batchrepr"
 )
 
-// A batch answers most of its lookups from memory: from the hashFilter and the supportCache.
-// Both are fed from the bytes of Pebble's batches, so code that writes need not know of them.
+// A batch answers most of its lookups from memory: from the keyFilters and the supportCache.
+// They are fed from the bytes of Pebble's batches, so code that writes need not know of them.
 
 // seek returns the value of a key as recall shows it, or pebble.ErrNotFound. It is fastest for
 // keys that are missing or were written recently. The value is valid until the next seek.
@@ -22,7 +22,9 @@ func (b *Batch) seek(key []byte) (value []byte, err error) {
 	case spaceHash:
 		known = b.db.hashes.excludes(key)
 	case spaceSupport:
-		value, known = b.db.writer.support.get(key)
+		if known = b.db.questions.excludes(key); !known {
+			value, known = b.db.writer.support.get(key)
+		}
 	}
 	switch {
 	case !known:
@@ -56,7 +58,7 @@ func (b *Batch) observeRecall() error {
 	return b.db.observe(writes)
 }
 
-// observe passes writes on to the filter and the cache. Observing them again does no harm.
+// observe passes writes on to the filters and the cache. Observing them again does no harm.
 func (d *DB) observe(writes batchrepr.Reader) error {
 	d.writer.support.mu.Lock()
 	defer d.writer.support.mu.Unlock()
@@ -70,6 +72,7 @@ func (d *DB) observe(writes batchrepr.Reader) error {
 		case k[0] == spaceHash:
 			d.hashes.add(k)
 		case k[0] == spaceSupport:
+			d.questions.add(k)
 			if err := d.writer.support.write(k, value); err != nil {
 				return d.explain(err)
 			}

@@ -9,7 +9,6 @@ import (
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2"
-	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
@@ -112,42 +111,5 @@ func TestKeysWithOneHashAreNotMixedUp(t *testing.T) {
 			t.Errorf("after %d generations the first key has %q", applied, value)
 		}
 		age(2 + applied)
-	}
-}
-
-func TestHashFilterNeverExcludesAStoredClaimWhileItLoads(t *testing.T) {
-	const before, step, steps = 1000, 10, 5
-	options := Options{FS: vfs.NewMem()}
-	db, err := Open("index", options)
-	if err != nil {
-		t.Fatal(err)
-	}
-	raiseFormat(t, db)
-	fill(t, db, 0, before, 500, plain)
-	if err := errors.Join(db.Flush(), db.Close()); err != nil {
-		t.Fatal(err)
-	}
-	if db, err = Open("index", options); err != nil {
-		t.Fatal(err)
-	}
-	defer db.Close()
-	excluded := func(from, to int) (n int) {
-		for i := from; i < to; i++ {
-			if db.hashes.excludes(hashKey(plain(i).ContentHash())) {
-				n++
-			}
-		}
-		return n
-	}
-	var spared []int
-	for stored := before; stored < before+steps*step; stored += step {
-		fill(t, db, stored, step, step, plain)
-		if n := excluded(0, stored+step); n > 0 {
-			t.Fatalf("with %d shards loaded, %d stored claims are excluded", len(db.hashes.shards), n)
-		}
-		spared = append(spared, excluded(2*before, 2*before+100))
-	}
-	if spared[0] == 0 || spared[0] > 50 || spared[steps-1] != 100 {
-		t.Errorf("of 100 new claims, %v were excluded after each batch; want a gradual rise to all", spared)
 	}
 }

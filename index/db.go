@@ -65,7 +65,6 @@ type DB struct {
 	writer  writer
 	changes *changeLog
 	erased  erasedFilter
-	hashes  hashFilter
 	used    usedKinds
 	commits atomic.Uint64
 	written atomic.Uint64           // bytes committed since the index was opened
@@ -74,6 +73,8 @@ type DB struct {
 	// has it if it is the same, and not nil, before and after the snapshot is taken.
 	head atomic.Pointer[head]
 	keys atomic.Pointer[assertion.KeyHistory] // the last that was read
+
+	hashes, questions *keyFilter
 
 	surveys  sync.Map // a question's id → *survey
 	rankings rankings
@@ -125,6 +126,7 @@ func Open(dir string, o Options) (*DB, error) {
 	// are fewer, blocks take it: the sum bounds the memory of both.
 	cache := o.CacheBytes - supportBytes + usualMemTables*int64(o.MemTableBytes)
 	d := &DB{options: o, cache: pebble.NewCache(cache), files: &pacedFS{FS: o.FS}}
+	d.hashes, d.questions = newKeyFilter(key(spaceHash), hashesPerClaim), newKeyFilter(questionStateKey(nil), questionsPerClaim)
 	d.writable, d.refuse = context.WithCancelCause(context.Background())
 	d.files.background = backgroundPace{written: d.written.Load, busy: pace.NewGauge().Busy, behind: d.behind}
 	defer d.files.background.hurry()() // Pebble may compact before there is a d.db to ask

@@ -43,9 +43,9 @@
 //     Readers do not wait for an open batch. Only hints may wait for an update of the cache.
 //   - Passes, in which a view keeps its iterators open for a reader of many subjects (pass.go), reads
 //     claims ahead (pass_ahead.go), and holds all aliases once it has looked up many (pass_aliases.go).
-//   - A filter of the stored hashes, at two bytes for each claim, and a cache of recently written
-//     support. They save the writer most of its reads (batch_reads.go). The hints in the response
-//     to a write (own_claims_cache.go) also come from that cache.
+//   - Filters of the stored hashes and questions, at two bytes for each (key_filter.go), and a cache
+//     of recently written support. They save the writer most of its reads (batch_reads.go). The
+//     hints in the response to a write (own_claims_cache.go) also come from that cache.
 //   - How flushes and compactions write (table_buffer.go), and how fast they run while requests are
 //     served (flush_pace.go, compaction_pace.go).
 //
@@ -57,7 +57,7 @@
 //     the log was split into batches.
 //   - Once the index is open, every write goes through a Batch. The answers from memory
 //     (batch_reads.go, used_kinds.go) and the journal of a Rewrite would miss any other write.
-//     Nothing that is stored depends on the contents of the filter or the cache.
+//     Nothing that is stored depends on the contents of the filters or the cache.
 //   - Pebble's write-ahead log is off, because the raft log serves as one: what a crash takes from
 //     the memtable is applied again. Flush makes everything that was applied durable.
 //   - The sums equal assertion.Count over the visible claims within a relative error of 1e-9, also
