@@ -73,5 +73,7 @@ test("tasks: see what my agent knows, then correct and forget a memory", async (
   const again = await run(program("stemectl"), ["console", "--url", url, "--api-key", api_key, "--no-browser"]);
   await stranger.open(again.trim().slice(url.length));
   await stranger.sees("main", "shellfish");
+  // These pages refresh themselves, and would report an error once the command has stopped.
+  await Promise.all([owner.page.close(), stranger.page.close()]);
   assert.equal((await command.stop())[0], 0);
 });
