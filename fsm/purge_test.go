@@ -41,7 +41,8 @@ func withErasure(t *testing.T, dir string, fs vfs.FS) *FSM {
 func TestPurgeWhileEntriesAreAppliedAndRead(t *testing.T) {
 	dir := t.TempDir()
 	f := withErasure(t, dir, vfs.Default)
-	if len(remnants.Find(t, dir, erasedSubject)) == 0 {
+	// Only the snapshot is searched, because compactions remove files of the open database.
+	if len(remnants.Find(t, f.snapshots.dir, erasedSubject)) == 0 {
 		t.Fatal("the subject is not found before the purge")
 	}
 	backup, err := f.Copy(0)
