@@ -101,9 +101,15 @@ func render(page string, outputs []string) string {
 	return strings.Join(out, "\n")
 }
 
+// datesOfARun matches the day on which a run starts and the next one. The run may pass midnight,
+// and a quota of the day's last hour ends then.
+func datesOfARun(start time.Time) string {
+	return "(" + start.UTC().Format(time.DateOnly) + "|" + start.UTC().AddDate(0, 0, 1).Format(time.DateOnly) + ")"
+}
+
 // What differs with each run is shown by a name.
 var (
-	today    = time.Now().UTC().Format(time.DateOnly)
+	today    = datesOfARun(time.Now())
 	hash     = regexp.MustCompile(`\b([0-9a-f]{64}|[0-9a-f]{12})\b(  )?`)
 	keyID    = regexp.MustCompile(`\b([0-9a-f]{32}|[0-9a-f]{16})\b(  | |$)`)
 	moment   = regexp.MustCompile(today + `[T ]\d\d:\d\d(:\d\d)?Z?(  )?`)
