@@ -88,18 +88,22 @@ func TestThePageCanBeFollowed(t *testing.T) {
 	ctx, cancel := context.WithTimeout(t.Context(), 12*time.Minute)
 	defer cancel()
 	shell := exec.CommandContext(ctx, "bash", "-Eeuo", "pipefail", "-c", session)
-	shell.Dir, shell.Env, shell.Stdout, shell.Stderr = dir, env, t.Output(), t.Output()
+	var output strings.Builder
+	shell.Dir, shell.Env, shell.Stdout, shell.Stderr = dir, env, &output, &output
 	shell.SysProcAttr, shell.WaitDelay = &syscall.SysProcAttr{Setpgid: true}, time.Second
 	if err := shell.Start(); err != nil {
 		t.Fatal(err)
 	}
 	defer syscall.Kill(-shell.Process.Pid, syscall.SIGKILL) // the nodes that a failure leaves running
 	if err := shell.Wait(); err != nil {
-		t.Errorf("following the page: %v", err)
+		// The sections that passed are left out, so that a log that is cut short still has the cause.
+		t.Errorf("following the page: %v%s", err, output.String()[max(0, strings.LastIndex(output.String(), "\n=== ")):])
 		journals, _ := filepath.Glob(filepath.Join(dir, "machines/*/journal"))
 		for _, path := range journals {
 			journal := read(t, path)
 			t.Logf("the end of %s:\n%s", path, journal[max(0, len(journal)-4000):])
 		}
+		return
 	}
+	t.Log(output.String())
 }

@@ -1,4 +1,5 @@
-# Debian's HAProxy and nginx with the files of deploy/, on the machine lb. Only their addresses and paths are changed.
+# Debian's HAProxy and nginx with the files of deploy/, on the machine lb. Their addresses and paths are changed,
+# and a health check gets more time, so that a busy machine does not make all nodes look dead.
 
 programs=$CHECKOUT/.cache/debian
 balancers= # their URLs, while they run
@@ -12,7 +13,7 @@ start_balancers() { # AUTHORITY_OF_THE_NODES
   local lb=~/machines/lb
   local paths="s#10\.0\.0\.#$NETWORK#; s#/etc/ssl/stemedb-ca.pem#$1#"
   sed -E "$paths; s#/etc/haproxy#$lb#; s#bind :443#bind ${NETWORK}10:18443#; s#127.0.0.1:#${NETWORK}10:#; /^ +(user|group) /d" \
-    "$CHECKOUT/deploy/haproxy/haproxy-tls.cfg" > "$lb/haproxy.cfg"
+    "$CHECKOUT/deploy/haproxy/haproxy-tls.cfg" | sed 's/timeout check .*/timeout check 30s/' > "$lb/haproxy.cfg"
   {
     echo "daemon off; master_process off; pid $lb/nginx.pid; error_log stderr; events {} http { access_log off;"
     for kind in client_body proxy fastcgi uwsgi scgi; do echo "${kind}_temp_path $lb/$kind;"; done

@@ -58,6 +58,9 @@ runs() { [ -e pid ] && [ ! -e status ]; }
 start_node() {
   rm -f status
   : > pid
+  touch journal
+  local logged
+  logged=$(wc -c < journal)
   (
     env -i bash --norc -ac '. etc/stemedb/settings.env; STEMEDB_AUTOPILOT_STABILIZATION_TIME=1s STEMEDB_ACCESS_LOG=false exec bin/stemedb serve' &
     echo $! > pid
@@ -65,7 +68,8 @@ start_node() {
     wait $! || status=$?
     echo $status > status
   ) < /dev/null >> journal 2>&1 &
-  until [ -s pid ]; do sleep 0.01; done
+  # Until a node has logged its first line, SIGTERM may kill it instead of stopping it in good order.
+  until [ -s pid ] && { [ -s status ] || [ "$(wc -c < journal)" -gt "$logged" ]; }; do sleep 0.01; done
 }
 
 stop_node() { # SIGNAL EXPECTED_STATUS
