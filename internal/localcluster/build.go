@@ -44,7 +44,9 @@ func Build(ctx context.Context, mainPackage string, flags ...string) (string, er
 	if _, done := built.Load(program); done {
 		return program, nil
 	}
-	args := append([]string{"build", "-ldflags=-w"}, flags...) // links much faster without DWARF
+	// It links much faster without DWARF. Like a test's own binary, it does not record the commit,
+	// so the two count as one version and share what they keep in a keyring's folder.
+	args := append([]string{"build", "-ldflags=-w", "-buildvcs=false"}, flags...)
 	cmd := exec.CommandContext(ctx, "go", append(args, "-o", program+".built", "./"+mainPackage)...)
 	// A test under the race detector has cgo on, with which the program would be compiled all over again.
 	if cmd.Dir = root; !slices.Contains(flags, "-race") {
