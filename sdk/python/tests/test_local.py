@@ -184,9 +184,14 @@ def test_erasing_reaches_a_claim_that_only_a_damaged_log_has(folder: Path) -> No
 
 
 def test_closing_purges_what_was_erased_while_others_go_on(folder: Path) -> None:
+    def holds(path: Path) -> bool:
+        try:
+            return b"celadon-7" in path.read_bytes()
+        except FileNotFoundError:  # the running node has removed it since it was listed
+            return False
+
     def holders() -> list[str]:
-        files = [each for each in folder.rglob("*") if each.is_file() and "probe" not in each.name]
-        return [each.name for each in files if b"celadon-7" in each.read_bytes()]
+        return [name for parent, _, names in os.walk(folder) for name in names if holds(Path(parent, name))]
 
     with Memory(path=folder) as other:
         memory = Memory(path=folder)
