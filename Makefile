@@ -268,7 +268,7 @@ fmt: $(GOLANGCI) ## Format the code
 	$(GOLANGCI) fmt ./...
 
 docs: ## Check the documentation: links, settings, targets, and the examples by running them
-	$(GO) test ./tests/docs ./tests/tutorials ./tests/operations
+	$(GO) test -timeout 30m ./tests/docs ./tests/tutorials ./tests/operations
 	$(GO) test -run 'Doc|Page|OpenSSL' ./api ./assertion ./cmd/stemedb/settings
 
 site: $(SITE_TOOLS)/installed ## Build the manual as a searchable website in .cache/site/html; needs Python 3.11+

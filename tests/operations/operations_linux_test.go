@@ -97,7 +97,7 @@ func TestThePageCanBeFollowed(t *testing.T) {
 	defer syscall.Kill(-shell.Process.Pid, syscall.SIGKILL) // the nodes that a failure leaves running
 	if err := shell.Wait(); err != nil {
 		// The sections that passed are left out, so that a log that is cut short still has the cause.
-		t.Errorf("following the page: %v%s", err, output.String()[max(0, strings.LastIndex(output.String(), "\n=== ")):])
+		t.Errorf("following the page: %v\n%s", err, output.String()[strings.LastIndex(output.String(), "\n=== ")+1:])
 		journals, _ := filepath.Glob(filepath.Join(dir, "machines/*/journal"))
 		for _, path := range journals {
 			journal := read(t, path)
