@@ -191,7 +191,8 @@ def test_closing_purges_what_was_erased_while_others_go_on(folder: Path) -> None
             return False
 
     def holders() -> list[str]:
-        return [name for parent, _, names in os.walk(folder) for name in names if holds(Path(parent, name))]
+        files = [Path(parent, name) for parent, _, names in os.walk(folder) for name in names]
+        return [each.name for each in files if holds(each)]
 
     with Memory(path=folder) as other:
         memory = Memory(path=folder)
