@@ -8,7 +8,7 @@ package fsm
 // later it is raised when every member understands a higher one and nobody wants to
 // go back. A build that is older than the cluster's format stops.
 //
-// Versions 0.1, 0.2 and 0.3 write the formats 1, 4 and 5. docs/operate/operations.md lists
+// Versions 0.1 to 0.4 write the formats 1, 4, 5 and 6. docs/operate/operations.md lists
 // what each format brings.
 const FormatVersion uint16 = 6
 

@@ -44,7 +44,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           initContainers:
             - name: create
-              image: stemedb:0.4.0-dev
+              image: stemedb:0.5.0-dev
               command: [/stemectl, backup, create, --dir, /backups]
               env:
                 - {name: STEMEDB_URL, value: "http://stemedb-api:18180"}
@@ -58,7 +58,7 @@ spec:
                 - {name: backups, mountPath: /backups}
           containers:
             - name: prune # only after a backup that succeeded
-              image: stemedb:0.4.0-dev
+              image: stemedb:0.5.0-dev
               command: [/stemectl, backup, prune, --dir, /backups, --keep, "7", --keep-within, 720h]
               securityContext: *confined
               volumeMounts: *mounts
@@ -99,7 +99,7 @@ spec:
             seccompProfile: {type: RuntimeDefault}
           containers:
             - name: create
-              image: stemedb:0.4.0-dev
+              image: stemedb:0.5.0-dev
               command: [/stemectl, backup, create, --log-only, --dir, /backups]
               env:
                 - {name: STEMEDB_URL, value: "http://stemedb-api:18180"}

@@ -68,7 +68,7 @@ spec:
                 matchLabels: {app.kubernetes.io/name: stemedb}
       containers:
         - name: stemedb
-          image: stemedb:0.4.0-dev
+          image: stemedb:0.5.0-dev
           imagePullPolicy: IfNotPresent
           env:
             - name: STEMEDB_NODE_ID

@@ -25,12 +25,14 @@ var (
 	V02 = Release{"0.2", 4, "7ca6a8089b82a9a0b3d62bffe98b4fb8c904b6da"}
 	// V03 is version 0.3.
 	V03 = Release{"0.3", 5, "b754cb28ce306115219f65bc0378e5cce6205c3a"}
+	// V04 is version 0.4.
+	V04 = Release{"0.4", 6, "0ecbe1ae128e0d9f604a65fcfdf51a68e7fa6f04"}
 
 	// Released lists every released version, oldest first. The current version opens the data of each.
-	Released = []Release{V01, V02, V03}
+	Released = []Release{V01, V02, V03, V04}
 	// Previous is the newest released version. Rolling upgrades and going back are supported
 	// between it and the current version.
-	Previous = V03
+	Previous = V04
 )
 
 // Build returns the path of one of the release's programs, such as stemectl. If the checkout
