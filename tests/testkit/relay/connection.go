@@ -3,78 +3,91 @@ package relay
 import (
 	"context"
 	"net"
+	"time"
 )
 
-// inFlight is how many messages one direction of a connection holds before its sender must wait.
+// inFlight is how many pieces one direction of a connection holds before its sender must wait.
 const inFlight = 1024
 
-// parcel is a message with its bytes. Without a sender, it is never disturbed.
-type parcel struct {
-	Message
+// piece is some bytes of a connection on their way.
+type piece struct {
 	bytes []byte
+	due   time.Time
+	until []<-chan struct{}
+	lost  bool // the connection breaks in its place
 }
 
-// source returns the next message of one direction of a connection.
-type source func() (parcel, error)
+// wait returns true when the piece is due, and false if ctx ends first.
+func (p piece) wait(ctx context.Context) bool {
+	for _, released := range p.until {
+		select {
+		case <-released:
+		case <-ctx.Done():
+			return false
+		}
+	}
+	return sleepUntil(ctx, p.due)
+}
 
-// splitter makes the sources for a connection between a caller and the node with the number to.
-type splitter func(ctx context.Context, caller, callee net.Conn, to int) (requests, answers source, err error)
+// sleepUntil returns true at a time, and false if ctx ends first.
+func sleepUntil(ctx context.Context, due time.Time) bool {
+	left := time.Until(due)
+	if left <= 0 {
+		return true
+	}
+	select {
+	case <-time.After(left):
+		return true
+	case <-ctx.Done():
+		return false
+	}
+}
+
+// reader reads one direction of a connection, message after message, until that fails.
+type reader func() error
+
+// splitter makes the readers for the two directions of a connection.
+type splitter func(requests, answers *tape) (readRequests, readAnswers reader, err error)
 
 // carry connects a caller to a port of a node until the connection ends or breaks.
-func (n *Network) carry(caller net.Conn, to, port int, split splitter) {
-	ctx, hangUp := context.WithCancel(n.ctx)
+func (n *Network) carry(ctx context.Context, caller net.Conn, to, port int, split splitter) {
+	ctx, hangUp := context.WithCancel(ctx)
 	defer hangUp()
 	n.closeWith(ctx, caller)
+	there := route{n.callerOf(caller), to}
+	if !sleepUntil(ctx, time.Now().Add(n.roundTrip(there))) { // TCP's own handshake
+		return
+	}
 	callee, err := new(net.Dialer).DialContext(ctx, "tcp", address(nodeHost, port))
 	if err != nil {
 		return // the node is down
 	}
 	n.closeWith(ctx, callee)
-	requests, answers, err := split(ctx, caller, callee, to)
+	requests, answers := n.newTape(ctx, caller, there), n.newTape(ctx, callee, there.back())
+	readRequests, readAnswers, err := split(requests, answers)
 	if err != nil {
 		return
 	}
 	n.all.Go(func() {
-		if !n.forward(ctx, requests, callee) || callee.(*net.TCPConn).CloseWrite() != nil {
+		if !n.forward(requests, readRequests, callee) || callee.(*net.TCPConn).CloseWrite() != nil {
 			hangUp()
 		}
 	})
-	n.forward(ctx, answers, caller)
+	n.forward(answers, readAnswers, caller)
 }
 
-// forward delivers the messages of one direction in their order, and reports whether all
+// forward delivers the bytes of one direction in their order, and reports whether all
 // arrived. Like a network, it still delivers what is on its way when the sender has gone.
-func (n *Network) forward(ctx context.Context, next source, receiver net.Conn) bool {
-	type judged struct {
-		parcel
-		verdict
-	}
-	queue := make(chan judged, inFlight)
-	n.all.Go(func() { // reads ahead, so that the delays of a row of messages do not add up
-		defer close(queue)
-		for {
-			p, err := next()
-			if err != nil {
-				return
-			}
-			select {
-			case queue <- judged{p, n.judge(p.Message)}:
-			case <-ctx.Done():
-				return
-			}
-		}
+func (n *Network) forward(t *tape, read reader, receiver net.Conn) bool {
+	n.all.Go(func() { // reads ahead, so that the delays of a row of pieces do not add up
+		defer close(t.pieces)
+		_ = read() // the receiver learns of it by the end of the connection
 	})
-	for m := range queue {
-		if !m.wait(ctx) {
+	for p := range t.pieces {
+		if !p.wait(t.ctx) || p.lost {
 			return false
 		}
-		if m.lost {
-			if m.Kind == Snapshot && !m.Answer {
-				_, _ = receiver.Write(m.bytes[:len(m.bytes)/2]) // the connection breaks either way
-			}
-			return false
-		}
-		if _, err := receiver.Write(m.bytes); err != nil {
+		if _, err := receiver.Write(p.bytes); err != nil {
 			return false
 		}
 	}

@@ -9,9 +9,10 @@ import (
 	"slices"
 	"strconv"
 	"sync"
+	"time"
 )
 
-// Host is the address that the nodes must advertise, and nodeHost the one that they listen on.
+// Host is the address that the nodes must advertise at first, and nodeHost the one that they listen on.
 const (
 	Host     = "127.0.0.2"
 	nodeHost = "127.0.0.1"
@@ -24,24 +25,35 @@ type Node struct {
 	PID func() int
 }
 
-// Addr is the address at which the other nodes reach this one.
+// Addr is the address at which the other nodes reach this one until it moves.
 func (n Node) Addr() string { return address(Host, n.ClusterPort) }
 
 func address(host string, port int) string { return net.JoinHostPort(host, strconv.Itoa(port)) }
 
 // Network carries the messages between nodes. It is safe for concurrent use.
 type Network struct {
-	nodes   []Node
-	packets []net.PacketConn // the gossip port of each node on Host
-	ctx     context.Context
-	cancel  context.CancelFunc
-	all     sync.WaitGroup
+	nodes  []Node
+	ctx    context.Context
+	cancel context.CancelFunc
+	all    sync.WaitGroup
 
 	mu        sync.Mutex
+	sites     []site // by node
 	rules     []imposed
+	links     []shaped
+	lanes     map[route]*lane
 	disturbed map[Kind]int
 	leaders   map[uint64]string // member ids, by term
+	led       map[int]uint64    // the newest term that each node has led
 	err       error
+}
+
+// site is where the relay listens in place of a node.
+type site struct {
+	host    string
+	moves   int
+	packets net.PacketConn // the gossip port
+	close   context.CancelFunc
 }
 
 // Available returns why this machine cannot run a relay, or nil if it can.
@@ -65,24 +77,64 @@ func Available() error {
 // Start listens in place of the nodes, which get the numbers from 1 in the given order. They
 // need not run yet.
 func Start(nodes []Node) (*Network, error) {
-	n := &Network{nodes: nodes, disturbed: map[Kind]int{}, leaders: map[uint64]string{}}
-	n.ctx, n.cancel = context.WithCancel(context.Background())
-	for i, node := range nodes {
-		packets, err := net.ListenPacket("udp", address(Host, node.GossipPort))
-		if err == nil {
-			n.packets = append(n.packets, packets)
-			n.closeWith(n.ctx, packets)
-			err = errors.Join(n.listen(i+1, node.ClusterPort, n.splitCluster), n.listen(i+1, node.GossipPort, n.splitGossip))
-		}
-		if err != nil {
-			n.Close()
-			return nil, fmt.Errorf("listen in place of node %d: %w", i+1, err)
-		}
+	n := &Network{
+		nodes: nodes, sites: make([]site, len(nodes)), lanes: map[route]*lane{},
+		disturbed: map[Kind]int{}, leaders: map[uint64]string{}, led: map[int]uint64{},
 	}
+	n.ctx, n.cancel = context.WithCancel(context.Background())
 	for i := range nodes {
-		n.all.Go(func() { n.carryPackets(i + 1) })
+		if err := n.open(i+1, site{host: Host}); err != nil {
+			n.Close()
+			return nil, err
+		}
 	}
 	return n, nil
+}
+
+// open listens in place of a node on the host of a site.
+func (n *Network) open(to int, s site) (err error) {
+	node := n.nodes[to-1]
+	ctx, cancel := context.WithCancel(n.ctx)
+	s.close = cancel
+	s.packets, err = net.ListenPacket("udp", address(s.host, node.GossipPort))
+	if err == nil {
+		n.closeWith(ctx, s.packets)
+		err = errors.Join(n.listen(ctx, to, s.host, node.ClusterPort, splitCluster), n.listen(ctx, to, s.host, node.GossipPort, splitGossip))
+	}
+	if err != nil {
+		cancel()
+		return fmt.Errorf("listen in place of node %d: %w", to, err)
+	}
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	n.sites[to-1] = s
+	n.all.Go(func() { n.carryPackets(to, s.packets) })
+	return nil
+}
+
+func (n *Network) siteOf(node int) site {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.sites[node-1]
+}
+
+// Addr returns the address at which the other nodes reach a node now.
+func (n *Network) Addr(node int) string {
+	return address(n.siteOf(node).host, n.nodes[node-1].ClusterPort)
+}
+
+// Move gives a node another loopback address, which it must advertise from now on. The connections
+// to its old address break, and nothing listens there any more.
+func (n *Network) Move(node int) (host string, err error) {
+	const hosts = 200 // after so many moves, a node is back on Host
+	old := n.siteOf(node)
+	moves := old.moves + 1
+	host = fmt.Sprintf("127.0.0.%d", 2+moves%hosts)
+	if err := n.open(node, site{host: host, moves: moves}); err != nil {
+		return "", err
+	}
+	old.close()
+	return host, nil
 }
 
 // Close breaks all connections and frees the ports.
@@ -100,19 +152,19 @@ func (n *Network) closeWith(ctx context.Context, socket interface{ Close() error
 }
 
 // listen carries the connections to one port of a node.
-func (n *Network) listen(to, port int, split splitter) error {
-	listener, err := net.Listen("tcp", address(Host, port))
+func (n *Network) listen(ctx context.Context, to int, host string, port int, split splitter) error {
+	listener, err := net.Listen("tcp", address(host, port))
 	if err != nil {
 		return err
 	}
-	n.closeWith(n.ctx, listener)
+	n.closeWith(ctx, listener)
 	n.all.Go(func() {
 		for {
 			caller, err := listener.Accept()
 			if err != nil {
 				return
 			}
-			n.all.Go(func() { n.carry(caller, to, port, split) })
+			n.all.Go(func() { n.carry(ctx, caller, to, port, split) })
 		}
 	})
 	return nil
@@ -120,11 +172,11 @@ func (n *Network) listen(to, port int, split splitter) error {
 
 // carryPackets carries the gossip packets for a node. Each leaves the relay by its sender's
 // port, so that the reply comes back through the relay.
-func (n *Network) carryPackets(to int) {
+func (n *Network) carryPackets(to int, packets net.PacketConn) {
 	target := &net.UDPAddr{IP: net.ParseIP(nodeHost), Port: n.nodes[to-1].GossipPort}
 	buffer := make([]byte, 1<<16)
 	for {
-		size, source, err := n.packets[to-1].ReadFrom(buffer)
+		size, source, err := packets.ReadFrom(buffer)
 		if err != nil {
 			return
 		}
@@ -132,13 +184,19 @@ func (n *Network) carryPackets(to int) {
 		if from == 0 {
 			continue // there is no port by which a reply could find its way back
 		}
-		packet, v := bytes.Clone(buffer[:size]), n.judge(Message{From: from, To: to, Kind: Gossip})
+		now, sender := time.Now(), n.siteOf(from).packets
+		v := n.judge(Message{From: from, To: to, Kind: Gossip})
+		c := n.cross(route{from, to}, Gossip, size, now)
+		if v.lost || c.down != nil || sender == nil {
+			continue
+		}
+		p := piece{bytes: bytes.Clone(buffer[:size]), due: c.arrives.Add(v.delay), until: v.until}
 		deliver := func() {
-			if !v.lost && v.wait(n.ctx) {
-				_, _ = n.packets[from-1].WriteTo(packet, target) // packets may be lost
+			if p.wait(n.ctx) {
+				_, _ = sender.WriteTo(p.bytes, target) // packets may be lost
 			}
 		}
-		if v.immediate() {
+		if p.until == nil && !p.due.After(now) {
 			deliver()
 		} else {
 			n.all.Go(deliver)

@@ -143,9 +143,10 @@ func TestEachKindOfMessageIsRecognisedAndCanBeLost(t *testing.T) {
 	} {
 		t.Run(string(kind), func(t *testing.T) {
 			network, one, two := pair(t)
+			size := map[relay.Kind]int64{relay.Snapshot: int64(len(snapshot))}[kind]
 			for _, target := range []relay.Message{
-				{From: 2, To: 1, Kind: kind, Term: term},
-				{From: 1, To: 2, Kind: kind, Term: term, Answer: true, Granted: kind == relay.Vote},
+				{From: 2, To: 1, Kind: kind, Term: term, Size: size},
+				{From: 1, To: 2, Kind: kind, Term: term, Size: size, Answer: true, Granted: kind == relay.Vote},
 			} {
 				check(t, two.send(one, kind, term))
 				fault, heal := context.WithCancel(t.Context())
@@ -239,4 +240,49 @@ func TestTwoLeadersOfOneTermAreNoticed(t *testing.T) {
 			t.Errorf("%s of term %d after another leader's heartbeat of term 5: %v, want %v", c.kind, c.term, err, c.want)
 		}
 	}
+}
+
+func TestASlowLinkTakesItsTimeAndCountsWhatWasSent(t *testing.T) {
+	network, one, two := pair(t)
+	link := relay.Link{Rate: 20 * relay.Mbit, RoundTrip: 20 * time.Millisecond}
+	network.Shape(t.Context(), link, 1, 2)
+	began := time.Now()
+	check(t, two.send(one, relay.Snapshot, 1))
+	size := int64(len(snapshot))
+	if took, least := time.Since(began), link.Time(size)+link.RoundTrip; took < least {
+		t.Errorf("the snapshot took %v, and the link needs %v", took, least)
+	}
+	if _, got := one.got(); !bytes.Equal(got[0], snapshot) {
+		t.Error("the snapshot has changed on its way")
+	}
+	if sent := network.Sent(2, 1, relay.Snapshot); sent < size || sent > size+1000 || network.Sent(2, 1) <= sent || network.Sent(2, 1, relay.Append) > 0 {
+		t.Errorf("%d of %d bytes count for a snapshot of %d", sent, network.Sent(2, 1), size)
+	}
+}
+
+func TestALinkThatIsDownDeliversOnceItIsBack(t *testing.T) {
+	network, one, two := pair(t)
+	check(t, two.send(one, relay.Heartbeat, 1))
+	down, back := context.WithCancel(t.Context())
+	network.Shape(down, relay.Link{Down: true}, 1, 2)
+	voted := make(chan error)
+	go func() { voted <- two.send(one, relay.Vote, 1) }()
+	wait.For(t, "the vote is sent", func() bool { return network.Sent(2, 1, relay.Vote) > 0 })
+	if requests, _ := one.got(); requests != 1 {
+		t.Errorf("%d requests have arrived, want only the heartbeat", requests)
+	}
+	back()
+	check(t, <-voted)
+}
+
+func TestANodeThatHasMovedIsOnlyReachedAtItsNewAddress(t *testing.T) {
+	network, one, two := pair(t)
+	host, err := network.Move(1)
+	check(t, err)
+	if want := net.JoinHostPort(host, strconv.Itoa(one.ClusterPort)); host == relay.Host || network.Addr(1) != want {
+		t.Fatalf("the node has moved to %s and is at %s", host, network.Addr(1))
+	}
+	_, err = two.port.Client().Term(t.Context(), network.Addr(1), transport.TermRequest{})
+	check(t, err)
+	wait.For(t, "the old address is dead", func() bool { return two.send(one, relay.Call, 0) != nil })
 }

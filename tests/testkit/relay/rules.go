@@ -35,8 +35,11 @@ type Message struct {
 	From, To int
 	Kind     Kind
 	Answer   bool
-	// Term is the term of a Raft request, or of the request that is answered.
+	// Term is the term of a Raft request, or of the request that is answered. An append names it
+	// only at its end, so a long one has the newest term in which its sender was seen to lead.
 	Term uint64
+	// Size is that of a snapshot, in bytes.
+	Size int64
 	// Granted says that the answer to a request for a vote or a pre-vote is yes.
 	Granted bool
 }
@@ -60,8 +63,9 @@ type Fate struct {
 	Lost bool
 }
 
-// Rule decides the fate of a message when the relay has read it. Rules are called one at a
-// time, so they may keep state without a lock. They must not block or call the Network.
+// Rule decides the fate of a message when the relay has read its beginning. Rules are called
+// one at a time, so they may keep state without a lock. They must not block or call the
+// Network.
 type Rule func(Message) Fate
 
 type imposed struct {
@@ -79,12 +83,12 @@ func (n *Network) Impose(ctx context.Context, rule Rule) {
 
 // verdict is the sum of the fates of one message.
 type verdict struct {
-	due   time.Time
+	delay time.Duration
 	until []<-chan struct{}
 	lost  bool
 }
 
-func (v verdict) immediate() bool { return v.due.IsZero() && v.until == nil && !v.lost }
+func (v verdict) immediate() bool { return v.delay == 0 && v.until == nil && !v.lost }
 
 // judge asks the rules about a message.
 func (n *Network) judge(m Message) (v verdict) {
@@ -94,42 +98,18 @@ func (n *Network) judge(m Message) (v verdict) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	n.rules = slices.DeleteFunc(n.rules, func(r imposed) bool { return r.ctx.Err() != nil })
-	var delay time.Duration
 	for _, r := range n.rules {
 		fate := r.rule(m)
-		delay += fate.Delay
+		v.delay += fate.Delay
 		v.lost = v.lost || fate.Lost
 		if fate.Until != nil {
 			v.until = append(v.until, fate.Until)
 		}
 	}
-	if delay > 0 {
-		v.due = time.Now().Add(delay)
-	}
 	if !v.immediate() {
 		n.disturbed[m.Kind]++
 	}
 	return v
-}
-
-// wait returns true when the message is due, and false if ctx ends first.
-func (v verdict) wait(ctx context.Context) bool {
-	for _, released := range v.until {
-		select {
-		case <-released:
-		case <-ctx.Done():
-			return false
-		}
-	}
-	if v.due.IsZero() {
-		return true
-	}
-	select {
-	case <-time.After(time.Until(v.due)):
-		return true
-	case <-ctx.Done():
-		return false
-	}
 }
 
 // Disturbed returns how many messages of a kind were delayed, held back or lost so far.
@@ -143,15 +123,24 @@ func (n *Network) Disturbed(kind Kind) int {
 var ErrTwoLeaders = errors.New("TWO LEADERS")
 
 // noteLeader records that a member has sent what only the leader of a term may send.
-func (n *Network) noteLeader(term uint64, member string) {
+func (n *Network) noteLeader(m Message, member string) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
+	term := m.Term
+	n.led[m.From] = max(n.led[m.From], term)
 	switch first, known := n.leaders[term]; {
 	case !known:
 		n.leaders[term] = member
 	case first != member && n.err == nil:
 		n.err = fmt.Errorf("%w: both %s and %s have sent heartbeats or entries in term %d", ErrTwoLeaders, first, member, term)
 	}
+}
+
+// termLedBy returns the newest term in which a node has acted as the leader.
+func (n *Network) termLedBy(node int) uint64 {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return n.led[node]
 }
 
 // Err returns ErrTwoLeaders once a term has had two leaders, even if their messages were lost.

@@ -1,13 +1,11 @@
 package relay
 
 import (
-	"bufio"
-	"bytes"
-	"context"
 	"encoding/binary"
 	"fmt"
 	"io"
 	"net"
+	"strconv"
 
 	"github.com/hashicorp/go-msgpack/v2/codec"
 )
@@ -17,60 +15,27 @@ const (
 	prefaceSize     = 8
 	frameHeaderSize = 20 // it begins with the length of the body
 
-	// The first byte of a preface.
-	protoCalls  = 0x02
-	protoRaftTo = 0x03
+	// The first byte of a preface. After the handshake of the last two, the answers travel with receipts.
+	protoCalls     = 0x02
+	protoRaftTo    = 0x03
+	protoBulkRaft  = 0x04
+	protoBulkCalls = 0x05
+
+	// longAppend is how much of an append is read at most before it is judged. It is less than
+	// what a sender sends without a receipt.
+	longAppend = 1024
 )
 
 // raftKinds are the requests of hashicorp/raft, by the byte that precedes them.
 var raftKinds = []Kind{Append, Vote, Snapshot, TimeoutNow, PreVote}
 
-// raftRequest holds the fields of raft's requests that matter here.
+// raftRequest holds the fields of raft's requests that matter here. They travel in the order of
+// their names, so only Addr comes before the entries.
 type raftRequest struct {
 	ID, Addr                              []byte
 	Term, PrevLogEntry, LeaderCommitIndex uint64
 	Entries                               []struct{}
 	Size                                  int64 // of the snapshot that follows
-}
-
-// tape reads from a connection and keeps the bytes that were read.
-type tape struct {
-	in      *bufio.Reader
-	kept    []byte
-	msgpack *codec.Decoder
-}
-
-func newTape(conn net.Conn) *tape {
-	t := &tape{in: bufio.NewReader(conn)}
-	t.msgpack = codec.NewDecoder(t, &codec.MsgpackHandle{})
-	return t
-}
-
-func (t *tape) Read(p []byte) (int, error) {
-	n, err := t.in.Read(p)
-	t.kept = append(t.kept, p[:n]...)
-	return n, err
-}
-
-// skip reads so many bytes.
-func (t *tape) skip(size int64) error {
-	_, err := io.CopyN(io.Discard, t, size)
-	return err
-}
-
-// skipSized reads a header that begins with the length of a body, and that body.
-func (t *tape) skipSized(headerSize int, length func(header []byte) int64) error {
-	if err := t.skip(int64(headerSize)); err != nil {
-		return err
-	}
-	return t.skip(length(t.kept[len(t.kept)-headerSize:]))
-}
-
-// cut returns what was read since the last cut as one message.
-func (t *tape) cut(m Message) parcel {
-	p := parcel{m, t.kept}
-	t.kept = nil
-	return p
 }
 
 func answerTo(m Message) Message {
@@ -79,126 +44,202 @@ func answerTo(m Message) Message {
 }
 
 // splitGossip takes whatever arrives at once on a gossip connection for one message.
-func (n *Network) splitGossip(_ context.Context, caller, callee net.Conn, to int) (requests, answers source, err error) {
-	chunks := func(conn net.Conn, m Message) source {
-		buffer := make([]byte, 4096)
-		return func() (parcel, error) {
-			size, err := conn.Read(buffer)
-			return parcel{m, bytes.Clone(buffer[:size])}, err
+func splitGossip(requests, answers *tape) (readRequests, readAnswers reader, err error) {
+	chunks := func(t *tape, m Message) reader {
+		return func() error {
+			buffer := make([]byte, pieceSize)
+			for {
+				if _, err := t.Read(buffer); err != nil {
+					return err
+				}
+				t.begin(m)
+				if err := t.end(); err != nil {
+					return err
+				}
+			}
 		}
 	}
-	m := Message{From: n.callerOf(caller), To: to, Kind: Gossip}
-	return chunks(caller, m), chunks(callee, answerTo(m)), nil
+	m := Message{From: requests.route.from, To: requests.route.to, Kind: Gossip}
+	return chunks(requests, m), chunks(answers, answerTo(m)), nil
 }
 
 // splitCluster finds out whether a connection to the node-to-node port is for calls or for Raft.
-func (n *Network) splitCluster(ctx context.Context, caller, callee net.Conn, to int) (requests, answers source, err error) {
-	up, down := newTape(caller), newTape(callee)
-	first, err := up.in.Peek(1)
+func splitCluster(requests, answers *tape) (readRequests, readAnswers reader, err error) {
+	first, err := requests.in.Peek(1)
 	if err != nil {
 		return nil, nil, err
 	}
+	var answered stream = answers
+	if first[0] == protoBulkRaft || first[0] == protoBulkCalls {
+		answered = &payloads{tape: answers}
+	}
 	switch first[0] {
-	case protoCalls:
-		m := Message{From: n.callerOf(caller), To: to, Kind: Call}
-		return frames(up, m), frames(down, answerTo(m)), nil
-	case protoRaftTo:
-		c := &raftConnection{network: n, ctx: ctx, to: to, up: up, down: down, asked: make(chan Message, inFlight)}
-		return c.request, c.answer, nil
+	case protoCalls, protoBulkCalls:
+		m := Message{From: requests.route.from, To: requests.route.to, Kind: Call}
+		return frames(requests, requests, m), frames(answers, answered, answerTo(m)), nil
+	case protoRaftTo, protoBulkRaft:
+		c := &raftConnection{up: requests, down: answers, answered: answered, asked: make(chan Message, inFlight)}
+		return c.readRequests, c.readAnswers, nil
 	}
 	return nil, nil, fmt.Errorf("unknown kind of connection %#x", first[0])
 }
 
 // frames reads one direction of a connection for calls: the preface, then frame after frame.
-func frames(t *tape, m Message) source {
-	begun := false
-	return func() (_ parcel, err error) {
-		if begun {
-			err = t.skipSized(frameHeaderSize, func(header []byte) int64 { return int64(binary.BigEndian.Uint32(header)) })
-		} else {
-			begun, err = true, t.skip(prefaceSize)
+func frames(t *tape, s stream, m Message) reader {
+	return func() error {
+		if err := skip(t, prefaceSize); err != nil {
+			return err
 		}
-		return t.cut(m), err
+		t.begin(m)
+		var header [frameHeaderSize]byte
+		for {
+			if err := t.end(); err != nil {
+				return err
+			}
+			if err := s.await(); err != nil {
+				return err
+			}
+			if _, err := io.ReadFull(s, header[:]); err != nil {
+				return err
+			}
+			t.begin(m)
+			if err := skip(s, int64(binary.BigEndian.Uint32(header[:]))); err != nil {
+				return err
+			}
+		}
 	}
 }
 
 // raftConnection reads a connection of Raft. The caller sends a preface, then the names of the
 // cluster and the member, then requests. Each of these is answered, in the same order.
 type raftConnection struct {
-	network  *Network
-	ctx      context.Context
-	to       int
 	up, down *tape
-	sent     int          // how many messages the caller has sent
-	asked    chan Message // those that are not answered yet
+	answered stream       // what follows the handshake on down
+	asked    chan Message // the requests that are not answered yet
+
+	kind    Kind // of the request that is being read
+	request raftRequest
 }
 
-func (c *raftConnection) request() (_ parcel, err error) {
-	var m Message
-	switch c.sent++; c.sent {
-	case 1:
-		err = c.up.skip(prefaceSize)
-	case 2:
-		length := func(header []byte) int64 { return int64(header[0]) }
-		if err = c.up.skipSized(1, length); err == nil {
-			err = c.up.skipSized(1, length)
+func (c *raftConnection) readRequests() error {
+	if err := passPreface(c.up); err != nil {
+		return err
+	}
+	for range 2 {
+		length, err := readByte(c.up)
+		if err != nil {
+			return err
 		}
-	default:
-		m, err = c.readRequest()
+		if err := skip(c.up, int64(length)); err != nil {
+			return err
+		}
 	}
-	if err != nil {
-		return parcel{}, err
-	}
-	select {
-	case c.asked <- m:
-		return c.up.cut(m), nil
-	case <-c.ctx.Done():
-		return parcel{}, c.ctx.Err()
+	decoder := codec.NewDecoder(c, &codec.MsgpackHandle{})
+	for {
+		if err := c.up.end(); err != nil {
+			return err
+		}
+		if err := c.readRequest(decoder); err != nil {
+			return err
+		}
 	}
 }
 
-func (c *raftConnection) readRequest() (Message, error) {
-	if err := c.up.skip(1); err != nil {
-		return Message{}, err
+func (c *raftConnection) readRequest(decoder *codec.Decoder) error {
+	code, err := readByte(c.up)
+	if err != nil {
+		return err
 	}
-	code := int(c.up.kept[0])
-	if code >= len(raftKinds) {
-		return Message{}, fmt.Errorf("unknown kind of Raft request %d", code)
+	if int(code) >= len(raftKinds) {
+		return fmt.Errorf("unknown kind of Raft request %d", code)
 	}
-	var r raftRequest
-	if err := c.up.msgpack.Decode(&r); err != nil {
-		return Message{}, err
+	c.kind, c.request = raftKinds[code], raftRequest{}
+	r := &c.request
+	if err := decoder.Decode(r); err != nil {
+		return err
 	}
-	m := Message{To: c.to, Kind: raftKinds[code], Term: r.Term}
-	m.From = c.network.number(func(node Node) bool { return node.Addr() == string(r.Addr) })
+	m := Message{From: c.sender(), To: c.up.route.to, Kind: c.kind, Term: r.Term, Size: r.Size}
 	if m.Kind == Append && r.PrevLogEntry == 0 && r.LeaderCommitIndex == 0 && len(r.Entries) == 0 {
 		m.Kind = Heartbeat
 	}
 	if m.OfLeader() {
-		c.network.noteLeader(r.Term, string(r.ID))
+		c.up.network.noteLeader(m, string(r.ID))
 	}
-	return m, c.up.skip(r.Size)
+	if !c.up.begun {
+		c.begin(m)
+	}
+	return skip(c.up, r.Size)
 }
 
-func (c *raftConnection) answer() (_ parcel, err error) {
-	if _, err := c.down.in.Peek(1); err != nil {
-		return parcel{}, err
+// Read feeds the decoder of requests. It has a long append judged before the decoder is done.
+func (c *raftConnection) Read(p []byte) (int, error) {
+	if c.kind == Append && !c.up.begun && len(c.up.kept) >= longAppend {
+		from := c.sender()
+		c.begin(Message{From: from, To: c.up.route.to, Kind: Append, Term: c.up.network.termLedBy(from)})
 	}
-	var m Message
+	return c.up.Read(p)
+}
+
+// sender returns the number of the node that the request names. Its host may have changed, but not its port.
+func (c *raftConnection) sender() int {
+	_, port, _ := net.SplitHostPort(string(c.request.Addr))
+	return c.up.network.number(func(node Node) bool { return strconv.Itoa(node.ClusterPort) == port })
+}
+
+func (c *raftConnection) begin(m Message) {
+	c.up.begin(m)
 	select {
-	case m = <-c.asked:
-	case <-c.ctx.Done():
-		return parcel{}, c.ctx.Err()
+	case c.asked <- m:
+	case <-c.up.ctx.Done():
 	}
-	if m.Kind == "" { // the preface and the names are each answered by a preface
-		err = c.down.skip(prefaceSize)
-		return c.down.cut(m), err
+}
+
+func (c *raftConnection) readAnswers() error {
+	for range 2 { // the preface and the names are each answered by a preface
+		if err := passPreface(c.down); err != nil {
+			return err
+		}
+	}
+	decoder := codec.NewDecoder(c.answered, &codec.MsgpackHandle{})
+	for {
+		if err := c.readAnswer(decoder); err != nil {
+			return err
+		}
+	}
+}
+
+func (c *raftConnection) readAnswer(decoder *codec.Decoder) error {
+	if err := c.answered.await(); err != nil {
+		return err
 	}
 	var failure string
-	var response struct{ Granted bool }
-	if err = c.down.msgpack.Decode(&failure); err == nil {
-		err = c.down.msgpack.Decode(&response)
+	if err := decoder.Decode(&failure); err != nil {
+		return err
 	}
-	m.Granted = response.Granted
-	return c.down.cut(answerTo(m)), err
+	var response struct{ Granted bool }
+	if err := decoder.Decode(&response); err != nil {
+		return err
+	}
+	select {
+	case m := <-c.asked:
+		m.Granted = response.Granted
+		c.down.begin(answerTo(m))
+		return c.down.end()
+	case <-c.down.ctx.Done():
+		return c.down.ctx.Err()
+	}
+}
+
+// passPreface sends a preface on without asking the rules.
+func passPreface(t *tape) error {
+	if err := skip(t, prefaceSize); err != nil {
+		return err
+	}
+	return t.end()
+}
+
+func readByte(r io.Reader) (byte, error) {
+	var b [1]byte
+	_, err := io.ReadFull(r, b[:])
+	return b[0], err
 }
