@@ -69,6 +69,7 @@ type Node struct {
 	batcher        *batcher
 	reads          *readIndexer
 	confirmer      *leadershipCheck
+	lag            *lagWatch
 	leadership     chan bool // from raft: this node gained or lost leadership
 	leaderWatch    *broadcast
 	appliedTerm    atomic.Uint64 // newest term that this node leads or led and whose first entry it applied
@@ -251,6 +252,7 @@ func (n *Node) open() (err error) {
 	}
 	n.reads = &readIndexer{round: n.fetchReadIndex}
 	n.confirmer = n.newLeadershipCheck()
+	n.lag = newLagWatch(n)
 	n.backups = &jobs.Backups{Schedule: cfg.Backups, Source: jobHost{n}, Poll: cfg.SyncInterval, Now: cfg.Now, Log: n.log}
 	n.batcher = newBatcher(cfg.MaxQueuedClaims, n.commitGroup)
 	if cfg.Registerer != nil {
@@ -368,6 +370,7 @@ func (n *Node) run() {
 	n.loops.Go(n.keepPurged)
 	n.loops.Go(n.succeedLeader)
 	n.loops.Go(n.discover)
+	n.loops.Go(n.lag.run)
 	n.loops.Go(n.report)
 	n.loops.Go(n.remember)
 	n.loops.Go(n.keepHistory)

@@ -124,7 +124,7 @@ func (n *Node) fetchReadIndex(parent trace.SpanContext) (index uint64, err error
 		if err := errors.Join(n.removal.err(), n.disk.Err()); err != nil {
 			return 0, err
 		}
-		index, err := n.tryReadIndex(ctx)
+		index, err := n.tryReadIndex(ctx, false)
 		if err == nil {
 			return index, nil
 		}
@@ -142,7 +142,8 @@ func noLeader(cause error) error {
 	return fmt.Errorf("%w: %w", cluster.ErrNoLeader, cause)
 }
 
-func (n *Node) tryReadIndex(ctx context.Context) (uint64, error) {
+// tryReadIndex asks once. A renewal serves no client.
+func (n *Node) tryReadIndex(ctx context.Context, renewal bool) (uint64, error) {
 	if n.raft.State() == raft.Leader {
 		return n.leaderReadIndex(ctx)
 	}
@@ -152,7 +153,7 @@ func (n *Node) tryReadIndex(ctx context.Context) (uint64, error) {
 	}
 	ctx, done := n.whileLeads(ctx, id)
 	defer done()
-	request := transport.ReadIndexRequest{ClusterID: n.ClusterID(), NodeID: n.member, Term: n.witnessed()}
+	request := transport.ReadIndexRequest{ClusterID: n.ClusterID(), NodeID: n.member, Term: n.witnessed(), Renewal: renewal}
 	if parent, ok := tracing.Sampled(ctx); ok {
 		request.TraceParent = tracing.Parent(parent)
 	}

@@ -70,7 +70,9 @@ func (h rpcHandler) ReadIndex(ctx context.Context, req transport.ReadIndexReques
 	if n.raft.State() != raft.Leader {
 		return transport.ReadIndexResponse{}, n.notLeader()
 	}
-	n.raftNet.Hurry()
+	if !req.Renewal {
+		n.raftNet.Hurry()
+	}
 	ctx, span := n.serving(ctx, "serve read index", req.TraceParent)
 	at, witnessed := n.witnessedReadIndex(raft.ServerID(req.NodeID), req.Term)
 	var err error

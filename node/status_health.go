@@ -108,7 +108,7 @@ func (n *Node) Ready(context.Context) Readiness {
 	status := n.tracker.Status()
 	diverged := n.history.err()
 	add("digest", diverged == nil, "%v", diverged)
-	applied, lag := n.lag(status)
+	applied, lag := n.entriesBehind(status)
 	add("lag", lag <= readyLag, "%d entries behind the commit index (applied %d, at most %d behind are allowed)", lag, applied, readyLag)
 	r.Checks = n.withPeers(r.Checks)
 	r.Ready = true
@@ -118,9 +118,9 @@ func (n *Node) Ready(context.Context) Readiness {
 	return r
 }
 
-// lag is how many committed entries this node has not applied, by the highest
+// entriesBehind is how many committed entries this node has not applied, by the highest
 // commit index that it has heard of.
-func (n *Node) lag(status convergence.Status) (applied, behind uint64) {
+func (n *Node) entriesBehind(status convergence.Status) (applied, behind uint64) {
 	applied = n.fsm.AppliedIndex()
 	commit := n.raft.CommitIndex()
 	for _, peer := range status.Peers {
@@ -224,7 +224,7 @@ func (n *Node) Cluster() Cluster {
 		}
 	}
 	if self := members[n.id]; self != nil {
-		_, behind := n.lag(status)
+		_, behind := n.entriesBehind(status)
 		self.Disk, self.Recovering, self.Search = diskName(n.diskState()), c.Recovering != "", searchName(n.searchState())
 		self.AppliedIndex, self.LagEntries, self.DigestAgrees = applied, behind, n.history.err() == nil
 	}

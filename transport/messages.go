@@ -130,6 +130,8 @@ type ReadIndexRequest struct {
 	// reads began for which it asks. A node that does not say so has 0.
 	NodeID string `cbor:"3,keyasint,omitempty"`
 	Term   uint64 `cbor:"4,keyasint,omitempty"`
+	// Renewal says that the node only measures its lag, and that no client waits.
+	Renewal bool `cbor:"5,keyasint,omitempty"`
 }
 
 // ReadIndexResponse is a read index. The key 1 was reserved for a term; it stays

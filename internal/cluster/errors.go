@@ -45,6 +45,9 @@ var (
 	// ErrTooStale means that a bounded read could not be served: the node's last
 	// proof of freshness is older than allowed and a new one could not be had.
 	ErrTooStale = errors.New("the node cannot prove that its data is fresh enough")
+	// ErrBehind means that the node is cut off from the leader or far behind it, so that a read
+	// which needs a read index would wait in vain.
+	ErrBehind = errors.New("this node is behind")
 	// ErrMinIndex means that the node did not apply the wanted log index in time.
 	ErrMinIndex = errors.New("the node has not applied the wanted log index yet")
 	// ErrMinIndexBeyondLog is an ErrMinIndex for an index that no node has, because

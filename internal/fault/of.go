@@ -40,6 +40,7 @@ var clusterFaults = []clusterFault{
 	{cluster.ErrFailed, v1.CodeNodeFailed, "ask another node; the operator finds the cause in this node's log", ""},
 	{cluster.ErrTooStale, v1.CodeTooStale, "ask again, or allow a larger max_stale, or ask with consistency=local", ""},
 	{cluster.ErrNoLeader, v1.CodeNoLeader, "try again in a moment; reads work with consistency=local", ""},
+	{cluster.ErrBehind, v1.CodeTooStale, "ask another node, or this one with consistency=local; /readyz tells when it has caught up", ""},
 	{cluster.ErrOverloaded, v1.CodeOverloaded, "wait for Retry-After, then send the same request again", ""},
 	{cluster.ErrStopping, v1.CodeStopping, "send the request to another node", ""},
 	{cluster.ErrMinIndex, v1.CodeMinIndexNotReached, "ask again, or ask another node; check that min_index came from this cluster, and not from before a restore", ""},

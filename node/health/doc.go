@@ -1,0 +1,17 @@
+// Package health holds the rules by which a node counts as up to date, and a member as healthy.
+//
+// There is one measure of lag: the age of the newest read index that a node has obtained and
+// applied. A Meter keeps it. It needs no writes, and it grows on a node that is cut off just as
+// on one that cannot keep up.
+//
+// # Invariants
+//
+//   - Every age is a difference between two readings of one monotonic clock. Nodes tell each other
+//     ages and never times, so their clocks need not agree.
+//   - A read index is dated by when it was asked for. Everything that was committed before that
+//     moment is at or below it.
+//
+// # What it must never do
+//
+// Wait, start a goroutine or talk to another node. Package node brings the facts.
+package health
