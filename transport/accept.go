@@ -8,6 +8,8 @@ import (
 	"io"
 	"net"
 	"time"
+
+	"github.com/stemedb/stemedb/transport/flow"
 )
 
 // receive finds out what an accepted connection is and serves it.
@@ -20,12 +22,16 @@ func (t *Transport) receive(conn *ownedConn) {
 		_ = conn.Close()
 		return
 	}
-	if kind != protoRPC {
+	switch kind {
+	case protoRPC:
+		t.serveCalls(stream)
+	case protoRPCBulk:
+		t.serveCalls(flow.NewReceiver(stream, writeTimeout))
+	default:
 		t.raft.offer(stream, kind)
 		return
 	}
-	defer conn.Close()
-	t.serveCalls(stream)
+	_ = conn.Close()
 }
 
 // errProbe is a connection that was closed before it said anything, as load
@@ -83,7 +89,7 @@ func (t *Transport) judge(conn, stream net.Conn, hello []byte) (byte, net.Conn, 
 		return refuse(t.httpAnswer(), errors.New("it speaks HTTPS; this is the node-to-node port"))
 	case !isPreface(hello):
 		return 0, nil, fmt.Errorf("it does not speak the node-to-node protocol (it began with %q)", hello)
-	case hello[0] != protoRaft && hello[0] != protoRaftTo && hello[0] != protoRPC:
+	case hello[0] < protoRaft || hello[0] > protoRPCBulk:
 		return refuse(preface(answerUnknownKind, protocolVersion), fmt.Errorf("unknown kind of connection %#x", hello[0]))
 	case hello[3] != protocolVersion:
 		return refuse(preface(answerVersion, protocolVersion), fmt.Errorf("it speaks version %d of the node-to-node protocol, this node version %d", hello[3], protocolVersion))

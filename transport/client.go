@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"net"
 	"sync"
 	"time"
 
@@ -12,7 +13,8 @@ import (
 
 // Client calls other nodes by their node-to-node address. Its methods may be
 // used by many goroutines; calls to one address share one connection, which is
-// opened by the first of them and again after it broke.
+// opened by the first of them and again after it broke. Large requests have a
+// second one, so that the small ones do not wait behind them.
 //
 // Their errors: what the remote handler answered, as a *RemoteError;
 // ErrUnreachable if the handler certainly has not seen the request;
@@ -22,7 +24,13 @@ type Client struct {
 	t *Transport
 
 	mu    sync.Mutex
-	peers map[string]*peerConn
+	peers map[route]*peerConn
+}
+
+// route names one of the two connections to an address.
+type route struct {
+	addr string
+	bulk bool
 }
 
 // peerConn is the way to one address: a usable connection, or the dial that
@@ -34,7 +42,7 @@ type peerConn struct {
 }
 
 func newClient(t *Transport) *Client {
-	return &Client{t: t, peers: map[string]*peerConn{}}
+	return &Client{t: t, peers: map[route]*peerConn{}}
 }
 
 // Hello asks who is at addr.
@@ -101,7 +109,7 @@ func (c *Client) Member(ctx context.Context, addr string, req MemberRequest) (Me
 // and kept while it is watched. ErrUnreachable means that there was no connection
 // to watch; the error of ctx, that ctx ended first.
 func (c *Client) Watch(ctx context.Context, addr string) error {
-	conn, _, err := c.connect(ctx, addr)
+	conn, _, err := c.connect(ctx, route{addr: addr})
 	if err != nil {
 		return unreachable(addr, err)
 	}
@@ -137,7 +145,7 @@ func call[A any](ctx context.Context, c *Client, addr string, method uint8, req 
 // clientConn.roundTrip.
 func (c *Client) roundTrip(ctx context.Context, addr string, method uint8, body []byte) ([]byte, error) {
 	for redialled := false; ; redialled = true {
-		conn, fresh, err := c.connect(ctx, addr)
+		conn, fresh, err := c.connect(ctx, route{addr: addr, bulk: len(body) > smallMessage})
 		if err != nil {
 			return nil, fmt.Errorf("%w: %w", errNotSent, err)
 		}
@@ -148,23 +156,23 @@ func (c *Client) roundTrip(ctx context.Context, addr string, method uint8, body 
 	}
 }
 
-// connect returns a usable connection to addr. fresh tells that it was dialled
+// connect returns a usable connection. fresh tells that it was dialled
 // for this caller.
-func (c *Client) connect(ctx context.Context, addr string) (conn *clientConn, fresh bool, err error) {
+func (c *Client) connect(ctx context.Context, to route) (conn *clientConn, fresh bool, err error) {
 	if ctx.Err() != nil {
 		return nil, false, context.Cause(ctx)
 	}
 	c.mu.Lock()
-	peer := c.peers[addr]
+	peer := c.peers[to]
 	if peer != nil && peer.conn != nil && peer.conn.broken() {
 		peer = nil
 	}
 	if peer == nil {
 		peer, fresh = &peerConn{dialled: make(chan struct{})}, true
-		c.peers[addr] = peer
+		c.peers[to] = peer
 		// The dial belongs to all who will wait for it, not to the first one.
-		if !c.t.spawn(func() { c.dial(addr, peer) }) {
-			delete(c.peers, addr)
+		if !c.t.spawn(func() { c.dial(to, peer) }) {
+			delete(c.peers, to)
 			c.mu.Unlock()
 			return nil, false, ErrClosed
 		}
@@ -178,33 +186,48 @@ func (c *Client) connect(ctx context.Context, addr string) (conn *clientConn, fr
 	}
 }
 
-func (c *Client) dial(addr string, peer *peerConn) {
+func (c *Client) dial(to route, peer *peerConn) {
 	ctx, cancel := context.WithTimeout(c.t.ctx, dialTimeout+handshakeTimeout)
 	defer cancel()
-	stream, err := c.t.dial(ctx, addr, protoRPC)
+	stream, err := c.open(ctx, to)
 	var conn *clientConn
 	if err == nil {
 		conn = newClientConn(c.t.codec, stream)
-		if !c.t.spawn(func() { conn.run(c.t.ctx); c.forget(addr, peer) }) {
+		if !c.t.spawn(func() { conn.run(c.t.ctx); c.forget(to, peer) }) {
 			_ = stream.Close()
 			conn, err = nil, ErrClosed
 		}
 	}
 	c.mu.Lock()
 	peer.conn, peer.err = conn, err
-	if err != nil && c.peers[addr] == peer {
-		delete(c.peers, addr) // the next caller dials anew
+	if err != nil && c.peers[to] == peer {
+		delete(c.peers, to) // the next caller dials anew
 	}
 	c.mu.Unlock()
 	close(peer.dialled)
 }
 
+func (c *Client) open(ctx context.Context, to route) (net.Conn, error) {
+	if !to.bulk {
+		return c.t.dial(ctx, to.addr, protoRPC)
+	}
+	began := time.Now()
+	stream, err := c.t.dial(ctx, to.addr, protoRPCBulk)
+	switch {
+	case errors.Is(err, errUnknownKind):
+		return c.t.dial(ctx, to.addr, protoRPC)
+	case err != nil:
+		return nil, err
+	}
+	return c.t.pace(stream, time.Since(began), silenceLimit, func() {})
+}
+
 // forget drops a connection that has ended.
-func (c *Client) forget(addr string, peer *peerConn) {
+func (c *Client) forget(to route, peer *peerConn) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.peers[addr] == peer {
-		delete(c.peers, addr)
+	if c.peers[to] == peer {
+		delete(c.peers, to)
 	}
 }
 

@@ -23,6 +23,12 @@ const (
 	// writeTimeout is how long a write may make no progress before the peer
 	// counts as stuck.
 	writeTimeout = 10 * time.Second
+	// stallLimit is how long a message of raft's may make no progress, on either side. A follower
+	// cannot vote while it reads a snapshot, so this is what a paused leader adds to an election.
+	stallLimit = 5 * time.Second
+	// smallMessage is the most bytes that are sent without receipts and under a fixed time limit.
+	// They take 0.13 s at 1 Mbit/s.
+	smallMessage = 16 << 10
 	// unusedLimit is how long a call connection is kept without calls.
 	unusedLimit = 5 * time.Minute
 	// maxHandling bounds the handling of a request that names no deadline.

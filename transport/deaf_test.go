@@ -37,7 +37,7 @@ func TestADeafNodeLooksLikeOneWhoseProcessHasEnded(t *testing.T) {
 	wait.For(t, "the connection to the node is watched", func() bool {
 		other.client.mu.Lock()
 		defer other.client.mu.Unlock()
-		peer := other.client.peers[deaf.Addr()]
+		peer := other.client.peers[route{addr: deaf.Addr()}]
 		if peer == nil || peer.conn == nil {
 			return false
 		}

@@ -8,6 +8,8 @@ import (
 	"io"
 	"net"
 	"time"
+
+	"github.com/stemedb/stemedb/transport/flow"
 )
 
 // dial opens a connection of the given kind and has it accepted. The
@@ -38,6 +40,16 @@ func (t *Transport) dial(ctx context.Context, addr string, kind byte) (net.Conn,
 		return nil, err
 	}
 	return stream, nil
+}
+
+// pace puts receipts on a connection that was accepted as one for large messages. The time that
+// its handshake took stands for its round trip, until a receipt shows a shorter one.
+func (t *Transport) pace(conn net.Conn, handshake, limit time.Duration, heard func()) (net.Conn, error) {
+	sender := flow.NewSender(conn, handshake, limit, heard)
+	if !t.spawn(sender.Run) {
+		return nil, errors.Join(ErrClosed, conn.Close())
+	}
+	return sender, nil
 }
 
 // introduce sends the preface, inside TLS where that is configured, and reads

@@ -3,11 +3,14 @@
 //
 // # What it owns
 //
-//   - The port. A connection begins with an eight-byte preface. Its first byte gives the kind (0x01
-//     and 0x03 for raft, 0x02 for calls), and its fourth the version of the protocol. The listener
-//     answers with eight bytes that accept the connection or say why not.
-//   - The addressing of raft connections. One of kind 0x03 names the cluster and the member that it
-//     is meant for, and any other listener refuses it, since an address may have passed to another
+//   - The port. A connection begins with an eight-byte preface. Its first byte gives the kind (0x01,
+//     0x03 and 0x04 for raft, 0x02 and 0x05 for calls), and its fourth the version of the protocol.
+//     The listener answers with eight bytes that accept the connection or say why not.
+//   - Large messages. Anything above smallMessage travels on a connection of its own, of kind 0x04
+//     or 0x05, where package flow paces it and watches its progress. A node of version 0.4 refuses
+//     those kinds, and is dialled again with the plain ones.
+//   - The addressing of raft connections. One of kind 0x03 or 0x04 names the cluster and the
+//     member that it is meant for, and any other listener refuses it, since an address may have passed to another
 //     node. Kind 0x01 comes from versions that name no member.
 //   - TLS. With certificates, the preface travels inside TLS 1.3 and both sides are verified. The
 //     first raw byte then only tells TLS from plain text, so that a node without certificates can
@@ -24,7 +27,8 @@
 //   - Raft's transport. RaftTransport embeds *raft.NetworkTransport, finds each member at its
 //     current address, and lets raft send and receive only what RaftRules allow. It sends an entry
 //     while the leader is still syncing it (raft_send_ahead.go), and lets followers work in batches
-//     (raft_append_pace.go). Distant followers get raft's pipeline instead.
+//     (raft_append_pace.go). Distant followers get raft's pipeline instead. It sizes appends by
+//     bytes (raft_append_size.go), and keeps a transfer from costing the lease (raft_contact.go).
 //
 // # Invariants
 //
@@ -38,7 +42,9 @@
 //   - A handler's errors cross the wire as stable codes, which errors.Is matches with the errors of
 //     this package and of package cluster. An error without a code arrives as
 //     cluster.ErrOutcomeUnknown.
-//   - Every read and write has a deadline. A peer that stops reading is dropped after writeTimeout
+//   - No time limit covers a large message as a whole. One of raft's ends, on either side, after
+//     stallLimit without progress.
+//   - Every read and write of a call has a deadline. A peer that stops reading is dropped after writeTimeout
 //     without progress, and one that goes silent after silenceLimit. The dialling side sends a ping
 //     every pingInterval.
 //   - One connection can occupy at most maxInFlight calls, maxInFlightBytes of requests that are

@@ -260,7 +260,7 @@ func TestADeadPooledConnectionIsDialledAgain(t *testing.T) {
 				t.Fatal(err)
 			}
 			client.mu.Lock()
-			kill(client.peers[addr].conn)
+			kill(client.peers[route{addr: addr}].conn)
 			client.mu.Unlock()
 			if got, err := client.Hello(t.Context(), addr, HelloRequest{}); err != nil || got.NodeID != "peer" {
 				t.Errorf("call over a dead connection: %v, %v", got, err)
@@ -539,7 +539,7 @@ func TestTheEndOfAPeerIsSeen(t *testing.T) {
 	if err := client.Watch(ctx, far.Addr()); !errors.Is(err, over) {
 		t.Errorf("a watch that is given up ends with %v", err)
 	}
-	conn := client.peers[far.Addr()].conn
+	conn := client.peers[route{addr: far.Addr()}].conn
 	watched := make(chan error, 1)
 	go func() { watched <- client.Watch(t.Context(), far.Addr()) }()
 	wait.For(t, "the watch begins", func() bool {

@@ -107,6 +107,8 @@ type HelloResponse struct {
 	ReadReplica bool `cbor:"23,keyasint,omitempty"`
 	// Clock is what its clock says, unix milliseconds; 0 from an older node.
 	Clock int64 `cbor:"30,keyasint,omitempty"`
+	// Room is how many bytes of a snapshot its disk has room for; nil if that is not known.
+	Room *uint64 `cbor:"31,keyasint,omitempty"`
 	// PurgeIndex is the log index of the newest erasure that it has applied.
 	PurgeIndex uint64 `cbor:"40,keyasint,omitempty"`
 }

@@ -17,7 +17,13 @@ const (
 	protoRaft   byte = 0x01 // raft, to whoever listens; from versions that do not name members
 	protoRPC    byte = 0x02
 	protoRaftTo byte = 0x03 // raft, to one member
+	// These two carry large messages, with the receipts of package flow. Version 0.4 knows neither.
+	protoRaftBulk byte = 0x04 // otherwise like protoRaftTo
+	protoRPCBulk  byte = 0x05 // otherwise like protoRPC
 )
+
+// namesMember reports whether a raft connection of that kind says which member it is meant for.
+func namesMember(kind byte) bool { return kind == protoRaftTo || kind == protoRaftBulk }
 
 // The listener's answers: the first byte of its preface. None of them may be
 // an upper-case letter (HTTP) or 0x15, 0x16 (TLS).

@@ -1,6 +1,7 @@
 package transport
 
 import (
+	"errors"
 	"fmt"
 	"io"
 	"sync"
@@ -10,8 +11,8 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-// raftTimeout bounds each read and write of a raft message; raft scales it
-// with the size for snapshots.
+// raftTimeout bounds a dial, and a small message of raft's with its answer. Large messages have
+// no such limit, and end when they stall.
 const raftTimeout = 5 * time.Second
 
 // raftPool is how many idle connections raft keeps to each peer.
@@ -34,6 +35,12 @@ type RaftRules struct {
 	Term func() uint64
 	// CommitIndex is the leader's commit index, or a lower one.
 	CommitIndex func() uint64
+	// Replicates reports whether this node leads in a term, and the member belongs to its cluster.
+	Replicates func(member raft.ServerID, term uint64) bool
+	// Entry returns an entry of this node's log, or nil if there is none at that index.
+	Entry func(index uint64) *raft.Log
+	// Appended is told of the outcome of every append except heartbeats. It must not block.
+	Appended func(member raft.ServerID, request *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse, err error)
 	// BatchWindow is for how long a leader may gather small entries for a follower.
 	BatchWindow time.Duration
 }
@@ -41,17 +48,22 @@ type RaftRules struct {
 // RaftTransport is raft's transport over the node-to-node port. Embedding
 // keeps the optional interfaces. Each connection names the member that it means.
 type RaftTransport struct {
+	// The embedded transport receives everything, and sends heartbeats, votes and small appends.
 	*raft.NetworkTransport
+
+	// bulk sends large appends, pipelines and snapshots, on connections of their own.
+	bulk *raft.NetworkTransport
 
 	rules    RaftRules
 	requests chan raft.RPC
 	done     chan struct{}
 	once     sync.Once
-	patience time.Duration // of a pipeline's calls
+	workers  *workers
 
 	heartbeats heartbeats
 	appends    appender
 	distances  distances
+	contacts   contacts
 }
 
 var (
@@ -66,12 +78,23 @@ func (t *Transport) RaftTransport(logger hclog.Logger, rules RaftRules) *RaftTra
 	if rules.CommitIndex == nil {
 		rules.CommitIndex = func() uint64 { return 0 }
 	}
-	r := &RaftTransport{NetworkTransport: raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
+	if rules.Replicates == nil {
+		rules.Replicates = func(raft.ServerID, uint64) bool { return false }
+	}
+	if rules.Appended == nil {
+		rules.Appended = func(raft.ServerID, *raft.AppendEntriesRequest, *raft.AppendEntriesResponse, error) {}
+	}
+	r := &RaftTransport{rules: rules, requests: make(chan raft.RPC), done: make(chan struct{})}
+	r.NetworkTransport = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
 		Stream: t.raft, MaxPool: raftPool, Timeout: raftTimeout, Logger: logger,
-	}), rules: rules, requests: make(chan raft.RPC), done: make(chan struct{}), patience: pipelinePatience}
+	})
+	r.bulk = raft.NewNetworkTransportWithConfig(&raft.NetworkTransportConfig{
+		Stream: bulkLayer{t.raft, r.contacts.heard}, MaxPool: raftPool, Logger: hclog.NewNullLogger(), // it logs only what it accepts
+	})
+	r.workers = newWorkers(&t.wg, r.done)
 	r.distances.slow = map[raft.ServerID]int{}
 	r.appends = appender{
-		send: r.sendAppend, workers: newWorkers(&t.wg, r.done), pace: &appendPace{commitIndex: rules.CommitIndex, window: rules.BatchWindow},
+		send: r.sendAppend, workers: r.workers, pace: &appendPace{commitIndex: rules.CommitIndex, window: rules.BatchWindow},
 		next: map[raft.ServerID]*earlyAppend{},
 	}
 	r.heartbeats.kept = make(chan raft.RPC, 1)
@@ -91,15 +114,38 @@ func (r *RaftTransport) to(id raft.ServerID, configured raft.ServerAddress) raft
 
 // AppendEntries implements raft.Transport.
 func (r *RaftTransport) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
-	if len(args.Entries) > 0 {
-		err := r.appends.appendEntries(id, target, args, resp)
-		// After a success raft 1.7.3 reads its record of the member without the lock under which
-		// it changes the address. After a failure it takes the lock, and repeats the append.
-		if err == nil && r.rules.Moved != nil && r.rules.Moved(id, target) {
-			return fmt.Errorf("%s has moved from %s meanwhile; the entries are sent again", id, target)
-		}
-		return err
+	if isHeartbeat(args) {
+		return r.sendHeartbeat(id, target, args, resp)
 	}
+	err := r.replicate(id, target, args, resp)
+	r.rules.Appended(id, args, resp, err)
+	if err != nil {
+		r.AwaitReturn(id, args.Term)
+	}
+	return err
+}
+
+// isHeartbeat recognises a heartbeat as raft's own transport does.
+func isHeartbeat(args *raft.AppendEntriesRequest) bool {
+	return args.PrevLogEntry == 0 && args.LeaderCommitIndex == 0 && len(args.Entries) == 0
+}
+
+func (r *RaftTransport) replicate(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	if len(args.Entries) == 0 {
+		return r.sendEmpty(id, target, args, resp)
+	}
+	resize(id, args, &r.rules)
+	err := r.appends.appendEntries(id, target, args, resp)
+	// After a success raft 1.7.3 reads its record of the member without the lock under which
+	// it changes the address. After a failure it takes the lock, and repeats the append.
+	if err == nil && r.rules.Moved != nil && r.rules.Moved(id, target) {
+		return fmt.Errorf("%s has moved from %s meanwhile; the entries are sent again", id, target)
+	}
+	return err
+}
+
+// sendEmpty sends an append without entries, whose round trip shows how distant the member is.
+func (r *RaftTransport) sendEmpty(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
 	began := time.Now()
 	err := r.sendAppend(id, target, args, resp)
 	if err == nil {
@@ -117,7 +163,11 @@ func (r *RaftTransport) SendAhead(entry *raft.Log) { r.appends.sendAhead(entry) 
 func (r *RaftTransport) Hurry() { r.appends.pace.hurry(time.Now()) }
 
 func (r *RaftTransport) sendAppend(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
-	return r.NetworkTransport.AppendEntries(id, r.to(id, target), args, resp)
+	network := r.NetworkTransport
+	if sizeOf(args.Entries...) > smallMessage {
+		network = r.bulk
+	}
+	return network.AppendEntries(id, r.to(id, target), args, resp)
 }
 
 // RequestVote implements raft.Transport.
@@ -145,7 +195,7 @@ func (r *RaftTransport) mayAsk(member raft.ServerID, request any) error {
 
 // InstallSnapshot implements raft.Transport.
 func (r *RaftTransport) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
-	return r.NetworkTransport.InstallSnapshot(id, r.to(id, target), args, resp, data)
+	return r.bulk.InstallSnapshot(id, r.to(id, target), args, resp, data)
 }
 
 // TimeoutNow implements raft.Transport.
@@ -153,10 +203,16 @@ func (r *RaftTransport) TimeoutNow(id raft.ServerID, target raft.ServerAddress, 
 	return r.NetworkTransport.TimeoutNow(id, r.to(id, target), args, resp)
 }
 
+// CloseStreams closes the idle connections.
+func (r *RaftTransport) CloseStreams() {
+	r.NetworkTransport.CloseStreams()
+	r.bulk.CloseStreams()
+}
+
 // Close implements raft.WithClose: unlike the embedded one it also closes the
 // pooled connections and those in use.
 func (r *RaftTransport) Close() error {
-	err := r.NetworkTransport.Close()
+	err := errors.Join(r.NetworkTransport.Close(), r.bulk.Close())
 	r.CloseStreams()
 	r.once.Do(func() { close(r.done) })
 	return err

@@ -47,10 +47,7 @@ func (p *appendPace) announce(now time.Time) uint64 {
 // rests only if the others have committed them without it, so it is back within a window when
 // one of those stalls.
 func (p *appendPace) restAfter(entries []*raft.Log, now time.Time) time.Duration {
-	size := 0
-	for _, entry := range entries {
-		size += len(entry.Data)
-	}
+	size := sizeOf(entries...)
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if len(entries) > fewEntries || size > fewBytes || now.Sub(p.hurried) < hurryFor || p.commitIndex() < entries[len(entries)-1].Index {

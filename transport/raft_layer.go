@@ -10,6 +10,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/raft"
+
+	"github.com/stemedb/stemedb/transport/flow"
 )
 
 // RaftLayer is the part of the port that carries raft's stream.
@@ -30,7 +32,7 @@ func newRaftLayer(t *Transport) *raftLayer {
 }
 
 // A raft connection begins with whom it means: the cluster and, in connections of
-// the kind protoRaftTo, the member, each a length and a name. To the latter the
+// the kinds that name one, the member, each a length and a name. To the latter the
 // listener answers with a preface. An address may have passed on to another member,
 // which must not take what is meant for its predecessor: raft's leader tries once more to
 // reach a member after its removal, at the old address.
@@ -43,7 +45,7 @@ type meant struct{ cluster, member string }
 
 func (m meant) encode(kind byte) ([]byte, error) {
 	names := []string{m.cluster}
-	if kind == protoRaftTo {
+	if namesMember(kind) {
 		names = append(names, m.member)
 	}
 	var head []byte
@@ -57,7 +59,7 @@ func (m meant) encode(kind byte) ([]byte, error) {
 }
 
 func readMeant(conn io.Reader, kind byte) (m meant, err error) {
-	if m.cluster, err = readName(conn); err == nil && kind == protoRaftTo {
+	if m.cluster, err = readName(conn); err == nil && namesMember(kind) {
 		m.member, err = readName(conn)
 	}
 	return m, err
@@ -86,8 +88,11 @@ func (l *raftLayer) offer(conn net.Conn, kind byte) {
 		_ = conn.Close()
 		return
 	}
+	if kind == protoRaftBulk {
+		conn = flow.NewReceiver(conn, writeTimeout)
+	}
 	select {
-	case l.queue <- conn:
+	case l.queue <- flow.Requests(conn, stallLimit):
 	case <-l.ctx.Done():
 		_ = conn.Close()
 	}
@@ -103,7 +108,7 @@ func (l *raftLayer) greet(conn net.Conn, kind byte) error {
 		return err
 	}
 	refusal := l.isMeant(whom, kind)
-	if kind == protoRaftTo {
+	if namesMember(kind) {
 		answer := answerAccepted
 		if refusal != nil {
 			answer = answerOtherMember
@@ -164,20 +169,21 @@ func memberAt(member string, at raft.ServerAddress) raft.ServerAddress {
 
 // Dial implements raft.StreamLayer. The address may name a member: member@host:port.
 func (l *raftLayer) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn, error) {
+	return l.dial(to, timeout, l.openPlain)
+}
+
+// dial opens a connection that is closed with the layer.
+func (l *raftLayer) dial(to raft.ServerAddress, timeout time.Duration, open func(context.Context, string, meant) (net.Conn, error)) (net.Conn, error) {
 	ctx, cancel := context.WithTimeout(l.ctx, timeout)
 	defer cancel()
 	if l.ctx.Err() != nil {
 		return nil, unreachable(string(to), ErrClosed)
 	}
-	whom, kind := meant{cluster: l.t.clusterID()}, protoRaft
-	at := string(to)
+	whom, at := meant{cluster: l.t.clusterID()}, string(to)
 	if member, host, named := strings.Cut(at, "@"); named {
-		whom.member, at, kind = member, host, protoRaftTo
+		whom.member, at = member, host
 	}
-	conn, err := l.open(ctx, at, whom, kind)
-	if errors.Is(err, errUnknownKind) { // it is of a version that names no members
-		conn, err = l.open(ctx, at, whom, protoRaft)
-	}
+	conn, err := open(ctx, at, whom)
 	if err != nil {
 		if errors.Is(err, context.DeadlineExceeded) {
 			err = fmt.Errorf("no answer within %v: %w", timeout, err)
@@ -186,6 +192,17 @@ func (l *raftLayer) Dial(to raft.ServerAddress, timeout time.Duration) (net.Conn
 	}
 	forget := context.AfterFunc(l.ctx, func() { _ = conn.Close() })
 	return &ownedConn{Conn: conn, released: func(*ownedConn) { forget() }}, nil
+}
+
+// openPlain opens a connection without receipts.
+func (l *raftLayer) openPlain(ctx context.Context, at string, whom meant) (net.Conn, error) {
+	if whom.member != "" {
+		conn, err := l.open(ctx, at, whom, protoRaftTo)
+		if !errors.Is(err, errUnknownKind) { // else it is of a version that names no members
+			return conn, err
+		}
+	}
+	return l.open(ctx, at, whom, protoRaft)
 }
 
 // open dials and says for whom the connection is.
@@ -198,7 +215,7 @@ func (l *raftLayer) open(ctx context.Context, at string, whom meant, kind byte) 
 	if err != nil {
 		return nil, err
 	}
-	if _, err = conn.Write(head); err == nil && kind == protoRaftTo {
+	if _, err = conn.Write(head); err == nil && namesMember(kind) {
 		err = readAnswer(ctx, conn)
 	}
 	if err != nil {
@@ -221,6 +238,42 @@ func readAnswer(ctx context.Context, conn net.Conn) error {
 		return err
 	}
 	return conn.SetReadDeadline(time.Time{})
+}
+
+// bulkLayer dials the connections for raft's large messages. It accepts none, since raftLayer
+// accepts both kinds.
+type bulkLayer struct {
+	*raftLayer
+
+	// heard is called whenever a member sends a receipt.
+	heard func(member raft.ServerID)
+}
+
+// Accept implements net.Listener.
+func (l bulkLayer) Accept() (net.Conn, error) {
+	<-l.ctx.Done()
+	return nil, net.ErrClosed
+}
+
+// Dial implements raft.StreamLayer. Raft has no time limit for these connections, and passes none.
+func (l bulkLayer) Dial(to raft.ServerAddress, _ time.Duration) (net.Conn, error) {
+	return l.dial(to, raftTimeout, l.openBulk)
+}
+
+func (l bulkLayer) openBulk(ctx context.Context, at string, whom meant) (net.Conn, error) {
+	began := time.Now()
+	conn, err := l.open(ctx, at, whom, protoRaftBulk)
+	if err == nil {
+		return l.t.pace(conn, time.Since(began), stallLimit, func() { l.heard(raft.ServerID(whom.member)) })
+	}
+	if !errors.Is(err, errUnknownKind) {
+		return nil, err
+	}
+	conn, err = l.openPlain(ctx, at, whom)
+	if err != nil {
+		return nil, err
+	}
+	return flow.WithoutReceipts(conn, stallLimit), nil
 }
 
 // address is a host:port as a net.Addr.

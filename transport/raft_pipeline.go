@@ -7,14 +7,6 @@ import (
 	"github.com/hashicorp/raft"
 )
 
-const (
-	// pipelinePatience bounds the sending of a message to a peer, and the wait until
-	// it may be sent one more than are under way.
-	pipelinePatience = 2 * time.Second
-	// pipelineRate is how many bytes a second a message may take in addition.
-	pipelineRate = 1 << 20
-)
-
 // A follower is distant if distantAfter empty appends in a row took longer than nearWithin.
 const (
 	nearWithin   = 5 * time.Millisecond
@@ -44,41 +36,73 @@ func (d *distances) distant(id raft.ServerID) bool {
 	return d.slow[id] >= distantAfter
 }
 
-// AppendEntriesPipeline implements raft.Transport: a pipeline of which a call waits
-// longer than pipelinePatience, and a second for each MiB, ends. raft stops reading
-// answers after the first that is no success, and may send again before it notices
-// (hashicorp/raft issue 612). With the embedded pipeline that waits until somebody
-// reads, which is for ever: the peer is sent no entry any more, while heartbeats
-// keep it quiet, and raft does not shut down.
+// AppendEntriesPipeline implements raft.Transport.
 func (r *RaftTransport) AppendEntriesPipeline(id raft.ServerID, target raft.ServerAddress) (raft.AppendPipeline, error) {
 	if !r.distances.distant(id) {
 		return nil, raft.ErrPipelineReplicationNotSupported // raft asks again after each append
 	}
 	r.appends.take(id)
-	p, err := r.NetworkTransport.AppendEntriesPipeline(id, r.to(id, target))
+	inner, err := r.bulk.AppendEntriesPipeline(id, r.to(id, target))
 	if err != nil {
 		return nil, err
 	}
-	return boundedPipeline{p, r.patience}, nil
+	p := &pipeline{AppendPipeline: inner, member: id, rules: &r.rules, answers: make(chan raft.AppendFuture), closed: make(chan struct{})}
+	r.workers.run(func() { p.passAnswers(r.done) })
+	return p, nil
 }
 
-// boundedPipeline ends a pipeline of which a call waits longer than patience and
-// what its entries may take. That of a peer that is only slow ends too: raft then
-// sends it one message at a time until it answers. raft takes the end of a pipeline
-// for a sign of the peer, as it does with the embedded one: it counts for the
-// leader's lease once more.
-type boundedPipeline struct {
+// pipeline is raft's pipeline with appends of bounded size. It ends with the first answer that is
+// no success. Raft stops reading answers there, and may send again before it notices
+// (hashicorp/raft issue 612). Raft's own pipeline would then wait for a reader for ever: the
+// follower would get no more entries, while heartbeats keep it quiet.
+type pipeline struct {
 	raft.AppendPipeline
 
-	patience time.Duration
+	member  raft.ServerID
+	rules   *RaftRules
+	answers chan raft.AppendFuture
+	closed  chan struct{}
+	once    sync.Once
 }
 
-func (p boundedPipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
-	size := 0
-	for _, entry := range args.Entries {
-		size += len(entry.Data)
-	}
-	stuck := time.AfterFunc(p.patience+time.Duration(size)*time.Second/pipelineRate, func() { _ = p.Close() }) // it never fails
-	defer stuck.Stop()
+// AppendEntries implements raft.AppendPipeline.
+func (p *pipeline) AppendEntries(args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
+	resize(p.member, args, p.rules)
 	return p.AppendPipeline.AppendEntries(args, resp)
+}
+
+// Consumer implements raft.AppendPipeline.
+func (p *pipeline) Consumer() <-chan raft.AppendFuture { return p.answers }
+
+// Close implements raft.AppendPipeline.
+func (p *pipeline) Close() error {
+	p.once.Do(func() { close(p.closed) })
+	return p.AppendPipeline.Close()
+}
+
+// passAnswers hands the answers to raft until one is no success, or the pipeline or the transport is closed.
+func (p *pipeline) passAnswers(done <-chan struct{}) {
+	defer p.Close()
+	for {
+		var answer raft.AppendFuture
+		select {
+		case answer = <-p.AppendPipeline.Consumer():
+		case <-p.closed:
+			return
+		case <-done:
+			return
+		}
+		request, response := answer.Request(), answer.Response()
+		p.rules.Appended(p.member, request, response, answer.Error())
+		select {
+		case p.answers <- answer:
+		case <-p.closed:
+			return
+		case <-done:
+			return
+		}
+		if !response.Success || response.Term > request.Term {
+			return
+		}
+	}
 }

@@ -9,9 +9,7 @@ import (
 	"net"
 	"strings"
 	"sync"
-	"sync/atomic"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/hashicorp/go-hclog"
@@ -105,7 +103,10 @@ func TestRaftAndCallsShareThePort(t *testing.T) {
 	}
 }
 
-// withFollower returns a leader's transport and the address of a follower that accepts every append.
+const refusedTerm = 13
+
+// withFollower returns a leader's transport and the address of a follower that accepts every append
+// except those of refusedTerm.
 func withFollower(t *testing.T, rules RaftRules) (*RaftTransport, raft.ServerAddress) {
 	t.Helper()
 	server, client := listen(t, Config{}, nil), listen(t, Config{}, nil)
@@ -116,7 +117,7 @@ func withFollower(t *testing.T, rules RaftRules) (*RaftTransport, raft.ServerAdd
 		for {
 			select {
 			case rpc := <-peer.Consumer():
-				rpc.Respond(&raft.AppendEntriesResponse{Success: true}, nil)
+				rpc.Respond(&raft.AppendEntriesResponse{Success: rpc.Command.(*raft.AppendEntriesRequest).Term != refusedTerm}, nil)
 			case <-ctx.Done():
 				return
 			}
@@ -140,8 +141,7 @@ func TestAnAppendToAMemberThatMovedMeanwhileFails(t *testing.T) {
 	}
 }
 
-// raft may send on a pipeline once more after it has stopped reading answers.
-// Raft would wait for hours, and with it a node that is told to stop.
+// Raft waits for its messages under way, and with it a node that is told to stop.
 func TestClosingEndsASnapshotThatNobodyAnswers(t *testing.T) {
 	server, client := listen(t, Config{}, nil), listen(t, Config{}, nil)
 	frozen, network := server.RaftTransport(hclog.NewNullLogger(), RaftRules{}), client.RaftTransport(hclog.NewNullLogger(), RaftRules{})
@@ -160,9 +160,9 @@ func TestClosingEndsASnapshotThatNobodyAnswers(t *testing.T) {
 	}
 }
 
+// Raft may send on a pipeline once more after it has stopped reading answers.
 func TestAPipelineThatNobodyReadsEnds(t *testing.T) {
 	network, follower := withFollower(t, RaftRules{})
-	network.patience = time.Second
 	network.distances.note("n1", time.Second)
 	network.distances.note("n1", nearWithin) // starts the count again
 	for range distantAfter {
@@ -171,83 +171,29 @@ func TestAPipelineThatNobodyReadsEnds(t *testing.T) {
 		}
 		network.distances.note("n1", time.Second)
 	}
-	open := func() raft.AppendPipeline {
-		pipeline, err := network.AppendEntriesPipeline("n1", follower)
-		if err != nil {
-			t.Fatal(err)
-		}
-		t.Cleanup(func() { pipeline.Close() })
-		return pipeline
+	pipeline, err := network.AppendEntriesPipeline("n1", follower)
+	if err != nil {
+		t.Fatal(err)
 	}
-	send := func(p raft.AppendPipeline) error {
-		_, err := p.AppendEntries(&raft.AppendEntriesRequest{}, new(raft.AppendEntriesResponse))
+	defer pipeline.Close()
+	send := func(term uint64) error {
+		_, err := pipeline.AppendEntries(&raft.AppendEntriesRequest{Term: term}, new(raft.AppendEntriesResponse))
 		return err
 	}
-	unread := open()
-	sent, err := 0, error(nil)
-	for ; err == nil && sent < 100; sent++ {
-		err = send(unread)
-	}
-	if !errors.Is(err, raft.ErrPipelineShutdown) || sent < 2 {
-		t.Errorf("call %d without a reader: %v, want %v after the first", sent, err, raft.ErrPipelineShutdown)
-	}
-	network.patience = 10 * time.Second // one whose answers are read goes on
-	read := open()
-	for range 100 {
-		if err := send(read); err != nil {
+	for _, term := range []uint64{1, 1, 1, refusedTerm} {
+		if err := send(term); err != nil {
 			t.Fatal(err)
 		}
-		if answer := <-read.Consumer(); !answer.Response().Success {
-			t.Fatal("no success")
+		if answer := <-pipeline.Consumer(); answer.Response().Success != (term != refusedTerm) {
+			t.Fatalf("the answer in term %d is %+v", term, answer.Response())
+		}
+	}
+	for sent := 0; send(1) == nil; sent++ {
+		if sent == 10 {
+			t.Fatal("the pipeline goes on after a refusal")
 		}
 	}
 }
-
-// The timer of a call ends with the call, and is longer for large entries.
-func TestAPipelineOutlivesItsCalls(t *testing.T) {
-	const large = 2 * pipelineRate
-	for name, test := range map[string]struct {
-		takes time.Duration
-		size  int
-		ends  bool
-	}{
-		"quick":           {0, 0, false},
-		"slow":            {2 * time.Second, 0, true},
-		"slow, and large": {2 * time.Second, large, false},
-		"slower":          {4 * time.Second, large, true},
-	} {
-		t.Run(name, func(t *testing.T) {
-			synctest.Test(t, func(t *testing.T) {
-				inner := &timedPipeline{takes: test.takes}
-				pipeline := boundedPipeline{inner, time.Second}
-				for range 3 {
-					if _, err := pipeline.AppendEntries(&raft.AppendEntriesRequest{Entries: []*raft.Log{{Data: make([]byte, test.size)}}}, nil); err != nil {
-						t.Fatal(err)
-					}
-					time.Sleep(time.Minute)
-				}
-				if inner.closed.Load() != test.ends {
-					t.Errorf("the pipeline ended: %v, want %v", inner.closed.Load(), test.ends)
-				}
-			})
-		})
-	}
-}
-
-// timedPipeline is one whose calls take a while.
-type timedPipeline struct {
-	raft.AppendPipeline
-
-	takes  time.Duration
-	closed atomic.Bool
-}
-
-func (p *timedPipeline) AppendEntries(*raft.AppendEntriesRequest, *raft.AppendEntriesResponse) (raft.AppendFuture, error) {
-	time.Sleep(p.takes)
-	return nil, nil
-}
-
-func (p *timedPipeline) Close() error { p.closed.Store(true); return nil }
 
 // withoutPreVote is what a transport looks like that wraps raft's without
 // embedding it.

@@ -1,0 +1,136 @@
+package transport
+
+import (
+	"bytes"
+	"context"
+	"errors"
+	"io"
+	"net"
+	"sync/atomic"
+	"testing"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
+	"github.com/stemedb/stemedb/transport/flow"
+)
+
+// sendSnapshot sends what is written to the returned pipe as a snapshot, and plays the follower's
+// main loop until that has the request.
+func (l link) sendSnapshot(t *testing.T) (*io.PipeWriter, raft.RPC) {
+	content, writer := io.Pipe()
+	sent := make(chan error)
+	go func() {
+		request := &raft.InstallSnapshotRequest{RPCHeader: headerOf("leader"), Term: 1, Size: 1 << 30}
+		sent <- l.leader.InstallSnapshot("follower", l.address, request, new(raft.InstallSnapshotResponse), content)
+	}()
+	t.Cleanup(func() {
+		writer.CloseWithError(errors.New("the test is over"))
+		l.leader.Close()
+		<-sent
+	})
+	<-l.follower.Consumer() // the heartbeat before a snapshot
+	return writer, <-l.follower.Consumer()
+}
+
+func TestAFollowerGivesUpOnASnapshotThatStops(t *testing.T) {
+	t.Parallel()
+	_, call := newLink(t, RaftRules{}).sendSnapshot(t)
+	if _, err := io.Copy(io.Discard, call.Reader); !errors.Is(err, flow.ErrStalled) {
+		t.Errorf("reading ended with %v", err)
+	}
+}
+
+// The follower's main loop is busy with the snapshot, and never takes the heartbeat.
+func TestAReceiptCountsAsTheAnswerToAHeartbeat(t *testing.T) {
+	t.Parallel()
+	l := newLink(t, RaftRules{})
+	writer, call := l.sendSnapshot(t)
+	go io.Copy(io.Discard, call.Reader)
+	go func() {
+		for err := error(nil); err == nil; {
+			_, err = writer.Write(make([]byte, 1024))
+		}
+	}()
+	wait.For(t, "a receipt", func() bool { return !l.leader.LastReceipt("follower").IsZero() })
+	for range 3 {
+		var response raft.AppendEntriesResponse
+		if err := l.leader.AppendEntries("follower", l.address, heartbeatOf("leader", 1), &response); err != nil || !response.Success {
+			t.Fatalf("a heartbeat beside a transfer: %+v, %v", response, err)
+		}
+	}
+}
+
+func TestAFailedAppendWaitsForItsFollower(t *testing.T) {
+	for _, end := range []string{"the follower returns", "the leader steps down"} {
+		t.Run(end, func(t *testing.T) {
+			var deposed atomic.Bool
+			var looks atomic.Int64
+			network, follower := withFollower(t, RaftRules{Replicates: func(raft.ServerID, uint64) bool {
+				looks.Add(1)
+				return !deposed.Load()
+			}})
+			gone := raft.ServerAddress(stranger(t, func(net.Conn) {}))
+			if network.AppendEntries("n1", gone, heartbeatOf("leader", 1), new(raft.AppendEntriesResponse)) == nil {
+				t.Fatal("a heartbeat has reached nobody, and succeeded")
+			}
+			failed := make(chan error, 1)
+			go func() {
+				failed <- network.AppendEntries("n1", gone, appendOf(1, 1, 1), new(raft.AppendEntriesResponse))
+			}()
+			wait.For(t, "the append waits", func() bool { return looks.Load() > 2 })
+			if len(failed) > 0 {
+				t.Fatal("raft was told of the failure while the follower was away")
+			}
+			if end == "the leader steps down" {
+				deposed.Store(true)
+			} else if err := network.AppendEntries("n1", follower, heartbeatOf("leader", 1), new(raft.AppendEntriesResponse)); err != nil {
+				t.Fatal(err)
+			}
+			if err := <-failed; !errors.Is(err, ErrUnreachable) {
+				t.Errorf("the append ended with %v", err)
+			}
+		})
+	}
+}
+
+// olderNode stands in front of a node, and refuses the kinds of connections that version 0.4 does not know.
+func olderNode(t *testing.T, behind string) string {
+	return stranger(t, func(conn net.Conn) {
+		var hello [prefaceSize]byte
+		if _, err := io.ReadFull(conn, hello[:]); err != nil || hello[0] > protoRaftTo {
+			conn.Write(preface(answerUnknownKind, protocolVersion))
+			return
+		}
+		far, err := net.Dial("tcp", behind)
+		if err != nil {
+			return
+		}
+		go func() {
+			io.Copy(far, io.MultiReader(bytes.NewReader(hello[:]), conn))
+			far.Close()
+		}()
+		io.Copy(conn, far)
+	})
+}
+
+func TestLargeMessagesReachANodeWithoutReceipts(t *testing.T) {
+	large := make([]byte, 4*smallMessage)
+
+	network, follower := withFollower(t, RaftRules{})
+	request, response := appendOf(1, 1, 1), new(raft.AppendEntriesResponse)
+	request.Entries[0].Data = large
+	if err := network.AppendEntries("n1", raft.ServerAddress(olderNode(t, string(follower))), request, response); err != nil || !response.Success {
+		t.Errorf("an append: %+v, %v", response, err)
+	}
+	network.Close()
+
+	leader := listen(t, Config{}, &node{forward: func(_ context.Context, q ForwardRequest) (cluster.WriteResult, error) {
+		return cluster.WriteResult{Index: uint64(len(q.Records[0]))}, nil
+	}})
+	older, caller := olderNode(t, leader.Addr()), listen(t, Config{}, nil)
+	if result, err := caller.Client().Forward(t.Context(), older, ForwardRequest{Records: [][]byte{large}}); err != nil || result.Index != uint64(len(large)) {
+		t.Errorf("a forwarded write: %+v, %v", result, err)
+	}
+}
