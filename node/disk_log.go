@@ -68,11 +68,17 @@ func (l logForRaft) GetLog(index uint64, entry *raft.Log) error {
 }
 
 // DeleteRange implements raft.LogStore. Raft removes only the end of the log when it
-// follows a leader whose log differs.
+// follows a leader whose log differs. Of the start, a leader keeps what its followers need.
 func (l logForRaft) DeleteRange(minimum, maximum uint64) error {
 	first, last, err := l.Bounds()
 	if err != nil {
 		return fmt.Errorf("remove entries from the raft log: %w", err)
+	}
+	if minimum == first {
+		maximum = l.n.removable(first, maximum)
+		if maximum < minimum {
+			return nil
+		}
 	}
 	var log, snapshot tip
 	if l.n.running.Load() != nil {

@@ -68,13 +68,20 @@ func (n *Node) snapshotIfDue() error {
 			return fmt.Errorf("set the number of trailing entries: %w", err)
 		}
 	}
-	if !due || n.fsm.Replaying() {
+	if !due || n.fsm.Replaying() || n.followerNeedsNewest(last) {
 		return nil
 	}
 	if err := n.takeSnapshot(n.ctx); !errors.Is(err, raft.ErrNothingNewToSnapshot) {
 		return err
 	}
 	return nil
+}
+
+// followerNeedsNewest reports whether a follower is to go on from the newest snapshot, whose last
+// entry the log lacks, as after a purge. Raft knows that entry's term only until the next snapshot.
+func (n *Node) followerNeedsNewest(snapshot uint64) bool {
+	first, _, err := n.logs.Bounds()
+	return err == nil && snapshot > 0 && first == snapshot+1 && n.removable(first, first) < first
 }
 
 // takeSnapshot takes a snapshot of what is applied. Raft lets nothing be applied
@@ -144,6 +151,11 @@ func (t *installs) answered(call raft.RPC) bool {
 		return false
 	}
 	verdict := t.n.judgeInstall(request)
+	if err := checkRoom(request, t.n.snapshotRoom()); err != nil && (verdict == installIt || verdict == storeIt) {
+		t.n.log.Error("a snapshot was refused", "error", err)
+		transport.RefuseRaft(call, err)
+		return true
+	}
 	switch verdict {
 	case installIt:
 		return false
@@ -234,19 +246,6 @@ func (n *Node) judgeInstall(request *raft.InstallSnapshotRequest) installVerdict
 		return tooOld
 	}
 	return installIt
-}
-
-// InstallSnapshot implements raft.Transport: if the follower has more than the
-// snapshot, a newer one is taken. Raft sends the newest at its next attempt.
-func (t *installs) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
-	err := t.RaftTransport.InstallSnapshot(id, target, args, resp, data)
-	if err == nil && !resp.Success && resp.Term <= args.Term {
-		select {
-		case t.outdated <- args.LastLogIndex:
-		default: // one is wanted already
-		}
-	}
-	return err
 }
 
 // renewSnapshot takes a snapshot if more is applied than an outdated one holds.

@@ -58,8 +58,8 @@ type purge struct {
 	erasures recovery.Erasures
 	// generation is that of the rewritten database, 0 before there is one.
 	generation uint64
-	// snapshotted says that the newest snapshot is one of that database.
-	snapshotted bool
+	// snapshottedAt is since when the newest snapshot is known to be one of that database, or zero.
+	snapshottedAt time.Time
 }
 
 // keepPurged purges after each erasure, at each start, and after a snapshot was installed,
@@ -203,7 +203,7 @@ func (p *purge) replaceSnapshots(ctx context.Context) error {
 	if p.generation == 0 {
 		return errPurgeWaits
 	}
-	if !p.snapshotted && !p.fsm.Purged() {
+	if p.snapshottedAt.IsZero() && !p.fsm.Purged() {
 		err := p.takeSnapshot(ctx)
 		if errors.Is(err, raft.ErrNothingNewToSnapshot) {
 			err = p.fsm.RenewSnapshot()
@@ -215,12 +215,15 @@ func (p *purge) replaceSnapshots(ctx context.Context) error {
 			return err
 		}
 	}
-	p.snapshotted = true
+	if p.snapshottedAt.IsZero() {
+		p.snapshottedAt = time.Now()
+	}
 	if p.fsm.Purged() {
 		return nil
 	}
 	err := p.fsm.RemoveSuperseded(p.generation)
 	if errors.Is(err, fsm.ErrInUse) {
+		p.followers.AbortSnapshots(p.snapshottedAt, errors.New("the snapshot holds erased content, so a new one is sent instead"))
 		return fmt.Errorf("%w: %w", errPurgeWaits, fsm.ErrInUse)
 	}
 	return err
@@ -234,7 +237,7 @@ func (p *purge) rewriteLog(ctx context.Context) error {
 	if err := p.commitSuccessor(ctx); err != nil {
 		return err
 	}
-	if !p.snapshotted || errors.Join(p.owing(), p.history.err()) != nil {
+	if p.snapshottedAt.IsZero() || errors.Join(p.owing(), p.history.err()) != nil {
 		return errPurgeWaits
 	}
 	covered, _, err := p.newestSnapshot()

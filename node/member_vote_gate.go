@@ -310,9 +310,10 @@ func (n *Node) judgeRepeated(r *raft.RequestVoteRequest) error {
 const longestBatchWindow = 10 * time.Millisecond
 
 // rules are raft's.
-func (n *Node) rules() transport.RaftRules {
+func (n *Node) rules(log raft.LogStore) transport.RaftRules {
 	return transport.RaftRules{
 		Address: n.reachedAt, Moved: n.moved, Hear: n.answered, Term: n.currentTerm, CommitIndex: n.commitIndex,
+		Replicates: n.replicates, Entry: n.entryReader(log), Appended: n.followers.Appended,
 		BatchWindow: min(n.cfg.CommitInterval, longestBatchWindow),
 		Say: func(to raft.ServerID, _ any) error {
 			return errors.Join(n.gate.mayTalkTo(string(to)), n.mayVote(), n.fsm.Incomplete(), n.history.err())

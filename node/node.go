@@ -20,6 +20,7 @@ import (
 	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/internal/tracing"
 	"github.com/stemedb/stemedb/node/acts"
+	"github.com/stemedb/stemedb/node/catchup"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/disk"
 	"github.com/stemedb/stemedb/node/identity"
@@ -61,6 +62,7 @@ type Node struct {
 	client    *transport.Client
 	raftNet   *transport.RaftTransport
 	installs  *installs
+	followers *catchup.Followers
 	raft      *raft.Raft
 	running   atomic.Pointer[raft.Raft] // the same, for callbacks, which raft may make before it is set
 	gossip    *gossip.Gossip
@@ -290,7 +292,8 @@ func (n *Node) startRaft() error {
 		return fmt.Errorf("cache the raft log: %w", err)
 	}
 	n.installs = &installs{n: n, outdated: make(chan uint64, 1)}
-	network := n.transport.RaftTransport(conf.Logger, n.rules())
+	n.followers = n.newFollowers()
+	network := n.transport.RaftTransport(conf.Logger, n.rules(cached))
 	n.raftNet, n.installs.RaftTransport = network, network
 	n.disk.Start() // raft may write its term before it has started
 	n.raft, err = raft.NewRaft(conf, notedFSM{n.fsm, n.committed, n.cfg.Tracer != nil}, cached, log, n.fsm.SnapshotStore(), n.installs)
@@ -366,6 +369,7 @@ func (n *Node) run() {
 	n.loops.Go(n.watchSpace)
 	n.loops.Go(n.watchClock)
 	n.loops.Go(n.takeSnapshots)
+	n.loops.Go(n.watchKeptLog)
 	n.loops.Go(n.scrub)
 	n.loops.Go(n.keepPurged)
 	n.loops.Go(n.succeedLeader)

@@ -120,7 +120,7 @@ func (n *Node) closeRest() error {
 		n.loops.Wait()
 		stopped = n.raft.Shutdown()
 	}
-	// Raft waits for its messages under way, and gives a snapshot for a frozen peer twenty seconds a MiB.
+	// Raft waits for its messages under way, and a snapshot can take hours.
 	if n.raftNet != nil {
 		step("stop the raft transport", n.raftNet.Close())
 	}

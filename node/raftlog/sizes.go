@@ -24,6 +24,9 @@ func (s *Store) Within(bytes, snapshot uint64) (due bool, entries uint64, err er
 	return s.sizes.after(snapshot) >= half, max(s.sizes.fitting(half), 1), nil
 }
 
+// BytesAfter is the size of the entries after an index.
+func (s *Store) BytesAfter(index uint64) uint64 { return s.sizes.after(index) }
+
 // sizes knows the size of each entry in bytes: exactly if it was appended since the log
 // was opened, else as the mean of the entries that were there.
 type sizes struct {
