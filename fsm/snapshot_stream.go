@@ -97,7 +97,8 @@ func streamSize(files []snapshotFile) int64 {
 }
 
 // writeStream writes the files of a folder as a stream. Each table is compared with its
-// checksums before, so that no damage is sent.
+// checksums, and a stream with a damaged one is not finished, so nobody accepts it. That is done
+// while the table is sent, since a long pause before it would look like a stalled transfer.
 //
 // Errors: ErrDamagedSnapshot.
 func writeStream(w io.Writer, fs vfs.FS, dir string, files []snapshotFile) error {
@@ -108,10 +109,10 @@ func writeStream(w io.Writer, fs vfs.FS, dir string, files []snapshotFile) error
 		return err
 	}
 	for _, f := range files {
-		if err := verifyTable(fs, dir, f.Name); err != nil {
-			return err
-		}
-		if err := writeStreamFile(out, fs, dir, f); err != nil {
+		verified := make(chan error, 1)
+		go func() { verified <- verifyTable(fs, dir, f.Name) }()
+		err := writeStreamFile(out, fs, dir, f)
+		if err := errors.Join(<-verified, err); err != nil {
 			return err
 		}
 	}
