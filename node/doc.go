@@ -17,9 +17,9 @@
 //   - status_*.go and metrics.go: health, readiness, and reports to other nodes and to the doctor.
 //   - upgrade_format.go: rolling upgrades. clock_skew.go: clocks that are wrong.
 //
-// The packages below this one store the raft log (raftlog), watch the disk (disk), identify and
-// lock a data directory (identity, datadir), make and restore backups (backup, recovery), and do
-// the leader's background work (jobs).
+// The packages below this one store the raft log (raftlog), say how much of it followers need
+// (catchup), watch the disk (disk), identify and lock a data directory (identity, datadir), make and
+// restore backups (backup, recovery), and do the leader's background work (jobs).
 //
 // # What it owns
 //
@@ -69,6 +69,7 @@
 //     entry is split, and each part is proposed only after the one before it was applied. Nothing
 //     follows a part that has failed or has an unknown outcome, so what is stored is always a
 //     beginning of the write. A request that its caller has given up is not proposed any more.
+//     One that is already on its way goes on, and a large write that is repeated continues from there.
 //   - A request is retried or forwarded only if it certainly was not proposed: after ErrNotLeader,
 //     an enqueue timeout or an unreachable peer. Every other failure of a proposal is
 //     ErrOutcomeUnknown. The caller may repeat such a write, since claims are identified by their

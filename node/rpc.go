@@ -56,7 +56,8 @@ func (h rpcHandler) Forward(ctx context.Context, req transport.ForwardRequest) (
 	for _, c := range req.Callers {
 		n.log.DebugContext(ctx, "forwarded write", "request_id", c.RequestID, "agent", c.AgentID, "remote", c.RemoteAddr)
 	}
-	result, err := n.submit(ctx, caller, req.Records)
+	// What is forwarded is one log entry, and the follower has sent the time that it allows for it.
+	result, err := n.submit(ctx, caller, req.Records, max(timeLeft(ctx), n.cfg.WriteTimeout))
 	endSpan(span, err)
 	return result, err
 }

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"slices"
+	"time"
 
 	"go.opentelemetry.io/otel/attribute"
 	"go.opentelemetry.io/otel/trace"
@@ -67,7 +68,7 @@ func (n *Node) write(ctx context.Context, caller cluster.Caller, entries ...asse
 	if span.IsRecording() {
 		span.SetAttributes(attribute.String("stemedb.node", n.id), attribute.Int("stemedb.entries", len(entries)))
 	}
-	result, err := n.submit(ctx, caller, records)
+	result, err := n.submit(ctx, caller, records, n.cfg.WriteTimeout)
 	if err == nil && span.IsRecording() {
 		span.SetAttributes(attribute.Int64("stemedb.index", int64(result.Index)))
 	}
@@ -75,10 +76,10 @@ func (n *Node) write(ctx context.Context, caller cluster.Caller, entries ...asse
 	return result, err
 }
 
-// submit runs encoded entries through the group commit.
-func (n *Node) submit(ctx context.Context, caller cluster.Caller, records [][]byte) (cluster.WriteResult, error) {
+// submit runs encoded entries through the group commit. The timeout is for each log entry.
+func (n *Node) submit(ctx context.Context, caller cluster.Caller, records [][]byte, timeout time.Duration) (cluster.WriteResult, error) {
 	if err := errors.Join(n.barred(), n.disk.Err(), n.checkSpace(records)); err != nil {
 		return cluster.WriteResult{}, err
 	}
-	return n.batcher.submitInOrder(ctx, chunk(caller, trace.SpanFromContext(ctx), records), n.cfg.WriteTimeout)
+	return n.batcher.submitInOrder(ctx, chunk(caller, trace.SpanFromContext(ctx), records), timeout)
 }

@@ -17,8 +17,9 @@ import (
 // wherever that is, and waits for the outcome.
 func (n *Node) commitGroup(group []*writeRequest) writeReply {
 	// A group gives up before its requests do, so that they learn whether it was
-	// proposed.
-	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.WriteTimeout-n.cfg.WriteTimeout/5)
+	// proposed. Only the transfer of a large record goes on, for the caller's next attempt.
+	patience := n.cfg.WriteTimeout - n.cfg.WriteTimeout/5
+	ctx, cancel := context.WithTimeout(n.ctx, timeToCommit(bytesIn(group), patience))
 	defer cancel()
 	ctx, unguard := n.disk.Guard(ctx)
 	defer unguard()
@@ -26,7 +27,7 @@ func (n *Node) commitGroup(group []*writeRequest) writeReply {
 	n.metrics.batchClaims.Observe(float64(claims))
 	ctx, span := n.groupSpan(ctx, group, claims)
 	start := time.Now()
-	reply := n.route(ctx, group)
+	reply := n.route(ctx, group, start.Add(patience))
 	endSpan(span, reply.err)
 	if reply.err == nil {
 		n.metrics.commitSeconds.Observe(time.Since(start).Seconds())
@@ -35,13 +36,13 @@ func (n *Node) commitGroup(group []*writeRequest) writeReply {
 }
 
 // route proposes here or forwards, and repeats only while it is certain that
-// nothing was proposed.
-func (n *Node) route(ctx context.Context, group []*writeRequest) writeReply {
+// nothing was proposed. It makes no new attempt after lastAttempt.
+func (n *Node) route(ctx context.Context, group []*writeRequest, lastAttempt time.Time) writeReply {
 	for {
 		changed := n.leaderWatch.changed()
 		wanted, records := stillWanted(group)
 		if len(wanted) == 0 {
-			return writeReply{err: fmt.Errorf("%w: nobody waits for the group any more", cluster.ErrNoLeader)}
+			return writeReply{err: errAbandoned}
 		}
 		reply, err := n.attempt(ctx, wanted, records)
 		if err == nil {
@@ -51,7 +52,7 @@ func (n *Node) route(ctx context.Context, group []*writeRequest) writeReply {
 			return writeReply{err: err}
 		}
 		// The leader is unknown, gone or changing: wait for news of it.
-		if !leaderNews(ctx, changed) {
+		if !leaderNews(ctx, changed) || time.Now().After(lastAttempt) {
 			return writeReply{err: err}
 		}
 	}

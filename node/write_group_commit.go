@@ -19,6 +19,8 @@ const (
 	maxGroupBytes  = 256 << 10
 )
 
+var errAbandoned = fmt.Errorf("%w: nobody waits for the write any more", cluster.ErrNoLeader)
+
 // writeRequest is the part of a write that travels together: some claims of
 // one caller, and the place where their outcome is delivered.
 type writeRequest struct {
@@ -39,6 +41,8 @@ type writeReply struct {
 	index   uint64
 	results []cluster.Result
 	err     error
+	// pending is the request, if its caller's time ran out while it was being committed.
+	pending *writeRequest
 }
 
 // chunk splits the records of one write into requests that fit into one log
@@ -70,6 +74,8 @@ type batcher struct {
 	// maxClaims bounds the queue. A write that has begun is not refused halfway because of it.
 	maxClaims int
 
+	interrupted interruptedWrites
+
 	mu       sync.Mutex
 	queue    []*writeRequest
 	claims   int
@@ -89,24 +95,48 @@ func newBatcher(maxClaims int, commit func([]*writeRequest) writeReply) *batcher
 // submitInOrder queues each part of a write when the one before it is stored, and stops at the first
 // that fails. A part that is merely proposed is not enough, because a change of leader could drop it
 // and keep the next one. Each part gets the whole timeout, so that size alone does not fail a write.
-func (b *batcher) submitInOrder(ctx context.Context, parts []*writeRequest, timeout time.Duration) (out cluster.WriteResult, err error) {
-	for _, part := range parts {
+// A large write that has failed goes on where it stopped when it is repeated (interruptedWrites).
+func (b *batcher) submitInOrder(ctx context.Context, parts []*writeRequest, timeout time.Duration) (cluster.WriteResult, error) {
+	progress := b.interrupted.take(parts)
+	for _, part := range parts[progress.stored:] {
 		bounded, cancel := context.WithTimeout(ctx, timeout)
-		reply := b.submit(bounded, part)
+		reply := b.resume(bounded, progress.pending, part)
 		cancel()
+		progress.pending = reply.pending
+		if reply.err != nil {
+			b.interrupted.keep(parts, progress)
+		}
 		switch {
 		case reply.err != nil && part.follows:
-			return cluster.WriteResult{}, fmt.Errorf("%w: the write stopped after its first %d entries (%w)", cluster.ErrOutcomeUnknown, len(out.Results), reply.err)
+			return cluster.WriteResult{}, fmt.Errorf("%w: the write stopped after its first %d entries (%w)", cluster.ErrOutcomeUnknown, len(progress.result.Results), reply.err)
 		case reply.err != nil:
 			return cluster.WriteResult{}, reply.err
 		case part.follows:
-			out.Results = append(out.Results, reply.results...)
+			progress.result.Results = append(progress.result.Results, reply.results...)
 		default:
-			out.Results = reply.results
+			progress.result.Results = reply.results
 		}
-		out.Index = reply.index
+		progress.result.Index = reply.index
+		progress.stored++
 	}
-	return out, nil
+	return progress.result, nil
+}
+
+// resume waits for an earlier attempt with the same records, if one is pending. It submits the
+// request only if there is none, or if that one has failed.
+func (b *batcher) resume(ctx context.Context, earlier, req *writeRequest) writeReply {
+	if earlier == nil {
+		return b.submit(ctx, req)
+	}
+	select {
+	case reply := <-earlier.done:
+		if reply.err == nil {
+			return reply
+		}
+		return b.submit(ctx, req)
+	case <-ctx.Done():
+		return stillPending(ctx, earlier)
+	}
 }
 
 // submit queues a request and waits for its outcome. When ctx ends first, the
@@ -132,8 +162,12 @@ func (b *batcher) submit(ctx context.Context, req *writeRequest) writeReply {
 	case reply := <-req.done: // both happened; the outcome is worth more
 		return reply
 	default:
-		return writeReply{err: fmt.Errorf("%w: the request's time ran out first (%w)", cluster.ErrOutcomeUnknown, context.Cause(ctx))}
+		return stillPending(ctx, req)
 	}
+}
+
+func stillPending(ctx context.Context, req *writeRequest) writeReply {
+	return writeReply{pending: req, err: fmt.Errorf("%w: the request's time ran out first (%w)", cluster.ErrOutcomeUnknown, context.Cause(ctx))}
 }
 
 func notProposed(ctx context.Context) writeReply {
@@ -258,6 +292,7 @@ func deliver(group []*writeRequest, reply writeReply) {
 	at := 0
 	for _, req := range group {
 		if req.leftOut {
+			req.done <- writeReply{err: errAbandoned} // for an attempt that resumes it
 			continue
 		}
 		part := writeReply{index: reply.index, err: reply.err}
