@@ -167,6 +167,11 @@ func (n *Node) greet(ctx context.Context, addresses []string, complaints map[str
 	for _, address := range addresses {
 		wg.Go(func() {
 			hello, err := n.client.Hello(ctx, address, n.greeting())
+			if err == nil && hello.ClusterAddr != address {
+				// The name may have led to another node when it was dialled, and a connection that
+				// is in use would stay with that node for ever.
+				n.client.ResolveAgain(address)
+			}
 			mu.Lock()
 			defer mu.Unlock()
 			switch {

@@ -137,7 +137,8 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 	if err := restoreFirst(ctx, &cfg); err != nil {
 		return nil, err
 	}
-	if err := awaitNames(ctx, cfg.ownHosts(), net.DefaultResolver.LookupHost, cfg.Logger); err != nil {
+	names, err := cfg.awaitNames(ctx)
+	if err != nil {
 		return nil, err
 	}
 	m, err := newMetrics(cfg.Registerer)
@@ -156,6 +157,9 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 		return nil, err
 	}
 	n.run()
+	for _, name := range names {
+		n.loops.Go(func() { n.followName(name) })
+	}
 	return n, nil
 }
 
@@ -345,7 +349,7 @@ func (n *Node) startSync() (err error) {
 	n.gossip, err = gossip.Start(gossip.Config{
 		NodeID: n.id, BindAddr: n.cfg.GossipAddr, Alone: n.cfg.Alone, AdvertiseAddr: host, Meta: n.announced, Logger: n.log,
 		Key: n.cfg.GossipKey, SecondaryKeys: n.cfg.GossipSecondaryKeys,
-		Shared: n.cfg.Shared, Now: n.cfg.Now,
+		Shared: n.cfg.Shared, Now: n.cfg.Now, Network: n.cfg.network,
 		OnReport: func(r gossip.Report) {
 			n.memories.note(r)
 			n.tracker.Observe(r)

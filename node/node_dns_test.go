@@ -4,10 +4,13 @@ import (
 	"context"
 	"errors"
 	"log/slog"
+	"net/netip"
 	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
+
+	"github.com/stemedb/stemedb/internal/ownname"
 )
 
 // A node may start before DNS knows its name.
@@ -35,14 +38,43 @@ func TestANodeWaitsForItsOwnName(t *testing.T) {
 				}
 				cfg := DefaultConfig()
 				cfg.AdvertiseHost = "db1.internal"
-				err := awaitNames(t.Context(), cfg.ownHosts(), lookUp, slog.New(slog.DiscardHandler))
+				cfg.network.LookUp, cfg.Logger = lookUp, slog.New(slog.DiscardHandler)
+				_, err := cfg.awaitNames(t.Context())
 				if c.ok && err != nil || !c.ok && (!errors.Is(err, errUnknown) || !strings.Contains(err.Error(), "db1.internal")) {
 					t.Errorf("after %v: %v", time.Since(began), err)
 				}
-				if took := time.Since(began); took < min(c.known, namePatience) || took > min(c.known+nameInterval, namePatience) {
+				if took := time.Since(began); took < min(c.known, namePatience) || took > min(c.known+ownname.Interval, namePatience) {
 					t.Errorf("it took %v", took)
 				}
 			})
 		})
 	}
+}
+
+func TestANodeListensWhereItsNameLeads(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		began := time.Now()
+		// Every ten seconds something changes.
+		stages := []struct{ name, machine string }{
+			{"192.0.2.1", "192.0.2.2"}, // the name is stale at the start
+			{"192.0.2.2", "192.0.2.2"},
+			{"192.0.2.3", "192.0.2.2"}, // the name moves first
+			{"192.0.2.3", "192.0.2.3"},
+		}
+		stage := func() int { return int(time.Since(began) / (10 * time.Second)) }
+		cfg := DefaultConfig()
+		cfg.ClusterAddr, cfg.Logger = "db1.internal:18182", slog.New(slog.DiscardHandler)
+		cfg.network = ownname.Network{
+			LookUp: func(context.Context, string) ([]string, error) { return []string{stages[stage()].name}, nil },
+			Has:    func(address netip.Addr) bool { return address.String() == stages[stage()].machine },
+		}
+		bound, err := cfg.awaitNames(t.Context())
+		if err != nil || len(bound) != 1 || cfg.ClusterAddr != "192.0.2.2:18182" {
+			t.Fatalf("the node is to listen at %s and follow %d names: %v", cfg.ClusterAddr, len(bound), err)
+		}
+		moved := bound[0].awaitMove(t.Context())
+		if stage() != 3 || moved == nil || !strings.Contains(moved.Error(), "now leads to 192.0.2.3") {
+			t.Errorf("in stage %d the node starts over because %v", stage(), moved)
+		}
+	})
 }

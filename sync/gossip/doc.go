@@ -13,6 +13,9 @@
 //   - Carrying the data that all nodes share (Shared). Every 200 ms, local changes go to every live
 //     member in packets that may be lost. All of the data is sent when two nodes exchange their
 //     lists, and a node that has just joined a cluster asks for it at once.
+//   - The address that the node advertises. If that is given as a name, it is looked up every second.
+//     When the name gets a new address, the node says goodbye and joins again with that one, because
+//     memberlist cannot change the address of a live member.
 //   - Keeping clusters apart. A node of another cluster is refused, whether it joins or a third
 //     node mentions it. A node without a cluster is accepted by any, since it has to find one.
 //     Shared data travels only between nodes that are known to be in the same cluster.

@@ -10,9 +10,12 @@ import (
 	"strconv"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/memberlist"
+
+	"github.com/stemedb/stemedb/internal/ownname"
 )
 
 const (
@@ -24,8 +27,6 @@ const (
 	// tcpTimeout bounds one exchange over TCP with another node. Between nodes
 	// of a cluster it takes milliseconds.
 	tcpTimeout = 3 * time.Second
-	// lookupTimeout bounds the resolution of a name.
-	lookupTimeout = 5 * time.Second
 )
 
 // ErrClosed means that the gossip has been shut down.
@@ -39,8 +40,11 @@ type Config struct {
 	BindAddr string
 	// Alone opens no port, so that the node only ever knows itself.
 	Alone bool
-	// AdvertiseAddr is the host that the others use: a name or an address.
+	// AdvertiseAddr is the host that the others use: an address, or a name, which is
+	// followed when it gets a new address.
 	AdvertiseAddr string
+	// Network looks names up; the zero value is the real one.
+	Network ownname.Network
 	// Key, 16, 24 or 32 bytes, encrypts and authenticates all messages (AES-GCM).
 	Key []byte
 	// SecondaryKeys are accepted from other nodes too, but never used for sending.
@@ -65,17 +69,25 @@ type Config struct {
 type Gossip struct {
 	config Config
 	log    *slog.Logger
-	list   *memberlist.Memberlist
-	addr   string
-
 	shares []share
-	stop   chan struct{} // ends the telling of shares
 
-	calls  sync.WaitGroup // calls into memberlist that Shutdown waits for
-	metaMu sync.Mutex     // held while changed metadata is told: memberlist wants one change at a time
+	ctx    context.Context // ends with Shutdown
+	cancel context.CancelFunc
+	calls  sync.WaitGroup // loops and calls into memberlist that Shutdown waits for
+
+	endpoint atomic.Pointer[endpoint]
+
+	// changing is held while the node changes its metadata, moves or leaves, because memberlist
+	// takes one such change at a time.
+	changing   sync.Mutex
+	bindHost   string
+	bindPort   int
+	portClosed bool // the endpoint is shut down, and the next one is not open yet
+	left       bool
 
 	mu      sync.Mutex
 	closed  bool
+	opened  int               // counts the endpoints
 	refused map[string]string // node → its cluster: logged already
 	meta    Meta
 	encoded []byte
@@ -92,83 +104,70 @@ func Start(c Config) (*Gossip, error) {
 		c.Now = time.Now
 	}
 	g := &Gossip{
-		config: c, log: c.Logger.With("component", "gossip"), meta: c.Meta, shares: sharesOf(c.Shared), stop: make(chan struct{}),
+		config: c, log: c.Logger.With("component", "gossip"), meta: c.Meta, shares: sharesOf(c.Shared),
 		members: map[string]Member{}, leaving: map[string]bool{}, refused: map[string]string{},
 	}
 	var err error
 	if g.encoded, err = c.Meta.encode(); err != nil {
 		return nil, err
 	}
-	mc, err := g.memberlistConfig()
-	if err != nil {
+	g.ctx, g.cancel = context.WithCancel(context.Background())
+	if err := g.listen(); err != nil {
+		g.cancel()
 		return nil, err
 	}
-	if g.list, err = memberlist.Create(mc); err != nil {
-		return nil, fmt.Errorf("open the gossip port %s: %w", c.BindAddr, err)
-	}
-	// Taken once: memberlist changes its node without a lock that others could
-	// take.
-	self := g.list.LocalNode()
-	g.addr = net.JoinHostPort(self.Addr.String(), strconv.Itoa(int(self.Port)))
 	if len(g.shares) > 0 {
 		g.calls.Go(g.tellShares)
 	}
 	return g, nil
 }
 
-func (g *Gossip) memberlistConfig() (*memberlist.Config, error) {
+// listen opens the first endpoint, and begins to follow the node's name.
+func (g *Gossip) listen() error {
 	host, portText, err := net.SplitHostPort(g.config.BindAddr)
 	if err != nil {
-		return nil, fmt.Errorf("gossip address %q: %w", g.config.BindAddr, err)
+		return fmt.Errorf("gossip address %q: %w", g.config.BindAddr, err)
 	}
-	port, err := strconv.Atoi(portText)
-	if err != nil {
-		return nil, fmt.Errorf("gossip port %q: %w", portText, err)
+	if g.bindPort, err = strconv.Atoi(portText); err != nil {
+		return fmt.Errorf("gossip port %q: %w", portText, err)
 	}
 	// memberlist takes a name that it is to bind for every interface.
-	if host, err = resolveHost(host); err != nil {
-		return nil, err
+	if g.bindHost, _, err = g.resolve(host); err != nil {
+		return err
 	}
-	mc := memberlist.DefaultLANConfig()
+	advertised, name, err := g.resolve(g.config.AdvertiseAddr)
+	if err != nil {
+		return err
+	}
+	if err := g.open(advertised); err != nil {
+		return err
+	}
+	if name != nil && !g.config.Alone {
+		g.calls.Go(func() { g.follow(name) })
+	}
+	return nil
+}
+
+func (g *Gossip) memberlistConfig(advertised string, events delegate) (mc *memberlist.Config, err error) {
+	mc = memberlist.DefaultLANConfig()
 	mc.Name = g.config.NodeID
 	mc.TCPTimeout = tcpTimeout
 	if g.config.Alone {
 		mc.Transport = noNetwork{}
 	}
-	mc.BindAddr, mc.BindPort, mc.AdvertisePort = host, port, port
-	if mc.AdvertiseAddr, err = resolveHost(g.config.AdvertiseAddr); err != nil {
-		return nil, err
-	}
+	mc.BindAddr, mc.BindPort = g.bindHost, g.bindPort
+	mc.AdvertiseAddr, mc.AdvertisePort = advertised, g.bindPort
 	if len(g.config.Key) > 0 {
 		if mc.Keyring, err = memberlist.NewKeyring(g.config.SecondaryKeys, g.config.Key); err != nil {
 			return nil, fmt.Errorf("gossip keys: %w", err)
 		}
 	}
-	mc.Delegate, mc.Events, mc.Alive, mc.Merge = delegate{g}, delegate{g}, delegate{g}, delegate{g}
+	mc.Delegate, mc.Events, mc.Alive, mc.Merge = events, events, events, events
 	// A node that comes back under its name at another address is taken at its
 	// word once it has been dead for this long.
 	mc.DeadNodeReclaimTime = 5 * time.Second
 	mc.LogOutput = logWriter{g.log}
 	return mc, nil
-}
-
-// resolveHost turns a host into the address that memberlist needs.
-func resolveHost(host string) (string, error) {
-	if host == "" || net.ParseIP(host) != nil {
-		return host, nil
-	}
-	ctx, cancel := context.WithTimeout(context.Background(), lookupTimeout)
-	defer cancel()
-	ips, err := net.DefaultResolver.LookupIP(ctx, "ip", host)
-	if err != nil {
-		return "", fmt.Errorf("gossip host %q: %w", host, err)
-	}
-	for _, ip := range ips {
-		if ip.To4() != nil {
-			return ip.String(), nil
-		}
-	}
-	return ips[0].String(), nil
 }
 
 // enter begins a call into memberlist that Shutdown waits for; g.calls.Done
@@ -204,7 +203,7 @@ func (g *Gossip) Join(ctx context.Context, addresses []string) (int, error) {
 			if ctx.Err() != nil {
 				break
 			}
-			n, err := g.list.Join([]string{address})
+			n, err := g.list().Join([]string{address})
 			o.joined, o.err = o.joined+n, errors.Join(o.err, err)
 		}
 		done <- o
@@ -217,13 +216,10 @@ func (g *Gossip) Join(ctx context.Context, addresses []string) (int, error) {
 	}
 }
 
-// Addr is the gossip address that the others use.
-func (g *Gossip) Addr() string { return g.addr }
-
 // others returns the live members without this node.
 func (g *Gossip) others() []Member {
 	return slices.DeleteFunc(g.Members(), func(m Member) bool {
-		return m.State != Alive || m.GossipAddr == g.addr
+		return m.State != Alive || m.NodeID == g.config.NodeID
 	})
 }
 
@@ -250,16 +246,19 @@ func (g *Gossip) SetMeta(m Meta) error {
 		return err
 	}
 	defer g.calls.Done()
-	g.metaMu.Lock()
-	defer g.metaMu.Unlock()
+	g.changing.Lock()
+	defer g.changing.Unlock()
 	g.mu.Lock()
 	joined := g.meta.ClusterID == "" && m.ClusterID != ""
 	g.meta, g.encoded = m, encoded
 	g.mu.Unlock()
+	if g.portClosed {
+		return nil // the next endpoint begins with it
+	}
 	if joined {
 		g.fetchShares()
 	}
-	if err := g.list.UpdateNode(time.Second); err != nil {
+	if err := g.list().UpdateNode(time.Second); err != nil {
 		return fmt.Errorf("tell the other nodes: %w", err)
 	}
 	return nil
@@ -277,7 +276,7 @@ func (g *Gossip) Publish(r Report) {
 	}
 	defer g.calls.Done()
 	for _, m := range g.others() {
-		if err := g.list.SendBestEffort(m.node(), message); err != nil {
+		if err := g.list().SendBestEffort(m.node(), message); err != nil {
 			g.log.Debug("a report was not sent", "to", m.NodeID, "error", err)
 		}
 	}
@@ -290,13 +289,23 @@ func (g *Gossip) Leave(timeout time.Duration) {
 		return
 	}
 	defer g.calls.Done()
+	g.changing.Lock()
+	defer g.changing.Unlock()
+	g.left = true
+	if !g.portClosed {
+		g.leave(timeout)
+	}
+}
+
+// leave needs an open endpoint, and g.changing held.
+func (g *Gossip) leave(timeout time.Duration) {
 	others := g.others()
 	if len(others) == 0 {
 		return // nobody to tell
 	}
 	began := time.Now()
 	g.sayGoodbye(others, timeout)
-	if err := g.list.Leave(max(timeout-time.Since(began), time.Millisecond)); err != nil {
+	if err := g.list().Leave(max(timeout-time.Since(began), time.Millisecond)); err != nil {
 		// The others may be leaving too. They find out by themselves.
 		g.log.Debug("the goodbye was not passed on in time", "error", err)
 	}
@@ -313,7 +322,7 @@ func (g *Gossip) sayGoodbye(others []Member, timeout time.Duration) {
 		}
 		go func() { // Shutdown waits for it, at most tcpTimeout
 			defer g.calls.Done()
-			if err := g.list.SendReliable(m.node(), message); err != nil {
+			if err := g.list().SendReliable(m.node(), message); err != nil {
 				g.log.Debug("no goodbye", "to", m.NodeID, "error", err)
 			}
 			told <- struct{}{}
@@ -333,17 +342,18 @@ func (g *Gossip) sayGoodbye(others []Member, timeout time.Duration) {
 // Shutdown closes the ports and waits for the calls that are under way.
 func (g *Gossip) Shutdown() error {
 	g.mu.Lock()
-	if !g.closed {
-		close(g.stop)
-	}
 	g.closed = true
 	g.mu.Unlock()
+	g.cancel()
 	g.calls.Wait()
-	return g.list.Shutdown()
+	return g.list().Shutdown()
 }
 
-// delegate receives memberlist's callbacks.
-type delegate struct{ g *Gossip }
+// delegate receives the callbacks of one endpoint's memberlist.
+type delegate struct {
+	g        *Gossip
+	endpoint int
+}
 
 var errOtherCluster = errors.New("the node belongs to another cluster")
 
@@ -411,8 +421,12 @@ func (d delegate) note(n *memberlist.Node, state State) {
 		d.g.log.Warn("a member's metadata is ignored", "other_node", n.Name, "error", err)
 		return
 	}
-	m := Member{Meta: meta, GossipAddr: net.JoinHostPort(n.Addr.String(), strconv.Itoa(int(n.Port))), State: state, Since: time.Now()}
+	m := Member{Meta: meta, GossipAddr: net.JoinHostPort(n.Addr.String(), strconv.Itoa(int(n.Port))), State: state, Since: time.Now(), endpoint: d.endpoint}
 	d.g.mu.Lock()
+	if d.endpoint != d.g.opened { // memberlist's timers outlive its shutdown
+		d.g.mu.Unlock()
+		return
+	}
 	if old, known := d.g.members[n.Name]; known && old.State == state {
 		m.Since = old.Since
 	}

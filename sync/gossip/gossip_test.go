@@ -241,7 +241,7 @@ func FuzzMessages(f *testing.F) {
 	f.Add([]byte{goodbyeMessage, 'a'})
 	f.Fuzz(func(_ *testing.T, message []byte) {
 		g := &Gossip{members: map[string]Member{}, leaving: map[string]bool{}, log: slog.New(slog.NewTextHandler(io.Discard, nil))}
-		delegate{g}.NotifyMsg(message)
+		delegate{g: g}.NotifyMsg(message)
 		_, _ = decodeMeta(message)
 	})
 }

@@ -137,6 +137,8 @@ type Member struct {
 	GossipAddr string
 	State      State
 	Since      time.Time // when this node saw the state begin
+
+	endpoint int // the number of the endpoint that reported the state
 }
 
 // node is the member as memberlist is told to send to it. memberlist's own

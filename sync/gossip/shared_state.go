@@ -72,7 +72,7 @@ func (g *Gossip) tellShares() {
 		select {
 		case <-ticker.C:
 			g.tellSharesOnce()
-		case <-g.stop:
+		case <-g.ctx.Done():
 			return
 		}
 	}
@@ -91,7 +91,7 @@ func (g *Gossip) tellSharesOnce() {
 			}
 			message := appendPart(slices.Clip(head), s.id, changes)
 			for _, m := range others {
-				if err := g.list.SendBestEffort(m.node(), message); err != nil {
+				if err := g.list().SendBestEffort(m.node(), message); err != nil {
 					g.log.Debug("a change was not sent", "to", m.NodeID, "error", err)
 				}
 			}
@@ -112,7 +112,7 @@ func (g *Gossip) fetchShares() {
 	}
 	go func() { // Shutdown waits for it, at most tcpTimeout for each
 		defer g.calls.Done()
-		if n, err := g.list.Join(addresses); err != nil {
+		if n, err := g.list().Join(addresses); err != nil {
 			g.log.Debug("not every member told what is shared", "members", n, "error", err)
 		}
 	}()

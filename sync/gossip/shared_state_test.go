@@ -171,14 +171,14 @@ func TestNothingOfAnotherClusterIsMerged(t *testing.T) {
 		a1.mu.Lock()
 		clear(a1.all)
 		a1.mu.Unlock()
-		delegate{a.Gossip}.MergeRemoteState(test.message, false)
+		delegate{g: a.Gossip}.MergeRemoteState(test.message, false)
 		if a1.has("w") != test.merged {
 			t.Errorf("%s: merged is %t", name, a1.has("w"))
 		}
 	}
 	// Of a node that knows no cluster of its own, not even its equal's.
 	b, b1, _ := sharer(t, "b", "")
-	delegate{b.Gossip}.NotifyMsg(appendPart(sharedHead(""), 1, []byte("w\n")))
+	delegate{g: b.Gossip}.NotifyMsg(appendPart(sharedHead(""), 1, []byte("w\n")))
 	if b1.has("w") {
 		t.Error("two nodes without a cluster share")
 	}
