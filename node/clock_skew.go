@@ -180,7 +180,6 @@ func (n *Node) LogTime() uint64 { return max(n.committedAt(), n.unixNow()) }
 // watchClock compares this node's clock with the other voters'. While it is far off,
 // the node leaves the leadership to a voter whose clock is right.
 func (n *Node) watchClock() {
-	defers := false // to others in elections
 	var yielded time.Time
 	for range timing.NowAndTicks(n.ctx, clockInterval) {
 		n.askClocks(func() bool { return false })
@@ -192,14 +191,12 @@ func (n *Node) watchClock() {
 			n.yieldToRightClock()
 			yielded = time.Now()
 		}
-		if wanted := v.far() && v.majority && !n.leads(); wanted != defers && n.deferElections(wanted) {
-			defers = wanted
-		}
+		n.timeouts.deferElections(v.far() && v.majority && !n.leads())
 	}
 }
 
 // askClocks asks the other voters for their clocks, until all have answered or enough
-// is known.
+// is known. The answers also tell how long their syncs take.
 func (n *Node) askClocks(enough func() bool) {
 	ctx, cancel := context.WithTimeout(n.ctx, clockPatience)
 	defer cancel()
@@ -216,6 +213,7 @@ func (n *Node) askClocks(enough func() bool) {
 			if err != nil || hello.Of() != string(s.ID) || hello.Clock == 0 || took > clockPatience {
 				return
 			}
+			n.syncs.hear(hello, began)
 			n.clocks.note(hello.Of(), clockReading{clock: time.UnixMilli(hello.Clock), at: began.Add(took / 2)})
 			if enough() {
 				cancel()
@@ -249,21 +247,6 @@ func (v clockVerdict) trouble() string {
 		return fmt.Sprintf("this node's clock is %s another voter's, and no majority tells which one is right: run NTP on every machine", off)
 	}
 	return fmt.Sprintf("this node's clock is %s that of the majority: run NTP on its machine; meanwhile it leads only if no other voter can, and writes the majority's time to the log", off)
-}
-
-// deferElections makes raft wait longer than usual for a leader until this node stands
-// for election itself, or as long as usual again. It reports whether that is done.
-func (n *Node) deferElections(longer bool) bool {
-	conf := n.raft.ReloadableConfig()
-	conf.HeartbeatTimeout, conf.ElectionTimeout = n.cfg.HeartbeatTimeout, n.cfg.ElectionTimeout
-	if longer {
-		conf.HeartbeatTimeout, conf.ElectionTimeout = clockDeference*conf.HeartbeatTimeout, clockDeference*conf.ElectionTimeout
-	}
-	if err := n.raft.ReloadConfig(conf); err != nil {
-		n.log.Warn("the timeouts of elections were not changed", "error", err)
-		return false
-	}
-	return true
 }
 
 // yieldToRightClock hands the leadership to a voter whose clock is right, unless only

@@ -217,6 +217,8 @@ type Config struct {
 	logSegmentBytes int
 	// beforeAppend lets tests stall or fail an append to the log.
 	beforeAppend func() error
+	// slowSyncPatience lets a slow leader hand over sooner in tests.
+	slowSyncPatience time.Duration
 }
 
 // DefaultConfig returns the settings of a one-node cluster on loopback.

@@ -4,10 +4,12 @@ import (
 	"errors"
 	"fmt"
 	"runtime"
+	"time"
 
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/node/syncspeed"
 )
 
 // logCacheSize is how many recent entries stay in memory, so that replication
@@ -45,6 +47,7 @@ func (l logForRaft) StoreLogs(entries []*raft.Log) error {
 	if len(entries) == 1 && entries[0].Type == raft.LogCommand && entries[0].Term == l.n.appliedTerm.Load() && l.n.leads() {
 		l.n.raftNet.SendAhead(entries[0])
 	}
+	defer l.n.syncs.measure(syncspeed.Append, time.Now())
 	if fault := l.n.cfg.beforeAppend; fault != nil {
 		if err := fault(); err != nil {
 			return err

@@ -62,11 +62,8 @@ func (n *Node) snapshotIfDue() error {
 	if err != nil {
 		return fmt.Errorf("look at the raft log: %w", err)
 	}
-	if conf := n.raft.ReloadableConfig(); conf.TrailingLogs != trailing {
-		conf.TrailingLogs = trailing
-		if err := n.raft.ReloadConfig(conf); err != nil {
-			return fmt.Errorf("set the number of trailing entries: %w", err)
-		}
+	if err := n.timeouts.setTrailingLogs(trailing); err != nil {
+		return fmt.Errorf("set the number of trailing entries: %w", err)
 	}
 	if !due || n.fsm.Replaying() || n.followerNeedsNewest(last) {
 		return nil

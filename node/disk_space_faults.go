@@ -35,6 +35,7 @@ func (n *Node) watchDisk() *disk.Watch {
 	if c.Disk == nil {
 		c.Disk = disk.Below(n.cfg.DataDir)
 	}
+	c.Disk = measuredDisk{c.Disk, &n.syncs}
 	return disk.New(c)
 }
 

@@ -55,7 +55,8 @@
 //     until then.
 //   - The reaction to disk trouble. While its disk hangs or fails, a node refuses requests and cuts
 //     itself off, so that the others elect a new leader. Below the minimum of free space, a leader
-//     hands over or refuses writes.
+//     hands over or refuses writes. A leader whose syncs stay far slower than another voter's hands
+//     over too (package syncspeed).
 //   - The time. Voters compare their clocks. A node whose clock is far from their median hands
 //     leadership over and leaves elections to the others.
 //   - Carrying the data that higher layers share between nodes (Config.Shared), without

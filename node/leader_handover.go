@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -33,7 +34,7 @@ func (n *Node) transfer(ctx context.Context, req MemberRequest) (MemberResponse,
 	}
 	leads := func() bool { return n.raft.State() == raft.Leader }
 	term := n.raft.CurrentTerm()
-	err = await(ctx, n.raft.LeadershipTransferToServer(target.ID, target.Address))
+	err = n.passLeadership(ctx, target)
 	if errors.Is(err, raft.ErrNotLeader) { // it has not begun
 		return MemberResponse{}, fmt.Errorf("%w: %w", cluster.ErrNoLeader, err)
 	}
@@ -62,6 +63,20 @@ func (n *Node) transfer(ctx context.Context, req MemberRequest) (MemberResponse,
 	}
 }
 
+// passLeadership asks raft for a transfer, and waits for its answer.
+func (n *Node) passLeadership(ctx context.Context, target raft.Server) error {
+	restore := n.timeouts.allowForTransfer(n.transferLimit(target))
+	defer restore()
+	return await(ctx, n.raft.LeadershipTransferToServer(target.ID, target.Address))
+}
+
+// transferLimit is how long raft may take to bring a voter up to date and tell it to stand for
+// election. Writes wait meanwhile, so it is only as long as that voter's link and disk require.
+func (n *Node) transferLimit(target raft.Server) time.Duration {
+	sync, roundTrip := n.syncs.voters.Last(string(target.ID))
+	return n.cfg.ElectionTimeout + tripsPerTransfer*roundTrip + 2*sync
+}
+
 // successor is the voter that a transfer leads to.
 func (n *Node) successor(req MemberRequest) (raft.Server, error) {
 	if req.NodeID == "" {
@@ -88,8 +103,8 @@ func (n *Node) successor(req MemberRequest) (raft.Server, error) {
 }
 
 // heir is the voter that should lead after this node: alive, its disk not in
-// trouble, if possible with space on it, then with a clock that is right, and further
-// along than the others of that kind.
+// trouble, if possible with space on it, then with a clock that is right, then with a
+// disk that is not slow, and further along than the others of that kind.
 func (n *Node) heir() (heir raft.Server, found bool) {
 	seen, least, best := n.seen(), 0, uint64(0)
 	for id, peer := range n.reports() { // of the live ones
@@ -98,8 +113,11 @@ func (n *Node) heir() (heir raft.Server, found bool) {
 		if !member || server.Suffrage != raft.Voter || disk >= gossip.DiskUnavailable {
 			continue
 		}
-		faults := 2 * int(disk)
+		faults := 4 * int(disk)
 		if n.rightClock(id) != nil {
+			faults += 2
+		}
+		if n.syncs.voters.Slow(time.Now(), id, otherVoters(n.servers(), n.member)) {
 			faults++
 		}
 		if !found || faults < least || faults == least && peer.index > best {
@@ -112,7 +130,8 @@ func (n *Node) heir() (heir raft.Server, found bool) {
 // handOver hands the leadership over, for the reason given, and tells whether the heir
 // leads now.
 func (n *Node) handOver(heir raft.Server, why string) bool {
-	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.WriteTimeout)
+	// This node stores its vote before it hears who has won.
+	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.WriteTimeout+syncsPerVote*n.syncs.own.Typical(time.Now()))
 	defer cancel()
 	req := MemberRequest{Action: transport.ActionTransfer, NodeID: identity.NameOf(heir.ID)}
 	if _, err := n.transfer(ctx, req); err != nil {

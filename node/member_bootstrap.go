@@ -198,19 +198,7 @@ func (n *Node) formCluster(members []raft.Server, peers []peer) error {
 	}
 	n.gate.admit()
 	n.log.Info("bootstrapped a new cluster", "members", members)
-	return n.electFirst()
-}
-
-// electFirst makes raft look at once whether it has heard a leader, of whom there is
-// none yet: it looks when its heartbeat timeout becomes shorter.
-func (n *Node) electFirst() error {
-	conf := n.raft.ReloadableConfig()
-	longer := conf
-	longer.HeartbeatTimeout++
-	longer.ElectionTimeout++
-	if err := errors.Join(n.raft.ReloadConfig(longer), n.raft.ReloadConfig(conf)); err != nil {
-		return fmt.Errorf("elect a first leader: %w", err)
-	}
+	n.timeouts.lookForLeader() // there is none, so this node stands for election at once
 	return nil
 }
 

@@ -100,6 +100,8 @@ type Node struct {
 	who            *identity.File
 	contact        contact
 	clocks         clocks
+	syncs          syncs
+	timeouts       *raftTimeouts
 	pilot          atomic.Pointer[pilot] // while this node leads
 	removal        removal
 	history        ownHistory
@@ -304,6 +306,8 @@ func (n *Node) startRaft() error {
 	if err != nil {
 		return fmt.Errorf("start raft: %w", err)
 	}
+	n.timeouts = &raftTimeouts{raft: n.raft, log: n.log, heartbeat: n.cfg.HeartbeatTimeout, election: n.cfg.ElectionTimeout}
+	n.syncs.voters.Patience = n.cfg.slowSyncPatience
 	n.running.Store(n.raft)
 	return n.recollect()
 }
@@ -372,6 +376,7 @@ func (n *Node) run() {
 	n.loops.Go(n.followFormat)
 	n.loops.Go(n.watchSpace)
 	n.loops.Go(n.watchClock)
+	n.loops.Go(n.watchSyncs)
 	n.loops.Go(n.takeSnapshots)
 	n.loops.Go(n.watchKeptLog)
 	n.loops.Go(n.scrub)

@@ -21,12 +21,14 @@ func (n *Node) PrepareStop(ctx context.Context) {
 	if !found {
 		return
 	}
-	ctx, cancel := context.WithTimeout(ctx, n.cfg.ElectionTimeout) // raft's own bound, if its main loop does not hang with the disk
+	// Raft keeps to its own limit unless its main loop hangs with the disk. It begins after the
+	// append that is under way.
+	ctx, cancel := context.WithTimeout(ctx, n.transferLimit(heir)+2*n.syncs.own.Typical(time.Now()))
 	defer cancel()
 	ctx, unguard := n.disk.Guard(ctx)
 	defer unguard()
 	began := time.Now()
-	err := await(ctx, n.raft.LeadershipTransferToServer(heir.ID, heir.Address))
+	err := n.passLeadership(ctx, heir)
 	if err != nil {
 		n.log.Warn("leadership was not handed over; the others elect a leader when this node is gone", "error", err)
 		return

@@ -33,7 +33,7 @@ func (h rpcHandler) Hello(_ context.Context, req transport.HelloRequest) (transp
 		LastLog: n.raft.LastIndex(), LeaderSilence: uint32(min(n.leaderSilence().Milliseconds(), math.MaxUint32)),
 		MemberID: n.memberID(), MemberIDs: n.hasMemberIDs(), Remembers: n.memories.of(req.Of()),
 		Process: n.process, Uptime: uint64(time.Since(n.started).Milliseconds()), Twin: n.processes.note(req, time.Now()),
-		Clock: n.cfg.Now().UnixMilli(), PurgeIndex: n.announcedErasure(), Room: n.snapshotRoom(),
+		Clock: n.cfg.Now().UnixMilli(), PurgeIndex: n.announcedErasure(), Room: n.snapshotRoom(), Syncs: n.syncs.report(),
 	}, nil
 }
 

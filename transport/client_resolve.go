@@ -2,26 +2,31 @@ package transport
 
 import (
 	"errors"
-	"net"
 	"net/netip"
 )
 
 var errResolveAgain = errors.New("its name may lead to another node by now")
 
-// ResolveAgain ends the connection to addr if that is a name, so that the next call looks the name
-// up again. Calls that are under way on it end with an unknown outcome.
+// ResolveAgain ends the connections to addr if that is a name, so that the next call looks the name
+// up again. Calls that are under way on them end with an unknown outcome.
 func (c *Client) ResolveAgain(addr string) {
 	if _, err := netip.ParseAddrPort(addr); err == nil {
 		return
 	}
-	var stream net.Conn
+	for _, bulk := range []bool{false, true} {
+		if conn := c.established(route{addr: addr, bulk: bulk}); conn != nil {
+			conn.refuseCalls(errResolveAgain)
+			_ = conn.conn.Close()
+		}
+	}
+}
+
+// established returns the connection of a route, or nil if none is open.
+func (c *Client) established(to route) *clientConn {
 	c.mu.Lock()
-	if peer := c.peers[addr]; peer != nil && peer.conn != nil {
-		peer.conn.refuseCalls(errResolveAgain)
-		stream = peer.conn.conn
+	defer c.mu.Unlock()
+	if peer := c.peers[to]; peer != nil {
+		return peer.conn
 	}
-	c.mu.Unlock()
-	if stream != nil {
-		_ = stream.Close()
-	}
+	return nil
 }

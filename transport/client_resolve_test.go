@@ -13,7 +13,7 @@ func TestOnlyAConnectionToANameIsOpenedAgain(t *testing.T) {
 	for host, again := range map[string]bool{"localhost": true, "127.0.0.1": false} {
 		addr := net.JoinHostPort(host, port)
 		client.ResolveAgain(addr) // there is no connection yet
-		before, _, err := client.connect(t.Context(), addr)
+		before, _, err := client.connect(t.Context(), route{addr: addr})
 		if err != nil {
 			t.Fatal(err)
 		}

@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
@@ -111,10 +112,21 @@ type HelloResponse struct {
 	Room *uint64 `cbor:"31,keyasint,omitempty"`
 	// PurgeIndex is the log index of the newest erasure that it has applied.
 	PurgeIndex uint64 `cbor:"40,keyasint,omitempty"`
+	// Syncs is empty from an older node.
+	Syncs Syncs `cbor:"50,keyasint"`
 }
 
 // Of is the answering node's id among the members.
 func (r HelloResponse) Of() string { return cmp.Or(r.MemberID, r.NodeID) }
+
+// Syncs tells how fast the disk of a node is.
+type Syncs struct {
+	// Typical is how long its recent syncs took, 0 if it does not know.
+	Typical time.Duration `cbor:"1,keyasint,omitempty"`
+	// SinceHandover is how long ago a leader handed over because of its slow disk, 0 if the
+	// node knows of no recent case.
+	SinceHandover time.Duration `cbor:"2,keyasint,omitempty"`
+}
 
 // ForwardRequest carries encoded entries (assertion.AppendEntry) and on whose
 // behalf they are written.

@@ -59,7 +59,7 @@ func (g *Gossip) resolve(host string) (string, *ownname.Name, error) {
 	if err != nil {
 		return "", nil, fmt.Errorf("gossip host %q: %w", host, err)
 	}
-	return address.String(), name, nil
+	return address.WithZone("").String(), name, nil
 }
 
 // follow advertises the address that the node's name has, until Shutdown.
@@ -68,7 +68,7 @@ func (g *Gossip) follow(name *ownname.Name) {
 		host := g.endpoint.Load().host
 		address, err := name.Resolve(g.ctx)
 		if err == nil {
-			host = address.String()
+			host = address.WithZone("").String()
 		} else {
 			g.log.Debug("this node's own name cannot be looked up, so it keeps its address", "host", name.Host(), "error", err)
 		}

@@ -90,9 +90,11 @@ func TestANodeThatHasLeftDoesNotComeBackWithItsName(t *testing.T) {
 
 func TestAMoveIsRepeatedUntilThePortOpens(t *testing.T) {
 	a, b := start(t, "a", "c", nil), start(t, "b", "c", nil)
-	if _, err := b.moveTo("no address"); err == nil {
-		t.Fatal("memberlist took what is no address")
+	b.bindHost = "192.0.2.1" // reserved for documentation, so that no machine has it
+	if _, err := b.moveTo("127.0.0.2"); err == nil {
+		t.Skip("this system listens at addresses that it does not have")
 	}
+	b.bindHost = "127.0.0.1"
 	meta := b.config.Meta
 	meta.Version = "changed meanwhile"
 	if err := b.SetMeta(meta); err != nil {

@@ -1,0 +1,92 @@
+package node
+
+import (
+	"fmt"
+	"time"
+
+	"github.com/hashicorp/raft"
+
+	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/node/disk"
+	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/node/syncspeed"
+	"github.com/stemedb/stemedb/transport"
+)
+
+// syncsInterval is the pause between two comparisons of the voters' syncs.
+const syncsInterval = time.Second
+
+// syncs is what a node knows of how long its own and the other voters' syncs take.
+type syncs struct {
+	own    syncspeed.Meter
+	voters syncspeed.Judge
+}
+
+// measure is deferred by whoever syncs.
+func (s *syncs) measure(kind syncspeed.Kind, began time.Time) { s.own.Note(kind, began, time.Now()) }
+
+// report is what this node tells the others.
+func (s *syncs) report() transport.Syncs {
+	now := time.Now()
+	return transport.Syncs{Typical: s.own.Typical(now), SinceHandover: s.voters.SinceHandover(now)}
+}
+
+// hear takes a voter's answer, which has just come.
+func (s *syncs) hear(hello transport.HelloResponse, asked time.Time) {
+	s.voters.Hear(hello.Of(), syncspeed.Report{Sync: hello.Syncs.Typical, SinceHandover: hello.Syncs.SinceHandover}, asked, time.Now())
+}
+
+// measuredDisk measures the probes of a disk.
+type measuredDisk struct {
+	disk.Disk
+
+	syncs *syncs
+}
+
+// Probe implements disk.Disk.
+func (d measuredDisk) Probe(bytes int) error {
+	defer d.syncs.measure(syncspeed.Probe, time.Now())
+	return d.Disk.Probe(bytes)
+}
+
+// watchSyncs gives elections the time that the voters' disks need, and makes a leader hand over whose
+// disk stays far slower than that of another voter. The reports arrive with the voters' clocks.
+func (n *Node) watchSyncs() {
+	for range timing.Ticks(n.ctx, syncsInterval) {
+		now := time.Now()
+		own, others := n.syncs.own.Typical(now), otherVoters(n.servers(), n.member)
+		n.timeouts.allowForSyncs(n.syncs.voters.QuorumSync(now, own, others))
+		if !n.leads() {
+			n.syncs.voters.Reset()
+			continue
+		}
+		for _, id := range n.syncs.voters.Successors(now, own, others) {
+			heir, err := n.successor(MemberRequest{NodeID: identity.NameOf(id)})
+			if err == nil {
+				n.yieldToFasterDisk(heir, own)
+				break
+			}
+		}
+	}
+}
+
+// yieldToFasterDisk hands over. An attempt that has caused an election counts, whoever won it.
+func (n *Node) yieldToFasterDisk(heir raft.Server, own time.Duration) {
+	term := n.raft.CurrentTerm()
+	its, _ := n.syncs.voters.Last(string(heir.ID))
+	n.handOver(heir, fmt.Sprintf("this node's syncs take %v, and those of %s %v", own.Round(time.Millisecond), identity.NameOf(heir.ID), its.Round(time.Microsecond)))
+	if n.leadsIn(term) != nil {
+		n.syncs.voters.HandedOver(time.Now())
+	}
+	n.syncs.voters.Reset()
+}
+
+// otherVoters are the ids of all voters but one.
+func otherVoters(servers []raft.Server, self string) (ids []string) {
+	for _, s := range servers {
+		if s.Suffrage == raft.Voter && string(s.ID) != self {
+			ids = append(ids, string(s.ID))
+		}
+	}
+	return ids
+}

@@ -1,0 +1,67 @@
+package node
+
+import (
+	"sync/atomic"
+	"testing"
+	"time"
+
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// slowDisk delays probes and appends by a time that a test sets.
+type slowDisk struct {
+	testDisk
+
+	delay atomic.Int64
+}
+
+func (d *slowDisk) sync() error {
+	time.Sleep(time.Duration(d.delay.Load()))
+	return nil
+}
+
+// Probe implements disk.Disk.
+func (d *slowDisk) Probe(int) error { return d.sync() }
+
+func TestALeaderWithSlowSyncsHandsOverOnce(t *testing.T) {
+	t.Parallel()
+	disks := make([]slowDisk, 3)
+	c := startCluster(t, 3, func(i int, cfg *Config) {
+		cfg.disk, cfg.beforeAppend, cfg.slowSyncPatience = &disks[i], disks[i].sync, time.Millisecond
+		cfg.NoFsync, cfg.MinFreeDisk = true, 0
+	})
+	slow := c.leader()
+	disks[c.number(slow)].delay.Store(int64(500 * time.Millisecond))
+	hashes := write(t, slow, 0, 1)
+	// The leader's main loop is in a sync for most of the time.
+	waitFor(t, func() bool {
+		hashes = append(hashes, write(t, slow, len(hashes), 1)...)
+		return slow.syncs.report().SinceHandover > 0
+	})
+	c.waitReady()
+	heir := c.leader()
+	if heir == slow {
+		t.Fatal("the node with the slow disk leads again")
+	}
+	mustHold(t, heir, cluster.Consistency{}, hashes)
+
+	// The heir has heard of the handover, which keeps it from making the next one.
+	waitFor(t, func() bool { return heir.syncs.report().SinceHandover > 0 })
+	// If it stops, it passes over the slow voter.
+	waitFor(t, func() bool {
+		next, found := heir.heir()
+		return found && string(next.ID) != slow.member && heir.syncs.voters.Slow(time.Now(), slow.member, otherVoters(heir.servers(), heir.member))
+	})
+}
+
+func TestElectionsWaitForSlowDisks(t *testing.T) {
+	t.Parallel()
+	disks := make([]slowDisk, 3)
+	c := startCluster(t, 3, func(i int, cfg *Config) {
+		cfg.disk, cfg.NoFsync, cfg.MinFreeDisk = &disks[i], true, 0
+		disks[i].delay.Store(int64(400 * time.Millisecond))
+	})
+	for _, n := range c.nodes {
+		waitFor(t, func() bool { return n.raft.ReloadableConfig().ElectionTimeout >= syncsPerVote*400*time.Millisecond })
+	}
+}
