@@ -1,0 +1,312 @@
+package balancers
+
+import (
+	"context"
+	"crypto/tls"
+	"crypto/x509"
+	"encoding/csv"
+	"fmt"
+	"io"
+	"log"
+	"math/rand/v2"
+	"net"
+	"net/http"
+	"net/http/httptest"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"sync"
+	"testing"
+	"time"
+
+	"github.com/stemedb/stemedb/internal/certs"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
+)
+
+// nodeState says how a mock node answers.
+type nodeState int
+
+const (
+	ready      nodeState = iota
+	refusing             // passes /readyz, but refuses as cutOff does: the check has not noticed yet
+	cutOff               // is not ready, and answers only local reads
+	recovering           // is not ready, and answers nothing but /livez
+	hangingUp            // passes /readyz, but closes the connection after it has read a request
+	dead
+)
+
+const (
+	root      = "../.."
+	frontHost = "db.example.com"
+	refusal   = `{"code":"no_leader"}`
+)
+
+// mockNode answers with its name, the host that was asked for and the body that it received.
+type mockNode struct {
+	name   string
+	server *httptest.Server
+
+	mu       sync.Mutex
+	state    nodeState
+	requests int    // other than probes
+	hook     func() // runs before the next such request is answered
+}
+
+func (n *mockNode) become(state nodeState) {
+	n.mu.Lock()
+	n.state = state
+	n.mu.Unlock()
+	if state == dead {
+		n.server.Close()
+	}
+}
+
+// receive counts a request, and returns the state in which the node answers it.
+func (n *mockNode) receive(r *http.Request) (state nodeState, hook func()) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if r.URL.Path != "/livez" && r.URL.Path != "/readyz" {
+		n.requests++
+		hook, n.hook = n.hook, nil
+	}
+	return n.state, hook
+}
+
+func (n *mockNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
+	body, _ := io.ReadAll(r.Body)
+	state, hook := n.receive(r)
+	if hook != nil {
+		hook()
+	}
+	answers := state == ready || state != recovering && r.URL.Query().Get("consistency") == "local"
+	switch {
+	case r.URL.Path == "/livez":
+		answers = true
+	case r.URL.Path == "/readyz":
+		answers = state != cutOff && state != recovering
+	case state == hangingUp:
+		panic(http.ErrAbortHandler)
+	}
+	if !answers {
+		w.Header().Set("Retry-After", "1")
+		w.WriteHeader(http.StatusServiceUnavailable)
+		fmt.Fprint(w, refusal)
+		return
+	}
+	fmt.Fprintf(w, "%s %s %s", n.name, r.Host, body)
+}
+
+// balancer is a load balancer with one of the files of deploy/, in front of three mock nodes.
+// It listens on sockets in a folder, so that it needs no free port.
+type balancer struct {
+	t      *testing.T
+	dir    string
+	checks bool // whether it asks the nodes' probes
+	nodes  []*mockNode
+	client *http.Client
+}
+
+// forEachBalancer runs a test with each of the files.
+func forEachBalancer(t *testing.T, test func(t *testing.T, b *balancer)) {
+	t.Parallel()
+	for _, file := range []string{"haproxy/haproxy.cfg", "haproxy/haproxy-tls.cfg", "nginx/stemedb.conf"} {
+		t.Run(filepath.Base(file), func(t *testing.T) {
+			t.Parallel()
+			test(t, startBalancer(t, file))
+		})
+	}
+}
+
+func must(t *testing.T, err error) {
+	t.Helper()
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
+func startBalancer(t *testing.T, file string) *balancer {
+	t.Helper()
+	program := filepath.Dir(file)
+	programRoot, err := filepath.Abs(filepath.Join(root, ".cache/debian", program, "root"))
+	must(t, err)
+	_, err = os.Stat(programRoot + "/../.complete")
+	if err != nil && os.Getenv("CI") == "" {
+		t.Skip("run scripts/debian-programs.sh first")
+	}
+	dir, err := os.MkdirTemp("", "lb") //nolint:usetesting // the path of a socket must be short
+	must(t, err)
+	t.Cleanup(func() { os.RemoveAll(dir) })
+	b := &balancer{t: t, dir: dir, checks: program == "haproxy"}
+	certificate := b.issueCertificate()
+	b.startNodes(certificate, file != "haproxy/haproxy.cfg")
+
+	shipped, err := os.ReadFile(filepath.Join(root, "deploy", file))
+	must(t, err)
+	config := b.adapt(string(shipped))
+	args := []string{"-db", "-f", dir + "/config"}
+	if program == "nginx" {
+		args = []string{"-e", "stderr", "-p", dir, "-c", dir + "/config"}
+		for _, kind := range []string{"client_body", "proxy", "fastcgi", "uwsgi", "scgi"} {
+			config += fmt.Sprintf("%s_temp_path %s/%[1]s;\n", kind, dir)
+		}
+		config = "daemon off; master_process off; pid pid; error_log stderr; events {} http { access_log off;\n" + config + "}"
+	}
+	must(t, os.WriteFile(dir+"/config", []byte(config), 0o600))
+	libraries := programRoot + "/lib/x86_64-linux-gnu:" + programRoot + "/usr/lib/x86_64-linux-gnu"
+	args = append([]string{"--library-path", libraries, programRoot + "/usr/sbin/" + program}, args...)
+	process := exec.CommandContext(t.Context(), programRoot+"/lib64/ld-linux-x86-64.so.2", args...)
+	process.Stderr = t.Output()
+	must(t, process.Start())
+	t.Cleanup(func() { _ = process.Wait() })
+	wait.For(t, "the load balancer answers", func() bool {
+		response, err := b.client.Get("https://" + frontHost + "/livez")
+		return err == nil && response.Body.Close() == nil
+	})
+	return b
+}
+
+// issueCertificate makes one certificate for the load balancer and the nodes, and a client that trusts it.
+func (b *balancer) issueCertificate() tls.Certificate {
+	authority, err := certs.NewAuthority("test", time.Now(), 48*time.Hour)
+	must(b.t, err)
+	issued, err := authority.NewNode("all", []string{frontHost, "nodes.stemedb.internal"}, time.Now(), 24*time.Hour)
+	must(b.t, err)
+	pair, err := issued.PEM()
+	must(b.t, err)
+	must(b.t, os.WriteFile(b.dir+"/pair.pem", pair, 0o600))
+	must(b.t, os.WriteFile(b.dir+"/ca.pem", authority.PEM(), 0o600))
+	trusted := x509.NewCertPool()
+	trusted.AppendCertsFromPEM(authority.PEM())
+	b.client = &http.Client{Transport: &http.Transport{
+		TLSClientConfig: &tls.Config{RootCAs: trusted},
+		DialContext: func(ctx context.Context, _, address string) (net.Conn, error) {
+			socket := "/api"
+			if address == "statistics:80" {
+				socket = "/statistics"
+			}
+			return new(net.Dialer).DialContext(ctx, "unix", b.dir+socket)
+		},
+	}}
+	b.t.Cleanup(b.client.CloseIdleConnections)
+	certificate, err := tls.X509KeyPair(pair, pair)
+	must(b.t, err)
+	return certificate
+}
+
+// startNodes gives the nodes a loopback address of their own, so that no other test takes the port of a dead one.
+func (b *balancer) startNodes(certificate tls.Certificate, withTLS bool) {
+	address := fmt.Sprintf("127.%d.%d.1:0", 1+rand.IntN(254), rand.IntN(256))
+	for i := range 3 {
+		listener, err := net.Listen("tcp", address)
+		must(b.t, err)
+		n := &mockNode{name: fmt.Sprint("node", i+1)}
+		n.server = &httptest.Server{Listener: listener, Config: &http.Server{Handler: n, ErrorLog: log.New(io.Discard, "", 0)}}
+		if withTLS {
+			n.server.TLS = &tls.Config{Certificates: []tls.Certificate{certificate}}
+			n.server.StartTLS()
+		} else {
+			n.server.Start()
+		}
+		b.t.Cleanup(n.server.Close)
+		b.nodes = append(b.nodes, n)
+	}
+}
+
+// adapt changes the addresses and paths of a file. It also lengthens time limits, so that a busy
+// machine neither makes a node look dead, nor hides that nginx has left one out.
+func (b *balancer) adapt(config string) string {
+	changes := [][2]string{
+		{`/etc/ssl/stemedb-ca.pem`, b.dir + "/ca.pem"},
+		{`(/etc/haproxy|/etc/nginx/tls|/run/secrets)/\S+\.pem`, b.dir + "/pair.pem"},
+		{`bind :(18)?443`, "bind " + b.dir + "/api"},
+		{`bind \S*:18404`, "bind " + b.dir + "/statistics"},
+		{`listen 443`, "listen unix:" + b.dir + "/api"},
+		{`(?m)^ +(user|group) .*`, ""},
+		{`(?m)^resolvers names\n( .*\n)+| resolvers names`, ""},
+		{`(timeout check|timeout connect|proxy_connect_timeout) \w+`, "$1 60s"},
+		{`fail_timeout=\w+`, "fail_timeout=1h"},
+	}
+	for i, n := range b.nodes {
+		changes = append(changes, [2]string{fmt.Sprintf(`(10\.0\.0\.|node)%d:18180`, i+1), n.server.Listener.Addr().String()})
+	}
+	for _, change := range changes {
+		config = regexp.MustCompile(change[0]).ReplaceAllString(config, change[1])
+	}
+	return config
+}
+
+// set gives each node its state, and waits until the load balancer's checks have seen them.
+func (b *balancer) set(states ...nodeState) {
+	b.t.Helper()
+	for i, n := range b.nodes {
+		n.become(states[i])
+	}
+	wait.For(b.t, "the checks have seen the nodes' states", func() bool { return b.hasSeen(states...) })
+}
+
+// hasSeen reports whether HAProxy would use exactly the servers that fit the nodes' states.
+func (b *balancer) hasSeen(states ...nodeState) bool {
+	if !b.checks {
+		return true
+	}
+	response, err := b.client.Get("http://statistics/;csv")
+	if err != nil {
+		return false
+	}
+	defer response.Body.Close()
+	rows, err := csv.NewReader(response.Body).ReadAll()
+	if err != nil {
+		return false
+	}
+	statusColumn := slices.Index(rows[0], "status")
+	for _, row := range rows[1:] {
+		backend, server := row[0], row[1]
+		number := strings.IndexAny(server, "123")
+		if number < 0 {
+			continue
+		}
+		state := states[server[number]-'1']
+		usable := state != dead
+		if backend != "alive" && !strings.HasSuffix(server, "-alive") {
+			usable = usable && state != cutOff && state != recovering
+		}
+		if strings.HasPrefix(row[statusColumn], "UP") != usable {
+			return false
+		}
+	}
+	return true
+}
+
+// answer is what a client gets.
+type answer struct {
+	status           int
+	body, retryAfter string
+}
+
+// send takes a request such as "GET /v1/query".
+func (b *balancer) send(request, body string) answer {
+	b.t.Helper()
+	method, target, _ := strings.Cut(request, " ")
+	r, err := http.NewRequestWithContext(b.t.Context(), method, "https://"+frontHost+":8443"+target, strings.NewReader(body))
+	must(b.t, err)
+	response, err := b.client.Do(r)
+	must(b.t, err)
+	defer response.Body.Close()
+	received, err := io.ReadAll(response.Body)
+	must(b.t, err)
+	return answer{response.StatusCode, string(received), response.Header.Get("Retry-After")}
+}
+
+// takeRequests returns how many requests the nodes have received since it was last called.
+func (b *balancer) takeRequests() (total int) {
+	for _, n := range b.nodes {
+		n.mu.Lock()
+		total += n.requests
+		n.requests = 0
+		n.mu.Unlock()
+	}
+	return total
+}
