@@ -26,6 +26,7 @@ x-node: &node
   # Longer than STEMEDB_SHUTDOWN_DELAY and STEMEDB_SHUTDOWN_TIMEOUT, in which a
   # node hands leadership over and drains.
   stop_grace_period: 30s
+  # No node is ready until a majority runs, so no service may wait for this check.
   healthcheck:
     test: ["CMD", "/stemectl", "ready", "--url", "http://127.0.0.1:18180"]
     interval: 5s

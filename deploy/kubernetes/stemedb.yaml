@@ -1,7 +1,8 @@
 # Three nodes of StemeDB in a namespace of their own. The secret stemedb must be
 # there first (docs/operate/install.md): root-api-key, gossip-key, ca.pem, node.pem and
 # node-key.pem, the certificate for stemedb-0.stemedb, stemedb-1.stemedb and
-# stemedb-2.stemedb. An ingress ends HTTPS, or give the nodes a certificate.
+# stemedb-2.stemedb, and for the services stemedb-api and stemedb-all. An ingress ends
+# HTTPS, or give the nodes a certificate.
 apiVersion: v1
 kind: Service
 metadata:
@@ -30,6 +31,19 @@ spec:
   ports:
     - {name: http, port: 18180, targetPort: http}
 ---
+# For clients that need an answer when no node is ready, as without a majority. A node
+# that is not ready answers local reads, and says why it refuses the rest.
+apiVersion: v1
+kind: Service
+metadata:
+  name: stemedb-all
+  labels: {app.kubernetes.io/name: stemedb, app.kubernetes.io/component: api}
+spec:
+  publishNotReadyAddresses: true
+  selector: {app.kubernetes.io/name: stemedb}
+  ports:
+    - {name: http, port: 18180, targetPort: http}
+---
 apiVersion: apps/v1
 kind: StatefulSet
 metadata:
@@ -38,7 +52,7 @@ metadata:
 spec:
   serviceName: stemedb
   replicas: 3
-  # All at once: the first start waits until three nodes see each other.
+  # All at once, because no pod is ready until a majority runs, or at the first start all three.
   podManagementPolicy: Parallel
   updateStrategy: {type: RollingUpdate}
   # A node is a member for good: its claim stays when the set shrinks or goes.

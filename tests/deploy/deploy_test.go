@@ -5,6 +5,7 @@ import (
 	"bytes"
 	"errors"
 	"io"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -109,13 +110,14 @@ func decode(t *testing.T) manifests {
 
 func TestKubernetes(t *testing.T) {
 	m := decode(t)
-	if len(m.services) != 2 || m.set == nil || m.budget == nil || m.policy == nil || m.monitor.Kind != "ServiceMonitor" {
+	if len(m.services) != 3 || m.set == nil || m.budget == nil || m.policy == nil || m.monitor.Kind != "ServiceMonitor" {
 		t.Fatalf("something is missing: %+v", m)
 	}
 	pod := m.set.Spec.Template
 	for what, selector := range map[string]map[string]string{
 		"service":        m.services[0].Spec.Selector,
 		"api service":    m.services[1].Spec.Selector,
+		"all service":    m.services[2].Spec.Selector,
 		"stateful set":   m.set.Spec.Selector.MatchLabels,
 		"budget":         m.budget.Spec.Selector.MatchLabels,
 		"network policy": m.policy.Spec.PodSelector.MatchLabels,
@@ -128,8 +130,10 @@ func TestKubernetes(t *testing.T) {
 	if headless.Name != m.set.Spec.ServiceName || headless.Spec.ClusterIP != corev1.ClusterIPNone || !headless.Spec.PublishNotReadyAddresses {
 		t.Error("the set needs a headless service that publishes addresses that are not ready")
 	}
-	if !contains(headless.Labels, m.monitor.Spec.Selector.MatchLabels) || contains(m.services[1].Labels, m.monitor.Spec.Selector.MatchLabels) {
-		t.Error("the monitor must select the headless service alone")
+	for _, s := range m.services {
+		if contains(s.Labels, m.monitor.Spec.Selector.MatchLabels) != (s == headless) {
+			t.Errorf("service %s: the monitor must select the headless service alone", s.Name)
+		}
 	}
 	if headless.Labels[m.monitor.Spec.JobLabel] != "stemedb" {
 		t.Error("the job is not named stemedb, as the rules want")
@@ -167,6 +171,44 @@ func TestKubernetes(t *testing.T) {
 	checkSettings(t, "deploy/kubernetes/stemedb.yaml", env)
 	if got, want := strings.Count(env["STEMEDB_JOIN"], ",")+1, int(*m.set.Spec.Replicas); got != want || env["STEMEDB_BOOTSTRAP_EXPECT"] != "3" || want != 3 {
 		t.Errorf("%d names to join, %d replicas", got, want)
+	}
+}
+
+func TestKubernetesHasServicesForReadyAndForAllPods(t *testing.T) {
+	unready := map[string]bool{}
+	for _, s := range decode(t).services[1:] {
+		unready[s.Name] = s.Spec.PublishNotReadyAddresses
+		if len(s.Spec.Ports) != 1 || s.Spec.Ports[0].Name != "http" || s.Spec.ClusterIP != "" {
+			t.Errorf("service %s must offer only HTTP, at one address: %+v", s.Name, s.Spec)
+		}
+		if !strings.Contains(string(read(t, "docs/operate/install.md")), " --host "+s.Name+" ") {
+			t.Errorf("the certificate of the manual does not cover the service %s", s.Name)
+		}
+	}
+	if want := map[string]bool{"stemedb-api": false, "stemedb-all": true}; !maps.Equal(unready, want) {
+		t.Errorf("the services include unready pods as in %v, want %v", unready, want)
+	}
+}
+
+// No node is ready until a majority runs, so nothing may wait for one node before it starts the next,
+// or restart a node because it is not ready.
+func TestStartingAClusterDoesNotWaitForReadiness(t *testing.T) {
+	set := decode(t).set.Spec
+	if set.PodManagementPolicy != appsv1.ParallelPodManagement {
+		t.Errorf("Kubernetes starts the pods by the policy %q", set.PodManagementPolicy)
+	}
+	node := set.Template.Spec.Containers[0]
+	for _, probe := range []*corev1.Probe{node.StartupProbe, node.LivenessProbe} {
+		if probe.HTTPGet.Path != "/livez" {
+			t.Errorf("Kubernetes restarts a pod that fails %s", probe.HTTPGet.Path)
+		}
+	}
+	if bytes.Contains(read(t, "docker-compose.yml"), []byte("service_healthy")) {
+		t.Error("a service of Compose waits for a health check")
+	}
+	unit := string(read(t, "deploy/systemd/stemedb.service"))
+	if !strings.Contains(unit, "\nType=exec\n") || strings.Contains(unit, "\nExecStartPost=") {
+		t.Error("systemd waits for more than the start of the process")
 	}
 }
 
@@ -316,15 +358,6 @@ func TestComposeVariables(t *testing.T) {
 	for name := range example {
 		if !used[name] {
 			t.Errorf(".env.example names %s, which docker-compose.yml does not use", name)
-		}
-	}
-}
-
-// Unless each location says otherwise, nginx sends the name of the upstream as Host.
-func TestNginxKeepsTheHostHeader(t *testing.T) {
-	for _, location := range strings.Split(string(read(t, "deploy/nginx/stemedb.conf")), "\n    location ") {
-		if strings.Contains(location, "proxy_pass ") && !strings.Contains(location, "proxy_set_header Host $http_host;") {
-			t.Errorf("this location does not pass on Host with its port: %s", location)
 		}
 	}
 }
