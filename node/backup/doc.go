@@ -32,6 +32,8 @@
 //     whole, so that a Sink can be a folder, a stream, or a store of objects.
 //   - A store from OpenStore that holds an encrypted backup takes no unencrypted one,
 //     unless its Keys allow that.
+//   - A request to a bucket ends only when it stops making progress. A download continues where it
+//     broke off, and a bucket that has just worked may fail for two minutes (s3_progress.go).
 //   - Reading checks each byte again, also of a backup that Verify has accepted.
 //
 // # What it must never do

@@ -23,9 +23,7 @@ import (
 const (
 	// s3Retries is how often a request is tried.
 	s3Retries = 4
-	// s3PutTime bounds the upload of one file, and s3Cleanup the removal of what an
-	// upload that failed has left.
-	s3PutTime = 10 * time.Minute
+	// s3Cleanup bounds the removal of each file that a failed upload has left.
 	s3Cleanup = 5 * time.Second
 )
 
@@ -36,6 +34,9 @@ type bucket struct {
 	client *minio.Client
 	name   string
 	prefix string // "" or with a slash at its end
+
+	network *http.Transport
+	outages outages
 }
 
 // openBucket returns the store in BUCKET/PREFIX. Endpoint, region and credentials
@@ -64,14 +65,19 @@ func openBucket(location string) (*bucket, error) {
 	case got.SecretAccessKey == "": // requests would go out unsigned
 		return nil, errors.New("the access key has no secret: AWS_SECRET_ACCESS_KEY is not set, or the credentials file lacks aws_secret_access_key")
 	}
+	network, err := minio.DefaultTransport(u.Scheme == "https")
+	if err != nil {
+		return nil, err
+	}
+	network.ResponseHeaderTimeout = 0 // it would run while the kernel still sends the request
 	client, err := minio.New(u.Host, &minio.Options{
-		Creds: chain, Secure: u.Scheme == "https", MaxRetries: s3Retries,
+		Creds: chain, Secure: u.Scheme == "https", MaxRetries: s3Retries, Transport: stallGuard{network},
 		Region: cmp.Or(os.Getenv("AWS_REGION"), os.Getenv("AWS_DEFAULT_REGION"), "us-east-1"),
 	})
 	if err != nil {
 		return nil, err
 	}
-	return &bucket{client, name, prefix}, nil
+	return &bucket{client: client, name: name, prefix: prefix, network: network}, nil
 }
 
 // Path implements Store.
@@ -91,13 +97,21 @@ func (b *bucket) failed(err error) error {
 
 // objects are what lies below a prefix.
 func (b *bucket) objects(ctx context.Context, prefix string) (all []minio.ObjectInfo, err error) {
-	for o := range b.client.ListObjectsIter(ctx, b.name, minio.ListObjectsOptions{Prefix: prefix, Recursive: true}) {
-		if o.Err != nil {
-			return nil, b.failed(o.Err)
+	options := minio.ListObjectsOptions{Prefix: prefix, Recursive: true}
+	err = b.outages.outlast(ctx, func() (advanced bool, err error) {
+		all = all[:0] // not every store can continue after a key
+		for o := range b.client.ListObjectsIter(ctx, b.name, options) {
+			if o.Err != nil {
+				return false, o.Err
+			}
+			all = append(all, o)
 		}
-		all = append(all, o)
+		return false, context.Cause(ctx)
+	})
+	if err != nil {
+		return nil, b.failed(err)
 	}
-	return all, b.failed(context.Cause(ctx))
+	return all, nil
 }
 
 // files are the objects below a prefix without the empty ones that web consoles make to
@@ -260,9 +274,11 @@ func (u *upload) put(ctx context.Context, name string, content []byte, isNew boo
 	}
 	key := u.folder() + name
 	u.tags[key] = "" // it may be there after a failure, too
-	putting, done := context.WithTimeout(ctx, s3PutTime)
-	defer done()
-	info, err := u.bucket.client.PutObject(putting, u.bucket.name, key, bytes.NewReader(content), int64(len(content)), o)
+	var info minio.UploadInfo
+	err := u.bucket.outages.outlast(ctx, func() (advanced bool, err error) {
+		info, err = u.bucket.client.PutObject(ctx, u.bucket.name, key, bytes.NewReader(content), int64(len(content)), o)
+		return false, err
+	})
 	switch code := minio.ToErrorResponse(err).Code; {
 	case err == nil:
 		u.tags[key] = strings.Trim(info.ETag, `"`)
@@ -290,11 +306,12 @@ func (u *upload) Close() error {
 	if u.committed {
 		return nil
 	}
-	ctx, cancel := context.WithTimeout(context.Background(), s3Cleanup)
-	defer cancel()
 	// The names of segments, state-… and log-…, come after that of the manifest.
 	for _, key := range slices.Sorted(maps.Keys(u.tags)) {
-		if err := u.bucket.remove(ctx, key); err != nil {
+		ctx, cancel := context.WithTimeout(context.Background(), s3Cleanup)
+		err := u.bucket.remove(ctx, key)
+		cancel()
+		if err != nil {
 			return err
 		}
 	}
@@ -319,19 +336,44 @@ func (o objects) Open(name string) (fs.File, error) {
 	if !fs.ValidPath(name) {
 		return nil, missing(fs.ErrInvalid)
 	}
-	object, err := o.bucket.client.GetObject(o.ctx, o.bucket.name, o.folder+name, minio.GetObjectOptions{})
-	if err != nil {
-		return nil, o.bucket.failed(err)
-	}
-	content, err := io.ReadAll(io.LimitReader(object, maxMetadataBytes+1))
-	gone := minio.ToErrorResponse(err).Code == minio.NoSuchKey
-	if err = errors.Join(err, object.Close()); gone {
+	content, err := o.bucket.fetch(o.ctx, o.folder+name)
+	if minio.ToErrorResponse(err).Code == minio.NoSuchKey {
 		return nil, missing(fs.ErrNotExist)
 	}
 	if err != nil {
 		return nil, fmt.Errorf("fetch %s: %w", o.folder+name, o.bucket.failed(err))
 	}
 	return &fetched{bytes.NewReader(content), entry{name, int64(len(content))}}, nil
+}
+
+// fetch downloads an object, of which it reads one byte more than any file may have. A download that
+// breaks off continues where it stopped.
+func (b *bucket) fetch(ctx context.Context, key string) ([]byte, error) {
+	var content bytes.Buffer
+	var tag string
+	furthest := 0
+	err := b.outages.outlast(ctx, func() (advanced bool, err error) {
+		var options minio.GetObjectOptions
+		if content.Len() > 0 && tag != "" {
+			if err := errors.Join(options.SetRange(int64(content.Len()), 0), options.SetMatchETag(tag)); err != nil {
+				return false, err
+			}
+		}
+		body, info, header, err := minio.Core{Client: b.client}.GetObject(ctx, b.name, key, options)
+		if err != nil {
+			return false, err
+		}
+		defer body.Close()
+		if header.Get("Content-Range") == "" { // the store sends all of it
+			content.Reset()
+		}
+		tag = info.ETag
+		_, err = content.ReadFrom(io.LimitReader(body, maxMetadataBytes+1-int64(content.Len())))
+		advanced = content.Len() > furthest
+		furthest = max(furthest, content.Len())
+		return advanced, err
+	})
+	return content.Bytes(), err
 }
 
 // ReadDir implements fs.ReadDirFS.

@@ -40,7 +40,8 @@ const (
 	// doubles up to the interval.
 	backupRetry = 30 * time.Second
 	// backupAbandoned is how long nothing must have been added to a backup that is
-	// not finished until it is taken for abandoned and removed. A file takes less.
+	// not finished until it is taken for abandoned and removed. A file takes less at
+	// 40 kbit/s, and an upload that has lost files this way fails.
 	backupAbandoned = 15 * time.Minute
 )
 
@@ -132,7 +133,7 @@ func (b *Backups) Run(ctx context.Context) {
 		default:
 			b.state.fail()
 			wait = min(retry, b.Schedule.Interval)
-			retry *= 2
+			retry = 2 * wait
 			b.Log.Error("the scheduled backup failed: the last one grows old", "retry_in", wait.String(), "error", err)
 		}
 	}

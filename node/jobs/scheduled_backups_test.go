@@ -8,6 +8,7 @@ import (
 	"os"
 	"path/filepath"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stemedb/stemedb/index"
@@ -148,4 +149,35 @@ func TestAnIncompleteBackupIsReplaced(t *testing.T) {
 			b.state = backupState{} // as on a node that has just come to lead
 		}
 	}
+}
+
+// unreachable is a store that cannot be listed.
+type unreachable struct {
+	backup.Store
+	attempts []time.Time
+	stop     func()
+}
+
+func (u *unreachable) Names(context.Context) ([]string, error) {
+	u.attempts = append(u.attempts, time.Now())
+	if len(u.attempts) == 100 {
+		u.stop()
+	}
+	return nil, errors.New("the store does not answer")
+}
+
+func TestThePauseAfterAFailedBackupDoublesUpToTheInterval(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		ctx, stop := context.WithCancel(t.Context())
+		store := &unreachable{stop: stop}
+		b := &Backups{Schedule: BackupSchedule{Store: store, Interval: time.Hour}, Source: idleSource{}, Poll: time.Hour, Now: time.Now, Log: slog.New(slog.DiscardHandler)}
+		b.Run(ctx)
+		want := backupRetry
+		for i := 1; i < len(store.attempts); i++ {
+			if pause := store.attempts[i].Sub(store.attempts[i-1]); pause != want {
+				t.Fatalf("the pause after failure %d is %v, want %v", i, pause, want)
+			}
+			want = min(2*want, time.Hour)
+		}
+	})
 }
