@@ -234,6 +234,10 @@ func restoreFirst(ctx context.Context, cfg *Config) error {
 	return nil
 }
 
+// restorePatience is how long a node that is to restore waits for the answer of another. It asks only
+// once, and taking a distant node for absent would make a second cluster.
+const restorePatience = 10 * time.Second
+
 // clusterThere asks every address to join, once, and returns one that belongs to
 // a cluster; "" if none that answers does.
 func clusterThere(ctx context.Context, cfg *Config) (string, error) {
@@ -247,10 +251,10 @@ func clusterThere(ctx context.Context, cfg *Config) (string, error) {
 	there := ""
 	for _, join := range cfg.Join {
 		for _, address := range resolve(ctx, join) {
-			if address == t.Addr() {
+			if address == t.Addr() || there != "" {
 				continue
 			}
-			asking, asked := context.WithTimeout(ctx, helloTimeout)
+			asking, asked := context.WithTimeout(ctx, restorePatience)
 			hello, err := t.Client().Hello(asking, address, transport.HelloRequest{})
 			asked()
 			if err == nil && (hello.ClusterID != "" || hello.HasState) {

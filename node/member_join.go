@@ -236,7 +236,9 @@ func (n *Node) connectGossip(peers []peer) error {
 	if len(missing) == 0 {
 		return nil
 	}
-	if _, err := n.gossip.Join(n.ctx, missing); err != nil && n.ctx.Err() == nil {
+	ctx, cancel := context.WithTimeout(n.ctx, joinedInterval) // a longer exchange goes on by itself
+	defer cancel()
+	if _, err := n.gossip.Join(ctx, missing); err != nil && n.ctx.Err() == nil {
 		n.log.Debug("gossip join", "addresses", missing, "error", err)
 		return fmt.Errorf("gossip with %s fails, which a closed port or another gossip key can cause: %w", strings.Join(missing, ", "), err)
 	}

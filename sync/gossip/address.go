@@ -1,6 +1,7 @@
 package gossip
 
 import (
+	"errors"
 	"fmt"
 	"net"
 	"strconv"
@@ -33,11 +34,20 @@ func (g *Gossip) open(host string) error {
 	if err != nil {
 		return err
 	}
+	mc.Transport = noNetwork{}
+	if !g.config.Alone {
+		network, err := listenForStreams(g.ctx, g.bindHost, g.bindPort, mc.Logger)
+		if err != nil {
+			return fmt.Errorf("open the gossip port %s: %w", g.config.BindAddr, err)
+		}
+		g.bindPort = network.GetAutoBindPort() // the system may have chosen it
+		mc.Transport = network
+	}
+	mc.BindPort, mc.AdvertisePort = g.bindPort, g.bindPort
 	list, err := memberlist.Create(mc)
 	if err != nil {
-		return fmt.Errorf("open the gossip port %s: %w", g.config.BindAddr, err)
+		return errors.Join(fmt.Errorf("gossip at %s: %w", g.config.BindAddr, err), mc.Transport.Shutdown())
 	}
-	g.bindPort = mc.BindPort // the system may have chosen it
 	self := list.LocalNode()
 	g.endpoint.Store(&endpoint{list: list, host: host, addr: net.JoinHostPort(self.Addr.String(), strconv.Itoa(int(self.Port)))})
 	return nil

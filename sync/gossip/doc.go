@@ -28,6 +28,7 @@
 // cluster of three a crash is declared after 5 to 7 s; raft notices it sooner by itself. Every 30 s
 // two nodes exchange their complete lists. A node that returns under its name at another address is
 // accepted at once if it said goodbye, and otherwise when its old address has been dead for 5 s.
+// An exchange over TCP has 3 s, and a second more for each 32 KiB that it moves.
 //
 // # Invariants
 //

@@ -4,6 +4,7 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"log"
 	"log/slog"
 	"net"
 	"slices"
@@ -14,6 +15,7 @@ import (
 	"time"
 
 	"github.com/hashicorp/memberlist"
+	"golang.org/x/sync/singleflight"
 
 	"github.com/stemedb/stemedb/internal/ownname"
 )
@@ -24,8 +26,8 @@ const (
 	// maxRefused bounds the refused nodes that are remembered so as to be logged
 	// only once.
 	maxRefused = 256
-	// tcpTimeout bounds one exchange over TCP with another node. Between nodes
-	// of a cluster it takes milliseconds.
+	// tcpTimeout bounds one exchange over TCP with another node, apart from the time that its
+	// bytes need (see stream).
 	tcpTimeout = 3 * time.Second
 )
 
@@ -75,7 +77,8 @@ type Gossip struct {
 	cancel context.CancelFunc
 	calls  sync.WaitGroup // loops and calls into memberlist that Shutdown waits for
 
-	endpoint atomic.Pointer[endpoint]
+	endpoint  atomic.Pointer[endpoint]
+	exchanges singleflight.Group // by address
 
 	// changing is held while the node changes its metadata, moves or leaves, because memberlist
 	// takes one such change at a time.
@@ -152,11 +155,7 @@ func (g *Gossip) memberlistConfig(advertised string, events delegate) (mc *membe
 	mc = memberlist.DefaultLANConfig()
 	mc.Name = g.config.NodeID
 	mc.TCPTimeout = tcpTimeout
-	if g.config.Alone {
-		mc.Transport = noNetwork{}
-	}
-	mc.BindAddr, mc.BindPort = g.bindHost, g.bindPort
-	mc.AdvertiseAddr, mc.AdvertisePort = advertised, g.bindPort
+	mc.AdvertiseAddr = advertised
 	if len(g.config.Key) > 0 {
 		if mc.Keyring, err = memberlist.NewKeyring(g.config.SecondaryKeys, g.config.Key); err != nil {
 			return nil, fmt.Errorf("gossip keys: %w", err)
@@ -166,7 +165,7 @@ func (g *Gossip) memberlistConfig(advertised string, events delegate) (mc *membe
 	// A node that comes back under its name at another address is taken at its
 	// word once it has been dead for this long.
 	mc.DeadNodeReclaimTime = 5 * time.Second
-	mc.LogOutput = logWriter{g.log}
+	mc.Logger = log.New(logWriter{g.log}, "", 0)
 	return mc, nil
 }
 
@@ -182,38 +181,41 @@ func (g *Gossip) enter() error {
 	return nil
 }
 
-// Join contacts other nodes by their gossip addresses and returns how many
-// answered. The error says what went wrong with the others.
-func (g *Gossip) Join(ctx context.Context, addresses []string) (int, error) {
+// Join contacts other nodes by their gossip addresses, all at once, and returns how many answered.
+// The error says what went wrong with the others. The exchanges go on if ctx ends first, and a
+// later Join waits for them instead of beginning again.
+func (g *Gossip) Join(ctx context.Context, addresses []string) (joined int, err error) {
 	if err := ctx.Err(); err != nil {
 		return 0, err
 	}
-	if err := g.enter(); err != nil {
-		return 0, err
+	var results []<-chan singleflight.Result
+	for _, address := range addresses {
+		results = append(results, g.exchange(address))
 	}
-	type outcome struct {
-		joined int
-		err    error
-	}
-	done := make(chan outcome, 1)
-	go func() { // memberlist knows no context; Shutdown waits for this
-		defer g.calls.Done()
-		var o outcome
-		for _, address := range addresses {
-			if ctx.Err() != nil {
-				break
+	for i, result := range results {
+		select {
+		case r := <-result:
+			if r.Err == nil {
+				joined++
 			}
-			n, err := g.list().Join([]string{address})
-			o.joined, o.err = o.joined+n, errors.Join(o.err, err)
+			err = errors.Join(err, r.Err)
+		case <-ctx.Done():
+			return joined, errors.Join(err, fmt.Errorf("join the gossip of %s: %w", addresses[i], context.Cause(ctx)))
 		}
-		done <- o
-	}()
-	select {
-	case o := <-done:
-		return o.joined, o.err
-	case <-ctx.Done():
-		return 0, fmt.Errorf("join the gossip of %v: %w", addresses, context.Cause(ctx))
 	}
+	return joined, err
+}
+
+// exchange swaps the lists of members and all shared data with a node, unless that is under way.
+// Shutdown ends it, and waits for it.
+func (g *Gossip) exchange(address string) <-chan singleflight.Result {
+	return g.exchanges.DoChan(address, func() (any, error) {
+		if err := g.enter(); err != nil {
+			return nil, err
+		}
+		defer g.calls.Done()
+		return g.list().Join([]string{address})
+	})
 }
 
 // others returns the live members without this node.
@@ -320,7 +322,7 @@ func (g *Gossip) sayGoodbye(others []Member, timeout time.Duration) {
 		if g.enter() != nil {
 			return
 		}
-		go func() { // Shutdown waits for it, at most tcpTimeout
+		go func() { // Shutdown ends it, and waits for it
 			defer g.calls.Done()
 			if err := g.list().SendReliable(m.node(), message); err != nil {
 				g.log.Debug("no goodbye", "to", m.NodeID, "error", err)

@@ -110,7 +110,7 @@ func (g *Gossip) fetchShares() {
 	for _, m := range others[:min(len(others), fetchFrom)] {
 		addresses = append(addresses, m.GossipAddr)
 	}
-	go func() { // Shutdown waits for it, at most tcpTimeout for each
+	go func() { // Shutdown ends it, and waits for it
 		defer g.calls.Done()
 		if n, err := g.list().Join(addresses); err != nil {
 			g.log.Debug("not every member told what is shared", "members", n, "error", err)
