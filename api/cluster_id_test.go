@@ -43,7 +43,7 @@ func TestLastEventIDBeyondTheLogIsRefused(t *testing.T) {
 	}
 }
 
-// An EventSource would take a 503 for the end.
+// An election is no reason to refuse a watch.
 func TestAWatchWaitsForALeaderToCheckItsPosition(t *testing.T) {
 	for want, verdict := range map[string]error{`"position":"2`: nil, v1.CodeHistoryMismatch: cluster.ErrBeyondLog} {
 		f := newFixture(t)

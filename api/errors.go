@@ -60,7 +60,12 @@ func (s *Server) fail(c *call, err error) string {
 		c.Response().Header()["Retry-After"] = []string{strconv.Itoa(after)}
 	}
 	s.linger(c, problem.Code)
-	if err := s.answer(c, problem.Status, v1.MediaProblem, problem); err != nil {
+	if problem.Status == http.StatusServiceUnavailable && isEventSource(c) {
+		err = s.refuseInStream(c, problem)
+	} else {
+		err = s.answer(c, problem.Status, v1.MediaProblem, problem)
+	}
+	if err != nil {
 		s.config.Logger.ErrorContext(c.Request().Context(), "a problem could not be encoded", "request_id", problem.RequestID, "error", err)
 	}
 	return problem.Code

@@ -351,9 +351,8 @@ func TestIdleConnectionsDoNotKeepOthersOut(t *testing.T) {
 	}
 	f.put(signed(claim(), "x"))
 	for i, w := range watching {
-		line, err := bufio.NewReader(w.Body).ReadString('\n')
-		if err != nil || line == "" {
-			t.Errorf("watch %d ended: %q, %v", i, line, err)
+		if _, name, data := (&stream{t, bufio.NewScanner(w.Body)}).next(); name != v1.WatchEvent {
+			t.Errorf("watch %d ended: %s", i, data)
 		}
 	}
 }

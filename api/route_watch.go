@@ -2,9 +2,7 @@ package api
 
 import (
 	"bytes"
-	"cmp"
 	"context"
-	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -25,9 +23,9 @@ import (
 
 func watchRoute() route {
 	return route{
-		method: http.MethodGet, path: "/v1/watch", access: auth.Read, scope: optionalPrefix, handler: (*Server).watch,
+		method: http.MethodGet, path: watchPath, access: auth.Read, scope: optionalPrefix, handler: (*Server).watch,
 		id: "watch", tag: tagHistory, summary: "Follow changes as server-sent events",
-		description: "Each event has its position in the log as id: reconnect with Last-Event-ID or `after`, to whatever node, and nothing is missed or repeated. Filters select claims, and subject and predicate decisions too; without any, every change is told. With `lens` only changes of the answer to the question are told, after each connect the present one first, with `first`. A comment is sent after 15 s of silence.",
+		description: "Each event has its position in the log as id: reconnect with Last-Event-ID or `after`, to whatever node, and nothing is missed or repeated. Filters select claims, and subject and predicate decisions too; without any, every change is told. With `lens` only changes of the answer to the question are told, after each connect the present one first, with `first`. A stream begins with an id, and a comment is sent after 15 s of silence. A node that is cut off or far behind ends its watches and refuses new ones. With `Accept: text/event-stream` or Last-Event-ID, a 503 comes as the event `problem` with the status 200, so that an EventSource tries again.",
 		params: slices.Concat([]paramDoc{
 			{in: inQuery, name: "after", schema: positionSchema, example: "0", description: "The position to continue after; by default now."},
 			sinceParam(), clusterIDParam(),
@@ -36,7 +34,7 @@ func watchRoute() route {
 			{in: inQuery, name: "lens", schema: `{"type":"string"}`, example: "consensus", description: "Tell of changed answers only, under this lens. With `default`, the standing rules of the predicate apply."},
 		}, watchFilterParams(), askParams()[:3]),
 		answers: []answerDoc{{http.StatusOK, "Events `change` (Event), `resolution` (ResolutionChange) and, last, `problem` (Problem).", v1.MediaEvents, ""}},
-		codes:   []string{v1.CodeUnknownLens, v1.CodeInvalidParameter, v1.CodeMissingParameter, v1.CodeOverloaded, v1.CodeRecovering, v1.CodeStopping, v1.CodeNodeFailed},
+		codes:   []string{v1.CodeUnknownLens, v1.CodeInvalidParameter, v1.CodeMissingParameter, v1.CodeOverloaded, v1.CodeNoLeader, v1.CodeTooStale, v1.CodeRecovering, v1.CodeStopping, v1.CodeNodeFailed},
 	}
 }
 
@@ -64,6 +62,8 @@ const (
 	// heartbeat is the longest silence of a watch; proxies and clients take a
 	// longer one for a dead connection.
 	heartbeat = 15 * time.Second
+	// freshnessCheck is how often an idle watch checks that its node still follows the log.
+	freshnessCheck = time.Second
 	// leaderPause is the pause of a watch between two attempts to reach a leader.
 	leaderPause = 500 * time.Millisecond
 	// watchWrite bounds how long a client may take to accept a piece of what it is
@@ -74,7 +74,8 @@ const (
 // watch is GET /v1/watch: server-sent events (WHATWG HTML, section 9.2), one for
 // each change after a position of the log, as it is applied here. The id of an
 // event is its position, so that a client that comes back with Last-Event-ID,
-// to whatever node, continues where it stopped.
+// to whatever node, continues where it stopped. A node that is cut off or far
+// behind ends its watches and refuses new ones, so that clients go elsewhere.
 func (s *Server) watch(c *call) error {
 	w, err := s.newWatch(c)
 	if err != nil {
@@ -95,8 +96,7 @@ func (s *Server) watch(c *call) error {
 	if err := s.record(c, c.store.Health(w.ctx).Index, cluster.Local, nil); err != nil {
 		return err
 	}
-	c.Response().Header()["X-Accel-Buffering"] = []string{"no"} // a proxy must not hold events back
-	if !begin(c, v1.MediaEvents) {
+	if !beginEvents(c) {
 		return nil
 	}
 	ctx, cancel := context.WithCancel(w.ctx)
@@ -118,7 +118,11 @@ type watch struct {
 	changes.Watch
 	// unchecked is set if the node could not tell yet whether the log reaches the position.
 	unchecked bool
-	buf       bytes.Buffer
+	// id is the position up to which every event is queued or sent. After may be further, if a read has failed.
+	id string
+	// lastSent is when the client last got anything.
+	lastSent time.Time
+	buf      bytes.Buffer
 }
 
 func (s *Server) newWatch(c *call) (*watch, error) {
@@ -126,25 +130,27 @@ func (s *Server) newWatch(c *call) (*watch, error) {
 		return nil, err
 	}
 	w := &watch{server: s, call: c, ctx: c.Request().Context()}
-	after := cmp.Or(c.Request().Header.Get("Last-Event-ID"), c.query.Get("after")) // a browser sends the query of the first connection again
+	after := resumesAfter(c.Request())
 	if after == "" && !c.query.Has("after") {
 		w.After = assertion.EndOf(c.store.Health(w.ctx).Index) // from now on
 	} else {
 		w.After = c.query.position(after)
 	}
 	w.choose(&c.query)
-	since := c.query.since()
+	since, behind := c.query.since(), c.store.Behind()
 	switch {
 	case c.query.err != nil:
 		return nil, c.query.err
 	case c.Response().Header().Get(v1.HeaderCluster) == "":
 		return nil, recovering() // the client could not tell whose positions it gets
+	case behind != nil:
+		return nil, behind
 	case after != "" && w.After.Index > 0:
 		err := w.checkPosition(c.bounded())
 		if errors.Is(err, cluster.ErrBeyondLog) {
 			return nil, err
 		}
-		w.unchecked = err != nil // left to the stream, because an EventSource gives up after any status but 200
+		w.unchecked = err != nil // the stream waits for an election to end
 		return w, nil
 	case since == nil || after != "":
 		return w, nil
@@ -164,6 +170,9 @@ func (w *watch) checkPosition(ctx context.Context) error {
 func (w *watch) awaitLeader() error {
 	for {
 		if err := w.checkPosition(w.ctx); !errors.Is(err, cluster.ErrNoLeader) {
+			return err
+		}
+		if err := w.call.store.Behind(); err != nil {
 			return err
 		}
 		w.buf.WriteString(": waiting for a leader\n\n")
@@ -211,9 +220,13 @@ func (q *queryString) watched() *assertion.Filter {
 	return &f
 }
 
-// run follows the log until the client goes away or the node stops.
+// run follows the log until the client goes away, or the node stops or falls behind.
 func (w *watch) run() error {
-	if err := w.flush(); err != nil { // the headers
+	// An id without data is no event, but an EventSource resumes with it. With a lens it does not
+	// stand for the first answer, which every connection gets anew.
+	w.id = v1.FormatPosition(w.After)
+	fmt.Fprintf(&w.buf, "id: %s\n\n", w.id)
+	if err := w.flush(); err != nil {
 		return err
 	}
 	if w.unchecked {
@@ -230,6 +243,9 @@ func (w *watch) run() error {
 		if err := w.server.stillAllowed(w.call); err != nil {
 			return err
 		}
+		if err := w.call.store.Behind(); err != nil {
+			return err
+		}
 		more, touched, err := w.page()
 		if err != nil {
 			return err
@@ -241,6 +257,7 @@ func (w *watch) run() error {
 			}
 			resolved = time.Now()
 		}
+		w.id = v1.FormatPosition(w.After)
 		if err := w.flush(); err != nil {
 			return err
 		}
@@ -270,23 +287,31 @@ func (w *watch) begin() error {
 	}
 }
 
-// wait returns when a log index is applied, or, quiet, when it was not for long,
-// with a comment to send.
+// wait returns when a log index is applied, or, quiet, when a heartbeat is due first. It fails if
+// the node falls behind meanwhile.
 func (w *watch) wait(index uint64) (quiet bool, err error) {
-	ctx, cancel := context.WithTimeout(w.ctx, heartbeat)
-	defer cancel()
-	err = w.call.store.WaitApplied(ctx, index)
-	switch {
-	case err == nil:
-		return false, nil
-	case w.ctx.Err() != nil:
-		return false, w.ctx.Err()
-	case errors.Is(err, cluster.ErrMinIndex):
-		w.buf.WriteString(": nothing new\n\n")
-		return true, nil
+	for {
+		ctx, cancel := context.WithTimeout(w.ctx, freshnessCheck)
+		err := w.call.store.WaitApplied(ctx, index)
+		cancel()
+		switch {
+		case err == nil:
+			return false, nil
+		case w.ctx.Err() != nil:
+			return false, w.ctx.Err()
+		case !errors.Is(err, cluster.ErrMinIndex):
+			return false, err
+		}
+		if err := w.call.store.Behind(); err != nil {
+			return false, err
+		}
+		if w.heartbeatDue() {
+			return true, nil
+		}
 	}
-	return false, err
 }
+
+func (w *watch) heartbeatDue() bool { return time.Since(w.lastSent) >= heartbeat }
 
 // reading calls read with the state that this node has now.
 func (w *watch) reading(read func(query.Reader) error) error {
@@ -319,21 +344,29 @@ func (w *watch) resolve() error {
 
 // send queues one event.
 func (w *watch) send(name, id string, data any) error {
-	body, err := json.Marshal(data)
-	if err != nil {
-		return fmt.Errorf("encode an event: %w", err)
+	if err := writeEvent(&w.buf, name, id, data); err != nil {
+		return err
 	}
-	fmt.Fprintf(&w.buf, "id: %s\nevent: %s\ndata: %s\n\n", id, name, body)
+	w.id = id
 	return nil
 }
 
-// flush sends what is queued. A large buffer is not kept, since the watch may now be idle for long.
+// flush sends what is queued, or a heartbeat if one is due. That is also the case while the log grows by
+// entries that the watch does not select, and its id spares a client that resumes those entries.
 func (w *watch) flush() error {
-	err := push(w.call, &w.buf)
-	if err == nil && w.buf.Cap() > maxPooledBuffer {
+	if w.buf.Len() == 0 && w.heartbeatDue() {
+		fmt.Fprintf(&w.buf, ": nothing new\nid: %s\n\n", w.id)
+	}
+	for w.buf.Len() > 0 { // in pieces, because a full page takes long on a slow link
+		if err := push(w.call, bytes.NewBuffer(w.buf.Next(exportPiece))); err != nil {
+			return err
+		}
+		w.lastSent = time.Now()
+	}
+	if w.buf.Cap() > maxPooledBuffer { // the watch may now be idle for long
 		w.buf = bytes.Buffer{}
 	}
-	return err
+	return nil
 }
 
 // push sends a piece of a long answer and empties it. The server's time-out for
@@ -358,7 +391,7 @@ func push(c *call, piece *bytes.Buffer) error {
 // problem ends a watch with the reason, as the last event.
 func (w *watch) problem(err error) {
 	problem := w.server.problem(w.call, fault.Of(err))
-	if w.send(v1.WatchProblem, v1.FormatPosition(w.After), problem) == nil {
+	if w.send(v1.WatchProblem, w.id, problem) == nil {
 		_ = w.flush() // the client may be gone
 	}
 }

@@ -28,6 +28,8 @@ type Store interface {
 	// ClusterID names the cluster of the node, "" until it is in one. It does not
 	// change after that.
 	ClusterID() string
+	// Behind says why the node is cut off or far behind, and is nil while it is not. It does not wait.
+	Behind() error
 	// Health, Ready and Cluster describe the node; they do not wait.
 	Health(ctx context.Context) v1.Health
 	Ready(ctx context.Context) v1.Readiness

@@ -43,6 +43,7 @@ type store struct {
 	acts    []assertion.Act // those that are no entry; they wait for good
 
 	assertErr, readErr error
+	behind             error
 	feedErr            error
 	inFeed             func() // called by each read of an export
 	membersErr         error
@@ -137,6 +138,12 @@ func (s *store) Read(ctx context.Context, c cluster.Consistency) (api.View, erro
 }
 
 func (s *store) Signers(e assertion.Entry) ([]assertion.AgentID, error) { return s.DB.Signers(e) }
+
+func (s *store) Behind() error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.behind
+}
 
 func (s *store) ClusterID() string { return "c" }
 

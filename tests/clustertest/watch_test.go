@@ -2,9 +2,13 @@ package clustertest
 
 import (
 	"context"
+	"io"
+	"net/http"
 	"slices"
+	"strings"
 	"sync"
 	"testing"
+	"time"
 
 	"github.com/google/go-cmp/cmp"
 
@@ -146,4 +150,37 @@ func TestWatchAndFeedOutliveTheLeader(t *testing.T) {
 	if diff := cmp.Diff(positions[:min(len(positions), len(reported))], reported); diff != "" {
 		t.Errorf("the watch reported something else than the feed (-feed +watch):\n%s", diff)
 	}
+}
+
+// A node that has lost the others ends its watches and refuses new ones. A client that goes on
+// trying misses nothing.
+func TestAWatchOnANodeThatIsCutOffEnds(t *testing.T) {
+	t.Parallel()
+	c := Start(t, Options{})
+	alone := c.Followers()[0]
+	changes := follow(t, c.Client(alone), "0", client.Query{})
+	want := c.Write(0, 5)
+	plain := http.Client{Timeout: 2 * time.Minute}
+	stream, err := plain.Get(alone.URL + "/v1/watch")
+	c.do(err)
+	defer stream.Body.Close()
+
+	for _, n := range others(c, alone) {
+		c.Pause(n)
+	}
+	sent, err := io.ReadAll(stream.Body)
+	if text := string(sent); err != nil || !strings.HasPrefix(text, "id: ") || !strings.Contains(text, "event: "+v1.WatchProblem) {
+		t.Errorf("the watch ended with %v after %q", err, text)
+	}
+	if status, body := ask(t, alone, http.MethodGet, "/v1/watch", ""); status != http.StatusServiceUnavailable {
+		t.Errorf("a new watch is answered with %d: %s", status, body)
+	}
+	for _, n := range others(c, alone) {
+		c.Resume(n)
+	}
+	want = append(want, c.Write(5, 5)...)
+	c.WaitFor("the watch has reported every claim once", func() bool {
+		seen := changes.claims()
+		return !slices.ContainsFunc(want, func(h assertion.Hash) bool { return seen[h] != 1 })
+	})
 }

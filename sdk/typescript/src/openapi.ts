@@ -2162,7 +2162,7 @@ export interface paths {
         };
         /**
          * Follow changes as server-sent events
-         * @description Each event has its position in the log as id: reconnect with Last-Event-ID or `after`, to whatever node, and nothing is missed or repeated. Filters select claims, and subject and predicate decisions too; without any, every change is told. With `lens` only changes of the answer to the question are told, after each connect the present one first, with `first`. A comment is sent after 15 s of silence. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         * @description Each event has its position in the log as id: reconnect with Last-Event-ID or `after`, to whatever node, and nothing is missed or repeated. Filters select claims, and subject and predicate decisions too; without any, every change is told. With `lens` only changes of the answer to the question are told, after each connect the present one first, with `first`. A stream begins with an id, and a comment is sent after 15 s of silence. A node that is cut off or far behind ends its watches and refuses new ones. With `Accept: text/event-stream` or Last-Event-ID, a 503 comes as the event `problem` with the status 200, so that an EventSource tries again. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["watch"];
         put?: never;
