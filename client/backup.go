@@ -50,7 +50,7 @@ func (c *Client) Backup(ctx context.Context, o BackupOptions) (*Backup, error) {
 		query.Set("after_term", strconv.FormatUint(o.AfterTerm, 10))
 	}
 	var answer opened
-	if err := c.do(ctx, call{method: http.MethodGet, path: backupPath, query: query}, &answer); err != nil {
+	if err := c.do(ctx, call{method: http.MethodGet, path: backupPath, query: query, slow: true}, &answer); err != nil {
 		return nil, err
 	}
 	b := &Backup{Endpoint: answer.endpoint, body: answer.Body}

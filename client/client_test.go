@@ -199,8 +199,8 @@ func TestBatchRefusalsAndFailures(t *testing.T) {
 
 func TestChunksKeepTheLimits(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		sizes := rapid.SliceOfN(rapid.SampledFrom([]int{1, 1000, 64 << 10, v1.MaxBatchBytes - 1, v1.MaxBatchBytes + 5}), 1, 2100).Draw(t, "sizes")
-		whole := make([]byte, v1.MaxBatchBytes+5)
+		sizes := rapid.SliceOfN(rapid.SampledFrom([]int{1, 1000, 64 << 10, RequestBytes - 1, RequestBytes + 5}), 1, 2100).Draw(t, "sizes")
+		whole := make([]byte, RequestBytes+5)
 		lines := make([][]byte, len(sizes))
 		for i, n := range sizes {
 			lines[i] = whole[:n]
@@ -211,10 +211,10 @@ func TestChunksKeepTheLimits(t *testing.T) {
 			for _, line := range lines[at:end] {
 				size += len(line)
 			}
-			if end <= at || end-at > v1.MaxBatchClaims || size > v1.MaxBatchBytes && end-at > 1 {
+			if end <= at || end-at > v1.MaxBatchClaims || size > RequestBytes && end-at > 1 {
 				t.Fatalf("a chunk of %d lines and %d bytes", end-at, size)
 			}
-			if end < len(lines) && end-at < v1.MaxBatchClaims && size+len(lines[end]) <= v1.MaxBatchBytes {
+			if end < len(lines) && end-at < v1.MaxBatchClaims && size+len(lines[end]) <= RequestBytes {
 				t.Fatalf("a chunk ends at %d, though the next line would fit", end)
 			}
 			at = end

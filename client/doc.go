@@ -27,6 +27,12 @@
 // node, and starts with that node from then on. With two or three nodes, set deadlines
 // to twice the time that the slowest answer takes to begin.
 //
+// # Time limits
+//
+// The context's deadline is absolute. The client's own limits measure silence, so nothing that keeps
+// moving is cut off, and reading a stream from a node that hangs fails after 30 seconds. An export, a
+// backup or an erasure may be silent for longer, as long as its node answers GET /livez.
+//
 // # Order
 //
 // AssertBatch stores claims in their order, however many there are. It sends one request at a

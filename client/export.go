@@ -37,7 +37,7 @@ func (c *Client) Export(ctx context.Context, q ExportQuery) (io.ReadCloser, erro
 	}
 	for newer := []string{"blocks", "signed"}; ; newer = newer[1:] { // which older nodes do not know
 		var answer opened
-		err := c.do(ctx, call{method: http.MethodGet, path: "/v1/export", query: v}, &answer)
+		err := c.do(ctx, call{method: http.MethodGet, path: "/v1/export", query: v, slow: true}, &answer)
 		if err == nil {
 			return answer.Body, nil
 		}

@@ -34,7 +34,8 @@ type call struct {
 	// once says that doing it twice is not the same as doing it once: it is tried
 	// again only if it was certainly not done.
 	once bool
-	// slow says that the node may work on it for long before it answers.
+	// slow says that the node may go through the whole database without sending a byte. The client
+	// waits for as long as the node answers probes.
 	slow bool
 }
 
@@ -51,7 +52,7 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 	if query := k.query.Encode(); query != "" {
 		target += "?" + query
 	}
-	ctx, pulse := listen(ctx, patience)
+	ctx, pulse := listen(ctx, patience, c.probe(endpoint, k))
 	defer pulse.end()
 	req, err := http.NewRequestWithContext(ctx, k.method, target, bytes.NewReader(k.body))
 	if err != nil {
@@ -91,7 +92,7 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 		return errors.Join(fmt.Errorf("%s: %w", endpoint, ErrScopeIgnored), resp.Body.Close())
 	}
 	if stream, ok := out.(*opened); ok && resp.StatusCode/100 == 2 {
-		resp.Body = pulse.leave(resp.Body)
+		resp.Body = pulse.leave(resp.Body, longestSilence)
 		*stream = opened{endpoint, resp}
 		return nil
 	}

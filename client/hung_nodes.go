@@ -3,10 +3,7 @@ package client
 import (
 	"context"
 	"errors"
-	"fmt"
-	"io"
 	"net/http"
-	"os"
 	"sync/atomic"
 	"time"
 )
@@ -20,8 +17,11 @@ const (
 	// request by itself 5 s after the longer of its write-timeout and read-timeout: after
 	// 15 s unless that is set otherwise.
 	longestSilence = 30 * time.Second
-	// slowSilence is that for a request that reads the whole database.
-	slowSilence = 24 * time.Hour
+	// longestWork is that for a slow call whose node goes on answering probes.
+	longestWork = 24 * time.Hour
+	// slowestUpload is the rate, in bytes a second, at which a body is expected to arrive. The operating
+	// system takes megabytes at once, and the client does not see them move.
+	slowestUpload = 100 << 10
 	// shortestSilence is how long it may be in any case. While a new leader is elected
 	// sound nodes keep requests waiting for about a second, and a busy one takes half a
 	// second for its slowest answers: with less, sound nodes would be left.
@@ -38,21 +38,29 @@ const (
 // answers, and only help where most nodes hang. A node that is known to hang needs no
 // share: where one of three does, the next gets all that is left.
 func (c *Client) patience(ctx context.Context, k call) time.Duration {
-	if k.slow {
-		return slowSilence
-	}
-	left := longestSilence
-	if end, bounded := ctx.Deadline(); bounded {
-		left = min(left, time.Until(end))
-	}
-	if k.once || c.attempts == 1 {
-		return left // no other try follows
-	}
 	tries := len(c.endpoints)/2 + 1
 	if known := c.hangs.count(); known < tries { // else it is the network, and says nothing of the nodes
 		tries -= known
 	}
-	return max(left/time.Duration(tries), shortestSilence)
+	if k.once || c.attempts == 1 {
+		tries = 1 // no other try follows
+	}
+	share := longestSilence/time.Duration(tries) + time.Duration(len(k.body))*time.Second/slowestUpload
+	if end, bounded := ctx.Deadline(); bounded {
+		share = min(share, time.Until(end)/time.Duration(tries))
+	}
+	return max(share, shortestSilence)
+}
+
+// probe returns what tells a node that works on a call from one that hangs, or nil if the call is not slow.
+func (c *Client) probe(endpoint string, k call) func(context.Context) bool {
+	if !k.slow {
+		return nil
+	}
+	return func(ctx context.Context) bool {
+		var body []byte
+		return c.try(ctx, endpoint, longestSilence, call{method: http.MethodGet, path: "/livez"}, &body) == nil
+	}
 }
 
 // learn remembers what a try has shown of a node. One that hung is not the first that
@@ -108,90 +116,4 @@ func (h *hangs) after(at int) int {
 		}
 	}
 	return (at + 1) % len(h.until)
-}
-
-// pulse ends a try when no byte of the request or of the answer has moved for a time,
-// so that neither a large batch on a slow line nor a long answer is cut off.
-type pulse struct {
-	most   time.Duration
-	timer  *time.Timer
-	cancel context.CancelCauseFunc
-	ctx    context.Context //nolint:containedctx // it lives as long as the try
-	left   bool
-}
-
-// listen begins a try; its requests take the context that is returned.
-func listen(ctx context.Context, most time.Duration) (context.Context, *pulse) {
-	p := &pulse{most: most}
-	p.ctx, p.cancel = context.WithCancelCause(ctx)
-	p.timer = time.AfterFunc(most, func() {
-		p.cancel(fmt.Errorf("nothing came for %s: %w", most.Round(time.Millisecond), os.ErrDeadlineExceeded))
-	})
-	return p.ctx, p
-}
-
-// why is the error of a try: the silence if that has ended it.
-func (p *pulse) why(err error) error {
-	if cause := context.Cause(p.ctx); errors.Is(cause, os.ErrDeadlineExceeded) {
-		return cause
-	}
-	return err
-}
-
-// end frees what the try holds.
-func (p *pulse) end() {
-	p.timer.Stop()
-	if !p.left {
-		p.cancel(nil)
-	}
-}
-
-// beating is a body each read of which is a sign of life.
-type beating struct {
-	io.ReadCloser
-	pulse *pulse
-}
-
-// Read implements io.Reader.
-func (b beating) Read(p []byte) (int, error) {
-	n, err := b.ReadCloser.Read(p)
-	b.pulse.timer.Reset(b.pulse.most)
-	return n, err
-}
-
-func (p *pulse) of(body io.ReadCloser) io.ReadCloser { return beating{body, p} }
-
-// smallBody is what the network takes at once, so that watching it says nothing.
-const smallBody = 4 << 10
-
-// ofRequest watches the body of a request, also where the transport sends it again. net/http sends
-// the headers ahead of a body that is watched, which wakes the node twice.
-func (p *pulse) ofRequest(r *http.Request) {
-	if r.ContentLength <= smallBody {
-		return
-	}
-	again := r.GetBody
-	r.Body = p.of(r.Body)
-	r.GetBody = func() (io.ReadCloser, error) {
-		body, err := again()
-		return p.of(body), err
-	}
-}
-
-// leave hands an answer over that is read as it comes, at the caller's pace: what the
-// try holds is freed when it is closed.
-func (p *pulse) leave(body io.ReadCloser) io.ReadCloser {
-	p.left = true
-	return &handedOver{body, p.cancel}
-}
-
-type handedOver struct {
-	io.ReadCloser
-	cancel context.CancelCauseFunc
-}
-
-// Close implements io.Closer.
-func (h *handedOver) Close() error {
-	defer h.cancel(nil)
-	return h.ReadCloser.Close()
 }

@@ -7,6 +7,7 @@ import (
 	"io"
 	"net"
 	"net/http"
+	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -265,6 +266,161 @@ func TestANodeThatHungHasItsTurnAgain(t *testing.T) {
 			t.Errorf("after the node has come back: %v", err)
 		}
 	})
+}
+
+// drain reads a stream to its end.
+func drain(body io.ReadCloser, err error) error {
+	if err != nil {
+		return err
+	}
+	defer body.Close()
+	_, err = io.Copy(io.Discard, body)
+	return err
+}
+
+// slowCalls may be silent while their node goes through the whole database.
+var slowCalls = map[string]func(context.Context, *Client) error{
+	"export":  func(ctx context.Context, c *Client) error { return drain(c.Export(ctx, ExportQuery{})) },
+	"backup":  func(ctx context.Context, c *Client) error { return drain(c.Backup(ctx, BackupOptions{})) },
+	"records": func(ctx context.Context, c *Client) error { return drain(c.LogRecords(ctx, Consistency{})) },
+	"erasure": func(ctx context.Context, c *Client) error { _, err := c.Erase(ctx, v1.EraseRequest{}); return err },
+}
+
+// pausesAfter is a node that sends the beginning of one answer, and then nothing to anybody.
+func pausesAfter(beginning string) http.HandlerFunc {
+	var once sync.Once
+	return func(w http.ResponseWriter, r *http.Request) {
+		_, _ = io.Copy(io.Discard, r.Body)
+		once.Do(func() {
+			_, _ = io.WriteString(w, beginning)
+			_ = http.NewResponseController(w).Flush()
+		})
+		<-r.Context().Done()
+	}
+}
+
+func TestAStreamFromAPausedNodeFails(t *testing.T) {
+	for name, request := range map[string]func(context.Context, *Client) error{
+		"export": slowCalls["export"], "backup": slowCalls["backup"], "records": slowCalls["records"],
+		"report": func(ctx context.Context, c *Client) error { _, err := c.SourceReport(ctx, Query{}); return err },
+		"table":  func(ctx context.Context, c *Client) error { _, err := c.Table(ctx, TableQuery{}, nil, nil); return err },
+	} {
+		t.Run(name, func(t *testing.T) {
+			on(t, func(t *testing.T, w *network, c *Client) {
+				w.serve("a", pausesAfter("{}\n"))
+				began := time.Now()
+				if err := request(t.Context(), c); !errors.Is(err, os.ErrDeadlineExceeded) || time.Since(began) != longestSilence {
+					t.Errorf("%v after %s", err, time.Since(began))
+				}
+			})
+		})
+	}
+}
+
+func TestSlowCallsWaitForANodeThatIsRunning(t *testing.T) {
+	working := func(w http.ResponseWriter, r *http.Request) {
+		_, _ = io.Copy(io.Discard, r.Body)
+		if r.URL.Path == "/livez" {
+			return
+		}
+		for _, part := range []string{"{", "}"} {
+			_ = timing.Sleep(r.Context(), 2*time.Minute)
+			_, _ = io.WriteString(w, part)
+			_ = http.NewResponseController(w).Flush()
+		}
+	}
+	for name, request := range slowCalls {
+		t.Run(name, func(t *testing.T) {
+			on(t, func(t *testing.T, w *network, c *Client) {
+				w.hang("a")
+				w.serve("b", working)
+				w.hang("c")
+				began := time.Now()
+				if err := request(t.Context(), c); err != nil || time.Since(began).Round(time.Second) != 4*time.Minute+longestSilence/2 {
+					t.Errorf("%v after %s", err, time.Since(began))
+				}
+				began = time.Now()
+				if err := request(within(t, 3*time.Minute), c); !errors.Is(err, context.DeadlineExceeded) || time.Since(began) != 3*time.Minute {
+					t.Errorf("with a deadline: %v after %s", err, time.Since(began))
+				}
+			})
+		})
+	}
+}
+
+// The operating system takes a body long before a slow link has carried it.
+func TestABodyHasTimeToArrive(t *testing.T) {
+	on(t, func(t *testing.T, w *network, c *Client) {
+		w.serve("a", func(w http.ResponseWriter, r *http.Request) {
+			size, _ := io.Copy(io.Discard, r.Body)
+			time.Sleep(time.Duration(size) * 8 * time.Microsecond)
+			created(w, "7")
+		})
+		w.hang("b")
+		w.hang("c")
+		if _, err := c.AssertJSON(t.Context(), make([]byte, 3<<20)); err != nil || w.calls("a") != 1 {
+			t.Errorf("%v after %d requests", err, w.calls("a"))
+		}
+	})
+}
+
+func behind(w http.ResponseWriter, _ *http.Request) {
+	w.Header().Set("Retry-After", "1")
+	problem(w, http.StatusServiceUnavailable, v1.CodeTooStale)
+}
+
+func TestAReadLeavesNodesThatAreBehindAtOnce(t *testing.T) {
+	on(t, func(t *testing.T, w *network, c *Client) {
+		w.serve("a", behind)
+		w.serve("b", behind)
+		w.serve("c", sound)
+		began := time.Now()
+		for range 2 {
+			if _, err := c.Query(t.Context(), Query{}); err != nil || time.Since(began) != 0 || w.calls("a") != 1 {
+				t.Errorf("%v after %s and %d requests to the first node", err, time.Since(began), w.calls("a"))
+			}
+		}
+	})
+}
+
+func TestAWatchLeavesANode(t *testing.T) {
+	const first = "id: 4.65535\n\nid: 5.0\nevent: change\ndata: {}\n\n"
+	for name, tc := range map[string]struct {
+		node  http.HandlerFunc
+		after string
+		takes time.Duration
+	}{
+		"that refuses it": {behind, "4", 0},
+		"that falls behind": {func(w http.ResponseWriter, _ *http.Request) {
+			_, _ = io.WriteString(w, first+"id: 5.0\nevent: problem\ndata: {\"status\":503,\"code\":\"too_stale\"}\n\n")
+		}, "5.0", 0},
+		"that never answers": {func(_ http.ResponseWriter, r *http.Request) { <-r.Context().Done() }, "4", longestSilence / 2},
+		"that is paused":     {pausesAfter(first), "5.0", silence},
+	} {
+		t.Run(name, func(t *testing.T) {
+			on(t, func(t *testing.T, w *network, c *Client) {
+				w.serve("a", tc.node)
+				w.serve("b", func(w http.ResponseWriter, r *http.Request) {
+					if after := r.URL.Query().Get("after"); after != tc.after {
+						t.Errorf("it resumes after %s, want %s", after, tc.after)
+					}
+					_, _ = io.WriteString(w, "id: 6.0\nevent: change\ndata: {}\n\n")
+				})
+				began := time.Now()
+				for change, err := range c.Watch(t.Context(), "4", Query{}) {
+					if err != nil || change.Event == nil {
+						t.Fatalf("%+v, %v", change, err)
+					}
+					if change.Position == "6.0" {
+						break
+					}
+				}
+				if took := time.Since(began); took.Truncate(time.Second) != tc.takes {
+					t.Errorf("it took %s, want %s", took, tc.takes)
+				}
+			})
+		})
+	}
 }
 
 func TestPatience(t *testing.T) {

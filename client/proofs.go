@@ -38,7 +38,7 @@ func (c *Client) LogRecords(ctx context.Context, want Consistency) (io.ReadClose
 	v := url.Values{}
 	c.freshness(v, want)
 	var answer opened
-	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/log/records", query: v}, &answer); err != nil {
+	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/log/records", query: v, slow: true}, &answer); err != nil {
 		return nil, err
 	}
 	return answer.Body, nil

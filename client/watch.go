@@ -51,8 +51,8 @@ type Change struct {
 }
 
 // Watch follows the log after a position, "" for now, until ctx ends or the
-// caller stops. It goes on at another node when one is lost and misses and
-// repeats nothing. With q.Lens it yields the answer to the question and then
+// caller stops. It goes on at another node when one is lost, cut off or far behind, and
+// misses and repeats nothing. With q.Lens it yields the answer to the question and then
 // its changes only; else the claims that q selects, or without a selection every
 // change. An error that another try would not resolve ends it.
 //
@@ -161,14 +161,13 @@ const silence = 45 * time.Second
 
 // stream reads one connection until it ends.
 func (w *watch) stream(ctx context.Context, endpoint string) error {
-	ctx, cancel := context.WithCancel(ctx)
-	defer cancel()
+	ctx, pulse := listen(ctx, w.client.patience(ctx, call{}), nil)
+	defer pulse.end()
 	w.query.Set("after", w.after)
 	r, err := http.NewRequestWithContext(ctx, http.MethodGet, endpoint+"/v1/watch?"+w.query.Encode(), nil)
 	if err != nil {
 		return err
 	}
-	r.Header.Set("Accept", v1.MediaEvents)
 	if w.client.apiKey != "" {
 		r.Header.Set("X-API-Key", w.client.apiKey)
 	}
@@ -178,8 +177,9 @@ func (w *watch) stream(ctx context.Context, endpoint string) error {
 	passTrace(r)
 	resp, err := w.client.http.Do(r)
 	if err != nil {
-		return noAnswer(endpoint, err)
+		return noAnswer(endpoint, pulse.why(err))
 	}
+	resp.Body = pulse.leave(resp.Body, silence)
 	defer resp.Body.Close()
 	if resp.StatusCode != http.StatusOK {
 		body, err := readAnswer(resp)
@@ -189,9 +189,7 @@ func (w *watch) stream(ctx context.Context, endpoint string) error {
 		return problemOf(endpoint, resp, body)
 	}
 	w.cluster = cmp.Or(w.cluster, resp.Header.Get(v1.HeaderCluster))
-	idle := time.AfterFunc(silence, cancel)
-	defer idle.Stop()
-	return readEvents(resp.Body, func() { idle.Reset(silence) }, w.take)
+	return readEvents(resp.Body, w.take)
 }
 
 // take hands on a change. The answer that a new connection begins with is one
@@ -216,12 +214,11 @@ const maxEventBytes = 1 << 20
 
 // readEvents reads server-sent events until the stream ends, which is no error:
 // the reader connects again.
-func readEvents(r io.Reader, alive func(), take func(Change) bool) error {
+func readEvents(r io.Reader, take func(Change) bool) error {
 	var id, name, data string
 	lines := bufio.NewScanner(r)
 	lines.Buffer(nil, maxEventBytes)
 	for lines.Scan() {
-		alive()
 		line := lines.Text()
 		field, value, _ := strings.Cut(line, ": ")
 		switch field {

@@ -15,6 +15,10 @@ import (
 
 const batchPath = "/v1/assert/batch"
 
+// RequestBytes is the size at which batches are split. A node takes more, but wants a whole request
+// within 30 seconds, and this much needs 8 of them at 1 Mbit/s.
+const RequestBytes = 1 << 20
+
 // Assert stores a signed claim. An answer with the status `exists` is a success
 // too: the claim was there, or an earlier try of this call stored it.
 func (c *Client) Assert(ctx context.Context, a *assertion.Assertion) (*v1.AssertResponse, error) {
@@ -122,7 +126,7 @@ func chunk(lines [][]byte, at int) int {
 	size, end := 0, at
 	for end < len(lines) && end-at < v1.MaxBatchClaims {
 		size += len(lines[end])
-		if size > v1.MaxBatchBytes && end > at {
+		if size > RequestBytes && end > at {
 			break
 		}
 		end++

@@ -327,7 +327,7 @@ func (r *restoring) gather(ctx context.Context, records [][]byte) error {
 		}
 		size += head + len(record)
 	}
-	if len(r.records)+len(records) > v1.MaxBatchClaims || r.bytes+size > v1.MaxBatchBytes {
+	if len(r.records)+len(records) > v1.MaxBatchClaims || r.bytes+size > client.RequestBytes {
 		if err := r.send(ctx); err != nil {
 			return err
 		}
