@@ -15,7 +15,8 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
-const defaultTimeout = 10 * time.Minute
+// longestSilence is how long a source without a timeout may send nothing.
+const longestSilence = 10 * time.Minute
 
 // Fetcher fetches the sources of one run of a program. It is safe for concurrent use.
 type Fetcher struct {
@@ -37,9 +38,14 @@ type stream struct {
 
 // Open is a job.Fetch.
 func (f *Fetcher) Open(ctx context.Context, from job.Origin, dir, member string, r table.Resources) (_ *importer.Input, err error) {
-	limit := cmp.Or(from.Timeout, defaultTimeout)
-	ctx, cancel := context.WithTimeoutCause(ctx, limit, fmt.Errorf(`it has not ended within %v: in a job, give the source a longer "timeout"`, limit))
-	defer cancel()
+	ctx, cancel := context.WithCancelCause(ctx)
+	defer cancel(nil)
+	limit, late := from.Timeout, "it has not ended within"
+	if limit == 0 {
+		limit, late = longestSilence, "it has sent nothing for"
+	}
+	timer := time.AfterFunc(limit, func() { cancel(fmt.Errorf(`%s %v: in a job, give the source a longer "timeout"`, late, limit)) })
+	defer timer.Stop()
 	var in stream
 	if from.URL != "" {
 		in, err = f.download(ctx, from)
@@ -48,7 +54,11 @@ func (f *Fetcher) Open(ctx context.Context, from job.Origin, dir, member string,
 	}
 	var file *table.File
 	if err == nil {
-		file, err = table.Unpack(ctx, &counter{Reader: in, progress: r.Progress}, in.file, member, r)
+		counted := &counter{Reader: in, progress: r.Progress}
+		if from.Timeout == 0 {
+			counted.silence = timer
+		}
+		file, err = table.Unpack(ctx, counted, in.file, member, r)
 		_ = in.Close() // it was only read
 	}
 	if err != nil {
@@ -62,10 +72,19 @@ type counter struct {
 	io.Reader
 	progress func(string)
 	bytes    int
+	// silence, if it is not nil, starts anew after each read, and stops at the end.
+	silence *time.Timer
 }
 
 func (c *counter) Read(p []byte) (int, error) {
 	n, err := c.Reader.Read(p)
+	switch {
+	case c.silence == nil:
+	case err == nil:
+		c.silence.Reset(longestSilence)
+	default:
+		c.silence.Stop()
+	}
 	if c.bytes += n; c.progress != nil {
 		c.progress(fmt.Sprintf("%.1f MiB received", float64(c.bytes)/(1<<20)))
 	}

@@ -12,10 +12,12 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"testing/synctest"
 	"time"
 
 	"github.com/stemedb/stemedb/frontend/importer/job"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/timing"
 )
 
 const (
@@ -190,5 +192,45 @@ func TestAnInterruptEndsAllProcessesOfACommand(t *testing.T) {
 	got := get(t, ctx, job.Origin{Command: job.Command{Line: "echo well; sleep 3600 >alive & wait"}}, dir)
 	if err := <-gone; err != nil || !strings.Contains(got, "error: command output: interrupted") {
 		t.Errorf("got %s (%v)", got, err)
+	}
+}
+
+// dripping is a server that pauses before each byte of a table.
+type dripping time.Duration
+
+func (pause dripping) RoundTrip(r *http.Request) (*http.Response, error) {
+	body, to := io.Pipe()
+	go func() {
+		var err error
+		for i := 0; i < len(rows) && err == nil; i++ {
+			if err = timing.Sleep(r.Context(), time.Duration(pause)); err == nil {
+				_, err = io.WriteString(to, rows[i:i+1])
+			}
+		}
+		to.CloseWithError(err)
+	}()
+	return &http.Response{StatusCode: http.StatusOK, Body: body, Request: r}, nil
+}
+
+func TestOnlyAGivenTimeoutEndsASourceThatKeepsSending(t *testing.T) {
+	for _, tc := range []struct {
+		pause, timeout time.Duration
+		want           string
+	}{
+		{9 * time.Minute, 0, "<nil>"},
+		{11 * time.Minute, 0, "it has sent nothing for 10m0s"},
+		{9 * time.Minute, time.Hour, "it has not ended within 1h0m0s"},
+		{11 * time.Minute, 24 * time.Hour, "<nil>"},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			f := &Fetcher{Notes: io.Discard, transport: dripping(tc.pause)}
+			in, err := f.Open(t.Context(), job.Origin{URL: "http://localhost/wells.csv", Timeout: tc.timeout}, "", "", table.Resources{MaxBytes: 1 << 20})
+			if err == nil {
+				defer in.Close()
+			}
+			if !strings.Contains(fmt.Sprint(err), tc.want) {
+				t.Errorf("pauses of %s with the timeout %s: %v, want %s", tc.pause, tc.timeout, err, tc.want)
+			}
+		})
 	}
 }
