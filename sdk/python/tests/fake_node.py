@@ -4,7 +4,7 @@ import json
 import ssl
 import threading
 from collections.abc import Callable
-from contextlib import ExitStack
+from contextlib import ExitStack, suppress
 from dataclasses import dataclass, field
 from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
 
@@ -15,6 +15,7 @@ class Answer:
     status: int = 200
     headers: dict[str, str] = field(default_factory=dict)
     meanwhile: Callable[[], object] = lambda: None  # runs while the request waits
+    afterwards: Callable[[], object] = lambda: None  # runs before the connection is closed
 
 
 @dataclass
@@ -46,7 +47,8 @@ class FakeNodes(ExitStack):
             def do_GET(self) -> None:
                 body = self.rfile.read(int(self.headers.get("Content-Length", 0)))
                 requests.append(Request(self.headers["Host"], self.path, dict(self.headers), body))
-                _respond(self, next(answers, problem(400, "end_of_script")))
+                with suppress(ConnectionError):  # the client may have given up
+                    _respond(self, next(answers, problem(400, "end_of_script")))
 
             def do_POST(self) -> None:
                 self.do_GET()
@@ -73,3 +75,4 @@ def _respond(handler: BaseHTTPRequestHandler, answer: Answer) -> None:
             handler.send_header(name, value)
         handler.end_headers()
         handler.wfile.write(body)
+        answer.afterwards()

@@ -102,12 +102,12 @@ def test_reads_carry_index_key_and_trace(fake: FakeNodes) -> None:
 
 def test_a_batch_splits_by_size_and_keeps_its_results(fake: FakeNodes) -> None:
     created, spent = {"status": "created"}, {"status": "refused", "code": "work_reused"}
-    first = Answer({"results": [spent] + [created] * 138, "index": 1})
+    first = Answer({"results": [spent] + [created] * 16, "index": 1})
     db = Client(fake.play(first, Answer({"results": [created], "index": 2}), problem(403, "no")))
-    with pytest.raises(BatchError, match="claim 140 and") as broken:
-        db.assert_batch([Claim("s", "p", "x" * 60_000, "a")] * 150)
-    assert [request.body.count(b"\n") for request in fake.requests] == [139, 1, 11]
-    assert [result["status"] for result in broken.value.results] == ["created"] * 139
+    with pytest.raises(BatchError, match="claim 18 and") as broken:
+        db.assert_batch([Claim("s", "p", "x" * 60_000, "a")] * 28)
+    assert [request.body.count(b"\n") for request in fake.requests] == [17, 1, 11]
+    assert [result["status"] for result in broken.value.results] == ["created"] * 17
 
 
 @pytest.mark.parametrize("blocking", [True, False])
@@ -141,6 +141,26 @@ def test_a_watch_resumes_after_its_last_whole_event(fake: FakeNodes, pauses: lis
         next(watch)
     assert [each.path.split("=")[1] for each in fake.requests[1:]] == ["4", "5.0", "5.0", "6.0"]
     assert pauses[1] >= 7
+
+
+BEHIND = problem(503, "too_stale", 1)
+
+
+def test_a_read_leaves_nodes_that_are_behind_at_once(fake: FakeNodes, pauses: list[float]) -> None:
+    Client(fake.play(BEHIND, BEHIND, OK, nodes=3)).query()
+    assert (len({request.node for request in fake.requests}), pauses) == (3, [])
+
+
+def test_a_watch_leaves_nodes_that_are_behind_at_once(fake: FakeNodes, pauses: list[float]) -> None:
+    ending = 'id: 5.0\nevent: problem\ndata: {"code":"too_stale","status":503}\n\n'
+    first = events("change", {"position": "5.0"}, rest="id: 5.0\n\n" + ending)
+    urls = fake.play(first, BEHIND, events("change", {"position": "6.0"}), nodes=3)
+    assert [event["position"] for event in islice(Client(urls).watch(after="4"), 2)] == [
+        "5.0",
+        "6.0",
+    ]
+    assert [each.path.split("=")[1] for each in fake.requests] == ["4", "5.0", "5.0"]
+    assert (len({request.node for request in fake.requests}), pauses) == (3, [])
 
 
 def test_waiting_for_a_private_node_uses_up_no_attempts(fake: FakeNodes) -> None:

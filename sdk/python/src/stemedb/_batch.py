@@ -9,7 +9,7 @@ from .errors import BatchError, StemeDBError
 from .types import BatchResponse
 
 MAX_CLAIMS = 1000
-MAX_BYTES = 8 << 20
+MAX_BYTES = 1 << 20  # a node takes more, but wants a whole request within 30 s, also at 1 Mbit/s
 
 
 async def store(cluster: Cluster, claims: Iterable[Claim]) -> BatchResponse:
@@ -34,7 +34,7 @@ def _split(claims: Iterable[Claim]) -> Iterator[list[bytes]]:
     size = 0
     for claim in claims:
         line = encode_json(claim.to_json()) + b"\n"
-        if len(lines) == MAX_CLAIMS or size + len(line) > MAX_BYTES:
+        if len(lines) == MAX_CLAIMS or (lines and size + len(line) > MAX_BYTES):
             yield lines
             lines, size = [], 0
         lines.append(line)

@@ -12,7 +12,7 @@ from typing import Any, TypeAlias, TypeVar
 import httpx2
 
 from ._http import Call, base_url, encode_json, read_json
-from ._io import IO, Reply
+from ._io import IO, Probe, Reply
 from ._local import LocalNode
 from ._route import Route
 from ._seen import Place, Seen
@@ -32,10 +32,13 @@ _DOUBTS = frozenset({"history_mismatch", "min_index_not_reached"})
 _NO_CONSISTENCY = dict.fromkeys(("consistency", "max_stale", "min_index"))
 _NONCES_PER_TURN = 2048  # a few milliseconds, after which other tasks get to run
 _ATTEMPTS_PER_NODE = 12
+# In bytes a second. The operating system takes megabytes at once, and nobody sees them move.
+_SLOWEST_UPLOAD = 100 << 10
 
 # In seconds; the same as in the Go SDK.
 _FIRST_PAUSE, _LONGEST_PAUSE = 0.025, 2.0
 _SHORTEST_SILENCE, _LONGEST_SILENCE = 1.0, 30.0
+_LONGEST_WORK = 24 * 60 * 60  # the silence of a slow call whose node goes on answering probes
 _LONGEST_RETRY_AFTER = 30
 _SKIP_HUNG_NODE_FOR = 5
 
@@ -57,6 +60,7 @@ class Cluster:
         self._nodes = _nodes(url) if path is None else ["the private node"]
         self._api_key = _api_key(options, from_environment=path is None)
         self._timeout = options.get("timeout", 60)
+        self._absolute = "timeout" in options  # the default does not cut off a node that works
         self._attempts = options.get("attempts", _ATTEMPTS_PER_NODE * len(self._nodes))
         if self._timeout <= 0 or self._attempts < 1:
             raise ValueError("timeout and attempts must be positive")
@@ -67,7 +71,7 @@ class Cluster:
         self.preferred = random.choice(self._nodes)  # so that many clients spread out
         self.route = Route(self._nodes if path is None else [], options.get("ca"))
         self.io = make_io(self.route)
-        self._local = None if path is None else LocalNode(path, self._timeout, meaning)
+        self._local = None if path is None else LocalNode(path, options.get("timeout"), meaning)
 
     def __getstate__(self) -> dict[str, Any]:
         # A copy may go to another machine, whose monotonic clock differs.
@@ -107,6 +111,8 @@ class Cluster:
                 if not is_transient(error) or not (call.idempotent or _had_no_effect(error)):
                     raise
                 building = isinstance(error, APIError) and error.code == "building"
+                if building and not self._absolute:
+                    deadline = time.monotonic() + self._timeout
                 if building and time.monotonic() + _SHORTEST_SILENCE < deadline:
                     continue  # a private node has held the request, and is making progress
                 attempts += 1
@@ -124,15 +130,24 @@ class Cluster:
                 await self.io.sleep(wait)
 
     @asynccontextmanager
-    async def open(self, node: str, call: Call, silence: float) -> AsyncGenerator[Reply, None]:
-        """Send a request to one node, once, and yield its reply if that is a success."""
+    async def open(
+        self, node: str, call: Call, silence: float, longest_work: float = _LONGEST_WORK
+    ) -> AsyncGenerator[Reply, None]:
+        """Send a request to one node, once, and yield its reply if that is a success.
+
+        A slow call may be silent for `longest_work` seconds, as long as its node answers probes.
+        """
         current, url, api_key = self.seen.current, node, self._api_key
         if self._local:
             access = self._local.access() or await self.io.wait_for(self._local.join)
             url, api_key = access.url, api_key or access.api_key
             self._local.erased |= call.erases
+        timeout, probe = httpx2.Timeout(silence), None
+        if call.slow:
+            timeout = httpx2.Timeout(silence, read=longest_work)
+            probe = Probe(silence / 2, lambda: self._is_alive(node, silence / 2))
         try:
-            async with self.io.send(call.request(url, api_key, silence)) as reply:
+            async with self.io.send(call.request(url, api_key, timeout), probe) as reply:
                 self.seen.note(current, call.method, reply)
                 if reply.status // 100 != 2:
                     await read_json(node, reply)  # raises the problem
@@ -145,6 +160,11 @@ class Cluster:
             reason = str(error) or type(error).__name__
             raise UnreachableError(f"no answer from {node}: {reason}; is it running?") from error
 
+    @property
+    def size(self) -> int:
+        """The number of nodes."""
+        return len(self._nodes)
+
     def leave(self, node: str) -> str:
         """Move on to the next node, past those that have just hung, and return it."""
         start, hung = self._nodes.index(node) + 1, self._hung()
@@ -152,18 +172,27 @@ class Cluster:
         self.preferred = following = next((each for each in ring if each not in hung), ring[0])
         return following
 
+    async def _is_alive(self, node: str, silence: float) -> bool:
+        try:
+            async with self.open(node, Call("GET", "/livez"), silence):
+                return True
+        except (APIError, UnreachableError):
+            return False
+
     def _hung(self) -> list[str]:
         return [node for node, until in self._hung_until.items() if until > time.monotonic()]
 
     def _patience(self, call: Call, deadline: float) -> float:
         """Share the remaining time among the attempts it takes to reach one node of a majority."""
-        left = max(min(deadline - time.monotonic(), _LONGEST_SILENCE), 0.001)
-        if not call.idempotent or self._attempts == 1:
-            return left
+        left = _time_left(deadline)
         shares, hung = len(self._nodes) // 2 + 1, len(self._hung())
         if hung < shares:  # otherwise the network is at fault, not the nodes
             shares -= hung
-        return min(left, max(left / shares, _SHORTEST_SILENCE))
+        if not call.idempotent or self._attempts == 1:
+            shares = 1
+        upload = len(call.body or b"") / _SLOWEST_UPLOAD
+        share = min(_LONGEST_SILENCE / shares + upload, left / shares)
+        return min(left, max(share, _SHORTEST_SILENCE))
 
     async def _attempt(self, node: str, call: Call, read: Reader[T], deadline: float) -> T:
         proofs = 0
@@ -184,7 +213,8 @@ class Cluster:
         """
 
         async def ask(call: Call, read: Reader[U]) -> U:
-            async with self.open(node, call, self._patience(call, deadline)) as reply:
+            longest_work = _time_left(deadline) if self._absolute else _LONGEST_WORK
+            async with self.open(node, call, self._patience(call, deadline), longest_work) as reply:
                 return await read(node, reply)
 
         fresh = self._after_seen(call)
@@ -255,6 +285,10 @@ def backoff(pauses: int, asked: float) -> float:
 async def place_of(_node: str, reply: Reply) -> Place:
     """Read only the cluster and the log index of an answer."""
     return Place.of(reply)
+
+
+def _time_left(deadline: float) -> float:
+    return max(deadline - time.monotonic(), 0.001)
 
 
 def _had_no_effect(error: APIError | UnreachableError) -> bool:

@@ -52,8 +52,15 @@ class Call:
         """Entries are identified by their content, but each new API secret is different."""
         return not (self.method == "POST" and self.path.startswith("/v1/keys"))
 
-    def request(self, node: str, api_key: str, silence: float) -> httpx2.Request:
-        """Build the request to one node, which may be silent for so many seconds."""
+    @property
+    def slow(self) -> bool:
+        """Whether the node may go through the whole database without sending a byte."""
+        if self.path == "/v1/table":  # as lines, it sends one every second
+            return self.parameters.get("format") not in (None, "ndjson")
+        return (self.method, self.path) in (("GET", "/v1/export"), ("POST", "/v1/erasures"))
+
+    def request(self, node: str, api_key: str, timeout: httpx2.Timeout) -> httpx2.Request:
+        """Build the request to one node."""
         headers = dict(self.proof)
         if self.body is not None:
             headers["Content-Type"] = self.content_type
@@ -71,7 +78,7 @@ class Call:
             node + self.path + (f"?{query}" if query else ""),
             headers=headers,
             content=self.body,
-            extensions={"timeout": httpx2.Timeout(silence).as_dict()},
+            extensions={"timeout": timeout.as_dict()},
         )
 
 

@@ -1,15 +1,17 @@
 """The only code that differs between the blocking and the asyncio clients.
 
 Everything above is written once, as coroutines over `IO`. Those of BlockingIO never suspend, so
-`blocking` runs them to their end without an event loop or a thread. That also works inside a
-running loop, as in Jupyter.
+`blocking` runs them to their end without an event loop. That also works inside a running loop,
+as in Jupyter. Only a request with a Probe needs a second thread.
 """
 
 import asyncio
 import functools
 import os
+import threading
 import time
-from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Generator
+from collections.abc import AsyncGenerator, AsyncIterator, Awaitable, Callable, Generator, Iterator
+from concurrent import futures
 from contextlib import AbstractAsyncContextManager, asynccontextmanager
 from typing import Any, ClassVar, Concatenate, NamedTuple, ParamSpec, Protocol, Self, TypeVar, cast
 
@@ -30,10 +32,19 @@ class Reply(NamedTuple):
     chunks: AsyncIterator[bytes]
 
 
+class Probe(NamedTuple):
+    """How to tell a node that works silently from one that hangs."""
+
+    interval: float  # the seconds of silence before each check
+    alive: Callable[[], Awaitable[bool]]
+
+
 class IO(Protocol):
     """HTTP and waiting. Redirects are never followed, so that the API key stays with the nodes."""
 
-    def send(self, request: httpx2.Request) -> AbstractAsyncContextManager[Reply]: ...
+    def send(
+        self, request: httpx2.Request, probe: Probe | None
+    ) -> AbstractAsyncContextManager[Reply]: ...
     async def sleep(self, seconds: float) -> None: ...
     async def wait_for(self, work: Callable[[], T]) -> T: ...
     async def close(self) -> None: ...
@@ -81,10 +92,31 @@ class AsyncIO:
         self._http = PerProcess(functools.partial(_LoopClients, route))
 
     @asynccontextmanager
-    async def send(self, request: httpx2.Request) -> AsyncGenerator[Reply, None]:
-        response = await (await self._http.get().get()).send(request, stream=True)
-        async with _Body(response.aiter_bytes(), response.aclose) as body:
+    async def send(
+        self, request: httpx2.Request, probe: Probe | None
+    ) -> AsyncGenerator[Reply, None]:
+        http = await self._http.get().get()
+        response = await self._probing(http.send(request, stream=True), probe)
+        chunks = response.aiter_bytes()
+        async with _Body(
+            lambda: self._probing(anext(chunks, None), probe), response.aclose
+        ) as body:
             yield Reply(response.status_code, response.headers, body)
+
+    @staticmethod
+    async def _probing(step: Awaitable[T], probe: Probe | None) -> T:
+        """Wait for a step of a request, for as long as its node answers the probe."""
+        if probe is None:
+            return await step
+        task = asyncio.ensure_future(step)
+        try:
+            while True:
+                await asyncio.wait([task], timeout=probe.interval)
+                if await _is_done(task.done, probe):
+                    return task.result()
+        finally:
+            if task.cancel():
+                await asyncio.wait([task])
 
     async def sleep(self, seconds: float) -> None:
         await asyncio.sleep(seconds)
@@ -101,21 +133,17 @@ class BlockingIO:
         self._http = PerProcess(route.client)
 
     @asynccontextmanager
-    async def send(self, request: httpx2.Request) -> AsyncGenerator[Reply, None]:
-        response = self._http.get().send(request, stream=True)
-        chunks = self._chunks(response)
+    async def send(
+        self, request: httpx2.Request, probe: Probe | None
+    ) -> AsyncGenerator[Reply, None]:
+        exchange = _BlockingExchange(probe)
 
         async def close() -> None:
-            await chunks.aclose()
-            response.close()
+            exchange.close()
 
-        async with _Body(chunks, close) as body:
+        async with _Body(exchange.read, close) as body:
+            response = await exchange.send(self._http.get(), request)
             yield Reply(response.status_code, response.headers, body)
-
-    @staticmethod
-    async def _chunks(response: httpx2.Response) -> AsyncGenerator[bytes, None]:
-        for chunk in response.iter_bytes():
-            yield chunk
 
     async def sleep(self, seconds: float) -> None:
         time.sleep(seconds)
@@ -127,6 +155,69 @@ class BlockingIO:
         self._http.get().close()
 
 
+class _BlockingExchange:
+    """One request of the blocking client.
+
+    A read that times out ends its connection. So with a probe, each step waits in a thread of its
+    own, and the caller's thread checks the node meanwhile.
+    """
+
+    def __init__(self, probe: Probe | None) -> None:
+        self._probe = probe
+        self._response: httpx2.Response | None = None
+        self._chunks: Iterator[bytes] = iter(())
+        self._last_step: futures.Future[Any] | None = None
+
+    async def send(self, http: httpx2.Client, request: httpx2.Request) -> httpx2.Response:
+        def step() -> httpx2.Response:
+            self._response = response = http.send(request, stream=True)
+            self._chunks = response.iter_bytes()
+            return response
+
+        return await self._probing(step)
+
+    async def read(self) -> bytes | None:
+        return await self._probing(lambda: next(self._chunks, None))
+
+    def close(self) -> None:
+        """Close the response, or leave that to a step that was given up and is still waiting."""
+
+        def close(_: object = None) -> None:
+            if self._response is not None:
+                self._response.close()
+
+        if self._last_step is None:
+            close()
+        else:
+            self._last_step.add_done_callback(close)
+
+    async def _probing(self, step: Callable[[], T]) -> T:
+        if self._probe is None:
+            return step()
+        outcome: futures.Future[T] = futures.Future()
+
+        def run() -> None:
+            try:
+                outcome.set_result(step())
+            except Exception as error:
+                outcome.set_exception(error)
+
+        # An executor would keep the program from ending while the node hangs.
+        threading.Thread(target=run, daemon=True).start()
+        self._last_step = outcome
+        while True:
+            futures.wait([outcome], self._probe.interval)
+            if await _is_done(outcome.done, self._probe):
+                return outcome.result()
+
+
+async def _is_done(done: Callable[[], bool], probe: Probe) -> bool:
+    """Whether a step has ended. Raises a timeout if it has not and its node hangs."""
+    if not (done() or await probe.alive() or done()):
+        raise httpx2.ReadTimeout("the node does not answer a probe")
+    return done()
+
+
 class _Body:
     """The body of a response, which only the process that asked for it may read or close.
 
@@ -135,8 +226,10 @@ class _Body:
 
     _inherited: ClassVar[list["_Body"]] = []  # kept from the garbage collector, which closes them
 
-    def __init__(self, chunks: AsyncIterator[bytes], close: Callable[[], Awaitable[None]]) -> None:
-        self._chunks, self._close, self._owner = chunks, close, os.getpid()
+    def __init__(
+        self, read: Callable[[], Awaitable[bytes | None]], close: Callable[[], Awaitable[None]]
+    ) -> None:
+        self._read, self._close, self._owner = read, close, os.getpid()
 
     def __aiter__(self) -> Self:
         return self
@@ -144,7 +237,10 @@ class _Body:
     async def __anext__(self) -> bytes:
         if os.getpid() != self._owner:
             raise httpx2.ReadError("the connection belongs to the parent process")
-        return await anext(self._chunks)
+        chunk = await self._read()
+        if chunk is None:
+            raise StopAsyncIteration
+        return chunk
 
     async def __aenter__(self) -> Self:
         return self

@@ -27,7 +27,7 @@ class Access(NamedTuple):
 class _Command:
     """A running `stemedb local`, which ends when nothing refers to it any more."""
 
-    def __init__(self, folder: Path, timeout: float) -> None:
+    def __init__(self, folder: Path, timeout: float | None) -> None:
         program = find_program()
         try:
             self.process = subprocess.Popen(
@@ -46,7 +46,7 @@ class _Command:
             end()
             raise
 
-    def _read_access(self, program: str, folder: Path, timeout: float) -> Access:
+    def _read_access(self, program: str, folder: Path, timeout: float | None) -> Access:
         output = self.process.stdout
         assert output is not None
         with selectors.DefaultSelector() as selector:
@@ -95,7 +95,10 @@ class LocalNode:
     """One client's use of a private node. A forked or pickled copy joins it for itself."""
 
     def __init__(
-        self, path: str | os.PathLike[str], timeout: float, meaning: bool | str | os.PathLike[str]
+        self,
+        path: str | os.PathLike[str],
+        timeout: float | None,
+        meaning: bool | str | os.PathLike[str],
     ) -> None:
         if sys.platform == "win32":
             raise StemeDBError(

@@ -26,9 +26,9 @@ async def follow(
         # Pin "now", or a second connection would start later than the first.
         now = await _now(cluster, query.get("subject"))
         call.cluster, query["after"] = call.cluster or now.cluster, now.log_index
-    node, pauses = cluster.preferred, 0
+    node, failures, pauses, asked = cluster.preferred, 0, 0, 0.0
     while True:
-        asked = 0.0
+        limited = False
         try:
             async with (
                 cluster.open(node, call, _SILENCE) as reply,
@@ -40,18 +40,22 @@ async def follow(
                         raise APIError(json.loads(event["data"]), node)
                     if event["event"] in ("change", "resolution"):
                         query.update(after=event["id"], since=None)
-                        pauses = 0
+                        failures, pauses = 0, 0
                         yield json.loads(event["data"])
         except (APIError, UnreachableError) as error:
             if falls_back(query, error):
                 continue
             if not is_transient(error):
                 raise
-            asked = retry_after(error)
+            asked = max(asked, retry_after(error))
+            limited = isinstance(error, APIError) and error.status == 429
         finally:
             cluster.seen.remember(str(query.get("after") or 0), call.cluster)
-        await cluster.io.sleep(backoff(pauses, asked))
-        node, pauses = cluster.leave(node), pauses + 1
+        failures += 1
+        if limited or failures % cluster.size == 0:  # a limit is the same on every node
+            await cluster.io.sleep(backoff(pauses, asked))
+            pauses, asked = pauses + 1, 0.0
+        node = cluster.leave(node)
 
 
 def falls_back(query: dict[str, Any], error: Exception) -> bool:

@@ -15,7 +15,7 @@ class Connection(TypedDict, total=False):
     path: str | os.PathLike[str] | None  # start or join a private node on this folder; no url then
     meaning: bool | str | os.PathLike[str]  # with path: search by the default model, or this
     api_key: str | None  # $STEMEDB_API_KEY by default
-    timeout: float  # seconds for one request with all its retries; 60 by default
+    timeout: float  # seconds for a request with its retries; by default 60 without progress
     attempts: int  # over all nodes; 12 per node by default, 1 for no retries
     read_your_writes: bool  # every read waits for the highest log index seen; on by default
     max_work: int  # the largest proof of work to make, in bits; 26 by default
