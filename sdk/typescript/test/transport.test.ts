@@ -21,6 +21,7 @@ const event = (name: string, id: string, data: object) =>
 const ok = json({ index: 7 }, 200, { "X-Stemedb-Index": 7 });
 const drop: Reply = (response) => response.destroy();
 const hang: Reply = () => {};
+const behind = json({ code: "too_stale" }, 503, { "Retry-After": 30 }); // a pause would outlast every deadline here
 const acceptAll: Reply = (response, body) =>
   json({ index: 1, results: JSON.parse(body).map(() => ({ status: "created" })) })(response, body);
 
@@ -41,6 +42,7 @@ const claim = await signClaim(key, { subject: "s", predicate: "p", value: 1, sou
 
 const transient: Record<string, Reply> = {
   "drops the connection": drop,
+  "is cut off or far behind": behind,
   "has no leader": json({ code: "no_leader" }, 503),
   "is behind a failing proxy": (response) => response.writeHead(502).end("<h1>Bad gateway</h1>"),
   hangs: hang,
@@ -137,10 +139,10 @@ test("batches are split by count and by bytes", async (t) => {
   const node = await scripted(t, acceptAll);
   const db = new Client(node.url);
   assert.equal((await db.assertBatch(Array(2001).fill(claim))).results.at(-1)?.line, 2001);
-  await db.assertBatch(Array(140).fill({ ...claim, object: { type: "Text", value: "€".repeat(20_000) } }));
+  await db.assertBatch(Array(19).fill({ ...claim, object: { type: "Text", value: "€".repeat(20_000) } }));
   assert.deepEqual(
     node.requests.map(({ body }) => JSON.parse(body).length),
-    [1000, 1000, 1, 138, 2],
+    [1000, 1000, 1, 17, 2],
   );
 });
 
@@ -165,6 +167,56 @@ test("a batch repeats lines whose proof was spent, and keeps its results when it
   );
   const error = await db.assertBatch(Array(1001).fill(claim)).catch((thrown) => thrown);
   assert.deepEqual([error.name, error.code, error.results.length], ["BatchError", "forbidden", 1000]);
+});
+
+test("a watch leaves nodes that are behind at once, and misses nothing", async (t) => {
+  const ending = event("problem", "5.0", { code: "too_stale", status: 503 });
+  const nodes = [
+    await scripted(t, events("id: 4.65535\n\n", event("change", "5.0", {}), ending)),
+    await scripted(t, behind),
+    await scripted(t, events(event("change", "6.0", {}))),
+  ];
+  const watch = new Client(nodes.map(({ url }) => url)).watch({ after: "4" }, { signal: AbortSignal.timeout(20_000) });
+  assert.equal((await watch.next()).value.position, "5.0");
+  assert.equal((await watch.next()).value.position, "6.0");
+  await watch.return(undefined);
+  assert.deepEqual(
+    nodes.map(({ requests }) => requests.map(({ url }) => url?.split("after=")[1])),
+    [["4"], ["5.0"], ["5.0"]],
+  );
+});
+
+test("a request that reads the whole database waits for as long as its node runs", async (t) => {
+  t.mock.timers.enable({ apis: ["setTimeout"] });
+  const calls: Record<string, (db: Client) => Promise<unknown>> = {
+    export: (db) => db.export().next(),
+    "table file": (db) => db.tableFile({ format: "xlsx" }).next(),
+    erasure: (db) => db.request("post", "/v1/erasures", { body: {} }),
+  };
+  /** Makes a call to a node that works for ten minutes, and is paused after some probes. */
+  const run = async (call: (db: Client) => Promise<unknown>, probes: number, timeoutMs?: number) => {
+    const node: typeof fetch = (url, init) =>
+      new Promise((resolve, reject) => {
+        init?.signal?.addEventListener("abort", () => reject(new Error("aborted")));
+        if (!String(url).endsWith("/livez")) setTimeout(() => resolve(new Response("{}")), 600_000);
+        else if (probes-- > 0) resolve(new Response("ok"));
+      });
+    const outcome = call(new Client("http://localhost:1", { fetch: node, attempts: 1, timeoutMs })).then(
+      () => "answered",
+      (error) => error.code,
+    );
+    for (let seconds = 0; seconds <= 600; seconds += 5) {
+      await new Promise(setImmediate);
+      t.mock.timers.tick(5000);
+    }
+    return outcome;
+  };
+  for (const [name, call] of Object.entries(calls)) {
+    assert.equal(await run(call, 1000), "answered", name);
+    assert.equal(await run(call, 3), "unreachable", name);
+    assert.equal(await run(call, 1000, 300_000), "deadline_exceeded", name);
+  }
+  assert.equal(await run((db) => db.table().next(), 1000), "unreachable");
 });
 
 test("the order of a watched list is no change", async (t) => {

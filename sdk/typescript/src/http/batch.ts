@@ -8,7 +8,8 @@ export type Claims = Iterable<SignedClaim> | AsyncIterable<SignedClaim>;
 type BatchResponse = Schemas["BatchResponse"];
 
 const MAX_CLAIMS = 1000;
-const MAX_BYTES = 8 * 2 ** 20;
+/** A node takes more, but wants a whole request within 30 s, also at 1 Mbit/s. */
+const MAX_BYTES = 2 ** 20;
 
 export async function assertBatch(transport: Transport, claims: Claims, options?: CallOptions): Promise<BatchResponse> {
   const all: BatchResponse = { results: [], index: 0 };
@@ -24,7 +25,7 @@ export async function assertBatch(transport: Transport, claims: Claims, options?
   return all;
 }
 
-/** Encodes claims, and groups them into the largest requests that a node takes. */
+/** Encodes claims, and groups them into requests. */
 async function* split(claims: Claims): AsyncGenerator<string[]> {
   let part: string[] = [];
   let bytes = 0;

@@ -5,7 +5,16 @@ import { retryAfterMs } from "./retry.js";
 /** A page of 1,000 claims of the largest size fits. */
 const MAX_ANSWER_BYTES = 256 * 2 ** 20;
 
-/** One request to one node, given up when the node stays silent for too long. Its owner must close it. */
+/** How long a node that goes on answering probes may be silent. */
+const LONGEST_WORK_MS = 24 * 60 * 60 * 1000;
+
+/** Asks whether a node is running, and waits so long for its answer. */
+export type Probe = (patienceMs: number, signal: AbortSignal) => Promise<boolean>;
+
+/**
+ * One request to one node, given up when the node stays silent for too long. With a probe, a silent node that is still
+ * running is taken to be working. Its owner must close it.
+ */
 export class Exchange {
   /** Whether the node's silence ended the exchange. */
   hung = false;
@@ -16,6 +25,7 @@ export class Exchange {
     readonly endpoint: string,
     private readonly patienceMs: number,
     private readonly signal?: AbortSignal,
+    private readonly probe?: Probe,
   ) {
     signal?.throwIfAborted();
     signal?.addEventListener("abort", this.close);
@@ -80,10 +90,21 @@ export class Exchange {
   }
 
   async #within<T>(patienceMs: number, pending: Promise<T>): Promise<T> {
-    const timer = setTimeout(() => {
+    const began = performance.now();
+    const intervalMs = this.probe ? patienceMs / 2 : patienceMs; // the probe takes the other half
+    let settled = false;
+    const expire = async () => {
+      const mayWork = performance.now() - began < LONGEST_WORK_MS;
+      const working = mayWork && (await this.probe?.(intervalMs, this.#controller.signal));
+      if (settled) return;
+      if (working) {
+        timer = setTimeout(expire, intervalMs);
+        return;
+      }
       this.hung = true;
       this.close();
-    }, patienceMs);
+    };
+    let timer = setTimeout(expire, intervalMs);
     try {
       return await pending;
     } catch (cause) {
@@ -91,6 +112,7 @@ export class Exchange {
       if (cause instanceof StemeDBError && cause.code === "private_node") throw cause; // another attempt would not help
       throw new UnreachableError(this.endpoint, this.hung ? `silent for ${Math.round(patienceMs)} ms` : cause);
     } finally {
+      settled = true;
       clearTimeout(timer);
     }
   }

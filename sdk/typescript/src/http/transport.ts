@@ -1,3 +1,4 @@
+import { utf8ToBytes } from "@noble/hashes/utils.js";
 import { ApiError, messageOf, StemeDBError, UnreachableError } from "../errors.js";
 import { refuse } from "../signing/fields.js";
 import { unixSeconds } from "../signing/sign.js";
@@ -48,7 +49,7 @@ const LONGEST_SILENCE_MS = 30_000;
 /** Healthy nodes keep requests waiting about this long during an election. */
 const SHORTEST_SILENCE_MS = 1000;
 /** fetch does not report the progress of an upload, so large bodies get extra time at this rate. */
-const UPLOAD_BYTES_PER_MS = 128;
+const UPLOAD_BYTES_PER_MS = 100;
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 const DOUBTS = ["history_mismatch", "min_index_not_reached"];
 
@@ -201,7 +202,8 @@ export class Transport {
     if (this.#scope && call.path !== "/v1/health" && (await this.#maySendCluster(endpoint, progress))) {
       init.headers.set("X-Stemedb-Scope", encodeURIComponent(this.#scope));
     }
-    const exchange = new Exchange(endpoint, this.#patienceMs(call, progress.deadline), progress.signal);
+    const probe = isSlow(call) ? this.#isAlive.bind(this, endpoint) : undefined;
+    const exchange = new Exchange(endpoint, this.#patienceMs(call, progress.deadline), progress.signal, probe);
     const { current } = this.seen;
     try {
       const headers = await exchange.send(this.#options.fetch ?? fetch, call.path + queryString(call.query), init);
@@ -220,12 +222,26 @@ export class Transport {
     }
   }
 
+  async #isAlive(endpoint: string, patienceMs: number, signal: AbortSignal): Promise<boolean> {
+    if (signal.aborted) return false;
+    const exchange = new Exchange(endpoint, patienceMs, signal);
+    try {
+      await exchange.send(this.#options.fetch ?? fetch, "/livez", { headers: this.#headers({ path: "/livez" }) });
+      return true;
+    } catch {
+      return false;
+    } finally {
+      exchange.close();
+    }
+  }
+
   /** A hanging node looks like a slow one, so each attempt only gets its share of the remaining time. */
   #patienceMs(call: Call, deadline: number): number {
-    const longest = LONGEST_SILENCE_MS + (call.body?.length ?? 0) / UPLOAD_BYTES_PER_MS;
+    const uploadMs = call.body ? utf8ToBytes(call.body).length / UPLOAD_BYTES_PER_MS : 0;
     const shares = call.once || this.#attempts === 1 ? 1 : this.endpoints.attemptsToHealthy();
+    const longest = LONGEST_SILENCE_MS / shares + uploadMs;
     if (shares === 1) return longest;
-    return Math.max(Math.min(longest, deadline - performance.now()) / shares, SHORTEST_SILENCE_MS);
+    return Math.max(Math.min(longest, (deadline - performance.now()) / shares), SHORTEST_SILENCE_MS);
   }
 
   #headers(call: Call, work?: Work): Headers {
@@ -254,6 +270,12 @@ export class Transport {
 }
 
 type Reader<T> = (exchange: Exchange, headers: Headers) => Promise<T>;
+
+/** Whether the node may go through the whole database without sending a byte. */
+function isSlow({ method = "GET", path, query = {} }: Call): boolean {
+  if (path === "/v1/table") return "format" in query && query.format !== "ndjson"; // as lines, it sends one every second
+  return ["GET /v1/export", "POST /v1/erasures"].includes(`${method.toUpperCase()} ${path}`);
+}
 
 async function headersOnly(exchange: Exchange, headers: Headers): Promise<Headers> {
   exchange.close();
