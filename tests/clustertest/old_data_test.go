@@ -19,8 +19,8 @@ import (
 )
 
 // The server and the stemectl of each released version write a data directory, an export, a
-// receipt, a full backup, a log backup and keys, and from 0.3 on a checkpoint of the history. The
-// current programs open all of them directly.
+// receipt, a full backup, a log backup and keys, and from 0.3 on a checkpoint of the history. From
+// 0.4 on, the data includes a matched job and a chat. The current programs open all of them directly.
 func TestDataOfTheReleasedVersions(t *testing.T) {
 	t.Parallel()
 	for _, release := range versions.Released {
@@ -57,11 +57,16 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 		return records(t, file(name))
 	}
 	since03 := release.CommandFormat >= versions.V03.CommandFormat
+	since04 := release.CommandFormat >= versions.V04.CommandFormat
 	var added []addedBy03
+	var jobsAndChats []addedBy04
 	add := func(name string) {
 		t.Helper()
 		if since03 {
 			added = append(added, c.addWhat03Added(c.ctlOf(oldCtl, n), c.Client(), name))
+		}
+		if since04 {
+			jobsAndChats = append(jobsAndChats, addWhat04Added(ctlUser{c, oldCtl, n}, name))
 		}
 	}
 
@@ -99,6 +104,15 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 		}
 		for _, a := range added {
 			a.mustHold(what, c.Client())
+		}
+		for _, a := range jobsAndChats {
+			a.mustHold(what, ctlUser{c, ctl, c.Nodes[0]})
+		}
+	}
+	mustGoOn := func(c *Cluster, what string) {
+		t.Helper()
+		for _, a := range jobsAndChats {
+			a.mustGoOn(what, ctlUser{c, ctl, c.Nodes[0]})
 		}
 	}
 	// An export has neither API keys, acts nor the tree, so this is for the other ways.
@@ -138,6 +152,10 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 	for _, a := range added {
 		a.mustHold("the new node", c.Client(newcomer))
 	}
+	for _, a := range jobsAndChats {
+		a.mustHold("the new node", ctlUser{c, ctl, newcomer})
+	}
+	mustGoOn(c, "data-directory")
 	run(c, ctl, "assert", "--key", file("old.pem"), "--subject", "well", "--predicate", "depth", "--number", "41", "--source", "survey", "--class", "Expert")
 
 	imported := New(t, Options{Nodes: 1, Settings: maps.Clone(unlimited)})
@@ -145,6 +163,7 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 	run(imported, ctl, "verify", file("old.ndjson"))
 	run(imported, ctl, "import", file("old.ndjson"))
 	mustHaveAll(imported, "imported-export")
+	mustGoOn(imported, "imported-export")
 
 	// Restoring the log backup, whose name sorts last, also restores the full one that it builds on.
 	unlimited["restore-from"] = backups[1]
@@ -153,6 +172,7 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 	run(restored, ctl, "backup", "verify", "--dir", file("backups"))
 	mustHaveAll(restored, "restored-backups")
 	mustHaveHistory(restored, "restored-backups")
+	mustGoOn(restored, "restored-backups")
 }
 
 // ctlOf returns a function that runs some version of stemectl, and ends the test if that fails.

@@ -31,29 +31,37 @@ func TestPrivateFoldersOfTheReleasedVersions(t *testing.T) {
 
 			old := c.openFolder(file("memory"), BinaryOf(t, release, "stemedb"), BinaryOf(t, release, "stemectl"))
 			story(t, old.db)
-			added := c.addWhat03Added(old.ctl, old.db, "private")
-			old.ctl("export", file("old.ndjson"))
-			old.ctl("verify-log", file("checkpoint.json"))
+			added := c.addWhat03Added(old.run, old.db, "private")
+			var jobsAndChats []addedBy04
+			if release.CommandFormat >= versions.V04.CommandFormat {
+				jobsAndChats = append(jobsAndChats, addWhat04Added(old.ctlUser, "private"))
+			}
+			old.run("export", file("old.ndjson"))
+			old.run("verify-log", file("checkpoint.json"))
 			old.leave()
 
 			current := c.openFolder(file("memory"), Binary(t, "stemedb"), Binary(t, "stemectl"))
-			current.ctl("export", file("current.ndjson"))
+			current.run("export", file("current.ndjson"))
 			if diff := cmp.Diff(records(t, file("old.ndjson")).records, records(t, file("current.ndjson")).records); diff != "" {
 				t.Errorf("records (-%s +current):\n%s", release.Name, diff)
 			}
 			added.mustHold("the private folder", current.db)
-			if output := current.ctl("verify-log", file("checkpoint.json"), "--full"); !strings.Contains(output, "extends") {
+			if output := current.run("verify-log", file("checkpoint.json"), "--full"); !strings.Contains(output, "extends") {
 				t.Errorf("the history does not extend the old one:\n%s", output)
 			}
-			c.addWhat03Added(current.ctl, current.db, "later").mustHold("the private folder, later", current.db)
+			for _, a := range jobsAndChats {
+				a.mustHold("the private folder", current.ctlUser)
+				a.mustGoOn("the private folder", current.ctlUser)
+			}
+			c.addWhat03Added(current.run, current.db, "later").mustHold("the private folder, later", current.db)
 		})
 	}
 }
 
 // folderUser is a running `stemedb local`, with two clients of its node.
 type folderUser struct {
+	ctlUser
 	db    *client.Client
-	ctl   func(args ...string) string
 	leave func()
 }
 
@@ -78,5 +86,5 @@ func (c *Cluster) openFolder(dir, server, stemectl string) folderUser {
 	c.do(err)
 	c.t.Cleanup(db.Close)
 	c.rootKey = user.APIKey
-	return folderUser{db: db, leave: leave, ctl: c.ctlOf(stemectl, &Node{URL: user.URL})}
+	return folderUser{db: db, leave: leave, ctlUser: ctlUser{c, stemectl, &Node{URL: user.URL}}}
 }

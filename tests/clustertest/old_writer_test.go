@@ -30,7 +30,7 @@ const (
 	tarns = 10
 )
 
-// oldWriter writes in rounds with the stemectl of the previous version. All its questions are about
+// oldWriter writes in rounds with the stemectl of a released version. All its questions are about
 // water levels: lakes have hundreds of claims, and ponds and wells have a few.
 type oldWriter struct {
 	c       *Cluster
@@ -52,9 +52,9 @@ type oldWriter struct {
 }
 
 // startOldWriter loads a cluster, and goes on writing until it is stopped.
-func startOldWriter(c *Cluster) *oldWriter {
+func startOldWriter(c *Cluster, release versions.Release) *oldWriter {
 	w := &oldWriter{
-		c: c, program: BinaryOf(c.t, versions.Previous, "stemectl"), since: time.Now().Add(-24 * time.Hour).Unix(),
+		c: c, program: BinaryOf(c.t, release, "stemectl"), since: time.Now().Add(-24 * time.Hour).Unix(),
 		mentions: map[string]map[string]bool{"overflowing": {}, "frozen": {}},
 	}
 	w.run("keys", "generate", w.key("ana"))
@@ -80,7 +80,7 @@ func (w *oldWriter) checkpoint() string { return filepath.Join(w.c.Dir, "checkpo
 func (w *oldWriter) run(args ...string) (output string) {
 	output, exit := runCtl(w.c, w.program, w.c.Nodes, args...)
 	if exit != 0 {
-		w.c.t.Errorf("stemectl %v of the previous version: exit code %d, %s", args, exit, output)
+		w.c.t.Errorf("stemectl %v of the old version: exit code %d, %s", args, exit, output)
 	}
 	return output
 }

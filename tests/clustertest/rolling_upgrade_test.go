@@ -24,18 +24,25 @@ import (
 // version's stemectl writes throughout, and none of its commands may fail. In each phase it also
 // loads an edition, and revokes and rotates signing keys, which nodes of both versions must apply
 // alike. The current stemectl loads the same job before and after the format is raised.
+//
+// The second upgrade needs a format to raise. While the current version has no newer one than the
+// previous version, it goes to the build with the next format instead.
 func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 	t.Parallel()
 	previous, oldFormat := BinaryOf(t, versions.Previous, "stemedb"), versions.Previous.CommandFormat
 	c := New(t, Options{Settings: withKeys()})
 	first, current := c.Nodes[0], c.Nodes[0].Binary
+	later, laterFormat := current, newestFormat
+	if newestFormat == oldFormat {
+		later, laterFormat = Binary(t, "stemedb", "-tags=stemedb_next_format"), newestFormat+1
+	}
 	for _, n := range c.Nodes {
 		n.Binary = previous
 	}
 	c.do(c.Cluster.Start())
 	c.WaitReady()
 	c.WaitNodeKeys()
-	w := startOldWriter(c)
+	w := startOldWriter(c, versions.Previous)
 	defer w.stop()
 	operator := func(want string, args ...string) {
 		t.Helper()
@@ -63,31 +70,35 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 	operator("", "backup", "create", "--dir", filepath.Join(c.Dir, "backups"))
 	roll("upgrading one node", current, first)
 	c.waitFormat(first, oldFormat, oldFormat)
-	if _, err := c.Client().RaiseFormat(t.Context()); !errors.As(err, new(*client.Error)) {
-		t.Errorf("raising the format with members that do not understand it: %v", err)
-	}
 	roll("the upgrade", current, c.Nodes[1:]...)
-	if got := c.waitFormat(first, oldFormat, newestFormat); got.RaisedAt == 0 {
-		t.Errorf("the cluster waits for %+v, and says no time", got)
-	}
+	c.waitFormat(first, oldFormat, newestFormat)
 
 	w.loadEdition(Binary(t, "stemectl"))
 	roll("taking one node back", previous, first)
 	c.waitFormat(c.Nodes[1], oldFormat, oldFormat)
 	roll("going back", previous, c.Nodes[1:]...)
-	roll("the second upgrade", current, c.Nodes...)
 
-	c.waitFormat(c.Leader(), oldFormat, newestFormat)
+	c.become(first, later)
+	operator("", "cluster", "wait")
+	operator("", "cluster", "transfer", first.Name)
+	c.waitFormat(first, oldFormat, oldFormat)
+	if _, err := c.Client(first).RaiseFormat(t.Context()); !errors.As(err, new(*client.Error)) {
+		t.Errorf("raising the format with members that do not understand it: %v", err)
+	}
+	roll("the second upgrade", later, c.Nodes[1:]...)
+	if got := c.waitFormat(c.Leader(), oldFormat, laterFormat); got.RaisedAt == 0 {
+		t.Errorf("the cluster waits for %+v, and says no time", got)
+	}
 	operator(v1.ChangeDone, "cluster", "raise-format")
 	operator(v1.ChangeUnchanged, "cluster", "raise-format")
 	for _, n := range c.Nodes {
-		c.waitFormat(n, newestFormat, newestFormat)
+		c.waitFormat(n, laterFormat, laterFormat)
 	}
 	w.nextRound()
-	roll("raising the format", current)
+	roll("raising the format", later)
 	w.loadEdition(Binary(t, "stemectl"))
 	w.check("a load with the current stemectl")
-	roll("a restart", current, c.Nodes...)
+	roll("a restart", later, c.Nodes...)
 	w.stop()
 	c.verifyLog(first, 0, "includes", w.checkpoint(), "--full", "--claim", w.claims[0].String())
 
@@ -100,6 +111,38 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 	c.WaitFor(first.Name+" says why", func() bool {
 		return regexp.MustCompile(`upgrade this node|start the version that wrote it, or a newer one`).MatchString(c.Log(first)[from:])
 	})
+}
+
+// Command format 6 changes how loads and key changes are written. A node of version 0.3 goes
+// straight to the current version, and both kinds of work go on before and after the format is raised.
+func TestLoadsAndKeyChangesGoOnAfterVersion03(t *testing.T) {
+	t.Parallel()
+	c := New(t, Options{Nodes: 1, Settings: withKeys()})
+	n, current := c.Nodes[0], c.Nodes[0].Binary
+	n.Binary = BinaryOf(t, versions.V03, "stemedb")
+	c.do(c.Cluster.Start())
+	c.WaitReady()
+	c.WaitNodeKeys()
+	w := startOldWriter(c, versions.V03)
+	defer w.stop()
+	w.nextRound()
+	w.stop()
+	work := func(phase string) {
+		t.Helper()
+		w.round()
+		w.loadEdition(w.program)
+		w.loadEdition(Binary(t, "stemectl"))
+		w.changeKeys()
+		w.check(phase)
+	}
+
+	c.become(n, current)
+	c.waitFormat(n, versions.V03.CommandFormat, newestFormat)
+	work("the upgrade")
+	_, err := c.Client().RaiseFormat(t.Context())
+	c.do(err)
+	c.waitFormat(n, newestFormat, newestFormat)
+	work("raising the format")
 }
 
 // check holds the writer between two rounds, and compares every node with what the writer was

@@ -120,16 +120,16 @@ func TestErasingWhatVersion01Wrote(t *testing.T) {
 
 func TestTheFormatIsRaisedAfterAStatedTime(t *testing.T) {
 	t.Parallel()
-	previous := BinaryOf(t, versions.Previous, "stemedb")
+	v03 := BinaryOf(t, versions.V03, "stemedb")
 	c := New(t, Options{Nodes: 1})
 	n := c.Nodes[0]
 	current := n.Binary
-	n.Binary = previous
+	n.Binary = v03
 	c.do(c.Cluster.Start())
 	c.WaitReady()
 	n.Settings["format-raise-after"] = "0"
 	c.become(n, current)
-	if got := c.waitFormat(n, versions.Previous.CommandFormat, newestFormat); got.RaisedAt != 0 {
+	if got := c.waitFormat(n, versions.V03.CommandFormat, newestFormat); got.RaisedAt != 0 {
 		t.Errorf("a cluster that waits for its operator says that it raises the format by itself: %+v", got)
 	}
 	n.Settings["format-raise-after"] = "2s"
