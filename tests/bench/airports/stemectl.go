@@ -21,8 +21,6 @@ type Stemectl struct {
 	Program, URL string
 	// Dir is a folder for its job, its signing keys and its table.
 	Dir string
-	// Ages says that this version lets imported files age unless the job forbids it, as 0.3 does.
-	Ages bool
 }
 
 // Usage is what a command took.
@@ -68,9 +66,6 @@ func (s Stemectl) load(ctx context.Context, data, outputs string, flags ...strin
 		return Usage{}, err
 	}
 	job, path := string(example)+outputs, filepath.Join(s.Dir, "airports.yaml")
-	if s.Ages {
-		job = strings.ReplaceAll(job, "{type: ", "{decay: none, type: ")
-	}
 	if err := os.WriteFile(path, []byte(job), 0o600); err != nil {
 		return Usage{}, err
 	}

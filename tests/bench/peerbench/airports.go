@@ -24,7 +24,7 @@ type job struct {
 
 var jobs = []job{
 	{workload{"airports-server", onServer}, 1, []string{nameBaseline, nameStemeDB}},
-	{workload{"airports-private", byOneCommand}, 0, []string{nameStemeDB}},
+	{workload{"airports-private", byOneCommand}, 0, []string{nameBaseline, nameStemeDB}},
 	{workload{"airports-duckdb", inDuckDB}, 0, []string{nameDuckDB}},
 	{workload{"searchable", withoutTable}, 1, []string{nameBaseline, nameStemeDB}},
 	{workload{"tenfold-1", multiplied(1)}, 1, []string{nameStemeDB}},
@@ -56,7 +56,7 @@ func ofCopies(copies int, label string) metric {
 }
 
 func (t *turn) stemectl() airports.Stemectl {
-	s := airports.Stemectl{Program: t.cluster.stemectl, Dir: t.dir, Ages: t.cluster.name == nameBaseline}
+	s := airports.Stemectl{Program: t.cluster.stemectl, Dir: t.dir}
 	if len(t.cluster.nodes) > 0 {
 		s.URL = t.cluster.nodes[0].url
 	}

@@ -44,7 +44,7 @@ func TestBothVersionsLoadTheSameAirports(t *testing.T) {
 	flags := []string{"-only=airports,searchable,tenfold", "-rounds=1", "-data=" + inventedAirports(t), "-dir=" + t.TempDir()}
 	wanted := []string{
 		"| claims | 24.0 | 24.0 |", "| 1 × the rows: claims | 24.0 |", "| 10 × the rows: claims | 240 |",
-		"at most 0.7 × version " + versions.Previous.Name + ", " + airportsWhole.label,
+		"| " + airportsPrivate.label + " | at most 1 × version " + versions.Previous.Name + " |",
 	}
 	for _, g := range goals {
 		if g.metric.table != tableSpeed {

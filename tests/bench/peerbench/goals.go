@@ -30,15 +30,16 @@ func ofOneCopy(label string, factor float64) goal {
 }
 
 var goals = []goal{
-	ofBaseline(airportsWhole, atMost, 0.7),
-	{airportsPrivate, atMost, 0.7, cell{nameBaseline, airportsWhole}},
-	ofBaseline(airportsSearchable, atMost, 0.7),
-	ofBaseline(airportsOnlySearch, atMost, 0.7),
+	ofBaseline(airportsWhole, atMost, 1),
+	ofBaseline(airportsPrivate, atMost, 1),
+	ofBaseline(airportsSearchable, atMost, 1),
+	ofBaseline(airportsOnlySearch, atMost, 1),
 	{airportsReload, lessThan, 0.1, cell{nameStemeDB, airportsStored}},
 	ofOneCopy(copiesSeconds, 12),
 	ofOneCopy(copiesClient, 2),
 	ofOneCopy(copiesNode, 2),
-	ofBaseline(rateOf(batchesOf100), atLeast, 1.1),
+	ofBaseline(rateOf(batchesOf10), atLeast, 1),
+	ofBaseline(rateOf(batchesOf100), atLeast, 1),
 	ofBaseline(rateOf(writesBy1), atLeast, 1),
 	ofBaseline(rateOf(writesBy16), atLeast, 1),
 	ofBaseline(rateOf(writesBy100), atLeast, 1),

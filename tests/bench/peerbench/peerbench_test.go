@@ -29,16 +29,17 @@ func shows(out *strings.Builder, want string) bool {
 }
 
 func TestGoalsAreJudgedByRatiosOfMedians(t *testing.T) {
-	r := report{systems: []system{{name: nameEtcd, title: "etcd 3"}, {name: nameBaseline, title: "0.3"}, {name: nameStemeDB, title: "StemeDB"}}}
+	r := report{systems: []system{{name: nameEtcd, title: "etcd 3"}, {name: nameBaseline, title: "0.4"}, {name: nameStemeDB, title: "StemeDB"}}}
 	for c, values := range map[cell][]float64{
 		{nameEtcd, rateOf(writesBy1)}:           {1000, 9000, 900},
 		{nameStemeDB, rateOf(writesBy1)}:        {10, 1200, 1300},
 		{nameBaseline, rateOf(writesBy1)}:       {1000, 1200, 1300},
 		{nameBaseline, rateOf(batchesOf100)}:    {1000},
-		{nameStemeDB, rateOf(batchesOf100)}:     {1090},
+		{nameStemeDB, rateOf(batchesOf100)}:     {990},
 		{nameStemeDB, rateOf(batchesOf10)}:      {5000},
 		{nameBaseline, airportsWhole}:           {40},
-		{nameStemeDB, airportsWhole}:            {30},
+		{nameStemeDB, airportsWhole}:            {42},
+		{nameBaseline, airportsPrivate}:         {40},
 		{nameStemeDB, airportsPrivate}:          {20},
 		{nameStemeDB, airportsStored}:           {20},
 		{nameStemeDB, airportsReload}:           {2},
@@ -55,14 +56,14 @@ func TestGoalsAreJudgedByRatiosOfMedians(t *testing.T) {
 	r.print(&out)
 	for _, want := range []string{
 		"| writes, 1 client (per second) | 1,000 | 1,200 | 1,200 | 1.20 | 1.00 |",
-		"| at least 1 × 0.3 | 1.000 × | 0.01 to 1.00 | met |",
-		"| at least 1.1 × 0.3 | 1.090 × | 1.09 to 1.09 | **missed** |",
-		"| at most 0.7 × 0.3 | 0.750 × | 0.75 to 0.75 | **missed** |",
-		"| at most 0.7 × 0.3, " + airportsWhole.label + " | 0.500 × | 0.50 to 0.50 | met |",
+		"| at least 1 × 0.4 | 1.000 × | 0.01 to 1.00 | met |",
+		"| at least 1 × 0.4 | 0.990 × | 0.99 to 0.99 | **missed** |",
+		"| at most 1 × 0.4 | 1.050 × | 1.05 to 1.05 | **missed** |",
+		"| " + airportsPrivate.label + " | at most 1 × 0.4 | 0.500 × | 0.50 to 0.50 | met |",
 		"| less than 0.1 × StemeDB, the first load (s) | 0.100 × | 0.10 to 0.10 | **missed** |",
 		"| at most 2 × StemeDB, 1 × the rows: peak memory of the node (MiB) | 2.000 × | 2.00 to 2.00 | met |",
 		"| records in batches of 10 (per second) | – | – | 5,000 | – | – |",
-		"| the airports on one node | 0.3 | StemeDB | ratio to 0.3 |",
+		"| the airports on one node | 0.4 | StemeDB | ratio to 0.4 |",
 		"| StemeDB | 2.0 |",
 	} {
 		if !shows(&out, want) {
