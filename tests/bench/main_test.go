@@ -19,6 +19,8 @@ func TestCommandLinesThatMeasureNothing(t *testing.T) {
 		"peers -only reads write": {2, `unexpected argument "write"`},
 		"peers -nodes 2":          {2, "must be 1 or 3"},
 		"cluster -only all":       {2, "-only all"},
+		"catch-up -by post":       {2, "give log, snapshot or both"},
+		"catch-up -mbit 0":        {2, "-mbit at least"},
 		"data":                    {2, "-into"},
 		"data airport":            {2, "not one of the sets airports,"},
 		"table":                   {2, "-data"},
