@@ -71,6 +71,8 @@ func putBack(_ context.Context, s *storm, n *node, _ Event) error {
 			return err
 		}
 		defer s.work.restoring.Unlock()
+		s.load.heavy.RLock()
+		defer s.load.heavy.RUnlock()
 		return persistently(ctx, "restore "+b.Path, func(ctx context.Context) error {
 			_, err := s.stemectl(ctx, s.nodes, "restore", b.Path, "--yes")
 			return err

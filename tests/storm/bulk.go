@@ -159,30 +159,38 @@ func (b *bulk) note(name string, claims []*assertion.Assertion) *batch {
 // on until all are acknowledged, and without, until some may have been stored.
 func (b *bulk) send(ctx context.Context, sent *batch, claims []*assertion.Assertion, retry bool) error {
 	return b.insist(ctx, "store "+sent.name, func(ctx context.Context, n *node) error {
-		answer, err := n.db.AssertBatch(ctx, claims[sent.acked:])
-		if err != nil {
-			sent.failures++
-		}
-		if answer == nil {
-			return &finalError{err}
-		}
-		for _, r := range answer.Results {
-			if r.Status != v1.StatusCreated && r.Status != v1.StatusExists {
-				return &finalError{fmt.Errorf("%s answers line %d with %s %s %s", n.Name, sent.acked+r.Line, r.Status, r.Code, r.Detail)}
-			}
-		}
-		if len(answer.Results) > 0 {
-			sent.acked, sent.index = sent.acked+len(answer.Results), answer.Index
-		}
-		if retry || refused(err) || untouched(err) {
+		err := sent.sendRest(ctx, n, claims)
+		if _, final := errors.AsType[*finalError](err); final || retry || refused(err) || untouched(err) {
 			return err
 		}
 		return nil
 	})
 }
 
+// sendRest sends a node those of the batch's claims that are not acknowledged yet, once.
+func (b *batch) sendRest(ctx context.Context, n *node, claims []*assertion.Assertion) error {
+	answer, err := n.db.AssertBatch(ctx, claims[b.acked:])
+	if err != nil {
+		b.failures++
+	}
+	if answer == nil {
+		return &finalError{err}
+	}
+	for _, r := range answer.Results {
+		if r.Status != v1.StatusCreated && r.Status != v1.StatusExists {
+			return &finalError{fmt.Errorf("%s answers line %d with %s %s %s", n.Name, b.acked+r.Line, r.Status, r.Code, r.Detail)}
+		}
+	}
+	if len(answer.Results) > 0 {
+		b.acked, b.index = b.acked+len(answer.Results), answer.Index
+	}
+	return err
+}
+
 // insist sends a request to one node after another, leader or not, until it succeeds or is refused.
 func (b *bulk) insist(ctx context.Context, what string, try func(context.Context, *node) error) error {
+	b.load.heavy.RLock()
+	defer b.load.heavy.RUnlock()
 	return within(ctx, toolFactor*patience, bulkTryTime, what, func(ctx context.Context) error {
 		n := b.load.anyNode()
 		err := try(ctx, n)

@@ -38,9 +38,9 @@
 // the members changed. The one exception is that any number of nodes may be away as long as
 // none has lost data. Then no write succeeds, and no earlier write is lost.
 //
-// Half of the faults are in the network, which is a relay (tests/testkit/relay). They
-// cut, delay, lose or reorder some kinds of messages on some links (links.go), or aim at an
-// election, a transfer or a snapshot (aimed.go). Any number of links may be hit, so the
+// Half of the faults are in the network, which is a relay (tests/testkit/relay). Apart from the
+// trials below, they cut, delay, lose or reorder some kinds of messages on some links (links.go),
+// or aim at an election, a transfer or a snapshot (aimed.go). Any number of links may be hit, so the
 // cluster need not make progress meanwhile. Each of these faults ends by itself within
 // seconds; the next event either overlaps it or waits for its end. The network is left alone
 // where docs/design/guarantees.md assumes that members hear of each other: while a node returns with an
@@ -57,6 +57,26 @@
 //   - bad-snapshot: a snapshot that a follower needs breaks off or stalls.
 //
 // The planner (Plan) is pure, knows the model, and draws nothing outside it.
+//
+// # Trials of service and health
+//
+// About a fifth of the faults are trials (trial.go). A trial has several steps, begins when all nodes
+// are well, and leaves a majority connected, however slowly. Meanwhile the bulk rests and the other
+// clients slow down, so that new writes take far less than half of a link. A slow link carries 1 to
+// 20 Mbit/s, and has a round trip of up to 200 ms.
+//
+//   - slow-link: the links of one node, or all links, are slow. Then any voter is killed.
+//   - slow-return: a follower misses 1 to 2 MB and returns over a slow link. At once, so many others
+//     stop that no write succeeds without it.
+//   - kill-when-healthy: a follower misses 3 MB and returns over the slowest link. Another voter is
+//     killed as soon as the cluster is called healthy.
+//   - broken-catch-up, broken-snapshot: the leader, the receiver or another voter is killed or paused
+//     when a third of the log or of the snapshot is sent. Writes then depend on the receiver.
+//   - long-cut: a node is cut off until it says that it is not ready.
+//   - new-address: a node returns at another IP address, and writes then depend on it.
+//   - slow-disk: a node's disk is frozen again and again, for up to 900 ms at a time.
+//
+// The last lines of a storm count its trials. To run nothing else, name them in KINDS.
 //
 // # What must hold
 //
@@ -81,11 +101,19 @@
 //     `stemectl cluster status` and `stemectl doctor` find nothing that fails.
 //   - The cluster heals: once the network has healed and a majority is well, writes go on
 //     and every node that is back catches up, within a bound and without an operator.
+//   - Service returns: during a trial, a write succeeds within 30 s of the last change, plus 25
+//     round trips and 2.5 times what the link needs for the bytes that a node lacks (promises.go).
+//   - Health is true: during a trial, no node says for ten seconds that it is ready without answering
+//     a default read. Ten seconds after a node was cut off it is not ready, and ten seconds after a
+//     voter was killed the cluster is not called healthy. A cluster that is called healthy with a
+//     voter to spare takes a write within ten seconds of the kill of a voter, or within twenty of the
+//     change before it.
 //
 // # Adding a fault
 //
 // Add a line to the table in faults.go with the fault's name, its effect on the node, and the
 // functions that cause and repair it. The effect tells the planner when it may draw the fault.
+// A trial is one function, which asTrial wraps.
 //
 // # What it must never do
 //

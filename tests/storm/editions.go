@@ -77,6 +77,8 @@ func (e *editions) turn(ctx context.Context, turn int, life time.Duration) error
 
 // run reports whether stemectl has succeeded. With a life other than 0, it is killed after that time.
 func (e *editions) run(ctx context.Context, life time.Duration, args ...string) bool {
+	e.load.heavy.RLock()
+	defer e.load.heavy.RUnlock()
 	if e.runs.Add(1); life > 0 {
 		var kill context.CancelFunc
 		ctx, kill = context.WithTimeout(ctx, life)

@@ -18,13 +18,17 @@ type fault struct {
 	effect effect
 	// disk says that the node's data must lie on a disk of its own.
 	disk bool
-	// network says that it happens in the relay. It ends by itself, after Event.Lasts at the latest.
+	// network says that it happens in the relay. Unless it is a trial, it ends by itself after
+	// Event.Lasts at the latest.
 	network bool
 	// aimed says that a network fault waits for a certain moment and ends soon after it. That
 	// moment only comes if the cluster can do without one more node.
 	aimed bool
 	// alone says that the network must be well from before the fault until it is repaired.
 	alone bool
+	// trial says that it has several steps, and is over when cause returns. It needs a cluster in
+	// which all nodes are well.
+	trial bool
 	// cause lets it happen. repair ends it, and returns when the node is well again or,
 	// if it was only away, about to be; nil if the effect says that there is nothing to
 	// end.
@@ -67,6 +71,15 @@ var faults = []fault{
 	{name: "late-transfer", network: true, cause: lateTransfer},
 	{name: "late-votes", network: true, aimed: true, cause: lateVotes},
 	{name: "bad-snapshot", network: true, aimed: true, cause: badSnapshot},
+
+	{name: "slow-link", network: true, trial: true, cause: asTrial(slowLink)},
+	{name: "slow-return", network: true, trial: true, cause: asTrial(slowReturn)},
+	{name: "kill-when-healthy", network: true, trial: true, cause: asTrial(killWhenHealthy)},
+	{name: "broken-catch-up", network: true, trial: true, cause: brokenTransfer(false)},
+	{name: "broken-snapshot", network: true, trial: true, cause: brokenTransfer(true)},
+	{name: "long-cut", network: true, trial: true, cause: asTrial(longCut)},
+	{name: "new-address", network: true, trial: true, cause: asTrial(newAddress)},
+	{name: "slow-disk", disk: true, trial: true, cause: asTrial(slowDisk)},
 }
 
 // Kinds are the names of all kinds of faults.

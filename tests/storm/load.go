@@ -26,6 +26,8 @@ const (
 	readers = 3
 	// perClient is how often one of them asks in a second.
 	perClient = 12
+	// perCalmClient is the same during a trial. All writes together then need about a tenth of the slowest link.
+	perCalmClient = 2
 	// tryTime is how long a client waits for an answer.
 	tryTime = time.Second
 	// tries is how often a client sends a claim whose outcome it does not know.
@@ -46,6 +48,9 @@ type load struct {
 	cancel context.CancelFunc
 	all    sync.WaitGroup
 	liked  [writers + readers]*node // the node that answered a client last
+	paces  []*rate.Limiter
+	// heavy is locked for reading by whoever writes more than a slow link carries, and for writing by a trial.
+	heavy sync.RWMutex
 
 	mu   sync.Mutex
 	errs []error
@@ -65,6 +70,7 @@ func startLoad(ctx context.Context, name string, nodes []*node) (*load, error) {
 			step = l.read
 		}
 		pace := rate.NewLimiter(perClient, 1)
+		l.paces = append(l.paces, pace)
 		l.all.Go(func() {
 			for pace.Wait(ctx) == nil {
 				step(ctx, id)
@@ -72,6 +78,13 @@ func startLoad(ctx context.Context, name string, nodes []*node) (*load, error) {
 		})
 	}
 	return l, nil
+}
+
+// pace sets how often each client asks in a second.
+func (l *load) pace(perSecond rate.Limit) {
+	for _, pace := range l.paces {
+		pace.SetLimit(perSecond)
+	}
 }
 
 func (l *load) stop() {
@@ -132,38 +145,50 @@ func (l *load) write(ctx context.Context, id int) {
 	if rand.IntN(8) == 0 {
 		number = max(number-rand.Int64N(history.PerSubject), 0)
 	}
+	for range tries {
+		n := l.pick(id)
+		try, cancel := context.WithTimeout(ctx, tryTime)
+		err := l.state(try, id, n, number)
+		cancel()
+		l.answered(id, n, err)
+		if err == nil || refused(err) || ctx.Err() != nil {
+			return
+		}
+	}
+}
+
+// probe states a new claim at a node, as one more client who has more patience.
+func (l *load) probe(ctx context.Context, n *node) error {
+	ctx, cancel := context.WithTimeout(ctx, probeTime)
+	defer cancel()
+	if err := l.state(ctx, writers+readers, n, l.next.Add(1)-1); err != nil {
+		return fmt.Errorf("%s: %w", n.Name, err)
+	}
+	return nil
+}
+
+// state sends the claim with a number once, and records what the client was told.
+func (l *load) state(ctx context.Context, id int, n *node, number int64) error {
 	claim, err := l.claim(number)
 	if err != nil {
 		l.fail("make claim %d: %w", number, err)
-		return
+		return err
 	}
-	subject, bit := l.subject(number), int(number%history.PerSubject)
-	for range tries {
-		n, begun := l.pick(id), time.Now()
-		try, cancel := context.WithTimeout(ctx, tryTime)
-		answer, err := n.db.Assert(try, claim)
-		cancel()
-		l.answered(id, n, err)
-		switch {
-		case err == nil && answer.Status == v1.StatusCreated:
-			l.h.Wrote(id, subject, bit, begun, history.Created, answer.Index)
-			return
-		case err == nil && answer.Status == v1.StatusExists:
-			l.h.Wrote(id, subject, bit, begun, history.Exists, answer.Index)
-			return
-		case err == nil:
-			l.fail("%s answers claim %d with %+v", n.Name, number, answer)
-			return
-		case refused(err):
-			l.fail("%s refuses claim %d: %w", n.Name, number, err)
-			return
-		case !untouched(err):
-			l.h.Wrote(id, subject, bit, begun, history.Unknown, 0)
-		}
-		if ctx.Err() != nil {
-			return
-		}
+	subject, bit, begun := l.subject(number), int(number%history.PerSubject), time.Now()
+	answer, err := n.db.Assert(ctx, claim)
+	switch {
+	case err == nil && answer.Status == v1.StatusCreated:
+		l.h.Wrote(id, subject, bit, begun, history.Created, answer.Index)
+	case err == nil && answer.Status == v1.StatusExists:
+		l.h.Wrote(id, subject, bit, begun, history.Exists, answer.Index)
+	case err == nil:
+		l.fail("%s answers claim %d with %+v", n.Name, number, answer)
+	case refused(err):
+		l.fail("%s refuses claim %d: %w", n.Name, number, err)
+	case !untouched(err):
+		l.h.Wrote(id, subject, bit, begun, history.Unknown, 0)
 	}
+	return err
 }
 
 // refused tells whether a node has said for good that it does not do what was asked.

@@ -25,16 +25,26 @@ type network struct {
 // connect makes the nodes reach each other through a relay.
 func (s *storm) connect() (err error) {
 	var nodes []relay.Node
-	var join []string
 	for i, n := range s.nodes {
 		nodes = append(nodes, relay.Node{ClusterPort: s.blocks[i].ClusterPort(), GossipPort: s.blocks[i].GossipPort(), PID: n.process})
-		join = append(join, nodes[i].Addr())
+		n.Settings["advertise-addr"] = relay.Host
+	}
+	if s.net.Network, err = relay.Start(nodes); err != nil {
+		return err
+	}
+	s.listAddresses()
+	return nil
+}
+
+// listAddresses gives every node the current addresses of all slots, for its next start.
+func (s *storm) listAddresses() {
+	var join []string
+	for _, n := range s.nodes {
+		join = append(join, s.net.Addr(n.number))
 	}
 	for _, n := range s.nodes {
-		n.Settings["advertise-addr"], n.Settings["join"] = relay.Host, strings.Join(join, ",")
+		n.Settings["join"] = strings.Join(join, ",")
 	}
-	s.net.Network, err = relay.Start(nodes)
-	return err
 }
 
 // err returns what the relay has seen that must never happen.

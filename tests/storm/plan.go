@@ -174,6 +174,9 @@ func (p *planner) strike(d *deck) bool {
 
 // admits tells whether a fault may strike a node now.
 func (p *planner) admits(f fault, node int, outage bool) bool {
+	if f.trial && len(p.struck) > 0 {
+		return false
+	}
 	for _, other := range p.struck {
 		if other.alone && f.network {
 			return false
@@ -188,6 +191,7 @@ func (p *planner) event(f fault, node int) Event {
 	overlapped := len(p.plan) > 0 && p.plan[len(p.plan)-1].Overlaps
 	e := Event{Fault: f.name, Node: node, Leads: f.canLead() && p.now.writable() && !overlapped && p.rng.IntN(2) == 0}
 	switch {
+	case f.trial:
 	case f.aimed:
 		e.Lasts, e.Overlaps = aimedFault, p.rng.IntN(4) == 0
 	case f.network:

@@ -66,6 +66,9 @@ func TestNoPlanLeavesTheModel(t *testing.T) {
 				if kindOf(e.Fault).network && len(aged) > 0 {
 					t.Fatalf("event %d disturbs the network while a node has an older copy: %v", i, plan)
 				}
+				if kindOf(e.Fault).trial && (len(struck) > 0 || e.Overlaps) {
+					t.Fatalf("event %d is a trial that does not have a well cluster to itself: %v", i, plan)
+				}
 				of := kindOf(e.Fault).effect
 				if member[e.Node] == (of == joins) {
 					t.Fatalf("event %d: a newcomer must be new, and nobody else: %v", i, plan)
@@ -119,7 +122,7 @@ func TestHalfOfTheFaultsAreInTheNetworkAndProgressIsCheckedAfterThem(t *testing.
 				continue
 			}
 			inNetwork++
-			if e.Lasts <= 0 || e.Overlaps == (e.Writes > 0) {
+			if !kindOf(e.Fault).trial && (e.Lasts <= 0 || e.Overlaps == (e.Writes > 0)) {
 				t.Fatalf("%v: a network fault must end, and be followed by writes unless the next event overlaps it", e)
 			}
 		}

@@ -69,12 +69,17 @@ func (o Options) Repeat() string {
 // summarize says what the storm has done, and how it has ended.
 func (s *storm) summarize(failure error) {
 	verdict, inNetwork, claims, reads := "passed", 0, 0, 0
+	trials, ofKind := 0, map[string]int{}
 	if failure != nil {
 		verdict = "FAILED"
 	}
 	for _, e := range s.faults {
 		if kindOf(e.Fault).network {
 			inNetwork++
+		}
+		if kindOf(e.Fault).trial {
+			trials++
+			ofKind[e.Fault]++
 		}
 	}
 	if s.load != nil {
@@ -88,8 +93,13 @@ func (s *storm) summarize(failure error) {
 	if s.net.Network != nil {
 		s.say("messages that were delayed or lost: %s", s.net.disturbed())
 	}
-	s.say("%s: seed %d, %d nodes, %s: %d faults, %d of them in the network; %d acknowledged claims, %d linearizable reads",
-		verdict, s.Seed, s.Nodes, s.LogStore, len(s.faults), inNetwork, claims, reads)
+	for _, name := range Kinds() {
+		if ofKind[name] > 0 {
+			s.say("trials of the kind %s: %d", name, ofKind[name])
+		}
+	}
+	s.say("%s: seed %d, %d nodes, %s: %d faults, %d of them in the network and %d trials of service and health; %d acknowledged claims, %d linearizable reads",
+		verdict, s.Seed, s.Nodes, s.LogStore, len(s.faults), inNetwork, trials, claims, reads)
 }
 
 // weather starts the cluster, goes through the plan under load, and judges.
@@ -151,7 +161,7 @@ func (s *storm) step(ctx context.Context, e Event) error {
 			return err
 		}
 	}
-	if e.Fault != repair {
+	if e.Fault != repair && !f.trial {
 		s.bulk.before(ctx, len(s.faults), e.Chance, s.loads.cue.give(len(s.faults)))
 	}
 	behind := s.now.of[e.Node] == outdated

@@ -243,7 +243,12 @@ func (s *storm) close() error {
 // again what ended by itself, as a service manager does. It is for the goroutine
 // that makes the faults.
 func (s *storm) until(ctx context.Context, what string, condition func(ctx context.Context) error) error {
-	return eventually(ctx, what, func(ctx context.Context) error {
+	return s.untilWithin(ctx, patience, what, condition)
+}
+
+// untilWithin is until with another bound.
+func (s *storm) untilWithin(ctx context.Context, total time.Duration, what string, condition func(ctx context.Context) error) error {
+	return within(ctx, total, lookTime, what, func(ctx context.Context) error {
 		if err := s.net.err(); err != nil {
 			return &finalError{err}
 		}

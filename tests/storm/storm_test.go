@@ -17,13 +17,15 @@ func inCI() bool { return os.Getenv("CI") != "" }
 // shortStorms are the storms of `make test`. Their seeds are fixed, and together they have
 // every kind of fault. `make storm` draws new seeds.
 var shortStorms = []Options{
-	{Seed: 1, Faults: 16, KeyClaims: 600, Nodes: 3, LogStore: "boltdb", Kinds: []string{
-		"kill", "stop", "add", "remove", "backup", "power-cut", "hung-disk", "damaged-blocks",
-		"isolation", "one-way-cut", "partial-cut", "delay", "loss", "late-transfer", "late-votes", "bad-snapshot",
+	{Seed: 1, Faults: 19, KeyClaims: 600, Nodes: 3, LogStore: "boltdb", Kinds: []string{
+		"kill", "stop", "add", "remove", "backup", "power-cut", "hung-disk", "damaged-blocks", "slow-disk",
+		"isolation", "one-way-cut", "delay", "loss", "late-transfer", "late-votes", "bad-snapshot",
+		"slow-return", "broken-snapshot", "new-address",
 	}},
-	{Seed: 2, Faults: 18, KeyClaims: 600, Nodes: 5, LogStore: "wal", Kinds: []string{
+	{Seed: 2, Faults: 19, KeyClaims: 600, Nodes: 5, LogStore: "wal", Kinds: []string{
 		"pause", "transfer", "snapshot", "replace", "restore", "power-cut", "full-disk", "emptied-disk", "older-copy",
 		"partition", "partial-cut", "stall", "reordering", "bad-election", "late-votes",
+		"slow-link", "kill-when-healthy", "broken-catch-up", "long-cut",
 	}},
 }
 
