@@ -29,7 +29,7 @@ const (
 	giveUpAfter = 3
 	lookAgain   = 100 * time.Millisecond
 	// inBatch is how many claims of ballast a request has.
-	inBatch = 100
+	inBatch = 30
 )
 
 // plan is what all ways to catch up have in common.
@@ -46,7 +46,12 @@ func (p plan) measure(ctx context.Context, way string) (r result, err error) {
 		settings["trailing-logs"] = "1"
 	}
 	c := &cluster{}
-	defer func() { err = errors.Join(err, c.close()) }()
+	defer func() {
+		err = errors.Join(err, c.close())
+		if err != nil {
+			err = fmt.Errorf("%w\nthe nodes have logged:\n%s", err, &c.log.text)
+		}
+	}()
 	setUp, cancel := context.WithTimeout(ctx, setUpTime)
 	defer cancel()
 	if err := c.start(setUp, p, settings); err != nil {
@@ -103,9 +108,25 @@ type cluster struct {
 	network *relay.Network
 	db      *client.Client // its endpoints are in the order of the nodes
 
+	log nodeLog
+
 	starting sync.Mutex // guards pids
 	pids     [voters]int
 }
+
+// nodeLog keeps the errors that the nodes log. A stopped follower causes many, so only a failure shows them.
+type nodeLog struct {
+	mu   sync.Mutex
+	text strings.Builder
+}
+
+func (l *nodeLog) Write(p []byte) (int, error) {
+	l.mu.Lock()
+	defer l.mu.Unlock()
+	return l.text.Write(p)
+}
+
+func (l *nodeLog) Close() error { return nil }
 
 func (c *cluster) start(ctx context.Context, p plan, settings map[string]string) (err error) {
 	if c.dir, err = os.MkdirTemp(p.dir, "stemedb-catch-up-"); err != nil {
@@ -127,7 +148,7 @@ func (c *cluster) start(ctx context.Context, p plan, settings map[string]string)
 	settings["join"] = strings.Join(join, ",")
 	c.nodes, err = localcluster.New(localcluster.Options{
 		Binary: p.server, Dir: c.dir, Ports: ports, Settings: settings, Env: localcluster.CleanEnv(),
-		Output: func(*localcluster.Node) io.WriteCloser { return localcluster.StandardError{} },
+		Output: func(*localcluster.Node) io.WriteCloser { return &c.log },
 	})
 	if err != nil {
 		return err
