@@ -65,11 +65,12 @@
 // clients slow down, so that new writes take far less than half of a link. A slow link carries 1 to
 // 20 Mbit/s, and has a round trip of up to 200 ms.
 //
-//   - slow-link: the links of one node, or all links, are slow. Then any voter is killed.
+//   - slow-link: the links of one node, or all links, are slow. Then as many voters are killed as the
+//     cluster says it can lose.
 //   - slow-return: a follower misses 1 to 2 MB and returns over a slow link. At once, so many others
 //     stop that no write succeeds without it.
-//   - kill-when-healthy: a follower misses 3 MB and returns over the slowest link. Another voter is
-//     killed as soon as the cluster is called healthy.
+//   - kill-when-healthy: a follower misses 3 MB and returns over the slowest link. That many others
+//     are killed as soon as the cluster is called healthy.
 //   - broken-catch-up, broken-snapshot: the leader, the receiver or another voter is killed or paused
 //     when a third of the log or of the snapshot is sent. Writes then depend on the receiver.
 //   - long-cut: a node is cut off until it says that it is not ready.

@@ -64,7 +64,7 @@ func (t tolerance) check(begun time.Time) error {
 	if begun.Sub(t.killed) <= failoverTime || begun.Sub(t.changed) <= truthTime+failoverTime {
 		return nil
 	}
-	return fmt.Errorf("%w: the cluster was called healthy with a voter to spare, but takes no write %v after one was killed",
+	return fmt.Errorf("%w: the cluster was called healthy with voters to spare, but takes no write %v after they were killed",
 		ErrFalseHealth, begun.Sub(t.killed).Round(time.Second))
 }
 

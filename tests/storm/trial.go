@@ -32,6 +32,7 @@ type trial struct {
 
 	lasts context.Context  // ends with the trial
 	away  map[*node]action // what brings each node back
+	spare int              // how many voters may be lost, as the cluster said when it was last called healthy
 
 	slowed   *node // the node whose links are slow, if any
 	link     relay.Link
@@ -264,17 +265,23 @@ func (t *trial) healthy(ctx context.Context) error {
 	ctx, cancel := context.WithTimeout(ctx, probeTime)
 	defer cancel()
 	health, err := t.present()[0].db.Autopilot(ctx)
-	if err == nil && (!health.Healthy || health.FailureTolerance < 1) {
-		err = fmt.Errorf("the leader reports %+v", *health)
+	if err != nil {
+		return err
 	}
-	return err
+	if !health.Healthy || health.FailureTolerance < 1 {
+		return fmt.Errorf("the leader reports %+v", *health)
+	}
+	t.spare = health.FailureTolerance
+	return nil
 }
 
-// loseVoter kills any voter but some, in a cluster that has just been called healthy, and requires a write.
-func (t *trial) loseVoter(ctx context.Context, but ...*node) error {
+// loseVoters kills as many voters as the cluster has just said it can lose, any but some, and requires a write.
+func (t *trial) loseVoters(ctx context.Context, but ...*node) error {
 	claim := tolerance{changed: t.lastChange()}
-	if err := t.takeAway(ctx, t.anyOf(t.present(but...)), killed); err != nil {
-		return err
+	for range t.spare {
+		if err := t.takeAway(ctx, t.anyOf(t.present(but...)), killed); err != nil {
+			return err
+		}
 	}
 	claim.killed = time.Now()
 	return t.await(ctx, "a write succeeds", claim.check, t.write)

@@ -21,7 +21,7 @@ const (
 )
 
 // slowLink makes the links of a node, or all links, slow and distant. The cluster must go on
-// serving, be called healthy, and then bear the loss of any voter.
+// serving, be called healthy, and then bear the loss of as many voters as it says.
 func slowLink(ctx context.Context, t *trial, n *node) error {
 	link, slowed := t.anyLink(), []*node{n}
 	if t.IntN(2) == 0 {
@@ -36,7 +36,7 @@ func slowLink(ctx context.Context, t *trial, n *node) error {
 	if err := t.expect(ctx, "the cluster is called healthy", t.healthy); err != nil {
 		return err
 	}
-	return t.loseVoter(ctx)
+	return t.loseVoters(ctx)
 }
 
 // expectService requires some writes, and a read from a node.

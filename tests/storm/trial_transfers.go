@@ -45,7 +45,7 @@ func slowReturn(ctx context.Context, t *trial, n *node) error {
 }
 
 // killWhenHealthy brings a follower back over a link that needs longer than any failover, and kills
-// another voter as soon as the cluster is called healthy. To save time, the link gets fast once the
+// other voters as soon as the cluster is called healthy. To save time, the link gets fast once the
 // cluster has told the truth for a while.
 func killWhenHealthy(ctx context.Context, t *trial, n *node) error {
 	follower, err := t.leaveBehind(ctx, n, 3*megabyte, false)
@@ -73,7 +73,7 @@ func killWhenHealthy(ctx context.Context, t *trial, n *node) error {
 	if err != nil {
 		return err
 	}
-	return t.loseVoter(ctx, follower)
+	return t.loseVoters(ctx, follower)
 }
 
 // brokenTransfer kills or pauses the leader, the receiver or another voter in the middle of a
