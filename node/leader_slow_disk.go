@@ -1,7 +1,9 @@
 package node
 
 import (
+	"context"
 	"fmt"
+	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -70,14 +72,25 @@ func (n *Node) watchSyncs() {
 	}
 }
 
-// yieldToFasterDisk hands over. An attempt that has caused an election counts, whoever won it.
+// yieldToFasterDisk hands over. An attempt that causes an election counts, whoever wins it. It counts
+// from the moment that this node steps down, since its disk may keep it from hearing the result for
+// longer than the next leader's patience lasts.
 func (n *Node) yieldToFasterDisk(heir raft.Server, own time.Duration) {
 	term := n.raft.CurrentTerm()
+	attempt, ended := context.WithCancel(n.ctx)
+	var watch sync.WaitGroup
+	watch.Go(func() {
+		for n.leadsIn(term) == nil && attempt.Err() == nil {
+			_ = timing.Sleep(attempt, routeRetry) // the loop looks at the context
+		}
+		if n.leadsIn(term) != nil {
+			n.syncs.voters.HandedOver(time.Now())
+		}
+	})
 	its, _ := n.syncs.voters.Last(string(heir.ID))
 	n.handOver(heir, fmt.Sprintf("this node's syncs take %v, and those of %s %v", own.Round(time.Millisecond), identity.NameOf(heir.ID), its.Round(time.Microsecond)))
-	if n.leadsIn(term) != nil {
-		n.syncs.voters.HandedOver(time.Now())
-	}
+	ended()
+	watch.Wait()
 	n.syncs.voters.Reset()
 }
 
