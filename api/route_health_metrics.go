@@ -45,7 +45,7 @@ func readyzRoute() route {
 	return route{
 		method: http.MethodGet, path: "/readyz", access: auth.Probe, handler: (*Server).readyz,
 		id: "readyz", tag: tagOperations, summary: "Should the node receive requests",
-		description: "Recovered, a member, digest in agreement, not far behind, its own key and the root key in the log. A ready node needs no leader. When not ready, the problem's `checks` say why.",
+		description: "Recovered, a member, digest in agreement, its own key and the root key in the log, and able to answer default reads. A node stays ready through an election, but fails within ten seconds when it is cut off from the leader or far behind. When not ready, the problem's `checks` say why.",
 		params: []paramDoc{{in: inQuery, name: "verbose", schema: `{"type":"string","enum":["","true","1"]}`, example: "true",
 			description: "Lists every check, not only those that fail."},
 			{in: inQuery, name: "search", schema: `{"type":"string","enum":["","true","1"]}`,

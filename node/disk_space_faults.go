@@ -168,12 +168,12 @@ func (n *Node) tooFewWithSpace(seen map[string]gossip.Member) error {
 }
 
 // voterDisk is the state of a member's disk: this node's own as it is, another's
-// as gossip has it. That of a node which is not alive is unavailable.
+// as gossip has it. That of a node which neither raft nor gossip reaches is unavailable.
 func (n *Node) voterDisk(id string, seen map[string]gossip.Member) uint8 {
 	switch member := seen[id]; {
 	case id == n.member:
 		return n.diskState()
-	case member.State != gossip.Alive:
+	case member.State != gossip.Alive && !n.answers(id):
 		return gossip.DiskUnavailable
 	default:
 		return member.Disk

@@ -19,7 +19,8 @@
 //
 // The packages below this one store the raft log (raftlog), say how much of it followers need
 // (catchup), watch the disk (disk), identify and lock a data directory (identity, datadir), make and
-// restore backups (backup, recovery), and do the leader's background work (jobs).
+// restore backups (backup, recovery), do the leader's background work (jobs), and measure lag and
+// judge the members (health).
 //
 // # What it owns
 //
@@ -34,6 +35,9 @@
 //   - The consistency of a read. A linearizable read on any node uses a read index that it shares
 //     with concurrent reads, a read with bounded staleness uses a remembered one, and a local read
 //     uses none. With min_index a client reads its own writes.
+//   - Its health. The node renews a read index every second, and its lag is the age of the newest
+//     one that it has applied. Beyond a limit it is not ready, and refuses reads that need a new
+//     read index. The leader judges the quorum by its heartbeats, and each member by its lag.
 //   - Fast elections. If a follower's connection to the leader ends, and it neither hears from the
 //     leader nor can dial it, it need not wait for raft's heartbeat timeout, provided that a
 //     majority of the voters reports the same. Of those with the longest log, the one with the

@@ -93,7 +93,7 @@ func (n *Node) successor(req MemberRequest) (raft.Server, error) {
 	if target.Suffrage != raft.Voter {
 		return raft.Server{}, fmt.Errorf("%w: %s is a non-voter: promote it first", cluster.ErrMembership, req.NodeID)
 	}
-	if err := n.caughtUp(string(target.ID), readyLag); err != nil && !req.Force {
+	if err := n.caughtUp(string(target.ID)); err != nil && !req.Force {
 		return raft.Server{}, err
 	}
 	if err := errors.Join(n.checkMemberDisk(string(target.ID)), n.rightClock(string(target.ID))); err != nil && !req.Force {

@@ -60,7 +60,7 @@ func (n *Node) watchLeader() {
 	observations := make(chan raft.Observation, 64)
 	observer := raft.NewObserver(observations, false, func(o *raft.Observation) bool {
 		switch o.Data.(type) {
-		case raft.LeaderObservation, raft.RaftState, raft.FailedHeartbeatObservation, raft.ResumedHeartbeatObservation:
+		case raft.LeaderObservation, raft.RaftState:
 			return true
 		}
 		return false
@@ -75,7 +75,6 @@ func (n *Node) watchLeader() {
 		select {
 		case leads := <-n.leadership:
 			endTerm()
-			n.contact.reset()
 			if leads {
 				ctx, cancel := context.WithCancel(n.ctx)
 				endTerm = cancel
@@ -89,17 +88,8 @@ func (n *Node) watchLeader() {
 			}
 			n.leaderWatch.notify()
 		case o := <-observations:
-			switch seen := o.Data.(type) {
-			case raft.LeaderObservation:
-				if seen.LeaderID != "" {
-					n.noteLeader(identity.NameOf(seen.LeaderID))
-				}
-			case raft.FailedHeartbeatObservation:
-				n.contact.failed(string(seen.PeerID), time.Now())
-				continue // nobody waits for this
-			case raft.ResumedHeartbeatObservation:
-				n.contact.resumed(string(seen.PeerID))
-				continue
+			if seen, ok := o.Data.(raft.LeaderObservation); ok && seen.LeaderID != "" {
+				n.noteLeader(identity.NameOf(seen.LeaderID))
 			}
 			n.leaderWatch.notify()
 		case <-n.ctx.Done():

@@ -3,12 +3,15 @@ package node
 import (
 	"context"
 	"fmt"
+	"math"
+	"slices"
 	"time"
 
 	"github.com/hashicorp/raft"
 	autopilot "github.com/hashicorp/raft-autopilot"
 
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/health"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/sync/gossip"
 	"github.com/stemedb/stemedb/transport"
@@ -22,7 +25,7 @@ const autopilotInterval = time.Second
 const readReplica autopilot.NodeType = "read-replica"
 
 // pilot tells raft-autopilot what this leader knows, for one term, and decides
-// with it. A member is dead from when gossip lost it on, and not longer than this
+// with it. A member is dead from when both raft and gossip had lost it, and not longer than this
 // node leads: a new leader has not watched it before.
 type pilot struct {
 	autopilot.StablePromoter
@@ -51,7 +54,7 @@ func (n *Node) runAutopilot(ctx context.Context) {
 // AutopilotConfig implements autopilot.ApplicationIntegration.
 func (p *pilot) AutopilotConfig() *autopilot.Config {
 	return &autopilot.Config{
-		CleanupDeadServers: p.n.cfg.DeadAfter > 0, LastContactThreshold: p.n.contactLimit(), MaxTrailingLogs: promotionLag,
+		CleanupDeadServers: p.n.cfg.DeadAfter > 0, LastContactThreshold: p.n.contactLimit(), MaxTrailingLogs: math.MaxInt64,
 		MinQuorum: uint(p.n.cfg.MinQuorum), ServerStabilizationTime: p.n.cfg.Stabilization,
 	}
 }
@@ -60,17 +63,17 @@ func (p *pilot) AutopilotConfig() *autopilot.Config {
 // where it is asked for.
 func (p *pilot) NotifyState(*autopilot.State) {}
 
-// FetchServerStats implements autopilot.ApplicationIntegration by the reports
-// that arrive anyway.
-func (p *pilot) FetchServerStats(_ context.Context, servers map[raft.ServerID]*autopilot.Server) map[raft.ServerID]*autopilot.ServerStats {
+// FetchServerStats implements autopilot.ApplicationIntegration. The library would judge a member
+// by log entries. It is given this leader's verdict instead: a member is in the leader's term if
+// it is healthy, and otherwise in none.
+func (p *pilot) FetchServerStats(context.Context, map[raft.ServerID]*autopilot.Server) map[raft.ServerID]*autopilot.ServerStats {
 	stats := map[raft.ServerID]*autopilot.ServerStats{}
-	heard := p.n.reports()
-	for id := range servers {
-		if string(id) == p.n.member {
-			stats[id] = &autopilot.ServerStats{LastTerm: p.n.raft.CurrentTerm(), LastIndex: p.n.raft.LastIndex()}
-		} else if r, ok := heard[string(id)]; ok {
-			stats[id] = &autopilot.ServerStats{LastContact: r.age, LastTerm: r.term, LastIndex: r.index}
+	for _, m := range p.n.membersHealth() {
+		verdict := &autopilot.ServerStats{}
+		if m.Problem(p.n.lag.limit) == "" {
+			verdict.LastTerm, verdict.LastIndex = p.n.raft.CurrentTerm(), p.n.raft.LastIndex()
 		}
+		stats[raft.ServerID(m.id)] = verdict
 	}
 	return stats
 }
@@ -78,23 +81,27 @@ func (p *pilot) FetchServerStats(_ context.Context, servers map[raft.ServerID]*a
 // KnownServers implements autopilot.ApplicationIntegration: all members, so that
 // none is taken for one that the node does not know.
 func (p *pilot) KnownServers() map[raft.ServerID]*autopilot.Server {
-	seen, heard := p.n.seen(), p.n.reports()
+	seen := p.n.seen()
 	known := map[raft.ServerID]*autopilot.Server{}
 	for _, s := range p.n.servers() {
 		id := string(s.ID)
-		status := autopilot.NodeFailed
-		switch {
-		case p.n.answers(id, seen, heard):
-			status = autopilot.NodeAlive
-		case seen[id].State == gossip.Left:
-			status = autopilot.NodeLeft
-		}
 		known[s.ID] = &autopilot.Server{
-			ID: s.ID, Name: identity.NameOf(id), Address: s.Address, NodeStatus: status, NodeType: p.nodeType(id, seen), Version: seen[id].Version,
+			ID: s.ID, Name: identity.NameOf(id), Address: s.Address, NodeStatus: nodeStatus(p.n.answers(id), seen[id]), NodeType: p.nodeType(id, seen), Version: seen[id].Version,
 			RaftVersion: int(raft.ProtocolVersionMax), IsLeader: id == p.n.member,
 		}
 	}
 	return known
+}
+
+func nodeStatus(answers bool, seen gossip.Member) autopilot.NodeStatus {
+	switch {
+	case answers:
+		return autopilot.NodeAlive
+	case seen.State == gossip.Left:
+		return autopilot.NodeLeft
+	default:
+		return autopilot.NodeFailed
+	}
 }
 
 func (p *pilot) nodeType(id string, seen map[string]gossip.Member) autopilot.NodeType {
@@ -122,13 +129,13 @@ func (p *pilot) GetNodeTypes(_ *autopilot.Config, s *autopilot.State) map[raft.S
 // an election, where the library would not wait. A voter that was started as a
 // non-voter becomes one, if it answers and the rest keeps a quorum.
 func (p *pilot) CalculatePromotionsAndDemotions(c *autopilot.Config, s *autopilot.State) (changes autopilot.RaftChanges) {
-	now, members, seen := time.Now(), p.n.memberStates(), p.n.seen()
+	now, members := time.Now(), p.n.memberStates()
 	for id, server := range s.Servers {
 		replica := server.Server.NodeType == readReplica
 		switch {
-		case server.State == autopilot.RaftNonVoter && !replica && seen[string(id)].Disk == gossip.DiskOK && server.Health.IsStable(now, c.ServerStabilizationTime):
+		case server.State == autopilot.RaftNonVoter && !replica && server.Health.IsStable(now, c.ServerStabilizationTime):
 			changes.Promotions = append(changes.Promotions, id)
-		case server.State == autopilot.RaftVoter && replica && server.Health.Healthy && quorumGuard(voting(members, string(id), false), "demoting", false) == nil:
+		case server.State == autopilot.RaftVoter && replica && p.n.answers(string(id)) && quorumGuard(voting(members, string(id), false), "demoting", false) == nil:
 			changes.Demotions = append(changes.Demotions, id)
 			members = voting(members, string(id), false)
 		}
@@ -144,10 +151,7 @@ func (p *pilot) FilterFailedServerRemovals(_ *autopilot.Config, _ *autopilot.Sta
 	long := func(servers []*autopilot.Server) (dead []*autopilot.Server) {
 		for _, s := range servers {
 			m, known := seen[string(s.ID)]
-			since := m.Since
-			if since.Before(p.began) {
-				since = p.began
-			}
+			since := slices.MaxFunc([]time.Time{m.Since, p.began, p.n.roster.LastAnswer(string(s.ID))}, time.Time.Compare)
 			if known && m.State != gossip.Alive && time.Since(since) >= p.n.cfg.DeadAfter {
 				dead = append(dead, s)
 			}
@@ -173,26 +177,32 @@ func (p *pilot) RemoveFailedServer(s *autopilot.Server) {
 	})
 }
 
-// judge is the autopilot's view of the cluster.
+// judge is this leader's verdict on the cluster at this moment.
 func (n *Node) judge() (MemberResponse, error) {
 	p := n.pilot.Load()
 	if p == nil {
 		return MemberResponse{}, fmt.Errorf("%w: the new leader is not at work yet", cluster.ErrNoLeader)
 	}
-	state := p.run.GetState()
-	out := &Autopilot{
-		Healthy: state.Healthy, FailureTolerance: state.FailureTolerance, Leader: identity.NameOf(state.Leader),
-		Stabilization: int64(n.cfg.Stabilization), DeadAfter: int64(n.cfg.DeadAfter), MinQuorum: n.cfg.MinQuorum,
-	}
-	for _, server := range n.servers() {
-		s, ok := state.Servers[server.ID]
-		if !ok {
-			continue // joined since the last look
+	state, seen, heard := p.run.GetState(), n.seen(), n.reports()
+	out := &Autopilot{Leader: n.id, Stabilization: int64(n.cfg.Stabilization), DeadAfter: int64(n.cfg.DeadAfter), MinQuorum: n.cfg.MinQuorum}
+	var members []health.Member
+	for _, m := range n.membersHealth() {
+		members = append(members, m.Member)
+		server := transport.AutopilotServer{
+			NodeID: identity.NameOf(m.id), Suffrage: suffrage(m.Voter), Status: string(nodeStatus(m.Answers, seen[m.id])),
+			Healthy: m.Problem(n.lag.limit) == "", NonVoter: p.nodeType(m.id, seen) == readReplica,
+			StableSince: time.Now().Unix(), LastIndex: heard[m.id].index,
 		}
-		out.Servers = append(out.Servers, transport.AutopilotServer{
-			NodeID: identity.NameOf(server.ID), Suffrage: suffrage(server), Status: string(s.Server.NodeStatus), Healthy: s.Health.Healthy,
-			NonVoter: s.Server.NodeType == readReplica, StableSince: s.Health.StableSince.Unix(), LastContact: int64(s.Stats.LastContact), LastIndex: s.Stats.LastIndex,
-		})
+		if last, ok := state.Servers[raft.ServerID(m.id)]; ok && last.Health.Healthy == server.Healthy {
+			server.StableSince = last.Health.StableSince.Unix()
+		}
+		if m.id == n.member {
+			server.LastIndex = n.raft.LastIndex()
+		} else {
+			server.LastContact = int64(min(time.Since(n.roster.LastAnswer(m.id)), time.Since(p.began)))
+		}
+		out.Servers = append(out.Servers, server)
 	}
+	out.Healthy, out.FailureTolerance = health.Judge(members, n.lag.limit)
 	return MemberResponse{NodeID: n.id, Index: n.fsm.AppliedIndex(), Autopilot: out}, nil
 }

@@ -11,14 +11,11 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/health"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/sync/gossip"
 	"github.com/stemedb/stemedb/transport"
 )
-
-// promotionLag is how many entries a non-voter may be behind when it becomes
-// a voter.
-const promotionLag = 4096
 
 // MemberRequest, MemberResponse and Autopilot travel between the nodes as they
 // are.
@@ -285,7 +282,6 @@ func (n *Node) addServer(ctx context.Context, req MemberRequest, id, address str
 	if member && known.Suffrage == raft.Voter {
 		add = n.raft.AddVoter
 	}
-	n.contact.resumed(id)
 	req.Action, req.NodeID, req.ClusterAddr = transport.ActionJoin, id, address
 	index, err = n.reconfigure(ctx, req, func() raft.IndexFuture { return add(raft.ServerID(id), raft.ServerAddress(address), 0, timeLeft(ctx)) })
 	if err == nil {
@@ -333,15 +329,17 @@ func (n *Node) checkMemberDisk(id string) error {
 	return nil
 }
 
-// caughtUp says why a member does not answer or is more than so many entries
-// behind, if so.
-func (n *Node) caughtUp(id string, most uint64) error {
-	heard := n.reports()
-	switch {
-	case !n.answers(id, n.seen(), heard):
-		return fmt.Errorf("%w: %s does not answer", cluster.ErrMembership, identity.NameOf(id))
-	case heard[id].lag > most:
-		return fmt.Errorf("%w: %s is %d entries behind, %d are possible: wait until it has caught up", cluster.ErrMembership, identity.NameOf(id), heard[id].lag, most)
+// caughtUp says why a member does not answer or is behind, if so. checkMemberDisk judges its space.
+func (n *Node) caughtUp(id string) error {
+	problem := health.Unreachable
+	for _, m := range n.membersHealth() {
+		if m.id == id {
+			m.DiskLow = false
+			problem = m.Problem(n.lag.limit)
+		}
 	}
-	return nil
+	if problem == "" {
+		return nil
+	}
+	return fmt.Errorf("%w: %s %s: wait until `stemectl cluster members` shows no problem with it", cluster.ErrMembership, identity.NameOf(id), problem)
 }

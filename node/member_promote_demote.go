@@ -38,7 +38,7 @@ func (n *Node) promote(ctx context.Context, req MemberRequest) (MemberResponse, 
 		}
 		return MemberResponse{NodeID: req.NodeID, Index: index}, err
 	}
-	if err := n.caughtUp(string(server.ID), promotionLag); err != nil && !req.Force {
+	if err := n.caughtUp(string(server.ID)); err != nil && !req.Force {
 		return MemberResponse{}, err
 	}
 	if err := n.checkMemberDisk(string(server.ID)); err != nil && !req.Force {

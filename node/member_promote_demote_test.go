@@ -32,7 +32,7 @@ func TestARefusedDemotionNeverHappensLater(t *testing.T) {
 		c.waitReady()
 		leader, target := c.leader(), c.follower()
 		// A node that was promoted in an earlier round ends its hold with its next report.
-		waitFor(t, func() bool { return leader.caughtUp(target.member, readyLag) == nil && !target.nonVoter() })
+		waitFor(t, func() bool { return leader.caughtUp(target.member) == nil && !target.nonVoter() })
 		var transfer sync.WaitGroup
 		transfer.Go(func() {
 			_, _ = leader.ChangeMembers(t.Context(), MemberRequest{Action: transport.ActionTransfer, NodeID: target.id})

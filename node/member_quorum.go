@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"fmt"
 	"slices"
-	"sync"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -21,48 +20,13 @@ const (
 	contactLimit   = 2 * time.Second
 )
 
-// contact keeps which members this leader's heartbeats do not reach.
-type contact struct {
-	mu     sync.Mutex
-	misses map[string]time.Time // newest failure
-}
-
-func (c *contact) failed(id string, at time.Time) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	if c.misses == nil {
-		c.misses = map[string]time.Time{}
-	}
-	c.misses[id] = at
-}
-
-func (c *contact) resumed(id string) {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	delete(c.misses, id)
-}
-
-func (c *contact) reset() {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	c.misses = nil
-}
-
-// failing reports whether a heartbeat has failed lately. An old failure does not
-// count: raft may have dropped the word that heartbeats are answered again.
-func (c *contact) failing(id string, limit time.Duration) bool {
-	c.mu.Lock()
-	defer c.mu.Unlock()
-	at, ok := c.misses[id]
-	return ok && time.Since(at) < limit
-}
-
 // reports is what members have reported last, by their ids.
 type reports map[string]report
 
 type report struct {
-	index, term, lag, commit uint64
-	age                      time.Duration
+	index, term, commit uint64
+	lag, age            time.Duration
+	byIndex             bool // the lag follows from the index, since the member measures none
 }
 
 func (n *Node) reports() reports {
@@ -74,23 +38,17 @@ func (n *Node) reports() reports {
 	}
 	for _, p := range n.tracker.Status().Peers {
 		id := cmp.Or(ids[p.NodeID], p.NodeID)
-		heard[id] = report{index: p.Index, term: p.Term, lag: p.LagEntries, commit: p.CommitIndex, age: now.Sub(p.LastReport)}
+		heard[id] = report{index: p.Index, term: p.Term, lag: time.Duration(p.LagSeconds * float64(time.Second)), commit: p.CommitIndex, byIndex: p.ByIndex, age: now.Sub(p.LastReport)}
 	}
 	return heard
 }
 
 func (n *Node) contactLimit() time.Duration {
-	return max(contactLimit, contactReports*n.cfg.SyncInterval)
+	return max(contactLimit, contactReports*n.cfg.SyncInterval, n.cfg.HeartbeatTimeout)
 }
 
-// answers tells whether a member answers, as this leader sees it.
-func (n *Node) answers(id string, states map[string]gossip.Member, heard reports) bool {
-	if id == n.member {
-		return true
-	}
-	r, reported := heard[id]
-	return states[id].State == gossip.Alive && reported && r.age < n.contactLimit() && !n.contact.failing(id, n.contactLimit())
-}
+// answers tells whether a member answers this leader's heartbeats.
+func (n *Node) answers(id string) bool { return id == n.member || n.roster.InContact(id) }
 
 // seen is what gossip knows, by the members' ids.
 func (n *Node) seen() map[string]gossip.Member {
@@ -105,7 +63,7 @@ func (n *Node) seen() map[string]gossip.Member {
 type memberState struct {
 	id     string
 	voter  bool
-	live   bool // gossip, its own reports and raft's heartbeats agree that it answers
+	live   bool // it answers raft's heartbeats
 	leader bool
 }
 
@@ -153,11 +111,10 @@ func voting(members []memberState, id string, voter bool) []memberState {
 
 // memberStates are the members as this leader sees them.
 func (n *Node) memberStates() []memberState {
-	seen, heard := n.seen(), n.reports()
 	var all []memberState
 	for _, s := range n.servers() {
 		id := string(s.ID)
-		all = append(all, memberState{id: id, voter: s.Suffrage == raft.Voter, live: n.answers(id, seen, heard), leader: id == n.member})
+		all = append(all, memberState{id: id, voter: s.Suffrage == raft.Voter, live: n.answers(id), leader: id == n.member})
 	}
 	return all
 }

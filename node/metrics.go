@@ -1,7 +1,6 @@
 package node
 
 import (
-	"github.com/hashicorp/raft"
 	"github.com/prometheus/client_golang/prometheus"
 
 	"github.com/stemedb/stemedb/node/identity"
@@ -101,7 +100,7 @@ var (
 	descVoters = prometheus.NewDesc("stemedb_cluster_voters",
 		"Voters in the newest raft configuration that this node has. More than half of them must live for the cluster to write.", nil, nil)
 	descVotersAlive = prometheus.NewDesc("stemedb_cluster_voters_alive",
-		"Voters that this node's gossip sees alive and whose disks neither hang nor fail; itself included.", nil, nil)
+		"Voters that answer the leader's heartbeats and whose disks neither hang nor fail; this node included. Without a leader, those that this node reaches by Raft or by gossip.", nil, nil)
 	descDigestAgrees = prometheus.NewDesc("stemedb_sync_digest_agrees",
 		"0 while this node's history or state is not that of the cluster, so that it answers nothing, else 1.", nil, nil)
 	descAside = prometheus.NewDesc("stemedb_data_aside_folders",
@@ -171,19 +170,10 @@ func (n *Node) Collect(ch chan<- prometheus.Metric) {
 	n.backups.Collect(ch)
 	n.collectClock(ch)
 	states := map[gossip.State]int{gossip.Alive: 0, gossip.Dead: 0, gossip.Left: 0}
-	seen := n.seen()
-	for _, member := range seen {
+	for _, member := range n.seen() {
 		states[member.State]++
 	}
-	voters, live := 0, 0
-	for _, server := range n.servers() {
-		if server.Suffrage == raft.Voter {
-			voters++
-			if n.voterDisk(string(server.ID), seen) < gossip.DiskUnavailable {
-				live++
-			}
-		}
-	}
+	live, voters := n.liveVoters()
 	gauge(descVoters, float64(voters))
 	gauge(descVotersAlive, float64(live))
 	for state, number := range states {

@@ -23,6 +23,7 @@ import (
 	"github.com/stemedb/stemedb/node/catchup"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/disk"
+	"github.com/stemedb/stemedb/node/health"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/jobs"
 	"github.com/stemedb/stemedb/node/raftlog"
@@ -98,7 +99,7 @@ type Node struct {
 	announced      gossip.Meta   // what gossip says of this node; only the report loop uses it
 	clusterID      atomic.Pointer[string]
 	who            *identity.File
-	contact        contact
+	roster         *health.Roster
 	clocks         clocks
 	syncs          syncs
 	timeouts       *raftTimeouts
@@ -171,6 +172,7 @@ func begin(ctx context.Context, cfg Config, m *metrics) (*Node, error) {
 		cfg: cfg, metrics: m, tracer: tracing.OrNone(cfg.Tracer), started: time.Now(), process: rand.Uint64(),
 		leadership: make(chan bool, 16), gate: raftGate{strangers: make(chan struct{}, 1)}, changes: memberChanges{lock: make(chan struct{}, 1)}, leaderWatch: newBroadcast(), failed: make(chan struct{}), scrubNow: make(chan struct{}, 1),
 	}
+	n.roster = health.NewRoster(n.contactLimit(), time.Now)
 	n.ctx, n.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	if err := n.open(); err != nil {
 		if lost := (*lostPart)(nil); errors.As(err, &lost) && !lost.asked {
@@ -302,7 +304,7 @@ func (n *Node) startRaft() error {
 	network := n.transport.RaftTransport(conf.Logger, n.rules(cached))
 	n.raftNet, n.installs.RaftTransport = network, network
 	n.disk.Start() // raft may write its term before it has started
-	n.raft, err = raft.NewRaft(conf, notedFSM{n.fsm, n.committed, n.cfg.Tracer != nil}, cached, log, n.fsm.SnapshotStore(), n.installs)
+	n.raft, err = raft.NewRaft(conf, notedFSM{n.fsm, n.committed, n.cfg.Tracer != nil}, cached, log, n.fsm.SnapshotStore(), contactNotes{n.installs, n.roster})
 	if err != nil {
 		return fmt.Errorf("start raft: %w", err)
 	}
@@ -356,6 +358,7 @@ func (n *Node) startSync() (err error) {
 		Shared: n.cfg.Shared, Now: n.cfg.Now, Network: n.cfg.network,
 		OnReport: func(r gossip.Report) {
 			n.memories.note(r)
+			n.roster.Reported(r.Of(), r.Standing)
 			n.tracker.Observe(r)
 		},
 		OnChange: func(m gossip.Member) {

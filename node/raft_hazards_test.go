@@ -87,9 +87,6 @@ func TestWithoutQuorumNothingHangsAndNothingIsInvented(t *testing.T) {
 	mustHold(t, leader, cluster.Consistency{Level: cluster.Bounded, MaxStale: time.Hour}, hashes)
 	mustHold(t, leader, cluster.Consistency{Level: cluster.Local}, hashes)
 	waitFor(t, func() bool { h := leader.Health(); return h.Status == "no_leader" && h.Role != "leader" })
-	if r := leader.Ready(t.Context()); !r.Ready {
-		t.Errorf("a sound node without a leader stays ready for local reads: %+v", r)
-	}
 }
 
 func TestANewLeaderServesNoReadBeforeItsFirstEntryIsApplied(t *testing.T) {

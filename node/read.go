@@ -17,7 +17,8 @@ import (
 
 // Read returns a view of the state that satisfies c. The caller closes it.
 //
-// Errors: ErrNoLeader or ErrTooStale if freshness could not be proved in time,
+// Errors: ErrNoLeader or ErrTooStale if freshness could not be proved in time, ErrBehind at once
+// if this node is too far behind to try,
 // ErrRecovering if a Local one may be older than what this node has served, or if it has
 // less than it promised, ErrDisk if this node is cut off for its disk, ErrMinIndex if the wanted
 // index was not applied in time, ErrBeyondLog if After is not committed, ErrFutureState if KnownAt lies ahead, ErrRemoved,
@@ -144,15 +145,26 @@ func (n *Node) provenIndex(ctx context.Context, c cluster.Consistency) (uint64, 
 	if index, ok := n.unopposedReadIndex(); ok {
 		return index, nil
 	}
-	if c.Level == cluster.Bounded {
-		if index, ok := n.reads.remembered(c.MaxStale); ok {
-			return index, nil
-		}
-		index, err := n.reads.wait(ctx)
-		if err != nil {
-			return 0, errors.Join(cluster.ErrTooStale, err)
-		}
+	if c.Level != cluster.Bounded {
+		return n.newReadIndex(ctx)
+	}
+	if own := n.lag.reads.Read(); own.Proven && own.Lag < c.MaxStale {
+		return 0, nil // what is applied is fresh enough
+	}
+	if index, ok := n.reads.remembered(c.MaxStale); ok && (index <= n.fsm.AppliedIndex() || n.Behind() == nil) {
 		return index, nil
+	}
+	index, err := n.newReadIndex(ctx)
+	if err != nil {
+		return 0, errors.Join(cluster.ErrTooStale, err)
+	}
+	return index, nil
+}
+
+// newReadIndex waits for the next round, unless this node is too far behind to use its result.
+func (n *Node) newReadIndex(ctx context.Context) (uint64, error) {
+	if err := n.lag.refusal(ctx); err != nil {
+		return 0, err
 	}
 	return n.reads.wait(ctx)
 }

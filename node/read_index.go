@@ -154,6 +154,9 @@ func (n *Node) tryReadIndex(ctx context.Context, renewal bool) (uint64, error) {
 	ctx, done := n.whileLeads(ctx, id)
 	defer done()
 	request := transport.ReadIndexRequest{ClusterID: n.ClusterID(), NodeID: n.member, Term: n.witnessed(), Renewal: renewal}
+	if renewal {
+		request.Standing = n.lag.standing()
+	}
 	if parent, ok := tracing.Sampled(ctx); ok {
 		request.TraceParent = tracing.Parent(parent)
 	}
@@ -162,6 +165,9 @@ func (n *Node) tryReadIndex(ctx context.Context, renewal bool) (uint64, error) {
 		return 0, fmt.Errorf("ask the leader %s: %w", identity.NameOf(id), err)
 	}
 	n.noteCommit(response.CommitTerm, response.Index)
+	if renewal {
+		n.lag.noteView(string(id), response)
+	}
 	return response.Index, nil
 }
 

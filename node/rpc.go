@@ -71,7 +71,9 @@ func (h rpcHandler) ReadIndex(ctx context.Context, req transport.ReadIndexReques
 	if n.raft.State() != raft.Leader {
 		return transport.ReadIndexResponse{}, n.notLeader()
 	}
-	if !req.Renewal {
+	if req.Renewal {
+		n.roster.Reported(req.NodeID, req.Standing)
+	} else {
 		n.raftNet.Hurry()
 	}
 	ctx, span := n.serving(ctx, "serve read index", req.TraceParent)
@@ -84,6 +86,9 @@ func (h rpcHandler) ReadIndex(ctx context.Context, req transport.ReadIndexReques
 	response := transport.ReadIndexResponse{Index: at}
 	if at <= n.raft.CommitIndex() { // else it came from a successor
 		response.CommitTerm = n.raft.CurrentTerm()
+	}
+	if req.Renewal && n.leads() {
+		response.Members = n.leadersView()
 	}
 	return response, err
 }

@@ -21,7 +21,10 @@ func (n *Node) report() {
 func (n *Node) reportOnce() {
 	applied, digest, _ := n.fsm.Current()
 	commit := n.raft.CommitIndex()
+	standing := n.lag.standing()
 	n.tracker.Local(applied, commit)
+	n.tracker.OwnLag(n.id, standing.Lag)
+	n.roster.Keep(n.memberSet())
 	var live []string
 	configured := n.configured()
 	own := n.tip()
@@ -38,6 +41,7 @@ func (n *Node) reportOnce() {
 		NodeID: n.id, Index: applied, Term: n.raft.CurrentTerm(), Digest: digest,
 		CommitIndex: commit, SentAtMillis: n.cfg.Now().UnixMilli(),
 		MemberID: n.memberID(), Starts: n.began.starts.Load(), Process: n.process, TipTerm: own.Term, TipIndex: own.Index,
+		Standing: standing,
 	})
 	n.compareStates()
 	n.announce()

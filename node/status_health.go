@@ -9,13 +9,11 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/sync/convergence"
 	"github.com/stemedb/stemedb/sync/gossip"
 )
-
-// readyLag is how many entries a ready node may be behind the commit index.
-const readyLag = 1000
 
 // Check is one condition of readiness.
 type Check struct {
@@ -54,9 +52,12 @@ type Member struct {
 	LagEntries   uint64
 	LagSeconds   float64
 	DigestAgrees bool
-	Recovering   bool   // it has less than it served or promised, as far as gossip knows
-	Disk         string // "ok", "low" or "unavailable", as far as gossip knows; "" if it knows nothing
-	Search       string // "ready", "building" or "off"; "" if gossip knows nothing
+	Recovering   bool              // it has less than it served or promised, as far as gossip knows
+	Disk         string            // "ok", "low" or "unavailable", as far as gossip knows; "" if it knows nothing
+	Search       string            // "ready", "building" or "off"; "" if gossip knows nothing
+	Reachable    *bool             // it is in contact by Raft; nil if this node cannot tell
+	Problem      string            // why the cluster cannot count on it; "" if it can
+	Transfer     *cluster.Transfer // how the leader brings it up to date; nil if it need not
 }
 
 // Cluster is the cluster as this node sees it.
@@ -78,8 +79,8 @@ type Cluster struct {
 
 // Ready tells whether this node should receive requests: its state is sound,
 // it has caught up once since it started, its disk is not in trouble, it is a member
-// of a cluster that lists its key, its history is the cluster's and it is not far behind.
-// A node that was ready stays so without a leader.
+// of a cluster that lists its key, its history is the cluster's, and its lag is within the limit.
+// So it stays ready through an election, but not for long without a leader.
 func (n *Node) Ready(context.Context) Readiness {
 	var r Readiness
 	add := func(name string, ok bool, format string, args ...any) {
@@ -105,11 +106,10 @@ func (n *Node) Ready(context.Context) Readiness {
 	add("member", member && n.ClusterID() != "", "%v", cmp.Or(n.bereft(), errors.New("the node is not part of a cluster yet")))
 	add("node key", n.keyRegistered.Load(), "the node has not seen its key for receipts in the log yet: that takes a leader")
 	r.Checks = append(r.Checks, Check{Name: "clock", OK: true, Detail: n.judgeClock(n.cfg.Now()).trouble()}) // it serves all the same
-	status := n.tracker.Status()
 	diverged := n.history.err()
 	add("digest", diverged == nil, "%v", diverged)
-	applied, lag := n.entriesBehind(status)
-	add("lag", lag <= readyLag, "%d entries behind the commit index (applied %d, at most %d behind are allowed)", lag, applied, readyLag)
+	lagging := n.lag.unready()
+	add("lag", lagging == nil, "%v", lagging)
 	r.Checks = n.withPeers(r.Checks)
 	r.Ready = true
 	for _, check := range r.Checks {
@@ -173,8 +173,8 @@ func (n *Node) role() string {
 }
 
 // suffrage is a member's as the API names it.
-func suffrage(s raft.Server) string {
-	if s.Suffrage == raft.Voter {
+func suffrage(voter bool) string {
+	if voter {
 		return "voter"
 	}
 	return "nonvoter"
@@ -204,7 +204,7 @@ func (n *Node) Cluster() Cluster {
 	for _, server := range n.servers() {
 		m := entry(identity.NameOf(server.ID))
 		m.ClusterAddr = string(server.Address)
-		m.Suffrage = suffrage(server)
+		m.Suffrage = suffrage(server.Suffrage == raft.Voter)
 		m.Leader = identity.NameOf(server.ID) == leader
 	}
 	for _, seen := range n.gossip.Members() {
@@ -221,6 +221,19 @@ func (n *Node) Cluster() Cluster {
 	for _, peer := range status.Peers {
 		if m := members[peer.NodeID]; m != nil {
 			m.AppliedIndex, m.LagEntries, m.LagSeconds, m.DigestAgrees = peer.Index, peer.LagEntries, peer.LagSeconds, peer.DigestAgrees
+		}
+	}
+	for _, judged := range n.membersHealth() {
+		m := members[identity.NameOf(judged.id)]
+		if m == nil {
+			continue // it has joined just now
+		}
+		m.Problem, m.Transfer = judged.Problem(n.lag.limit), judged.transfer
+		if judged.Standing.Measured {
+			m.LagSeconds = judged.Standing.Lag.Seconds()
+		}
+		if judged.byRaft {
+			m.Reachable = new(judged.Answers)
 		}
 	}
 	if self := members[n.id]; self != nil {

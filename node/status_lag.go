@@ -4,12 +4,14 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"slices"
 	"sync/atomic"
 	"time"
 
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/health"
+	"github.com/stemedb/stemedb/transport"
 )
 
 // renewRetry is the pause after a renewal that has failed, unless there is news of a leader.
@@ -21,15 +23,21 @@ type lagWatch struct {
 	n     *Node
 	limit time.Duration
 	reads *health.Meter
+	// commits measures a leader in the same way, by how soon the end of its log is committed. A
+	// leader whose entries reach nobody still hands out read indexes, which all nodes have applied.
+	commits *health.Meter
 	// leaderless is when a renewal last found no leader.
 	leaderless atomic.Pointer[time.Time]
+	// missing says that the leader's view lacks a member. Only run uses it.
+	missing bool
 }
 
 func newLagWatch(n *Node) *lagWatch {
 	limit := health.Limit(n.cfg.HeartbeatTimeout, n.cfg.ElectionTimeout)
 	return &lagWatch{
 		n: n, limit: limit,
-		reads: health.NewMeter(health.MeterConfig{Limit: limit, Timeout: n.cfg.ReadTimeout, Applied: n.fsm.AppliedIndex, Now: time.Now}),
+		reads:   health.NewMeter(health.MeterConfig{Limit: limit, Timeout: n.cfg.ReadTimeout, Applied: n.fsm.AppliedIndex, Now: time.Now}),
+		commits: health.NewMeter(health.MeterConfig{Limit: limit, Timeout: limit, Applied: n.raft.CommitIndex, Now: time.Now}),
 	}
 }
 
@@ -46,10 +54,13 @@ func (w *lagWatch) run() {
 	for n.ctx.Err() == nil {
 		changed := n.leaderWatch.changed()
 		asked := time.Now()
+		w.commits.Obtained(asked, w.toCommit())
+		troubled := w.standing().Problem != ""
+		w.missing = false
 		index, err := w.renew()
 		if err == nil {
 			w.reads.Obtained(asked, index)
-			w.followApplying(asked.Add(health.RenewInterval))
+			w.rest(asked, troubled)
 			continue
 		}
 		if n.knownLeader() == "" {
@@ -74,9 +85,29 @@ func (w *lagWatch) renew() (uint64, error) {
 	return n.tryReadIndex(ctx, true)
 }
 
-// followApplying shows the meter each read index as soon as it is applied, until the next renewal.
-func (w *lagWatch) followApplying(until time.Time) {
-	ctx, cancel := context.WithDeadline(w.n.ctx, until)
+// toCommit is the end of the log if this node leads, and otherwise 0.
+func (w *lagWatch) toCommit() uint64 {
+	if !w.n.leads() {
+		return 0
+	}
+	return w.n.raft.LastIndex()
+}
+
+// noteView takes what the leader has said of the members in its answer to a renewal.
+func (w *lagWatch) noteView(leader string, answer transport.ReadIndexResponse) {
+	w.n.roster.Relayed(leader, answer.Members)
+	w.missing = slices.ContainsFunc(answer.Members, func(m cluster.MemberHealth) bool { return !m.Reachable })
+}
+
+// rest waits for the next renewal, and shows the meter each read index as soon as it is applied.
+// Good news travels sooner: a node whose trouble has ended renews at once, and the return of a
+// missing member is looked for as often as nodes report.
+func (w *lagWatch) rest(asked time.Time, troubled bool) {
+	interval := health.RenewInterval
+	if w.missing {
+		interval = min(interval, w.n.cfg.SyncInterval)
+	}
+	ctx, cancel := context.WithDeadline(w.n.ctx, asked.Add(interval))
 	defer cancel()
 	for {
 		index, pending := w.reads.Awaited()
@@ -84,7 +115,42 @@ func (w *lagWatch) followApplying(until time.Time) {
 			break
 		}
 	}
+	if troubled && w.standing().Problem == "" {
+		return
+	}
 	<-ctx.Done()
+}
+
+// standing is what this node tells the others of itself.
+func (w *lagWatch) standing() cluster.Standing {
+	n, reading := w.n, w.read()
+	standing := cluster.Standing{Measured: true, Lag: reading.Lag}
+	switch {
+	case n.stopping.Load():
+		standing.Problem = health.Stopping
+	case n.disk.Err() != nil:
+		standing.Problem = health.DiskTrouble
+	case n.barred() != nil:
+		standing.Problem = health.Barred
+	case n.recovering() != nil:
+		standing.Problem = health.Recovering
+	case reading.Behind || !reading.Proven:
+		standing.Problem = health.Behind
+	case !n.cfg.Alone && n.leads() && w.commits.Read().Behind:
+		standing.Problem = health.CannotCommit
+	}
+	return standing
+}
+
+// unready says why this node's lag keeps it from being ready, if it does.
+func (w *lagWatch) unready() error {
+	if err := w.behind(); err != nil {
+		return err
+	}
+	if !w.read().Proven {
+		return errors.New("the node has not caught up with a leader since it started")
+	}
+	return nil
 }
 
 // read returns the node's measure. A node that runs alone has nobody to lag behind.

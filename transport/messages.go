@@ -144,8 +144,10 @@ type ReadIndexRequest struct {
 	// reads began for which it asks. A node that does not say so has 0.
 	NodeID string `cbor:"3,keyasint,omitempty"`
 	Term   uint64 `cbor:"4,keyasint,omitempty"`
-	// Renewal says that the node only measures its lag, and that no client waits.
-	Renewal bool `cbor:"5,keyasint,omitempty"`
+	// Renewal says that the node only measures its lag, and that no client waits. Standing is
+	// sent with it.
+	Renewal  bool             `cbor:"5,keyasint,omitempty"`
+	Standing cluster.Standing `cbor:"6,keyasint,omitzero"`
 }
 
 // ReadIndexResponse is a read index. The key 1 was reserved for a term; it stays
@@ -154,6 +156,8 @@ type ReadIndexResponse struct {
 	Index uint64 `cbor:"2,keyasint,omitempty"`
 	// CommitTerm, if not 0, is a term in or before which Index was committed.
 	CommitTerm uint64 `cbor:"3,keyasint,omitempty"`
+	// Members is the leader's view of the cluster, in the answer to a renewal.
+	Members []cluster.MemberHealth `cbor:"4,keyasint,omitempty"`
 }
 
 // TermRequest asks a node of a cluster, and no other at its address, for its term.

@@ -242,6 +242,7 @@ func bodies() []any {
 		v1.TraceEdge{},
 		v1.TraceNode{},
 		v1.TraceResponse{},
+		v1.Transfer{},
 		v1.Transition{},
 		v1.TrustRecord{},
 		v1.TrustResponse{},

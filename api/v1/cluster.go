@@ -89,7 +89,9 @@ type Member struct {
 	// LagEntries is how many log entries the member is behind, as far as the answering node has
 	// heard.
 	LagEntries uint64 `json:"lag_entries"`
-	// LagSeconds is the same lag in seconds.
+	// LagSeconds is the age of the newest read index that the member has obtained and applied. It
+	// stays near or below 1 on a healthy node. For a member of version 0.4, it is how long the oldest
+	// commit that the member lacks has been known.
 	LagSeconds float64 `json:"lag_seconds" constraint:"minimum=0"`
 	// Disk is one of "ok", "low" (less is free than the node's minimum) and "unavailable" (the disk
 	// hangs or fails, and the node takes part in nothing). It is absent if gossip knows nothing of
@@ -103,6 +105,28 @@ type Member struct {
 	// DigestAgrees says that the member's digest equals that of the answering node at the same
 	// index.
 	DigestAgrees bool `json:"digest_agrees"`
+	// Reachable says that the member answers the leader's heartbeats, whatever gossip reports. It is
+	// absent if the answering node cannot tell, as when it knows no leader.
+	Reachable *bool `json:"reachable,omitempty"`
+	// Problem says why the cluster cannot count on the member, in words that follow its name. It is
+	// absent if the member is healthy.
+	Problem string `json:"problem,omitempty"`
+	// Transfer is what the leader sends to the member so that it catches up. It is absent if nothing
+	// is under way.
+	Transfer *Transfer `json:"transfer,omitempty"`
+}
+
+// Transfer is the progress of a member that catches up with the leader.
+type Transfer struct {
+	// Snapshot says that the member gets a snapshot, and not entries of the log.
+	Snapshot bool `json:"snapshot"`
+	// SentBytes is how much of the snapshot has been sent.
+	SentBytes uint64 `json:"sent_bytes"`
+	// SizeBytes is the size of the snapshot.
+	SizeBytes uint64 `json:"size_bytes"`
+	// Problem says why the transfer fails, or why the leader no longer keeps the log for the member.
+	// It is absent if all is well.
+	Problem string `json:"problem,omitempty"`
 }
 
 // LogLevel is the body and the answer of POST /v1/admin/log_level.

@@ -62,9 +62,17 @@ func (s store) Cluster(context.Context) v1.Cluster {
 			Node: m.NodeID, ClusterAddr: m.ClusterAddr, HTTPAddr: m.HTTPAddr, GossipAddr: m.GossipAddr, Version: m.Version,
 			Suffrage: m.Suffrage, State: m.State, Leader: m.Leader, AppliedIndex: m.AppliedIndex,
 			LagEntries: m.LagEntries, LagSeconds: m.LagSeconds, DigestAgrees: m.DigestAgrees, Disk: m.Disk, Recovering: m.Recovering, Search: m.Search,
+			Reachable: m.Reachable, Problem: m.Problem, Transfer: transferOf(m.Transfer),
 		})
 	}
 	return out
+}
+
+func transferOf(t *cluster.Transfer) *v1.Transfer {
+	if t == nil {
+		return nil
+	}
+	return &v1.Transfer{Snapshot: t.Snapshot, SentBytes: t.Sent, SizeBytes: t.Size, Problem: t.Problem}
 }
 
 // ChangeMembers implements api.Store.

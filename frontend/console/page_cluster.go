@@ -69,7 +69,7 @@ func (c *Console) clusterPage(v *visit) (*page, error) {
 func (c *Console) examine(v *visit, cluster *v1.Cluster) (seen []doctor.Sighting, failed map[string]error) {
 	names := []string{cluster.Node}
 	for _, member := range cluster.Members {
-		if member.Node != cluster.Node && member.State == "alive" && member.Suffrage != "none" {
+		if member.Node != cluster.Node && (member.State == "alive" || doctor.Answers(member)) && member.Suffrage != "none" {
 			names = append(names, member.Node)
 		}
 	}

@@ -25,7 +25,6 @@ const (
 	skewWarn   = 2 * time.Second
 	skewFail   = time.Minute
 	expiryWarn = 30 * 24 * time.Hour
-	lagWarn    = 1000 // entries; more keep a node from being ready
 	syncWarn   = 0.02 // seconds, mean of the log's fdatasync
 	syncFail   = 0.2
 	spaceWarn  = 0.15 // of the data directory's file system, free
@@ -338,6 +337,8 @@ func (d *Diagnosis) members(views []*v1.Cluster, seen []Sighting) {
 			silent = append(silent, m.Node)
 		}
 		switch {
+		case m.State != "alive" && Answers(m):
+			d.add("members", m.Node, Warn, "open its gossip port between the nodes, for TCP and UDP", "this %s takes part in the cluster, but gossip does not reach it", m.Suffrage)
 		case m.State != "alive":
 			d.add("members", m.Node, Warn, "start it; if it is gone for good, start an empty machine under its name, or `stemectl cluster remove` it", "this %s has the state %s", m.Suffrage, m.State)
 		case Reported(m) && !m.DigestAgrees:
@@ -346,51 +347,25 @@ func (d *Diagnosis) members(views []*v1.Cluster, seen []Sighting) {
 			d.add("members", m.Node, Fail, "docs/runbooks/disk-hung.md", "its disk hangs or fails, and it takes part in nothing")
 		case m.Recovering:
 			d.add("members", m.Node, Warn, "nothing, unless it goes on: its own readiness says what it lacks", "it is recovering, and answers when it has caught up, which it does by itself")
+		case !Answers(m):
+			d.add("members", m.Node, Warn, "see that it runs, and that the leader can reach its node-to-node port", "this %s does not answer the leader's heartbeats", m.Suffrage)
+		case m.Disk == "low":
+			d.add("members", m.Node, Warn, "free some space, or enlarge the file system: docs/runbooks/disk-space.md", "it is low on disk space, so writes cannot depend on it")
 		case !Reported(m):
 			d.add("digest", m.Node, Warn, "nothing, unless it goes on: then see that it runs, and that its gossip port is open for UDP", "unknown: %s has no recent report from it", c.Node)
-		case m.LagEntries > lagWarn:
-			d.add("lag", m.Node, Warn, "look at its disk, CPU and network", "%d entries behind, for %.1f s", m.LagEntries, m.LagSeconds)
+		case Problem(m) != "":
+			d.add("lag", m.Node, Warn, "look at its disk, CPU and network", "it %s; its lag is %.1f s", Problem(m), m.LagSeconds)
 		}
+		d.transfer(m)
 	}
-	live, voters, need := Quorum(c)
-	verdict, fix, held := OK, "", ""
-	switch {
-	case live < need:
-		verdict, fix = Fail, "start the missing voters; if they are gone for good, docs/runbooks/quorum-lost.md"
-		held = "; the cluster waits. " + holdings(views)
-	case live-len(silent) <= need:
-		verdict, fix = Warn, "start the missing voters, or add nodes: three voters survive the loss of one"
-	}
-	if len(silent) > 0 {
-		live -= len(silent)
-		held += fmt.Sprintf("; %s did not answer here, but %s has not noticed a failure", strings.Join(silent, " and "), c.Node)
-	}
-	d.add("quorum", "", verdict, fix, "%d of %d voters answer, %d must: %d more may be lost%s", live, voters, need, max(live-need, 0), held)
-	verdict = OK
+	d.quorum(c, views, silent)
+	verdict := OK
 	if len(versions) > 1 {
 		verdict = Warn
 	}
 	d.add("versions", "", verdict, "finish the upgrade: nodes of different versions are for its duration only", "%s", strings.Join(slices.Sorted(maps.Keys(versions)), ", "))
 	d.format(c.CommandFormat)
 	d.agreement(c)
-}
-
-// Quorum counts the voters that take part, all voters, and how many the cluster needs.
-func Quorum(c *v1.Cluster) (live, voters, need int) {
-	for _, m := range c.Members {
-		if m.Suffrage == "voter" {
-			voters++
-			if takesPart(m) {
-				live++
-			}
-		}
-	}
-	return live, voters, voters/2 + 1
-}
-
-// takesPart tells whether a member is a voter that the cluster counts on.
-func takesPart(m v1.Member) bool {
-	return m.Suffrage == "voter" && m.State == "alive" && m.Disk != "unavailable"
 }
 
 // examined tells whether a member has answered at one of the URLs.
@@ -441,7 +416,7 @@ const NotExamined = "it was not examined itself"
 // unseen names the live members that nobody asked.
 func (d *Diagnosis) unseen(seen []Sighting, c *v1.Cluster) {
 	for _, m := range c.Members {
-		if m.State == "alive" && m.Suffrage != "none" && !examined(seen, m) && !failedAt(seen, m) {
+		if Answers(m) && m.Suffrage != "none" && !examined(seen, m) && !failedAt(seen, m) {
 			d.add("members", m.Node, Warn, "give its --url too, such as that of "+m.HTTPAddr, NotExamined)
 		}
 	}

@@ -46,7 +46,9 @@ func TestDiagnose(t *testing.T) {
 		{"a node is down", func(s []Sighting) { s[2] = Sighting{URL: s[2].URL, Err: "refused"} }, "answer", Fail, "refused", nil},
 		{"a voter is dead", func(s []Sighting) { everywhere(s, func(c *v1.Cluster) { c.Members[2].State = "dead" }) }, "quorum", Warn, "0 more", nil},
 		{"two voters are dead", func(s []Sighting) {
-			everywhere(s, func(c *v1.Cluster) { c.Members[1].State, c.Members[2].State, c.AppliedIndex = "dead", "left", 7 })
+			everywhere(s, func(c *v1.Cluster) {
+				c.Members[1].State, c.Members[2].State, c.AppliedIndex, c.Leader = "dead", "left", 7, ""
+			})
 		}, "quorum", Fail, "1 of 3 voters answer, 2 must: 0 more may be lost; the cluster waits. n1 has applied the log up to entry 7, n2", nil},
 		{"no leader", func(s []Sighting) { everywhere(s, func(c *v1.Cluster) { c.Leader = "" }) }, "leader", Fail, "(none)", nil},
 		{"two leaders", func(s []Sighting) { s[1].Cluster.Leader = "n2" }, "leader", Fail, "n1, n2", nil},
@@ -55,7 +57,7 @@ func TestDiagnose(t *testing.T) {
 		{"no report", func(s []Sighting) {
 			s[0].Cluster.Members[1].DigestAgrees, s[0].Cluster.Members[1].AppliedIndex = false, 0
 		}, "digest", Warn, "unknown", nil},
-		{"far behind", func(s []Sighting) { s[0].Cluster.Members[1].LagEntries = 5000 }, "lag", Warn, "5000", nil},
+		{"far behind", func(s []Sighting) { s[0].Cluster.Members[1].LagSeconds = 50 }, "lag", Warn, "50.0 s", nil},
 		{"two versions", func(s []Sighting) { s[0].Cluster.Members[1].Version = "2.0" }, "versions", Warn, "1.0, 2.0", nil},
 		{"a format that waits", func(s []Sighting) { s[0].Cluster.CommandFormat = &v1.CommandFormat{Current: 1, Possible: 2} }, "format", Warn, "not by itself", nil},
 		{"the newest format", func(s []Sighting) { s[0].Cluster.CommandFormat = &v1.CommandFormat{Current: 2, Possible: 2} }, "format", OK, "format 2", nil},

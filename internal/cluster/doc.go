@@ -6,6 +6,7 @@
 //   - The outcome of each entry of a write (write.go).
 //   - The consistency that a read can ask for, and the state that it was served from (read.go).
 //   - How a member is catching up (transfer.go).
+//   - What nodes tell each other about their health (health.go).
 //   - The errors that say why a write or a read failed. Every package from the index to the
 //     HTTP server uses the same ones (errors.go).
 //

@@ -4,6 +4,9 @@
 // applied. A Meter keeps it. It needs no writes, and it grows on a node that is cut off just as
 // on one that cannot keep up.
 //
+// A Roster keeps what a node knows of the other members: who answers Raft's messages, and what
+// each reports of itself. Member.Problem and Judge turn that into the verdict on the cluster.
+//
 // # Invariants
 //
 //   - Every age is a difference between two readings of one monotonic clock. Nodes tell each other

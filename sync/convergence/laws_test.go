@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/sync/gossip"
 )
 
@@ -30,16 +31,16 @@ func TestAStuckPeersLagIsItsAgeHoweverMuchIsWritten(t *testing.T) {
 	b.SetLive([]string{"a"})
 	b.Local(5, 5)
 	b.report("a", 5, 5, 0)
-	const writes = 5 * maxPending
+	const writes = 5 * maxCommits
 	for i := uint64(1); i <= writes; i++ {
 		b.now = b.now.Add(time.Second)
 		b.Local(5+i, 5+i)
 	}
-	if got := b.Status().Peers[0].LagSeconds; got != writes-1 {
-		t.Errorf("behind for %v s, want %d", got, writes-1)
+	if got := b.Status().Peers[0].LagSeconds; got < writes-1 || got > writes {
+		t.Errorf("behind for %v s, want %d or a second more", got, writes-1)
 	}
-	if n := len(b.pending); n > maxPending {
-		t.Errorf("%d commits are remembered, want at most %d", n, maxPending)
+	if n := len(b.commits); n > maxCommits {
+		t.Errorf("%d commits are remembered, want at most %d", n, maxCommits)
 	}
 }
 
@@ -160,4 +161,32 @@ func TestVerdictsFollowFromTheReports(t *testing.T) {
 func differs(s Status) uint64 {
 	at, _ := s.Compare("self", "a", []string{"self", "a", "b"})
 	return at
+}
+
+func TestTheLagOfAPeerIsWhatItReportsAndTheTimeSince(t *testing.T) {
+	b := newBench(t)
+	b.SetLive([]string{"a"})
+	b.Observe(gossip.Report{NodeID: "a", Index: 5, SentAtMillis: 1, Standing: cluster.Standing{Measured: true, Lag: 30 * time.Second}})
+	b.now = b.now.Add(2 * time.Second)
+	b.Local(5, 5)
+	b.OwnLag("self", time.Second)
+	if p := b.Status().Peers[0]; p.LagSeconds != 32 || p.ByIndex {
+		t.Errorf("%+v, want a reported lag of 32 s", p)
+	}
+	b.metric(`stemedb_sync_lag_seconds{peer="a"} 32` + "\n" + `stemedb_sync_lag_seconds{peer="self"} 1`)
+	b.SetLive(nil)
+	b.metric(`stemedb_sync_lag_seconds{peer="self"} 1`)
+}
+
+func TestAnOlderPeerThatReturnsLagsByWhatItMissedWhileItWasAway(t *testing.T) {
+	b := newBench(t)
+	b.Local(5, 5)
+	b.now = b.now.Add(time.Minute)
+	b.Local(6, 6)
+	b.now = b.now.Add(time.Minute)
+	b.SetLive([]string{"a"})
+	b.report("a", 5, 5, 0)
+	if p := b.Status().Peers[0]; p.LagSeconds != 60 || !p.ByIndex {
+		t.Errorf("%+v, want a lag of 60 s by its index", p)
+	}
 }

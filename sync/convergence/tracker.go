@@ -1,6 +1,7 @@
 package convergence
 
 import (
+	"cmp"
 	"log/slog"
 	"slices"
 	"strings"
@@ -17,9 +18,8 @@ import (
 // sync failure is counted.
 const silence = 3
 
-// maxPending bounds the commits that not every live node has applied and whose
-// age is known.
-const maxPending = 1024
+// maxCommits bounds the commits whose age is known.
+const maxCommits = 1024
 
 // maxWaiting bounds the reports of one peer that wait for this node to reach
 // their index.
@@ -48,6 +48,7 @@ type Peer struct {
 	CommitIndex  uint64
 	LagEntries   uint64
 	LagSeconds   float64
+	ByIndex      bool // it has reported no lag, being of version 0.4, so LagSeconds follows from Index
 	LastReport   time.Time
 	ComparedAt   uint64 // the last log index at which the states could be compared, 0 if none could
 	DigestAgrees bool   // at ComparedAt; true before it
@@ -71,7 +72,8 @@ type Tracker struct {
 	commit  uint64 // highest commit index heard of, here or from a peer
 	peers   map[string]*peer
 	counted map[string]bool // peers that have counters
-	pending []commit        // commits that not every live node has applied yet
+	commits []commit        // when commits became known, oldest first
+	reached uint64          // the highest of them that every live node has applied
 }
 
 type peer struct {
@@ -119,6 +121,11 @@ func (t *Tracker) Local(applied, commitIndex uint64) {
 		t.catchUp(p)
 	}
 	t.refresh(now)
+}
+
+// OwnLag exports this node's own lag under its name, beside those of its peers.
+func (t *Tracker) OwnLag(name string, lag time.Duration) {
+	t.metrics.lagSeconds.WithLabelValues(name).Set(lag.Seconds())
 }
 
 // SetLive names the other nodes that are alive. What the rest reported is
@@ -191,13 +198,22 @@ func (t *Tracker) noteCommit(index uint64, now time.Time) {
 		return
 	}
 	t.commit = index
-	if len(t.pending) == maxPending { // a node has been far behind for long: keep every second one
-		for i := range maxPending / 2 {
-			t.pending[i] = t.pending[2*i]
+	if len(t.commits) == maxCommits { // merge the older half in pairs, so that no lag becomes too low
+		for i := range maxCommits / 4 {
+			t.commits[i] = commit{index: t.commits[2*i+1].index, seen: t.commits[2*i].seen}
 		}
-		t.pending = t.pending[:maxPending/2]
+		t.commits = slices.Delete(t.commits, maxCommits/4, maxCommits/2)
 	}
-	t.pending = append(t.pending, commit{index, now})
+	t.commits = append(t.commits, commit{index, now})
+}
+
+// commitsAfter returns the known commits above a log index.
+func (t *Tracker) commitsAfter(index uint64) []commit {
+	at, found := slices.BinarySearchFunc(t.commits, index, func(c commit, index uint64) int { return cmp.Compare(c.index, index) })
+	if found {
+		at++
+	}
+	return t.commits[at:]
 }
 
 func (t *Tracker) noteSilence(id string, p *peer, now time.Time) {
@@ -253,12 +269,13 @@ func (t *Tracker) refresh(now time.Time) {
 			t.metrics.lagSeconds.WithLabelValues(id).Set(t.lagSeconds(p, now))
 		}
 	}
-	done := 0
-	for done < len(t.pending) && t.pending[done].index <= reached {
-		t.metrics.convergence.Observe(now.Sub(t.pending[done].seen).Seconds())
-		done++
+	for _, c := range t.commitsAfter(t.reached) {
+		if c.index > reached {
+			break
+		}
+		t.metrics.convergence.Observe(now.Sub(c.seen).Seconds())
+		t.reached = c.index
 	}
-	t.pending = slices.Delete(t.pending, 0, done)
 	converged := 0.0
 	if reached >= t.commit {
 		converged = 1
@@ -273,16 +290,17 @@ func (t *Tracker) lag(p *peer) uint64 {
 	return 0
 }
 
-// lagSeconds is for how long the oldest commit that a peer has not applied has
-// been known. A peer that keeps up with constant writes stays near the report
-// interval.
+// lagSeconds is the lag that a peer has reported, and the time since then. For a peer of version
+// 0.4 it is for how long the oldest commit that the peer has not applied has been known.
 func (t *Tracker) lagSeconds(p *peer, now time.Time) float64 {
-	for _, c := range t.pending {
-		if c.index > p.report.Index {
-			return now.Sub(c.seen).Seconds()
-		}
+	if p.report.Standing.Measured {
+		return max(p.report.Standing.Lag+now.Sub(p.lastReport), 0).Seconds()
 	}
-	return 0
+	missing := t.commitsAfter(p.report.Index)
+	if !p.heard || len(missing) == 0 {
+		return 0
+	}
+	return max(now.Sub(missing[0].seen), 0).Seconds()
 }
 
 // Status is the present verdict.
@@ -297,7 +315,7 @@ func (t *Tracker) Status() Status {
 		s.Diverged = s.Diverged || !p.agrees
 		s.Peers = append(s.Peers, Peer{
 			NodeID: id, Index: p.report.Index, Term: p.report.Term, CommitIndex: p.report.CommitIndex, LagEntries: lag, LagSeconds: t.lagSeconds(p, now),
-			LastReport: p.lastReport, ComparedAt: p.compared, DigestAgrees: p.agrees,
+			ByIndex: p.heard && !p.report.Standing.Measured, LastReport: p.lastReport, ComparedAt: p.compared, DigestAgrees: p.agrees,
 		})
 	}
 	slices.SortFunc(s.Peers, func(a, b Peer) int { return strings.Compare(a.NodeID, b.NodeID) })

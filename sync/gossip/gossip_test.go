@@ -15,6 +15,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
@@ -97,7 +98,8 @@ func TestReportsReachEveryLiveMember(t *testing.T) {
 	if _, err := b.Join(t.Context(), []string{a.Addr()}); err != nil {
 		t.Fatal(err)
 	}
-	want := Report{NodeID: "a", Index: 7, Term: 2, Digest: assertion.Hash{9}, CommitIndex: 8, SentAtMillis: 5}
+	want := Report{NodeID: "a", Index: 7, Term: 2, Digest: assertion.Hash{9}, CommitIndex: 8, SentAtMillis: 5,
+		Standing: cluster.Standing{Measured: true, Lag: time.Second, Problem: "is behind"}}
 	wait.For(t, "b hears a's report", func() bool {
 		a.Publish(want) // best effort: said again until it is heard
 		return len(b.heard()) > 0

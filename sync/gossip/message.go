@@ -10,6 +10,7 @@ import (
 	"github.com/hashicorp/memberlist"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // Meta is what a node says of itself. Field numbers are part of the protocol.
@@ -78,6 +79,8 @@ type Report struct {
 	Process  uint64 `cbor:"9,keyasint,omitempty"`
 	TipTerm  uint64 `cbor:"10,keyasint,omitempty"`
 	TipIndex uint64 `cbor:"11,keyasint,omitempty"`
+	// Standing is zero in the reports of version 0.4, which ignores it in those of others.
+	Standing cluster.Standing `cbor:"12,keyasint,omitzero"`
 }
 
 // Of is the node's id among the members of its cluster.

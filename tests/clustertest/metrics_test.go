@@ -715,6 +715,17 @@ func (m *metering) reports() {
 	}
 }
 
+// keptUp is the lag in seconds below which a node counts as having caught up.
+const keptUp = 1
+
+// keepsUp waits until a node shows a series of the lag in seconds, with a low value.
+func (m *metering) keepsUp(n *Node, series string) {
+	m.WaitFor(n.Name+" shows a low "+series, func() bool {
+		lag, there := m.scrape(n).Values[series]
+		return there && lag < keptUp
+	})
+}
+
 // pause stops a follower while the others write, and compares its lag with what it
 // has missed.
 func (m *metering) pause() {
@@ -728,12 +739,13 @@ func (m *metering) pause() {
 	failures := fmt.Sprintf("stemedb_sync_failures_total{peer=%q}", paused.Name)
 	const missed, attempts = 8, 5
 	for attempt := 1; ; attempt++ {
+		calm := time.Now()
 		for _, n := range m.Nodes {
 			m.shows(n, "stemedb_sync_converged", 1)
 			if n != paused {
 				m.shows(n, entries, 0)
-				m.shows(n, seconds, 0)
 			}
+			m.keepsUp(n, seconds)
 		}
 		before := m.scrapeAll()
 		stopped := time.Now()
@@ -753,8 +765,8 @@ func (m *metering) pause() {
 				if lag > missed {
 					m.t.Fatalf("%s: %s is %v, and %d were written", n.Name, entries, lag, missed)
 				}
-				if age := s.Values[seconds]; age > time.Since(stopped).Seconds() {
-					m.t.Fatalf("%s: %s is %v, %v after the pause began", n.Name, seconds, age, time.Since(stopped))
+				if age := s.Values[seconds]; age > time.Since(calm).Seconds()+2*keptUp {
+					m.t.Fatalf("%s: %s is %v, %v after it kept up", n.Name, seconds, age, time.Since(calm))
 				}
 				if lag == missed && seen[n].IsZero() {
 					seen[n] = time.Now()
@@ -777,7 +789,7 @@ func (m *metering) pause() {
 		}
 		for _, n := range others(m.Cluster, paused) {
 			m.shows(n, entries, 0)
-			m.shows(n, seconds, 0)
+			m.keepsUp(n, seconds)
 			m.shows(n, "stemedb_sync_converged", 1)
 			after := m.scrape(n)
 			count := after.Values["stemedb_sync_convergence_seconds_count"] - before[n].Values["stemedb_sync_convergence_seconds_count"]

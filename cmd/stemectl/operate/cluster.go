@@ -47,7 +47,7 @@ func clusterStatusCommand(a *shell.App) *cobra.Command {
 func noteOutage(cmd *cobra.Command, c *v1.Cluster) {
 	if live, voters, need := doctor.Quorum(c); voters > 0 && live < need {
 		cmd.PrintErrf("note: the quorum is lost as %s sees it: %d of %d voters answer, and %d must. Writes and linearizable reads fail, even if the live nodes have converged. "+
-			"Start the missing voters, or see docs/runbooks/quorum-lost.md\n", c.Node, live, voters, need)
+			"Ask the other nodes, in case only this one is cut off. Then start the missing voters, or see docs/runbooks/quorum-lost.md\n", c.Node, live, voters, need)
 	} else if c.Leader == "" {
 		cmd.PrintErrf("note: %s knows no leader, so it cannot take writes. If that lasts longer than an election, run stemectl doctor\n", c.Node)
 	}
@@ -75,7 +75,7 @@ func clusterTable(w io.Writer, c *v1.Cluster) {
 func memberTable(w io.Writer, c *v1.Cluster) {
 	shell.Row(w, "NODE", "STATE", "SUFFRAGE", "LEADER", "APPLIED", "LAG", "DIGEST", "DISK", "HTTP", "CLUSTER", "VERSION", "SEARCH")
 	for _, m := range c.Members {
-		applied, lag, digest := fmt.Sprint(m.AppliedIndex), fmt.Sprint(m.LagEntries), "agrees"
+		applied, lag, digest := fmt.Sprint(m.AppliedIndex), fmt.Sprintf("%.1fs", m.LagSeconds), "agrees"
 		switch {
 		case !doctor.Reported(m):
 			applied, lag, digest = "–", "–", "unknown"
@@ -86,15 +86,21 @@ func memberTable(w io.Writer, c *v1.Cluster) {
 		if m.State != "alive" {
 			disk, search = "–", "–"
 		}
-		state := m.State
-		if m.Recovering && state == "alive" {
-			state = "recovering"
-		}
 		leader := ""
 		if m.Leader {
 			leader = "leader"
 		}
-		shell.Row(w, m.Node, state, m.Suffrage, leader, applied, lag, digest, disk, m.HTTPAddr, m.ClusterAddr, m.Version, search)
+		shell.Row(w, m.Node, doctor.State(m), m.Suffrage, leader, applied, lag, digest, disk, m.HTTPAddr, m.ClusterAddr, m.Version, search)
+	}
+	var notes []string
+	for _, m := range c.Members {
+		notes = append(notes, doctor.Notes(m)...)
+	}
+	if len(notes) > 0 {
+		shell.Row(w)
+	}
+	for _, note := range notes {
+		shell.Row(w, note)
 	}
 }
 

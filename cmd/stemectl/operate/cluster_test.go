@@ -15,8 +15,8 @@ import (
 
 func TestMemberTableTellsUnknownFromDifferent(t *testing.T) {
 	for member, want := range map[v1.Member]string{
-		{State: "alive", AppliedIndex: 7, DigestAgrees: true}: "7\t0\tagrees",
-		{State: "alive", AppliedIndex: 7}:                     "7\t0\tDIFFERS",
+		{State: "alive", AppliedIndex: 7, DigestAgrees: true}: "7\t0.0s\tagrees",
+		{State: "alive", AppliedIndex: 7}:                     "7\t0.0s\tDIFFERS",
 		{State: "alive"}:                                      "–\t–\tunknown",
 		{State: "dead", Disk: "ok"}:                           "–\t–\tunknown\t–",
 	} {

@@ -29,8 +29,9 @@ func clusterWaitCommand(a *shell.App) *cobra.Command {
 	return &cobra.Command{
 		Use: "wait", Short: "Wait until the cluster is healthy, as during a rolling restart",
 		Long: `Wait until every node given by --url is ready and sees all members alive, the leader finds all
-members healthy, and new members have become voters. Name the node that you have just started in
---url, not a load balancer.
+members healthy, and new members have become voters. A member is healthy if it answers the leader,
+has caught up and has room on its disk. Name the node that you have just started in --url, not a
+load balancer.
 
 Standard error says what the command is waiting for, and which peers a node cannot reach. It fails
 after --timeout, which is ten minutes by default. This command needs an admin API key.`,
@@ -113,7 +114,7 @@ func withMissingMembers(ctx context.Context, c *client.Client, answering []int, 
 			continue
 		}
 		for _, m := range slices.Backward(view.Members) {
-			if m.Suffrage != "none" && m.State != "alive" {
+			if m.Suffrage != "none" && m.State != "alive" && !doctor.Answers(m) {
 				err = fmt.Errorf("%w; %w", notAlive(m), err)
 			}
 		}
@@ -160,8 +161,12 @@ func checkMembers(view *v1.Cluster, health *v1.Autopilot) error {
 		at := slices.IndexFunc(health.Servers, func(s v1.AutopilotServer) bool { return s.Node == m.Node })
 		switch {
 		case m.Suffrage == "none" && at < 0: // removed, but gossip remembers it
+		case m.State != "alive" && doctor.Answers(m):
+			return fmt.Errorf("%s takes part in the cluster, but gossip does not reach it: if that lasts, open its gossip port for TCP and UDP", m.Node)
 		case m.State != "alive":
 			return notAlive(m)
+		case doctor.Problem(m) != "":
+			return fmt.Errorf("%s %s", m.Node, doctor.Problem(m))
 		case m.Recovering || at < 0 || !health.Servers[at].Healthy:
 			return fmt.Errorf("%s has not caught up with the leader", m.Node)
 		case !health.Servers[at].ReadReplica && (m.Suffrage != "voter" || health.Servers[at].Suffrage != "voter"):

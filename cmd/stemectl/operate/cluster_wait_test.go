@@ -23,14 +23,17 @@ func TestWhatClusterWaitWaitsFor(t *testing.T) {
 		change func(*member, *server)
 		want   string
 	}{
-		"healthy":      {func(*member, *server) {}, nothing},
-		"read replica": {func(m *member, s *server) { m.Suffrage, s.ReadReplica = "nonvoter", true }, nothing},
-		"removed":      {func(m *member, _ *server) { *m = member{Node: "old", Suffrage: "none", State: "left"} }, nothing},
-		"dead":         {func(m *member, _ *server) { m.State = "dead" }, `db2 is "dead"`},
-		"recovering":   {func(m *member, _ *server) { m.Recovering = true }, "db2 has not caught up"},
-		"lagging":      {func(_ *member, s *server) { s.Healthy = false }, "db2 has not caught up"},
-		"just joined":  {func(m *member, _ *server) { m.Node = "db4" }, "db4 has not caught up"},
-		"replaced":     {func(m *member, _ *server) { m.Suffrage = "nonvoter" }, "db2 is not a voter"},
+		"healthy":                      {func(*member, *server) {}, nothing},
+		"read replica":                 {func(m *member, s *server) { m.Suffrage, s.ReadReplica = "nonvoter", true }, nothing},
+		"removed":                      {func(m *member, _ *server) { *m = member{Node: "old", Suffrage: "none", State: "left"} }, nothing},
+		"dead":                         {func(m *member, _ *server) { m.State = "dead" }, `db2 is "dead"`},
+		"recovering":                   {func(m *member, _ *server) { m.Recovering = true }, "db2 has not caught up"},
+		"lagging":                      {func(_ *member, s *server) { s.Healthy = false }, "db2 has not caught up"},
+		"behind under a leader of 0.4": {func(m *member, _ *server) { m.LagSeconds = 20 }, "db2 has not caught up"},
+		"with a problem":               {func(m *member, _ *server) { m.Problem = "is low on disk space" }, "db2 is low on disk space"},
+		"without gossip":               {func(m *member, _ *server) { m.State, m.Reachable = "dead", new(true) }, "gossip does not reach it"},
+		"just joined":                  {func(m *member, _ *server) { m.Node = "db4" }, "db4 has not caught up"},
+		"replaced":                     {func(m *member, _ *server) { m.Suffrage = "nonvoter" }, "db2 is not a voter"},
 	} {
 		m, s := member{Node: "db2", State: "alive", Suffrage: "voter"}, server{Node: "db2", Healthy: true, Suffrage: "voter"}
 		tc.change(&m, &s)

@@ -13,6 +13,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/doctor"
 )
 
 // countingWait is how long status waits for the answers to be counted.
@@ -55,14 +56,16 @@ func (s *status) print(w io.Writer, a *shell.App) {
 	if a.DataDir != "" {
 		shell.Row(w, "folder", a.DataDir)
 	} else if s.Cluster != nil {
-		alive := 0
+		alive, troubled := 0, s.Cluster.Leader == ""
 		for _, m := range s.Cluster.Members {
-			if m.State == "alive" {
+			if doctor.Answers(m) {
 				alive++
 			}
+			troubled = troubled || m.State != "alive" || doctor.Problem(m) != ""
 		}
 		shell.Row(w, "nodes", fmt.Sprintf("%d of %d alive", alive, len(s.Cluster.Members)))
-		if shell.Row(w, "leader", shell.OrNone(s.Cluster.Leader)); alive < len(s.Cluster.Members) || s.Cluster.Leader == "" {
+		shell.Row(w, "leader", shell.OrNone(s.Cluster.Leader))
+		if troubled {
 			shell.Row(w, "warning", "something is wrong: run stemectl doctor")
 		}
 	}

@@ -14,6 +14,8 @@ type Node struct {
 	v1.Member
 	// Reported says that the member's index, lag and agreement are known.
 	Reported bool
+	// Condition is its state in one word, by Raft's contact where that is known.
+	Condition string
 	// Digest and Space are known only of nodes that were examined.
 	Digest, Space string
 }
@@ -34,7 +36,7 @@ func Headline(cluster *v1.Cluster, failed map[string]error, worst string) (text 
 	down := 0
 	for _, m := range members {
 		likeThis := slices.ContainsFunc(members, func(own v1.Member) bool { return own.Node == cluster.Node && own.Version == m.Version })
-		if m.State != "alive" || failed[m.Node] != nil && likeThis {
+		if !doctor.Answers(m) || failed[m.Node] != nil && likeThis {
 			down++
 		}
 	}
@@ -69,7 +71,7 @@ func Merged(findings doctor.Diagnosis) (all doctor.Diagnosis) {
 
 // NodeOf looks for the member's report among those that were seen.
 func NodeOf(member v1.Member, seen []doctor.Sighting) Node {
-	row := Node{Member: member, Reported: doctor.Reported(member)}
+	row := Node{Member: member, Reported: doctor.Reported(member), Condition: doctor.State(member)}
 	for _, s := range seen {
 		if s.Cluster == nil || s.Cluster.Node != member.Node {
 			continue

@@ -110,7 +110,7 @@ export interface paths {
         };
         /**
          * Should the node receive requests
-         * @description Recovered, a member, digest in agreement, not far behind, its own key and the root key in the log. A ready node needs no leader. When not ready, the problem's `checks` say why.
+         * @description Recovered, a member, digest in agreement, its own key and the root key in the log, and able to answer default reads. A node stays ready through an election, but fails within ten seconds when it is cut off from the leader or far behind. When not ready, the problem's `checks` say why.
          */
         get: operations["readyz"];
         put?: never;
@@ -4364,10 +4364,14 @@ export interface components {
             http_addr: string;
             /** @description How many log entries the member is behind, as far as the answering node has heard. */
             lag_entries: number;
-            /** @description The same lag in seconds. */
+            /** @description The age of the newest read index that the member has obtained and applied. It stays near or below 1 on a healthy node. For a member of version 0.4, it is how long the oldest commit that the member lacks has been known. */
             lag_seconds: number;
             leader: boolean;
             node: string;
+            /** @description Why the cluster cannot count on the member, in words that follow its name. It is absent if the member is healthy. */
+            problem?: string;
+            /** @description The member answers the leader's heartbeats, whatever gossip reports. It is absent if the answering node cannot tell, as when it knows no leader. */
+            reachable?: boolean;
             /** @description The node answers no reads until it has caught up. */
             recovering?: boolean;
             /** @description "ready" if the node answers searches, "building" while it builds its search index, and "off". It is absent if gossip knows nothing of it. */
@@ -4379,6 +4383,8 @@ export interface components {
             state: "alive" | "suspect" | "dead" | "left" | "unknown";
             /** @enum {string} */
             suffrage: "voter" | "nonvoter" | "none";
+            /** @description What the leader sends to the member so that it catches up. It is absent if nothing is under way. */
+            transfer?: components["schemas"]["Transfer"];
             version: string;
         };
         /** @description A message for a chat model. */
@@ -6144,6 +6150,17 @@ export interface components {
             root: components["schemas"]["Hash"];
             /** @description The chain goes on beyond the bound of depth or size. */
             truncated?: boolean;
+        };
+        /** @description The progress of a member that catches up with the leader. */
+        Transfer: {
+            /** @description Why the transfer fails, or why the leader no longer keeps the log for the member. It is absent if all is well. */
+            problem?: string;
+            /** @description How much of the snapshot has been sent. */
+            sent_bytes: number;
+            /** @description The size of the snapshot. */
+            size_bytes: number;
+            /** @description The member gets a snapshot, and not entries of the log. */
+            snapshot: boolean;
         };
         /** @description A change of a claim's lifecycle stage. */
         Transition: {

@@ -449,24 +449,6 @@ class LoggedNodeKey(TypedDict):
     inclusion: InclusionProof
 
 
-class Member(TypedDict):
-    node: str
-    cluster_addr: str
-    http_addr: str
-    gossip_addr: str
-    version: str
-    suffrage: Literal["voter", "nonvoter", "none"]
-    state: Literal["alive", "suspect", "dead", "left", "unknown"]
-    leader: bool
-    applied_index: int
-    lag_entries: int
-    lag_seconds: float
-    disk: NotRequired[str]
-    recovering: NotRequired[bool]
-    search: NotRequired[str]
-    digest_agrees: bool
-
-
 class ModelMessage(TypedDict):
     role: Literal["system", "user", "assistant"]
     content: str
@@ -1127,6 +1109,13 @@ TraceEdge = TypedDict(
 )
 
 
+class Transfer(TypedDict):
+    snapshot: bool
+    sent_bytes: int
+    size_bytes: int
+    problem: NotRequired[str]
+
+
 class Transition(TypedDict):
     hash: Hash
     lifecycle: Lifecycle
@@ -1496,21 +1485,6 @@ class CheckpointResponse(TypedDict):
     index: int
 
 
-class Cluster(TypedDict):
-    cluster_id: str
-    node: str
-    leader: str
-    term: int
-    commit_index: int
-    applied_index: int
-    assertions_count: int
-    digest: Hash
-    converged: bool
-    recovering: NotRequired[str]
-    members: list[Member]
-    command_format: NotRequired[CommandFormat]
-
-
 class ComputedRef(TypedDict):
     hash: Hash
     index: int
@@ -1719,6 +1693,27 @@ class LintResponse(TypedDict):
     findings: list[LintFinding]
     next_cursor: NotRequired[str]
     index: int
+
+
+class Member(TypedDict):
+    node: str
+    cluster_addr: str
+    http_addr: str
+    gossip_addr: str
+    version: str
+    suffrage: Literal["voter", "nonvoter", "none"]
+    state: Literal["alive", "suspect", "dead", "left", "unknown"]
+    leader: bool
+    applied_index: int
+    lag_entries: int
+    lag_seconds: float
+    disk: NotRequired[str]
+    recovering: NotRequired[bool]
+    search: NotRequired[str]
+    digest_agrees: bool
+    reachable: NotRequired[bool]
+    problem: NotRequired[str]
+    transfer: NotRequired[Transfer]
 
 
 class NarrowerAnswer(TypedDict):
@@ -2164,6 +2159,21 @@ class BlockCheckRequest(TypedDict):
 class ChangedAnswer(TypedDict):
     before: Answer
     after: Answer
+
+
+class Cluster(TypedDict):
+    cluster_id: str
+    node: str
+    leader: str
+    term: int
+    commit_index: int
+    applied_index: int
+    assertions_count: int
+    digest: Hash
+    converged: bool
+    recovering: NotRequired[str]
+    members: list[Member]
+    command_format: NotRequired[CommandFormat]
 
 
 class ConditionalSettlementContent(TypedDict):

@@ -1,0 +1,160 @@
+package doctor
+
+import (
+	"fmt"
+	"math"
+	"slices"
+	"strings"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+)
+
+// olderLagLimit is the lag in seconds beyond which a member is behind, where a node of version 0.4
+// reports on it. Newer nodes name the problem themselves.
+const olderLagLimit = 8
+
+// Answers tells whether a member is running and connected. Raft's contact decides, and gossip
+// only where that is unknown.
+func Answers(m v1.Member) bool {
+	if m.Reachable != nil {
+		return *m.Reachable
+	}
+	return m.State == "alive"
+}
+
+// Problem says why the cluster cannot count on a member, in words that follow its name. It is ""
+// for a healthy member.
+func Problem(m v1.Member) string {
+	switch {
+	case m.Problem != "" || m.Suffrage == "none":
+		return m.Problem
+	case !Answers(m):
+		return "does not answer"
+	case m.Reachable != nil:
+		return ""
+	case m.Disk == "unavailable" || m.Disk == "low":
+		return "has trouble with its disk"
+	case m.Recovering || m.LagSeconds > olderLagLimit:
+		return "has not caught up with the leader"
+	default:
+		return ""
+	}
+}
+
+// State is a member's state in one word.
+func State(m v1.Member) string {
+	switch {
+	case !Answers(m) && m.State != "alive":
+		return m.State
+	case m.Recovering:
+		return "recovering"
+	case !Answers(m):
+		return "unreachable"
+	default:
+		return "alive"
+	}
+}
+
+// Notes says in sentences what a member's State leaves out.
+func Notes(m v1.Member) (notes []string) {
+	if !Answers(m) {
+		return nil
+	}
+	if m.State != "alive" {
+		notes = append(notes, m.Node+" takes part in the cluster, but gossip does not reach it")
+	}
+	if Problem(m) != "" {
+		notes = append(notes, m.Node+" "+Problem(m))
+	}
+	if m.Transfer != nil {
+		notes = append(notes, m.Node+" "+transferText(m.Transfer))
+	}
+	return notes
+}
+
+// transferText says how far a transfer is, or why it fails, in words that follow the member's name.
+func transferText(t *v1.Transfer) string {
+	what := "the log"
+	if t.Snapshot {
+		what = "a snapshot"
+	}
+	switch {
+	case t.Problem != "":
+		return fmt.Sprintf("has trouble receiving %s from the leader: %s", what, t.Problem)
+	case t.SizeBytes > 0:
+		sent, size := float64(t.SentBytes), float64(t.SizeBytes)
+		return fmt.Sprintf("is receiving %s from the leader: %s of %s (%.0f %%)", what, quantity(sent), quantity(size), math.Floor(100*sent/size))
+	default:
+		return fmt.Sprintf("is receiving %s from the leader", what)
+	}
+}
+
+// transfer reports what the leader sends to a member that catches up.
+func (d *Diagnosis) transfer(m v1.Member) {
+	switch {
+	case m.Transfer == nil || !Answers(m):
+	case m.Transfer.Problem != "":
+		d.add("transfer", m.Node, Fail, "remove the cause; the leader tries again by itself", "it %s", transferText(m.Transfer))
+	default:
+		d.add("transfer", m.Node, OK, "", "it %s", transferText(m.Transfer))
+	}
+}
+
+// Quorum counts the voters that take part, all voters, and how many the cluster needs. A leader
+// steps down when it loses contact with a majority, so there is a quorum while one is known.
+func Quorum(c *v1.Cluster) (live, voters, need int) {
+	for _, m := range c.Members {
+		if m.Suffrage == "voter" {
+			voters++
+		}
+		if takesPart(m) {
+			live++
+		}
+	}
+	need = voters/2 + 1
+	if c.Leader != "" && voters > 0 {
+		live = max(live, need)
+	}
+	return live, voters, need
+}
+
+// takesPart tells whether a member is a voter that counts for the quorum.
+func takesPart(m v1.Member) bool {
+	return m.Suffrage == "voter" && Answers(m) && m.Disk != "unavailable"
+}
+
+// quorum judges whether there is one, and how many voters may be lost. Only those count that
+// could acknowledge a write soon. silent are voters that the cluster may not have missed yet.
+func (d *Diagnosis) quorum(c *v1.Cluster, views []*v1.Cluster, silent []string) {
+	live, voters, need := Quorum(c)
+	healthy, led, notes := 0, false, ""
+	for _, m := range c.Members {
+		switch {
+		case !takesPart(m) || slices.Contains(silent, m.Node):
+		case Problem(m) != "":
+			notes += fmt.Sprintf("; %s %s", m.Node, Problem(m))
+		default:
+			healthy++
+			led = led || m.Node == c.Leader
+		}
+	}
+	spare := 0
+	if led {
+		spare = max(healthy-need, 0)
+	}
+	verdict, fix := OK, ""
+	switch {
+	case live < need:
+		verdict, fix = Fail, "start the missing voters; if they are gone for good, docs/runbooks/quorum-lost.md"
+		notes = "; the cluster waits. " + holdings(views)
+	case spare == 0 && live-len(silent) > need:
+		verdict, fix = Warn, "stop no voter until `stemectl cluster wait` succeeds"
+	case spare == 0:
+		verdict, fix = Warn, "start the missing voters, or add nodes: three voters survive the loss of one"
+	}
+	if len(silent) > 0 {
+		live -= len(silent)
+		notes += fmt.Sprintf("; %s did not answer here, but %s has not noticed a failure", strings.Join(silent, " and "), c.Node)
+	}
+	d.add("quorum", "", verdict, fix, "%d of %d voters answer, %d must: %d more may be lost%s", live, voters, need, spare, notes)
+}

@@ -1,0 +1,26 @@
+package cluster
+
+import "time"
+
+// Standing is what a node tells the others of its own health. It holds an age and no time, so
+// clocks need not agree. Field numbers are part of the protocol.
+type Standing struct {
+	// Measured is false for a node of version 0.4, which reports nothing of this.
+	Measured bool `cbor:"1,keyasint,omitempty"`
+	// Lag is the age of the newest read index that the node has applied.
+	Lag time.Duration `cbor:"2,keyasint,omitempty"`
+	// Problem says in a few words why the cluster cannot count on the node; "" if it can.
+	Problem string `cbor:"3,keyasint,omitempty"`
+}
+
+// MemberHealth is what the leader knows of a member, and passes on to the others. Field numbers
+// are part of the protocol.
+type MemberHealth struct {
+	// ID is the member's id.
+	ID string `cbor:"1,keyasint"`
+	// Reachable says that the member answers the leader's heartbeats.
+	Reachable bool     `cbor:"2,keyasint,omitempty"`
+	Standing  Standing `cbor:"3,keyasint,omitzero"`
+	// Transfer is nil unless the leader is bringing the member up to date.
+	Transfer *Transfer `cbor:"4,keyasint,omitempty"`
+}
