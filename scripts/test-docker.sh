@@ -181,13 +181,13 @@ echo "--- start it again"
 "${compose[@]}" --profile alertmanager up -d --no-recreate >/dev/null 2>&1
 until_ok 90 healthy "node$killed" || fail "node$killed is not healthy again"
 caught_up() {
-  says 'count(up{job="stemedb"} == 1)' 3 && says 'max(stemedb_sync_lag_entries)' 0 && says 'min(stemedb_sync_converged)' 1 &&
+  says 'count(up{job="stemedb"} == 1)' 3 && says 'max(stemedb_sync_lag_seconds) < bool 8' 1 && says 'min(stemedb_sync_converged)' 1 &&
     says 'max(stemedb_applied_index) - min(stemedb_applied_index)' 0 && says 'min(stemedb_cluster_voters_alive)' 3
 }
 until_ok 60 caught_up || fail "the cluster does not converge"
 says 'max(stemedb_sync_divergence_total)' 0 || fail "the nodes diverge"
 count=$(query 'max(stemedb_assertions_total)')
-echo "lag 0, converged 1, $count claims on each node"
+echo "no node is behind, converged 1, $count claims on each node"
 
 echo "--- every fault of every node, a rolling restart, a rolling upgrade"
 STEMEDB_TEST_COMPOSE="${compose[*]}" STEMEDB_TEST_FRONT=$front STEMEDB_TEST_CA=$ca STEMEDB_TEST_NODES="$(url 1) $(url 2) $(url 3)" \

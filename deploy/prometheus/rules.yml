@@ -19,20 +19,34 @@ groups:
           summary: "No node leads: writes and linearizable reads fail"
           runbook: docs/runbooks/no-leader.md
 
-      # Fewer voters are alive than there are, and one more lost ends writes. Any
-      # node that sees it so counts.
+      # Fewer voters are alive than there are, and one more lost ends writes. Only the
+      # leader's count matters, because only it has Raft's contact with every voter.
+      # Without a leader, StemedbNoLeader fires.
       - alert: StemedbQuorumAtRisk
         expr: |
-          min(stemedb_cluster_voters_alive{job="stemedb"}) < max(stemedb_cluster_voters{job="stemedb"})
-          and min(stemedb_cluster_voters_alive{job="stemedb"}) <= floor(max(stemedb_cluster_voters{job="stemedb"}) / 2) + 1
+          min(
+            stemedb_cluster_voters_alive{job="stemedb"} < stemedb_cluster_voters{job="stemedb"}
+            and stemedb_cluster_voters_alive{job="stemedb"} <= floor(stemedb_cluster_voters{job="stemedb"} / 2) + 1
+            and stemedb_cluster_is_leader{job="stemedb"} == 1
+          )
         for: 1m
         labels: {severity: critical}
         annotations:
           summary: "{{ $value }} voters are alive: the cluster cannot lose one more"
           runbook: docs/runbooks/quorum-at-risk.md
 
+      # The age of the newest read index that a node has applied. Beyond 8 s, the node is not ready.
+      # A node's own measure comes first, because to a node that is cut off all others seem
+      # behind. The others speak for a node of 0.4, and for one that Prometheus does not reach.
       - alert: StemedbLag
-        expr: max by (peer) (stemedb_sync_lag_seconds{job="stemedb"}) > 10
+        expr: |
+          (
+            max by (peer) (
+              stemedb_sync_lag_seconds{job="stemedb"}
+              and on (instance, peer) label_replace(stemedb_node_info{job="stemedb"}, "peer", "$1", "node", "(.*)")
+            )
+            or max by (peer) (stemedb_sync_lag_seconds{job="stemedb"})
+          ) > 8
         for: 1m
         labels: {severity: warning}
         annotations:
@@ -131,7 +145,7 @@ groups:
           summary: "One in a hundred appends to the log of {{ $labels.instance }} takes {{ $value | humanizeDuration }} and more"
           runbook: docs/runbooks/slow-fsync.md
 
-      # Probes answer 503 by design while a node starts or stops.
+      # Probes answer 503 by design while a node starts, stops or is behind.
       - alert: StemedbErrorRate
         expr: |
           sum by (instance) (rate(stemedb_http_requests_total{job="stemedb", code=~"5..", route!~"/readyz|/livez"}[5m]))

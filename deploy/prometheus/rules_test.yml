@@ -49,6 +49,7 @@ tests:
     input_series:
       - {series: 'stemedb_cluster_voters_alive{instance="a", job="stemedb"}', values: '3x8 2x20'}
       - {series: 'stemedb_cluster_voters{instance="a", job="stemedb"}', values: '3x30'}
+      - {series: 'stemedb_cluster_is_leader{instance="a", job="stemedb"}', values: '1x30'}
     alert_rule_test:
       - {eval_time: 2m, alertname: StemedbQuorumAtRisk}
       - eval_time: 5m
@@ -63,6 +64,7 @@ tests:
     input_series:
       - {series: 'stemedb_cluster_voters_alive{instance="a", job="stemedb"}', values: '4x30'}
       - {series: 'stemedb_cluster_voters{instance="a", job="stemedb"}', values: '5x30'}
+      - {series: 'stemedb_cluster_is_leader{instance="a", job="stemedb"}', values: '1x30'}
     alert_rule_test:
       - {eval_time: 5m, alertname: StemedbQuorumAtRisk}
   - name: three of five voters
@@ -70,6 +72,7 @@ tests:
     input_series:
       - {series: 'stemedb_cluster_voters_alive{instance="a", job="stemedb"}', values: '3x30'}
       - {series: 'stemedb_cluster_voters{instance="a", job="stemedb"}', values: '5x30'}
+      - {series: 'stemedb_cluster_is_leader{instance="a", job="stemedb"}', values: '1x30'}
     alert_rule_test:
       - eval_time: 5m
         alertname: StemedbQuorumAtRisk
@@ -83,8 +86,75 @@ tests:
     input_series:
       - {series: 'stemedb_cluster_voters_alive{instance="a", job="stemedb"}', values: '1x30'}
       - {series: 'stemedb_cluster_voters{instance="a", job="stemedb"}', values: '1x30'}
+      - {series: 'stemedb_cluster_is_leader{instance="a", job="stemedb"}', values: '1x30'}
     alert_rule_test:
       - {eval_time: 5m, alertname: StemedbQuorumAtRisk}
+  - name: a follower that sees no other voter raises no alarm while the leader reaches all
+    interval: 15s
+    input_series:
+      - {series: 'stemedb_cluster_voters_alive{instance="a", job="stemedb"}', values: '3x30'}
+      - {series: 'stemedb_cluster_voters{instance="a", job="stemedb"}', values: '3x30'}
+      - {series: 'stemedb_cluster_is_leader{instance="a", job="stemedb"}', values: '1x30'}
+      - {series: 'stemedb_cluster_voters_alive{instance="b", job="stemedb"}', values: '1x30'}
+      - {series: 'stemedb_cluster_voters{instance="b", job="stemedb"}', values: '3x30'}
+      - {series: 'stemedb_cluster_is_leader{instance="b", job="stemedb"}', values: '0x30'}
+    alert_rule_test:
+      - {eval_time: 5m, alertname: StemedbQuorumAtRisk}
+      - {eval_time: 5m, alertname: StemedbNoLeader}
+  - name: the risk outlasts a change of the leader
+    interval: 15s
+    input_series:
+      - {series: 'stemedb_cluster_voters_alive{instance="a", job="stemedb"}', values: '2x30'}
+      - {series: 'stemedb_cluster_voters{instance="a", job="stemedb"}', values: '3x30'}
+      - {series: 'stemedb_cluster_is_leader{instance="a", job="stemedb"}', values: '1x8 0x20'}
+      - {series: 'stemedb_cluster_voters_alive{instance="b", job="stemedb"}', values: '2x30'}
+      - {series: 'stemedb_cluster_voters{instance="b", job="stemedb"}', values: '3x30'}
+      - {series: 'stemedb_cluster_is_leader{instance="b", job="stemedb"}', values: '0x8 1x20'}
+    alert_rule_test:
+      - eval_time: 2m30s
+        alertname: StemedbQuorumAtRisk
+        exp_alerts:
+          - exp_labels: {severity: critical}
+            exp_annotations:
+              summary: "2 voters are alive: the cluster cannot lose one more"
+              runbook: docs/runbooks/quorum-at-risk.md
+  - name: many entries under load and a short pause are no lag
+    interval: 15s
+    input_series:
+      - {series: 'stemedb_sync_lag_entries{instance="a", job="stemedb", peer="b"}', values: '5000x30'}
+      - {series: 'stemedb_sync_lag_seconds{instance="a", job="stemedb", peer="b"}', values: '1.5x8 12 27 1.5x20'}
+    alert_rule_test:
+      - {eval_time: 2m30s, alertname: StemedbLag}
+      - {eval_time: 5m, alertname: StemedbLag}
+  - name: a peer stays just too far behind to be ready
+    interval: 15s
+    input_series:
+      - {series: 'stemedb_sync_lag_entries{instance="a", job="stemedb", peer="b"}', values: '0x30'}
+      - {series: 'stemedb_sync_lag_seconds{instance="a", job="stemedb", peer="b"}', values: '9x30'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: StemedbLag
+        exp_alerts:
+          - exp_labels: {peer: b, severity: warning}
+            exp_annotations:
+              summary: "b is 9s behind"
+              runbook: docs/runbooks/lag.md
+  - name: a node that is cut off is behind, and the node that it does not hear from is not
+    interval: 15s
+    input_series:
+      - {series: 'stemedb_node_info{instance="host-a", job="stemedb", node="a"}', values: '1x30'}
+      - {series: 'stemedb_node_info{instance="host-b", job="stemedb", node="b"}', values: '1x30'}
+      - {series: 'stemedb_sync_lag_seconds{instance="host-a", job="stemedb", peer="a"}', values: '0.5x30'}
+      - {series: 'stemedb_sync_lag_seconds{instance="host-b", job="stemedb", peer="a"}', values: '0+15x30'}
+      - {series: 'stemedb_sync_lag_seconds{instance="host-b", job="stemedb", peer="b"}', values: '0+15x30'}
+    alert_rule_test:
+      - eval_time: 2m
+        alertname: StemedbLag
+        exp_alerts:
+          - exp_labels: {peer: b, severity: warning}
+            exp_annotations:
+              summary: "b is 2m 0s behind"
+              runbook: docs/runbooks/lag.md
   - name: one peer is behind
     interval: 15s
     input_series:

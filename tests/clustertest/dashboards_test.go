@@ -145,7 +145,7 @@ func (m *monitor) showsADeadNode(t *testing.T, leader, dead *Node) {
 	m.shows(t, "a dead node", map[string]string{
 		"Leader": instance(leader) + " (green)", "Nodes up": m.each(": up (green)", down), "Keeping up": m.each(keepsUp, down), "Converged": m.each(keepsUp, down),
 		"Role": m.each(": follows (blue)", map[*Node]string{leader: ": leads (green)", dead: isDown}), "Digest": m.each(": agrees (green)", down),
-		"Lag": lag, "Lag in seconds": lag, "Lag in entries": lag,
+		"Lag": lag, "Lag in seconds": lag,
 	}, nil)
 }
 
@@ -163,7 +163,7 @@ func (m *monitor) showsNoQuorum(t *testing.T, survivor *Node) {
 	state := m.each(isDown, map[*Node]string{survivor: ": no quorum (red)"})
 	m.shows(t, "no quorum", map[string]string{
 		"Leader": "no leader (red)", "Nodes up": m.each(isDown, map[*Node]string{survivor: ": up (green)"}), "Keeping up": state, "Converged": state,
-		"Role": m.each(isDown, map[*Node]string{survivor: ": no leader (orange)"}), "Lag": m.each(" is down: 1", map[*Node]string{survivor: ""}),
+		"Role": m.each(isDown, map[*Node]string{survivor: ": no leader (orange)"}), "Lag": m.each(" is down: 1", map[*Node]string{survivor: ": #"}),
 	}, nil)
 	if m.url == "" {
 		return

@@ -33,7 +33,7 @@ const (
 )
 
 // shape is how many rows and panels a dashboard has.
-var shape = map[string][2]int{"stemedb-overview.json": {4, 12}, "stemedb-cluster.json": {7, 40}}
+var shape = map[string][2]int{"stemedb-overview.json": {4, 12}, "stemedb-cluster.json": {7, 39}}
 
 func TestSchema(t *testing.T) {
 	plugins.RegisterDefaultPlugins()
