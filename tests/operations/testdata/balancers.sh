@@ -75,5 +75,23 @@ test_balancers_without_a_node() {
     for _ in 1 2 3 4; do expect "a probe at $url" "$(status_of "$url/livez")" 200; done
     write_through "$url"
   done
+  test_balancers_without_a_majority
   stop_balancers
+}
+
+# db3 is lost already, so db1 is left alone.
+test_balancers_without_a_majority() {
+  local url key="X-API-Key: $(admin_key)"
+  ssh db2 stop_node KILL 137
+  eventually says not_ready curl -sS --cacert cluster/ca.pem "https://${NETWORK}1:18180/readyz"
+  eventually says '^nodes,db1,.*,\(NOLB\|DOWN\),' curl -sS "http://${NETWORK}10:18404/;csv"
+  for url in $balancers; do
+    for _ in 1 2 3; do
+      expect "a default read at $url" "$(status_of -H "$key" "$url/v1/query?subject=Ledger")" 503
+      grep -q '"no_leader"' answer || fail "$url does not pass on the node's error: $(cat answer)"
+      expect "a local read at $url" "$(status_of -H "$key" "$url/v1/query?subject=Ledger&consistency=local")" 200
+    done
+  done
+  ssh db2 systemctl start stemedb
+  for url in $balancers; do eventually says 200 status_of -H "$key" "$url/v1/query?subject=Ledger"; done
 }

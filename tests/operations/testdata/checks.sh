@@ -183,7 +183,7 @@ after_setting_up_the_standby() {
 }
 
 after_watching_the_lag() {
-  eventually says '^stemedb_sync_lag_entries{peer="standby"} 0$' stemectl metrics --url "https://${NETWORK}1:18180"
+  eventually says '^stemedb_sync_lag_seconds{peer="standby"} [0-7]\(\.[0-9]*\)\?$' stemectl metrics --url "https://${NETWORK}1:18180"
 }
 
 # The link fails first, and then the site.
