@@ -51,13 +51,13 @@ func (d measuredDisk) Probe(bytes int) error {
 	return d.Disk.Probe(bytes)
 }
 
-// watchSyncs gives elections the time that the voters' disks need, and makes a leader hand over whose
+// watchSyncs gives elections the time that the voters' disks and links need, and makes a leader hand over whose
 // disk stays far slower than that of another voter. The reports arrive with the voters' clocks.
 func (n *Node) watchSyncs() {
 	for range timing.Ticks(n.ctx, syncsInterval) {
 		now := time.Now()
 		own, others := n.syncs.own.Typical(now), otherVoters(n.servers(), n.member)
-		n.timeouts.allowForSyncs(n.syncs.voters.QuorumSync(now, own, others))
+		n.timeouts.allowForVotes(n.syncs.voters.QuorumSync(now, own, others), n.syncs.voters.LongestTrip(now, others))
 		if !n.leads() {
 			n.syncs.voters.Reset()
 			continue

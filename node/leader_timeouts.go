@@ -12,6 +12,8 @@ const (
 	// syncsPerVote is how many syncs may pass before a voter answers a candidate: two each for the
 	// term, the term of the vote and the vote, after an append that is under way.
 	syncsPerVote = 8
+	// tripsPerVote is how many round trips a vote takes on a new connection, with TLS.
+	tripsPerVote = 5
 	// tripsPerTransfer is how many round trips a transfer of the leadership may take: the append that
 	// is under way, the last append, and the request to stand for election on a new connection.
 	tripsPerTransfer = 6
@@ -39,10 +41,10 @@ type reloadable interface {
 // long as they do again.
 func (t *raftTimeouts) deferElections(deferred bool) { t.change(func() { t.deferred = deferred }) }
 
-// allowForSyncs lets a candidate wait for voters whose syncs take that long. One that gave up sooner
-// would begin the next election before a vote is on disk, and so would all others, for ever.
-func (t *raftTimeouts) allowForSyncs(sync time.Duration) {
-	t.change(func() { t.vote = syncsPerVote * sync })
+// allowForVotes lets a candidate wait for voters whose syncs and round trips take that long. One that
+// gave up sooner would begin the next election before a vote arrives, and so would all others.
+func (t *raftTimeouts) allowForVotes(sync, roundTrip time.Duration) {
+	t.change(func() { t.vote = syncsPerVote*sync + tripsPerVote*roundTrip })
 }
 
 // allowForTransfer lengthens the election timeout, after which raft gives up a transfer of the

@@ -28,12 +28,13 @@ func TestTheReasonsForLongerTimeoutsDoNotUndoEachOther(t *testing.T) {
 		heartbeat, election time.Duration
 	}{
 		{"a snapshot", func() { _ = timeouts.setTrailingLogs(7) }, s, 2 * s},
-		{"fast disks", func() { timeouts.allowForSyncs(time.Millisecond) }, s, 2 * s},
+		{"fast disks", func() { timeouts.allowForVotes(time.Millisecond, time.Millisecond) }, s, 2 * s},
 		{"a transfer", func() { restore = timeouts.allowForTransfer(5 * s) }, s, 5 * s},
-		{"slow disks during it", func() { timeouts.allowForSyncs(s / 2) }, s, 5 * s},
+		{"slow disks during it", func() { timeouts.allowForVotes(s/2, 0) }, s, 5 * s},
 		{"its end", func() { restore() }, s, 4 * s},
 		{"a wrong clock", func() { timeouts.deferElections(true) }, 3 * s, 12 * s},
-		{"fast disks again", func() { timeouts.allowForSyncs(0) }, 3 * s, 6 * s},
+		{"distant voters", func() { timeouts.allowForVotes(0, s) }, 3 * s, 15 * s},
+		{"fast disks again", func() { timeouts.allowForVotes(0, 0) }, 3 * s, 6 * s},
 		{"a right clock", func() { timeouts.deferElections(false) }, s, 2 * s},
 		{"a look for a leader", timeouts.lookForLeader, s, 2 * s},
 	} {

@@ -6,7 +6,8 @@
 //   - Meter, which turns a node's appends to the log and probes of the disk into one typical time.
 //   - Judge, which remembers what the other voters have reported, and applies the rule: a leader
 //     hands over to a voter if its own syncs have taken at least 100 ms, and five times as long as
-//     that voter's, for 15 s without a break.
+//     that voter's, for 15 s without a break. It also knows the round trips of the reports, since
+//     elections and handovers must allow for both disks and links.
 //
 // # Invariants
 //

@@ -48,8 +48,10 @@ type Judge struct {
 }
 
 type heard struct {
-	sync, roundTrip time.Duration
-	at              time.Time
+	sync time.Duration
+	at   time.Time
+	// roundTrip is the shorter of the last two, so that one late answer does not decide it.
+	roundTrip, lastTrip time.Duration
 }
 
 // Hear records the report of a voter, with the times of the question and of the answer.
@@ -59,7 +61,8 @@ func (j *Judge) Hear(id string, r Report, asked, answered time.Time) {
 	if j.heard == nil {
 		j.heard = map[string]heard{}
 	}
-	j.heard[id] = heard{sync: r.Sync, roundTrip: answered.Sub(asked), at: answered}
+	trip := answered.Sub(asked)
+	j.heard[id] = heard{sync: r.Sync, at: answered, roundTrip: min(trip, cmp.Or(j.heard[id].lastTrip, trip)), lastTrip: trip}
 	// Counted from the answer, a handover would become later each time that it is passed on.
 	then := asked.Add(-r.SinceHandover)
 	if r.SinceHandover > 0 && then.After(j.handover) {
@@ -153,6 +156,18 @@ func (j *Judge) quorumSync(now time.Time, own time.Duration, others []string) (s
 	}
 	slices.Sort(syncs)
 	return syncs[majority-1], true
+}
+
+// LongestTrip is the round trip to the most distant of the voters that answer.
+func (j *Judge) LongestTrip(now time.Time, others []string) (longest time.Duration) {
+	j.mu.Lock()
+	defer j.mu.Unlock()
+	for _, id := range others {
+		if _, answers := j.syncOf(id, now); answers {
+			longest = max(longest, j.heard[id].roundTrip)
+		}
+	}
+	return longest
 }
 
 // Last is a voter's sync and the round trip to it as they were last known, however long ago.

@@ -185,3 +185,18 @@ func TestWhatIsKnownOfTheVoters(t *testing.T) {
 		t.Errorf("b syncs in %v and is %v away", sync, roundTrip)
 	}
 }
+
+func TestOneLateAnswerDoesNotMakeAVoterDistant(t *testing.T) {
+	var j Judge
+	others := []string{"b", "c"}
+	for at, c := range []struct{ trip, want time.Duration }{{ms, 2 * ms}, {900 * ms, 2 * ms}, {200 * ms, 200 * ms}, {210 * ms, 200 * ms}, {ms, 2 * ms}} {
+		j.Hear("b", Report{}, second(at).Add(-c.trip), second(at))
+		j.Hear("c", Report{}, second(at).Add(-2*ms), second(at))
+		if got := j.LongestTrip(second(at), others); got != c.want {
+			t.Errorf("at second %d the longest round trip is %v, want %v", at, got, c.want)
+		}
+	}
+	if got := j.LongestTrip(second(10), others); got != 0 {
+		t.Errorf("voters that do not answer are %v away", got)
+	}
+}
