@@ -17,7 +17,7 @@ const (
 	// A slow disk lets writes wait for so long, again and again. That is less than the setting disk-timeout.
 	shortestSync, longestSync = 100 * time.Millisecond, 900 * time.Millisecond
 	// slowWrites is how many writes in a row must get past a slow disk or over a slow link.
-	slowWrites = 3
+	slowWrites = 5
 )
 
 // slowLink makes the links of a node, or all links, slow and distant. The cluster must go on
@@ -39,10 +39,13 @@ func slowLink(ctx context.Context, t *trial, n *node) error {
 	return t.loseVoters(ctx)
 }
 
-// expectService requires some writes, and a read from a node.
+// expectService requires some writes with pauses between them, and a read from a node.
 func (t *trial) expectService(ctx context.Context, n *node) error {
 	for range slowWrites {
 		if err := t.expectWrite(ctx); err != nil {
+			return err
+		}
+		if err := timing.Sleep(ctx, probeEvery); err != nil {
 			return err
 		}
 	}

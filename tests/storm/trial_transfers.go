@@ -20,6 +20,8 @@ const (
 	// A transfer that is left alone takes longer than the nodes wait for a silent peer, which is
 	// five seconds. One that is interrupted may have to be repeated, so it is shorter.
 	longTransfer, shortTransfer = 7 * time.Second, 3 * time.Second
+	// longestAbsence is how long a receiver stays away at most once the others have served without it.
+	longestAbsence = 5 * time.Second
 	// honestFor is how long a node is kept far behind in a cluster that does not call itself healthy.
 	honestFor = 4 * time.Second
 )
@@ -126,7 +128,7 @@ func (t *trial) doWithout(ctx context.Context, serving *node) error {
 	if err := t.expectService(ctx, serving); err != nil {
 		return err
 	}
-	if err := timing.Sleep(ctx, randomTime(t.Rand, 0, longTransfer)); err != nil {
+	if err := timing.Sleep(ctx, randomTime(t.Rand, 0, longestAbsence)); err != nil {
 		return err
 	}
 	return t.bringBack(ctx)
