@@ -3,6 +3,7 @@ package relay
 import (
 	"context"
 	"net"
+	"sync/atomic"
 	"time"
 )
 
@@ -46,34 +47,52 @@ func sleepUntil(ctx context.Context, due time.Time) bool {
 // reader reads one direction of a connection, message after message, until that fails.
 type reader func() error
 
+// connection is one between a caller and a node.
+type connection struct {
+	network           *Network
+	ctx               context.Context
+	caller            net.Conn
+	from              atomic.Int64 // the caller's number; 0 for as long as it is unknown
+	to                int
+	requests, answers *tape
+}
+
+func (c *connection) there() route { return route{int(c.from.Load()), c.to} }
+func (c *connection) back() route  { return c.there().back() }
+
+// identify finds the caller among some nodes, and waits for as long as TCP's own handshake would take.
+func (c *connection) identify(candidates []int) (from int) {
+	from = c.network.callerOf(c.caller, candidates)
+	c.from.Store(int64(from))
+	sleepUntil(c.ctx, time.Now().Add(c.network.roundTrip(c.there())))
+	return from
+}
+
 // splitter makes the readers for the two directions of a connection.
-type splitter func(requests, answers *tape) (readRequests, readAnswers reader, err error)
+type splitter func(c *connection) (readRequests, readAnswers reader, err error)
 
 // carry connects a caller to a port of a node until the connection ends or breaks.
 func (n *Network) carry(ctx context.Context, caller net.Conn, to, port int, split splitter) {
 	ctx, hangUp := context.WithCancel(ctx)
 	defer hangUp()
 	n.closeWith(ctx, caller)
-	there := route{n.callerOf(caller), to}
-	if !sleepUntil(ctx, time.Now().Add(n.roundTrip(there))) { // TCP's own handshake
-		return
-	}
 	callee, err := new(net.Dialer).DialContext(ctx, "tcp", address(nodeHost, port))
 	if err != nil {
 		return // the node is down
 	}
 	n.closeWith(ctx, callee)
-	requests, answers := n.newTape(ctx, caller, there), n.newTape(ctx, callee, there.back())
-	readRequests, readAnswers, err := split(requests, answers)
+	c := &connection{network: n, ctx: ctx, caller: caller, to: to}
+	c.requests, c.answers = n.newTape(ctx, caller, c.there), n.newTape(ctx, callee, c.back)
+	readRequests, readAnswers, err := split(c)
 	if err != nil {
 		return
 	}
 	n.all.Go(func() {
-		if !n.forward(requests, readRequests, callee) || callee.(*net.TCPConn).CloseWrite() != nil {
+		if !n.forward(c.requests, readRequests, callee) || callee.(*net.TCPConn).CloseWrite() != nil {
 			hangUp()
 		}
 	})
-	n.forward(answers, readAnswers, caller)
+	n.forward(c.answers, readAnswers, caller)
 }
 
 // forward delivers the bytes of one direction in their order, and reports whether all

@@ -18,7 +18,7 @@
 //     through them.
 //   - The count of the bytes that each node has sent to each other one (Network.Sent).
 //   - Knowing the sender, receiver and kind of each message. Raft's requests name their
-//     sender, and a gossip packet comes from its sender's port. For calls and for links the
+//     sender, and a gossip packet comes from its sender's port. For other connections the
 //     relay asks the kernel which node's process has opened a connection, so it needs Linux.
 //   - The record of who has acted as the leader of each term (Network.Err).
 //

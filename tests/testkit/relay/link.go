@@ -70,6 +70,13 @@ func (n *Network) linkOf(r route) shaped {
 	return shaped{}
 }
 
+// linkedTo returns the nodes that have a link in force to a node.
+func (n *Network) linkedTo(node int) []int {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	return slices.DeleteFunc(n.othersThan(node), func(other int) bool { return n.linkOf(route{other, node}).Link == Link{} })
+}
+
 func (n *Network) roundTrip(r route) time.Duration {
 	n.mu.Lock()
 	defer n.mu.Unlock()

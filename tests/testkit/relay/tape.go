@@ -17,7 +17,7 @@ const pieceSize = 4096
 type tape struct {
 	network *Network
 	ctx     context.Context
-	route   route
+	route   func() route
 	in      *bufio.Reader
 	pieces  chan piece
 
@@ -28,7 +28,7 @@ type tape struct {
 	spared  int64 // how many more bytes of a lost message still arrive
 }
 
-func (n *Network) newTape(ctx context.Context, conn net.Conn, r route) *tape {
+func (n *Network) newTape(ctx context.Context, conn net.Conn, r func() route) *tape {
 	return &tape{network: n, ctx: ctx, route: r, in: bufio.NewReaderSize(conn, pieceSize), pieces: make(chan piece, inFlight)}
 }
 
@@ -67,7 +67,7 @@ func (t *tape) send() error {
 	t.kept = nil
 	t.spared -= int64(len(p.bytes))
 	p.lost = t.verdict.lost && t.spared < 0
-	crossing := t.network.cross(t.route, t.message.Kind, len(p.bytes), time.Now())
+	crossing := t.network.cross(t.route(), t.message.Kind, len(p.bytes), time.Now())
 	p.due, p.until = crossing.arrives.Add(t.verdict.delay), append(crossing.down, t.verdict.until...)
 	select {
 	case t.pieces <- p:

@@ -44,7 +44,7 @@ func answerTo(m Message) Message {
 }
 
 // splitGossip takes whatever arrives at once on a gossip connection for one message.
-func splitGossip(requests, answers *tape) (readRequests, readAnswers reader, err error) {
+func splitGossip(c *connection) (readRequests, readAnswers reader, err error) {
 	chunks := func(t *tape, m Message) reader {
 		return func() error {
 			buffer := make([]byte, pieceSize)
@@ -59,12 +59,13 @@ func splitGossip(requests, answers *tape) (readRequests, readAnswers reader, err
 			}
 		}
 	}
-	m := Message{From: requests.route.from, To: requests.route.to, Kind: Gossip}
-	return chunks(requests, m), chunks(answers, answerTo(m)), nil
+	m := Message{From: c.identify(c.network.othersThan(c.to)), To: c.to, Kind: Gossip}
+	return chunks(c.requests, m), chunks(c.answers, answerTo(m)), nil
 }
 
 // splitCluster finds out whether a connection to the node-to-node port is for calls or for Raft.
-func splitCluster(requests, answers *tape) (readRequests, readAnswers reader, err error) {
+func splitCluster(c *connection) (readRequests, readAnswers reader, err error) {
+	requests, answers := c.requests, c.answers
 	first, err := requests.in.Peek(1)
 	if err != nil {
 		return nil, nil, err
@@ -75,11 +76,12 @@ func splitCluster(requests, answers *tape) (readRequests, readAnswers reader, er
 	}
 	switch first[0] {
 	case protoCalls, protoBulkCalls:
-		m := Message{From: requests.route.from, To: requests.route.to, Kind: Call}
+		m := Message{From: c.identify(c.network.othersThan(c.to)), To: c.to, Kind: Call}
 		return frames(requests, requests, m), frames(answers, answered, answerTo(m)), nil
 	case protoRaftTo, protoBulkRaft:
-		c := &raftConnection{up: requests, down: answers, answered: answered, asked: make(chan Message, inFlight)}
-		return c.readRequests, c.readAnswers, nil
+		c.identify(c.network.linkedTo(c.to)) // only the handshake needs it, since each request names its sender
+		r := &raftConnection{connection: c, answered: answered, asked: make(chan Message, inFlight)}
+		return r.readRequests, r.readAnswers, nil
 	}
 	return nil, nil, fmt.Errorf("unknown kind of connection %#x", first[0])
 }
@@ -113,8 +115,9 @@ func frames(t *tape, s stream, m Message) reader {
 // raftConnection reads a connection of Raft. The caller sends a preface, then the names of the
 // cluster and the member, then requests. Each of these is answered, in the same order.
 type raftConnection struct {
-	up, down *tape
-	answered stream       // what follows the handshake on down
+	*connection
+
+	answered stream       // what follows the handshake in the answers
 	asked    chan Message // the requests that are not answered yet
 
 	kind    Kind // of the request that is being read
@@ -122,21 +125,21 @@ type raftConnection struct {
 }
 
 func (c *raftConnection) readRequests() error {
-	if err := passPreface(c.up); err != nil {
+	if err := passPreface(c.requests); err != nil {
 		return err
 	}
 	for range 2 {
-		length, err := readByte(c.up)
+		length, err := readByte(c.requests)
 		if err != nil {
 			return err
 		}
-		if err := skip(c.up, int64(length)); err != nil {
+		if err := skip(c.requests, int64(length)); err != nil {
 			return err
 		}
 	}
 	decoder := codec.NewDecoder(c, &codec.MsgpackHandle{})
 	for {
-		if err := c.up.end(); err != nil {
+		if err := c.requests.end(); err != nil {
 			return err
 		}
 		if err := c.readRequest(decoder); err != nil {
@@ -146,7 +149,7 @@ func (c *raftConnection) readRequests() error {
 }
 
 func (c *raftConnection) readRequest(decoder *codec.Decoder) error {
-	code, err := readByte(c.up)
+	code, err := readByte(c.requests)
 	if err != nil {
 		return err
 	}
@@ -158,45 +161,46 @@ func (c *raftConnection) readRequest(decoder *codec.Decoder) error {
 	if err := decoder.Decode(r); err != nil {
 		return err
 	}
-	m := Message{From: c.sender(), To: c.up.route.to, Kind: c.kind, Term: r.Term, Size: r.Size}
+	m := Message{From: c.sender(), To: c.to, Kind: c.kind, Term: r.Term, Size: r.Size}
 	if m.Kind == Append && r.PrevLogEntry == 0 && r.LeaderCommitIndex == 0 && len(r.Entries) == 0 {
 		m.Kind = Heartbeat
 	}
 	if m.OfLeader() {
-		c.up.network.noteLeader(m, string(r.ID))
+		c.network.noteLeader(m, string(r.ID))
 	}
-	if !c.up.begun {
+	if !c.requests.begun {
 		c.begin(m)
 	}
-	return skip(c.up, r.Size)
+	return skip(c.requests, r.Size)
 }
 
 // Read feeds the decoder of requests. It has a long append judged before the decoder is done.
 func (c *raftConnection) Read(p []byte) (int, error) {
-	if c.kind == Append && !c.up.begun && len(c.up.kept) >= longAppend {
+	if c.kind == Append && !c.requests.begun && len(c.requests.kept) >= longAppend {
 		from := c.sender()
-		c.begin(Message{From: from, To: c.up.route.to, Kind: Append, Term: c.up.network.termLedBy(from)})
+		c.begin(Message{From: from, To: c.to, Kind: Append, Term: c.network.termLedBy(from)})
 	}
-	return c.up.Read(p)
+	return c.requests.Read(p)
 }
 
 // sender returns the number of the node that the request names. Its host may have changed, but not its port.
 func (c *raftConnection) sender() int {
 	_, port, _ := net.SplitHostPort(string(c.request.Addr))
-	return c.up.network.number(func(node Node) bool { return strconv.Itoa(node.ClusterPort) == port })
+	return c.network.number(func(node Node) bool { return strconv.Itoa(node.ClusterPort) == port })
 }
 
 func (c *raftConnection) begin(m Message) {
-	c.up.begin(m)
+	c.from.Store(int64(m.From))
+	c.requests.begin(m)
 	select {
 	case c.asked <- m:
-	case <-c.up.ctx.Done():
+	case <-c.ctx.Done():
 	}
 }
 
 func (c *raftConnection) readAnswers() error {
 	for range 2 { // the preface and the names are each answered by a preface
-		if err := passPreface(c.down); err != nil {
+		if err := passPreface(c.answers); err != nil {
 			return err
 		}
 	}
@@ -223,10 +227,10 @@ func (c *raftConnection) readAnswer(decoder *codec.Decoder) error {
 	select {
 	case m := <-c.asked:
 		m.Granted = response.Granted
-		c.down.begin(answerTo(m))
-		return c.down.end()
-	case <-c.down.ctx.Done():
-		return c.down.ctx.Err()
+		c.answers.begin(answerTo(m))
+		return c.answers.end()
+	case <-c.ctx.Done():
+		return c.ctx.Err()
 	}
 }
 
