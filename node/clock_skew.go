@@ -2,6 +2,7 @@ package node
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"sync"
@@ -196,7 +197,7 @@ func (n *Node) watchClock() {
 }
 
 // askClocks asks the other voters for their clocks, until all have answered or enough
-// is known. The answers also tell how long their syncs take.
+// is known. The answers also tell how long their syncs take, and that they can be reached.
 func (n *Node) askClocks(enough func() bool) {
 	ctx, cancel := context.WithTimeout(n.ctx, clockPatience)
 	defer cancel()
@@ -209,6 +210,9 @@ func (n *Node) askClocks(enough func() bool) {
 			began := time.Now()
 			hello, err := n.client.Hello(ctx, n.addressOf(s), n.greeting())
 			took := time.Since(began)
+			if !errors.Is(err, context.Canceled) { // else enough was known before it answered
+				n.lag.noteCall(string(s.ID), err == nil && hello.Of() == string(s.ID), began)
+			}
 			// This process may have been stopped for a while, whatever the context says.
 			if err != nil || hello.Of() != string(s.ID) || hello.Clock == 0 || took > clockPatience {
 				return

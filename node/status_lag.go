@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/health"
+	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/transport"
 )
 
@@ -26,6 +27,7 @@ type lagWatch struct {
 	// commits measures a leader in the same way, by how soon the end of its log is committed. A
 	// leader whose entries reach nobody still hands out read indexes, which all nodes have applied.
 	commits *health.Meter
+	links   health.Links
 	// leaderless is when a renewal last found no leader.
 	leaderless atomic.Pointer[time.Time]
 	// missing says that the leader's view lacks a member. Only run uses it.
@@ -138,8 +140,21 @@ func (w *lagWatch) standing() cluster.Standing {
 		standing.Problem = health.Behind
 	case !n.cfg.Alone && n.leads() && w.commits.Read().Behind:
 		standing.Problem = health.CannotCommit
+	default:
+		if cut := w.links.Cut(time.Now()); len(cut) > 0 {
+			standing.Problem = health.CannotReach + identity.NameOf(cut[0])
+		}
 	}
 	return standing
+}
+
+// noteCall takes the outcome of a call to another voter. A read replica need not reach them.
+func (w *lagWatch) noteCall(id string, reached bool, began time.Time) {
+	n := w.n
+	_, leader := n.raft.LeaderWithID()
+	view, _ := n.roster.LeadersView(string(leader), id)
+	cut := !reached && view.Reachable && id != string(leader) && !n.cfg.NonVoter
+	w.links.Note(id, cut, began, time.Now())
 }
 
 // unready says why this node's lag keeps it from being ready, if it does.

@@ -6,6 +6,7 @@
 //
 // A Roster keeps what a node knows of the other members: who answers Raft's messages, and what
 // each reports of itself. Member.Problem and Judge turn that into the verdict on the cluster.
+// Links adds what the leader cannot see, which is whether its followers reach each other.
 //
 // # Invariants
 //

@@ -18,6 +18,7 @@ const (
 	DiskTrouble  = "has a disk that hangs or fails"
 	DiskLow      = "is low on disk space"
 	CannotCommit = "leads, but cannot commit writes"
+	CannotReach  = "could not take part in an election, because it cannot reach the node-to-node port of "
 )
 
 // Member is what is known of one member.
