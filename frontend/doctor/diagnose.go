@@ -315,11 +315,11 @@ func (d *Diagnosis) leader(views []*v1.Cluster) {
 	d.add("leader", "", verdict, "start the voters that are missing; what the others wait for is in their readiness; if a majority is gone for good: docs/runbooks/quorum-lost.md", "%s, according to %d of the nodes", names, len(views))
 }
 
-// members judges the members as the leader sees them, if it answers.
+// members judges the members as the leader sees them, if it answers, or else as a node that hears it does.
 func (d *Diagnosis) members(views []*v1.Cluster, seen []Sighting) {
 	c := views[0]
 	for _, v := range views {
-		if v.Node == v.Leader {
+		if v.Node == v.Leader || c.Leader == "" && v.Leader != "" {
 			c = v
 		}
 	}
