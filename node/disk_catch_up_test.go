@@ -145,3 +145,18 @@ func TestAPurgeEndsATransferAndKeepsNoLogForIt(t *testing.T) {
 	stream.Close() // as raft does
 	waitFor(t, func() bool { return n.fsm.Purged() && firstEntry(t, n) > result.Index })
 }
+
+func TestHandOversToAnAbsentVoterDoNotStopWrites(t *testing.T) {
+	t.Parallel()
+	c := startCluster(t, 3, nil)
+	leader, absent := c.leader(), c.follower()
+	c.halt(c.number(absent))
+	waitFor(t, func() bool { return !leader.answers(absent.member) })
+	for i := range 3 {
+		write(t, leader, i, 1)
+		if _, err := leader.transfer(t.Context(), MemberRequest{NodeID: absent.id, Force: true}); !errors.Is(err, cluster.ErrMembership) {
+			t.Fatalf("attempt %d ended with %v", i, err)
+		}
+	}
+	write(t, leader, 10, 1)
+}

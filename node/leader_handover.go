@@ -65,9 +65,16 @@ func (n *Node) transfer(ctx context.Context, req MemberRequest) (MemberResponse,
 
 // passLeadership asks raft for a transfer, and waits for its answer.
 func (n *Node) passLeadership(ctx context.Context, target raft.Server) error {
+	if err := n.followers.MayHandOver(target.ID); err != nil {
+		return err
+	}
 	restore := n.timeouts.allowForTransfer(n.transferLimit(target))
 	defer restore()
-	return await(ctx, n.raft.LeadershipTransferToServer(target.ID, target.Address))
+	err := await(ctx, n.raft.LeadershipTransferToServer(target.ID, target.Address))
+	if err != nil {
+		n.followers.HandOverFailed(target.ID)
+	}
+	return err
 }
 
 // transferLimit is how long raft may take to bring a voter up to date and tell it to stand for

@@ -13,6 +13,8 @@
 //   - What is kept is larger than both the bound on the log and a snapshot, so a new snapshot is cheaper.
 //   - The leader's disk is about to run low.
 //
+// It also knows which followers raft must not be asked to make the leader (MayHandOver).
+//
 // # What it must never do
 //
 // Touch the log or the network. The node reports what happens, and asks before it removes entries.

@@ -60,6 +60,8 @@ type follower struct {
 	advancedAt time.Time
 	// behind says that it lacked committed entries when it last answered.
 	behind bool
+	// handOverFailed says that the leadership was not handed to it, and that it has not kept up since.
+	handOverFailed bool
 	// kept is false while nothing is kept for it.
 	kept     bool
 	snapshot *Snapshot // on its way
@@ -101,8 +103,27 @@ func (f *Followers) Appended(id raft.ServerID, request *raft.AppendEntriesReques
 	m.advancedAt, m.kept = f.cfg.Now(), true
 	m.behind = m.has < request.LeaderCommitIndex
 	if !m.behind {
-		m.givenUp = nil
+		m.givenUp, m.handOverFailed = nil, false
 	}
+}
+
+// HandOverFailed notes that the leadership could not be handed to a follower.
+func (f *Followers) HandOverFailed(id raft.ServerID) {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.member(id).handOverFailed = true
+}
+
+// MayHandOver refuses a second attempt to hand the leadership to a follower that has not caught up
+// since the first. Raft would queue it behind the transfer to that follower, without a time limit,
+// and refuse all writes meanwhile.
+func (f *Followers) MayHandOver(id raft.ServerID) error {
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	if f.member(id).handOverFailed {
+		return fmt.Errorf("%s has not caught up since the last attempt to make it the leader; try again when `stemectl cluster wait` succeeds", identity.NameOf(id))
+	}
+	return nil
 }
 
 // Removable returns up to which index the log may be removed, given that it begins with first and

@@ -175,3 +175,16 @@ func TestRoomForASnapshot(t *testing.T) {
 		}
 	}
 }
+
+func TestAHandOverIsRepeatedOnlyWhenTheFollowerHasCaughtUp(t *testing.T) {
+	l := newLeader()
+	l.HandOverFailed("n1")
+	l.stores("n1", 100, last)
+	if l.MayHandOver("n1") == nil || l.MayHandOver("n2") != nil {
+		t.Errorf("while n1 is behind: %v, and for n2: %v", l.MayHandOver("n1"), l.MayHandOver("n2"))
+	}
+	l.stores("n1", last, last)
+	if err := l.MayHandOver("n1"); err != nil {
+		t.Errorf("when it has caught up: %v", err)
+	}
+}
