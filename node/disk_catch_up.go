@@ -150,7 +150,7 @@ func (t *installs) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, 
 // sendSnapshot first asks the follower for its room. It would refuse a snapshot that is too large
 // by itself, but only after reading all of it.
 func (t *installs) sendSnapshot(to raft.Server, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
-	n := t.n
+	n, opened := t.n, time.Now()
 	ctx, cancel := context.WithTimeout(n.ctx, roomTimeout)
 	defer cancel()
 	hello, err := n.client.Hello(ctx, n.addressOf(to), n.greeting())
@@ -161,7 +161,7 @@ func (t *installs) sendSnapshot(to raft.Server, args *raft.InstallSnapshotReques
 		n.followers.CannotBegin(to.ID, err)
 		return fmt.Errorf("no snapshot is sent to %s: %w", identity.NameOf(to.ID), err)
 	}
-	snapshot := n.followers.BeginSnapshot(to.ID, args, data)
+	snapshot := n.followers.BeginSnapshot(to.ID, args, data, opened)
 	err = t.RaftTransport.InstallSnapshot(to.ID, to.Address, args, resp, snapshot)
 	n.followers.EndSnapshot(to.ID, snapshot, err)
 	return err

@@ -53,7 +53,7 @@ func TestTheLogIsKeptWhileASnapshotIsOnItsWay(t *testing.T) {
 				}).nodes[0]
 				writeAndSnapshot(t, n, 0)
 				sent := n.raft.LastIndex()
-				snapshot := n.followers.BeginSnapshot("slow", &raft.InstallSnapshotRequest{LastLogIndex: sent}, strings.NewReader(""))
+				snapshot := n.followers.BeginSnapshot("slow", &raft.InstallSnapshotRequest{LastLogIndex: sent}, strings.NewReader(""), time.Now())
 				writeAndSnapshot(t, n, 10)
 				writeAndSnapshot(t, n, 20)
 				if first := firstEntry(t, n); first != sent {
@@ -74,7 +74,7 @@ func TestNoSnapshotIsTakenWhileAFollowerNeedsTheNewest(t *testing.T) {
 	}).nodes[0]
 	writeAndSnapshot(t, n, 0)
 	sent, _, _ := n.newestSnapshot()
-	snapshot := n.followers.BeginSnapshot("slow", &raft.InstallSnapshotRequest{LastLogIndex: sent}, strings.NewReader(""))
+	snapshot := n.followers.BeginSnapshot("slow", &raft.InstallSnapshotRequest{LastLogIndex: sent}, strings.NewReader(""), time.Now())
 	write(t, n, 10, 1)
 	for _, needed := range []bool{true, false} {
 		if err := n.snapshotIfDue(); err != nil {
@@ -133,7 +133,7 @@ func TestAPurgeEndsATransferAndKeepsNoLogForIt(t *testing.T) {
 	writeAndSnapshot(t, n, 0)
 	meta, stream := newestSnapshot(t, n)
 	defer stream.Close()
-	snapshot := n.followers.BeginSnapshot("slow", &raft.InstallSnapshotRequest{LastLogIndex: meta.Index, Size: meta.Size}, stream)
+	snapshot := n.followers.BeginSnapshot("slow", &raft.InstallSnapshotRequest{LastLogIndex: meta.Index, Size: meta.Size}, stream, time.Now())
 	result, err := n.Write(t.Context(), cluster.Caller{}, &assertion.Erasure{ID: "erasure", Reason: "on request", Claims: erased})
 	if err != nil {
 		t.Fatal(err)

@@ -46,7 +46,7 @@ func (l *leader) returnsWith(index uint64) {
 }
 
 func (l *leader) sends(index uint64) *Snapshot {
-	return l.BeginSnapshot("n1", &raft.InstallSnapshotRequest{LastLogIndex: index, Size: 8}, strings.NewReader("snapshot"))
+	return l.BeginSnapshot("n1", &raft.InstallSnapshotRequest{LastLogIndex: index, Size: 8}, strings.NewReader("snapshot"), l.now)
 }
 
 func (l *leader) transfer() cluster.Transfer {

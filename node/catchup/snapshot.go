@@ -34,7 +34,7 @@ func CheckRoom(size, room uint64) error {
 type Snapshot struct {
 	content io.Reader
 	size    uint64
-	began   time.Time
+	opened  time.Time
 	sent    atomic.Uint64
 	aborted atomic.Pointer[error]
 }
@@ -46,6 +46,9 @@ func (s *Snapshot) Read(p []byte) (int, error) {
 	}
 	n, err := s.content.Read(p)
 	s.sent.Add(uint64(n))
+	if closer, ok := s.content.(io.Closer); ok && errors.Is(err, io.EOF) {
+		_ = closer.Close() // so that a purge need not wait until the follower has installed it
+	}
 	return n, err
 }
 
@@ -55,17 +58,17 @@ func (s *Snapshot) abort(reason error) {
 }
 
 // BeginSnapshot keeps the log that follows a snapshot. The caller sends what the result reads, and
-// then calls EndSnapshot.
-func (f *Followers) BeginSnapshot(id raft.ServerID, request *raft.InstallSnapshotRequest, content io.Reader) *Snapshot {
+// then calls EndSnapshot. opened is when raft chose this snapshot.
+func (f *Followers) BeginSnapshot(id raft.ServerID, request *raft.InstallSnapshotRequest, content io.Reader, opened time.Time) *Snapshot {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	m := f.member(id)
 	if m.snapshot != nil {
 		m.snapshot.abort(errors.New("it sends a snapshot of a later term"))
 	}
-	now := f.cfg.Now()
-	m.snapshot = &Snapshot{content: content, size: uint64(request.Size), began: now}
-	m.has, m.advancedAt, m.behind, m.kept, m.failure = request.LastLogIndex, now, true, true, nil
+	m.snapshot = &Snapshot{content: content, size: uint64(request.Size), opened: opened}
+	m.has, m.advancedAt = request.LastLogIndex, f.cfg.Now()
+	m.behind, m.kept, m.failure = true, true, nil
 	return m.snapshot
 }
 
@@ -90,13 +93,13 @@ func (f *Followers) CannotBegin(id raft.ServerID, reason error) {
 	m.behind, m.kept, m.failure, m.givenUp = true, false, reason, nil
 }
 
-// AbortSnapshots ends the transfers that began before a time. If this node still leads, raft starts
+// AbortSnapshots ends the transfers of snapshots that were opened before a time. If this node still leads, raft starts
 // them again with the newest snapshot.
 func (f *Followers) AbortSnapshots(before time.Time, reason error) {
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	for _, m := range f.members {
-		if m.snapshot != nil && m.snapshot.began.Before(before) {
+		if m.snapshot != nil && m.snapshot.opened.Before(before) {
 			m.snapshot.abort(reason)
 		}
 	}

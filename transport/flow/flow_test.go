@@ -252,3 +252,32 @@ func TestAPeerWithoutReceiptsGetsTheTimeOfASlowLink(t *testing.T) {
 		}
 	})
 }
+
+func TestAnswersShortenTheWaitForAPeerWithoutReceipts(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dialler, listener := (&link{rate: 1000 * mbit}).ends(t)
+		sender := WithoutReceipts(dialler, limit)
+		for range 30 {
+			exchange(t, sender, listener, slowestRate, 0)
+		}
+		began := time.Now()
+		if _, err := sender.Read(make([]byte, 1)); !errors.Is(err, ErrStalled) || time.Since(began) > limit+time.Second {
+			t.Errorf("after %v: %v", time.Since(began), err)
+		}
+	})
+}
+
+func TestASenderGivesUpOnAPeerThatIsAliveButReadsNothing(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		dialler, listener := (&link{rate: mbit}).ends(t)
+		receiver := NewReceiver(listener, limit)
+		defer receiver.Close()
+		sender := NewSender(dialler, 0, limit, func() {})
+		go sender.Run()
+		began := time.Now()
+		_, err := sender.Write(make([]byte, 1<<20))
+		if !errors.Is(err, ErrStalled) || time.Since(began).Truncate(limit) != busyLimits*limit {
+			t.Errorf("after %v: %v", time.Since(began), err)
+		}
+	})
+}

@@ -58,6 +58,8 @@ type blindConn struct {
 	limit time.Duration
 	// drainedAt is when the slowest link will have delivered what was written, in Unix nanoseconds.
 	drainedAt atomic.Int64
+	// recent counts the bytes that were written since the last answer.
+	recent atomic.Int64
 }
 
 func timeFor(bytes int) time.Duration { return time.Duration(bytes) * time.Second / slowestRate }
@@ -68,6 +70,7 @@ func (c *blindConn) patience() time.Duration {
 }
 
 func (c *blindConn) Write(p []byte) (int, error) {
+	c.recent.Add(int64(len(p)))
 	buffered := min(c.patience()-c.limit+timeFor(len(p)), timeFor(maxBuffered))
 	c.drainedAt.Store(time.Now().Add(buffered).UnixNano())
 	patience := c.patience()
@@ -80,5 +83,8 @@ func (c *blindConn) Read(p []byte) (int, error) {
 	patience := c.patience()
 	_ = c.SetReadDeadline(time.Now().Add(patience)) // it fails only on a closed connection, like the read
 	n, err := c.Conn.Read(p)
+	// An answer shows that the earlier requests have arrived. In a pipeline, the recent ones may not have.
+	recent := min(c.recent.Swap(0), maxBuffered)
+	c.drainedAt.Store(min(c.drainedAt.Load(), time.Now().Add(timeFor(int(recent))).UnixNano()))
 	return n, explain(err, patience)
 }

@@ -10,6 +10,10 @@ import (
 	"time"
 )
 
+// busyLimits is for how many of its time limits a Sender waits for a peer that shows signs of life,
+// but leaves bytes unread. Such a peer may be syncing a large file, or its disk may hang.
+const busyLimits = 6
+
 // Sender is the dialling side of a connection with receipts. One goroutine may read while another
 // writes. It sets its own deadlines, and ignores those of its callers.
 type Sender struct {
@@ -21,6 +25,7 @@ type Sender struct {
 	mu      sync.Mutex
 	changed sync.Cond // a frame has come, or the connection has failed
 	window  window
+	movedAt time.Time // when the peer was last known to read, or to have nothing to read
 	unread  bytes.Buffer
 	waiting int // calls of Read and Write that are under way
 	err     error
@@ -63,6 +68,12 @@ func (s *Sender) readFrame(in io.Reader) error {
 	defer s.mu.Unlock()
 	if s.unread.Len() > maxUnread {
 		return fmt.Errorf("the peer sent more than %d bytes that nobody has asked for", maxUnread)
+	}
+	if read > 0 || s.window.inFlight() == 0 {
+		s.movedAt = time.Now()
+	}
+	if busy := time.Since(s.movedAt); busy > busyLimits*s.limit {
+		return fmt.Errorf("%w: the peer is alive, but has read nothing for %v", ErrStalled, busy.Round(time.Second))
 	}
 	s.unread.Write(payload)
 	s.renewDeadline()
@@ -140,6 +151,9 @@ func (s *Sender) Write(p []byte) (int, error) {
 func (s *Sender) awaitRoom(wanted int) (int, error) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
+	if s.window.inFlight() == 0 {
+		s.movedAt = time.Now()
+	}
 	for s.err == nil {
 		if size := s.window.take(wanted, time.Now()); size > 0 {
 			return size, nil
