@@ -314,7 +314,8 @@ func (n *Node) rules(log raft.LogStore) transport.RaftRules {
 	return transport.RaftRules{
 		Address: n.reachedAt, Moved: n.moved, Hear: n.answered, Term: n.currentTerm, CommitIndex: n.commitIndex,
 		Replicates: n.replicates, Entry: n.entryReader(log), Appended: n.followers.Appended,
-		BatchWindow: min(n.cfg.CommitInterval, longestBatchWindow),
+		ElectionTimeout: n.electionTimeout,
+		BatchWindow:     min(n.cfg.CommitInterval, longestBatchWindow),
 		Say: func(to raft.ServerID, _ any) error {
 			return errors.Join(n.gate.mayTalkTo(string(to)), n.mayVote(), n.fsm.Incomplete(), n.history.err())
 		},
@@ -327,6 +328,14 @@ func (n *Node) currentTerm() uint64 {
 		return r.CurrentTerm()
 	}
 	return 0
+}
+
+// electionTimeout is transport.RaftRules.ElectionTimeout.
+func (n *Node) electionTimeout() time.Duration {
+	if r := n.running.Load(); r != nil {
+		return r.ReloadableConfig().ElectionTimeout
+	}
+	return n.cfg.ElectionTimeout
 }
 
 // commitIndex is transport.RaftRules.CommitIndex.

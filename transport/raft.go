@@ -41,6 +41,8 @@ type RaftRules struct {
 	Entry func(index uint64) *raft.Log
 	// Appended is told of the outcome of every append except heartbeats. It must not block.
 	Appended func(member raft.ServerID, request *raft.AppendEntriesRequest, response *raft.AppendEntriesResponse, err error)
+	// ElectionTimeout is how long this node waits for votes at present.
+	ElectionTimeout func() time.Duration
 	// BatchWindow is for how long a leader may gather small entries for a follower.
 	BatchWindow time.Duration
 }
@@ -117,7 +119,15 @@ func (r *RaftTransport) AppendEntries(id raft.ServerID, target raft.ServerAddres
 	if isHeartbeat(args) {
 		return r.sendHeartbeat(id, target, args, resp)
 	}
+	// After a refusal raft looks for the follower's last matching entry, one index at a time. The
+	// entries would be sent in vain until it is found.
+	if r.contacts.of(id).refusing && args.PrevLogEntry > 0 {
+		args.Entries = nil
+	}
 	err := r.replicate(id, target, args, resp)
+	if err == nil {
+		r.contacts.change(id, func(known *contact) { known.refusing = !resp.Success })
+	}
 	r.rules.Appended(id, args, resp, err)
 	if err != nil {
 		r.AwaitReturn(id, args.Term)
@@ -175,7 +185,11 @@ func (r *RaftTransport) RequestVote(id raft.ServerID, target raft.ServerAddress,
 	if err := r.mayAsk(id, args); err != nil {
 		return err
 	}
-	return r.NetworkTransport.RequestVote(id, r.to(id, target), args, resp)
+	network := r.NetworkTransport
+	if r.rules.ElectionTimeout != nil && r.rules.ElectionTimeout() > raftTimeout {
+		network = r.bulk // a voter with a slow disk takes several syncs, and says meanwhile that it is busy
+	}
+	return network.RequestVote(id, r.to(id, target), args, resp)
 }
 
 // RequestPreVote implements raft.WithPreVote.

@@ -23,6 +23,7 @@ type contacts struct {
 type contact struct {
 	receiptAt time.Time // of a large message
 	absent    bool      // its last heartbeat has failed
+	refusing  bool      // it has refused the last append
 	pending   *pendingHeartbeat
 }
 

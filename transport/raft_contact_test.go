@@ -8,6 +8,7 @@ import (
 	"net"
 	"sync/atomic"
 	"testing"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -132,5 +133,33 @@ func TestLargeMessagesReachANodeWithoutReceipts(t *testing.T) {
 	older, caller := olderNode(t, leader.Addr()), listen(t, Config{}, nil)
 	if result, err := caller.Client().Forward(t.Context(), older, ForwardRequest{Records: [][]byte{large}}); err != nil || result.Index != uint64(len(large)) {
 		t.Errorf("a forwarded write: %+v, %v", result, err)
+	}
+}
+
+func TestNoEntriesAreSentUntilARefusingFollowerAgrees(t *testing.T) {
+	network, follower := withFollower(t, RaftRules{})
+	for i, step := range []struct {
+		term uint64
+		sent int
+	}{{refusedTerm, 3}, {refusedTerm, 0}, {1, 0}, {1, 3}} {
+		request := appendOf(step.term, 5, 7)
+		if err := network.AppendEntries("n1", follower, request, new(raft.AppendEntriesResponse)); err != nil || len(request.Entries) != step.sent {
+			t.Errorf("append %d had %d entries, want %d (%v)", i, len(request.Entries), step.sent, err)
+		}
+	}
+}
+
+func TestAVoteMayTakeAsLongAsTheElection(t *testing.T) {
+	t.Parallel()
+	l := newLink(t, RaftRules{})
+	l.leader.rules.ElectionTimeout = func() time.Duration { return 2 * raftTimeout }
+	go func() {
+		call := <-l.follower.Consumer()
+		time.Sleep(raftTimeout + time.Second) // its syncs
+		call.Respond(&raft.RequestVoteResponse{Granted: true}, nil)
+	}()
+	var vote raft.RequestVoteResponse
+	if err := l.leader.RequestVote("follower", l.address, new(raft.RequestVoteRequest), &vote); err != nil || !vote.Granted {
+		t.Errorf("the vote is %+v, %v", vote, err)
 	}
 }
