@@ -58,7 +58,9 @@ func (n *Node) Stop(ctx context.Context) error {
 func (n *Node) close() error {
 	var err error
 	if n.batcher != nil {
+		impatient := time.AfterFunc(n.cfg.WriteTimeout, n.cancel) // a large record gets longer than that
 		n.batcher.close()
+		impatient.Stop()
 	}
 	if n.gossip != nil {
 		n.gossip.Leave(time.Second)
