@@ -227,6 +227,7 @@ func (b *balancer) adapt(config string) string {
 		{`(?m)^ +(user|group) .*`, ""},
 		{`(?m)^resolvers names\n( .*\n)+| resolvers names`, ""},
 		{`(timeout check|timeout connect|proxy_connect_timeout) \w+`, "$1 60s"},
+		{` inter 1s`, " inter 3s"}, // which also limits the handshake of a check
 		{`fail_timeout=\w+`, "fail_timeout=1h"},
 	}
 	for i, n := range b.nodes {

@@ -1,5 +1,5 @@
 # Debian's HAProxy and nginx with the files of deploy/, on the machine lb. Their addresses and paths are changed,
-# and a health check gets more time, so that a busy machine does not make all nodes look dead.
+# and health checks and connections get more time, so that a busy machine does not make all nodes look dead.
 
 programs=$CHECKOUT/.cache/debian
 balancers= # their URLs, while they run
@@ -13,11 +13,11 @@ start_balancers() { # AUTHORITY_OF_THE_NODES
   local lb=~/machines/lb
   local paths="s#10\.0\.0\.#$NETWORK#; s#/etc/ssl/stemedb-ca.pem#$1#"
   sed -E "$paths; s#/etc/haproxy#$lb#; s#bind :443#bind ${NETWORK}10:18443#; s#127.0.0.1:#${NETWORK}10:#; /^ +(user|group) /d" \
-    "$CHECKOUT/deploy/haproxy/haproxy-tls.cfg" | sed 's/timeout check .*/timeout check 30s/' > "$lb/haproxy.cfg"
+    "$CHECKOUT/deploy/haproxy/haproxy-tls.cfg" | sed -E 's/(timeout (check|connect)) .*/\1 30s/; s/ inter 1s/ inter 5s/' > "$lb/haproxy.cfg"
   {
     echo "daemon off; master_process off; pid $lb/nginx.pid; error_log stderr; events {} http { access_log off;"
     for kind in client_body proxy fastcgi uwsgi scgi; do echo "${kind}_temp_path $lb/$kind;"; done
-    sed "$paths; s#/etc/nginx/tls#$lb#; s#listen 443#listen ${NETWORK}10:18444#" "$CHECKOUT/deploy/nginx/stemedb.conf"
+    sed "$paths; s#/etc/nginx/tls#$lb#; s#listen 443#listen ${NETWORK}10:18444#; s#connect_timeout 1s#connect_timeout 30s#" "$CHECKOUT/deploy/nginx/stemedb.conf"
     echo "}"
   } > "$lb/nginx.conf"
   debian haproxy -db -f "$lb/haproxy.cfg" >> "$lb/journal" 2>&1 &
