@@ -35,7 +35,8 @@ groups:
           summary: "{{ $value }} voters are alive: the cluster cannot lose one more"
           runbook: docs/runbooks/quorum-at-risk.md
 
-      # The age of the newest read index that a node has applied. Beyond 8 s, the node is not ready.
+      # The age of the newest read index that a node has applied. Beyond read-timeout, which is
+      # 5 s by default, its default reads fail, and it is soon not ready.
       # A node's own measure comes first, because to a node that is cut off all others seem
       # behind. The others speak for a node of 0.4, and for one that Prometheus does not reach.
       - alert: StemedbLag
@@ -46,7 +47,7 @@ groups:
               and on (instance, peer) label_replace(stemedb_node_info{job="stemedb"}, "peer", "$1", "node", "(.*)")
             )
             or max by (peer) (stemedb_sync_lag_seconds{job="stemedb"})
-          ) > 8
+          ) > 5
         for: 1m
         labels: {severity: warning}
         annotations:

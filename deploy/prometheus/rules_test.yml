@@ -130,14 +130,14 @@ tests:
     interval: 15s
     input_series:
       - {series: 'stemedb_sync_lag_entries{instance="a", job="stemedb", peer="b"}', values: '0x30'}
-      - {series: 'stemedb_sync_lag_seconds{instance="a", job="stemedb", peer="b"}', values: '9x30'}
+      - {series: 'stemedb_sync_lag_seconds{instance="a", job="stemedb", peer="b"}', values: '6x30'}
     alert_rule_test:
       - eval_time: 2m
         alertname: StemedbLag
         exp_alerts:
           - exp_labels: {peer: b, severity: warning}
             exp_annotations:
-              summary: "b is 9s behind"
+              summary: "b is 6s behind"
               runbook: docs/runbooks/lag.md
   - name: a node that is cut off is behind, and the node that it does not hear from is not
     interval: 15s
