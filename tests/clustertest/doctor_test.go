@@ -128,9 +128,10 @@ func TestARecoveringNodeSaysWhatItLacks(t *testing.T) {
 		c.do(n.Start())
 	}
 	c.WaitReady()
-	if output, exit := stemectl(c, "cluster", "status"); exit != 0 || strings.Contains(output, "recovering") {
-		t.Errorf("after the node has caught up: exit code %d, %s", exit, output)
-	}
+	c.WaitFor("no node is shown as recovering any more", func() bool {
+		output, exit := stemectl(c, "cluster", "status")
+		return exit == 0 && !strings.Contains(output, "recovering")
+	})
 }
 
 // unpack reads a bundle.
