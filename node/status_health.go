@@ -95,7 +95,7 @@ func (n *Node) Ready(context.Context) Readiness {
 	if recovering := n.recovering(); recovering != nil {
 		add("caught up", false, "%v", recovering)
 	} else {
-		add("caught up", n.recovered.Load(), "the node has not replayed the log up to the commit index since it started, or has not heard of a leader yet")
+		add("caught up", n.recovered.Load(), "%s", n.awaitedSinceStart())
 	}
 	add("accepting", !n.stopping.Load(), "the node is stopping")
 	trouble := n.disk.Err()
@@ -104,7 +104,7 @@ func (n *Node) Ready(context.Context) Readiness {
 	add("in the cluster", removed == nil, "%v", removed)
 	_, member := n.server(n.member)
 	add("member", member && n.ClusterID() != "", "%v", cmp.Or(n.bereft(), errors.New("the node is not part of a cluster yet")))
-	add("node key", n.keyRegistered.Load(), "the node has not seen its key for receipts in the log yet: that takes a leader")
+	add("node key", n.keyRegistered.Load(), "the node has not seen its key for receipts in the log yet: that takes a leader, and the node must have caught up with it")
 	r.Checks = append(r.Checks, Check{Name: "clock", OK: true, Detail: n.judgeClock(n.cfg.Now()).trouble()}) // it serves all the same
 	diverged := n.history.err()
 	add("digest", diverged == nil, "%v", diverged)
@@ -116,6 +116,15 @@ func (n *Node) Ready(context.Context) Readiness {
 		r.Ready = r.Ready && check.OK
 	}
 	return r
+}
+
+// awaitedSinceStart says why a node has not caught up since it started.
+func (n *Node) awaitedSinceStart() string {
+	leader := n.knownLeader()
+	if leader == "" {
+		return "the node has not heard of a leader since it started"
+	}
+	return fmt.Sprintf("the node is still catching up with the leader %s; `stemectl cluster members` shows how far the transfer is, or why it fails", leader)
 }
 
 // entriesBehind is how many committed entries this node has not applied, by the highest
@@ -152,6 +161,8 @@ func (n *Node) Health() Health {
 		h.Status = "recovering"
 	case leader == "":
 		h.Status = "no_leader"
+	case n.lag.unready() != nil: // so that no watch takes its index for the present
+		h.Status = "recovering"
 	}
 	return h
 }

@@ -192,6 +192,9 @@ func (w *lagWatch) behind() error {
 	if w.n.knownLeader() == "" {
 		return fmt.Errorf("%w, or this node is cut off from it; %w: nothing has confirmed its data for %v", cluster.ErrNoLeader, cluster.ErrBehind, lag)
 	}
+	if !reading.Proven { // its data may be far older than its process
+		return fmt.Errorf("%w: it has not caught up with the leader since it started %v ago", cluster.ErrBehind, time.Since(w.n.started).Round(time.Second))
+	}
 	return fmt.Errorf("%w: its data may be %v old, and it does not catch up with the leader in time for a read", cluster.ErrBehind, lag)
 }
 

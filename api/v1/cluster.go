@@ -2,8 +2,8 @@ package v1
 
 import "github.com/stemedb/stemedb/assertion"
 
-// HealthRecovering is the status of a node that is still opening its state, or has
-// applied less than it once served.
+// HealthRecovering is the status of a node that is still opening its state, has
+// applied less than it once served, or has not caught up with its leader.
 const HealthRecovering = "recovering"
 
 // Health answers GET /v1/health with a summary of the node's own state.

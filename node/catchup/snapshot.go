@@ -26,7 +26,7 @@ func CheckRoom(size, room uint64) error {
 	if size <= room {
 		return nil
 	}
-	return fmt.Errorf("%w: it has %s, and only %s are free above min-free-disk; make space on that node's disk, and the transfer starts by itself",
+	return fmt.Errorf("%w: that needs %s free in addition to min-free-disk, and the node has %s; make space on its disk, and the transfer starts by itself",
 		ErrNoRoom, mebibytes(size), mebibytes(room))
 }
 
