@@ -403,7 +403,11 @@ func (d *Diagnosis) format(f *v1.CommandFormat) {
 
 // agreement says that digests and lags are well, if they are.
 func (d *Diagnosis) agreement(c *v1.Cluster) {
-	for _, check := range []string{"digest", "lag"} {
+	checks := []string{"digest"}
+	if !slices.ContainsFunc(c.Members, func(m v1.Member) bool { return Answers(m) && Problem(m) != "" }) {
+		checks = append(checks, "lag")
+	}
+	for _, check := range checks {
 		if !slices.ContainsFunc(*d, func(f Finding) bool { return f.Check == check }) {
 			d.add(check, "", OK, "", "in order on all live members, as %s sees them", c.Node)
 		}

@@ -65,3 +65,26 @@ func TestOnlyHealthyVotersMayBeLost(t *testing.T) {
 		}
 	}
 }
+
+func TestTheLagIsNotCalledInOrderBesideAMemberThatRecovers(t *testing.T) {
+	seen := healthy()
+	member := &seen[0].Cluster.Members[1]
+	member.Recovering, member.Problem = true, "is recovering"
+	for _, f := range diagnose(seen, nil, diagnosed) {
+		if f.Check == "lag" && f.Verdict == OK {
+			t.Errorf("%+v", f)
+		}
+	}
+}
+
+func TestANodeThatIsCutOffDoesNotJudgeTheQuorum(t *testing.T) {
+	seen := healthy()[1:] // the two followers
+	cutOff := *seen[0].Cluster
+	cutOff.Leader, cutOff.Members = "", []v1.Member{{Node: "n1", Suffrage: "voter"}, {Node: "n2", Suffrage: "voter", State: "alive"}, {Node: "n3", Suffrage: "voter"}}
+	seen[0].Cluster = &cutOff
+	for _, f := range diagnose(seen, nil, diagnosed) {
+		if f.Check == "quorum" && f.Verdict == Fail {
+			t.Errorf("%+v", f)
+		}
+	}
+}
