@@ -1,6 +1,7 @@
 package client
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -29,6 +30,7 @@ func (c *Client) do(ctx context.Context, k call, out any) error {
 	pauses, proofs := 0, 0
 	began := time.Now()
 	var building error // the last progress that a private node has reported
+	var refused error  // a node's last refusal of a read, which says more than another node's silence
 	for attempt := 1; ; attempt++ {
 		answered := c.explainSilence(ctx, c.endpoints[at])
 		err := c.attempt(ctx, c.endpoints[at], k, out)
@@ -63,6 +65,10 @@ func (c *Client) do(ctx context.Context, k call, out any) error {
 		if !next.again || c.attempts == 1 || ctx.Err() != nil {
 			return err
 		}
+		if k.method == http.MethodGet && untouched(err) {
+			refused = err
+		}
+		err = cmp.Or(refused, err)
 		if attempt >= c.attempts {
 			return fmt.Errorf("gave up after %d attempts: %w", attempt, err)
 		}

@@ -239,3 +239,16 @@ func TestClientsBeginAtDifferentNodes(t *testing.T) {
 		t.Errorf("200 clients began at %d of 3 nodes", len(begins))
 	}
 }
+
+func TestAReadReportsANodesRefusalRatherThanAnothersSilence(t *testing.T) {
+	dead := httptest.NewServer(http.NotFoundHandler())
+	dead.Close()
+	alone, _ := server(t, func(_ int32, w http.ResponseWriter, _ *http.Request) { problem(w, 503, v1.CodeNoLeader) })
+	for first := range uint32(2) {
+		c := newClient(t, []string{alone.URL, dead.URL}, WithAttempts(2))
+		c.preferred.Store(first)
+		if _, err := c.Feed(t.Context(), "", 1, Consistency{}); !errors.Is(err, Code(v1.CodeNoLeader)) {
+			t.Errorf("beginning with node %d: %v", first, err)
+		}
+	}
+}

@@ -90,6 +90,11 @@ def test_an_api_key_is_never_made_twice(fake: FakeNodes, lost: Answer) -> None:
     assert len(fake.requests) == 2
 
 
+def test_a_read_reports_a_refusal_rather_than_a_later_silence(fake: FakeNodes) -> None:
+    with pytest.raises(APIError, match="no_leader"):
+        Client(fake.play(problem(503, "no_leader"), DROP), attempts=2).query()
+
+
 def test_reads_carry_index_key_and_trace(fake: FakeNodes) -> None:
     db = Client(fake.play(Answer({}, 200, {"X-Stemedb-Index": "41"}), OK), api_key="secret\n")
     db.assert_claim(Claim("s", "p", 1, "a"))

@@ -84,6 +84,11 @@ test("attempts, deadlines and signals end a request", async (t) => {
   await assert.rejects(db.query({}, { signal: AbortSignal.timeout(20) }), { name: "TimeoutError" });
 });
 
+test("a read reports a node's refusal rather than another's silence", async (t) => {
+  const node = await scripted(t, json({ code: "no_leader" }, 503), drop);
+  await assert.rejects(new Client(node.url, { attempts: 2 }).query(), { code: "no_leader" });
+});
+
 test("requests and watches keep to Retry-After", async (t) => {
   const limited = (seconds: number) => json({ code: "rate_limited" }, 429, { "Retry-After": seconds });
   const node = await scripted(t, limited(30));

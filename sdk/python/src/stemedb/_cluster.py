@@ -104,6 +104,7 @@ class Cluster:
         """Go round the nodes, pausing after each round, until one answers."""
         deadline = time.monotonic() + self._timeout
         node, attempts, pauses, asked = self.preferred, 0, 0, 0.0
+        refusal: APIError | None = None  # of a read; it says more than another node's silence
         while True:
             try:
                 return await self._attempt(node, call, read, deadline)
@@ -116,6 +117,8 @@ class Cluster:
                 if building and time.monotonic() + _SHORTEST_SILENCE < deadline:
                     continue  # a private node has held the request, and is making progress
                 attempts += 1
+                if call.method == "GET" and isinstance(error, APIError) and error.status == 503:
+                    refusal = error
                 asked, wait = max(asked, retry_after(error)), 0.0
                 limited = isinstance(error, APIError) and error.status == 429
                 if not limited:  # a limit is the same on every node
@@ -124,8 +127,11 @@ class Cluster:
                     wait = backoff(pauses, asked)
                     pauses, asked = pauses + 1, 0.0
                 if attempts >= self._attempts or time.monotonic() + wait >= deadline:
-                    error.add_note(f"gave up after attempt {attempts}")
-                    raise
+                    reported = refusal or error
+                    reported.add_note(f"gave up after attempt {attempts}")
+                    if reported is error:
+                        raise
+                    raise reported from error
             if wait:
                 await self.io.sleep(wait)
 

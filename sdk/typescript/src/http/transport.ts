@@ -137,6 +137,7 @@ export class Transport {
   async #retry<T>(call: Call, progress: Progress, read: Reader<T>): Promise<T> {
     let endpoint = this.endpoints.preferred;
     let [failures, pauses, proofs, askedMs] = [0, 0, 0, 0];
+    let refusedRead: ApiError | undefined; // it says more than another node's silence
     for (;;) {
       try {
         return await this.#attempt(endpoint, call, progress, read);
@@ -148,7 +149,9 @@ export class Transport {
           continue;
         }
         if (refusal?.code === "building") continue; // a private node has held the request, and is making progress
-        if (!isTransient(error) || (call.once && !hadNoEffect(error)) || ++failures >= this.#attempts) throw error;
+        if (!isTransient(error) || (call.once && !hadNoEffect(error))) throw error;
+        if ((call.method ?? "GET") === "GET" && refusal?.status === 503) refusedRead = refusal;
+        if (++failures >= this.#attempts) throw refusedRead ?? error;
         const limited = refusal?.status === 429; // limits hold on every node alike
         askedMs = Math.max(askedMs, refusal?.retryAfterMs ?? 0);
         if (!limited) endpoint = this.endpoints.after(endpoint);
