@@ -117,6 +117,7 @@ func TestADamagedStateDoesNotCostTheVote(t *testing.T) {
 				c.halt(damaged)
 				c.start(damaged)
 			}
+			c.leader() // two rounds of an election can outlast the write's time
 			hashes = append(hashes, write(t, c.nodes[other], len(hashes), 10)...)
 			waitFor(t, func() bool { return c.nodes[damaged].Ready(t.Context()).Ready })
 			mustHold(t, c.nodes[damaged], cluster.Consistency{Level: cluster.Linearizable}, hashes)

@@ -28,6 +28,7 @@ func (n *Node) transfer(ctx context.Context, req MemberRequest) (MemberResponse,
 	if n.raft.State() != raft.Leader {
 		return MemberResponse{}, fmt.Errorf("%w: %w", cluster.ErrNoLeader, n.notLeader())
 	}
+	n.awaitReport(ctx, req)
 	target, err := n.successor(req)
 	if err != nil {
 		return MemberResponse{}, err

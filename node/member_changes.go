@@ -329,6 +329,19 @@ func (n *Node) checkMemberDisk(id string) error {
 	return nil
 }
 
+// awaitReport gives the member that a request names time to report that it is healthy. The leader
+// learns that up to two renewals after the member itself has become ready.
+func (n *Node) awaitReport(ctx context.Context, req MemberRequest) {
+	server, err := n.memberNamed(req.NodeID)
+	if err != nil || req.Force {
+		return
+	}
+	ctx, cancel := context.WithTimeout(ctx, 3*health.RenewInterval)
+	defer cancel()
+	id := string(server.ID)
+	n.waitUntil(ctx, func() bool { return !n.answers(id) || n.caughtUp(id) == nil })
+}
+
 // caughtUp says why a member does not answer or is behind, if so. checkMemberDisk judges its space.
 func (n *Node) caughtUp(id string) error {
 	problem := health.Unreachable

@@ -38,6 +38,7 @@ func (n *Node) promote(ctx context.Context, req MemberRequest) (MemberResponse, 
 		}
 		return MemberResponse{NodeID: req.NodeID, Index: index}, err
 	}
+	n.awaitReport(ctx, req)
 	if err := n.caughtUp(string(server.ID)); err != nil && !req.Force {
 		return MemberResponse{}, err
 	}
