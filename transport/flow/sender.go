@@ -46,7 +46,7 @@ func (s *Sender) Run() {
 	for err == nil {
 		err = s.readFrame(in)
 	}
-	s.fail(explain(err, s.limit))
+	_ = s.fail(explain(err, s.limit)) // Read and Write report it
 }
 
 func (s *Sender) readFrame(in io.Reader) error {

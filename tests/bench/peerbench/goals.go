@@ -21,8 +21,9 @@ const (
 	lessThan = "less than"
 )
 
-func ofBaseline(m metric, relation string, factor float64) goal {
-	return goal{m, relation, factor, cell{nameBaseline, m}}
+// ofBaseline is the goal of being no worse than the newest release.
+func ofBaseline(m metric, relation string) goal {
+	return goal{m, relation, 1, cell{nameBaseline, m}}
 }
 
 func ofOneCopy(label string, factor float64) goal {
@@ -30,22 +31,22 @@ func ofOneCopy(label string, factor float64) goal {
 }
 
 var goals = []goal{
-	ofBaseline(airportsWhole, atMost, 1),
-	ofBaseline(airportsPrivate, atMost, 1),
-	ofBaseline(airportsSearchable, atMost, 1),
-	ofBaseline(airportsOnlySearch, atMost, 1),
+	ofBaseline(airportsWhole, atMost),
+	ofBaseline(airportsPrivate, atMost),
+	ofBaseline(airportsSearchable, atMost),
+	ofBaseline(airportsOnlySearch, atMost),
 	{airportsReload, lessThan, 0.1, cell{nameStemeDB, airportsStored}},
 	ofOneCopy(copiesSeconds, 12),
 	ofOneCopy(copiesClient, 2),
 	ofOneCopy(copiesNode, 2),
-	ofBaseline(rateOf(batchesOf10), atLeast, 1),
-	ofBaseline(rateOf(batchesOf100), atLeast, 1),
-	ofBaseline(rateOf(writesBy1), atLeast, 1),
-	ofBaseline(rateOf(writesBy16), atLeast, 1),
-	ofBaseline(rateOf(writesBy100), atLeast, 1),
-	ofBaseline(rateOf(pointReads), atLeast, 1),
-	ofBaseline(airportsTable, atMost, 1),
-	ofBaseline(failoverGap, atMost, 1),
+	ofBaseline(rateOf(batchesOf10), atLeast),
+	ofBaseline(rateOf(batchesOf100), atLeast),
+	ofBaseline(rateOf(writesBy1), atLeast),
+	ofBaseline(rateOf(writesBy16), atLeast),
+	ofBaseline(rateOf(writesBy100), atLeast),
+	ofBaseline(rateOf(pointReads), atLeast),
+	ofBaseline(airportsTable, atMost),
+	ofBaseline(failoverGap, atMost),
 }
 
 func (g goal) metBy(ratio float64) bool {
