@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/remnants"
 	"github.com/stemedb/stemedb/tests/testkit/strays"
+	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
 func must(t *testing.T, errs ...error) {
@@ -55,6 +56,10 @@ func TestLocalNodeStartsWithoutWhatOnlyALostLogHad(t *testing.T) {
 	dir := t.TempDir()
 	u := startLocal(t, dir).ready()
 	u.stateDepth()
+	wait.For(t, "the node has noted its cluster, which it does with its next report", func() bool {
+		identity, err := os.ReadFile(filepath.Join(dir, "node.json"))
+		return err == nil && strings.Contains(string(identity), `"cluster_id"`)
+	})
 	u.kill(dir)
 	must(t, os.RemoveAll(filepath.Join(dir, "raft-wal")))
 	for _, u = range []*localUser{startLocal(t, dir).ready(), startLocal(t, dir).ready()} {
