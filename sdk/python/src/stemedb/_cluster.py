@@ -104,7 +104,7 @@ class Cluster:
         """Go round the nodes, pausing after each round, until one answers."""
         deadline = time.monotonic() + self._timeout
         node, attempts, pauses, asked = self.preferred, 0, 0, 0.0
-        refusal: APIError | None = None  # of a read; it says more than another node's silence
+        reported: APIError | UnreachableError | None = None
         while True:
             try:
                 return await self._attempt(node, call, read, deadline)
@@ -117,8 +117,7 @@ class Cluster:
                 if building and time.monotonic() + _SHORTEST_SILENCE < deadline:
                     continue  # a private node has held the request, and is making progress
                 attempts += 1
-                if call.method == "GET" and isinstance(error, APIError) and error.status == 503:
-                    refusal = error
+                reported = _more_telling(call, reported, error)
                 asked, wait = max(asked, retry_after(error)), 0.0
                 limited = isinstance(error, APIError) and error.status == 429
                 if not limited:  # a limit is the same on every node
@@ -127,11 +126,8 @@ class Cluster:
                     wait = backoff(pauses, asked)
                     pauses, asked = pauses + 1, 0.0
                 if attempts >= self._attempts or time.monotonic() + wait >= deadline:
-                    reported = refusal or error
                     reported.add_note(f"gave up after attempt {attempts}")
-                    if reported is error:
-                        raise
-                    raise reported from error
+                    raise reported from reported.__cause__
             if wait:
                 await self.io.sleep(wait)
 
@@ -295,6 +291,14 @@ async def place_of(_node: str, reply: Reply) -> Place:
 
 def _time_left(deadline: float) -> float:
     return max(deadline - time.monotonic(), 0.001)
+
+
+def _more_telling(
+    call: Call, earlier: APIError | UnreachableError | None, latest: APIError | UnreachableError
+) -> APIError | UnreachableError:
+    """The error to report. A node's refusal of a read says more than another node's silence."""
+    refused = call.method == "GET" and isinstance(earlier, APIError) and earlier.status == 503
+    return earlier if earlier and refused and isinstance(latest, UnreachableError) else latest
 
 
 def _had_no_effect(error: APIError | UnreachableError) -> bool:
