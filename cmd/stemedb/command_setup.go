@@ -28,9 +28,14 @@ follow after commas.
 
 Run it again to add a node, to replace one, or to renew the certificates. The folder keeps its nodes,
 authority and settings, and gets new bundles, which hold no admin key and cannot found a cluster.
-The procedures are in docs/operate/operations.md.`,
+The procedures are in docs/operate/operations.md.
+
+With --kubernetes NAMESPACE, it writes FOLDER/secret for "kubectl create secret" instead of bundles.
+Its certificate covers any number of pods. If the cluster's domain is not cluster.local, write
+NAMESPACE.svc.DOMAIN. Further names follow after commas. See docs/operate/kubernetes.md.`,
 		Example: `  stemedb prepare cluster db1=192.0.2.1 db2=192.0.2.2 db3=192.0.2.3
   stemedb prepare cluster db4=192.0.2.4,db4.example.com --read-replica db4
+  stemedb prepare cluster --kubernetes db
   stemedb prepare cluster --rotate authority,gossip-key`,
 		RunE: func(cmd *cobra.Command, args []string) (err error) {
 			if r.Validity, err = days.duration(); err != nil {
@@ -47,6 +52,7 @@ The procedures are in docs/operate/operations.md.`,
 		},
 	}
 	flags := cmd.Flags()
+	flags.StringVar(&r.Kubernetes, "kubernetes", "", "namespace of the pods, for which it writes a secret instead of bundles")
 	flags.StringSliceVar(&r.Remove, "remove", nil, "nodes to forget; this does not take them out of the running cluster")
 	flags.StringSliceVar(&r.Replicas, "read-replica", nil, "nodes that hold all data but never vote")
 	flags.StringSliceVar(&r.Voters, "voter", nil, "read replicas that are to vote from now on")

@@ -4,12 +4,15 @@
 //   - prepare.go: the folder, and what is written into it.
 //   - nodes.go: the nodes' names and addresses, and the settings that follow from them.
 //   - rotate.go: the three steps that replace the authority and the gossip key.
+//   - kubernetes.go: the secret that takes the place of the bundles on Kubernetes.
 //   - bundle.go: the format of a bundle.
 //   - install.go, settings_file.go and service.go: the files of a node, and its start under systemd.
 //
 // # Invariants
 //
 //   - No bundle holds the key of an authority. Only those that found a cluster hold the admin key.
+//   - The secret for Kubernetes always holds the admin key, because stemectl is run in the pods. They
+//     cannot be asked for their certificates, so the operator confirms each step of a rotation.
 //   - An authority is replaced only by a rotation. Nodes that are one step of it apart understand
 //     each other, and a step is taken only once every node shows a certificate of the one before.
 //     That proves the installation, not the restart, since a running node reloads its certificate.

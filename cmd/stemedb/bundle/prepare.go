@@ -35,6 +35,8 @@ const authorityValidity = 10 * 365 * 24 * time.Hour
 type Request struct {
 	// Nodes are added or moved, each as NAME=HOST[:PORT][,HOST...].
 	Nodes []string
+	// Kubernetes asks for a secret instead of bundles, as NAMESPACE[.svc.DOMAIN][,HOST...].
+	Kubernetes string
 	// Remove, Replicas and Voters are names of nodes.
 	Remove, Replicas, Voters []string
 	// Settings are for all nodes, each as NAME=VALUE.
@@ -57,6 +59,8 @@ type folder struct {
 	edition
 	Nodes    []member          `json:"nodes"`
 	Settings map[string]string `json:"settings"`
+	// Kubernetes is set if the nodes are pods. Nodes then has only those that found the cluster.
+	Kubernetes *kubernetes `json:"kubernetes,omitempty"`
 	// Authorities are the numbers of their folders. The first one signs, and the first gossip key encrypts.
 	Authorities []int    `json:"authorities"`
 	GossipKeys  []string `json:"gossip_keys"`
@@ -79,6 +83,9 @@ func Prepare(ctx context.Context, dir string, r Request, out io.Writer) error {
 	before := *f
 	before.Nodes = slices.Clone(f.Nodes)
 	unchanged := string(encode(f))
+	if err := f.changePods(r); err != nil {
+		return err
+	}
 	if err := f.changeNodes(r); err != nil {
 		return err
 	}
@@ -87,6 +94,9 @@ func Prepare(ctx context.Context, dir string, r Request, out io.Writer) error {
 	}
 	if err := f.rotate(ctx, r); err != nil {
 		return err
+	}
+	if f.Kubernetes != nil {
+		return f.prepareSecret(r, &before, out)
 	}
 	// A script may repeat its first command before the nodes are set up.
 	if f.Serial == 1 && len(r.Nodes) == len(f.Nodes) && !r.Found && string(encode(f)) == unchanged {
@@ -108,7 +118,7 @@ func Prepare(ctx context.Context, dir string, r Request, out io.Writer) error {
 		return err
 	}
 	if err := f.write(bundles, &before); err != nil {
-		return fmt.Errorf("write to %s: %w; repeat the command once that is corrected", dir, err)
+		return f.writeFailed(err)
 	}
 	f.report(out, r, founding, expiry)
 	return nil
@@ -177,20 +187,28 @@ func (f *folder) checkNotFounded(ctx context.Context) error {
 	return nil
 }
 
-// issue makes a bundle for each node, and brings the authorities of the client file up to date.
-func (f *folder) issue(founding bool, validity time.Duration) (bundles []*Bundle, expiry time.Time, err error) {
-	var signer *certs.Authority
+// loadAuthorities returns the one that signs, and brings those of the client file up to date.
+func (f *folder) loadAuthorities() (signer *certs.Authority, err error) {
 	f.client.Authorities = nil
 	for i, number := range f.Authorities {
 		authority := f.made
 		if authority == nil || i < len(f.Authorities)-1 {
 			if authority, err = certs.OpenAuthority(f.authorityDir(number)); err != nil {
-				return nil, expiry, err
+				return nil, err
 			}
 		}
 		if f.client.Authorities = append(f.client.Authorities, authority.PEM()...); i == 0 {
 			signer = authority
 		}
+	}
+	return signer, nil
+}
+
+// issue makes a bundle for each node.
+func (f *folder) issue(founding bool, validity time.Duration) (bundles []*Bundle, expiry time.Time, err error) {
+	signer, err := f.loadAuthorities()
+	if err != nil {
+		return nil, expiry, err
 	}
 	now := time.Now()
 	validity = min(validity, signer.Expiry().Sub(now)) // an authority in its last year must still serve for its own rotation
@@ -262,9 +280,7 @@ func (f *folder) write(bundles []*Bundle, before *folder) error {
 
 func (f *folder) report(out io.Writer, r Request, founding bool, expiry time.Time) {
 	fmt.Fprintf(out, "%s has a bundle for each of %s, with certificates that are valid until %s.\n", f.dir, strings.Join(f.names(), ", "), date(expiry))
-	if expiry.Before(time.Now().Add(r.Validity - time.Hour)) {
-		fmt.Fprintln(out, "The authority expires on that day: replace it with --rotate authority.")
-	}
+	reportExpiry(out, r, expiry)
 	if f.client.APIKey == "" {
 		fmt.Fprintf(out, "%s has no API key: enter one.\n", f.path(clientFile))
 	}
@@ -278,6 +294,17 @@ func (f *folder) report(out io.Writer, r Request, founding bool, expiry time.Tim
 	default:
 		fmt.Fprintln(out, "Install those that you need with `stemedb setup`. They only join a running cluster; if it has never started, add --found.")
 	}
+}
+
+// reportExpiry says why certificates are valid for less time than was requested, if they are.
+func reportExpiry(out io.Writer, r Request, expiry time.Time) {
+	if expiry.Before(time.Now().Add(r.Validity - time.Hour)) {
+		fmt.Fprintln(out, "The authority expires on that day: replace it with --rotate authority.")
+	}
+}
+
+func (f *folder) writeFailed(err error) error {
+	return fmt.Errorf("write to %s: %w; repeat the command once that is corrected", f.dir, err)
 }
 
 func (f *folder) path(name string) string { return filepath.Join(f.dir, name) }

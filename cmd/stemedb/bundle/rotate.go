@@ -64,6 +64,10 @@ func (f *folder) rotate(ctx context.Context, r Request) (err error) {
 
 // checkInstalled asks every node for its certificate, which shows whether it has a bundle of the current step.
 func (f *folder) checkInstalled(ctx context.Context) error {
+	if f.Kubernetes != nil {
+		return fmt.Errorf("the next step would cut off pods that have not taken step %d, and they cannot be asked from here: "+
+			"once all have been restarted with the present secret, add --force", f.Step)
+	}
 	var errs []error
 	for _, m := range f.Nodes {
 		if seen, err := look(ctx, m.url()); err != nil {
@@ -81,7 +85,10 @@ func (f *folder) checkInstalled(ctx context.Context) error {
 
 // nextStep tells the operator how a rotation goes on.
 func (f *folder) nextStep() string {
-	const install = "Install the bundles with `stemedb setup`, one node at a time."
+	install, force := "Install the bundles with `stemedb setup`, one node at a time.", ""
+	if f.Kubernetes != nil {
+		install, force = "Restart the pods with `kubectl rollout restart`, and wait until all are ready.", " --force"
+	}
 	if f.Step == 0 {
 		return "This is the last step of the rotation. " + install + " If the authority was replaced, give clients the new ca.pem, which no longer has the old one."
 	}
@@ -89,5 +96,5 @@ func (f *folder) nextStep() string {
 	if f.Step == 1 && len(f.Authorities) > 1 {
 		clients = " Give every client and load balancer the new " + f.path("ca.pem") + "."
 	}
-	return fmt.Sprintf("The rotation is at step %d of 3. %s%s Then run: stemedb prepare %s --rotate %s", f.Step, install, clients, f.dir, strings.Join(f.rotating(), ","))
+	return fmt.Sprintf("The rotation is at step %d of 3. %s%s Then run: stemedb prepare %s --rotate %s%s", f.Step, install, clients, f.dir, strings.Join(f.rotating(), ","), force)
 }
