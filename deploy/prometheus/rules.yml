@@ -35,6 +35,20 @@ groups:
           summary: "{{ $value }} voters are alive: the cluster cannot lose one more"
           runbook: docs/runbooks/quorum-at-risk.md
 
+      # Kubernetes takes a pod that was scaled away out of Prometheus's targets, so StemedbNodeDown
+      # stays silent although the pod is still a voter.
+      - alert: StemedbVotersGone
+        expr: |
+          max(
+            stemedb_cluster_voters{job="stemedb"} > stemedb_cluster_voters_alive{job="stemedb"}
+            and stemedb_cluster_is_leader{job="stemedb"} == 1
+          ) - count(up{job="stemedb"}) > 0
+        for: 5m
+        labels: {severity: warning}
+        annotations:
+          summary: "Voters are gone but were never removed from the cluster: {{ $value }}"
+          runbook: docs/runbooks/voters-gone.md
+
       # The age of the newest read index that a node has applied. Beyond read-timeout, which is
       # 5 s by default, its default reads fail, and it is soon not ready.
       # A node's own measure comes first, because to a node that is cut off all others seem
@@ -193,7 +207,7 @@ groups:
           summary: "No scheduled backup has succeeded for twice its interval"
           runbook: docs/runbooks/backup.md
 
-      # For backups that a timer or a CronJob takes every night.
+      # For backups that a timer takes every night.
       - alert: StemedbBackupMissing
         expr: |
           max(stemedb_backup_interval_seconds{job="stemedb"}) == 0

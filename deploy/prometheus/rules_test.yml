@@ -118,6 +118,53 @@ tests:
             exp_annotations:
               summary: "2 voters are alive: the cluster cannot lose one more"
               runbook: docs/runbooks/quorum-at-risk.md
+  - name: one of five voters was scaled away
+    interval: 15s
+    input_series:
+      - {series: 'up{instance="a", job="stemedb"}', values: '1x60'}
+      - {series: 'up{instance="b", job="stemedb"}', values: '1x60'}
+      - {series: 'up{instance="c", job="stemedb"}', values: '1x60'}
+      - {series: 'up{instance="d", job="stemedb"}', values: '1x60'}
+      - {series: 'up{instance="e", job="stemedb"}', values: '1x4 stale'}
+      - {series: 'stemedb_cluster_voters_alive{instance="a", job="stemedb"}', values: '5x4 4x55'}
+      - {series: 'stemedb_cluster_voters{instance="a", job="stemedb"}', values: '5x40 4x19'}
+      - {series: 'stemedb_cluster_is_leader{instance="a", job="stemedb"}', values: '1x60'}
+    alert_rule_test:
+      - {eval_time: 4m, alertname: StemedbVotersGone} # a pod that restarts is gone for a moment too
+      - {eval_time: 8m, alertname: StemedbNodeDown}
+      - {eval_time: 8m, alertname: StemedbQuorumAtRisk}
+      - eval_time: 8m
+        alertname: StemedbVotersGone
+        exp_alerts:
+          - exp_labels: {severity: warning}
+            exp_annotations:
+              summary: "Voters are gone but were never removed from the cluster: 1"
+              runbook: docs/runbooks/voters-gone.md
+      - {eval_time: 12m, alertname: StemedbVotersGone} # it has been removed
+  - name: a voter that is down but still a target is not gone
+    interval: 15s
+    input_series:
+      - {series: 'up{instance="a", job="stemedb"}', values: '1x40'}
+      - {series: 'up{instance="b", job="stemedb"}', values: '1x40'}
+      - {series: 'up{instance="c", job="stemedb"}', values: '0x40'}
+      - {series: 'stemedb_cluster_voters_alive{instance="a", job="stemedb"}', values: '2x40'}
+      - {series: 'stemedb_cluster_voters{instance="a", job="stemedb"}', values: '3x40'}
+      - {series: 'stemedb_cluster_is_leader{instance="a", job="stemedb"}', values: '1x40'}
+    alert_rule_test:
+      - {eval_time: 8m, alertname: StemedbVotersGone}
+  - name: voters that the leader reaches are not gone, even if Prometheus does not know them
+    interval: 15s
+    input_series:
+      - {series: 'up{instance="a", job="stemedb"}', values: '1x40'}
+      - {series: 'up{instance="b", job="stemedb"}', values: '1x40'}
+      - {series: 'stemedb_cluster_voters_alive{instance="a", job="stemedb"}', values: '3x40'}
+      - {series: 'stemedb_cluster_voters{instance="a", job="stemedb"}', values: '3x40'}
+      - {series: 'stemedb_cluster_is_leader{instance="a", job="stemedb"}', values: '1x40'}
+      - {series: 'stemedb_cluster_voters_alive{instance="b", job="stemedb"}', values: '1x40'}
+      - {series: 'stemedb_cluster_voters{instance="b", job="stemedb"}', values: '3x40'}
+      - {series: 'stemedb_cluster_is_leader{instance="b", job="stemedb"}', values: '0x40'}
+    alert_rule_test:
+      - {eval_time: 8m, alertname: StemedbVotersGone}
   - name: many entries under load and a short pause are no lag
     interval: 15s
     input_series:

@@ -358,6 +358,7 @@ func (d *Diagnosis) members(views []*v1.Cluster, seen []Sighting) {
 		}
 		d.transfer(m)
 	}
+	d.scaledAway(c)
 	d.quorum(c, views, silent)
 	verdict := OK
 	if len(versions) > 1 {
