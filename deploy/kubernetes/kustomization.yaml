@@ -1,9 +1,8 @@
-# Three nodes. Create the secret first, and push the image to your registry: see docs/operate/install.md.
+# Three nodes. Create the secret first, and push the image to your registry: see docs/operate/kubernetes.md.
 apiVersion: kustomize.config.k8s.io/v1beta1
 kind: Kustomization
 resources:
   - stemedb.yaml
-  # - backup.yaml   # needs the secret stemedb-backup
   # - monitor.yaml  # needs the Prometheus operator
 images:
   - name: stemedb

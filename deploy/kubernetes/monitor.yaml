@@ -10,7 +10,12 @@ spec:
   selector:
     matchLabels: {app.kubernetes.io/name: stemedb, app.kubernetes.io/component: nodes}
   endpoints:
-    - port: http
+    - port: https
+      scheme: https
+      tlsConfig:
+        serverName: nodes.stemedb.internal # which the certificate has besides the pods' names
+        ca:
+          secret: {name: stemedb, key: ca.pem}
       path: /metrics
       interval: 5s
       scrapeTimeout: 4s

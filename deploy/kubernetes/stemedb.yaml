@@ -1,8 +1,5 @@
-# Three nodes of StemeDB in a namespace of their own. The secret stemedb must be
-# there first (docs/operate/install.md): root-api-key, gossip-key, ca.pem, node.pem and
-# node-key.pem, the certificate for stemedb-0.stemedb, stemedb-1.stemedb and
-# stemedb-2.stemedb, and for the services stemedb-api and stemedb-all. An ingress ends
-# HTTPS, or give the nodes a certificate.
+# Three nodes of StemeDB in a namespace of their own. They need the secret stemedb, whose files
+# `stemedb prepare --kubernetes` writes. docs/operate/kubernetes.md has the procedures.
 apiVersion: v1
 kind: Service
 metadata:
@@ -15,12 +12,13 @@ spec:
   publishNotReadyAddresses: true
   selector: {app.kubernetes.io/name: stemedb}
   ports:
-    - {name: http, port: 18180, targetPort: http}
+    - {name: https, port: 18180, targetPort: https}
     - {name: cluster, port: 18182, targetPort: cluster}
     - {name: gossip, port: 18183, targetPort: gossip}
     - {name: gossip-udp, port: 18183, targetPort: gossip-udp, protocol: UDP}
 ---
-# For clients: ready nodes only.
+# For clients: ready nodes only. The Services name the pods' port, so that none leads to a pod of
+# the manifests of 0.4, whose port is called http and has no TLS.
 apiVersion: v1
 kind: Service
 metadata:
@@ -29,7 +27,7 @@ metadata:
 spec:
   selector: {app.kubernetes.io/name: stemedb}
   ports:
-    - {name: http, port: 18180, targetPort: http}
+    - {name: https, port: 18180, targetPort: https}
 ---
 # For clients that need an answer when no node is ready, as without a majority. A node
 # that is not ready answers local reads, and says why it refuses the rest.
@@ -37,12 +35,12 @@ apiVersion: v1
 kind: Service
 metadata:
   name: stemedb-all
-  labels: {app.kubernetes.io/name: stemedb, app.kubernetes.io/component: api}
+  labels: {app.kubernetes.io/name: stemedb, app.kubernetes.io/component: api-all}
 spec:
   publishNotReadyAddresses: true
   selector: {app.kubernetes.io/name: stemedb}
   ports:
-    - {name: http, port: 18180, targetPort: http}
+    - {name: https, port: 18180, targetPort: https}
 ---
 apiVersion: apps/v1
 kind: StatefulSet
@@ -51,11 +49,12 @@ metadata:
   labels: {app.kubernetes.io/name: stemedb}
 spec:
   serviceName: stemedb
+  # Scaling down takes more than a smaller number: see docs/operate/kubernetes.md.
   replicas: 3
   # All at once, because no pod is ready until a majority runs, or at the first start all three.
   podManagementPolicy: Parallel
   updateStrategy: {type: RollingUpdate}
-  # A node is a member for good: its claim stays when the set shrinks or goes.
+  # Volumes are deleted only by hand, so that scaling to zero loses nothing.
   persistentVolumeClaimRetentionPolicy: {whenDeleted: Retain, whenScaled: Retain}
   selector:
     matchLabels: {app.kubernetes.io/name: stemedb}
@@ -84,11 +83,20 @@ spec:
         - name: stemedb
           image: stemedb:0.5.0-dev
           imagePullPolicy: IfNotPresent
+          envFrom:
+            - configMapRef: {name: stemedb-settings, optional: true} # your own settings
+            - secretRef: {name: stemedb-bucket, optional: true} # the AWS_ variables for backups
           env:
             - name: STEMEDB_NODE_ID
               valueFrom: {fieldRef: {fieldPath: metadata.name}}
-            - {name: STEMEDB_ADVERTISE_ADDR, value: $(STEMEDB_NODE_ID).stemedb}
-            - {name: STEMEDB_JOIN, value: "stemedb-0.stemedb,stemedb-1.stemedb,stemedb-2.stemedb"}
+            - name: POD_NAMESPACE
+              valueFrom: {fieldRef: {fieldPath: metadata.namespace}}
+            - {name: POD_DOMAIN, value: stemedb.$(POD_NAMESPACE).svc.cluster.local}
+            # A pod finds its full name in its own hosts file. For a shorter one it would ask DNS,
+            # whose cache may still have the address of the pod before it.
+            - {name: STEMEDB_ADVERTISE_ADDR, value: $(STEMEDB_NODE_ID).$(POD_DOMAIN)}
+            # Further pods find the cluster through these three.
+            - {name: STEMEDB_JOIN, value: "stemedb-0.$(POD_DOMAIN),stemedb-1.$(POD_DOMAIN),stemedb-2.$(POD_DOMAIN)"}
             - {name: STEMEDB_BOOTSTRAP_EXPECT, value: "3"}
             - {name: STEMEDB_DATA_DIR, value: /data}
             - {name: STEMEDB_HTTP_ADDR, value: "0.0.0.0:18180"}
@@ -105,24 +113,27 @@ spec:
             - {name: STEMEDB_TLS_CA, value: /secrets/ca.pem}
             - {name: STEMEDB_TLS_CERT, value: /secrets/node.pem}
             - {name: STEMEDB_TLS_KEY, value: /secrets/node-key.pem}
+            - {name: STEMEDB_HTTP_TLS_CERT, value: /secrets/node.pem}
+            - {name: STEMEDB_HTTP_TLS_KEY, value: /secrets/node-key.pem}
+            - {name: STEMECTL_CLIENT_FILE, value: /secrets/client.conf} # for kubectl exec
           ports:
-            - {name: http, containerPort: 18180}
+            - {name: https, containerPort: 18180}
             - {name: cluster, containerPort: 18182}
             - {name: gossip, containerPort: 18183}
             - {name: gossip-udp, containerPort: 18183, protocol: UDP}
           # The HTTP server answers while a long recovery runs. Neither of these two
           # depends on other nodes: a restart would repair nothing there.
           startupProbe:
-            httpGet: {path: /livez, port: http}
+            httpGet: {path: /livez, port: https, scheme: HTTPS}
             periodSeconds: 2
             failureThreshold: 30
           livenessProbe:
-            httpGet: {path: /livez, port: http}
+            httpGet: {path: /livez, port: https, scheme: HTTPS}
             periodSeconds: 10
             timeoutSeconds: 5
             failureThreshold: 6
           readinessProbe:
-            httpGet: {path: /readyz, port: http}
+            httpGet: {path: /readyz, port: https, scheme: HTTPS}
             periodSeconds: 2
             timeoutSeconds: 2
             failureThreshold: 2
@@ -160,9 +171,9 @@ spec:
   selector:
     matchLabels: {app.kubernetes.io/name: stemedb}
 ---
-# The nodes' own ports are for nodes. HTTP is for pods that carry the label
-# stemedb-client, and for the namespaces of Prometheus and the ingress: change
-# their names to yours.
+# The nodes' own ports are for nodes. The API is for stemectl in the nodes' pods, for
+# pods that carry the label stemedb-client, and for the namespaces of Prometheus and
+# the ingress: change their names to yours.
 apiVersion: networking.k8s.io/v1
 kind: NetworkPolicy
 metadata:
@@ -177,9 +188,10 @@ spec:
         - podSelector:
             matchLabels: {app.kubernetes.io/name: stemedb}
       ports:
-        - {port: cluster, protocol: TCP}
-        - {port: gossip, protocol: TCP}
-        - {port: gossip-udp, protocol: UDP}
+        - {port: 18180, protocol: TCP}
+        - {port: 18182, protocol: TCP}
+        - {port: 18183, protocol: TCP}
+        - {port: 18183, protocol: UDP}
     - from:
         - podSelector:
             matchLabels: {stemedb-client: "true"}
@@ -187,12 +199,13 @@ spec:
             matchExpressions:
               - {key: kubernetes.io/metadata.name, operator: In, values: [monitoring, ingress]}
       ports:
-        - {port: http, protocol: TCP}
+        - {port: 18180, protocol: TCP}
   egress:
     - to:
         - podSelector:
             matchLabels: {app.kubernetes.io/name: stemedb}
       ports:
+        - {port: 18180, protocol: TCP}
         - {port: 18182, protocol: TCP}
         - {port: 18183, protocol: TCP}
         - {port: 18183, protocol: UDP}
@@ -201,9 +214,8 @@ spec:
       ports: # names
         - {port: 53, protocol: UDP}
         - {port: 53, protocol: TCP}
-    # Nodes reach nothing else. A backup store (STEMEDB_BACKUP_URL), a collector of
-    # traces (STEMEDB_OTLP_ENDPOINT) or an embedding service each need a rule:
-    # - to:
-    #     - ipBlock: {cidr: 203.0.113.0/24}
-    #   ports:
-    #     - {port: 443, protocol: TCP}
+    # The bucket for backups: HTTPS, and the port that stores of your own often have. Add `to` if you
+    # know its addresses. A collector of traces or an embedding service on another port needs a rule too.
+    - ports:
+        - {port: 443, protocol: TCP}
+        - {port: 9000, protocol: TCP}

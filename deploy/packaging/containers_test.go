@@ -1,6 +1,7 @@
 package main
 
 import (
+	"cmp"
 	"crypto/rand"
 	"fmt"
 	"os/exec"
@@ -103,13 +104,11 @@ func statefulSetContainer(t *testing.T, manifests string) podContainer {
 // testKustomizeBase gives three containers the image, settings, names and secrets that pods would get.
 func (d debian) testKustomizeBase(t *testing.T) {
 	pod := statefulSetContainer(t, d.shell(t, "tar -xzf /dist/*_kustomize.tar.gz; kubectl kustomize stemedb"))
-	secrets, key := t.TempDir(), randomKey()
+	secrets := t.TempDir()
 	d.shell(t, `dpkg-deb -x /dist/*.deb package
-		package/usr/bin/stemedb certs ca --out ca
-		package/usr/bin/stemedb certs node --ca ca --name node --host=stemedb-{0,1,2}.stemedb --out /secrets
-		echo "$ROOT_KEY" >/secrets/root-api-key
-		echo "$GOSSIP_KEY" >/secrets/gossip-key
-		chmod -R a+rX /secrets`, "-v", secrets+":/secrets", "-e", "ROOT_KEY="+key, "-e", "GOSSIP_KEY="+randomKey())
+		package/usr/bin/stemedb prepare cluster --kubernetes db
+		cp cluster/secret/* /secrets
+		chmod -R a+rX /secrets`, "-v", secrets+":/secrets")
 	network := run(t, "docker", "network", "create", "--internal", "stemedb-test-"+rand.Text())
 	t.Cleanup(func() { run(t, "docker", "network", "rm", network) })
 
@@ -117,14 +116,17 @@ func (d debian) testKustomizeBase(t *testing.T) {
 	for i := range 3 {
 		name := fmt.Sprint("stemedb-", i)
 		args := []string{
-			"--network", network, "--network-alias", name + ".stemedb", "--dns=127.0.0.1",
-			"--read-only", "--cap-drop=ALL", "--tmpfs=/tmp", "-v", secrets + ":/secrets:ro", "-e", "STEMEDB_API_KEY=" + key,
+			"--network", network, "--network-alias", name + ".stemedb.db.svc.cluster.local", "--dns=127.0.0.1",
+			"--read-only", "--cap-drop=ALL", "--tmpfs=/tmp", "-v", secrets + ":/secrets:ro",
 		}
+		values := map[string]string{"STEMEDB_NODE_ID": name, "POD_NAMESPACE": "db"} // which Kubernetes would fill in
 		for _, variable := range pod.Env {
-			if variable.Name == "STEMEDB_NODE_ID" {
-				variable.Value = name
+			value := cmp.Or(values[variable.Name], variable.Value)
+			for earlier, itsValue := range values {
+				value = strings.ReplaceAll(value, "$("+earlier+")", itsValue)
 			}
-			args = append(args, "-e", variable.Name+"="+strings.ReplaceAll(variable.Value, "$(STEMEDB_NODE_ID)", name))
+			values[variable.Name] = value
+			args = append(args, "-e", variable.Name+"="+value)
 		}
 		nodes = append(nodes, start(t, append(args, pod.Image)...))
 	}
@@ -132,12 +134,6 @@ func (d debian) testKustomizeBase(t *testing.T) {
 		waitForRootKey(t, node)
 	}
 	importAndAsk(t, nodes[0], nodes[2])
-}
-
-func randomKey() string {
-	key := make([]byte, 32)
-	rand.Read(key)
-	return fmt.Sprintf("%x", key)
 }
 
 func waitForRootKey(t *testing.T, node string) {

@@ -15,7 +15,6 @@ import (
 	"testing"
 
 	appsv1 "k8s.io/api/apps/v1"
-	batchv1 "k8s.io/api/batch/v1"
 	corev1 "k8s.io/api/core/v1"
 	networkingv1 "k8s.io/api/networking/v1"
 	policyv1 "k8s.io/api/policy/v1"
@@ -47,10 +46,17 @@ type serviceMonitor struct {
 		Selector  metav1.LabelSelector `json:"selector"`
 		Endpoints []struct {
 			Port          string `json:"port"`
+			Scheme        string `json:"scheme"`
 			Path          string `json:"path"`
 			Interval      string `json:"interval"`
 			ScrapeTimeout string `json:"scrapeTimeout"`
-			Relabelings   []struct {
+			TLSConfig     struct {
+				ServerName string `json:"serverName"`
+				CA         struct {
+					Secret corev1.SecretKeySelector `json:"secret"`
+				} `json:"ca"`
+			} `json:"tlsConfig"`
+			Relabelings []struct {
 				SourceLabels []string `json:"sourceLabels"`
 				TargetLabel  string   `json:"targetLabel"`
 			} `json:"relabelings"`
@@ -166,7 +172,9 @@ func TestKubernetes(t *testing.T) {
 	}
 	env := map[string]string{}
 	for _, e := range c.Env {
-		env[e.Name] = e.Value
+		if strings.HasPrefix(e.Name, "STEMEDB_") {
+			env[e.Name] = e.Value
+		}
 	}
 	checkSettings(t, "deploy/kubernetes/stemedb.yaml", env)
 	if got, want := strings.Count(env["STEMEDB_JOIN"], ",")+1, int(*m.set.Spec.Replicas); got != want || env["STEMEDB_BOOTSTRAP_EXPECT"] != "3" || want != 3 {
@@ -178,11 +186,8 @@ func TestKubernetesHasServicesForReadyAndForAllPods(t *testing.T) {
 	unready := map[string]bool{}
 	for _, s := range decode(t).services[1:] {
 		unready[s.Name] = s.Spec.PublishNotReadyAddresses
-		if len(s.Spec.Ports) != 1 || s.Spec.Ports[0].Name != "http" || s.Spec.ClusterIP != "" {
-			t.Errorf("service %s must offer only HTTP, at one address: %+v", s.Name, s.Spec)
-		}
-		if !strings.Contains(string(read(t, "docs/operate/install.md")), " --host "+s.Name+" ") {
-			t.Errorf("the certificate of the manual does not cover the service %s", s.Name)
+		if len(s.Spec.Ports) != 1 || s.Spec.Ports[0].Name != "https" || s.Spec.ClusterIP != "" {
+			t.Errorf("service %s must offer only the API, at one address: %+v", s.Name, s.Spec)
 		}
 	}
 	if want := map[string]bool{"stemedb-api": false, "stemedb-all": true}; !maps.Equal(unready, want) {
@@ -209,52 +214,6 @@ func TestStartingAClusterDoesNotWaitForReadiness(t *testing.T) {
 	unit := string(read(t, "deploy/systemd/stemedb.service"))
 	if !strings.Contains(unit, "\nType=exec\n") || strings.Contains(unit, "\nExecStartPost=") {
 		t.Error("systemd waits for more than the start of the process")
-	}
-}
-
-// The pods of the backup jobs are confined, reach the nodes, and run commands that
-// are there.
-func TestKubernetesBackups(t *testing.T) {
-	var jobs []*batchv1.CronJob
-	var claim *corev1.PersistentVolumeClaim
-	documents := kyaml.NewYAMLReader(bufio.NewReader(bytes.NewReader(read(t, "deploy/kubernetes/backup.yaml"))))
-	for {
-		raw, err := documents.Read()
-		if errors.Is(err, io.EOF) {
-			break
-		}
-		if err != nil {
-			t.Fatal(err)
-		}
-		if claim == nil {
-			claim = strictly[corev1.PersistentVolumeClaim](t, raw)
-			continue
-		}
-		jobs = append(jobs, strictly[batchv1.CronJob](t, raw))
-	}
-	if len(jobs) != 2 {
-		t.Fatalf("%d jobs, want one for full backups and one for the log", len(jobs))
-	}
-	m := decode(t)
-	for _, job := range jobs {
-		pod := job.Spec.JobTemplate.Spec.Template
-		if !contains(pod.Labels, m.policy.Spec.Ingress[1].From[0].PodSelector.MatchLabels) {
-			t.Errorf("%s: the network policy does not let pods with %v in", job.Name, pod.Labels)
-		}
-		if !*pod.Spec.SecurityContext.RunAsNonRoot || pod.Spec.Volumes[0].PersistentVolumeClaim.ClaimName != claim.Name {
-			t.Errorf("%s: the pod is not confined, or has another volume", job.Name)
-		}
-		if near := pod.Spec.Affinity.PodAffinity.RequiredDuringSchedulingIgnoredDuringExecution[0]; !contains(pod.Labels, near.LabelSelector.MatchLabels) {
-			t.Errorf("%s: a pod that does not match its own affinity cannot start alone", job.Name)
-		}
-		for _, c := range slices.Concat(pod.Spec.InitContainers, pod.Spec.Containers) {
-			if !*c.SecurityContext.ReadOnlyRootFilesystem || c.Image != m.set.Spec.Template.Spec.Containers[0].Image {
-				t.Errorf("%s: the container %s is not confined, or of another image", job.Name, c.Name)
-			}
-			if c.Command[0] != "/stemectl" || c.Command[1] != "backup" || !slices.Contains(c.Command, c.VolumeMounts[0].MountPath) {
-				t.Errorf("%s: the container %s runs %v", job.Name, c.Name, c.Command)
-			}
-		}
 	}
 }
 

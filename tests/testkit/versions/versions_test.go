@@ -57,13 +57,13 @@ func TestFilesNameTheCurrentVersion(t *testing.T) {
 		".env.example":                         image,
 		"docker-compose.yml":                   image,
 		"deploy/kubernetes/stemedb.yaml":       `image: ` + image,
-		"deploy/kubernetes/backup.yaml":        `image: ` + image,
 		"deploy/kubernetes/kustomization.yaml": `newTag: (\S+)`,
 		"sdk/typescript/package.json":          npm,
 		"sdk/typescript/package-lock.json":     npm,
 		"sdk/python/pyproject.toml":            `(?m)(?:^version = "|stemedb-bin==)([\w.]+)`,
 		"docs/start/memory.md":                 `stemedb-(\d[\w.-]*)\.tgz`,
 		"sdk/typescript/README.md":             `stemedb-(\d[\w.-]*)\.tgz`,
+		"docs/operate/kubernetes.md":           `version=(\d\S*)`,
 		"docs/operate/install.md":              `stemedb[_:](\d[a-z\d.-]*)`,
 	} {
 		want := version.Number()
