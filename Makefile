@@ -89,7 +89,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 .PHONY: help build build-race up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-cluster test-docker storm fuzz
 .PHONY: bench bench-all bench-growth bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-heavy bench-console screenshots bench-search bench-recall bench-match bench-limits costs
-.PHONY: datasets mutants test-jobs lens-bench compat lint vuln fmt docs site schemas rules image dist test-dist clean
+.PHONY: test-kubernetes datasets mutants test-jobs lens-bench compat lint vuln fmt docs site schemas rules image dist test-dist clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -164,6 +164,10 @@ test-cluster: ## Run the whole-cluster tests alone
 
 test-docker: image ## docker-compose.yml with images made here: ingest, ask, every fault of every node, upgrades; needs a Docker engine
 	STEMEDB_IMAGE=$(IMAGE) scripts/test-docker.sh
+
+test-kubernetes: ## Follow docs/operate/kubernetes.md on a Kubernetes of its own, with a writer; needs root, Debian 12 and micromamba
+	scripts/kubernetes-programs.sh
+	$(GO) test -count=1 -timeout 60m -v ./tests/kubernetes -programs $(CURDIR)/.cache/kubernetes/bin
 
 storm: ## Break a cluster in random ways under load: SEED= FAULTS= NODES=3,5 STORE=boltdb,wal KINDS=kill,loss,… KEY_CLAIMS= BINARY=
 	$(GO) run ./tests/storm/cmd -seed '$(SEED)' -faults '$(FAULTS)' -nodes '$(NODES)' -store '$(STORE)' -kinds '$(KINDS)' -key-claims '$(KEY_CLAIMS)' -binary '$(BINARY)'

@@ -55,7 +55,7 @@ type hold struct {
 // find it.
 func Start(t testing.TB) *Server {
 	t.Helper()
-	program, err := build(t.Context())
+	program, err := Program(t.Context())
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -171,8 +171,8 @@ func (s *Server) Drop() {
 	}
 }
 
-// build makes the server's program, once for all tests of this clone.
-func build(ctx context.Context) (string, error) {
+// Program returns the path of the server's program, which it builds once for all tests of this clone.
+func Program(ctx context.Context) (string, error) {
 	out, err := exec.CommandContext(ctx, "go", "env", "GOMOD").Output()
 	if err != nil {
 		return "", fmt.Errorf("find the module: %w", err)

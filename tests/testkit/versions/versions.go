@@ -6,6 +6,7 @@ package versions
 import (
 	"context"
 	"fmt"
+	"os/exec"
 
 	"github.com/stemedb/stemedb/internal/localcluster"
 )
@@ -43,4 +44,13 @@ func (r Release) Build(ctx context.Context, program string) (string, error) {
 		return "", fmt.Errorf("version %s: %w", r.Name, err)
 	}
 	return path, nil
+}
+
+// ReadFile returns a file of the release, by its path in the repository.
+func (r Release) ReadFile(ctx context.Context, path string) ([]byte, error) {
+	text, err := exec.CommandContext(ctx, "git", "-c", "safe.directory=*", "show", r.commit+":"+path).Output()
+	if err != nil {
+		return nil, fmt.Errorf("read %s of version %s from the history: %w", path, r.Name, err)
+	}
+	return text, nil
 }
