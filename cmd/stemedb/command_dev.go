@@ -24,6 +24,9 @@ const (
 	devMaxNodes = 9
 	// devStopTime is longer than a graceful stop takes with default settings.
 	devStopTime = 25 * time.Second
+	// devRestartPause leaves the time to look at a cluster that lacks a node.
+	devRestartPause    = 10 * time.Second
+	devMaxRestartPause = time.Minute
 )
 
 // devCluster is a cluster of child processes on loopback.
@@ -41,6 +44,10 @@ func devCommand() *cobra.Command {
 		Long: `Run a cluster on loopback for development. By default it has three processes, with HTTP on ports
 18180, 18190 and 18200. Each node's node-to-node and gossip ports are its HTTP port plus 2 and plus
 3. HTTP is not encrypted. A line is printed when all nodes are ready.
+
+The id of each process is printed, so that you can kill one. The others carry on, and it starts
+again after 10 seconds. While it fails at its start, that pause doubles up to a minute. Only a node
+that fails before the cluster was ever ready ends the command.
 
 Data is stored in --data-dir, or in a temporary folder that is removed at the end. Give other
 settings of "stemedb serve" as environment variables.`,
@@ -73,7 +80,7 @@ func (d *devCluster) validate() error {
 	return nil
 }
 
-func (d *devCluster) run(ctx context.Context) (err error) {
+func (d *devCluster) run(ctx context.Context) error {
 	ctx, stop := signal.NotifyContext(ctx, syscall.SIGINT, syscall.SIGTERM)
 	defer stop()
 	if d.dataDir == "" {
@@ -89,20 +96,14 @@ func (d *devCluster) run(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	defer func() { err = errors.Join(err, cluster.Stop(devStopTime), cluster.Close()) }()
-	if err := cluster.Start(); err != nil {
-		return err
+	supervisor := localcluster.Supervisor{
+		Cluster: cluster, Pause: devRestartPause, MaxPause: devMaxRestartPause,
+		Ready: func() { lines.print("ready", strings.Join(cluster.URLs(), " ")) },
+		Say:   func(sentence string) { lines.print("dev", sentence) },
 	}
-	var announced sync.WaitGroup
-	announced.Go(func() {
-		if cluster.WaitReady(ctx, cluster.Nodes...) == nil {
-			lines.print("ready", strings.Join(cluster.URLs(), " "))
-		}
-	})
-	err = cluster.WaitEnd(ctx)
-	stop()
-	announced.Wait()
-	return err
+	err = supervisor.Run(ctx)
+	stop() // a second Ctrl-C ends the program at once
+	return errors.Join(err, supervisor.Stop(devStopTime), cluster.Close())
 }
 
 func (d *devCluster) prepare(lines *lineWriter) (*localcluster.Cluster, error) {

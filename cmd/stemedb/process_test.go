@@ -2,6 +2,7 @@ package main
 
 import (
 	"bufio"
+	"context"
 	"errors"
 	"fmt"
 	"os"
@@ -10,6 +11,7 @@ import (
 	"strings"
 	"syscall"
 	"testing"
+	"time"
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
@@ -105,6 +107,7 @@ func TestDevRunsAClusterAndLeavesNothing(t *testing.T) {
 	if testing.Short() {
 		t.Skip("whole clusters are not run with -short")
 	}
+	t.Parallel()
 	for _, end := range []syscall.Signal{syscall.SIGTERM, syscall.SIGKILL} {
 		t.Run(end.String(), func(t *testing.T) {
 			blocks, err := localcluster.ReserveBlocks(3)
@@ -124,11 +127,25 @@ func TestDevRunsAClusterAndLeavesNothing(t *testing.T) {
 	}
 }
 
+// killProcess kills a node by the id that dev has printed at the end of a sentence.
+func killProcess(t *testing.T, printed string) {
+	t.Helper()
+	pid, err := strconv.Atoi(strings.TrimSuffix(printed, "."))
+	if err == nil {
+		err = syscall.Kill(pid, syscall.SIGKILL)
+	}
+	if err != nil {
+		t.Fatal(err)
+	}
+}
+
 // dev runs `stemedb dev` until it is ready and ends it with a signal.
 func dev(t *testing.T, base int, end syscall.Signal) {
 	t.Helper()
 	tmp := t.TempDir()
-	cmd := exec.Command(clustertest.Binary(t, "stemedb"), "dev", "--base-port="+strconv.Itoa(base))
+	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
+	defer cancel()
+	cmd := exec.CommandContext(ctx, clustertest.Binary(t, "stemedb"), "dev", "--base-port="+strconv.Itoa(base))
 	cmd.Env = append(localcluster.CleanEnv(), "TMPDIR="+tmp, "STEMEDB_JOIN=of-no-use")
 	output, err := cmd.StderrPipe()
 	if err != nil {
@@ -139,21 +156,41 @@ func dev(t *testing.T, base int, end syscall.Signal) {
 	}
 	defer func() { _ = cmd.Process.Kill() }()
 	var lines []string
-	ready := ""
-	for scanner := bufio.NewScanner(output); scanner.Scan(); {
-		lines = append(lines, scanner.Text())
-		if urls, ok := strings.CutPrefix(scanner.Text(), "ready | "); ok {
-			ready = urls
-			if err := cmd.Process.Signal(end); err != nil {
-				t.Fatal(err)
-			}
-			if end == syscall.SIGKILL {
-				break
+	scanner := bufio.NewScanner(output)
+	// after reads on until a line begins with the prefix, and returns the rest of that line.
+	after := func(prefix string) string {
+		t.Helper()
+		for scanner.Scan() {
+			lines = append(lines, scanner.Text())
+			if rest, ok := strings.CutPrefix(scanner.Text(), prefix); ok {
+				return rest
 			}
 		}
+		t.Fatalf("dev ended without the line %q\n%s", prefix, strings.Join(lines, "\n"))
+		return ""
 	}
-	if want := fmt.Sprintf("http://127.0.0.1:%d http://127.0.0.1:%d http://127.0.0.1:%d", base, base+10, base+20); ready != want {
-		t.Fatalf("ready at %q, want %q\n%s", ready, want, strings.Join(lines, "\n"))
+	// Node 3 is killed, starts again, and is killed once more, so that dev is stopped while it is down.
+	const third = "dev | node3 runs as process "
+	pid := after(third)
+	want := fmt.Sprintf("http://127.0.0.1:%d http://127.0.0.1:%d http://127.0.0.1:%d", base, base+10, base+20)
+	if ready := after("ready | "); ready != want {
+		t.Fatalf("ready at %q, want %q", ready, want)
+	}
+	if end == syscall.SIGTERM {
+		killProcess(t, pid)
+		if rest := after("dev | node3 has ended"); !strings.Contains(rest, "the cluster carries on") {
+			t.Errorf("dev says %q", rest)
+		}
+		pid = after(third)
+		after("dev | node3 is ready again")
+		killProcess(t, pid)
+		after("dev | node3 has ended")
+	}
+	if err := cmd.Process.Signal(end); err != nil {
+		t.Fatal(err)
+	}
+	for scanner.Scan() {
+		lines = append(lines, scanner.Text())
 	}
 	err = cmd.Wait()
 	if end == syscall.SIGTERM {

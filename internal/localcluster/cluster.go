@@ -9,7 +9,6 @@ import (
 	"io"
 	"net/http"
 	"os"
-	"reflect"
 	"strings"
 	"time"
 
@@ -150,25 +149,6 @@ func (c *Cluster) URLs() []string {
 		urls[i] = n.URL
 	}
 	return urls
-}
-
-// WaitEnd waits until a node that was started has ended, and says which, or
-// until ctx ends, which is no error.
-func (c *Cluster) WaitEnd(ctx context.Context) error {
-	var started []*Node
-	cases := []reflect.SelectCase{{Dir: reflect.SelectRecv, Chan: reflect.ValueOf(ctx.Done())}}
-	for _, n := range c.Nodes {
-		if n.process != nil {
-			started = append(started, n)
-			cases = append(cases, reflect.SelectCase{Dir: reflect.SelectRecv, Chan: reflect.ValueOf(n.process.ended)})
-		}
-	}
-	chosen, _, _ := reflect.Select(cases)
-	if chosen == 0 {
-		return nil
-	}
-	n := started[chosen-1]
-	return fmt.Errorf("%s ended by itself with exit code %d: its last lines say why", n.Name, n.ExitCode())
 }
 
 // Stop stops one node after the other in good order, as a rolling restart

@@ -7,6 +7,7 @@
 // The command lines of the nodes, the processes, and where their output goes.
 // Every node has the same command line but for its name, folder and ports, and
 // it is the same for a first start, a restart and a node that joins later.
+// A Supervisor starts nodes again when they end.
 //
 // # Invariants
 //

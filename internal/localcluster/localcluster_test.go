@@ -179,15 +179,13 @@ func TestKillEndsAllAtOnce(t *testing.T) {
 	}
 }
 
-func TestAnEndIsNoticed(t *testing.T) {
+func TestAFailedFirstStartIsNoticed(t *testing.T) {
 	defer goleak.VerifyNone(t, goleak.IgnoreCurrent())
 	c, _ := newCluster(t, script(t, `exit 7`), 3)
-	if err := c.Start(); err != nil {
-		t.Fatal(err)
-	}
+	supervisor := Supervisor{Cluster: c, Say: func(string) {}, Ready: func() { t.Error("the cluster is called ready") }}
 	ctx, cancel := context.WithTimeout(t.Context(), 30*time.Second)
 	defer cancel()
-	if err := c.WaitEnd(ctx); err == nil || !strings.Contains(err.Error(), "exit code 7") {
+	if err := supervisor.Run(ctx); err == nil || !strings.Contains(err.Error(), "exit code 7") {
 		t.Errorf("the end of a node: %v", err)
 	}
 	if err := c.WaitReady(ctx, c.Nodes...); err == nil || ctx.Err() != nil {
