@@ -207,6 +207,14 @@ groups:
           summary: "No scheduled backup has succeeded for twice its interval"
           runbook: docs/runbooks/backup.md
 
+      # The leader replaces the backup by itself, but a store that changes files needs a look.
+      - alert: StemedbBackupDamaged
+        expr: increase(stemedb_backup_damages_total{job="stemedb"}[6h]) > 0
+        labels: {severity: warning}
+        annotations:
+          summary: "{{ $labels.instance }} found the newest scheduled backup damaged in the last six hours"
+          runbook: docs/runbooks/backup.md
+
       # For backups that a timer takes every night.
       - alert: StemedbBackupMissing
         expr: |

@@ -523,6 +523,20 @@ tests:
             exp_annotations:
               summary: "No scheduled backup has succeeded for twice its interval"
               runbook: docs/runbooks/backup.md
+  - name: a backup is found damaged
+    interval: 2m
+    input_series:
+      - {series: 'stemedb_backup_damages_total{instance="a", job="stemedb"}', values: '0x10 1x200'}
+    alert_rule_test:
+      - {eval_time: 15m, alertname: StemedbBackupDamaged}
+      - eval_time: 25m
+        alertname: StemedbBackupDamaged
+        exp_alerts:
+          - exp_labels: {instance: a, job: stemedb, severity: warning}
+            exp_annotations:
+              summary: "a found the newest scheduled backup damaged in the last six hours"
+              runbook: docs/runbooks/backup.md
+      - {eval_time: 390m, alertname: StemedbBackupDamaged}
   - name: backups go well while the leader changes
     interval: 1m
     input_series:

@@ -400,7 +400,7 @@ func TestPruneKeepsWhatIsNeeded(t *testing.T) {
 		"more than there are": {Keep{Full: 9, Since: late}, nil},
 	} {
 		var got, want []string
-		for _, f := range Prune(all, test.keep) {
+		for _, f := range surplus(all, test.keep, nil) {
 			got = append(got, f.Path)
 		}
 		for _, i := range test.want {
@@ -417,7 +417,7 @@ func TestPruneKeepsWhatIsNeeded(t *testing.T) {
 		i := slices.IndexFunc(some, func(f Found) bool { return f.Path == paths[0] })
 		some[i].Metadata, some[i].Err = nil, unread
 		var got int
-		for _, f := range Prune(some, Keep{Full: 2, Since: late}) {
+		for _, f := range surplus(some, Keep{Full: 2, Since: late}, nil) {
 			got += boolean(f.Metadata.Kind == Log)
 		}
 		if got != logs {

@@ -15,7 +15,8 @@
 //     are, which follow each other without a gap, which nothing needs any more.
 //   - Which backup is added to a store when a log backup is asked for: a full one wherever
 //     a restore could not use the log (TakeLog).
-//   - Encryption of segments, by age, between the format and a store.
+//   - Encryption of segments, by age, between the format and a store. An encrypted backup also
+//     lists the checksums of its stored files, so that Check needs no identity.
 //   - Which backups may hold erased content, and when pruning will have removed them.
 //
 // # Invariants
@@ -34,6 +35,8 @@
 //     unless its Keys allow that.
 //   - A request to a bucket ends only when it stops making progress. A download continues where it
 //     broke off, and a bucket that has just worked may fail for two minutes (s3_progress.go).
+//   - Prune lets a backup go only if its cluster keeps a full one that has just passed Check. A
+//     backup that cannot be checked counts neither as sound nor as damaged.
 //   - Reading checks each byte again, also of a backup that Verify has accepted.
 //
 // # What it must never do

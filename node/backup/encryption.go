@@ -13,6 +13,7 @@ import (
 	"time"
 
 	"filippo.io/age"
+	"github.com/zeebo/blake3"
 )
 
 var (
@@ -99,7 +100,7 @@ func (s sealed) Create(ctx context.Context, at time.Time) (Place, error) {
 	if err != nil || len(s.keys.recipients) == 0 {
 		return place, err
 	}
-	return sealing{place, s.keys.recipients}, nil
+	return &sealing{Place: place, recipients: s.keys.recipients}, nil
 }
 
 // Open implements Store.
@@ -107,22 +108,38 @@ func (s sealed) Open(ctx context.Context, name string) fs.FS {
 	return opening{s.Store.Open(ctx, name), s.keys}
 }
 
-// sealing encrypts what is put into a place.
+// sealing encrypts what is put into a place, and adds the checksums of the encrypted files.
 type sealing struct {
 	Place
 	recipients []age.Recipient
+	stored     []File
 }
 
 // Put implements Sink.
-func (s sealing) Put(ctx context.Context, name string, content []byte) error {
+func (s *sealing) Put(ctx context.Context, name string, content []byte) error {
 	if name == MetadataName {
+		if err := s.putChecksums(ctx, content); err != nil {
+			return err
+		}
 		return s.Place.Put(ctx, name, content)
 	}
 	out, err := encrypt(content, s.recipients)
 	if err != nil {
 		return err
 	}
+	s.stored = append(s.stored, File{Name: name + sealedSuffix, Size: int64(len(out)), BLAKE3: blake3.Sum256(out)})
 	return s.Place.Put(ctx, name+sealedSuffix, out)
+}
+
+func (s *sealing) putChecksums(ctx context.Context, manifest []byte) error {
+	if len(s.stored) == 0 {
+		return nil
+	}
+	checksums, err := encodeChecksums(manifest, s.stored)
+	if err != nil {
+		return err
+	}
+	return s.Place.Put(ctx, checksumsName, checksums)
 }
 
 func encrypt(content []byte, recipients []age.Recipient) ([]byte, error) {

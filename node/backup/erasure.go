@@ -56,7 +56,8 @@ func Holding(all []Found, e Erased, r Retention, now time.Time) (held []Held) {
 	return held
 }
 
-// forecast says when Prune will remove each backup of a cluster, by name.
+// forecast says when Prune will remove each backup of a cluster, by name, provided that the
+// backups to come are sound.
 func (r Retention) forecast(all []Found, clusterID string, now time.Time) map[string]time.Time {
 	fulls := slices.DeleteFunc(slices.Clone(all), func(f Found) bool {
 		return f.Metadata == nil || f.Metadata.ClusterID != clusterID || f.Metadata.Kind != Full

@@ -32,7 +32,7 @@ func TestHeldBackupsGoWhenPromised(t *testing.T) {
 		gone := map[string]time.Time{}
 		for range 12 {
 			take(Full, erased.Index)
-			for _, f := range Prune(all, Keep{Full: r.Full, Since: now.Add(-r.Within)}) {
+			for _, f := range surplus(all, Keep{Full: r.Full, Since: now.Add(-r.Within)}, nil) {
 				gone[f.Name] = now
 			}
 			all = slices.DeleteFunc(all, func(f Found) bool { return !gone[f.Name].IsZero() })

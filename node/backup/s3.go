@@ -306,8 +306,11 @@ func (u *upload) Close() error {
 	if u.committed {
 		return nil
 	}
-	// The names of segments, state-… and log-…, come after that of the manifest.
-	for _, key := range slices.Sorted(maps.Keys(u.tags)) {
+	keys := slices.Sorted(maps.Keys(u.tags))
+	if manifest := slices.Index(keys, u.folder()+MetadataName); manifest > 0 {
+		keys[0], keys[manifest] = keys[manifest], keys[0]
+	}
+	for _, key := range keys {
 		ctx, cancel := context.WithTimeout(context.Background(), s3Cleanup)
 		err := u.bucket.remove(ctx, key)
 		cancel()

@@ -127,8 +127,8 @@ func TestStoresKeepBackups(t *testing.T) {
 			if got, err := io.ReadAll(NewReader(plan[0].FS(), m)); err != nil || !bytes.Equal(got, content) {
 				t.Errorf("%s, %s: %d bytes came back, %v", kind, what, len(got), err)
 			}
-			raw, err := os.ReadDir(filepath.Join(at.dir, what, plan[0].Name))
-			if err != nil || len(raw) != 3 || strings.HasSuffix(raw[1].Name(), sealedSuffix) != (what == "encrypted") {
+			raw, err := filepath.Glob(filepath.Join(at.dir, what, plan[0].Name, "[^.]*"))
+			if err != nil || len(raw) != 3 || strings.HasSuffix(raw[1], sealedSuffix) != (what == "encrypted") {
 				t.Errorf("%s, %s: there are the files %v, %v", kind, what, raw, err)
 			}
 			if err := s.Remove(t.Context(), plan[0].Name); err != nil {

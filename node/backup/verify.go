@@ -46,7 +46,7 @@ func filesOf(backup fs.FS, m *Metadata) (map[string]fs.DirEntry, error) {
 // Complete checks, by their names and sizes alone, that a backup with a manifest
 // holds every file that is listed there, and no other. An encrypted file must have the
 // size that encryption for the recipients of its store gives it. What is in the files
-// only Verify tells.
+// only Check and Verify tell.
 //
 // Errors: ErrDamaged; ErrEncrypted where the store has no recipients.
 func (f Found) Complete() error {
@@ -58,7 +58,7 @@ func (f Found) Complete() error {
 	for _, listed := range f.Metadata.Files {
 		e, ok := there[listed.Name]
 		if !ok {
-			return fmt.Errorf("%w: it lacks %s, which %s lists", ErrDamaged, listed.Name, MetadataName)
+			return errLacks(listed.Name)
 		}
 		want := listed.Size
 		if opening, ok := f.files.(opening); ok && isSealed(e) {

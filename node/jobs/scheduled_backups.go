@@ -62,6 +62,50 @@ type backupState struct {
 	// size is that of the newest backup in the store.
 	size     int64
 	failures int
+	// damages counts the prunings that found a damaged backup.
+	damages int
+	// unfinished is what the last pruning has left to the next run.
+	unfinished followUp
+}
+
+// followUp is work that a run has to do even if no backup is due.
+type followUp int
+
+const (
+	nothingLeft followUp = iota
+	// pruneAgain follows a pruning that the store did not let finish.
+	pruneAgain
+	// replaceNewest follows a pruning that found the newest backup damaged, or without checksums.
+	replaceNewest
+)
+
+func (s *backupState) leave(work followUp) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.unfinished = work
+}
+
+func (s *backupState) left() followUp {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.unfinished
+}
+
+// foundDamage takes back the last success, which a damaged backup was not. Sound may be nil.
+func (s *backupState) foundDamage(sound *backup.Found) {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	s.damages++
+	s.success, s.size = time.Time{}, 0
+	if sound != nil {
+		s.success, s.size = sound.Metadata.Timestamp, sound.Metadata.TotalBytes
+	}
+}
+
+func (s *backupState) damagesFound() int {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	return s.damages
 }
 
 // set notes, at a time, that a backup of another time holds the state. What is
@@ -197,6 +241,9 @@ func (b *Backups) backupIfDue(ctx context.Context) error {
 		newest = nil // a new backup follows an erasure at once
 	}
 	if newest != nil && b.untilBackup() > 0 {
+		if b.state.left() == pruneAgain {
+			return b.prune(ctx, all)
+		}
 		return nil
 	}
 	view, err := b.Source.Read(ctx, cluster.Consistency{})
@@ -222,14 +269,14 @@ func (b *Backups) backupIfDue(ctx context.Context) error {
 	}
 	b.state.set(b.Now(), m.Timestamp, m.TotalBytes)
 	b.Log.Info("took the scheduled backup", "path", taken, "index", m.Index, "assertions", m.AssertionCount, "bytes", m.TotalBytes, "took", b.Now().Sub(began).String())
-	return b.prune(ctx, append(all, backup.Found{Path: taken, Name: path.Base(taken), Metadata: m}))
+	return b.prune(ctx, append(all, backup.Find(ctx, b.Schedule.Store, path.Base(taken))))
 }
 
-// newestBackup is the newest full backup of this cluster, nil if there is none or if
-// it lacks some of what its manifest lists.
+// newestBackup is the newest full backup of this cluster, nil if there is none, if the last
+// pruning could not rely on it, or if it lacks some of what its manifest lists.
 func (b *Backups) newestBackup(all []backup.Found) (*backup.Found, error) {
 	newest := backup.NewestFull(all, b.Source.ClusterID())
-	if newest == nil {
+	if newest == nil || b.state.left() == replaceNewest {
 		return nil, nil
 	}
 	err := newest.Complete()
@@ -243,15 +290,46 @@ func (b *Backups) newestBackup(all []backup.Found) (*backup.Found, error) {
 	return newest, nil
 }
 
-// prune removes those of this cluster's backups that are not to be kept, and
-// what was never finished.
+// prune removes those of this cluster's backups that are not to be kept, and what was never
+// finished. It fails if the newest backup is damaged or cannot be read, so that the next run comes soon.
 func (b *Backups) prune(ctx context.Context, all []backup.Found) error {
 	now := b.Now()
+	b.state.leave(pruneAgain)
+	pruning := backup.Prune(ctx, all, backup.Keep{Full: b.Schedule.Keep, Since: now.Add(-b.Schedule.KeepWithin)})
+	unsound := b.noteFindings(pruning.Findings)
+	err := b.remove(ctx, pruning.Remove, now)
+	if err == nil && len(pruning.Findings) == 0 {
+		b.state.leave(nothingLeft)
+	}
+	return errors.Join(unsound, err)
+}
+
+// noteFindings decides what the next run does about the findings, and returns those that are failures.
+func (b *Backups) noteFindings(findings []backup.Finding) error {
+	var failures []error
+	for _, finding := range findings {
+		switch {
+		case finding.Damaged():
+			b.state.foundDamage(finding.Sound)
+			b.state.leave(replaceNewest)
+			failures = append(failures, errors.New(finding.String()))
+		case finding.StoreFailed():
+			failures = append(failures, errors.New(finding.String()))
+		default:
+			b.state.leave(replaceNewest)
+			b.Log.Warn("old backups stay until the next one is taken", "reason", finding.String())
+		}
+	}
+	return errors.Join(failures...)
+}
+
+// remove removes some backups, and those that were abandoned before they were finished.
+func (b *Backups) remove(ctx context.Context, old []backup.Found, now time.Time) error {
 	gone, err := b.Schedule.Store.Leftovers(ctx, now.Add(-backupAbandoned))
 	if err != nil {
 		return fmt.Errorf("look for backups that were not finished: %w", err)
 	}
-	for _, f := range backup.Prune(all, backup.Keep{Full: b.Schedule.Keep, Since: now.Add(-b.Schedule.KeepWithin)}) {
+	for _, f := range old {
 		gone = append(gone, f.Name)
 	}
 	for _, name := range gone {
@@ -272,13 +350,15 @@ var (
 		"How long ago that was. Without it, no value.", nil, nil)
 	descBackupSize = prometheus.NewDesc("stemedb_backup_size_bytes",
 		"Size of that backup before encryption; 0 if this node knows of none.", nil, nil)
+	descBackupDamages = prometheus.NewDesc("stemedb_backup_damages_total",
+		"Times since this node started that it found the newest backup damaged when it was about to remove old ones.", nil, nil)
 	descBackupFailures = prometheus.NewDesc("stemedb_backup_failures_total",
 		"Scheduled backups of this node that failed since it started, the removal of old ones included.", nil, nil)
 )
 
 // Describe implements prometheus.Collector.
 func (b *Backups) Describe(ch chan<- *prometheus.Desc) {
-	for _, d := range []*prometheus.Desc{descBackupInterval, descBackupSuccess, descBackupAge, descBackupSize, descBackupFailures} {
+	for _, d := range []*prometheus.Desc{descBackupInterval, descBackupSuccess, descBackupAge, descBackupSize, descBackupDamages, descBackupFailures} {
 		ch <- d
 	}
 }
@@ -300,5 +380,6 @@ func (b *Backups) Collect(ch chan<- prometheus.Metric) {
 	send(descBackupInterval, prometheus.GaugeValue, interval.Seconds())
 	send(descBackupSuccess, prometheus.GaugeValue, at)
 	send(descBackupSize, prometheus.GaugeValue, float64(size))
+	send(descBackupDamages, prometheus.CounterValue, float64(b.state.damagesFound()))
 	send(descBackupFailures, prometheus.CounterValue, float64(failures))
 }

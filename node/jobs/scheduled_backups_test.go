@@ -4,9 +4,12 @@ import (
 	"context"
 	"errors"
 	"io"
+	"io/fs"
 	"log/slog"
 	"os"
 	"path/filepath"
+	"slices"
+	"strings"
 	"testing"
 	"testing/synctest"
 	"time"
@@ -180,4 +183,88 @@ func TestThePauseAfterAFailedBackupDoublesUpToTheInterval(t *testing.T) {
 			want = min(2*want, time.Hour)
 		}
 	})
+}
+
+// faultyStore is a folder that damages the backups that are written, or cannot read their segments.
+type faultyStore struct {
+	backup.Folder
+	damages, unreadable bool
+	created             time.Duration
+}
+
+func (s *faultyStore) Create(ctx context.Context, at time.Time) (backup.Place, error) {
+	s.created += time.Second // the name of a removed backup must not be used again
+	place, err := s.Folder.Create(ctx, at.Add(s.created))
+	if s.damages {
+		place = damagingPlace{place}
+	}
+	return place, err
+}
+
+func (s *faultyStore) Open(ctx context.Context, name string) fs.FS {
+	if s.unreadable {
+		return unreadableSegments{s.Folder.Open(ctx, name)}
+	}
+	return s.Folder.Open(ctx, name)
+}
+
+type damagingPlace struct{ backup.Place }
+
+func (p damagingPlace) Put(ctx context.Context, name string, content []byte) error {
+	if name != backup.MetadataName {
+		content = slices.Clone(content)
+		content[len(content)/2] ^= 1
+	}
+	return p.Place.Put(ctx, name, content)
+}
+
+type unreadableSegments struct{ fs.FS }
+
+func (u unreadableSegments) Open(name string) (fs.File, error) {
+	if strings.HasSuffix(name, ".seg") {
+		return nil, errors.New("the store does not answer")
+	}
+	return u.FS.Open(name)
+}
+
+func TestTheScheduleKeepsASoundBackupUntilItHasAnother(t *testing.T) {
+	t.Parallel()
+	store := &faultyStore{Folder: backup.Folder(t.TempDir())}
+	b := hourlyBackups(t, store)
+	b.Schedule.Keep = 1
+	b.Now = func() time.Time { return time.Now().Add(time.Minute) } // so that no backup is of this very second
+	run := func(says string, wantBackups, wantDamages int) []backup.Found {
+		t.Helper()
+		err := b.backupIfDue(t.Context())
+		if (err == nil) != (says == "") || err != nil && !strings.Contains(err.Error(), says) {
+			t.Fatalf("the run ended with %v, want %q", err, says)
+		}
+		all, err := backup.List(t.Context(), store.Folder)
+		if err != nil || len(all) != wantBackups || b.state.damagesFound() != wantDamages {
+			t.Fatalf("%d backups and %d damages (%v), want %d and %d", len(all), b.state.damagesFound(), err, wantBackups, wantDamages)
+		}
+		return all
+	}
+	sound := run("", 1, 0)[0]
+
+	store.damages = true
+	if _, _, err := b.Source.StoreBackup(t.Context(), store); err != nil {
+		t.Fatal(err)
+	}
+	b.Schedule.Interval = time.Second
+	run(sound.Path+", is kept too", 2, 1)
+	if success, _, _ := b.state.get(); !success.Equal(sound.Metadata.Timestamp) {
+		t.Errorf("the last success is at %v, and the sound backup of %v", success, sound.Metadata.Timestamp)
+	}
+	b.Schedule.Interval = time.Hour // the retries do not wait until a backup is due
+	run(sound.Path+", is kept too", 2, 2)
+
+	store.damages, store.unreadable = false, true
+	run("could not be checked", 3, 2)
+	run("could not be checked", 3, 2)
+
+	store.unreadable = false
+	if last := run("", 1, 2)[0]; last.Check(t.Context()) != nil {
+		t.Errorf("%s is left, which is not sound", last.Path)
+	}
 }

@@ -308,6 +308,11 @@ func backupPruneCommand(a *shell.App) *cobra.Command {
 kept, as are those younger than --keep-within. A log backup is kept as long as the full backup that
 it continues.
 
+Before it removes a backup, the command checks every stored byte of the cluster's newest full
+backup, for which it needs no identity. If that backup is damaged, the newest sound one is kept
+too. If none is known to be sound, all are kept. The command says so on standard error, and fails
+if a backup is damaged or cannot be read. Standard output lists only what is removed.
+
 The newest full backup is never removed, and unusable backups are not touched. The remains of
 interrupted backups are removed once they are a day old.`,
 		Example: "  stemectl backup prune --dir backups --keep 7 --keep-within 720h --dry-run",
@@ -324,10 +329,12 @@ interrupted backups are removed once they are a day old.`,
 				return err
 			}
 			now := time.Now()
-			gone := backup.Prune(all, backup.Keep{Full: keep, Since: now.Add(-within)})
+			pruning := backup.Prune(cmd.Context(), all, backup.Keep{Full: keep, Since: now.Add(-within)})
+			unsound := reportFindings(cmd.ErrOrStderr(), pruning.Findings)
+			gone := pruning.Remove
 			left, err := store.Leftovers(cmd.Context(), now.Add(-24*time.Hour))
 			if err != nil {
-				return err
+				return errors.Join(unsound, err)
 			}
 			for _, name := range left {
 				gone = append(gone, backup.Found{Path: store.Path(name), Name: name, Err: errors.New("unfinished")})
@@ -335,16 +342,30 @@ interrupted backups are removed once they are a day old.`,
 			if !dry {
 				for _, f := range gone {
 					if err := store.Remove(cmd.Context(), f.Name); err != nil {
-						return err
+						return errors.Join(unsound, err)
 					}
 				}
 			}
-			return showListed(a, cmd, gone)
+			return errors.Join(unsound, showListed(a, cmd, gone))
 		},
 	}
 	p.add(cmd)
 	cmd.Flags().IntVar(&keep, "keep", 7, "number of full backups to keep for each cluster")
 	cmd.Flags().DurationVar(&within, "keep-within", 0, "also keep all backups that are younger than this")
-	cmd.Flags().BoolVar(&dry, "dry-run", false, "only list what would be removed")
+	cmd.Flags().BoolVar(&dry, "dry-run", false, "check the backups, but only list what would be removed")
 	return cmd
+}
+
+// reportFindings returns the findings that make a pruning fail, and prints the others as warnings.
+// Those are about backups of other versions, with which nothing may be wrong.
+func reportFindings(warnings io.Writer, findings []backup.Finding) error {
+	var failures []error
+	for _, finding := range findings {
+		if finding.Damaged() || finding.StoreFailed() {
+			failures = append(failures, errors.New(finding.String()))
+		} else {
+			fmt.Fprintln(warnings, "warning:", finding)
+		}
+	}
+	return errors.Join(failures...)
 }
