@@ -54,6 +54,7 @@ ACTIONLINT         := .cache/actionlint-$(ACTIONLINT_VERSION)/actionlint
 
 NPM          := npm --prefix sdk/typescript
 NODE_MODULES := sdk/typescript/node_modules/.package-lock.json
+DISPLAY_DIR  := tests/dashboards/display
 PYTHON_TOOLS := .cache/sdk-python
 SITE_TOOLS   := .cache/site-tools
 WITH_PYTHON  := export PATH="$(CURDIR)/$(PYTHON_TOOLS)/bin:$$PATH";
@@ -89,7 +90,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 .PHONY: help build build-race up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-cluster test-docker storm fuzz
 .PHONY: bench bench-all bench-growth bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-heavy bench-console screenshots bench-search bench-recall bench-match bench-limits costs
-.PHONY: test-kubernetes datasets mutants test-jobs lens-bench compat lint vuln fmt docs site schemas rules image dist test-dist clean
+.PHONY: test-kubernetes test-dashboards dashboard-tools datasets mutants test-jobs lens-bench compat lint vuln fmt docs site schemas rules image dist test-dist clean
 
 help: ## List the targets
 	@awk -F ':.*## ' '/^[a-z-]+:.*## / {printf "  %-20s %s\n", $$1, $$2}' $(MAKEFILE_LIST)
@@ -130,6 +131,14 @@ test-sdk-typescript: build $(NODE_MODULES) ## Lint, type-check and test the Type
 test-console: build $(NODE_MODULES) ## Drive the console in Chromium against three nodes; needs Node 20+
 	$(NPM) run bundle -- --check
 	$(NPM) run test:console
+
+test-dashboards: dashboard-tools ## Check the text and colour of the panels in each state of a real cluster; needs Node 20+ and Debian's apt-get
+	scripts/debian-programs.sh
+	$(GO) test -count=1 -vet=off ./tests/dashboards
+	$(GO) test -count=1 -vet=off -run 'TestTheDashboards|TestANodeWithAnotherState' ./tests/clustertest
+
+dashboard-tools: $(DISPLAY_DIR)/node_modules/.package-lock.json ## Install Grafana's package and lint its script, so that make test checks the panels too; needs Node 20+
+	npm --prefix $(DISPLAY_DIR) run lint
 
 schemas: ## Generate api/schemas.json from the types of api/v1, and the types of both SDKs from it
 	scripts/schemas.sh
@@ -305,6 +314,9 @@ $(ACTIONLINT):
 
 $(NODE_MODULES): sdk/typescript/package-lock.json
 	$(NPM) ci --ignore-scripts --include=dev --no-audit --no-fund
+
+$(DISPLAY_DIR)/node_modules/.package-lock.json: $(DISPLAY_DIR)/package-lock.json
+	npm --prefix $(DISPLAY_DIR) ci --ignore-scripts --include=dev --no-audit --no-fund
 
 $(SITE_TOOLS)/installed: docs/site/requirements.txt
 	python3 -m venv --clear $(SITE_TOOLS)

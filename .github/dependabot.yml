@@ -14,7 +14,7 @@ updates:
       - {dependency-name: github.com/hashicorp/go-metrics, versions: [">= 0.7.0"]}
 
   - package-ecosystem: npm
-    directories: [/sdk/typescript]
+    directories: [/sdk/typescript, /tests/dashboards/display]
     schedule: {interval: weekly}
     cooldown: {default-days: 7}
     versioning-strategy: increase-if-necessary # users of the SDK keep the ranges that still fit
@@ -22,6 +22,8 @@ updates:
       npm: {update-types: [minor, patch]}
     ignore: # these are the types of the oldest Node that the SDK supports
       - {dependency-name: "@types/node", update-types: ["version-update:semver-major"]}
+      # This has the version of the Grafana in docker-compose.yml, and is updated with it.
+      - {dependency-name: "@grafana/data"}
 
   - package-ecosystem: pip
     directories: [/docs/site, /sdk/python]

@@ -14,7 +14,7 @@
 //   - disk_*.go: the log, the state and snapshots as the node uses them, their repair, and what
 //     happens when the disk is full, hangs or fails.
 //   - erasure_*.go: purging erased content from the files.
-//   - status_*.go and metrics.go: health, readiness, and reports to other nodes and to the doctor.
+//   - status_*.go and metrics*.go: health, readiness, and reports to other nodes and to the doctor.
 //   - upgrade_format.go: rolling upgrades. clock_skew.go: clocks that are wrong.
 //
 // The packages below this one store the raft log (raftlog), say how much of it followers need

@@ -125,7 +125,7 @@ var (
 func (n *Node) Describe(ch chan<- *prometheus.Desc) {
 	for _, d := range []*prometheus.Desc{descAssertions, descPending, descActsWaiting, descActsLost, descNodes, descInfo, descIsLeader, descApplied, descCommit, descTerm, descFormat,
 		descVoters, descVotersAlive, descDigestAgrees, descDiskFree, descDiskSize, descDiskLow, descDiskWritesRefused, descDiskMinFree, descDiskUnavailable, descDiskWaiting, descAside,
-		descClockAhead, descClockFar, descPurgePending} {
+		descClockAhead, descClockFar, descPurgePending, descMemberHealthy, descSnapshotSize, descSnapshotSent, descCatchUpFailing} {
 		ch <- d
 	}
 	n.logs.Describe(ch)
@@ -169,6 +169,7 @@ func (n *Node) Collect(ch chan<- prometheus.Metric) {
 	}
 	n.backups.Collect(ch)
 	n.collectClock(ch)
+	n.collectMembers(ch)
 	states := map[gossip.State]int{gossip.Alive: 0, gossip.Dead: 0, gossip.Left: 0}
 	for _, member := range n.seen() {
 		states[member.State]++

@@ -1,7 +1,9 @@
 package clustertest
 
 import (
+	"context"
 	"fmt"
+	"maps"
 	"os"
 	"os/exec"
 	"path/filepath"
@@ -9,29 +11,37 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/dashboards"
+	"github.com/stemedb/stemedb/tests/testkit/ballast"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/relay"
 )
 
 // prometheusProgram is where scripts/debian-programs.sh puts it.
 const prometheusProgram = "../../.cache/debian/prometheus/root/usr/bin/prometheus"
 
+const needsTools = "the dashboards need Prometheus and Grafana's package: run make test-dashboards"
+
 // monitor is a real Prometheus that scrapes a cluster and evaluates the alert rules.
 type monitor struct {
 	*Cluster
-	url    string // "" if there is no Prometheus
-	panels []dashboards.Panel
+	url     string // "" if Prometheus or Grafana's package is not installed
+	grafana *dashboards.Grafana
+	panels  []dashboards.Panel
 }
 
 // monitored starts a Prometheus. It knows the nodes by other names than their ids, as it usually does.
 func (c *Cluster) monitored() *monitor {
 	c.t.Helper()
 	m := &monitor{Cluster: c}
-	if _, err := os.Stat(prometheusProgram); err != nil && os.Getenv("CI") == "" {
+	_, err := os.Stat(prometheusProgram)
+	if (err != nil || !dashboards.GrafanaInstalled()) && os.Getenv("CI") == "" {
 		return m
 	}
+	m.grafana = dashboards.StartGrafana(c.t)
 	for _, name := range []string{"overview", "cluster"} {
 		panels, err := dashboards.Panels("../../docs/grafana/stemedb-" + name + ".json")
 		c.do(err)
@@ -76,7 +86,7 @@ func (m *monitor) each(usual string, special map[*Node]string) string {
 func (m *monitor) shows(t *testing.T, state string, want map[string]string, meanwhile func()) {
 	t.Helper()
 	if m.url == "" {
-		t.Run(state, func(t *testing.T) { t.Skip("the dashboards need Prometheus: run scripts/debian-programs.sh") })
+		t.Run(state, func(t *testing.T) { t.Skip(needsTools) })
 		return
 	}
 	var wrong string
@@ -99,7 +109,7 @@ func (m *monitor) shows(t *testing.T, state string, want map[string]string, mean
 			if !wanted || p.Type == "row" {
 				continue
 			}
-			lines, err := p.Shows(t.Context(), m.url)
+			lines, err := m.grafana.Shows(t.Context(), p, m.url)
 			expected := regexp.MustCompile("^" + strings.NewReplacer("…", ".*", "#", "[0-9.]+").Replace(regexp.QuoteMeta(pattern)) + "$")
 			if got := strings.Join(lines, ", "); err != nil || !expected.MatchString(got) {
 				wrong = fmt.Sprintf("%s shows %q (%v), want %q", p.Title, got, err, pattern)
@@ -110,26 +120,53 @@ func (m *monitor) shows(t *testing.T, state string, want map[string]string, mean
 		return true
 	})
 	for _, p := range m.panels {
-		if lines, err := p.Shows(t.Context(), m.url); err != nil || slices.ContainsFunc(lines, regexp.MustCompile(`node\d`).MatchString) {
+		if p.Type == "row" {
+			continue
+		}
+		lines, err := m.grafana.Shows(t.Context(), p, m.url)
+		if err != nil || slices.ContainsFunc(lines, regexp.MustCompile(`node\d`).MatchString) {
 			t.Errorf("%s: %s shows %q, %v", state, p.Title, lines, err)
 		}
 	}
 }
 
+// neverGreen fails if any panel shows a node in green.
+func (m *monitor) neverGreen(t *testing.T, n *Node) {
+	t.Helper()
+	for _, p := range m.panels {
+		if p.Type == "row" || !strings.Contains(string(p.FieldConfig), "green") {
+			continue
+		}
+		lines, err := m.grafana.Shows(t.Context(), p, m.url)
+		m.do(err)
+		for _, line := range lines {
+			if strings.Contains(line, instance(n)) && strings.HasSuffix(line, "(green)") {
+				t.Fatalf("%s shows %q", p.Title, line)
+			}
+		}
+	}
+}
+
 const (
-	keepsUp = ": keeps up (green)"
-	isDown  = ": down (red)"
+	keepsUp    = ": keeps up (green)"
+	isUp       = ": up (blue)"
+	isDown     = ": down (red)"
+	leads      = ": leads (purple)"
+	follows    = ": follows (blue)"
+	smallLag   = ": # …s (blue)"
+	largeLag   = ": # …s (orange)"
+	shadedDown = " is down: Yes (red)"
 )
 
 func (m *monitor) showsHealthUnderLoad(t *testing.T) {
 	t.Helper()
 	leader, db, written := m.Leader(), m.Client(), 1000
 	m.shows(t, "health under load", map[string]string{
-		"Leader": instance(leader) + " (green)", "Nodes up": m.each(": up (green)", nil), "Firing alerts": "none (green)",
-		"Keeping up": m.each(keepsUp, nil), "Converged": m.each(keepsUp, nil), "Digest": m.each(": agrees (green)", nil),
-		"Role": m.each(": follows (blue)", map[*Node]string{leader: ": leads (green)"}), "Lag": m.each(": #", nil), "Lag in seconds": m.each(": #", nil),
-		"Claims": "claims: # (text)", "Reads": "subjects: #", "Refused writes": "none: 0", "Divergence": m.each(": 0", nil),
-		"Failed syncs": "host-1: disk: 0, host-1: reports: #, …", "Age of the last backup": "backup: none known (orange)", "Certificates expire in": "no certificates",
+		"Leader": instance(leader) + " (blue)", "Nodes up": m.each(isUp, nil), "Firing alerts": "none (green)",
+		"Keeping up": m.each(keepsUp, nil), "Keeping up over time": m.each(keepsUp, nil), "Snapshots being sent": "none: 0%",
+		"Role": m.each(follows, map[*Node]string{leader: leads}), "Lag": m.each(smallLag, nil), "Lag in seconds": m.each(smallLag, nil),
+		"Claims": "# (text)", "Reads": "subjects: # req/s", "Refused writes": "none: 0 req/s", "Divergence": m.each(": 0", nil),
+		"Failed syncs": "host-1: disk: 0, host-1: reports: #, …", "Age of the last backup": "none known (orange)", "Certificates expire in": "no certificates (gray)",
 	}, func() {
 		written++
 		_, err := db.Assert(t.Context(), claimtest.Claim(written))
@@ -141,11 +178,10 @@ func (m *monitor) showsHealthUnderLoad(t *testing.T) {
 
 func (m *monitor) showsADeadNode(t *testing.T, leader, dead *Node) {
 	t.Helper()
-	down, lag := map[*Node]string{dead: isDown}, m.each(": #", map[*Node]string{dead: " is down: 1"})
+	down, lag := map[*Node]string{dead: isDown}, m.each(smallLag, map[*Node]string{dead: shadedDown})
 	m.shows(t, "a dead node", map[string]string{
-		"Leader": instance(leader) + " (green)", "Nodes up": m.each(": up (green)", down), "Keeping up": m.each(keepsUp, down), "Converged": m.each(keepsUp, down),
-		"Role": m.each(": follows (blue)", map[*Node]string{leader: ": leads (green)", dead: isDown}), "Digest": m.each(": agrees (green)", down),
-		"Lag": lag, "Lag in seconds": lag,
+		"Leader": instance(leader) + " (blue)", "Nodes up": m.each(isUp, down), "Keeping up": m.each(keepsUp, down), "Keeping up over time": m.each(keepsUp, down),
+		"Role": m.each(follows, map[*Node]string{leader: leads, dead: isDown}), "Lag": lag, "Lag in seconds": lag,
 	}, nil)
 }
 
@@ -153,7 +189,7 @@ func (m *monitor) showsADivergedNode(t *testing.T, diverged, dead *Node) {
 	t.Helper()
 	state := m.each(keepsUp, map[*Node]string{diverged: ": diverged (red)", dead: isDown})
 	m.shows(t, "a diverged node", map[string]string{
-		"Keeping up": state, "Converged": state, "Digest": m.each(": agrees (green)", map[*Node]string{diverged: ": differs (red)", dead: isDown}),
+		"Keeping up": state, "Keeping up over time": state,
 		"Firing alerts": "…StemedbDivergence " + instance(diverged) + " (red)…", "Divergence": "…" + instance(diverged) + ": 1…",
 	}, nil)
 }
@@ -162,15 +198,68 @@ func (m *monitor) showsNoQuorum(t *testing.T, survivor *Node) {
 	t.Helper()
 	state := m.each(isDown, map[*Node]string{survivor: ": no quorum (red)"})
 	m.shows(t, "no quorum", map[string]string{
-		"Leader": "no leader (red)", "Nodes up": m.each(isDown, map[*Node]string{survivor: ": up (green)"}), "Keeping up": state, "Converged": state,
-		"Role": m.each(isDown, map[*Node]string{survivor: ": no leader (orange)"}), "Lag": m.each(" is down: 1", map[*Node]string{survivor: ": #"}),
+		"Leader": "no leader (red)", "Nodes up": m.each(isDown, map[*Node]string{survivor: isUp}), "Keeping up": state, "Keeping up over time": state,
+		"Role": m.each(isDown, map[*Node]string{survivor: ": no leader (orange)"}), "Lag": m.each(shadedDown, map[*Node]string{survivor: ": # …"}),
 	}, nil)
+}
+
+// showsOnly waits until one node is shown in a state and the others keep up, and until some other panels match.
+func (m *monitor) showsOnly(t *testing.T, n *Node, state string, others map[string]string, meanwhile func()) {
+	t.Helper()
+	all := m.each(keepsUp, map[*Node]string{n: ": " + state})
+	want := map[string]string{"Keeping up": all, "Keeping up over time": all, "Nodes up": m.each(isUp, nil)}
+	maps.Copy(want, others)
+	m.shows(t, state, want, meanwhile)
+	m.neverGreen(t, n)
+}
+
+// One follower returns over a slow link and needs a snapshot, falls behind again, and is then cut off.
+func TestTheDashboardsShowSlowAndCutOffNodes(t *testing.T) {
+	if !dashboards.GrafanaInstalled() && os.Getenv("CI") == "" {
+		t.Skip(needsTools)
+	}
+	t.Parallel()
+	c := startRelayed(t, map[string]string{"trailing-logs": "1"})
+	m := c.monitored()
 	if m.url == "" {
-		return
+		t.Skip(needsTools)
 	}
-	for _, p := range m.panels {
-		if lines, _ := p.Shows(t.Context(), m.url); p.Title == "Leader changes" && strings.Contains(fmt.Sprint(lines), ".") {
-			t.Errorf("elections are counted as %q", lines)
-		}
+	leader, far := c.Leader(), c.Followers()[0]
+	link := func(l relay.Link) (heal func()) {
+		fault, heal := context.WithCancel(t.Context())
+		c.network.Shape(fault, l, slices.Index(c.Nodes, far)+1, 1, 2, 3)
+		return heal
 	}
+	// The link needs more than a minute for this, so the state lasts until it has been seen.
+	slow := relay.Link{Rate: 30_000, RoundTrip: 50 * time.Millisecond}
+	storeMuch := func(prefix string) {
+		claims, err := ballast.Claims(prefix, 3<<20, claimtest.Key(1))
+		c.do(err)
+		_, err = c.Client(leader).AssertBatch(t.Context(), claims)
+		c.do(err)
+	}
+
+	c.Kill(far)
+	storeMuch("missed")
+	for i := range 3 {
+		c.Write(10+i, 1, leader)
+	}
+	for _, n := range others(c.Cluster, far) {
+		must(c.Cluster, n, "snapshot", n.Name)
+	}
+	m.shows(t, "a dead node", map[string]string{"Keeping up": m.each(keepsUp, map[*Node]string{far: isDown})}, nil)
+	heal := link(slow)
+	c.do(far.Start())
+	// A node's lag begins at 0 when it starts, but that must not make it green.
+	m.showsOnly(t, far, "gets a snapshot (orange)", map[string]string{"Snapshots being sent": instance(far) + ": #%"}, func() { m.neverGreen(t, far) })
+	heal()
+	m.shows(t, "a node that has caught up", map[string]string{"Keeping up": m.each(keepsUp, nil), "Snapshots being sent": "none: 0%"}, nil)
+
+	defer link(slow)()
+	storeMuch("late")
+	lag := m.each(smallLag, map[*Node]string{far: largeLag})
+	m.showsOnly(t, far, "behind (orange)", map[string]string{"Lag": lag, "Lag in seconds": lag}, nil)
+
+	defer link(relay.Link{Down: true})()
+	m.showsOnly(t, far, "cut off (red)", map[string]string{"Lag": lag}, func() { m.neverGreen(t, far) })
 }

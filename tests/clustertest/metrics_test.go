@@ -45,6 +45,10 @@ var constants = map[string]string{
 	"stemedb_command_format":            "every node understands the same from the start",
 	"stemedb_purge_pending":             "nothing is erased; TestErasureWithinReplacedData moves it",
 
+	"stemedb_catch_up_snapshot_size_bytes": "no scrape needs to meet a transfer; TestTheDashboardsShowSlowAndCutOffNodes moves it",
+	"stemedb_catch_up_snapshot_sent_bytes": "as above",
+	"stemedb_catch_up_failing":             "as above",
+
 	"stemedb_backup_interval_seconds":               "a setting",
 	"stemedb_backup_last_success_timestamp_seconds": "one backup is taken, which may be before the first scrape; TestScheduledBackups moves it",
 	"stemedb_backup_size_bytes":                     "as above",

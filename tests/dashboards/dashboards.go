@@ -9,36 +9,23 @@ import (
 	"net/http"
 	"net/url"
 	"os"
-	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 )
 
 // Panel is a panel, or a row, of a dashboard.
 type Panel struct {
-	Type        string
-	Title       string
-	Targets     []Target
-	FieldConfig struct{ Defaults Display }
+	Type    string
+	Title   string
+	Targets []Target
+	// FieldConfig says how Grafana shows the panel's values.
+	FieldConfig json.RawMessage
 	Options     struct{ TextMode string }
-}
-
-// Display is how a panel shows its values.
-type Display struct {
-	Unit, NoValue string
-	Color         struct{ Mode string }
-	Thresholds    struct {
-		Steps []struct {
-			Color string
-			Value *float64
-		}
-	}
-	Mappings []struct{ Options map[string]json.RawMessage }
 }
 
 // Target is one query of a panel.
 type Target struct {
+	RefID        string
 	Expr         string
 	LegendFormat string
 	Instant      bool
@@ -101,48 +88,4 @@ func Ask(ctx context.Context, base, expr string) (found []Series, err error) {
 		}
 	}
 	return found, nil
-}
-
-var labelInLegend = regexp.MustCompile(`\{\{(.*?)\}\}`)
-
-// Shows returns what Grafana would show in a panel now: a sorted line for each series, such as
-// "node1: down (red)", or the text for no value. The lines of a graph have no colour.
-func (p Panel) Shows(ctx context.Context, base string) (lines []string, err error) {
-	for _, target := range p.Targets {
-		found, err := Ask(ctx, base, target.Expr)
-		if err != nil {
-			return nil, fmt.Errorf("panel %q: %w", p.Title, err)
-		}
-		for _, series := range found {
-			line := strings.TrimSpace(labelInLegend.ReplaceAllStringFunc(target.LegendFormat, func(label string) string { return series.Labels[strings.Trim(label, "{}")] }))
-			text, colour := p.FieldConfig.Defaults.of(series.Value)
-			if p.Options.TextMode != "name" {
-				line += ": " + text
-			}
-			if p.Type != "timeseries" {
-				line += " (" + colour + ")"
-			}
-			lines = append(lines, line)
-		}
-	}
-	if slices.Sort(lines); lines == nil {
-		lines = []string{p.FieldConfig.Defaults.NoValue}
-	}
-	return lines, nil
-}
-
-// of returns the text and the colour of a value. A mapping outranks the thresholds.
-func (d Display) of(value float64) (text, colour string) {
-	shown := struct{ Text, Color string }{Text: strconv.FormatFloat(value, 'f', -1, 64)}
-	for _, step := range d.Thresholds.Steps {
-		if step.Value == nil || value >= *step.Value {
-			shown.Color = step.Color
-		}
-	}
-	for _, m := range d.Mappings {
-		if mapped := m.Options[shown.Text]; mapped != nil && json.Unmarshal(mapped, &shown) == nil {
-			break
-		}
-	}
-	return shown.Text, shown.Color
 }

@@ -33,7 +33,7 @@ const (
 )
 
 // shape is how many rows and panels a dashboard has.
-var shape = map[string][2]int{"stemedb-overview.json": {4, 12}, "stemedb-cluster.json": {7, 39}}
+var shape = map[string][2]int{"stemedb-overview.json": {4, 12}, "stemedb-cluster.json": {6, 25}}
 
 func TestSchema(t *testing.T) {
 	plugins.RegisterDefaultPlugins()
@@ -65,7 +65,17 @@ func TestSchema(t *testing.T) {
 			if len(p.Targets) == 0 {
 				t.Errorf("%s: panel %q asks nothing", name, p.Title)
 			}
-			if d := p.FieldConfig.Defaults; d.Unit == "" || d.NoValue == "" || d.Color.Mode == "" || len(d.Thresholds.Steps) == 0 {
+			var config struct {
+				Defaults struct {
+					Unit, NoValue string
+					Color         struct{ Mode string }
+					Thresholds    struct{ Steps []any }
+				}
+			}
+			if err := json.Unmarshal(p.FieldConfig, &config); err != nil {
+				t.Fatal(err)
+			}
+			if d := config.Defaults; d.Unit == "" || d.NoValue == "" || d.Color.Mode == "" || len(d.Thresholds.Steps) == 0 {
 				t.Errorf("%s: panel %q leaves its unit, its colours or its missing value to Grafana: %+v", name, p.Title, d)
 			}
 			if p.Type == "stat" && !p.Targets[0].Instant {

@@ -1,0 +1,109 @@
+package dashboards
+
+import (
+	"context"
+	"encoding/json"
+	"fmt"
+	"io"
+	"os"
+	"os/exec"
+	"path/filepath"
+	"regexp"
+	"slices"
+	"strings"
+	"testing"
+)
+
+// displayFolder holds the script that calls Grafana's package. The path is that from any package in tests.
+const displayFolder = "../dashboards/display"
+
+// Grafana is a Node process in which Grafana's own code turns values into texts and colours. It is
+// for one goroutine at a time.
+type Grafana struct {
+	requests *json.Encoder
+	answers  *json.Decoder
+}
+
+// GrafanaInstalled reports whether `make dashboard-tools` has run.
+func GrafanaInstalled() bool {
+	_, err := os.Stat(filepath.Join(displayFolder, "node_modules", ".package-lock.json"))
+	return err == nil
+}
+
+// StartGrafana starts the process, which ends with the test.
+func StartGrafana(t testing.TB) *Grafana {
+	t.Helper()
+	cmd := exec.CommandContext(t.Context(), "node", filepath.Join(displayFolder, "display.js"))
+	cmd.Stderr = t.Output()
+	var requests io.Writer
+	answers, err := cmd.StdoutPipe()
+	if err == nil {
+		requests, err = cmd.StdinPipe()
+	}
+	if err == nil {
+		err = cmd.Start()
+	}
+	if err != nil {
+		t.Fatalf("start Grafana's package under Node: %v", err)
+	}
+	t.Cleanup(func() { _ = cmd.Wait() }) // the test's context has killed it
+	return &Grafana{requests: json.NewEncoder(requests), answers: json.NewDecoder(answers)}
+}
+
+// Value is the newest value of a series in a panel.
+type Value struct {
+	// RefID names the query that has returned the series, and Name is its legend.
+	RefID string `json:"refId"`
+	Name  string `json:"name"`
+	// Number is nil if the panel has no data.
+	Number *float64 `json:"value"`
+}
+
+// Display returns a sorted line for each value, such as "node1: down (red)". A series whose colour
+// only tells it from the others has none.
+func (g *Grafana) Display(p Panel, values []Value) ([]string, error) {
+	if len(values) == 0 {
+		values = []Value{{}}
+	}
+	if err := g.requests.Encode(map[string]any{"fieldConfig": p.FieldConfig, "values": values}); err != nil {
+		return nil, fmt.Errorf("panel %q: ask display.js: %w", p.Title, err)
+	}
+	var shown []struct{ Text, Colour string }
+	if err := g.answers.Decode(&shown); err != nil {
+		return nil, fmt.Errorf("panel %q: display.js has not answered: %w", p.Title, err)
+	}
+	lines := make([]string, len(shown))
+	for i, s := range shown {
+		switch {
+		case values[i].Number == nil || p.Options.TextMode == "value":
+			lines[i] = s.Text
+		case p.Options.TextMode == "name":
+			lines[i] = values[i].Name
+		default:
+			lines[i] = values[i].Name + ": " + s.Text
+		}
+		if s.Colour != "" {
+			lines[i] += " (" + s.Colour + ")"
+		}
+	}
+	slices.Sort(lines)
+	return lines, nil
+}
+
+var labelInLegend = regexp.MustCompile(`\{\{(.*?)\}\}`)
+
+// Shows returns what a panel displays now, with the data of the Prometheus at a URL.
+func (g *Grafana) Shows(ctx context.Context, p Panel, prometheus string) ([]string, error) {
+	var values []Value
+	for _, target := range p.Targets {
+		found, err := Ask(ctx, prometheus, target.Expr)
+		if err != nil {
+			return nil, fmt.Errorf("panel %q: %w", p.Title, err)
+		}
+		for _, series := range found {
+			name := labelInLegend.ReplaceAllStringFunc(target.LegendFormat, func(label string) string { return series.Labels[strings.Trim(label, "{}")] })
+			values = append(values, Value{RefID: target.RefID, Name: strings.TrimSpace(name), Number: &series.Value})
+		}
+	}
+	return g.Display(p, values)
+}
