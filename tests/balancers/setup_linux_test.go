@@ -35,6 +35,8 @@ const (
 	cutOff               // is not ready, and answers only local reads
 	recovering           // is not ready, and answers nothing but /livez
 	hangingUp            // passes /readyz, but closes the connection after it has read a request
+	busy                 // passes /readyz, but keeps other requests waiting until its state changes
+	hung                 // keeps all requests waiting until its state changes
 	dead
 )
 
@@ -42,6 +44,8 @@ const (
 	root      = "../.."
 	frontHost = "db.example.com"
 	refusal   = `{"code":"no_leader"}`
+
+	eventStream = "text/event-stream"
 )
 
 // mockNode answers with its name, the host that was asked for and the body that it received.
@@ -51,6 +55,7 @@ type mockNode struct {
 
 	mu       sync.Mutex
 	state    nodeState
+	changed  *sync.Cond
 	requests int    // other than probes
 	hook     func() // runs before the next such request is answered
 }
@@ -59,6 +64,7 @@ func (n *mockNode) become(state nodeState) {
 	n.mu.Lock()
 	n.state = state
 	n.mu.Unlock()
+	n.changed.Broadcast()
 	if state == dead {
 		n.server.Close()
 	}
@@ -68,9 +74,13 @@ func (n *mockNode) become(state nodeState) {
 func (n *mockNode) receive(r *http.Request) (state nodeState, hook func()) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if r.URL.Path != "/livez" && r.URL.Path != "/readyz" {
+	probe := r.URL.Path == "/livez" || r.URL.Path == "/readyz"
+	if !probe {
 		n.requests++
 		hook, n.hook = n.hook, nil
+	}
+	for n.state == hung || n.state == busy && !probe {
+		n.changed.Wait()
 	}
 	return n.state, hook
 }
@@ -89,6 +99,9 @@ func (n *mockNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		answers = state != cutOff && state != recovering
 	case state == hangingUp:
 		panic(http.ErrAbortHandler)
+	case r.Header.Get("Accept") == eventStream:
+		n.serveWatch(w, r, answers)
+		return
 	}
 	if !answers {
 		w.Header().Set("Retry-After", "1")
@@ -97,6 +110,17 @@ func (n *mockNode) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		return
 	}
 	fmt.Fprintf(w, "%s %s %s", n.name, r.Host, body)
+}
+
+// serveWatch sends one line, and keeps the stream open unless it refuses. As on a real node, a refusal has the status 200.
+func (n *mockNode) serveWatch(w http.ResponseWriter, r *http.Request, accepts bool) {
+	if !accepts {
+		fmt.Fprintln(w, refusal)
+		return
+	}
+	fmt.Fprintln(w, n.name)
+	_ = http.NewResponseController(w).Flush()
+	<-r.Context().Done()
 }
 
 // balancer is a load balancer with one of the files of deploy/, in front of three mock nodes.
@@ -109,13 +133,16 @@ type balancer struct {
 	client *http.Client
 }
 
+// change is a regular expression, and what replaces it in a file.
+type change [2]string
+
 // forEachBalancer runs a test with each of the files.
-func forEachBalancer(t *testing.T, test func(t *testing.T, b *balancer)) {
+func forEachBalancer(t *testing.T, test func(t *testing.T, b *balancer), changes ...change) {
 	t.Parallel()
 	for _, file := range []string{"haproxy/haproxy.cfg", "haproxy/haproxy-tls.cfg", "nginx/stemedb.conf"} {
 		t.Run(filepath.Base(file), func(t *testing.T) {
 			t.Parallel()
-			test(t, startBalancer(t, file))
+			test(t, startBalancer(t, file, changes))
 		})
 	}
 }
@@ -127,7 +154,7 @@ func must(t *testing.T, err error) {
 	}
 }
 
-func startBalancer(t *testing.T, file string) *balancer {
+func startBalancer(t *testing.T, file string, changes []change) *balancer {
 	t.Helper()
 	program := filepath.Dir(file)
 	programRoot, err := filepath.Abs(filepath.Join(root, ".cache/debian", program, "root"))
@@ -145,14 +172,14 @@ func startBalancer(t *testing.T, file string) *balancer {
 
 	shipped, err := os.ReadFile(filepath.Join(root, "deploy", file))
 	must(t, err)
-	config := b.adapt(string(shipped))
+	config := b.adapt(string(shipped), changes)
 	args := []string{"-db", "-f", dir + "/config"}
 	if program == "nginx" {
 		args = []string{"-e", "stderr", "-p", dir, "-c", dir + "/config"}
 		for _, kind := range []string{"client_body", "proxy", "fastcgi", "uwsgi", "scgi"} {
 			config += fmt.Sprintf("%s_temp_path %s/%[1]s;\n", kind, dir)
 		}
-		config = "daemon off; master_process off; pid pid; error_log stderr; events {} http { access_log off;\n" + config + "}"
+		config = "daemon off; master_process off; pid pid; error_log stderr; events { worker_connections 2048; } http { access_log off;\n" + config + "}"
 	}
 	must(t, os.WriteFile(dir+"/config", []byte(config), 0o600))
 	libraries := programRoot + "/lib/x86_64-linux-gnu:" + programRoot + "/usr/lib/x86_64-linux-gnu"
@@ -203,6 +230,7 @@ func (b *balancer) startNodes(certificate tls.Certificate, withTLS bool) {
 		listener, err := net.Listen("tcp", address)
 		must(b.t, err)
 		n := &mockNode{name: fmt.Sprint("node", i+1)}
+		n.changed = sync.NewCond(&n.mu)
 		n.server = &httptest.Server{Listener: listener, Config: &http.Server{Handler: n, ErrorLog: log.New(io.Discard, "", 0)}}
 		if withTLS {
 			n.server.TLS = &tls.Config{Certificates: []tls.Certificate{certificate}}
@@ -210,15 +238,15 @@ func (b *balancer) startNodes(certificate tls.Certificate, withTLS bool) {
 		} else {
 			n.server.Start()
 		}
-		b.t.Cleanup(n.server.Close)
+		b.t.Cleanup(func() { n.become(dead) })
 		b.nodes = append(b.nodes, n)
 	}
 }
 
 // adapt changes the addresses and paths of a file. It also lengthens time limits, so that a busy
-// machine neither makes a node look dead, nor hides that nginx has left one out.
-func (b *balancer) adapt(config string) string {
-	changes := [][2]string{
+// machine neither fails a connection, nor hides that nginx has left a node out.
+func (b *balancer) adapt(config string, ofTheTest []change) string {
+	changes := []change{
 		{`/etc/ssl/stemedb-ca.pem`, b.dir + "/ca.pem"},
 		{`(/etc/haproxy|/etc/nginx/tls|/run/secrets)/\S+\.pem`, b.dir + "/pair.pem"},
 		{`bind :(18)?443`, "bind " + b.dir + "/api"},
@@ -226,15 +254,14 @@ func (b *balancer) adapt(config string) string {
 		{`listen 443`, "listen unix:" + b.dir + "/api"},
 		{`(?m)^ +(user|group) .*`, ""},
 		{`(?m)^resolvers names\n( .*\n)+| resolvers names`, ""},
-		{`(timeout check|timeout connect|proxy_connect_timeout) \w+`, "$1 60s"},
-		{` inter 1s`, " inter 3s"}, // which also limits the handshake of a check
+		{`(timeout connect|proxy_connect_timeout) \w+`, "$1 60s"},
 		{`fail_timeout=\w+`, "fail_timeout=1h"},
 	}
 	for i, n := range b.nodes {
-		changes = append(changes, [2]string{fmt.Sprintf(`(10\.0\.0\.|node)%d:18180`, i+1), n.server.Listener.Addr().String()})
+		changes = append(changes, change{fmt.Sprintf(`(10\.0\.0\.|node)%d:18180`, i+1), n.server.Listener.Addr().String()})
 	}
-	for _, change := range changes {
-		config = regexp.MustCompile(change[0]).ReplaceAllString(config, change[1])
+	for _, c := range append(changes, ofTheTest...) {
+		config = regexp.MustCompile(c[0]).ReplaceAllString(config, c[1])
 	}
 	return config
 }
@@ -248,37 +275,46 @@ func (b *balancer) set(states ...nodeState) {
 	wait.For(b.t, "the checks have seen the nodes' states", func() bool { return b.hasSeen(states...) })
 }
 
+// statistics returns a column of HAProxy's statistics by BACKEND/SERVER, or nil if it does not answer.
+func (b *balancer) statistics(name string) map[string]string {
+	response, err := b.client.Get("http://statistics/;csv")
+	if err != nil {
+		return nil
+	}
+	defer response.Body.Close()
+	rows, err := csv.NewReader(response.Body).ReadAll()
+	if err != nil {
+		return nil
+	}
+	column := slices.Index(rows[0], name)
+	values := map[string]string{}
+	for _, row := range rows[1:] {
+		values[row[0]+"/"+row[1]] = row[column]
+	}
+	return values
+}
+
 // hasSeen reports whether HAProxy would use exactly the servers that fit the nodes' states.
 func (b *balancer) hasSeen(states ...nodeState) bool {
 	if !b.checks {
 		return true
 	}
-	response, err := b.client.Get("http://statistics/;csv")
-	if err != nil {
-		return false
-	}
-	defer response.Body.Close()
-	rows, err := csv.NewReader(response.Body).ReadAll()
-	if err != nil {
-		return false
-	}
-	statusColumn := slices.Index(rows[0], "status")
-	for _, row := range rows[1:] {
-		backend, server := row[0], row[1]
+	statuses := b.statistics("status")
+	for server, status := range statuses {
 		number := strings.IndexAny(server, "123")
-		if number < 0 {
+		if number < 0 || strings.HasPrefix(server, "unchecked") {
 			continue
 		}
 		state := states[server[number]-'1']
-		usable := state != dead
-		if backend != "alive" && !strings.HasSuffix(server, "-alive") {
+		usable := state != dead && state != hung
+		if !strings.Contains(server, "alive") {
 			usable = usable && state != cutOff && state != recovering
 		}
-		if strings.HasPrefix(row[statusColumn], "UP") != usable {
+		if strings.HasPrefix(status, "UP") != usable {
 			return false
 		}
 	}
-	return true
+	return statuses != nil
 }
 
 // answer is what a client gets.
@@ -290,15 +326,24 @@ type answer struct {
 // send takes a request such as "GET /v1/query".
 func (b *balancer) send(request, body string) answer {
 	b.t.Helper()
+	got, err := b.try(request, body)
+	must(b.t, err)
+	return got
+}
+
+func (b *balancer) try(request, body string) (answer, error) {
 	method, target, _ := strings.Cut(request, " ")
 	r, err := http.NewRequestWithContext(b.t.Context(), method, "https://"+frontHost+":8443"+target, strings.NewReader(body))
-	must(b.t, err)
+	if err != nil {
+		return answer{}, err
+	}
 	response, err := b.client.Do(r)
-	must(b.t, err)
+	if err != nil {
+		return answer{}, err
+	}
 	defer response.Body.Close()
 	received, err := io.ReadAll(response.Body)
-	must(b.t, err)
-	return answer{response.StatusCode, string(received), response.Header.Get("Retry-After")}
+	return answer{response.StatusCode, string(received), response.Header.Get("Retry-After")}, err
 }
 
 // takeRequests returns how many requests the nodes have received since it was last called.

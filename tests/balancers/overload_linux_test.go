@@ -1,0 +1,170 @@
+package balancers
+
+import (
+	"bufio"
+	"net/http"
+	"strconv"
+	"strings"
+	"sync"
+	"testing"
+
+	"github.com/stemedb/stemedb/tests/testkit/wait"
+)
+
+// slots is how many requests HAProxy lets the three nodes work on at once, after the change fewSlots.
+const slots = 6
+
+var fewSlots = change{`maxconn 64\b`, "maxconn 2"}
+
+// sendMany sends a request several times at once. Each must succeed by the time that all is done.
+func (b *balancer) sendMany(all *sync.WaitGroup, count int, request, body string) {
+	for range count {
+		all.Go(func() {
+			got, err := b.try(request, body)
+			if err != nil || got.status != http.StatusOK {
+				b.t.Errorf("%s is answered with %d %.100s, %v", request, got.status, got.body, err)
+			}
+		})
+	}
+}
+
+// waitForRequests waits until the nodes have received exactly so many further requests.
+func (b *balancer) waitForRequests(count int) {
+	b.t.Helper()
+	received := 0
+	wait.For(b.t, "the nodes have received the requests", func() bool {
+		received += b.takeRequests()
+		return received == count
+	})
+}
+
+// watch opens a watch until the test ends, and returns its status and its first line.
+func (b *balancer) watch() (status int, line string) {
+	b.t.Helper()
+	r, err := http.NewRequestWithContext(b.t.Context(), http.MethodGet, "https://"+frontHost+"/v1/watch?subject=Pump", nil)
+	must(b.t, err)
+	r.Header.Set("Accept", eventStream)
+	response, err := b.client.Do(r)
+	must(b.t, err)
+	b.t.Cleanup(func() { response.Body.Close() })
+	line, err = bufio.NewReader(response.Body).ReadString('\n')
+	must(b.t, err)
+	return response.StatusCode, strings.TrimSpace(line)
+}
+
+func TestRequestsWaitForBusyNodes(t *testing.T) {
+	forEachBalancer(t, func(t *testing.T, b *balancer) {
+		const each = 10
+		var all sync.WaitGroup
+		b.set(busy, busy, busy)
+		b.sendMany(&all, each, defaultRead, "")
+		b.sendMany(&all, each, write, "{}")
+		if b.checks {
+			wait.For(t, "the excess is in the queue", func() bool {
+				return b.statistics("qcur")["nodes/BACKEND"] == strconv.Itoa(2*each-slots)
+			})
+			b.waitForRequests(slots)
+		} else {
+			b.waitForRequests(2 * each)
+		}
+		b.set(ready, ready, ready)
+		all.Wait()
+	}, fewSlots)
+}
+
+func TestNoRequestFailsWhenAllNodesMissTheirChecks(t *testing.T) {
+	forEachBalancer(t, func(_ *testing.T, b *balancer) {
+		var all sync.WaitGroup
+		b.set(busy, busy, busy)
+		b.sendMany(&all, 3, write, "{}")
+		b.waitForRequests(3)
+		b.set(hung, hung, hung)
+		for _, request := range []string{defaultRead, write, "GET /v1/search", "GET /v1/export"} {
+			b.sendMany(&all, 3, request, "")
+			b.waitForRequests(3)
+		}
+		b.set(ready, ready, ready)
+		all.Wait()
+	}, change{`timeout check \w+`, "timeout check 300ms"})
+}
+
+// nginx has no checks, and leaves out a node on which a request has failed.
+func TestNodesThatHaveAllFailedAreTriedAgainAtOnce(t *testing.T) {
+	forEachBalancer(t, func(t *testing.T, b *balancer) {
+		b.set(hangingUp, hangingUp, hangingUp)
+		got, _ := b.try(defaultRead, "")
+		if got.status == http.StatusOK {
+			t.Fatalf("the read is answered with %+v", got)
+		}
+		b.set(ready, ready, ready)
+		b.expectAnswers(write, "{}", "node1", "node2", "node3")
+	})
+}
+
+func TestAHungNodeIsAvoidedWhileOthersAnswer(t *testing.T) {
+	forEachBalancer(t, func(t *testing.T, b *balancer) {
+		if !b.checks {
+			t.Skip("nginx notices a hung node by its TLS handshake, which a mock completes")
+		}
+		b.nodes[0].become(hung)
+		wait.For(t, "the node is down", func() bool {
+			statuses := b.statistics("status")
+			return statuses["nodes/db1"] == "DOWN" || statuses["nodes/node1"] == "DOWN"
+		})
+		b.expectAnswers(defaultRead, "", "node2", "node3")
+		b.expectAnswers("GET /v1/export", "", "node2", "node3")
+	})
+}
+
+func TestWatchesLeaveRoomForOtherRequests(t *testing.T) {
+	const limit = 3 * slots
+	forEachBalancer(t, func(t *testing.T, b *balancer) {
+		for i := range limit + 1 {
+			want := http.StatusOK
+			if i == limit {
+				want = http.StatusServiceUnavailable
+			}
+			status, line := b.watch()
+			if status != want {
+				t.Fatalf("watch %d is answered with %d %s, want %d", i+1, status, line, want)
+			}
+		}
+		b.expectAnswers(defaultRead, "", "node1", "node2", "node3")
+		b.expectAnswers(write, "{}", "node1", "node2", "node3")
+		b.expectAnswers("GET /v1/cluster/backup", "", "node1", "node2", "node3")
+	}, fewSlots, change{`(\(streams\) ge|limit_conn stemedb_watches) \d+`, "$1 " + strconv.Itoa(limit)})
+}
+
+func TestDownloadsAndUploadsTakeNoSlots(t *testing.T) {
+	streams := map[string]string{
+		"GET /v1/export": "", "GET /v1/cluster/backup": "", "GET /v1/table?format=csv": "", "GET /v1/log/records": "",
+		"POST /console/import/run": "", "POST /v1/assert/batch": strings.Repeat("x", 100_000),
+	}
+	forEachBalancer(t, func(_ *testing.T, b *balancer) {
+		var all sync.WaitGroup
+		b.set(busy, busy, busy)
+		for request, body := range streams {
+			b.sendMany(&all, 1, request, body)
+		}
+		b.waitForRequests(len(streams))
+		b.sendMany(&all, slots, defaultRead, "")
+		b.waitForRequests(slots)
+		b.set(ready, ready, ready)
+		all.Wait()
+	}, fewSlots)
+}
+
+// A node that refuses watches has the fewest connections, and would get every further attempt if only those counted.
+func TestAWatchThatIsRefusedReachesAnotherNodeNextTime(t *testing.T) {
+	forEachBalancer(t, func(t *testing.T, b *balancer) {
+		b.set(cutOff, ready, ready)
+		previous := ""
+		for range rounds {
+			_, line := b.watch()
+			if line == refusal && previous == refusal {
+				t.Fatal("two watches in a row went to the node that refuses them")
+			}
+			previous = line
+		}
+	})
+}
