@@ -2,8 +2,8 @@
 # Runs docker-compose.yml with images that were made here: three nodes, HAProxy,
 # Prometheus and Alertmanager. Through HAProxy it ingests with a key and asks;
 # then it kills the leader under writes, tells the longest gap, and starts it
-# again. tests/containers breaks every node in every way, restarts and
-# upgrades them one after the other. Cleans up after itself, and fails where there
+# again. tests/containers breaks a leader and a follower in every way, restarts and
+# upgrades the nodes one after the other. Cleans up after itself, and fails where there
 # is no Docker engine.
 # STEMEDB_IMAGE names the image of the nodes (make image).
 set -euo pipefail
@@ -13,8 +13,8 @@ export STEMEDB_IMAGE=${STEMEDB_IMAGE:?name the image, or run this by make test-d
 
 fail() { echo "test-docker: $*" >&2; exit 1; }
 
-for tool in nsenter iptables; do
-  command -v $tool >/dev/null || fail "$tool is not installed: it partitions the containers' network"
+for tool in nsenter iptables tc; do
+  command -v $tool >/dev/null || fail "$tool is not installed: it cuts or slows the containers' network"
 done
 docker info >/dev/null 2>&1 || fail "no Docker engine answers: start one, or check that you may use it"
 if docker compose version >/dev/null 2>&1; then
@@ -24,10 +24,14 @@ elif command -v docker-compose >/dev/null; then
 else
   fail "neither 'docker compose' nor 'docker-compose' is installed"
 fi
+part() { echo "--- $* (${SECONDS}s)"; }
+
+part "images"
 scripts/debian-images.sh
 # What a later release will be, and a build that breaks its word on reads.
 variant() { # suffix, build tags
-  CGO_ENABLED=0 go build -trimpath -ldflags=-s -tags "$2" -o "bin/$1/bin/" ./cmd/stemedb ./cmd/stemectl
+  CGO_ENABLED=0 go build -trimpath -ldflags=-s -tags "$2" -o "bin/$1/bin/" ./cmd/stemedb
+  cp bin/stemectl "bin/$1/bin/"
   mkdir -p "bin/$1/bin/data"
   docker build -q -f deploy/Dockerfile -t "stemedb-test/node-$1" "bin/$1" >/dev/null
   rm -r "bin/$1"
@@ -82,7 +86,7 @@ url() { echo "http://127.0.0.1:${ports[$1 - 1]}"; }
 ask() { curl -sS --max-time 10 --cacert "$ca" "$@"; }
 keyed() { ask -f -H "X-API-Key: $STEMEDB_API_KEY" "$@"; }
 code() { ask -o /dev/null -w '%{http_code}' "$@"; }
-container() { "${compose[@]}" ps -q "$1"; }
+container() { docker ps --all --quiet --filter "label=com.docker.compose.project=$project" --filter "label=com.docker.compose.service=$1"; }
 healthy() { [ "$(docker inspect -f '{{.State.Health.Status}}' "$(container "$1")")" = healthy ]; }
 leads() { curl -fsS --max-time 2 "$(url "$1")/v1/health" | grep -Eq '"role": *"leader"'; }
 some_leader() { for n in 1 2 3; do leads "$n" && leader=$n && return 0; done; return 1; }
@@ -93,7 +97,7 @@ query() {
 }
 says() { [ "$(query "$1")" = "$2" ]; }
 
-echo "--- the stack, nodes of $STEMEDB_IMAGE"
+part "the stack, nodes of $STEMEDB_IMAGE"
 "${compose[@]}" --profile alertmanager up -d
 for n in 1 2 3; do
   until_ok 90 healthy "node$n" || fail "the health check of node$n does not pass"
@@ -104,7 +108,7 @@ until_ok 30 through_proxy || fail "HAProxy does not answer"
 root_key() { keyed "$front/v1/keys"; }
 until_ok 30 root_key || fail "the root key is not accepted"
 
-echo "--- what is closed: no key, metrics through HAProxy, the file system, privileges"
+part "what is closed: no key, metrics through HAProxy, the file system, privileges"
 [ "$(code "$front/v1/query")" = 401 ] || fail "a query without a key is answered with $(code "$front/v1/query")"
 for path in /metrics //metrics /metrics/ /%6detrics; do
   [ "$(code --path-as-is "$front$path")" = 404 ] || fail "HAProxy passes $path on"
@@ -115,12 +119,13 @@ for n in 1 2 3; do
 done
 # A node believes HAProxy, and HAProxy drops what the client says.
 ask -H "X-Forwarded-For: 203.0.113.9" -H "X-Request-Id: who-is-it" "$front/v1/query" >/dev/null
-logged() { line=$("${compose[@]}" logs --no-color node1 node2 node3 | grep who-is-it) && line=${line%%$'\n'*}; }
+logs() { for n in 1 2 3; do docker logs "$(container "node$n")" 2>&1; done; }
+logged() { line=$(logs | grep who-is-it) && line=${line%%$'\n'*}; }
 until_ok 30 logged || fail "the request is not logged"
 gateway=${STEMEDB_SUBNET%.*}.1 # what connections from this machine come from
 [[ $line == *"\"remote\":\"$gateway\""* ]] || fail "the request's address is not logged as $gateway: $line"
 
-echo "--- ingest through HAProxy with a write key, and ask"
+part "ingest through HAProxy with a write key, and ask"
 write_key=$(bin/stemectl --url "$front" --ca "$ca" keys create --name ingest --role write -o json | sed -n 's/.*"secret": *"\([^"]*\)".*/\1/p')
 [ -n "$write_key" ] || fail "no key was made"
 for n in 1 2 3; do
@@ -131,7 +136,7 @@ answer=$(keyed "$front/v1/skeptic?subject=Metformin:Type2Diabetes&predicate=mort
 grep -q '"status":"Contested"' <<<"$answer" || fail "skeptic answers $answer"
 sed -n 's/.*\("status":"Contested","conflict_score":[0-9.]*\).*/\1/p' <<<"$answer"
 
-echo "--- Prometheus"
+part "Prometheus"
 targets_up() { says 'count(up{job="stemedb"} == 1)' 3 && says 'up{job="haproxy"}' 1; }
 until_ok 60 targets_up || fail "Prometheus does not see three nodes and HAProxy"
 echo "three nodes and HAProxy are up"
@@ -159,26 +164,26 @@ for name in raft-heartbeat-timeout raft-election-timeout raft-leader-lease shutd
   [ -n "$value" ] || fail "the setting $name is not told"
   settings+=" $name $value;"
 done
-echo "$settings HAProxy: $(sed -n 's/.*default-server check \(.*\) maxconn.*/\1/p' deploy/haproxy/haproxy.cfg)"
+echo "$settings HAProxy: $(sed -n 's/.*default-server \(inter .*\) resolvers.*/\1/p' deploy/haproxy/haproxy.cfg)"
 echo "goals: SIGTERM under 50 ms, SIGKILL under 1200 ms"
 
 until_ok 30 some_leader || fail "no node leads"
-echo "--- SIGTERM to the leader, node$leader, while eight writers write"
+part "SIGTERM to the leader, node$leader, while eight writers write"
 write_through docker stop -t 30 "$(container "node$leader")"
 stopped=$leader
-"${compose[@]}" --profile alertmanager up -d --no-recreate >/dev/null 2>&1
+docker start "$(container "node$stopped")" >/dev/null
 until_ok 90 healthy "node$stopped" || fail "node$stopped is not healthy again"
 
 until_ok 30 some_leader || fail "no node leads"
-echo "--- SIGKILL to the leader, node$leader, while eight writers write"
+part "SIGKILL to the leader, node$leader, while eight writers write"
 write_through docker kill "$(container "node$leader")"
 killed=$leader
 fires() { curl -fsS --max-time 5 "$prometheus/api/v1/alerts" | grep -q "\"alertname\":\"$1\""; }
 until_ok 30 fires StemedbNodeDown || fail "Prometheus does not notice the dead node"
 until_ok 30 fires StemedbQuorumAtRisk || fail "Prometheus does not notice the risk"
 
-echo "--- start it again"
-"${compose[@]}" --profile alertmanager up -d --no-recreate >/dev/null 2>&1
+part "start it again"
+docker start "$(container "node$killed")" >/dev/null
 until_ok 90 healthy "node$killed" || fail "node$killed is not healthy again"
 caught_up() {
   says 'count(up{job="stemedb"} == 1)' 3 && says 'max(stemedb_sync_lag_seconds) < bool 8' 1 && says 'min(stemedb_sync_converged)' 1 &&
@@ -189,9 +194,10 @@ says 'max(stemedb_sync_divergence_total)' 0 || fail "the nodes diverge"
 count=$(query 'max(stemedb_assertions_total)')
 echo "no node is behind, converged 1, $count claims on each node"
 
-echo "--- every fault of every node, a rolling restart, a rolling upgrade"
-STEMEDB_TEST_COMPOSE="${compose[*]}" STEMEDB_TEST_FRONT=$front STEMEDB_TEST_CA=$ca STEMEDB_TEST_NODES="$(url 1) $(url 2) $(url 3)" \
+part "every fault, a follower with a bad link, a rolling restart, a rolling upgrade"
+STEMEDB_TEST_COMPOSE="${compose[*]}" STEMEDB_TEST_PROJECT=$project STEMEDB_TEST_STATISTICS=http://127.0.0.1:$STEMEDB_STATS_PORT \
+  STEMEDB_TEST_FRONT=$front STEMEDB_TEST_CA=$ca STEMEDB_TEST_NODES="$(url 1) $(url 2) $(url 3)" \
   STEMEDB_TEST_IMAGES="stemedb-test/node-next stemedb-test/node-unsafe" go test -vet=off -count=1 -v -timeout 15m ./tests/containers
-echo "--- every panel's query"
+part "every panel's query"
 bin/panelcheck --prometheus "$prometheus" docs/grafana/*.json
-echo "--- passed"
+part "passed"

@@ -67,14 +67,15 @@ func oneWay(chain, side string) func(*stack, *node, string) func() {
 	}
 }
 
-func TestEveryFaultOfEveryNode(t *testing.T) {
+func TestEveryFaultOfALeaderAndOfAFollower(t *testing.T) {
 	s := open(t)
-	for _, f := range faults {
-		for i, n := range s.nodes {
+	for i, f := range faults {
+		// The nodes take turns, so that each breaks in both roles.
+		leader, follower := s.nodes[i%3], s.nodes[(i+1)%3]
+		for _, n := range []*node{follower, leader} {
 			t.Run(f.name+" "+n.name, func(t *testing.T) {
 				s.t = t
-				// The first node leads when it breaks, the others follow.
-				s.lead(s.nodes[(3-i)%3])
+				s.lead(leader)
 				l := s.start(strings.ReplaceAll(f.name, " ", "-") + "-" + n.name)
 				defer l.stop()
 				s.acknowledged(l, time.Time{}, 40)

@@ -7,6 +7,7 @@ import (
 	"net/http"
 	"os"
 	"os/exec"
+	"slices"
 	"strings"
 	"testing"
 	"time"
@@ -17,11 +18,13 @@ import (
 
 // The stack, as scripts/test-docker.sh names it.
 const (
-	composeEnv = "STEMEDB_TEST_COMPOSE" // command that acts on the stack, separated by spaces
-	frontEnv   = "STEMEDB_TEST_FRONT"   // URL of HAProxy
-	caEnv      = "STEMEDB_TEST_CA"      // authority of its certificate
-	nodesEnv   = "STEMEDB_TEST_NODES"   // URLs of node1, node2, node3, separated by spaces
-	imagesEnv  = "STEMEDB_TEST_IMAGES"  // image of the next format, and that without the read index
+	composeEnv = "STEMEDB_TEST_COMPOSE"    // command that acts on the stack, separated by spaces
+	projectEnv = "STEMEDB_TEST_PROJECT"    // its name
+	statsEnv   = "STEMEDB_TEST_STATISTICS" // URL of HAProxy's statistics
+	frontEnv   = "STEMEDB_TEST_FRONT"      // URL of HAProxy
+	caEnv      = "STEMEDB_TEST_CA"         // authority of its certificate
+	nodesEnv   = "STEMEDB_TEST_NODES"      // URLs of node1, node2, node3, separated by spaces
+	imagesEnv  = "STEMEDB_TEST_IMAGES"     // image of the next format, and that without the read index
 )
 
 // bound is how long anything is waited for before the test fails.
@@ -33,6 +36,7 @@ type stack struct {
 	compose []string
 	nodes   []*node
 	front   *client.Client // through HAProxy, repeats what may be repeated
+	once    *client.Client // through HAProxy, tries once
 	key     ed25519.PrivateKey
 	image   string // of the nodes; next and unsafe are the others
 	next    string
@@ -63,6 +67,9 @@ func open(t *testing.T) *stack {
 		t.Fatalf("%s and STEMEDB_IMAGE name %q and %q: two images and one are wanted", imagesEnv, os.Getenv(imagesEnv), s.image)
 	}
 	if s.front, err = client.New([]string{os.Getenv(frontEnv)}, key, client.WithRootCAs(roots)); err != nil {
+		t.Fatal(err)
+	}
+	if s.once, err = client.New([]string{os.Getenv(frontEnv)}, key, client.WithRootCAs(roots), client.WithAttempts(1)); err != nil {
 		t.Fatal(err)
 	}
 	if s.key, err = client.GenerateKey(); err != nil {
@@ -110,9 +117,11 @@ func (s *stack) composed(args ...string) string {
 	return s.run(s.compose[0], append(s.compose[1:], args...)...)
 }
 
+// container asks Docker itself, because docker-compose takes seconds to start on a busy machine.
 func (s *stack) container(n *node) string {
 	s.t.Helper()
-	return strings.Fields(s.composed("ps", "-q", n.name))[0]
+	const label = "--filter=label=com.docker.compose."
+	return s.run("docker", "ps", "--all", "--quiet", label+"project="+os.Getenv(projectEnv), label+"service="+n.name)
 }
 
 // inspect reads one value of a container.
@@ -128,11 +137,17 @@ func (s *stack) become(n *node) {
 	s.composed("up", "-d", "--no-deps", n.name)
 }
 
+// inNetworkOf runs a program of this machine in a container's network namespace.
+func (s *stack) inNetworkOf(container string, command ...string) {
+	s.t.Helper()
+	process := s.inspect(container, "{{.State.Pid}}")
+	s.run("nsenter", append([]string{"-t", process, "-n"}, command...)...)
+}
+
 // filter adds (-A) or removes (-D) a rule of a container's own packet filter.
 func (s *stack) filter(container, action, chain string, match ...string) {
 	s.t.Helper()
-	process := s.inspect(container, "{{.State.Pid}}")
-	s.run("nsenter", append([]string{"-t", process, "-n", "iptables", "-w", action, chain}, append(match, "-j", "DROP")...)...)
+	s.inNetworkOf(container, slices.Concat([]string{"iptables", "-w", action, chain}, match, []string{"-j", "DROP"})...)
 }
 
 func (s *stack) address(n *node) string {
