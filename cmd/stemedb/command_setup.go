@@ -19,8 +19,9 @@ func prepareCommand() *cobra.Command {
 	var days validity
 	cmd := &cobra.Command{
 		Use: "prepare FOLDER [NAME=ADDRESS...]", Short: "Write the keys of a secure cluster, and a bundle for each node", SuggestFor: []string{"init", "cluster"},
-		Long: `Write the keys of a secure cluster into FOLDER, with a bundle for each node and the file client.conf
-for stemectl. Run it on a machine that is not a node, and install each bundle with "stemedb setup".
+		Long: `Write the keys of a secure cluster into FOLDER, with a bundle for each node, the file client.conf
+for stemectl, and haproxy.cfg and nginx.conf for a load balancer. Run it on a machine that is not a
+node, and install each bundle with "stemedb setup".
 
 An ADDRESS is the IP address or host name by which the other nodes reach the node. It may have the
 HTTP port, and the node then also uses the ports 2 and 3 above it. Further names for its certificate

@@ -3,6 +3,7 @@
 //
 //   - prepare.go: the folder, and what is written into it.
 //   - nodes.go: the nodes' names and addresses, and the settings that follow from them.
+//   - balancer.go: the shipped files of HAProxy and nginx, with those addresses.
 //   - rotate.go: the three steps that replace the authority and the gossip key.
 //   - kubernetes.go: the secret that takes the place of the bundles on Kubernetes.
 //   - bundle.go: the format of a bundle.

@@ -23,7 +23,7 @@ import (
 	"github.com/stemedb/stemedb/internal/clientfile"
 )
 
-// The files of a cluster's folder, besides ca.pem, the bundles and the folders of the authorities.
+// The files of a cluster's folder, besides ca.pem, the bundles, the load balancers' files and the folders of the authorities.
 const (
 	stateFile  = "cluster.json"
 	clientFile = "client.conf"
@@ -121,6 +121,7 @@ func Prepare(ctx context.Context, dir string, r Request, out io.Writer) error {
 		return f.writeFailed(err)
 	}
 	f.report(out, r, founding, expiry)
+	f.adviseOnBalancers(out, &before)
 	return nil
 }
 
@@ -251,6 +252,7 @@ func (f *folder) write(bundles []*Bundle, before *folder) error {
 	})
 	f.client.URLs = append(urls, added...)
 	files := map[string][]byte{clientFile: f.client.Bytes(), certs.CAFile: f.client.Authorities}
+	maps.Copy(files, balancerFiles(f.Nodes))
 	for _, b := range bundles {
 		files[b.name()+".bundle"] = encode(b)
 	}

@@ -298,7 +298,7 @@ func TestNodesUnderstandEachOtherThroughoutARotation(t *testing.T) {
 		}
 		files := contents(t, c.dir)
 		if understands(t, previous, first) || (previous.Authorities != first.Authorities) != slices.Contains(what, theAuthority) ||
-			(previous.GossipKeys[0] != first.GossipKeys[0]) != slices.Contains(what, theGossipKey) || len(files) != 6 {
+			(previous.GossipKeys[0] != first.GossipKeys[0]) != slices.Contains(what, theGossipKey) || len(files) != 8 {
 			t.Errorf("%v: the rotation ends with %v", what, slices.Collect(maps.Keys(files)))
 		}
 	}

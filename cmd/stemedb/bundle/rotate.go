@@ -94,7 +94,7 @@ func (f *folder) nextStep() string {
 	}
 	clients := ""
 	if f.Step == 1 && len(f.Authorities) > 1 {
-		clients = " Give every client and load balancer the new " + f.path("ca.pem") + "."
+		clients = " Give every client the new " + f.path("ca.pem") + "."
 	}
 	return fmt.Sprintf("The rotation is at step %d of 3. %s%s Then run: stemedb prepare %s --rotate %s%s", f.Step, install, clients, f.dir, strings.Join(f.rotating(), ","), force)
 }
