@@ -7,6 +7,8 @@
 // testdata/checks.sh has a function after_SECTION that checks what they have done, and may
 // have one before_SECTION that sets the scene. go test -v prints the whole session.
 //
-// testdata/balancers.sh puts Debian's HAProxy and nginx in front of the cluster, with the files in
-// deploy/. scripts/debian-programs.sh fetches them. Outside CI, the test does without if it has not run.
+// testdata/balancers.sh puts Debian's HAProxy and nginx in front of the cluster, with the files that
+// `stemedb prepare` writes. From then on, a client writes through HAProxy during every section, and
+// no write may fail unless the section stops the whole cluster. scripts/debian-programs.sh fetches
+// both programs. Outside CI, the test does without them if it has not run.
 package operations

@@ -94,7 +94,7 @@ func TestThePageCanBeFollowed(t *testing.T) {
 	if err := shell.Start(); err != nil {
 		t.Fatal(err)
 	}
-	defer syscall.Kill(-shell.Process.Pid, syscall.SIGKILL) // the nodes that a failure leaves running
+	defer syscall.Kill(-shell.Process.Pid, syscall.SIGKILL) // the load balancers, and the nodes that a failure leaves running
 	if err := shell.Wait(); err != nil {
 		// The sections that passed are left out, so that a log that is cut short still has the cause.
 		t.Errorf("following the page: %v\n%s", err, output.String()[strings.LastIndex(output.String(), "\n=== ")+1:])

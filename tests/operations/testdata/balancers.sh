@@ -1,58 +1,109 @@
-# Debian's HAProxy and nginx with the files of deploy/, on the machine lb. Their addresses and paths are changed,
-# and health checks and connections get more time, so that a busy machine does not make all nodes look dead.
+# Debian's HAProxy and nginx on the machine lb, with the files that `stemedb prepare` writes. Only their
+# paths, their user and the addresses that they listen on are changed.
 
 programs=$CHECKOUT/.cache/debian
-balancers= # their URLs, while they run
+haproxy_url=https://${NETWORK}10:18443
+nginx_url=https://${NETWORK}10:18444
+balancers= # their URLs, once they run
 
 debian() { # PROGRAM ARGUMENT...
   local root=$programs/$1/root
   exec "$root/lib64/ld-linux-x86-64.so.2" --library-path "$root/lib/x86_64-linux-gnu:$root/usr/lib/x86_64-linux-gnu" "$root/usr/sbin/$1" "${@:2}"
 }
 
-start_balancers() { # AUTHORITY_OF_THE_NODES
-  local lb=~/machines/lb
-  local paths="s#10\.0\.0\.#$NETWORK#; s#/etc/ssl/stemedb-ca.pem#$1#"
-  sed -E "$paths; s#/etc/haproxy#$lb#; s#bind :443#bind ${NETWORK}10:18443#; s#127.0.0.1:#${NETWORK}10:#; /^ +(user|group) /d" \
-    "$CHECKOUT/deploy/haproxy/haproxy-tls.cfg" | sed -E 's/(timeout (check|connect)) .*/\1 30s/; s/ inter 1s/ inter 5s/' > "$lb/haproxy.cfg"
-  {
-    echo "daemon off; master_process off; pid $lb/nginx.pid; error_log stderr; events {} http { access_log off;"
-    for kind in client_body proxy fastcgi uwsgi scgi; do echo "${kind}_temp_path $lb/$kind;"; done
-    sed "$paths; s#/etc/nginx/tls#$lb#; s#listen 443#listen ${NETWORK}10:18444#; s#connect_timeout 1s#connect_timeout 30s#" "$CHECKOUT/deploy/nginx/stemedb.conf"
-    echo "}"
-  } > "$lb/nginx.conf"
-  debian haproxy -db -f "$lb/haproxy.cfg" >> "$lb/journal" 2>&1 &
-  balancer_processes=$!
-  debian nginx -e stderr -p "$lb" -c "$lb/nginx.conf" >> "$lb/journal" 2>&1 &
-  balancer_processes+=" $!"
-  balancers="https://${NETWORK}10:18443 https://${NETWORK}10:18444"
-  for url in $balancers; do eventually says 404 status_of "$url/metrics"; done
-}
+has_programs() { [ -e "$programs/haproxy/.complete" ] && [ -e "$programs/nginx/.complete" ]; }
 
-stop_balancers() {
-  # shellcheck disable=SC2086 # a list
-  kill $balancer_processes && { wait $balancer_processes || true; }
-  balancers=
-}
-
-front() { curl -sS --cacert machines/lb/ca.pem "$@"; }
-status_of() { front -o answer -w '%{http_code}' "$@"; }
-write_through() { STEMECTL_CLIENT_FILE= write_claim --url "$1" --ca machines/lb/ca.pem --api-key "$(secret app-key.txt)"; }
-
-test_balancers() {
-  if [ ! -e "$programs/haproxy/.complete" ] || [ ! -e "$programs/nginx/.complete" ]; then
+install_balancers() {
+  ssh lb mkdir -p etc/ssl etc/haproxy
+  if ! has_programs; then
     [ -z "$CI" ] || fail "scripts/debian-programs.sh has not run"
     echo "the load balancers are not tested: run scripts/debian-programs.sh first"
     return
   fi
   stemedb certs ca --out machines/lb
   stemedb certs node --ca machines/lb --name db.example.com --host "${NETWORK}10" --out machines/lb
-  cat machines/lb/db.example.com{,-key}.pem > machines/lb/stemedb.pem
+  cat machines/lb/db.example.com{,-key}.pem > machines/lb/etc/haproxy/stemedb.pem
+  stemectl keys create --name meanwhile --role write > writer-key.txt
+  balancers="$haproxy_url $nginx_url"
+}
 
-  start_balancers ~/machines/lb/ca.pem # which has not signed the nodes' certificates
+# reload_balancers runs on lb. A new HAProxy takes over from the old one, as under systemd. The page
+# has commands only for HAProxy, so nginx gets its file and is restarted at the same moments.
+reload_balancers() {
+  has_programs || return 0
+  local old
+  old=$(cat haproxy.pid 2> /dev/null || true)
+  sed -E "s#/etc/#$PWD/etc/#; s#bind :443#bind ${NETWORK}10:18443#; s#127.0.0.1:18404#${NETWORK}10:18404#; /^ +(user|group) /d" etc/haproxy/haproxy.cfg > haproxy.cfg
+  debian haproxy -db -f haproxy.cfg ${old:+-sf "$old"} < /dev/null >> journal 2>&1 &
+  echo $! > haproxy.pid
+
+  if [ -e nginx.pid ]; then
+    kill "$(cat nginx.pid)"
+    eventually refuses_connections "$nginx_url"
+  fi
+  {
+    echo "daemon off; master_process off; pid $PWD/nginx.pid; error_log stderr; events {} http { access_log off;"
+    for kind in client_body proxy fastcgi uwsgi scgi; do echo "${kind}_temp_path $PWD/$kind;"; done
+    sed "s#/etc/ssl#$PWD/etc/ssl#; s#/etc/nginx/tls#$PWD#; s#listen 443#listen ${NETWORK}10:18444#" ~/cluster/nginx.conf
+    echo "}"
+  } > nginx.conf
+  debian nginx -e stderr -p "$PWD" -c "$PWD/nginx.conf" < /dev/null >> journal 2>&1 &
+  eventually says "pid $(cat haproxy.pid)\b" statistics
+  eventually says 404 status_of "$nginx_url/metrics"
+}
+
+front() { curl -sS --cacert ~/machines/lb/ca.pem "$@"; }
+status_of() { front -o answer -w '%{http_code}' "$@"; }
+refuses_connections() { ! front "$1/metrics" > /dev/null 2>&1; }
+statistics() { curl -sS "http://${NETWORK}10:18404/${1:-}"; }
+servers_in_use() { statistics ";csv" | awk -F, '$1 == "nodes" && $2 !~ /:alive|BACKEND/ && $18 ~ /^UP/ {print $2}' | xargs; }
+expect_servers() { [ -z "$balancers" ] || eventually says "^$1\$" servers_in_use; }
+
+through() { # URL COMMAND...
+  STEMECTL_CLIENT_FILE= "${@:2}" --url "$1" --ca machines/lb/ca.pem --api-key "$(secret writer-key.txt)"
+}
+write_through() { through "$1" write_claim; }
+
+# start_writer writes through HAProxy until stop_writer, with the SDK's default retries.
+start_writer() { # NAME
+  [ -n "$balancers" ] || return 0
+  written_subject="Meanwhile $1"
+  rm -f writer-stop writer-errors
+  : > written
+  (
+    for ((value = 1; ; value++)); do
+      if through "$haproxy_url" claim "$written_subject" $value > /dev/null 2> writer-output; then
+        echo $value >> written
+      else
+        cat writer-output >> writer-errors
+      fi
+      for _ in 1 2 3 4 5 6; do
+        [ ! -e writer-stop ] || exit 0
+        sleep 0.05
+      done
+    done
+  ) &
+  writer=$!
+}
+
+# stop_writer checks that every write has succeeded and is there, unless the whole cluster was stopped on purpose.
+stop_writer() { # SECTION
+  [ -n "$balancers" ] || return 0
+  touch writer-stop
+  wait "$writer"
+  case $1 in restore | taking_over | keeping_the_old_cluster_from_returning) return ;; esac
+  [ ! -e writer-errors ] || fail "writes through HAProxy failed: $(cat writer-errors)"
+  expect "the claims that were written through HAProxy" "$(values "$written_subject")" "$(sort written)"
+  echo "$(wc -l < written) writes through HAProxy meanwhile"
+}
+
+test_balancers() {
+  [ -n "$balancers" ] || return 0
+  ssh lb 'cp ca.pem etc/ssl/stemedb-ca.pem && reload_balancers' # which has not signed the nodes' certificates
   for url in $balancers; do says '^50[23]$' status_of "$url/livez" || fail "$url trusts nodes of another authority"; done
-  stop_balancers
+  update_balancer
+  expect_servers "db1 db2 db3"
 
-  start_balancers ~/machines/lb/etc/ssl/stemedb-ca.pem
   awk 'BEGIN { print "well,remark"; for (i = 0; i < 2500; i++) printf "well %d,%4200d\n", i, i }' > large.csv
   for url in $balancers; do
     curl -svN --cacert machines/lb/ca.pem -H "X-API-Key: $(admin_key)" "$url/v1/watch?subject=Ledger" > events 2> headers &
@@ -76,7 +127,6 @@ test_balancers_without_a_node() {
     write_through "$url"
   done
   test_balancers_without_a_majority
-  stop_balancers
 }
 
 # db3 is lost already, so db1 is left alone.
@@ -84,7 +134,7 @@ test_balancers_without_a_majority() {
   local url key="X-API-Key: $(admin_key)"
   ssh db2 stop_node KILL 137
   eventually says not_ready curl -sS --cacert cluster/ca.pem "https://${NETWORK}1:18180/readyz"
-  eventually says '^nodes,db1,.*,\(NOLB\|DOWN\),' curl -sS "http://${NETWORK}10:18404/;csv"
+  eventually says '^nodes,db1,.*,\(NOLB\|DOWN\),' statistics ";csv"
   for url in $balancers; do
     for _ in 1 2 3; do
       expect "a default read at $url" "$(status_of -H "$key" "$url/v1/query?subject=Ledger")" 503

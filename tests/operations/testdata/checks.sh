@@ -5,14 +5,17 @@ members="1 2 3" # the last numbers of their addresses
 begin() {
   echo "=== $1 (${SECONDS}s)"
   if declare -F "before_$1" > /dev/null; then "before_$1"; fi
+  [ "$1" = load_balancers ] || start_writer "$1"
 }
 
-# After every section the cluster takes writes, and each node has all that were acknowledged.
+# After every section the cluster takes writes, also through both load balancers, and each node has all that were acknowledged.
 end() { # SECTION STATUS
   expect "the status of $1" "$2" 0
+  [ "$1" = load_balancers ] || stop_writer "$1"
   "after_$1"
   unset -f "after_$1"
-  write_claim
+  [ -n "$balancers" ] || write_claim
+  for url in $balancers; do write_through "$url"; done
   for i in $members; do
     expect "the claims on $NETWORK$i" "$(values Ledger --url "https://$NETWORK$i:18180")" "$(sort acknowledged)"
   done
@@ -80,27 +83,36 @@ after_first_start() {
 before_connecting() { unset STEMECTL_CLIENT_FILE; }
 after_connecting() { STEMEDB_API_KEY=$(secret app-key.txt) write_claim; }
 
-before_load_balancers() { ssh lb mkdir -p etc/ssl; }
+before_load_balancers() { install_balancers; }
 after_load_balancers() { test_balancers; }
 
 after_adding_nodes() {
   expect voters "$(voters)" "db1 db2 db3 db4 db5"
+  expect_servers "db1 db2 db3 db4 db5"
   expect "later files with the admin key" "$(holders "$(admin_key)" machines/db[45]/etc cluster/*.bundle)" ""
 }
 
 before_removing_nodes() { stemectl cluster transfer db5; }
-after_removing_nodes() { expect voters "$(voters)" "db1 db2 db3"; }
+after_removing_nodes() {
+  expect voters "$(voters)" "db1 db2 db3"
+  expect "files that name a removed node" "$(holders "${NETWORK}5:" machines/lb/etc)" ""
+}
 
 before_a_machine_is_lost() {
+  start_writer "the loss"
   ssh db3 stop_node KILL 137
   rm -r machines/db3
   write_claim
+  stop_writer "the loss"
   test_balancers_without_a_node
   local cause="cannot reach the node at ${NETWORK}3:18182: connect: connection refused"
   eventually says "gave up waiting.*$cause" stemectl cluster wait --timeout 1s --url "https://${NETWORK}1:18180"
   eventually says "peers .*$cause" stemectl doctor
 }
-after_a_machine_is_lost() { expect voters "$(voters)" "db1 db2 db3"; }
+after_a_machine_is_lost() {
+  expect voters "$(voters)" "db1 db2 db3"
+  expect_servers "db1 db2 db3"
+}
 
 after_backups() { cp acknowledged backed-up; }
 
@@ -131,6 +143,7 @@ after_the_authority_and_the_gossip_key() {
   stemectl cluster wait
   refused "unknown authority" stemectl --ca old-ca.pem ready
   for node in $nodes; do cmp cluster/ca.pem "machines/$node/etc/stemedb/ca.pem"; done
+  cmp cluster/ca.pem machines/lb/etc/ssl/stemedb-ca.pem
   expect "files with the old gossip key" "$(holders "$old_gossip_key" machines/db[123]/etc cluster)" ""
   expect "nodes with an admin key" "$(compgen -G 'machines/db[123]/etc/stemedb/root.key' || true)" ""
   expect "the operator's own setting" "$(grep -c ^STEMEDB_BACKUP_KEEP=3 machines/db1/etc/stemedb/settings.env)" 1
@@ -201,7 +214,8 @@ after_taking_over() {
   [ "$(cluster_id)" != "$old_cluster" ]
   expect voters "$(voters)" standby
   stemectl table after.csv --verdicts
-  cmp before.csv after.csv
+  cmp before.csv <(grep -v "Meanwhile taking_over" after.csv)
+  expect_servers standby
   expect "the write that did not reach the standby" "$(values Late)" ""
 }
 

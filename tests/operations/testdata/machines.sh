@@ -49,6 +49,7 @@ systemctl() {
       fi
       start_node
       ;;
+    "reload-or-restart haproxy") reload_balancers ;;
     *) fail "no stand-in for systemctl $*" ;;
   esac
 }
