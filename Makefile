@@ -171,7 +171,7 @@ build-race: ## Compile for test-race ahead of time
 test-cluster: ## Run the whole-cluster tests alone
 	$(GO) test -count=1 -timeout 20m -parallel 3 $(CLUSTER)
 
-test-docker: image ## docker-compose.yml with images made here: ingest, ask, every fault of every node, upgrades; needs a Docker engine
+test-docker: image ## docker-compose.yml with images made here: ingest, ask, faults of nodes and links, upgrades; needs a Docker engine
 	STEMEDB_IMAGE=$(IMAGE) scripts/test-docker.sh
 
 test-kubernetes: ## Follow docs/operate/kubernetes.md on a Kubernetes of its own, with a writer; needs root, Debian 12 and micromamba

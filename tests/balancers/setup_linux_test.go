@@ -13,7 +13,6 @@ import (
 	"net/http"
 	"net/http/httptest"
 	"os"
-	"os/exec"
 	"path/filepath"
 	"regexp"
 	"slices"
@@ -23,6 +22,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/internal/certs"
+	"github.com/stemedb/stemedb/tests/testkit/debian"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
@@ -157,12 +157,11 @@ func must(t *testing.T, err error) {
 func startBalancer(t *testing.T, file string, changes []change) *balancer {
 	t.Helper()
 	program := filepath.Dir(file)
-	programRoot, err := filepath.Abs(filepath.Join(root, ".cache/debian", program, "root"))
-	must(t, err)
-	_, err = os.Stat(programRoot + "/../.complete")
+	process, err := debian.Command(t.Context(), root, program)
 	if err != nil && os.Getenv("CI") == "" {
-		t.Skip("run scripts/debian-programs.sh first")
+		t.Skip(err)
 	}
+	must(t, err)
 	dir, err := os.MkdirTemp("", "lb") //nolint:usetesting // the path of a socket must be short
 	must(t, err)
 	t.Cleanup(func() { os.RemoveAll(dir) })
@@ -182,9 +181,7 @@ func startBalancer(t *testing.T, file string, changes []change) *balancer {
 		config = "daemon off; master_process off; pid pid; error_log stderr; events { worker_connections 2048; } http { access_log off;\n" + config + "}"
 	}
 	must(t, os.WriteFile(dir+"/config", []byte(config), 0o600))
-	libraries := programRoot + "/lib/x86_64-linux-gnu:" + programRoot + "/usr/lib/x86_64-linux-gnu"
-	args = append([]string{"--library-path", libraries, programRoot + "/usr/sbin/" + program}, args...)
-	process := exec.CommandContext(t.Context(), programRoot+"/lib64/ld-linux-x86-64.so.2", args...)
+	process.Args = append(process.Args, args...)
 	process.Stderr = t.Output()
 	must(t, process.Start())
 	t.Cleanup(func() { _ = process.Wait() })
@@ -255,6 +252,7 @@ func (b *balancer) adapt(config string, ofTheTest []change) string {
 		{`(?m)^ +(user|group) .*`, ""},
 		{`(?m)^resolvers names\n( .*\n)+| resolvers names`, ""},
 		{`(timeout connect|proxy_connect_timeout) \w+`, "$1 60s"},
+		{` inter 5s`, " inter 2s"}, // only to wait less
 		{`fail_timeout=\w+`, "fail_timeout=1h"},
 	}
 	for i, n := range b.nodes {

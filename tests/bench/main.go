@@ -15,6 +15,7 @@ import (
 
 	"github.com/stemedb/stemedb/internal/cli"
 	"github.com/stemedb/stemedb/tests/bench/backupdrill"
+	"github.com/stemedb/stemedb/tests/bench/balancerbench"
 	"github.com/stemedb/stemedb/tests/bench/catchupbench"
 	"github.com/stemedb/stemedb/tests/bench/clusterbench"
 	"github.com/stemedb/stemedb/tests/bench/datasets"
@@ -49,6 +50,7 @@ var benchmarks = []benchmark{
 	{"lens", "[FOLDER…]", "how often each lens finds the known answer", lensbench.Command},
 	{"backup-drill", "", "backups under load, and a restore as a new cluster", backupdrill.Command},
 	{"catch-up", "", "how a follower catches up over a slow link, by the log and by a snapshot", catchupbench.Command},
+	{"balancer", "", "overloaded nodes with and without HAProxy", balancerbench.Command},
 	{"write-gap", "", "the longest time without an acknowledged write, on a cluster that is running", writegap.Command},
 	{"data", "[SET…]", "no benchmark: it fetches the public data that some of them need", datasets.Command},
 }

@@ -21,6 +21,7 @@ func TestCommandLinesThatMeasureNothing(t *testing.T) {
 		"cluster -only all":       {2, "-only all"},
 		"catch-up -by post":       {2, "give log, snapshot or both"},
 		"catch-up -mbit 0":        {2, "-mbit at least"},
+		"balancer -cpus 0":        {2, "-cpus at least"},
 		"data":                    {2, "-into"},
 		"data airport":            {2, "not one of the sets airports,"},
 		"table":                   {2, "-data"},
