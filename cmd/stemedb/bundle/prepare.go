@@ -252,7 +252,9 @@ func (f *folder) write(bundles []*Bundle, before *folder) error {
 	})
 	f.client.URLs = append(urls, added...)
 	files := map[string][]byte{clientFile: f.client.Bytes(), certs.CAFile: f.client.Authorities}
-	maps.Copy(files, balancerFiles(f.Nodes))
+	if f.Kubernetes == nil { // pods are behind a Service
+		maps.Copy(files, balancerFiles(f.Nodes))
+	}
 	for _, b := range bundles {
 		files[b.name()+".bundle"] = encode(b)
 	}
