@@ -24,7 +24,7 @@ func (d *Diagnosis) scaledAway(c *v1.Cluster) {
 	for _, m := range c.Members {
 		number, isPod := podNumber(m)
 		if isPod && m.Suffrage == "voter" && number > lastRunning {
-			d.add("scaling", m.Node, Fail, "unless it is only restarting, run `stemectl cluster remove "+m.Node+"` and delete its volume: docs/runbooks/voters-gone.md",
+			d.add("scaling", m.Node, Fail, "if the StatefulSet was scaled down, run `stemectl cluster remove "+m.Node+"` and delete its volume: docs/runbooks/voters-gone.md",
 				"this pod seems to have been scaled away, but it is still a voter, so an eviction that Kubernetes permits may stop writes")
 		}
 	}

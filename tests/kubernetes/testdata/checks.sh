@@ -129,7 +129,6 @@ after_first_start() {
 }
 
 after_connect() {
-  unset STEMEDB_API_KEY
   use_key app-key.txt
   start_writer "$(url api)"
   for service in api all; do
@@ -163,6 +162,10 @@ before_if_pods_were_scaled_away() {
   kubectl wait --for delete pod/stemedb-3 pod/stemedb-4 --timeout 5m
   for pod in stemedb-3 stemedb-4; do eventually says "^fail  *scaling  *$pod " complaints; done
   if stemectl doctor > /dev/null; then fail "doctor succeeds"; fi
+  # These are the figures on which the alert fires: more voters than answer, and than Prometheus has targets.
+  eventually says '^stemedb_cluster_voters_alive 3$' ask "$(url api)/metrics"
+  says '^stemedb_cluster_voters 5$' ask "$(url api)/metrics"
+  expect "the targets" "$(kubectl get endpointslices -l kubernetes.io/service-name=stemedb -o 'jsonpath={..targetRef.name}' | wc -w)" 3
 }
 after_if_pods_were_scaled_away() {
   pod_count=3
