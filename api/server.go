@@ -67,6 +67,8 @@ type Server struct {
 	limits    *limits.Limits
 
 	connections *connections
+	// spendingLink is held while the use of a link that only this node accepts is recorded.
+	spendingLink sync.Mutex
 
 	draining context.Context // ends when an http.Server of HTTPServer shuts down, and with it the watches
 	drain    context.CancelFunc

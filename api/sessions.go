@@ -27,8 +27,15 @@ var errUnconfirmedSigner = fmt.Errorf("%w: this node does not know the node that
 // SignIn returns the token of a new session for the holder of a secret. It writes nothing,
 // so it needs no leader. Its errors are those of auth.Keyring.SignIn, or a *limits.Refusal.
 func (s *Server) SignIn(ctx context.Context, secret string, lifetime time.Duration) (token string, err error) {
-	var session *auth.Session
-	var key *assertion.APIKey
+	session, key, err := s.sessionOf(ctx, secret, lifetime)
+	if err != nil {
+		return "", err
+	}
+	return s.issue(ctx, session, key)
+}
+
+// sessionOf makes a new session for the holder of a secret, and returns their API key with it.
+func (s *Server) sessionOf(ctx context.Context, secret string, lifetime time.Duration) (session *auth.Session, key *assertion.APIKey, err error) {
 	err = s.askKeys(ctx, auth.IDOf(secret), func(ring *auth.Keyring) (err error) {
 		if key, err = ring.Identify(secret, s.now()); err != nil {
 			return err
@@ -36,10 +43,7 @@ func (s *Server) SignIn(ctx context.Context, secret string, lifetime time.Durati
 		session, err = ring.SignIn(secret, s.now(), s.now()+uint64(lifetime.Seconds()))
 		return err
 	})
-	if err != nil {
-		return "", err
-	}
-	return s.issue(ctx, session, key)
+	return session, key, err
 }
 
 // UseCompany says under which settings people sign in with a company account. It must be called
@@ -89,15 +93,20 @@ func (s *Server) SignInPerson(ctx context.Context, person auth.Person) (token st
 
 // issue charges a sign-in to the key that its session acts as, and signs the session.
 func (s *Server) issue(ctx context.Context, session *auth.Session, key *assertion.APIKey) (token string, err error) {
-	s.noteUse(key)
-	if err := s.admitSignIn(ctx, key); err != nil {
-		return "", err
-	}
-	store, err := s.store()
+	store, err := s.admitSession(ctx, key)
 	if err != nil {
 		return "", err
 	}
 	return session.Token(store.Cluster(ctx).ClusterID, store.Sign)
+}
+
+// admitSession charges a sign-in to a key, and returns the Store that signs its session.
+func (s *Server) admitSession(ctx context.Context, key *assertion.APIKey) (Store, error) {
+	s.noteUse(key)
+	if err := s.admitSignIn(ctx, key); err != nil {
+		return nil, err
+	}
+	return s.store()
 }
 
 // OpenSession returns the API key that a token stands for, and the API as that session may
@@ -148,30 +157,37 @@ func (s *Server) SignOut(ctx context.Context, token string) error {
 	return nil
 }
 
-// verifyToken returns the session in a token that a member of the cluster has signed. If there
-// is a leader, this node first catches up with it, so that a sign-in, a sign-out or a change
-// of the key that another node has just answered counts here too.
+// verifyToken returns the session in a token that a member of the cluster has signed.
 func (s *Server) verifyToken(ctx context.Context, store Store, token string) (*auth.Session, error) {
+	if _, err := s.accessState(ctx); err != nil { // a node that is still recovering cannot tell
+		return nil, err
+	}
+	session, signer, err := auth.ReadToken(token, store.Cluster(ctx).ClusterID)
+	if err != nil {
+		return nil, err
+	}
+	return session, s.verifySigner(ctx, store, session, signer)
+}
+
+// verifySigner checks that a member of the cluster has signed a session. If there is a leader, this
+// node first catches up with it, so that a sign-in, a sign-out or a change of the key that another
+// node has just answered counts here too.
+func (s *Server) verifySigner(ctx context.Context, store Store, session *auth.Session, signer assertion.AgentID) error {
 	state, err := s.accessState(ctx)
 	if err != nil {
-		return nil, err
-	}
-	status := store.Cluster(ctx)
-	session, signer, err := auth.ReadToken(token, status.ClusterID)
-	if err != nil {
-		return nil, err
+		return err
 	}
 	caughtUp := false
-	if status.Leader != "" {
+	if store.Cluster(ctx).Leader != "" {
 		if caughtUp, err = s.catchUp(ctx, session.Identity, state.ring.Revision(session.Identity)); err != nil {
-			return nil, err
+			return err
 		}
 	}
 	err = s.checkSigner(ctx, store, signer)
 	if errors.Is(err, errUnknownSigner) && !caughtUp {
-		return nil, errUnconfirmedSigner
+		return errUnconfirmedSigner
 	}
-	return session, err
+	return err
 }
 
 // checkSigner accepts the newest key of each member. The log also lists the keys of nodes that

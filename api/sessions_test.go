@@ -168,3 +168,71 @@ func TestSignInsAreLimited(t *testing.T) {
 		}
 	}
 }
+
+func TestALinkIsTradedForASessionOnce(t *testing.T) {
+	f := guarded(t)
+	f.raiseFormat(assertion.SignOutFormat)
+	made := f.newKey(v1.KeyRequest{Name: "Ada", Role: assertion.RoleReadOnly, SubjectPrefix: "sales/"})
+	newLink := func() string {
+		link, err := f.server.MakeLink(t.Context(), made.Secret)
+		if err != nil {
+			t.Fatal(err)
+		}
+		return link
+	}
+	link, late := newLink(), newLink()
+	if _, _, err := f.server.OpenSession(t.Context(), link); !errors.Is(err, auth.ErrNoSession) {
+		t.Errorf("a link as a cookie: %v", err)
+	}
+	f.now += uint64(auth.LinkLifetime.Seconds()) - 1
+	session, err := f.server.UseLink(t.Context(), link)
+	if err != nil {
+		t.Fatal(err)
+	}
+	if key, _, err := f.server.OpenSession(t.Context(), session); err != nil || key.ID != made.ID || key.SubjectPrefix != "sales/" {
+		t.Errorf("its session acts as %+v, %v", key, err)
+	}
+	f.now++
+	for name, token := range map[string]string{"an expired link": late, "a cookie": session, "nothing": ""} {
+		if _, err := f.server.UseLink(t.Context(), token); !errors.Is(err, auth.ErrSignInRefused) {
+			t.Errorf("%s: %v", name, err)
+		}
+	}
+	link = newLink()
+	if _, err := f.server.UseLink(t.Context(), link); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := f.server.UseLink(t.Context(), link); !errors.Is(err, auth.ErrSignInRefused) {
+		t.Errorf("a second use: %v", err)
+	}
+	link = newLink()
+	read[v1.KeyResponse](t, f.do(http.MethodDelete, "/v1/keys/"+made.ID, "", "X-API-Key: "+rootSecret), http.StatusOK)
+	if _, err := f.server.UseLink(t.Context(), link); !errors.Is(err, auth.ErrRevokedKey) {
+		t.Errorf("the link of a revoked key: %v", err)
+	}
+}
+
+func TestALinkNeedsAMemberThatMayAcceptIt(t *testing.T) {
+	f := guarded(t)
+	f.raiseFormat(assertion.SignOutFormat)
+	status := f.store.Cluster(t.Context())
+	f.record(&assertion.NodeKey{NodeID: status.Members[0].Node, Key: claimtest.Agent("member")})
+	for i, tc := range []struct {
+		signer  string
+		oneNode bool
+		want    error
+	}{{"member", false, nil}, {"member", true, auth.ErrSignInRefused}, {"stranger", false, auth.ErrNoSession}} {
+		link := auth.Link{Until: now + 60, OneNode: tc.oneNode, Session: auth.Session{
+			Ref: assertion.SessionRef{ExpiresAt: now + 60, ID: [16]byte{byte(i)}}, Identity: auth.RootID, Role: assertion.RoleAdmin, KeyRevision: 1,
+		}}
+		token, err := link.Token(status.ClusterID, func(message []byte) (assertion.AgentID, assertion.SignatureBytes) {
+			return claimtest.Agent(tc.signer), assertion.SignatureBytes(ed25519.Sign(claimtest.Key(tc.signer), message))
+		})
+		if err != nil {
+			t.Fatal(err)
+		}
+		if _, err := f.server.UseLink(t.Context(), token); !errors.Is(err, tc.want) {
+			t.Errorf("%+v: %v", tc, err)
+		}
+	}
+}

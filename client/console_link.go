@@ -7,7 +7,7 @@ import (
 	"net/http"
 )
 
-// ConsoleLink returns an address that signs a browser in to the console of one node, as the client's
+// ConsoleLink returns an address that signs a browser in to the console, as the client's
 // API key. It works once, within five minutes, and does not hold the key.
 func (c *Client) ConsoleLink(ctx context.Context) (string, error) {
 	var answer opened

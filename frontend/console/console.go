@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/doctor"
 	"github.com/stemedb/stemedb/frontend/openid"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/bodies"
 )
 
 // API is the node's HTTP API, with what the console needs to sign people in.
@@ -24,6 +25,9 @@ type API interface {
 	SignIn(ctx context.Context, secret string, lifetime time.Duration) (token string, err error)
 	// SignInPerson does the same for a person whom the console has identified.
 	SignInPerson(ctx context.Context, person auth.Person) (token string, err error)
+	// MakeLink returns a token that UseLink trades for that of a session, once and on any node.
+	MakeLink(ctx context.Context, secret string) (token string, err error)
+	UseLink(ctx context.Context, token string) (sessionToken string, err error)
 	// OpenSession returns the API key that a token stands for, and the API as that session
 	// may use it.
 	OpenSession(ctx context.Context, token string) (*assertion.APIKey, http.Handler, error)
@@ -38,6 +42,8 @@ type API interface {
 // Config is what a Console needs.
 type Config struct {
 	API API
+	// Bodies is the memory that forms share with the bodies of the API.
+	Bodies *bodies.Budget
 	// AuthEnabled says that the API demands keys, so visitors must sign in.
 	AuthEnabled bool
 	// Private says that this is the private node of a folder, which is part of no cluster.
@@ -61,7 +67,6 @@ type Console struct {
 	uploads   chan struct{} // a slot for each file that is being read
 
 	loadingExample sync.Mutex
-	links          links
 }
 
 const contentSecurityPolicy = "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; " +

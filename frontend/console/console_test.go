@@ -5,7 +5,6 @@ import (
 	"path"
 	"strings"
 	"testing"
-	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -76,24 +75,6 @@ func TestDigitsAreGroupedFromFiveOn(t *testing.T) {
 	}
 	if code := (v1.AnswerValue{Value: assertion.Text("90210"), Text: "90210"}); valueText(code) != "90210" {
 		t.Errorf("a text of digits is shown as %q", valueText(code))
-	}
-}
-
-func TestALinkWorksOnceAndNotForLong(t *testing.T) {
-	var all links
-	now := time.Now()
-	oldest, late, good := all.add("a", now), all.add("b", now), all.add("c", now)
-	for range maxLinks - 2 {
-		all.add("d", now)
-	}
-	for i, c := range []struct {
-		token string
-		after time.Duration
-		valid bool
-	}{{oldest, 0, false}, {"", 0, false}, {late, linkLifetime, false}, {good, linkLifetime - 1, true}, {good, 0, false}} {
-		if session, valid := all.take(c.token, now.Add(c.after)); valid != c.valid || valid && session != "c" {
-			t.Errorf("attempt %d: %q, %t", i, session, valid)
-		}
 	}
 }
 

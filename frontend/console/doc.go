@@ -5,8 +5,8 @@
 // visitor's session, so it cannot show or change anything that the visitor's API key could not.
 // It can change memories as an administrator even where the node has no API keys (page_memory.go).
 // The cluster page also asks the members for their reports, once the API has shown the visitor
-// the cluster. Sessions and the time of the last visit are cookies that any node can read. The only
-// state in a node are the links that wait to sign a browser in (session_link.go).
+// the cluster. Sessions and the time of the last visit are cookies that any node can read, so the
+// console keeps no state in a node.
 //
 // A page is a function from a [visit] to a [page], in a file page_*.go named like its template.
 // console.go lists the routes, actions.go has the plain forms, and script_routes.go the routes

@@ -127,30 +127,38 @@ func (r *Keyring) Resume(s *Session, now uint64) (*assertion.APIKey, error) {
 // for it, that node's signature, and the session. It is valid in one cluster only. A backup
 // holds no private key of a node, so it does not help to make a token.
 func (s *Session) Token(clusterID string, sign func([]byte) (assertion.AgentID, assertion.SignatureBytes)) (string, error) {
-	payload, err := cbor.Marshal(s)
-	if err != nil {
-		return "", fmt.Errorf("encode a session: %w", err)
-	}
-	signer, signature := sign(sessionMessage(clusterID, payload))
-	return base64.RawURLEncoding.EncodeToString(slices.Concat(signer[:], signature[:], payload)), nil
+	return signToken(sessionContext, clusterID, s, sign)
 }
 
 // ReadToken returns the session in a token and the key that has signed it, or ErrNoSession.
 // Anybody can sign a token, so the caller must check that the signer is a node of the cluster.
-func ReadToken(token, clusterID string) (_ *Session, signer assertion.AgentID, _ error) {
+func ReadToken(token, clusterID string) (*Session, assertion.AgentID, error) {
+	return readToken[Session](sessionContext, clusterID, token)
+}
+
+func signToken(purpose, clusterID string, content any, sign func([]byte) (assertion.AgentID, assertion.SignatureBytes)) (string, error) {
+	payload, err := cbor.Marshal(content)
+	if err != nil {
+		return "", fmt.Errorf("encode a session: %w", err)
+	}
+	signer, signature := sign(tokenMessage(purpose, clusterID, payload))
+	return base64.RawURLEncoding.EncodeToString(slices.Concat(signer[:], signature[:], payload)), nil
+}
+
+func readToken[Content any](purpose, clusterID, token string) (_ *Content, signer assertion.AgentID, _ error) {
 	const head = ed25519.PublicKeySize + ed25519.SignatureSize
 	raw, err := base64.RawURLEncoding.Strict().DecodeString(token)
 	if err != nil || len(raw) < head {
 		return nil, signer, ErrNoSession
 	}
 	signer = assertion.AgentID(raw)
-	signature, payload, s := raw[len(signer):head], raw[head:], new(Session)
-	if !ed25519.Verify(signer[:], sessionMessage(clusterID, payload), signature) || cbor.Unmarshal(payload, s) != nil {
+	signature, payload, content := raw[len(signer):head], raw[head:], new(Content)
+	if !ed25519.Verify(signer[:], tokenMessage(purpose, clusterID, payload), signature) || cbor.Unmarshal(payload, content) != nil {
 		return nil, signer, ErrNoSession
 	}
-	return s, signer, nil
+	return content, signer, nil
 }
 
-func sessionMessage(clusterID string, payload []byte) []byte {
-	return append([]byte(sessionContext+"\x00"+clusterID+"\x00"), payload...)
+func tokenMessage(purpose, clusterID string, payload []byte) []byte {
+	return append([]byte(purpose+"\x00"+clusterID+"\x00"), payload...)
 }
