@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/flushretry"
+	"github.com/stemedb/stemedb/internal/openfiles"
 	"github.com/stemedb/stemedb/internal/pace"
 )
 
@@ -155,8 +156,9 @@ func Open(dir string, o Options) (*DB, error) {
 
 func (d *DB) pebbleOptions() *pebble.Options {
 	po := &pebble.Options{
-		FS:    d.files,
-		Cache: d.cache,
+		FS:           d.files,
+		Cache:        d.cache,
+		MaxOpenFiles: openfiles.OfProcess().Index,
 		// The raft log is the write-ahead log. What a crash takes from the
 		// memtable is applied again from there.
 		DisableWAL:                  true,

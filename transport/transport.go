@@ -12,6 +12,7 @@ import (
 	"sync/atomic"
 	"time"
 
+	"github.com/stemedb/stemedb/internal/openfiles"
 	"github.com/stemedb/stemedb/internal/timing"
 )
 
@@ -36,6 +37,8 @@ type Transport struct {
 	deaf     bool
 	conns    map[net.Conn]struct{} // open connections, accepted and dialled
 	accepted int
+	// mostAccepted bounds accepted, and never changes.
+	mostAccepted int
 }
 
 // Listen opens the port and accepts connections. raft's are queued until
@@ -51,7 +54,7 @@ func Listen(c Config) (*Transport, error) {
 	}
 	t := &Transport{
 		cfg: c, log: c.Logger.With("component", "transport"), codec: codec, addr: c.Addr,
-		conns: map[net.Conn]struct{}{},
+		conns: map[net.Conn]struct{}{}, mostAccepted: openfiles.OfProcess().Peers,
 	}
 	if !c.Alone {
 		if t.listener, err = net.Listen("tcp", c.Addr); err != nil {
@@ -184,11 +187,11 @@ func (t *Transport) untrack(conn net.Conn) {
 	delete(t.conns, conn)
 }
 
-// admit counts an accepted connection, up to maxConnections.
+// admit counts an accepted connection, up to the share of open files that this port has.
 func (t *Transport) admit() bool {
 	t.mu.Lock()
 	defer t.mu.Unlock()
-	if t.accepted >= maxConnections {
+	if t.accepted >= t.mostAccepted {
 		return false
 	}
 	t.accepted++
@@ -229,7 +232,7 @@ func (t *Transport) accept(raw net.Conn) {
 	keepAlive(raw)
 	conn := &ownedConn{Conn: raw, released: func(c *ownedConn) { t.untrack(c); t.dismiss() }}
 	if !t.admit() {
-		t.log.Warn("a connection was refused: too many are open", "remote", raw.RemoteAddr().String(), "limit", maxConnections)
+		t.log.Warn("a connection was refused: too many are open", "remote", raw.RemoteAddr().String(), "limit", t.mostAccepted)
 		_ = raw.SetWriteDeadline(time.Now().Add(time.Millisecond))
 		_, _ = raw.Write(preface(answerFull, protocolVersion))
 		_ = raw.Close()

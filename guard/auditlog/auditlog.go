@@ -13,6 +13,7 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 
 	"github.com/stemedb/stemedb/internal/flushretry"
+	"github.com/stemedb/stemedb/internal/openfiles"
 	"github.com/stemedb/stemedb/internal/ownfiles/ownfs"
 )
 
@@ -115,6 +116,7 @@ func Open(dir string, o Options) (*Log, error) {
 func (l *Log) openFiles(dir string) (*pebble.DB, error) {
 	options := &pebble.Options{
 		FS: l.fs, MemTableSize: 4 << 20, CacheSize: 4 << 20, FormatMajorVersion: pebble.FormatValueSeparation, Logger: quiet{},
+		MaxOpenFiles: openfiles.OfProcess().Audit,
 	}
 	flushretry.Install(options)
 	return pebble.Open(dir, options)

@@ -178,6 +178,9 @@ func failure(op *operation, err error) error {
 		}
 		err = errors.New(strings.Join(parts, ": "))
 	}
+	if strings.Contains(err.Error(), syscall.EMFILE.Error()) { // the text of ENFILE begins alike
+		return fmt.Errorf("%s fails: %w; the cause is the limit on open files and not the disk, so raise that limit", op.what, err)
+	}
 	return fmt.Errorf("%s fails: %w", op.what, err)
 }
 

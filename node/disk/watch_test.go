@@ -263,6 +263,13 @@ func TestTheFailureOfAProbeNamesNoPath(t *testing.T) {
 	}
 }
 
+func TestTooManyOpenFilesAreNotBlamedOnTheDisk(t *testing.T) {
+	f := newFakeDisk(5*time.Second, 0)
+	f.probeErr = &fs.PathError{Op: "open", Path: "disk-probe.new", Err: syscall.EMFILE}
+	f.probeOnce()
+	f.must(t, "the limit on open files and not the disk", 1)
+}
+
 func TestTheProbeOfAFolderLeavesOneFile(t *testing.T) {
 	dir := t.TempDir()
 	for _, bytes := range []int{ProvingBytes, probeBytes} {

@@ -8,6 +8,8 @@ import (
 	"time"
 
 	"github.com/hashicorp/memberlist"
+
+	"github.com/stemedb/stemedb/internal/openfiles"
 )
 
 const (
@@ -24,6 +26,7 @@ type streams struct {
 	*memberlist.NetTransport
 
 	accepted chan net.Conn
+	open     chan struct{}   // holds one for each accepted connection that is open
 	ctx      context.Context // its end closes all connections
 	cancel   context.CancelFunc
 	stopped  chan struct{}
@@ -42,6 +45,7 @@ func listenForStreams(ctx context.Context, host string, port int, logger *log.Lo
 		return nil, err
 	}
 	s := &streams{NetTransport: network, accepted: make(chan net.Conn), stopped: make(chan struct{})}
+	s.open = make(chan struct{}, openfiles.OfProcess().Gossip)
 	s.ctx, s.cancel = context.WithCancel(ctx)
 	s.passing.Go(s.passOn)
 	return s, nil
@@ -52,13 +56,26 @@ func (s *streams) passOn() {
 	for {
 		select {
 		case conn := <-s.NetTransport.StreamCh():
-			select {
-			case s.accepted <- newStream(s.ctx, conn):
-			case <-s.ctx.Done():
-			}
+			s.pass(conn)
 		case <-s.stopped:
 			return
 		}
+	}
+}
+
+// pass closes a connection if this port's share of open files is used up. The other side tries again.
+func (s *streams) pass(conn net.Conn) {
+	select {
+	case s.open <- struct{}{}:
+	default:
+		_ = conn.Close()
+		return
+	}
+	counted := newStream(s.ctx, conn)
+	counted.closed = sync.OnceFunc(func() { <-s.open })
+	select {
+	case s.accepted <- counted:
+	case <-s.ctx.Done():
 	}
 }
 
@@ -91,10 +108,11 @@ type stream struct {
 
 	deadline time.Time
 	release  func() bool
+	closed   func()
 }
 
 func newStream(ctx context.Context, conn net.Conn) *stream {
-	return &stream{Conn: conn, release: context.AfterFunc(ctx, func() { _ = conn.Close() })}
+	return &stream{Conn: conn, closed: func() {}, release: context.AfterFunc(ctx, func() { _ = conn.Close() })}
 }
 
 // SetDeadline implements net.Conn.
@@ -125,5 +143,6 @@ func (s *stream) Write(p []byte) (int, error) {
 // Close implements net.Conn.
 func (s *stream) Close() error {
 	s.release()
+	s.closed()
 	return s.Conn.Close()
 }

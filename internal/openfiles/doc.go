@@ -1,0 +1,16 @@
+// Package openfiles divides the process's limit on open files among the parts of a node.
+//
+// Connections are files too. Without a division, clients that only keep connections open would use
+// up the limit, and the node could no longer write its log or its index.
+//
+// # Invariants
+//
+//   - For a limit of 256 or more, the shares together leave at least an eighth of it, for the log,
+//     snapshots, search and the connections that the node opens itself.
+//   - No share is larger than what its part uses when there is no limit.
+//
+// # What it must never do
+//
+// Count files or change the limit. Each part keeps to its share, and Go has raised the soft limit
+// to the hard one before the program starts.
+package openfiles
