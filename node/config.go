@@ -99,7 +99,7 @@ type Config struct {
 
 	// TLS, if set, secures raft and node-to-node RPC in both directions
 	// (mutual TLS; see transport.MutualTLS).
-	TLS *tls.Config
+	TLS func() *tls.Config
 	// GossipKey, if set, encrypts gossip: 16, 24 or 32 bytes (AES).
 	GossipKey []byte
 	// GossipSecondaryKeys only decrypt, which lets GossipKey change node by node.

@@ -64,7 +64,7 @@ func (t *Transport) greet(conn *ownedConn) (kind byte, stream net.Conn, err erro
 		t.refuse(conn, preface(answerNeedsTLS, protocolVersion))
 		return 0, nil, errors.New("it speaks plain text and this node demands TLS")
 	case t.cfg.TLS != nil:
-		secured := tls.Server(stream, t.cfg.TLS)
+		secured := tls.Server(stream, t.cfg.TLS())
 		if err := secured.HandshakeContext(t.ctx); err != nil {
 			linger(conn)
 			return 0, nil, fmt.Errorf("TLS handshake: %w", err)

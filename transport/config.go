@@ -34,8 +34,6 @@ const (
 	// maxHandling bounds the handling of a request that names no deadline.
 	maxHandling = time.Minute
 
-	// maxConnections bounds the accepted connections that are open at once.
-	maxConnections = 1024
 	// maxInFlight bounds the calls of one connection that are under way.
 	maxInFlight = 256
 	// maxInFlightBytes bounds the bodies of the requests of one connection that
@@ -59,9 +57,9 @@ type Config struct {
 	// bound port is added, or host:port. Empty means the bound address, which
 	// must then be a specific one.
 	Advertise string
-	// TLS secures every connection in both directions (see MutualTLS). Nil means
-	// plain text.
-	TLS *tls.Config
+	// TLS returns the settings that secure the next connection, in either direction (see
+	// MutualTLS). Nil means plain text.
+	TLS func() *tls.Config
 	// ClusterID names this node's cluster, "" while it has none; nil always says
 	// "". A raft connection of another cluster is refused: a node whose address
 	// once belonged to another cluster must not hear that one's leader.

@@ -99,7 +99,7 @@ func (t *Transport) introduce(ctx context.Context, conn net.Conn, addr string, k
 }
 
 func (t *Transport) secure(ctx context.Context, conn net.Conn, addr string) (*tls.Conn, error) {
-	cfg := t.cfg.TLS.Clone()
+	cfg := t.cfg.TLS().Clone()
 	if cfg.ServerName == "" {
 		host, _, err := net.SplitHostPort(addr)
 		if err != nil {

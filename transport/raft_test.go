@@ -59,7 +59,7 @@ func TestRaftAndCallsShareThePort(t *testing.T) {
 			for i := range 3 {
 				id, cfg := fmt.Sprint("n", i), Config{}
 				if secure {
-					cfg.TLS = authority.config(t, id)
+					cfg.TLS = fixed(authority.config(t, id))
 				}
 				tr := listen(t, cfg, &node{readIndex: echoIndex})
 				r, fsm := startRaft(t, tr, id, tr.RaftTransport(hclog.NewNullLogger(), RaftRules{}), hclog.NewNullLogger())

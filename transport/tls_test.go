@@ -92,7 +92,19 @@ func loadTLS(cert, key, ca string) (*tls.Config, error) {
 	if err != nil {
 		return nil, err
 	}
-	return MutualTLS(pair, ca)
+	mutual, err := NewMutualTLS(pair, ca)
+	if err != nil {
+		return nil, err
+	}
+	return mutual.Config(), nil
+}
+
+// fixed is the setting TLS for a configuration that never changes.
+func fixed(config *tls.Config) func() *tls.Config {
+	if config == nil {
+		return nil
+	}
+	return func() *tls.Config { return config }
 }
 
 func loopback() net.IP { return net.IPv4(127, 0, 0, 1) }
@@ -130,8 +142,8 @@ func TestMutualTLS(t *testing.T) {
 		"the server's name is not there": {elsewhere, ours.config(t, "client"), "127.0.0.1"},
 	} {
 		t.Run(name, func(t *testing.T) {
-			server := listen(t, Config{TLS: test.server}, &node{readIndex: echoIndex})
-			_, err := listen(t, Config{TLS: test.client}, nil).Client().ReadIndex(t.Context(), server.Addr(), ReadIndexRequest{})
+			server := listen(t, Config{TLS: fixed(test.server)}, &node{readIndex: echoIndex})
+			_, err := listen(t, Config{TLS: fixed(test.client)}, nil).Client().ReadIndex(t.Context(), server.Addr(), ReadIndexRequest{})
 			switch {
 			case test.says == "" && err != nil:
 				t.Error(err)
@@ -142,18 +154,60 @@ func TestMutualTLS(t *testing.T) {
 	}
 }
 
+func TestReloadedAuthoritiesCountInBothDirections(t *testing.T) {
+	ours, next := newAuthority(t), newAuthority(t)
+	cert, key, ca := ours.write(t, t.TempDir(), "node", loopback())
+	pair, err := certs.Open(cert, key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	mutual, err := NewMutualTLS(pair, ca)
+	if err != nil {
+		t.Fatal(err)
+	}
+	nextCert, nextKey, both := next.write(t, t.TempDir(), "renewed", loopback())
+	first, _ := os.ReadFile(ca)
+	second, _ := os.ReadFile(both)
+	os.WriteFile(both, append(first, second...), 0o600)
+	renewed, err := loadTLS(nextCert, nextKey, both)
+	if err != nil {
+		t.Fatal(err)
+	}
+	server := listen(t, Config{TLS: mutual.Config}, &node{readIndex: echoIndex})
+	expect := func(when string, works bool) {
+		t.Helper()
+		peer := listen(t, Config{TLS: fixed(renewed)}, &node{readIndex: echoIndex})
+		_, in := peer.Client().ReadIndex(t.Context(), server.Addr(), ReadIndexRequest{})
+		_, out := server.Client().ReadIndex(t.Context(), peer.Addr(), ReadIndexRequest{})
+		if (in == nil) != works || (out == nil) != works {
+			t.Errorf("%s: being called gives %v, and calling %v", when, in, out)
+		}
+	}
+	os.WriteFile(ca, append(first, second...), 0o600)
+	expect("before Reload", false)
+	if err := mutual.Reload(); err != nil {
+		t.Fatal(err)
+	}
+	expect("after Reload", true)
+	os.WriteFile(ca, []byte("torn"), 0o600)
+	if mutual.Reload() == nil {
+		t.Error("a file without a certificate was taken")
+	}
+	expect("after a Reload that failed", true)
+}
+
 func TestTheServerVerifiesTheCallerToo(t *testing.T) {
 	ours, theirs := newAuthority(t), newAuthority(t)
-	server := listen(t, Config{TLS: ours.config(t, "server")}, &node{readIndex: echoIndex})
+	server := listen(t, Config{TLS: fixed(ours.config(t, "server"))}, &node{readIndex: echoIndex})
 	spy := theirs.config(t, "spy")
 	spy.InsecureSkipVerify = true // it takes any server, but shows a foreign certificate
-	_, err := listen(t, Config{TLS: spy}, nil).Client().ReadIndex(t.Context(), server.Addr(), ReadIndexRequest{})
+	_, err := listen(t, Config{TLS: fixed(spy)}, nil).Client().ReadIndex(t.Context(), server.Addr(), ReadIndexRequest{})
 	if !errors.Is(err, ErrProtocol) || !strings.Contains(err.Error(), "certificate") {
 		t.Errorf("a caller of another authority: %v", err)
 	}
 	old := ours.config(t, "old")
 	old.MinVersion, old.MaxVersion = tls.VersionTLS12, tls.VersionTLS12
-	if _, err := listen(t, Config{TLS: old}, nil).Client().ReadIndex(t.Context(), server.Addr(), ReadIndexRequest{}); !errors.Is(err, ErrUnreachable) {
+	if _, err := listen(t, Config{TLS: fixed(old)}, nil).Client().ReadIndex(t.Context(), server.Addr(), ReadIndexRequest{}); !errors.Is(err, ErrUnreachable) {
 		t.Errorf("a caller with TLS 1.2: %v", err)
 	}
 }
@@ -184,7 +238,7 @@ func TestARenewedCertificateIsUsedWithoutARestart(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	server := listen(t, Config{TLS: cfg}, nil)
+	server := listen(t, Config{TLS: fixed(cfg)}, nil)
 	caller := a.config(t, "caller")
 	caller.ServerName = "127.0.0.1"
 	seen := func() string {

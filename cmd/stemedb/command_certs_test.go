@@ -14,6 +14,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"strings"
+	"syscall"
 	"testing"
 	"time"
 
@@ -152,10 +153,11 @@ func TestAClusterWithTheCertificatesOfTheCommand(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	peers, err := transport.MutualTLS(pair, filepath.Join(ca, certs.CAFile))
+	mutual, err := transport.NewMutualTLS(pair, filepath.Join(ca, certs.CAFile))
 	if err != nil {
 		t.Fatal(err)
 	}
+	peers := mutual.Config()
 	peers.ServerName = "127.0.0.1"
 	for _, n := range c.Nodes {
 		for use, address := range map[string]string{"HTTP": n.HTTPAddr, "nodes": n.ClusterAddr} {
@@ -212,6 +214,20 @@ func TestAClusterWithTheCertificatesOfTheCommand(t *testing.T) {
 	if n := strings.Count(c.Log(node)[from:], `"msg":"the certificate has changed and `+told); n > 2 { // one for each use
 		t.Errorf("%d complaints about one file", n)
 	}
+
+	// SIGHUP reads the files again. It ends no node, not even one whose files are broken.
+	for _, n := range c.Nodes {
+		want := "the certificates were read again"
+		if n == node {
+			want = "the previous one stays in use"
+		}
+		if err := n.Signal(syscall.SIGHUP); err != nil {
+			t.Fatal(err)
+		}
+		c.WaitLog(n, 0, want)
+	}
+	write()
+	c.WaitReady(c.Nodes...)
 }
 
 // strangers tries what only nodes may do, without their certificate.
@@ -226,11 +242,11 @@ func strangers(t *testing.T, c *clustertest.Cluster, ca string, roots *x509.Cert
 		if err != nil {
 			t.Fatal(err)
 		}
-		config, err := transport.MutualTLS(pair, filepath.Join(ca, certs.CAFile))
+		mutual, err := transport.NewMutualTLS(pair, filepath.Join(ca, certs.CAFile))
 		if err != nil {
 			t.Fatal(err)
 		}
-		return config
+		return mutual.Config()
 	}
 	bare := &tls.Config{RootCAs: roots}
 	other := foreign(otherCA, "other")
@@ -247,7 +263,11 @@ func strangers(t *testing.T, c *clustertest.Cluster, ca string, roots *x509.Cert
 		"with a certificate of this cluster": {foreign(ca, "spare"), true}, // so that the others fail for the right reason
 	} {
 		for _, n := range c.Nodes {
-			caller, err := transport.Listen(transport.Config{Addr: "127.0.0.1:0", TLS: tc.config, Logger: slog.New(slog.DiscardHandler)})
+			config := transport.Config{Addr: "127.0.0.1:0", Logger: slog.New(slog.DiscardHandler)}
+			if tc.config != nil {
+				config.TLS = func() *tls.Config { return tc.config }
+			}
+			caller, err := transport.Listen(config)
 			if err != nil {
 				t.Fatal(err)
 			}

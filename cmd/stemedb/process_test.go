@@ -59,6 +59,10 @@ func TestASecondSignalDoesNotWait(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.WaitLog(n, 0, `"msg":"stopping"`)
+	if err := n.Signal(syscall.SIGHUP); err != nil { // which is no second signal
+		t.Fatal(err)
+	}
+	c.WaitLog(n, 0, "SIGHUP changes nothing")
 	if !n.Running() {
 		t.Fatal("the node did not wait for the write")
 	}

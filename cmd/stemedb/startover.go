@@ -36,8 +36,10 @@ func (p *process) run(ctx context.Context) error {
 	p.signals = make(chan os.Signal, 2)
 	signal.Notify(p.signals, syscall.SIGINT, syscall.SIGTERM)
 	defer signal.Stop(p.signals)
+	stopReloading := p.reloadOnHangUp()
 	began := time.Now()
 	err := p.serve(ctx)
+	stopReloading()
 	if p.again == nil || p.signalled.Load() {
 		return err
 	}

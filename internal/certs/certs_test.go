@@ -282,6 +282,9 @@ func TestUnchangedFilesAreNotRead(t *testing.T) {
 		if pair.Current() != first || (pair.failure != "") != young {
 			t.Errorf("young %t: read again: %q", young, pair.failure)
 		}
+		if pair.Reload() == nil || pair.Current() != first {
+			t.Errorf("young %t: Reload has not read the broken file, or has lost the good pair", young)
+		}
 	}
 }
 

@@ -73,6 +73,15 @@ func (p *Pair) Current() *tls.Certificate {
 	return p.last
 }
 
+// Reload reads the files even if their sizes and times are unchanged. After an error the last
+// good pair stays in use.
+func (p *Pair) Reload() error {
+	p.mu.Lock()
+	defer p.mu.Unlock()
+	p.seen = [2]stamp{}
+	return p.look()
+}
+
 // Expiry is when the current certificate expires.
 func (p *Pair) Expiry() time.Time { return p.Current().Leaf.NotAfter }
 

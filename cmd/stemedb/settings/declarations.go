@@ -162,7 +162,7 @@ func securitySettings() []Setting {
 		{Name: "tls-key", Kind: Path, set: text(func(s *Server) *string { return &s.TLSKey }),
 			Help: "Private key of tls-cert (PEM)."},
 		{Name: "tls-ca", Kind: Path, set: text(func(s *Server) *string { return &s.TLSCA }),
-			Help: "Authority (PEM) of the nodes' certificates, read only at startup. Any certificate that it signs counts as a node, so never use a public authority."},
+			Help: "Authority (PEM) of the nodes' certificates, read at startup and on SIGHUP. Any certificate that it signs counts as a node, so never use a public authority."},
 		{Name: "gossip-key", Kind: Key, Secret: true, set: text(func(s *Server) *string { return &s.GossipKey }),
 			Help: "Shared key of 16, 24 or 32 bytes that encrypts gossip. To rotate it, list several: the first encrypts, and all decrypt."},
 		{Name: "gossip-key-file", Kind: Path, set: text(func(s *Server) *string { return &s.GossipKeyFile }),
@@ -331,7 +331,7 @@ func limitSettings(d node.Config) []Setting {
 				}
 				return err
 			},
-			Help: "Maximum number of HTTP connections, each of which takes about 50 KiB with TLS. A further one replaces the longest idle one, or is refused."},
+			Help: "Maximum number of HTTP connections, each of which takes about 50 KiB with TLS. A further one replaces the longest idle one, or is refused. A low limit on open files lowers it."},
 		{Name: "shutdown-timeout", Default: "15s", Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.ShutdownTimeout }),
 			Help: "Time limit for handing over leadership and finishing requests, in addition to shutdown-delay."},
 		{Name: "shutdown-delay", Default: "0s", Kind: Duration, set: duration(func(s *Server) *time.Duration { return &s.ShutdownDelay }),

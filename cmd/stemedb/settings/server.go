@@ -45,8 +45,9 @@ type Server struct {
 	HTTPAddr string
 	// HTTPCertificate is what HTTP is served with, nil for plain HTTP.
 	HTTPCertificate *certs.Pair
-	// NodeCertificate is that of Node.TLS, nil without.
+	// NodeCertificate and NodeTLS are what Node.TLS is made of, nil without.
 	NodeCertificate *certs.Pair
+	NodeTLS         *transport.MutualTLS
 	AllowedHosts    []string
 	AllowedOrigins  []string
 	TrustedProxies  []netip.Prefix
@@ -173,7 +174,7 @@ func (s *Server) finish() error {
 	return errors.Join(errs...)
 }
 
-func (s *Server) loadTLS() (_ *tls.Config, err error) {
+func (s *Server) loadTLS() (_ func() *tls.Config, err error) {
 	if s.TLSCert+s.TLSKey+s.TLSCA == "" {
 		return nil, nil
 	}
@@ -183,11 +184,11 @@ func (s *Server) loadTLS() (_ *tls.Config, err error) {
 	if s.NodeCertificate, err = certs.Open(s.TLSCert, s.TLSKey); err != nil {
 		return nil, fmt.Errorf("tls-cert, tls-key: %w", err)
 	}
-	config, err := transport.MutualTLS(s.NodeCertificate, s.TLSCA)
+	s.NodeTLS, err = transport.NewMutualTLS(s.NodeCertificate, s.TLSCA)
 	if err != nil {
 		return nil, fmt.Errorf("tls-ca: %w", err)
 	}
-	return config, nil
+	return s.NodeTLS.Config, nil
 }
 
 func (s *Server) loadHTTPCertificate() (err error) {

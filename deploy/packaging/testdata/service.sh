@@ -64,6 +64,8 @@ sed -i "s/^#STEME/STEME/; s/db1.*/localhost:18180/; s/API_KEY=/&$(cat root.key)/
 systemctl restart stemedb
 set -a && . /etc/stemedb/backup.env && set +a
 eventually stemectl keys list
+systemctl reload stemedb
+eventually says 'certificates were read again' journalctl --no-pager -u stemedb
 
 : The timers take a full backup and a log backup.
 has_run() { [ -n "$(systemctl show --value -p InactiveEnterTimestamp "$1.service")" ]; }
