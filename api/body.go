@@ -11,6 +11,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/bodies"
 	"github.com/stemedb/stemedb/internal/fault"
 )
 
@@ -39,53 +40,91 @@ func mediaType(r *http.Request, accepted ...string) (string, error) {
 		Detail: fmt.Sprintf("the media type %.80q", given), Fix: "send " + strings.Join(accepted, " or ") + " in UTF-8"}
 }
 
-// firstRead is how much memory a body gets before its first byte; a promised
-// length alone must not cost more.
-const firstRead = 64 << 10
+// readRecords reads a batch of records into an empty buffer.
+func readRecords(buffer *bytes.Buffer, c *call) ([]byte, error) {
+	return readBody(buffer, c, bodies.Body{Limit: v1.MaxBatchBytes, Records: true})
+}
 
-// readBody reads the whole body, at most limit bytes.
-func readBody(c *call, limit int64) ([]byte, error) { return readBodyInto(new(bytes.Buffer), c, limit) }
-
-// readBodyInto is readBody with an empty buffer of the caller's.
-func readBodyInto(body *bytes.Buffer, c *call, limit int64) (_ []byte, err error) {
-	r := c.Request()
+// readBody reads the whole body, at most body.Limit bytes. The request holds its part of the budget for
+// bodies until it has been answered.
+func readBody(buffer *bytes.Buffer, c *call, body bodies.Body) (_ []byte, err error) {
+	r, limit := c.Request(), body.Limit
 	if r.ContentLength > limit {
 		return nil, tooLarge(limit)
 	}
-	body.Grow(int(min(max(r.ContentLength, 0), firstRead)) + bytes.MinRead)
-	c.read, err = body.ReadFrom(http.MaxBytesReader(c.Response().Writer, r.Body, limit))
-	var over *http.MaxBytesError
+	body.Reader, body.Length, body.Sender = http.MaxBytesReader(c.Response().Writer, r.Body, limit), r.ContentLength, c
+	c.releaseBody, err = c.server.config.Bodies.Read(r.Context(), buffer, body)
+	c.read = int64(buffer.Len())
+	_, over := errors.AsType[*http.MaxBytesError](err)
+	_, overloaded := errors.AsType[*fault.Error](err)
 	switch {
-	case errors.As(err, &over):
+	case over:
 		return nil, tooLarge(limit)
+	case overloaded:
+		c.unread = true
+		return nil, err
 	case err != nil && r.Context().Err() != nil:
 		return nil, r.Context().Err()
 	case err != nil:
 		return nil, &fault.Error{Code: v1.CodeBodyUnreadable, Detail: "the connection ended or stalled inside the body", Fix: "send the request again"}
 	}
-	return body.Bytes(), nil
+	return buffer.Bytes(), nil
 }
 
 func jsonBody(c *call, limit int64) ([]byte, error) {
 	if _, err := mediaType(c.Request(), v1.MediaJSON); err != nil {
 		return nil, err
 	}
-	return readBody(c, limit)
+	return readBody(new(bytes.Buffer), c, bodies.Body{Limit: limit})
 }
 
 // strictBody reads a JSON body and refuses fields that it does not know.
 func strictBody(c *call, into any) error { return strictBodyWithin(c, assertion.MaxJSONBytes, into) }
 
-// strictBodyWithin is strictBody for JSON of up to most bytes.
-func strictBodyWithin(c *call, most int, into any) error {
+// strictBodyWithin is strictBody for JSON of up to most bytes. Beyond assertion.MaxJSONBytes, every
+// list of the body needs a limit.
+func strictBodyWithin(c *call, most int, into any, lists ...listLimit) error {
 	body, err := jsonBody(c, max(int64(most), v1.MaxAssertBytes))
 	if err != nil {
 		return err
 	}
-	return decodeStrictly(body, most, into)
+	return decodeStrictly(body, most, into, lists...)
 }
 
-func decodeStrictly(body []byte, most int, into any) error {
+// listLimit is the most items that a field may have, and the code of the refusal.
+type listLimit struct {
+	field string
+	most  int
+	code  string
+}
+
+// maxFields is more than any request has.
+const maxFields = 256
+
+// checkLists counts the fields and the lists of a body before they are decoded, because three bytes
+// of JSON can take hundreds once they are.
+func checkLists(body []byte, lists []listLimit) error {
+	fields := 0
+	for name, items := range bodies.Fields(body) {
+		fields++
+		if fields > maxFields {
+			return &fault.Error{Code: assertion.CodeUnknownField, Field: fault.Excerpt(name),
+				Detail: fmt.Sprintf("the body has more than %d fields", maxFields), Fix: "send the fields that /docs lists, with their types"}
+		}
+		for _, list := range lists {
+			if items > list.most && strings.EqualFold(name, list.field) { // as encoding/json matches names
+				return &fault.Error{Code: list.code, Field: list.field,
+					Detail: fmt.Sprintf("%d items, more than %d", items, list.most), Fix: fmt.Sprintf("send at most %d in one request", list.most)}
+			}
+		}
+	}
+	return nil
+}
+
+func decodeStrictly(body []byte, most int, into any, lists ...listLimit) error {
+	if err := checkLists(body, lists); err != nil {
+		return err
+	}
 	if err := assertion.CheckPlainJSONWithin(body, most); err != nil {
 		return err
 	}

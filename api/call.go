@@ -42,6 +42,10 @@ type call struct {
 	after uint64
 	// read is how much of the body was read, -1 before that.
 	read int64
+	// unread says that the request was refused for want of memory, perhaps before all of its body was read.
+	unread bool
+	// releaseBody gives the memory of the body back to the budget. It is nil unless the body was read.
+	releaseBody func()
 	// turns is its share of the processors, if it is a read.
 	turns turns.Read
 
@@ -66,6 +70,16 @@ func (c *call) bounded() context.Context {
 		c.waits, c.end = context.WithTimeout(c.Request().Context(), c.timeout)
 	}
 	return c.waits
+}
+
+// finish gives back what the request has held.
+func (c *call) finish() {
+	if c.end != nil {
+		c.end()
+	}
+	if c.releaseBody != nil {
+		c.releaseBody()
+	}
 }
 
 // patience is how long a read that can stop early may work, so that it still answers in time.

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auditlog"
 	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/ingest"
+	"github.com/stemedb/stemedb/internal/bodies"
 )
 
 // Config is what a Server is made of.
@@ -47,6 +48,8 @@ type Config struct {
 	// MaxConnections bounds the open connections of listeners that went through
 	// Limit. Default 4096.
 	MaxConnections int
+	// Bodies is the memory that large bodies share, also with the front ends. One of the Server's own if nil.
+	Bodies *bodies.Budget
 	// LogLevel is that of Logger, which administrators may change. One that nothing
 	// follows if nil.
 	LogLevel *slog.LevelVar
@@ -86,6 +89,9 @@ func (c Config) withDefaults() (Config, error) {
 	}
 	if c.LastUsed == nil {
 		c.LastUsed = limits.NewLastUsed()
+	}
+	if c.Bodies == nil {
+		c.Bodies = bodies.ForProcess()
 	}
 	if c.Now == nil {
 		c.Now = time.Now

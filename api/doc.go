@@ -6,7 +6,7 @@
 //   - The routes. Each is declared once, next to its parser: who may call it, its parameters,
 //     responses and problems. Both the server and /openapi.json are made from that declaration.
 //     A file route_*.go holds the routes on one topic, and routes.go lists them all.
-//   - Parsing: media types, the limits of bodies, and strict query parameters.
+//   - Parsing: media types, the limits of bodies and their lists, and strict query parameters.
 //   - Access: which API key or console session a request has (authenticate.go, sessions.go), what
 //     that may do (authorize.go), and what the request costs (quotas.go).
 //   - Which reads are heavy, and so have to take turns (heavy_reads.go).

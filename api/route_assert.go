@@ -3,6 +3,7 @@ package api
 import (
 	"bytes"
 	"context"
+	"encoding/json"
 	"errors"
 	"fmt"
 	"net/http"
@@ -94,7 +95,7 @@ func batchLines(c *call, buffer *bytes.Buffer, accepted []string) ([]ingest.Line
 	if err != nil {
 		return nil, err
 	}
-	body, err := readBodyInto(buffer, c, v1.MaxBatchBytes)
+	body, err := readRecords(buffer, c)
 	if err != nil {
 		return nil, err
 	}
@@ -148,7 +149,7 @@ func (s *Server) prepare(c *call) error {
 	if err != nil {
 		return err
 	}
-	body, err := readBody(c, v1.MaxBatchBytes)
+	body, err := readRecords(new(bytes.Buffer), c)
 	switch {
 	case err != nil:
 		return err
@@ -157,7 +158,8 @@ func (s *Server) prepare(c *call) error {
 		if err != nil {
 			return err
 		}
-		return s.ok(c, s.writer.PrepareBatch(lines))
+		s.sendPrepared(c, lines)
+		return nil
 	case len(body) > v1.MaxAssertBytes:
 		return tooLarge(v1.MaxAssertBytes)
 	}
@@ -166,4 +168,33 @@ func (s *Server) prepare(c *call) error {
 		return err
 	}
 	return s.ok(c, prepared)
+}
+
+// sendPrepared answers with a v1.PrepareBatchResponse. It sends the results as it makes them,
+// because together they can be several times as large as the request.
+func (s *Server) sendPrepared(c *call, lines []ingest.Line) {
+	begin(c, v1.MediaJSON)
+	buffer := s.buffer()
+	defer s.release(buffer)
+	encoder := json.NewEncoder(buffer)
+	encoder.SetEscapeHTML(false)
+	buffer.WriteString(`{"results":[`)
+	for i, line := range lines {
+		if i > 0 {
+			buffer.WriteByte(',')
+		}
+		if err := encoder.Encode(s.writer.PrepareLine(line)); err != nil {
+			s.config.Logger.Error("a prepared claim cannot be encoded", "request_id", c.id, "line", line.Number, "error", err)
+			panic(http.ErrAbortHandler) // the status has been sent, so only a broken connection can tell the client
+		}
+		buffer.Truncate(buffer.Len() - len("\n"))
+		if buffer.Len() < maxPooledBuffer/4 {
+			continue
+		}
+		if _, err := buffer.WriteTo(c.Response()); err != nil {
+			return // the client has left
+		}
+	}
+	buffer.WriteString("]}\n")
+	_, _ = buffer.WriteTo(c.Response())
 }

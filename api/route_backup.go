@@ -1,6 +1,7 @@
 package api
 
 import (
+	"bytes"
 	"context"
 	"encoding/binary"
 	"errors"
@@ -160,7 +161,7 @@ func (s *Server) restore(c *call) error {
 	if _, err := mediaType(c.Request(), v1.MediaBinary); err != nil {
 		return err
 	}
-	body, err := readBody(c, v1.MaxBatchBytes)
+	body, err := readRecords(new(bytes.Buffer), c)
 	if err != nil {
 		return err
 	}

@@ -44,7 +44,7 @@ func checkBlocksRoute() route {
 				return err
 			}
 			var request v1.BlockCheckRequest
-			if err := strictBodyWithin(c, v1.MaxBatchBytes, &request); err != nil {
+			if err := strictBodyWithin(c, v1.MaxBatchBytes, &request, listLimit{"claims", v1.MaxBatchClaims, assertion.CodeInvalidField}); err != nil {
 				return err
 			}
 			answer, err := s.writer.CheckBlocks(c.bounded(), c.writeRequest(), request)

@@ -83,11 +83,11 @@ func recordImport(s *Server, c *call) error {
 		Steps   []json.RawMessage `json:"steps"`
 		AsAdmin bool              `json:"as_admin"`
 	}
-	if err := strictBodyWithin(c, v1.MaxBatchBytes, &body); err != nil {
+	if err := strictBodyWithin(c, v1.MaxBatchBytes, &body, listLimit{"steps", v1.MaxImportSteps, assertion.CodeImportStepInvalid}); err != nil {
 		return err
 	}
-	if len(body.Steps) == 0 || len(body.Steps) > v1.MaxImportSteps {
-		return &fault.Error{Code: assertion.CodeImportStepInvalid, Field: "steps", Detail: fmt.Sprintf("there are %d", len(body.Steps)), Fix: fmt.Sprintf("send 1 to %d", v1.MaxImportSteps)}
+	if len(body.Steps) == 0 {
+		return &fault.Error{Code: assertion.CodeImportStepInvalid, Field: "steps", Detail: "there are none", Fix: fmt.Sprintf("send 1 to %d", v1.MaxImportSteps)}
 	}
 	steps := make([]*assertion.ImportStep, len(body.Steps))
 	for i, raw := range body.Steps {
@@ -136,6 +136,9 @@ func decideStage(s *Server, c *call) error {
 	return s.ok(c, answer)
 }
 
+// maxStageBases is as many as fit into a body, since each needs the hash of its source.
+const maxStageBases = v1.MaxBatchBytes / (len(`{"source_hash":""},`) + 2*len(assertion.Hash{}))
+
 func stageRequest(c *call) (req v1.StageRequest, err error) {
 	var body struct {
 		Action string `json:"action"`
@@ -146,7 +149,7 @@ func stageRequest(c *call) (req v1.StageRequest, err error) {
 		Job   assertion.Hash   `json:"job"`
 		Proof *json.RawMessage `json:"proof"`
 	}
-	if err := strictBodyWithin(c, v1.MaxBatchBytes, &body); err != nil {
+	if err := strictBodyWithin(c, v1.MaxBatchBytes, &body, listLimit{"bases", maxStageBases, assertion.CodeInvalidField}); err != nil {
 		return req, err
 	}
 	req.Action, req.Job = body.Action, body.Job

@@ -45,7 +45,7 @@ func searchByVectorRoute() route {
 			example: `{"vector":[0.12,-0.4,0.9]}`},
 		codes: append(bodyCodes(), assertion.CodeInvalidJSON, assertion.CodeVectorInvalid),
 	}, func(c *call) (body v1.SearchRequest, err error) {
-		err = strictBodyWithin(c, maxSearchBody, &body)
+		err = strictBodyWithin(c, maxSearchBody, &body, listLimit{"vector", assertion.MaxVectorLen, assertion.CodeVectorInvalid})
 		return body, err
 	})
 }
@@ -140,8 +140,8 @@ func checkSearch(request v1.SearchRequest) error {
 	if !utf8.ValidString(request.Text) || utf8.RuneCountInString(request.Text) > v1.MaxSearchText {
 		return fault.Invalid("q", fmt.Sprintf("not UTF-8 of at most %d characters", v1.MaxSearchText), "search for a part of it")
 	}
-	if request.Vector != nil && (len(request.Vector) > assertion.MaxVectorLen || !search.HasDirection(request.Vector)) {
-		return &fault.Error{Code: assertion.CodeVectorInvalid, Field: "vector", Detail: "empty, all zeros, or too long",
+	if request.Vector != nil && !search.HasDirection(request.Vector) {
+		return &fault.Error{Code: assertion.CodeVectorInvalid, Field: "vector", Detail: "empty, or all zeros",
 			Fix: fmt.Sprintf("send 1 to %d numbers that are not all zero", assertion.MaxVectorLen)}
 	}
 	return nil

@@ -8,6 +8,8 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/bodies"
+	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/query/texts"
 )
@@ -21,7 +23,7 @@ func prepareTextRoute() route {
 		id: "prepareText", tag: tagClaims, summary: "Cut a text into passages to sign",
 		description: "Returns a claim for each passage, with a subject in the scope of the request. Search finds passages; tables, " +
 			"disputes and lists of names leave them out. Of a `history`, only the new messages are returned. Stores nothing.",
-		body: &bodyDoc{description: "The text, in at most 1 MiB. A history may have 8 MiB, if its new messages have at most 1 MiB.", media: []string{v1.MediaJSON}, schemas: []string{"TextRequest"},
+		body: &bodyDoc{description: "The text, in at most 1 MiB. A history may have 8 MiB and 100,000 messages, if its new messages have at most 1 MiB.", media: []string{v1.MediaJSON}, schemas: []string{"TextRequest"},
 			example: `{"messages":[{"speaker":"Mara","text":"I moved to Porto in May."}],"source":"chat",` + exampleAgent + `}`},
 		answers: []answerDoc{{http.StatusOK, "The passages.", v1.MediaJSON, "TextResponse"}},
 		codes:   slices.Concat(claimCodes(), bodyCodes()),
@@ -53,29 +55,16 @@ func readText(c *call, req *v1.TextRequest) error {
 	if err != nil {
 		return err
 	}
-	if countValues(body) > maxHistoryValues {
+	if bodies.CountValues(body) > maxHistoryValues {
 		return &fault.Error{Code: v1.CodeBodyTooLarge, Detail: fmt.Sprintf("the body has more than %d values", maxHistoryValues),
 			Fix: "name the conversation, and send only its last messages"}
 	}
-	if err = decodeStrictly(body, v1.MaxBatchBytes, req); req.History == nil && len(body) > v1.MaxAssertBytes {
+	err = decodeStrictly(body, v1.MaxBatchBytes, req,
+		listLimit{"messages", v1.MaxPassages, assertion.CodeInvalidField}, listLimit{"history", chat.MaxMessages, v1.CodeBodyTooLarge})
+	if req.History == nil && len(body) > v1.MaxAssertBytes {
 		return tooLarge(v1.MaxAssertBytes)
 	}
 	return err
-}
-
-// countValues is about how many values a JSON text has. It never counts too few.
-func countValues(body []byte) (n int) {
-	for i, quoted := 0, false; i < len(body); i++ {
-		switch b := body[i]; {
-		case b == '\\':
-			i++
-		case b == '"':
-			quoted = !quoted
-		case !quoted && (b == ',' || b == '[' || b == '{'):
-			n++
-		}
-	}
-	return n
 }
 
 func extractRoute() route {
@@ -92,7 +81,7 @@ func extractRoute() route {
 }
 
 func parseExtract(c *call) (req v1.ExtractRequest) {
-	c.query.refuse(strictBodyWithin(c, v1.MaxAssertBytes, &req))
+	c.query.refuse(strictBodyWithin(c, v1.MaxAssertBytes, &req, listLimit{"passages", v1.MaxLimit, assertion.CodeInvalidField}))
 	c.requireAgent(req.AgentID)
 	c.requireItems("passages", len(req.Passages), v1.MaxLimit)
 	return req
@@ -105,7 +94,7 @@ func (c *call) requireAgent(agent assertion.AgentID) {
 }
 
 func (c *call) requireItems(field string, n, most int) {
-	if n == 0 || n > most {
-		c.query.refuse(&fault.Error{Code: assertion.CodeInvalidField, Field: field, Detail: fmt.Sprintf("%d items", n), Fix: fmt.Sprintf("send 1 to %d", most)})
+	if n == 0 {
+		c.query.refuse(&fault.Error{Code: assertion.CodeInvalidField, Field: field, Detail: "0 items", Fix: fmt.Sprintf("send 1 to %d", most)})
 	}
 }

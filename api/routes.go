@@ -83,11 +83,7 @@ func (s *Server) serve(r route) echo.HandlerFunc {
 	return func(ctx echo.Context) error {
 		c := ctx.(*call) // as observe has made it
 		c.store, c.timeout, c.query = s.attached.Load().store, s.config.RequestTimeout, readQuery(c.Request().URL.RawQuery, s.config.Now())
-		defer func() {
-			if c.end != nil {
-				c.end()
-			}
-		}()
+		defer c.finish()
 		if err := s.preferFixedPath(c, &r); err != nil {
 			return err
 		}
@@ -166,6 +162,9 @@ func (r *route) refusals() (codes []string) {
 	}
 	if r.body != nil && slices.Contains(r.body.media, v1.MediaJSON) {
 		codes = append(codes, jsonCodes()...)
+	}
+	if r.body != nil {
+		codes = append(codes, v1.CodeOverloaded)
 	}
 	if r.knows("cluster_id") {
 		codes = append(append(codes, readCodes()...), v1.CodeHistoryMismatch)

@@ -46,9 +46,6 @@ func (w *Writer) withBlocks(ctx context.Context, use func(View, *erasure.Blocks)
 
 // CheckBlocks says which claims an edition must leave out. It stores nothing.
 func (w *Writer) CheckBlocks(ctx context.Context, req Request, asked v1.BlockCheckRequest) (answer *v1.BlockCheckResponse, err error) {
-	if n := len(asked.Claims); n > v1.MaxBatchClaims {
-		return nil, &fault.Error{Code: assertion.CodeInvalidField, Field: "claims", Detail: fmt.Sprintf("%d, more than %d", n, v1.MaxBatchClaims), Fix: "send several requests"}
-	}
 	for i := range asked.Claims {
 		c := &asked.Claims[i]
 		probe := assertion.Label{Subject: c.Subject, Predicate: c.Predicate}

@@ -108,12 +108,12 @@ func TestAStageTakesNothingThatIsBlocked(t *testing.T) {
 }
 
 func TestACheckOfBlocksHasLimits(t *testing.T) {
-	f, full := erasable(t, assertion.BlockFormat), make([]v1.CheckedClaim, v1.MaxBatchClaims+1)
+	f, full := erasable(t, assertion.BlockFormat), make([]v1.CheckedClaim, v1.MaxBatchClaims)
 	for i := range full {
 		full[i].Subject = "a"
 	}
 	for want, claims := range map[string][]v1.CheckedClaim{
-		"": full[1:], "invalid_field claims": full, "invalid_field claims[0]": {{Subject: "a\x00"}}, "invalid_field claims[1]": {full[0], {Subject: "a", Object: new(assertion.Number(1))}},
+		"": full, "invalid_field claims[0]": {{Subject: "a\x00"}}, "invalid_field claims[1]": {full[0], {Subject: "a", Object: new(assertion.Number(1))}},
 	} {
 		if _, err := f.CheckBlocks(t.Context(), ingest.Request{}, v1.BlockCheckRequest{Claims: claims}); refusal(err) != want {
 			t.Errorf("got %q, want %q", refusal(err), want)

@@ -23,17 +23,13 @@ func (w *Writer) Prepare(text []byte) (*v1.PrepareResponse, error) {
 	}, nil
 }
 
-// PrepareBatch is Prepare for each line of a batch.
-func (w *Writer) PrepareBatch(lines []Line) v1.PrepareBatchResponse {
-	results := make([]v1.PrepareResult, len(lines))
-	for i, line := range lines {
-		var err error
-		r := &results[i]
-		r.Line = line.Number
-		if r.PrepareResponse, err = w.Prepare(line.Text); err != nil {
-			f := fault.Of(err)
-			r.Code, r.Field, r.Detail, r.Fix = f.Code, f.Field, f.Detail, f.Fix
-		}
+// PrepareLine is Prepare for a line of a batch, whose refusal is a result too.
+func (w *Writer) PrepareLine(line Line) v1.PrepareResult {
+	prepared, err := w.Prepare(line.Text)
+	result := v1.PrepareResult{Line: line.Number, PrepareResponse: prepared}
+	if err != nil {
+		f := fault.Of(err)
+		result.Code, result.Field, result.Detail, result.Fix = f.Code, f.Field, f.Detail, f.Fix
 	}
-	return v1.PrepareBatchResponse{Results: results}
+	return result
 }

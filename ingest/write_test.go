@@ -347,7 +347,7 @@ func TestAClaimTellsItsAuthorWhatItReplaced(t *testing.T) {
 func TestPreparingGivesWhatToSignAndStoresNothing(t *testing.T) {
 	f, claim := newFixture(t), says("ann", "sky", "blue")
 	hash := claim.ContentHash()
-	results := f.PrepareBatch([]ingest.Line{{Number: 3, Text: text(t, claim)}, {Number: 5, Text: []byte("{")}}).Results
+	results := []v1.PrepareResult{f.PrepareLine(ingest.Line{Number: 3, Text: text(t, claim)}), f.PrepareLine(ingest.Line{Number: 5, Text: []byte("{")})}
 	content, err := hex.DecodeString(results[0].Content)
 	if r := results[0]; err != nil || r.Line != 3 || r.Hash != hash || r.Sign != hash.String() || !bytes.Equal(content, claim.ContentBytes()) || len(r.Assertion.Signatures) != 0 {
 		t.Errorf("%+v, %v", r.PrepareResponse, err)

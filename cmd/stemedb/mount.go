@@ -12,7 +12,7 @@ import (
 // that call it in process.
 func (p *process) handler(server *api.Server) (http.Handler, error) {
 	handler := mount(server, mcp.Path, mcp.NodeHandler{
-		API: server, AuthEnabled: p.settings.AuthEnabled, AllowedOrigins: p.settings.AllowedOrigins,
+		API: server, Bodies: p.bodies, AuthEnabled: p.settings.AuthEnabled, AllowedOrigins: p.settings.AllowedOrigins,
 	})
 	pages, err := p.console(server)
 	if err != nil {

@@ -23,9 +23,11 @@ import (
 	"github.com/stemedb/stemedb/guard/defense"
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/ingest"
+	"github.com/stemedb/stemedb/internal/bodies"
 	"github.com/stemedb/stemedb/internal/demand"
 	"github.com/stemedb/stemedb/internal/exitcode"
 	"github.com/stemedb/stemedb/internal/localnode"
+	"github.com/stemedb/stemedb/internal/openfiles"
 	"github.com/stemedb/stemedb/internal/version"
 	"github.com/stemedb/stemedb/node"
 	"github.com/stemedb/stemedb/node/backup"
@@ -40,7 +42,8 @@ data resumes. A node without data joins the cluster that it finds, or forms a ne
 --bootstrap-expect nodes see each other.
 
 On SIGTERM or SIGINT, the node stops being ready, hands leadership over, finishes the requests in
-progress and exits. A second signal ends it immediately.
+progress and exits. A second signal ends it immediately. On SIGHUP, it reads its certificates and
+their authorities again, and goes on running.
 
 If the node has to restart, for example to fetch its data again from the others, it does so by
 itself, with the same process id and command line. If that happens repeatedly, it waits longer each
@@ -72,6 +75,7 @@ type process struct {
 	log      *slog.Logger
 	web      *http.Server
 	webEnded chan error
+	bodies   *bodies.Budget
 	node     atomic.Pointer[node.Node] // nil until it has started
 	search   *search.Index
 	private  *localnode.Node // nil unless this is a private node
@@ -99,6 +103,7 @@ func (p *process) logAndRun(cmd *cobra.Command) error {
 func (p *process) serve(ctx context.Context) error {
 	boundGarbage()
 	p.limitMemory()
+	p.bodies = bodies.ForProcess()
 
 	registry, metrics, err := newRegistry()
 	if err != nil {
@@ -138,10 +143,11 @@ func (p *process) serve(ctx context.Context) error {
 		AuditLines:    auditLines,
 		Settings:      p.shown,
 		Limits:        counted,
+		Bodies:        p.bodies,
 		LastUsed:      used,
 		Tracer:        traces.tracer,
 		Registerer:    registry, Metrics: metrics, RequestTimeout: p.settings.RequestTimeout(),
-		AllowedOrigins: p.settings.AllowedOrigins, TrustedProxies: p.settings.TrustedProxies, MaxConnections: p.settings.MaxConnections,
+		AllowedOrigins: p.settings.AllowedOrigins, TrustedProxies: p.settings.TrustedProxies, MaxConnections: p.maxConnections(),
 	})
 	if err != nil {
 		return &exitcode.Error{Code: exitError, Err: err}
@@ -205,6 +211,17 @@ func (p *process) serve(ctx context.Context) error {
 		failure = errors.Join(failure, audit.Close())
 	}
 	return failure
+}
+
+// maxConnections is the setting, or fewer if the log and the index would be left without files.
+func (p *process) maxConnections() int {
+	wanted, shares := p.settings.MaxConnections, openfiles.OfProcess()
+	if wanted <= shares.HTTP {
+		return wanted
+	}
+	p.log.Warn("the limit on open files allows fewer HTTP connections than http-max-connections: raise it with ulimit -n, or LimitNOFILE under systemd",
+		"open_files_limit", shares.Limit, "connections", shares.HTTP, "needed_limit", openfiles.LimitFor(wanted))
+	return shares.HTTP
 }
 
 // openBackups opens the store of scheduled backups, if there are to be some.

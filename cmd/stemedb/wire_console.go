@@ -26,7 +26,7 @@ func (p *process) console(server *api.Server) (*console.Console, error) {
 		provider = openid.New(p.settings.OpenID.Config)
 	}
 	return console.New(console.Config{
-		API: server, AuthEnabled: p.settings.AuthEnabled, OpenID: provider, Examine: p.examine, Logger: p.log,
+		API: server, Bodies: p.bodies, AuthEnabled: p.settings.AuthEnabled, OpenID: provider, Examine: p.examine, Logger: p.log,
 		Private: p.private != nil, Overruling: ingest.Overruling,
 		TempDir: p.settings.Node.DataDir, // the only writable folder in a container
 	})

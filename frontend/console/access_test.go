@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/bodies"
 )
 
 // keylessAPI knows no API key.
@@ -21,7 +22,7 @@ func (keylessAPI) SignIn(context.Context, string, time.Duration) (string, error)
 
 func TestARefusedSignInIsLogged(t *testing.T) {
 	var log strings.Builder
-	c := &Console{config: Config{API: keylessAPI{}, Logger: slog.New(slog.NewTextHandler(&log, nil))}}
+	c := &Console{config: Config{API: keylessAPI{}, Bodies: bodies.ForProcess(), Logger: slog.New(slog.NewTextHandler(&log, nil))}}
 	r := httptest.NewRequestWithContext(t.Context(), http.MethodPost, "/console/sign-in", strings.NewReader("key=mistyped"))
 	r.Header.Set("Content-Type", "application/x-www-form-urlencoded")
 	if _, err := c.signIn(&visit{w: httptest.NewRecorder(), r: r, ctx: t.Context()}); err != nil {

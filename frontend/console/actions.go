@@ -1,7 +1,10 @@
 package console
 
 import (
+	"bytes"
 	"cmp"
+	"errors"
+	"io"
 	"net/http"
 	"net/url"
 	"path"
@@ -11,6 +14,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 const (
@@ -64,12 +68,33 @@ func (c *Console) action(do func(*visit, url.Values) error) http.Handler {
 	})
 }
 
-func (v *visit) readForm() (url.Values, error) {
-	v.r.Body = http.MaxBytesReader(v.w, v.r.Body, maxFormBytes)
-	if err := v.r.ParseForm(); err != nil {
+func (v *visit) readForm() (url.Values, error) { return v.readFormWithin(maxFormBytes) }
+
+// readFormWithin reads a form of at most limit bytes, which holds its part of the budget for bodies until the visit ends.
+func (v *visit) readFormWithin(limit int64) (form url.Values, err error) {
+	sender := "console"
+	if v.Key != nil {
+		sender += " " + v.Key.ID
+	}
+	body := new(bytes.Buffer)
+	v.releaseBody, err = v.bodies.ReadRequest(v.w, v.r, body, limit, sender)
+	if overloaded, ok := errors.AsType[*fault.Error](err); ok {
+		return nil, v.busy(sentence(overloaded.Detail))
+	}
+	if err == nil {
+		v.r.Body = http.MaxBytesReader(v.w, io.NopCloser(body), limit) // lifts the limit that ParseForm has of its own
+		err = v.r.ParseForm()
+	}
+	if err != nil {
 		return nil, badRequest("The form cannot be read: %v", err)
 	}
 	return v.r.PostForm, nil
+}
+
+// busy refuses a request for which the node has no memory now.
+func (v *visit) busy(why string) error {
+	v.w.Header().Set("Retry-After", "1")
+	return &refusal{http.StatusServiceUnavailable, why + " Try again in a moment."}
 }
 
 func (v *visit) takeNotice() string {

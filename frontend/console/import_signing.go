@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/rows"
+	"github.com/stemedb/stemedb/internal/bodies"
 )
 
 // This file is the node's side of sdk/typescript/console/import-signing.ts. The importer runs here,
@@ -39,6 +40,9 @@ func (v *visit) browserKeys(form url.Values) (*importer.Remote, error) {
 		Journals map[string]importer.Journal  `json:"journals"`
 	}
 	if text := form.Get("keys"); text != "" {
+		if bodies.CountValues([]byte(text)) > maxDecodedValues {
+			return nil, badRequest("The list of this browser's signing keys has more than %d values. Use stemectl for this import.", maxDecodedValues)
+		}
 		if err := json.Unmarshal([]byte(text), &held); err != nil {
 			return nil, badRequest("The list of this browser's signing keys cannot be read (%v). Reload the page.", err)
 		}
@@ -205,15 +209,15 @@ func (v *visit) uploadedSignatures() (map[assertion.Hash]assertion.SignatureByte
 // undoSteps gives the script the steps that undo an import. If the browser lacks the keys for them,
 // an administrator's undo takes their place.
 func undoSteps(v *visit) (*page, error) {
-	v.r.Body = http.MaxBytesReader(v.w, v.r.Body, maxFieldsBytes)
-	if err := v.r.ParseForm(); err != nil {
-		return nil, badRequest("The form cannot be read: %v", err)
+	form, err := v.readFormWithin(maxFieldsBytes)
+	if err != nil {
+		return nil, err
 	}
 	id, err := assertion.ParseHash(v.r.PathValue("hash"))
 	if err != nil {
 		return nil, err
 	}
-	keys, err := v.browserKeys(v.r.PostForm)
+	keys, err := v.browserKeys(form)
 	if err != nil {
 		return nil, err
 	}

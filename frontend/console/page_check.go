@@ -51,6 +51,9 @@ func (c *Console) checkProof(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
+	if prooffile.Values(file) > maxDecodedValues {
+		return nil, &refusal{http.StatusRequestEntityTooLarge, "The proof has more claims than this page can check. Use stemectl verify-receipt for it."}
+	}
 	keys, err := v.api.NodeKeys(v.ctx, v.consistency())
 	if err != nil {
 		return nil, err

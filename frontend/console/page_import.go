@@ -29,6 +29,8 @@ const (
 	maxImportClaims   = 100_000
 	maxClaimBytes     = 2 * maxUnpackedBytes
 	maxComparedClaims = 3 * maxImportClaims
+	// maxDecodedValues bounds the JSON within an upload, each value of which can take hundreds of bytes.
+	maxDecodedValues = 200_000
 	// maxFieldsBytes leaves space beside the file for the form, with the signatures of all claims.
 	maxFieldsBytes = 1<<20 + maxImportClaims*signedHashBytes
 )
@@ -93,7 +95,7 @@ func (c *Console) receive(v *visit, command string) (content *io.SectionReader, 
 	case <-v.ctx.Done():
 		return nil, "", nil, v.ctx.Err()
 	case <-time.After(pageTimeout / 4):
-		return nil, "", nil, &refusal{http.StatusServiceUnavailable, "This node is busy with other files. Try again in a moment."}
+		return nil, "", nil, v.busy("This node is busy with other files.")
 	}
 	done = func() { <-c.uploads }
 	if content, name, err = v.uploadedFile(command); err != nil {

@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/inprocess"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/bodies"
 )
 
 const (
@@ -28,6 +29,9 @@ type visit struct {
 	params url.Values
 	now    time.Time
 
+	bodies      *bodies.Budget
+	releaseBody func() // nil unless a form was read
+
 	server API
 	api    *client.Client // nil unless the visitor is let in
 	// Key is the visitor's API key, nil if the node demands none.
@@ -44,6 +48,13 @@ type visit struct {
 	agents     map[assertion.AgentID]*agent
 }
 
+// end gives back what the visit has held.
+func (v *visit) end() {
+	if v.releaseBody != nil {
+		v.releaseBody()
+	}
+}
+
 // pageFunc builds a page. It returns neither page nor error if it has answered by itself.
 type pageFunc func(*visit) (*page, error)
 
@@ -53,12 +64,14 @@ func (c *Console) public(build pageFunc) http.Handler {
 		v := &visit{
 			w: w, r: r, ctx: c.config.API.ChargeOnce(r.Context()), params: r.URL.Query(), now: time.Now(),
 			server:     c.config.API,
+			bodies:     c.config.Bodies,
 			Private:    c.config.Private,
 			predicates: map[string]v1.Predicate{},
 			units:      map[string]string{},
 			sources:    map[assertion.Hash]string{},
 			agents:     map[assertion.AgentID]*agent{},
 		}
+		defer v.end()
 		if r.Method != http.MethodPost {
 			ctx, cancel := context.WithTimeout(v.ctx, pageTimeout)
 			defer cancel()

@@ -16,6 +16,9 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/bodies"
+	"github.com/stemedb/stemedb/internal/fault"
 )
 
 // Path is where both HTTP handlers are served.
@@ -24,7 +27,7 @@ const Path = "/mcp"
 // Handler serves the tools over streamable HTTP to callers that present token as a bearer
 // token. Whoever has it signs with config.Key and uses the API key of config.Client.
 func Handler(config Config, token string) http.Handler {
-	server := New(config)
+	server, budget := New(config), bodies.ForProcess()
 	return http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		switch given := presentedKey(r); {
 		case foreignOrigin(r):
@@ -35,16 +38,25 @@ func Handler(config Config, token string) http.Handler {
 				Detail: "the token is missing or wrong", Fix: "send the token of stemectl mcp as Authorization: Bearer",
 			})
 		default:
-			serveMessage(w, r, server, v1.MaxBatchBytes)
+			serveMessage(w, r, server, budget, v1.MaxBatchBytes)
 		}
 	})
 }
 
 // serveMessage answers one JSON-RPC message of at most limit bytes, without a session.
-func serveMessage(w http.ResponseWriter, r *http.Request, server *sdk.Server, limit int64) {
-	body, err := io.ReadAll(http.MaxBytesReader(w, r.Body, limit))
+func serveMessage(w http.ResponseWriter, r *http.Request, server *sdk.Server, budget *bodies.Budget, limit int64) {
+	var buffer bytes.Buffer
+	release, err := budget.ReadRequest(w, r, &buffer, limit, "mcp "+auth.IDOf(presentedKey(r)))
+	if err == nil {
+		defer release()
+	}
+	body := buffer.Bytes()
 	_, tooLarge := errors.AsType[*http.MaxBytesError](err)
+	overloaded, _ := errors.AsType[*fault.Error](err)
 	switch {
+	case overloaded != nil:
+		w.Header().Set("Retry-After", "1")
+		refuse(w, r, v1.Problem{Status: http.StatusServiceUnavailable, Code: overloaded.Code, Detail: overloaded.Detail, Fix: overloaded.Fix})
 	case tooLarge:
 		refuse(w, r, v1.Problem{
 			Status: http.StatusRequestEntityTooLarge, Code: v1.CodeBodyTooLarge,

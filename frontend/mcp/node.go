@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/inprocess"
 	"github.com/stemedb/stemedb/frontend/literal"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/internal/bodies"
 )
 
 // maxNodeMessageBytes fits the longest text that the prompt takes.
@@ -37,6 +38,8 @@ type API interface {
 // request gets a client of its own, which calls API with the caller's key and address.
 type NodeHandler struct {
 	API API
+	// Bodies is the memory that messages share with the bodies of the API.
+	Bodies *bodies.Budget
 	// AuthEnabled says that API demands keys.
 	AuthEnabled bool
 	// AllowedOrigins are those whose pages may use API; "*" is all.
@@ -80,7 +83,7 @@ func (n NodeHandler) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 			return
 		}
 	}
-	serveMessage(w, r, New(config), maxNodeMessageBytes)
+	serveMessage(w, r, New(config), n.Bodies, maxNodeMessageBytes)
 }
 
 // maySettle only decides whether the tool is offered; the API checks the role again.

@@ -12,6 +12,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/frontend/inprocess"
+	"github.com/stemedb/stemedb/internal/bodies"
 )
 
 // busyAPI refuses its first two requests with a code, and then echoes the body.
@@ -46,7 +47,7 @@ func TestTheNodeEndpointWaitsOutOverloadAndNothingElse(t *testing.T) {
 		{v1.CodeNoLeader, "0", http.StatusServiceUnavailable, 1},
 	} {
 		api := &busyAPI{code: tc.code, retryAfter: tc.retryAfter}
-		server := httptest.NewServer(NodeHandler{API: api})
+		server := httptest.NewServer(NodeHandler{API: api, Bodies: bodies.ForProcess()})
 		status := send(t, http.MethodPost, server.URL+Path, listTools).StatusCode
 		if server.Close(); status != tc.status || api.asked.Load() != tc.asked {
 			t.Errorf("%+v: %d requests gave %d", tc, api.asked.Load(), status)

@@ -15,6 +15,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/bodies"
 )
 
 // ErrAltered means that a file is not the proof of the receipt in it.
@@ -94,6 +95,16 @@ func Is(name string, file []byte) bool {
 
 func normal(file []byte) string {
 	return strings.TrimSpace(strings.NewReplacer("\r\n", "\n", "\r", "\n").Replace(strings.TrimPrefix(string(file), "\ufeff")))
+}
+
+// Values is about how many JSON values the receipt in a file has, and so a measure of the memory that Verify needs.
+func Values(file []byte) int {
+	found := embedded.FindStringSubmatch(normal(file))
+	if found == nil {
+		return 0
+	}
+	raw, _ := base64.StdEncoding.DecodeString(found[2]) // Verify reports the damage
+	return bodies.CountValues(raw)
 }
 
 // Verify checks the receipt in a proof, and that the file shows that and nothing else. Whose key has

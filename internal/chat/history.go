@@ -45,6 +45,9 @@ var (
 	timeLayouts = []string{time.RFC3339, "2006-01-02T15:04:05Z0700", "2006-01-02T15:04Z07:00", "2006-01-02T15:04:05", "2006-01-02T15:04", time.DateOnly}
 )
 
+// MaxMessages bounds a history, and so the memory that its messages take.
+const MaxMessages = 100_000
+
 // placeholderID is what OpenAI Agents calls every reply of a model that gives no ids.
 const placeholderID = "__fake_id__"
 
@@ -53,6 +56,10 @@ const placeholderID = "__fake_id__"
 func Read(history []any) ([]Message, error) {
 	messages, uses := make([]Message, 0, len(history)), map[string]int{}
 	for i, item := range history {
+		if fields, _ := item.(object); len(messages)+len(requestParts(fields)) > MaxMessages {
+			return nil, &fault.Error{Code: v1.CodeBodyTooLarge, Field: "history", Detail: fmt.Sprintf("more than %d messages", MaxMessages),
+				Fix: "name the conversation, and send only its last messages"}
+		}
 		for _, fields := range unwrap(item) {
 			m, err := readMessage(fields)
 			if err != nil {
@@ -109,7 +116,7 @@ func unwrap(item any) []object {
 	}
 	fields, _ := item.(object)
 	inner, _ := first(fields, "kwargs", "data").(object)
-	switch parts, _ := fields["parts"].([]any); {
+	switch parts := requestParts(fields); {
 	case inner["content"] != nil && fields["content"] == nil: // as LangChain serialises a message
 		if inner["type"] = fields["type"]; fields["kwargs"] != nil {
 			if class, _ := fields["id"].([]any); len(class) > 0 {
@@ -117,7 +124,7 @@ func unwrap(item any) []object {
 			}
 		}
 		return []object{inner}
-	case fields["kind"] == "request" && len(parts) > 0: // Pydantic AI joins neighbouring requests as it goes
+	case len(parts) > 0:
 		var each []object
 		for _, part := range parts {
 			member, _ := part.(object)
@@ -126,6 +133,16 @@ func unwrap(item any) []object {
 		return each
 	}
 	return []object{fields}
+}
+
+// requestParts returns the parts of a request of Pydantic AI. Each is a message, because that library
+// joins neighbouring requests as it goes.
+func requestParts(fields object) []any {
+	if fields["kind"] != "request" {
+		return nil
+	}
+	parts, _ := fields["parts"].([]any)
+	return parts
 }
 
 func readMessage(fields object) (m Message, _ *fault.Error) {
