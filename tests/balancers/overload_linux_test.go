@@ -101,19 +101,19 @@ func TestNodesThatHaveAllFailedAreTriedAgainAtOnce(t *testing.T) {
 	})
 }
 
-func TestAHungNodeIsAvoidedWhileOthersAnswer(t *testing.T) {
+func TestAFrozenNodeIsAvoidedWhileOthersAnswer(t *testing.T) {
 	forEachBalancer(t, func(t *testing.T, b *balancer) {
-		if !b.checks {
-			t.Skip("nginx notices a hung node by its TLS handshake, which a mock completes")
-		}
-		b.nodes[0].become(hung)
-		wait.For(t, "the node is down", func() bool {
-			statuses := b.statistics("status")
-			return statuses["nodes/db1"] == "DOWN" || statuses["nodes/node1"] == "DOWN"
-		})
-		b.expectAnswers(defaultRead, "", "node2", "node3")
+		first := b.nodes[0]
+		first.server.CloseClientConnections() // as nginx does after keepalive_timeout
+		b.set(frozen, ready, ready)
+		b.expectAnswers(write, "{}", "node2", "node3")
 		b.expectAnswers("GET /v1/export", "", "node2", "node3")
-	})
+		first.mu.Lock()
+		defer first.mu.Unlock()
+		if !b.checks && first.greetings != 1 {
+			t.Errorf("nginx has tried the node %d times, want once", first.greetings)
+		}
+	}, change{`proxy_connect_timeout \w+`, "proxy_connect_timeout 5s"}, change{`timeout check \w+`, "timeout check 2s"})
 }
 
 func TestWatchesLeaveRoomForOtherRequests(t *testing.T) {
@@ -132,7 +132,7 @@ func TestWatchesLeaveRoomForOtherRequests(t *testing.T) {
 		b.expectAnswers(defaultRead, "", "node1", "node2", "node3")
 		b.expectAnswers(write, "{}", "node1", "node2", "node3")
 		b.expectAnswers("GET /v1/cluster/backup", "", "node1", "node2", "node3")
-	}, fewSlots, change{`(\(streams\) ge|limit_conn stemedb_watches) \d+`, "$1 " + strconv.Itoa(limit)})
+	}, fewSlots, change{`(unchecked\) ge|limit_conn stemedb_watches) \d+`, "$1 " + strconv.Itoa(limit)})
 }
 
 func TestDownloadsAndUploadsTakeNoSlots(t *testing.T) {

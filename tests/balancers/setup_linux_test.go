@@ -37,6 +37,7 @@ const (
 	hangingUp            // passes /readyz, but closes the connection after it has read a request
 	busy                 // passes /readyz, but keeps other requests waiting until its state changes
 	hung                 // keeps all requests waiting until its state changes
+	frozen               // is hung, and does not complete a TLS handshake either, like a paused process
 	dead
 )
 
@@ -53,11 +54,12 @@ type mockNode struct {
 	name   string
 	server *httptest.Server
 
-	mu       sync.Mutex
-	state    nodeState
-	changed  *sync.Cond
-	requests int    // other than probes
-	hook     func() // runs before the next such request is answered
+	mu        sync.Mutex
+	state     nodeState
+	changed   *sync.Cond
+	greetings int    // TLS handshakes that began while it was frozen
+	requests  int    // other than probes
+	hook      func() // runs before the next such request is answered
 }
 
 func (n *mockNode) become(state nodeState) {
@@ -70,6 +72,19 @@ func (n *mockNode) become(state nodeState) {
 	}
 }
 
+// greet holds up a TLS handshake while the node is frozen.
+func (n *mockNode) greet(*tls.ClientHelloInfo) (*tls.Config, error) {
+	n.mu.Lock()
+	defer n.mu.Unlock()
+	if n.state == frozen {
+		n.greetings++
+	}
+	for n.state == frozen {
+		n.changed.Wait()
+	}
+	return nil, nil
+}
+
 // receive counts a request, and returns the state in which the node answers it.
 func (n *mockNode) receive(r *http.Request) (state nodeState, hook func()) {
 	n.mu.Lock()
@@ -79,7 +94,7 @@ func (n *mockNode) receive(r *http.Request) (state nodeState, hook func()) {
 		n.requests++
 		hook, n.hook = n.hook, nil
 	}
-	for n.state == hung || n.state == busy && !probe {
+	for n.state == hung || n.state == frozen || n.state == busy && !probe {
 		n.changed.Wait()
 	}
 	return n.state, hook
@@ -136,15 +151,17 @@ type balancer struct {
 // change is a regular expression, and what replaces it in a file.
 type change [2]string
 
-// forEachBalancer runs a test with each of the files.
+// forEachBalancer runs a test with each of the files. They mostly wait for checks, so all three
+// run at once, whatever -parallel says.
 func forEachBalancer(t *testing.T, test func(t *testing.T, b *balancer), changes ...change) {
 	t.Parallel()
+	var all sync.WaitGroup
 	for _, file := range []string{"haproxy/haproxy.cfg", "haproxy/haproxy-tls.cfg", "nginx/stemedb.conf"} {
-		t.Run(filepath.Base(file), func(t *testing.T) {
-			t.Parallel()
-			test(t, startBalancer(t, file, changes))
+		all.Go(func() {
+			t.Run(filepath.Base(file), func(t *testing.T) { test(t, startBalancer(t, file, changes)) })
 		})
 	}
+	all.Wait()
 }
 
 func must(t *testing.T, err error) {
@@ -189,6 +206,7 @@ func startBalancer(t *testing.T, file string, changes []change) *balancer {
 		response, err := b.client.Get("https://" + frontHost + "/livez")
 		return err == nil && response.Body.Close() == nil
 	})
+	b.set(ready, ready, ready)
 	return b
 }
 
@@ -230,7 +248,7 @@ func (b *balancer) startNodes(certificate tls.Certificate, withTLS bool) {
 		n.changed = sync.NewCond(&n.mu)
 		n.server = &httptest.Server{Listener: listener, Config: &http.Server{Handler: n, ErrorLog: log.New(io.Discard, "", 0)}}
 		if withTLS {
-			n.server.TLS = &tls.Config{Certificates: []tls.Certificate{certificate}}
+			n.server.TLS = &tls.Config{Certificates: []tls.Certificate{certificate}, GetConfigForClient: n.greet}
 			n.server.StartTLS()
 		} else {
 			n.server.Start()
@@ -241,7 +259,7 @@ func (b *balancer) startNodes(certificate tls.Certificate, withTLS bool) {
 }
 
 // adapt changes the addresses and paths of a file. It also lengthens time limits, so that a busy
-// machine neither fails a connection, nor hides that nginx has left a node out.
+// machine neither makes a node look dead, nor hides that nginx has left a node out.
 func (b *balancer) adapt(config string, ofTheTest []change) string {
 	changes := []change{
 		{`/etc/ssl/stemedb-ca.pem`, b.dir + "/ca.pem"},
@@ -251,8 +269,9 @@ func (b *balancer) adapt(config string, ofTheTest []change) string {
 		{`listen 443`, "listen unix:" + b.dir + "/api"},
 		{`(?m)^ +(user|group) .*`, ""},
 		{`(?m)^resolvers names\n( .*\n)+| resolvers names`, ""},
-		{`(timeout connect|proxy_connect_timeout) \w+`, "$1 60s"},
-		{` inter 5s`, " inter 2s"}, // only to wait less
+		{`(timeout check|timeout connect|proxy_connect_timeout) \w+`, "$1 60s"},
+		{` inter 5s`, " inter 3s"},                  // only to wait less
+		{`maxconn 8192`, "maxconn 512\nnbthread 1"}, // which is cheaper to start
 		{`fail_timeout=\w+`, "fail_timeout=1h"},
 	}
 	for i, n := range b.nodes {
@@ -304,7 +323,7 @@ func (b *balancer) hasSeen(states ...nodeState) bool {
 			continue
 		}
 		state := states[server[number]-'1']
-		usable := state != dead && state != hung
+		usable := state != dead && state != hung && state != frozen
 		if !strings.Contains(server, "alive") {
 			usable = usable && state != cutOff && state != recovering
 		}
