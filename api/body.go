@@ -42,26 +42,27 @@ func mediaType(r *http.Request, accepted ...string) (string, error) {
 
 // readRecords reads a batch of records into an empty buffer.
 func readRecords(buffer *bytes.Buffer, c *call) ([]byte, error) {
-	return readBody(buffer, c, bodies.Body{Limit: v1.MaxBatchBytes, Records: true})
+	return readBody(buffer, c, v1.MaxBatchBytes, nil)
 }
 
-// readBody reads the whole body, at most body.Limit bytes. The request holds its part of the budget for
-// bodies until it has been answered.
-func readBody(buffer *bytes.Buffer, c *call, body bodies.Body) (_ []byte, err error) {
-	r, limit := c.Request(), body.Limit
+// readBody reads the whole body, at most limit bytes, within the budget for bodies. inspect is that
+// of bodies.Body. It may be nil if package assertion decodes the body, which counts lists as it reads them.
+func readBody(buffer *bytes.Buffer, c *call, limit int64, inspect func([]byte) (int64, error)) (_ []byte, err error) {
+	r := c.Request()
 	if r.ContentLength > limit {
 		return nil, tooLarge(limit)
 	}
-	body.Reader, body.Length, body.Sender = http.MaxBytesReader(c.Response().Writer, r.Body, limit), r.ContentLength, c
-	c.releaseBody, err = c.server.config.Bodies.Read(r.Context(), buffer, body)
+	body := bodies.Of(c.Response().Writer, r, limit, c)
+	body.Inspect = inspect
+	c.memory, err = c.server.config.Bodies.Read(r.Context(), buffer, body)
 	c.read = int64(buffer.Len())
 	_, over := errors.AsType[*http.MaxBytesError](err)
-	_, overloaded := errors.AsType[*fault.Error](err)
+	_, refused := errors.AsType[*fault.Error](err)
+	_, invalid := errors.AsType[*assertion.Error](err)
 	switch {
 	case over:
 		return nil, tooLarge(limit)
-	case overloaded:
-		c.unread = true
+	case refused || invalid:
 		return nil, err
 	case err != nil && r.Context().Err() != nil:
 		return nil, r.Context().Err()
@@ -71,11 +72,14 @@ func readBody(buffer *bytes.Buffer, c *call, body bodies.Body) (_ []byte, err er
 	return buffer.Bytes(), nil
 }
 
-func jsonBody(c *call, limit int64) ([]byte, error) {
+// jsonBody reads a body for one of the decoders of package assertion.
+func jsonBody(c *call, limit int64) ([]byte, error) { return inspectedJSON(c, limit, nil) }
+
+func inspectedJSON(c *call, limit int64, inspect func([]byte) (int64, error)) ([]byte, error) {
 	if _, err := mediaType(c.Request(), v1.MediaJSON); err != nil {
 		return nil, err
 	}
-	return readBody(new(bytes.Buffer), c, bodies.Body{Limit: limit})
+	return readBody(new(bytes.Buffer), c, limit, inspect)
 }
 
 // strictBody reads a JSON body and refuses fields that it does not know.
@@ -84,11 +88,13 @@ func strictBody(c *call, into any) error { return strictBodyWithin(c, assertion.
 // strictBodyWithin is strictBody for JSON of up to most bytes. Beyond assertion.MaxJSONBytes, every
 // list of the body needs a limit.
 func strictBodyWithin(c *call, most int, into any, lists ...listLimit) error {
-	body, err := jsonBody(c, max(int64(most), v1.MaxAssertBytes))
+	body, err := inspectedJSON(c, max(int64(most), v1.MaxAssertBytes), func(body []byte) (int64, error) {
+		return inspectStrictly(body, most, lists...)
+	})
 	if err != nil {
 		return err
 	}
-	return decodeStrictly(body, most, into, lists...)
+	return decodeStrictly(body, into)
 }
 
 // listLimit is the most items that a field may have, and the code of the refusal.
@@ -121,13 +127,19 @@ func checkLists(body []byte, lists []listLimit) error {
 	return nil
 }
 
-func decodeStrictly(body []byte, most int, into any, lists ...listLimit) error {
+// inspectStrictly refuses what can be seen to be wrong without decoding it, and returns what decoding takes.
+func inspectStrictly(body []byte, most int, lists ...listLimit) (cost int64, err error) {
 	if err := checkLists(body, lists); err != nil {
-		return err
+		return 0, err
 	}
 	if err := assertion.CheckPlainJSONWithin(body, most); err != nil {
-		return err
+		return 0, err
 	}
+	return bodies.CostOfJSON(body)
+}
+
+// decodeStrictly decodes a body that inspectStrictly has let through.
+func decodeStrictly(body []byte, into any) error {
 	d := json.NewDecoder(bytes.NewReader(body))
 	d.DisallowUnknownFields()
 	err := d.Decode(into)

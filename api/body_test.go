@@ -42,12 +42,12 @@ func TestARequestGivesItsMemoryBack(t *testing.T) {
 	for _, body := range []string{large + "{}", large + "{", large + large + large} {
 		for _, path := range []string{"/v1/blocks/check", "/v1/assert/batch", "/v1/assert", "/v1/texts/prepare"} {
 			f.do(http.MethodPost, path, body, jsonType)
-			whole := bodies.Body{Reader: strings.NewReader(large), Length: -1, Limit: 1 << 20, Sender: bodies.Named("test")}
-			release, err := budget.Read(t.Context(), new(bytes.Buffer), whole)
+			whole := bodies.Body{Reader: strings.NewReader(large), Length: -1, Sender: bodies.Named("test")}
+			hold, err := budget.Read(t.Context(), new(bytes.Buffer), whole)
 			if err != nil {
 				t.Fatalf("after %s: %v", path, err)
 			}
-			release()
+			hold.Release()
 		}
 	}
 }

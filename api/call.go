@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/guard/limits"
+	"github.com/stemedb/stemedb/internal/bodies"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/turns"
@@ -42,10 +43,8 @@ type call struct {
 	after uint64
 	// read is how much of the body was read, -1 before that.
 	read int64
-	// unread says that the request was refused for want of memory, perhaps before all of its body was read.
-	unread bool
-	// releaseBody gives the memory of the body back to the budget. It is nil unless the body was read.
-	releaseBody func()
+	// memory is what the body holds of the budget for bodies.
+	memory bodies.Hold
 	// turns is its share of the processors, if it is a read.
 	turns turns.Read
 
@@ -77,9 +76,7 @@ func (c *call) finish() {
 	if c.end != nil {
 		c.end()
 	}
-	if c.releaseBody != nil {
-		c.releaseBody()
-	}
+	c.memory.Release()
 }
 
 // patience is how long a read that can stop early may work, so that it still answers in time.

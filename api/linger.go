@@ -32,7 +32,7 @@ const netHTTPDiscards = 256 << 10
 func (s *Server) linger(c *call, code string) {
 	r := c.Request()
 	switch begun := c.read >= 0; {
-	case begun && code != v1.CodeBodyTooLarge && !c.unread: // all of it was read, or it has stalled
+	case begun && code != v1.CodeBodyTooLarge && code != v1.CodeOverloaded: // all of it was read, or it has stalled
 		return
 	case r.ContentLength == 0 || !begun && r.Header.Get("Expect") != "":
 		return

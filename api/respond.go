@@ -50,6 +50,7 @@ func (s *Server) ok(c *call, body any) error {
 
 // send writes a body. That the client is gone is no error of the server.
 func send(c *call, status int, media string, body []byte) {
+	c.memory.Answered()
 	header := c.Response().Header()
 	header["Content-Type"] = []string{media}
 	header["Content-Length"] = []string{strconv.Itoa(len(body))}
@@ -60,6 +61,7 @@ func send(c *call, status int, media string, body []byte) {
 // begin sends the headers of a long answer, and reports whether the client wants
 // its body: one that asks with HEAD does not.
 func begin(c *call, media string) bool {
+	c.memory.Answered()
 	c.Response().Header()["Content-Type"] = []string{media}
 	c.Response().WriteHeader(http.StatusOK)
 	return c.Request().Method != http.MethodHead

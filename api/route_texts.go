@@ -34,7 +34,7 @@ func parseText(c *call) (req v1.TextRequest) {
 	c.query.refuse(readText(c, &req))
 	c.requireAgent(req.AgentID)
 	if req.History == nil {
-		c.requireItems("messages", len(req.Messages), v1.MaxPassages)
+		c.refuseEmpty("messages", len(req.Messages), v1.MaxPassages)
 	}
 	if req.Messages != nil && (req.History != nil || req.Conversation != "" || req.Append) {
 		c.query.refuse(&fault.Error{Code: assertion.CodeInvalidField, Field: "messages", Detail: "they are a text that does not grow", Fix: "send a conversation as history alone"})
@@ -50,17 +50,26 @@ func parseText(c *call) (req v1.TextRequest) {
 // maxHistoryValues bounds the JSON values of a history, and so the memory that it takes to decode them.
 const maxHistoryValues = 500_000
 
+// passageCost is about the most memory that one passage of an answer takes, however short its message.
+const passageCost = 4 << 10
+
+func inspectText(body []byte) (cost int64, err error) {
+	values := bodies.CountValues(body)
+	if values > maxHistoryValues {
+		return 0, &fault.Error{Code: v1.CodeBodyTooLarge, Detail: fmt.Sprintf("the body has more than %d values", maxHistoryValues),
+			Fix: "name the conversation, and send only its last messages"}
+	}
+	cost, err = inspectStrictly(body, v1.MaxBatchBytes,
+		listLimit{"messages", v1.MaxPassages, assertion.CodeInvalidField}, listLimit{"history", chat.MaxMessages, v1.CodeBodyTooLarge})
+	return cost + passageCost*int64(min(values, v1.MaxPassages)), err
+}
+
 func readText(c *call, req *v1.TextRequest) error {
-	body, err := jsonBody(c, v1.MaxBatchBytes)
+	body, err := inspectedJSON(c, v1.MaxBatchBytes, inspectText)
 	if err != nil {
 		return err
 	}
-	if bodies.CountValues(body) > maxHistoryValues {
-		return &fault.Error{Code: v1.CodeBodyTooLarge, Detail: fmt.Sprintf("the body has more than %d values", maxHistoryValues),
-			Fix: "name the conversation, and send only its last messages"}
-	}
-	err = decodeStrictly(body, v1.MaxBatchBytes, req,
-		listLimit{"messages", v1.MaxPassages, assertion.CodeInvalidField}, listLimit{"history", chat.MaxMessages, v1.CodeBodyTooLarge})
+	err = decodeStrictly(body, req)
 	if req.History == nil && len(body) > v1.MaxAssertBytes {
 		return tooLarge(v1.MaxAssertBytes)
 	}
@@ -83,7 +92,7 @@ func extractRoute() route {
 func parseExtract(c *call) (req v1.ExtractRequest) {
 	c.query.refuse(strictBodyWithin(c, v1.MaxAssertBytes, &req, listLimit{"passages", v1.MaxLimit, assertion.CodeInvalidField}))
 	c.requireAgent(req.AgentID)
-	c.requireItems("passages", len(req.Passages), v1.MaxLimit)
+	c.refuseEmpty("passages", len(req.Passages), v1.MaxLimit)
 	return req
 }
 
@@ -93,7 +102,8 @@ func (c *call) requireAgent(agent assertion.AgentID) {
 	}
 }
 
-func (c *call) requireItems(field string, n, most int) {
+// refuseEmpty refuses a list without items. most is only for the message.
+func (c *call) refuseEmpty(field string, n, most int) {
 	if n == 0 {
 		c.query.refuse(&fault.Error{Code: assertion.CodeInvalidField, Field: field, Detail: "0 items", Fix: fmt.Sprintf("send 1 to %d", most)})
 	}

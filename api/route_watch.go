@@ -84,7 +84,7 @@ func (s *Server) watch(c *call) error {
 	select {
 	case s.watches <- struct{}{}:
 	default:
-		return &fault.Error{Code: v1.CodeOverloaded, Detail: fmt.Sprintf("%d watches are open on this node", maxWatches), Fix: "watch another node"}
+		return &fault.Error{Code: v1.CodeOverloaded, Detail: fmt.Sprintf("%d watches are open on this node", cap(s.watches)), Fix: "watch another node"}
 	}
 	defer func() { <-s.watches }()
 	who := s.sender(c)
@@ -423,3 +423,7 @@ func (w *watchers) remove(who limits.Principal) {
 		delete(w.open, who)
 	}
 }
+
+// watchesFor returns how many watches a node takes. A watch is never closed to make room, so they must leave
+// connections for other requests and for probes.
+func watchesFor(connections int) int { return min(maxWatches, (connections+1)/2) }

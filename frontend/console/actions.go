@@ -14,6 +14,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/bodies"
 	"github.com/stemedb/stemedb/internal/fault"
 )
 
@@ -77,7 +78,7 @@ func (v *visit) readFormWithin(limit int64) (form url.Values, err error) {
 		sender += " " + v.Key.ID
 	}
 	body := new(bytes.Buffer)
-	v.releaseBody, err = v.bodies.ReadRequest(v.w, v.r, body, limit, sender)
+	v.memory, err = v.bodies.Read(v.ctx, body, bodies.Of(v.w, v.r, limit, bodies.Named(sender)))
 	if overloaded, ok := errors.AsType[*fault.Error](err); ok {
 		return nil, v.busy(sentence(overloaded.Detail))
 	}

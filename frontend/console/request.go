@@ -29,8 +29,8 @@ type visit struct {
 	params url.Values
 	now    time.Time
 
-	bodies      *bodies.Budget
-	releaseBody func() // nil unless a form was read
+	bodies *bodies.Budget
+	memory bodies.Hold // of its form
 
 	server API
 	api    *client.Client // nil unless the visitor is let in
@@ -46,13 +46,6 @@ type visit struct {
 	units      map[string]string // by predicate
 	sources    map[assertion.Hash]string
 	agents     map[assertion.AgentID]*agent
-}
-
-// end gives back what the visit has held.
-func (v *visit) end() {
-	if v.releaseBody != nil {
-		v.releaseBody()
-	}
 }
 
 // pageFunc builds a page. It returns neither page nor error if it has answered by itself.
@@ -71,7 +64,7 @@ func (c *Console) public(build pageFunc) http.Handler {
 			sources:    map[assertion.Hash]string{},
 			agents:     map[assertion.AgentID]*agent{},
 		}
-		defer v.end()
+		defer v.memory.Release()
 		if r.Method != http.MethodPost {
 			ctx, cancel := context.WithTimeout(v.ctx, pageTimeout)
 			defer cancel()

@@ -46,10 +46,10 @@ func Handler(config Config, token string) http.Handler {
 // serveMessage answers one JSON-RPC message of at most limit bytes, without a session.
 func serveMessage(w http.ResponseWriter, r *http.Request, server *sdk.Server, budget *bodies.Budget, limit int64) {
 	var buffer bytes.Buffer
-	release, err := budget.ReadRequest(w, r, &buffer, limit, "mcp "+auth.IDOf(presentedKey(r)))
-	if err == nil {
-		defer release()
-	}
+	message := bodies.Of(w, r, limit, bodies.Named("mcp "+auth.IDOf(presentedKey(r))))
+	message.Inspect = bodies.CostOfJSON
+	memory, err := budget.Read(r.Context(), &buffer, message)
+	defer memory.Release()
 	body := buffer.Bytes()
 	_, tooLarge := errors.AsType[*http.MaxBytesError](err)
 	overloaded, _ := errors.AsType[*fault.Error](err)

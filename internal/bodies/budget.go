@@ -19,19 +19,19 @@ const (
 	freeBytes = 64 << 10
 	// freeCost is the estimate up to which a request is answered outside the budget.
 	freeCost = 128 << 10
-	// costPerByte and costPerValue estimate what decoding and answering a body take. They cover the
-	// live memory of the largest requests of every route, which tests/clustertest sends.
+	// costPerByte estimates what decoding and answering a body take, and costPerValue what encoding/json
+	// adds for each value. A test in tests/clustertest sends the largest requests at once to check them.
 	costPerByte, costPerValue = 8, 400
 )
 
 // Budget is the memory that bodies share. It is safe for concurrent use.
 type Budget struct {
-	arriving, answering *pool
+	transit, work *pool
 }
 
 // New returns a Budget of a number of bytes.
 func New(size int64) *Budget {
-	return &Budget{arriving: newPool(size/3, patience), answering: newPool(size-size/3, patience)}
+	return &Budget{transit: newPool(size/3, patience), work: newPool(size-size/3, patience)}
 }
 
 // ForProcess returns the usual Budget, or one of a quarter of Go's memory limit if that is less.
@@ -48,75 +48,100 @@ func (n Named) SenderName() string { return string(n) }
 
 // Body is the body of a request.
 type Body struct {
-	// Reader must fail beyond the Limit, as that of http.MaxBytesReader does.
+	// Reader must fail beyond a limit, as that of http.MaxBytesReader does.
 	Reader io.Reader
 	// Length is what the request has announced, or negative if it has not.
-	Length, Limit int64
+	Length int64
 	// Sender is asked for its name only if the body is large.
 	Sender Sender
-	// Records says that the body is a batch of records, which take memory in proportion to their
-	// bytes. In other JSON, each value may take hundreds of bytes.
-	Records bool
+	// Inspect, if not nil, sees the whole body before the request waits for memory to decode it. It
+	// refuses the body, or returns what it takes beyond the usual multiple of its size.
+	Inspect func(body []byte) (cost int64, err error)
 }
 
-// Read reads a body into an empty buffer, and reserves the memory for answering it until release
-// is called. The error is that of the reader or the context, or a *fault.Error with the code
-// overloaded. Nothing stays reserved after an error.
-func (b *Budget) Read(ctx context.Context, into *bytes.Buffer, body Body) (release func(), err error) {
-	into.Grow(int(min(max(body.Length, 0), freeBytes)) + bytes.MinRead)
-	first := body.Reader
-	if body.Length < 0 || body.Length > freeBytes {
-		first = io.LimitReader(first, freeBytes)
+// Of returns the Body of a request. Beyond limit bytes, reading it fails with an *http.MaxBytesError.
+func Of(w http.ResponseWriter, r *http.Request, limit int64, sender Sender) Body {
+	return Body{Reader: http.MaxBytesReader(w, r.Body, limit), Length: min(r.ContentLength, limit), Sender: sender}
+}
+
+// CostOfJSON is the Inspect of a body that encoding/json decodes. It refuses nothing.
+func CostOfJSON(body []byte) (int64, error) { return costPerValue * int64(CountValues(body)), nil }
+
+// Hold is the memory that one request has reserved. The zero value holds none.
+type Hold struct {
+	transit []func()
+	work    func()
+}
+
+// Answered gives back the memory for working on the body. Call it before the answer is sent, which
+// a slow client can drag out.
+func (h *Hold) Answered() {
+	if h.work != nil {
+		h.work()
 	}
-	n, err := into.ReadFrom(first)
+}
+
+// Release gives everything back. It may be called again.
+func (h *Hold) Release() {
+	h.Answered()
+	for _, release := range h.transit {
+		release()
+	}
+}
+
+// Read reads a body into an empty buffer, and reserves the memory for answering it. The error is that
+// of the reader, of Inspect or of the context, or a *fault.Error with the code overloaded. Nothing
+// stays reserved after an error.
+func (b *Budget) Read(ctx context.Context, into *bytes.Buffer, body Body) (Hold, error) {
+	var hold Hold
+	err := b.receive(ctx, into, body, &hold)
+	if err == nil {
+		hold.work, err = b.reserveWork(ctx, into.Bytes(), body)
+	}
 	if err != nil {
-		return nil, err
+		hold.Release()
+		return Hold{}, err
 	}
-	if n == freeBytes {
-		arrived, err := b.readRest(ctx, into, body)
+	return hold, nil
+}
+
+// receive reads the free bytes, and then reserves the rest of the announced length. Without one, it
+// reserves as much again as it has read, until the body ends.
+func (b *Budget) receive(ctx context.Context, into *bytes.Buffer, body Body, hold *Hold) error {
+	if 0 <= body.Length && body.Length <= freeBytes {
+		into.Grow(int(body.Length) + bytes.MinRead)
+		_, err := into.ReadFrom(body.Reader)
+		return err
+	}
+	for part := int64(freeBytes); ; {
+		n, err := into.ReadFrom(io.LimitReader(body.Reader, part))
+		if err != nil || n < part {
+			return err
+		}
+		part = int64(into.Len())
+		if body.Length > part {
+			part = body.Length - part + 1 // one more, to see the end
+		}
+		release, err := b.transit.take(ctx, body.Sender.SenderName(), part)
 		if err != nil {
+			return err
+		}
+		hold.transit = append(hold.transit, release)
+		into.Grow(int(part) + bytes.MinRead)
+	}
+}
+
+// reserveWork returns nil for a body that is small enough to need no reservation.
+func (b *Budget) reserveWork(ctx context.Context, whole []byte, body Body) (release func(), err error) {
+	var cost int64
+	if body.Inspect != nil {
+		if cost, err = body.Inspect(whole); err != nil {
 			return nil, err
 		}
-		defer arrived()
 	}
-	cost := costOf(into.Bytes(), body.Records)
+	cost += costPerByte * int64(len(whole))
 	if cost <= freeCost {
-		return func() {}, nil
+		return nil, nil
 	}
-	return b.answering.take(ctx, body.Sender.SenderName(), cost)
-}
-
-// ReadRequest is Read for a request whose body is text of at most limit bytes. For a longer one,
-// the error is an *http.MaxBytesError.
-func (b *Budget) ReadRequest(w http.ResponseWriter, r *http.Request, into *bytes.Buffer, limit int64, sender string) (release func(), err error) {
-	return b.Read(r.Context(), into, Body{
-		Reader: http.MaxBytesReader(w, r.Body, limit), Length: min(r.ContentLength, limit), Limit: limit,
-		Sender: Named(sender),
-	})
-}
-
-// readRest reads what follows the free bytes. The memory for it stays reserved until release is called.
-func (b *Budget) readRest(ctx context.Context, into *bytes.Buffer, body Body) (release func(), err error) {
-	size := body.Length
-	if size < 0 {
-		size = 2 * body.Limit // the buffer grows by doubling
-	}
-	release, err = b.arriving.take(ctx, body.Sender.SenderName(), size)
-	if err != nil {
-		return nil, err
-	}
-	into.Grow(max(int(body.Length)-into.Len(), 0) + bytes.MinRead)
-	if _, err := into.ReadFrom(body.Reader); err != nil {
-		release()
-		return nil, err
-	}
-	return release, nil
-}
-
-func costOf(body []byte, records bool) int64 {
-	cost := costPerByte * int64(len(body))
-	if records {
-		return cost
-	}
-	return cost + costPerValue*int64(CountValues(body))
+	return b.work.take(ctx, body.Sender.SenderName(), cost)
 }

@@ -97,8 +97,20 @@ func TestSmallRequestsDoNotKeepALargeOneOut(t *testing.T) {
 	})
 }
 
+func TestASendersRequestsKeepTheirOrder(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		p := newPool(100, time.Second)
+		small, large, later := ask(t.Context(), p, "a", 10), ask(t.Context(), p, "a", 95), ask(t.Context(), p, "a", 10)
+		small.end()
+		if !large.holds() || later.done {
+			t.Errorf("the large one got %+v, and the one after it %+v", large, later)
+		}
+		large.end()
+	})
+}
+
 func bodyOf(r io.Reader, length int64, sender string) Body {
-	return Body{Reader: r, Length: length, Limit: 1 << 20, Sender: Named(sender)}
+	return Body{Reader: r, Length: length, Sender: Named(sender), Inspect: CostOfJSON}
 }
 
 func TestBodiesArriveWholeOnBothSidesOfTheFreeBytes(t *testing.T) {
@@ -107,20 +119,24 @@ func TestBodiesArriveWholeOnBothSidesOfTheFreeBytes(t *testing.T) {
 		for _, length := range []int64{int64(size), -1} {
 			text := strings.Repeat("x", size)
 			var got bytes.Buffer
-			release, err := b.Read(t.Context(), &got, bodyOf(strings.NewReader(text), length, "a"))
+			hold, err := b.Read(t.Context(), &got, bodyOf(strings.NewReader(text), length, "a"))
 			if err != nil || got.String() != text {
 				t.Fatalf("%d bytes, announced as %d: got %d, %v", size, length, got.Len(), err)
 			}
-			if large := size > 1; b.arriving.taken != 0 || large != (b.answering.taken > int64(size)) {
-				t.Errorf("%d bytes hold %d and %d", size, b.arriving.taken, b.answering.taken)
+			if large := size > 1; b.transit.taken > 2*int64(size) || large != (b.work.taken > int64(size)) {
+				t.Errorf("%d bytes hold %d and %d", size, b.transit.taken, b.work.taken)
 			}
-			release()
+			hold.Answered()
+			if b.work.taken != 0 || size > freeBytes && b.transit.taken == 0 {
+				t.Errorf("while their answer is sent, %d bytes hold %d and %d", size, b.transit.taken, b.work.taken)
+			}
+			hold.Release()
 		}
 	}
 	broken := io.MultiReader(bytes.NewReader(make([]byte, 2*freeBytes)), iotest.ErrReader(io.ErrUnexpectedEOF))
 	_, err := b.Read(t.Context(), new(bytes.Buffer), bodyOf(broken, 1<<20, "a"))
-	if !errors.Is(err, io.ErrUnexpectedEOF) || b.arriving.taken+b.answering.taken != 0 {
-		t.Errorf("a body that broke off: %v, with %d and %d held", err, b.arriving.taken, b.answering.taken)
+	if !errors.Is(err, io.ErrUnexpectedEOF) || b.transit.taken+b.work.taken != 0 {
+		t.Errorf("a body that broke off: %v, with %d and %d held", err, b.transit.taken, b.work.taken)
 	}
 }
 
@@ -134,8 +150,8 @@ func TestSlowSendersHoldOnlyTheSizeOfTheirBodies(t *testing.T) {
 			w.Write(make([]byte, sent))
 		}
 		synctest.Wait()
-		if b.arriving.taken != 2<<20 || b.answering.taken != 0 {
-			t.Errorf("they hold %d and %d", b.arriving.taken, b.answering.taken)
+		if b.transit.taken != 2*(1<<20-freeBytes+1) || b.work.taken != 0 {
+			t.Errorf("they hold %d and %d", b.transit.taken, b.work.taken)
 		}
 		if _, err := b.Read(t.Context(), new(bytes.Buffer), bodyOf(bytes.NewReader(make([]byte, 1<<20)), 1<<20, "quick")); err != nil {
 			t.Error(err)
@@ -145,7 +161,7 @@ func TestSlowSendersHoldOnlyTheSizeOfTheirBodies(t *testing.T) {
 
 func TestSmallBodiesPassWhileTheBudgetIsUsedUp(t *testing.T) {
 	synctest.Test(t, func(t *testing.T) {
-		b := New(3 << 20)
+		b := New(6 << 20)
 		read := func(text string) error {
 			_, err := b.Read(t.Context(), new(bytes.Buffer), bodyOf(strings.NewReader(text), int64(len(text)), "a"))
 			return err
@@ -158,6 +174,11 @@ func TestSmallBodiesPassWhileTheBudgetIsUsedUp(t *testing.T) {
 		}
 		if err := read("[" + strings.Repeat("0,", 4000) + "0]"); err == nil || fault.Of(err).Code != v1.CodeOverloaded {
 			t.Errorf("one of the same size, with thousands of values: %v", err)
+		}
+		bad, wrong := bodyOf(bytes.NewReader(make([]byte, freeBytes)), freeBytes, "b"), errors.New("too many items")
+		bad.Inspect = func([]byte) (int64, error) { return 0, wrong }
+		if _, err := b.Read(t.Context(), new(bytes.Buffer), bad); !errors.Is(err, wrong) {
+			t.Errorf("a body that is wrong anyway: %v", err)
 		}
 	})
 }

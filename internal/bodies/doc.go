@@ -1,8 +1,8 @@
 // Package bodies bounds the memory that the bodies of all requests to a node take together.
 //
-// A body takes memory twice. While it arrives it needs only its own size, but for as long as its
-// sender is slow. Once it is whole, decoding and answering it take several times as much, but
-// briefly. A Budget has a part for each, so slow senders cannot hold what the others need to finish.
+// A body takes memory twice. It needs its own size until its answer is sent, which lasts as long as the
+// client is slow. Decoding it and working out the answer take several times as much, but only for that
+// time. A Budget has a part for each, so slow clients cannot hold what the others need to finish.
 //
 // # What it owns
 //

@@ -68,11 +68,15 @@ func (p *pool) take(ctx context.Context, sender string, bytes int64) (release fu
 // grant serves the queue from its front, and stops at the first request that does not fit. It
 // passes over senders that have their part already, because they only wait for themselves.
 func (p *pool) grant() {
+	var passed []string
 	for i := 0; i < len(p.queue); {
 		s, free := p.queue[i], p.size-p.taken
 		held := p.held[s.sender]
 		switch {
+		case slices.Contains(passed, s.sender):
+			i++
 		case held > 0 && (held >= free || s.bytes > free):
+			passed = append(passed, s.sender)
 			i++
 		case s.bytes > free:
 			return

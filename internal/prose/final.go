@@ -6,6 +6,8 @@ import (
 	"fmt"
 	"regexp"
 	"strings"
+
+	"github.com/stemedb/stemedb/internal/bodies"
 )
 
 // reasoningMarks begin and end the reasoning of open models, which a server without a reasoning parser
@@ -89,6 +91,9 @@ func readClaims(s string) (text string, claims []json.RawMessage, _ error) {
 			s = s[:marks[len(marks)-1][0]]
 		}
 		return s, nil, fmt.Errorf("its JSON is broken (%w)", err)
+	}
+	if bodies.CountValues(raw) > maxJSONValues {
+		return string(raw), nil, errTooManyValues
 	}
 	var document struct{ Claims []json.RawMessage }
 	var into any = &document

@@ -23,6 +23,11 @@ const (
 // MaxValues bounds the values in one reply.
 const MaxValues = 200
 
+// maxJSONValues is far more than claims with MaxValues values need. A longer reply is not decoded.
+const maxJSONValues = 50 * MaxValues
+
+var errTooManyValues = fmt.Errorf("it has more than %d values", MaxValues)
+
 // Item is one claim of a reply, which may have several values.
 type Item struct {
 	Action, Subject, Predicate, Quote string
@@ -47,7 +52,7 @@ func ReadReply(reply string) ([]Item, error) {
 		var item Item
 		item.Fault = item.read(raw)
 		if values += max(len(item.Values)+len(item.Replaces), 1); values > MaxValues {
-			return nil, fmt.Errorf("it has more than %d values", MaxValues)
+			return nil, errTooManyValues
 		}
 		items, usable = append(items, item), usable || item.Fault == nil
 	}
