@@ -100,7 +100,10 @@ func (m *monitor) shows(t *testing.T, state string, want map[string]string, mean
 			t.Fatalf("there is no panel %q", title)
 		}
 	}
+	looks := time.NewTicker(500 * time.Millisecond) // Prometheus has news only once a second
+	defer looks.Stop()
 	m.WaitFor("the dashboards show "+state, func() bool {
+		<-looks.C
 		if meanwhile != nil {
 			meanwhile()
 		}
@@ -213,7 +216,8 @@ func (m *monitor) showsOnly(t *testing.T, n *Node, state string, others map[stri
 	m.neverGreen(t, n)
 }
 
-// One follower returns over a slow link and needs a snapshot, falls behind again, and is then cut off.
+// One follower returns over a slow link and needs a snapshot. It then loses the other follower, falls
+// behind, and is cut off altogether.
 func TestTheDashboardsShowSlowAndCutOffNodes(t *testing.T) {
 	if !dashboards.GrafanaInstalled() && os.Getenv("CI") == "" {
 		t.Skip(needsTools)
@@ -254,6 +258,11 @@ func TestTheDashboardsShowSlowAndCutOffNodes(t *testing.T) {
 	m.showsOnly(t, far, "gets a snapshot (orange)", map[string]string{"Snapshots being sent": instance(far) + ": #%"}, func() { m.neverGreen(t, far) })
 	heal()
 	m.shows(t, "a node that has caught up", map[string]string{"Keeping up": m.each(keepsUp, nil), "Snapshots being sent": "none: 0%"}, nil)
+
+	// Both followers keep up, but they could not elect a leader between them.
+	apart := c.hold(func(sent relay.Message) bool { return !c.at(sent.From, leader) && !c.at(sent.To, leader) })
+	m.shows(t, "followers that do not reach each other", map[string]string{"Keeping up": m.each(": not healthy (orange)", map[*Node]string{leader: keepsUp})}, nil)
+	apart()
 
 	defer link(slow)()
 	storeMuch("late")

@@ -104,7 +104,6 @@ func TestWhatGrafanaMakesOfValues(t *testing.T) {
 		want  string
 	}{
 		{"Keeping up", 9, "a: cannot catch up (red)"},
-		{"Keeping up", 10, "a: not healthy (orange)"},
 		{"Keeping up over time", 9, "a: cannot catch up (red)"},
 		{"Keeping up over time", 10, "a: not healthy (orange)"},
 		{"Lag in seconds", 0.25, "a: 250 ms (blue)"},
