@@ -30,7 +30,7 @@ func GrafanaInstalled() bool {
 	return err == nil
 }
 
-// StartGrafana starts the process, which ends with the test.
+// StartGrafana starts the process and waits until it answers. It ends with the test.
 func StartGrafana(t testing.TB) *Grafana {
 	t.Helper()
 	cmd := exec.CommandContext(t.Context(), "node", filepath.Join(displayFolder, "display.js"))
@@ -47,7 +47,16 @@ func StartGrafana(t testing.TB) *Grafana {
 		t.Fatalf("start Grafana's package under Node: %v", err)
 	}
 	t.Cleanup(func() { _ = cmd.Wait() }) // the test's context has killed it
-	return &Grafana{requests: json.NewEncoder(requests), answers: json.NewDecoder(answers)}
+	g := &Grafana{requests: json.NewEncoder(requests), answers: json.NewDecoder(answers)}
+	// Loading the package takes long on a busy machine, and must not count against a test's first wait.
+	err = g.requests.Encode(map[string]any{"values": []Value{}})
+	if err == nil {
+		err = g.answers.Decode(new([]any))
+	}
+	if err != nil {
+		t.Fatalf("display.js does not answer: %v: run make dashboard-tools", err)
+	}
+	return g
 }
 
 // Value is the newest value of a series in a panel.
