@@ -22,6 +22,7 @@ end() { # SECTION STATUS
 }
 
 finish() {
+  echo "=== the end (${SECONDS}s)"
   expect "checks without a section" "$(compgen -A function after_ || true)" ""
   ssh standby systemctl stop stemedb
 }

@@ -43,10 +43,7 @@ systemctl() {
     "start stemedb") runs || start_node ;;
     "stop stemedb" | "disable --now stemedb") stop_node TERM 0 ;;
     "restart stemedb")
-      if runs; then
-        stop_node TERM 0
-        [ "${PWD##*/}" = standby ] || (cd && write_claim) || fail "the others do not keep serving"
-      fi
+      if runs; then stop_node TERM 0; fi
       start_node
       ;;
     "reload-or-restart haproxy") reload_balancers ;;
