@@ -168,3 +168,21 @@ func TestAWatchThatIsRefusedReachesAnotherNodeNextTime(t *testing.T) {
 		}
 	})
 }
+
+func TestWatchesAvoidAFrozenNode(t *testing.T) {
+	forEachBalancer(t, func(t *testing.T, b *balancer) {
+		first := b.nodes[0]
+		first.server.CloseClientConnections()
+		b.set(frozen, ready, ready)
+		for range 6 {
+			if status, line := b.watch(); status != http.StatusOK || line == refusal {
+				t.Fatalf("a watch is answered with %d %s", status, line)
+			}
+		}
+		first.mu.Lock()
+		defer first.mu.Unlock()
+		if !b.checks && first.greetings != 1 {
+			t.Errorf("nginx has tried the node %d times, want once", first.greetings)
+		}
+	}, change{`proxy_connect_timeout \w+`, "proxy_connect_timeout 5s"}, change{`timeout check \w+`, "timeout check 2s"})
+}
