@@ -7,6 +7,10 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 )
 
+// leastPods is the size of the smallest cluster that survives a failure. One of its pods that is down
+// is restarting, and must not be removed.
+const leastPods = 3
+
 // scaledAway reports voters that look as if their StatefulSet had been scaled down before they were
 // removed: they do not answer, and neither does any pod with a higher number. Kubernetes restarts other
 // pods by itself but never these, and its disruption budget no longer counts them.
@@ -23,7 +27,7 @@ func (d *Diagnosis) scaledAway(c *v1.Cluster) {
 	}
 	for _, m := range c.Members {
 		number, isPod := podNumber(m)
-		if isPod && m.Suffrage == "voter" && number > lastRunning {
+		if isPod && m.Suffrage == "voter" && number > lastRunning && number >= leastPods {
 			d.add("scaling", m.Node, Fail, "if the StatefulSet was scaled down, run `stemectl cluster remove "+m.Node+"` and delete its volume: docs/runbooks/voters-gone.md",
 				"this pod seems to have been scaled away, but it is still a voter, so an eviction that Kubernetes permits may stop writes")
 		}
