@@ -76,9 +76,12 @@ func (f Finding) String() string {
 	if f.KeepsErased {
 		sentences = append(sentences, "Erased content may therefore stay in older backups for longer than planned")
 	}
-	if f.StoreFailed() {
+	switch {
+	case f.StoreFailed():
 		sentences = append(sentences, "Prune again when the backup can be read")
-	} else {
+	case f.Damaged():
+		sentences = append(sentences, "Take a new full backup, delete the damaged one, and prune again")
+	default:
 		sentences = append(sentences, "Take a new full backup, and prune again")
 	}
 	return strings.Join(sentences, ". ")

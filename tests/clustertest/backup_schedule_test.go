@@ -121,7 +121,7 @@ func TestScheduledBackups(t *testing.T) {
 		exit  int
 		says  string
 	}{
-		{[]string{"--identity", key}, 0, "sound: full backup"}, {[]string{"--identity", other}, 1, "encrypted for another key"}, {nil, 1, "the backup is encrypted: give"},
+		{[]string{"--identity", key}, 0, "sound: full backup"}, {[]string{"--identity", other}, 1, "encrypted for another key"}, {nil, 1, "match their checksums, but its content cannot be verified: the backup is encrypted: give"},
 	} {
 		if output, exit := stemectl(c, append([]string{"backup", "verify", "--dir", url}, use.flags...)...); exit != use.exit || !strings.Contains(output, use.says) {
 			t.Errorf("verify %v: exit code %d, %s", use.flags, exit, output)

@@ -276,6 +276,9 @@ func verifyAll(ctx context.Context, a *shell.App, cmd *cobra.Command, found []ba
 			return context.Cause(ctx)
 		}
 		m, err := backup.Verify(f.FS())
+		if errors.Is(err, backup.ErrEncrypted) {
+			err = checkEncrypted(ctx, f, err)
+		}
 		checked[i] = listed{Path: f.Path, Metadata: m}
 		if err != nil {
 			checked[i].Error = err.Error()
@@ -295,6 +298,21 @@ func verifyAll(ctx context.Context, a *shell.App, cmd *cobra.Command, found []ba
 		err = fmt.Errorf("%d of %d backups are not sound", unsound, len(found))
 	}
 	return err
+}
+
+// checkEncrypted says as much about an encrypted backup as can be told without an identity.
+func checkEncrypted(ctx context.Context, f backup.Found, encrypted error) error {
+	if f.Metadata == nil {
+		return encrypted
+	}
+	err := f.Check(ctx)
+	switch {
+	case err == nil:
+		return fmt.Errorf("its stored bytes match their checksums, but its content cannot be verified: %w", encrypted)
+	case errors.Is(err, backup.ErrDamaged):
+		return err
+	}
+	return encrypted
 }
 
 func backupPruneCommand(a *shell.App) *cobra.Command {
