@@ -40,7 +40,10 @@ func (c *Console) followLink(v *visit) (*page, error) {
 // visitor in as somebody else.
 func (c *Console) useLink(v *visit) (session string, err error) {
 	from := v.r.Header.Get("Sec-Fetch-Site")
-	if v.r.Method != http.MethodGet || from != "" && from != "none" {
+	if v.r.Method != http.MethodGet { // as when a chat program makes a preview
+		return "", fmt.Errorf("%w: a %s request does not use the link; open it in a browser", auth.ErrSignInRefused, v.r.Method)
+	}
+	if from != "" && from != "none" {
 		return "", errLinkFromPage
 	}
 	return c.config.API.UseLink(v.ctx, v.Param("token"))
