@@ -98,12 +98,23 @@ func (d *devCluster) run(ctx context.Context) error {
 	}
 	supervisor := localcluster.Supervisor{
 		Cluster: cluster, Pause: devRestartPause, MaxPause: devMaxRestartPause,
-		Ready: func() { lines.print("ready", strings.Join(cluster.URLs(), " ")) },
-		Say:   func(sentence string) { lines.print("dev", sentence) },
+		Ready: func() {
+			lines.print("dev", "To see a node fail, kill one of the processes "+processIDs(cluster)+".")
+			lines.print("ready", strings.Join(cluster.URLs(), " "))
+		},
+		Say: func(sentence string) { lines.print("dev", sentence) },
 	}
 	err = supervisor.Run(ctx)
 	stop() // a second Ctrl-C ends the program at once
 	return errors.Join(err, supervisor.Stop(devStopTime), cluster.Close())
+}
+
+func processIDs(cluster *localcluster.Cluster) string {
+	var ids []string
+	for _, n := range cluster.Nodes {
+		ids = append(ids, fmt.Sprintf("%d (%s)", n.PID(), n.Name))
+	}
+	return strings.Join(ids, ", ")
 }
 
 func (d *devCluster) prepare(lines *lineWriter) (*localcluster.Cluster, error) {

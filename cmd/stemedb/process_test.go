@@ -176,6 +176,9 @@ func dev(t *testing.T, base int, end syscall.Signal) {
 	// Node 3 is killed, starts again, and is killed once more, so that dev is stopped while it is down.
 	const third = "dev | node3 runs as process "
 	pid := after(third)
+	if ids := after("dev | To see a node fail"); !strings.Contains(ids, strings.TrimSuffix(pid, ".")+" (node3)") {
+		t.Errorf("beside the line that says it is ready, dev names the processes as %q", ids)
+	}
 	want := fmt.Sprintf("http://127.0.0.1:%d http://127.0.0.1:%d http://127.0.0.1:%d", base, base+10, base+20)
 	if ready := after("ready | "); ready != want {
 		t.Fatalf("ready at %q, want %q", ready, want)
