@@ -106,5 +106,5 @@ func elementEnd(b []byte) (int, error) {
 }
 
 func notAnArray(detail string) error {
-	return &fault.Error{Code: assertion.CodeInvalidJSON, Detail: detail, Fix: "send a JSON array of claims, or NDJSON as application/x-ndjson"}
+	return &fault.Error{Code: assertion.CodeInvalidJSON, Detail: detail, Fix: "send a JSON array of the entries, or NDJSON as application/x-ndjson"}
 }

@@ -40,7 +40,7 @@ func kinds() []kind {
 		{assertion.CodeUnknownField, bad, "A field is not known", 0},
 		{assertion.CodeDuplicateField, bad, "A field is given twice", 0},
 		{assertion.CodeMissingField, bad, "A required field is missing", 0},
-		{assertion.CodeInvalidField, bad, "A field has the wrong type", 0},
+		{assertion.CodeInvalidField, bad, "A field has the wrong type or size", 0},
 		{assertion.CodeHashInvalid, bad, "A hash or key is not lower-case hexadecimal of the right length", 0},
 		// The content of a claim.
 		{assertion.CodeSubjectInvalid, bad, "The subject breaks the rules of names", 0},
