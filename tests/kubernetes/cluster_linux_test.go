@@ -58,7 +58,7 @@ func TestThePageCanBeFollowed(t *testing.T) {
 // gatherFiles copies all that the cluster needs into a new folder, because its user may not be able to read the checkout.
 func gatherFiles(ctx context.Context, t *testing.T) string {
 	t.Helper()
-	dir, err := os.MkdirTemp("", "stemedb-kubernetes-") //nolint:usetesting // only its owner may enter the parent of t.TempDir
+	dir, err := os.MkdirTemp("", "stemedb-kubernetes-") // only its owner may enter the parent of t.TempDir
 	must(t, err)
 	t.Cleanup(func() { must(t, os.RemoveAll(dir)) })
 	must(t, os.CopyFS(filepath.Join(dir, "bin"), os.DirFS(*programs)))
