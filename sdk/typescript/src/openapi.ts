@@ -11313,7 +11313,7 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        /** @description The text, in at most 1 MiB. A history may have 8 MiB, if its new messages have at most 1 MiB. */
+        /** @description The text, in at most 1 MiB. A history may have 8 MiB and 100,000 messages, if its new messages have at most 1 MiB. */
         requestBody: {
             content: {
                 /**
