@@ -59,7 +59,8 @@ func (m meant) encode(kind byte) ([]byte, error) {
 }
 
 func readMeant(conn io.Reader, kind byte) (m meant, err error) {
-	if m.cluster, err = readName(conn); err == nil && namesMember(kind) {
+	m.cluster, err = readName(conn)
+	if err == nil && namesMember(kind) {
 		m.member, err = readName(conn)
 	}
 	return m, err
@@ -215,7 +216,8 @@ func (l *raftLayer) open(ctx context.Context, at string, whom meant, kind byte) 
 	if err != nil {
 		return nil, err
 	}
-	if _, err = conn.Write(head); err == nil && namesMember(kind) {
+	_, err = conn.Write(head)
+	if err == nil && namesMember(kind) {
 		err = readAnswer(ctx, conn)
 	}
 	if err != nil {
