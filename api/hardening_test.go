@@ -335,18 +335,31 @@ func TestIdleConnectionsDoNotKeepOthersOut(t *testing.T) {
 	// Its request counts as under way until the server's goroutine has gone on.
 	wait.For(t, "the newcomer has gone", func() bool { return f.metric("stemedb_http_connections") == most-1 })
 
-	// Watches are requests under way.
-	watching := make([]*http.Response, most)
+	// Watches are requests under way, and may take half of the connections.
+	watching := make([]*http.Response, most/2)
 	for i := range watching {
 		watching[i] = answerOn(t, dial(t, address, "GET /v1/watch?after=0 HTTP/1.1\r\nHost: a\r\n\r\n"))
 		if watching[i] == nil || watching[i].StatusCode != http.StatusOK {
 			t.Fatalf("watch %d: %v", i, watching[i])
 		}
 	}
+	further := answerOn(t, dial(t, address, "GET /v1/watch?after=0 HTTP/1.1\r\nHost: a\r\nConnection: close\r\n\r\n"))
+	if further == nil || further.StatusCode != http.StatusServiceUnavailable {
+		t.Fatalf("a further watch: %v", further)
+	}
+	// The other half waits for bodies. The refused watch may hold its connection a moment longer.
+	post := "POST /v1/assert HTTP/1.1\r\nHost: a\r\nContent-Type: application/json\r\nContent-Length: 9\r\nExpect: 100-continue\r\n\r\n"
+	for range most - len(watching) {
+		wait.For(t, "the node asks for the body", func() bool {
+			_, err := dial(t, address, post).Read(make([]byte, 1))
+			return err == nil
+		})
+	}
+	refusedBefore := f.metric("stemedb_http_connections_refused_total")
 	if resp := answerOn(t, dial(t, address, get)); resp != nil {
 		t.Errorf("one connection too many is answered with %d", resp.StatusCode)
 	}
-	if got := f.metric("stemedb_http_connections_refused_total"); got != 1 {
+	if got := f.metric("stemedb_http_connections_refused_total") - refusedBefore; got != 1 {
 		t.Errorf("%v connections were refused, want 1", got)
 	}
 	f.put(signed(claim(), "x"))
