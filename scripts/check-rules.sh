@@ -8,7 +8,7 @@ scripts/debian-programs.sh
 cache=$PWD/.cache/debian
 
 "$cache/prometheus/root/usr/bin/promtool" check config deploy/prometheus/prometheus.yml
-(cd deploy/prometheus && "$cache/prometheus/root/usr/bin/promtool" test rules rules_test.yml)
+(cd deploy/prometheus && "$cache/prometheus/root/usr/bin/promtool" test rules rules_test.yml rules_hours_test.yml)
 "$cache/alertmanager/root/usr/bin/amtool" check-config deploy/alertmanager/alertmanager.yml
 
 work=$(mktemp -d)

@@ -1,5 +1,5 @@
 # Alerts on StemeDB. Each has a page in docs/runbooks/ and a case in
-# rules_test.yml. The scrape job is named stemedb.
+# rules_test.yml or rules_hours_test.yml. The scrape job is named stemedb.
 groups:
   - name: stemedb
     rules:

@@ -245,19 +245,6 @@ tests:
             exp_annotations:
               summary: "a has seen nodes with different states at the same log index"
               runbook: docs/runbooks/divergence.md
-  - name: a divergence is an hour old
-    interval: 1m
-    input_series:
-      - {series: 'stemedb_sync_divergence_total{instance="a", job="stemedb"}', values: '0x3 1x90'}
-    alert_rule_test:
-      - eval_time: 30m
-        alertname: StemedbDivergence
-        exp_alerts:
-          - exp_labels: {instance: a, severity: critical}
-            exp_annotations:
-              summary: "a has seen nodes with different states at the same log index"
-              runbook: docs/runbooks/divergence.md
-      - {eval_time: 80m, alertname: StemedbDivergence}
   - name: a node was rebuilt
     interval: 15s
     input_series:
@@ -271,54 +258,6 @@ tests:
             exp_annotations:
               summary: "a has set data aside, in which there may be claims that the cluster lacks"
               runbook: docs/runbooks/divergence.md
-  - name: one node does not finish its purge
-    interval: 1m
-    input_series:
-      - {series: 'stemedb_purge_pending{instance="a", job="stemedb"}', values: '1x70'}
-      - {series: 'stemedb_purge_pending{instance="b", job="stemedb"}', values: '1x10 0x60'}
-    alert_rule_test:
-      - {eval_time: 50m, alertname: StemedbPurgePending}
-      - eval_time: 65m
-        alertname: StemedbPurgePending
-        exp_alerts:
-          - exp_labels: {instance: a, job: stemedb, severity: warning}
-            exp_annotations:
-              summary: "a still has erased content in its files"
-              runbook: docs/runbooks/purge.md
-  - name: a tenth of the disk is free
-    interval: 1m
-    input_series:
-      - {series: 'stemedb_disk_free_bytes{instance="a", job="stemedb"}', values: '50x10 10x60'}
-      - {series: 'stemedb_disk_size_bytes{instance="a", job="stemedb"}', values: '100x70'}
-    alert_rule_test:
-      - {eval_time: 9m, alertname: StemedbDiskSpaceLow}
-      - eval_time: 60m
-        alertname: StemedbDiskSpaceLow
-        exp_alerts:
-          - exp_labels: {instance: a, job: stemedb, severity: warning}
-            exp_annotations:
-              summary: "The disk of a is filling up"
-              runbook: docs/runbooks/disk-space.md
-  - name: the disk lasts longer than a day
-    interval: 1m
-    input_series:
-      - {series: 'stemedb_disk_free_bytes{instance="a", job="stemedb"}', values: '1000000-100x500'}
-      - {series: 'stemedb_disk_size_bytes{instance="a", job="stemedb"}', values: '1000000x500'}
-    alert_rule_test:
-      - {eval_time: 500m, alertname: StemedbDiskSpaceLow}
-  - name: the disk is full within the day
-    interval: 1m
-    input_series:
-      - {series: 'stemedb_disk_free_bytes{instance="a", job="stemedb"}', values: '1000000-1000x500'}
-      - {series: 'stemedb_disk_size_bytes{instance="a", job="stemedb"}', values: '1000000x500'}
-    alert_rule_test:
-      - eval_time: 400m
-        alertname: StemedbDiskSpaceLow
-        exp_alerts:
-          - exp_labels: {instance: a, job: stemedb, severity: warning}
-            exp_annotations:
-              summary: "The disk of a is filling up"
-              runbook: docs/runbooks/disk-space.md
   - name: the disk is nearly full
     interval: 15s
     input_series:
@@ -450,20 +389,6 @@ tests:
       - {series: 'stemedb_http_requests_total{instance="a", job="stemedb", code="503", route="/v1/assert"}', values: '0+1x80'}
     alert_rule_test:
       - {eval_time: 15m, alertname: StemedbErrorRate}
-  - name: nobody reviews
-    interval: 1m
-    input_series:
-      - {series: 'stemedb_quarantine_pending{instance="a", job="stemedb"}', values: '101x100'}
-      - {series: 'stemedb_quarantine_pending{instance="b", job="stemedb"}', values: '101x100'}
-    alert_rule_test:
-      - {eval_time: 50m, alertname: StemedbQuarantineBacklog}
-      - eval_time: 90m
-        alertname: StemedbQuarantineBacklog
-        exp_alerts:
-          - exp_labels: {severity: warning}
-            exp_annotations:
-              summary: "101 quarantined claims wait for a reviewer"
-              runbook: docs/runbooks/quarantine-backlog.md
   - name: somebody is kept out for long
     interval: 15s
     input_series:
@@ -506,79 +431,3 @@ tests:
             exp_annotations:
               summary: "The clock of a is more than 10 s from the other voters': it leads only if no other can"
               runbook: docs/runbooks/clock.md
-  - name: backups fail
-    interval: 1m
-    input_series:
-      - {series: 'stemedb_backup_interval_seconds{instance="a", job="stemedb"}', values: '3600x400'}
-      - {series: 'stemedb_backup_interval_seconds{instance="b", job="stemedb"}', values: '3600x400'}
-      - {series: 'stemedb_backup_last_success_timestamp_seconds{instance="a", job="stemedb"}', values: '0x60 3600x340'}
-      - {series: 'stemedb_backup_last_success_timestamp_seconds{instance="b", job="stemedb"}', values: '0x400'}
-    alert_rule_test:
-      - {eval_time: 3h, alertname: StemedbBackupTooOld}
-      - {eval_time: 235m, alertname: StemedbBackupTooOld}
-      - eval_time: 5h
-        alertname: StemedbBackupTooOld
-        exp_alerts:
-          - exp_labels: {severity: warning}
-            exp_annotations:
-              summary: "No scheduled backup has succeeded for twice its interval"
-              runbook: docs/runbooks/backup.md
-  - name: a backup is found damaged
-    interval: 2m
-    input_series:
-      - {series: 'stemedb_backup_damages_total{instance="a", job="stemedb"}', values: '0x10 1x200'}
-    alert_rule_test:
-      - {eval_time: 15m, alertname: StemedbBackupDamaged}
-      - eval_time: 25m
-        alertname: StemedbBackupDamaged
-        exp_alerts:
-          - exp_labels: {instance: a, job: stemedb, severity: warning}
-            exp_annotations:
-              summary: "a found the newest scheduled backup damaged in the last six hours"
-              runbook: docs/runbooks/backup.md
-      - {eval_time: 390m, alertname: StemedbBackupDamaged}
-  - name: backups go well while the leader changes
-    interval: 1m
-    input_series:
-      - {series: 'stemedb_backup_interval_seconds{instance="a", job="stemedb"}', values: '3600x400'}
-      - {series: 'stemedb_backup_interval_seconds{instance="b", job="stemedb"}', values: '3600x400'}
-      - {series: 'stemedb_backup_last_success_timestamp_seconds{instance="a", job="stemedb"}', values: '0x30 1800x370'}
-      - {series: 'stemedb_backup_last_success_timestamp_seconds{instance="b", job="stemedb"}', values: '0x90 5400x60 9000x60 12600x60 16200x60 19800x70'}
-    alert_rule_test:
-      - {eval_time: 3h, alertname: StemedbBackupTooOld}
-      - {eval_time: 6h, alertname: StemedbBackupTooOld}
-  - name: no backup was ever taken
-    interval: 1m
-    input_series:
-      - {series: 'stemedb_backup_interval_seconds{instance="a", job="stemedb"}', values: '3600x400'}
-      - {series: 'stemedb_backup_last_success_timestamp_seconds{instance="a", job="stemedb"}', values: '0x400'}
-    alert_rule_test:
-      - {eval_time: 2h, alertname: StemedbBackupTooOld}
-      - eval_time: 4h
-        alertname: StemedbBackupTooOld
-        exp_alerts:
-          - exp_labels: {severity: warning}
-            exp_annotations:
-              summary: "No scheduled backup has succeeded for twice its interval"
-              runbook: docs/runbooks/backup.md
-  - name: backups are not scheduled
-    interval: 1m
-    input_series:
-      - {series: 'stemedb_backup_interval_seconds{instance="a", job="stemedb"}', values: '0x400'}
-      - {series: 'stemedb_backup_last_success_timestamp_seconds{instance="a", job="stemedb"}', values: '0x400'}
-    alert_rule_test:
-      - {eval_time: 5h, alertname: StemedbBackupTooOld}
-  - name: a timer takes one backup, the node restarts, and no backup follows
-    interval: 2m
-    input_series:
-      - {series: 'stemedb_backup_interval_seconds{instance="a", job="stemedb"}', values: '0x900'}
-      - {series: 'stemedb_backup_last_sent_timestamp_seconds{instance="a", job="stemedb"}', values: '0x59 7200x90 0x750'}
-    alert_rule_test:
-      - {eval_time: 27h, alertname: StemedbBackupMissing}
-      - eval_time: 29h
-        alertname: StemedbBackupMissing
-        exp_alerts:
-          - exp_labels: {severity: warning}
-            exp_annotations:
-              summary: "No full backup has been taken for more than a day"
-              runbook: docs/runbooks/backup.md

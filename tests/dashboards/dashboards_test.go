@@ -27,9 +27,10 @@ import (
 )
 
 const (
-	folder   = "../../docs/grafana"
-	rules    = "../../deploy/prometheus/rules.yml"
-	ruleTest = "../../deploy/prometheus/rules_test.yml"
+	folder    = "../../docs/grafana"
+	rules     = "../../deploy/prometheus/rules.yml"
+	ruleTest  = "../../deploy/prometheus/rules_test.yml"
+	hoursTest = "../../deploy/prometheus/rules_hours_test.yml"
 )
 
 // shape is how many rows and panels a dashboard has.
@@ -316,9 +317,11 @@ func TestEveryAlertHasARunbookAndATest(t *testing.T) {
 			} `yaml:"alert_rule_test"`
 		}
 	}
+	hours := cases
 	readYAML(t, ruleTest, &cases)
+	readYAML(t, hoursTest, &hours)
 	fires := map[string]bool{}
-	for _, test := range cases.Tests {
+	for _, test := range append(cases.Tests, hours.Tests...) {
 		for _, c := range test.Cases {
 			fires[c.Alert] = fires[c.Alert] || len(c.Expect) > 0
 		}
