@@ -87,7 +87,7 @@ LIMITS := api[.].*[.](authorize|admit|finishCharge)$$|ingest[.].*[.]inspect$$|st
 BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 
 .DEFAULT_GOAL := help
-.PHONY: help build build-race up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
+.PHONY: help build build-tests up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-cluster test-docker storm fuzz
 .PHONY: bench bench-all bench-growth bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-heavy bench-console screenshots bench-search bench-recall bench-match bench-limits costs
 .PHONY: test-kubernetes test-dashboards dashboard-tools datasets mutants test-jobs lens-bench compat lint vuln fmt docs site schemas rules image dist test-dist clean
@@ -165,8 +165,9 @@ test-race: ## Run the tests of concurrent packages under the race detector
 	CGO_ENABLED=1 RAPID_CHECKS=10 $(GO) test -vet=off -race -timeout 30m -p 3 -skip '$(BULKY)' $(CONCURRENT)
 	CGO_ENABLED=1 $(GO) test -vet=off -race -run '$(INDEX_READERS)|TestGoroutinesThatShareAnInput' ./index ./lens
 
-build-race: ## Compile for test-race ahead of time
-	CGO_ENABLED=1 $(GO) build -race $(CONCURRENT)
+build-tests: ## Compile the packages of test and test-race ahead of time, without linking them
+	$(GO) list -export -test ./... >/dev/null
+	CGO_ENABLED=1 $(GO) list -export -test -race $(CONCURRENT) >/dev/null
 
 test-cluster: ## Run the whole-cluster tests alone
 	$(GO) test -count=1 -timeout 20m -parallel 3 $(CLUSTER)
