@@ -215,7 +215,7 @@ func securityRows() []Row {
 			Package: "api", Tests: []string{"TestSlowClientsAreCut", "TestLargeRequestsAreRefusedEarly", "TestDeepAndUnknownJSONIsRefused", "TestBodiesThatAreSentBeforeTheAnswerIsRead", "TestIdleConnectionsDoNotKeepOthersOut"},
 			Fault: fault{"bodies are as long as they like", []edit{
 				{"api/body.go", "if r.ContentLength > limit {", "if limit < 0 {"},
-				{"api/body.go", "r.Body, limit))", "r.Body, limit<<20))"},
+				{"api/body.go", "r, limit, c)", "r, limit<<20, c)"},
 			}, "--- FAIL: TestLargeRequestsAreRefusedEarly"}},
 		{Name: "tls", Area: areaSecurity,
 			Shows:   "HTTPS and mutual TLS keep strangers out, nodes without authentication stay on loopback, and secrets never show",
