@@ -8,6 +8,7 @@ import (
 	"math/rand/v2"
 	"os"
 	"path/filepath"
+	"sync"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -106,7 +107,13 @@ func TestABacklogReadsEachQuestionOnce(t *testing.T) {
 	}
 	r.write(&assertion.Predicate{Name: "p", Description: "described", Values: assertion.ValuesOne})
 	loaded := r.applied.Load()
-	x := Start(interrupting{r.store, func() { r.write() }}, r.config) // and the log goes on meanwhile
+	var writing sync.Mutex // both the follower and Complete ask about the disk, and the store takes one batch at a time
+	logGoesOn := func() {
+		writing.Lock()
+		defer writing.Unlock()
+		r.write()
+	}
+	x := Start(interrupting{r.store, logGoesOn}, r.config)
 	defer x.Stop(t.Context())
 	check(t, x.Complete(t.Context(), loaded))
 	if read := x.claimsRead.Load(); read != questions*sources {
