@@ -72,6 +72,8 @@ INDEX_READERS := TestViewsHaveTheHead|TestSignersOfAClaim|TestOwnClaimsAreReadDu
 BULKY := TestCost|TestScenarios|TestRecall|TestMangledNames|TestPagesAreBoundedByBytes|TestP0CrashRecovery
 BULKY := $(BULKY)|TestEveryWayOfCounting|TestVerdictsAgreeWithTheTable|TestTableAgreesWithSingleAnswers|TestConflictsFollowTheLog
 BULKY := $(BULKY)|TestFindCoversMoreCandidates|TestDiffsOfASubjectAPrefix|TestAnOpenLogReturnsNoDamage|TestNoReadShowsAPart
+BULKY := $(BULKY)|TestEveryRouteKeepsItsDocument|TestKnownAnswersNeverChange|TestReleasedRoutes|TestLintComparesAllPredicates|TestFindCountsEveryMatch
+BULKY := $(BULKY)|TestTheDocumentNamesOnlyLoopback|TestDocumentLosesNothing|TestDefaultsAndExamplesAreAccepted
 # go test starts packages in this order. Long tests that mostly wait come first, beside the longest
 # of those that compute, so that the processor has work from the start and none is left alone at the end.
 LONG       := ./tests/clustertest ./node ./tests/operations ./fsm ./tests/storm ./index ./tests/pages ./sync/gossip
