@@ -46,14 +46,16 @@ func (s *Server) UseLink(ctx context.Context, token string) (sessionToken string
 	}
 	ctx, cancel := context.WithTimeout(ctx, s.config.RequestTimeout)
 	defer cancel()
-	clusterID := store.Cluster(ctx).ClusterID
-	link, signer, err := auth.ReadLink(token, clusterID)
+	status := store.Cluster(ctx)
+	link, signer, err := auth.ReadLink(token, status.ClusterID)
 	if err != nil || s.now() >= link.Until {
 		return "", errLinkSpent
 	}
-	if err := s.verifySigner(ctx, store, &link.Session, signer); errors.Is(err, errUnconfirmedSigner) {
+	err = s.verifySigner(ctx, store, status.Leader != "", &link.Session, signer)
+	if errors.Is(err, errUnconfirmedSigner) {
 		return "", fmt.Errorf("%w: this node does not know the node that made the link", cluster.ErrNoLeader)
-	} else if err != nil {
+	}
+	if err != nil {
 		return "", err
 	}
 	if _, err := s.resume(ctx, &link.Session); err != nil {
@@ -67,7 +69,7 @@ func (s *Server) UseLink(ctx context.Context, token string) (sessionToken string
 	if err != nil {
 		return "", err
 	}
-	return link.Session.Token(clusterID, store.Sign)
+	return link.Session.Token(status.ClusterID, store.Sign)
 }
 
 // spendInLog records the use of a link in the log, whose order decides who was first.

@@ -162,23 +162,24 @@ func (s *Server) verifyToken(ctx context.Context, store Store, token string) (*a
 	if _, err := s.accessState(ctx); err != nil { // a node that is still recovering cannot tell
 		return nil, err
 	}
-	session, signer, err := auth.ReadToken(token, store.Cluster(ctx).ClusterID)
+	status := store.Cluster(ctx)
+	session, signer, err := auth.ReadToken(token, status.ClusterID)
 	if err != nil {
 		return nil, err
 	}
-	return session, s.verifySigner(ctx, store, session, signer)
+	return session, s.verifySigner(ctx, store, status.Leader != "", session, signer)
 }
 
 // verifySigner checks that a member of the cluster has signed a session. If there is a leader, this
 // node first catches up with it, so that a sign-in, a sign-out or a change of the key that another
 // node has just answered counts here too.
-func (s *Server) verifySigner(ctx context.Context, store Store, session *auth.Session, signer assertion.AgentID) error {
+func (s *Server) verifySigner(ctx context.Context, store Store, hasLeader bool, session *auth.Session, signer assertion.AgentID) error {
 	state, err := s.accessState(ctx)
 	if err != nil {
 		return err
 	}
 	caughtUp := false
-	if store.Cluster(ctx).Leader != "" {
+	if hasLeader {
 		if caughtUp, err = s.catchUp(ctx, session.Identity, state.ring.Revision(session.Identity)); err != nil {
 			return err
 		}
