@@ -9,7 +9,6 @@ import (
 	"maps"
 	"mime/multipart"
 	"net/http"
-	"os"
 	"slices"
 	"strings"
 	"sync"
@@ -17,6 +16,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
@@ -191,18 +191,6 @@ func largestRequests() []largeRequest {
 	}
 }
 
-func peakMemory(t *testing.T, n *Node) (mib int) {
-	status, err := os.ReadFile(fmt.Sprintf("/proc/%d/status", n.PID()))
-	if err != nil {
-		t.Skipf("this test needs /proc: %v", err)
-	}
-	_, rest, _ := strings.Cut(string(status), "VmHWM:")
-	if _, err := fmt.Sscan(rest, &mib); err != nil {
-		t.Fatal(err)
-	}
-	return mib >> 10
-}
-
 func TestTheLargestRequestsAtOnceFitIntoMemory(t *testing.T) {
 	t.Parallel()
 	const capMiB = 768
@@ -223,7 +211,11 @@ func TestTheLargestRequestsAtOnceFitIntoMemory(t *testing.T) {
 	if status, answer := largestRequests()[0].send(t, n); status != http.StatusOK {
 		t.Errorf("after the others, a large request is answered with %d %s", status, answer)
 	}
-	if peak := peakMemory(t, n); peak > capMiB {
+	memory, err := harness.ResidentOf(n.PID())
+	if err != nil {
+		t.Skipf("this test needs /proc: %v", err)
+	}
+	if peak := memory.Most >> 20; peak > capMiB {
 		t.Errorf("the node took %d MiB", peak)
 	}
 }
