@@ -7,7 +7,7 @@
 //
 //   - For a limit of 256 or more, the shares together leave at least an eighth of it, for the log,
 //     snapshots, search and the connections that the node opens itself.
-//   - No share is larger than what its part uses when there is no limit.
+//   - Only the share of HTTP keeps growing with the limit. The setting http-max-connections bounds that one.
 //
 // # What it must never do
 //
