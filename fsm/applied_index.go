@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"sync/atomic"
 
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -14,6 +15,8 @@ const digestRing = 4096
 
 // positions is what the world may know of the applied entries.
 type positions struct {
+	index atomic.Uint64 // that of now, so that reads need no lock
+
 	mu      sync.Mutex
 	now     state
 	first   uint64            // the index that the ring begins with
@@ -38,17 +41,14 @@ func (p *positions) publishAll(states []state) {
 		p.ring[s.index%digestRing] = s
 	}
 	p.now = states[len(states)-1]
+	p.index.Store(p.now.index)
 	if p.changed != nil {
 		close(p.changed)
 		p.changed = nil
 	}
 }
 
-func (p *positions) applied() uint64 {
-	p.mu.Lock()
-	defer p.mu.Unlock()
-	return p.now.index
-}
+func (p *positions) applied() uint64 { return p.index.Load() }
 
 func (p *positions) current() (uint64, assertion.Hash, uint64) {
 	p.mu.Lock()

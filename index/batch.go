@@ -173,7 +173,7 @@ func (b *Batch) Commit() error {
 	return b.publish()
 }
 
-// publish hands the writes to Pebble, and the head to the views.
+// publish hands the writes to Pebble, and the new state to the views.
 func (b *Batch) publish() error {
 	all := b.db.db.NewBatch()
 	defer all.Close()
@@ -185,12 +185,13 @@ func (b *Batch) publish() error {
 	claimsBefore, size := b.db.writer.head.count, all.Len()
 	b.db.journal.Load().record(all)
 	b.db.changes.record(b.db.writer.changed, b.db.writer.head.applied.Index, b.head.applied.Index, b.sweeping)
-	b.db.head.Store(nil)
 	if err := all.Commit(pebble.NoSync); err != nil {
 		return fmt.Errorf("commit to the index: %w", b.db.explain(err))
 	}
 	b.db.writer.head, b.db.writer.questions = b.head, len(b.questionStates)
-	b.db.head.Store(b.head)
+	if err := b.db.snapshots.publish(b.db.db, b.head); err != nil {
+		return fmt.Errorf("commit to the index: %w", b.db.explain(err))
+	}
 	b.db.commits.Add(1)
 	b.db.writer.support.trim(b.head.applied.Index)
 	for _, filter := range [...]*keyFilter{b.db.hashes, b.db.questions} {

@@ -35,8 +35,7 @@ func (c *keyCounter) NewIter(o *pebble.IterOptions) (*pebble.Iterator, error) {
 	return c.Reader.NewIter(&counted)
 }
 
-// keysRead is how many keys a read takes; opening its view takes none while no
-// batch is being committed.
+// keysRead is how many keys a read takes; opening its view takes none.
 func keysRead(t *testing.T, db *DB, read func(v *View) error) float64 {
 	t.Helper()
 	v, err := db.View()
@@ -44,9 +43,6 @@ func keysRead(t *testing.T, db *DB, read func(v *View) error) float64 {
 		t.Fatal(err)
 	}
 	defer v.Close()
-	if v.head != db.head.Load() {
-		t.Fatal("a view on an index at rest has read its head")
-	}
 	counter := &keyCounter{Reader: v.snapshot}
 	v.snapshot = counter
 	if err := read(v); err != nil {

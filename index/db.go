@@ -70,10 +70,9 @@ type DB struct {
 	commits atomic.Uint64
 	written atomic.Uint64           // bytes committed since the index was opened
 	journal atomic.Pointer[journal] // nil unless a Rewrite is under way
-	// head is the committed one, nil while a batch is being committed. A snapshot
-	// has it if it is the same, and not nil, before and after the snapshot is taken.
-	head atomic.Pointer[head]
-	keys atomic.Pointer[assertion.KeyHistory] // the last that was read
+
+	snapshots sharedSnapshots
+	keys      atomic.Pointer[assertion.KeyHistory] // the last that was read
 
 	hashes, questions *keyFilter
 
@@ -94,10 +93,6 @@ type DB struct {
 		failures int       // since the index was opened
 		logged   time.Time // when one was logged last
 	}
-
-	mu     sync.Mutex
-	closed bool
-	views  sync.WaitGroup
 }
 
 const (
@@ -127,7 +122,7 @@ func Open(dir string, o Options) (*DB, error) {
 	// are fewer, blocks take it: the sum bounds the memory of both.
 	cache := o.CacheBytes - supportBytes + usualMemTables*int64(o.MemTableBytes)
 	d := &DB{options: o, cache: pebble.NewCache(cache), files: &pacedFS{FS: o.FS}}
-	d.hashes, d.questions = newKeyFilter(key(spaceHash), hashesPerClaim), newKeyFilter(questionStateKey(nil), questionsPerClaim)
+	d.snapshots.unused = make(chan struct{}, 1)
 	d.writable, d.refuse = context.WithCancelCause(context.Background())
 	d.files.background = backgroundPace{written: d.written.Load, busy: pace.NewGauge().Busy, behind: d.behind}
 	defer d.files.background.hurry()() // Pebble may compact before there is a d.db to ask
@@ -144,13 +139,17 @@ func Open(dir string, o Options) (*DB, error) {
 	if d.writer.head, err = d.readHead(db); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the index in %s: %w", dir, err), d.Close())
 	}
+	d.hashes = newKeyFilter(key(spaceHash), hashesPerClaim, d.writer.head.count)
+	d.questions = newKeyFilter(questionStateKey(nil), questionsPerClaim, d.writer.head.count)
 	d.changes = newChangeLog(d.writer.head.applied.Index)
 	d.writer.support = newSupportCache(supportBytes, d.writer.head.applied.Index)
 	if err := errors.Join(d.listTexts(), d.readUsedKinds(), d.readErased(), d.adoptLegacy()); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the index in %s: %w", dir, err), d.Close())
 	}
 	d.writer.owes = true // the last process may have left derived claims to look at
-	d.head.Store(d.writer.head)
+	if err := d.snapshots.publish(db, d.writer.head); err != nil {
+		return nil, errors.Join(fmt.Errorf("open the index in %s: %w", dir, err), d.Close())
+	}
 	return d, nil
 }
 
@@ -205,12 +204,8 @@ func (d *DB) checkLayout() error {
 // Close refuses new views, waits for the open ones and closes the index. What
 // was not flushed is in the raft log.
 func (d *DB) Close() error {
-	d.mu.Lock()
-	d.closed = true
-	d.mu.Unlock()
 	defer d.files.background.hurry()()
-	d.views.Wait()
-	err := d.db.Close()
+	err := errors.Join(d.snapshots.close(), d.db.Close())
 	d.cache.Unref()
 	if err != nil {
 		return fmt.Errorf("close the index: %w", d.explain(err))
@@ -239,10 +234,11 @@ func (d *DB) Flush() error {
 // meanwhile; 0 is no bound. It does not give way to requests: the longer it takes, the more
 // is left for the Checkpoint, which holds up all writes. ErrClosed if the index was closed.
 func (d *DB) FlushAhead(bytesPerSecond int64) error {
-	if err := d.enter(); err != nil {
+	shared, err := d.snapshots.acquire() // so that Close waits
+	if err != nil {
 		return err
 	}
-	defer d.views.Done()
+	defer d.snapshots.release(shared)
 	if bytesPerSecond > 0 {
 		defer d.files.slow(bytesPerSecond)()
 	}

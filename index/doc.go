@@ -40,7 +40,8 @@
 //   - The applied entries at which the raft term changed, which tell two histories apart
 //     (raft_terms.go).
 //   - Batches (one writer), views (any number of readers), iterators, cursors and checkpoints.
-//     Readers do not wait for an open batch. Only hints may wait for an update of the cache.
+//     All views of a commit share one snapshot, which the writer opens and closes (shared_snapshots.go).
+//     Readers do not wait for the writer. Only hints may wait for an update of the cache.
 //   - Passes, in which a view keeps its iterators open for a reader of many subjects (pass.go), reads
 //     claims ahead (pass_ahead.go), and holds all aliases once it has looked up many (pass_aliases.go).
 //   - Filters of the stored hashes and questions, at two bytes for each (key_filter.go), and a cache
@@ -95,7 +96,6 @@
 //	Get by hash, random, at 10 k / 100 k / 1 M     4.6 / 5.4 / 8.2 µs
 //	first page of 100 claims of a subject          0.23 / 0.24 / 0.24 ms
 //	Tally of one question with 100 k / 1 M claims  16 / 25 µs
-//	opening a view                                 0.6 µs
 //
 // By `make bench-reads`, a view, the tally and the lens, both in one run: skeptic,
 // consensus and layered take 15, 14 and 26 µs on a question with 1 k claims and

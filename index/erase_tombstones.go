@@ -125,16 +125,17 @@ func (d *DB) Barred(entries []assertion.Entry) (map[int]cluster.Result, error) {
 	if !d.erased.used.Load() {
 		return nil, nil
 	}
-	if err := d.enter(); err != nil {
+	shared, err := d.snapshots.acquire()
+	if err != nil {
 		return nil, err
 	}
-	defer d.views.Done()
+	defer d.snapshots.release(shared)
 	results := map[int]cluster.Result{}
 	for i, e := range entries {
 		if admitted, ok := e.(*assertion.Admitted); ok {
 			e = admitted.Entry
 		}
-		barred, err := d.barred(d.db, e)
+		barred, err := d.barred(shared.snapshot, e)
 		if err != nil {
 			return nil, err
 		}

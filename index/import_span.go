@@ -65,7 +65,7 @@ func (v *View) firstStored(claims []assertion.Hash) (*assertion.Claim, error) {
 
 // endingBefore returns a view of what was committed up to a time and before a log index.
 func (v *View) endingBefore(index, at uint64) *View {
-	past := &View{db: v.db, snapshot: v.snapshot, head: v.head, end: index, forked: true}
+	past := &View{db: v.db, snapshot: v.snapshot, head: v.head, end: index}
 	past.KnownAt(at)
 	return past
 }

@@ -4,7 +4,6 @@ import (
 	"bytes"
 	"encoding/binary"
 	"errors"
-	"slices"
 	"sync"
 
 	"github.com/cespare/xxhash/v2"
@@ -15,9 +14,8 @@ import (
 // questions of a first import are. Pebble's Bloom filters do not cover the memtables, and asking
 // them opens a table on every level, so that costs more the larger the index is.
 //
-// It keeps a fingerprint of 28 bits for every key that begins with prefix, in two bytes each: 12
-// bits choose a shard, and 16 are stored there. With five million keys, 2 % of the new ones have
-// to be looked up all the same.
+// It keeps a fingerprint of two bytes for every key that begins with prefix. A few of the new keys
+// have to be looked up all the same (fingerprintSet).
 //
 // Opening an index reads nothing for it. The writer loads the keys in order, a few with each new claim.
 type keyFilter struct {
@@ -25,34 +23,29 @@ type keyFilter struct {
 	// perClaim is how many stored keys are loaded for each new claim.
 	perClaim int
 
-	mu     sync.Mutex // never held during I/O; the writer reads without it
-	next   []byte     // the keys before this one are loaded
-	shards [filterShards][]uint16
+	mu    sync.Mutex // never held during I/O; the writer reads next without it
+	next  []byte     // the keys before this one are loaded
+	known fingerprintSet
 }
 
 const (
-	filterShards = 1 << 12
 	// These keep the cost of loading near that of the lookup which the filter will save. A question
 	// costs more than a hash, because it goes to a random place.
 	hashesPerClaim    = 32
 	questionsPerClaim = 8
-	// maxFilteredClaims bounds the memory of the filters. A larger index does without them.
-	maxFilteredClaims = 1 << 24
 )
 
-func newKeyFilter(prefix []byte, perClaim int) *keyFilter {
-	return &keyFilter{prefix: prefix, end: upperBound(prefix), perClaim: perClaim, next: prefix}
+// newKeyFilter returns the filter of an index that has so many claims, with no key loaded.
+func newKeyFilter(prefix []byte, perClaim int, claims uint64) *keyFilter {
+	return &keyFilter{prefix: prefix, end: upperBound(prefix), perClaim: perClaim, next: prefix, known: newFingerprintSet(claims)}
 }
 
 // keyFingerprint takes a claim's hash as it is, so that loading those only appends to the shards.
-func keyFingerprint(k []byte) (shard int, bits uint16) {
-	var first uint32
+func keyFingerprint(k []byte) uint64 {
 	if k[0] == spaceHash {
-		first = binary.BigEndian.Uint32(k[1:])
-	} else {
-		first = uint32(xxhash.Sum64(k))
+		return binary.BigEndian.Uint64(k[1:])
 	}
-	return int(first >> 20), uint16(first >> 4)
+	return xxhash.Sum64(k)
 }
 
 // covers reports whether a key has the filter's prefix, and is among those that are loaded.
@@ -64,12 +57,7 @@ func (f *keyFilter) covers(k []byte) bool {
 func (f *keyFilter) excludes(k []byte) bool {
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	if !f.covers(k) {
-		return false
-	}
-	shard, bits := keyFingerprint(k)
-	_, found := slices.BinarySearch(f.shards[shard], bits)
-	return !found
+	return f.covers(k) && !f.known.contains(keyFingerprint(k))
 }
 
 // add records a key. It must be called before the key is committed.
@@ -80,20 +68,13 @@ func (f *keyFilter) add(k []byte) {
 }
 
 func (f *keyFilter) insert(k []byte) {
-	shard, bits := keyFingerprint(k)
-	if at, found := slices.BinarySearch(f.shards[shard], bits); !found {
-		f.mu.Lock()
-		defer f.mu.Unlock()
-		f.shards[shard] = slices.Insert(f.shards[shard], at, bits)
-	}
+	f.mu.Lock()
+	defer f.mu.Unlock()
+	f.known.add(keyFingerprint(k))
 }
 
 // load loads further keys after a commit that has changed the number of claims from before to now.
 func (f *keyFilter) load(r pebble.Reader, before, now uint64) error {
-	if now > maxFilteredClaims {
-		f.forget()
-		return nil
-	}
 	if now <= before || bytes.Equal(f.next, f.end) {
 		return nil
 	}
@@ -116,15 +97,4 @@ func (f *keyFilter) load(r pebble.Reader, before, now uint64) error {
 	defer f.mu.Unlock()
 	f.next = next
 	return nil
-}
-
-// forget frees the fingerprints. The filter then excludes nothing.
-func (f *keyFilter) forget() {
-	if bytes.Equal(f.next, f.prefix) {
-		return
-	}
-	f.mu.Lock()
-	defer f.mu.Unlock()
-	f.next = f.prefix
-	clear(f.shards[:])
 }

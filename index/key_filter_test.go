@@ -107,22 +107,20 @@ func TestQuestionsKeepTheirValuesWhileTheFilterLoads(t *testing.T) {
 	}
 }
 
-func TestAFilterIsDroppedAboveItsLimitAndLoadedAgainBelow(t *testing.T) {
+func TestAFilterWorksInALargeIndex(t *testing.T) {
 	const stored = 100
 	db := reopenedWithQuestions(t, stored)
-	for _, c := range []struct {
-		claims uint64
-		spared int
-	}{{maxFilteredClaims, stored}, {maxFilteredClaims + 1, 0}, {maxFilteredClaims, stored}} {
-		if err := db.questions.load(db.db, c.claims-stored, c.claims); err != nil {
+	for _, claims := range []uint64{stored, 20_000_000, 100_000_000} {
+		filter := newKeyFilter(questionStateKey(nil), questionsPerClaim, claims)
+		if err := filter.load(db.db, claims, claims+stored); err != nil {
 			t.Fatal(err)
 		}
-		wrong, spared := countExcluded(db.questions, questionKeyOf, 0, stored), countExcluded(db.questions, questionKeyOf, stored, 2*stored)
-		if wrong > 0 || spared != c.spared {
-			t.Errorf("with %d claims, %d stored and %d new questions are excluded; want 0 and %d", c.claims, wrong, spared, c.spared)
+		wrong, spared := countExcluded(filter, questionKeyOf, 0, stored), countExcluded(filter, questionKeyOf, stored, 2*stored)
+		if wrong > 0 || spared != stored {
+			t.Errorf("with %d claims, %d stored and %d new questions are excluded; want 0 and %d", claims, wrong, spared, stored)
 		}
-		if db.questions.excludes(supportKey(supportSums, []byte("no question"))) {
-			t.Errorf("with %d claims, a key with another prefix is excluded", c.claims)
+		if filter.excludes(supportKey(supportSums, []byte("no question"))) {
+			t.Errorf("with %d claims, a key with another prefix is excluded", claims)
 		}
 	}
 }

@@ -175,7 +175,7 @@ const maxOutlined = 256
 // outlineByReading is Outline for a view that cannot rely on the sums. Of a large question it
 // assumes that some claims hold for a time only, which makes callers look closer.
 func (v *View) outlineByReading(subject, predicate string) (values, qualified uint64, err error) {
-	present := (&View{db: v.db, snapshot: v.snapshot, head: v.head, forked: true}).veiled()
+	present := (&View{db: v.db, snapshot: v.snapshot, head: v.head}).veiled()
 	it, distinct := present.Scan(assertion.Filter{Subject: subject, Predicate: predicate, Retracted: true}), map[assertion.ObjectValue]bool{}
 	for it.Next() {
 		if c := it.Claim(); c.Qualified() {

@@ -22,7 +22,7 @@ const maxKeyChangesOfOne = 1000
 
 // view shows what the batch has written to recall, and needs no closing.
 func (b *Batch) view() (*View, error) {
-	return &View{db: b.db, snapshot: b.recall, head: b.head, forked: true, asStored: true}, b.observeRecall()
+	return &View{db: b.db, snapshot: b.recall, head: b.head, asStored: true}, b.observeRecall()
 }
 
 // newestInEffect returns the newest entry below a prefix that is not void, or nil.

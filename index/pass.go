@@ -79,7 +79,7 @@ func (m *memo[K, V]) get(key K, read func() (V, error)) (V, error) {
 // A later fork of that view inherits what it has remembered.
 func (v *View) Fork() io.Closer {
 	f := v.ownFamily()
-	fork := &View{db: v.db, snapshot: v.snapshot, head: v.head, known: v.known, veil: v.veil, unknown: v.unknown, end: v.end, keys: v.keys, family: f, forked: true}
+	fork := &View{db: v.db, snapshot: v.snapshot, head: v.head, known: v.known, veil: v.veil, unknown: v.unknown, end: v.end, keys: v.keys, family: f}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if n := len(f.idle); n > 0 {

@@ -39,7 +39,7 @@ type newestAliases struct {
 
 // aliasesToShare returns the heldAliases for a new family.
 func (v *View) aliasesToShare() *heldAliases {
-	if v.known != nil || v.keys != nil || v.head != v.db.head.Load() {
+	if v.known != nil || v.keys != nil || !v.db.snapshots.isNewest(v.head) {
 		return new(heldAliases)
 	}
 	newest := &v.db.aliases

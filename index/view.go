@@ -36,8 +36,8 @@ type View struct {
 	keys *viewKeys
 	// asStored shows the stored states of claims even if they are behind the history of keys.
 	asStored bool
-	// forked says that the snapshot belongs to another view.
-	forked bool
+	// shared is what Close releases. It is nil if the snapshot belongs to another view or to a batch.
+	shared *sharedSnapshot
 }
 
 // sourceMemos is what a view remembers of sources: which are retracted, their latest editions, and the
@@ -48,47 +48,31 @@ type sourceMemos struct {
 	sourceNames map[assertion.Hash]string
 }
 
-// View opens a view of the newest state. ErrClosed if the index was closed.
+// View opens a view of the last commit. Neither that nor closing the view waits for the writer.
+// ErrClosed if the index was closed.
 func (d *DB) View() (*View, error) {
-	if err := d.enter(); err != nil {
+	shared, err := d.snapshots.acquire()
+	if err != nil {
 		return nil, err
 	}
-	before := d.head.Load()
-	v := &View{db: d, snapshot: d.db.NewSnapshot(), head: before}
-	if before != nil && before == d.head.Load() {
-		return v.veiled(), nil
-	}
-	var err error
-	if v.head, err = d.readHead(v.snapshot); err != nil {
-		return nil, errors.Join(err, v.Close())
-	}
+	v := &View{db: d, snapshot: shared.snapshot, head: shared.head, shared: shared}
 	return v.veiled(), nil
-}
-
-// enter begins a read that Close waits for; d.views.Done must follow.
-func (d *DB) enter() error {
-	d.mu.Lock()
-	defer d.mu.Unlock()
-	if d.closed {
-		return ErrClosed
-	}
-	d.views.Add(1)
-	return nil
 }
 
 // Signers returns who has signed an entry, in the newest state; nobody if it is not
 // there. It is cheaper than a view.
 func (d *DB) Signers(e assertion.Entry) ([]assertion.AgentID, error) {
-	if err := d.enter(); err != nil {
+	shared, err := d.snapshots.acquire()
+	if err != nil {
 		return nil, err
 	}
-	defer d.views.Done()
+	defer d.snapshots.release(shared)
 	switch signed := e.(type) {
 	case *assertion.Assertion:
-		return d.signersOf(signed.ContentHash())
+		return d.signersOf(shared.snapshot, signed.ContentHash())
 	case interface{ Hash() assertion.Hash }:
 		h := signed.Hash()
-		if found, err := d.any(d.db, lookup(aboutHash, h[:])); err != nil || !found {
+		if found, err := d.any(shared.snapshot, lookup(aboutHash, h[:])); err != nil || !found {
 			return nil, err
 		}
 	}
@@ -96,12 +80,10 @@ func (d *DB) Signers(e assertion.Entry) ([]assertion.AgentID, error) {
 }
 
 // signersOf returns who has signed a claim.
-func (d *DB) signersOf(h assertion.Hash) ([]assertion.AgentID, error) {
+func (d *DB) signersOf(snapshot pebble.Reader, h assertion.Hash) ([]assertion.AgentID, error) {
 	if d.hashes.excludes(hashKey(h)) {
 		return nil, nil
 	}
-	snapshot := d.db.NewSnapshot() // an erasure between the two reads would look like damage
-	defer snapshot.Close()
 	it, err := snapshot.NewIter(&unlikely)
 	if err != nil {
 		return nil, d.explain(err)
@@ -140,11 +122,10 @@ func (v *View) Close() error {
 	if v.unread != nil {
 		err = errors.Join(*v.unread, err)
 	}
-	if !v.forked {
-		err = errors.Join(err, v.snapshot.Close())
-		v.db.views.Done()
+	if v.shared != nil {
+		v.db.snapshots.release(v.shared)
 	}
-	v.snapshot, v.pass, v.family = nil, nil, nil
+	v.snapshot, v.shared, v.pass, v.family = nil, nil, nil, nil
 	return err
 }
 
