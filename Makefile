@@ -220,7 +220,7 @@ bench-peers: .cache/etcd $(DUCKDB:=/installed) ## Compare with etcd, the newest 
 load-test: ## Load a three-node cluster for about 7 minutes; dated results in uat/production-readiness/results
 	scripts/run-load-test.sh
 
-readiness: ## Run the production-readiness checklist for about 11 minutes; a dated report in uat/production-readiness/results
+readiness: ## Run the production-readiness checklist for about 15 minutes; a dated report in uat/production-readiness/results
 	scripts/verify-production-readiness.sh
 
 readiness-hour: ## Write 1,000 claims a second to one node for an hour; a dated report beside that of the checklist

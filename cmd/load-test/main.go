@@ -75,11 +75,15 @@ STEMEDB_URL, so that it never fills a cluster by accident.
 
 The scenarios, with their default load and their targets:
   baseline    10,000 claims in a closed loop; p99 < 200 ms
-  sustained   1,000 claims a second for 5 minutes; p99 < 200 ms throughout, the
-              rate kept up, memory flat, no gap of 400 ms in acknowledgements
+  sustained   1,000 claims a second for 5 minutes; p99 < 200 ms, in all and in 99 %
+              of the windows of time, the rate kept up, memory flat, no gap of
+              more than 400 ms in acknowledgements
   concurrent  1,000 claims a second, 100 readers with 1,000 reads a second, each
-              alone and both together for 30 s; p99 of both less than doubles,
-              with --rounds in the median of several rounds
+              alone and both together for 30 s; together, the median of reads
+              less than doubles, their p99 < 50 ms, that of writes < 200 ms
+  readers     one reader and 100 readers, each with 10 reads a second, in 5 rounds
+              of 20 s; 1,000 reads on each side, p99 less than doubles; it is not
+              a part of all
   mixed       one write in five operations, closed loop, 30 s; p99 < 200 ms
   hotspot     every claim on one (subject, predicate), closed loop, 30 s; p99 < 200 ms
   failover    500 claims a second for 20 s, the leader killed after half of it;
@@ -140,7 +144,7 @@ asked for and quotas are on.`,
 	f.BoolVar(&o.ReportSpeed, "report-speed", false, "only report latencies and rates; lost claims, failed requests and growing memory still fail the run")
 	f.StringVar(&o.APIKey, "api-key", "", "API key, sent as X-API-Key (default: the variable "+apiKeyVar+")")
 	f.StringVar(&ca, "ca", "", "PEM file with the CA certificates to trust for https (default: the system's)")
-	f.StringSliceVar(&o.Scenarios, "scenario", o.Scenarios, "baseline, sustained, concurrent, mixed, hotspot, failover or all; several in a list")
+	f.StringSliceVar(&o.Scenarios, "scenario", o.Scenarios, "baseline, sustained, concurrent, mixed, hotspot, failover, all (those six) or readers; several in a list")
 	chosen(f, func() {
 		f.StringSliceVar(&durations, "duration", nil, "how long each phase runs (baseline ends by --assertions); SCENARIO=DURATION for one of several")
 	})
@@ -154,7 +158,7 @@ asked for and quotas are on.`,
 		f.IntVar(&o.Assertions, "assertions", o.Assertions, "end each phase after this many claims")
 	})
 	chosen(f, func() { f.IntVar(&o.Readers, "readers", o.Readers, "number of readers that run alongside the writers") })
-	f.IntVar(&o.Rounds, "rounds", 0, "run the phases of concurrent this often (5 or more), each once the nodes have caught up, and judge the medians")
+	f.IntVar(&o.Rounds, "rounds", 0, "run the phases of concurrent and readers this often (5 or more), each once the nodes have caught up, and judge the medians")
 	f.IntVar(&o.Batch, "batch", o.Batch, "number of claims per request")
 	chosen(f, func() {
 		f.IntVar(&o.Concurrency, "concurrency", o.Concurrency, "maximum number of concurrent write requests; 16 in a closed loop, 256 in an open one")

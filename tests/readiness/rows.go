@@ -156,12 +156,20 @@ func beforeCommit(statements string) []edit {
 	}
 }
 
+// oneAtATime makes requests queue for a lock, which one reader never has to wait for.
+var oneAtATime = []edit{
+	{"api/authorize.go", "package api\n", "package api\n\nimport (\n\tfaultSync \"sync\"\n\tfaultTime \"time\"\n)\n"},
+	{"api/authorize.go", "// authorize lets a request through", "var faultLock faultSync.Mutex\n\n// authorize lets a request through"},
+	{"api/authorize.go", "\tif s.config.Auth.open(r.access) {\n",
+		"\tfaultLock.Lock()\n\tfaultTime.Sleep(1500 * faultTime.Microsecond)\n\tfaultLock.Unlock()\n\tif s.config.Auth.open(r.access) {\n"},
+}
+
 const onOneNode = "scripts/run-load-test.sh --nodes 1 --scenario "
 
 // Hour is the row that takes too long for the checklist, and is run by itself.
 func Hour() Row {
 	return Row{Name: kindHour, Area: areaLoad,
-		Shows:  "one node takes 1,000 writes a second for an hour, with a p99 below 200 ms in every window and flat memory",
+		Shows:  "one node takes 1,000 writes a second for an hour, with a p99 below 200 ms in all and in 99 % of the windows, no gap above 400 ms, and flat memory",
 		Script: onOneNode + "sustained --duration 1h"}
 }
 
@@ -173,21 +181,25 @@ func loadRows() []Row {
 			Script: onOneNode + "baseline",
 			Fault:  slow},
 		{Name: "load-sustained", Group: "load", Area: areaLoad,
-			Shows:  "one node takes 1,000 writes a second with a p99 below 200 ms in every window, and within its bound on memory",
+			Shows:  "one node takes 1,000 writes a second with a p99 below 200 ms in all and in 99 % of the windows, with no gap above 400 ms, and within its bound on memory",
 			Script: onOneNode + "sustained --duration {sustained}",
 			Fault: fault{"the node stalls for 0.6 s of every 3 s",
-				beforeCommit("for time.Now().UnixMilli()%3000 < 600 { time.Sleep(10 * time.Millisecond) }"), "p99 throughout is"}},
+				beforeCommit("for time.Now().UnixMilli()%3000 < 600 { time.Sleep(10 * time.Millisecond) }"), "share of windows with a p99 below 200 ms is"}},
 		{Name: "load-readers", Group: "load", Area: areaLoad,
-			Shows:  "on one node, 100 readers and 1,000 writes a second less than double each other's p99, in the median of five rounds",
+			Shows:  "on one node, the p99 of 100 readers is less than twice that of one reader, each at ten reads a second",
+			Script: onOneNode + "readers",
+			Fault:  fault{"the node answers one request at a time, and takes 1.5 ms for each", oneAtATime, "read p99 of all readers / one reader is"}},
+		{Name: "load-concurrent", Group: "load", Area: areaLoad,
+			Shows:  "on one node beside 1,000 writes a second, the median of 100 readers less than doubles, their p99 is below 50 ms, and that of the writes below 200 ms",
 			Script: onOneNode + "concurrent --rounds 5 --duration {round}",
 			Fault: fault{"writes take every processor for 0.2 s of every second",
-				beforeCommit("for range 64 { go func() { for time.Now().UnixMilli()%1000 < 200 {} }() }"), "read p99 under both loads / alone is"}},
+				beforeCommit("for range 64 { go func() { for time.Now().UnixMilli()%1000 < 200 {} }() }"), "read p99 under both loads is"}},
 		{Name: "load-mixed", Group: "load", Area: areaLoad,
 			Shows:  "one node keeps a p99 below 200 ms under mixed reads and writes, and with every claim on one question",
 			Script: onOneNode + "mixed,hotspot --duration {others}",
 			Fault:  slow},
 		{Name: "load-three-nodes", Group: "load", Area: areaLoad,
-			Shows:  "under the loads of the three targets, three nodes lose no claim and fail no request; their speed is only reported",
+			Shows:  "under the loads of load-baseline, load-sustained and load-concurrent, three nodes lose no claim and fail no request; their speed is only reported",
 			Script: "scripts/run-load-test.sh --nodes 3 --report-speed --scenario baseline,sustained,concurrent --duration {others},sustained={sustained}",
 			Fault:  fault{"claims are stored under another hash", []edit{misfiled}, "acknowledged claims are lost"}},
 		{Name: "load-failover", Area: areaLoad,

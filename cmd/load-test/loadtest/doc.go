@@ -20,8 +20,9 @@
 //     before the clock starts.
 //   - Reads alternate between a claim by its hash, the skeptic's answer to a question,
 //     and ten claims on a subject.
-//   - With Options.Rounds, the scenario concurrent repeats its three phases, and the median
-//     p99 under both loads is divided by the median p99 alone. The tester then keeps out of the
+//   - With Options.Rounds, the scenario concurrent repeats its three phases, and each latency is
+//     the median of those of the rounds. The scenario readers always runs in rounds, and its
+//     lone reader reads as often as each of the many. In rounds the tester keeps out of the
 //     way. Before each phase it signs, waits until the nodes have caught up, and opens its
 //     connections. During it, it sends punctually, collects no garbage, and receives the answers
 //     to reads without decoding them.

@@ -21,11 +21,19 @@ const (
 	Mixed      = "mixed"      // one write in five operations
 	Hotspot    = "hotspot"    // every claim on one (subject, predicate)
 	Failover   = "failover"   // the leader is killed on the way
+	Readers    = "readers"    // one reader and many readers in turn, without writes
 	All        = "all"
 )
 
-// Scenarios are all of them, in the order in which they run.
+// Scenarios are those that All stands for. Readers is not one of them, because a short duration
+// would leave it too few reads.
 var Scenarios = []string{Baseline, Sustained, Concurrent, Mixed, Hotspot, Failover}
+
+// knownScenarios are those that can be named, in the order in which they run.
+var knownScenarios = []string{Baseline, Sustained, Concurrent, Readers, Mixed, Hotspot, Failover}
+
+// readsOfAReader is how many reads a second each reader of the scenario readers sends by default.
+const readsOfAReader = 10
 
 // Unset, of a number in Options, leaves the choice to the scenario.
 const Unset = -1 << 31
@@ -56,7 +64,8 @@ type Options struct {
 	Assertions int
 	// Readers and Concurrency are how many reads and writes are under way at most.
 	Readers, Concurrency int
-	// Rounds is how often the scenario concurrent runs its phases, to be judged by medians; 0: once.
+	// Rounds is how often the scenarios concurrent and readers run their phases, to be judged by
+	// medians. With 0, concurrent runs them once and readers five times.
 	Rounds int
 	// Batch is how many claims a request has.
 	Batch int
@@ -88,15 +97,15 @@ func Defaults() Options {
 // come to stand one by one, in order. left says what was left out.
 func (o *Options) Check() (left []string, err error) {
 	for _, s := range o.Scenarios {
-		if s != All && !slices.Contains(Scenarios, s) {
-			return nil, fmt.Errorf("--scenario %q is none of %s, %s", s, strings.Join(Scenarios, ", "), All)
+		if s != All && !slices.Contains(knownScenarios, s) {
+			return nil, fmt.Errorf("--scenario %q is none of %s, %s", s, strings.Join(knownScenarios, ", "), All)
 		}
 	}
 	named := slices.Contains(o.Scenarios, Failover)
 	if slices.Contains(o.Scenarios, All) {
-		o.Scenarios = slices.Clone(Scenarios)
+		o.Scenarios = slices.Concat(o.Scenarios, Scenarios)
 	}
-	o.Scenarios = slices.DeleteFunc(slices.Clone(Scenarios), func(s string) bool { return !slices.Contains(o.Scenarios, s) })
+	o.Scenarios = slices.DeleteFunc(slices.Clone(knownScenarios), func(s string) bool { return !slices.Contains(o.Scenarios, s) })
 	if why := o.whyNoFailover(); why != "" && slices.Contains(o.Scenarios, Failover) {
 		if named {
 			return nil, errors.New("--scenario failover: " + why)
@@ -151,8 +160,8 @@ func (o *Options) checkNumbers() error {
 		return fmt.Errorf("--concurrency %d is not positive", o.Concurrency)
 	case o.Rounds != 0 && o.Rounds < leastRounds:
 		return fmt.Errorf("--rounds %d: give %d or more, so that the median says something", o.Rounds, leastRounds)
-	case o.Rounds != 0 && !slices.Contains(o.Scenarios, Concurrent):
-		return errors.New("--rounds: only the scenario concurrent has rounds, so add it to --scenario")
+	case o.Rounds != 0 && !slices.Contains(o.Scenarios, Concurrent) && !slices.Contains(o.Scenarios, Readers):
+		return errors.New("--rounds: only the scenarios concurrent and readers have rounds, so add one of them to --scenario")
 	case !slices.Contains([]string{"linearizable", "bounded", "local"}, o.Consistency):
 		return fmt.Errorf("--consistency %q is none of linearizable, bounded, local", o.Consistency)
 	}
@@ -166,8 +175,8 @@ func (o *Options) SetDurations(texts []string) error {
 		scenario, value, single := strings.Cut(text, "=")
 		if !single {
 			value = text
-		} else if !slices.Contains(Scenarios, scenario) {
-			return fmt.Errorf("--duration %s: %q is none of %s", text, scenario, strings.Join(Scenarios, ", "))
+		} else if !slices.Contains(knownScenarios, scenario) {
+			return fmt.Errorf("--duration %s: %q is none of %s", text, scenario, strings.Join(knownScenarios, ", "))
 		}
 		d, err := time.ParseDuration(value)
 		if err != nil || d <= 0 {
@@ -212,6 +221,7 @@ func (o *Options) plan(scenario string) plan {
 		Baseline:   {assertions: 10_000},
 		Sustained:  {duration: 5 * time.Minute, rate: 1000},
 		Concurrent: {duration: 30 * time.Second, rate: 1000, readRate: 1000, readers: 100, rounds: o.Rounds, calm: calmFor, settle: settleFor},
+		Readers:    {duration: 20 * time.Second, assertions: 10_000, readers: 100, rounds: max(o.Rounds, leastRounds), calm: calmFor, settle: settleFor},
 		Mixed:      {duration: 30 * time.Second},
 		Hotspot:    {duration: 30 * time.Second},
 		Failover:   {duration: 20 * time.Second, rate: 500},
@@ -224,8 +234,11 @@ func (o *Options) plan(scenario string) plan {
 	}
 	choose(&p.assertions, o.Assertions)
 	choose(&p.rate, o.Rate)
-	choose(&p.readRate, o.ReadRate)
 	choose(&p.readers, o.Readers)
+	if scenario == Readers {
+		p.readRate = float64(readsOfAReader * p.readers)
+	}
+	choose(&p.readRate, o.ReadRate)
 	if p.concurrency = 16; p.rate > 0 {
 		p.concurrency = 256
 	}

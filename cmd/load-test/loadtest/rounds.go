@@ -32,29 +32,54 @@ const (
 	scrapeEvery = 15 * time.Second
 )
 
-// turns are the phases of the scenario concurrent.
-var turns = []struct {
+// phasePlan says which loads run in a phase. In rounds, the phase's name is followed by the round.
+type phasePlan struct {
 	name        string
 	write, read bool
-}{{"writers alone", true, false}, {"readers alone", false, true}, {"both", true, true}}
+	oneReader   bool // only one of the readers reads, at its share of the rate
+}
+
+// The phases of the scenarios concurrent and readers.
+var (
+	writersAlone = phasePlan{name: "writers alone", write: true}
+	readersAlone = phasePlan{name: "readers alone", read: true}
+	bothLoads    = phasePlan{name: "both", write: true, read: true}
+
+	claimsToRead = phasePlan{name: "claims to read", write: true}
+	oneReader    = phasePlan{name: "one reader", read: true, oneReader: true}
+	allReaders   = phasePlan{name: "all readers", read: true}
+
+	concurrentPhases = []phasePlan{writersAlone, readersAlone, bothLoads}
+)
 
 // concurrent runs writers, readers and both: once, or in rounds.
 func (s *scenario) concurrent(ctx context.Context) error {
-	if s.plan.rounds == 0 {
-		for _, t := range turns {
-			s.phase(ctx, t.name, t.write, t.read)
-		}
-		return nil
+	if s.plan.rounds > 0 {
+		return s.inRounds(ctx, concurrentPhases, time.Time{})
 	}
-	var settled time.Time
+	for _, p := range concurrentPhases {
+		s.phase(ctx, p)
+	}
+	return nil
+}
+
+// compareReaders stores claims, and then lets one reader and all readers read them in turn.
+func (s *scenario) compareReaders(ctx context.Context) error {
+	s.phase(ctx, claimsToRead)
+	return s.inRounds(ctx, []phasePlan{oneReader, allReaders}, time.Now().Add(s.plan.settle))
+}
+
+// inRounds repeats the phases, and begins no earlier than settled. Each phase starts on idle
+// nodes, so that none is slowed down by what the one before has left to do.
+func (s *scenario) inRounds(ctx context.Context, phases []phasePlan, settled time.Time) error {
 	for round := 1; round <= s.plan.rounds; round++ {
-		for _, t := range turns {
-			name := fmt.Sprintf("%s, round %d", t.name, round)
-			if err := s.readyFor(ctx, t.write, settled); err != nil {
-				return fmt.Errorf("before %s: %w", name, err)
+		for _, p := range phases {
+			p.name = fmt.Sprintf("%s, round %d", p.name, round)
+			if err := s.readyFor(ctx, p.write, settled); err != nil {
+				return fmt.Errorf("before %s: %w", p.name, err)
 			}
-			withoutCollector(func() { s.phase(ctx, name, t.write, t.read) })
-			if t.write {
+			withoutCollector(func() { s.phase(ctx, p) })
+			if p.write {
 				settled = time.Now().Add(s.plan.settle)
 			}
 		}

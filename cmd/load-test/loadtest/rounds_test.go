@@ -129,8 +129,8 @@ func TestRoundsMeasureNothingButTheNode(t *testing.T) {
 		t.Errorf("%d different claims, %d acknowledged, want %d", len(claims), s.ledger.acknowledged(), want)
 	}
 	for i, p := range s.result.Phases {
-		turn := turns[i%len(turns)]
-		if p.Name != fmt.Sprintf("%s, round %d", turn.name, i/len(turns)+1) || (p.Writes != nil) != turn.write || (p.Reads != nil) != turn.read {
+		want := concurrentPhases[i%len(concurrentPhases)]
+		if p.Name != fmt.Sprintf("%s, round %d", want.name, i/len(concurrentPhases)+1) || (p.Writes != nil) != want.write || (p.Reads != nil) != want.read {
 			t.Errorf("phase %d: %+v", i, p)
 		}
 		for _, m := range p.measurements() {
@@ -181,15 +181,68 @@ func TestRoundsAreJudgedByTheirMedians(t *testing.T) {
 		"two slow phases alone":  {[]float64{90, 2, 2, 90, 2}, []float64{6, 6, 6, 6, 6}, 3, false},
 		"a round without a read": {[]float64{4, 4, 4, 4, 4}, []float64{5, 0, 5, 5, 5}, 0, false},
 	} {
-		var phases []*Phase
+		var concurrent, readers []*Phase
 		for i := range c.alone {
+			less := &Measurement{P50: c.alone[i], P99: c.alone[i], Operations: 200}
+			more := &Measurement{P50: c.both[i], P99: c.both[i], Operations: uint64(c.both[i])}
 			round := sound(Concurrent).Phases
-			round[1].Reads.P99, round[2].Reads.P99, round[2].Reads.Operations = c.alone[i], c.both[i], uint64(c.both[i])
-			phases = append(phases, round...)
+			round[1].Reads, round[2].Reads = less, more
+			concurrent = append(concurrent, round...)
+			readers = append(readers, &Phase{Name: oneReader.name, Reads: less}, &Phase{Name: allReaders.name, Reads: more})
 		}
-		got := judgeDegradation(phases)
-		if reads, writes := got[0], got[1]; reads.Value != c.ratio || reads.Met != c.met || writes.Value != 1 || !strings.Contains(writes.Note, "medians of [10 10 10 10 10]") {
-			t.Errorf("%s: %+v", name, got)
+		got := judgeConcurrent(concurrent)
+		if ratio := got[0]; ratio.Value != c.ratio || ratio.Met != c.met {
+			t.Errorf("%s: %+v", name, ratio)
 		}
+		if reads, writes := got[1], got[2]; reads.Met != (c.ratio > 0) || writes.Value != 10 || !strings.Contains(writes.Note, "median of [10 10 10 10 10]") {
+			t.Errorf("%s: %+v, %+v", name, reads, writes)
+		}
+		got = judgeReaders(readers)
+		if count, ratio := got[0], got[2]; count.Value != 1000 || ratio.Value != c.ratio || ratio.Met != c.met {
+			t.Errorf("%s: %+v, %+v", name, count, ratio)
+		}
+	}
+}
+
+func TestOneReaderReadsAsOftenAsEachOfMany(t *testing.T) {
+	n := serveNode(t, func(w http.ResponseWriter, r *http.Request) {
+		switch r.URL.Path {
+		case "/metrics":
+			fmt.Fprint(w, metricsPage(1, 1, 1))
+		case "/v1/assert":
+			body, _ := io.ReadAll(r.Body)
+			claim, err := assertion.DecodeJSON(body)
+			if err != nil {
+				t.Error(err)
+				return
+			}
+			json.NewEncoder(w).Encode(map[string]any{"hash": claim.ContentHash()})
+		default:
+			fmt.Fprint(w, "{}")
+		}
+	})
+	o := Defaults()
+	o.Duration, o.Assertions, o.Rate, o.Readers, o.ReadRate, o.Concurrency = 8*time.Millisecond, 4, 1000, 4, 1000, 2
+	s := &scenario{name: Readers, options: &o, plan: o.plan(Readers), nodes: n, progress: &progress{}, result: &Result{}}
+	s.plan.calm, s.plan.settle = time.Millisecond, time.Millisecond
+	if err := s.prepare(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	defer s.close()
+	if err := s.phases(t.Context()); err != nil {
+		t.Fatal(err)
+	}
+	var got []string
+	for _, p := range s.result.Phases {
+		for _, m := range p.measurements() {
+			got = append(got, fmt.Sprintf("%s: %d %ss by %d", p.Name, m.Operations, m.Kind, m.Workers))
+		}
+	}
+	want := []string{"claims to read: 4 writes by 2"}
+	for round := 1; round <= leastRounds; round++ {
+		want = append(want, fmt.Sprintf("one reader, round %d: 2 reads by 1", round), fmt.Sprintf("all readers, round %d: 8 reads by 4", round))
+	}
+	if !slices.Equal(got, want) {
+		t.Errorf("the phases are %q, want %q", got, want)
 	}
 }

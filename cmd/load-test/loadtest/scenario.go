@@ -143,12 +143,14 @@ func (s *scenario) phases(ctx context.Context) error {
 	switch s.name {
 	case Concurrent:
 		return s.concurrent(ctx)
+	case Readers:
+		return s.compareReaders(ctx)
 	case Mixed:
 		s.mixed(ctx)
 	case Failover:
 		return s.failover(ctx)
 	default:
-		s.phase(ctx, "", true, s.plan.readers > 0)
+		s.phase(ctx, phasePlan{write: true, read: s.plan.readers > 0})
 	}
 	return nil
 }
@@ -191,14 +193,18 @@ func (s *scenario) requests() uint64 {
 }
 
 // phase runs writers, readers, or both.
-func (s *scenario) phase(ctx context.Context, name string, write, read bool) {
-	p := &Phase{Name: name}
+func (s *scenario) phase(ctx context.Context, run phasePlan) {
+	p := &Phase{Name: run.name}
 	var writes, reads *Recorder
 	w, r := s.writeLoad(), s.readLoad()
+	if run.oneReader {
+		r.Rate /= float64(r.Workers)
+		r.Workers = 1
+	}
 	reading, endReading := context.WithCancel(ctx)
 	defer endReading()
 	var loads sync.WaitGroup
-	if write {
+	if run.write {
 		writes = NewRecorder(s.window())
 		loads.Go(func() {
 			w.Run(ctx, writes)
@@ -207,17 +213,17 @@ func (s *scenario) phase(ctx context.Context, name string, write, read bool) {
 			}
 		})
 	}
-	if read {
+	if run.read {
 		reads = NewRecorder(s.window())
 		loads.Go(func() { r.Run(reading, reads) })
 	}
-	stop := s.watch(name, writes, reads)
+	stop := s.watch(run.name, writes, reads)
 	loads.Wait()
 	stop()
-	if write {
+	if run.write {
 		p.Writes = writes.Measured(KindWrite, w, s.options.Batch)
 	}
-	if read {
+	if run.read {
 		p.Reads = reads.Measured(KindRead, r, 1)
 	}
 	s.result.Phases = append(s.result.Phases, p)
@@ -262,7 +268,7 @@ func (s *scenario) failover(ctx context.Context) error {
 		}
 		s.result.Events = append(s.result.Events, event)
 	})
-	s.phase(ctx, "", true, s.plan.readers > 0)
+	s.phase(ctx, phasePlan{write: true, read: s.plan.readers > 0})
 	killer.Wait()
 	if fault != nil {
 		return fault

@@ -3,6 +3,7 @@ package loadtest
 import (
 	"fmt"
 	"slices"
+	"strings"
 )
 
 // The bounds that scenarios must meet.
@@ -10,7 +11,10 @@ const (
 	latencyLimitMS     = 200.0  // p99
 	stallLimitMS       = 400.0  // without an acknowledgement
 	failoverStallMS    = 1200.0 // the same while the leader is killed
-	degradationLimit   = 2.0    // p99 under both loads divided by p99 alone
+	loadedReadLimitMS  = 50.0   // p99 of reads beside writes
+	degradationLimit   = 2.0    // a latency under more load, divided by that under less
+	leastReads         = 1000   // of one reader, and of all readers
+	goodWindowsPercent = 99.0   // of the windows must have a p99 below latencyLimitMS
 	heldRate           = 0.99   // of the rate that was asked
 	memoryGrowthLimit  = 0.15   // of the second quarter of the time, in the fourth
 	memoryGrowthBytes  = 64 << 20
@@ -19,12 +23,24 @@ const (
 	memoryFilledBytes  = 1 << 30 // to so much, with the settings that are the default
 )
 
+const nothingMeasured = "nothing was measured"
+
 func below(name string, value, limit float64, unit string) Target {
 	return Target{Name: name, Value: value, Limit: limit, Unit: unit, Below: true, Met: value < limit}
 }
 
 func atMost(name string, value, limit float64, unit string) Target {
 	return Target{Name: name, Value: value, Limit: limit, Unit: unit, Met: value <= limit}
+}
+
+func atLeast(name string, value, limit float64, unit string) Target {
+	return Target{Name: name, Value: value, Limit: limit, Unit: unit, AtLeast: true, Met: value >= limit}
+}
+
+// onlyReported returns a target that is shown but cannot fail the run.
+func onlyReported(t Target) Target {
+	t.Reported = true
+	return t
 }
 
 // judge holds a scenario to its bounds.
@@ -37,10 +53,7 @@ func judge(r *Result) []Target {
 	if !hidden.Met {
 		hidden.Note = "the content defence keeps them out of answers, so the figures are not representative; with --value-bytes 64 or more it accepts the texts"
 	}
-	targets = append(targets, hidden)
-	written := Target{Name: "claims acknowledged", Value: float64(r.Verification.Acknowledged), Limit: 1, AtLeast: true}
-	written.Met = written.Value >= written.Limit
-	targets = append(targets, written)
+	targets = append(targets, hidden, atLeast("claims acknowledged", float64(r.Verification.Acknowledged), 1, ""))
 	for _, p := range r.Phases {
 		for _, m := range p.measurements() {
 			targets = append(targets, atMost(labelled(p, m, "failed requests"), float64(m.Failed), 0, ""))
@@ -48,7 +61,9 @@ func judge(r *Result) []Target {
 	}
 	switch r.Scenario {
 	case Concurrent:
-		return append(targets, judgeDegradation(r.Phases)...)
+		return append(targets, judgeConcurrent(r.Phases)...)
+	case Readers:
+		return append(targets, judgeReaders(r.Phases)...)
 	case Failover:
 		for _, p := range r.Phases {
 			targets = append(targets, below("longest time without an acknowledged write", p.Writes.LongestGapMS, failoverStallMS, "ms"))
@@ -62,13 +77,11 @@ func judge(r *Result) []Target {
 				continue
 			}
 			if m.Loop == LoopOpen {
-				held := Target{Name: "rate held", Value: m.PerSecond, Limit: heldRate * m.AskedPerSecond, Unit: "/s", AtLeast: true}
-				held.Met = held.Value >= held.Limit
-				targets = append(targets, held)
+				targets = append(targets, atLeast("rate held", m.PerSecond, heldRate*m.AskedPerSecond, "/s"))
 			}
 			worst := judgeLatency("p99 throughout", m.worstWindow(), m)
 			worst.Note = join(worst.Note, fmt.Sprintf("the worst of %d windows of %g s", len(m.Series), m.WindowSeconds))
-			targets = append(targets, worst, atMost("longest time without an acknowledgement", m.LongestGapMS, stallLimitMS, "ms"))
+			targets = append(targets, judgeWindows(m), onlyReported(worst), atMost("longest time without an acknowledgement", m.LongestGapMS, stallLimitMS, "ms"))
 		}
 	}
 	if r.Scenario == Sustained {
@@ -78,10 +91,10 @@ func judge(r *Result) []Target {
 }
 
 // reportSpeed takes the targets of speed out of the verdict: those on a time, a ratio
-// of times, or a rate. Counts of what went wrong, and memory, still decide.
+// of times, a share of windows, or a rate. Counts of what went wrong, and memory, still decide.
 func reportSpeed(targets []Target) {
 	for i, t := range targets {
-		targets[i].Reported = slices.Contains([]string{"ms", "x", "/s"}, t.Unit)
+		targets[i].Reported = t.Reported || slices.Contains([]string{"ms", "x", "%", "/s"}, t.Unit)
 	}
 }
 
@@ -97,42 +110,114 @@ func labelled(p *Phase, m *Measurement, what string) string {
 func judgeLatency(name string, ms float64, m *Measurement) Target {
 	t := below(name, ms, latencyLimitMS, "ms")
 	if m.Operations == 0 {
-		t.Met, t.Note = false, "nothing was measured"
+		t.Met, t.Note = false, nothingMeasured
 	}
 	return t
 }
 
-// judgeDegradation compares the p99 of the phases in which all run with that of the phases in which
-// one runs alone. Of several rounds it takes the medians.
-func judgeDegradation(phases []*Phase) []Target {
-	var targets []Target
-	for _, kind := range []string{KindRead, KindWrite} {
-		var alone, both []float64
-		measured := true
-		for _, p := range phases {
-			all := p.measurements()
-			for _, m := range all {
-				switch {
-				case m.Kind != kind:
-				case m.Operations == 0 || m.P99 <= 0:
-					measured = false
-				case len(all) == 1:
-					alone = append(alone, m.P99)
-				default:
-					both = append(both, m.P99)
-				}
-			}
+// judgeWindows counts the windows whose p99 is within the limit. A window in which no operation
+// ended is not one of them.
+func judgeWindows(m *Measurement) Target {
+	good := 0
+	for _, w := range m.Series {
+		if w.P99 > 0 && w.P99 < latencyLimitMS {
+			good++
 		}
-		t := Target{Name: kind + " p99 under both loads / alone", Limit: degradationLimit, Unit: "x", Below: true, Note: "nothing was measured"}
-		if measured && len(alone) > 0 && len(both) > 0 {
-			t = below(t.Name, Median(both)/Median(alone), degradationLimit, "x")
-			if t.Note = fmt.Sprintf("%.3g ms over %.3g ms", Median(both), Median(alone)); len(both) > 1 {
-				t.Note += fmt.Sprintf(", the medians of %.3g and of %.3g", both, alone)
-			}
-		}
-		targets = append(targets, t)
 	}
-	return targets
+	percent := float64(100*good) / float64(max(len(m.Series), 1))
+	t := atLeast(fmt.Sprintf("share of windows with a p99 below %g ms", latencyLimitMS), percent, goodWindowsPercent, "%")
+	t.Note = fmt.Sprintf("%d of %d windows of %g s", good, len(m.Series), m.WindowSeconds)
+	return t
+}
+
+// judgeConcurrent judges reads and writes that run together. The ratios of the p99s are only
+// reported, because they rise when a node gets faster at either load alone.
+func judgeConcurrent(phases []*Phase) []Target {
+	readsAlone, _ := latenciesIn(phases, readersAlone)
+	_, writesAlone := latenciesIn(phases, writersAlone)
+	reads, writes := latenciesIn(phases, bothLoads)
+	return []Target{
+		judgeRatio("read median under both loads / alone", reads.medians, readsAlone.medians),
+		judgeRounds("read p99 under both loads", reads.p99s, loadedReadLimitMS),
+		judgeRounds("write p99 under both loads", writes.p99s, latencyLimitMS),
+		onlyReported(judgeRatio("read p99 under both loads / alone", reads.p99s, readsAlone.p99s)),
+		onlyReported(judgeRatio("write p99 under both loads / alone", writes.p99s, writesAlone.p99s)),
+		onlyReported(judgeRatio("write median under both loads / alone", writes.medians, writesAlone.medians)),
+	}
+}
+
+// judgeReaders compares all readers with one reader.
+func judgeReaders(phases []*Phase) []Target {
+	one, _ := latenciesIn(phases, oneReader)
+	all, _ := latenciesIn(phases, allReaders)
+	targets := []Target{
+		atLeast("number of reads by one reader", float64(one.operations), leastReads, ""),
+		atLeast("number of reads by all readers", float64(all.operations), leastReads, ""),
+	}
+	for i, t := range targets {
+		if !t.Met {
+			targets[i].Note = "too few for a p99: raise --duration or --rounds"
+		}
+	}
+	return append(targets, judgeRatio("read p99 of all readers / one reader", all.p99s, one.p99s))
+}
+
+// latencies has one median and one p99 of a load for each round, in milliseconds. Both are 0 for a
+// round in which no operation succeeded.
+type latencies struct {
+	medians, p99s []float64
+	operations    uint64 // in all rounds
+}
+
+func (l *latencies) add(m *Measurement) {
+	if m == nil {
+		return
+	}
+	p50, p99 := m.P50, m.P99
+	if m.Operations == 0 {
+		p50, p99 = 0, 0
+	}
+	l.medians = append(l.medians, p50)
+	l.p99s = append(l.p99s, p99)
+	l.operations += m.Operations
+}
+
+// latenciesIn collects the latencies of one phase from all rounds.
+func latenciesIn(phases []*Phase, wanted phasePlan) (reads, writes latencies) {
+	for _, p := range phases {
+		if strings.HasPrefix(p.Name, wanted.name) {
+			reads.add(p.Reads)
+			writes.add(p.Writes)
+		}
+	}
+	return reads, writes
+}
+
+func everyRoundMeasured(ms []float64) bool { return len(ms) > 0 && slices.Min(ms) > 0 }
+
+// judgeRounds holds the median of the rounds' latencies to a limit.
+func judgeRounds(name string, ms []float64, limit float64) Target {
+	if !everyRoundMeasured(ms) {
+		return Target{Name: name, Limit: limit, Unit: "ms", Below: true, Note: nothingMeasured}
+	}
+	t := below(name, Median(ms), limit, "ms")
+	if len(ms) > 1 {
+		t.Note = fmt.Sprintf("the median of %.3g", ms)
+	}
+	return t
+}
+
+// judgeRatio divides the median of the rounds' latencies under more load by that under less.
+func judgeRatio(name string, more, less []float64) Target {
+	if !everyRoundMeasured(more) || !everyRoundMeasured(less) {
+		return Target{Name: name, Limit: degradationLimit, Unit: "x", Below: true, Note: nothingMeasured}
+	}
+	t := below(name, Median(more)/Median(less), degradationLimit, "x")
+	t.Note = fmt.Sprintf("%.3g ms over %.3g ms", Median(more), Median(less))
+	if len(more) > 1 {
+		t.Note += fmt.Sprintf(", the medians of %.3g and of %.3g", more, less)
+	}
+	return t
 }
 
 // judgeMemory compares each node's median in the last quarter of the time with

@@ -26,6 +26,8 @@ func sound(scenario string) *Result {
 	switch scenario {
 	case Concurrent:
 		r.Phases = []*Phase{{Name: "writers alone", Writes: m(KindWrite)}, {Name: "readers alone", Reads: m(KindRead)}, {Name: "both", Writes: m(KindWrite), Reads: m(KindRead)}}
+	case Readers:
+		r.Phases = []*Phase{{Name: "claims to read", Writes: m(KindWrite)}, {Name: "one reader, round 1", Reads: m(KindRead)}, {Name: "all readers, round 1", Reads: m(KindRead)}}
 	case Mixed:
 		r.Phases = []*Phase{{Writes: m(KindWrite), Reads: m(KindRead)}}
 	default:
@@ -38,7 +40,7 @@ func sound(scenario string) *Result {
 }
 
 func TestSoundResultsMeetEveryTarget(t *testing.T) {
-	for _, s := range Scenarios {
+	for _, s := range knownScenarios {
 		for _, target := range judge(sound(s)) {
 			if !target.Met {
 				t.Errorf("%s: %+v", s, target)
@@ -56,6 +58,8 @@ func TestReportedSpeedDoesNotDecide(t *testing.T) {
 		"slow":          {Baseline, func(r *Result) { r.Phases[0].Writes.P99 = 900 }, true},
 		"behind":        {Sustained, func(r *Result) { r.Phases[0].Writes.PerSecond = 700 }, true},
 		"slowed down":   {Concurrent, func(r *Result) { r.Phases[2].Reads.P99 = 80 }, true},
+		"bad windows":   {Sustained, func(r *Result) { r.Phases[0].Writes.Series[0].P99 = 900 }, true},
+		"few reads":     {Readers, func(r *Result) { r.Phases[1].Reads.Operations = 999 }, false},
 		"lost":          {Baseline, func(r *Result) { r.Verification.Lost = 1 }, false},
 		"unread":        {Baseline, func(r *Result) { r.Verification.Unread = 1 }, false},
 		"a failed read": {Concurrent, func(r *Result) { r.Phases[2].Reads.Failed = 1 }, false},
@@ -84,6 +88,12 @@ func TestEachFaultMissesItsTarget(t *testing.T) {
 			}
 		}
 	}
+	// windows makes a series in which some windows have the given p99.
+	windows := func(all, some int, p99 float64) func(*Result) {
+		return func(r *Result) {
+			last(r).Writes.Series = slices.Concat(slices.Repeat([]Window{{P99: 10}}, all-some), slices.Repeat([]Window{{P99: p99}}, some))
+		}
+	}
 	brief := func(r *Result) {
 		for i := range r.Memory[0].Samples {
 			r.Memory[0].Samples[i].AtSeconds /= 10
@@ -106,7 +116,15 @@ func TestEachFaultMissesItsTarget(t *testing.T) {
 		{"p99 at the limit", Baseline, func(r *Result) { last(r).Writes.P99 = 200 }, "write p99"},
 		{"p99 of reads", Mixed, func(r *Result) { last(r).Reads.P99 = 201 }, "read p99"},
 		{"p99 of nothing", Hotspot, func(r *Result) { last(r).Writes.Operations, last(r).Writes.P99 = 0, 0 }, "write p99"},
-		{"one bad window", Sustained, func(r *Result) { last(r).Writes.Series[1].P99 = 250 }, "p99 throughout"},
+		{"p99 of the hour just within", Sustained, func(r *Result) { last(r).Writes.P99 = 199.9 }, ""},
+		{"p99 of the hour at the limit", Sustained, func(r *Result) { last(r).Writes.P99 = 200 }, "write p99"},
+		{"three bad windows in an hour", Sustained, windows(360, 3, 900), ""},
+		{"four bad windows in an hour", Sustained, windows(360, 4, 200), "share of windows"},
+		{"four windows just within", Sustained, windows(360, 4, 199.9), ""},
+		{"four empty windows", Sustained, windows(360, 4, 0), "share of windows"},
+		{"one bad window of 100", Sustained, windows(100, 1, 250), ""},
+		{"one bad window of 99", Sustained, windows(99, 1, 250), "share of windows"},
+		{"no windows", Sustained, windows(0, 0, 0), "share of windows"},
 		{"stall", Sustained, func(r *Result) { last(r).Writes.LongestGapMS = 400.1 }, "longest time without"},
 		{"stall just within", Sustained, func(r *Result) { last(r).Writes.LongestGapMS = 400 }, ""},
 		{"rate not held", Sustained, func(r *Result) { last(r).Writes.PerSecond = 989 }, "rate held"},
@@ -129,10 +147,22 @@ func TestEachFaultMissesItsTarget(t *testing.T) {
 		{"memory unknown", Sustained, func(r *Result) { r.Memory[0].Fault = "404" }, "memory growth of http://n1"},
 		{"few samples", Sustained, func(r *Result) { r.Memory[0].Samples = r.Memory[0].Samples[:memorySamplesLeast-1] }, "memory growth of http://n1"},
 		{"no nodes to ask", Sustained, func(r *Result) { r.Memory = nil }, "memory growth"},
-		{"reads degrade", Concurrent, func(r *Result) { last(r).Reads.P99 = 20 }, "read p99 under both"},
-		{"writes degrade", Concurrent, func(r *Result) { last(r).Writes.P99 = 20 }, "write p99 under both"},
-		{"writes almost double", Concurrent, func(r *Result) { last(r).Writes.P99 = 19.9 }, ""},
-		{"no reads alone", Concurrent, func(r *Result) { r.Phases[1].Reads.P99 = 0 }, "read p99 under both"},
+		{"the median of reads almost doubles", Concurrent, func(r *Result) { last(r).Reads.P50 = 3.99 }, ""},
+		{"the median of reads doubles", Concurrent, func(r *Result) { last(r).Reads.P50 = 4 }, "read median under both"},
+		{"loaded reads just within", Concurrent, func(r *Result) { last(r).Reads.P99 = 49.9 }, ""},
+		{"loaded reads at the limit", Concurrent, func(r *Result) { last(r).Reads.P99 = 50 }, "read p99 under both"},
+		{"loaded writes just within", Concurrent, func(r *Result) { last(r).Writes.P50, last(r).Writes.P99 = 100, 199.9 }, ""},
+		{"loaded writes at the limit", Concurrent, func(r *Result) { last(r).Writes.P99 = 200 }, "write p99 under both"},
+		{"no reads alone", Concurrent, func(r *Result) { r.Phases[1].Reads.Operations = 0 }, "read median under both"},
+		{"no loaded reads", Concurrent, func(r *Result) { last(r).Reads.Operations = 0 }, "read p99 under both"},
+		{"no loaded writes", Concurrent, func(r *Result) { last(r).Writes.Operations = 0 }, "write p99 under both"},
+		{"many readers almost double the p99", Readers, func(r *Result) { last(r).Reads.P99 = 19.9 }, ""},
+		{"many readers double the p99", Readers, func(r *Result) { last(r).Reads.P99 = 20 }, "read p99 of all readers"},
+		{"just enough reads", Readers, func(r *Result) { r.Phases[1].Reads.Operations, last(r).Reads.Operations = 1000, 1000 }, ""},
+		{"one reader reads too little", Readers, func(r *Result) { r.Phases[1].Reads.Operations = 999 }, "number of reads by one"},
+		{"all readers read too little", Readers, func(r *Result) { last(r).Reads.Operations = 999 }, "number of reads by all"},
+		{"no lone reader", Readers, func(r *Result) { r.Phases = slices.Delete(r.Phases, 1, 2) }, "read p99 of all readers"},
+		{"a failed read of many", Readers, func(r *Result) { last(r).Reads.Failed = 1 }, "read failed requests"},
 		{"gap", Failover, func(r *Result) { last(r).Writes.LongestGapMS = 1200 }, "longest time without"},
 		{"gap just within", Failover, func(r *Result) { last(r).Writes.LongestGapMS = 1199 }, ""},
 	} {
@@ -140,7 +170,7 @@ func TestEachFaultMissesItsTarget(t *testing.T) {
 		c.spoil(r)
 		var missed []string
 		for _, target := range judge(r) {
-			if !target.Met {
+			if !target.Met && !target.Reported {
 				missed = append(missed, target.Name)
 			}
 		}
@@ -157,6 +187,30 @@ func TestEachFaultMissesItsTarget(t *testing.T) {
 		}
 		if report.Lost() != r.Verification.Lost {
 			t.Errorf("%s: %d lost, want %d", c.what, report.Lost(), r.Verification.Lost)
+		}
+	}
+}
+
+func TestWhatDoesNotDecideIsStillShown(t *testing.T) {
+	concurrent, sustained := sound(Concurrent), sound(Sustained)
+	both := concurrent.Phases[2]
+	both.Reads.P99, both.Writes.P99, both.Writes.P50 = 40, 50, 6
+	sustained.Phases[0].Writes.Series = append(slices.Repeat([]Window{{P99: 10}}, 359), Window{P99: 309})
+	concurrent.Targets, sustained.Targets = judge(concurrent), judge(sustained)
+	report := &Report{Results: []*Result{concurrent, sustained}}
+	var page strings.Builder
+	if err := report.WriteMarkdown(&page); err != nil || !report.Passed() {
+		t.Fatalf("%v, missed %q", err, report.Missed())
+	}
+	for _, want := range []string{
+		"| read p99 under both loads / alone | &lt; 2 x | 4 x | missed, only reported |",
+		"| write p99 under both loads / alone | &lt; 2 x | 5 x | missed, only reported |",
+		"| write median under both loads / alone | &lt; 2 x | 3 x | missed, only reported |",
+		"| p99 throughout | &lt; 200 ms | 309 ms | missed, only reported | the worst of 360 windows",
+		"| >= 99 % | 99.7 % | met | 359 of 360 windows of 10 s |",
+	} {
+		if !strings.Contains(page.String(), want) {
+			t.Errorf("no %q in:\n%s", want, &page)
 		}
 	}
 }

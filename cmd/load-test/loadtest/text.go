@@ -195,7 +195,7 @@ func (r *Report) outcome() string {
 	case missed > 0:
 		return fmt.Sprintf("FAILED: %d targets missed", missed)
 	case reported > 0:
-		return fmt.Sprintf("passed: nothing lost and no request failed; %d targets of speed missed, which are only reported", reported)
+		return fmt.Sprintf("passed: every target that decides is met; %d targets of speed missed, which are only reported", reported)
 	}
 	return "passed: every target met"
 }
