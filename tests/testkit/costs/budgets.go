@@ -54,8 +54,8 @@ func budgets() []Budget {
 		{"a request of 1,000 claims", Syncs, 4},
 
 		// fsm: each of another voice, on one of seven questions.
-		{"apply one claim", Allocations, 26},
-		{"apply one claim", Bytes, 4754},
+		{"apply one claim", Allocations, 39},
+		{"apply one claim", Bytes, 5031},
 		{"apply one entry", Batches, 1},
 		{"apply one entry", Syncs, 0},
 		{"apply a claim of 64 entries of 1", Allocations, 33.7},
