@@ -14,13 +14,16 @@
 //   - The detection of damage: a read returns what was written, or ErrDamaged. The node
 //     decides what to do then, with the help of Past, RepairVote and CopyTo.
 //   - Telling a Holder which files are open, so that the node notices their loss.
+//   - Cheap syncs: on Linux, appends to a WAL log use fdatasync, on space that was filled with
+//     zeros beforehand (walfill.go).
 //   - The sizes of entries, from which Within derives when a snapshot is due.
 //   - The metrics stemedb_log_store_….
 //
 // # Invariants
 //
 //   - When an append returns, its entries are on disk, and survive a kill at any moment
-//     (TestAKilledProcessHasWhatItAcknowledged).
+//     (TestAKilledProcessHasWhatItAcknowledged) and a power cut
+//     (TestAPowerCutKeepsEveryAcknowledgedAppend, TestAnySectorsOfAnAppendMayReachTheZeros).
 //   - A failed write can be repeated, and leaves no trace
 //     (TestALogIsThatOfAPlainListWhateverTheDiskRefuses).
 //   - A damaged vote is never taken for another vote in its term

@@ -71,7 +71,7 @@ type Options struct {
 // Open opens or creates the log in a data directory, which must be locked, and removes
 // what an interrupted compaction or conversion left there. Unless NoSync is set, each
 // StoreLogs call ends with two fdatasyncs in a Bolt log, of the pages and then of the meta
-// page, and with one fsync in a WAL log.
+// page, and with one in a WAL log. Systems other than Linux use fsync.
 //
 // Errors: ErrKind if the directory holds a log of another kind; ErrDamaged if the damage
 // goes beyond single entries.

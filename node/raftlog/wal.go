@@ -10,7 +10,6 @@ import (
 
 	"github.com/hashicorp/raft"
 	wal "github.com/hashicorp/raft-wal"
-	walfs "github.com/hashicorp/raft-wal/fs"
 	"github.com/hashicorp/raft-wal/segment"
 
 	"github.com/stemedb/stemedb/internal/fsync"
@@ -48,7 +47,7 @@ func openWAL(dir string, o Options) (*walStore, error) {
 		o.SegmentBytes = defaultSegment
 	}
 	if o.files == nil {
-		o.files = walfs.New()
+		o.files = diskFiles()
 	}
 	switch err := os.Mkdir(dir, 0o700); {
 	case err == nil:

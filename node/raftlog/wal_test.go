@@ -99,12 +99,12 @@ func TestALogIsThatOfAPlainListWhateverTheDiskRefuses(t *testing.T) {
 	logtest.EachKind(t, func(t *testing.T, kind string) {
 		rapid.Check(t, func(r *rapid.T) {
 			dir := t.TempDir()
-			files := &faultyFiles{VFS: walfs.New(), refuse: map[string]int{}}
+			files := &faultyFiles{VFS: diskFiles(), refuse: map[string]int{}}
 			open := func() *Store {
 				for _, operation := range refusals {
 					files.refusing(operation, 0)
 				}
-				logs, err := Open(dir, Options{Kind: kind, NoSync: true, SegmentBytes: logtest.SmallSegment, files: files})
+				logs, err := Open(dir, Options{Kind: kind, NoSync: kind == Bolt, SegmentBytes: logtest.SmallSegment, files: files})
 				if err != nil {
 					r.Fatalf("open the log: %v", err)
 				}

@@ -37,7 +37,7 @@ func (f walFiles) Create(dir, name string, size uint64) (types.WritableFile, err
 	if err != nil {
 		return nil, err
 	}
-	return &walFile{WritableFile: file, dir: dir, noSync: f.noSync}, nil
+	return &walFile{WritableFile: file, dir: dir, filler: newFiller(dir, name), noSync: f.noSync}, nil
 }
 
 // ListDir implements types.VFS. raft-wal calls a log corrupt if it cannot read the name of a file
@@ -50,13 +50,14 @@ func (f walFiles) OpenWriter(dir, name string) (types.WritableFile, error) {
 	if err != nil {
 		return nil, err
 	}
-	return &walFile{WritableFile: file, dir: dir, noSync: f.noSync}, nil
+	return &walFile{WritableFile: file, dir: dir, filler: newFiller(dir, name), noSync: f.noSync}, nil
 }
 
 // walFile is a segment that is open for writing.
 type walFile struct {
 	types.WritableFile
 	dir    string
+	filler filler
 	named  bool // its name was synced
 	noSync bool
 }

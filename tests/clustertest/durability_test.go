@@ -136,15 +136,10 @@ func (w *watched) syncsOfAll() map[*Node]int {
 	return counts
 }
 
-// syncs counts the completed syncs of what a node has written to its raft log. The
-// boltdb log syncs its writes by fdatasync; by fsync it syncs a new length of its
+// syncs counts the completed syncs of what a node has written to its raft log. Both
+// logs sync their writes by fdatasync. By fsync, boltdb syncs a new length of its
 // file, whether it syncs its writes or not.
-func (w *watched) syncs(n *Node) int {
-	if w.c.logStore != "boltdb" {
-		return w.c.syncs(n, "fsync")
-	}
-	return w.c.syncs(n, "fdatasync")
-}
+func (w *watched) syncs(n *Node) int { return w.c.syncs(n, "fdatasync") }
 
 // syncs counts the completed calls of a node that sync its raft log, by a pattern
 // of their names. A call that another thread's interrupts is traced in two lines.
