@@ -10,6 +10,7 @@ import (
 	"go.opentelemetry.io/otel/trace"
 
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/spacing"
 )
 
 // One log entry holds at most this much. The bounds keep a proposal small
@@ -65,8 +66,8 @@ func chunk(caller cluster.Caller, span trace.Span, records [][]byte) []*writeReq
 }
 
 // batcher is the group commit: while one group is being committed, the
-// requests that arrive queue for the next. There is no timer, so a lone write waits
-// for nothing. A group shares one sync on each node.
+// requests that arrive queue for the next. A group shares one sync on each node. The next one
+// begins at once, unless writes arrive steadily from several clients (package spacing).
 type batcher struct {
 	// commit proposes or forwards one group and returns when its outcome is
 	// known or known to be unknown. It is called by one goroutine at a time.
@@ -253,6 +254,7 @@ func evenShare(queued, previous int) int {
 
 func (b *batcher) run() {
 	defer b.idle.Done()
+	var spacer spacing.Spacer
 	for {
 		group, closed := b.next()
 		if len(group) == 0 {
@@ -262,9 +264,20 @@ func (b *batcher) run() {
 			<-b.wake
 			continue
 		}
+		commit := spacing.Commit{Began: time.Now(), Claims: recordsIn(group)}
 		reply := b.commit(group)
+		commit.Overlapped = len(group) > 1 || b.hasQueue() // before an answer brings its client's next write
 		deliver(group, reply)
+		if due := spacer.Next(commit); !due.IsZero() {
+			time.Sleep(time.Until(due)) // at most 2 ms, which even a stop can wait for
+		}
 	}
+}
+
+func (b *batcher) hasQueue() bool {
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return len(b.queue) > 0
 }
 
 // stillWanted returns the requests of a group whose callers wait for them, and marks the others as

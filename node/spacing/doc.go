@@ -1,0 +1,25 @@
+// Package spacing decides whether the group commit leaves time between two commits.
+//
+// On a fast disk, a commit ends before the next write arrives, so a thousand writes a second take
+// nearly a thousand syncs, and as many batches of the index. With 2 ms from one commit to the next they
+// take half as many, and reads get the processor time. That only pays if the writes come whether or
+// not the earlier ones were answered. Clients that wait for each answer would just be slowed down.
+//
+// A node cannot see which kind its clients are, so a Spacer tries it out. It first observes the rate
+// of writes without any delay. If commits are frequent and small, and writes sometimes overlap, it
+// spaces the commits for a few seconds, and then observes again. It stops early when fewer writes arrive
+// than the observed rate would bring, or when waiting brings no second writer. The next observation is
+// then four times as long, so that failed trials become rare.
+//
+// # Invariants
+//
+//   - Writes that never overlap are never delayed. When the other writers leave, the last one is
+//     delayed at most twelve more times.
+//   - The next commit is due at most 2 ms after the last one began.
+//   - A trial ends once it has cost three times the square root of the writes that it should have had.
+//     That is about 20 writes of fast clients that wait for their answers, and 5 % of a whole trial.
+//
+// # What it must never do
+//
+// Read a clock, sleep, or know what is committed.
+package spacing

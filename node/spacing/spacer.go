@@ -1,0 +1,135 @@
+package spacing
+
+import (
+	"math"
+	"time"
+)
+
+const (
+	// interval is the mean time from the start of one commit to that of the next, while they are spaced.
+	interval = 2 * time.Millisecond
+	// timerResolution is how late a timer of an idle Go program fires. Commits keep to a schedule, so
+	// that such delays do not add up.
+	timerResolution = time.Millisecond
+	// trialLength is for how long commits are spaced before the rate is observed again.
+	trialLength = 4 * time.Second
+	// idleAfter is the time without a commit after which further writes count as a new load.
+	idleAfter = 100 * time.Millisecond
+
+	// An observation covers leastObserved commits, and four times as many after each of up to
+	// mostFailures failed trials.
+	leastObserved = 256
+	mostFailures  = 3
+	// Spacing is tried if commits come at least this often, hold fewer than groupedClaims on average,
+	// and one in overlapEvery meets another write.
+	frequent      = interval * 7 / 10
+	groupedClaims = 2
+	overlapEvery  = 64
+
+	// mostAlone is after how many commits in a row that met no other write a trial ends.
+	mostAlone = 12
+	// deviations is how far the count of writes may fall short by chance, in standard deviations of
+	// writes that arrive independently.
+	deviations = 3
+)
+
+// Commit describes a group commit that has ended.
+type Commit struct {
+	Began time.Time
+	// Claims is how many claims or other entries it held.
+	Claims int
+	// Overlapped says that it held several requests, or that another one arrived before it ended.
+	Overlapped bool
+}
+
+// Spacer says when the next commit may begin. The zero value is ready, for one goroutine.
+type Spacer struct {
+	last     time.Time // when the last commit began
+	period   period    // the present observation or trial
+	failures int       // trials in a row that have ended early
+
+	// rate is the observed number of claims a second during a trial, and 0 during an observation.
+	rate float64
+	due  time.Time
+}
+
+// period counts the commits that began after a time.
+type period struct {
+	since                       time.Time
+	commits, claims, overlapped int
+	alone                       int // the last commits in a row that did not overlap
+}
+
+func (p *period) add(c Commit) {
+	p.commits++
+	p.claims += c.Claims
+	if c.Overlapped {
+		p.overlapped++
+		p.alone = 0
+	} else {
+		p.alone++
+	}
+}
+
+// Next takes note of a commit, and returns the earliest time for the next one. That is the zero
+// time if it need not wait.
+func (s *Spacer) Next(c Commit) time.Time {
+	if c.Began.Sub(s.last) > idleAfter {
+		*s = Spacer{last: c.Began, period: period{since: c.Began}}
+		return time.Time{}
+	}
+	s.last = c.Began
+	s.period.add(c)
+	if s.rate == 0 {
+		s.observe()
+	} else {
+		s.judgeTrial()
+	}
+	if s.rate == 0 {
+		return time.Time{}
+	}
+	s.due = s.due.Add(interval)
+	earliest, latest := c.Began.Add(interval-timerResolution), c.Began.Add(interval)
+	if s.due.Before(earliest) || s.due.After(latest) {
+		s.due = latest
+	}
+	return s.due
+}
+
+// observe ends an observation that is long enough, and begins a trial if the load may gain by it.
+func (s *Spacer) observe() {
+	p := s.period
+	if p.commits < leastObserved<<(2*s.failures) {
+		return
+	}
+	took := s.last.Sub(p.since)
+	often := took > 0 && took <= time.Duration(p.commits)*frequent
+	small := p.claims < groupedClaims*p.commits
+	severalWriters := p.overlapped*overlapEvery >= p.commits && p.alone < leastObserved
+	if often && small && severalWriters {
+		s.begin(float64(p.claims) / took.Seconds())
+		return
+	}
+	s.failures = 0
+	s.begin(0)
+}
+
+// judgeTrial ends a trial that slows the writers down, brings no second one, or has had its time.
+func (s *Spacer) judgeTrial() {
+	took := s.last.Sub(s.period.since)
+	expected := s.rate * took.Seconds()
+	slower := float64(s.period.claims) < expected-deviations*math.Sqrt(expected)
+	switch {
+	case slower || s.period.alone >= mostAlone:
+		s.failures = min(s.failures+1, mostFailures)
+		s.begin(0)
+	case took >= trialLength:
+		s.failures = 0
+		s.begin(0)
+	}
+}
+
+// begin starts a trial against a rate, or with 0 an observation.
+func (s *Spacer) begin(rate float64) {
+	s.rate, s.period = rate, period{since: s.last}
+}

@@ -1,0 +1,187 @@
+package spacing
+
+import (
+	"fmt"
+	"math/rand/v2"
+	"slices"
+	"testing"
+	"time"
+)
+
+const (
+	us = time.Microsecond
+	ms = time.Millisecond
+)
+
+// model is a group commit on a simulated clock.
+type model struct {
+	spacer *Spacer       // nil for one that never waits
+	commit time.Duration // the mean time of a commit
+	coarse bool          // timers fire after whole milliseconds, as in an idle Go program
+	random *rand.Rand
+	now    time.Duration
+}
+
+func newModel(commit time.Duration, coarse bool) *model {
+	return &model{spacer: new(Spacer), commit: commit, coarse: coarse, random: rand.New(rand.NewPCG(1, 2))}
+}
+
+type outcome struct {
+	writes, commits, waits int
+}
+
+// around is within a half of a mean, and once in fifty times four times as long.
+func (m *model) around(mean time.Duration) time.Duration {
+	if m.random.IntN(50) == 0 {
+		return 4 * mean
+	}
+	return time.Duration((0.5 + m.random.Float64()) * float64(mean))
+}
+
+// run commits the writes that arrive at the sorted times. If think is not 0, each client sends
+// its next write about that long after its answer.
+func (m *model) run(t *testing.T, arrivals []time.Duration, think, length time.Duration) (o outcome) {
+	t.Helper()
+	epoch := time.Unix(1_700_000_000, 0)
+	for end := m.now + length; len(arrivals) > 0 && m.now < end; {
+		began := max(m.now, arrivals[0])
+		size, _ := slices.BinarySearch(arrivals, began+1)
+		arrivals = arrivals[size:]
+		m.now = began + m.around(m.commit)
+		overlapped := size > 1 || len(arrivals) > 0 && arrivals[0] <= m.now
+		o.writes += size
+		o.commits++
+		if think > 0 {
+			for range size {
+				arrivals = append(arrivals, m.now+m.around(think))
+			}
+			slices.Sort(arrivals)
+		}
+		if m.spacer == nil {
+			continue
+		}
+		due := m.spacer.Next(Commit{Began: epoch.Add(began), Claims: size, Overlapped: overlapped})
+		if due.Sub(epoch.Add(began)) > interval {
+			t.Fatalf("a commit is due %v after the one before it", due.Sub(epoch.Add(began)))
+		}
+		if !due.After(epoch.Add(m.now)) {
+			continue
+		}
+		wait := due.Sub(epoch) - m.now
+		if m.coarse {
+			wait = wait.Truncate(ms) + ms
+		}
+		m.now += wait
+		o.waits++
+	}
+	return o
+}
+
+func (m *model) closedLoop(t *testing.T, clients int, think, length time.Duration) outcome {
+	t.Helper()
+	return m.run(t, slices.Repeat([]time.Duration{m.now}, clients), think, length)
+}
+
+// openLoop sends writes at a rate, either at random times or by a schedule that each misses a little.
+func (m *model) openLoop(t *testing.T, perSecond int, scheduled bool, length time.Duration) outcome {
+	t.Helper()
+	arrivals := make([]time.Duration, int(length.Seconds()*float64(perSecond)))
+	for i := range arrivals {
+		if scheduled {
+			arrivals[i] = m.now + time.Duration(i)*time.Second/time.Duration(perSecond) + m.around(300*us)
+		} else {
+			arrivals[i] = m.now + time.Duration(m.random.Int64N(int64(length)))
+		}
+	}
+	slices.Sort(arrivals)
+	return m.run(t, arrivals, 0, length)
+}
+
+func TestSteadyWritesAreGrouped(t *testing.T) {
+	const length = 30 * time.Second
+	for _, commit := range []time.Duration{250 * us, 500 * us, 900 * us} {
+		for _, coarse := range []bool{false, true} {
+			for _, scheduled := range []bool{false, true} {
+				o := newModel(commit, coarse).openLoop(t, 1000, scheduled, length)
+				between := length / time.Duration(o.commits)
+				if between < 1750*us || between > 2600*us {
+					t.Errorf("commits of %v, coarse timers %t, scheduled writes %t: %v between commits", commit, coarse, scheduled, between)
+				}
+			}
+		}
+	}
+}
+
+func TestSomeLoadsNeverWait(t *testing.T) {
+	const length = 10 * time.Second
+	for name, load := range map[string]func(*model) outcome{
+		"a fast lone writer": func(m *model) outcome { return m.closedLoop(t, 1, 50*us, length) },
+		"a slow lone writer": func(m *model) outcome { return m.closedLoop(t, 1, 700*us, length) },
+		"many clients":       func(m *model) outcome { return m.closedLoop(t, 64, 2*ms, length) },
+		"few writes":         func(m *model) outcome { return m.openLoop(t, 300, false, length) },
+		"very many writes":   func(m *model) outcome { return m.openLoop(t, 10_000, false, length) },
+		"a slow disk": func(m *model) outcome {
+			m.commit = 2 * ms
+			return m.openLoop(t, 1000, true, length)
+		},
+	} {
+		if o := load(newModel(300*us, true)); o.waits > 0 {
+			t.Errorf("%s: %d of %d commits were followed by a wait", name, o.waits, o.commits)
+		}
+	}
+}
+
+func TestClientsThatWaitForTheirAnswersKeepTheirRate(t *testing.T) {
+	const length = 10 * time.Second
+	for _, clients := range []int{2, 3, 4, 8, 16} {
+		for _, commit := range []time.Duration{200 * us, 600 * us, 1200 * us} {
+			for _, think := range []time.Duration{100 * us, 400 * us, 1500 * us, 4 * ms} {
+				t.Run(fmt.Sprintf("%d clients, commit %v, think %v", clients, commit, think), func(t *testing.T) {
+					plain := newModel(commit, true)
+					plain.spacer = nil
+					want := plain.closedLoop(t, clients, think, length)
+					got := newModel(commit, true).closedLoop(t, clients, think, length)
+					least := 0.98
+					if think > ms { // a small loss of such clients looks like chance
+						least = 0.95
+					}
+					if float64(got.writes) < least*float64(want.writes) {
+						t.Errorf("%d writes, and %d without spacing", got.writes, want.writes)
+					}
+				})
+			}
+		}
+	}
+}
+
+func TestAChangeOfTheLoadIsNoticed(t *testing.T) {
+	spaced := func() *model {
+		m := newModel(400*us, true)
+		if o := m.openLoop(t, 1000, true, time.Second); o.waits < 300 {
+			t.Fatalf("only %d commits of the first second were followed by a wait", o.waits)
+		}
+		return m
+	}
+	if o := spaced().closedLoop(t, 1, 100*us, 10*time.Second); o.waits > mostAlone {
+		t.Errorf("the last writer waited %d times", o.waits)
+	}
+
+	m := spaced()
+	m.now += time.Second
+	if o := m.closedLoop(t, 1, 100*us, time.Second); o.waits > 0 {
+		t.Errorf("a lone writer after a pause waited %d times", o.waits)
+	}
+
+	m = spaced()
+	m.closedLoop(t, 4, 100*us, trialLength)
+	if o := m.closedLoop(t, 4, 100*us, 5*time.Second); o.waits > o.commits/100 {
+		t.Errorf("clients that took over waited after %d of %d commits", o.waits, o.commits)
+	}
+
+	m = newModel(400*us, true)
+	m.closedLoop(t, 2, 100*us, 20*time.Second)
+	m.now += time.Second
+	if o := m.openLoop(t, 1000, true, time.Second); o.waits < 300 {
+		t.Errorf("after failed trials and a pause, only %d commits were followed by a wait", o.waits)
+	}
+}
