@@ -217,6 +217,8 @@ type Config struct {
 	logSegmentBytes int
 	// beforeAppend lets tests stall or fail an append to the log.
 	beforeAppend func() error
+	// beforeApply lets tests stall the state machine.
+	beforeApply func()
 	// slowSyncPatience lets a slow leader hand over sooner in tests.
 	slowSyncPatience time.Duration
 }

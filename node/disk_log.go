@@ -47,6 +47,11 @@ func (l logForRaft) StoreLogs(entries []*raft.Log) error {
 	if len(entries) == 1 && entries[0].Type == raft.LogCommand && entries[0].Term == l.n.appliedTerm.Load() && l.n.leads() {
 		l.n.raftNet.SendAhead(entries[0])
 	}
+	for _, entry := range entries {
+		if entry.Type == raft.LogConfiguration {
+			l.n.membersChanged.Store(entry.Index)
+		}
+	}
 	defer l.n.syncs.measure(syncspeed.Append, time.Now())
 	if fault := l.n.cfg.beforeAppend; fault != nil {
 		if err := fault(); err != nil {

@@ -168,8 +168,9 @@ func (n *Node) replayWithLeader() error {
 // notedFSM notes that entries are committed before it applies them.
 type notedFSM struct {
 	*fsm.FSM
-	committed *raftlog.Committed
-	timed     bool // responses tell when their entry was committed
+	committed   *raftlog.Committed
+	timed       bool   // responses tell when their entry was committed
+	beforeApply func() // nil outside tests
 }
 
 var (
@@ -182,6 +183,9 @@ func (f notedFSM) Apply(log *raft.Log) any { return f.ApplyBatch([]*raft.Log{log
 
 // ApplyBatch implements raft.BatchingFSM.
 func (f notedFSM) ApplyBatch(logs []*raft.Log) []any {
+	if f.beforeApply != nil {
+		f.beforeApply()
+	}
 	f.committed.Note(logs[len(logs)-1].Index)
 	if !f.timed {
 		return f.FSM.ApplyBatch(logs)

@@ -29,9 +29,9 @@
 //     cluster only if BootstrapExpect nodes see each other, none of them has state, and all have
 //     promised themselves to it as the proposer. It then stands for election at once.
 //   - The path of a write. Write encodes verified entries. The batcher groups whatever arrives
-//     while a proposal is in flight into the next log entry, which is a group commit without a
-//     timer. The entry is proposed here, or forwarded to the leader with the identities of the
-//     callers.
+//     while a proposal is in flight into the next log entry. It leaves a short time between entries
+//     only if writes arrive steadily from several clients (package spacing). The entry is proposed
+//     here, or forwarded to the leader with the identities of the callers.
 //   - The consistency of a read. A linearizable read on any node uses a read index that it shares
 //     with concurrent reads, a read with bounded staleness uses a remembered one, and a local read
 //     uses none. With min_index a client reads its own writes.
@@ -83,7 +83,8 @@
 //     the commit index is read; a majority is seen in this term after the read began
 //     (leadershipCheck); the term is still the same here; the local state has reached the index.
 //     Any other order can serve a stale read. A follower counts as seen if it reads its own term
-//     after the read began and sends it with its request.
+//     after the read began and sends it with its request. A leader without any other member need not
+//     reach its commit index, since nobody has seen what it has not applied (soleReadIndex).
 //   - A node never takes back what it has served. Before an entry takes effect, the file committed
 //     records that the log is committed up to there. A node that was killed applies that much
 //     before it answers any read that no leader proves to be fresh.

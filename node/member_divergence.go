@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
 
 	"github.com/hashicorp/raft"
@@ -26,6 +27,8 @@ import (
 
 // ownHistory is whether this node's history is that of the cluster.
 type ownHistory struct {
+	differs atomic.Bool // something was found; every read and write asks, and needs no lock for that
+
 	mu    sync.Mutex
 	found identity.Divergence
 	waits string // for what, while it differs
@@ -33,6 +36,9 @@ type ownHistory struct {
 
 // err wraps ErrDiverged, nil while nothing is known against this node's history.
 func (h *ownHistory) err() error {
+	if !h.differs.Load() {
+		return nil
+	}
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	if h.found.Index == 0 {
@@ -52,6 +58,7 @@ func (h *ownHistory) set(d identity.Divergence) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.found, h.waits = d, "for the leader to say whose history counts"
+	h.differs.Store(d.Index != 0)
 }
 
 // wait says for what the node waits, and tells whether that is news.

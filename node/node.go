@@ -76,6 +76,7 @@ type Node struct {
 	leadership     chan bool // from raft: this node gained or lost leadership
 	leaderWatch    *broadcast
 	appliedTerm    atomic.Uint64 // newest term that this node leads or led and whose first entry it applied
+	membersChanged atomic.Uint64 // log index of the last configuration that this process has appended
 	lastLeader     atomic.Pointer[string]
 	promised       promise
 	founding       atomic.Bool // this node is writing the configuration of a new cluster
@@ -304,7 +305,7 @@ func (n *Node) startRaft() error {
 	network := n.transport.RaftTransport(conf.Logger, n.rules(cached))
 	n.raftNet, n.installs.RaftTransport = network, network
 	n.disk.Start() // raft may write its term before it has started
-	n.raft, err = raft.NewRaft(conf, notedFSM{n.fsm, n.committed, n.cfg.Tracer != nil}, cached, log, n.fsm.SnapshotStore(), contactNotes{n.installs, n.roster})
+	n.raft, err = raft.NewRaft(conf, notedFSM{n.fsm, n.committed, n.cfg.Tracer != nil, n.cfg.beforeApply}, cached, log, n.fsm.SnapshotStore(), contactNotes{n.installs, n.roster})
 	if err != nil {
 		return fmt.Errorf("start raft: %w", err)
 	}

@@ -241,6 +241,24 @@ func (n *Node) unopposedReadIndex() (uint64, bool) {
 	return index, missing == 0 && n.raft.CurrentTerm() == term
 }
 
+// soleReadIndex is what a cluster's only member must have applied to answer a read. It reports false
+// if there is another member, even a replica, which may have applied and served more.
+//
+// Nobody has seen what a sole member has not applied, so a read need not wait for the commit index. The
+// exceptions are the entries of earlier terms, and those from when there was another member. The first
+// entry of this term follows the former, and the last change of members the latter. Raft stores and
+// announces a change before it sends anything to a newcomer.
+func (n *Node) soleReadIndex() (index uint64, sole bool) {
+	if n.raft.State() != raft.Leader || n.appliedTerm.Load() != n.raft.CurrentTerm() {
+		return 0, false
+	}
+	servers := n.servers()
+	if len(servers) != 1 || servers[0].ID != raft.ServerID(n.member) {
+		return 0, false
+	}
+	return n.membersChanged.Load(), true
+}
+
 // waitTermApplied waits until this node, as leader, has applied its own first
 // entry of the current term, and returns that term.
 func (n *Node) waitTermApplied(ctx context.Context) (uint64, error) {

@@ -67,6 +67,8 @@ type Watch struct {
 	endOnce sync.Once
 	started atomic.Bool
 	parts   sync.WaitGroup
+	// inTrouble says that trouble is set, so that reads need not share a lock with writes.
+	inTrouble atomic.Bool
 
 	mu       sync.Mutex
 	writes   map[*operation]struct{}
@@ -286,6 +288,7 @@ func (w *Watch) check() {
 		changed = false
 	}
 	trouble := w.trouble
+	w.inTrouble.Store(trouble != nil)
 	w.mu.Unlock()
 	if changed {
 		w.cfg.Turned(trouble)
@@ -294,6 +297,9 @@ func (w *Watch) check() {
 
 // Err wraps cluster.ErrDisk while the disk is in trouble.
 func (w *Watch) Err() error {
+	if !w.inTrouble.Load() {
+		return nil
+	}
 	w.mu.Lock()
 	defer w.mu.Unlock()
 	return w.trouble
