@@ -91,7 +91,7 @@ BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 .DEFAULT_GOAL := help
 .PHONY: help build build-tests up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-cluster test-docker storm fuzz
-.PHONY: bench bench-all bench-growth bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-heavy bench-console screenshots bench-search bench-recall bench-match bench-limits costs
+.PHONY: bench bench-all bench-growth bench-scale bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-heavy bench-console screenshots bench-search bench-recall bench-match bench-limits costs
 .PHONY: test-kubernetes test-dashboards dashboard-tools datasets mutants test-jobs lens-bench compat lint vuln fmt docs site schemas rules image dist test-dist clean
 
 help: ## List the targets
@@ -198,6 +198,9 @@ bench-all: ## Writes, batches, reads, write gaps, and what 5,000,000 stored clai
 
 bench-growth: ## Memory over an hour, then writes, restart and a newcomer at 5,000,000 claims; about 80 minutes
 	$(GO) run ./tests/bench cluster -only stored -steady 1h -rounds 5 -duration 2s
+
+bench-scale: ## One node with 20 million small claims: writes, a new node, restarts, reads, memory; about an hour; ARGS=-h lists options
+	$(GO) run ./tests/bench scale $(ARGS)
 
 bench-keys: ## Rotate and revoke a key with two thirds of CLAIMS=1000000 claims, beside their import; BINARY= is another server
 	$(GO) run ./tests/bench cluster -only keys -claims '$(CLAIMS)' -binary '$(BINARY)'

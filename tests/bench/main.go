@@ -26,6 +26,7 @@ import (
 	"github.com/stemedb/stemedb/tests/bench/matchbench"
 	"github.com/stemedb/stemedb/tests/bench/peerbench"
 	"github.com/stemedb/stemedb/tests/bench/recallbench"
+	"github.com/stemedb/stemedb/tests/bench/scalebench"
 	"github.com/stemedb/stemedb/tests/bench/searchbench"
 	"github.com/stemedb/stemedb/tests/bench/tablebench"
 	"github.com/stemedb/stemedb/tests/bench/writegap"
@@ -41,6 +42,7 @@ type benchmark struct {
 var benchmarks = []benchmark{
 	{"cluster", "", "writes, reads, failures, growth and key changes on three nodes", clusterbench.Command},
 	{"peers", "", "a comparison with etcd, rqlite, DuckDB and the newest release", peerbench.Command},
+	{"scale", "", "one node with 20 million claims: writes, a new node, restarts, reads and memory", scalebench.Command},
 	{"import", "", "the rate and the memory of stemectl import", importbench.Command},
 	{"table", "", "the table of the airports beside DuckDB, and the pages of the console", tablebench.Command},
 	{"heavy", "", "probes and small questions while one key floods a node with heavy reads", heavybench.Command},

@@ -19,6 +19,8 @@ func TestCommandLinesThatMeasureNothing(t *testing.T) {
 		"peers -only reads write": {2, `unexpected argument "write"`},
 		"peers -nodes 2":          {2, "must be 1 or 3"},
 		"cluster -only all":       {2, "-only all"},
+		"scale -claims 1500":      {2, "multiples of 1000"},
+		"scale -only load":        {2, "-only load"},
 		"catch-up -by post":       {2, "give log, snapshot or both"},
 		"catch-up -mbit 0":        {2, "-mbit at least"},
 		"balancer -cpus 0":        {2, "-cpus at least"},

@@ -7,6 +7,7 @@ import (
 	"runtime"
 	"runtime/debug"
 	"slices"
+	"strings"
 	"time"
 
 	"github.com/stemedb/stemedb/client"
@@ -61,6 +62,30 @@ func (s *scenario) concurrent(ctx context.Context) error {
 		s.phase(ctx, p)
 	}
 	return nil
+}
+
+// ConcurrentRound runs one round of the scenario concurrent on running nodes, so that a benchmark
+// can let two servers take turns. It returns the readers alone, and both loads together. Unlike a
+// missed target of speed, a failed request or a lost claim is an error.
+func ConcurrentRound(ctx context.Context, urls []string, duration time.Duration) (alone, both *Phase, err error) {
+	o := Defaults()
+	o.Rounds, o.Duration = 1, duration
+	n, err := openNodes(urls, &o)
+	if err != nil {
+		return nil, nil, err
+	}
+	defer n.close()
+	s := &scenario{name: Concurrent, options: &o, plan: o.plan(Concurrent), nodes: n, progress: &progress{}}
+	result, err := s.run(ctx)
+	if err != nil {
+		return nil, nil, err
+	}
+	reportSpeed(result.Targets)
+	report := Report{Results: []*Result{result}}
+	if !report.Passed() {
+		return nil, nil, errors.New(strings.Join(report.Missed(), "; "))
+	}
+	return result.Phases[slices.Index(concurrentPhases, readersAlone)], result.Phases[slices.Index(concurrentPhases, bothLoads)], nil
 }
 
 // compareReaders stores claims, and then lets one reader and all readers read them in turn.

@@ -30,6 +30,8 @@ type Config struct {
 	harness.Setup
 	// Claims are stored before the load begins.
 	Claims int
+	// Compared is how many of the first of them are compared with as many of the last, if there are enough.
+	Compared int
 	// Writers store one claim after another each while backups are taken.
 	Writers int
 	// Rounds are pairs of a time without and one with a backup.
@@ -49,6 +51,8 @@ type Config struct {
 type Report struct {
 	Claims, LoadClaims int
 	Backup             backup.Metadata
+	// Growth is what the first and the last claims before the load cost the nodes.
+	Growth Growth
 	// BackupTook is the time of one backup under load, LogBackupTook that of the
 	// log after it.
 	BackupTook, LogBackupTook time.Duration
@@ -74,9 +78,10 @@ restore of one node           %v
 three new nodes ready         %v after the restore began
 p99 of writes, quiet          %v
 p99 of writes, backup         %v (ratio %.2f)
+%v
 `, b.AssertionCount, int(b.AssertionCount)-r.Claims, b.Index, b.Digest, mebibytes(b.TotalBytes), b.FileCount, mebibytes(b.ContentBytes),
 		r.BackupTook.Round(time.Millisecond), mebibytes(b.ContentBytes)/r.BackupTook.Seconds(), r.LogBackupTook.Round(time.Millisecond),
-		r.RestoreTook.Round(time.Millisecond), r.UpTook.Round(time.Millisecond), r.QuietP99, r.BackupP99, r.Ratio())
+		r.RestoreTook.Round(time.Millisecond), r.UpTook.Round(time.Millisecond), r.QuietP99, r.BackupP99, r.Ratio(), r.Growth)
 }
 
 func mebibytes(n int64) float64 { return float64(n) / (1 << 20) }
@@ -151,39 +156,6 @@ func claim(i int, load bool) (*assertion.Assertion, error) {
 	seed[0] = byte(i % 5)
 	a.Sign(ed25519.NewKeyFromSeed(seed), a.Timestamp)
 	return a, a.Validate()
-}
-
-// fill stores the claims before the load.
-func (d *drill) fill(ctx context.Context) error {
-	d.say("storing %d claims", d.Claims)
-	db, err := client.New(d.source.URLs())
-	if err != nil {
-		return err
-	}
-	defer db.Close()
-	began := time.Now()
-	const batch = 1000
-	for from := 0; from < d.Claims; from += batch {
-		claims := make([]*assertion.Assertion, min(batch, d.Claims-from))
-		for i := range claims {
-			if claims[i], err = claim(from+i, false); err != nil {
-				return err
-			}
-		}
-		answer, err := db.AssertBatch(ctx, claims)
-		if err != nil {
-			return err
-		}
-		if err := harness.CheckBatch(answer, len(claims)); err != nil {
-			return fmt.Errorf("the claims from %d on: %w", from, err)
-		}
-		for _, r := range answer.Results {
-			d.hashes = append(d.hashes, *r.Hash)
-		}
-	}
-	d.report.Claims = d.Claims
-	d.say("stored in %v", time.Since(began).Round(time.Second))
-	return nil
 }
 
 // backups takes a backup in each round under load, and a log backup after the

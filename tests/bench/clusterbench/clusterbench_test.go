@@ -3,15 +3,12 @@ package clusterbench
 import (
 	"bytes"
 	"context"
-	"os"
-	"path/filepath"
 	"strings"
 	"testing"
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
-	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
@@ -57,31 +54,6 @@ func TestStoredClaimsAreOnTheQuestionsTheyShouldBe(t *testing.T) {
 	}
 	if on[hotSubject] != 50 || on[fewSubject] != few || len(on) < 5 || len(hashes) != claims {
 		t.Errorf("claims on subjects: %v; %d different ones of %d", on, len(hashes), claims)
-	}
-}
-
-func TestAFileWithTwoNamesTakesItsSpaceOnce(t *testing.T) {
-	n := &localcluster.Node{DataDir: t.TempDir()}
-	write := func(name string, size int) {
-		t.Helper()
-		path := filepath.Join(n.DataDir, name)
-		if err := os.MkdirAll(filepath.Dir(path), 0o700); err != nil {
-			t.Fatal(err)
-		}
-		if err := os.WriteFile(path, bytes.Repeat([]byte{1}, size), 0o600); err != nil {
-			t.Fatal(err)
-		}
-	}
-	write("state/1.sst", 1<<20)
-	write("raft.db", 2<<20)
-	write("raft-wal/1.wal", 1<<20)
-	if err := os.Link(filepath.Join(n.DataDir, "state/1.sst"), filepath.Join(n.DataDir, "state/link.sst")); err != nil {
-		t.Fatal(err)
-	}
-	log, rest, err := diskOf(n)
-	const blocks = 64 << 10 // a file system may need some more
-	if err != nil || log < 3<<20 || log > 3<<20+blocks || rest < 1<<20 || rest > 1<<20+blocks {
-		t.Errorf("log %d, rest %d, %v; want 3 and 1 MiB", log, rest, err)
 	}
 }
 

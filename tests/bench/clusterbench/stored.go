@@ -5,17 +5,13 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"io/fs"
 	"math/rand/v2"
 	"os"
-	"path/filepath"
 	"slices"
-	"syscall"
 	"time"
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
-	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/tests/bench/harness"
@@ -264,7 +260,7 @@ func awaitCompactions(ctx context.Context, n *nodes) error {
 	for time.Since(since) < quiet && time.Now().Before(deadline) {
 		now := int64(0)
 		for _, each := range n.Nodes {
-			log, rest, err := diskOf(each)
+			log, rest, err := harness.DiskOf(each)
 			if err != nil {
 				return err
 			}
@@ -284,7 +280,7 @@ func awaitCompactions(ctx context.Context, n *nodes) error {
 func disk(t *table, n *nodes, claims int, total uint64) error {
 	raw := n.source.sent.Load() / int64(claims)
 	for _, each := range n.Nodes {
-		log, rest, err := diskOf(each)
+		log, rest, err := harness.DiskOf(each)
 		if err != nil {
 			return err
 		}
@@ -292,44 +288,4 @@ func disk(t *table, n *nodes, claims int, total uint64) error {
 			each.Name, rest/mebi, rest/int64(total), log/mebi, raw, n.source.valueBytes)
 	}
 	return nil
-}
-
-// diskOf is what the log of a node takes and what the rest of its data directory
-// does, in bytes. Files with several names count once.
-func diskOf(n *localcluster.Node) (log, rest int64, err error) {
-	seen := map[uint64]bool{}
-	err = filepath.WalkDir(n.DataDir, func(path string, entry fs.DirEntry, err error) error {
-		if errors.Is(err, fs.ErrNotExist) {
-			return nil // it was compacted meanwhile
-		}
-		if err != nil || entry.IsDir() {
-			return err
-		}
-		info, err := entry.Info()
-		if errors.Is(err, fs.ErrNotExist) {
-			return nil
-		}
-		if err != nil {
-			return err
-		}
-		size := info.Size()
-		if stat, ok := info.Sys().(*syscall.Stat_t); ok {
-			if seen[stat.Ino] {
-				return nil
-			}
-			seen[stat.Ino] = true
-			size = stat.Blocks * 512
-		}
-		name, err := filepath.Rel(n.DataDir, path)
-		if err != nil {
-			return err
-		}
-		if name == "raft.db" || filepath.Dir(name) == "raft-wal" {
-			log += size
-		} else {
-			rest += size
-		}
-		return nil
-	})
-	return log, rest, err
 }

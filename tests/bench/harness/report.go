@@ -46,3 +46,11 @@ func Median(values []float64, decimals int) string {
 func Range(values []float64, decimals int) string {
 	return fmt.Sprintf("%.*f to %.*f", decimals, slices.Min(values), decimals, slices.Max(values))
 }
+
+// Verdict is the cell that says whether a goal is met.
+func Verdict(met bool) string {
+	if met {
+		return "met"
+	}
+	return "**missed**"
+}

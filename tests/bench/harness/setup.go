@@ -2,9 +2,11 @@ package harness
 
 import (
 	"context"
+	"errors"
 	"flag"
 	"os/exec"
 	"path/filepath"
+	"strings"
 
 	"github.com/stemedb/stemedb/internal/localcluster"
 )
@@ -23,6 +25,18 @@ type Setup struct {
 func (s *Setup) AddFlags(flags *flag.FlagSet) {
 	flags.StringVar(&s.Binary, "binary", "", "path of the stemedb to measure, which has its stemectl beside it; default: build this checkout")
 	flags.StringVar(&s.Dir, "dir", "", "folder on the disk to measure; default: the one for temporary files")
+}
+
+// AddSettingsFlag lets the command line add to the settings of the measured nodes.
+func AddSettingsFlag(flags *flag.FlagSet, settings map[string]string) {
+	flags.Func("set", "a setting of the measured stemedb as `name=value`; may be repeated", func(pair string) error {
+		name, value, ok := strings.Cut(pair, "=")
+		if !ok {
+			return errors.New("write it as name=value")
+		}
+		settings[name] = value
+		return nil
+	})
 }
 
 // Program returns the absolute path of stemedb or stemectl.

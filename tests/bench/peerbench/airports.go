@@ -15,14 +15,17 @@ import (
 // airportsJobs is what -only selects by default. The other jobs take loads of their own, and so are slow.
 const airportsJobs = "airports"
 
-// job is work with the airports. Each has a turn of its own.
+// job is work that has a turn of its own.
 type job struct {
 	workload
 	nodes   int
 	systems []string
 }
 
+func (j job) needsAirports() bool { return j.name != concurrentJob }
+
 var jobs = []job{
+	{workload{concurrentJob, concurrent}, 0, []string{nameBaseline, nameStemeDB}},
 	{workload{"airports-server", onServer}, 1, []string{nameBaseline, nameStemeDB}},
 	{workload{"airports-private", byOneCommand}, 0, []string{nameBaseline, nameStemeDB}},
 	{workload{"airports-duckdb", inDuckDB}, 0, []string{nameDuckDB}},
@@ -42,6 +45,9 @@ var (
 	airportsReload     = metric{tableAirports, "loading the same files again (s)"}
 	airportsPrivate    = metric{tableAirports, "from the files to the written table, by one command (s)"}
 	airportsOnlySearch = metric{tableAirports, "until all can be searched, without a table (s)"}
+	airportsListedNode = metric{tableAirports, "processor time of the node until it can search and lists the disputes (s)"}
+	airportsListedBoth = metric{tableAirports, "processor time of the node and the client until then (s)"}
+	airportsDisputes   = metric{tableAirports, "disputes"}
 )
 
 // What is measured of a load with several copies of each airport.
@@ -138,15 +144,34 @@ func (t *turn) noteSearchable(ctx context.Context, m metric, began time.Time) (c
 	return node.records, err
 }
 
+// withoutTable loads, and then waits for search and for the list of disputes.
 func withoutTable(ctx context.Context, t *turn) error {
+	before, err := t.cluster.processorSeconds()
+	if err != nil {
+		return err
+	}
 	began := time.Now()
-	if _, err := t.stemectl().Load(ctx, t.config.data); err != nil {
+	load, err := t.stemectl().Load(ctx, t.config.data)
+	if err != nil {
 		return err
 	}
 	claims, err := t.noteSearchable(ctx, airportsOnlySearch, began)
 	if err != nil {
 		return err
 	}
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	disputes, err := harness.AwaitDisputes(ctx, t.cluster.processes.Nodes[0])
+	if err != nil {
+		return err
+	}
+	after, err := t.cluster.processorSeconds()
+	if err != nil {
+		return err
+	}
+	t.note(airportsListedNode, after-before)
+	t.note(airportsListedBoth, after-before+load.ProcessorSeconds)
+	t.note(airportsDisputes, float64(disputes))
 	return t.same.claims(claims)
 }
 

@@ -11,10 +11,9 @@ import (
 	"syscall"
 	"time"
 
-	"github.com/prometheus/procfs"
-
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/tests/bench/harness"
 )
 
 const (
@@ -152,21 +151,8 @@ func (c *cluster) check(ctx context.Context, records int) (leader status, err er
 	return leader, nil
 }
 
-// processorSeconds is the user and system time that the nodes have taken. It
-// fails if one of them has ended.
-func (c *cluster) processorSeconds() (total float64, err error) {
-	for _, n := range c.processes.Nodes {
-		process, err := procfs.NewProc(n.PID())
-		if err != nil {
-			return 0, fmt.Errorf("find the process of %s: %w", n.Name, err)
-		}
-		stat, err := process.Stat()
-		if err != nil {
-			return 0, fmt.Errorf("read the processor time of %s: %w", n.Name, err)
-		}
-		total += stat.CPUTime()
-	}
-	return total, nil
+func (c *cluster) processorSeconds() (float64, error) {
+	return harness.ProcessorSeconds(c.processes.Nodes...)
 }
 
 // waitIdle lets compactions and the like finish, and returns processorSeconds. It also collects

@@ -61,8 +61,8 @@ func declare(flags *flag.FlagSet) func() (*config, error) {
 	c := &config{settings: map[string]string{}}
 	systems := flags.String("systems", "", "some of etcd,rqlite,baseline,stemedb,duckdb; default: all that are available")
 	only := flags.String("only", "", "some of "+strings.Join(workloadNames(), ",")+
-		"; the part before a hyphen stands for all that begin so; default: all that can run, except searchable and tenfold")
-	flags.IntVar(&c.nodes, "nodes", 3, "nodes of each cluster, 1 or 3; the airports always have one")
+		"; the part before a hyphen stands for all that begin so; default: all that can run, except concurrent, searchable and tenfold")
+	flags.IntVar(&c.nodes, "nodes", 3, "nodes of each cluster, 1 or 3; concurrent and the airports always have one")
 	flags.IntVar(&c.rounds, "rounds", 5, "number of rounds; the tables show medians")
 	flags.DurationVar(&c.duration, "duration", 2*time.Second, "length of each load")
 	flags.IntVar(&c.valueBytes, "value", 256, "bytes of each value")
@@ -72,14 +72,7 @@ func declare(flags *flag.FlagSet) func() (*config, error) {
 	flags.StringVar(&c.baseline, nameBaseline, "", "path of the stemedb to compare with, which has its stemectl beside it; default: build version "+versions.Previous.Name)
 	flags.StringVar(&c.data, "data", "", "folder with the lists of airports")
 	flags.StringVar(&c.python, "python", "", "absolute path of a Python that has the package duckdb")
-	flags.Func("set", "a setting of the measured stemedb as `name=value`; may be repeated", func(pair string) error {
-		name, value, ok := strings.Cut(pair, "=")
-		if !ok {
-			return errors.New("write it as name=value")
-		}
-		c.settings[name] = value
-		return nil
-	})
+	harness.AddSettingsFlag(flags, c.settings)
 	return func() (*config, error) { return c, c.complete(*only, *systems) }
 }
 
@@ -110,8 +103,9 @@ func (c *config) selectWork(list string) error {
 	}
 	c.workloads = slices.DeleteFunc(slices.Clone(workloads), unwanted)
 	c.jobs = slices.DeleteFunc(slices.Clone(jobs), func(j job) bool { return unwanted(j.workload) })
-	if err := airports.Check(c.data); err != nil && len(c.jobs) > 0 {
-		c.jobs, c.skipped = nil, append(c.skipped, fmt.Sprintf("%s: %v", airportsJobs, err))
+	if err := airports.Check(c.data); err != nil && slices.ContainsFunc(c.jobs, job.needsAirports) {
+		c.jobs = slices.DeleteFunc(c.jobs, job.needsAirports)
+		c.skipped = append(c.skipped, fmt.Sprintf("%s: %v", airportsJobs, err))
 	}
 	if at := slices.IndexFunc(c.workloads, func(w workload) bool { return w.name == failoverWorkload }); at >= 0 && c.nodes == 1 {
 		c.workloads, c.skipped = slices.Delete(c.workloads, at, at+1), append(c.skipped, failoverWorkload+": it needs three nodes")
@@ -188,7 +182,7 @@ func (c *config) system(ctx context.Context, name string) (s system, err error) 
 // version is the version of StemeDB whose programs a function finds or builds.
 func (c *config) version(ctx context.Context, program func(context.Context, string) (string, error)) (s system, err error) {
 	s.protocol = stemedb{}
-	if s.binary, err = program(ctx, "stemedb"); err == nil && len(c.jobs) > 0 {
+	if s.binary, err = program(ctx, "stemedb"); err == nil && slices.ContainsFunc(c.jobs, job.needsAirports) {
 		s.stemectl, err = program(ctx, "stemectl")
 	}
 	return s, err

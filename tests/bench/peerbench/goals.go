@@ -35,6 +35,8 @@ var goals = []goal{
 	ofBaseline(airportsPrivate, atMost),
 	ofBaseline(airportsSearchable, atMost),
 	ofBaseline(airportsOnlySearch, atMost),
+	{airportsListedBoth, atMost, 0.85, cell{nameBaseline, airportsListedBoth}},
+	{concurrentReads, atMost, 0.5, cell{nameBaseline, concurrentReads}},
 	{airportsReload, lessThan, 0.1, cell{nameStemeDB, airportsStored}},
 	ofOneCopy(copiesSeconds, 12),
 	ofOneCopy(copiesClient, 2),
@@ -42,6 +44,8 @@ var goals = []goal{
 	ofBaseline(rateOf(batchesOf10), atLeast),
 	ofBaseline(rateOf(batchesOf100), atLeast),
 	ofBaseline(rateOf(writesBy1), atLeast),
+	ofBaseline(rateOf(writesBy2), atLeast),
+	ofBaseline(rateOf(writesBy4), atLeast),
 	ofBaseline(rateOf(writesBy16), atLeast),
 	ofBaseline(rateOf(writesBy100), atLeast),
 	ofBaseline(rateOf(pointReads), atLeast),
@@ -67,10 +71,6 @@ func (r *report) verdicts() (rows [][]string) {
 		if !ok {
 			continue
 		}
-		verdict := "**missed**"
-		if g.metBy(ratio) {
-			verdict = "met"
-		}
 		reference := r.systems[slices.IndexFunc(r.systems, func(s system) bool { return s.name == g.of.system })].title
 		if g.of.metric != g.metric {
 			reference += ", " + g.of.metric.label
@@ -80,7 +80,7 @@ func (r *report) verdicts() (rows [][]string) {
 			rounds = append(rounds, r.values[own][i]/r.values[g.of][i])
 		}
 		bound := fmt.Sprintf("%s %g × %s", g.relation, g.factor, reference)
-		rows = append(rows, []string{g.metric.label, bound, fmt.Sprintf("%.3f ×", ratio), harness.Range(rounds, 2), verdict})
+		rows = append(rows, []string{g.metric.label, bound, fmt.Sprintf("%.3f ×", ratio), harness.Range(rounds, 2), harness.Verdict(g.metBy(ratio))})
 	}
 	return rows
 }

@@ -75,6 +75,33 @@ func TestGoalsAreJudgedByRatiosOfMedians(t *testing.T) {
 	}
 }
 
+func TestGoalsThatAskForAGain(t *testing.T) {
+	for _, c := range []struct {
+		metric metric
+		own    float64 // where the baseline has 100
+		want   string
+	}{
+		{concurrentReads, 50, "met"},
+		{concurrentReads, 51, "**missed**"},
+		{airportsListedBoth, 85, "met"},
+		{airportsListedBoth, 86, "**missed**"},
+	} {
+		r := report{systems: []system{{name: nameBaseline}, {name: nameStemeDB}}}
+		r.add(nameBaseline, c.metric, 100)
+		r.add(nameStemeDB, c.metric, c.own)
+		if got := r.verdicts(); len(got) != 1 || !slices.Contains(got[0], c.want) {
+			t.Errorf("%s is %g: %q, want %s", c.metric.label, c.own, got, c.want)
+		}
+	}
+}
+
+func TestConcurrentNeedsNoAirports(t *testing.T) {
+	c, err := parseFlags([]string{"-only=concurrent"})
+	if err != nil || len(c.jobs) != 1 || len(c.workloads) != 0 || !slices.Equal(c.systems, []string{nameBaseline, nameStemeDB}) {
+		t.Errorf("%+v, %v", c, err)
+	}
+}
+
 func TestFlagsSelectSystemsAndWorkloads(t *testing.T) {
 	c, err := parseFlags(strings.Fields("-etcd path -systems stemedb,etcd -only failover,batches,writes-1"))
 	if err != nil {

@@ -21,7 +21,7 @@ const (
 	stride = 1_000_003
 )
 
-// turn is one system's part of a round: all workloads on one new cluster, or one job with the airports.
+// turn is one system's part of a round: all workloads on one new cluster, or one job.
 type turn struct {
 	config  *config
 	data    *dataset

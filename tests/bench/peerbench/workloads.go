@@ -7,9 +7,11 @@ import (
 	"strings"
 	"sync"
 	"sync/atomic"
+	"syscall"
 	"time"
 
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/internal/timing"
 )
 
@@ -27,6 +29,8 @@ const (
 // The labels of the closed loops.
 const (
 	writesBy1    = "writes, 1 client"
+	writesBy2    = "writes, 2 clients"
+	writesBy4    = "writes, 4 clients"
 	writesBy16   = "writes, 16 clients"
 	writesBy100  = "writes, 100 clients"
 	batchesOf10  = "records in batches of 10"
@@ -39,11 +43,19 @@ var (
 	p99WithWrites = metric{tableSpeed, "p99 of those reads during 1,000 writes a second (ms)"}
 	p99Writes     = metric{tableSpeed, "p99 of those writes (ms)"}
 	failoverGap   = metric{tableSpeed, "longest gap, leader killed (ms)"}
+
+	concurrentAlone  = metric{tableSpeed, "load-test: p99 of 100 readers alone (ms)"}
+	concurrentMedian = metric{tableSpeed, "load-test: median of reads beside 1,000 writes a second (ms)"}
+	concurrentReads  = metric{tableSpeed, "load-test: p99 of reads beside 1,000 writes a second (ms)"}
+	concurrentWrites = metric{tableSpeed, "load-test: p99 of those writes (ms)"}
 )
 
 func rateOf(label string) metric { return metric{tableSpeed, label + " (per second)"} }
 
-const failoverWorkload = "failover"
+const (
+	failoverWorkload = "failover"
+	concurrentJob    = "concurrent"
+)
 
 type workload struct {
 	name string
@@ -54,6 +66,8 @@ type workload struct {
 // with far more data, and failover last because it leaves two nodes.
 var workloads = []workload{
 	{"writes-1", writes(writesBy1, 1, 1)},
+	{"writes-2", writes(writesBy2, 2, 1)},
+	{"writes-4", writes(writesBy4, 4, 1)},
 	{"writes-16", writes(writesBy16, 16, 1)},
 	{"writes-100", writes(writesBy100, 100, 1)},
 	{"reads", reads},
@@ -140,6 +154,26 @@ func latency(ctx context.Context, t *turn) error {
 	t.note(p99Alone, alone.P99)
 	t.note(p99WithWrites, withWrites.P99)
 	t.note(p99Writes, written.P99)
+	return nil
+}
+
+// concurrent runs a round of load-test's scenario of that name, on one node that is started as
+// load-test starts it. Unlike latency, it reads answers too, and so suits only StemeDB.
+func concurrent(ctx context.Context, t *turn) (err error) {
+	syscall.Sync() // what the turn before has left for the disk
+	node, err := localcluster.TemporaryOf(ctx, t.cluster.binary, t.dir, 1, t.cluster.settings)
+	if err != nil {
+		return err
+	}
+	defer func() { err = errors.Join(err, node.Close()) }()
+	alone, both, err := loadtest.ConcurrentRound(ctx, node.URLs(), t.config.duration)
+	if err != nil {
+		return err
+	}
+	t.note(concurrentAlone, alone.Reads.P99)
+	t.note(concurrentMedian, both.Reads.P50)
+	t.note(concurrentReads, both.Reads.P99)
+	t.note(concurrentWrites, both.Writes.P99)
 	return nil
 }
 
