@@ -14,16 +14,10 @@ import (
 )
 
 const (
-	// The list of disputes is worked on for disputeSlice at a time, which is about as long as a read
-	// waits for it. A rest follows that is restForWrites times as long if the log has grown meanwhile or
-	// readers keep the processors busy. It is restWhileBusy times as long if writes keep them busy, or if
-	// the node is Occupied. During a load, nothing is done at all.
-	disputeSlice  = 25 * time.Millisecond
-	restForWrites = 19
-	restWhileBusy = 79
-	// disputeInterval is the least rest when no work remains, and after an error.
-	disputeInterval    = time.Second
-	longestDisputeRest = 10 * time.Second
+	// The list of disputes is held for disputeTurn at a time, which is about as long as a read waits for it.
+	disputeTurn = 25 * time.Millisecond
+	// disputeInterval is the rest when no work remains, and after an error.
+	disputeInterval = time.Second
 )
 
 // FollowDisputes keeps what /v1/conflicts and /v1/verdicts read close to the log, from when begin is
@@ -49,55 +43,39 @@ func (s *Server) FollowDisputes(begin <-chan struct{}) (stop func()) {
 }
 
 func (s *Server) followDisputes(ctx context.Context) {
-	var seen uint64
-	gauge, readers := pace.NewGauge(), pace.Throttle{Activity: s.Reads}
+	level := time.Now() // when there was last nothing left to do
 	for failing := false; ctx.Err() == nil; {
-		if loading, _ := s.loading(ctx); loading {
-			_ = timing.Sleep(ctx, disputeInterval) // the loop notices its end
+		if s.budget.Postpones(pace.Disputes, level) {
+			_ = timing.Sleep(ctx, pace.LookEvery) // the loop notices its end
 			continue
 		}
-		began := time.Now()
-		index, more, err := s.advanceDisputes(ctx, began.Add(disputeSlice))
-		rest := time.Since(began)
-		rest *= time.Duration(disputeRest(index != seen, gauge.Busy(), readers.GivesWay(), more && s.Occupied(ctx)))
-		seen = index
+		more, err := s.advanceDisputes(ctx)
 		switch {
 		case ctx.Err() != nil, errors.Is(err, cluster.ErrRecovering), errors.Is(err, cluster.ErrStopping):
-			rest = disputeInterval
 		case err != nil:
 			if !failing {
 				s.config.Logger.Warn("the list of conflicts could not be updated; trying again", "error", err)
 			}
-			failing, rest = true, max(rest, disputeInterval)
-		case !more:
-			failing, rest = false, max(rest, disputeInterval)
+			failing = true
+		case more:
+			continue
+		default:
+			failing = false
 		}
-		select {
-		case <-ctx.Done():
-		case <-time.After(min(rest, longestDisputeRest)):
-		}
+		_ = timing.Sleep(ctx, disputeInterval) // the loop notices its end
+		level = time.Now()
 	}
-}
-
-// disputeRest is how many times as long as its work the list of disputes rests. Any growth of the log
-// counts as writing, because one entry may hold hundreds of claims.
-func disputeRest(grown, busy, readers, occupied bool) int {
-	switch {
-	case grown && busy, occupied:
-		return restWhileBusy
-	case grown, readers:
-		return restForWrites
-	}
-	return 0
 }
 
 // advanceDisputes turns a panic into an error, as a request would: otherwise one stored question
 // could end every node at each start.
-func (s *Server) advanceDisputes(ctx context.Context, until time.Time) (index uint64, more bool, err error) {
+func (s *Server) advanceDisputes(ctx context.Context) (more bool, err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
 		}
 	}()
-	return s.tracker.AdvanceDisputes(ctx, s.now(), func() bool { return time.Now().After(until) })
+	until, worker := time.Now().Add(disputeTurn), s.budget.Worker(pace.Disputes, nil)
+	_, more, err = s.tracker.AdvanceDisputes(ctx, s.now(), func() bool { return worker.Step(ctx) != nil || time.Now().After(until) })
+	return more, err
 }

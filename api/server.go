@@ -20,6 +20,7 @@ import (
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/pace"
 	"github.com/stemedb/stemedb/internal/tracing"
 	"github.com/stemedb/stemedb/internal/turns"
 	"github.com/stemedb/stemedb/query"
@@ -54,6 +55,7 @@ type Server struct {
 	tracer   trace.Tracer
 	attached atomic.Pointer[attachment]
 	engine   *query.Engine
+	budget   *pace.Budget
 	tracker  *table.Tracker
 	prover   *prover.Prover
 	writer   *ingest.Writer
@@ -94,6 +96,7 @@ func New(config Config) (*Server, error) {
 		return nil, err
 	}
 	s := &Server{config: config, echo: echo.New(), kinds: byCode(), routes: routes(), patterns: map[string]struct{}{}, tracer: tracing.OrNone(config.Tracer), watches: make(chan struct{}, watchesFor(config.MaxConnections)), lingering: make(chan struct{}, lingerSlots), exports: make(chan struct{}, exportSlots), heavy: turns.NewPool(runtime.GOMAXPROCS(0))}
+	s.budget = pace.NewBudget(s.clientLoad)
 	s.engine = query.New(func(ctx context.Context, c cluster.Consistency) (query.View, error) { return s.open(ctx, c) }, s.sign, s.tracer)
 	s.engine.UseLogger(config.Logger)
 	s.engine.AgeByClass = config.AgeByClass

@@ -16,7 +16,7 @@
 //   - All other log entries, such as votes, epochs, supersessions, sources, aliases and labels.
 //     They are stored in log order and found through one space of lookups (entry_lookups.go). A
 //     view can therefore show what was known at any committed_at (known_at.go), and the feed is a
-//     plain walk.
+//     plain walk (feed.go). Followers of the log read it without decoding the claims (feed_items.go).
 //   - The steps of imports, by which editions withdraw claims and imports are undone
 //     (import_writes.go). Each team has its own editions of a source (editions.go).
 //   - Which sources are imported, so that their claims do not fade by default (imported_sources.go).

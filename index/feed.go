@@ -18,13 +18,27 @@ import (
 // the last event's position, on whatever node, misses and repeats nothing. A
 // claim that the content defence hides is no event; the review that shows it
 // is one, and from then on it is also found at its own position. The exception is a publication that
-// is under way: its records appear when it ends, at their positions (Horizon, Unveiled).
+// is under way: its records appear when it ends, at their positions (Horizon, and package tail).
 func (v *View) Feed(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error) {
 	return v.events(after, limit, false, kinds)
 }
 
 // events are those of Feed, or with all also what that conceals.
 func (v *View) events(after assertion.Position, limit int, all bool, kinds []assertion.Kind) (events []assertion.Event, more bool, err error) {
+	more, err = v.walkFeed(after, limit, all, kinds, func(s seq, raw []byte) error {
+		event, err := v.claimEvent(s, raw)
+		events = append(events, event)
+		return err
+	}, func(e assertion.Event, _ int) { events = append(events, e) })
+	if err != nil {
+		return nil, false, err
+	}
+	return events, more, nil
+}
+
+// walkFeed visits a page of the feed: each claim in its stored form, and each entry with its stored size.
+func (v *View) walkFeed(after assertion.Position, limit int, all bool, kinds []assertion.Kind,
+	visitClaim func(seq, []byte) error, visitEntry func(assertion.Event, int)) (more bool, err error) {
 	from := newSeq(after)
 	wanted := func(k assertion.Kind) bool { return len(kinds) == 0 || slices.Contains(kinds, k) }
 	first := from
@@ -33,11 +47,11 @@ func (v *View) events(after assertion.Position, limit int, all bool, kinds []ass
 	}
 	claims, err := v.after(spaceClaim, first)
 	if err != nil {
-		return nil, false, err
+		return false, err
 	}
 	entries, err := v.after(spaceEntry, from)
 	if err != nil {
-		return nil, false, errors.Join(err, claims.Close())
+		return false, errors.Join(err, claims.Close())
 	}
 	defer func() {
 		err = errors.Join(err, v.db.explain(errors.Join(claims.Error(), entries.Error(), claims.Close(), entries.Close())))
@@ -55,41 +69,43 @@ func (v *View) events(after assertion.Position, limit int, all bool, kinds []ass
 		}
 		s, err := seqAtEnd(append([]byte{0}, it.Key()...))
 		if err != nil {
-			return nil, false, v.db.explain(err)
+			return false, v.db.explain(err)
 		}
 		if v.veils(s.position()) {
 			next := newSeq(assertion.Position{Index: s.position().Index + 1})
 			it.SeekGE(key(it.Key()[0], next[:]))
 			continue
 		}
-		var event assertion.Event
-		hidden := false
-		if claim {
-			if hidden = hides(it.Value()) && !all; !hidden {
-				event, err = v.claimEvent(s, it.Value())
-			}
-		} else {
-			var e assertion.Recorded[assertion.Entry]
-			e, err = decodeEntry(s, it.Value())
-			err = v.db.explain(err)
-			event = assertion.Event{Commit: e.Commit, Entry: e.Entry, Authority: e.Authority}
-			if err == nil {
-				event.Kind = e.Entry.Kind()
-				if !all {
-					hidden, err = v.concealed(e.Entry)
-				}
-			}
+		shown := !claim || all || !hides(it.Value())
+		if !claim {
+			shown, err = v.visitEntry(s, it.Value(), all, visitEntry)
+		} else if shown {
+			err = visitClaim(s, it.Value())
 		}
 		if err != nil {
-			return nil, false, err
+			return false, err
 		}
-		if !hidden {
-			events = append(events, event)
+		if shown {
 			budget.Add(len(it.Value()))
 		}
 		it.Next()
 	}
-	return events, claims.Valid() || entries.Valid(), nil
+	return claims.Valid() || entries.Valid(), nil
+}
+
+// visitEntry passes on a stored entry, unless it is concealed and not all are wanted.
+func (v *View) visitEntry(s seq, raw []byte, all bool, visit func(assertion.Event, int)) (shown bool, err error) {
+	e, err := decodeEntry(s, raw)
+	if err != nil {
+		return false, v.db.explain(err)
+	}
+	if !all {
+		if hidden, err := v.concealed(e.Entry); hidden || err != nil {
+			return false, err
+		}
+	}
+	visit(assertion.Event{Commit: e.Commit, Kind: e.Entry.Kind(), Entry: e.Entry, Authority: e.Authority}, len(raw))
+	return true, nil
 }
 
 // after opens an iterator of a log-ordered space at the first key behind a

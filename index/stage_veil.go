@@ -85,12 +85,5 @@ func (v *View) HorizonAt(index uint64) (uint64, error) {
 	return index, err
 }
 
-// Unveiled reports whether a publication that was under way at a log index has taken effect since. A
-// follower that has read the feed at that index must then read it again, after the returned position.
-func (v *View) Unveiled(seen uint64) (after assertion.Position, unveiled bool, err error) {
-	horizon, err := v.HorizonAt(seen)
-	return assertion.EndOf(horizon), horizon < seen && horizon < v.Horizon(), err
-}
-
 // LacksSums reports whether reads must do without the stored sums for the time being.
 func (v *View) LacksSums() bool { return v.recounting() }

@@ -146,17 +146,34 @@ func decodeStored(q seq, b []byte) (*storedClaim, error) { return decodeStoredOn
 
 // decodeStoredOn is decodeStored for a claim that is expected to have some names. It shares them if it does.
 func decodeStoredOn(subject, predicate string, q seq, b []byte) (*storedClaim, error) {
-	if !isStoredClaim(b) {
-		return nil, fmt.Errorf("%w: stored claim %x has no known form", ErrCorrupt, q)
-	}
 	room := new(struct { // most claims have one signature, and so take one allocation
 		storedClaim
 		signature [1]assertion.Signature
 		commit    [1]assertion.Commit
 	})
-	s, flags := &room.storedClaim, b[2]
-	s.seq, s.moved = q, flags&flagMoved != 0
+	s := &room.storedClaim
 	s.claim.Subject, s.claim.Predicate, s.claim.Signatures, s.claim.SignatureCommits = subject, predicate, room.signature[:0], room.commit[:0]
+	record, err := s.decodeHead(q, b, true)
+	if err != nil {
+		return nil, err
+	}
+	if s.claim.Hash, err = assertion.DecodeRecordInto(&s.claim.Assertion, record); err != nil {
+		return nil, fmt.Errorf("%w: stored claim %x: %w", ErrCorrupt, q, err)
+	}
+	if n := len(s.claim.SignatureCommits); len(s.claim.Signatures) != n {
+		return nil, fmt.Errorf("%w: stored claim %x has %d signatures and %d commits", ErrCorrupt, q, len(s.claim.Signatures), n)
+	}
+	return s, nil
+}
+
+// decodeHead reads what a stored claim has before the assertion's record, and returns that. It skips the
+// commits of the signatures unless they are asked for.
+func (s *storedClaim) decodeHead(q seq, b []byte, commits bool) (record []byte, err error) {
+	if !isStoredClaim(b) {
+		return nil, fmt.Errorf("%w: stored claim %x has no known form", ErrCorrupt, q)
+	}
+	flags := b[2]
+	s.seq, s.moved = q, flags&flagMoved != 0
 	s.claim.Stage = assertion.Lifecycle(b[1])
 	s.claim.Superseded = flags&flagSuperseded != 0
 	s.claim.Review = assertion.Review(flags / flagReview & 3)
@@ -166,25 +183,22 @@ func decodeStoredOn(subject, predicate string, q seq, b []byte) (*storedClaim, e
 	if b[0] == recountedVersion {
 		s.counted = rest.uvarint()
 	}
-	if b = rest.b; rest.err != nil || len(b) < 18*n {
+	b = rest.b
+	if rest.err != nil || len(b) < 18*n {
 		return nil, fmt.Errorf("%w: stored claim %x ends early", ErrCorrupt, q)
 	}
 	for range n {
-		c := assertion.Commit{Position: seq(b[:seqLen]).position(), At: binary.BigEndian.Uint64(b[seqLen:])}
-		s.claim.SignatureCommits = append(s.claim.SignatureCommits, c)
+		if commits {
+			c := assertion.Commit{Position: seq(b[:seqLen]).position(), At: binary.BigEndian.Uint64(b[seqLen:])}
+			s.claim.SignatureCommits = append(s.claim.SignatureCommits, c)
+		}
 		b = b[18:]
 	}
-	b, err := s.decodeAdmission(flags, b)
+	record, err = s.decodeAdmission(flags, b)
 	if err != nil {
 		return nil, fmt.Errorf("%w: stored claim %x: %w", ErrCorrupt, q, err)
 	}
-	if s.claim.Hash, err = assertion.DecodeRecordInto(&s.claim.Assertion, b); err != nil {
-		return nil, fmt.Errorf("%w: stored claim %x: %w", ErrCorrupt, q, err)
-	}
-	if len(s.claim.Signatures) != n {
-		return nil, fmt.Errorf("%w: stored claim %x has %d signatures and %d commits", ErrCorrupt, q, len(s.claim.Signatures), n)
-	}
-	return s, nil
+	return record, nil
 }
 
 // decodeAdmission reads what the flags say that there is of findings and

@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/index/search"
+	"github.com/stemedb/stemedb/index/tail"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/tracing"
@@ -65,6 +66,8 @@ type Engine struct {
 	tracer trace.Tracer
 	Logger *slog.Logger
 	Limits FollowLimits
+	// Tail reads the feed for all followers on the node.
+	Tail *tail.Reader
 	// AgeByClass is as in lens.Rules. Set it before the first read.
 	AgeByClass bool
 
@@ -84,7 +87,7 @@ type Engine struct {
 // New returns an Engine that reads the views of open and signs receipts with sign. The tracer may be nil.
 func New(open Opener[View], sign receipt.Sign, tracer trace.Tracer) *Engine {
 	return &Engine{Open: open, sign: sign, tracer: tracing.OrNone(tracer), scans: make(chan struct{}, scanSlots), lightScans: make(chan struct{}, scanSlots),
-		Logger: slog.Default(), Limits: FollowLimits{Events: 256, Claims: v1.DefaultLimit, Stretch: 10_000, Stale: 10_000},
+		Tail: new(tail.Reader), Logger: slog.Default(), Limits: FollowLimits{Events: 256, Claims: v1.DefaultLimit, Stretch: 10_000, Stale: 10_000},
 		sources: sourceSpellings{turn: make(chan struct{}, 1)}}
 }
 
@@ -199,18 +202,10 @@ func Run[Request, Response any](ctx context.Context, e *Engine, o Options, read 
 }
 
 // NoteRead counts a read of a client, or a row of a long one, so that background work gives way to it.
-func (e *Engine) NoteRead() {
-	e.reads.Add(1)
-	if x := e.search.Load(); x != nil {
-		x.NoteRead()
-	}
-}
+func (e *Engine) NoteRead() { e.reads.Add(1) }
 
 // Reads is how many reads and rows NoteRead has counted.
 func (e *Engine) Reads() uint64 { return e.reads.Load() }
 
 // TruthMisses counts the reads that were told to come back for a newer truth model.
 func (e *Engine) TruthMisses() uint64 { return e.truthMisses.Load() }
-
-// SearchCatchingUp reports whether the search index has yet to reach a log index.
-func (e *Engine) SearchCatchingUp(logIndex uint64) bool { return e.search.Load().CatchingUp(logIndex) }

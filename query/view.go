@@ -273,6 +273,8 @@ type LogView interface {
 	// Feed returns a page of the events after a position, of some kinds if any are named, and
 	// whether more may follow.
 	Feed(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error)
+	// FeedItems is Feed with only the question of each claim. It ignores scopes.
+	FeedItems(after assertion.Position, limit int, kinds ...assertion.Kind) (items []cluster.FeedItem, more bool, err error)
 	// PositionBefore is where the feed continues with what was committed at or after a time.
 	PositionBefore(at uint64) (assertion.Position, error)
 	// Horizon is the last log index up to which the feed is complete. Behind it, the feed lacks the
@@ -280,8 +282,6 @@ type LogView interface {
 	Horizon() uint64
 	// HorizonAt is what Horizon was at a log index.
 	HorizonAt(index uint64) (uint64, error)
-	// Unveiled reports whether the feed has gained such records since it was read at a log index, and after where.
-	Unveiled(seen uint64) (after assertion.Position, unveiled bool, err error)
 	// Erasures returns every part of every erasure, in log order.
 	Erasures() ([]assertion.Recorded[*assertion.Erasure], error)
 	// PurgeIndex rises with every erasure.

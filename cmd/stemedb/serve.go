@@ -186,7 +186,7 @@ func (p *process) serve(ctx context.Context) error {
 	}
 	p.node.Store(n)
 	defer keepLastUsed(used, config.DataDir, n.Files(), p.log)() //nolint:contextcheck // it saves once more after ctx has ended
-	p.startSearch(n, registry)
+	p.startSearch(n, server, registry)
 	server.UseSearch(p.search)
 	server.UseCompany(p.company(ctx, n))
 	served, endRootKey := p.ensureRootKey(ctx, n)

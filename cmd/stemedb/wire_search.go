@@ -8,6 +8,7 @@ import (
 
 	"github.com/prometheus/client_golang/prometheus"
 
+	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/node"
 	"github.com/stemedb/stemedb/node/datadir"
@@ -18,7 +19,7 @@ import (
 const searchStopTimeout = time.Second
 
 // startSearch lets a search index follow the node, unless search is switched off.
-func (p *process) startSearch(n *node.Node, registry prometheus.Registerer) {
+func (p *process) startSearch(n *node.Node, server *api.Server, registry prometheus.Registerer) {
 	s := p.settings.Search
 	if !s.Enabled {
 		return
@@ -28,6 +29,7 @@ func (p *process) startSearch(n *node.Node, registry prometheus.Registerer) {
 	}
 	p.search = search.Start(n, search.Config{
 		Dir: filepath.Join(p.settings.Node.DataDir, datadir.SearchFolder), Logger: p.log, PurgeIndex: n.PurgeIndex, Erasing: n.Erasing,
+		Tail: server.Tail(), Budget: server.Budget(),
 		OnDemand: p.demand != nil, Embedder: s.Embedding, Lost: func() bool { return errors.Is(n.Files().Check(), disk.ErrLost) },
 	})
 	registry.MustRegister(p.search)

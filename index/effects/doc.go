@@ -1,6 +1,6 @@
 // Package effects says what a record changes. Whatever follows the log asks it, and keeps no list of
 // kinds of its own. A follower names the aspects that it depends on, reads the events of their Kinds,
-// and adds each to a Changes. Its loop, its pace and its caches are its own.
+// and adds each to a Changes. Those that work in the background get the events from package tail.
 //
 // # Invariants
 //

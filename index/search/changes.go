@@ -12,11 +12,13 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/effects"
+	"github.com/stemedb/stemedb/index/tail"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/pace"
 )
 
 // page is how many claims or subjects are read at once, and feedPage how many events. Large ones end a page early.
-const page, feedPage = 64, 1024
+const page, feedPage = 64, 256
 
 // These bound a stretch of the feed, in batches. In a long one, many claims on a question lead to a
 // single update of its document.
@@ -28,16 +30,15 @@ const indexed = effects.Answers&^(effects.Editions|effects.Imports) | effects.Ti
 // changes say which documents a stretch of the feed may have changed.
 type changes struct {
 	effects.Changes
-	// recounted says that the store has its sums back after a change of keys.
+	// recounted says that the store has its sums back, and that some documents were made without them.
 	recounted bool
 	events    int
-	last      assertion.Position // where the stretch ends
+	last      tail.Position // where the stretch ends
 	// A document that was read at the log index changed reflects the whole stretch, and one that was read
 	// at renamed its aliases and descriptions.
 	changed, renamed uint64
 	// reached is the last log entry that the stretch covers in full, applied the store's last.
 	reached, applied uint64
-	stored           uint64 // claims in the store
 }
 
 // readingEvents runs a read of what events have changed, and gives up the index if that fails. A
@@ -53,39 +54,69 @@ func readingEvents(read func() error) error {
 	})
 }
 
-func (f *follower) readChanges(view *index.View) (_ *changes, err error) {
-	c := &changes{Changes: effects.Changes{Wanted: indexed}, last: f.at.After, applied: view.Applied().Index, stored: view.Count()}
-	batch, kinds := f.config.batch(), indexed.Kinds()
-	for began := time.Now(); c.size() < maxTouched*batch && c.events < maxEvents*batch && time.Since(began) < longestView; {
-		events, more, err := view.Feed(c.last, min(feedPage, batch), kinds...)
+// readChanges reads the next stretch of the feed.
+func (f *follower) readChanges(ctx context.Context, view *index.View) (*changes, error) {
+	c := &changes{Changes: effects.Changes{Wanted: indexed}, last: f.at.Position, applied: view.Applied().Index}
+	err := readingEvents(func() error { return f.readFeed(ctx, view, c) })
+	if err != nil || c.reached < c.applied || view.LacksSums() {
+		return c, cmp.Or(err, ctx.Err())
+	}
+	return c, f.open.inspect(func(s *Snapshot) error {
+		c.recounted = !s.with(flagRecounting).IsEmpty()
+		if c.recounted {
+			c.changed, c.renamed = c.applied, c.applied
+		}
+		return nil
+	})
+}
+
+func (f *follower) readFeed(ctx context.Context, view *index.View, c *changes) (err error) {
+	from, _ := c.last.Resumed(view)
+	batch, worker := f.config.batch(), f.config.Budget.Worker(pace.Search, f.awaited)
+	for began := time.Now(); c.size() < maxTouched*batch && c.events < maxEvents*batch; {
+		page, err := f.config.Tail.Next(view, tail.Follower{Name: "search", Wanted: indexed}, c.last, min(feedPage, batch))
 		if err != nil {
-			return nil, err
+			return err
 		}
-		for i := range events {
-			at, names := events[i].Commit.Position, len(c.Entities)+len(c.Predicates)
-			if err := c.Add(view, &events[i]); err != nil {
-				return nil, err
-			}
-			if len(c.Entities)+len(c.Predicates) > names {
-				c.renamed = at.Index
-			}
-			c.last, c.changed, c.reached = at, at.Index, at.Index-1
+		if err := c.addPage(view, page); err != nil {
+			return err
 		}
-		if c.events += len(events); !more {
-			c.last, c.reached = assertion.EndOf(c.applied), c.applied
+		if !page.More || worker.Step(ctx) != nil || time.Since(began) >= longestView {
 			break
 		}
 	}
 	// The claims of a source may all be yet to come in the feed, as in an import.
 	c.Sources = slices.DeleteFunc(distinct(c.Sources), func(source assertion.Hash) bool {
-		cited, unread := view.CitedBy(source, f.at.After)
+		cited, unread := view.CitedBy(source, from.After)
 		err = cmp.Or(err, unread)
 		return !cited
 	})
 	if c.Everything {
 		err = errors.New("an entry may have changed any document")
 	}
-	return c, err
+	return err
+}
+
+func (c *changes) addPage(view *index.View, page tail.Page) error {
+	for _, item := range page.Items {
+		c.changed = item.Position.Index
+		if item.Event == nil {
+			c.Touch(item.Question.Subject, item.Question.Predicate)
+			continue
+		}
+		names := len(c.Entities) + len(c.Predicates)
+		if err := c.Add(view, item.Event); err != nil {
+			return err
+		}
+		if len(c.Entities)+len(c.Predicates) > names {
+			c.renamed = item.Position.Index
+		}
+	}
+	c.events, c.last, c.reached = c.events+len(page.Items), page.End(), c.applied
+	if page.More {
+		c.reached = c.last.After.Index - 1
+	}
+	return nil
 }
 
 func (c *changes) size() int {
@@ -93,20 +124,17 @@ func (c *changes) size() int {
 }
 
 // spread turns sources, changes of keys and names into questions, and indexes each full batch of them.
-// There may be millions, so it gives way to writes as for a stream. The slices of a recount are writes too.
+// There may be millions, so it gives way between the batches.
 func (f *follower) spread(ctx context.Context, c *changes) error {
 	flush := func() error {
 		if len(c.Questions) < f.config.batch() {
 			return nil
 		}
 		defer clear(c.Questions)
-		began, before := time.Now(), f.storeIndex(ctx)
-		err := f.catchUp(ctx, c, nil)
-		if err == nil && f.storeIndex(ctx) != before {
-			f.restAfter(ctx, began, time.Since(began))
-		}
-		return err
+		defer f.giveWay(ctx)
+		return f.catchUp(ctx, c, nil)
 	}
+	worker := f.config.Budget.Worker(pace.Search, f.awaited)
 	// inViews reads on in one view after another, for as long as there is more.
 	inViews := func(read func(*index.View) (more bool, err error)) (err error) {
 		for more := true; more && err == nil; {
@@ -117,7 +145,7 @@ func (f *follower) spread(ctx context.Context, c *changes) error {
 				})
 			})
 			if err == nil {
-				err = flush()
+				err = cmp.Or(worker.Step(ctx), flush())
 			}
 		}
 		return err
@@ -127,7 +155,7 @@ func (f *follower) spread(ctx context.Context, c *changes) error {
 		err := inViews(func(view *index.View) (bool, error) {
 			claims, next, err := view.Page(assertion.Filter{Source: &source, Retracted: true}, cursor, min(page, f.config.batch()))
 			for _, claim := range claims {
-				if claim.Commit.Compare(c.last) <= 0 { // the feed has yet to bring the others
+				if claim.Commit.Compare(c.last.After) <= 0 { // the feed has yet to bring the others
 					c.Touch(claim.Subject, claim.Predicate)
 				}
 			}

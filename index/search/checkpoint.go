@@ -8,6 +8,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/search/embedding"
+	"github.com/stemedb/stemedb/index/tail"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
@@ -26,10 +27,8 @@ type checkpoint struct {
 	// Built says that the first walk over all subjects has ended; Cursor continues it.
 	Built  bool
 	Cursor string
-	// After is the last event of the feed that the documents reflect.
-	After assertion.Position
-	// Again is where the feed must be read once more, since a publication has taken effect behind After.
-	Again *assertion.Position `json:",omitempty"`
+	// Position is how much of the feed the documents reflect.
+	tail.Position
 
 	// The rest describes the newest state that any document was read from.
 	Cluster     string
@@ -38,6 +37,9 @@ type checkpoint struct {
 	// Anchor is a recent claim. It tells histories apart whose terms happen to be equal.
 	Anchor   assertion.Hash
 	AnchorAt assertion.Commit
+
+	// opened says that this process has held it against a state.
+	opened bool
 }
 
 func (c *checkpoint) encode() ([]byte, error) {
@@ -65,13 +67,14 @@ func (c *checkpoint) observe(view *index.View) error {
 	if !continues {
 		return fmt.Errorf("%w: it was built from other or newer data than the node has", errUnusable)
 	}
-	after, unveiled, err := view.Unveiled(c.Seen.Index)
-	if err != nil {
-		return err
+	if !c.opened && c.Again == nil { // version 0.4 notes a publication only when it has ended
+		horizon, err := view.HorizonAt(c.Seen.Index)
+		if err != nil {
+			return err
+		}
+		c.Position = tail.At(c.After, horizon)
 	}
-	if unveiled && c.Again == nil {
-		c.Again = &after
-	}
+	c.opened = true
 	c.Cluster, c.Seen, c.StoreDigest = view.ClusterID(), view.Applied(), view.Digest()
 	return nil
 }

@@ -20,7 +20,7 @@ func TestADormantIndexWaitsUntilItIsNeeded(t *testing.T) {
 	s := newStore(t, claim("Ann", "owns", "poodle"), claim("Bob", "owns", "sedan"))
 	r := s.start(Config{OnDemand: true})
 	check(t, r.AwaitPurged(t.Context()))
-	if _, err := r.Snapshot(); !errors.Is(err, ErrUnavailable) || !r.Reached(1) || r.CatchingUp(1) || !r.Dormant() {
+	if _, err := r.Snapshot(); !errors.Is(err, ErrUnavailable) || !r.Reached(1) || !r.Dormant() {
 		t.Errorf("it is not dormant: %v", err)
 	}
 	r.Stop(t.Context())

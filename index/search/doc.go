@@ -5,8 +5,9 @@
 //
 //   - One document for each question with a visible claim (facts.go, document.go). Package segments
 //     stores them (engine.go, snapshot.go).
-//   - The follower that keeps the documents current (follow.go, update.go), how much of the processors
-//     it takes (throttle.go), and whether it waits until somebody needs it (demand.go).
+//   - The follower that keeps the documents current (follow.go, update.go), and whether it waits until
+//     somebody needs it (demand.go). It shares the node's reader of the feed (package tail) and its budget
+//     for background work (package pace).
 //   - The checks that decide whether an index on disk can be trusted (checkpoint.go).
 //   - Text analysis (text.go, scripts.go), matching (words.go) and ranking (rank.go, fuse.go).
 //     Scores are summed over posting bitmaps, so that they depend

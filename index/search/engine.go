@@ -8,6 +8,7 @@ import (
 	"sync/atomic"
 
 	"github.com/stemedb/stemedb/index/search/segments"
+	"github.com/stemedb/stemedb/internal/pace"
 )
 
 var (
@@ -26,7 +27,7 @@ type engine struct {
 
 // openEngine does not verify the checksums of the files; scrub does.
 func (x *Index) openEngine(ctx context.Context, dir string) (*engine, error) {
-	set, err := segments.Open(dir, x.newThrottle(ctx, x.awaited).Step)
+	set, err := segments.Open(dir, x.config.Budget.Worker(pace.Search, x.awaited).Step)
 	if segments.Exhausted(err) {
 		return nil, fmt.Errorf("open the search index: %w", err)
 	}

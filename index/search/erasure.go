@@ -117,7 +117,7 @@ func (f *follower) serveRetired(ctx context.Context) *standIn {
 		f.model.Store(&s.fingerprint)
 	}
 	workers.Go(func() {
-		if err := f.tail(ctx); ctx.Err() == nil {
+		if err := f.keepUp(ctx); ctx.Err() == nil {
 			f.withdraw(f.open)
 			f.config.Logger.Warn("the search index from before an erasure failed, so searches must wait for the new one", "error", err.Error())
 		}

@@ -13,25 +13,18 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
+	"github.com/stemedb/stemedb/index/tail"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/pace"
 )
 
 const (
-	// Occasional writes are indexed after gatherFor. More than fewClaims in that time, or more
-	// than a burst of batches, are a stream: it gets one batch each batchInterval and a tenth
-	// of the follower's time. Nothing is delayed while a reader waits.
+	// Occasional writes are indexed after gatherFor. After a burst of batches there is one each
+	// batchInterval, since each adds a segment. Nothing is delayed while a reader waits.
 	gatherFor     = 50 * time.Millisecond
 	batchBurst    = 10
-	fewClaims     = 16
 	batchInterval = time.Second
-	restFactor    = 9
-	longestRest   = 10 * time.Second
-	// While writes keep the processors busy, it gets only one each longestYield.
-	longestYield = time.Minute
-	// A stream has ended after quietFor without a write.
-	quietFor  = 500 * time.Millisecond
-	lookEvery = 100 * time.Millisecond
+	lookEvery     = pace.LookEvery
 
 	scrubInterval = 10 * time.Minute
 )
@@ -48,10 +41,8 @@ type follower struct {
 	at      checkpoint
 	// lastRead is the highest Read of the documents that it has written.
 	lastRead atomic.Uint64
-	// recounted is after how many changes of keys it has last renewed the documents with flagRecounting.
-	recounted int
-	// unveiled says that a publication has ended since then.
-	unveiled bool
+	// level is when it last had nothing left to do.
+	level time.Time
 }
 
 // follow opens the index and keeps it current until something fails. retired says that the
@@ -98,7 +89,7 @@ func (x *Index) follow(ctx context.Context, retired bool) (err error) {
 		x.model.Store(new(f.at.Fingerprint))
 		workers.Go(func() { f.embedQuestions(ctx) })
 	}
-	return f.tail(ctx)
+	return f.keepUp(ctx)
 }
 
 func (f *follower) readCheckpoint(s *Snapshot) (err error) {
@@ -124,15 +115,13 @@ func (f *follower) build(ctx context.Context) error {
 	}
 	began := time.Now()
 	f.rebuilds.Add(1)
-	f.building.Store(true)
-	defer f.building.Store(false)
 	f.config.Logger.Info("building the search index")
 	for !f.at.Built {
 		var questions []assertion.Question
 		var next string
 		err := f.viewing(ctx, func(view *index.View) (err error) {
 			if f.at.After == (assertion.Position{}) {
-				f.at.After = assertion.EndOf(view.Applied().Index)
+				f.at.Position = tail.At(assertion.EndOf(view.Applied().Index), view.Horizon())
 			}
 			questions, next, err = questionsAfter(view, f.at.Cursor, maxTouched*f.config.batch())
 			return err
@@ -148,57 +137,44 @@ func (f *follower) build(ctx context.Context) error {
 	return nil
 }
 
-// tail follows the feed.
-func (f *follower) tail(ctx context.Context) error {
+// keepUp follows the feed.
+func (f *follower) keepUp(ctx context.Context) error {
 	batches := rate.NewLimiter(rate.Every(batchInterval), batchBurst)
 	for {
-		began := time.Now()
 		c, err := f.advance(ctx)
 		if err != nil {
 			return err
 		}
 		f.publish(f.open, c.reached, f.retired)
-		took := time.Since(began)
 		if c.reached == c.applied {
 			if err := f.waitForEntry(ctx, c.applied+1); err != nil {
 				return err
 			}
+			f.level = time.Now()
 			f.rest(ctx, gatherFor)
-		} else if f.storeIndex(ctx) == c.applied { // a backlog, and no writes to make way for
-			continue
+			if !batches.Allow() {
+				f.rest(ctx, batchInterval)
+			}
 		}
-		streaming := !batches.Allow() || c.events > page || restFactor*took > batchInterval
-		if streaming || f.storedClaims(ctx) > c.stored+fewClaims {
-			f.restAfter(ctx, began, took)
-		}
+		f.giveWay(ctx)
 	}
 }
 
-// restAfter yields for as long as some work calls for, unless a reader waits.
-func (x *Index) restAfter(ctx context.Context, began time.Time, took time.Duration) {
-	if !x.awaited() {
-		x.yield(ctx, began.Add(took+min(restFactor*took, longestRest)), pace.NewGauge().Busy)
+// giveWay waits while the node's budget postpones indexing, unless a reader waits.
+func (f *follower) giveWay(ctx context.Context) {
+	for ctx.Err() == nil && !f.awaited() && f.config.Budget.Postpones(pace.Search, f.level) {
+		f.rest(ctx, lookEvery)
 	}
 }
 
 // advance indexes what the next events of the feed have changed.
 func (f *follower) advance(ctx context.Context) (c *changes, err error) {
 	err = f.viewing(ctx, func(view *index.View) error {
-		return readingEvents(func() (err error) {
-			if again := f.at.Again; again != nil {
-				if f.at.Again, f.unveiled = nil, true; again.Compare(f.at.After) < 0 {
-					f.at.After = *again
-				}
-			}
-			if c, err = f.readChanges(view); err == nil && c.events == 0 {
-				f.at.After = c.last // not worth a write
-			}
-			if changes := len(view.Keys().Changes()); err == nil && (changes > f.recounted || f.unveiled) && !view.LacksSums() && c.reached == c.applied {
-				c.recounted, f.recounted, f.unveiled = true, changes, false
-				c.changed, c.renamed = c.applied, c.applied
-			}
-			return err
-		})
+		c, err = f.readChanges(ctx, view)
+		if err == nil && c.events == 0 {
+			f.at.Position = c.last // not worth a write
+		}
+		return err
 	})
 	if err != nil || c.events == 0 && !c.recounted {
 		return c, err
@@ -206,7 +182,7 @@ func (f *follower) advance(ctx context.Context) (c *changes, err error) {
 	if err := f.spread(ctx, c); err != nil {
 		return nil, err
 	}
-	return c, f.catchUp(ctx, c, func(at *checkpoint) { at.After = c.last })
+	return c, f.catchUp(ctx, c, func(at *checkpoint) { at.Position = c.last })
 }
 
 func (f *follower) waitForEntry(ctx context.Context, logIndex uint64) error {
@@ -223,25 +199,6 @@ func (f *follower) waitForEntry(ctx context.Context, logIndex uint64) error {
 	}
 }
 
-// yield rests while writes keep arriving: until a time, and beyond it if the machine is busy.
-func (x *Index) yield(ctx context.Context, until time.Time, busy func() bool) {
-	seen, written, measured := x.storeIndex(ctx), time.Now(), time.Now()
-	for limit := time.Now().Add(longestYield); time.Now().Before(limit); {
-		x.rest(ctx, lookEvery)
-		if index := x.storeIndex(ctx); index != seen {
-			seen, written = index, time.Now()
-		}
-		if ctx.Err() != nil || x.awaited() || time.Since(written) >= quietFor {
-			return
-		}
-		if time.Since(measured) >= batchInterval {
-			if measured = time.Now(); !busy() && !measured.Before(until) {
-				return
-			}
-		}
-	}
-}
-
 // storeIndex is how far the store has come; 0 if it serves no reads.
 func (x *Index) storeIndex(ctx context.Context) uint64 {
 	view, err := x.store.Read(ctx, cluster.Consistency{Level: cluster.Local})
@@ -250,16 +207,6 @@ func (x *Index) storeIndex(ctx context.Context) uint64 {
 	}
 	defer view.Close()
 	return view.Applied().Index
-}
-
-// storedClaims is how many claims the store has; 0 if it serves no reads.
-func (x *Index) storedClaims(ctx context.Context) uint64 {
-	view, err := x.store.Read(ctx, cluster.Consistency{Level: cluster.Local})
-	if err != nil {
-		return 0
-	}
-	defer view.Close()
-	return view.Count()
 }
 
 func (x *Index) rest(ctx context.Context, d time.Duration) {

@@ -12,7 +12,9 @@ import (
 
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/search/embedding"
+	"github.com/stemedb/stemedb/index/tail"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/pace"
 )
 
 var (
@@ -45,7 +47,11 @@ type Config struct {
 	Erasing func() bool
 	// OnDemand leaves the index dormant until somebody needs it (demand.go).
 	OnDemand bool
-	Logger   *slog.Logger
+	// Tail and Budget are those that the node's followers share. Without them, the index reads the feed by
+	// itself and never gives way.
+	Tail   *tail.Reader
+	Budget *pace.Budget
+	Logger *slog.Logger
 
 	// smallBatch, unless it is 0, takes the place of batchQuestions, so that tests can fill batches.
 	smallBatch int
@@ -75,10 +81,8 @@ type Index struct {
 
 	rebuilds, failures, modelChanges atomic.Uint64
 
-	reads atomic.Uint64 // by clients of the node
 	// claimsRead and claimsStored are what Progress returns.
 	claimsRead, claimsStored atomic.Uint64
-	building                 atomic.Bool
 
 	standIn *standIn // of the goroutine run; nil unless an erasure is being purged
 
@@ -190,16 +194,6 @@ func (x *Index) withdraw(e *engine) {
 	if x.engine == e {
 		x.engine, x.reached = nil, 0
 	}
-}
-
-// CatchingUp reports whether the index is being built, or is open and has yet to reach a log index.
-func (x *Index) CatchingUp(logIndex uint64) bool {
-	if x == nil {
-		return false
-	}
-	x.mu.Lock()
-	defer x.mu.Unlock()
-	return x.building.Load() || x.engine != nil && x.reached < logIndex
 }
 
 // Reached reports whether the index can be searched and has reached a log index that the store has applied.

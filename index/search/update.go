@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"runtime"
 	"slices"
 	"sync"
 	"time"
@@ -14,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/search/segments"
+	"github.com/stemedb/stemedb/internal/pace"
 )
 
 // A batch is gathered from at most batchQuestions. It is cut short at batchBytes, which
@@ -24,6 +26,8 @@ const (
 	longestView    = time.Second
 	// aheadQuestions are read from the store together.
 	aheadQuestions = 256
+	// maxLanes bounds the goroutines that index a backlog, each of which holds a batch in memory.
+	maxLanes = 4
 )
 
 var spareBatches = sync.Pool{New: func() any { return new(segments.Batch) }}
@@ -53,15 +57,14 @@ func (f *follower) update(ctx context.Context, questions []assertion.Question, f
 	f.writing.Lock()
 	defer f.writing.Unlock()
 	questions = slices.Compact(slices.SortedFunc(slices.Values(questions), assertion.Question.Compare))
-	throttle := f.newThrottle(ctx, func() bool { return !f.at.Built || f.awaited() })
-	var lanes laneCount
+	worker := f.config.Budget.Worker(pace.Search, func() bool { return !f.at.Built || f.awaited() })
 	for more := true; more; more = len(questions) > 0 {
 		if err := f.waitForDisk(ctx); err != nil {
 			return err
 		}
 		var round []*revision
-		round, questions = f.divide(questions, lanes.next(f.activity(ctx), f.awaited()), fresh)
-		if err := f.withView(ctx, func(view *index.View) error { return f.fillAll(ctx, view, round, throttle.Step) }); err != nil {
+		round, questions = f.divide(questions, f.lanes(), fresh)
+		if err := f.withView(ctx, func(view *index.View) error { return f.fillAll(ctx, view, round, worker.Step) }); err != nil {
 			return err
 		}
 		at, batches := f.at, make([]*segments.Batch, len(round))
@@ -87,6 +90,14 @@ func (f *follower) update(ctx context.Context, questions []assertion.Question, f
 	return nil
 }
 
+// lanes gives a backlog all processors if a search waits for it, or if clients leave the node alone.
+func (x *Index) lanes() int {
+	if x.awaited() || x.config.Budget.Idle() {
+		return min(runtime.GOMAXPROCS(0), maxLanes)
+	}
+	return 1
+}
+
 // divide gives the first questions to the revisions of one round, of which there is at least one.
 func (f *follower) divide(questions []assertion.Question, lanes int, fresh embeddings) (round []*revision, rest []assertion.Question) {
 	batch := f.config.batch()
@@ -100,7 +111,7 @@ func (f *follower) divide(questions []assertion.Question, lanes int, fresh embed
 
 // fillAll fills the batches of a round in parallel. Only the first one is paced, since there are no
 // others while clients need the processors.
-func (f *follower) fillAll(ctx context.Context, view *index.View, round []*revision, pace func(context.Context) error) error {
+func (f *follower) fillAll(ctx context.Context, view *index.View, round []*revision, step func(context.Context) error) error {
 	f.claimsStored.Store(view.Count())
 	errs := make([]error, len(round))
 	var others sync.WaitGroup
@@ -108,7 +119,7 @@ func (f *follower) fillAll(ctx context.Context, view *index.View, round []*revis
 		fork := view.Fork().(*index.View)
 		others.Go(func() { errs[1+i] = errors.Join(u.fill(ctx, fork, context.Context.Err), fork.Close()) })
 	}
-	errs[0] = round[0].fill(ctx, view, pace)
+	errs[0] = round[0].fill(ctx, view, step)
 	others.Wait()
 	return errors.Join(errs...)
 }
@@ -128,7 +139,7 @@ type revision struct {
 }
 
 // fill revises questions until the batch is full.
-func (u *revision) fill(ctx context.Context, view *index.View, pace func(context.Context) error) error {
+func (u *revision) fill(ctx context.Context, view *index.View, step func(context.Context) error) error {
 	u.batch = spareBatches.Get().(*segments.Batch)
 	u.at, u.horizon, u.reader = u.follower.at, view.Horizon(), newFactReader(view)
 	if donor := u.follower.donor; donor != nil {
@@ -137,7 +148,7 @@ func (u *revision) fill(ctx context.Context, view *index.View, pace func(context
 	return u.follower.open.inspect(func(before *Snapshot) error {
 		u.before = before
 		for n, began := 0, time.Now(); len(u.questions) > 0 && u.batch.Size() < batchBytes && (n == 0 || time.Since(began) < longestView); n++ {
-			if err := pace(ctx); err != nil {
+			if err := step(ctx); err != nil {
 				return err
 			}
 			if n%aheadQuestions == 0 {

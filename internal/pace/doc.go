@@ -3,9 +3,13 @@
 //
 //   - A Gauge says whether the node has processor time to spare, on its machine and in its container.
 //     It cannot tell who uses that time, so work must not rest merely because the Gauge is busy.
-//   - A Pacer slows a long loop, but never stops it.
-//   - A Throttle joins the two: work gives way while clients keep the node busy, unless one of them
-//     waits for that very work.
+//   - A Budget is the time that a node gives to what it derives from its log: the search index, the list
+//     of disputes, the tree of proofs and the truth model. It has the only rules by which they give way.
+//     Each piece of such work is a Worker.
+//   - A Pacer slows the writing of the index's tables, but never stops it. Those cannot share the
+//     Budget, because writes stall if they fall behind.
+//
+// A Worker holds nothing of the Budget while it works, so one that is stuck holds up no other.
 //
 // The package only reads the files of /proc and of the control groups, and does without those that are missing.
 package pace

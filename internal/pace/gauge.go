@@ -86,7 +86,7 @@ func newSystem(files fs.FS) *system {
 func (s *system) latest(now time.Time) (reading, time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if now.Sub(s.readAt) >= throttleWindow {
+	if now.Sub(s.readAt) >= LookEvery {
 		s.last, s.readAt = s.read(), now
 	}
 	return s.last, s.readAt

@@ -8,7 +8,7 @@
 //   - The model of the truth lens (truth_refresh.go), which is learnt again when enough has been claimed
 //     or labelled, or on demand. Of many claims it reads only those that can be compared, and of too many
 //     a sample in which every source is heard (truth_sample.go).
-//   - When learning gives way to loads, reads and the search index (truth_schedule.go).
+//   - When learning begins, within the node's budget for background work (truth_schedule.go).
 //   - Scheduled backups (scheduled_backups.go): when one is due, which old ones are removed, and
 //     the metrics stemedb_backup_….
 //

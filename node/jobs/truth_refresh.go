@@ -10,6 +10,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/effects"
+	"github.com/stemedb/stemedb/index/tail"
+	"github.com/stemedb/stemedb/internal/pace"
 	"github.com/stemedb/stemedb/lens/truth"
 )
 
@@ -47,9 +49,10 @@ func (l *learner) resting(now time.Time) bool { return now.Sub(l.at) < truthRest
 // learn learns from a view, and writes the model if it says something new or if that is asked for.
 // It closes the view. quiet says that no claim has arrived since the last look.
 func (t *Truth) learn(ctx context.Context, view *index.View, quiet, always bool) error {
-	began, pacing := time.Now(), t.newPacing(view.Count())
-	model, err := learnFrom(view, truth.MaxClaims, func() error { return pacing.step(ctx) })
-	learnt := learner{index: view.Applied().Index, claims: view.Count(), at: time.Now(), took: time.Since(began) - pacing.paused(), model: model, midway: !quiet}
+	t.steps.Store(0)
+	began, worker := time.Now(), t.foreground.Budget().Worker(pace.Truth, t.awaited)
+	model, err := learnFrom(view, truth.MaxClaims, func() error { return t.step(ctx, worker) })
+	learnt := learner{index: view.Applied().Index, claims: view.Count(), at: time.Now(), took: time.Since(began) - worker.Paused, model: model, midway: !quiet}
 	if err := errors.Join(err, view.Close()); err != nil {
 		return err
 	}
@@ -82,7 +85,7 @@ func (l *learner) outdated(view *index.View) (bool, error) {
 		}
 		since, bySource = l.model.Index, l.model.BySource()
 	}
-	if _, unveiled, err := view.Unveiled(since); unveiled || err != nil {
+	if unveiled, err := tail.Unveiled(view, since); unveiled || err != nil {
 		return unveiled, err
 	}
 	events, _, err := view.Records(assertion.EndOf(since), 1, taught...)

@@ -23,23 +23,3 @@ func TestLearningTakesATwentiethOfTheTime(t *testing.T) {
 		}
 	}
 }
-
-func TestLearningGivesWayToAFloodForAWhile(t *testing.T) {
-	now := time.Now()
-	load := writeLoad{released: now}
-	for i, step := range []struct {
-		more           uint64
-		busy, postpone bool
-	}{
-		{truthFlood, false, false}, {truthFlood - 1, true, false},
-		{truthFlood, true, true}, {truthFlood, true, true}, {truthFlood, true, false}, {truthFlood, true, true},
-		{0, true, false},
-	} {
-		now = now.Add(truthPatience / 3)
-		if got := load.postpones(load.claims+step.more, step.busy, false, now); got != step.postpone {
-			t.Errorf("step %d: postponed is %v", i, got)
-		} else if !got {
-			load.released = now
-		}
-	}
-}

@@ -13,29 +13,21 @@ import (
 	"github.com/stemedb/stemedb/internal/timing"
 )
 
-const (
-	// Learning waits for up to truthPatience while the node is occupied, or while it is busy and truthFlood
-	// claims arrive in each interval: others need the processors, and the model would soon be stale.
-	truthFlood    = 1000
-	truthPatience = time.Minute
-	// truthLook is how often learning that is under way, or waits, looks at what else the node does.
-	truthLook = 100 * time.Millisecond
-)
+// truthLook is how often learning that has to wait looks whether it can begin.
+const truthLook = 100 * time.Millisecond
 
 // Foreground is the work of a node that learning gives way to.
 type Foreground interface {
-	// Reads counts the reads of clients, and TruthMisses those that were told to come back for a newer model.
-	Reads() uint64
+	// Budget is the time that the node has for background work.
+	Budget() *pace.Budget
+	// TruthMisses counts the reads that were told to come back for a newer model.
 	TruthMisses() uint64
-	// Occupied reports whether there is work that comes before the model.
-	Occupied(ctx context.Context) bool
 }
 
 type noForeground struct{}
 
-func (noForeground) Reads() uint64                 { return 0 }
-func (noForeground) TruthMisses() uint64           { return 0 }
-func (noForeground) Occupied(context.Context) bool { return false }
+func (noForeground) Budget() *pace.Budget { return nil }
+func (noForeground) TruthMisses() uint64  { return 0 }
 
 // Truth learns the model of the truth lens on one node. It is safe for concurrent use.
 type Truth struct {
@@ -50,10 +42,10 @@ type Truth struct {
 
 	turn chan struct{} // holds an element while the rest is in use
 	learner
-	load   writeLoad
-	misses uint64 // after the last look
-	// throttle lasts from one run to the next, so that it knows of the clients from the first step on.
-	throttle pace.Throttle
+	// seenClaims and misses are the counts at the last look.
+	seenClaims, misses uint64
+	// level is when learning was last not postponed.
+	level time.Time
 }
 
 // NewTruth returns a Truth that has not started any work. The foreground may be nil.
@@ -61,12 +53,7 @@ func NewTruth(n Node, foreground Foreground, log *slog.Logger) *Truth {
 	if foreground == nil {
 		foreground = noForeground{}
 	}
-	t := &Truth{node: n, foreground: foreground, log: log, turn: make(chan struct{}, 1)}
-	t.throttle = pace.Throttle{
-		Activity: func() uint64 { return n.Claims() + foreground.Reads() }, Awaited: t.awaited,
-		Busy: func() bool { return true }, // clients would notice a whole processor that is taken, even if the node is not busy
-	}
-	return t
+	return &Truth{node: n, foreground: foreground, log: log, turn: make(chan struct{}, 1)}
 }
 
 // inTurn does some work unless ctx ends before other work has.
@@ -101,23 +88,23 @@ func (t *Truth) Keep(ctx context.Context, begin <-chan struct{}, interval time.D
 		}
 	}
 	forget := func() error { // another leader may learn meanwhile
-		t.learner, t.load.released = learner{}, time.Now()
+		t.learner, t.level = learner{}, time.Now()
 		return nil
 	}
-	inTurn(func() error { t.load.released = time.Now(); return nil })()
-	gauge := pace.NewGauge()
-	whileLeading(ctx, t.node, interval, inTurn(forget), inTurn(func() error { return t.refresh(ctx, gauge.Busy()) }))
+	inTurn(func() error { t.level = time.Now(); return nil })()
+	whileLeading(ctx, t.node, interval, inTurn(forget), inTurn(func() error { return t.refresh(ctx) }))
 }
 
 // refresh learns a new model if that is due, and nothing else comes first.
-func (t *Truth) refresh(ctx context.Context, busy bool) error {
+func (t *Truth) refresh(ctx context.Context) error {
 	defer func() { t.misses = t.foreground.TruthMisses() }()
-	claims, awaited := t.node.Claims(), t.awaited()
-	quiet, occupied := claims == t.load.claims, !awaited && claims >= truthLarge && t.foreground.Occupied(ctx)
-	if t.load.postpones(claims, busy && !awaited, occupied, time.Now()) {
+	claims := t.node.Claims()
+	quiet := claims == t.seenClaims
+	t.seenClaims = claims
+	if claims >= truthLarge && !t.awaited() && t.foreground.Budget().Postpones(pace.Truth, t.level) {
 		return nil
 	}
-	defer func() { t.load.released = time.Now() }()
+	defer func() { t.level = time.Now() }()
 	if t.resting(time.Now()) {
 		return nil
 	}
@@ -170,53 +157,12 @@ func (t *Truth) Progress() string {
 	return fmt.Sprintf("learning the truth model: %d steps done", t.steps.Load())
 }
 
-// writeLoad determines whether learning is put off.
-type writeLoad struct {
-	claims   uint64    // at the last look
-	released time.Time // when learning was last not put off
-}
-
-func (w *writeLoad) postpones(claims uint64, busy, occupied bool, now time.Time) bool {
-	flood := claims >= w.claims+truthFlood
-	w.claims = claims
-	return (flood && busy || occupied) && w.patient(now)
-}
-
-func (w *writeLoad) patient(now time.Time) bool { return now.Sub(w.released) < truthPatience }
-
-// pacing makes one run of learning give way.
-type pacing struct {
-	*Truth
-	large    bool
-	lookedAt time.Time
-	waited   time.Duration
-}
-
-func (t *Truth) newPacing(claims uint64) *pacing {
-	t.steps.Store(0)
-	t.throttle.Pacer = pace.Pacer{}
-	return &pacing{Truth: t, large: claims >= truthLarge, lookedAt: time.Now()}
-}
-
-func (p *pacing) paused() time.Duration { return p.waited + p.throttle.Pacer.Paused }
-
-// step stands still while the node is occupied, and slows down while it has clients.
-func (p *pacing) step(ctx context.Context) error {
-	p.steps.Add(1)
-	// Learning stops when the node loses leadership, because the view would hold up a snapshot
-	// from the next leader. It also stops when the leader is stopping or has disk trouble.
-	for p.node.Leads() {
-		now := time.Now()
-		if !p.large || now.Sub(p.lookedAt) < truthLook {
-			return p.throttle.Step(ctx)
-		}
-		if p.lookedAt = now; p.awaited() || !p.load.patient(now) || !p.foreground.Occupied(ctx) {
-			return p.throttle.Step(ctx)
-		}
-		if err := timing.Sleep(ctx, truthLook); err != nil {
-			return err
-		}
-		p.waited += time.Since(now)
+// step comes between small pieces of learning. Learning stops when the node loses leadership, because the
+// view would hold up a snapshot from the next leader. It also stops when the leader is stopping or has disk trouble.
+func (t *Truth) step(ctx context.Context, worker *pace.Worker) error {
+	t.steps.Add(1)
+	if !t.node.Leads() {
+		return cluster.ErrNoLeader
 	}
-	return cluster.ErrNoLeader
+	return worker.Step(ctx)
 }

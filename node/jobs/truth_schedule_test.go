@@ -5,12 +5,12 @@ import (
 	"errors"
 	"log/slog"
 	"testing"
-	"testing/synctest"
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/pace"
 	"github.com/stemedb/stemedb/lens/truth"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/indextest"
@@ -20,20 +20,20 @@ import (
 type leader struct {
 	history
 	noForeground
-	models   int
-	occupied func() bool
-	misses   uint64
-	full     bool
+	models int
+	budget *pace.Budget
+	misses uint64
+	full   bool
 	// claims is what it says that it has.
 	claims uint64
 }
 
-func (l *leader) Leads() bool                   { return true }
-func (l *leader) HasSpace() bool                { return !l.full }
-func (l *leader) Claims() uint64                { return l.claims }
-func (l *leader) View() (*index.View, error)    { return l.log.DB.View() }
-func (l *leader) Occupied(context.Context) bool { return l.occupied() }
-func (l *leader) TruthMisses() uint64           { return l.misses }
+func (l *leader) Leads() bool                { return true }
+func (l *leader) HasSpace() bool             { return !l.full }
+func (l *leader) Claims() uint64             { return l.claims }
+func (l *leader) View() (*index.View, error) { return l.log.DB.View() }
+func (l *leader) Budget() *pace.Budget       { return l.budget }
+func (l *leader) TruthMisses() uint64        { return l.misses }
 
 func (l *leader) WriteComputed(_ context.Context, result *assertion.Computed) error {
 	l.models++
@@ -43,12 +43,12 @@ func (l *leader) WriteComputed(_ context.Context, result *assertion.Computed) er
 
 func (l *leader) newTruth() *Truth {
 	t := NewTruth(l, l, slog.New(slog.DiscardHandler))
-	t.load.released = time.Now()
+	t.level = time.Now()
 	return t
 }
 
 func disputedHills(t *testing.T) *leader {
-	l := &leader{history: newHistory(t), occupied: func() bool { return true }, claims: truthLarge}
+	l := &leader{history: newHistory(t), budget: pace.NewBudget(func() pace.Load { return pace.Load{Heavy: true} }), claims: truthLarge}
 	l.raiseFormat(truth.SourcesFormat)
 	l.lists("first", "hill ", 3)
 	l.lists("second", "hill ", 3)
@@ -88,33 +88,20 @@ func TestAModelOnDemandIsThatOfThePresentEvidence(t *testing.T) {
 
 func TestLearningBeginsAfterOtherWorkUnlessSomebodyWaits(t *testing.T) {
 	for name, release := range map[string]func(*leader, *Truth){
-		"the other work ends":   func(l *leader, _ *Truth) { l.occupied = func() bool { return false } },
+		"the other work ends":   func(l *leader, _ *Truth) { l.budget = pace.NewBudget(func() pace.Load { return pace.Load{} }) },
 		"a reader was put off":  func(l *leader, _ *Truth) { l.misses++ },
 		"the database is small": func(l *leader, _ *Truth) { l.claims-- },
-		"patience ends":         func(_ *leader, t *Truth) { t.load.released = time.Now().Add(-truthPatience) },
+		"patience ends":         func(_ *leader, t *Truth) { t.level = time.Now().Add(-pace.Patience) },
 	} {
 		l := disputedHills(t)
 		learning := l.newTruth()
 		for want := range 2 {
-			if err := learning.refresh(t.Context(), false); err != nil || l.models != want {
+			if err := learning.refresh(t.Context()); err != nil || l.models != want {
 				t.Errorf("%s: %d models, want %d: %v", name, l.models, want, err)
 			}
 			release(l, learning)
 		}
 	}
-}
-
-func TestLearningStandsStillWhileTheNodeIsOccupied(t *testing.T) {
-	synctest.Test(t, func(t *testing.T) {
-		for lasts, want := range map[time.Duration]time.Duration{3 * time.Second: 3 * time.Second, time.Hour: truthPatience} {
-			until := time.Now().Add(lasts)
-			p := (&leader{occupied: func() bool { return time.Now().Before(until) }}).newTruth().newPacing(truthLarge)
-			p.lookedAt = time.Time{}
-			if err := p.step(t.Context()); err != nil || p.paused() != want {
-				t.Errorf("beside work of %v, it has paused for %v: %v", lasts, p.paused(), err)
-			}
-		}
-	})
 }
 
 func TestNoModelIsLearntWithoutDiskSpace(t *testing.T) {

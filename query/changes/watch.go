@@ -6,6 +6,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/effects"
+	"github.com/stemedb/stemedb/index/tail"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 )
@@ -42,7 +43,7 @@ func WatchEvents(r query.Reader, w *Watch, send func(v1.Event) (full bool, err e
 	end := r.View.Horizon()
 	if w.Lens == nil {
 		events, more, err = inOrder(r, w.After, r.Engine.Limits.Events)
-	} else if _, touched, err = r.View.Unveiled(w.After.Index); err == nil {
+	} else if touched, err = tail.Unveiled(r.View, w.After.Index); err == nil {
 		end = r.Index()
 		events, more, err = r.View.Feed(w.After, r.Engine.Limits.Events)
 	}

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/effects"
+	"github.com/stemedb/stemedb/index/tail"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
@@ -50,9 +51,9 @@ type disputeState struct {
 	// leap is where index last moved on while the list was level with the leap before. The list has seen no
 	// state in between, so an edition there need not name the claims that came with it.
 	leap struct{ from, to uint64 }
-	// after is how far the log was followed. The questions from before the start are found by going
+	// read is how far the log was followed. The questions from before the start are found by going
 	// through all subjects, which has reached the cursor subjects.
-	after    assertion.Position
+	read     tail.Position
 	subjects string
 	swept    bool
 	// stale are the questions that have yet to be resolved, under any of their names.
@@ -157,7 +158,7 @@ func (s *disputeState) timeFor(at uint64) uint64 {
 
 // behind reports whether work remains for the state that the list was last used with.
 func (s *disputeState) behind() bool {
-	return !s.swept || len(s.stale) > 0 || s.after.Compare(assertion.EndOf(s.index)) < 0
+	return !s.swept || len(s.stale) > 0 || s.read.After.Compare(assertion.EndOf(s.index)) < 0
 }
 
 // listed returns the disputes in no order.
@@ -183,13 +184,11 @@ func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (
 		s.restart(r)
 		s.index = r.Index() // the sweep finds what has been published so far, so its events need not be followed
 	}
-	if s.after.Compare(assertion.EndOf(s.leap.to)) >= 0 {
+	if s.read.After.Compare(assertion.EndOf(s.leap.to)) >= 0 {
 		s.leap.from, s.leap.to = s.index, r.Index()
 	}
-	if after, unveiled, err := r.View.Unveiled(s.index); err != nil {
-		return err
-	} else if unveiled && after.Compare(s.after) < 0 {
-		s.after, s.leap.from, s.leap.to = after, after.Index, r.Index()
+	if resumed, back := s.read.Resumed(r.View); back {
+		s.read, s.leap.from, s.leap.to = resumed, resumed.After.Index, r.Index()
 	}
 	s.basis, s.index, s.at = basis, r.Index(), r.At
 	s.expire(rerank)
@@ -210,7 +209,7 @@ func failureOfList(r query.Reader, err error) bool {
 }
 
 func (s *disputeState) restart(r query.Reader) {
-	s.after, s.subjects, s.swept, s.queue, s.ledger = assertion.EndOf(r.Index()), "", false, nil, newVerdictLedger()
+	s.read, s.subjects, s.swept, s.queue, s.ledger = tail.At(assertion.EndOf(r.Index()), r.View.Horizon()), "", false, nil, newVerdictLedger()
 	s.stale, s.known = map[assertion.Question]bool{}, map[assertion.Question]*dispute{}
 	s.leap.to, s.renamed, s.described = 0, map[string]bool{}, map[string]bool{}
 }
@@ -241,7 +240,7 @@ func (s *disputeState) catchUp(r query.Reader, enough func() bool) (err error) {
 	for end := assertion.EndOf(r.Index()); err == nil; {
 		switch err = r.Ctx.Err(); {
 		case err != nil:
-		case len(s.stale) < r.Engine.Limits.Stale && s.after.Compare(end) < 0:
+		case len(s.stale) < r.Engine.Limits.Stale && s.read.After.Compare(end) < 0:
 			err = s.followOrRestart(r)
 		case len(s.stale) > 0:
 			err = s.resolveStale(r, enough)
@@ -298,7 +297,7 @@ func (s *disputeState) followOrRestart(r query.Reader) (err error) {
 		}
 		if failureOfList(r, err) {
 			r.Engine.Logger.Warn("the list of conflicts could not follow the log and is built again",
-				"after", v1.FormatPosition(s.after), "error", err.Error())
+				"after", v1.FormatPosition(s.read.After), "error", err.Error())
 			s.restart(r)
 			err = nil
 		}
@@ -317,23 +316,31 @@ func (s *disputeState) follow(r query.Reader) error {
 	if s.needs&needsLearning != 0 {
 		followed |= effects.Trust
 	}
-	events, more, err := r.View.Feed(s.after, r.Engine.Limits.Events, followed.Kinds()...)
+	page, err := r.Engine.Tail.Next(r.View, tail.Follower{Name: "disputes", Wanted: followed}, s.read, r.Engine.Limits.Events)
 	if err != nil {
 		return err
 	}
 	t := changes.Touched{Reader: r, Wanted: wanted, Renews: changes.Renewing(r.Engine, nil), Questions: s.stale}
-	if learnt := effects.Trust.Kinds(); slices.ContainsFunc(events, func(e assertion.Event) bool { return slices.Contains(learnt, e.Kind) }) {
+	if slices.ContainsFunc(page.Items, func(item cluster.FeedItem) bool {
+		return item.Event != nil && effects.Trust.ChangedBy(item.Event.Entry)
+	}) {
 		for q, d := range s.known {
 			if d.needs&needsLearning != 0 {
 				s.stale[q] = true
 			}
 		}
 	}
-	for i := 0; i < len(events); i++ {
-		if t.Since = 0; events[i].Commit.Index <= s.leap.to {
+	read, more := page.End(), page.More
+	for _, item := range page.Items {
+		if item.Event == nil {
+			s.stale[item.Question] = true
+			continue
+		}
+		t.Since = 0
+		if item.Position.Index <= s.leap.to {
 			t.Since = s.leap.from
 		}
-		if err := t.Event(&events[i]); err != nil {
+		if err := t.Event(item.Event); err != nil {
 			return err
 		}
 		if t.Everything || t.Unread != "" {
@@ -341,17 +348,14 @@ func (s *disputeState) follow(r query.Reader) error {
 			return nil
 		}
 		if t.Records >= r.Engine.Limits.Stale {
-			events, more = events[:i+1], true
+			read, more = page.Through(item), true
+			break
 		}
 	}
 	if err := s.markRenamed(&t, more); err != nil {
 		return err
 	}
-	if !more {
-		s.after = assertion.EndOf(r.Index())
-	} else if len(events) > 0 {
-		s.after = events[len(events)-1].Commit.Position
-	}
+	s.read = read
 	return nil
 }
 

@@ -106,11 +106,11 @@ type failingView struct {
 	feed, subjects func() error
 }
 
-func (v failingView) Feed(after assertion.Position, limit int, kinds ...assertion.Kind) ([]assertion.Event, bool, error) {
+func (v failingView) FeedItems(after assertion.Position, limit int, kinds ...assertion.Kind) ([]cluster.FeedItem, bool, error) {
 	if err := v.feed(); err != nil {
 		return nil, false, err
 	}
-	return v.View.Feed(after, limit, kinds...)
+	return v.View.FeedItems(after, limit, kinds...)
 }
 
 func (v failingView) Subjects(prefix, cursor string, limit int) ([]string, string, error) {

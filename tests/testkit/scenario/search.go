@@ -12,7 +12,7 @@ import (
 
 // StartSearch gives later Engines a search index, with the embedding service at a URL if that is not empty.
 func (w *World) StartSearch(embeddingURL string) {
-	w.search = search.Start(followed{w}, search.Config{Dir: w.t.TempDir(), Embedder: embedding.Service{URL: embeddingURL}, Logger: slog.New(slog.DiscardHandler)})
+	w.search = search.Start(followed{w}, search.Config{Dir: w.t.TempDir(), Tail: &w.tail, Embedder: embedding.Service{URL: embeddingURL}, Logger: slog.New(slog.DiscardHandler)})
 	w.t.Cleanup(func() { w.search.Stop(context.Background()) })
 	w.awaitSearch()
 }

@@ -9,6 +9,7 @@ import (
 	"sync"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/query"
 )
 
@@ -242,6 +243,13 @@ func (v view) Feed(after assertion.Position, limit int, kinds ...assertion.Kind)
 		return nil, false, errDisk
 	}
 	return v.View.Feed(after, limit, kinds...)
+}
+
+func (v view) FeedItems(after assertion.Position, limit int, kinds ...assertion.Kind) ([]cluster.FeedItem, bool, error) {
+	if v.failed.strike() {
+		return nil, false, errDisk
+	}
+	return v.View.FeedItems(after, limit, kinds...)
 }
 
 func (v view) ReadAhead(questions []assertion.Question) error {

@@ -16,6 +16,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/search"
+	"github.com/stemedb/stemedb/index/tail"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
@@ -36,6 +37,8 @@ type World struct {
 	names  map[[32]byte]string
 	labels map[string]*assertion.Assertion
 	search *search.Index
+	// tail is shared by the search index and the Engines, as on a node.
+	tail tail.Reader
 
 	// mu guards what the search index sees of the log.
 	mu      sync.Mutex
@@ -61,6 +64,7 @@ func (w *World) NewEngine(wrap func(query.View) query.View) *query.Engine {
 		return wrap(v), nil
 	}, nil, nil)
 	engine.UseSearch(w.search)
+	engine.Tail = &w.tail
 	return engine
 }
 

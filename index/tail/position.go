@@ -1,0 +1,44 @@
+package tail
+
+import "github.com/stemedb/stemedb/assertion"
+
+// Horizons tell how far the feed of a state is complete; package index documents the methods.
+type Horizons interface {
+	Horizon() uint64
+	HorizonAt(index uint64) (uint64, error)
+}
+
+// Position is how far a follower has read the feed. The search index stores it as JSON.
+type Position struct {
+	// After is the last event that the follower has seen.
+	After assertion.Position
+	// Again is nil unless the follower has read past a publication that was under way. The records of that
+	// appear only when it ends, and the feed must then be read again from here.
+	Again *assertion.Position `json:",omitempty"`
+}
+
+// At returns the Position of a follower that has read up to an event in a state with a horizon.
+func At(after assertion.Position, horizon uint64) Position {
+	if complete := assertion.EndOf(horizon); complete.Compare(after) < 0 {
+		return Position{After: after, Again: &complete}
+	}
+	return Position{After: after}
+}
+
+// Resumed returns where the reading continues in a view, and whether it has gone back for that.
+func (p Position) Resumed(v Horizons) (_ Position, back bool) {
+	if p.Again == nil || v.Horizon() <= p.Again.Index {
+		return p, false
+	}
+	if p.After.Compare(*p.Again) < 0 {
+		return Position{After: p.After}, true
+	}
+	return Position{After: *p.Again}, true
+}
+
+// Unveiled reports whether a view has records before a log index that the state at that index did not show.
+func Unveiled(v Horizons, seen uint64) (bool, error) {
+	horizon, err := v.HorizonAt(seen)
+	_, back := At(assertion.EndOf(seen), horizon).Resumed(v)
+	return back, err
+}

@@ -1,0 +1,148 @@
+package pace
+
+import (
+	"runtime"
+	"sync"
+	"time"
+)
+
+const (
+	// LookEvery is how often a Budget looks at the node while there is work. It is of no use to ask
+	// Postpones more often.
+	LookEvery = 100 * time.Millisecond
+	// Clients are active from this many reads and writes in each LookEvery, and so many writes are a stream.
+	activeFrom = 10
+	// calm is how long a sign of load counts after it was last seen, because large writes arrive far apart.
+	calm = 5 * LookEvery
+	// While clients are active, all workers together get these parts of the node's processors.
+	spareShare, scarceShare = 1.0 / 4, 1.0 / 16
+	// Patience is for how long work is postponed at most.
+	Patience = time.Minute
+)
+
+// Load is what the clients of a node are doing.
+type Load struct {
+	// Reads counts their reads, and Writes the claims and log entries that the node has applied.
+	Reads, Writes uint64
+	// Loading says that an edition is being staged or published, and Heavy that a heavy read is running.
+	Loading, Heavy bool
+}
+
+// Rank says which work comes first, from the most urgent on.
+type Rank int
+
+// The ranks. A heavy read comes between the first two.
+const (
+	Search Rank = iota
+	Disputes
+	Truth
+	ranks
+)
+
+// Budget shares out the time for background work on one node. Without clients the work runs at full
+// speed, however busy it keeps the node itself. It is safe for concurrent use, and a nil Budget has no limits.
+type Budget struct {
+	load       func() Load
+	busy       func() bool
+	processors func() int
+
+	looking sync.Mutex // is held while load and busy are called
+
+	mu       sync.Mutex
+	seen     Load
+	lookedAt time.Time
+	// These say when clients were last active, their writes were a stream, and the node was busy.
+	activeAt, streamAt, busyAt time.Time
+	// workedAt says when a worker of each rank last ended a slice.
+	workedAt [ranks]time.Time
+	// spentUntil is when the slices so far have been paid for, and the next one may begin.
+	spentUntil time.Time
+}
+
+// NewBudget returns the Budget of a node. It calls load while there is work, from one goroutine at a time.
+func NewBudget(load func() Load) *Budget {
+	return &Budget{load: load, busy: new(Gauge).Busy, processors: func() int { return runtime.GOMAXPROCS(0) }}
+}
+
+// Postpones reports whether work should not begin or go on yet. Work waits while a stream of writes
+// keeps the node busy, since it is cheaper in bulk afterwards, and while more urgent work is running.
+// level is when it last had nothing left to do. From Patience after that, it is no longer postponed.
+func (b *Budget) Postpones(rank Rank, level time.Time) bool {
+	if b == nil || time.Since(level) >= Patience {
+		return false
+	}
+	b.look()
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	for _, worked := range b.workedAt[:rank] {
+		if time.Since(worked) < LookEvery {
+			return true
+		}
+	}
+	return lately(b.streamAt) && lately(b.busyAt) || b.seen.Heavy && rank > Search
+}
+
+// Idle reports whether clients leave the node alone, so that work may take all processors.
+func (b *Budget) Idle() bool {
+	if b == nil {
+		return true
+	}
+	b.look()
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	return !lately(b.activeAt)
+}
+
+// charge enters a slice that has just ended, and returns how long its worker must pause.
+func (b *Budget) charge(rank Rank, worked time.Duration, awaited bool) time.Duration {
+	b.look()
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	now := time.Now()
+	b.workedAt[rank] = now
+	if awaited || !lately(b.activeAt) {
+		return 0
+	}
+	share := spareShare
+	if lately(b.busyAt) {
+		share = scarceShare
+	}
+	began := now.Add(-worked)
+	if b.spentUntil.Before(began) {
+		b.spentUntil = began
+	}
+	b.spentUntil = b.spentUntil.Add(time.Duration(float64(worked) / share / float64(b.processors())))
+	return b.spentUntil.Sub(now)
+}
+
+// look brings the signs of load up to date, unless they are recent or another goroutine is at it.
+func (b *Budget) look() {
+	if !b.looking.TryLock() {
+		return
+	}
+	defer b.looking.Unlock()
+	since := time.Since(b.lookedAt) // which changes only under both locks
+	if since < LookEvery {
+		return
+	}
+	load, busy, now := b.load(), b.busy(), time.Now()
+	b.mu.Lock()
+	defer b.mu.Unlock()
+	reads, writes := growth(b.seen.Reads, load.Reads), growth(b.seen.Writes, load.Writes)
+	enough := activeFrom * uint64(since/LookEvery) // which is out of reach at the first look
+	if load.Loading || writes >= enough {
+		b.streamAt = now
+	}
+	if load.Loading || reads+writes >= enough {
+		b.activeAt = now
+	}
+	if busy {
+		b.busyAt = now
+	}
+	b.seen, b.lookedAt = load, now
+}
+
+// growth is 0 if a count has fallen, as it does while the node cannot read its state.
+func growth(before, now uint64) uint64 { return max(before, now) - before }
+
+func lately(at time.Time) bool { return time.Since(at) < calm }

@@ -1,0 +1,185 @@
+package pace
+
+import (
+	"context"
+	"errors"
+	"math"
+	"sync"
+	"testing"
+	"testing/synctest"
+	"time"
+)
+
+// clients use a node at rates a second, until a time if that is given.
+type clients struct {
+	reads, writes        float64
+	loading, heavy, busy bool
+	until                time.Duration
+}
+
+// budget returns a Budget that has had time to notice the clients.
+func (c clients) budget(processors int) *Budget {
+	began := time.Now().Add(LookEvery)
+	b := NewBudget(func() Load {
+		since := time.Since(began) + LookEvery
+		if c.until > 0 {
+			since = min(since, c.until+LookEvery)
+		}
+		return Load{Reads: uint64(math.Round(c.reads * since.Seconds())), Writes: uint64(math.Round(c.writes * since.Seconds())), Loading: c.loading, Heavy: c.heavy}
+	})
+	b.busy, b.processors = func() bool { return c.busy }, func() int { return processors }
+	b.look()
+	time.Sleep(LookEvery)
+	return b
+}
+
+// work takes small steps for some time, and returns for how long it has worked, and its longest run.
+func work(t *testing.T, w *Worker, lasts time.Duration) (worked, longest time.Duration) {
+	const piece = 50 * time.Microsecond
+	var run time.Duration
+	for end := time.Now().Add(lasts); time.Now().Before(end); {
+		time.Sleep(piece)
+		worked, run = worked+piece, run+piece
+		longest = max(longest, run)
+		before := w.Paused
+		if err := w.Step(t.Context()); err != nil {
+			t.Error(err)
+		}
+		if w.Paused > before {
+			run = 0
+		}
+	}
+	return worked, longest
+}
+
+func TestAllWorkersTogetherGetOneShare(t *testing.T) {
+	for name, c := range map[string]struct {
+		clients
+		processors, workers int
+		awaited             bool
+		want                float64 // in processors
+	}{
+		"no clients":                 {clients{busy: true}, 2, 2, false, 2},
+		"too few clients to notice":  {clients{reads: 50, writes: 40, busy: true}, 2, 1, false, 1},
+		"just enough of them":        {clients{reads: 60, writes: 40, busy: true}, 2, 1, false, 0.125},
+		"processors to spare":        {clients{reads: 1000}, 2, 1, false, 0.5},
+		"three workers beside reads": {clients{reads: 1000}, 2, 3, false, 0.5},
+		"a busy node":                {clients{writes: 1000, busy: true}, 2, 3, false, 0.125},
+		"a load without new claims":  {clients{loading: true, busy: true}, 2, 1, false, 0.125},
+		"a large busy node":          {clients{writes: 1000, busy: true}, 8, 3, false, 0.5},
+		"a request waits":            {clients{writes: 1000, busy: true}, 2, 1, true, 1},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			b := c.budget(c.processors)
+			var workers sync.WaitGroup
+			for range c.workers {
+				workers.Go(func() {
+					worked, longest := work(t, b.Worker(Search, func() bool { return c.awaited }), time.Second)
+					if each := c.want / float64(c.workers); math.Abs(worked.Seconds()/each-1) > 0.05 {
+						t.Errorf("%s: a worker got %v of a second, want %.3f s", name, worked, each)
+					}
+					if c.want < 1 && longest > workSlice {
+						t.Errorf("%s: a worker ran for %v without a pause", name, longest)
+					}
+				})
+			}
+			workers.Wait()
+		})
+	}
+}
+
+func TestAWorkerThatWasStuckCostsTheOthersLittle(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := clients{writes: 1000, busy: true}.budget(2)
+		var stuck sync.WaitGroup
+		stuck.Go(func() {
+			w := b.Worker(Search, nil)
+			time.Sleep(time.Second)
+			if err := w.Step(t.Context()); err != nil {
+				t.Error(err)
+			}
+		})
+		if worked, _ := work(t, b.Worker(Disputes, nil), 2*time.Second); worked < 2*time.Second/8-longestCharge-workSlice {
+			t.Errorf("the other worker got %v of two seconds", worked)
+		}
+		stuck.Wait()
+	})
+}
+
+func TestHowLongWorkIsPostponed(t *testing.T) {
+	for name, c := range map[string]struct {
+		clients
+		rank Rank
+		want time.Duration
+	}{
+		"no clients":                   {clients{busy: true}, Truth, 0},
+		"reads":                        {clients{reads: 1000, busy: true}, Search, 0},
+		"occasional writes":            {clients{writes: 90, busy: true}, Search, 0},
+		"a stream, and spare time":     {clients{writes: 1000}, Search, 0},
+		"a stream that ends":           {clients{writes: 100, busy: true, until: 5 * time.Second}, Search, 5*time.Second + calm},
+		"an endless stream":            {clients{writes: 1000, busy: true}, Disputes, Patience},
+		"an endless load":              {clients{loading: true, busy: true}, Search, Patience},
+		"search beside a heavy read":   {clients{heavy: true}, Search, 0},
+		"disputes beside a heavy read": {clients{heavy: true}, Disputes, Patience},
+	} {
+		synctest.Test(t, func(t *testing.T) {
+			b := c.budget(2)
+			level := time.Now()
+			for b.Postpones(c.rank, level) {
+				time.Sleep(LookEvery)
+			}
+			if got := time.Since(level); got != c.want {
+				t.Errorf("%s: postponed for %v, want %v", name, got, c.want)
+			}
+		})
+	}
+}
+
+func TestWorkWaitsForMoreUrgentWorkOnlyWhileThatRuns(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		b := clients{}.budget(2)
+		work(t, b.Worker(Disputes, nil), time.Millisecond)
+		for rank, want := range map[Rank]bool{Search: false, Disputes: false, Truth: true} {
+			if got := b.Postpones(rank, time.Now()); got != want {
+				t.Errorf("beside the disputes, rank %d is postponed: %t", rank, got)
+			}
+		}
+		time.Sleep(LookEvery)
+		if b.Postpones(Truth, time.Now()) {
+			t.Error("it still waits, although the other work has ended or is stuck")
+		}
+	})
+}
+
+func TestWorkThatAsksSeldomSeesAtOnceThatTheClientsHaveGone(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var load Load
+		b := NewBudget(func() Load { return load })
+		b.busy = func() bool { return true }
+		for i, step := range []struct {
+			writes uint64
+			idle   bool
+		}{{5000, true}, {10_000, false}, {10_000, true}, {10_199, true}, {10_399, false}, {0, true}} {
+			load.Writes = step.writes
+			if got := b.Idle(); got != step.idle {
+				t.Errorf("look %d, two seconds after the last: idle is %t", i, got)
+			}
+			time.Sleep(2 * time.Second)
+		}
+	})
+}
+
+func TestWithoutABudgetNothingGivesWay(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		var b *Budget
+		w := b.Worker(Truth, nil)
+		if worked, _ := work(t, w, time.Second); worked != time.Second || b.Postpones(Truth, time.Now()) || !b.Idle() {
+			t.Errorf("it worked for %v of a second", worked)
+		}
+		ctx, cancel := context.WithCancel(t.Context())
+		cancel()
+		if err := w.Step(ctx); !errors.Is(err, context.Canceled) {
+			t.Errorf("after the context ended: %v", err)
+		}
+	})
+}
