@@ -75,7 +75,7 @@ STEMEDB_URL, so that it never fills a cluster by accident.
 
 The scenarios, with their default load and their targets:
   baseline    10,000 claims in a closed loop; p99 < 200 ms
-  sustained   1,000 claims a second for 5 minutes; p99 < 200 ms, in all and in 99 %
+  sustained   1,000 claims a second for 5 minutes; p99 < 200 ms, overall and in 99 %
               of the windows of time, the rate kept up, memory flat, no gap of
               more than 400 ms in acknowledgements
   concurrent  1,000 claims a second, 100 readers with 1,000 reads a second, each

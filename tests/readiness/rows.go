@@ -169,7 +169,7 @@ const onOneNode = "scripts/run-load-test.sh --nodes 1 --scenario "
 // Hour is the row that takes too long for the checklist, and is run by itself.
 func Hour() Row {
 	return Row{Name: kindHour, Area: areaLoad,
-		Shows:  "one node takes 1,000 writes a second for an hour, with a p99 below 200 ms in all and in 99 % of the windows, no gap above 400 ms, and flat memory",
+		Shows:  "one node takes 1,000 writes a second for an hour, with a p99 below 200 ms overall and in 99 % of the windows, no gap above 400 ms, and flat memory",
 		Script: onOneNode + "sustained --duration 1h"}
 }
 
@@ -181,7 +181,7 @@ func loadRows() []Row {
 			Script: onOneNode + "baseline",
 			Fault:  slow},
 		{Name: "load-sustained", Group: "load", Area: areaLoad,
-			Shows:  "one node takes 1,000 writes a second with a p99 below 200 ms in all and in 99 % of the windows, with no gap above 400 ms, and within its bound on memory",
+			Shows:  "one node takes 1,000 writes a second with a p99 below 200 ms overall and in 99 % of the windows, with no gap above 400 ms, and within its bound on memory",
 			Script: onOneNode + "sustained --duration {sustained}",
 			Fault: fault{"the node stalls for 0.6 s of every 3 s",
 				beforeCommit("for time.Now().UnixMilli()%3000 < 600 { time.Sleep(10 * time.Millisecond) }"), "share of windows with a p99 below 200 ms is"}},
