@@ -114,12 +114,18 @@ func aliasesRoute() route {
 	return read(parseAliases, query.Reader.Aliases, route{
 		path: "/v1/concepts/aliases", access: auth.Read, scope: keptByReader, endpoint: "aliases",
 		id: "aliases", tag: tagKnowledge, summary: "The aliases that hold",
-		params:  slices.Concat(listParams(), []paramDoc{cursorParam()}, pastParams()[1:]),
+		params: slices.Concat(listParams(), []paramDoc{cursorParam(), {in: inQuery, name: "newest_row", schema: `{"type":"string"}`,
+			description: "The prefix of a job that matches records, which may be empty. Lists only one alias, which has the job's newest row key."},
+		}, pastParams()[1:]),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "AliasesResponse"}},
 		codes:   []string{v1.CodeBadCursor},
 	})
 }
 
 func parseAliases(c *call) query.AliasesRequest {
-	return query.AliasesRequest{Limit: c.query.limit(), After: cursor(&c.query, query.ParseAliasCursor)}
+	req := query.AliasesRequest{Limit: c.query.limit(), After: cursor(&c.query, query.ParseAliasCursor)}
+	if c.query.Has("newest_row") {
+		req.NewestRow = new(c.query.Get("newest_row"))
+	}
+	return req
 }

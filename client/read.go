@@ -368,6 +368,14 @@ func (c *Client) Aliases(ctx context.Context, q Query) (*v1.AliasesResponse, err
 	return get[v1.AliasesResponse](ctx, c, "/v1/concepts/aliases", c.values(q))
 }
 
+// NewestRowAlias lists at most one alias, which has the newest row key of the job that matches records under a
+// prefix. Nodes of version 0.4 refuse it with v1.CodeUnknownParameter.
+func (c *Client) NewestRowAlias(ctx context.Context, prefix string) (*v1.AliasesResponse, error) {
+	v := c.values(Query{})
+	v.Set("newest_row", prefix)
+	return get[v1.AliasesResponse](ctx, c, "/v1/concepts/aliases", v)
+}
+
 // Trust returns how far an agent is trusted, on q's predicate if it names one.
 func (c *Client) Trust(ctx context.Context, agent assertion.AgentID, q Query) (*v1.TrustResponse, error) {
 	return get[v1.TrustResponse](ctx, c, "/v1/trust/"+agent.String(), c.values(q))

@@ -3,6 +3,7 @@ package index
 import (
 	"bytes"
 	"cmp"
+	"maps"
 	"slices"
 	"strings"
 
@@ -69,50 +70,97 @@ func (v *View) AliasesWithin(name, prefix string) (names []string, joins []asser
 // joined. It may have been removed, or be later than the view's time.
 func (v *View) AliasNames(begin, after string, limit int) (names []string, _ error) {
 	for _, about := range []byte{aboutAlias, aboutCanonical} {
-		if v.db.used.lacks(about) {
-			continue
+		some, err := v.firstNames(about, begin, after, limit)
+		if err != nil {
+			return nil, err
 		}
-		prefix, start, first := lookup(about, []byte(begin)), lookup(about, []byte(max(begin, after+"\x01"))), len(names)
-		c := new(cursor)
-		for len(names)-first < limit && c.seek(v, start, 2, nearKeys) && bytes.HasPrefix(c.Key(), prefix) {
-			name, _, _ := bytes.Cut(c.Key()[2:], zero)
-			names, start = append(names, string(name)), append(append(start[:2], name...), 1)
-		}
-		if err := cmp.Or(c.err, c.close()); err != nil {
-			return nil, v.db.explain(err)
-		}
+		names = append(names, some...)
 	}
 	slices.Sort(names)
 	return paging.First(slices.Compact(names), limit), nil
+}
+
+// firstNames returns up to limit of the names that the lookups of a kind begin with, after one and with a prefix.
+func (v *View) firstNames(about byte, begin, after string, limit int) (names []string, _ error) {
+	if v.db.used.lacks(about) {
+		return nil, nil
+	}
+	prefix, start := lookup(about, []byte(begin)), lookup(about, []byte(max(begin, after+"\x01")))
+	c := new(cursor)
+	for len(names) < limit && c.seek(v, start, 2, nearKeys) && bytes.HasPrefix(c.Key(), prefix) {
+		name, _, _ := bytes.Cut(c.Key()[2:], zero)
+		names, start = append(names, string(name)), append(append(start[:2], name...), 1)
+	}
+	return names, v.db.explain(cmp.Or(c.err, c.close()))
+}
+
+// AliasedOutside returns, sorted, the names with a prefix that an alias has ever joined to one without it.
+// That may have been removed, or be later than the view's time.
+func (v *View) AliasedOutside(prefix string) ([]string, error) {
+	begin := []byte(prefix)
+	items, err := v.summarize(summaryRule{
+		name:     "aliases out of " + prefix,
+		prefixes: [][]byte{lookup(aboutAlias, begin), lookup(aboutCanonical, begin)},
+		item: func(k []byte) string {
+			inside, other := namesInKey(k)
+			if bytes.HasPrefix(other, begin) {
+				return ""
+			}
+			return string(inside)
+		},
+	})
+	return slices.Sorted(maps.Keys(items)), err
 }
 
 // AliasPage returns up to limit aliases that hold, by name and canonical name,
 // beginning after one.
 func (v *View) AliasPage(after *assertion.Alias, limit int) (out []assertion.Recorded[*assertion.Alias], err error) {
 	prefix := lookup(aboutAlias)
-	if v.unused(prefix) {
-		return nil, nil
-	}
 	start := prefix
 	if after != nil {
 		start = lookup(aboutAlias, []byte(after.Name), zero, []byte(after.Canonical), []byte{1})
 	}
-	err = v.db.groupsFrom(v.snapshot, prefix, start, seqLen, func(k, _ []byte) (bool, error) {
-		a, known, err := entryOf[*assertion.Alias](v, seq(k[len(k)-seqLen:]))
-		if !known {
-			return false, err
-		}
-		if n := len(out); n > 0 && out[n-1].Entry.Name == a.Entry.Name && out[n-1].Entry.Canonical == a.Entry.Canonical {
-			out = out[:n-1] // a pair's records follow each other in log order
-		} else if n >= limit {
-			return false, errStop
-		}
-		if !a.Entry.Removed {
-			out = append(out, a)
-		}
-		return false, nil
+	err = v.walkAliases(prefix, start, func(a assertion.Recorded[*assertion.Alias]) (bool, error) {
+		out = append(out, a)
+		return len(out) < limit, nil
 	})
-	return out, err
+	return paging.First(out, limit), err
+}
+
+// walkAliases visits the aliases that hold, in the order of their lookups with a prefix and from a key on,
+// until visit returns false.
+func (v *View) walkAliases(prefix, start []byte, visit func(assertion.Recorded[*assertion.Alias]) (more bool, err error)) error {
+	if v.unused(prefix) {
+		return nil
+	}
+	// The records of a pair of names follow each other in log order, and the last one that is known decides.
+	var pair []byte
+	var last assertion.Recorded[*assertion.Alias]
+	endPair := func() (more bool, _ error) {
+		a := last
+		last.Entry = nil
+		if a.Entry == nil || a.Entry.Removed {
+			return true, nil
+		}
+		return visit(a)
+	}
+	err := v.db.groupsFrom(v.snapshot, prefix, start, seqLen, func(k, _ []byte) (bool, error) {
+		if !bytes.Equal(pair, k[:len(k)-seqLen]) {
+			if more, err := endPair(); !more || err != nil {
+				return false, cmp.Or(err, errStop)
+			}
+			pair = append(pair[:0], k[:len(k)-seqLen]...)
+		}
+		a, known, err := entryOf[*assertion.Alias](v, seq(k[len(k)-seqLen:]))
+		if known {
+			last = a
+		}
+		return false, err
+	})
+	if err == nil {
+		_, err = endPair()
+	}
+	return err
 }
 
 // AliasesBefore returns the aliases of a canonical name that held before a position.

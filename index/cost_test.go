@@ -3,8 +3,8 @@ package index
 import (
 	"errors"
 	"fmt"
-	"io"
 	"math"
+	"sync/atomic"
 	"testing"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -17,24 +17,6 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/costs"
 )
 
-// keyCounter counts the keys that are read through it: every key that an iterator
-// comes upon, and every point read, whether it finds something or not.
-type keyCounter struct {
-	pebble.Reader
-	keys int
-}
-
-func (c *keyCounter) Get(key []byte) ([]byte, io.Closer, error) {
-	c.keys++
-	return c.Reader.Get(key)
-}
-
-func (c *keyCounter) NewIter(o *pebble.IterOptions) (*pebble.Iterator, error) {
-	counted := *o
-	counted.SkipPoint = func([]byte) bool { c.keys++; return false }
-	return c.Reader.NewIter(&counted)
-}
-
 // keysRead is how many keys a read takes; opening its view takes none.
 func keysRead(t *testing.T, db *DB, read func(v *View) error) float64 {
 	t.Helper()
@@ -43,12 +25,12 @@ func keysRead(t *testing.T, db *DB, read func(v *View) error) float64 {
 		t.Fatal(err)
 	}
 	defer v.Close()
-	counter := &keyCounter{Reader: v.snapshot}
-	v.snapshot = counter
+	var keys atomic.Int64
+	v.CountKeys(&keys)
 	if err := read(v); err != nil {
 		t.Fatal(err)
 	}
-	return float64(counter.keys)
+	return float64(keys.Load())
 }
 
 // stocked is an index in memory that holds n claims on one question, of as many
@@ -157,7 +139,7 @@ func TestPagesOfSettlementsSeek(t *testing.T) {
 	var first float64
 	for i, want := range names[1:] {
 		keys := keysRead(t, s.db, func(v *View) error {
-			settled, err := v.Settlements(assertion.Question{Subject: "pump", Predicate: names[i]}, math.MaxUint64, 1)
+			settled, err := v.Settlements("", assertion.Question{Subject: "pump", Predicate: names[i]}, math.MaxUint64, 1)
 			if err != nil || len(settled) != 1 || settled[0].Entry.Predicate != want {
 				return fmt.Errorf("settled after %q: %+v, %v", names[i], settled, err)
 			}

@@ -83,6 +83,7 @@ type DB struct {
 	firstClaims   scope.Memory
 	importedParts importedParts
 	aliases       newestAliases
+	summaries     summaries
 
 	// writable ends when the file system has refused a flush for good.
 	writable context.Context

@@ -44,6 +44,8 @@
 //     Readers do not wait for the writer. Only hints may wait for an update of the cache.
 //   - Passes, in which a view keeps its iterators open for a reader of many subjects (pass.go), reads
 //     claims ahead (pass_ahead.go), and holds all aliases once it has looked up many (pass_aliases.go).
+//   - Summaries in memory of what no key leads to: the sources of matched records, the aliases that leave a
+//     prefix and the predicates of decisions (summaries.go). No result depends on whether one is kept.
 //   - Filters of the stored hashes and questions, at two bytes for each (key_filter.go), and a cache
 //     of recently written support. They save the writer most of its reads (batch_reads.go). The
 //     hints in the response to a write (own_claims_cache.go) also come from that cache.

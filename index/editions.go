@@ -48,8 +48,11 @@ func (v *View) Editions(source assertion.Hash, until uint64) (editions assertion
 	}
 	err = v.db.eachLine(v.snapshot, source, func(team string) error {
 		return backwards(v, lineOf(aboutEdition, source, team), nil, func(step recordedStep) (bool, error) {
+			if step.Entry.Timestamp > until {
+				return true, nil
+			}
 			undone, err := v.undone(step.Entry.Hash())
-			if undone || step.Entry.Timestamp > until {
+			if undone {
 				return true, err
 			}
 			editions = append(editions, &step)

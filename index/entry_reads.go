@@ -60,6 +60,9 @@ func (v *View) latest(prefix []byte) (e assertion.Recorded[assertion.Entry], fou
 	return e, false, nil
 }
 
+// skipsBeforeSearch is how many unknown entries backwards reads before it searches for the newest known one.
+const skipsBeforeSearch = 4
+
 // backwards visits the known entries below a prefix of keys that end in a sequence, newest first and
 // from before a position if one is given, until visit returns false.
 func backwards[E assertion.Entry](v *View, prefix []byte, before *assertion.Position, visit func(assertion.Recorded[E]) (bool, error)) (err error) {
@@ -73,7 +76,7 @@ func backwards[E assertion.Entry](v *View, prefix []byte, before *assertion.Posi
 		return v.db.explain(err)
 	}
 	defer func() { err = errors.Join(err, v.db.explain(errors.Join(it.Error(), it.Close()))) }()
-	for ok := it.Last(); ok; ok = it.Prev() {
+	for ok, skipped := it.Last(), 0; ok; {
 		s, err := seqAtEnd(it.Key())
 		if err != nil {
 			return err
@@ -82,10 +85,24 @@ func backwards[E assertion.Entry](v *View, prefix []byte, before *assertion.Posi
 		more := !known
 		if known {
 			more, err = visit(e)
+		} else {
+			skipped++
 		}
 		if err != nil || !more {
 			return err
 		}
+		if known || skipped != skipsBeforeSearch {
+			ok = it.Prev()
+			continue
+		}
+		unknown, err := v.firstUnknownEntry()
+		if err != nil {
+			return err
+		}
+		if bytes.Compare(unknown[:], s[:]) < 0 {
+			s = unknown
+		}
+		ok = it.SeekLT(slices.Concat(it.Key()[:len(it.Key())-seqLen], s[:]))
 	}
 	return nil
 }
@@ -334,6 +351,12 @@ func (v *View) Subjects(begin, cursor string, limit int) (subjects []string, nex
 		ok = it.SeekGE(key(spaceSubject, subject, []byte{1}))
 	}
 	return subjects, "", nil
+}
+
+// SubjectsAfter is Subjects for a caller that goes on after a name, which is "" or has the prefix.
+func (v *View) SubjectsAfter(begin, after string, limit int) ([]string, error) {
+	subjects, _, err := v.Subjects(begin, base64.RawURLEncoding.EncodeToString([]byte(after)), limit)
+	return subjects, err
 }
 
 // knewSubject reports whether a claim on the subject that the iterator stands

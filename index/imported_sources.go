@@ -5,8 +5,6 @@ import (
 	"strings"
 	"sync"
 
-	"github.com/cockroachdb/pebble/v2"
-
 	"github.com/stemedb/stemedb/assertion"
 )
 
@@ -66,7 +64,7 @@ func (v *View) isImported(source assertion.Hash, subject string) (bool, error) {
 		return false, nil
 	}
 	memory, since := &v.db.imported, v.db.changes.swept.Load()
-	if _, committed := v.snapshot.(*pebble.Snapshot); !committed || v.known != nil || v.keys != nil || v.head.applied.Index < since {
+	if !v.committed() || v.known != nil || v.keys != nil || v.head.applied.Index < since {
 		if v.imported == nil {
 			v.imported = new(importedSources)
 		}

@@ -59,6 +59,15 @@ func (v *View) PositionBefore(at uint64) (assertion.Position, error) {
 	return assertion.EndOf(last), nil
 }
 
+// firstUnknownEntry is a sequence from which on the view knows no entry. In the present it is past all.
+func (v *View) firstUnknownEntry() (seq, error) {
+	if v.known == nil || *v.known == math.MaxUint64 {
+		return pastEveryClaim(), nil
+	}
+	first, err := v.firstUnknown(spaceEntry, *v.known)
+	return first, v.db.explain(err)
+}
+
 // firstUnknown is the sequence of the first claim, or other entry, that was committed after a
 // time, or one past all. Since committed_at never decreases in log
 // order, it is found by bisection.

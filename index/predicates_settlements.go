@@ -3,6 +3,7 @@ package index
 import (
 	"bytes"
 	"errors"
+	"maps"
 	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
@@ -120,13 +121,34 @@ func (v *View) HasSettlements(subject string) (bool, error) {
 	return v.has(lookup(aboutSettlement, []byte(subject), zero))
 }
 
-// Settlements returns up to limit questions that were settled at a time, in their order, after one.
-func (v *View) Settlements(after assertion.Question, at uint64, limit int) (out []assertion.Recorded[*assertion.Settlement], err error) {
-	prefix := lookup(aboutSettlement)
+// DecidedSubjects returns, sorted, up to limit subjects after one that have a prefix and have ever had a decision,
+// whatever time the view is of.
+func (v *View) DecidedSubjects(begin, after string, limit int) ([]string, error) {
+	return v.firstNames(aboutSettlement, begin, after, limit)
+}
+
+// DecidedPredicates returns, sorted, the predicates that have ever had a decision, whatever time the view is of.
+func (v *View) DecidedPredicates() ([]string, error) {
+	items, err := v.summarize(summaryRule{name: "decided predicates", prefixes: [][]byte{lookup(aboutSettlement)}, item: func(k []byte) string {
+		_, predicate := namesInKey(k)
+		return string(predicate)
+	}})
+	return slices.Sorted(maps.Keys(items)), err
+}
+
+// Settlements returns up to limit questions that were settled at a time, in their order, after one. Their subjects
+// begin with begin, which names a single subject if it ends in a zero byte.
+func (v *View) Settlements(begin string, after assertion.Question, at uint64, limit int) (out []assertion.Recorded[*assertion.Settlement], err error) {
+	prefix := lookup(aboutSettlement, []byte(begin))
 	start := upperBound(lookup(aboutSettlement, question(after.Subject, after.Predicate)))
+	if bytes.Compare(start, prefix) < 0 {
+		start = prefix
+	}
+	if !bytes.HasPrefix(start, prefix) {
+		return nil, nil
+	}
 	err = v.db.groupsFrom(v.snapshot, prefix, start, seqLen, func(k, _ []byte) (bool, error) {
-		q := k[len(prefix) : len(k)-seqLen]
-		subject, predicate, _ := bytes.Cut(q[:len(q)-1], zero)
+		subject, predicate := namesInKey(k)
 		held, err := v.SettlementAt(string(subject), string(predicate), at)
 		if held != nil {
 			out = append(out, *held)

@@ -5,6 +5,7 @@ import (
 	"cmp"
 	"errors"
 	"slices"
+	"strings"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -76,40 +77,116 @@ func (v *View) SettlementsIn(logIndex uint64) (out []assertion.Recorded[*asserti
 
 // WalkSettlements visits, newest first, up to limit decisions and reopenings before a position, until
 // visit returns false. It looks at the subjects that begin with one of some prefixes, none of which
-// may begin with another, and of those at the questions that pass a test. Only keys are read to find them.
+// may begin with another, and of those at the questions that pass a test.
+//
+// No key lists decisions by their age. So it tries in turn, and further each time, to read all keys of those
+// subjects and to go back through the log. That costs about as much as the shorter of the two ways.
 func (v *View) WalkSettlements(prefixes []string, wanted func(assertion.Question) bool, before assertion.Position, limit int,
 	visit func(assertion.Recorded[*assertion.Settlement]) (bool, error)) error {
+	w := &settlementWalk{view: v, prefixes: prefixes, wanted: wanted, before: newSeq(before), left: limit, visit: visit}
+	for steps := 64; ; steps *= 4 {
+		if done, err := w.byKeys(steps); done || err != nil {
+			return err
+		}
+		if done, err := w.byLog(steps); done || err != nil {
+			return err
+		}
+	}
+}
+
+// settlementWalk is the state of WalkSettlements. It has dealt with everything from before on.
+type settlementWalk struct {
+	view     *View
+	prefixes []string
+	wanted   func(assertion.Question) bool
+	before   seq
+	left     int
+	visit    func(assertion.Recorded[*assertion.Settlement]) (bool, error)
+}
+
+// byKeys finishes the walk if the subjects have no more keys than steps, and otherwise visits nothing.
+func (w *settlementWalk) byKeys(steps int) (done bool, _ error) {
 	var found []seq
 	keepNewest := func() {
 		slices.SortFunc(found, func(a, b seq) int { return bytes.Compare(b[:], a[:]) })
-		found = found[:min(len(found), limit)]
+		found = found[:min(len(found), w.left)]
 	}
-	for _, prefix := range prefixes {
-		err := v.db.groups(v.snapshot, lookup(aboutSettlement, []byte(prefix)), seqLen, func(k, _ []byte) (bool, error) {
+	for _, prefix := range w.prefixes {
+		err := w.view.db.groups(w.view.snapshot, lookup(aboutSettlement, []byte(prefix)), seqLen, func(k, _ []byte) (bool, error) {
+			steps--
+			if steps < 0 {
+				return false, errStop
+			}
 			s := seq(k[len(k)-seqLen:])
-			subject, predicate, _ := bytes.Cut(k[2:len(k)-seqLen-1], zero)
-			if s.position().Compare(before) >= 0 || !wanted(assertion.Question{Subject: string(subject), Predicate: string(predicate)}) {
+			subject, predicate := namesInKey(k)
+			if bytes.Compare(s[:], w.before[:]) >= 0 || !w.wanted(assertion.Question{Subject: string(subject), Predicate: string(predicate)}) {
 				return false, nil
 			}
-			if found = append(found, s); len(found) == 2*limit {
+			found = append(found, s)
+			if len(found) == 2*w.left {
 				keepNewest()
 			}
 			return false, nil
 		})
-		if err != nil {
-			return err
+		if err != nil || steps < 0 {
+			return false, err
 		}
 	}
 	keepNewest()
 	for _, s := range found {
-		e, known, err := entryOf[*assertion.Settlement](v, s)
-		more := true
-		if known {
-			more, err = visit(e)
-		}
-		if err != nil || !more {
-			return err
+		if more, err := w.offer(s); err != nil || !more {
+			return true, err
 		}
 	}
-	return nil
+	return true, nil
+}
+
+// byLog goes back through up to so many entries of the log, and reports whether that has finished the walk.
+func (w *settlementWalk) byLog(steps int) (done bool, err error) {
+	db := w.view.db
+	it, err := w.view.snapshot.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceEntry}, UpperBound: key(spaceEntry, w.before[:])})
+	if err != nil {
+		return false, db.explain(err)
+	}
+	defer func() { err = errors.Join(err, db.explain(errors.Join(it.Error(), it.Close()))) }()
+	for ok := it.Last(); ok; ok = it.Prev() {
+		steps--
+		if steps < 0 {
+			return false, nil
+		}
+		w.before = seq(it.Key()[1:])
+		if kindOf(it.Value()) != assertion.KindSettlement {
+			continue
+		}
+		e, err := decodeEntry(w.before, it.Value())
+		if err != nil {
+			return false, db.explain(err)
+		}
+		if !w.selects(e.Entry) {
+			continue
+		}
+		if more, err := w.offer(w.before); err != nil || !more {
+			return true, err
+		}
+	}
+	return true, nil
+}
+
+func (w *settlementWalk) selects(e assertion.Entry) bool {
+	s, ok := e.(*assertion.Settlement)
+	return ok && slices.ContainsFunc(w.prefixes, func(prefix string) bool { return strings.HasPrefix(s.Subject+"\x00", prefix) }) &&
+		w.wanted(assertion.Question{Subject: s.Subject, Predicate: s.Predicate})
+}
+
+// offer visits a decision if the view knows it, and reports whether the walk goes on.
+func (w *settlementWalk) offer(s seq) (more bool, _ error) {
+	if w.left == 0 {
+		return false, nil
+	}
+	w.left--
+	e, known, err := entryOf[*assertion.Settlement](w.view, s)
+	if !known {
+		return true, err
+	}
+	return w.visit(e)
 }

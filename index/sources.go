@@ -154,7 +154,11 @@ func (v *View) HasRetractedSources() (bool, error) { return v.has(lookup(aboutRe
 // beginning after one.
 func (v *View) Sources(after *assertion.Hash, limit int) (hashes []assertion.Hash, err error) {
 	prefix := lookup(aboutSource)
-	err = v.db.groups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
+	start := prefix
+	if after != nil {
+		start = lookup(aboutSource, after[:])
+	}
+	err = v.db.groupsFrom(v.snapshot, prefix, start, seqLen, func(k, _ []byte) (bool, error) {
 		h := assertion.Hash(k[len(prefix) : len(k)-seqLen])
 		if after != nil && bytes.Compare(h[:], after[:]) <= 0 {
 			return true, nil

@@ -1,6 +1,7 @@
 package query
 
 import (
+	"cmp"
 	"encoding/base64"
 	"encoding/json"
 	"fmt"
@@ -17,6 +18,9 @@ import (
 type AliasesRequest struct {
 	Limit int
 	After *assertion.Alias // nil for the first page
+	// NewestRow, unless it is nil, is the prefix of a job that matches. It asks for just one alias, which has the
+	// key with the highest round among the rows of that job.
+	NewestRow *string
 }
 
 // ParseAliasCursor reads the cursor of a page of aliases.
@@ -30,7 +34,7 @@ func ParseAliasCursor(text string) (after *assertion.Alias, _ error) {
 
 // Aliases lists the aliases that are in effect.
 func (r Reader) Aliases(req AliasesRequest) (*v1.AliasesResponse, error) {
-	stored, err := r.View.AliasPage(req.After, req.Limit+1)
+	stored, err := r.listedAliases(req)
 	if err != nil {
 		return nil, err
 	}
@@ -46,6 +50,37 @@ func (r Reader) Aliases(req AliasesRequest) (*v1.AliasesResponse, error) {
 		out.NextCursor = base64.RawURLEncoding.EncodeToString(raw)
 	}
 	return out, nil
+}
+
+// listedAliases returns those that a request asks for, and one more if there is a next page.
+func (r Reader) listedAliases(req AliasesRequest) ([]assertion.Recorded[*assertion.Alias], error) {
+	if req.NewestRow == nil {
+		return r.View.AliasPage(req.After, req.Limit+1)
+	}
+	newest, err := r.View.NewestRowAlias(*req.NewestRow, r.Scope)
+	if newest == nil {
+		return nil, err
+	}
+	return []assertion.Recorded[*assertion.Alias]{*newest}, err
+}
+
+// JoinedOutside returns, sorted, the names with the subject prefix of a that an alias joins to a name without it.
+func (r Reader) JoinedOutside(a Ask) ([]string, error) {
+	prefix := a.Filter.Subject
+	if !a.Aliases || prefix == r.Scope { // no alias leads out of the scope
+		return nil, nil
+	}
+	ever, err := r.View.AliasedOutside(prefix)
+	if err != nil {
+		return nil, err
+	}
+	return paging.Keep(ever, len(ever), func(name string) (bool, error) {
+		_, joins, err := r.View.Aliases(name)
+		return slices.ContainsFunc(joins, func(join assertion.Recorded[*assertion.Alias]) bool {
+			alias := join.Entry
+			return alias.Name == name && !strings.HasPrefix(alias.Canonical, prefix) || alias.Canonical == name && !strings.HasPrefix(alias.Name, prefix)
+		}), cmp.Or(err, r.Ctx.Err())
+	})
 }
 
 // StillJoined returns a shortest chain of aliases between the names of a removed one, and a warning

@@ -57,15 +57,13 @@ func (r Reader) settled(stored settlement, subjects []string, at uint64) (*v1.Se
 
 // EachDecision visits the questions of subjects with a prefix that were settled at a time.
 func (r Reader) EachDecision(prefix string, at uint64, visit func(assertion.Question) error) error {
-	for after := (assertion.Question{Subject: prefix}); ; {
-		decisions, err := r.View.Settlements(after, at, v1.DefaultLimit)
+	for after := (assertion.Question{}); ; {
+		decisions, err := r.View.Settlements(prefix, after, at, v1.DefaultLimit)
 		if err = cmp.Or(err, r.Ctx.Err()); err != nil || len(decisions) == 0 {
 			return err
 		}
 		for _, d := range decisions {
-			if after = (assertion.Question{Subject: d.Entry.Subject, Predicate: d.Entry.Predicate}); !strings.HasPrefix(after.Subject, prefix) {
-				return nil
-			}
+			after = assertion.Question{Subject: d.Entry.Subject, Predicate: d.Entry.Predicate}
 			if assertion.IsMatching(after.Predicate) {
 				continue
 			}
@@ -98,13 +96,10 @@ func ParseDecisionCursor(text string) (assertion.Question, error) {
 // Decisions lists the settled questions, in the order of their names.
 func (r Reader) Decisions(req DecisionsRequest) (*v1.DecisionsResponse, error) {
 	after := req.After
-	if after.Subject < r.Scope {
-		after = assertion.Question{Subject: r.Scope}
-	}
 	out := &v1.DecisionsResponse{Decisions: []v1.SettledQuestion{}, Index: r.Index()}
 	for budget := paging.NewBudget(req.Limit); ; {
-		stored, err := r.View.Settlements(after, Forever, 1)
-		if err != nil || len(stored) == 0 || !r.Sees(stored[0].Entry.Subject) {
+		stored, err := r.View.Settlements(r.Scope, after, Forever, 1)
+		if err != nil || len(stored) == 0 {
 			return out, err
 		}
 		if len(out.Decisions) == req.Limit || req.Paged && budget.Full() {

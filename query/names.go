@@ -217,7 +217,7 @@ func Union(all, more []string) []string {
 
 // SubjectsInUse is View.Subjects without the reserved subjects.
 func (r Reader) SubjectsInUse(begin, cursor string, limit int) (subjects []string, next string, _ error) {
-	for batch := limit; ; batch = max(limit, v1.MaxLimit) {
+	for batch := limit; ; batch = max(limit, min(2*batch, v1.MaxLimit)) {
 		read, next, err := r.View.Subjects(begin, cursor, batch)
 		if err = cmp.Or(err, r.Step()); err != nil {
 			return nil, "", err

@@ -1,7 +1,6 @@
 package query
 
 import (
-	"math"
 	"slices"
 	"strings"
 
@@ -47,9 +46,9 @@ func (v scopedView) AliasPage(after *assertion.Alias, limit int) ([]assertion.Re
 		after = &assertion.Alias{Name: v.prefix}
 	}
 	var own []assertion.Recorded[*assertion.Alias]
-	for {
-		page, err := v.View.AliasPage(after, v1.MaxLimit)
-		more := len(page) == v1.MaxLimit && strings.HasPrefix(page[len(page)-1].Entry.Name, v.prefix)
+	for size := min(limit, v1.DefaultLimit); ; size = min(2*size, v1.MaxLimit) {
+		page, err := v.View.AliasPage(after, size)
+		more := len(page) == size && strings.HasPrefix(page[len(page)-1].Entry.Name, v.prefix)
 		if more {
 			after = page[len(page)-1].Entry
 		}
@@ -65,17 +64,33 @@ func (v scopedView) Source(h assertion.Hash) (assertion.SourceRecord, error) {
 }
 
 func (v scopedView) Sources(after *assertion.Hash, limit int) ([]assertion.Hash, error) {
-	all, err := v.View.Sources(after, math.MaxInt)
-	if err != nil {
-		return nil, err
-	}
-	return paging.Keep(all, limit, func(h assertion.Hash) (bool, error) {
+	return keptHashes(v.View.Sources, after, limit, func(h assertion.Hash) (bool, error) {
 		if has, err := v.inside.HasSource(h); !has || err != nil {
 			return false, err
 		}
 		record, err := v.inside.Source(h)
 		return record.Source != nil, err
 	})
+}
+
+// keptHashes returns up to limit hashes of a list, after one, that pass a test. It reads more each time.
+func keptHashes(list func(*assertion.Hash, int) ([]assertion.Hash, error), after *assertion.Hash, limit int, test func(assertion.Hash) (bool, error)) (kept []assertion.Hash, _ error) {
+	for size := min(limit, v1.MaxLimit); len(kept) < limit; size = min(2*size, v1.MaxLimit) {
+		page, err := list(after, size)
+		if err != nil {
+			return nil, err
+		}
+		last := len(page) < size
+		if !last {
+			after = new(page[size-1])
+		}
+		passed, err := paging.Keep(page, limit-len(kept), test)
+		kept = append(kept, passed...)
+		if last || err != nil {
+			return kept, err
+		}
+	}
+	return kept, nil
 }
 
 // Editions leaves out those of other teams, and the names of files, which are not signed and may be those of

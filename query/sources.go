@@ -3,7 +3,6 @@ package query
 import (
 	"bytes"
 	"cmp"
-	"math"
 	"slices"
 	"strings"
 
@@ -42,11 +41,7 @@ func (r Reader) Sources(req SourcesRequest) (*v1.SourcesResponse, error) {
 
 // TextNames are those that the scope cites.
 func (v scopedView) TextNames(after *assertion.Hash, limit int) ([]assertion.Hash, error) {
-	all, err := v.View.TextNames(after, math.MaxInt)
-	if err != nil {
-		return nil, err
-	}
-	return paging.Keep(all, limit, v.inside.Cites)
+	return keptHashes(v.View.TextNames, after, limit, v.inside.Cites)
 }
 
 // Source returns a source with its content. One that claims rest on is found even if nobody has

@@ -104,6 +104,8 @@ type SumView interface {
 type NameView interface {
 	// Subjects returns up to limit subjects that begin with a prefix, and the cursor of the next page.
 	Subjects(begin, cursor string, limit int) (subjects []string, next string, err error)
+	// SubjectsAfter is Subjects for a caller that goes on after a name, which is "" or has the prefix.
+	SubjectsAfter(begin, after string, limit int) ([]string, error)
 	// Narrower returns up to limit subjects below one, as "a:b" is below "a", that have visible
 	// claims on a predicate, and whether there are more. With past, hidden claims count too.
 	Narrower(subject, predicate string, past bool, limit int) (subjects []string, more bool, err error)
@@ -131,6 +133,15 @@ type NameView interface {
 	// AliasNames returns up to limit names that an alias has ever joined and that have a prefix, in order,
 	// after one. It ignores scopes.
 	AliasNames(begin, after string, limit int) ([]string, error)
+	// AliasedOutside returns, sorted, the names with a prefix that an alias has ever joined to one without it.
+	// It ignores scopes.
+	AliasedOutside(prefix string) ([]string, error)
+	// RecordSources returns, sorted, the sources that have a record in a row by an alias that holds, has a name
+	// with a prefix and passes a test. It ignores scopes.
+	RecordSources(prefix string, test func(*assertion.Alias) (bool, error)) ([]string, error)
+	// NewestRowAlias returns an alias that has the key with the highest round among the rows of a job, or nil.
+	// Both of its names begin with within.
+	NewestRowAlias(jobPrefix, within string) (*assertion.Recorded[*assertion.Alias], error)
 	// AliasesBefore returns the aliases of a canonical name that held before a position.
 	AliasesBefore(canonical string, before assertion.Position) ([]assertion.Recorded[*assertion.Alias], error)
 }
@@ -161,9 +172,13 @@ type QuestionView interface {
 		visit func(assertion.Recorded[*assertion.Settlement]) (bool, error)) error
 	// HasSettlements reports whether a question of a subject was ever settled.
 	HasSettlements(subject string) (bool, error)
-	// Settlements returns up to limit decisions that were in force at a time, in the order of their
-	// questions, after one.
-	Settlements(after assertion.Question, at uint64, limit int) ([]assertion.Recorded[*assertion.Settlement], error)
+	// DecidedSubjects returns up to limit subjects that have a prefix and have ever had a decision, in order, after one.
+	DecidedSubjects(begin, after string, limit int) ([]string, error)
+	// DecidedPredicates returns, sorted, the predicates that have ever had a decision. It ignores scopes.
+	DecidedPredicates() ([]string, error)
+	// Settlements returns up to limit decisions that were in force at a time, in the order of their questions,
+	// after one. Their subjects begin with begin, which names a single subject if it ends in a zero byte.
+	Settlements(begin string, after assertion.Question, at uint64, limit int) ([]assertion.Recorded[*assertion.Settlement], error)
 }
 
 // ProvenanceView reads where a claim comes from and what has happened to it.

@@ -198,8 +198,8 @@ func (d *DiffRequest) settledPredicates(r query.Reader, subject string) (predica
 	}
 	ever, err := r.View.HasSettlements(subject)
 	for q := (assertion.Question{Subject: subject}); ever && len(predicates) < query.MaxNames; predicates = append(predicates, q.Predicate) {
-		next, err := r.View.Settlements(q, at, 1)
-		if len(next) == 0 || next[0].Entry.Subject != subject || err != nil {
+		next, err := r.View.Settlements(subject+"\x00", q, at, 1)
+		if len(next) == 0 || err != nil {
 			return predicates, err
 		}
 		q.Predicate = next[0].Entry.Predicate

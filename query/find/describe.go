@@ -105,11 +105,11 @@ func SettledPredicates(r query.Reader, a query.Ask) (predicates []string, err er
 			return nil, err
 		}
 		for after := (assertion.Question{Subject: subject}); ever && len(predicates) < query.MaxNames; {
-			next, err := r.View.Settlements(after, query.Until(a.Filter.AsOf), 1)
+			next, err := r.View.Settlements(subject+"\x00", after, query.Until(a.Filter.AsOf), 1)
 			if err != nil {
 				return nil, err
 			}
-			if len(next) == 0 || next[0].Entry.Subject != subject {
+			if len(next) == 0 {
 				break
 			}
 			after.Predicate = next[0].Entry.Predicate

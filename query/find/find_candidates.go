@@ -6,7 +6,6 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"strings"
 
 	"github.com/zeebo/blake3"
 
@@ -51,13 +50,10 @@ func walkClaimed(r query.Reader, f assertion.Filter, c *Condition, scan int, vis
 		complete = complete && all
 	}
 	// A decision may have a value that no claim has.
-	for after := (assertion.Question{Subject: f.Subject}); scan > 0; scan -= query.ShortScan {
-		decisions, err := r.View.Settlements(after, query.Until(f.AsOf), query.ShortScan)
+	for after := (assertion.Question{}); scan > 0; scan -= query.ShortScan {
+		decisions, err := r.View.Settlements(f.Subject, after, query.Until(f.AsOf), query.ShortScan)
 		for _, decision := range decisions {
 			d := decision.Entry
-			if !strings.HasPrefix(d.Subject, f.Subject) {
-				return complete, err
-			}
 			if after = (assertion.Question{Subject: d.Subject, Predicate: d.Predicate}); !offer(d.Subject, d.Predicate, *d.Value) {
 				return false, r.Ctx.Err()
 			}
@@ -184,20 +180,10 @@ func fewCandidates(r query.Reader, a query.Ask, conditions []*Condition, mainNam
 // aliasedOutside returns the subjects with the prefix of a that have an alias without it. A
 // lookup by prefix misses some of their claims, so they are always candidates.
 func aliasedOutside(r query.Reader, a query.Ask) (map[assertion.Question]bool, error) {
-	prefix := a.Filter.Subject
-	if !a.Aliases || prefix == r.Scope {
-		return nil, nil
-	}
-	aliases, err := r.View.AliasPage(nil, math.MaxInt)
-	subjects := map[assertion.Question]bool{}
-	for _, alias := range aliases {
-		inside, outside := alias.Entry.Name, alias.Entry.Canonical
-		if strings.HasPrefix(outside, prefix) {
-			inside, outside = outside, inside
-		}
-		if strings.HasPrefix(inside, prefix) && !strings.HasPrefix(outside, prefix) {
-			subjects[assertion.Question{Subject: inside}] = true
-		}
+	names, err := r.JoinedOutside(a)
+	subjects := make(map[assertion.Question]bool, len(names))
+	for _, name := range names {
+		subjects[assertion.Question{Subject: name}] = true
 	}
 	return subjects, err
 }

@@ -10,6 +10,8 @@
 //     without reading that (dispute_resolve.go). A private node builds the list on demand (needs.go).
 //   - The last counts by verdict and reports on sources, for reads that cannot wait (kept.go). They
 //     are counted again in the background until Tracker.StopCounting.
+//   - The listing of a table's entities, which reads only as far as a page needs (table_listing.go), and
+//     where recent listings start, for as long as the log leaves that true (table_starts.go).
 //   - The schema of the table, and the one rule that turns an answer into a typed cell (table_types.go).
 //   - Passes over many entities, which read ahead for each batch, resolve batches side by side, and keep
 //     their order (pass.go).

@@ -17,6 +17,8 @@ const (
 	// A batch of a pass has up to batchEntities, and fewer if they would have more than batchCells.
 	batchEntities = 256
 	batchCells    = 4096
+	// firstBatch is the size that batches start from, so that a short page is a short pass.
+	firstBatch = 16
 )
 
 // entityWalk visits the main names of some entities in order, each once.
@@ -83,7 +85,11 @@ func inOrder[T any](r query.Reader, entities entityWalk, width int, work func(qu
 
 // inOrderAhead is inOrder that reads ahead for each batch.
 func inOrderAhead[T any](r query.Reader, entities entityWalk, width int, ahead reading, work func(query.Reader, string) (T, error), use func(string, T) error) error {
-	size := min(1+batchCells/max(width, 1), batchEntities)
+	full := min(1+batchCells/max(width, 1), batchEntities)
+	size := min(firstBatch, full)
+	if r.Background {
+		size = full
+	}
 	var names []string
 	var running []*batch[T]
 	defer func() {
@@ -112,7 +118,8 @@ func inOrderAhead[T any](r query.Reader, entities entityWalk, width int, ahead r
 		if names = append(names, name); len(names) < size {
 			return nil
 		}
-		if r.Background {
+		if r.Background || size < full { // a pass that is still short may be about to end
+			size = min(2*size, full)
 			return advance(0)
 		}
 		return advance(min(r.Turns.Processors(), passWorkers))

@@ -47,6 +47,7 @@ type TableRequest struct {
 type Table struct {
 	r          query.Reader
 	disputes   *disputeList
+	starts     *listingStarts
 	req        TableRequest
 	conditions []*find.Condition
 	columns    map[string]*tableColumn
@@ -76,7 +77,7 @@ func (t *Tracker) Table(r query.Reader, req TableRequest) (*Table, error) {
 	if err != nil {
 		return nil, err
 	}
-	table := &Table{r: r, disputes: &t.disputes, req: req, columns: map[string]*tableColumn{}, filled: map[string]bool{}, unanswered: map[string]bool{}}
+	table := &Table{r: r, disputes: &t.disputes, starts: &t.starts, req: req, columns: map[string]*tableColumn{}, filled: map[string]bool{}, unanswered: map[string]bool{}}
 	table.plain = !retracted && r.Known == nil && !query.Narrowed(req.Filter) && req.Lens.Name() == query.DefaultLens
 	for _, text := range req.Where {
 		c, err := find.ParseCondition(r, text)
@@ -100,15 +101,13 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 	reader.Ctx = ctx
 	t.r = reader
 	entities, err := t.entities()
-	if err == nil {
-		entities, err = t.containing(entities)
-	}
 	if err == nil && t.req.IDs {
 		send, err = t.withIDs(send)
 	}
 	if err != nil {
 		return err
 	}
+	entities = t.containing(entities)
 	header, sample, err := t.header(entities)
 	if err != nil {
 		return err
@@ -361,6 +360,15 @@ func (t *Table) row(r query.Reader, name string) (row tableRow, err error) {
 	return row, nil
 }
 
+// namedPredicates returns those that the request names, each once. One of them may be empty.
+func (t *Table) namedPredicates() []string {
+	named := query.Union(nil, t.req.Show)
+	for _, c := range t.conditions {
+		named = query.Union(named, []string{c.Predicate})
+	}
+	return query.Union(named, []string{t.req.Sort, t.req.VerdictOn})
+}
+
 func (t *Table) addNotes() error {
 	t.noteMisfits()
 	if t.unlearnt {
@@ -378,11 +386,7 @@ func (t *Table) addNotes() error {
 	if t.truncated > 0 {
 		t.end.Notes = append(t.end.Notes, fmt.Sprintf("cells that rest on only the newest %d of their claims: %d", v1.MaxScannedClaims, t.truncated))
 	}
-	named := query.Union(nil, t.req.Show)
-	for _, c := range t.conditions {
-		named = query.Union(named, []string{c.Predicate})
-	}
-	for _, predicate := range query.Union(named, []string{t.req.Sort, t.req.VerdictOn}) {
+	for _, predicate := range t.namedPredicates() {
 		if predicate == "" || t.filled[predicate] {
 			continue
 		}

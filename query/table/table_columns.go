@@ -1,19 +1,25 @@
 package table
 
 import (
+	"cmp"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
+	"strings"
 	"sync"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
 )
+
+// probedClaims is how many claims with a predicate are looked at to see whether it is a column.
+const probedClaims = 32
 
 // errAllColumns ends the search for columns early.
 var errAllColumns = errors.New("every predicate is a column")
@@ -23,7 +29,7 @@ var errAllColumns = errors.New("every predicate is a column")
 func (t *Table) header(entities entityWalk) (_ *v1.TableHeader, sample entityWalk, err error) {
 	names := t.req.Show
 	if len(names) == 0 {
-		names, err = t.answeredPredicates(entities)
+		names, err = t.answeredPredicates(entities, t.hasWholePrefix())
 	}
 	if err == nil && t.req.Typed {
 		names, sample, err = t.schema(names, entities)
@@ -43,12 +49,19 @@ func (t *Table) header(entities entityWalk) (_ *v1.TableHeader, sample entityWal
 	return header, sample, nil
 }
 
-// AnsweredPredicates returns, sorted, the predicates that have an answer for any entity. It resolves
-// a predicate only until it has found one. In a long table, it stops when no predicate is left.
-func (t *Table) answeredPredicates(entities entityWalk) ([]string, error) {
+// hasWholePrefix reports whether the table is about every entity that has a name with the prefix of its filter.
+func (t *Table) hasWholePrefix() bool {
+	return !t.req.Exact && len(t.req.Entities) == 0 && t.req.Contains == ""
+}
+
+// answeredPredicates returns, sorted, the predicates that have an answer for any entity. It resolves
+// a predicate only until it has found one. In a long table, it stops when no predicate is left. If the
+// entities are all those of the prefix, it also looks for the remaining predicates among their claims.
+func (t *Table) answeredPredicates(entities entityWalk, wholePrefix bool) ([]string, error) {
 	var taken sync.Map // what the batches have found so far
 	answered, seen := map[string]bool{}, 0
-	var possible []string
+	var open []string // may have an answer, but none is found yet
+	listed := false
 	err := inOrder(t.r, entities, 1, func(r query.Reader, name string) (found []string, err error) {
 		predicates, err := t.predicatesOf(r, name)
 		for _, predicate := range predicates {
@@ -67,10 +80,16 @@ func (t *Table) answeredPredicates(entities entityWalk) ([]string, error) {
 		for _, predicate := range found {
 			answered[predicate] = true
 		}
-		if seen++; seen == batchEntities {
-			possible, err = t.possiblePredicates()
+		seen++
+		if !listed && (seen == firstBatch || seen == batchEntities) {
+			// Listing the predicates should not cost much more than the entities so far.
+			open, listed, err = t.possiblePredicates(min(4*seen, v1.MaxLimit))
+			if err == nil && wholePrefix {
+				open, err = t.probe(open, answered)
+			}
 		}
-		if possible != nil && !slices.ContainsFunc(possible, func(p string) bool { return !answered[p] }) {
+		open = slices.DeleteFunc(open, func(p string) bool { return answered[p] })
+		if listed && len(open) == 0 && err == nil {
 			return errAllColumns
 		}
 		return err
@@ -82,22 +101,84 @@ func (t *Table) answeredPredicates(entities entityWalk) ([]string, error) {
 }
 
 // possiblePredicates returns the main names of all predicates that any claim, description or
-// decision has, or nil if they are many.
-func (t *Table) possiblePredicates() ([]string, error) {
-	names, err := t.r.PredicatesInUse("", v1.MaxLimit)
-	if err != nil || len(names) == v1.MaxLimit {
-		return nil, err
+// decision has. It reports false if there are as many as limit.
+func (t *Table) possiblePredicates(limit int) (_ []string, listed bool, _ error) {
+	names, err := t.r.PredicatesInUse("", limit)
+	if err != nil || len(names) == limit {
+		return nil, false, err
 	}
-	err = t.r.EachDecision("", query.Until(t.req.Filter.AsOf), func(q assertion.Question) error {
-		if !slices.Contains(names, q.Predicate) {
-			names = append(names, q.Predicate)
-		}
-		return nil
-	})
+	decided, err := t.r.View.DecidedPredicates()
+	if err != nil {
+		return nil, false, err
+	}
+	names, err = t.r.MainPredicates(query.Union(names, slices.DeleteFunc(decided, assertion.IsMatching)))
+	return names, true, err
+}
+
+// probe returns those of some predicates that stay open.
+func (t *Table) probe(predicates []string, answered map[string]bool) (_ []string, err error) {
+	r := forked(t.r)
+	defer func() { err = cmp.Or(err, r.View.Close()) }()
+	decided, err := r.View.DecidedPredicates()
 	if err != nil {
 		return nil, err
 	}
-	return t.r.MainPredicates(names)
+	return paging.Keep(predicates, len(predicates), func(p string) (bool, error) { return t.staysOpen(r, p, decided, answered) })
+}
+
+// staysOpen looks at the newest claims with a predicate, and adds it to the answered ones if they lead to an answer
+// under the table's prefix. It reports false if that is so, or if the table cannot have an answer on it.
+func (t *Table) staysOpen(r query.Reader, predicate string, decided []string, answered map[string]bool) (bool, error) {
+	if answered[predicate] {
+		return false, nil
+	}
+	names, _, err := r.PredicateNames(predicate)
+	if err != nil {
+		return false, err
+	}
+	open := slices.ContainsFunc(names, func(name string) bool { return slices.Contains(decided, name) })
+	for _, name := range names {
+		anyState := assertion.Filter{Predicate: name, Lifecycles: assertion.Lifecycles(), Superseded: true, Retracted: true, Quarantined: true, Transitions: true, Void: true}
+		claims, _, more, err := r.View.Claims(anyState, probedClaims, probedClaims)
+		if err != nil {
+			return false, err
+		}
+		open = open || more
+		for _, c := range claims {
+			found, inTable, err := t.answeredBy(r, c, predicate)
+			if found || err != nil {
+				answered[predicate] = found
+				return false, err
+			}
+			open = open || inTable
+		}
+	}
+	return open, nil
+}
+
+// answeredBy reports whether the entity of a claim may be one of the table's, and whether it is one that has
+// an answer on a predicate.
+func (t *Table) answeredBy(r query.Reader, c *assertion.Claim, predicate string) (answered, inTable bool, _ error) {
+	names := []string{c.Subject}
+	if !r.Sees(c.Subject) {
+		return false, false, nil
+	}
+	if t.req.Aliases {
+		var err error
+		if names, err = query.SubjectField.Joined(r, c.Subject); err != nil {
+			return false, false, err
+		}
+	}
+	inTable = slices.ContainsFunc(names, func(name string) bool { return strings.HasPrefix(name, t.req.Filter.Subject) })
+	if !inTable || c.Review.Hides() || c.Void { // such a claim does not make its subject an entity
+		return false, inTable, nil
+	}
+	predicates, err := t.predicatesOf(r, names[0])
+	if err != nil || !slices.Contains(predicates, predicate) {
+		return false, true, err
+	}
+	answered, err = t.isAnswered(r, names[0], predicate)
+	return answered, true, err
 }
 
 // predicatesOf returns the predicates that may have an answer for an entity.

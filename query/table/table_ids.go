@@ -3,8 +3,6 @@ package table
 import (
 	"cmp"
 	"fmt"
-	"maps"
-	"math"
 	"slices"
 	"strings"
 
@@ -16,57 +14,69 @@ import (
 // withIDs returns a function that sends lines with a column SOURCE.id for each source that has records
 // in matched rows. Several ids of one source are joined, so that the column is always a text.
 func (t *Table) withIDs(send func(v1.TableLine) error) (func(v1.TableLine) error, error) {
-	all, err := t.r.View.AliasPage(nil, math.MaxInt)
-	if err != nil {
-		return nil, err
+	prefix := t.req.Filter.Subject
+	if t.req.Exact || len(t.req.Entities) > 0 {
+		prefix = t.r.Scope
 	}
-	asked := t.req.Filter.Subject
-	all = slices.DeleteFunc(all, func(a assertion.Recorded[*assertion.Alias]) bool {
-		return !t.req.Exact && len(t.req.Entities) == 0 && !strings.HasPrefix(a.Entry.Name, asked) && !strings.HasPrefix(a.Entry.Canonical, asked)
-	})
-	sources, err := t.idsIn(all, 1)
-	return func(line v1.TableLine) error {
-		if line.Header != nil {
-			var columns []v1.TableColumn
-			for _, source := range slices.Sorted(maps.Keys(sources)) {
-				if columns = append(columns, v1.TableColumn{Predicate: source + ".id", Type: assertion.TypeText}); t.columns[source+".id"] != nil {
-					return fault.Invalid("ids", fmt.Sprintf("the table has a column %.80q already", source+".id"), "name the other predicates with show")
-				}
-			}
-			line.Header.Columns = slices.Insert(line.Header.Columns, 0, columns...)
-			if line.Header.Schema != nil {
-				line.Header.Schema = slices.Insert(line.Header.Schema, 0, columns...)
-			}
+	sources, err := t.r.View.RecordSources(prefix, func(a *assertion.Alias) (bool, error) {
+		if !t.r.Inside.HasAlias(a) {
+			return false, nil
 		}
-		if line.Row != nil {
-			_, joins, err := t.r.Entity(t.req.About(line.Row.Subject, ""))
-			ids, unread := t.idsIn(joins, math.MaxInt)
-			if err = cmp.Or(err, unread); err != nil {
-				return err
-			}
-			for source, own := range ids {
-				slices.Sort(own)
-				line.Row.Cells[source+".id"] = v1.TableCell{Value: strings.Join(own, "; "), Verdict: v1.VerdictSingleSource}
-			}
+		return t.isCurrent(a.Name)
+	})
+	return func(line v1.TableLine) (err error) {
+		switch {
+		case line.Header != nil:
+			err = t.addIDColumns(line.Header, sources)
+		case line.Row != nil:
+			err = t.addIDs(line.Row)
+		}
+		if err != nil {
+			return err
 		}
 		return send(line)
 	}, err
 }
 
-// idsIn returns, for each source, up to most ids of the records that some aliases put into rows. A record
-// that is gone keeps its alias, but has no claim that counts.
-func (t *Table) idsIn(aliases []assertion.Recorded[*assertion.Alias], most int) (map[string][]string, error) {
+func (t *Table) addIDColumns(header *v1.TableHeader, sources []string) error {
+	var columns []v1.TableColumn
+	for _, source := range sources {
+		name := source + ".id"
+		if t.columns[name] != nil {
+			return fault.Invalid("ids", fmt.Sprintf("the table has a column %.80q already", name), "name the other predicates with show")
+		}
+		columns = append(columns, v1.TableColumn{Predicate: name, Type: assertion.TypeText})
+	}
+	header.Columns = slices.Insert(header.Columns, 0, columns...)
+	if header.Schema != nil {
+		header.Schema = slices.Insert(header.Schema, 0, columns...)
+	}
+	return nil
+}
+
+// addIDs gives a row a cell for each source of its current records.
+func (t *Table) addIDs(row *v1.TableRow) error {
+	_, joins, err := t.r.Entity(t.req.About(row.Subject, ""))
 	ids := map[string][]string{}
-	for _, a := range aliases {
+	for _, a := range joins {
 		source, id, isRecord := a.Entry.Record()
-		if !isRecord || len(ids[source]) >= most {
+		if !isRecord {
 			continue
 		}
-		if current, err := t.r.Exists(assertion.Filter{Subject: a.Entry.Name}); err != nil {
-			return nil, err
-		} else if current {
+		current, unread := t.isCurrent(a.Entry.Name)
+		err = cmp.Or(err, unread)
+		if current {
 			ids[source] = append(ids[source], id)
 		}
 	}
-	return ids, nil
+	for source, own := range ids {
+		slices.Sort(own)
+		row.Cells[source+".id"] = v1.TableCell{Value: strings.Join(own, "; "), Verdict: v1.VerdictSingleSource}
+	}
+	return err
+}
+
+// isCurrent reports whether a source still has a record. One that is gone keeps its alias, but has no claim that counts.
+func (t *Table) isCurrent(record string) (bool, error) {
+	return t.r.Exists(assertion.Filter{Subject: record})
 }

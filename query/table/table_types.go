@@ -135,7 +135,7 @@ func (t *Table) schema(names []string, entities entityWalk) (_ []string, sample 
 		if n, err := visitFirst(entities, visit); n > 0 && !t.req.Exact || err != nil {
 			return err
 		}
-		all, err := tableEntities(t.r, whole, false)
+		all, err := t.walkOf(whole, false)
 		if err == nil {
 			_, err = visitFirst(all, visit)
 		}
@@ -146,7 +146,7 @@ func (t *Table) schema(names []string, entities entityWalk) (_ []string, sample 
 	}
 	if len(names) == 0 {
 		entities = func(func(string) error) error { return nil }
-		if names, err = t.answeredPredicates(sample); err != nil {
+		if names, err = t.answeredPredicates(sample, false); err != nil {
 			return nil, nil, err
 		}
 	}

@@ -11,6 +11,7 @@ import (
 type Tracker struct {
 	engine   *query.Engine
 	disputes disputeList
+	starts   listingStarts
 	censuses recount.Keeper[dated[answerCensus]]
 	reports  recount.Keeper[dated[v1.SourceReport]]
 }

@@ -7830,6 +7830,8 @@ export interface operations {
                 limit?: number;
                 /** @description `next_cursor` of the page before. */
                 cursor?: string;
+                /** @description The prefix of a job that matches records, which may be empty. Lists only one alias, which has the job's newest row key. */
+                newest_row?: string;
                 /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**

@@ -133,6 +133,34 @@ func (v view) AliasNames(begin, after string, limit int) ([]string, error) {
 	return v.View.AliasNames(begin, after, limit)
 }
 
+func (v view) AliasedOutside(prefix string) ([]string, error) {
+	if v.failed.strike() {
+		return nil, errDisk
+	}
+	return v.View.AliasedOutside(prefix)
+}
+
+func (v view) SubjectsAfter(begin, after string, limit int) ([]string, error) {
+	if v.failed.strike() {
+		return nil, errDisk
+	}
+	return v.View.SubjectsAfter(begin, after, limit)
+}
+
+func (v view) DecidedSubjects(begin, after string, limit int) ([]string, error) {
+	if v.failed.strike() {
+		return nil, errDisk
+	}
+	return v.View.DecidedSubjects(begin, after, limit)
+}
+
+func (v view) DecidedPredicates() ([]string, error) {
+	if v.failed.strike() {
+		return nil, errDisk
+	}
+	return v.View.DecidedPredicates()
+}
+
 func (v view) HasAliases() (bool, error) {
 	if v.failed.strike() {
 		return false, errDisk
@@ -189,11 +217,11 @@ func (v view) HasSettlements(subject string) (bool, error) {
 	return v.View.HasSettlements(subject)
 }
 
-func (v view) Settlements(after assertion.Question, at uint64, limit int) ([]assertion.Recorded[*assertion.Settlement], error) {
+func (v view) Settlements(begin string, after assertion.Question, at uint64, limit int) ([]assertion.Recorded[*assertion.Settlement], error) {
 	if v.failed.strike() {
 		return nil, errDisk
 	}
-	return v.View.Settlements(after, at, limit)
+	return v.View.Settlements(begin, after, at, limit)
 }
 
 func (v view) LastSettlements(subjects, predicates []string, before assertion.Position) ([]assertion.Recorded[*assertion.Settlement], error) {
