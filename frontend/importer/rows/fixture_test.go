@@ -48,6 +48,8 @@ type site struct {
 	*testing.T
 	// admin loads the job. reviewer has a reviewer's key for the prefix.
 	admin, reviewer *client.Client
+	urls            []string
+	reviewerKey     string
 	prefix, dir     string
 	options         job.Options
 	// meanwhile is called when a load has compared everything and stored nothing.
@@ -65,6 +67,7 @@ func onANode(t *testing.T, tests map[string]func(*site)) {
 			sites++
 			s := &site{T: t, admin: admin, prefix: fmt.Sprintf("site%d/", sites), dir: t.TempDir()}
 			key := must(admin.CreateAPIKey(t.Context(), v1.KeyRequest{Role: assertion.RoleReviewer, SubjectPrefix: s.prefix}))(s)
+			s.urls, s.reviewerKey = cluster.URLs(), key.Secret
 			s.reviewer = must(client.New(cluster.URLs(), client.WithAPIKey(key.Secret)))(s)
 			defer s.reviewer.Close()
 			s.write("job.yaml", twoSources)

@@ -107,9 +107,9 @@ func newLayout(stored []v1.Alias) *layout {
 	return l
 }
 
-// lastRound is the highest round of the keys with a prefix, retired ones included.
-func (l *layout) lastRound(prefix string) (last int) {
-	for _, a := range l.aliases {
+// lastRound is the highest round of the keys with a prefix that some aliases have, retired ones included.
+func lastRound(aliases []v1.Alias, prefix string) (last int) {
+	for _, a := range aliases {
 		for _, name := range []string{a.Name, a.Canonical} {
 			if own, round, ok := assertion.ParseRowKey(name); ok && own == prefix {
 				last = max(last, round)

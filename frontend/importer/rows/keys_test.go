@@ -43,7 +43,7 @@ func (h *history) plan(text string) (*Changes, map[string]string) {
 		}
 	}
 	l := newLayout(h.stored)
-	return l.arrange(rowsOf(members, groups), func(row []member) string { return newKey("", l.lastRound("")+1, row) })
+	return l.arrange(rowsOf(members, groups), func(row []member) string { return newKey("", lastRound(l.aliases, "")+1, row) })
 }
 
 func (h *history) arrange(text string) (*Changes, map[string]string) {

@@ -162,12 +162,18 @@ type storedAnswer struct {
 // answers are by the subjects of their pairs.
 type answers map[string]storedAnswer
 
+// readAnswers reads the answers on all pairs.
 func readAnswers(ctx context.Context, node *client.Client) (answers, error) {
 	all := answers{}
-	for q := (client.Query{Predicate: assertion.PairPredicate, Limit: v1.MaxLimit}); ; {
+	return all, all.read(ctx, node, "")
+}
+
+// read adds the answers on the pairs that a subject selects, or on all if it is empty.
+func (all answers) read(ctx context.Context, node *client.Client, subject string) error {
+	for q := (client.Query{Subject: subject, Predicate: assertion.PairPredicate, Limit: v1.MaxLimit}); ; {
 		page, err := node.DecisionHistory(ctx, client.HistoryQuery{Query: q})
 		if err != nil {
-			return nil, fmt.Errorf("read the answers on pairs: %w", err)
+			return fmt.Errorf("read the answers on pairs: %w", err)
 		}
 		for _, d := range page.Decisions {
 			if _, later := all[d.Subject]; !later {
@@ -176,7 +182,7 @@ func readAnswers(ctx context.Context, node *client.Client) (answers, error) {
 			}
 		}
 		if q.Cursor = page.NextCursor; q.Cursor == "" {
-			return all, nil
+			return nil
 		}
 	}
 }

@@ -165,7 +165,7 @@ func (m *Matching) partedRows() map[string]bool {
 
 // read returns the records of all files with their names and notes, and the round of what is new.
 func (m *Matching) read(ctx context.Context, files []File) (all []*record, round int, _ error) {
-	round = m.layout.lastRound(m.spec.Prefix) + 1
+	round = lastRound(m.layout.aliases, m.spec.Prefix) + 1
 	for _, s := range m.sources {
 		for _, n := range s.stored.notes {
 			round = max(round, n.round+1)

@@ -57,6 +57,7 @@ func (s *site) keyOf(name, height string) string {
 func TestMatching(t *testing.T) {
 	onANode(t, map[string]func(*site){
 		"records are joined, and doubts wait":                 firstLoad,
+		"a review reads only the rows that it concerns":       reviewReadsOnlyItsRows,
 		"keys last through editions and undos":                editions,
 		"answers show at once and outlast editions":           answersLast,
 		"answers that cannot hold are refused":                badAnswers,

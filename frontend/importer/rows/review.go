@@ -67,7 +67,15 @@ func Waiting(ctx context.Context, node *client.Client) ([]Pair, error) {
 	if err != nil || len(proposed.doubts) == 0 {
 		return pairs, err
 	}
-	answers, l, err := readAll(ctx, node)
+	var names []string
+	for _, d := range proposed.doubts {
+		names = append(names, d.first, d.second)
+	}
+	l, err := readLayout(ctx, node, names)
+	if err != nil {
+		return nil, err
+	}
+	answers, err := l.readAnswers(ctx, node)
 	if err != nil {
 		return nil, err
 	}
@@ -75,15 +83,6 @@ func Waiting(ctx context.Context, node *client.Client) ([]Pair, error) {
 		pairs = append(pairs, Pair{l.record(d.first), l.record(d.second), d.Similarity, d.Reason})
 	}
 	return pairs, nil
-}
-
-func readAll(ctx context.Context, node *client.Client) (answers, *layout, error) {
-	all, err := readAnswers(ctx, node)
-	if err != nil {
-		return nil, nil, err
-	}
-	stored, err := importer.ReadAliases(ctx, node)
-	return all, newLayout(stored), err
 }
 
 // Values returns what one record states, by predicate.
@@ -102,29 +101,18 @@ func Values(ctx context.Context, node *client.Client, record string) (map[string
 
 // readRows reads the rows that have some names, and returns their current records, the oldest first.
 func readRows(ctx context.Context, node *client.Client, names []string) (_ *layout, members []member, _ error) {
-	var stored []v1.Alias
-	notes, seen := map[string]note{}, map[string]bool{}
-	for _, name := range names {
-		if seen[name] {
-			continue
-		}
-		entity, err := node.Concept(ctx, name, client.Query{})
-		if errors.Is(err, client.Code(v1.CodeNotFound)) {
-			continue
-		} else if err != nil {
-			return nil, nil, fmt.Errorf("read the row of %s: %w", table.Name(name), err)
-		}
-		for _, other := range entity.Names {
-			seen[other] = true
-		}
-		found, err := readLedger(ctx, node, client.Query{Subject: entity.Canonical, Predicate: assertion.RecordPredicate})
+	l, entities, err := lookUpRows(ctx, node, names)
+	if err != nil {
+		return nil, nil, err
+	}
+	notes := map[string]note{}
+	for _, entity := range entities {
+		found, err := readLedger(ctx, node, client.Query{Subject: entity, Predicate: assertion.RecordPredicate})
 		if err != nil {
 			return nil, nil, err
 		}
 		maps.Copy(notes, found.notes)
-		stored = append(stored, entity.Aliases...)
 	}
-	l := newLayout(stored)
 	for name, n := range notes {
 		if l.keys[name] != "" {
 			members = append(members, member{name, n})
@@ -172,18 +160,27 @@ func Part(ctx context.Context, node *client.Client, record string, by Author) (*
 // Decide stores answers, and changes the rows to fit them. An answer replaces an earlier one on the same
 // two records. Giving the same answers again completes a call that was interrupted.
 func Decide(ctx context.Context, node *client.Client, given []Answer, by Author) (*Changes, error) {
-	stored, err := readAnswers(ctx, node)
+	var names []string
+	for _, a := range given {
+		if a.A == a.B {
+			return nil, fmt.Errorf("%w: %s is named twice; a pair has two records", ErrRefused, table.Quote(a.A))
+		}
+		a, _ = a.inOrder()
+		names = append(names, a.A, a.B)
+	}
+	l, members, err := readRows(ctx, node, names)
+	if err != nil {
+		return nil, err
+	}
+	stored, err := l.readAnswers(ctx, node)
 	if err != nil {
 		return nil, err
 	}
 	all, asked := maps.Clone(stored), map[string]Answer{}
-	var names []string
 	var decisions []assertion.ConditionalSettlement
 	for _, a := range given {
 		a, subject := a.inOrder()
 		switch earlier, twice := asked[subject]; {
-		case a.A == a.B:
-			return nil, fmt.Errorf("%w: %s is named twice; a pair has two records", ErrRefused, table.Quote(a.A))
 		case twice && earlier != a:
 			return nil, fmt.Errorf("%w: %s and %s are called both same and different; keep one answer", ErrRefused, table.Quote(a.A), table.Quote(a.B))
 		case !twice && stored[subject].Answer != a:
@@ -191,13 +188,9 @@ func Decide(ctx context.Context, node *client.Client, given []Answer, by Author)
 			decisions = append(decisions, assertion.ConditionalSettlement{Subject: subject, Predicate: assertion.PairPredicate,
 				Value: new(assertion.Reference(a.B)), Denied: !a.Same, LastDecision: stored[subject].logIndex})
 		}
-		asked[subject], names = a, append(names, a.A, a.B)
+		asked[subject] = a
 	}
-	l, members, err := readRows(ctx, node, names)
-	if err == nil {
-		err = l.checkAnswers(ctx, members, all, given)
-	}
-	if err != nil {
+	if err := l.checkAnswers(ctx, members, all, given); err != nil {
 		return nil, err
 	}
 	overtaken, err := storeAnswers(ctx, node, decisions, by)
@@ -282,11 +275,11 @@ func fit(ctx context.Context, node *client.Client, names []string) (first *Chang
 }
 
 func planFit(ctx context.Context, node *client.Client, names []string) (*Changes, error) {
-	all, err := readAnswers(ctx, node)
+	l, members, err := readRows(ctx, node, names)
 	if err != nil {
 		return nil, err
 	}
-	l, members, err := readRows(ctx, node, names)
+	all, err := l.readAnswers(ctx, node)
 	if err != nil {
 		return nil, err
 	}
@@ -298,17 +291,13 @@ func planFit(ctx context.Context, node *client.Client, names []string) (*Changes
 	if err != nil {
 		return nil, err
 	}
-	var whole *layout // only a new key needs all the others
 	rounds := map[string]int{}
 	changes, _ := l.arrange(rowsOf(members, found.Groups), func(row []member) string {
-		if whole == nil {
-			var stored []v1.Alias
-			stored, err = importer.ReadAliases(ctx, node)
-			whole = newLayout(stored)
-		}
 		prefix, _, _ := assertion.ParseRowKey(l.keys[row[0].name])
-		if rounds[prefix] == 0 {
-			rounds[prefix] = whole.lastRound(prefix) + 1
+		if rounds[prefix] == 0 && err == nil {
+			var last int
+			last, err = readLastRound(ctx, node, prefix)
+			rounds[prefix] = last + 1
 		}
 		return newKey(prefix, rounds[prefix], row)
 	})
