@@ -1,6 +1,11 @@
 package api
 
-import "net/http"
+import (
+	"net/http"
+	"slices"
+
+	"github.com/stemedb/stemedb/guard/auth"
+)
 
 // Route is a registered route, its path in the form of OpenAPI.
 type Route struct{ Method, Path string }
@@ -10,6 +15,29 @@ func (s *Server) Routes() (out []Route) {
 	for _, r := range s.echo.Routes() {
 		if r.Method != http.MethodHead {
 			out = append(out, Route{Method: r.Method, Path: openAPIPath(r.Path)})
+		}
+	}
+	return out
+}
+
+// ReadRoute is a route that stores nothing.
+type ReadRoute struct {
+	Route
+	// Restricted says that an API key with a prefix may call it.
+	Restricted bool
+	params     []paramDoc
+}
+
+// Takes reports whether the route has a parameter.
+func (r ReadRoute) Takes(name string) bool {
+	return slices.ContainsFunc(r.params, func(p paramDoc) bool { return p.name == name })
+}
+
+// ReadRoutes lists the routes that have the method GET or need only the right to read.
+func ReadRoutes() (out []ReadRoute) {
+	for _, r := range routes() {
+		if r.method == http.MethodGet || r.access == auth.Read {
+			out = append(out, ReadRoute{Route{r.method, openAPIPath(r.path)}, r.scope != nil, r.params})
 		}
 	}
 	return out

@@ -8,6 +8,9 @@
 // A cost above its budget fails the test. So does a cost that is more than a quarter below
 // it, so that the budget is lowered and the gain is kept.
 //
+// Some operations have no budget, but must cost the same on a database that is ten times as large.
+// Measure and CheckGrowth are for those.
+//
 // # What it must never do
 //
 // Measure time, or import a package of the product, since their tests import this one.
