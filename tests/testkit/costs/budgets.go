@@ -10,7 +10,7 @@ func budgets() []Budget {
 		{"POST /v1/assert", Bytes, 4654},
 		{"a claim of POST /v1/assert/batch of 100", Allocations, 17.1},
 		{"a claim of POST /v1/assert/batch of 100", Bytes, 3650},
-		{"GET /v1/assertions/{hash}", Allocations, 85},
+		{"GET /v1/assertions/{hash}", Allocations, 57},
 		{"GET /v1/assertions/{hash}", Bytes, 5737},
 		{"GET /v1/skeptic", Allocations, 209},
 		{"GET /v1/skeptic", Bytes, 18253},
@@ -20,7 +20,7 @@ func budgets() []Budget {
 		{"GET /v1/layered", Bytes, 22243},
 		{"a claim of GET /v1/query?limit=100", Allocations, 16.1},
 		{"a claim of GET /v1/query?limit=100", Bytes, 1866},
-		{"GET /v1/health", Allocations, 31},
+		{"GET /v1/health", Allocations, 17},
 		{"GET /v1/health", Bytes, 1495},
 
 		// assertion: one claim with a text of 256 bytes and one signer.
