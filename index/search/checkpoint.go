@@ -2,14 +2,12 @@ package search
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/search/embedding"
 	"github.com/stemedb/stemedb/index/tail"
-	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/continuity"
 )
 
 // formatVersion names the way documents are made, including how lens/measure reads
@@ -30,13 +28,8 @@ type checkpoint struct {
 	// Position is how much of the feed the documents reflect.
 	tail.Position
 
-	// The rest describes the newest state that any document was read from.
-	Cluster     string
-	Seen        cluster.Applied
-	StoreDigest assertion.Hash
-	// Anchor is a recent claim. It tells histories apart whose terms happen to be equal.
-	Anchor   assertion.Hash
-	AnchorAt assertion.Commit
+	// Mark describes the newest state that any document was read from.
+	continuity.Mark
 
 	// opened says that this process has held it against a state.
 	opened bool
@@ -60,7 +53,7 @@ func decodeCheckpoint(raw []byte) (c checkpoint, err error) {
 // observe notes a state that documents are about to be read from. It fails with
 // errUnusable unless that state continues the one seen before.
 func (c *checkpoint) observe(view *index.View) error {
-	continues, err := c.continuedBy(view)
+	continues, err := c.ContinuedBy(view)
 	if err != nil {
 		return err
 	}
@@ -75,36 +68,6 @@ func (c *checkpoint) observe(view *index.View) error {
 		c.Position = tail.At(c.After, horizon)
 	}
 	c.opened = true
-	c.Cluster, c.Seen, c.StoreDigest = view.ClusterID(), view.Applied(), view.Digest()
+	c.Note(view)
 	return nil
-}
-
-func (c *checkpoint) continuedBy(view *index.View) (bool, error) {
-	switch applied := view.Applied(); {
-	case c.Seen.Index == 0:
-		return true, nil
-	case c.Cluster != "" && c.Cluster != view.ClusterID(), applied.Index < c.Seen.Index:
-		return false, nil
-	case applied.Index == c.Seen.Index:
-		return view.Digest() == c.StoreDigest, nil
-	}
-	lowest, highest, err := view.TermsAt(c.Seen.Index)
-	if err != nil || c.Seen.Term < lowest || c.Seen.Term > highest {
-		return false, err
-	}
-	if c.Anchor.IsZero() {
-		return true, nil
-	}
-	claim, err := view.Get(c.Anchor)
-	if errors.Is(err, cluster.ErrNotFound) {
-		return errors.Is(err, cluster.ErrErased), nil
-	}
-	return err == nil && claim.Commit == c.AnchorAt, err
-}
-
-// anchor keeps the claim that was committed last.
-func (c *checkpoint) anchor(claim assertion.Hash, at assertion.Commit) {
-	if at.Compare(c.AnchorAt.Position) > 0 {
-		c.Anchor, c.AnchorAt = claim, at
-	}
 }

@@ -72,7 +72,7 @@ func (f *follower) update(ctx context.Context, questions []assertion.Question, f
 			if batches[i] = u.batch; len(u.questions) > 0 {
 				questions = slices.Concat(u.questions, questions)
 			}
-			at.anchor(u.at.Anchor, u.at.AnchorAt)
+			at.NoteClaim(u.at.Anchor, u.at.AnchorAt)
 			f.lastRead.Store(u.horizon)
 		}
 		if len(questions) == 0 && progress != nil {
@@ -177,7 +177,7 @@ func (u *revision) revise(q assertion.Question) error {
 		return nil
 	}
 	for _, claim := range facts.claims {
-		u.at.anchor(claim.Hash, claim.Commit)
+		u.at.NoteClaim(claim.Hash, claim.Commit)
 	}
 	u.follower.claimsRead.Add(uint64(len(facts.claims)))
 	old, d := u.before.find(id), u.reader.document(facts, u.batch)
