@@ -344,7 +344,7 @@ func (v *View) Subjects(begin, cursor string, limit int) (subjects []string, nex
 		}
 		if known {
 			if len(subjects) == limit {
-				return subjects, base64.RawURLEncoding.EncodeToString([]byte(subjects[limit-1])), nil
+				return subjects, v.SubjectCursor(subjects[limit-1]), nil
 			}
 			subjects = append(subjects, string(subject))
 		}
