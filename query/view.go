@@ -7,6 +7,7 @@ import (
 	"github.com/stemedb/stemedb/index/effects"
 	"github.com/stemedb/stemedb/index/scope"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/continuity"
 	"github.com/stemedb/stemedb/query/prepared"
 )
 
@@ -30,6 +31,8 @@ type View interface {
 	QuarantineView
 	LogView
 	PassView
+	PositionView
+	continuity.View
 	effects.View
 	scope.View
 	prepared.View
@@ -68,6 +71,22 @@ type PassView interface {
 	// ReadAhead says which questions will be asked for next. One without a predicate stands for all of
 	// its subject. The view is to be closed soon.
 	ReadAhead(questions []assertion.Question) error
+}
+
+// PositionView translates between names and positions in the log. It ignores scopes, and the time of the view.
+type PositionView interface {
+	// WalkQuestion visits the position of the first claim that a pair of names ever had, those of its
+	// decisions, and those of its claims. Once visit returns false, it may leave out older claims.
+	WalkQuestion(subject, predicate string, visit func(assertion.Position) bool) (complete bool, err error)
+	// WalkSubject visits that first position for each predicate of a subject, and those of its decisions,
+	// until visit returns false.
+	WalkSubject(subject string, visit func(assertion.Position) bool) error
+	// EntryAt returns the claim or other entry at a position. After its erasure, that is a tombstone or nil.
+	EntryAt(p assertion.Position) (assertion.Entry, error)
+	// ErasedAt returns the position that an erased claim had.
+	ErasedAt(claim assertion.Hash) (at assertion.Position, found bool, err error)
+	// SubjectCursor returns the cursor with which Subjects continues after a subject.
+	SubjectCursor(subject string) string
 }
 
 // SumView tells about a question without reading all of its claims.

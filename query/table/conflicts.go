@@ -104,8 +104,9 @@ func (req *ConflictsRequest) selectFrom(r query.Reader, all []*dispute) (selecte
 
 // cites reports whether a visible claim on a disputed question rests on a source.
 func cites(r query.Reader, d *dispute, source assertion.Hash) (found bool, _ error) {
-	if d.sources.known() {
-		return d.sources.has(source), nil
+	found, known, err := d.sources.has(r.View, source)
+	if known || err != nil {
+		return found, err
 	}
 	predicates, _, err := r.PredicateNames(d.Predicate)
 	if err != nil {

@@ -40,7 +40,11 @@ func (t *Tracker) DecisionPreview(r query.Reader, req DecisionPreviewRequest) (o
 				out.Unexamined = len(disputes) - i
 				break
 			}
-			if d.sources.known() && !d.sources.has(req.Prefer) {
+			cited, known, err := d.sources.has(r.View, req.Prefer)
+			if err != nil {
+				return err
+			}
+			if known && !cited {
 				leaveOut(out, d.Question, v1.LeftOutSilent)
 				continue
 			}

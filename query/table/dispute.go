@@ -5,9 +5,7 @@ import (
 	"hash/maphash"
 	"math"
 	"slices"
-	"strings"
 	"sync/atomic"
-	"unique"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens"
@@ -32,8 +30,8 @@ type dispute struct {
 	// score, dissent and gap order the list. They were worked out at the time rankedAt.
 	score, dissent, gap float64
 	rankedAt            uint64
-	// sources are those of its claims. They are not known if it has too many claims to say.
-	sources sourceSet
+	// sources are those of its claims. It is nil if there are too many claims to say.
+	sources *sourceSet
 	// turns is when the period of one of its claims next begins or ends, or forever.
 	turns uint64
 	// values has the names among its values, which an alias may join or part.
@@ -45,6 +43,9 @@ type dispute struct {
 // needsLearning are the needs of the lenses whose answers change with the trust in agents and sources.
 const needsLearning = lens.NeedsTrust | lens.NeedsTruth
 
+// needsOpinions are the needs of the lenses that read votes or epochs.
+const needsOpinions = lens.NeedsVotes | lens.NeedsEpochs
+
 // waits reports whether the question is in the queue.
 func (d *dispute) waits() bool { return awaitsDecision(d.verdict) && !d.ruled }
 
@@ -52,73 +53,117 @@ func askOfDispute(q assertion.Question) query.Ask {
 	return query.Ask{Aliases: true, WithSources: true}.About(q.Subject, q.Predicate)
 }
 
-// sourceSet has the first bytes of the hashes of some sources. The questions of a table mostly rest
-// on the same sources, so equal sets share their memory.
-type sourceSet struct{ hashes unique.Handle[string] }
-
-const shortSourceLen = 8
-
-func sourcesOf(claims []*assertion.Claim) sourceSet {
-	short := make([]string, 0, len(claims))
-	for _, c := range claims {
-		short = append(short, string(c.SourceHash[:shortSourceLen]))
-		if named := c.NamedSource(); named != c.SourceHash {
-			short = append(short, string(named[:shortSourceLen]))
-		}
-	}
-	return sourceSet{unique.Make(strings.Join(query.SortedSet(short), ""))}
-}
-
-func (s sourceSet) known() bool { return s != sourceSet{} }
-
-// has may only be called on a set that is known.
-func (s sourceSet) has(source assertion.Hash) bool {
-	for rest := s.hashes.Value(); rest != ""; rest = rest[shortSourceLen:] {
-		if rest[:shortSourceLen] == string(source[:shortSourceLen]) {
-			return true
-		}
-	}
-	return false
-}
-
 // nameFilter is a set of names in 64 bits. It may seem to have names that were never added.
 type nameFilter uint64
 
 func (f *nameFilter) add(name string) { *f |= 1 << (maphash.String(query.RecentSeed, name) % 64) }
 
-// notingView notes the names whose aliases an answer has looked up.
+// anyName seems to have every name. A dispute that was loaded has it, since the file holds no hashes of values.
+const anyName nameFilter = math.MaxUint64
+
+// notingView notes what an answer depends on apart from the visible claims and the decisions of its question.
 type notingView struct {
 	query.View
-	subject string
-	names   *nameFilter
+	dispute *dispute
+	*noted
+}
+
+type noted struct {
+	// filter has the names whose aliases were looked up, and aliases are those that were found.
+	filter  nameFilter
+	aliases []assertion.Position
+	// first is the first of the names, and several says that there was another.
+	first   string
+	several bool
+	// records are what a decision or a copy has led to: cited claims, originals, hidden claims and former aliases.
+	records []assertion.Position
+	// err is a failure that CommonName cannot report.
+	err error
+}
+
+func (n *noted) add(name string) {
+	if n.filter == 0 {
+		n.first = name
+	}
+	n.several = n.several || name != n.first
+	n.filter.add(name)
+}
+
+func (n *noted) addAliases(joins []assertion.Recorded[*assertion.Alias]) {
+	for _, join := range joins {
+		n.aliases = append(n.aliases, join.Commit.Position)
+	}
 }
 
 func (v notingView) CommonName(name string) string {
-	v.names.add(name)
-	return v.View.CommonName(name)
+	v.add(name)
+	common := v.View.CommonName(name)
+	if common != "" {
+		_, joins, err := v.View.Aliases(name)
+		v.addAliases(joins)
+		v.err = cmp.Or(v.err, err)
+	}
+	return common
 }
 
 func (v notingView) Aliases(name string) ([]string, []assertion.Recorded[*assertion.Alias], error) {
-	if name != v.subject {
-		v.names.add(name)
+	names, joins, err := v.View.Aliases(name)
+	if name != v.dispute.Subject {
+		v.add(name)
+		v.addAliases(joins)
 	}
-	return v.View.Aliases(name)
+	return names, joins, err
+}
+
+func (v notingView) AliasesBefore(canonical string, before assertion.Position) ([]assertion.Recorded[*assertion.Alias], error) {
+	joins, err := v.View.AliasesBefore(canonical, before)
+	for _, join := range joins {
+		v.records = append(v.records, join.Commit.Position)
+	}
+	return joins, err
+}
+
+func (v notingView) Get(h assertion.Hash) (*assertion.Claim, error) {
+	c, err := v.View.Get(h)
+	if err == nil {
+		v.records = append(v.records, c.Commit.Position)
+	}
+	return c, err
+}
+
+func (v notingView) Claims(f assertion.Filter, most, scan int) (claims []*assertion.Claim, scanned int, truncated bool, err error) {
+	claims, scanned, truncated, err = v.View.Claims(f, most, scan)
+	if f.Superseded { // the past of a decision is being read
+		for _, c := range claims {
+			v.records = append(v.records, c.Commit.Position)
+			v.dispute.notePeriod(c)
+		}
+	}
+	return claims, scanned, truncated, err
 }
 
 // resolveDispute resolves a question, given all names of its subject and of its predicate, the main ones
 // first. The result is not watched if only a new entry on the question can change its verdict.
-// stated is a pair of its names that has a claim or a decision, if there is one.
-func resolveDispute(r query.Reader, subjects, predicates []string) (d *dispute, stated assertion.Question, err error) {
-	d = &dispute{Question: assertion.Question{Subject: subjects[0], Predicate: predicates[0]}, names: subjects, rankedAt: r.At, turns: query.Forever}
-	if stated, err = outline(r, d, predicates); stated.Subject == "" || err != nil {
-		return d, stated, err
+func resolveDispute(r query.Reader, subjects, predicates []string, sets sourceSets) (q resolvedQuestion, err error) {
+	d := &dispute{Question: assertion.Question{Subject: subjects[0], Predicate: predicates[0]}, names: subjects, rankedAt: r.At, turns: query.Forever}
+	q = resolvedQuestion{dispute: d, predicates: predicates}
+	q.stated, err = outline(r, d, predicates)
+	if q.stated.Subject == "" || err != nil {
+		return q, err
 	}
-	return d, stated, judgeDispute(r, d)
+	read := new(noted)
+	r.View = notingView{r.View, d, read}
+	err = judgeDispute(r, d, sets)
+	q.used = read.records
+	if d.listed || read.several { // an alias can only join or part two names
+		d.values, q.used = read.filter, append(q.used, read.aliases...)
+		d.watched = d.watched || d.values != 0
+	}
+	return q, cmp.Or(err, read.err)
 }
 
 // judgeDispute fills in the verdict on a question, and the figures that order the list.
-func judgeDispute(r query.Reader, d *dispute) error {
-	r.View = notingView{r.View, d.Subject, &d.values}
+func judgeDispute(r query.Reader, d *dispute, sets sourceSets) error {
 	a := askOfDispute(d.Question)
 	a.Terse = true
 	q, resolution, err := r.ResolveOneOfMany(a, query.ParsedDefaultLens)
@@ -134,14 +179,15 @@ func judgeDispute(r query.Reader, d *dispute) error {
 	d.needs = q.Lens.Needs()
 	learns := d.needs&needsLearning != 0 && resolution.Explanation.Values > 1
 	// Two ranges may both fit the shown value but not each other, and ageing may bring one to the top.
-	if d.watched = d.listed || learns || d.turns != query.Forever || d.values != 0 || len(j.Compatible) > 1; !d.listed {
+	d.watched = d.listed || learns || d.turns != query.Forever || len(j.Compatible) > 1
+	if !d.listed {
 		return nil
 	}
 	// Claims that are minutes apart differ a little in age, and that must not come before the gap.
 	d.dissent, d.score = math.Round(j.Dissent*1e4)/1e4, math.Round(resolution.Conflict.Score*1e12)/1e12
 	d.gap, d.settled = gapOf(j, q.Rules.Description), j.Verdict == lens.Settled
 	if !q.Truncated && len(q.Stated) > 0 && len(q.Stated) <= query.SampledForSources {
-		d.sources = sourcesOf(q.Stated)
+		d.sources = sets.of(q.Stated)
 	}
 	return nil
 }

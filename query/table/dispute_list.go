@@ -15,7 +15,9 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/effects"
 	"github.com/stemedb/stemedb/index/tail"
+	"github.com/stemedb/stemedb/internal/cachefile"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/continuity"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
@@ -44,7 +46,7 @@ type disputeList struct {
 }
 
 type disputeState struct {
-	// When the basis changes, the list starts again.
+	// basis is that of the last state. The list starts again if it cannot follow a change of it.
 	basis disputeBasis
 	// index and at are those of the last read that worked on the list.
 	index, at uint64
@@ -62,15 +64,33 @@ type disputeState struct {
 	// last at the end of the log. They bear on all known questions, which are gone through only there.
 	renamed, described map[string]bool
 	// queue has those of them that are next, sorted. Sorting them all can take longer than a step may.
-	queue  []assertion.Question
-	known  map[assertion.Question]*dispute
-	ledger verdictLedger
+	queue []assertion.Question
+	// known has the disputes by the numbers of their entries in the ledger. None of them turns before nextTurn.
+	known      map[uint32]*dispute
+	nextTurn   uint64
+	ledger     *verdictLedger
+	sourceSets sourceSets
+	search     dirtySearch
 	// needs are those of the lenses that have resolved its questions.
 	needs lens.Needs
 	// resolved counts the questions that were resolved. It may be read without the turn.
 	resolved atomic.Uint64
 	// advanced says that AdvanceDisputes has had a turn since the last first page.
 	advanced bool
+
+	// The rest is for the file, which is nil unless UseCache was called (dispute_cache.go). opened says
+	// that it was read, and loaded is its list until that is adopted or discarded.
+	file   *cachefile.File
+	opened bool
+	loaded *savedList
+	// seen marks the state at index, and sweptTo is as in progress.
+	seen    continuity.Mark
+	sweptTo assertion.Position
+	// queued is the progress when the queue was made. It becomes finished once the queue is empty.
+	queued, finished progress
+	// unsaved counts the questions that have changed since the last save, and size all of them. They may
+	// be read without the turn.
+	unsaved, size atomic.Uint64
 }
 
 type disputeBasis struct {
@@ -158,12 +178,20 @@ func (s *disputeState) timeFor(at uint64) uint64 {
 
 // behind reports whether work remains for the state that the list was last used with.
 func (s *disputeState) behind() bool {
-	return !s.swept || len(s.stale) > 0 || s.read.After.Compare(assertion.EndOf(s.index)) < 0
+	restoring := s.loaded != nil && s.loaded.accepted
+	return restoring || !s.swept || s.search.underWay || len(s.stale) > 0 || s.read.After.Compare(assertion.EndOf(s.index)) < 0
 }
 
 // listed returns the disputes in no order.
 func (s *disputeState) listed() (listed []*dispute) {
+	large := map[assertion.Question]bool{} // each of so many names may have an entry of its own
 	for _, d := range s.known {
+		if len(d.names) >= assertion.MaxEntityNames && d.listed {
+			if large[d.Question] {
+				continue
+			}
+			large[d.Question] = true
+		}
 		if d.listed {
 			listed = append(listed, d)
 		}
@@ -173,6 +201,14 @@ func (s *disputeState) listed() (listed []*dispute) {
 
 // update works towards a Reader's state and time until it is there or has done enough.
 func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (err error) {
+	if done, err := s.restore(r, enough); !done || err != nil {
+		return err
+	}
+	r.At = s.timeFor(r.At) // a list that was just loaded has a time of its own
+	seen, err := s.markOf(r)
+	if err != nil {
+		return err
+	}
 	basis := disputeBasis{cluster: r.View.ClusterID()}
 	if basis.purged, err = r.View.PurgeIndex(); err != nil {
 		return err
@@ -180,7 +216,13 @@ func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (
 	if basis.aliased, err = r.View.HasAliases(); err != nil {
 		return err
 	}
-	if s.known == nil || basis != s.basis || r.Index() < s.index || r.At < s.at {
+	follows := s.known != nil && s.canFollow(basis) && r.Index() >= s.index && r.At >= s.at
+	if follows && basis.purged != s.basis.purged {
+		if err := s.noteErasures(r); err != nil {
+			return fmt.Errorf("update the list of conflicts after an erasure: %w", err)
+		}
+	}
+	if !follows {
 		s.restart(r)
 		s.index = r.Index() // the sweep finds what has been published so far, so its events need not be followed
 	}
@@ -190,7 +232,7 @@ func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (
 	if resumed, back := s.read.Resumed(r.View); back {
 		s.read, s.leap.from, s.leap.to = resumed, resumed.After.Index, r.Index()
 	}
-	s.basis, s.index, s.at = basis, r.Index(), r.At
+	s.basis, s.seen, s.index, s.at = basis, seen, r.Index(), r.At
 	s.expire(rerank)
 	if err = s.catchUp(r, enough); err == nil {
 		return nil
@@ -202,6 +244,13 @@ func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (
 	return fmt.Errorf("update the list of conflicts: %w", err)
 }
 
+// canFollow reports whether the log tells what has changed with the basis. It does not tell which answers
+// the first alias bears on, since until then they have looked up no names.
+func (s *disputeState) canFollow(basis disputeBasis) bool {
+	erasuresInLog := basis.purged == s.basis.purged || basis.purged > s.index
+	return basis.cluster == s.basis.cluster && erasuresInLog && (s.basis.aliased || !basis.aliased)
+}
+
 // failureOfList reports whether an error is the list's own, rather than the end of the read, the
 // failure of the whole node, or a wait for the truth model.
 func failureOfList(r query.Reader, err error) bool {
@@ -210,12 +259,17 @@ func failureOfList(r query.Reader, err error) bool {
 
 func (s *disputeState) restart(r query.Reader) {
 	s.read, s.subjects, s.swept, s.queue, s.ledger = tail.At(assertion.EndOf(r.Index()), r.View.Horizon()), "", false, nil, newVerdictLedger()
-	s.stale, s.known = map[assertion.Question]bool{}, map[assertion.Question]*dispute{}
+	s.stale, s.known = map[assertion.Question]bool{}, map[uint32]*dispute{}
 	s.leap.to, s.renamed, s.described = 0, map[string]bool{}, map[string]bool{}
+	s.nextTurn, s.sourceSets, s.search, s.sweptTo = query.Forever, sourceSets{}, dirtySearch{}, assertion.Position{}
+	s.finished = s.progress()
 }
 
 // expire marks the questions that time has changed.
 func (s *disputeState) expire(rerank bool) {
+	if !rerank && s.at < s.nextTurn {
+		return
+	}
 	var aged []*dispute
 	lasts := uint64(rankedFor)
 	if rerank && s.advanced {
@@ -223,10 +277,14 @@ func (s *disputeState) expire(rerank bool) {
 			lasts = 0
 		}
 	}
-	for q, d := range s.known {
+	s.nextTurn = query.Forever
+	for _, d := range s.known {
 		if d.turns <= s.at {
-			s.stale[q] = true
-		} else if rerank && d.rankedAt+lasts < s.at {
+			s.stale[d.Question] = true
+			continue
+		}
+		s.nextTurn = min(s.nextTurn, d.turns)
+		if rerank && d.rankedAt+lasts < s.at {
 			aged = append(aged, d)
 		}
 	}
@@ -244,6 +302,8 @@ func (s *disputeState) catchUp(r query.Reader, enough func() bool) (err error) {
 			err = s.followOrRestart(r)
 		case len(s.stale) > 0:
 			err = s.resolveStale(r, enough)
+		case s.search.underWay:
+			err = s.searchDirty(r)
 		case !s.swept:
 			err = s.sweep(r)
 		default:
@@ -264,6 +324,9 @@ func (s *disputeState) sweep(r query.Reader) error {
 	}
 	if err == nil && next == "" {
 		err = (&changes.Touched{Reader: r, Questions: s.stale, Everything: true}).AddDecisions()
+	}
+	if err == nil {
+		err = s.noteSwept(r, subjects)
 	}
 	if err == nil {
 		s.subjects, s.swept = next, next == ""
@@ -309,7 +372,7 @@ func (s *disputeState) followOrRestart(r query.Reader) (err error) {
 // list starts again.
 func (s *disputeState) follow(r query.Reader) error {
 	wanted := effects.Answers
-	if s.needs&(lens.NeedsVotes|lens.NeedsEpochs) != 0 {
+	if s.needs&needsOpinions != 0 {
 		wanted |= effects.Opinions
 	}
 	followed := wanted
@@ -324,9 +387,9 @@ func (s *disputeState) follow(r query.Reader) error {
 	if slices.ContainsFunc(page.Items, func(item cluster.FeedItem) bool {
 		return item.Event != nil && effects.Trust.ChangedBy(item.Event.Entry)
 	}) {
-		for q, d := range s.known {
+		for _, d := range s.known {
 			if d.needs&needsLearning != 0 {
-				s.stale[q] = true
+				s.stale[d.Question] = true
 			}
 		}
 	}
@@ -376,9 +439,9 @@ func (s *disputeState) markRenamed(t *changes.Touched, more bool) error {
 	for name := range s.renamed {
 		filter.add(name)
 	}
-	for q, d := range s.known {
-		if s.renamed[q.Subject] || s.described[q.Predicate] || d.values&filter != 0 {
-			s.stale[q] = true
+	for _, d := range s.known {
+		if s.renamed[d.Subject] || s.described[d.Predicate] || d.values&filter != 0 {
+			s.stale[d.Question] = true
 		}
 	}
 	t.Predicates = slices.Collect(maps.Keys(s.described))

@@ -18,6 +18,7 @@ const resolvedTogether = 256
 type staleQuestion struct {
 	assertion.Question
 	subjects, predicates []string
+	description          *assertion.Position
 	// lone, unless it is empty, are the names of its only claim, which need not be read.
 	lone assertion.Question
 }
@@ -30,6 +31,7 @@ func (s *disputeState) resolveStale(r query.Reader, enough func() bool) error {
 	}
 	if len(s.queue) == 0 {
 		s.queue = slices.SortedFunc(maps.Keys(s.stale), assertion.Question.Compare)
+		s.queued = s.progress()
 	}
 	planner, done := stalePlanner{r: r, retracted: retracted, predicates: map[string]stalePredicate{}}, map[assertion.Question]bool{}
 	for size := 1; len(s.queue) > 0; size = min(2*size, resolvedTogether) { // a short step reads little in vain
@@ -46,7 +48,8 @@ func (s *disputeState) resolveStale(r query.Reader, enough func() bool) error {
 			}
 		}
 	}
-	if s.queue = nil; len(s.stale) == 0 {
+	s.queue, s.finished = nil, s.queued
+	if len(s.stale) == 0 {
 		s.stale = map[assertion.Question]bool{} // an emptied map keeps its memory
 	}
 	return nil
@@ -60,13 +63,12 @@ func (s *disputeState) resolve(r query.Reader, q *staleQuestion, done map[assert
 	subjects := q.subjects
 	main := assertion.Question{Subject: subjects[0], Predicate: q.predicates[0]}
 	if !done[main] {
-		if q.lone.Subject != "" {
-			s.ledger.replace(&dispute{Question: main, names: subjects, verdict: lens.SingleSource}, q.lone, q.predicates)
-			delete(s.known, main)
-		} else if err := s.enter(r, main, q); err != nil {
+		if err := s.enter(r, main, q); err != nil {
 			return err
 		}
-		if s.resolved.Add(1); len(subjects) > 1 || len(q.predicates) > 1 {
+		s.resolved.Add(1)
+		s.noteUnsaved(1)
+		if len(subjects) > 1 || len(q.predicates) > 1 {
 			done[main] = true
 		}
 	}
@@ -74,26 +76,26 @@ func (s *disputeState) resolve(r query.Reader, q *staleQuestion, done map[assert
 		subjects = []string{q.Subject}
 	}
 	for _, name := range subjects {
-		other := assertion.Question{Subject: name, Predicate: q.Predicate}
-		if delete(s.stale, other); other != main {
-			delete(s.known, other)
-		}
+		delete(s.stale, assertion.Question{Subject: name, Predicate: q.Predicate})
 	}
 	return nil
 }
 
-func (s *disputeState) enter(r query.Reader, main assertion.Question, q *staleQuestion) error {
-	d, stated, err := resolveDispute(r, q.subjects, q.predicates)
+func (s *disputeState) enter(r query.Reader, main assertion.Question, q *staleQuestion) (err error) {
+	var resolved resolvedQuestion
+	if q.lone.Subject != "" {
+		d := &dispute{Question: main, names: q.subjects, verdict: lens.SingleSource, rankedAt: r.At, turns: query.Forever}
+		resolved = resolvedQuestion{dispute: d, predicates: q.predicates, stated: q.lone}
+	} else {
+		resolved, err = resolveDispute(r, q.subjects, q.predicates, s.sourceSets)
+	}
 	if err != nil {
 		return err
 	}
-	s.ledger.replace(d, stated, q.predicates)
-	if s.needs |= d.needs; d.watched {
-		s.known[main] = d
-	} else {
-		delete(s.known, main)
-	}
-	return nil
+	resolved.description = q.description
+	s.needs |= resolved.needs
+	s.nextTurn = min(s.nextTurn, resolved.turns)
+	return s.ledger.replace(r.View, resolved, s.known)
 }
 
 // stalePlanner prepares the questions of one state for being resolved.
@@ -106,6 +108,8 @@ type stalePlanner struct {
 
 type stalePredicate struct {
 	names []string
+	// description is the position of its description, if it has one.
+	description *assertion.Position
 	// ordinary says that a single claim on it has the verdict of a single source.
 	ordinary bool
 }
@@ -128,7 +132,8 @@ func (p *stalePlanner) plan(questions []assertion.Question, stale map[assertion.
 			subject = q.Subject
 			subjects, decided, err = p.entity(subject)
 		}
-		if q.subjects, q.predicates = subjects, predicate.names; err == nil && predicate.ordinary && !decided && !p.retracted {
+		q.subjects, q.predicates, q.description = subjects, predicate.names, predicate.description
+		if err == nil && predicate.ordinary && !decided && !p.retracted {
 			q.lone, err = p.loneClaim(q)
 		}
 		if err != nil {
@@ -149,12 +154,16 @@ func (p *stalePlanner) predicate(name string) (stalePredicate, error) {
 		return known, nil
 	}
 	names, err := query.PredicateField.Joined(p.r, name)
-	_, description, unread := p.r.PredicateNames(name)
+	description, unread := p.r.View.Predicate(name)
 	if err := cmp.Or(err, unread); err != nil {
 		return stalePredicate{}, err
 	}
-	p.predicates[name] = stalePredicate{names, !assertion.IsReserved(names[0]) && (description == nil || description.Lens == "")}
-	return p.predicates[name], nil
+	known := stalePredicate{names: names, ordinary: !assertion.IsReserved(names[0]) && (description == nil || description.Entry.Lens == "")}
+	if description != nil {
+		known.description = &description.Commit.Position
+	}
+	p.predicates[name] = known
+	return known, nil
 }
 
 // entity returns the names of a subject, and whether a question was ever decided under one of them.

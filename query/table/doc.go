@@ -4,10 +4,14 @@
 //
 // # What it owns
 //
-//   - The list of disputes and the counts by verdict, which follow the log in memory (dispute_list.go,
-//     verdicts.go). The caller keeps them close to the log with Tracker.AdvanceDisputes. If the list
-//     fails on an event, it logs that and is built again. A question with a single plain claim is counted
-//     without reading that (dispute_resolve.go). A private node builds the list on demand (needs.go).
+//   - The list of disputes and the counts by verdict, which follow the log (dispute_list.go, verdicts.go).
+//     The caller keeps them close to the log with Tracker.AdvanceDisputes. If the list fails on an event,
+//     it logs that and is built again. A question with a single plain claim is counted without reading
+//     that (dispute_resolve.go). A private node builds the list on demand (needs.go).
+//   - The ledger, which has the verdict on every question under the positions of its records (ledger.go).
+//     By those, an erasure resolves again only what it has touched (dispute_erasure.go).
+//   - The file from which both continue after a restart (dispute_cache.go, dispute_file.go). It holds no
+//     name and no value, so the names of the disputes are read from the index again (dispute_names.go).
 //   - The last counts by verdict and reports on sources, for reads that cannot wait (kept.go). They
 //     are counted again in the background until Tracker.StopCounting.
 //   - The listing of a table's entities, which reads only as far as a page needs (table_listing.go), and

@@ -59,8 +59,8 @@ type Table struct {
 	plain bool
 	// likely is the column in which the last row was found to have an answer.
 	likely atomic.Pointer[string]
-	// candidates, unless nil, has the ledger's key of every entity with one of the wanted verdicts.
-	candidates map[[8]byte]bool
+	// candidates, unless nil, has every entity with one of the wanted verdicts.
+	candidates *entitySet
 	// tied, challenged and truncated count such cells among the rows that were sent.
 	tied, challenged, truncated int
 	// ruled counts those whose value is a preferred source's, and outvoted those of them that the evidence is against.
@@ -240,8 +240,10 @@ func (t *Table) tested() reading {
 
 // match gives a row to an entity that meets the conditions or, without any, has an answer in a column.
 func (t *Table) match(r query.Reader, name string) (m tableMatch, err error) {
-	if t.candidates != nil && !t.candidates[ledgerKey(name)] {
-		return m, nil
+	if t.candidates != nil {
+		if candidate, err := t.candidates.has(r.View, name); !candidate || err != nil {
+			return m, err
+		}
 	}
 	held := func(predicate string) ([]assertion.ObjectValue, error) {
 		if kept, err := withoutAgentName(r, t.req.Filter.Subject, name, []string{predicate}); err != nil || len(kept) == 0 {

@@ -2,8 +2,6 @@ package table
 
 import (
 	"cmp"
-	"encoding/binary"
-	"hash/maphash"
 	"maps"
 	"slices"
 	"time"
@@ -66,7 +64,7 @@ func (t *Tracker) Verdicts(r query.Reader, req VerdictsRequest) (out *v1.Verdict
 func (t *Tracker) census(r query.Reader, prefix string, use func(query.Reader, answerCensus) error) error {
 	if prefix == "" && r.Known == nil {
 		return withDisputes(r, &t.disputes, true, func(s *disputeState) answerCensus {
-			c := answerCensus{counts: maps.Clone(s.ledger.counts), entities: len(s.ledger.entities)}
+			c := answerCensus{counts: s.ledger.counts(), entities: s.ledger.entities}
 			for _, d := range s.known {
 				if !assertion.IsAgentName(d.Subject, d.Predicate) { // the ledger does not count those
 					c.consider(d)
@@ -107,11 +105,11 @@ func (c *answerCensus) addRow(r query.Reader, row *v1.TableRow) error {
 		if err != nil {
 			return err
 		}
-		d, _, err := resolveDispute(r, subjects, predicates)
+		q, err := resolveDispute(r, subjects, predicates, sourceSets{})
 		if err != nil {
 			return err
 		}
-		c.consider(d)
+		c.consider(q.dispute)
 	}
 	return nil
 }
@@ -126,14 +124,16 @@ func (c *answerCensus) consider(d *dispute) {
 		return
 	}
 	order := ConflictsRequest{ByDissent: true}
-	at, _ := slices.BinarySearchFunc(c.disputes, d, func(a, b *dispute) int { return order.placeOf(a).compare(order.placeOf(b)) })
-	c.disputes = paging.First(slices.Insert(c.disputes, at, d), v1.MostDisputed)
+	at, there := slices.BinarySearchFunc(c.disputes, d, func(a, b *dispute) int { return order.placeOf(a).compare(order.placeOf(b)) })
+	if !there && at < v1.MostDisputed {
+		c.disputes = paging.First(slices.Insert(c.disputes, at, d), v1.MostDisputed)
+	}
 }
 
 // withVerdicts returns the entities that the ledger has one of a table's verdicts for, which saves
 // resolving all others. It returns nil unless the ledger has counted the same cells as the table has.
 // A list that would first have to be built saves nothing.
-func (t *Table) withVerdicts() (found map[[8]byte]bool, _ error) {
+func (t *Table) withVerdicts() (found *entitySet, _ error) {
 	req, asked := t.req, t.r.Index()
 	sameAnswers := req.Lens == query.ParsedDefaultLens && !query.Narrowed(req.Filter) && t.r.Known == nil && t.r.Scope == "" &&
 		req.Aliases && !req.AgentVoices && req.Decay == nil && !req.Grouping.Hierarchy && req.Grouping.Tolerance == lens.Tolerance{}
@@ -141,16 +141,11 @@ func (t *Table) withVerdicts() (found map[[8]byte]bool, _ error) {
 	if len(req.Verdicts) == 0 || !sameAnswers || !sameCells || demand.Gates(t.r.Ctx, demand.Disputes) {
 		return nil, nil
 	}
-	err := withDisputes(t.r, t.disputes, false, func(s *disputeState) map[[8]byte]bool {
-		entities := map[[8]byte]bool{}
-		for _, entered := range s.ledger.verdicts {
-			if slices.Contains(req.Verdicts, string(countedVerdicts[entered.verdict])) {
-				entities[entered.entity] = true
-			}
-		}
-		return entities
-	}, func(r query.Reader, entities map[[8]byte]bool) error {
+	err := withDisputes(t.r, t.disputes, false, func(s *disputeState) *entitySet {
+		return &entitySet{s.ledger.freeze(), make([]bool, s.ledger.answers.Len())}
+	}, func(r query.Reader, entities *entitySet) error {
 		if r.Index() == asked {
+			entities.addVerdicts(req.Verdicts)
 			found = entities
 		}
 		return nil
@@ -217,54 +212,5 @@ func (c predicateCounts) add(predicate string, verdict, n int) {
 	tally[verdict] += n
 	if c[predicate] = tally; tally == (verdictTally{}) {
 		delete(c, predicate)
-	}
-}
-
-// verdictLedger keeps the counts of all questions up to date. To take a question's earlier verdict
-// out, it remembers that under a hash of its names, which costs about 35 bytes.
-//
-// A question with several names is entered under a pair that has a claim or a decision, not under
-// the main ones. Such a pair is resolved again whenever its names are joined or parted.
-type verdictLedger struct {
-	verdicts map[[8]byte]ledgerEntry
-	counts   predicateCounts
-	// entities has the number of answers on each entity that has any, by a hash of its main name.
-	entities map[[8]byte]uint32
-}
-
-type ledgerEntry struct {
-	entity  [8]byte
-	verdict uint8
-}
-
-func newVerdictLedger() verdictLedger {
-	return verdictLedger{map[[8]byte]ledgerEntry{}, predicateCounts{}, map[[8]byte]uint32{}}
-}
-
-func ledgerKey[T comparable](name T) (key [8]byte) {
-	binary.BigEndian.PutUint64(key[:], maphash.Comparable(query.RecentSeed, name))
-	return key
-}
-
-// replace enters the verdict on a question in place of whatever was entered under any of its names.
-func (l verdictLedger) replace(d *dispute, stated assertion.Question, predicates []string) {
-	for _, subject := range d.names {
-		for _, predicate := range predicates {
-			key := ledgerKey(assertion.Question{Subject: subject, Predicate: predicate})
-			if entered, ok := l.verdicts[key]; ok {
-				l.counts.add(predicate, int(entered.verdict), -1)
-				if l.entities[entered.entity]--; l.entities[entered.entity] == 0 {
-					delete(l.entities, entered.entity)
-				}
-				delete(l.verdicts, key)
-			}
-		}
-	}
-	agentName := slices.ContainsFunc(predicates, func(p string) bool { return assertion.IsAgentName(d.Subject, p) })
-	if verdict := placeInTally(d.verdict, d.ruled); verdict >= 0 && !agentName {
-		entity := ledgerKey(d.Subject)
-		l.verdicts[ledgerKey(stated)] = ledgerEntry{entity, uint8(verdict)}
-		l.entities[entity]++
-		l.counts.add(stated.Predicate, verdict, 1)
 	}
 }

@@ -1,0 +1,91 @@
+package table
+
+import (
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/table/compact"
+)
+
+// nameEntries goes through some of the links from a position on. For each one whose entry is wanted, it
+// reads the record and, unless that was erased, passes on its names. It returns where to continue.
+func nameEntries(r query.Reader, records *compact.Links, from assertion.Position, wanted func(entry uint32) bool,
+	named func(entry uint32, q assertion.Question) error) (next assertion.Position, more bool, _ error) {
+	links, reads, last := 0, 0, from
+	for at, n := range records.From(from) {
+		if at != last && (links >= linksPerStep || reads >= r.Engine.Limits.Claims) {
+			return at, true, nil
+		}
+		links++
+		last = at
+		if !wanted(n) {
+			continue
+		}
+		reads++
+		record, err := r.View.EntryAt(at)
+		switch record := record.(type) {
+		case *assertion.Assertion:
+			err = named(n, assertion.Question{Subject: record.Subject, Predicate: record.Predicate})
+		case *assertion.Settlement:
+			err = named(n, assertion.Question{Subject: record.Subject, Predicate: record.Predicate})
+		}
+		if err != nil {
+			return from, true, err
+		}
+	}
+	return assertion.Position{Index: last.Index + 1}, false, nil
+}
+
+// readNames is a step in giving a loaded list the names that its file lacks: those of its disputes, and
+// those of the predicates that have answers. It reports whether there is more to do.
+func (l *savedList) readNames(r query.Reader) (more bool, err error) {
+	entries, descriptions := &l.ledger.entries, map[string]*assertion.Recorded[*assertion.Predicate]{}
+	wanted := func(n uint32) bool {
+		e := entries.At(n)
+		return e.flags&watched != 0 && l.known[n].names == nil || e.verdict != 0 && l.ledger.predicates[e.predicate].name == ""
+	}
+	l.named, more, err = nameEntries(r, &l.ledger.records, l.named, wanted, func(n uint32, q assertion.Question) (err error) {
+		e := entries.At(n)
+		if p := &l.ledger.predicates[e.predicate]; p.name == "" {
+			p.name, l.ledger.numbers[q.Predicate] = q.Predicate, e.predicate
+		}
+		if e.flags&watched == 0 || l.known[n].names != nil {
+			return nil
+		}
+		description, ok := descriptions[q.Predicate]
+		if !ok {
+			description, err = r.View.Predicate(q.Predicate)
+			if err != nil {
+				return err
+			}
+			descriptions[q.Predicate] = description
+		}
+		return l.nameDispute(r, n, q.Subject, description)
+	})
+	return more, err
+}
+
+// nameDispute gives a dispute its main names. These may come from aliases and a description that are newer
+// than the file. The log will tell of those unless they are erased first, so they are linked too.
+func (l *savedList) nameDispute(r query.Reader, n uint32, subject string, description *assertion.Recorded[*assertion.Predicate]) error {
+	e, names := l.ledger.entries.At(n), []string{subject}
+	if e.flags&joined != 0 {
+		_, joins, err := r.View.Aliases(subject)
+		if err != nil {
+			return err
+		}
+		for _, join := range joins {
+			l.ledger.uses.Add(join.Commit.Position, e.entity)
+		}
+		names, err = query.SubjectField.Joined(r, subject)
+		if err != nil {
+			return err
+		}
+	}
+	d := l.known[n]
+	d.names, d.Subject, d.Predicate = names, names[0], l.ledger.predicates[e.predicate].name
+	if description != nil {
+		d.Predicate = description.Entry.Name
+		l.ledger.descriptions.Add(description.Commit.Position, e.predicate)
+	}
+	return nil
+}
