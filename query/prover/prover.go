@@ -5,12 +5,15 @@ import (
 	"encoding/hex"
 	"errors"
 	"fmt"
+	"log/slog"
+	"sync/atomic"
 
 	"golang.org/x/mod/sumdb/tlog"
 
 	"github.com/stemedb/stemedb/api/proof"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cachefile"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 )
@@ -36,6 +39,12 @@ type Prover struct {
 	// upper holds the stored hashes, in the order of tlog, of the tree whose leaves are the roots
 	// of the tiles. It is a channel so that waiting for it takes a context.
 	upper chan upperLevels
+
+	// file has no path unless UseCache was called.
+	file   cachefile.File
+	logger *slog.Logger
+	// tiles is how many the upper levels have, and unsaved how many of those the file lacks.
+	tiles, unsaved atomic.Uint64
 }
 
 // New returns a Prover that signs with a node key.

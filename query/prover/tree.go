@@ -21,6 +21,11 @@ const (
 type upperLevels struct {
 	tiles  uint64
 	hashes []tlog.Hash
+	// cluster is the id of the cluster whose leaves they are made of.
+	cluster string
+	// opened says that the file was read, and saved is what it has beyond the tiles, or nil.
+	opened bool
+	saved  *savedTiles
 }
 
 // tree is the tlog.HashReader of one request.
@@ -44,22 +49,58 @@ func (p *Prover) tree(ctx context.Context, v View, size uint64) (*tree, error) {
 		return nil, ctx.Err()
 	}
 	defer func() { p.upper <- t.upperLevels }()
-	for t.tiles < size/tileLeaves {
-		if err := ctx.Err(); err != nil {
-			return nil, err
-		}
-		if err := t.addTile(); err != nil {
-			return nil, err
-		}
+	if err := p.grow(ctx, t, size/tileLeaves, func() bool { return false }); err != nil {
+		return nil, err
 	}
 	return t, nil
 }
 
-func (t *tree) addTile() error {
-	root, err := t.subtree(tileHeight, t.tiles)
-	if err != nil {
+// Advance brings the upper levels closer to the tree of a view, so that proofs find little left to do. It
+// asks enough between small steps, and stops when that is true. It returns the log index of the view, and
+// whether work remains. If a request is at work on the levels, it leaves the work to that request.
+func (p *Prover) Advance(ctx context.Context, v View, enough func() bool) (index uint64, more bool, err error) {
+	t, tiles := &tree{view: v}, v.TreeSize()/tileLeaves
+	select {
+	case t.upperLevels = <-p.upper:
+	default:
+		return v.Applied().Index, false, nil
+	}
+	defer func() { p.upper <- t.upperLevels }()
+	err = p.grow(ctx, t, tiles, enough)
+	return v.Applied().Index, t.tiles < tiles, err
+}
+
+// grow adds tiles until there are so many, or it has done enough.
+func (p *Prover) grow(ctx context.Context, t *tree, tiles uint64, enough func() bool) error {
+	if t.tiles >= tiles {
+		return nil
+	}
+	t.cluster = t.view.ClusterID()
+	if err := p.restore(t); err != nil {
 		return err
 	}
+	p.tiles.Store(t.tiles)
+	for t.tiles < tiles {
+		if err := ctx.Err(); err != nil {
+			return err
+		}
+		root, err := t.subtree(tileHeight, t.tiles)
+		if err != nil {
+			return err
+		}
+		if err := t.addTile(root); err != nil {
+			return err
+		}
+		p.tiles.Add(1)
+		p.unsaved.Add(1)
+		if enough() {
+			break
+		}
+	}
+	return nil
+}
+
+func (t *tree) addTile(root tlog.Hash) error {
 	added, err := tlog.StoredHashesForRecordHash(int64(t.tiles), root, tlog.HashReaderFunc(func(indexes []int64) (hashes []tlog.Hash, _ error) {
 		for _, i := range indexes {
 			hashes = append(hashes, t.hashes[i])
