@@ -20,21 +20,26 @@ const (
 	disputeInterval = time.Second
 )
 
-// FollowDisputes keeps what /v1/conflicts and /v1/verdicts read close to the log, from when begin is
+// advancer works on something that follows the log until enough is true, and reports whether work remains.
+type advancer func(ctx context.Context, enough func() bool) (index uint64, more bool, err error)
+
+// FollowDisputes keeps what /v1/conflicts, /v1/verdicts and the proofs read close to the log, from when begin is
 // closed or nil until stop is called, which waits for the work to end. Without it, reads do all of that
 // work. stop also ends the counts that reads with the parameter wait have left running.
 func (s *Server) FollowDisputes(begin <-chan struct{}) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var following sync.WaitGroup
-	following.Go(func() {
-		if begin != nil {
-			select {
-			case <-begin:
-			case <-ctx.Done():
+	for name, work := range map[string]advancer{"the list of conflicts": s.advanceDisputes, "the tree for proofs": s.advanceProofs} {
+		following.Go(func() {
+			if begin != nil {
+				select {
+				case <-begin:
+				case <-ctx.Done():
+				}
 			}
-		}
-		s.followDisputes(ctx)
-	})
+			s.keepAdvancing(ctx, name, work)
+		})
+	}
 	return func() {
 		cancel()
 		following.Wait()
@@ -42,19 +47,19 @@ func (s *Server) FollowDisputes(begin <-chan struct{}) (stop func()) {
 	}
 }
 
-func (s *Server) followDisputes(ctx context.Context) {
+func (s *Server) keepAdvancing(ctx context.Context, name string, work advancer) {
 	level := time.Now() // when there was last nothing left to do
 	for failing := false; ctx.Err() == nil; {
 		if s.budget.Postpones(pace.Disputes, level) {
 			_ = timing.Sleep(ctx, pace.LookEvery) // the loop notices its end
 			continue
 		}
-		more, err := s.advanceDisputes(ctx)
+		more, err := s.advance(ctx, work)
 		switch {
 		case ctx.Err() != nil, errors.Is(err, cluster.ErrRecovering), errors.Is(err, cluster.ErrStopping):
 		case err != nil:
 			if !failing {
-				s.config.Logger.Warn("the list of conflicts could not be updated; trying again", "error", err)
+				s.config.Logger.Warn(name+" could not be updated; trying again", "error", err)
 			}
 			failing = true
 		case more:
@@ -67,15 +72,27 @@ func (s *Server) followDisputes(ctx context.Context) {
 	}
 }
 
-// advanceDisputes turns a panic into an error, as a request would: otherwise one stored question
+// advance turns a panic into an error, as a request would: otherwise one stored question
 // could end every node at each start.
-func (s *Server) advanceDisputes(ctx context.Context) (more bool, err error) {
+func (s *Server) advance(ctx context.Context, work advancer) (more bool, err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
 		}
 	}()
 	until, worker := time.Now().Add(disputeTurn), s.budget.Worker(pace.Disputes, nil)
-	_, more, err = s.tracker.AdvanceDisputes(ctx, s.now(), func() bool { return worker.Step(ctx) != nil || time.Now().After(until) })
+	_, more, err = work(ctx, func() bool { return worker.Step(ctx) != nil || time.Now().After(until) })
 	return more, err
+}
+
+func (s *Server) advanceDisputes(ctx context.Context, enough func() bool) (index uint64, more bool, err error) {
+	return s.tracker.AdvanceDisputes(ctx, s.now(), enough)
+}
+
+func (s *Server) advanceProofs(ctx context.Context, enough func() bool) (index uint64, more bool, err error) {
+	err = s.viewing(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) (err error) {
+		index, more, err = s.prover.Advance(ctx, v, enough)
+		return err
+	})
+	return index, more, err
 }

@@ -82,7 +82,9 @@ type process struct {
 	demand   *demand.Node    // likewise
 	// stopDerived ends the work of keepDerived, and waits for it.
 	stopDerived func()
-	signals     chan os.Signal
+	// stopCaches saves the caches a last time.
+	stopCaches func()
+	signals    chan os.Signal
 	// again is why the node has to start over, nil while it has not. signalled is true
 	// if a signal came while it stopped for that: it does not start again then.
 	again     error
@@ -191,6 +193,7 @@ func (p *process) serve(ctx context.Context) error {
 	server.UseCompany(p.company(ctx, n))
 	served, endRootKey := p.ensureRootKey(ctx, n)
 	defer endRootKey()
+	p.stopCaches = p.keepCaches(server, n)
 	server.Attach(n.ID(), served)
 	p.stopDerived = p.keepDerived(server, n)
 	audit, failure := p.openAudit(n) // behind the node's lock of the data directory
@@ -349,6 +352,7 @@ func (p *process) stop(n *node.Node, graceful bool) error {
 		errs = append(errs, fmt.Errorf("requests did not end within %v: %w", p.settings.ShutdownTimeout, err), p.web.Close())
 	}
 	p.stopDerived()
+	p.stopCaches()
 	p.stopSearch()
 	errs = append(errs, n.Stop(ctx))
 	if err := errors.Join(errs...); err != nil {

@@ -19,7 +19,7 @@ func oneOf(patterns ...string) *regexp.Regexp {
 // At the top of a data directory.
 var (
 	topFiles = oneOf(
-		`((node|members|sign-outs|sign-in-settings|acts|erasures)\.json|node\.key|last-used|PURGED|REASON|\.gitignore)`+leftover,
+		`((node|members|sign-outs|sign-in-settings|acts|erasures)\.json|node\.key|(disputes|proofs)\.cache|last-used|PURGED|REASON|\.gitignore)`+leftover,
 		`LOCK`, `committed`, `raft\.db(\.compact)?`, `disk-probe(\.new)?`, `audit\.(clear|fill)`,
 	)
 	topFolders = oneOf(

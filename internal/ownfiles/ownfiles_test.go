@@ -35,10 +35,12 @@ func filesIn(dir string) (paths []string) {
 
 func TestWhatIsForeign(t *testing.T) {
 	for path, want := range map[string]string{
-		"node.json":            "",
-		"acts.json.partial-12": "",
-		"lost+found/x":         "",
-		"local/log.1":          "",
+		"node.json":              "",
+		"acts.json.partial-12":   "",
+		"disputes.cache":         "",
+		"proofs.cache.partial-7": "",
+		"lost+found/x":           "",
+		"local/log.1":            "",
 		"raft-wal/00000000000000000001-0000000000000000.wal":    "",
 		"state/db-3/marker.manifest.000001.MANIFEST-000001":     "",
 		"state/snapshots/2-17-1700000000/SNAPSHOT.json":         "",

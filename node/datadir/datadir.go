@@ -26,6 +26,9 @@ const (
 	StateFolder = "state"
 	// SearchFolder holds the search index, which is derived from the state.
 	SearchFolder = "search"
+	// DisputesFile and ProofsFile are caches of what is derived from the state.
+	DisputesFile = "disputes.cache"
+	ProofsFile   = "proofs.cache"
 )
 
 // Lock makes the directory if needed and locks it against other processes until the

@@ -91,8 +91,10 @@ func moveAside(dir, folder string, was Identity) error {
 		return err
 	}
 	// What was derived from this data must not outlive it.
-	if err := ownfiles.RemoveAll(ownfiles.Disk{}, filepath.Join(dir, datadir.SearchFolder)); err != nil {
-		return err
+	for _, name := range []string{datadir.SearchFolder, datadir.DisputesFile, datadir.ProofsFile} {
+		if err := ownfiles.RemoveAll(ownfiles.Disk{}, filepath.Join(dir, name)); err != nil {
+			return err
+		}
 	}
 	there, err := memberData(dir)
 	if err != nil {
