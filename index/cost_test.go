@@ -127,6 +127,63 @@ func page(v *View, f assertion.Filter, limit int) error {
 	return err
 }
 
+// TestCostOfHints holds how many keys are read for the response to the last write on a question: the
+// same, however many claims it has.
+func TestCostOfHints(t *testing.T) {
+	if costs.Race {
+		t.Skip("it takes long, and reads the same")
+	}
+	const rare = 3
+	for _, kind := range []struct {
+		operation string
+		of        func(i int) (agent, source, value int)
+	}{
+		{"hints, a new source for each of 7 values in turn", func(i int) (int, int, int) { return 0, i, i % 7 }},
+		{"hints, a new source for each repetition", func(i int) (int, int, int) { return 0, i, min(i, rare) }},
+		{"hints, one source and new values", func(i int) (int, int, int) { return 0, 0, i }},
+		{"hints, one source and two values in turn", func(i int) (int, int, int) { return 0, 0, i % 2 }},
+		{"hints, 50 signers on one source", func(i int) (int, int, int) { return i % 50, 0, i }},
+		{"hints, 100 signers with a source each", func(i int) (int, int, int) { return i % 100, i % 100, i }},
+	} {
+		t.Run(kind.operation, func(t *testing.T) {
+			claim := func(i int) *assertion.Assertion {
+				a := one(i)
+				agent, source, value := kind.of(i)
+				a.Signatures[0].AgentID, a.SourceHash = assertion.AgentID{1, byte(agent), 7}, assertion.Hash{byte(source), byte(source >> 8), 1}
+				a.Object, a.Timestamp = assertion.Number(float64(value)), testNow-10_000+uint64(i)
+				return a
+			}
+			db, err := Open("index", Options{FS: vfs.NewMem()})
+			if err != nil {
+				t.Fatal(err)
+			}
+			defer db.Close()
+			raiseFormat(t, db)
+			stored := 0
+			for _, n := range []int{700, 1400} {
+				fill(t, db, stored, n-stored, 700, claim)
+				if err := errors.Join(db.Flush(), db.db.Compact(t.Context(), []byte{0}, []byte{0xff}, true)); err != nil {
+					t.Fatal(err)
+				}
+				stored = n
+				costs.Check(t, kind.operation, costs.KeysRead, keysRead(t, db, func(v *View) error { return readHints(v, claim(n-1)) }))
+			}
+		})
+	}
+}
+
+// readHints reads up to ten other claims of a's signer, and a with the claim that it replaces.
+func readHints(v *View, a *assertion.Assertion) error {
+	upTo := func(n int) func(*assertion.Claim) bool {
+		return func(*assertion.Claim) bool {
+			n--
+			return n > 0
+		}
+	}
+	agent := a.Signatures[0].AgentID
+	return errors.Join(v.WalkOthers(a, agent, 1000, upTo(10)), v.WalkSaid(a, agent, false, 200, upTo(2)))
+}
+
 // Later pages start at their cursor, also where one name is the beginning of the next.
 func TestPagesOfSettlementsSeek(t *testing.T) {
 	s, value := newLedger(t), assertion.Text("sealed")

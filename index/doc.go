@@ -48,7 +48,8 @@
 //     prefix and the predicates of decisions (summaries.go). No result depends on whether one is kept.
 //   - Filters of the stored hashes and questions, at two bytes for each (key_filter.go), and a cache
 //     of recently written support. They save the writer most of its reads (batch_reads.go). The
-//     hints in the response to a write (own_claims_cache.go) also come from that cache.
+//     hints in the response to a write (own_claims_cache.go) also come from that cache, and on a
+//     question with many claims from the keys of its sums (own_claims_walk.go).
 //   - How flushes and compactions write (table_buffer.go), and how fast they run while requests are
 //     served (flush_pace.go, compaction_pace.go).
 //

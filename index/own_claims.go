@@ -1,17 +1,21 @@
 package index
 
 import (
-	"bytes"
+	"container/heap"
 	"errors"
-	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// fewSources is up to how many sources of a question are cheaper to read than its claims.
-const fewSources = 64
+const (
+	// fewSources is up to how many sources of a question are cheaper to read than its claims.
+	fewSources = 64
+	// On a question with more, WalkOthers reads the newest fewClaims, and then lists of up to mostListed keys.
+	fewClaims  = 32
+	mostListed = 4096
+)
 
 // recent returns the value of a key of spaceSupport for a hint, or pebble.ErrNotFound. It asks the
 // writer's cache first, so the value may be newer than the view.
@@ -81,92 +85,124 @@ func (v *View) Statements(subject, predicate string, source assertion.Hash) (uin
 	return max(record.kept, 1), v.db.explain(err)
 }
 
-// WalkOthers visits the visible claims of an agent on the question of a that state another
-// value, newest first, until visit returns false. It reads at most scan claims.
-func (v *View) WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan int, visit func(*assertion.Claim) bool) error {
-	filter := assertion.Filter{Subject: a.Subject, Predicate: a.Predicate, Agent: &agent}
-	q, voice := question(a.Subject, a.Predicate), v.Keys().Voice(agent)
-	t, err := v.recentState(q)
-	if err != nil {
-		return err
-	}
-	if t.rolled && t.qualified == 0 && v.known == nil && !v.recounting() {
-		stated := tagOf(a.Object)
-		others, err := v.loadRoll(t.roll, func(e *rollEntry) bool {
-			return e.agent() == nameTag(voice[:]) && e.value() != stated && e.seq().position().Index <= v.head.applied.Index
-		})
-		slices.SortFunc(others, assertion.NewestFirst)
-		for _, c := range others[:min(len(others), scan)] {
-			if filter.Match(c) && !visit(c) {
-				break
-			}
-		}
-		return err
-	}
-	said, complete, err := v.statementsOf(q, voice)
-	if err != nil {
-		return err
-	}
-	if !complete || len(said) > scan {
-		_, err = v.Walk(filter, scan, func(c *assertion.Claim) bool { return c.Object == a.Object || visit(c) })
-		return err
-	}
-	slices.SortFunc(said, func(x, y statement) int { return bytes.Compare(x.order[:], y.order[:]) })
-	stated := idOf(a.Object)
-	for i := range said {
-		if said[i].value == stated {
-			continue
-		}
-		if c, err := v.load(said[i].order.seq()); err != nil || filter.Match(c) && !visit(c) {
-			return err
-		}
-	}
-	return nil
-}
-
-// statementsOf returns what an agent says on a question. That is complete in the common case, in
-// which each source has one plain claim with one signer.
-func (v *View) statementsOf(q []byte, agent assertion.AgentID) (said []statement, complete bool, err error) {
-	if v.known != nil || v.recounting() || agent.Ownerless() {
-		return nil, false, nil
-	}
-	if said, complete = v.db.writer.support.statementsOf(q, agent, v.head.applied.Index); complete {
-		return said, true, nil
-	}
-	return v.readStatements(q, agent)
-}
-
-// readStatements is statementsOf from the records of the question's sources.
-func (v *View) readStatements(q []byte, agent assertion.AgentID) (said []statement, complete bool, err error) {
-	raw, err := v.db.get(v.snapshot, questionStateKey(q))
+// storedState is recentState as of the view.
+func (v *View) storedState(q []byte) (questionState, error) {
+	raw, err := v.stateOf(questionStateKey(q))
 	if errors.Is(err, pebble.ErrNotFound) {
-		return nil, false, nil
+		return questionState{}, nil
 	}
 	if err != nil {
-		return nil, false, err
+		return questionState{}, err
 	}
 	t, err := decodeQuestionState(raw)
-	if err != nil || t.rolled || t.qualified > 0 || t.values > fewSources {
-		return nil, false, v.db.explain(err)
+	return t, v.db.explain(err)
+}
+
+// WalkSaid visits the visible claims of an agent on the question and the source of a, newest first, until
+// visit returns false or it has read scan of them. It finds those with a period or a denial only if
+// qualified is set, and only among the newest scan such claims on the question.
+func (v *View) WalkSaid(a *assertion.Assertion, agent assertion.AgentID, qualified bool, scan int, visit func(*assertion.Claim) bool) (err error) {
+	filter := assertion.Filter{Subject: a.Subject, Predicate: a.Predicate, Source: &a.SourceHash, OwnSource: true, Agent: &agent}
+	selected := func(c *assertion.Claim) bool { return !filter.Match(c) || !qualified && c.Qualified() || visit(c) }
+	w := agentWalk{view: v, agent: v.Keys().Voice(agent)}
+	if !v.keepsStatements(w.agent) {
+		_, err = v.Walk(filter, scan, selected)
+		return err
 	}
-	sources, repeated := supportKey(supportSource, t.id[:]), supportKey(supportEarlier, t.id[:])
-	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: sources, UpperBound: upperBound(sources)})
+	defer func() { err = errors.Join(err, w.close()) }()
+	if w.state, err = v.storedState(question(a.Subject, a.Predicate)); err != nil {
+		return err
+	}
+	if w.state.rolled {
+		err = w.queueRoll(&a.SourceHash)
+	} else {
+		err = w.queueSource(a.SourceHash)
+	}
+	if err == nil && qualified {
+		err = w.queueQualified(nil, scan)
+		scan *= 2
+	}
 	if err != nil {
-		return nil, false, v.db.explain(err)
+		return err
 	}
-	defer func() { err = v.db.explain(errors.Join(err, it.Close())) }()
-	for read, ok := 0, it.First(); ok; read, ok = read+1, it.Next() {
-		record, err := decodeSource(it.Value())
-		if err != nil || record.kept > 0 || read == fewSources {
-			return nil, false, err
+	return w.run(scan, selected)
+}
+
+// WalkOthers visits the visible claims of an agent on the question of a that state another value, newest
+// first, until visit returns false. It leaves out those that a replaces, which are on its source and
+// not newer. Where no key leads to the agent's claims, it looks at the newest scan on the question.
+func (v *View) WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan int, visit func(*assertion.Claim) bool) (err error) {
+	filter := assertion.Filter{Subject: a.Subject, Predicate: a.Predicate, Agent: &agent}
+	var last *assertion.Claim // a second way of finding them continues after it
+	stopped := false
+	selected := func(c *assertion.Claim) bool {
+		replaced := c.SourceHash == a.SourceHash && c.Timestamp <= a.Timestamp
+		if replaced || c.Object == a.Object || !filter.Match(c) || last != nil && assertion.NewestFirst(c, last) <= 0 {
+			return true
 		}
-		if record.agent == agent {
-			said = append(said, record.only)
+		last, stopped = c, !visit(c)
+		return !stopped
+	}
+	w := agentWalk{view: v, agent: v.Keys().Voice(agent), other: a, otherValue: idOf(a.Object)}
+	if !v.keepsStatements(w.agent) {
+		_, err = v.Walk(filter, scan, selected)
+		return err
+	}
+	defer func() { err = errors.Join(err, w.close()) }()
+	queued, err := w.queueFew(question(a.Subject, a.Predicate))
+	if err == nil && !queued { // an agent that often differs from itself has done so lately
+		var complete bool
+		if complete, err = v.Walk(filter, fewClaims, selected); complete || stopped || err != nil {
+			return err
+		}
+		queued, err = w.queueMany()
+	}
+	if err != nil {
+		return err
+	}
+	if !queued {
+		_, err = v.Walk(filter, scan, selected)
+		return err
+	}
+	if err := w.queueQualified(nil, scan); err != nil {
+		return err
+	}
+	return w.run(2*scan, selected)
+}
+
+// queueFew queues the agent's claims on a question that has few claims or few sources.
+func (w *agentWalk) queueFew(q []byte) (queued bool, err error) {
+	v := w.view
+	if w.state, err = v.recentState(q); err != nil {
+		return false, err
+	}
+	if w.state.rolled {
+		return true, w.queueRoll(nil)
+	}
+	if said, complete := v.db.writer.support.statementsOf(q, w.agent, v.head.applied.Index); complete {
+		for i := range said {
+			heap.Push(&w.queue, queuedClaim{order: said[i].order, skipped: said[i].value == w.otherValue})
+		}
+		return true, nil
+	}
+	if w.state, err = v.storedState(q); err != nil {
+		return false, err
+	}
+	if w.state.rolled {
+		return true, w.queueRoll(nil)
+	}
+	return w.queueAllSources(fewSources)
+}
+
+// queueMany finds the agent's sources in the shorter of two lists: the statements that give another
+// value, and the sources of the question. It reports false if both are longer than mostListed.
+func (w *agentWalk) queueMany() (queued bool, err error) {
+	queued, err = w.queueDissent(fewSources)
+	for most := 8 * fewSources; most <= mostListed && !queued && err == nil; most *= 8 {
+		queued, err = w.queueAllSources(most)
+		if !queued && err == nil {
+			queued, err = w.queueDissent(most)
 		}
 	}
-	if err := it.Error(); err != nil {
-		return nil, false, err
-	}
-	it.SetBounds(repeated, upperBound(repeated))
-	return said, !it.First(), nil
+	return queued, err
 }

@@ -65,8 +65,9 @@ func (c *supportCache) copyOf(k []byte) (value []byte, known bool) {
 	return bytes.Clone(value), known && len(value) > 0
 }
 
-// statementsOf is View.statementsOf for a view at a log index. The statements have only their
-// order and value, and may include claims that became visible after the view.
+// statementsOf returns what an agent says on a question, for a view at a log index. That is complete in
+// the common case, in which each source has one plain claim with one signer. The statements have
+// only their order and value, and may include claims that became visible after the view.
 func (c *supportCache) statementsOf(q []byte, agent assertion.AgentID, applied uint64) (said []statement, complete bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()

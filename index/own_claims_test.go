@@ -1,6 +1,7 @@
 package index
 
 import (
+	"math/rand/v2"
 	"slices"
 	"testing"
 
@@ -10,43 +11,73 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// checkOtherClaims holds WalkOthers against a scan, for each signer of a claim.
+// checkOtherClaims holds Newest against a scan, and WalkOthers and WalkSaid for each signer of a claim.
 func checkOtherClaims(t rapid.TB, v *View, a *assertion.Assertion) {
-	hashes := func(claims []*assertion.Claim, err error) (all []assertion.Hash) {
-		if err != nil {
-			t.Fatal(err)
+	const enough = 12
+	all, _, _, err := v.Claims(assertion.Filter{Subject: a.Subject, Predicate: a.Predicate}, 10_000, 10_000)
+	if err != nil {
+		t.Fatal(err)
+	}
+	compare := func(name string, wanted func(*assertion.Claim) bool, walk func(visit func(*assertion.Claim) bool) error) {
+		var want, got []assertion.Hash
+		for _, c := range all {
+			if wanted(c) && len(want) < enough {
+				want = append(want, c.Hash)
+			}
 		}
-		for _, c := range claims {
-			all = append(all, c.Hash)
+		err := walk(func(c *assertion.Claim) bool {
+			got = append(got, c.Hash)
+			return len(got) < enough
+		})
+		if diff := cmp.Diff(want, got); diff != "" || err != nil {
+			t.Fatalf("%s: %v\n%s", name, err, diff)
 		}
-		return all
+	}
+	newest, truncated, err := v.Newest(a.Subject, a.Predicate, enough, 10_000)
+	same := slices.EqualFunc(newest, all[:min(len(all), enough)], func(x, y *assertion.Claim) bool { return x.Hash == y.Hash })
+	if !same || truncated != (len(all) > enough) || err != nil {
+		t.Fatalf("the newest of %d claims: %d, truncated %v, %v", len(all), len(newest), truncated, err)
 	}
 	for _, signature := range a.Signatures {
-		scanned, _, _, err := v.Claims(assertion.Filter{Subject: a.Subject, Predicate: a.Predicate, Agent: &signature.AgentID}, 1000, 1000)
-		want := hashes(slices.DeleteFunc(scanned, func(c *assertion.Claim) bool { return c.Object == a.Object }), err)
-		const enough = 12
-		var walked []*assertion.Claim
-		err = v.WalkOthers(a, signature.AgentID, 1000, func(c *assertion.Claim) bool {
-			walked = append(walked, c)
-			return len(walked) < enough
-		})
-		if diff := cmp.Diff(want[:min(len(want), enough)], hashes(walked, err)); diff != "" {
-			t.Fatalf("other claims of %s: %s", signature.AgentID, diff)
+		agent := signature.AgentID
+		compare("other claims", func(c *assertion.Claim) bool {
+			return c.HasVoice(agent) && c.Object != a.Object && (c.SourceHash != a.SourceHash || c.Timestamp > a.Timestamp)
+		}, func(visit func(*assertion.Claim) bool) error { return v.WalkOthers(a, agent, 1000, visit) })
+		for _, qualified := range []bool{false, true} {
+			compare("claims on the source", func(c *assertion.Claim) bool {
+				return c.HasVoice(agent) && c.SourceHash == a.SourceHash && (qualified || !c.Qualified())
+			}, func(visit func(*assertion.Claim) bool) error { return v.WalkSaid(a, agent, qualified, 1000, visit) })
 		}
 	}
 }
 
-func TestOtherClaimsAreFoundBySourceWhileThereAreFew(t *testing.T) {
-	s := newLedger(t)
-	for i := range fewSources + 2 {
-		a := claimOf(i%3, float64(i%4))
-		a.SourceHash, a.Timestamp = assertion.Hash{1, byte(i)}, a.Timestamp-uint64(i*7%5)
-		s.put(a, "")
-		s.view(func(v *View) {
-			checkOtherClaims(t, v, a)
-			said, complete, err := v.statementsOf(question(a.Subject, a.Predicate), a.Signatures[0].AgentID)
-			if err != nil || complete != (i < fewSources) || complete && len(said) != i/3+1 {
-				t.Fatalf("%d sources: %d statements, complete %v, %v", i+1, len(said), complete, err)
+func TestOwnClaimsAreFoundAmongMany(t *testing.T) {
+	for name, kind := range map[string]struct{ agents, sources, values, rarely int }{
+		"one source":           {2, 1, 5, 1},
+		"few sources":          {3, 4, 1000, 1},
+		"many sources":         {3, 1000, 7, 1},
+		"rare dissent":         {2, 1000, 7, 60},
+		"dissent of the other": {2, 200, 1000, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s, random := newLedger(t), rand.New(rand.NewPCG(1, 2))
+			for i := range 250 {
+				agent, value := random.IntN(kind.agents), 0
+				if kind.rarely == 0 && (agent == 0 || i < 10) || kind.rarely > 0 && i%kind.rarely == 0 {
+					value = random.IntN(kind.values)
+				}
+				a, source := claimOf(agent, float64(value)), random.IntN(kind.sources)
+				a.SourceHash, a.Timestamp = assertion.Hash{1, byte(source), byte(source >> 8)}, shelfTime-1000+uint64(i+random.IntN(20))
+				if i%50 == 49 {
+					a.SourceMetadata = []byte(`{"valid_from":"2020-01-01"}`)
+				}
+				s.put(a, "")
+				if i%9 == 8 {
+					s.put(supersede(agent, a, assertion.Retracts, shelfTime), "")
+				}
+				if i%5 == 0 {
+					s.view(func(v *View) { checkOtherClaims(t, v, a) })
+				}
 			}
 		})
 	}

@@ -98,6 +98,15 @@ func (a *ahead) find(q []byte) (_ *aheadQuestion, known bool) {
 	return nil, known
 }
 
+// hasReadAhead reports whether ReadAhead has listed the claims on the question with a key.
+func (v *View) hasReadAhead(q []byte) bool {
+	if v.pass == nil {
+		return false
+	}
+	listed, _ := v.pass.ahead.find(q)
+	return listed != nil && !listed.skipped
+}
+
 func (a *ahead) add(q aheadQuestion) {
 	a.places[q.key], a.questions = len(a.questions), append(a.questions, q)
 }

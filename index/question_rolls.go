@@ -3,6 +3,8 @@ package index
 import (
 	"bytes"
 	"errors"
+	"math"
+	"slices"
 
 	"github.com/cockroachdb/pebble/v2"
 
@@ -34,6 +36,41 @@ func (v *View) PlainClaims(subject, predicate string) (claims int, plain bool, e
 	t, err := decodeQuestionState(raw)
 	claims, plain = t.claims()
 	return claims, plain, v.db.explain(err)
+}
+
+// Newest is Claims for the visible claims on a question. It spares reading the hidden ones where the
+// state of the question says which or how many are visible.
+func (v *View) Newest(subject, predicate string, most, scan int) (claims []*assertion.Claim, truncated bool, err error) {
+	filter, q := assertion.Filter{Subject: subject, Predicate: predicate}, question(subject, predicate)
+	if v.recounting() || v.known != nil || v.hasReadAhead(q) {
+		claims, _, truncated, err = v.Claims(filter, most, scan)
+		return claims, truncated, err
+	}
+	t, err := v.storedState(q)
+	if err != nil {
+		return nil, false, err
+	}
+	unread := int64(math.MaxInt64) // of the visible claims, including those of retracted sources
+	switch listed, plain := t.claims(); {
+	case plain:
+		claims, err = v.loadRoll(t.roll, func(*rollEntry) bool { return true })
+		claims = slices.DeleteFunc(claims, func(c *assertion.Claim) bool { return !filter.Match(c) })
+		slices.SortFunc(claims, assertion.NewestFirst)
+		return claims[:min(len(claims), most)], len(claims) > most, err
+	case t.rolled:
+		unread = int64(listed)
+	case t.makeup.whole:
+		unread = t.makeup.claims + int64(t.qualified)
+	}
+	filter.Retracted = true
+	complete, err := v.Walk(filter, scan, func(c *assertion.Claim) bool {
+		unread--
+		if !c.SourceRetracted {
+			claims = append(claims, c)
+		}
+		return unread != 0 && len(claims) <= most
+	})
+	return claims[:min(len(claims), most)], len(claims) > most || !complete && unread != 0, err
 }
 
 // Roll is a question with what PlainClaims says of it. Unless it is Plain, it has at least so many Claims.

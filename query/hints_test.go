@@ -20,6 +20,14 @@ func TestAWriteIsToldWhatItReplacesAndWhatStillCounts(t *testing.T) {
 	for i := range 16 {
 		run = append(run, rent(fmt.Sprint("flat ", i), 1, "a", now))
 	}
+	var crowd claims // newer claims on other sources, more than are ever read for one write
+	for i := range 1100 {
+		crowd = append(crowd, rent("loft", 2, fmt.Sprint("source ", i), now-3))
+	}
+	since := func(year string) func(*assertion.Assertion) {
+		return withMetadata(`{"valid_from":"` + year + `-01-01"}`)
+	}
+	plain := claims{rent("loft", 8, "a", now-9), rent("loft", 9, "a", now-8)}
 	for name, c := range map[string]struct {
 		before, written claims
 		many            bool
@@ -34,6 +42,10 @@ func TestAWriteIsToldWhatItReplacesAndWhatStillCounts(t *testing.T) {
 		"a list":            {claims{rent("loft", 1, "a", now-6, listed), rent("loft", 3, "a", now-5, listed)}, claims{rent("loft", 2, "a", now)}, false, "13", ""},
 		"a value of a list": {claims{rent("loft", 1, "a", now-5, listed)}, claims{rent("loft", 2, "a", now, listed)}, false, "", ""},
 		"a denial":          {claims{rent("loft", 1, "a", now-5)}, claims{rent("loft", 2, "a", now, withMetadata(`{"denies":true}`))}, false, "", ""},
+		"behind a crowd":    {slices.Concat(claims{rent("loft", 1, "a", now-5), rent("loft", 3, "b", now-5)}, crowd), claims{rent("loft", 2, "a", now)}, false, "1", "3"},
+		"a list with a gap": {claims{rent("loft", 1, "a", now-7, listed), rent("loft", 4, "a", now-6), rent("loft", 3, "a", now-5, listed)}, claims{rent("loft", 2, "a", now)}, false, "13", ""},
+		"after a period":    {slices.Concat(plain, claims{rent("loft", 1, "a", now-5, since("2020"))}), claims{rent("loft", 2, "a", now)}, false, "9", ""},
+		"the same period":   {slices.Concat(plain, claims{rent("loft", 1, "a", now-5, since("2020")), rent("loft", 3, "a", now-4, since("2021"))}), claims{rent("loft", 2, "a", now, since("2020"))}, false, "1", ""},
 		"one request":       {nil, claims{rent("loft", 1, "a", now), rent("loft", 2, "a", now)}, false, "1", ""},
 		"a new source":      {nil, slices.Concat(claims{rent("loft", 1, "a", now)}, run, claims{rent("loft", 2, "a", now)}), false, "1", ""},
 		"a known source":    {claims{rent("loft", 1, "a", now-5)}, slices.Concat(run, claims{rent("loft", 2, "a", now)}), false, "1", ""},
@@ -41,10 +53,14 @@ func TestAWriteIsToldWhatItReplacesAndWhatStillCounts(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			f := querytest.Empty(t)
 			f.Write(&assertion.Predicate{Name: "rent", Values: map[bool]string{true: assertion.ValuesMany, false: assertion.ValuesOne}[c.many]})
+			var stored []assertion.Entry
 			for _, claim := range c.before {
-				f.Write(claim)
+				stored = append(stored, claim)
 			}
-			index, last := uint64(1+len(c.before)+len(c.written)), c.written[len(c.written)-1]
+			if len(stored) > 0 {
+				f.Write(stored...)
+			}
+			index, last := uint64(1+min(len(stored), 1)+len(c.written)), c.written[len(c.written)-1]
 			values := func(claims []v1.OwnClaim) (text string) {
 				for _, claim := range claims {
 					text += claim.Object.String()

@@ -282,11 +282,13 @@ func (r Reader) outdated(a *assertion.Assertion) (bool, error) {
 	if err != nil || assertion.ManyValued(a.Predicate, description) || a.Qualifiers().Timed() {
 		return false, err
 	}
-	f := assertion.Filter{Subject: a.Subject, Predicate: a.Predicate, Source: &a.SourceHash, OwnSource: true, Agent: &agent}
-	newest, _, _, err := r.View.Claims(f, 1, scannedForOwn)
-	if err != nil || len(newest) == 0 {
+	var later *assertion.Claim
+	err = r.View.WalkSaid(a, agent, true, scannedForOwn, func(newest *assertion.Claim) bool {
+		later = newest
+		return false
+	})
+	if err != nil || later == nil {
 		return false, err
 	}
-	later := newest[0]
 	return later.Timestamp > a.Timestamp && (later.List() != a.List() || a.List() == "" && later.Object != a.Object), nil
 }

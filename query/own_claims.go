@@ -53,9 +53,9 @@ func (r Reader) OwnClaims(a *assertion.Assertion, index uint64, with *assertion.
 			stated = readings.Read(a.Object)
 		}
 		err := r.View.WalkOthers(a, agent, scannedForOwn, func(other *assertion.Claim) bool {
-			replaced := other.SourceHash == a.SourceHash && (other.Timestamp <= a.Timestamp || a.List() != "" && other.List() == a.List())
+			listed := other.SourceHash == a.SourceHash && a.List() != "" && other.List() == a.List()
 			corrected := with != nil && slices.ContainsFunc(with.Supersessions, func(s *assertion.Supersession) bool { return s.Superseded == other.Hash })
-			if !replaced && !corrected && readings.Read(other.Object) != stated {
+			if !listed && !corrected && readings.Read(other.Object) != stated {
 				own = append(own, v1.OwnClaim{Hash: other.Hash, Object: other.Object, Timestamp: other.Timestamp})
 			}
 			return len(own) < MaxOwnClaims

@@ -9,14 +9,26 @@ import (
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
-// scannedForReplaced bounds the claims on a question that are read to find what a write replaces.
-const scannedForReplaced = 200
+const (
+	// scannedForReplaced bounds the earlier claims of a speaker that are read to find what a write replaces.
+	// Usually the first one settles it.
+	scannedForReplaced = 200
+	// A list is taken to be complete after longestListGap claims of its speaker that do not belong to it.
+	longestListGap = 16
+)
 
 // speaker is an agent that speaks for a source on a question. Its newest value or list counts.
 type speaker struct {
 	assertion.Question
 	source assertion.Hash
 	agent  assertion.AgentID
+}
+
+// speakerWrite has the claims of one speaker in a request.
+type speakerWrite struct {
+	claims []*assertion.Assertion
+	// hasStored says that they may replace stored claims, and not only each other.
+	hasStored bool
 }
 
 // Replaced returns the values that stop counting because of the claims that one request has
@@ -33,7 +45,7 @@ func (r Reader) Replaced(index uint64, created ...*assertion.Assertion) (map[*as
 		}
 		corrected = correctedLater(created)
 	}
-	var written map[speaker][]*assertion.Assertion
+	var written map[speaker]*speakerWrite
 	var last speaker
 	var several bool // of last, since the values of a list follow each other
 	for i, a := range created {
@@ -50,9 +62,13 @@ func (r Reader) Replaced(index uint64, created ...*assertion.Assertion) (map[*as
 			}
 			if several || !applied && (written[who] != nil || corrected[i]) {
 				if written == nil {
-					written = map[speaker][]*assertion.Assertion{}
+					written = map[speaker]*speakerWrite{}
 				}
-				written[who] = append(written[who], a)
+				if written[who] == nil {
+					written[who] = new(speakerWrite)
+				}
+				w := written[who]
+				w.claims, w.hasStored = append(w.claims, a), w.hasStored || several
 			}
 		}
 	}
@@ -60,8 +76,8 @@ func (r Reader) Replaced(index uint64, created ...*assertion.Assertion) (map[*as
 		return nil, nil
 	}
 	replaced := map[*assertion.Assertion][]v1.OwnClaim{}
-	for who, claims := range written {
-		if err := r.addReplaced(replaced, who, claims); err != nil {
+	for who, w := range written {
+		if err := r.addReplaced(replaced, who, w); err != nil {
 			return nil, err
 		}
 	}
@@ -109,64 +125,138 @@ func (r Reader) saysSeveral(who speaker, applied bool) (bool, error) {
 }
 
 // addReplaced adds what each of a speaker's new claims replaces.
-func (r Reader) addReplaced(replaced map[*assertion.Assertion][]v1.OwnClaim, who speaker, claims []*assertion.Assertion) error {
+func (r Reader) addReplaced(replaced map[*assertion.Assertion][]v1.OwnClaim, who speaker, w *speakerWrite) error {
 	_, description, err := r.PredicateNames(who.Predicate)
 	if err != nil || assertion.ManyValued(who.Predicate, description) {
 		return err
 	}
-	isNew := map[assertion.Hash]bool{}
-	for _, a := range claims {
-		isNew[a.ContentHash()] = true
+	var written, stored []utterance
+	for _, a := range w.claims {
+		u := utteranceOf(a)
+		if !assertion.StandsApart(u.list) {
+			written = append(written, u)
+		}
 	}
-	var said []*assertion.Assertion // in the order in which they replace each other
-	f := assertion.Filter{Subject: who.Subject, Predicate: who.Predicate, Source: &who.source, OwnSource: true, Agent: &who.agent}
-	_, err = r.View.Walk(f, scannedForReplaced+len(claims), func(c *assertion.Claim) bool {
-		if !isNew[c.Hash] && !assertion.StandsApart(c.List()) {
-			said = append(said, &c.Assertion)
+	if w.hasStored {
+		if stored, err = r.saidBefore(who.agent, written); err != nil {
+			return err
 		}
-		return true
-	})
-	if err != nil {
-		return err
 	}
-	slices.Reverse(said)
-	readings, lists := measure.NewReader(description), map[*assertion.Assertion]string{}
-	periods := map[*assertion.Assertion]assertion.Qualifiers{}
-	for _, a := range slices.Concat(said, claims) {
-		lists[a], periods[a] = a.List(), a.Qualifiers()
+	said, writtenLists := speech{latest: map[period]utterance{}, lists: map[string][]utterance{}}, map[string][]utterance{}
+	for _, u := range slices.Backward(stored) {
+		said.add(u)
 	}
-	together := func(a, b *assertion.Assertion) bool { return a == b || lists[a] != "" && lists[a] == lists[b] }
-	for _, a := range claims {
-		if assertion.StandsApart(lists[a]) {
-			continue
+	for _, u := range written {
+		if u.list != "" {
+			writtenLists[u.list] = append(writtenLists[u.list], u)
 		}
-		var last *assertion.Assertion
-		for _, b := range said {
-			if (last == nil || b.Timestamp >= last.Timestamp) && samePeriod(periods[a], periods[b]) {
-				last = b
-			}
+	}
+	readings := measure.NewReader(description)
+	for _, u := range written {
+		last, found := said.latest[u.period]
+		replaces := found && last.Timestamp <= u.Timestamp && (u.list == "" || u.list != last.list)
+		if replaces && replaced[u.Assertion] == nil {
+			replaced[u.Assertion] = droppedValues(readings, last.withList(said.lists), u.withList(writtenLists))
 		}
-		if last != nil && last.Timestamp <= a.Timestamp && !together(a, last) && replaced[a] == nil {
-			stated := map[measure.Reading]bool{}
-			for _, b := range claims {
-				if together(a, b) {
-					stated[readings.Read(b.Object)] = true
-				}
-			}
-			for _, b := range said {
-				if value := readings.Read(b.Object); together(last, b) && !stated[value] && len(replaced[a]) < MaxOwnClaims {
-					stated[value] = true
-					replaced[a] = append(replaced[a], v1.OwnClaim{Hash: b.ContentHash(), Object: b.Object, Timestamp: b.Timestamp})
-				}
-			}
-		}
-		said = append(said, a)
+		said.add(u)
 	}
 	return nil
 }
 
-// samePeriod reports whether two claims state values for the same time. A denial states none.
-func samePeriod(a, b assertion.Qualifiers) bool {
-	equal := func(x, y *int64) bool { return x == y || x != nil && y != nil && *x == *y }
-	return !a.Denies && !b.Denies && equal(a.From, b.From) && equal(a.Until, b.Until)
+// saidBefore reads the stored claims that some new ones of a speaker may replace, newest first: the
+// latest for each of their periods, and the rest of its list.
+func (r Reader) saidBefore(agent assertion.AgentID, written []utterance) (said []utterance, err error) {
+	isNew, marks, sought, timed := map[assertion.Hash]bool{}, map[string]bool{}, map[period]bool{}, false
+	for _, u := range written {
+		isNew[u.ContentHash()], marks[u.list] = true, true
+		if !u.period.denies {
+			sought[u.period], timed = true, timed || u.period != period{}
+		}
+	}
+	if len(sought) == 0 {
+		return nil, nil
+	}
+	lists, strangers := map[string]bool{}, 0
+	err = r.View.WalkSaid(written[0].Assertion, agent, timed, scannedForReplaced+len(written), func(c *assertion.Claim) bool {
+		u := utteranceOf(&c.Assertion)
+		if isNew[c.Hash] || assertion.StandsApart(u.list) {
+			return true
+		}
+		continued := len(marks) == 1 && marks[u.list] // a list that only grows is not replaced
+		if sought[u.period] && u.list != "" && !continued {
+			lists[u.list] = true
+		}
+		strangers++
+		if sought[u.period] || lists[u.list] {
+			said, strangers = append(said, u), 0
+		}
+		delete(sought, u.period)
+		return len(sought) > 0 || len(lists) > 0 && strangers < longestListGap
+	})
+	return said, err
+}
+
+// period is the time for which a claim states a value. A denial states none.
+type period struct {
+	from, until               int64
+	hasFrom, hasUntil, denies bool
+}
+
+// utterance is a claim of a speaker with what its metadata say.
+type utterance struct {
+	*assertion.Assertion
+	list   string
+	period period
+}
+
+func utteranceOf(a *assertion.Assertion) utterance {
+	q := a.Qualifiers()
+	u := utterance{Assertion: a, list: a.List(), period: period{denies: q.Denies}}
+	if q.From != nil {
+		u.period.from, u.period.hasFrom = *q.From, true
+	}
+	if q.Until != nil {
+		u.period.until, u.period.hasUntil = *q.Until, true
+	}
+	return u
+}
+
+// withList returns the claims of its list, or itself if it is in none.
+func (u utterance) withList(lists map[string][]utterance) []utterance {
+	if u.list == "" {
+		return []utterance{u}
+	}
+	return lists[u.list]
+}
+
+// speech is what a speaker has said so far: its latest claim for each period, and the claims of each list.
+type speech struct {
+	latest map[period]utterance
+	lists  map[string][]utterance
+}
+
+func (s speech) add(u utterance) {
+	last, found := s.latest[u.period]
+	if !u.period.denies && (!found || u.Timestamp >= last.Timestamp) {
+		s.latest[u.period] = u
+	}
+	if u.list != "" {
+		s.lists[u.list] = append(s.lists[u.list], u)
+	}
+}
+
+// droppedValues returns up to MaxOwnClaims claims of before, one for each value that now does not state.
+func droppedValues(readings *measure.Reader, before, now []utterance) (dropped []v1.OwnClaim) {
+	stated := map[measure.Reading]bool{}
+	for _, u := range now {
+		stated[readings.Read(u.Object)] = true
+	}
+	for _, u := range before {
+		value := readings.Read(u.Object)
+		if !stated[value] && len(dropped) < MaxOwnClaims {
+			stated[value] = true
+			dropped = append(dropped, v1.OwnClaim{Hash: u.ContentHash(), Object: u.Object, Timestamp: u.Timestamp})
+		}
+	}
+	return dropped
 }

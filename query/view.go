@@ -59,6 +59,8 @@ type ClaimView interface {
 	// Claims returns up to most claims that f selects, newest first, and reads up to scan for them.
 	// scanned is how many it read, and truncated says that a bound has cut off the rest.
 	Claims(f assertion.Filter, most, scan int) (claims []*assertion.Claim, scanned int, truncated bool, err error)
+	// Newest is Claims for the visible claims on a question, and may spare reading the hidden ones.
+	Newest(subject, predicate string, most, scan int) (claims []*assertion.Claim, truncated bool, err error)
 	// Walk visits the claims that f selects until visit returns false. It reads up to scan claims,
 	// and reports whether it reached the end.
 	Walk(f assertion.Filter, scan int, visit func(*assertion.Claim) bool) (complete bool, err error)
@@ -115,7 +117,11 @@ type SumView interface {
 	Opinions(subject, predicate string, agent assertion.AgentID) (values uint64, err error)
 	// Statements is how many values the signers of a source give on a question, added up.
 	Statements(subject, predicate string, source assertion.Hash) (uint64, error)
-	// WalkOthers visits the visible claims of an agent on the question of a that state another value.
+	// WalkSaid visits the visible claims of an agent on the question and the source of a, newest first.
+	// Those with a period or a denial are among them only if qualified is set.
+	WalkSaid(a *assertion.Assertion, agent assertion.AgentID, qualified bool, scan int, visit func(*assertion.Claim) bool) error
+	// WalkOthers visits the visible claims of an agent on the question of a that state another value,
+	// apart from those on its source that are not newer.
 	WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan int, visit func(*assertion.Claim) bool) error
 }
 

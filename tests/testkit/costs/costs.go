@@ -15,6 +15,7 @@ const (
 	Allocations Unit = "allocations" // objects on the heap
 	Bytes       Unit = "bytes"       // on the heap, live or not
 	KeysRead    Unit = "keys read"   // of the index, hidden ones included
+	ClaimsRead  Unit = "claims read" // to make the documents of search
 	KeysWritten Unit = "keys written"
 	Batches     Unit = "batches" // commits of the index
 	Entries     Unit = "log entries"
@@ -83,6 +84,15 @@ func (b Budget) check(t testing.TB, measured float64) {
 		t.Errorf("%s: %.6g %s, far below the budget of %.6g: keep the gain, lower the budget in tests/testkit/costs/budgets.go to %v",
 			b.Operation, measured, b.Unit, b.Limit, fitting(measured, b.Unit))
 	}
+}
+
+// Allocated counts the allocations of the whole process during one call of f.
+func Allocated(f func()) float64 {
+	var before, after runtime.MemStats
+	runtime.ReadMemStats(&before)
+	f()
+	runtime.ReadMemStats(&after)
+	return float64(after.Mallocs - before.Mallocs)
 }
 
 // Rounds is how often CheckMemory counts: what else allocates in the process

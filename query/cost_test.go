@@ -1,0 +1,61 @@
+package query_test
+
+import (
+	"errors"
+	"fmt"
+	"math"
+	"testing"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/tests/testkit/costs"
+	"github.com/stemedb/stemedb/tests/testkit/querytest"
+)
+
+// The warnings of a write allocate no more on a question with ten times as many claims, whether or not
+// the node has applied the write.
+func TestCostOfWarnings(t *testing.T) {
+	if costs.Race {
+		t.Skip("the race detector allocates too")
+	}
+	listed := func(i int) func(*assertion.Assertion) {
+		return withMetadata(fmt.Sprintf(`{%q:"%d"}`, assertion.MetaList, i/2))
+	}
+	for name, claim := range map[string]func(i int, at uint64) *assertion.Assertion{
+		"new sources": func(i int, at uint64) *assertion.Assertion {
+			return querytest.Rent("loft", float64(i%7), fmt.Sprint(i), at)
+		},
+		"new values": func(i int, at uint64) *assertion.Assertion { return querytest.Rent("loft", float64(i), "a", at) },
+		"new lists": func(i int, at uint64) *assertion.Assertion {
+			return querytest.Rent("loft", float64(i), "a", at, listed(i))
+		},
+	} {
+		t.Run(name, func(t *testing.T) {
+			f := querytest.Empty(t)
+			var claims []*assertion.Assertion
+			costAt := func(n int) float64 {
+				var entries []assertion.Entry
+				for i := len(claims); i < n; i++ {
+					claims = append(claims, claim(i, now-10_000+uint64(i)))
+					entries = append(entries, claims[i])
+				}
+				f.Write(entries...)
+				return querytest.Run(f, func(r query.Reader, written []*assertion.Assertion) (allocations float64, err error) {
+					return testing.AllocsPerRun(5, func() {
+						for _, index := range []uint64{r.Index(), math.MaxUint64} {
+							_, replacedErr := r.Replaced(index, written...)
+							_, _, ownErr := r.OwnClaims(written[1], index, nil)
+							_, _, existingErr := r.Existing(claims[0], claims[0].ContentHash())
+							err = errors.Join(err, replacedErr, ownErr, existingErr)
+						}
+					}), err
+				}, claims[n-2:])
+			}
+			few, many := costAt(70), costAt(700)
+			t.Logf("cost: warnings, %s: %v allocations with 70 claims, %v with 700", name, few, many)
+			if many > 1.2*few {
+				t.Errorf("%v allocations with 700 claims, and %v with 70", many, few)
+			}
+		})
+	}
+}
