@@ -1,7 +1,10 @@
 package index
 
 import (
+	"errors"
 	"fmt"
+
+	"github.com/cockroachdb/pebble/v2"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
@@ -22,6 +25,26 @@ func (v *View) FeedItems(after assertion.Position, limit int, kinds ...assertion
 		return nil, false, err
 	}
 	return items, more, nil
+}
+
+// ClaimAt returns the claim of a FeedItem in its present state, or cluster.ErrNotFound if it was erased.
+func (v *View) ClaimAt(p assertion.Position) (*assertion.Claim, error) {
+	raw, err := v.db.get(v.snapshot, claimKey(newSeq(p)))
+	if errors.Is(err, pebble.ErrNotFound) {
+		return nil, cluster.ErrNotFound
+	}
+	if err != nil {
+		return nil, err
+	}
+	stored, err := decodeStored(newSeq(p), raw)
+	if err != nil {
+		return nil, v.db.explain(err)
+	}
+	c, err := v.asKnown(stored)
+	if c == nil && err == nil {
+		return nil, cluster.ErrNotFound
+	}
+	return c, err
 }
 
 // storedQuestion reads the names of a stored claim. It shares those that are as expected.

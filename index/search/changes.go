@@ -30,6 +30,7 @@ const indexed = effects.Answers&^(effects.Editions|effects.Imports) | effects.Ti
 // changes say which documents a stretch of the feed may have changed.
 type changes struct {
 	effects.Changes
+	added additions // new claims, whose questions need not be among the Questions
 	// recounted says that the store has its sums back, and that some documents were made without them.
 	recounted bool
 	events    int
@@ -100,8 +101,7 @@ func (f *follower) readFeed(ctx context.Context, view *index.View, c *changes) (
 func (c *changes) addPage(view *index.View, page tail.Page) error {
 	for _, item := range page.Items {
 		c.changed = item.Position.Index
-		if item.Event == nil {
-			c.Touch(item.Question.Subject, item.Question.Predicate)
+		if c.noteAddition(item) {
 			continue
 		}
 		names := len(c.Entities) + len(c.Predicates)
@@ -120,7 +120,7 @@ func (c *changes) addPage(view *index.View, page tail.Page) error {
 }
 
 func (c *changes) size() int {
-	return len(c.Questions) + len(c.Entities) + len(c.Predicates) + len(c.Sources) + len(c.KeyChanges)
+	return len(c.added) + len(c.Questions) + len(c.Entities) + len(c.Predicates) + len(c.Sources) + len(c.KeyChanges)
 }
 
 // spread turns sources, changes of keys and names into questions, and indexes each full batch of them.

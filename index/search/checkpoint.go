@@ -14,6 +14,10 @@ import (
 // values. An index of another version is rebuilt.
 const formatVersion = 7
 
+// supplementedFormat is formatVersion for an index that may have supplements. Version 0.4 would take them
+// for questions, and builds such an index again. The next formatVersion must be higher than this.
+const supplementedFormat = 8
+
 // checkpoint says how far an index has come, and in which history.
 type checkpoint struct {
 	Format int

@@ -5,6 +5,8 @@
 //
 //   - One document for each question with a visible claim (facts.go, document.go). Package segments
 //     stores them (engine.go, snapshot.go).
+//   - Supplements to the documents of questions with many claims, so that one more claim does not cost
+//     reading them all (supplements.go, extend.go).
 //   - The follower that keeps the documents current (follow.go, update.go), and whether it waits until
 //     somebody needs it (demand.go). It shares the node's reader of the feed (package tail) and its budget
 //     for background work (package pace).
@@ -21,7 +23,8 @@
 //
 //   - A document is a function of the store's state. The feed only says which documents to
 //     compute again, so replaying it is harmless, and an index that has caught up equals
-//     one built from nothing.
+//     one built from nothing. The exception is a question with more claims or values than a document
+//     holds: until it is read again, it keeps the terms of visible claims that newer ones have pushed out.
 //   - Embeddings are kept while there is no service, and a first service needs no rebuild.
 //   - Every batch carries its checkpoint: after a crash the index continues from the last
 //     batch that reached the disk. An index that fails on an event is discarded and built again.

@@ -18,6 +18,9 @@ import (
 type document struct {
 	// terms has it as its draft.
 	terms *segments.Batch
+	// The terms of a supplement are those that the document it extends does not have. added counts them.
+	extended storedDocument
+	added    int
 	record
 }
 
@@ -56,25 +59,8 @@ func questionOf(id string) assertion.Question {
 // document adds the terms of a question to the draft of a batch.
 func (r *factReader) document(f *facts, into *segments.Batch) *document {
 	d := &document{terms: into}
-	for _, p := range f.texts {
-		d.add(r.termsOf(p)...)
-	}
+	r.addContent(d, f)
 	d.addNames(f)
-	if r.readers[f.description] == nil {
-		r.readers[f.description] = measure.NewReader(f.description)
-	}
-	d.addValues(f, r.readers[f.description])
-	for _, claim := range f.claims {
-		d.add(sourceTerm(claim.SourceHash), termClass+claim.SourceClass.String(), termCommitted+sortableUint(claim.Commit.At), termStated+sortableUint(claim.Timestamp))
-		if named := claim.NamedSource(); named != claim.SourceHash {
-			d.add(sourceTerm(named))
-		}
-		for i := range claim.Signatures {
-			voice := claim.Keys.Voice(claim.Signatures[i].AgentID)
-			d.add(termAgent + string(voice[:]))
-		}
-		d.addVector(slices.Clone(claim.Hash[:]), claim.Vector)
-	}
 	d.flag(flagPartial, f.partial)
 	d.flag(flagRecounting, f.recounting)
 	d.flag(flagSettled, f.settled)
@@ -86,9 +72,40 @@ func (r *factReader) document(f *facts, into *segments.Batch) *document {
 	return d
 }
 
+// addContent adds the terms that more claims can only add to.
+func (r *factReader) addContent(d *document, f *facts) {
+	for _, p := range f.texts {
+		d.add(r.termsOf(p)...)
+	}
+	if r.readers[f.description] == nil {
+		r.readers[f.description] = measure.NewReader(f.description)
+	}
+	d.addValues(f, r.readers[f.description])
+	for _, claim := range f.claims {
+		if !f.partial { // a partial document passes every filter on claims
+			d.addClaim(claim)
+		}
+		d.addVector(claim.Hash[:], claim.Vector)
+	}
+}
+
+func (d *document) addClaim(claim *assertion.Claim) {
+	d.add(sourceTerm(claim.SourceHash), termClass+claim.SourceClass.String(), termCommitted+sortableUint(claim.Commit.At), termStated+sortableUint(claim.Timestamp))
+	if named := claim.NamedSource(); named != claim.SourceHash {
+		d.add(sourceTerm(named))
+	}
+	for i := range claim.Signatures {
+		voice := claim.Keys.Voice(claim.Signatures[i].AgentID)
+		d.add(termAgent + string(voice[:]))
+	}
+}
+
 func (d *document) add(terms ...string) {
 	for _, term := range terms {
-		d.terms.Add(term)
+		if !d.extended.has(term) {
+			d.terms.Add(term)
+			d.added++
+		}
 	}
 }
 
@@ -149,7 +166,7 @@ func (d *document) addValues(f *facts, reader *measure.Reader) {
 
 func (d *document) addVector(claim []byte, vector []float32) {
 	if HasDirection(vector) {
-		d.Vectors = append(d.Vectors, storedVector{Claim: claim, Len: len(vector), Code: encode(vector)})
+		d.Vectors = append(d.Vectors, storedVector{Claim: slices.Clone(claim), Len: len(vector), Code: encode(vector)})
 		d.add(flagVectors)
 	}
 }

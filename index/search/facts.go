@@ -13,6 +13,7 @@ import (
 type View interface {
 	Get(h assertion.Hash) (*assertion.Claim, error)
 	Claims(f assertion.Filter, most, scan int) (claims []*assertion.Claim, scanned int, truncated bool, err error)
+	Newest(subject, predicate string, most, scan int) (claims []*assertion.Claim, truncated bool, err error)
 	Outline(subject, predicate string) (values, qualified uint64, err error)
 	Support(subject, predicate string, at uint64, how assertion.Counting) (*assertion.Tally, bool, error)
 	Aliases(name string) ([]string, []assertion.Recorded[*assertion.Alias], error)
@@ -22,7 +23,7 @@ type View interface {
 	LacksSums() bool
 }
 
-// These bound what one question costs each time it changes.
+// These bound what it costs to read one question.
 const (
 	newestClaims  = 256     // read of every question
 	maxClaims     = 10_000  // read where the store's sums cannot supply the rest
@@ -90,17 +91,17 @@ func (r *factReader) readClaims(f *facts) error {
 		return err
 	}
 	f.qualified = qualified > 0
-	filter := assertion.Filter{Subject: f.Subject, Predicate: f.Predicate}
-	if f.claims, _, f.partial, err = r.view.Claims(filter, newestClaims, maxScanned); err != nil {
+	if f.claims, f.partial, err = r.view.Newest(f.Subject, f.Predicate, newestClaims, maxScanned); err != nil {
 		return err
 	}
 	f.recounting = (f.partial || f.qualified) && r.view.LacksSums()
-	hasVector := func(c *assertion.Claim) bool { return len(c.Vector) > 0 }
 	if f.partial && (f.qualified || slices.ContainsFunc(f.claims, hasVector)) {
-		f.claims, _, f.partial, err = r.view.Claims(filter, maxClaims, maxScanned)
+		f.claims, f.partial, err = r.view.Newest(f.Subject, f.Predicate, maxClaims, maxScanned)
 	}
 	return err
 }
+
+func hasVector(c *assertion.Claim) bool { return len(c.Vector) > 0 }
 
 func (r *factReader) readNames(f *facts) (err error) {
 	f.names, err = cached(r.names, f.Subject, func(subject string) ([]string, error) {
@@ -156,6 +157,12 @@ func (r *factReader) readValues(f *facts) error {
 	f.values = distinct(f.values)
 	f.cut = f.cut || len(f.values) > maxValues || f.partial && f.qualified
 	f.values = f.values[:min(len(f.values), maxValues)]
+	f.addValues()
+	return nil
+}
+
+// addValues adds the values to the texts, as far as there is room.
+func (f *facts) addValues() {
 	for _, value := range f.values {
 		text := spell(value)
 		if f.valueBytes += len(text); f.valueBytes > maxValueBytes {
@@ -164,7 +171,6 @@ func (r *factReader) readValues(f *facts) error {
 		}
 		f.add(fieldValue, text)
 	}
-	return nil
 }
 
 // readSources adds the registered titles, and what the claims themselves call their sources.

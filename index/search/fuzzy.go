@@ -20,7 +20,8 @@ func (s *Snapshot) expand(prefix string, accept segments.Automaton, scope *roari
 		p, enough := &s.parts[i], len(terms)+maxExpansions
 		for term, having := range p.Terms(prefix, prefix+afterText, accept) {
 			docs := roaring.New()
-			if having.AddTo(docs); roaring.AddOffset(docs, p.base).Intersects(scope) {
+			having.AddTo(docs)
+			if s.toQuestions(roaring.AddOffset(docs, p.base)).Intersects(scope) {
 				terms = append(terms, string(term))
 			}
 			if len(terms) == enough {

@@ -36,8 +36,9 @@ func (x *Index) Collect(out chan<- prometheus.Metric) {
 			applied, unembedded = s.Index(), s.with(flagUnembedded).GetCardinality()
 			refused = s.with(flagRefused).GetCardinality()
 			for _, p := range s.parts {
-				questions, size = questions+uint64(p.Len())-p.Deleted.GetCardinality(), size+uint64(p.FileSize())
+				size += uint64(p.FileSize())
 			}
+			questions = s.all().GetCardinality()
 			return nil
 		})
 		if err == nil {

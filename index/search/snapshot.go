@@ -24,6 +24,9 @@ type Snapshot struct {
 	index    uint64
 	outdated bool
 	hasModel bool // without one, flagUnembedded may not be set yet
+	// extras and owners are filled in when they are needed (supplements.go).
+	extras *roaring.Bitmap
+	owners map[uint32]uint32
 	// err is the first failure to read. Lookups go on with empty results, and read reports it.
 	err error
 }
@@ -96,10 +99,10 @@ func (s *Snapshot) unite(find finder) *roaring.Bitmap {
 			local = roaring.New()
 		}
 	}
-	return docs
+	return s.toQuestions(docs)
 }
 
-// all returns the live documents. It avoids AddRange, whose run containers become slow
+// all returns the live documents of questions. It avoids AddRange, whose run containers become slow
 // once deletions have cut them up.
 func (s *Snapshot) all() *roaring.Bitmap {
 	dense := slices.Repeat([]uint64{math.MaxUint64}, int(s.size/64)+1)
@@ -110,7 +113,9 @@ func (s *Snapshot) all() *roaring.Bitmap {
 			dense[doc/64] &^= 1 << (doc % 64)
 		}
 	}
-	return roaring.FromDense(dense, false)
+	docs := roaring.FromDense(dense, false)
+	docs.AndNot(s.supplements())
+	return docs
 }
 
 // with returns the documents that have any of the terms.
@@ -147,8 +152,12 @@ func (s *Snapshot) below(prefix string) *roaring.Bitmap {
 	return s.between(termSubject+prefix, termSubject+prefix+afterText)
 }
 
+func (s *Snapshot) partOf(doc uint32) int {
+	return sort.Search(len(s.parts), func(i int) bool { return s.parts[i].base > doc }) - 1
+}
+
 func (s *Snapshot) locate(doc uint32) (p *part, local uint32) {
-	p = &s.parts[sort.Search(len(s.parts), func(i int) bool { return s.parts[i].base > doc })-1]
+	p = &s.parts[s.partOf(doc)]
 	return p, doc - p.base
 }
 

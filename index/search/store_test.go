@@ -198,18 +198,29 @@ func (r running) contents() map[string][]string {
 	live := s.all()
 	for doc := range roaring.Values(live) {
 		id := string(s.id(doc))
-		r := s.record(doc)
-		r.Read = 0 // says when the document was written, not what is in it
+		r := s.supplemented(doc)
+		r.Read = 0                // says when the document was written, not what is in it
+		if s.summary(id) != nil { // nor do these, if it may have supplements
+			r.Sum = 0
+			slices.SortFunc(r.Vectors, func(a, b storedVector) int { return slices.Compare(a.Claim, b.Claim) })
+			r.Vectors = slices.CompactFunc(r.Vectors, func(a, b storedVector) bool { return slices.Equal(a.Claim, b.Claim) })
+		}
 		contents[id] = append(contents[id], fmt.Sprint(r))
 	}
 	for _, p := range s.parts {
 		for term, having := range p.Terms("", afterText, nil) {
 			docs := roaring.New()
 			having.AddTo(docs)
-			for doc := range roaring.Values(roaring.And(roaring.AddOffset(docs, p.base), live)) {
-				contents[string(s.id(doc))] = append(contents[string(s.id(doc))], string(term))
+			for doc := range roaring.Values(roaring.And(s.toQuestions(roaring.AddOffset(docs, p.base)), live)) {
+				if string(term) != flagSupplement {
+					contents[string(s.id(doc))] = append(contents[string(s.id(doc))], string(term))
+				}
 			}
 		}
+	}
+	for id, terms := range contents {
+		slices.Sort(terms)
+		contents[id] = slices.Compact(terms)
 	}
 	check(r.t, s.err)
 	return contents

@@ -38,6 +38,7 @@ const (
 	flagAgentName  = "!a" // it is the name that a signing key has given itself
 	flagVectors    = "!v" // it has vectors or an embedding
 	flagUnembedded = "!u" // it waits for its embedding
+	flagSupplement = "!+" // it is no question, but a supplement to one or its summary (supplements.go)
 	flagRefused    = "!x" // the embedding service refused its text
 
 	pathSeparators = ":/"
@@ -139,7 +140,11 @@ func bounded(text string) string {
 	return text[:maxTermBytes/4] + string(sum[:8])
 }
 
-func sortableUint(n uint64) string { return string(binary.BigEndian.AppendUint64(nil, n)) }
+func sortableUint(n uint64) string {
+	var b [8]byte
+	binary.BigEndian.PutUint64(b[:], n)
+	return string(b[:])
+}
 
 // numberTerm sorts as the number does, among the terms of one kind and predicate.
 func numberTerm(kind, predicate string, n float64) string {

@@ -32,8 +32,13 @@ var stopWords = func() map[string]bool {
 // tokenize splits a text into words without accents, keeping their case. A decimal number is one
 // token, and so is a run of characters in a script that is written without spaces.
 func tokenize(text string) (tokens []string) {
-	runes := decomposed(text)
 	ascii := !strings.ContainsFunc(text, func(r rune) bool { return r >= utf8.RuneSelf })
+	var runes []rune
+	if ascii {
+		runes = []rune(text)
+	} else {
+		runes = decomposed(text)
+	}
 	token := make([]rune, 0, 32)
 	written := spaced // the script of the token
 	end := func(at int) {

@@ -38,7 +38,10 @@ type embeddings map[uint64][]float32
 // catchUp is update for the questions of some changes. Documents are always made from
 // the newest state, so in a backlog many of them reflect that change already.
 func (f *follower) catchUp(ctx context.Context, c *changes, progress func(*checkpoint)) error {
-	questions := slices.Collect(maps.Keys(c.Questions))
+	added := c.added
+	c.added = nil
+	maps.DeleteFunc(added, func(q assertion.Question, _ []addition) bool { return c.Questions[q] })
+	questions := slices.AppendSeq(slices.Collect(maps.Keys(c.Questions)), maps.Keys(added))
 	if c.changed <= f.lastRead.Load() {
 		err := f.open.inspect(func(s *Snapshot) error {
 			questions = slices.DeleteFunc(questions, func(q assertion.Question) bool { return s.find(documentID(q)).Read >= c.changed })
@@ -48,12 +51,23 @@ func (f *follower) catchUp(ctx context.Context, c *changes, progress func(*check
 			return err
 		}
 	}
-	return f.update(ctx, questions, nil, progress)
+	return f.updateWith(ctx, questions, news{added: added}, progress)
+}
+
+// news are what an update knows besides the state of the store.
+type news struct {
+	fresh embeddings
+	// added has the questions that have only gained claims.
+	added additions
 }
 
 // update computes the documents of questions again and writes those that differ. It works in rounds,
 // each of which fills some batches from one view. If progress is not nil, it moves the checkpoint of the last round.
 func (f *follower) update(ctx context.Context, questions []assertion.Question, fresh embeddings, progress func(*checkpoint)) error {
+	return f.updateWith(ctx, questions, news{fresh: fresh}, progress)
+}
+
+func (f *follower) updateWith(ctx context.Context, questions []assertion.Question, known news, progress func(*checkpoint)) error {
 	f.writing.Lock()
 	defer f.writing.Unlock()
 	questions = slices.Compact(slices.SortedFunc(slices.Values(questions), assertion.Question.Compare))
@@ -63,7 +77,7 @@ func (f *follower) update(ctx context.Context, questions []assertion.Question, f
 			return err
 		}
 		var round []*revision
-		round, questions = f.divide(questions, f.lanes(), fresh)
+		round, questions = f.divide(questions, f.lanes(), known)
 		if err := f.withView(ctx, func(view *index.View) error { return f.fillAll(ctx, view, round, worker.Step) }); err != nil {
 			return err
 		}
@@ -73,6 +87,7 @@ func (f *follower) update(ctx context.Context, questions []assertion.Question, f
 				questions = slices.Concat(u.questions, questions)
 			}
 			at.NoteClaim(u.at.Anchor, u.at.AnchorAt)
+			at.Format = max(at.Format, u.at.Format)
 			f.lastRead.Store(u.horizon)
 		}
 		if len(questions) == 0 && progress != nil {
@@ -99,12 +114,12 @@ func (x *Index) lanes() int {
 }
 
 // divide gives the first questions to the revisions of one round, of which there is at least one.
-func (f *follower) divide(questions []assertion.Question, lanes int, fresh embeddings) (round []*revision, rest []assertion.Question) {
+func (f *follower) divide(questions []assertion.Question, lanes int, known news) (round []*revision, rest []assertion.Question) {
 	batch := f.config.batch()
 	lanes = min(lanes, 1+4*len(questions)/batch)
 	for share := min(batch, len(questions)/lanes+1); len(round) == 0 || len(round) < lanes && len(questions) > 0; {
 		n := min(share, len(questions))
-		round, questions = append(round, &revision{follower: f, questions: questions[:n], fresh: fresh}), questions[n:]
+		round, questions = append(round, &revision{follower: f, questions: questions[:n], news: known}), questions[n:]
 	}
 	return round, questions
 }
@@ -129,11 +144,12 @@ type revision struct {
 	follower *follower
 	// questions are those that it has yet to revise.
 	questions []assertion.Question
-	fresh     embeddings
+	news
 
 	batch         *segments.Batch
 	at            checkpoint // a copy of the follower's
 	horizon       uint64     // of the view
+	view          *index.View
 	before, donor *Snapshot
 	reader        *factReader
 }
@@ -141,7 +157,7 @@ type revision struct {
 // fill revises questions until the batch is full.
 func (u *revision) fill(ctx context.Context, view *index.View, step func(context.Context) error) error {
 	u.batch = spareBatches.Get().(*segments.Batch)
-	u.at, u.horizon, u.reader = u.follower.at, view.Horizon(), newFactReader(view)
+	u.at, u.view, u.horizon, u.reader = u.follower.at, view, view.Horizon(), newFactReader(view)
 	if donor := u.follower.donor; donor != nil {
 		u.donor = new(*donor) // which has its own failures
 	}
@@ -152,7 +168,7 @@ func (u *revision) fill(ctx context.Context, view *index.View, step func(context
 				return err
 			}
 			if n%aheadQuestions == 0 {
-				if err := view.ReadAhead(u.questions[:min(len(u.questions), aheadQuestions)]); err != nil {
+				if err := view.ReadAhead(u.toBeRead(u.questions[:min(len(u.questions), aheadQuestions)])); err != nil {
 					return err
 				}
 			}
@@ -168,20 +184,26 @@ func (u *revision) fill(ctx context.Context, view *index.View, step func(context
 
 func (u *revision) revise(q assertion.Question) error {
 	id := documentID(q)
+	last := u.before.summary(id)
+	if last != nil && u.added[q] != nil {
+		if extended, err := u.extend(q, last); extended || err != nil {
+			return err
+		}
+	}
 	facts, err := u.reader.read(q)
 	if err != nil {
+		return err
+	}
+	if err := u.summarize(id, last, facts); err != nil {
 		return err
 	}
 	if facts == nil {
 		u.batch.Delete(id)
 		return nil
 	}
-	for _, claim := range facts.claims {
-		u.at.NoteClaim(claim.Hash, claim.Commit)
-	}
-	u.follower.claimsRead.Add(uint64(len(facts.claims)))
+	u.noteRead(facts)
 	old, d := u.before.find(id), u.reader.document(facts, u.batch)
-	if u.follower.Embeds() || u.at.Fingerprint != nil { // embeddings outlast a time without their model
+	if u.embeds() {
 		text := hashOf(facts.sentence())
 		if vector, ok := u.fresh[text]; ok {
 			d.Embedded, d.Embedding = text, vector
@@ -200,7 +222,22 @@ func (u *revision) revise(q assertion.Question) error {
 		return nil
 	}
 	d.Read = u.horizon
-	stored, err := cbor.Marshal(&d.record)
+	return u.put(id, &d.record)
+}
+
+// embeds reports whether documents have embeddings, which outlast a time without their model.
+func (u *revision) embeds() bool { return u.follower.Embeds() || u.at.Fingerprint != nil }
+
+func (u *revision) noteRead(f *facts) {
+	for _, claim := range f.claims {
+		u.at.NoteClaim(claim.Hash, claim.Commit)
+	}
+	u.follower.claimsRead.Add(uint64(len(f.claims)))
+}
+
+// put ends the draft of the batch.
+func (u *revision) put(id string, record any) error {
+	stored, err := cbor.Marshal(record)
 	if err != nil {
 		return fmt.Errorf("encode a document: %w", err)
 	}

@@ -27,6 +27,15 @@ type codeTable struct {
 	codes []uint64
 }
 
+// distance returns that of the nearest code of the document that begins at a row, and the row after its last.
+func (t codeTable) distance(row int, code []uint64) (distance, end int) {
+	distance = 64 * len(code)
+	for end = row; end < len(t.docs) && t.docs[end] == t.docs[row]; end++ {
+		distance = min(distance, hamming(code, t.codes[end*len(code):]))
+	}
+	return distance, end
+}
+
 // codeCache keeps the tables of each segment, by vector length, from their first use on.
 // Segments never change, so deletions and restarts need no care here.
 type codeCache struct {
@@ -81,22 +90,32 @@ type neighbour struct {
 // nearest ranks the allowed documents by cosine, and notes those as neighbours that are similar enough.
 func (r *Result) nearest(s *Snapshot, allowed *roaring.Bitmap) ([]ranked, error) {
 	code, shortlist, compared := encode(r.query.Vector), newTop(s, rescored), 0
-	for i, table := range s.codeTables(len(r.query.Vector)) {
-		for row := 0; row < len(table.docs); {
-			local, distance := table.docs[row], 64*len(code)
-			for ; row < len(table.docs) && table.docs[row] == local; row++ {
-				distance = min(distance, hamming(code, table.codes[row*len(code):]))
-			}
-			if doc := s.parts[i].base + local; shortlist.admits(-float64(distance)) && allowed.Contains(doc) {
-				shortlist.offer(doc, -float64(distance))
-				compared++
-			}
+	offer := func(doc uint32, distance int) {
+		if shortlist.admits(-float64(distance)) && allowed.Contains(doc) {
+			shortlist.offer(doc, -float64(distance))
+			compared++
 		}
+	}
+	tables := s.codeTables(len(r.query.Vector))
+	supplemented := s.nearestSupplements(tables, code)
+	for i, table := range tables {
+		for row := 0; row < len(table.docs); {
+			doc, distance := s.parts[i].base+table.docs[row], 0
+			distance, row = table.distance(row, code)
+			if other, ok := supplemented[doc]; ok {
+				distance = min(distance, other)
+				delete(supplemented, doc)
+			}
+			offer(doc, distance) // a supplement is never allowed
+		}
+	}
+	for doc, distance := range supplemented {
+		offer(doc, distance)
 	}
 	r.NoVectors = compared == 0
 	exact := newTop(s, rescored)
 	for _, candidate := range shortlist.sorted() {
-		best, err := r.rescore(s.record(candidate.doc), code)
+		best, err := r.rescore(s.supplemented(candidate.doc), code)
 		if err != nil {
 			return nil, err
 		}
@@ -108,6 +127,24 @@ func (r *Result) nearest(s *Snapshot, allowed *roaring.Bitmap) ([]ranked, error)
 		}
 	}
 	return exact.sorted(), nil
+}
+
+// nearestSupplements returns the distance of the nearest code in the supplements of each question.
+func (s *Snapshot) nearestSupplements(tables []codeTable, code []uint64) map[uint32]int {
+	distances := map[uint32]int{}
+	for doc := range roaring.Values(s.supplements()) {
+		i := s.partOf(doc)
+		row, found := slices.BinarySearch(tables[i].docs, doc-s.parts[i].base)
+		if !found {
+			continue
+		}
+		question, live := s.owner(doc)
+		distance, _ := tables[i].distance(row, code)
+		if before, seen := distances[question]; live && (!seen || distance < before) {
+			distances[question] = distance
+		}
+	}
+	return distances
 }
 
 // rescore compares the vectors of one question exactly; nil if none of them is visible.

@@ -26,6 +26,15 @@ func (p Postings) AddTo(docs *roaring.Bitmap) {
 	docs.AddMany(p.appendTo(few[:0]))
 }
 
+// Has reports whether a document is among them.
+func (p Postings) Has(doc uint32) bool {
+	if many := p.bitmap(); many != nil {
+		return many.Contains(doc)
+	}
+	var few [manyDocs]uint32
+	return slices.Contains(p.appendTo(few[:0]), doc)
+}
+
 // bitmap is nil if there are few documents.
 func (p Postings) bitmap() *roaring.Bitmap {
 	if len(p) == 0 || p[0] != 0 {

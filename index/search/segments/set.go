@@ -40,7 +40,7 @@ func (s *Snapshot) Close() (err error) {
 
 // Find returns the record of the document with an id.
 func (s *Snapshot) Find(id []byte) (record []byte, found bool) {
-	part, doc := s.locate(id)
+	part, doc := s.Locate(id)
 	if part < 0 {
 		return nil, false
 	}
@@ -48,8 +48,8 @@ func (s *Snapshot) Find(id []byte) (record []byte, found bool) {
 	return record, true
 }
 
-// locate returns the part -1 if no document has the id.
-func (s *Snapshot) locate(id []byte) (part int, doc uint32) {
+// Locate returns the part of the document with an id, and its number there. The part is -1 if there is none.
+func (s *Snapshot) Locate(id []byte) (part int, doc uint32) {
 	hash := xxhash.Sum64(id)
 	for i, p := range s.Parts {
 		if doc, found := p.find(id, hash); found && !p.Deleted.Contains(doc) {
@@ -165,7 +165,7 @@ func (s *Set) Apply(ctx context.Context, note []byte, batches ...*Batch) error {
 	defer s.changing.Unlock()
 	next := Snapshot{Parts: slices.Clone(s.current.Parts), Note: note, applied: s.current.applied + 1}
 	remove := func(id []byte) {
-		if i, doc := s.current.locate(id); i >= 0 {
+		if i, doc := s.current.Locate(id); i >= 0 {
 			if next.Parts[i].Deleted == s.current.Parts[i].Deleted {
 				next.Parts[i].Deleted = next.Parts[i].Deleted.Clone()
 			}

@@ -65,6 +65,12 @@ func budgets() []Budget {
 		{"apply a claim of an entry of 100", Allocations, 28},
 		{"apply a claim of an entry of 100", Bytes, 2673},
 
+		// index/search: on a question that has 500 to 1,000 claims.
+		{"index a claim, of 7 values in turn", ClaimsRead, 2.1},
+		{"index a claim with a new value", ClaimsRead, 1.6},
+		{"index a claim with a vector and a title", ClaimsRead, 2.6},
+		{"index a claim that retracts the last", ClaimsRead, 0.3},
+
 		// index: whatever number of claims is stored; opening a view takes none.
 		{"point read", KeysRead, 2},
 		{"skeptic, 7 values", KeysRead, 15},
@@ -72,6 +78,12 @@ func budgets() []Budget {
 		{"layered, 7 values", KeysRead, 15},
 		{"page of 100", KeysRead, 202},
 		{"page of 100, by question", KeysRead, 202},
+		{"hints, a new source for each of 7 values in turn", KeysRead, 93},
+		{"hints, a new source for each repetition", KeysRead, 143},
+		{"hints, one source and new values", KeysRead, 9},
+		{"hints, one source and two values in turn", KeysRead, 10},
+		{"hints, 50 signers on one source", KeysRead, 9},
+		{"hints, 100 signers with a source each", KeysRead, 455},
 		{"store a claim of a new voice", KeysWritten, 19},
 		{"store a claim of a new voice, of 100 in a batch", KeysWritten, 10.9},
 		{"store a claim of a known voice", KeysWritten, 19},
