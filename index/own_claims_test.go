@@ -38,6 +38,10 @@ func checkOtherClaims(t rapid.TB, v *View, a *assertion.Assertion) {
 	if !same || truncated != (len(all) > enough) || err != nil {
 		t.Fatalf("the newest of %d claims: %d, truncated %v, %v", len(all), len(newest), truncated, err)
 	}
+	_, stored, _, err := v.Claims(assertion.Filter{Subject: a.Subject, Predicate: a.Predicate}, 10_000, 10_000)
+	if more, unread := v.HasMoreThan(a.Subject, a.Predicate, stored); more || err != nil || unread != nil {
+		t.Fatalf("it is said to have more than its %d claims: %v, %v, %v", stored, more, err, unread)
+	}
 	for _, signature := range a.Signatures {
 		agent := signature.AgentID
 		compare("other claims", func(c *assertion.Claim) bool {

@@ -73,6 +73,21 @@ func (v *View) Newest(subject, predicate string, most, scan int) (claims []*asse
 	return claims[:min(len(claims), most)], len(claims) > most || !complete && unread != 0, err
 }
 
+// HasMoreThan reports whether a question is known to have more than n claims, without reading them. A
+// false answer says nothing.
+func (v *View) HasMoreThan(subject, predicate string, n int) (bool, error) {
+	q := question(subject, predicate)
+	if v.recounting() || v.known != nil || n >= aheadOfQuestion && v.hasReadAhead(q) {
+		return false, nil
+	}
+	t, err := v.storedState(q)
+	least, _ := t.claims()
+	if t.makeup.whole {
+		least = max(least, int(t.makeup.claims)+int(t.qualified))
+	}
+	return least > n, err
+}
+
 // Roll is a question with what PlainClaims says of it. Unless it is Plain, it has at least so many Claims.
 type Roll struct {
 	assertion.Question

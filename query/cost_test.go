@@ -59,3 +59,37 @@ func TestCostOfWarnings(t *testing.T) {
 		})
 	}
 }
+
+// The list of disputes resolves a question in this way after each write on it.
+func TestCostOfATerseAnswer(t *testing.T) {
+	f := querytest.Empty(t)
+	var entries []assertion.Entry
+	for i := range query.SampledForSources + 1 {
+		entries = append(entries, querytest.Rent("loft", float64(i%7), fmt.Sprint(i), now))
+	}
+	f.Write(entries...)
+	scanned := 0
+	f.Wrap = func(v query.View) query.View { return claimCounter{v, &scanned} }
+	ask := query.Ask{WithSources: true, Terse: true}.About("loft", "rent")
+	voices := querytest.Run(f, func(r query.Reader, a query.Ask) (uint64, error) {
+		_, resolution, err := r.ResolveOneOfMany(a, query.ParsedDefaultLens)
+		if err != nil {
+			return 0, err
+		}
+		return resolution.Explanation.Voices, nil
+	}, ask)
+	if scanned > 0 || voices != uint64(len(entries)) {
+		t.Errorf("%d claims were scanned for %d voices", scanned, voices)
+	}
+}
+
+type claimCounter struct {
+	query.View
+	scanned *int
+}
+
+func (v claimCounter) Claims(f assertion.Filter, most, scan int) ([]*assertion.Claim, int, bool, error) {
+	claims, scanned, truncated, err := v.View.Claims(f, most, scan)
+	*v.scanned += scanned
+	return claims, scanned, truncated, err
+}

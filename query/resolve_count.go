@@ -28,6 +28,9 @@ func (r Reader) count(q *Reading, a Ask, questions []assertion.Question, rules l
 		if large != nil && large.Len() > SampledForSources || few != nil {
 			return false, nil
 		}
+		if crowded, err := r.isCrowded(a, questions); crowded || err != nil {
+			return false, err
+		}
 		if few, err = r.scan(a, questions, SampledForSources); err != nil || few.truncated {
 			return false, err
 		}
@@ -53,6 +56,18 @@ func (r Reader) count(q *Reading, a Ask, questions []assertion.Question, rules l
 	}
 	q.Input, err = r.weighPrepared(a, questions, rules, large)
 	return err
+}
+
+// isCrowded reports whether a scan of SampledForSources claims would be cut short for certain. It looks only
+// for a terse read, such as that of the list of disputes, which is repeated after each write on the question.
+func (r Reader) isCrowded(a Ask, questions []assertion.Question) (crowded bool, err error) {
+	if !a.Terse || a.Filter.AsOf != nil {
+		return false, nil
+	}
+	for i := 0; i < len(questions) && !crowded && err == nil; i++ {
+		crowded, err = r.View.HasMoreThan(questions[i].Subject, questions[i].Predicate, SampledForSources)
+	}
+	return crowded, err
 }
 
 // countLarge reads the claims of a large question, and with prepare keeps them for later reads. Only
