@@ -72,8 +72,8 @@ type noted struct {
 	// filter has the names whose aliases were looked up, and aliases are those that were found.
 	filter  nameFilter
 	aliases []assertion.Position
-	// first is the first of the names, and several says that there was another.
-	first   string
+	// first is the first of the names, or nil, and several says that there was another.
+	first   *string
 	several bool
 	// records are what a decision or a copy has led to: cited claims, originals, hidden claims and former aliases.
 	records []assertion.Position
@@ -82,11 +82,13 @@ type noted struct {
 }
 
 func (n *noted) add(name string) {
-	if n.filter == 0 {
-		n.first = name
+	if n.first == nil {
+		n.first = new(name)
 	}
-	n.several = n.several || name != n.first
-	n.filter.add(name)
+	n.several = n.several || name != *n.first
+	if name != "" { // which stands for a value that is no name, such as a number
+		n.filter.add(name)
+	}
 }
 
 func (n *noted) addAliases(joins []assertion.Recorded[*assertion.Alias]) {

@@ -267,6 +267,7 @@ func TestARestartAndAnErasureResolveOnlyAFewQuestions(t *testing.T) {
 	}{
 		{"a restart", func() {}, true, nil},
 		{"a write that the file lacks", func() { c.Write(querytest.Rent("flat 002", 900, "three", now)) }, true, []string{"flat 002"}},
+		{"the first alias after a restart", func() { c.Write(&assertion.Alias{Name: "Rom", Canonical: "Rome"}) }, true, []string{"flat 007", "flat 009"}}, // which have texts
 		{"the erasure of a claim", func() {
 			c.erase(erasure.Request{Claims: []assertion.Hash{querytest.Rent("flat 003", 700, "flat one", now).ContentHash()}})
 		}, false, nil}, // a single claim is left
