@@ -40,7 +40,7 @@ func TeamRoutes() map[string]Calls {
 		"GET /v1/assertions/{hash}":      {"/v1/assertions/{claim}", "/v1/assertions/{held}"},
 		"GET /v1/cluster/keys":           {""},
 		"GET /v1/concepts/{path}":        {"/v1/concepts/{subject}"},
-		"GET /v1/concepts/aliases":       {"", "?limit=1"},
+		"GET /v1/concepts/aliases":       {"", "?limit=1", "?newest_row={prefix}"},
 		"GET /v1/conflicts":              {"", "?limit=1", "?subject={subject}", "?source_hash={source}", "?sort=truth"},
 		"GET /v1/conflicts/recurring":    {"", "?subject={subject}", "?source_hash={source}"},
 		"GET /v1/constraints":            {"?subject={subject}"},
