@@ -27,6 +27,31 @@ type Touched struct {
 	Records    int // read so far
 	// Unread is where the claims that the current event bears on continue, "" if none are left.
 	Unread string
+	// lists and filters are what Unread is a cursor of.
+	lists   []assertion.Hash
+	filters []assertion.Filter
+}
+
+// Rest is what is left of the claims that an event bears on. It can be read in any later state, in which
+// the event itself might name other claims.
+type Rest struct {
+	lists   []assertion.Hash
+	filters []assertion.Filter
+	unread  string
+}
+
+// Rest returns what the last call of Event or Continue has left, or nil.
+func (t *Touched) Rest() *Rest {
+	if t.Unread == "" {
+		return nil
+	}
+	return &Rest{t.lists, t.filters, t.Unread}
+}
+
+// Continue adds the questions of the next stretch of a Rest.
+func (t *Touched) Continue(rest *Rest) error {
+	t.Unread = rest.unread
+	return t.claims(rest.lists, rest.filters...)
 }
 
 // rekeyedStretches is how many stretches of questions are collected for one succession or revocation.
@@ -101,6 +126,7 @@ func (t *Touched) AddDecisions() error {
 // begins at t.Unread, reads a stretch of them, and leaves in t.Unread where the rest begins. That
 // cursor fits only the same filters, so one event must pass all of its filters in one call.
 func (t *Touched) claims(lists []assertion.Hash, filters ...assertion.Filter) error {
+	t.lists, t.filters = lists, filters
 	filters = append(make([]assertion.Filter, len(lists)), filters...) // so that one cursor counts both
 	i, cursor, err := paging.SplitCursor(t.Unread, len(filters))
 	if err != nil {

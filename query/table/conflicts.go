@@ -104,7 +104,7 @@ func (req *ConflictsRequest) selectFrom(r query.Reader, all []*dispute) (selecte
 
 // cites reports whether a visible claim on a disputed question rests on a source.
 func cites(r query.Reader, d *dispute, source assertion.Hash) (found bool, _ error) {
-	found, known, err := d.sources.has(r.View, source)
+	found, known, err := d.hasSource(r, source)
 	if known || err != nil {
 		return found, err
 	}

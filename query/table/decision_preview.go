@@ -40,7 +40,7 @@ func (t *Tracker) DecisionPreview(r query.Reader, req DecisionPreviewRequest) (o
 				out.Unexamined = len(disputes) - i
 				break
 			}
-			cited, known, err := d.sources.has(r.View, req.Prefer)
+			cited, known, err := d.hasSource(r, req.Prefer)
 			if err != nil {
 				return err
 			}

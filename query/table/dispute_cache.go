@@ -14,7 +14,7 @@ import (
 )
 
 // cacheFormat names the layout of the file, and the rules by which its figures were worked out.
-const cacheFormat = 1
+const cacheFormat = 2
 
 // progress is how far a list has come with the log and with its sweep. The stale questions are known
 // only by their names and so cannot be saved. The file therefore has the last progress up to which none
@@ -30,6 +30,9 @@ type progress struct {
 }
 
 func (s *disputeState) progress() progress {
+	if s.rest != nil {
+		return s.beforeRest
+	}
 	return progress{s.read, s.leap.from, s.leap.to, s.sweptTo, s.swept, len(s.renamed)+len(s.described) > 0}
 }
 
@@ -84,9 +87,10 @@ func (l *disputeList) Save(ctx context.Context) error {
 	return nil
 }
 
-// freeze returns a copy of the list for saving, or nil if what is in the file is worth more.
+// freeze returns a copy of the list for saving. It returns nil if what is in the file is worth more, and
+// while erasures are being read, since the file cannot say which of them are left.
 func (s *disputeState) freeze() *savedList {
-	if s.known == nil || s.loaded != nil && s.behind() {
+	if s.known == nil || s.erased != nil || s.loaded != nil && s.behind() {
 		return nil
 	}
 	s.loaded = nil
@@ -120,6 +124,7 @@ func (s *disputeState) restore(r query.Reader, enough func() bool) (done bool, e
 			s.discard(r, "it was made from other data than the node has")
 			return true, nil
 		}
+		s.index = max(s.index, r.Index()) // so that no read with an older state goes on with it
 	}
 	for {
 		more, err := l.readNames(r)
@@ -162,18 +167,21 @@ func (s *disputeState) adopt(r query.Reader, l *savedList) error {
 	if claim, ok := last.(*assertion.Assertion); ok && !s.swept {
 		s.subjects = r.View.SubjectCursor(claim.Subject)
 	}
+	lost := false
 	for n, d := range s.known {
 		if d.names != nil {
 			continue
 		}
 		// All of its linked records were erased. If it had others, only a sweep can find it.
 		e := s.ledger.entries.At(n)
-		if e.flags&crowded != 0 {
-			s.subjects, s.sweptTo, s.swept = "", assertion.Position{}, false
-		}
+		lost = lost || e.flags&crowded != 0
 		e.flags = e.flags&^watched | dirty
 		s.ledger.set(n, e)
 		delete(s.known, n)
+	}
+	if lost {
+		s.subjects, s.sweptTo, s.swept = "", assertion.Position{}, false
+		r.Engine.Logger.Info("the list of conflicts goes through all questions, because one with many claims was erased after it was saved")
 	}
 	if l.renaming {
 		s.markRenamable()

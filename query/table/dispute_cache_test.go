@@ -293,6 +293,80 @@ func TestARestartAndAnErasureResolveOnlyAFewQuestions(t *testing.T) {
 	}
 }
 
+func TestAnEntryThatBearsOnManyClaimsResolvesNoOthers(t *testing.T) {
+	for steps := range 12 {
+		c := newCached(t)
+		c.writeFlats("flat", 12)
+		c.writeFlats("house", 3)
+		c.listing()
+		c.LowerLimits(3)
+		c.Write(&assertion.SourceStatus{Source: querytest.Rent("flat", 1, "flat two", now).SourceHash, Retracted: true, Reason: "a test"})
+		clear(c.resolved)
+		for range 2 * steps {
+			c.advance()
+		}
+		if steps%2 == 1 {
+			c.save()
+			c = c.reopened()
+		}
+		for c.advance() {
+		}
+		if c.resolved["house 001"] {
+			t.Errorf("with a pause after %d steps, it resolves %v", 2*steps, c.resolved)
+		}
+		c.checkAgainstNew(fmt.Sprintf("with a pause after %d steps", 2*steps))
+	}
+}
+
+func TestErasuresAreReadOneAtATime(t *testing.T) {
+	for steps := range 6 {
+		c := newCached(t)
+		c.writeFlats("flat", 8)
+		c.listing()
+		c.save()
+		for _, flat := range []string{"flat 001", "flat 003", "flat 004"} {
+			c.erase(erasure.Request{Subjects: []string{flat}})
+		}
+		for range steps {
+			c.advance()
+		}
+		c.save()
+		c.reopened().checkAgainstNew(fmt.Sprintf("with a restart after %d steps", steps))
+		c.erase(erasure.Request{Subjects: []string{"flat 005"}})
+		c.checkAgainstNew(fmt.Sprintf("with another erasure after %d steps", steps))
+	}
+}
+
+func TestDisputesKeepTheirSourcesWhenTheFirstWithTheSameOnesIsErased(t *testing.T) {
+	c := newCached(t)
+	c.writeFlats("flat", 6)
+	c.listing()
+	c.save()
+	c.erase(erasure.Request{Subjects: []string{"flat 001"}})
+	c = c.reopened()
+	for source, want := range map[string]int{"flat two": 2, "elsewhere": 0} {
+		filter := assertion.Filter{Source: &querytest.Rent("flat", 1, source, now).SourceHash}
+		if got := c.disputes(table.ConflictsRequest{Filter: filter}); len(got) != want {
+			t.Errorf("%q has the disputes %q, want %d", source, got, want)
+		}
+	}
+}
+
+func TestTheLogSaysWhyAListStartsAgain(t *testing.T) {
+	for reason, change := range map[string]func(*cached){
+		"the first alias":        func(c *cached) { c.Write(&assertion.Alias{Name: "loft", Canonical: "flat 001"}) },
+		"the clock was set back": func(c *cached) { c.Options.At -= 1000 },
+	} {
+		c := newCached(t)
+		c.writeFlats("flat", 2)
+		c.listing()
+		change(c)
+		if c.listing(); !strings.Contains(c.log.String(), reason) {
+			t.Errorf("the log has %q, want %q", c.log, reason)
+		}
+	}
+}
+
 func TestAFirstBuildContinuesWhereItWasSaved(t *testing.T) {
 	c := newCached(t)
 	c.writeFlats("flat", 100)
@@ -378,15 +452,16 @@ func TestErasuresOnACrowdedQuestion(t *testing.T) {
 
 func TestTheFileDoesNotDependOnNamesOrValues(t *testing.T) {
 	state := regexp.MustCompile(`\{"Cluster".*"LastLeaf":"[0-9a-f]+"\}`)
-	content := func(word string) []byte {
+	content := func(word string, number float64) []byte {
 		c := newCached(t)
 		says := func(subject, value, source string) *assertion.Assertion {
 			return querytest.Offer(word+subject, word+" city", assertion.Text(word+value), word+source, "")
 		}
 		c.Write(&assertion.Alias{Name: word + " b", Canonical: word + " a"}, &assertion.Predicate{Name: word + " town", Aliases: []string{word + " city"}},
-			says(" a", " x", " one"), says(" b", " y", " two"), says(" c", " x", " one"))
-		if len(c.disputes(table.ConflictsRequest{})) != 1 {
-			t.Fatal("there is no dispute")
+			says(" a", " x", " one"), says(" b", " y", " two"), says(" c", " x", " one"),
+			querytest.Rent(word+" d", 52_000, word+" one", now), querytest.Rent(word+" d", number, word+" two", now))
+		if len(c.disputes(table.ConflictsRequest{})) != 2 {
+			t.Fatal("a dispute is missing")
 		}
 		c.save()
 		raw, err := os.ReadFile(c.path)
@@ -396,7 +471,7 @@ func TestTheFileDoesNotDependOnNamesOrValues(t *testing.T) {
 		const checksum = 8
 		return state.ReplaceAll(raw[:len(raw)-checksum], nil)
 	}
-	if one, other := content("Meier"), content("Nakamura"); !bytes.Equal(one, other) {
+	if one, other := content("Meier", 61_350), content("Nakamura", 68_000); !bytes.Equal(one, other) {
 		t.Errorf("apart from the mark of the state, the files are\n%x and\n%x", one, other)
 	}
 }

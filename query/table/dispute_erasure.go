@@ -24,33 +24,37 @@ type dirtySearch struct {
 // erasedLinks collects what erased records were linked to.
 type erasedLinks struct {
 	ledger *verdictLedger
-	view   query.View
+	// since is where the erasures begin, and after where they have been read to.
+	since, after assertion.Position
 	// These are dirty too: the entries with one of the flags, all entries of the entities and predicates,
 	// and those entries of the sharing entities that have the flag shared.
 	flags                         entryFlags
 	entities, predicates, sharing map[uint32]bool
 }
 
-// noteErasures marks what was erased since the list's last state. It must come before any question is
-// resolved in a newer one.
-func (s *disputeState) noteErasures(r query.Reader) error {
-	erased := erasedLinks{ledger: s.ledger, view: r.View, entities: map[uint32]bool{}, predicates: map[uint32]bool{}, sharing: map[uint32]bool{}}
-	after := assertion.EndOf(s.index)
-	for more := true; more; {
-		var events []assertion.Event
-		var err error
-		events, more, err = r.View.Feed(after, r.Engine.Limits.Events, assertion.KindErasure)
-		if err != nil {
+func newErasedLinks(ledger *verdictLedger, since assertion.Position) *erasedLinks {
+	return &erasedLinks{ledger: ledger, since: since, after: since, entities: map[uint32]bool{}, predicates: map[uint32]bool{}, sharing: map[uint32]bool{}}
+}
+
+// readErasure marks what the next erasure has touched, and after the last begins the search. All of them
+// must be read before any question is resolved in a state that has them.
+func (s *disputeState) readErasure(r query.Reader) error {
+	erased := s.erased
+	events, more, err := r.View.Feed(erased.after, 1, assertion.KindErasure)
+	if err != nil {
+		return err
+	}
+	for _, e := range events {
+		if err := erased.add(r.View, e.Entry.(*assertion.Erasure)); err != nil {
 			return err
 		}
-		for _, e := range events {
-			if err := erased.add(e.Entry.(*assertion.Erasure)); err != nil {
-				return err
-			}
-			after = e.Commit.Position
-		}
+		erased.after = e.Commit.Position
 	}
-	if after == assertion.EndOf(s.index) { // erased content was only refused again
+	if more {
+		return nil
+	}
+	s.erased = nil
+	if erased.after == erased.since { // erased content was only refused again
 		return nil
 	}
 	erased.markRest()
@@ -65,16 +69,16 @@ func (s *disputeState) noteErasures(r query.Reader) error {
 	return nil
 }
 
-func (e *erasedLinks) add(erasure *assertion.Erasure) error {
+func (e *erasedLinks) add(view query.View, erasure *assertion.Erasure) error {
 	for _, claim := range erasure.Claims {
-		at, found, err := e.view.ErasedAt(claim)
+		at, found, err := view.ErasedAt(claim)
 		if err != nil {
 			return err
 		}
 		if found {
 			e.addClaim(at)
 		}
-		copies, err := e.view.Derived(claim, math.MaxInt) // an erased original keeps its copies one voice
+		copies, err := view.Derived(claim, math.MaxInt) // an erased original keeps its copies one voice
 		if err != nil {
 			return err
 		}
@@ -87,7 +91,7 @@ func (e *erasedLinks) add(erasure *assertion.Erasure) error {
 		for _, predicate := range e.ledger.descriptions.All(r.Position) {
 			e.predicates[predicate] = true
 		}
-		left, err := e.view.EntryAt(r.Position)
+		left, err := view.EntryAt(r.Position)
 		if err != nil {
 			return err
 		}

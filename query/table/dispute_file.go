@@ -140,8 +140,7 @@ func encodeDispute(e *cachefile.Encoder, d *dispute, sets map[*sourceSet]int) {
 	e.Int(int64(placeInTally(d.verdict, false)))
 	e.Float(d.score)
 	e.Float(d.dissent)
-	e.Float(d.gap)
-	e.Uint(d.rankedAt)
+	encodeRank(e, d)
 	e.Uint(math.MaxUint64 - d.turns)
 	e.Bool(d.sources != nil)
 	if d.sources == nil {
@@ -171,8 +170,7 @@ func decodeDispute(d *cachefile.Decoder, sets *[]*sourceSet) *dispute {
 	}
 	out.score = d.Float()
 	out.dissent = d.Float()
-	out.gap = d.Float()
-	out.rankedAt = d.Uint()
+	out.gap, out.rankedAt = decodeRank(d)
 	out.turns = math.MaxUint64 - d.Uint()
 	if !d.Bool() {
 		return out
@@ -188,4 +186,22 @@ func decodeDispute(d *cachefile.Decoder, sets *[]*sourceSet) *dispute {
 	}
 	*sets = append(*sets, out.sources)
 	return out
+}
+
+// encodeRank writes only the power of two below a gap, because the gap and one of its numbers would tell
+// the other. Such a dispute comes back as one that is overdue to be ranked again.
+func encodeRank(e *cachefile.Encoder, d *dispute) {
+	e.Bool(d.gap > 0)
+	if d.gap > 0 {
+		e.Int(int64(math.Ilogb(d.gap)))
+	} else {
+		e.Uint(d.rankedAt)
+	}
+}
+
+func decodeRank(d *cachefile.Decoder) (gap float64, rankedAt uint64) {
+	if d.Bool() {
+		return math.Ldexp(1, int(d.Int())), 0
+	}
+	return 0, d.Uint()
 }

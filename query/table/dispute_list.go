@@ -58,6 +58,9 @@ type disputeState struct {
 	read     tail.Position
 	subjects string
 	swept    bool
+	// rest, unless it is nil, has further claims that the last event bears on. beforeRest is the progress before that event.
+	rest       *changes.Rest
+	beforeRest progress
 	// stale are the questions that have yet to be resolved, under any of their names.
 	stale map[assertion.Question]bool
 	// renamed and described are the names and predicates of the events that were followed since the list was
@@ -70,7 +73,9 @@ type disputeState struct {
 	nextTurn   uint64
 	ledger     *verdictLedger
 	sourceSets sourceSets
-	search     dirtySearch
+	// erased is nil unless erasures are being read, and search comes after that (dispute_erasure.go).
+	erased *erasedLinks
+	search dirtySearch
 	// needs are those of the lenses that have resolved its questions.
 	needs lens.Needs
 	// resolved counts the questions that were resolved. It may be read without the turn.
@@ -179,7 +184,7 @@ func (s *disputeState) timeFor(at uint64) uint64 {
 // behind reports whether work remains for the state that the list was last used with.
 func (s *disputeState) behind() bool {
 	restoring := s.loaded != nil && s.loaded.accepted
-	return restoring || !s.swept || s.search.underWay || len(s.stale) > 0 || s.read.After.Compare(assertion.EndOf(s.index)) < 0
+	return restoring || !s.swept || s.erased != nil || s.search.underWay || s.rest != nil || len(s.stale) > 0 || s.read.After.Compare(assertion.EndOf(s.index)) < 0
 }
 
 // listed returns the disputes in no order.
@@ -216,15 +221,12 @@ func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (
 	if basis.aliased, err = r.View.HasAliases(); err != nil {
 		return err
 	}
-	follows := s.known != nil && s.canFollow(basis) && r.Index() >= s.index && r.At >= s.at
-	if follows && basis.purged != s.basis.purged {
-		if err := s.noteErasures(r); err != nil {
-			return fmt.Errorf("update the list of conflicts after an erasure: %w", err)
-		}
-	}
-	if !follows {
-		s.restart(r)
+	switch obstacle := s.obstacle(r, basis); {
+	case s.known == nil || obstacle != "":
+		s.startAgain(r, obstacle)
 		s.index = r.Index() // the sweep finds what has been published so far, so its events need not be followed
+	case basis.purged != s.basis.purged && s.erased == nil:
+		s.erased = newErasedLinks(s.ledger, assertion.EndOf(s.index))
 	}
 	if s.read.After.Compare(assertion.EndOf(s.leap.to)) >= 0 {
 		s.leap.from, s.leap.to = s.index, r.Index()
@@ -244,11 +246,28 @@ func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (
 	return fmt.Errorf("update the list of conflicts: %w", err)
 }
 
-// canFollow reports whether the log tells what has changed with the basis. It does not tell which answers
-// the first alias bears on, since until then they have looked up no names.
-func (s *disputeState) canFollow(basis disputeBasis) bool {
-	erasuresInLog := basis.purged == s.basis.purged || basis.purged > s.index
-	return basis.cluster == s.basis.cluster && erasuresInLog && (s.basis.aliased || !basis.aliased)
+// obstacle says why the log does not lead from the list's last state to that of a Reader. It is empty if it does,
+// or if there is no list yet.
+func (s *disputeState) obstacle(r query.Reader, basis disputeBasis) string {
+	switch {
+	case s.known == nil:
+		return ""
+	case basis.cluster != s.basis.cluster, r.Index() < s.index, basis.purged != s.basis.purged && basis.purged <= s.index:
+		return "the node has other data than before"
+	case basis.aliased && !s.basis.aliased: // until then, answers have looked up no names
+		return "the first alias may bear on any answer"
+	case r.At < s.at:
+		return "the clock was set back"
+	}
+	return ""
+}
+
+// startAgain is restart, and logs its reason if that discards any work.
+func (s *disputeState) startAgain(r query.Reader, reason string) {
+	if s.known != nil && s.ledger.entries.Len() > 0 {
+		r.Engine.Logger.Info("the list of conflicts starts from the beginning", "reason", reason)
+	}
+	s.restart(r)
 }
 
 // failureOfList reports whether an error is the list's own, rather than the end of the read, the
@@ -262,6 +281,7 @@ func (s *disputeState) restart(r query.Reader) {
 	s.stale, s.known = map[assertion.Question]bool{}, map[uint32]*dispute{}
 	s.leap.to, s.renamed, s.described = 0, map[string]bool{}, map[string]bool{}
 	s.nextTurn, s.sourceSets, s.search, s.sweptTo = query.Forever, sourceSets{}, dirtySearch{}, assertion.Position{}
+	s.rest, s.erased = nil, nil
 	s.finished = s.progress()
 }
 
@@ -288,7 +308,9 @@ func (s *disputeState) expire(rerank bool) {
 			aged = append(aged, d)
 		}
 	}
-	slices.SortFunc(aged, func(a, b *dispute) int { return cmp.Compare(a.rankedAt, b.rankedAt) })
+	slices.SortFunc(aged, func(a, b *dispute) int {
+		return cmp.Or(cmp.Compare(a.rankedAt, b.rankedAt), cmp.Compare(b.dissent, a.dissent), cmp.Compare(b.gap, a.gap))
+	})
 	for _, d := range paging.First(aged, maxReranked) {
 		s.stale[d.Question] = true
 	}
@@ -298,7 +320,9 @@ func (s *disputeState) catchUp(r query.Reader, enough func() bool) (err error) {
 	for end := assertion.EndOf(r.Index()); err == nil; {
 		switch err = r.Ctx.Err(); {
 		case err != nil:
-		case len(s.stale) < r.Engine.Limits.Stale && s.read.After.Compare(end) < 0:
+		case s.erased != nil:
+			err = s.readErasure(r)
+		case len(s.stale) < r.Engine.Limits.Stale && (s.rest != nil || s.read.After.Compare(end) < 0):
 			err = s.followOrRestart(r)
 		case len(s.stale) > 0:
 			err = s.resolveStale(r, enough)
@@ -365,11 +389,23 @@ func (s *disputeState) followOrRestart(r query.Reader) (err error) {
 			err = nil
 		}
 	}()
+	if s.rest != nil {
+		return s.followRest(r)
+	}
 	return s.follow(r)
 }
 
-// follow marks the questions that the next events bear on. If one bears on too many to tell, the
-// list starts again.
+// followRest marks the next stretch of the questions that one event bears on.
+func (s *disputeState) followRest(r query.Reader) error {
+	t := changes.Touched{Reader: r, Questions: s.stale}
+	if err := t.Continue(s.rest); err != nil {
+		return err
+	}
+	s.rest = t.Rest()
+	return nil
+}
+
+// follow marks the questions that the next events bear on. If one may bear on any, the list starts again.
 func (s *disputeState) follow(r query.Reader) error {
 	wanted := effects.Answers
 	if s.needs&needsOpinions != 0 {
@@ -393,7 +429,7 @@ func (s *disputeState) follow(r query.Reader) error {
 			}
 		}
 	}
-	read, more := page.End(), page.More
+	before, read, more := s.progress(), page.End(), page.More
 	for _, item := range page.Items {
 		if item.Event == nil {
 			s.stale[item.Question] = true
@@ -406,11 +442,11 @@ func (s *disputeState) follow(r query.Reader) error {
 		if err := t.Event(item.Event); err != nil {
 			return err
 		}
-		if t.Everything || t.Unread != "" {
-			s.restart(r)
+		if t.Everything {
+			s.startAgain(r, "an entry of the log may bear on any answer")
 			return nil
 		}
-		if t.Records >= r.Engine.Limits.Stale {
+		if t.Unread != "" || t.Records >= r.Engine.Limits.Stale {
 			read, more = page.Through(item), true
 			break
 		}
@@ -418,7 +454,7 @@ func (s *disputeState) follow(r query.Reader) error {
 	if err := s.markRenamed(&t, more); err != nil {
 		return err
 	}
-	s.read = read
+	s.read, s.rest, s.beforeRest = read, t.Rest(), before
 	return nil
 }
 

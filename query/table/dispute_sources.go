@@ -58,39 +58,44 @@ func (sets sourceSets) of(claims []*assertion.Claim) *sourceSet {
 	return set
 }
 
-// has reports whether the set has a source, if it can tell. It cannot if it is nil, or if it was loaded
-// and one of its claims has been erased.
-func (s *sourceSet) has(view query.View, source assertion.Hash) (found, known bool, _ error) {
-	if s == nil {
+// hasSource reports whether the claims of a dispute have a source, unless they are too many to tell.
+func (d *dispute) hasSource(r query.Reader, source assertion.Hash) (found, known bool, _ error) {
+	if d.sources == nil {
 		return false, false, nil
 	}
-	if s.hashes.Load() == nil {
-		if err := s.read(view); err != nil {
+	if d.sources.hashes.Load() == nil {
+		hashes, err := d.readSources(r.Unscoped())
+		if err != nil {
 			return false, false, err
 		}
+		d.sources.hashes.Store(&hashes)
 	}
-	hashes := *s.hashes.Load()
+	hashes := *d.sources.hashes.Load()
 	for rest := hashes; rest != "" && !found; rest = rest[shortSourceLen:] {
 		found = rest[:shortSourceLen] == string(source[:shortSourceLen])
 	}
 	return found, hashes != "", nil
 }
 
-// read fills in the hashes. It leaves them empty if a claim is missing.
-func (s *sourceSet) read(view query.View) error {
+// readSources returns the hashes of a set that was loaded. Its positions may be those of another
+// dispute. If one of them has been erased, the dispute's own claims have the same sources.
+func (d *dispute) readSources(r query.Reader) (string, error) {
 	var claims []*assertion.Assertion
-	for _, at := range s.claims {
-		record, err := view.EntryAt(at)
+	for _, at := range d.sources.claims {
+		record, err := r.View.EntryAt(at)
 		if err != nil {
-			return err
+			return "", err
 		}
-		claim, ok := record.(*assertion.Assertion)
-		if !ok {
-			claims = nil
-			break
+		if claim, ok := record.(*assertion.Assertion); ok {
+			claims = append(claims, claim)
 		}
-		claims = append(claims, claim)
 	}
-	s.hashes.Store(new(shortSources(claims)))
-	return nil
+	if len(claims) == len(d.sources.claims) {
+		return shortSources(claims), nil
+	}
+	again := &dispute{Question: d.Question}
+	if err := judgeDispute(r, again, sourceSets{}); err != nil || again.sources == nil {
+		return "", err
+	}
+	return *again.sources.hashes.Load(), nil
 }

@@ -9,7 +9,8 @@
 //     it logs that and is built again. A question with a single plain claim is counted without reading
 //     that (dispute_resolve.go). A private node builds the list on demand (needs.go).
 //   - The ledger, which has the verdict on every question under the positions of its records (ledger.go).
-//     By those, an erasure resolves again only what it has touched (dispute_erasure.go).
+//     By those, an erasure resolves again what it has touched, and the few questions whose records are
+//     not all linked (dispute_erasure.go).
 //   - The file from which both continue after a restart (dispute_cache.go, dispute_file.go). It holds no
 //     name and no value, so the names of the disputes are read from the index again (dispute_names.go).
 //   - The last counts by verdict and reports on sources, for reads that cannot wait (kept.go). They
