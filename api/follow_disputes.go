@@ -81,7 +81,8 @@ func (s *Server) advance(ctx context.Context, work advancer) (more bool, err err
 		}
 	}()
 	until, worker := time.Now().Add(disputeTurn), s.budget.Worker(pace.Disputes, nil)
-	_, more, err = work(ctx, func() bool { return worker.Step(ctx) != nil || time.Now().After(until) })
+	_, more, err = work(ctx, func() bool { return !worker.StepUntil(ctx, until) })
+	worker.Rest()
 	return more, err
 }
 

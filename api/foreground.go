@@ -2,6 +2,7 @@ package api
 
 import (
 	"context"
+	"time"
 
 	"github.com/stemedb/stemedb/index/tail"
 	"github.com/stemedb/stemedb/internal/cluster"
@@ -9,8 +10,12 @@ import (
 	"github.com/stemedb/stemedb/internal/pace"
 )
 
-// stageSilence is after how many seconds without a record a stage no longer counts as being loaded.
-const stageSilence = 10
+const (
+	// stageSilence is after how many seconds without a record a stage no longer counts as being loaded.
+	stageSilence = 10
+	// loadPatience bounds the wait for a view, which a node withholds while it lacks an erasure that it has heard of.
+	loadPatience = 10 * time.Millisecond
+)
 
 // Budget is the time that the node has for background work, beside the requests of this Server.
 func (s *Server) Budget() *pace.Budget { return s.budget }
@@ -24,9 +29,11 @@ func (s *Server) TruthMisses() uint64 { return s.engine.TruthMisses() }
 // clientLoad says what the clients are doing. It knows of no writes while the node cannot read its state.
 func (s *Server) clientLoad() pace.Load {
 	load := pace.Load{Reads: s.engine.Reads(), Heavy: s.heavy.InUse()}
-	_ = s.viewing(context.Background(), cluster.Consistency{Level: cluster.Local}, func(v View) error { // the work itself meets the error
+	ctx, cancel := context.WithTimeout(context.Background(), loadPatience)
+	defer cancel()
+	_ = s.viewing(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error { // the work itself meets the error
 		stages, err := v.Unfinished()
-		load.Writes, load.Loading = v.Count()+v.Applied().Index, v.Work().Stages > 0
+		load.Writes, load.Claims, load.Loading = v.Applied().Index, v.Count(), v.Work().Stages > 0
 		for _, stage := range stages {
 			load.Loading = load.Loading || stage.State == cluster.Open && s.now() < stage.ActiveAt+stageSilence
 		}

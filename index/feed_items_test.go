@@ -13,10 +13,10 @@ import (
 
 func TestFeedItemsAreTheEventsOfTheFeed(t *testing.T) {
 	story := indextest.NewStory(t, kindtest.Examples()...)
-	for i, size := range []int{1, 23, 24, 255, 256, 70_000} { // on both sides of each size of a length in CBOR
+	for i, size := range []int{1, 23, 24, 255, 256, 40_000} { // on both sides of each size of a length in CBOR
 		c := claimtest.Claim(i)
 		c.Subject, c.Predicate = strings.Repeat("s", min(size, 256)), strings.Repeat("p", min(size, 256))
-		c.Object, c.Signatures = assertion.Text(strings.Repeat("v", min(size, 40_000))), nil
+		c.Object, c.Signatures = assertion.Text(strings.Repeat("v", size)), nil
 		c.SourceMetadata = []byte(`{"note":"` + strings.Repeat("m", size/2) + `"}`)
 		c.Sign(claimtest.Key(0), c.Timestamp)
 		story.Tell(c)

@@ -47,8 +47,10 @@ func (n *Node) readAt(ctx context.Context, c cluster.Consistency) (*index.View, 
 	if err := n.checkCommitted(ctx, c.After, want); err != nil {
 		return nil, err
 	}
-	if needed, sole := n.soleReadIndex(); sole {
-		want = min(want, max(needed, c.After))
+	if want > n.fsm.AppliedIndex() {
+		if needed, sole := n.soleReadIndex(); sole {
+			want = min(want, max(needed, c.After))
+		}
 	}
 	open := n.viewAt
 	if c.Receipt {

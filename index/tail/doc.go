@@ -5,7 +5,8 @@
 //
 //   - The Position of a follower, which goes back when a publication has taken effect behind it (position.go).
 //   - The Reader of a node, which reads each part of the feed once and keeps it for the followers that
-//     have yet to come there (reader.go). Of a claim it reads only the names of its question.
+//     have yet to come there (reader.go). Of a claim it reads only the names of its question. A follower
+//     that is over 100,000 claims or 1,024 pages behind the first reads the rest again.
 //
 // # Invariants
 //

@@ -14,6 +14,8 @@ const (
 	keptBytes = 8 << 20
 	// itemBytes is what an item takes besides its names or its entry, and pageBytes a page besides its items.
 	itemBytes, pageBytes = 56, 128
+	// keptPages bounds their number, because each read goes through them.
+	keptPages = 1024
 )
 
 // View is one state of the index; package index documents the methods.
@@ -136,7 +138,7 @@ func (r *Reader) keep(s *stretch) {
 	for _, kept := range r.kept {
 		bytes += kept.bytes
 	}
-	if bytes <= keptBytes && len(s.items) > 0 && !r.passed(s) {
+	if bytes <= keptBytes && len(r.kept) < keptPages && len(s.items) > 0 && !r.passed(s) {
 		r.kept = append(r.kept, s)
 	}
 }

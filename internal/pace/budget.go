@@ -22,8 +22,9 @@ const (
 
 // Load is what the clients of a node are doing.
 type Load struct {
-	// Reads counts their reads, and Writes the claims and log entries that the node has applied.
-	Reads, Writes uint64
+	// Reads counts their reads. Writes counts the log entries that the node has applied, and Claims the claims
+	// in them. The one of the two that grows faster says how much is being written.
+	Reads, Writes, Claims uint64
 	// Loading says that an edition is being staged or published, and Heavy that a heavy read is running.
 	Loading, Heavy bool
 }
@@ -128,7 +129,7 @@ func (b *Budget) look() {
 	load, busy, now := b.load(), b.busy(), time.Now()
 	b.mu.Lock()
 	defer b.mu.Unlock()
-	reads, writes := growth(b.seen.Reads, load.Reads), growth(b.seen.Writes, load.Writes)
+	reads, writes := growth(b.seen.Reads, load.Reads), max(growth(b.seen.Writes, load.Writes), growth(b.seen.Claims, load.Claims))
 	enough := activeFrom * uint64(since/LookEvery) // which is out of reach at the first look
 	if load.Loading || writes >= enough {
 		b.streamAt = now

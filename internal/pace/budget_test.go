@@ -12,9 +12,9 @@ import (
 
 // clients use a node at rates a second, until a time if that is given.
 type clients struct {
-	reads, writes        float64
-	loading, heavy, busy bool
-	until                time.Duration
+	reads, writes, claims float64
+	loading, heavy, busy  bool
+	until                 time.Duration
 }
 
 // budget returns a Budget that has had time to notice the clients.
@@ -25,7 +25,8 @@ func (c clients) budget(processors int) *Budget {
 		if c.until > 0 {
 			since = min(since, c.until+LookEvery)
 		}
-		return Load{Reads: uint64(math.Round(c.reads * since.Seconds())), Writes: uint64(math.Round(c.writes * since.Seconds())), Loading: c.loading, Heavy: c.heavy}
+		count := func(rate float64) uint64 { return uint64(math.Round(rate * since.Seconds())) }
+		return Load{Reads: count(c.reads), Writes: count(c.writes), Claims: count(c.claims), Loading: c.loading, Heavy: c.heavy}
 	})
 	b.busy, b.processors = func() bool { return c.busy }, func() int { return processors }
 	b.look()
@@ -99,10 +100,26 @@ func TestAWorkerThatWasStuckCostsTheOthersLittle(t *testing.T) {
 				t.Error(err)
 			}
 		})
-		if worked, _ := work(t, b.Worker(Disputes, nil), 2*time.Second); worked < 2*time.Second/8-longestCharge-workSlice {
+		if worked, _ := work(t, b.Worker(Disputes, nil), 2*time.Second); worked < 2*time.Second/8-3*workSlice {
 			t.Errorf("the other worker got %v of two seconds", worked)
 		}
 		stuck.Wait()
+	})
+}
+
+func TestWorkWithADeadlinePausesAfterIt(t *testing.T) {
+	synctest.Test(t, func(t *testing.T) {
+		const turn, piece = 25 * time.Millisecond, 8 * time.Millisecond
+		b, began := clients{writes: 1000, busy: true}.budget(2), time.Now()
+		w := b.Worker(Disputes, nil)
+		for time.Sleep(piece); w.StepUntil(t.Context(), began.Add(turn)); {
+			time.Sleep(piece)
+		}
+		held := time.Since(began)
+		w.Rest()
+		if held != piece || time.Since(began) != 8*piece {
+			t.Errorf("it held its turn for %v, and went on after %v", held, time.Since(began))
+		}
 	})
 }
 
@@ -114,7 +131,8 @@ func TestHowLongWorkIsPostponed(t *testing.T) {
 	}{
 		"no clients":                   {clients{busy: true}, Truth, 0},
 		"reads":                        {clients{reads: 1000, busy: true}, Search, 0},
-		"occasional writes":            {clients{writes: 90, busy: true}, Search, 0},
+		"occasional writes":            {clients{writes: 90, claims: 90, busy: true}, Search, 0},
+		"a few large batches":          {clients{writes: 2, claims: 2000, busy: true}, Search, Patience},
 		"a stream, and spare time":     {clients{writes: 1000}, Search, 0},
 		"a stream that ends":           {clients{writes: 100, busy: true, until: 5 * time.Second}, Search, 5*time.Second + calm},
 		"an endless stream":            {clients{writes: 1000, busy: true}, Disputes, Patience},
