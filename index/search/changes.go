@@ -31,6 +31,8 @@ const indexed = effects.Answers&^(effects.Editions|effects.Imports) | effects.Ti
 type changes struct {
 	effects.Changes
 	added additions // new claims, whose questions need not be among the Questions
+	// sourcesAt has the position of the last event on each of the Sources.
+	sourcesAt map[assertion.Hash]assertion.Position
 	// recounted says that the store has its sums back, and that some documents were made without them.
 	recounted bool
 	events    int
@@ -58,6 +60,7 @@ func readingEvents(read func() error) error {
 // readChanges reads the next stretch of the feed.
 func (f *follower) readChanges(ctx context.Context, view *index.View) (*changes, error) {
 	c := &changes{Changes: effects.Changes{Wanted: indexed}, last: f.at.Position, applied: view.Applied().Index}
+	c.sourcesAt = map[assertion.Hash]assertion.Position{}
 	err := readingEvents(func() error { return f.readFeed(ctx, view, c) })
 	if err != nil || c.reached < c.applied || view.LacksSums() {
 		return c, cmp.Or(err, ctx.Err())
@@ -86,16 +89,39 @@ func (f *follower) readFeed(ctx context.Context, view *index.View, c *changes) (
 			break
 		}
 	}
-	// The claims of a source may all be yet to come in the feed, as in an import.
-	c.Sources = slices.DeleteFunc(distinct(c.Sources), func(source assertion.Hash) bool {
-		cited, unread := view.CitedBy(source, from.After)
-		err = cmp.Or(err, unread)
-		return !cited
-	})
+	err = c.dropNewSources(view, from.After)
 	if c.Everything {
 		err = errors.New("an entry may have changed any document")
 	}
 	return err
+}
+
+// dropNewSources keeps only the sources that had a claim before the stretch. The claims of the others may all
+// be yet to come in the feed, as in an import. If some came before the event on their source, they may
+// have been indexed already, so the questions of the stretch are read again up to there.
+func (c *changes) dropNewSources(view *index.View, start assertion.Position) error {
+	var old []assertion.Hash
+	var readAgainTo assertion.Position
+	for _, source := range distinct(c.Sources) {
+		at := c.sourcesAt[source]
+		before, err := view.CitedBy(source, start)
+		meanwhile, unread := view.CitedBy(source, at)
+		switch {
+		case err != nil || unread != nil:
+			return cmp.Or(err, unread)
+		case before:
+			old = append(old, source)
+		case meanwhile && at.Compare(readAgainTo) > 0:
+			readAgainTo = at
+		}
+	}
+	c.Sources = old
+	for q, added := range c.added {
+		if added[0].at.Compare(readAgainTo) < 0 {
+			c.Touch(q.Subject, q.Predicate)
+		}
+	}
+	return nil
 }
 
 func (c *changes) addPage(view *index.View, page tail.Page) error {
@@ -104,12 +130,15 @@ func (c *changes) addPage(view *index.View, page tail.Page) error {
 		if c.noteAddition(item) {
 			continue
 		}
-		names := len(c.Entities) + len(c.Predicates)
+		names, sources := len(c.Entities)+len(c.Predicates), len(c.Sources)
 		if err := c.Add(view, item.Event); err != nil {
 			return err
 		}
 		if len(c.Entities)+len(c.Predicates) > names {
 			c.renamed = item.Position.Index
+		}
+		for _, source := range c.Sources[sources:] {
+			c.sourcesAt[source] = item.Position
 		}
 	}
 	c.events, c.last, c.reached = c.events+len(page.Items), page.End(), c.applied

@@ -2,6 +2,7 @@ package search
 
 import (
 	"fmt"
+	"log/slog"
 	"math/rand/v2"
 	"testing"
 
@@ -104,6 +105,34 @@ func TestASupplementCountsForItsQuestion(t *testing.T) {
 		if _, total := r.hits(r.current(), q); total != 0 {
 			t.Errorf("%+v counts %d hits after the retraction", q, total)
 		}
+	}
+}
+
+func TestANewSourceChangesAQuestionThatWasReadAheadOfTheFeed(t *testing.T) {
+	s := newStore(t, crowd("log", 40)...)
+	f := &follower{Index: &Index{store: s, config: Config{Logger: slog.New(slog.DiscardHandler)}}, at: checkpoint{Format: formatVersion}}
+	var err error
+	f.open, err = f.openEngine(t.Context(), t.TempDir())
+	check(t, err)
+	defer f.open.Close()
+	hitsAfter := func(step error) (total int) {
+		check(t, step)
+		check(t, f.open.inspect(func(snapshot *Snapshot) error {
+			total = int(snapshot.with(sourceTerm(sourceOf("new"))).GetCardinality())
+			return nil
+		}))
+		return total
+	}
+	_, err = f.advance(t.Context())
+	check(t, err)
+	added := claim("log", "note", "xylophone")
+	added.SourceHash = sourceOf("new")
+	s.write(added)
+	before := hitsAfter(f.update(t.Context(), []assertion.Question{{Subject: "log", Predicate: "note"}}, nil, nil))
+	s.write(&assertion.SourceStatus{Source: added.SourceHash, Retracted: true, Reason: "r"})
+	_, err = f.advance(t.Context())
+	if after := hitsAfter(err); before != 1 || after != 0 {
+		t.Errorf("%d documents have the source before its retraction, and %d after it", before, after)
 	}
 }
 
