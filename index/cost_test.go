@@ -143,6 +143,7 @@ func TestCostOfHints(t *testing.T) {
 		{"hints, one source and new values", func(i int) (int, int, int) { return 0, 0, i }},
 		{"hints, one source and two values in turn", func(i int) (int, int, int) { return 0, 0, i % 2 }},
 		{"hints, 50 signers on one source", func(i int) (int, int, int) { return i % 50, 0, i }},
+		{"hints, 8 signers with a new source for each claim", func(i int) (int, int, int) { return i % 8, i, i % 13 }},
 		{"hints, 100 signers with a source each", func(i int) (int, int, int) { return i % 100, i % 100, i }},
 	} {
 		t.Run(kind.operation, func(t *testing.T) {

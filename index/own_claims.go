@@ -12,8 +12,10 @@ import (
 const (
 	// fewSources is up to how many sources of a question are cheaper to read than its claims.
 	fewSources = 64
-	// On a question with more, WalkOthers reads the newest fewClaims, and then lists of up to mostListed keys.
+	// On a question with more, WalkOthers reads the newest fewClaims, and then lists of fewSources keys. It
+	// goes on with further times as many of each, up to lists of mostListed keys.
 	fewClaims  = 32
+	further    = 8
 	mostListed = 4096
 )
 
@@ -150,18 +152,19 @@ func (v *View) WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan 
 	}
 	defer func() { err = errors.Join(err, w.close()) }()
 	queued, err := w.queueFew(question(a.Subject, a.Predicate))
-	if err == nil && !queued { // an agent that often differs from itself has done so lately
+	// The newest claims soon have enough if the agent often differs from itself, and the lists are short if
+	// few do. Trying both in turns costs a small multiple of whichever is cheaper.
+	for claims, keys := fewClaims, fewSources; err == nil && !queued && keys <= mostListed; claims, keys = further*claims, further*keys {
 		var complete bool
-		if complete, err = v.Walk(filter, fewClaims, selected); complete || stopped || err != nil {
+		if keys == mostListed {
+			claims = scan
+		}
+		if complete, err = v.Walk(filter, min(claims, scan), selected); complete || stopped || err != nil {
 			return err
 		}
-		queued, err = w.queueMany()
+		queued, err = w.queueMany(keys)
 	}
-	if err != nil {
-		return err
-	}
-	if !queued {
-		_, err = v.Walk(filter, scan, selected)
+	if err != nil || !queued {
 		return err
 	}
 	if err := w.queueQualified(nil, scan); err != nil {
@@ -194,15 +197,13 @@ func (w *agentWalk) queueFew(q []byte) (queued bool, err error) {
 	return w.queueAllSources(fewSources)
 }
 
-// queueMany finds the agent's sources in the shorter of two lists: the statements that give another
-// value, and the sources of the question. It reports false if both are longer than mostListed.
-func (w *agentWalk) queueMany() (queued bool, err error) {
-	queued, err = w.queueDissent(fewSources)
-	for most := 8 * fewSources; most <= mostListed && !queued && err == nil; most *= 8 {
-		queued, err = w.queueAllSources(most)
-		if !queued && err == nil {
-			queued, err = w.queueDissent(most)
+// queueMany finds the agent's sources in one of two lists: the statements that give another value, and
+// the sources of the question. It reports false if both are longer than most.
+func (w *agentWalk) queueMany(most int) (queued bool, err error) {
+	if most > fewSources { // which queueFew has tried
+		if queued, err = w.queueAllSources(most); queued || err != nil {
+			return queued, err
 		}
 	}
-	return queued, err
+	return w.queueDissent(most)
 }
