@@ -243,6 +243,12 @@ func (r Reader) SubjectsInUse(begin, cursor string, limit int) (subjects []strin
 
 // PredicatesInUse is View.PredicateNames without the reserved predicates.
 func (r Reader) PredicatesInUse(after string, limit int) ([]string, error) {
-	names, err := r.View.PredicateNames(after, limit+1)
-	return paging.First(slices.DeleteFunc(names, assertion.IsReserved), limit), err
+	for read := limit + 1; ; read++ { // there are only a few reserved ones
+		names, err := r.View.PredicateNames(after, read)
+		last := len(names) < read
+		names = slices.DeleteFunc(names, assertion.IsReserved)
+		if last || len(names) >= limit || err != nil {
+			return paging.First(names, limit), err
+		}
+	}
 }

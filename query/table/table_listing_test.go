@@ -76,3 +76,23 @@ func TestColumnsOfLateEntities(t *testing.T) {
 		t.Errorf("the columns are %q, want %q", got, want)
 	}
 }
+
+// The first list of predicates is cut at 64, and has reserved ones before that.
+func TestColumnsBeyondReservedPredicates(t *testing.T) {
+	f := tracking(querytest.Empty(t))
+	says := func(subject, predicate string) assertion.Entry {
+		a := querytest.Rent(subject, 1, "site", now)
+		a.Predicate = predicate
+		return a
+	}
+	entries := []assertion.Entry{says("u/a", assertion.PairPredicate), says("u/a", assertion.RecordPredicate)}
+	for i := range 70 {
+		entries = append(entries, says(fmt.Sprintf("t/%02d", i), "rent"), says("t/00", fmt.Sprintf("%c%02d", "at"[i/55], i)))
+	}
+	f.Write(append(entries, says("t/z", "zip"))...)
+	var req table.TableRequest
+	req.Filter = query.Under("t/", "")
+	if got := f.table(req).columns; len(got) != 72 {
+		t.Errorf("there are %d columns, want 72 with zip: %q", len(got), got)
+	}
+}
