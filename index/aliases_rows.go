@@ -90,6 +90,9 @@ func recordLookups(jobPrefix, source, prefix string) (keys [][]byte) {
 // NewestRowAlias returns an alias that holds and has the key with the highest round among the rows of a job,
 // retired keys included. It looks only at aliases whose two names begin with within, and returns nil if there is none.
 func (v *View) NewestRowAlias(jobPrefix, within string) (newest *assertion.Recorded[*assertion.Alias], _ error) {
+	if keys := rowKeysOf(jobPrefix); !strings.HasPrefix(keys, within) && !strings.HasPrefix(within, keys) {
+		return nil, nil
+	}
 	rounds, err := v.rowRounds(jobPrefix)
 	for i := 0; i < len(rounds) && newest == nil && err == nil; i++ {
 		keys := rounds[i].keys

@@ -355,7 +355,7 @@ func (v *View) Subjects(begin, cursor string, limit int) (subjects []string, nex
 
 // SubjectsAfter is Subjects for a caller that goes on after a name, which is "" or has the prefix.
 func (v *View) SubjectsAfter(begin, after string, limit int) ([]string, error) {
-	subjects, _, err := v.Subjects(begin, base64.RawURLEncoding.EncodeToString([]byte(after)), limit)
+	subjects, _, err := v.Subjects(begin, v.SubjectCursor(after), limit)
 	return subjects, err
 }
 

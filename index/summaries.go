@@ -114,7 +114,7 @@ func (s *summary) add(item string, at seq) {
 }
 
 // extendSummary adds the entries that the view has beyond a summary. It returns nil if one of them is an
-// erasure, whose names must not stay in memory, or if making the summary again is cheaper.
+// erasure, which may have removed items, or if making the summary again is cheaper.
 func (v *View) extendSummary(rule summaryRule, s summary) (*summary, error) {
 	start := newSeq(assertion.Position{Index: s.through + 1})
 	s.items, s.through = maps.Clone(s.items), v.head.applied.Index

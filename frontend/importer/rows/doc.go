@@ -23,7 +23,8 @@
 //   - A row has at most MaxRecords records, and never more names than a node reads.
 //   - No note, pair or key holds a value, and each is erased with its records.
 //
-// A reviewer's work depends on the rows that it concerns, and not on the size of the table (lookups.go).
+// A reviewer's work depends on the proposed pairs and on the rows that it concerns, and not on the size of
+// the table (lookups.go).
 //
 // It keeps nothing in local files, and never changes an alias that is none of these.
 package rows

@@ -10,6 +10,7 @@ import (
 	"fmt"
 	"io"
 	"maps"
+	"math"
 	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
@@ -165,15 +166,17 @@ type answers map[string]storedAnswer
 // readAnswers reads the answers on all pairs.
 func readAnswers(ctx context.Context, node *client.Client) (answers, error) {
 	all := answers{}
-	return all, all.read(ctx, node, "")
+	_, err := all.read(ctx, node, "", math.MaxInt)
+	return all, err
 }
 
-// read adds the answers on the pairs that a subject selects, or on all if it is empty.
-func (all answers) read(ctx context.Context, node *client.Client, subject string) error {
-	for q := (client.Query{Subject: subject, Predicate: assertion.PairPredicate, Limit: v1.MaxLimit}); ; {
+// read adds the answers on the pairs that a subject selects, or on all if it is empty. It gives up once it has
+// read about most decisions, and reports whether it has read all.
+func (all answers) read(ctx context.Context, node *client.Client, subject string, most int) (complete bool, _ error) {
+	for q := (client.Query{Subject: subject, Predicate: assertion.PairPredicate, Limit: v1.MaxLimit}); most > 0; most -= q.Limit {
 		page, err := node.DecisionHistory(ctx, client.HistoryQuery{Query: q})
 		if err != nil {
-			return fmt.Errorf("read the answers on pairs: %w", err)
+			return false, fmt.Errorf("read the answers on pairs: %w", err)
 		}
 		for _, d := range page.Decisions {
 			if _, later := all[d.Subject]; !later {
@@ -182,9 +185,10 @@ func (all answers) read(ctx context.Context, node *client.Client, subject string
 			}
 		}
 		if q.Cursor = page.NextCursor; q.Cursor == "" {
-			return nil
+			return true, nil
 		}
 	}
+	return false, nil
 }
 
 // given returns the answers that stand, the newest first.

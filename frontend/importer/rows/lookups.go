@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
+	"math"
 	"slices"
 	"strings"
 
@@ -17,9 +18,9 @@ import (
 
 const (
 	// fewLookups is up to how many names are looked up one by one, however short the list of all may be.
-	fewLookups = 128
+	fewLookups = 32
 	// listedPerLookup is about how many entries of a list cost as much as one request for a name.
-	listedPerLookup = 16
+	listedPerLookup = 32
 )
 
 // listBudget is how many entries of a list are worth reading in order to spare some lookups.
@@ -73,15 +74,16 @@ func lookUpRows(ctx context.Context, node *client.Client, names []string) (_ *la
 // readAnswers returns at least the answers on the pairs of the layout's records.
 func (l *layout) readAnswers(ctx context.Context, node *client.Client) (answers, error) {
 	records := slices.DeleteFunc(slices.Sorted(maps.Keys(l.keys)), assertion.IsRowKey)
-	if len(records) > 4*fewLookups { // these are so many rows that they may well have most of the answers
-		return readAnswers(ctx, node)
-	}
 	found := answers{}
+	if complete, err := found.read(ctx, node, "", listBudget(len(records))); complete || err != nil {
+		return found, err
+	}
+	clear(found)
 	for _, record := range records {
 		if len(record) > assertion.MaxRecordNameBytes {
 			continue
 		}
-		if err := found.read(ctx, node, pairsOf(record)); err != nil {
+		if _, err := found.read(ctx, node, pairsOf(record), math.MaxInt); err != nil {
 			return nil, err
 		}
 	}
