@@ -56,6 +56,7 @@ type Server struct {
 	attached atomic.Pointer[attachment]
 	engine   *query.Engine
 	budget   *pace.Budget
+	batched  atomic.Int64 // the lines of the batches that are being stored
 	tracker  *table.Tracker
 	prover   *prover.Prover
 	writer   *ingest.Writer

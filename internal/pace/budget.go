@@ -12,6 +12,8 @@ const (
 	LookEvery = 100 * time.Millisecond
 	// Clients are active from this many reads and writes in each LookEvery, and so many writes are a stream.
 	activeFrom = 10
+	// So many pending claims are a load.
+	loadFrom = 100
 	// calm is how long a sign of load counts after it was last seen, because large writes arrive far apart.
 	calm = 5 * LookEvery
 	// While clients are active, all workers together get these parts of the node's processors.
@@ -25,6 +27,8 @@ type Load struct {
 	// Reads counts their reads. Writes counts the log entries that the node has applied, and Claims the claims
 	// in them. The one of the two that grows faster says how much is being written.
 	Reads, Writes, Claims uint64
+	// Pending counts the claims of the batches that are being stored. A slow node applies them far apart.
+	Pending uint64
 	// Loading says that an edition is being staged or published, and Heavy that a heavy read is running.
 	Loading, Heavy bool
 }
@@ -131,10 +135,11 @@ func (b *Budget) look() {
 	defer b.mu.Unlock()
 	reads, writes := growth(b.seen.Reads, load.Reads), max(growth(b.seen.Writes, load.Writes), growth(b.seen.Claims, load.Claims))
 	enough := activeFrom * uint64(since/LookEvery) // which is out of reach at the first look
-	if load.Loading || writes >= enough {
+	loading := load.Loading || load.Pending >= loadFrom
+	if loading || writes >= enough {
 		b.streamAt = now
 	}
-	if load.Loading || reads+writes >= enough {
+	if loading || reads+writes >= enough {
 		b.activeAt = now
 	}
 	if busy {

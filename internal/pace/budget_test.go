@@ -13,6 +13,7 @@ import (
 // clients use a node at rates a second, until a time if that is given.
 type clients struct {
 	reads, writes, claims float64
+	pending               uint64
 	loading, heavy, busy  bool
 	until                 time.Duration
 }
@@ -26,7 +27,7 @@ func (c clients) budget(processors int) *Budget {
 			since = min(since, c.until+LookEvery)
 		}
 		count := func(rate float64) uint64 { return uint64(math.Round(rate * since.Seconds())) }
-		return Load{Reads: count(c.reads), Writes: count(c.writes), Claims: count(c.claims), Loading: c.loading, Heavy: c.heavy}
+		return Load{Reads: count(c.reads), Writes: count(c.writes), Claims: count(c.claims), Pending: c.pending, Loading: c.loading, Heavy: c.heavy}
 	})
 	b.busy, b.processors = func() bool { return c.busy }, func() int { return processors }
 	b.look()
@@ -136,6 +137,8 @@ func TestHowLongWorkIsPostponed(t *testing.T) {
 		"a stream, and spare time":     {clients{writes: 1000}, Search, 0},
 		"a stream that ends":           {clients{writes: 100, busy: true, until: 5 * time.Second}, Search, 5*time.Second + calm},
 		"an endless stream":            {clients{writes: 1000, busy: true}, Disputes, Patience},
+		"a batch that takes long":      {clients{pending: 100, busy: true}, Search, Patience},
+		"a small one":                  {clients{pending: 99, busy: true}, Search, 0},
 		"an endless load":              {clients{loading: true, busy: true}, Search, Patience},
 		"search beside a heavy read":   {clients{heavy: true}, Search, 0},
 		"disputes beside a heavy read": {clients{heavy: true}, Disputes, Patience},
