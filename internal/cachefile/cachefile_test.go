@@ -107,7 +107,7 @@ func TestASaveIsDueWhenItIsWorthItsCost(t *testing.T) {
 		"enough of a large one":          {50_001, 10_000_000, time.Minute, time.Second, true},
 		"the last save was just now":     {1_000_000, 10_000_000, 19 * time.Second, time.Second, false},
 		"little, but long ago":           {1, 10_000_000, longestUnsaved, time.Second, true},
-		"the last save had to wait long": {1, 10, longestUnsaved, time.Hour, true},
+		"the last save had to wait long": {1, 10, longestRest, time.Hour, true},
 	} {
 		if got := due(c.changed, c.total, c.since, c.took); got != c.want {
 			t.Errorf("%s: %v, want %v", name, got, c.want)

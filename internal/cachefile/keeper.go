@@ -18,8 +18,10 @@ const (
 	// A cache is saved once one in changedShare of its items has changed, or longestUnsaved after the last save.
 	changedShare   = 200
 	longestUnsaved = 10 * time.Minute
-	// After a save comes a rest that is restFactor times as long.
-	restFactor = 20
+	// After a save comes a rest that is restFactor times as long. It ends after longestRest, because a save
+	// that took longer has mostly been waiting for a read that works on the cache.
+	restFactor  = 20
+	longestRest = time.Minute
 )
 
 // Cache is something that is kept in a File.
@@ -62,7 +64,7 @@ func due(changed, total uint64, since, took time.Duration) bool {
 	if since >= longestUnsaved {
 		return changed > 0
 	}
-	return changed > total/changedShare && since >= restFactor*took
+	return changed > total/changedShare && since >= min(restFactor*took, longestRest)
 }
 
 // Save saves the cache now, if it has changed and the disk allows it. It logs the first failure in a row.
