@@ -35,7 +35,7 @@ func TestCostOfACrowdedQuestion(t *testing.T) {
 			s, written := newStore(t), 0
 			f := &follower{Index: &Index{store: s, config: Config{Logger: slog.New(slog.DiscardHandler)}}, at: checkpoint{Format: formatVersion}}
 			var err error
-			f.open, err = f.openEngine(t.Context(), t.TempDir())
+			f.open, err = f.openEngine(t.TempDir())
 			check(t, err)
 			defer f.open.Close()
 			upTo := func(n int) (allocations, read float64) {

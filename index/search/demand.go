@@ -85,7 +85,7 @@ func (x *Index) purgeDormant(ctx context.Context) (purged bool, err error) {
 		return true, err
 	}
 	f := &follower{Index: x}
-	if f.open, err = x.openEngine(ctx, x.config.Dir); err == nil {
+	if f.open, err = x.openEngine(x.config.Dir); err == nil {
 		if err = f.open.inspect(f.readCheckpoint); err == nil {
 			err = f.viewing(ctx, func(*index.View) error { return nil }) // which holds the checkpoint against the store
 		}

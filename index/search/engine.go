@@ -26,7 +26,7 @@ type engine struct {
 }
 
 // openEngine does not verify the checksums of the files; scrub does.
-func (x *Index) openEngine(ctx context.Context, dir string) (*engine, error) {
+func (x *Index) openEngine(dir string) (*engine, error) {
 	set, err := segments.Open(dir, x.config.Budget.Worker(pace.Search, x.awaited).Step)
 	if segments.Exhausted(err) {
 		return nil, fmt.Errorf("open the search index: %w", err)

@@ -84,7 +84,7 @@ func (x *Index) startStandIn(ctx context.Context, wasOpen bool) error {
 	}
 	f := &follower{Index: x, retired: true}
 	var err error
-	if f.open, err = x.openEngine(ctx, dir); err == nil {
+	if f.open, err = x.openEngine(dir); err == nil {
 		if !wasOpen {
 			err = f.open.scrub(ctx)
 		}

@@ -112,7 +112,7 @@ func TestANewSourceChangesAQuestionThatWasReadAheadOfTheFeed(t *testing.T) {
 	s := newStore(t, crowd("log", 40)...)
 	f := &follower{Index: &Index{store: s, config: Config{Logger: slog.New(slog.DiscardHandler)}}, at: checkpoint{Format: formatVersion}}
 	var err error
-	f.open, err = f.openEngine(t.Context(), t.TempDir())
+	f.open, err = f.openEngine(t.TempDir())
 	check(t, err)
 	defer f.open.Close()
 	hitsAfter := func(step error) (total int) {

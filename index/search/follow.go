@@ -62,7 +62,7 @@ func (x *Index) follow(ctx context.Context, retired bool) (err error) {
 	if x.lost() { // opening would make the data directory again
 		return errors.New("the folder of the search index is no longer this node's")
 	}
-	e, err := x.openEngine(ctx, x.config.Dir)
+	e, err := x.openEngine(x.config.Dir)
 	if err != nil {
 		return err
 	}

@@ -147,7 +147,7 @@ func TestInterruptedBuildContinues(t *testing.T) {
 		}
 	}}
 	var err error
-	f.open, err = f.openEngine(ctx, dir)
+	f.open, err = f.openEngine(dir)
 	check(t, err)
 	if err := f.build(ctx); !errors.Is(err, context.Canceled) {
 		t.Fatalf("the build was not interrupted: %v", err)

@@ -100,7 +100,8 @@ func (r *Result) nearest(s *Snapshot, allowed *roaring.Bitmap) ([]ranked, error)
 	supplemented := s.nearestSupplements(tables, code)
 	for i, table := range tables {
 		for row := 0; row < len(table.docs); {
-			doc, distance := s.parts[i].base+table.docs[row], 0
+			doc := s.parts[i].base + table.docs[row]
+			var distance int
 			distance, row = table.distance(row, code)
 			if other, ok := supplemented[doc]; ok {
 				distance = min(distance, other)

@@ -19,7 +19,6 @@ import (
 // leader is a Node on a history, and its Foreground.
 type leader struct {
 	history
-	noForeground
 	models int
 	budget *pace.Budget
 	misses uint64
