@@ -28,9 +28,18 @@ func (v *View) recent(k []byte) ([]byte, error) {
 	return v.db.get(v.snapshot, k)
 }
 
-// recentState is recent for the state of a question. It returns the zero state if there is none.
+// recentState is recent for the state of a question.
 func (v *View) recentState(q []byte) (questionState, error) {
-	raw, err := v.recent(questionStateKey(q))
+	return v.decodedState(v.recent(questionStateKey(q)))
+}
+
+// storedState is recentState as of the view.
+func (v *View) storedState(q []byte) (questionState, error) {
+	return v.decodedState(v.stateOf(questionStateKey(q)))
+}
+
+// decodedState decodes what a lookup of a question's state returned. It gives the zero state if there is none.
+func (v *View) decodedState(raw []byte, err error) (questionState, error) {
 	if errors.Is(err, pebble.ErrNotFound) {
 		return questionState{}, nil
 	}
@@ -69,14 +78,11 @@ func (v *View) Statements(subject, predicate string, source assertion.Hash) (uin
 	if v.recounting() {
 		return perhapsSeveral, nil
 	}
-	raw, err := v.stateOf(questionStateKey(question(subject, predicate)))
-	if err == nil {
-		t, undecoded := decodeQuestionState(raw)
-		if undecoded != nil || t.rolled {
-			return t.roll.statements(source), v.db.explain(undecoded)
-		}
-		raw, err = v.db.get(v.snapshot, supportKey(supportSource, t.id[:], source[:]))
+	t, err := v.storedState(question(subject, predicate))
+	if err != nil || t.rolled || t.id == (seq{}) {
+		return t.roll.statements(source), err
 	}
+	raw, err := v.db.get(v.snapshot, supportKey(supportSource, t.id[:], source[:]))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return 0, nil
 	}
@@ -85,19 +91,6 @@ func (v *View) Statements(subject, predicate string, source assertion.Hash) (uin
 	}
 	record, err := decodeSource(raw)
 	return max(record.kept, 1), v.db.explain(err)
-}
-
-// storedState is recentState as of the view.
-func (v *View) storedState(q []byte) (questionState, error) {
-	raw, err := v.stateOf(questionStateKey(q))
-	if errors.Is(err, pebble.ErrNotFound) {
-		return questionState{}, nil
-	}
-	if err != nil {
-		return questionState{}, err
-	}
-	t, err := decodeQuestionState(raw)
-	return t, v.db.explain(err)
 }
 
 // WalkSaid visits the visible claims of an agent on the question and the source of a, newest first, until
@@ -155,11 +148,12 @@ func (v *View) WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan 
 	// The newest claims soon have enough if the agent often differs from itself, and the lists are short if
 	// few do. Trying both in turns costs a small multiple of whichever is cheaper.
 	for claims, keys := fewClaims, fewSources; err == nil && !queued && keys <= mostListed; claims, keys = further*claims, further*keys {
-		var complete bool
 		if keys == mostListed {
 			claims = scan
 		}
-		if complete, err = v.Walk(filter, min(claims, scan), selected); complete || stopped || err != nil {
+		var complete bool
+		complete, err = v.Walk(filter, min(claims, scan), selected)
+		if complete || stopped || err != nil {
 			return err
 		}
 		queued, err = w.queueMany(keys)
@@ -201,7 +195,8 @@ func (w *agentWalk) queueFew(q []byte) (queued bool, err error) {
 // the sources of the question. It reports false if both are longer than most.
 func (w *agentWalk) queueMany(most int) (queued bool, err error) {
 	if most > fewSources { // which queueFew has tried
-		if queued, err = w.queueAllSources(most); queued || err != nil {
+		queued, err = w.queueAllSources(most)
+		if queued || err != nil {
 			return queued, err
 		}
 	}

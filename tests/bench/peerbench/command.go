@@ -182,7 +182,8 @@ func (c *config) system(ctx context.Context, name string) (s system, err error) 
 // version is the version of StemeDB whose programs a function finds or builds.
 func (c *config) version(ctx context.Context, program func(context.Context, string) (string, error)) (s system, err error) {
 	s.protocol = stemedb{}
-	if s.binary, err = program(ctx, "stemedb"); err == nil && slices.ContainsFunc(c.jobs, job.needsAirports) {
+	s.binary, err = program(ctx, "stemedb")
+	if err == nil && slices.ContainsFunc(c.jobs, job.needsAirports) {
 		s.stemectl, err = program(ctx, "stemectl")
 	}
 	return s, err
