@@ -38,6 +38,7 @@ func IsReservedSubject(subject string) bool {
 }
 
 const (
+	rowMark   = "row:"
 	pairMark  = "/pair:"
 	pairBytes = 8
 	// MaxRecordNameBytes leaves room for the subjects of a record's pairs.
@@ -48,8 +49,11 @@ const (
 // with that one, and has only a hash of the second.
 func PairSubject(first, second string) string {
 	sum := blake3.Sum256([]byte(first + "\x00" + second))
-	return first + pairMark + hex.EncodeToString(sum[:pairBytes])
+	return PairsOf(first) + hex.EncodeToString(sum[:pairBytes])
 }
+
+// PairsOf is how the subjects of all pairs begin in which a record comes first.
+func PairsOf(first string) string { return first + pairMark }
 
 // FirstOfPair returns the first record of a PairSubject.
 func FirstOfPair(subject string) (record string, ok bool) {
@@ -62,14 +66,17 @@ func FirstOfPair(subject string) (record string, ok bool) {
 
 // RowKey makes the key of a row from a digest. Of two keys, the one with the lower round is older.
 func RowKey(prefix string, round int, digest Hash) string {
-	return prefix + "row:" + strconv.Itoa(round) + "-" + strings.ToLower(base32.StdEncoding.EncodeToString(digest[:])[:12])
+	return RowKeysOf(prefix) + strconv.Itoa(round) + "-" + strings.ToLower(base32.StdEncoding.EncodeToString(digest[:])[:12])
 }
 
-var rowKeyEnd = regexp.MustCompile(`^row:([0-9]{1,9})-[a-z2-7]{12}$`)
+// RowKeysOf is how all keys begin that RowKey makes with a prefix.
+func RowKeysOf(prefix string) string { return prefix + rowMark }
+
+var rowKeyEnd = regexp.MustCompile(`^` + rowMark + `([0-9]{1,9})-[a-z2-7]{12}$`)
 
 // ParseRowKey returns the parts of a name that RowKey has made.
 func ParseRowKey(name string) (prefix string, round int, ok bool) {
-	at := strings.LastIndex(name, "row:")
+	at := strings.LastIndex(name, rowMark)
 	if at < 0 {
 		return "", 0, false
 	}

@@ -10,14 +10,11 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// rowKeysOf is how the keys of the rows of a job begin, as assertion.RowKey makes them.
-func rowKeysOf(jobPrefix string) string { return jobPrefix + "row:" }
-
 // recordSourcesRule has an item for each source of each job that matches: the job's prefix, 0, and the source.
 func recordSourcesRule() summaryRule {
 	return summaryRule{name: "sources of records", prefixes: [][]byte{lookup(aboutAlias)}, item: func(k []byte) string {
 		name, canonical := namesInKey(k)
-		if !bytes.Contains(canonical, []byte(rowKeysOf(""))) {
+		if !bytes.Contains(canonical, []byte(assertion.RowKeysOf(""))) {
 			return ""
 		}
 		alias := assertion.Alias{Name: string(name), Canonical: string(canonical)}
@@ -74,7 +71,7 @@ func (v *View) RecordSources(prefix string, test func(*assertion.Alias) (bool, e
 // recordLookups returns how the lookups begin that have the records of a job's source, as far as their names
 // or the keys of their rows have a prefix.
 func recordLookups(jobPrefix, source, prefix string) (keys [][]byte) {
-	records, rows := jobPrefix+source+":", rowKeysOf(jobPrefix)
+	records, rows := jobPrefix+source+":", assertion.RowKeysOf(jobPrefix)
 	if strings.HasPrefix(records, prefix) || strings.HasPrefix(rows, prefix) {
 		return [][]byte{lookup(aboutAlias, []byte(records))}
 	}
@@ -90,7 +87,7 @@ func recordLookups(jobPrefix, source, prefix string) (keys [][]byte) {
 // NewestRowAlias returns an alias that holds and has the key with the highest round among the rows of a job,
 // retired keys included. It looks only at aliases whose two names begin with within, and returns nil if there is none.
 func (v *View) NewestRowAlias(jobPrefix, within string) (newest *assertion.Recorded[*assertion.Alias], _ error) {
-	if keys := rowKeysOf(jobPrefix); !strings.HasPrefix(keys, within) && !strings.HasPrefix(within, keys) {
+	if keys := assertion.RowKeysOf(jobPrefix); !strings.HasPrefix(keys, within) && !strings.HasPrefix(within, keys) {
 		return nil, nil
 	}
 	rounds, err := v.rowRounds(jobPrefix)
@@ -120,7 +117,7 @@ type rowRound struct {
 // rowRounds returns the rounds in which a job has ever had a row, the highest first. It reads one key for each.
 func (v *View) rowRounds(jobPrefix string) (rounds []rowRound, _ error) {
 	for _, about := range []byte{aboutAlias, aboutCanonical} {
-		prefix, c := lookup(about, []byte(rowKeysOf(jobPrefix))), new(cursor)
+		prefix, c := lookup(about, []byte(assertion.RowKeysOf(jobPrefix))), new(cursor)
 		for next := prefix; c.seek(v, next, 2, 0) && bytes.HasPrefix(c.Key(), prefix); {
 			name, _ := namesInKey(c.Key())
 			own, number, isKey := assertion.ParseRowKey(string(name))

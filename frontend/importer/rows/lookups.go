@@ -7,7 +7,6 @@ import (
 	"maps"
 	"math"
 	"slices"
-	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -83,17 +82,11 @@ func (l *layout) readAnswers(ctx context.Context, node *client.Client) (answers,
 		if len(record) > assertion.MaxRecordNameBytes {
 			continue
 		}
-		if _, err := found.read(ctx, node, pairsOf(record), math.MaxInt); err != nil {
+		if _, err := found.read(ctx, node, assertion.PairsOf(record)+"*", math.MaxInt); err != nil {
 			return nil, err
 		}
 	}
 	return found, nil
-}
-
-// pairsOf selects the subjects of the pairs in which a record comes first.
-func pairsOf(record string) string {
-	subject := assertion.PairSubject(record, "")
-	return subject[:strings.LastIndexByte(subject, ':')+1] + "*"
 }
 
 // readLastRound returns the highest round of the keys with a prefix, retired ones included.
