@@ -142,7 +142,8 @@ func (req *ConflictsRequest) page(r query.Reader, disputes []*dispute, after *pl
 		}
 		disputes = slices.DeleteFunc(disputes, func(d *dispute) bool { return req.placeOf(d).compare(*after) <= 0 })
 	}
-	slices.SortFunc(disputes, func(a, b *dispute) int { return req.placeOf(a).compare(req.placeOf(b)) })
+	// One more than the page takes tells whether another page follows.
+	disputes = paging.Least(disputes, req.Limit+1, func(a, b *dispute) int { return req.placeOf(a).compare(req.placeOf(b)) })
 	budget := paging.NewBudget(req.Limit)
 	for i, d := range disputes {
 		if budget.Full() {

@@ -308,10 +308,10 @@ func (s *disputeState) expire(rerank bool) {
 			aged = append(aged, d)
 		}
 	}
-	slices.SortFunc(aged, func(a, b *dispute) int {
+	aged = paging.Least(aged, maxReranked, func(a, b *dispute) int {
 		return cmp.Or(cmp.Compare(a.rankedAt, b.rankedAt), cmp.Compare(b.dissent, a.dissent), cmp.Compare(b.gap, a.gap))
 	})
-	for _, d := range paging.First(aged, maxReranked) {
+	for _, d := range aged {
 		s.stale[d.Question] = true
 	}
 }
