@@ -1,6 +1,7 @@
 package index
 
 import (
+	"maps"
 	"slices"
 	"testing"
 
@@ -61,6 +62,20 @@ func TestNamesAndPositionsLeadToEachOther(t *testing.T) {
 		}
 		if got, err := v.EntryAt(assertion.Position{Index: 99}); got != nil || err != nil {
 			t.Errorf("behind the log is %v: %v", got, err)
+		}
+		for limit := 1; limit <= 3; limit++ {
+			got := map[string]assertion.Position{}
+			for cursor, more := "", true; more; more = cursor != "" {
+				next, err := v.WalkSeveralValues(cursor, limit, func(q assertion.Question, first assertion.Position) error {
+					got[q.Subject+" "+q.Predicate] = first
+					return nil
+				})
+				succeed(t, err)
+				cursor = next
+			}
+			if want := map[string]assertion.Position{"pump copied": at[original]}; !maps.Equal(got, want) {
+				t.Errorf("in steps of %d, the questions with several values are %v, want %v", limit, got, want)
+			}
 		}
 		if got, found, err := v.ErasedAt(erased.ContentHash()); got != at[erased] || !found || err != nil {
 			t.Errorf("the erased claim was at %v (%v, %v), want %v", got, found, err, at[erased])

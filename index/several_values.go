@@ -54,10 +54,56 @@ func (v *View) SeveralValues(prefix string, limit int) (questions []assertion.Qu
 		rank := bytes.Clone(it.Key()[:len(markKey(0, nil))])
 		first := append(bytes.Clone(rank), prefix...)
 		for it.SeekGE(first); it.Valid() && bytes.HasPrefix(it.Key(), first) && len(questions) < limit; it.Next() {
-			subject, predicate, _ := bytes.Cut(it.Key()[len(rank):], zero)
-			questions = append(questions, assertion.Question{Subject: string(subject), Predicate: string(bytes.TrimSuffix(predicate, zero))})
+			questions = append(questions, markedQuestion(it.Key()))
 		}
 		more = it.Error() == nil && it.SeekGE(upperBound(rank))
 	}
 	return questions, v.db.explain(errors.Join(it.Error(), it.Close()))
+}
+
+// markedKey returns the part of a mark's key that names its question.
+func markedKey(mark []byte) []byte { return mark[len(markKey(0, nil)):] }
+
+func markedQuestion(mark []byte) assertion.Question {
+	subject, predicate, _ := bytes.Cut(markedKey(mark), zero)
+	return assertion.Question{Subject: string(subject), Predicate: string(bytes.TrimSuffix(predicate, zero))}
+}
+
+// WalkSeveralValues visits up to limit such questions from a cursor on, each with the first position of
+// WalkQuestion. It returns the cursor to continue with, which is empty at the start and at the end. It
+// reads no claims, and reads the disk in order.
+func (v *View) WalkSeveralValues(cursor string, limit int, visit func(assertion.Question, assertion.Position) error) (next string, err error) {
+	prefix := supportKey(supportSeveral)
+	marks, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
+	if err != nil {
+		return "", v.db.explain(err)
+	}
+	defer func() { err = errors.Join(err, v.db.explain(marks.Close())) }()
+	prefix = questionStateKey(nil)
+	states, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
+	if err != nil {
+		return "", v.db.explain(err)
+	}
+	defer func() { err = errors.Join(err, v.db.explain(states.Close())) }()
+	for marks.SeekGE([]byte(cursor)); marks.Valid(); marks.Next() {
+		if limit == 0 {
+			return string(marks.Key()), nil
+		}
+		limit--
+		k := questionStateKey(markedKey(marks.Key()))
+		if !states.SeekGE(k) || !bytes.Equal(states.Key(), k) {
+			if err := states.Error(); err != nil {
+				return "", v.db.explain(err)
+			}
+			continue // the claims are being counted again
+		}
+		t, err := decodeQuestionState(states.Value())
+		if err != nil {
+			return "", v.db.explain(err)
+		}
+		if err := visit(markedQuestion(marks.Key()), t.id.position()); err != nil {
+			return "", err
+		}
+	}
+	return "", nil
 }

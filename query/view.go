@@ -83,6 +83,9 @@ type PositionView interface {
 	// WalkSubject visits that first position for each predicate of a subject, and those of its decisions,
 	// until visit returns false.
 	WalkSubject(subject string, visit func(assertion.Position) bool) error
+	// WalkSeveralValues visits some of the questions with several values, each with the first position of
+	// WalkQuestion. The cursor is empty at the start and at the end.
+	WalkSeveralValues(cursor string, limit int, visit func(assertion.Question, assertion.Position) error) (next string, err error)
 	// EntryAt returns the claim or other entry at a position. After its erasure, that is a tombstone or nil.
 	EntryAt(p assertion.Position) (assertion.Entry, error)
 	// ErasedAt returns the position that an erased claim had.

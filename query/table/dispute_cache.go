@@ -47,9 +47,9 @@ type savedList struct {
 	ledger *verdictLedger
 	known  map[uint32]*dispute
 
-	// accepted says that the node's state is known to continue seen. Its names were then read up to named.
+	// accepted says that the node's state is known to continue seen. Its names are read from then on.
 	accepted bool
-	named    assertion.Position
+	naming   naming
 }
 
 // UseCache makes the Tracker keep its list of disputes and its counts in a file. It must be called before

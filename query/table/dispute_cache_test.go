@@ -245,6 +245,38 @@ func (f *fixture) writeFlats(prefix string, count int) {
 	f.Write(entries...)
 }
 
+// recordsView counts the records that are read by their positions.
+type recordsView struct {
+	query.View
+	read *int
+}
+
+func (v recordsView) EntryAt(p assertion.Position) (assertion.Entry, error) {
+	*v.read++
+	return v.View.EntryAt(p)
+}
+
+func TestARestartNamesDisputesWithoutReadingTheirClaims(t *testing.T) {
+	c := newCached(t)
+	c.writeFlats("flat", 100)
+	c.Write(&assertion.Alias{Name: "old loft", Canonical: "flat 002"}, querytest.Rent("old loft", 900, "three", now),
+		&assertion.Alias{Name: "old mill", Canonical: "flat 004"}, querytest.Rent("old mill", 900, "three", now))
+	want := c.disputes(table.ConflictsRequest{Limit: 100})
+	c.save()
+	for _, step := range []int{1, 7, 1000} {
+		again, read := c.reopened(), 0
+		again.Engine.Limits.Claims = step
+		again.Wrap = func(view query.View) query.View { return recordsView{view, &read} }
+		if got := again.disputes(table.ConflictsRequest{Limit: 100}); !slices.Equal(got, want) {
+			t.Errorf("in steps of %d, the disputes are %q, want %q", step, got, want)
+		}
+		// One is where the sweep ended, and two disputes arise only through aliases.
+		if read != 3 {
+			t.Errorf("in steps of %d, a restart reads %d records for %d disputes, want 3", step, read, len(want))
+		}
+	}
+}
+
 func TestARestartAndAnErasureResolveOnlyAFewQuestions(t *testing.T) {
 	c := newCached(t)
 	city := func(flat, name, source string) *assertion.Assertion {
