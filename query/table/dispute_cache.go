@@ -183,6 +183,7 @@ func (s *disputeState) adopt(r query.Reader, l *savedList) error {
 		s.subjects, s.sweptTo, s.swept = "", assertion.Position{}, false
 		r.Engine.Logger.Info("the list of conflicts goes through all questions, because one with many claims was erased after it was saved")
 	}
+	s.markDirtyDisputes()
 	if l.renaming {
 		s.markRenamable()
 	}

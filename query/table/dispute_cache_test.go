@@ -482,6 +482,31 @@ func TestErasuresOnACrowdedQuestion(t *testing.T) {
 	}
 }
 
+// The claims that are left are not linked, so only the question's name leads to them.
+func TestAListIsSavedAtEveryStepOfTheErasureOfACrowd(t *testing.T) {
+	for steps, more := 0, true; more; steps++ {
+		c := newCached(t)
+		var crowd []assertion.Hash
+		for i := range 80 {
+			claim := querytest.Rent("loft", 700, fmt.Sprint("site ", i), now)
+			c.put(claim)
+			crowd = append(crowd, claim.ContentHash())
+		}
+		c.checkAgainstNew("at first")
+		c.Write(querytest.Rent("loft", 900, "two", now-100), querytest.Rent("loft", 1200, "three", now-100))
+		c.checkAgainstNew("with the backdated claims")
+		c.erase(erasure.Request{Claims: crowd})
+		for range steps {
+			more = c.advance()
+		}
+		c.save()
+		c = c.reopened()
+		for c.advance() {
+		}
+		c.checkAgainstNew(fmt.Sprintf("with a restart after %d steps", steps))
+	}
+}
+
 func TestTheFileDoesNotDependOnNamesOrValues(t *testing.T) {
 	state := regexp.MustCompile(`\{"Cluster".*"LastLeaf":"[0-9a-f]+"\}`)
 	content := func(word string, number float64) []byte {

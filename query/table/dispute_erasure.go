@@ -58,15 +58,21 @@ func (s *disputeState) readErasure(r query.Reader) error {
 		return nil
 	}
 	erased.markRest()
-	for n, d := range s.known {
-		if s.ledger.entries.At(n).flags&dirty != 0 { // a crowded question may have no linked record left
-			s.stale[d.Question] = true
-		}
-	}
+	s.markDirtyDisputes()
 	s.search = dirtySearch{underWay: true}
 	clear(s.sourceSets)
 	s.noteUnsaved(1 + uint64(s.ledger.entries.Len())) // the next start should not have to do this again
 	return nil
+}
+
+// markDirtyDisputes marks the disputes with a dirty entry as stale. The search would miss a crowded
+// question that has no linked record left.
+func (s *disputeState) markDirtyDisputes() {
+	for n, d := range s.known {
+		if s.ledger.entries.At(n).flags&dirty != 0 {
+			s.stale[d.Question] = true
+		}
+	}
 }
 
 func (e *erasedLinks) add(view query.View, erasure *assertion.Erasure) error {
