@@ -55,6 +55,10 @@ func capped(request string, keys float64) smallRead {
 	return r
 }
 
+// searching declares a search. It reads only its hits from the store, but its memory grows, because it
+// keeps a score and a few bits for each question while it ranks.
+func searching(request string) smallRead { return capped(request, 40).except(teamSearch, restricted) }
+
 // Reasons that several requests have.
 const (
 	laterClaims   = "a list by timestamp has to pass the keys of the claims that were stored later"
@@ -114,8 +118,8 @@ func smallReads() map[string][]smallRead {
 		"GET /v1/follow":     {small("?subject=red/item/0003&path=next&path=price")},
 		"GET /v1/directory":  {everything("?limit=1", "it counts the subjects of each predicate, in up to 100,000 claims")},
 		"GET /v1/lint":       {everything("?limit=1", "it checks all names and claims")},
-		"GET /v1/search":     {small("?q=spring&limit=5").except(teamSearch, restricted)},
-		"POST /v1/search":    {small(` {"vector":[1,0]}`).except(teamSearch, restricted)},
+		"GET /v1/search":     {searching("?q=spring&limit=5")},
+		"POST /v1/search":    {searching(` {"vector":[1,0]}`)},
 		"POST /v1/spellings": {small(` {"subjects":["red/Item/0003"],"predicates":["Price"],"sources":["red/Memo 0"]}`)},
 
 		"GET /v1/concepts/{path}":   {small("/v1/concepts/red%2Ftowns%2Fatlas:3")},
