@@ -222,8 +222,6 @@ func TestCostOfSmallReadsDoesNotGrow(t *testing.T) {
 					continue
 				}
 				work := many.measure(route, read, w)
-				// The bytes of the same request can double from one run to the next, unlike its keys and allocations.
-				delete(work, costs.Bytes)
 				if read.most == 0 {
 					costs.CheckGrowth(t, operation, few.measure(route, read, w), work)
 				} else if work[costs.KeysRead] > read.most {

@@ -113,11 +113,19 @@ func CheckMemory(t testing.TB, operation string, calls, operations int, f func()
 	Check(t, operation, Bytes, bytes/float64(operations))
 }
 
-// memory counts the allocations and bytes of one call of f, with pools filled, on
-// one processor and without the collector, which empties pools.
+// keepPools makes whatever a call puts into a sync.Pool available to the next call. It stops the
+// collector, which empties pools, and leaves one processor, because each has pools of its own.
+func keepPools() (restore func()) {
+	processors, percent := runtime.GOMAXPROCS(1), debug.SetGCPercent(-1)
+	return func() {
+		debug.SetGCPercent(percent)
+		runtime.GOMAXPROCS(processors)
+	}
+}
+
+// memory counts the allocations and bytes of one call of f, with pools filled.
 func memory(calls int, f func()) (allocations, bytes float64) {
-	defer runtime.GOMAXPROCS(runtime.GOMAXPROCS(1))
-	defer debug.SetGCPercent(debug.SetGCPercent(-1))
+	defer keepPools()()
 	allocations, bytes = math.Inf(1), math.Inf(1)
 	for range Rounds {
 		runtime.GC()

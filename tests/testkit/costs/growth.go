@@ -14,6 +14,7 @@ type Work map[Unit]float64
 // keys that it reads to a counter.
 func Measure(keys *atomic.Int64, f func()) Work {
 	const calls = 3
+	defer keepPools()()
 	least := Work{KeysRead: math.Inf(1), Allocations: math.Inf(1), Bytes: math.Inf(1)}
 	f()
 	for range calls {
@@ -45,7 +46,8 @@ func mostAfterGrowth(small float64, u Unit) float64 {
 // CheckGrowth fails the test if an operation costs clearly more on a database that is ten times as large.
 func CheckGrowth(t testing.TB, operation string, small, large Work) {
 	t.Helper()
-	t.Logf("cost: %-84s %5.0f → %5.0f keys read, %6.0f → %6.0f allocations", operation, small[KeysRead], large[KeysRead], small[Allocations], large[Allocations])
+	t.Logf("cost: %-84s %5.0f → %5.0f keys read, %6.0f → %6.0f allocations, %7.0f → %7.0f bytes", operation,
+		small[KeysRead], large[KeysRead], small[Allocations], large[Allocations], small[Bytes], large[Bytes])
 	for _, u := range []Unit{KeysRead, Allocations, Bytes} {
 		if large[u] > mostAfterGrowth(small[u], u) {
 			t.Errorf("%s: %.0f %s, but %.0f on a database ten times as large: read only what the answer needs, or declare why it has to go through everything",
