@@ -76,8 +76,6 @@ type View interface {
 	prover.View
 	keyView
 	ingest.View
-	// Count is the number of claims.
-	Count() uint64
 }
 
 // keyView is what authorization reads.

@@ -48,6 +48,8 @@ type StateView interface {
 	ClusterID() string
 	// Format is the command format that the cluster writes.
 	Format() uint16
+	// Count is the number of claims.
+	Count() uint64
 }
 
 // ClaimView reads claims.

@@ -35,6 +35,8 @@ const (
 	maxAligned = 1000
 	// clockSlack is how many seconds a read's time may lie before the list's, as it does after a wait.
 	clockSlack = 120
+	// leastSkipped is how many claims the list must be behind before it may start again to save time.
+	leastSkipped = 10_000
 )
 
 // disputeList knows the questions on which sources disagree, and counts the verdicts on all. It
@@ -58,6 +60,8 @@ type disputeState struct {
 	read     tail.Position
 	subjects string
 	swept    bool
+	// passed is about how many of the database's claims come before read.
+	passed uint64
 	// rest, unless it is nil, has further claims that the last event bears on. beforeRest is the progress before that event.
 	rest       *changes.Rest
 	beforeRest progress
@@ -222,7 +226,7 @@ func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (
 		return err
 	}
 	switch obstacle := s.obstacle(r, basis); {
-	case s.known == nil || obstacle != "":
+	case s.known == nil || obstacle != "" || s.overtaken(r):
 		s.startAgain(r, obstacle)
 		s.index = r.Index() // the sweep finds what has been published so far, so its events need not be followed
 	case basis.purged != s.basis.purged && s.erased == nil:
@@ -262,9 +266,20 @@ func (s *disputeState) obstacle(r query.Reader, basis disputeBasis) string {
 	return ""
 }
 
-// startAgain is restart, and logs its reason if that discards any work.
+// overtaken reports whether more claims wait in the log than the list has been through, as after a first load.
+// A sweep is then the shorter way. It resolves each question once, whereas the log brings it up again for every
+// source, and for a description that comes after its claims.
+func (s *disputeState) overtaken(r query.Reader) bool {
+	waiting := max(r.View.Count(), s.passed) - s.passed
+	return !publishing(r) && waiting > leastSkipped && waiting > uint64(s.ledger.records.Len())
+}
+
+// publishing reports whether a state has claims that neither the log nor a sweep shows yet.
+func publishing(r query.Reader) bool { return r.View.Horizon() < r.Index() }
+
+// startAgain is restart, and logs its reason if there is one and that discards any work.
 func (s *disputeState) startAgain(r query.Reader, reason string) {
-	if s.known != nil && s.ledger.entries.Len() > 0 {
+	if reason != "" && s.ledger.entries.Len() > 0 {
 		r.Engine.Logger.Info("the list of conflicts starts from the beginning", "reason", reason)
 	}
 	s.restart(r)
@@ -281,7 +296,7 @@ func (s *disputeState) restart(r query.Reader) {
 	s.stale, s.known = map[assertion.Question]bool{}, map[uint32]*dispute{}
 	s.leap.to, s.renamed, s.described = 0, map[string]bool{}, map[string]bool{}
 	s.nextTurn, s.sourceSets, s.search, s.sweptTo = query.Forever, sourceSets{}, dirtySearch{}, assertion.Position{}
-	s.rest, s.erased = nil, nil
+	s.rest, s.erased, s.passed = nil, nil, r.View.Count()
 	s.finished = s.progress()
 }
 
@@ -433,6 +448,7 @@ func (s *disputeState) follow(r query.Reader) error {
 	for _, item := range page.Items {
 		if item.Event == nil {
 			s.stale[item.Question] = true
+			s.passed++
 			continue
 		}
 		t.Since = 0
@@ -455,6 +471,9 @@ func (s *disputeState) follow(r query.Reader) error {
 		return err
 	}
 	s.read, s.rest, s.beforeRest = read, t.Rest(), before
+	if !more && !publishing(r) {
+		s.passed = r.View.Count()
+	}
 	return nil
 }
 

@@ -57,6 +57,9 @@ func TestLinksAreASortedSet(t *testing.T) {
 		if !slices.Equal(listed(&links), want) || !slices.Equal(listed(&frozen), whenFrozen) {
 			t.Fatalf("%s: the links or their frozen copy differ from what was added", name)
 		}
+		if links.Len() != len(want) || frozen.Len() != len(whenFrozen) {
+			t.Errorf("%s: there are %d links and %d frozen ones, want %d and %d", name, links.Len(), frozen.Len(), len(want), len(whenFrozen))
+		}
 		for i := 0; i < len(want); i += 97 {
 			at := want[i].at
 			var numbers []uint32

@@ -55,6 +55,14 @@ func (l *Links) locate(high uint32, word uint64) (i, place int, exists bool) {
 	return i - 1, place, exists
 }
 
+// Len is the number of links.
+func (l *Links) Len() (n int) {
+	for i := range l.leaves {
+		n += len(l.leaves[i].words)
+	}
+	return n
+}
+
 // Add links a position to a number, unless they are linked already.
 func (l *Links) Add(at assertion.Position, n uint32) {
 	high, word := pack(at, n)
