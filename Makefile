@@ -70,7 +70,7 @@ INDEX_READERS := TestViewsHaveTheHead|TestSignersOfAClaim|TestOwnClaimsAreReadDu
 # These tests are about sizes, costs or many random inputs, and not about goroutines. The race detector makes
 # them ten times as slow, so only make test runs them.
 BULKY := TestCost|TestScenarios|TestRecall|TestMangledNames|TestPagesAreBoundedByBytes|TestP0CrashRecovery
-BULKY := $(BULKY)|TestEveryWayOfCounting|TestVerdictsAgreeWithTheTable|TestTableAgreesWithSingleAnswers|TestConflictsFollowTheLog
+BULKY := $(BULKY)|TestEveryWayOfCounting|TestVerdictsAgreeWithTheTable|TestTableAgreesWithSingleAnswers|TestConflictsFollowTheLog|TestALargeLoad
 BULKY := $(BULKY)|TestFindCoversMoreCandidates|TestDiffsOfASubjectAPrefix|TestAnOpenLogReturnsNoDamage|TestNoReadShowsAPart
 BULKY := $(BULKY)|TestEveryRouteKeepsItsDocument|TestKnownAnswersNeverChange|TestReleasedRoutes|TestLintComparesAllPredicates|TestFindCountsEveryMatch
 BULKY := $(BULKY)|TestTheDocumentNamesOnlyLoopback|TestDocumentLosesNothing|TestDefaultsAndExamplesAreAccepted
@@ -111,11 +111,10 @@ up-docker: image ## Run docker-compose.yml: three nodes, HAProxy, Prometheus (ht
 demo: build ## Real claims into a real cluster: answers, a killed leader, nothing lost
 	scripts/demo.sh
 
-# -vet=off: go test's own, smaller set of checks would analyse every dependency once more.
+# -vet=off: make lint has the checks of go vet, and each run of them analyses every dependency once more.
 # GOGC: the linker and the tests have small heaps, which Go would collect many times a second.
 test: export GOGC := 300
 test: ## Run the whole test suite
-	$(GO) vet ./...
 	$(GO) test -vet=off -timeout 45m -p 4 -parallel 3 $(LONG) ./...
 	$(GO) test -vet=off -tags stemedb_next_format -skip '$(FSM_FILES)' ./fsm
 
@@ -274,9 +273,8 @@ compat: ## Check that programs written against the released versions keep workin
 	scripts/compat.sh
 
 # actionlint would use shellcheck and pyflakes in whatever version is installed, so they are switched off.
-lint: $(GOLANGCI) $(ACTIONLINT) ## Run actionlint, go vet and golangci-lint
+lint: $(GOLANGCI) $(ACTIONLINT) ## Run actionlint and golangci-lint, which has the checks of go vet
 	$(ACTIONLINT) -shellcheck= -pyflakes= .github/workflows/*.yml
-	$(GO) vet ./...
 	$(GOLANGCI) run ./...
 	cd deploy/packaging && $(GO) mod tidy -diff && ../../$(GOLANGCI) run ./...
 
