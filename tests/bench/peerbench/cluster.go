@@ -129,6 +129,18 @@ func (c *cluster) searchAll(ctx context.Context) error {
 	return errors.Join(errs...)
 }
 
+// awaitDisputes lets every node of StemeDB list its disputes. Version 0.4 does that so slowly by itself that it seems idle.
+func (c *cluster) awaitDisputes(ctx context.Context) error {
+	ctx, cancel := context.WithTimeout(ctx, patience)
+	defer cancel()
+	for _, n := range c.processes.Nodes {
+		if _, err := harness.AwaitDisputes(ctx, n); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
 func (c *cluster) check(ctx context.Context, records int) (leader status, err error) {
 	for i, n := range c.processes.Nodes {
 		if !n.Running() {

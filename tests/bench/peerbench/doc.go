@@ -16,9 +16,9 @@
 //   - One HTTP client sends the same values to all of them. Writes are signed and
 //     encoded before the clock starts. Each version of StemeDB gets its batches in the
 //     form that its own Go client sends.
-//   - After each load the cluster finishes what it has put off, such as search
-//     indexing, and that counts towards the processor time of the load. Searches wait
-//     for the index meanwhile, so that it does not pause.
+//   - After each load the cluster finishes what it has put off, such as search indexing and
+//     the list of disputes, and that counts towards the processor time of the load. Reads
+//     wait for both meanwhile, so that the work does not pause.
 //   - After each load every live node must hold exactly as many records as were
 //     acknowledged, and a sample is read back. A failed request fails the run,
 //     except while the leader is being replaced.

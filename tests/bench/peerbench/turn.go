@@ -140,6 +140,9 @@ func (t *turn) throughput(ctx context.Context, label string, l load) error {
 	}
 	if leader.hasSearch && l.batch > 0 {
 		t.note(metric{tableSearch, label}, time.Since(ended).Seconds())
+		if err := t.cluster.awaitDisputes(ctx); err != nil {
+			return err
+		}
 	}
 	after, err := t.cluster.waitIdle()
 	if err != nil {
