@@ -44,6 +44,7 @@ type FollowLimits struct {
 	Claims  int // the claims that are read at once
 	Stretch int // the records in a stretch of a diff, and the claims that are read for one event
 	Stale   int // the questions that the list of disputes collects before it resolves them
+	Backlog int // the waiting claims that the list of disputes follows, however few it has handled
 }
 
 // Opener opens a view of the state that satisfies a demand for consistency. The caller closes
@@ -87,7 +88,7 @@ type Engine struct {
 // New returns an Engine that reads the views of open and signs receipts with sign. The tracer may be nil.
 func New(open Opener[View], sign receipt.Sign, tracer trace.Tracer) *Engine {
 	return &Engine{Open: open, sign: sign, tracer: tracing.OrNone(tracer), scans: make(chan struct{}, scanSlots), lightScans: make(chan struct{}, scanSlots),
-		Tail: new(tail.Reader), Logger: slog.Default(), Limits: FollowLimits{Events: 256, Claims: v1.DefaultLimit, Stretch: 10_000, Stale: 10_000},
+		Tail: new(tail.Reader), Logger: slog.Default(), Limits: FollowLimits{Events: 256, Claims: v1.DefaultLimit, Stretch: 10_000, Stale: 10_000, Backlog: 10_000},
 		sources: sourceSpellings{turn: make(chan struct{}, 1)}}
 }
 

@@ -3,6 +3,7 @@ package table_test
 import (
 	"fmt"
 	"slices"
+	"strings"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -32,74 +33,124 @@ func (c *cached) countResolutions() map[string]int {
 
 func (c *cached) catchUp() {
 	c.Helper()
-	if _, more, err := c.tracker.AdvanceDisputes(c.Context(), c.Options.At, func() bool { return false }); more || err != nil {
-		c.Fatalf("the list has not caught up: %v", err)
+	for c.advance() {
 	}
 }
 
-func rents(prefix, source string, count int) (claims []*assertion.Assertion) {
-	for i := range count {
-		claims = append(claims, querytest.Rent(fmt.Sprint(prefix, " ", i), float64(700+i%7/6*len(source)*100), source, now))
+func (c *cached) wasOvertaken() bool {
+	return strings.Contains(c.log.String(), "more claims are waiting than it has handled")
+}
+
+// withHouses has a list that has handled six claims.
+func withHouses(t *testing.T) *cached {
+	c := newCached(t)
+	c.LowerLimits(10)
+	c.writeFlats("house", 3)
+	c.catchUp()
+	return c
+}
+
+// twoSources returns the claims of one source on some flats, and then those of another.
+func twoSources(flats int) (claims []*assertion.Assertion) {
+	for n, source := range []string{"one", "two"} {
+		for i := range flats {
+			claims = append(claims, querytest.Rent(fmt.Sprint("flat ", i), float64(700+100*n), source, now))
+		}
 	}
 	return claims
 }
 
-func (c *cached) writeInBatches(claims []*assertion.Assertion) {
-	for batch := range slices.Chunk(claims, 500) {
-		entries := make([]assertion.Entry, len(batch))
-		for i, claim := range batch {
-			entries[i] = claim
+func TestAFirstLoadResolvesEachQuestionOnce(t *testing.T) {
+	for _, restarts := range []bool{false, true} {
+		c := withHouses(t)
+		c.save()
+		for _, claim := range twoSources(30) {
+			c.Write(claim)
 		}
-		c.Write(entries...)
+		c.Write(&assertion.Predicate{Name: "rent", Type: assertion.TypeNumber})
+		if restarts {
+			c = c.reopened()
+		}
+		times := c.countResolutions()
+		c.catchUp()
+		if times["flat 6"] != 1 || !c.wasOvertaken() {
+			t.Errorf("with a restart %t, a question was resolved %d times, and the log has %q", restarts, times["flat 6"], c.log)
+		}
+		c.checkAgainstNew("after the load")
 	}
 }
 
-// publish stores claims as the editions of one stage, and lets the list work while they are being published.
-func (c *cached) publish(claims []*assertion.Assertion) {
-	id := claims[0].SourceHash
-	for added := range slices.Chunk(claims, 500) {
-		c.put(indextest.Staged(id, indextest.Edition(id, added[0].ContentHash(), now, added, nil)...)...)
-	}
+func TestAFirstEditionIsSweptOnlyWhenItIsPublished(t *testing.T) {
+	c := withHouses(t)
+	times, id, claims := c.countResolutions(), assertion.Hash{1}, twoSources(30)
+	c.put(indextest.Staged(id, indextest.Edition(id, claims[0].SourceHash, now, claims, nil)...)...)
 	c.put(indextest.Publishing(id))
 	for left := (cluster.Work{Jobs: 1}); left.Jobs > 0; {
 		c.catchUp()
+		if c.wasOvertaken() {
+			t.Fatal("the list starts again while the edition is still hidden")
+		}
 		var err error
-		if left, err = c.Store.Slice(20_000); err != nil {
-			c.Fatal(err)
+		if left, err = c.Store.Slice(20); err != nil {
+			t.Fatal(err)
 		}
 	}
-}
-
-func TestALargeLoadResolvesEachQuestionOnce(t *testing.T) {
-	for name, store := range map[string]func(*cached, []*assertion.Assertion){"in batches": (*cached).writeInBatches, "as editions": (*cached).publish} {
-		t.Run(name, func(t *testing.T) {
-			c := newCached(t)
-			c.writeInBatches(rents("flat", "one", 3))
-			c.catchUp()
-			c.Engine.Limits.Stale = 1000
-			times := c.countResolutions()
-			store(c, slices.Concat(rents("flat", "other", 10_001), rents("flat", "third one", 10)))
-			c.Write(&assertion.Predicate{Name: "rent", Type: assertion.TypeNumber})
-			clear(times)
-			c.catchUp()
-			if times["flat 6"] != 1 {
-				t.Errorf("a question of the load was resolved %d times", times["flat 6"])
-			}
-			c.checkAgainstNew("after the load")
-		})
-	}
-}
-
-func TestALargeLoadIsFollowedByAListThatHasSeenMore(t *testing.T) {
-	c := newCached(t)
-	c.writeInBatches(slices.Concat(rents("house", "one", 10_100), rents("house", "other", 10)))
 	c.catchUp()
-	times := c.countResolutions()
-	for _, prefix := range []string{"flat", "loft"} {
-		c.writeInBatches(slices.Concat(rents(prefix, "one", 10_001), rents(prefix, "other", 10)))
-		c.catchUp()
-		if times["house 6"] != 0 || times[prefix+" 6"] != 1 {
-			t.Errorf("after the load of %s, an old question was resolved %d times and a new one %d times", prefix, times["house 6"], times[prefix+" 6"])
+	if times["flat 6"] != 1 || !c.wasOvertaken() {
+		t.Errorf("a question was resolved %d times, and the log has %q", times["flat 6"], c.log)
+	}
+	c.checkAgainstNew("after the edition")
+}
+
+func TestAListFollowsLoadsThatAreNoLargerThanWhatItHasHandled(t *testing.T) {
+	for name, c := range map[string]struct {
+		// loads are numbers of flats, of which each has two claims. They follow on the six claims of the houses.
+		loads     []int
+		overtaken bool
+	}{
+		"as many claims as the limit":     {[]int{5}, false},
+		"more claims than the limit":      {[]int{6}, true},
+		"as many claims as it has seen":   {[]int{5, 8, 16, 32}, false},
+		"more claims than it has seen":    {[]int{5, 8, 17}, true},
+		"small loads that add up to more": {slices.Repeat([]int{4}, 10), false},
+	} {
+		f := withHouses(t)
+		for i, flats := range c.loads {
+			f.writeFlats(fmt.Sprint("load ", i), flats)
+			f.catchUp()
 		}
+		if f.wasOvertaken() != c.overtaken {
+			t.Errorf("%s: the log has %q", name, f.log)
+		}
+		f.checkAgainstNew(name)
+	}
+}
+
+func TestClaimsCountAsHandledBeforeTheListIsLevel(t *testing.T) {
+	c := withHouses(t)
+	c.Engine.Limits.Backlog = 100
+	c.writeFlats("flat", 50)
+	for len(c.resolved) < 40 {
+		c.advance()
+	}
+	c.writeFlats("loft", 10)
+	c.catchUp()
+	if c.wasOvertaken() {
+		t.Errorf("the log has %q", c.log)
+	}
+}
+
+func TestPassagesCountAsHandled(t *testing.T) {
+	c := withHouses(t)
+	for i := range 30 {
+		passage := querytest.Offer("", assertion.PassagePredicate, assertion.Text("The deal is on."), "chat", "")
+		passage.Subject = assertion.PassageSubject("", passage.SourceHash, 1+i)
+		c.Write(passage)
+		c.catchUp()
+	}
+	c.writeFlats("flat", 10)
+	c.catchUp()
+	if c.wasOvertaken() {
+		t.Errorf("the log has %q", c.log)
 	}
 }

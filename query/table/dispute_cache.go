@@ -14,13 +14,14 @@ import (
 )
 
 // cacheFormat names the layout of the file, and the rules by which its figures were worked out.
-const cacheFormat = 2
+const cacheFormat = 3
 
 // progress is how far a list has come with the log and with its sweep. The stale questions are known
 // only by their names and so cannot be saved. The file therefore has the last progress up to which none
 // of them is left, and a list that is loaded finds them again from there.
 type progress struct {
 	read             tail.Position
+	passed           uint64
 	leapFrom, leapTo uint64
 	// sweptTo is the position of a claim on one of the last subjects that the sweep has reached.
 	sweptTo assertion.Position
@@ -33,7 +34,7 @@ func (s *disputeState) progress() progress {
 	if s.rest != nil {
 		return s.beforeRest
 	}
-	return progress{s.read, s.leap.from, s.leap.to, s.sweptTo, s.swept, len(s.renamed)+len(s.described) > 0}
+	return progress{s.read, s.passed, s.leap.from, s.leap.to, s.sweptTo, s.swept, len(s.renamed)+len(s.described) > 0}
 }
 
 // savedList is a list on its way into the file, or on its way back.
@@ -162,7 +163,7 @@ func (s *disputeState) adopt(r query.Reader, l *savedList) error {
 	}
 	s.restart(r)
 	s.seen, s.basis, s.index, s.at, s.needs = l.seen, l.basis, l.seen.Seen.Index, l.at, l.needs
-	s.read, s.leap.from, s.leap.to, s.sweptTo, s.swept = l.read, l.leapFrom, l.leapTo, l.sweptTo, l.swept
+	s.read, s.passed, s.leap.from, s.leap.to, s.sweptTo, s.swept = l.read, l.passed, l.leapFrom, l.leapTo, l.sweptTo, l.swept
 	s.ledger, s.known, s.nextTurn, s.loaded = l.ledger, l.known, 0, nil
 	if claim, ok := last.(*assertion.Assertion); ok && !s.swept {
 		s.subjects = r.View.SubjectCursor(claim.Subject)

@@ -64,6 +64,7 @@ func (p *progress) encode(e *cachefile.Encoder) {
 	if p.read.Again != nil {
 		encodePosition(e, *p.read.Again)
 	}
+	e.Uint(p.passed)
 	e.Uint(p.leapFrom)
 	e.Uint(p.leapTo)
 	encodePosition(e, p.sweptTo)
@@ -76,6 +77,7 @@ func (p *progress) decode(d *cachefile.Decoder) {
 	if d.Bool() {
 		p.read.Again = new(decodePosition(d))
 	}
+	p.passed = d.Uint()
 	p.leapFrom = d.Uint()
 	p.leapTo = d.Uint()
 	p.sweptTo = decodePosition(d)

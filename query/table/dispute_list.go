@@ -35,8 +35,6 @@ const (
 	maxAligned = 1000
 	// clockSlack is how many seconds a read's time may lie before the list's, as it does after a wait.
 	clockSlack = 120
-	// leastSkipped is how many claims the list must be behind before it may start again to save time.
-	leastSkipped = 10_000
 )
 
 // disputeList knows the questions on which sources disagree, and counts the verdicts on all. It
@@ -60,7 +58,8 @@ type disputeState struct {
 	read     tail.Position
 	subjects string
 	swept    bool
-	// passed is about how many of the database's claims come before read.
+	// passed estimates how many claims the list need not read from the log any more. It is too high in a list
+	// that has started during a publication, which therefore follows that.
 	passed uint64
 	// rest, unless it is nil, has further claims that the last event bears on. beforeRest is the progress before that event.
 	rest       *changes.Rest
@@ -226,7 +225,7 @@ func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (
 		return err
 	}
 	switch obstacle := s.obstacle(r, basis); {
-	case s.known == nil || obstacle != "" || s.overtaken(r):
+	case s.known == nil || obstacle != "":
 		s.startAgain(r, obstacle)
 		s.index = r.Index() // the sweep finds what has been published so far, so its events need not be followed
 	case basis.purged != s.basis.purged && s.erased == nil:
@@ -250,8 +249,8 @@ func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (
 	return fmt.Errorf("update the list of conflicts: %w", err)
 }
 
-// obstacle says why the log does not lead from the list's last state to that of a Reader. It is empty if it does,
-// or if there is no list yet.
+// obstacle says why the log does not lead from the list's last state to that of a Reader, or is the longer
+// way there. It is empty if the log is to be followed, or if there is no list yet.
 func (s *disputeState) obstacle(r query.Reader, basis disputeBasis) string {
 	switch {
 	case s.known == nil:
@@ -262,24 +261,33 @@ func (s *disputeState) obstacle(r query.Reader, basis disputeBasis) string {
 		return "the first alias may bear on any answer"
 	case r.At < s.at:
 		return "the clock was set back"
+	case s.overtaken(r):
+		return "more claims are waiting than it has handled"
 	}
 	return ""
 }
 
-// overtaken reports whether more claims wait in the log than the list has been through, as after a first load.
-// A sweep is then the shorter way. It resolves each question once, whereas the log brings it up again for every
+// overtaken reports whether more claims wait in the log than the list has handled, as after a first load. A
+// sweep is then the shorter way. It resolves each question once, whereas the log brings it up again for every
 // source, and for a description that comes after its claims.
 func (s *disputeState) overtaken(r query.Reader) bool {
 	waiting := max(r.View.Count(), s.passed) - s.passed
-	return !publishing(r) && waiting > leastSkipped && waiting > uint64(s.ledger.records.Len())
+	if publishing(r) || waiting <= uint64(r.Engine.Limits.Backlog) {
+		return false
+	}
+	handled := uint64(s.ledger.records.Len())
+	if s.swept { // it has also been through the claims that it does not link, such as passages
+		handled = max(handled, s.passed)
+	}
+	return waiting > handled
 }
 
 // publishing reports whether a state has claims that neither the log nor a sweep shows yet.
 func publishing(r query.Reader) bool { return r.View.Horizon() < r.Index() }
 
-// startAgain is restart, and logs its reason if there is one and that discards any work.
+// startAgain is restart, and logs its reason if that discards any work.
 func (s *disputeState) startAgain(r query.Reader, reason string) {
-	if reason != "" && s.ledger.entries.Len() > 0 {
+	if s.known != nil && s.ledger.entries.Len() > 0 {
 		r.Engine.Logger.Info("the list of conflicts starts from the beginning", "reason", reason)
 	}
 	s.restart(r)
