@@ -170,6 +170,9 @@ func (r Reader) Step() error { return cmp.Or(r.Ctx.Err(), r.Turns.Step(r.Ctx)) }
 // Index is the log index of the view.
 func (r Reader) Index() uint64 { return r.View.Applied().Index }
 
+// Publishing reports whether a publication is under way, whose records the state does not show yet.
+func (r Reader) Publishing() bool { return r.View.Horizon() < r.Index() }
+
 // Result is the response to a read, with what the audit records of it.
 type Result[Response any] struct {
 	Response Response

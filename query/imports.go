@@ -172,7 +172,7 @@ func (r Reader) HasStep(step *assertion.ImportStep, stage *assertion.Membership)
 	if has, err := r.Inside.HasImport(step.Import); !has || err != nil {
 		return false, err
 	}
-	if step.Action == assertion.ImportUndo && r.View.Horizon() < r.Index() { // the import may be one that the view does not know yet
+	if step.Action == assertion.ImportUndo && r.Publishing() { // the import may be one that the view does not know yet
 		named, err := r.View.NamedStep(step.Hashes[0])
 		return named != nil, err
 	}

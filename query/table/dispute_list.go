@@ -58,8 +58,8 @@ type disputeState struct {
 	read     tail.Position
 	subjects string
 	swept    bool
-	// passed estimates how many claims the list need not read from the log any more. It is too high in a list
-	// that has started during a publication, which therefore follows that.
+	// passed estimates how many claims the list need not read from the log any more. If the list has started
+	// during a publication, this includes the hidden claims, so the list follows them instead of starting again.
 	passed uint64
 	// rest, unless it is nil, has further claims that the last event bears on. beforeRest is the progress before that event.
 	rest       *changes.Rest
@@ -272,7 +272,7 @@ func (s *disputeState) obstacle(r query.Reader, basis disputeBasis) string {
 // source, and for a description that comes after its claims.
 func (s *disputeState) overtaken(r query.Reader) bool {
 	waiting := max(r.View.Count(), s.passed) - s.passed
-	if publishing(r) || waiting <= uint64(r.Engine.Limits.Backlog) {
+	if r.Publishing() || waiting <= uint64(r.Engine.Limits.Backlog) {
 		return false
 	}
 	handled := uint64(s.ledger.records.Len())
@@ -281,9 +281,6 @@ func (s *disputeState) overtaken(r query.Reader) bool {
 	}
 	return waiting > handled
 }
-
-// publishing reports whether a state has claims that neither the log nor a sweep shows yet.
-func publishing(r query.Reader) bool { return r.View.Horizon() < r.Index() }
 
 // startAgain is restart, and logs its reason if that discards any work.
 func (s *disputeState) startAgain(r query.Reader, reason string) {
@@ -479,7 +476,7 @@ func (s *disputeState) follow(r query.Reader) error {
 		return err
 	}
 	s.read, s.rest, s.beforeRest = read, t.Rest(), before
-	if !more && !publishing(r) {
+	if !more && !r.Publishing() {
 		s.passed = r.View.Count()
 	}
 	return nil

@@ -76,7 +76,7 @@ func keyOf(l *listing) (_ listingKey, usable bool, _ error) {
 	purged, err := r.View.PurgeIndex()
 	key := listingKey{cluster: r.View.ClusterID(), scope: r.Scope, prefix: l.a.Filter.Subject, aliases: l.a.Aliases, pairs: l.pairs,
 		known: query.Until(r.Known), until: query.Until(l.a.Filter.AsOf), purged: purged}
-	return key, err == nil && r.View.Horizon() == r.Index(), err
+	return key, err == nil && !r.Publishing(), err
 }
 
 // get returns a start that is true of a listing's state, or nil. To see whether an earlier one still is, it reads
