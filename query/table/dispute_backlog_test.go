@@ -8,34 +8,9 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
-	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/tests/testkit/indextest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
-
-// resolutionsView counts how often a question of each subject is resolved.
-type resolutionsView struct {
-	query.View
-	times map[string]int
-}
-
-func (v resolutionsView) Outline(subject, predicate string) (values, qualified uint64, err error) {
-	v.times[subject]++
-	return v.View.Outline(subject, predicate)
-}
-
-// countResolutions counts from now on.
-func (c *cached) countResolutions() map[string]int {
-	times := map[string]int{}
-	c.Wrap = func(view query.View) query.View { return resolutionsView{view, times} }
-	return times
-}
-
-func (c *cached) catchUp() {
-	c.Helper()
-	for c.advance() {
-	}
-}
 
 func (c *cached) wasOvertaken() bool {
 	return strings.Contains(c.log.String(), "more claims are waiting than it has handled")
@@ -71,10 +46,9 @@ func TestAFirstLoadResolvesEachQuestionOnce(t *testing.T) {
 		if restarts {
 			c = c.reopened()
 		}
-		times := c.countResolutions()
 		c.catchUp()
-		if times["flat 6"] != 1 || !c.wasOvertaken() {
-			t.Errorf("with a restart %t, a question was resolved %d times, and the log has %q", restarts, times["flat 6"], c.log)
+		if c.resolved["flat 6"] != 1 || !c.wasOvertaken() {
+			t.Errorf("with a restart %t, a question was resolved %d times, and the log has %q", restarts, c.resolved["flat 6"], c.log)
 		}
 		c.checkAgainstNew("after the load")
 	}
@@ -82,7 +56,7 @@ func TestAFirstLoadResolvesEachQuestionOnce(t *testing.T) {
 
 func TestAFirstEditionIsSweptOnlyWhenItIsPublished(t *testing.T) {
 	c := withHouses(t)
-	times, id, claims := c.countResolutions(), assertion.Hash{1}, twoSources(30)
+	id, claims := assertion.Hash{1}, twoSources(30)
 	c.put(indextest.Staged(id, indextest.Edition(id, claims[0].SourceHash, now, claims, nil)...)...)
 	c.put(indextest.Publishing(id))
 	for left := (cluster.Work{Jobs: 1}); left.Jobs > 0; {
@@ -96,8 +70,8 @@ func TestAFirstEditionIsSweptOnlyWhenItIsPublished(t *testing.T) {
 		}
 	}
 	c.catchUp()
-	if times["flat 6"] != 1 || !c.wasOvertaken() {
-		t.Errorf("a question was resolved %d times, and the log has %q", times["flat 6"], c.log)
+	if c.resolved["flat 6"] != 1 || !c.wasOvertaken() {
+		t.Errorf("a question was resolved %d times, and the log has %q", c.resolved["flat 6"], c.log)
 	}
 	c.checkAgainstNew("after the edition")
 }
@@ -129,8 +103,10 @@ func TestAListFollowsLoadsThatAreNoLargerThanWhatItHasHandled(t *testing.T) {
 func TestClaimsCountAsHandledBeforeTheListIsLevel(t *testing.T) {
 	c := withHouses(t)
 	c.Engine.Limits.Backlog = 100
-	c.writeFlats("flat", 50)
-	for len(c.resolved) < 40 {
+	for i := range 50 { // in entries of their own, so that the list can stop between them
+		c.writeFlats(fmt.Sprint("flat ", i), 1)
+	}
+	for len(c.resolved) < 20 {
 		c.advance()
 	}
 	c.writeFlats("loft", 10)

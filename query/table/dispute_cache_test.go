@@ -40,8 +40,8 @@ type cached struct {
 	path  string
 	cache cachefile.Cache
 	log   *strings.Builder
-	// resolved are the subjects of the questions that it has resolved, other than those with a single claim.
-	resolved map[string]bool
+	// resolved counts by subject the questions that it has resolved, other than those with a single claim.
+	resolved map[string]int
 }
 
 // newCached has a store with rolls and a tree, whose clock begins at now.
@@ -61,7 +61,7 @@ func newCachedIn(t *testing.T, clusterID string) *cached {
 }
 
 func openCached(f *querytest.Fixture, path, version string) *cached {
-	c := &cached{fixture: tracking(f), path: path, log: new(strings.Builder), resolved: map[string]bool{}}
+	c := &cached{fixture: tracking(f), path: path, log: new(strings.Builder), resolved: map[string]int{}}
 	c.cache = c.tracker.UseCache(path, version)
 	f.Engine.UseLogger(slog.New(slog.NewTextHandler(c.log, nil)))
 	f.Wrap = func(view query.View) query.View { return outlinedView{view, c.resolved} }
@@ -73,6 +73,12 @@ func (c *cached) reopened() *cached {
 	f := c.Restarted()
 	f.Engine.Limits = c.Engine.Limits
 	return openCached(f, c.path, "1")
+}
+
+func (c *cached) catchUp() {
+	c.Helper()
+	for c.advance() {
+	}
 }
 
 func (c *cached) save() {
@@ -316,8 +322,7 @@ func TestARestartAndAnErasureResolveOnlyAFewQuestions(t *testing.T) {
 			c = c.reopened()
 		}
 		clear(c.resolved)
-		for c.advance() {
-		}
+		c.catchUp()
 		if got := slices.Sorted(maps.Keys(c.resolved)); !slices.Equal(got, step.want) {
 			t.Errorf("%s resolves %q, want %q", step.name, got, step.want)
 		}
@@ -341,9 +346,8 @@ func TestAnEntryThatBearsOnManyClaimsResolvesNoOthers(t *testing.T) {
 			c.save()
 			c = c.reopened()
 		}
-		for c.advance() {
-		}
-		if c.resolved["house 001"] {
+		c.catchUp()
+		if c.resolved["house 001"] > 0 {
 			t.Errorf("with a pause after %d steps, it resolves %v", 2*steps, c.resolved)
 		}
 		c.checkAgainstNew(fmt.Sprintf("with a pause after %d steps", 2*steps))
@@ -403,14 +407,13 @@ func TestAFirstBuildContinuesWhereItWasSaved(t *testing.T) {
 	c := newCached(t)
 	c.writeFlats("flat", 100)
 	c.LowerLimits(10)
-	for !c.resolved["flat 064"] {
+	for c.resolved["flat 064"] == 0 {
 		c.advance()
 	}
 	c.save()
 	c = c.reopened()
-	for c.advance() {
-	}
-	if c.resolved["flat 059"] || !c.resolved["flat 060"] || len(c.resolved) != 40 {
+	c.catchUp()
+	if c.resolved["flat 059"] > 0 || c.resolved["flat 060"] == 0 || len(c.resolved) != 40 {
 		t.Errorf("it has resolved %q, want those from the unfinished step on", slices.Sorted(maps.Keys(c.resolved)))
 	}
 	c.checkAgainstNew("afterwards")
@@ -501,8 +504,7 @@ func TestAListIsSavedAtEveryStepOfTheErasureOfACrowd(t *testing.T) {
 		}
 		c.save()
 		c = c.reopened()
-		for c.advance() {
-		}
+		c.catchUp()
 		c.checkAgainstNew(fmt.Sprintf("with a restart after %d steps", steps))
 	}
 }
@@ -596,8 +598,7 @@ func TestAFileThatIsAheadWaitsForTheIndex(t *testing.T) {
 	c.advance()
 	c.writeFlats("house", 2)
 	clear(c.resolved)
-	for c.advance() {
-	}
+	c.catchUp()
 	if len(c.resolved) > 0 {
 		t.Errorf("once the index has caught up, it resolves %v", c.resolved)
 	}

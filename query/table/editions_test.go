@@ -14,14 +14,14 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
 
-// outlinedView notes the subjects whose questions are resolved.
+// outlinedView counts how often a question of each subject is resolved.
 type outlinedView struct {
 	query.View
-	subjects map[string]bool
+	subjects map[string]int
 }
 
 func (v outlinedView) Outline(subject, predicate string) (values, qualified uint64, err error) {
-	v.subjects[subject] = true
+	v.subjects[subject]++
 	return v.View.Outline(subject, predicate)
 }
 
@@ -30,7 +30,7 @@ func (f *fixture) allVerdicts() string {
 }
 
 func TestAnEditionResolvesOnlyItsChangedCells(t *testing.T) {
-	f, resolved := tracking(querytest.Empty(t)), map[string]bool{}
+	f, resolved := tracking(querytest.Empty(t)), map[string]int{}
 	f.LowerLimits(10)
 	for i := range 30 {
 		f.Write(querytest.Rent(fmt.Sprint("flat ", i), 700, "list", now-100))
