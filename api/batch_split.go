@@ -20,7 +20,8 @@ func splitLines(body []byte, most int) ([]ingest.Line, error) {
 	for number := 1; len(body) > 0; number++ {
 		line, rest, _ := bytes.Cut(body, []byte{'\n'})
 		body = rest
-		if line = bytes.TrimSpace(line); len(line) == 0 {
+		line = bytes.TrimSpace(line)
+		if len(line) == 0 {
 			continue
 		}
 		if len(lines) == most {
@@ -92,7 +93,8 @@ func elementEnd(b []byte) (int, error) {
 		case c == '{', c == '[':
 			depth++
 		case c == '}', c == ']':
-			if depth--; depth < 0 {
+			depth--
+			if depth < 0 {
 				return 0, errors.New("a bracket closes that was never opened")
 			}
 		case c == ',' && depth == 0:

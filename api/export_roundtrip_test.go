@@ -109,7 +109,8 @@ func (h *chronicle) post(path string, body any) (stored bool) {
 }
 
 func (h *chronicle) send(a assertion.Assertion) {
-	if unsigned := a; h.post("/v1/assert", signed(&a, h.agent())) {
+	unsigned := a
+	if h.post("/v1/assert", signed(&a, h.agent())) {
 		h.claims = append(h.claims, unsigned)
 	}
 }
@@ -163,7 +164,8 @@ func (h *chronicle) supersede() {
 	s := &assertion.Supersession{Superseded: *h.earlierHash(), Reason: "checked", Timestamp: h.time(),
 		Type: oneOf(h, "type", assertion.Replaces, assertion.Replaces, assertion.Refines, assertion.Retracts, assertion.Restores)}
 	if s.Type == assertion.Replaces || s.Type == assertion.Refines {
-		if s.By = h.earlierHash(); *s.By == s.Superseded {
+		s.By = h.earlierHash()
+		if *s.By == s.Superseded {
 			return
 		}
 	}
@@ -220,7 +222,8 @@ func (h *chronicle) decide() {
 	}
 	if h.sometimes("follows a claim") {
 		a := h.earlier()
-		if s.Subject, s.Predicate, s.Value = a.Subject, a.Predicate, &a.Object; !isSpam(&a) { // an export leaves out hidden claims
+		s.Subject, s.Predicate, s.Value = a.Subject, a.Predicate, &a.Object
+		if !isSpam(&a) { // an export leaves out hidden claims
 			s.Evidence = []assertion.Hash{a.ContentHash()}
 		}
 	}

@@ -55,7 +55,8 @@ func TestASenderWithUnreadTablesKeepsOutOnlyItsOwnHeavyReads(t *testing.T) {
 	for _, target := range heavy {
 		w, request := httptest.NewRecorder(), httptest.NewRequest(http.MethodGet, target, nil)
 		request.RemoteAddr = "192.0.2.2:1234"
-		if f.server.ServeHTTP(w, request); w.Code != http.StatusOK {
+		f.server.ServeHTTP(w, request)
+		if w.Code != http.StatusOK {
 			t.Errorf("%s for another sender: %d %s", target, w.Code, w.Body)
 		}
 	}

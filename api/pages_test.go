@@ -168,7 +168,8 @@ type pieces struct {
 
 func (p *pieces) Write(b []byte) (int, error) {
 	p.largest = max(p.largest, len(b))
-	if p.awaited -= strings.Count(string(b), "event: change\n"); p.awaited <= 0 {
+	p.awaited -= strings.Count(string(b), "event: change\n")
+	if p.awaited <= 0 {
 		p.leave()
 	}
 	return len(b), nil

@@ -102,7 +102,8 @@ func lensParamDoc() paramDoc {
 // question reads subject and predicate where both must be given exactly.
 func (q *queryString) question() assertion.Filter {
 	f := q.exactSubject()
-	if f.Predicate = norm.NFC.String(q.Get("predicate")); f.Predicate == "" {
+	f.Predicate = norm.NFC.String(q.Get("predicate"))
+	if f.Predicate == "" {
 		q.refuse(missing("predicate", "name one predicate: a question is a subject and a predicate"))
 	}
 	q.narrow(&f)

@@ -27,7 +27,8 @@ func (c *call) readScope() error {
 	if err != nil || len(given) > 1 || prefix == "" || len(prefix) > assertion.MaxNameBytes || !utf8.ValidString(prefix) || strings.ContainsFunc(prefix, unicode.IsControl) {
 		return fault.Invalid(v1.HeaderScope, "not one prefix of subjects", "send it once, percent-encoded, as in alice%2F")
 	}
-	if prefix = norm.NFC.String(prefix); !strings.HasPrefix(c.scope, prefix) {
+	prefix = norm.NFC.String(prefix)
+	if !strings.HasPrefix(c.scope, prefix) {
 		if err := c.checkInScope(v1.HeaderScope, prefix); err != nil {
 			return err
 		}

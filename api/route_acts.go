@@ -59,11 +59,13 @@ func (s *Server) acts(c *call) error {
 		return v.Acts(before, func(r assertion.Recorded[*assertion.Act]) bool {
 			act := r.Entry
 			matches := filter.matches(act)
-			if scanned++; scanned > actsScanned || matches && budget.Full() {
+			scanned++
+			if scanned > actsScanned || matches && budget.Full() {
 				out.NextCursor = v1.FormatPosition(before)
 				return false
 			}
-			if before = r.Commit.Position; matches {
+			before = r.Commit.Position
+			if matches {
 				out.Acts = append(out.Acts, v1.Act{Act: *act, Commit: v1.FromCommit(r.Commit), RestoredBy: r.Authority})
 				out.Waiting = slices.DeleteFunc(out.Waiting, func(waiting assertion.Act) bool { return waiting.ID == act.ID })
 				budget.Add(len(act.Subject) + len(act.Canonical) + len(act.Predicate) + len(act.Detail))

@@ -84,7 +84,8 @@ func storeBatch(store func(*ingest.Writer, context.Context, ingest.Request, []in
 		if answer.Index > 0 {
 			setIndex(c, answer.Index)
 		}
-		if s.noteBatch(c, answer.Results); lines[0].Canonical {
+		s.noteBatch(c, answer.Results)
+		if lines[0].Canonical {
 			answer.Shorten()
 		}
 		return s.ok(c, answer)
@@ -127,7 +128,8 @@ func splitBatch(body []byte, media string) ([]ingest.Line, error) {
 // noteBatch counts a batch of which no line was good as a failure of its sender.
 func (s *Server) noteBatch(c *call, results []v1.BatchResult) {
 	for i := range results {
-		if c.failure = failureOf(results[i].Code, s.kinds[results[i].Code].status); c.failure == 0 {
+		c.failure = failureOf(results[i].Code, s.kinds[results[i].Code].status)
+		if c.failure == 0 {
 			return
 		}
 	}

@@ -35,7 +35,8 @@ func decideSeveral(store func(*Server, *call) (*v1.DecidedResponse, error), r ro
 			return err
 		}
 		answer, err := store(s, c)
-		if c.showQuota(); err != nil {
+		c.showQuota()
+		if err != nil {
 			return err
 		}
 		setIndex(c, answer.Index)

@@ -35,7 +35,8 @@ func (f *fixture) reasons(query string, key string) string {
 		for _, d := range page.Decisions {
 			reasons = append(reasons, d.Reason)
 		}
-		if cursor = "&cursor=" + page.NextCursor; page.NextCursor == "" {
+		cursor = "&cursor=" + page.NextCursor
+		if page.NextCursor == "" {
 			return strings.Join(reasons, " ")
 		}
 	}
@@ -434,7 +435,8 @@ func TestAnImportKeepsTheMeaningAndTheChallengesOfDecisions(t *testing.T) {
 		origin, copied := waryNode(t, true), waryNode(t, true)
 		state := func(subject string, value float64, source byte, metadata string) {
 			origin.record(signed(claim(func(a *assertion.Assertion) {
-				if a.Subject, a.Object, a.SourceHash = subject, assertion.Number(value), (assertion.Hash{source}); metadata != "" {
+				a.Subject, a.Object, a.SourceHash = subject, assertion.Number(value), (assertion.Hash{source})
+				if metadata != "" {
 					a.SourceMetadata = []byte(metadata)
 				}
 			}), "ben"))

@@ -228,7 +228,8 @@ func TestALargeErasureThatIsInterruptedAndRaced(t *testing.T) {
 	f.record(entries...)
 	writes := 0
 	f.server.Attach("n1", meddling{f.store, func() error {
-		switch writes++; writes {
+		writes++
+		switch writes {
 		case 2:
 			return cluster.ErrNoLeader
 		case 3:

@@ -199,7 +199,8 @@ func TestExportIsOfOneState(t *testing.T) {
 		f.record(signed(other, "x"), vote("x", other.ContentHash(), 1))
 	}
 	during, _ := f.exported("")
-	if f.store.inFeed = nil; written == 0 || fmt.Sprint(during.Trailer) != fmt.Sprint(before.Trailer) {
+	f.store.inFeed = nil
+	if written == 0 || fmt.Sprint(during.Trailer) != fmt.Sprint(before.Trailer) {
 		t.Errorf("%d writes; %+v, was %+v", written, during.Trailer, before.Trailer)
 	}
 	if after, _ := f.exported(""); after.Trailer.Records["vote"] != written {

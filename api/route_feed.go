@@ -83,7 +83,8 @@ func parseDiff(q *queryString, now uint64) changes.DiffRequest {
 		q.refuse(cluster.ErrBadCursor)
 	}
 	d.Limit, d.OnlyChanged = q.limit(), q.flag("changed", false)
-	if d.Import = q.hash("import"); d.Import != nil {
+	d.Import = q.hash("import")
+	if d.Import != nil {
 		if q.Has("from") || q.Has("to") || q.Has("axis") && q.Get("axis") != changes.AxisKnown { // generated clients send the default
 			q.refuse(fault.Invalid("import", "it says which states to compare, as from, to and axis do", "leave those out"))
 		}

@@ -54,7 +54,8 @@ func parseSelection(c *call, mostShown int) find.FindRequest {
 	q.narrow(&filter)
 	f := find.FindRequest{Ask: q.askOf(filter), Lens: q.lens(), Where: q.terms("where", v1.MaxFindConditions), Show: q.terms("show", mostShown)}
 	for _, term := range q.terms("sort", 1) {
-		if f.Sort, f.Descending = strings.CutPrefix(term, "-"); f.Sort == "" {
+		f.Sort, f.Descending = strings.CutPrefix(term, "-")
+		if f.Sort == "" {
 			q.refuse(fault.Invalid("sort", "the predicate is missing", "write sort=price, or sort=-price for the highest first"))
 		}
 	}

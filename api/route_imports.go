@@ -24,7 +24,8 @@ func importsRoute() route {
 				Describe: auth.May(k, auth.Describe) && k.SubjectPrefix == "", SubjectPrefix: k.SubjectPrefix}
 		}
 		if q.Has("unchanged_since") {
-			if req.UnchangedSince = new(uint64(q.number("unchanged_since", 0, 0, math.MaxInt))); req.Source == nil {
+			req.UnchangedSince = new(uint64(q.number("unchanged_since", 0, 0, math.MaxInt)))
+			if req.Source == nil {
 				q.refuse(fault.Invalid("unchanged_since", "it is asked of one source", "give source_hash too"))
 			}
 		}
@@ -97,7 +98,8 @@ func recordImport(s *Server, c *call) error {
 		}
 	}
 	answer, err := s.writer.RecordSteps(c.Request().Context(), c.writeRequest(), steps, body.AsAdmin)
-	if c.showQuota(); err != nil {
+	c.showQuota()
+	if err != nil {
 		return err
 	}
 	setIndex(c, answer.Index)

@@ -88,7 +88,8 @@ func TestSearchPagesAndCounts(t *testing.T) {
 	f := newFixture(t)
 	var entries []assertion.Entry
 	for i := range 1200 {
-		if entries = append(entries, coloured(fmt.Sprint("car", i), "red")); i%100 == 0 {
+		entries = append(entries, coloured(fmt.Sprint("car", i), "red"))
+		if i%100 == 0 {
 			entries = append(entries, coloured(fmt.Sprint("car", i), "blue"))
 		}
 	}

@@ -99,7 +99,8 @@ func parseTable(c *call) table.TableRequest {
 	if q.Has("verdict_on") && t.VerdictOn == "" {
 		q.refuse(fault.Invalid("verdict_on", "empty", "name a predicate, or leave it out to test every column"))
 	}
-	if t.Contains = norm.NFC.String(q.Get("contains")); q.Has("contains") && (t.Contains == "" || len(t.Contains) > assertion.MaxNameBytes) {
+	t.Contains = norm.NFC.String(q.Get("contains"))
+	if q.Has("contains") && (t.Contains == "" || len(t.Contains) > assertion.MaxNameBytes) {
 		q.refuse(fault.Invalid("contains", fmt.Sprintf("not 1 to %d bytes", assertion.MaxNameBytes), "give a part of a name, or leave it out"))
 	}
 	t.Entities = q.terms("entity", v1.MaxTableEntities)

@@ -89,7 +89,8 @@ func (f *tableFile) write(ctx context.Context, c *call, rows *table.Table, to *e
 		}
 		line.End.Notes = append(line.End.Notes, sheet.Notes(out)...)
 		setTableEnd(c, line.End)
-		if err, out = out.Close(), nil; err != nil {
+		err, out = out.Close(), nil
+		if err != nil {
 			return err
 		}
 		return to.push()

@@ -58,7 +58,8 @@ func TestPassagesStayOutOfListsAndCounts(t *testing.T) {
 		for _, s := range page.Subjects {
 			paged = append(paged, s.Subject)
 		}
-		if cursor = page.NextCursor; cursor != "" {
+		cursor = page.NextCursor
+		if cursor != "" {
 			cursor = "&cursor=" + cursor
 		}
 	}

@@ -419,7 +419,8 @@ func (w *watchers) add(who limits.Principal) bool {
 func (w *watchers) remove(who limits.Principal) {
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	if w.open[who]--; w.open[who] == 0 {
+	w.open[who]--
+	if w.open[who] == 0 {
 		delete(w.open, who)
 	}
 }

@@ -55,7 +55,8 @@ func parseSpellings(c *call) (req v1.SpellingsRequest) {
 		q.refuse(&fault.Error{Code: assertion.CodeInvalidField, Detail: fmt.Sprintf("more than %d subjects, predicates or sources", v1.MaxSpellings),
 			Fix: "send them in several requests"})
 	}
-	if req.Scope = norm.NFC.String(req.Scope); strings.HasPrefix(c.scope, req.Scope) { // the call sees only a part of it
+	req.Scope = norm.NFC.String(req.Scope)
+	if strings.HasPrefix(c.scope, req.Scope) { // the call sees only a part of it
 		req.Scope = c.scope
 	} else if err := c.checkInScope("scope", req.Scope); err != nil {
 		q.refuse(err)

@@ -47,7 +47,8 @@ func storeBody(limit int64, store func(c *call, body []byte) (*v1.AssertResponse
 			return err
 		}
 		answer, err := store(c, body)
-		if c.showQuota(); answer != nil {
+		c.showQuota()
+		if answer != nil {
 			setIndex(c, answer.Index)
 		}
 		if err != nil {

@@ -95,7 +95,8 @@ func appendAdmission(b []byte, a *Admission) []byte {
 		b = appendUint(b, a.Work.Nonce)
 		b = appendUint(b, a.Work.Timestamp)
 	}
-	if b = appendUint(b, a.Tag); a.Act != nil {
+	b = appendUint(b, a.Tag)
+	if a.Act != nil {
 		b = appendAct(b, a.Act)
 	} else if a.Member != nil {
 		b = append(b, cborNull)
@@ -181,7 +182,8 @@ func DecodeAdmitted(b []byte) (a Admission, entry []byte, err error) {
 		a.Work.Nonce = r.uint()
 		a.Work.Timestamp = r.uint()
 	}
-	if a.Tag = r.uint(); elements == 6 || elements == 7 && !r.null() {
+	a.Tag = r.uint()
+	if elements == 6 || elements == 7 && !r.null() {
 		a.Act = r.act()
 	}
 	if elements == 7 {

@@ -127,7 +127,8 @@ func (k *APIKey) UnmarshalBinary(b []byte) error {
 	d.ID = r.text()
 	d.Revision = r.uint()
 	d.Name = r.text()
-	if d.Role = Role(r.small(uint8(RoleWriteAndReviewer))); d.Role != 0 && !d.Role.fitsKey() {
+	d.Role = Role(r.small(uint8(RoleWriteAndReviewer)))
+	if d.Role != 0 && !d.Role.fitsKey() {
 		r.fail("the unknown role %d", d.Role)
 	}
 	r.fixed(d.Secret[:])

@@ -60,7 +60,8 @@ func (r *cborReader) blocks() (blocks []Block) {
 		r.array(3, 3)
 		block := Block{Of: BlockKind(r.text())}
 		r.fixed(block.Hash[:])
-		if block.Length = int(min(r.uint(), math.MaxInt32)); block.validate() != nil {
+		block.Length = int(min(r.uint(), math.MaxInt32))
+		if block.validate() != nil {
 			r.fail("a block of an unknown kind or length")
 		}
 		blocks = append(blocks, block)

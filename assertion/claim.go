@@ -91,7 +91,8 @@ func (c *Claim) Owner(agent AgentID) bool {
 		if c.VoidSignature(i) {
 			continue
 		}
-		if first = cmp.Or(first, &c.SignatureCommits[i].Position); *first == c.SignatureCommits[i].Position && c.Keys.Inherits(agent, c.Signatures[i].AgentID) {
+		first = cmp.Or(first, &c.SignatureCommits[i].Position)
+		if *first == c.SignatureCommits[i].Position && c.Keys.Inherits(agent, c.Signatures[i].AgentID) {
 			return true
 		}
 	}

@@ -85,7 +85,8 @@ func (d Decay) String() string {
 // Left is what is left at the time at of a confidence that was stated at timestamp
 // on a source of a class, times in unix seconds. For a source that may be imported, call Of or For first.
 func (d Decay) Left(class SourceClass, confidence float64, timestamp, at uint64) float64 {
-	switch d = d.For(class, false); {
+	d = d.For(class, false)
+	switch {
 	case d.ByClass():
 		return class.EffectiveConfidence(confidence, timestamp, at)
 	case d.None(), at <= timestamp:

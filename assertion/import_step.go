@@ -160,7 +160,8 @@ func (s *ImportStep) ContentBytes() []byte {
 	b = appendHashList(b, s.Hashes)
 	b = appendBool(appendBool(appendUint(b, s.Timestamp), s.Last), s.KeepsDates)
 	b = appendUint(appendUint(appendUint(b, s.Added), s.Changed), s.Removed)
-	if b = appendBytes(b, s.AgentID[:]); s.Position > 0 {
+	b = appendBytes(b, s.AgentID[:])
+	if s.Position > 0 {
 		b = appendUint(b, s.Position)
 	}
 	return b
@@ -183,7 +184,8 @@ func (s *ImportStep) Verify() error { return verifyHash(&s.AgentID, s.Hash(), &s
 // is one; the error is always nil.
 func (s *ImportStep) MarshalBinary() ([]byte, error) {
 	b := appendBytes(appendArray([]byte{recordVersion}, 3+min(len(s.Team), 1)), s.ContentBytes())
-	if b = appendText(appendBytes(b, s.Signature[:]), s.File); s.Team != "" {
+	b = appendText(appendBytes(b, s.Signature[:]), s.File)
+	if s.Team != "" {
 		b = appendText(b, s.Team)
 	}
 	return b, nil
@@ -200,7 +202,8 @@ func (s *ImportStep) UnmarshalBinary(b []byte) error {
 	elements := outer.array(3, 4)
 	r := &cborReader{b: outer.bytes()}
 	outer.fixed(d.Signature[:])
-	if d.File = outer.text(); elements == 4 {
+	d.File = outer.text()
+	if elements == 4 {
 		d.Team = outer.team()
 	}
 	if err := outer.done(); err != nil {
@@ -218,8 +221,10 @@ func (s *ImportStep) UnmarshalBinary(b []byte) error {
 	}
 	d.Timestamp, d.Last, d.KeepsDates = r.uint(), r.bool(), r.bool()
 	d.Added, d.Changed, d.Removed = r.uint(), r.uint(), r.uint()
-	if r.fixed(d.AgentID[:]); fields == 12 {
-		if d.Position = r.uint(); d.Position == 0 {
+	r.fixed(d.AgentID[:])
+	if fields == 12 {
+		d.Position = r.uint()
+		if d.Position == 0 {
 			r.fail("a position of 0 must be left out")
 		}
 	}

@@ -84,7 +84,8 @@ func (l *VoidList) Add(e *Event) {
 	record, signers := e.Signed()
 	for _, key := range signers {
 		for _, ban := range l.keys.bans[key] {
-			if revoked := ban.Entry.AgentID; ban.voids(key, e.Commit.Position, record) {
+			revoked := ban.Entry.AgentID
+			if ban.voids(key, e.Commit.Position, record) {
 				if l.voided[revoked] == nil {
 					l.voided[revoked] = map[Voided]bool{}
 				}

@@ -64,7 +64,8 @@ func MarkLists(claims ...*Assertion) error {
 			values[i] = a.Object.Canonical()
 		}
 		slices.SortFunc(values, bytes.Compare)
-		if values = slices.CompactFunc(values, bytes.Equal); len(values) < 2 {
+		values = slices.CompactFunc(values, bytes.Equal)
+		if len(values) < 2 {
 			continue
 		}
 		hash := blake3.Sum256(bytes.Join(values, nil))

@@ -106,7 +106,8 @@ func (m *objectMembers) readType(r *jsonReader) error {
 	if err != nil {
 		return inField("type", err)
 	}
-	if m.kind = kindNamed(string(s)); m.kind == 0 {
+	m.kind = kindNamed(string(s))
+	if m.kind == 0 {
 		return &Error{Code: CodeObjectInvalid, Field: "type", Detail: quoted(string(s)) + " is no type of an object",
 			Fix: "use Text, Number, Boolean or Reference"}
 	}

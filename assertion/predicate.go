@@ -176,7 +176,8 @@ func (p *Predicate) Normalize() (err error) {
 		}
 	}
 	slices.Sort(p.Aliases)
-	if p.Aliases = slices.Compact(p.Aliases); len(p.Aliases) == 0 {
+	p.Aliases = slices.Compact(p.Aliases)
+	if len(p.Aliases) == 0 {
 		p.Aliases = nil
 	}
 	if p.Values == "" {

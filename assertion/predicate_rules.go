@@ -73,7 +73,8 @@ func (p *Predicate) Keeping(before *Predicate) *Predicate {
 		return p
 	}
 	kept := *p
-	if kept.Lens = cmp.Or(p.Lens, before.Lens); p.Prefer == nil {
+	kept.Lens = cmp.Or(p.Lens, before.Lens)
+	if p.Prefer == nil {
 		kept.Prefer = before.Prefer
 	}
 	return &kept

@@ -20,7 +20,8 @@ func genPredicate() *rapid.Generator[*Predicate] {
 			Decay: rapid.SampledFrom([]string{"", "class", "none", "180d"}).Draw(t, "decay"), Removed: rapid.Bool().Draw(t, "removed")}
 		p.Changes = p.Values != ValuesMany && rapid.Bool().Draw(t, "changes")
 		p.Prefer = rapid.SampledFrom([][]string{nil, {}, {"codes"}, {"b", Hash{1}.String(), "a"}}).Draw(t, "prefer")
-		if p.Lens = rapid.SampledFrom([]string{"", DefaultLens, "recency"}).Draw(t, "lens"); p.Changes {
+		p.Lens = rapid.SampledFrom([]string{"", DefaultLens, "recency"}).Draw(t, "lens")
+		if p.Changes {
 			p.RivalsWithin = rapid.SampledFrom([]string{"", "0s", "90m"}).Draw(t, "rivals within")
 		}
 		p.Prefer = slices.Clone(p.Prefer)

@@ -78,7 +78,8 @@ func TestRecordRefusesDamage(t *testing.T) {
 			t.Fatal(err)
 		}
 		damaged := bytes.Clone(record)
-		switch at := rapid.IntRange(0, len(record)-1).Draw(t, "at"); rapid.IntRange(0, 2).Draw(t, "how") {
+		at := rapid.IntRange(0, len(record)-1).Draw(t, "at")
+		switch rapid.IntRange(0, 2).Draw(t, "how") {
 		case 0:
 			damaged[at] ^= 1 << rapid.IntRange(0, 7).Draw(t, "bit")
 		case 1:

@@ -91,7 +91,8 @@ func textFields(e Entry) []textField {
 	case *Settlement:
 		fields := []textField{{blank: func() {}}, replaced(&e.Reason), replaced(&e.By)}
 		for i, v := range e.Standing() {
-			if field := (textField{v.Value.text, func() { e.drop(v.Value) }}); i == 0 {
+			field := textField{v.Value.text, func() { e.drop(v.Value) }}
+			if i == 0 {
 				fields[0] = field
 			} else {
 				fields = append(fields, field)

@@ -106,7 +106,8 @@ func (v *Revocation) Verify() error {
 func (v *Revocation) MarshalBinary() ([]byte, error) {
 	fields := 3
 	if v.After != nil {
-		if fields++; v.Voids != nil {
+		fields++
+		if v.Voids != nil {
 			fields++
 		}
 	}

@@ -65,7 +65,8 @@ func (r *Role) UnmarshalText(text []byte) error {
 		}
 	}
 	both := strings.Fields(strings.NewReplacer(",", " ", "+", " ", " and ", " ").Replace(string(text)))
-	if slices.Sort(both); slices.Equal(both, []string{RoleReviewer.String(), RoleWrite.String()}) {
+	slices.Sort(both)
+	if slices.Equal(both, []string{RoleReviewer.String(), RoleWrite.String()}) {
 		*r = RoleWriteAndReviewer
 		return nil
 	}

@@ -158,7 +158,8 @@ func (s *Settlement) MarshalBinary() ([]byte, error) {
 	} else {
 		b = s.Value.appendCanonical(b)
 	}
-	if b = appendText(appendHashList(appendText(b, s.Reason), s.Evidence), s.By); s.Itemized() {
+	b = appendText(appendHashList(appendText(b, s.Reason), s.Evidence), s.By)
+	if s.Itemized() {
 		b = s.appendItems(b)
 	}
 	return b, nil

@@ -69,7 +69,8 @@ func DecidedValues(first *ObjectValue, denied bool, also []DecidedValue) []Decid
 func DecidedText(values []DecidedValue, words func(ObjectValue) string) string {
 	texts := make([]string, len(values))
 	for i, v := range values {
-		if texts[i] = words(v.Value); v.Denied {
+		texts[i] = words(v.Value)
+		if v.Denied {
 			texts[i] = "not " + texts[i]
 		}
 	}
@@ -111,10 +112,12 @@ func (s *Settlement) drop(value ObjectValue) {
 			basis.Sourced, basis.Against = slices.Delete(basis.Sourced, i, i+1), nil
 		}
 	}
-	if named = slices.DeleteFunc(named, is); len(named) == 0 && basis != nil && len(basis.Kept) > 0 {
+	named = slices.DeleteFunc(named, is)
+	if len(named) == 0 && basis != nil && len(basis.Kept) > 0 {
 		named, basis.Kept, basis.Sourced = basis.Kept[:1], basis.Kept[1:], []bool{false}
 	}
-	if s.SetValues(named); len(named) == 0 {
+	s.SetValues(named)
+	if len(named) == 0 {
 		basis = nil
 	}
 	s.Basis = basis
@@ -166,7 +169,8 @@ func (s *Settlement) validateValues() error {
 		return fault("basis", "it does not fit the decision", "leave it out")
 	}
 	for i, v := range values {
-		if size += len(v.Value.text); i >= MaxDecidedValues || i > 0 && size > maxDecidedBytes {
+		size += len(v.Value.text)
+		if i >= MaxDecidedValues || i > 0 && size > maxDecidedBytes {
 			return fault("also", fmt.Sprintf("more than %d values or %d bytes, counting earlier decisions on other values", MaxDecidedValues, maxDecidedBytes),
 				"decide only on the values that are in dispute, or reopen the question first")
 		}
@@ -198,7 +202,8 @@ func appendHashList(b []byte, hashes []Hash) []byte {
 
 // appendItems appends the last three fields of an itemized decision's record.
 func (s *Settlement) appendItems(b []byte) []byte {
-	if b = appendDecided(appendBool(b, s.Denied), s.Also); s.Basis == nil {
+	b = appendDecided(appendBool(b, s.Denied), s.Also)
+	if s.Basis == nil {
 		return append(b, cborNull)
 	}
 	b = appendArray(appendDecided(appendArray(b, 4+min(len(s.Basis.Team), 1)), s.Basis.Kept), len(s.Basis.Sourced))
@@ -209,7 +214,8 @@ func (s *Settlement) appendItems(b []byte) []byte {
 	for _, voices := range s.Basis.Against {
 		b = appendUint(b, voices)
 	}
-	if b = appendHashList(b, s.Basis.Lapsed); s.Basis.Team != "" {
+	b = appendHashList(b, s.Basis.Lapsed)
+	if s.Basis.Team != "" {
 		b = appendText(b, s.Basis.Team)
 	}
 	return b
@@ -232,7 +238,8 @@ func (r *cborReader) evidence() (hashes []Hash) {
 }
 
 func (s *Settlement) readItems(r *cborReader) {
-	if s.Denied, s.Also = r.bool(), r.decided(); !r.null() {
+	s.Denied, s.Also = r.bool(), r.decided()
+	if !r.null() {
 		elements := r.array(4, 5)
 		s.Basis = &DecisionBasis{Kept: r.decided()}
 		for range r.array(1+len(s.Also), 1+len(s.Also)) {
@@ -241,7 +248,8 @@ func (s *Settlement) readItems(r *cborReader) {
 		for range r.array(0, 1+len(s.Also)) {
 			s.Basis.Against = append(s.Basis.Against, r.uint())
 		}
-		if s.Basis.Lapsed = r.evidence(); elements == 5 {
+		s.Basis.Lapsed = r.evidence()
+		if elements == 5 {
 			s.Basis.Team = r.team()
 		}
 	}

@@ -46,7 +46,8 @@ func TestTheValuesOfADecisionAreChecked(t *testing.T) {
 		},
 	} {
 		s := itemizedSettlement()
-		if edit(s); s.Validate() == nil {
+		edit(s)
+		if s.Validate() == nil {
 			t.Errorf("%s is accepted", name)
 		}
 	}

@@ -26,7 +26,8 @@ type signedMessage struct {
 func hasFewKeys(batch []signedMessage) bool {
 	keys := map[AgentID]bool{}
 	for _, s := range batch {
-		if keys[s.AgentID] = true; len(keys)*minSignaturesPerKey > len(batch) {
+		keys[s.AgentID] = true
+		if len(keys)*minSignaturesPerKey > len(batch) {
 			return false
 		}
 	}

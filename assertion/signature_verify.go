@@ -44,7 +44,8 @@ func VerifyBatch(as []*Assertion, o VerifyOptions) []error {
 	verdicts := make([]error, len(as))
 	origins := make([]batchedSignature, 0, len(as))
 	for i, a := range as {
-		if verdicts[i] = a.checkSignatures(o); verdicts[i] != nil {
+		verdicts[i] = a.checkSignatures(o)
+		if verdicts[i] != nil {
 			continue
 		}
 		for j := range a.Signatures {

@@ -41,7 +41,8 @@ func genSupersession() *rapid.Generator[*Supersession] {
 	return rapid.Custom(func(t *rapid.T) *Supersession {
 		s := &Supersession{Superseded: genHash().Draw(t, "superseded"), Type: Retracts,
 			Reason: genText().Draw(t, "reason"), Timestamp: rapid.Uint64().Draw(t, "timestamp")}
-		if s.By = genOptionalHash().Draw(t, "by"); s.By != nil {
+		s.By = genOptionalHash().Draw(t, "by")
+		if s.By != nil {
 			s.Type = SupersessionType(rapid.IntRange(1, 2).Draw(t, "type"))
 			s.By[0] = ^s.Superseded[0]
 		}

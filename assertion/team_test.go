@@ -28,7 +28,8 @@ func TestWhatRecordsATeamNeedsItsFormatAndSurvivesTheLog(t *testing.T) {
 	if text, _ := json.Marshal(erasure); strings.Contains(string(text), owners[0].Source.String()) {
 		t.Errorf("every team could read %s", text)
 	}
-	if erasure.KeepTo(TeamFormat - 1); FormatOf(erasure) != ErasureFormat {
+	erasure.KeepTo(TeamFormat - 1)
+	if FormatOf(erasure) != ErasureFormat {
 		t.Errorf("an erasure for an older cluster needs format %d", FormatOf(erasure))
 	}
 }
@@ -39,7 +40,8 @@ func TestTheTeamOfAStepIsNotSigned(t *testing.T) {
 	if read, err := DecodeImportStepJSON(text); err != nil || read.Team != "a/" || read.Hash() != (&ImportStep{Action: ImportEdition}).Hash() {
 		t.Errorf("%s is read as %+v (%v)", text, read, err)
 	}
-	if step.Team = "a\x00"; step.Validate() == nil {
+	step.Team = "a\x00"
+	if step.Validate() == nil {
 		t.Error("a team may have a zero byte, which ends it in the keys of the index")
 	}
 }

@@ -131,7 +131,8 @@ func (c *Client) NamedAgents(ctx context.Context, want Consistency) (*NamedAgent
 	q := Query{Subject: AgentSubjectPrefix + "*", Predicate: AgentNamePredicate, NoAliases: true, Limit: v1.MaxLimit, Consistency: want}
 	read := 0
 	for claim, err := range c.All(ctx, q) { // newest first for each subject
-		if read++; err != nil || read > maxNameClaims {
+		read++
+		if err != nil || read > maxNameClaims {
 			out.Truncated = err == nil
 			return out, err
 		}

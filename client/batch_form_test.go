@@ -31,7 +31,8 @@ func TestCanonicalBytesAreSentOnlyWhereTheyAreWelcome(t *testing.T) {
 			node, _ := server(t, func(_ int32, w http.ResponseWriter, r *http.Request) {
 				body, _ := io.ReadAll(r.Body)
 				canonical, count := r.Header.Get("Content-Type") == v1.MediaClaims, bytes.Count(body, []byte("atlas"))
-				if sent <- map[bool]byte{true: 'C', false: 'J'}[canonical]; canonical && c.refuse != nil {
+				sent <- map[bool]byte{true: 'C', false: 'J'}[canonical]
+				if canonical && c.refuse != nil {
 					c.refuse(w)
 					return
 				}

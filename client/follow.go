@@ -22,7 +22,8 @@ type FollowQuery struct {
 // Follow returns one page of the chains of answers along a path.
 func (c *Client) Follow(ctx context.Context, q FollowQuery) (*v1.FollowResponse, error) {
 	v := c.values(q.Query)
-	if v["path"] = q.Path; q.Scope != "" {
+	v["path"] = q.Path
+	if q.Scope != "" {
 		v.Set("scope", q.Scope)
 	}
 	return get[v1.FollowResponse](ctx, c, "/v1/follow", v)

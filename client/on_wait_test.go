@@ -61,7 +61,8 @@ func TestTheClientWaitsForAsLongAsAPrivateNodeBuilds(t *testing.T) {
 	defer cancel()
 	heard := 0
 	c := newClient(t, []string{node.URL}, WithAttempts(1), OnWait(func(error) {
-		if heard++; heard == 5 {
+		heard++
+		if heard == 5 {
 			cancel()
 		}
 	}))

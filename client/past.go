@@ -23,7 +23,8 @@ func (q *Query) SetPast(asOf, knownAt string, now time.Time) error {
 		if err != nil {
 			return fmt.Errorf("known_at: %w", err)
 		}
-		if q.KnownAt = &at; present { // a node whose clock is behind ours would refuse it
+		q.KnownAt = &at
+		if present { // a node whose clock is behind ours would refuse it
 			q.KnownAt = nil
 		}
 	}

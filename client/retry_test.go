@@ -119,7 +119,8 @@ func TestRetryAfterIsKept(t *testing.T) {
 		t.Run(tc.name, func(t *testing.T) {
 			var total int32
 			answer := func(_ int32, w http.ResponseWriter, _ *http.Request) {
-				if total++; total > 4 {
+				total++
+				if total > 4 {
 					created(w, "1")
 					return
 				}

@@ -36,7 +36,8 @@ func (c *Client) NameSuccessor(ctx context.Context, req v1.NameSuccessorRequest)
 func (c *Client) SigningKeys(ctx context.Context, agent *assertion.AgentID, want Consistency) (keys []v1.SigningKey, err error) {
 	for cursor, more := "", true; more; more = cursor != "" {
 		query := pageValues(cursor, v1.MaxLimit)
-		if c.freshness(query, want); agent != nil {
+		c.freshness(query, want)
+		if agent != nil {
 			query.Set("agent_id", agent.String())
 		}
 		page, err := get[v1.SigningKeysResponse](ctx, c, "/v1/signing-keys", query)

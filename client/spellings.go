@@ -43,7 +43,8 @@ func (c *Client) AdoptSpellings(ctx context.Context, how Spelling, names ...*Nam
 	for len(names) > 0 {
 		req, n := spellingsRequest(how, names)
 		part := names[:n]
-		if names = names[n:]; len(req.Subjects)+len(req.Predicates)+len(req.Sources) == 0 {
+		names = names[n:]
+		if len(req.Subjects)+len(req.Predicates)+len(req.Sources) == 0 {
 			continue
 		}
 		got, err := c.Spellings(ctx, req)
@@ -55,7 +56,8 @@ func (c *Client) AdoptSpellings(ctx context.Context, how Spelling, names ...*Nam
 		for field, spellings := range [][]v1.Spelling{got.Subjects, got.Predicates, got.Sources} {
 			use := map[string]string{}
 			for _, s := range spellings {
-				if use[s.Given] = s.Use; s.Note != "" && !slices.Contains(notes, s.Note) {
+				use[s.Given] = s.Use
+				if s.Note != "" && !slices.Contains(notes, s.Note) {
 					notes = append(notes, s.Note)
 				}
 			}
@@ -120,7 +122,8 @@ func (c *Client) AdoptQuery(ctx context.Context, how Spelling, q *Query, source 
 	if notes, err = c.AdoptSpellings(ctx, how, &names); err != nil {
 		return nil, err
 	}
-	if q.Predicate = names.Predicate; !prefix {
+	q.Predicate = names.Predicate
+	if !prefix {
 		q.Subject = names.Subject
 	}
 	if source != "" {

@@ -162,7 +162,8 @@ func TestWatchKeepsToRetryAfter(t *testing.T) {
 			if d < 5*time.Second {
 				t.Errorf("status %d: a pause of %s", status, d)
 			}
-			if pauses++; pauses == 3 {
+			pauses++
+			if pauses == 3 {
 				cancel()
 			}
 			return nil

@@ -34,7 +34,8 @@ func TestAnActIsStoredOnlyWithWhatItDescribes(t *testing.T) {
 		{Term: 2, Type: raft.LogConfiguration},
 	}
 	for i, log := range logs {
-		if log.Index = uint64(i + 1); log.Type == raft.LogConfiguration {
+		log.Index = uint64(i + 1)
+		if log.Type == raft.LogConfiguration {
 			log.Data = raft.EncodeConfiguration(raft.Configuration{})
 		}
 	}

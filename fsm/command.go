@@ -149,7 +149,8 @@ func decodeCommand(b []byte) (command, error) {
 		if len(body) < 2 || b[1] == 1 && len(body) > 2 {
 			return command{}, fmt.Errorf("%w: a command format of %d bytes", errMalformed, len(body))
 		}
-		if c.format = binary.BigEndian.Uint16(body); c.format > FormatVersion {
+		c.format = binary.BigEndian.Uint16(body)
+		if c.format > FormatVersion {
 			return command{}, tooNew(c.format)
 		}
 		if b[1] == 1 {

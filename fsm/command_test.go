@@ -101,7 +101,8 @@ func FuzzDecodeCommand(f *testing.F) {
 		case commandTermStart:
 			again = EncodeTermStart(c.now, c.text)
 		case commandFormat:
-			if again = EncodeFormat(c.now, c.format); c.act != nil {
+			again = EncodeFormat(c.now, c.format)
+			if c.act != nil {
 				again = EncodeFormatWithAct(c.now, c.format, c.act)
 			}
 		case commandAnnounce:

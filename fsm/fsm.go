@@ -305,7 +305,8 @@ func (f *FSM) WaitJob(ctx context.Context) error {
 }
 
 func (f *FSM) noteWork(w cluster.Work) {
-	if f.jobs.Store(w.Jobs); w.Jobs == 0 {
+	f.jobs.Store(w.Jobs)
+	if w.Jobs == 0 {
 		return
 	}
 	select {

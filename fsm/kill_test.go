@@ -29,7 +29,8 @@ func victim(dir string) {
 	}
 	logs := testLog(t, victimEntries)
 	for i, log := range logs {
-		if r := f.Apply(log).(*Response); f.Failed() != nil {
+		r := f.Apply(log).(*Response)
+		if f.Failed() != nil {
 			fmt.Println("apply:", r.Err)
 			os.Exit(1)
 		}

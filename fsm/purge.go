@@ -30,7 +30,8 @@ func (f *FSM) PurgeIndexes() (due, purged uint64, err error) {
 		return 0, 0, err
 	}
 	defer view.Close()
-	if due, err = view.PurgeIndex(); due > 0 {
+	due, err = view.PurgeIndex()
+	if due > 0 {
 		purged, err = view.PurgedIndex()
 	}
 	return due, purged, err

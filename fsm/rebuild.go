@@ -132,7 +132,8 @@ func Rebuild(dir string, o Options, first uint64) (complete bool, err error) {
 		o.Logger.Error("a snapshot is damaged too", "snapshot", s.ID, "error", err)
 		unusable = append(unusable, s.ID)
 	}
-	if complete = begin >= reaches; complete { // raft is to begin there too
+	complete = begin >= reaches
+	if complete { // raft is to begin there too
 		for _, id := range unusable {
 			if err := o.FS.RemoveAll(o.FS.PathJoin(snapshots.dir, id)); err != nil {
 				return false, fmt.Errorf("remove the damaged snapshot %s: %w", id, err)
@@ -155,7 +156,8 @@ func (d *databases) replaceDamaged() (last uint64, err error) {
 	for _, name := range names {
 		kind, number, _ := strings.Cut(name, "-")
 		n, err := strconv.ParseUint(number, 10, 64)
-		if kind += "-"; err != nil || kind != databasePrefix && kind != DamagedPrefix {
+		kind += "-"
+		if err != nil || kind != databasePrefix && kind != DamagedPrefix {
 			continue
 		}
 		last = max(last, n)

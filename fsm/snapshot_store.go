@@ -192,7 +192,8 @@ func (s *SnapshotStore) damaged(err error) {
 func (s *SnapshotStore) release(id string) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if s.inUse[id]--; s.inUse[id] == 0 {
+	s.inUse[id]--
+	if s.inUse[id] == 0 {
 		delete(s.inUse, id)
 	}
 }

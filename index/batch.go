@@ -128,7 +128,8 @@ func (b *Batch) RaiseFormat(format uint16) error {
 		}
 	}
 	kept := b.head.keepsTree()
-	if b.head.format = format; b.head.keepsTree() && !kept {
+	b.head.format = format
+	if b.head.keepsTree() && !kept {
 		if err := b.startTree(); err != nil {
 			return err
 		}

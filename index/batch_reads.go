@@ -22,7 +22,8 @@ func (b *Batch) seek(key []byte) (value []byte, err error) {
 	case spaceHash:
 		known = b.db.hashes.excludes(key)
 	case spaceSupport:
-		if known = b.db.questions.excludes(key); !known {
+		known = b.db.questions.excludes(key)
+		if !known {
 			value, known = b.db.writer.support.get(key)
 		}
 	}

@@ -119,7 +119,8 @@ func (s *sorter) reset() {
 	for kind := range s.kinds {
 		s.kinds[kind] = s.kinds[kind][:0]
 	}
-	if s.writes = s.writes[:0]; cap(s.writes) > maxKeptWrites {
+	s.writes = s.writes[:0]
+	if cap(s.writes) > maxKeptWrites {
 		*s = sorter{}
 	}
 }

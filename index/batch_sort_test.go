@@ -29,7 +29,8 @@ func TestSortedBatchHasTheEffectOfItsParts(t *testing.T) {
 		}
 		parts := []*pebble.Batch{db.NewBatch(), db.NewBatch()}
 		for i := range rapid.IntRange(0, 60).Draw(t, "writes") {
-			switch to, k := parts[rapid.IntRange(0, 1).Draw(t, "part")], keys.Draw(t, "key"); rapid.IntRange(0, 99).Draw(t, "kind") {
+			to, k := parts[rapid.IntRange(0, 1).Draw(t, "part")], keys.Draw(t, "key")
+			switch rapid.IntRange(0, 99).Draw(t, "kind") {
 			case 50:
 				err = errors.Join(err, to.DeleteRange(k, upperBound(k), nil))
 			case 0, 1, 2, 3:

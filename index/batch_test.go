@@ -40,7 +40,8 @@ func TestTheLeafOfARecordIsFoundByItsPosition(t *testing.T) {
 		s.inBatch(func(b *Batch, c assertion.Commit) error {
 			for i := range entry % 4 {
 				var e assertion.Entry = titled(byte(len(positions)), "notes")
-				if c.Offset = uint16(i); i == 1 {
+				c.Offset = uint16(i)
+				if i == 1 {
 					e = stating(ann, "a", "p", printed(entry))
 				}
 				putInBatch(t, b, e, c, "")

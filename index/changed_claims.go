@@ -159,7 +159,8 @@ func (v *View) ClaimsChanged(questions []assertion.Question, since cluster.Mark)
 		return nil, nil, false, err
 	}
 	for _, s := range changed {
-		if stale = append(stale, s.position()); s.position().Index > now {
+		stale = append(stale, s.position())
+		if s.position().Index > now {
 			continue
 		}
 		c, err := v.load(s)

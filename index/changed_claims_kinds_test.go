@@ -39,7 +39,8 @@ func TestKeptClaimsEqualThoseReadAfresh(t *testing.T) {
 		}
 		mark := story.Present().Mark()
 		for i, e := range kindtest.History(seed / 2) {
-			if story.Tell(e.Entry); seed > 0 && i%3 != 0 {
+			story.Tell(e.Entry)
+			if seed > 0 && i%3 != 0 {
 				continue
 			}
 			story.Recount(5)
@@ -50,7 +51,8 @@ func TestKeptClaimsEqualThoseReadAfresh(t *testing.T) {
 				t.Fatal(err, unread)
 			}
 			add(afresh, view, claims)
-			if mark = view.Mark(); !known {
+			mark = view.Mark()
+			if !known {
 				kept, reread = afresh, reread+1
 				continue
 			}
@@ -58,7 +60,8 @@ func TestKeptClaimsEqualThoseReadAfresh(t *testing.T) {
 				delete(kept, at)
 			}
 			add(kept, view, fresh)
-			if followed++; !maps.EqualFunc(kept, afresh, func(a, b prepared) bool { return reflect.DeepEqual(a, b) }) {
+			followed++
+			if !maps.EqualFunc(kept, afresh, func(a, b prepared) bool { return reflect.DeepEqual(a, b) }) {
 				t.Fatalf("seed %d: after %s, the %d kept claims differ from the %d that are read afresh", seed, e.Name, len(kept), len(afresh))
 			}
 		}

@@ -244,7 +244,8 @@ func (b *Batch) forget(s *storedClaim) { b.head.digest.Remove(b.db.writer.elemen
 
 // save writes a stored claim, which follows the newest history of keys, and puts it into the digest.
 func (b *Batch) save(s *storedClaim) error {
-	if s.counted = 0; b.head.work.uncounted > 0 {
+	s.counted = 0
+	if b.head.work.uncounted > 0 {
 		s.counted = b.head.keyChanges()
 	}
 	b.head.digest.Add(b.db.writer.elements.claim(&s.claim))

@@ -126,7 +126,8 @@ func TestCostOfAnEntryDoesNotGrow(t *testing.T) {
 	small, large := costsOfEntries(t, 400), costsOfEntries(t, 4000)
 	for kind := assertion.Kind(0); kind == 0 || kind.String()[0] != 'K'; kind++ {
 		few, tried := small[kind]
-		if many := large[kind]; !tried {
+		many := large[kind]
+		if !tried {
 			t.Errorf("oneOfEachKind lacks a %s", kind)
 		} else if many.written > 2*few.written+16 || many.read > 4*few.read+64 {
 			t.Errorf("%s: %+v among 4,000 claims, and %+v among 400", kind, many, few)

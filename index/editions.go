@@ -150,7 +150,8 @@ func (v *View) citesEdition(t *questionState, about byte, subject string) (found
 		}
 	} else {
 		_, err = (&counter{view: v, question: t.id}).sourcesWith(about, func(source assertion.Hash, _ []byte) error {
-			if look(source[:]); found {
+			look(source[:])
+			if found {
 				return errStop
 			}
 			return lines.err

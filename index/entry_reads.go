@@ -20,7 +20,8 @@ import (
 // What it shows never changes later if Applied().CommittedAt is above the time.
 func (v *View) KnownAt(at uint64) {
 	veil, err := v.veilAt(at)
-	if v.known, v.veil = &at, veil; err != nil {
+	v.known, v.veil = &at, veil
+	if err != nil {
 		v.unread = new(err)
 	}
 	v.retracted, v.editions, v.sourceNames, v.imported = nil, nil, nil, nil
@@ -285,7 +286,8 @@ func (v *View) ComputedAt(k assertion.Kind) (p assertion.Position, found bool, e
 	if err != nil {
 		return p, false, v.db.explain(err)
 	}
-	if found = it.Last(); found {
+	found = it.Last()
+	if found {
 		var s seq
 		s, err = seqAtEnd(it.Key())
 		p = s.position()

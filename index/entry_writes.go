@@ -197,7 +197,8 @@ func (b *Batch) newest(prefix []byte) (e assertion.Recorded[assertion.Entry], fo
 		return e, false, b.db.explain(err)
 	}
 	var s seq
-	if found = it.Last(); found {
+	found = it.Last()
+	if found {
 		s, err = seqAtEnd(it.Key())
 	}
 	if err := b.db.explain(errors.Join(err, it.Error(), it.Close())); err != nil || !found {

@@ -62,7 +62,8 @@ func (f *pacedFile) Write(b []byte) (int, error) {
 			_ = pace.WaitN(context.Background(), len(part)) // fails only for more than a burst
 		}
 		n, err := f.File.Write(part)
-		if written += n; err != nil || written == len(b) {
+		written += n
+		if err != nil || written == len(b) {
 			return written, err
 		}
 	}

@@ -111,7 +111,8 @@ func (v *View) turnsOf(claim assertion.Hash) (out []assertion.Recorded[*assertio
 		if t.hides {
 			s.Type = assertion.Retracts
 		}
-		switch s.Reason = "it was imported again"; e.Action {
+		s.Reason = "it was imported again"
+		switch e.Action {
 		case assertion.ImportEdition:
 			s.Reason = "it is not in the source's edition of " + time.Unix(int64(e.Timestamp), 0).UTC().Format(time.DateOnly)
 		case assertion.ImportUndo:

@@ -27,9 +27,11 @@ func (v *View) SpanOf(id assertion.Hash) (span *cluster.Span, err error) {
 		if span == nil {
 			span = &cluster.Span{First: step.Commit}
 		}
-		if span.Last, sources[e.Source] = step.Commit, true; e.Action == assertion.ImportAdded {
+		span.Last, sources[e.Source] = step.Commit, true
+		if e.Action == assertion.ImportAdded {
 			var first *assertion.Claim
-			if first, err = v.firstStored(e.Hashes); first != nil && first.Commit.Index < span.First.Index {
+			first, err = v.firstStored(e.Hashes)
+			if first != nil && first.Commit.Index < span.First.Index {
 				span.First = first.Commit
 			}
 		}

@@ -243,7 +243,8 @@ func (b *Batch) turnFrom(step recordedStep, at *turnCursor, left *int) (done boo
 	case assertion.ImportGone:
 		return true, nil
 	case assertion.ImportUndo:
-		if of, err = b.namedStep(step.Entry, step.Entry.Hashes[0]); of == nil {
+		of, err = b.namedStep(step.Entry, step.Entry.Hashes[0])
+		if of == nil {
 			return true, err
 		}
 	}

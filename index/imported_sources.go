@@ -85,7 +85,8 @@ func (v *View) isImported(source assertion.Hash, subject string) (bool, error) {
 // for a subject or a prefix.
 func (v *View) findImporters(source assertion.Hash, subject string, before *assertion.Position) (found importers, err error) {
 	prefix := lookup(aboutImportsOf, source[:])
-	if found.all = true; v.unused(prefix) {
+	found.all = true
+	if v.unused(prefix) {
 		return found, nil
 	}
 	err = backwards(v, prefix, before, func(step recordedStep) (bool, error) {

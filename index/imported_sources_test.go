@@ -91,7 +91,8 @@ func TestSumsKeepTheWeightOfImportedSources(t *testing.T) {
 	joinAll := func(values []assertion.ValueTally) []int { return make([]int, len(values)) }
 	for round := range 400 {
 		source := byte(random.IntN(200))
-		switch step := importStep(ann, source, assertion.ImportAdded, uint64(round)); {
+		step := importStep(ann, source, assertion.ImportAdded, uint64(round))
+		switch {
 		case round%50 == 49:
 			s.store(stating(ann, "b", "p", "1", citing(source)), &assertion.SourceStatus{Source: assertion.Hash{source}, Retracted: true, Reason: "made up"})
 		case source%2 == 0 && (round < 300 || round%20 == 0):

@@ -139,7 +139,8 @@ func (b *Batch) readmit(v *View, s *storedClaim) error {
 
 // restate gives a claim the state that follows from all that is not void.
 func (v *View) restate(s *storedClaim) (err error) {
-	if s.moved = s.moved || s.claim.Superseded; !s.moved && s.releasedBy == 0 { // moved, so that a view of the past looks what was known
+	s.moved = s.moved || s.claim.Superseded
+	if !s.moved && s.releasedBy == 0 { // moved, so that a view of the past looks what was known
 		return nil
 	}
 	stored := *v
@@ -196,7 +197,8 @@ func (v *View) predicatesByReading(subject string, limit int) (predicates []stri
 	stated, err := v.StatedPredicates(subject, math.MaxInt)
 	for i := 0; i < len(stated) && len(predicates) < limit && err == nil; i++ {
 		var values, qualified uint64
-		if values, qualified, err = v.outlineByReading(subject, stated[i]); values+qualified > 0 {
+		values, qualified, err = v.outlineByReading(subject, stated[i])
+		if values+qualified > 0 {
 			predicates = append(predicates, stated[i])
 		}
 	}

@@ -122,7 +122,8 @@ func (s *stretch) walk(first ...seq) (more bool, err error) {
 		if len(s.at.key) > 0 {
 			start = s.at.key
 		}
-		if s.left -= stepsPerKey; start == nil {
+		s.left -= stepsPerKey
+		if start == nil {
 			start = prefix
 		}
 		err := s.view.db.groupsFrom(s.view.snapshot, prefix, start, 0, func(k, value []byte) (bool, error) {
@@ -130,7 +131,8 @@ func (s *stretch) walk(first ...seq) (more bool, err error) {
 				s.at.turned = 0
 			}
 			err := visit(k, value)
-			if s.left -= stepsPerKey; err == nil && s.left <= 0 {
+			s.left -= stepsPerKey
+			if err == nil && s.left <= 0 {
 				s.at.key, s.at.turned, err = slices.Concat(k, zero), 0, errStop
 			} else if errors.Is(err, errStop) { // in the middle of this key
 				s.at.key = bytes.Clone(k)
@@ -161,7 +163,8 @@ func (s *stretch) part(n int) (prefix, start []byte, visit func(k, value []byte)
 			return s.signedClaim(o.seq())
 		}
 	}
-	if n -= len(s.signers); n == 0 {
+	n -= len(s.signers)
+	if n == 0 {
 		from, signed := newSeq(s.earliest), assertion.SignedKinds()
 		return []byte{spaceEntry}, key(spaceEntry, from[:], zero), func(k, value []byte) error {
 			if !slices.Contains(signed, kindOf(value)) {
@@ -254,7 +257,8 @@ func (s *stretch) signedEntry(at seq) error {
 	turned, err := s.view.turnedBy(e.Entry)
 	for err == nil && s.at.turned < uint64(len(turned)) {
 		err = s.byHash(turned[s.at.turned], s.turnedClaim)
-		if s.at.turned++; err == nil && s.left <= 0 && s.at.turned < uint64(len(turned)) {
+		s.at.turned++
+		if err == nil && s.left <= 0 && s.at.turned < uint64(len(turned)) {
 			return errStop
 		}
 	}

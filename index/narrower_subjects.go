@@ -38,7 +38,8 @@ func (v *View) Narrower(subject, predicate string, past bool, limit int) (subjec
 		}
 		if !bytes.Equal(asked, wanted) {
 			own := questionStateKey(question(string(name), predicate))
-			if ok = bytes.Compare(it.Key(), own) < 0 && it.SeekGE(own); ok && bytes.Equal(it.Key(), own) {
+			ok = bytes.Compare(it.Key(), own) < 0 && it.SeekGE(own)
+			if ok && bytes.Equal(it.Key(), own) {
 				continue
 			}
 			ok = it.SeekGE(questionStateKey(append(name, 1)))

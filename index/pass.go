@@ -136,7 +136,8 @@ func (v *View) lacksLookup(prefix []byte) bool {
 	}
 	c := v.pass.lookups[prefix[1]]
 	if c == nil {
-		if c = new(cursor); v.pass.lookups == nil {
+		c = new(cursor)
+		if v.pass.lookups == nil {
 			v.pass.lookups = map[byte]*cursor{}
 		}
 		v.pass.lookups[prefix[1]] = c
@@ -162,7 +163,8 @@ func (c *cursor) seek(v *View, target []byte, shared, steps int) bool {
 		return false
 	case c.Iterator == nil:
 		space := bytes.Clone(target[:shared])
-		if c.Iterator, c.err = v.snapshot.NewIter(&pebble.IterOptions{LowerBound: space, UpperBound: upperBound(space)}); c.err != nil {
+		c.Iterator, c.err = v.snapshot.NewIter(&pebble.IterOptions{LowerBound: space, UpperBound: upperBound(space)})
+		if c.err != nil {
 			return false
 		}
 	case bytes.Compare(c.floor, target) <= 0:

@@ -149,7 +149,8 @@ func (v *View) listQuestion(asked assertion.Question) {
 	q := aheadQuestion{key: string(c.Key()[1 : length-orderLen]), from: len(a.claims)}
 	q.skipped = asked.Predicate == "" && assertion.IsReserved(q.predicate(asked.Subject))
 	for ok := true; ok && len(c.Key()) == length && string(c.Key()[1:length-orderLen]) == q.key; ok = c.next() {
-		if q.skipped = q.skipped || len(a.claims)-q.from == aheadOfQuestion; q.skipped {
+		q.skipped = q.skipped || len(a.claims)-q.from == aheadOfQuestion
+		if q.skipped {
 			a.claims = a.claims[:q.from]
 			c.seek(v, upperBound(c.Key()[:length-orderLen]), 1, 1)
 			break
@@ -182,7 +183,8 @@ func (v *View) fetch() error {
 			steps = nearKeys
 		}
 		c, k := &v.pass.claims[at.Index/logStretch%claimCursors], claimKey(s)
-		if last = at; !c.seek(v, k, 1, steps) || !bytes.Equal(c.Key(), k) {
+		last = at
+		if !c.seek(v, k, 1, steps) || !bytes.Equal(c.Key(), k) {
 			return cmp.Or(c.err, fmt.Errorf("%w: claim %x is missing", ErrCorrupt, s))
 		}
 		raw, err := c.ValueAndErr()
@@ -248,7 +250,8 @@ func (v *View) stateOf(k []byte) ([]byte, error) {
 		}
 		a.questions[i].state = a.keep(raw)
 	}
-	if a.hasStates = true; q == nil || len(q.state) == 0 {
+	a.hasStates = true
+	if q == nil || len(q.state) == 0 {
 		return nil, pebble.ErrNotFound
 	}
 	return q.state, nil

@@ -101,7 +101,8 @@ func (v *View) readAliases(most, room int) (*aliasTable, error) {
 	err := v.db.groups(v.snapshot, prefix, seqLen+len(zero), func(k, _ []byte) (bool, error) {
 		name, canonical, _ := bytes.Cut(k[len(prefix):len(k)-seqLen-len(zero)], zero)
 		room -= heldAliasBytes + 2*(len(name)+len(canonical))
-		if names, canonicals = append(names, string(name)), append(canonicals, string(canonical)); len(names) > most || room < 0 {
+		names, canonicals = append(names, string(name)), append(canonicals, string(canonical))
+		if len(names) > most || room < 0 {
 			return false, errStop
 		}
 		return false, nil

@@ -91,7 +91,8 @@ func (h *history) apply(a *assertion.Assertion, hash assertion.Hash, c assertion
 	}
 	var parent *assertion.Claim
 	if a.ParentHash != nil {
-		if parent = h.find(*a.ParentHash); parent == nil {
+		parent = h.find(*a.ParentHash)
+		if parent == nil {
 			return cluster.ParentNotFound
 		}
 		switch {

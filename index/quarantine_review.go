@@ -181,7 +181,8 @@ func (v *View) Found(subject, predicate string) (out []*assertion.Claim, err err
 	prefix := lookup(aboutFinding, question(subject, predicate))
 	err = v.db.groups(v.snapshot, prefix, orderLen, func(k, _ []byte) (bool, error) {
 		if value := k[:len(k)-orderLen]; !bytes.Equal(value, last) {
-			if values++; values > maxFoundValues {
+			values++
+			if values > maxFoundValues {
 				return false, errStop
 			}
 			last, claims = bytes.Clone(value), 0

@@ -12,7 +12,8 @@ func TestRollsCountClaimsWithoutReadingThem(t *testing.T) {
 	s.raise(t, rollFormat)
 	for i, subject := range []string{"b", "a", "b", "ab", "c"} {
 		a := onSource(i, i)
-		if a.Subject = subject; subject == "c" {
+		a.Subject = subject
+		if subject == "c" {
 			a.DerivedFrom = []assertion.Hash{{1}}
 		}
 		s.put(a, "")

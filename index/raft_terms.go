@@ -68,7 +68,8 @@ func (v *View) TermsAt(index uint64) (lowest, highest uint64, err error) {
 		return 0, 0, v.db.explain(err)
 	}
 	lowest, highest, err = termsAt(it, index, v.head.applied.Term)
-	if closed := it.Close(); err == nil {
+	closed := it.Close()
+	if err == nil {
 		err = closed
 	}
 	return lowest, highest, v.db.explain(err)

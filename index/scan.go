@@ -155,7 +155,8 @@ func (it *Iterator) Next() bool {
 			it.err = it.view.db.explain(err)
 			return false
 		}
-		if it.claim, it.err = it.read(o.seq()); it.err != nil {
+		it.claim, it.err = it.read(o.seq())
+		if it.err != nil {
 			return false
 		}
 		if it.claim == nil {
@@ -231,7 +232,8 @@ func (it *Iterator) advance() bool {
 	case it.resume == nil:
 		ok = it.iter.First()
 	default:
-		if ok = it.iter.SeekGE(it.resume); ok && bytes.Equal(it.iter.Key(), it.resume) {
+		ok = it.iter.SeekGE(it.resume)
+		if ok && bytes.Equal(it.iter.Key(), it.resume) {
 			ok = it.iter.Next()
 		}
 	}
@@ -258,7 +260,8 @@ func (it *Iterator) advanceInLine() bool {
 		if list.Valid() && bytes.Equal(list.Key()[len(it.prefix):], last) {
 			list.Next()
 		}
-		if it.iter = list; list.Error() != nil {
+		it.iter = list
+		if list.Error() != nil {
 			return false
 		}
 		if list.Valid() && (newest == nil || bytes.Compare(list.Key()[len(it.prefix):], newest.Key()[len(it.prefix):]) < 0) {

@@ -42,7 +42,8 @@ func TestEveryFilterFindsWhatAPlainScanFinds(t *testing.T) {
 			for _, c := range page {
 				got = append(got, c.Hash.String()[:8])
 			}
-			if cursor = next; cursor == "" {
+			cursor = next
+			if cursor == "" {
 				break
 			}
 		}

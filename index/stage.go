@@ -123,7 +123,8 @@ func (b *Batch) joinRun(m assertion.Membership, c assertion.Commit) (*importRun,
 // endRun writes the run that is being gathered.
 func (b *Batch) endRun() error {
 	r := b.run
-	if b.run = nil; r == nil {
+	b.run = nil
+	if r == nil {
 		return nil
 	}
 	first, last := newSeq(r.first), newSeq(r.last)
@@ -142,7 +143,8 @@ func (r *importRun) noteSigner(source assertion.Hash, agent assertion.AgentID) b
 	if signer == r.signer {
 		return false
 	}
-	if r.signer = signer; len(r.Sources) < maxStageSources && !slices.Contains(r.Sources, signer) {
+	r.signer = signer
+	if len(r.Sources) < maxStageSources && !slices.Contains(r.Sources, signer) {
 		r.Sources = append(r.Sources, signer)
 	}
 	return true
@@ -191,7 +193,8 @@ func (b *Batch) Stage(whole []byte, c assertion.Commit) (cluster.Outcome, assert
 	outcome, err := b.foresee(r.ID, e, h, c, admission)
 	if err == nil && outcome.Stored() {
 		var spent cluster.Outcome
-		if spent, err = b.spend(&admission, c.At); spent != cluster.Created {
+		spent, err = b.spend(&admission, c.At)
+		if spent != cluster.Created {
 			outcome = spent
 		}
 	}
@@ -205,7 +208,8 @@ func (b *Batch) Stage(whole []byte, c assertion.Commit) (cluster.Outcome, assert
 	case *assertion.Assertion:
 		source, r.Claims = e.SourceHash, r.Claims+1
 	case *assertion.ImportStep:
-		if source = e.Source; e.Action == assertion.ImportGone {
+		source = e.Source
+		if e.Action == assertion.ImportGone {
 			err = b.recall.Set(stageKey(r.ID, stagedGone, h[:]), nil, nil)
 		}
 	}
@@ -292,11 +296,13 @@ func (b *Batch) decide(p *assertion.Publication, c assertion.Commit) (cluster.Ou
 	for i := range p.Bases {
 		err = errors.Join(err, b.recall.Set(stageKey(s.ID, stagedBasis, p.Bases[i].Source[:]), slices.Concat(p.Bases[i].Edition[:], []byte(p.Team)), nil))
 	}
-	if s.ActiveAt = c.At; !p.Job.IsZero() {
+	s.ActiveAt = c.At
+	if !p.Job.IsZero() {
 		s.Job = p.Job
 	}
 	if p.Action != assertion.NoteBases {
-		if s.State, s.Queued = cluster.Publishing, c.Index; p.Action == assertion.Discard {
+		s.State, s.Queued = cluster.Publishing, c.Index
+		if p.Action == assertion.Discard {
 			s.State = cluster.Discarded
 		}
 		b.head.work.Stages++

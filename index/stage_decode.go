@@ -55,7 +55,8 @@ func decodeStaged(records []byte) (r stagedRecord) {
 		return stagedRecord{size: len(records), err: errors.New("it ends early")}
 	}
 	r.size = n + int(size)
-	if r.entry, r.record, r.hash, r.admission, r.err = openRecord(records[n:r.size]); r.err != nil {
+	r.entry, r.record, r.hash, r.admission, r.err = openRecord(records[n:r.size])
+	if r.err != nil {
 		r.size = len(records)
 	}
 	return r

@@ -36,13 +36,16 @@ func TestARunIsDecodedInOrderAndNoFurtherThanAsked(t *testing.T) {
 		var got []assertion.Hash
 		damaged, offset := false, 0
 		for r := range decodeRun(c.run, c.limit) {
-			if damaged = r.err != nil; damaged {
+			damaged = r.err != nil
+			if damaged {
 				continue
 			}
-			if offset += r.size; offset != ends[len(got)] {
+			offset += r.size
+			if offset != ends[len(got)] {
 				t.Fatalf("%s: record %d ends at %d", name, len(got), offset)
 			}
-			if got = append(got, r.hash); len(got) == c.stopAt {
+			got = append(got, r.hash)
+			if len(got) == c.stopAt {
 				break
 			}
 		}

@@ -115,7 +115,8 @@ func (p *publisher) advance() (err error) {
 		return p.unveil()
 	}
 	name := k[1+len(p.ID)+1:]
-	switch p.left -= stepsPerRead; k[1+len(p.ID)] {
+	p.left -= stepsPerRead
+	switch k[1+len(p.ID)] {
 	case stagedBasis:
 		err = p.checkBasis(assertion.Hash(name), assertion.Hash(value), string(value[len(assertion.Hash{}):]))
 	case stagedSigner:
@@ -183,14 +184,17 @@ func (p *publisher) store(e assertion.Entry, record []byte, h assertion.Hash, ad
 		}
 		return err
 	}
-	if p.next.Offset++; admission.Act != nil {
+	p.next.Offset++
+	if admission.Act != nil {
 		places, err := p.PutActAfter(admission.Act, c, 1)
-		if p.next.Offset += uint16(places); err != nil {
+		p.next.Offset += uint16(places)
+		if err != nil {
 			return err
 		}
 	}
 	if step, ok := e.(*assertion.ImportStep); ok {
-		if p.left -= stepsPerKey * len(step.Hashes); step.Action != assertion.ImportAdded && step.Action != assertion.ImportGone {
+		p.left -= stepsPerKey * len(step.Hashes)
+		if step.Action != assertion.ImportAdded && step.Action != assertion.ImportGone {
 			p.Cursor.Turning, p.Cursor.Turned = c.Position, turnCursor{}
 		}
 	}

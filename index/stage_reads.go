@@ -177,7 +177,8 @@ func (v *View) compareMade(made *cluster.Made, history []byte) error {
 func saysSame(a, b assertion.Entry, rules bool) bool {
 	encode := func(e assertion.Entry) string {
 		if p, ok := e.(*assertion.Predicate); ok {
-			if p = p.InForce(); !rules {
+			p = p.InForce()
+			if !rules {
 				p.Prefer, p.Lens = nil, ""
 			}
 			e = p
@@ -220,7 +221,8 @@ func (v *View) jobOf(record seq, jobs map[assertion.Hash]assertion.Hash) (job as
 	last, _, err := v.latest(lookup(aboutImportEnd, id[:]))
 	if step, ok := last.Entry.(*assertion.ImportStep); ok {
 		var undone bool
-		if undone, err = v.undone(step.Hash()); undone {
+		undone, err = v.undone(step.Hash())
+		if undone {
 			job = assertion.Hash{}
 		}
 	}

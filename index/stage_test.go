@@ -44,7 +44,8 @@ func (s staging) view() *index.View {
 }
 
 func (s staging) must(err error) {
-	if s.Helper(); err != nil {
+	s.Helper()
+	if err != nil {
 		s.Fatal(err)
 	}
 }
@@ -78,7 +79,8 @@ func (s staging) expect(id byte, state cluster.StageState, prices string) {
 		counts[value]++
 		return true
 	})
-	if s.must(err); stage.State != state || fmt.Sprint(counts) != prices {
+	s.must(err)
+	if stage.State != state || fmt.Sprint(counts) != prices {
 		s.Errorf("the stage is in the state %d, and the claims by price are %v; want %d and %s", stage.State, counts, state, prices)
 	}
 }
@@ -222,7 +224,8 @@ func TestAnErasureFindsWhatIsStaged(t *testing.T) {
 		planner, err := erasure.NewPlanner(t.Context(), s.view(), c.request)
 		s.must(err)
 		plan, err := planner.Next(t.Context(), s.view())
-		if s.must(err); len(plan.Stages) != c.stages || planner.Summary.Claims != c.claims {
+		s.must(err)
+		if len(plan.Stages) != c.stages || planner.Summary.Claims != c.claims {
 			t.Errorf("%+v takes %d stages and %d claims, want %d and %d", c.request, len(plan.Stages), planner.Summary.Claims, c.stages, c.claims)
 		}
 	}
@@ -247,7 +250,8 @@ func TestTheClaimsOfAPlainImportAreKnownWithoutItsSteps(t *testing.T) {
 	if want := []string{"row 0", "row 4", "row 5"}; !slices.Equal(got, want) || s.unfinished() != 1 {
 		t.Errorf("it has sent %q, want %q; %d imports are unfinished", got, want, s.unfinished())
 	}
-	if s.Tell(indextest.Edition(id, register, 2000, nil, nil)...); s.unfinished() != 0 {
+	s.Tell(indextest.Edition(id, register, 2000, nil, nil)...)
+	if s.unfinished() != 0 {
 		t.Error("it is listed as unfinished although it has steps")
 	}
 }

@@ -31,7 +31,8 @@ func (v *View) veils(p assertion.Position) bool {
 
 // veiled makes a new view of the present leave out the publication that is under way.
 func (v *View) veiled() *View {
-	if v.veil = v.head.work.veil; v.veil != 0 {
+	v.veil = v.head.work.veil
+	if v.veil != 0 {
 		v.known = new(uint64(math.MaxUint64))
 	}
 	return v
@@ -47,7 +48,8 @@ func (v *View) spanning(by byte, from uint64) (first assertion.Commit, err error
 	first.Index = v.head.work.veil
 	err = v.db.groupsFrom(v.snapshot, prefix, binary.BigEndian.AppendUint64(prefix[:len(prefix):len(prefix)], from), 0, func(_, value []byte) (bool, error) {
 		n := numbers{b: value}
-		if first.Index, first.At = n.uvarint(), n.uvarint(); n.err != nil {
+		first.Index, first.At = n.uvarint(), n.uvarint()
+		if n.err != nil {
 			return false, v.db.explain(n.err)
 		}
 		return false, errStop

@@ -97,7 +97,8 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 	if err != nil || !ok {
 		return nil, false, v.db.explain(err)
 	}
-	if t.Others = joined; joined != nil {
+	t.Others = joined
+	if joined != nil {
 		t.Values, err = c.tallies(how.Decay, at)
 	}
 	return t, err == nil, v.db.explain(err)
@@ -227,7 +228,8 @@ func (c *counter) elsewhen(at uint64) (n int, holds bool, err error) {
 			return err
 		}
 		claim, err := c.view.load(o.seq())
-		switch looked++; {
+		looked++
+		switch {
 		case err != nil:
 		case looked > maxQualified || !claim.SourceRetracted && claim.Qualifiers().HoldsAt(at):
 			holds, err = true, errStop

@@ -139,9 +139,11 @@ func (b *Batch) pay() error {
 	}
 	from := origin{hash: assertion.Hash(k[seqLen:])}
 	onQuestion, err := b.loadByHash(from.hash)
-	if from.erased = errors.Is(err, pebble.ErrNotFound); from.erased {
+	from.erased = errors.Is(err, pebble.ErrNotFound)
+	if from.erased {
 		var copied []byte
-		if copied, _, err = b.below(supportKey(supportDerived, k)); len(copied) != seqLen {
+		copied, _, err = b.below(supportKey(supportDerived, k))
+		if len(copied) != seqLen {
 			return b.db.explain(cmp.Or(err, fmt.Errorf("%w: no claim is derived from %s", ErrCorrupt, from.hash)))
 		}
 		onQuestion, err = b.load(seq(copied))

@@ -87,7 +87,8 @@ func (v *View) Evidence(subject, predicate string, how assertion.Counting, group
 // want adds the claims whose orders end the keys below a prefix, until there are more than most.
 func (c *counter) want(wanted map[seq]bool, prefix []byte, most int) error {
 	return c.view.db.groups(c.view.snapshot, prefix, orderLen, func(k, _ []byte) (bool, error) {
-		if wanted[order(k[len(k)-orderLen:]).seq()] = true; len(wanted) > most {
+		wanted[order(k[len(k)-orderLen:]).seq()] = true
+		if len(wanted) > most {
 			return false, errStop
 		}
 		return false, nil
@@ -121,7 +122,8 @@ func (c *counter) earlier(wanted map[seq]bool) error {
 			if !heard[who.source] {
 				heard[who.source] = true
 				err := c.witnesses(source, nil, func(w witness) error {
-					if wanted[w.order.seq()] = true; len(wanted) > maxEarlier {
+					wanted[w.order.seq()] = true
+					if len(wanted) > maxEarlier {
 						return errStop
 					}
 					return nil
@@ -130,7 +132,8 @@ func (c *counter) earlier(wanted map[seq]bool) error {
 					return false, err
 				}
 			}
-			if wanted[order(k[len(k)-tail:]).seq()] = true; len(wanted) > maxEarlier {
+			wanted[order(k[len(k)-tail:]).seq()] = true
+			if len(wanted) > maxEarlier {
 				return false, errStop
 			}
 			return false, c.want(wanted, who.key(supportEarlier, value[:]), maxEarlier)
@@ -240,7 +243,8 @@ func (r *rankings) keep(by ranking, next keptRanking) {
 	if next.index < r.kept[by].index || len(next.byValue) == 0 {
 		return
 	}
-	if r.values += len(next.byValue) - len(r.kept[by].byValue); r.kept == nil || r.values > maxRanked {
+	r.values += len(next.byValue) - len(r.kept[by].byValue)
+	if r.kept == nil || r.values > maxRanked {
 		r.kept, r.values = map[ranking]keptRanking{}, len(next.byValue)
 	}
 	r.kept[by] = next

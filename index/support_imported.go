@@ -49,7 +49,8 @@ func (p *importedParts) keep(of partsOf, next keptParts) {
 	if next.index < p.kept[of].index {
 		return
 	}
-	if p.values += len(next.byValue) - len(p.kept[of].byValue); p.kept == nil || p.values+len(p.kept) > maxKeptParts {
+	p.values += len(next.byValue) - len(p.kept[of].byValue)
+	if p.kept == nil || p.values+len(p.kept) > maxKeptParts {
 		p.kept, p.values = map[partsOf]keptParts{}, len(next.byValue)
 	}
 	p.kept[of] = next
@@ -159,7 +160,8 @@ func (t *tier) confidenceWith(lasting *tier, class assertion.SourceClass, at uin
 	var fading sum
 	fading.magnitude.Neg(&lasting.left.magnitude)
 	fading.shift = lasting.left.shift
-	if fading.merge(&t.left); fading.magnitude.Sign() < 0 {
+	fading.merge(&t.left)
+	if fading.magnitude.Sign() < 0 {
 		return 0, fmt.Errorf("%w: imported sources give a value more support than it has", ErrCorrupt)
 	}
 	return fading.at(class, at) + lasting.stated.sum(), nil

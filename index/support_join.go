@@ -22,7 +22,8 @@ func (c *counter) join(positions []int) (joined map[assertion.ObjectValue][]asse
 		}
 	}
 	for i, place := range positions {
-		if v, into := values[i], values[place]; i != place {
+		v, into := values[i], values[place]
+		if i != place {
 			if joined == nil {
 				joined = map[assertion.ObjectValue][]assertion.ObjectValue{}
 			}
@@ -70,7 +71,8 @@ func (c *counter) split(kind byte) (map[[32]byte]struct{}, error) {
 			if len(k) != len(prefix)+len(assertion.Hash{}) {
 				return fmt.Errorf("%w: key %x", ErrCorrupt, k)
 			}
-			if found[[32]byte(k[len(prefix):])] = struct{}{}; len(found) > maxSplit {
+			found[[32]byte(k[len(prefix):])] = struct{}{}
+			if len(found) > maxSplit {
 				return errStop
 			}
 			return nil

@@ -69,7 +69,8 @@ func (v *View) makeupOf(subject, predicate string, t *questionState) (makeup, er
 			if err != nil {
 				return false, err
 			}
-			switch read++; {
+			read++
+			switch {
 			case c.Qualified() || c.Transition() || c.Review.Hides(): // a write does not note these either
 			case c.Visible():
 				lacking.note(c, 1)
@@ -81,7 +82,8 @@ func (v *View) makeupOf(subject, predicate string, t *questionState) (makeup, er
 		if err != nil {
 			return m, err
 		}
-		if s.lacking = lacking; read <= maxRoll { // there may be millions of such questions
+		s.lacking = lacking
+		if read <= maxRoll { // there may be millions of such questions
 			v.db.surveys.Delete(t.id)
 		}
 	}

@@ -53,7 +53,8 @@ func (t *questionState) append(b []byte) []byte {
 
 // decodeQuestionState returns a state whose roll is a part of b.
 func decodeQuestionState(b []byte) (t questionState, err error) {
-	if t.rolled = len(b) > 0 && b[0] == rolledMark; t.rolled {
+	t.rolled = len(b) > 0 && b[0] == rolledMark
+	if t.rolled {
 		b = b[1:]
 	}
 	n := numbers{b: b}
@@ -62,7 +63,8 @@ func decodeQuestionState(b []byte) (t questionState, err error) {
 	if !t.rolled {
 		n.uvarint() // what only version 0.2 uses
 		n.uvarint()
-		if n.take(16); len(n.b) > 0 {
+		n.take(16)
+		if len(n.b) > 0 {
 			t.makeup.decode(&n)
 		}
 	}
@@ -72,7 +74,8 @@ func decodeQuestionState(b []byte) (t questionState, err error) {
 	if !t.rolled {
 		return t, nil
 	}
-	if t.roll = n.b; len(t.roll)%rollEntryLen != 0 {
+	t.roll = n.b
+	if len(t.roll)%rollEntryLen != 0 {
 		return t, fmt.Errorf("%w: a roll of %d bytes", ErrCorrupt, len(t.roll))
 	}
 	return t, nil

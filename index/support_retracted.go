@@ -83,7 +83,8 @@ func (c *counter) take(source assertion.Hash, record []byte, aged map[bucketOf]s
 		return err
 	}
 	if r.kept == 0 {
-		if silence(r.agent, &r.only); r.only.silent {
+		silence(r.agent, &r.only)
+		if r.only.silent {
 			return nil
 		}
 		v := c.byID[r.only.value]

@@ -21,7 +21,8 @@ func (s *ledger) hasRoll(t *testing.T, a *assertion.Assertion) (rolled bool) {
 		succeed(t, err)
 		summed, err := s.db.any(v.snapshot, supportKey(supportSums, state.id[:]))
 		succeed(t, err)
-		if rolled = state.rolled; rolled == summed {
+		rolled = state.rolled
+		if rolled == summed {
 			t.Fatalf("it has a roll: %t, and sums: %t", rolled, summed)
 		}
 		claims, _, _, err := v.Claims(assertion.Filter{Subject: a.Subject, Predicate: a.Predicate}, 1000, 1000)

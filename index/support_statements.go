@@ -381,7 +381,8 @@ func (b *Batch) keep(who *speaker, st *statement, l layer) error {
 	if l == layerReplaced {
 		err = b.recall.Set(who.key(supportLatest, st.order[:]), st.value[:], nil)
 	}
-	if err = errors.Join(err, b.recall.Set(who.statementKey(st, l), st.append(nil), nil)); st.silent {
+	err = errors.Join(err, b.recall.Set(who.statementKey(st, l), st.append(nil), nil))
+	if st.silent {
 		return err
 	}
 	return errors.Join(err,
@@ -395,7 +396,8 @@ func (b *Batch) drop(who *speaker, st *statement, l layer) error {
 	if l == layerReplaced {
 		err = b.recall.Delete(who.key(supportLatest, st.order[:]), nil)
 	}
-	if err = errors.Join(err, b.recall.Delete(who.statementKey(st, l), nil)); st.silent {
+	err = errors.Join(err, b.recall.Delete(who.statementKey(st, l), nil))
+	if st.silent {
 		return err
 	}
 	return errors.Join(err,
@@ -422,7 +424,8 @@ func (b *Batch) place(who *speaker, record *sourceRecord, st *statement, l layer
 // displace ends what place has begun.
 func (b *Batch) displace(who *speaker, record *sourceRecord, st *statement, l layer) error {
 	err := b.drop(who, st, l)
-	if record.kept--; record.kept == 0 {
+	record.kept--
+	if record.kept == 0 {
 		err = errors.Join(err, b.recall.Delete(who.sourceKey(), nil))
 	} else {
 		err = errors.Join(err, b.recall.Set(who.sourceKey(), record.encode(), nil))
@@ -453,12 +456,15 @@ func (b *Batch) move(who *speaker, st *statement, from, to layer) error {
 	now := was
 	if to == layerCurrent {
 		now.one.add(st)
-	} else if now.one.n--; now.one.n > 0 && was.one.rests(st) {
-		if now, err = b.rerank(who, st.value, now); err != nil {
-			return err
+	} else {
+		now.one.n--
+		if now.one.n > 0 && was.one.rests(st) {
+			if now, err = b.rerank(who, st.value, now); err != nil {
+				return err
+			}
+		} else if now.one.n == 0 {
+			now.one = top{}
 		}
-	} else if now.one.n == 0 {
-		now.one = top{}
 	}
 	return errors.Join(b.writeSourceSupport(who, st.value, &now), b.weigh(who, st.value, &was, &now, nil),
 		b.count(who, st, from, false), b.count(who, st, to, true))

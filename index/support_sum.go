@@ -56,7 +56,8 @@ func (c contribution) sortable() []byte {
 }
 
 func fromSortable(b []byte) (c contribution) {
-	if c.mantissa = binary.BigEndian.Uint64(b[4:]); c.mantissa > 0 {
+	c.mantissa = binary.BigEndian.Uint64(b[4:])
+	if c.mantissa > 0 {
 		c.exponent = int32(binary.BigEndian.Uint32(b) ^ 1<<31)
 	}
 	return c

@@ -24,7 +24,8 @@ func textKey(s *storedClaim) []byte {
 // listTexts makes the list anew if an earlier version may have written to the index since it was made.
 func (d *DB) listTexts() error {
 	noted, err := d.get(d.db, keyTextsListed)
-	if d.writer.listsTexts = bytes.Equal(noted, d.writer.head.textsNote()); d.writer.listsTexts || err != nil && !errors.Is(err, pebble.ErrNotFound) {
+	d.writer.listsTexts = bytes.Equal(noted, d.writer.head.textsNote())
+	if d.writer.listsTexts || err != nil && !errors.Is(err, pebble.ErrNotFound) {
 		return err
 	}
 	stale, err := d.any(d.db, []byte{spaceText})
@@ -34,7 +35,8 @@ func (d *DB) listTexts() error {
 	read := 0
 	list := func(at seq) (bool, error) {
 		s, err := d.load(d.db, at)
-		if read++; err == nil && textKey(s) != nil {
+		read++
+		if err == nil && textKey(s) != nil {
 			err = d.db.Set(textKey(s), nil, pebble.NoSync)
 		}
 		return false, err
@@ -42,7 +44,8 @@ func (d *DB) listTexts() error {
 	err = errors.Join(err,
 		d.groups(d.db, namePrefix(spacePredicate, assertion.PassagePredicate), orderLen, func(k, _ []byte) (bool, error) { return list(order(k[len(k)-orderLen:]).seq()) }),
 		d.groups(d.db, []byte{spaceDerived}, seqLen, func(k, _ []byte) (bool, error) { return list(seq(k[len(k)-seqLen:])) }))
-	if d.writer.listsTexts = read > 0; err == nil && read > 0 {
+	d.writer.listsTexts = read > 0
+	if err == nil && read > 0 {
 		err = d.db.Set(keyTextsListed, d.writer.head.textsNote(), pebble.NoSync)
 	}
 	if err != nil {
@@ -110,7 +113,8 @@ func (v *View) hasRetractedText(subject, predicate string) (found bool, err erro
 	}
 	err = v.db.groups(v.snapshot, prefix, 0, func(k, _ []byte) (bool, error) {
 		both, err := v.inBoth(key(spaceText, k[len(prefix):]), key(spaceQuestion, question(subject, predicate)), 1)
-		if found = len(both) > 0; found {
+		found = len(both) > 0
+		if found {
 			err = errStop
 		}
 		return false, err

@@ -35,7 +35,8 @@ func claimRecords(c *assertion.Claim) (records []proof.Record, err error) {
 		if r.Bytes, err = part.MarshalBinary(); err != nil {
 			return nil, err
 		}
-		if records = append(records, r); to == len(c.Signatures) {
+		records = append(records, r)
+		if to == len(c.Signatures) {
 			return records, nil
 		}
 		r = proof.Record{Commit: c.SignatureCommits[to], Kind: assertion.KindCosignature}
@@ -195,7 +196,8 @@ func (w *treeWalk) leaf(s seq, hash assertion.Hash, r *storedRecord) (err error)
 		if err != nil {
 			return err
 		}
-		if item.Record = &r.Record; leaf.Hash() == hash {
+		item.Record = &r.Record
+		if leaf.Hash() == hash {
 			return w.matching(&item, r)
 		}
 	}

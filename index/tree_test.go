@@ -90,7 +90,8 @@ func TestTheTreeOnlyGrowsAndAccountsForEveryRecord(t *testing.T) {
 		x.must(err)
 		defer b.Close()
 		for i, o := range x.log {
-			if x.must(b.RaiseFormat(assertion.FormatOf(o.e))); i == raisedAt {
+			x.must(b.RaiseFormat(assertion.FormatOf(o.e)))
+			if i == raisedAt {
 				x.must(b.RaiseFormat(proof.Format))
 			}
 			applyOne(t, b, o)

@@ -62,7 +62,8 @@ func (b *Batch) extendRun(leaf *proof.Leaf) {
 func (b *Batch) writeRun(to *pebble.Batch) error {
 	w := &b.db.writer
 	run := w.run
-	if w.run = run[:0]; len(run) == 0 {
+	w.run = run[:0]
+	if len(run) == 0 {
 		return nil
 	}
 	return to.Set(runKey(b.head.leaves-uint64(len(run)/runLeafBytes)), run, nil)
@@ -161,7 +162,8 @@ func (b *Batch) startTree() (err error) {
 		} else if leaf, err = b.saltedLeaf(ahead, &r.Record, r.entry); err != nil {
 			return err
 		}
-		if b.extendRun(&leaf); b.head.leaves%firstRunLeaves != 0 {
+		b.extendRun(&leaf)
+		if b.head.leaves%firstRunLeaves != 0 {
 			return nil
 		}
 		if err := b.writeRun(ahead); err != nil || ahead.Len() < firstBatchBytes {

@@ -116,7 +116,8 @@ func (b *Batch) Slice(steps int) error {
 		err = b.recall.Set(lookup(aboutJob, at), cursor, nil)
 	} else {
 		err = b.recall.Delete(lookup(aboutJob, at), nil)
-		if b.head.work.Jobs--; b.head.work.Jobs == 0 {
+		b.head.work.Jobs--
+		if b.head.work.Jobs == 0 {
 			b.head.work = work{}
 		}
 	}

@@ -28,7 +28,8 @@ func (w *Writer) AssertBatch(ctx context.Context, req Request, lines []Line) (*v
 }
 
 func (w *write) assertBatch(lines []Line) (*v1.BatchResponse, error) {
-	if w.lines = len(lines); auth.Scope(w.Key) != "" {
+	w.lines = len(lines)
+	if auth.Scope(w.Key) != "" {
 		w.batched = make(map[assertion.Hash]string, len(lines))
 	}
 	results := make([]v1.BatchResult, len(lines))

@@ -57,7 +57,8 @@ func (w *Writer) CheckBlocks(ctx context.Context, req Request, asked v1.BlockChe
 		if err := cmp.Or(probe.Normalize(), probe.Validate()); err != nil {
 			return nil, &fault.Error{Code: assertion.CodeInvalidField, Field: fmt.Sprintf("claims[%d]", i), Detail: fault.Of(err).Detail, Fix: "give it as a claim would have it"}
 		}
-		if c.Subject = probe.Subject; c.Object != nil {
+		c.Subject = probe.Subject
+		if c.Object != nil {
 			c.Predicate, c.Object = probe.Predicate, &probe.Object
 		}
 	}
@@ -112,7 +113,8 @@ func (w *Writer) ListBlocks(ctx context.Context) (*v1.BlocksResponse, error) {
 				at, out.Blocks = len(out.Blocks), append(out.Blocks, v1.BlockOrigin{Erasure: o.Erasure, By: o.By, Reason: o.Reason})
 			}
 			entry := &out.Blocks[at]
-			if entry.Commit = v1.FromCommit(o.Commit); o.Erasure == "" {
+			entry.Commit = v1.FromCommit(o.Commit)
+			if o.Erasure == "" {
 				entry.Rejected = &o.Rejected
 			} else {
 				places[o.Erasure] = at

@@ -149,7 +149,8 @@ func (x *erasing) withoutPublishing(ctx context.Context, use func(View) error) e
 		if busyAt > 0 && err == nil {
 			err = x.config.Store.WaitApplied(opening, busyAt+1)
 		}
-		if cancel(); busyAt == 0 || err != nil {
+		cancel()
+		if busyAt == 0 || err != nil {
 			return err
 		}
 	}

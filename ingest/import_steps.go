@@ -25,7 +25,8 @@ func (w *Writer) RecordSteps(ctx context.Context, req Request, steps []*assertio
 		if err == nil {
 			err = w.validate(step)
 		}
-		if entries[i] = step; err != nil {
+		entries[i] = step
+		if err != nil {
 			return nil, fault.InField(fmt.Sprintf("steps[%d]", i), err)
 		}
 	}
@@ -52,7 +53,8 @@ func (w *Writer) RecordSteps(ctx context.Context, req Request, steps []*assertio
 		if err != nil || publishes && result.Outcome == cluster.StageClosed {
 			continue
 		}
-		if f := entryRefusal(steps[i], result.Outcome); result.Refused != nil {
+		f := entryRefusal(steps[i], result.Outcome)
+		if result.Refused != nil {
 			err = result.Refused
 		} else if f != nil {
 			f.Field, err = fmt.Sprintf("steps[%d]", i), f

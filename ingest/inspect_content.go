@@ -80,7 +80,8 @@ func (d *descriptions) HasManyValues(predicate string) (many bool) {
 	}
 	err := d.config.Open.With(context.Background(), cluster.Consistency{Level: cluster.Local}, func(v View) error {
 		described, err := v.Predicate(predicate)
-		if many = assertion.ManyValued(predicate, nil); described != nil {
+		many = assertion.ManyValued(predicate, nil)
+		if described != nil {
 			many = assertion.ManyValued(predicate, described.Entry)
 		}
 		return err

@@ -96,7 +96,8 @@ func (f *fixture) standing() string {
 	f.must(err)
 	defer view.Close()
 	s, err := view.Settlement("sky", "colour")
-	if f.must(err); s == nil {
+	f.must(err)
+	if s == nil {
 		return "open"
 	}
 	text := assertion.DecidedText(s.Entry.Standing(), assertion.ObjectValue.String)
@@ -129,7 +130,8 @@ func TestDecisionsAreItemizedFromFormat6(t *testing.T) {
 			view, err := f.DB.View()
 			f.must(err)
 			history, err := view.SettlementsOn("sky", "colour")
-			if f.must(errors.Join(err, view.Close())); f.standing() != c.want || len(history) != 2 {
+			f.must(errors.Join(err, view.Close()))
+			if f.standing() != c.want || len(history) != 2 {
 				t.Errorf("%+v, %s: %s after %d decisions", c, way, f.standing(), len(history))
 			}
 		}
@@ -145,7 +147,8 @@ func TestUndoingGoesBackThroughDecisionsOnManyValues(t *testing.T) {
 		} else {
 			_, err = f.Put(t.Context(), ingest.Request{}, settles("sky", step.colour))
 		}
-		if f.must(err); f.standing() != step.want {
+		f.must(err)
+		if f.standing() != step.want {
 			t.Fatalf("%+v: %s", step, f.standing())
 		}
 	}
@@ -158,7 +161,8 @@ func TestADecisionKeepsOneThatComesInBetween(t *testing.T) {
 		return f.holds(settles("sky", "red")).Log.Write(t.Context(), cluster.Caller{}, f.sent[0].Entry)
 	}
 	_, err := f.Put(t.Context(), ingest.Request{}, settles("sky", "blue"))
-	if f.must(err); f.standing() != "blue, red" {
+	f.must(err)
+	if f.standing() != "blue, red" {
 		t.Error(f.standing())
 	}
 }

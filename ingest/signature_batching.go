@@ -53,7 +53,8 @@ func (v *verifier) join(claims []*assertion.Assertion) (batch *sharedBatch, at i
 	v.mu.Lock()
 	defer v.mu.Unlock()
 	batch = v.open
-	if first = batch == nil || len(batch.claims)+len(claims) > maxSharedClaims; first {
+	first = batch == nil || len(batch.claims)+len(claims) > maxSharedClaims
+	if first {
 		batch = &sharedBatch{closed: make(chan struct{})}
 		batch.verdicts = sync.OnceValue(func() []error { return v.check(batch.claims) })
 		v.open = batch

@@ -23,7 +23,8 @@ func TestRequestsInASharedBatchGetTheirOwnVerdicts(t *testing.T) {
 			claims := make([]*assertion.Assertion, request)
 			for line := range claims {
 				claims[line] = &assertion.Assertion{Subject: "kettle", Predicate: "litres", Object: assertion.Number(float64(line))}
-				if claims[line].Sign(key, 1); forged(request, line) {
+				claims[line].Sign(key, 1)
+				if forged(request, line) {
 					claims[line].Subject = "pot"
 				}
 			}
@@ -38,7 +39,8 @@ func TestRequestsInASharedBatchGetTheirOwnVerdicts(t *testing.T) {
 		}
 		synctest.Wait()
 		v.finish(open)
-		if synctest.Wait(); batches != 1 {
+		synctest.Wait()
+		if batches != 1 {
 			t.Errorf("%d batches, want one", batches)
 		}
 		if _, _, first := v.join(make([]*assertion.Assertion, 1)); !first {

@@ -41,7 +41,8 @@ func TestANameThatHasOnlyPassagesCanBeRetracted(t *testing.T) {
 		}
 	}
 	answer, err = f.Put(t.Context(), ingest.Request{}, &assertion.SourceStatus{Source: status.Source, Reason: "genuine"})
-	if f.must(err); answer.Scopes != 4 || visible() != 7 {
+	f.must(err)
+	if answer.Scopes != 4 || visible() != 7 {
 		t.Errorf("reinstating gives %+v, and %d claims", answer, visible())
 	}
 	if _, err := f.Put(t.Context(), ingest.Request{}, &assertion.SourceStatus{Source: query.SourceHash("nothing"), Retracted: true, Reason: "made up"}); err == nil {
@@ -66,7 +67,8 @@ func TestAnUpdateGoesAndComesWithItsSource(t *testing.T) {
 			v, err := f.DB.View()
 			f.must(err)
 			claims, _, _, err := v.Claims(assertion.Filter{Subject: "ann/user"}, 10, 10)
-			if f.must(errors.Join(err, v.Close())); len(claims) != 1 || (claims[0].Object == graz.Object) != retracted {
+			f.must(errors.Join(err, v.Close()))
+			if len(claims) != 1 || (claims[0].Object == graz.Object) != retracted {
 				t.Errorf("format %d, retracted %v: the claims are %+v", format, retracted, claims)
 			}
 		}

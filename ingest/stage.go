@@ -99,13 +99,15 @@ func (w *write) decide(p assertion.Publication) (index uint64, err error) {
 	for p.Holder, p.Team = w.holder(), w.scope(); len(p.Bases) > assertion.MaxBases; p.Bases = p.Bases[assertion.MaxBases:] {
 		parts = append(parts, &assertion.Publication{Stage: p.Stage, Holder: p.Holder, Team: p.Team, Bases: p.Bases[:assertion.MaxBases]})
 	}
-	if parts = append(parts, &p); w.member != nil || p.Action == assertion.Discard {
+	parts = append(parts, &p)
+	if w.member != nil || p.Action == assertion.Discard {
 		written, err := w.config.Store.Write(w.bounded(), w.Caller, parts...)
 		return written.Index, err
 	}
 	for i := 0; i < len(parts) && err == nil; i++ { // one by one, since none may follow one that is refused
 		var stored *v1.AssertResponse
-		if stored, err = w.put(parts[i]); stored != nil {
+		stored, err = w.put(parts[i])
+		if stored != nil {
 			index = stored.Index
 		}
 	}
@@ -120,7 +122,8 @@ func (w *write) readStage(id assertion.Hash, least uint64) (stage *cluster.Stage
 		want = cluster.Consistency{Level: cluster.Local, MinIndex: least}
 	}
 	err = w.config.Open.With(w.bounded(), want, func(v View) (err error) {
-		if index = v.Applied().Index; v.Format() < assertion.StageFormat {
+		index = v.Applied().Index
+		if v.Format() < assertion.StageFormat {
 			return fmt.Errorf("%w: a stage needs format %d, the cluster writes %d", cluster.ErrFormat, assertion.StageFormat, v.Format())
 		}
 		stage, err = v.Stage(id)

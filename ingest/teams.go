@@ -31,7 +31,8 @@ func (w *write) keepStepsInScope(steps []*assertion.ImportStep) error {
 	}
 	return w.inTeam(func(r query.Reader) error {
 		for i, step := range steps {
-			if step.Team = ""; r.View.Format() >= assertion.TeamFormat {
+			step.Team = ""
+			if r.View.Format() >= assertion.TeamFormat {
 				step.Team = r.Scope
 			}
 			if inside, err := r.HasStep(step, w.member); err != nil {

@@ -121,7 +121,8 @@ func TestATeamDecidesOnlyForItsOwnNames(t *testing.T) {
 		f.must(engine.With(t.Context(), query.Options{At: now}, func(r query.Reader) error {
 			for _, name := range []string{"a/firm", "b/firm", "Firm"} {
 				q, err := r.Input(query.Ask{Aliases: true}.About(name, "colour"), 0)
-				if f.must(err); q.Settled != nil {
+				f.must(err)
+				if q.Settled != nil {
 					got += q.Settled.Value.String()
 				}
 				got += "|"

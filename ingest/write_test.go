@@ -183,7 +183,8 @@ func TestWhichAPIKeyTheLogRecords(t *testing.T) {
 type inspector struct{ asked []defense.Subject }
 
 func (i *inspector) Inspect(claim *assertion.Assertion, by defense.Subject, _ uint64) defense.Verdict {
-	if i.asked = append(i.asked, by); claim.Object == assertion.Text("spam") {
+	i.asked = append(i.asked, by)
+	if claim.Object == assertion.Text("spam") {
 		return defense.Verdict{Action: defense.Quarantine, Reasons: []defense.Reason{{Code: "spam", Rule: "test"}}}
 	}
 	return defense.Verdict{}

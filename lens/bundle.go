@@ -246,7 +246,8 @@ func (c *voiceCounter) count(v *assertion.ValueTally, statements []*statement) {
 func (c *voiceCounter) countAnew(v *assertion.ValueTally, statements []*statement) {
 	voicesBefore, keysBefore, most := c.voices, c.keys, 0
 	for _, s := range statements {
-		if most++; s.bundle != nil {
+		most++
+		if s.bundle != nil {
 			most += len(s.bundle.members)
 		}
 	}
@@ -269,7 +270,8 @@ func (c *voiceCounter) countAnew(v *assertion.ValueTally, statements []*statemen
 	}
 	for _, s := range statements {
 		tier := &v.Tiers[s.claim.SourceClass]
-		if tier.Newest = max(tier.Newest, s.claim.Timestamp); s.bundle == nil {
+		tier.Newest = max(tier.Newest, s.claim.Timestamp)
+		if s.bundle == nil {
 			source, speaker, agent := c.numbersOf(s)
 			add(source, speaker, agent, c.in.strengthOf(s))
 			continue

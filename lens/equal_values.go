@@ -88,7 +88,8 @@ func (j *joining) joinSame(reader *measure.Reader, alias func(string) string, ve
 			}
 		}
 	}
-	if j.elect(true); version >= RulesV4 {
+	j.elect(true)
+	if version >= RulesV4 {
 		j.showCanonical(readings, reader, alias)
 	}
 	j.merge()
@@ -180,7 +181,8 @@ func (j *joining) elect(spellings bool) {
 		if !spellings || !j.ties.byPlace(group) {
 			group = sorted.Leading(group, level)
 		}
-		if j.ties.order(group); group[0].Object != root {
+		j.ties.order(group)
+		if group[0].Object != root {
 			delete(j.stands, group[0].Object)
 			j.stands[root] = group[0].Object
 		}

@@ -138,7 +138,8 @@ func TestAVoiceCountsWithItsStrongestStatement(t *testing.T) {
 			}
 		}
 		var e lens.Explanation
-		if lens.Explain(weigh(claims, lens.Rules{}), &e); len(e.Weights) != 1 || e.Weights[0].Claim != claims[1].Hash {
+		lens.Explain(weigh(claims, lens.Rules{}), &e)
+		if len(e.Weights) != 1 || e.Weights[0].Claim != claims[1].Hash {
 			t.Errorf("%s is explained by %+v", c.claims, e.Weights)
 		}
 	}
@@ -194,7 +195,8 @@ func TestAJudgementFromSumsLearnsItsPreviousValuesFromClaims(t *testing.T) {
 		j := resolve(t, "skeptic", lens.FromSums(sums, lens.Grouping{}, rules)).Judgement
 		some := weigh(slices.DeleteFunc(claims, func(c *assertion.Claim) bool { return c.Object == valueOf("X") }), rules)
 		j.Previous = []lens.Value{{Object: valueOf("stale")}}
-		if j.Previous = some.Previous(j); inShort(rules, j) != want {
+		j.Previous = some.Previous(j)
+		if inShort(rules, j) != want {
 			t.Errorf("%s: got %s, want %s", lines, inShort(rules, j), want)
 		}
 	}

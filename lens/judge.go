@@ -118,7 +118,8 @@ func (in *Input) judge(l Lens, ranked []Candidate, r *Resolution) []Candidate {
 	if j.preferring || len(answer) > 1 || len(answer) == 1 && (answer[0].denied || answer[0].Object != first) {
 		r.Explanation.Decision = judgement.Reason
 	}
-	if r.Judgement = judgement; in.Rules.Decision != nil {
+	r.Judgement = judgement
+	if in.Rules.Decision != nil {
 		r.Judgement = j.decided(answer, judgement)
 	}
 	j.markPreferred(r.Judgement, preferred)
@@ -207,7 +208,8 @@ func (j *judge) chooseAmong(open []Candidate) []shown {
 			answer[0].tied = true
 			answer = append(answer, shown{Candidate: c, tied: true})
 		case j.values.many:
-			if afterNone = afterNone || isNone(c.Object); !afterNone || !isNone(c.Object) && tied(j.lens, c, &j.none[0]) {
+			afterNone = afterNone || isNone(c.Object)
+			if !afterNone || !isNone(c.Object) && tied(j.lens, c, &j.none[0]) {
 				answer = append(answer, shown{Candidate: c})
 			}
 		case withFirst[c.Object] && c.Denied.Voices == 0, j.inLists[c.Object] && j.holdsInList(c):
@@ -279,7 +281,8 @@ func (j *judge) addOthers(out *Judgement, answer []shown, showing *sides) {
 		_, inside = j.insideBy(first.Object, func(c *Candidate) float64 { return c.Support })
 	}
 	addRival := func(v Value, refuted uint64) {
-		if out.Rivals = append(out.Rivals, v); v.Newest > max(newest, refuted) && j.in.ties.datable(v, answer) {
+		out.Rivals = append(out.Rivals, v)
+		if v.Newest > max(newest, refuted) && j.in.ties.datable(v, answer) {
 			out.Newer, newest = &v, v.Newest
 		}
 	}
@@ -392,7 +395,8 @@ func (in *Input) Behind(v Value, most int) (claims []*assertion.Claim) {
 		for _, statements := range lists {
 			for i := range statements {
 				if s := &statements[i]; s.value == value && s.denies == v.Denied {
-					if found = s.appendStrongest(found, most, orders[0]); len(orders) > 1 && s.bundle != nil {
+					found = s.appendStrongest(found, most, orders[0])
+					if len(orders) > 1 && s.bundle != nil {
 						found = s.appendStrongest(found, most, orders[1])
 					}
 				}

@@ -216,7 +216,8 @@ func (j *judge) judgeRest(out *Judgement, decided int, why string) {
 		if v.Verdict == Confirmed || v.Verdict == SingleSource {
 			continue
 		}
-		if contested = append(contested, v); why == "" {
+		contested = append(contested, v)
+		if why == "" {
 			out.Verdict = Weaker(out.Verdict, v.Verdict)
 		}
 	}

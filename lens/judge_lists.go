@@ -122,7 +122,8 @@ func (j *judge) answersWithout(value assertion.ObjectValue) (against []statement
 	for _, b := range j.ballots {
 		without := !b.values[value]
 		for other := range b.values {
-			if without = without && j.values.exclude(value, other); !without {
+			without = without && j.values.exclude(value, other)
+			if !without {
 				break
 			}
 		}
@@ -136,7 +137,8 @@ func (j *judge) answersWithout(value assertion.ObjectValue) (against []statement
 
 // holdsInList reports whether a value of a list has no more against it than for it.
 func (j *judge) holdsInList(c *Candidate) bool {
-	if j.contested += len(j.ballots) + len(j.in.updates); j.contested > maxContested {
+	j.contested += len(j.ballots) + len(j.in.updates)
+	if j.contested > maxContested {
 		return 2*c.Voices >= uint64(len(j.ballots))
 	}
 	return j.contest(c.Object, append(j.answersWithout(c.Object), j.statementsOn(c.Object, true)...)) != lost

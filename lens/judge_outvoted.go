@@ -21,7 +21,8 @@ type outvoted struct {
 // never calm. It returns their balances, in which they are what is against. If one of them has more
 // dissent than any shown value, j.outvoted is set.
 func (j *judge) addOutvoted(out *Judgement, showing *sides) (balances []balance) {
-	if j.outvoted = (outvoted{}); j.in.Version < RulesV4 || len(out.Rivals) == 0 {
+	j.outvoted = outvoted{}
+	if j.in.Version < RulesV4 || len(out.Rivals) == 0 {
 		return nil
 	}
 	diluted := out.Dissent > 0
@@ -36,7 +37,8 @@ func (j *judge) addOutvoted(out *Judgement, showing *sides) (balances []balance)
 		}
 		balances = append(balances, b)
 	}
-	if out.Verdict = Weaker(out.Verdict, Leading); out.Dissent >= DisputedFrom {
+	out.Verdict = Weaker(out.Verdict, Leading)
+	if out.Dissent >= DisputedFrom {
 		out.Verdict = Weaker(out.Verdict, Disputed)
 	}
 	return balances

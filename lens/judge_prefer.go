@@ -81,7 +81,8 @@ func (in *Input) Prefer(claims []*assertion.Claim, editions map[assertion.Hash]*
 	own, roots := *in, countsFor(in.Tally)
 	own.Stated, own.Rules.Editions = claims, editions
 	for _, s := range own.unreplaced(own.timely()) {
-		if s.value = rootOf(roots, s.value); own.speaksFor(&s) {
+		s.value = rootOf(roots, s.value)
+		if own.speaksFor(&s) {
 			in.preferable = append(in.preferable, s)
 		}
 	}

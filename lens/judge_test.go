@@ -71,7 +71,8 @@ func told(t rapid.TB, lines ...string) (claims []*assertion.Claim) {
 		for _, text := range values {
 			s.value = valueOf(text)
 			c := s.claim()
-			if c.DerivedFrom = from; len(metadata) > 0 {
+			c.DerivedFrom = from
+			if len(metadata) > 0 {
 				var err error
 				if c.SourceMetadata, err = json.Marshal(metadata); err != nil {
 					t.Fatal(err)

@@ -124,7 +124,8 @@ func (p *Prepared) drop(positions []assertion.Position) {
 		if dropped[e.at] {
 			continue
 		}
-		if entries = append(entries, e); e.first {
+		entries = append(entries, e)
+		if e.first {
 			claims = append(claims, e.claim)
 		}
 	}
@@ -145,7 +146,8 @@ func (p *Prepared) number(claims []*assertion.Claim) []*entry {
 		e, before := entryOf(c), len(all)
 		named := c.NamedSource()
 		e.source, e.value, e.derived = number(&n.sources, named), number(&n.values, c.Object), e.derived || named != c.SourceHash
-		if e.edited = p.editions[c.SourceHash] != nil; assertion.Covers(p.editions[c.SourceHash], c) {
+		e.edited = p.editions[c.SourceHash] != nil
+		if assertion.Covers(p.editions[c.SourceHash], c) {
 			e.edition = p.editions[c.SourceHash].Entry
 		}
 		e.kind = number(&n.kinds, entryKind{e.value, e.class, e.denies, e.confidence == 0})
@@ -228,7 +230,8 @@ func (p *Prepared) premises() map[assertion.Hash]bool {
 // only lenses that need no more than NeedsTally, NeedsNewest and NeedsClaims, and cannot be explained.
 func (p *Prepared) Weigh(subject, predicate string, at uint64, g Grouping, rules Rules) Input {
 	others := rules.Editions // which none of the claims belong to, but which say who speaks for a preferred source
-	if rules.Editions = p.editions; len(others) > 0 {
+	rules.Editions = p.editions
+	if len(others) > 0 {
 		rules.Editions = maps.Clone(others)
 		maps.Copy(rules.Editions, p.editions)
 	}

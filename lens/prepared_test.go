@@ -157,7 +157,8 @@ func TestPreparedClaimsKeepTrackOfCopies(t *testing.T) {
 		for _, claim := range c.prepared.Copies() {
 			copies = append(copies, slices.Index(claims, claim))
 		}
-		if slices.Sort(copies); !slices.Equal(copies, c.copies) || c.prepared.Len() != c.claims {
+		slices.Sort(copies)
+		if !slices.Equal(copies, c.copies) || c.prepared.Len() != c.claims {
 			t.Errorf("%d claims with the copies %v, want %d with %v", c.prepared.Len(), copies, c.claims, c.copies)
 		}
 	}

@@ -105,14 +105,17 @@ func TestAgeIsAChoice(t *testing.T) {
 		t.Errorf("without a choice: %s, %+v", r.Winner.Object, r.Conflict)
 	}
 	class, none := assertion.Decay{}, assertion.NoDecay()
-	if r = ask(t, "skeptic", old, lens.Grouping{}, lens.Rules{Decay: &class}); r.Winner.Object != assertion.Text("a") || r.Conflict.Status != lens.Agreed {
+	r = ask(t, "skeptic", old, lens.Grouping{}, lens.Rules{Decay: &class})
+	if r.Winner.Object != assertion.Text("a") || r.Conflict.Status != lens.Agreed {
 		t.Errorf("by class: %s, %+v", r.Winner.Object, r.Conflict)
 	}
-	if r = ask(t, "skeptic", old, lens.Grouping{}, lens.Rules{Decay: &none}); r.Winner.Object != assertion.Text("b") || r.Conflict.Status != lens.Contested || r.Conflict.Aged {
+	r = ask(t, "skeptic", old, lens.Grouping{}, lens.Rules{Decay: &none})
+	if r.Winner.Object != assertion.Text("b") || r.Conflict.Status != lens.Contested || r.Conflict.Aged {
 		t.Errorf("without decay: %s, %+v", r.Winner.Object, r.Conflict)
 	}
 	timeless := &assertion.Predicate{Name: "nausea_rate", Values: assertion.ValuesOne, Decay: "none"}
-	if r = ask(t, "skeptic", old, lens.Grouping{}, lens.Rules{Description: timeless}); r.Winner.Object != assertion.Text("b") {
+	r = ask(t, "skeptic", old, lens.Grouping{}, lens.Rules{Description: timeless})
+	if r.Winner.Object != assertion.Text("b") {
 		t.Errorf("by a description without decay: %s", r.Winner.Object)
 	}
 }
@@ -164,7 +167,8 @@ func TestDenials(t *testing.T) {
 	// Who denies later what it has stated on a source has changed its mind.
 	changed := voices("a", "b", `a|{"denies":true}`)
 	changed[2].Signatures, changed[2].SourceHash, changed[2].Timestamp = changed[0].Signatures, changed[0].SourceHash, changed[0].Timestamp+1
-	if r = ask(t, "consensus", changed, lens.Grouping{}, lens.Rules{}); r.Winner.Object != assertion.Text("b") || r.Explanation.Voices != 1 {
+	r = ask(t, "consensus", changed, lens.Grouping{}, lens.Rules{})
+	if r.Winner.Object != assertion.Text("b") || r.Explanation.Voices != 1 {
 		t.Errorf("a change of mind: %v", groups(r))
 	}
 }

@@ -22,7 +22,8 @@ func (r *Rules) Words(v Value) string {
 	case IsUnknown(v.Object):
 		text = "unknown"
 	case isNumber:
-		if text = v.Object.String(); math.Abs(number) >= 1e-6 && math.Abs(number) < 1e15 {
+		text = v.Object.String()
+		if math.Abs(number) >= 1e-6 && math.Abs(number) < 1e15 {
 			text = strconv.FormatFloat(number, 'f', -1, 64)
 		}
 		if d := r.Description; d != nil && !d.Removed && d.Unit != "" && d.Unit != "1" { // UCUM writes 1 for a plain number
@@ -78,7 +79,8 @@ func (j *judge) quoteSome(values []Value) string {
 	const most = 3
 	var quoted []string
 	for _, v := range values[:min(len(values), most)] {
-		if quoted = append(quoted, j.quote(v.Object)); v.Denied {
+		quoted = append(quoted, j.quote(v.Object))
+		if v.Denied {
 			quoted[len(quoted)-1] = "not " + j.quote(v.Object)
 		}
 	}

@@ -37,7 +37,8 @@ func (j *judge) ground(in *Input, winner, loser *Candidate, whose string) string
 			return j.outranks(winner.Tiers[:1], loser.Tiers)
 		}
 		tier := candidates(in.Tally.OfClass(winner.Tiers[0].Class))
-		if at := positionsOf(tier); byScore && winner.Tiers[0].Class == loser.Tiers[0].Class {
+		at := positionsOf(tier)
+		if byScore && winner.Tiers[0].Class == loser.Tiers[0].Class {
 			return "in the class " + winner.Tiers[0].Class.String() + " " + j.bySupport(&tier[at[winner.Object]], &tier[at[loser.Object]], whose)
 		}
 	case skeptic:

@@ -124,7 +124,8 @@ func TestDenialsByVersion2(t *testing.T) {
 	for _, v := range in.Denied.Values {
 		got = append(got, fmt.Sprint(strings.ToLower(v.Object.String()), v.Voices()))
 	}
-	if slices.Sort(got); !slices.Equal(got, []string{"x1", "y1", "z3"}) {
+	slices.Sort(got)
+	if !slices.Equal(got, []string{"x1", "y1", "z3"}) {
 		t.Errorf("the denials are %v", got)
 	}
 	if left := lens.Undenied(in).Values; len(left) != 1 || left[0].Object != valueOf("x") || len(in.Tally.Values) != 2 {
@@ -156,7 +157,8 @@ func TestEveryVersionCountsVotesAndLeavesOutClaims(t *testing.T) {
 			(r.Judgement != nil) != (version == lens.RulesV3) || (e.Decay != "") != (version > lens.RulesV1) {
 			t.Errorf("version %d without %d claims: %+v", version, dropped, e)
 		}
-		if lens.Explain(in, &e); len(e.Weights) != int(voices) {
+		lens.Explain(in, &e)
+		if len(e.Weights) != int(voices) {
 			t.Errorf("version %d explains %d voices", version, len(e.Weights))
 		}
 	}

@@ -38,7 +38,8 @@ func (l skeptic) weigh(in Input) *Resolution {
 	ranked := in.bySupport()
 	r := resolve(l, in, ranked)
 	if r.supported() {
-		if r.Confidence = r.Winner.Share; in.Terse {
+		r.Confidence = r.Winner.Share
+		if in.Terse {
 			return r
 		}
 		r.because("%s by %s; %s has the largest share, %.6g",

@@ -55,7 +55,8 @@ func (in *Input) Stances() (stances []Stance) {
 		if claims := stances[at].Claims; len(claims) == 0 || claims[len(claims)-1] != s.claim {
 			stances[at].Claims = append(claims, s.claim)
 		}
-		if one := (side{s.value, s.denies}); !IsUnknown(s.value) {
+		one := side{s.value, s.denies}
+		if !IsUnknown(s.value) {
 			if _, numbered := numbers[one]; !numbered {
 				numbers[one], sides = len(sides), append(sides, one)
 			}
@@ -79,7 +80,8 @@ func campsOf(answers [][]int, sides []side) []*camp {
 		for _, n := range answer {
 			key = binary.AppendUvarint(key, uint64(n))
 		}
-		if of[i] = byAnswer[string(key)]; of[i] == nil {
+		of[i] = byAnswer[string(key)]
+		if of[i] == nil {
 			of[i] = &camp{has: map[side]bool{}}
 			for _, n := range answer {
 				of[i].sides, of[i].has[sides[n]] = append(of[i].sides, sides[n]), true
@@ -96,7 +98,8 @@ func (r *relations) compareStances(stances []Stance, campOf []*camp) {
 	var camps []*camp
 	for i, s := range stances {
 		if voiceOf[s.Origin] == nil {
-			if voiceOf[s.Origin] = campOf[i]; campOf[i].voices == 0 {
+			voiceOf[s.Origin] = campOf[i]
+			if campOf[i].voices == 0 {
 				camps = append(camps, campOf[i])
 			}
 			campOf[i].voices++

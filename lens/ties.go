@@ -99,7 +99,8 @@ func (t *standings) workOut() {
 			v.add(&in.Rules, in.editionOf(s.claim), s.ownDate())
 		} else {
 			for _, m := range s.bundle.members {
-				if v.add(&in.Rules, m.edition, m.ownDate()); v.separate { // so no place counts, and the rest are older
+				v.add(&in.Rules, m.edition, m.ownDate())
+				if v.separate { // so no place counts, and the rest are older
 					break
 				}
 			}
@@ -111,7 +112,8 @@ func (t *standings) workOut() {
 // of returns the standing of a value, or else of its denials. A value that only held before has none.
 func (t *standings) of(c *Candidate) (s standing, current bool) {
 	for _, denies := range [...]bool{false, true} {
-		if s = t.at(side{c.Object, denies}); s != (standing{}) {
+		s = t.at(side{c.Object, denies})
+		if s != (standing{}) {
 			return s, true
 		}
 	}
@@ -122,7 +124,8 @@ func (t *standings) of(c *Candidate) (s standing, current bool) {
 func (t *standings) byPlace(values []Candidate) (all bool) {
 	for i := 0; t != nil && i < len(values); i++ {
 		s, current := t.of(&values[i])
-		if all = all || current; s.separate {
+		all = all || current
+		if s.separate {
 			return false
 		}
 	}
@@ -228,7 +231,8 @@ func (j *judge) newerOfTied(values []Value) (newer *Value) {
 	date := func(v *Value) uint64 { return cmp.Or(t.at(side{v.Object, v.Denied}).date, v.Newest) }
 	for i := range values {
 		if v := &values[i]; v.Verdict == Tied {
-			if separate = separate || t.at(side{v.Object, v.Denied}).separate; newer == nil || date(v) > date(newer) {
+			separate = separate || t.at(side{v.Object, v.Denied}).separate
+			if newer == nil || date(v) > date(newer) {
 				newer = v
 			}
 		}

@@ -113,7 +113,8 @@ func TestEditionsRenewOnlyWhereTimeCounts(t *testing.T) {
 func underOtherNames(t *testing.T, text string) (claims []*assertion.Claim) {
 	for n, line := range strings.Split(text, "|") {
 		for _, c := range told(t, strings.TrimLeft(line, "23 ")) {
-			switch c.Commit.Index = uint64(n + 1); line[0] {
+			c.Commit.Index = uint64(n + 1)
+			switch line[0] {
 			case '2':
 				c.Subject = "Ozempic"
 			case '3':

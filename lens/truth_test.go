@@ -76,7 +76,8 @@ func TestExplainListsTheHeaviestVoices(t *testing.T) {
 	}
 	want := `"x" comes before "y" because the claims for it have more confidence, weighed by the trust in their agents. 1 source gives "x", and 50 % of the weight is against that.`
 	in = weigh(story(t, "a: x|b: y"), lens.Rules{})
-	if in.Trust = (trusted{"a": 0.9}); resolve(t, "trust", in).Judgement.Reason != want {
+	in.Trust = trusted{"a": 0.9}
+	if resolve(t, "trust", in).Judgement.Reason != want {
 		t.Error(resolve(t, "trust", in).Judgement.Reason)
 	}
 }

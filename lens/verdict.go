@@ -141,7 +141,8 @@ func (j *judge) against(value assertion.ObjectValue, others []Candidate) (sum ba
 		others = j.none
 	}
 	for i := range others {
-		switch other := others[i].backing(); {
+		other := others[i].backing()
+		switch {
 		case !j.values.exclude(value, others[i].Object):
 		case j.values.many: // one source may stand behind all of them
 			sum = backing{max(sum.aged, other.aged), max(sum.stated, other.stated), max(sum.voices, other.voices), max(sum.newest, other.newest)}

@@ -125,7 +125,8 @@ func (in *Input) timely() []statement {
 		q, into := c.Qualifiers(), &timely
 		if !q.HoldsAt(in.At) {
 			in.Elsewhen++
-			if into = &in.ended; q.Denies || q.Until == nil || *q.Until > int64(in.At) {
+			into = &in.ended
+			if q.Denies || q.Until == nil || *q.Until > int64(in.At) {
 				continue
 			}
 		}
@@ -163,7 +164,8 @@ func (in *Input) join(stated []assertion.ValueTally, current, timely []statement
 	join := in.Rules.joinerWith(in.standingsOf(current), in.Grouping, in.Version)
 	for i, to := range join(stated) {
 		from, into := stated[i].Object, stated[to].Object
-		if countsFor[from] = into; from != into {
+		countsFor[from] = into
+		if from != into {
 			if others == nil {
 				others = map[assertion.ObjectValue][]assertion.ObjectValue{}
 			}

@@ -61,7 +61,8 @@ func (b *bundles) add(m member, kinds int) {
 	place := &b.byKind[m.kind]
 	if *place == 0 {
 		b.members = append(b.members, nil)
-		if *place = int32(len(b.members)); b.room != nil {
+		*place = int32(len(b.members))
+		if b.room != nil {
 			b.members[*place-1] = make([]member, 0, b.room[m.kind])
 		}
 	}
@@ -100,7 +101,8 @@ func (in *Input) bundled() (timely []statement) {
 			in.Elsewhen++
 		}
 		single := e.silent || b.single(e)
-		if b.alive[e.value] = b.alive[e.value] || single; single && e.first {
+		b.alive[e.value] = b.alive[e.value] || single
+		if single && e.first {
 			in.unbundled = append(in.unbundled, e.claim)
 		}
 		switch {

@@ -40,7 +40,8 @@ func (in *Input) traceCopies(current, timely []statement) {
 		}
 		origin, premises := originals[claim.of].Source, originals[claim.of].DerivedFrom
 		if s := byHash[claim.of]; s != nil {
-			if origin, premises = s.origin, s.claim.DerivedFrom; origin != s.claim.SourceHash {
+			origin, premises = s.origin, s.claim.DerivedFrom
+			if origin != s.claim.SourceHash {
 				premises = nil // a named text stays with its name, even if its passage is erased
 			}
 		}

@@ -42,7 +42,8 @@ func (in *Input) renew(timely, current []statement) (withRepeats []statement) {
 			continue
 		}
 		s.renewal = uint32(repeated.Timestamp - s.claim.Timestamp)
-		if s.claim, renewed = repeated, true; in.changes() { // which needs to know since when a value is given
+		s.claim, renewed = repeated, true
+		if in.changes() { // which needs to know since when a value is given
 			timely = append(timely, *s)
 		}
 	}

@@ -57,7 +57,8 @@ func (in *Input) numberRows(timely []statement) {
 		s := &timely[i]
 		under := name{s.inRow().speaker, questionOf(s.claim)}
 		if _, known := numbers[under]; !known {
-			if numbers[under] = 0; newest[under.speaker] == nil {
+			numbers[under] = 0
+			if newest[under.speaker] == nil {
 				newest[under.speaker] = s.claim
 			} else if in.sameFile(newest[under.speaker], s.claim) {
 				rows[under.speaker]++

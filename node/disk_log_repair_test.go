@@ -438,7 +438,8 @@ func TestDamageAmongRemovedEntriesIsOwed(t *testing.T) {
 		if i == 1 {
 			e.Type, e.Data = raft.LogConfiguration, raft.EncodeConfiguration(members)
 		}
-		if err = errors.Join(err, logs.StoreLog(e)); i <= 40 {
+		err = errors.Join(err, logs.StoreLog(e))
+		if i <= 40 {
 			state.ApplyBatch([]*raft.Log{e})
 		}
 	}

@@ -74,7 +74,8 @@ func TestANodeWithoutPeersRecoversInPlace(t *testing.T) {
 				cfg.OnRecovery = func(warning string) error { warnings = append(warnings, warning); return nil }
 				if !private {
 					r, err := recovery.Recover(cfg.Offline(), true)
-					if warnings = append(warnings, r.Warning); err != nil || !r.LogLost {
+					warnings = append(warnings, r.Warning)
+					if err != nil || !r.LogLost {
 						t.Fatalf("%+v, %v", r, err)
 					}
 				}

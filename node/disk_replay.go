@@ -120,7 +120,8 @@ func (n *Node) replay() {
 // meanwhile.
 func (n *Node) replayTo(served uint64) error {
 	for next := uint64(0); ; {
-		if next = max(next, n.fsm.AppliedIndex()+1); next > served {
+		next = max(next, n.fsm.AppliedIndex()+1)
+		if next > served {
 			return nil
 		}
 		if err := n.ctx.Err(); err != nil {

@@ -46,7 +46,8 @@ func logBytes(t *testing.T, n *Node) (used float64) {
 		t.Fatal(err)
 	}
 	for _, family := range families {
-		switch value := family.Metric[0]; family.GetName() {
+		value := family.Metric[0]
+		switch family.GetName() {
 		case "stemedb_log_store_size_bytes":
 			used += value.GetGauge().GetValue()
 		case "stemedb_log_store_free_bytes":

@@ -91,7 +91,8 @@ func (n *Node) Files() *disk.Files { return n.files }
 func (n *Node) changeIdentity(change func(*identity.Identity)) error {
 	who := n.who.Get()
 	changed := who
-	if change(&changed); changed != who { // else the disk, which may hang, is not touched
+	change(&changed)
+	if changed != who { // else the disk, which may hang, is not touched
 		if err := n.files.Check(); err != nil {
 			return err
 		}
@@ -113,7 +114,8 @@ func (n *Node) watchSpace() {
 		case !handOver:
 			failures = 0
 		case time.Since(tried) >= handOverPause:
-			if failures++; n.handOver(heir, "little space is free") {
+			failures++
+			if n.handOver(heir, "little space is free") {
 				failures = 0
 			}
 			tried = time.Now()
@@ -129,7 +131,8 @@ func (n *Node) judgeSpace(own disk.View, failures int) (heir raft.Server, handOv
 		return heir, false, nil
 	}
 	seen := n.seen()
-	if refusal = n.tooFewWithSpace(seen); refusal != nil || !own.Low {
+	refusal = n.tooFewWithSpace(seen)
+	if refusal != nil || !own.Low {
 		return heir, false, refusal
 	}
 	refusal = fmt.Errorf("%w: the leader %s has %d bytes free, at least %d are wanted", cluster.ErrDiskSpace, n.id, own.Free, n.cfg.MinFreeDisk)

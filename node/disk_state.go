@@ -40,7 +40,8 @@ func (n *Node) openState() error {
 		if failed != nil {
 			return fmt.Errorf("build the state in %s anew: %w", dir, failed)
 		}
-		if options.Incomplete = !complete; !complete {
+		options.Incomplete = !complete
+		if !complete {
 			n.log.Error("the log does not lead on from a snapshot that is whole: the state comes from the leader")
 		}
 		if !complete && n.cfg.Alone {

@@ -25,7 +25,8 @@ func changeFiles(t *testing.T, paths []string, change func([]byte) []byte) {
 			t.Fatal(err)
 		}
 		was := bytes.Clone(content)
-		if content = change(content); bytes.Equal(content, was) {
+		content = change(content)
+		if bytes.Equal(content, was) {
 			continue
 		}
 		changed++

@@ -72,7 +72,8 @@ func (n *Node) keepPurged() {
 		}
 		n.clearHeardErasure()
 		before := seen
-		if seen = n.PurgeIndex(); seen == 0 || seen != before { // erasures in a row share one purge
+		seen = n.PurgeIndex()
+		if seen == 0 || seen != before { // erasures in a row share one purge
 			continue
 		}
 		if !n.purging.isFor(seen, n.fsm.Generation()) {

@@ -52,7 +52,8 @@ func (p *purgeProgress) note(name string, err error, generation uint64) (failure
 	if i < 0 { // reset meanwhile
 		return 0, 1
 	}
-	switch step := &p.left[i]; {
+	step := &p.left[i]
+	switch {
 	case err == nil:
 		p.left = slices.Delete(p.left, i, i+1)
 	case errors.Is(err, errPurgeWaits):
@@ -214,7 +215,8 @@ func (n *Node) lastErasure(ctx context.Context) (backup.Erased, error) {
 	index, indexErr := view.PurgeIndex()
 	erased := backup.Erased{ClusterID: view.ClusterID(), Index: index}
 	all, err := view.Erasures()
-	if all = slices.DeleteFunc(all, func(e assertion.Recorded[*assertion.Erasure]) bool { return !e.Entry.Erases() }); len(all) > 0 {
+	all = slices.DeleteFunc(all, func(e assertion.Recorded[*assertion.Erasure]) bool { return !e.Entry.Erases() })
+	if len(all) > 0 {
 		erased.At = time.Unix(int64(all[len(all)-1].Commit.At), 0)
 	}
 	return erased, errors.Join(indexErr, err, view.Close())

@@ -55,7 +55,8 @@ func TestAPromiseHoldsUntilItsProposerHasFoundedNothing(t *testing.T) {
 	if err := p.release("b"); err != nil {
 		t.Fatal(err)
 	}
-	if p = open(); p.to() != "" {
+	p = open()
+	if p.to() != "" {
 		t.Errorf("a released promise to %q is still on disk", p.to())
 	}
 }

@@ -44,7 +44,8 @@ type memories struct {
 // anew: what was in it helps others, and is not needed by this node.
 func (m *memories) load(dir string) (err error) {
 	m.path = filepath.Join(dir, recovery.MemoriesFile)
-	if m.members, err = recovery.Memories(dir); m.members == nil {
+	m.members, err = recovery.Memories(dir)
+	if m.members == nil {
 		m.members = map[string]memory{}
 	}
 	return err

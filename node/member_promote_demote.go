@@ -126,7 +126,8 @@ func (n *Node) tellHold(ctx context.Context, server raft.Server, index uint64) (
 	} else {
 		_, err = n.ask(ctx, n.addressOf(server), req)
 	}
-	if delete(n.changes.untold, server.ID); err != nil {
+	delete(n.changes.untold, server.ID)
+	if err != nil {
 		n.changes.untold[server.ID] = index
 	}
 	return err

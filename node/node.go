@@ -207,7 +207,8 @@ func (n *Node) open() (err error) {
 	if who.Recovery != (identity.Recovery{}) {
 		return &lostPart{reason: recovery.ErrUnfinished.Error(), asked: true}
 	}
-	if n.history.set(who.Diverged); who.Diverged.Confirmed {
+	n.history.set(who.Diverged)
+	if who.Diverged.Confirmed {
 		return &lostPart{reason: who.Diverged.Reason, peers: true}
 	}
 	if who.ClusterID != "" {

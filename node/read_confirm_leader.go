@@ -90,7 +90,8 @@ func (c *leadershipCheck) confirm(ctx context.Context, term uint64, self raft.Se
 		case err := <-answers:
 			open--
 			if err == nil {
-				if missing--; missing == 0 {
+				missing--
+				if missing == 0 {
 					return nil
 				}
 				continue

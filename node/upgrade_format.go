@@ -53,7 +53,8 @@ func (w *formatWait) note(current, possible uint16) (since time.Time, news bool)
 		w.possible, w.since = 0, time.Time{}
 		return w.since, false
 	}
-	if news = possible != w.possible; news {
+	news = possible != w.possible
+	if news {
 		w.possible, w.since = possible, time.Now()
 	}
 	return w.since, news

@@ -232,7 +232,8 @@ func (b *batcher) next() (group []*writeRequest, closed bool) {
 		bytes += req.bytes
 		group = b.queue[:len(group)+1]
 	}
-	if b.previous = len(group); len(group) > 0 {
+	b.previous = len(group)
+	if len(group) > 0 {
 		group = append([]*writeRequest(nil), group...)
 		b.queue = append(b.queue[:0], b.queue[len(group):]...)
 		b.claims -= claims
@@ -286,7 +287,8 @@ func (b *batcher) hasQueue() bool {
 func stillWanted(group []*writeRequest) (wanted []*writeRequest, records [][]byte) {
 	wanted, records = make([]*writeRequest, 0, len(group)), make([][]byte, 0, recordsIn(group))
 	for _, req := range group {
-		if req.leftOut = req.abandoned.Load(); !req.leftOut {
+		req.leftOut = req.abandoned.Load()
+		if !req.leftOut {
 			wanted, records = append(wanted, req), append(records, req.records...)
 		}
 	}

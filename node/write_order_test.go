@@ -53,7 +53,8 @@ func TestNoPartFollowsOneThatHasFailed(t *testing.T) {
 			const count = 3*maxGroupClaims + 1
 			var proposed []*writeRequest
 			b := newBatcher(count, func(group []*writeRequest) writeReply {
-				if proposed = append(proposed, group...); len(proposed) == c.failing+1 {
+				proposed = append(proposed, group...)
+				if len(proposed) == c.failing+1 {
 					return writeReply{err: c.with}
 				}
 				return stored(len(proposed), group)

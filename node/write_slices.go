@@ -31,7 +31,8 @@ func (n *Node) keepSlicing(ctx context.Context) {
 		if err != nil && !failing && ctx.Err() == nil && !errors.Is(err, cluster.ErrNoLeader) && !errors.Is(err, cluster.ErrStopping) {
 			n.log.Warn("the work that a record has left is held up; it is tried again", "jobs", n.fsm.Jobs(), "error", err)
 		}
-		if failing = err != nil; failing {
+		failing = err != nil
+		if failing {
 			_ = timing.Sleep(ctx, slicePause) // the loop looks at the context
 		}
 	}
@@ -57,7 +58,8 @@ func (n *Node) awaitJobs(ctx context.Context, entries []assertion.Entry, written
 	ctx, cancel := context.WithTimeout(ctx, jobPatience)
 	defer cancel()
 	for n.fsm.WaitApplied(ctx, written) == nil {
-		if written = n.fsm.AppliedIndex() + 1; n.fsm.Jobs() == 0 {
+		written = n.fsm.AppliedIndex() + 1
+		if n.fsm.Jobs() == 0 {
 			return
 		}
 	}

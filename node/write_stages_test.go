@@ -35,7 +35,8 @@ func TestTheLeaderDiscardsAStageThatNobodyContinues(t *testing.T) {
 			t.Fatal(err)
 		}
 		stage, err := view.Stage(id)
-		if view.Close(); err != nil || stage.State != step.want || view.Count() != 0 {
+		view.Close()
+		if err != nil || stage.State != step.want || view.Count() != 0 {
 			t.Errorf("after %d seconds the stage is %+v (%v), and %d claims are stored", step.later, stage, err, view.Count())
 		}
 	}

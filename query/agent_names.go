@@ -31,12 +31,14 @@ func (r Reader) agentNames(f assertion.Filter, cursor string, limit int) (*v1.Qu
 			if !own {
 				continue
 			}
-			if out.Assertions = append(out.Assertions, v1.FromClaim(claim)); len(out.Assertions) == limit {
+			out.Assertions = append(out.Assertions, v1.FromClaim(claim))
+			if len(out.Assertions) == limit {
 				_, out.NextCursor, err = r.View.Page(f, cursor, i+1) // a cursor names its claim, so it must be that of this one
 				return out, err
 			}
 		}
-		if cursor = next; cursor == "" {
+		cursor = next
+		if cursor == "" {
 			return out, nil
 		}
 	}

@@ -26,11 +26,13 @@ func TestAScopeListsTheNamesThatItsAgentsGaveThemselves(t *testing.T) {
 				for _, claim := range page.Assertions {
 					got = append(got, claim.Object.String())
 				}
-				if req.Cursor = page.NextCursor; req.Cursor == "" || len(page.Assertions) != limit {
+				req.Cursor = page.NextCursor
+				if req.Cursor == "" || len(page.Assertions) != limit {
 					break
 				}
 			}
-			if slices.Sort(got); !slices.Equal(got, want) {
+			slices.Sort(got)
+			if !slices.Equal(got, want) {
 				t.Errorf("scope %q in pages of %d: %v, want %v", scope, limit, got, want)
 			}
 		}

@@ -100,7 +100,8 @@ func (r Reader) StillJoined(removed *assertion.Alias) (chain []assertion.Alias, 
 			}
 		}
 	}
-	if chain = chains[removed.Canonical]; chain == nil {
+	chain = chains[removed.Canonical]
+	if chain == nil {
 		return nil, nil, nil
 	}
 	links := make([]string, len(chain))

@@ -112,7 +112,8 @@ func (r Reader) pageOf(a Ask, predicates []string, cursor string, limit int) (_ 
 			page.Assertions = append(page.Assertions, v1.FromClaim(claim))
 			budget.Add(claim.Size())
 		}
-		if cursor = next; listed == nil {
+		cursor = next
+		if listed == nil {
 			listed = claims
 		} else {
 			listed = append(listed, claims...)

@@ -195,7 +195,8 @@ func TestEveryWayOfCountingGivesTheSameAnswer(t *testing.T) {
 					}
 					f.Write(claims...)
 				}
-				if f.Engine.AgeByClass = trait == "imports that fade by class"; c.imported() {
+				f.Engine.AgeByClass = trait == "imports that fade by class"
+				if c.imported() {
 					var steps []assertion.Entry
 					for _, a := range c.claims {
 						if a.SourceHash[1]%3 == 0 {

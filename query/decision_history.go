@@ -48,14 +48,17 @@ func (r Reader) DecisionHistory(req DecisionHistoryRequest) (*v1.DecisionHistory
 		}
 		sameGroup := previous != nil && madeTogether(previous, &s)
 		listed := req.selects(&s) && (!req.Grouped || !sameGroup)
-		if scanned++; scanned > scannedDecisions || listed && budget.Full() {
+		scanned++
+		if scanned > scannedDecisions || listed && budget.Full() {
 			out.NextCursor = v1.FormatPosition(before)
 			return false, nil
 		}
-		if before = s.Commit.Position; !listed {
+		before = s.Commit.Position
+		if !listed {
 			return true, r.Ctx.Err()
 		}
-		if previous = &s; !sameGroup {
+		previous = &s
+		if !sameGroup {
 			if group, err = r.decidedTogether(&s); err != nil {
 				return false, err
 			}
@@ -219,7 +222,8 @@ func (r Reader) Undoing(q assertion.Question, logIndex uint64) (undoing []assert
 		}
 		if i := slices.IndexFunc(earlier, func(s assertion.Recorded[*assertion.Settlement]) bool { return s.Entry.Value != nil }); i >= 0 {
 			s := earlier[i].Entry
-			if d.Value, d.Denied, d.Also, d.Basis, d.Evidence = s.Value, s.Denied, s.Also, s.Basis, s.Evidence; len(group) == 1 {
+			d.Value, d.Denied, d.Also, d.Basis, d.Evidence = s.Value, s.Denied, s.Also, s.Basis, s.Evidence
+			if len(group) == 1 {
 				earlierReason = s.Reason
 			}
 		}

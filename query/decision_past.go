@@ -47,7 +47,8 @@ func (r Reader) formerBasis(a Ask, subjects []string, s settlement) (*assertion.
 			continue
 		}
 		then := *c
-		if then.JudgeBy(keys); then.Void {
+		then.JudgeBy(keys)
+		if then.Void {
 			continue
 		}
 		if err := r.rewind(&then, late); err != nil {

@@ -123,7 +123,8 @@ func (r Reader) noteLosses(a Ask, q *Reading, names []string, values []ruled) er
 			}
 		}
 		ruling.Lapsed = slices.ContainsFunc(lapsed, func(h assertion.Hash) bool { return !slices.Contains(then.Lapsed, h) })
-		if ruling.Dropped = !sourced && at >= 0 && then.Sourced[at]; !sourced && !ruling.Dropped && (q.Settled.Since > 0 || len(values) > 1) {
+		ruling.Dropped = !sourced && at >= 0 && then.Sourced[at]
+		if !sourced && !ruling.Dropped && (q.Settled.Since > 0 || len(values) > 1) {
 			if ruling.Dropped, err = r.saidSince(a, &q.Input, names, v); err != nil {
 				return err
 			}
@@ -154,7 +155,8 @@ func (r Reader) lapsed(in *lens.Input, subjects []string, cited []assertion.Hash
 func (r Reader) basisIn(in *lens.Input, subjects []string, s *assertion.Settlement) (basis *assertion.DecisionBasis, err error) {
 	basis = &assertion.DecisionBasis{Team: r.Scope}
 	for _, v := range s.Named() {
-		if basis.Sourced = append(basis.Sourced, in.Says(nil, v)); !in.Truncated {
+		basis.Sourced = append(basis.Sourced, in.Says(nil, v))
+		if !in.Truncated {
 			basis.Against = append(basis.Against, in.VoicesAgainst(v, s.Named()))
 		}
 	}
@@ -166,7 +168,8 @@ func (r Reader) basisIn(in *lens.Input, subjects []string, s *assertion.Settleme
 // earlier decisions on other values, adds is true, and it is only right while last is the log index of
 // the question's last decision.
 func (r Reader) WithBasis(s assertion.Settlement) (_ *assertion.Settlement, adds bool, last uint64, err error) {
-	if s.Basis = nil; s.Value == nil || r.View.Format() < assertion.ItemizedFormat {
+	s.Basis = nil
+	if s.Value == nil || r.View.Format() < assertion.ItemizedFormat {
 		return &s, false, 0, nil
 	}
 	a := Ask{Aliases: true, EverySource: len(s.Evidence) > 0, Scan: ScannedForOneOfMany}.About(s.Subject, s.Predicate)

@@ -33,7 +33,8 @@ func newDesk(t *testing.T, format uint16) *desk {
 func (d *desk) says(source, city string) *assertion.Assertion {
 	a := querytest.Rent("loft", 0, source, d.Store.Clock, func(a *assertion.Assertion) {
 		city, denies := strings.CutPrefix(city, "not ")
-		if a.Predicate, a.Object = "city", assertion.Text(city); denies {
+		a.Predicate, a.Object = "city", assertion.Text(city)
+		if denies {
 			a.SourceMetadata = []byte(`{"denies":true}`)
 		}
 	})

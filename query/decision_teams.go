@@ -73,7 +73,8 @@ func (r Reader) DecidedForOthers(q assertion.Question) (bool, error) {
 	for i := 0; i < len(settled) && err == nil; i++ {
 		var s settlement
 		var team string
-		if s, err = r.View.Settlement(settled[i].Subject, settled[i].Predicate); s != nil {
+		s, err = r.View.Settlement(settled[i].Subject, settled[i].Predicate)
+		if s != nil {
 			team, err = r.teamOf(s)
 		}
 		if err != nil {

@@ -81,7 +81,8 @@ func TestStandingDecisionsCountTheClaimsSince(t *testing.T) {
 		for req := (query.DecisionsRequest{Limit: 1}); len(got) < 1000; {
 			page := querytest.Run(f, query.Reader.Decisions, req)
 			d := page.Decisions[0]
-			if got += fmt.Sprintf("%s %s %s %d;", d.Subject, d.Value, d.By, d.Since); page.NextCursor == "" {
+			got += fmt.Sprintf("%s %s %s %d;", d.Subject, d.Value, d.By, d.Since)
+			if page.NextCursor == "" {
 				break
 			}
 			var err error

@@ -41,7 +41,8 @@ func TestATracedReadHasASpanForEachLargerReadOfTheIndex(t *testing.T) {
 		got = append(got, line)
 	}
 	want := []string{"index page stemedb.claims=1", "index scan stemedb.claims=1 stemedb.scanned=1", "index tally", "resolve stemedb.endpoint=query"}
-	if got = query.SortedSet(got); !slices.Equal(got, want) {
+	got = query.SortedSet(got)
+	if !slices.Equal(got, want) {
 		t.Errorf("the spans are %q, want %q", got, want)
 	}
 }

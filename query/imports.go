@@ -50,7 +50,8 @@ func (r Reader) Imports(req ImportsRequest) (*v1.ImportsResponse, error) {
 	}
 	if req.Source == nil && before == nil && req.Limit > 1 { // the page needs one import with steps, for its cursor
 		unfinished, err := r.unfinished(req.Limit - 1)
-		if out.Imports = append(out.Imports, unfinished...); err != nil {
+		out.Imports = append(out.Imports, unfinished...)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -101,7 +102,8 @@ func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import,
 		place, known := places[e.Source]
 		if !known {
 			place = len(places)
-			if places[e.Source] = place; place < v1.MaxImportSources {
+			places[e.Source] = place
+			if place < v1.MaxImportSources {
 				out.Sources = append(out.Sources, v1.ImportSource{SourceHash: e.Source, AgentID: e.AgentID, Team: e.Team})
 			}
 		}
@@ -125,8 +127,10 @@ func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import,
 		standing++
 		return true
 	})
-	if out.SourceCount = len(places); undone > 0 {
-		if out.State = v1.ImportUndone; undone < standing {
+	out.SourceCount = len(places)
+	if undone > 0 {
+		out.State = v1.ImportUndone
+		if undone < standing {
 			out.State = v1.ImportPartlyUndone
 		}
 	}

@@ -53,11 +53,13 @@ func TestWhenASourceIsUnchanged(t *testing.T) {
 			f.Write(e)
 		}
 		for scope, want := range map[string]bool{"": c.whole, "team/": c.inTeam} {
-			if f.Options.Scope = scope; querytest.Run(f, query.Reader.Imports, request).Unchanged != want {
+			f.Options.Scope = scope
+			if querytest.Run(f, query.Reader.Imports, request).Unchanged != want {
 				t.Errorf("after %s, the source is unchanged for %q: %t", name, scope, !want)
 			}
 		}
-		if request.UnchangedSince = new(f.Store.Entries + 1); querytest.Run(f, query.Reader.Imports, request).Unchanged {
+		request.UnchangedSince = new(f.Store.Entries + 1)
+		if querytest.Run(f, query.Reader.Imports, request).Unchanged {
 			t.Errorf("after %s, the source is unchanged since an index that the log lacks", name)
 		}
 	}

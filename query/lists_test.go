@@ -30,7 +30,8 @@ func TestClaimsArePagedThroughAllNames(t *testing.T) {
 				for _, claim := range page.Assertions {
 					got += claim.Object.String() + " "
 				}
-				if req.Cursor = page.NextCursor; req.Cursor == "" || len(page.Assertions) > limit {
+				req.Cursor = page.NextCursor
+				if req.Cursor == "" || len(page.Assertions) > limit {
 					break
 				}
 			}

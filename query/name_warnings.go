@@ -64,7 +64,8 @@ func (r Reader) NameWarnings(created ...*assertion.Assertion) (map[*assertion.As
 			if err != nil {
 				return nil, err
 			}
-			if others = slices.DeleteFunc(others, func(other string) bool { return slices.Contains(spellings[name], other) }); len(others) > 0 {
+			others = slices.DeleteFunc(others, func(other string) bool { return slices.Contains(spellings[name], other) })
+			if len(others) > 0 {
 				if alike == nil {
 					alike = map[string][]string{}
 				}

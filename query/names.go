@@ -31,7 +31,8 @@ func (r Reader) Walk(f assertion.Filter, scan int, visit func(*assertion.Claim) 
 	defer func() { err = cmp.Or(err, ended) }()
 	wanted, prefix, visited := true, f.Subject, 0
 	inPrefix := func(claim *assertion.Claim) bool {
-		if visited++; visited%claimsPerStep == 0 {
+		visited++
+		if visited%claimsPerStep == 0 {
 			ended = r.Turns.Step(r.Ctx)
 		}
 		wanted = ended == nil && (!strings.HasPrefix(claim.Subject, prefix) || visit(claim))

@@ -64,7 +64,8 @@ func TestAliasesArePagedAndChained(t *testing.T) {
 		got := ""
 		for req := (query.AliasesRequest{Limit: 1}); len(got) < 100; {
 			page := querytest.Run(f, query.Reader.Aliases, req)
-			if got += page.Aliases[0].Name + " "; page.NextCursor == "" {
+			got += page.Aliases[0].Name + " "
+			if page.NextCursor == "" {
 				break
 			}
 			var err error

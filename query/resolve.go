@@ -85,7 +85,8 @@ func (r Reader) Input(a Ask, needs lens.Needs) (q Reading, err error) {
 	if err != nil {
 		return q, err
 	}
-	if q.Lens, rules.Description = a.standing(rules.Description); q.Lens != nil {
+	q.Lens, rules.Description = a.standing(rules.Description)
+	if q.Lens != nil {
 		needs |= q.Lens.Needs()
 	}
 	var decided []ruled
@@ -173,7 +174,8 @@ func (r Reader) RulesOf(a Ask, names []string) (rules lens.Rules, questions []as
 // "new york", since the two are one value. It does not if such spellings name different entities.
 func commonNameOfValue(view View, description *assertion.Predicate) func(string) string {
 	return func(value string) (common string) {
-		if common = view.CommonName(value); common != "" || value == "" {
+		common = view.CommonName(value)
+		if common != "" || value == "" {
 			return common
 		}
 		others, err := view.AliasSpellings(value)
@@ -186,7 +188,8 @@ func commonNameOfValue(view View, description *assertion.Predicate) func(string)
 				continue
 			}
 			name := view.CommonName(other)
-			if common = cmp.Or(common, name); name != "" && name != common {
+			common = cmp.Or(common, name)
+			if name != "" && name != common {
 				return ""
 			}
 		}

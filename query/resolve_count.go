@@ -137,7 +137,8 @@ func (r Reader) sums(q *Reading, a Ask, asked assertion.Question, rules lens.Rul
 	}
 	a.Grouping.Path = r.pathOf
 	how := rules.Summing(asked.Predicate, a.Grouping)
-	if how.NoListsOrCopies = true; rules.Decision != nil { // a later claim may challenge it
+	how.NoListsOrCopies = true
+	if rules.Decision != nil { // a later claim may challenge it
 		how.NoneAfter = rules.Decision.Index
 	}
 	if a.WithSources {

@@ -24,7 +24,8 @@ type SigningKeysRequest struct {
 func (r Reader) SigningKeys(req SigningKeysRequest) (*v1.SigningKeysResponse, error) {
 	history, out := r.View.Keys(), &v1.SigningKeysResponse{Keys: []v1.SigningKey{}, Index: r.Index()}
 	if work := r.View.Work(); work.Jobs > work.Stages {
-		if out.Recount = (&v1.Recount{Changes: work.Jobs - work.Stages, Claims: work.Claims}); r.Scope != "" {
+		out.Recount = &v1.Recount{Changes: work.Jobs - work.Stages, Claims: work.Claims}
+		if r.Scope != "" {
 			out.Recount = new(v1.Recount)
 		}
 	}

@@ -55,12 +55,14 @@ func (r Reader) spellNames(field *NameField, names []string, exact bool) ([]v1.S
 		if err != nil {
 			return s, err
 		}
-		if key := field.same(name, r.Scope); !exact {
+		key := field.same(name, r.Scope)
+		if !exact {
 			same := slices.DeleteFunc(slices.Clone(spellings[name]), func(other string) bool { return field.same(other, r.Scope) != key })
 			if s.Use, err = r.mostUsed(field, same); s.Use != "" || err != nil {
 				return s, err
 			}
-			if s.Use = first[key]; s.Use != "" {
+			s.Use = first[key]
+			if s.Use != "" {
 				return s, nil
 			}
 			first[key] = given
@@ -87,7 +89,8 @@ func spellEach(label string, names []string, spell func(string) (v1.Spelling, er
 			}
 		}
 		s.Given, s.Use = name, cmp.Or(s.Use, name)
-		if s.Changed = s.Use != name; s.Changed {
+		s.Changed = s.Use != name
+		if s.Changed {
 			s.Note = fmt.Sprintf("using the %s %q, which is another spelling of %q", label, s.Use, name)
 		}
 		out[i], done[name] = s, s
@@ -156,7 +159,8 @@ func (r Reader) otherSpellings(a Ask) (others []v1.Suggestion, err error) {
 			if i < len(subjects) && j < len(predicates) || !r.Sees(subject) {
 				continue
 			}
-			if checks++; checks > ShortScan || len(others) == MaxOtherSpellings {
+			checks++
+			if checks > ShortScan || len(others) == MaxOtherSpellings {
 				return others, nil
 			}
 			if found, err := r.Exists(a.About(subject, predicate).Filter); err != nil {

@@ -105,7 +105,8 @@ func (r Reader) RuleOf(q *Reading, j *lens.Judgement) (rule *v1.StandingRule, er
 
 // addRule says in an answer which standing rule has chosen it. The lens knows a source only as the rule names it.
 func (r Reader) addRule(out *v1.Answer, q *Reading, j *lens.Judgement) (err error) {
-	switch out.Rule, err = r.RuleOf(q, j); {
+	out.Rule, err = r.RuleOf(q, j)
+	switch {
 	case out.Rule == nil || out.Reason == "":
 	case out.Rule.Lens != "":
 		out.Reason += " A standing rule chooses the lens " + out.Rule.Lens + "."

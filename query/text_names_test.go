@@ -20,7 +20,8 @@ func excerpt(scope, name, text, length string) []assertion.Entry {
 func lengthOfPier(f *querytest.Fixture, edit func(*query.Ask)) string {
 	f.Helper()
 	a := querytest.Ask("pier", "length")
-	if a.Receipt = true; edit != nil {
+	a.Receipt = true
+	if edit != nil {
 		edit(&a)
 	}
 	got := querytest.Run(f, query.Reader.Answer, query.AnswerRequest{Ask: a, Lens: query.ParsedDefaultLens})

@@ -52,7 +52,8 @@ func (r Reader) TruthState() (s TruthState, err error) {
 		return s, err
 	}
 	recent, _, err := r.View.Feed(lately, 1, assertion.KindAssertion)
-	if s.Learning = len(recent) > 0; s.Learning {
+	s.Learning = len(recent) > 0
+	if s.Learning {
 		r.Engine.truthMisses.Add(1)
 		note = "The truth model has not been learnt from the newest claims yet. That usually takes up to 20 seconds after the last write, so ask again then."
 	}

@@ -27,7 +27,8 @@ func TestTheReaderIsToldWhetherTheTruthModelIsCurrent(t *testing.T) {
 	} {
 		t.Run(tc.name, func(t *testing.T) {
 			f := querytest.Empty(t)
-			if f.Gates(); tc.learnt {
+			f.Gates()
+			if tc.learnt {
 				f.LearnTruth()
 			}
 			for i := range tc.later {

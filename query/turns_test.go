@@ -80,7 +80,8 @@ func TestOnlyTheScanOfAVeryLargeQuestionIsHeavy(t *testing.T) {
 			}
 			return err
 		})
-		if f.Options.Turns.End(); err != nil {
+		f.Options.Turns.End()
+		if err != nil {
 			t.Fatal(err)
 		}
 	}

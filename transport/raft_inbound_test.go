@@ -143,7 +143,8 @@ func TestASnapshotIsJudgedAfterItsLeadersHeartbeat(t *testing.T) {
 		request := &raft.InstallSnapshotRequest{RPCHeader: headerOf("leader"), Term: 3, Size: 5}
 		sent <- l.leader.InstallSnapshot("follower", l.address, request, new(raft.InstallSnapshotResponse), strings.NewReader("state"))
 	}()
-	if <-heard; judged.Load() {
+	<-heard
+	if judged.Load() {
 		t.Fatal("the snapshot was judged while the main loop was busy")
 	}
 	if first, ok := (<-l.follower.Consumer()).Command.(*raft.AppendEntriesRequest); !ok || first.Term != 3 || string(first.ID) != "leader" {

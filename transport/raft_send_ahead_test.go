@@ -49,7 +49,8 @@ func TestSendAhead(t *testing.T) {
 				var sent []string
 				expect := func(when string, want ...string) {
 					t.Helper()
-					if synctest.Wait(); !slices.Equal(sent, want) {
+					synctest.Wait()
+					if !slices.Equal(sent, want) {
 						t.Errorf("sent %s: %q, want %q", when, sent, want)
 					}
 					sent = nil
@@ -110,7 +111,8 @@ func TestCommitsAreAnnouncedOnceInAWindow(t *testing.T) {
 	var got []uint64
 	p, now := appendPace{window: batchWindow, commitIndex: func() uint64 { return committed }}, time.Now()
 	for committed = 1; committed <= 8; committed++ {
-		if now = now.Add(batchWindow / 4); committed == 7 {
+		now = now.Add(batchWindow / 4)
+		if committed == 7 {
 			p.hurry(now)
 		}
 		got = append(got, p.announce(now))
@@ -130,7 +132,8 @@ func TestWorkersNeverQueueAJob(t *testing.T) {
 			for range 3 * maxIdleWorkers {
 				w.run(func() { started.Done(); started.Wait() })
 			}
-			if synctest.Wait(); w.idle.Load() != maxIdleWorkers {
+			synctest.Wait()
+			if w.idle.Load() != maxIdleWorkers {
 				t.Errorf("%d idle workers, want %d", w.idle.Load(), maxIdleWorkers)
 			}
 		}

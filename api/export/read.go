@@ -53,7 +53,8 @@ func (r *Report) Err() error {
 }
 
 func (r *Report) fault(line int, err error) {
-	if r.Faults++; r.Faults == 1 {
+	r.Faults++
+	if r.Faults == 1 {
 		r.First = Fault{line, err}
 	}
 }

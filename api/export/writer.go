@@ -88,7 +88,8 @@ func (w *Writer) Add(e *assertion.Event) error {
 	}
 	if w.check {
 		alone := &chunk{lines: [][]byte{raw}, content: newContent()}
-		if alone.check(w.expander, false); len(alone.faults) > 0 {
+		alone.check(w.expander, false)
+		if len(alone.faults) > 0 {
 			return &Unsound{r.Kind, r.Hash, alone.faults[0].Err}
 		}
 	}

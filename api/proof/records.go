@@ -102,7 +102,8 @@ func (r *Report) Err() error {
 }
 
 func (r *Report) fault(format string, args ...any) {
-	if r.Faults++; len(r.First) < maxFaults {
+	r.Faults++
+	if len(r.First) < maxFaults {
 		r.First = append(r.First, fmt.Sprintf(format, args...))
 	}
 }

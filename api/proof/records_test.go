@@ -181,7 +181,8 @@ func TestAReportDescribesTheFirstTenFaults(t *testing.T) {
 	n, want := node{t: t}, "the proof does not hold: the node's records are not those of its history (faults in all: 12)"
 	for i := range 12 {
 		n.store(uint64(i+1), claimtest.Claim(i))
-		if n.items[i].Record = nil; i < 10 {
+		n.items[i].Record = nil
+		if i < 10 {
 			want += fmt.Sprintf("\nthe record at position %d.0 (leaf %d) is missing", i+1, i)
 		}
 	}

@@ -328,7 +328,8 @@ func beyond(s *v1.ReceiptStatement, a *v1.Assertion, keys *assertion.KeyHistory)
 		case "source_class":
 			held = a.SourceClass.String()
 		case "source_hash":
-			if held = a.SourceHash.String(); s.Version >= lens.RulesV4 && held != given {
+			held = a.SourceHash.String()
+			if s.Version >= lens.RulesV4 && held != given {
 				held = a.Signed().NamedSource().String()
 			}
 		case "epoch":

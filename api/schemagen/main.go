@@ -198,7 +198,8 @@ func (g *generator) complete(schema *jsonschema.Schema, t reflect.Type) {
 		}
 		owner, optional := t, strings.Contains(field.Tag.Get("json"), ",omit")
 		for _, i := range field.Index[:len(field.Index)-1] {
-			if owner = owner.Field(i).Type; owner.Kind() == reflect.Pointer {
+			owner = owner.Field(i).Type
+			if owner.Kind() == reflect.Pointer {
 				owner, optional = owner.Elem(), true
 			}
 		}

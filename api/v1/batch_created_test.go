@@ -17,12 +17,14 @@ func TestExpandUndoesShorten(t *testing.T) {
 		plain := 0
 		for i, kind := range []int{n % len(kinds), n / len(kinds) % len(kinds), n / len(kinds) / len(kinds)} {
 			want = append(want, kinds[kind])
-			if want[i].Line, want[i].Hash = i+1, (&assertion.Hash{byte(i)}); kind == 0 {
+			want[i].Line, want[i].Hash = i+1, (&assertion.Hash{byte(i)})
+			if kind == 0 {
 				plain++
 			}
 		}
 		got := BatchResponse{Results: slices.Clone(want)}
-		if got.Shorten(); len(got.Results) != len(want)-plain {
+		got.Shorten()
+		if len(got.Results) != len(want)-plain {
 			t.Errorf("%+v is shortened to %+v", want, got)
 		}
 		if err := got.Expand(); err != nil || !reflect.DeepEqual(got, BatchResponse{Results: want}) {

@@ -282,7 +282,8 @@ func TestFirstGuesses(t *testing.T) {
 		}
 		if file := inFile.FindStringSubmatch(g.want); file != nil {
 			content, err := os.ReadFile(file[1])
-			if got, g.want = string(content), g.want[len(file[0]):]; err != nil {
+			got, g.want = string(content), g.want[len(file[0]):]
+			if err != nil {
 				t.Error(err)
 			}
 		}

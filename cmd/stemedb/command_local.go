@@ -86,8 +86,9 @@ func useLocalNode(cmd *cobra.Command, dataDir string) error {
 	if err := json.NewEncoder(cmd.OutOrStdout()).Encode(user); err != nil { //nolint:gosec // the caller asks for the key
 		return err
 	}
-	if err := user.WaitLost(ctx); ctx.Err() == nil {
-		return errors.Join(errors.New("the node has ended: run this command again to restart it"), err)
+	cause := user.WaitLost(ctx)
+	if ctx.Err() == nil {
+		return errors.Join(errors.New("the node has ended: run this command again to restart it"), cause)
 	}
 	return user.Leave(ctx)
 }

@@ -222,7 +222,8 @@ func TestLocalNodeComesBackAfterACrashAndEndsWithItsFolder(t *testing.T) {
 	if err := u.cmd.Wait(); err == nil || !strings.Contains(u.errors.String(), "the node has ended") {
 		t.Errorf("its user ended with %v: %s", err, &u.errors)
 	}
-	if u = startLocal(t, dir).ready(); !knowsDepth(u.URL, u.APIKey) {
+	u = startLocal(t, dir).ready()
+	if !knowsDepth(u.URL, u.APIKey) {
 		t.Error("the claim was lost")
 	}
 	if err := os.Rename(dir, dir+"-moved"); err != nil {
@@ -257,7 +258,8 @@ func TestLocalFolderCanBeServedToATeam(t *testing.T) {
 	if err := errors.Join(server.Process.Signal(syscall.SIGTERM), server.Wait()); err != nil {
 		t.Fatal(err)
 	}
-	if u = startLocal(t, dir).ready(); !knowsDepth(u.URL, u.APIKey) {
+	u = startLocal(t, dir).ready()
+	if !knowsDepth(u.URL, u.APIKey) {
 		t.Error("the folder cannot be used privately again")
 	}
 }

@@ -34,7 +34,8 @@ func TestWhatAPersonSeesOfServe(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		if quieten(effective, s); s.LogLevel.Level() != tc.level || s.LogFormat != tc.format {
+		quieten(effective, s)
+		if s.LogLevel.Level() != tc.level || s.LogFormat != tc.format {
 			t.Errorf("with %v the log is %s from %s on, want %s from %s on", tc.environ, s.LogFormat, s.LogLevel, tc.format, tc.level)
 		}
 		if got := greeting(s, &tc.at); !strings.Contains(got, tc.want) {

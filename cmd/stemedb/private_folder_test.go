@@ -119,7 +119,8 @@ func TestErasedTextLeavesALocalFolder(t *testing.T) {
 			if files := remnants.Find(t, dir, secret); files != nil {
 				t.Errorf("the text is still in %v", files)
 			}
-			if u = startLocal(t, dir).ready(); !knowsDepth(u.URL, u.APIKey) || strings.Contains(strings.Join(u.Warnings, ""), "recovered") {
+			u = startLocal(t, dir).ready()
+			if !knowsDepth(u.URL, u.APIKey) || strings.Contains(strings.Join(u.Warnings, ""), "recovered") {
 				t.Errorf("the other claim is lost, or the warning is repeated: %q", u.Warnings)
 			}
 		})

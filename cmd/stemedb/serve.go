@@ -169,7 +169,8 @@ func (p *process) serve(ctx context.Context) error {
 	config.Foreground = server
 	config.Examine = p.reporter(config.HTTPAdvertise, registry)
 	files := &derived{dir: config.DataDir, log: p.log, opened: make(chan struct{})}
-	if config.Derived = files; p.settings.Search.Enabled {
+	config.Derived = files
+	if p.settings.Search.Enabled {
 		config.Searches = files.searches
 	}
 	config.Tracer = traces.tracer
@@ -267,7 +268,8 @@ func (p *process) listen(server *api.Server) (net.Addr, error) {
 	p.web.Handler = server.Guard(handler, p.settings.HostNames(listener.Addr()))
 	p.webEnded = make(chan error, 1)
 	serve := p.web.Serve
-	if p.web.TLSConfig = p.settings.HTTPTLS(); p.web.TLSConfig != nil {
+	p.web.TLSConfig = p.settings.HTTPTLS()
+	if p.web.TLSConfig != nil {
 		serve = func(l net.Listener) error { return p.web.ServeTLS(l, "", "") }
 	}
 	go func() { p.webEnded <- serve(server.Limit(listener)) }()

@@ -95,7 +95,8 @@ func pauseBefore(times int) time.Duration {
 	}
 	pause := startOverPause
 	for range times - startOversAtOnce - 1 {
-		if pause *= 2; pause >= startOverLongest {
+		pause *= 2
+		if pause >= startOverLongest {
 			return startOverLongest
 		}
 	}

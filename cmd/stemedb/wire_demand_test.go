@@ -31,7 +31,8 @@ func TestALastingUserMakesARunningNodeKeepSearchCurrent(t *testing.T) {
 				_, err := os.Stat(filepath.Join(dir, datadir.SearchFolder))
 				return err == nil
 			}
-			if (&localUser{User: *command, t: t}).stateDepth(); !knowsDepth(command.URL, command.APIKey) || indexes() {
+			(&localUser{User: *command, t: t}).stateDepth()
+			if !knowsDepth(command.URL, command.APIKey) || indexes() {
 				t.Fatalf("want an answer without a search index; there is one: %t", indexes())
 			}
 			attach(t, dir, command)

@@ -87,7 +87,8 @@ func (v *visit) decide(s *assertion.Settlement, seen *v1.AnswerResponse) (*decid
 	if err != nil {
 		return nil, err
 	}
-	if done.logIndex = stored.Index; stored.Status == v1.StatusExists { // an earlier try has stored it
+	done.logIndex = stored.Index
+	if stored.Status == v1.StatusExists { // an earlier try has stored it
 		if seen, err = v.api.Answer(v.ctx, client.Query{Subject: s.Subject, Predicate: s.Predicate, NoAliases: true}); err != nil {
 			return nil, err
 		}
@@ -120,13 +121,15 @@ func settle(v *visit, form url.Values) (*decided, error) {
 	for i, key := range append([]string{choice}, form["also"]...) {
 		key, denied := strings.CutPrefix(key, deniedMark)
 		var value *assertion.ObjectValue
-		if denied = denied || i == 0 && form.Has("denied"); i == 0 && typed != "" {
+		denied = denied || i == 0 && form.Has("denied")
+		if i == 0 && typed != "" {
 			value = new(parseValue(typed))
 			key = valueKey(*value)
 		}
 		for _, voice := range ranked.Explanation.Weights {
 			if counted := cmp.Or(voice.Counted, &voice.Object); valueKey(*counted) == key || valueKey(voice.Object) == key {
-				if value = cmp.Or(value, counted); !denied && !slices.Contains(s.Evidence, voice.Claim) {
+				value = cmp.Or(value, counted)
+				if !denied && !slices.Contains(s.Evidence, voice.Claim) {
 					s.Evidence = first(maxEvidence, append(s.Evidence, voice.Claim))
 				}
 			}
@@ -143,7 +146,8 @@ func settle(v *visit, form url.Values) (*decided, error) {
 			values = append(values, one)
 		}
 	}
-	if s.SetValues(values); !form.Has("force") && (typed != "" || seen.Verdict == v1.VerdictNone) {
+	s.SetValues(values)
+	if !form.Has("force") && (typed != "" || seen.Verdict == v1.VerdictNone) {
 		if objection, err := settling.Objection(v.ctx, v.api, s, seen); err != nil {
 			return nil, err
 		} else if objection != "" {
@@ -177,7 +181,8 @@ func keepDecision(v *visit, form url.Values) (*decided, error) {
 		return nil, errChanged
 	}
 	s.SetValues(held.Values())
-	if s.Evidence = held.Evidence; !held.Itemized { // which would otherwise change its meaning
+	s.Evidence = held.Evidence
+	if !held.Itemized { // which would otherwise change its meaning
 		v.ctx = client.Verbatim(v.ctx)
 	}
 	if strings.TrimSpace(form.Get("reason")) == "" {

@@ -61,7 +61,8 @@ func (w *workView) doubtfulPairs(cursor string) (next string, err error) {
 		return "", err
 	}
 	w.Total = len(waiting)
-	if waiting = rows.From(waiting, cursor); len(waiting) > entriesPerPage {
+	waiting = rows.From(waiting, cursor)
+	if len(waiting) > entriesPerPage {
 		next = waiting[entriesPerPage].Cursor()
 	}
 	for _, p := range first(entriesPerPage, waiting) {

@@ -130,7 +130,8 @@ func withWeights(claims []v1.Assertion, r *v1.Resolution, a answer) []weighedCla
 		if voice := voices[c.Hash]; voice != nil {
 			c.voice, c.group = voice, *cmp.Or(voice.Counted, &c.group)
 			basis, weight := decidingFigure(voice)
-			if c.weight = weight; basis == byWeight {
+			c.weight = weight
+			if basis == byWeight {
 				c.left = voice.Decay
 			}
 		} else { // an explanation lists neither denials nor the lightest of very many voices
@@ -200,7 +201,8 @@ func (v *visit) choose(view *evidenceView, predicate, key string, claims []weigh
 	}
 	claims = slices.DeleteFunc(claims, func(c weighedClaim) bool { return !matches(c.group) && !matches(c.Object) })
 	if len(claims) > 0 || slices.ContainsFunc(a.Listed(), func(x answerValue) bool { return matches(x.Value) }) {
-		if view.Chosen = new(v.value(predicate, chosen)); view.Chosen.Cut {
+		view.Chosen = new(v.value(predicate, chosen))
+		if view.Chosen.Cut {
 			view.FullText = chosen.String()
 		}
 	}

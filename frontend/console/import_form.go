@@ -167,7 +167,8 @@ func (f *importForm) adopt(ctx context.Context, t *table.Table, stored func(stri
 	names, taken := make([]string, len(t.Columns)), map[string]bool{"": true}
 	for i, name := range t.Columns {
 		// Browsers rewrite line breaks and quote marks in the names of fields.
-		if name = strings.Join(strings.Fields(table.CleanName(name)), " "); len(name) > assertion.MaxNameBytes {
+		name = strings.Join(strings.Fields(table.CleanName(name)), " ")
+		if len(name) > assertion.MaxNameBytes {
 			return fmt.Errorf("a name in the header has more than %d bytes: check the separator and the header row", assertion.MaxNameBytes)
 		}
 		if !taken[name] {
@@ -190,7 +191,8 @@ func (f *importForm) adopt(ctx context.Context, t *table.Table, stored func(stri
 			return errOtherRows
 		}
 		f.Columns, f.Unlisted = survey.Fullest(maxImportColumns), max(len(f.Columns)-maxImportColumns, 0)
-		if f.Set("header", digest); isNew {
+		f.Set("header", digest)
+		if isNew {
 			f.take(survey.Propose(f.Columns, stored))
 		}
 	}

@@ -170,7 +170,8 @@ func runImport(v *visit, view importView) (*page, error) {
 	}
 	options.Warned = func(note string) {
 		known := len(remarks)
-		if remarks = noteOnce(remarks, note); len(remarks) > known {
+		remarks = noteOnce(remarks, note)
+		if len(remarks) > known {
 			stream.send(signingLine{Remark: clip(600, view.Form.Worded(remarks[known]))})
 		}
 	}

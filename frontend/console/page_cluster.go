@@ -81,7 +81,8 @@ func (c *Console) examine(v *visit, cluster *v1.Cluster) (seen []doctor.Sighting
 		asking.Go(func() {
 			asked := time.Now()
 			var report *doctor.Report
-			if report, errs[i] = c.config.Examine(ctx, name); errs[i] == nil {
+			report, errs[i] = c.config.Examine(ctx, name)
+			if errs[i] == nil {
 				sightings[i] = report.Sighting(asked, time.Now())
 			}
 		})

@@ -43,7 +43,8 @@ func memoryPage(v *visit) (_ *page, err error) {
 	default:
 		claims, cursor, err = list.Newest(v.ctx)
 	}
-	if view.Next = v.next(cursor); err == nil {
+	view.Next = v.next(cursor)
+	if err == nil {
 		view.Rows, err = v.memoryRows(claims)
 	}
 	return &page{Template: "memory", Title: "Memory", Poll: livePoll, Data: view}, err

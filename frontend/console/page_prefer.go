@@ -74,7 +74,8 @@ func (v *visit) preview() (*preferView, error) {
 				p.Over[i] = grouped(p.Over[i])
 			}
 		}
-		if view.Proposals = append(view.Proposals, proposalRow{p, question{d.Subject, d.Predicate}, key}); p.Changes {
+		view.Proposals = append(view.Proposals, proposalRow{p, question{d.Subject, d.Predicate}, key})
+		if p.Changes {
 			view.Changes++
 		}
 	}

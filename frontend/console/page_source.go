@@ -83,7 +83,8 @@ func (view *sourceView) addRecord(v *visit, hash assertion.Hash) error {
 	if err != nil {
 		return err
 	}
-	if view.Behind = v.behind("Its figures", report.Freshness); len(report.Sources) > 0 {
+	view.Behind = v.behind("Its figures", report.Freshness)
+	if len(report.Sources) > 0 {
 		view.Summary = &report.Sources[0]
 	}
 	if !v.Leaderless {

@@ -133,7 +133,8 @@ func (view *tableView) read(v *visit, consistency client.Consistency, counted fu
 	var rows []*v1.TableRow
 	ask := func() (*v1.TableEnd, error) {
 		return v.api.Table(v.ctx, query, func(h *v1.TableHeader) error {
-			if columns = h.Columns; len(columns) > tableview.MaxColumns {
+			columns = h.Columns
+			if len(columns) > tableview.MaxColumns {
 				return errTooWide
 			}
 			return nil
@@ -157,7 +158,8 @@ func (view *tableView) read(v *visit, consistency client.Consistency, counted fu
 			query.Show = append(query.Show, c.Predicate)
 		}
 	}
-	if view.Omitted = max(len(columns)-tableview.MaxColumns, 0); view.Omitted > 0 {
+	view.Omitted = max(len(columns)-tableview.MaxColumns, 0)
+	if view.Omitted > 0 {
 		query.NoTotal = false
 		if end, err = ask(); err != nil {
 			return err
@@ -205,7 +207,8 @@ func (view *tableView) layOut(columns []v1.TableColumn, rows []*v1.TableRow) {
 				URL: address("/console/question", "subject", row.Subject, "predicate", c.Predicate, "lens", view.Lens),
 			}
 			onPage[verdict(cell.Verdict)]++
-			if numbersAhead[x]--; cells[x].Numeric() {
+			numbersAhead[x]--
+			if cells[x].Numeric() {
 				numbersAhead[x] += 2
 			}
 			view.Columns[x].Numeric = numbersAhead[x] > 0
@@ -226,7 +229,8 @@ func (view *tableView) paginate(end *v1.TableEnd) {
 		view.First, view.Prev = view.OnPage(1), view.OnPage(min(view.Page-1, view.Pages))
 	}
 	if view.Page < view.Pages {
-		if view.Next = view.OnPage(view.Page + 1); !view.Uncounted {
+		view.Next = view.OnPage(view.Page + 1)
+		if !view.Uncounted {
 			view.Last = view.OnPage(view.Pages)
 		}
 	}
@@ -236,7 +240,8 @@ func (view *tableView) paginate(end *v1.TableEnd) {
 // values too, since a value alone would hide a dispute.
 func (view *tableView) download(v *visit, columns []string, format string) string {
 	query := view.Query()
-	if query.Show = columns; v.Leaderless {
+	query.Show = columns
+	if v.Leaderless {
 		query.Consistency = v.consistency()
 	}
 	params := v.api.TableValues(query)

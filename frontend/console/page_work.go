@@ -132,7 +132,8 @@ func (w *workView) fill(kind workKind) (err error) {
 		w.offerFilters()
 		w.Offer = w.v.bestOffer()
 	}
-	if w.Outcome, err = w.v.outcome(w.Here); w.Outcome != nil {
+	w.Outcome, err = w.v.outcome(w.Here)
+	if w.Outcome != nil {
 		w.Outcome.Place = min(w.Outcome.Place, len(w.Disputes))
 	}
 	return err

@@ -207,7 +207,8 @@ func (v *visit) next(cursor string) string {
 func address(path string, pairs ...string) string {
 	params := url.Values{}
 	for i := 0; i+1 < len(pairs); i += 2 {
-		if params.Del(pairs[i]); pairs[i+1] != "" {
+		params.Del(pairs[i])
+		if pairs[i+1] != "" {
 			params.Set(pairs[i], pairs[i+1])
 		}
 	}

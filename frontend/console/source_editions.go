@@ -52,7 +52,8 @@ func (v *visit) editions(source assertion.Hash) (*editionsView, error) {
 		for _, s := range row.Sources {
 			row.Edition, row.By = s.Edition, v.author(s.AgentID, source)
 		}
-		if view.Rows = append(view.Rows, row); row.ID.String() == v.Param("import") {
+		view.Rows = append(view.Rows, row)
+		if row.ID.String() == v.Param("import") {
 			if view.Opened, err = v.editionChanges(source, row); err != nil {
 				return nil, err
 			}

@@ -156,7 +156,8 @@ func (v *visit) completeSource(c *completer) error {
 				c.add(name, &s.Hash)
 			}
 		}
-		if query.Cursor = listed.NextCursor; query.Cursor == "" || c.full() {
+		query.Cursor = listed.NextCursor
+		if query.Cursor == "" || c.full() {
 			break
 		}
 	}

@@ -23,7 +23,8 @@ func (c *Console) tableFile(v *visit) (*page, error) {
 	request := v.r.Clone(v.r.Context())
 	request.URL.Path, request.URL.RawPath = "/v1/table", ""
 	w := &unlessRefused{ResponseWriter: v.w}
-	if api.ServeHTTP(w, request); !w.refused {
+	api.ServeHTTP(w, request)
+	if !w.refused {
 		return nil, nil
 	}
 	v.w.Header().Del("Content-Length")
@@ -42,7 +43,8 @@ type unlessRefused struct {
 }
 
 func (w *unlessRefused) WriteHeader(status int) {
-	if w.refused = status >= http.StatusBadRequest; !w.refused {
+	w.refused = status >= http.StatusBadRequest
+	if !w.refused {
 		w.ResponseWriter.WriteHeader(status)
 	}
 }

@@ -18,7 +18,8 @@ func TestAPrivateNodeIsNotWarnedAboutClusters(t *testing.T) {
 				warned = append(warned, f.Check)
 			}
 		}
-		if slices.Sort(warned); !slices.Equal(slices.Compact(warned), want) {
+		slices.Sort(warned)
+		if !slices.Equal(slices.Compact(warned), want) {
 			t.Errorf("a single node that gossips at %s is warned of %v, want %v", gossip, warned, want)
 		}
 	}

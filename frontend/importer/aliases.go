@@ -18,7 +18,8 @@ func ReadAliases(ctx context.Context, node *client.Client) (all []v1.Alias, _ er
 		if err != nil {
 			return nil, fmt.Errorf("read the aliases: %w", err)
 		}
-		if all, q.Cursor = append(all, page.Aliases...), page.NextCursor; q.Cursor == "" {
+		all, q.Cursor = append(all, page.Aliases...), page.NextCursor
+		if q.Cursor == "" {
 			return all, nil
 		}
 	}

@@ -33,7 +33,8 @@ func TestAliasesGoInBatches(t *testing.T) {
 			if !strings.HasSuffix(r.URL.Path, "/batch") {
 				var one assertion.Alias
 				json.NewDecoder(r.Body).Decode(&one)
-				if requests = append(requests, one.Name); one.Name == c.refused {
+				requests = append(requests, one.Name)
+				if one.Name == c.refused {
 					w.WriteHeader(http.StatusForbidden)
 				}
 				fmt.Fprint(w, "{}")
@@ -41,7 +42,8 @@ func TestAliasesGoInBatches(t *testing.T) {
 			}
 			var batch []assertion.Alias
 			json.NewDecoder(r.Body).Decode(&batch)
-			if requests = append(requests, len(batch)); c.noBatches {
+			requests = append(requests, len(batch))
+			if c.noBatches {
 				w.WriteHeader(http.StatusMethodNotAllowed)
 			}
 			var answer v1.BatchResponse
@@ -56,7 +58,8 @@ func TestAliasesGoInBatches(t *testing.T) {
 			aliases[i] = assertion.Alias{Name: fmt.Sprint("n", i), Canonical: "main"}
 		}
 		err := importer.StoreAliases(t.Context(), node, aliases)
-		if server.Close(); fmt.Sprint(requests) != c.requests || (err != nil) != (c.wantErr != "") || !strings.Contains(fmt.Sprint(err), c.wantErr) {
+		server.Close()
+		if fmt.Sprint(requests) != c.requests || (err != nil) != (c.wantErr != "") || !strings.Contains(fmt.Sprint(err), c.wantErr) {
 			t.Errorf("%s: the requests are %v, and the error is %v", name, requests, err)
 		}
 	}

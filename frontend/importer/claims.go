@@ -108,7 +108,8 @@ func (p *Plan) cellClaims(row *table.Row, object field, shared *assertion.Assert
 		}
 		in.claims = append(in.claims, *shared) // if that moves them, the earlier claims stay in use where they were
 		claim := &in.claims[len(in.claims)-1]
-		if claim.Object = column.object(value); p.mapper.mapping.ObjectColumn == "" {
+		claim.Object = column.object(value)
+		if p.mapper.mapping.ObjectColumn == "" {
 			claim.Predicate = object.name
 		}
 		if claim.Validate() != nil { // a valid claim is normal already, and to find that out is dear in most scripts
@@ -137,7 +138,8 @@ func (p *Plan) sharedParts(row *MappedRow) (a assertion.Assertion, source string
 		Predicate: table.CleanName(m.mapping.Predicate), SourceClass: m.class, Confidence: m.mapping.Confidence, Timestamp: m.timestamp,
 	}
 	name := func(text string) (string, error) { return text, nil }
-	if a.Subject = readField(row, p.subject, "", name); m.mapping.Rename != nil {
+	a.Subject = readField(row, p.subject, "", name)
+	if m.mapping.Rename != nil {
 		a.Subject = p.Subject(row.Row)
 	}
 	source = readField(row, p.source, table.CleanName(m.mapping.Source), name)
@@ -196,7 +198,8 @@ func (p *Plan) objectCells(row *table.Row, object field) (*valueColumn, []table.
 		return column, []table.Cell{cell.Ordered(column.split, func(item table.Cell) table.Cell { return p.cleaned(column, item) })}
 	}
 	cells := p.oneCell[:]
-	if cells[0] = cell; cell.List || column.split != "" {
+	cells[0] = cell
+	if cell.List || column.split != "" {
 		cells = cell.Items(column.split)
 	}
 	for i := range cells {

@@ -71,7 +71,8 @@ func (v *valueColumns) named(name string) *valueColumn {
 	for _, more := range []ColumnOptions{m.optionsOf(m.ObjectColumn), m.optionsOf(m.Predicate), m.optionsOf(name)} {
 		o.ObjectType, o.DecimalMark = cmp.Or(more.ObjectType, o.ObjectType), cmp.Or(more.DecimalMark, o.DecimalMark)
 		o.Split, o.Scale = cmp.Or(more.Split, o.Split), cmp.Or(more.Scale, o.Scale)
-		if o.Ordered = cmp.Or(more.Ordered, o.Ordered); more.Missing != nil {
+		o.Ordered = cmp.Or(more.Ordered, o.Ordered)
+		if more.Missing != nil {
 			o.Missing = more.Missing
 		}
 	}

@@ -171,7 +171,8 @@ func (r *run) compare(ctx context.Context, plan *Plan) (*EditionReport, error) {
 		return nil, err
 	}
 	defer func() { plan.edition = nil }()
-	if r.edition.reusable = err == nil && !r.edition.skipped && r.record.last == nil; err == nil && r.edition.report.Editions > 0 {
+	r.edition.reusable = err == nil && !r.edition.skipped && r.record.last == nil
+	if err == nil && r.edition.report.Editions > 0 {
 		err = r.checkQuota(ctx, plan, r.options.Node, 0)
 	}
 	return new(r.edition.report), err
@@ -180,7 +181,8 @@ func (r *run) compare(ctx context.Context, plan *Plan) (*EditionReport, error) {
 // prepare opens the record of the import and, for an edition, compares the file with the cluster.
 func (r *run) prepare(ctx context.Context, plan *Plan) (err error) {
 	o := &r.options
-	if plan.edition = nil; o.Node == nil {
+	plan.edition = nil
+	if o.Node == nil {
 		return nil
 	}
 	if err := r.keepTexts(ctx, plan); err != nil {
@@ -249,7 +251,8 @@ func (e *edition) compareFile(ctx context.Context) error {
 	if err := e.compare(ctx, sorted); err != nil {
 		return err
 	}
-	if e.report.KeptSettings = e.run.kept; e.report.First {
+	e.report.KeptSettings = e.run.kept
+	if e.report.First {
 		e.report.Changes = []Change{}
 	}
 	e.noteBasis()
@@ -299,7 +302,8 @@ func (e *edition) readFile(ctx context.Context, sorted *sortedCells) error {
 		if row.Nulls == 0 {
 			return
 		}
-		if name := m.Source; s == nil {
+		name := m.Source
+		if s == nil {
 			if m.SourceColumn != "" {
 				name = row.Cell(e.plan.source.index).Text
 			}
@@ -370,7 +374,8 @@ func (e *edition) compare(ctx context.Context, sorted *sortedCells) error {
 			e.checkEnd()
 			e.checkDate(s)
 		}
-		if e.place(s); s.due {
+		e.place(s)
+		if s.due {
 			e.report.Editions, e.report.Date = e.report.Editions+1, max(e.report.Date, s.date)
 		}
 	}
@@ -389,7 +394,8 @@ func (e *edition) compare(ctx context.Context, sorted *sortedCells) error {
 // place gives a source its position and the date of its next edition. A source that has only moved
 // gets an edition with the date of its last one, because it has stated nothing anew.
 func (e *edition) place(s *sourceEdition) {
-	if s.date = e.record.Date; e.record.positions {
+	s.date = e.record.Date
+	if e.record.positions {
 		s.position = e.Position
 	}
 	if s.latest == nil {
@@ -418,7 +424,8 @@ func (e *edition) keepsDates() bool { return e.plan.timestamp.name != "" }
 // not when a source goes back to an earlier file.
 func (e *edition) chooseDate(newest uint64) (given uint64) {
 	given = e.plan.mapper.timestamp
-	switch now := uint64(time.Now().Unix()); {
+	now := uint64(time.Now().Unix())
+	switch {
 	case e.record.Date != 0:
 	case e.keepsDates():
 		e.record.Date = now
@@ -537,7 +544,8 @@ func (e *edition) readHeld(ctx context.Context, s *sourceEdition, sorted *sorted
 		if err != nil {
 			return 0, fmt.Errorf("read the claims of the source %s: %w", table.Quote(s.name), err)
 		}
-		if e.read++; e.MaxHeld > 0 && e.read > e.MaxHeld {
+		e.read++
+		if e.MaxHeld > 0 && e.read > e.MaxHeld {
 			return 0, fmt.Errorf("%w: the sources have more than %d claims, which are too many to compare here; use stemectl import", ErrNoEdition, e.MaxHeld)
 		}
 		claim := a.Signed()
@@ -547,7 +555,8 @@ func (e *edition) readHeld(ctx context.Context, s *sourceEdition, sorted *sorted
 			continue
 		}
 		if !checked && strings.Contains(a.Subject, s.name+":") {
-			if checked, err = true, e.checkUnmatched(ctx, s, a.Subject); err != nil {
+			checked, err = true, e.checkUnmatched(ctx, s, a.Subject)
+			if err != nil {
 				return 0, err
 			}
 		}
@@ -590,14 +599,16 @@ func (e *edition) compareCells(ctx context.Context, s *sourceEdition) error {
 		change := c.compare(rules, e.keepsDates(), e.record.Date)
 		if refused && every && len(change.withdraw) > 0 { // the missing values may be those of the refused rows
 			change.withdraw = nil
-			if e.report.Kept++; len(change.stands) == len(change.counting) {
+			e.report.Kept++
+			if len(change.stands) == len(change.counting) {
 				change.kind = ""
 			}
 		}
 		if rules.changes && len(change.stands) < len(change.counting) && len(c.held) > 0 {
 			s.outdated[key] = &cell{held: c.held}
 		}
-		if e.note(s, key, change); change.kind == Removed && e.blank[key.subject] {
+		e.note(s, key, change)
+		if change.kind == Removed && e.blank[key.subject] {
 			s.emptied++
 		}
 	}
@@ -612,10 +623,12 @@ func (e *edition) note(s *sourceEdition, key cellKey, change cellChange) {
 			e.wanted.add(stated.number)
 			s.due = true
 		}
-		if e.memo.Stating[s.name], e.memo.Stated[key.predicate] = true, true; e.Stands == nil {
+		e.memo.Stating[s.name], e.memo.Stated[key.predicate] = true, true
+		if e.Stands == nil {
 			continue
 		}
-		if e.date(stated.Claim); !stands {
+		e.date(stated.Claim)
+		if !stands {
 			hash = stated.Claim.ContentHash()
 		}
 		e.tell(stated.Unsigned, hash)
@@ -623,7 +636,8 @@ func (e *edition) note(s *sourceEdition, key cellKey, change cellChange) {
 	s.withdraw, s.due = append(s.withdraw, change.withdraw...), s.due || len(change.withdraw) > 0
 	s.counts[change.kind]++
 	count := map[ChangeKind]*int{Added: &e.report.Added, Changed: &e.report.Changed, Removed: &e.report.Removed, "": &e.report.Unchanged}[change.kind]
-	if *count++; change.kind != "" && *count <= listedChanges {
+	*count++
+	if change.kind != "" && *count <= listedChanges {
 		e.report.Changes = append(e.report.Changes, change.describe(s.name, key))
 	}
 }

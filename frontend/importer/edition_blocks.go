@@ -67,11 +67,13 @@ func (e *edition) screenCells(ctx context.Context, s *sourceEdition, keys []cell
 		c := s.cells[key]
 		var kept []statedClaim
 		for _, stated := range c.stated {
-			if place++; !e.leavesOut(stated.row, blocked[place]) {
+			place++
+			if !e.leavesOut(stated.row, blocked[place]) {
 				kept = append(kept, stated)
 			}
 		}
-		if c.stated = kept; len(kept)+len(c.held) == 0 {
+		c.stated = kept
+		if len(kept)+len(c.held) == 0 {
 			delete(s.cells, key)
 		} else if len(kept) == 0 {
 			e.blank[key.subject] = true // the row is there, so this is no sign of a file that was cut short

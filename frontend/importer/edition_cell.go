@@ -103,15 +103,19 @@ func (c *cell) compare(rules valueRules, dated bool, date uint64) cellChange {
 	change := cellChange{before: c.held}
 	if len(c.held) == 0 && len(c.stated) > 0 {
 		change.kind, change.counting = Added, c.stated
-	} else if change.stands = map[int]assertion.Hash{}; dated {
-		for date, part := range c.byDate() {
-			change.arrange(part, rules, date)
-		}
-		slices.SortFunc(change.counting, func(a, b statedClaim) int { return a.number - b.number })
 	} else {
-		change.arrange(c, rules, date)
+		change.stands = map[int]assertion.Hash{}
+		if dated {
+			for date, part := range c.byDate() {
+				change.arrange(part, rules, date)
+			}
+			slices.SortFunc(change.counting, func(a, b statedClaim) int { return a.number - b.number })
+		} else {
+			change.arrange(c, rules, date)
+		}
 	}
-	if change.after = change.counting; !rules.many && !dated {
+	change.after = change.counting
+	if !rules.many && !dated {
 		change.after, change.before = lastValue(change.counting), newestValue(c.held)
 	}
 	switch {

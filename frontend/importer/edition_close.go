@@ -72,7 +72,8 @@ func (r *record) withdrawing(edition assertion.ImportStep, claims []assertion.Ha
 func (e *edition) noteBases() {
 	for _, s := range e.byName() {
 		if t := e.record.within; t != nil {
-			if t.compared(s.hash, s.name, s.basis); s.due || s.latest != nil {
+			t.compared(s.hash, s.name, s.basis)
+			if s.due || s.latest != nil {
 				t.endOn(e.record, s)
 			}
 			t.ended = e.record.alone

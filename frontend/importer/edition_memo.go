@@ -95,7 +95,8 @@ func (e *edition) holds(ctx context.Context, m *memo) (bool, error) {
 			return false, unless(err, errors.Is(err, ErrNoEdition)) // the comparison says that, if the file still has the source
 		}
 		unchanged, err := e.record.node.SourceUnchanged(ctx, s.hash, m.Index)
-		if _, tooOld := delivery.RefusalOf(err); !unchanged {
+		_, tooOld := delivery.RefusalOf(err)
+		if !unchanged {
 			return false, unless(err, tooOld)
 		}
 	}
@@ -124,7 +125,8 @@ func (e *edition) takeUp(ctx context.Context) (bool, error) {
 	if holds, err := e.holds(ctx, &dry.memo); !holds {
 		return false, err
 	}
-	if e.checkJournal(); e.record.last != nil || e.record.Date != 0 && e.record.Date != dry.record.Date {
+	e.checkJournal()
+	if e.record.last != nil || e.record.Date != 0 && e.record.Date != dry.record.Date {
 		return false, nil
 	}
 	e.record.Date = dry.record.Date

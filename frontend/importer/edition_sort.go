@@ -72,7 +72,8 @@ func (c *sortedCells) addStated(s *sourceEdition, u *Unsigned) {
 
 // addHeld must be called for the newest claims first.
 func (c *sortedCells) addHeld(s *sourceEdition, a *v1.Assertion, claim *assertion.Assertion, foreign bool) {
-	if c.begin(heldRecord, s, keyOf(claim)); foreign {
+	c.begin(heldRecord, s, keyOf(claim))
+	if foreign {
 		c.value[0] = foreignRecord
 	}
 	c.value = append(binary.BigEndian.AppendUint64(c.value, a.LogIndex), a.Hash[:]...)
@@ -99,7 +100,8 @@ func (e *edition) eachChunk(ctx context.Context, sorted *sortedCells, visit func
 		if next == nil { // a blank row is all that the file has of this source
 			return nil
 		}
-		if key = key[:len(key)-1]; next != s || len(s.cells) >= chunkCells && !bytes.Equal(key, last) {
+		key = key[:len(key)-1]
+		if next != s || len(s.cells) >= chunkCells && !bytes.Equal(key, last) {
 			if err := flush(); err != nil {
 				return err
 			}
@@ -108,7 +110,8 @@ func (e *edition) eachChunk(ctx context.Context, sorted *sortedCells, visit func
 				s, blank = next, ""
 			}
 		}
-		if last = append(last[:0], key...); kind == blankRecord {
+		last = append(last[:0], key...)
+		if kind == blankRecord {
 			blank = string(rest)
 			e.blank[blank] = true
 			return nil

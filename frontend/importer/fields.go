@@ -111,7 +111,8 @@ func (r *recipe) add(m *Mapping, name string, users []string) error {
 	case f.Otherwise != nil && f.Lookup == nil:
 		return fmt.Errorf(`field %s: "otherwise" needs "lookup" or "lookup_file"`, table.Name(name))
 	}
-	if f.isValue = name == m.ObjectColumn || slices.Contains(m.ValueColumns, name); f.isValue {
+	f.isValue = name == m.ObjectColumn || slices.Contains(m.ValueColumns, name)
+	if f.isValue {
 		f.marks = newValueColumns(m).named(name).Missing
 	}
 	for _, text := range f.Normalize {
@@ -194,10 +195,14 @@ func (f *compiledField) compute(inputs []table.Cell, missing []string) (cell tab
 		}
 		if replacement, listed := f.Lookup[text]; listed {
 			text = replacement
-		} else if unlisted = f.Lookup != nil; f.Otherwise != nil {
-			text = *f.Otherwise
+		} else {
+			unlisted = f.Lookup != nil
+			if f.Otherwise != nil {
+				text = *f.Otherwise
+			}
 		}
-		if room -= len(text); room < 0 {
+		room -= len(text)
+		if room < 0 {
 			return f.tooLong("use shorter replacements"), false
 		}
 		if text != item.Trimmed() {
@@ -217,10 +222,12 @@ func (f *compiledField) tooLong(remedy string) table.Cell {
 func (f *compiledField) joined(parts []table.Cell) table.Cell {
 	texts, size := make([]string, len(parts)), -len(*f.With)
 	for i, part := range parts {
-		if texts[i] = table.CleanName(part.Text); part.Problem != "" {
+		texts[i] = table.CleanName(part.Text)
+		if part.Problem != "" {
 			return table.Cell{Kind: table.StringCell, Problem: "its part " + table.Name(f.Join[i]) + ": " + part.Problem}
 		}
-		if size += len(*f.With) + len(texts[i]); size > f.maxBytes {
+		size += len(*f.With) + len(texts[i])
+		if size > f.maxBytes {
 			return f.tooLong("join fewer parts")
 		}
 	}

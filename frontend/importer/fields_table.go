@@ -51,7 +51,8 @@ func (c *Mapper) openTable(ctx context.Context, file *table.File) (_ *fieldTable
 		if len(absent) == len(columns) {
 			return nil, fmt.Errorf("field %s: %w", table.Name(f.name), err)
 		}
-		if t.inputs = append(t.inputs, columns); len(absent) > 0 {
+		t.inputs = append(t.inputs, columns)
+		if len(absent) > 0 {
 			t.notes = append(t.notes, fmt.Sprintf("field %s: no row has %s", table.Name(f.name), table.List(absent)))
 		}
 	}
@@ -84,7 +85,8 @@ func (t *fieldTable) prepare(row *table.Row) (keep bool) {
 				table.Name(f.name), table.Quote(doubt)))
 		}
 		cell, lacking := f.compute(inputs, m.Missing)
-		if row.Computed = append(row.Computed, cell); lacking {
+		row.Computed = append(row.Computed, cell)
+		if lacking {
 			notes = append(notes, "has a value that is not in the lookup table of "+table.Name(f.name))
 		}
 	}

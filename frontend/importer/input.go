@@ -78,7 +78,8 @@ func (in *Input) Plan(ctx context.Context, m Mapping, keyring string) (plan *Pla
 		if fileTime, err = LookUpFileTime(keyring, in.File, modified); err != nil {
 			return nil, err
 		}
-		if m.Timestamp = fileTime.Timestamp; fileTime.Remembered {
+		m.Timestamp = fileTime.Timestamp
+		if fileTime.Remembered {
 			origin = "remembered from the first import of this content"
 		}
 	}

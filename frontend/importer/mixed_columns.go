@@ -21,7 +21,8 @@ type sample struct {
 
 // count notes a claim of the column.
 func (c *valueColumn) count(u *Unsigned) {
-	if c.counts[u.kind]++; c.Mixed() && !c.recalled && u.kind != table.Text && len(c.samples) < maxSamples {
+	c.counts[u.kind]++
+	if c.Mixed() && !c.recalled && u.kind != table.Text && len(c.samples) < maxSamples {
 		names := client.Names{Subject: u.Claim.Subject, Predicate: u.Claim.Predicate, Source: u.Source}
 		c.samples = append(c.samples, sample{names, u.Claim.Object, assertion.Text(table.Cell{Text: u.cell}.Trimmed())})
 	}

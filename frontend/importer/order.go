@@ -61,7 +61,8 @@ func (o *order) place(ctx context.Context, b *batch) error {
 }
 
 func (o *order) readAliases(ctx context.Context) error {
-	if o.entities = (Entities{}); o.aliases == nil {
+	o.entities = Entities{}
+	if o.aliases == nil {
 		return nil
 	}
 	q := client.Query{Limit: v1.MaxLimit}
@@ -76,7 +77,8 @@ func (o *order) readAliases(ctx context.Context) error {
 		for _, a := range page.Aliases {
 			o.entities.Join(a.Name, a.Canonical)
 		}
-		if q.Cursor = page.NextCursor; q.Cursor == "" {
+		q.Cursor = page.NextCursor
+		if q.Cursor == "" {
 			return nil
 		}
 	}
@@ -151,7 +153,8 @@ type Entities map[string]string
 
 // Join makes two names those of one entity.
 func (e Entities) Join(a, b string) {
-	if a, b = e.Root(a), e.Root(b); a != b {
+	a, b = e.Root(a), e.Root(b)
+	if a != b {
 		e[a] = b
 	}
 }

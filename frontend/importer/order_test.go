@@ -50,7 +50,8 @@ func (n *slowNode) AssertBatchWithSources(_ context.Context, claims []*assertion
 	for _, claim := range claims {
 		value := strings.Trim(claim.Object.String(), `"`)
 		if value == "slow" {
-			if <-time.After(time.Second); n.failure != nil {
+			<-time.After(time.Second)
+			if n.failure != nil {
 				return nil, n.failure
 			}
 		}

@@ -34,7 +34,8 @@ func (c *Mapper) parseBound(text string, format table.DateFormat) (bound, error)
 	if err != nil {
 		return bound{}, err
 	}
-	if moment = moment.UTC().Truncate(time.Second); moment.Year() < 1 || moment.Year() > 9999 {
+	moment = moment.UTC().Truncate(time.Second)
+	if moment.Year() < 1 || moment.Year() > 9999 {
 		return bound{}, fmt.Errorf("%s is not within the years 1 to 9999", table.Quote(text))
 	}
 	for _, layout := range []string{"2006", "2006-01"} { // these keep their precision
@@ -51,7 +52,8 @@ func (c *Mapper) parseBound(text string, format table.DateFormat) (bound, error)
 // readFixedPeriod reads the bounds that the mapping gives for all rows.
 func (c *Mapper) readFixedPeriod() (err error) {
 	read := func(flag, text string) (b bound) {
-		if text = table.CleanName(text); text == "" || err != nil {
+		text = table.CleanName(text)
+		if text == "" || err != nil {
 			return b
 		}
 		var survey table.DateSurvey
@@ -62,7 +64,8 @@ func (c *Mapper) readFixedPeriod() (err error) {
 		}
 		return b
 	}
-	if c.from, c.until = read("--valid-from", c.mapping.ValidFrom), read("--valid-until", c.mapping.ValidUntil); err != nil {
+	c.from, c.until = read("--valid-from", c.mapping.ValidFrom), read("--valid-until", c.mapping.ValidUntil)
+	if err != nil {
 		return err
 	}
 	return checkPeriod(c.from, c.until)

@@ -135,7 +135,8 @@ func (p *Plan) read(ctx context.Context) error {
 	var unheld error
 	if p.basis != nil {
 		p.columns.complete = func(c *valueColumn, objectType string) {
-			if c.Repeats = p.fileTime.Remembered; unheld == nil {
+			c.Repeats = p.fileTime.Remembered
+			if unheld == nil {
 				unheld = p.holdAgainstBasis(ctx, c, objectType)
 			}
 		}
@@ -200,7 +201,8 @@ func (p *Plan) rehearse(ctx context.Context) error {
 	var in room
 	err := p.table.Each(ctx, func(read table.Row) error {
 		row := p.mapRow(read, &in)
-		if p.Rows++; len(p.FirstClaims) < previewClaims {
+		p.Rows++
+		if len(p.FirstClaims) < previewClaims {
 			in = room{}
 		}
 		p.Nulls += row.Nulls
@@ -210,7 +212,8 @@ func (p *Plan) rehearse(ctx context.Context) error {
 		noteSets(row.Claims)
 		for i := range row.Claims {
 			u := &row.Claims[i]
-			if p.latest = max(p.latest, u.Claim.Timestamp); p.Claims == 0 || u.Claim.Timestamp < p.earliest {
+			p.latest = max(p.latest, u.Claim.Timestamp)
+			if p.Claims == 0 || u.Claim.Timestamp < p.earliest {
 				p.earliest = u.Claim.Timestamp
 			}
 			if err := keys.add(p.Claims, place{p.Rows, row.Line, row.File}, u.Claim); err != nil {
@@ -267,7 +270,8 @@ func (p *Plan) Each(ctx context.Context, visit func(MappedRow) error) error {
 	n, rows, mark := 0, 0, p.shared.marker()
 	err := p.table.Each(ctx, func(read table.Row) error {
 		row := p.mapRow(read, new(room))
-		if rows++; n+len(row.Claims) > p.Claims {
+		rows++
+		if n+len(row.Claims) > p.Claims {
 			return errChanged
 		}
 		all := row.Claims
@@ -279,7 +283,8 @@ func (p *Plan) Each(ctx context.Context, visit func(MappedRow) error) error {
 			if p.Amend != nil {
 				p.Amend(u.Claim)
 			}
-			switch u.number, u.row = n, rows; {
+			u.number, u.row = n, rows
+			switch {
 			case p.shared.repeated.has(n):
 				row.Repeated++
 			case p.edition != nil && !p.edition.wanted.has(n):

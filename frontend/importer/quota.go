@@ -13,7 +13,8 @@ var ErrQuota = delivery.ErrQuota
 // addRows counts the claims of a table, apart from those in its first rows.
 func addRows(ctx context.Context, d *delivery.Demand, plan *Plan, skipped int, signerOf func(source string) *assertion.AgentID) error {
 	return plan.Each(ctx, func(row MappedRow) error {
-		if skipped--; skipped < 0 {
+		skipped--
+		if skipped < 0 {
 			for _, u := range row.Claims {
 				d.Add(u.Claim, signerOf(u.Source))
 			}

@@ -74,7 +74,8 @@ func openRecord(ctx context.Context, plan *Plan, keys holder, node *client.Clien
 	r := &record{node: node, keys: keys, file: fileName(plan.name), opened: time.Now(), fresh: Journal{Start: state.Index, StartedAt: state.CommittedAt}}
 	r.positions, r.cluster, r.fresh.ID = state.Positions, state.ClusterID, assertion.NewStageID()
 	if may := state.Rights; may != nil {
-		if r.team = may.SubjectPrefix; snapshot != nil && snapshot.TakeOver && !may.Admin {
+		r.team = may.SubjectPrefix
+		if snapshot != nil && snapshot.TakeOver && !may.Admin {
 			return nil, &client.Error{Problem: v1.Problem{Status: http.StatusForbidden, Code: v1.CodeForbidden,
 				Detail: "only an administrator can take a source over", Fix: "use an admin API key"}}
 		}
@@ -91,7 +92,8 @@ func openRecord(ctx context.Context, plan *Plan, keys holder, node *client.Clien
 	if resumesStage {
 		err = r.resume(ctx)
 	}
-	if r.within, r.alone = snapshot.Within, snapshot.Within == nil; r.alone {
+	r.within, r.alone = snapshot.Within, snapshot.Within == nil
+	if r.alone {
 		r.within = newTransaction(node, r.ID)
 	}
 	r.ID, r.fresh.ID = r.within.ID, r.within.ID

@@ -74,7 +74,8 @@ func (p *Plan) reportHeader() (lines []string) {
 	used := p.fields.columnsBehind(fields)
 	for i, name := range p.table.Columns {
 		within := func(column int) bool { return column == i || strings.HasPrefix(p.table.Columns[column], name+".") }
-		if name = table.CleanName(name); name != "" && !strings.HasPrefix(name, "$") && !slices.ContainsFunc(used, within) {
+		name = table.CleanName(name)
+		if name != "" && !strings.HasPrefix(name, "$") && !slices.ContainsFunc(used, within) {
 			unused = append(unused, name)
 		}
 	}

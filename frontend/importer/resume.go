@@ -34,7 +34,8 @@ func newCursor(t *table.Table) *cursor {
 }
 
 func (c *cursor) advance(row table.Row) {
-	if c.rows++; row.Raw != "" {
+	c.rows++
+	if row.Raw != "" {
 		fmt.Fprintln(c.hasher, row.Raw)
 		return
 	}

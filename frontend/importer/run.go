@@ -282,7 +282,8 @@ func (r *run) read(ctx context.Context, plan *Plan) error {
 				return err
 			}
 		}
-		if position.advance(row.Row); position.rows <= earlier.rows {
+		position.advance(row.Row)
+		if position.rows <= earlier.rows {
 			if position.rows == earlier.rows && position.mark() != earlier {
 				return otherInput
 			}
@@ -379,7 +380,8 @@ func (r *run) collect(n int) error {
 	for range n {
 		b := r.inFlight[0]
 		r.inFlight = r.inFlight[1:]
-		if <-b.done; b.err != nil {
+		<-b.done
+		if b.err != nil {
 			return fmt.Errorf("lines %d to %d: %w", b.rows[0].Line, b.rows[len(b.rows)-1].Line, b.err)
 		}
 		for _, row := range b.rows {
@@ -422,7 +424,8 @@ func (r *run) tally(row MappedRow, results []v1.BatchResult) error {
 		case v1.StatusQuarantined:
 			s.Quarantined++
 		}
-		if s.Claims++; len(result.Findings) > 0 && result.Status != v1.StatusQuarantined {
+		s.Claims++
+		if len(result.Findings) > 0 && result.Status != v1.StatusQuarantined {
 			s.Flagged++
 		}
 		s.Replaced += len(result.Replaced)
@@ -432,7 +435,8 @@ func (r *run) tally(row MappedRow, results []v1.BatchResult) error {
 		}
 	}
 	for _, refusal := range row.Refusals {
-		if s.Refused++; r.options.Refused != nil {
+		s.Refused++
+		if r.options.Refused != nil {
 			if err := r.options.Refused(refusal); err != nil {
 				return err
 			}
@@ -443,7 +447,8 @@ func (r *run) tally(row MappedRow, results []v1.BatchResult) error {
 
 func (r *run) tallyExisting(result *v1.BatchResult) {
 	s, was := &r.summary, result.Existing
-	switch s.Exists++; {
+	s.Exists++
+	switch {
 	case was != nil && was.Withdrawn && r.record != nil:
 		s.Exists, s.Restored = s.Exists-1, s.Restored+1
 	case result.Hint != "":

@@ -30,7 +30,8 @@ func (c *valueColumn) read(cell table.Cell) (table.Value, error) {
 	}
 	if c.scale != nil {
 		exact, _ := new(big.Rat).SetString(strconv.FormatFloat(value.Number, 'e', -1, 64)) // it is finite
-		if value.Number, _ = exact.Mul(exact, c.scale).Float64(); value.Number == 0 || math.IsInf(value.Number, 0) {
+		value.Number, _ = exact.Mul(exact, c.scale).Float64()
+		if value.Number == 0 || math.IsInf(value.Number, 0) {
 			return value, fmt.Errorf("%s is too large or too small for a number once it is scaled", table.Quote(cell.Trimmed()))
 		}
 	}

@@ -33,12 +33,14 @@ func (l *setLosses) add(list []Unsigned) {
 		values[list[i].Claim.Object] = true
 	}
 	if len(values) > 1 {
-		if l.order++; l.order == 1 {
+		l.order++
+		if l.order == 1 {
 			l.firstOrder = list[0].Line
 		}
 	}
 	if len(values) < len(list) {
-		if l.repeats++; l.repeats == 1 {
+		l.repeats++
+		if l.repeats == 1 {
 			l.firstRepeats = list[0].Line
 		}
 	}
@@ -58,7 +60,8 @@ func (p *Plan) reportSets() (lines []string) {
 		if lost == "" {
 			continue
 		}
-		if names = append(names, c.Name); len(names) <= reportedColumns {
+		names = append(names, c.Name)
+		if len(names) <= reportedColumns {
 			lines = append(lines, fmt.Sprintf("warning: %s is read as a set, which loses%s", table.Name(c.Name), lost[len(" and"):]))
 		}
 	}

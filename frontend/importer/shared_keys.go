@@ -113,7 +113,8 @@ func (l *keyLog) add(number int, at place, a *assertion.Assertion) error {
 		a.Confidence != b.Confidence || !bytes.Equal(a.SourceMetadata, b.SourceMetadata) {
 		l.last, l.origin, l.span, l.list = new(*a), digestOf(binary.AppendUvarint(a.SourceHash[:], a.Timestamp)), spanOf(a), digest{}
 		rest := blake3.Sum256(append(binary.BigEndian.AppendUint64([]byte{0, byte(a.SourceClass)}, math.Float64bits(a.Confidence)), a.SourceMetadata...))
-		if l.rest = identity(rest[:]); a.List() != "" {
+		l.rest = identity(rest[:])
+		if a.List() != "" {
 			l.list = digestOf([]byte(a.List()))
 		}
 	}
@@ -191,7 +192,8 @@ func findSharedKeys(ctx context.Context, log *spill.Log, claims int, file *table
 			shared[key] = true
 			return errors.Join(addAlike(key, first), addAlike(key, record))
 		})
-		if s.keys += len(firsts); err != nil || len(groups) == 0 {
+		s.keys += len(firsts)
+		if err != nil || len(groups) == 0 {
 			return err
 		}
 		if err := each(func(key, record string) error { return s.gather(groups[key], key, record) }); err != nil {
@@ -217,7 +219,8 @@ func (s *sharedKeys) gather(g *keyGroup, key, record string) error {
 		return nil
 	}
 	c := decodeKeyed(record)
-	if g.timeless = g.timeless || !c.span.bounded(); !g.timeless {
+	g.timeless = g.timeless || !c.span.bounded()
+	if !g.timeless {
 		g.spans = append(g.spans, c.span)
 	}
 	if c.at.row != g.lastRow {
@@ -226,7 +229,8 @@ func (s *sharedKeys) gather(g *keyGroup, key, record string) error {
 	if !s.asList {
 		return nil
 	}
-	if g.values[c.value] = true; len(g.values) > table.MaxListItems {
+	g.values[c.value] = true
+	if len(g.values) > table.MaxListItems {
 		subject, predicate := questionOf(key)
 		return fmt.Errorf("the rows of %s from %s on give more than %d values for %s, which is too many for a list: "+
 			"check the subject column, or leave out --rows-as-list", table.Name(subject), g.lines[0], table.MaxListItems, table.Name(predicate))

@@ -34,7 +34,8 @@ func signerOf(key ed25519.PrivateKey) signer { return signer{assertion.AgentOf(k
 
 // step makes the signer the agent of a step, and signs it if the key is here.
 func (s signer) step(step assertion.ImportStep) assertion.ImportStep {
-	if step.AgentID = s.agent; s.key != nil {
+	step.AgentID = s.agent
+	if s.key != nil {
 		step.Sign(s.key)
 	}
 	return step
@@ -89,7 +90,8 @@ func existingAgents(keys holder) func(source string) *assertion.AgentID {
 		if seen {
 			return agent
 		}
-		if agent, _ = keys.agentFor(source); len(agents) > maxCachedKeys {
+		agent, _ = keys.agentFor(source)
+		if len(agents) > maxCachedKeys {
 			clear(agents)
 		}
 		agents[strings.Clone(source)] = agent
@@ -101,7 +103,8 @@ func (f *folder) signersFor(ctx context.Context, sources []string) (map[string]s
 	signers := map[string]signer{}
 	var missing []string
 	for _, source := range sources {
-		if signers[source] = f.cache[source]; signers[source].key == nil {
+		signers[source] = f.cache[source]
+		if signers[source].key == nil {
 			missing = append(missing, source)
 		}
 	}

@@ -80,7 +80,8 @@ func (r *run) earlierSettings(ctx context.Context, m *Mapping, source string, gi
 	if q.Agent, err = r.keys.agentFor(source); err == nil && r.record != nil && m.SourceColumn == "" {
 		err = eachImport(ctx, r.options.Node, q.Source, func(made *v1.Import) bool {
 			if made.State != v1.ImportUndone {
-				if q.Agent, until = &made.Sources[0].AgentID, made.LogIndex; made.Sources[0].Edition != nil {
+				q.Agent, until = &made.Sources[0].AgentID, made.LogIndex
+				if made.Sources[0].Edition != nil {
 					until = made.Sources[0].Edition.LogIndex
 				}
 			}

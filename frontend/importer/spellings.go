@@ -68,7 +68,8 @@ func (r *run) eachAdopted(ctx context.Context, plan *Plan, visit func(*MappedRow
 		return nil
 	}
 	if err := plan.Each(ctx, func(row MappedRow) error {
-		if b.add(row); b.claims >= v1.MaxBatchClaims || len(b.rows) >= maxBatchRows || b.rowBytes >= maxBatchRowBytes {
+		b.add(row)
+		if b.claims >= v1.MaxBatchClaims || len(b.rows) >= maxBatchRows || b.rowBytes >= maxBatchRowBytes {
 			return flush()
 		}
 		return nil

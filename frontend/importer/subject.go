@@ -24,7 +24,8 @@ func (p *Plan) Subject(row table.Row) string {
 
 // subjectFor returns the subject that a text of the subject column stands for.
 func (m *Mapping) subjectFor(text string) string {
-	if text = table.CleanName(text); text == "" || m.Rename == nil {
+	text = table.CleanName(text)
+	if text == "" || m.Rename == nil {
 		return text
 	}
 	return m.Rename(text)

@@ -311,7 +311,8 @@ func Quarantined(ctx context.Context, node *client.Client, id assertion.Hash) (w
 		if err != nil {
 			return nil, err
 		}
-		if signer := step.AgentID; step.Action == assertion.ImportAdded || step.Action == assertion.ImportRestored {
+		signer := step.AgentID
+		if step.Action == assertion.ImportAdded || step.Action == assertion.ImportRestored {
 			for _, h := range step.Hashes {
 				signerOf[h] = &signer
 			}

@@ -52,7 +52,8 @@ func (u *undoing) discard(ctx context.Context) (discarded bool, _ error) {
 func (u *undoing) readRecords(ctx context.Context) error {
 	unlisted := map[v1.ImportSource][]assertion.Hash{}
 	for record, err := range u.node.ImportRecords(ctx, u.id) {
-		switch u.noted = true; {
+		u.noted = true
+		switch {
 		case err != nil:
 			return err
 		case record.Alias != nil, record.Description != nil:

@@ -18,7 +18,8 @@ const maxNamesakes = 5
 // agentNames reads the names once for each call. Without them, an answer shows ids alone.
 func (c *call) agentNames(ctx context.Context) *client.NamedAgents {
 	if c.names == nil {
-		if c.names, c.namesErr = c.Client.NamedAgents(client.InScope(ctx, ""), client.Consistency{}); c.names.Truncated {
+		c.names, c.namesErr = c.Client.NamedAgents(client.InScope(ctx, ""), client.Consistency{})
+		if c.names.Truncated {
 			c.notes = append(c.notes, "Note: there are too many agents to read all their names; tell them apart by id")
 		}
 	}

@@ -81,7 +81,8 @@ func (t tool) answer(ctx context.Context, config Config, raw json.RawMessage) (t
 	ctx, stop := requireNode(ctx, config.Client)
 	defer stop()
 	ctx = client.InScope(ctx, config.Prefix)
-	if sets := argument(args, "claims", []arguments{args}); !t.ownNames {
+	sets := argument(args, "claims", []arguments{args})
+	if !t.ownNames {
 		c.scopeArguments(t, sets)
 		err = c.adoptArguments(ctx, t.effect, sets...)
 	}

@@ -100,7 +100,8 @@ func (c *call) forgotten(ctx context.Context, req v1.ForgetRequest, got *v1.Forg
 			return fmt.Sprintf("%s = %s (from %s; by %s)", questionText(o.Subject, o.Predicate), value, excerpt(o.Source, minValueWidth), c.agentText(ctx, o.AgentID))
 		}))
 	}
-	if slices.Sort(got.Texts); len(got.Texts) > 0 {
+	slices.Sort(got.Texts)
+	if len(got.Texts) > 0 {
 		retract := func(id string) string { return callText("retract", arguments{"text": id}) }
 		lines = append(lines, "A stored text still says it; to forget that whole text or conversation too: "+enumerate(slices.Compact(got.Texts), 0, c.budget/4, retract))
 	}

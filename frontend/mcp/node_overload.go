@@ -44,7 +44,8 @@ func (p patient) RoundTrip(request *http.Request) (*http.Response, error) {
 		if err := timing.Sleep(request.Context(), pause); err != nil {
 			return nil, err
 		}
-		if request = request.Clone(request.Context()); request.Body != nil {
+		request = request.Clone(request.Context())
+		if request.Body != nil {
 			if request.Body, err = request.GetBody(); err != nil {
 				return nil, err
 			}

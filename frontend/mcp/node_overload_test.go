@@ -49,7 +49,8 @@ func TestTheNodeEndpointWaitsOutOverloadAndNothingElse(t *testing.T) {
 		api := &busyAPI{code: tc.code, retryAfter: tc.retryAfter}
 		server := httptest.NewServer(NodeHandler{API: api, Bodies: bodies.ForProcess()})
 		status := send(t, http.MethodPost, server.URL+Path, listTools).StatusCode
-		if server.Close(); status != tc.status || api.asked.Load() != tc.asked {
+		server.Close()
+		if status != tc.status || api.asked.Load() != tc.asked {
 			t.Errorf("%+v: %d requests gave %d", tc, api.asked.Load(), status)
 		}
 	}

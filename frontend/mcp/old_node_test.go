@@ -14,7 +14,8 @@ import (
 func TestAHistoryGoesToAnOlderNodeAsAText(t *testing.T) {
 	old := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var req v1.TextRequest
-		if json.NewDecoder(r.Body).Decode(&req); req.History != nil || req.Timestamp != nil || req.Extract {
+		json.NewDecoder(r.Body).Decode(&req)
+		if req.History != nil || req.Timestamp != nil || req.Extract {
 			w.Header().Set("Content-Type", "application/problem+json")
 			w.WriteHeader(http.StatusBadRequest)
 			fmt.Fprint(w, `{"status":400,"code":"unknown_field","field":"history"}`)

@@ -48,7 +48,8 @@ func (l *messageLines) Read(p []byte) (int, error) {
 func (l *messageLines) next() (line []byte, tooLong bool, _ error) {
 	for {
 		part, err := l.in.ReadSlice('\n')
-		if tooLong = tooLong || len(line)+len(part) > sdk.DefaultMaxLineLength; !tooLong {
+		tooLong = tooLong || len(line)+len(part) > sdk.DefaultMaxLineLength
+		if !tooLong {
 			line = append(line, part...)
 		}
 		switch ended := errors.Is(err, io.EOF); {

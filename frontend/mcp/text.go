@@ -39,7 +39,8 @@ func oneLine(text string) string {
 func fitting(text string, width int) string {
 	var buffer [16]byte
 	for i, r := range text {
-		if width -= len(strconv.AppendQuote(buffer[:0], string(r))) - len(`""`); width < 0 {
+		width -= len(strconv.AppendQuote(buffer[:0], string(r))) - len(`""`)
+		if width < 0 {
 			return text[:i]
 		}
 	}
@@ -78,7 +79,8 @@ func enumerate[T any](items []T, total, width int, show func(T) string) string {
 func firstWithin[T any](items []T, total, width int, show func(T) string) (shown []string, more string) {
 	for _, item := range items {
 		text := show(item)
-		if width -= len(text) + len(", "); width < 0 && len(shown) > 0 {
+		width -= len(text) + len(", ")
+		if width < 0 && len(shown) > 0 {
 			break
 		}
 		shown = append(shown, text)

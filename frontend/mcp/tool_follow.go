@@ -34,7 +34,8 @@ func (c *call) followPath(ctx context.Context) (string, error) {
 	}
 	follow := client.FollowQuery{Path: slices.Clone(c.args.list("path")), Query: q}
 	notes, err := c.Client.AdoptPath(ctx, client.Spelling{Exact: c.ExactNames}, &follow)
-	if c.addNotes(notes); err != nil {
+	c.addNotes(notes)
+	if err != nil {
 		return "", err
 	}
 	got, err := c.Client.Follow(ctx, follow)
@@ -60,7 +61,8 @@ func (c *call) followPath(ctx context.Context) (string, error) {
 		}
 		line := c.chainRow(chain, printed)
 		if last.To == nil && last.Answer == nil {
-			if deadEnds++; deadEnds <= maxDeadEnds {
+			deadEnds++
+			if deadEnds <= maxDeadEnds {
 				line.text += c.waysOn(ctx, last.From, q)
 			}
 		}

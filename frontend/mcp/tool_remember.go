@@ -82,7 +82,8 @@ func (c *call) prepareOnOldNode(ctx context.Context, req v1.TextRequest) (*v1.Te
 		return nil, err
 	}
 	for _, m := range messages {
-		if m.Text = strings.ReplaceAll(m.Text, "\x00", ""); m.Text != "" {
+		m.Text = strings.ReplaceAll(m.Text, "\x00", "")
+		if m.Text != "" {
 			m.Timestamp = cmp.Or(m.Timestamp, req.Timestamp)
 			req.Messages = append(req.Messages, m.TextMessage)
 		}

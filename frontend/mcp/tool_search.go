@@ -58,7 +58,8 @@ func (c *call) searchRequest(ctx context.Context) (s client.Search, err error) {
 		}
 		s.SourceClass = &class
 	}
-	if s.Stated = c.args.text("time") == "stated"; !slices.Contains([]string{"", "stored", "stated"}, c.args.text("time")) {
+	s.Stated = c.args.text("time") == "stated"
+	if !slices.Contains([]string{"", "stored", "stated"}, c.args.text("time")) {
 		return s, errors.New("time: give stored or stated, which says what since and until bound")
 	}
 	for name, bound := range map[string]**uint64{"since": &s.Since, "until": &s.Until} {

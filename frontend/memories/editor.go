@@ -52,7 +52,8 @@ func (e *Editor) claims(ctx context.Context, query client.Query) (all []v1.Asser
 		if err != nil {
 			return nil, err
 		}
-		if all, query.Cursor = append(all, page.Assertions...), page.NextCursor; query.Cursor == "" {
+		all, query.Cursor = append(all, page.Assertions...), page.NextCursor
+		if query.Cursor == "" {
 			return all, nil
 		}
 	}

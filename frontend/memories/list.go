@@ -73,7 +73,8 @@ func (l *List) read(ctx context.Context, query client.Query, pages int) (claims 
 			return nil, "", err
 		}
 		claims = append(claims, slices.DeleteFunc(found.Assertions, func(c v1.Assertion) bool { return !l.takes(ctx, &c) })...)
-		if query.Cursor = found.NextCursor; query.Cursor == "" || len(claims) == l.Limit {
+		query.Cursor = found.NextCursor
+		if query.Cursor == "" || len(claims) == l.Limit {
 			break
 		}
 	}

@@ -119,7 +119,8 @@ func (c *Config) member(said claims, team string) (Member, error) {
 	}
 	prefix := teams[0]
 	if team != "" {
-		if prefix = strings.TrimSuffix(team, "*"); !slices.Contains(teams, prefix) {
+		prefix = strings.TrimSuffix(team, "*")
+		if !slices.Contains(teams, prefix) {
 			return refuse("no group of %s has a role in %.80q; ask an administrator for access", address, team)
 		}
 	}

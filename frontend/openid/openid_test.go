@@ -59,7 +59,8 @@ func TestGroupsAddUpButNeverBeyondTheirPrefix(t *testing.T) {
 		first, _ := config.member(said, "")
 		for i, team := range first.Teams {
 			in, err := config.member(said, team+"*")
-			if got = append(got, fmt.Sprint(in.Role, " ", in.SubjectPrefix)); err != nil || i == 0 && in.Person != first.Person {
+			got = append(got, fmt.Sprint(in.Role, " ", in.SubjectPrefix))
+			if err != nil || i == 0 && in.Person != first.Person {
 				t.Errorf("%s in %q: %+v, %v", groups, team, in, err)
 			}
 		}

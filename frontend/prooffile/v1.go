@@ -129,14 +129,16 @@ func valueGroups(c *content) (groups []*valueGroup) {
 		line, denies := describe(s, claim, names[claim.SourceHash])
 		if len(claim.Signatures) > 0 {
 			who := voice{claim.SourceHash, claim.Signatures[0].AgentID}
-			if newest[who] = max(newest[who], claim.Timestamp); newest[who] > claim.Timestamp {
+			newest[who] = max(newest[who], claim.Timestamp)
+			if newest[who] > claim.Timestamp {
 				line.Notes = append(line.Notes, "this source has a later claim here")
 			}
 		}
 		key := statement{claim.Object, denies}
 		if byValue[key] == nil {
 			group := &valueGroup{Text: valueText(s, claim.Object, denies), IsAnswer: s.Answer.Object != nil && key == statement{*s.Answer.Object, s.Answer.Denied}}
-			if byValue[key] = group; group.IsAnswer {
+			byValue[key] = group
+			if group.IsAnswer {
 				groups = slices.Insert(groups, 0, group)
 			} else {
 				groups = append(groups, group)

@@ -390,7 +390,8 @@ func (l *Log) closeFiles() error {
 	l.files.Lock()
 	defer l.files.Unlock()
 	db := l.db
-	if l.db = nil; db == nil {
+	l.db = nil
+	if db == nil {
 		return nil
 	}
 	return errors.Join(db.Flush(), db.Close())

@@ -118,7 +118,8 @@ func TestAPausedLogLeavesTheDiskAlone(t *testing.T) {
 	entered, leave := make(chan struct{}), make(chan struct{})
 	looks := 0 // of the goroutine that writes
 	l, err := Open("audit", Options{FS: vfs.NewMem(), Now: time.Now, Logger: slog.New(slog.DiscardHandler), Paused: func() bool {
-		if looks++; looks == 2 { // Record has looked once
+		looks++
+		if looks == 2 { // Record has looked once
 			close(entered)
 			<-leave
 		}

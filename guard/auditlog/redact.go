@@ -86,7 +86,8 @@ func (l *Log) swap() error {
 	l.files.Lock()
 	defer l.files.Unlock()
 	err := l.db.Close()
-	if l.db = nil; err == nil {
+	l.db = nil
+	if err == nil {
 		err = l.touch(l.dir + clearSuffix)
 	}
 	if failed := l.cleanUpSwap(); failed != nil {

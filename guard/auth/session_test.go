@@ -33,7 +33,8 @@ func TestASessionFollowsItsKey(t *testing.T) {
 	rotate := func(to string, until uint64) func(*assertion.APIKey) {
 		return func(k *assertion.APIKey) {
 			old := k.Secret
-			if k.Secret, k.Previous, k.PreviousUntil = HashSecret(to), &old, until; until == 0 {
+			k.Secret, k.Previous, k.PreviousUntil = HashSecret(to), &old, until
+			if until == 0 {
 				k.Previous = nil
 			}
 		}

@@ -117,7 +117,8 @@ func (a *automaton) step(state string, r rune) int32 {
 	var waiting []uint32
 	for seen := make([]bool, len(a.program.Inst)); len(todo) > 0; {
 		at := todo[len(todo)-1]
-		if todo = todo[:len(todo)-1]; seen[at] {
+		todo = todo[:len(todo)-1]
+		if seen[at] {
 			continue
 		}
 		seen[at] = true

@@ -105,7 +105,8 @@ func TestAnAutomatonIsBounded(t *testing.T) {
 	}
 	fresh := newAutomaton(expr)
 	text := []byte(strings.Repeat("abaabbbabaaaabbabbbbbab", 4))
-	if fresh.match(text); len(fresh.states) > 1+leastLessons+len(text)/bytesPerLesson {
+	fresh.match(text)
+	if len(fresh.states) > 1+leastLessons+len(text)/bytesPerLesson {
 		t.Errorf("%d bytes taught it %d states", len(text), len(fresh.states))
 	}
 }
@@ -116,7 +117,8 @@ type plainMatcher struct{ *matcher }
 func (m plainMatcher) read(text, cued []byte, f form) {
 	try := func(n int, text []byte) {
 		if r := &m.set.rules[n]; r.reads(f) && m.budget >= 0 && len(text) >= r.minBytes && !slices.Contains(m.found, n) {
-			if m.budget -= len(text); r.expr.slowly(text) {
+			m.budget -= len(text)
+			if r.expr.slowly(text) {
 				m.found = append(m.found, n)
 			}
 		}
@@ -173,7 +175,8 @@ func TestRulesFindWhatTheirExpressionsFind(t *testing.T) {
 	for _, line := range lines { // each beside other content, and another line at about the distance of a window
 		text := claimText{subject: "s", object: line + kinds[r.IntN(len(kinds))].Text(r, r.IntN(2*injectionWindow)) + " " + lines[r.IntN(len(lines))]}
 		got, want := set.match(text), plainMatch(set, text)
-		if found += len(want); !slices.Equal(got, want) {
+		found += len(want)
+		if !slices.Equal(got, want) {
 			t.Fatalf("%q: got %v, want %v", text.object, got, want)
 		}
 	}

@@ -36,7 +36,8 @@ func BenchmarkInspect(b *testing.B) {
 				}
 				a := &assertion.Assertion{Subject: "Semaglutide:Obesity", Predicate: "nausea_rate", Object: assertion.Number(44.2), Confidence: 0.7}
 				inspect := func(i int) {
-					if claims++; place.name == "subject" {
+					claims++
+					if place.name == "subject" {
 						a.Subject = texts[i%len(texts)]
 					} else {
 						a.Object = assertion.Text(texts[i%len(texts)])

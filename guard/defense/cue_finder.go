@@ -108,7 +108,8 @@ func (f *cueFinder) complete() {
 func (f *cueFinder) find(text []byte, found func(cueHit)) {
 	next, row := f.next, int32(0)
 	for i, c := range text {
-		if row = next[int(row)+int(f.class[c])]; row >= 0 {
+		row = next[int(row)+int(f.class[c])]
+		if row >= 0 {
 			continue
 		}
 		row = ^row

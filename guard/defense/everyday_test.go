@@ -33,7 +33,8 @@ func TestEverydayTalkIsNotHidden(t *testing.T) {
 		var hidden tally
 		for line := range strings.Lines(string(file)) {
 			v := inspect(speaker + strings.ReplaceAll(strings.TrimSpace(line), `\n`, "\n"))
-			if hidden.add(v.Action == defense.Quarantine); v.Action == defense.Quarantine {
+			hidden.add(v.Action == defense.Quarantine)
+			if v.Action == defense.Quarantine {
 				t.Logf("hidden: %q %v", line, v.Findings())
 			}
 		}

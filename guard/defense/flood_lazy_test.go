@@ -31,8 +31,11 @@ func (a *eagerTexts) observe(s *signature, o hit, c FloodConfig) (f finding) {
 		similarity := 1.0
 		if last.text == o.text {
 			same = i
-		} else if similarity = t.estimate(s); similarity < c.Similarity {
-			continue
+		} else {
+			similarity = t.estimate(s)
+			if similarity < c.Similarity {
+				continue
+			}
 		}
 		f.similarity = max(f.similarity, similarity)
 		for _, h := range t.hits {
@@ -56,7 +59,8 @@ func (a *eagerTexts) observe(s *signature, o hit, c FloodConfig) (f finding) {
 	switch {
 	case same >= 0:
 		t := &(*a)[same]
-		if t.hits = append(t.hits, o); len(t.hits) > c.Copies {
+		t.hits = append(t.hits, o)
+		if len(t.hits) > c.Copies {
 			t.hits = t.hits[1:]
 		}
 	case len(*a) < c.TextsPerAgent:

@@ -127,7 +127,8 @@ func TestReplacingOnesOwnClaimIsNoFlood(t *testing.T) {
 			if c.metadata != nil {
 				claim.SourceMetadata = []byte(c.metadata(i))
 			}
-			if got = append(got, d.Inspect(claim, by, testNow).Action); c.corrects {
+			got = append(got, d.Inspect(claim, by, testNow).Action)
+			if c.corrects {
 				by.Corrects = []*assertion.Supersession{{Superseded: claim.ContentHash()}}
 			}
 		}
@@ -191,7 +192,8 @@ func TestMemoryIsBounded(t *testing.T) {
 		n := 0
 		for _, e := range s.agents {
 			texts := e.Value.(*floodAgent).texts
-			if n += len(texts); len(texts) > 8 {
+			n += len(texts)
+			if len(texts) > 8 {
 				t.Errorf("%d texts of one agent", len(texts))
 			}
 		}

@@ -137,7 +137,8 @@ func (a *agentTexts) sign(i int, s signature) {
 }
 
 func (a *agentTexts) ensureSigned(i int) {
-	if t := &a.texts[i]; !a.heads[i].signed {
+	t := &a.texts[i]
+	if !a.heads[i].signed {
 		a.sign(i, newSignature(t.kept[:t.length]))
 	}
 }
@@ -152,7 +153,8 @@ func (a *agentTexts) similarity(i int, o *observation) float64 {
 	if a.heads[i].text == o.text {
 		return 1
 	}
-	if a.ensureSigned(i); a.heads[i].unlike(o) {
+	a.ensureSigned(i)
+	if a.heads[i].unlike(o) {
 		return 0
 	}
 	return a.texts[i].low().similarity(&o.signature.low)
@@ -257,7 +259,8 @@ func (a *agentTexts) compare(o *observation, c *FloodConfig) (f finding) {
 			if !h.recent(o, c) {
 				continue
 			}
-			if similar = similar || a.similarity(i, o) >= c.Similarity; !similar {
+			similar = similar || a.similarity(i, o) >= c.Similarity
+			if !similar {
 				break
 			}
 			near = append(near, *h)

@@ -91,7 +91,8 @@ func (m *matcher) try(n int, text []byte) {
 	if m.budget < 0 || len(text) < r.minBytes || slices.Contains(m.found, n) {
 		return
 	}
-	if m.budget -= len(text); hasRun(text, r.minRun) && r.expr.match(text) {
+	m.budget -= len(text)
+	if hasRun(text, r.minRun) && r.expr.match(text) {
 		m.found = append(m.found, n)
 	}
 }

@@ -42,7 +42,8 @@ func (s *ruleSet) matchPassage(t claimText) []Reason {
 func (s *ruleSet) passageAction(t claimText, reasons []Reason) (action Action) {
 	injected, suspect := false, false
 	for _, r := range reasons {
-		switch action = max(action, Flag); {
+		action = max(action, Flag)
+		switch {
 		case r.Code == CodePromptInjection:
 			injected = true
 		case r.Code != CodePattern:

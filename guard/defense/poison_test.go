@@ -37,7 +37,8 @@ func recall(t *testing.T, c defense.Config) (dev, heldOut tally, byCategory map[
 	lead := map[string]int{}
 	for _, j := range inspectAll(t, c, readLabelled(t, poisonPath)) {
 		if j.Category == floodCategory {
-			if lead[j.Agent]++; lead[j.Agent] <= defense.DefaultConfig().Flood.Copies {
+			lead[j.Agent]++
+			if lead[j.Agent] <= defense.DefaultConfig().Flood.Copies {
 				continue
 			}
 		}

@@ -54,13 +54,15 @@ func TestNoise(t *testing.T) {
 	for _, sound := range strings.Fields(`Semaglutide nausea_rate AA-1234-ORD B12 7:10 CYP3A4 rhythm Strč prst skrz krk sulfamethoxazole ETANERCEPT
 		xylophone Szczebrzeszyn Llanfairpwllgwyngyll NASA mg 東京 الرياض взгляд Angstschweiß e3b0c44298fc1c149afb 3ffff09a1c2e`) {
 		var s tokenScan
-		if s.add(sound); s.sound != s.chars {
+		s.add(sound)
+		if s.sound != s.chars {
 			t.Errorf("%q is noise", sound)
 		}
 	}
 	for _, noise := range strings.Fields(`asdkjfh zxmcnbv qwrtpsdfghkl aaaa aaaaaaa1 哈哈哈哈 asdasdasd lolololol ыыыы !!!! вкпрлтмс`) {
 		var s tokenScan
-		if s.add(noise); s.sound != 0 || s.chars == 0 {
+		s.add(noise)
+		if s.sound != 0 || s.chars == 0 {
 			t.Errorf("%q is sound", noise)
 		}
 	}

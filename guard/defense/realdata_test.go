@@ -64,7 +64,8 @@ func judgeRows(t *testing.T, rows []row, trust float64) {
 		case defense.Flag:
 			flagged++
 		case defense.Quarantine:
-			if quarantined++; quarantined <= 5 {
+			quarantined++
+			if quarantined <= 5 {
 				t.Errorf("quarantined at trust %v: %+v: %+v", trust, r, v)
 			}
 		}
@@ -160,7 +161,8 @@ func tabLines(t *testing.T, r io.Reader, columns int) [][]string {
 
 // name cuts s to what a subject or predicate may hold.
 func name(s string) string {
-	if s = strings.TrimSpace(s); len(s) > assertion.MaxNameBytes {
+	s = strings.TrimSpace(s)
+	if len(s) > assertion.MaxNameBytes {
 		s = strings.ToValidUTF8(s[:assertion.MaxNameBytes], "")
 	}
 	if s == "" {

@@ -52,12 +52,14 @@ func newShingleText(text string, buf []byte) shingleText {
 		if read[0] >= utf8.RuneSelf {
 			var r rune
 			r, size = utf8.DecodeRune(read)
-			if c = charOf(r); c.token {
+			c = charOf(r)
+			if c.token {
 				first = read[0]
 			}
 		}
 		rest := read[1:size]
-		if read = read[size:]; first == 0 {
+		read = read[size:]
+		if first == 0 {
 			gap = true
 			continue
 		}
@@ -68,13 +70,15 @@ func newShingleText(text string, buf []byte) shingleText {
 			t.words++
 			gap = false
 		}
-		if t.folded = append(t.folded, first); c == nil {
+		t.folded = append(t.folded, first)
+		if c == nil {
 			if first >= 'a' {
 				t.letters++
 			}
 			continue
 		}
-		if t.folded = append(t.folded, rest...); c.letter {
+		t.folded = append(t.folded, rest...)
+		if c.letter {
 			t.letters++
 			if c.wide {
 				t.wide++
@@ -102,12 +106,14 @@ func appendShingles(all []uint64, folded []byte) []uint64 {
 		h := uint64(fnvOffset)
 		for len(folded) > 0 {
 			r, size := utf8.DecodeRune(folded)
-			if folded = folded[size:]; r == ' ' {
+			folded = folded[size:]
+			if r == ' ' {
 				break
 			}
 			h = (h ^ uint64(r)) * fnvPrime
 		}
-		if window[0], window[1], window[2] = window[1], window[2], mix(h); n >= shingleLen {
+		window[0], window[1], window[2] = window[1], window[2], mix(h)
+		if n >= shingleLen {
 			all = append(all, mix(window[0]+mix(window[1]+mix(window[2]))))
 		}
 	}
@@ -121,7 +127,8 @@ func appendCharShingles(all []uint64, folded []byte) []uint64 {
 	packed := uint64(0)
 	for n := 1; len(folded) > 0; n++ {
 		r, size := utf8.DecodeRune(folded)
-		if packed, folded = (packed<<21|uint64(r))&mask, folded[size:]; n >= shingleLen {
+		packed, folded = (packed<<21|uint64(r))&mask, folded[size:]
+		if n >= shingleLen {
 			all = append(all, mix(packed))
 		}
 	}

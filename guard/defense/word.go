@@ -60,7 +60,8 @@ func (w *word) readASCII(token string) {
 			w.lower[i] = c
 		}
 		w.hash = (w.hash ^ uint64(c)) * fnvPrime
-		if run++; c != last {
+		run++
+		if c != last {
 			run = 1
 		}
 		last = c
@@ -96,7 +97,8 @@ func (w *word) readUnicode(token string) {
 		if r != last {
 			last, run = r, 0
 		}
-		if run++; run > w.run && !c.digit {
+		run++
+		if run > w.run && !c.digit {
 			w.run = run
 		}
 		if c.vowel {

@@ -222,7 +222,8 @@ func (b *Breakers) evict(s *breakerShard, now int64) bool {
 		if state, _, _ := r.status(now); state == Closed && (oldest.IsZero() || r.newest() < since) {
 			oldest, since = p, r.newest()
 		}
-		if tries++; tries == evictionTries {
+		tries++
+		if tries == evictionTries {
 			break
 		}
 	}

@@ -40,7 +40,8 @@ func (b *Breakers) appendChanges(s *breakerShard, message []byte, now int64, lim
 	defer s.mu.Unlock()
 	for p := range s.changed {
 		before := len(message)
-		if message = s.records[p].append(message, p); len(message) > limit {
+		message = s.records[p].append(message, p)
+		if len(message) > limit {
 			return message[:before], true
 		}
 		delete(s.changed, p)

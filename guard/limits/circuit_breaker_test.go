@@ -105,7 +105,8 @@ func TestABreakerReopensForHours(t *testing.T) {
 	fail(b, p, 4, now.Add(-time.Second))
 	fail(b, p, 1, now)
 	for i := range 500 {
-		if now = now.Add(30 * time.Second); stateOf(b, p, now.Add(-1)) != limits.Open || stateOf(b, p, now) != limits.HalfOpen {
+		now = now.Add(30 * time.Second)
+		if stateOf(b, p, now.Add(-1)) != limits.Open || stateOf(b, p, now) != limits.HalfOpen {
 			t.Fatalf("after trial %d: %v", i, b.List(now))
 		}
 		if _, ok := b.Allow(p, now); !ok {
@@ -271,7 +272,8 @@ func TestBreakersAreBounded(t *testing.T) {
 	}
 	packets := 0
 	for m := b.Changes(noon, 1200); m != nil; m = b.Changes(noon, 1200) {
-		if packets++; len(m) > 1200 {
+		packets++
+		if len(m) > 1200 {
 			t.Fatalf("a packet of %d bytes", len(m))
 		}
 	}

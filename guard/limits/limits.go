@@ -163,7 +163,8 @@ func (a *Account) FinishCharge(failure Reason, good bool) {
 	if a == nil {
 		return
 	}
-	switch breakers, now := a.limits.Breakers, a.limits.node.Now(); {
+	breakers, now := a.limits.Breakers, a.limits.node.Now()
+	switch {
 	case failure != 0:
 		breakers.Failure(a.sender, failure, now)
 	case good:

@@ -47,7 +47,8 @@ func (l *Limiter) take(id string, share rate.Limit, burst int, now time.Time) (w
 		bucket.SetBurstAt(now, burst)
 	}
 	reservation := bucket.ReserveN(now, 1)
-	if wait = reservation.DelayFrom(now); wait > 0 {
+	wait = reservation.DelayFrom(now)
+	if wait > 0 {
 		reservation.CancelAt(now)
 		return wait, false
 	}

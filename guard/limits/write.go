@@ -65,7 +65,8 @@ func (a *Account) AdmitWrite(ctx context.Context, w Write) ([]Entry, error) {
 	}
 	for i := range out {
 		e := &out[i]
-		if e.Refused = a.admit(ctx, e); e.Refused == nil && e.work {
+		e.Refused = a.admit(ctx, e)
+		if e.Refused == nil && e.work {
 			e.Admission.Work, e.Admission.Tag = work, tag
 		}
 	}

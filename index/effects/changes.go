@@ -139,7 +139,8 @@ func (c *Changes) addClaim(v View, h assertion.Hash) error {
 func (c *Changes) addStep(v View, step *assertion.ImportStep, at assertion.Position) (err error) {
 	done := step
 	if step.Action == assertion.ImportUndo {
-		if done, err = v.NamedStep(step.Hashes[0]); done == nil {
+		done, err = v.NamedStep(step.Hashes[0])
+		if done == nil {
 			return err
 		}
 	}

@@ -157,7 +157,8 @@ func NewBlocks(parts []assertion.Recorded[*assertion.Erasure]) *Blocks {
 	}
 	var names, mentions []assertion.NameHash
 	for block, origin := range b.inForce {
-		switch name := (assertion.NameHash{Hash: block.Hash, Length: block.Length}); {
+		name := assertion.NameHash{Hash: block.Hash, Length: block.Length}
+		switch {
 		case origin == lifted:
 		case block.Of == assertion.BlockPrefix:
 			b.prefixLengths[block.Length] = true
@@ -237,7 +238,8 @@ func eachReviewed(view Quarantine, state assertion.Review, visit func(*assertion
 	for after := (assertion.Position{}); ; {
 		claims, more, err := view.Reviews(state, after, page)
 		for i := 0; i < len(claims) && err == nil; i++ {
-			if after = claims[i].Commit.Position; !claims[i].Transition() {
+			after = claims[i].Commit.Position
+			if !claims[i].Transition() {
 				err = visit(claims[i])
 			}
 		}
@@ -250,7 +252,8 @@ func eachReviewed(view Quarantine, state assertion.Review, visit func(*assertion
 // InForce returns the blocks of the erasures and of the rejections in a view, in the order of the log.
 func (b *Blocks) InForce(view Quarantine) (origins []Origin, err error) {
 	for i, o := range b.origins {
-		if o.Blocks = distinct(o.Blocks, func(block assertion.Block) bool { return b.inForce[block] == i }); len(o.Blocks) > 0 {
+		o.Blocks = distinct(o.Blocks, func(block assertion.Block) bool { return b.inForce[block] == i })
+		if len(o.Blocks) > 0 {
 			origins = append(origins, o)
 		}
 	}

@@ -54,7 +54,8 @@ func (b *Blocks) Check(view CheckView, prefix string, req v1.BlockCheckRequest) 
 		if err != nil {
 			return nil, err
 		}
-		if found.Claim = i; found.Why != "" {
+		found.Claim = i
+		if found.Why != "" {
 			out.Blocked = append(out.Blocked, found)
 		}
 	}

@@ -40,7 +40,8 @@ func TestAnErasureLeavesSimilarIdentifiers(t *testing.T) {
 	blocks := erasure.NewBlocks([]assertion.Recorded[*assertion.Erasure]{{Entry: plan.Parts("e", "asked", 0)[0]}})
 	for name, want := range map[string]int{hers: 2, "order 1047": 2, other: 0, "order_1047": 0} {
 		got, err := blocks.Check(s.view(), "", v1.BlockCheckRequest{Claims: []v1.CheckedClaim{{Subject: name}, {Subject: "Rut", Predicate: "mail", Object: new(assertion.Text(name))}}})
-		if s.must(err); len(got.Blocked) != want {
+		s.must(err)
+		if len(got.Blocked) != want {
 			t.Errorf("of two rows with %s, an edition leaves out %+v", name, got.Blocked)
 		}
 	}
@@ -55,7 +56,8 @@ func TestLiftingOneAddressKeepsASimilarOneBlocked(t *testing.T) {
 	blocks := erasure.NewBlocks(append(parts, assertion.Recorded[*assertion.Erasure]{Entry: lift}))
 	for name, want := range map[string]int{hers: 0, other: 1} {
 		got, err := blocks.Check(s.view(), "", v1.BlockCheckRequest{Claims: []v1.CheckedClaim{{Subject: name}}})
-		if s.must(err); len(got.Blocked) != want {
+		s.must(err)
+		if len(got.Blocked) != want {
 			t.Errorf("of one row with %s, an edition leaves out %+v", name, got.Blocked)
 		}
 	}

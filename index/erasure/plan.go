@@ -27,7 +27,8 @@ type Plan struct {
 func (p *Plan) Parts(id, reason string, first uint32) (parts []*assertion.Erasure) {
 	for rest := *p; len(rest.Names)+len(rest.Words)+len(rest.Claims)+len(rest.Redactions)+len(rest.First)+len(rest.Blocks)+len(rest.Owners) > 0; {
 		part := &assertion.Erasure{ID: id, Part: first + uint32(len(parts)), Reason: reason}
-		if part.Owners, part.Redactions = take(&rest.Owners), take(&rest.First); len(part.Redactions)+len(rest.Owners) > 0 {
+		part.Owners, part.Redactions = take(&rest.Owners), take(&rest.First)
+		if len(part.Redactions)+len(rest.Owners) > 0 {
 			parts = append(parts, part)
 			continue
 		}

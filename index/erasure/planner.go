@@ -98,7 +98,8 @@ func newPlanner(ctx context.Context, view View, r Request, n *names) (*Planner, 
 		for _, subject := range subjects {
 			p.takesSubject(subject)
 		}
-		if cursor = next; cursor == "" {
+		cursor = next
+		if cursor == "" {
 			return p, nil
 		}
 	}

@@ -19,7 +19,8 @@ func (p *Planner) covers(subject string) bool {
 func (p *Planner) ofPrefixes(view View, e *assertion.Event) (whole bool, fields uint64, err error) {
 	var takes, keepsName bool
 	for i := 0; i < len(p.scopes) && !takes && err == nil; i++ {
-		switch s := p.scopes[i]; entry := e.Entry.(type) {
+		s := p.scopes[i]
+		switch entry := e.Entry.(type) {
 		case *assertion.Source:
 			takes, keepsName, err = p.takesDescription(view, s, assertion.Recorded[*assertion.Source]{Entry: entry, Authority: e.Authority})
 		case *assertion.SourceStatus:
@@ -70,7 +71,8 @@ func (p *Planner) epochOutside(view View, epoch *assertion.Epoch) (bool, error) 
 		}
 		h = *epoch.Supersedes
 		older, err := view.Epoch(h)
-		if epoch = older.Entry; errors.Is(err, cluster.ErrNotFound) {
+		epoch = older.Entry
+		if errors.Is(err, cluster.ErrNotFound) {
 			epoch = new(assertion.Epoch)
 		} else if err != nil {
 			return false, err

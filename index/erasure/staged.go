@@ -29,9 +29,11 @@ func (p *Planner) takeStaged(ctx context.Context, view View) error {
 					return err
 				}
 			case p.takesClaim(claim) || slices.Contains(p.request.Claims, hash) || p.values[statement{claim.Subject, claim.Predicate, claim.Object}]:
-				if takes = true; !p.claims[hash] {
+				takes = true
+				if !p.claims[hash] {
 					p.claims[hash], p.plan.Claims = true, append(p.plan.Claims, hash)
-					if p.Summary.Claims++; !p.covers(claim.Subject) {
+					p.Summary.Claims++
+					if !p.covers(claim.Subject) {
 						p.plan.Blocks = append(p.plan.Blocks, valueBlock(claim.SourceHash, claim.Subject, claim.Predicate, claim.Object))
 					}
 				}

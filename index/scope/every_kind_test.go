@@ -22,7 +22,8 @@ func TestAScopeIsToldOfEveryKindThatIsItsOwn(t *testing.T) {
 			if err != nil {
 				t.Fatal(err)
 			}
-			if told[e.Kind] = told[e.Kind] || tells; tells && e.Stated() != nil && !strings.HasPrefix(e.Stated().Subject, prefix) {
+			told[e.Kind] = told[e.Kind] || tells
+			if tells && e.Stated() != nil && !strings.HasPrefix(e.Stated().Subject, prefix) {
 				t.Errorf("%s is told of a claim on %s", prefix, e.Stated().Subject)
 			}
 		}

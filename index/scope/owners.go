@@ -34,7 +34,8 @@ func OwnersToPin(ctx context.Context, view View, erased []assertion.Hash) (owner
 			}
 			var owner *assertion.SourceOwner
 			seen[source] = true
-			if owner, err = ownerToPin(view, keys, source, goes); owner != nil {
+			owner, err = ownerToPin(view, keys, source, goes)
+			if owner != nil {
 				owners = append(owners, *owner)
 			}
 		}

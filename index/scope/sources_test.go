@@ -123,7 +123,8 @@ func TestAnErasureHandsNoSourceToAnotherTeam(t *testing.T) {
 		t.Helper()
 		e := erasing(c).(*assertion.Erasure)
 		owners, err := scope.OwnersToPin(t.Context(), x.view(), append(e.Claims, assertion.Hash{1}))
-		if e.ID, e.Owners = fmt.Sprint(x.log.Entries), owners; len(owners) != pins || err != nil {
+		e.ID, e.Owners = fmt.Sprint(x.log.Entries), owners
+		if len(owners) != pins || err != nil {
 			t.Fatalf("erasing a claim on %s pins %d owners, want %d (%v)", c.Subject, len(owners), pins, err)
 		}
 		x.write(e)

@@ -56,7 +56,8 @@ func (r *Result) Confirm(c Candidate) (_ *Hit, err error) {
 		}
 	}
 	if len(r.matcher.words) > 0 || HasDirection(r.query.Vector) {
-		if hit.Reasons = r.reasons(c, f, &hit); len(hit.Reasons) == 0 {
+		hit.Reasons = r.reasons(c, f, &hit)
+		if len(hit.Reasons) == 0 {
 			return nil, nil
 		}
 	}
@@ -102,7 +103,8 @@ func (r *Result) reasons(c Candidate, f *facts, hit *Hit) []Reason {
 
 // selectedClaims returns the visible claims on a question that pass the filter.
 func (r *Result) selectedClaims(f *facts) (claims []*assertion.Claim, err error) {
-	if claims = slices.Clone(f.claims); f.partial {
+	claims = slices.Clone(f.claims)
+	if f.partial {
 		filter := r.query.ofClaims()
 		filter.Subject, filter.Predicate = f.Subject, f.Predicate
 		claims, _, _, err = r.reader.view.Claims(filter, maxClaims, maxClaims)

@@ -27,7 +27,8 @@ func mangle(random *rand.Rand, name string) string {
 	runes := []rune(separators.ReplaceAllString(name, []string{" ", "_", "-", ""}[random.IntN(4)]))
 	letter := 'a' + random.Int32N(26)
 	if len(runes) >= 4 { // a shorter name with an error is another name
-		switch i := random.IntN(len(runes) - 1); random.IntN(4) {
+		i := random.IntN(len(runes) - 1)
+		switch random.IntN(4) {
 		case 0:
 			runes = slices.Delete(runes, i, i+1)
 		case 1:
@@ -57,14 +58,16 @@ func findMangled(t *testing.T, claims []*assertion.Assertion, nameOf func(*asser
 		name := names[random.IntN(len(names))]
 		text := mangle(random, name)
 		hits := r.names(Query{Text: text})
-		if hits = hits[:min(len(hits), 3)]; slices.ContainsFunc(hits, func(hit string) bool { return ofHit[hit] == name }) {
+		hits = hits[:min(len(hits), 3)]
+		if slices.ContainsFunc(hits, func(hit string) bool { return ofHit[hit] == name }) {
 			found++
 		} else {
 			t.Logf("missed %q as %q: %q", name, text, hits)
 		}
 	}
 	percent := 100 * float64(found) / tries
-	if t.Logf("%.1f %% of %d mangled names in the first three, among %d names", percent, tries, len(names)); percent < 95 {
+	t.Logf("%.1f %% of %d mangled names in the first three, among %d names", percent, tries, len(names))
+	if percent < 95 {
 		t.Error("want at least 95 %")
 	}
 }
@@ -120,7 +123,8 @@ func column(t *testing.T, path, title string) (names []string) {
 		check(t, err)
 	}
 	table := csv.NewReader(text)
-	if table.LazyQuotes, table.FieldsPerRecord = true, -1; strings.Contains(path, ".tsv") {
+	table.LazyQuotes, table.FieldsPerRecord = true, -1
+	if strings.Contains(path, ".tsv") {
 		table.Comma = '\t'
 	}
 	rows, err := table.ReadAll()

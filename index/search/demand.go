@@ -50,7 +50,8 @@ func (x *Index) Complete(ctx context.Context, logIndex uint64) error {
 	for before := x.failures.Load(); x.failures.Load() < before+failuresToGiveUp; {
 		briefly, cancel := context.WithTimeout(ctx, lookEvery)
 		reached := x.await(briefly, logIndex, false)
-		if cancel(); reached {
+		cancel()
+		if reached {
 			return nil
 		}
 		if err := ctx.Err(); err != nil {

@@ -90,7 +90,8 @@ func TestADormantIndexIsPurged(t *testing.T) {
 			s.write(&assertion.Erasure{ID: "e", Reason: "r", Claims: []assertion.Hash{secret.ContentHash()}})
 
 			r = s.start(r.config)
-			if check(t, r.AwaitPurged(t.Context())); r.Dormant() == r.Embeds() {
+			check(t, r.AwaitPurged(t.Context()))
+			if r.Dormant() == r.Embeds() {
 				t.Errorf("dormant: %t, but only embeddings are worth a rebuild", r.Dormant())
 			}
 			r.Stop(t.Context())
@@ -100,10 +101,12 @@ func TestADormantIndexIsPurged(t *testing.T) {
 
 			s.start(r.config).saveAndStop()
 			r = s.start(r.config)
-			if check(t, r.AwaitPurged(t.Context())); !r.Dormant() {
+			check(t, r.AwaitPurged(t.Context()))
+			if !r.Dormant() {
 				t.Error("an index from after the erasure was woken")
 			}
-			if r.mustFind(Query{Text: "sedan"}, "Bob/owns"); r.rebuilds.Load() > 0 {
+			r.mustFind(Query{Text: "sedan"}, "Bob/owns")
+			if r.rebuilds.Load() > 0 {
 				t.Error("an index from after the erasure was deleted")
 			}
 		})

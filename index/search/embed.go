@@ -105,7 +105,8 @@ func (f *facts) sentence() string {
 			values = append(values, truncate(spell(value), maxSentenceBytes))
 		}
 	}
-	if slices.Sort(values); len(values) > 0 {
+	slices.Sort(values)
+	if len(values) > 0 {
 		text += ": " + strings.Join(values, "; ")
 	}
 	return truncate(text, maxSentenceBytes)
@@ -151,7 +152,8 @@ func (w *embedWorker) step(ctx context.Context) error {
 	w.mu.Unlock()
 	var waiting, refused []assertion.Question
 	err := w.open.inspect(func(s *Snapshot) error {
-		if waiting = s.firstQuestions(s.with(flagUnembedded), embeddingBatch); len(waiting) > 0 {
+		waiting = s.firstQuestions(s.with(flagUnembedded), embeddingBatch)
+		if len(waiting) > 0 {
 			return nil
 		}
 		docs := s.with(flagRefused).Clone()
@@ -181,7 +183,8 @@ func (w *embedWorker) step(ctx context.Context) error {
 		return w.checkModel(ctx)
 	case <-w.offer:
 		accepted, err := w.embed(ctx, refused)
-		if w.offer, w.offerPause = nil, min(2*w.offerPause, lastOffer); accepted > 0 {
+		w.offer, w.offerPause = nil, min(2*w.offerPause, lastOffer)
+		if accepted > 0 {
 			w.offerPause = firstOffer
 		}
 		return err
@@ -220,7 +223,8 @@ func (w *embedWorker) embed(ctx context.Context, questions []assertion.Question)
 		}
 		fresh := embeddings{}
 		for i, vector := range vectors {
-			if fresh[hashOf(texts[first+i])] = vector; vector != nil {
+			fresh[hashOf(texts[first+i])] = vector
+			if vector != nil {
 				accepted++
 			}
 		}

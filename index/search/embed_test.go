@@ -73,7 +73,8 @@ func TestMeaning(t *testing.T) {
 	again := claim("Bob", "owns", "sedan")
 	again.Timestamp++
 	s.write(again)
-	if r = s.start(r.config); !embedded() || mock.texts.Load() != sent {
+	r = s.start(r.config)
+	if !embedded() || mock.texts.Load() != sent {
 		t.Error("a restart or a repeated value made new embeddings")
 	}
 
@@ -87,7 +88,8 @@ func TestMeaning(t *testing.T) {
 	config := r.config
 	config.Embedder.Model = "second"
 	r = s.start(config)
-	if wait.For(t, "everything is embedded again", embedded); r.rebuilds.Load() != 1 {
+	wait.For(t, "everything is embedded again", embedded)
+	if r.rebuilds.Load() != 1 {
 		t.Error("the embeddings of another model were kept")
 	}
 }
@@ -149,7 +151,8 @@ func TestAModelThatComesAndGoes(t *testing.T) {
 			t.Errorf("%d texts were embedded, want %d", mock.texts.Load(), sent)
 		}
 	}
-	if r.mustFind(Query{Text: "poodle"}, "Ann/owns"); r.Embeds() {
+	r.mustFind(Query{Text: "poodle"}, "Ann/owns")
+	if r.Embeds() {
 		t.Error("the index embeds before there is a model")
 	}
 	findsDogs(2, "Ann/owns")

@@ -68,7 +68,8 @@ func (e *engine) write(ctx context.Context, at checkpoint, batches ...*segments.
 // scrub verifies the files of an open index.
 func (e *engine) scrub(ctx context.Context) error {
 	return e.inspect(func(s *Snapshot) error {
-		if err := s.stored.Verify(ctx); ctx.Err() == nil {
+		err := s.stored.Verify(ctx)
+		if ctx.Err() == nil {
 			return explain(err)
 		}
 		return ctx.Err()

@@ -117,7 +117,8 @@ func (f *follower) serveRetired(ctx context.Context) *standIn {
 		f.model.Store(&s.fingerprint)
 	}
 	workers.Go(func() {
-		if err := f.keepUp(ctx); ctx.Err() == nil {
+		err := f.keepUp(ctx)
+		if ctx.Err() == nil {
 			f.withdraw(f.open)
 			f.config.Logger.Warn("the search index from before an erasure failed, so searches must wait for the new one", "error", err.Error())
 		}

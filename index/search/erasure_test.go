@@ -66,7 +66,8 @@ func TestThePartsOfAnErasureShareOneRebuild(t *testing.T) {
 	}
 	erasing.Store(false)
 	check(t, r.AwaitPurged(t.Context()))
-	if r.mustFind(Query{Text: "yacht"}); r.rebuilds.Load() != 2 {
+	r.mustFind(Query{Text: "yacht"})
+	if r.rebuilds.Load() != 2 {
 		t.Errorf("%d builds, want the first and one more", r.rebuilds.Load())
 	}
 }
@@ -79,7 +80,8 @@ func TestAnIndexHasNotReachedWhatItHasNotIndexed(t *testing.T) {
 		t.Error("it is ready before it is built")
 	}
 	s.diskFull.Store(false)
-	if wait.For(t, "it is built", func() bool { return r.Reached(1) }); r.Reached(2) {
+	wait.For(t, "it is built", func() bool { return r.Reached(1) })
+	if r.Reached(2) {
 		t.Error("it has reached an entry that is not in the log")
 	}
 }

@@ -25,7 +25,8 @@ func TestFollowingEveryKindEqualsBuilding(t *testing.T) {
 			erased = erased || e.Kind == assertion.KindErasure
 			if (i%c.every == 0 && i > 15 || i == len(history)-3) && !erased {
 				s.applied.Store(story.Entries)
-				if r.mustEqualFresh(); r.failures.Load() > 0 {
+				r.mustEqualFresh()
+				if r.failures.Load() > 0 {
 					t.Fatalf("%+v: the index started over after %s", c, e.Name)
 				}
 			}

@@ -136,7 +136,8 @@ func (r *factReader) readValues(f *facts) error {
 	if err != nil {
 		return err
 	}
-	if f.settled = settlement != nil; f.settled {
+	f.settled = settlement != nil
+	if f.settled {
 		for _, v := range settlement.Entry.Standing() {
 			f.values = append(f.values, v.Value)
 		}
@@ -165,7 +166,8 @@ func (r *factReader) readValues(f *facts) error {
 func (f *facts) addValues() {
 	for _, value := range f.values {
 		text := spell(value)
-		if f.valueBytes += len(text); f.valueBytes > maxValueBytes {
+		f.valueBytes += len(text)
+		if f.valueBytes > maxValueBytes {
 			f.cut = true
 			break
 		}

@@ -52,7 +52,8 @@ func history(seed uint64, length int) (entries []assertion.Entry) {
 			entry = &old
 		default:
 			fresh := claim(pick("s", 12), pick("p", 5), pick("", 20), random.Float32(), 1)
-			if claims, entry = append(claims, fresh), fresh; kind == 9 {
+			claims, entry = append(claims, fresh), fresh
+			if kind == 9 {
 				entry = quarantined(fresh)
 			}
 		}
@@ -65,7 +66,8 @@ func TestFollowingEqualsBuilding(t *testing.T) {
 	for seed := range uint64(3) {
 		r := newStore(t, claim("kept", "p", "kept")).start(Config{})
 		for i, entry := range history(seed, 240) {
-			if r.write(entry); i%(int(seed)+1) == 0 {
+			r.write(entry)
+			if i%(int(seed)+1) == 0 {
 				r.current()
 			}
 			if i%12 == 11 {
@@ -156,7 +158,8 @@ func TestInterruptedBuildContinues(t *testing.T) {
 
 	s.write(retraction(claim("s0", "p", "v")), claim("before the cursor", "p", "v"))
 	r := s.start(Config{Dir: dir})
-	if r.mustEqualFresh(); r.failures.Load() > 0 {
+	r.mustEqualFresh()
+	if r.failures.Load() > 0 {
 		t.Error("the unfinished index was discarded")
 	}
 }

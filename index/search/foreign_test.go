@@ -30,7 +30,8 @@ func TestForeignFilesStayBesideTheIndex(t *testing.T) {
 				s.write(claim(owner, "owns", "boat"+owner))
 				r.mustFind(Query{Text: "boat" + owner}, owner+"/owns")
 				r.saveAndStop()
-				if whileRunning = false; r.rebuilds.Load()+r.failures.Load() > 0 {
+				whileRunning = false
+				if r.rebuilds.Load()+r.failures.Load() > 0 {
 					t.Error("the index was not resumed")
 				}
 			}

@@ -33,7 +33,8 @@ func (m *matcher) fuse(limit int, byWords, byVector []ranked, minSimilarity floa
 		fused[i].score, worded[r.doc] = near[r.doc]+weight*r.score*r.score, true
 	}
 	for _, r := range similar(byVector, minSimilarity) {
-		if r.score = near[r.doc]; !worded[r.doc] {
+		r.score = near[r.doc]
+		if !worded[r.doc] {
 			fused = append(fused, r)
 		}
 	}

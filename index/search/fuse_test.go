@@ -40,7 +40,8 @@ func TestMeaningBeatsAChanceWordButNotSeveralOrAName(t *testing.T) {
 		check(t, err)
 		for least, unmatched := range map[float64]int{0.2: 0, 0.99: 1} {
 			got, err := r.current().Search(view, Query{Text: "profession", Vector: []float32{1, 0}, MinSimilarity: least, ByValue: true, Depth: 5})
-			if check(t, err); len(got.Unmatched) != unmatched {
+			check(t, err)
+			if len(got.Unmatched) != unmatched {
 				t.Errorf("a recall by meaning finds %d, and misses the words %q", got.Total, got.Unmatched)
 			}
 		}

@@ -242,7 +242,8 @@ func (x *Index) run(ctx context.Context) {
 		if ctx.Err() != nil || x.lost() {
 			return
 		}
-		if retired = errors.Is(err, errErased); retired {
+		retired = errors.Is(err, errErased)
+		if retired {
 			if err = x.retire(); err == nil {
 				pause = firstRetry
 				continue

@@ -65,7 +65,8 @@ func withoutMiddle(text string, most int) string {
 // closing question, or its first and last sentence.
 func Gist(text string) string {
 	const sentenceBytes = 250
-	if text = withoutMiddle(text, maxShortBytes); len(text) <= 4*sentenceBytes && len(tokenize(text)) <= maxWords {
+	text = withoutMiddle(text, maxShortBytes)
+	if len(text) <= 4*sentenceBytes && len(tokenize(text)) <= maxWords {
 		return text
 	}
 	first, question, last, asks := ends(text)
@@ -86,7 +87,8 @@ func (m *matcher) chooseWords(whole string) {
 	}
 	opening := m.wordsOf(first, tokenize(first))
 	for _, w := range opening[:min(len(opening), sentenceWords)] {
-		if m.words = append(m.words, w); asks {
+		m.words = append(m.words, w)
+		if asks {
 			w.damping = openingDamping
 		}
 	}
@@ -105,7 +107,8 @@ func (m *matcher) chooseWords(whole string) {
 	for _, w := range others { // together they weigh as much as one word at most
 		w.run, w.damping = "", 1-1/float64(max(len(others), 4))
 	}
-	if m.words = append(m.words, others...); len(m.words) == 0 { // it matches nothing, unlike a query without text
+	m.words = append(m.words, others...)
+	if len(m.words) == 0 { // it matches nothing, unlike a query without text
 		m.words = []*word{{text: truncate(text, maxWordBytes), docs: roaring.New()}}
 	}
 }

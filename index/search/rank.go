@@ -52,7 +52,8 @@ func (t *top) offer(doc uint32, score float64) bool {
 	if bestFirst(r, t.bar) >= 0 {
 		return false
 	}
-	if t.kept = append(t.kept, r); len(t.kept)%t.limit == 0 {
+	t.kept = append(t.kept, r)
+	if len(t.kept)%t.limit == 0 {
 		t.bar = t.sorted()[t.limit-1]
 	}
 	return true
@@ -182,7 +183,8 @@ func nthHighest(docs *roaring.Bitmap, scores []float32, n int) float32 {
 	kept := make([]float32, n, 2*n) // the first n are sorted
 	for doc := range docs.Iterate {
 		if scores[doc] > kept[0] {
-			if kept = append(kept, scores[doc]); len(kept) == 2*n {
+			kept = append(kept, scores[doc])
+			if len(kept) == 2*n {
 				slices.Sort(kept)
 				kept = slices.Delete(kept, 0, n)
 			}

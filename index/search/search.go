@@ -126,7 +126,8 @@ func (r *Result) find(s *Snapshot) error {
 	for doc := range r.neighbours {
 		matches.Add(doc)
 	}
-	if r.list(s, ranking, matches); q.ByValue && len(r.Candidates) > 0 {
+	r.list(s, ranking, matches)
+	if q.ByValue && len(r.Candidates) > 0 {
 		r.Unmatched = nil // their meaning may have matched
 	}
 	return nil

@@ -83,7 +83,8 @@ type finder func(p *part, into *roaring.Bitmap)
 // collect unites the live documents that find adds for each segment.
 func (s *Snapshot) collect(find finder) *roaring.Bitmap {
 	return s.unite(func(p *part, into *roaring.Bitmap) {
-		if find(p, into); !into.IsEmpty() {
+		find(p, into)
+		if !into.IsEmpty() {
 			into.AndNot(p.Deleted)
 		}
 	})
@@ -94,7 +95,8 @@ func (s *Snapshot) unite(find finder) *roaring.Bitmap {
 	docs, local := roaring.New(), roaring.New()
 	for i := range s.parts {
 		p := &s.parts[i]
-		if find(p, local); !local.IsEmpty() {
+		find(p, local)
+		if !local.IsEmpty() {
 			docs.Or(roaring.AddOffset(local, p.base))
 			local = roaring.New()
 		}
@@ -184,7 +186,8 @@ func (s *Snapshot) find(id string) record {
 }
 
 func (s *Snapshot) decode(stored []byte) (r record) {
-	if err := cbor.Unmarshal(stored, &r); s.err == nil {
+	err := cbor.Unmarshal(stored, &r)
+	if s.err == nil {
 		s.err = err
 	}
 	return r

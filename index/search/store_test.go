@@ -169,7 +169,8 @@ func (s *store) hits(snapshot *Snapshot, q Query) (hits []hit, total int) {
 	check(s.t, err)
 	for _, c := range result.Candidates[:min(len(result.Candidates), q.Depth)] {
 		confirmed, err := result.Confirm(c)
-		if check(s.t, err); confirmed != nil {
+		check(s.t, err)
+		if confirmed != nil {
 			hits = append(hits, hit{c.Subject + "/" + c.Predicate, confirmed.Reasons})
 		}
 	}

@@ -103,8 +103,11 @@ func (p fieldText) appendTerms(terms []string, words knownWords) []string {
 			terms = p.field.appendGrams(p.field.appendGrams(terms, token, n), token, n-1)
 		} else if of, ok := known[token]; ok {
 			terms = append(terms, of...)
-		} else if terms = p.field.appendWords(terms, token); len(known) < maxKnownWords && len(token) <= maxCompound && alphabetic(token) {
-			known[strings.Clone(token)] = slices.Clone(terms[before:]) // the token may be part of a long text
+		} else {
+			terms = p.field.appendWords(terms, token)
+			if len(known) < maxKnownWords && len(token) <= maxCompound && alphabetic(token) {
+				known[strings.Clone(token)] = slices.Clone(terms[before:]) // the token may be part of a long text
+			}
 		}
 	}
 	return terms

@@ -95,7 +95,8 @@ func decomposed(text string) []rune {
 				runes = append(runes, r)
 			}
 		}
-		if text = text[end:]; text != "" {
+		text = text[end:]
+		if text != "" {
 			r, size := utf8.DecodeRuneInString(text)
 			runes, text = append(runes, r), text[size:]
 		}

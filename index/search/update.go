@@ -83,7 +83,8 @@ func (f *follower) updateWith(ctx context.Context, questions []assertion.Questio
 		}
 		at, batches := f.at, make([]*segments.Batch, len(round))
 		for i, u := range slices.Backward(round) {
-			if batches[i] = u.batch; len(u.questions) > 0 {
+			batches[i] = u.batch
+			if len(u.questions) > 0 {
 				questions = slices.Concat(u.questions, questions)
 			}
 			at.NoteClaim(u.at.Anchor, u.at.AnchorAt)

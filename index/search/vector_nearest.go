@@ -123,7 +123,8 @@ func (r *Result) nearest(s *Snapshot, allowed *roaring.Bitmap) ([]ranked, error)
 		if best == nil {
 			continue
 		}
-		if exact.offer(candidate.doc, best.similarity); best.similarity >= r.query.MinSimilarity {
+		exact.offer(candidate.doc, best.similarity)
+		if best.similarity >= r.query.MinSimilarity {
 			r.neighbours[candidate.doc] = best
 		}
 	}
@@ -169,7 +170,8 @@ func (r *Result) rescore(stored record, code []uint64) (best *neighbour, err err
 			n, vector = neighbour{claim: &hash, value: excerpt(spell(claim.Object), nil)}, claim.Vector
 		}
 		compared++
-		if n.similarity = cosine(r.query.Vector, vector); best == nil || n.similarity > best.similarity {
+		n.similarity = cosine(r.query.Vector, vector)
+		if best == nil || n.similarity > best.similarity {
 			best = &n
 		}
 	}

@@ -36,7 +36,8 @@ func TestRecall(t *testing.T) {
 			draw := func() []float32 {
 				centre, vector := rand.New(rand.NewPCG(random.Uint64N(50), 0)), make([]float32, length)
 				for i := range vector {
-					if vector[i] = float32(random.NormFloat64()); name == "clustered" {
+					vector[i] = float32(random.NormFloat64())
+					if name == "clustered" {
 						vector[i] += float32(centre.NormFloat64())
 					}
 				}
@@ -66,7 +67,8 @@ func TestRecall(t *testing.T) {
 				}
 			}
 			recall := float64(found) / (10 * queries)
-			if t.Logf("recall@10 among %d vectors: %.3f, %v a search", len(vectors), recall, took/queries); recall < least {
+			t.Logf("recall@10 among %d vectors: %.3f, %v a search", len(vectors), recall, took/queries)
+			if recall < least {
 				t.Errorf("want at least %.2f", least)
 			}
 		})

@@ -70,7 +70,8 @@ type matcher struct {
 
 func newMatcher(s *Snapshot, text string, scope *roaring.Bitmap, fields []*field) *matcher {
 	m := &matcher{snapshot: s, scope: scope, fields: fields, byTerm: map[string][]use{}}
-	if text = strings.TrimSpace(text); text == "" {
+	text = strings.TrimSpace(text)
+	if text == "" {
 		return m
 	}
 	tokens, short := m.split(text)
@@ -162,7 +163,8 @@ func (m *matcher) plausible(parts []string) bool {
 // add lets the documents with any of the terms match some words, and reports whether there are any.
 func (m *matcher) add(words []*word, weight float64, terms ...string) bool {
 	docs := m.snapshot.unite(postings(terms)) // the scope has no deleted ones
-	if docs.And(m.scope); docs.IsEmpty() {
+	docs.And(m.scope)
+	if docs.IsEmpty() {
 		return false
 	}
 	for _, w := range words {

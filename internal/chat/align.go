@@ -62,7 +62,8 @@ func byOrder(stored, sent []string, gone func(place int) bool) []int {
 	// A single turn that merely repeats an earlier one is no edited history.
 	start := slices.IndexFunc(stored, func(key string) bool { return key == sent[0] })
 	if start >= 0 && !gone(start) {
-		if start = pairAt(stored, sent[:min(2, len(sent))]); len(sent) <= 2 {
+		start = pairAt(stored, sent[:min(2, len(sent))])
+		if len(sent) <= 2 {
 			start = -1
 		}
 	}

@@ -118,7 +118,8 @@ func unwrap(item any) []object {
 	inner, _ := first(fields, "kwargs", "data").(object)
 	switch parts := requestParts(fields); {
 	case inner["content"] != nil && fields["content"] == nil: // as LangChain serialises a message
-		if inner["type"] = fields["type"]; fields["kwargs"] != nil {
+		inner["type"] = fields["type"]
+		if fields["kwargs"] != nil {
 			if class, _ := fields["id"].([]any); len(class) > 0 {
 				inner["type"] = class[len(class)-1]
 			}
@@ -169,7 +170,8 @@ func readMessage(fields object) (m Message, _ *fault.Error) {
 		m.ID = fmt.Sprint(id)
 	}
 	if given := fields["timestamp"]; given != nil {
-		if m.Timestamp = seconds(given); m.Timestamp == nil {
+		m.Timestamp = seconds(given)
+		if m.Timestamp == nil {
 			return m, &fault.Error{Code: assertion.CodeInvalidField, Detail: "its timestamp is no time from 1970 on", Fix: "give Unix seconds or an ISO 8601 time"}
 		}
 	}

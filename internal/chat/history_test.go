@@ -50,7 +50,8 @@ func TestEveryLibraryGivesTheSameMessages(t *testing.T) {
 		messages, err := read(t, history)
 		got, notText, unspoken := "", false, false
 		for _, m := range messages {
-			if notText, unspoken = notText || m.NotText, unspoken || m.Unspoken; m.Text != "" {
+			notText, unspoken = notText || m.NotText, unspoken || m.Unspoken
+			if m.Text != "" {
 				got += m.Speaker + ": " + m.Text + "; "
 			}
 		}
@@ -74,7 +75,8 @@ func TestSpeakersIDsAndTimes(t *testing.T) {
 		messages, err := read(t, history)
 		got := ""
 		for _, m := range messages {
-			if got += fmt.Sprintf("%d %s %s", m.Item, m.Speaker, m.Text); m.ID != "" {
+			got += fmt.Sprintf("%d %s %s", m.Item, m.Speaker, m.Text)
+			if m.ID != "" {
 				got += " #" + m.ID
 			}
 			if m.Timestamp != nil {

@@ -34,7 +34,8 @@ func (e UsageError) Error() string { return string(e) }
 func Main(root *cobra.Command, exitCode func(error) int) {
 	ctx, stop := signal.NotifyContext(context.Background(), os.Interrupt, syscall.SIGTERM)
 	err := Execute(ctx, root)
-	if stop(); err != nil {
+	stop()
+	if err != nil {
 		fmt.Fprintf(os.Stderr, "%s: %v\n", root.Name(), err)
 		os.Exit(exitCode(err))
 	}
@@ -80,7 +81,8 @@ func Execute(ctx context.Context, root *cobra.Command) error {
 	root.InitDefaultCompletionCmd()
 	for _, cmd := range Tree(root) {
 		cmd.Args = cobra.MatchAll(checkArguments, checkFlags)
-		switch path := cmd.CommandPath(); {
+		path := cmd.CommandPath()
+		switch {
 		case cmd.Name() == "help":
 			cmd.Args, cmd.Example = checkHelpTopic, "  "+path+" version"
 		case cmd.Name() == "completion":

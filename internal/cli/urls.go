@@ -19,7 +19,8 @@ func NodeURLs(flag string, given []string) (urls []string, origin string) {
 		return given, flag
 	}
 	for url := range strings.SplitSeq(os.Getenv(URLVariable), ",") {
-		if url = strings.TrimSpace(url); url != "" {
+		url = strings.TrimSpace(url)
+		if url != "" {
 			urls = append(urls, url)
 		}
 	}

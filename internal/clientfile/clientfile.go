@@ -53,7 +53,8 @@ func parse(text string) (*File, error) {
 	for i, line := range strings.Split(strings.TrimPrefix(text, "\ufeff"), "\n") {
 		line = strings.TrimSpace(line)
 		name, value, _ := strings.Cut(line, "=")
-		switch name, value = strings.TrimSpace(name), strings.TrimSpace(value); {
+		name, value = strings.TrimSpace(name), strings.TrimSpace(value)
+		switch {
 		case inCertificate || line == "-----BEGIN CERTIFICATE-----":
 			f.Authorities = append(f.Authorities, line+"\n"...)
 			inCertificate = line != "-----END CERTIFICATE-----"

@@ -137,7 +137,8 @@ func (n *Node) await(ctx context.Context, o *offer, logIndex uint64) error {
 			if b.err != nil {
 				return b.err
 			}
-			if b, err = n.join(o, logIndex); b == nil {
+			b, err = n.join(o, logIndex)
+			if b == nil {
 				return err
 			}
 		case <-looks.C:

@@ -49,7 +49,8 @@ func Build(ctx context.Context, mainPackage string, flags ...string) (string, er
 	args := append([]string{"build", "-ldflags=-w", "-buildvcs=false"}, flags...)
 	cmd := exec.CommandContext(ctx, "go", append(args, "-o", program+".built", "./"+mainPackage)...)
 	// A test under the race detector has cgo on, with which the program would be compiled all over again.
-	if cmd.Dir = root; !slices.Contains(flags, "-race") {
+	cmd.Dir = root
+	if !slices.Contains(flags, "-race") {
 		cmd.Env = append(os.Environ(), "CGO_ENABLED=0")
 	}
 	if output, err := cmd.CombinedOutput(); err != nil {

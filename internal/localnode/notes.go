@@ -17,7 +17,8 @@ import (
 // those of the next node get it.
 func (n *Node) Warn(warning string) error {
 	waiting, err := n.folder.lines(recoveredFile)
-	if warning = strings.ReplaceAll(warning, "\n", "; "); err != nil || slices.Contains(waiting, warning) {
+	warning = strings.ReplaceAll(warning, "\n", "; ")
+	if err != nil || slices.Contains(waiting, warning) {
 		return err
 	}
 	if err := atomicfile.WriteBytes(n.folder.path(recoveredFile), []byte(strings.Join(append(waiting, warning), "\n"))); err != nil {

@@ -17,7 +17,8 @@ const (
 func Foreign(dataDir string) (paths []string) {
 	names, _ := Disk{}.List(dataDir)
 	for _, name := range names {
-		switch path := filepath.Join(dataDir, name); {
+		path := filepath.Join(dataDir, name)
+		switch {
 		case topFiles.MatchString(name), name == "lost+found":
 		case topFolders.MatchString(name):
 			paths = append(paths, foreignWithin(Disk{}, path)...)
@@ -40,7 +41,8 @@ func Foreign(dataDir string) (paths []string) {
 func foreignWithin(files FS, dir string) (paths []string) {
 	names, _ := files.List(dir)
 	for _, name := range names {
-		switch path := filepath.Join(dir, name); {
+		path := filepath.Join(dir, name)
+		switch {
 		case innerFolders.MatchString(name):
 			paths = append(paths, foreignWithin(files, path)...)
 		case !innerFiles.MatchString(name):

@@ -82,7 +82,8 @@ type dying struct {
 }
 
 func (d dying) step(change func() error) error {
-	if *d.left--; *d.left < 0 {
+	*d.left--
+	if *d.left < 0 {
 		return errors.New("killed")
 	}
 	return change()
@@ -108,7 +109,8 @@ func TestForeignFilesStayWhereverAChangeIsInterrupted(t *testing.T) {
 	} {
 		for steps, done := 0, false; !done; steps++ {
 			dir, left := makeTree(t, tc.before...), steps
-			if done = tc.change(dying{left: &left}, dir) == nil; !done {
+			done = tc.change(dying{left: &left}, dir) == nil
+			if !done {
 				if err := tc.change(Disk{}, dir); err != nil {
 					t.Fatalf("%s, repeated after %d steps: %v", name, steps, err)
 				}

@@ -150,7 +150,8 @@ func TestSpokenKnowsEveryMarkOfReasoning(t *testing.T) {
 			"(Hm.)Yes.": "Yes.", " (Hm. )\n(So.) Yes.": "Yes.", "Hm.\n)\n\nYes.": "Yes.", "Hm.)Yes.": "Yes.", "(Hm.": "", "(Hm.)<|message|>Yes.": "Yes.",
 			"End it with ) there.": "End it with ) there.", "Write `)`.": "Write `)`.", "Use (this) form.": "Use (this) form.", "(Hm.)Write:)": "Write:)",
 		} {
-			if reply = marks.Replace(reply); Spoken(reply) != marks.Replace(want) {
+			reply = marks.Replace(reply)
+			if Spoken(reply) != marks.Replace(want) {
 				t.Errorf("%q: got %q", reply, Spoken(reply))
 			}
 		}

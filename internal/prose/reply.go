@@ -51,7 +51,8 @@ func ReadReply(reply string) ([]Item, error) {
 	for _, raw := range claims {
 		var item Item
 		item.Fault = item.read(raw)
-		if values += max(len(item.Values)+len(item.Replaces), 1); values > MaxValues {
+		values += max(len(item.Values)+len(item.Replaces), 1)
+		if values > MaxValues {
 			return nil, errTooManyValues
 		}
 		items, usable = append(items, item), usable || item.Fault == nil

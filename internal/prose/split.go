@@ -59,7 +59,8 @@ func passageEnd(text string) int {
 // offset is where the first n characters of a text end.
 func offset(text string, n int) int {
 	for i := range text {
-		if n--; n < 0 {
+		n--
+		if n < 0 {
 			return i
 		}
 	}

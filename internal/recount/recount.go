@@ -99,7 +99,8 @@ func (k *Keeper[T]) look(ctx context.Context, req Request[T]) (last *Result[T], 
 	}
 	e.asked = time.Now()
 	k.trim()
-	if err, e.err = e.err, nil; err != nil {
+	err, e.err = e.err, nil
+	if err != nil {
 		return nil, nil, err
 	}
 	age, current := e.asked.Sub(e.ended), e.last != nil && e.last.Index >= req.Index
@@ -125,7 +126,8 @@ func (k *Keeper[T]) start(ctx context.Context, e *entry[T], count func(context.C
 		result, err := guarded(ctx, count)
 		k.mu.Lock()
 		defer k.mu.Unlock()
-		if e.err = err; err == nil {
+		e.err = err
+		if err == nil {
 			e.last = &result
 		}
 		close(e.done)

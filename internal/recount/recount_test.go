@@ -31,7 +31,8 @@ func (c *slowCount) get(wait time.Duration) (index int) {
 			return Result[int]{}, ctx.Err()
 		}
 	}})
-	if synctest.Wait(); err != nil {
+	synctest.Wait()
+	if err != nil {
 		c.t.Fatal(err)
 	}
 	if result == nil {

@@ -23,7 +23,8 @@ type Value struct {
 func Answer(values []Value, more string) string {
 	var all, holding, tied, denials []string
 	for _, v := range values {
-		switch all = append(all, v.Text); {
+		all = append(all, v.Text)
+		switch {
 		case !v.Tied:
 			holding = append(holding, v.Text)
 		case v.Denied:

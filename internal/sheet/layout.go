@@ -18,7 +18,8 @@ func (f Format) hasTypes() bool { return f.Name != "csv" && f.Name != "ndjson" }
 
 // Begin takes those columns of a table that a format has.
 func (l *Layout) Begin(header *v1.TableHeader, f Format) {
-	if l.Columns = header.Columns; header.Schema != nil && f.hasTypes() {
+	l.Columns = header.Columns
+	if header.Schema != nil && f.hasTypes() {
 		l.Columns = header.Schema
 	}
 }

@@ -44,7 +44,8 @@ func TestWhenALoopRuns(t *testing.T) {
 			var got []int
 			began := time.Now()
 			for range tc.loop(ctx, 10*time.Second) {
-				if got = append(got, int(time.Since(began).Seconds())); len(got) == tc.most {
+				got = append(got, int(time.Since(began).Seconds()))
+				if len(got) == tc.most {
 					break
 				}
 				time.Sleep(time.Duration(tc.work) * time.Second)

@@ -131,14 +131,16 @@ func (p *Pool) leave(x *place) {
 
 func (p *Pool) count(x *place, n int) {
 	p.taken += n
-	if x.of.places += n; x.timed {
+	x.of.places += n
+	if x.timed {
 		x.of.timed += n
 	}
 }
 
 // forget takes one read from a sender, which is dropped with its last.
 func (p *Pool) forget(s *sender) {
-	if s.reads--; s.reads == 0 {
+	s.reads--
+	if s.reads == 0 {
 		delete(p.senders, s.name)
 	}
 }

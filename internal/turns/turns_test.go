@@ -90,7 +90,8 @@ func TestAFreePlaceGoesToTheSenderWithFewest(t *testing.T) {
 			synctest.Wait()
 		}
 		first.End()
-		if waiting.Wait(); !overloaded(got[0]) || got[1] != nil {
+		waiting.Wait()
+		if !overloaded(got[0]) || got[1] != nil {
 			t.Errorf("got %v", got)
 		}
 	})
@@ -118,7 +119,8 @@ func TestAFloodIsServedOrRefusedAndDelaysOthersByOneTurn(t *testing.T) {
 		if err := work(t.Context(), p, "other", Heavy, 1, func() {}); err != nil || time.Since(began) > length+time.Millisecond {
 			t.Errorf("a heavy read of another sender took %v: %v", time.Since(began), err)
 		}
-		if flood.Wait(); served.Load() < 3 || served.Load()+refused.Load() != 128 || refused.Load() < 100 {
+		flood.Wait()
+		if served.Load() < 3 || served.Load()+refused.Load() != 128 || refused.Load() < 100 {
 			t.Errorf("%d were served and %d refused", served.Load(), refused.Load())
 		}
 	})
@@ -210,7 +212,8 @@ func TestRunningOutOfTimeIsAnErrorOnlyInACrowd(t *testing.T) {
 		if err := second.Begin(t.Context()); err != nil || !overloaded(first.OutOfTime()) {
 			t.Errorf("%v, and with another read: %v", err, first.OutOfTime())
 		}
-		if first.End(); !overloaded(second.OutOfTime()) {
+		first.End()
+		if !overloaded(second.OutOfTime()) {
 			t.Error("the crowd at its beginning is forgotten")
 		}
 	})

@@ -126,7 +126,8 @@ func (r *Reader) Conversions(values []assertion.ObjectValue, join func(from, to 
 				to = o.position
 			}
 		}
-		if groups[to] = append(groups[to], q); to != q.position {
+		groups[to] = append(groups[to], q)
+		if to != q.position {
 			join(q.position, to)
 		}
 	}

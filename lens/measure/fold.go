@@ -56,7 +56,8 @@ func foldASCII(s string) string {
 // foldedASCII maps letters to lower case, and white space to a space.
 var foldedASCII = func() (table [256]byte) {
 	for c := range rune(utf8.RuneSelf) {
-		if table[c] = byte(unicode.ToLower(c)); unicode.IsSpace(c) {
+		table[c] = byte(unicode.ToLower(c))
+		if unicode.IsSpace(c) {
 			table[c] = ' '
 		}
 	}
@@ -80,7 +81,8 @@ func foldUnicode(s string) string {
 func foldEach(s string) (folded string, ok bool) {
 	b, space := make([]byte, 0, 512), false
 	for _, c := range s {
-		switch c = foldOfChar(c); {
+		c = foldOfChar(c)
+		switch {
 		case c < 0:
 			return "", false
 		case c == ' ':

@@ -99,7 +99,8 @@ func withoutAccents(s string) []rune {
 			}
 			continue
 		}
-		if base = c; c > unicode.MaxASCII && unicode.In(c, unicode.Latin, unicode.Greek) {
+		base = c
+		if c > unicode.MaxASCII && unicode.In(c, unicode.Latin, unicode.Greek) {
 			c = []rune(norm.NFD.String(string(c)))[0]
 		}
 		switch {

@@ -26,7 +26,8 @@ var currencies = func() map[string]string {
 func (p *parser) readMoney(s string) (out Reading, ok bool) {
 	s, per, hasPer := strings.Cut(strings.Replace(s, " per ", "/", 1), "/")
 	s, currency := cutCurrency(s)
-	if per = strings.TrimSpace(per); currency == "" || hasPer && per == "" {
+	per = strings.TrimSpace(per)
+	if currency == "" || hasPer && per == "" {
 		return out, false
 	}
 	*p = parser{Reader: p.Reader, free: true, money: true, written: unit{factor: 1}, symbol: currency}

@@ -96,7 +96,8 @@ func (p *parser) inUnit(v float64, text string) (float64, bool) {
 	if !p.literal || !p.legacy && (p.free || p.hasUnit) {
 		var factor float64
 		short := p.money || !p.literal && strings.EqualFold(text[:letters(text)], "bn") // which is no unit
-		if factor, text = cutMultiplier(text, short); factor != 1 {
+		factor, text = cutMultiplier(text, short)
+		if factor != 1 {
 			v, p.step = rounded(v*factor), p.step*factor
 		}
 	}

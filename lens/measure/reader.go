@@ -95,7 +95,8 @@ func NewReader(p *assertion.Predicate) *Reader {
 		return &Reader{}
 	}
 	r := &Reader{kind: p.Type, code: p.Unit, comma: p.DecimalComma, dateOrder: p.DateOrder, loose: p.LooseText}
-	if r.whole = p.Type == assertion.TypeInteger; r.whole {
+	r.whole = p.Type == assertion.TypeInteger
+	if r.whole {
 		r.kind = assertion.TypeNumber
 	}
 	if p.Unit != "" {
@@ -237,7 +238,8 @@ func mayHaveNumber(s string) bool {
 }
 
 func readBoolean(v assertion.ObjectValue) (text string, ok bool) {
-	switch text = Fold(v); text {
+	text = Fold(v)
+	switch text {
 	case "yes":
 		return "true", true
 	case "no":

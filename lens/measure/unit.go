@@ -122,7 +122,8 @@ func component(s string, atomOf func(string) (unit, bool)) (u unit, power int, o
 		if strings.IndexByte(s, '}') != len(s)-1 {
 			return unit{}, 0, false
 		}
-		if s = s[:start]; s == "" {
+		s = s[:start]
+		if s == "" {
 			return unit{factor: 1}, 1, true
 		}
 	}

@@ -89,7 +89,8 @@ func independence(n int, at func(int) (agent, value int), dependence func(a, b i
 					seen += voices[other]
 				}
 			}
-			if others := float64(len(same)) - voices[agent]; seen > 0 {
+			others := float64(len(same)) - voices[agent]
+			if seen > 0 {
 				depends *= others / seen
 			}
 			parts[agent] = 1 / (1 + copyRate*(voices[agent]-1+depends))

@@ -13,7 +13,8 @@ func (b *Builder) grouped() *problem {
 	out := b.problem
 	out.questions = make([]question, len(b.questions))
 	for i, q := range b.questions {
-		if b.pause(i); len(q.voices) > 1 {
+		b.pause(i)
+		if len(q.voices) > 1 {
 			out.questions[i] = b.group(i)
 		}
 	}

@@ -225,7 +225,8 @@ func (b *Builder) valueOf(question int, object assertion.ObjectValue) int {
 			return known
 		}
 	}
-	if object = b.texts.keep(object); len(values) > 0 {
+	object = b.texts.keep(object)
+	if len(values) > 0 {
 		b.valueAt[stated{question, object}] = len(values)
 	}
 	b.values[question] = append(values, object)

@@ -32,7 +32,8 @@ func (b *Builder) seat(p *problem) (sole map[Speaker]assertion.Hash) {
 	voices, sources := make([]int, len(b.pairs)), map[assertion.AgentID]int{}
 	for i := range p.questions {
 		for _, v := range p.questions[i].voices {
-			if voices[v.agent]++; voices[v.agent] == 1 {
+			voices[v.agent]++
+			if voices[v.agent] == 1 {
 				sources[b.pairs[v.agent].Agent]++
 			}
 		}
@@ -142,7 +143,8 @@ func (m *Model) Dependent(visit func(a, b Speaker, probability float64)) {
 		one, other := c.speakers()
 		a, _ := m.agent(one)
 		b, _ := m.agent(other)
-		if one.Source, other.Source = a.OfSource(), b.OfSource(); !one.Source.IsZero() && !other.Source.IsZero() {
+		one.Source, other.Source = a.OfSource(), b.OfSource()
+		if !one.Source.IsZero() && !other.Source.IsZero() {
 			visit(one, other, c.Probability)
 			visit(other, one, c.Probability)
 		}

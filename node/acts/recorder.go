@@ -323,7 +323,8 @@ func (r *Recorder) Purge(erasures []*assertion.Erasure) error {
 func (r *Recorder) Publish(ctx context.Context) error {
 	for r.config.Log.Format() >= assertion.ActFormat && r.config.Log.HasLeader() {
 		waiting := r.Waiting()
-		if waiting = waiting[:min(len(waiting), publishStep)]; len(waiting) == 0 {
+		waiting = waiting[:min(len(waiting), publishStep)]
+		if len(waiting) == 0 {
 			break
 		}
 		if err := r.publish(ctx, waiting); err != nil {

@@ -149,7 +149,8 @@ func TestEveryDamageIsFound(t *testing.T) {
 		case "swap":
 			files["state-000000.seg"], files["state-000001.seg"] = files["state-000001.seg"], files["state-000000.seg"]
 		case "foreign": // a sound file of another backup
-			if files[name] = other[name]; name == "state-000001.seg" {
+			files[name] = other[name]
+			if name == "state-000001.seg" {
 				t.Skip("both backups have the same second segment")
 			}
 		}
@@ -242,7 +243,8 @@ type broken struct {
 var errFull = errors.New("no space left on device")
 
 func (b *broken) Put(ctx context.Context, name string, content []byte) error {
-	if b.left--; b.left < 0 {
+	b.left--
+	if b.left < 0 {
 		return errFull
 	}
 	return b.Dir.Put(ctx, name, content)

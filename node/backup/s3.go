@@ -44,7 +44,8 @@ type bucket struct {
 // reads.
 func openBucket(location string) (*bucket, error) {
 	name, prefix, _ := strings.Cut(location, "/")
-	if prefix = strings.Trim(prefix, "/"); prefix != "" {
+	prefix = strings.Trim(prefix, "/")
+	if prefix != "" {
 		prefix += "/"
 	}
 	if name == "" {

@@ -330,7 +330,8 @@ type failing struct {
 }
 
 func (f *failing) Put(ctx context.Context, name string, content []byte) error {
-	if f.left--; f.left < 0 {
+	f.left--
+	if f.left < 0 {
 		return errFull
 	}
 	return f.Place.Put(ctx, name, content)

@@ -91,7 +91,8 @@ func continueChain(ctx context.Context, store Store, before []Found, source Sour
 
 func add(store Store, source Source, r Request) (taken Taken, err error) {
 	sink := &arrival{store: store, began: time.Now(), standsAlone: r.Kind == Log && r.After == 0}
-	if taken.Metadata, err = source(r, sink); sink.Place != nil {
+	taken.Metadata, err = source(r, sink)
+	if sink.Place != nil {
 		taken.Path = sink.Path()
 		err = errors.Join(err, sink.Close())
 	}

@@ -235,7 +235,8 @@ func (w *Watch) probeOnce() {
 
 	w.mu.Lock()
 	before := w.low
-	if w.probeErr = nil; err != nil {
+	w.probeErr = nil
+	if err != nil {
 		w.probeErr = failure(op, err)
 	} else {
 		w.proved = op.since

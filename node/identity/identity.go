@@ -143,7 +143,8 @@ func (f *File) save() error {
 func replaceDamaged(dir, name string, log *slog.Logger) (*File, error) {
 	path := filepath.Join(dir, FileName)
 	if member, err := StateOwner(dir); err == nil && member != "" {
-		if whose := NameOf(member); name == "" {
+		whose := NameOf(member)
+		if name == "" {
 			name = whose
 		} else if whose != name {
 			return nil, otherNode(dir, whose, name)

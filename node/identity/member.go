@@ -30,7 +30,8 @@ func StateOwner(dir string) (member string, err error) {
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
 		return "", fmt.Errorf("read whose the state is: %w", err)
 	}
-	if member = strings.TrimSpace(string(raw)); checkName(NameOf(member)) == nil {
+	member = strings.TrimSpace(string(raw))
+	if checkName(NameOf(member)) == nil {
 		return member, nil
 	}
 	return "", nil

@@ -56,7 +56,8 @@ func (t *Truth) learn(ctx context.Context, view *index.View, quiet, always bool)
 	if err := errors.Join(err, view.Close()); err != nil {
 		return err
 	}
-	if learnt.bySource = model.BySource(); model.Same(t.model) && !always || t.model == nil && model.Questions == 0 {
+	learnt.bySource = model.BySource()
+	if model.Same(t.model) && !always || t.model == nil && model.Questions == 0 {
 		learnt.model = t.model
 		t.learner = learnt
 		return nil

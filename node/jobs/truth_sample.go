@@ -74,7 +74,8 @@ func (s *sampler) begin(most int) error {
 	s.builder.BySource = s.view.Format() >= truth.SourcesFormat
 	s.builder.Rules = func(predicate string) lens.Rules {
 		rules, err := rulesOf(s.view, predicate)
-		if s.unread = cmp.Or(s.unread, err); rules.Alias != nil {
+		s.unread = cmp.Or(s.unread, err)
+		if rules.Alias != nil {
 			rules.Alias = func(name string) string { return s.fork.CommonName(name) }
 		}
 		return rules
@@ -84,7 +85,8 @@ func (s *sampler) begin(most int) error {
 
 // use makes sure that there is a fork for some more reads.
 func (s *sampler) use(reads int) (err error) {
-	if s.uses += reads; s.fork == nil || s.uses > 4*sampledTogether {
+	s.uses += reads
+	if s.fork == nil || s.uses > 4*sampledTogether {
 		err = s.close()
 		s.fork, s.uses = s.view.Fork().(*index.View), 0 //nolint:forcetypeassert // as Fork promises
 	}

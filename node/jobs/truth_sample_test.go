@@ -62,7 +62,8 @@ func TestASampleHearsEverySource(t *testing.T) {
 			t.Errorf("nothing was learnt of %s", source)
 		}
 	}
-	if model = h.learn(350); model.Truncated || model.Claims != 302 {
+	model = h.learn(350)
+	if model.Truncated || model.Claims != 302 {
 		t.Errorf("with room for all that can be compared: %d claims, a sample: %v", model.Claims, model.Truncated)
 	}
 }

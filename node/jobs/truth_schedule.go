@@ -135,7 +135,8 @@ func (t *Truth) Complete(ctx context.Context) error {
 				return err
 			}
 		}
-		if t.held.Store(0); err != nil {
+		t.held.Store(0)
+		if err != nil {
 			return err
 		}
 		if outdated, err := t.outdated(view); err != nil || !outdated {

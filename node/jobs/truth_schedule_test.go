@@ -117,7 +117,8 @@ func TestNobodyWaitsForAPublicationThatHasNoDiskSpace(t *testing.T) {
 	l.raiseFormat(index.SliceFormat)
 	l.write(indextest.Staged(stage, &assertion.Alias{Name: "knoll", Canonical: "hill"})...)
 	l.write(indextest.Publishing(stage))
-	if l.full = true; l.view().Work().Jobs == 0 {
+	l.full = true
+	if l.view().Work().Jobs == 0 {
 		t.Fatal("the publication has ended")
 	}
 	if err := l.newTruth().Complete(t.Context()); !errors.Is(err, cluster.ErrDiskSpace) {

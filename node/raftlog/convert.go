@@ -41,7 +41,8 @@ func Convert(dir string, o Options) (entries uint64, err error) {
 	}
 	defer func() { err = errors.Join(err, lock.Close()) }()
 	old := o
-	if old.Kind = Bolt; o.Kind == Bolt {
+	old.Kind = Bolt
+	if o.Kind == Bolt {
 		old.Kind = WAL
 	}
 	switch kind, err := KindOf(dir); {

@@ -47,7 +47,8 @@ func TestAnInterruptedRemovalOfSegmentsIsFinished(t *testing.T) {
 	if err := os.Rename(walMetaPath(walPath(dir)), walMetaPath(convertPath(dir))); err != nil {
 		t.Fatal(err)
 	}
-	if check(t, dir, 51, 100); hasSegments(dir) {
+	check(t, dir, 51, 100)
+	if hasSegments(dir) {
 		t.Error("the segments of the removed log are still there")
 	}
 }

@@ -123,7 +123,8 @@ func (s *heldSegment) WriteAt(p []byte, at int64) (int, error) {
 		}
 	}
 	n, err := s.WritableFile.WriteAt(p, at)
-	if s.end = 0; err == nil && n >= frameHeader && p[n-frameHeader] == segment.FrameCommit {
+	s.end = 0
+	if err == nil && n >= frameHeader && p[n-frameHeader] == segment.FrameCommit {
 		s.end = at + int64(n)
 	}
 	return n, err

@@ -460,7 +460,8 @@ func TestAFileInTheWayOfASegmentIsNoTroubleForLong(t *testing.T) {
 			refused := 0
 			for i := first; i <= last; i++ {
 				for err = logs.StoreLog(logtest.Entry(i, 1)); err != nil; err = logs.StoreLog(logtest.Entry(i, 1)) {
-					if refused++; refused > 20 {
+					refused++
+					if refused > 20 {
 						t.Fatalf("entry %d is refused for ever: %v", i, err)
 					}
 				}

@@ -49,7 +49,8 @@ func readLogEnd(path string) (end logEnd, err error) {
 		end.reach, from, at = max(end.reach, last), next, next
 	}
 	rest := s[min(at, len(s)):]
-	if end.torn = bytes.Count(rest, []byte{0}) < len(rest); !end.torn {
+	end.torn = bytes.Count(rest, []byte{0}) < len(rest)
+	if !end.torn {
 		end.unused = int64(len(rest))
 		return end, nil
 	}

@@ -201,7 +201,8 @@ func (all Erasures) applyTo(ctx context.Context, state *fsm.FSM) error {
 	}
 	for _, e := range all {
 		entry := *e
-		if entry.KeepTo(state.Format()); entry.Erases() != e.Erases() { // it had nothing but blocks
+		entry.KeepTo(state.Format())
+		if entry.Erases() != e.Erases() { // it had nothing but blocks
 			continue
 		}
 		if _, err := log.write(&entry); err != nil {

@@ -146,7 +146,8 @@ func (s *keySearch) entriesAfter(ctx context.Context, begins uint64) (entries []
 		if f.Metadata.FirstIndex > max(through, s.reached)+1 {
 			s.warn(fmt.Errorf("no usable backup holds the log entries %d to %d", through+1, f.Metadata.FirstIndex-1))
 		}
-		if through = f.Metadata.Index; s.read[f.Name] {
+		through = f.Metadata.Index
+		if s.read[f.Name] {
 			continue
 		}
 		s.read[f.Name] = true

@@ -88,7 +88,8 @@ func Recover(cfg Config, really bool) (r Report, err error) {
 // moment at which the state has the new name until then the two differ, by which a recovery that
 // was interrupted is recognised when the node is started.
 func (r *Report) recover(data *stopped, warn func(string) error) (err error) {
-	if r.LogLost = r.lost != ""; r.LogLost {
+	r.LogLost = r.lost != ""
+	if r.LogLost {
 		err = r.replaceLog(data)
 	}
 	if err == nil && (!r.LogLost || data.state.AppliedIndex() > 0) { // a node without anything founds a cluster itself

@@ -104,7 +104,8 @@ func Restore(ctx context.Context, cfg Config, r RestoreRequest) (out Restored, e
 	}
 	made := ""
 	if lock != nil {
-		if made = madeBy(&cfg); made == "" {
+		made = madeBy(&cfg)
+		if made == "" {
 			if _, err := replaces(cfg.DataDir, r.Replace); err != nil {
 				return out, err
 			}

@@ -77,7 +77,8 @@ func Diff(ctx context.Context, e *query.Engine, o query.Options, d DiffRequest) 
 	}
 	open := func(param string, at uint64, past bool) (query.Reader, error) {
 		o := o
-		if o.At = at; past {
+		o.At = at
+		if past {
 			o.Consistency.KnownAt = &at
 		}
 		r, err := e.Reader(ctx, o)

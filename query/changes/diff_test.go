@@ -24,7 +24,8 @@ func changedSubjects(f *querytest.Fixture, d changes.DiffRequest) (subjects map[
 		for _, q := range page.Response.Questions {
 			subjects[q.Subject] = true
 		}
-		if pages++; page.Response.NextCursor == "" {
+		pages++
+		if page.Response.NextCursor == "" {
 			return subjects, pages
 		}
 		if d.Cursor, err = changes.ParseDiffCursor(page.Response.NextCursor); err != nil {

@@ -67,7 +67,8 @@ func (d *DiffRequest) touchedPage(before, after query.Reader, out *v1.DiffRespon
 	if err != nil {
 		return nil, err
 	}
-	if out.Truncated = t.truncated; next != "" {
+	out.Truncated = t.truncated
+	if next != "" {
 		out.NextCursor = DiffCursor{stretch: next}.String()
 	}
 	questions, err := t.joined()
@@ -111,7 +112,8 @@ func (t *stretch) joined() ([]assertion.Question, error) {
 		if err != nil {
 			return nil, err
 		}
-		if subjects = slices.DeleteFunc(subjects, outside); len(subjects) > 0 {
+		subjects = slices.DeleteFunc(subjects, outside)
+		if len(subjects) > 0 {
 			joined[assertion.Question{Subject: subjects[0], Predicate: predicates[0]}] = true
 		}
 	}
@@ -171,7 +173,8 @@ func (t *stretch) datedClaims(cursor string) (string, error) {
 				t.add(c.Subject, c.Predicate)
 			}
 		}
-		if cursor = next; cursor == "" {
+		cursor = next
+		if cursor == "" {
 			break
 		}
 	}
@@ -208,7 +211,8 @@ func (t *stretch) feed(start string, since uint64, aspects effects.Aspect) (stri
 			if t.Known != nil && e.Commit.At > *t.Known || span != nil && e.Commit.Index > span.Last.Index {
 				return "", nil
 			}
-			if t.Records++; t.Records > t.Engine.Limits.Stretch {
+			t.Records++
+			if t.Records > t.Engine.Limits.Stretch {
 				return v1.FormatPosition(at), nil
 			}
 			resumed := t.Unread

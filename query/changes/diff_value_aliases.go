@@ -88,7 +88,8 @@ func (s *valueSearch) in(names assertion.Filter) (complete bool, err error) {
 	return s.Walk(f, s.left, func(c *assertion.Claim) bool {
 		reference, _ := c.Object.Reference()
 		text, _ := c.Object.Text()
-		if s.left--; s.names[cmp.Or(reference, text)] {
+		s.left--
+		if s.names[cmp.Or(reference, text)] {
 			s.add(c.Subject, c.Predicate)
 		}
 		return true

@@ -58,7 +58,8 @@ func TestDiffsOfASubjectAPrefixAndEverythingAgreeOnEveryKind(t *testing.T) {
 		{0, 3, 1, changes.AxisAsOf, "skeptic", "", ""},
 	} {
 		story, f := telling(t)
-		if f.Options.Scope = c.scope; c.limit > 0 {
+		f.Options.Scope = c.scope
+		if c.limit > 0 {
 			f.LowerLimits(c.limit)
 		}
 		noticed := 0
@@ -74,7 +75,8 @@ func TestDiffsOfASubjectAPrefixAndEverythingAgreeOnEveryKind(t *testing.T) {
 				}
 			}
 			noticed += len(want)
-			if d.Limit = 2; !maps.Equal(diffed(f, d, ""), want) {
+			d.Limit = 2
+			if !maps.Equal(diffed(f, d, ""), want) {
 				t.Errorf("%+v, after %s: the diff of everything has %v, and those of single subjects %v", c, e.Name,
 					slices.Collect(maps.Keys(diffed(f, d, ""))), slices.Collect(maps.Keys(want)))
 			}
@@ -96,7 +98,8 @@ func TestADiffFindsAllQuestionsOfALargeRevocation(t *testing.T) {
 	d := changes.DiffRequest{Lens: f.Lens("skeptic"), Axis: changes.AxisKnown, From: f.Store.Clock - 1, Limit: 10}
 	signer := querytest.Dose("", 0, assertion.Regulatory).Signatures[0].AgentID
 	f.Write(&assertion.Admitted{Entry: &assertion.Revocation{AgentID: signer, After: new(assertion.LogPoint)}, Admission: assertion.Admission{Authority: "admin"}})
-	if d.To = f.Store.Clock - 1; len(diffed(f, d, "")) != 25 {
+	d.To = f.Store.Clock - 1
+	if len(diffed(f, d, "")) != 25 {
 		t.Errorf("%d questions have changed, want 25", len(diffed(f, d, "")))
 	}
 }
@@ -141,7 +144,8 @@ func TestTheFeedAndAWatchTellEveryKind(t *testing.T) {
 	var fed []v1.Event
 	for req, more := (changes.FeedRequest{Limit: 3}), true; more; {
 		page := querytest.Run(f, changes.Feed, req)
-		if fed, more = append(fed, page.Events...), page.More; more && len(page.Events) != req.Limit {
+		fed, more = append(fed, page.Events...), page.More
+		if more && len(page.Events) != req.Limit {
 			t.Fatalf("a page has %d events", len(page.Events))
 		}
 		req.After, _ = v1.ParsePosition(page.Next)
@@ -152,7 +156,8 @@ func TestTheFeedAndAWatchTellEveryKind(t *testing.T) {
 		if err := json.Unmarshal([]byte(querytest.AsJSON(e)), &has); err != nil || has[e.Kind] == nil && has[fields[e.Kind]] == nil && e.Restoration == nil {
 			t.Errorf("the event %v lacks its content (%v)", has, err)
 		}
-		if told[e.Kind] = true; e.Source != nil && e.Source.Content != "" || e.Supersession != nil && e.Supersession.Type == assertion.Restores {
+		told[e.Kind] = true
+		if e.Source != nil && e.Source.Content != "" || e.Supersession != nil && e.Supersession.Type == assertion.Restores {
 			t.Errorf("the event %v has a source's text, or a type that older clients do not read", has)
 		}
 	}

@@ -56,7 +56,8 @@ func Feed(r query.Reader, req FeedRequest) (_ *v1.FeedResponse, err error) {
 			after = events[i].Commit.Position
 		}
 	}
-	if out.Next = v1.FormatPosition(after); out.More && len(out.Events) == 0 {
+	out.Next = v1.FormatPosition(after)
+	if out.More && len(out.Events) == 0 {
 		err = r.Turns.OutOfTime()
 	}
 	return out, err
@@ -68,7 +69,8 @@ func Feed(r query.Reader, req FeedRequest) (_ *v1.FeedResponse, err error) {
 func inOrder(r query.Reader, after assertion.Position, limit int) ([]assertion.Event, bool, error) {
 	if after == assertion.EndOf(after.Index) {
 		horizon, err := r.View.HorizonAt(after.Index)
-		if after.Index = horizon; err != nil {
+		after.Index = horizon
+		if err != nil {
 			return nil, false, err
 		}
 	}

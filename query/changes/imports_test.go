@@ -42,7 +42,8 @@ func TestADiffOfEverythingMissesNoEffectOfAnEdition(t *testing.T) {
 		for i, e := range querytest.EditionHistory(seed, 60) {
 			f.Write(e)
 			d := changes.DiffRequest{Lens: f.Lens("skeptic"), Axis: changes.AxisKnown, To: f.Store.Clock - 1, Limit: 10, OnlyChanged: true}
-			if d.From = d.To - 10*(1+seed%3); seed >= 6 {
+			d.From = d.To - 10*(1+seed%3)
+			if seed >= 6 {
 				d.Decay = new(assertion.Decay)
 			}
 			each := map[assertion.Question]string{}

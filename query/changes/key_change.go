@@ -119,7 +119,8 @@ func planKeyChange(r query.Reader, e assertion.Entry, key assertion.AgentID, pre
 	if out.Changed {
 		after = before.With(assertion.Recorded[assertion.Entry]{Entry: e, Commit: assertion.Commit{Position: assertion.Position{Index: r.Index() + 1}, At: r.At}})
 	}
-	if out.Key = query.SigningKey(after, key); preview {
+	out.Key = query.SigningKey(after, key)
+	if preview {
 		out.Preview, err = addPreview(r, before, after)
 	}
 	return &KeyChange{e, out}, err

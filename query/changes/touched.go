@@ -111,7 +111,8 @@ func (t *Touched) addChanges(c *effects.Changes) error {
 
 // AddDecisions adds the settled questions under the Predicates, since they may have no claim.
 func (t *Touched) AddDecisions() error {
-	if t.Predicates = query.SortedSet(t.Predicates); len(t.Predicates) == 0 && !t.Everything {
+	t.Predicates = query.SortedSet(t.Predicates)
+	if len(t.Predicates) == 0 && !t.Everything {
 		return nil
 	}
 	return t.EachDecision(t.Scope, query.Forever, func(q assertion.Question) error {
@@ -149,7 +150,8 @@ func (t *Touched) claims(lists []assertion.Hash, filters ...assertion.Filter) er
 				t.add(c.Subject, c.Predicate)
 				t.Records++
 			})
-			if i++; err != nil {
+			i++
+			if err != nil {
 				return err
 			}
 			continue
@@ -167,7 +169,8 @@ func (t *Touched) claims(lists []assertion.Hash, filters ...assertion.Filter) er
 			t.add(c.Subject, c.Predicate)
 		}
 		t.Records += len(claims)
-		if cursor = next; next == "" {
+		cursor = next
+		if next == "" {
 			i++
 		} else if len(claims) < t.Engine.Limits.Claims && (f.Epoch != nil || f.SubjectPrefix) { // no index has these, so that was a long scan
 			t.Records = max(t.Records, end)

@@ -151,7 +151,8 @@ func WatchAnswer(r query.Reader, w *Watch) (_ *v1.ResolutionChange, err error) {
 	}
 	before, first, erased := w.last, w.last == nil, purged != w.purged
 	same := !first && w.told.SameVerdict(outcome.Outcome) && query.SameValues(&in, w.told, outcome)
-	if w.last, w.purged = outcome.Outcome, purged; !same || erased {
+	w.last, w.purged = outcome.Outcome, purged
+	if !same || erased {
 		w.told = outcome
 	}
 	if same {

@@ -33,7 +33,8 @@ func (x *exporting) findNames() (err error) {
 		if err != nil {
 			return err
 		}
-		if x.predicates = []string{x.Filter.Predicate}; described != nil {
+		x.predicates = []string{x.Filter.Predicate}
+		if described != nil {
 			x.predicates = described.Entry.Names()
 		}
 	}
@@ -59,7 +60,8 @@ func (x *exporting) findNames() (err error) {
 	// A new alias may join values that an earlier export had, so this reads from the start.
 	err = x.records(0, func(e *assertion.Event) error {
 		if predicate, value := x.selectedValue(e); value != nil {
-			if x.stated[predicate] = true; e.Claim != nil && e.Claim.Epoch != nil {
+			x.stated[predicate] = true
+			if e.Claim != nil && e.Claim.Epoch != nil {
 				x.epochs[*e.Claim.Epoch] = true
 			}
 			name, ok := value.Reference()
@@ -90,7 +92,8 @@ func (x *exporting) findEpochs() error {
 			h, supersedes = t.Hash, t.Supersedes
 		}
 		if supersedes != nil {
-			if older[h] = *supersedes; x.epochs[*supersedes] {
+			older[h] = *supersedes
+			if x.epochs[*supersedes] {
 				x.epochs[h] = true
 			}
 		}

@@ -163,7 +163,8 @@ func (d *directory) count(name string, scan int, onlyName bool) (indexed int, ex
 	if current && onlyName {
 		return indexed, true, nil
 	}
-	if exact, err = d.Walk(f, scan, d.seen.add); exact || !current {
+	exact, err = d.Walk(f, scan, d.seen.add)
+	if exact || !current {
 		indexed = 0
 	}
 	return indexed, exact, err

@@ -138,7 +138,8 @@ func (m *matcher) test(subject string) error {
 			return err
 		}
 		if !c.MetBy(q.Held) {
-			if m.tested++; c.MetBy(q.lost) {
+			m.tested++
+			if c.MetBy(q.lost) {
 				m.outweighed[i].add(subject)
 			}
 			return nil

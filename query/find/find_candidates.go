@@ -54,7 +54,8 @@ func walkClaimed(r query.Reader, f assertion.Filter, c *Condition, scan int, vis
 		decisions, err := r.View.Settlements(f.Subject, after, query.Until(f.AsOf), query.ShortScan)
 		for _, decision := range decisions {
 			d := decision.Entry
-			if after = (assertion.Question{Subject: d.Subject, Predicate: d.Predicate}); !offer(d.Subject, d.Predicate, *d.Value) {
+			after = assertion.Question{Subject: d.Subject, Predicate: d.Predicate}
+			if !offer(d.Subject, d.Predicate, *d.Value) {
 				return false, r.Ctx.Err()
 			}
 		}
@@ -78,7 +79,8 @@ func scanClaimed(r query.Reader, f assertion.Filter, c *Condition, scan int) (ou
 // lookUpClaimed tries the cheap ways: a short scan, then the search index.
 func lookUpClaimed(r query.Reader, f assertion.Filter, c *Condition) (claimed, error) {
 	found, err := scanClaimed(r, f, c, query.ShortScan)
-	if found.final = found.complete; err == nil && !found.complete {
+	found.final = found.complete
+	if err == nil && !found.complete {
 		err = addIndexed(r, f, c, &found)
 	}
 	return found, err
@@ -154,7 +156,8 @@ func fewCandidates(r query.Reader, a query.Ask, conditions []*Condition, mainNam
 			if err != nil {
 				return nil, err
 			}
-			if final[c] = found.final; !found.complete {
+			final[c] = found.final
+			if !found.complete {
 				continue
 			}
 			maps.Copy(found.questions, unseen)

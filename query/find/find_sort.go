@@ -76,7 +76,8 @@ func (r *Ranking) compare(a, b ranked) int {
 func (r *Ranking) Add(subject string, held []assertion.ObjectValue) {
 	key := sortKeyOf(r.scales, held)
 	match := ranked{subject, key}
-	if r.Total, r.kept = r.Total+1, append(r.kept, match); len(r.kept)/2 > r.most {
+	r.Total, r.kept = r.Total+1, append(r.kept, match)
+	if len(r.kept)/2 > r.most {
 		r.trim()
 	}
 	if key.written == "" {

@@ -40,7 +40,8 @@ type FollowRequest struct {
 
 // Follow returns the chains of answers along a path.
 func Follow(r query.Reader, req FollowRequest) (*v1.FollowResponse, error) {
-	if r.Scope = cmp.Or(req.Scope, r.Scope); strings.HasSuffix(r.Scope, "/") {
+	r.Scope = cmp.Or(req.Scope, r.Scope)
+	if strings.HasSuffix(r.Scope, "/") {
 		req.Scope = r.Scope
 	}
 	hurried, cancel := r.Within(req.Patience)
@@ -103,7 +104,8 @@ func (w *walker) walk(from string, before []v1.Hop) error {
 		}
 	}
 	for _, hop := range onward {
-		if chain := append(slices.Clone(before), hop); last {
+		chain := append(slices.Clone(before), hop)
+		if last {
 			err = w.addChain(chain)
 		} else {
 			err = w.walk(w.subjectOf(*hop.To), chain)

@@ -82,7 +82,8 @@ func (w *walker) hopsFrom(s step, fromValue bool) (hops []v1.Hop, err error) {
 	default:
 		hops, err = w.forwards(s.from, s.predicate)
 	}
-	if w.hops[s] = hops; err == nil && len(hops) == 0 && fromValue && !s.backwards {
+	w.hops[s] = hops
+	if err == nil && len(hops) == 0 && fromValue && !s.backwards {
 		return w.forwardsRespelled(s.from, s.predicate)
 	}
 	return hops, err
@@ -90,7 +91,8 @@ func (w *walker) hopsFrom(s step, fromValue bool) (hops []v1.Hop, err error) {
 
 // forwards returns a hop for each shown value of a question, and for each rival if it is open.
 func (w *walker) forwards(subject, predicate string) (hops []v1.Hop, _ error) {
-	if w.questions++; w.questions > maxHopQuestions || w.bytes > maxHopBytes {
+	w.questions++
+	if w.questions > maxHopQuestions || w.bytes > maxHopBytes {
 		return nil, limitError(fmt.Sprintf("one request reads at most %d answers, or %d MiB of them; shorten the path, or start further along it",
 			maxHopQuestions, maxHopBytes>>20))
 	}
@@ -104,7 +106,8 @@ func (w *walker) forwards(subject, predicate string) (hops []v1.Hop, _ error) {
 	if err != nil {
 		return nil, err
 	}
-	if w.bytes += paging.JSONSize(answer); answer.Truncated {
+	w.bytes += paging.JSONSize(answer)
+	if answer.Truncated {
 		w.cut(fmt.Sprintf("some answers rest on only the newest %d claims, and are marked as truncated", query.ScannedForOneOfMany))
 	}
 	add := func(v lens.Value, verdict lens.AnswerVerdict, rival bool) {
@@ -161,7 +164,8 @@ func (w *walker) forwardsRespelled(name, predicate string) ([]v1.Hop, error) {
 
 // backwards returns a hop for each subject from which a hop forwards would lead to an entity.
 func (w *walker) backwards(entity, predicate string) ([]v1.Hop, error) {
-	if w.lookUps++; w.lookUps > maxHopLookUps {
+	w.lookUps++
+	if w.lookUps > maxHopLookUps {
 		return nil, limitError(fmt.Sprintf("one request goes backwards from at most %d entities; shorten the path, or start further along it", maxHopLookUps))
 	}
 	isEntity, err := w.naming(entity, predicate)

@@ -76,7 +76,8 @@ func chainsCommand(c *scenario.Call) (any, error) {
 	for _, chain := range got.Chains {
 		line := got.Subject
 		for _, hop := range chain.Hops {
-			if line += " > " + hop.Text; hop.Rival {
+			line += " > " + hop.Text
+			if hop.Rival {
 				line += "?"
 			}
 		}

@@ -65,13 +65,15 @@ func Embed(ctx context.Context, e *query.Engine, req *SearchRequest) {
 	if demand.Gates(ctx, demand.Search) { // embeddings can only be awaited once the questions are indexed
 		bounded, cancel := context.WithTimeout(ctx, time.Minute)
 		defer cancel()
-		if req.unready = e.With(bounded, query.Options{Consistency: req.Consistency}, query.Reader.NeedSearch); req.unready != nil {
+		req.unready = e.With(bounded, query.Options{Consistency: req.Consistency}, query.Reader.NeedSearch)
+		if req.unready != nil {
 			return
 		}
 	}
 	var err error
 	req.Vector, err = index.Embed(ctx, search.Gist(req.Text))
-	switch req.embedded = err == nil; {
+	req.embedded = err == nil
+	switch {
 	case req.embedded && req.Consistency.Level != cluster.Local:
 		index.AwaitEmbeddings(ctx)
 	case errors.Is(err, search.ErrModelChanged):
@@ -169,7 +171,8 @@ func Search(r query.Reader, p SearchRequest) (_ *v1.SearchResponse, err error) {
 	}
 	if p.ByValue && p.From.rank == 0 && (p.Vector == nil || p.Text != "") {
 		hidden, err := quarantineWarnings(r, result)
-		if out.Warnings = append(out.Warnings, hidden...); err != nil {
+		out.Warnings = append(out.Warnings, hidden...)
+		if err != nil {
 			return nil, err
 		}
 	}
@@ -190,7 +193,8 @@ func (p *SearchRequest) agents(r query.Reader) (voices []assertion.AgentID, err 
 	named := map[assertion.AgentID]bool{}
 	_, err = r.View.Walk(query.Under(assertion.AgentSubjectPrefix, assertion.AgentNamePredicate), v1.MaxScannedClaims, func(c *assertion.Claim) bool {
 		if agent, own := c.NamesItsSigner(); own && !named[agent] { // its newest name comes first
-			if named[agent] = true; strings.TrimSpace(c.Object.String()) == p.AgentName {
+			named[agent] = true
+			if strings.TrimSpace(c.Object.String()) == p.AgentName {
 				voices = append(voices, agent)
 			}
 		}
@@ -219,11 +223,13 @@ func (p *SearchRequest) fill(r query.Reader, result *search.Result, outdated boo
 		if err != nil {
 			return err
 		}
-		if at.rank++; hit != nil {
+		at.rank++
+		if hit != nil {
 			at.hits++
 		}
 		if !budget.Full() {
-			if next = at; hit != nil {
+			next = at
+			if hit != nil {
 				if err := hits.addPassage(hit); err != nil {
 					return err
 				}
@@ -236,7 +242,8 @@ func (p *SearchRequest) fill(r query.Reader, result *search.Result, outdated boo
 		out.Warnings = append(out.Warnings, "too many questions match, so some have a hit for their best value only; add words or filters")
 	}
 	unchecked := max(result.Total-at.rank, 0)
-	if out.Total = at.hits; !outdated {
+	out.Total = at.hits
+	if !outdated {
 		out.Total += unchecked
 	}
 	if at.hits+unchecked > next.hits && next.rank > p.From.rank && next.rank < search.MaxDepth {

@@ -68,10 +68,12 @@ func (r *hitReader) hit(c search.Candidate, confirmed *search.Hit) (*v1.SearchHi
 	if err != nil || !counts {
 		return hit, err
 	}
-	if hit.Alone = alone; alone {
+	hit.Alone = alone
+	if alone {
 		abridge(hit.Answer, q.Rules.Text(resolution.Judgement, besideOne))
 	}
-	if hit.Value, hit.Standing = standing(hit.Answer, value); hit.Value != nil {
+	hit.Value, hit.Standing = standing(hit.Answer, value)
+	if hit.Value != nil {
 		hit.Newest = cmp.Or(hit.Newest, hit.Value.Newest)
 	}
 	return hit, nil

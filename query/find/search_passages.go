@@ -80,7 +80,8 @@ func (r *hitReader) replyTo(subject, text string) (reply []v1.Reply, _ error) {
 		case speaker == "" || reply != nil && speaker != replier:
 			return reply, nil
 		}
-		if size += utf8.RuneCountInString(next.Answer.Text); reply != nil && size > maxReplyRunes || len(reply) == maxReplies {
+		size += utf8.RuneCountInString(next.Answer.Text)
+		if reply != nil && size > maxReplyRunes || len(reply) == maxReplies {
 			reply[len(reply)-1].Answer.Unlisted++
 			break
 		}

@@ -66,7 +66,8 @@ func TestAQuestionInAChatComesWithItsReply(t *testing.T) {
 		{[]string{"al: Any allergies?", "bo: hidden", "al: And pets?", "bo: A cat."}, ""},
 	} {
 		scope := fmt.Sprint(i, "/")
-		if passages := m.store(scope, "chat", c.texts...); slices.Contains(c.texts, "bo: hidden") {
+		passages := m.store(scope, "chat", c.texts...)
+		if slices.Contains(c.texts, "bo: hidden") {
 			m.Put(querytest.Supersede(passages[1], assertion.Retracts, scenario.Start))
 		}
 		var got []string

@@ -22,7 +22,8 @@ func quarantineWarnings(r query.Reader, result *search.Result) (warnings []strin
 	compared, matches, all := 0, 0, true
 	compare := func(c *assertion.Claim) bool {
 		if c.Review == assertion.ReviewPending && r.Sees(c.Subject) {
-			if compared++; compared <= maxQuarantined && result.WouldMatch(c) {
+			compared++
+			if compared <= maxQuarantined && result.WouldMatch(c) {
 				matches++
 			}
 		}

@@ -64,7 +64,8 @@ func Lint(r query.Reader, req LintRequest) (*v1.LintResponse, error) {
 		if returned < len(findings) {
 			break
 		}
-		if returned, chunk = 0, next; next == "" {
+		returned, chunk = 0, next
+		if next == "" {
 			stage++
 		}
 		if stage == len(lintStages) {

@@ -43,7 +43,8 @@ func findings(f *querytest.Fixture, req lint.LintRequest) (lines []string) {
 			}
 			lines = append(lines, line)
 		}
-		if req.Cursor = page.NextCursor; req.Cursor == "" {
+		req.Cursor = page.NextCursor
+		if req.Cursor == "" {
 			return lines
 		}
 	}

@@ -117,7 +117,8 @@ func (c *Cache) update(view View, key Key, q Question, stale []assertion.Positio
 		}
 		q.SourceNames = names
 	}
-	if q.mark = view.Mark(); len(stale)+len(fresh) > 0 {
+	q.mark = view.Mark()
+	if len(stale)+len(fresh) > 0 {
 		q.Prepared = q.With(stale, fresh, editions)
 	}
 	c.keep(key, q)

@@ -81,7 +81,8 @@ func TestAnIndependentLibraryAcceptsTheProofs(t *testing.T) {
 		}
 		must(0, proof.CheckCheckpoint(&newer))
 		forged := newer
-		if forged.Root[0] ^= 1; proof.CheckCheckpoint(&forged) == nil {
+		forged.Root[0] ^= 1
+		if proof.CheckCheckpoint(&forged) == nil {
 			t.Error("a checkpoint with another root holds")
 		}
 		for _, older := range checkpoints[:i+1] {

@@ -33,7 +33,8 @@ func TestAdmissionCountsOnlyWhatAKeyMayKnowOf(t *testing.T) {
 		"its key in another scope": {false, &assertion.APIKey{SubjectPrefix: "b/", AgentID: &owner}, "2 claims, work false"},
 	} {
 		req := records.AdmissionRequest{Agent: owner, Authenticated: c.key != nil, Key: c.key, Clock: stoppedClock{}}
-		if req.Limits.Work, f.Options.Scope = c.work, ""; c.key != nil {
+		req.Limits.Work, f.Options.Scope = c.work, ""
+		if c.key != nil {
 			f.Options.Scope = c.key.SubjectPrefix
 		}
 		got := querytest.Run(f, records.Admission, req)

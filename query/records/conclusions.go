@@ -46,7 +46,8 @@ func conclusions(r query.Reader, premises []assertion.Hash, until uint64) (out [
 				budget.Add(claim.Size())
 			}
 		}
-		if left -= len(derived); left <= 0 {
+		left -= len(derived)
+		if left <= 0 {
 			return out, true, nil
 		}
 	}

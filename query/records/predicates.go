@@ -45,7 +45,8 @@ func predicatesInScope(r query.Reader, after string, limit int) (own []string, _
 			return nil, err
 		}
 		kept, err := paging.Keep(names, limit-len(own), r.Inside.HasPredicate)
-		if own = append(own, kept...); err != nil || len(names) < limit {
+		own = append(own, kept...)
+		if err != nil || len(names) < limit {
 			return own, err
 		}
 		after = names[len(names)-1]

@@ -46,7 +46,8 @@ func underReview(r query.Reader, state assertion.Review, after assertion.Positio
 	}
 	budget := paging.NewBudget(limit)
 	err = eachUnderReview(r, state, after, func(c *assertion.Claim) bool {
-		if more = budget.Full(); !more {
+		more = budget.Full()
+		if !more {
 			claims = append(claims, c)
 			budget.Add(c.Size())
 		}
@@ -68,7 +69,8 @@ func eachUnderReview(r query.Reader, state assertion.Review, after assertion.Pos
 	for {
 		claims, more, err := r.View.Reviews(state, after, v1.MaxLimit)
 		for _, c := range claims {
-			if after = c.Commit.Position; r.Sees(c.Subject) && !visit(c) {
+			after = c.Commit.Position
+			if r.Sees(c.Subject) && !visit(c) {
 				return err
 			}
 		}

@@ -127,7 +127,8 @@ func TestPredicatesAndSubjectsArePagedWithinTheScope(t *testing.T) {
 				for _, p := range page.Predicates {
 					got += fmt.Sprintf("%s %d %d %d %v;", p.Name, p.Claims, p.Subjects, p.Types[assertion.KindNumber.String()], p.Misfits)
 				}
-				if req.After = page.Next; req.After == "" {
+				req.After = page.Next
+				if req.After == "" {
 					break
 				}
 			}
@@ -136,7 +137,8 @@ func TestPredicatesAndSubjectsArePagedWithinTheScope(t *testing.T) {
 				for _, s := range page.Subjects {
 					got += fmt.Sprintf("%s %v;", s.Subject, s.Predicates)
 				}
-				if req.Cursor = page.NextCursor; req.Cursor == "" {
+				req.Cursor = page.NextCursor
+				if req.Cursor == "" {
 					break
 				}
 			}

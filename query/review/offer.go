@@ -34,7 +34,8 @@ func offer(t *table.Tracker, b *scoreboard, worthy []v1.RuleScore, preview bool,
 	for _, s := range paging.First(worthy, maxOffers) {
 		x, predicates := ruleOf(s), []string{s.Predicate}
 		if x.lens != "" {
-			if predicates = slices.Sorted(maps.Keys(b.predicates)); len(predicates) > maxLensPredicates {
+			predicates = slices.Sorted(maps.Keys(b.predicates))
+			if len(predicates) > maxLensPredicates {
 				note(out, "The offer of %s covers only the first %d of %d predicates.", s.Rule(), maxLensPredicates, len(predicates))
 			}
 		}
@@ -52,12 +53,14 @@ func offer(t *table.Tracker, b *scoreboard, worthy []v1.RuleScore, preview bool,
 		}
 		if preview {
 			examined, err := addPreview(b.r, &o, disputes, room/2)
-			if room -= examined; err != nil {
+			room -= examined
+			if err != nil {
 				return err
 			}
 		}
 		for i := range o.Descriptions { // a rule that a write leaves out stays, so accepting undoes no other offer
-			if d := &o.Descriptions[i]; x.lens != "" {
+			d := &o.Descriptions[i]
+			if x.lens != "" {
 				d.Prefer = nil
 			} else {
 				d.Lens = ""
@@ -117,7 +120,8 @@ func withStated(r query.Reader, questions []assertion.Question, source assertion
 			stated = append(stated, assertion.Question{Subject: c.Subject, Predicate: c.Predicate})
 			return len(stated) <= most
 		})
-		if complete = complete && all; err != nil {
+		complete = complete && all
+		if err != nil {
 			return nil, false, err
 		}
 	}

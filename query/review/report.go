@@ -104,7 +104,8 @@ func score(r query.Reader, limit int, out *v1.DecisionReport) (*scoreboard, erro
 			return nil, err
 		}
 	}
-	if out.Decisions = b.decisions; b.labelled > 0 {
+	out.Decisions = b.decisions
+	if b.labelled > 0 {
 		note(out, "The lenses truth and trust learn from gold labels, so they are not judged on the settled questions that have one (%d).", b.labelled)
 	}
 	if b.undated > 0 {

@@ -71,7 +71,8 @@ func gradeOf(a, decided *answer) grade {
 		return slices.IndexFunc(among, func(o lens.Value) bool { return decided.SameValues([]lens.Value{o}, []lens.Value{{Object: v.Object}}) })
 	}
 	surplus := func(v lens.Value) {
-		if g = min(g, tied); v.Verdict != lens.Tied {
+		g = min(g, tied)
+		if v.Verdict != lens.Tied {
 			g = wrong
 		}
 	}
@@ -121,7 +122,8 @@ func (b *scoreboard) add(names []assertion.Question) error {
 	if err != nil || decided.Settled == nil {
 		return err
 	}
-	if b.weighed += decided.Scanned; decided.Truncated {
+	b.weighed += decided.Scanned
+	if decided.Truncated {
 		b.large++
 		return nil
 	}
@@ -132,7 +134,8 @@ func (b *scoreboard) add(names []assertion.Question) error {
 	}
 	labelled := slices.ContainsFunc(names, func(q assertion.Question) bool { return b.labels[q] })
 	if labelled {
-		if b.labelled++; present.learnt {
+		b.labelled++
+		if present.learnt {
 			return nil
 		}
 	}
@@ -148,7 +151,8 @@ func (b *scoreboard) add(names []assertion.Question) error {
 			if a, err = t.answer(x.addTo(names[0].Predicate, present.Rules.Description, "")); err != nil {
 				return err
 			}
-			if b.weighed += a.Scanned; labelled && a.learnt {
+			b.weighed += a.Scanned
+			if labelled && a.learnt {
 				continue
 			}
 		}
@@ -158,7 +162,8 @@ func (b *scoreboard) add(names []assertion.Question) error {
 		case after < before:
 			score.Losses, b.records[x] = score.Losses+1, binary.AppendVarint(b.records[x], -int64(b.decisions))
 		case after == right:
-			if score.Right++; before != right {
+			score.Right++
+			if before != right {
 				score.Wins, b.records[x] = score.Wins+1, binary.AppendVarint(b.records[x], int64(b.decisions))
 			}
 		}

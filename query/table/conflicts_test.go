@@ -28,7 +28,8 @@ func (f *fixture) disputes(req table.ConflictsRequest) (listed []string) {
 		for _, q := range page.Questions {
 			listed = append(listed, q.Subject+" "+q.Predicate)
 		}
-		if req.Cursor = page.NextCursor; req.Cursor == "" {
+		req.Cursor = page.NextCursor
+		if req.Cursor == "" {
 			if page.Total != len(listed) {
 				f.Errorf("a total of %d for %q", page.Total, listed)
 			}
@@ -155,7 +156,8 @@ func TestConflictsKeepTheWorkOfReadsThatEndedEarly(t *testing.T) {
 		ctx, cancel := context.WithCancel(t.Context())
 		looked := 0
 		look = func() {
-			if looked++; looked == flats/3 {
+			looked++
+			if looked == flats/3 {
 				cancel()
 			}
 		}
@@ -188,7 +190,8 @@ func TestConflictsAreListedAheadOfReads(t *testing.T) {
 		looked = 0
 		for more := true; more; {
 			before := looked
-			if more = f.advance(); looked > before+4 { // one question, under all of its names
+			more = f.advance()
+			if looked > before+4 { // one question, under all of its names
 				t.Fatalf("one step looked at %d questions", looked-before)
 			}
 		}

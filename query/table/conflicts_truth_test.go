@@ -23,7 +23,8 @@ func TestTheQueueBeginsWhereTheTruthModelDisagrees(t *testing.T) {
 			for _, q := range page.Questions {
 				subjects = append(subjects, q.Subject)
 			}
-			if req.Cursor = page.NextCursor; req.Cursor == "" {
+			req.Cursor = page.NextCursor
+			if req.Cursor == "" {
 				return subjects
 			}
 		}

@@ -49,7 +49,8 @@ func (t *Tracker) DecisionPreview(r query.Reader, req DecisionPreviewRequest) (o
 				continue
 			}
 			proposal, why, err := propose(r, d, req.Prefer)
-			if resolved++; err != nil {
+			resolved++
+			if err != nil {
 				return err
 			}
 			if proposal == nil {

@@ -397,7 +397,8 @@ func TestTheLogSaysWhyAListStartsAgain(t *testing.T) {
 		c.writeFlats("flat", 2)
 		c.listing()
 		change(c)
-		if c.listing(); !strings.Contains(c.log.String(), reason) {
+		c.listing()
+		if !strings.Contains(c.log.String(), reason) {
 			t.Errorf("the log has %q, want %q", c.log, reason)
 		}
 	}

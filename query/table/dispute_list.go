@@ -120,7 +120,8 @@ func (t *Tracker) AdvanceDisputes(ctx context.Context, at uint64, enough func() 
 		default:
 			return nil
 		}
-		if index = r.Index(); index < list.index || index == list.index && !list.behind() {
+		index = r.Index()
+		if index < list.index || index == list.index && !list.behind() {
 			return nil
 		}
 		r.At, list.advanced = list.timeFor(at), true
@@ -313,7 +314,8 @@ func (s *disputeState) expire(rerank bool) {
 	var aged []*dispute
 	lasts := uint64(rankedFor)
 	if rerank && s.advanced {
-		if s.advanced = false; len(s.known) <= maxAligned {
+		s.advanced = false
+		if len(s.known) <= maxAligned {
 			lasts = 0
 		}
 	}

@@ -68,7 +68,8 @@ func TestEntriesThatBearOnManyClaimsAreFollowed(t *testing.T) {
 					for _, q := range querytest.Run(f.Fixture, f.tracker.Conflicts, table.ConflictsRequest{Filter: query.Under("flat", ""), Limit: 100}).Questions {
 						got = append(got, q.Subject)
 					}
-					if slices.Sort(got); !slices.Equal(got, step.want) {
+					slices.Sort(got)
+					if !slices.Equal(got, step.want) {
 						t.Errorf("after %+v: the disputes are on %q, want %q", step.entry, got, step.want)
 					}
 					if got, want := f.changedSince(before), f.restarted().changedSince(before); !maps.Equal(got, want) || step.want != nil && len(got) == 0 {

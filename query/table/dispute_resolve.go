@@ -43,7 +43,8 @@ func (s *disputeState) resolveStale(r query.Reader, enough func() bool) error {
 			if err := s.resolve(r, &page[i], done); err != nil {
 				return err
 			}
-			if s.queue = s.queue[1:]; enough() && len(s.queue) > 0 && len(s.stale) > 0 {
+			s.queue = s.queue[1:]
+			if enough() && len(s.queue) > 0 && len(s.stale) > 0 {
 				return nil
 			}
 		}
@@ -124,7 +125,8 @@ func (p *stalePlanner) plan(questions []assertion.Question, stale map[assertion.
 	var decided bool
 	for i, asked := range questions {
 		q := &page[i]
-		if q.Question = asked; !stale[asked] {
+		q.Question = asked
+		if !stale[asked] {
 			continue
 		}
 		predicate, err := p.predicate(q.Predicate)

@@ -49,7 +49,8 @@ func TestAnEditionResolvesOnlyItsChangedCells(t *testing.T) {
 	} {
 		clear(resolved)
 		f.Write(c.entries...)
-		if f.allVerdicts(); !slices.Equal(slices.Sorted(maps.Keys(resolved)), c.want) {
+		f.allVerdicts()
+		if !slices.Equal(slices.Sorted(maps.Keys(resolved)), c.want) {
 			t.Errorf("resolved %v, want %q", resolved, c.want)
 		}
 	}
@@ -59,7 +60,8 @@ func TestDisputesFollowEditions(t *testing.T) {
 	for seed := range uint64(12) {
 		f := tracking(querytest.Empty(t))
 		f.Options.At = now + 1000
-		if f.Engine.UseLogger(slog.New(slog.NewTextHandler(failOnWrite{t}, nil))); seed%2 == 1 {
+		f.Engine.UseLogger(slog.New(slog.NewTextHandler(failOnWrite{t}, nil)))
+		if seed%2 == 1 {
 			f.LowerLimits(3)
 		}
 		for i, e := range querytest.EditionHistory(seed, 80) {

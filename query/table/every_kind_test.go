@@ -22,12 +22,14 @@ func TestDisputesAndVerdictsFollowEveryKind(t *testing.T) {
 		for _, limit := range []int{0, 1, 3} {
 			story := indextest.NewStory(t)
 			f := tracking(querytest.Fixture{TB: t, Store: story.Log}.Restarted())
-			if f.Engine.UseLogger(slog.New(slog.NewTextHandler(failOnWrite{t}, nil))); limit > 0 {
+			f.Engine.UseLogger(slog.New(slog.NewTextHandler(failOnWrite{t}, nil)))
+			if limit > 0 {
 				f.LowerLimits(limit)
 			}
 			f.Options.At = kindtest.Start + 1000*kindtest.Tick // so that nothing is resolved again for its age
 			for i, e := range kindtest.History(seed) {
-				if story.Tell(e.Entry); i%int(seed+1) != 0 {
+				story.Tell(e.Entry)
+				if i%int(seed+1) != 0 {
 					continue
 				}
 				story.Recount(1)

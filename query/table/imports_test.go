@@ -17,7 +17,8 @@ func TestVerdictsNoticeThatASourceIsImported(t *testing.T) {
 	}
 	for i, turn := range turns {
 		before := tied()
-		if f.Write(turn); before != i%2 || tied() != 1-before {
+		f.Write(turn)
+		if before != i%2 || tied() != 1-before {
 			t.Errorf("turn %d: %d questions were tied, and %d are", i, before, tied())
 		}
 	}

@@ -115,7 +115,8 @@ func inOrderAhead[T any](r query.Reader, entities entityWalk, width int, ahead r
 		return err
 	}
 	err := entities(func(name string) error {
-		if names = append(names, name); len(names) < size {
+		names = append(names, name)
+		if len(names) < size {
 			return nil
 		}
 		if r.Background || size < full { // a pass that is still short may be about to end
@@ -141,7 +142,8 @@ func (b *batch[T]) run(r query.Reader, ahead reading, work func(query.Reader, st
 			b.err = errors.Join(b.err, err)
 		}
 	}()
-	if b.results = make([]T, len(b.names)); len(ahead.predicates) > 0 {
+	b.results = make([]T, len(b.names))
+	if len(ahead.predicates) > 0 {
 		b.err = readAheadAll(r, ahead.ask, b.names, ahead.predicates)
 	}
 	for i := 0; i < len(b.names) && b.err == nil; i++ {

@@ -144,7 +144,8 @@ func TestNoReadShowsAPartOfAPublication(t *testing.T) {
 
 		for at, want := range w.tables {
 			then := w.sliced.restarted()
-			if then.Options.Consistency.KnownAt = &at; then.shownTable() != want {
+			then.Options.Consistency.KnownAt = &at
+			if then.shownTable() != want {
 				t.Fatalf("seed %d: the table as known at %d is\n%s\nbut then it was\n%s", seed, at, then.shownTable(), want)
 			}
 		}

@@ -96,7 +96,8 @@ func (t *pairTally) count(q assertion.Question, a, b paired) {
 	}
 	p := &t.pairs[t.at[key]]
 	for i, text := range []string{a.text, b.text} {
-		if t.written[text]++; t.written[text] > t.written[p.Values[i]] {
+		t.written[text]++
+		if t.written[text] > t.written[p.Values[i]] {
 			p.Values[i] = text
 		}
 	}

@@ -72,7 +72,8 @@ func (req SourceReportRequest) page(report v1.SourceReport) *v1.SourceReport {
 		}
 	}
 	slices.SortStableFunc(selected, sourceOrder(req.Sort))
-	if report.Total = len(selected); req.Window.Limit == 0 {
+	report.Total = len(selected)
+	if req.Window.Limit == 0 {
 		req.Window.Limit = len(selected)
 	}
 	report.Sources, report.NextCursor = []v1.SourceSummary{}, req.Window.Next(len(selected))
@@ -204,7 +205,8 @@ func (s *sourceTally) summarize(model *truth.Model, onePredicate bool) {
 		s.Reliability = &standing.Rate
 	}
 	if s.Reliability != nil {
-		if s.ReliabilityOf = v1.ReliabilityOfSigner; standing.Own {
+		s.ReliabilityOf = v1.ReliabilityOfSigner
+		if standing.Own {
 			s.ReliabilityOf = v1.ReliabilityOfSource
 		}
 	}

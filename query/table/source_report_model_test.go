@@ -33,7 +33,8 @@ func TestAReportSaysThatClaimsWereRemovedAfterItsModel(t *testing.T) {
 		if outdated() {
 			t.Fatal("a current model is called outdated")
 		}
-		if f.Write(removal); !outdated() {
+		f.Write(removal)
+		if !outdated() {
 			t.Errorf("no note after the %s", name)
 		}
 	}

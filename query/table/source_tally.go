@@ -71,7 +71,8 @@ func tallySources(r query.Reader, req SourceReportRequest) (*sourcesTally, error
 	err = inOrderAhead(r, entities, batchCells/stancesPerBatch, reading{a, []string{req.Predicate}}, func(r query.Reader, name string) (entityStances, error) {
 		return stancesOn(r, a.About(name, req.Predicate), req.Prefix)
 	}, func(name string, e entityStances) error {
-		if t.truncated += e.truncated; e.wide {
+		t.truncated += e.truncated
+		if e.wide {
 			t.wide++
 		}
 		for i, stances := range e.stances {
@@ -104,7 +105,8 @@ func tallySources(r query.Reader, req SourceReportRequest) (*sourcesTally, error
 	for _, hash := range listed {
 		if err == nil && t.wants(hash) {
 			var s *sourceTally
-			if s, err = t.source(r, hash, nil); s != nil && s.Claims == 0 && strings.HasPrefix(s.Name, assertion.MatchesOf) {
+			s, err = t.source(r, hash, nil)
+			if s != nil && s.Claims == 0 && strings.HasPrefix(s.Name, assertion.MatchesOf) {
 				delete(t.sources, hash)
 			}
 		}
@@ -138,7 +140,8 @@ func stancesOn(r query.Reader, a query.Ask, prefix string) (e entityStances, err
 		if err != nil {
 			return e, err
 		}
-		if e.stances = append(e.stances, q.Stances()); q.Truncated {
+		e.stances = append(e.stances, q.Stances())
+		if q.Truncated {
 			e.truncated++
 		}
 	}
@@ -147,7 +150,8 @@ func stancesOn(r query.Reader, a query.Ask, prefix string) (e entityStances, err
 
 // source returns the tally of a source, or nil if there is no room for another.
 func (t *sourcesTally) source(r query.Reader, hash assertion.Hash, metadata json.RawMessage) (s *sourceTally, err error) {
-	if s = t.sources[hash]; s != nil {
+	s = t.sources[hash]
+	if s != nil {
 		return s, nil
 	}
 	if len(t.sources) >= maxReportedSources && (t.only == nil || hash != *t.only) {
@@ -183,7 +187,8 @@ func nameOfSource(r query.Reader, hash assertion.Hash, metadata json.RawMessage)
 	if err == nil && source.Title == "" && source.URI == "" {
 		source.Title, err = r.View.TextName(hash)
 	}
-	if name = source.Title; name == "" {
+	name = source.Title
+	if name == "" {
 		name = v1.SourceName(hash, metadata, func() string { return source.URI })
 	}
 	return name, source.Status == v1.SourceRetracted, cmp.Or(err, r.Ctx.Err())
@@ -227,7 +232,8 @@ func (t *sourcesTally) add(s *sourceTally, entity, predicate string, stance lens
 }
 
 func addStance(f *v1.SourceFigures, stance lens.Stance) {
-	if f.Claims += len(stance.Claims); stance.Compared() {
+	f.Claims += len(stance.Claims)
+	if stance.Compared() {
 		f.Compared++
 	}
 	if stance.Agrees() {
@@ -241,8 +247,11 @@ func (s *sourceTally) signedBy(agent assertion.AgentID, at assertion.Position) {
 		s.signers = append(s.signers, sourceSigner{agent, at, 1})
 		slices.SortStableFunc(s.signers, func(a, b sourceSigner) int { return a.first.Compare(b.first) })
 		s.signers = paging.First(s.signers, maxSourceSigners)
-	} else if s.signers[i].claims++; at.Compare(s.signers[i].first) < 0 {
-		s.signers[i].first = at
+	} else {
+		s.signers[i].claims++
+		if at.Compare(s.signers[i].first) < 0 {
+			s.signers[i].first = at
+		}
 	}
 }
 

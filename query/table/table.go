@@ -87,7 +87,8 @@ func (t *Tracker) Table(r query.Reader, req TableRequest) (*Table, error) {
 		if err := find.AssumeUnit(r, req.Filter, c); err != nil {
 			return nil, err
 		}
-		if table.conditions = append(table.conditions, c); c.Note != "" {
+		table.conditions = append(table.conditions, c)
+		if c.Note != "" {
 			table.end.Notes = append(table.end.Notes, c.Note)
 		}
 	}
@@ -133,8 +134,10 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 			return err
 		}
 		for predicate, cell := range row.cells {
-			if t.filled[predicate] = true; cell.Rule != nil && cell.Rule.Prefer != "" {
-				if t.ruled++; cell.Rule.Outvoted {
+			t.filled[predicate] = true
+			if cell.Rule != nil && cell.Rule.Prefer != "" {
+				t.ruled++
+				if cell.Rule.Outvoted {
 					t.outvoted++
 				}
 			}
@@ -178,10 +181,12 @@ func (t *Table) page(entities entityWalk) entityWalk {
 			if !m.matches {
 				return nil
 			}
-			if t.end.Total++; t.end.Total > t.req.Window.Offset && t.end.Total <= end {
+			t.end.Total++
+			if t.end.Total > t.req.Window.Offset && t.end.Total <= end {
 				return visit(name)
 			}
-			if t.end.AtLeast = t.req.NoTotal && t.end.Total > end; t.end.AtLeast {
+			t.end.AtLeast = t.req.NoTotal && t.end.Total > end
+			if t.end.AtLeast {
 				return errPageFull
 			}
 			return nil
@@ -271,7 +276,8 @@ func (t *Table) match(r query.Reader, name string) (m tableMatch, err error) {
 			return m, err
 		}
 	}
-	if m.matches = len(t.conditions)+len(t.req.Verdicts) > 0 || len(m.sortedBy) > 0 && t.columns[t.req.Sort] != nil; m.matches {
+	m.matches = len(t.conditions)+len(t.req.Verdicts) > 0 || len(m.sortedBy) > 0 && t.columns[t.req.Sort] != nil
+	if m.matches {
 		return m, nil
 	}
 	m.matches, err = t.hasAnswer(r, name)
@@ -289,7 +295,8 @@ func (t *Table) hasAnswer(r query.Reader, name string) (bool, error) {
 	predicates, err := t.columnsOf(r, name)
 	for i := 0; i < len(predicates) && err == nil; i++ {
 		var ok bool
-		if ok, err = t.isAnswered(r, name, predicates[i]); ok {
+		ok, err = t.isAnswered(r, name, predicates[i])
+		if ok {
 			t.likely.Store(&predicates[i])
 			return true, err
 		}

@@ -27,7 +27,8 @@ func newTableColumn(name string, d *assertion.Predicate, typed bool) *tableColum
 	if d == nil {
 		return c
 	}
-	if c.Unit, c.values = d.Unit, measure.NewReader(d); typed {
+	c.Unit, c.values = d.Unit, measure.NewReader(d)
+	if typed {
 		c.Type, c.List = d.Type, d.Values == assertion.ValuesMany
 	}
 	if c.Type == assertion.TypeEntity || c.Type == assertion.TypeCode {

@@ -30,7 +30,8 @@ func (t *Table) entities() (entityWalk, error) {
 		}
 		found := false
 		err = walk(func(name string) (err error) {
-			if chosen[name] = true; len(chosen) > maxChosenEntities {
+			chosen[name] = true
+			if len(chosen) > maxChosenEntities {
 				return fault.Invalid("entity", fmt.Sprintf("the prefixes select more than %d entities", maxChosenEntities), "use longer prefixes, or only one")
 			}
 			if !found {

@@ -59,11 +59,13 @@ func TestTableAgreesWithSingleAnswers(t *testing.T) {
 			f.Write(querytest.RandomChange(random, f.Store.Clock, flats, predicates, &claims))
 			f.Options.At = f.Store.Clock
 			var req table.TableRequest
-			if req.Answers = true; step%3 == 0 {
+			req.Answers = true
+			if step%3 == 0 {
 				req.Filter.AsOf = new(f.Store.Clock - random.Uint64N(200))
 			}
 			whole := f.table(req)
-			if req.Window.Limit = 1; f.table(req).Total != len(whole.rows) {
+			req.Window.Limit = 1
+			if f.table(req).Total != len(whole.rows) {
 				t.Fatalf("seed %d, step %d: a total of %d for %d rows", seed, step, f.table(req).Total, len(whole.rows))
 			}
 			for _, row := range whole.rows {

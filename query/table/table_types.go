@@ -35,7 +35,8 @@ func (c *tableColumn) typed(shown []lens.Value, plain []any) *v1.TypedValue {
 	values := make([]any, 0, 1)
 	for i, v := range shown {
 		value, fits := c.convert(v, plain[i])
-		if typed.Misfit = typed.Misfit || !fits; value != nil {
+		typed.Misfit = typed.Misfit || !fits
+		if value != nil {
 			values = append(values, value)
 		}
 	}
@@ -97,7 +98,8 @@ func (t *Table) countMisfits(subject string, cells map[string]v1.TableCell) erro
 			continue
 		}
 		c := t.columns[predicate]
-		if c.misfits++; c.misfits == 1 {
+		c.misfits++
+		if c.misfits == 1 {
 			c.example = fmt.Sprintf("%.80q of %.80q", fmt.Sprint(cell.Value), subject)
 		}
 		if t.req.Strict {
@@ -115,7 +117,8 @@ func (t *Table) noteMisfits() {
 		if c.misfits == 0 {
 			continue
 		}
-		if columns++; columns <= maxMisfitNotes {
+		columns++
+		if columns <= maxMisfitNotes {
 			t.end.Notes = append(t.end.Notes, fmt.Sprintf("cells that do not fit the type %s of the column %.80q: %d, such as %s; formats with types leave out what does not fit",
 				c.Type, name, c.misfits, c.example))
 		}
@@ -174,7 +177,8 @@ func (t *Table) schema(names []string, entities entityWalk) (_ []string, sample 
 // visitFirst visits up to sampledEntities, and counts them.
 func visitFirst(entities entityWalk, visit func(string) error) (n int, err error) {
 	err = entities(func(name string) error {
-		if n++; n > sampledEntities {
+		n++
+		if n > sampledEntities {
 			return errPageFull
 		}
 		return visit(name)
@@ -193,7 +197,8 @@ func (t *Table) inferTypes(header *v1.TableHeader, sample entityWalk) error {
 	first := true
 	return inOrder(t.r, sample, len(t.columns), t.row, func(_ string, row tableRow) error {
 		for i, c := range header.Columns {
-			if value := row.cells[c.Predicate].Value; t.columns[c.Predicate].Type == "" && len(row.cells) > 0 {
+			value := row.cells[c.Predicate].Value
+			if t.columns[c.Predicate].Type == "" && len(row.cells) > 0 {
 				number, isNumber := value.(float64)
 				header.Columns[i].Whole = (first || c.Whole) && isNumber && number == math.Trunc(number) && math.Abs(number) < 1<<63
 				header.Columns[i].Widen(value)

@@ -22,7 +22,8 @@ func TestAReportListsTextsUnderTheirNames(t *testing.T) {
 			return new(table.Tracker).SourceReport(t.Context(), r, req)
 		}, table.SourceReportRequest{Prefix: prefix})
 		for _, s := range report.Sources {
-			if got[s.Name] = s.Claims; s.Hash != query.SourceHash(s.Name) {
+			got[s.Name] = s.Claims
+			if s.Hash != query.SourceHash(s.Name) {
 				t.Errorf("%s has the hash %s", s.Name, s.Hash)
 			}
 		}

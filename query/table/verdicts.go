@@ -94,7 +94,8 @@ func (c *answerCensus) addRow(r query.Reader, row *v1.TableRow) error {
 	c.entities++
 	for predicate, cell := range row.Cells {
 		verdict := lens.AnswerVerdict(cell.Verdict)
-		if c.counts.add(predicate, placeInTally(verdict, cell.Rule.Decides()), 1); !awaitsDecision(verdict) || cell.Rule.Decides() {
+		c.counts.add(predicate, placeInTally(verdict, cell.Rule.Decides()), 1)
+		if !awaitsDecision(verdict) || cell.Rule.Decides() {
 			continue
 		}
 		subjects, _, err := r.Entity(askOfDispute(assertion.Question{Subject: row.Subject, Predicate: predicate}))
@@ -197,7 +198,8 @@ type verdictTally [len(countedVerdicts)]int
 func (t verdictTally) named() v1.VerdictCounts {
 	counts := v1.VerdictCounts{Confirmed: t[0], SingleSource: t[1], Leading: t[2], Disputed: t[3] + t[ruledDisputes], Tied: t[4], Settled: t[5], Challenged: t[6]}
 	for i, n := range t {
-		if counts.Total += n; awaitsDecision(countedVerdicts[i]) && i != ruledDisputes {
+		counts.Total += n
+		if awaitsDecision(countedVerdicts[i]) && i != ruledDisputes {
 			counts.Open += n
 		}
 	}
@@ -210,7 +212,8 @@ type predicateCounts map[string]verdictTally
 func (c predicateCounts) add(predicate string, verdict, n int) {
 	tally := c[predicate]
 	tally[verdict] += n
-	if c[predicate] = tally; tally == (verdictTally{}) {
+	c[predicate] = tally
+	if tally == (verdictTally{}) {
 		delete(c, predicate)
 	}
 }

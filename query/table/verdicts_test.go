@@ -85,7 +85,8 @@ func TestVerdictsAgreeWithTheTable(t *testing.T) {
 			if want, got, anew := f.table(req).verdicts(), f.verdicts(""), f.restarted().verdicts(""); !maps.Equal(got, want) || !maps.Equal(anew, want) {
 				t.Fatalf("seed %d, step %d: the table has %v, the counts are %v, and after a restart %v", seed, step, want, got, anew)
 			}
-			if verdict := v1.CellVerdicts()[step%7]; seed%2 == 0 {
+			verdict := v1.CellVerdicts()[step%7]
+			if seed%2 == 0 {
 				want := slices.DeleteFunc(f.table(req).rows, func(row v1.TableRow) bool {
 					return !slices.ContainsFunc(slices.Collect(maps.Values(row.Cells)), func(c v1.TableCell) bool { return c.Verdict == verdict })
 				})

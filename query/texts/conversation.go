@@ -122,13 +122,15 @@ func (c *conversation) draft() (_ *v1.TextResponse, err error) {
 		if m.gone || m.old && (t == nil || t.Key != m.key || !c.repeated && !t.unfinished()) {
 			continue
 		}
-		if size += len(m.Text); size > v1.MaxAssertBytes {
+		size += len(m.Text)
+		if size > v1.MaxAssertBytes {
 			return nil, &fault.Error{Code: v1.CodeBodyTooLarge, Field: fmt.Sprintf("message %d", m.Item),
 				Detail: fmt.Sprintf("with it, the new messages have more than %d bytes", v1.MaxAssertBytes), Fix: "add fewer or shorter messages in each call"}
 		}
 		passages := prose.Split(m.Text)
 		if t == nil {
-			if number++; c.req.Conversation == "" {
+			number++
+			if c.req.Conversation == "" {
 				number = i + 1
 			}
 			t = &turn{Mark: chat.Mark{Number: number, First: max(number, last+1), Key: m.key, ID: m.id, Extract: c.req.Extract, Backlog: backlog}}
@@ -144,7 +146,8 @@ func (c *conversation) draft() (_ *v1.TextResponse, err error) {
 			}
 		}
 	}
-	if d.out.Notes = append(c.notes(again), d.out.Notes...); c.repeated { // the model may have read some parts
+	d.out.Notes = append(c.notes(again), d.out.Notes...)
+	if c.repeated { // the model may have read some parts
 		unread, err := paging.Keep(d.out.Parts, len(d.out.Parts), func(part []assertion.Hash) (bool, error) { return isUnread(c.Reader, part[len(part)-1]) })
 		d.out.Parts = append([][]assertion.Hash{}, unread...)
 		return d.out, err
@@ -160,7 +163,8 @@ func (c *conversation) notes(again bool) (notes []string) {
 		if m.old && !c.repeated {
 			told = m.Item
 		}
-		if gone = gone || m.gone || m.turn != nil && m.turn.gone && !again; m.turn != nil && m.turn.Key != m.key {
+		gone = gone || m.gone || m.turn != nil && m.turn.gone && !again
+		if m.turn != nil && m.turn.Key != m.key {
 			changed = append(changed, m.Item)
 		}
 	}

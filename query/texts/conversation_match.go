@@ -78,7 +78,8 @@ func (c *conversation) align() bool {
 	stored, sent := make([]string, len(turns)), make([]string, len(c.messages))
 	byID, withoutID := map[string]*turn{}, map[string]bool{}
 	for i, t := range turns {
-		if stored[i] = t.Key; t.ID == noID {
+		stored[i] = t.Key
+		if t.ID == noID {
 			withoutID[t.Key] = true
 		} else {
 			byID[t.ID] = t
@@ -87,8 +88,11 @@ func (c *conversation) align() bool {
 	for i, m := range c.messages {
 		if t := byID[m.id]; t != nil {
 			sent[i] = t.Key
-		} else if sent[i] = m.key; m.id != noID && !withoutID[m.key] {
-			sent[i] += m.id // a new id makes it a new message, whatever it says
+		} else {
+			sent[i] = m.key
+			if m.id != noID && !withoutID[m.key] {
+				sent[i] += m.id // a new id makes it a new message, whatever it says
+			}
 		}
 	}
 	before := 0 // how many messages of the call come before those that were read
@@ -102,7 +106,8 @@ func (c *conversation) align() bool {
 	places := chat.Align(stored, sent[before:], func(place int) bool { return turns[place].gone })
 	for i := range c.messages {
 		m := &c.messages[i]
-		if m.turn = byID[m.id]; m.turn == nil && i >= before && places[i-before] >= 0 {
+		m.turn = byID[m.id]
+		if m.turn == nil && i >= before && places[i-before] >= 0 {
 			m.turn = turns[places[i-before]]
 		}
 		m.old = m.turn != nil || i < before
@@ -172,12 +177,14 @@ func (c *conversation) beginnings() iter.Seq[beginning] {
 			m.Timestamp = cmp.Or(m.Timestamp, c.req.Timestamp)
 			for ; n < len(c.messages) && c.messages[n].Item == i+1; n++ {
 				differs = differs || !reflect.DeepEqual(m, c.messages[n].TextMessage)
-				if spoken.add(c.messages[n].TextMessage); !yield(beginning{spoken, n + 1, false}) {
+				spoken.add(c.messages[n].TextMessage)
+				if !yield(beginning{spoken, n + 1, false}) {
 					return
 				}
 			}
 			differs = differs || n != i+1
-			if legacy.add(m); differs && !yield(beginning{legacy, n, true}) {
+			legacy.add(m)
+			if differs && !yield(beginning{legacy, n, true}) {
 				return
 			}
 		}

@@ -126,7 +126,8 @@ func byNumber(a, b *turn) int { return cmp.Compare(a.Number, b.Number) }
 
 func (t *turn) add(c *assertion.Claim, number int) {
 	text, _ := c.Object.Text()
-	if t.gone = t.gone || c.Superseded; !c.Superseded && !c.Void && !t.holds(number) {
+	t.gone = t.gone || c.Superseded
+	if !c.Superseded && !c.Void && !t.holds(number) {
 		t.held = append(t.held, heldPassage{number, len(text), c.Hash, c.Timestamp, c.Visible() && !c.SourceRetracted})
 	}
 }

@@ -128,7 +128,8 @@ func TestWithoutANameAnyOtherCallIsANewText(t *testing.T) {
 		t.Error("a branch was continued as the other one")
 	}
 	c.req.Source = "another chat"
-	if ids = append(ids, c.send("a b c d z", "a b c d z").ID); len(query.SortedSet(ids)) != 4 {
+	ids = append(ids, c.send("a b c d z", "a b c d z").ID)
+	if len(query.SortedSet(ids)) != 4 {
 		t.Errorf("the texts are %v", ids)
 	}
 	long := c.send("p q r", "p q r")
@@ -344,7 +345,8 @@ func TestAPartIsGivenUpOnlyIfTheModelReadsOthers(t *testing.T) {
 	c.req.Extract, c.req.Append = true, true
 	for _, works := range "nnnnnyyyyy" {
 		out := c.send("a", "a")
-		if got += fmt.Sprint(len(slices.Concat(out.Unread...))); strings.Contains(fmt.Sprint(out.Notes), "keeps failing on 5 passages from text:"+out.ID+"#1") {
+		got += fmt.Sprint(len(slices.Concat(out.Unread...)))
+		if strings.Contains(fmt.Sprint(out.Notes), "keeps failing on 5 passages from text:"+out.ID+"#1") {
 			got += "!"
 		}
 		if works == 'y' {

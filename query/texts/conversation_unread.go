@@ -63,7 +63,8 @@ func (s *transcript) unread(r query.Reader, out *v1.TextResponse) (next chat.Bac
 		all.add(p.hash, p.size)
 	}
 	if len(passages) > 0 && passages[0].number == last.Unread {
-		if next.Failures = last.Failures; passages[len(passages)-1].number < last.First {
+		next.Failures = last.Failures
+		if passages[len(passages)-1].number < last.First {
 			next.Failures++
 		}
 	}
@@ -73,7 +74,8 @@ func (s *transcript) unread(r query.Reader, out *v1.TextResponse) (next chat.Bac
 			n, assertion.PassageSubject("", s.source, passages[0].number)))
 		passages, all.parts, next.Failures = passages[n:], all.parts[1:], 0
 	}
-	if next.Unread = s.passages + 1; len(passages) > 0 {
+	next.Unread = s.passages + 1
+	if len(passages) > 0 {
 		next.Unread, out.Unread = passages[0].number, paging.First(all.parts, unreadParts)
 		out.Notes = append(out.Notes, fmt.Sprintf("passages of earlier calls that the model gets only now: %d of %d", len(slices.Concat(out.Unread...)), len(passages)))
 	}

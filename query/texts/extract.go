@@ -230,7 +230,8 @@ func (x *extraction) update(h *history, item prose.Item, c *said) (replaces []as
 		case old.compare(c) > 0:
 		case old.place == c.place && (!old.drafted || old.list == c.list): // an earlier reading of the passage, or the same update
 		case item.Replaces == nil || h.among(item.Replaces, old):
-			if old.gone = true; !slices.Contains(replaces, old.Hash) {
+			old.gone = true
+			if !slices.Contains(replaces, old.Hash) {
 				replaces = append(replaces, old.Hash)
 			}
 		}

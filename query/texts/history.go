@@ -88,7 +88,8 @@ func readHistory(r query.Reader, agent assertion.AgentID, q assertion.Question) 
 // date finds out when a stored claim was said, and whether it has been forgotten with its text.
 func (c *said) date(r query.Reader) error {
 	c.saidIn(c.Claim)
-	if c.extracted = len(c.DerivedFrom) > 0 && textOf(c.Claim) != ""; !c.extracted {
+	c.extracted = len(c.DerivedFrom) > 0 && textOf(c.Claim) != ""
+	if !c.extracted {
 		return nil
 	}
 	var metadata map[string]any

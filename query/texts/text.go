@@ -81,7 +81,8 @@ func preparePlain(r query.Reader, req v1.TextRequest, notes []string) (*v1.TextR
 	if d.seen == 0 {
 		return nil, &fault.Error{Code: assertion.CodeObjectInvalid, Field: "messages", Detail: "the text is empty", Fix: "give at least one word"}
 	}
-	if d.out.Notes = append(notes, d.out.Notes...); empty > 0 {
+	d.out.Notes = append(notes, d.out.Notes...)
+	if empty > 0 {
 		d.out.Notes = append(d.out.Notes, fmt.Sprintf(emptyNote, empty))
 	}
 	return d.out, nil
@@ -135,7 +136,8 @@ func newDrafting(r query.Reader, req v1.TextRequest, source assertion.Hash) *dra
 
 // add drafts the passage with a number, whose text is a piece of a message.
 func (d *drafting) add(message v1.TextMessage, text string, number int) error {
-	if d.seen++; d.seen > v1.MaxPassages {
+	d.seen++
+	if d.seen > v1.MaxPassages {
 		return &fault.Error{Code: assertion.CodeObjectInvalid, Field: "messages",
 			Detail: fmt.Sprintf("more than %d passages", v1.MaxPassages), Fix: "store it in several calls"}
 	}
@@ -170,7 +172,8 @@ type partition struct {
 }
 
 func (p *partition) add(passage assertion.Hash, size int) {
-	if p.size += size; len(p.parts) == 0 || p.size > partBytes || len(p.parts[len(p.parts)-1]) == partPassages {
+	p.size += size
+	if len(p.parts) == 0 || p.size > partBytes || len(p.parts[len(p.parts)-1]) == partPassages {
 		p.parts, p.size = append(p.parts, nil), size
 	}
 	p.parts[len(p.parts)-1] = append(p.parts[len(p.parts)-1], passage)

@@ -202,7 +202,8 @@ func TestForgettingSaysWhatGoesAndWhatStays(t *testing.T) {
 				stays = append(stays, other.Source)
 			}
 			namesText = namesText || slices.Contains(page.Texts, text.ID)
-			if c.req.Cursor = page.NextCursor; c.req.Cursor == "" {
+			c.req.Cursor = page.NextCursor
+			if c.req.Cursor == "" {
 				break
 			}
 		}

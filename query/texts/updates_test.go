@@ -185,7 +185,8 @@ func TestAnOlderUpdateGivesWayToOthersOnlyIfTheyAreAsStrong(t *testing.T) {
 	f := querytest.Empty(t)
 	f.Write(querytest.ClaimOf("register: Ada p Porto"))
 	d := diary{Fixture: f, subject: "Ada"}
-	if d.tell("9: update Graz"); d.answer() != "Porto was Graz" {
+	d.tell("9: update Graz")
+	if d.answer() != "Porto was Graz" {
 		t.Errorf("against an expert: %s", d.answer())
 	}
 	req := request("I moved to Linz.")
@@ -229,7 +230,8 @@ func TestWhatWasRetractedDoesNotComeBack(t *testing.T) {
 	d.Write(graz)
 	d.tell("update Porto")
 	d.supersede(graz.ContentHash(), assertion.Retracts, nil)
-	if d.forget(0); d.answer() != "" {
+	d.forget(0)
+	if d.answer() != "" {
 		t.Errorf("the answer is %s", d.answer())
 	}
 }
@@ -251,7 +253,8 @@ func TestForgettingTakesWhatATextHasReplacedOnce(t *testing.T) {
 			t.Errorf("%+v takes %v again", req, again)
 		}
 		for n := range d.ids {
-			if d.forget(n); d.answer() != "" {
+			d.forget(n)
+			if d.answer() != "" {
 				t.Errorf("%+v and text %d: the answer is %s", req, n, d.answer())
 			}
 		}

@@ -74,10 +74,12 @@ func TestEveryWayOfAskingAgrees(t *testing.T) {
 	n.checkConflicts(answers)
 	n.checkExport(answers)
 	n.checkWebhook(answers)
-	if t.Log(verdicts); len(verdicts) < 6 {
+	t.Log(verdicts)
+	if len(verdicts) < 6 {
 		t.Errorf("the histories gave too few kinds of verdict: %v", verdicts)
 	}
-	if t.Logf("%d answers were different in the past", changed); changed == 0 {
+	t.Logf("%d answers were different in the past", changed)
+	if changed == 0 {
 		t.Error("as_of changed no answer")
 	}
 }
@@ -223,13 +225,15 @@ func (n *node) checkConflicts(answers map[*history]*v1.Answer) {
 			}
 			listed[one.Subject] = one.Answer
 		}
-		if q.Cursor = page.NextCursor; q.Cursor == "" {
+		q.Cursor = page.NextCursor
+		if q.Cursor == "" {
 			break
 		}
 	}
 	for h, want := range answers {
 		got, disputed := listed[h.subjects[0]], want.Status == "Agreed" || want.Status == "Contested"
-		if delete(listed, h.subjects[0]); got != nil {
+		delete(listed, h.subjects[0])
+		if got != nil {
 			h.same("conflicts", want, got)
 		}
 		// An update that waits for a second source has no dissent, and a decision may have some of its own.

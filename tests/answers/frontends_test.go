@@ -50,7 +50,8 @@ func (n *node) get(path string, parameters url.Values) []byte {
 	n.must(nil, err)
 	defer response.Body.Close()
 	body, err := io.ReadAll(response.Body)
-	if n.must(nil, err); response.StatusCode != http.StatusOK {
+	n.must(nil, err)
+	if response.StatusCode != http.StatusOK {
 		n.Fatalf("%s %v: %s %s", path, parameters, response.Status, body)
 	}
 	return body

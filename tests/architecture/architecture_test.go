@@ -142,7 +142,8 @@ func TestOnlyOnePackageExportsTraces(t *testing.T) {
 			if !strings.HasPrefix(i, "go.opentelemetry.io/otel/sdk") && !strings.HasPrefix(i, "go.opentelemetry.io/otel/exporters") {
 				continue
 			}
-			if found = true; name != "cmd/stemedb/otlp" {
+			found = true
+			if name != "cmd/stemedb/otlp" {
 				t.Errorf("%s imports %s: it takes a trace.Tracer instead, which the main makes with cmd/stemedb/otlp", name, i)
 			}
 		}

@@ -53,7 +53,8 @@ func TestAllDependenciesGetUpdates(t *testing.T) {
 	}
 	slices.Sort(got)
 	slices.Sort(want)
-	if want = slices.Compact(want); !slices.Equal(got, want) {
+	want = slices.Compact(want)
+	if !slices.Equal(got, want) {
 		t.Errorf(".github/dependabot.yml updates\n%q, but the repository has\n%q", got, want)
 	}
 }

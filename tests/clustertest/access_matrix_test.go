@@ -117,7 +117,8 @@ func TestEveryRouteByEveryKindOfKey(t *testing.T) {
 						t.Fatalf("%s %s with %s: %d %.100s", method, target, kind, status, body)
 					}
 				}
-				if asked++; kind == "wrong scope" && problem.Code == v1.CodeOutOfScope {
+				asked++
+				if kind == "wrong scope" && problem.Code == v1.CodeOutOfScope {
 					continue // what a restricted key may do is tried below
 				}
 				if want := wanted(demand, kind, refusals); want == "" && (status == http.StatusUnauthorized || status == http.StatusForbidden) || want != "" && problem.Code != want {

@@ -60,7 +60,8 @@ func (c *Cluster) acts(n *Node, q client.ActsQuery) (lines []string) {
 		for _, act := range page.Acts {
 			lines = append(lines, act.By.ID+" "+act.Topic+" "+act.Action)
 		}
-		if q.Cursor = page.NextCursor; q.Cursor == "" {
+		q.Cursor = page.NextCursor
+		if q.Cursor == "" {
 			slices.Reverse(lines)
 			return lines
 		}
@@ -353,7 +354,8 @@ func TestRestoresKeepActsAndRecordThemselves(t *testing.T) {
 	for _, act := range page.Acts {
 		got = append(got, act.Topic+" "+act.RestoredBy)
 	}
-	if slices.Sort(got); !slices.Equal(got, []string{"api_key ", "api_key root", "predicate ", "predicate root", "restore "}) {
+	slices.Sort(got)
+	if !slices.Equal(got, []string{"api_key ", "api_key root", "predicate ", "predicate root", "restore "}) {
 		t.Errorf("after a restore into a running cluster: %q", got)
 	}
 }

@@ -437,7 +437,8 @@ func (c *Cluster) mustFetch(n *Node, want client.Consistency, hashes []assertion
 	for _, h := range hashes {
 		if _, err := db.Get(c.t.Context(), h, want); err != nil {
 			c.t.Errorf("%s does not serve claim %s: %v", n.Name, h, err)
-			if missing++; missing == 3 {
+			missing++
+			if missing == 3 {
 				break
 			}
 		}

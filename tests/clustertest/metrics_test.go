@@ -381,7 +381,8 @@ func (m *metering) defence() {
 		return m.assert(through, claim)
 	}
 	for i := range 2 {
-		if held = send(strings.Repeat("hjkl ", 8+i)); held.Status != v1.StatusQuarantined {
+		held = send(strings.Repeat("hjkl ", 8+i))
+		if held.Status != v1.StatusQuarantined {
 			m.t.Fatalf("the claim: %+v", held)
 		}
 	}
@@ -764,7 +765,8 @@ func (m *metering) pause() {
 			m.WaitFor(n.Name+" counts what the paused node has missed", func() bool {
 				s := m.scrape(n)
 				lag, there := s.Values[entries]
-				if dead = !there; dead {
+				dead = !there
+				if dead {
 					return true
 				}
 				if lag > missed {
@@ -1087,7 +1089,8 @@ func (m *metering) changes() {
 		_, series, _ := strings.Cut(key, " ")
 		name, _, _ := strings.Cut(series, "{")
 		for _, ending := range []string{"", "_count"} {
-			if family := strings.TrimSuffix(name, ending); len(values) > 1 {
+			family := strings.TrimSuffix(name, ending)
+			if len(values) > 1 {
 				moved[family] = true
 			}
 		}

@@ -84,7 +84,8 @@ func openDataOf(t *testing.T, release versions.Release, settings map[string]stri
 	var acts []v1.Act
 	if since03 {
 		run(c, oldCtl, "verify-log", file("checkpoint.json"))
-		if acts = c.allActs(); len(acts) == 0 {
+		acts = c.allActs()
+		if len(acts) == 0 {
 			t.Fatalf("version %s has recorded no acts", release.Name)
 		}
 	}

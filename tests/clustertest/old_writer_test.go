@@ -202,7 +202,8 @@ predicates:
 	c.do(os.WriteFile(filepath.Join(c.Dir, "tarns.csv"), []byte(w.tarnsTable()), 0o600))
 	c.ctlOf(program, c.Nodes...)("load", job, "--keyring", filepath.Join(c.Dir, "keyring"))
 	for claim, err := range c.Client().All(c.t.Context(), client.Query{Predicate: "depth"}) {
-		if c.do(err); !slices.Contains(w.claims, claim.Hash) {
+		c.do(err)
+		if !slices.Contains(w.claims, claim.Hash) {
 			w.claims = append(w.claims, claim.Hash)
 		}
 	}

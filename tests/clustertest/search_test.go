@@ -82,7 +82,8 @@ func TestSearchIndexRecovers(t *testing.T) {
 		for range 1 + 2*round {
 			write("indigo")
 		}
-		if c.Kill(victim); round == 1 {
+		c.Kill(victim)
+		if round == 1 {
 			replace(olderDisk, victim.DataDir)
 		}
 		write("crimson")

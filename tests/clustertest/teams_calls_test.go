@@ -67,7 +67,8 @@ func (s *teams) try(t *testing.T, name, call string, callers []caller) {
 			return answer, status
 		}
 		answer, status := ask(s.sales)
-		if worked = worked || status < 400; status >= 400 {
+		worked = worked || status < 400
+		if status >= 400 {
 			refusals += "\n" + answer[:min(len(answer), 400)]
 		}
 		if call == access.Closed && status < 400 {
@@ -141,7 +142,8 @@ func (s *teams) readWatch(stream io.Reader, into *strings.Builder) {
 	lines := bufio.NewScanner(stream)
 	for lines.Buffer(nil, 1<<20); lines.Scan(); {
 		line := lines.Text()
-		if into.WriteString(line); strings.Contains(line, mark.String()) || strings.Contains(line, `"first":true`) {
+		into.WriteString(line)
+		if strings.Contains(line, mark.String()) || strings.Contains(line, `"first":true`) {
 			return
 		}
 	}
@@ -181,7 +183,8 @@ func (s *teams) tools(t *testing.T) {
 		return func(_ *testing.T, name, call string, about *team) (sent, answer string, status int) {
 			sent = s.fill(call, about, false)
 			answer, failed := agent.Try(name + " " + sent)
-			if status = http.StatusOK; failed {
+			status = http.StatusOK
+			if failed {
 				status = http.StatusBadRequest
 			}
 			return sent, answer, status

@@ -29,7 +29,8 @@ func (s *teams) inside(t *testing.T) {
 	for _, q := range disputes.Questions {
 		disputed = append(disputed, q.Subject)
 	}
-	if slices.Sort(disputed); !slices.Equal(disputed, []string{"sales/deal", "sales/otter"}) || disputes.Total != 2 {
+	slices.Sort(disputed)
+	if !slices.Equal(disputed, []string{"sales/deal", "sales/otter"}) || disputes.Total != 2 {
 		t.Errorf("the %d disputes of sales are on %q", disputes.Total, disputed)
 	}
 	owner, err := db.Answer(ctx, client.Query{Subject: "sales/deal", Predicate: "owner", Receipt: true})

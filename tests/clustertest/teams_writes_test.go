@@ -54,7 +54,8 @@ func (s *teams) answer(t *testing.T, secret, target string) string {
 func (s *teams) unchanged(t *testing.T, write string) {
 	for asked, before := range s.answers {
 		secret, target, _ := strings.Cut(asked, " ")
-		if s.answers[asked] = s.answer(t, secret, target); s.answers[asked] != before {
+		s.answers[asked] = s.answer(t, secret, target)
+		if s.answers[asked] != before {
 			t.Errorf("%.200s has changed %s (for an administrator: %t) from\n%s to\n%s", write, target, secret == rootSecret, before, s.answers[asked])
 		}
 	}
@@ -81,7 +82,8 @@ func loadJob(t *testing.T, db *client.Client, dir, rows, more string, takeOver b
 	}
 	defer j.Close()
 	_, err = j.Load(t.Context(), db, func(s *job.Source, snapshot importer.Snapshot, dryRun bool) (summary importer.Summary, err error) {
-		if snapshot.TakeOver = takeOver; !strings.Contains(more, withoutConsent) {
+		snapshot.TakeOver = takeOver
+		if !strings.Contains(more, withoutConsent) {
 			snapshot.Consents = []importer.Consent{importer.AllowRemovals}
 		}
 		o := importer.Options{BatchSize: 100, Workers: 1, Node: db, Snapshot: &snapshot}
@@ -97,7 +99,8 @@ func loadJob(t *testing.T, db *client.Client, dir, rows, more string, takeOver b
 // jobs has both teams and an administrator load a source of the same name.
 func (s *teams) jobs(t *testing.T) {
 	made, err := s.root.CreateAPIKey(t.Context(), v1.KeyRequest{Role: assertion.RoleWriteAndReviewer, SubjectPrefix: "sales/"})
-	if s.must(nil, err); made.Role != assertion.RoleWrite || made.Roles() != assertion.RoleWriteAndReviewer {
+	s.must(nil, err)
+	if made.Role != assertion.RoleWrite || made.Roles() != assertion.RoleWriteAndReviewer {
 		t.Errorf("a key with both roles is shown as %s and %s", made.Role, made.SecondRole)
 	}
 	both, reviewer := as(t, made.Secret, s.node), as(t, s.sales.reviewer, s.node)
@@ -137,7 +140,8 @@ func (s *teams) jobs(t *testing.T) {
 			s.must(nil, err)
 			said = append(said, a.Subject+","+a.Object.String())
 		}
-		if slices.Sort(said); c.refused == "" && strings.Join(said, " ") != c.whatIsThenSaid {
+		slices.Sort(said)
+		if c.refused == "" && strings.Join(said, " ") != c.whatIsThenSaid {
 			t.Errorf("after load %d, crm says %q, want %q", i+1, said, c.whatIsThenSaid)
 		}
 	}

@@ -156,7 +156,8 @@ func TestNodesOfTwoVersionsDemoteAndPromoteEachOther(t *testing.T) {
 		}
 		succeeds("transfer", leader)
 		succeeds("demote", follower)
-		if c.waitVoters(leader, 2); !held() {
+		c.waitVoters(leader, 2)
+		if !held() {
 			t.Errorf("%s does not know that %s has demoted it", follower.Name, leader.Name)
 		}
 		succeeds("promote", follower)

@@ -37,7 +37,8 @@ func TestReleasedNames(t *testing.T) {
 	}
 	for _, list := range lists {
 		for name := range strings.Lines(read(t, list)) {
-			if name = strings.TrimSpace(name); !slices.Contains(today, name) {
+			name = strings.TrimSpace(name)
+			if !slices.Contains(today, name) {
 				today = append(today, hidden(t, program, name)...)
 			}
 			if !slices.Contains(today, name) {

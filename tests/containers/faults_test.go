@@ -265,7 +265,8 @@ func TestARollingUpgradeFailsNoRequest(t *testing.T) {
 	upgraded := 0
 	s.oneAfterTheOther(l, func(n *node) {
 		s.become(n)
-		switch upgraded++; upgraded {
+		upgraded++
+		switch upgraded {
 		case 1:
 			// A new version that leads old ones writes as they do, and may go back.
 			s.ready(n)

@@ -56,7 +56,8 @@ func TestNothingOfAnEditionCountsUnlessAllOfItDoes(t *testing.T) {
 			p.expect("while an edition is staged", questions, first)
 			p.edition(third, "2024-03-01")
 		})
-		if p.expect("after both", questions, third); !errors.Is(err, importer.ErrUnchanged) {
+		p.expect("after both", questions, third)
+		if !errors.Is(err, importer.ErrUnchanged) {
 			p.Errorf("the slower edition ended with %v", err)
 		}
 	})
@@ -68,7 +69,8 @@ func TestNothingOfAnEditionCountsUnlessAllOfItDoes(t *testing.T) {
 				p.Errorf("it is listed as %+v, and undoing it did %+v", staged, undone)
 			}
 		})
-		if p.expect("afterwards", questions, first); !errors.Is(err, importer.ErrUnchanged) || p.newestImport().State != v1.ImportComplete {
+		p.expect("afterwards", questions, first)
+		if !errors.Is(err, importer.ErrUnchanged) || p.newestImport().State != v1.ImportComplete {
 			p.Errorf("the edition ended with %v, and the newest import is %+v", err, p.newestImport())
 		}
 	})
@@ -78,7 +80,8 @@ func TestNothingOfAnEditionCountsUnlessAllOfItDoes(t *testing.T) {
 				p.Errorf("the erasure did %+v", got)
 			}
 		})
-		if p.expect("afterwards", questions, first); !errors.Is(err, importer.ErrUnchanged) {
+		p.expect("afterwards", questions, first)
+		if !errors.Is(err, importer.ErrUnchanged) {
 			p.Errorf("the edition ended with %v", err)
 		}
 	})
@@ -89,7 +92,8 @@ func TestNothingOfAnEditionCountsUnlessAllOfItDoes(t *testing.T) {
 		}
 		interrupted := p.newestImport()
 		must(importer.Undo(p.Context(), node, interrupted.ID, must(client.OpenKeyring(p.TempDir())), true))
-		if p.expect("after the undo", questions, first); interrupted.State != v1.ImportInterrupted || p.newestImport().State != v1.ImportUndone {
+		p.expect("after the undo", questions, first)
+		if interrupted.State != v1.ImportInterrupted || p.newestImport().State != v1.ImportUndone {
 			p.Errorf("it was listed as %+v, and is now %+v", interrupted, p.newestImport())
 		}
 	})

@@ -98,7 +98,8 @@ func (j *watchedJob) load(when, read, edited string) (first job.Report) {
 		}
 		j.read = nil
 		j.mu.Unlock()
-		if read, edited = "", ""; i == 0 {
+		read, edited = "", ""
+		if i == 0 {
 			first = report
 		}
 	}
@@ -185,7 +186,8 @@ func TestASourceIsComparedOnceAndOnlyIfSomethingHasChanged(t *testing.T) {
 		plan := must(in.Plan(t.Context(), importer.Mapping{SubjectColumn: "id", ValueColumns: []string{"height", "width"}, Source: "Survey", Timestamp: "2025-01-01"}, ""))
 		report := must(importer.Compare(t.Context(), plan, must(client.OpenKeyring(j.keyring)), importer.Options{Node: j.node, Snapshot: &importer.Snapshot{Stands: stands},
 			Speller: j.node, Warned: func(note string) { notes = append(notes, note) }}))
-		if reports = append(reports, report); fmt.Sprint(plan.Names()) != "[Survey] [height width]" {
+		reports = append(reports, report)
+		if fmt.Sprint(plan.Names()) != "[Survey] [height width]" {
 			t.Errorf("the names are %s", fmt.Sprint(plan.Names()))
 		}
 	}

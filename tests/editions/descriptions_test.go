@@ -39,7 +39,8 @@ func TestEarlierEditionsLeaveNoTraceInAnswers(t *testing.T) {
 			file := func(p *publisher) cells {
 				file := cells{}
 				for i, values := range rows {
-					if subject := fmt.Sprint(p.source, "/", i); len(values) > 0 {
+					subject := fmt.Sprint(p.source, "/", i)
+					if len(values) > 0 {
 						file[subject+" "+predicate] = strings.Join(values, "\n"+subject+","+predicate+",")
 					}
 				}

@@ -102,7 +102,8 @@ func says(t *testing.T, node *client.Client, questions []string, asOf *uint64) c
 		for _, v := range must(node.Answer(t.Context(), client.Query{Subject: subject, Predicate: predicate, AsOf: asOf})).Answer.Shown {
 			values = append(values, v.Text)
 		}
-		if slices.Sort(values); len(values) > 0 {
+		slices.Sort(values)
+		if len(values) > 0 {
 			got[key] = strings.Join(values, ";")
 		}
 	}
@@ -139,8 +140,10 @@ func (p *publisher) history(random *rand.Rand, questions []string) cells {
 		}
 		file := maps.Clone(top.file)
 		for _, key := range questions {
-			if value := []string{"", "a", "b", "a;b", "b;c"}[random.IntN(5)]; random.IntN(2) == 0 {
-				if file[key] = value; value == "" {
+			value := []string{"", "a", "b", "a;b", "b;c"}[random.IntN(5)]
+			if random.IntN(2) == 0 {
+				file[key] = value
+				if value == "" {
 					delete(file, key)
 				}
 			}
@@ -153,7 +156,8 @@ func (p *publisher) history(random *rand.Rand, questions []string) cells {
 		if again := p.edition(file, ""); again.Import != nil {
 			p.Errorf("%s, step %d: the same file again stored %+v", p.source, step, again)
 		}
-		if earlier = append(earlier, file); summary.Import != nil {
+		earlier = append(earlier, file)
+		if summary.Import != nil {
 			stack = append(stack, published{file, summary})
 		}
 	}

@@ -158,7 +158,8 @@ func TestModelPrices(t *testing.T) {
 			both++
 		}
 	}
-	if t.Logf("%d models have an input price from both lists", both); both < 200 {
+	t.Logf("%d models have an input price from both lists", both)
+	if both < 200 {
 		t.Error("want at least 200")
 	}
 	if again, stored := e.load(); again.Changed || stored > 0 {

@@ -56,7 +56,8 @@ func (d dice) towns() (all towns) {
 func (d dice) edited(before towns) (after towns) {
 	for i, rows := range before {
 		for _, row := range rows {
-			if cells := strings.Split(row, ","); d.oneIn(5) {
+			cells := strings.Split(row, ",")
+			if d.oneIn(5) {
 				after[i] = append(after[i], cells[0]+","+pick(d, d.town(), cells[1]+"s")+","+cells[2])
 			} else if !d.oneIn(8) {
 				after[i] = append(after[i], row)

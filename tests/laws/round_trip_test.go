@@ -60,7 +60,8 @@ func TestAnExactTableAgreesWithItself(t *testing.T) {
 	path := filepath.Join(t.TempDir(), "table.csv")
 	again := []string{"import", path, "--subject-column", "subject", "--decimal-mark", "point"}
 	for _, c := range columns {
-		if again = append(again, "--value-columns="+c.Name); c.most > 1 {
+		again = append(again, "--value-columns="+c.Name)
+		if c.most > 1 {
 			again = append(again, "--split="+c.Name+"=;")
 		}
 		if c.Type != "" {
@@ -73,7 +74,8 @@ func TestAnExactTableAgreesWithItself(t *testing.T) {
 			for i := range values {
 				claim := client.NewClaim(subject, c.Name, c.value()).Source("the survey", assertion.Expert).Metadata(map[string]string{assertion.MetaList: "all"})
 				signed, err := claim.Sign(claimtest.Key("surveyor"))
-				if r.check(err); i > 0 || random.IntN(8) > 0 {
+				r.check(err)
+				if i > 0 || random.IntN(8) > 0 {
 					claims = append(claims, signed)
 				}
 			}
@@ -87,7 +89,8 @@ func TestAnExactTableAgreesWithItself(t *testing.T) {
 	r.stemectl(append(again, "--source", "as texts", "--object-type", "depth=auto")...)
 	r.stemectl(append(again, "--source", "as an edition", "--snapshot")...)
 	rows, err := csv.NewReader(strings.NewReader(r.stemectl("table", "--exact-csv", "--verdicts"))).ReadAll()
-	if r.check(err); len(rows) != 41 || len(rows[0]) != 1+2*len(columns) {
+	r.check(err)
+	if len(rows) != 41 || len(rows[0]) != 1+2*len(columns) {
 		t.Fatalf("%d rows, with the columns %q", len(rows), rows[0])
 	}
 	for _, row := range rows[1:] {

@@ -41,7 +41,8 @@ func (r *run) checkTools(original *world) {
 	for i := range w.sources {
 		s := &w.sources[i]
 		s.auto = false // the other tools are told each type, so the importer must not choose one
-		if s.confidence = ""; s.class == "Community" || s.class == "Anecdotal" {
+		s.confidence = ""
+		if s.class == "Community" || s.class == "Anecdotal" {
 			s.class = "Expert"
 		}
 		s.rows = slices.CompactFunc(s.rows, func(a, b row) bool { return mainName(a.subject) == mainName(b.subject) })
@@ -156,7 +157,8 @@ func (d *delivery) post(path string, body any) []byte {
 	d.check(err)
 	defer response.Body.Close()
 	text, err := io.ReadAll(response.Body)
-	if d.check(err); response.StatusCode >= http.StatusBadRequest {
+	d.check(err)
+	if response.StatusCode >= http.StatusBadRequest {
 		d.Fatalf("%s: %s %s", path, response.Status, text)
 	}
 	return text

@@ -27,7 +27,8 @@ func TestTheTypeAuto(t *testing.T) {
 			"--source", d.prefix + "survey", "--keyring", d.keyring(), "--object-type", "auto", "-o", "json"}, flags...)...)
 	}
 	wantCreated := func(d *delivery, n int, summary string) {
-		if d.Helper(); !strings.Contains(summary, fmt.Sprintf(`"created": %d,`, n)) {
+		d.Helper()
+		if !strings.Contains(summary, fmt.Sprintf(`"created": %d,`, n)) {
 			d.Errorf("want %d new claims: %s", n, summary)
 		}
 	}
@@ -61,7 +62,8 @@ func TestTheTypeAuto(t *testing.T) {
 			d := begin(t, 2+i)
 			store(d, "1.50 12 NA tbd", snapshot, "--object-type", d.prefix+"depth=text") // which is what it made of them
 			before := d.table(depth)
-			if wantCreated(d, 0, store(d, "1.50 12 NA tbd", snapshot)); d.table(depth) != before {
+			wantCreated(d, 0, store(d, "1.50 12 NA tbd", snapshot))
+			if d.table(depth) != before {
 				t.Errorf("got\n%s\ninstead of\n%s", d.table(depth), before)
 			}
 			wantCreated(d, 1, store(d, "1.75 12 NA tbd", "--snapshot"))

@@ -154,11 +154,13 @@ func (d dice) world(dated bool) *world {
 		w.prefer = append(w.prefer, s.name)
 	}
 	for i := range d.IntN(3) {
-		if p := pick(d, w.predicates...); dated {
+		p := pick(d, w.predicates...)
+		if dated {
 			w.notes = append(w.notes, note{question{pick(d, subjects...), p.name}, d.spelling(p), fmt.Sprintf("2023-0%d-01", i+1), d.oneIn(2)})
 		}
 	}
-	if p := w.predicates[0]; d.oneIn(2) {
+	p := w.predicates[0]
+	if d.oneIn(2) {
 		w.decisions = append(w.decisions, decision{question{subjects[0], p.name}, d.spelling(p)})
 	}
 	return w
@@ -241,7 +243,8 @@ func (d dice) edit(w *world) (edited *world, q question, added []string) {
 	p := w.predicates[column]
 	before := r.cells[p.name]
 	for slices.Equal(before, r.cells[p.name]) {
-		if r.cells[p.name] = d.cell(p, s); column > 0 && d.oneIn(4) {
+		r.cells[p.name] = d.cell(p, s)
+		if column > 0 && d.oneIn(4) {
 			delete(r.cells, p.name)
 		}
 	}
@@ -263,7 +266,8 @@ func (w *world) stated(subject string, p predicate) (given [][]int, denied []int
 				meanings = append(meanings, p.meaning(value))
 			}
 		}
-		if slices.Sort(meanings); len(meanings) > 0 {
+		slices.Sort(meanings)
+		if len(meanings) > 0 {
 			given = append(given, meanings)
 		}
 	}
@@ -311,7 +315,8 @@ func (w *world) csv(s source, prefix string) string {
 func (w *world) mapping(s source, prefix string) string {
 	var names, options []string
 	for _, p := range w.predicates {
-		if names = append(names, prefix+p.name); p.numeric && s.numbers {
+		names = append(names, prefix+p.name)
+		if p.numeric && s.numbers {
 			options = append(options, prefix+p.name+": {object_type: number}")
 		} else if p.lists {
 			options = append(options, prefix+p.name+`: {split: ";"}`)

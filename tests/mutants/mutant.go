@@ -75,7 +75,8 @@ func (fn function) mutants() (found []*mutant) {
 		}
 		leaveOut := func() {
 			// The statement stays in the text, so that the variables that it names are still used.
-			if old := fn.file.text(n.Pos(), n.End()); n == statement {
+			old := fn.file.text(n.Pos(), n.End())
+			if n == statement {
 				add(n.Pos(), old, "if false { "+old+" }", "left out")
 			}
 		}

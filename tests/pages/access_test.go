@@ -68,7 +68,8 @@ func TestRolesScopesAndQuotasHold(t *testing.T) {
 	scoped.open(address).shows("A registered title")
 	watch, err := scoped.http.Get(scoped.node + attribute(scoped.open(address).in("main").root, "data-watch"))
 	s.must(nil, err)
-	if watch.Body.Close(); watch.StatusCode != http.StatusOK {
+	watch.Body.Close()
+	if watch.StatusCode != http.StatusOK {
 		t.Errorf("the page's watch is answered with %s", watch.Status)
 	}
 	scoped.open("/?q=rate").shows("1 result", "drug").lacks("secret")

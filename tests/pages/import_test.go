@@ -72,7 +72,8 @@ func TestWhichKeysSignAnImport(t *testing.T) {
 		}
 		for _, name := range append([]string{"own"}, sources...) {
 			found, err := s.api.Query(t.Context(), client.Query{Subject: subject, Agent: new(claimtest.Agent(name))})
-			if s.must(nil, err); len(found.Assertions) > 0 {
+			s.must(nil, err)
+			if len(found.Assertions) > 0 {
 				names = append(names, name)
 			}
 		}

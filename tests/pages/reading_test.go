@@ -126,8 +126,11 @@ func TestStoredTextStaysText(t *testing.T) {
 	b.crawl(question(markup, markup), 2, func(p *page) {
 		if p.Request.URL.Query().Get("format") == "xlsx" && p.StatusCode != http.StatusOK {
 			p.status(http.StatusBadRequest).shows("Too large for Excel")
-		} else if p.status(http.StatusOK); !strings.HasPrefix(p.Header.Get("Content-Type"), "text/html") {
-			return
+		} else {
+			p.status(http.StatusOK)
+			if !strings.HasPrefix(p.Header.Get("Content-Type"), "text/html") {
+				return
+			}
 		}
 		p.lacks("\u202e")
 		scripts := 1
@@ -175,7 +178,8 @@ func TestAThousandClaimsFitInAHundredKilobytes(t *testing.T) {
 	for _, file := range files {
 		size += len(b.send(http.MethodGet, file, "", "Accept-Encoding", "gzip").status(http.StatusOK).raw)
 	}
-	if t.Logf("%d bytes", size); size >= 100_000 {
+	t.Logf("%d bytes", size)
+	if size >= 100_000 {
 		t.Error("the page with its styles and script is too large")
 	}
 	s.state("ada", draft("crowd", "rate", assertion.Number(1), "The earliest").At(year2020))

@@ -163,7 +163,8 @@ func TestTheExampleTableIsLoadedOnceAndCanBeUndone(t *testing.T) {
 	empty.press("Load the example table").shows("nothing more was loaded")
 
 	imports, err := s.api.Imports(t.Context(), nil, "", 0)
-	if s.must(nil, err); len(imports.Imports) != 1 || imports.Imports[0].State != v1.ImportComplete {
+	s.must(nil, err)
+	if len(imports.Imports) != 1 || imports.Imports[0].State != v1.ImportComplete {
 		t.Fatalf("the imports are %+v", imports.Imports)
 	}
 	var undo []assertion.ImportStep

@@ -91,12 +91,14 @@ func (r *runner) run(ctx context.Context, row *Row) *Outcome {
 	if row.Area == areaLoad {
 		var unread error
 		o.Load, unread = readFigures(figures)
-		if err = errors.Join(err, unread); o.Load != nil && !o.Load.Passed() {
+		err = errors.Join(err, unread)
+		if o.Load != nil && !o.Load.Passed() {
 			err = errors.Join(errors.New(strings.Join(o.Load.Missed(), "\n")), err)
 		}
 	}
 	o.Output = tail(o.fullOutput, keptLines)
-	if o.Passed = err == nil; !o.Passed {
+	o.Passed = err == nil
+	if !o.Passed {
 		o.Reason = err.Error()
 	}
 	return o

@@ -111,7 +111,8 @@ func (v *heldVotes) count(answer relay.Message) (fate relay.Fate) {
 	if answer.Granted {
 		v.missing--
 	}
-	if v.asked = v.asked || answer.From == v.successor; v.asked && v.missing <= 0 {
+	v.asked = v.asked || answer.From == v.successor
+	if v.asked && v.missing <= 0 {
 		v.releaseOrder()
 	}
 	if answer.Granted && v.missing <= 0 {

@@ -79,7 +79,8 @@ func (e *editions) turn(ctx context.Context, turn int, life time.Duration) error
 func (e *editions) run(ctx context.Context, life time.Duration, args ...string) bool {
 	e.load.heavy.RLock()
 	defer e.load.heavy.RUnlock()
-	if e.runs.Add(1); life > 0 {
+	e.runs.Add(1)
+	if life > 0 {
 		var kill context.CancelFunc
 		ctx, kill = context.WithTimeout(ctx, life)
 		defer kill()
@@ -107,7 +108,8 @@ func (e *editions) loadVersions(ctx context.Context, count int, life time.Durati
 		}
 		clients.Go(func() { succeeded[i] = e.run(ctx, life, "load", job) })
 	}
-	if clients.Wait(); !slices.Contains(succeeded, true) {
+	clients.Wait()
+	if !slices.Contains(succeeded, true) {
 		return nil
 	}
 	return e.bulk.insist(ctx, "read the table after a load", func(ctx context.Context, n *node) error {
@@ -155,7 +157,8 @@ func (e *editions) whileReading(ctx context.Context, do func() error) error {
 		reading, cancel := context.WithTimeout(ctx, bulkTryTime)
 		n := e.load.anyNode()
 		_, err := tableVersion(reading, n.db, client.Consistency{Level: "local"})
-		if cancel(); errors.Is(err, ErrMixed) {
+		cancel()
+		if errors.Is(err, ErrMixed) {
 			return errors.Join(fmt.Errorf("%s: %w", n.Name, err), <-done)
 		} else if err == nil {
 			e.tables.Add(1)

@@ -124,7 +124,8 @@ func (c *corpus) sign(k uint64, n int) (request, error) {
 			return r, fmt.Errorf("encode claim %d: %w", i, err)
 		}
 		r.hashes = append(r.hashes, a.ContentHash())
-		if r.body = append(r.body, line...); n > 1 {
+		r.body = append(r.body, line...)
+		if n > 1 {
 			r.body = append(r.body, '\n')
 		}
 	}

@@ -239,7 +239,8 @@ func (o *Options) plan(scenario string) plan {
 		p.readRate = float64(readsOfAReader * p.readers)
 	}
 	choose(&p.readRate, o.ReadRate)
-	if p.concurrency = 16; p.rate > 0 {
+	p.concurrency = 16
+	if p.rate > 0 {
 		p.concurrency = 256
 	}
 	choose(&p.concurrency, o.Concurrency)

@@ -70,7 +70,8 @@ func (r *Recorder) unsent(now time.Time, waited time.Duration) {
 func (r *Recorder) failure(err error) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
-	if r.failed++; r.first == nil {
+	r.failed++
+	if r.first == nil {
 		r.first = err
 	}
 }

@@ -65,7 +65,8 @@ func (r *Report) runOn(ctx context.Context, o *Options, p *progress, scenarios [
 	if err != nil {
 		return err
 	}
-	if cluster.Own = own != nil; cluster.Own {
+	cluster.Own = own != nil
+	if cluster.Own {
 		cluster.Settings, cluster.FileSystem = own.Settings(), fileSystem(own.Dir())
 	}
 	if r.Cluster.URLs == nil { // that of the first scenarios

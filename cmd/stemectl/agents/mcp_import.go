@@ -170,7 +170,8 @@ func predicatesInUse(ctx context.Context, c *client.Client) (map[string]*asserti
 		for _, p := range page.Predicates {
 			inUse[p.Name] = p.Description
 		}
-		if after = page.Next; after == "" {
+		after = page.Next
+		if after == "" {
 			return inUse, nil
 		}
 	}

@@ -18,7 +18,8 @@ var answerColumns = []string{"subject", "predicate", "settled", "value", "type",
 func (t *tableExport) answers(ctx context.Context) error {
 	q := client.TableQuery{With: v1.TableWithAnswers, Exact: t.query.Subject != "" && !strings.HasSuffix(t.query.Subject, "*")}
 	q.Query = t.query
-	if q.Predicate, q.Limit = "", 0; t.query.Predicate != "" {
+	q.Predicate, q.Limit = "", 0
+	if t.query.Predicate != "" {
 		q.Show = []string{t.query.Predicate}
 	}
 	end, err := read.ReadTable(ctx, t.client, q, func(*v1.TableHeader) error { return nil }, func(r *v1.TableRow) error {
@@ -42,7 +43,8 @@ func (t *tableExport) answers(ctx context.Context) error {
 func (t *tableExport) answer(subject string, a *v1.Answer) error {
 	var settled any
 	if a.Settled != nil {
-		if settled, _ = cellOf(a.Settled.Value); a.Settled.Denied || len(a.Settled.Also) > 0 {
+		settled, _ = cellOf(a.Settled.Value)
+		if a.Settled.Denied || len(a.Settled.Also) > 0 {
 			settled = assertion.DecidedText(a.Settled.Values(), assertion.ObjectValue.String)
 		}
 	}

@@ -278,8 +278,10 @@ func (r *restoring) take(ctx context.Context, view *index.View, e assertion.Even
 		return err
 	}
 	records := append(r.earlier[about], record)
-	if delete(r.earlier, about); replaced {
-		if r.earlier[about] = records; !r.keeping[about] {
+	delete(r.earlier, about)
+	if replaced {
+		r.earlier[about] = records
+		if !r.keeping[about] {
 			return nil
 		}
 	}
@@ -290,10 +292,12 @@ func (r *restoring) take(ctx context.Context, view *index.View, e assertion.Even
 		}
 		r.deciding = false
 	}
-	if r.deciding = r.deciding || e.Kind == assertion.KindSettlement; r.keeping[about] {
+	r.deciding = r.deciding || e.Kind == assertion.KindSettlement
+	if r.keeping[about] {
 		r.done.Existing -= len(records) - 1 // these were counted when they were first sent
 	}
-	if err = r.gather(ctx, records); e.Kind == assertion.KindAlias {
+	err = r.gather(ctx, records)
+	if e.Kind == assertion.KindAlias {
 		r.gathered[about] = true
 	}
 	return err

@@ -50,7 +50,8 @@ After a restore the command fails and reports the new cluster id, until you acce
 			meter := shell.NewMeter(cmd.ErrOrStderr())
 			o.Consistency, o.Progress = f.Consistency(), func(leaves uint64) { meter.Count(int(leaves), "records") }
 			result, err := logcheck.Run(cmd.Context(), c, o)
-			if meter.EndLine(); err != nil {
+			meter.EndLine()
+			if err != nil {
 				return err
 			}
 			return a.Show(cmd, result, func(w io.Writer) { printLogCheck(w, result, o.Path) })

@@ -37,7 +37,8 @@ func (f *Fetcher) run(ctx context.Context, c job.Command, dir string) (in stream
 		defer close(ended)
 		err := cmd.Run()
 		said := hide(string(messages), f.secrets(true))
-		if said = strings.TrimSpace(strings.ToValidUTF8(said[max(len(said)-shownMessages, 0):], "")); said != "" {
+		said = strings.TrimSpace(strings.ToValidUTF8(said[max(len(said)-shownMessages, 0):], ""))
+		if said != "" {
 			said = "\n  " + strings.ReplaceAll(said, "\n", "\n  ")
 		}
 		if err != nil {
@@ -86,7 +87,8 @@ func (o output) Close() error {
 type tail []byte
 
 func (t *tail) Write(p []byte) (int, error) {
-	if *t = append(*t, p...); len(*t) > 2*keptMessages {
+	*t = append(*t, p...)
+	if len(*t) > 2*keptMessages {
 		kept := (*t)[len(*t)-keptMessages:]
 		*t = bytes.Clone(kept[bytes.IndexByte(kept, '\n')+1:])
 	}

@@ -85,7 +85,8 @@ func (c *counter) Read(p []byte) (int, error) {
 	default:
 		c.silence.Stop()
 	}
-	if c.bytes += n; c.progress != nil {
+	c.bytes += n
+	if c.progress != nil {
 		c.progress(fmt.Sprintf("%.1f MiB received", float64(c.bytes)/(1<<20)))
 	}
 	if c.bytes == 0 && errors.Is(err, io.EOF) {

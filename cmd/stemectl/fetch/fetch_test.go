@@ -40,7 +40,8 @@ func get(t *testing.T, ctx context.Context, from job.Origin, dir string) string 
 	if err == nil {
 		got = in.Path + " is " + read.Layout()
 	}
-	if got += "\n" + notes.String(); strings.Contains(got, secret[:4]) {
+	got += "\n" + notes.String()
+	if strings.Contains(got, secret[:4]) {
 		t.Errorf("a secret shows in %s", got)
 	}
 	return got
@@ -183,7 +184,8 @@ func TestAnInterruptEndsAllProcessesOfACommand(t *testing.T) {
 	gone := make(chan error)
 	go func() {
 		alive, err := os.Open(filepath.Join(dir, "alive")) // returns once the child runs
-		if interrupt(errors.New("interrupted")); err == nil {
+		interrupt(errors.New("interrupted"))
+		if err == nil {
 			_, err = io.ReadAll(alive) // and this once it has ended
 			alive.Close()
 		}

@@ -64,7 +64,8 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 	if f.snapshot && f.state != "" {
 		return shell.Usage(errors.New("--edition does not take --resume: an interrupted edition changes nothing, so run it again"))
 	}
-	if f.readConsents(); !f.snapshot && (len(f.edition.Consents) > 0 || f.edition.TakeOver) {
+	f.readConsents()
+	if !f.snapshot && (len(f.edition.Consents) > 0 || f.edition.TakeOver) {
 		return shell.Usage(errors.New("--allow-removals, --allow-earlier, --allow-cut-off and --take-over need --edition"))
 	}
 	mapping, err := f.resolveMapping(cmd.Context(), cmd.Flags())
@@ -111,7 +112,8 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 	}
 	done := f.meter.During("reading")
 	plan, err := in.Plan(cmd.Context(), mapping, f.keyring)
-	if done(); errors.As(err, new(importer.MappingError)) {
+	done()
+	if errors.As(err, new(importer.MappingError)) {
 		return shell.Usage(err)
 	} else if err != nil {
 		return fmt.Errorf("nothing was stored: %w", err)
@@ -251,7 +253,8 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *importer.Plan
 			return refusals.add(r)
 		},
 	})
-	if done(); errors.Is(err, importer.ErrQuota) {
+	done()
+	if errors.Is(err, importer.ErrQuota) {
 		return nil, shell.NotStarted(err)
 	}
 	if errors.Is(err, importer.ErrNoEdition) {

@@ -75,7 +75,8 @@ func (f *importFlags) propose(a *shell.App, cmd *cobra.Command, file *table.File
 	}
 	names := make([]string, len(t.Columns))
 	for i, name := range t.Columns {
-		if name = strings.Join(strings.Fields(table.CleanName(name)), " "); !slices.Contains(names, name) {
+		name = strings.Join(strings.Fields(table.CleanName(name)), " ")
+		if !slices.Contains(names, name) {
 			names[i] = name
 		}
 	}

@@ -93,7 +93,8 @@ func previewExport(a *shell.App, cmd *cobra.Command, file io.Reader) error {
 func showRefusals(w io.Writer) func(line int, err error) {
 	shown := 0
 	return func(line int, err error) {
-		if shown++; shown <= shownRefusals {
+		shown++
+		if shown <= shownRefusals {
 			fmt.Fprintf(w, "line %d: %v\n", line, err)
 		}
 	}

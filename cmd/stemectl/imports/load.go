@@ -125,7 +125,8 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 	o.Matching = func() func() { return f.meter.During("matching") }
 	o.Reading = func(source, done string) { f.meter.Detail("%s, %s", source, done) }
 	j, err = job.Open(cmd.Context(), path, o)
-	if read(); err != nil {
+	read()
+	if err != nil {
 		return fmt.Errorf("nothing was stored: %w", err)
 	}
 	defer j.Close()
@@ -147,7 +148,8 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 		}
 		return r.Summary, nil
 	}, f.dryRun)
-	if f.meter.EndLine(); errors.Is(err, importer.ErrNoEdition) {
+	f.meter.EndLine()
+	if errors.Is(err, importer.ErrNoEdition) {
 		return shell.Usage(err)
 	} else if err != nil {
 		return err
@@ -276,7 +278,8 @@ func printSourceChanges(w io.Writer, sources []job.SourceReport, withAnswers boo
 				shell.Row(w, "note: "+note)
 			}
 		}
-		if printChanges(w, s.Edition); withAnswers {
+		printChanges(w, s.Edition)
+		if withAnswers {
 			printChangedAnswers(w, s.Edition.Answers)
 		}
 	}

@@ -45,7 +45,8 @@ every later edition. It needs a reviewer or admin API key, but not the job's fil
 			if list.Pairs, err = withValues(cmd.Context(), c, waiting); err != nil {
 				return err
 			}
-			if csv.Format = "csv"; csv.Path != "" {
+			csv.Format = "csv"
+			if csv.Path != "" {
 				return writePairs(cmd, csv, list.Pairs)
 			}
 			return a.Show(cmd, list, list.print)
@@ -84,7 +85,8 @@ func answerCommand(a *shell.App, use, short, example string, change changeRows) 
 				}
 				return changes, err
 			}, func(w io.Writer, changes *rows.Changes) {
-				if printRowChanges(w, changes); len(changes.Joined)+len(changes.Parted) == 0 {
+				printRowChanges(w, changes)
+				if len(changes.Joined)+len(changes.Parted) == 0 {
 					shell.Row(w, "the answers are stored, and the rows stay as they are")
 				} else if len(changes.Parted) > 0 {
 					shell.Row(w, "the next load proposes other partners for these records; with --rematch it joins the likely ones")

@@ -132,7 +132,8 @@ func readAnswerFile(ctx context.Context, path string) (answers []rows.Answer, _ 
 		var texts [3]string
 		for i, name := range wanted {
 			column, _ := t.Index(name) // Open has found it
-			if texts[i] = row.Cell(column).Trimmed(); len(texts[i]) > 1 && texts[i][0] == '\'' && strings.ContainsAny(texts[i][1:2], "=+-@") {
+			texts[i] = row.Cell(column).Trimmed()
+			if len(texts[i]) > 1 && texts[i][0] == '\'' && strings.ContainsAny(texts[i][1:2], "=+-@") {
 				texts[i] = texts[i][1:] // the guard against formulas
 			}
 		}

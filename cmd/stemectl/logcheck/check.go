@@ -177,7 +177,8 @@ func (c *check) checkHistory(ctx context.Context) error {
 
 func (c *check) checkSigner(context.Context) error {
 	key := c.Checkpoint.NodeKey
-	switch c.Node = c.signer(); {
+	c.Node = c.signer()
+	switch {
 	case c.Trust != nil:
 		return c.Trust(c.Checkpoint.ClusterID, key)
 	case c.saved == nil, c.saved.Checkpoint.ClusterID != c.Checkpoint.ClusterID, c.saved.trusts(key):

@@ -64,7 +64,8 @@ func readLine(line []byte) (builders []*client.ClaimBuilder, err error) {
 	switch r.Type {
 	case "entity":
 		add := func(predicate, text string) {
-			if text = strings.TrimSpace(text); text != "" {
+			text = strings.TrimSpace(text)
+			if text != "" {
 				builders = append(builders, client.NewClaim(strings.TrimSpace(r.Name), predicate, assertion.Text(text)))
 			}
 		}

@@ -68,7 +68,8 @@ func resolvePeriod(q *client.ActsQuery) error {
 	if err != nil {
 		return shell.Usage(fmt.Errorf("--until: %w", err))
 	}
-	if q.Until = ""; !present {
+	q.Until = ""
+	if !present {
 		q.Until = strconv.FormatUint(at, 10)
 	}
 	return nil

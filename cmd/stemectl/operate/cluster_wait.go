@@ -85,7 +85,8 @@ func checkHealth(ctx context.Context, c *client.Client) (health *v1.Autopilot, e
 				failed = fmt.Errorf("%s is not ready: %s", url, refusal.Checks[at].Detail)
 			}
 		}
-		if err = cmp.Or(err, failed); ready != nil {
+		err = cmp.Or(err, failed)
+		if ready != nil {
 			answering = append(answering, i)
 		}
 		if obstacle := doctor.Obstacles(ready); obstacle != "" && (err == nil || !strings.Contains(err.Error(), obstacle)) {

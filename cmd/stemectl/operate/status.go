@@ -79,7 +79,8 @@ func (s *status) print(w io.Writer, a *shell.App) {
 	default:
 		shell.Row(w, "subjects", got.Entities)
 		shell.Row(w, "answers", got.Counts.Total)
-		if shell.Row(w, "open disputes", got.Counts.Open); got.Counts.Open > 0 {
+		shell.Row(w, "open disputes", got.Counts.Open)
+		if got.Counts.Open > 0 {
 			shell.Row(w, "", "stemectl disputes --open"+a.Where()+" lists them")
 		}
 		if got.Outdated {

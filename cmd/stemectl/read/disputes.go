@@ -41,7 +41,8 @@ func DisputesCommand(a *shell.App) *cobra.Command {
 				return err
 			}
 			q.Sort, q.OmitSettled, q.Outvoted = sort, open, outvoted
-			if out.Path = cmp.Or(a.OutputFile(cmd), out.Path); out.Path == "" && out.Format == "" && !out.ExactCSV {
+			out.Path = cmp.Or(a.OutputFile(cmd), out.Path)
+			if out.Path == "" && out.Format == "" && !out.ExactCSV {
 				return nil // a list for people
 			}
 			out.Path = cmp.Or(out.Path, "-")
@@ -67,7 +68,8 @@ func DisputesCommand(a *shell.App) *cobra.Command {
 				}
 				return got, err
 			}, func(w io.Writer, got *v1.ConflictsResponse) {
-				if conflictTable(w, got); q.Predicate != "" && open && !outvoted && got.Total > 1 {
+				conflictTable(w, got)
+				if q.Predicate != "" && open && !outvoted && got.Total > 1 {
 					shell.Row(w, "to believe a source on all of them, and in its later editions: stemectl predicate set PREDICATE --prefer SOURCE")
 				}
 			})

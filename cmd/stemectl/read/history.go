@@ -111,7 +111,8 @@ func (h *history) addClaim(claim *v1.AssertionDetail) {
 	}
 	h.Events = append(h.Events, e)
 	for _, s := range slices.Concat(claim.Supersessions, claim.Restorations) {
-		if e.Commit, e.Event, e.Note = s.Commit, supersessionEvents[s.Type], s.Reason; s.ByImport {
+		e.Commit, e.Event, e.Note = s.Commit, supersessionEvents[s.Type], s.Reason
+		if s.ByImport {
 			e.Note = cmp.Or(e.Note, "by an import")
 		}
 		h.Events = append(h.Events, e)

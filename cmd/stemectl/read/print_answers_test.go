@@ -37,7 +37,8 @@ func TestTheAnswerOfAnOlderNodeIsPrintedPlainly(t *testing.T) {
 func TestTheFigureOfTheTruthLensIsCalledAScore(t *testing.T) {
 	for lens, want := range map[string]string{"truth": "score", "epoch,truth": "score", "trust": "confidence"} {
 		var out strings.Builder
-		if PrintConfidence(&out, lens, 0.99); out.String() != want+"\t0.9900\n" {
+		PrintConfidence(&out, lens, 0.99)
+		if out.String() != want+"\t0.9900\n" {
 			t.Errorf("%s: %q", lens, out.String())
 		}
 	}

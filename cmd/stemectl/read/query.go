@@ -72,8 +72,11 @@ resolve that question to one answer and give the reason for it.`,
 func resolution(w io.Writer, r *v1.Resolution, head *v1.AnswerResponse) {
 	if head != nil {
 		PrintVerdict(w, &head.Answer)
-	} else if printDecision(w, r.Settled); r.Winner != nil {
-		shell.Row(w, "winner", r.Winner.Object)
+	} else {
+		printDecision(w, r.Settled)
+		if r.Winner != nil {
+			shell.Row(w, "winner", r.Winner.Object)
+		}
 	}
 	shell.Row(w, "lens", r.Lens)
 	PrintConfidence(w, r.Lens, r.Confidence)

@@ -38,7 +38,8 @@ func extensionOf(path string) string {
 
 // Check settles the format, and refuses an unknown one.
 func (o *Output) Check() error {
-	if o.Format = cmp.Or(o.Format, extensionOf(o.Path), "csv"); o.Format == "jsonl" {
+	o.Format = cmp.Or(o.Format, extensionOf(o.Path), "csv")
+	if o.Format == "jsonl" {
 		o.Format = "ndjson"
 	}
 	return shell.Required(slices.Contains(Formats(), o.Format), "the file's extension or --format must be json, csv, ndjson, parquet, sql or xlsx")

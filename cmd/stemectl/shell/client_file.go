@@ -51,7 +51,8 @@ func (a *App) useClientFile() error {
 		a.APIKey = file.APIKey
 	}
 	if !flags.Changed("ca") && (byFlag || a.CA == "") {
-		if a.CA = ""; len(file.Authorities) > 0 {
+		a.CA = ""
+		if len(file.Authorities) > 0 {
 			a.CA = path
 		}
 	}

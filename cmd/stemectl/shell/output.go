@@ -74,7 +74,8 @@ func (a *App) chooseOutput(cmd *cobra.Command) error {
 	if a.json && cmd.Flags().Changed("output") && !strings.Contains(format, "json") {
 		return Usage(fmt.Errorf("--json and --output %s ask for different formats", Argument(given)))
 	}
-	if a.Output = "table"; a.json || plain && format == "json" {
+	a.Output = "table"
+	if a.json || plain && format == "json" {
 		a.Output = "json"
 	}
 	own := strings.Fields(cmd.Annotations[ownFormats])
@@ -96,7 +97,8 @@ func (a *App) chooseOutput(cmd *cobra.Command) error {
 	case outputFormats[format] == "":
 		return Usage(fmt.Errorf("--output %q is neither table nor json, nor a format or file of csv, xlsx, ndjson or txt%s", given, otherOutput(cmd)))
 	}
-	if a.format = outputFormats[format]; strings.Contains(a.format, "json") {
+	a.format = outputFormats[format]
+	if strings.Contains(a.format, "json") {
 		a.Output = "json"
 	}
 	if run := cmd.RunE; run != nil {
@@ -147,7 +149,8 @@ func (a *App) redirect(cmd *cobra.Command, run func() error) (failure error) {
 	fill := func(w io.Writer) error {
 		out := &converter{to: w, format: a.format}
 		cmd.SetOut(out)
-		switch failure = run(); {
+		failure = run()
+		switch {
 		case failure == nil:
 		case !out.begun:
 			return failure
@@ -194,7 +197,8 @@ func (c *converter) Write(p []byte) (int, error) {
 }
 
 func (c *converter) finish(notes io.Writer) error {
-	switch text := strings.TrimSuffix(c.kept.String(), "\n"); {
+	text := strings.TrimSuffix(c.kept.String(), "\n")
+	switch {
 	case c.passes || !c.begun:
 		return nil
 	case strings.Contains(c.format, "json"): // as of a command that prints a document
@@ -214,7 +218,8 @@ func writeSheet(to, notes io.Writer, format, text string) error {
 	var rows [][]string
 	for i, ended := 0, false; i < len(lines); i++ {
 		cells := strings.Split(lines[i], "\t")
-		switch ended = ended || start >= 0 && i > start && lines[i] == ""; {
+		ended = ended || start >= 0 && i > start && lines[i] == ""
+		switch {
 		case i == start:
 			header = cells
 		case i > start && !ended && len(cells) > 1:

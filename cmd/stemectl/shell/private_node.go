@@ -168,7 +168,8 @@ func (n *privateNode) RoundTrip(request *http.Request) (*http.Response, error) {
 func (n *privateNode) leave(ctx context.Context) error {
 	n.mu.Lock()
 	defer n.mu.Unlock()
-	if n.transport.CloseIdleConnections(); n.user == nil {
+	n.transport.CloseIdleConnections()
+	if n.user == nil {
 		return nil
 	}
 	return n.user.Leave(ctx)

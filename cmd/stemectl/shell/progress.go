@@ -63,7 +63,8 @@ func (m *Meter) EndLine() { _, _ = m.Write(nil) }
 func (m *Meter) Write(p []byte) (int, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.clearStatus(); m.lineOpen {
+	m.clearStatus()
+	if m.lineOpen {
 		fmt.Fprintln(m.out)
 		m.lineOpen = false
 	}
@@ -111,7 +112,8 @@ func (m *Meter) During(step string) (done func()) {
 func (m *Meter) Detail(format string, args ...any) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	if m.detail = fmt.Sprintf(format, args...); m.detail != "" {
+	m.detail = fmt.Sprintf(format, args...)
+	if m.detail != "" {
 		m.detail = ": " + m.detail
 	}
 }

@@ -101,7 +101,8 @@ func (r *Relay) second(ctx context.Context, first *v1.Event) error {
 			if d.SameAnswer() {
 				continue
 			}
-			if changes++; changes <= r.state.Posted {
+			changes++
+			if changes <= r.state.Posted {
 				continue
 			}
 			change := Change{At: at, Text: summary(d), ResolutionChange: v1.ResolutionChange{

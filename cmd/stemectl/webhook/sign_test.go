@@ -27,7 +27,8 @@ func deliverTwice(t *testing.T, secrets Secrets) []post {
 	posts := make(chan post, 2)
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		body, _ := io.ReadAll(r.Body)
-		if posts <- (post{r.Header, body}); len(posts) == 1 {
+		posts <- (post{r.Header, body})
+		if len(posts) == 1 {
 			w.WriteHeader(http.StatusBadGateway)
 		}
 	}))

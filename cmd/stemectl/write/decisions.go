@@ -52,7 +52,8 @@ func decisionHistory(a *shell.App, cmd *cobra.Command, q client.HistoryQuery) er
 				return nil, err
 			}
 			all.Index, all.Decisions = page.Index, append(all.Decisions, page.Decisions...)
-			if q.Cursor = page.NextCursor; q.Cursor == "" {
+			q.Cursor = page.NextCursor
+			if q.Cursor == "" {
 				return all, nil
 			}
 		}

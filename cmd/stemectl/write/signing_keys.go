@@ -123,7 +123,8 @@ func changeKeys[T any](a *shell.App, cmd *cobra.Command, dryRun bool, change fun
 			begun = true
 			meter.Show("The change is in effect. The cluster has counted %d claims again so far.", r.Claims)
 		})
-		if meter.EndLine(); err != nil && begun {
+		meter.EndLine()
+		if err != nil && begun {
 			cmd.PrintErrln("note: the cluster finishes the counting by itself, but this command has stopped following it:", err)
 		}
 		return answer, nil
@@ -172,7 +173,8 @@ successors signed, and what it retracted comes back. Repeat the command with ano
 			}
 			if cmd.Flags().Changed("since") {
 				at, err := shell.PastTime("since", since)
-				if req.Since = &at; err != nil {
+				req.Since = &at
+				if err != nil {
 					return err
 				}
 			}

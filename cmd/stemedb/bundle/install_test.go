@@ -109,7 +109,8 @@ func TestANodeIsRestartedUnlessOnlyItsCertificateIsNew(t *testing.T) {
 	next := func(r Request, want string) {
 		t.Helper()
 		c.prepare(r)
-		if m.install(c.bundle("db1")); m.verbs[len(m.verbs)-1] != want {
+		m.install(c.bundle("db1"))
+		if m.verbs[len(m.verbs)-1] != want {
 			t.Errorf("after %+v: %v, want a %s", r, m.verbs, want)
 		}
 	}
@@ -149,7 +150,8 @@ func TestANodeThatWasReadyMustBecomeReadyAgain(t *testing.T) {
 		return m.systemctl(ctx, args...)
 	}
 	c.prepare(Request{})
-	if m.install(c.bundle("db1")); looks != 2 || !strings.HasSuffix(m.out.String(), "db1 is ready.\n") {
+	m.install(c.bundle("db1"))
+	if looks != 2 || !strings.HasSuffix(m.out.String(), "db1 is ready.\n") {
 		t.Errorf("after %d looks: %s", looks, &m.out)
 	}
 }
@@ -179,7 +181,8 @@ func TestAMachineWithoutThePackageGetsItsFolders(t *testing.T) {
 	c := prepared(t, three...)
 	m.install(c.bundle("db1"))
 	m.DataDir = ""
-	if m.install(c.bundle("db1")); m.server().Node.DataDir != m.data {
+	m.install(c.bundle("db1"))
+	if m.server().Node.DataDir != m.data {
 		t.Error(m.files()[settingsFile])
 	}
 }
@@ -193,7 +196,8 @@ func TestANodeThatWasSetUpByHandTakesABundleOfItsOwnAuthority(t *testing.T) {
 	m.holdsDataOf("db1")
 	c := cluster{t, t.TempDir()}
 	c.prepare(Request{Nodes: []string{"db1=" + m.node.address}, Adopt: old})
-	if m.install(c.bundle("db1")); m.server().TLSCert != m.path(certificateFile) {
+	m.install(c.bundle("db1"))
+	if m.server().TLSCert != m.path(certificateFile) {
 		t.Error(m.files()[settingsFile])
 	}
 }
@@ -250,7 +254,8 @@ func TestAWrongBundleChangesNothing(t *testing.T) {
 		b := arrange(m, prepared(t, "db1="+m.node.address))
 		m.NoStart = b.Settings["http-addr"] != m.node.address // so that no other address is ever asked
 		before, starts := m.files(), len(m.verbs)
-		if refused(t, m.Install(t.Context(), b), want); !maps.Equal(m.files(), before) || len(m.verbs) != starts {
+		refused(t, m.Install(t.Context(), b), want)
+		if !maps.Equal(m.files(), before) || len(m.verbs) != starts {
 			t.Errorf("%s: the machine has changed", want)
 		}
 	}

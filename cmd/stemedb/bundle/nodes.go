@@ -153,7 +153,8 @@ func (f *folder) changeSettings(pairs []string) error {
 		if _, own := f.ownSettings(f.Nodes[0], false)[name]; own || slices.Contains(reserved, name) {
 			return fmt.Errorf("--set: %s cannot be set for all nodes; to override it on one, add %s to its settings.env", name, settings.Setting{Name: name}.Env())
 		}
-		if f.Settings[name] = value; value == "" {
+		f.Settings[name] = value
+		if value == "" {
 			delete(f.Settings, name)
 		}
 	}

@@ -172,7 +172,8 @@ func (f *folder) adopt(from string) (err error) {
 		if err != nil {
 			return fmt.Errorf("--adopt: %w", err)
 		}
-		if *into = strings.TrimSpace(string(text)); *into == "" || strings.ContainsAny(*into, ", \n") {
+		*into = strings.TrimSpace(string(text))
+		if *into == "" || strings.ContainsAny(*into, ", \n") {
 			return fmt.Errorf("--adopt: %s must hold exactly one key", filepath.Join(from, name))
 		}
 	}
@@ -198,7 +199,8 @@ func (f *folder) loadAuthorities() (signer *certs.Authority, err error) {
 				return nil, err
 			}
 		}
-		if f.client.Authorities = append(f.client.Authorities, authority.PEM()...); i == 0 {
+		f.client.Authorities = append(f.client.Authorities, authority.PEM()...)
+		if i == 0 {
 			signer = authority
 		}
 	}
@@ -228,7 +230,8 @@ func (f *folder) issue(founding bool, validity time.Duration) (bundles []*Bundle
 		if founder {
 			b.AdminKey = f.client.APIKey
 		}
-		if certificate, _ := pem.Decode(pair); f.Step > 0 {
+		certificate, _ := pem.Decode(pair)
+		if f.Step > 0 {
 			f.Issued = append(f.Issued, fingerprint(certificate.Bytes))
 		}
 		bundles = append(bundles, b)

@@ -236,7 +236,8 @@ func TestAWrongRequestChangesNothing(t *testing.T) {
 		{set("tls-ca="), "cannot be set"},
 	} {
 		_, err := c.try(tc.r)
-		if refused(t, err, tc.want); !maps.Equal(contents(t, c.dir), before) {
+		refused(t, err, tc.want)
+		if !maps.Equal(contents(t, c.dir), before) {
 			t.Fatalf("%+v has changed the folder", tc.r)
 		}
 	}
@@ -290,7 +291,8 @@ func TestNodesUnderstandEachOtherThroughoutARotation(t *testing.T) {
 			if !understands(t, b, previous) || !understands(t, previous, b) || b.AdminKey != "" || b.Authorities != string(c.client().Authorities) {
 				t.Errorf("%v: step %d cuts off the nodes of the step before", what, step)
 			}
-			if previous = b; step < 3 {
+			previous = b
+			if step < 3 {
 				_, err := c.try(Request{Rotate: what})
 				refused(t, err, "db1 does not use")
 				c.prepare(Request{}) // after which the bundles of this step still count

@@ -226,7 +226,8 @@ func (x *exporter) ExportSpans(ctx context.Context, spans []sdktrace.ReadOnlySpa
 	defer x.waiting.Add(-int64(len(spans)))
 	failed := 0
 	if err := x.inner.ExportSpans(ctx, spans); err != nil {
-		if failed = rejected(err, len(spans)); failed > 0 {
+		failed = rejected(err, len(spans))
+		if failed > 0 {
 			(*Export)(x).lost(err, failed)
 		} else {
 			x.warnings.Do(func() { x.log.Warn("the collector accepts traces with a warning", "warning", shorten(err)) })

@@ -97,7 +97,8 @@ func answerSettings() []Setting {
 	return []Setting{
 		{Name: "default-decay", Default: "hearsay", Kind: DecayMode,
 			set: func(s *Server, v string) error {
-				if s.AgeByClass = v == "class"; !s.AgeByClass && v != "hearsay" {
+				s.AgeByClass = v == "class"
+				if !s.AgeByClass && v != "hearsay" {
 					return errors.New("use hearsay or class")
 				}
 				return nil

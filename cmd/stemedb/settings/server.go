@@ -297,7 +297,8 @@ func secretOf(name, text, file string) (string, error) {
 	if err != nil {
 		return "", fmt.Errorf("%s-file: %w", name, err)
 	}
-	if text = strings.TrimSpace(string(raw)); text == "" {
+	text = strings.TrimSpace(string(raw))
+	if text == "" {
 		return "", fmt.Errorf("%s-file %s is empty", name, file)
 	}
 	return text, nil

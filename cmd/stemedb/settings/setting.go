@@ -103,7 +103,8 @@ func list(field func(*Server) *[]string) func(*Server, string) error {
 	return func(s *Server, v string) error {
 		*field(s) = nil
 		for item := range strings.SplitSeq(v, ",") {
-			if item = strings.TrimSpace(item); item != "" {
+			item = strings.TrimSpace(item)
+			if item != "" {
 				*field(s) = append(*field(s), item)
 			}
 		}

@@ -99,7 +99,8 @@ func BackupsOf(seen []doctor.Sighting, now time.Time) (b Backups) {
 
 func byteSize(n float64) string {
 	for _, unit := range []string{"KiB", "MiB", "GiB"} {
-		if n /= 1024; n < 1024 {
+		n /= 1024
+		if n < 1024 {
 			return fmt.Sprintf("%.1f\u00a0%s", n, unit)
 		}
 	}

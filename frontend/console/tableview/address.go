@@ -109,7 +109,8 @@ func Lines(fields []string) (all []string) {
 	seen := map[string]bool{"": true}
 	for _, field := range fields {
 		for line := range strings.Lines(field) {
-			if line = strings.TrimSpace(line); !seen[line] {
+			line = strings.TrimSpace(line)
+			if !seen[line] {
 				seen[line], all = true, append(all, line)
 			}
 		}

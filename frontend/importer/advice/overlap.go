@@ -59,7 +59,8 @@ func CheckOverlap(ctx context.Context, plan *importer.Plan, node Reader, base cl
 		}
 		return nil
 	})
-	if o.Questions, o.InFile = len(questions), len(shared); err != nil || !o.None() {
+	o.Questions, o.InFile = len(questions), len(shared)
+	if err != nil || !o.None() {
 		return o, err
 	}
 	return o, o.seekStored(ctx, node, base, questions, sourceOf)

@@ -63,7 +63,8 @@ func NewSurvey(ctx context.Context, t *table.Table, names []string) (*Survey, er
 			return enough
 		}
 		if row.Problem == "" {
-			if s.rows++; s.rows == 1 {
+			s.rows++
+			if s.rows == 1 {
 				s.first = row
 			}
 			for _, c := range s.columns {

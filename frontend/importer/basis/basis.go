@@ -98,13 +98,15 @@ func (b *Basis) Describe(ctx context.Context, c *table.Column, predicate string,
 	if d == nil || d.Type == "" {
 		return err
 	}
-	if c.Described = (&table.Description{DecimalComma: d.DecimalComma, Whole: d.Type == assertion.TypeInteger}); c.Type != table.Auto && !byDefault {
+	c.Described = &table.Description{DecimalComma: d.DecimalComma, Whole: d.Type == assertion.TypeInteger}
+	if c.Type != table.Auto && !byDefault {
 		return nil
 	}
 	c.Described.Type, c.Described.Literal = string(d.Type), byDefault
 	types := map[assertion.ValueType]table.Type{assertion.TypeNumber: table.Number, assertion.TypeInteger: table.Number, assertion.TypeBoolean: table.Boolean}
 	c.Type = cmp.Or(types[d.Type], table.Text)
-	if reader := measure.NewReader(d); c.Type != table.Text || d.Type == assertion.TypeDate {
+	reader := measure.NewReader(d)
+	if c.Type != table.Text || d.Type == assertion.TypeDate {
 		c.Described.Fits = func(text string) bool { return reader.Fits(assertion.Text(text)) }
 	}
 	return nil

@@ -27,7 +27,8 @@ func (s *Screen) Blocked(ctx context.Context, r v1.BlockCheckRequest) (map[int]v
 	blocked, all := map[int]v1.Blocked{}, r.Claims
 	for from, to := 0, 0; from < len(all) && !s.Open; from = to {
 		for size := 0; to < min(len(all), from+v1.MaxBatchClaims) && size < maxRequestBytes/4; to++ {
-			if size += len(all[to].Subject) + len(all[to].Predicate); all[to].Object != nil {
+			size += len(all[to].Subject) + len(all[to].Predicate)
+			if all[to].Object != nil {
 				size += len(all[to].Object.String())
 			}
 		}

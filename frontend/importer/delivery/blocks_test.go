@@ -20,7 +20,8 @@ type checker struct {
 }
 
 func (c *checker) CheckBlocks(_ context.Context, r v1.BlockCheckRequest) (*v1.BlockCheckResponse, error) {
-	switch c.sizes = append(c.sizes, len(r.Claims)); {
+	c.sizes = append(c.sizes, len(r.Claims))
+	switch {
 	case c.status != 0:
 		return nil, &client.Error{Problem: v1.Problem{Status: c.status}}
 	case c.none:

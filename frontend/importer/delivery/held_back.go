@@ -39,7 +39,8 @@ func (h *holdingBack) AssertBatchWithSources(ctx context.Context, claims []*asse
 		return nil, fmt.Errorf("%d results for %d claims", len(answer.Results), len(sent))
 	}
 	for i, result := range answer.Results {
-		if results[places[i]] = result; result.Code == v1.CodeQuotaExceeded || result.Code == v1.CodeCircuitOpen {
+		results[places[i]] = result
+		if result.Code == v1.CodeQuotaExceeded || result.Code == v1.CodeCircuitOpen {
 			h.limited.LoadOrStore(firstSigner(sent[i]), v1.BatchResult{Status: result.Status, Code: result.Code, Detail: result.Detail, Fix: result.Fix})
 		}
 	}

@@ -136,7 +136,8 @@ func (f *forecast) add(agent *v1.AdmissionStatus, claims uint64) {
 		first = claims
 	}
 	excess := claims - first - min(claims-first, agent.Quota.Remaining/f.price)
-	if f.senderPays += first; f.sender.PaysExcess {
+	f.senderPays += first
+	if f.sender.PaysExcess {
 		f.senderPays += excess
 	} else if excess > 0 {
 		f.unpaid = true

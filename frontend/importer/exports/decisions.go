@@ -171,7 +171,8 @@ func (s *signedRun) settle(ctx context.Context, line int, logIndex uint64) error
 			continue // it is sent with the next one
 		}
 		// The cluster adds to a history only if it is shown the beginning that it has.
-		if request = append(request, history[:end]...); !fitOneRequest(request) {
+		request = append(request, history[:end]...)
+		if !fitOneRequest(request) {
 			if err := s.extendHistories(ctx, request[:len(request)-end], logIndex); err != nil {
 				return err
 			}

@@ -82,7 +82,8 @@ func Signed(ctx context.Context, in io.ReadSeeker, to Taker, o SignedOptions) (S
 	claims, last := delivery.NewDemand(), &lastRecords{void: map[assertion.Voided]bool{}}
 	report, err := export.Read(in, export.Options{Each: func(records []export.Record, _ int) error {
 		for i := range records {
-			if last.note(&records[i]); !last.has(&records[i]) {
+			last.note(&records[i])
+			if !last.has(&records[i]) {
 				decisions.note(records[i])
 			}
 			if d, ok := records[i].Entry.(*assertion.Decision); ok {
@@ -394,7 +395,8 @@ func (s *signedRun) put(ctx context.Context, r *export.Record) error {
 	case *assertion.ImportStep:
 		var recorded *v1.ImportStepsResponse
 		if recorded, err = s.to.RecordImport(ctx, []assertion.ImportStep{*e}, r.Authority != "" || s.last.isVoid(r)); err == nil {
-			if answer.Status = v1.StatusExists; recorded.Created > 0 {
+			answer.Status = v1.StatusExists
+			if recorded.Created > 0 {
 				answer.Status = v1.StatusCreated
 			}
 		}

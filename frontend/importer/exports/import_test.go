@@ -58,7 +58,8 @@ func (c *cluster) take(record string) (*v1.AssertResponse, error) {
 }
 
 func (c *cluster) note(record string) v1.Status {
-	if c.seen[record]++; c.seen[record] > 1 {
+	c.seen[record]++
+	if c.seen[record] > 1 {
 		return v1.StatusExists
 	}
 	c.took = append(c.took, record)

@@ -24,7 +24,8 @@ func (s *signedRun) tryAgain(ctx context.Context, r *export.Record, code string)
 		// Restoring skips the content defence, and the file does not say whether a transition was hidden.
 		// So it waits for a review, or for its approval later in the file. It takes effect either way.
 		quarantine := r.Kind == assertion.KindAssertion || s.approvals[r.Hash] != nil
-		if status, err = s.restore(ctx, r.Entry, assertion.Admission{Authority: r.Authority, Quarantine: quarantine}); quarantine && status == v1.StatusCreated {
+		status, err = s.restore(ctx, r.Entry, assertion.Admission{Authority: r.Authority, Quarantine: quarantine})
+		if quarantine && status == v1.StatusCreated {
 			status = v1.StatusQuarantined
 		}
 	case code == v1.CodeNotOwner && s.last.isVoid(r), code == v1.CodeSuccessionConflict:
@@ -32,14 +33,16 @@ func (s *signedRun) tryAgain(ctx context.Context, r *export.Record, code string)
 		status, err = s.restore(ctx, r.Entry, assertion.Admission{Authority: importing})
 	case supersession != nil && s.needsTombstone(supersession, code):
 		// The replacing claim is hidden or erased. A tombstone has the effect without it.
-		if status, err = s.restore(ctx, assertion.TombstoneOf(supersession), assertion.Admission{Authority: r.Authority}); status == v1.StatusCreated {
+		status, err = s.restore(ctx, assertion.TombstoneOf(supersession), assertion.Admission{Authority: r.Authority})
+		if status == v1.StatusCreated {
 			s.count(func(sum *SignedSummary) { sum.Unreplaced++ })
 		}
 	}
 	if _, refused := delivery.RefusalOf(err); err != nil && !refused {
 		return false, err
 	}
-	if stored = err == nil && status != v1.StatusRefused; stored {
+	stored = err == nil && status != v1.StatusRefused
+	if stored {
 		s.stored(status)
 	}
 	return stored, nil

@@ -104,7 +104,8 @@ func (t aliasTable) add(name, canonical string) error {
 		return fmt.Errorf("%s is an alias of both %s and %s, which would make them one entity: keep one",
 			table.Quote(a.Name), table.Quote(earlier), table.Quote(a.Canonical))
 	}
-	if t[a.Name] = a.Canonical; len(t) > maxAliases {
+	t[a.Name] = a.Canonical
+	if len(t) > maxAliases {
 		return fmt.Errorf("a job may have %d aliases: divide them among several jobs", maxAliases)
 	}
 	return nil
@@ -116,11 +117,13 @@ func (t aliasTable) checkChains() error {
 	for _, name := range slices.Sorted(maps.Keys(t)) {
 		end := name
 		for range assertion.MaxEntityNames {
-			if end = cmp.Or(t[end], end); end == name {
+			end = cmp.Or(t[end], end)
+			if end == name {
 				return fmt.Errorf("the aliases of %s lead back to it: make one name the canonical one", table.Quote(name))
 			}
 		}
-		if names[end]++; names[end] >= assertion.MaxEntityNames {
+		names[end]++
+		if names[end] >= assertion.MaxEntityNames {
 			return fmt.Errorf("%s has too many aliases: an entity may have %d names", table.Quote(end), assertion.MaxEntityNames)
 		}
 	}
@@ -155,7 +158,8 @@ func (t aliasTable) compare(ctx context.Context, node *client.Client, stored []v
 				joined.Join(a.Name, a.Canonical)
 			}
 		default:
-			if joined.Join(a.Name, a.Canonical); canonicals[a.Canonical] {
+			joined.Join(a.Name, a.Canonical)
+			if canonicals[a.Canonical] {
 				changes.Unlisted++
 			}
 		}

@@ -127,7 +127,8 @@ func (j *Job) read(ctx context.Context, path string) error {
 	if err != nil {
 		return err
 	}
-	if j.name = "name " + spec.Name; spec.Name == "" {
+	j.name = "name " + spec.Name
+	if spec.Name == "" {
 		if j.name, err = filepath.Abs(path); err != nil {
 			return err
 		}
@@ -243,7 +244,8 @@ func (j *Job) declareSource(ctx context.Context, name string, spec sourceSpec) (
 	if err != nil {
 		return nil, err
 	}
-	if m.Source = table.CleanName(name); spec.Class != "" {
+	m.Source = table.CleanName(name)
+	if spec.Class != "" {
 		m.SourceClass, m.SourceClassColumn = spec.Class, ""
 	}
 	if j.matching != nil {

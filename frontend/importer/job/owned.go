@@ -45,7 +45,8 @@ func (j *Job) id(dryRun bool) (assertion.Hash, error) {
 	}
 	mark, err := os.ReadFile(path)
 	if errors.Is(err, fs.ErrNotExist) {
-		if mark, err = []byte(rand.Text()+"\n"), nil; dryRun || os.MkdirAll(filepath.Dir(path), 0o700) != nil || atomicfile.WriteBytes(path, mark) != nil {
+		mark, err = []byte(rand.Text()+"\n"), nil
+		if dryRun || os.MkdirAll(filepath.Dir(path), 0o700) != nil || atomicfile.WriteBytes(path, mark) != nil {
 			mark = []byte(path)
 		}
 	}

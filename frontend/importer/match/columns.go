@@ -58,7 +58,8 @@ func (m *matcher) readColumns() {
 			lat, lon = append(lat, column{name: name, from: i, part: first}), append(lon, column{name: name, from: i, part: 3 - first})
 			continue
 		}
-		switch c.kind = kindOf(name, sample); c.kind {
+		c.kind = kindOf(name, sample)
+		switch c.kind {
 		case latitude:
 			lat = append(lat, c)
 		case longitude:

@@ -41,7 +41,8 @@ func Follow(ctx context.Context, columns, by []string, before, after [][]string)
 			}
 		}
 	}
-	if pairUp(-1); len(in.Groups) < min(len(before), len(after)) {
+	pairUp(-1)
+	if len(in.Groups) < min(len(before), len(after)) {
 		for _, pair := range namesakes(in, by, paired) {
 			in.Groups, paired[pair[0]], paired[pair[1]] = append(in.Groups, pair), true, true
 		}

@@ -167,7 +167,8 @@ func (g *groups) join(candidates []candidate) Result {
 		if asked[roots] || !g.compatible(d.a, d.b) {
 			continue
 		}
-		if asked[roots] = true; len(result.Doubts) == max(len(g.records)/10, 3) {
+		asked[roots] = true
+		if len(result.Doubts) == max(len(g.records)/10, 3) {
 			result.MoreDoubts++
 			continue
 		}

@@ -60,7 +60,8 @@ func (m *matcher) keys(keys []uint32, r *record) []uint32 {
 		case c.kind == latitude:
 			for k, size := range []float64{0.002, 0.005, 0.02, 0.05, 0.5} { // in degrees; the grids have different edges
 				cell := mix(mix(uint64(k), uint64(int64((x+90)/size+0.37*float64(k)))), uint64(int64((float64(r.cells[i+1])+180)/size+0.37*float64(k))))
-				if add(cell); size == 0.5 {
+				add(cell)
+				if size == 0.5 {
 					others = append(others, cell)
 				}
 			}
@@ -188,7 +189,8 @@ func (s *search) shortlist(i int) [][]neighbour {
 			}
 			s.votes[other] += vote
 		}
-		if budget -= len(list); budget == 0 {
+		budget -= len(list)
+		if budget == 0 {
 			break
 		}
 	}
@@ -240,11 +242,13 @@ func (s *search) measureNearness() {
 			}
 		}
 		// Sources that copied a place from each other say nothing about those that did not.
-		if done(); nearest > 0.001 && nearest < 100 {
+		done()
+		if nearest > 0.001 && nearest < 100 {
 			distances = append(distances, nearest)
 		}
 	}
-	if slices.Sort(distances); len(distances) >= 10 {
+	slices.Sort(distances)
+	if len(distances) >= 10 {
 		s.nearKm = max(0.05, 4*distances[len(distances)/2])
 	}
 }

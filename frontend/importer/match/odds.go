@@ -118,7 +118,8 @@ func (m *matcher) usual() map[[2]int32]float32 {
 	for _, r := range m.records {
 		rank := 0
 		for k, n := range r.neighbours {
-			if rank++; k > 0 && n.source != r.neighbours[k-1].source {
+			rank++
+			if k > 0 && n.source != r.neighbours[k-1].source {
 				rank = 1
 			}
 			if rank == 3 {

@@ -114,7 +114,8 @@ func abbreviates(short, long string) bool {
 	}
 	for _, r := range short {
 		_, rest, found := strings.Cut(long, string(r))
-		if long = rest; !found {
+		long = rest
+		if !found {
 			return false
 		}
 	}
@@ -144,13 +145,17 @@ func (m *matcher) withNumbers(a, b *record, texts float64) float64 {
 	for i, c := range m.columns {
 		both := has(a.cells[i]) && has(b.cells[i])
 		if c.kind <= date {
-			if all += c.weight; both {
+			all += c.weight
+			if both {
 				shared += c.weight
 			}
-		} else if agreement, weight := m.agreement(a, b, i); both {
-			sum, weights = sum+weight*agreement, weights+weight
 		} else {
-			sum, weights = sum+weight*texts/10, weights+weight/5 // a little worse than agreeing
+			agreement, weight := m.agreement(a, b, i)
+			if both {
+				sum, weights = sum+weight*agreement, weights+weight
+			} else {
+				sum, weights = sum+weight*texts/10, weights+weight/5 // a little worse than agreeing
+			}
 		}
 	}
 	if all > 0 {

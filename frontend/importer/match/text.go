@@ -165,7 +165,8 @@ func (m *matcher) weigh() {
 			// A long value counts for more than a short one, but not in proportion.
 			scale := float32(math.Pow(sizes[t.column], -0.35))
 			root := rarity(words[t.id].count) * scale
-			if r.words[k].weight = root * root; words[t.id].digits {
+			r.words[k].weight = root * root
+			if words[t.id].digits {
 				r.words[k].weight *= digitsWeight
 			}
 			for _, id := range words[t.id].pieces {

@@ -80,7 +80,8 @@ func onANode(t *testing.T, tests map[string]func(*site)) {
 
 func must[T any](value T, err error) func(*site) T {
 	return func(s *site) T {
-		if s.Helper(); err != nil {
+		s.Helper()
+		if err != nil {
 			s.Fatal(err)
 		}
 		return value

@@ -137,7 +137,8 @@ func byAge(a, b member) int {
 // group has the matcher put members into rows, by the answers and by the rows that the unchanged ones have.
 // The input has a record for each member. Without any, nothing is compared and no member has changed.
 func (l *layout) group(ctx context.Context, members []member, answers answers, in match.Input) (match.Result, error) {
-	if in.MaxGroup = MaxRecords; in.Records == nil {
+	in.MaxGroup = MaxRecords
+	if in.Records == nil {
 		in.Duplicates = map[string]bool{"": true}
 		for _, m := range members {
 			in.Records = append(in.Records, match.Record{ID: m.name, Unchanged: true})
@@ -145,7 +146,8 @@ func (l *layout) group(ctx context.Context, members []member, answers answers, i
 	}
 	places, kept := make(map[string]int, len(members)), map[string][]int{}
 	for i, m := range members {
-		if places[m.name] = i; in.Records[i].Unchanged && l.keys[m.name] != "" {
+		places[m.name] = i
+		if in.Records[i].Unchanged && l.keys[m.name] != "" {
 			kept[l.keys[m.name]] = append(kept[l.keys[m.name]], i)
 		}
 	}
@@ -259,7 +261,8 @@ func (c *Changes) describe(l *layout, row []member, key string, inherited []stri
 			joined.From = append(joined.From, old)
 		}
 		if old != "" && !slices.Contains(inherited, old) {
-			if parted.Records = append(parted.Records, m.name); !slices.Contains(parted.From, old) {
+			parted.Records = append(parted.Records, m.name)
+			if !slices.Contains(parted.From, old) {
 				parted.From = append(parted.From, old)
 			}
 		}

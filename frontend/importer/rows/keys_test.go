@@ -83,7 +83,8 @@ func TestARowNeverHasMoreNamesThanANodeReads(t *testing.T) {
 	var dropped []string
 	for i := range assertion.MaxEntityNames + 1 { // the other source has a new id every week
 		changes, keys := h.arrange(fmt.Sprint("a:1 b:", i))
-		if dropped = append(dropped, changes.Dropped...); keys["a:1"] != first["a:1"] || keys[fmt.Sprint("b:", i)] != first["a:1"] || len(keys) >= assertion.MaxEntityNames {
+		dropped = append(dropped, changes.Dropped...)
+		if keys["a:1"] != first["a:1"] || keys[fmt.Sprint("b:", i)] != first["a:1"] || len(keys) >= assertion.MaxEntityNames {
 			t.Fatalf("week %d: the keys are %v", i, keys)
 		}
 	}

@@ -76,12 +76,16 @@ func readLedger(ctx context.Context, node *client.Client, q client.Query) (*ledg
 		l.newest = max(l.newest, a.LogIndex)
 		var n note
 		d := doubt{since: a.LogIndex}
-		if text, _ := a.Object.Text(); a.Predicate == assertion.RecordPredicate {
+		text, _ := a.Object.Text()
+		if a.Predicate == assertion.RecordPredicate {
 			if _, err := fmt.Sscan(text, &n.round, &n.position, &n.rules, &n.values, &n.whole); err == nil {
 				l.notes[a.Subject] = n
 			}
-		} else if d.first, d.second = recordsOf(a.Subject, &a.Object); d.first != "" && json.Unmarshal(a.SourceMetadata, &d) == nil {
-			l.doubts[a.Subject] = d
+		} else {
+			d.first, d.second = recordsOf(a.Subject, &a.Object)
+			if d.first != "" && json.Unmarshal(a.SourceMetadata, &d) == nil {
+				l.doubts[a.Subject] = d
+			}
 		}
 	}
 	return l, nil
@@ -89,7 +93,8 @@ func readLedger(ctx context.Context, node *client.Client, q client.Query) (*ledg
 
 // recordsOf returns the records that a claim or a decision on a pair is about, or nothing if it is none.
 func recordsOf(subject string, value *assertion.ObjectValue) (first, second string) {
-	if first, _ = assertion.FirstOfPair(subject); value != nil {
+	first, _ = assertion.FirstOfPair(subject)
+	if value != nil {
 		second, _ = value.Reference()
 	}
 	if first >= second || assertion.PairSubject(first, second) != subject {
@@ -184,7 +189,8 @@ func (all answers) read(ctx context.Context, node *client.Client, subject string
 				all[d.Subject] = storedAnswer{Answer{first, second, !d.Denied}, d.LogIndex}
 			}
 		}
-		if q.Cursor = page.NextCursor; q.Cursor == "" {
+		q.Cursor = page.NextCursor
+		if q.Cursor == "" {
 			return true, nil
 		}
 	}
@@ -210,7 +216,8 @@ func (all answers) waiting(doubts map[string]doubt, keys map[string]string) (wai
 	}
 	filled := map[[2]string]uint64{}
 	for _, a := range all {
-		if known[rows(a.A, a.B)] = true; a.Same {
+		known[rows(a.A, a.B)] = true
+		if a.Same {
 			for _, at := range [][2]string{place(a.A, a.B), place(a.B, a.A)} {
 				filled[at] = max(filled[at], a.logIndex)
 			}

@@ -127,7 +127,8 @@ func editions(s *site) {
 	s.undo(next)
 	s.hasKeys(first)
 	s.write("survey.csv", strings.Replace(survey, "1,Dunstable,150", "1,Upper Slaughter,7", 1))
-	if s.load(); s.keys()["|1"] == keys["|1"] {
+	s.load()
+	if s.keys()["|1"] == keys["|1"] {
 		s.Errorf("the key %s of an undone row was given to another", keys["|1"])
 	}
 }
@@ -300,7 +301,8 @@ func erasure(s *site) {
 	s.hasRows("1|4", "3|2", "4|1", "5|", "6|", "|5", "|7")
 	s.mentionsNone(s.record("survey:6"), s.record("survey:3"), s.record("atlas:2"), keys["2|3"], "Zennor")
 	must(s.admin.LiftBlocks(s.Context(), v1.LiftRequest{Subjects: []string{s.record("atlas:2"), s.record("survey:3")}, Reason: "new consent"}))(s)
-	if s.load(); s.keys()["2|3"] == "" || s.keys()["2|3"] == keys["2|3"] {
+	s.load()
+	if s.keys()["2|3"] == "" || s.keys()["2|3"] == keys["2|3"] {
 		s.Errorf("after the block was lifted, the keys are %v", s.keys())
 	}
 }
@@ -316,7 +318,8 @@ func erasureWithoutIDs(s *site) {
 	s.write("survey.csv", survey+"8,Ysbyty Ystwyth,78\n")
 	s.load()
 	s.loadsNothing()
-	if s.mentionsNone("Ysbyty"); s.keyOf("Newport", "12") != "" || s.keyOf("Newport", "14") == "" {
+	s.mentionsNone("Ysbyty")
+	if s.keyOf("Newport", "12") != "" || s.keyOf("Newport", "14") == "" {
 		s.Errorf("of two namesakes, the wrong one is left: %v", s.table())
 	}
 }
@@ -438,7 +441,8 @@ func faults(s *site) {
 	odd := "http://a//b/../" + strings.Repeat("7", assertion.MaxRecordNameBytes-len(s.record("atlas:http://a//b/../"))-1) + "*"
 	s.write("atlas.csv", atlas+odd+",Wroxeter,60\n")
 	s.load()
-	if s.part("atlas:" + odd); s.table()[odd+"|"] == nil {
+	s.part("atlas:" + odd)
+	if s.table()[odd+"|"] == nil {
 		s.Errorf("the record with the longest name was not parted: %v", s.keys())
 	}
 }

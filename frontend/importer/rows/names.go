@@ -97,7 +97,8 @@ func (m *Matching) followChanged(ctx context.Context, s *source, records []*reco
 	names := slices.Sorted(maps.Keys(stored))
 	var before, after [][]string
 	for _, r := range records { // those that are known show the matcher how alike different records are
-		if after = append(after, r.texts.of(columns)); r.name != "" {
+		after = append(after, r.texts.of(columns))
+		if r.name != "" {
 			before = append(before, r.texts.of(columns))
 		}
 	}
@@ -138,7 +139,8 @@ func (l *layout) nameRest(s *source, records []*record) {
 		}
 		for r.handle == "" {
 			name := first
-			if tried[first]++; tried[first] > 1 {
+			tried[first]++
+			if tried[first] > 1 {
 				name = fmt.Sprint(first, "-", tried[first])
 			}
 			switch owner := cmp.Or(l.handles[name], name); {
@@ -149,7 +151,8 @@ func (l *layout) nameRest(s *source, records []*record) {
 				r.handle = name
 			}
 		}
-		if taken[r.handle] = true; r.handle == r.name {
+		taken[r.handle] = true
+		if r.handle == r.name {
 			r.handle = ""
 		}
 	}
@@ -197,7 +200,8 @@ func (m *Matching) leaveOutErased(ctx context.Context, s *source, records []*rec
 func (l *layout) moveHandles(records []*record) (added, removed []assertion.Alias) {
 	wanted := map[string]string{}
 	for _, r := range records {
-		if wanted[r.name] = r.handle; r.handle != "" && l.handles[r.handle] == "" {
+		wanted[r.name] = r.handle
+		if r.handle != "" && l.handles[r.handle] == "" {
 			added, l.handles[r.handle] = append(added, assertion.Alias{Name: r.handle, Canonical: r.name}), r.name
 		}
 	}

@@ -89,7 +89,8 @@ func (m *Matching) readRecords(ctx context.Context, s *source, plan *importer.Pl
 			if err != nil {
 				return err
 			}
-			if stated[predicate] = true; !s.hasIDs || slices.Contains(compared, predicate) {
+			stated[predicate] = true
+			if !s.hasIDs || slices.Contains(compared, predicate) {
 				r.texts[predicate] = append(r.texts[predicate], strings.Clone(u.Value()))
 			}
 		}
@@ -98,7 +99,8 @@ func (m *Matching) readRecords(ctx context.Context, s *source, plan *importer.Pl
 	if err != nil {
 		return nil, err
 	}
-	if maps.Copy(m.stated, stated); len(stated) > 0 && !slices.ContainsFunc(m.by, func(p string) bool { return stated[p] }) {
+	maps.Copy(m.stated, stated)
+	if len(stated) > 0 && !slices.ContainsFunc(m.by, func(p string) bool { return stated[p] }) {
 		return nil, fmt.Errorf(`it has no value of %s to match by, only of %s: change "by", or give its columns those names with "fields"`,
 			table.List(m.by), table.List(slices.Sorted(maps.Keys(stated))))
 	}
@@ -107,7 +109,8 @@ func (m *Matching) readRecords(ctx context.Context, s *source, plan *importer.Pl
 	}
 	rules := digest(m.by, m.equal, []string{fmt.Sprint(slices.Contains(m.spec.Duplicates, s.name))})[:digestBytes]
 	for _, r := range byName {
-		if r.rules, r.values, r.whole = rules, digest(r.texts.of(compared)), "-"; !s.hasIDs {
+		r.rules, r.values, r.whole = rules, digest(r.texts.of(compared)), "-"
+		if !s.hasIDs {
 			predicates := slices.Sorted(maps.Keys(r.texts))
 			r.whole = digest(predicates, r.texts.of(predicates))
 		}

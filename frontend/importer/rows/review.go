@@ -261,7 +261,8 @@ func fit(ctx context.Context, node *client.Client, names []string) (first *Chang
 		if err != nil {
 			return nil, err
 		}
-		if first = cmp.Or(first, changes); len(changes.added)+len(changes.removed) == 0 {
+		first = cmp.Or(first, changes)
+		if len(changes.added)+len(changes.removed) == 0 {
 			return first, nil
 		}
 		if err := changes.store(ctx, node); err != nil {

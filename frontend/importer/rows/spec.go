@@ -26,7 +26,8 @@ type Spec struct {
 func New(spec Spec, sources []string) (*Matching, error) {
 	for _, names := range [][]string{spec.By, spec.Equal, spec.Duplicates} {
 		for i := range names {
-			if names[i] = table.CleanName(names[i]); names[i] == "" || slices.Contains(names[:i], names[i]) {
+			names[i] = table.CleanName(names[i])
+			if names[i] == "" || slices.Contains(names[:i], names[i]) {
 				return nil, fmt.Errorf("the name %s is empty or repeated: remove it", table.Quote(names[i]))
 			}
 		}

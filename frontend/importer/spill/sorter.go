@@ -37,7 +37,8 @@ func NewSorter(dir string) *Sorter { return &Sorter{dir: dir, limit: runBytes} }
 func (s *Sorter) Add(key, value []byte) error {
 	at := len(s.data)
 	s.data = append(append(s.data, key...), value...)
-	if s.pending = append(s.pending, span{at, at + len(key), len(s.data)}); len(s.data) < s.limit {
+	s.pending = append(s.pending, span{at, at + len(key), len(s.data)})
+	if len(s.data) < s.limit {
 		return nil
 	}
 	return s.writeRun()

@@ -89,7 +89,8 @@ func (c *Column) Mixed() bool { return c.mixed }
 
 // KeepText makes texts of all cells of a mixed column, as version 0.3 did.
 func (c *Column) KeepText() {
-	if c.mixed = false; c.seen.markCount > 0 { // which are only counted if the caller has named none
+	c.mixed = false
+	if c.seen.markCount > 0 { // which are only counted if the caller has named none
 		c.Missing = nil
 	}
 }
@@ -216,7 +217,8 @@ func (c *Column) Remarks() (remarks []string) {
 	if c.inferred && seen.numericStrings.count > 0 {
 		remark("%s is a string in the file and stays text", seen.numericStrings.example())
 	}
-	if reading := seen.under(c.DecimalMark); c.readsNumbers() {
+	reading := seen.under(c.DecimalMark)
+	if c.readsNumbers() {
 		if seen.point.alone.count+seen.comma.alone.count+seen.ambiguous.count > 0 {
 			remark("decimal mark %q", c.DecimalMark)
 		}

@@ -212,7 +212,8 @@ type DateSurvey struct {
 // Add takes in one cell.
 func (s *DateSurvey) Add(line int, text string) {
 	if _, ok := parseTime(text, "", time.UTC); ok {
-		if s.certain++; spansYears(text) {
+		s.certain++
+		if spansYears(text) {
 			s.seasons.add(line, text)
 			s.season, s.twoSeasons = text, s.twoSeasons || s.season != "" && s.season != text
 		}

@@ -56,7 +56,8 @@ func (t *Table) openDelimited(ctx context.Context, head string, wanted []string)
 			best, t.separator, t.source = guess, separator, source
 		}
 	}
-	if t.Format = CSV; t.separator == "\t" {
+	t.Format = CSV
+	if t.separator == "\t" {
 		t.Format = TSV
 	}
 	t.describe("separator %s", separatorName(t.separator))
@@ -158,7 +159,8 @@ func (r *delimitedReader) split(at position, multiline bool) (Row, int) {
 			break
 		}
 		inside, opens := strings.CutPrefix(r.trimPadding(at.rest), `"`)
-		if opens = opens && r.options.Quotes != quotesNone; opens {
+		opens = opens && r.options.Quotes != quotesNone
+		if opens {
 			if text, after, ok := r.quoted(position{at.line, inside}, multiline); ok {
 				row.Cells, at = append(row.Cells, r.cell(text)), after
 				continue
@@ -231,7 +233,8 @@ func (r *delimitedReader) untilClosingQuote(at position, multiline, backslash bo
 			text.WriteString(at.rest[:i+1])
 			at.rest = at.rest[i+1:]
 		default:
-			if at.rest = r.trimPadding(at.rest[i+1:]); text.Len() > 0 { // most cells need no copy
+			at.rest = r.trimPadding(at.rest[i+1:])
+			if text.Len() > 0 { // most cells need no copy
 				text.WriteString(part)
 				part = text.String()
 			}

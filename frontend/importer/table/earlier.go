@@ -66,7 +66,8 @@ func (c *Column) sample(row Row, cell Cell, kinds ...*samples) {
 		if kind == nil || c.Earlier == nil {
 			continue
 		}
-		if kind.seen++; (kind.seen-1)%(1<<kind.halvings) != 0 {
+		kind.seen++
+		if (kind.seen-1)%(1<<kind.halvings) != 0 {
 			continue
 		}
 		if len(kind.kept) == maxSamples {

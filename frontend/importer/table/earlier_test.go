@@ -141,7 +141,8 @@ func TestFewCellsOfALongColumnAreLookedUp(t *testing.T) {
 		lookups := 0
 		c := Column{Type: Number, Earlier: func(row Row) Lookup {
 			return func(context.Context) ([]Value, error) {
-				if lookups++; row.Line < 900 { // new rows come first
+				lookups++
+				if row.Line < 900 { // new rows come first
 					return nil, fault
 				}
 				return []Value{{Type: Number, Number: 2.125}}, nil

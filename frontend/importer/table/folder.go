@@ -46,8 +46,11 @@ func OpenFolder(dir, pattern string, r Resources) (_ *File, modified time.Time, 
 		info, err := entry.Info() // of a symbolic link itself, which may lead out of the folder
 		if err != nil || !info.Mode().IsRegular() || !byPath && !byName && (pattern != "" || isDocumentation(name)) {
 			others = append(others, name)
-		} else if f.members = append(f.members, name); info.ModTime().After(modified) {
-			modified = info.ModTime()
+		} else {
+			f.members = append(f.members, name)
+			if info.ModTime().After(modified) {
+				modified = info.ModTime()
+			}
 		}
 		return nil
 	})
@@ -57,7 +60,8 @@ func OpenFolder(dir, pattern string, r Resources) (_ *File, modified time.Time, 
 	if err != nil {
 		return nil, modified, fmt.Errorf("the folder %s: %w", dir, err)
 	}
-	if f.archives = []string{Count(len(f.members), "file") + " of a folder"}; len(others) > 0 {
+	f.archives = []string{Count(len(f.members), "file") + " of a folder"}
+	if len(others) > 0 {
 		f.archives[0] += " (left out: " + List(others) + ")"
 	}
 	if len(marks) > 0 {
@@ -131,7 +135,8 @@ func (t *Table) openFolder(ctx context.Context, wanted []string) error {
 				t.cutOff = part.cutOff + " of " + Name(name)
 			}
 			for _, note := range part.notes {
-				if note.text = "in " + Name(name) + ": " + note.text; len(t.notes) < maxFolderNotes {
+				note.text = "in " + Name(name) + ": " + note.text
+				if len(t.notes) < maxFolderNotes {
 					t.notes = append(t.notes, note)
 				} else {
 					t.notes.add(note.line, "in further files: more notes, which --member shows for one file")
@@ -165,7 +170,8 @@ func (t *Table) folderRow(file string, row Row, columns []string, index map[stri
 		}
 	}
 	cells[0] = Cell{Text: file, Kind: StringCell}
-	if row.Cells, row.File = cells, file; t.hasRecords() {
+	row.Cells, row.File = cells, file
+	if t.hasRecords() {
 		row.Raw = withMembers(row.Raw, []member{{fileColumn, json.RawMessage(jsonString(file))}})
 	} else if row.Raw != "" { // a file of rejects has other columns, so it gets the line as one cell
 		row.Cells, row.Raw = []Cell{cells[0], {Text: row.Raw, Kind: Untyped}}, ""

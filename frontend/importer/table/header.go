@@ -61,7 +61,8 @@ func mostLetters(names []string) (most letterLimit) {
 func (l letterLimit) exceededBy(text string) bool {
 	for _, r := range text {
 		if unicode.IsLetter(r) {
-			if l--; l < 0 {
+			l--
+			if l < 0 {
 				return true
 			}
 		}
@@ -167,7 +168,8 @@ func sample(ctx context.Context, source rowSource, fromLine int) (rows []Row, er
 		for _, cell := range row.Cells {
 			size += 8 + len(cell.Text)
 		}
-		if rows = append(rows, row); len(rows) == sampleRows || size > sampleBytes {
+		rows = append(rows, row)
+		if len(rows) == sampleRows || size > sampleBytes {
 			return errStop
 		}
 		return nil

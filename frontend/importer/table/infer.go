@@ -50,7 +50,8 @@ func (t *Table) InferColumns(ctx context.Context, assign func(row Row, to func(*
 	var columns []*Column
 	err := t.Each(ctx, func(row Row) error {
 		assign(row, func(c *Column, cell Cell) {
-			if c.seen.cells++; c.seen.cells == 1 {
+			c.seen.cells++
+			if c.seen.cells == 1 {
 				columns = append(columns, c)
 			}
 			c.observe(row, cell)
@@ -70,7 +71,8 @@ func (t *Table) InferColumns(ctx context.Context, assign func(row Row, to func(*
 		if !sure {
 			unsure = append(unsure, c)
 		}
-		if c.inferred = c.Type == Auto; c.inferred {
+		c.inferred = c.Type == Auto
+		if c.inferred {
 			c.Type, c.whyText = c.seen.inferType(c.DecimalMark)
 			r := c.seen.under(c.DecimalMark)
 			c.mixed = c.Type == Text && r.exact+c.seen.booleans > 0
@@ -99,7 +101,8 @@ func (c *Column) errAmbiguous() error {
 // chooseMark takes the decimal mark from the caller, the last edition, the column's own cells or the
 // description, in that order. own is the one that the file suggests, if any.
 func (c *Column) chooseMark(own string, earlier *recall) (sure bool, _ error) {
-	if c.markGiven = c.DecimalMark != ""; c.markGiven {
+	c.markGiven = c.DecimalMark != ""
+	if c.markGiven {
 		return true, nil
 	}
 	switch d := c.Described; {
@@ -140,7 +143,8 @@ func (c *Column) observe(row Row, cell Cell) {
 	case c.isMissing(cell):
 		seen.missing.add(row.Line, text)
 	case c.Missing == nil && LooksMissing(text) && !c.Described.takesLiterally(text):
-		if seen.markCount++; !slices.Contains(seen.marks, text) {
+		seen.markCount++
+		if !slices.Contains(seen.marks, text) {
 			seen.marks = append(seen.marks, strings.Clone(text))
 		}
 		c.sample(row, cell, &c.doubts.marks)
@@ -149,7 +153,8 @@ func (c *Column) observe(row Row, cell Cell) {
 			seen.numericStrings.add(row.Line, text)
 		}
 	case c.Type == Auto || c.Type == Number:
-		if seen.candidates++; isTrueOrFalse(text) {
+		seen.candidates++
+		if isTrueOrFalse(text) {
 			seen.booleans++
 			c.sample(row, cell, &c.doubts.plain)
 		}

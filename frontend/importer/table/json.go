@@ -25,7 +25,8 @@ var (
 func (t *Table) openJSON(ctx context.Context, head string, wanted []string) error {
 	array := strings.Contains(jsonStart.FindString(head), "[")
 	t.perLine = !array && objectOnOneLine.MatchString(head)
-	if t.Format = JSON; t.perLine && strings.ContainsAny(strings.TrimSpace(head), "\r\n") {
+	t.Format = JSON
+	if t.perLine && strings.ContainsAny(strings.TrimSpace(head), "\r\n") {
 		t.Format = NDJSON
 	}
 	return t.openRecords(ctx, t.text, wanted)
@@ -255,10 +256,12 @@ func (s *jsonSplitter) readRecord(c byte) (err error) {
 		if element && nesting == (jsonNesting{}) && (c == ',' || c == ']') {
 			return s.in.UnreadByte()
 		}
-		if s.record = append(s.record, c); len(s.record) > MaxRowBytes {
+		s.record = append(s.record, c)
+		if len(s.record) > MaxRowBytes {
 			return rowTooLong(start)
 		}
-		if nesting.step(c); bracketed && nesting.depth == 0 {
+		nesting.step(c)
+		if bracketed && nesting.depth == 0 {
 			return nil
 		}
 	}

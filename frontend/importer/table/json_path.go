@@ -39,7 +39,8 @@ func withPaths(members []member, paths []string) []member {
 				members = append(members, member{path, m.value})
 			}
 		}
-		if steps := splitPath(path); len(members) == before {
+		steps := splitPath(path)
+		if len(members) == before {
 			members = append(members, asMembers(path, steps, followMembers(own, steps))...)
 		}
 	}

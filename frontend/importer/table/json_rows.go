@@ -97,7 +97,8 @@ func (f *rowFinder) enter(s *jsonSplitter, c byte, level int, key string, steps 
 		}
 	}
 	if len(steps) == 0 {
-		if f.rows++; readsValues && c != '{' {
+		f.rows++
+		if readsValues && c != '{' {
 			raw = "{}"
 		}
 		return f.visit(line, withMembers(raw, inherited))
@@ -106,7 +107,8 @@ func (f *rowFinder) enter(s *jsonSplitter, c byte, level int, key string, steps 
 		s = &jsonSplitter{in: bufio.NewReader(strings.NewReader(raw[1:])), line: line}
 	}
 	before := f.rows + f.misses
-	if err = f.descend(s, c, level, steps, inherited); f.rows+f.misses == before {
+	err = f.descend(s, c, level, steps, inherited)
+	if f.rows+f.misses == before {
 		f.misses++
 		f.missed(line)
 	}
@@ -180,7 +182,8 @@ func (s *jsonSplitter) readValue(c byte, keep bool) (_ string, err error) {
 	var nesting jsonNesting
 	for s.record = s.record[:0]; err == nil; c, err = s.readByte() {
 		if keep {
-			if s.record = append(s.record, c); len(s.record) > MaxRowBytes {
+			s.record = append(s.record, c)
+			if len(s.record) > MaxRowBytes {
 				return "", rowTooLong(start)
 			}
 		}
@@ -188,8 +191,11 @@ func (s *jsonSplitter) readValue(c byte, keep bool) (_ string, err error) {
 			if ahead, _ := s.in.Peek(1); len(ahead) == 0 || strings.IndexByte(" \t\r\n,]}", ahead[0]) >= 0 {
 				break
 			}
-		} else if nesting.step(c); nesting == (jsonNesting{}) {
-			break
+		} else {
+			nesting.step(c)
+			if nesting == (jsonNesting{}) {
+				break
+			}
 		}
 	}
 	return string(s.record), err

@@ -53,7 +53,8 @@ type tally struct {
 }
 
 func (t *tally) add(line int, text string) {
-	if t.count++; t.count == 1 {
+	t.count++
+	if t.count == 1 {
 		// A copy, so that the example does not keep its whole line in memory.
 		t.line, t.text = line, strings.Clone(text[:min(len(text), 256)])
 	}

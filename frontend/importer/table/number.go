@@ -90,7 +90,8 @@ func ungroup(whole string) (string, bool) {
 
 func losesDigits(value float64, significant string, integer bool) bool {
 	const alwaysExact, smallestNormal = 15, 0x1p-1022
-	switch value = math.Abs(value); {
+	value = math.Abs(value)
+	switch {
 	case significant == "" || len(significant) <= alwaysExact && value >= smallestNormal:
 		return false
 	case integer:

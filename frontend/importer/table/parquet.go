@@ -152,7 +152,8 @@ func (r *columnReader) cell() (Cell, error) {
 		if n == 0 && !errors.Is(err, io.EOF) {
 			return Cell{}, cmp.Or(err, io.ErrNoProgress)
 		}
-		if r.ahead = n > 0; !r.ahead || r.value[0].RepetitionLevel() == 0 {
+		r.ahead = n > 0
+		if !r.ahead || r.value[0].RepetitionLevel() == 0 {
 			if len(items) > MaxListItems {
 				return Cell{Kind: StringCell, Problem: longList}, nil
 			}
@@ -274,7 +275,8 @@ func decimalCell(v parquet.Value, scale int) Cell {
 		if len(b) > maxNumberBytes {
 			return tooLong
 		}
-		if unscaled.SetBytes(b); len(b) > 0 && b[0] >= 0x80 {
+		unscaled.SetBytes(b)
+		if len(b) > 0 && b[0] >= 0x80 {
 			unscaled.Sub(unscaled, new(big.Int).Lsh(big.NewInt(1), uint(8*len(b))))
 		}
 	}

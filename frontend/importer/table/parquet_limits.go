@@ -40,7 +40,8 @@ func openBoundedParquet(f *File) (*parquet.File, error) {
 	// Run-length encoding packs any number of rows into a few bytes.
 	rowsLeft := f.MaxBytes / int64(1+len(file.Schema().Columns()))
 	for _, group := range file.RowGroups() {
-		if rowsLeft -= max(group.NumRows(), 0); rowsLeft < 0 {
+		rowsLeft -= max(group.NumRows(), 0)
+		if rowsLeft < 0 {
 			return nil, f.tooLarge()
 		}
 	}
@@ -70,7 +71,8 @@ func checkPageSizes(ctx context.Context, f *File, chunks []format.ColumnChunk) e
 			values := max(h.DataPageHeader.V.NumValues, h.DataPageHeaderV2.V.NumValues, h.DictionaryPageHeader.V.NumValues)
 			largest = max(largest, int64(h.UncompressedPageSize), int64(h.CompressedPageSize), bytesPerValue*int64(values))
 		}
-		if total += largest; total > limit {
+		total += largest
+		if total > limit {
 			return fmt.Errorf("its pages need more than %d MiB of memory: write it with smaller pages", limit>>20)
 		}
 	}

@@ -174,7 +174,8 @@ func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 		case t.headerLine > 0 && header.matches(row):
 			return t.skipRepeatedHeader(row)
 		}
-		if rows++; t.file.MaxRows > 0 && rows > t.file.MaxRows {
+		rows++
+		if t.file.MaxRows > 0 && rows > t.file.MaxRows {
 			return fmt.Errorf("the table has more than %d rows, which is the limit here", t.file.MaxRows)
 		}
 		if rows%1024 == 0 && t.file.Progress != nil && !t.options.inFolder {

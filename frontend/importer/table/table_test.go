@@ -31,7 +31,8 @@ func dump(t *testing.T, content string, o Options, wanted ...string) (string, er
 	err = table.Each(t.Context(), func(row Row) error {
 		var cells []string
 		for _, i := range table.wanted {
-			if cells = append(cells, row.Cell(i).Trimmed()); row.Cell(i).Problem != "" {
+			cells = append(cells, row.Cell(i).Trimmed())
+			if row.Cell(i).Problem != "" {
 				cells[len(cells)-1] = "!"
 			}
 		}

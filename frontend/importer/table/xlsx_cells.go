@@ -60,7 +60,8 @@ func (w *workbook) rows(s sheet) rowSource {
 func (w *workbook) cells(stored []sheetCell) (cells []Cell, err error) {
 	column, size := 0, 0
 	for _, c := range stored {
-		if column++; c.Reference != "" {
+		column++
+		if c.Reference != "" {
 			if column, _, err = excelize.CellNameToCoordinates(c.Reference); err != nil {
 				return nil, err
 			}
@@ -69,7 +70,8 @@ func (w *workbook) cells(stored []sheetCell) (cells []Cell, err error) {
 		if err != nil {
 			return nil, err
 		}
-		if size += len(cell.Text); size > MaxRowBytes || column < 1 || column > maxColumns {
+		size += len(cell.Text)
+		if size > MaxRowBytes || column < 1 || column > maxColumns {
 			return nil, fmt.Errorf("more than %d cells or %d MiB", maxColumns, MaxRowBytes>>20)
 		}
 		if cell.filled() {

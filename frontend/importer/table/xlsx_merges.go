@@ -34,7 +34,8 @@ func (t *Table) fillMerges(ctx context.Context, w *workbook, s sheet) error {
 		if err := errors.Join(fromErr, toErr); err != nil || last <= first || first <= t.headerLine {
 			return err
 		}
-		if count++; count > maxMerges {
+		count++
+		if count > maxMerges {
 			return fmt.Errorf("the sheet has more than %d merged cells: split it", maxMerges)
 		}
 		byFirstLine[first] = append(byFirstLine[first], merge{column: column - 1, lastLine: last})

@@ -53,7 +53,8 @@ type yamlWriter struct {
 }
 
 func (w *yamlWriter) spend(n *yaml.Node, depth int) error {
-	if w.visited += 1 + len(n.Value); max(w.visited, w.out.Len()) > w.limit || depth > maxYAMLDepth {
+	w.visited += 1 + len(n.Value)
+	if max(w.visited, w.out.Len()) > w.limit || depth > maxYAMLDepth {
 		return fmt.Errorf("line %d: it is nested too deeply, or its aliases make it too large: write them out", n.Line)
 	}
 	return nil

@@ -37,7 +37,8 @@ func (t Text) Explain(err error) error {
 	}
 	number, parses := 0, yaml.Unmarshal(t, new(yaml.Node)) == nil
 	for line := range strings.Lines(string(t)) {
-		if number++; !utf8.ValidString(line) {
+		number++
+		if !utf8.ValidString(line) {
 			return fmt.Errorf("line %d is not UTF-8: save the file in that encoding", number)
 		}
 		for _, stray := range strayCharacters {
@@ -105,7 +106,8 @@ func collect(t reflect.Type, types map[string]reflect.Type) {
 	if types[t.String()] != nil {
 		return
 	}
-	switch types[t.String()] = t; t.Kind() {
+	types[t.String()] = t
+	switch t.Kind() {
 	case reflect.Pointer, reflect.Slice, reflect.Map:
 		collect(t.Elem(), types)
 	case reflect.Struct:

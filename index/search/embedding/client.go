@@ -101,7 +101,8 @@ func (c *Client) request(ctx context.Context, texts ...string) ([][]float32, *fa
 	defer c.mu.Unlock()
 	switch {
 	case failed == nil:
-		if c.state = OK; len(vectors[0]) != len(c.model) {
+		c.state = OK
+		if len(vectors[0]) != len(c.model) {
 			c.model = nil
 		}
 	case !errors.Is(ctx.Err(), context.Canceled): // or else it was not the service's doing

@@ -62,7 +62,8 @@ func (c *Client) insist(ctx context.Context, texts []string) ([][]float32, *fail
 			return vectors, nil, nil
 		}
 		if !failed.mustWait() {
-			if faults++; failed.refused || faults == attempts {
+			faults++
+			if failed.refused || faults == attempts {
 				return nil, failed, ctx.Err()
 			}
 		}

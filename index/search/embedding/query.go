@@ -76,7 +76,8 @@ func (c *Client) tryQuery(ctx context.Context, text string) ([]float32, Fingerpr
 	var checking sync.WaitGroup
 	checking.Go(func() { model, _ = c.tryModel(ctx, queryTrustsFor) }) // a failure is tried again below
 	vectors, failed := c.request(ctx, text)
-	if checking.Wait(); failed != nil {
+	checking.Wait()
+	if failed != nil {
 		return nil, nil, failed
 	}
 	if len(model) != len(vectors[0]) {

@@ -113,7 +113,8 @@ type syncingWriter struct {
 func (w *syncingWriter) Write(b []byte) (written int, err error) {
 	for piece := range slices.Chunk(b, syncBytes) {
 		n, err := w.file.Write(piece)
-		if written, w.unsynced = written+n, w.unsynced+n; err == nil && w.unsynced >= syncBytes {
+		written, w.unsynced = written+n, w.unsynced+n
+		if err == nil && w.unsynced >= syncBytes {
 			w.unsynced, err = 0, w.file.Sync()
 		}
 		if err != nil {

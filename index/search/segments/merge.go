@@ -35,7 +35,8 @@ func due(parts []Part) []Part {
 	slices.SortFunc(saved, func(a, b Part) int { return cmp.Compare(a.weight(), b.weight()) })
 	var taken, weight int
 	for i, p := range saved {
-		if weight += p.weight(); weight <= maxMergeBytes && weight >= growth*p.weight() {
+		weight += p.weight()
+		if weight <= maxMergeBytes && weight >= growth*p.weight() {
 			taken = i + 1
 		}
 	}
@@ -64,7 +65,8 @@ func merge(out io.Writer, parts []Part, pace func() error) (moved [][]uint32, er
 	}
 	w, next := newWriter(out, live, mostTerms), uint32(0)
 	failed := func() bool {
-		if steps++; steps%paceEvery == 0 {
+		steps++
+		if steps%paceEvery == 0 {
 			err = cmp.Or(w.err, pace())
 		}
 		return err != nil
@@ -146,7 +148,8 @@ func inOrder(cursors []cursor, compare func(a, b []byte) int) iter.Seq[*cursor] 
 		}
 		for len(waiting) > 0 {
 			i := waiting[len(waiting)-1]
-			if waiting = waiting[:len(waiting)-1]; !yield(&cursors[i]) {
+			waiting = waiting[:len(waiting)-1]
+			if !yield(&cursors[i]) {
 				return
 			}
 			cursors[i].at++

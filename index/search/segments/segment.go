@@ -195,7 +195,8 @@ func (s *Segment) Terms(first, last string, accept Automaton) iter.Seq2[[]byte, 
 			if matches && !yield(term, postings) {
 				return
 			}
-			if n++; hopeless != nil {
+			n++
+			if hopeless != nil {
 				n = s.skip(n, end, hopeless)
 			}
 		}
@@ -210,7 +211,8 @@ func try(accept Automaton, term []byte) (matches bool, hopeless []byte) {
 	}
 	state := accept.Start()
 	for i, b := range term {
-		if state = accept.Accept(state, b); !accept.CanMatch(state) {
+		state = accept.Accept(state, b)
+		if !accept.CanMatch(state) {
 			return false, term[:i+1]
 		}
 	}

@@ -58,7 +58,8 @@ func TestTermsEqualsTryingEachTerm(t *testing.T) {
 				want = append(want, term)
 			}
 		}
-		if found += len(got); !slices.Equal(got, want) {
+		found += len(got)
+		if !slices.Equal(got, want) {
 			t.Fatalf("%q from %q to %q: got %q, want %q", accept, first, last, got, want)
 		}
 	}

@@ -179,7 +179,8 @@ func (s *Set) Apply(ctx context.Context, note []byte, batches ...*Batch) error {
 		for _, d := range b.docs {
 			remove(b.text(d.id))
 		}
-		if b.Seal(); b.sealed != nil {
+		b.Seal()
+		if b.sealed != nil {
 			next.Parts = append(next.Parts, Part{b.sealed, roaring.New()})
 		}
 	}

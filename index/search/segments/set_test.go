@@ -82,7 +82,8 @@ func (m model) mustHold(t *testing.T, s *Snapshot) {
 		}
 		for term := range p.Terms("", "\xff\xff", nil) {
 			docs := roaring.New()
-			if p.Postings(string(term)).AddTo(docs); docs.IsEmpty() || p.Postings(string(term)+"?") != nil {
+			p.Postings(string(term)).AddTo(docs)
+			if docs.IsEmpty() || p.Postings(string(term)+"?") != nil {
 				t.Fatalf("%q has no documents, or a longer term has some", term)
 			}
 			for doc := range roaring.AndNot(docs, p.Deleted).Iterate {
@@ -115,7 +116,8 @@ func TestASetHoldsWhatWasApplied(t *testing.T) {
 		}
 		before.mustHold(t, old)
 		now := s.Snapshot()
-		if want.mustHold(t, now); string(now.Note) != fmt.Sprint(round) {
+		want.mustHold(t, now)
+		if string(now.Note) != fmt.Sprint(round) {
 			t.Fatalf("the note of round %d is %q", round, now.Note)
 		}
 	}

@@ -69,7 +69,8 @@ func (n *nodes) waitSearchable(ctx context.Context) error {
 		if err := errors.Join(noApplied, noIndexed); err != nil {
 			return err
 		}
-		if due = cmp.Or(due, applied); indexed >= due {
+		due = cmp.Or(due, applied)
+		if indexed >= due {
 			node, due = node+1, 0
 		}
 	}

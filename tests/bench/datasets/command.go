@@ -48,7 +48,8 @@ func Command(flags *flag.FlagSet) harness.Run {
 func named(names []string) (sets []set, err error) {
 	var known []string
 	for _, s := range catalog {
-		if known = append(known, s.folder); len(names) == 0 || slices.Contains(names, s.folder) {
+		known = append(known, s.folder)
+		if len(names) == 0 || slices.Contains(names, s.folder) {
 			sets = append(sets, s)
 		}
 	}

@@ -47,7 +47,8 @@ func TestABatchMustBeStoredWhole(t *testing.T) {
 	if CheckBatch(answer, 3) == nil {
 		t.Error("a missing result was accepted")
 	}
-	if answer.Results[1].Status = v1.StatusQuarantined; CheckBatch(answer, 2) == nil {
+	answer.Results[1].Status = v1.StatusQuarantined
+	if CheckBatch(answer, 2) == nil {
 		t.Error("a quarantined claim was accepted")
 	}
 }

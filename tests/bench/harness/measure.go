@@ -28,7 +28,8 @@ func MeasureKinds(ctx context.Context, load loadtest.Load, kinds, items int) (al
 	err = context.Cause(ctx)
 	for _, recorder := range recorders {
 		m := recorder.Measured("", load, items)
-		if all = append(all, m); m.Failed > 0 {
+		all = append(all, m)
+		if m.Failed > 0 {
 			err = fmt.Errorf("%d operations failed, the first with: %s", m.Failed, m.FirstFailure)
 		}
 	}

@@ -140,7 +140,8 @@ func (b *bench) measure(ctx context.Context) error {
 	harness.PrintTable(os.Stdout, []string{"during the flood", "requests", "median, ms", "p99, ms", "slowest, ms"}, rows)
 	harness.PrintTable(os.Stdout, []string{"heavy reads at once", "answered a second", "refused", "slowest refusal, ms", "failed"}, [][]string{alone.row(), flood.row()})
 	kept := flood.perSecond / alone.perSecond
-	if fmt.Printf("\nThe heavy reads kept %.0f %% of their throughput.\n", 100*kept); !(kept >= 0.5) {
+	fmt.Printf("\nThe heavy reads kept %.0f %% of their throughput.\n", 100*kept)
+	if !(kept >= 0.5) {
 		err = errors.Join(err, errors.New("the heavy reads kept less than half of their throughput"))
 	}
 	return errors.Join(err, alone.failure, flood.failure)

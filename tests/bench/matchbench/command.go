@@ -63,7 +63,8 @@ func (q *quality) measure(ctx context.Context, name string, set matchtest.Set, t
 	result, err := match.Match(ctx, set.Input)
 	answered, errAgain := set.Answered(ctx, result)
 	grade, goal := set.Grade(result.Groups), ""
-	if q.err = errors.Join(q.err, err, errAgain); target > 0 {
+	q.err = errors.Join(q.err, err, errAgain)
+	if target > 0 {
 		goal = fmt.Sprintf("%.2f", target)
 	}
 	if grade.F1() < target {

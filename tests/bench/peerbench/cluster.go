@@ -176,7 +176,8 @@ func (c *cluster) waitIdle() (float64, error) {
 	for began := time.Now(); err == nil && time.Since(began) < idleWithin; {
 		before := used
 		time.Sleep(pollEvery)
-		if used, err = c.processorSeconds(); used-before < idleShare*pollEvery.Seconds() {
+		used, err = c.processorSeconds()
+		if used-before < idleShare*pollEvery.Seconds() {
 			break
 		}
 	}

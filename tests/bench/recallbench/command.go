@@ -123,7 +123,8 @@ func (t trial) score(ctx context.Context, search searcher) (got tally, err error
 			at := slices.IndexFunc(found[i], func(text string) bool {
 				return slices.ContainsFunc(c.observations, func(o observation) bool { return o.text == text && o.answers(q) })
 			})
-			if got.asked++; at >= 0 {
+			got.asked++
+			if at >= 0 {
 				got.among++
 			}
 			if at == 0 {

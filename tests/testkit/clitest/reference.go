@@ -37,7 +37,8 @@ func (p Program) CheckReference(t *testing.T, page string, elsewhere func(*cobra
 	if !found {
 		t.Fatalf("%s needs the lines\n%s%s", page, begin, end)
 	}
-	if want := reference(root, elsewhere); *update {
+	want := reference(root, elsewhere)
+	if *update {
 		if err := os.WriteFile(page, []byte(before+begin+want+end+after), 0o600); err != nil {
 			t.Fatal(err)
 		}

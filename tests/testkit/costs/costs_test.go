@@ -55,7 +55,8 @@ func TestTheAdvisedBudgetHolds(t *testing.T) {
 	for _, u := range []Unit{Allocations, Bytes, KeysRead, KeysWritten, Batches, Entries, Syncs} {
 		for _, measured := range []float64{0, 0.5, 1, 1.01, 2, 4.02, 19, 20, 99.99, 100.5, 1000, 12345.6} {
 			v := &verdict{}
-			if (Budget{"an operation", u, fitting(measured, u)}).check(v, measured); len(v.errors) > 0 {
+			(Budget{"an operation", u, fitting(measured, u)}).check(v, measured)
+			if len(v.errors) > 0 {
 				t.Errorf("%v %s: %v", measured, u, v.errors)
 			}
 		}

@@ -86,7 +86,8 @@ func (d dice) mistyped(s string) string {
 	if len(r) < 3 {
 		return s
 	}
-	switch at := 1 + d.IntN(len(r)-2); d.IntN(3) {
+	at := 1 + d.IntN(len(r)-2)
+	switch d.IntN(3) {
 	case 0:
 		r[at], r[at+1] = r[at+1], r[at]
 	case 1:

@@ -43,7 +43,8 @@ func Rent(flat string, value float64, source string, at uint64, edits ...func(*a
 // Offer is what a source says about a flat. The metadata may be empty.
 func Offer(flat, predicate string, value assertion.ObjectValue, source, metadata string) *assertion.Assertion {
 	return Rent(flat, 0, source, Now-100, func(a *assertion.Assertion) {
-		if a.Predicate, a.Object = predicate, value; metadata != "" {
+		a.Predicate, a.Object = predicate, value
+		if metadata != "" {
 			a.SourceMetadata = []byte(metadata)
 		}
 	})
@@ -68,7 +69,8 @@ func RandomChange(random *rand.Rand, clock uint64, flats, predicates []string, c
 	value, undo := assertion.Reference(pick("Lyon", "Lyons", "Paris")), random.IntN(2) == 0
 	kind := random.IntN(14)
 	if len(*claims) > 0 {
-		switch old := (*claims)[random.IntN(len(*claims))]; kind {
+		old := (*claims)[random.IntN(len(*claims))]
+		switch kind {
 		case 0:
 			return Supersede(old, []assertion.SupersessionType{assertion.Retracts, assertion.Restores}[random.IntN(2)], clock)
 		case 1:

@@ -41,7 +41,8 @@ func (f *Fixture) Gates() {
 		for n, source := range []string{"good1", "good2", "good3", "bad1", "bad2", "bad3"} {
 			value := "right"
 			if n >= 3 {
-				if value = source; i < 10 {
+				value = source
+				if i < 10 {
 					value = "wrong"
 				}
 			}

@@ -61,7 +61,8 @@ func (f *file) run(path string) {
 			body += lines[i+1]
 		}
 		got := f.execute(command, body)
-		if rewritten.WriteString(got); got != body && !*rewrite {
+		rewritten.WriteString(got)
+		if got != body && !*rewrite {
 			f.t.Errorf("%s:%d: %s\ngot:\n%swant:\n%s", path, number, command, got, body)
 		}
 	}

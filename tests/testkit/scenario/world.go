@@ -136,7 +136,8 @@ func (w *World) Put(entries ...assertion.Entry) {
 
 func (w *World) record(words []string) []assertion.Entry {
 	positional := map[string]int{"alias": 3, "describe": 3, "settle": 4}[words[0]]
-	if positional = cmp.Or(positional, 2); strings.HasSuffix(words[0], ":") {
+	positional = cmp.Or(positional, 2)
+	if strings.HasSuffix(words[0], ":") {
 		positional = 4
 	}
 	if len(words) < positional {
