@@ -273,7 +273,8 @@ compat: ## Check that programs written against the released versions keep workin
 	scripts/compat.sh
 
 # actionlint would use shellcheck and pyflakes in whatever version is installed, so they are switched off.
-lint: $(GOLANGCI) $(ACTIONLINT) ## Run actionlint and golangci-lint, which has the checks of go vet
+lint: $(GOLANGCI) $(ACTIONLINT) ## Run actionlint, golangci-lint with the checks of go vet, and the check for steps hidden in conditions
+	$(GO) run ./tests/unfold .
 	$(ACTIONLINT) -shellcheck= -pyflakes= .github/workflows/*.yml
 	$(GOLANGCI) run ./...
 	cd deploy/packaging && $(GO) mod tidy -diff && ../../$(GOLANGCI) run ./...
@@ -281,7 +282,8 @@ lint: $(GOLANGCI) $(ACTIONLINT) ## Run actionlint and golangci-lint, which has t
 vuln: ## Look for known vulnerabilities that the code reaches
 	scripts/govulncheck.sh
 
-fmt: $(GOLANGCI) ## Format the code
+fmt: $(GOLANGCI) ## Format the code, and move steps that are hidden in conditions onto their own lines
+	$(GO) run ./tests/unfold -w .
 	$(GOLANGCI) fmt ./...
 
 docs: ## Check the documentation: links, settings, targets, and the examples by running them
