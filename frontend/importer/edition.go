@@ -29,12 +29,21 @@ type Snapshot struct {
 	Position uint64
 	// Within, if set, makes the edition part of a transaction, which its caller publishes.
 	Within *Transaction
+	// Compared, if set, keeps the comparison from a dry run to the run.
+	Compared *Compared
+	// Copies are the files whose claims Plan.Amend names, as Stands has heard of them. They must be
+	// compared first. Joins is the digest of whatever else Amend depends on.
+	Copies []*Compared
+	Joins  [16]byte
 	// MaxHeld, if set, bounds the stored claims that are read for the comparison.
 	MaxHeld int
 	// Stands, if set, hears the hash under which each claim of the file counts, which for an unchanged
 	// one is that of the stored claim. It hears nothing if the file need not be compared again.
 	Stands func(u Unsigned, hash func() assertion.Hash)
 }
+
+// Compared keeps the last comparison of a file.
+type Compared struct{ last *edition }
 
 // ErrNoEdition means that an edition was not begun, because it needs the user's consent or another key.
 var ErrNoEdition = errors.New("nothing was stored")
@@ -170,7 +179,6 @@ func (r *run) compare(ctx context.Context, plan *Plan) (*EditionReport, error) {
 	if r.edition == nil {
 		return nil, err
 	}
-	defer func() { plan.edition = nil }()
 	r.edition.reusable = err == nil && !r.edition.skipped && r.record.last == nil
 	if err == nil && r.edition.report.Editions > 0 {
 		err = r.checkQuota(ctx, plan, r.options.Node, 0)
@@ -181,7 +189,6 @@ func (r *run) compare(ctx context.Context, plan *Plan) (*EditionReport, error) {
 // prepare opens the record of the import and, for an edition, compares the file with the cluster.
 func (r *run) prepare(ctx context.Context, plan *Plan) (err error) {
 	o := &r.options
-	plan.edition = nil
 	if o.Node == nil {
 		return nil
 	}
@@ -227,7 +234,7 @@ func (r *run) prepare(ctx context.Context, plan *Plan) (err error) {
 		return err
 	}
 	e.noteBases()
-	r.edition, plan.edition, plan.compared = e, e, e
+	r.edition, e.Compared.last = e, e
 	return e.stopped
 }
 
@@ -236,6 +243,7 @@ func (r *run) newEdition(plan *Plan, how Snapshot) (e *edition, err error) {
 		refused: refusedParts{adopt: r.options.Adopt, questions: map[assertion.Question]bool{}},
 		rules:   map[string]valueRules{}, wanted: make(bits, plan.Claims/8+1), report: EditionReport{First: true, Changes: []Change{}},
 		memo: memo{Index: r.record.fresh.Start, Stating: map[string]bool{}, Stated: map[string]bool{}}}
+	e.Compared = cmp.Or(e.Compared, new(Compared))
 	e.memo.Input, err = e.input()
 	return e, err
 }
@@ -290,7 +298,7 @@ func (s *sourceEdition) cell(key cellKey) *cell {
 // readFile sorts the claims of the file, under the names that they will be stored with.
 func (e *edition) readFile(ctx context.Context, sorted *sortedCells) error {
 	m := &e.plan.mapper.mapping
-	err := e.run.eachAdopted(ctx, e.plan, func(row *MappedRow) {
+	err := e.run.eachAdopted(ctx, e.plan, nil, func(row *MappedRow) {
 		e.refused.add(e.plan, row)
 		var s *sourceEdition
 		for i, u := range row.Claims {
@@ -646,5 +654,16 @@ func (e *edition) note(s *sourceEdition, key cellKey, change cellChange) {
 func (e *edition) date(claim *assertion.Assertion) {
 	if !e.keepsDates() {
 		claim.Timestamp = e.record.Date
+	}
+}
+
+// filter chooses and dates the claims that the edition stores. It is nil for an import that is no edition.
+func (e *edition) filter() func(Unsigned) bool {
+	if e == nil {
+		return nil
+	}
+	return func(u Unsigned) bool {
+		e.date(u.Claim)
+		return e.wanted.has(u.number)
 	}
 }

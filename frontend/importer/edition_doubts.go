@@ -90,7 +90,7 @@ func (e *edition) checkScope(ctx context.Context) error {
 	if e.stopped == nil || e.record.team == "" {
 		return nil
 	}
-	problem, err := e.plan.OutsideScope(ctx, e.record.team, "the file")
+	problem, err := FirstOutsideScope(ctx, e.plan, e.record.team, "the file")
 	if problem != nil {
 		return fmt.Errorf("%w: %w", ErrNoEdition, problem)
 	}

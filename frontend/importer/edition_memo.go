@@ -59,22 +59,22 @@ func (s *sourceEdition) forMemo() (m memoSource) {
 	return m
 }
 
-// Names returns the sources and the predicates that the plan has claims of, once it is compared as an edition.
-func (p *Plan) Names() (sources, predicates []string) {
-	if p.compared == nil {
+// Names returns the sources and the predicates that the file has claims of.
+func (c *Compared) Names() (sources, predicates []string) {
+	if c.last == nil {
 		return nil, nil
 	}
-	m := &p.compared.memo
+	m := &c.last.memo
 	return slices.Sorted(maps.Keys(m.Stating)), slices.Sorted(maps.Keys(m.Stated))
 }
 
 // input returns memo.Input.
 func (e *edition) input() (assertion.Hash, error) {
 	p, m := e.plan, &e.plan.mapper.mapping
-	parts := []any{p.content, p.claimsDigest, p.Refused, m, m.DefaultClass, m.DefaultConfidence, p.Joins,
+	parts := []any{p.content, p.claimsDigest, p.Refused, m, m.DefaultClass, m.DefaultConfidence, e.Joins,
 		e.refused.adopt, e.TakeOver, e.Position, e.Stands != nil, e.record.positions}
-	for _, original := range p.Copies {
-		parts = append(parts, original.compared.memo.Standing)
+	for _, original := range e.Copies {
+		parts = append(parts, original.last.memo.Standing)
 	}
 	raw, err := json.Marshal(parts)
 	if err != nil {
@@ -117,7 +117,7 @@ func unless(err error, expected bool) error {
 
 // takeUp continues from the dry run of the plan, and reports whether that still holds.
 func (e *edition) takeUp(ctx context.Context) (bool, error) {
-	dry := e.plan.compared
+	dry := e.Compared.last
 	// The hashes that Stands has heard rest on spellings, which the other sources of a job may have changed since.
 	if dry == nil || !dry.reusable || !slices.Equal(dry.Consents, e.Consents) || e.refused.adopt && e.Stands != nil {
 		return false, nil
@@ -224,8 +224,8 @@ func (e *edition) tell(u Unsigned, hash assertion.Hash) {
 
 // compareOriginals compares the plans that this one copies if they were skipped, since its claims name theirs.
 func (e *edition) compareOriginals(ctx context.Context) error {
-	for _, plan := range e.plan.Copies {
-		skipped := plan.compared
+	for _, copied := range e.Copies {
+		skipped, plan := copied.last, copied.last.plan
 		if !skipped.skipped {
 			continue
 		}
@@ -236,7 +236,7 @@ func (e *edition) compareOriginals(ctx context.Context) error {
 		}
 		original, err := skipped.run.newEdition(plan, skipped.Snapshot)
 		if err == nil {
-			original.warn, plan.compared = func(string) {}, original
+			original.warn, copied.last = func(string) {}, original
 			err = original.compareFile(ctx)
 		}
 		if err != nil {

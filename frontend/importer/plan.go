@@ -39,10 +39,6 @@ type Plan struct {
 	Bytes int `json:"-"`
 	// Amend, if set, may add to each claim before Each hands it on, but must leave its question and its period.
 	Amend func(*assertion.Assertion) `json:"-"`
-	// Copies are the plans whose claims Amend names, as Snapshot.Stands has heard of them. They must be
-	// compared first. Joins is the digest of whatever else Amend depends on.
-	Copies []*Plan  `json:"-"`
-	Joins  [16]byte `json:"-"`
 
 	mapper *Mapper
 	file   *table.File
@@ -67,11 +63,7 @@ type Plan struct {
 	unread bool
 	kept   *sealed.File
 	// basis is nil unless the file was read as an edition.
-	basis *basis.Basis
-	// edition, if set, chooses and dates the claims that Each hands on.
-	edition *edition
-	// compared is the last comparison of the plan as an edition, and claimsDigest stands for all of its claims.
-	compared     *edition
+	basis        *basis.Basis
 	claimsDigest []byte
 	// These save work from one row or cell to the next.
 	lastSource     string
@@ -264,6 +256,12 @@ func (p *Plan) checkContent() error {
 
 // Each calls visit with what each row gives. Claims must be stored in this order.
 func (p *Plan) Each(ctx context.Context, visit func(MappedRow) error) error {
+	return p.EachFiltered(ctx, nil, visit)
+}
+
+// EachFiltered is like Each, but the rows have only the claims for which keep returns true, and count
+// the others as Unchanged. keep may change the claim. If it is nil, all claims are kept.
+func (p *Plan) EachFiltered(ctx context.Context, keep func(Unsigned) bool, visit func(MappedRow) error) error {
 	if err := p.read(ctx); err != nil {
 		return err
 	}
@@ -287,12 +285,9 @@ func (p *Plan) Each(ctx context.Context, visit func(MappedRow) error) error {
 			switch {
 			case p.shared.repeated.has(n):
 				row.Repeated++
-			case p.edition != nil && !p.edition.wanted.has(n):
+			case keep != nil && !keep(u):
 				row.Unchanged++
 			default:
-				if p.edition != nil {
-					p.edition.date(u.Claim)
-				}
 				row.Claims = append(row.Claims, u)
 			}
 			n++

@@ -11,8 +11,8 @@ import (
 var ErrQuota = delivery.ErrQuota
 
 // addRows counts the claims of a table, apart from those in its first rows.
-func addRows(ctx context.Context, d *delivery.Demand, plan *Plan, skipped int, signerOf func(source string) *assertion.AgentID) error {
-	return plan.Each(ctx, func(row MappedRow) error {
+func addRows(ctx context.Context, d *delivery.Demand, plan *Plan, keep func(Unsigned) bool, skipped int, signerOf func(source string) *assertion.AgentID) error {
+	return plan.EachFiltered(ctx, keep, func(row MappedRow) error {
 		skipped--
 		if skipped < 0 {
 			for _, u := range row.Claims {
@@ -29,7 +29,7 @@ func (r *run) checkQuota(ctx context.Context, plan *Plan, to any, skipped int) e
 		if r.options.Budget != nil {
 			d = r.options.Budget.demand
 		}
-		return addRows(ctx, d, plan, skipped, existingAgents(r.keys))
+		return addRows(ctx, d, plan, r.edition.filter(), skipped, existingAgents(r.keys))
 	})
 }
 

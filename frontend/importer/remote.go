@@ -105,7 +105,7 @@ func (k *Remote) Prepare(ctx context.Context, plan *Plan, o Options) (*ToSign, e
 		of := &out.Sources[places[source]]
 		of.Hashes = append(of.Hashes, hashes...)
 	}
-	if err := r.eachAdopted(ctx, plan, func(row *MappedRow) {
+	if err := r.eachAdopted(ctx, plan, r.edition.filter(), func(row *MappedRow) {
 		for _, u := range row.Claims {
 			add(u.Source, u.Claim.ContentHash())
 		}

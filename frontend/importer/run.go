@@ -276,7 +276,7 @@ func (r *run) read(ctx context.Context, plan *Plan) error {
 		full.through, b = position.mark(), newBatch()
 		return r.start(ctx, plan, full)
 	}
-	err := plan.Each(ctx, func(row MappedRow) error {
+	err := plan.EachFiltered(ctx, r.edition.filter(), func(row MappedRow) error {
 		if b.endsBefore(&row, r.options.BatchSize) {
 			if err := flush(); err != nil {
 				return err

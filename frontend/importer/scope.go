@@ -20,8 +20,8 @@ func OutsideScope(prefix, where, subject string) *v1.Problem {
 		Fix:    "give every subject that prefix, or use a key without a scope"}
 }
 
-// OutsideScope is the refusal of the plan's first subject that lacks a prefix, or nil.
-func (p *Plan) OutsideScope(ctx context.Context, prefix, where string) (problem *v1.Problem, err error) {
+// FirstOutsideScope is the refusal of a plan's first subject that lacks a prefix, or nil.
+func FirstOutsideScope(ctx context.Context, p *Plan, prefix, where string) (problem *v1.Problem, err error) {
 	err = p.Each(ctx, func(row MappedRow) error {
 		for i := 0; i < len(row.Claims) && problem == nil; i++ {
 			problem = OutsideScope(prefix, where, row.Claims[i].Claim.Subject)

@@ -55,7 +55,7 @@ func (b *batch) respells(other *batch) bool {
 }
 
 // eachAdopted visits the rows of a plan, with the names that their claims will be stored under.
-func (r *run) eachAdopted(ctx context.Context, plan *Plan, visit func(*MappedRow)) error {
+func (r *run) eachAdopted(ctx context.Context, plan *Plan, keep func(Unsigned) bool, visit func(*MappedRow)) error {
 	b := newBatch()
 	flush := func() error {
 		if err := r.adopt(ctx, plan, b); err != nil {
@@ -67,7 +67,7 @@ func (r *run) eachAdopted(ctx context.Context, plan *Plan, visit func(*MappedRow
 		b = newBatch()
 		return nil
 	}
-	if err := plan.Each(ctx, func(row MappedRow) error {
+	if err := plan.EachFiltered(ctx, keep, func(row MappedRow) error {
 		b.add(row)
 		if b.claims >= v1.MaxBatchClaims || len(b.rows) >= maxBatchRows || b.rowBytes >= maxBatchRowBytes {
 			return flush()

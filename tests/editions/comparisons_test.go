@@ -184,11 +184,12 @@ func TestASourceIsComparedOnceAndOnlyIfSomethingHasChanged(t *testing.T) {
 		in := must(importer.OpenPath(t.Context(), filepath.Join(j.dir, "new.csv"), "", table.Resources{}))
 		defer in.Close()
 		plan := must(in.Plan(t.Context(), importer.Mapping{SubjectColumn: "id", ValueColumns: []string{"height", "width"}, Source: "Survey", Timestamp: "2025-01-01"}, ""))
-		report := must(importer.Compare(t.Context(), plan, must(client.OpenKeyring(j.keyring)), importer.Options{Node: j.node, Snapshot: &importer.Snapshot{Stands: stands},
+		var compared importer.Compared
+		report := must(importer.Compare(t.Context(), plan, must(client.OpenKeyring(j.keyring)), importer.Options{Node: j.node, Snapshot: &importer.Snapshot{Stands: stands, Compared: &compared},
 			Speller: j.node, Warned: func(note string) { notes = append(notes, note) }}))
 		reports = append(reports, report)
-		if fmt.Sprint(plan.Names()) != "[Survey] [height width]" {
-			t.Errorf("the names are %s", fmt.Sprint(plan.Names()))
+		if fmt.Sprint(compared.Names()) != "[Survey] [height width]" {
+			t.Errorf("the names are %s", fmt.Sprint(compared.Names()))
 		}
 	}
 	if strings.Count(strings.Join(notes, "\n"), "differs only in spelling") != len(reports) {

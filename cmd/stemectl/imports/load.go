@@ -132,7 +132,8 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 	defer j.Close()
 	report, err := j.Load(cmd.Context(), c, func(s *job.Source, snapshot importer.Snapshot, dryRun bool) (_ importer.Summary, err error) {
 		var r *importResult
-		f.edition.Stands, f.edition.Position, f.edition.Within = snapshot.Stands, snapshot.Position, snapshot.Within
+		snapshot.Consents, snapshot.TakeOver = f.edition.Consents, f.edition.TakeOver
+		f.edition = snapshot
 		var notes io.Writer = f.meter
 		if dryRun && !f.dryRun { // a file that has changed is explained when it is stored
 			notes = io.Discard

@@ -52,13 +52,12 @@ func (l *lineage) question(claim *assertion.Assertion) fingerprint {
 
 // attach makes the claims of a source derive from those that it copies. If it is copied itself, it returns
 // a function for importer.Snapshot.Stands. What that has heard before stays unless it is called.
-func (l *lineage) attach(s *Source) (stands func(importer.Unsigned, func() assertion.Hash)) {
-	s.Plan.Copies = nil
+func (l *lineage) attach(s *Source, how *importer.Snapshot) (stands func(importer.Unsigned, func() assertion.Hash)) {
 	for _, copied := range s.copies {
-		s.Plan.Copies = append(s.Plan.Copies, copied.Plan)
+		how.Copies = append(how.Copies, &copied.compared)
 	}
 	if len(s.copies) > 0 {
-		s.Plan.Amend, s.Plan.Joins = func(claim *assertion.Assertion) { l.derive(s, claim) }, l.joins()
+		s.Plan.Amend, how.Joins = func(claim *assertion.Assertion) { l.derive(s, claim) }, l.joins()
 	}
 	if !s.copied {
 		return nil

@@ -89,6 +89,8 @@ type Source struct {
 	path    string
 	copies  []*Source
 	copied  bool
+	// compared keeps its last comparison.
+	compared importer.Compared
 }
 
 // Open reads a job file and everything that it names. The job file is checked first, so that a

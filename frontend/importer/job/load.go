@@ -15,7 +15,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
-// Import makes an edition of a source's plan. Of the snapshot it must keep Stands, Position and Within.
+// Import makes an edition of a source's plan. It may add consents and TakeOver to the snapshot.
 // In a dry run it only compares. The summary must have the report of the edition.
 type Import func(s *Source, snapshot importer.Snapshot, dryRun bool) (importer.Summary, error)
 
@@ -204,7 +204,9 @@ func (l *load) store(ctx context.Context) error {
 
 // edition imports a source, with its claims derived from those of the sources that it copies.
 func (l *load) edition(s *Source, dryRun bool) (importer.Summary, error) {
-	summary, err := l.run(s, importer.Snapshot{Position: s.Position, Within: l.within, Stands: l.lineage.attach(s)}, dryRun)
+	how := importer.Snapshot{Position: s.Position, Within: l.within, Compared: &s.compared}
+	how.Stands = l.lineage.attach(s, &how)
+	summary, err := l.run(s, how, dryRun)
 	if err != nil && s.Plan.Unread() { // the fault may be one of reading
 		err = inJobTerms(err)
 	}
@@ -216,7 +218,7 @@ func (l *load) edition(s *Source, dryRun bool) (importer.Summary, error) {
 
 // noteNames records the sources and predicates of an entry that has been compared.
 func (l *load) noteNames(s *Source) error {
-	sources, predicates := s.Plan.Names()
+	sources, predicates := s.compared.Names()
 	for _, name := range sources {
 		if other := l.entries[name]; other != nil && other != s {
 			return fmt.Errorf("its file and that of %s both have claims of %s, so each would withdraw the other's: put them in one file or folder",

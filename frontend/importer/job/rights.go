@@ -87,7 +87,7 @@ func (l *load) outsideScope(ctx context.Context, prefix string) (problem *v1.Pro
 	}
 	for i, s := range l.sources {
 		if problem == nil && err == nil && l.report.Sources[i].Edition.Editions > 0 {
-			problem, err = s.Plan.OutsideScope(ctx, prefix, "the source "+table.Name(s.Name))
+			problem, err = importer.FirstOutsideScope(ctx, s.Plan, prefix, "the source "+table.Name(s.Name))
 		}
 	}
 	return problem, err
