@@ -20,8 +20,11 @@ type Unsigned struct {
 	Source string               `json:"source"`
 	Claim  *assertion.Assertion `json:"claim"`
 
-	number  int // among all claims of the plan
-	row     int // among its rows
+	// Number is its position among all claims of the plan, from 0, and Row that of its row, from 1.
+	// Plan.Each sets them.
+	Number int `json:"-"`
+	Row    int `json:"-"`
+
 	field   field
 	typedBy *valueColumn
 	kind    table.Type
@@ -29,10 +32,10 @@ type Unsigned struct {
 }
 
 // Value is the claim's object for a preview.
-func (u Unsigned) Value() string { return valueText(u.Claim.Object) }
+func (u Unsigned) Value() string { return ValueText(u.Claim.Object) }
 
-// valueText writes numbers as in JSON, where a million has no exponent.
-func valueText(v assertion.ObjectValue) string {
+// ValueText writes a value for a report. Numbers are written as in JSON, where a million has no exponent.
+func ValueText(v assertion.ObjectValue) string {
 	if number, ok := v.Number(); ok {
 		if text, err := json.Marshal(number); err == nil {
 			return string(text)
@@ -48,17 +51,17 @@ type MappedRow struct {
 	Refusals []Refusal
 	// Nulls counts cells without a value, Repeated claims that a later row makes too.
 	Nulls, Repeated int
-	// Unchanged counts the claims that an edition does not store, because the cluster has their values.
+	// Unchanged counts the claims that the filter of EachFiltered has left out.
 	Unchanged int
 }
 
-// room is where the claims of a row are made. Whoever keeps none of them can use it for the next row too.
-type room struct {
+// claimBuffer holds the claims of one row. A caller that keeps none of them can reuse it for the next row.
+type claimBuffer struct {
 	claims   []assertion.Assertion
 	unsigned []Unsigned
 }
 
-func (p *Plan) mapRow(read table.Row, in *room) MappedRow {
+func (p *Plan) mapRow(read table.Row, in *claimBuffer) MappedRow {
 	row := MappedRow{Row: read}
 	if row.Problem != "" {
 		row.refuseRow("", row.Problem)
@@ -95,7 +98,7 @@ func (p *Plan) mapRow(read table.Row, in *room) MappedRow {
 
 // cellClaims adds a claim of each value in a cell. A list is taken whole or not at all, because
 // a part of it would say that the source does not give the rest.
-func (p *Plan) cellClaims(row *table.Row, object field, shared *assertion.Assertion, source string, in *room) error {
+func (p *Plan) cellClaims(row *table.Row, object field, shared *assertion.Assertion, source string, in *claimBuffer) error {
 	column, cells := p.objectCells(row, object)
 	before := len(in.unsigned)
 	for _, cell := range cells {
@@ -106,13 +109,13 @@ func (p *Plan) cellClaims(row *table.Row, object field, shared *assertion.Assert
 		if value.Type == "" {
 			continue
 		}
-		in.claims = append(in.claims, *shared) // if that moves them, the earlier claims stay in use where they were
+		in.claims = append(in.claims, *shared) // if this reallocates, pointers to the earlier claims stay valid
 		claim := &in.claims[len(in.claims)-1]
 		claim.Object = column.object(value)
 		if p.mapper.mapping.ObjectColumn == "" {
 			claim.Predicate = object.name
 		}
-		if claim.Validate() != nil { // a valid claim is normal already, and to find that out is dear in most scripts
+		if claim.Validate() != nil { // valid claims are already normalised, and normalising is slow for text that is not ASCII
 			if err := cmp.Or(claim.Normalize(), claim.Validate()); err != nil {
 				return err
 			}

@@ -28,9 +28,9 @@ type valueColumn struct {
 	lists     bool               // the file itself has lists in it
 	counts    map[table.Type]int // of the claims, for the report
 	// samples are its first claims that are no texts, if it is mixed.
-	samples []sample
-	// recalled says that the last edition has values in it.
-	recalled bool
+	samples []Sample
+	// inLastEdition says that the last edition has values in it.
+	inLastEdition bool
 }
 
 func (c *valueColumn) object(v table.Value) assertion.ObjectValue {
@@ -120,8 +120,9 @@ func (m *Mapping) unknownOptions(names []string) []string {
 	})
 }
 
-// holdAgainstBasis has a column read by the description of its predicate, and as the last edition was.
-func (p *Plan) holdAgainstBasis(ctx context.Context, c *valueColumn, objectType string) error {
+// applyBasis makes a column follow the description of its predicate. Where the file leaves the type
+// open, the values of the last edition decide.
+func (p *Plan) applyBasis(ctx context.Context, c *valueColumn, objectType string) error {
 	m, predicate := &p.mapper.mapping, c.Name
 	if m.ObjectColumn != "" && p.predicate.name == "" {
 		predicate = table.CleanName(m.Predicate)
@@ -135,8 +136,8 @@ func (p *Plan) holdAgainstBasis(ctx context.Context, c *valueColumn, objectType 
 		}
 		names := client.Names{Subject: strings.Clone(p.Subject(row)), Predicate: name(p.predicate, predicate), Source: name(p.source, m.Source)}
 		return func(ctx context.Context) ([]table.Value, error) {
-			values, err := p.basis.Values(ctx, names)
-			c.recalled = c.recalled || len(values) > 0
+			values, err := p.Basis.Values(ctx, names)
+			c.inLastEdition = c.inLastEdition || len(values) > 0
 			for i := 0; c.scale != nil && i < len(values); i++ {
 				scale, _ := c.scale.Float64()
 				values[i].Number /= scale
@@ -144,5 +145,5 @@ func (p *Plan) holdAgainstBasis(ctx context.Context, c *valueColumn, objectType 
 			return values, err
 		}
 	}
-	return p.basis.Describe(ctx, &c.Column, predicate, objectType == "")
+	return p.Basis.Describe(ctx, &c.Column, predicate, objectType == "")
 }

@@ -146,7 +146,7 @@ type edition struct {
 	// rules are those of the predicates so far.
 	rules map[string]valueRules
 	// wanted are the numbers of the claims that have to be stored.
-	wanted bits
+	wanted spill.Bits
 	report EditionReport
 	// undoneUntil is the latest date of another signer's import that was undone. With an earlier date,
 	// the claims could be the very ones that it has withdrawn.
@@ -218,8 +218,8 @@ func (r *run) prepare(ctx context.Context, plan *Plan) (err error) {
 	if !known && err == nil {
 		known, err = e.recall(ctx)
 	}
-	if !known && err == nil && plan.unread {
-		if err := plan.read(ctx); err != nil {
+	if !known && err == nil && plan.Unread() {
+		if err := plan.Read(ctx); err != nil {
 			return err
 		}
 		return r.prepare(ctx, plan) // since the cluster has changed, the file may read differently
@@ -241,7 +241,7 @@ func (r *run) prepare(ctx context.Context, plan *Plan) (err error) {
 func (r *run) newEdition(plan *Plan, how Snapshot) (e *edition, err error) {
 	e = &edition{Snapshot: how, run: r, plan: plan, record: r.record, warn: r.warn, sources: map[assertion.Hash]*sourceEdition{},
 		refused: refusedParts{adopt: r.options.Adopt, questions: map[assertion.Question]bool{}},
-		rules:   map[string]valueRules{}, wanted: make(bits, plan.Claims/8+1), report: EditionReport{First: true, Changes: []Change{}},
+		rules:   map[string]valueRules{}, wanted: spill.NewBits(plan.Claims), report: EditionReport{First: true, Changes: []Change{}},
 		memo: memo{Index: r.record.fresh.Start, Stating: map[string]bool{}, Stated: map[string]bool{}}}
 	e.Compared = cmp.Or(e.Compared, new(Compared))
 	e.memo.Input, err = e.input()
@@ -253,7 +253,7 @@ func (e *edition) compareFile(ctx context.Context) error {
 	if err := e.compareOriginals(ctx); err != nil {
 		return err
 	}
-	sorted := &sortedCells{Sorter: spill.NewSorter(e.plan.file.TempDir)}
+	sorted := &sortedCells{Sorter: spill.NewSorter(e.plan.TempDir())}
 	defer sorted.Close()
 	clear(e.sources)
 	if err := e.compare(ctx, sorted); err != nil {
@@ -297,7 +297,7 @@ func (s *sourceEdition) cell(key cellKey) *cell {
 
 // readFile sorts the claims of the file, under the names that they will be stored with.
 func (e *edition) readFile(ctx context.Context, sorted *sortedCells) error {
-	m := &e.plan.mapper.mapping
+	m := e.plan.Mapping()
 	err := e.run.eachAdopted(ctx, e.plan, nil, func(row *MappedRow) {
 		e.refused.add(e.plan, row)
 		var s *sourceEdition
@@ -310,12 +310,9 @@ func (e *edition) readFile(ctx context.Context, sorted *sortedCells) error {
 		if row.Nulls == 0 {
 			return
 		}
-		name := m.Source
 		if s == nil {
-			if m.SourceColumn != "" {
-				name = row.Cell(e.plan.source.index).Text
-			}
-			s = &sourceEdition{name: table.CleanName(name), hash: client.SourceHash(table.CleanName(name))}
+			name := e.plan.Source(row.Row)
+			s = &sourceEdition{name: name, hash: client.SourceHash(name)}
 		}
 		sorted.addBlank(s, e.plan.Subject(row.Row))
 	})
@@ -366,7 +363,7 @@ func (e *edition) compare(ctx context.Context, sorted *sortedCells) error {
 		}
 	}
 	chunks := func(visit func(*sourceEdition) error) error { return e.eachChunk(ctx, sorted, visit) }
-	if err := e.refused.identify(&e.plan.mapper.mapping, chunks); err != nil {
+	if err := e.refused.identify(e.plan.Mapping(), chunks); err != nil {
 		return err
 	}
 	given := e.chooseDate(newest)
@@ -425,19 +422,19 @@ func (e *edition) joins(s *sourceEdition) bool {
 	return s.latest != nil && e.Within != nil && !e.Within.Job.IsZero() && !e.Within.Owned[s.hash]
 }
 
-func (e *edition) keepsDates() bool { return e.plan.timestamp.name != "" }
+func (e *edition) keepsDates() bool { return e.plan.Dated() }
 
 // chooseDate dates the edition and its claims, and returns the date that the file or the user gave.
 // A file's own time is used only if it is later than all that the sources have stated, which it is
 // not when a source goes back to an earlier file.
 func (e *edition) chooseDate(newest uint64) (given uint64) {
-	given = e.plan.mapper.timestamp
+	given = e.plan.Timestamp()
 	now := uint64(time.Now().Unix())
 	switch {
 	case e.record.Date != 0:
 	case e.keepsDates():
 		e.record.Date = now
-	case e.plan.fileTime.Timestamp != "" && given <= newest:
+	case e.plan.FileTime.Timestamp != "" && given <= newest:
 		e.record.Date = max(now, newest+1)
 	default:
 		e.record.Date = given
@@ -600,7 +597,7 @@ func (e *edition) compareCells(ctx context.Context, s *sourceEdition) error {
 			return err
 		}
 		every := rules.many || e.keepsDates()
-		if !every && e.plan.mapper.mapping.RowsAsList && len(c.held) > 0 && e.refused.names(key) { // the rest of a list would replace the whole
+		if !every && e.plan.Mapping().RowsAsList && len(c.held) > 0 && e.refused.names(key) { // the rest of a list would replace the whole
 			e.report.Kept++
 			continue
 		}
@@ -626,9 +623,9 @@ func (e *edition) compareCells(ctx context.Context, s *sourceEdition) error {
 // note takes the change of one cell into the edition.
 func (e *edition) note(s *sourceEdition, key cellKey, change cellChange) {
 	for _, stated := range change.counting {
-		hash, stands := change.stands[stated.number]
+		hash, stands := change.stands[stated.Number]
 		if !stands {
-			e.wanted.add(stated.number)
+			e.wanted.Add(stated.Number)
 			s.due = true
 		}
 		e.memo.Stating[s.name], e.memo.Stated[key.predicate] = true, true
@@ -664,6 +661,6 @@ func (e *edition) filter() func(Unsigned) bool {
 	}
 	return func(u Unsigned) bool {
 		e.date(u.Claim)
-		return e.wanted.has(u.number)
+		return e.wanted.Has(u.Number)
 	}
 }

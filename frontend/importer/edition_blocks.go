@@ -68,7 +68,7 @@ func (e *edition) screenCells(ctx context.Context, s *sourceEdition, keys []cell
 		var kept []statedClaim
 		for _, stated := range c.stated {
 			place++
-			if !e.leavesOut(stated.row, blocked[place]) {
+			if !e.leavesOut(stated.Row, blocked[place]) {
 				kept = append(kept, stated)
 			}
 		}

@@ -87,7 +87,7 @@ type valueRules struct{ many, changes bool }
 func (e *edition) rulesOf(ctx context.Context, predicate string) (valueRules, error) {
 	rules, known := e.rules[predicate]
 	if !known {
-		d, err := cmp.Or(e.plan.basis, &basis.Basis{Node: e.record.node}).Description(ctx, predicate)
+		d, err := cmp.Or(e.plan.Basis, &basis.Basis{Node: e.record.node}).Description(ctx, predicate)
 		if err != nil {
 			return rules, err
 		}
@@ -109,7 +109,7 @@ func (c *cell) compare(rules valueRules, dated bool, date uint64) cellChange {
 			for date, part := range c.byDate() {
 				change.arrange(part, rules, date)
 			}
-			slices.SortFunc(change.counting, func(a, b statedClaim) int { return a.number - b.number })
+			slices.SortFunc(change.counting, func(a, b statedClaim) int { return a.Number - b.Number })
 		} else {
 			change.arrange(c, rules, date)
 		}
@@ -154,7 +154,7 @@ func lastValue(stated []statedClaim) []statedClaim {
 	last := stated[len(stated)-1]
 	list := last.Claim.List()
 	return slices.DeleteFunc(slices.Clone(stated), func(s statedClaim) bool {
-		return s.number != last.number && (list == "" || s.Claim.List() != list)
+		return s.Number != last.Number && (list == "" || s.Claim.List() != list)
 	})
 }
 
@@ -210,7 +210,7 @@ func (c *cellChange) arrange(of *cell, rules valueRules, date uint64) {
 	}
 	for _, s := range of.stated {
 		if place, stored := places[s.content]; stored && !kept[place].foreign {
-			c.stands[s.number] = kept[place].hash
+			c.stands[s.Number] = kept[place].hash
 		}
 	}
 	c.counting = append(c.counting, of.stated...)
@@ -268,7 +268,7 @@ func (c *cellChange) describe(source string, key cellKey) Change {
 	seen := map[assertion.ObjectValue]bool{} // a source may have given the same list twice
 	for _, h := range slices.Backward(c.before) {
 		if !seen[h.value] {
-			before, seen[h.value] = append(before, valueText(h.value)), true
+			before, seen[h.value] = append(before, ValueText(h.value)), true
 		}
 	}
 	for _, s := range c.after {

@@ -28,7 +28,7 @@ func statedRows(rows []string) (stated []statedClaim) {
 			panic(err)
 		}
 		for _, claim := range list {
-			stated = append(stated, statedClaim{Unsigned{Claim: claim, number: len(stated)}, contentOf(claim)})
+			stated = append(stated, statedClaim{Unsigned{Claim: claim, Number: len(stated)}, contentOf(claim)})
 		}
 	}
 	return stated
@@ -39,7 +39,7 @@ func statedRows(rows []string) (stated []statedClaim) {
 func (c *storedCell) edition(rows []string, rules valueRules, date uint64) (writes int) {
 	change := (&cell{statedRows(rows), *c}).compare(rules, date == 0, date)
 	for _, s := range change.counting {
-		if _, stands := change.stands[s.number]; stands {
+		if _, stands := change.stands[s.Number]; stands {
 			continue
 		}
 		claim := *s.Claim

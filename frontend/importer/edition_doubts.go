@@ -38,7 +38,7 @@ func (e *edition) doubt(needed Consent, reason string) {
 // checkUnmatched refuses an edition from elsewhere if a subject of the source is a record of a job that matches.
 // The file's rows would stand beside those of the job, so no consent helps.
 func (e *edition) checkUnmatched(ctx context.Context, s *sourceEdition, subject string) error {
-	if e.plan.mapper.mapping.Rename != nil || e.Within != nil && e.Within.Owned[s.hash] {
+	if e.plan.Mapping().Rename != nil || e.Within != nil && e.Within.Owned[s.hash] {
 		return nil
 	}
 	notes, err := e.record.node.Query(ctx, client.Query{Subject: subject, Source: new(client.SourceHash(assertion.MatchesOf + s.name)), Limit: 1})
@@ -51,7 +51,7 @@ func (e *edition) checkUnmatched(ctx context.Context, s *sourceEdition, subject 
 
 // checkEnd doubts a file that looks like an interrupted download.
 func (e *edition) checkEnd() {
-	if place := e.plan.table.CutOff(); place != "" {
+	if place := e.plan.Table().CutOff(); place != "" {
 		e.doubt(AllowCutOff, fmt.Sprintf("the file seems to be cut off, because %s lacks both its line end and some cells; "+
 			"check that it is complete, and add --%s if it is", place, AllowCutOff))
 	}
@@ -60,13 +60,13 @@ func (e *edition) checkEnd() {
 // checkDate doubts an edition that would take the place of a later one. A file's own time is no such
 // sign, because chooseDate passes over it.
 func (e *edition) checkDate(s *sourceEdition) {
-	if s.latest == nil || e.keepsDates() || e.plan.fileTime.Timestamp != "" || e.plan.mapper.timestamp >= s.latest.Timestamp {
+	if s.latest == nil || e.keepsDates() || e.plan.FileTime.Timestamp != "" || e.plan.Timestamp() >= s.latest.Timestamp {
 		return
 	}
 	moment := func(at uint64) string { return time.Unix(int64(at), 0).UTC().Format(time.RFC3339) }
 	e.doubt(AllowEarlier, fmt.Sprintf("the timestamp %s is before %s, which is that of the current edition of the source %s; "+
 		"check that this is the right file, and add --%s if it is to replace that edition",
-		moment(e.plan.mapper.timestamp), moment(s.latest.Timestamp), table.Quote(s.name), AllowEarlier))
+		moment(e.plan.Timestamp()), moment(s.latest.Timestamp), table.Quote(s.name), AllowEarlier))
 }
 
 // checkRemovals doubts an edition that removes more than half of the values that a source had before.

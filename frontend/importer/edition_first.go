@@ -13,10 +13,12 @@ import (
 
 // countedSource returns the file's one source if the plan knows its cells as they will be stored, or nil.
 func (e *edition) countedSource() *sourceEdition {
-	p, name := e.plan, table.CleanName(e.plan.mapper.mapping.Source)
+	p, name := e.plan, table.CleanName(e.plan.Mapping().Source)
 	_, doi := spelling.DOI(name) // which may be in use in another form
-	if p.Claims == 0 || len(p.predicates) > maxValueColumns || doi || e.refused.adopt || e.Stands != nil ||
-		p.source.name+p.timestamp.name+p.validFrom.name+p.validUntil.name != "" {
+	_, listed := p.Predicates()
+	m := p.Mapping()
+	if p.Claims == 0 || !listed || doi || e.refused.adopt || e.Stands != nil ||
+		m.SourceColumn+m.TimestampColumn+m.ValidFromColumn+m.ValidUntilColumn != "" {
 		return nil
 	}
 	return e.source(name)
@@ -35,10 +37,11 @@ func (e *edition) addAll(ctx context.Context, s *sourceEdition) (bool, error) {
 		return false, err
 	}
 	// One claim is enough to hear if the source is another spelling of one in use.
-	if err := e.run.adoptSpellings(ctx, &e.plan.mapper.mapping, &batch{rows: []MappedRow{{Claims: e.plan.FirstClaims[:1]}}}); err != nil {
+	if err := e.run.adoptSpellings(ctx, e.plan.Mapping(), &batch{rows: []MappedRow{{Claims: e.plan.FirstClaims[:1]}}}); err != nil {
 		return false, err
 	}
-	for predicate := range e.plan.predicates {
+	predicates, _ := e.plan.Predicates()
+	for _, predicate := range predicates {
 		if _, err := e.rulesOf(ctx, predicate); err != nil {
 			return false, err
 		}
@@ -47,7 +50,7 @@ func (e *edition) addAll(ctx context.Context, s *sourceEdition) (bool, error) {
 	for i := range e.wanted {
 		e.wanted[i] = 0xff
 	}
-	cells := e.plan.shared.keys
+	cells := e.plan.Cells()
 	s.due, s.compared, s.counts[Added], e.report.Added, e.memo.Stating[s.name] = true, cells, uint64(cells), cells, true
 	return true, nil
 }

@@ -70,8 +70,8 @@ func (c *Compared) Names() (sources, predicates []string) {
 
 // input returns memo.Input.
 func (e *edition) input() (assertion.Hash, error) {
-	p, m := e.plan, &e.plan.mapper.mapping
-	parts := []any{p.content, p.claimsDigest, p.Refused, m, m.DefaultClass, m.DefaultConfidence, e.Joins,
+	p, m := e.plan, e.plan.Mapping()
+	parts := []any{p.Content, p.ClaimsDigest, p.Refused, m, m.DefaultClass, m.DefaultConfidence, e.Joins,
 		e.refused.adopt, e.TakeOver, e.Position, e.Stands != nil, e.record.positions}
 	for _, original := range e.Copies {
 		parts = append(parts, original.last.memo.Standing)
@@ -144,7 +144,7 @@ func (e *edition) memoPath() string {
 	if !ok {
 		return ""
 	}
-	m, file := &e.plan.mapper.mapping, ""
+	m, file := e.plan.Mapping(), ""
 	if m.SourceColumn != "" {
 		file = e.record.file
 	}
@@ -212,7 +212,7 @@ func (e *edition) remember() {
 	r.Editions, r.Date, r.Moved, r.Joined, r.Added, r.Changed, r.Removed = 0, 0, 0, 0, 0, 0, 0
 	if raw, err := json.Marshal(m); err == nil && os.MkdirAll(filepath.Dir(path), 0o700) == nil {
 		_ = atomicfile.WriteBytes(path, raw)
-		e.plan.rememberReading()
+		rememberReading(e.plan, filepath.Dir(filepath.Dir(path)))
 	}
 }
 
@@ -229,8 +229,8 @@ func (e *edition) compareOriginals(ctx context.Context) error {
 		if !skipped.skipped {
 			continue
 		}
-		if plan.unread {
-			if err := cmp.Or(plan.read(ctx), skipped.run.keepTexts(ctx, plan)); err != nil {
+		if plan.Unread() {
+			if err := cmp.Or(plan.Read(ctx), skipped.run.keepTexts(ctx, plan)); err != nil {
 				return err
 			}
 		}

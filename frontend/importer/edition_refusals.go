@@ -29,20 +29,12 @@ func (r *refusedParts) question(subject, predicate string) assertion.Question {
 }
 
 func (r *refusedParts) add(p *Plan, row *MappedRow) {
-	if row.Problem != "" || p.subject.name == "" && len(row.Claims) == 0 && len(row.Refusals) > 0 { // without an id, only its values tell what it is about
+	if row.Problem != "" || p.Mapping().SubjectColumn == "" && len(row.Claims) == 0 && len(row.Refusals) > 0 { // without an id, only its values tell what it is about
 		r.broken = append(r.broken, table.Row{Line: row.Line, Cells: slices.Clone(row.Cells)})
 		return
 	}
 	for _, refusal := range row.Refusals {
-		var predicate string
-		switch {
-		case refusal.cell == nil:
-		case p.mapper.mapping.ObjectColumn == "":
-			predicate = refusal.cell.name
-		case p.predicate.name != "":
-			predicate = table.CleanName(row.Cell(p.predicate.index).Text)
-		}
-		r.questions[r.question(p.Subject(row.Row), predicate)] = true
+		r.questions[r.question(p.Subject(row.Row), p.RefusedPredicate(refusal))] = true
 	}
 }
 
@@ -55,7 +47,7 @@ func (r *refusedParts) identify(m *Mapping, eachChunk func(func(*sourceEdition) 
 	named := map[assertion.Question]bool{}
 	for _, row := range r.broken {
 		for _, cell := range row.Cells {
-			named[r.question(m.subjectFor(cell.Text), "")] = true
+			named[r.question(m.SubjectFor(cell.Text), "")] = true
 		}
 	}
 	lacking := map[assertion.Question]bool{} // has every subject that is named
@@ -70,7 +62,7 @@ func (r *refusedParts) identify(m *Mapping, eachChunk func(func(*sourceEdition) 
 	for _, row := range r.broken {
 		found := false
 		for _, cell := range row.Cells {
-			subject := r.question(m.subjectFor(cell.Text), "")
+			subject := r.question(m.SubjectFor(cell.Text), "")
 			if lacks, known := lacking[subject]; known {
 				r.questions[subject], found = true, found || lacks
 			}

@@ -66,7 +66,7 @@ func (c *sortedCells) addBlank(s *sourceEdition, subject string) {
 
 func (c *sortedCells) addStated(s *sourceEdition, u *Unsigned) {
 	c.begin(statedRecord, s, keyOf(u.Claim))
-	c.value = binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(c.value, uint64(u.number)), uint64(u.row))
+	c.value = binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(c.value, uint64(u.Number)), uint64(u.Row))
 	c.end(u.Claim)
 }
 
@@ -139,7 +139,7 @@ func (e *edition) addToCell(s *sourceEdition, kind byte, record []byte) error {
 	}
 	c := s.cell(keyOf(claim))
 	if kind == statedRecord {
-		c.stated = append(c.stated, statedClaim{Unsigned: Unsigned{Source: s.name, Claim: claim, number: int(number), row: int(row)}})
+		c.stated = append(c.stated, statedClaim{Unsigned: Unsigned{Source: s.name, Claim: claim, Number: int(number), Row: int(row)}})
 		return nil
 	}
 	if len(c.stated) > 0 && c.stated[0].content == (content{}) {
@@ -159,9 +159,3 @@ func (e *edition) addToCell(s *sourceEdition, kind byte, record []byte) error {
 	c.held, e.report.First = append(c.held, held), false
 	return nil
 }
-
-// bits is a set of the numbers of claims.
-type bits []byte
-
-func (b bits) add(n int)      { b[n/8] |= 1 << (n % 8) }
-func (b bits) has(n int) bool { return b[n/8]&(1<<(n%8)) != 0 }

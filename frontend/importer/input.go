@@ -22,10 +22,7 @@ type Input struct {
 	// Modified is zero for a stream.
 	Modified time.Time
 	// Basis, if set, has the input read as an edition: by the descriptions of its predicates, and as the last edition was.
-	Basis *basis.Basis
-	// Recall lets Plan leave an edition unread if the keyring remembers how the same content was read by the same
-	// mapping. The comparison then reads it if the cluster may lack something. Until then the plan has no FirstClaims.
-	Recall bool
+	Basis  *basis.Basis
 	opened io.Closer
 }
 
@@ -63,12 +60,24 @@ func (in *Input) Close() error {
 	return err
 }
 
-// MappingError is a fault of a mapping, as opposed to one of the file.
-type MappingError struct{ error }
+// InvalidError is a fault of a mapping, as opposed to one of the file.
+type InvalidError struct{ error }
 
 // Plan reads the whole input. Claims without a time get that of the file, as the keyring's
 // folder remembers it. Without a keyring it is the time of modification.
-func (in *Input) Plan(ctx context.Context, m Mapping, keyring string) (plan *Plan, err error) {
+func (in *Input) Plan(ctx context.Context, m Mapping, keyring string) (*Plan, error) {
+	plan, err := in.Open(ctx, m, keyring)
+	if err == nil {
+		err = plan.Read(ctx)
+	}
+	if err != nil {
+		return nil, err
+	}
+	return plan, nil
+}
+
+// Open is like Plan, but only finds the columns. The rows are read by Plan.Read, or when they are first needed.
+func (in *Input) Open(ctx context.Context, m Mapping, keyring string) (plan *Plan, err error) {
 	var fileTime FileTime
 	modified, origin := in.Modified, "the file's modification time"
 	if m.Timestamp == "" && m.TimestampColumn == "" {
@@ -85,24 +94,13 @@ func (in *Input) Plan(ctx context.Context, m Mapping, keyring string) (plan *Pla
 	}
 	mapper, err := NewMapper(m)
 	if err != nil {
-		return nil, MappingError{err}
+		return nil, InvalidError{err}
 	}
 	if plan, err = openPlan(ctx, in.File, mapper); err != nil {
 		return nil, err
 	}
-	plan.name, plan.fileTime, plan.basis = in.Path, fileTime, in.Basis
-	var secret [32]byte
-	if plan.content, secret, err = in.File.Identify(); err != nil {
-		return nil, err
-	}
-	if plan.kept, err = in.readingFile(&m, keyring, secret); err != nil {
-		return nil, err
-	}
-	recalled, err := plan.recallReading(ctx)
-	if !recalled && err == nil {
-		err = plan.read(ctx)
-	}
-	if err != nil {
+	plan.Path, plan.FileTime, plan.Basis = in.Path, fileTime, in.Basis
+	if plan.Content, plan.secret, err = in.File.Identify(); err != nil {
 		return nil, err
 	}
 	if fileTime.Timestamp != "" {
@@ -114,18 +112,18 @@ func (in *Input) Plan(ctx context.Context, m Mapping, keyring string) (plan *Pla
 // RememberTime keeps the time that Input.Plan chose, if it did. Call it before the claims are
 // stored. A failure is only noted in Understood, because a read-only keyring can still sign.
 func (p *Plan) RememberTime() {
-	if p.fileTime.Timestamp == "" {
+	if p.FileTime.Timestamp == "" {
 		return
 	}
-	if err := p.fileTime.Remember(); err != nil {
+	if err := p.FileTime.Remember(); err != nil {
 		p.Understood = append(p.Understood, fmt.Sprintf("it cannot be remembered, so a copy of the file needs --timestamp: %v", err))
 	}
 }
 
-// givenMapping is the plan's mapping without the time that Input.Plan chose.
-func (p *Plan) givenMapping() Mapping {
+// GivenMapping is the plan's mapping without the time that Input.Plan chose.
+func (p *Plan) GivenMapping() Mapping {
 	m := p.mapper.mapping
-	if p.fileTime.Timestamp != "" {
+	if p.FileTime.Timestamp != "" {
 		m.Timestamp = ""
 	}
 	return m

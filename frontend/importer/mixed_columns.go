@@ -6,72 +6,45 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer/delivery"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 // maxSamples bounds the questions that are asked to learn how a column was imported before.
 const maxSamples = 10
 
-// sample is a number or boolean of a mixed column, and the text that version 0.3 made of its cell.
-type sample struct {
+// Sample is a number or boolean of a mixed column, and the text that version 0.3 made of its cell.
+type Sample struct {
 	client.Names
-	typed, text assertion.ObjectValue
+	Typed, Text assertion.ObjectValue
 }
 
 // count notes a claim of the column.
 func (c *valueColumn) count(u *Unsigned) {
 	c.counts[u.kind]++
-	if c.Mixed() && !c.recalled && u.kind != table.Text && len(c.samples) < maxSamples {
+	if c.Mixed() && !c.inLastEdition && u.kind != table.Text && len(c.samples) < maxSamples {
 		names := client.Names{Subject: u.Claim.Subject, Predicate: u.Claim.Predicate, Source: u.Source}
-		c.samples = append(c.samples, sample{names, u.Claim.Object, assertion.Text(table.Cell{Text: u.cell}.Trimmed())})
+		c.samples = append(c.samples, Sample{names, u.Claim.Object, assertion.Text(table.Cell{Text: u.cell}.Trimmed())})
 	}
 }
 
-// keepTexts reads a mixed column as texts if its source has stored it so, as version 0.3 always did.
-// An unchanged file then adds nothing. An edition has seen to that already, if the earlier import was recorded.
-func (r *run) keepTexts(ctx context.Context, plan *Plan) error {
-	changed := false
-	for _, c := range plan.columns.inOrder {
-		texts, err := r.storedAsTexts(ctx, c.samples)
+// KeepTexts reads the numbers and booleans of a mixed column as texts if storedAsTexts says, for a few of
+// its cells, that they were imported as texts before. It returns the names of those columns.
+func (p *Plan) KeepTexts(ctx context.Context, storedAsTexts func(context.Context, []Sample) (bool, error)) (columns []string, _ error) {
+	for _, c := range p.columns.inOrder {
+		if len(c.samples) == 0 {
+			continue
+		}
+		texts, err := storedAsTexts(ctx, c.samples)
 		if err != nil {
-			return fmt.Errorf("look for an earlier import of the column %s: %w", table.Name(c.Name), err)
+			return nil, fmt.Errorf("look for an earlier import of the column %s: %w", table.Name(c.Name), err)
 		}
 		if texts {
 			c.KeepText()
-			changed = true
-			r.warn(fmt.Sprintf("the numbers and booleans of the column %s stay texts, because they were imported as texts before", table.Name(c.Name)))
+			columns = append(columns, c.Name)
 		}
 	}
-	if !changed {
-		return nil
+	if len(columns) == 0 {
+		return nil, nil
 	}
-	return plan.rehearse(ctx)
-}
-
-// storedAsTexts goes by the first sample that its source has stated before, with either type.
-func (r *run) storedAsTexts(ctx context.Context, samples []sample) (bool, error) {
-	o, names := &r.options, make([]*client.Names, len(samples))
-	for i := range samples {
-		names[i] = new(samples[i].Names)
-	}
-	if o.Speller != nil && len(names) > 0 {
-		if _, err := o.Speller.AdoptSpellings(ctx, client.Spelling{Exact: !o.Adopt}, names...); err != nil {
-			return false, err
-		}
-	}
-	for i, n := range names {
-		page, err := o.Node.Query(ctx, client.Query{Subject: n.Subject, Predicate: n.Predicate, Source: new(client.SourceHash(n.Source)), IncludeRetracted: true})
-		if _, refused := delivery.RefusalOf(err); refused { // such as a subject outside the prefix of the API key
-			continue
-		} else if err != nil {
-			return false, err
-		}
-		for _, a := range page.Assertions {
-			if a.Object == samples[i].typed || a.Object == samples[i].text {
-				return a.Object == samples[i].text, nil
-			}
-		}
-	}
-	return false, nil
+	return columns, p.countClaims(ctx)
 }

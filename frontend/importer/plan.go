@@ -5,6 +5,8 @@ import (
 	"context"
 	"errors"
 	"fmt"
+	"maps"
+	"slices"
 	"strings"
 
 	"github.com/zeebo/blake3"
@@ -12,7 +14,6 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/delivery"
-	"github.com/stemedb/stemedb/frontend/importer/sealed"
 	"github.com/stemedb/stemedb/frontend/importer/spill"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
@@ -40,6 +41,16 @@ type Plan struct {
 	// Amend, if set, may add to each claim before Each hands it on, but must leave its question and its period.
 	Amend func(*assertion.Assertion) `json:"-"`
 
+	// Path is that of the input, and Content its digest. NewPlan leaves both empty.
+	Path    string `json:"-"`
+	Content string `json:"-"`
+	// ClaimsDigest is a digest of all claims, before Amend.
+	ClaimsDigest []byte `json:"-"`
+	// FileTime is the time that Input.Plan chose for the claims. It is zero if the mapping gives one.
+	FileTime FileTime `json:"-"`
+	// Basis is nil unless the file is read as an edition.
+	Basis *basis.Basis `json:"-"`
+
 	mapper *Mapper
 	file   *table.File
 	table  *table.Table
@@ -54,17 +65,12 @@ type Plan struct {
 	predicates       map[string]bool
 	earliest, latest uint64
 	shared           *sharedKeys
-	fileTime         FileTime
-	// reported counts the lines of Understood that a rehearsal writes.
+	// reported counts the lines of Understood that countClaims writes.
 	reported int
-	// name is the path of the input, and content its digest.
-	name, content string
-	// unread is true until the rows have been read. kept, if set, is where the outcome of that is remembered.
+	// unread is true until the rows have been read.
 	unread bool
-	kept   *sealed.File
-	// basis is nil unless the file was read as an edition.
-	basis        *basis.Basis
-	claimsDigest []byte
+	// secret follows from the content, but not from its digest.
+	secret [32]byte
 	// These save work from one row or cell to the next.
 	lastSource     string
 	lastSourceHash assertion.Hash
@@ -82,7 +88,7 @@ type field struct {
 func NewPlan(ctx context.Context, file *table.File, mapper *Mapper) (*Plan, error) {
 	p, err := openPlan(ctx, file, mapper)
 	if err == nil {
-		err = p.read(ctx)
+		err = p.Read(ctx)
 	}
 	if err != nil {
 		return nil, err
@@ -119,28 +125,33 @@ func openPlan(ctx context.Context, file *table.File, mapper *Mapper) (*Plan, err
 	return p, nil
 }
 
-// read goes through the whole file unless it has done so, and as an edition if the plan has a basis.
-func (p *Plan) read(ctx context.Context) error {
+// Unread reports whether the rows have yet to be read. Until then the plan has no FirstClaims, and
+// only the counts that Assume has given it.
+func (p *Plan) Unread() bool { return p.unread }
+
+// Read goes through the whole file, unless that has been done. It fails if the file does not fit the
+// mapping, or can be read in more than one way.
+func (p *Plan) Read(ctx context.Context) error {
 	if !p.unread {
 		return nil
 	}
-	var unheld error
-	if p.basis != nil {
+	var basisErr error
+	if p.Basis != nil {
 		p.columns.complete = func(c *valueColumn, objectType string) {
-			c.Repeats = p.fileTime.Remembered
-			if unheld == nil {
-				unheld = p.holdAgainstBasis(ctx, c, objectType)
+			c.Repeats = p.FileTime.Remembered
+			if basisErr == nil {
+				basisErr = p.applyBasis(ctx, c, objectType)
 			}
 		}
 	}
-	if err := p.infer(ctx); err != nil || unheld != nil {
-		return cmp.Or(unheld, err)
+	if err := p.infer(ctx); err != nil || basisErr != nil {
+		return cmp.Or(basisErr, err)
 	}
 	p.columns.complete = nil // the other rows give no claims
-	if err := p.rehearse(ctx); err != nil {
+	if err := p.countClaims(ctx); err != nil {
 		return err
 	}
-	if p.kept != nil { // the reading must be that of the content that it is kept for
+	if p.Basis != nil { // the Reading may be remembered under the digest of the content
 		if err := p.checkContent(); err != nil {
 			return err
 		}
@@ -179,10 +190,10 @@ func (p *Plan) infer(ctx context.Context) error {
 	return err
 }
 
-// rehearse makes all claims once, to count them and to find those that occur twice.
+// countClaims makes all claims once, to count them and to find those that occur twice.
 // Only the last occurrence is sent: of the values A, B, A the cluster would ignore
 // the second A as known, and B would count.
-func (p *Plan) rehearse(ctx context.Context) error {
+func (p *Plan) countClaims(ctx context.Context) error {
 	p.Rows, p.Claims, p.Nulls, p.Refused, p.Bytes, p.FirstClaims, p.FirstRefusals = 0, 0, 0, 0, 0, []Unsigned{}, []Refusal{}
 	for _, c := range p.columns.inOrder {
 		c.counts, c.samples, c.losses = map[table.Type]int{}, nil, setLosses{}
@@ -190,12 +201,12 @@ func (p *Plan) rehearse(ctx context.Context) error {
 	p.predicates = map[string]bool{}
 	keys := &keyLog{Log: spill.New(p.file.TempDir), all: blake3.New()}
 	defer keys.Close()
-	var in room
+	var in claimBuffer
 	err := p.table.Each(ctx, func(read table.Row) error {
 		row := p.mapRow(read, &in)
 		p.Rows++
 		if len(p.FirstClaims) < previewClaims {
-			in = room{}
+			in = claimBuffer{}
 		}
 		p.Nulls += row.Nulls
 		p.Refused += len(row.Refusals)
@@ -208,7 +219,7 @@ func (p *Plan) rehearse(ctx context.Context) error {
 			if p.Claims == 0 || u.Claim.Timestamp < p.earliest {
 				p.earliest = u.Claim.Timestamp
 			}
-			if err := keys.add(p.Claims, place{p.Rows, row.Line, row.File}, u.Claim); err != nil {
+			if err := keys.add(p.Claims, rowPosition{p.Rows, row.Line, row.File}, u.Claim); err != nil {
 				return err
 			}
 			if !p.predicates[u.Claim.Predicate] && len(p.predicates) <= maxValueColumns {
@@ -233,7 +244,7 @@ func (p *Plan) rehearse(ctx context.Context) error {
 	}
 	lines := p.report()
 	p.Understood, p.reported = append(lines, p.Understood[p.reported:]...), len(lines)
-	p.claimsDigest = keys.all.Sum(nil)
+	p.ClaimsDigest = keys.all.Sum(nil)
 	return nil
 }
 
@@ -245,10 +256,10 @@ var errChanged = errors.New("the file changed while it was being imported: impor
 
 // checkContent fails if the file no longer has the digest that records and memos will give for it.
 func (p *Plan) checkContent() error {
-	if p.content == "" {
+	if p.Content == "" {
 		return nil
 	}
-	if content, err := p.file.Digest(); err != nil || content != p.content {
+	if content, err := p.file.Digest(); err != nil || content != p.Content {
 		return cmp.Or(err, errChanged)
 	}
 	return nil
@@ -262,12 +273,12 @@ func (p *Plan) Each(ctx context.Context, visit func(MappedRow) error) error {
 // EachFiltered is like Each, but the rows have only the claims for which keep returns true, and count
 // the others as Unchanged. keep may change the claim. If it is nil, all claims are kept.
 func (p *Plan) EachFiltered(ctx context.Context, keep func(Unsigned) bool, visit func(MappedRow) error) error {
-	if err := p.read(ctx); err != nil {
+	if err := p.Read(ctx); err != nil {
 		return err
 	}
 	n, rows, mark := 0, 0, p.shared.marker()
 	err := p.table.Each(ctx, func(read table.Row) error {
-		row := p.mapRow(read, new(room))
+		row := p.mapRow(read, new(claimBuffer))
 		rows++
 		if n+len(row.Claims) > p.Claims {
 			return errChanged
@@ -281,9 +292,9 @@ func (p *Plan) EachFiltered(ctx context.Context, keep func(Unsigned) bool, visit
 			if p.Amend != nil {
 				p.Amend(u.Claim)
 			}
-			u.number, u.row = n, rows
+			u.Number, u.Row = n, rows
 			switch {
-			case p.shared.repeated.has(n):
+			case p.shared.repeated.Has(n):
 				row.Repeated++
 			case keep != nil && !keep(u):
 				row.Unchanged++
@@ -303,4 +314,30 @@ func (p *Plan) EachFiltered(ctx context.Context, keep func(Unsigned) bool, visit
 // sharedFields are the columns that all claims of a row draw on.
 func (p *Plan) sharedFields() []field {
 	return []field{p.subject, p.predicate, p.source, p.class, p.confidence, p.timestamp, p.validFrom, p.validUntil}
+}
+
+// Mapping returns the mapping, with the time that Input.Plan has chosen. The caller must not change it.
+func (p *Plan) Mapping() *Mapping { return &p.mapper.mapping }
+
+// Table returns the table that the rows come from.
+func (p *Plan) Table() *table.Table { return p.table }
+
+// TempDir is the folder for temporary files.
+func (p *Plan) TempDir() string { return p.file.TempDir }
+
+// Dated reports whether each row has a time of its own.
+func (p *Plan) Dated() bool { return p.timestamp.name != "" }
+
+// Timestamp is the time of all claims, unless the plan is Dated.
+func (p *Plan) Timestamp() uint64 { return p.mapper.timestamp }
+
+// Class is the class of all claims, unless a column gives it.
+func (p *Plan) Class() assertion.SourceClass { return p.mapper.class }
+
+// Cells counts the different combinations of source, subject, predicate and time among the claims.
+func (p *Plan) Cells() int { return p.shared.keys }
+
+// Predicates returns the predicates of the claims in order. complete is false if there are too many to list.
+func (p *Plan) Predicates() (names []string, complete bool) {
+	return slices.Sorted(maps.Keys(p.predicates)), len(p.predicates) <= maxValueColumns
 }

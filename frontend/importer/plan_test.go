@@ -36,10 +36,16 @@ func TestAFileThatIsRewrittenAfterPlanningIsNoticed(t *testing.T) {
 }
 
 func TestAReadingInTheLocalZoneIsNotKept(t *testing.T) {
-	in := &Input{Recall: true, Basis: new(basis.Basis)}
 	for zone, want := range map[string]bool{"Asia/Tokyo": true, "Local": false} {
-		if kept, err := in.readingFile(&Mapping{Timezone: zone}, "keys", [32]byte{}); err != nil || (kept != nil) != want {
-			t.Errorf("%s: %v, %v", zone, kept, err)
+		m := flightsMapping()
+		m.Timezone = zone
+		plan, err := planOf(m, flights)
+		if err != nil {
+			t.Fatal(err)
+		}
+		plan.Basis = new(basis.Basis)
+		if kept := plan.Reading(); (kept != nil) != want {
+			t.Errorf("%s: %v", zone, kept)
 		}
 	}
 }

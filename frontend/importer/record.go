@@ -71,7 +71,7 @@ func openRecord(ctx context.Context, plan *Plan, keys holder, node *client.Clien
 	case !state.Recorded:
 		return nil, fmt.Errorf("%w until its format is raised (stemectl cluster raise-format)", errNotRecorded)
 	}
-	r := &record{node: node, keys: keys, file: fileName(plan.name), opened: time.Now(), fresh: Journal{Start: state.Index, StartedAt: state.CommittedAt}}
+	r := &record{node: node, keys: keys, file: fileName(plan.Path), opened: time.Now(), fresh: Journal{Start: state.Index, StartedAt: state.CommittedAt}}
 	r.positions, r.cluster, r.fresh.ID = state.Positions, state.ClusterID, assertion.NewStageID()
 	if may := state.Rights; may != nil {
 		r.team = may.SubjectPrefix
@@ -80,7 +80,7 @@ func openRecord(ctx context.Context, plan *Plan, keys holder, node *client.Clien
 				Detail: "only an administrator can take a source over", Fix: "use an admin API key"}}
 		}
 	}
-	how, err := json.Marshal([]any{state.ClusterID, plan.content, plan.givenMapping(), snapshot != nil})
+	how, err := json.Marshal([]any{state.ClusterID, plan.Content, plan.GivenMapping(), snapshot != nil})
 	if err != nil {
 		return nil, fmt.Errorf("fingerprint the mapping: %w", err)
 	}

@@ -42,6 +42,23 @@ func (r *MappedRow) refuseCell(f field, reason string) {
 	r.Refusals = append(r.Refusals, Refusal{File: r.File, Line: r.Line, Column: f.name, Reason: reason, row: r.Row, cell: &f})
 }
 
+// RefuseClaim adds a refusal of the cell that one of the row's claims came from.
+func (r *MappedRow) RefuseClaim(u *Unsigned, reason string) { r.refuseCell(u.field, reason) }
+
+// RefusedPredicate returns the predicate that a refused cell would have had. It returns "" if the
+// refusal concerns all claims of its row.
+func (p *Plan) RefusedPredicate(r Refusal) string {
+	switch {
+	case r.cell == nil:
+		return ""
+	case p.mapper.mapping.ObjectColumn == "":
+		return r.cell.name
+	case p.predicate.name != "":
+		return table.CleanName(r.row.Cell(p.predicate.index).Text)
+	}
+	return ""
+}
+
 // RefusalWriter returns a function that writes refusals to out as a table in
 // RefusalFormat. The row of a refused cell leaves out the other values.
 func (p *Plan) RefusalWriter(out io.Writer) func(Refusal) error {

@@ -134,7 +134,7 @@ func (k *Remote) Run(ctx context.Context, plan *Plan, o Options) (Summary, error
 	if err != nil {
 		return Summary{}, err
 	}
-	r.repeats = plan.fileTime.Timestamp != "" // the owner remembers the times of files
+	r.repeats = plan.FileTime.Timestamp != "" // the owner remembers the times of files
 	r.resumesStage = true
 	return r.run(ctx, plan, o.Node)
 }

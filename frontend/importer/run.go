@@ -141,14 +141,14 @@ func (b *batch) sources() []string {
 // Run signs and sends the claims of a plan. It returns when all are acknowledged,
 // or with the first error of the input, the keyring or the cluster.
 func Run(ctx context.Context, plan *Plan, keys *client.Keyring, to Sender, o Options) (Summary, error) {
-	r := &run{options: o, keys: newFolder(keys), repeats: plan.fileTime.Remembered}
+	r := &run{options: o, keys: newFolder(keys), repeats: plan.FileTime.Remembered}
 	return r.run(ctx, plan, to)
 }
 
 func (r *run) run(ctx context.Context, plan *Plan, to Sender) (_ Summary, err error) {
 	o := &r.options
 	o.Budget = nil // which is for dry runs
-	if r.state, err = delivery.OpenState(o.StatePath, plan.mapper.mapping); err != nil {
+	if r.state, err = delivery.OpenState(o.StatePath, *plan.Mapping()); err != nil {
 		return Summary{}, err
 	}
 	if err := r.prepare(ctx, plan); err != nil {
@@ -265,7 +265,7 @@ type run struct {
 }
 
 func (r *run) read(ctx context.Context, plan *Plan) error {
-	earlier, position, b := mark{r.state.Rows, r.state.Input}, newCursor(plan.table), newBatch()
+	earlier, position, b := mark{r.state.Rows, r.state.Input}, newCursor(plan.Table()), newBatch()
 	otherInput := fmt.Errorf("%s belongs to an import of another input: its first %d rows are not those of this one; "+
 		"remove the file to import from the beginning", r.options.StatePath, earlier.rows)
 	if plan.Rows < earlier.rows {
@@ -413,7 +413,7 @@ func (r *run) tally(row MappedRow, results []v1.BatchResult) error {
 		}
 		switch result.Status {
 		case v1.StatusRefused:
-			row.refuseCell(row.Claims[i].field, result.Code+": "+result.Detail)
+			row.RefuseClaim(&row.Claims[i], result.Code+": "+result.Detail)
 			continue
 		case v1.StatusCreated:
 			s.Created++

@@ -26,8 +26,8 @@ import (
 
 // The report names this many sets of rows, and this many lines of each.
 const (
-	reportedClashes = 20
-	reportedLines   = 6
+	reportedConflicts = 20
+	reportedLines     = 6
 )
 
 // sharedKeys finds the rows that give different values for one subject, predicate, source and time.
@@ -36,30 +36,30 @@ type sharedKeys struct {
 	asList bool
 	// keys counts all keys, and repeated has a bit for each claim, set if the same claim comes again later.
 	keys     int
-	repeated bits
+	repeated spill.Bits
 	// questions counts the keys with different values, and first has those that begin earliest.
 	questions int
-	first     []clash
+	first     []conflictingRows
 	cut       bool // there are more than those
 	// marks has the mark of each claim's list at the claim's number, and zeros for other claims.
 	marks *os.File
 }
 
-// clash is some rows of one subject, with the predicates on which they differ.
-type clash struct {
+// conflictingRows is some rows of one subject, with the predicates on which they differ.
+type conflictingRows struct {
 	subject    string
-	lines      []place
+	lines      []rowPosition
 	rows       int
 	predicates []string
 }
 
-// place is where a row is. Several rows of JSON can share a line, and several files a line number.
-type place struct {
+// rowPosition is where a row is. Several rows of JSON can share a line, and several files a line number.
+type rowPosition struct {
 	row, line int
 	file      string // within a folder
 }
 
-func (p place) String() string {
+func (p rowPosition) String() string {
 	if p.file == "" {
 		return fmt.Sprintf("line %d", p.line)
 	}
@@ -76,7 +76,7 @@ func digestOf(data []byte) digest {
 // keyedClaim is what is kept of a claim until the whole file has been read.
 type keyedClaim struct {
 	number int
-	at     place
+	at     rowPosition
 	// value stands for the claim's own value, and cell for all values in its cell.
 	value, cell digest
 	span        span
@@ -108,7 +108,7 @@ type keyLog struct {
 }
 
 // add records the claim with a given number in the file.
-func (l *keyLog) add(number int, at place, a *assertion.Assertion) error {
+func (l *keyLog) add(number int, at rowPosition, a *assertion.Assertion) error {
 	if b := l.last; b == nil || a.SourceHash != b.SourceHash || a.Timestamp != b.Timestamp || a.SourceClass != b.SourceClass ||
 		a.Confidence != b.Confidence || !bytes.Equal(a.SourceMetadata, b.SourceMetadata) {
 		l.last, l.origin, l.span, l.list = new(*a), digestOf(binary.AppendUvarint(a.SourceHash[:], a.Timestamp)), spanOf(a), digest{}
@@ -157,7 +157,7 @@ func questionOf(key string) (subject, predicate string) {
 
 // keyGroup is the claims with one key.
 type keyGroup struct {
-	clash
+	conflictingRows
 	lastRow int
 	values  map[digest]bool
 	// spans are those of the claims with a period, and timeless says that there are others.
@@ -167,7 +167,7 @@ type keyGroup struct {
 
 // findSharedKeys goes through the claims that a keyLog has recorded. The result is valid while file is open.
 func findSharedKeys(ctx context.Context, log *spill.Log, claims int, file *table.File, asList bool) (*sharedKeys, error) {
-	s := &sharedKeys{asList: asList, repeated: make(bits, claims/8+1)}
+	s := &sharedKeys{asList: asList, repeated: spill.NewBits(claims)}
 	// The claims whose key is not theirs alone are spread out again, since one key may have any number.
 	alike, firsts := spill.New(file.TempDir), map[string]string{}
 	defer alike.Close()
@@ -201,7 +201,7 @@ func findSharedKeys(ctx context.Context, log *spill.Log, claims int, file *table
 		}
 		maps.DeleteFunc(groups, func(_ string, g *keyGroup) bool { return !g.timeless && !overlap(g.spans) })
 		for key, g := range groups {
-			s.note(key, g.clash)
+			s.note(key, g.conflictingRows)
 		}
 		if !s.asList {
 			return nil
@@ -211,7 +211,7 @@ func findSharedKeys(ctx context.Context, log *spill.Log, claims int, file *table
 	if err != nil {
 		return nil, err
 	}
-	return s, alike.Repeats(ctx, func(_, previous, _ string) { s.repeated.add(decodeKeyed(previous).number) })
+	return s, alike.Repeats(ctx, func(_, previous, _ string) { s.repeated.Add(decodeKeyed(previous).number) })
 }
 
 func (s *sharedKeys) gather(g *keyGroup, key, record string) error {
@@ -224,7 +224,7 @@ func (s *sharedKeys) gather(g *keyGroup, key, record string) error {
 		g.spans = append(g.spans, c.span)
 	}
 	if c.at.row != g.lastRow {
-		g.rows, g.lastRow, g.lines = g.rows+1, c.at.row, appendUpTo(reportedLines, g.lines, []place{c.at})
+		g.rows, g.lastRow, g.lines = g.rows+1, c.at.row, appendUpTo(reportedLines, g.lines, []rowPosition{c.at})
 	}
 	if !s.asList {
 		return nil
@@ -239,19 +239,19 @@ func (s *sharedKeys) gather(g *keyGroup, key, record string) error {
 }
 
 // note counts a key with different values, and keeps it if it is among the first.
-func (s *sharedKeys) note(key string, c clash) {
+func (s *sharedKeys) note(key string, c conflictingRows) {
 	s.questions++
 	subject, predicate := questionOf(key)
 	c.subject = subject
-	at, found := slices.BinarySearchFunc(s.first, c, func(a, b clash) int {
-		return cmp.Or(slices.CompareFunc(a.lines, b.lines, func(a, b place) int { return a.row - b.row }), a.rows-b.rows, strings.Compare(a.subject, b.subject))
+	at, found := slices.BinarySearchFunc(s.first, c, func(a, b conflictingRows) int {
+		return cmp.Or(slices.CompareFunc(a.lines, b.lines, func(a, b rowPosition) int { return a.row - b.row }), a.rows-b.rows, strings.Compare(a.subject, b.subject))
 	})
 	if !found {
 		s.first = slices.Insert(s.first, at, c)
 	}
 	s.first[at].predicates = append(s.first[at].predicates, predicate)
-	if len(s.first) > reportedClashes {
-		s.first, s.cut = s.first[:reportedClashes], true
+	if len(s.first) > reportedConflicts {
+		s.first, s.cut = s.first[:reportedConflicts], true
 	}
 }
 
@@ -320,7 +320,7 @@ func (s *sharedKeys) report() []string {
 		lines = append(lines, fmt.Sprintf("  %s (%s): %s", table.Name(c.subject), where, table.List(slices.Sorted(slices.Values(c.predicates)))))
 	}
 	if s.cut {
-		lines = append(lines, fmt.Sprintf("  these are only the first %d sets of rows", reportedClashes))
+		lines = append(lines, fmt.Sprintf("  these are only the first %d sets of rows", reportedConflicts))
 	}
 	return lines
 }

@@ -66,7 +66,7 @@ func TestRepeatsAndKeysAreThoseOfTheWholeClaims(t *testing.T) {
 		var hashes []assertion.Hash
 		keys := map[string]bool{}
 		_ = plan.table.Each(t.Context(), func(row table.Row) error {
-			for _, u := range plan.mapRow(row, new(room)).Claims {
+			for _, u := range plan.mapRow(row, new(claimBuffer)).Claims {
 				hashes, keys[fmt.Sprint(u.Source, u.Claim.Timestamp, u.Claim.Subject, u.Claim.Predicate)] = append(hashes, u.Claim.ContentHash()), true
 			}
 			return nil
@@ -75,7 +75,7 @@ func TestRepeatsAndKeysAreThoseOfTheWholeClaims(t *testing.T) {
 			t.Fatalf("%d refusals and %d keys, want %d", plan.Refused, plan.shared.keys, len(keys))
 		}
 		for n, hash := range hashes {
-			if want := slices.Contains(hashes[n+1:], hash); plan.shared.repeated.has(n) != want {
+			if want := slices.Contains(hashes[n+1:], hash); plan.shared.repeated.Has(n) != want {
 				t.Fatalf("that claim %d comes again should be %v in\n%s", n, want, text)
 			}
 		}

@@ -23,7 +23,7 @@ type sourceSettings struct {
 // adopt gives the claims of a batch the names that are in use. Where the user has chosen no class or
 // confidence, they also get those that their source was imported with, so that an unchanged file adds nothing.
 func (r *run) adopt(ctx context.Context, plan *Plan, b *batch) error {
-	m := &plan.mapper.mapping
+	m := plan.Mapping()
 	keepsClass := m.DefaultClass && m.SourceClassColumn == "" && r.options.Snapshot != nil
 	keepsConfidence := m.DefaultConfidence && m.ConfidenceColumn == ""
 	if err := r.adoptSpellings(ctx, m, b); err != nil || !keepsClass && !keepsConfidence || r.options.Node == nil {
@@ -32,7 +32,7 @@ func (r *run) adopt(ctx context.Context, plan *Plan, b *batch) error {
 	if r.settings == nil {
 		r.settings = map[string]sourceSettings{}
 	}
-	given := sourceSettings{plan.mapper.class, m.Confidence}
+	given := sourceSettings{plan.Class(), m.Confidence}
 	for _, row := range b.rows {
 		for _, u := range row.Claims {
 			kept, known := r.settings[u.Source]

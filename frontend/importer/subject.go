@@ -12,7 +12,7 @@ import (
 // Subject returns the subject of a row's claims, or "" if its cell is empty.
 func (p *Plan) Subject(row table.Row) string {
 	if p.subject.name != "" {
-		return p.mapper.mapping.subjectFor(row.Cell(p.subject.index).Text)
+		return p.mapper.mapping.SubjectFor(row.Cell(p.subject.index).Text)
 	}
 	var cells []byte
 	for _, cell := range row.Cells {
@@ -22,11 +22,19 @@ func (p *Plan) Subject(row table.Row) string {
 	return p.mapper.mapping.Rename(hex.EncodeToString(sum[:16]))
 }
 
-// subjectFor returns the subject that a text of the subject column stands for.
-func (m *Mapping) subjectFor(text string) string {
+// SubjectFor returns the subject that a text of the subject column stands for.
+func (m *Mapping) SubjectFor(text string) string {
 	text = table.CleanName(text)
 	if text == "" || m.Rename == nil {
 		return text
 	}
 	return m.Rename(text)
+}
+
+// Source returns the name of the source of a row's claims, or "" if its cell is empty.
+func (p *Plan) Source(row table.Row) string {
+	if p.source.name == "" {
+		return table.CleanName(p.mapper.mapping.Source)
+	}
+	return table.CleanName(row.Cell(p.source.index).Text)
 }

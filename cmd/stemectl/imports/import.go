@@ -113,7 +113,7 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 	done := f.meter.During("reading")
 	plan, err := in.Plan(cmd.Context(), mapping, f.keyring)
 	done()
-	if errors.As(err, new(importer.MappingError)) {
+	if errors.As(err, new(importer.InvalidError)) {
 		return shell.Usage(err)
 	} else if err != nil {
 		return fmt.Errorf("nothing was stored: %w", err)

@@ -43,7 +43,7 @@ type Options struct {
 	Prune bool
 	// Rematch matches the unchanged records anew, and TakeOver is as in importer.Snapshot.
 	Rematch, TakeOver bool
-	// Recall is as in importer.Input. A dry run should not set it, since it explains each file before comparing it.
+	// Recall leaves a file unread if the keyring remembers it. A dry run should not set it, since it explains each file before comparing it.
 	Recall bool
 	// Renumbered is as in rows.Options.
 	Renumbered bool
@@ -177,8 +177,7 @@ func (j *Job) planSources(ctx context.Context) error {
 			var err error
 			if s.Input, err = j.openSource(ctx, s); err == nil {
 				s.Input.Basis = &basis.Basis{Node: j.options.Node, Adopt: j.options.Adopt, Descriptions: j.predicates}
-				s.Input.Recall = j.options.Recall
-				s.Plan, err = s.Input.Plan(ctx, s.mapping, j.options.Keyring)
+				s.Plan, err = j.plan(ctx, s)
 			}
 			if err != nil {
 				faults[i] = fmt.Errorf("source %s: %w", table.Name(s.Name), inJobTerms(err))
@@ -188,6 +187,18 @@ func (j *Job) planSources(ctx context.Context) error {
 	}
 	readers.Wait()
 	return cmp.Or(faults...)
+}
+
+// plan reads the file of a source, or recalls how it was read.
+func (j *Job) plan(ctx context.Context, s *Source) (*importer.Plan, error) {
+	if !j.options.Recall {
+		return s.Input.Plan(ctx, s.mapping, j.options.Keyring)
+	}
+	plan, err := s.Input.Open(ctx, s.mapping, j.options.Keyring)
+	if err != nil {
+		return nil, err
+	}
+	return plan, importer.ReadUnlessKnown(ctx, plan, j.options.Keyring)
 }
 
 func (j *Job) declareSources(ctx context.Context, specs map[string]sourceSpec) error {

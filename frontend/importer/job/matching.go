@@ -57,7 +57,7 @@ func (l *load) match(ctx context.Context) (stored []v1.Alias, err error) {
 	var files []rows.File
 	for _, s := range l.sources {
 		files = append(files, rows.File{Source: s.Name, Position: int(s.Position), Plan: s.Plan, Replan: func() (err error) {
-			s.Plan, err = s.Input.Plan(ctx, s.mapping, o.Keyring)
+			s.Plan, err = l.plan(ctx, s)
 			return err
 		}})
 	}
