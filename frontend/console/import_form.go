@@ -19,6 +19,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/advice"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -49,10 +50,10 @@ const (
 
 // importRecipe is the part of a mapping file that the form takes as YAML.
 type importRecipe struct {
-	Fields      map[string]importer.Field `yaml:"fields"`
-	Skip        []importer.Condition      `yaml:"skip"`
-	NullPattern string                    `yaml:"null_pattern"`
-	Columns     map[string]columnRecipe   `yaml:"columns"`
+	Fields      map[string]mapping.Field `yaml:"fields"`
+	Skip        []mapping.Condition      `yaml:"skip"`
+	NullPattern string                   `yaml:"null_pattern"`
+	Columns     map[string]columnRecipe  `yaml:"columns"`
 }
 
 type columnRecipe struct {
@@ -220,10 +221,10 @@ func (f *importForm) restoreQuotes(column string) {
 }
 
 // mapping adds the computed columns to the form's, and reads what the visitor has chosen.
-func (f *importForm) mapping(file table.Options) (importer.Mapping, error) {
+func (f *importForm) mapping(file table.Options) (mapping.Mapping, error) {
 	recipe, err := f.recipe()
 	if err != nil {
-		return importer.Mapping{}, err
+		return mapping.Mapping{}, err
 	}
 	for _, name := range slices.Sorted(maps.Keys(recipe.Fields)) {
 		if !slices.Contains(f.Columns, name) {
@@ -232,9 +233,9 @@ func (f *importForm) mapping(file table.Options) (importer.Mapping, error) {
 	}
 	confidence, err := strconv.ParseFloat(strings.Replace(cmp.Or(f.Get("confidence"), "1"), ",", ".", 1), 64)
 	if err != nil {
-		return importer.Mapping{}, errors.New("the confidence must be a number from 0 to 1")
+		return mapping.Mapping{}, errors.New("the confidence must be a number from 0 to 1")
 	}
-	m := importer.Mapping{
+	m := mapping.Mapping{
 		SubjectColumn: f.Get("subject_column"), PredicateColumn: f.Get("predicate_column"),
 		SourceColumn: f.Get("source_column"), Source: cmp.Or(table.CleanName(f.Get("source")), "(not named yet)"),
 		SourceClassColumn: f.Get("source_class_column"), SourceClass: cmp.Or(f.Get("source_class"), "Anecdotal"), DefaultClass: f.Get("source_class") == "",
@@ -242,18 +243,18 @@ func (f *importForm) mapping(file table.Options) (importer.Mapping, error) {
 		TimestampColumn: f.Get("timestamp_column"), Timestamp: f.Get("timestamp"),
 		ValidFromColumn: f.Get("valid_from_column"), ValidUntilColumn: f.Get("valid_until_column"),
 		DateFormat: table.DateFormat(f.Get("date_format")), Timezone: f.Get("timezone"), RowsAsList: f.Get("rows_as_list") != "",
-		Columns: map[string]importer.ColumnOptions{}, File: file,
-		Fields: map[string]importer.Field{}, Skip: recipe.Skip, NullPattern: recipe.NullPattern, MaxFieldBytes: maxFieldBytes,
+		Columns: map[string]mapping.ColumnOptions{}, File: file,
+		Fields: map[string]mapping.Field{}, Skip: recipe.Skip, NullPattern: recipe.NullPattern, MaxFieldBytes: maxFieldBytes,
 	}
 	maps.Copy(m.Fields, recipe.Fields)
 	if part := f.Get("subject_part"); part != "" && m.SubjectColumn != "" {
 		joined := m.SubjectColumn + " and " + part
-		m.SubjectColumn, m.Fields[joined] = joined, importer.Field{Join: []string{m.SubjectColumn, part}, With: new(" + ")}
+		m.SubjectColumn, m.Fields[joined] = joined, mapping.Field{Join: []string{m.SubjectColumn, part}, With: new(" + ")}
 	}
 	for _, column := range f.ValueColumns() {
 		if kind := cmp.Or(f.Get("type:"+column), "auto"); kind != skipColumn {
 			m.ValueColumns = append(m.ValueColumns, column)
-			m.Columns[column] = importer.ColumnOptions{
+			m.Columns[column] = mapping.ColumnOptions{
 				ObjectType: kind, DecimalMark: f.Get("decimal:" + column), Missing: f.list("missing:" + column),
 				Split: recipe.Columns[column].Split, Scale: recipe.Columns[column].Scale, Ordered: recipe.Columns[column].Ordered,
 			}

@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/rows"
 	"github.com/stemedb/stemedb/internal/bodies"
 )
@@ -175,7 +176,7 @@ func runImport(v *visit, view importView) (*page, error) {
 			stream.send(signingLine{Remark: clip(600, view.Form.Worded(remarks[known]))})
 		}
 	}
-	options.Refused = func(r importer.Refusal) error {
+	options.Refused = func(r mapping.Refusal) error {
 		options.Warned(r.String())
 		return nil
 	}

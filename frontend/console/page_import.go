@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/advice"
 	"github.com/stemedb/stemedb/frontend/importer/basis"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -38,7 +39,7 @@ const (
 // importView is what was made of an uploaded file: a Plan, or else a Problem.
 type importView struct {
 	Form    *importForm
-	Plan    *importer.Plan
+	Plan    *mapping.Plan
 	Problem string
 	Overlap *advice.Overlap
 	// Earlier is the latest import of the table's first sources, if there is one.
@@ -125,7 +126,7 @@ func (v *visit) uploadedFile(command string) (content *io.SectionReader, name st
 	return io.NewSectionReader(file, 0, header.Size), header.Filename, nil
 }
 
-func (v *visit) planImport(file *table.File, name string, form *importForm) (*importer.Plan, error) {
+func (v *visit) planImport(file *table.File, name string, form *importForm) (*mapping.Plan, error) {
 	if file.HasPrefix(export.Magic) {
 		return nil, errors.New("this is an export, whose claims are signed already: use stemectl import")
 	}
@@ -142,21 +143,21 @@ func (v *visit) planImport(file *table.File, name string, form *importForm) (*im
 	} else if err != nil {
 		return nil, err
 	}
-	mapping, err := form.mapping(options)
-	if err == nil && mapping.DefaultConfidence {
-		mapping.Confidence, err = v.api.DefaultConfidence(v.ctx)
+	chosen, err := form.mapping(options)
+	if err == nil && chosen.DefaultConfidence {
+		chosen.Confidence, err = v.api.DefaultConfidence(v.ctx)
 	}
 	if err != nil {
 		return nil, err
 	}
-	in := &importer.Input{File: file, Path: name}
+	in := &mapping.Input{File: file, Path: name}
 	if seconds, err := strconv.ParseInt(form.Get("modified"), 10, 64); err == nil {
 		in.Modified = time.Unix(seconds, 0)
 	}
 	if form.Get("edition") != "" && !v.Leaderless {
 		in.Basis = &basis.Basis{Node: v.api}
 	}
-	plan, err := in.Plan(v.ctx, mapping, "")
+	plan, err := in.Plan(v.ctx, chosen, "")
 	if err == nil && (plan.Claims > maxImportClaims || plan.Bytes > maxClaimBytes) {
 		return nil, fmt.Errorf("the table gives %s of about %d MiB, but this page takes %s and %d MiB: skip columns, or use stemectl import",
 			count(plan.Claims, "claim"), plan.Bytes>>20, count(maxImportClaims, "claim"), maxClaimBytes>>20)
@@ -249,7 +250,7 @@ func downloadRefusals(v *visit, view importView) (*page, error) {
 	v.w.Header().Set("Content-Type", "application/octet-stream")
 	v.w.Header().Set("Content-Disposition", fmt.Sprintf(`attachment; filename="refused.%s"`, view.Plan.RefusalFormat()))
 	write := view.Plan.RefusalWriter(v.w)
-	if err := view.Plan.Each(v.ctx, func(row importer.MappedRow) (err error) {
+	if err := view.Plan.Each(v.ctx, func(row mapping.MappedRow) (err error) {
 		for _, refused := range row.Refusals {
 			err = errors.Join(err, write(refused))
 		}

@@ -1,10 +1,7 @@
-// Package importer turns the rows of a table into signed claims and sends them
-// to a cluster. Package exports imports records that are signed already.
+// Package importer signs the claims of a table and sends them to a cluster. Package mapping makes those
+// claims, and package exports imports records that are signed already.
 //
-// NewPlan reads the whole table by a Mapping and reports what it understood. Run
-// then signs and sends the plan's claims. Remote does the same for keys that are kept in a browser.
-// Package table does the reading of files. A mapping can compute further columns
-// (Field) and skip rows (Condition); refusals keep the file's own cells.
+// Run signs and sends the claims of a plan. Remote does the same for keys that are kept in a browser.
 //
 // An import is recorded in signed steps (record.go), by which Undo reverses it. With a Snapshot it
 // is an edition of its sources: only what differs is stored, and what is gone is withdrawn at the end.

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/delivery"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/spill"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
@@ -39,7 +40,7 @@ type Snapshot struct {
 	MaxHeld int
 	// Stands, if set, hears the hash under which each claim of the file counts, which for an unchanged
 	// one is that of the stored claim. It hears nothing if the file need not be compared again.
-	Stands func(u Unsigned, hash func() assertion.Hash)
+	Stands func(u mapping.Unsigned, hash func() assertion.Hash)
 }
 
 // Compared keeps the last comparison of a file.
@@ -136,7 +137,7 @@ type sourceEdition struct {
 type edition struct {
 	Snapshot
 	run     *run
-	plan    *Plan
+	plan    *mapping.Plan
 	record  *record
 	warn    func(string)
 	sources map[assertion.Hash]*sourceEdition
@@ -169,12 +170,12 @@ type edition struct {
 
 // Compare is the dry run of an edition: it reports what Run would change, and fails where Run
 // would not begin. If only a consent is missing, it returns the report too. o.Snapshot must be set.
-func Compare(ctx context.Context, plan *Plan, keys *client.Keyring, o Options) (*EditionReport, error) {
+func Compare(ctx context.Context, plan *mapping.Plan, keys *client.Keyring, o Options) (*EditionReport, error) {
 	r := &run{options: o, keys: newFolder(keys)}
 	return r.compare(ctx, plan)
 }
 
-func (r *run) compare(ctx context.Context, plan *Plan) (*EditionReport, error) {
+func (r *run) compare(ctx context.Context, plan *mapping.Plan) (*EditionReport, error) {
 	err := r.prepare(ctx, plan)
 	if r.edition == nil {
 		return nil, err
@@ -187,7 +188,7 @@ func (r *run) compare(ctx context.Context, plan *Plan) (*EditionReport, error) {
 }
 
 // prepare opens the record of the import and, for an edition, compares the file with the cluster.
-func (r *run) prepare(ctx context.Context, plan *Plan) (err error) {
+func (r *run) prepare(ctx context.Context, plan *mapping.Plan) (err error) {
 	o := &r.options
 	if o.Node == nil {
 		return nil
@@ -238,7 +239,7 @@ func (r *run) prepare(ctx context.Context, plan *Plan) (err error) {
 	return e.stopped
 }
 
-func (r *run) newEdition(plan *Plan, how Snapshot) (e *edition, err error) {
+func (r *run) newEdition(plan *mapping.Plan, how Snapshot) (e *edition, err error) {
 	e = &edition{Snapshot: how, run: r, plan: plan, record: r.record, warn: r.warn, sources: map[assertion.Hash]*sourceEdition{},
 		refused: refusedParts{adopt: r.options.Adopt, questions: map[assertion.Question]bool{}},
 		rules:   map[string]valueRules{}, wanted: spill.NewBits(plan.Claims), report: EditionReport{First: true, Changes: []Change{}},
@@ -298,7 +299,7 @@ func (s *sourceEdition) cell(key cellKey) *cell {
 // readFile sorts the claims of the file, under the names that they will be stored with.
 func (e *edition) readFile(ctx context.Context, sorted *sortedCells) error {
 	m := e.plan.Mapping()
-	err := e.run.eachAdopted(ctx, e.plan, nil, func(row *MappedRow) {
+	err := e.run.eachAdopted(ctx, e.plan, nil, func(row *mapping.MappedRow) {
 		e.refused.add(e.plan, row)
 		var s *sourceEdition
 		for i, u := range row.Claims {
@@ -655,11 +656,11 @@ func (e *edition) date(claim *assertion.Assertion) {
 }
 
 // filter chooses and dates the claims that the edition stores. It is nil for an import that is no edition.
-func (e *edition) filter() func(Unsigned) bool {
+func (e *edition) filter() func(mapping.Unsigned) bool {
 	if e == nil {
 		return nil
 	}
-	return func(u Unsigned) bool {
+	return func(u mapping.Unsigned) bool {
 		e.date(u.Claim)
 		return e.wanted.Has(u.Number)
 	}

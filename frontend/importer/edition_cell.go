@@ -10,6 +10,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/basis"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
 
 // cellKey names what one source says on one question. Claims for different periods do not replace
@@ -46,7 +47,7 @@ func contentOf(a *assertion.Assertion) content {
 
 // statedClaim is a claim of the file.
 type statedClaim struct {
-	Unsigned
+	mapping.Unsigned
 	// content is only set if the cluster has claims to compare it with.
 	content content
 }
@@ -268,7 +269,7 @@ func (c *cellChange) describe(source string, key cellKey) Change {
 	seen := map[assertion.ObjectValue]bool{} // a source may have given the same list twice
 	for _, h := range slices.Backward(c.before) {
 		if !seen[h.value] {
-			before, seen[h.value] = append(before, ValueText(h.value)), true
+			before, seen[h.value] = append(before, mapping.ValueText(h.value)), true
 		}
 	}
 	for _, s := range c.after {

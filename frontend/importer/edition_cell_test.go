@@ -9,6 +9,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
 
 // storedCell is what a cluster has of one cell, newest first.
@@ -28,7 +29,7 @@ func statedRows(rows []string) (stated []statedClaim) {
 			panic(err)
 		}
 		for _, claim := range list {
-			stated = append(stated, statedClaim{Unsigned{Claim: claim, Number: len(stated)}, contentOf(claim)})
+			stated = append(stated, statedClaim{mapping.Unsigned{Claim: claim, Number: len(stated)}, contentOf(claim)})
 		}
 	}
 	return stated

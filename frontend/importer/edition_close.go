@@ -7,10 +7,11 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
 
 // stored takes note of what has become of one of the edition's claims.
-func (e *edition) stored(u *Unsigned, result *v1.BatchResult) {
+func (e *edition) stored(u *mapping.Unsigned, result *v1.BatchResult) {
 	switch s := e.sources[u.Claim.SourceHash]; {
 	case result.Status == v1.StatusRefused:
 		e.incomplete = e.incomplete || result.Code != v1.CodeErased

@@ -4,6 +4,7 @@ import (
 	"context"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/spelling"
 )
@@ -37,7 +38,7 @@ func (e *edition) addAll(ctx context.Context, s *sourceEdition) (bool, error) {
 		return false, err
 	}
 	// One claim is enough to hear if the source is another spelling of one in use.
-	if err := e.run.adoptSpellings(ctx, e.plan.Mapping(), &batch{rows: []MappedRow{{Claims: e.plan.FirstClaims[:1]}}}); err != nil {
+	if err := e.run.adoptSpellings(ctx, e.plan.Mapping(), &batch{rows: []mapping.MappedRow{{Claims: e.plan.FirstClaims[:1]}}}); err != nil {
 		return false, err
 	}
 	predicates, _ := e.plan.Predicates()

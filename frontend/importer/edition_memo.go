@@ -16,6 +16,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/delivery"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/internal/atomicfile"
 )
 
@@ -217,7 +218,7 @@ func (e *edition) remember() {
 }
 
 // tell tells Snapshot.Stands of a claim.
-func (e *edition) tell(u Unsigned, hash assertion.Hash) {
+func (e *edition) tell(u mapping.Unsigned, hash assertion.Hash) {
 	subtle.XORBytes(e.memo.Standing[:], e.memo.Standing[:], hash[:])
 	e.Stands(u, func() assertion.Hash { return hash })
 }

@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/spelling"
 )
@@ -28,7 +29,7 @@ func (r *refusedParts) question(subject, predicate string) assertion.Question {
 	return assertion.Question{Subject: subject, Predicate: predicate}
 }
 
-func (r *refusedParts) add(p *Plan, row *MappedRow) {
+func (r *refusedParts) add(p *mapping.Plan, row *mapping.MappedRow) {
 	if row.Problem != "" || p.Mapping().SubjectColumn == "" && len(row.Claims) == 0 && len(row.Refusals) > 0 { // without an id, only its values tell what it is about
 		r.broken = append(r.broken, table.Row{Line: row.Line, Cells: slices.Clone(row.Cells)})
 		return
@@ -40,7 +41,7 @@ func (r *refusedParts) add(p *Plan, row *MappedRow) {
 
 // identify looks for the subjects of the broken rows among those of the sources. A row is accounted
 // for if it names one that the file otherwise lacks.
-func (r *refusedParts) identify(m *Mapping, eachChunk func(func(*sourceEdition) error) error) error {
+func (r *refusedParts) identify(m *mapping.Mapping, eachChunk func(func(*sourceEdition) error) error) error {
 	if len(r.broken) == 0 {
 		return nil
 	}

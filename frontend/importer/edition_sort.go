@@ -9,6 +9,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/spill"
 )
 
@@ -64,7 +65,7 @@ func (c *sortedCells) addBlank(s *sourceEdition, subject string) {
 	c.end(nil)
 }
 
-func (c *sortedCells) addStated(s *sourceEdition, u *Unsigned) {
+func (c *sortedCells) addStated(s *sourceEdition, u *mapping.Unsigned) {
 	c.begin(statedRecord, s, keyOf(u.Claim))
 	c.value = binary.BigEndian.AppendUint64(binary.BigEndian.AppendUint64(c.value, uint64(u.Number)), uint64(u.Row))
 	c.end(u.Claim)
@@ -139,7 +140,7 @@ func (e *edition) addToCell(s *sourceEdition, kind byte, record []byte) error {
 	}
 	c := s.cell(keyOf(claim))
 	if kind == statedRecord {
-		c.stated = append(c.stated, statedClaim{Unsigned: Unsigned{Source: s.name, Claim: claim, Number: int(number), Row: int(row)}})
+		c.stated = append(c.stated, statedClaim{Unsigned: mapping.Unsigned{Source: s.name, Claim: claim, Number: int(number), Row: int(row)}})
 		return nil
 	}
 	if len(c.stated) > 0 && c.stated[0].content == (content{}) {

@@ -17,6 +17,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -60,8 +61,8 @@ const flights = "\ufefftuple_id,src,flight,dep,arr\n" +
 	"2,ua,AA-1,\"7:10am Dec 1\",Not Available\n" +
 	"3,aa,AA-2,8:00 p.m.,9:00 p.m.\n"
 
-func flightsMapping() Mapping {
-	return Mapping{
+func flightsMapping() mapping.Mapping {
+	return mapping.Mapping{
 		SubjectColumn: "flight", SourceColumn: "src", ValueColumns: []string{"dep", "arr"}, SourceClass: "Observational",
 		Confidence: 0.5, Timestamp: "2011-12-01T00:00:00Z", NullPattern: "(?i)not available",
 		Normalize: []string{`(\d{1,2}):(\d\d)\s*([ap])=$1:$2$3`},
@@ -69,8 +70,8 @@ func flightsMapping() Mapping {
 }
 
 // planOf reads an input that needs no temporary files.
-func planOf(m Mapping, input string) (*Plan, error) {
-	mapper, err := NewMapper(m)
+func planOf(m mapping.Mapping, input string) (*mapping.Plan, error) {
+	mapper, err := mapping.NewMapper(m)
 	if err != nil {
 		return nil, err
 	}
@@ -79,17 +80,17 @@ func planOf(m Mapping, input string) (*Plan, error) {
 	if err != nil {
 		return nil, err
 	}
-	return NewPlan(context.Background(), file, mapper)
+	return mapping.NewPlan(context.Background(), file, mapper)
 }
 
-func byLine(refused map[int]string) func(Refusal) error {
-	return func(r Refusal) error {
+func byLine(refused map[int]string) func(mapping.Refusal) error {
+	return func(r mapping.Refusal) error {
 		refused[r.Line] += r.String()
 		return nil
 	}
 }
 
-func run1(t rapid.TB, m Mapping, input string, to Sender, o Options) (Summary, error) {
+func run1(t rapid.TB, m mapping.Mapping, input string, to Sender, o Options) (Summary, error) {
 	t.Helper()
 	plan, err := planOf(m, input)
 	if err != nil {
@@ -132,7 +133,7 @@ func TestWideTable(t *testing.T) {
 
 func TestLongTableAndTypes(t *testing.T) {
 	to := &memory{claims: map[assertion.Hash]*assertion.Assertion{}}
-	m := Mapping{
+	m := mapping.Mapping{
 		SubjectColumn: "drug", PredicateColumn: "what", ObjectColumn: "value", SourceColumn: "who", SourceClassColumn: "class",
 		ConfidenceColumn: "sure", TimestampColumn: "when", DateFormat: table.UnixSeconds, ObjectType: "auto",
 	}
@@ -165,7 +166,7 @@ func TestAnInterruptedImportResumes(t *testing.T) {
 	for i := range 100 {
 		fmt.Fprintf(&input, "s%d,F-%d,%d\n", i%5, i, i)
 	}
-	m := Mapping{SubjectColumn: "flight", SourceColumn: "src", ValueColumns: []string{"dep"}, Confidence: 1, Timestamp: "1"}
+	m := mapping.Mapping{SubjectColumn: "flight", SourceColumn: "src", ValueColumns: []string{"dep"}, Confidence: 1, Timestamp: "1"}
 	to := &memory{claims: map[assertion.Hash]*assertion.Assertion{}, failAt: 4}
 	state := filepath.Join(t.TempDir(), "state")
 	o := Options{BatchSize: 10, Workers: 1, StatePath: state}
@@ -210,7 +211,7 @@ func TestBatchesInFlightLeaveNoGap(t *testing.T) {
 		if err := os.Mkdir(dir, 0o700); err != nil {
 			t.Fatal(err)
 		}
-		m := Mapping{SubjectColumn: "flight", SourceColumn: "src", ValueColumns: []string{"dep"}, Confidence: 1, Timestamp: "1"}
+		m := mapping.Mapping{SubjectColumn: "flight", SourceColumn: "src", ValueColumns: []string{"dep"}, Confidence: 1, Timestamp: "1"}
 		o := Options{BatchSize: rapid.IntRange(1, 7).Draw(t, "batch"), Workers: rapid.IntRange(1, 4).Draw(t, "workers"), StatePath: filepath.Join(dir, "state")}
 		to := &memory{claims: map[assertion.Hash]*assertion.Assertion{}, failAt: rapid.IntRange(1, 20).Draw(t, "fail")}
 		var err error
@@ -224,12 +225,12 @@ func TestBatchesInFlightLeaveNoGap(t *testing.T) {
 }
 
 func TestRowsThatAreWrong(t *testing.T) {
-	wide := Mapping{SubjectColumn: "s", Source: "me", ValueColumns: []string{"a", "b"}, Confidence: 1, Timestamp: "1"}
+	wide := mapping.Mapping{SubjectColumn: "s", Source: "me", ValueColumns: []string{"a", "b"}, Confidence: 1, Timestamp: "1"}
 	number := wide
 	number.ObjectType = "number"
 	for _, tc := range []struct {
 		name, input string
-		mapping     Mapping
+		mapping     mapping.Mapping
 		refused     map[int]string
 		fails       string
 		claims      int
@@ -267,48 +268,5 @@ func TestRowsThatAreWrong(t *testing.T) {
 				}
 			}
 		})
-	}
-}
-
-func TestNormalize(t *testing.T) {
-	for _, tc := range []struct{ rule, value, want string }{
-		{`(\d{1,2}):(\d\d)\s*([ap])=$1:$2$3`, "Dec 1 - 7:10 a.m.", "7:10a"},
-		{`(\d{1,2}):(\d\d)\s*([ap])=$1:$2$3`, "noon", "noon"},
-		{`\d+`, "gate 12", "12"},
-		{`a=b=x`, "a=b", "x"},
-		{`(\d+)h=${1} hours`, "12h", "12 hours"},
-	} {
-		r, err := parseRule(tc.rule)
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got := r.apply(tc.value); got != tc.want {
-			t.Errorf("%q on %q gives %q, want %q", tc.rule, tc.value, got, tc.want)
-		}
-	}
-}
-
-func TestMappingsSayWhatIsMissing(t *testing.T) {
-	good := flightsMapping()
-	for want, breakIt := range map[string]func(*Mapping){
-		"no subject column":     func(m *Mapping) { m.SubjectColumn = "" },
-		"neither value columns": func(m *Mapping) { m.ValueColumns = nil },
-		"both value columns":    func(m *Mapping) { m.ObjectColumn = "x" },
-		"source for all":        func(m *Mapping) { m.SourceColumn = "" },
-		"timestamp for all":     func(m *Mapping) { m.Timestamp = "" },
-		"null pattern":          func(m *Mapping) { m.NullPattern = "(" },
-		"normalisation":         func(m *Mapping) { m.Normalize = []string{"("} },
-		"object type":           func(m *Mapping) { m.ObjectType = "date" },
-		"--timezone":            func(m *Mapping) { m.Timezone = "Mars" },
-		"--date-format":         func(m *Mapping) { m.Timestamp = "01/02/2024" },
-		"--encoding":            func(m *Mapping) { m.File.Encoding = "morse" },
-		"options for gate":      func(m *Mapping) { m.Columns = map[string]ColumnOptions{"gate": {}} },
-		"RFC 3339":              func(m *Mapping) { m.Timestamp = "yesterday" },
-	} {
-		m := good
-		breakIt(&m)
-		if _, err := NewMapper(m); err == nil || !strings.Contains(err.Error(), want) {
-			t.Errorf("want an error about %q, got %v", want, err)
-		}
 	}
 }

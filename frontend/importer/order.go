@@ -9,6 +9,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/delivery"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
 
 // maxAliasPages bounds the aliases that an import reads. With more, it would spend more time on
@@ -94,7 +95,7 @@ type streak struct {
 	longest int // in claims, of those with several rows
 }
 
-func (s *streak) add(row *MappedRow) {
+func (s *streak) add(row *mapping.MappedRow) {
 	if !s.continuedBy(row) {
 		s.subject, s.claims = row.Claims[0].Claim.Subject, len(row.Claims)
 	} else if len(row.Claims) > 0 {
@@ -103,12 +104,12 @@ func (s *streak) add(row *MappedRow) {
 	}
 }
 
-func (s *streak) continuedBy(row *MappedRow) bool {
+func (s *streak) continuedBy(row *mapping.MappedRow) bool {
 	return len(row.Claims) == 0 || row.Claims[0].Claim.Subject == s.subject
 }
 
 // endsBefore reports whether a row begins a streak that may not fit into a batch of some size.
-func (b *batch) endsBefore(row *MappedRow, size int) bool {
+func (b *batch) endsBefore(row *mapping.MappedRow, size int) bool {
 	return !b.streak.continuedBy(row) && b.claims+b.streak.longest > size
 }
 

@@ -16,6 +16,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
 
 // slowNode takes a second of synctest's clock for the claim with the value "slow", and no time for others.
@@ -70,9 +71,9 @@ func (n *slowNode) AssertBatchWithSources(_ context.Context, claims []*assertion
 // importRows imports one row after the other, behind one that shows the importer that the node works.
 func importRows(t *testing.T, node *slowNode, workers int, rows ...string) (stored string, s Summary, err error) {
 	t.Helper()
-	mapping := Mapping{SubjectColumn: "s", PredicateColumn: "p", SourceColumn: "by", TimestampColumn: "at", ObjectColumn: "v"}
+	m := mapping.Mapping{SubjectColumn: "s", PredicateColumn: "p", SourceColumn: "by", TimestampColumn: "at", ObjectColumn: "v"}
 	input := "s,p,by,at,v\nport,opens,harbour,1999-01-01,first\n" + strings.Join(rows, "\n") + "\n"
-	s, err = run1(t, mapping, input, node, Options{BatchSize: 1, Workers: workers})
+	s, err = run1(t, m, input, node, Options{BatchSize: 1, Workers: workers})
 	return strings.Join(node.stored[1:], " "), s, err
 }
 

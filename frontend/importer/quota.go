@@ -5,14 +5,15 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/delivery"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
 
 // ErrQuota means that an import did not start, because a quota would have stopped it.
 var ErrQuota = delivery.ErrQuota
 
 // addRows counts the claims of a table, apart from those in its first rows.
-func addRows(ctx context.Context, d *delivery.Demand, plan *Plan, keep func(Unsigned) bool, skipped int, signerOf func(source string) *assertion.AgentID) error {
-	return plan.EachFiltered(ctx, keep, func(row MappedRow) error {
+func addRows(ctx context.Context, d *delivery.Demand, plan *mapping.Plan, keep func(mapping.Unsigned) bool, skipped int, signerOf func(source string) *assertion.AgentID) error {
+	return plan.EachFiltered(ctx, keep, func(row mapping.MappedRow) error {
 		skipped--
 		if skipped < 0 {
 			for _, u := range row.Claims {
@@ -24,7 +25,7 @@ func addRows(ctx context.Context, d *delivery.Demand, plan *Plan, keep func(Unsi
 }
 
 // checkQuota checks the quotas for the claims of a plan, apart from those in its first rows.
-func (r *run) checkQuota(ctx context.Context, plan *Plan, to any, skipped int) error {
+func (r *run) checkQuota(ctx context.Context, plan *mapping.Plan, to any, skipped int) error {
 	return delivery.CheckQuota(ctx, to, r.options.IgnoreQuota, r.warn, func(d *delivery.Demand) error {
 		if r.options.Budget != nil {
 			d = r.options.Budget.demand

@@ -17,6 +17,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
 
 // Journal is what the holder of the keys remembers of an import until it is complete, so that the
@@ -60,7 +61,7 @@ type record struct {
 // errNotRecorded means that the cluster does not record the imports of this client.
 var errNotRecorded = errors.New("the cluster cannot record this import")
 
-func openRecord(ctx context.Context, plan *Plan, keys holder, node *client.Client, snapshot *Snapshot, resumesStage bool) (*record, error) {
+func openRecord(ctx context.Context, plan *mapping.Plan, keys holder, node *client.Client, snapshot *Snapshot, resumesStage bool) (*record, error) {
 	state, err := node.Imports(ctx, &assertion.Hash{}, "", 1)
 	refusal, _ := errors.AsType[*client.Error](err)
 	switch {

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/spelling"
 )
@@ -77,7 +78,7 @@ func (k *Remote) begin(ctx context.Context, o Options) (*run, error) {
 }
 
 // Compare is the dry run of an edition, like the function of that name.
-func (k *Remote) Compare(ctx context.Context, plan *Plan, o Options) (*EditionReport, error) {
+func (k *Remote) Compare(ctx context.Context, plan *mapping.Plan, o Options) (*EditionReport, error) {
 	r, err := k.begin(ctx, o)
 	if err != nil {
 		return nil, err
@@ -86,7 +87,7 @@ func (k *Remote) Compare(ctx context.Context, plan *Plan, o Options) (*EditionRe
 }
 
 // Prepare lists the claims that Run would store, and fails where Run would not begin.
-func (k *Remote) Prepare(ctx context.Context, plan *Plan, o Options) (*ToSign, error) {
+func (k *Remote) Prepare(ctx context.Context, plan *mapping.Plan, o Options) (*ToSign, error) {
 	r, err := k.begin(ctx, o)
 	if err == nil {
 		err = r.prepare(ctx, plan)
@@ -105,7 +106,7 @@ func (k *Remote) Prepare(ctx context.Context, plan *Plan, o Options) (*ToSign, e
 		of := &out.Sources[places[source]]
 		of.Hashes = append(of.Hashes, hashes...)
 	}
-	if err := r.eachAdopted(ctx, plan, r.edition.filter(), func(row *MappedRow) {
+	if err := r.eachAdopted(ctx, plan, r.edition.filter(), func(row *mapping.MappedRow) {
 		for _, u := range row.Claims {
 			add(u.Source, u.Claim.ContentHash())
 		}
@@ -129,7 +130,7 @@ func (k *Remote) Prepare(ctx context.Context, plan *Plan, o Options) (*ToSign, e
 }
 
 // Run is like the function of that name, except that its report lacks the changed answers.
-func (k *Remote) Run(ctx context.Context, plan *Plan, o Options) (Summary, error) {
+func (k *Remote) Run(ctx context.Context, plan *mapping.Plan, o Options) (Summary, error) {
 	r, err := k.begin(ctx, o)
 	if err != nil {
 		return Summary{}, err

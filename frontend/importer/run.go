@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/delivery"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
 
 // Sender is what an import needs of a client.
@@ -56,7 +57,7 @@ type Options struct {
 	Publishing func(stored, records uint64)
 	// Refused, if set, hears of each row or cell that was not taken, in the order
 	// of the rows; its error stops the import. Calls of the two never overlap.
-	Refused func(Refusal) error
+	Refused func(mapping.Refusal) error
 }
 
 // Summary counts what an import did.
@@ -98,7 +99,7 @@ const (
 
 // batch is some consecutive rows.
 type batch struct {
-	rows                         []MappedRow
+	rows                         []mapping.MappedRow
 	claims, claimBytes, rowBytes int
 	slots                        map[slot]bool
 	streak                       streak
@@ -114,7 +115,7 @@ type batch struct {
 
 func newBatch() *batch { return &batch{sent: make(chan struct{}), done: make(chan struct{})} }
 
-func (b *batch) add(row MappedRow) {
+func (b *batch) add(row mapping.MappedRow) {
 	const bytesPerCell = 40
 	b.rows = append(b.rows, row)
 	b.streak.add(&row)
@@ -140,12 +141,12 @@ func (b *batch) sources() []string {
 
 // Run signs and sends the claims of a plan. It returns when all are acknowledged,
 // or with the first error of the input, the keyring or the cluster.
-func Run(ctx context.Context, plan *Plan, keys *client.Keyring, to Sender, o Options) (Summary, error) {
+func Run(ctx context.Context, plan *mapping.Plan, keys *client.Keyring, to Sender, o Options) (Summary, error) {
 	r := &run{options: o, keys: newFolder(keys), repeats: plan.FileTime.Remembered}
 	return r.run(ctx, plan, to)
 }
 
-func (r *run) run(ctx context.Context, plan *Plan, to Sender) (_ Summary, err error) {
+func (r *run) run(ctx context.Context, plan *mapping.Plan, to Sender) (_ Summary, err error) {
 	o := &r.options
 	o.Budget = nil // which is for dry runs
 	if r.state, err = delivery.OpenState(o.StatePath, *plan.Mapping()); err != nil {
@@ -179,7 +180,7 @@ func (r *run) run(ctx context.Context, plan *Plan, to Sender) (_ Summary, err er
 }
 
 // store sends the claims and the steps. No request is under way when it returns.
-func (r *run) store(ctx context.Context, plan *Plan) (err error) {
+func (r *run) store(ctx context.Context, plan *mapping.Plan) (err error) {
 	ctx, cancel := context.WithCancel(ctx)
 	defer r.senders.Wait()
 	defer cancel()
@@ -264,7 +265,7 @@ type run struct {
 	kept     []string
 }
 
-func (r *run) read(ctx context.Context, plan *Plan) error {
+func (r *run) read(ctx context.Context, plan *mapping.Plan) error {
 	earlier, position, b := mark{r.state.Rows, r.state.Input}, newCursor(plan.Table()), newBatch()
 	otherInput := fmt.Errorf("%s belongs to an import of another input: its first %d rows are not those of this one; "+
 		"remove the file to import from the beginning", r.options.StatePath, earlier.rows)
@@ -276,7 +277,7 @@ func (r *run) read(ctx context.Context, plan *Plan) error {
 		full.through, b = position.mark(), newBatch()
 		return r.start(ctx, plan, full)
 	}
-	err := plan.EachFiltered(ctx, r.edition.filter(), func(row MappedRow) error {
+	err := plan.EachFiltered(ctx, r.edition.filter(), func(row mapping.MappedRow) error {
 		if b.endsBefore(&row, r.options.BatchSize) {
 			if err := flush(); err != nil {
 				return err
@@ -305,7 +306,7 @@ func (r *run) read(ctx context.Context, plan *Plan) error {
 }
 
 // start signs and sends a batch as soon as the window has space.
-func (r *run) start(ctx context.Context, plan *Plan, b *batch) error {
+func (r *run) start(ctx context.Context, plan *mapping.Plan, b *batch) error {
 	if err := r.adopt(ctx, plan, b); err != nil {
 		return err
 	}
@@ -401,7 +402,7 @@ func (r *run) collect(n int) error {
 	return nil
 }
 
-func (r *run) tally(row MappedRow, results []v1.BatchResult) error {
+func (r *run) tally(row mapping.MappedRow, results []v1.BatchResult) error {
 	s := &r.summary
 	s.Rows++
 	s.Nulls += row.Nulls

@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/delivery"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
 
 // distantNode stores claims after a delay and, like a real one, drops a request
@@ -54,8 +55,8 @@ func (n *distantNode) AssertBatchWithSources(_ context.Context, claims []*assert
 	return &v1.BatchResponse{Results: make([]v1.BatchResult, len(claims))}, nil
 }
 
-func twoColumns() Mapping {
-	return Mapping{SubjectColumn: "s", ValueColumns: []string{"v"}, Source: "me", Timestamp: "1"}
+func twoColumns() mapping.Mapping {
+	return mapping.Mapping{SubjectColumn: "s", ValueColumns: []string{"v"}, Source: "me", Timestamp: "1"}
 }
 
 func TestTheLastRowCounts(t *testing.T) {

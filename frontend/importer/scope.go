@@ -7,6 +7,7 @@ import (
 	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -21,8 +22,8 @@ func OutsideScope(prefix, where, subject string) *v1.Problem {
 }
 
 // FirstOutsideScope is the refusal of a plan's first subject that lacks a prefix, or nil.
-func FirstOutsideScope(ctx context.Context, p *Plan, prefix, where string) (problem *v1.Problem, err error) {
-	err = p.Each(ctx, func(row MappedRow) error {
+func FirstOutsideScope(ctx context.Context, p *mapping.Plan, prefix, where string) (problem *v1.Problem, err error) {
+	err = p.Each(ctx, func(row mapping.MappedRow) error {
 		for i := 0; i < len(row.Claims) && problem == nil; i++ {
 			problem = OutsideScope(prefix, where, row.Claims[i].Claim.Subject)
 		}

@@ -11,6 +11,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -22,7 +23,7 @@ type sourceSettings struct {
 
 // adopt gives the claims of a batch the names that are in use. Where the user has chosen no class or
 // confidence, they also get those that their source was imported with, so that an unchanged file adds nothing.
-func (r *run) adopt(ctx context.Context, plan *Plan, b *batch) error {
+func (r *run) adopt(ctx context.Context, plan *mapping.Plan, b *batch) error {
 	m := plan.Mapping()
 	keepsClass := m.DefaultClass && m.SourceClassColumn == "" && r.options.Snapshot != nil
 	keepsConfidence := m.DefaultConfidence && m.ConfidenceColumn == ""
@@ -72,7 +73,7 @@ func (r *run) noteKept(setting string, value any, source string) {
 
 // earlierSettings are those of the newest claims which an import made on a source. Each is the given one
 // if there are no such claims, or if they differ in it. A file of many sources only asks about those in the keyring.
-func (r *run) earlierSettings(ctx context.Context, m *Mapping, source string, given sourceSettings) (sourceSettings, error) {
+func (r *run) earlierSettings(ctx context.Context, m *mapping.Mapping, source string, given sourceSettings) (sourceSettings, error) {
 	const sample = 20
 	q := client.Query{Subject: r.options.Scope, Source: new(client.SourceHash(source)), IncludeRetracted: true, Limit: sample}
 	var err error

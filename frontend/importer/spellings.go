@@ -7,6 +7,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/internal/spelling"
 )
 
@@ -55,7 +56,7 @@ func (b *batch) respells(other *batch) bool {
 }
 
 // eachAdopted visits the rows of a plan, with the names that their claims will be stored under.
-func (r *run) eachAdopted(ctx context.Context, plan *Plan, keep func(Unsigned) bool, visit func(*MappedRow)) error {
+func (r *run) eachAdopted(ctx context.Context, plan *mapping.Plan, keep func(mapping.Unsigned) bool, visit func(*mapping.MappedRow)) error {
 	b := newBatch()
 	flush := func() error {
 		if err := r.adopt(ctx, plan, b); err != nil {
@@ -67,7 +68,7 @@ func (r *run) eachAdopted(ctx context.Context, plan *Plan, keep func(Unsigned) b
 		b = newBatch()
 		return nil
 	}
-	if err := plan.EachFiltered(ctx, keep, func(row MappedRow) error {
+	if err := plan.EachFiltered(ctx, keep, func(row mapping.MappedRow) error {
 		b.add(row)
 		if b.claims >= v1.MaxBatchClaims || len(b.rows) >= maxBatchRows || b.rowBytes >= maxBatchRowBytes {
 			return flush()
@@ -81,7 +82,7 @@ func (r *run) eachAdopted(ctx context.Context, plan *Plan, keep func(Unsigned) b
 
 // adoptSpellings gives the claims of a batch the names that are in use. A subject that the mapping has
 // renamed is an id, and stays as it is.
-func (r *run) adoptSpellings(ctx context.Context, m *Mapping, b *batch) error {
+func (r *run) adoptSpellings(ctx context.Context, m *mapping.Mapping, b *batch) error {
 	if r.options.Speller == nil {
 		return nil
 	}

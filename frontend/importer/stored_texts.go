@@ -6,12 +6,13 @@ import (
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/delivery"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 // keepTexts reads a mixed column as texts if its source has stored it so, as version 0.3 always did.
 // An unchanged file then adds nothing. An edition has seen to that already, if the earlier import was recorded.
-func (r *run) keepTexts(ctx context.Context, plan *Plan) error {
+func (r *run) keepTexts(ctx context.Context, plan *mapping.Plan) error {
 	columns, err := plan.KeepTexts(ctx, r.storedAsTexts)
 	for _, name := range columns {
 		r.warn(fmt.Sprintf("the numbers and booleans of the column %s stay texts, because they were imported as texts before", table.Name(name)))
@@ -20,7 +21,7 @@ func (r *run) keepTexts(ctx context.Context, plan *Plan) error {
 }
 
 // storedAsTexts goes by the first sample that its source has stated before, with either type.
-func (r *run) storedAsTexts(ctx context.Context, samples []Sample) (bool, error) {
+func (r *run) storedAsTexts(ctx context.Context, samples []mapping.Sample) (bool, error) {
 	o, names := &r.options, make([]*client.Names, len(samples))
 	for i := range samples {
 		names[i] = new(samples[i].Names)

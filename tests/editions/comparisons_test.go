@@ -22,6 +22,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/job"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/clustertest"
@@ -109,9 +110,9 @@ func (j *watchedJob) load(when, read, edited string) (first job.Report) {
 func TestASourceIsComparedOnceAndOnlyIfSomethingHasChanged(t *testing.T) {
 	t.Parallel()
 	j := newWatchedJob(t, "survey", "atlas", "guide", "coded")
-	const mapping = "mapping: {subject_column: id, value_columns: [height], object_type: auto}"
-	const sources = "sources:\n  survey: {file: survey.csv, " + mapping + "}\n  atlas: {file: atlas.csv, " + mapping + "}\n" +
-		"  guide: {file: guide.csv, copies: atlas, " + mapping + "}\n"
+	const columns = "mapping: {subject_column: id, value_columns: [height], object_type: auto}"
+	const sources = "sources:\n  survey: {file: survey.csv, " + columns + "}\n  atlas: {file: atlas.csv, " + columns + "}\n" +
+		"  guide: {file: guide.csv, copies: atlas, " + columns + "}\n"
 	j.write("job.yaml", sources)
 	j.write("survey.csv", "id,height\na,1\nb,2\nc,3\n")
 	j.write("atlas.csv", "id,height\nd,4\ne,5\n")
@@ -161,10 +162,10 @@ func TestASourceIsComparedOnceAndOnlyIfSomethingHasChanged(t *testing.T) {
 	j.load("the lookup file has changed", "coded", "coded")
 	must(j.node.DescribePredicate(t.Context(), &assertion.Predicate{Name: "code", Values: assertion.ValuesOne, Type: assertion.TypeText}))
 	j.load("the numbers are described as texts", "coded", "coded")
-	unchanged := func(recall bool) *importer.Plan {
+	unchanged := func(recall bool) *mapping.Plan {
 		loaded := must(job.Open(t.Context(), filepath.Join(j.dir, "job.yaml"), job.Options{Keyring: j.keyring, Node: j.node, Recall: recall}))
 		defer loaded.Close()
-		var plan *importer.Plan
+		var plan *mapping.Plan
 		must(loaded.Load(t.Context(), j.node, func(s *job.Source, how importer.Snapshot, _ bool) (done importer.Summary, err error) {
 			plan = s.Plan
 			done.Edition, err = importer.Compare(t.Context(), plan, must(client.OpenKeyring(j.keyring)), importer.Options{Node: j.node, Snapshot: &how})
@@ -180,10 +181,10 @@ func TestASourceIsComparedOnceAndOnlyIfSomethingHasChanged(t *testing.T) {
 	j.write("new.csv", "id,height,width\ng,1,\ng,1,2\nh,3,4\nh,5,4\n,6,7\n")
 	var reports []*importer.EditionReport
 	var notes []string
-	for _, stands := range []func(importer.Unsigned, func() assertion.Hash){nil, func(importer.Unsigned, func() assertion.Hash) {}} {
-		in := must(importer.OpenPath(t.Context(), filepath.Join(j.dir, "new.csv"), "", table.Resources{}))
+	for _, stands := range []func(mapping.Unsigned, func() assertion.Hash){nil, func(mapping.Unsigned, func() assertion.Hash) {}} {
+		in := must(mapping.OpenPath(t.Context(), filepath.Join(j.dir, "new.csv"), "", table.Resources{}))
 		defer in.Close()
-		plan := must(in.Plan(t.Context(), importer.Mapping{SubjectColumn: "id", ValueColumns: []string{"height", "width"}, Source: "Survey", Timestamp: "2025-01-01"}, ""))
+		plan := must(in.Plan(t.Context(), mapping.Mapping{SubjectColumn: "id", ValueColumns: []string{"height", "width"}, Source: "Survey", Timestamp: "2025-01-01"}, ""))
 		var compared importer.Compared
 		report := must(importer.Compare(t.Context(), plan, must(client.OpenKeyring(j.keyring)), importer.Options{Node: j.node, Snapshot: &importer.Snapshot{Stands: stands, Compared: &compared},
 			Speller: j.node, Warned: func(note string) { notes = append(notes, note) }}))

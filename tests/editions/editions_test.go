@@ -24,6 +24,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/exports"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/tests/clustertest"
 )
@@ -71,11 +72,11 @@ func (p *publisher) run(file cells, date string, snapshot *importer.Snapshot) (i
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		return importer.Summary{}, err
 	}
-	in := must(importer.OpenPath(p.Context(), path, "", table.Resources{}))
+	in := must(mapping.OpenPath(p.Context(), path, "", table.Resources{}))
 	defer in.Close()
-	plan := must(in.Plan(p.Context(), importer.Mapping{SubjectColumn: "id", PredicateColumn: "what", ObjectColumn: "value", Source: p.source,
+	plan := must(in.Plan(p.Context(), mapping.Mapping{SubjectColumn: "id", PredicateColumn: "what", ObjectColumn: "value", Source: p.source,
 		SourceClass: "Observational", Confidence: 1, Timestamp: date, Split: ";", ObjectType: "text",
-		Columns: map[string]importer.ColumnOptions{"count": {ObjectType: "number"}}}, p.keyring))
+		Columns: map[string]mapping.ColumnOptions{"count": {ObjectType: "number"}}}, p.keyring))
 	plan.RememberTime()
 	sender := p.sender
 	if sender == nil {

@@ -9,16 +9,17 @@ import (
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 // text imports a file with the columns id and n as an edition, adopting spellings.
-func (p *publisher) text(name, text string, m importer.Mapping) *importer.EditionReport {
+func (p *publisher) text(name, text string, m mapping.Mapping) *importer.EditionReport {
 	path := filepath.Join(p.TempDir(), name)
 	if err := os.WriteFile(path, []byte(text), 0o600); err != nil {
 		p.Fatal(err)
 	}
-	in := must(importer.OpenPath(p.Context(), path, "", table.Resources{}))
+	in := must(mapping.OpenPath(p.Context(), path, "", table.Resources{}))
 	defer in.Close()
 	m.SubjectColumn, m.ValueColumns, m.ObjectType, m.Source, m.SourceClass, m.Confidence = "id", []string{"n"}, "number", p.source, "Expert", 1
 	return must(importer.Run(p.Context(), must(in.Plan(p.Context(), m, p.keyring)), must(client.OpenKeyring(p.keyring)), p.node,
@@ -48,7 +49,7 @@ func TestUntidyEditions(t *testing.T) {
 			first: "id,n\ne1,1\ne1,2\ne2,3\n", second: "id,n\ne1,1\ne1,2x\ne2,4\n", want: cells{"e1 n": "1;2", "e2 n": "4"}},
 	} {
 		t.Run(c.name, func(t *testing.T) {
-			p, m := newPublisher(t, node, c.name), importer.Mapping{RowsAsList: c.asList}
+			p, m := newPublisher(t, node, c.name), mapping.Mapping{RowsAsList: c.asList}
 			p.text(c.file, c.first, m)
 			if got := p.text(c.file, c.second, m); got.Kept != 1 {
 				t.Errorf("kept %d, want 1", got.Kept)
@@ -61,7 +62,7 @@ func TestUntidyEditions(t *testing.T) {
 		})
 	}
 	t.Run("changes name their periods", func(t *testing.T) {
-		p, m := newPublisher(t, node, "periods"), importer.Mapping{ValidFromColumn: "from", ValidUntilColumn: "until"}
+		p, m := newPublisher(t, node, "periods"), mapping.Mapping{ValidFromColumn: "from", ValidUntilColumn: "until"}
 		p.text("f.csv", "id,n,from,until\nf1,1,2010-03-01,\n", m)
 		var got []string
 		for _, change := range p.text("f.csv", "id,n,from,until\nf1,1,2010-03-01,2020-05-01\n", m).Changes {

@@ -10,8 +10,8 @@ import (
 	"sync"
 	"time"
 
-	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/job"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -37,7 +37,7 @@ type stream struct {
 }
 
 // Open is a job.Fetch.
-func (f *Fetcher) Open(ctx context.Context, from job.Origin, dir, member string, r table.Resources) (_ *importer.Input, err error) {
+func (f *Fetcher) Open(ctx context.Context, from job.Origin, dir, member string, r table.Resources) (_ *mapping.Input, err error) {
 	ctx, cancel := context.WithCancelCause(ctx)
 	defer cancel(nil)
 	limit, late := from.Timeout, "it has not ended within"
@@ -64,7 +64,7 @@ func (f *Fetcher) Open(ctx context.Context, from job.Origin, dir, member string,
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", in.name, f.Hide(cmp.Or(context.Cause(ctx), err)))
 	}
-	return &importer.Input{File: file, Path: in.name}, nil
+	return &mapping.Input{File: file, Path: in.name}, nil
 }
 
 // counter tells how much has come, and refuses a stream without content.

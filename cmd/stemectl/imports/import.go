@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/job"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -68,14 +69,14 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 	if !f.snapshot && (len(f.edition.Consents) > 0 || f.edition.TakeOver) {
 		return shell.Usage(errors.New("--allow-removals, --allow-earlier, --allow-cut-off and --take-over need --edition"))
 	}
-	mapping, err := f.resolveMapping(cmd.Context(), cmd.Flags())
+	chosen, err := f.resolveMapping(cmd.Context(), cmd.Flags())
 	if err != nil {
 		return shell.Usage(err)
 	}
 	f.meter = shell.NewMeter(cmd.ErrOrStderr())
 	fetcher := &fetch.Fetcher{Notes: f.meter}
 	defer func() { err = fetcher.Hide(err) }()
-	in, err := f.open(cmd, fetcher, path, mapping.File.Member)
+	in, err := f.open(cmd, fetcher, path, chosen.File.Member)
 	if err != nil {
 		return fmt.Errorf("nothing was stored: %w", err)
 	}
@@ -87,8 +88,8 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 		}
 		return f.signed(a, cmd, file)
 	}
-	if f.dryRun && mapping.SubjectColumn == "" {
-		if err := previewColumns(a, cmd, file, mapping.File); err != nil {
+	if f.dryRun && chosen.SubjectColumn == "" {
+		if err := previewColumns(a, cmd, file, chosen.File); err != nil {
 			return err
 		}
 		if f.mappingFile == "" && f.propose(a, cmd, file) == nil {
@@ -96,11 +97,11 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 		}
 		return nil
 	}
-	if mapping.SubjectColumn == "" && f.mappingFile == "" {
+	if chosen.SubjectColumn == "" && f.mappingFile == "" {
 		if err := f.agree(a, cmd, file, path); err != nil {
 			return err
 		}
-		if mapping, err = f.resolveMapping(cmd.Context(), cmd.Flags()); err != nil {
+		if chosen, err = f.resolveMapping(cmd.Context(), cmd.Flags()); err != nil {
 			return shell.Usage(err)
 		}
 	}
@@ -111,9 +112,9 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 		}
 	}
 	done := f.meter.During("reading")
-	plan, err := in.Plan(cmd.Context(), mapping, f.keyring)
+	plan, err := in.Plan(cmd.Context(), chosen, f.keyring)
 	done()
-	if errors.As(err, new(importer.InvalidError)) {
+	if errors.As(err, new(mapping.InvalidError)) {
 		return shell.Usage(err)
 	} else if err != nil {
 		return fmt.Errorf("nothing was stored: %w", err)
@@ -143,18 +144,18 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 	return importOutcome(result.Summary)
 }
 
-func (f *importFlags) open(cmd *cobra.Command, fetcher *fetch.Fetcher, path, member string) (*importer.Input, error) {
+func (f *importFlags) open(cmd *cobra.Command, fetcher *fetch.Fetcher, path, member string) (*mapping.Input, error) {
 	resources := table.Resources{TempDir: f.tempDir(), Progress: func(done string) { f.meter.Detail("%s", done) }}
 	if job.IsURL(path) {
 		defer f.meter.During("downloading")()
 		return fetcher.Open(cmd.Context(), job.Origin{URL: path}, "", member, resources)
 	}
 	if path != "-" {
-		return importer.OpenPath(cmd.Context(), path, member, resources)
+		return mapping.OpenPath(cmd.Context(), path, member, resources)
 	}
 	// Standard input is copied even if it is a file, since a part of it may have been read.
 	file, err := table.Unpack(cmd.Context(), io.NopCloser(cmd.InOrStdin()), path, member, resources)
-	return &importer.Input{File: file, Path: path}, err
+	return &mapping.Input{File: file, Path: path}, err
 }
 
 // tempDir falls back on the keyring's folder where there is no other, as in the container image.
@@ -183,7 +184,7 @@ func (f *importFlags) worded(remarks ...string) []string {
 }
 
 // compare is the dry run of an edition. It explains the file on stderr.
-func (f *importFlags) compare(a *shell.App, cmd *cobra.Command, plan *importer.Plan, stderr io.Writer) (*importResult, error) {
+func (f *importFlags) compare(a *shell.App, cmd *cobra.Command, plan *mapping.Plan, stderr io.Writer) (*importResult, error) {
 	keys, err := client.OpenKeyring(f.keyring)
 	if err != nil {
 		return nil, err
@@ -209,7 +210,7 @@ func (f *importFlags) compare(a *shell.App, cmd *cobra.Command, plan *importer.P
 }
 
 // send stores the claims of a plan, and reports on standard error while it does.
-func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *importer.Plan, path string) (*importResult, error) {
+func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan, path string) (*importResult, error) {
 	keys, err := client.OpenKeyring(f.keyring)
 	if err != nil {
 		return nil, err
@@ -246,7 +247,7 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *importer.Plan
 				fmt.Fprintln(stderr, "note:", note)
 			}
 		},
-		Refused: func(r importer.Refusal) error {
+		Refused: func(r mapping.Refusal) error {
 			if refusals.count < shownRefusals {
 				fmt.Fprintln(stderr, f.worded(r.String())[0])
 			}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
 
 const (
@@ -18,7 +19,7 @@ const (
 )
 
 type importFlags struct {
-	mapping     importer.Mapping
+	mapping     mapping.Mapping
 	mappingFile string
 	keyring     string
 	state       string
@@ -127,14 +128,14 @@ func (f *importFlags) readConsents() {
 }
 
 // resolveMapping puts the mapping file and the flags together.
-func (f *importFlags) resolveMapping(ctx context.Context, given *pflag.FlagSet) (importer.Mapping, error) {
+func (f *importFlags) resolveMapping(ctx context.Context, given *pflag.FlagSet) (mapping.Mapping, error) {
 	m := f.mapping
 	m.ObjectType, m.DefaultConfidence, m.DefaultClass = "text", !given.Changed("confidence"), !given.Changed("class")
 	if f.snapshot { // whose columns are texts only if nothing describes them
 		m.ObjectType = ""
 	}
 	if f.mappingFile != "" {
-		file, err := importer.LoadMapping(ctx, f.mappingFile)
+		file, err := mapping.LoadMapping(ctx, f.mappingFile)
 		if err != nil {
 			return m, err
 		}
@@ -142,14 +143,14 @@ func (f *importFlags) resolveMapping(ctx context.Context, given *pflag.FlagSet) 
 	}
 	if f.subjectPart != "" && m.SubjectColumn != "" {
 		joined := m.SubjectColumn + " and " + f.subjectPart
-		fields := map[string]importer.Field{joined: {Join: []string{m.SubjectColumn, f.subjectPart}, With: new(" + ")}}
+		fields := map[string]mapping.Field{joined: {Join: []string{m.SubjectColumn, f.subjectPart}, With: new(" + ")}}
 		maps.Copy(fields, m.Fields)
 		m.SubjectColumn, m.Fields = joined, fields
 	}
 	// The options for all columns stand under the empty name for now.
-	columns := map[string]importer.ColumnOptions{"": {ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing, Split: m.Split}}
+	columns := map[string]mapping.ColumnOptions{"": {ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing, Split: m.Split}}
 	maps.Copy(columns, m.Columns)
-	apply := func(arguments []string, set func(o *importer.ColumnOptions, value string)) {
+	apply := func(arguments []string, set func(o *mapping.ColumnOptions, value string)) {
 		for _, argument := range arguments {
 			at := strings.LastIndexByte(argument, '=')
 			name := argument[:max(at, 0)]
@@ -158,13 +159,13 @@ func (f *importFlags) resolveMapping(ctx context.Context, given *pflag.FlagSet) 
 			columns[name] = o
 		}
 	}
-	apply(f.objectTypes, func(o *importer.ColumnOptions, value string) { o.ObjectType = value })
-	apply(f.decimalMarks, func(o *importer.ColumnOptions, value string) { o.DecimalMark = value })
-	apply(f.missing, func(o *importer.ColumnOptions, _ string) { o.Missing = nil })
-	apply(f.missing, func(o *importer.ColumnOptions, value string) { o.Missing = append(o.Missing, value) })
-	apply(f.splits, func(o *importer.ColumnOptions, value string) { o.Split = value })
+	apply(f.objectTypes, func(o *mapping.ColumnOptions, value string) { o.ObjectType = value })
+	apply(f.decimalMarks, func(o *mapping.ColumnOptions, value string) { o.DecimalMark = value })
+	apply(f.missing, func(o *mapping.ColumnOptions, _ string) { o.Missing = nil })
+	apply(f.missing, func(o *mapping.ColumnOptions, value string) { o.Missing = append(o.Missing, value) })
+	apply(f.splits, func(o *mapping.ColumnOptions, value string) { o.Split = value })
 	for _, name := range f.ordered {
-		apply([]string{name + "="}, func(o *importer.ColumnOptions, _ string) { o.Ordered = new(true) })
+		apply([]string{name + "="}, func(o *mapping.ColumnOptions, _ string) { o.Ordered = new(true) })
 	}
 	all := columns[""]
 	delete(columns, "")
@@ -173,7 +174,7 @@ func (f *importFlags) resolveMapping(ctx context.Context, given *pflag.FlagSet) 
 }
 
 // overlay replaces the parts of a mapping whose flags were given.
-func overlay(given *pflag.FlagSet, file, flags importer.Mapping) importer.Mapping {
+func overlay(given *pflag.FlagSet, file, flags mapping.Mapping) mapping.Mapping {
 	for name, set := range map[string]func(){
 		"subject-column":     func() { file.SubjectColumn = flags.SubjectColumn },
 		"value-columns":      func() { file.ValueColumns = flags.ValueColumns },

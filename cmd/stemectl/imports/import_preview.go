@@ -7,7 +7,7 @@ import (
 	"github.com/spf13/cobra"
 
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -32,7 +32,7 @@ func previewColumns(a *shell.App, cmd *cobra.Command, file *table.File, o table.
 }
 
 // previewPlan is the dry run of a table. It ends as the import would.
-func previewPlan(a *shell.App, cmd *cobra.Command, plan *importer.Plan) error {
+func previewPlan(a *shell.App, cmd *cobra.Command, plan *mapping.Plan) error {
 	err := a.Show(cmd, plan, func(w io.Writer) {
 		printUnderstood(w, plan.Understood)
 		shell.Row(w)
@@ -46,7 +46,7 @@ func previewPlan(a *shell.App, cmd *cobra.Command, plan *importer.Plan) error {
 	return err
 }
 
-func printFirstClaims(w io.Writer, plan *importer.Plan) {
+func printFirstClaims(w io.Writer, plan *mapping.Plan) {
 	shell.Row(w, "LINE", "SUBJECT", "PREDICATE", "VALUE", "TYPE", "SOURCE", "TIME")
 	for _, u := range plan.FirstClaims {
 		c := u.Claim

@@ -16,8 +16,8 @@ import (
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/advice"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -51,7 +51,7 @@ func (f *importFlags) agree(a *shell.App, cmd *cobra.Command, file *table.File, 
 }
 
 // confirmed shows the first claims, and asks whether to store all.
-func confirmed(cmd *cobra.Command, plan *importer.Plan) error {
+func confirmed(cmd *cobra.Command, plan *mapping.Plan) error {
 	if err := shell.Align(cmd.ErrOrStderr(), func(w io.Writer) { printFirstClaims(w, plan) }); err != nil {
 		return err
 	}

@@ -15,7 +15,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
 
 // shownRefusals is how many refusals are printed; the rest are counted.
@@ -23,15 +23,15 @@ const shownRefusals = 20
 
 // refusalFile collects what an import refuses. It is created at the first refusal.
 type refusalFile struct {
-	plan          *importer.Plan
+	plan          *mapping.Plan
 	input, chosen string
 	file          *os.File
-	write         func(importer.Refusal) error
+	write         func(mapping.Refusal) error
 	count         int
 }
 
 // newRefusalFile checks the path that the user chose, if any, before anything is sent.
-func newRefusalFile(plan *importer.Plan, input, chosen string) (*refusalFile, error) {
+func newRefusalFile(plan *mapping.Plan, input, chosen string) (*refusalFile, error) {
 	if _, err := os.Stat(filepath.Dir(chosen)); chosen != "" && err != nil {
 		return nil, fmt.Errorf("--refused: %w", err)
 	}
@@ -42,7 +42,7 @@ func newRefusalFile(plan *importer.Plan, input, chosen string) (*refusalFile, er
 	return &refusalFile{plan: plan, input: input, chosen: chosen}, nil
 }
 
-func (r *refusalFile) add(refusal importer.Refusal) (err error) {
+func (r *refusalFile) add(refusal mapping.Refusal) (err error) {
 	if r.file == nil {
 		if r.file, err = r.create(); err != nil {
 			return fmt.Errorf("create the file for refusals (see --refused): %w", err)

@@ -15,7 +15,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/rows"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/sheet"
@@ -118,7 +118,7 @@ func answerFile(ctx context.Context, c *client.Client, args []string, by rows.Au
 
 // readAnswerFile reads a file of pairs in any form that a spreadsheet may have saved it in.
 func readAnswerFile(ctx context.Context, path string) (answers []rows.Answer, _ error) {
-	in, err := importer.OpenPath(ctx, path, "", table.Resources{})
+	in, err := mapping.OpenPath(ctx, path, "", table.Resources{})
 	if err != nil {
 		return nil, err
 	}

@@ -11,7 +11,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -89,8 +89,8 @@ func TestCheckOverlap(t *testing.T) {
 		"one among many":            {many.String(), claim("Q77", "depth", "b"), "stored Q77"},
 		"a sample":                  {many.String(), claim("Elsewhere", "depth", "b"), "none of 600, 300 checked"},
 	} {
-		in := importer.Input{File: file(t, "quay,source,depth "+test.rows)}
-		plan := must(in.Plan(t.Context(), importer.Mapping{SubjectColumn: "quay", SourceColumn: "source", ValueColumns: []string{"depth"}}, ""))
+		in := mapping.Input{File: file(t, "quay,source,depth "+test.rows)}
+		plan := must(in.Plan(t.Context(), mapping.Mapping{SubjectColumn: "quay", SourceColumn: "source", ValueColumns: []string{"depth"}}, ""))
 		o := must(CheckOverlap(t.Context(), plan, test.stored, client.Query{}))
 		got := fmt.Sprintf("%d of %d", o.InFile, o.Questions)
 		if o.None() {

@@ -7,7 +7,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
 
 // What CheckOverlap may read of the cluster.
@@ -41,11 +41,11 @@ type Reader interface {
 
 // CheckOverlap looks for questions of a plan that would have two sources. It holds the questions in
 // memory. base has the consistency of the reads, and for a restricted API key its subject pattern.
-func CheckOverlap(ctx context.Context, plan *importer.Plan, node Reader, base client.Query) (*Overlap, error) {
+func CheckOverlap(ctx context.Context, plan *mapping.Plan, node Reader, base client.Query) (*Overlap, error) {
 	o, named := new(Overlap), map[assertion.Hash]bool{}
 	sourceOf, shared := map[assertion.Question]assertion.Hash{}, map[assertion.Question]bool{}
 	var questions []assertion.Question
-	err := plan.Each(ctx, func(row importer.MappedRow) error {
+	err := plan.Each(ctx, func(row mapping.MappedRow) error {
 		for _, u := range row.Claims {
 			q, source := assertion.Question{Subject: u.Claim.Subject, Predicate: u.Claim.Predicate}, u.Claim.SourceHash
 			if !named[source] {

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -79,13 +80,13 @@ func (j *Job) readAliasFile(ctx context.Context, s aliasSpec) error {
 	if err != nil {
 		return inJobTerms(err)
 	}
-	return plan.Each(ctx, func(row importer.MappedRow) error {
+	return plan.Each(ctx, func(row mapping.MappedRow) error {
 		if len(row.Refusals) > 0 {
 			return fmt.Errorf(`%s; correct the row, or leave it out with "skip" in the mapping`, row.Refusals[0])
 		}
 		for _, u := range row.Claims {
 			if err := j.aliases.add(u.Value(), u.Claim.Subject); err != nil {
-				return fmt.Errorf("%s: %w", importer.Refusal{File: row.File, Line: row.Line, Reason: "column " + table.Name(u.Column)}, err)
+				return fmt.Errorf("%s: %w", mapping.Refusal{File: row.File, Line: row.Line, Reason: "column " + table.Name(u.Column)}, err)
 			}
 		}
 		return nil

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
 
 // fingerprint stands for a question or a value.
@@ -52,7 +53,7 @@ func (l *lineage) question(claim *assertion.Assertion) fingerprint {
 
 // attach makes the claims of a source derive from those that it copies. If it is copied itself, it returns
 // a function for importer.Snapshot.Stands. What that has heard before stays unless it is called.
-func (l *lineage) attach(s *Source, how *importer.Snapshot) (stands func(importer.Unsigned, func() assertion.Hash)) {
+func (l *lineage) attach(s *Source, how *importer.Snapshot) (stands func(mapping.Unsigned, func() assertion.Hash)) {
 	for _, copied := range s.copies {
 		how.Copies = append(how.Copies, &copied.compared)
 	}
@@ -63,7 +64,7 @@ func (l *lineage) attach(s *Source, how *importer.Snapshot) (stands func(importe
 		return nil
 	}
 	heard := map[fingerprint][]original{}
-	return func(u importer.Unsigned, hash func() assertion.Hash) {
+	return func(u mapping.Unsigned, hash func() assertion.Hash) {
 		l.originals[s] = heard
 		l.note(s, u.Claim, hash())
 	}

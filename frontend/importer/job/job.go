@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/basis"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/rows"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/spelling"
@@ -82,10 +83,10 @@ type Source struct {
 	Position uint64
 	// Origin is nil for a file or a folder.
 	Origin *Origin
-	Input  *importer.Input
-	Plan   *importer.Plan
+	Input  *mapping.Input
+	Plan   *mapping.Plan
 
-	mapping importer.Mapping
+	mapping mapping.Mapping
 	path    string
 	copies  []*Source
 	copied  bool
@@ -190,7 +191,7 @@ func (j *Job) planSources(ctx context.Context) error {
 }
 
 // plan reads the file of a source, or recalls how it was read.
-func (j *Job) plan(ctx context.Context, s *Source) (*importer.Plan, error) {
+func (j *Job) plan(ctx context.Context, s *Source) (*mapping.Plan, error) {
 	if !j.options.Recall {
 		return s.Input.Plan(ctx, s.mapping, j.options.Keyring)
 	}
@@ -268,19 +269,19 @@ func (j *Job) declareSource(ctx context.Context, name string, spec sourceSpec) (
 	}
 	trial := m
 	trial.Timestamp = cmp.Or(m.Timestamp, "2000-01-01") // the file will give one
-	if _, err := importer.NewMapper(trial); err != nil {
+	if _, err := mapping.NewMapper(trial); err != nil {
 		return nil, inJobTerms(err)
 	}
 	s := &Source{Name: m.Source, mapping: m}
 	return s, j.locate(s, spec, j.options.Files[name])
 }
 
-func (j *Job) mapping(ctx context.Context, spec *mappingSpec) (m importer.Mapping, err error) {
+func (j *Job) mapping(ctx context.Context, spec *mappingSpec) (m mapping.Mapping, err error) {
 	switch {
 	case spec == nil:
 		m.Confidence = 1
 	case spec.path != "":
-		m, err = importer.LoadMapping(ctx, j.path(spec.path))
+		m, err = mapping.LoadMapping(ctx, j.path(spec.path))
 	default:
 		m = spec.inline
 		err = m.ReadLookupFiles(ctx, j.options.Dir)
@@ -302,6 +303,6 @@ func (j *Job) resolve(written string) string {
 	return filepath.Join(j.options.Dir, written)
 }
 
-func (j *Job) open(ctx context.Context, path string, m importer.Mapping) (*importer.Input, error) {
-	return importer.OpenPath(ctx, path, m.File.Member, table.Resources{TempDir: j.options.TempDir})
+func (j *Job) open(ctx context.Context, path string, m mapping.Mapping) (*mapping.Input, error) {
+	return mapping.OpenPath(ctx, path, m.File.Member, table.Resources{TempDir: j.options.TempDir})
 }

@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/rows"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
@@ -48,8 +49,8 @@ type SourceReport struct {
 	Name string `json:"name"`
 	File string `json:"file"`
 	importer.Summary
-	Understood    []string           `json:"understood"`
-	FirstRefusals []importer.Refusal `json:"first_refusals"`
+	Understood    []string          `json:"understood"`
+	FirstRefusals []mapping.Refusal `json:"first_refusals"`
 }
 
 // load is one run of a job.

@@ -10,7 +10,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -42,7 +42,7 @@ func (c *Command) UnmarshalYAML(n *yaml.Node) error {
 func (c Command) Given() bool { return strings.TrimSpace(c.Line) != "" || len(c.Words) > 0 }
 
 // Fetch gets all of a table or fails. Commands run in dir. member is as in table.Options.
-type Fetch func(ctx context.Context, from Origin, dir, member string, r table.Resources) (*importer.Input, error)
+type Fetch func(ctx context.Context, from Origin, dir, member string, r table.Resources) (*mapping.Input, error)
 
 // IsURL reports whether what stands in the place of a path is a URL.
 func IsURL(path string) bool {
@@ -84,14 +84,14 @@ func (j *Job) locate(s *Source, spec sourceSpec, given string) error {
 	return nil
 }
 
-func (j *Job) openSource(ctx context.Context, s *Source) (*importer.Input, error) {
+func (j *Job) openSource(ctx context.Context, s *Source) (*mapping.Input, error) {
 	r := table.Resources{TempDir: j.options.TempDir}
 	if j.options.Reading != nil {
 		r.Progress = func(done string) { j.options.Reading(s.Name, done) }
 	}
 	switch {
 	case s.Origin == nil:
-		return importer.OpenPath(ctx, s.path, s.mapping.File.Member, r)
+		return mapping.OpenPath(ctx, s.path, s.mapping.File.Member, r)
 	case j.options.Fetch == nil:
 		return nil, errors.New("only stemectl fetches a URL or runs a command")
 	}

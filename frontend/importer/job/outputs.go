@@ -13,8 +13,8 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/basis"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
 
 // The kinds of outputs.
@@ -45,7 +45,7 @@ func (j *Job) readOutput(spec map[string]yaml.Node) (o Output, _ error) {
 	o.Options = map[string][]string{}
 	for _, key := range slices.Sorted(maps.Keys(spec)) {
 		node := spec[key]
-		values, err := decodeAs[importer.OneOrMore](&node)
+		values, err := decodeAs[mapping.OneOrMore](&node)
 		switch {
 		case err != nil || len(values) == 0:
 			return o, fmt.Errorf("line %d: %.60q takes a value or a list of values", node.Line, key)

@@ -15,7 +15,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/measure"
@@ -63,10 +63,10 @@ func readPredicate(name string, keys map[string]yaml.Node) (*assertion.Predicate
 		case !known:
 			return nil, fmt.Errorf("line %d: unknown key %s: the keys are %s", node.Line, table.Quote(key), strings.Join(slices.Sorted(maps.Keys(kinds)), ", "))
 		case key == "aliases":
-			fields[key], err = decodeAs[importer.OneOrMore](&node)
+			fields[key], err = decodeAs[mapping.OneOrMore](&node)
 		case key == "prefer":
-			var sources importer.OneOrMore
-			sources, err = decodeAs[importer.OneOrMore](&node)
+			var sources mapping.OneOrMore
+			sources, err = decodeAs[mapping.OneOrMore](&node)
 			fields[key] = slices.DeleteFunc(append([]string{}, sources...), func(name string) bool { return name == "" })
 		case kind == reflect.Bool:
 			if fields[key], err = decodeAs[bool](&node); err != nil {

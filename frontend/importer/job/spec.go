@@ -11,7 +11,7 @@ import (
 
 	"go.yaml.in/yaml/v3"
 
-	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/rows"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/frontend/importer/yamlfile"
@@ -46,31 +46,31 @@ func positionsIn(file []byte) (map[string]uint64, error) {
 }
 
 type sourceSpec struct {
-	File    string             `yaml:"file"`
-	Origin  Origin             `yaml:",inline"`
-	Class   string             `yaml:"class"`
-	Mapping *mappingSpec       `yaml:"mapping"`
-	Copies  importer.OneOrMore `yaml:"copies"`
+	File    string            `yaml:"file"`
+	Origin  Origin            `yaml:",inline"`
+	Class   string            `yaml:"class"`
+	Mapping *mappingSpec      `yaml:"mapping"`
+	Copies  mapping.OneOrMore `yaml:"copies"`
 }
 
 // aliasSpec gives other names of an entity. With a File, Alias and Canonical are its columns.
 type aliasSpec struct {
-	Alias     importer.OneOrMore `yaml:"alias"`
-	Canonical string             `yaml:"canonical"`
-	File      string             `yaml:"file"`
-	Mapping   *mappingSpec       `yaml:"mapping"`
+	Alias     mapping.OneOrMore `yaml:"alias"`
+	Canonical string            `yaml:"canonical"`
+	File      string            `yaml:"file"`
+	Mapping   *mappingSpec      `yaml:"mapping"`
 }
 
 // mappingSpec is the path of a mapping file, or else the mapping itself.
 type mappingSpec struct {
 	path   string
-	inline importer.Mapping
+	inline mapping.Mapping
 }
 
 // UnmarshalYAML has the older of the two signatures, because only that one refuses unknown keys.
 func (m *mappingSpec) UnmarshalYAML(decode func(any) error) (err error) {
 	if decode(&m.path) != nil {
-		m.inline, err = importer.DecodeMapping(decode)
+		m.inline, err = mapping.DecodeMapping(decode)
 	}
 	return err
 }

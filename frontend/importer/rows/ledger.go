@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -121,10 +122,10 @@ func (l *ledger) store(ctx context.Context, name string, o Options) error {
 	if err != nil {
 		return err
 	}
-	in := &importer.Input{File: content, Path: "matches"}
+	in := &mapping.Input{File: content, Path: "matches"}
 	defer in.Close()
-	plan, err := in.Plan(ctx, importer.Mapping{SubjectColumn: "subject", PredicateColumn: "predicate", ObjectColumn: "value", Source: name, Confidence: 0.5,
-		Columns: map[string]importer.ColumnOptions{assertion.PairPredicate: {ObjectType: "reference"}}, File: table.Options{Format: table.CSV, Separator: "comma", Encoding: "utf-8", Quotes: "double", HeaderRow: 1}}, "")
+	plan, err := in.Plan(ctx, mapping.Mapping{SubjectColumn: "subject", PredicateColumn: "predicate", ObjectColumn: "value", Source: name, Confidence: 0.5,
+		Columns: map[string]mapping.ColumnOptions{assertion.PairPredicate: {ObjectType: "reference"}}, File: table.Options{Format: table.CSV, Separator: "comma", Encoding: "utf-8", Quotes: "double", HeaderRow: 1}}, "")
 	if err != nil {
 		return err
 	}
@@ -140,7 +141,7 @@ func (l *ledger) store(ctx context.Context, name string, o Options) error {
 	}
 	summary, err := importer.Run(ctx, plan, keys, o.Node, importer.Options{BatchSize: 500, Workers: 4, Node: o.Node, IgnoreQuota: true,
 		Snapshot: &importer.Snapshot{Within: o.Within, TakeOver: o.TakeOver, Consents: []importer.Consent{importer.AllowRemovals}},
-		Refused:  func(r importer.Refusal) error { return errors.New(r.Reason) }})
+		Refused:  func(r mapping.Refusal) error { return errors.New(r.Reason) }})
 	if err == nil && summary.Quarantined > 0 {
 		return errors.New("the content defence has held some of these claims back; load with the key of an administrator, or change its rules")
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/delivery"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/match"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
@@ -39,7 +40,7 @@ type Options struct {
 type File struct {
 	Source   string
 	Position int
-	Plan     *importer.Plan
+	Plan     *mapping.Plan
 	// Replan reads the file again, because some of its records have got other names.
 	Replan func() error
 }

@@ -12,8 +12,8 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/delivery"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/match"
 )
 
@@ -116,7 +116,7 @@ func (m *Matching) followChanged(ctx context.Context, s *source, records []*reco
 }
 
 func textOf(a *v1.Assertion) string {
-	return importer.Unsigned{Claim: &assertion.Assertion{Object: a.Object}}.Value()
+	return mapping.Unsigned{Claim: &assertion.Assertion{Object: a.Object}}.Value()
 }
 
 // nameRest names the records that follow has not found, and finds the handles of the others. A record that

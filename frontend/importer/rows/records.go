@@ -12,7 +12,7 @@ import (
 	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/spelling"
 )
@@ -65,10 +65,10 @@ func (m *Matching) mainName(ctx context.Context, predicate string) (string, erro
 }
 
 // readRecords reads those of a file, in an order that does not depend on that of its rows.
-func (m *Matching) readRecords(ctx context.Context, s *source, plan *importer.Plan) ([]*record, error) {
+func (m *Matching) readRecords(ctx context.Context, s *source, plan *mapping.Plan) ([]*record, error) {
 	byName, compared, repeated := map[string]*record{}, slices.Concat(m.by, m.equal), 0
 	stated := map[string]bool{}
-	err := plan.Each(ctx, func(row importer.MappedRow) error {
+	err := plan.Each(ctx, func(row mapping.MappedRow) error {
 		name := plan.Subject(row.Row)
 		if len(row.Claims) > 0 {
 			name = row.Claims[0].Claim.Subject

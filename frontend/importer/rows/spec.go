@@ -7,17 +7,17 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 // Spec is the key "match" of a job file.
 type Spec struct {
 	// By are the predicates whose values are compared, and Equal those whose values must not differ.
-	By    importer.OneOrMore `yaml:"by"`
-	Equal importer.OneOrMore `yaml:"equal"`
+	By    mapping.OneOrMore `yaml:"by"`
+	Equal mapping.OneOrMore `yaml:"equal"`
 	// Duplicates are the sources in which several records may describe the same thing.
-	Duplicates importer.OneOrMore `yaml:"duplicates"`
+	Duplicates mapping.OneOrMore `yaml:"duplicates"`
 	// Prefix stands before the names of all records and rows.
 	Prefix string `yaml:"prefix"`
 }
@@ -59,18 +59,18 @@ type source struct {
 }
 
 // Name makes the mapping of a source give its rows the names of records. The mapping must have its Source.
-func (m *Matching) Name(mapping *importer.Mapping) error {
-	s := &source{name: mapping.Source, base: m.spec.Prefix + mapping.Source + ":", hasIDs: mapping.SubjectColumn != "", renamed: map[string]string{}}
+func (m *Matching) Name(chosen *mapping.Mapping) error {
+	s := &source{name: chosen.Source, base: m.spec.Prefix + chosen.Source + ":", hasIDs: chosen.SubjectColumn != "", renamed: map[string]string{}}
 	switch {
 	case strings.Contains(s.name, ":") || s.name == "row":
 		return errors.New(`its records are named SOURCE:ID, so with "match" its name cannot have a colon or be "row": rename it`)
-	case mapping.SourceColumn != "":
+	case chosen.SourceColumn != "":
 		return errors.New(`with "match", each source needs an entry of its own: replace source_column by one entry for each, and select its rows with "skip"`)
-	case !s.hasIDs && mapping.ObjectColumn != "":
+	case !s.hasIDs && chosen.ObjectColumn != "":
 		return errors.New("its rows have one value each, so subject_column must say which belong to one record")
 	}
 	m.sources[s.name] = s
-	mapping.Rename = func(id string) string {
+	chosen.Rename = func(id string) string {
 		if name, renamed := s.renamed[id]; renamed {
 			return name
 		}

@@ -10,6 +10,7 @@ import (
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	files "github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/node/raftlog"
 )
@@ -84,12 +85,12 @@ func edition(ctx context.Context, db *client.Client, dir string, rows int) (s im
 	if err := errors.Join(w.Flush(), file.Close()); err != nil {
 		return s, err
 	}
-	in, err := importer.OpenPath(ctx, file.Name(), "", files.Resources{TempDir: dir})
+	in, err := mapping.OpenPath(ctx, file.Name(), "", files.Resources{TempDir: dir})
 	if err != nil {
 		return s, err
 	}
 	defer in.Close()
-	plan, err := in.Plan(ctx, importer.Mapping{SubjectColumn: "id", ValueColumns: []string{predicate}, Source: "register", SourceClass: "Expert", Confidence: 1}, dir)
+	plan, err := in.Plan(ctx, mapping.Mapping{SubjectColumn: "id", ValueColumns: []string{predicate}, Source: "register", SourceClass: "Expert", Confidence: 1}, dir)
 	if err != nil {
 		return s, err
 	}

@@ -11,7 +11,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -27,8 +27,8 @@ var attributes = []string{"sched_dep_time", "act_dep_time", "sched_arr_time", "a
 
 // flightsMapping is how the file becomes claims: one timestamp, class and confidence
 // for all.
-func flightsMapping() importer.Mapping {
-	return importer.Mapping{
+func flightsMapping() mapping.Mapping {
+	return mapping.Mapping{
 		SubjectColumn: "flight", SourceColumn: "src", ValueColumns: attributes, SourceClass: "Observational", Confidence: 0.8,
 		Timestamp: "2011-12-01T00:00:00Z", ObjectType: "text", NullPattern: nullPattern, Normalize: []string{timePattern + "=" + timeTemplate},
 	}
@@ -47,11 +47,11 @@ func Flights(folder string, without ...string) (*Dataset, error) {
 	}
 	d := newDataset(name)
 	ctx := context.Background()
-	err := withFlightsPlan(ctx, filepath.Join(folder, "flights-small"), func(plan *importer.Plan) error {
+	err := withFlightsPlan(ctx, filepath.Join(folder, "flights-small"), func(plan *mapping.Plan) error {
 		if plan.Refused > 0 {
 			return fmt.Errorf("flights: %s", plan.FirstRefusals[0])
 		}
-		return plan.Each(ctx, func(row importer.MappedRow) error {
+		return plan.Each(ctx, func(row mapping.MappedRow) error {
 			for _, c := range row.Claims {
 				if !leave[c.Source] {
 					d.add(assertion.Question{Subject: c.Claim.Subject, Predicate: c.Claim.Predicate}, c.Source, c.Claim.Object)
@@ -74,8 +74,8 @@ func Flights(folder string, without ...string) (*Dataset, error) {
 }
 
 // withFlightsPlan calls use with the import of dirty.csv in a folder.
-func withFlightsPlan(ctx context.Context, folder string, use func(*importer.Plan) error) error {
-	mapper, err := importer.NewMapper(flightsMapping())
+func withFlightsPlan(ctx context.Context, folder string, use func(*mapping.Plan) error) error {
+	mapper, err := mapping.NewMapper(flightsMapping())
 	if err != nil {
 		return err
 	}
@@ -89,7 +89,7 @@ func withFlightsPlan(ctx context.Context, folder string, use func(*importer.Plan
 		return err
 	}
 	defer file.Close()
-	plan, err := importer.NewPlan(ctx, file, mapper)
+	plan, err := mapping.NewPlan(ctx, file, mapper)
 	if err != nil {
 		return err
 	}

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/internal/localcluster"
 )
 
@@ -27,7 +28,7 @@ func TestFlightsInACluster(t *testing.T) {
 		t.Fatal(err)
 	}
 	var summary importer.Summary
-	err = withFlightsPlan(ctx, data, func(plan *importer.Plan) (err error) {
+	err = withFlightsPlan(ctx, data, func(plan *mapping.Plan) (err error) {
 		summary, err = importer.Run(ctx, plan, keyring, c, importer.Options{BatchSize: 500, Workers: 4})
 		return err
 	})

@@ -1,0 +1,22 @@
+// Package mapping turns the rows of a table into unsigned claims.
+//
+// A Mapping says which column becomes what. It can also compute further columns (Field) and skip rows
+// (Condition). Input.Plan reads a whole file by a mapping, and returns a Plan. The plan reports how it has
+// understood the file, and Plan.Each goes through its claims, reading the file again each time.
+// Package table does the reading of files.
+//
+// Invariants
+//   - A file that can be read in more than one way gives no plan.
+//   - A file and a mapping always give the same claims, in the order of their rows.
+//   - Of the rows with the same question, source and time, the last one counts. The report names such
+//     rows if their values differ, and Mapping.RowsAsList makes them a list (shared_keys.go).
+//   - A plan refuses all that a node would refuse for the claim alone, such as a future time.
+//   - A bad cell or row is refused, and the rest is read. A refusal keeps the file's own cells.
+//   - With Input.Basis, descriptions and the last edition decide how the columns are read.
+//   - The values of a list in one cell are marked as a list, so they all count. They are a set, and the
+//     report says if that loses their order or repeats (sets.go), unless the column is read as one ordered value.
+//   - A plan keeps one bit in memory for each claim. All else that grows with the file is in temporary files.
+//   - Plan.Each fails if the file has changed since it was opened.
+//
+// It never signs or sends a claim, and never makes up a part of one that neither the row nor the mapping gives.
+package mapping
