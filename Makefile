@@ -21,7 +21,8 @@ export RAPID_SEED := 1
 COUNT    ?= 100
 CHECKOUT ?= .
 ONLY     ?=
-MUTATED  := lens query $(addprefix query/,lint records changes find texts table) index api/proof
+MUTATED  := lens query $(addprefix query/,lint records changes find texts table) index api/proof ingest fsm node \
+  frontend/importer $(addprefix frontend/importer/,table mapping compare rows match job delivery exports advice basis spill sealed yamlfile)
 PACKAGES ?= $(patsubst $(CHECKOUT)/%,%,$(wildcard $(addprefix $(CHECKOUT)/,$(MUTATED))))
 
 # What make storm runs: SEED 0 draws a new seed, no KINDS are all, and no BINARY is the server of this checkout.
@@ -68,7 +69,7 @@ CONCURRENT := ./node/... ./api ./ingest ./query ./query/changes ./query/find ./q
 # The index starts no goroutine. These are its tests that read beside the writer.
 INDEX_READERS := TestViewsHaveTheHead|TestSignersOfAClaim|TestOwnClaimsAreReadDuringWrites
 # These tests are about sizes, costs or many random inputs, and not about goroutines. The race detector makes
-# them ten times as slow, so only make test runs them.
+# them ten times as slow, so they run only without it.
 BULKY := TestCost|TestScenarios|TestRecall|TestMangledNames|TestPagesAreBoundedByBytes|TestP0CrashRecovery
 BULKY := $(BULKY)|TestEveryWayOfCounting|TestVerdictsAgreeWithTheTable|TestTableAgreesWithSingleAnswers|TestConflictsFollowTheLog
 BULKY := $(BULKY)|TestFindCoversMoreCandidates|TestDiffsOfASubjectAPrefix|TestAnOpenLogReturnsNoDamage|TestNoReadShowsAPart
@@ -89,7 +90,7 @@ LIMITS := api[.].*[.](authorize|admit|finishCharge)$$|ingest[.].*[.]inspect$$|st
 BENCH_CLIENT := BenchmarkWritesUnderLimits|http[.].*persistConn
 
 .DEFAULT_GOAL := help
-.PHONY: help build build-tests up up-docker demo test test-sdk test-sdk-typescript test-console sdk-typescript-types
+.PHONY: help build build-tests up up-docker demo test test-system test-sdk test-sdk-typescript test-console sdk-typescript-types
 .PHONY: console-script test-sdk-python test-sdk-openapi sdk-python-types test-random test-race test-cluster test-docker storm fuzz
 .PHONY: bench bench-all bench-growth bench-scale bench-keys bench-editions bench-peers load-test readiness readiness-hour bench-reads bench-cliffs bench-table bench-heavy bench-console screenshots bench-search bench-recall bench-match bench-limits costs
 .PHONY: test-kubernetes test-dashboards dashboard-tools datasets mutants test-jobs lens-bench compat lint vuln fmt docs site schemas rules image dist test-dist clean
@@ -113,9 +114,12 @@ demo: build ## Real claims into a real cluster: answers, a killed leader, nothin
 
 # -vet=off: make lint has the checks of go vet, and each run of them analyses every dependency once more.
 # GOGC: the linker and the tests have small heaps, which Go would collect many times a second.
-test: export GOGC := 300
-test: ## Run the whole test suite
-	$(GO) test -vet=off -timeout 45m -p 4 -parallel 3 $(LONG) ./...
+test test-system: export GOGC := 300
+test: ## Run the tests that need only Go, with real three-node clusters, in a few minutes
+	$(GO) run ./tests/runner -vet=off -timeout 15m -p 4 -parallel 3 $(LONG) ./...
+
+test-system: ## Run the other Go tests: old releases, other servers, storms and whatever takes long
+	$(GO) run ./tests/runner -system -vet=off -timeout 45m -p 3 -parallel 3 $(LONG) ./...
 	$(GO) test -vet=off -tags stemedb_next_format -skip '$(FSM_FILES)' ./fsm
 
 test-random: ## Run the property tests and a storm with a new seed, which it prints: SEED= CHECKS=100
@@ -138,7 +142,7 @@ test-dashboards: dashboard-tools ## Check the text and colour of the panels in e
 	$(GO) test -count=1 -vet=off ./tests/dashboards
 	$(GO) test -count=1 -vet=off -run 'TestTheDashboards|TestANodeWithAnotherState' ./tests/clustertest
 
-dashboard-tools: $(DISPLAY_DIR)/node_modules/.package-lock.json ## Install Grafana's package and lint its script, so that make test checks the panels too; needs Node 20+
+dashboard-tools: $(DISPLAY_DIR)/node_modules/.package-lock.json ## Install Grafana's package and lint its script, so that make test-system checks the panels too; needs Node 20+
 	npm --prefix $(DISPLAY_DIR) run lint
 
 schemas: ## Generate api/schemas.json from the types of api/v1, and the types of both SDKs from it
@@ -166,7 +170,7 @@ test-race: ## Run the tests of concurrent packages under the race detector
 	CGO_ENABLED=1 RAPID_CHECKS=10 $(GO) test -vet=off -race -timeout 30m -p 3 -skip '$(BULKY)' $(CONCURRENT)
 	CGO_ENABLED=1 $(GO) test -vet=off -race -run '$(INDEX_READERS)|TestGoroutinesThatShareAnInput' ./index ./lens
 
-build-tests: ## Compile the packages of test and test-race ahead of time, without linking them
+build-tests: ## Compile the packages of test, test-system and test-race ahead of time, without linking them
 	$(GO) list -export -test ./... >/dev/null
 	CGO_ENABLED=1 $(GO) list -export -test -race $(CONCURRENT) >/dev/null
 

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/limits"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // The documented way to sign without a library works with a fresh write key.
@@ -20,10 +21,7 @@ import (
 func TestSigningWithCurlAndOpenSSL(t *testing.T) {
 	for _, tool := range []string{"bash", "curl", "openssl"} {
 		if _, err := exec.LookPath(tool); err != nil {
-			if os.Getenv("CI") != "" {
-				t.Fatal(err)
-			}
-			t.Skip(err)
+			suite.Missing(t, err)
 		}
 	}
 	f := guarded(t, func(c *api.Config) {

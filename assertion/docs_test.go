@@ -13,6 +13,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 func readDoc(t *testing.T, name string) string {
@@ -105,7 +107,7 @@ func TestSigningDocIsComplete(t *testing.T) {
 func TestSigningScriptSigns(t *testing.T) {
 	for _, tool := range []string{"bash", "curl", "openssl"} {
 		if _, err := exec.LookPath(tool); err != nil {
-			t.Skipf("%s is not installed", tool)
+			suite.Missing(t, err)
 		}
 	}
 	stored := make(chan Hash, 1)

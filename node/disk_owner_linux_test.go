@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/node/recovery"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // nodeUser is a user that the tests' nodes run as.
@@ -33,7 +34,7 @@ func giveAway(t *testing.T, tree string) {
 func TestTheDataStaysItsOwners(t *testing.T) {
 	t.Parallel()
 	if os.Geteuid() != 0 {
-		t.Skip("only root can make files for others")
+		suite.Missing(t, "only root can make files for others")
 	}
 	c := startCluster(t, 1, func(_ int, cfg *Config) { cfg.LogStore = raftlog.Bolt })
 	write(t, c.leader(), 0, 5)

@@ -9,7 +9,7 @@
 #
 # --hour runs 1,000 writes a second on one node for an hour, instead of the checklist.
 # --self-test puts a fault into a copy of the tree for each row and sees the row's
-# own command notice it; it writes no report. Needs what `make test` needs, strace
+# own command notice it; it writes no report. Needs what `make test-system` needs, strace
 # and, for the row alerts, Debian's apt-get. Nothing else should run meanwhile: the
 # load rows have time limits, and the row port takes 127.0.0.1:18180.
 set -euo pipefail

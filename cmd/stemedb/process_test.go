@@ -108,9 +108,6 @@ func TestAPortInUseIsExplained(t *testing.T) {
 }
 
 func TestDevRunsAClusterAndLeavesNothing(t *testing.T) {
-	if testing.Short() {
-		t.Skip("whole clusters are not run with -short")
-	}
 	t.Parallel()
 	for _, end := range []syscall.Signal{syscall.SIGTERM, syscall.SIGKILL} {
 		t.Run(end.String(), func(t *testing.T) {

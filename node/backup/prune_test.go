@@ -15,6 +15,7 @@ import (
 	"pgregory.net/rapid"
 
 	"github.com/stemedb/stemedb/tests/testkit/s3test"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 var errNoAnswer = errors.New("the store does not answer")
@@ -142,6 +143,7 @@ func TestPruningSaysThatErasedContentStays(t *testing.T) {
 }
 
 func TestCheckNeedsNoIdentity(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	_, recipient := identity(t)
 	flip := func(b []byte) []byte {
 		b[len(b)/2] ^= 1
@@ -187,6 +189,7 @@ func TestCheckNeedsNoIdentity(t *testing.T) {
 }
 
 func TestABucketThatDoesNotAnswerLosesNoBackup(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	server := s3test.Start(t)
 	s := openStore(t, "s3://"+s3test.Bucket, Keys{})
 	take(t, s, 1e9, full(1), noise(1, 100))

@@ -16,6 +16,7 @@ import (
 	"filippo.io/age"
 
 	"github.com/stemedb/stemedb/tests/testkit/s3test"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // stored is a store whose files a test can reach.
@@ -99,6 +100,7 @@ func listedNames(t *testing.T, s Store) (names []string) {
 
 // What a store keeps comes back, encrypted or not, by its location alone.
 func TestStoresKeepBackups(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	file, recipient := identity(t)
 	content := noise(7, SegmentBytes+12345)
 	for kind, at := range kinds(t) {
@@ -143,6 +145,7 @@ func TestStoresKeepBackups(t *testing.T) {
 
 // Another key, no key, and damage are told apart; manifests need no key.
 func TestEncryptedBackupsNeedTheKey(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	file, recipient := identity(t)
 	other, _ := identity(t)
 	for kind, at := range kinds(t) {
@@ -217,6 +220,7 @@ func TestEncryptedBackupsNeedTheKey(t *testing.T) {
 
 // An upload that ends anywhere is no backup, and is found once it is old.
 func TestNothingUnfinishedInABucketIsABackup(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	at := kinds(t)["bucket"]
 	s := openStore(t, at.location, Keys{})
 	begin := func() Place {
@@ -269,6 +273,7 @@ func TestNothingUnfinishedInABucketIsABackup(t *testing.T) {
 // Backups of one second, of the same cluster or of two, do not touch each other:
 // neither those that begin at once, nor one that fails beside one that is whole.
 func TestUploadsOfOneSecond(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	s := openStore(t, kinds(t)["bucket"].location, Keys{})
 	content := entries(1, 9)
 	sound := func(want int) {
@@ -339,6 +344,7 @@ func (f *failing) Put(ctx context.Context, name string, content []byte) error {
 
 // What is wrong with a place is said as such, and never called damage.
 func TestStoresSayWhatIsWrong(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	server := s3test.Start(t)
 	missing := openStore(t, "s3://elsewhere", Keys{})
 	if _, err := List(t.Context(), missing); err == nil || !strings.Contains(err.Error(), "bucket elsewhere") || !strings.Contains(err.Error(), "NoSuchBucket") {
@@ -394,6 +400,7 @@ func TestStoresSayWhatIsWrong(t *testing.T) {
 
 // By names and sizes alone it is seen that a backup lacks something, or holds more.
 func TestIncompleteBackups(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	file, recipient := identity(t)
 	_, second := identity(t)
 	content := noise(9, SegmentBytes+12345)
@@ -474,6 +481,7 @@ func TestRecipientsOfTwoKindsAreRefused(t *testing.T) {
 // A store that holds an encrypted backup takes an unencrypted one only when asked to, also
 // if its newest backup is unencrypted already.
 func TestUnencryptedBackupsDoNotJoinEncryptedOnes(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	_, recipient := identity(t)
 	for kind, at := range kinds(t) {
 		plain := openStore(t, at.location, Keys{})

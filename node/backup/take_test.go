@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // fakeNode is a Source whose log holds the entries from first to 30. Its first log backups fail with
@@ -92,6 +93,7 @@ func TestALogBackupThatCannotContinueBecomesAFullOne(t *testing.T) {
 }
 
 func TestLogBackupsGoOnAfterAFallbackInEveryStore(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	_, recipient := identity(t)
 	for name, kind := range kinds(t) {
 		s := openStore(t, kind.location, parseKeys(t, []string{recipient}, ""))

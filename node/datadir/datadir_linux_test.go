@@ -10,6 +10,8 @@ import (
 	"testing"
 
 	"golang.org/x/sys/unix"
+
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // somebody is a user that is not root.
@@ -18,7 +20,7 @@ const somebody = 10001
 // Who may not open the data is told so, and not that another process uses it.
 func TestWantOfPermissionIsToldAsThat(t *testing.T) {
 	if os.Geteuid() != 0 {
-		t.Skip("only root can be another user")
+		suite.Missing(t, "only root can be another user")
 	}
 	data := t.TempDir()
 	if err := os.WriteFile(filepath.Join(data, LockFile), nil, 0o600); err != nil {

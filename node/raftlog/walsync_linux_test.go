@@ -5,7 +5,6 @@ import (
 	"errors"
 	"io/fs"
 	"math/rand/v2"
-	"os"
 	"testing"
 
 	"github.com/hashicorp/raft"
@@ -13,6 +12,7 @@ import (
 
 	"github.com/stemedb/stemedb/tests/testkit/disk"
 	"github.com/stemedb/stemedb/tests/testkit/logtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 func TestSegmentsAreSyncedWithFdatasync(t *testing.T) {
@@ -35,8 +35,8 @@ func TestSegmentsAreSyncedWithFdatasync(t *testing.T) {
 func mountDisk(t *testing.T) *disk.Disk {
 	t.Helper()
 	d, err := disk.Mount(t.TempDir(), "disk", 32)
-	if errors.Is(err, disk.ErrUnable) && os.Getenv("CI") == "" {
-		t.Skip(err)
+	if errors.Is(err, disk.ErrUnable) {
+		suite.Missing(t, err)
 	}
 	succeed(t, err)
 	t.Cleanup(func() { succeed(t, d.Unmount()) })

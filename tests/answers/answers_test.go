@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/mcptest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 var (
@@ -42,6 +43,7 @@ func (n *node) must(_ any, err error) {
 }
 
 func TestEveryWayOfAskingAgrees(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	cluster := clustertest.Start(t, clustertest.Options{Nodes: 1, Settings: map[string]string{"defense": "off"}})
 	cluster.WaitNodeKeys()
 	n := &node{T: t, api: cluster.Client(), url: cluster.URLs()[0], began: time.Now()}

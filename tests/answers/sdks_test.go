@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // sdk is a running script of testdata. It reads a question from each line, and prints an sdkReply.
@@ -38,11 +39,7 @@ func (n *node) startSDKs() {
 	} {
 		if _, err := os.Stat(s.needs); err != nil {
 			n.Run(s.name, func(t *testing.T) {
-				stop := t.Skipf
-				if os.Getenv("CI") != "" {
-					stop = t.Fatalf
-				}
-				stop("the SDK is not built; run make test-sdk-%s: %v", s.name, err)
+				suite.Missing(t, "the SDK is not built; run make test-sdk-"+s.name+": "+err.Error())
 			})
 			continue
 		}

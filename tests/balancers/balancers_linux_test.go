@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/tests/testkit/access"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
@@ -54,6 +55,7 @@ func (b *balancer) expectRefusals(requests ...string) {
 }
 
 func TestARefusedReadIsRepeatedOnAnotherNode(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	forEachBalancer(t, func(_ *testing.T, b *balancer) {
 		b.set(refusing, refusing, ready)
 		b.expectAnswers(defaultRead, "", "node3")
@@ -63,6 +65,7 @@ func TestARefusedReadIsRepeatedOnAnotherNode(t *testing.T) {
 }
 
 func TestOnlyReadsAreRepeated(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	repeated := map[string]bool{
 		"HEAD /v1/query": true, "GET /v1/search?q=x": true, "POST /v1/search?limit=1": true,
 		"POST /mcp": false, "POST /console/sign-in": false, "GET /console/sign-in/callback?code=1": false,
@@ -89,6 +92,7 @@ func TestOnlyReadsAreRepeated(t *testing.T) {
 }
 
 func TestAWriteThatMayHaveArrivedIsNotRepeated(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	forEachBalancer(t, func(t *testing.T, b *balancer) {
 		b.set(hangingUp, hangingUp, hangingUp)
 		// On a new connection, because Go's client would repeat the request if an old one is closed.
@@ -104,6 +108,7 @@ func TestAWriteThatMayHaveArrivedIsNotRepeated(t *testing.T) {
 }
 
 func TestRequestsGetThroughWhenNoNodeIsReady(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	forEachBalancer(t, func(_ *testing.T, b *balancer) {
 		b.set(cutOff, cutOff, recovering)
 		b.expectRefusals(defaultRead, write, "GET /v1/search", "GET /readyz")
@@ -121,6 +126,7 @@ func TestRequestsGetThroughWhenNoNodeIsReady(t *testing.T) {
 }
 
 func TestANodeThatIsNotReadyIsAvoidedWhileAnotherIs(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	forEachBalancer(t, func(_ *testing.T, b *balancer) {
 		b.set(cutOff, ready, dead)
 		b.expectAnswers(defaultRead, "", "node2")
@@ -133,6 +139,7 @@ func TestANodeThatIsNotReadyIsAvoidedWhileAnotherIs(t *testing.T) {
 
 // A read may wait for a leader until its node is no longer ready. HAProxy then has no ready node to repeat it on.
 func TestTheRefusalGetsThroughIfTheLastNodeBecomesUnreadyMeanwhile(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	forEachBalancer(t, func(t *testing.T, b *balancer) {
 		for _, request := range []string{defaultRead, "GET /v1/search"} {
 			b.set(dead, refusing, dead)

@@ -8,6 +8,7 @@ import (
 	"sync"
 	"testing"
 
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
@@ -53,6 +54,7 @@ func (b *balancer) watch() (status int, line string) {
 }
 
 func TestRequestsWaitForBusyNodes(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	forEachBalancer(t, func(t *testing.T, b *balancer) {
 		const each = 10
 		var all sync.WaitGroup
@@ -73,6 +75,7 @@ func TestRequestsWaitForBusyNodes(t *testing.T) {
 }
 
 func TestNoRequestFailsWhenAllNodesMissTheirChecks(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	forEachBalancer(t, func(_ *testing.T, b *balancer) {
 		var all sync.WaitGroup
 		b.set(busy, busy, busy)
@@ -90,6 +93,7 @@ func TestNoRequestFailsWhenAllNodesMissTheirChecks(t *testing.T) {
 
 // nginx has no checks, and leaves out a node on which a request has failed.
 func TestNodesThatHaveAllFailedAreTriedAgainAtOnce(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	forEachBalancer(t, func(t *testing.T, b *balancer) {
 		b.set(hangingUp, hangingUp, hangingUp)
 		got, _ := b.try(defaultRead, "")
@@ -102,6 +106,7 @@ func TestNodesThatHaveAllFailedAreTriedAgainAtOnce(t *testing.T) {
 }
 
 func TestAFrozenNodeIsAvoidedWhileOthersAnswer(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	forEachBalancer(t, func(t *testing.T, b *balancer) {
 		first := b.nodes[0]
 		first.server.CloseClientConnections() // as nginx does after keepalive_timeout
@@ -117,6 +122,7 @@ func TestAFrozenNodeIsAvoidedWhileOthersAnswer(t *testing.T) {
 }
 
 func TestWatchesLeaveRoomForOtherRequests(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	const limit = 3 * slots
 	forEachBalancer(t, func(t *testing.T, b *balancer) {
 		for i := range limit + 1 {
@@ -136,6 +142,7 @@ func TestWatchesLeaveRoomForOtherRequests(t *testing.T) {
 }
 
 func TestDownloadsAndUploadsTakeNoSlots(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	streams := map[string]string{
 		"GET /v1/export": "", "GET /v1/cluster/backup": "", "GET /v1/table?format=csv": "", "GET /v1/log/records": "",
 		"POST /console/import/run": "", "POST /v1/assert/batch": strings.Repeat("x", 100_000),
@@ -156,6 +163,7 @@ func TestDownloadsAndUploadsTakeNoSlots(t *testing.T) {
 
 // A node that refuses watches has the fewest connections, and would get every further attempt if only those counted.
 func TestAWatchThatIsRefusedReachesAnotherNodeNextTime(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	forEachBalancer(t, func(t *testing.T, b *balancer) {
 		b.set(cutOff, ready, ready)
 		previous := ""
@@ -170,6 +178,7 @@ func TestAWatchThatIsRefusedReachesAnotherNodeNextTime(t *testing.T) {
 }
 
 func TestWatchesAvoidAFrozenNode(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	forEachBalancer(t, func(t *testing.T, b *balancer) {
 		first := b.nodes[0]
 		first.server.CloseClientConnections()

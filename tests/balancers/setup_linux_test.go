@@ -23,6 +23,7 @@ import (
 
 	"github.com/stemedb/stemedb/internal/certs"
 	"github.com/stemedb/stemedb/tests/testkit/debian"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
@@ -175,8 +176,8 @@ func startBalancer(t *testing.T, file string, changes []change) *balancer {
 	t.Helper()
 	program := filepath.Dir(file)
 	process, err := debian.Command(t.Context(), root, program)
-	if err != nil && os.Getenv("CI") == "" {
-		t.Skip(err)
+	if err != nil {
+		suite.Missing(t, err)
 	}
 	must(t, err)
 	dir, err := os.MkdirTemp("", "lb") //nolint:usetesting // the path of a socket must be short

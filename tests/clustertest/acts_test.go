@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/tests/testkit/access"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
@@ -273,6 +274,7 @@ func TestActsWaitForAQuorum(t *testing.T) {
 
 // Until the format is raised, nothing enters the log that version 0.2 would misread.
 func TestActsWaitForTheFormat(t *testing.T) {
+	suite.System(t, suite.OldReleases)
 	t.Parallel()
 	v02 := BinaryOf(t, versions.V02, "stemedb")
 	c := New(t, Options{Nodes: 1, Settings: withKeys()})

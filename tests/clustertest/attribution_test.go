@@ -8,12 +8,14 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
 // Decisions and descriptions record their API key once the format is raised. Until then they are
 // written as version 0.2 writes them, so a node can go back to it.
 func TestDecisionsRecordTheirKeyAfterAnUpgrade(t *testing.T) {
+	suite.System(t, suite.OldReleases)
 	t.Parallel()
 	v02 := BinaryOf(t, versions.V02, "stemedb")
 	c := New(t, Options{Nodes: 1, Settings: map[string]string{"auth-enabled": "true", "root-api-key": rootSecret}})

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/tests/testkit/s3test"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // scheduled are settings with which the leader takes a backup each second.
@@ -57,6 +58,7 @@ func ageKey(c *Cluster, name string) (file, recipient string) {
 // The leader takes backups into a bucket, encrypted; a new leader goes on; an
 // unchanged state is not stored again; old ones go; and each can be restored.
 func TestScheduledBackups(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	s3test.Start(t)
 	url := "s3://" + s3test.Bucket + "/cluster"
 	c := New(t, Options{Settings: scheduled(url)})
@@ -165,6 +167,7 @@ func TestScheduledBackups(t *testing.T) {
 // A node that is killed while it uploads leaves nothing that counts, and what it
 // leaves is removed by the next run after it is old.
 func TestKilledUpload(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	server := s3test.Start(t)
 	url := "s3://" + s3test.Bucket
 	c := New(t, Options{Nodes: 1, Settings: scheduled(url)})

@@ -13,10 +13,12 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
 func TestDisputesAndProofsContinueAfterARestart(t *testing.T) {
+	suite.System(t, suite.OldReleases)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1, Settings: map[string]string{"meter-enabled": "false", "admission-enabled": "false"}})
 	n, ctx := c.Nodes[0], t.Context()

@@ -114,9 +114,6 @@ func Start(t testing.TB, o Options) *Cluster {
 // New prepares a cluster; nothing runs yet.
 func New(t testing.TB, o Options) *Cluster {
 	t.Helper()
-	if testing.Short() {
-		t.Skip("whole clusters are not run with -short")
-	}
 	if o.Nodes == 0 {
 		o.Nodes = 3
 	}

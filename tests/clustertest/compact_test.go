@@ -12,6 +12,7 @@ import (
 	"go.etcd.io/bbolt"
 
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // compact runs `stemedb compact` on a node's data directory, behind a command line
@@ -79,6 +80,7 @@ func logSize(t *testing.T, n *Node) int64 {
 // steps, and compacted in full: nothing is ever missing, and the node goes on. Then
 // it does so by itself when it starts.
 func TestCompactionOfTheLog(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	t.Parallel()
 	c := Start(t, Options{Settings: map[string]string{"trailing-logs": "20", "log-store": "boltdb"}})
 	n := c.Nodes[0]

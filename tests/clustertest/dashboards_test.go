@@ -18,6 +18,7 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/ballast"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/relay"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // prometheusProgram is where scripts/debian-programs.sh puts it.
@@ -38,7 +39,7 @@ func (c *Cluster) monitored() *monitor {
 	c.t.Helper()
 	m := &monitor{Cluster: c}
 	_, err := os.Stat(prometheusProgram)
-	if (err != nil || !dashboards.GrafanaInstalled()) && os.Getenv("CI") == "" {
+	if (err != nil || !dashboards.GrafanaInstalled()) && !suite.InCI() {
 		return m
 	}
 	m.grafana = dashboards.StartGrafana(c.t)
@@ -86,7 +87,7 @@ func (m *monitor) each(usual string, special map[*Node]string) string {
 func (m *monitor) shows(t *testing.T, state string, want map[string]string, meanwhile func()) {
 	t.Helper()
 	if m.url == "" {
-		t.Run(state, func(t *testing.T) { t.Skip(needsTools) })
+		t.Run(state, func(t *testing.T) { suite.Missing(t, needsTools) })
 		return
 	}
 	var wrong string
@@ -219,14 +220,15 @@ func (m *monitor) showsOnly(t *testing.T, n *Node, state string, others map[stri
 // One follower returns over a slow link and needs a snapshot. It then loses the other follower, falls
 // behind, and is cut off altogether.
 func TestTheDashboardsShowSlowAndCutOffNodes(t *testing.T) {
-	if !dashboards.GrafanaInstalled() && os.Getenv("CI") == "" {
-		t.Skip(needsTools)
+	suite.System(t, suite.OtherPrograms)
+	if !dashboards.GrafanaInstalled() {
+		suite.Missing(t, needsTools)
 	}
 	t.Parallel()
 	c := startRelayed(t, map[string]string{"trailing-logs": "1"})
 	m := c.monitored()
 	if m.url == "" {
-		t.Skip(needsTools)
+		suite.Missing(t, needsTools)
 	}
 	leader, far := c.Leader(), c.Followers()[0]
 	link := func(l relay.Link) (heal func()) {

@@ -2,7 +2,6 @@ package clustertest
 
 import (
 	"errors"
-	"os"
 	"path/filepath"
 	"strings"
 	"syscall"
@@ -13,14 +12,15 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/disk"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // mountDisk makes a file system of the given size in MiB below dir.
 func mountDisk(t testing.TB, dir string, size int) *disk.Disk {
 	t.Helper()
 	d, err := disk.Mount(dir, "disk", size)
-	if errors.Is(err, disk.ErrUnable) && os.Getenv("CI") == "" {
-		t.Skip(err)
+	if errors.Is(err, disk.ErrUnable) {
+		suite.Missing(t, err)
 	}
 	if err != nil {
 		t.Fatal(err)

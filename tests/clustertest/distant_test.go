@@ -10,13 +10,14 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/testkit/relay"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // startApart starts three nodes that reach each other only over such links.
 func startApart(t *testing.T, link relay.Link, settings map[string]string) *Cluster {
 	t.Helper()
 	if err := relay.Available(); err != nil {
-		t.Skip(err)
+		suite.Missing(t, err)
 	}
 	settings["advertise-addr"] = relay.Host
 	c := New(t, Options{Settings: settings})

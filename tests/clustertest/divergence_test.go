@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // damage alters a stored claim of a node behind its back. Its state is not that of the
@@ -24,6 +25,7 @@ func (c *Cluster) damage(n *Node, claim *assertion.Assertion) {
 // A node whose state is not the one that the committed log leads to answers nothing. It
 // is rebuilt once the others are a majority without it. The dashboards show each state on the way.
 func TestANodeWithAnotherStateAnswersNothingAndIsRebuilt(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	t.Parallel()
 	c := Start(t, Options{})
 	dashboards := c.monitored()

@@ -11,12 +11,14 @@ import (
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // TestNoAcknowledgementBeforeTwoNodesHaveSynced watches the system calls of
 // every node: when a write is acknowledged, the sync of the raft log has
 // returned on at least two of the three.
 func TestNoAcknowledgementBeforeTwoNodesHaveSynced(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	eachLogStore(t, func(t *testing.T, settings map[string]string) {
 		w := startWatched(t, settings)
 		for i := range 25 {
@@ -32,6 +34,7 @@ func TestNoAcknowledgementBeforeTwoNodesHaveSynced(t *testing.T) {
 // that a node writes by itself, and a change of raft-wal's segment, come on top:
 // the fewest of some writes count.
 func TestSyncsOfAWrite(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	eachLogStore(t, func(t *testing.T, settings map[string]string) {
 		want := map[string]int{"boltdb": 2, "wal": 1}[settings["log-store"]]
 		w := startWatched(t, settings)
@@ -63,6 +66,7 @@ func TestSyncsOfAWrite(t *testing.T) {
 // TestTheCheckOfSyncsNoticesTheirAbsence runs the check above on a build that
 // does not sync.
 func TestTheCheckOfSyncsNoticesTheirAbsence(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	t.Parallel()
 	w := startWatched(t, map[string]string{}, "-tags=stemedb_unsafe_nofsync")
 	for i := range 5 {
@@ -90,7 +94,7 @@ func startWatched(t *testing.T, settings map[string]string, buildFlags ...string
 func watching(t *testing.T) func(dir string, n *Node) []string {
 	t.Helper()
 	if !canTrace() {
-		t.Skip("strace is not installed, or may not trace here")
+		suite.Missing(t, "strace is not installed, or may not trace here")
 	}
 	return traceSyncs
 }

@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/relay"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // relayed is a cluster whose nodes reach each other through a relay, so that a test
@@ -30,7 +31,7 @@ type relayed struct {
 func startRelayed(t *testing.T, settings map[string]string) *relayed {
 	t.Helper()
 	if err := relay.Available(); err != nil {
-		t.Skip(err)
+		suite.Missing(t, err)
 	}
 	// These are the longest timeouts with which a node is behind after eight seconds.
 	all := map[string]string{"raft-heartbeat-timeout": "1400ms", "raft-election-timeout": "1400ms", "raft-leader-lease": "1400ms"}

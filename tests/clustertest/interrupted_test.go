@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // step is one of a command: its first call of a kind on a path.
@@ -80,9 +81,10 @@ func clusterIDs(c *Cluster, n *Node) (own, state string) {
 // Every command for a stopped node is killed at each of its steps, also when it has come
 // to its end and prints that, and repeated: it succeeds, and the node has what it had.
 func TestOfflineCommandsAreRepeatedAfterAKill(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	t.Parallel()
 	if !canTrace() {
-		t.Skip("strace is not installed, or may not trace here")
+		suite.Missing(t, "strace is not installed, or may not trace here")
 	}
 	c := New(t, Options{Nodes: 1})
 	n := c.Nodes[0]

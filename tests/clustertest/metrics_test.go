@@ -25,6 +25,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // reportInterval is how often the nodes of this test report to each other.
@@ -101,6 +102,7 @@ type metering struct {
 // and a damaged node, and compares each number with what the test itself has
 // counted. Not parallel: much of it is about times.
 func TestMetrics(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	m := &metering{t: t, certs: NewNodeCertificates(t, 12*time.Hour), seen: map[string]map[float64]bool{}, families: map[string]Family{}, dbs: map[*Node]*client.Client{}}
 	settings := m.certs.Settings()
 	for name, value := range map[string]string{

@@ -15,6 +15,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
@@ -22,6 +23,7 @@ import (
 // receipt, a full backup, a log backup and keys, and from 0.3 on a checkpoint of the history. From
 // 0.4 on, the data includes a matched job and a chat. The current programs open all of them directly.
 func TestDataOfTheReleasedVersions(t *testing.T) {
+	suite.System(t, suite.OldReleases)
 	t.Parallel()
 	for _, release := range versions.Released {
 		t.Run(release.Name, func(t *testing.T) {

@@ -15,11 +15,13 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/internal/localnode"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
 // The private node of each released version that has one fills a folder, and the current one goes on with it.
 func TestPrivateFoldersOfTheReleasedVersions(t *testing.T) {
+	suite.System(t, suite.OldReleases)
 	t.Parallel()
 	for _, release := range versions.Released {
 		if release.CommandFormat < versions.V03.CommandFormat {

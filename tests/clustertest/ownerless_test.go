@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
@@ -64,6 +65,7 @@ func (c *Cluster) checkOldWord(n *Node) {
 // All nodes hold the same at all times; those of
 // the current version refuse more of these claims and count none.
 func TestClaimsOfNobodyThroughAnUpgrade(t *testing.T) {
+	suite.System(t, suite.OldReleases)
 	t.Parallel()
 	c := New(t, Options{})
 	v01 := BinaryOf(t, versions.V01, "stemedb")

@@ -16,6 +16,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
@@ -28,6 +29,7 @@ import (
 // The second upgrade needs a format to raise. While the current version has no newer one than the
 // previous version, it goes to the build with the next format instead.
 func TestARollingUpgradeAndTheWayBack(t *testing.T) {
+	suite.System(t, suite.OldReleases)
 	t.Parallel()
 	previous, oldFormat := BinaryOf(t, versions.Previous, "stemedb"), versions.Previous.CommandFormat
 	c := New(t, Options{Settings: withKeys()})
@@ -116,6 +118,7 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 // Command format 6 changes how loads and key changes are written. A node of version 0.3 goes
 // straight to the current version, and both kinds of work go on before and after the format is raised.
 func TestLoadsAndKeyChangesGoOnAfterVersion03(t *testing.T) {
+	suite.System(t, suite.OldReleases)
 	t.Parallel()
 	c := New(t, Options{Nodes: 1, Settings: withKeys()})
 	n, current := c.Nodes[0], c.Nodes[0].Binary

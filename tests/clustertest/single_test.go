@@ -20,9 +20,6 @@ import (
 // STEMEDB_DATA_DIR=X stemedb serve, on the default ports.
 func TestOneNodeWithADataDirAndNothingElse(t *testing.T) {
 	t.Parallel()
-	if testing.Short() {
-		t.Skip("whole clusters are not run with -short")
-	}
 	const base, url = 18180, "http://127.0.0.1:18180"
 	if err := localcluster.PortsFree(base); err != nil {
 		t.Skipf("the default ports are taken on this machine: %v", err)

@@ -10,6 +10,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/fsm"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
@@ -41,6 +42,7 @@ func (c *Cluster) waitFormat(n *Node, current, possible int) v1.CommandFormat {
 // A cluster of version 0.1 knows its members by their names. Until its format is raised, a node
 // that lost its disk joins only after the member that it was has been removed.
 func TestALostDiskInAClusterOfVersion01(t *testing.T) {
+	suite.System(t, suite.OldReleases)
 	t.Parallel()
 	v01 := BinaryOf(t, versions.V01, "stemedb")
 	c := New(t, Options{})
@@ -85,6 +87,7 @@ func TestALostDiskInAClusterOfVersion01(t *testing.T) {
 // Erasure needs a newer command format than that of version 0.1. Once the format is raised, a
 // node erases what 0.1 wrote.
 func TestErasingWhatVersion01Wrote(t *testing.T) {
+	suite.System(t, suite.OldReleases)
 	t.Parallel()
 	v01 := BinaryOf(t, versions.V01, "stemedb")
 	c := New(t, Options{Nodes: 1})
@@ -119,6 +122,7 @@ func TestErasingWhatVersion01Wrote(t *testing.T) {
 }
 
 func TestTheFormatIsRaisedAfterAStatedTime(t *testing.T) {
+	suite.System(t, suite.OldReleases)
 	t.Parallel()
 	v03 := BinaryOf(t, versions.V03, "stemedb")
 	c := New(t, Options{Nodes: 1})
@@ -139,6 +143,7 @@ func TestTheFormatIsRaisedAfterAStatedTime(t *testing.T) {
 
 // A node of either version is demoted and promoted by a leader of the other.
 func TestNodesOfTwoVersionsDemoteAndPromoteEachOther(t *testing.T) {
+	suite.System(t, suite.OldReleases)
 	t.Parallel()
 	c := New(t, Options{})
 	old, current := c.Nodes[0], c.Nodes[1]
@@ -168,6 +173,7 @@ func TestNodesOfTwoVersionsDemoteAndPromoteEachOther(t *testing.T) {
 
 // A cluster is founded by nodes of both versions, whichever of them comes first by name.
 func TestNodesOfTwoVersionsFoundACluster(t *testing.T) {
+	suite.System(t, suite.OldReleases)
 	t.Parallel()
 	previous := BinaryOf(t, versions.Previous, "stemedb")
 	for i, name := range []string{"the first is of the previous version", "the others are"} {

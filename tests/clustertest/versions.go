@@ -5,6 +5,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
@@ -12,9 +13,10 @@ import (
 // If the checkout lacks that history, the test is skipped.
 func BinaryOf(t testing.TB, release versions.Release, name string) string {
 	t.Helper()
+	suite.OnlyInSystemTests(t, suite.OldReleases)
 	path, err := release.Build(t.Context(), name)
 	if errors.Is(err, localcluster.ErrNoHistory) {
-		t.Skip(err)
+		suite.Missing(t, err)
 	}
 	if err != nil {
 		t.Fatal(err)

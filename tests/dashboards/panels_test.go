@@ -9,6 +9,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/tests/dashboards"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // panelsOf returns the panels of a dashboard by their titles, without its rows.
@@ -92,8 +93,9 @@ func TestGrafanasPackageHasTheVersionThatComposeRuns(t *testing.T) {
 
 // These are values that a test of a real cluster does not reach.
 func TestWhatGrafanaMakesOfValues(t *testing.T) {
-	if !dashboards.GrafanaInstalled() && os.Getenv("CI") == "" {
-		t.Skip("Grafana's package is not installed: run make test-dashboards")
+	suite.System(t, suite.OtherPrograms)
+	if !dashboards.GrafanaInstalled() {
+		suite.Missing(t, "Grafana's package is not installed: run make test-dashboards")
 	}
 	t.Parallel()
 	grafana, panels := dashboards.StartGrafana(t), panelsOf(t, "stemedb-cluster.json")

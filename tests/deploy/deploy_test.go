@@ -23,6 +23,7 @@ import (
 	"sigs.k8s.io/yaml"
 
 	"github.com/stemedb/stemedb/cmd/stemedb/settings"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 const root = "../.."
@@ -277,7 +278,7 @@ func TestSystemd(t *testing.T) {
 	}
 	analyze, err := exec.LookPath("systemd-analyze")
 	if err != nil {
-		t.Skip("systemd-analyze is not installed")
+		suite.Missing(t, "systemd-analyze is not installed")
 	}
 	// The program that the unit starts need not be installed here.
 	dir := t.TempDir()

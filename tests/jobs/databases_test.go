@@ -6,6 +6,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // The countries reach SQLite and DuckDB by one load and the commands of docs/use/export.md.
@@ -15,7 +17,7 @@ func TestCountriesInDatabases(t *testing.T) {
 	e.check(err)
 	for _, program := range []string{"sqlite3", python} {
 		if _, err := exec.LookPath(program); err != nil {
-			t.Skipf("skipped: it needs sqlite3, and the DuckDB that make test-sdk installs: %v", err)
+			suite.Missing(t, "it needs sqlite3, and the DuckDB that make test-sdk installs: "+err.Error())
 		}
 	}
 	e.copyFiles(1)

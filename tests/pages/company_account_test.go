@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/idptest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
@@ -148,6 +149,7 @@ func (s *site) recordsWith(text string) (kinds []assertion.Kind) {
 }
 
 func TestNewRolesAndCompanyAccountsWaitForTheFormat(t *testing.T) {
+	suite.System(t, suite.OldReleases)
 	t.Parallel()
 	idp := idptest.Start(t)
 	idp.Behave(ada("qa"))

@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/idptest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
@@ -142,6 +143,7 @@ func TestAnAdministratorEndsAllSignInsOfAPerson(t *testing.T) {
 }
 
 func TestSignInsBesideANodeOfVersion03(t *testing.T) {
+	suite.System(t, suite.OldReleases)
 	t.Parallel()
 	const noor = "noor@example.com"
 	idp := idptest.Start(t)

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/tests/clustertest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
@@ -116,6 +117,7 @@ func TestTheKeyThatSignsSessionsStaysInItsFile(t *testing.T) {
 }
 
 func TestSessionsDuringAnUpgradeAndWithoutALeader(t *testing.T) {
+	suite.System(t, suite.OldReleases)
 	t.Parallel()
 	s := prepare(t, 3, "raft-heartbeat-timeout", "1s", "raft-election-timeout", "1s", "raft-leader-lease", "800ms")
 	first, second, old := s.Nodes[0], s.Nodes[1], s.Nodes[2]

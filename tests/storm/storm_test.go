@@ -2,19 +2,15 @@ package storm
 
 import (
 	"errors"
-	"os"
 	"slices"
 	"testing"
 	"time"
 
 	"github.com/stemedb/stemedb/tests/testkit/history"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
-// inCI makes sure that a machine which cannot make all faults is not taken for one
-// that has survived them.
-func inCI() bool { return os.Getenv("CI") != "" }
-
-// shortStorms are the storms of `make test`. Their seeds are fixed, and together they have
+// shortStorms are the storms of `make test-system`. Their seeds are fixed, and together they have
 // every kind of fault. `make storm` draws new seeds.
 var shortStorms = []Options{
 	{Seed: 1, Faults: 19, KeyClaims: 600, Nodes: 3, LogStore: "boltdb", Kinds: []string{
@@ -30,14 +26,12 @@ var shortStorms = []Options{
 }
 
 func TestStorm(t *testing.T) {
-	if testing.Short() {
-		t.Skip("whole clusters are not run with -short")
-	}
+	suite.System(t, suite.Slow)
 	able, err := AbleKinds()
 	if err != nil {
 		t.Fatal(err)
 	}
-	if inCI() && len(able) < len(Kinds()) {
+	if suite.InCI() && len(able) < len(Kinds()) {
 		t.Fatalf("this machine can only make the faults %v", able)
 	}
 	t.Parallel()
@@ -72,9 +66,7 @@ func TestTheShortStormsHaveEveryKindOfFault(t *testing.T) {
 // The judge is told of a claim and a rotation that no node has heard of, and of a batch in
 // another order than the one that was sent.
 func TestTheStormNoticesWhatIsLostStaleOrOutOfOrder(t *testing.T) {
-	if testing.Short() {
-		t.Skip("whole clusters are not run with -short")
-	}
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	s, err := newStorm(t.Context(), Options{Nodes: 3, LogStore: "boltdb", Dir: t.TempDir(), Log: t.Output()})
 	if err != nil {

@@ -4,6 +4,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 func TestTheLastClaimsMayCostTwiceAsMuch(t *testing.T) {
@@ -24,9 +26,7 @@ func TestTheLastClaimsMayCostTwiceAsMuch(t *testing.T) {
 
 // A small drill; scripts/backup-drill.sh does a large one.
 func TestDrill(t *testing.T) {
-	if testing.Short() {
-		t.Skip("whole clusters are not run with -short")
-	}
+	suite.System(t, suite.Slow)
 	r, err := Run(t.Context(), Config{Claims: 600, Compared: 250, Writers: 2, Rounds: 1, Quiet: 500 * time.Millisecond, Samples: 50, Log: t.Output()})
 	if err != nil {
 		t.Fatal(err)

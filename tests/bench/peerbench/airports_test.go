@@ -11,6 +11,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
@@ -37,6 +38,7 @@ func inventedAirports(t *testing.T) (dir string) {
 }
 
 func TestBothVersionsLoadTheSameAirports(t *testing.T) {
+	suite.System(t, suite.OldReleases)
 	if runtime.GOOS != "linux" {
 		t.Skip("processor time is read from /proc")
 	}
@@ -63,7 +65,7 @@ func TestBothVersionsLoadTheSameAirports(t *testing.T) {
 	}
 	var out strings.Builder
 	if err := run(t.Context(), c, &out, t.Output()); errors.Is(err, localcluster.ErrNoHistory) {
-		t.Skip(err)
+		suite.Missing(t, err)
 	} else if err != nil {
 		t.Fatal(err, &out)
 	}

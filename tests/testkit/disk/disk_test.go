@@ -8,13 +8,15 @@ import (
 	"strconv"
 	"syscall"
 	"testing"
+
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 func mounted(t *testing.T) *Disk {
 	t.Helper()
 	d, err := Mount(t.TempDir(), "disk", 32)
-	if errors.Is(err, ErrUnable) && os.Getenv("CI") == "" {
-		t.Skip(err)
+	if errors.Is(err, ErrUnable) {
+		suite.Missing(t, err)
 	}
 	if err != nil {
 		t.Fatal(err)

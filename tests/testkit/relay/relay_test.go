@@ -19,6 +19,7 @@ import (
 
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/testkit/relay"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 	"github.com/stemedb/stemedb/transport"
 )
@@ -102,7 +103,7 @@ func (p *peer) send(to *peer, kind relay.Kind, term uint64) error {
 // pair starts two peers behind a relay. This process counts as the second.
 func pair(t *testing.T) (network *relay.Network, one, two *peer) {
 	if err := relay.Available(); err != nil {
-		t.Skip(err)
+		suite.Missing(t, err)
 	}
 	blocks, err := localcluster.ReserveBlocks(2)
 	check(t, err)

@@ -14,6 +14,7 @@ import (
 	"github.com/hashicorp/raft"
 
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 func must(t *testing.T, err error) {
@@ -42,7 +43,7 @@ func frame(size int) []byte {
 // Each side sends a part of a message, and goes on only when that has arrived.
 func TestPartsOfMessagesAndReceiptsPassAsTheyArrive(t *testing.T) {
 	if err := Available(); err != nil {
-		t.Skip(err)
+		suite.Missing(t, err)
 	}
 	blocks, err := localcluster.ReserveBlocks(2)
 	must(t, err)

@@ -20,6 +20,8 @@ import (
 	"syscall"
 	"testing"
 	"time"
+
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // version is that of the server, which is built once by the go command and kept.
@@ -55,6 +57,7 @@ type hold struct {
 // find it.
 func Start(t testing.TB) *Server {
 	t.Helper()
+	suite.OnlyInSystemTests(t, suite.OtherPrograms)
 	program, err := Program(t.Context())
 	if err != nil {
 		t.Fatal(err)

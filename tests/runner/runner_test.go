@@ -1,0 +1,79 @@
+package main
+
+import (
+	"os"
+	"path/filepath"
+	"strings"
+	"testing"
+)
+
+// inModule makes a module with packages of one test file each, and goes there.
+func inModule(t *testing.T, tests map[string]string) {
+	t.Helper()
+	files := map[string]string{
+		"go.mod":         "module sample\n\ngo 1.26\n",
+		"suite/suite.go": "package suite\nimport \"testing\"\nfunc System(t *testing.T) { if testing.Short() { t.Skip(\"it takes long\") } }\n",
+	}
+	for name, body := range tests {
+		files[name+"/a_test.go"] = "package " + name + "\nimport (\"testing\"; \"sample/suite\")\nvar _ = suite.System\n" + body
+	}
+	t.Chdir(t.TempDir())
+	for name, text := range files {
+		os.MkdirAll(filepath.Dir(name), 0o755)
+		if err := os.WriteFile(name, []byte(text), 0o644); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
+
+func expect(t *testing.T, output string, wanted, unwanted []string) {
+	t.Helper()
+	for _, text := range wanted {
+		if !strings.Contains(output, text) {
+			t.Errorf("%q is missing from:\n%s", text, output)
+		}
+	}
+	for _, text := range unwanted {
+		if strings.Contains(output, text) {
+			t.Errorf("%q should not be in:\n%s", text, output)
+		}
+	}
+}
+
+func TestEachTestRunsInOneOfTheTwoTargets(t *testing.T) {
+	inModule(t, map[string]string{
+		"both":  `func TestQuick(t *testing.T) { t.Log("chatter") }; func TestLong(t *testing.T) { suite.System(t) }; func TestLonger(t *testing.T) { suite.System(t) }`,
+		"quick": `func TestLongName(t *testing.T) {}; func TestTool(t *testing.T) { t.Log("first"); t.Skip("no strace") }`,
+	})
+	var quick, system strings.Builder
+	if err := run([]string{"-vet=off", "./..."}, &quick); err != nil {
+		t.Fatal(err, &quick)
+	}
+	expect(t, quick.String(), []string{"ok    sample/both ", "ok    sample/quick ", "2 tests passed and 3 were skipped",
+		"Skipped: it takes long\n  sample/both: TestLong, TestLonger\n", "Skipped: no strace\n  sample/quick: TestTool\n"}, []string{"chatter", "failed", "sample/suite"})
+	if err := run([]string{"-system", "-vet=off", "./..."}, &system); err != nil {
+		t.Fatal(err, &system)
+	}
+	expect(t, system.String(), []string{"ok    sample/both ", "2 tests passed and 0 were skipped"}, []string{"sample/quick"})
+}
+
+func TestEveryKindOfFailureIsShown(t *testing.T) {
+	inModule(t, map[string]string{
+		"wrong":  `func TestGood(t *testing.T) { t.Log("chatter") }; func TestBad(t *testing.T) { t.Run("part", func(t *testing.T) { t.Error("two and two") }) }`,
+		"crash":  `func TestCrash(t *testing.T) { go panic("out of range"); select {} }`,
+		"broken": `func TestBroken(t *testing.T) { nowhere() }`,
+	})
+	var out strings.Builder
+	if err := run([]string{"-vet=off", "./..."}, &out); err == nil {
+		t.Error("the run counts as passed")
+	}
+	expect(t, out.String(), []string{"=== TestBad/part in sample/wrong\n", "two and two", "panic: out of range", "undefined: nowhere",
+		"FAIL  sample/wrong ", "FAIL  sample/crash ", "FAIL  sample/broken ", "These failed:", "\n  sample/wrong TestBad\n"}, []string{"chatter"})
+}
+
+func TestASystemTestMustBeMarkedInItsOwnFunction(t *testing.T) {
+	inModule(t, map[string]string{"hidden": `func start(t *testing.T) { suite.System(t) }; func TestLong(t *testing.T) { start(t) }`})
+	if _, _, err := findSystemTests([]string{"./..."}); err == nil || !strings.Contains(err.Error(), "outside a test function") {
+		t.Errorf("got %v", err)
+	}
+}

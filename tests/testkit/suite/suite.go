@@ -1,0 +1,47 @@
+package suite
+
+import (
+	"os"
+	"testing"
+)
+
+// Reason says why a test is a system test.
+type Reason string
+
+const (
+	// OldReleases is for tests that build released versions from the git history.
+	OldReleases Reason = "it builds released versions"
+	// OtherPrograms is for tests that build or install something else, such as an S3 server, a proxy or an SDK.
+	OtherPrograms Reason = "it needs programs other than Go"
+	// Slow is for tests that take long because they wait for faults or go through much data.
+	Slow Reason = "it takes long"
+)
+
+// System marks a test as one that `make test-system` runs, and `make test` skips.
+func System(t testing.TB, why Reason) {
+	t.Helper()
+	if testing.Short() {
+		t.Skipf("%s, so make test-system runs it", why)
+	}
+}
+
+// OnlyInSystemTests fails a test that `make test` runs. Helpers that build other programs call it, so
+// that `make test` stays quick.
+func OnlyInSystemTests(t testing.TB, why Reason) {
+	t.Helper()
+	if testing.Short() {
+		t.Fatalf("%s, so this test must begin with suite.System", why)
+	}
+}
+
+// InCI reports whether every test has to run in full. .ci/run installs what they need.
+func InCI() bool { return os.Getenv("CI") != "" }
+
+// Missing ends a test that needs something which this machine lacks. It skips the test, or in CI fails it.
+func Missing(t testing.TB, what any) {
+	t.Helper()
+	if InCI() {
+		t.Fatalf("CI may not skip this test: %v", what)
+	}
+	t.Skip(what)
+}
