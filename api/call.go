@@ -13,7 +13,7 @@ import (
 	"github.com/stemedb/stemedb/internal/bodies"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/internal/turns"
+	"github.com/stemedb/stemedb/internal/heavyread"
 )
 
 // call is one request while it is answered: what the server knows of it, for the
@@ -46,7 +46,7 @@ type call struct {
 	// memory is what the body holds of the budget for bodies.
 	memory bodies.Hold
 	// turns is its share of the processors, if it is a read.
-	turns turns.Read
+	turns heavyread.Read
 
 	timeout time.Duration // of waits
 	waits   context.Context

@@ -3,17 +3,17 @@ package api
 import (
 	"strings"
 
-	"github.com/stemedb/stemedb/internal/turns"
+	"github.com/stemedb/stemedb/internal/heavyread"
 )
 
 // weight says whether a read goes through many records. One that is taken for small here still has to
 // take turns if it goes on for long.
-func (c *call) weight() turns.Weight {
+func (c *call) weight() heavyread.Weight {
 	subject, heavy := c.query.Get("subject"), false
 	many := subject == "" || strings.HasSuffix(subject, "*")
 	switch c.Path() {
 	case "/v1/table", "/v1/source-report", "/v1/export", "/v1/log/records":
-		return turns.Endless
+		return heavyread.Endless
 	case "/v1/find", "/v1/lint", "/v1/directory", "/v1/conflicts", "/v1/conflicts/recurring", "/v1/verdicts",
 		"/v1/decisions/preview", "/v1/decisions/report", "/v1/sources", "/v1/sources/:hash/impact":
 		heavy = true
@@ -23,16 +23,16 @@ func (c *call) weight() turns.Weight {
 		heavy = !c.query.Has("name")
 	}
 	if heavy {
-		return turns.Heavy
+		return heavyread.Heavy
 	}
-	return turns.Small
+	return heavyread.Small
 }
 
 // takingTurns makes a request one of the reads that share the node's processors. guard ends that.
-func (c *call) takingTurns() *turns.Read {
-	c.turns = turns.Read{Pool: c.server.heavy, From: c, Weight: c.weight()}
+func (c *call) takingTurns() *heavyread.Read {
+	c.turns = heavyread.Read{Pool: c.server.heavy, From: c, Weight: c.weight()}
 	return &c.turns
 }
 
-// SenderName implements turns.Sender.
+// SenderName implements heavyread.Sender.
 func (c *call) SenderName() string { return c.server.sender(c).String() }

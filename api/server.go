@@ -20,9 +20,9 @@ import (
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/heavyread"
 	"github.com/stemedb/stemedb/internal/pace"
 	"github.com/stemedb/stemedb/internal/tracing"
-	"github.com/stemedb/stemedb/internal/turns"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/prover"
 	"github.com/stemedb/stemedb/query/table"
@@ -60,7 +60,7 @@ type Server struct {
 	tracker  *table.Tracker
 	prover   *prover.Prover
 	writer   *ingest.Writer
-	heavy    *turns.Pool
+	heavy    *heavyread.Pool
 	exports  chan struct{} // holds one for each that runs
 	watches  chan struct{}
 	// lingering holds one for each refused request of which the body is read on.
@@ -96,7 +96,7 @@ func New(config Config) (*Server, error) {
 	if err != nil {
 		return nil, err
 	}
-	s := &Server{config: config, echo: echo.New(), kinds: byCode(), routes: routes(), patterns: map[string]struct{}{}, tracer: tracing.OrNone(config.Tracer), watches: make(chan struct{}, watchesFor(config.MaxConnections)), lingering: make(chan struct{}, lingerSlots), exports: make(chan struct{}, exportSlots), heavy: turns.NewPool(runtime.GOMAXPROCS(0))}
+	s := &Server{config: config, echo: echo.New(), kinds: byCode(), routes: routes(), patterns: map[string]struct{}{}, tracer: tracing.OrNone(config.Tracer), watches: make(chan struct{}, watchesFor(config.MaxConnections)), lingering: make(chan struct{}, lingerSlots), exports: make(chan struct{}, exportSlots), heavy: heavyread.NewPool(runtime.GOMAXPROCS(0))}
 	s.budget = pace.NewBudget(s.clientLoad)
 	s.engine = query.New(func(ctx context.Context, c cluster.Consistency) (query.View, error) { return s.open(ctx, c) }, s.sign, s.tracer)
 	s.engine.UseLogger(config.Logger)

@@ -11,7 +11,7 @@
 //     other and for values that can coexist. Every write updates them, so the cost of the lenses
 //     skeptic, consensus and layered depends on the number of distinct values and not on the number
 //     of claims. From command format 5 on, a question with a few plain claims has only a list of
-//     them instead (support_roll.go). Each question records whether its sums have lists or copies
+//     them instead (support_inline.go). Each question records whether its sums have lists or copies
 //     (support_lists_copies.go), and the strongest sources are found beside them (support_evidence.go).
 //   - All other log entries, such as votes, epochs, supersessions, sources, aliases and labels.
 //     They are stored in log order and found through one space of lookups (entry_lookups.go). A
@@ -29,7 +29,7 @@
 //   - Jobs: work of any size that a record has left, and that later entries of the log do in
 //     bounded slices (work.go).
 //   - Stages, which hold the records of a load until it is published (stage.go). Slices then store
-//     them (stage_publish.go), and views know none of them before the last slice (stage_veil.go).
+//     them (stage_publish.go), and views know none of them before the last slice (stage_hidden.go).
 //   - Console sessions that were signed out, in one bounded record for each identity (signouts.go).
 //   - A mark on each question with several values, from which version 0.2 lists its conflicts
 //     (several_values.go).

@@ -15,7 +15,7 @@ import (
 
 // A stage holds records that are to count together: the claims, steps, aliases and descriptions of a
 // load. They lie in spaceStage as the log had them, where no read of claims looks. Publishing stores
-// them in slices (stage_publish.go), and views know none of them before the last (stage_veil.go).
+// them in slices (stage_publish.go), and views know none of them before the last (stage_hidden.go).
 
 // The parts of spaceStage, each behind the id of its stage. Publishing goes through them in this order.
 const (

@@ -23,7 +23,7 @@ type questionState struct {
 	values uint64
 	// rank is that of its mark (several_values.go), 0 if it has none.
 	rank uint16
-	// rolled says that it has a roll of its claims instead of sums (support_roll.go).
+	// rolled says that it has a roll of its claims instead of sums (support_inline.go).
 	rolled bool
 	roll   roll
 	// makeup is that of its sums (support_lists_copies.go).

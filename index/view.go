@@ -18,7 +18,7 @@ type View struct {
 	head     *head
 	// known is the committed_at up to which the view sees, nil if all.
 	known *uint64
-	// veil is the first slice of the publications that it does not know, or 0 (stage_veil.go).
+	// veil is the first slice of the publications that it does not know, or 0 (stage_hidden.go).
 	veil uint64
 	// unread is what KnownAt could not read, or nil. Close returns it.
 	unread *error

@@ -20,8 +20,8 @@ import (
 	"github.com/stemedb/stemedb/index/tail"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/heavyread"
 	"github.com/stemedb/stemedb/internal/tracing"
-	"github.com/stemedb/stemedb/internal/turns"
 	"github.com/stemedb/stemedb/lens/trust"
 	"github.com/stemedb/stemedb/lens/truth"
 	"github.com/stemedb/stemedb/query/prepared"
@@ -113,7 +113,7 @@ type Options struct {
 	// Endpoint names the read in its trace.
 	Endpoint string
 	// Turns, if not nil, makes the read share the processors with other heavy ones. The caller ends it.
-	Turns *turns.Read
+	Turns *heavyread.Read
 }
 
 // Reader answers reads from one state. Its exported methods are the reads.
@@ -129,7 +129,7 @@ type Reader struct {
 	Known  *uint64 // the time whose knowledge the view shows; nil is now
 	// Background keeps a pass to one processor, since nobody waits for it.
 	Background bool
-	Turns      *turns.Read // as in Options
+	Turns      *heavyread.Read // as in Options
 }
 
 // Reader opens a view, which the caller closes. A heavy read takes its place only then, so that it

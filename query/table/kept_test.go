@@ -5,7 +5,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/internal/turns"
+	"github.com/stemedb/stemedb/internal/heavyread"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/table"
 	"github.com/stemedb/stemedb/tests/testkit/scenario"
@@ -50,11 +50,11 @@ func TestKeptCountsBelongToOnePrefixAndOneScope(t *testing.T) {
 func TestACountWithoutAPlaceDoesNotFailAnotherSender(t *testing.T) {
 	w := scenario.New(t)
 	w.Write("one: a/1 rent 700")
-	engine, pool := w.NewEngine(nil), turns.NewPool(2)
+	engine, pool := w.NewEngine(nil), heavyread.NewPool(2)
 	tracker := table.NewTracker(engine)
 	defer tracker.StopCounting()
 	ask := func(sender string, wait time.Duration) (out *v1.VerdictsResponse) {
-		read := &turns.Read{Pool: pool, From: turns.Name(sender), Weight: turns.Endless}
+		read := &heavyread.Read{Pool: pool, From: heavyread.Name(sender), Weight: heavyread.Endless}
 		t.Cleanup(read.End)
 		err := engine.With(t.Context(), query.Options{At: w.Log.Clock, Turns: read}, func(r query.Reader) (err error) {
 			out, err = tracker.Verdicts(r, table.VerdictsRequest{Prefix: "a/", Wait: &wait})
@@ -66,7 +66,7 @@ func TestACountWithoutAPlaceDoesNotFailAnotherSender(t *testing.T) {
 		return out
 	}
 	for range 7 { // a sender gets 8 places, so its next read leaves none for the count that it starts
-		held := &turns.Read{Pool: pool, From: turns.Name("greedy"), Weight: turns.Endless}
+		held := &heavyread.Read{Pool: pool, From: heavyread.Name("greedy"), Weight: heavyread.Endless}
 		t.Cleanup(held.End)
 		if err := held.Begin(t.Context()); err != nil {
 			t.Fatal(err)

@@ -10,7 +10,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/internal/turns"
+	"github.com/stemedb/stemedb/internal/heavyread"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/changes"
 	"github.com/stemedb/stemedb/query/find"
@@ -18,7 +18,7 @@ import (
 )
 
 func TestAReadThatRunsOutOfTimeInACrowdIsNeverEmpty(t *testing.T) {
-	f, pool := querytest.New(t), turns.NewPool(4)
+	f, pool := querytest.New(t), heavyread.NewPool(4)
 	ask, lens := query.Ask{Filter: query.Under("", "")}, f.Lens("consensus")
 	f.Write(querytest.Dose("Aspirin", 1, assertion.Expert), querytest.Dose("Zinc", 1, assertion.Expert))
 	reads := map[string]func() error{
@@ -44,7 +44,7 @@ func TestAReadThatRunsOutOfTimeInACrowdIsNeverEmpty(t *testing.T) {
 			return err
 		},
 	}
-	other := &turns.Read{Pool: pool, From: turns.Name("other")}
+	other := &heavyread.Read{Pool: pool, From: heavyread.Name("other")}
 	defer other.End()
 	for _, crowded := range []bool{false, true} {
 		if crowded {
@@ -53,7 +53,7 @@ func TestAReadThatRunsOutOfTimeInACrowdIsNeverEmpty(t *testing.T) {
 			}
 		}
 		for name, read := range reads {
-			f.Options.Turns = &turns.Read{Pool: pool, From: turns.Name("reader"), Weight: turns.Heavy}
+			f.Options.Turns = &heavyread.Read{Pool: pool, From: heavyread.Name("reader"), Weight: heavyread.Heavy}
 			if err := read(); (err != nil) != crowded || crowded && fault.Of(err).Code != v1.CodeOverloaded {
 				t.Errorf("%s, crowded %t: %v", name, crowded, err)
 			}
@@ -70,7 +70,7 @@ func TestOnlyTheScanOfAVeryLargeQuestionIsHeavy(t *testing.T) {
 			more = append(more, querytest.Rent("loft", float64(stored%3), fmt.Sprint("site", stored), querytest.Now-10))
 		}
 		f.Write(more...)
-		f.Options.Turns = &turns.Read{Pool: turns.NewPool(2), From: turns.Name("reader")}
+		f.Options.Turns = &heavyread.Read{Pool: heavyread.NewPool(2), From: heavyread.Name("reader")}
 		ask := querytest.Ask("loft", "rent")
 		ask.Explain = true
 		err := f.Engine.With(t.Context(), f.Options, func(r query.Reader) error {
@@ -89,7 +89,7 @@ func TestOnlyTheScanOfAVeryLargeQuestionIsHeavy(t *testing.T) {
 
 func TestASmallQuestionDoesNotWaitForTheScansOfHeavyReads(t *testing.T) {
 	const scanSlots = 4
-	f, pool := querytest.Empty(t), turns.NewPool(2*scanSlots)
+	f, pool := querytest.Empty(t), heavyread.NewPool(2*scanSlots)
 	var poll []assertion.Entry
 	for n := range query.SampledForSources + 1 {
 		poll = append(poll, vote(n))
@@ -99,11 +99,11 @@ func TestASmallQuestionDoesNotWaitForTheScansOfHeavyReads(t *testing.T) {
 	watchScans(f, func() { scanning <- struct{}{}; <-finish })
 	ask, lens := querytest.Ask("loft", "rent"), f.Lens("consensus")
 	ask.Explain = true
-	read := func(weight turns.Weight) {
+	read := func(weight heavyread.Weight) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		o := f.Options
-		o.Turns = &turns.Read{Pool: pool, From: turns.Name("reader"), Weight: weight}
+		o.Turns = &heavyread.Read{Pool: pool, From: heavyread.Name("reader"), Weight: weight}
 		defer o.Turns.End()
 		if err := f.Engine.With(ctx, o, func(r query.Reader) error {
 			_, err := r.InputFor(ask, lens, 0)
@@ -114,10 +114,10 @@ func TestASmallQuestionDoesNotWaitForTheScansOfHeavyReads(t *testing.T) {
 	}
 	var heavy sync.WaitGroup
 	for range scanSlots {
-		heavy.Go(func() { read(turns.Heavy) })
+		heavy.Go(func() { read(heavyread.Heavy) })
 		<-scanning
 	}
-	read(turns.Small)
+	read(heavyread.Small)
 	close(finish)
 	heavy.Wait()
 }

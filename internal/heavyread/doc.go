@@ -1,4 +1,4 @@
-// Package turns bounds the heavy reads of a node, and shares its processors fairly among their senders.
+// Package heavyread bounds the heavy reads of a node, and shares its processors fairly among their senders.
 //
 // A heavy read needs two things. It has a place for as long as it lasts, which bounds memory and open
 // views. It has a turn while it computes, which bounds the processors in use. There is one turn fewer
@@ -7,8 +7,8 @@
 //
 // # What it owns
 //
-//   - Who gets a place, who waits for one, and who is refused (places.go).
-//   - Whose turn is next (turns.go).
+//   - Who gets a place, who waits for one, and who is refused (slots.go).
+//   - Whose turn is next (time_slices.go).
 //   - When a read counts as heavy although it did not say so (read.go).
 //
 // # Invariants
@@ -24,4 +24,4 @@
 // # What it must never do
 //
 // Know what a read does, or interrupt one. Work that never calls Step is bounded only by the places.
-package turns
+package heavyread
