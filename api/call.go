@@ -45,8 +45,8 @@ type call struct {
 	read int64
 	// memory is what the body holds of the budget for bodies.
 	memory bodies.Hold
-	// turns is its share of the processors, if it is a read.
-	turns heavyread.Read
+	// share is the request's share of the processors, if it is a read.
+	share heavyread.Read
 
 	timeout time.Duration // of waits
 	waits   context.Context

@@ -7,13 +7,13 @@ import (
 )
 
 // weight says whether a read goes through many records. One that is taken for small here still has to
-// take turns if it goes on for long.
+// share the processors if it goes on for long.
 func (c *call) weight() heavyread.Weight {
 	subject, heavy := c.query.Get("subject"), false
 	many := subject == "" || strings.HasSuffix(subject, "*")
 	switch c.Path() {
 	case "/v1/table", "/v1/source-report", "/v1/export", "/v1/log/records":
-		return heavyread.Endless
+		return heavyread.Unlimited
 	case "/v1/find", "/v1/lint", "/v1/directory", "/v1/conflicts", "/v1/conflicts/recurring", "/v1/verdicts",
 		"/v1/decisions/preview", "/v1/decisions/report", "/v1/sources", "/v1/sources/:hash/impact":
 		heavy = true
@@ -28,10 +28,10 @@ func (c *call) weight() heavyread.Weight {
 	return heavyread.Small
 }
 
-// takingTurns makes a request one of the reads that share the node's processors. guard ends that.
-func (c *call) takingTurns() *heavyread.Read {
-	c.turns = heavyread.Read{Pool: c.server.heavy, From: c, Weight: c.weight()}
-	return &c.turns
+// newShare makes a request one of the reads that share the node's processors. guard ends that.
+func (c *call) newShare() *heavyread.Read {
+	c.share = heavyread.Read{Pool: c.server.heavy, From: c, Weight: c.weight()}
+	return &c.share
 }
 
 // SenderName implements heavyread.Sender.

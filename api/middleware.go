@@ -60,7 +60,7 @@ func (s *Server) observe(next echo.HandlerFunc) echo.HandlerFunc {
 
 // guard calls the handler and returns a panic as an error.
 func (s *Server) guard(c *call, next echo.HandlerFunc) (err error) {
-	defer c.turns.End()
+	defer c.share.End()
 	defer func() {
 		switch p := recover(); p {
 		case nil:

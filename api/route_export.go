@@ -84,7 +84,7 @@ func (s *Server) streamState(c *call, demand cluster.Consistency, act assertion.
 		return err
 	}
 	defer view.Close()
-	if err := c.takingTurns().Begin(c.bounded()); err != nil {
+	if err := c.newShare().Begin(c.bounded()); err != nil {
 		return err
 	}
 	if err := prepare(view); err != nil {
@@ -138,7 +138,7 @@ func (x *exportStream) Write(b []byte) (int, error) {
 	if err := x.push(); err != nil {
 		return len(b), err
 	}
-	return len(b), x.call.turns.Step(x.call.Request().Context())
+	return len(b), x.call.share.Step(x.call.Request().Context())
 }
 
 // push sends what is collected, as long as the client takes it, its key is good

@@ -237,7 +237,8 @@ func (r *Review) UnmarshalText(text []byte) error {
 	return &Error{Code: CodeInvalidField, Detail: quoted(string(text)) + " is no state of a review", Fix: "use pending, approved or rejected"}
 }
 
-// Decision is a review of a claim that was quarantined. The newest review of a claim counts.
+// Decision is a review of quarantine: it approves or rejects a claim that was held back. The newest review of a
+// claim counts. A reviewer's choice of a value for a question is a [Settlement].
 type Decision struct {
 	Claim    Hash `json:"assertion_hash"`
 	Approved bool `json:"approved"`

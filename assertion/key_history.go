@@ -15,12 +15,12 @@ type KeyHistory struct {
 	changes []Recorded[Entry]
 	// next and previous are the successions in effect, by their old and by their new key.
 	next, previous map[AgentID]Recorded[*Succession]
-	places         map[AgentID]placeInLine
+	places         map[AgentID]successionRank
 	// bans has the key's own ban first, if there is one, and then those that void successions passed on.
 	bans map[AgentID][]*Ban
 }
 
-type placeInLine struct {
+type successionRank struct {
 	first AgentID
 	depth int
 }
@@ -49,7 +49,7 @@ func NewKeyHistory(changes []Recorded[Entry]) *KeyHistory {
 		return nil
 	}
 	h := &KeyHistory{changes: changes, next: map[AgentID]Recorded[*Succession]{}, previous: map[AgentID]Recorded[*Succession]{},
-		places: map[AgentID]placeInLine{}, bans: map[AgentID][]*Ban{}}
+		places: map[AgentID]successionRank{}, bans: map[AgentID][]*Ban{}}
 	var successions []Recorded[*Succession]
 	for _, c := range changes {
 		switch e := c.Entry.(type) {
@@ -74,7 +74,7 @@ func NewKeyHistory(changes []Recorded[Entry]) *KeyHistory {
 			continue
 		}
 		for depth, key := range h.lineFrom(first) {
-			h.places[key] = placeInLine{first, depth}
+			h.places[key] = successionRank{first, depth}
 		}
 	}
 	return h
@@ -184,7 +184,7 @@ func (h *KeyHistory) Line(key AgentID) []AgentID {
 
 // Alone reports whether a key is the only one of its line.
 func (h *KeyHistory) Alone(key AgentID) bool {
-	return h == nil || h.places[key] == placeInLine{}
+	return h == nil || h.places[key] == successionRank{}
 }
 
 // Inherits reports whether a key is another one or comes after it in their line. Rights pass only

@@ -30,7 +30,7 @@ type Batch struct {
 	agents         map[string]*agentRecord   // agents on questions by key; written at Commit
 	awaited        map[assertion.Hash][]seq  // new claims that are derived from ones that are not there
 	thinned        map[string]*questionState // questions that lost claims to an erasure
-	turns          []turn                    // changes of the term
+	termChanges    []termChange              // changes of the term
 	head           *head                     // as if the batch were committed now; the views' from then on
 	closed         bool
 	// sweeping says that the batch has an entry that sweeps.
@@ -118,8 +118,8 @@ func (b *Batch) RaiseFormat(format uint16) error {
 	if format <= b.head.format {
 		return nil
 	}
-	if format >= rollFormat {
-		layout := byte(rollLayout)
+	if format >= inlineFormat {
+		layout := byte(inlineLayout)
 		if format >= SliceFormat {
 			layout = layoutVersion
 		}
@@ -165,7 +165,7 @@ func (b *Batch) Commit() error {
 	if err := errors.Join(b.noteSupport(), b.noteTexts(), b.writeSupport(), b.writeAgents(), b.dropEmptyQuestions()); err != nil {
 		return err
 	}
-	if err := errors.Join(b.writeTurns(), b.writeRun(b.blind)); err != nil {
+	if err := errors.Join(b.writeTermChanges(), b.writeRun(b.blind)); err != nil {
 		return err
 	}
 	if err := b.head.write(b.blind); err != nil {

@@ -15,7 +15,7 @@ import (
 type sorter struct {
 	writes []keyWrite
 	// kinds has the places of the writes by sortKind. Many kinds come sorted already, or reversed.
-	kinds [64][]sortPlace
+	kinds [64][]sortKey
 }
 
 type keyWrite struct {
@@ -23,9 +23,9 @@ type keyWrite struct {
 	deletes    bool
 }
 
-// sortPlace stands for a write while it is sorted. The first bytes of a key decide most
+// sortKey stands for a write while it is sorted. The first bytes of a key decide most
 // comparisons.
-type sortPlace struct {
+type sortKey struct {
 	high, low uint64
 	write     int
 }
@@ -61,7 +61,7 @@ func (s *sorter) merge(into *pebble.Batch, parts ...*pebble.Batch) error {
 }
 
 // emit takes sorted places, and passes on only the last write to each key.
-func (s *sorter) emit(into *pebble.Batch, places []sortPlace) (err error) {
+func (s *sorter) emit(into *pebble.Batch, places []sortKey) (err error) {
 	for i, place := range places {
 		switch w := &s.writes[place.write]; {
 		case i+1 < len(places) && bytes.Equal(w.key, s.writes[places[i+1].write].key):
@@ -88,7 +88,7 @@ func (s *sorter) collect(parts []*pebble.Batch) (sortable bool, err error) {
 			var start [16]byte
 			copy(start[:], k[1:])
 			places := &s.kinds[sortKind(k)]
-			*places = append(*places, sortPlace{binary.BigEndian.Uint64(start[:]), binary.BigEndian.Uint64(start[8:]), len(s.writes)})
+			*places = append(*places, sortKey{binary.BigEndian.Uint64(start[:]), binary.BigEndian.Uint64(start[8:]), len(s.writes)})
 			s.writes = append(s.writes, keyWrite{k, value, kind == pebble.InternalKeyKindDelete})
 		}
 	}
@@ -104,7 +104,7 @@ func sortKind(k []byte) byte {
 }
 
 // compare orders writes by key, and those of one key as they were made.
-func (s *sorter) compare(a, b sortPlace) int {
+func (s *sorter) compare(a, b sortKey) int {
 	switch {
 	case a.high != b.high:
 		return cmp.Compare(a.high, b.high)

@@ -10,7 +10,7 @@ import (
 	"pgregory.net/rapid"
 )
 
-// Keys are few, so that they are overwritten. Some are equal in all that a sortPlace holds, or
+// Keys are few, so that they are overwritten. Some are equal in all that a sortKey holds, or
 // differ only by a trailing zero.
 func TestSortedBatchHasTheEffectOfItsParts(t *testing.T) {
 	keys := rapid.Custom(func(t *rapid.T) []byte {

@@ -36,7 +36,7 @@ func (b *Batch) AssertRecord(record []byte, c assertion.Commit, admission assert
 func (b *Batch) assert(a *assertion.Assertion, h assertion.Hash, record []byte, c assertion.Commit, admission assertion.Admission) (cluster.Outcome, error) {
 	raw, err := b.seek(hashKey(h))
 	if err == nil {
-		at, err := b.db.place(h, raw)
+		at, err := b.db.decodeSeq(h, raw)
 		if err != nil {
 			return 0, err
 		}
@@ -131,7 +131,7 @@ func (b *Batch) loadByHash(h assertion.Hash) (*storedClaim, error) {
 	if err != nil {
 		return nil, err
 	}
-	at, err := b.db.place(h, raw)
+	at, err := b.db.decodeSeq(h, raw)
 	if err != nil {
 		return nil, err
 	}
@@ -355,9 +355,9 @@ func (b *Batch) change(s *storedClaim, edit func()) error {
 	if was == s.claim.Visible() {
 		return nil
 	}
-	turn := b.show
+	showOrHide := b.show
 	if was {
-		turn = b.hide
+		showOrHide = b.hide
 	}
-	return errors.Join(turn(s), b.follow(s))
+	return errors.Join(showOrHide(s), b.follow(s))
 }

@@ -76,8 +76,8 @@ type DB struct {
 
 	hashes, questions *keyFilter
 
-	surveys  sync.Map // a question's id → *survey
-	rankings rankings
+	missingCompositions sync.Map // a question's id → *missingComposition
+	rankings            rankings
 
 	imported      importedSources
 	firstClaims   scope.Memory

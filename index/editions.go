@@ -139,9 +139,9 @@ func (v *View) citesEdition(t *questionState, about byte, subject string) (found
 			next = upperBound(line)
 		}
 	}
-	if t.rolled {
-		tags := make([]nameTag, 0, maxRoll)
-		for e := range t.roll.entries {
+	if t.inline {
+		tags := make([]nameTag, 0, maxInlineClaims)
+		for e := range t.inlineList.entries {
 			tags = append(tags, e.source())
 		}
 		slices.SortFunc(tags, func(a, b nameTag) int { return bytes.Compare(a[:], b[:]) })

@@ -76,8 +76,8 @@ func TestATeamsImportBearsOnItsOwnSubjectsOnly(t *testing.T) {
 	expect(t, bears(), "false/false true/true false/false ")
 	s.store(other, second)
 	expect(t, bears(), "true/true true/true true/true ")
-	expect(t, printed(s.viewAt(0).TurnsSource(other, assertion.Position{Index: 4})), "true")
-	expect(t, printed(s.viewAt(0).TurnsSource(second, assertion.Position{Index: 5})), "false")
+	expect(t, printed(s.viewAt(0).ChangesImported(other, assertion.Position{Index: 4})), "true")
+	expect(t, printed(s.viewAt(0).ChangesImported(second, assertion.Position{Index: 5})), "false")
 	before := func() string {
 		_, previous, err := s.viewAt(0).EditionBefore(second)
 		return logIndexOf(previous, err)

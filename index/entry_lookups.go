@@ -52,7 +52,7 @@ const (
 	aboutNamedStep    = 'N' // hash of a step, sequence of the edition or undo that names it
 	aboutKeyChange    = 'K' // sequence of a succession or revocation
 	aboutJob          = 'W' // sequence of a record whose work is unfinished, and the id of its stage if it has one → where that goes on
-	aboutTurn         = 'T' // claim, sequence of the step that withdrew or restored it → claimTurn
+	aboutVisibility   = 'T' // claim, sequence of the step that withdrew or restored it → visibilityChange
 	aboutStage        = 'G' // id of a stage or of a plain import → stage
 	aboutUnfinished   = 'O' // id of a stage that has records, or of a plain import without steps
 	aboutSent         = 'R' // id of a plain import, sequence of the first claim of a run → sequence of the last

@@ -19,8 +19,8 @@ import (
 // everything else. Count, Digest and Applied stay those of the newest state.
 // What it shows never changes later if Applied().CommittedAt is above the time.
 func (v *View) KnownAt(at uint64) {
-	veil, err := v.veilAt(at)
-	v.known, v.veil = &at, veil
+	hiddenFrom, err := v.hiddenFromAt(at)
+	v.known, v.hiddenFrom = &at, hiddenFrom
 	if err != nil {
 		v.unread = new(err)
 	}
@@ -32,7 +32,7 @@ func (v *View) KnownAt(at uint64) {
 
 // knew reports whether a commit had been made.
 func (v *View) knew(c assertion.Commit) bool {
-	return v.known == nil || c.At <= *v.known && !v.beyond(c.Position) && !v.veils(c.Position)
+	return v.known == nil || c.At <= *v.known && !v.beyond(c.Position) && !v.hiddenUntilPublished(c.Position)
 }
 
 // latest returns the newest entry below a prefix of keys that end in a
@@ -278,7 +278,7 @@ func (v *View) Computed(k assertion.Kind) (r assertion.Recorded[*assertion.Compu
 	return assertion.Recorded[*assertion.Computed]{Entry: computed, Commit: e.Commit}, found && ok, err
 }
 
-// ComputedAt is the place in the log of the newest result of a kind, whatever
+// ComputedAt is the position in the log of the newest result of a kind, whatever
 // time the view is of; false if there is none. It does not read the result.
 func (v *View) ComputedAt(k assertion.Kind) (p assertion.Position, found bool, err error) {
 	prefix := lookup(aboutComputed, []byte{byte(k)})
@@ -295,7 +295,7 @@ func (v *View) ComputedAt(k assertion.Kind) (p assertion.Position, found bool, e
 	return p, found, v.db.explain(errors.Join(err, it.Error(), it.Close()))
 }
 
-// NewestTrustChange is the place in the log of the last gold label, endorsement
+// NewestTrustChange is the position in the log of the last gold label, endorsement
 // or choice of seeds; zero if there was none.
 func (v *View) NewestTrustChange() (p assertion.Position, err error) {
 	raw, err := v.db.get(v.snapshot, keyTrust)

@@ -61,8 +61,8 @@ func (b *Batch) deleteEntry(e recordedEntry) error {
 
 // eraseAbout erases the votes, supersessions and reviews of a claim.
 func (b *Batch) eraseAbout(claim assertion.Hash) error {
-	turns, err := b.keysBelow(lookup(aboutTurn, claim[:]))
-	for _, k := range turns {
+	changes, err := b.keysBelow(lookup(aboutVisibility, claim[:]))
+	for _, k := range changes {
 		err = errors.Join(err, b.recall.Delete(k, nil))
 	}
 	if err != nil {

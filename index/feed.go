@@ -71,7 +71,7 @@ func (v *View) walkFeed(after assertion.Position, limit int, all bool, kinds []a
 		if err != nil {
 			return false, v.db.explain(err)
 		}
-		if v.veils(s.position()) {
+		if v.hiddenUntilPublished(s.position()) {
 			next := newSeq(assertion.Position{Index: s.position().Index + 1})
 			it.SeekGE(key(it.Key()[0], next[:]))
 			continue

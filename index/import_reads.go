@@ -90,15 +90,15 @@ func (v *View) ImportSteps(id assertion.Hash, source *assertion.Hash, after asse
 	})
 }
 
-// turnsOf returns how imports have withdrawn and restored a claim, each as a supersession that has
+// visibilityChangesOf returns how imports have withdrawn and restored a claim, each as a supersession that has
 // the hash of its step and no signature.
-func (v *View) turnsOf(claim assertion.Hash) (out []assertion.Recorded[*assertion.Supersession], err error) {
-	prefix := lookup(aboutTurn, claim[:])
+func (v *View) visibilityChangesOf(claim assertion.Hash) (out []assertion.Recorded[*assertion.Supersession], err error) {
+	prefix := lookup(aboutVisibility, claim[:])
 	if v.unused(prefix) {
 		return nil, nil
 	}
 	err = v.db.groups(v.snapshot, prefix, seqLen, func(k, value []byte) (bool, error) {
-		t, err := decodeTurn(k, value)
+		t, err := decodeVisibilityChange(k, value)
 		if err != nil {
 			return false, v.db.explain(err)
 		}
@@ -124,8 +124,8 @@ func (v *View) turnsOf(claim assertion.Hash) (out []assertion.Recorded[*assertio
 	return out, err
 }
 
-// WalkTurned visits the claims that a step may have withdrawn or restored.
-func (v *View) WalkTurned(step *assertion.ImportStep, visit func(*assertion.Claim)) error {
+// WalkWithdrawnOrRestored visits the claims that a step may have withdrawn or restored.
+func (v *View) WalkWithdrawnOrRestored(step *assertion.ImportStep, visit func(*assertion.Claim)) error {
 	if step.Action == assertion.ImportAdded || step.Action == assertion.ImportGone {
 		return nil
 	}

@@ -50,7 +50,7 @@ func TestWhichQuestionsAnEditionMayRenew(t *testing.T) {
 func TestEditionsOfOtherSourcesCostAQuestionNothing(t *testing.T) {
 	s := newLedger(t)
 	s.inBatch(func(b *Batch, _ assertion.Commit) error { return b.RaiseFormat(assertion.TeamFormat) })
-	sizes := map[string]int{"roll": maxRoll, "sums": maxRoll + 1}
+	sizes := map[string]int{"roll": maxInlineClaims, "sums": maxInlineClaims + 1}
 	for subject, n := range sizes {
 		for source := range n {
 			s.store(stating(ann, subject, "p", "1", citing(byte(2*source+2))))
@@ -86,7 +86,7 @@ func TestEditionsOfOtherSourcesCostAQuestionNothing(t *testing.T) {
 			t.Errorf("round %d: %v keys for a question without claims", round, keys)
 		}
 	}
-	last := assertion.Hash{2 * maxRoll}
+	last := assertion.Hash{2 * maxInlineClaims}
 	editionsOf("other/", last)
 	editionsOf("s", last)
 	check("roll", false)
@@ -135,21 +135,21 @@ func TestImportsAndTheirStepsAreListed(t *testing.T) {
 	expect(t, printed(s.viewAt(5).ImportEnded(assertion.Hash{1})), "false")
 }
 
-func TestTheClaimsThatAStepMayHaveTurned(t *testing.T) {
+func TestTheClaimsThatAStepMayHaveWithdrawnOrRestored(t *testing.T) {
 	x := newImports()
 	erased := stating(ann, "e", "p", "1")
 	again := importStep(ann, 3, assertion.ImportRestored, 30, stating(ann, "z", "p", "1"), erased, x.b, x.a)
 	v := x.ledger(t, x.second, erased, again, &assertion.Erasure{ID: "1", Reason: "asked", Claims: []assertion.Hash{erased.ContentHash()}}).viewAt(0)
-	turned := func(step *assertion.ImportStep) string {
+	affected := func(step *assertion.ImportStep) string {
 		var subjects []string
-		err := v.WalkTurned(step, func(c *assertion.Claim) { subjects = append(subjects, c.Subject) })
+		err := v.WalkWithdrawnOrRestored(step, func(c *assertion.Claim) { subjects = append(subjects, c.Subject) })
 		return printed(subjects, err)
 	}
-	expect(t, turned(x.added), "[]")
-	expect(t, turned(x.gone), "[]")
-	expect(t, turned(x.second), "[b]")
-	expect(t, turned(again), "[b a]")
-	expect(t, turned(undoing(ann, x.added)), "[a b]")
-	expect(t, turned(undoing(ann, x.second)), "[b]")
-	expect(t, turned(undoing(ann, importStep(ann, 9, assertion.ImportAdded, 0, x.a))), "[]")
+	expect(t, affected(x.added), "[]")
+	expect(t, affected(x.gone), "[]")
+	expect(t, affected(x.second), "[b]")
+	expect(t, affected(again), "[b a]")
+	expect(t, affected(undoing(ann, x.added)), "[a b]")
+	expect(t, affected(undoing(ann, x.second)), "[b]")
+	expect(t, affected(undoing(ann, importStep(ann, 9, assertion.ImportAdded, 0, x.a))), "[]")
 }

@@ -14,7 +14,7 @@ func (v *View) SpanOf(id assertion.Hash) (span *cluster.Span, err error) {
 		return nil, err
 	} else if s != nil && s.State == cluster.Published { // both views have what others wrote between its slices
 		before := v.endingBefore(s.Last.Index+1, s.Last.At)
-		before.veil = s.First.Index
+		before.hiddenFrom = s.First.Index
 		return &cluster.Span{First: s.First, Last: s.Last, Before: before, After: v.endingBefore(s.Last.Index+1, s.Last.At),
 			Has: func(e *assertion.Event) bool { return e.Commit.Offset >= sliceOffset }}, nil
 	}
@@ -49,7 +49,7 @@ func (v *View) SpanOf(id assertion.Hash) (span *cluster.Span, err error) {
 	}
 	after := v.endingBefore(span.Last.Index+1, span.Last.At)
 	if span.Last.Offset >= sliceOffset { // the step may have gone on turning claims in a later second
-		after.veil = 0
+		after.hiddenFrom = 0
 	}
 	span.Before, span.After = v.endingBefore(span.First.Index, span.Last.At), after
 	return span, nil

@@ -39,17 +39,17 @@ func stepLookups(e *assertion.ImportStep, s seq) [][]byte {
 	return keys
 }
 
-// claimTurn is how a step has withdrawn a claim or brought it back. It is kept below aboutTurn, and
-// counts like a supersession.
-type claimTurn struct {
+// visibilityChange records that a step of an import has withdrawn a claim or brought it back. It is stored below
+// aboutVisibility, and counts like a supersession.
+type visibilityChange struct {
 	at    seq // of the step
 	hides bool
-	// from is the time from which the turn counts for as_of. An undo takes that of what it reverses,
+	// from is the time from which the change counts for as_of. An undo takes that of what it reverses,
 	// so that the import leaves no trace in the answers about any time.
 	from uint64
 }
 
-func (t claimTurn) encode() []byte {
+func (t visibilityChange) encode() []byte {
 	hides := byte(0)
 	if t.hides {
 		hides = 1
@@ -57,7 +57,7 @@ func (t claimTurn) encode() []byte {
 	return binary.BigEndian.AppendUint64([]byte{hides}, t.from)
 }
 
-func decodeTurn(k, value []byte) (t claimTurn, err error) {
+func decodeVisibilityChange(k, value []byte) (t visibilityChange, err error) {
 	if len(value) != 9 {
 		return t, fmt.Errorf("%w: the value of %x has no known form", ErrCorrupt, k)
 	}
@@ -180,7 +180,7 @@ func (b *Batch) listed(step recordedStep, visit func(s *storedClaim, owned bool)
 	return err
 }
 
-// applyStep lets a step take effect. In a slice, the publisher turns its claims afterwards.
+// applyStep lets a step take effect. In a slice, the publisher withdraws or restores its claims afterwards.
 func (b *Batch) applyStep(step recordedStep) error {
 	err := b.noteRecorded(step.Entry.Import)
 	switch step.Entry.Action {
@@ -190,7 +190,7 @@ func (b *Batch) applyStep(step recordedStep) error {
 		err = errors.Join(err, b.stand(step))
 	}
 	if err == nil && step.Commit.Offset < sliceOffset {
-		_, err = b.turnFrom(step, new(turnCursor), new(math.MaxInt))
+		_, err = b.changeVisibilityFrom(step, new(listCursor), new(math.MaxInt))
 	}
 	return err
 }
@@ -204,40 +204,42 @@ func (b *Batch) noteRecorded(id assertion.Hash) error {
 	return b.recall.Delete(lookup(aboutUnfinished, id[:]), nil)
 }
 
-// turning decides how a claim is turned, nil for not at all. last is its latest turn, nil if it has
-// none or if a supersession has come since.
-type turning func(c *assertion.Claim, last *claimTurn) *claimTurn
+// visibilityRule decides whether a claim is withdrawn or restored, and returns nil to leave it as it is. last is
+// the claim's latest change. It is nil if there is none, or if a supersession has come since.
+type visibilityRule func(c *assertion.Claim, last *visibilityChange) *visibilityChange
 
-// turningBy returns how a step turns the claims of another, which is the step itself unless it is an undo.
-func turningBy(step, of recordedStep) turning {
+// visibilityRuleOf returns the rule that a step applies to the claims which the step of lists. The two are the
+// same step, unless the first is an undo.
+func visibilityRuleOf(step, of recordedStep) visibilityRule {
 	e, at := step.Entry, newSeq(step.Commit.Position)
-	return func(c *assertion.Claim, last *claimTurn) *claimTurn {
+	return func(c *assertion.Claim, last *visibilityChange) *visibilityChange {
 		withdrawn := last != nil && last.hides // what was retracted by hand stays so
 		switch {
 		case e.Action == assertion.ImportRestored && withdrawn && last.from > c.Timestamp:
-			return &claimTurn{at, false, e.Timestamp}
+			return &visibilityChange{at, false, e.Timestamp}
 		case e.Action == assertion.ImportRestored, e.Action == assertion.ImportUndo && of.Entry.Action == assertion.ImportEdition:
 			if withdrawn {
-				return &claimTurn{at, false, last.from}
+				return &visibilityChange{at, false, last.from}
 			}
 			return nil
 		case c.Superseded:
 			return nil
 		case e.Action == assertion.ImportEdition:
-			return &claimTurn{at, true, e.Timestamp}
+			return &visibilityChange{at, true, e.Timestamp}
 		case of.Entry.Action == assertion.ImportRestored && last != nil:
-			return &claimTurn{at, true, last.from}
+			return &visibilityChange{at, true, last.from}
 		}
-		return &claimTurn{at, true, c.Timestamp}
+		return &visibilityChange{at, true, c.Timestamp}
 	}
 }
 
-// turnCursor names the next claim that a step turns, by the place of its list and its place in that.
-type turnCursor struct{ List, Claim int }
+// listCursor names the next claim that a step withdraws or restores: the index of its list, and its index in that
+// list.
+type listCursor struct{ List, Claim int }
 
-// turnFrom withdraws or restores the claims that a step bears on, from a cursor on and for as many steps
+// changeVisibilityFrom withdraws or restores the claims that a step bears on, from a cursor on and for as many steps
 // of work as are left. It reports whether it has come to the end.
-func (b *Batch) turnFrom(step recordedStep, at *turnCursor, left *int) (done bool, err error) {
+func (b *Batch) changeVisibilityFrom(step recordedStep, at *listCursor, left *int) (done bool, err error) {
 	of := &step
 	switch step.Entry.Action {
 	case assertion.ImportGone:
@@ -261,7 +263,7 @@ func (b *Batch) turnFrom(step recordedStep, at *turnCursor, left *int) (done boo
 			part, rest := *list.Entry, list.Entry.Hashes[at.Claim:]
 			part.Hashes = rest[:min(len(rest), max(*left/stepsPerRewrite, 1))]
 			at.Claim, *left = at.Claim+len(part.Hashes), *left-stepsPerRewrite*len(part.Hashes)
-			err = b.turnClaims(recordedStep{Entry: &part, Authority: list.Authority}, turningBy(step, *of))
+			err = b.changeVisibility(recordedStep{Entry: &part, Authority: list.Authority}, visibilityRuleOf(step, *of))
 		}
 		if err != nil || list != nil && at.Claim < len(list.Entry.Hashes) {
 			return false, err
@@ -273,10 +275,10 @@ func (b *Batch) turnFrom(step recordedStep, at *turnCursor, left *int) (done boo
 	return true, err
 }
 
-// turnClaims turns the claims that a step lists.
-func (b *Batch) turnClaims(step recordedStep, decide turning) error {
+// changeVisibility withdraws or restores the claims that a step lists.
+func (b *Batch) changeVisibility(step recordedStep, decide visibilityRule) error {
 	return b.listed(step, func(s *storedClaim, owned bool) error {
-		last, err := b.lastTurn(s)
+		last, err := b.currentVisibilityChange(s)
 		if err != nil || !owned {
 			return err
 		}
@@ -284,18 +286,18 @@ func (b *Batch) turnClaims(step recordedStep, decide turning) error {
 		if t == nil {
 			return nil
 		}
-		if err := b.recall.Set(lookup(aboutTurn, s.claim.Hash[:], t.at[:]), t.encode(), nil); err != nil {
+		if err := b.recall.Set(lookup(aboutVisibility, s.claim.Hash[:], t.at[:]), t.encode(), nil); err != nil {
 			return err
 		}
 		return b.setSuperseded(s, t.hides)
 	})
 }
 
-func (b *Batch) lastTurn(s *storedClaim) (last *claimTurn, err error) {
+func (b *Batch) currentVisibilityChange(s *storedClaim) (last *visibilityChange, err error) {
 	if !s.claim.Superseded && !s.moved {
 		return nil, nil
 	}
-	if last, err = b.newestTurn(s.claim.Hash); err != nil || last == nil {
+	if last, err = b.newestVisibilityChange(s.claim.Hash); err != nil || last == nil {
 		return nil, err
 	}
 	at := last.at.position()
@@ -307,9 +309,9 @@ func (b *Batch) lastTurn(s *storedClaim) (last *claimTurn, err error) {
 	return last, err
 }
 
-func (b *Batch) newestTurn(claim assertion.Hash) (last *claimTurn, err error) {
-	err = b.each(lookup(aboutTurn, claim[:]), func(k, value []byte) error {
-		t, err := decodeTurn(k, value)
+func (b *Batch) newestVisibilityChange(claim assertion.Hash) (last *visibilityChange, err error) {
+	err = b.each(lookup(aboutVisibility, claim[:]), func(k, value []byte) error {
+		t, err := decodeVisibilityChange(k, value)
 		if err == nil && b.head.keys != nil {
 			step, err := b.db.entryAt(b.recall, t.at)
 			if err != nil || b.head.keys.Voids(step.Entry, step.Commit.Position) {
@@ -325,7 +327,7 @@ func (b *Batch) newestTurn(claim assertion.Hash) (last *claimTurn, err error) {
 // takenFrom reports whether a claim was last withdrawn, after a position, by an edition with which
 // an administrator gave its source to another agent.
 func (b *Batch) takenFrom(agent assertion.AgentID, claim assertion.Hash, after assertion.Position) (bool, error) {
-	last, err := b.newestTurn(claim)
+	last, err := b.newestVisibilityChange(claim)
 	if err != nil || last == nil || !last.hides {
 		return false, err
 	}

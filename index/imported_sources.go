@@ -115,9 +115,9 @@ func (v *View) imports(step *assertion.ImportStep) (bool, error) {
 	return !undone, err
 }
 
-// TurnsSource reports whether a step, at its position, is the one since which its source is imported,
+// ChangesImported reports whether a step, at its position, is the one since which its source is imported,
 // or since which it is not. So a follower looks at a source once, however many steps an import has.
-func (v *View) TurnsSource(step *assertion.ImportStep, at assertion.Position) (turns bool, err error) {
+func (v *View) ChangesImported(step *assertion.ImportStep, at assertion.Position) (changes bool, err error) {
 	if step.Action != assertion.ImportUndo {
 		if imports, err := v.imports(step); err != nil || !imports {
 			return false, err
@@ -129,10 +129,10 @@ func (v *View) TurnsSource(step *assertion.ImportStep, at assertion.Position) (t
 		return false, err
 	}
 	err = backwards(v, lookup(aboutImportsOf, step.Source[:]), nil, func(last recordedStep) (bool, error) {
-		turns = last.Commit.Position == at
+		changes = last.Commit.Position == at
 		return last.Entry.Action != assertion.ImportUndo || last.Entry.Team != step.Team, nil
 	})
-	return turns, err
+	return changes, err
 }
 
 // WalkHearsay visits the claims of the classes of hearsay that were stored on a source before a

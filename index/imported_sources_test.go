@@ -20,8 +20,8 @@ func TestWhenASourceIsImported(t *testing.T) {
 	revocation := byAdmin(&assertion.Revocation{AgentID: agentNumber(ann), Timestamp: shelfTime, After: new(assertion.LogPoint)})
 	for name, c := range map[string]struct {
 		entries entries
-		// imported has a letter for the state after each entry, and turns one for each step in the last state.
-		imported, turns string
+		// imported has a letter for the state after each entry, and changes one for each step in the last state.
+		imported, changes string
 	}{
 		"an import of two steps":     {entries{first, second}, "yy", "yn"},
 		"an edition":                 {entries{edition, undoing(ann, edition)}, "yn", "ny"},
@@ -43,7 +43,7 @@ func TestWhenASourceIsImported(t *testing.T) {
 			}
 			s.store(post, other)
 			var views []*View
-			var then, held, known, turns string
+			var then, held, known, changes string
 			for _, e := range c.entries {
 				e, authority := withAuthority(e)
 				s.storeAs(authority, e)
@@ -53,13 +53,13 @@ func TestWhenASourceIsImported(t *testing.T) {
 			for i, e := range c.entries {
 				index := views[i].Applied().Index
 				held, known = held+imported(views[i]), known+imported(s.viewAt(index))
-				if step, ok := e.(*assertion.ImportStep); ok && c.turns != "" {
-					turned, err := s.viewAt(0).TurnsSource(step, assertion.Position{Index: index})
+				if step, ok := e.(*assertion.ImportStep); ok && c.changes != "" {
+					changed, err := s.viewAt(0).ChangesImported(step, assertion.Position{Index: index})
 					succeed(t, err)
-					turns += letter[turned]
+					changes += letter[changed]
 				}
 			}
-			expect(t, fmt.Sprint([]string{then, held, known, turns}), fmt.Sprint([]string{c.imported, c.imported, c.imported, c.turns}))
+			expect(t, fmt.Sprint([]string{then, held, known, changes}), fmt.Sprint([]string{c.imported, c.imported, c.imported, c.changes}))
 		})
 	}
 }

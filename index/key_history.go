@@ -65,7 +65,7 @@ func (v *View) KeepKeys() { v.keys, v.imported = &viewKeys{v.head.keys, true}, n
 // Supposing returns a Fork that shows the newest state as it would be with another history of keys.
 // Like a view of the past, it cannot answer from sums.
 func (v *View) Supposing(keys *assertion.KeyHistory) io.Closer {
-	return &View{db: v.db, snapshot: v.snapshot, head: v.head, known: new(uint64(math.MaxUint64)), veil: v.head.work.veil, keys: &viewKeys{keys, true}}
+	return &View{db: v.db, snapshot: v.snapshot, head: v.head, known: new(uint64(math.MaxUint64)), hiddenFrom: v.head.work.hiddenFrom, keys: &viewKeys{keys, true}}
 }
 
 // heeds reports whether an entry was known, and is not void.

@@ -62,7 +62,7 @@ func (b *Batch) continueRecount(cursor []byte, steps int) (next []byte, err erro
 	if kept.walk == nil {
 		kept.walk = NewRekeying(b.historyAfter(counted), b.historyAfter(counted+1))
 	}
-	s := stretch{Rekeying: kept.walk, left: steps}
+	s := rekeyChunk{Rekeying: kept.walk, left: steps}
 	if s.at, err = decodeRekeyCursor(cursor); err != nil {
 		return nil, b.db.explain(err)
 	}
@@ -164,7 +164,7 @@ func (v *View) restate(s *storedClaim) (err error) {
 // recounting reports whether the stored states of claims, and all that is derived from them, may not
 // follow from the newest history of keys yet, or may show a part of a publication.
 func (v *View) recounting() bool {
-	return (v.head.work.uncounted > 0 || v.head.work.veil > 0) && !v.asStored
+	return (v.head.work.uncounted > 0 || v.head.work.hiddenFrom > 0) && !v.asStored
 }
 
 // perhapsSeveral is what Opinions and Statements say while they cannot tell. It makes their callers read the claims.
@@ -176,7 +176,7 @@ const maxOutlined = 256
 // outlineByReading is Outline for a view that cannot rely on the sums. Of a large question it
 // assumes that some claims hold for a time only, which makes callers look closer.
 func (v *View) outlineByReading(subject, predicate string) (values, qualified uint64, err error) {
-	present := (&View{db: v.db, snapshot: v.snapshot, head: v.head}).veiled()
+	present := (&View{db: v.db, snapshot: v.snapshot, head: v.head}).withoutUnpublished()
 	it, distinct := present.Scan(assertion.Filter{Subject: subject, Predicate: predicate, Retracted: true}), map[assertion.ObjectValue]bool{}
 	for it.Next() {
 		if c := it.Claim(); c.Qualified() {

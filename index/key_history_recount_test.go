@@ -74,7 +74,7 @@ func TestSlicesEqualOneLargeEntry(t *testing.T) {
 		atOnce.raise(SliceFormat - 1)
 		sliced.raise(SliceFormat)
 		for index := range rapid.Uint64Range(20, 70).Draw(t, "entries") {
-			e, admission := drawForRoll(t, atOnce.claims, index+1), drawAdmission(t)
+			e, admission := drawForInlineList(t, atOnce.claims, index+1), drawAdmission(t)
 			if len(atOnce.claims) > 0 && rapid.IntRange(0, 5).Draw(t, "step") == 5 {
 				e, admission.Authority = drawStep(t, atOnce), "ops"
 			}

@@ -13,7 +13,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// Rekeying is a walk over what differs between two histories of keys. It goes in bounded stretches,
+// Rekeying is a walk over what differs between two histories of keys. It goes in bounded chunks,
 // each of which may read another view, and may come upon a claim more than once.
 //
 // The walk has parts, each a range of keys: the claims of each signing key that stands otherwise,
@@ -36,12 +36,12 @@ type signedAfter struct {
 // rekeyCursor is where a Rekeying goes on: in which part, at which key, and at which of the claims
 // that the entry there has hidden or brought back.
 type rekeyCursor struct {
-	part, turned uint64
-	key          []byte
+	part, affected uint64
+	key            []byte
 }
 
 func (c rekeyCursor) encode() []byte {
-	return append(binary.AppendUvarint(binary.AppendUvarint(nil, c.part), c.turned), c.key...)
+	return append(binary.AppendUvarint(binary.AppendUvarint(nil, c.part), c.affected), c.key...)
 }
 
 // decodeRekeyCursor reads an empty cursor as the beginning.
@@ -50,7 +50,7 @@ func decodeRekeyCursor(raw []byte) (c rekeyCursor, err error) {
 		return c, nil
 	}
 	n := numbers{b: raw}
-	c.part, c.turned = n.uvarint(), n.uvarint()
+	c.part, c.affected = n.uvarint(), n.uvarint()
 	c.key = n.b
 	return c, n.err
 }
@@ -82,19 +82,19 @@ func NewRekeying(before, after *assertion.KeyHistory) *Rekeying {
 
 // Next visits the next claims that may count otherwise, and reports whether the walk goes on.
 func (r *Rekeying) Next(v *View, visit func(*assertion.Claim)) (more bool, err error) {
-	s := stretch{Rekeying: r, view: v, left: SliceSteps,
+	s := rekeyChunk{Rekeying: r, view: v, left: SliceSteps,
 		claim: func(s *storedClaim) error { visit(&s.claim); return nil },
 		entry: func(recordedEntry) error { return nil }}
 	return s.walk()
 }
 
-// stretch is one bounded piece of a Rekeying.
-type stretch struct {
+// rekeyChunk is one bounded piece of a Rekeying.
+type rekeyChunk struct {
 	*Rekeying
 	view *View
 	// left is how many steps it may still take. The visitors may lower it.
 	left int
-	// claim visits a claim, with all of its signatures, of which a signature, supersession, turn or
+	// claim visits a claim, with all of its signatures, of which a signature, supersession, visibility change or
 	// transition stands otherwise. entry visits an entry that is void in only one of the histories.
 	claim func(*storedClaim) error
 	entry func(recordedEntry) error
@@ -103,11 +103,11 @@ type stretch struct {
 	claims *pebble.Iterator
 }
 
-// amongClaims are the options of stretch.claims.
+// amongClaims are the options of rekeyChunk.claims.
 var amongClaims = pebble.IterOptions{LowerBound: []byte{spaceClaim}, UpperBound: []byte{spaceClaim + 1}}
 
 // walk visits some claims, and goes on until the steps are used up. It reports whether anything is left.
-func (s *stretch) walk(first ...seq) (more bool, err error) {
+func (s *rekeyChunk) walk(first ...seq) (more bool, err error) {
 	if s.claims, err = s.view.snapshot.NewIter(&amongClaims); err != nil {
 		return false, s.view.db.explain(err)
 	}
@@ -128,12 +128,12 @@ func (s *stretch) walk(first ...seq) (more bool, err error) {
 		}
 		err := s.view.db.groupsFrom(s.view.snapshot, prefix, start, 0, func(k, value []byte) (bool, error) {
 			if !bytes.Equal(k, s.at.key) {
-				s.at.turned = 0
+				s.at.affected = 0
 			}
 			err := visit(k, value)
 			s.left -= stepsPerKey
 			if err == nil && s.left <= 0 {
-				s.at.key, s.at.turned, err = slices.Concat(k, zero), 0, errStop
+				s.at.key, s.at.affected, err = slices.Concat(k, zero), 0, errStop
 			} else if errors.Is(err, errStop) { // in the middle of this key
 				s.at.key = bytes.Clone(k)
 			}
@@ -152,7 +152,7 @@ func (s *stretch) walk(first ...seq) (more bool, err error) {
 }
 
 // part returns the keys of a part, where they begin if that is not at the first, and what to do with each.
-func (s *stretch) part(n int) (prefix, start []byte, visit func(k, value []byte) error) {
+func (s *rekeyChunk) part(n int) (prefix, start []byte, visit func(k, value []byte) error) {
 	if n < len(s.signers) {
 		signer := s.signers[n]
 		return key(spaceAgent, signer.agent[:]), nil, func(k, _ []byte) error {
@@ -181,7 +181,7 @@ func (s *stretch) part(n int) (prefix, start []byte, visit func(k, value []byte)
 }
 
 // byHash passes on the place of a claim, unless it is not stored.
-func (s *stretch) byHash(h assertion.Hash, visit func(seq) error) error {
+func (s *rekeyChunk) byHash(h assertion.Hash, visit func(seq) error) error {
 	s.left -= stepsPerKey
 	raw, err := s.view.db.get(s.view.snapshot, hashKey(h))
 	if errors.Is(err, pebble.ErrNotFound) {
@@ -190,7 +190,7 @@ func (s *stretch) byHash(h assertion.Hash, visit func(seq) error) error {
 	if err != nil {
 		return err
 	}
-	at, err := s.view.db.place(h, raw)
+	at, err := s.view.db.decodeSeq(h, raw)
 	if err != nil {
 		return err
 	}
@@ -198,7 +198,7 @@ func (s *stretch) byHash(h assertion.Hash, visit func(seq) error) error {
 }
 
 // read returns nil for a claim that the open batch has erased.
-func (s *stretch) read(at seq) (*storedClaim, error) {
+func (s *rekeyChunk) read(at seq) (*storedClaim, error) {
 	s.left -= stepsPerRead
 	s.claims.SetOptions(&amongClaims) // shows what a batch has written meanwhile
 	if k := claimKey(at); !s.claims.SeekGE(k) || !bytes.Equal(s.claims.Key(), k) {
@@ -213,7 +213,7 @@ func (s *stretch) read(at seq) (*storedClaim, error) {
 }
 
 // signedClaim visits a claim if one of its signatures stands otherwise, and then the parent of a transition too.
-func (s *stretch) signedClaim(at seq) error {
+func (s *rekeyChunk) signedClaim(at seq) error {
 	c, err := s.read(at)
 	if err != nil || c == nil || !c.claim.StandsOtherwise(s.before, s.after) {
 		return err
@@ -221,10 +221,10 @@ func (s *stretch) signedClaim(at seq) error {
 	if err := s.claim(c); err != nil || !c.claim.Transition() {
 		return err
 	}
-	return s.byHash(*c.claim.ParentHash, s.turnedClaim)
+	return s.byHash(*c.claim.ParentHash, s.affectedClaim)
 }
 
-func (s *stretch) turnedClaim(at seq) error {
+func (s *rekeyChunk) affectedClaim(at seq) error {
 	c, err := s.read(at)
 	if err != nil || c == nil {
 		return err
@@ -233,8 +233,8 @@ func (s *stretch) turnedClaim(at seq) error {
 }
 
 // signedEntry visits an entry if it is void in only one of the histories, and then the claims that it
-// has turned. It returns errStop if the steps end among those.
-func (s *stretch) signedEntry(at seq) error {
+// has withdrawn or restored. It returns errStop if the steps end among those.
+func (s *rekeyChunk) signedEntry(at seq) error {
 	s.left -= stepsPerRead
 	e, err := s.view.db.entryAt(s.view.snapshot, at)
 	if cosigned, ok := e.Entry.(*assertion.Cosignature); ok {
@@ -246,7 +246,7 @@ func (s *stretch) signedEntry(at seq) error {
 	if err != nil || s.before.Voids(e.Entry, at.position()) == s.after.Voids(e.Entry, at.position()) {
 		return err
 	}
-	if s.at.turned == 0 {
+	if s.at.affected == 0 {
 		if err := s.entry(e); err != nil {
 			return err
 		}
@@ -254,24 +254,24 @@ func (s *stretch) signedEntry(at seq) error {
 	if step, ok := e.Entry.(*assertion.ImportStep); ok && (step.Action == assertion.ImportAdded || step.Action == assertion.ImportGone) {
 		return nil // it takes effect only through an undo or an edition
 	}
-	turned, err := s.view.turnedBy(e.Entry)
-	for err == nil && s.at.turned < uint64(len(turned)) {
-		err = s.byHash(turned[s.at.turned], s.turnedClaim)
-		s.at.turned++
-		if err == nil && s.left <= 0 && s.at.turned < uint64(len(turned)) {
+	affected, err := s.view.affectedBy(e.Entry)
+	for err == nil && s.at.affected < uint64(len(affected)) {
+		err = s.byHash(affected[s.at.affected], s.affectedClaim)
+		s.at.affected++
+		if err == nil && s.left <= 0 && s.at.affected < uint64(len(affected)) {
 			return errStop
 		}
 	}
-	s.at.turned = 0
+	s.at.affected = 0
 	return err
 }
 
 // hashesPerStep is how many hashes of an import's step are decoded in the time of one step of a job.
 const hashesPerStep = 32
 
-// turnedBy returns the claims that an entry may have hidden or brought back. The limits on the steps
+// affectedBy returns the claims that an entry may have hidden or brought back. The limits on the steps
 // of imports bound their number.
-func (v *View) turnedBy(e assertion.Entry) (claims []assertion.Hash, err error) {
+func (v *View) affectedBy(e assertion.Entry) (claims []assertion.Hash, err error) {
 	switch e := e.(type) {
 	case *assertion.Supersession:
 		return []assertion.Hash{e.Superseded}, nil
@@ -282,7 +282,7 @@ func (v *View) turnedBy(e assertion.Entry) (claims []assertion.Hash, err error) 
 		for _, h := range e.Hashes {
 			err := v.db.groups(v.snapshot, lookup(aboutHash, h[:]), seqLen, func(k, _ []byte) (bool, error) {
 				named, err := v.db.entryAt(v.snapshot, seq(k[len(k)-seqLen:]))
-				more, unread := v.turnedBy(named.Entry)
+				more, unread := v.affectedBy(named.Entry)
 				claims = append(claims, more...)
 				return true, errors.Join(err, unread)
 			})
@@ -304,7 +304,7 @@ func (v *View) Rekeyed(before, after *assertion.KeyHistory, full func() bool, cl
 		defer func() { seen[at] = true }()
 		return !seen[at]
 	}
-	s := stretch{Rekeying: NewRekeying(before, after), view: v,
+	s := rekeyChunk{Rekeying: NewRekeying(before, after), view: v,
 		claim: func(s *storedClaim) error {
 			if first(s.seq) {
 				claim(&s.claim)

@@ -99,7 +99,7 @@ func (b *Batch) recountAtOnce(after *assertion.KeyHistory) error {
 		return err
 	}
 	wasVisible, sources := map[seq]bool{}, map[assertion.Hash]bool{}
-	found := stretch{Rekeying: NewRekeying(b.head.keys, after), view: v, left: math.MaxInt,
+	found := rekeyChunk{Rekeying: NewRekeying(b.head.keys, after), view: v, left: math.MaxInt,
 		claim: func(s *storedClaim) error {
 			s.claim.JudgeBy(b.head.keys)
 			wasVisible[s.seq] = s.claim.Visible()
@@ -124,16 +124,16 @@ func (b *Batch) recountAtOnce(after *assertion.KeyHistory) error {
 		return err
 	}
 	b.head.keys = after
-	var turned []seq
+	var affected []seq
 	err = b.eachClaim(claims, func(s *storedClaim) error {
 		err := b.readmit(v, s)
 		if wasVisible[s.seq] != s.claim.Visible() {
-			turned = append(turned, s.seq)
+			affected = append(affected, s.seq)
 		}
 		return err
 	})
 	if err == nil {
-		err = b.eachClaim(turned, b.follow)
+		err = b.eachClaim(affected, b.follow)
 	}
 	for source := range sources {
 		if err == nil {

@@ -11,26 +11,26 @@ import (
 // control characters, so a zero byte ends them. An inverted timestamp or
 // sequence sorts the newest first.
 const (
-	spaceHash      = 'h' // hash → sequence
-	spaceClaim     = 'c' // sequence → stored claim, in log order
-	spaceQuestion  = 't' // subject 0 predicate 0 ^time ^sequence
-	spaceSubject   = 's' // subject 0 ^time ^sequence
-	spacePredicate = 'p' // predicate 0 ^time ^sequence
-	spaceAgent     = 'a' // agent ^time ^sequence, one per signer and one for the first key of its line
-	spaceSource    = 'o' // source ^time ^sequence
-	spaceText      = 'X' // hash of a text's name ^time ^sequence (text_names.go)
-	spaceAll       = 'g' // ^time ^sequence
-	spaceChild     = 'k' // parent's hash, sequence of the child
-	spaceDerived   = 'j' // hash in derived_from, sequence of the claim that names it
-	spaceEntry     = 'r' // sequence → entry that is no claim, in log order
-	spaceLookup    = 'i' // what an entry is about (entry_lookups.go) → its sequence
-	spaceSupport   = 'e' // what stands behind the values of questions (support.go)
-	spaceWork      = 'u' // time, agent, nonce of a proof of work → tag of the request that used it
-	spaceTurn      = 'l' // log index of the first entry of a term → the term, and the entry before (raft_terms.go)
-	spaceSignOut   = 'z' // identity → its console sessions that have ended (signouts.go)
-	spaceTree      = 'f' // the leaves of the Merkle tree over the records (tree_writes.go)
-	spaceStage     = 'd' // id of a stage, part → what waits to be published (stage.go)
-	spaceMeta      = 'x' // name → singleton
+	spaceHash       = 'h' // hash → sequence
+	spaceClaim      = 'c' // sequence → stored claim, in log order
+	spaceQuestion   = 't' // subject 0 predicate 0 ^time ^sequence
+	spaceSubject    = 's' // subject 0 ^time ^sequence
+	spacePredicate  = 'p' // predicate 0 ^time ^sequence
+	spaceAgent      = 'a' // agent ^time ^sequence, one per signer and one for the first key of its line
+	spaceSource     = 'o' // source ^time ^sequence
+	spaceText       = 'X' // hash of a text's name ^time ^sequence (text_names.go)
+	spaceAll        = 'g' // ^time ^sequence
+	spaceChild      = 'k' // parent's hash, sequence of the child
+	spaceDerived    = 'j' // hash in derived_from, sequence of the claim that names it
+	spaceEntry      = 'r' // sequence → entry that is no claim, in log order
+	spaceLookup     = 'i' // what an entry is about (entry_lookups.go) → its sequence
+	spaceSupport    = 'e' // what stands behind the values of questions (support.go)
+	spaceWork       = 'u' // time, agent, nonce of a proof of work → tag of the request that used it
+	spaceTermChange = 'l' // log index of the first entry of a term → the term, and the entry before (raft_terms.go)
+	spaceSignOut    = 'z' // identity → its console sessions that have ended (signouts.go)
+	spaceTree       = 'f' // the leaves of the Merkle tree over the records (tree_writes.go)
+	spaceStage      = 'd' // id of a stage, part → what waits to be published (stage.go)
+	spaceMeta       = 'x' // name → singleton
 )
 
 // legacySpaces held the sums of version 0.1 (legacy.go). They are not to be used again, and neither is
@@ -47,9 +47,9 @@ var (
 	keyMembers   = []byte{spaceMeta, 'm'}
 	keyPending   = []byte{spaceMeta, 'p'}
 	keySupport   = []byte{spaceMeta, 'e'}
-	// keyLastKeyChange is the place in the log of the last succession or revocation.
+	// keyLastKeyChange is the position in the log of the last succession or revocation.
 	keyLastKeyChange = []byte{spaceMeta, 'K'}
-	// keyTrust is the place in the log of the last entry that trust rests on.
+	// keyTrust is the position in the log of the last entry that trust rests on.
 	keyTrust = []byte{spaceMeta, 't'}
 	// keyTextsListed says up to which entry spaceText is complete (textsNote).
 	keyTextsListed = []byte{spaceMeta, 'X'}
@@ -58,12 +58,12 @@ var (
 )
 
 // layoutVersion is the version of this keyspace and of the values in it. An index has
-// supportLayout until the cluster's command format is raised to rollFormat. Questions from before
-// that keep their sums. It has rollLayout until SliceFormat, which brings jobs and claims of
+// supportLayout until the cluster's command format is raised to inlineFormat. Questions from before
+// that keep their sums. It has inlineLayout until SliceFormat, which brings jobs and claims of
 // recountedVersion. The layouts before supportLayout differ from it only in what adoptLegacy replaces.
 const (
 	layoutVersion = 6
-	rollLayout    = 5
+	inlineLayout  = 5
 	supportLayout = 4
 	oldestLayout  = 1
 )
@@ -73,7 +73,7 @@ const (
 	orderLen = 8 + seqLen // an inverted timestamp and sequence
 )
 
-// seq is a claim's place in the log; it orders claims by commit.
+// seq is a claim's position in the log; it orders claims by commit.
 type seq [seqLen]byte
 
 func newSeq(p assertion.Position) (s seq) {

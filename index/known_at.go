@@ -21,7 +21,7 @@ type boundary struct {
 // knewClaim reports, from its sequence alone, whether a claim had been
 // committed.
 func (v *View) knewClaim(s seq) (bool, error) {
-	if v.known == nil || v.veils(s.position()) {
+	if v.known == nil || v.hiddenUntilPublished(s.position()) {
 		return v.known == nil, nil
 	}
 	if *v.known == math.MaxUint64 {
@@ -44,10 +44,10 @@ func (v *View) PositionBefore(at uint64) (assertion.Position, error) {
 		return assertion.Position{}, nil
 	}
 	last := v.head.applied.Index
-	if veil, err := v.veilAt(at - 1); err != nil {
+	if hiddenFrom, err := v.hiddenFromAt(at - 1); err != nil {
 		return assertion.Position{}, err
-	} else if veil != 0 {
-		last = veil - 1
+	} else if hiddenFrom != 0 {
+		last = hiddenFrom - 1
 	}
 	for _, space := range []byte{spaceClaim, spaceEntry} {
 		first, err := v.firstUnknown(space, at-1)

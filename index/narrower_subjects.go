@@ -63,7 +63,7 @@ func (v *View) Narrower(subject, predicate string, past bool, limit int) (subjec
 	return subjects, false, nil
 }
 
-// Since counts the claims on a question that were committed after a place in the log and have
+// Since counts the claims on a question that were committed after a position in the log and have
 // a timestamp up to until, as far as the view knows them. It stops at most, and looks at the newest claims by their own time.
 func (v *View) Since(subject, predicate string, after assertion.Position, until uint64, most int) (n int, err error) {
 	prefix, past := key(spaceQuestion, question(subject, predicate)), newSeq(after)

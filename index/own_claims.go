@@ -58,8 +58,8 @@ func (v *View) Opinions(subject, predicate string, agent assertion.AgentID) (val
 	}
 	agent = v.Keys().Voice(agent)
 	t, err := v.recentState(question(subject, predicate))
-	if err != nil || t.rolled || t.values == 0 {
-		return t.roll.opinions(agent), err
+	if err != nil || t.inline || t.values == 0 {
+		return t.inlineList.opinions(agent), err
 	}
 	raw, err := v.recent(supportKey(supportAgent, t.id[:], agent[:]))
 	if errors.Is(err, pebble.ErrNotFound) {
@@ -79,8 +79,8 @@ func (v *View) Statements(subject, predicate string, source assertion.Hash) (uin
 		return perhapsSeveral, nil
 	}
 	t, err := v.storedState(question(subject, predicate))
-	if err != nil || t.rolled || t.id == (seq{}) {
-		return t.roll.statements(source), err
+	if err != nil || t.inline || t.id == (seq{}) {
+		return t.inlineList.statements(source), err
 	}
 	raw, err := v.db.get(v.snapshot, supportKey(supportSource, t.id[:], source[:]))
 	if errors.Is(err, pebble.ErrNotFound) {
@@ -108,8 +108,8 @@ func (v *View) WalkSaid(a *assertion.Assertion, agent assertion.AgentID, qualifi
 	if w.state, err = v.storedState(question(a.Subject, a.Predicate)); err != nil {
 		return err
 	}
-	if w.state.rolled {
-		err = w.queueRoll(&a.SourceHash)
+	if w.state.inline {
+		err = w.queueInline(&a.SourceHash)
 	} else {
 		err = w.queueSource(a.SourceHash)
 	}
@@ -173,8 +173,8 @@ func (w *agentWalk) queueFew(q []byte) (queued bool, err error) {
 	if w.state, err = v.recentState(q); err != nil {
 		return false, err
 	}
-	if w.state.rolled {
-		return true, w.queueRoll(nil)
+	if w.state.inline {
+		return true, w.queueInline(nil)
 	}
 	if said, complete := v.db.writer.support.statementsOf(q, w.agent, v.head.applied.Index); complete {
 		for i := range said {
@@ -185,8 +185,8 @@ func (w *agentWalk) queueFew(q []byte) (queued bool, err error) {
 	if w.state, err = v.storedState(q); err != nil {
 		return false, err
 	}
-	if w.state.rolled {
-		return true, w.queueRoll(nil)
+	if w.state.inline {
+		return true, w.queueInline(nil)
 	}
 	return w.queueAllSources(fewSources)
 }

@@ -51,7 +51,7 @@ func (c *supportCache) noteIrregular(question seq) {
 // questionID returns the number of a question with sums, if the cache has it.
 func (c *supportCache) questionID(q []byte) (id seq, known bool) {
 	raw, known := c.load(questionStateKey(q))
-	if !known || len(raw) < seqLen || raw[0] == rolledMark {
+	if !known || len(raw) < seqLen || raw[0] == inlineMark {
 		return id, false
 	}
 	return seq(raw), true

@@ -61,7 +61,7 @@ func TestOwnClaimsAreFoundAfterTheCacheHasLostThem(t *testing.T) {
 				t.Fatal(err)
 			}
 			defer b.Close()
-			// It has the place in the log that the next claim will get.
+			// It has the position in the log that the next claim will get.
 			a, at := onSource(0, 7), assertion.Position{Index: b.Applied().Index + 1, Offset: 1}
 			if _, err := b.Assert(a, a.ContentHash(), assertion.Commit{Position: at}, assertion.Admission{}); err != nil {
 				t.Fatal(err)

@@ -47,7 +47,7 @@ func (q *claimQueue) Pop() any {
 	return last
 }
 
-// keepsStatements reports whether the sums and rolls can tell what an agent says in this view.
+// keepsStatements reports whether the sums and inline lists can tell what an agent says in this view.
 func (v *View) keepsStatements(agent assertion.AgentID) bool {
 	return v.known == nil && !v.recounting() && !agent.Ownerless()
 }
@@ -110,14 +110,14 @@ func (w *agentWalk) after(list []byte, last *order) (next *order, value []byte, 
 	return &o, it.Value(), w.view.db.explain(err)
 }
 
-// queueRoll queues the agent's claims on a question without sums, of one source unless that is nil.
-// The roll may be newer than the view.
-func (w *agentWalk) queueRoll(source *assertion.Hash) error {
+// queueInline queues the agent's claims on a question without sums, of one source unless that is nil.
+// The inline list may be newer than the view.
+func (w *agentWalk) queueInline(source *assertion.Hash) error {
 	var stated valueTag
 	if w.other != nil {
 		stated = tagOf(w.other.Object)
 	}
-	claims, err := w.view.loadRoll(w.state.roll, func(e *rollEntry) bool {
+	claims, err := w.view.loadInline(w.state.inlineList, func(e *inlineEntry) bool {
 		return e.agent() == nameTag(w.agent[:]) && e.seq().position().Index <= w.view.head.applied.Index &&
 			(source == nil || e.source() == nameTag(source[:])) && (w.other == nil || e.value() != stated)
 	})

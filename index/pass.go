@@ -15,10 +15,10 @@ const (
 	memoSize = 1024
 	// nearKeys is how many steps of an iterator cost about as much as one seek.
 	nearKeys = 12
-	// Claims are read with one of claimCursors iterators, chosen by their stretch of the log, so
+	// Claims are read with one of claimCursors iterators, chosen by their part of the log, so
 	// that the claims of several imports do not make one iterator jump between files.
-	claimCursors = 8
-	logStretch   = 32
+	claimCursors     = 8
+	entriesPerCursor = 32
 )
 
 // pass makes a view fast for a reader that goes through many subjects in order. Opening a Pebble
@@ -79,7 +79,7 @@ func (m *memo[K, V]) get(key K, read func() (V, error)) (V, error) {
 // A later fork of that view inherits what it has remembered.
 func (v *View) Fork() io.Closer {
 	f := v.ownFamily()
-	fork := &View{db: v.db, snapshot: v.snapshot, head: v.head, known: v.known, veil: v.veil, unknown: v.unknown, end: v.end, keys: v.keys, family: f}
+	fork := &View{db: v.db, snapshot: v.snapshot, head: v.head, known: v.known, hiddenFrom: v.hiddenFrom, unknown: v.unknown, end: v.end, keys: v.keys, family: f}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if n := len(f.idle); n > 0 {

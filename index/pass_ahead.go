@@ -182,7 +182,7 @@ func (v *View) fetch() error {
 		if at.Index == last.Index && at.Offset-last.Offset <= nearKeys {
 			steps = nearKeys
 		}
-		c, k := &v.pass.claims[at.Index/logStretch%claimCursors], claimKey(s)
+		c, k := &v.pass.claims[at.Index/entriesPerCursor%claimCursors], claimKey(s)
 		last = at
 		if !c.seek(v, k, 1, steps) || !bytes.Equal(c.Key(), k) {
 			return cmp.Or(c.err, fmt.Errorf("%w: claim %x is missing", ErrCorrupt, s))

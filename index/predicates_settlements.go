@@ -181,7 +181,7 @@ func (v *View) PredicateNames(after string, limit int) (names []string, err erro
 			if k[0] == spacePredicate {
 				s = order(k[len(k)-orderLen:]).seq()
 			}
-			if v.veils(s.position()) {
+			if v.hiddenUntilPublished(s.position()) {
 				ok = it.Next()
 				continue
 			}

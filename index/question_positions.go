@@ -20,7 +20,7 @@ import (
 // and the walk is not complete.
 func (v *View) WalkQuestion(subject, predicate string, visit func(assertion.Position) bool) (complete bool, err error) {
 	q := question(subject, predicate)
-	t := questionState{rolled: true}
+	t := questionState{inline: true}
 	raw, err := v.stateOf(questionStateKey(q))
 	if err == nil {
 		t, err = decodeQuestionState(raw)
@@ -38,8 +38,8 @@ func (v *View) WalkQuestion(subject, predicate string, visit func(assertion.Posi
 	if err != nil {
 		return false, err
 	}
-	if t.rolled && t.qualified == 0 && v.known == nil && !v.recounting() {
-		for e := range t.roll.entries {
+	if t.inline && t.qualified == 0 && v.known == nil && !v.recounting() {
+		for e := range t.inlineList.entries {
 			visit(e.seq().position())
 		}
 		return true, nil

@@ -10,7 +10,7 @@ import (
 
 func TestNamesAndPositionsLeadToEachOther(t *testing.T) {
 	s := newLedger(t)
-	s.raise(t, rollFormat)
+	s.raise(t, inlineFormat)
 	at := map[assertion.Entry]assertion.Position{}
 	put := func(entries ...assertion.Entry) {
 		for _, e := range entries {

@@ -14,8 +14,8 @@ import (
 // claims returns the least number of visible claims that a question can have. If they are plain, it has
 // exactly so many, and each has one signer and is neither a copy, nor a denial, nor limited to a period.
 func (t *questionState) claims() (least int, plain bool) {
-	if t.rolled {
-		return len(t.roll)/rollEntryLen + int(t.qualified), t.qualified == 0
+	if t.inline {
+		return len(t.inlineList)/inlineEntryLen + int(t.qualified), t.qualified == 0
 	}
 	return int(t.values + t.qualified), false
 }
@@ -53,14 +53,14 @@ func (v *View) Newest(subject, predicate string, most, scan int) (claims []*asse
 	unread := int64(math.MaxInt64) // of the visible claims, including those of retracted sources
 	switch listed, plain := t.claims(); {
 	case plain:
-		claims, err = v.loadRoll(t.roll, func(*rollEntry) bool { return true })
+		claims, err = v.loadInline(t.inlineList, func(*inlineEntry) bool { return true })
 		claims = slices.DeleteFunc(claims, func(c *assertion.Claim) bool { return !filter.Match(c) })
 		slices.SortFunc(claims, assertion.NewestFirst)
 		return claims[:min(len(claims), most)], len(claims) > most, err
-	case t.rolled:
+	case t.inline:
 		unread = int64(listed)
-	case t.makeup.whole:
-		unread = t.makeup.claims + int64(t.qualified)
+	case t.composition.whole:
+		unread = t.composition.claims + int64(t.qualified)
 	}
 	filter.Retracted = true
 	complete, err := v.Walk(filter, scan, func(c *assertion.Claim) bool {
@@ -82,22 +82,23 @@ func (v *View) HasMoreThan(subject, predicate string, n int) (bool, error) {
 	}
 	t, err := v.storedState(q)
 	least, _ := t.claims()
-	if t.makeup.whole {
-		least = max(least, int(t.makeup.claims)+int(t.qualified))
+	if t.composition.whole {
+		least = max(least, int(t.composition.claims)+int(t.qualified))
 	}
 	return least > n, err
 }
 
-// Roll is a question with what PlainClaims says of it. Unless it is Plain, it has at least so many Claims.
-type Roll struct {
+// QuestionSize is a question with the number of its visible claims. The number is exact if Plain is true (see
+// PlainClaims), and a lower bound otherwise.
+type QuestionSize struct {
 	assertion.Question
 	Claims int
 	Plain  bool
 }
 
-// Rolls returns up to limit questions that have visible claims, in their order, after one. It is only
+// QuestionSizes returns up to limit questions that have visible claims, in their order, after one. It is only
 // right for the present, while Work has no jobs.
-func (v *View) Rolls(after assertion.Question, limit int) (rolls []Roll, err error) {
+func (v *View) QuestionSizes(after assertion.Question, limit int) (sizes []QuestionSize, err error) {
 	prefix := questionStateKey(nil)
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{
 		LowerBound: upperBound(questionStateKey(question(after.Subject, after.Predicate))), UpperBound: upperBound(prefix),
@@ -105,13 +106,13 @@ func (v *View) Rolls(after assertion.Question, limit int) (rolls []Roll, err err
 	if err != nil {
 		return nil, v.db.explain(err)
 	}
-	for ok := it.First(); ok && len(rolls) < limit && err == nil; ok = it.Next() {
+	for ok := it.First(); ok && len(sizes) < limit && err == nil; ok = it.Next() {
 		var t questionState
 		t, err = decodeQuestionState(it.Value())
 		if claims, plain := t.claims(); claims > 0 {
 			subject, predicate, _ := bytes.Cut(it.Key()[len(prefix):], zero)
-			rolls = append(rolls, Roll{assertion.Question{Subject: string(subject), Predicate: string(bytes.TrimSuffix(predicate, zero))}, claims, plain})
+			sizes = append(sizes, QuestionSize{assertion.Question{Subject: string(subject), Predicate: string(bytes.TrimSuffix(predicate, zero))}, claims, plain})
 		}
 	}
-	return rolls, v.db.explain(errors.Join(err, it.Error(), it.Close()))
+	return sizes, v.db.explain(errors.Join(err, it.Error(), it.Close()))
 }

@@ -7,9 +7,9 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-func TestRollsCountClaimsWithoutReadingThem(t *testing.T) {
+func TestQuestionSizesAreKnownWithoutReadingClaims(t *testing.T) {
 	s := newLedger(t)
-	s.raise(t, rollFormat)
+	s.raise(t, inlineFormat)
 	for i, subject := range []string{"b", "a", "b", "ab", "c"} {
 		a := onSource(i, i)
 		a.Subject = subject
@@ -22,15 +22,15 @@ func TestRollsCountClaimsWithoutReadingThem(t *testing.T) {
 		return assertion.Question{Subject: subject, Predicate: onSource(0, 0).Predicate}
 	}
 	s.view(func(v *View) {
-		first, err := v.Rolls(assertion.Question{}, 1)
+		first, err := v.QuestionSizes(assertion.Question{}, 1)
 		succeed(t, err)
-		rest, err := v.Rolls(first[0].Question, 10)
+		rest, err := v.QuestionSizes(first[0].Question, 10)
 		succeed(t, err)
-		want := []Roll{{about("a"), 1, true}, {about("ab"), 1, true}, {about("b"), 2, true}, {about("c"), 1, false}}
+		want := []QuestionSize{{about("a"), 1, true}, {about("ab"), 1, true}, {about("b"), 2, true}, {about("c"), 1, false}}
 		if got := slices.Concat(first, rest); !slices.Equal(got, want) {
 			t.Errorf("got %v, want %v", got, want)
 		}
-		for _, r := range append(want, Roll{about("unknown"), 0, true}) {
+		for _, r := range append(want, QuestionSize{about("unknown"), 0, true}) {
 			if claims, plain, err := v.PlainClaims(r.Subject, r.Predicate); claims != r.Claims || plain != r.Plain || err != nil {
 				t.Errorf("%s has %d claims, plain: %t (%v)", r.Subject, claims, plain, err)
 			}

@@ -14,34 +14,35 @@ import (
 // them is the cluster's. So the index remembers for good where the terms of what it has
 // applied changed. Terms never fall.
 
-// turn is a change of the term: the first entry that was applied of a term, and the one
-// applied before it. Entries that raft keeps to itself may lie between the two: a
-// leader's first one is such.
-type turn struct{ first, before cluster.Applied }
+// termChange records where a new term begins: the first entry that was applied in it, and the one applied before.
+// Entries that raft does not pass to the state machine, such as a leader's first, may lie between the two.
+type termChange struct{ first, before cluster.Applied }
 
 // SetApplied records the entry up to which the batch holds everything.
 func (b *Batch) SetApplied(a cluster.Applied) {
 	if a.Term != b.head.applied.Term {
-		b.turns = append(b.turns, turn{a, b.head.applied})
+		b.termChanges = append(b.termChanges, termChange{a, b.head.applied})
 	}
 	b.head.applied = a
 }
 
-func (b *Batch) writeTurns() error {
-	for _, t := range b.turns {
+func (b *Batch) writeTermChanges() error {
+	for _, t := range b.termChanges {
 		value := binary.BigEndian.AppendUint64(nil, t.first.Term)
 		value = binary.BigEndian.AppendUint64(value, t.before.Index)
 		value = binary.BigEndian.AppendUint64(value, t.before.Term)
-		if err := b.blind.Set(turnKey(t.first.Index), value, nil); err != nil {
+		if err := b.blind.Set(termChangeKey(t.first.Index), value, nil); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-func turnKey(index uint64) []byte { return key(spaceTurn, binary.BigEndian.AppendUint64(nil, index)) }
+func termChangeKey(index uint64) []byte {
+	return key(spaceTermChange, binary.BigEndian.AppendUint64(nil, index))
+}
 
-func readTurn(it *pebble.Iterator) (t turn, err error) {
+func readTermChange(it *pebble.Iterator) (t termChange, err error) {
 	raw, err := it.ValueAndErr()
 	if err != nil {
 		return t, err
@@ -63,7 +64,7 @@ func (v *View) TermsAt(index uint64) (lowest, highest uint64, err error) {
 	if index > v.head.applied.Index {
 		return v.head.applied.Term, math.MaxUint64, nil
 	}
-	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceTurn}, UpperBound: []byte{spaceTurn + 1}})
+	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceTermChange}, UpperBound: []byte{spaceTermChange + 1}})
 	if err != nil {
 		return 0, 0, v.db.explain(err)
 	}
@@ -75,10 +76,10 @@ func (v *View) TermsAt(index uint64) (lowest, highest uint64, err error) {
 	return lowest, highest, v.db.explain(err)
 }
 
-func termsAt(turns *pebble.Iterator, index, newest uint64) (lowest, highest uint64, err error) {
+func termsAt(termChanges *pebble.Iterator, index, newest uint64) (lowest, highest uint64, err error) {
 	highest = newest
-	if turns.SeekGE(turnKey(index)) {
-		next, err := readTurn(turns)
+	if termChanges.SeekGE(termChangeKey(index)) {
+		next, err := readTermChange(termChanges)
 		if err != nil {
 			return 0, 0, err
 		}
@@ -90,9 +91,9 @@ func termsAt(turns *pebble.Iterator, index, newest uint64) (lowest, highest uint
 		}
 		highest = next.before.Term
 	}
-	if turns.SeekLT(turnKey(index)) {
-		last, err := readTurn(turns)
+	if termChanges.SeekLT(termChangeKey(index)) {
+		last, err := readTermChange(termChanges)
 		return last.first.Term, highest, err
 	}
-	return 0, highest, turns.Error()
+	return 0, highest, termChanges.Error()
 }

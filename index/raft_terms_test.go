@@ -36,7 +36,7 @@ func TestTermsAreRememberedWhereTheyChange(t *testing.T) {
 				applied[uint64(len(terms)-1)] = true
 			}
 			if rapid.IntRange(0, 5).Draw(t, "by") == 0 {
-				b.turns, older = nil, true
+				b.termChanges, older = nil, true
 			}
 			if err := b.Commit(); err != nil {
 				t.Fatal(err)

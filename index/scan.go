@@ -272,8 +272,8 @@ func (it *Iterator) advanceInLine() bool {
 	return newest != nil
 }
 
-// appendPlace appends the key that a cursor has for the current claim.
-func (it *Iterator) appendPlace(b []byte) []byte {
+// appendCursorKey appends the key that a cursor has for the current claim.
+func (it *Iterator) appendCursorKey(b []byte) []byte {
 	return append(append(b, it.prefix...), it.iter.Key()[len(it.prefix):]...)
 }
 
@@ -351,10 +351,10 @@ func (v *View) page(f assertion.Filter, cursor string, limit, most int) (claims 
 			return claims, writeCursor(mark, last), nil
 		}
 		claims = append(claims, it.Claim())
-		last = it.appendPlace(last[:0])
+		last = it.appendCursorKey(last[:0])
 	}
 	if it.Stopped() {
-		return claims, writeCursor(mark, it.appendPlace(nil)), nil
+		return claims, writeCursor(mark, it.appendCursorKey(nil)), nil
 	}
 	return claims, "", it.Err()
 }

@@ -7,12 +7,12 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// The slices of a publication store its records one after the other, between other people's writes. A
-// view of a time from its first slice to just before its last has a veil, and does not know those
-// records. It then works like a view of the past, and does not answer from sums.
+// A publication stores its records in several log entries, called slices, between other people's writes. Readers
+// must see all of these records or none. So a view of any time from the first slice to just before the last hides
+// them. It then works like a view of the past, and does not answer from sums.
 
-// sliceOffset is the place in a slice of the first record that it publishes. No command of writes takes
-// that many places (lastSettlingOffset), so a position tells whether it is part of a publication.
+// sliceOffset is the offset, within its log entry, of the first record that a slice publishes. Ordinary writes
+// never reach that offset (lastSettlingOffset), so a position tells whether its record is part of a publication.
 const sliceOffset = 60_000
 
 // mostStageSteps keeps the records of one slice, each of which may bring an act, within the offsets that remain.
@@ -25,14 +25,16 @@ const (
 	spanByTime  = 't' // time and log index of the last slice
 )
 
-func (v *View) veils(p assertion.Position) bool {
-	return v.veil != 0 && p.Offset >= sliceOffset && p.Index >= v.veil
+// hiddenUntilPublished reports whether the record at a position belongs to a publication that has not
+// ended in this view.
+func (v *View) hiddenUntilPublished(p assertion.Position) bool {
+	return v.hiddenFrom != 0 && p.Offset >= sliceOffset && p.Index >= v.hiddenFrom
 }
 
-// veiled makes a new view of the present leave out the publication that is under way.
-func (v *View) veiled() *View {
-	v.veil = v.head.work.veil
-	if v.veil != 0 {
+// withoutUnpublished makes a new view of the present leave out the publication that is under way.
+func (v *View) withoutUnpublished() *View {
+	v.hiddenFrom = v.head.work.hiddenFrom
+	if v.hiddenFrom != 0 {
 		v.known = new(uint64(math.MaxUint64))
 	}
 	return v
@@ -43,9 +45,9 @@ func (v *View) veiled() *View {
 func (v *View) spanning(by byte, from uint64) (first assertion.Commit, err error) {
 	prefix := lookup(aboutSpan, []byte{by})
 	if v.db.used.lacks(aboutSpan) {
-		return assertion.Commit{Position: assertion.Position{Index: v.head.work.veil}}, nil
+		return assertion.Commit{Position: assertion.Position{Index: v.head.work.hiddenFrom}}, nil
 	}
-	first.Index = v.head.work.veil
+	first.Index = v.head.work.hiddenFrom
 	err = v.db.groupsFrom(v.snapshot, prefix, binary.BigEndian.AppendUint64(prefix[:len(prefix):len(prefix)], from), 0, func(_, value []byte) (bool, error) {
 		n := numbers{b: value}
 		first.Index, first.At = n.uvarint(), n.uvarint()
@@ -57,19 +59,20 @@ func (v *View) spanning(by byte, from uint64) (first assertion.Commit, err error
 	return first, err
 }
 
-// veilAt returns the first slice of the publications that had not ended at a time, or 0.
-func (v *View) veilAt(at uint64) (uint64, error) {
+// hiddenFromAt returns the first slice of the publications that had not ended at a time, or 0.
+func (v *View) hiddenFromAt(at uint64) (uint64, error) {
 	if at == math.MaxUint64 {
-		return v.head.work.veil, nil
+		return v.head.work.hiddenFrom, nil
 	}
 	first, err := v.spanning(spanByTime, at+1)
 	return first.Index, err
 }
 
-// Horizon is the last log index up to which the view knows every record. It is that of Applied, unless
-// a publication is under way. Who tells others of the log in its order must not pass it.
+// Horizon is the last log index up to which the view knows every record. It is that of Applied, unless a
+// publication is under way. A reader that reports the log in order must stop there, or it would skip the records
+// that are still hidden.
 func (v *View) Horizon() uint64 {
-	if first := v.head.work.veil; first != 0 {
+	if first := v.head.work.hiddenFrom; first != 0 {
 		return first - 1
 	}
 	return v.head.applied.Index

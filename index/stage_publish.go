@@ -24,7 +24,7 @@ type stageCursor struct {
 	Offset int
 	// Turning is the step whose claims are being withdrawn or restored, or zero.
 	Turning assertion.Position
-	Turned  turnCursor
+	Turned  listCursor
 	// KeyChanges is how many successions and revocations the job has looked at.
 	KeyChanges int
 }
@@ -102,7 +102,7 @@ func (p *publisher) keysFrom(start []byte, visit func(k, value []byte) error) er
 // advance deals with the next key of the stage, as far as the slice allows.
 func (p *publisher) advance() (err error) {
 	if p.Cursor.Turning.Index != 0 {
-		return p.continueTurning()
+		return p.continueVisibilityChanges()
 	}
 	var k, value []byte
 	if err := p.keysFrom(p.Cursor.Key, func(key, held []byte) error {
@@ -112,7 +112,7 @@ func (p *publisher) advance() (err error) {
 		return err
 	}
 	if k == nil {
-		return p.unveil()
+		return p.reveal()
 	}
 	name := k[1+len(p.ID)+1:]
 	p.left -= stepsPerRead
@@ -147,10 +147,10 @@ func (p *publisher) checkBasis(source, compared assertion.Hash, team string) err
 	return err
 }
 
-// storeRun stores the records of a run from the cursor on. It ends early behind a step that has claims to turn.
+// storeRun stores the records of a run from the cursor on. It ends early behind a step that has claims to withdraw or restore.
 func (p *publisher) storeRun(records []byte) (err error) {
 	if p.First.Index == 0 {
-		p.First, p.head.work.veil = p.next, p.next.Index
+		p.First, p.head.work.hiddenFrom = p.next, p.next.Index
 	}
 	for r := range decodeRun(records[p.Cursor.Offset:], (p.left+stepsPerRewrite-1)/stepsPerRewrite) {
 		if r.err != nil {
@@ -195,7 +195,7 @@ func (p *publisher) store(e assertion.Entry, record []byte, h assertion.Hash, ad
 	if step, ok := e.(*assertion.ImportStep); ok {
 		p.left -= stepsPerKey * len(step.Hashes)
 		if step.Action != assertion.ImportAdded && step.Action != assertion.ImportGone {
-			p.Cursor.Turning, p.Cursor.Turned = c.Position, turnCursor{}
+			p.Cursor.Turning, p.Cursor.Turned = c.Position, listCursor{}
 		}
 	}
 	return p.noteMade(e, newSeq(c.Position))
@@ -205,12 +205,12 @@ func (p *publisher) refuse(outcome cluster.Outcome) {
 	p.Refused, p.Refusal = p.Refused+1, cmp.Or(p.Refusal, outcome)
 }
 
-func (p *publisher) continueTurning() error {
+func (p *publisher) continueVisibilityChanges() error {
 	found, err := p.db.unlessErased(p.recall, newSeq(p.Cursor.Turning))
 	step, stands := found.Entry.(*assertion.ImportStep)
 	done := true
 	if err == nil && stands && !p.head.keys.Voids(step, found.Commit.Position) {
-		done, err = p.turnFrom(recordedStep{Entry: step, Commit: found.Commit, Authority: found.Authority}, &p.Cursor.Turned, &p.left)
+		done, err = p.changeVisibilityFrom(recordedStep{Entry: step, Commit: found.Commit, Authority: found.Authority}, &p.Cursor.Turned, &p.left)
 	}
 	if done {
 		p.Cursor.Turning = assertion.Position{}
@@ -218,9 +218,9 @@ func (p *publisher) continueTurning() error {
 	return err
 }
 
-// unveil lets all records of the stage take effect.
-func (p *publisher) unveil() error {
-	p.State, p.Last, p.head.work.veil = cluster.Published, p.next, 0
+// reveal lets all records of the stage take effect.
+func (p *publisher) reveal() error {
+	p.State, p.Last, p.head.work.hiddenFrom = cluster.Published, p.next, 0
 	if p.First.Index == 0 {
 		p.First = p.Last
 	}

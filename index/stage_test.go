@@ -175,7 +175,7 @@ func TestARevocationReachesAnEditionUntilItHasTakenEffect(t *testing.T) {
 	}
 }
 
-func TestASliceTurnsABoundedNumberOfClaims(t *testing.T) {
+func TestASliceWithdrawsABoundedNumberOfClaims(t *testing.T) {
 	s, claims := newStaging(t), rows(600, 1)
 	s.Tell(indextest.Edition(assertion.Hash{1}, register, 2000, claims, nil)...)
 	records := s.stage(2, nil, claims)

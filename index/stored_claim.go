@@ -109,8 +109,8 @@ func (s *storedClaim) append(b []byte) (_ []byte, err error) {
 	return append(b, record...), nil
 }
 
-// place reads the value of a claim's hash.
-func (d *DB) place(h assertion.Hash, raw []byte) (at seq, err error) {
+// decodeSeq decodes the sequence that is stored under a claim's hash.
+func (d *DB) decodeSeq(h assertion.Hash, raw []byte) (at seq, err error) {
 	if len(raw) != seqLen {
 		return at, d.explain(fmt.Errorf("%w: claim %s has a sequence of %d bytes", ErrCorrupt, h, len(raw)))
 	}

@@ -98,7 +98,7 @@ func (v *View) Supersessions(claim assertion.Hash) ([]assertion.Recorded[*assert
 	if err != nil {
 		return nil, err
 	}
-	byImports, err := v.turnsOf(claim)
+	byImports, err := v.visibilityChangesOf(claim)
 	both := append(byHand, byImports...)
 	slices.SortFunc(both, func(a, b assertion.Recorded[*assertion.Supersession]) int { return a.Commit.Compare(b.Commit.Position) })
 	return both, err

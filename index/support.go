@@ -112,16 +112,18 @@ func decodeStatement(b []byte) (s statement, err error) {
 // newer reports whether s is newer than o.
 func (s *statement) newer(o *statement) bool { return string(s.order[:]) < string(o.order[:]) }
 
-// top is what counts of several statements that one source makes on one value.
-type top struct {
+// strongestStatement summarises the n statements that one source makes on one value. Only the strongest counts, so
+// it holds the best source class, and within that class the highest contribution and the highest stated
+// confidence.
+type strongestStatement struct {
 	n      uint64
 	class  assertion.SourceClass
 	part   contribution
 	stated float64
 }
 
-func (t *top) add(s *statement) {
-	one := top{1, s.class, s.part, s.stated}
+func (t *strongestStatement) add(s *statement) {
+	one := strongestStatement{1, s.class, s.part, s.stated}
 	if t.n == 0 {
 		*t = one
 		return
@@ -129,8 +131,8 @@ func (t *top) add(s *statement) {
 	t.merge(&one)
 }
 
-// merge is what counts of the statements behind both.
-func (t *top) merge(o *top) {
+// merge adds the statements that another summary stands for.
+func (t *strongestStatement) merge(o *strongestStatement) {
 	t.n += o.n
 	switch {
 	case o.class < t.class:
@@ -143,14 +145,14 @@ func (t *top) merge(o *top) {
 	}
 }
 
-// rests reports whether the top may be that of a statement, so that it has to be
-// found anew without it.
-func (t *top) rests(s *statement) bool {
+// mayComeFrom reports whether one of the stored maxima may have come from a statement. If that statement is
+// removed, the maxima are stale, and the caller must compute them again from the remaining ones.
+func (t *strongestStatement) mayComeFrom(s *statement) bool {
 	return s.class == t.class && (s.part == t.part || s.stated == t.stated)
 }
 
 // sourceSupport is what one source adds to one value, for each way of counting.
-type sourceSupport struct{ one, many top }
+type sourceSupport struct{ one, many strongestStatement }
 
 func (s *sourceSupport) add(st *statement, l layer) {
 	s.many.add(st)
@@ -161,7 +163,7 @@ func (s *sourceSupport) add(st *statement, l layer) {
 
 func (s *sourceSupport) encode() []byte {
 	var b []byte
-	for _, t := range []*top{&s.one, &s.many} {
+	for _, t := range []*strongestStatement{&s.one, &s.many} {
 		b = append(binary.AppendUvarint(b, t.n), byte(t.class))
 		b = t.part.append(appendFloat(b, t.stated))
 	}
@@ -169,7 +171,7 @@ func (s *sourceSupport) encode() []byte {
 }
 
 func decodeSourceSupport(b []byte) (s sourceSupport, err error) {
-	for _, t := range []*top{&s.one, &s.many} {
+	for _, t := range []*strongestStatement{&s.one, &s.many} {
 		var n int
 		if t.n, n = binary.Uvarint(b); n <= 0 || len(b) < n+9+contributionLen {
 			return s, fmt.Errorf("%w: a source's support has no known form", ErrCorrupt)
@@ -244,7 +246,7 @@ func (s *sums) exchange(was, now *sourceSupport) error {
 }
 
 // exchange takes out what a source had added, and puts in what it adds now.
-func (t *tally) exchange(was, now *top) error {
+func (t *tally) exchange(was, now *strongestStatement) error {
 	if was.n > 0 {
 		tier := &t.tiers[was.class]
 		if tier.voices == 0 {

@@ -19,7 +19,7 @@ const maxSplit = 10_000
 const maxQualified = 1024
 
 // Support counts the visible claims on a question at a time, not before the last
-// commit, from sums or a short roll: its cost grows with the distinct values, not with the
+// commit, from sums or a short inline list: its cost grows with the distinct values, not with the
 // claims. It equals assertion.Count over them within 1e-9.
 //
 // It reports false where sums cannot answer, so that the claims have to be read: a past
@@ -58,8 +58,8 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 		}
 	}
 	at = max(at, v.head.applied.CommittedAt)
-	if about.rolled {
-		return v.countRoll(t, about.roll, at, how)
+	if about.inline {
+		return v.countInline(t, about.inlineList, at, how)
 	}
 	if err := c.read(); err != nil {
 		return nil, false, v.db.explain(err)

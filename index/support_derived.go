@@ -19,7 +19,7 @@ const maxFollowed = 1000
 // when it is visible again.
 func (b *Batch) follow(from *storedClaim) error {
 	t, err := b.questionStateOf(from)
-	if err == nil && !t.rolled { // a question with a copy that counts has sums
+	if err == nil && !t.inline { // a question with a copy that counts has sums
 		_, err = b.followAfter(origin{t, from.claim.Hash, false}, seq{})
 	}
 	return err

@@ -46,7 +46,7 @@ func (v *View) Evidence(subject, predicate string, how assertion.Counting, group
 		return nil, false, err
 	}
 	if len(wanted) > maxEarlier {
-		if m, err := v.makeupOf(subject, predicate, &t); err != nil || m.claims < int64(scannable) {
+		if m, err := v.compositionOf(subject, predicate, &t); err != nil || m.claims < int64(scannable) {
 			return nil, false, err
 		}
 	}
@@ -66,7 +66,7 @@ func (v *View) Evidence(subject, predicate string, how assertion.Counting, group
 			}
 		}
 	}
-	for e := range t.roll.entries {
+	for e := range t.inlineList.entries {
 		wanted[e.seq()] = true
 	}
 	if err := c.want(wanted, supportKey(supportQualified, t.id[:]), len(wanted)+maxQualified); err != nil {

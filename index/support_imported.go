@@ -113,11 +113,11 @@ func (c *counter) keptImported(name uint32) (map[valueID]*tally, error) {
 // readImported adds up what the imported sources that are not retracted add to each value.
 func (c *counter) readImported() (parts map[valueID]*tally, looked int, err error) {
 	parts = map[valueID]*tally{}
-	add := func(value valueID, t *top) error {
+	add := func(value valueID, t *strongestStatement) error {
 		if parts[value] == nil {
 			parts[value] = new(tally)
 		}
-		return parts[value].exchange(&top{}, t)
+		return parts[value].exchange(&strongestStatement{}, t)
 	}
 	looked, err = c.sourcesWith(aboutImportsOf, func(source assertion.Hash, record []byte) error {
 		_, gone := c.gone[source]
@@ -128,7 +128,7 @@ func (c *counter) readImported() (parts map[valueID]*tally, looked int, err erro
 		case err != nil:
 			return err
 		case r.kept > 0:
-			return c.eachSourceSupport(source, func(v *counted, t *top) error { return add(v.id, t) })
+			return c.eachSourceSupport(source, func(v *counted, t *strongestStatement) error { return add(v.id, t) })
 		case !r.only.silent:
 			return add(r.only.value, &sourceSupportOf(&r.only).one)
 		}
@@ -147,7 +147,7 @@ func (t *tally) hasHearsay() bool {
 }
 
 // exchange takes out what a source had added to a value, and puts in what it adds now.
-func (c *counted) exchange(was, now *top, imported bool) error {
+func (c *counted) exchange(was, now *strongestStatement, imported bool) error {
 	err := c.tally.exchange(was, now)
 	if imported && c.imported != nil {
 		err = errors.Join(err, c.imported.exchange(was, now))

@@ -11,29 +11,29 @@ import (
 )
 
 // Most questions have a few plain claims, and keeping sums for them would nearly double the cost
-// of a write. A new question therefore begins with a roll instead: a list of the claims that
+// of a write. A new question therefore begins with an inline list instead: a list of the claims that
 // count, kept in its questionState. Readers count those claims themselves. The question gets sums,
-// and keeps them, once the roll is full or a claim is large, co-signed or derived from another.
+// and keeps them, once the inline list is full or a claim is large, co-signed or derived from another.
 
 const (
-	// rollFormat is the first command format whose versions read rolls.
-	rollFormat = 5
+	// inlineFormat is the first command format whose versions read inline lists.
+	inlineFormat = 5
 	// These bound what is read to count a question without sums: the claims, and the size of each.
-	maxRoll          = 32
-	maxEnrolledBytes = 8 << 10
+	maxInlineClaims     = 32
+	maxInlineClaimBytes = 8 << 10
 )
 
-// roll lists the visible claims on a question, apart from those with a period or a denial.
-type roll []byte
+// inlineList lists the visible claims on a question, apart from those with a period or a denial.
+type inlineList []byte
 
-// rollEntry is one claim of a roll: its sequence, a hash of its value, and the first bytes of its
+// inlineEntry is one claim of an inline list: its sequence, a hash of its value, and the first bytes of its
 // source and its voice. Outlines and hints rest on those, but support is counted from the claims.
-type rollEntry [rollEntryLen]byte
+type inlineEntry [inlineEntryLen]byte
 
 const (
-	valueTagLen  = 8
-	nameTagLen   = 4
-	rollEntryLen = seqLen + valueTagLen + 2*nameTagLen
+	valueTagLen    = 8
+	nameTagLen     = 4
+	inlineEntryLen = seqLen + valueTagLen + 2*nameTagLen
 )
 
 type (
@@ -46,37 +46,37 @@ func tagOf(v assertion.ObjectValue) (tag valueTag) {
 	return tag
 }
 
-func (e *rollEntry) seq() seq        { return seq(e[:]) }
-func (e *rollEntry) value() valueTag { return valueTag(e[seqLen:]) }
-func (e *rollEntry) source() nameTag { return nameTag(e[seqLen+valueTagLen:]) }
-func (e *rollEntry) agent() nameTag  { return nameTag(e[seqLen+valueTagLen+nameTagLen:]) }
+func (e *inlineEntry) seq() seq        { return seq(e[:]) }
+func (e *inlineEntry) value() valueTag { return valueTag(e[seqLen:]) }
+func (e *inlineEntry) source() nameTag { return nameTag(e[seqLen+valueTagLen:]) }
+func (e *inlineEntry) agent() nameTag  { return nameTag(e[seqLen+valueTagLen+nameTagLen:]) }
 
-func (r roll) entries(yield func(*rollEntry) bool) {
-	for i := 0; i < len(r) && yield((*rollEntry)(r[i:])); i += rollEntryLen {
+func (r inlineList) entries(yield func(*inlineEntry) bool) {
+	for i := 0; i < len(r) && yield((*inlineEntry)(r[i:])); i += inlineEntryLen {
 	}
 }
 
 // values is how many different values the claims give.
-func (r roll) values() uint64 {
-	return countDistinct(r, func(e *rollEntry) (valueTag, bool) { return e.value(), true })
+func (r inlineList) values() uint64 {
+	return countDistinct(r, func(e *inlineEntry) (valueTag, bool) { return e.value(), true })
 }
 
 // opinions is how many different values an agent gives.
-func (r roll) opinions(agent assertion.AgentID) uint64 {
-	return countDistinct(r, func(e *rollEntry) (valueTag, bool) { return e.value(), e.agent() == nameTag(agent[:]) })
+func (r inlineList) opinions(agent assertion.AgentID) uint64 {
+	return countDistinct(r, func(e *inlineEntry) (valueTag, bool) { return e.value(), e.agent() == nameTag(agent[:]) })
 }
 
 // statements is how many different pairs of an agent and a value there are on a source.
-func (r roll) statements(source assertion.Hash) uint64 {
+func (r inlineList) statements(source assertion.Hash) uint64 {
 	type pair struct {
 		agent nameTag
 		value valueTag
 	}
-	return countDistinct(r, func(e *rollEntry) (pair, bool) { return pair{e.agent(), e.value()}, e.source() == nameTag(source[:]) })
+	return countDistinct(r, func(e *inlineEntry) (pair, bool) { return pair{e.agent(), e.value()}, e.source() == nameTag(source[:]) })
 }
 
-func countDistinct[T comparable](r roll, pick func(*rollEntry) (T, bool)) uint64 {
-	seen := make([]T, 0, maxRoll)
+func countDistinct[T comparable](r inlineList, pick func(*inlineEntry) (T, bool)) uint64 {
+	seen := make([]T, 0, maxInlineClaims)
 	for e := range r.entries {
 		if item, wanted := pick(e); wanted && !slices.Contains(seen, item) {
 			seen = append(seen, item)
@@ -85,44 +85,44 @@ func countDistinct[T comparable](r roll, pick func(*rollEntry) (T, bool)) uint64
 	return uint64(len(seen))
 }
 
-// enrol adds a claim to the roll of its question. It reports false if the question needs sums.
-func (t *questionState) enrol(s *storedClaim) bool {
+// addInline adds a claim to the inline list of its question. It reports false if the question needs sums.
+func (t *questionState) addInline(s *storedClaim) bool {
 	c := &s.claim
 	agent, counts := c.Voice(0)
 	plain := len(c.Signatures) == 1 && len(c.DerivedFrom) == 0 && counts && !agent.Ownerless()
-	if !plain || len(t.roll) == maxRoll*rollEntryLen || c.Size() > maxEnrolledBytes {
+	if !plain || len(t.inlineList) == maxInlineClaims*inlineEntryLen || c.Size() > maxInlineClaimBytes {
 		return false
 	}
 	value := tagOf(c.Object)
-	t.roll = append(append(t.roll, s.seq[:]...), value[:]...)
-	t.roll = append(append(t.roll, c.SourceHash[:nameTagLen]...), agent[:nameTagLen]...)
+	t.inlineList = append(append(t.inlineList, s.seq[:]...), value[:]...)
+	t.inlineList = append(append(t.inlineList, c.SourceHash[:nameTagLen]...), agent[:nameTagLen]...)
 	return true
 }
 
-// strike takes a claim off the roll of its question.
-func (t *questionState) strike(s *storedClaim) error {
-	for i := 0; i < len(t.roll); i += rollEntryLen {
-		if seq(t.roll[i:]) == s.seq {
-			t.roll = slices.Delete(t.roll, i, i+rollEntryLen)
+// removeInline takes a claim off the inline list of its question.
+func (t *questionState) removeInline(s *storedClaim) error {
+	for i := 0; i < len(t.inlineList); i += inlineEntryLen {
+		if seq(t.inlineList[i:]) == s.seq {
+			t.inlineList = slices.Delete(t.inlineList, i, i+inlineEntryLen)
 			return nil
 		}
 	}
 	return fmt.Errorf("%w: claim %s is not on the roll of its question", ErrCorrupt, s.claim.Hash)
 }
 
-// startSums replaces the roll of a question, if it has one, with sums.
+// startSums replaces the inline list of a question, if it has one, with sums.
 func (b *Batch) startSums(t *questionState) error {
-	if !t.rolled {
+	if !t.inline {
 		return nil
 	}
-	claims := t.roll
-	t.rolled, t.roll, t.values, t.makeup = false, nil, 0, makeup{whole: true}
+	claims := t.inlineList
+	t.inline, t.inlineList, t.values, t.composition = false, nil, 0, composition{whole: true}
 	for e := range claims.entries {
 		s, err := b.load(e.seq())
 		if err != nil {
 			return err
 		}
-		t.makeup.note(&s.claim, 1)
+		t.composition.note(&s.claim, 1)
 		agent, _ := s.claim.Voice(0)
 		if err := b.say(t.id, s, agent); err != nil {
 			return err
@@ -131,9 +131,9 @@ func (b *Batch) startSums(t *questionState) error {
 	return nil
 }
 
-// countRoll is Support for a question without sums.
-func (v *View) countRoll(t *assertion.Tally, r roll, at uint64, how assertion.Counting) (_ *assertion.Tally, ok bool, err error) {
-	claims, err := v.loadRoll(r, func(*rollEntry) bool { return true })
+// countInline is Support for a question without sums.
+func (v *View) countInline(t *assertion.Tally, r inlineList, at uint64, how assertion.Counting) (_ *assertion.Tally, ok bool, err error) {
+	claims, err := v.loadInline(r, func(*inlineEntry) bool { return true })
 	if err != nil {
 		return nil, false, err
 	}
@@ -152,8 +152,8 @@ func (v *View) countRoll(t *assertion.Tally, r roll, at uint64, how assertion.Co
 	return t, true, nil
 }
 
-// loadRoll returns some claims of a roll.
-func (v *View) loadRoll(r roll, wanted func(*rollEntry) bool) (claims []*assertion.Claim, err error) {
+// loadInline returns some claims of an inline list.
+func (v *View) loadInline(r inlineList, wanted func(*inlineEntry) bool) (claims []*assertion.Claim, err error) {
 	for e := range r.entries {
 		if !wanted(e) {
 			continue

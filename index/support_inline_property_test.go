@@ -11,19 +11,19 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// A log leads to the same counts and hints with rolls as with sums, however it is split into batches.
-func TestRollsEqualSums(t *testing.T) {
+// A log leads to the same counts and hints with inline lists as with sums, however it is split into batches.
+func TestInlineListsEqualSums(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
-		summed, rolled := newErasable(t), newErasable(t)
-		rolled.raise(rollFormat)
+		summed, inline := newErasable(t), newErasable(t)
+		inline.raise(inlineFormat)
 		for range rapid.IntRange(1, 8).Draw(t, "batches") {
 			var operations []operation
 			b, err := summed.db.NewBatch()
 			summed.must(err)
 			summed.must(b.RaiseFormat(supportFormat)) // the index takes every kind of entry in any format
 			for range rapid.IntRange(1, 10).Draw(t, "entries") {
-				index := uint64(len(rolled.log) + len(operations) + 1)
-				o := operation{drawForRoll(t, summed.claims, index), assertion.Commit{Position: assertion.Position{Index: index}, At: testNow + index}, drawAdmission(t)}
+				index := uint64(len(inline.log) + len(operations) + 1)
+				o := operation{drawForInlineList(t, summed.claims, index), assertion.Commit{Position: assertion.Position{Index: index}, At: testNow + index}, drawAdmission(t)}
 				if _, revokes := o.e.(*assertion.Revocation); revokes {
 					o.ad.Authority = "ops"
 				}
@@ -35,17 +35,17 @@ func TestRollsEqualSums(t *testing.T) {
 			}
 			summed.must(errors.Join(b.Commit(), b.Close()))
 			for batch := range slices.Chunk(operations, rapid.IntRange(1, 10).Draw(t, "split")) {
-				rolled.apply(batch...)
+				inline.apply(batch...)
 			}
 			if rapid.IntRange(0, 9).Draw(t, "reopened") == 9 {
-				rolled.must(errors.Join(rolled.db.Flush(), rolled.db.Close()))
-				rolled.open()
+				inline.must(errors.Join(inline.db.Flush(), inline.db.Close()))
+				inline.open()
 			}
-			if !slices.Equal(rolled.outcomes, summed.outcomes) {
-				t.Fatalf("outcomes %v, want %v", rolled.outcomes, summed.outcomes)
+			if !slices.Equal(inline.outcomes, summed.outcomes) {
+				t.Fatalf("outcomes %v, want %v", inline.outcomes, summed.outcomes)
 			}
 			viewing(t, summed.db, func(want *View) {
-				viewing(t, rolled.db, func(got *View) {
+				viewing(t, inline.db, func(got *View) {
 					for _, a := range summed.claims {
 						checkOtherClaims(t, got, a)
 					}
@@ -63,8 +63,8 @@ func (x *erasable) raise(format uint16) {
 	x.must(errors.Join(b.RaiseFormat(format), b.Commit(), b.Close()))
 }
 
-// drawForRoll draws entries of all kinds that bear on a count, and seldom one that ends a roll.
-func drawForRoll(t *rapid.T, claims []*assertion.Assertion, index uint64) assertion.Entry {
+// drawForInlineList draws entries of all kinds that bear on a count, and seldom one that ends an inline list.
+func drawForInlineList(t *rapid.T, claims []*assertion.Assertion, index uint64) assertion.Entry {
 	key := rapid.SampledFrom(testSigningKeys)
 	switch kind := rapid.IntRange(0, 19).Draw(t, "what"); {
 	case len(claims) == 0 || kind < 9:

@@ -93,12 +93,12 @@ func (c *counter) joinSource(source assertion.Hash) error {
 	if _, gone := c.gone[source]; gone {
 		return nil
 	}
-	tops := map[*counted][]top{}
-	err := c.eachSourceSupport(source, func(v *counted, t *top) error {
+	strongestOf := map[*counted][]strongestStatement{}
+	err := c.eachSourceSupport(source, func(v *counted, t *strongestStatement) error {
 		if v.into != nil {
 			v = v.into
 		}
-		tops[v] = append(tops[v], *t)
+		strongestOf[v] = append(strongestOf[v], *t)
 		return nil
 	})
 	if err != nil {
@@ -108,17 +108,17 @@ func (c *counter) joinSource(source assertion.Hash) error {
 	if err != nil {
 		return err
 	}
-	for v, several := range tops {
+	for v, several := range strongestOf {
 		strongest := several[0]
 		for i := range several[1:] {
 			strongest.merge(&several[1+i])
 		}
 		for i := range several {
-			if err := v.exchange(&several[i], &top{}, imported); err != nil {
+			if err := v.exchange(&several[i], &strongestStatement{}, imported); err != nil {
 				return err
 			}
 		}
-		if err := v.exchange(&top{}, &strongest, imported); err != nil {
+		if err := v.exchange(&strongestStatement{}, &strongest, imported); err != nil {
 			return err
 		}
 	}
@@ -126,7 +126,7 @@ func (c *counter) joinSource(source assertion.Hash) error {
 }
 
 // eachSourceSupport reads what a source that gives several values adds to each.
-func (c *counter) eachSourceSupport(source assertion.Hash, visit func(*counted, *top) error) error {
+func (c *counter) eachSourceSupport(source assertion.Hash, visit func(*counted, *strongestStatement) error) error {
 	prefix := supportKey(supportBySource, c.question[:], source[:])
 	return c.each(prefix, func(k, value []byte) error {
 		s, err := decodeSourceSupport(value)

@@ -7,13 +7,13 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// makeup says what kinds of claims the sums of a question are made of, so that a reader can tell
+// composition says what kinds of claims the sums of a question are made of, so that a reader can tell
 // whether the sums suffice.
 //
-// It is stored behind all that versions 0.2 and 0.3 read of a questionState, and they drop it when
-// they change the question. It then begins again at zero and is not whole: it has only the changes
-// since. A reader finds the rest by a survey.
-type makeup struct {
+// It is stored behind all that versions 0.2 and 0.3 read of a questionState, and they drop it when they change the
+// question. It then begins again at zero and is not whole: it has only the changes since. A reader finds the rest
+// by reading the claims (missingComposition).
+type composition struct {
 	whole                 bool
 	claims, lists, copies int64
 	// latest is at least the log index of each of the claims.
@@ -21,7 +21,7 @@ type makeup struct {
 }
 
 // note counts a claim once more or once less.
-func (m *makeup) note(c *assertion.Claim, by int64) {
+func (m *composition) note(c *assertion.Claim, by int64) {
 	m.claims, m.latest = m.claims+by, max(m.latest, c.Commit.Index)
 	if c.List() != "" {
 		m.lists += by
@@ -31,7 +31,7 @@ func (m *makeup) note(c *assertion.Claim, by int64) {
 	}
 }
 
-func (m *makeup) append(b []byte) []byte {
+func (m *composition) append(b []byte) []byte {
 	whole := byte(0)
 	if m.whole {
 		whole = 1
@@ -40,30 +40,30 @@ func (m *makeup) append(b []byte) []byte {
 	return binary.AppendVarint(binary.AppendVarint(binary.AppendVarint(b, m.claims), m.lists), m.copies)
 }
 
-func (m *makeup) decode(n *numbers) {
+func (m *composition) decode(n *numbers) {
 	m.whole, m.latest = n.byte() == 1, n.uvarint()
 	m.claims, m.lists, m.copies = n.varint(), n.varint(), n.varint()
 }
 
-// survey is what the stored makeup of a question lacks. That stays the same while the index is
+// missingComposition is what the stored composition of a question lacks. That stays the same while the index is
 // open, so the claims of a large question are read for it only once.
-type survey struct {
+type missingComposition struct {
 	sync.Mutex
-	lacking makeup
+	lacking composition
 }
 
-// makeupOf returns the whole makeup of a question with sums.
-func (v *View) makeupOf(subject, predicate string, t *questionState) (makeup, error) {
-	m := t.makeup
+// compositionOf returns the whole composition of a question with sums.
+func (v *View) compositionOf(subject, predicate string, t *questionState) (composition, error) {
+	m := t.composition
 	if m.whole {
 		return m, nil
 	}
-	held, _ := v.db.surveys.LoadOrStore(t.id, new(survey))
-	s := held.(*survey)
+	held, _ := v.db.missingCompositions.LoadOrStore(t.id, new(missingComposition))
+	s := held.(*missingComposition)
 	s.Lock()
 	defer s.Unlock()
 	if !s.lacking.whole {
-		lacking, read := makeup{whole: true, claims: -m.claims, lists: -m.lists, copies: -m.copies}, 0
+		lacking, read := composition{whole: true, claims: -m.claims, lists: -m.lists, copies: -m.copies}, 0
 		err := v.db.groups(v.snapshot, key(spaceQuestion, question(subject, predicate)), orderLen, func(k, _ []byte) (bool, error) {
 			c, err := v.load(order(k[len(k)-orderLen:]).seq())
 			if err != nil {
@@ -83,12 +83,12 @@ func (v *View) makeupOf(subject, predicate string, t *questionState) (makeup, er
 			return m, err
 		}
 		s.lacking = lacking
-		if read <= maxRoll { // there may be millions of such questions
-			v.db.surveys.Delete(t.id)
+		if read <= maxInlineClaims { // there may be millions of such questions
+			v.db.missingCompositions.Delete(t.id)
 		}
 	}
 	l := &s.lacking
-	return makeup{true, m.claims + l.claims, m.lists + l.lists, m.copies + l.copies, max(m.latest, l.latest)}, nil
+	return composition{true, m.claims + l.claims, m.lists + l.lists, m.copies + l.copies, max(m.latest, l.latest)}, nil
 }
 
 // suffices reports whether the sums lack all that the caller wants to weigh by itself. A list matters
@@ -99,6 +99,6 @@ func (c *counter) suffices(subject, predicate string, t *questionState, how asse
 	if !lists && !copies && how.NoneAfter == 0 {
 		return true, nil
 	}
-	m, err := c.view.makeupOf(subject, predicate, t)
+	m, err := c.view.compositionOf(subject, predicate, t)
 	return (!lists || m.lists == 0) && (!copies || m.copies == 0) && (how.NoneAfter == 0 || m.latest <= how.NoneAfter), err
 }

@@ -11,21 +11,21 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// A question that version 0.3 has changed has no makeup. Its claims are read once, and all later
+// A question that version 0.3 has changed has no composition. Its claims are read once, and all later
 // changes are added to what they showed.
 func TestAQuestionOfAnOlderVersionIsSurveyedOnce(t *testing.T) {
 	options := Options{FS: vfs.NewMem()}
 	db, err := Open("db", options)
 	succeed(t, err)
 	s := &ledger{t, db, shelfTime}
-	s.raise(t, rollFormat)
+	s.raise(t, inlineFormat)
 	copyOn := func(source int) *assertion.Assertion {
 		a := onSource(0, source)
 		a.DerivedFrom = []assertion.Hash{{1}}
 		return a
 	}
 	s.put(copyOn(200), "")
-	for source := range 2 * maxRoll {
+	for source := range 2 * maxInlineClaims {
 		s.put(onSource(0, source), "")
 	}
 	a := onSource(0, 0)
@@ -33,7 +33,7 @@ func TestAQuestionOfAnOlderVersionIsSurveyedOnce(t *testing.T) {
 	raw, err := db.get(db.db, k)
 	succeed(t, err)
 	state, err := decodeQuestionState(raw)
-	succeed(t, errors.Join(err, db.db.Set(k, bytes.TrimSuffix(raw, state.makeup.append(nil)), pebble.NoSync), db.Flush(), db.Close()))
+	succeed(t, errors.Join(err, db.db.Set(k, bytes.TrimSuffix(raw, state.composition.append(nil)), pebble.NoSync), db.Flush(), db.Close()))
 	s.db, err = Open("db", options)
 	succeed(t, err)
 	defer s.db.Close()
@@ -47,7 +47,7 @@ func TestAQuestionOfAnOlderVersionIsSurveyedOnce(t *testing.T) {
 		{supersede(0, copyOn(200), assertion.Retracts, shelfTime), 0, true},
 		{copyOn(201), 0, false},
 		{supersede(0, copyOn(201), assertion.Retracts, shelfTime), 1000, true},
-		{&assertion.Alias{Name: "a", Canonical: "b"}, maxRoll, false},
+		{&assertion.Alias{Name: "a", Canonical: "b"}, maxInlineClaims, false},
 	} {
 		s.put(step.entry, "")
 		var sums bool
@@ -55,7 +55,7 @@ func TestAQuestionOfAnOlderVersionIsSurveyedOnce(t *testing.T) {
 			_, sums, err = v.Support(a.Subject, a.Predicate, s.now, assertion.Counting{NoListsOrCopies: true, NoneAfter: step.noneAfter})
 			return err
 		})
-		if surveyed := keys > 2*maxRoll; sums != step.sums || surveyed != (i == 0) {
+		if surveyed := keys > 2*maxInlineClaims; sums != step.sums || surveyed != (i == 0) {
 			t.Errorf("step %d: the sums answer: %t, from %v keys", i, sums, keys)
 		}
 	}

@@ -25,7 +25,7 @@ func (v *View) CountedFor(subject, predicate string, how assertion.Counting, sou
 	}
 	c, wanted := counter{view: v, subject: subject, question: t.id, many: how.Many}, map[seq]bool{}
 	defer func() { err = v.db.explain(errors.Join(err, c.close())) }()
-	for e := range t.roll.entries {
+	for e := range t.inlineList.entries {
 		wanted[e.seq()] = true
 	}
 	err = c.want(wanted, supportKey(supportQualified, t.id[:]), len(wanted)+maxQualified)

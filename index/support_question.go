@@ -12,7 +12,7 @@ import (
 
 // questionState is what the index keeps of a question in addition to its values.
 type questionState struct {
-	// id names the question in the keys of its support: the place in the log of its
+	// id names the question in the keys of its support: the position in the log of its
 	// first claim.
 	id seq
 	// qualified is how many visible claims hold for a time only, or deny a value; they are
@@ -23,60 +23,60 @@ type questionState struct {
 	values uint64
 	// rank is that of its mark (several_values.go), 0 if it has none.
 	rank uint16
-	// rolled says that it has a roll of its claims instead of sums (support_inline.go).
-	rolled bool
-	roll   roll
-	// makeup is that of its sums (support_lists_copies.go).
-	makeup makeup
+	// inline says that the question has an inline list of its claims instead of sums (support_inline.go).
+	inline     bool
+	inlineList inlineList
+	// composition says what kinds of claims are in the sums (support_lists_copies.go).
+	composition composition
 }
 
-// rolledMark begins the state of a question with a roll. Other states begin with the highest byte of
+// inlineMark begins the state of a question with an inline list. Other states begin with the highest byte of
 // a log index, which is zero.
-const rolledMark = 'r'
+const inlineMark = 'r'
 
 func questionStateKey(q []byte) []byte { return supportKey(supportQuestion, q) }
 
 func (t *questionState) append(b []byte) []byte {
-	if t.rolled {
-		b = append(b, rolledMark)
+	if t.inline {
+		b = append(b, inlineMark)
 	}
 	b = append(b, t.id[:]...)
 	for _, n := range []uint64{t.qualified, t.owed, t.values, uint64(t.rank)} {
 		b = binary.AppendUvarint(b, n)
 	}
-	if t.rolled {
-		return append(b, t.roll...)
+	if t.inline {
+		return append(b, t.inlineList...)
 	}
 	// Version 0.2 expects two more numbers and two floats. Zeros tell it to work out the rank again.
-	return t.makeup.append(append(b, make([]byte, 2+16)...))
+	return t.composition.append(append(b, make([]byte, 2+16)...))
 }
 
-// decodeQuestionState returns a state whose roll is a part of b.
+// decodeQuestionState returns a state whose inline list is a part of b.
 func decodeQuestionState(b []byte) (t questionState, err error) {
-	t.rolled = len(b) > 0 && b[0] == rolledMark
-	if t.rolled {
+	t.inline = len(b) > 0 && b[0] == inlineMark
+	if t.inline {
 		b = b[1:]
 	}
 	n := numbers{b: b}
 	copy(t.id[:], n.take(seqLen))
 	t.qualified, t.owed, t.values, t.rank = n.uvarint(), n.uvarint(), n.uvarint(), uint16(n.uvarint())
-	if !t.rolled {
+	if !t.inline {
 		n.uvarint() // what only version 0.2 uses
 		n.uvarint()
 		n.take(16)
 		if len(n.b) > 0 {
-			t.makeup.decode(&n)
+			t.composition.decode(&n)
 		}
 	}
 	if n.err != nil {
 		return t, fmt.Errorf("a question: %w", n.err)
 	}
-	if !t.rolled {
+	if !t.inline {
 		return t, nil
 	}
-	t.roll = n.b
-	if len(t.roll)%rollEntryLen != 0 {
-		return t, fmt.Errorf("%w: a roll of %d bytes", ErrCorrupt, len(t.roll))
+	t.inlineList = n.b
+	if len(t.inlineList)%inlineEntryLen != 0 {
+		return t, fmt.Errorf("%w: a roll of %d bytes", ErrCorrupt, len(t.inlineList))
 	}
 	return t, nil
 }
@@ -89,9 +89,9 @@ func (b *Batch) questionStateOf(s *storedClaim) (*questionState, error) {
 		return known, nil
 	}
 	raw, err := b.seek(questionStateKey(q))
-	t := questionState{id: s.seq, rolled: b.head.format >= rollFormat, makeup: makeup{whole: true}}
+	t := questionState{id: s.seq, inline: b.head.format >= inlineFormat, composition: composition{whole: true}}
 	if err == nil {
-		t, err = decodeQuestionState(append(make([]byte, 0, len(raw)+rollEntryLen), raw...))
+		t, err = decodeQuestionState(append(make([]byte, 0, len(raw)+inlineEntryLen), raw...))
 	}
 	if err != nil && !errors.Is(err, pebble.ErrNotFound) {
 		return nil, b.db.explain(err)
@@ -100,11 +100,11 @@ func (b *Batch) questionStateOf(s *storedClaim) (*questionState, error) {
 	return &t, nil
 }
 
-// show lets a claim count that has become visible, hide ends that.
-func (b *Batch) show(s *storedClaim) error { return b.turn(s, (*Batch).say, 1) }
-func (b *Batch) hide(s *storedClaim) error { return b.turn(s, (*Batch).unsay, -1) }
+// show adds a claim that has become visible to the support of its question. hide takes it out again.
+func (b *Batch) show(s *storedClaim) error { return b.countOrUncount(s, (*Batch).say, 1) }
+func (b *Batch) hide(s *storedClaim) error { return b.countOrUncount(s, (*Batch).unsay, -1) }
 
-func (b *Batch) turn(s *storedClaim, each func(*Batch, seq, *storedClaim, assertion.AgentID) error, by int64) error {
+func (b *Batch) countOrUncount(s *storedClaim, each func(*Batch, seq, *storedClaim, assertion.AgentID) error, by int64) error {
 	t, err := b.questionStateOf(s)
 	if err != nil {
 		return err
@@ -119,15 +119,15 @@ func (b *Batch) turn(s *storedClaim, each func(*Batch, seq, *storedClaim, assert
 		return b.recall.Delete(k, nil)
 	}
 	switch {
-	case t.rolled && by != 1:
-		return b.db.explain(t.strike(s))
-	case t.rolled && t.enrol(s):
+	case t.inline && by != 1:
+		return b.db.explain(t.removeInline(s))
+	case t.inline && t.addInline(s):
 		return nil
 	}
 	if err := b.startSums(t); err != nil {
 		return err
 	}
-	t.makeup.note(&s.claim, by)
+	t.composition.note(&s.claim, by)
 	for i := range s.claim.Signatures {
 		if agent, counts := s.claim.Voice(i); counts {
 			if err := each(b, t.id, s, agent); err != nil {
@@ -230,8 +230,8 @@ func (b *Batch) writeSupport() error {
 	}
 	for q, t := range b.questionStates {
 		t.values = uint64(int64(t.values) + added[t.id])
-		if t.rolled {
-			t.values = t.roll.values()
+		if t.inline {
+			t.values = t.inlineList.values()
 		}
 		if err := b.mark([]byte(q), t); err != nil {
 			return err

@@ -30,7 +30,7 @@ func (w *speaker) rankKey(st *statement, l layer, by byte) []byte {
 // rerank finds anew what counts of the statements behind a sourceSupport, whose numbers are
 // right.
 func (b *Batch) rerank(who *speaker, v valueID, was sourceSupport) (now sourceSupport, err error) {
-	var tops [layers]top
+	var strongestOf [layers]strongestStatement
 	for l := range layers {
 		prefix := supportKey(supportRank, who.question[:], who.source[:], v[:], []byte{byLeft, byte(l)})
 		left, _, err := b.below(prefix)
@@ -50,13 +50,13 @@ func (b *Batch) rerank(who *speaker, v valueID, was sourceSupport) (now sourceSu
 		if err := errors.Join(err, wrong); err != nil {
 			return now, b.db.explain(err)
 		}
-		tops[l] = top{1, class, part, math.Float64frombits(most.mantissa)}
+		strongestOf[l] = strongestStatement{1, class, part, math.Float64frombits(most.mantissa)}
 	}
-	now.one, now.many = tops[layerCurrent], tops[layerCurrent]
+	now.one, now.many = strongestOf[layerCurrent], strongestOf[layerCurrent]
 	if now.many.n == 0 {
-		now.many = tops[layerReplaced]
-	} else if tops[layerReplaced].n > 0 {
-		now.many.merge(&tops[layerReplaced])
+		now.many = strongestOf[layerReplaced]
+	} else if strongestOf[layerReplaced].n > 0 {
+		now.many.merge(&strongestOf[layerReplaced])
 	}
 	now.one.n, now.many.n = was.one.n, was.many.n
 	return now, nil

@@ -91,9 +91,9 @@ func (c *counter) take(source assertion.Hash, record []byte, aged map[bucketOf]s
 		if v == nil {
 			return fmt.Errorf("%w: a source gives the unknown value %x", ErrCorrupt, r.only.value)
 		}
-		return v.tally.exchange(&sourceSupportOf(&r.only).one, &top{})
+		return v.tally.exchange(&sourceSupportOf(&r.only).one, &strongestStatement{})
 	}
-	if err := c.eachSourceSupport(source, func(v *counted, t *top) error { return v.tally.exchange(t, &top{}) }); err != nil {
+	if err := c.eachSourceSupport(source, func(v *counted, t *strongestStatement) error { return v.tally.exchange(t, &strongestStatement{}) }); err != nil {
 		return err
 	}
 	for l, what := range [layers]byte{supportCurrent, supportReplaced} {

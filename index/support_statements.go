@@ -138,7 +138,7 @@ func (b *Batch) hush(q seq, s *storedClaim, agent assertion.AgentID) error {
 			if held.silent == st.silent {
 				return nil
 			}
-			return errors.Join(b.displace(&who, &record, held, l), b.place(&who, &record, &st, l, &s.claim))
+			return errors.Join(b.removeFromSource(&who, &record, held, l), b.addToSource(&who, &record, &st, l, &s.claim))
 		}
 	}
 	return nil // a newer one has replaced it
@@ -204,7 +204,7 @@ func (b *Batch) sayAlso(who *speaker, record *sourceRecord, st *statement, first
 		return err
 	}
 	if current == nil {
-		return b.place(who, record, st, layerCurrent, first)
+		return b.addToSource(who, record, st, layerCurrent, first)
 	}
 	held, l := current, layerCurrent
 	if current.value != st.value {
@@ -221,7 +221,7 @@ func (b *Batch) sayAlso(who *speaker, record *sourceRecord, st *statement, first
 		to = layerCurrent
 	}
 	if held != nil {
-		if err := errors.Join(b.recall.Set(who.earlierKey(held), nil, nil), b.displace(who, record, held, l)); err != nil {
+		if err := errors.Join(b.recall.Set(who.earlierKey(held), nil, nil), b.removeFromSource(who, record, held, l)); err != nil {
 			return err
 		}
 	}
@@ -230,7 +230,7 @@ func (b *Batch) sayAlso(who *speaker, record *sourceRecord, st *statement, first
 			return err
 		}
 	}
-	return b.place(who, record, st, to, first)
+	return b.addToSource(who, record, st, to, first)
 }
 
 func (w *speaker) earlierKey(st *statement) []byte {
@@ -282,11 +282,11 @@ func (b *Batch) unsay(q seq, s *storedClaim, agent assertion.AgentID) error {
 	if err != nil {
 		return err
 	}
-	if err := b.displace(&who, &record, held, l); err != nil {
+	if err := b.removeFromSource(&who, &record, held, l); err != nil {
 		return err
 	}
 	if next != nil {
-		if err := errors.Join(b.recall.Delete(who.earlierKey(next), nil), b.place(&who, &record, next, layerReplaced, first)); err != nil {
+		if err := errors.Join(b.recall.Delete(who.earlierKey(next), nil), b.addToSource(&who, &record, next, layerReplaced, first)); err != nil {
 			return err
 		}
 	}
@@ -405,8 +405,8 @@ func (b *Batch) drop(who *speaker, st *statement, l layer) error {
 		b.recall.Delete(who.rankKey(st, l, byStated), nil))
 }
 
-// place makes a statement count on a source that has several.
-func (b *Batch) place(who *speaker, record *sourceRecord, st *statement, l layer, first *assertion.Claim) error {
+// addToSource makes a statement count on a source that has several.
+func (b *Batch) addToSource(who *speaker, record *sourceRecord, st *statement, l layer, first *assertion.Claim) error {
 	record.kept++
 	err := errors.Join(b.recall.Set(who.sourceKey(), record.encode(), nil), b.keep(who, st, l))
 	if err != nil || st.silent {
@@ -421,8 +421,8 @@ func (b *Batch) place(who *speaker, record *sourceRecord, st *statement, l layer
 	return errors.Join(b.writeSourceSupport(who, st.value, &now), b.weigh(who, st.value, &was, &now, first), b.count(who, st, l, true))
 }
 
-// displace ends what place has begun.
-func (b *Batch) displace(who *speaker, record *sourceRecord, st *statement, l layer) error {
+// removeFromSource reverses addToSource.
+func (b *Batch) removeFromSource(who *speaker, record *sourceRecord, st *statement, l layer) error {
 	err := b.drop(who, st, l)
 	record.kept--
 	if record.kept == 0 {
@@ -458,12 +458,12 @@ func (b *Batch) move(who *speaker, st *statement, from, to layer) error {
 		now.one.add(st)
 	} else {
 		now.one.n--
-		if now.one.n > 0 && was.one.rests(st) {
+		if now.one.n > 0 && was.one.mayComeFrom(st) {
 			if now, err = b.rerank(who, st.value, now); err != nil {
 				return err
 			}
 		} else if now.one.n == 0 {
-			now.one = top{}
+			now.one = strongestStatement{}
 		}
 	}
 	return errors.Join(b.writeSourceSupport(who, st.value, &now), b.weigh(who, st.value, &was, &now, nil),
@@ -490,14 +490,14 @@ func (b *Batch) without(who *speaker, was sourceSupport, st *statement, l layer)
 	if l == layerCurrent {
 		now.one.n--
 	}
-	if now.many.n > 0 && was.many.rests(st) || now.one.n > 0 && l == layerCurrent && was.one.rests(st) {
+	if now.many.n > 0 && was.many.mayComeFrom(st) || now.one.n > 0 && l == layerCurrent && was.one.mayComeFrom(st) {
 		return b.rerank(who, st.value, now)
 	}
 	if now.many.n == 0 {
-		now.many = top{}
+		now.many = strongestStatement{}
 	}
 	if now.one.n == 0 {
-		now.one = top{}
+		now.one = strongestStatement{}
 	}
 	return now, nil
 }

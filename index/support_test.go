@@ -59,12 +59,12 @@ func TestSupportEqualsThePlainCount(t *testing.T) {
 			o := operation{e: e, c: assertion.Commit{Position: assertion.Position{Index: log}, At: now}}
 			applyOne(t, b, o)
 		}
-		// Questions that begin after the raise have a roll, for as long as their claims are few and plain.
+		// Questions that begin after the raise have an inline list, for as long as their claims are few and plain.
 		raisedIn, plainFor := rapid.SampledFrom([]int{0, 0, 1, 99}).Draw(t, "raised"), rapid.IntRange(0, 6).Draw(t, "plain batches")
 		for batch := range rapid.IntRange(1, 6).Draw(t, "batches") {
 			b, err := db.NewBatch()
 			if err == nil && batch == raisedIn {
-				err = b.RaiseFormat(rollFormat)
+				err = b.RaiseFormat(inlineFormat)
 			}
 			if err != nil {
 				t.Fatal(err)

@@ -243,7 +243,7 @@ func (w *treeWalk) inItsClaim(cosignature *storedRecord) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	s, err := w.db.place(cosignature.claim, raw)
+	s, err := w.db.decodeSeq(cosignature.claim, raw)
 	if err != nil {
 		return false, err
 	}

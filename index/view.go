@@ -18,8 +18,9 @@ type View struct {
 	head     *head
 	// known is the committed_at up to which the view sees, nil if all.
 	known *uint64
-	// veil is the first slice of the publications that it does not know, or 0 (stage_hidden.go).
-	veil uint64
+	// hiddenFrom is the log index of the first slice of the publications that the view hides because they have not
+	// ended, or 0 (stage_hidden.go).
+	hiddenFrom uint64
 	// unread is what KnownAt could not read, or nil. Close returns it.
 	unread *error
 	// unknown is where what is not known at known begins, nil until it is needed.
@@ -56,7 +57,7 @@ func (d *DB) View() (*View, error) {
 		return nil, err
 	}
 	v := &View{db: d, snapshot: shared.snapshot, head: shared.head, shared: shared}
-	return v.veiled(), nil
+	return v.withoutUnpublished(), nil
 }
 
 // Signers returns who has signed an entry, in the newest state; nobody if it is not
@@ -98,7 +99,7 @@ func (d *DB) signersOf(snapshot pebble.Reader, h assertion.Hash) ([]assertion.Ag
 	if err != nil {
 		return nil, err
 	}
-	at, err := d.place(h, raw)
+	at, err := d.decodeSeq(h, raw)
 	if err != nil {
 		return nil, err
 	}
@@ -154,7 +155,7 @@ func (v *View) Get(h assertion.Hash) (*assertion.Claim, error) {
 	if err != nil {
 		return nil, err
 	}
-	at, err := v.db.place(h, raw)
+	at, err := v.db.decodeSeq(h, raw)
 	if err != nil {
 		return nil, err
 	}

@@ -36,12 +36,12 @@ type work struct {
 	cluster.Work
 	// uncounted is how many of the newest successions and revocations have a job among them.
 	uncounted uint64
-	// veil is the first slice of the publication that is under way, or 0.
-	veil uint64
+	// hiddenFrom is the first slice of the publication that is under way, or 0.
+	hiddenFrom uint64
 }
 
 func (w work) encode() (b []byte) {
-	for _, n := range []uint64{w.Jobs, w.Claims, w.uncounted, w.Stages, w.veil} {
+	for _, n := range []uint64{w.Jobs, w.Claims, w.uncounted, w.Stages, w.hiddenFrom} {
 		b = binary.AppendUvarint(b, n)
 	}
 	return b
@@ -56,7 +56,7 @@ func (d *DB) readWork(r pebble.Reader) (w work, err error) {
 		return w, err
 	}
 	n := numbers{b: raw}
-	w.Jobs, w.Claims, w.uncounted, w.Stages, w.veil = n.uvarint(), n.uvarint(), n.uvarint(), n.uvarint(), n.uvarint()
+	w.Jobs, w.Claims, w.uncounted, w.Stages, w.hiddenFrom = n.uvarint(), n.uvarint(), n.uvarint(), n.uvarint(), n.uvarint()
 	return w, d.explain(n.err)
 }
 

@@ -178,7 +178,7 @@ func (j *joining) elect(spellings bool) {
 		groups[j.root(c.Object)] = append(groups[j.root(c.Object)], c)
 	}
 	for root, group := range groups {
-		if !spellings || !j.ties.byPlace(group) {
+		if !spellings || !j.ties.bySourceOrder(group) {
 			group = sorted.Leading(group, level)
 		}
 		j.ties.order(group)

@@ -40,7 +40,7 @@ func (l recency) Resolve(in Input) (*Resolution, error) {
 	})
 	in.ties.settle(all, level)
 	latest := sorted.Leading(all, func(a, b *Candidate) bool { return a.Newest == b.Newest })
-	byPlace := len(latest) > 1 && in.ties.byPlace(latest)
+	byPlace := len(latest) > 1 && in.ties.bySourceOrder(latest)
 	if byPlace { // the order in which editions were loaded means nothing
 		in.ties.order(latest)
 		object = all[0].Object

@@ -58,7 +58,8 @@ type Rules struct {
 	SourceNames map[assertion.Hash]string
 }
 
-// Decision is the value that a reviewer has settled a question on, at a log index.
+// Decision is a settlement: the value that a reviewer has settled a question on, at a log index. It has nothing to
+// do with [assertion.Decision], which is a review of a quarantined claim.
 type Decision struct {
 	Value assertion.ObjectValue
 	Index uint64

@@ -13,40 +13,40 @@ import (
 )
 
 // The dates of an edition's claims are often only the times of files. So where all claims that are
-// tied or equal belong to editions, the places of their sources decide. Otherwise their own dates do.
+// tied or equal belong to editions, the order of their sources decides. Otherwise their own dates do.
 
-// place orders sources by their position in a job, and then by name. Those without a position come last.
-type place struct {
+// sourceOrder orders sources by their position in a job, and then by name. Those without a position come last.
+type sourceOrder struct {
 	position uint64
 	name     string
 	source   assertion.Hash
 }
 
-// lastPlace comes behind every source's.
-var lastPlace = place{position: math.MaxUint64, name: "\xff"}
+// lastInOrder comes behind every source's.
+var lastInOrder = sourceOrder{position: math.MaxUint64, name: "\xff"}
 
-func (r *Rules) placeOf(edition *assertion.ImportStep) place {
-	return place{cmp.Or(edition.Position, math.MaxUint64), r.SourceNames[edition.Source], edition.Source}
+func (r *Rules) orderOf(edition *assertion.ImportStep) sourceOrder {
+	return sourceOrder{cmp.Or(edition.Position, math.MaxUint64), r.SourceNames[edition.Source], edition.Source}
 }
 
-func (p place) compare(o place) int {
+func (p sourceOrder) compare(o sourceOrder) int {
 	return cmp.Or(cmp.Compare(p.position, o.position), cmp.Compare(p.name, o.name), bytes.Compare(p.source[:], o.source[:]))
 }
 
 // CompareSources orders sources that have editions as the tie rule does.
 func (r *Rules) CompareSources(a, b assertion.Hash) int {
-	placeOf := func(source assertion.Hash) place {
+	orderOf := func(source assertion.Hash) sourceOrder {
 		if edition := r.Editions[source]; edition != nil {
-			return r.placeOf(edition.Entry)
+			return r.orderOf(edition.Entry)
 		}
-		return r.placeOf(&assertion.ImportStep{Source: source})
+		return r.orderOf(&assertion.ImportStep{Source: source})
 	}
-	return placeOf(a).compare(placeOf(b))
+	return orderOf(a).compare(orderOf(b))
 }
 
 // standing is what the tie rule knows of the claims for a value, or of those against it.
 type standing struct {
-	first place
+	first sourceOrder
 	// date is the newest of the claims' own dates.
 	date uint64
 	// separate says that a claim belongs to no edition, and dated that a date is more than a file's.
@@ -57,7 +57,7 @@ type standing struct {
 func (s *standing) add(r *Rules, edition *assertion.ImportStep, date uint64) {
 	s.date, s.separate, s.dated = max(s.date, date), s.separate || edition == nil, s.dated || edition == nil || edition.KeepsDates
 	if edition != nil && cmp.Or(edition.Position, math.MaxUint64) <= s.first.position {
-		if own := r.placeOf(edition); own.compare(s.first) < 0 {
+		if own := r.orderOf(edition); own.compare(s.first) < 0 {
 			s.first = own
 		}
 	}
@@ -94,13 +94,13 @@ func (t *standings) workOut() {
 	t.bySide = new(few.Map[side, standing])
 	for i := range t.statements {
 		s := &t.statements[i]
-		v, _ := t.bySide.Add(side{s.value, s.denies}, standing{first: lastPlace})
+		v, _ := t.bySide.Add(side{s.value, s.denies}, standing{first: lastInOrder})
 		if s.bundle == nil {
 			v.add(&in.Rules, in.editionOf(s.claim), s.ownDate())
 		} else {
 			for _, m := range s.bundle.members {
 				v.add(&in.Rules, m.edition, m.ownDate())
-				if v.separate { // so no place counts, and the rest are older
+				if v.separate { // so the order of sources does not count, and the rest are older
 					break
 				}
 			}
@@ -117,11 +117,11 @@ func (t *standings) of(c *Candidate) (s standing, current bool) {
 			return s, true
 		}
 	}
-	return standing{first: lastPlace, date: c.Newest}, false
+	return standing{first: lastInOrder, date: c.Newest}, false
 }
 
-// byPlace reports whether all current claims on some values belong to editions.
-func (t *standings) byPlace(values []Candidate) (all bool) {
+// bySourceOrder reports whether all current claims on some values belong to editions.
+func (t *standings) bySourceOrder(values []Candidate) (all bool) {
 	for i := 0; t != nil && i < len(values); i++ {
 		s, current := t.of(&values[i])
 		all = all || current
@@ -134,12 +134,12 @@ func (t *standings) byPlace(values []Candidate) (all bool) {
 
 // order sorts values that are tied or equal.
 func (t *standings) order(values []Candidate) {
-	byPlace := len(values) > 1 && t.byPlace(values)
+	bySourceOrder := len(values) > 1 && t.bySourceOrder(values)
 	slices.SortFunc(values, func(a, b Candidate) int {
 		x, _ := t.of(&a)
 		y, _ := t.of(&b)
 		first := cmp.Compare(y.date, x.date)
-		if byPlace {
+		if bySourceOrder {
 			first = x.first.compare(y.first)
 		}
 		return cmp.Or(first, compareSums(b.Support, a.Support), a.Object.Compare(b.Object))
@@ -174,10 +174,10 @@ func (t *standings) tieBreak(ranked []Candidate) string {
 	}
 	a, _ := t.of(&ranked[0])
 	b, _ := t.of(&ranked[1])
-	switch byPlace := t.byPlace(sorted.Leading(ranked, level)); {
-	case byPlace && a.first != b.first:
+	switch bySourceOrder := t.bySourceOrder(sorted.Leading(ranked, level)); {
+	case bySourceOrder && a.first != b.first:
 		return tieByPosition
-	case !byPlace && a.date != b.date:
+	case !bySourceOrder && a.date != b.date:
 		return tieByNewest
 	}
 	return tieByCanonical
@@ -202,7 +202,7 @@ func (in *Input) orderSources(statements []statement) {
 type memberOrder func(later, earlier *entry) bool
 
 // memberOrders are the orders that equally strong members of a bundle may come to be in. The first of each
-// are all that orderSources needs, since a separate claim comes first by place.
+// are all that orderSources needs, since a separate claim comes first in that order.
 func (in *Input) memberOrders() []memberOrder {
 	switch {
 	case in.Version < RulesV4:
@@ -214,7 +214,7 @@ func (in *Input) memberOrders() []memberOrder {
 		if earlier.edition == nil || later.edition == nil {
 			return earlier.edition != nil
 		}
-		return cmp.Or(in.Rules.placeOf(later.edition).compare(in.Rules.placeOf(earlier.edition)), later.newestFirst(earlier)) < 0
+		return cmp.Or(in.Rules.orderOf(later.edition).compare(in.Rules.orderOf(earlier.edition)), later.newestFirst(earlier)) < 0
 	}}
 }
 

@@ -52,7 +52,7 @@ func (in *Input) latestReadings(timely, current []statement) []statement {
 			last.since[value] = cmp.Or(last.before[value], s.claim.Timestamp)
 		}
 	}
-	kept, turned := current[:0], in.turns(timely, meaning)
+	kept, turned := current[:0], in.reversals(timely, meaning)
 	for _, s := range current {
 		stillGiven := s.denies || s.bundle != nil
 		if !stillGiven {
@@ -75,9 +75,9 @@ func (in *Input) secondGuesses(s, earlier *statement) bool {
 	return in.Version >= RulesV4 && s.agent != earlier.agent && isGuess(s.claim.Confidence, earlier.claim.Confidence)
 }
 
-// turns follows how each source has gone from giving a value to denying it and back. The result dates a
-// statement by the last such turn, and reports whether it still stands. It is nil if nothing is denied.
-func (in *Input) turns(timely []statement, meaning func(assertion.ObjectValue) measure.Reading) func(*statement) bool {
+// reversals follows how each source has gone from giving a value to denying it and back. The result dates a
+// statement by the last such reversal, and reports whether it still stands. It is nil if nothing is denied.
+func (in *Input) reversals(timely []statement, meaning func(assertion.ObjectValue) measure.Reading) func(*statement) bool {
 	if in.Version < RulesV4 || !slices.ContainsFunc(timely, func(s statement) bool { return s.denies }) {
 		return nil
 	}
@@ -85,15 +85,15 @@ func (in *Input) turns(timely []statement, meaning func(assertion.ObjectValue) m
 		source assertion.Hash
 		value  measure.Reading
 	}
-	turns := map[topic]*statement{}
+	reversals := map[topic]*statement{}
 	for i := range slices.Backward(timely) {
 		s := &timely[i]
-		if about := (topic{s.claim.SourceHash, meaning(s.value)}); turns[about] == nil || turns[about].denies != s.denies && !in.secondGuesses(s, turns[about]) {
-			turns[about] = s
+		if about := (topic{s.claim.SourceHash, meaning(s.value)}); reversals[about] == nil || reversals[about].denies != s.denies && !in.secondGuesses(s, reversals[about]) {
+			reversals[about] = s
 		}
 	}
 	return func(s *statement) bool {
-		turn := turns[topic{s.claim.SourceHash, meaning(s.value)}]
+		turn := reversals[topic{s.claim.SourceHash, meaning(s.value)}]
 		s.since = max(s.since, turn.claim.Timestamp)
 		return turn.denies == s.denies || s.claim.Timestamp >= turn.claim.Timestamp
 	}

@@ -186,7 +186,7 @@ func (n *Node) watchClock() {
 		n.askClocks(func() bool { return false })
 		v := n.judgeClock(n.cfg.Now())
 		if v.far() != n.clocks.far.Load() {
-			n.clockTurned(v)
+			n.clockVerdictChanged(v)
 		}
 		if v.far() && v.majority && n.leads() && time.Since(yielded) >= yieldPause {
 			n.yieldToRightClock()
@@ -227,9 +227,9 @@ func (n *Node) askClocks(enough func() bool) {
 	asked.Wait()
 }
 
-// clockTurned tells when this node's clock begins to be far off, and when it is right
+// clockVerdictChanged tells when this node's clock begins to be far off, and when it is right
 // again.
-func (n *Node) clockTurned(v clockVerdict) {
+func (n *Node) clockVerdictChanged(v clockVerdict) {
 	n.clocks.far.Store(v.far())
 	if v.far() {
 		n.log.Warn(v.trouble())

@@ -88,7 +88,7 @@ func (l logForRaft) DeleteRange(minimum, maximum uint64) error {
 			return nil
 		}
 	}
-	var log, snapshot tip
+	var log, snapshot lastLogPosition
 	if l.n.running.Load() != nil {
 		log, snapshot = l.n.tips()
 	}

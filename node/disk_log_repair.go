@@ -20,11 +20,11 @@ import (
 
 // examined is what there is of a log, and what the disk has damaged of it.
 type examined struct {
-	begins      uint64 // last entry of the newest snapshot
-	first, last uint64 // entries that the log has
-	applied     uint64 // last entry that the state holds
-	end         tip    // last entry that is whole
-	reach       uint64 // last entry that was there once
+	begins      uint64          // last entry of the newest snapshot
+	first, last uint64          // entries that the log has
+	applied     uint64          // last entry that the state holds
+	end         lastLogPosition // last entry that is whole
+	reach       uint64          // last entry that was there once
 	members     raft.Configuration
 
 	damage error  // nil if every entry is whole
@@ -70,7 +70,7 @@ func (n *Node) examineLog() (e *examined, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("read the raft log: %w", err)
 		}
-		e.end = tip{entry.Term, at}
+		e.end = lastLogPosition{entry.Term, at}
 		if entry.Type != raft.LogConfiguration {
 			continue
 		}
@@ -129,12 +129,12 @@ func (n *Node) repairLog() error {
 	if e.cut > 0 {
 		err = n.cutLog(e)
 	} else if e.doubt {
-		err = n.owe(debt{Tip: e.end, Leader: true, Why: "the disk may have lost the last write to the raft log"})
+		err = n.recordLogDeficit(logDeficit{Tip: e.end, Leader: true, Why: "the disk may have lost the last write to the raft log"})
 	}
 	if err != nil {
 		return err
 	}
-	return n.logs.DropRemoved() // last, because only the debt remembers the loss after it
+	return n.logs.DropRemoved() // last, because only the recorded deficit remembers the loss after it
 }
 
 func firstLine(err error) string {
@@ -183,7 +183,7 @@ func (n *Node) cutLog(e *examined) error {
 		return err
 	}
 	why := fmt.Sprintf("the disk has damaged its log from entry %d on; what is left of it is in %s", e.cut, kept)
-	if err := n.owe(debt{Tip: tip{e.end.Term, e.reach}, Leader: true, Why: why}); err != nil {
+	if err := n.recordLogDeficit(logDeficit{Tip: lastLogPosition{e.end.Term, e.reach}, Leader: true, Why: why}); err != nil {
 		return err
 	}
 	if from := max(e.cut, e.first); from <= e.last {

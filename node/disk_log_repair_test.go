@@ -64,7 +64,7 @@ func opened(t *testing.T, cfg Config) (*Node, error) {
 		err = n.openState()
 	}
 	if err == nil {
-		err = errors.Join(n.loadDebt(), n.repairLog())
+		err = errors.Join(n.loadLogDeficit(), n.repairLog())
 	}
 	t.Cleanup(func() { _ = n.closeFiles() })
 	return n, err
@@ -134,7 +134,7 @@ func TestADamagedLogIsNeverAShortOne(t *testing.T) {
 					}
 					logtest.MustBe(t, n.logs, model[:last])
 					switch short := last < uint64(len(model)); {
-					case n.gate.owes != nil:
+					case n.gate.deficit != nil:
 						cut++
 					case !short:
 						kept++
@@ -265,8 +265,8 @@ func TestARepairedLogHasWhatTheStateLacks(t *testing.T) {
 				}
 				// Where the last append was damaged, it may have had more than was applied.
 				doubt := kind == raftlog.WAL && c.covered == last
-				if owes := n.gate.owes != nil; owes != (doubt || c.last < last && c.covered < last) {
-					t.Errorf("the member owes %+v", n.gate.owes)
+				if deficit := n.gate.deficit != nil; deficit != (doubt || c.last < last && c.covered < last) {
+					t.Errorf("the member owes %+v", n.gate.deficit)
 				}
 				model = model[max(c.first, 1)-1 : c.last]
 				if c.name == "before the snapshot" { // raft does not read it, nor does anybody else
@@ -376,7 +376,7 @@ func TestANodeWithADamagedLogComesBack(t *testing.T) {
 			if got := c.nodes[i].member; (got != member) != damage.another {
 				t.Errorf("%s: the member %s has become %s", damage.name, member, got)
 			}
-			waitFor(t, func() bool { return c.nodes[i].debt() == nil })
+			waitFor(t, func() bool { return c.nodes[i].logDeficit() == nil })
 		}
 	})
 }
@@ -463,7 +463,7 @@ func TestDamageAmongRemovedEntriesIsOwed(t *testing.T) {
 	if last, err := n.logs.LastIndex(); last != 0 || err != nil {
 		t.Errorf("raft will look for entry %d: %v", last, err)
 	}
-	if owes := n.gate.owes; owes == nil || owes.Tip.Index != 60 {
-		t.Errorf("the member owes %+v", owes)
+	if deficit := n.gate.deficit; deficit == nil || deficit.Tip.Index != 60 {
+		t.Errorf("the member owes %+v", deficit)
 	}
 }

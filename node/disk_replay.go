@@ -85,7 +85,7 @@ func (n *Node) owing() error {
 	if err := n.fsm.Incomplete(); err != nil {
 		return fmt.Errorf("%w: %w", cluster.ErrRecovering, err)
 	}
-	if d := n.debt(); d != nil {
+	if d := n.logDeficit(); d != nil {
 		return fmt.Errorf("%w: %w", cluster.ErrRecovering, d.err())
 	}
 	return nil

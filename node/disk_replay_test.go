@@ -103,7 +103,7 @@ func TestAKilledNodeKeepsWhatItServedBeforeItIsApplied(t *testing.T) {
 			t.Error(err)
 		}
 	}()
-	applied, last := n.fsm.AppliedIndex(), n.tip()
+	applied, last := n.fsm.AppliedIndex(), n.lastLogPosition()
 	if applied+2 > last.Index {
 		t.Fatalf("%d is applied, and the log ends at %v", applied, last)
 	}

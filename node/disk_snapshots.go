@@ -186,9 +186,9 @@ func (n *Node) skipSnapshotted(call raft.RPC) {
 		return
 	}
 	held := min(uint64(len(r.Entries)), snapshot.Index-r.PrevLogEntry)
-	last := tip{r.PrevLogTerm, r.PrevLogEntry}
+	last := lastLogPosition{r.PrevLogTerm, r.PrevLogEntry}
 	if held > 0 {
-		last = tip{r.Entries[held-1].Term, r.Entries[held-1].Index}
+		last = lastLogPosition{r.Entries[held-1].Term, r.Entries[held-1].Index}
 	}
 	same := last == snapshot
 	if last.Index < snapshot.Index {
@@ -232,7 +232,7 @@ func (n *Node) judgeInstall(request *raft.InstallSnapshotRequest) installVerdict
 		if err := n.logs.GetLog(request.LastLogIndex, &entry); err == nil && entry.Term == request.LastLogTerm {
 			return haveIt
 		}
-		if _, own := n.tips(); own == (tip{request.LastLogTerm, request.LastLogIndex}) && own.Index <= applied {
+		if _, own := n.tips(); own == (lastLogPosition{request.LastLogTerm, request.LastLogIndex}) && own.Index <= applied {
 			return haveIt
 		}
 	}

@@ -31,7 +31,7 @@ const (
 
 // watchDisk makes the watch over the disk of the data directory.
 func (n *Node) watchDisk() *disk.Watch {
-	c := disk.Config{Disk: n.cfg.disk, Files: n.files, Timeout: n.cfg.DiskTimeout, Quiet: n.cfg.Alone, MinFree: n.cfg.MinFreeDisk, ByProgram: raftlog.ByProgram, Turned: n.diskTurned, TurnedLow: n.diskLowTurned}
+	c := disk.Config{Disk: n.cfg.disk, Files: n.files, Timeout: n.cfg.DiskTimeout, Quiet: n.cfg.Alone, MinFree: n.cfg.MinFreeDisk, ByProgram: raftlog.ByProgram, Turned: n.diskTroubleChanged, TurnedLow: n.diskLowChanged}
 	if c.Disk == nil {
 		c.Disk = disk.Below(n.cfg.DataDir)
 	}
@@ -39,12 +39,12 @@ func (n *Node) watchDisk() *disk.Watch {
 	return disk.New(c)
 }
 
-// diskTurned cuts this node off from the others while its disk is in trouble, so
+// diskTroubleChanged cuts this node off from the others while its disk is in trouble, so
 // that a leader is succeeded: raft's heartbeats do not touch the disk and would
 // go on (hashicorp/raft issue 503), and its main loop, which could hand the
 // leadership over, waits for the disk. It must not vote, stand for election or
 // acknowledge entries either.
-func (n *Node) diskTurned(trouble error) {
+func (n *Node) diskTroubleChanged(trouble error) {
 	if trouble != nil {
 		n.transport.SetDeaf(true)
 		n.raftNet.CloseStreams()
@@ -62,8 +62,8 @@ func (n *Node) diskTurned(trouble error) {
 	n.leaderWatch.notify()
 }
 
-// diskLowTurned tells the log what the node's metrics and answers tell too.
-func (n *Node) diskLowTurned(low bool, free uint64) {
+// diskLowChanged tells the log what the node's metrics and answers tell too.
+func (n *Node) diskLowChanged(low bool, free uint64) {
 	if low {
 		n.log.Warn("little space is free on the disk of the data directory: make space, or writes will be refused", "free", free, "min_free_disk", n.cfg.MinFreeDisk)
 	} else {

@@ -77,7 +77,7 @@ func startOnDisks(t *testing.T, size int) (*testCluster, testDisks) {
 	return c, disks
 }
 
-func (c *testCluster) place(n *Node) int {
+func (c *testCluster) indexOf(n *Node) int {
 	for i, other := range c.nodes {
 		if other == n {
 			return i
@@ -109,7 +109,7 @@ func TestALeaderWhoseDiskHangsOrFailsIsSucceeded(t *testing.T) {
 			c, disks := startOnDisks(t, 3)
 			ill := c.leader()
 			hashes := write(t, ill, 0, 5)
-			end := begin(disks[c.place(ill)])
+			end := begin(disks[c.indexOf(ill)])
 			defer end()
 			waitFor(t, func() bool {
 				for _, n := range c.nodes {
@@ -121,7 +121,7 @@ func TestALeaderWhoseDiskHangsOrFailsIsSucceeded(t *testing.T) {
 			})
 			for _, n := range c.nodes {
 				if n != ill {
-					hashes = append(hashes, write(t, n, 10*(1+c.place(n)), 5)...)
+					hashes = append(hashes, write(t, n, 10*(1+c.indexOf(n)), 5)...)
 				}
 			}
 			if _, err := ill.Write(t.Context(), cluster.Caller{}, claimtest.Claim(1000)); !errors.Is(err, cluster.ErrDisk) || errors.Is(err, cluster.ErrOutcomeUnknown) {
@@ -165,7 +165,7 @@ func TestALeaderWhoseDiskHangsOrFailsIsSucceeded(t *testing.T) {
 func TestALeaderWithLittleSpaceHandsOver(t *testing.T) {
 	c, disks := startOnDisks(t, 3)
 	low := c.leader()
-	disks[c.place(low)].free.Store(minFree - 1)
+	disks[c.indexOf(low)].free.Store(minFree - 1)
 	waitFor(t, func() bool {
 		_, leader := low.raft.LeaderWithID()
 		return leader != "" && string(leader) != low.member
@@ -205,10 +205,10 @@ func TestALeaderWithLittleSpaceHandsOver(t *testing.T) {
 			second = n
 		}
 	}
-	disks[c.place(second)].free.Store(minFree - 1)
+	disks[c.indexOf(second)].free.Store(minFree - 1)
 	for _, n := range c.nodes {
 		waitFor(t, func() bool {
-			_, err := n.Write(t.Context(), cluster.Caller{}, claimtest.Claim(100+c.place(n)))
+			_, err := n.Write(t.Context(), cluster.Caller{}, claimtest.Claim(100+c.indexOf(n)))
 			return errors.Is(err, cluster.ErrDiskSpace) && !errors.Is(err, cluster.ErrOutcomeUnknown)
 		})
 	}
@@ -273,7 +273,7 @@ func TestOneVoterAwayAndOneLowOnSpaceStopWrites(t *testing.T) {
 			others = append(others, n)
 		}
 	}
-	release := disks[c.place(others[0])].hang()
+	release := disks[c.indexOf(others[0])].hang()
 	defer release()
 	c.seen(others[0], gossip.DiskUnavailable)
 	write(t, leader, 0, 5)
@@ -282,7 +282,7 @@ func TestOneVoterAwayAndOneLowOnSpaceStopWrites(t *testing.T) {
 		t.Errorf("the leader's metrics while another's disk hangs: %v", families)
 	}
 
-	disks[c.place(others[1])].free.Store(minFree - 1)
+	disks[c.indexOf(others[1])].free.Store(minFree - 1)
 	waitFor(t, func() bool {
 		_, err := leader.Write(t.Context(), cluster.Caller{}, claimtest.Claim(100))
 		return errors.Is(err, cluster.ErrDiskSpace)
@@ -362,7 +362,7 @@ func TestWhatIsWrittenWithoutSpace(t *testing.T) {
 func TestAStopDoesNotWaitForADiskThatHangs(t *testing.T) {
 	c, disks := startOnDisks(t, 3)
 	leader := c.leader()
-	place := (c.place(leader) + 1) % len(c.nodes)
+	place := (c.indexOf(leader) + 1) % len(c.nodes)
 	n := c.nodes[place]
 	write(t, leader, 0, 1)
 	letLog := holdLog(t, n)

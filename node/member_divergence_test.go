@@ -185,7 +185,7 @@ func TestALeaderWithAnotherHistoryHandsOver(t *testing.T) {
 	hashes := write(t, c.leader(), 0, 20)
 	c.waitEqual()
 	n := c.leader()
-	last := n.tip()
+	last := n.lastLogPosition()
 	n.diverge(identity.Divergence{Index: last.Index, Term: last.Term, Reason: "somebody says so"})
 	waitFor(t, func() bool { leader := c.leaderOrNil(); return leader != nil && leader != n && n.history.err() == nil })
 	c.waitReady()

@@ -48,7 +48,7 @@ func (c *testCluster) standsInVain(i, voter int) {
 	c.t.Helper()
 	n, other := c.nodes[i], c.nodes[voter]
 	waitFor(c.t, func() bool { return n.raft.State() == raft.Candidate && other.gate.surveyedOnce() })
-	own := n.tip()
+	own := n.lastLogPosition()
 	request := &raft.RequestVoteRequest{
 		RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.member), Addr: []byte(n.address)},
 		Term:      n.raft.CurrentTerm() + 100, LastLogIndex: own.Index, LastLogTerm: own.Term, LeadershipTransfer: true,
@@ -153,12 +153,12 @@ func olderCopyDoesNotElect(t *testing.T, start func(c *testCluster, older, away 
 	c.halt(keeper)
 	start(c, older, away)
 	c.standsInVain(away, older)
-	waitFor(t, func() bool { return c.nodes[older].debt() != nil })
+	waitFor(t, func() bool { return c.nodes[older].logDeficit() != nil })
 	c.answersNothing(older, "an older copy")
 	c.start(keeper)
 	c.waitReady()
 	mustAllHold(c, hashes)
-	waitFor(t, func() bool { return c.nodes[older].debt() == nil })
+	waitFor(t, func() bool { return c.nodes[older].logDeficit() == nil })
 }
 
 // The limit of what others remember (docs/design/guarantees.md): the only one who heard of what an

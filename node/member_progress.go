@@ -65,7 +65,7 @@ func (m *memories) note(r gossip.Report) {
 		return
 	}
 	if now.Process != before.Process {
-		if known && (now.Starts <= before.Starts || now.Term < before.Term || (tip{now.TipTerm, now.TipIndex}).less(tip{before.TipTerm, before.TipIndex})) {
+		if known && (now.Starts <= before.Starts || now.Term < before.Term || (lastLogPosition{now.TipTerm, now.TipIndex}).less(lastLogPosition{before.TipTerm, before.TipIndex})) {
 			return // it has less than it had: what it had counts until it has caught up
 		}
 		m.urgent = true
@@ -157,22 +157,22 @@ func (n *Node) recall(p peer) error {
 	if m == nil || m.Process == n.process {
 		return nil
 	}
-	older, then := m.Starts >= n.began.starts.Load(), tip{m.TipTerm, m.TipIndex}
-	if !older && !n.began.tip.less(then) {
+	older, then := m.Starts >= n.began.starts.Load(), lastLogPosition{m.TipTerm, m.TipIndex}
+	if !older && !n.began.logPosition.less(then) {
 		return nil
 	}
 	if err := n.raftNet.EnterTerm(n.ctx, m.Term+1); err != nil {
 		return fmt.Errorf("enter a term that this member has not voted in: %w", err)
 	}
-	if !older && !n.tip().less(then) {
+	if !older && !n.lastLogPosition().less(then) {
 		return nil // it has caught up since
 	}
-	why := fmt.Sprintf("%s remembers that it had come to %v, and its disk had %v when it started", p.NodeID, then, n.began.tip)
+	why := fmt.Sprintf("%s remembers that it had come to %v, and its disk had %v when it started", p.NodeID, then, n.began.logPosition)
 	if older {
 		why = fmt.Sprintf("%s remembers a later start of it: its disk is an older copy", p.NodeID)
 	}
 	// The other node may not have heard of the last that this one had.
-	if err := n.owe(debt{Tip: then, Leader: true, Why: why}); err != nil {
+	if err := n.recordLogDeficit(logDeficit{Tip: then, Leader: true, Why: why}); err != nil {
 		return err
 	}
 	if older { // what is remembered from now on is of this process
@@ -184,8 +184,8 @@ func (n *Node) recall(p peer) error {
 // beginning is what this member had when its process started, and how many had been
 // started before, this one included.
 type beginning struct {
-	tip    tip
-	starts atomic.Uint64
+	logPosition lastLogPosition
+	starts      atomic.Uint64
 }
 
 // countStart keeps the number of this process.

@@ -31,51 +31,54 @@ import (
 // The gate also keeps a node that no cluster has taken, and that has promised itself to no
 // founding, from hearing raft at all.
 
-// tip is the position of the last entry of a log. Of two logs the one with the higher
-// tip has more.
-type tip struct {
+// logPosition is the term and the index of the last entry of a log. Of two logs, the one with the higher position
+// is more up to date.
+type lastLogPosition struct {
 	Term  uint64 `json:"term"`
 	Index uint64 `json:"index"`
 }
 
-func (t tip) less(than tip) bool {
+func (t lastLogPosition) less(than lastLogPosition) bool {
 	return t.Term < than.Term || t.Term == than.Term && t.Index < than.Index
 }
 
-func (t tip) String() string { return fmt.Sprintf("log index %d of term %d", t.Index, t.Term) }
+func (t lastLogPosition) String() string {
+	return fmt.Sprintf("log index %d of term %d", t.Index, t.Term)
+}
 
-// debt is what a member promised and does not have.
-type debt struct {
-	Tip tip `json:"tip"`
+// logDeficit records that a member has lost log entries which it had acknowledged. Until its log has reached Tip
+// again, it must not vote, or it could help to elect a leader that lacks committed entries.
+type logDeficit struct {
+	Tip lastLogPosition `json:"tip"`
 	// Leader says that more than Tip may have been promised: the member must have what
 	// a leader knows to be committed.
 	Leader bool   `json:"leader,omitempty"`
 	Why    string `json:"why"`
 }
 
-// err says it.
-func (d *debt) err() error {
+// err describes the deficit as an error.
+func (d *logDeficit) err() error {
 	more := ""
 	if d.Leader {
 		more = " and what came after it"
 	}
-	return fmt.Errorf("%w: it owes %v%s: %s", errOwes, d.Tip, more, d.Why)
+	return fmt.Errorf("%w: it owes %v%s: %s", errLogDeficit, d.Tip, more, d.Why)
 }
 
 var (
 	errOutsider   = errors.New("this node is no member of a cluster yet")
 	errUnsurveyed = errors.New("this member has just started and asks the others how far it had come")
-	errOwes       = errors.New("this member has less than it promised, and takes no part in elections")
+	errLogDeficit = errors.New("this member has less than it promised, and takes no part in elections")
 )
 
 // raftGate says what raft may hear and ask.
 type raftGate struct {
-	mu       sync.Mutex
-	open     bool            // raft runs, and this node is a member or has promised itself to a founding
-	newborn  bool            // the member is as old as the process: nobody remembers it
-	surveyed bool            // whoever was there was asked once what they remember
-	met      map[string]bool // members that have said what they remember
-	owes     *debt
+	mu         sync.Mutex
+	open       bool            // raft runs, and this node is a member or has promised itself to a founding
+	firstStart bool            // the member was created by this process, so it cannot have lost acknowledged entries
+	surveyed   bool            // whoever was there was asked once what they remember
+	met        map[string]bool // members that have said what they remember
+	deficit    *logDeficit
 	// strangers has an element when a member calls that was not met.
 	strangers chan struct{}
 }
@@ -110,12 +113,12 @@ func (g *raftGate) surveyedOnce() bool {
 	return g.surveyed
 }
 
-// owe keeps on disk that this member has less than it promised. It may be called before
-// raft has started.
-func (n *Node) owe(d debt) error {
+// recordLogDeficit stores on disk that this member has lost entries which it had acknowledged. It may be called
+// before raft has started.
+func (n *Node) recordLogDeficit(d logDeficit) error {
 	n.gate.mu.Lock()
 	defer n.gate.mu.Unlock()
-	if old := n.gate.owes; old != nil {
+	if old := n.gate.deficit; old != nil {
 		if !old.Tip.less(d.Tip) && (old.Leader || !d.Leader) {
 			return nil
 		}
@@ -131,13 +134,13 @@ func (n *Node) owe(d debt) error {
 	if err := n.logs.Set([]byte(raftlog.KeyOwes), raw); err != nil {
 		return fmt.Errorf("keep what this member owes: %w", err)
 	}
-	n.gate.owes = &d
+	n.gate.deficit = &d
 	n.log.Error(cluster.ErrRecovering.Error(), "reason", d.err())
 	return nil
 }
 
-// loadDebt reads what an earlier process of this member left owing.
-func (n *Node) loadDebt() error {
+// loadLogDeficit reads the deficit that an earlier process of this member has recorded.
+func (n *Node) loadLogDeficit() error {
 	raw, err := n.logs.Get([]byte(raftlog.KeyOwes))
 	if err != nil {
 		return fmt.Errorf("read what this member owes: %w", err)
@@ -145,37 +148,36 @@ func (n *Node) loadDebt() error {
 	if len(raw) == 0 {
 		return nil
 	}
-	d := new(debt)
+	d := new(logDeficit)
 	if err := json.Unmarshal(raw, d); err != nil {
 		return fmt.Errorf("read what this member owes: %w", err)
 	}
-	n.gate.owes = d
+	n.gate.deficit = d
 	return nil
 }
 
-// debt is what this member owes, nil if nothing. It is cleared once the log has
-// reached it.
-func (n *Node) debt() *debt {
+// logDeficit returns what this member's log lacks, or nil. The deficit is cleared once the log has caught up.
+func (n *Node) logDeficit() *logDeficit {
 	n.gate.mu.Lock()
-	owes := n.gate.owes
+	deficit := n.gate.deficit
 	n.gate.mu.Unlock()
-	if owes == nil {
+	if deficit == nil {
 		return nil
 	}
-	if n.tip().less(owes.Tip) || owes.Leader && !n.hasWhatIsCommitted() {
-		return owes
+	if n.lastLogPosition().less(deficit.Tip) || deficit.Leader && !n.hasWhatIsCommitted() {
+		return deficit
 	}
 	n.gate.mu.Lock()
 	defer n.gate.mu.Unlock()
-	if n.gate.owes != owes {
-		return n.gate.owes
+	if n.gate.deficit != deficit {
+		return n.gate.deficit
 	}
 	if err := n.logs.Set([]byte(raftlog.KeyOwes), nil); err != nil {
 		n.log.Warn("it was not kept that this member has caught up", "error", err)
-		return owes
+		return deficit
 	}
-	n.gate.owes = nil
-	n.log.Info("this member has caught up with what it promised", "owed", owes.Tip.String())
+	n.gate.deficit = nil
+	n.log.Info("this member has caught up with what it promised", "owed", deficit.Tip.String())
 	return nil
 }
 
@@ -199,14 +201,14 @@ func (n *Node) termAt(index uint64) uint64 {
 	if err := n.logs.GetLog(index, &entry); err == nil {
 		return entry.Term
 	}
-	if last := n.tip(); last.Index == index { // that of a snapshot
+	if last := n.lastLogPosition(); last.Index == index { // that of a snapshot
 		return last.Term
 	}
 	return 0
 }
 
-// tip is that of this node's log, snapshots included.
-func (n *Node) tip() tip {
+// lastLogPosition is where this node's log ends, snapshots included.
+func (n *Node) lastLogPosition() lastLogPosition {
 	log, snapshot := n.tips()
 	if log.Index < snapshot.Index {
 		return snapshot
@@ -215,13 +217,13 @@ func (n *Node) tip() tip {
 }
 
 // tips are the ends of the log and of the newest snapshot, as raft knows them.
-func (n *Node) tips() (log, snapshot tip) {
+func (n *Node) tips() (log, snapshot lastLogPosition) {
 	stats := n.raft.Stats()
 	number := func(key string) uint64 {
 		v, _ := strconv.ParseUint(stats[key], 10, 64) // raft wrote it
 		return v
 	}
-	return tip{number("last_log_term"), number("last_log_index")}, tip{number("last_snapshot_term"), number("last_snapshot_index")}
+	return lastLogPosition{number("last_log_term"), number("last_log_index")}, lastLogPosition{number("last_snapshot_term"), number("last_snapshot_index")}
 }
 
 // answered answers in raft's place what others may not ask of it.
@@ -268,7 +270,7 @@ func (g *raftGate) mayTalkTo(with string) error {
 	switch {
 	case !g.open:
 		return errOutsider
-	case g.met[with], g.newborn, with == "" && g.surveyed:
+	case g.met[with], g.firstStart, with == "" && g.surveyed:
 		return nil
 	}
 	select {
@@ -280,7 +282,7 @@ func (g *raftGate) mayTalkTo(with string) error {
 
 // mayVote says why this member takes no part in elections, if so.
 func (n *Node) mayVote() error {
-	if d := n.debt(); d != nil {
+	if d := n.logDeficit(); d != nil {
 		return d.err()
 	}
 	return nil

@@ -228,7 +228,7 @@ func (n *Node) open() (err error) {
 	if err := n.openState(); err != nil {
 		return err
 	}
-	if err := errors.Join(n.loadDebt(), n.repairLog()); err != nil {
+	if err := errors.Join(n.loadLogDeficit(), n.repairLog()); err != nil {
 		return err
 	}
 	if stored := n.storedClusterID(); stored != "" && who.ClusterID != "" && stored != who.ClusterID {
@@ -319,14 +319,14 @@ func (n *Node) startRaft() error {
 // recollect learns what this member had, and what it owes, and lets raft hear the
 // others if it is a member already.
 func (n *Node) recollect() error {
-	n.began.tip = n.tip()
+	n.began.logPosition = n.lastLogPosition()
 	n.gate.meet(n.member) // it tells itself to stand for election
-	n.gate.newborn = n.fresh && n.member != n.id
+	n.gate.firstStart = n.fresh && n.member != n.id
 	starts, err := n.logs.GetUint64([]byte(raftlog.KeyStarts))
 	if err != nil {
 		return fmt.Errorf("read the number of starts: %w", err)
 	}
-	if err := errors.Join(n.countStart(starts+1), n.loadDebt()); err != nil {
+	if err := errors.Join(n.countStart(starts+1), n.loadLogDeficit()); err != nil {
 		return err
 	}
 	if err := n.memories.load(n.cfg.DataDir); err != nil {

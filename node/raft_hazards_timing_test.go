@@ -105,7 +105,7 @@ func TestAVoteIsGivenOnceInATerm(t *testing.T) {
 	c := startCluster(t, 3, nil)
 	c.waitEqual()
 	first, second, voter := c.nodes[0], c.nodes[1], c.nodes[2]
-	own := voter.tip()
+	own := voter.lastLogPosition()
 	request := raft.RequestVoteRequest{RPCHeader: headerOf(first), Term: own.Term + 10, LastLogIndex: own.Index + 100, LastLogTerm: own.Term, LeadershipTransfer: true}
 	for _, candidate := range []*Node{first, second} {
 		request.ID = []byte(candidate.member)
@@ -144,15 +144,15 @@ func TestAppendsThatASnapshotCoversCanBeRepeated(t *testing.T) {
 	}
 	at := snapshot.Index
 	for name, test := range map[string]struct {
-		previous tip
+		previous lastLogPosition
 		entries  []*raft.Log
 		want     bool
 	}{
 		"right after the snapshot":  {snapshot, entries[at+1:], true},
-		"across the snapshot's end": {tip{}, entries[1:], true},
-		"before the snapshot's end": {tip{}, entries[1:at], true},
-		"after another entry":       {tip{snapshot.Term + 1, at}, entries[at+1:], false},
-		"with another history":      {tip{snapshot.Term + 1, at - 1}, nil, false},
+		"across the snapshot's end": {lastLogPosition{}, entries[1:], true},
+		"before the snapshot's end": {lastLogPosition{}, entries[1:at], true},
+		"after another entry":       {lastLogPosition{snapshot.Term + 1, at}, entries[at+1:], false},
+		"with another history":      {lastLogPosition{snapshot.Term + 1, at - 1}, nil, false},
 	} {
 		request := &raft.AppendEntriesRequest{RPCHeader: headerOf(leader), Term: snapshot.Term, PrevLogEntry: test.previous.Index, PrevLogTerm: test.previous.Term, Entries: test.entries}
 		var response raft.AppendEntriesResponse

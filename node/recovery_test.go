@@ -31,9 +31,9 @@ func TestARecoveredNodeWaitsForNobody(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.waitEqual()
-	owed := left.tip()
+	owed := left.lastLogPosition()
 	owed.Index += 10
-	if err := left.owe(debt{Tip: owed, Leader: true, Why: "the test says so"}); err != nil {
+	if err := left.recordLogDeficit(logDeficit{Tip: owed, Leader: true, Why: "the test says so"}); err != nil {
 		t.Fatal(err)
 	}
 	for i := range c.nodes {
@@ -61,7 +61,7 @@ func TestARecoverySaysWhatTheOthersHold(t *testing.T) {
 	c := startCluster(t, 3, nil)
 	write(t, c.leader(), 0, 5)
 	c.waitEqual()
-	ids, own := []string{c.nodes[0].member, c.nodes[1].member, c.nodes[2].member}, c.nodes[0].tip()
+	ids, own := []string{c.nodes[0].member, c.nodes[1].member, c.nodes[2].member}, c.nodes[0].lastLogPosition()
 	for i := range c.nodes {
 		c.halt(i)
 	}

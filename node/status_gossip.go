@@ -27,7 +27,7 @@ func (n *Node) reportOnce() {
 	n.roster.Keep(n.memberSet())
 	var live []string
 	configured := n.configured()
-	own := n.tip()
+	own := n.lastLogPosition()
 	for _, member := range n.gossip.Members() {
 		if member.State == gossip.Alive && member.NodeID != n.id && (configured[member.NodeID] || len(configured) == 0) {
 			live = append(live, member.NodeID)

@@ -40,11 +40,11 @@ const claimsPerStep = 32
 // FollowLimits bound the steps in which diffs, watches and the list of disputes follow the log. They
 // are not constants, so that tests can cross them with small inputs.
 type FollowLimits struct {
-	Events  int // the events of the feed, or the subjects, that are read at once
-	Claims  int // the claims that are read at once
-	Stretch int // the records in a stretch of a diff, and the claims that are read for one event
-	Stale   int // the questions that the list of disputes collects before it resolves them
-	Backlog int // the waiting claims that the list of disputes follows, however few it has handled
+	Events    int // the events of the feed, or the subjects, that are read at once
+	Claims    int // the claims that are read at once
+	ChunkSize int // the records in a chunk of a diff, and the claims that are read for one event
+	Stale     int // the questions that the list of disputes collects before it resolves them
+	Backlog   int // the waiting claims that the list of disputes follows, however few it has handled
 }
 
 // Opener opens a view of the state that satisfies a demand for consistency. The caller closes
@@ -88,8 +88,8 @@ type Engine struct {
 // New returns an Engine that reads the views of open and signs receipts with sign. The tracer may be nil.
 func New(open Opener[View], sign receipt.Sign, tracer trace.Tracer) *Engine {
 	return &Engine{Open: open, sign: sign, tracer: tracing.OrNone(tracer), scans: make(chan struct{}, scanSlots), lightScans: make(chan struct{}, scanSlots),
-		Tail: new(tail.Reader), Logger: slog.Default(), Limits: FollowLimits{Events: 256, Claims: v1.DefaultLimit, Stretch: 10_000, Stale: 10_000, Backlog: 10_000},
-		sources: sourceSpellings{turn: make(chan struct{}, 1)}}
+		Tail: new(tail.Reader), Logger: slog.Default(), Limits: FollowLimits{Events: 256, Claims: v1.DefaultLimit, ChunkSize: 10_000, Stale: 10_000, Backlog: 10_000},
+		sources: sourceSpellings{lock: make(chan struct{}, 1)}}
 }
 
 // UseLogger says where the Engine reports failures that no response shows. Call it before the first read.
@@ -112,8 +112,8 @@ type Options struct {
 	Audited bool
 	// Endpoint names the read in its trace.
 	Endpoint string
-	// Turns, if not nil, makes the read share the processors with other heavy ones. The caller ends it.
-	Turns *heavyread.Read
+	// Share, if not nil, makes the read share the processors with other heavy ones. The caller ends it.
+	Share *heavyread.Read
 }
 
 // Reader answers reads from one state. Its exported methods are the reads.
@@ -129,19 +129,19 @@ type Reader struct {
 	Known  *uint64 // the time whose knowledge the view shows; nil is now
 	// Background keeps a pass to one processor, since nobody waits for it.
 	Background bool
-	Turns      *heavyread.Read // as in Options
+	Share      *heavyread.Read // as in Options
 }
 
-// Reader opens a view, which the caller closes. A heavy read takes its place only then, so that it
+// Reader opens a view, which the caller closes. A heavy read takes its slot only then, so that it
 // keeps no other one out while it waits for a leader.
 func (e *Engine) Reader(ctx context.Context, o Options) (Reader, error) {
 	view, err := e.Open(ctx, o.Consistency)
 	if err == nil {
-		if err = o.Turns.Begin(ctx); err != nil {
+		if err = o.Share.Begin(ctx); err != nil {
 			return Reader{}, errors.Join(err, view.Close())
 		}
 	}
-	return Reader{Ctx: ctx, Engine: e, At: o.At, Scope: o.Scope, Known: o.Consistency.KnownAt, Turns: o.Turns}.On(view), err
+	return Reader{Ctx: ctx, Engine: e, At: o.At, Scope: o.Scope, Known: o.Consistency.KnownAt, Share: o.Share}.On(view), err
 }
 
 // With calls read with a Reader, which is valid until read returns.
@@ -163,9 +163,9 @@ func (r Reader) Within(patience time.Duration) (Reader, context.CancelFunc) {
 	return r, cancel
 }
 
-// Step comes before each small piece of a long read. It waits for the read's turn, and fails if the read
+// Step comes before each small piece of a long read. It waits for the read's time slice, and fails if the read
 // has to end.
-func (r Reader) Step() error { return cmp.Or(r.Ctx.Err(), r.Turns.Step(r.Ctx)) }
+func (r Reader) Step() error { return cmp.Or(r.Ctx.Err(), r.Share.Step(r.Ctx)) }
 
 // Index is the log index of the view.
 func (r Reader) Index() uint64 { return r.View.Applied().Index }

@@ -75,7 +75,7 @@ func (r Reader) isCrowded(a Ask, questions []assertion.Question) (crowded bool, 
 // than heavyScan claims starts again as a heavy one.
 func (r Reader) countLarge(a Ask, questions []assertion.Question, rules lens.Rules, prepare bool) (in lens.Input, err error) {
 	slots, most := r.Engine.scans, a.scanLimit()
-	if r.Turns.Light() {
+	if r.Share.Light() {
 		slots, most = r.Engine.lightScans, min(most, heavyScan+1)
 	}
 	select {
@@ -91,7 +91,7 @@ func (r Reader) countLarge(a Ask, questions []assertion.Question, rules lens.Rul
 	}
 	if all.truncated && most < a.scanLimit() {
 		release()
-		if err := r.Turns.Admit(r.Ctx); err != nil {
+		if err := r.Share.Admit(r.Ctx); err != nil {
 			return in, err
 		}
 		return r.countLarge(a, questions, rules, prepare)

@@ -24,7 +24,7 @@ const (
 // follows their registrations in the log, and catches up whenever it is asked. It holds no text,
 // only where to read it, so an erasure needs no attention.
 type sourceSpellings struct {
-	turn    chan struct{} // holds an element while the rest is in use
+	lock    chan struct{} // holds an element while the rest is in use
 	cluster string
 	after   assertion.Position
 	// newer and older map a spelling's key and its number to a registration.
@@ -62,8 +62,8 @@ func (s *sourceSpellings) add(key string, at assertion.Position) {
 func (r Reader) registrations(key string) ([]assertion.Position, error) {
 	s := &r.Engine.sources
 	select {
-	case s.turn <- struct{}{}:
-		defer func() { <-s.turn }()
+	case s.lock <- struct{}{}:
+		defer func() { <-s.lock }()
 	case <-r.Ctx.Done():
 		return nil, r.Ctx.Err()
 	}

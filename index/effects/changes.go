@@ -17,8 +17,8 @@ type View interface {
 	Aliases(name string) ([]string, []assertion.Recorded[*assertion.Alias], error)
 	FormerNames(predicate string, before assertion.Position) ([]string, error)
 	NamedStep(h assertion.Hash) (*assertion.ImportStep, error)
-	WalkTurned(step *assertion.ImportStep, visit func(*assertion.Claim)) error
-	TurnsSource(step *assertion.ImportStep, at assertion.Position) (bool, error)
+	WalkWithdrawnOrRestored(step *assertion.ImportStep, visit func(*assertion.Claim)) error
+	ChangesImported(step *assertion.ImportStep, at assertion.Position) (bool, error)
 	WalkHearsay(source assertion.Hash, before assertion.Position, visit func(*assertion.Claim)) (all bool, err error)
 	EditionBefore(edition *assertion.ImportStep) (index uint64, previous *assertion.Recorded[*assertion.ImportStep], err error)
 	EachDescription(visit func(*assertion.Predicate)) error
@@ -39,7 +39,7 @@ type Changes struct {
 	Since uint64
 	// Stretch, unless it is 0, says that the follower goes through so many claims at a time. What an edition
 	// withdraws is then named in Lists, and more claims than that are named by their source.
-	Stretch int
+	ChunkSize int
 
 	Questions map[assertion.Question]bool
 	// Entities has all names of each end of an alias, that end first. They may be subjects or values.
@@ -150,15 +150,15 @@ func (c *Changes) addStep(v View, step *assertion.ImportStep, at assertion.Posit
 			return err
 		}
 	}
-	if done.Action == assertion.ImportEdition && c.Stretch > 0 {
+	if done.Action == assertion.ImportEdition && c.ChunkSize > 0 {
 		c.Lists = append(c.Lists, done.Hashes...)
 	} else {
-		err = v.WalkTurned(step, c.touchClaim)
+		err = v.WalkWithdrawnOrRestored(step, c.touchClaim)
 	}
 	if err != nil || c.Wanted&Imports == 0 {
 		return err
 	}
-	if turns, err := v.TurnsSource(step, at); err != nil || !turns {
+	if changes, err := v.ChangesImported(step, at); err != nil || !changes {
 		return err
 	}
 	return c.addHearsay(v, step.Source, at) // later claims are events of their own

@@ -35,12 +35,12 @@ func (c *Changes) addEdition(v View, edition *assertion.ImportStep) (named bool,
 			return false, err
 		}
 	}
-	return v.WalkStored(edition.Source, before.Commit.Index, min(index, known), cmp.Or(c.Stretch, maxEditionClaims), c.touchClaim)
+	return v.WalkStored(edition.Source, before.Commit.Index, min(index, known), cmp.Or(c.ChunkSize, maxEditionClaims), c.touchClaim)
 }
 
 // WalkList visits the claims of one of the Lists.
 func WalkList(v View, list assertion.Hash, visit func(*assertion.Claim)) error {
-	return v.WalkTurned(&assertion.ImportStep{Action: assertion.ImportEdition, Hashes: []assertion.Hash{list}}, visit)
+	return v.WalkWithdrawnOrRestored(&assertion.ImportStep{Action: assertion.ImportEdition, Hashes: []assertion.Hash{list}}, visit)
 }
 
 func alike(keys *assertion.KeyHistory, a, b *assertion.ImportStep) bool {
@@ -60,7 +60,7 @@ func (c *Changes) addRenewed(v View, source assertion.Hash) (named bool, err err
 	})
 	named = err == nil
 	for i := 0; named && i < len(predicates); i++ {
-		if named, err = v.WalkUnder(source, predicates[i], cmp.Or(c.Stretch, maxEditionClaims), c.touchClaim); err != nil {
+		if named, err = v.WalkUnder(source, predicates[i], cmp.Or(c.ChunkSize, maxEditionClaims), c.touchClaim); err != nil {
 			return false, err
 		}
 	}

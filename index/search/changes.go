@@ -20,14 +20,14 @@ import (
 // page is how many claims or subjects are read at once, and feedPage how many events. Large ones end a page early.
 const page, feedPage = 64, 256
 
-// These bound a stretch of the feed, in batches. In a long one, many claims on a question lead to a
+// These bound a chunk of the feed, in batches. In a long one, many claims on a question lead to a
 // single update of its document.
 const maxEvents, maxTouched = 16, 12
 
 // indexed are the aspects that documents depend on. Erasures have their own way (erasure.go).
 const indexed = effects.Answers&^(effects.Editions|effects.Imports) | effects.Titles
 
-// changes say which documents a stretch of the feed may have changed.
+// changes say which documents a chunk of the feed may have changed.
 type changes struct {
 	effects.Changes
 	added additions // new claims, whose questions need not be among the Questions
@@ -36,11 +36,11 @@ type changes struct {
 	// recounted says that the store has its sums back, and that some documents were made without them.
 	recounted bool
 	events    int
-	last      tail.Position // where the stretch ends
-	// A document that was read at the log index changed reflects the whole stretch, and one that was read
+	last      tail.Position // where the chunk ends
+	// A document that was read at the log index changed reflects the whole chunk, and one that was read
 	// at renamed its aliases and descriptions.
 	changed, renamed uint64
-	// reached is the last log entry that the stretch covers in full, applied the store's last.
+	// reached is the last log entry that the chunk covers in full, applied the store's last.
 	reached, applied uint64
 }
 
@@ -57,7 +57,7 @@ func readingEvents(read func() error) error {
 	})
 }
 
-// readChanges reads the next stretch of the feed.
+// readChanges reads the next chunk of the feed.
 func (f *follower) readChanges(ctx context.Context, view *index.View) (*changes, error) {
 	c := &changes{Changes: effects.Changes{Wanted: indexed}, last: f.at.Position, applied: view.Applied().Index}
 	c.sourcesAt = map[assertion.Hash]assertion.Position{}
@@ -96,9 +96,9 @@ func (f *follower) readFeed(ctx context.Context, view *index.View, c *changes) (
 	return err
 }
 
-// dropNewSources keeps only the sources that had a claim before the stretch. The claims of the others may all
+// dropNewSources keeps only the sources that had a claim before the chunk. The claims of the others may all
 // be yet to come in the feed, as in an import. If some came before the event on their source, they may
-// have been indexed already, so the questions of the stretch are read again up to there.
+// have been indexed already, so the questions of the chunk are read again up to there.
 func (c *changes) dropNewSources(view *index.View, start assertion.Position) error {
 	var old []assertion.Hash
 	var readAgainTo assertion.Position

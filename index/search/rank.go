@@ -28,8 +28,8 @@ func bestFirst(a, b ranked) int {
 	return segments.CompareIDs(a.id, b.id)
 }
 
-// top keeps the best of the documents that it is offered.
-type top struct {
+// topK keeps the best of the documents that it is offered.
+type topK struct {
 	snapshot *Snapshot
 	limit    int
 	kept     []ranked
@@ -37,14 +37,14 @@ type top struct {
 	bar ranked
 }
 
-func newTop(s *Snapshot, limit int) *top {
-	return &top{snapshot: s, limit: max(limit, 1), bar: ranked{score: math.Inf(-1)}}
+func newTopK(s *Snapshot, limit int) *topK {
+	return &topK{snapshot: s, limit: max(limit, 1), bar: ranked{score: math.Inf(-1)}}
 }
 
-func (t *top) admits(score float64) bool { return score >= t.bar.score }
+func (t *topK) admits(score float64) bool { return score >= t.bar.score }
 
 // offer returns false if the document is certainly not among the best.
-func (t *top) offer(doc uint32, score float64) bool {
+func (t *topK) offer(doc uint32, score float64) bool {
 	if !t.admits(score) {
 		return false
 	}
@@ -61,7 +61,7 @@ func (t *top) offer(doc uint32, score float64) bool {
 
 // offerTied offers documents of one score. A common word gives very many the same one, but a segment
 // numbers its documents in the order that breaks ties, so only the names of its first ones are read.
-func (t *top) offerTied(docs *roaring.Bitmap, score float64) {
+func (t *topK) offerTied(docs *roaring.Bitmap, score float64) {
 	for tied := docs.Iterator(); tied.HasNext(); {
 		p, _ := t.snapshot.locate(tied.PeekNext())
 		end := p.base + p.Len()
@@ -74,7 +74,7 @@ func (t *top) offerTied(docs *roaring.Bitmap, score float64) {
 	}
 }
 
-func (t *top) sorted() []ranked {
+func (t *topK) sorted() []ranked {
 	slices.SortFunc(t.kept, bestFirst)
 	t.kept = t.kept[:min(len(t.kept), t.limit)]
 	return t.kept
@@ -93,7 +93,7 @@ type gain struct {
 // rank returns the best of some documents. Each word adds its inverse document frequency
 // times the weight of the best way in which the document matches it.
 func (m *matcher) rank(docs *roaring.Bitmap, limit int) []ranked {
-	best := newTop(m.snapshot, limit)
+	best := newTopK(m.snapshot, limit)
 	if words := m.gains(); len(words) <= fewWords {
 		best.split(docs, words, 0)
 	} else {
@@ -122,7 +122,7 @@ func (m *matcher) gains() (words [][]gain) {
 
 // split divides documents that have one score so far by how they match the next word, and
 // drops each set that the remaining words cannot lift among the best.
-func (t *top) split(docs *roaring.Bitmap, words [][]gain, score float32) {
+func (t *topK) split(docs *roaring.Bitmap, words [][]gain, score float32) {
 	if !t.admits(highest(score, words)) {
 		return
 	}
@@ -156,7 +156,7 @@ func highest(score float32, words [][]gain) float64 {
 }
 
 // accumulate scores every document, at a cost that is linear in the words.
-func (t *top) accumulate(docs *roaring.Bitmap, words [][]gain) {
+func (t *topK) accumulate(docs *roaring.Bitmap, words [][]gain) {
 	scores := make([]float32, t.snapshot.size)
 	for _, gains := range words {
 		left := docs.Clone()

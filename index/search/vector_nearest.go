@@ -89,7 +89,7 @@ type neighbour struct {
 
 // nearest ranks the allowed documents by cosine, and notes those as neighbours that are similar enough.
 func (r *Result) nearest(s *Snapshot, allowed *roaring.Bitmap) ([]ranked, error) {
-	code, shortlist, compared := encode(r.query.Vector), newTop(s, rescored), 0
+	code, shortlist, compared := encode(r.query.Vector), newTopK(s, rescored), 0
 	offer := func(doc uint32, distance int) {
 		if shortlist.admits(-float64(distance)) && allowed.Contains(doc) {
 			shortlist.offer(doc, -float64(distance))
@@ -114,7 +114,7 @@ func (r *Result) nearest(s *Snapshot, allowed *roaring.Bitmap) ([]ranked, error)
 		offer(doc, distance)
 	}
 	r.NoVectors = compared == 0
-	exact := newTop(s, rescored)
+	exact := newTopK(s, rescored)
 	for _, candidate := range shortlist.sorted() {
 		best, err := r.rescore(s.supplemented(candidate.doc), code)
 		if err != nil {

@@ -36,8 +36,9 @@ func (p Position) Resumed(v Horizons) (_ Position, back bool) {
 	return Position{After: *p.Again}, true
 }
 
-// Unveiled reports whether a view has records before a log index that the state at that index did not show.
-func Unveiled(v Horizons, seen uint64) (bool, error) {
+// PublishedBehind reports whether a publication has ended whose records lie before the log index seen, but were
+// still hidden at that index. A follower that has read up to there has missed them.
+func PublishedBehind(v Horizons, seen uint64) (bool, error) {
 	horizon, err := v.HorizonAt(seen)
 	_, back := At(assertion.EndOf(seen), horizon).Resumed(v)
 	return back, err

@@ -29,8 +29,8 @@ func TestAFollowerGoesBackOnlyIfAPublicationHasEndedBehindIt(t *testing.T) {
 		if got.After != assertion.EndOf(c.want) || back != (c.want < c.seen) || back && got.Again != nil {
 			t.Errorf("after reading at %d, it goes on at %d with %+v, and went back: %t", c.seen, c.now, got, back)
 		}
-		if unveiled, err := Unveiled(horizons{c.now}, c.seen); unveiled != back || err != nil {
-			t.Errorf("between %d and %d, unveiled is %t: %v", c.seen, c.now, unveiled, err)
+		if published, err := PublishedBehind(horizons{c.now}, c.seen); published != back || err != nil {
+			t.Errorf("between %d and %d, unveiled is %t: %v", c.seen, c.now, published, err)
 		}
 	}
 }

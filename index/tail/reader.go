@@ -58,12 +58,12 @@ type Reader struct {
 	positions map[string]assertion.Position
 	wanted    effects.Aspect
 	// kept are pages that some follower has yet to come to. They were read after the erasure at purged.
-	kept   []*stretch
+	kept   []*cachedPage
 	purged uint64
 }
 
-// stretch has the items of some aspects after one position and up to another.
-type stretch struct {
+// cachedPage has the items of some aspects after one position and up to another.
+type cachedPage struct {
 	after, end assertion.Position
 	wanted     effects.Aspect
 	items      []cluster.FeedItem
@@ -104,8 +104,8 @@ func (r *Reader) Next(v View, f Follower, from Position, limit int) (Page, error
 	return page, nil
 }
 
-// find returns a kept stretch that goes on after a position and that a view has all of, or nil.
-func (r *Reader) find(v View, wanted effects.Aspect, after assertion.Position) *stretch {
+// find returns a kept cached page that goes on after a position and that a view has all of, or nil.
+func (r *Reader) find(v View, wanted effects.Aspect, after assertion.Position) *cachedPage {
 	for _, s := range r.kept {
 		if s.after.Compare(after) <= 0 && after.Compare(s.end) < 0 && wanted&^s.wanted == 0 && s.readAt <= v.Applied().Index {
 			return s
@@ -123,7 +123,7 @@ func (r *Reader) move(follower string, to assertion.Position) {
 	r.kept = slices.DeleteFunc(r.kept, r.passed)
 }
 
-func (r *Reader) passed(s *stretch) bool {
+func (r *Reader) passed(s *cachedPage) bool {
 	for _, at := range r.positions {
 		if at.Compare(s.end) < 0 {
 			return false
@@ -132,8 +132,8 @@ func (r *Reader) passed(s *stretch) bool {
 	return true
 }
 
-// keep drops the new stretch if there is no room, since a follower that is behind needs the old ones first.
-func (r *Reader) keep(s *stretch) {
+// keep drops the new cached page if there is no room, since a follower that is behind needs the old ones first.
+func (r *Reader) keep(s *cachedPage) {
 	bytes := s.bytes
 	for _, kept := range r.kept {
 		bytes += kept.bytes
@@ -143,12 +143,12 @@ func (r *Reader) keep(s *stretch) {
 	}
 }
 
-func read(v View, wanted effects.Aspect, after assertion.Position, limit int) (*stretch, error) {
+func read(v View, wanted effects.Aspect, after assertion.Position, limit int) (*cachedPage, error) {
 	items, more, err := v.FeedItems(after, limit, wanted.Kinds()...)
 	if err != nil {
 		return nil, err
 	}
-	s := &stretch{after: after, end: assertion.EndOf(v.Applied().Index), wanted: wanted, items: items, readAt: v.Applied().Index, bytes: pageBytes}
+	s := &cachedPage{after: after, end: assertion.EndOf(v.Applied().Index), wanted: wanted, items: items, readAt: v.Applied().Index, bytes: pageBytes}
 	if more {
 		s.end = items[len(items)-1].Position
 	}
@@ -158,8 +158,8 @@ func read(v View, wanted effects.Aspect, after assertion.Position, limit int) (*
 	return s, nil
 }
 
-// page returns the part of the stretch that comes next for a follower.
-func (s *stretch) page(v View, wanted effects.Aspect, after assertion.Position, limit int) Page {
+// page returns the part of the cached page that comes next for a follower.
+func (s *cachedPage) page(v View, wanted effects.Aspect, after assertion.Position, limit int) Page {
 	p := Page{Items: make([]cluster.FeedItem, 0, min(limit, len(s.items))), end: s.end, horizon: v.Horizon()}
 	for _, item := range s.items {
 		if item.Position.Compare(after) <= 0 || !wants(wanted, item) {

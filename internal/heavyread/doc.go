@@ -1,27 +1,27 @@
 // Package heavyread bounds the heavy reads of a node, and shares its processors fairly among their senders.
 //
-// A heavy read needs two things. It has a place for as long as it lasts, which bounds memory and open
-// views. It has a turn while it computes, which bounds the processors in use. There is one turn fewer
-// than there are processors, because Go has no priorities among goroutines, and small requests are
-// answered at once only if a processor is idle.
+// A heavy read needs two things. It holds a slot for as long as it lasts, which bounds memory and open views. It
+// holds a time slice while it computes, which bounds the processors in use. One processor is always left idle,
+// because Go has no priorities among goroutines, and small requests are answered at once only if a processor is
+// free.
 //
 // # What it owns
 //
-//   - Who gets a place, who waits for one, and who is refused (slots.go).
-//   - Whose turn is next (time_slices.go).
+//   - Who gets a slot, who waits for one, and who is refused (slots.go).
+//   - Which read gets the next time slice (time_slices.go).
 //   - When a read counts as heavy although it did not say so (read.go).
 //
 // # Invariants
 //
-//   - A sender gets a place only while it holds fewer than are free, so it never takes the last one
+//   - A sender gets a slot only while it holds fewer than are free, so it never takes the last one
 //     from a sender that has none.
-//   - A read waits for a place for less than a second. It is then refused with the code overloaded.
-//   - Turns go round the senders, however many reads each has.
-//   - A turn ends by itself. A read that waits for a lock or a slow client therefore blocks nobody, and
+//   - A read waits for a slot for less than a second. It is then refused with the code overloaded.
+//   - Time slices go round the senders, however many reads each has.
+//   - A time slice ends by itself. A read that waits for a lock or a slow client therefore blocks nobody, and
 //     Step may be called anywhere.
 //   - A small read takes no lock here and allocates nothing.
 //
 // # What it must never do
 //
-// Know what a read does, or interrupt one. Work that never calls Step is bounded only by the places.
+// Know what a read does, or interrupt one. Work that never calls Step is bounded only by the slots.
 package heavyread

@@ -20,7 +20,7 @@ func bubble(t *testing.T, processors int, test func(*testing.T, *Pool)) {
 	synctest.Test(t, func(t *testing.T) {
 		p := NewPool(processors)
 		t.Cleanup(func() {
-			if p.taken+p.running+len(p.senders)+len(p.queue)+len(p.line) != 0 {
+			if p.taken+p.running+len(p.senders)+len(p.slotQueue)+len(p.runQueue) != 0 {
 				t.Errorf("the pool is not empty: %+v", p)
 			}
 		})
@@ -50,19 +50,19 @@ func work(ctx context.Context, p *Pool, who string, weight Weight, steps int, ea
 	return err
 }
 
-func TestEachSenderLeavesPlacesForTheNext(t *testing.T) {
+func TestEachSenderLeavesSlotsForTheNext(t *testing.T) {
 	for _, c := range []struct {
 		processors int
 		weight     Weight
 		want       []int
-	}{{1, Endless, []int{8, 4, 2, 1, 1, 0}}, {2, Heavy, []int{2, 2, 2, 2, 2, 2, 2, 1, 1, 0}}, {9, Endless, []int{16, 8}}, {9, Heavy, []int{16, 8}}} {
+	}{{1, Unlimited, []int{8, 4, 2, 1, 1, 0}}, {2, Heavy, []int{2, 2, 2, 2, 2, 2, 2, 1, 1, 0}}, {9, Unlimited, []int{16, 8}}, {9, Heavy, []int{16, 8}}} {
 		bubble(t, c.processors, func(t *testing.T, p *Pool) {
 			got := make([]int, len(c.want))
 			for i := range got {
 				for {
 					began := time.Now()
 					if _, err := hold(t, p, fmt.Sprint(i), c.weight); err != nil {
-						if !overloaded(err) || time.Since(began) != patience {
+						if !overloaded(err) || time.Since(began) != maxSlotWait {
 							t.Errorf("%v after %v", err, time.Since(began))
 						}
 						break
@@ -77,16 +77,16 @@ func TestEachSenderLeavesPlacesForTheNext(t *testing.T) {
 	}
 }
 
-func TestAFreePlaceGoesToTheSenderWithFewest(t *testing.T) {
+func TestAFreeSlotGoesToTheSenderWithFewest(t *testing.T) {
 	bubble(t, 2, func(t *testing.T, p *Pool) {
 		var first *Read
-		for i := range leastPlaces {
-			first, _ = hold(t, p, fmt.Sprint(i), Endless)
+		for i := range minSlots {
+			first, _ = hold(t, p, fmt.Sprint(i), Unlimited)
 		}
 		var got [2]error
 		var waiting sync.WaitGroup
 		for i, who := range []string{"0", "newcomer"} {
-			waiting.Go(func() { _, got[i] = hold(t, p, who, Endless) })
+			waiting.Go(func() { _, got[i] = hold(t, p, who, Unlimited) })
 			synctest.Wait()
 		}
 		first.End()
@@ -97,7 +97,7 @@ func TestAFreePlaceGoesToTheSenderWithFewest(t *testing.T) {
 	})
 }
 
-func TestAFloodIsServedOrRefusedAndDelaysOthersByOneTurn(t *testing.T) {
+func TestAFloodIsServedOrRefusedAndDelaysOthersByOneTimeSlice(t *testing.T) {
 	bubble(t, 2, func(t *testing.T, p *Pool) {
 		var served, refused atomic.Int32
 		var flood sync.WaitGroup
@@ -110,13 +110,13 @@ func TestAFloodIsServedOrRefusedAndDelaysOthersByOneTurn(t *testing.T) {
 				}
 			})
 		}
-		time.Sleep(length + length/2)
+		time.Sleep(timeSliceLength + timeSliceLength/2)
 		began := time.Now()
 		if err := work(t.Context(), p, "other", Small, freeSteps, func() {}); err != nil || time.Since(began) != freeSteps*time.Millisecond {
 			t.Errorf("a small read took %v: %v", time.Since(began), err)
 		}
 		began = time.Now()
-		if err := work(t.Context(), p, "other", Heavy, 1, func() {}); err != nil || time.Since(began) > length+time.Millisecond {
+		if err := work(t.Context(), p, "other", Heavy, 1, func() {}); err != nil || time.Since(began) > timeSliceLength+time.Millisecond {
 			t.Errorf("a heavy read of another sender took %v: %v", time.Since(began), err)
 		}
 		flood.Wait()
@@ -148,13 +148,13 @@ func TestSendersShareAllProcessorsButOneEqually(t *testing.T) {
 		var all sync.WaitGroup
 		for _, who := range []int{0, 0, 0, 0, 0, 0, 1, 1} {
 			all.Go(func() {
-				if err := work(ctx, p, fmt.Sprint(who), Endless, 1<<30, func() { steps[who].Add(1) }); !errors.Is(err, context.DeadlineExceeded) {
+				if err := work(ctx, p, fmt.Sprint(who), Unlimited, 1<<30, func() { steps[who].Add(1) }); !errors.Is(err, context.DeadlineExceeded) {
 					t.Error(err)
 				}
 			})
 		}
 		all.Wait()
-		for i := range steps { // each of the two turns is good for 10,000 steps
+		for i := range steps { // each of the two time slices is good for 10,000 steps
 			if n := steps[i].Load(); n < 9000 || n > 11_000 {
 				t.Errorf("sender %d took %d steps", i, n)
 			}
@@ -162,28 +162,28 @@ func TestSendersShareAllProcessorsButOneEqually(t *testing.T) {
 	})
 }
 
-func TestATurnEndsWhenTheReadRestsOrHangs(t *testing.T) {
+func TestATimeSliceEndsWhenTheReadYieldsOrHangs(t *testing.T) {
 	bubble(t, 2, func(t *testing.T, p *Pool) {
 		began := time.Now()
-		resting, _ := hold(t, p, "a", Endless)
+		resting, _ := hold(t, p, "a", Unlimited)
 		if resting.Processors() != 2 {
 			t.Errorf("a read by itself gets %d processors", resting.Processors())
 		}
-		resting.Rest()
-		resting.Rest()
-		hold(t, p, "b", Endless)
+		resting.Yield()
+		resting.Yield()
+		hold(t, p, "b", Unlimited)
 		if time.Since(began) != 0 {
 			t.Errorf("a resting read kept its turn for %v", time.Since(began))
 		}
-		if err := resting.Step(t.Context()); err != nil || time.Since(began) != length {
+		if err := resting.Step(t.Context()); err != nil || time.Since(began) != timeSliceLength {
 			t.Errorf("a hanging read kept its turn for %v: %v", time.Since(began), err)
 		}
 	})
 }
 
-func TestASmallReadThatGoesOnNeedsAPlace(t *testing.T) {
+func TestASmallReadThatGoesOnNeedsASlot(t *testing.T) {
 	bubble(t, 2, func(t *testing.T, p *Pool) {
-		for range timedPerTurn {
+		for range timedPerRunner {
 			hold(t, p, "a", Heavy)
 		}
 		if err := work(t.Context(), p, "a", Small, freeSteps+1, func() {}); !overloaded(err) {
@@ -207,7 +207,7 @@ func TestRunningOutOfTimeIsAnErrorOnlyInACrowd(t *testing.T) {
 		if first.OutOfTime() != nil || !overloaded(small.OutOfTime()) {
 			t.Errorf("by itself: %v; beside it: %v", first.OutOfTime(), small.OutOfTime())
 		}
-		second := first.Beside()
+		second := first.Detached()
 		defer second.End()
 		if err := second.Begin(t.Context()); err != nil || !overloaded(first.OutOfTime()) {
 			t.Errorf("%v, and with another read: %v", err, first.OutOfTime())

@@ -15,12 +15,12 @@ const freeSteps = 500
 type Weight uint8
 
 const (
-	// Small needs no place, unless it turns out to be heavy.
+	// Small needs no slot, unless it turns out to be heavy.
 	Small Weight = iota
 	// Heavy goes through many records, within a time limit.
 	Heavy
-	// Endless is heavy and has no time limit, like the download of a table.
-	Endless
+	// Unlimited is heavy and has no time limit, like the download of a table.
+	Unlimited
 )
 
 // Sender is on whose behalf a read is made.
@@ -29,18 +29,18 @@ type Sender interface {
 	SenderName() string
 }
 
-// Read is one read of a client. Its owner sets the fields, and calls End. A nil Read is work that takes
-// no turns. Once it has a place, it may be used by several goroutines.
+// Read is one read of a client. Its owner sets the fields, and calls End. A nil Read stands for work that is not
+// limited. Once a Read has a slot, it may be used by several goroutines.
 type Read struct {
 	Pool   *Pool
 	From   Sender
 	Weight Weight
 
 	steps int32
-	place *place
+	slot  *slot
 }
 
-// Begin waits for a place and a turn, unless the read is Small.
+// Begin waits for a slot and a time slice, unless the read is Small.
 func (r *Read) Begin(ctx context.Context) error {
 	if r == nil || r.Weight == Small {
 		return nil
@@ -48,35 +48,35 @@ func (r *Read) Begin(ctx context.Context) error {
 	return r.Admit(ctx)
 }
 
-// Admit makes a read a heavy one, and waits for its place and its turn.
+// Admit makes a read a heavy one, and waits for its slot and its time slice.
 func (r *Read) Admit(ctx context.Context) (err error) {
-	if r.place == nil {
-		if r.place, err = r.Pool.enter(ctx, r.From.SenderName(), r.Weight != Endless); err != nil {
+	if r.slot == nil {
+		if r.slot, err = r.Pool.enter(ctx, r.From.SenderName(), r.Weight != Unlimited); err != nil {
 			return err
 		}
 	}
-	return r.Pool.await(ctx, r.place)
+	return r.Pool.await(ctx, r.slot)
 }
 
-// Light reports whether a read could take a place, and has not needed one so far.
-func (r *Read) Light() bool { return r != nil && r.place == nil }
+// Light reports whether a read could take a slot, and has not needed one so far.
+func (r *Read) Light() bool { return r != nil && r.slot == nil }
 
-// Step is called before each small piece of work, such as resolving a question. It waits if the turn is over.
+// Step is called before each small piece of work, such as resolving a question. It waits if the time slice is over.
 func (r *Read) Step(ctx context.Context) error {
-	if r == nil || r.place != nil && r.place.turn.Load() != 0 {
+	if r == nil || r.slot != nil && r.slot.timeSlice.Load() != 0 {
 		return nil
 	}
-	if r.place == nil && r.steps < freeSteps {
+	if r.slot == nil && r.steps < freeSteps {
 		r.steps++
 		return nil
 	}
 	return r.Admit(ctx)
 }
 
-// Rest ends the turn early, for a read that is about to wait.
-func (r *Read) Rest() {
-	if r != nil && r.place != nil {
-		r.Pool.giveUp(r.place, r.place.turn.Load())
+// Yield ends the time slice early, for a read that is about to wait.
+func (r *Read) Yield() {
+	if r != nil && r.slot != nil {
+		r.Pool.giveUp(r.slot, r.slot.timeSlice.Load())
 	}
 }
 
@@ -98,26 +98,26 @@ func (r *Read) OutOfTime() error {
 	}
 	r.Pool.mu.Lock()
 	defer r.Pool.mu.Unlock()
-	if r.place == nil && r.Pool.taken == 0 || r.place != nil && r.Pool.taken == 1 && !r.place.crowded {
+	if r.slot == nil && r.Pool.taken == 0 || r.slot != nil && r.Pool.taken == 1 && !r.slot.crowded {
 		return nil
 	}
 	return &fault.Error{Code: v1.CodeOverloaded, Detail: "the read had to share this node with other heavy reads, and its time ran out before it had found anything",
 		Fix: "wait for Retry-After, narrow the read, or ask another node"}
 }
 
-// Beside returns another Read of the same sender, for work that may outlive the request.
-func (r *Read) Beside() *Read {
+// Detached returns another Read of the same sender, for work that may outlive the request.
+func (r *Read) Detached() *Read {
 	if r == nil {
 		return nil
 	}
-	return &Read{Pool: r.Pool, From: Name(r.From.SenderName()), Weight: Endless}
+	return &Read{Pool: r.Pool, From: Name(r.From.SenderName()), Weight: Unlimited}
 }
 
-// End gives up the place, if the read has one.
+// End gives up the slot, if the read has one.
 func (r *Read) End() {
-	if r != nil && r.place != nil {
-		r.Pool.leave(r.place)
-		r.place = nil
+	if r != nil && r.slot != nil {
+		r.Pool.leave(r.slot)
+		r.slot = nil
 	}
 }
 

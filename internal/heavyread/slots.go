@@ -13,83 +13,84 @@ import (
 )
 
 const (
-	// A Pool has placesPerTurn places for each turn, and at least leastPlaces.
-	leastPlaces, placesPerTurn = 16, 4
-	// timedPerTurn bounds a sender's reads that have a time limit. With more, each would get so few turns
+	// A Pool has slotsPerRunner slots for each read that may run at once, and at least minSlots.
+	minSlots, slotsPerRunner = 16, 4
+	// timedPerRunner bounds a sender's reads that have a time limit. With more, each would get so few time slices
 	// that none might finish.
-	timedPerTurn = 2
-	// patience is how long a read waits for a place.
-	patience = 750 * time.Millisecond
+	timedPerRunner = 2
+	// maxSlotWait is how long a read waits for a slot.
+	maxSlotWait = 750 * time.Millisecond
 )
 
-// Pool has the places and the turns of one node. It is safe for concurrent use.
+// Pool hands out the slots and the time slices of one node. It is safe for concurrent use.
 type Pool struct {
-	processors, turns, places int
+	processors, maxRunning, slots int
 
 	mu      sync.Mutex
 	senders map[string]*sender
-	// queue waits for places, and line for turns, each in the order of arrival.
-	queue, line []*place
-	// taken counts the places in use, running the turns, and given all turns so far.
+	// slotQueue has the reads that wait for a slot, and runQueue those that wait for a time slice. Both are in the
+	// order of arrival.
+	slotQueue, runQueue []*slot
+	// taken counts the slots in use, running the time slices in use, and slicesGiven all time slices so far.
 	taken, running int
-	given          uint64
+	slicesGiven    uint64
 }
 
-// sender counts what one sender has. reads includes those in the queue.
+// sender counts what one sender has. reads includes those in the slot queue.
 type sender struct {
-	name                        string
-	reads, places, timed, turns int
-	// last is the number of its newest turn.
+	name                         string
+	reads, slots, timed, running int
+	// last is the number of its newest time slice.
 	last uint64
 }
 
-// place is one heavy read. The Pool's lock guards it.
-type place struct {
+// slot is one heavy read. The Pool's lock guards it.
+type slot struct {
 	of    *sender
 	timed bool
-	// admitted is closed when it leaves the queue with a place.
+	// admitted is closed when it leaves the slot queue with a slot.
 	admitted chan struct{}
-	// crowded says that other reads had places then.
+	// crowded says that other reads had slots then.
 	crowded bool
-	// called is closed when its turn comes. It is nil unless the read is in the line.
-	called chan struct{}
-	// turn is the number of the turn that it has, or 0. It may be read without the lock.
-	turn atomic.Uint64
-	ends *time.Timer
+	// scheduled is closed when its time slice comes. It is nil unless the read is in the run queue.
+	scheduled chan struct{}
+	// timeSlice is the number of the time slice that it has, or 0. It may be read without the lock.
+	timeSlice atomic.Uint64
+	ends      *time.Timer
 }
 
 // NewPool returns the Pool of a node with so many processors.
 func NewPool(processors int) *Pool {
-	turns := max(processors-1, 1)
-	return &Pool{processors: processors, turns: turns, places: max(leastPlaces, placesPerTurn*turns), senders: map[string]*sender{}}
+	maxRunning := max(processors-1, 1)
+	return &Pool{processors: processors, maxRunning: maxRunning, slots: max(minSlots, slotsPerRunner*maxRunning), senders: map[string]*sender{}}
 }
 
-// InUse reports whether a heavy read has a place.
+// InUse reports whether a heavy read has a slot.
 func (p *Pool) InUse() bool {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.taken > 0
 }
 
-// enter waits for a place.
-func (p *Pool) enter(ctx context.Context, name string, timed bool) (*place, error) {
+// enter waits for a slot.
+func (p *Pool) enter(ctx context.Context, name string, timed bool) (*slot, error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.senders[name] == nil {
 		p.senders[name] = &sender{name: name}
 	}
-	x := &place{of: p.senders[name], timed: timed, admitted: make(chan struct{})}
+	x := &slot{of: p.senders[name], timed: timed, admitted: make(chan struct{})}
 	x.of.reads++
-	p.queue = append(p.queue, x)
+	p.slotQueue = append(p.slotQueue, x)
 	p.admit()
 	p.mu.Unlock()
 	select {
 	case <-x.admitted:
-	case <-time.After(patience):
+	case <-time.After(maxSlotWait):
 	case <-ctx.Done():
 	}
 	p.mu.Lock()
-	if !remove(&p.queue, x) {
+	if !remove(&p.slotQueue, x) {
 		return x, nil
 	}
 	p.forget(x.of)
@@ -97,20 +98,20 @@ func (p *Pool) enter(ctx context.Context, name string, timed bool) (*place, erro
 		return nil, err
 	}
 	return nil, &fault.Error{Code: v1.CodeOverloaded, Fix: "wait for Retry-After, send fewer heavy reads at once, or ask another node",
-		Detail: fmt.Sprintf("this node is answering %d heavy reads, %d of them for %s, and had no place for another", p.taken, x.of.places, name)}
+		Detail: fmt.Sprintf("this node is answering %d heavy reads, %d of them for %s, and had no place for another", p.taken, x.of.slots, name)}
 }
 
-// admit hands out the free places, first to the senders that have fewest.
+// admit hands out the free slots, first to the senders that have fewest.
 func (p *Pool) admit() {
 	for {
-		var next *place
-		for _, x := range p.queue {
-			fits := x.of.places < p.places-p.taken && (!x.timed || x.of.timed < timedPerTurn*p.turns)
-			if fits && (next == nil || x.of.places < next.of.places) {
+		var next *slot
+		for _, x := range p.slotQueue {
+			fits := x.of.slots < p.slots-p.taken && (!x.timed || x.of.timed < timedPerRunner*p.maxRunning)
+			if fits && (next == nil || x.of.slots < next.of.slots) {
 				next = x
 			}
 		}
-		if !remove(&p.queue, next) {
+		if !remove(&p.slotQueue, next) {
 			return
 		}
 		next.crowded = p.taken > 0
@@ -119,19 +120,19 @@ func (p *Pool) admit() {
 	}
 }
 
-func (p *Pool) leave(x *place) {
+func (p *Pool) leave(x *slot) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	remove(&p.line, x)
-	p.endTurn(x)
+	remove(&p.runQueue, x)
+	p.endTimeSlice(x)
 	p.count(x, -1)
 	p.forget(x.of)
 	p.admit()
 }
 
-func (p *Pool) count(x *place, n int) {
+func (p *Pool) count(x *slot, n int) {
 	p.taken += n
-	x.of.places += n
+	x.of.slots += n
 	if x.timed {
 		x.of.timed += n
 	}
@@ -145,8 +146,8 @@ func (p *Pool) forget(s *sender) {
 	}
 }
 
-// remove reports whether a list had the place.
-func remove(list *[]*place, x *place) bool {
+// remove reports whether a list had the slot.
+func remove(list *[]*slot, x *slot) bool {
 	i := slices.Index(*list, x)
 	if i >= 0 {
 		*list = slices.Delete(*list, i, i+1)

@@ -7,63 +7,63 @@ import (
 	"time"
 )
 
-// length is how long a turn lasts.
-const length = 50 * time.Millisecond
+// timeSliceLength is how long a time slice lasts.
+const timeSliceLength = 50 * time.Millisecond
 
-// await returns when a read has a turn. One whose context has ended keeps its position in the line,
+// await returns when a read has a time slice. One whose context has ended keeps its position in the run queue,
 // since its other goroutines may still wait.
-func (p *Pool) await(ctx context.Context, x *place) error {
+func (p *Pool) await(ctx context.Context, x *slot) error {
 	p.mu.Lock()
-	if x.turn.Load() != 0 {
+	if x.timeSlice.Load() != 0 {
 		p.mu.Unlock()
 		return nil
 	}
-	if x.called == nil {
-		x.called, p.line = make(chan struct{}), append(p.line, x)
+	if x.scheduled == nil {
+		x.scheduled, p.runQueue = make(chan struct{}), append(p.runQueue, x)
 	}
-	called := x.called
-	p.call()
+	scheduled := x.scheduled
+	p.schedule()
 	p.mu.Unlock()
 	select {
-	case <-called:
+	case <-scheduled:
 		return nil
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 }
 
-// call hands out the free turns: to the sender that has fewest, and then to the one whose last is longest ago.
-func (p *Pool) call() {
-	for p.running < p.turns && len(p.line) > 0 {
-		x := slices.MinFunc(p.line, func(a, b *place) int {
-			return cmp.Or(cmp.Compare(a.of.turns, b.of.turns), cmp.Compare(a.of.last, b.of.last))
+// schedule hands out the free time slices: to the sender that has fewest, and then to the one whose last is longest ago.
+func (p *Pool) schedule() {
+	for p.running < p.maxRunning && len(p.runQueue) > 0 {
+		x := slices.MinFunc(p.runQueue, func(a, b *slot) int {
+			return cmp.Or(cmp.Compare(a.of.running, b.of.running), cmp.Compare(a.of.last, b.of.last))
 		})
-		remove(&p.line, x)
+		remove(&p.runQueue, x)
 		p.running++
-		p.given++
-		turn := p.given
-		x.of.turns, x.of.last = x.of.turns+1, turn
-		x.turn.Store(turn)
-		x.ends = time.AfterFunc(length, func() { p.giveUp(x, turn) })
-		close(x.called)
-		x.called = nil
+		p.slicesGiven++
+		timeSlice := p.slicesGiven
+		x.of.running, x.of.last = x.of.running+1, timeSlice
+		x.timeSlice.Store(timeSlice)
+		x.ends = time.AfterFunc(timeSliceLength, func() { p.giveUp(x, timeSlice) })
+		close(x.scheduled)
+		x.scheduled = nil
 	}
 }
 
-// giveUp ends a turn, unless it has ended already.
-func (p *Pool) giveUp(x *place, turn uint64) {
+// giveUp ends a time slice, unless it has ended already.
+func (p *Pool) giveUp(x *slot, timeSlice uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	if x.turn.Load() == turn {
-		p.endTurn(x)
+	if x.timeSlice.Load() == timeSlice {
+		p.endTimeSlice(x)
 	}
 }
 
-func (p *Pool) endTurn(x *place) {
-	if x.turn.Swap(0) != 0 {
+func (p *Pool) endTimeSlice(x *slot) {
+	if x.timeSlice.Swap(0) != 0 {
 		x.ends.Stop()
 		p.running--
-		x.of.turns--
-		p.call()
+		x.of.running--
+		p.schedule()
 	}
 }

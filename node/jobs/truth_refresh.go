@@ -86,8 +86,8 @@ func (l *learner) outdated(view *index.View) (bool, error) {
 		}
 		since, bySource = l.model.Index, l.model.BySource()
 	}
-	if unveiled, err := tail.Unveiled(view, since); unveiled || err != nil {
-		return unveiled, err
+	if published, err := tail.PublishedBehind(view, since); published || err != nil {
+		return published, err
 	}
 	events, _, err := view.Records(assertion.EndOf(since), 1, taught...)
 	return len(events) > 0 || !bySource && view.Format() >= truth.SourcesFormat, err
@@ -129,7 +129,7 @@ func (l *learner) due(view *index.View, quiet bool) (bool, error) {
 	}
 	settled := quiet && (more >= enough || more > 0 && l.midway)
 	if quiet && !settled {
-		if settled, err = turnedSince(view, l.index, enough-more); err != nil {
+		if settled, err = visibilityChangedSince(view, l.index, enough-more); err != nil {
 			return false, err
 		}
 	}
@@ -137,9 +137,9 @@ func (l *learner) due(view *index.View, quiet bool) (bool, error) {
 	return labelled || renamed || grown || settled || upgraded || applied > l.index && time.Since(l.at) > truthAge, nil
 }
 
-// turnedSince reports whether at least so many claims may have been withdrawn or brought back after a log
+// visibilityChangedSince reports whether at least so many claims may have been withdrawn or brought back after a log
 // index. An edition, an undo or the retraction of a source can do that and add none.
-func turnedSince(view *index.View, since, enough uint64) (bool, error) {
+func visibilityChangedSince(view *index.View, since, enough uint64) (bool, error) {
 	const page = 64
 	c := effects.Changes{Wanted: effects.Sources}
 	for at := assertion.EndOf(since); ; {

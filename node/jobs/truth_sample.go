@@ -18,8 +18,8 @@ const (
 	readsPerClaim = 5
 	// maxSampledOnQuestion bounds the claims of one question in a sample, newest first.
 	maxSampledOnQuestion = 1000
-	// maxTurn bounds the claims that one source offers at a time.
-	maxTurn = 256
+	// maxOffered bounds the claims that one source offers at a time.
+	maxOffered = 256
 	// sampledTogether is how many questions are listed and read at once.
 	sampledTogether = 1024
 )
@@ -107,7 +107,7 @@ func (s *sampler) takeAll(most int) (fits bool, err error) {
 		return false, nil
 	}
 	least := 0
-	err = s.walk(func(page []index.Roll) (bool, error) {
+	err = s.walk(func(page []index.QuestionSize) (bool, error) {
 		for _, q := range page {
 			if q.Claims > 1 {
 				least += min(q.Claims, maxSampledOnQuestion)
@@ -118,7 +118,7 @@ func (s *sampler) takeAll(most int) (fits bool, err error) {
 	if err != nil || least >= most {
 		return false, err
 	}
-	err = s.walk(func(page []index.Roll) (bool, error) {
+	err = s.walk(func(page []index.QuestionSize) (bool, error) {
 		var offered []assertion.Question
 		for _, q := range page {
 			names, err := s.namesOf(q.Question)
@@ -136,14 +136,14 @@ func (s *sampler) takeAll(most int) (fits bool, err error) {
 }
 
 // walk visits pages of the questions whose values can be compared, until visit returns false.
-func (s *sampler) walk(visit func([]index.Roll) (bool, error)) error {
+func (s *sampler) walk(visit func([]index.QuestionSize) (bool, error)) error {
 	for after := (assertion.Question{}); ; {
-		page, err := s.view.Rolls(after, sampledTogether)
+		page, err := s.view.QuestionSizes(after, sampledTogether)
 		if err = cmp.Or(err, s.step()); err != nil || len(page) == 0 {
 			return err
 		}
 		after = page[len(page)-1].Question
-		page = slices.DeleteFunc(page, func(q index.Roll) bool {
+		page = slices.DeleteFunc(page, func(q index.QuestionSize) bool {
 			return assertion.IsReserved(q.Predicate) || !truth.ComparableOn(q.Predicate, s.builder.RulesOf(q.Predicate).Description)
 		})
 		if more, err := visit(page); err != nil || !more {
@@ -160,8 +160,8 @@ func (s *sampler) canCompare(c *assertion.Claim) bool {
 	return truth.Comparable(c, s.builder.RulesOf(c.Predicate).Description)
 }
 
-// turn is where a source, or with a zero filter the whole database, has got to.
-type turn struct {
+// sourceCursor is where a source, or with a zero filter the whole database, has got to.
+type sourceCursor struct {
 	filter assertion.Filter
 	cursor string
 }
@@ -171,8 +171,8 @@ type turn struct {
 // as a large one. The newest questions overall come first, with a tenth of the room, for the
 // signers that cite another source each time.
 func (s *sampler) sample(most int) (complete bool, err error) {
-	for newest, more := new(turn), true; more && 10*s.room > 9*most && 10*s.reads > 9*readsPerClaim*most; {
-		if more, err = s.offer(newest, min(1+most/100, maxTurn)); err != nil {
+	for newest, more := new(sourceCursor), true; more && 10*s.room > 9*most && 10*s.reads > 9*readsPerClaim*most; {
+		if more, err = s.offer(newest, min(1+most/100, maxOffered)); err != nil {
 			return false, err
 		}
 	}
@@ -181,13 +181,13 @@ func (s *sampler) sample(most int) (complete bool, err error) {
 	if err != nil {
 		return false, err
 	}
-	turns := make([]turn, len(sources))
+	cursors := make([]sourceCursor, len(sources))
 	for i := range sources {
-		turns[i].filter.Source = &sources[i]
+		cursors[i].filter.Source = &sources[i]
 	}
-	for size := 1; len(turns) > 0; size = min(2*size, maxTurn) {
-		waiting := turns[:0]
-		for _, t := range turns {
+	for size := 1; len(cursors) > 0; size = min(2*size, maxOffered) {
+		waiting := cursors[:0]
+		for _, t := range cursors {
 			more, err := s.offer(&t, size)
 			if err != nil || s.full() {
 				return false, err
@@ -196,15 +196,15 @@ func (s *sampler) sample(most int) (complete bool, err error) {
 				waiting = append(waiting, t)
 			}
 		}
-		turns = waiting
+		cursors = waiting
 	}
 	return !s.cut && len(sources) < most, nil
 }
 
 func (s *sampler) full() bool { return s.room <= 0 || s.reads <= 0 }
 
-// offer takes the questions of a turn's next claims, and reports whether it has more.
-func (s *sampler) offer(t *turn, size int) (more bool, err error) {
+// offer takes the questions of a cursor's next claims, and reports whether it has more.
+func (s *sampler) offer(t *sourceCursor, size int) (more bool, err error) {
 	claims, next, err := s.view.Page(t.filter, t.cursor, size)
 	t.cursor, s.reads = next, s.reads-len(claims)
 	var offered []assertion.Question

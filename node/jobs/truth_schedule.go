@@ -40,7 +40,7 @@ type Truth struct {
 	// which Complete last found that it has to wait, or 0.
 	steps, held atomic.Uint64
 
-	turn chan struct{} // holds an element while the rest is in use
+	lock chan struct{} // holds an element while the rest is in use
 	learner
 	// seenClaims and misses are the counts at the last look.
 	seenClaims, misses uint64
@@ -53,14 +53,14 @@ func NewTruth(n Node, foreground Foreground, log *slog.Logger) *Truth {
 	if foreground == nil {
 		foreground = noForeground{}
 	}
-	return &Truth{node: n, foreground: foreground, log: log, turn: make(chan struct{}, 1)}
+	return &Truth{node: n, foreground: foreground, log: log, lock: make(chan struct{}, 1)}
 }
 
-// inTurn does some work unless ctx ends before other work has.
-func (t *Truth) inTurn(ctx context.Context, work func() error) error {
+// withLock does some work unless ctx ends before other work has.
+func (t *Truth) withLock(ctx context.Context, work func() error) error {
 	select {
-	case t.turn <- struct{}{}:
-		defer func() { <-t.turn }()
+	case t.lock <- struct{}{}:
+		defer func() { <-t.lock }()
 		return work()
 	case <-ctx.Done():
 		return ctx.Err()
@@ -80,9 +80,9 @@ func (t *Truth) Keep(ctx context.Context, begin <-chan struct{}, interval time.D
 			return
 		}
 	}
-	inTurn := func(work func() error) func() {
+	withLock := func(work func() error) func() {
 		return func() {
-			if err := t.inTurn(ctx, work); err != nil && ctx.Err() == nil && !transient(err) {
+			if err := t.withLock(ctx, work); err != nil && ctx.Err() == nil && !transient(err) {
 				t.log.Warn("the model of the truth lens was not learnt anew", "error", err)
 			}
 		}
@@ -91,8 +91,8 @@ func (t *Truth) Keep(ctx context.Context, begin <-chan struct{}, interval time.D
 		t.learner, t.level = learner{}, time.Now()
 		return nil
 	}
-	inTurn(func() error { t.level = time.Now(); return nil })()
-	whileLeading(ctx, t.node, interval, inTurn(forget), inTurn(func() error { return t.refresh(ctx) }))
+	withLock(func() error { t.level = time.Now(); return nil })()
+	whileLeading(ctx, t.node, interval, withLock(forget), withLock(func() error { return t.refresh(ctx) }))
 }
 
 // refresh learns a new model if that is due, and nothing else comes first.
@@ -123,7 +123,7 @@ func (t *Truth) refresh(ctx context.Context) error {
 func (t *Truth) Complete(ctx context.Context) error {
 	t.waiting.Add(1)
 	defer t.waiting.Add(-1)
-	return t.inTurn(ctx, func() error {
+	return t.withLock(ctx, func() error {
 		defer t.held.Store(0)
 		view, err := t.node.View()
 		for ; err == nil && (view.Work().Jobs > 0 || !t.node.Leads()); view, err = t.node.View() {

@@ -192,7 +192,7 @@ func (all Erasures) missingIn(state *fsm.FSM) (Erasures, error) {
 
 // applyTo appends the erasures to the history of a state that no log will continue.
 func (all Erasures) applyTo(ctx context.Context, state *fsm.FSM) error {
-	log, err := newSequel(state)
+	log, err := newOfflineWriter(state)
 	if err != nil || len(all) == 0 {
 		return err
 	}
@@ -223,7 +223,7 @@ func (all Erasures) applyByName(ctx context.Context, state *fsm.FSM) error {
 	if len(names) == 0 {
 		return nil
 	}
-	log, err := newSequel(state)
+	log, err := newOfflineWriter(state)
 	if err == nil {
 		err = log.endStages(ctx)
 	}

@@ -172,7 +172,7 @@ func (s *keySearch) entriesAfter(ctx context.Context, begins uint64) (entries []
 // applyKeyChanges appends the changes of a history that a restored state lacks to that state, and
 // returns them.
 func applyKeyChanges(ctx context.Context, state *fsm.FSM, later *assertion.KeyHistory) (applied []KeyChange, err error) {
-	log, err := newSequel(state)
+	log, err := newOfflineWriter(state)
 	if err != nil {
 		return nil, err
 	}

@@ -13,26 +13,27 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
-// sequel appends entries of its own to the history of a state that no log will continue.
-type sequel struct {
+// offlineWriter applies commands directly to a state that is being restored, as if they were the next entries of
+// its log. That is safe because the old log is never continued.
+type offlineWriter struct {
 	state       *fsm.FSM
 	index, term uint64 // of the last entry
 	// now dates the entries. Backups of the old cluster up to now may hold what an erasure removes.
 	now uint64
 }
 
-func newSequel(state *fsm.FSM) (*sequel, error) {
+func newOfflineWriter(state *fsm.FSM) (*offlineWriter, error) {
 	at, err := headOf(state)
-	return &sequel{state: state, index: at.Index, term: at.Term, now: uint64(time.Now().Unix())}, err
+	return &offlineWriter{state: state, index: at.Index, term: at.Term, now: uint64(time.Now().Unix())}, err
 }
 
-func (s *sequel) apply(command []byte) *fsm.Response {
+func (s *offlineWriter) apply(command []byte) *fsm.Response {
 	s.index++
 	return s.state.Apply(&raft.Log{Index: s.index, Term: s.term, Type: raft.LogCommand, Data: command}).(*fsm.Response)
 }
 
 // raiseFormat does nothing if the state has that command format, or a higher one.
-func (s *sequel) raiseFormat(format uint16) error {
+func (s *offlineWriter) raiseFormat(format uint16) error {
 	if s.state.Format() >= format {
 		return nil
 	}
@@ -40,7 +41,7 @@ func (s *sequel) raiseFormat(format uint16) error {
 }
 
 // write appends one record.
-func (s *sequel) write(e assertion.Entry) (cluster.Outcome, error) {
+func (s *offlineWriter) write(e assertion.Entry) (cluster.Outcome, error) {
 	record, err := assertion.AppendEntry(nil, e)
 	if err != nil {
 		return 0, err
@@ -53,7 +54,7 @@ func (s *sequel) write(e assertion.Entry) (cluster.Outcome, error) {
 }
 
 // finishJobs does all the work that entries have left.
-func (s *sequel) finishJobs(ctx context.Context) (err error) {
+func (s *offlineWriter) finishJobs(ctx context.Context) (err error) {
 	for err == nil && s.state.Jobs() > 0 {
 		err = errors.Join(s.apply(fsm.EncodeSlice(s.now, index.SliceSteps)).Err, context.Cause(ctx))
 	}
@@ -62,7 +63,7 @@ func (s *sequel) finishJobs(ctx context.Context) (err error) {
 
 // endStages finishes the publications that have begun and discards the open stages, so that an
 // erasure finds all that the state holds.
-func (s *sequel) endStages(ctx context.Context) error {
+func (s *offlineWriter) endStages(ctx context.Context) error {
 	view, err := s.state.View()
 	if err != nil {
 		return err

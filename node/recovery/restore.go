@@ -159,7 +159,7 @@ func lockOccupied(dir string) (io.Closer, error) {
 }
 
 // build makes the node in the staging folder.
-func (p *place) build(ctx context.Context, cfg *Config, plan []backup.Found, r RestoreRequest, out *Restored) (err error) {
+func (p *restoreTarget) build(ctx context.Context, cfg *Config, plan []backup.Found, r RestoreRequest, out *Restored) (err error) {
 	staged := *cfg
 	staged.DataDir = p.staging
 	if kind, err := raftlog.KindOf(cfg.DataDir); err == nil && staged.Log.Kind == "" {

@@ -26,8 +26,8 @@ const stagingName = "restore.tmp"
 // the replacement of its data is built; the directory's own name follows.
 const stagingPrefix = ".stemedb-restore-"
 
-// place is where a restore builds, and how that becomes the data directory.
-type place struct {
+// restoreTarget is the folder in which a restore builds the state, and the data directory that it then becomes.
+type restoreTarget struct {
 	dataDir, staging string
 	// inside says that staging lies in the data directory, which is otherwise empty;
 	// else beside it.
@@ -62,12 +62,12 @@ func replaces(dir string, may bool) (bool, error) {
 
 // choosePlace makes the folder to build in, of a data directory that is locked. An
 // earlier restore that was interrupted is cleared away.
-func choosePlace(dir string, replace bool) (*place, error) {
+func choosePlace(dir string, replace bool) (*restoreTarget, error) {
 	replace, err := replaces(dir, replace)
 	if err != nil {
 		return nil, err
 	}
-	p := &place{dataDir: filepath.Clean(dir), staging: filepath.Join(dir, stagingName), inside: !replace}
+	p := &restoreTarget{dataDir: filepath.Clean(dir), staging: filepath.Join(dir, stagingName), inside: !replace}
 	if replace {
 		p.staging = filepath.Join(filepath.Dir(p.dataDir), stagingPrefix+filepath.Base(p.dataDir))
 		if err := os.RemoveAll(p.staging); err != nil {
@@ -113,7 +113,7 @@ func restoredNames() []string {
 }
 
 // abandon removes what was built.
-func (p *place) abandon() error {
+func (p *restoreTarget) abandon() error {
 	var errs []error
 	if p.locked != nil {
 		errs = append(errs, p.locked.Close())
@@ -125,7 +125,7 @@ func (p *place) abandon() error {
 }
 
 // commit puts what was built into its place.
-func (p *place) commit() (replaced string, err error) {
+func (p *restoreTarget) commit() (replaced string, err error) {
 	if err := datadir.KeepOwners(p.dataDir, p.staging); err != nil {
 		return "", err
 	}
@@ -157,7 +157,7 @@ func (p *place) commit() (replaced string, err error) {
 // exchange swaps the staging folder and the data directory in one step. The staging
 // folder has by then the name that the old data is to have, so that this is never left
 // in a place where nobody looks for it.
-func (p *place) exchange() (replaced string, err error) {
+func (p *restoreTarget) exchange() (replaced string, err error) {
 	replaced = p.dataDir + replacedInfix + time.Now().UTC().Format("20060102-150405.000")
 	if err := os.Rename(p.staging, replaced); err != nil {
 		return "", fmt.Errorf("name the place of the old data: %w", err)

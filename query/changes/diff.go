@@ -120,7 +120,7 @@ func (d *DiffRequest) compare(before, after query.Reader) (*v1.DiffResponse, err
 	budget := paging.NewBudget(d.Limit)
 	for i, q := range questions {
 		if d.Paged() && i > 0 && (budget.Full() || i == maxCompared || hurried.Ctx.Err() != nil) {
-			out.NextCursor = DiffCursor{d.Cursor.stretch, questions[i-1]}.String()
+			out.NextCursor = DiffCursor{d.Cursor.chunk, questions[i-1]}.String()
 			break
 		}
 		question, short, err := d.question(before, after, q)
@@ -138,7 +138,7 @@ func (d *DiffRequest) compare(before, after query.Reader) (*v1.DiffResponse, err
 		out.Questions = append(out.Questions, *question)
 	}
 	if len(out.Questions) == 0 && out.NextCursor != "" && hurried.Ctx.Err() != nil {
-		err = after.Turns.OutOfTime()
+		err = after.Share.OutOfTime()
 	}
 	if len(out.Questions) == 0 && err == nil {
 		out.DidYouMean, err = after.Suggest(d.Ask)

@@ -15,16 +15,16 @@ import (
 )
 
 // DiffCursor is where a diff of many subjects continues. Such a diff compares only the questions
-// that something touched in between. It reads that span in stretches of a limited number of records,
+// that something touched in between. It reads that span in chunks of a limited number of records,
 // and pages through each by name. An entry that bears on more claims than that, as the retraction
-// of a source may, spans several stretches.
+// of a source may, spans several chunks.
 type DiffCursor struct {
-	stretch string // where the stretch begins; empty for the first
-	after   assertion.Question
+	chunk string // where the chunk begins; empty for the first
+	after assertion.Question
 }
 
 func (c DiffCursor) String() string {
-	return base64.RawURLEncoding.EncodeToString([]byte(c.stretch + "\x00" + c.after.Subject + "\x00" + c.after.Predicate))
+	return base64.RawURLEncoding.EncodeToString([]byte(c.chunk + "\x00" + c.after.Subject + "\x00" + c.after.Predicate))
 }
 
 // ParseDiffCursor reads the cursor of a page of a diff.
@@ -37,8 +37,8 @@ func ParseDiffCursor(text string) (DiffCursor, error) {
 	return DiffCursor{parts[0], assertion.Question{Subject: parts[1], Predicate: parts[2]}}, nil
 }
 
-// stretch is a part of the span of a diff, with the questions that it has touched.
-type stretch struct {
+// chunk is a part of the span of a diff, with the questions that it has touched.
+type chunk struct {
 	Touched
 	diff *DiffRequest
 	// predicates are the names that the one which is asked for has at either time.
@@ -46,20 +46,20 @@ type stretch struct {
 	truncated  bool
 }
 
-// touchedPage returns the questions of a stretch that are still to be compared, and notes in
-// out where the next stretch begins.
+// touchedPage returns the questions of a chunk that are still to be compared, and notes in
+// out where the next chunk begins.
 func (d *DiffRequest) touchedPage(before, after query.Reader, out *v1.DiffResponse) ([]assertion.Question, error) {
 	then, _, err := before.PredicateNames(d.Filter.Predicate)
 	now, _, unread := after.PredicateNames(d.Filter.Predicate)
 	if err = cmp.Or(err, unread); err != nil {
 		return nil, err
 	}
-	t := stretch{Touched: Touched{Reader: after, Wanted: compared, Questions: map[assertion.Question]bool{}}, diff: d, predicates: query.Union(now, then)}
+	t := chunk{Touched: Touched{Reader: after, Wanted: compared, Questions: map[assertion.Question]bool{}}, diff: d, predicates: query.Union(now, then)}
 	var next string
 	if d.Axis == AxisAsOf {
-		next, err = t.byTimestamp(d.Cursor.stretch)
+		next, err = t.byTimestamp(d.Cursor.chunk)
 	} else {
-		next, err = t.feed(d.Cursor.stretch, d.From+1, compared)
+		next, err = t.feed(d.Cursor.chunk, d.From+1, compared)
 	}
 	if err == nil {
 		err = cmp.Or(t.AddDecisions(), t.renamedSubjects(before), t.renamedValues())
@@ -69,14 +69,14 @@ func (d *DiffRequest) touchedPage(before, after query.Reader, out *v1.DiffRespon
 	}
 	out.Truncated = t.truncated
 	if next != "" {
-		out.NextCursor = DiffCursor{stretch: next}.String()
+		out.NextCursor = DiffCursor{chunk: next}.String()
 	}
 	questions, err := t.joined()
 	return slices.DeleteFunc(questions, func(q assertion.Question) bool { return q.Compare(d.Cursor.after) <= 0 }), err
 }
 
 // renamedSubjects adds what a diff of each end of an alias alone would compare.
-func (t *stretch) renamedSubjects(before query.Reader) error {
+func (t *chunk) renamedSubjects(before query.Reader) error {
 	for _, names := range t.Entities {
 		if !t.diff.Aliases || !t.Sees(names[0]) {
 			continue
@@ -95,7 +95,7 @@ func (t *stretch) renamedSubjects(before query.Reader) error {
 
 // joined returns the questions that are asked for, sorted, and each under one name: the main one, or
 // else the first that has the prefix.
-func (t *stretch) joined() ([]assertion.Question, error) {
+func (t *chunk) joined() ([]assertion.Question, error) {
 	asked, joined := t.diff.Filter, make(map[assertion.Question]bool, len(t.Questions))
 	outside := func(subject string) bool { return !strings.HasPrefix(subject, asked.Subject) }
 	for q := range t.Questions {
@@ -127,12 +127,12 @@ const compared = effects.Answers | effects.Opinions
 // inEvent parts a position in the log from the place among the claims of the event behind it.
 const inEvent = "/"
 
-// inEntries begins a stretch along as_of that lies behind all claims, at a position in the log.
+// inEntries begins a chunk along as_of that lies behind all claims, at a position in the log.
 const inEntries = "@"
 
 // byTimestamp reads the claims and then the other entries that are dated in between, and returns
-// where the next stretch begins, "" if there is none.
-func (t *stretch) byTimestamp(cursor string) (next string, err error) {
+// where the next chunk begins, "" if there is none.
+func (t *chunk) byTimestamp(cursor string) (next string, err error) {
 	start, claimsDone := strings.CutPrefix(cursor, inEntries)
 	if !claimsDone {
 		if next, err = t.datedClaims(cursor); next != "" || err != nil {
@@ -152,14 +152,14 @@ func (t *stretch) byTimestamp(cursor string) (next string, err error) {
 
 // datedClaims reads the claims and transitions that are dated in between. For a look ahead it goes on
 // through the earlier ones, in search of periods that begin or end in between.
-func (t *stretch) datedClaims(cursor string) (string, error) {
+func (t *chunk) datedClaims(cursor string) (string, error) {
 	f := t.diff.Filter
 	f.Subject, f.SubjectPrefix, f.AsOf = "", false, &t.diff.To // with a prefix they would come by name
 	f.Transitions, f.Lifecycles = true, assertion.Lifecycles()
 	if len(t.predicates) > 1 {
 		f.Predicate = ""
 	}
-	for ; t.Records < t.Engine.Limits.Stretch; t.Records += t.Engine.Limits.Claims {
+	for ; t.Records < t.Engine.Limits.ChunkSize; t.Records += t.Engine.Limits.Claims {
 		claims, next, err := t.View.Page(f, cursor, t.Engine.Limits.Claims)
 		if err = cmp.Or(err, t.Step()); err != nil {
 			return "", err
@@ -183,7 +183,7 @@ func (t *stretch) datedClaims(cursor string) (string, error) {
 
 // feed adds the questions of the events that change some aspects. It begins behind the position
 // start or, without one, with what was committed at the time since.
-func (t *stretch) feed(start string, since uint64, aspects effects.Aspect) (string, error) {
+func (t *chunk) feed(start string, since uint64, aspects effects.Aspect) (string, error) {
 	at, err := t.View.PositionBefore(since)
 	if err != nil {
 		return "", err
@@ -193,7 +193,7 @@ func (t *stretch) feed(start string, since uint64, aspects effects.Aspect) (stri
 		at = assertion.EndOf(span.First.Index - 1)
 	}
 	if t.diff.Axis == AxisKnown { // along as_of, editions follow each other by date and not in the order of the log
-		t.Renews, t.Since, t.Stretch = Renewing(t.Engine, t.diff.Decay), at.Index, t.Engine.Limits.Stretch
+		t.Renews, t.Since, t.ChunkSize = Renewing(t.Engine, t.diff.Decay), at.Index, t.Engine.Limits.ChunkSize
 	}
 	if start != "" {
 		start, t.Unread, _ = strings.Cut(start, inEvent)
@@ -212,7 +212,7 @@ func (t *stretch) feed(start string, since uint64, aspects effects.Aspect) (stri
 				return "", nil
 			}
 			t.Records++
-			if t.Records > t.Engine.Limits.Stretch {
+			if t.Records > t.Engine.Limits.ChunkSize {
 				return v1.FormatPosition(at), nil
 			}
 			resumed := t.Unread

@@ -13,14 +13,14 @@ import (
 // maxSeveral bounds the questions with several values that a diff examines after an alias.
 const maxSeveral = 10_000
 
-// renamedValues adds the questions with a value that the aliases of the stretch have joined with
+// renamedValues adds the questions with a value that the aliases of the chunk have joined with
 // another or parted from it. No index has claims by their value, so it reads those that the diff
 // selects. If they are too many, it goes on with the questions that have several values now.
-func (t *stretch) renamedValues() error {
+func (t *chunk) renamedValues() error {
 	if len(t.Entities) == 0 {
 		return nil
 	}
-	s := valueSearch{stretch: t, names: map[string]bool{}}
+	s := valueSearch{chunk: t, names: map[string]bool{}}
 	for _, name := range slices.Concat(t.Entities...) {
 		s.names[name] = true
 	}
@@ -38,7 +38,7 @@ func (t *stretch) renamedValues() error {
 
 // valueSearch looks for claims whose value is one of some names.
 type valueSearch struct {
-	*stretch
+	*chunk
 	names map[string]bool
 	left  int // claims that may still be read
 }

@@ -13,14 +13,14 @@ import (
 
 func TestDiffsAndWatchesNoticeThatASourceIsImported(t *testing.T) {
 	f := querytest.Empty(t)
-	claims, turns := querytest.ImportTurns()
+	claims, steps := querytest.ImportChanges()
 	f.Write(claims...)
 	w := &changes.Watch{Lens: f.Lens("skeptic"), Ask: querytest.Ask("loft", "rent")}
 	querytest.Run(f, changes.WatchAnswer, w)
-	for i, turn := range turns {
+	for i, step := range steps {
 		w.After = querytest.Run(f, func(r query.Reader, _ int) (assertion.Position, error) { return assertion.EndOf(r.Index()), nil }, 0)
 		d := changes.DiffRequest{Lens: f.Lens("skeptic"), Axis: changes.AxisKnown, From: f.Store.Clock - 1, Limit: 10}
-		f.Write(turn)
+		f.Write(step)
 		d.To = f.Store.Clock - 1
 		touched := querytest.Run(f, func(r query.Reader, w *changes.Watch) (touched bool, err error) {
 			_, touched, err = changes.WatchEvents(r, w, nil)
@@ -77,15 +77,15 @@ type listingView struct {
 	read *int
 }
 
-func (v listingView) WalkTurned(step *assertion.ImportStep, visit func(*assertion.Claim)) error {
-	return v.View.WalkTurned(step, func(c *assertion.Claim) {
+func (v listingView) WalkWithdrawnOrRestored(step *assertion.ImportStep, visit func(*assertion.Claim)) error {
+	return v.View.WalkWithdrawnOrRestored(step, func(c *assertion.Claim) {
 		*v.read++
 		visit(c)
 	})
 }
 
-func TestAPageOfADiffReadsOneStretchOfWhatAnEditionWithdraws(t *testing.T) {
-	const flats, stretch = 12, 2
+func TestAPageOfADiffReadsOneChunkOfWhatAnEditionWithdraws(t *testing.T) {
+	const flats, chunk = 12, 2
 	f, read := querytest.Empty(t), 0
 	var lists []assertion.Hash
 	for i := range flats {
@@ -97,14 +97,14 @@ func TestAPageOfADiffReadsOneStretchOfWhatAnEditionWithdraws(t *testing.T) {
 		lists = append(lists, gone.Hash())
 	}
 	f.Write(querytest.Edition("list", now-100))
-	f.LowerLimits(stretch)
+	f.LowerLimits(chunk)
 	f.Wrap = func(view query.View) query.View { return listingView{view, &read} }
 	edition := querytest.Edition("list", now, func(e *assertion.ImportStep) { e.Hashes = lists })
 	for _, step := range []assertion.Entry{edition, querytest.Undo(edition)} {
 		d := changes.DiffRequest{From: f.Store.Clock - 1, Limit: 1, OnlyChanged: true}
 		f.Write(step)
 		read = 0
-		if changed, pages := changedSubjects(f, d); len(changed) != flats || read > pages*stretch {
+		if changed, pages := changedSubjects(f, d); len(changed) != flats || read > pages*chunk {
 			t.Errorf("%d answers changed, and %d pages read %d claims", len(changed), pages, read)
 		}
 	}

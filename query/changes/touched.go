@@ -15,10 +15,10 @@ import (
 type Touched struct {
 	query.Reader
 	Wanted effects.Aspect
-	// Renews, Since and Stretch are as in effects.Changes.
+	// Renews, Since and ChunkSize are as in effects.Changes.
 	Renews    func(*assertion.Predicate) bool
 	Since     uint64
-	Stretch   int
+	ChunkSize int
 	Questions map[assertion.Question]bool
 	// These collect the fields of effects.Changes. The caller finds the questions of the Entities.
 	Entities   [][]string
@@ -48,14 +48,14 @@ func (t *Touched) Rest() *Rest {
 	return &Rest{t.lists, t.filters, t.Unread}
 }
 
-// Continue adds the questions of the next stretch of a Rest.
+// Continue adds the questions of the next chunk of a Rest.
 func (t *Touched) Continue(rest *Rest) error {
 	t.Unread = rest.unread
 	return t.claims(rest.lists, rest.filters...)
 }
 
-// rekeyedStretches is how many stretches of questions are collected for one succession or revocation.
-const rekeyedStretches = 10
+// rekeyedChunks is how many chunks of questions are collected for one succession or revocation.
+const rekeyedChunks = 10
 
 // Renewing returns Touched.Renews for answers with a decay, which is nil unless the request chooses one.
 func Renewing(e *query.Engine, decay *assertion.Decay) func(*assertion.Predicate) bool {
@@ -70,13 +70,13 @@ func (t *Touched) add(subject, predicate string) {
 	}
 }
 
-// Event adds the questions that one event bears on, or the next stretch of them.
+// Event adds the questions that one event bears on, or the next chunk of them.
 func (t *Touched) Event(e *assertion.Event) error {
-	c := effects.Changes{Wanted: t.Wanted, Renews: t.Renews, Since: t.Since, Stretch: t.Stretch}
+	c := effects.Changes{Wanted: t.Wanted, Renews: t.Renews, Since: t.Since, ChunkSize: t.ChunkSize}
 	err := c.Add(t.Whole, e)
 	if err == nil && len(c.KeyChanges) > 0 {
 		before, after := t.View.Keys().Around(e.Commit.Position)
-		err = c.AddRekeyed(t.Ctx, t.Whole, before, after, rekeyedStretches*t.Engine.Limits.Stretch)
+		err = c.AddRekeyed(t.Ctx, t.Whole, before, after, rekeyedChunks*t.Engine.Limits.ChunkSize)
 	}
 	if err != nil {
 		return err
@@ -124,7 +124,7 @@ func (t *Touched) AddDecisions() error {
 }
 
 // claims adds the questions of the claims in some lists, and of those that some filters select, in any state. It
-// begins at t.Unread, reads a stretch of them, and leaves in t.Unread where the rest begins. That
+// begins at t.Unread, reads a chunk of them, and leaves in t.Unread where the rest begins. That
 // cursor fits only the same filters, so one event must pass all of its filters in one call.
 func (t *Touched) claims(lists []assertion.Hash, filters ...assertion.Filter) error {
 	t.lists, t.filters = lists, filters
@@ -134,7 +134,7 @@ func (t *Touched) claims(lists []assertion.Hash, filters ...assertion.Filter) er
 		return err
 	}
 	t.Unread = ""
-	for end := t.Records + t.Engine.Limits.Stretch; i < len(filters); {
+	for end := t.Records + t.Engine.Limits.ChunkSize; i < len(filters); {
 		if has, err := t.mayHave(filters[i]); err != nil {
 			return err
 		} else if !has {

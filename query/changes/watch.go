@@ -43,7 +43,7 @@ func WatchEvents(r query.Reader, w *Watch, send func(v1.Event) (full bool, err e
 	end := r.View.Horizon()
 	if w.Lens == nil {
 		events, more, err = inOrder(r, w.After, r.Engine.Limits.Events)
-	} else if touched, err = tail.Unveiled(r.View, w.After.Index); err == nil {
+	} else if touched, err = tail.PublishedBehind(r.View, w.After.Index); err == nil {
 		end = r.Index()
 		events, more, err = r.View.Feed(w.After, r.Engine.Limits.Events)
 	}

@@ -253,7 +253,7 @@ func (x *exporting) keepsVote(e *assertion.Event) (bool, error) {
 func (x *exporting) keepsSupersession(e *assertion.Event) (_ bool, err error) {
 	if step, ok := e.Entry.(*assertion.ImportStep); ok {
 		if _, known := x.imported[step.Source]; !known {
-			x.imported[step.Source], err = x.rests(step.Source, true)
+			x.imported[step.Source], err = x.includesSource(step.Source, true)
 		}
 		if !x.imported[step.Source] || err != nil {
 			return false, err
@@ -355,7 +355,7 @@ func (x *exporting) keepsSource(e *assertion.Event) (bool, error) {
 		return false, err
 	}
 	e.Entry, e.Authority = record.Source.Entry, ""
-	return x.rests(s.Hash, true)
+	return x.includesSource(s.Hash, true)
 }
 
 // keepsStatus keeps the status that counts. A source stands unless it is retracted, so a
@@ -370,12 +370,12 @@ func (x *exporting) keepsStatus(e *assertion.Event) (bool, error) {
 		return false, err
 	}
 	e.Entry = record.Statuses[len(record.Statuses)-1].Entry
-	return x.rests(s.Source, record.Source != nil)
+	return x.includesSource(s.Source, record.Source != nil)
 }
 
-// rests reports whether a source belongs to the export: a registered one to one
+// includesSource reports whether a source belongs to the export: a registered one to one
 // of everything, else if an exported claim rests on it.
-func (x *exporting) rests(h assertion.Hash, registered bool) (bool, error) {
+func (x *exporting) includesSource(h assertion.Hash, registered bool) (bool, error) {
 	if registered && !x.narrowed() {
 		return true, nil
 	}

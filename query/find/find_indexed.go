@@ -70,7 +70,7 @@ func addIndexed(r query.Reader, f assertion.Filter, c *Condition, found *claimed
 // addUnindexed adds the questions of the claims after a log index. It returns false if there
 // are too many, or if an entry may have changed which older claims match.
 func addUnindexed(r query.Reader, after uint64, prefix string, c *Condition, found *claimed) (complete bool, err error) {
-	if unveiled, err := tail.Unveiled(r.View, after); unveiled || err != nil {
+	if published, err := tail.PublishedBehind(r.View, after); published || err != nil {
 		return false, err
 	}
 	at, changed := assertion.EndOf(after), false

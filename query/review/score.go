@@ -24,8 +24,8 @@ func lead(s v1.RuleScore) int { return s.Wins - s.Losses }
 // A score is about as unlikely as a streak of lead²/(wins+losses) wins. Each doubling of the contenders
 // takes one more of those, which keeps the offers after random decisions near one in thirty.
 func worthOffering(s v1.RuleScore, contenders int) bool {
-	streak := float64(lead(s)*lead(s)) / float64(s.Wins+s.Losses)
-	return lead(s) >= minLead && streak >= 3+math.Log2(float64(contenders))
+	winsInARow := float64(lead(s)*lead(s)) / float64(s.Wins+s.Losses)
+	return lead(s) >= minLead && winsInARow >= 3+math.Log2(float64(contenders))
 }
 
 // contenders counts the rules that have won or lost often enough for an offer. Those that have won and

@@ -123,8 +123,8 @@ func cites(r query.Reader, d *dispute, source assertion.Hash) (found bool, _ err
 	return false, nil
 }
 
-// page answers the disputes that follow a place, which is nil for the first page.
-func (req *ConflictsRequest) page(r query.Reader, disputes []*dispute, after *place) (*v1.ConflictsResponse, error) {
+// page answers the disputes that follow a sort key, which is nil for the first page.
+func (req *ConflictsRequest) page(r query.Reader, disputes []*dispute, after *sortKey) (*v1.ConflictsResponse, error) {
 	out := &v1.ConflictsResponse{Questions: []v1.ContestedQuestion{}, Total: len(disputes), Index: r.Index()}
 	if req.ByTruth {
 		if err := req.findDoubted(r, disputes, out); err != nil {
@@ -136,18 +136,18 @@ func (req *ConflictsRequest) page(r query.Reader, disputes []*dispute, after *pl
 		// behind the last question itself, unless that has really moved.
 		const drift = 0.002
 		for _, d := range disputes {
-			if now := req.placeOf(d); now.Subject == after.Subject && now.Predicate == after.Predicate && math.Abs(now.Figure-after.Figure) < drift {
+			if now := req.sortKeyOf(d); now.Subject == after.Subject && now.Predicate == after.Predicate && math.Abs(now.Figure-after.Figure) < drift {
 				after.Figure = now.Figure
 			}
 		}
-		disputes = slices.DeleteFunc(disputes, func(d *dispute) bool { return req.placeOf(d).compare(*after) <= 0 })
+		disputes = slices.DeleteFunc(disputes, func(d *dispute) bool { return req.sortKeyOf(d).compare(*after) <= 0 })
 	}
 	// One more than the page takes tells whether another page follows.
-	disputes = paging.Least(disputes, req.Limit+1, func(a, b *dispute) int { return req.placeOf(a).compare(req.placeOf(b)) })
+	disputes = paging.Least(disputes, req.Limit+1, func(a, b *dispute) int { return req.sortKeyOf(a).compare(req.sortKeyOf(b)) })
 	budget := paging.NewBudget(req.Limit)
 	for i, d := range disputes {
 		if budget.Full() {
-			raw, err := json.Marshal(req.placeOf(disputes[i-1]))
+			raw, err := json.Marshal(req.sortKeyOf(disputes[i-1]))
 			out.NextCursor = base64.RawURLEncoding.EncodeToString(raw)
 			return out, err
 		}
@@ -161,33 +161,33 @@ func (req *ConflictsRequest) page(r query.Reader, disputes []*dispute, after *pl
 	return out, nil
 }
 
-// place is where a dispute stands in an order. A cursor is the place of the last one on a page.
-type place struct {
+// sortKey is where a dispute stands in an order. A cursor is the sort key of the last one on a page.
+type sortKey struct {
 	ByDissent          bool
 	ByTruth, Doubted   bool `json:",omitempty"`
 	Figure, Gap        float64
 	Subject, Predicate string
 }
 
-func (req *ConflictsRequest) placeOf(d *dispute) place {
+func (req *ConflictsRequest) sortKeyOf(d *dispute) sortKey {
 	if req.ByDissent {
-		return place{true, req.ByTruth, req.doubted[d], d.dissent, d.gap, d.Subject, d.Predicate}
+		return sortKey{true, req.ByTruth, req.doubted[d], d.dissent, d.gap, d.Subject, d.Predicate}
 	}
-	return place{false, req.ByTruth, req.doubted[d], d.score, 0, d.Subject, d.Predicate}
+	return sortKey{false, req.ByTruth, req.doubted[d], d.score, 0, d.Subject, d.Predicate}
 }
 
-func (p place) compare(o place) int {
+func (p sortKey) compare(o sortKey) int {
 	if order := cmp.Or(cmp.Compare(rank(o.Doubted), rank(p.Doubted)), cmp.Compare(o.Figure, p.Figure), cmp.Compare(o.Gap, p.Gap)); order != 0 {
 		return order
 	}
 	return cmp.Or(cmp.Compare(p.Subject, o.Subject), cmp.Compare(p.Predicate, o.Predicate))
 }
 
-func (req *ConflictsRequest) parseCursor() (*place, error) {
+func (req *ConflictsRequest) parseCursor() (*sortKey, error) {
 	if req.Cursor == "" {
 		return nil, nil
 	}
-	var after place
+	var after sortKey
 	raw, err := base64.RawURLEncoding.DecodeString(req.Cursor)
 	if err != nil || json.Unmarshal(raw, &after) != nil || after.Subject == "" || after.ByDissent != req.ByDissent || after.ByTruth != req.ByTruth {
 		return nil, cluster.ErrBadCursor

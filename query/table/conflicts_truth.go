@@ -29,7 +29,7 @@ func (req *ConflictsRequest) findDoubted(r query.Reader, disputes []*dispute, ou
 	}
 	if len(disputes) > maxDoubted {
 		out.Notes = append(out.Notes, fmt.Sprintf("Only the %d questions with the most dissent were compared with the truth model. Select fewer to reach the others.", maxDoubted))
-		slices.SortFunc(disputes, func(a, b *dispute) int { return req.placeOf(a).compare(req.placeOf(b)) })
+		slices.SortFunc(disputes, func(a, b *dispute) int { return req.sortKeyOf(a).compare(req.sortKeyOf(b)) })
 	}
 	req.doubted = map[*dispute]bool{}
 	for _, d := range paging.First(disputes, maxDoubted) {

@@ -32,8 +32,8 @@ type dispute struct {
 	rankedAt            uint64
 	// sources are those of its claims. It is nil if there are too many claims to say.
 	sources *sourceSet
-	// turns is when the period of one of its claims next begins or ends, or forever.
-	turns uint64
+	// changesAt is when the period of one of its claims next begins or ends, or forever.
+	changesAt uint64
 	// values has the names among its values, which an alias may join or part.
 	values nameFilter
 	// doubt is nil until a read asks for it. It is the only field that changes.
@@ -147,7 +147,7 @@ func (v notingView) Claims(f assertion.Filter, most, scan int) (claims []*assert
 // resolveDispute resolves a question, given all names of its subject and of its predicate, the main ones
 // first. The result is not watched if only a new entry on the question can change its verdict.
 func resolveDispute(r query.Reader, subjects, predicates []string, sets sourceSets) (q resolvedQuestion, err error) {
-	d := &dispute{Question: assertion.Question{Subject: subjects[0], Predicate: predicates[0]}, names: subjects, rankedAt: r.At, turns: query.Forever}
+	d := &dispute{Question: assertion.Question{Subject: subjects[0], Predicate: predicates[0]}, names: subjects, rankedAt: r.At, changesAt: query.Forever}
 	q = resolvedQuestion{dispute: d, predicates: predicates}
 	q.stated, err = outline(r, d, predicates)
 	if q.stated.Subject == "" || err != nil {
@@ -181,7 +181,7 @@ func judgeDispute(r query.Reader, d *dispute, sets sourceSets) error {
 	d.needs = q.Lens.Needs()
 	learns := d.needs&needsLearning != 0 && resolution.Explanation.Values > 1
 	// Two ranges may both fit the shown value but not each other, and ageing may bring one to the top.
-	d.watched = d.listed || learns || d.turns != query.Forever || len(j.Compatible) > 1
+	d.watched = d.listed || learns || d.changesAt != query.Forever || len(j.Compatible) > 1
 	if !d.listed {
 		return nil
 	}
@@ -228,7 +228,7 @@ func disputesInScope(r query.Reader, all []*dispute) ([]*dispute, error) {
 }
 
 // outline returns a pair of a question's names that has a claim or a decision. It is empty if there
-// is none, and so no answer. It also finds when the question turns.
+// is none, and so no answer. It also finds when the period of a claim next begins or ends.
 func outline(r query.Reader, d *dispute, predicates []string) (stated assertion.Question, _ error) {
 	if assertion.IsReserved(d.Predicate) {
 		return stated, nil
@@ -261,7 +261,7 @@ func (d *dispute) notePeriod(c *assertion.Claim) bool {
 	period := c.Qualifiers()
 	for _, bound := range []*int64{period.From, period.Until} {
 		if bound != nil && *bound > int64(d.rankedAt) {
-			d.turns = min(d.turns, uint64(*bound))
+			d.changesAt = min(d.changesAt, uint64(*bound))
 		}
 	}
 	return true

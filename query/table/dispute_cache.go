@@ -164,7 +164,7 @@ func (s *disputeState) adopt(r query.Reader, l *savedList) error {
 	s.restart(r)
 	s.seen, s.basis, s.index, s.at, s.needs = l.seen, l.basis, l.seen.Seen.Index, l.at, l.needs
 	s.read, s.passed, s.leap.from, s.leap.to, s.sweptTo, s.swept = l.read, l.passed, l.leapFrom, l.leapTo, l.sweptTo, l.swept
-	s.ledger, s.known, s.nextTurn, s.loaded = l.ledger, l.known, 0, nil
+	s.ledger, s.known, s.nextChangeAt, s.loaded = l.ledger, l.known, 0, nil
 	if claim, ok := last.(*assertion.Assertion); ok && !s.swept {
 		s.subjects = r.View.SubjectCursor(claim.Subject)
 	}
@@ -198,7 +198,7 @@ func (s *disputeState) adopt(r query.Reader, l *savedList) error {
 
 // markRenamable marks every question that markRenamed might have marked for names that were not saved.
 func (s *disputeState) markRenamable() {
-	settled, challenged := uint8(placeInTally(lens.Settled, false)+1), uint8(placeInTally(lens.Challenged, false)+1)
+	settled, challenged := uint8(indexInTally(lens.Settled, false)+1), uint8(indexInTally(lens.Challenged, false)+1)
 	for n := range s.ledger.entries.Len() {
 		if e := s.ledger.entries.At(n); e.flags&watched != 0 || e.verdict == settled || e.verdict == challenged {
 			s.ledger.markDirty(n)

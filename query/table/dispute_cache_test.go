@@ -44,7 +44,7 @@ type cached struct {
 	resolved map[string]int
 }
 
-// newCached has a store with rolls and a tree, whose clock begins at now.
+// newCached has a store with inline lists and a tree, whose clock begins at now.
 func newCached(t *testing.T) *cached { return newCachedIn(t, "first") }
 
 func newCachedIn(t *testing.T, clusterID string) *cached {

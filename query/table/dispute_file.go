@@ -139,11 +139,11 @@ func encodeDispute(e *cachefile.Encoder, d *dispute, sets map[*sourceSet]int) {
 	e.Bool(d.outvoted)
 	e.Bool(d.values != 0)
 	e.Uint(uint64(d.needs))
-	e.Int(int64(placeInTally(d.verdict, false)))
+	e.Int(int64(indexInTally(d.verdict, false)))
 	e.Float(d.score)
 	e.Float(d.dissent)
 	encodeRank(e, d)
-	e.Uint(math.MaxUint64 - d.turns)
+	e.Uint(math.MaxUint64 - d.changesAt)
 	e.Bool(d.sources != nil)
 	if d.sources == nil {
 		return
@@ -173,7 +173,7 @@ func decodeDispute(d *cachefile.Decoder, sets *[]*sourceSet) *dispute {
 	out.score = d.Float()
 	out.dissent = d.Float()
 	out.gap, out.rankedAt = decodeRank(d)
-	out.turns = math.MaxUint64 - d.Uint()
+	out.changesAt = math.MaxUint64 - d.Uint()
 	if !d.Bool() {
 		return out
 	}

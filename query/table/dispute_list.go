@@ -71,11 +71,11 @@ type disputeState struct {
 	renamed, described map[string]bool
 	// queue has those of them that are next, sorted. Sorting them all can take longer than a step may.
 	queue []assertion.Question
-	// known has the disputes by the numbers of their entries in the ledger. None of them turns before nextTurn.
-	known      map[uint32]*dispute
-	nextTurn   uint64
-	ledger     *verdictLedger
-	sourceSets sourceSets
+	// known has the disputes by the numbers of their entries in the ledger. None of them changes before nextChangeAt.
+	known        map[uint32]*dispute
+	nextChangeAt uint64
+	ledger       *verdictLedger
+	sourceSets   sourceSets
 	// erased is nil unless erasures are being read, and search comes after that (dispute_erasure.go).
 	erased *erasedLinks
 	search dirtySearch
@@ -301,14 +301,14 @@ func (s *disputeState) restart(r query.Reader) {
 	s.read, s.subjects, s.swept, s.queue, s.ledger = tail.At(assertion.EndOf(r.Index()), r.View.Horizon()), "", false, nil, newVerdictLedger()
 	s.stale, s.known = map[assertion.Question]bool{}, map[uint32]*dispute{}
 	s.leap.to, s.renamed, s.described = 0, map[string]bool{}, map[string]bool{}
-	s.nextTurn, s.sourceSets, s.search, s.sweptTo = query.Forever, sourceSets{}, dirtySearch{}, assertion.Position{}
+	s.nextChangeAt, s.sourceSets, s.search, s.sweptTo = query.Forever, sourceSets{}, dirtySearch{}, assertion.Position{}
 	s.rest, s.erased, s.passed = nil, nil, r.View.Count()
 	s.finished = s.progress()
 }
 
 // expire marks the questions that time has changed.
 func (s *disputeState) expire(rerank bool) {
-	if !rerank && s.at < s.nextTurn {
+	if !rerank && s.at < s.nextChangeAt {
 		return
 	}
 	var aged []*dispute
@@ -319,13 +319,13 @@ func (s *disputeState) expire(rerank bool) {
 			lasts = 0
 		}
 	}
-	s.nextTurn = query.Forever
+	s.nextChangeAt = query.Forever
 	for _, d := range s.known {
-		if d.turns <= s.at {
+		if d.changesAt <= s.at {
 			s.stale[d.Question] = true
 			continue
 		}
-		s.nextTurn = min(s.nextTurn, d.turns)
+		s.nextChangeAt = min(s.nextChangeAt, d.changesAt)
 		if rerank && d.rankedAt+lasts < s.at {
 			aged = append(aged, d)
 		}
@@ -417,7 +417,7 @@ func (s *disputeState) followOrRestart(r query.Reader) (err error) {
 	return s.follow(r)
 }
 
-// followRest marks the next stretch of the questions that one event bears on.
+// followRest marks the next chunk of the questions that one event bears on.
 func (s *disputeState) followRest(r query.Reader) error {
 	t := changes.Touched{Reader: r, Questions: s.stale}
 	if err := t.Continue(s.rest); err != nil {

@@ -31,14 +31,14 @@ func (w failOnWrite) Write(line []byte) (int, error) {
 	return len(line), nil
 }
 
-// One name of a predicate has claims on both sides of the stretch, and comes first or last among the names.
+// One name of a predicate has claims on both sides of the chunk, and comes first or last among the names.
 func TestEntriesThatBearOnManyClaimsAreFollowed(t *testing.T) {
-	const stretch = 4
+	const chunk = 4
 	for _, large := range []string{"area", "size"} {
-		for _, flats := range []int{stretch - 2, stretch - 1, stretch, stretch + 1, 2*stretch + 1} {
+		for _, flats := range []int{chunk - 2, chunk - 1, chunk, chunk + 1, 2*chunk + 1} {
 			t.Run(fmt.Sprint(flats, " claims on ", large), func(t *testing.T) {
 				f := newFixture(t)
-				f.LowerLimits(stretch)
+				f.LowerLimits(chunk)
 				f.Engine.UseLogger(slog.New(slog.NewTextHandler(failOnWrite{t}, nil)))
 				var disputed []string
 				for i := range flats {

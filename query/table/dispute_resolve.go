@@ -85,7 +85,7 @@ func (s *disputeState) resolve(r query.Reader, q *staleQuestion, done map[assert
 func (s *disputeState) enter(r query.Reader, main assertion.Question, q *staleQuestion) (err error) {
 	var resolved resolvedQuestion
 	if q.lone.Subject != "" {
-		d := &dispute{Question: main, names: q.subjects, verdict: lens.SingleSource, rankedAt: r.At, turns: query.Forever}
+		d := &dispute{Question: main, names: q.subjects, verdict: lens.SingleSource, rankedAt: r.At, changesAt: query.Forever}
 		resolved = resolvedQuestion{dispute: d, predicates: q.predicates, stated: q.lone}
 	} else {
 		resolved, err = resolveDispute(r, q.subjects, q.predicates, s.sourceSets)
@@ -95,7 +95,7 @@ func (s *disputeState) enter(r query.Reader, main assertion.Question, q *staleQu
 	}
 	resolved.description = q.description
 	s.needs |= resolved.needs
-	s.nextTurn = min(s.nextTurn, resolved.turns)
+	s.nextChangeAt = min(s.nextChangeAt, resolved.changesAt)
 	return s.ledger.replace(r.View, resolved, s.known)
 }
 

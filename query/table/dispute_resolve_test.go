@@ -25,8 +25,8 @@ func (v readingView) Claims(f assertion.Filter, most, scan int) ([]*assertion.Cl
 	return v.View.Claims(f, most, scan)
 }
 
-// useRolls raises the command format, so that new questions list their claims.
-func (f *fixture) useRolls() {
+// useInlineLists raises the command format, so that new questions list their claims.
+func (f *fixture) useInlineLists() {
 	f.Helper()
 	batch, err := f.Store.DB.NewBatch()
 	if err == nil {
@@ -39,7 +39,7 @@ func (f *fixture) useRolls() {
 
 func TestASingleClaimIsCountedWithoutBeingRead(t *testing.T) {
 	f := tracking(querytest.Empty(t))
-	f.useRolls()
+	f.useInlineLists()
 	offer := func(subject, predicate string, value assertion.ObjectValue, source, metadata string) *assertion.Assertion {
 		a := querytest.Offer(subject, predicate, value, source, "")
 		if metadata != "" {

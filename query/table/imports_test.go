@@ -10,14 +10,14 @@ import (
 
 func TestVerdictsNoticeThatASourceIsImported(t *testing.T) {
 	f := tracking(querytest.Empty(t))
-	claims, turns := querytest.ImportTurns()
+	claims, steps := querytest.ImportChanges()
 	f.Write(claims...)
 	tied := func() int {
 		return querytest.Run(f.Fixture, f.tracker.Verdicts, table.VerdictsRequest{Window: paging.Window{Limit: 1}}).Counts.Tied
 	}
-	for i, turn := range turns {
+	for i, step := range steps {
 		before := tied()
-		f.Write(turn)
+		f.Write(step)
 		if before != i%2 || tied() != 1-before {
 			t.Errorf("turn %d: %d questions were tied, and %d are", i, before, tied())
 		}

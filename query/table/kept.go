@@ -35,14 +35,14 @@ func (k keptCount[T]) within(r query.Reader, wait time.Duration) (figures T, ind
 		return figures, 0, fresh, err
 	}
 	engine, options := r.Engine, query.Options{Consistency: cluster.Consistency{Level: cluster.Local}, At: r.At, Scope: r.Scope}
-	sender := r.Turns.Beside() // the request is over before a long count is
-	r.Turns.Rest()
+	sender := r.Share.Detached() // the request is over before a long count is
+	r.Share.Yield()
 	request := recount.Request[dated[T]]{
 		Key: r.Scope + "\x00" + k.key, Basis: fmt.Sprint(r.View.ClusterID(), " ", purged), Index: r.Index(), Wait: wait, Incremental: k.incremental,
 		Count: func(ctx context.Context) (out recount.Result[dated[T]], err error) {
 			options := options
-			options.Turns = sender.Beside()
-			defer options.Turns.End()
+			options.Share = sender.Detached()
+			defer options.Share.End()
 			err = engine.With(ctx, options, func(r query.Reader) (err error) {
 				r.Background, out.Index, out.Value.at = true, r.Index(), r.At
 				out.Value.figures, out.Size, err = k.count(r)
@@ -52,7 +52,7 @@ func (k keptCount[T]) within(r query.Reader, wait time.Duration) (figures T, ind
 		},
 	}
 	last, err := k.keeper.Get(r.Ctx, request)
-	if err != nil && fault.Of(err).Code == v1.CodeOverloaded { // the count that got no place may have been another sender's
+	if err != nil && fault.Of(err).Code == v1.CodeOverloaded { // the count that got no slot may have been another sender's
 		last, err = k.keeper.Get(r.Ctx, request)
 	}
 	if last == nil {

@@ -54,9 +54,9 @@ func TestACountWithoutAPlaceDoesNotFailAnotherSender(t *testing.T) {
 	tracker := table.NewTracker(engine)
 	defer tracker.StopCounting()
 	ask := func(sender string, wait time.Duration) (out *v1.VerdictsResponse) {
-		read := &heavyread.Read{Pool: pool, From: heavyread.Name(sender), Weight: heavyread.Endless}
+		read := &heavyread.Read{Pool: pool, From: heavyread.Name(sender), Weight: heavyread.Unlimited}
 		t.Cleanup(read.End)
-		err := engine.With(t.Context(), query.Options{At: w.Log.Clock, Turns: read}, func(r query.Reader) (err error) {
+		err := engine.With(t.Context(), query.Options{At: w.Log.Clock, Share: read}, func(r query.Reader) (err error) {
 			out, err = tracker.Verdicts(r, table.VerdictsRequest{Prefix: "a/", Wait: &wait})
 			return err
 		})
@@ -65,13 +65,13 @@ func TestACountWithoutAPlaceDoesNotFailAnotherSender(t *testing.T) {
 		}
 		return out
 	}
-	for range 7 { // a sender gets 8 places, so its next read leaves none for the count that it starts
-		held := &heavyread.Read{Pool: pool, From: heavyread.Name("greedy"), Weight: heavyread.Endless}
+	for range 7 { // a sender gets 8 slots, so its next read leaves none for the count that it starts
+		held := &heavyread.Read{Pool: pool, From: heavyread.Name("greedy"), Weight: heavyread.Unlimited}
 		t.Cleanup(held.End)
 		if err := held.Begin(t.Context()); err != nil {
 			t.Fatal(err)
 		}
-		held.Rest()
+		held.Yield()
 	}
 	ask("greedy", 0)
 	if got := ask("other", time.Hour); got.Counts.Total != 1 {

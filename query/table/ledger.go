@@ -234,7 +234,7 @@ func (q resolvedQuestion) countedVerdict() uint8 {
 	if slices.ContainsFunc(q.predicates, func(p string) bool { return assertion.IsAgentName(q.Subject, p) }) {
 		return 0
 	}
-	return uint8(placeInTally(q.verdict, q.ruled) + 1)
+	return uint8(indexInTally(q.verdict, q.ruled) + 1)
 }
 
 func (q resolvedQuestion) fragile() bool {

@@ -123,7 +123,7 @@ func inOrderAhead[T any](r query.Reader, entities entityWalk, width int, ahead r
 			size = min(2*size, full)
 			return advance(0)
 		}
-		return advance(min(r.Turns.Processors(), passWorkers))
+		return advance(min(r.Share.Processors(), passWorkers))
 	})
 	if err != nil {
 		return err

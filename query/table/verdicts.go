@@ -94,7 +94,7 @@ func (c *answerCensus) addRow(r query.Reader, row *v1.TableRow) error {
 	c.entities++
 	for predicate, cell := range row.Cells {
 		verdict := lens.AnswerVerdict(cell.Verdict)
-		c.counts.add(predicate, placeInTally(verdict, cell.Rule.Decides()), 1)
+		c.counts.add(predicate, indexInTally(verdict, cell.Rule.Decides()), 1)
 		if !awaitsDecision(verdict) || cell.Rule.Decides() {
 			continue
 		}
@@ -125,7 +125,7 @@ func (c *answerCensus) consider(d *dispute) {
 		return
 	}
 	order := ConflictsRequest{ByDissent: true}
-	at, there := slices.BinarySearchFunc(c.disputes, d, func(a, b *dispute) int { return order.placeOf(a).compare(order.placeOf(b)) })
+	at, there := slices.BinarySearchFunc(c.disputes, d, func(a, b *dispute) int { return order.sortKeyOf(a).compare(order.sortKeyOf(b)) })
 	if !there && at < v1.MostDisputed {
 		c.disputes = paging.First(slices.Insert(c.disputes, at, d), v1.MostDisputed)
 	}
@@ -185,8 +185,8 @@ var countedVerdicts = [...]lens.AnswerVerdict{lens.Confirmed, lens.SingleSource,
 
 const ruledDisputes = len(countedVerdicts) - 1
 
-// placeInTally is -1 for a question without an answer.
-func placeInTally(verdict lens.AnswerVerdict, ruled bool) int {
+// indexInTally is -1 for a question without an answer.
+func indexInTally(verdict lens.AnswerVerdict, ruled bool) int {
 	if ruled && verdict == lens.Disputed {
 		return ruledDisputes
 	}

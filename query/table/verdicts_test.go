@@ -63,7 +63,7 @@ func TestVerdictsAgreeWithTheTable(t *testing.T) {
 	for seed := range uint64(40) {
 		f, random := newFixture(t), rand.New(rand.NewPCG(seed, 3))
 		if seed%3 > 0 {
-			f.useRolls()
+			f.useInlineLists()
 		}
 		if seed >= 20 {
 			f.LowerLimits(1 + int(seed%5))

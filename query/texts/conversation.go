@@ -60,7 +60,7 @@ func prepareConversation(r query.Reader, req v1.TextRequest) (*v1.TextResponse, 
 	earlier, err := readTranscript(r, source, recentPassages)
 	if err == nil && !c.stored.whole {
 		if c.stored, err = c.stored.complete(r); err == nil {
-			c.place(0)
+			c.matchByNumber(0)
 		}
 	}
 	if err != nil {
@@ -95,13 +95,13 @@ func (c *conversation) readHistory() (err error) {
 }
 
 func (c *conversation) storedAtAnotherTime() bool {
-	return !slices.ContainsFunc(c.stored.turns, func(t *turn) bool { return t.gone }) &&
+	return !slices.ContainsFunc(c.stored.storedMessages, func(t *storedMessage) bool { return t.gone }) &&
 		slices.ContainsFunc(c.messages, func(m message) bool { return saidAtAnotherTime(m, c.req.Timestamp) })
 }
 
 // saidAtAnotherTime reports whether the time of a call gives a stored message another date.
 func saidAtAnotherTime(m message, at *uint64) bool {
-	return at != nil && m.Timestamp == nil && m.turn != nil && len(m.turn.held) > 0 && m.turn.held[0].timestamp != *at
+	return at != nil && m.Timestamp == nil && m.storedMessage != nil && len(m.storedMessage.held) > 0 && m.storedMessage.held[0].timestamp != *at
 }
 
 // draft returns the passages of the new messages, and those that an interrupted call has not stored.
@@ -109,7 +109,7 @@ func (c *conversation) draft() (_ *v1.TextResponse, err error) {
 	d := newDrafting(c.Reader, c.req, c.stored.source)
 	d.metadata[assertion.MetaList] = d.out.ID // if two calls at once give two passages one subject, both hold
 	// A text that was forgotten as a whole can be stored again, as long as it never grew.
-	again := c.repeated && !slices.ContainsFunc(c.stored.turns, func(t *turn) bool { return len(t.held) > 0 || t.erased })
+	again := c.repeated && !slices.ContainsFunc(c.stored.storedMessages, func(t *storedMessage) bool { return len(t.held) > 0 || t.erased })
 	var backlog chat.Backlog
 	if c.req.Extract && !c.repeated {
 		if backlog, err = c.leaveUnread(d.out); err != nil {
@@ -118,7 +118,7 @@ func (c *conversation) draft() (_ *v1.TextResponse, err error) {
 	}
 	number, last, size := c.stored.messages(), c.stored.passages, 0
 	for i, m := range c.messages {
-		t := m.turn
+		t := m.storedMessage
 		if m.gone || m.old && (t == nil || t.Key != m.key || !c.repeated && !t.unfinished()) {
 			continue
 		}
@@ -133,7 +133,7 @@ func (c *conversation) draft() (_ *v1.TextResponse, err error) {
 			if c.req.Conversation == "" {
 				number = i + 1
 			}
-			t = &turn{Mark: chat.Mark{Number: number, First: max(number, last+1), Key: m.key, ID: m.id, Extract: c.req.Extract, Backlog: backlog}}
+			t = &storedMessage{Mark: chat.Mark{Number: number, First: max(number, last+1), Key: m.key, ID: m.id, Extract: c.req.Extract, Backlog: backlog}}
 			t.Last = t.First + len(passages) - 1
 			last = t.Last
 		}
@@ -163,8 +163,8 @@ func (c *conversation) notes(again bool) (notes []string) {
 		if m.old && !c.repeated {
 			told = m.Item
 		}
-		gone = gone || m.gone || m.turn != nil && m.turn.gone && !again
-		if m.turn != nil && m.turn.Key != m.key {
+		gone = gone || m.gone || m.storedMessage != nil && m.storedMessage.gone && !again
+		if m.storedMessage != nil && m.storedMessage.Key != m.key {
 			changed = append(changed, m.Item)
 		}
 	}

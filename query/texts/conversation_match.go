@@ -20,9 +20,9 @@ type message struct {
 	chat.Message
 	// key and id are digests. In a conversation without a name, the key covers all earlier messages too.
 	key, id string
-	// old says that it is stored, and turn as what, unless that was not read.
-	old  bool
-	turn *turn
+	// old says that it is stored, and storedMessage as what, unless that was not read.
+	old           bool
+	storedMessage *storedMessage
 	// gone says that it was forgotten or erased in a conversation that this one has branched off.
 	gone bool
 }
@@ -58,15 +58,15 @@ func (c *conversation) matchGoneIDs() (err error) {
 	if c.stored, err = c.stored.withWhatIsGone(c.Reader); err != nil {
 		return err
 	}
-	gone := map[string]*turn{}
-	for _, t := range c.stored.turns {
+	gone := map[string]*storedMessage{}
+	for _, t := range c.stored.storedMessages {
 		if t.gone {
 			gone[t.ID] = t
 		}
 	}
 	for i, m := range c.messages {
 		if t := gone[m.id]; t != nil && m.ID != "" {
-			c.messages[i].turn, c.messages[i].old = t, true
+			c.messages[i].storedMessage, c.messages[i].old = t, true
 		}
 	}
 	return nil
@@ -74,10 +74,10 @@ func (c *conversation) matchGoneIDs() (err error) {
 
 // align marks the old messages, unless it takes more than the end of the conversation to tell them.
 func (c *conversation) align() bool {
-	turns, noID := c.stored.turns, chat.Digest("")
-	stored, sent := make([]string, len(turns)), make([]string, len(c.messages))
-	byID, withoutID := map[string]*turn{}, map[string]bool{}
-	for i, t := range turns {
+	storedMessages, noID := c.stored.storedMessages, chat.Digest("")
+	stored, sent := make([]string, len(storedMessages)), make([]string, len(c.messages))
+	byID, withoutID := map[string]*storedMessage{}, map[string]bool{}
+	for i, t := range storedMessages {
 		stored[i] = t.Key
 		if t.ID == noID {
 			withoutID[t.Key] = true
@@ -103,14 +103,14 @@ func (c *conversation) align() bool {
 			return false
 		}
 	}
-	places := chat.Align(stored, sent[before:], func(place int) bool { return turns[place].gone })
+	places := chat.Align(stored, sent[before:], func(place int) bool { return storedMessages[place].gone })
 	for i := range c.messages {
 		m := &c.messages[i]
-		m.turn = byID[m.id]
-		if m.turn == nil && i >= before && places[i-before] >= 0 {
-			m.turn = turns[places[i-before]]
+		m.storedMessage = byID[m.id]
+		if m.storedMessage == nil && i >= before && places[i-before] >= 0 {
+			m.storedMessage = storedMessages[places[i-before]]
 		}
-		m.old = m.turn != nil || i < before
+		m.old = m.storedMessage != nil || i < before
 	}
 	return true
 }
@@ -153,9 +153,9 @@ func (c *conversation) matchUnnamed() (began int, err error) {
 	if c.stored.unmarked {
 		before = began
 	} else if !c.stored.whole {
-		before = c.stored.turns[0].Number
+		before = c.stored.storedMessages[0].Number
 	}
-	c.place(before)
+	c.matchByNumber(before)
 	return began, nil
 }
 
@@ -204,7 +204,7 @@ func (c *conversation) branchOff(s *transcript) error {
 	if err != nil {
 		return err
 	}
-	for _, t := range s.turns {
+	for _, t := range s.storedMessages {
 		if t.gone && t.Number <= len(c.messages) && c.messages[t.Number-1].key == t.Key {
 			c.messages[t.Number-1].gone = true
 		}
@@ -212,14 +212,14 @@ func (c *conversation) branchOff(s *transcript) error {
 	return nil
 }
 
-// place marks the first messages as old, and those that are stored under their numbers.
-func (c *conversation) place(before int) {
+// matchByNumber marks the first messages as old, and those that are stored under their numbers.
+func (c *conversation) matchByNumber(before int) {
 	for i := range c.messages {
 		c.messages[i].old = i < before
 	}
-	for _, t := range c.stored.turns {
+	for _, t := range c.stored.storedMessages {
 		if t.Number <= len(c.messages) && c.messages[t.Number-1].key == t.Key {
-			c.messages[t.Number-1].turn, c.messages[t.Number-1].old = t, true
+			c.messages[t.Number-1].storedMessage, c.messages[t.Number-1].old = t, true
 		}
 	}
 }
@@ -228,7 +228,7 @@ func (c *conversation) place(before int) {
 // next one has only the first of them.
 func (c *conversation) continues(s *transcript) bool {
 	last, same := 0, true
-	for _, t := range s.turns {
+	for _, t := range s.storedMessages {
 		if t.Number <= len(c.messages) {
 			last, same = t.Number, t.Key == c.messages[t.Number-1].key || same && t.Number == last
 		}

@@ -12,7 +12,7 @@ import (
 )
 
 const (
-	// recentPassages are read of a conversation at each turn. The others are read only if these do not
+	// recentPassages are read of a conversation at each call. The others are read only if these do not
 	// tell what is new.
 	recentPassages = 128
 	// everyPassage bounds how many claims of a conversation are read.
@@ -22,8 +22,8 @@ const (
 // transcript is what is stored of a conversation, or of its end.
 type transcript struct {
 	source assertion.Hash
-	// turns are in the order of the conversation.
-	turns []*turn
+	// storedMessages are in the order of the conversation.
+	storedMessages []*storedMessage
 	// whole says that no earlier ones were left unread.
 	whole bool
 	// unmarked says that it began as a plain text, as every conversation of version 0.3 did.
@@ -34,8 +34,8 @@ type transcript struct {
 	passages int
 }
 
-// turn is a stored message.
-type turn struct {
+// storedMessage is what is stored of one message.
+type storedMessage struct {
 	chat.Mark
 	// held are its passages, without those that are withdrawn or void.
 	held []heldPassage
@@ -50,34 +50,34 @@ type heldPassage struct {
 	visible      bool
 }
 
-func (t *turn) holds(number int) bool {
+func (t *storedMessage) holds(number int) bool {
 	return slices.ContainsFunc(t.held, func(p heldPassage) bool { return p.number == number })
 }
 
 // unfinished reports whether a call ended before it had stored all of the message.
-func (t *turn) unfinished() bool { return !t.gone && len(t.held) <= t.Last-t.First }
+func (t *storedMessage) unfinished() bool { return !t.gone && len(t.held) <= t.Last-t.First }
 
-func (s *transcript) empty() bool { return len(s.turns) == 0 && !s.unmarked }
+func (s *transcript) empty() bool { return len(s.storedMessages) == 0 && !s.unmarked }
 
 // messages is the number of the last message.
 func (s *transcript) messages() int {
-	if len(s.turns) == 0 {
+	if len(s.storedMessages) == 0 {
 		return 0
 	}
-	return s.turns[len(s.turns)-1].Number
+	return s.storedMessages[len(s.storedMessages)-1].Number
 }
 
 // readTranscript reads the end of a conversation. It reads all of it if that end has a gap.
 func readTranscript(r query.Reader, source assertion.Hash, most int) (*transcript, error) {
-	s, turns := &transcript{source: source}, map[chat.Mark]*turn{}
-	turnOf := func(m chat.Mark) *turn {
+	s, storedMessages := &transcript{source: source}, map[chat.Mark]*storedMessage{}
+	messageOf := func(m chat.Mark) *storedMessage {
 		same := chat.Mark{Number: m.Number, Key: m.Key, ID: m.ID}
-		if turns[same] == nil {
-			turns[same] = &turn{Mark: m}
-			s.turns = append(s.turns, turns[same])
+		if storedMessages[same] == nil {
+			storedMessages[same] = &storedMessage{Mark: m}
+			s.storedMessages = append(s.storedMessages, storedMessages[same])
 		}
 		s.passages = max(s.passages, m.Last)
-		return turns[same]
+		return storedMessages[same]
 	}
 	subject := assertion.PassageSubject(r.Scope, source, 0)
 	every := assertion.Filter{Source: &source, Predicate: assertion.PassagePredicate, Lifecycles: assertion.Lifecycles(),
@@ -87,7 +87,7 @@ func readTranscript(r query.Reader, source assertion.Hash, most int) (*transcrip
 		digits, inScope := strings.CutPrefix(c.Subject, strings.TrimSuffix(subject, "0"))
 		number, err := strconv.ParseUint(digits, 10, 31)
 		if mark, marked := chat.MarkOf(&c.Assertion); inScope && err == nil && marked {
-			turnOf(mark).add(c, int(number))
+			messageOf(mark).add(c, int(number))
 		} else if inScope && err == nil {
 			s.unmarked, s.passages = true, max(s.passages, int(number))
 		}
@@ -98,18 +98,18 @@ func readTranscript(r query.Reader, source assertion.Hash, most int) (*transcrip
 		return nil, err
 	}
 	s.whole = complete || most == everyPassage
-	slices.Reverse(s.turns) // of two messages with one number, the older comes first
+	slices.Reverse(s.storedMessages) // of two messages with one number, the older comes first
 	oldest := 0
-	if !s.whole && len(s.turns) > 0 { // some passages of that message may not have been read
-		oldest = slices.MinFunc(s.turns, byNumber).Number
+	if !s.whole && len(s.storedMessages) > 0 { // some passages of that message may not have been read
+		oldest = slices.MinFunc(s.storedMessages, byNumber).Number
 	}
 	traces, err := r.View.ClaimHashes(chat.Traces(subject), everyPassage)
 	for _, trace := range traces {
-		t := turnOf(chat.Traced(trace))
+		t := messageOf(chat.Traced(trace))
 		t.gone, t.erased, s.erased = true, true, true
 	}
-	s.turns = slices.DeleteFunc(s.turns, func(t *turn) bool { return t.Number <= oldest })
-	slices.SortStableFunc(s.turns, byNumber)
+	s.storedMessages = slices.DeleteFunc(s.storedMessages, func(t *storedMessage) bool { return t.Number <= oldest })
+	slices.SortStableFunc(s.storedMessages, byNumber)
 	if err != nil || s.whole {
 		return s, err
 	}
@@ -122,9 +122,9 @@ func readTranscript(r query.Reader, source assertion.Hash, most int) (*transcrip
 	return s, err
 }
 
-func byNumber(a, b *turn) int { return cmp.Compare(a.Number, b.Number) }
+func byNumber(a, b *storedMessage) int { return cmp.Compare(a.Number, b.Number) }
 
-func (t *turn) add(c *assertion.Claim, number int) {
+func (t *storedMessage) add(c *assertion.Claim, number int) {
 	text, _ := c.Object.Text()
 	t.gone = t.gone || c.Superseded
 	if !c.Superseded && !c.Void && !t.holds(number) {
@@ -133,12 +133,12 @@ func (t *turn) add(c *assertion.Claim, number int) {
 }
 
 func (s *transcript) hasGap() bool {
-	for i, t := range s.turns {
-		if t.unfinished() || i > 0 && t.Number > s.turns[i-1].Number+1 {
+	for i, t := range s.storedMessages {
+		if t.unfinished() || i > 0 && t.Number > s.storedMessages[i-1].Number+1 {
 			return true
 		}
 	}
-	return len(s.turns) == 0 || s.unmarked
+	return len(s.storedMessages) == 0 || s.unmarked
 }
 
 // complete returns all of the conversation.

@@ -13,7 +13,7 @@ import (
 )
 
 const (
-	// unreadParts bounds the parts of earlier calls that one call hands to the model, so that a turn after an
+	// unreadParts bounds the parts of earlier calls that one call hands to the model, so that a call after an
 	// outage does not wait for all of them.
 	unreadParts = 4
 	// maxFailures bounds how often a part is tried in vain while the model reads others.
@@ -23,7 +23,7 @@ const (
 // leaveUnread adds the oldest parts that a model was to read and has not. It returns what the marks of the
 // new messages must say of them.
 func (c *conversation) leaveUnread(out *v1.TextResponse) (chat.Backlog, error) {
-	if c.stored.lastForModel() == nil || c.stored.lastForModel().Unread < c.stored.turns[0].First {
+	if c.stored.lastForModel() == nil || c.stored.lastForModel().Unread < c.stored.storedMessages[0].First {
 		whole, err := c.stored.complete(c.Reader)
 		if err != nil {
 			return chat.Backlog{}, err
@@ -34,8 +34,8 @@ func (c *conversation) leaveUnread(out *v1.TextResponse) (chat.Backlog, error) {
 }
 
 // lastForModel is the last message that a model was to read, or nil.
-func (s *transcript) lastForModel() *turn {
-	for _, t := range slices.Backward(s.turns) {
+func (s *transcript) lastForModel() *storedMessage {
+	for _, t := range slices.Backward(s.storedMessages) {
 		if t.Extract {
 			return t
 		}
@@ -44,9 +44,9 @@ func (s *transcript) lastForModel() *turn {
 }
 
 func (s *transcript) unread(r query.Reader, out *v1.TextResponse) (next chat.Backlog, _ error) {
-	last := cmp.Or(s.lastForModel(), &turn{})
+	last := cmp.Or(s.lastForModel(), &storedMessage{})
 	var passages []heldPassage
-	for _, t := range s.turns {
+	for _, t := range s.storedMessages {
 		for _, p := range t.held {
 			if t.Extract && !t.gone && p.visible && p.number >= last.Unread {
 				passages = append(passages, p)

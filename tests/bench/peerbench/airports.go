@@ -15,7 +15,7 @@ import (
 // airportsJobs is what -only selects by default. The other jobs take loads of their own, and so are slow.
 const airportsJobs = "airports"
 
-// job is work that has a turn of its own.
+// job is work that has a trial of its own.
 type job struct {
 	workload
 	nodes   int
@@ -61,7 +61,7 @@ func ofCopies(copies int, label string) metric {
 	return metric{tableTenfold, fmt.Sprintf("%d × the rows: %s", copies, label)}
 }
 
-func (t *turn) stemectl() airports.Stemectl {
+func (t *trial) stemectl() airports.Stemectl {
 	s := airports.Stemectl{Program: t.cluster.stemectl, Dir: t.dir}
 	if len(t.cluster.nodes) > 0 {
 		s.URL = t.cluster.nodes[0].url
@@ -70,7 +70,7 @@ func (t *turn) stemectl() airports.Stemectl {
 }
 
 // onServer does what a user would, without a pause: it loads, writes the table and searches.
-func onServer(ctx context.Context, t *turn) error {
+func onServer(ctx context.Context, t *trial) error {
 	c, stemectl := t.cluster, t.stemectl()
 	before, err := c.processorSeconds()
 	if err != nil {
@@ -108,7 +108,7 @@ func onServer(ctx context.Context, t *turn) error {
 }
 
 // again repeats the table and the load on a node that has the airports.
-func again(ctx context.Context, t *turn, claims int) error {
+func again(ctx context.Context, t *trial, claims int) error {
 	if _, err := t.cluster.waitIdle(); err != nil {
 		return err
 	}
@@ -133,7 +133,7 @@ func again(ctx context.Context, t *turn, claims int) error {
 }
 
 // noteSearchable waits until the node can search all that it holds, and returns how many claims that is.
-func (t *turn) noteSearchable(ctx context.Context, m metric, began time.Time) (claims int, err error) {
+func (t *trial) noteSearchable(ctx context.Context, m metric, began time.Time) (claims int, err error) {
 	node, err := t.cluster.status(ctx, t.cluster.nodes[0])
 	if err != nil {
 		return 0, err
@@ -145,7 +145,7 @@ func (t *turn) noteSearchable(ctx context.Context, m metric, began time.Time) (c
 }
 
 // withoutTable loads, and then waits for search and for the list of disputes.
-func withoutTable(ctx context.Context, t *turn) error {
+func withoutTable(ctx context.Context, t *trial) error {
 	before, err := t.cluster.processorSeconds()
 	if err != nil {
 		return err
@@ -175,7 +175,7 @@ func withoutTable(ctx context.Context, t *turn) error {
 	return t.same.claims(claims)
 }
 
-func byOneCommand(ctx context.Context, t *turn) error {
+func byOneCommand(ctx context.Context, t *trial) error {
 	syscall.Sync() // as before the start of a server
 	took, err := t.stemectl().LoadPrivately(ctx, t.config.data)
 	if err != nil {
@@ -186,7 +186,7 @@ func byOneCommand(ctx context.Context, t *turn) error {
 }
 
 // inDuckDB notes one time for each way to the table, because DuckDB makes it straight from the files.
-func inDuckDB(ctx context.Context, t *turn) error {
+func inDuckDB(ctx context.Context, t *trial) error {
 	table := t.stemectl().TableFile()
 	took, err := airports.DuckDB(ctx, t.config.python, t.config.data, table)
 	if err != nil {
@@ -199,8 +199,8 @@ func inDuckDB(ctx context.Context, t *turn) error {
 }
 
 // multiplied loads so many copies of each airport. The peaks are those until the load has ended.
-func multiplied(copies int) func(context.Context, *turn) error {
-	return func(ctx context.Context, t *turn) error {
+func multiplied(copies int) func(context.Context, *trial) error {
+	return func(ctx context.Context, t *trial) error {
 		if err := airports.Multiply(t.config.data, t.dir, copies); err != nil {
 			return err
 		}
@@ -232,7 +232,7 @@ func duckDBTitle(ctx context.Context, python string) (string, error) {
 	return "DuckDB " + string(versionNumber.Find(output)), nil
 }
 
-// sameWork holds every turn to the results of the first, so that their times can be compared.
+// sameWork holds every trial to the results of the first, so that their times can be compared.
 type sameWork struct {
 	stored   int
 	subjects []string

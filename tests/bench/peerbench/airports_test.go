@@ -78,7 +78,7 @@ func TestBothVersionsLoadTheSameAirports(t *testing.T) {
 
 func TestOtherClaimsOrRowsAreNoComparison(t *testing.T) {
 	var same sameWork
-	for _, turn := range []struct {
+	for _, trial := range []struct {
 		claims int
 		table  string
 		alike  bool
@@ -90,11 +90,11 @@ func TestOtherClaimsOrRowsAreNoComparison(t *testing.T) {
 		{0, "subject,name\n", false},
 	} {
 		table := filepath.Join(t.TempDir(), "table.csv")
-		if err := os.WriteFile(table, []byte(turn.table), 0o600); err != nil {
+		if err := os.WriteFile(table, []byte(trial.table), 0o600); err != nil {
 			t.Fatal(err)
 		}
-		if claims, rows := same.claims(turn.claims), same.rows(table); (claims == nil) != turn.alike || (rows == nil) != turn.alike {
-			t.Errorf("%+v: %v, %v", turn, claims, rows)
+		if claims, rows := same.claims(trial.claims), same.rows(table); (claims == nil) != trial.alike || (rows == nil) != trial.alike {
+			t.Errorf("%+v: %v, %v", trial, claims, rows)
 		}
 	}
 }

@@ -63,7 +63,7 @@ func (c *cluster) start(ctx context.Context, dir string) (err error) {
 		n.Wrap = []string{"sh", "-c", `exec "$@" >"$0" 2>&1`, n.DataDir + ".log"}
 		c.nodes = append(c.nodes, endpoint{c.client, n.URL})
 	}
-	syscall.Sync() // what the turn before has left for the disk
+	syscall.Sync() // what the trial before has left for the disk
 	ctx, cancel := context.WithTimeout(ctx, patience)
 	defer cancel()
 	if err := errors.Join(c.processes.Start(), c.processes.WaitReady(ctx)); err != nil {

@@ -189,8 +189,8 @@ func (c *config) version(ctx context.Context, program func(context.Context, stri
 	return s, err
 }
 
-// takeTurns runs a system's part of one round.
-func (t *turn) takeTurns(ctx context.Context, s system) error {
+// runTrial runs a system's part of one round.
+func (t *trial) runTrial(ctx context.Context, s system) error {
 	if t.config.takesLoads(s.name) {
 		if err := t.run(ctx, s, t.config.nodes, runWorkloads); err != nil {
 			return err
@@ -214,13 +214,13 @@ func (r *report) measure(ctx context.Context, c *config, progress io.Writer) err
 	for round := range c.rounds {
 		for i := range r.systems {
 			s := r.systems[(round+i)%len(r.systems)]
-			t := turn{config: c, data: data, same: same, note: func(m metric, value float64) {
+			t := trial{config: c, data: data, same: same, note: func(m metric, value float64) {
 				r.add(s.name, m, value)
 				if m.table != tableProcessor && m.table != tableSearch {
 					fmt.Fprintf(progress, "%4.0f s, round %d, %s, %s: %s\n", time.Since(began).Seconds(), round+1, s.title, m.label, number(value))
 				}
 			}}
-			if err := t.takeTurns(ctx, s); err != nil {
+			if err := t.runTrial(ctx, s); err != nil {
 				return fmt.Errorf("round %d, %s: %w", round+1, s.title, err)
 			}
 		}

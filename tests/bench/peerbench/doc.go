@@ -10,9 +10,9 @@
 //   - Each system runs as three processes on loopback, or one, with its default settings,
 //     fsync included, and logs to files. StemeDB verifies every signature, and has
 //     search, the content defence and the access log on.
-//   - In each round the systems take turns, and the order rotates. A turn starts a
+//   - In each round the systems take turns, and the order rotates. A trial starts a
 //     new cluster and ends by killing and deleting it, so one system's background
-//     work never runs during another's turn.
+//     work never runs during another's trial.
 //   - One HTTP client sends the same values to all of them. Writes are signed and
 //     encoded before the clock starts. Each version of StemeDB gets its batches in the
 //     form that its own Go client sends.

@@ -21,8 +21,8 @@ const (
 	stride = 1_000_003
 )
 
-// turn is one system's part of a round: all workloads on one new cluster, or one job.
-type turn struct {
+// trial is one system's part of a round: all workloads on one new cluster, or one job.
+type trial struct {
 	config  *config
 	data    *dataset
 	same    *sameWork
@@ -32,7 +32,7 @@ type turn struct {
 	stored  int // the first so many records of the dataset were acknowledged
 }
 
-func (t *turn) run(ctx context.Context, s system, nodes int, work func(context.Context, *turn) error) (err error) {
+func (t *trial) run(ctx context.Context, s system, nodes int, work func(context.Context, *trial) error) (err error) {
 	if t.dir, err = os.MkdirTemp(t.config.Dir, "peerbench-"); err != nil {
 		return err
 	}
@@ -49,7 +49,7 @@ func (t *turn) run(ctx context.Context, s system, nodes int, work func(context.C
 	return errors.Join(err, os.RemoveAll(t.dir))
 }
 
-func runWorkloads(ctx context.Context, t *turn) error {
+func runWorkloads(ctx context.Context, t *trial) error {
 	for _, w := range append([]workload{{"warm-up", warmUp}}, t.config.workloads...) {
 		if err := w.run(ctx, t); err != nil {
 			return fmt.Errorf("%s: %w", w.name, err)
@@ -61,7 +61,7 @@ func runWorkloads(ctx context.Context, t *turn) error {
 	return nil
 }
 
-func (t *turn) verify(ctx context.Context) error {
+func (t *trial) verify(ctx context.Context) error {
 	if _, err := t.cluster.waitFor(ctx, t.stored); err != nil {
 		return err
 	}
@@ -74,11 +74,11 @@ func (t *turn) verify(ctx context.Context) error {
 // sender delivers a client's request to some node.
 type sender func(ctx context.Context, client int, r request) error
 
-func (t *turn) toLeader(ctx context.Context, _ int, r request) error {
+func (t *trial) toLeader(ctx context.Context, _ int, r request) error {
 	return t.cluster.nodes[t.cluster.leader].send(ctx, r)
 }
 
-func (t *turn) toAllNodes(ctx context.Context, client int, r request) error {
+func (t *trial) toAllNodes(ctx context.Context, client int, r request) error {
 	return t.cluster.nodes[client%t.cluster.size].send(ctx, r)
 }
 
@@ -89,7 +89,7 @@ type load struct {
 }
 
 // writeLoad prepares so many requests with the next records of the dataset.
-func (t *turn) writeLoad(count, batch int, send sender) (load, error) {
+func (t *trial) writeLoad(count, batch int, send sender) (load, error) {
 	records, err := t.data.slice(t.stored, count*batch)
 	if err != nil {
 		return load{}, err
@@ -103,7 +103,7 @@ func (t *turn) writeLoad(count, batch int, send sender) (load, error) {
 }
 
 // readLoad reads the records that are stored by now. The caller bounds it.
-func (t *turn) readLoad(send sender) load {
+func (t *trial) readLoad(send sender) load {
 	records := t.data.records[:t.stored]
 	do := func(ctx context.Context, client int, k uint64) error {
 		return send(ctx, client, t.cluster.read(records[k*stride%uint64(len(records))]))
@@ -112,7 +112,7 @@ func (t *turn) readLoad(send sender) load {
 }
 
 // measure runs a load, in which no request may fail.
-func (t *turn) measure(ctx context.Context, l load) (*loadtest.Measurement, error) {
+func (t *trial) measure(ctx context.Context, l load) (*loadtest.Measurement, error) {
 	ctx, cancel := context.WithTimeout(ctx, l.Duration+patience)
 	defer cancel()
 	m, err := harness.Measure(ctx, l.Load, max(l.batch, 1))
@@ -123,7 +123,7 @@ func (t *turn) measure(ctx context.Context, l load) (*loadtest.Measurement, erro
 }
 
 // throughput runs a closed loop, and notes its rate and what it costs.
-func (t *turn) throughput(ctx context.Context, label string, l load) error {
+func (t *trial) throughput(ctx context.Context, label string, l load) error {
 	before, err := t.cluster.waitIdle()
 	if err != nil {
 		return err

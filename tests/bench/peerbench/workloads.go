@@ -59,7 +59,7 @@ const (
 
 type workload struct {
 	name string
-	run  func(context.Context, *turn) error
+	run  func(context.Context, *trial) error
 }
 
 // workloads run in this order. Batches come late because they leave a faster system
@@ -91,7 +91,7 @@ func workloadNames() (names []string) {
 // selects reports whether a word of -only stands for the workload or job of that name.
 func selects(word, name string) bool { return name == word || strings.HasPrefix(name, word+"-") }
 
-func warmUp(ctx context.Context, t *turn) error {
+func warmUp(ctx context.Context, t *trial) error {
 	const batch = 10
 	l, err := t.writeLoad(warmUpRecords/batch, batch, t.toAllNodes)
 	if err != nil {
@@ -106,9 +106,9 @@ func warmUp(ctx context.Context, t *turn) error {
 	return err
 }
 
-func writes(label string, clients, batch int) func(context.Context, *turn) error {
+func writes(label string, clients, batch int) func(context.Context, *trial) error {
 	requestRate := float64(min(maxWriteRate, maxBatchRate/batch))
-	return func(ctx context.Context, t *turn) error {
+	return func(ctx context.Context, t *trial) error {
 		l, err := t.writeLoad(int(requestRate*t.config.duration.Seconds()), batch, t.toLeader)
 		if err != nil {
 			return err
@@ -118,12 +118,12 @@ func writes(label string, clients, batch int) func(context.Context, *turn) error
 	}
 }
 
-func reads(ctx context.Context, t *turn) error {
+func reads(ctx context.Context, t *trial) error {
 	return t.throughput(ctx, pointReads, t.readLoad(t.toLeader))
 }
 
 // latency reads from all nodes at a fixed rate, first alone and then during writes.
-func latency(ctx context.Context, t *turn) error {
+func latency(ctx context.Context, t *trial) error {
 	steady := func(l load) (*loadtest.Measurement, error) {
 		l.Workers, l.Rate, l.Duration = steadyClients, steadyRate, t.config.duration
 		return t.measure(ctx, l)
@@ -159,8 +159,8 @@ func latency(ctx context.Context, t *turn) error {
 
 // concurrent runs a round of load-test's scenario of that name, on one node that is started as
 // load-test starts it. Unlike latency, it reads answers too, and so suits only StemeDB.
-func concurrent(ctx context.Context, t *turn) (err error) {
-	syscall.Sync() // what the turn before has left for the disk
+func concurrent(ctx context.Context, t *trial) (err error) {
+	syscall.Sync() // what the trial before has left for the disk
 	node, err := localcluster.TemporaryOf(ctx, t.cluster.binary, t.dir, 1, t.cluster.settings)
 	if err != nil {
 		return err
@@ -178,7 +178,7 @@ func concurrent(ctx context.Context, t *turn) (err error) {
 }
 
 // failover writes through the followers and kills the leader.
-func failover(ctx context.Context, t *turn) error {
+func failover(ctx context.Context, t *trial) error {
 	leader := t.cluster.leader
 	followers := slices.Delete(slices.Clone(t.cluster.nodes), leader, leader+1)
 	var sent atomic.Int64

@@ -80,7 +80,7 @@ func (f *Fixture) Lens(name string) lens.Lens {
 
 // LowerLimits makes the Engine follow the log in steps of n, and read claims one by one.
 func (f *Fixture) LowerLimits(n int) {
-	f.Engine.Limits = query.FollowLimits{Events: n, Claims: 1, Stretch: n, Stale: n, Backlog: n}
+	f.Engine.Limits = query.FollowLimits{Events: n, Claims: 1, ChunkSize: n, Stale: n, Backlog: n}
 }
 
 // Try returns the response to a read, or its error.

@@ -22,9 +22,9 @@ func Importing(a *assertion.Assertion, edits ...func(*assertion.ImportStep)) *as
 }
 
 // ImportTurns returns two claims on the rent of a loft, of which the older one has faded. Each of the
-// turns then changes whether its source is imported, and names neither of the claims. While it is, the
+// steps then changes whether its source is imported, and names neither of the claims. While it is, the
 // rent is tied.
-func ImportTurns() (claims, turns []assertion.Entry) {
+func ImportChanges() (claims, steps []assertion.Entry) {
 	hearsay := func(a *assertion.Assertion) { a.SourceClass = assertion.Anecdotal }
 	old := Rent("loft", 700, "forum", Now-1e8, hearsay)
 	first, second := Importing(old), Importing(old, func(step *assertion.ImportStep) { step.Import[0]++ })
