@@ -1,0 +1,66 @@
+package job_test
+
+import (
+	"net/http"
+	"strings"
+	"testing"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// towns writes two tables that share two towns, and returns a job that matches them.
+func (s *site) towns() string {
+	s.Helper()
+	s.write("atlas.csv", "id,name\n1,Alderminster\n2,Birchington\n3,Coldharbour\n")
+	s.write("survey.csv", "id,name\n1,Birchington\n2,Alderminster\n3,Wroxeter\n")
+	return `sources:
+  atlas: {file: atlas.csv, mapping: &towns {subject_column: id, value_columns: [name]}}
+  survey: {file: survey.csv, mapping: *towns}
+match: {by: name, prefix: town/}
+`
+}
+
+func TestAJobMatchesItsRecordsAndOwnsTheirAliases(t *testing.T) {
+	s := newSite(t)
+	var events []string
+	s.options.Matching = func() func() {
+		events = append(events, "begun")
+		return func() { events = append(events, "done") }
+	}
+	text := s.towns()
+	report := s.load(text)
+	if m := report.Matches; m == nil || m.Records != 6 || m.Rows != 4 || report.Warnings != nil {
+		t.Fatalf("the matches are %+v, with the warnings %q", m, report.Warnings)
+	}
+	s.equal("what the caller heard", events, []string{"begun", "done"})
+	s.equal("the aliases of records", len(s.aliases()), 6)
+
+	s.options.Prune = true
+	s.equal("the leftovers", s.loadAgain(text).Leftovers.Count(), 0)
+	unmatched, _, _ := strings.Cut(text, "match:")
+	s.equal("the aliases that are left without the matching", len(s.dryRun(unmatched).Leftovers.Aliases), 6)
+}
+
+func TestMatchingNeedsBothRoles(t *testing.T) {
+	s := newSite(t)
+	s.loadAs(assertion.RoleWrite, "")
+	_, err := s.writingNothing(s.towns(), false)
+	s.refused(err, "the API key may not store all of the job: changing its aliases needs the role reviewer")
+}
+
+func TestFaultsOfMatchingAreNamed(t *testing.T) {
+	s := newSite(t)
+	_, err := s.tryOpen(strings.Replace(s.towns(), "by: name, ", "", 1))
+	s.refused(err, "job.yaml: match: ")
+	_, err = s.writingNothing(s.towns()+"aliases: [{alias: 'town/atlas:1', canonical: Alderminster}]", false)
+	s.refused(err, `"town/atlas:1" is a record, and "match" decides its row`)
+
+	opened := s.open(s.towns())
+	s.fails = func(r *http.Request) bool { return strings.Contains(r.URL.Path, "alias") }
+	_, err = s.run(opened, false)
+	s.refused(err, injected)
+
+	s.options.Rematch = true
+	_, err = s.tryOpen("name: wells")
+	s.refused(err, `--rematch needs a job with the key "match"`)
+}
