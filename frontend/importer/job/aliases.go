@@ -114,7 +114,7 @@ func (t aliasTable) add(name, canonical string) error {
 
 // checkChains refuses aliases that lead in a circle, and more names than an entity is read under.
 func (t aliasTable) checkChains() error {
-	names := map[string]int{}
+	names, crowded := map[string]int{}, ""
 	for _, name := range slices.Sorted(maps.Keys(t)) {
 		end := name
 		for range assertion.MaxEntityNames {
@@ -124,9 +124,13 @@ func (t aliasTable) checkChains() error {
 			}
 		}
 		names[end]++
-		if names[end] >= assertion.MaxEntityNames {
-			return fmt.Errorf("%s has too many aliases: an entity may have %d names", table.Quote(end), assertion.MaxEntityNames)
+		// Aliases that still go on may form a circle that is too long to come back to its start above.
+		if names[end] >= assertion.MaxEntityNames || t[end] != "" {
+			crowded = cmp.Or(crowded, end)
 		}
+	}
+	if crowded != "" {
+		return fmt.Errorf("%s has too many aliases: an entity may have %d names", table.Quote(crowded), assertion.MaxEntityNames)
 	}
 	return nil
 }

@@ -69,9 +69,10 @@ func TestAnEntityHasALimitedNumberOfNamesAndNoCircle(t *testing.T) {
 	s.open(aliasJob(links(most-1, next)))
 	s.open(aliasJob(links(most-1, func(int) int { return most })))
 	for aliases, want := range map[string]string{
-		links(most, next):                                      `"n064" has too many aliases: an entity may have 64 names`,
-		links(most, func(int) int { return most }):             `"n064" has too many aliases: an entity may have 64 names`,
-		links(most, func(i int) int { return (i + 1) % most }): `the aliases of "n000" lead back to it: make one name the canonical one`,
+		links(most, next):                                              `"n064" has too many aliases: an entity may have 64 names`,
+		links(most, func(int) int { return most }):                     `"n064" has too many aliases: an entity may have 64 names`,
+		links(most, func(i int) int { return (i + 1) % most }):         `the aliases of "n000" lead back to it: make one name the canonical one`,
+		links(most+1, func(i int) int { return (i + 1) % (most + 1) }): `"n064" has too many aliases: an entity may have 64 names`,
 		"a>b b>c c>b": `the aliases of "b" lead back to it`,
 	} {
 		_, err := s.tryOpen(aliasJob(aliases))
