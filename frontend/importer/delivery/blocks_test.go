@@ -33,6 +33,8 @@ func (c *checker) CheckBlocks(_ context.Context, r v1.BlockCheckRequest) (*v1.Bl
 func TestAScreenAsksInBoundedRequests(t *testing.T) {
 	const most = v1.MaxBatchClaims
 	small, large := make([]v1.CheckedClaim, most+1), slices.Repeat([]v1.CheckedClaim{{Object: new(assertion.Text(strings.Repeat("x", maxRequestBytes/8)))}}, 3)
+	half := strings.Repeat("x", maxRequestBytes/16)
+	longNames := slices.Repeat([]v1.CheckedClaim{{Subject: half, Predicate: half}}, 3)
 	for name, c := range map[string]struct {
 		node           checker
 		claims         []v1.CheckedClaim
@@ -43,6 +45,7 @@ func TestAScreenAsksInBoundedRequests(t *testing.T) {
 		"just one request":   {claims: small[1:], sizes: []int{most}, blocked: []int{most - 1}},
 		"many claims":        {claims: small, sizes: []int{most, 1}, blocked: []int{most - 1, most}},
 		"long values":        {claims: large, sizes: []int{2, 1}, blocked: []int{1, 2}},
+		"long names":         {claims: longNames, sizes: []int{2, 1}, blocked: []int{1, 2}},
 		"nothing is blocked": {node: checker{none: true}, claims: small, sizes: []int{most}},
 		"an older node":      {node: checker{status: http.StatusNotFound}, claims: small, sizes: []int{most}},
 		"a read-only key":    {node: checker{status: http.StatusForbidden}, claims: small, sizes: []int{most}},

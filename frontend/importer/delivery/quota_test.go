@@ -34,6 +34,7 @@ func TestCheckQuota(t *testing.T) {
 		"the key pays the excess":           {agent: 10, sender: &v1.SenderQuota{Quota: left(90), PaysExcess: true}},
 		"the key cannot pay the excess":     {agent: 10, sender: &v1.SenderQuota{Quota: left(89), PaysExcess: true}, want: "would stop"},
 		"a bound key has only one quota":    {agent: 99, sender: &v1.SenderQuota{Quota: left(99), Bound: true}, want: "would stop"},
+		"a bound key pays for every claim":  {sender: &v1.SenderQuota{Quota: left(100), Bound: true}},
 		"it stops if the claims are new":    {stored: 50, agent: 10, sender: &v1.SenderQuota{Quota: left(900)}, want: "may stop"},
 		"it stops if the claims are stored": {stored: 50, agent: 900, sender: &v1.SenderQuota{Quota: left(10)}, want: "may stop"},
 		"told to start anyway":              {sender: &v1.SenderQuota{Quota: left(10)}, startAnyway: true, want: "will stop"},
