@@ -2,6 +2,7 @@ package job_test
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"io"
 	"log/slog"
@@ -36,6 +37,8 @@ type store struct {
 	api.Store
 	mu  sync.Mutex
 	log *indextest.Log
+	// slow leaves the work of a publication until a request has waited for it in vain.
+	slow bool
 }
 
 // Write also finishes the work that the entries leave, as a leader would a moment later.
@@ -44,10 +47,20 @@ func (s *store) Write(ctx context.Context, caller cluster.Caller, entries ...ass
 	defer s.mu.Unlock()
 	s.log.Clock = s.LogTime()
 	written, err := s.log.Write(ctx, caller, entries...)
-	if err == nil {
+	if err == nil && !s.slow {
 		_, err = s.log.Slice(index.SliceSteps)
 	}
 	return written, err
+}
+
+func (s *store) WaitApplied(_ context.Context, logIndex uint64) error {
+	s.mu.Lock()
+	defer s.mu.Unlock()
+	if logIndex <= s.log.Entries {
+		return nil
+	}
+	_, err := s.log.Slice(index.SliceSteps)
+	return errors.Join(err, cluster.ErrMinIndex)
 }
 
 func (s *store) Read(ctx context.Context, c cluster.Consistency) (api.View, error) {
@@ -62,7 +75,6 @@ func (s *store) entries() uint64 {
 	return s.log.Entries
 }
 
-func (*store) WaitApplied(context.Context, uint64) error                { return nil }
 func (*store) LogTime() uint64                                          { return uint64(time.Now().Unix()) }
 func (*store) Behind() error                                            { return nil }
 func (*store) ClusterID() string                                        { return "test" }
@@ -85,13 +97,19 @@ func newSite(t *testing.T) *site {
 	t.Helper()
 	s := &site{T: t, dir: t.TempDir(), store: &store{log: indextest.NewStory(t).Log}}
 	s.options = job.Options{Keyring: s.path("keys"), TempDir: s.dir}
-	server, err := api.New(api.Config{Auth: api.AuthConfig{Enabled: true}, Logger: slog.New(slog.DiscardHandler), Registerer: prometheus.NewRegistry(), Metrics: http.NotFoundHandler()})
+	s.serve(api.AuthConfig{Enabled: true})
+	s.admin = s.client(s.server, assertion.RoleAdmin, "")
+	s.loadAs(assertion.RoleAdmin, "")
+	return s
+}
+
+// serve makes the API that answers the loader.
+func (s *site) serve(authentication api.AuthConfig) {
+	s.Helper()
+	server, err := api.New(api.Config{Auth: authentication, Logger: slog.New(slog.DiscardHandler), Registerer: prometheus.NewRegistry(), Metrics: http.NotFoundHandler()})
 	s.must(err)
 	server.Attach("node", s.store)
 	s.server = server
-	s.admin = s.client(server, assertion.RoleAdmin, "")
-	s.loadAs(assertion.RoleAdmin, "")
-	return s
 }
 
 func (s *site) client(handler http.Handler, role assertion.Role, prefix string) *client.Client {

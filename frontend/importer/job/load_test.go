@@ -36,16 +36,12 @@ func TestAJobIsComparedLoadedAndFoundUnchanged(t *testing.T) {
 	}
 	check(s.dryRun(text), true)
 
-	var published, of uint64
-	s.options.Publishing = func(stored, records uint64) { published, of = stored, records }
 	report := s.load(text)
 	check(report, false)
 	s.equal("the claims", s.values(), []string{"W-1=40", "W-1=41", "W-2=17"})
 	s.equal("the stored aliases", s.aliases(), []string{"Old Well>W-1"})
 	s.equal("the description", s.description("depth"), depth)
-	if created := report.Sources[1].Created; created != 2 || published != of {
-		t.Errorf("the survey has created %d claims, and %d of %d records were published", created, published, of)
-	}
+	s.equal("the claims that the survey has created", report.Sources[1].Created, 2)
 	imports, err := s.admin.Imports(t.Context(), nil, "", 10)
 	if err != nil || len(imports.Imports) != 1 || imports.Imports[0].ID != *report.Import {
 		t.Errorf("the imports are %+v and %v, want only %s", imports, err, report.Import)
@@ -106,6 +102,16 @@ func TestTheCallerCanStopALoadOnceEverythingIsCompared(t *testing.T) {
 	if !errors.Is(err, tooLarge) || err.Error() != "nothing was stored: too large" {
 		t.Errorf("got %v", err)
 	}
+}
+
+func TestTheCallerHearsHowFarASlowPublicationHasCome(t *testing.T) {
+	s := newSite(t)
+	s.store.slow = true
+	var heard []string
+	s.options.Publishing = func(stored, records uint64) { heard = append(heard, fmt.Sprint(stored, " of ", records)) }
+	s.load(describedAndJoined)
+	s.equal("the progress", heard, []string{"0 of 2"})
+	s.equal("the stored aliases", s.aliases(), []string{"Old Well>W-1"})
 }
 
 func TestTwoEntriesMayNotHaveClaimsOfOneSource(t *testing.T) {

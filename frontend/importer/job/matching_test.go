@@ -41,6 +41,14 @@ func TestAJobMatchesItsRecordsAndOwnsTheirAliases(t *testing.T) {
 	s.equal("the aliases that are left without the matching", len(s.dryRun(unmatched).Leftovers.Aliases), 6)
 }
 
+func TestTheWarningsOfTheMatchingAreThoseOfTheLoad(t *testing.T) {
+	s := newSite(t)
+	s.write("atlas.csv", "name\nAlderminster\nAlderminster\n")
+	s.write("survey.csv", "name\nWroxeter\n")
+	report := s.dryRun("sources: {atlas: {file: atlas.csv, mapping: &towns {value_columns: [name]}}, survey: {file: survey.csv, mapping: *towns}}\nmatch: {by: name}")
+	s.equal("the warnings", report.Warnings, []string{"the source atlas has no ids, so rows that are equal in every cell are one record; it repeats 1 row"})
+}
+
 func TestMatchingNeedsBothRoles(t *testing.T) {
 	s := newSite(t)
 	s.loadAs(assertion.RoleWrite, "")

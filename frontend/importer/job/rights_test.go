@@ -6,6 +6,7 @@ import (
 	"strings"
 	"testing"
 
+	"github.com/stemedb/stemedb/api"
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
@@ -66,6 +67,13 @@ func TestAKeyNeedsOnlyTheRightsForWhatDiffers(t *testing.T) {
 	s.equal("the claims", s.values(), []string{"t/1=41"})
 	s.loadAs(assertion.RoleReadOnly, "t/")
 	s.loadAgain(text)
+}
+
+func TestANodeWithoutAuthenticationAllowsEverything(t *testing.T) {
+	s := newSite(t)
+	s.serve(api.AuthConfig{})
+	s.equal("the warnings", s.load("sources:\n"+s.source("survey", "W-1,41", "")+describedAndJoined).Warnings, []string{})
+	s.equal("the claims", s.values(), []string{"W-1=41"})
 }
 
 func TestPruningASourceNeedsTheRoleWrite(t *testing.T) {
