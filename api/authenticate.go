@@ -131,7 +131,7 @@ func (s *Server) accessState(ctx context.Context) (*accessState, error) {
 		return cached, nil
 	}
 	now := &accessState{at: time.Now()} // before the view, which may be older than the time after it
-	err := s.viewing(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error {
+	err := s.viewingAccess(ctx, func(v View) error {
 		keys, err := v.APIKeyStates()
 		if err != nil {
 			return err
@@ -146,6 +146,20 @@ func (s *Server) accessState(ctx context.Context) (*accessState, error) {
 	}
 	s.gate.cached.Store(now)
 	return now, nil
+}
+
+// viewingAccess calls look with the view of Store.ReadAccess.
+func (s *Server) viewingAccess(ctx context.Context, look func(View) error) error {
+	store, err := s.store()
+	if err != nil {
+		return err
+	}
+	view, err := store.ReadAccess(ctx)
+	if err != nil {
+		return err
+	}
+	err = look(view)
+	return errors.Join(err, view.Close())
 }
 
 // forgetAccessState makes the next request read the keys anew.

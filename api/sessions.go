@@ -195,7 +195,7 @@ func (s *Server) verifySigner(ctx context.Context, store Store, hasLeader bool, 
 // were removed or replaced, but their disks may be anywhere by now.
 func (s *Server) checkSigner(ctx context.Context, store Store, signer assertion.AgentID) error {
 	newest := map[string]assertion.AgentID{}
-	err := s.viewing(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error {
+	err := s.viewingAccess(ctx, func(v View) error {
 		keys, err := v.NodeKeys()
 		for _, k := range keys {
 			newest[k.Entry.NodeID] = k.Entry.Key

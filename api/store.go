@@ -22,6 +22,9 @@ type Store interface {
 	// Errors: ErrNoLeader, ErrTooStale, ErrMinIndex, ErrBeyondLog, ErrFutureState,
 	// ErrStopping, ErrRecovering, ErrDisk, ErrFailed.
 	Read(ctx context.Context, c cluster.Consistency) (View, error)
+	// ReadAccess is a Local read of what decides who may make a request. Unlike Read, it works on a node
+	// that serves no data because its command format is too old.
+	ReadAccess(ctx context.Context) (View, error)
 	// Signers returns who has signed an entry, as far as this node has applied the
 	// log; nobody if it is not there. Errors: ErrRecovering, ErrFailed.
 	Signers(e assertion.Entry) ([]assertion.AgentID, error)

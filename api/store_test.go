@@ -137,6 +137,10 @@ func (s *store) Read(ctx context.Context, c cluster.Consistency) (api.View, erro
 	return view{v, s}, nil
 }
 
+func (s *store) ReadAccess(ctx context.Context) (api.View, error) {
+	return s.Read(ctx, cluster.Consistency{Level: cluster.Local})
+}
+
 func (s *store) Signers(e assertion.Entry) ([]assertion.AgentID, error) { return s.DB.Signers(e) }
 
 func (s *store) Behind() error {

@@ -15,8 +15,6 @@ import (
 // actLog is the node as package acts sees it.
 type actLog struct{ *Node }
 
-func (l actLog) Format() uint16 { return l.fsm.Format() }
-
 func (l actLog) HasLeader() bool { return l.knownLeader() != "" }
 
 func (l actLog) View() (*index.View, error) { return l.fsm.View() }

@@ -21,8 +21,8 @@ import (
 	"github.com/stemedb/stemedb/node/identity"
 )
 
-// A sign-out reaches the other nodes through the log, which takes a leader and command
-// format 5. Until then the node that took it keeps it in a file, and honours it by itself.
+// A sign-out reaches the other nodes through the log, which takes a leader.
+// Until there is one, the node that took it keeps it in a file, and honours it by itself.
 
 const (
 	signOutsFile = "sign-outs.json"

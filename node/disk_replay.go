@@ -79,6 +79,14 @@ func (n *Node) recovering() error {
 	return n.missedErasure()
 }
 
+// notServing says why this node answers no reads yet, if so. It wraps ErrRecovering.
+func (n *Node) notServing() error {
+	if err := n.recovering(); err != nil {
+		return err
+	}
+	return n.oldDataErr()
+}
+
 // owing wraps ErrRecovering while this member has no state, or less than it promised: then
 // it answers no read of any level.
 func (n *Node) owing() error {

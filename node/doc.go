@@ -15,12 +15,13 @@
 //     happens when the disk is full, hangs or fails.
 //   - erasure_*.go: purging erased content from the files.
 //   - status_*.go and metrics*.go: health, readiness, and reports to other nodes and to the doctor.
-//   - upgrade_format.go: rolling upgrades. clock_skew.go: clocks that are wrong.
+//   - upgrade_*.go: rolling upgrades, and data of an older command format.
+//   - clock_skew.go: clocks that are wrong.
 //
 // The packages below this one store the raft log (raftlog), say how much of it followers need
 // (catchup), watch the disk (disk), identify and lock a data directory (identity, datadir), make and
-// restore backups (backup, recovery), do the leader's background work (jobs), and measure lag and
-// judge the members (health).
+// restore backups (backup, recovery), do the leader's background work (jobs), measure lag and
+// judge the members (health), and say what a node with old data may do (floor).
 //
 // # What it owns
 //
@@ -56,7 +57,8 @@
 //   - The command format. The leader raises it when every member understands a higher one, either
 //     on an operator's request or after a configured time, and admits no member that does not
 //     understand it. Nodes can therefore be upgraded one at a time under load, and can go back
-//     until then.
+//     until then. A node whose data has a format below the floor refuses every Read and Write. Its
+//     leader raises the format to the floor as soon as no member of an older version answers.
 //   - The reaction to disk trouble. While its disk hangs or fails, a node refuses requests and cuts
 //     itself off, so that the others elect a new leader. Below the minimum of free space, a leader
 //     hands over or refuses writes. A leader whose syncs stay far slower than another voter's hands

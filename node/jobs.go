@@ -20,7 +20,7 @@ func (n *Node) TruthWork() demand.Work {
 // jobHost is the node as package jobs sees it. It implements jobs.Node and jobs.BackupSource.
 type jobHost struct{ *Node }
 
-func (h jobHost) Leads() bool { return h.leads() && !h.stopping.Load() }
+func (h jobHost) Leads() bool { return h.leads() && h.floor.Reached() && !h.stopping.Load() }
 
 func (h jobHost) HasSpace() bool { return h.refusesForSpace() == nil }
 

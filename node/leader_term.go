@@ -80,10 +80,13 @@ func (n *Node) watchLeader() {
 				endTerm = cancel
 				begun.Go(func() {
 					n.beginTerm(ctx)
+					begun.Go(func() { n.runAutopilot(ctx) })
+					if !n.leadToFloor(ctx) {
+						return
+					}
 					begun.Go(func() { n.keepSlicing(ctx) })
 					begun.Go(func() { n.keepDiscarding(ctx) })
-					begun.Go(func() { n.backups.Run(ctx) })
-					n.runAutopilot(ctx)
+					n.backups.Run(ctx)
 				})
 			}
 			n.leaderWatch.notify()

@@ -144,13 +144,6 @@ func (n *Node) bootstrap(peers []peer) error {
 	}
 	slices.SortFunc(members, func(a, b raft.Server) int { return strings.Compare(identity.NameOf(a.ID), identity.NameOf(b.ID)) })
 	members = members[:n.cfg.BootstrapExpect]
-	earlier := func(s raft.Server) int { // 1 for a version that knows members by their names only, and so cannot ask the others
-		if slices.ContainsFunc(peers, func(p peer) bool { return p.Of() == string(s.ID) && p.CommandFormat < memberFormat }) {
-			return 1
-		}
-		return 0
-	}
-	slices.SortStableFunc(members, func(a, b raft.Server) int { return earlier(a) - earlier(b) })
 	if string(members[0].ID) != n.member {
 		return nil // another node's turn
 	}

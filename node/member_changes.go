@@ -140,7 +140,7 @@ func (n *Node) act(ctx context.Context, req MemberRequest) (response MemberRespo
 	default:
 		return MemberResponse{}, fmt.Errorf("%w: this node does not know the action %q: upgrade it", cluster.ErrMembership, req.Action)
 	}
-	response.Recorded = req.Action != transport.ActionTransfer && n.fsm.Format() >= assertion.ActFormat
+	response.Recorded = req.Action != transport.ActionTransfer && n.floor.Reached()
 	n.log.Info("membership", "action", req.Action, "node", response.NodeID, "changed", response.Changed, "force", req.Force, "index", response.Index, "request_id", req.RequestID, "error", err)
 	return response, err
 }
@@ -244,7 +244,7 @@ func (n *Node) reconfigure(ctx context.Context, req MemberRequest, begin func() 
 		return 0, err
 	}
 	var announced raft.Future
-	if n.fsm.Format() >= assertion.ActFormat {
+	if n.floor.Reached() {
 		// Without BatchApplyCh, raft has taken this when Apply returns, so it precedes the change.
 		// Waiting for its commit would keep the change from a leader whose quorum needs it.
 		announced = n.raft.Apply(fsm.EncodeAnnounce(n.unixNow(), act), timeLeft(ctx))
@@ -252,7 +252,7 @@ func (n *Node) reconfigure(ctx context.Context, req MemberRequest, begin func() 
 	future := begin()
 	switch err := await(ctx, future); {
 	case err == nil:
-		// Before acts can be announced, the node that was asked for a change keeps its act.
+		// Below the floor nothing is announced, and the node that was asked for a change keeps its act.
 		if announced == nil && req.By == (assertion.Actor{}) || announced != nil && await(ctx, announced) != nil {
 			n.acts.Keep(*act)
 		}
@@ -314,7 +314,7 @@ func (n *Node) admit(ctx context.Context, req MemberRequest) (MemberResponse, er
 		return MemberResponse{}, err
 	}
 	defer unlock()
-	if format := n.formatFloor(); !req.Force && understands < format {
+	if format := n.requiredFormat(); !req.Force && understands < format {
 		return MemberResponse{}, fmt.Errorf("%w: the node at %s understands command format %d, this cluster writes %d: start it with a newer version", cluster.ErrMembership, req.ClusterAddr, understands, format)
 	}
 	index, changed, err := n.addServer(ctx, req, id, req.ClusterAddr)

@@ -211,8 +211,6 @@ func (h rpcHandler) History(_ context.Context, req transport.HistoryRequest) (re
 		resp.Wait = fmt.Sprintf("until the leader %s, which has applied the log up to entry %d, can tell what the cluster has at entry %d", n.id, n.fsm.AppliedIndex(), req.Index)
 	case same:
 		resp.Same = true
-	case !n.hasMemberIDs():
-		resp.Wait = "until the cluster writes the newer command format, in which it can join anew: `stemectl cluster raise-format`"
 	default:
 		resp.Wait = n.lacksMajority(req.MemberID)
 	}

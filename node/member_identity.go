@@ -16,7 +16,7 @@ import (
 
 // findMember learns which member the data directory holds, or makes the id of a new
 // one. n.fresh says that the log holds nothing, not even a promise.
-func (n *Node) findMember(ctx context.Context) error {
+func (n *Node) findMember() error {
 	known, err := n.logs.Member()
 	if err != nil {
 		return err
@@ -50,9 +50,8 @@ func (n *Node) findMember(ctx context.Context) error {
 	case applied > reach:
 		return &lostPart{reason: fmt.Sprintf("the raft log is older than the state: it ends at %d, and the state has entries up to %d", reach, applied)}
 	case n.fresh:
-		if n.member, err = n.chooseMember(ctx); err == nil {
-			err = n.who.Change(func(i *identity.Identity) { i.Newcomer = true })
-		}
+		n.member = identity.NewMember(n.id)
+		err = n.who.Change(func(i *identity.Identity) { i.Newcomer = true })
 	case known != "":
 		n.member = known
 	default:
@@ -87,21 +86,10 @@ func (n *Node) matchState() error {
 	return identity.SetStateOwner(n.cfg.DataDir, n.member)
 }
 
-// chooseMember makes the id of a newcomer. A cluster whose members have names for ids
-// has members that do not understand others: there the newcomer gets one too.
-func (n *Node) chooseMember(ctx context.Context) (string, error) {
-	for _, p := range n.greet(ctx, n.joinAddresses(ctx), nil, nil) {
-		if p.HasState && !p.MemberIDs {
-			return n.id, nil
-		}
-	}
-	return identity.NewMember(n.id), ctx.Err()
-}
-
-// hasMemberIDs tells whether members may have ids that are not their names: the
-// command format says that every member understands them.
+// hasMemberIDs tells whether members may have ids that are not their names. Version 0.1 knows no
+// such ids, and may still be a member of a cluster that is below the floor and has none.
 func (n *Node) hasMemberIDs() bool {
-	if n.fsm.Format() >= memberFormat || n.founding.Load() && n.member != n.id { // it will be one of the founders
+	if n.floor.Reached() || n.founding.Load() && n.member != n.id { // it will be one of the founders
 		return true
 	}
 	for _, server := range n.servers() {
@@ -111,9 +99,6 @@ func (n *Node) hasMemberIDs() bool {
 	}
 	return false
 }
-
-// memberFormat is the command format from which on members have ids of their own.
-const memberFormat = 2
 
 // introduced is this node's id among the members for whoever may ask before it is
 // known; it is "" then.

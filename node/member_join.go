@@ -298,7 +298,7 @@ func (n *Node) checkAlone() error {
 
 // askToJoin asks the leader to add this node, or to correct its address.
 func (n *Node) askToJoin(peers []peer) error {
-	if err := n.waitsForPredecessor(peers); err != nil {
+	if err := n.mayAskToJoin(peers); err != nil {
 		return err
 	}
 	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.WriteTimeout)
@@ -328,21 +328,15 @@ func (n *Node) askToJoin(peers []peer) error {
 	return errors.Join(errs...)
 }
 
-// waitsForPredecessor says why an empty node does not ask to join: where members have
-// names for ids, an older leader would take it for the member whose data it has lost.
-func (n *Node) waitsForPredecessor(peers []peer) error {
+// mayAskToJoin says why an empty node does not ask to join yet, if so. A leader of version 0.1 knows
+// members by name, and would take it for the member whose data it has lost.
+func (n *Node) mayAskToJoin(peers []peer) error {
 	if n.hasState() || n.joined.Load() {
 		return nil
 	}
 	for _, p := range peers {
-		switch {
-		case n.member != n.id && p.HasState && !p.MemberIDs:
-			// It chose its id when it reached nobody.
-			err := errors.New("members of older versions do not know ids such as " + n.member)
-			n.startOver(err)
-			return err
-		case n.member == n.id && p.Member:
-			return fmt.Errorf("the cluster has a member %s, whose data this node does not have: it joins when that one is removed: `stemectl cluster remove %s`", n.id, n.id)
+		if p.HasState && !p.MemberIDs {
+			return fmt.Errorf("%s still has an old command format: this node joins when the cluster has been upgraded", p.NodeID)
 		}
 	}
 	return nil

@@ -8,7 +8,6 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/transport"
@@ -19,10 +18,6 @@ import (
 // names the log entry of the demotion, and ends when a later configuration makes the node a
 // voter. It never causes a demotion, so a request that was refused leaves nothing behind that a
 // later leader could act on.
-
-// endsOwnHold is the command format of the first version whose nodes end their holds by
-// themselves. Older ones have to be released before they are promoted.
-const endsOwnHold = 5
 
 // promote makes a non-voter a voter now.
 func (n *Node) promote(ctx context.Context, req MemberRequest) (MemberResponse, error) {
@@ -63,18 +58,16 @@ var errReadReplica = errors.New("it is a read replica by its setting non-voter: 
 // mayBePromoted asks a member whether its settings let it vote.
 func (n *Node) mayBePromoted(ctx context.Context, server raft.Server) error {
 	says, err := n.askSuffrage(ctx, server)
-	switch {
-	case err != nil:
+	if err != nil {
 		return err
-	case says.CommandFormat < endsOwnHold:
-		return n.release(ctx, server, 0)
-	case says.ReadReplica:
+	}
+	if says.ReadReplica {
 		return errReadReplica
 	}
 	return nil
 }
 
-// release ends a member's hold, unless that is from after a log index other than 0.
+// release ends a member's hold, unless that is from after the given log index.
 func (n *Node) release(ctx context.Context, server raft.Server, index uint64) error {
 	_, err := n.ask(ctx, n.addressOf(server), MemberRequest{ClusterID: n.ClusterID(), Action: transport.ActionRelease, Index: index})
 	return err
@@ -83,7 +76,7 @@ func (n *Node) release(ctx context.Context, server raft.Server, index uint64) er
 // askSuffrage asks a member now whether it is to vote. What gossip says of that may be out of date.
 func (n *Node) askSuffrage(ctx context.Context, server raft.Server) (transport.HelloResponse, error) {
 	if string(server.ID) == n.member {
-		return transport.HelloResponse{CommandFormat: fsm.FormatVersion, NonVoter: n.nonVoter(), ReadReplica: n.cfg.NonVoter}, nil
+		return transport.HelloResponse{NonVoter: n.nonVoter(), ReadReplica: n.cfg.NonVoter}, nil
 	}
 	return n.greetMember(ctx, server, n.addressOf(server))
 }
@@ -197,7 +190,7 @@ func (r steadyRaft) AddVoter(id raft.ServerID, _ raft.ServerAddress, _ uint64, _
 // DemoteVoter makes a voter a non-voter, if it was started as a read replica.
 func (r steadyRaft) DemoteVoter(id raft.ServerID, _ uint64, _ time.Duration) raft.IndexFuture {
 	return r.change(id, raft.Voter, func(ctx context.Context, _ raft.Server, says transport.HelloResponse) (uint64, error) {
-		if replica := says.ReadReplica || says.NonVoter && says.CommandFormat < endsOwnHold; !replica {
+		if !says.ReadReplica {
 			return 0, fmt.Errorf("%s stays a voter: it has just been promoted", identity.NameOf(id))
 		}
 		if err := quorumGuard(voting(r.n.memberStates(), string(id), false), "demoting "+identity.NameOf(id), false); err != nil {

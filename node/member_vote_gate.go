@@ -258,6 +258,9 @@ func (n *Node) hear(request any) error {
 		if state := n.raft.State(); state != raft.Follower {
 			return fmt.Errorf("only a follower can be told to stand for election, and this node is in the state %v", state)
 		}
+		if err := n.floor.MayLead(); err != nil {
+			return err
+		}
 	}
 	return n.mayVote()
 }
@@ -319,7 +322,7 @@ func (n *Node) rules(log raft.LogStore) transport.RaftRules {
 		ElectionTimeout: n.electionTimeout,
 		BatchWindow:     min(n.cfg.CommitInterval, longestBatchWindow),
 		Say: func(to raft.ServerID, _ any) error {
-			return errors.Join(n.gate.mayTalkTo(string(to)), n.mayVote(), n.fsm.Incomplete(), n.history.err())
+			return errors.Join(n.gate.mayTalkTo(string(to)), n.mayVote(), n.floor.MayLead(), n.fsm.Incomplete(), n.history.err())
 		},
 	}
 }

@@ -80,7 +80,7 @@ var (
 	descPending = prometheus.NewDesc("stemedb_quarantine_pending",
 		"Claims that the content defence quarantined and nobody has reviewed, as this node has applied it.", nil, nil)
 	descActsWaiting = prometheus.NewDesc("stemedb_acts_waiting",
-		"Administrative acts that this node keeps until the log can take them, which needs a leader and command format 5.", nil, nil)
+		"Administrative acts that this node keeps until the log can take them, which needs a leader.", nil, nil)
 	descActsLost = prometheus.NewDesc("stemedb_acts_lost_total",
 		"Administrative acts that neither the log nor this node could keep.", nil, nil)
 	descNodes = prometheus.NewDesc("stemedb_cluster_nodes",

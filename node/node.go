@@ -23,6 +23,7 @@ import (
 	"github.com/stemedb/stemedb/node/catchup"
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/node/disk"
+	"github.com/stemedb/stemedb/node/floor"
 	"github.com/stemedb/stemedb/node/health"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/node/jobs"
@@ -91,6 +92,7 @@ type Node struct {
 	changes        memberChanges
 	proposedFormat atomic.Uint32 // highest that this node proposed as leader
 	formatWait     formatWait
+	floor          *floor.Gate
 	served         uint64                // the last entry that earlier processes are known to have served, 0 if all up to it was applied
 	replaying      atomic.Bool           // entries up to served are being applied
 	lacking        atomic.Pointer[error] // why less may be applied than they have served
@@ -173,6 +175,7 @@ func begin(ctx context.Context, cfg Config, m *metrics) (*Node, error) {
 		cfg: cfg, metrics: m, tracer: tracing.OrNone(cfg.Tracer), started: time.Now(), process: rand.Uint64(),
 		leadership: make(chan bool, 16), gate: raftGate{strangers: make(chan struct{}, 1)}, changes: memberChanges{lock: make(chan struct{}, 1)}, leaderWatch: newBroadcast(), failed: make(chan struct{}), scrubNow: make(chan struct{}, 1),
 	}
+	n.floor = floor.New(floorState{n})
 	n.roster = health.NewRoster(n.contactLimit(), time.Now)
 	n.ctx, n.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	if err := n.open(); err != nil {
@@ -236,14 +239,14 @@ func (n *Node) open() (err error) {
 	}
 	n.transport, err = transport.Listen(transport.Config{
 		Addr: cfg.ClusterAddr, Alone: cfg.Alone, Advertise: cfg.AdvertiseHost, TLS: cfg.TLS, Logger: n.log,
-		ClusterID: n.ClusterID, Member: n.introduced, Unnamed: func() bool { return n.fsm.Format() < memberFormat },
+		ClusterID: n.ClusterID, Member: n.introduced, Unnamed: func() bool { return !n.floor.Reached() },
 	})
 	if err != nil {
 		return fmt.Errorf("listen for the other nodes: %w", err)
 	}
 	n.address = n.transport.Addr()
 	n.client = n.transport.Client()
-	if err := n.findMember(n.ctx); err != nil {
+	if err := n.findMember(); err != nil {
 		return err
 	}
 	n.found.Store(true)
@@ -378,6 +381,7 @@ func (n *Node) startSync() (err error) {
 func (n *Node) run() {
 	n.loops.Go(n.watchLeader)
 	n.loops.Go(n.replay)
+	n.loops.Go(n.watchOlderMembers)
 	n.loops.Go(n.followFormat)
 	n.loops.Go(n.watchSpace)
 	n.loops.Go(n.watchClock)
@@ -407,7 +411,7 @@ func (n *Node) meta() gossip.Meta {
 	return gossip.Meta{
 		NodeID: n.id, MemberID: n.memberID(), ClusterID: n.ClusterID(), ClusterAddr: n.address, HTTPAddr: n.cfg.HTTPAdvertise,
 		Version: n.cfg.Version, CommandFormat: fsm.FormatVersion, NonVoter: n.nonVoter(), Disk: n.diskState(),
-		Recovering: n.recovering() != nil, Search: n.searchState(),
+		Recovering: n.notServing() != nil, Search: n.searchState(),
 	}
 }
 

@@ -74,7 +74,7 @@ func (n *Node) registerKey() {
 			n.keyRegistered.Store(true)
 			return
 		}
-		if !errors.Is(err, cluster.ErrNoLeader) && n.ctx.Err() == nil {
+		if !errors.Is(err, cluster.ErrNoLeader) && n.floor.Reached() && n.ctx.Err() == nil {
 			n.log.Warn("the key for receipts is not registered yet", "error", err)
 		}
 		if timing.Sleep(n.ctx, pause) != nil {

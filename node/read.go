@@ -20,11 +20,15 @@ import (
 // Errors: ErrNoLeader or ErrTooStale if freshness could not be proved in time, ErrBehind at once
 // if this node is too far behind to try,
 // ErrRecovering if a Local one may be older than what this node has served, or if it has
-// less than it promised, ErrDisk if this node is cut off for its disk, ErrMinIndex if the wanted
+// less than it promised or data of a command format below the floor,
+// ErrDisk if this node is cut off for its disk, ErrMinIndex if the wanted
 // index was not applied in time, ErrBeyondLog if After is not committed, ErrFutureState if KnownAt lies ahead, ErrRemoved,
 // ErrDiverged, ErrFailed if the state is damaged; those of Write if KnownAt or Receipt needs an entry.
 func (n *Node) Read(ctx context.Context, c cluster.Consistency) (*index.View, error) {
 	if err := n.barred(); err != nil {
+		return nil, err
+	}
+	if err := n.oldDataErr(); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.ReadTimeout)
@@ -35,7 +39,24 @@ func (n *Node) Read(ctx context.Context, c cluster.Consistency) (*index.View, er
 	}
 	view, err := n.readAt(ctx, c)
 	endSpan(span, err)
-	return view, err
+	if err != nil {
+		return nil, err
+	}
+	if err := n.floor.Check(view.Format()); err != nil { // the state was empty when the read began
+		return nil, errors.Join(err, view.Close())
+	}
+	return view, nil
+}
+
+// ReadAccess is a Local read that also works below the floor. It is only for finding out who may
+// make a request, because requests about the cluster need an API key there too.
+func (n *Node) ReadAccess(ctx context.Context) (*index.View, error) {
+	if err := n.barred(); err != nil {
+		return nil, err
+	}
+	ctx, cancel := context.WithTimeout(ctx, n.cfg.ReadTimeout)
+	defer cancel()
+	return n.readAt(ctx, cluster.Consistency{Level: cluster.Local})
 }
 
 // readAt is Read in its time and span.

@@ -12,13 +12,11 @@ import (
 
 	"github.com/hashicorp/raft"
 
-	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/transport"
 )
 
 // confirmHedge is how long the voters that are asked first have to answer before
-// the others are asked too. After it nobody is waited for if a voter is of an
-// older version.
+// the others are asked too.
 const confirmHedge = 20 * time.Millisecond
 
 // leadershipCheck proves, for a read index, that nothing had been acknowledged in
@@ -41,9 +39,6 @@ const confirmHedge = 20 * time.Millisecond
 type leadershipCheck struct {
 	// ask returns a voter's term.
 	ask func(ctx context.Context, voter raft.Server) (uint64, error)
-	// commit stores an entry of the leader's term on a majority, which proves the
-	// same. It is for voters of a version that cannot tell their terms.
-	commit func(ctx context.Context) error
 	// patience bounds the wait for answers: the leader may have been succeeded
 	// meanwhile, or a voter be well that could not be asked.
 	patience time.Duration
@@ -84,8 +79,7 @@ func (c *leadershipCheck) confirm(ctx context.Context, term uint64, self raft.Se
 	hedge := time.NewTimer(confirmHedge)
 	defer hedge.Stop()
 	var faults []error
-	older, hedged := false, false
-	for open := len(others); open >= missing && !(older && hedged); {
+	for open := len(others); open >= missing; {
 		select {
 		case err := <-answers:
 			open--
@@ -97,23 +91,12 @@ func (c *leadershipCheck) confirm(ctx context.Context, term uint64, self raft.Se
 				continue
 			}
 			faults = append(faults, err)
-			older = older || isOlder(err)
 			ask(1)
 		case <-hedge.C:
-			hedged = true
 			ask(len(others))
 		}
 	}
-	if older && ctx.Err() == nil {
-		return c.commit(ctx)
-	}
 	return errors.Join(faults...)
-}
-
-// isOlder reports whether a voter does not know the question for its term.
-func isOlder(err error) bool {
-	remote := (*transport.RemoteError)(nil)
-	return errors.As(err, &remote) && remote.Code == transport.CodeUnknownMethod
 }
 
 // sameTerm asks a voter whether it is in the given term.
@@ -194,12 +177,6 @@ func (n *Node) newLeadershipCheck() *leadershipCheck {
 		ask: func(ctx context.Context, voter raft.Server) (uint64, error) {
 			response, err := n.client.Term(ctx, n.addressOf(voter), transport.TermRequest{ClusterID: n.ClusterID(), NodeID: string(voter.ID)})
 			return response.Term, err
-		},
-		commit: func(ctx context.Context) error {
-			if err := await(ctx, n.raft.Apply(fsm.EncodeTermStart(n.unixNow(), n.id), timeLeft(ctx))); err != nil {
-				return fmt.Errorf("commit an entry: %w", err) // of a read, so that its outcome is no matter
-			}
-			return nil
 		},
 	}
 }

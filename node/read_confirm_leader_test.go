@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"math"
 	"sync/atomic"
 	"testing"
 	"testing/synctest"
@@ -17,19 +16,13 @@ import (
 	"github.com/stemedb/stemedb/transport"
 )
 
-// silent is the term of a voter that does not answer, older that of one that
-// cannot tell it.
-const (
-	silent = 0
-	older  = math.MaxUint64
-)
-
-var errCommit = errors.New("an entry was to be committed")
+// silent is the term of a voter that does not answer.
+const silent = 0
 
 type terms = map[raft.ServerID]uint64
 
 // checkOf is a check among voters with the given terms; the others cannot be
-// reached. What voters of an older version store is known to fail.
+// reached.
 func checkOf(terms terms) *leadershipCheck {
 	return &leadershipCheck{
 		ask: func(ctx context.Context, voter raft.Server) (uint64, error) {
@@ -39,13 +32,10 @@ func checkOf(terms terms) *leadershipCheck {
 			case term == silent:
 				<-ctx.Done()
 				return 0, ctx.Err()
-			case term == older:
-				return 0, &transport.RemoteError{Code: transport.CodeUnknownMethod}
 			default:
 				return term, nil
 			}
 		},
-		commit:   func(context.Context) error { return errCommit },
 		patience: 10 * confirmHedge,
 		slowness: map[raft.ServerID]time.Duration{},
 	}
@@ -75,7 +65,6 @@ func whatConfirms(t *testing.T) {
 		"the other of two others":            {votersOf(3), terms{"n1": silent, "n2": 7}, nil},
 		"one and one that is gone":           {votersOf(3), terms{"n2": 7}, nil},
 		"one and one that is behind":         {votersOf(3), terms{"n1": 6, "n2": 7}, nil},
-		"one and an older one":               {votersOf(3), terms{"n1": older, "n2": 7}, nil},
 		"two of four others":                 {votersOf(5), terms{"n1": silent, "n2": 7, "n3": silent, "n4": 7}, nil},
 		"nobody":                             {votersOf(3), nil, errNot},
 		"a single one of four others":        {votersOf(5), terms{"n3": 7}, errNot},
@@ -88,13 +77,9 @@ func whatConfirms(t *testing.T) {
 		"a higher term":                      {votersOf(3), terms{"n1": 8}, raft.ErrLeadershipLost},
 		"a higher term and a silent one":     {votersOf(5), terms{"n1": silent, "n2": 8}, raft.ErrLeadershipLost},
 		"silent ones":                        {votersOf(3), terms{"n1": silent, "n2": silent}, errNot},
-		"older ones":                         {votersOf(3), terms{"n1": older, "n2": older}, errCommit},
-		"an older one and one that is gone":  {votersOf(3), terms{"n1": older}, errCommit},
-		"an older one and a silent one":      {votersOf(3), terms{"n1": older, "n2": silent}, errCommit},
-		"a silent one and an older one":      {votersOf(3), terms{"n1": silent, "n2": older}, errCommit},
 	} {
 		err := checkOf(c.terms).confirm(t.Context(), 7, "n0", c.servers)
-		known := errors.Is(err, errCommit) || errors.Is(err, raft.ErrLeadershipLost)
+		known := errors.Is(err, raft.ErrLeadershipLost)
 		if c.want == errNot && (err == nil || known) || c.want != errNot && !errors.Is(err, c.want) {
 			t.Errorf("%s: %v, want %v", name, err, c.want)
 		}
@@ -250,24 +235,6 @@ func TestOneFaultAndASilentVoterFailNoRead(t *testing.T) {
 	mustHold(t, leader, cluster.Consistency{}, written)
 	if faults.Load() < 2 {
 		t.Errorf("the voter was asked %d times", faults.Load())
-	}
-}
-
-// Voters of a version that cannot tell its term store an entry instead.
-func TestAnOlderVoterConfirmsByAnEntry(t *testing.T) {
-	t.Parallel()
-	c := startCluster(t, 3, nil)
-	leader := c.leader()
-	written := write(t, leader, 0, 5)
-	leader.confirmer.ask = func(context.Context, raft.Server) (uint64, error) {
-		return 0, &transport.RemoteError{Code: transport.CodeUnknownMethod}
-	}
-	commit, commits := leader.confirmer.commit, atomic.Int32{}
-	leader.confirmer.commit = func(ctx context.Context) error { commits.Add(1); return commit(ctx) }
-	before := leader.raft.LastIndex()
-	mustHold(t, leader, cluster.Consistency{}, written)
-	if after := leader.raft.LastIndex(); after == before || commits.Load() == 0 {
-		t.Errorf("%d entries were to be committed, the log grew by %d", commits.Load(), after-before)
 	}
 }
 

@@ -11,6 +11,7 @@ import (
 
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/floor"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/transport"
 )
@@ -28,7 +29,7 @@ func (h rpcHandler) Hello(_ context.Context, req transport.HelloRequest) (transp
 	return transport.HelloResponse{
 		NodeID: n.id, ClusterID: n.ClusterID(), ClusterAddr: n.address, GossipAddr: n.gossip.Addr(),
 		HTTPAddr: n.cfg.HTTPAdvertise, HasState: n.hasState() || n.founding.Load(), LeaderAddr: string(leader), LeaderID: string(id),
-		RaftState: n.raft.State().String(), CommandFormat: fsm.FormatVersion, Version: n.cfg.Version,
+		RaftState: n.raft.State().String(), CommandFormat: fsm.FormatVersion, Floor: floor.Format, Version: n.cfg.Version,
 		NonVoter: n.nonVoter(), ReadReplica: n.cfg.NonVoter, ConfigIndex: config, Member: member,
 		LastLog: n.raft.LastIndex(), LeaderSilence: uint32(min(n.leaderSilence().Milliseconds(), math.MaxUint32)),
 		MemberID: n.memberID(), MemberIDs: n.hasMemberIDs(), Remembers: n.memories.of(req.Of()),
@@ -46,6 +47,9 @@ func (h rpcHandler) Forward(ctx context.Context, req transport.ForwardRequest) (
 	}
 	if n.raft.State() != raft.Leader {
 		return cluster.WriteResult{}, n.notLeader()
+	}
+	if err := n.catchUpWithFormat(ctx, 0); err != nil {
+		return cluster.WriteResult{}, err
 	}
 	n.raftNet.Hurry()
 	var caller cluster.Caller
@@ -123,7 +127,7 @@ func (h rpcHandler) Join(ctx context.Context, req transport.JoinRequest) (transp
 		return transport.JoinResponse{}, err
 	}
 	defer unlock()
-	if format := n.formatFloor(); req.CommandFormat < format {
+	if format := n.requiredFormat(); req.CommandFormat < format {
 		return transport.JoinResponse{}, fmt.Errorf("%w: node %s understands command format %d, this cluster writes %d: start it with a newer version", transport.ErrRefused, req.NodeID, req.CommandFormat, format)
 	}
 	known, member := n.server(req.Of())
@@ -132,9 +136,6 @@ func (h rpcHandler) Join(ctx context.Context, req transport.JoinRequest) (transp
 		return transport.JoinResponse{}, fmt.Errorf("%w: node %s has data of this cluster and is no member: it was removed; to add it anew: `stemectl cluster join %s --cluster-addr %s`", transport.ErrRefused, req.NodeID, req.NodeID, req.ClusterAddr)
 	case member && req.Empty && known.Suffrage == raft.Voter && req.MemberID == "":
 		return transport.JoinResponse{}, fmt.Errorf("%w: the member %s has promised what the node at %s does not have: it joins when that one is removed: `stemectl cluster remove %s`", transport.ErrRefused, req.NodeID, req.ClusterAddr, req.NodeID)
-	}
-	if req.MemberID != "" && !n.hasMemberIDs() {
-		return transport.JoinResponse{}, fmt.Errorf("%w: members of older versions do not know ids such as %s: this node joins under its name", transport.ErrRefused, req.MemberID)
 	}
 	if err := n.succeed(ctx, req); err != nil {
 		return transport.JoinResponse{}, err

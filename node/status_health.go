@@ -78,7 +78,8 @@ type Cluster struct {
 }
 
 // Ready tells whether this node should receive requests: its state is sound,
-// it has caught up once since it started, its disk is not in trouble, it is a member
+// its command format is not below the floor, it has caught up once since it started,
+// its disk is not in trouble, it is a member
 // of a cluster that lists its key, its history is the cluster's, and its lag is within the limit.
 // So it stays ready through an election, but not for long without a leader.
 func (n *Node) Ready(context.Context) Readiness {
@@ -92,6 +93,8 @@ func (n *Node) Ready(context.Context) Readiness {
 	}
 	failed := n.Err()
 	add("recovered", failed == nil, "the node has failed: %v", failed)
+	tooOld := n.oldDataErr()
+	add("command format", tooOld == nil, "%v", tooOld)
 	if recovering := n.recovering(); recovering != nil {
 		add("caught up", false, "%v", recovering)
 	} else {
@@ -157,7 +160,7 @@ func (n *Node) Health() Health {
 		h.Status = "diverged"
 	case leader == "" && n.newcomer(): // it has nothing to recover
 		h.Status = "no_leader"
-	case n.recovering() != nil:
+	case n.notServing() != nil:
 		h.Status = "recovering"
 	case leader == "":
 		h.Status = "no_leader"
@@ -200,7 +203,7 @@ func (n *Node) Cluster() Cluster {
 		ClusterID: n.ClusterID(), NodeID: n.id, Leader: leader, Term: n.raft.CurrentTerm(),
 		CommitIndex: n.raft.CommitIndex(), AppliedIndex: applied, Assertions: count, Digest: digest, Converged: status.Converged, Format: n.Format(),
 	}
-	if err := n.recovering(); err != nil {
+	if err := n.notServing(); err != nil {
 		c.Recovering = err.Error()
 	}
 	members := map[string]*Member{}

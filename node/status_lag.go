@@ -134,6 +134,8 @@ func (w *lagWatch) standing() cluster.Standing {
 		standing.Problem = health.DiskTrouble
 	case n.barred() != nil:
 		standing.Problem = health.Barred
+	case n.floor.HasOldData():
+		standing.Problem = health.OldFormat
 	case n.recovering() != nil:
 		standing.Problem = health.Recovering
 	case reading.Behind || !reading.Proven:

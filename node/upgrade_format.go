@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/node/floor"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/sync/gossip"
 	"github.com/stemedb/stemedb/transport"
@@ -21,7 +22,7 @@ import (
 
 // foundersPatience is how long the first leader of a new cluster waits until it
 // knows which command formats its founders understand. One that has ended by then
-// leaves the cluster with the first format.
+// leaves the cluster with the oldest format that this version serves.
 const foundersPatience = 2 * time.Second
 
 // Format tells which command format the cluster writes to its log. The format never
@@ -81,6 +82,9 @@ func (n *Node) followFormat() {
 }
 
 func (n *Node) raiseDueFormat() error {
+	if !n.floor.Reached() { // leadToFloor comes first
+		return nil
+	}
 	current, possible := n.fsm.Format(), commonFormat(n.servers(), n.gossip.Members())
 	since, news := n.formatWait.note(current, possible)
 	after := n.cfg.FormatRaiseAfter
@@ -109,23 +113,16 @@ func (n *Node) raiseFormat(ctx context.Context, req MemberRequest) (MemberRespon
 		return MemberResponse{}, err
 	}
 	defer unlock()
-	floor, servers, members := n.formatFloor(), n.servers(), n.gossip.Members()
+	servers, members := n.servers(), n.gossip.Members()
 	response, to := MemberResponse{NodeID: n.id, Index: n.fsm.AppliedIndex()}, commonFormat(servers, members)
 	switch {
-	case to > n.fsm.Format():
-		what := memberAct(req)
-		what.Detail = fmt.Sprintf("from %d to %d", n.fsm.Format(), to)
-		act, err := n.acts.Complete(callerOf(req), what)
-		if err != nil {
-			return response, err
-		}
-		applied, err := n.writeFormat(ctx, to, act)
+	case to > n.fsm.Format() && floor.Serves(to):
+		applied, err := n.recordFormat(ctx, req, to)
 		if err != nil {
 			return response, err
 		}
 		response.Index, response.Changed = applied.Index, true
 		response.Detail = fmt.Sprintf("the cluster writes command format %d: versions that do not understand it cannot be members any more", to)
-		n.log.Info("the cluster writes a new command format; older versions of stemedb cannot be members any more", "from", floor, "to", to)
 	case to < fsm.FormatVersion:
 		return response, fmt.Errorf("%w: the cluster writes command format %d, and not every member is known to understand %d: upgrade or start these, or remove them: %s",
 			cluster.ErrMembership, n.fsm.Format(), fsm.FormatVersion, strings.Join(lacking(servers, members), ", "))
@@ -135,36 +132,56 @@ func (n *Node) raiseFormat(ctx context.Context, req MemberRequest) (MemberRespon
 	return response, nil
 }
 
-// writeFormat raises the format together with the act that says so, if there is one and that format can hold it.
+// recordFormat raises the format, and records who has asked for that. The members are locked.
+func (n *Node) recordFormat(ctx context.Context, req MemberRequest, to uint16) (*fsm.Response, error) {
+	from := n.fsm.Format()
+	what := memberAct(req)
+	what.Detail = fmt.Sprintf("from %d to %d", from, to)
+	act, err := n.acts.Complete(callerOf(req), what)
+	if err != nil {
+		return nil, err
+	}
+	applied, err := n.writeFormat(ctx, to, act)
+	if err != nil {
+		return nil, err
+	}
+	n.log.Info("the cluster writes a new command format; versions that do not understand it cannot be members any more", "from", from, "to", to)
+	return applied, nil
+}
+
+// writeFormat raises the format together with the act that says so, if there is one.
 func (n *Node) writeFormat(ctx context.Context, to uint16, act *assertion.Act) (*fsm.Response, error) {
 	n.proposedFormat.Store(max(n.proposedFormat.Load(), uint32(to))) // it may be in the log even if this fails
-	if act != nil && to >= assertion.ActFormat {
+	if act != nil {
 		return n.propose(ctx, fsm.EncodeFormatWithAct(n.unixNow(), to, act))
 	}
 	return n.propose(ctx, fsm.EncodeFormat(n.unixNow(), to))
 }
 
 // foundingFormat is the command format that a new cluster begins with: the highest
-// that all its founders understand.
+// that all its founders understand, but none below the floor.
 func (n *Node) foundingFormat(ctx context.Context) uint16 {
 	ctx, cancel := context.WithTimeout(ctx, foundersPatience)
 	defer cancel()
 	for {
 		changed := n.leaderWatch.changed() // also when gossip hears of a member
 		servers, members := n.servers(), n.gossip.Members()
-		if format := commonFormat(servers, members); format > 0 {
-			return format
+		if format := commonFormat(servers, members); format != 0 {
+			return max(format, floor.Format)
 		}
 		if !leaderNews(ctx, changed) {
-			n.log.Warn("the new cluster begins with the first command format: it is not known which ones these founders understand", "nodes", lacking(servers, members))
-			return 0
+			n.log.Warn("the new cluster begins with the oldest command format that this version serves: it is not known which ones these founders understand", "nodes", lacking(servers, members))
+			return floor.Format
 		}
 	}
 }
 
-// formatFloor is the highest command format that may be in the log. The members are locked, so
-// what this leader's predecessors committed has been applied; what it proposed itself is remembered.
-func (n *Node) formatFloor() uint16 { return max(n.fsm.Format(), uint16(n.proposedFormat.Load())) }
+// requiredFormat is the command format that a new member has to understand: the highest that may be
+// in the log, or soon will be. The members are locked, so what this leader's predecessors committed
+// has been applied; what it proposed itself is remembered.
+func (n *Node) requiredFormat() uint16 {
+	return max(n.fsm.Format(), uint16(n.proposedFormat.Load()), floor.Format)
+}
 
 // commonFormat is the highest command format that every server of a configuration
 // is known to understand, whether it is up or not; 0 if one is not known.

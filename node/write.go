@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"slices"
 	"time"
 
 	"go.opentelemetry.io/otel/attribute"
@@ -24,7 +23,11 @@ import (
 // ErrFormat, those of Read (nothing was proposed),
 // ErrOutcomeUnknown (the entries may have taken effect up to some point; repeat the call).
 func (n *Node) Write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {
-	if err := n.learnFormat(ctx, entries); err != nil {
+	var needed uint16
+	for _, e := range entries {
+		needed = max(needed, assertion.FormatOf(e))
+	}
+	if err := n.catchUpWithFormat(ctx, needed); err != nil {
 		return cluster.WriteResult{}, err
 	}
 	result, err := n.acts.Write(ctx, caller, entries)
@@ -34,26 +37,15 @@ func (n *Node) Write(ctx context.Context, caller cluster.Caller, entries ...asse
 	return result, err
 }
 
-// learnFormat catches up with the leader if an entry needs a higher command format than this node has
-// applied. A node that is behind would otherwise refuse what the cluster takes.
-func (n *Node) learnFormat(ctx context.Context, entries []assertion.Entry) error {
-	format := n.fsm.Format()
-	if !slices.ContainsFunc(entries, func(e assertion.Entry) bool { return assertion.FormatOf(e) > format }) {
-		return nil
-	}
-	view, err := n.Read(ctx, cluster.Consistency{})
-	if err != nil {
-		return err
-	}
-	return view.Close()
-}
-
 // write is Write for entries that have their acts already.
 func (n *Node) write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {
 	if erased := n.fsm.Barred(entries); len(erased) > 0 {
 		return n.writeUnerased(ctx, caller, entries, erased)
 	}
 	records, format := make([][]byte, len(entries)), n.fsm.Format()
+	if err := n.floor.Check(format); err != nil {
+		return cluster.WriteResult{}, err
+	}
 	for i, e := range entries {
 		if needs := assertion.FormatOf(e); needs > format { // what the log says, every member understands
 			return cluster.WriteResult{}, fmt.Errorf("%w: this %s needs format %d, the cluster writes %d", cluster.ErrFormat, e.Kind(), needs, format)

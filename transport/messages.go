@@ -114,6 +114,8 @@ type HelloResponse struct {
 	PurgeIndex uint64 `cbor:"40,keyasint,omitempty"`
 	// Syncs is empty from an older node.
 	Syncs Syncs `cbor:"50,keyasint"`
+	// Floor is the oldest command format that it serves. It is 0 up to version 0.4.
+	Floor uint16 `cbor:"51,keyasint,omitempty"`
 }
 
 // Of is the answering node's id among the members.

@@ -30,6 +30,15 @@ func (s store) Read(ctx context.Context, c cluster.Consistency) (api.View, error
 	return v, nil
 }
 
+// ReadAccess implements api.Store.
+func (s store) ReadAccess(ctx context.Context) (api.View, error) {
+	v, err := s.Node.ReadAccess(ctx)
+	if err != nil {
+		return nil, err // not a view that is nil
+	}
+	return v, nil
+}
+
 // Health implements api.Store.
 func (s store) Health(context.Context) v1.Health {
 	h := s.Node.Health()

@@ -11,6 +11,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/timing"
 	"github.com/stemedb/stemedb/node"
@@ -67,10 +68,11 @@ func (p *process) ensureRootKey(ctx context.Context, n *node.Node) (_ api.Store,
 // makeRootKey returns once this node's state has the root key.
 func makeRootKey(ctx context.Context, n *node.Node, secret string) (made bool, err error) {
 	// The local state first: after a restart it has the key, and no leader is needed.
-	for _, level := range []cluster.Level{cluster.Local, cluster.Linearizable} {
-		if found, err := hasRootKey(ctx, n, level); found || err != nil {
-			return false, err
-		}
+	if found, err := hasRootKey(n.ReadAccess(ctx)); found || err != nil {
+		return false, err
+	}
+	if found, err := hasRootKey(n.Read(ctx, cluster.Consistency{Level: cluster.Linearizable})); found || err != nil {
+		return false, err
 	}
 	result, err := n.Write(ctx, cluster.Caller{}, &assertion.APIKey{
 		ID: auth.RootID, Revision: 1, Name: "made from STEMEDB_ROOT_API_KEY", Role: assertion.RoleAdmin,
@@ -82,8 +84,8 @@ func makeRootKey(ctx context.Context, n *node.Node, secret string) (made bool, e
 	return result.Results[0].Outcome == cluster.Created, n.WaitApplied(ctx, result.Index)
 }
 
-func hasRootKey(ctx context.Context, n *node.Node, level cluster.Level) (bool, error) {
-	view, err := n.Read(ctx, cluster.Consistency{Level: level})
+// hasRootKey takes the result of a read, and closes its view.
+func hasRootKey(view *index.View, err error) (bool, error) {
 	if err != nil {
 		return false, err
 	}

@@ -4,13 +4,12 @@
 //
 //   - Which entries are administrative, and how their acts read (of.go). Every write of a node
 //     passes through [Recorder.Write], so no route and no job can leave such an entry unnamed.
-//   - The acts that the log cannot take yet, because there is no leader, the command format is
-//     below assertion.ActFormat, or the node is stopped. They wait in a file of the data directory
-//     (waiting.go).
+//   - The acts that the log cannot take yet, because there is no leader, or the node is stopped or
+//     does not serve yet. They wait in a file of the data directory (waiting.go).
 //
 // # Invariants
 //
-//   - From assertion.ActFormat on, an entry and its act are one record of the log. The act is
+//   - An entry and its act are one record of the log. The act is
 //     stored exactly if the entry is, so what is refused or changes nothing leaves no act.
 //   - Recording never fails what is recorded: a backup must be possible without a quorum, and on a
 //     full disk. An act that can be kept nowhere is logged as an error, and counted.

@@ -29,8 +29,6 @@ const (
 
 // Log is the replicated log, as one node reaches it.
 type Log interface {
-	// Format is the command format that the node has applied.
-	Format() uint16
 	// HasLeader reports whether a write has a chance.
 	HasLeader() bool
 	// Append writes entries as they are.
@@ -89,33 +87,16 @@ func (r *Recorder) Write(ctx context.Context, caller cluster.Caller, entries []a
 	if caller.Routine || caller.Act == nil && !slices.ContainsFunc(entries, func(e assertion.Entry) bool { return Of(e) != nil }) {
 		return r.config.Log.Append(ctx, caller, entries...)
 	}
-	atomically := r.config.Log.Format() >= assertion.ActFormat
-	acts, err := r.actsOf(caller, entries, atomically)
+	acts, err := r.actsOf(caller, entries)
 	if err != nil {
 		return cluster.WriteResult{}, err
 	}
-	if atomically {
-		return r.config.Log.Append(ctx, caller, joined(entries, acts)...)
-	}
-	result, err := r.config.Log.Append(ctx, caller, entries...)
-	var done []assertion.Act
-	for i, act := range acts {
-		switch {
-		case act == nil:
-		case errors.Is(err, cluster.ErrOutcomeUnknown):
-			done = append(done, *act)
-			addDetail(&done[len(done)-1], "it may not have taken effect")
-		case err == nil && result.Results[i].Outcome.Stored():
-			done = append(done, *act)
-		}
-	}
-	r.Keep(done...)
-	return result, err
+	return r.config.Log.Append(ctx, caller, joined(entries, acts)...)
 }
 
-// actsOf returns the act of each entry, nil for those that have none. Unless they go to the log
-// with their entries, the index cannot tell which of them are ordinary writes after all.
-func (r *Recorder) actsOf(caller cluster.Caller, entries []assertion.Entry, atomically bool) (acts []*assertion.Act, err error) {
+// actsOf returns the act of each entry, nil for those that have none. The index leaves out the act of
+// an entry that turns out to be an ordinary write.
+func (r *Recorder) actsOf(caller cluster.Caller, entries []assertion.Entry) (acts []*assertion.Act, err error) {
 	view, err := r.config.Log.View()
 	if err != nil {
 		return nil, errors.Join(cluster.ErrFailed, err)
@@ -137,17 +118,15 @@ func (r *Recorder) actsOf(caller cluster.Caller, entries []assertion.Entry, atom
 			addDetail(act, "part of a "+whole.Topic)
 			act.ID = "" // the id of an erasure is that of the act in which it was first made
 		}
-		var ordinary bool
-		if ordinary, err = compare(act, entries[i], view); err == nil && (atomically || !ordinary) {
+		if err = refine(act, entries[i], view); err == nil {
 			acts[i], err = act, r.complete(act, caller, view)
 		}
 	}
 	return acts, err
 }
 
-// compare refines the act of an entry by the state before it, and reports whether the entry looks
-// like an ordinary write there.
-func compare(act *assertion.Act, e assertion.Entry, view *index.View) (ordinary bool, err error) {
+// refine corrects the act of an entry by the state before it.
+func refine(act *assertion.Act, e assertion.Entry, view *index.View) error {
 	if admitted, ok := e.(*assertion.Admitted); ok {
 		e = admitted.Entry
 	}
@@ -155,20 +134,20 @@ func compare(act *assertion.Act, e assertion.Entry, view *index.View) (ordinary 
 	case *assertion.APIKey:
 		before, err := view.APIKey(e.ID)
 		if errors.Is(err, cluster.ErrNotFound) {
-			return false, nil
+			return nil
 		}
 		if err == nil && before.Secret != e.Secret {
 			act.Action = "rotate"
 		}
-		return false, err
+		return err
 	case *assertion.Source:
 		before, err := view.Source(e.Hash)
 		if before.Source != nil {
 			act.Action = "replace"
 		}
-		return before.Source == nil && e.Content != "", err
+		return err
 	}
-	return act.Topic == assertion.ActOverruling, nil // where it is one, the entry names the key in any format
+	return nil
 }
 
 func addDetail(act *assertion.Act, more string) {
@@ -245,7 +224,7 @@ func (r *Recorder) Record(ctx context.Context, caller cluster.Caller, what asser
 		r.lose(&what, err)
 		return
 	}
-	if r.config.Log.Format() >= assertion.ActFormat && r.config.Log.HasLeader() {
+	if r.config.Log.HasLeader() {
 		ctx, cancel := context.WithTimeout(context.WithoutCancel(ctx), patience)
 		defer cancel()
 		if _, err := r.config.Log.Append(ctx, caller, act); err == nil {
@@ -267,7 +246,7 @@ func (r *Recorder) Keep(acts ...assertion.Act) {
 		switch act := &acts[i]; {
 		case slices.ContainsFunc(waiting, func(other assertion.Act) bool { return other.ID == act.ID }):
 		case len(waiting) >= maxWaiting:
-			r.lose(act, errors.New("too many acts wait for the log: restore the quorum, or run `stemectl cluster raise-format`"))
+			r.lose(act, errors.New("too many acts wait for the log: restore the quorum"))
 		default:
 			waiting = append(waiting, *act)
 			r.config.Logger.Info("an administrative act waits on this node until the log can take it", describe(act)...)
@@ -321,7 +300,7 @@ func (r *Recorder) Purge(erasures []*assertion.Erasure) error {
 
 // Publish writes the waiting acts to the log, if that can take them. One goroutine at a time may call it.
 func (r *Recorder) Publish(ctx context.Context) error {
-	for r.config.Log.Format() >= assertion.ActFormat && r.config.Log.HasLeader() {
+	for r.config.Log.HasLeader() {
 		waiting := r.Waiting()
 		waiting = waiting[:min(len(waiting), publishStep)]
 		if len(waiting) == 0 {

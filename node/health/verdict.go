@@ -13,6 +13,7 @@ const (
 	Unreported   = "has not reported how far it is"
 	Behind       = "has not caught up with the leader"
 	Recovering   = "is recovering"
+	OldFormat    = "serves no data until the command format is raised; its /readyz says how"
 	Stopping     = "is stopping"
 	Barred       = "was removed, or has another history than the cluster"
 	DiskTrouble  = "has a disk that hangs or fails"

@@ -1,0 +1,24 @@
+// Package floor decides what a node may do while its state has a command format that is older than
+// the oldest one it serves. Because of this floor, no code above the state machine has to ask which
+// of the older formats a cluster writes.
+//
+// # What it owns
+//
+//   - The floor itself, [Format]. Each release moves it to the format of the release before it.
+//   - Why a node below the floor serves no data, and what its operator has to do about it.
+//   - Whether such a node may lead, and whether it may raise the format once it does.
+//
+// # Invariants
+//
+//   - Data of every released version opens. A node below the floor votes, follows a leader and
+//     applies the log like any other.
+//   - It does not lead while a voter of an older version answers. That voter can still serve the
+//     cluster's clients, which it could not do under a leader that refuses their writes.
+//   - The format is raised without an operator only if no member of an older version answers. So an
+//     upgraded node can go back for as long as an older one runs beside it.
+//
+// # What it must never do
+//
+// Call another node, read a clock or write to the log. Package node asks the members, and acts on
+// the answers of this package.
+package floor

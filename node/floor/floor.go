@@ -1,0 +1,149 @@
+package floor
+
+import (
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+	"sync/atomic"
+
+	"github.com/stemedb/stemedb/internal/cluster"
+)
+
+// Format is the oldest command format that a node serves.
+const Format uint16 = 6
+
+// Serves reports whether a node serves a state of the given command format.
+func Serves(format uint16) bool { return format >= Format }
+
+// Member is another member of the cluster that has answered this node.
+type Member struct {
+	Name  string
+	Voter bool
+	// Understands is the newest command format that its version knows.
+	Understands uint16
+	// Floor is the oldest command format that its version serves. It is 0 up to version 0.4.
+	Floor uint16
+}
+
+// State is the node's state machine.
+type State interface {
+	// Format is the command format that it has applied. It is asked for every request.
+	Format() uint16
+	// DataFormat is like Format, but 0 while the state holds nothing of a cluster. It may be slower.
+	DataFormat() uint16
+}
+
+// Gate applies the floor to one node. It is safe for concurrent use.
+type Gate struct {
+	state State
+	// older are the members of an older version that answered last time, by name. It is nil
+	// until the members have been asked.
+	older atomic.Pointer[[]Member]
+}
+
+// New returns the Gate of a node that has not asked the other members yet.
+func New(state State) *Gate { return &Gate{state: state} }
+
+// Reached reports whether the state has a format that the node serves. That never changes back.
+func (g *Gate) Reached() bool { return Serves(g.state.Format()) }
+
+// HasOldData reports whether the state holds a cluster's data in a format below the floor.
+func (g *Gate) HasOldData() bool {
+	if g.Reached() {
+		return false
+	}
+	format := g.state.DataFormat()
+	return format != 0 && !Serves(format)
+}
+
+// NoteAnswers takes the members that have just answered, in place of those that answered before.
+func (g *Gate) NoteAnswers(members []Member) {
+	var older []Member
+	for _, m := range members {
+		if m.Floor < Format {
+			older = append(older, m)
+		}
+	}
+	slices.SortFunc(older, func(a, b Member) int { return strings.Compare(a.Name, b.Name) })
+	g.older.Store(&older)
+}
+
+// OlderVoter returns the name of a voter of an older version that answers, if there is one.
+func (g *Gate) OlderVoter() (name string, found bool) {
+	older, _ := g.olderMembers()
+	for _, m := range older {
+		if m.Voter {
+			return m.Name, true
+		}
+	}
+	return "", false
+}
+
+// MayLead returns nil if the node may stand for election, and otherwise says why not.
+func (g *Gate) MayLead() error {
+	if !g.HasOldData() {
+		return nil
+	}
+	if _, asked := g.olderMembers(); !asked {
+		return errors.New("this node has data of an older command format, and has not asked the other members for their versions yet")
+	}
+	if name, found := g.OlderVoter(); found {
+		return fmt.Errorf("this node has data of an older command format, and leaves leading to %s, which runs an older version", name)
+	}
+	return nil
+}
+
+// MayRaise reports whether a leader should now raise the format to the floor.
+func (g *Gate) MayRaise() bool {
+	older, asked := g.olderMembers()
+	return g.HasOldData() && asked && len(older) == 0
+}
+
+// Check returns nil if the node serves a state of the given format. Otherwise its error wraps
+// cluster.ErrRecovering, and says what the node is waiting for.
+func (g *Gate) Check(format uint16) error {
+	if Serves(format) {
+		return nil
+	}
+	if !g.HasOldData() {
+		return fmt.Errorf("%w: it had no data to serve when the request arrived", cluster.ErrRecovering)
+	}
+	return tooOldError(fmt.Sprintf("this node's data has command format %d, and this version serves only format %d or later: %s", format, Format, g.remedy()))
+}
+
+// remedy says how the format of old data gets raised.
+func (g *Gate) remedy() string {
+	older, _ := g.olderMembers()
+	if len(older) == 0 {
+		return "the leader raises the format as soon as a majority of the voters runs, and this node serves when it has applied that"
+	}
+	var all, tooOld []string
+	for _, m := range older {
+		all = append(all, m.Name)
+		if !Serves(m.Understands) {
+			tooOld = append(tooOld, m.Name)
+		}
+	}
+	if len(tooOld) > 0 {
+		return fmt.Sprintf("the version of %s is too old for a rolling upgrade; stop all nodes, upgrade them and start them again, or put this node back on its old version",
+			strings.Join(tooOld, ", "))
+	}
+	return fmt.Sprintf("run `stemectl cluster raise-format` while all members are up, or upgrade %s too", strings.Join(all, ", "))
+}
+
+func (g *Gate) olderMembers() (older []Member, asked bool) {
+	noted := g.older.Load()
+	if noted == nil {
+		return nil, false
+	}
+	return *noted, true
+}
+
+// tooOldError counts as cluster.ErrRecovering, so that clients try another node. It has a text of its
+// own, because the node may need its operator to recover.
+type tooOldError string
+
+func (e tooOldError) Error() string { return string(e) }
+
+func (tooOldError) Unwrap() error { return cluster.ErrRecovering }
