@@ -64,24 +64,18 @@ func TestDecisionsAndDescriptionsRecordTheirKey(t *testing.T) {
 		"restored with another key": restoring("root"),
 		"restored without a key":    restoring(""),
 	} {
-		for _, format := range []uint16{assertion.AttributionFormat - 1, assertion.AttributionFormat} {
-			f := guarded(t)
-			f.raiseFormat(format)
-			f.record(signed(claim(), "x"))
-			admin := f.newKey(v1.KeyRequest{Role: assertion.RoleAdmin})
-			key, want := "X-API-Key: "+admin.Secret, ""
-			if format == assertion.AttributionFormat {
-				want = admin.ID
+		f := guarded(t)
+		f.record(signed(claim(), "x"))
+		admin := f.newKey(v1.KeyRequest{Role: assertion.RoleAdmin})
+		key := "X-API-Key: " + admin.Secret
+		store(f, key)
+		for route, got := range f.authorities(key) {
+			if got != admin.ID {
+				t.Errorf("%s: %s shows the key %q, want %q", way, route, got, admin.ID)
 			}
-			store(f, key)
-			for route, got := range f.authorities(key) {
-				if got != want {
-					t.Errorf("%s in format %d: %s shows the key %q, want %q", way, format, route, got, want)
-				}
-			}
-			if by := read[v1.DecisionsResponse](t, f.do(http.MethodGet, "/v1/decisions", "", key), http.StatusOK).Decisions[0].By; by != decision.By {
-				t.Errorf("%s in format %d: by %q", way, format, by)
-			}
+		}
+		if by := read[v1.DecisionsResponse](t, f.do(http.MethodGet, "/v1/decisions", "", key), http.StatusOK).Decisions[0].By; by != decision.By {
+			t.Errorf("%s: by %q", way, by)
 		}
 	}
 }
@@ -138,7 +132,6 @@ func TestARestoredKeyOnlyMovesForward(t *testing.T) {
 
 func TestARestoredDescriptionStaysWithItsTeam(t *testing.T) {
 	f := guarded(t)
-	f.raiseFormat(assertion.AttributionFormat)
 	cited := note("sales/deal", "signed")
 	f.record(cited, note("legal/case", "open"))
 	description := &assertion.Source{Hash: cited.SourceHash, Title: "Notes for the lawsuit", SourceClass: cited.SourceClass}
@@ -154,7 +147,6 @@ func TestARestoredDescriptionStaysWithItsTeam(t *testing.T) {
 
 func TestAnErasedAuthorityLeavesItsEntriesInEffect(t *testing.T) {
 	f := newFixture(t)
-	f.raiseFormat(assertion.RolesFormat)
 	const address = "zelda.quimby@example.org"
 	wrong, secret := note("Bob", "b"), note("Zelda Quimby", "a")
 	alias := &assertion.Alias{Name: "Rob", Canonical: "Bob"}

@@ -43,7 +43,6 @@ func (f *fixture) newKey(want v1.KeyRequest) v1.KeySecret {
 // says.
 func TestEveryRouteDemandsItsRole(t *testing.T) {
 	f := guarded(t)
-	f.raiseFormat(assertion.RolesFormat)
 	table := access.Expected()
 	routes := f.server.Routes()
 	if len(table) != len(routes) {

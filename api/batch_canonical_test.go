@@ -46,10 +46,8 @@ func TestCanonicalBytesGetTheResultsOfJSON(t *testing.T) {
 	if diff := cmp.Diff(want, got, cmp.Comparer(func(a, b assertion.ObjectValue) bool { return a == b })); diff != "" {
 		t.Error(diff)
 	}
-	f.raiseFormat(assertion.StageFormat)
-	before, after := w.Header().Get(v1.HeaderAcceptPost), f.do(http.MethodPost, "/v1/assert/batch", "{}", ndjsonType).Header().Get(v1.HeaderAcceptPost)
-	if before != "" || !strings.Contains(after, v1.MediaClaims) {
-		t.Errorf("the node offers %q before the format is raised, and %q after that", before, after)
+	if offer := f.do(http.MethodPost, "/v1/assert/batch", "{}", ndjsonType).Header().Get(v1.HeaderAcceptPost); !strings.Contains(offer, v1.MediaClaims) {
+		t.Errorf("the node offers %q", offer)
 	}
 	if source := f.do(http.MethodGet, "/v1/sources/"+assertion.Hash(blake3.Sum256([]byte("label"))).String(), "").Body.String(); !strings.Contains(source, `"title":"label"`) {
 		t.Errorf("the source is described as %s", source)

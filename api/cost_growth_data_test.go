@@ -16,7 +16,6 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/limits"
-	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/indextest"
@@ -60,7 +59,6 @@ func newStocked(t *testing.T, loads int) *stocked {
 		c.Logger = slog.New(slog.NewJSONHandler(io.Discard, nil))
 		c.Limits.Breakers = limits.NewBreakers()
 	})}
-	s.raiseFormat(index.SliceFormat)
 	s.store.Clock = firstLoadAt
 	epoch := &assertion.Epoch{Name: "spring", Timestamp: firstLoadAt}
 	epoch.Sign(claimtest.Key("owner"))

@@ -49,8 +49,6 @@ func (c *contract) request(method, path string, all bool) (target, body string) 
 
 func TestDefaultsAndExamplesAreAccepted(t *testing.T) {
 	f := newFixture(t)
-	provable(f)
-	stageable(f)
 	searchable(f)
 	c := newContract(t, f)
 	// No example can name what the cluster makes up, such as the id of a key.

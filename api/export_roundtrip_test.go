@@ -42,20 +42,11 @@ func (wary) Inspect(a *assertion.Assertion, signer defense.Subject, _ uint64) de
 // waryNode is an empty node in the newest format.
 func waryNode(t testing.TB, authenticates bool) *fixture {
 	t.Helper()
-	return waryNodeIn(t, assertion.ItemizedFormat, authenticates)
-}
-
-func waryNodeIn(t testing.TB, format uint16, authenticates bool) *fixture {
-	t.Helper()
 	inspecting := func(c *api.Config) { c.Inspector = wary{} }
-	var f *fixture
 	if authenticates {
-		f = guarded(t, inspecting)
-	} else {
-		f = newFixture(t, inspecting)
+		return guarded(t, inspecting)
 	}
-	f.raiseFormat(format)
-	return f
+	return newFixture(t, inspecting)
 }
 
 // The few names of a history, so that its steps meet.
@@ -73,13 +64,8 @@ type chronicle struct {
 	node   *fixture
 	claims []assertion.Assertion // without signatures
 	epochs []assertion.Hash
-	// itemized says that the node has command format 6, and older that it has stored a decision before that.
+	// itemized says that decisions get a basis, as they do since version 0.4, and older that one has none.
 	itemized, older bool
-}
-
-func (h *chronicle) raise() {
-	h.node.raiseFormat(assertion.ItemizedFormat)
-	h.itemized = true
 }
 
 func oneOf[T any](h *chronicle, label string, from ...T) T {
@@ -227,8 +213,12 @@ func (h *chronicle) decide() {
 			s.Evidence = []assertion.Hash{a.ContentHash()}
 		}
 	}
-	h.older = h.older || !h.itemized
-	h.post("/v1/decisions", s)
+	if h.itemized {
+		h.post("/v1/decisions", s)
+		return
+	}
+	h.older = true
+	h.node.do(http.MethodPost, "/v1/decisions", text(h.node.t, s), jsonType, asRoot, v1.HeaderVerbatim+": true")
 }
 
 func (h *chronicle) erase() {
@@ -337,14 +327,14 @@ func TestAnExportGivesTheSameAnswers(t *testing.T) {
 	lenses := slices.DeleteFunc(lens.Names(), func(name string) bool { return name == "constraints" }) // it answers other predicates
 	rapid.Check(t, func(rt *rapid.T) {
 		scope := oneRun{t, rt}
-		h := &chronicle{T: rt, node: waryNodeIn(scope, assertion.AttributionFormat, true)}
+		h := &chronicle{T: rt, node: waryNode(scope, true)}
 		steps := []func(){h.state, h.state, h.state, h.cosign, h.cosign, h.transition, h.transition, h.review, h.review, h.supersede, h.supersede,
 			h.vote, h.epoch, h.source, h.alias, h.describe, h.decide, h.decide, h.erase}
 		h.state()
-		raised := oneOf(h, "format 6 from step", 0, 0, 15, -1)
+		raised := oneOf(h, "a basis from step", 0, 0, 15, -1)
 		for step := range rapid.IntRange(10, 40).Draw(rt, "steps") {
 			if step == raised {
-				h.raise()
+				h.itemized = true
 			}
 			steps[rapid.IntRange(0, len(steps)-1).Draw(rt, "step")]()
 		}
@@ -387,7 +377,7 @@ func TestAnImportKeepsADecisionInItsPlace(t *testing.T) {
 	}
 }
 
-// A decision from before command format 6 has no basis, so its verdict depends on what came before it in the log.
+// A decision from before version 0.4 has no basis, so its verdict depends on what came before it in the log.
 func TestAnImportKeepsTheVerdictOfAnOlderDecision(t *testing.T) {
 	stated := signed(claim(func(a *assertion.Assertion) { a.Subject, a.Object = "Kiln", assertion.Number(1) }), "ann")
 	gone := &assertion.ImportStep{Import: assertion.Hash{1}, Source: stated.SourceHash, Action: assertion.ImportGone, Timestamp: now, Hashes: []assertion.Hash{stated.ContentHash()}}
@@ -407,7 +397,7 @@ func TestAnImportKeepsTheVerdictOfAnOlderDecision(t *testing.T) {
 			"decide,lose":              "challenged",
 			"decide,lose,claim":        "challenged",
 		} {
-			origin := waryNodeIn(t, assertion.AttributionFormat, true)
+			origin := waryNode(t, true)
 			origin.record(stated)
 			for i, step := range strings.Split(history, ",") {
 				origin.record(map[string][]assertion.Entry{
@@ -426,7 +416,7 @@ func TestAnImportKeepsTheVerdictOfAnOlderDecision(t *testing.T) {
 
 // The claim that made a source known may be missing from an export, and a status needs a known source.
 func TestAnImportKeepsAStatusThatPrecedesTheClaimsOfItsSource(t *testing.T) {
-	origin := waryNodeIn(t, assertion.AttributionFormat, true)
+	origin := waryNode(t, true)
 	hidden := signed(claim(func(a *assertion.Assertion) { a.SourceMetadata = json.RawMessage(`{"note":"spam"}`) }), "ann")
 	origin.do(http.MethodPost, "/v1/assert", text(t, hidden), jsonType, asRoot)
 	origin.record(&assertion.SourceStatus{Source: hidden.SourceHash, Retracted: true, Reason: "forged"})

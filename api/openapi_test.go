@@ -14,7 +14,6 @@ import (
 	"github.com/santhosh-tekuri/jsonschema/v6"
 
 	"github.com/stemedb/stemedb/api"
-	proofs "github.com/stemedb/stemedb/api/proof"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/limits"
@@ -260,7 +259,7 @@ func calls(t *testing.T) map[string][]call {
 			{target: "/v1/imports/" + assertion.Hash{1}.String(), prepare: importSomething}, {target: "/v1/imports/" + strings.Repeat("0", 64)},
 		},
 		"POST /v1/imports/{hash}": {
-			{target: "/v1/imports/" + assertion.Hash{2}.String(), body: `{"action":"note"}`, headers: bearer, prepare: stageable},
+			{target: "/v1/imports/" + assertion.Hash{2}.String(), body: `{"action":"note"}`, headers: bearer},
 			{target: "/v1/imports/x", body: `{"action":"note"}`, headers: bearer},
 		},
 		"GET /v1/imports/{hash}/records": {{target: "/v1/imports/" + assertion.Hash{1}.String() + "/records"}, {target: "/v1/imports/x/records"}},
@@ -313,19 +312,19 @@ func calls(t *testing.T) map[string][]call {
 			{target: "/v1/trust/endorsements", body: text(t, endorsement("x", "x")), headers: bearer},
 		},
 		"GET /v1/signing-keys": {
-			{target: "/v1/signing-keys", prepare: func(f *fixture) { newestFormat(f); f.post("/v1/successions", succession("x", "y")) }},
+			{target: "/v1/signing-keys", prepare: func(f *fixture) { f.post("/v1/successions", succession("x", "y")) }},
 			{target: "/v1/signing-keys?cursor=x"},
 		},
 		"POST /v1/successions": {
-			{target: "/v1/successions", body: text(t, succession("x", "y")), headers: bearer, prepare: newestFormat},
+			{target: "/v1/successions", body: text(t, succession("x", "y")), headers: bearer},
 			{target: "/v1/successions", body: text(t, succession("x", "x")), headers: bearer},
 		},
 		"POST /v1/revocations": {
-			{target: "/v1/revocations", body: text(t, ownRevocation("x")), headers: bearer, prepare: newestFormat},
+			{target: "/v1/revocations", body: text(t, ownRevocation("x")), headers: bearer},
 			{target: "/v1/revocations", body: text(t, assertion.Revocation{AgentID: claimtest.Agent("x")}), headers: bearer},
 		},
 		"POST /v1/admin/successions": {
-			{target: "/v1/admin/successions", body: text(t, v1.NameSuccessorRequest{AgentID: claimtest.Agent("x"), Successor: claimtest.Agent("y")}), headers: bearer, prepare: newestFormat},
+			{target: "/v1/admin/successions", body: text(t, v1.NameSuccessorRequest{AgentID: claimtest.Agent("x"), Successor: claimtest.Agent("y")}), headers: bearer},
 			{target: "/v1/admin/successions", body: `{}`, headers: bearer},
 		},
 		"POST /v1/admin/revocations": {
@@ -509,31 +508,28 @@ func calls(t *testing.T) map[string][]call {
 		"GET /v1/watch":          {{target: "/v1/watch?after=0&limit=1"}, {target: "/v1/watch?after=0", prepare: func(f *fixture) { f.store.readErr = api503 }}},
 		"GET /v1/table":          {{target: "/v1/table?with=answers", prepare: everyKind}, {target: "/v1/table?with=x"}, {target: "/v1/table", prepare: func(f *fixture) { f.store.readErr = api503 }}},
 		"GET /v1/export":         {{target: "/v1/export?subject=x*", prepare: everyKind}, {target: "/v1/export?since=x"}, {target: "/v1/export", prepare: func(f *fixture) { f.store.readErr = api503 }}},
-		"GET /v1/log/checkpoint": {{target: "/v1/log/checkpoint", prepare: provable}, {target: "/v1/log/checkpoint"}},
+		"GET /v1/log/checkpoint": {{target: "/v1/log/checkpoint"}},
 		"GET /v1/log/consistency": {
-			{target: "/v1/log/consistency?from=1", prepare: provable}, {target: "/v1/log/consistency?from=2&to=1", prepare: provable},
+			{target: "/v1/log/consistency?from=1"}, {target: "/v1/log/consistency?from=2&to=1"},
 			{target: "/v1/log/consistency"}, {target: "/v1/log/consistency?from=-1"},
 		},
 		"GET /v1/log/inclusion/{hash}": {
-			{target: "/v1/log/inclusion/" + claim().ContentHash().String(), prepare: provable},
-			{target: "/v1/log/inclusion/" + claim().ContentHash().String() + "?size=0", prepare: provable}, {target: "/v1/log/inclusion/" + strings.Repeat("0", 64)},
+			{target: "/v1/log/inclusion/" + claim().ContentHash().String()},
+			{target: "/v1/log/inclusion/" + claim().ContentHash().String() + "?size=0"}, {target: "/v1/log/inclusion/" + strings.Repeat("0", 64)},
 		},
-		"GET /v1/log/records": {{target: "/v1/log/records", prepare: provable}, {target: "/v1/log/records"}},
+		"GET /v1/log/records": {{target: "/v1/log/records"}},
 		"GET /v1/erasures": {
 			{target: "/v1/erasures?x"}, {target: "/v1/erasures", prepare: func(f *fixture) {
-				erasable(f)
 				f.erase(erasePerson)
 			}},
 		},
 		"GET /v1/blocks": {
 			{target: "/v1/blocks?x"}, {target: "/v1/blocks", prepare: func(f *fixture) {
-				erasable(f)
 				f.erase(erasePerson)
 			}},
 		},
 		"POST /v1/blocks/check": {
 			{target: "/v1/blocks/check", body: `{"claims":[{"subject":"Semaglutide"}]}`, headers: bearer, prepare: func(f *fixture) {
-				erasable(f)
 				f.erase(`{"subjects":["Semaglutide"],"reason":"ticket 1"}`)
 			}},
 			{target: "/v1/blocks/check", body: `{"claims":[{}]}`, headers: bearer},
@@ -542,7 +538,7 @@ func calls(t *testing.T) map[string][]call {
 			{target: "/v1/blocks/lift", body: `{"erasures":["e"],"reason":"ticket 2"}`, headers: bearer}, {target: "/v1/blocks/lift", body: `{}`, headers: bearer},
 		},
 		"POST /v1/erasures": {
-			{target: "/v1/erasures", body: eraseHash(claim().ContentHash()), headers: bearer, prepare: erasable},
+			{target: "/v1/erasures", body: eraseHash(claim().ContentHash()), headers: bearer},
 			{target: "/v1/erasures", body: erasePerson, headers: bearer}, {target: "/v1/erasures", body: `{}`, headers: bearer},
 		},
 		"GET /v1/audit/acts": {
@@ -577,9 +573,6 @@ func calls(t *testing.T) map[string][]call {
 		"GET /docs":         {{target: "/docs"}, {target: "/docs?x"}},
 	}
 }
-
-// provable starts the tree over the history.
-func provable(f *fixture) { f.raiseFormat(proofs.Format) }
 
 // membersErr makes every question about the membership fail.
 func membersErr(err error) func(*fixture) {
@@ -692,8 +685,6 @@ func firstEdition() v1.ImportStepsRequest {
 	step.Sign(claimtest.Key("x"))
 	return v1.ImportStepsRequest{Steps: []assertion.ImportStep{step}}
 }
-
-func stageable(f *fixture) { f.raiseFormat(assertion.StageFormat) }
 
 func importSomething(f *fixture) {
 	f.do(http.MethodPost, "/v1/imports", text(f.t, firstEdition()), jsonType)

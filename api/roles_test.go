@@ -11,7 +11,6 @@ import (
 
 func TestAReviewerActsUnderItsOwnKey(t *testing.T) {
 	f := guarded(t)
-	f.raiseFormat(assertion.RolesFormat)
 	f.record(signed(claim(), "x"))
 	reviewer := f.newKey(v1.KeyRequest{Role: assertion.RoleReviewer})
 	key := "X-API-Key: " + reviewer.Secret
@@ -35,7 +34,6 @@ func TestAReviewerActsUnderItsOwnKey(t *testing.T) {
 
 func TestARestrictedReviewerStaysInsideItsPrefix(t *testing.T) {
 	f := guarded(t)
-	f.raiseFormat(assertion.RolesFormat)
 	key := "X-API-Key: " + f.newKey(v1.KeyRequest{Role: assertion.RoleReviewer, SubjectPrefix: "sales/"}).Secret
 	held := func(subject string) assertion.Hash {
 		c := claim()

@@ -29,7 +29,7 @@ func assertRoute() route {
 		},
 		codes: slices.Concat(claimCodes(), signatureCodes(), bodyCodes(), writeCodes(),
 			[]string{v1.CodeNotOwner, v1.CodeParentNotFound, v1.CodeParentDiffers, v1.CodeSignatureV1Cosign, v1.CodeSignersFull, v1.CodeContentRefused,
-				assertion.CodeSupersessionInvalid, v1.CodeTargetNotFound, v1.CodeFormatTooLow, v1.CodeErased}),
+				assertion.CodeSupersessionInvalid, v1.CodeTargetNotFound, v1.CodeErased}),
 	}
 }
 
@@ -41,7 +41,7 @@ func batchRoute() route {
 	return route{
 		method: http.MethodPost, path: "/v1/assert/batch", access: auth.Write, handler: assertBatch(),
 		id: "assertBatch", tag: tagClaims, summary: "Store many signed claims",
-		description: "Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. Once the answers name `application/cbor-seq` in the header `Accept-Post`, all nodes also take the claims as canonical bytes, which is cheaper, and answer those with `created` in the place of most results.",
+		description: "Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. As the header `Accept-Post` of the answer says, the claims may also be canonical bytes in `application/cbor-seq`, which is cheaper. Those are answered with `created` in the place of most results.",
 		body: &bodyDoc{description: "One claim per line, a JSON array of claims, or a CBOR sequence with an array for each claim: its signed record as a byte string, and the text of its source, which may be empty.",
 			media: []string{v1.MediaNDJSON, v1.MediaJSON, v1.MediaClaims}, schemas: []string{"", "AssertionInputs", ""}, example: "[" + exampleJSON(exampleClaim()) + "]"},
 		answers: []answerDoc{{http.StatusOK, "What became of each line.", v1.MediaJSON, "BatchResponse"}},
@@ -54,9 +54,7 @@ func assertBatch() handler {
 	store := storeBatch((*ingest.Writer).AssertBatch, v1.MediaClaims)
 	accepted := []string{v1.MediaNDJSON + ", " + v1.MediaJSON + ", " + v1.MediaClaims}
 	return func(s *Server, c *call) error {
-		if c.ready() == nil && s.writer.AllReadCanonical(c.Request().Context()) {
-			c.Response().Header()[v1.HeaderAcceptPost] = accepted
-		}
+		c.Response().Header()[v1.HeaderAcceptPost] = accepted
 		return store(s, c)
 	}
 }

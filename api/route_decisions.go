@@ -16,11 +16,11 @@ func settleRoute() route {
 		path: "/v1/decisions", access: auth.Review, scope: checkedWhenStored,
 		id: "settle", tag: tagKnowledge, summary: "Settle a question, or reopen it",
 		description: "Every answer to the question shows the decision first, together with the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request next to it, as `authority`. " +
-			"With `last_decision`, the decision is refused if the question's last one is another when the log entry is applied. That needs command format 5. " +
-			"From format 6, `value` and `also` are the whole answer. If the predicate has many values, they are accepted or denied, earlier decisions on other values stay, and the rest is judged by the evidence. " +
+			"With `last_decision`, the decision is refused if the question's last one is another when the log entry is applied. " +
+			"`value` and `also` are the whole answer. If the predicate has many values, they are accepted or denied, earlier decisions on other values stay, and the rest is judged by the evidence. " +
 			"The header `X-Verbatim: true` stores a decision from an export as it is.",
 		body:  entryBody("SettlementContent", `{"subject": "Semaglutide", "predicate": "nausea_rate", "value": {"type": "Number", "value": 20.3}, "reason": "the label applies to the population that we treat"}`),
-		codes: []string{assertion.CodeSubjectInvalid, assertion.CodePredicateInvalid, assertion.CodeObjectInvalid, assertion.CodeNumberNotFinite, v1.CodeFormatTooLow, v1.CodeDecisionOutdated},
+		codes: []string{assertion.CodeSubjectInvalid, assertion.CodePredicateInvalid, assertion.CodeObjectInvalid, assertion.CodeNumberNotFinite, v1.CodeDecisionOutdated},
 	})
 }
 
@@ -58,7 +58,7 @@ func settleAllRoute() route {
 		return s.writer.SettleAll(c.Request().Context(), c.writeRequest(), decisions)
 	}, route{
 		path: "/v1/decisions/batch", id: "settleAll", summary: "Make several decisions together",
-		description: "Each is an ordinary decision with `last_decision`. Those whose condition fails are left out, and the others are stored in one log entry. It needs command format 5.",
+		description: "Each is an ordinary decision with `last_decision`. Those whose condition fails are left out, and the others are stored in one log entry.",
 		body:        entryBody("SettleAllRequest", `{"reason": "the label applies", "decisions": [{"subject": "Semaglutide", "predicate": "nausea_rate", "value": {"type": "Number", "value": 20.3}, "last_decision": 0}]}`),
 	})
 }
@@ -72,7 +72,7 @@ func undoDecisionRoute() route {
 		return s.writer.UndoDecision(c.Request().Context(), c.writeRequest(), &undo)
 	}, route{
 		path: "/v1/decisions/undo", id: "undoDecision", summary: "Undo a decision, and those that were made together with it",
-		description: "Each question gets back the decision that stood before, or is reopened. A question on which somebody has decided since is left as it is. It needs command format 5.",
+		description: "Each question gets back the decision that stood before, or is reopened. A question on which somebody has decided since is left as it is.",
 		body:        entryBody("UndoDecisionRequest", `{"subject": "Semaglutide", "predicate": "nausea_rate", "log_index": 7, "reason": "the wrong population"}`),
 		codes:       []string{v1.CodeTargetNotFound},
 	})

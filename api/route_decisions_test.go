@@ -333,7 +333,6 @@ func TestAnErasureLeavesADecisionInTheHistory(t *testing.T) {
 
 // decidedInPast settles the fixture's question in the log entry 1000.
 func decidedInPast(f *fixture) {
-	f.raiseFormat(assertion.ConditionFormat)
 	f.store.Entries = 999
 	f.record(new(settlingOn("Semaglutide", 1, "seen")))
 }

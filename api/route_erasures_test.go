@@ -3,7 +3,6 @@ package api_test
 import (
 	"context"
 	"encoding/binary"
-	"errors"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -17,19 +16,6 @@ import (
 )
 
 const erasePerson = `{"subjects":["Zelda Quimby"],"reason":"ticket 1"}`
-
-// erasable raises the command format.
-func erasable(f *fixture) { f.raiseFormat(assertion.ErasureFormat) }
-
-func (f *fixture) raiseFormat(format uint16) {
-	batch, err := f.store.DB.NewBatch()
-	if err == nil {
-		err = errors.Join(batch.RaiseFormat(format), batch.Commit(), batch.Close())
-	}
-	if err != nil {
-		f.t.Fatal(err)
-	}
-}
 
 func (f *fixture) erase(body string) *httptest.ResponseRecorder {
 	return f.do(http.MethodPost, "/v1/erasures", body, jsonType)
@@ -59,7 +45,6 @@ func TestWhatErasingASubjectTakes(t *testing.T) {
 		{"person:eva_roth", []*assertion.Assertion{note("person:eva_roth", "a")}, []*assertion.Assertion{note("Bob", "met Eva Roth")}, "[eva_roth]"},
 	} {
 		f := newFixture(t)
-		erasable(f)
 		f.record(&assertion.Alias{Name: "P-7731", Canonical: "Ann Lee"}, &assertion.Alias{Name: "P-7731", Canonical: "P-7"},
 			&assertion.Alias{Name: "Former", Canonical: "Ann Lee", Removed: true})
 		f.put(append(c.gone, c.stay...)...)
@@ -78,7 +63,6 @@ func TestWhatErasingASubjectTakes(t *testing.T) {
 
 func TestNoRouteShowsWhatWasErased(t *testing.T) {
 	f := newFixture(t)
-	erasable(f)
 	contract := newContract(t, f)
 	secret, mention := note("Zelda Quimby", "a"), note("Bob", "met Zelda Quimby")
 	hash := secret.ContentHash()
@@ -122,8 +106,6 @@ func TestNoRouteShowsWhatWasErased(t *testing.T) {
 // change it. What an erased supersession or epoch did stays done, in a copy too.
 func TestAnExportAfterAnErasure(t *testing.T) {
 	f, other := newFixture(t), newFixture(t)
-	erasable(f)
-	erasable(other)
 	secret, wrong := note("Zelda Quimby", "a"), note("Bob", "b")
 	cosigned := *secret
 	cosigned.Signatures = nil
@@ -162,7 +144,6 @@ func TestAnExportAfterAnErasure(t *testing.T) {
 
 func TestErasingByHashTakesCopiesOfTheValue(t *testing.T) {
 	f := newFixture(t)
-	erasable(f)
 	secret := note("db", "hunter2")
 	f.record(secret, note("db", "rotated"), &assertion.Source{Hash: secret.SourceHash, Title: "hunter2"},
 		&assertion.Label{Subject: "db", Predicate: "note", Object: secret.Object},
@@ -179,7 +160,6 @@ func TestErasingByHashTakesCopiesOfTheValue(t *testing.T) {
 
 func TestErasingASubjectTakesItsOwnSourcesAndModels(t *testing.T) {
 	f := newFixture(t)
-	erasable(f)
 	own := note("person:eva_roth", "a")
 	f.record(own, signed(claim(func(a *assertion.Assertion) { a.Predicate = "owes person:eva_roth" }), "x"),
 		&assertion.Source{Hash: own.SourceHash, Title: "Interview with Eva Roth"}, &assertion.Source{Hash: assertion.Hash{7}, Title: "Poems by Eva Roth"},
@@ -220,7 +200,6 @@ func (m meddling) Write(ctx context.Context, caller cluster.Caller, entries ...a
 
 func TestALargeErasureThatIsInterruptedAndRaced(t *testing.T) {
 	f := newFixture(t)
-	erasable(f)
 	entries := []assertion.Entry{&assertion.Alias{Name: "P-7731", Canonical: "Zelda Quimby"}}
 	for i := range assertion.MaxErased + 10 {
 		entries = append(entries, note("P-7731", fmt.Sprint(i)))
@@ -248,8 +227,6 @@ func TestALargeErasureThatIsInterruptedAndRaced(t *testing.T) {
 func TestARefusedErasureChangesNothing(t *testing.T) {
 	f := newFixture(t)
 	f.put(note("Zelda Quimby", "a"))
-	refused(t, f.erase(erasePerson), http.StatusConflict, v1.CodeFormatTooLow)
-	erasable(f)
 	refused(t, f.erase(`{"reason":"r"}`), http.StatusBadRequest, assertion.CodeMissingField)
 	refused(t, f.erase(eraseHash(assertion.Hash{1})), http.StatusNotFound, v1.CodeAssertionNotFound)
 	refused(t, f.erase(`{"sources":["`+hex(assertion.Hash{1})+`"],"reason":"r"}`), http.StatusNotFound, v1.CodeNotFound)

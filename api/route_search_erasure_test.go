@@ -38,7 +38,6 @@ func (g *buildGate) Handle(_ context.Context, r slog.Record) error {
 
 func TestSearchesGoOnDuringAnErasure(t *testing.T) {
 	f := newFixture(t)
-	erasable(f)
 	f.record(note("Zelda Quimby", "keeps bees"), note("Bob", "keeps goats"), note("Bob", "owes Zelda Quimby a marmoset"))
 	gate := &buildGate{Handler: slog.DiscardHandler, arrived: make(chan struct{}, 10)}
 	dir := filepath.Join(t.TempDir(), "search")
@@ -110,7 +109,6 @@ func TestSearchesGoOnDuringAnErasure(t *testing.T) {
 
 func TestSearchesForAPartOfAnErasedNameLeaveTheAudit(t *testing.T) {
 	f := newFixture(t)
-	f.raiseFormat(assertion.ErasedWordsFormat)
 	f.record(note("Zelda Quimby", "keeps bees"), note("Bob", "keeps goats"))
 	searchable(f)
 	want := map[string]string{

@@ -9,8 +9,6 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
-func newestFormat(f *fixture) { f.raiseFormat(assertion.KeyHistoryFormat) }
-
 func succession(old, successor string) *assertion.Succession {
 	s := &assertion.Succession{Timestamp: now - 10}
 	s.Sign(claimtest.Key(old), claimtest.Key(successor))
@@ -25,7 +23,6 @@ func ownRevocation(key string) *assertion.Revocation {
 
 func TestKeysCannotActAsAdministrators(t *testing.T) {
 	f := newFixture(t)
-	newestFormat(f)
 	unsigned, halfSigned, backdated := succession("x", "y"), succession("x", "y"), ownRevocation("x")
 	unsigned.Signature, unsigned.SuccessorSignature = assertion.SignatureBytes{}, assertion.SignatureBytes{}
 	halfSigned.SuccessorSignature = halfSigned.Signature

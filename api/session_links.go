@@ -29,10 +29,9 @@ func (s *Server) MakeLink(ctx context.Context, secret string) (token string, err
 		return "", err
 	}
 	status := store.Cluster(ctx)
-	formatTooLow := status.CommandFormat != nil && status.CommandFormat.Current < assertion.SignOutFormat
 	link := auth.Link{
 		Session: *session, Until: s.now() + uint64(auth.LinkLifetime.Seconds()),
-		OneNode: status.Leader == "" || formatTooLow,
+		OneNode: status.Leader == "",
 	}
 	return link.Token(status.ClusterID, store.Sign)
 }

@@ -65,10 +65,6 @@ func (s *Server) SignInPerson(ctx context.Context, person auth.Person) (token st
 	}
 	var mark uint64
 	err = s.viewing(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) (err error) {
-		if v.Format() < assertion.RolesFormat { // the log could name neither who acts nor who has signed out
-			return fmt.Errorf("%w: company accounts need command format %d; use an API key until an administrator has run stemectl cluster raise-format",
-				auth.ErrSignInRefused, assertion.RolesFormat)
-		}
 		mark, err = v.SignedOutThrough(auth.Everywhere(person.Address))
 		return err
 	})

@@ -171,7 +171,6 @@ func TestSignInsAreLimited(t *testing.T) {
 
 func TestALinkIsTradedForASessionOnce(t *testing.T) {
 	f := guarded(t)
-	f.raiseFormat(assertion.SignOutFormat)
 	made := f.newKey(v1.KeyRequest{Name: "Ada", Role: assertion.RoleReadOnly, SubjectPrefix: "sales/"})
 	newLink := func() string {
 		link, err := f.server.MakeLink(t.Context(), made.Secret)
@@ -214,7 +213,6 @@ func TestALinkIsTradedForASessionOnce(t *testing.T) {
 
 func TestALinkNeedsAMemberThatMayAcceptIt(t *testing.T) {
 	f := guarded(t)
-	f.raiseFormat(assertion.SignOutFormat)
 	status := f.store.Cluster(t.Context())
 	f.record(&assertion.NodeKey{NodeID: status.Members[0].Node, Key: claimtest.Agent("member")})
 	for i, tc := range []struct {

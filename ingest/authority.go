@@ -6,28 +6,23 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/index/scope"
-	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // authority is the id of the API key that the log records with an entry of a request, ""
 // if it records none.
-func (w *write) authority(ctx context.Context, e assertion.Entry) (id string, err error) {
+func (w *write) authority(ctx context.Context, e assertion.Entry) string {
 	switch {
 	case w.asAdmin, w.overrules(ctx, e):
-		id = auth.Actor(w.Key)
+		return auth.Actor(w.Key)
 	case w.Key == nil:
-	case attributed(e):
-		// Not a local read: a node that has yet to apply the raise of the format would omit the key.
-		err = w.config.Open.With(ctx, cluster.Consistency{}, func(v View) error {
-			id = w.attribution(v)
-			return nil
-		})
+		return ""
 	case e.Kind() == assertion.KindSource:
-		id = scope.Owner(w.Key)
-	case e.Kind() == assertion.KindAlias, needsAuthority(e) && auth.May(w.Key, auth.Admin):
-		id = w.Key.ID
+		return scope.Owner(w.Key)
+	case attributed(e), e.Kind() == assertion.KindAlias, needsAuthority(e) && auth.May(w.Key, auth.Admin):
+		return w.Key.ID
+	default:
+		return ""
 	}
-	return id, err
 }
 
 type overrulingKey struct{}
@@ -43,17 +38,9 @@ func (w *write) overrules(ctx context.Context, e assertion.Entry) bool {
 	return (w.corrected != nil || e.Kind() == assertion.KindSupersession) && ctx.Value(overrulingKey{}) != nil && auth.May(w.Key, auth.Admin)
 }
 
-// attributed reports whether an entry records its key only from assertion.AttributionFormat on.
+// attributed reports whether an entry records the API key that has sent it, whatever that key's role.
 func attributed(e assertion.Entry) bool {
 	return e.Kind() == assertion.KindSettlement || e.Kind() == assertion.KindSettlements || e.Kind() == assertion.KindPredicate
-}
-
-// attribution is the key that such an entry records.
-func (w *write) attribution(v View) string {
-	if w.Key == nil || v.Format() < assertion.AttributionFormat {
-		return ""
-	}
-	return w.Key.ID
 }
 
 // needsAuthority reports whether an entry changes what somebody else owns, or what nobody does.

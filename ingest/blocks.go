@@ -176,9 +176,6 @@ func (w *Writer) LiftBlocks(ctx context.Context, req Request, what v1.LiftReques
 				Detail: "it contains a name that was erased, and the reason is kept for good", Fix: "give a ticket number instead"}
 		}
 		lifts, x.index = blocks.Lifting(what.Erasures, subjects, prefixes), view.Applied().Index
-		if len(lifts) > 0 && view.Format() < assertion.BlockFormat {
-			return needsBlockFormat(view)
-		}
 		return nil
 	}); err != nil {
 		return nil, err
@@ -195,10 +192,6 @@ func (w *Writer) LiftBlocks(ctx context.Context, req Request, what v1.LiftReques
 	return answer, nil
 }
 
-func needsBlockFormat(view View) error {
-	return fmt.Errorf("%w: recording or lifting a block needs format %d, the cluster writes %d", cluster.ErrFormat, assertion.BlockFormat, view.Format())
-}
-
 // copiedBlocks adapts the erasures of one request to the cluster that they are restored to.
 type copiedBlocks struct {
 	writer    *Writer
@@ -210,7 +203,6 @@ type copiedBlocks struct {
 // this cluster has decided.
 func (c *copiedBlocks) adapt(e *assertion.Erasure) (exists bool, err error) {
 	if !e.Copied() {
-		e.KeepTo(c.view.Format())
 		return false, nil
 	}
 	if c.undecided == nil {

@@ -32,7 +32,7 @@ func (f *fixture) restores(e assertion.Entry) *v1.RestoreResponse {
 }
 
 func TestBlocksAreListedAndLifted(t *testing.T) {
-	f, anybody := erasable(t, assertion.BlockFormat), ingest.Request{}
+	f, anybody := erasable(t), ingest.Request{}
 	if got, err := f.CheckBlocks(t.Context(), anybody, v1.BlockCheckRequest{}); err != nil || !got.None {
 		t.Errorf("before any erasure: %+v, %v", got, err)
 	}
@@ -69,7 +69,7 @@ func TestBlocksAreListedAndLifted(t *testing.T) {
 }
 
 func TestAStageTakesNothingThatIsBlocked(t *testing.T) {
-	f, staged := erasable(t, assertion.BlockFormat), ingest.Request{Staged: true, Import: assertion.Hash{1}.String()}
+	f, staged := erasable(t), ingest.Request{Staged: true, Import: assertion.Hash{1}.String()}
 	send := func(req ingest.Request, claims ...*assertion.Assertion) (codes string) {
 		var lines []ingest.Line
 		for _, a := range claims {
@@ -108,7 +108,7 @@ func TestAStageTakesNothingThatIsBlocked(t *testing.T) {
 }
 
 func TestACheckOfBlocksHasLimits(t *testing.T) {
-	f, full := erasable(t, assertion.BlockFormat), make([]v1.CheckedClaim, v1.MaxBatchClaims)
+	f, full := erasable(t), make([]v1.CheckedClaim, v1.MaxBatchClaims)
 	for i := range full {
 		full[i].Subject = "a"
 	}
@@ -121,32 +121,8 @@ func TestACheckOfBlocksHasLimits(t *testing.T) {
 	}
 }
 
-func TestNoBlockIsWrittenBeforeItsFormat(t *testing.T) {
-	f := erasable(t, assertion.BlockFormat-1)
-	_, err := f.Erase(t.Context(), ingest.Request{}, erases("Jane Doe", "legal/*"))
-	f.must(err)
-	if _, err := f.LiftBlocks(t.Context(), ingest.Request{}, v1.LiftRequest{Subjects: []string{"Jane Doe"}, Reason: "r"}); refusal(err) != refusal(cluster.ErrFormat) {
-		t.Errorf("lifting: %v", err)
-	}
-	blocks := []assertion.Block{{Of: assertion.BlockValue}}
-	if got := f.restores(&assertion.Erasure{ID: assertion.CopyPrefix + "1", Reason: "r", Blocks: blocks}); len(got.Refused) != 1 {
-		t.Errorf("copied blocks: %+v", got)
-	}
-	if got := f.restores(&assertion.Erasure{ID: "later", Reason: "r", Claims: []assertion.Hash{{1}}, Blocks: blocks}); got.Added != 1 {
-		t.Errorf("an erasure of a backup: %+v", got)
-	}
-	for _, sent := range f.sent {
-		if assertion.FormatOf(sent.Entry) >= assertion.BlockFormat {
-			t.Errorf("the log has %+v", sent.Entry)
-		}
-	}
-	if n := f.blocked(ingest.Request{}, "Jane Doe"); n != 1 {
-		t.Error("the hashes of names block nothing")
-	}
-}
-
 func TestACopiedBlockDoesNotComeBackOnceItIsLifted(t *testing.T) {
-	f, name := erasable(t, assertion.BlockFormat), assertion.HashName("Janet")
+	f, name := erasable(t), assertion.HashName("Janet")
 	copied := &assertion.Erasure{ID: assertion.CopyPrefix + "1", Reason: "r", Blocks: []assertion.Block{{Of: assertion.BlockName, Hash: name.Hash, Length: name.Length}}}
 	if got := f.restores(copied); got.Added != 1 || f.blocked(ingest.Request{}, "Janet") != 1 {
 		t.Errorf("at first: %+v", got)

@@ -119,12 +119,7 @@ func (x *erasing) plan(ctx context.Context) (plan *erasure.Plan, err error) {
 			}
 		}
 		x.index = view.Applied().Index
-		if plan, err = x.planner.Next(ctx, view); err == nil && view.Format() < assertion.ErasedWordsFormat {
-			plan.Words = nil
-		}
-		if err == nil && view.Format() < assertion.BlockFormat {
-			plan.Blocks = nil
-		}
+		plan, err = x.planner.Next(ctx, view)
 		return err
 	})
 	if err != nil && x.config.Stopping.Err() != nil {
@@ -168,9 +163,6 @@ func (x *erasing) discard(ctx context.Context, stages []assertion.Hash) (err err
 // begin refuses what the state does not allow, and makes the planner.
 func (x *erasing) begin(ctx context.Context, view View) (err error) {
 	r := &x.request
-	if view.Format() < assertion.ErasureFormat {
-		return fmt.Errorf("%w: an erasure needs format %d, the cluster writes %d", cluster.ErrFormat, assertion.ErasureFormat, view.Format())
-	}
 	for i, hash := range r.Sources {
 		described := false // by any team
 		if err := view.Descriptions(hash, func(assertion.Recorded[*assertion.Source]) (bool, error) {

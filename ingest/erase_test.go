@@ -14,8 +14,8 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
 
-func erasable(t *testing.T, format uint16) *fixture {
-	return newFixture(t).raiseFormat(format).holds(says("ann", "Jane Doe", "red"), says("ann", "Janet", "red"), says("ann", "legal/a", "red"), says("ann", "ops:a", "red"),
+func erasable(t *testing.T) *fixture {
+	return newFixture(t).holds(says("ann", "Jane Doe", "red"), says("ann", "Janet", "red"), says("ann", "legal/a", "red"), says("ann", "ops:a", "red"),
 		&assertion.APIKey{ID: "k", Revision: 1, Role: assertion.RoleWrite, SubjectPrefix: "ops:"})
 }
 
@@ -28,7 +28,7 @@ func oldTexts(seconds uint64, prefix string) v1.EraseRequest {
 }
 
 func TestOldTextsGoInPartsThatAnnounceEachOther(t *testing.T) {
-	f := erasable(t, 5)
+	f := erasable(t)
 	var passages []assertion.Entry
 	for _, passage := range querytest.Passages("ops:", "manual", slices.Repeat([]string{"A passage."}, assertion.MaxErased+1)...) {
 		passages = append(passages, passage)
@@ -52,7 +52,7 @@ func TestOldTextsGoInPartsThatAnnounceEachOther(t *testing.T) {
 }
 
 func TestErasuresThatAreRefused(t *testing.T) {
-	f := erasable(t, 5)
+	f := erasable(t)
 	const invalid = assertion.CodeInvalidField + " "
 	for name, c := range map[string]struct {
 		request v1.EraseRequest
@@ -75,35 +75,30 @@ func TestErasuresThatAreRefused(t *testing.T) {
 			t.Errorf("%s: got %q after %d entries, want %q", name, refusal(err), len(f.sent), c.want)
 		}
 	}
-	if _, err := erasable(t, assertion.ErasureFormat-1).Erase(t.Context(), ingest.Request{}, erases("Janet")); refusal(err) != refusal(cluster.ErrFormat) {
-		t.Errorf("in an older format: %v", err)
-	}
 }
 
 func TestAnErasureIsRehearsedDoneAndRepeated(t *testing.T) {
-	for _, format := range []uint16{assertion.ErasureFormat, assertion.ErasedWordsFormat} {
-		f, request := erasable(t, format), erases("Jane Doe", "legal/*", "ops:*")
-		rehearsal, err := f.Erase(t.Context(), ingest.Request{}, v1.EraseRequest{Subjects: request.Subjects, DryRun: true})
-		if err != nil || rehearsal.Claims != 3 || !rehearsal.DryRun || rehearsal.ID != "" || rehearsal.Index != 1 || len(f.sent) != 0 {
-			t.Fatalf("the dry run: %+v, %v", rehearsal, err)
-		}
-		done, err := f.Erase(t.Context(), with(assertion.RoleAdmin, ""), request)
-		if err != nil || done.Claims != 3 || done.Index != 2 || len(f.sent) != 1 {
-			t.Fatalf("%+v, %v, after %d entries", done, err, len(f.sent))
-		}
-		e := f.sent[0].Entry.(*assertion.Erasure)
-		if e.ID != done.ID || e.Reason != "ticket 7" || f.sent[0].Admission.Authority != "admin" || (len(e.Words) > 0) != (format == assertion.ErasedWordsFormat) ||
-			slices.Contains(e.Claims, says("ann", "Janet", "red").ContentHash()) {
-			t.Errorf("in format %d the log has %+v by %+v", format, e, f.sent[0].Admission)
-		}
-		if again, err := f.Erase(t.Context(), ingest.Request{}, request); err != nil || again.Claims != 0 {
-			t.Errorf("repeated: %+v, %v", again, err)
-		}
+	f, request := erasable(t), erases("Jane Doe", "legal/*", "ops:*")
+	rehearsal, err := f.Erase(t.Context(), ingest.Request{}, v1.EraseRequest{Subjects: request.Subjects, DryRun: true})
+	if err != nil || rehearsal.Claims != 3 || !rehearsal.DryRun || rehearsal.ID != "" || rehearsal.Index != 1 || len(f.sent) != 0 {
+		t.Fatalf("the dry run: %+v, %v", rehearsal, err)
+	}
+	done, err := f.Erase(t.Context(), with(assertion.RoleAdmin, ""), request)
+	if err != nil || done.Claims != 3 || done.Index != 2 || len(f.sent) != 1 {
+		t.Fatalf("%+v, %v, after %d entries", done, err, len(f.sent))
+	}
+	e := f.sent[0].Entry.(*assertion.Erasure)
+	if e.ID != done.ID || e.Reason != "ticket 7" || f.sent[0].Admission.Authority != "admin" || len(e.Words) == 0 ||
+		slices.Contains(e.Claims, says("ann", "Janet", "red").ContentHash()) {
+		t.Errorf("the log has %+v by %+v", e, f.sent[0].Admission)
+	}
+	if again, err := f.Erase(t.Context(), ingest.Request{}, request); err != nil || again.Claims != 0 {
+		t.Errorf("repeated: %+v, %v", again, err)
 	}
 }
 
 func TestAnErasureFollowsARacingWriterForFourRounds(t *testing.T) {
-	f := erasable(t, 5)
+	f := erasable(t)
 	f.answer = func() (cluster.WriteResult, error) {
 		return f.Log.Write(t.Context(), cluster.Caller{}, &f.sent[len(f.sent)-1], says("ben", "Janet", fmt.Sprint("shade ", len(f.sent))))
 	}
@@ -119,7 +114,7 @@ func TestAnInterruptedErasureSaysThatItMayBeIncomplete(t *testing.T) {
 		failure error
 		want    string
 	}{{0, cluster.ErrNoLeader, refusal(cluster.ErrNoLeader)}, {0, cluster.ErrOutcomeUnknown, v1.CodeOutcomeUnknown + " "}, {1, cluster.ErrNoLeader, v1.CodeOutcomeUnknown + " "}} {
-		f := erasable(t, 5)
+		f := erasable(t)
 		f.answer = func() (cluster.WriteResult, error) {
 			if len(f.sent) > c.written {
 				return cluster.WriteResult{}, c.failure

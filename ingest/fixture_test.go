@@ -2,7 +2,6 @@ package ingest_test
 
 import (
 	"context"
-	"errors"
 	"log/slog"
 	"testing"
 	"time"
@@ -30,7 +29,7 @@ type fixture struct {
 }
 
 func newFixture(t *testing.T, options ...func(*ingest.Config)) *fixture {
-	f := &fixture{Log: indextest.New(t, now), t: t}
+	f := &fixture{Log: indextest.NewServed(t, now), t: t}
 	config := ingest.Config{
 		Store:  f,
 		Open:   func(ctx context.Context, c cluster.Consistency) (ingest.View, error) { return f.Read(ctx, c) },
@@ -74,14 +73,6 @@ func (f *fixture) answers(o cluster.Outcome) {
 	f.answer = func() (cluster.WriteResult, error) {
 		return cluster.WriteResult{Results: []cluster.Result{{Outcome: o}}}, nil
 	}
-}
-
-func (f *fixture) raiseFormat(format uint16) *fixture {
-	f.t.Helper()
-	b, err := f.DB.NewBatch()
-	f.must(err)
-	f.must(errors.Join(b.RaiseFormat(format), b.Commit(), b.Close()))
-	return f
 }
 
 // holds puts entries into the index without the Writer.

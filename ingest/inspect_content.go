@@ -26,10 +26,8 @@ func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted
 	var described *descriptions
 	for i, e := range entries {
 		a := &admitted[i].Admission
+		a.Authority = w.authority(ctx, e)
 		var err error
-		if a.Authority, err = w.authority(ctx, e); err != nil {
-			return err
-		}
 		if a.Member, err = w.membershipOf(e); err != nil {
 			return err
 		}

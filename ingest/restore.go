@@ -42,12 +42,6 @@ func (w *write) restorable(view View, records [][]byte, answer *v1.RestoreRespon
 		if err == nil {
 			err = w.validateRestored(e)
 		}
-		if err == nil && e.Kind() == assertion.KindAct && view.Format() < assertion.ActFormat {
-			err = fmt.Errorf("%w: an act needs format %d, the cluster writes %d", cluster.ErrFormat, assertion.ActFormat, view.Format())
-		}
-		if erased, ok := e.(*assertion.Erasure); ok && err == nil && !erased.Erases() && view.Format() < assertion.BlockFormat {
-			err = needsBlockFormat(view)
-		}
 		if err != nil {
 			answer.Refused = append(answer.Refused, v1.RestoreRefusal{Record: i, Code: fault.Of(err).Code, Detail: fault.Of(err).Detail})
 			continue
@@ -77,9 +71,12 @@ func (w *write) restorable(view View, records [][]byte, answer *v1.RestoreRespon
 			review.Reviewer = auth.Actor(w.Key)
 		}
 		if attributed(e) {
-			admission.Authority = w.attribution(view)
+			admission.Authority = ""
+			if w.Key != nil {
+				admission.Authority = w.Key.ID
+			}
 		} else if e.Kind() == assertion.KindSource { // its authority says whose description it is
-			if !scope.IsPrefix(admission.Authority) || view.Format() < assertion.AttributionFormat {
+			if !scope.IsPrefix(admission.Authority) {
 				admission.Authority = ""
 			}
 		} else if admission.Authority != "" || e.Kind() == assertion.KindAct {

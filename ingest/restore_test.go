@@ -55,7 +55,7 @@ func TestARestoreOnlyAdds(t *testing.T) {
 		"the cluster's own entries": {nil, entries{&assertion.NodeKey{NodeID: "n1", Key: claimtest.Agent("n1")}}, 0, 0, []string{"0 " + assertion.CodeRecordInvalid}},
 		"a point in another log":    {nil, entries{atAPoint, &assertion.Admitted{Entry: &listed, Admission: assertion.Admission{Authority: "elsewhere"}}}, 1, 0, []string{"0 " + assertion.CodeKeyChangeInvalid}},
 	} {
-		answer := newFixture(t).raiseFormat(6).holds(c.held...).restore(c.restored...)
+		answer := newFixture(t).holds(c.held...).restore(c.restored...)
 		var refused []string
 		for _, r := range answer.Refused {
 			refused = append(refused, fmt.Sprint(r.Record, " ", r.Code))
@@ -71,19 +71,16 @@ func TestARestoreRecordsOnlyTheKeyThatSentIt(t *testing.T) {
 	source := &assertion.Source{Hash: assertion.Hash{1}, Title: "an atlas"}
 	teamOwner := scope.Owner(&assertion.APIKey{ID: "noor@example.com", SubjectPrefix: "team/"})
 	for name, c := range map[string]struct {
-		format         uint16
 		entry          assertion.Entry
 		recorded, want string
 	}{
-		"an entry without a key":        {5, retracts("ann", claim), "", ""},
-		"an entry with a key":           {5, retracts("ben", claim), "elsewhere", "admin"},
-		"a decision":                    {5, settles("sky", "blue"), "", "admin"},
-		"a decision in an older format": {4, settles("sky", "blue"), "elsewhere", ""},
-		"a source of a key":             {5, source, "elsewhere", ""},
-		"a source of a team":            {5, source, teamOwner, teamOwner},
-		"the same in an older format":   {4, source, teamOwner, ""},
+		"an entry without a key": {retracts("ann", claim), "", ""},
+		"an entry with a key":    {retracts("ben", claim), "elsewhere", "admin"},
+		"a decision":             {settles("sky", "blue"), "", "admin"},
+		"a source of a key":      {source, "elsewhere", ""},
+		"a source of a team":     {source, teamOwner, teamOwner},
 	} {
-		f := newFixture(t).raiseFormat(c.format)
+		f := newFixture(t)
 		f.restore(&assertion.Admitted{Entry: c.entry, Admission: assertion.Admission{Authority: c.recorded, Work: &assertion.Work{Nonce: 1}}})
 		if len(f.sent) != 1 || f.sent[0].Admission.Authority != c.want || f.sent[0].Admission.Work != nil {
 			t.Errorf("%s: sent %+v, want the authority %q", name, f.sent, c.want)

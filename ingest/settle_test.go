@@ -19,7 +19,7 @@ func TestADecisionWithdrawsThoseUnderOtherNames(t *testing.T) {
 		return &assertion.Settlement{Subject: subject, Predicate: "colour", Reason: "seen"}
 	}
 	for _, want := range [][]*assertion.Settlement{{settles("sky", "blue"), reopens("heaven")}, {reopens("heaven"), reopens("sky")}} {
-		f := newFixture(t).raiseFormat(5).holds(settles("heaven", "red"), &assertion.Alias{Name: "heaven", Canonical: "sky"})
+		f := newFixture(t).holds(settles("heaven", "red"), &assertion.Alias{Name: "heaven", Canonical: "sky"})
 		decision := want[slices.IndexFunc(want, func(s *assertion.Settlement) bool { return s.Subject == "sky" })]
 		answer, err := f.Put(t.Context(), ingest.Request{}, decision)
 		f.must(err)
@@ -40,7 +40,7 @@ func TestAnOutdatedDecisionTellsWhatWasDecided(t *testing.T) {
 		`the question was settled on "red" at 2027-01-15T08:00:00Z, in the log entry 1: "seen"`: {settles("sky", "red")},
 		`the question was reopened at 2027-01-15T08:00:00Z, in the log entry 1: "unsure"`:       {settles("sky", "red"), reopening},
 	} {
-		f := newFixture(t).raiseFormat(5).holds(earlier...)
+		f := newFixture(t).holds(earlier...)
 		_, err := f.Put(t.Context(), ingest.Request{}, settles("sky", "blue").If(77))
 		if refusal(err) != v1.CodeDecisionOutdated+" last_decision" || fault.Of(err).Detail != want {
 			t.Errorf("got %v, want %s", err, want)
@@ -49,7 +49,7 @@ func TestAnOutdatedDecisionTellsWhatWasDecided(t *testing.T) {
 }
 
 func TestSeveralDecisionsAndTheirUndoing(t *testing.T) {
-	f := newFixture(t).raiseFormat(5).holds(settles("sea", "green"), settles("sun", "white"), settles("moon", "grey"))
+	f := newFixture(t).holds(settles("sea", "green"), settles("sun", "white"), settles("moon", "grey"))
 	check := func(answer *v1.DecidedResponse, err error, want ...string) {
 		t.Helper()
 		f.must(err)
@@ -109,12 +109,11 @@ func (f *fixture) standing() string {
 
 var manyColours = &assertion.Predicate{Name: "colour", Values: assertion.ValuesMany}
 
-func TestDecisionsAreItemizedFromFormat6(t *testing.T) {
+func TestDecisionsAreItemizedUnlessTheyAreVerbatim(t *testing.T) {
 	for _, c := range []struct {
-		format   uint16
 		verbatim bool
 		want     string
-	}{{5, false, "blue (older)"}, {6, false, "blue, red"}, {6, true, "blue (older)"}} {
+	}{{false, "blue, red"}, {true, "blue (older)"}} {
 		req := ingest.Request{Verbatim: c.verbatim}
 		for way, store := range map[string]func(*fixture) error{
 			"plain":       func(f *fixture) error { _, err := f.Put(t.Context(), req, settles("sky", "blue")); return err },
@@ -124,7 +123,7 @@ func TestDecisionsAreItemizedFromFormat6(t *testing.T) {
 				return err
 			},
 		} {
-			f := newFixture(t).raiseFormat(c.format).holds(manyColours, settles("sky", "red"))
+			f := newFixture(t).holds(manyColours, settles("sky", "red"))
 			f.must(store(f))
 			f.must(store(f)) // a retry
 			view, err := f.DB.View()
@@ -139,7 +138,7 @@ func TestDecisionsAreItemizedFromFormat6(t *testing.T) {
 }
 
 func TestUndoingGoesBackThroughDecisionsOnManyValues(t *testing.T) {
-	f := newFixture(t).raiseFormat(6).holds(manyColours, settles("sky", "red"))
+	f := newFixture(t).holds(manyColours, settles("sky", "red"))
 	for _, step := range []struct{ colour, want string }{{"blue", "blue, red"}, {"", "red (older)"}, {"grey", "grey, red"}, {"RED", "RED, grey"}, {"", "grey, red"}} {
 		var err error
 		if step.colour == "" {
@@ -155,7 +154,7 @@ func TestUndoingGoesBackThroughDecisionsOnManyValues(t *testing.T) {
 }
 
 func TestADecisionKeepsOneThatComesInBetween(t *testing.T) {
-	f := newFixture(t).raiseFormat(6).holds(manyColours)
+	f := newFixture(t).holds(manyColours)
 	f.answer = func() (cluster.WriteResult, error) {
 		f.answer = nil
 		return f.holds(settles("sky", "red")).Log.Write(t.Context(), cluster.Caller{}, f.sent[0].Entry)
@@ -169,7 +168,7 @@ func TestADecisionKeepsOneThatComesInBetween(t *testing.T) {
 
 func TestRepeatingADecisionThatHasLostItsSupportIsNoRetry(t *testing.T) {
 	claim := says("ada", "sky", "blue")
-	f := newFixture(t).raiseFormat(6).holds(claim)
+	f := newFixture(t).holds(claim)
 	for i, want := range []v1.Status{v1.StatusCreated, v1.StatusExists, v1.StatusCreated, v1.StatusExists} {
 		if i == 2 {
 			f.holds(retracts("ada", claim))

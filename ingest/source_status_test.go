@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/indextest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
 
@@ -60,7 +61,10 @@ func TestAnUpdateGoesAndComesWithItsSource(t *testing.T) {
 			s.Sign(claimtest.Key("owner"))
 			return s
 		}
-		f := newFixture(t).raiseFormat(format).holds(passage, graz, porto, own(assertion.Replaces, new(porto.ContentHash())))
+		f := newFixture(t)
+		f.Log = indextest.New(t, now)
+		f.RaiseFormat(t, format)
+		f.holds(passage, graz, porto, own(assertion.Replaces, new(porto.ContentHash())))
 		for _, retracted := range []bool{true, true, false, true, false} {
 			_, err := f.Put(t.Context(), ingest.Request{}, &assertion.SourceStatus{Source: query.SourceHash("chat"), Retracted: retracted, Reason: "a test"})
 			f.must(err)

@@ -123,9 +123,6 @@ func (w *write) readStage(id assertion.Hash, least uint64) (stage *cluster.Stage
 	}
 	err = w.config.Open.With(w.bounded(), want, func(v View) (err error) {
 		index = v.Applied().Index
-		if v.Format() < assertion.StageFormat {
-			return fmt.Errorf("%w: a stage needs format %d, the cluster writes %d", cluster.ErrFormat, assertion.StageFormat, v.Format())
-		}
 		stage, err = v.Stage(id)
 		return err
 	})
@@ -151,9 +148,7 @@ func (w *write) awaitStage(ctx context.Context, id assertion.Hash, index uint64)
 // that withdraw or restore claims get a stage of their own, so that this work is done in slices.
 func (w *write) stageForSteps(steps []*assertion.ImportStep) (publishes bool, err error) {
 	stage, _, err := w.readStage(steps[0].Import, 0)
-	if errors.Is(err, cluster.ErrFormat) {
-		return false, nil
-	} else if err != nil {
+	if err != nil {
 		return false, err
 	}
 	undoes := slices.ContainsFunc(steps, func(s *assertion.ImportStep) bool { return s.Action == assertion.ImportUndo })

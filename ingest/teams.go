@@ -31,10 +31,7 @@ func (w *write) keepStepsInScope(steps []*assertion.ImportStep) error {
 	}
 	return w.inTeam(func(r query.Reader) error {
 		for i, step := range steps {
-			step.Team = ""
-			if r.View.Format() >= assertion.TeamFormat {
-				step.Team = r.Scope
-			}
+			step.Team = r.Scope
 			if inside, err := r.HasStep(step, w.member); err != nil {
 				return err
 			} else if !inside {
@@ -110,9 +107,6 @@ func (w *write) noteTeam(e assertion.Entry, a *assertion.Admission) error {
 	switch e := e.(type) {
 	case *assertion.Source:
 		return w.inTeam(func(r query.Reader) error {
-			if r.View.Format() < assertion.TeamFormat {
-				return nil
-			}
 			shared, err := r.Inside.CitedOutside(e.Hash, v1.MaxScannedClaims)
 			if shared {
 				a.Authority = scope.OwnerOfShared(w.Key)
@@ -120,15 +114,9 @@ func (w *write) noteTeam(e assertion.Entry, a *assertion.Admission) error {
 			return err
 		})
 	case *assertion.Succession, *assertion.Revocation:
-		if auth.May(w.Key, auth.Admin) {
-			return nil
+		if !auth.May(w.Key, auth.Admin) {
+			a.Member = &assertion.Membership{Holder: w.holder()}
 		}
-		return w.config.Open.With(w.bounded(), cluster.Consistency{}, func(v View) error {
-			if v.Format() >= assertion.TeamFormat {
-				a.Member = &assertion.Membership{Holder: w.holder()}
-			}
-			return nil
-		})
 	}
 	return nil
 }

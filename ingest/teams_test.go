@@ -15,37 +15,35 @@ func member(team string) ingest.Request {
 	return ingest.Request{Key: &assertion.APIKey{ID: "kim@example.com", Role: assertion.RoleWriteAndReviewer, SubjectPrefix: team}}
 }
 
-func TestTheLogRecordsTeamsOnlyFromTheirFormatOn(t *testing.T) {
-	for format, recorded := range map[uint16]bool{assertion.TeamFormat - 1: false, assertion.TeamFormat: true} {
-		ours := says("ann", "a/1", "red")
-		f := newFixture(t).raiseFormat(format).holds(ours, says("ann", "b/1", "red"))
-		last := func() assertion.Admitted { return f.sent[len(f.sent)-1] }
+func TestTheLogRecordsTeams(t *testing.T) {
+	ours := says("ann", "a/1", "red")
+	f := newFixture(t).holds(ours, says("ann", "b/1", "red"))
+	last := func() assertion.Admitted { return f.sent[len(f.sent)-1] }
 
-		step := &assertion.ImportStep{Source: ours.SourceHash, Action: assertion.ImportAdded, Hashes: []assertion.Hash{ours.ContentHash()}, Timestamp: now, Team: "b/"}
-		step.Sign(claimtest.Key("ann"))
-		_, err := f.RecordSteps(t.Context(), member("a/"), []*assertion.ImportStep{step}, false)
-		if want := map[bool]string{true: "a/"}[recorded]; err != nil || last().Entry.(*assertion.ImportStep).Team != want {
-			t.Errorf("format %d: a step of a/ is sent as %+v (%v)", format, last().Entry, err)
+	step := &assertion.ImportStep{Source: ours.SourceHash, Action: assertion.ImportAdded, Hashes: []assertion.Hash{ours.ContentHash()}, Timestamp: now, Team: "b/"}
+	step.Sign(claimtest.Key("ann"))
+	_, err := f.RecordSteps(t.Context(), member("a/"), []*assertion.ImportStep{step}, false)
+	if err != nil || last().Entry.(*assertion.ImportStep).Team != "a/" {
+		t.Errorf("a step of a/ is sent as %+v (%v)", last().Entry, err)
+	}
+	for source, want := range map[assertion.Hash]string{ours.SourceHash: "only:@a/", {9}: "@a/"} {
+		_, err = f.Put(t.Context(), member("a/"), &assertion.Source{Hash: source, Title: "Ours"})
+		if err != nil || last().Admission.Authority != want {
+			t.Errorf("a description belongs to %q, want %q (%v)", last().Admission.Authority, want, err)
 		}
-		for source, shared := range map[assertion.Hash]bool{ours.SourceHash: recorded, {9}: false} {
-			_, err = f.Put(t.Context(), member("a/"), &assertion.Source{Hash: source, Title: "Ours"})
-			if want := map[bool]string{true: "only:"}[shared] + "@a/"; err != nil || last().Admission.Authority != want {
-				t.Errorf("format %d: a description belongs to %q, want %q (%v)", format, last().Admission.Authority, want, err)
-			}
-		}
-		for role, charged := range map[assertion.Role]bool{assertion.RoleWrite: recorded, assertion.RoleAdmin: false} {
-			revocation := &assertion.Revocation{Timestamp: now}
-			revocation.Sign(claimtest.Key(role.String()))
-			if _, err = f.Put(t.Context(), with(role, ""), revocation); err != nil || (last().Admission.Member != nil) != charged {
-				t.Errorf("format %d: a revocation with the role %s is charged to %+v (%v)", format, role, last().Admission.Member, err)
-			}
+	}
+	for role, charged := range map[assertion.Role]bool{assertion.RoleWrite: true, assertion.RoleAdmin: false} {
+		revocation := &assertion.Revocation{Timestamp: now}
+		revocation.Sign(claimtest.Key(role.String()))
+		if _, err = f.Put(t.Context(), with(role, ""), revocation); err != nil || (last().Admission.Member != nil) != charged {
+			t.Errorf("a revocation with the role %s is charged to %+v (%v)", role, last().Admission.Member, err)
 		}
 	}
 }
 
 func TestAnErasureFirstRecordsWhoCitedASourceFirst(t *testing.T) {
 	first := says("ann", "a/1", "red")
-	f := newFixture(t).raiseFormat(assertion.TeamFormat).holds(first, says("ann", "b/1", "red"), &assertion.Source{Hash: first.SourceHash, Title: "Secret"})
+	f := newFixture(t).holds(first, says("ann", "b/1", "red"), &assertion.Source{Hash: first.SourceHash, Title: "Secret"})
 	_, err := f.Erase(t.Context(), ingest.Request{}, v1.EraseRequest{Hashes: []assertion.Hash{first.ContentHash()}, Reason: "asked"})
 	f.must(err)
 	for team, owns := range map[string]bool{"a/": true, "b/": false} {
@@ -71,7 +69,7 @@ func TestAnEditionOfAnEarlierVersionStaysWithItsSignerAndItsTeam(t *testing.T) {
 		f := newFixture(t).holds(says("ann", "a/1", "red", crm), says("amy", "a/2", "red", crm), says("bob", "b/1", "red", crm), edition(1, "ann"))
 		request := member(c.team)
 		request.Staged, request.Import = true, assertion.Hash{2}.String()
-		if _, err := f.raiseFormat(assertion.TeamFormat).RecordSteps(t.Context(), request, []*assertion.ImportStep{edition(2, c.signer)}, false); refusal(err) != c.want {
+		if _, err := f.RecordSteps(t.Context(), request, []*assertion.ImportStep{edition(2, c.signer)}, false); refusal(err) != c.want {
 			t.Errorf("the next edition by %s: %v, want %q", c.signer, err, c.want)
 		}
 	}
@@ -94,7 +92,7 @@ func TestNamingATeamTakesNoSourceOver(t *testing.T) {
 		{assertion.RoleWrite, "", "ann", ""},
 		{assertion.RoleAdmin, "", "eve", ""},
 	} {
-		f := newFixture(t).raiseFormat(assertion.TeamFormat).holds(edition(1, "ann", c.annsTeam))
+		f := newFixture(t).holds(edition(1, "ann", c.annsTeam))
 		request := with(c.role, "")
 		request.Staged, request.Import = true, assertion.Hash{2}.String()
 		if _, err := f.RecordSteps(t.Context(), request, []*assertion.ImportStep{edition(2, c.signer, "a/")}, false); refusal(err) != c.refuse {
@@ -105,7 +103,7 @@ func TestNamingATeamTakesNoSourceOver(t *testing.T) {
 
 func TestATeamDecidesOnlyForItsOwnNames(t *testing.T) {
 	key := &assertion.APIKey{ID: "of-b", Revision: 1, Role: assertion.RoleReviewer, SubjectPrefix: "b/"}
-	f := newFixture(t).raiseFormat(assertion.TeamFormat-1).holds(key, says("ann", "a/firm", "red"), says("bob", "b/firm", "blue"),
+	f := newFixture(t).holds(key, says("ann", "a/firm", "red"), says("bob", "b/firm", "blue"),
 		&assertion.Alias{Name: "a/firm", Canonical: "Firm"}, &assertion.Alias{Name: "b/firm", Canonical: "Firm"})
 	engine := query.New(f.openForQuery, nil, nil)
 	decide := func(by ingest.Request, subject, colour, refused, want string) {
@@ -133,8 +131,7 @@ func TestATeamDecidesOnlyForItsOwnNames(t *testing.T) {
 			t.Errorf("after %q on %s, the names are settled on %s, want %s", colour, subject, got, want)
 		}
 	}
-	decide(ingest.Request{Key: key}, "b/firm", "blue", "", "|blue|blue|") // as version 0.3 records it
-	f.raiseFormat(assertion.TeamFormat)
+	decide(ingest.Request{Key: key, Verbatim: true}, "b/firm", "blue", "", "|blue|blue|") // without a basis, as version 0.3 records it
 	decide(member("a/"), "a/firm", "red", "", "red|blue|red|")
 	decide(member("a/"), "a/firm", "", "", "|blue|blue|")
 	decide(with(assertion.RoleAdmin, ""), "a/firm", "grey", "", "grey|grey|grey|")

@@ -2,7 +2,6 @@ package ingest
 
 import (
 	"errors"
-	"fmt"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
@@ -73,17 +72,12 @@ func (w *write) mayStore(e assertion.Entry) error {
 	return nil
 }
 
-// mayDescribe refuses a restricted key's description of a source until the log can say whose it is.
+// mayDescribe refuses a restricted key's description of a source if the log could not say whose it is.
 func (w *write) mayDescribe() error {
 	if len(scope.OwnerOfShared(w.Key)) > assertion.MaxActor {
 		return fault.OutOfScope("", "the prefix is too long to be recorded with the description of a source", "describe the source with an API key")
 	}
-	return w.config.Open.With(w.bounded(), cluster.Consistency{}, func(v View) error {
-		if v.Format() < assertion.AttributionFormat {
-			return fmt.Errorf("%w: a restricted key can describe sources from format %d on, the cluster writes %d", cluster.ErrFormat, assertion.AttributionFormat, v.Format())
-		}
-		return nil
-	})
+	return nil
 }
 
 // subjectOf is the subject of a claim that is stored or comes with the request, "" if

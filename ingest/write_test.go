@@ -119,24 +119,21 @@ func TestOnlyValidEntriesWithinTheScopeReachTheStore(t *testing.T) {
 	source := &assertion.Source{Hash: assertion.Hash{1}, Title: "an atlas"}
 	const outside = v1.CodeOutOfScope + " "
 	for name, c := range map[string]struct {
-		format  uint16
 		request ingest.Request
 		entry   assertion.Entry
 		want    string
 	}{
-		"a forged vote":                      {5, ingest.Request{}, forged, assertion.CodeSignatureInvalid},
-		"a vote from the future":             {5, ingest.Request{}, early, assertion.CodeTimestampInFuture},
-		"an invalid entry":                   {5, ingest.Request{}, &assertion.Alias{Name: "a", Canonical: "a"}, assertion.CodeAliasInvalid},
-		"a vote inside the scope":            {5, team, votes("ben", own), ""},
-		"a vote outside the scope":           {5, team, votes("ben", foreign), outside},
-		"a vote on an unknown claim":         {5, team, votes("ben", says("ann", "team/sea", "grey")), outside},
-		"the agent of a bound key":           {5, bound, votes("ben", own), ""},
-		"another agent":                      {5, bound, votes("cem", own), outside},
-		"a team's source":                    {5, team, source, ""},
-		"a team's source in an older format": {4, team, source, refusal(cluster.ErrFormat)},
-		"a source in an older format":        {4, bound, source, ""},
+		"a forged vote":              {ingest.Request{}, forged, assertion.CodeSignatureInvalid},
+		"a vote from the future":     {ingest.Request{}, early, assertion.CodeTimestampInFuture},
+		"an invalid entry":           {ingest.Request{}, &assertion.Alias{Name: "a", Canonical: "a"}, assertion.CodeAliasInvalid},
+		"a vote inside the scope":    {team, votes("ben", own), ""},
+		"a vote outside the scope":   {team, votes("ben", foreign), outside},
+		"a vote on an unknown claim": {team, votes("ben", says("ann", "team/sea", "grey")), outside},
+		"the agent of a bound key":   {bound, votes("ben", own), ""},
+		"another agent":              {bound, votes("cem", own), outside},
+		"a team's source":            {team, source, ""},
 	} {
-		f := newFixture(t).raiseFormat(c.format).holds(own, foreign)
+		f := newFixture(t).holds(own, foreign)
 		if _, err := f.Put(t.Context(), c.request, c.entry); !strings.HasPrefix(refusal(err), c.want) || (err == nil) != (c.want == "") || (len(f.sent) == 1) != (err == nil) {
 			t.Errorf("%s: %q after %d entries, want %q", name, refusal(err), len(f.sent), c.want)
 		}
@@ -149,31 +146,29 @@ func TestWhichAPIKeyTheLogRecords(t *testing.T) {
 	admin, writer, team := with(assertion.RoleAdmin, ""), with(assertion.RoleWrite, ""), with(assertion.RoleWrite, "team/")
 	source, alias := &assertion.Source{Hash: assertion.Hash{1}, Title: "an atlas"}, &assertion.Alias{Name: "a", Canonical: "b"}
 	for name, c := range map[string]struct {
-		format  uint16
 		request ingest.Request
 		entry   assertion.Entry
 		want    string
 	}{
-		"an administrator's claim":      {5, admin, claim, ""},
-		"an administrator's vote":       {5, admin, votes("ben", claim), ""},
-		"an administrator's transition": {5, admin, transition, "admin"},
-		"an administrator's retraction": {5, admin, retracts("ben", claim), "admin"},
-		"a writer's retraction":         {5, writer, retracts("ben", claim), ""},
-		"a retraction without a key":    {5, ingest.Request{}, retracts("ben", claim), ""},
-		"an alias":                      {5, writer, alias, "write"},
-		"a source":                      {5, writer, source, ""},
-		"a team's source":               {5, team, source, "write"},
-		"a decision":                    {5, writer, settles("sky", "blue"), "write"},
-		"a conditional decision":        {5, writer, settles("sky", "blue").If(0), "write"},
-		"a decision in an older format": {4, writer, settles("sky", "blue"), ""},
+		"an administrator's claim":      {admin, claim, ""},
+		"an administrator's vote":       {admin, votes("ben", claim), ""},
+		"an administrator's transition": {admin, transition, "admin"},
+		"an administrator's retraction": {admin, retracts("ben", claim), "admin"},
+		"a writer's retraction":         {writer, retracts("ben", claim), ""},
+		"a retraction without a key":    {ingest.Request{}, retracts("ben", claim), ""},
+		"an alias":                      {writer, alias, "write"},
+		"a source":                      {writer, source, ""},
+		"a team's source":               {team, source, "write"},
+		"a decision":                    {writer, settles("sky", "blue"), "write"},
+		"a conditional decision":        {writer, settles("sky", "blue").If(0), "write"},
 	} {
-		f := newFixture(t).raiseFormat(c.format)
+		f := newFixture(t)
 		f.answers(cluster.Created)
 		if _, err := f.Put(t.Context(), c.request, c.entry); err != nil || f.sent[0].Admission.Authority != c.want {
 			t.Errorf("%s: %+v, %v; want the authority %q", name, f.sent, err, c.want)
 		}
 	}
-	f := newFixture(t).raiseFormat(6)
+	f := newFixture(t)
 	if _, err := f.ChangeKey(t.Context(), ingest.Request{}, &assertion.Revocation{AgentID: claimtest.Agent("ann"), Timestamp: now}); err != nil || f.sent[0].Admission.Authority != "operator" {
 		t.Errorf("a revocation without a key: %+v, %v", f.sent, err)
 	}
@@ -297,7 +292,7 @@ func TestACorrectionIsOneEntry(t *testing.T) {
 		v1.CodeOutOfScope + " ":       replaces("ann", foreign),
 		assertion.CodeSignatureInvalid + " supersessions[0].signature": forged,
 	} {
-		f := newFixture(t).raiseFormat(5).holds(old, foreign, others)
+		f := newFixture(t).holds(old, foreign, others)
 		listed, err := json.Marshal(supersession)
 		f.must(err)
 		answer, err := f.Assert(t.Context(), with(assertion.RoleWrite, "team/"), fmt.Appendf(nil, `{"supersessions":[%s],%s`, listed, text(t, corrected)[1:]))
@@ -378,7 +373,7 @@ func TestTheStepsOfAnImport(t *testing.T) {
 		"outside the scope":         {with(assertion.RoleWrite, "team/"), false, steps{added, step("ann", assertion.ImportGone, foreign)}, v1.CodeOutOfScope + " steps[1]", nil},
 		"refused by the store":      {ingest.Request{}, false, steps{added, step("ann", assertion.ImportUndo, own)}, v1.CodeTargetNotFound + " steps[1]", []string{"", ""}},
 	} {
-		f := newFixture(t).raiseFormat(5).holds(own, foreign)
+		f := newFixture(t).holds(own, foreign)
 		answer, err := f.RecordSteps(t.Context(), c.request, c.steps, c.asAdmin)
 		var authority []string
 		for _, e := range f.sent {

@@ -22,8 +22,6 @@ import (
 type View interface {
 	erasure.CheckView
 	io.Closer
-	// Format is the command format that the cluster writes.
-	Format() uint16
 	// Work says what slices have yet to finish.
 	Work() cluster.Work
 	// Stage returns what has become of a stage, or nil.
@@ -85,8 +83,6 @@ type Writer struct {
 	verifier verifier
 	metrics  metrics
 	blocks   atomic.Pointer[erasure.Blocks] // see blocksIn
-	// canonical caches AllReadCanonical.
-	canonical atomic.Bool
 }
 
 // New returns a Writer.

@@ -164,12 +164,12 @@ func (r Reader) basisIn(in *lens.Input, subjects []string, s *assertion.Settleme
 	return basis, err
 }
 
-// WithBasis returns a new decision as it is stored from assertion.ItemizedFormat on. If it keeps the
+// WithBasis returns a new decision as it is stored, with its basis. If it keeps the
 // earlier decisions on other values, adds is true, and it is only right while last is the log index of
 // the question's last decision.
 func (r Reader) WithBasis(s assertion.Settlement) (_ *assertion.Settlement, adds bool, last uint64, err error) {
 	s.Basis = nil
-	if s.Value == nil || r.View.Format() < assertion.ItemizedFormat {
+	if s.Value == nil {
 		return &s, false, 0, nil
 	}
 	a := Ask{Aliases: true, EverySource: len(s.Evidence) > 0, Scan: ScannedForOneOfMany}.About(s.Subject, s.Predicate)

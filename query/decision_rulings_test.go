@@ -1,7 +1,6 @@
 package query_test
 
 import (
-	"errors"
 	"fmt"
 	"strings"
 	"testing"
@@ -19,15 +18,14 @@ import (
 type desk struct {
 	*querytest.Fixture
 	tracker *table.Tracker
+	// older says that its decisions have no basis, like those of version 0.3.
+	older bool
 }
 
 func newDesk(t *testing.T, format uint16) *desk {
 	f := querytest.Empty(t)
-	batch, err := f.Store.DB.NewBatch()
-	if err != nil || errors.Join(batch.RaiseFormat(format), batch.Commit(), batch.Close()) != nil {
-		t.Fatal("cannot raise the format", err)
-	}
-	return &desk{f, table.NewTracker(f.Engine)}
+	f.Store.RaiseFormat(t, format)
+	return &desk{f, table.NewTracker(f.Engine), format < assertion.ItemizedFormat}
 }
 
 func (d *desk) says(source, city string) *assertion.Assertion {
@@ -52,6 +50,10 @@ func (d *desk) decides(city string, cited ...*assertion.Assertion) {
 	s.Denied = denied
 	for _, a := range cited {
 		s.Evidence = append(s.Evidence, a.ContentHash())
+	}
+	if d.older {
+		d.Write(s)
+		return
 	}
 	d.Options.At = d.Store.Clock
 	d.Write(querytest.Run(d.Fixture, func(r query.Reader, s *assertion.Settlement) (*assertion.Settlement, error) {

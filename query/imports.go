@@ -32,7 +32,7 @@ type ImportsRequest struct {
 // Imports sums up the steps of each import.
 func (r Reader) Imports(req ImportsRequest) (*v1.ImportsResponse, error) {
 	out := &v1.ImportsResponse{Imports: []v1.Import{}, Index: r.Index(), CommittedAt: r.View.Applied().CommittedAt, ClusterID: r.View.ClusterID(),
-		Recorded: r.View.Format() >= assertion.ImportFormat, Positions: r.View.Format() >= assertion.PositionFormat, Rights: req.Rights}
+		Recorded: true, Positions: true, Rights: req.Rights}
 	if req.UnchangedSince != nil {
 		var err error
 		out.Unchanged, err = r.unchangedSince(*req.Source, *req.UnchangedSince)

@@ -18,7 +18,7 @@ import (
 // v1.SpellingsRequest states. The caller has checked that the request's scope is within the key's.
 func (r Reader) Spellings(req v1.SpellingsRequest) (out *v1.SpellingsResponse, err error) {
 	r.Scope = cmp.Or(req.Scope, r.Scope)
-	out = &v1.SpellingsResponse{Index: r.Index(), DefaultConfidence: r.DefaultConfidence()}
+	out = &v1.SpellingsResponse{Index: r.Index(), DefaultConfidence: DefaultConfidence}
 	if out.Subjects, err = r.spellNames(&SubjectField, req.Subjects, req.Exact); err != nil {
 		return nil, err
 	}
@@ -29,16 +29,8 @@ func (r Reader) Spellings(req v1.SpellingsRequest) (out *v1.SpellingsResponse, e
 	return out, err
 }
 
-// sureFormat is the command format from which on no node quarantines a claim for its confidence.
-const sureFormat = 6
-
-// DefaultConfidence is as in v1.SpellingsResponse.
-func (r Reader) DefaultConfidence() float64 {
-	if r.View.Format() < sureFormat {
-		return 0
-	}
-	return 1
-}
+// DefaultConfidence is that of a claim whose author gives none.
+const DefaultConfidence = 1.0
 
 func (r Reader) spellNames(field *NameField, names []string, exact bool) ([]v1.Spelling, error) {
 	similar, first := r.similarNames(field), map[string]string{}

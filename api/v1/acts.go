@@ -17,7 +17,7 @@ type ActsResponse struct {
 	// Acts are in the order of the log, newest first.
 	Acts []Act `json:"acts"`
 	// Waiting are the acts that the answering node keeps until the log can take them, which needs a
-	// leader and command format 5. The first page has all that match, newest first.
+	// leader. The first page has all that match, newest first.
 	Waiting []assertion.Act `json:"waiting,omitempty"`
 	// NextCursor continues the list. It is absent on the last page.
 	NextCursor string `json:"next_cursor,omitempty"`

@@ -34,7 +34,7 @@ type Event struct {
 	CommittedAt uint64 `json:"committed_at"`
 	// Authority is the id of the admin API key that authorised an entry other than a claim to
 	// change something that its signer does not own, or that nobody owns. Decisions and
-	// descriptions of predicates have it from command format 5 on.
+	// descriptions of predicates have it from version 0.3 on.
 	Authority string `json:"authority,omitempty"`
 
 	// Assertion is a new claim, or for a cosignature the claim with its new

@@ -45,7 +45,7 @@ const (
 	// keep to those subjects as they do for an API key with that prefix. The answer has the header too,
 	// except from nodes of version 0.2, which ignore it.
 	HeaderScope = "X-Stemedb-Scope"
-	// HeaderAcceptPost, in the answer to a batch of claims, names MediaClaims once every member of the cluster reads that.
+	// HeaderAcceptPost, in the answer to a batch of claims, names MediaClaims. Older nodes may leave it out.
 	HeaderAcceptPost = "Accept-Post"
 	// HeaderAgentID names the agent on whose behalf a request is made. Nothing
 	// proves it; it is for the audit of queries.

@@ -90,9 +90,9 @@ type ImportsResponse struct {
 	// CommittedAt is the cluster's time of its last change.
 	CommittedAt uint64 `json:"committed_at"`
 	ClusterID   string `json:"cluster_id"`
-	// Recorded is false while the cluster's format is too low for imports to be recorded.
+	// Recorded says that imports are recorded. It is always true from version 0.5 on.
 	Recorded bool `json:"recorded"`
-	// Positions says that the cluster's format is high enough for editions to have a position, and for stages.
+	// Positions says that editions may have a position, and that there are stages. It is always true from version 0.5 on.
 	Positions bool `json:"positions,omitempty"`
 	// Edition is the hash of the current edition of the source that was asked for. A stage names it as its basis.
 	Edition assertion.Hash `json:"edition,omitzero"`

@@ -69,13 +69,13 @@ type Settled struct {
 	// Also are the other decided values, including those of earlier decisions that stay.
 	Also []assertion.DecidedValue `json:"also,omitempty"`
 	// Itemized says that the decided values are the whole answer or, if the predicate has many values,
-	// that the others are left to the evidence. Decisions from before command format 6 lack it.
+	// that the others are left to the evidence. Decisions from before version 0.4 lack it.
 	Itemized bool   `json:"itemized,omitempty"`
 	Reason   string `json:"reason"`
 	// By is who settled the question, as the administrator wrote it, or the id of the API key.
 	By string `json:"by,omitempty"`
 	// Authority is the id of the API key that stored the decision in this cluster. Unlike By,
-	// it is verified. It is absent without authentication, and before command format 5.
+	// it is verified. It is absent without authentication, and in records from before version 0.3.
 	Authority string           `json:"authority,omitempty"`
 	Evidence  []assertion.Hash `json:"evidence,omitempty"`
 	// At is the time of the decision, in Unix seconds.

@@ -34,8 +34,8 @@ type SpellingsResponse struct {
 	Predicates []Spelling `json:"predicates"`
 	Sources    []Spelling `json:"sources"`
 	Index      uint64     `json:"index"`
-	// DefaultConfidence is for the claims whose author gives no confidence. It is 1 from command format 6
-	// on. Before that it is absent, because nodes of version 0.3 may quarantine such claims.
+	// DefaultConfidence is for the claims whose author gives no confidence. It is always 1 from version 0.5
+	// on. Older nodes may leave it out.
 	DefaultConfidence float64 `json:"default_confidence,omitempty" constraint:"minimum=0,maximum=1"`
 }
 

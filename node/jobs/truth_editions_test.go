@@ -19,7 +19,7 @@ func TestOnlyALargeEditionMakesAModelDue(t *testing.T) {
 		claims, hashes = append(claims, a), append(hashes, a.ContentHash())
 	}
 	story.Tell(claims...)
-	l := learner{index: story.Entries, claims: 2 * truthSmall, at: time.Now(), bySource: true}
+	l := learner{index: story.Entries, claims: 2 * truthSmall, at: time.Now()}
 	const settled = int(truthSettled * 2 * truthSmall)
 	for i, c := range []struct {
 		withdrawn []assertion.Hash

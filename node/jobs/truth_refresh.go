@@ -39,8 +39,8 @@ type learner struct {
 	at            time.Time     // when it was learnt
 	took          time.Duration // how long that took
 	model         *truth.Model
-	// midway says that claims were still arriving, and bySource that the cluster took such models.
-	midway, bySource bool
+	// midway says that claims were still arriving.
+	midway bool
 }
 
 // resting reports whether it is too soon to learn again.
@@ -56,7 +56,6 @@ func (t *Truth) learn(ctx context.Context, view *index.View, quiet, always bool)
 	if err := errors.Join(err, view.Close()); err != nil {
 		return err
 	}
-	learnt.bySource = model.BySource()
 	if model.Same(t.model) && !always || t.model == nil && model.Questions == 0 {
 		learnt.model = t.model
 		t.learner = learnt
@@ -77,20 +76,23 @@ var taught = append((effects.Answers&^effects.Decisions | effects.Erasures).Kind
 
 // outdated reports whether a model of a view may differ at all from the last one.
 func (l *learner) outdated(view *index.View) (bool, error) {
-	since, bySource := l.index, l.bySource
+	since := l.index
 	if l.at.IsZero() {
 		// A small model is learnt once more, as by every new leader, since the last one may have had older rules.
 		due, err := l.due(view, true)
 		if err != nil || l.model == nil || view.Count() < truthLarge {
 			return due || l.model != nil, err
 		}
-		since, bySource = l.model.Index, l.model.BySource()
+		if !l.model.BySource() { // an older version has learnt it
+			return true, nil
+		}
+		since = l.model.Index
 	}
 	if published, err := tail.PublishedBehind(view, since); published || err != nil {
 		return published, err
 	}
 	events, _, err := view.Records(assertion.EndOf(since), 1, taught...)
-	return len(events) > 0 || !bySource && view.Format() >= truth.SourcesFormat, err
+	return len(events) > 0, err
 }
 
 // due reports whether a new model may say something new.
@@ -133,8 +135,7 @@ func (l *learner) due(view *index.View, quiet bool) (bool, error) {
 			return false, err
 		}
 	}
-	upgraded := !l.bySource && view.Format() >= truth.SourcesFormat
-	return labelled || renamed || grown || settled || upgraded || applied > l.index && time.Since(l.at) > truthAge, nil
+	return labelled || renamed || grown || settled || applied > l.index && time.Since(l.at) > truthAge, nil
 }
 
 // visibilityChangedSince reports whether at least so many claims may have been withdrawn or brought back after a log

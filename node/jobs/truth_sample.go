@@ -71,7 +71,7 @@ func (s *sampler) begin(most int) error {
 	labels, err := s.view.Labels()
 	s.room, s.reads, s.taken, s.cut = most, readsPerClaim*most, map[assertion.Hash]struct{}{}, false
 	s.builder = truth.NewBuilder(labels)
-	s.builder.BySource = s.view.Format() >= truth.SourcesFormat
+	s.builder.BySource = true
 	s.builder.Rules = func(predicate string) lens.Rules {
 		rules, err := rulesOf(s.view, predicate)
 		s.unread = cmp.Or(s.unread, err)

@@ -45,7 +45,6 @@ func (h history) lists(source, hills string, n int) {
 
 func TestASampleHearsEverySource(t *testing.T) {
 	h := newHistory(t)
-	h.raiseFormat(truth.SourcesFormat)
 	h.write(&assertion.Alias{Name: "knoll 0", Canonical: "mound 0"})
 	h.lists("small", "knoll ", 1)
 	h.lists("old", "mound ", 1)
@@ -65,19 +64,6 @@ func TestASampleHearsEverySource(t *testing.T) {
 	model = h.learn(350)
 	if model.Truncated || model.Claims != 302 {
 		t.Errorf("with room for all that can be compared: %d claims, a sample: %v", model.Claims, model.Truncated)
-	}
-}
-
-func TestSourcesAreLearntOnceEveryNodeCanReadThem(t *testing.T) {
-	h := newHistory(t)
-	h.lists("first", "hill ", 2)
-	l := learner{index: h.log.Entries, claims: 2, at: time.Now(), bySource: h.learn(10).BySource()}
-	if due, err := l.due(h.view(), true); l.bySource || due || err != nil {
-		t.Fatalf("before the format is raised: by source %v, due %v, %v", l.bySource, due, err)
-	}
-	h.raiseFormat(truth.SourcesFormat)
-	if due, err := l.due(h.view(), true); !due || err != nil || !h.learn(10).BySource() {
-		t.Errorf("afterwards: due %v, %v", due, err)
 	}
 }
 
@@ -121,7 +107,6 @@ func TestNothingIsLearntDuringARecount(t *testing.T) {
 
 func TestOfManyClaimsOnlyThoseThatCanBeComparedAreRead(t *testing.T) {
 	h := newHistory(t)
-	h.raiseFormat(truth.SourcesFormat)
 	h.write(&assertion.Alias{Name: "knoll 0", Canonical: "mound 0"}, &assertion.Predicate{Name: "height", Aliases: []string{"top"}})
 	h.says("first", "knoll 0", "top", saying{"1 m"})
 	h.says("second", "mound 0", "height", saying{"2 m"})

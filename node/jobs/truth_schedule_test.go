@@ -48,7 +48,6 @@ func (l *leader) newTruth() *Truth {
 
 func disputedHills(t *testing.T) *leader {
 	l := &leader{history: newHistory(t), budget: pace.NewBudget(func() pace.Load { return pace.Load{Heavy: true} }), claims: truthLarge}
-	l.raiseFormat(truth.SourcesFormat)
 	l.lists("first", "hill ", 3)
 	l.lists("second", "hill ", 3)
 	l.says("third", "hill 0", "height", saying{"9 m"})
@@ -133,7 +132,7 @@ func TestAModelFromDuringAPublicationIsOutdatedByItsEnd(t *testing.T) {
 		&assertion.Settlement{Subject: "hill", Predicate: "height", Value: new(assertion.Text("9 m")), Reason: "a test"},
 		&assertion.Settlement{Subject: "dune", Predicate: "height", Value: new(assertion.Text("2 m")), Reason: "a test"})...)
 	h.write(indextest.Publishing(stage))
-	l := learner{at: time.Now(), bySource: true}
+	l := learner{at: time.Now()}
 	for range 10 { // slices that store one record each
 		if h.view().Horizon() < h.log.Entries {
 			l.index = h.log.Entries

@@ -34,7 +34,6 @@ type View interface {
 	Labels() ([]assertion.Recorded[*assertion.Label], error)
 	erasure.Quarantine
 	Erasures() ([]assertion.Recorded[*assertion.Erasure], error)
-	Format() uint16
 	// Records is like query.LogView.Feed, but includes hidden claims and API keys.
 	Records(after assertion.Position, limit int, kinds ...assertion.Kind) (events []assertion.Event, more bool, err error)
 }
@@ -328,7 +327,7 @@ func (x *exporting) decisions() error {
 
 // blocks writes those that are in force. Nobody knows whose they are, so a selection has none.
 func (x *exporting) blocks() error {
-	if !x.Blocks || x.narrowed() || x.view.Format() < assertion.BlockFormat {
+	if !x.Blocks || x.narrowed() {
 		return nil
 	}
 	parts, err := x.view.Erasures()

@@ -22,7 +22,6 @@ import (
 type View interface {
 	Applied() cluster.Applied
 	ClusterID() string
-	Format() uint16
 	NodeKeys() ([]assertion.Recorded[*assertion.NodeKey], error)
 	// TreeSize is the number of leaves, and LeafHashes returns those from one index up to another.
 	TreeSize() uint64
@@ -54,8 +53,7 @@ func New(sign proof.Sign) *Prover {
 	return p
 }
 
-// Checkpoint signs the tree of a view. Like the proofs, it fails with cluster.ErrFormat until the
-// cluster keeps a tree.
+// Checkpoint signs the tree of a view.
 func (p *Prover) Checkpoint(ctx context.Context, v View) (*v1.CheckpointResponse, error) {
 	size := v.TreeSize()
 	t, err := p.tree(ctx, v, size)

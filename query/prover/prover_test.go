@@ -57,9 +57,6 @@ func TestAnIndependentLibraryAcceptsTheProofs(t *testing.T) {
 		must(log.Write(ctx, cluster.Caller{}, entries...))
 	}
 	write(1)
-	if _, err := p.Checkpoint(ctx, view()); !errors.Is(err, cluster.ErrFormat) {
-		t.Errorf("a checkpoint before the format is raised: %v", err)
-	}
 	b := must(log.DB.NewBatch())
 	must(0, errors.Join(b.SetClusterID("c1"), b.RaiseFormat(proof.Format), b.Commit(), b.Close()))
 	checkpoints := []v1.Checkpoint{must(p.Checkpoint(ctx, view())).Checkpoint}

@@ -2,13 +2,10 @@ package prover
 
 import (
 	"context"
-	"fmt"
 
 	"golang.org/x/mod/sumdb/tlog"
 
-	"github.com/stemedb/stemedb/api/proof"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // A tile is a complete subtree of this height.
@@ -36,9 +33,6 @@ type tree struct {
 
 // tree brings the upper levels up to a size. If ctx ends first, the next request continues the work.
 func (p *Prover) tree(ctx context.Context, v View, size uint64) (*tree, error) {
-	if v.Format() < proof.Format {
-		return nil, fmt.Errorf("%w: proofs of the history need format %d, the cluster writes %d", cluster.ErrFormat, proof.Format, v.Format())
-	}
 	if size > v.TreeSize() {
 		return nil, notFound("", "give the size of a checkpoint of this cluster, and its index as min_index", "the tree has %d leaves, not %d", v.TreeSize(), size)
 	}

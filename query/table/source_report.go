@@ -167,7 +167,7 @@ func modelForReport(r query.Reader, out *v1.SourceReport) (*truth.Model, error) 
 		note("reliability was learnt from a sample of %d claims", model.Claims)
 	}
 	if !model.BySource() {
-		note("reliability is learnt only for signers until the command format is %d", truth.SourcesFormat)
+		note("an older version has learnt this reliability, for signers only; the leader learns it for each source soon")
 	}
 	if r.Known == nil && demand.Gates(r.Ctx, demand.Truth) { // the read has waited for a current model
 		return model, nil

@@ -144,7 +144,7 @@ func (x *extraction) draftItem(item prose.Item, quoted []int) (err error) {
 	for _, value := range item.Values {
 		c := model
 		c.Claim = &assertion.Claim{Assertion: assertion.Assertion{Subject: q.Subject, Predicate: q.Predicate, Object: value, SourceHash: passage.SourceHash,
-			Confidence: min(passage.Confidence, defaultConfidence(x.Reader)), SourceClass: passage.SourceClass, Timestamp: passage.Timestamp, Signatures: []assertion.Signature{}}}
+			Confidence: min(passage.Confidence, query.DefaultConfidence), SourceClass: passage.SourceClass, Timestamp: passage.Timestamp, Signatures: []assertion.Signature{}}}
 		for _, place := range quoted {
 			c.DerivedFrom = append(c.DerivedFrom, x.passages[place].Hash)
 		}

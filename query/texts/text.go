@@ -129,7 +129,7 @@ type drafting struct {
 func newDrafting(r query.Reader, req v1.TextRequest, source assertion.Hash) *drafting {
 	id := assertion.TextID(source)
 	return &drafting{Reader: r, req: req, metadata: textMetadata(cmp.Or(req.Source, "text "+id), source, req.AgentID),
-		model: assertion.Assertion{Predicate: assertion.PassagePredicate, SourceHash: source, Confidence: defaultConfidence(r),
+		model: assertion.Assertion{Predicate: assertion.PassagePredicate, SourceHash: source, Confidence: query.DefaultConfidence,
 			SourceClass: *cmp.Or(req.SourceClass, new(assertion.Anecdotal)), Signatures: []assertion.Signature{}},
 		out: &v1.TextResponse{ID: id, Passages: []assertion.Assertion{}, Parts: [][]assertion.Hash{}, Index: r.Index()}}
 }
@@ -183,10 +183,6 @@ func (p *partition) add(passage assertion.Hash, size int) {
 // keeps a claim its own: it could not retract one that it had only co-signed.
 func textMetadata(name string, source assertion.Hash, agent assertion.AgentID) map[string]any {
 	return map[string]any{"source": name, "agent": agent.Short(), assertion.MetaText: assertion.TextID(source)}
-}
-
-func defaultConfidence(r query.Reader) float64 {
-	return cmp.Or(r.DefaultConfidence(), v1.CautiousConfidence)
 }
 
 // stamp dates a passage. One that the agent has stored already keeps its time and its confidence, so

@@ -2,7 +2,6 @@ package texts_test
 
 import (
 	"encoding/json"
-	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -215,19 +214,14 @@ func TestForgettingSaysWhatGoesAndWhatStays(t *testing.T) {
 	}
 }
 
-func TestOnlyNewTextsGetTheConfidenceOfFormat6(t *testing.T) {
+func TestATextOfAnOlderVersionKeepsItsConfidence(t *testing.T) {
 	f := querytest.Empty(t)
-	before := store(f, "I live in Ghent.").Passages[0]
-	batch, err := f.Store.DB.NewBatch()
-	if err != nil {
-		t.Fatal(err)
-	}
-	if err := errors.Join(batch.RaiseFormat(6), batch.Commit(), batch.Close()); err != nil {
-		t.Fatal(err)
-	}
+	before := querytest.Run(f, texts.PrepareText, request("I live in Ghent.")).Passages[0]
+	before.Confidence = 0.8
+	sign(f, before)
 	again, fresh := store(f, "I live in Ghent.").Passages[0], store(f, "I have a cat.").Passages[0]
-	if before.Confidence != 0.8 || again.ContentHash() != before.ContentHash() || fresh.Confidence != 1 {
-		t.Errorf("the confidence is %v at first, %v for the same text, and %v for a new one", before.Confidence, again.Confidence, fresh.Confidence)
+	if again.ContentHash() != before.ContentHash() || fresh.Confidence != 1 {
+		t.Errorf("the confidence is %v for the same text, and %v for a new one", again.Confidence, fresh.Confidence)
 	}
 }
 

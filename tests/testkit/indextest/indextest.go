@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/node/floor"
 )
 
 // Log treats each call of Write as one entry of a log. Calls must not overlap.
@@ -35,6 +36,26 @@ func New(t testing.TB, clock uint64) *Log {
 		}
 	})
 	return &Log{DB: db, Clock: clock}
+}
+
+// NewServed is New for an index in the oldest command format that a node serves.
+func NewServed(t testing.TB, clock uint64) *Log {
+	t.Helper()
+	log := New(t, clock)
+	log.RaiseFormat(t, floor.Format)
+	return log
+}
+
+// RaiseFormat raises the command format without an entry of the log. A new index has the first one.
+func (l *Log) RaiseFormat(t testing.TB, format uint16) {
+	t.Helper()
+	batch, err := l.DB.NewBatch()
+	if err != nil {
+		t.Fatal(err)
+	}
+	if err := errors.Join(batch.RaiseFormat(format), batch.Commit(), batch.Close()); err != nil {
+		t.Fatal(err)
+	}
 }
 
 // Write applies entries, and returns what became of each.

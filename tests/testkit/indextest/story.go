@@ -20,8 +20,7 @@ type Story struct {
 // NewStory returns a Story that has been told some examples.
 func NewStory(t testing.TB, examples ...kindtest.Example) Story {
 	t.Helper()
-	s := Story{New(t, kindtest.Start), t}
-	s.inBatch(func(b *index.Batch) error { return b.RaiseFormat(index.SliceFormat) })
+	s := Story{NewServed(t, kindtest.Start), t}
 	for _, e := range examples {
 		s.Tell(e.Entry)
 	}
