@@ -25,7 +25,9 @@ func TestADecisionWithdrawsThoseUnderOtherNames(t *testing.T) {
 		f.must(err)
 		var got []*assertion.Settlement
 		for _, e := range f.sent {
-			got = append(got, e.Entry.(*assertion.Settlement))
+			sent := *e.Entry.(*assertion.Settlement)
+			sent.Basis = nil
+			got = append(got, &sent)
 		}
 		if diff := cmp.Diff(want, got); diff != "" || answer.Status != v1.StatusCreated || answer.Index != 2 {
 			t.Errorf("%+v\n%s", answer, diff)

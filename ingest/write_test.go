@@ -371,7 +371,7 @@ func TestTheStepsOfAnImport(t *testing.T) {
 		"a forged step":             {ingest.Request{}, false, steps{added, forged}, assertion.CodeSignatureInvalid + " steps[1]", nil},
 		"inside the scope":          {with(assertion.RoleWrite, "team/"), false, steps{added}, "", []string{""}},
 		"outside the scope":         {with(assertion.RoleWrite, "team/"), false, steps{added, step("ann", assertion.ImportGone, foreign)}, v1.CodeOutOfScope + " steps[1]", nil},
-		"refused by the store":      {ingest.Request{}, false, steps{added, step("ann", assertion.ImportUndo, own)}, v1.CodeTargetNotFound + " steps[1]", []string{"", ""}},
+		"refused by the store":      {ingest.Request{}, false, steps{added, step("ann", assertion.ImportUndo, own)}, v1.CodeTargetNotFound + " steps[1]", []string{"", "", ""}}, // and their publication
 	} {
 		f := newFixture(t).holds(own, foreign)
 		answer, err := f.RecordSteps(t.Context(), c.request, c.steps, c.asAdmin)

@@ -7,25 +7,9 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/lens/truth"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
-
-func (h history) raiseFormat(format uint16) {
-	h.Helper()
-	batch, err := h.log.DB.NewBatch()
-	if err != nil {
-		h.Fatal(err)
-	}
-	defer batch.Close()
-	if err := batch.RaiseFormat(format); err != nil {
-		h.Fatal(err)
-	}
-	if err := batch.Commit(); err != nil {
-		h.Fatal(err)
-	}
-}
 
 func (h history) learn(most int) *truth.Model {
 	h.Helper()
@@ -91,7 +75,6 @@ func TestTheEndOfAnImportIsLearnt(t *testing.T) {
 
 func TestNothingIsLearntDuringARecount(t *testing.T) {
 	h := newHistory(t)
-	h.raiseFormat(index.SliceFormat)
 	h.lists("first", "hill ", 2)
 	l := learner{at: time.Now()}
 	if due, err := l.due(h.view(), true); !due || err != nil {

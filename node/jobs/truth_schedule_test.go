@@ -113,7 +113,6 @@ func TestNoModelIsLearntWithoutDiskSpace(t *testing.T) {
 
 func TestNobodyWaitsForAPublicationThatHasNoDiskSpace(t *testing.T) {
 	l, stage := disputedHills(t), assertion.Hash{1}
-	l.raiseFormat(index.SliceFormat)
 	l.write(indextest.Staged(stage, &assertion.Alias{Name: "knoll", Canonical: "hill"})...)
 	l.write(indextest.Publishing(stage))
 	l.full = true
@@ -127,7 +126,6 @@ func TestNobodyWaitsForAPublicationThatHasNoDiskSpace(t *testing.T) {
 
 func TestAModelFromDuringAPublicationIsOutdatedByItsEnd(t *testing.T) {
 	h, stage := newHistory(t), assertion.Hash{1}
-	h.raiseFormat(index.SliceFormat)
 	h.write(indextest.Staged(stage, &assertion.Alias{Name: "knoll", Canonical: "hill"},
 		&assertion.Settlement{Subject: "hill", Predicate: "height", Value: new(assertion.Text("9 m")), Reason: "a test"},
 		&assertion.Settlement{Subject: "dune", Predicate: "height", Value: new(assertion.Text("2 m")), Reason: "a test"})...)
