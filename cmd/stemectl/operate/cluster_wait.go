@@ -18,6 +18,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/doctor"
 	"github.com/stemedb/stemedb/internal/timing"
+	"github.com/stemedb/stemedb/node/floor"
 )
 
 const (
@@ -166,6 +167,9 @@ func checkMembers(view *v1.Cluster, health *v1.Autopilot) error {
 			return fmt.Errorf("%s takes part in the cluster, but gossip does not reach it: if that lasts, open its gossip port for TCP and UDP", m.Node)
 		case m.State != "alive":
 			return notAlive(m)
+		case m.Recovering && view.CommandFormat != nil && !floor.Serves(uint16(view.CommandFormat.Current)):
+			return fmt.Errorf("%s serves no data, and the cluster still writes command format %d: an upgraded node needs format %d, so run `stemectl cluster raise-format`",
+				m.Node, view.CommandFormat.Current, floor.Format)
 		case doctor.Problem(m) != "":
 			return fmt.Errorf("%s %s", m.Node, doctor.Problem(m))
 		case m.Recovering || at < 0 || !health.Servers[at].Healthy:
