@@ -17,8 +17,6 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/tests/testkit/access"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
-	"github.com/stemedb/stemedb/tests/testkit/suite"
-	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
 func withKeys(more ...string) map[string]string {
@@ -80,7 +78,7 @@ var withoutActs = map[string]string{
 	"GET /v1/cluster/autopilot":      "only shows",
 	"GET /v1/cluster/purge":          "only shows",
 	"POST /v1/cluster/restore":       "TestRestoresKeepActsAndRecordThemselves",
-	"POST /v1/cluster/raise_format":  "TestActsWaitForTheFormat",
+	"POST /v1/cluster/raise_format":  "TestARollingUpgradeAndTheWayBack",
 }
 
 // A new administrative route fails this test until it has a step here, and so an act.
@@ -269,33 +267,6 @@ func TestActsWaitForAQuorum(t *testing.T) {
 	c.WaitReady()
 	c.WaitFor("another node lists the acts", func() bool {
 		return slices.Equal(c.acts(others(c, n)[0], client.ActsQuery{})[1:], []string{"root backup full", "operator export create", "operator backup full"})
-	})
-}
-
-// Until the format is raised, nothing enters the log that version 0.2 would misread.
-func TestActsWaitForTheFormat(t *testing.T) {
-	suite.System(t, suite.OldReleases)
-	t.Parallel()
-	v02 := BinaryOf(t, versions.V02, "stemedb")
-	c := New(t, Options{Nodes: 1, Settings: withKeys()})
-	n := c.Nodes[0]
-	current := n.Binary
-	n.Binary = v02
-	c.do(c.Cluster.Start())
-	c.WaitReady()
-	c.become(n, current)
-	c.mustRequest(n, rootSecret, "POST /v1/keys", `{"name":"second","role":"admin"}`)
-	c.mustRequest(n, rootSecret, "POST /v1/concepts/aliases", `{"alias":"`+person+`","canonical":"patient:7"}`)
-	c.erasePerson()
-	c.waitPurged()
-	c.mustBeRidOfPerson()
-	n.Binary = v02
-	c.Restart(n)
-	c.become(n, current)
-	c.waitFormat(n, versions.V02.CommandFormat, newestFormat)
-	c.mustRequest(n, rootSecret, "POST /v1/cluster/raise_format", `{}`)
-	c.WaitFor("the acts are in the log", func() bool {
-		return slices.Equal(c.acts(n, client.ActsQuery{}), []string{"root cluster raise_format", "root api_key create", "root alias add", "root erasure erase"})
 	})
 }
 

@@ -61,23 +61,17 @@ func (c *Cluster) checkOldWord(n *Node) {
 	}
 }
 
-// A cluster of version 0.1 that accepted claims by keys that nobody owns is upgraded node by node.
-// All nodes hold the same at all times; those of
-// the current version refuse more of these claims and count none.
+// A node of version 0.1 has accepted a claim by a key that nobody owns. After the upgrade it keeps the
+// claim without counting it, and refuses more of them.
 func TestClaimsOfNobodyThroughAnUpgrade(t *testing.T) {
 	suite.System(t, suite.OldReleases)
 	t.Parallel()
-	c := New(t, Options{})
-	v01 := BinaryOf(t, versions.V01, "stemedb")
-	current := c.Nodes[0].Binary
-	for _, n := range c.Nodes {
-		n.Binary = v01
-	}
-	c.do(c.Cluster.Start())
-	c.WaitReady()
-	c.WaitNodeKeys()
+	c := New(t, Options{Nodes: 1})
+	n := c.Nodes[0]
+	current := n.Binary
+	c.startReleased(versions.V01)
 
-	voices := func(n *Node) uint64 {
+	voices := func() uint64 {
 		t.Helper()
 		answer, err := c.Client(n).Skeptic(t.Context(), client.Query{Subject: "Semaglutide", Predicate: "dose"})
 		if err != nil {
@@ -85,51 +79,26 @@ func TestClaimsOfNobodyThroughAnUpgrade(t *testing.T) {
 		}
 		return answer.Voices
 	}
-	run := func(n *Node, program string) {
-		t.Helper()
-		c.Stop(n)
-		n.Binary = program
-		c.Restart(n)
-		c.WaitEqual()
-	}
-	taken := 0
-	take := func(n *Node) { // n is of before
-		t.Helper()
-		taken++
-		if status, body := c.byNobody(n, taken); status != http.StatusCreated {
-			t.Fatalf("a node of before answers %d: %s", status, body)
-		}
-		c.WaitEqual()
-	}
 	honest := claimtest.Claim(1)
 	honest.Subject, honest.Predicate, honest.Signatures = "Semaglutide", "dose", nil
 	honest.Sign(claimtest.Key(1), honest.Timestamp)
 	if _, err := c.Client().Assert(t.Context(), honest); err != nil {
 		t.Fatal(err)
 	}
-	leader, upgraded := c.Leader(), c.Followers()[0]
-	take(leader)
-	if got := voices(upgraded); got != 2 {
+	if status, body := c.byNobody(n, 1); status != http.StatusCreated {
+		t.Fatalf("version 0.1 answers %d: %s", status, body)
+	}
+	if got := voices(); got != 2 {
 		t.Fatalf("%d voices before the upgrade, want 2: the test shows nothing", got)
 	}
+	c.checkOldWord(n)
 
-	c.checkOldWord(leader)
-
-	run(upgraded, current)
-	take(leader)
-	if got := voices(upgraded); got != 1 {
+	c.become(n, current)
+	if got := voices(); got != 1 {
 		t.Errorf("%d voices after the upgrade, want 1", got)
 	}
-	if status, body := c.byNobody(upgraded, 99); status != http.StatusBadRequest || !strings.Contains(body, assertion.CodeAgentOwnerless) {
-		t.Errorf("a node of current answers %d: %s", status, body)
-	}
-	for _, n := range c.Nodes {
-		run(n, current)
-	}
-	for _, n := range c.Nodes {
-		if got := voices(n); got != 1 {
-			t.Errorf("%s: %d voices, want 1", n.Name, got)
-		}
+	if status, body := c.byNobody(n, 2); status != http.StatusBadRequest || !strings.Contains(body, assertion.CodeAgentOwnerless) {
+		t.Errorf("the current version answers %d: %s", status, body)
 	}
 	claims, err := c.Client().Query(t.Context(), client.Query{Subject: "Semaglutide", Predicate: "dose"})
 	if err != nil {
@@ -141,7 +110,7 @@ func TestClaimsOfNobodyThroughAnUpgrade(t *testing.T) {
 			invalid++
 		}
 	}
-	if len(claims.Assertions) != taken+1 || invalid != taken {
-		t.Errorf("%d claims, %d of them not valid; want %d and %d", len(claims.Assertions), invalid, taken+1, taken)
+	if len(claims.Assertions) != 2 || invalid != 1 {
+		t.Errorf("%d claims, %d of them not valid; want 2 and 1", len(claims.Assertions), invalid)
 	}
 }

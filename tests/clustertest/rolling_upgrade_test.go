@@ -93,6 +93,9 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 	}
 	operator(v1.ChangeDone, "cluster", "raise-format")
 	operator(v1.ChangeUnchanged, "cluster", "raise-format")
+	if acts := c.acts(first, client.ActsQuery{}); !slices.Contains(acts, "root cluster raise_format") {
+		t.Errorf("the acts do not say who has raised the format: %q", acts)
+	}
 	for _, n := range c.Nodes {
 		c.waitFormat(n, laterFormat, laterFormat)
 	}
@@ -116,7 +119,7 @@ func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 }
 
 // Command format 6 changes how loads and key changes are written. A node of version 0.3 goes
-// straight to the current version, and both kinds of work go on before and after the format is raised.
+// straight to the current version, and the old stemectl goes on with both kinds of work.
 func TestLoadsAndKeyChangesGoOnAfterVersion03(t *testing.T) {
 	suite.System(t, suite.OldReleases)
 	t.Parallel()
@@ -130,22 +133,13 @@ func TestLoadsAndKeyChangesGoOnAfterVersion03(t *testing.T) {
 	defer w.stop()
 	w.nextRound()
 	w.stop()
-	work := func(phase string) {
-		t.Helper()
-		w.round()
-		w.loadEdition(w.program)
-		w.loadEdition(Binary(t, "stemectl"))
-		w.changeKeys()
-		w.check(phase)
-	}
 
 	c.become(n, current)
-	c.waitFormat(n, versions.V03.CommandFormat, newestFormat)
-	work("the upgrade")
-	_, err := c.Client().RaiseFormat(t.Context())
-	c.do(err)
-	c.waitFormat(n, newestFormat, newestFormat)
-	work("raising the format")
+	w.round()
+	w.loadEdition(w.program)
+	w.loadEdition(Binary(t, "stemectl"))
+	w.changeKeys()
+	w.check("the upgrade")
 }
 
 // check holds the writer between two rounds, and compares every node with what the writer was

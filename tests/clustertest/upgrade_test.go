@@ -39,53 +39,7 @@ func (c *Cluster) waitFormat(n *Node, current, possible int) v1.CommandFormat {
 	return got
 }
 
-// A cluster of version 0.1 knows its members by their names. Until its format is raised, a node
-// that lost its disk joins only after the member that it was has been removed.
-func TestALostDiskInAClusterOfVersion01(t *testing.T) {
-	suite.System(t, suite.OldReleases)
-	t.Parallel()
-	v01 := BinaryOf(t, versions.V01, "stemedb")
-	c := New(t, Options{})
-	current, lost := c.Nodes[0].Binary, c.Nodes[0]
-	for _, n := range c.Nodes {
-		n.Binary = v01
-	}
-	c.do(c.Cluster.Start())
-	c.WaitReady()
-	hashes := c.Write(0, 20)
-	c.KillAll()
-	for _, n := range c.Nodes {
-		n.Binary = current
-		c.do(n.Start())
-	}
-	c.WaitReady()
-	empty := func() (from int) {
-		t.Helper()
-		c.Kill(lost)
-		c.do(os.RemoveAll(lost.DataDir))
-		from = len(c.Log(lost))
-		c.do(lost.Start())
-		return from
-	}
-	c.WaitEqual()
-	c.WaitLog(lost, empty(), "cluster remove "+lost.Name)
-	must(c, c.Nodes[1], "remove", lost.Name)
-	c.WaitReady()
-
-	c.waitFormat(c.Leader(), versions.V01.CommandFormat, newestFormat)
-	_, err := c.Client().RaiseFormat(t.Context())
-	c.do(err)
-	for _, n := range c.Nodes {
-		c.waitFormat(n, newestFormat, newestFormat)
-	}
-	empty()
-	c.WaitReady()
-	c.waitVoters(c.Nodes[1], 3)
-	c.MustHold(lost, client.Consistency{}, hashes)
-}
-
-// Erasure needs a newer command format than that of version 0.1. Once the format is raised, a
-// node erases what 0.1 wrote.
+// Version 0.1 had neither erasures nor proofs of the history. Both cover what it wrote.
 func TestErasingWhatVersion01Wrote(t *testing.T) {
 	suite.System(t, suite.OldReleases)
 	t.Parallel()
@@ -100,18 +54,10 @@ func TestErasingWhatVersion01Wrote(t *testing.T) {
 	erase := v1.EraseRequest{Hashes: hashes[:1], Reason: "ticket 1"}
 
 	c.become(n, current)
-	c.waitFormat(n, versions.V01.CommandFormat, newestFormat)
-	if _, err := db.Erase(t.Context(), erase); !errors.Is(err, client.Code(v1.CodeFormatTooLow)) {
-		t.Errorf("an erasure before the format is raised: %v", err)
-	}
 	hashes = append(hashes, c.Write(50, 10)...)
 	saved := filepath.Join(c.Dir, "checkpoint.json")
-	c.verifyLog(n, 4, v1.CodeFormatTooLow, saved)
-
-	_, err := db.RaiseFormat(t.Context())
-	c.do(err)
 	c.verifyLog(n, 0, "includes", saved, "--full", "--claim", hashes[0].String())
-	_, err = db.Erase(t.Context(), erase)
+	_, err := db.Erase(t.Context(), erase)
 	c.do(err)
 	c.become(n, current)
 	c.MustHold(n, client.Consistency{}, hashes[1:])
@@ -122,23 +68,19 @@ func TestErasingWhatVersion01Wrote(t *testing.T) {
 }
 
 func TestTheFormatIsRaisedAfterAStatedTime(t *testing.T) {
-	suite.System(t, suite.OldReleases)
+	suite.System(t, suite.OtherPrograms)
 	t.Parallel()
-	v03 := BinaryOf(t, versions.V03, "stemedb")
-	c := New(t, Options{Nodes: 1})
+	next := Binary(t, "stemedb", "-tags=stemedb_next_format")
+	c := Start(t, Options{Nodes: 1})
 	n := c.Nodes[0]
-	current := n.Binary
-	n.Binary = v03
-	c.do(c.Cluster.Start())
-	c.WaitReady()
 	n.Settings["format-raise-after"] = "0"
-	c.become(n, current)
-	if got := c.waitFormat(n, versions.V03.CommandFormat, newestFormat); got.RaisedAt != 0 {
+	c.become(n, next)
+	if got := c.waitFormat(n, newestFormat, newestFormat+1); got.RaisedAt != 0 {
 		t.Errorf("a cluster that waits for its operator says that it raises the format by itself: %+v", got)
 	}
 	n.Settings["format-raise-after"] = "2s"
-	c.become(n, current)
-	c.waitFormat(n, newestFormat, newestFormat)
+	c.become(n, next)
+	c.waitFormat(n, newestFormat+1, newestFormat+1)
 }
 
 // A node of either version is demoted and promoted by a leader of the other.

@@ -15,10 +15,7 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/idptest"
-	"github.com/stemedb/stemedb/tests/testkit/suite"
-	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
 const (
@@ -146,42 +143,4 @@ func (s *site) recordsWith(text string) (kinds []assertion.Kind) {
 	}
 	slices.Sort(kinds)
 	return slices.Compact(kinds)
-}
-
-func TestNewRolesAndCompanyAccountsWaitForTheFormat(t *testing.T) {
-	suite.System(t, suite.OldReleases)
-	t.Parallel()
-	idp := idptest.Start(t)
-	idp.Behave(ada("qa"))
-	s := prepare(t, 3)
-	old := s.Nodes[2]
-	old.Binary = clustertest.BinaryOf(t, versions.V02, "stemedb")
-	for settings := withProvider(idp); len(settings) > 0; settings = settings[2:] {
-		s.Nodes[0].Env = append(s.Nodes[0].Env, "STEMEDB_"+strings.ToUpper(strings.ReplaceAll(settings[0], "-", "_"))+"="+settings[1])
-	}
-	s.run()
-	admin := s.signIn(rootKey)
-	create := func() *page {
-		return admin.open("/console/access").press("Create the key", "name", "Noor", "role", "reviewer")
-	}
-	create().shows("No key was created", "format")
-	writer := s.key(v1.KeyRequest{Role: assertion.RoleWrite})
-	upgraded, err := client.New(s.URLs()[:1], client.WithAPIKey(rootKey))
-	s.must(nil, err)
-	defer upgraded.Close()
-	if _, err := upgraded.UpdateAPIKey(t.Context(), writer.ID, v1.KeyUpdate{Role: new(assertion.RoleBackup)}); err == nil || !strings.Contains(err.Error(), v1.CodeFormatTooLow) {
-		t.Errorf("a key gets a role that 0.2 does not know: %v", err)
-	}
-	s.visitor().open("/").click(companyLink).status(http.StatusForbidden).shows("command format 5")
-
-	s.Stop(old)
-	old.Binary = s.Nodes[0].Binary
-	s.must(nil, old.Start())
-	s.WaitFor("the format to be raised", func() bool {
-		_, _ = s.api.RaiseFormat(t.Context())
-		status := s.Status(s.Nodes[0])
-		return status != nil && status.CommandFormat.Current >= int(assertion.RolesFormat)
-	})
-	create().status(http.StatusCreated)
-	s.visitor().open("/").click(companyLink).status(http.StatusOK).shows("Sign out")
 }

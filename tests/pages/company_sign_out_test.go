@@ -13,8 +13,6 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/idptest"
-	"github.com/stemedb/stemedb/tests/testkit/suite"
-	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
 // person signs somebody of the group qa in at a node.
@@ -140,32 +138,6 @@ func TestAnAdministratorEndsAllSignInsOfAPerson(t *testing.T) {
 		t.Errorf("stemectl audit: %s", out)
 	}
 	s.WaitEqual()
-}
-
-func TestSignInsBesideANodeOfVersion03(t *testing.T) {
-	suite.System(t, suite.OldReleases)
-	t.Parallel()
-	const noor = "noor@example.com"
-	idp := idptest.Start(t)
-	s := prepare(t, 3, withProvider(idp)...)
-	upgraded, old := s.Nodes[0], s.Nodes[2]
-	old.Binary = clustertest.BinaryOf(t, versions.V03, "stemedb")
-	s.run()
-	ofOld, ofNew := s.person(idp, old, noor), s.person(idp, upgraded, noor)
-	if there, here := ofOld.at(old).answer(), ofOld.at(upgraded).answer(); there != http.StatusOK || here != http.StatusUnauthorized {
-		t.Errorf("a session that names no settings is answered with %d by 0.3, and with %d by this version", there, here)
-	}
-	ofNew.signedIn("a session of this version", true)
-
-	s.stemectl("keys", "sign-out", noor)
-	ofOld.signedIn("a session of 0.3", false)
-	ofNew.signedIn("a session of this version", false)
-	s.person(idp, upgraded, noor).signedIn("her new session", true)
-	s.WaitEqual()
-	s.signIn(rootKey).at(old).open("/console/audit").in("acts").shows(noor, "role reviewer")
-	if kinds := s.recordsWith(noor); !slices.Equal(kinds, []assertion.Kind{assertion.KindAct}) {
-		t.Errorf("her address is in records of the kinds %v", kinds)
-	}
 }
 
 func (s *site) stemectl(args ...string) string {

@@ -8,14 +8,11 @@ import (
 	"net/url"
 	"os"
 	"path/filepath"
-	"strings"
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/tests/clustertest"
-	"github.com/stemedb/stemedb/tests/testkit/suite"
-	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
 // copied returns another browser with the same session, as somebody has who stole the cookie.
@@ -116,33 +113,27 @@ func TestTheKeyThatSignsSessionsStaysInItsFile(t *testing.T) {
 	}))
 }
 
-func TestSessionsDuringAnUpgradeAndWithoutALeader(t *testing.T) {
-	suite.System(t, suite.OldReleases)
+func TestSessionsWithoutALeader(t *testing.T) {
 	t.Parallel()
 	s := prepare(t, 3, "raft-heartbeat-timeout", "1s", "raft-election-timeout", "1s", "raft-leader-lease", "800ms")
-	first, second, old := s.Nodes[0], s.Nodes[1], s.Nodes[2]
-	old.Binary = clustertest.BinaryOf(t, versions.V02, "stemedb")
+	first := s.Nodes[0]
 	s.run()
-
-	// The log cannot take a sign-out yet.
-	b := s.signIn(rootKey)
-	early := b.copied()
-	s.WaitFor("the page to mention the old node and show the disks of the two others", func() bool {
-		page := b.open("/console/cluster")
-		return page.has("it runs an older version") && strings.Count(text(page.in("nodes").root), " free") == 2
-	})
-	b.signOut()
-	if here, there := early.at(first).answer(), early.at(second).answer(); here != http.StatusUnauthorized || there != http.StatusOK {
-		t.Errorf("before the format is raised, the node of the sign-out answers %d and the other one %d", here, there)
+	restartAlone := func() {
+		s.KillAll()
+		s.must(nil, first.Start())
+		s.WaitFor("the node to show its sign-in page", func() bool {
+			response, err := s.visitor().http.Get(first.URL + "/console/key")
+			return err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusOK
+		})
 	}
 
-	// The node restarts alone.
-	s.KillAll()
-	s.must(nil, first.Start())
-	s.WaitFor("the node to show its sign-in page", func() bool {
-		response, err := b.http.Get(first.URL + "/console/key")
-		return err == nil && response.Body.Close() == nil && response.StatusCode == http.StatusOK
-	})
+	// The log cannot take this sign-out, so the node has to keep it through a restart.
+	restartAlone()
+	b := s.signIn(rootKey)
+	early := b.copied()
+	b.signOut()
+	restartAlone()
+
 	b, staying := s.signIn(rootKey), s.signIn(rootKey)
 	b.open("/console/cluster").shows("This node has no leader").in("nodes").shows(" free")
 	leaderless := b.copied()
@@ -153,11 +144,10 @@ func TestSessionsDuringAnUpgradeAndWithoutALeader(t *testing.T) {
 		}
 	}
 
-	old.Binary = first.Binary
-	s.must(nil, second.Start())
-	s.must(nil, old.Start())
+	for _, n := range s.Nodes[1:] {
+		s.must(nil, n.Start())
+	}
 	s.WaitReady()
-	s.WaitFor("the format to be raised", func() bool { _, err := s.api.RaiseFormat(t.Context()); return err == nil })
 	for _, n := range s.Nodes {
 		s.WaitFor("the sign-outs to reach "+n.Name, func() bool {
 			return early.at(n).answer() == http.StatusUnauthorized && leaderless.at(n).answer() == http.StatusUnauthorized &&
