@@ -508,7 +508,7 @@ func calls(t *testing.T) map[string][]call {
 		"GET /v1/watch":          {{target: "/v1/watch?after=0&limit=1"}, {target: "/v1/watch?after=0", prepare: func(f *fixture) { f.store.readErr = api503 }}},
 		"GET /v1/table":          {{target: "/v1/table?with=answers", prepare: everyKind}, {target: "/v1/table?with=x"}, {target: "/v1/table", prepare: func(f *fixture) { f.store.readErr = api503 }}},
 		"GET /v1/export":         {{target: "/v1/export?subject=x*", prepare: everyKind}, {target: "/v1/export?since=x"}, {target: "/v1/export", prepare: func(f *fixture) { f.store.readErr = api503 }}},
-		"GET /v1/log/checkpoint": {{target: "/v1/log/checkpoint"}},
+		"GET /v1/log/checkpoint": {{target: "/v1/log/checkpoint"}, {target: "/v1/log/checkpoint?x"}},
 		"GET /v1/log/consistency": {
 			{target: "/v1/log/consistency?from=1"}, {target: "/v1/log/consistency?from=2&to=1"},
 			{target: "/v1/log/consistency"}, {target: "/v1/log/consistency?from=-1"},
@@ -517,7 +517,7 @@ func calls(t *testing.T) map[string][]call {
 			{target: "/v1/log/inclusion/" + claim().ContentHash().String()},
 			{target: "/v1/log/inclusion/" + claim().ContentHash().String() + "?size=0"}, {target: "/v1/log/inclusion/" + strings.Repeat("0", 64)},
 		},
-		"GET /v1/log/records": {{target: "/v1/log/records"}},
+		"GET /v1/log/records": {{target: "/v1/log/records"}, {target: "/v1/log/records?x"}},
 		"GET /v1/erasures": {
 			{target: "/v1/erasures?x"}, {target: "/v1/erasures", prepare: func(f *fixture) {
 				f.erase(erasePerson)

@@ -121,7 +121,7 @@ func keyBody(schema, example string) *bodyDoc {
 // changesKey is what the routes that change a key have in common.
 func changesKey(r route) route {
 	r.access, r.tag = auth.Admin, tagKeys
-	r.codes = append(writeCodes(), assertion.CodeAPIKeyInvalid, v1.CodeMinIndexNotReached, v1.CodeTooStale, v1.CodeTimeout)
+	r.codes = append(writeCodes(), assertion.CodeAPIKeyInvalid, v1.CodeFormatTooLow, v1.CodeMinIndexNotReached, v1.CodeTooStale, v1.CodeTimeout)
 	if r.body != nil {
 		r.codes = slices.Concat(r.codes, bodyCodes(), []string{assertion.CodeInvalidJSON, assertion.CodeHashInvalid})
 	}

@@ -29,7 +29,7 @@ func assertRoute() route {
 		},
 		codes: slices.Concat(claimCodes(), signatureCodes(), bodyCodes(), writeCodes(),
 			[]string{v1.CodeNotOwner, v1.CodeParentNotFound, v1.CodeParentDiffers, v1.CodeSignatureV1Cosign, v1.CodeSignersFull, v1.CodeContentRefused,
-				assertion.CodeSupersessionInvalid, v1.CodeTargetNotFound, v1.CodeErased}),
+				assertion.CodeSupersessionInvalid, v1.CodeTargetNotFound, v1.CodeFormatTooLow, v1.CodeErased}),
 	}
 }
 

@@ -65,7 +65,7 @@ func liftBlocksRoute() route {
 		body: &bodyDoc{description: "Which blocks, and why.", media: []string{v1.MediaJSON}, schemas: []string{"LiftRequest"},
 			example: `{"subjects":["Jane Doe"],"reason":"new consent, ticket 4712"}`},
 		answers: []answerDoc{{http.StatusOK, "How much was lifted.", v1.MediaJSON, "LiftResponse"}},
-		codes:   slices.Concat(bodyCodes(), writeCodes(), []string{assertion.CodeInvalidJSON, assertion.CodeInvalidField, v1.CodeTooStale, v1.CodeTimeout}),
+		codes:   slices.Concat(bodyCodes(), writeCodes(), []string{assertion.CodeInvalidJSON, assertion.CodeInvalidField, v1.CodeFormatTooLow, v1.CodeTooStale, v1.CodeTimeout}),
 		handler: func(s *Server, c *call) error {
 			if err := c.ready(); err != nil {
 				return err

@@ -33,7 +33,7 @@ func eraseRoute() route {
 			example: `{"subjects":["Jane Doe"],"reason":"GDPR Art. 17, ticket 4711","dry_run":true}`},
 		answers: []answerDoc{{http.StatusOK, "What was erased, or would be.", v1.MediaJSON, "EraseResponse"}},
 		codes: slices.Concat(bodyCodes(), writeCodes(), []string{assertion.CodeMissingField, assertion.CodeInvalidField,
-			v1.CodeAssertionNotFound, v1.CodeNotFound, v1.CodeTooStale, v1.CodeTimeout}),
+			v1.CodeAssertionNotFound, v1.CodeNotFound, v1.CodeFormatTooLow, v1.CodeTooStale, v1.CodeTimeout}),
 	}
 }
 

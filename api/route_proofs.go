@@ -62,7 +62,7 @@ func logRecordsRoute() route {
 func proofRoute(r route) route {
 	r.method, r.tag = http.MethodGet, tagHistory
 	r.params = append(r.params, consistencyParams()...)
-	r.codes = slices.Concat(r.codes, readCodes())
+	r.codes = slices.Concat(r.codes, readCodes(), []string{v1.CodeFormatTooLow})
 	return r
 }
 

@@ -18,7 +18,7 @@ func signOutPersonRoute() route {
 		body:    &bodyDoc{description: "Who is signed out.", media: []string{v1.MediaJSON}, schemas: []string{"SignOutRequest"}, example: `{"person":"lee@example.com"}`},
 		answers: []answerDoc{{http.StatusOK, "The sessions have ended.", v1.MediaJSON, "SignOutResponse"}},
 		codes: slices.Concat(writeCodes(), bodyCodes(),
-			[]string{assertion.CodeInvalidJSON, v1.CodeMinIndexNotReached, v1.CodeTooStale, v1.CodeTimeout}),
+			[]string{assertion.CodeInvalidJSON, v1.CodeFormatTooLow, v1.CodeMinIndexNotReached, v1.CodeTooStale, v1.CodeTimeout}),
 	}
 }
 

@@ -17,7 +17,7 @@ func registerSourceRoute() route {
 		id: "registerSource", tag: tagKnowledge, summary: "Describe a source",
 		description: "What stands behind a `source_hash`. The newest description counts, but stored `content` stays. With `content` the hash is that of the content.",
 		body:        entryBody("SourceInput", `{"title": "Prescribing information", "uri": "fda://label/215256", "source_class": "Regulatory", "content": "Nausea 44%"}`),
-		codes:       []string{assertion.CodeSourceInvalid, assertion.CodeSourceClassInvalid},
+		codes:       []string{assertion.CodeSourceInvalid, assertion.CodeSourceClassInvalid, v1.CodeFormatTooLow},
 	})
 }
 
