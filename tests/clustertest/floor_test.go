@@ -65,17 +65,14 @@ func TestStoppedClustersOfTheReleasedVersions(t *testing.T) {
 				t.Helper()
 				run, file := c.ctlOf(BinaryOf(t, release, "stemectl"), n), filepath.Join(t.TempDir(), "all.ndjson")
 				run("export", file)
-				var answer struct {
-					Status string
-					Winner struct{ Object json.RawMessage }
-				}
+				var answer v1.QueryResponse
 				c.do(json.Unmarshal([]byte(run("query", "--subject", "Aspirin", "--predicate", "dose", "--lens", "consensus", "-o", "json")), &answer))
-				return records(t, file), answer.Status, string(answer.Winner.Object)
+				if answer.Resolution == nil || answer.Resolution.Winner == nil {
+					t.Fatalf("%s names no winner", n.Name)
+				}
+				return records(t, file), answer.Resolution.Status, answer.Resolution.Winner.Object.String()
 			}
 			want, wantStatus, wantWinner := read(absent)
-			if wantWinner == "" {
-				t.Fatalf("version %s names no winner", release.Name)
-			}
 			mustBeTheSame := func(n *Node) {
 				t.Helper()
 				got, status, winner := read(n)
@@ -163,13 +160,13 @@ func TestARollingUpgradeAsksForTheFormatToBeRaised(t *testing.T) {
 	c.startWith(current, upgraded)
 	c.waitRefusal(upgraded, remedy)
 	for route, body := range map[string]string{
-		"GET /readyz":                      "",
-		"GET /v1/query?subject=a":          "",
-		"GET /v1/export?consistency=local": "",
-		"POST /v1/concepts/aliases":        `{"alias":"a","canonical":"b"}`,
-		"POST /v1/keys":                    `{"name":"second","role":"admin"}`,
-		"GET /v1/subjects?max_stale=1h":    "",
-		"GET /v1/log/checkpoint":           "",
+		"GET /readyz":                                       "",
+		"GET /v1/query?subject=a":                           "",
+		"GET /v1/export?consistency=local":                  "",
+		"POST /v1/concepts/aliases":                         `{"alias":"a","canonical":"b"}`,
+		"POST /v1/keys":                                     `{"name":"second","role":"admin"}`,
+		"GET /v1/subjects?consistency=bounded&max_stale=1h": "",
+		"GET /v1/log/checkpoint":                            "",
 	} {
 		if status, answer := c.request(upgraded, rootSecret, route, body); status != http.StatusServiceUnavailable || !strings.Contains(answer, remedy) {
 			t.Errorf("%s: %d %s", route, status, answer)
