@@ -21,9 +21,6 @@ const (
 	versionOfSources = 2
 )
 
-// SourcesFormat is the command format from which every node can read a model that was learnt by source.
-const SourcesFormat = 5
-
 // MaxRecords bounds the records of a Model: those that rest on the most voices
 // are kept.
 const MaxRecords = 20_000
