@@ -50,7 +50,6 @@ func newWatched(t *testing.T, options ...func(*ingest.Config)) *watched {
 			option(c)
 		}
 	})
-	w.raiseFormat(6)
 	t.Cleanup(func() {
 		if w.openViews != 0 {
 			t.Errorf("%d views were not closed", w.openViews)
