@@ -159,7 +159,7 @@ func smallReads() map[string][]smallRead {
 		"POST /v1/assert/prepare": {small(` {"subject":"red/item/0003","predicate":"price","object":{"type":"Number","value":1},"confidence":0.5,"source":"x","source_class":"Expert","timestamp":1}`)},
 		"POST /v1/texts/prepare":  {small(` {"messages":[{"text":"The deal is on."}],"source":"chat","agent_id":"{agent}"}`)},
 		"POST /v1/texts/extract":  {small(` {"passages":["{passage}"],"agent_id":"{agent}"}`).except("no key lists the predicates of a team, so it reads up to 100,000 of its claims", restricted)},
-		"POST /v1/forget/prepare": {small(` {"subject":"red/item/0003","predicate":"price","agent_id":"{agent}"}`)},
+		"POST /v1/forget/prepare": {small(` {"subject":"red/item/0003","predicate":"price","records":true,"agent_id":"{agent}"}`)},
 
 		"GET /v1/trust/{agent}":          {small("/v1/trust/{agent}")},
 		"GET /v1/admission/status":       {small("?agent_id={agent}")},

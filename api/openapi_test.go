@@ -491,7 +491,7 @@ func calls(t *testing.T) map[string][]call {
 			{target: "/v1/texts/extract", body: `{"passages":[]}`, headers: []string{jsonType}},
 		},
 		"POST /v1/forget/prepare": {
-			{target: "/v1/forget/prepare", body: `{"subject":"Semaglutide","predicate":"nausea_rate","agent_id":"` + textAgent.String() + `"}`, headers: []string{jsonType}},
+			{target: "/v1/forget/prepare", body: `{"subject":"Semaglutide","predicate":"nausea_rate","records":true,"agent_id":"` + textAgent.String() + `"}`, headers: []string{jsonType}},
 			{target: "/v1/forget/prepare", body: `{"text":"x"}`, headers: []string{jsonType}},
 		},
 		"POST /v1/spellings": {

@@ -18,7 +18,8 @@ func (c *Client) Extract(ctx context.Context, req v1.ExtractRequest) (*v1.Extrac
 	return readByPost[v1.ExtractResponse](ctx, c, "/v1/texts/extract", req)
 }
 
-// PrepareForget returns a page of the claims to retract or erase in order to forget something.
+// PrepareForget returns a page of the claims to retract or erase in order to forget something, and
+// with req.Records the records to sign for that.
 func (c *Client) PrepareForget(ctx context.Context, req v1.ForgetRequest) (*v1.ForgetResponse, error) {
 	return readByPost[v1.ForgetResponse](ctx, c, "/v1/forget/prepare", req)
 }

@@ -90,6 +90,7 @@ func bodies() []any {
 		v1.FindMatch{},
 		v1.FindResponse{},
 		v1.FollowResponse{},
+		v1.ForgetRecord{},
 		v1.ForgetRequest{},
 		v1.ForgetResponse{},
 		v1.Freshness{},

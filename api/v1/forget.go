@@ -21,12 +21,18 @@ type ForgetRequest struct {
 	All bool `json:"all,omitempty"`
 	// Erase asks for what an erasure must remove: the claims of every agent, withdrawn ones too.
 	Erase bool `json:"erase,omitempty"`
+	// Records asks for the records to sign. Nodes of version 0.4 refuse it.
+	Records bool `json:"records,omitempty"`
 	// Cursor is the next_cursor of the page before.
 	Cursor string `json:"cursor,omitempty"`
 }
 
 // ForgetResponse answers POST /v1/forget/prepare with one page.
 type ForgetResponse struct {
+	// Records are what the agent has to sign, if the request asks for them. They restore `restores`, store
+	// `resumed` and retract `claims`. Read all pages, and then send the records in this order, so that an
+	// interrupted attempt can be repeated. An erasure has no retractions, and follows the last record.
+	Records []ForgetRecord `json:"records,omitempty"`
 	// Claims are those to retract, or to erase.
 	Claims []assertion.Hash `json:"claims"`
 	// Sources are to be erased with a scope, because they were named by its claims and by no others.
@@ -44,6 +50,25 @@ type ForgetResponse struct {
 	Texts      []string `json:"texts,omitempty"`
 	NextCursor string   `json:"next_cursor,omitempty"`
 	Index      uint64   `json:"index"`
+}
+
+// ForgetRecord is an unsigned supersession, with the claims that a client needs in order to check it.
+// The client adds its agent and a reason. If a later page names a claim again, skip that record.
+type ForgetRecord struct {
+	// Type is Restores, Replaces or Retracts. If a restoration is refused with not_owner, an administrator
+	// has withdrawn the claim: go on with the next record.
+	Type assertion.SupersessionType `json:"type"`
+	// Superseded is the hash of `claim`.
+	Superseded assertion.Hash `json:"superseded"`
+	// Timestamp is one that no earlier supersession of the claim has, so the record is never taken for a repeat.
+	Timestamp uint64 `json:"timestamp"`
+	// Claim is the claim that is restored, replaced or retracted, without its signatures.
+	Claim assertion.Assertion `json:"claim"`
+	// Replacement is set for Replaces. It is `claim` without its period of validity. Sign it, and send it
+	// to /v1/assert together with the supersession.
+	Replacement *assertion.Assertion `json:"replacement,omitempty"`
+	// Cause is set for Restores and Replaces. It is a claim of the forgotten text on the same question.
+	Cause *assertion.Assertion `json:"cause,omitempty"`
 }
 
 // StillStated is a claim that forgetting leaves as it is. It may also be a decision, which stands until

@@ -6,8 +6,7 @@ const (
 	HeaderNode = "X-Stemedb-Node"
 	// HeaderCluster is the id of the cluster that answered. A restored or recovered
 	// cluster has a new one, and log indexes only compare within one cluster. A read
-	// may send it too, with the meaning of the parameter cluster_id; nodes of version
-	// 0.2 ignore the header, but refuse the parameter.
+	// may send it too, with the meaning of the parameter cluster_id.
 	HeaderCluster = "X-Stemedb-Cluster"
 	// HeaderIndex is the log index of the state that a read was answered from,
 	// or at which a write was decided. Sent back as min_index it makes a later

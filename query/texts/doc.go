@@ -5,5 +5,7 @@
 // A conversation is a text that grows. Its passages say which message they belong to (package chat), so a
 // call stores only the messages that are missing, whatever became of earlier calls (conversation*.go).
 //
+// Forgetting is planned only here: clients check, sign and send the records in the order of forget_records.go.
+//
 // It writes nothing, holds no key and calls no model. The invariants of package query apply.
 package texts

@@ -20,40 +20,58 @@ type forgetting struct {
 	out *v1.ForgetResponse
 	// checked has the sources that were considered for erasure.
 	checked map[assertion.Hash]bool
+	// changes are what the records of this page will do, in the order in which they were found.
+	changes []change
 }
 
 // PrepareForget returns a page of the claims that must go for something to be forgotten, of those that
-// will still state it, and of those that come back because a forgotten text had updated them.
+// will still state it, and of those that come back because a forgotten text had updated them. On request,
+// it also returns the records that do all this, in the order in which a client must send them.
 func PrepareForget(r query.Reader, req v1.ForgetRequest) (*v1.ForgetResponse, error) {
-	f := forgetting{r, req, &v1.ForgetResponse{Claims: []assertion.Hash{}, Others: []v1.StillStated{}, Index: r.Index()}, map[assertion.Hash]bool{}}
+	out := &v1.ForgetResponse{Claims: []assertion.Hash{}, Others: []v1.StillStated{}, Index: r.Index()}
+	f := forgetting{Reader: r, ForgetRequest: req, out: out, checked: map[assertion.Hash]bool{}}
+	var err error
 	if req.Passage != nil {
-		return f.out, f.takePassage()
+		err = f.takePassage()
+	} else {
+		err = f.takePage()
 	}
+	if err == nil && req.Records {
+		out.Records, err = f.records()
+	}
+	if err != nil {
+		return nil, err
+	}
+	return out, nil
+}
+
+// takePage takes one page of the claims on a question, from a text, or in the scope.
+func (f *forgetting) takePage() error {
 	rules, filters, err := f.selection()
 	if err != nil || len(filters) == 0 {
-		return f.out, err
+		return err
 	}
-	i, cursor, err := paging.SplitCursor(req.Cursor, len(filters))
+	i, cursor, err := paging.SplitCursor(f.Cursor, len(filters))
 	if err != nil {
-		return nil, err
+		return err
 	}
 	filter := filters[i]
-	if req.Subject != "" {
-		err = f.decided(filter.Subject, filter.Predicate, rules, req.Value)
-	} else if req.All && req.Cursor == "" {
-		err = r.EachDecision(r.Scope, query.Forever, func(q assertion.Question) error { return f.decided(q.Subject, q.Predicate, rules, nil) })
+	if f.Subject != "" {
+		err = f.decided(filter.Subject, filter.Predicate, rules, f.Value)
+	} else if f.All && f.Cursor == "" {
+		err = f.EachDecision(f.Scope, query.Forever, func(q assertion.Question) error { return f.decided(q.Subject, q.Predicate, rules, nil) })
 	}
 	if err != nil {
-		return nil, err
+		return err
 	}
 	// What is hidden today may count again after a review, or when its source is reinstated.
-	filter.Lifecycles, filter.Quarantined, filter.Retracted, filter.Superseded, filter.Void = assertion.Lifecycles(), true, true, true, req.Erase
-	claims, next, err := r.View.Page(filter, cursor, v1.MaxEraseTargets/2) // each may bring a source
+	filter.Lifecycles, filter.Quarantined, filter.Retracted, filter.Superseded, filter.Void = assertion.Lifecycles(), true, true, true, f.Erase
+	claims, next, err := f.View.Page(filter, cursor, v1.MaxEraseTargets/2) // each may bring a source
 	if err != nil {
-		return nil, err
+		return err
 	}
 	if err := f.takeAll(claims, rules); err != nil {
-		return nil, err
+		return err
 	}
 	if next == "" {
 		i++
@@ -61,7 +79,7 @@ func PrepareForget(r query.Reader, req v1.ForgetRequest) (*v1.ForgetResponse, er
 	if i < len(filters) {
 		f.out.NextCursor = paging.JoinCursor(i, next)
 	}
-	return f.out, nil
+	return nil
 }
 
 // takeAll takes those of some selected claims that are still there, and brings back what those of a text had updated.
@@ -70,7 +88,7 @@ func (f *forgetting) takeAll(claims []*assertion.Claim, rules lens.Rules) error 
 	for _, claim := range claims {
 		if q := (assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}); f.Text != "" && !assertion.IsPassage(q.Predicate) && !touched[q] {
 			touched[q] = true
-			if err := f.bringBack(q, claim.SourceHash); err != nil {
+			if err := f.bringBack(q, claim); err != nil {
 				return err
 			}
 		}
@@ -138,6 +156,9 @@ func (f *forgetting) take(claim *assertion.Claim) error {
 		return f.stays(claim)
 	}
 	f.out.Claims = append(f.out.Claims, claim.Hash)
+	if !f.Erase {
+		f.changes = append(f.changes, change{how: assertion.Retracts, claim: claim})
+	}
 	switch {
 	case f.All && f.Erase:
 		return f.takeSource(claim.NamedSource()) // retracting the name of a text registers it

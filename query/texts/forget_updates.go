@@ -14,14 +14,15 @@ import (
 )
 
 // bringBack adds the claims on a question that only the forgotten text keeps out of the answer. It goes by
-// what is stored, so the order in which texts are forgotten, and how often, makes no difference.
-func (f *forgetting) bringBack(q assertion.Question, text assertion.Hash) error {
+// what is stored, so the order in which texts are forgotten, and how often, makes no difference. The cause
+// is one of the text's claims on that question.
+func (f *forgetting) bringBack(q assertion.Question, cause *assertion.Claim) error {
 	h, err := readHistory(f.Reader, f.AgentID, q)
 	if err != nil {
 		return err
 	}
 	mayChange := func(c *said) bool { return f.Erase || c.by == f.AgentID }
-	inText := func(c *said) bool { return f.isFrom(c.Claim, text) && mayChange(c) }
+	inText := func(c *said) bool { return f.isFrom(c.Claim, cause.SourceHash) && mayChange(c) }
 	restored := map[*said]bool{}
 	for _, c := range h.claims {
 		c.gone = c.gone || inText(c)
@@ -36,12 +37,13 @@ func (f *forgetting) bringBack(q assertion.Question, text assertion.Hash) error 
 		}
 		if h.onlyBecause(w, c, inText) {
 			f.out.Restores, restored[c] = append(f.out.Restores, c.Hash), true
+			f.changes = append(f.changes, change{how: assertion.Restores, claim: c.Claim, cause: cause})
 		}
 	}
 	for _, c := range h.claims {
 		if c.previous() && !c.gone && !c.Superseded && c.by == f.AgentID && h.next(c, inText) != nil &&
 			h.next(c, func(u *said) bool { return !u.gone && (u.updates(c) || (!u.Superseded || restored[u]) && u.mayEnd(c)) }) == nil {
-			if err := f.resume(c); err != nil {
+			if err := f.resume(c, cause); err != nil {
 				return err
 			}
 		}
@@ -138,7 +140,7 @@ func (w *withdrawal) follow(r query.Reader, h *history, c *said) error {
 }
 
 // resume adds a previous value without its period.
-func (f *forgetting) resume(c *said) error {
+func (f *forgetting) resume(c *said, cause *assertion.Claim) error {
 	var metadata map[string]any
 	if err := json.Unmarshal(c.SourceMetadata, &metadata); err != nil {
 		return err
@@ -150,5 +152,6 @@ func (f *forgetting) resume(c *said) error {
 	claim.Signatures = []assertion.Signature{}
 	err := complete(f.Reader, &claim, metadata)
 	f.out.Resumed = append(f.out.Resumed, v1.ExtractedClaim{Action: prose.Update, Assertion: claim, Replaces: []assertion.Hash{c.Hash}})
+	f.changes = append(f.changes, change{how: assertion.Replaces, claim: c.Claim, replacement: &claim, cause: cause})
 	return err
 }

@@ -70,16 +70,28 @@ func (d *diary) supersede(h assertion.Hash, how assertion.SupersessionType, by *
 
 func (d *diary) forget(n int) { d.carryOut(v1.ForgetRequest{AgentID: owner, Text: d.ids[n]}) }
 
-func (d *diary) carryOut(req v1.ForgetRequest) {
-	plan := querytest.Run(d.Fixture, texts.PrepareForget, req)
-	for _, h := range plan.Restores {
-		d.supersede(h, assertion.Restores, nil)
+func (d *diary) carryOut(req v1.ForgetRequest) { d.send(d.plan(req)) }
+
+// plan returns the records of all pages.
+func (d *diary) plan(req v1.ForgetRequest) (records []v1.ForgetRecord) {
+	req.Records = true
+	for more := true; more; more = req.Cursor != "" {
+		page := querytest.Run(d.Fixture, texts.PrepareForget, req)
+		records = append(records, page.Records...)
+		req.Cursor = page.NextCursor
 	}
-	for _, claim := range plan.Resumed {
-		d.state(claim)
-	}
-	for _, h := range plan.Claims {
-		d.supersede(h, assertion.Retracts, nil)
+	return records
+}
+
+func (d *diary) send(records []v1.ForgetRecord) {
+	for _, r := range records {
+		s := &assertion.Supersession{Superseded: r.Superseded, Type: r.Type, Timestamp: r.Timestamp}
+		if r.Replacement != nil {
+			sign(d.Fixture, *r.Replacement)
+			s.By = new(r.Replacement.ContentHash())
+		}
+		s.Sign(claimtest.Key("owner"))
+		d.Write(s)
 	}
 }
 

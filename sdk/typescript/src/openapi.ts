@@ -1296,7 +1296,7 @@ export interface paths {
         put?: never;
         /**
          * The claims to retract or erase in order to forget something
-         * @description Selects a value, a question, a text or one of its passages with the claims extracted from it, or the whole scope of the request. Returns the agent's claims, and what others still state. Read all pages first, then use `/v1/supersede` or `/v1/erasures`. Changes nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         * @description Selects a value, a question, a text or one of its passages with the claims extracted from it, or the whole scope of the request. Returns the agent's claims, and what others still state. With `records`, it also returns the unsigned records in their order. Read all pages first, then use `/v1/supersede`, `/v1/assert` or `/v1/erasures`. Changes nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         post: operations["prepareForget"];
         delete?: never;
@@ -3673,6 +3673,24 @@ export interface components {
              */
             verdict: "confirmed" | "single_source" | "leading" | "disputed" | "tied" | "settled" | "challenged" | "none";
         };
+        /** @description An unsigned supersession, with the claims that a client needs in order to check it. The client adds its agent and a reason. If a later page names a claim again, skip that record. */
+        ForgetRecord: {
+            /** @description Set for Restores and Replaces. It is a claim of the forgotten text on the same question. */
+            cause?: components["schemas"]["PreparedAssertion"];
+            /** @description The claim that is restored, replaced or retracted, without its signatures. */
+            claim: components["schemas"]["PreparedAssertion"];
+            /** @description Set for Replaces. It is `claim` without its period of validity. Sign it, and send it to /v1/assert together with the supersession. */
+            replacement?: components["schemas"]["PreparedAssertion"];
+            /** @description The hash of `claim`. */
+            superseded: components["schemas"]["Hash"];
+            /** @description One that no earlier supersession of the claim has, so the record is never taken for a repeat. */
+            timestamp: number;
+            /**
+             * @description Restores, Replaces or Retracts. If a restoration is refused with not_owner, an administrator has withdrawn the claim: go on with the next record.
+             * @enum {string}
+             */
+            type: "Replaces" | "Refines" | "Retracts" | "Restores";
+        };
         /** @description The body of POST /v1/forget/prepare. It names a question, which a value may narrow, or a text, or one passage, or all of the request's scope. */
         ForgetRequest: {
             /** @description The agent that wants to forget. */
@@ -3686,6 +3704,8 @@ export interface components {
             /** @description The hash of one passage of a text. It selects that and the claims that were extracted from it. */
             passage?: components["schemas"]["Hash"];
             predicate?: string;
+            /** @description Asks for the records to sign. Nodes of version 0.4 refuse it. */
+            records?: boolean;
             subject?: string;
             /** @description The id of a text. It selects the passages and the claims that were extracted from them. */
             text?: string;
@@ -3700,6 +3720,8 @@ export interface components {
             next_cursor?: string;
             /** @description The claims that will still say the same: those of other agents and, for a text, those from other sources. */
             others: components["schemas"]["StillStated"][];
+            /** @description What the agent has to sign, if the request asks for them. They restore `restores`, store `resumed` and retract `claims`. Read all pages, and then send the records in this order, so that an interrupted attempt can be repeated. An erasure has no retractions, and follows the last record. */
+            records?: components["schemas"]["ForgetRecord"][];
             /** @description The claims that a forgotten text had updated, and that count again. Restore them before anything goes, so that a second attempt still finds them. Several pages may name the same. */
             restores?: components["schemas"]["Hash"][];
             /** @description The agent's claims that were only "previously" because the forgotten text was newer. They have no period any more. Sign each, and send it with a supersession of the claim that it replaces. */

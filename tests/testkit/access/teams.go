@@ -92,7 +92,7 @@ func TeamRoutes() map[string]Calls {
 		"POST /v1/decisions/batch":                 {`{"reason":"checked","decisions":[{"subject":"{subject}","predicate":"price","value":{"type":"Number","value":1},"last_decision":{decided}}]}`},
 		"POST /v1/decisions/undo":                  {`{"subject":"{subject}","predicate":"price","log_index":{decided},"reason":"again"}`},
 		"POST /v1/epoch":                           {Closed},
-		"POST /v1/forget/prepare":                  {`{"all":true,"agent_id":"{agent}"}`, `{"passage":"{passage}","agent_id":"{agent}"}`, `{"subject":"{subject}","predicate":"price","agent_id":"{agent}"}`},
+		"POST /v1/forget/prepare":                  {`{"all":true,"records":true,"agent_id":"{agent}"}`, `{"passage":"{passage}","records":true,"agent_id":"{agent}"}`, `{"subject":"{subject}","predicate":"price","records":true,"agent_id":"{agent}"}`},
 		"POST /v1/imports":                         {`{"steps":[{step}]}`},
 		"POST /v1/imports/{hash}":                  {`/v1/imports/{shared} {"action":"note"}`},
 		"POST /v1/search":                          {`{"vector":[1,0]}`},

@@ -1617,6 +1617,7 @@ class ForgetRequest(TypedDict):
     passage: NotRequired[Hash]
     all: NotRequired[bool]
     erase: NotRequired[bool]
+    records: NotRequired[bool]
     cursor: NotRequired[str]
 
 
@@ -2370,7 +2371,17 @@ class FindResponse(TypedDict):
     index: int
 
 
+class ForgetRecord(TypedDict):
+    type: Literal["Replaces", "Refines", "Retracts", "Restores"]
+    superseded: Hash
+    timestamp: int
+    claim: PreparedAssertion
+    replacement: NotRequired[PreparedAssertion]
+    cause: NotRequired[PreparedAssertion]
+
+
 class ForgetResponse(TypedDict):
+    records: NotRequired[list[ForgetRecord]]
     claims: list[Hash]
     sources: NotRequired[list[Hash]]
     restores: NotRequired[list[Hash]]
