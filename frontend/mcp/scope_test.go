@@ -58,6 +58,20 @@ func TestATextIsFoundByTheNameOfItsSource(t *testing.T) {
 	ada.Call(`search {"source":"`+id+`"}`, "boiler | serviced = May")
 }
 
+func TestForgettingChecksUnusualClaimsUnderAliases(t *testing.T) {
+	c := clustertest.Start(t, clustertest.Options{Nodes: 1}).Client()
+	agent := signingAgent(t, c, "")
+	agent.Call(`state {"subject":"Lovelace","predicate":"town","value":"1e-7","source":"chat","metadata":"{\"note\":\"<a> & b\",\"size\":1e21}"}`)
+	agent.Call(`state {"subject":"Ada","predicate":"city","value":"London","source":"chat"}`)
+	if _, err := c.SetAlias(t.Context(), &assertion.Alias{Name: "Lovelace", Canonical: "Ada"}); err != nil {
+		t.Fatal(err)
+	}
+	if _, err := c.DescribePredicate(t.Context(), &assertion.Predicate{Name: "city", Aliases: []string{"town"}, Values: assertion.ValuesOne}); err != nil {
+		t.Fatal(err)
+	}
+	agent.Call(`retract {"subject":"Ada","predicate":"city"}`, "retracted 2 claims")
+}
+
 func TestForgettingSaysThatADecisionStays(t *testing.T) {
 	ada := scopedAgent(t, clustertest.Start(t, clustertest.Options{Nodes: 1}).Client(), "ada", "home/")
 	const question, stays = `"subject":"gate","predicate":"colour"`, "Still stated: home/gate | colour = green (settled;"

@@ -9,6 +9,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/forgetting"
 	"github.com/stemedb/stemedb/internal/prose"
 )
 
@@ -44,13 +45,13 @@ func (e *Editor) correctPassage(ctx context.Context, text assertion.ObjectValue)
 	if err != nil {
 		return err
 	}
-	plan, err := e.plan(ctx)
+	others, err := e.dependents(ctx)
 	if err != nil {
 		return err
 	}
 	words := prose.NewText([]string{text.String()})
 	copies, unfounded := []assertion.Hash{m.Hash}, []assertion.Hash(nil)
-	for _, h := range without(plan.Claims, m.Hash) {
+	for _, h := range others {
 		found, err := e.api.Get(ctx, h, client.Consistency{})
 		if err != nil {
 			return err
@@ -65,7 +66,24 @@ func (e *Editor) correctPassage(ctx context.Context, text assertion.ObjectValue)
 	if err := e.replace(ctx, claim, corrected, copies); err != nil {
 		return err
 	}
-	return e.set(ctx, assertion.Retracts, corrected, unfounded...)
+	return e.retract(ctx, corrected, unfounded)
+}
+
+// dependents returns the other claims that forgetting the memory would retract.
+func (e *Editor) dependents(ctx context.Context) ([]assertion.Hash, error) {
+	requests, err := e.requests(ctx)
+	if err != nil {
+		return nil, err
+	}
+	var claims []assertion.Hash
+	for _, request := range requests {
+		plan, err := forgetting.Prepare(ctx, e.api, "", request)
+		if err != nil {
+			return nil, err
+		}
+		claims = append(claims, plan.Claims...)
+	}
+	return slices.DeleteFunc(claims, func(h assertion.Hash) bool { return h == e.Memory.Hash }), nil
 }
 
 // correctValue replaces what the memory's agent says on the question, apart from the other values

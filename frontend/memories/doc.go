@@ -5,8 +5,8 @@
 // whose API key the log records, and signs with a key that it makes for one change and then forgets.
 //
 // Invariants:
-//   - What must go for something to be forgotten is decided by the node, as for the SDKs.
-//   - A forgotten memory is retracted last, so that an interrupted attempt can be repeated.
+//   - What must go for something to be forgotten is planned by the node, and carried out by package forgetting.
+//   - A forgotten passage goes after its copies, so that an interrupted attempt can be repeated.
 //   - Other agents' values stay. If they stand against a correction, a decision makes it the answer.
 //
 // It must never erase anything, or sign in an agent's name.

@@ -5,7 +5,6 @@ import (
 	"crypto/ed25519"
 	"errors"
 	"fmt"
-	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -59,43 +58,32 @@ func (e *Editor) claims(ctx context.Context, query client.Query) (all []v1.Asser
 	}
 }
 
-// plan joins all that the node says about forgetting the memory. Of a passage, that covers the
-// copies of other agents, and the wordings that were corrected, from which claims may be left.
-func (e *Editor) plan(ctx context.Context) (all v1.ForgetResponse, _ error) {
+// requests name what must go for the memory to be forgotten. Of a passage, that covers the copies of other
+// agents, and the wordings that were corrected, from which claims may be left. The memory itself comes last.
+func (e *Editor) requests(ctx context.Context) ([]v1.ForgetRequest, error) {
 	m := e.Memory
-	requests := []v1.ForgetRequest{{AgentID: m.Signatures[0].AgentID, Subject: m.Subject, Predicate: m.Predicate, Value: &m.Object}}
-	if assertion.IsPassage(m.Predicate) {
-		query := e.question()
-		query.IncludeSuperseded, query.NoAliases = true, true
-		versions, err := e.claims(ctx, query)
-		if err != nil {
-			return all, err
-		}
-		requests = nil
-		for i := range versions { // two messages that were stored at once may share a subject
-			if p := &versions[i]; p.Object == m.Object || p.Superseded && CorrectedBy(m) != "" {
-				requests = append(requests, v1.ForgetRequest{AgentID: p.Signatures[0].AgentID, Passage: &p.Hash})
-			}
+	if !assertion.IsPassage(m.Predicate) {
+		return []v1.ForgetRequest{{AgentID: m.Signatures[0].AgentID, Subject: m.Subject, Predicate: m.Predicate, Value: &m.Object}}, nil
+	}
+	query := e.question()
+	query.IncludeSuperseded, query.NoAliases = true, true
+	versions, err := e.claims(ctx, query)
+	if err != nil {
+		return nil, err
+	}
+	var requests []v1.ForgetRequest
+	for i := range versions { // two messages that were stored at once may share a subject
+		if p := &versions[i]; p.Hash != m.Hash && (p.Object == m.Object || p.Superseded && CorrectedBy(m) != "") {
+			requests = append(requests, v1.ForgetRequest{AgentID: p.Signatures[0].AgentID, Passage: &p.Hash})
 		}
 	}
-	for _, request := range requests {
-		for more := true; more; more = request.Cursor != "" {
-			page, err := e.api.PrepareForget(ctx, request)
-			if err != nil {
-				return all, err
-			}
-			request.Cursor = page.NextCursor
-			all.Claims, all.Others, all.Texts = append(all.Claims, page.Claims...), append(all.Others, page.Others...), append(all.Texts, page.Texts...)
-			all.Restores, all.Resumed = append(all.Restores, page.Restores...), append(all.Resumed, page.Resumed...)
-		}
-	}
-	return all, nil
+	return append(requests, v1.ForgetRequest{AgentID: m.Signatures[0].AgentID, Passage: &m.Hash}), nil
 }
 
-// set retracts or restores claims, one by one.
-func (e *Editor) set(ctx context.Context, how assertion.SupersessionType, reason string, claims ...assertion.Hash) error {
+// retract retracts claims, one by one.
+func (e *Editor) retract(ctx context.Context, reason string, claims []assertion.Hash) error {
 	for _, h := range claims {
-		s := &assertion.Supersession{Superseded: h, Type: how, Reason: reason, Timestamp: e.now}
+		s := &assertion.Supersession{Superseded: h, Type: assertion.Retracts, Reason: reason, Timestamp: e.now}
 		s.Sign(e.key)
 		if _, err := e.api.Supersede(ctx, s); err != nil {
 			return err
@@ -141,8 +129,4 @@ func (e *Editor) decide(ctx context.Context, settled bool, values []assertion.De
 		return fmt.Errorf("change the decision on the question: %w", err)
 	}
 	return nil
-}
-
-func without(hashes []assertion.Hash, one assertion.Hash) []assertion.Hash {
-	return slices.DeleteFunc(slices.Clone(hashes), func(h assertion.Hash) bool { return h == one })
 }

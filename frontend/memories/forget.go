@@ -6,39 +6,50 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/forgetting"
 )
 
-const (
-	forgotten   = "Forgotten in the console"
-	broughtBack = "The text that had outdated it was forgotten"
-)
+const forgotten = "Forgotten in the console"
 
 // Forget retracts the memory: a passage with the claims that were extracted from it, or a value as
 // often as its agent has stated it. It reports whether another claim or a text still says the same.
 func (e *Editor) Forget(ctx context.Context) (saidElsewhere bool, _ error) {
-	plan, err := e.plan(ctx)
+	requests, err := e.requests(ctx)
 	if err != nil {
 		return false, err
 	}
-	if !assertion.IsPassage(e.Memory.Predicate) {
-		if err := e.undecide(ctx, &plan); err != nil {
+	var others []v1.StillStated
+	var retracted []assertion.Hash
+	for _, request := range requests { // each plan is made after the one before has been carried out
+		plan, err := forgetting.Prepare(ctx, e.api, "", request)
+		if err != nil {
+			return false, err
+		}
+		if request.Passage == nil {
+			if err := e.undecide(ctx, plan); err != nil {
+				return false, err
+			}
+		}
+		if _, err := plan.CarryOut(client.Vouch(ctx), e.api, e.key, forgotten); err != nil {
+			return false, err
+		}
+		saidElsewhere = saidElsewhere || len(plan.Texts) > 0
+		others = append(others, plan.Others...)
+		retracted = append(retracted, plan.Claims...)
+	}
+	if !slices.Contains(retracted, e.Memory.Hash) { // its first signature is void, so its plan was another agent's
+		retracted = append(retracted, e.Memory.Hash)
+		if err := e.retract(ctx, forgotten, []assertion.Hash{e.Memory.Hash}); err != nil {
 			return false, err
 		}
 	}
-	if err := e.set(ctx, assertion.Restores, broughtBack, plan.Restores...); err != nil {
-		return false, err
-	}
-	for i := range plan.Resumed {
-		if err := e.replace(ctx, &plan.Resumed[i].Assertion, broughtBack, plan.Resumed[i].Replaces); err != nil {
-			return false, err
-		}
-	}
-	plan.Others = slices.DeleteFunc(plan.Others, func(o v1.StillStated) bool { return slices.Contains(plan.Claims, o.Hash) })
-	return len(plan.Others)+len(plan.Texts) > 0, e.set(ctx, assertion.Retracts, forgotten, append(without(plan.Claims, e.Memory.Hash), e.Memory.Hash)...)
+	stays := func(o v1.StillStated) bool { return !slices.Contains(retracted, o.Hash) }
+	return saidElsewhere || slices.ContainsFunc(others, stays), nil
 }
 
 // undecide takes the value out of a decision, which would keep it in the answer.
-func (e *Editor) undecide(ctx context.Context, plan *v1.ForgetResponse) error {
+func (e *Editor) undecide(ctx context.Context, plan *forgetting.Plan) error {
 	at := slices.IndexFunc(plan.Others, func(o v1.StillStated) bool { return o.AgentID.IsZero() })
 	if at < 0 {
 		return nil

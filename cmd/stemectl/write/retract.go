@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/forgetting"
 )
 
 // retraction is one call of the command.
@@ -95,38 +96,18 @@ keyring of the import, or an admin API key. To retract all that a source says, s
 
 // question retracts the chosen claims on a question.
 func (r *retraction) question(ctx context.Context, c *client.Client) (*retracted, error) {
-	var stated []v1.StillStated
-	var own []assertion.Hash
-	done := &retracted{}
 	r.request.AgentID = assertion.AgentOf(r.key)
-	for more := true; more; more = r.request.Cursor != "" {
-		page, err := c.PrepareForget(ctx, r.request)
-		if err != nil {
-			return nil, err
-		}
-		r.request.Cursor, own, stated, done.Texts = page.NextCursor, append(own, page.Claims...), append(stated, page.Others...), append(done.Texts, page.Texts...)
+	plan, err := forgetting.Prepare(ctx, c, "", r.request)
+	if err != nil {
+		return nil, err
 	}
-	for _, hash := range own {
-		stated = append(stated, v1.StillStated{Hash: hash, AgentID: r.request.AgentID})
+	retract := r.ownClaims
+	if r.source != "" {
+		retract = r.claimsOfSource
 	}
-	for _, one := range stated {
-		if one.AgentID == (assertion.AgentID{}) || r.source == "" && !slices.Contains(own, one.Hash) { // a decision, or not yours
-			done.StillStated = append(done.StillStated, one)
-			continue
-		}
-		claim, err := c.Get(ctx, one.Hash, client.Consistency{})
-		if err == nil && r.source != "" && claim.SourceHash != client.SourceHash(r.source) {
-			one.Subject, one.Predicate, one.Object, one.Source = claim.Subject, claim.Predicate, claim.Object, shell.SourceOf(claim)
-			done.StillStated = append(done.StillStated, one)
-			continue
-		}
-		if err == nil {
-			err = r.send(ctx, c, claim)
-		}
-		if err != nil {
-			return nil, fmt.Errorf("%w (claims retracted so far: %d; the same command retracts the rest)", err, len(done.Claims))
-		}
-		done.Claims = append(done.Claims, claim.Assertion)
+	done := &retracted{Texts: plan.Texts}
+	if err := retract(ctx, c, plan, done); err != nil {
+		return nil, fmt.Errorf("%w (claims retracted so far: %d; the same command retracts the rest)", err, len(done.Claims))
 	}
 	if len(done.Claims) > 0 {
 		return done, nil
@@ -135,6 +116,49 @@ func (r *retraction) question(ctx context.Context, c *client.Client) (*retracted
 	printStillStated(&others, done.StillStated)
 	return nil, fmt.Errorf("%w: nothing was retracted\n%sstemectl history lists the claims; to retract those of another signer, add --source NAME",
 		shell.ErrNoClaim, strings.ReplaceAll(others.String(), "\t", ": "))
+}
+
+// ownClaims carries out the node's plan.
+func (r *retraction) ownClaims(ctx context.Context, c *client.Client, plan *forgetting.Plan, done *retracted) error {
+	var claims []v1.Assertion
+	for _, hash := range plan.Claims {
+		claim, err := c.Get(ctx, hash, client.Consistency{})
+		if err != nil {
+			return err
+		}
+		claims = append(claims, claim.Assertion)
+	}
+	sent, err := plan.CarryOut(ctx, c, r.key, r.reason)
+	done.Claims, done.StillStated = claims[:sent.Retracted], plan.Others
+	return err
+}
+
+// claimsOfSource retracts those claims on the question that have the chosen source, whoever has signed them.
+func (r *retraction) claimsOfSource(ctx context.Context, c *client.Client, plan *forgetting.Plan, done *retracted) error {
+	stated := plan.Others
+	for _, hash := range plan.Claims {
+		stated = append(stated, v1.StillStated{Hash: hash, AgentID: r.request.AgentID})
+	}
+	for _, one := range stated {
+		if one.AgentID.IsZero() { // a decision
+			done.StillStated = append(done.StillStated, one)
+			continue
+		}
+		claim, err := c.Get(ctx, one.Hash, client.Consistency{})
+		if err != nil {
+			return err
+		}
+		if claim.SourceHash != client.SourceHash(r.source) {
+			one.Subject, one.Predicate, one.Object, one.Source = claim.Subject, claim.Predicate, claim.Object, shell.SourceOf(claim)
+			done.StillStated = append(done.StillStated, one)
+			continue
+		}
+		if err := r.send(ctx, c, claim); err != nil {
+			return err
+		}
+		done.Claims = append(done.Claims, claim.Assertion)
+	}
+	return nil
 }
 
 // send retracts or restores a claim. An imported one is signed with the key of its source, if that is at hand.
@@ -167,7 +191,7 @@ func (r *retraction) print(w io.Writer, done *retracted) {
 	}
 	printStillStated(w, done.StillStated)
 	if len(done.Texts) > 0 {
-		shell.Row(w, "still stated", "by the stored texts "+strings.Join(slices.Compact(slices.Sorted(slices.Values(done.Texts))), ", "))
+		shell.Row(w, "still stated", "by the stored texts "+strings.Join(done.Texts, ", "))
 	}
 }
 

@@ -1,0 +1,155 @@
+package forgetting
+
+import (
+	"context"
+	"encoding/json"
+	"errors"
+	"fmt"
+	"reflect"
+	"slices"
+	"strings"
+	"time"
+
+	"golang.org/x/text/unicode/norm"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+// ErrFaultyPlan means that the node has proposed a record that the request does not call for.
+var ErrFaultyPlan = errors.New("the node's plan for forgetting is faulty, so nothing was signed")
+
+// maxClockDifference is how far the time of a record may be from the client's clock, in seconds.
+const maxClockDifference = 24 * 60 * 60
+
+// checker compares the records of a plan with the request.
+type checker struct {
+	api   *client.Client
+	scope string
+	req   v1.ForgetRequest
+	// subjects and predicates have the names for which aliases were read, with those aliases.
+	subjects, predicates map[string][]string
+}
+
+func newChecker(api *client.Client, scope string, req v1.ForgetRequest) *checker {
+	req.Subject, req.Predicate = norm.NFC.String(req.Subject), norm.NFC.String(req.Predicate)
+	return &checker{api: api, scope: scope, req: req, subjects: map[string][]string{}, predicates: map[string][]string{}}
+}
+
+// page checks each record, and that the page retracts exactly the claims that it lists.
+func (c *checker) page(ctx context.Context, page *v1.ForgetResponse) error {
+	retracted, listed := map[assertion.Hash]bool{}, map[assertion.Hash]bool{}
+	for i := range page.Records {
+		r := &page.Records[i]
+		problem, err := c.problem(ctx, r)
+		if err != nil {
+			return fmt.Errorf("check the plan for forgetting: %w", err)
+		}
+		if problem != "" {
+			return fmt.Errorf("%w: the record for claim %s %s", ErrFaultyPlan, r.Superseded.Short(), problem)
+		}
+		if r.Type == assertion.Retracts {
+			retracted[r.Superseded] = true
+		}
+	}
+	for _, h := range page.Claims {
+		listed[h] = true
+	}
+	if !reflect.DeepEqual(retracted, listed) {
+		return fmt.Errorf("%w: its records do not retract the claims that it lists", ErrFaultyPlan)
+	}
+	return nil
+}
+
+// problem says why a record must not be signed, or is "".
+func (c *checker) problem(ctx context.Context, r *v1.ForgetRecord) (string, error) {
+	now := uint64(time.Now().Unix())
+	switch {
+	case !isValid(&r.Claim) || r.Claim.ContentHash() != r.Superseded:
+		return "shows another claim", nil
+	case r.Timestamp > now+maxClockDifference || r.Timestamp < now-maxClockDifference:
+		return "is dated more than a day from now; check the clocks of this machine and of the node", nil
+	case !strings.HasPrefix(r.Claim.Subject, c.scope):
+		return "is outside the scope", nil
+	case r.Type != assertion.Retracts && r.Type != assertion.Restores && r.Type != assertion.Replaces:
+		return "has an unexpected type", nil
+	case (r.Replacement != nil) != (r.Type == assertion.Replaces), r.Replacement != nil && !onlyLacksPeriod(r.Replacement, &r.Claim):
+		return "has an unexpected replacement", nil
+	}
+	asked, err := c.isAskedFor(ctx, r)
+	if err != nil || asked {
+		return "", err
+	}
+	return "is not about what was to be forgotten", nil
+}
+
+// isAskedFor reports whether a record retracts a claim that the request names, or brings one back on a
+// question that the forgotten text is about.
+func (c *checker) isAskedFor(ctx context.Context, r *v1.ForgetRecord) (bool, error) {
+	switch {
+	case r.Type != assertion.Retracts:
+		if r.Cause == nil || !isValid(r.Cause) || !c.isOfText(r.Cause) {
+			return false, nil
+		}
+		return c.isOnQuestion(ctx, &r.Claim, r.Cause.Subject, r.Cause.Predicate)
+	case c.req.Subject != "":
+		return c.isOnQuestion(ctx, &r.Claim, c.req.Subject, c.req.Predicate)
+	case c.req.All:
+		return c.scope != "", nil
+	default:
+		return c.isOfText(&r.Claim), nil
+	}
+}
+
+// isOfText reports whether a claim belongs to the text or the passage that the request names.
+func (c *checker) isOfText(claim *assertion.Assertion) bool {
+	if passage := c.req.Passage; passage != nil {
+		return claim.ContentHash() == *passage || slices.Contains(claim.DerivedFrom, *passage)
+	}
+	return assertion.TextID(claim.SourceHash) == c.req.Text
+}
+
+// isOnQuestion reports whether a claim is on a question. Another name must be an alias that ordinary reads follow too.
+func (c *checker) isOnQuestion(ctx context.Context, claim *assertion.Assertion, subject, predicate string) (bool, error) {
+	if _, read := c.subjects[subject]; !read && claim.Subject != subject {
+		answer, err := c.api.Skeptic(ctx, client.Query{Subject: subject, Predicate: predicate, Limit: 1})
+		if err != nil {
+			return false, err
+		}
+		c.subjects[subject] = answer.Explanation.Aliases
+	}
+	if _, read := c.predicates[predicate]; !read && claim.Predicate != predicate {
+		known, err := c.api.Predicate(ctx, predicate, client.Consistency{})
+		if err != nil {
+			return false, err
+		}
+		c.predicates[predicate] = assertion.PredicateNames(predicate, known.Description)
+	}
+	sameSubject := claim.Subject == subject || slices.Contains(c.subjects[subject], claim.Subject)
+	samePredicate := claim.Predicate == predicate || slices.Contains(c.predicates[predicate], claim.Predicate)
+	return sameSubject && samePredicate, nil
+}
+
+// isValid normalises a claim, and reports whether it has a hash.
+func isValid(claim *assertion.Assertion) bool {
+	return claim.Normalize() == nil && claim.Validate() == nil
+}
+
+// onlyLacksPeriod reports whether a replacement is the old claim without its period of validity. It may
+// also have another count in the metadata "again", which tells it from an equal claim that was withdrawn.
+func onlyLacksPeriod(replacement, old *assertion.Assertion) bool {
+	var got, want map[string]any
+	if !isValid(replacement) || json.Unmarshal(replacement.SourceMetadata, &got) != nil || json.Unmarshal(old.SourceMetadata, &want) != nil {
+		return false
+	}
+	if _, counts := got["again"].(float64); counts {
+		delete(got, "again")
+	}
+	for _, name := range []string{assertion.MetaValidFrom, assertion.MetaValidUntil, "again"} {
+		delete(want, name)
+	}
+	rest := *replacement
+	rest.SourceMetadata = old.SourceMetadata
+	return len(replacement.Signatures) == 0 && reflect.DeepEqual(got, want) && rest.ContentHash() == old.ContentHash()
+}

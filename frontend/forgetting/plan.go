@@ -1,0 +1,128 @@
+package forgetting
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+)
+
+// broughtBack is the reason of the records that make a claim count again.
+const broughtBack = "the text that had outdated it was forgotten"
+
+// Plan is what the node has proposed, after it has been checked.
+type Plan struct {
+	// Claims are those that will be retracted, in their order.
+	Claims []assertion.Hash
+	// Others are the claims and decisions that will still say the same.
+	Others []v1.StillStated
+	// Texts are the sorted ids of the texts that stay although claims from them go.
+	Texts []string
+
+	steps []step
+}
+
+// step is a checked record, without the claims that only the check needs.
+type step struct {
+	how         assertion.SupersessionType
+	claim       assertion.Hash
+	timestamp   uint64
+	replacement *assertion.Assertion
+}
+
+// Prepare reads and checks the plan for a request. Unless the scope is empty, it is the prefix of all
+// subjects that may be changed.
+func Prepare(ctx context.Context, api *client.Client, scope string, req v1.ForgetRequest) (*Plan, error) {
+	if scope != "" {
+		ctx = client.InScope(ctx, scope)
+	}
+	req.Records = true
+	check := newChecker(api, scope, req)
+	plan := new(Plan)
+	planned := map[assertion.Hash]bool{}
+	for more := true; more; more = req.Cursor != "" {
+		page, err := api.PrepareForget(ctx, req)
+		if err != nil {
+			return nil, err
+		}
+		if err := check.page(ctx, page); err != nil {
+			return nil, err
+		}
+		for _, r := range page.Records {
+			if !planned[r.Superseded] {
+				planned[r.Superseded] = true
+				plan.steps = append(plan.steps, step{r.Type, r.Superseded, r.Timestamp, r.Replacement})
+			}
+		}
+		plan.Others = append(plan.Others, page.Others...)
+		plan.Texts = append(plan.Texts, page.Texts...)
+		req.Cursor = page.NextCursor
+	}
+	for _, s := range plan.steps {
+		if s.how == assertion.Retracts {
+			plan.Claims = append(plan.Claims, s.claim)
+		}
+	}
+	slices.Sort(plan.Texts)
+	plan.Texts = slices.Compact(plan.Texts)
+	return plan, nil
+}
+
+// Done is how far CarryOut has come.
+type Done struct {
+	// Retracted counts the first of Plan.Claims.
+	Retracted int
+	// Restored are the claims that a forgotten text had outdated, and that count again.
+	Restored []assertion.Hash
+}
+
+// CarryOut signs the records and sends them in their order. The reason is that of the retractions.
+// The result is valid after an error too.
+func (p *Plan) CarryOut(ctx context.Context, api *client.Client, key assertion.PrivateKey, reason string) (Done, error) {
+	var done Done
+	for _, s := range p.steps {
+		record := &assertion.Supersession{Superseded: s.claim, Type: s.how, Reason: broughtBack, Timestamp: s.timestamp}
+		if s.how == assertion.Retracts {
+			record.Reason = reason
+		}
+		if s.replacement != nil {
+			record.By = new(s.replacement.ContentHash())
+		}
+		if err := record.Normalize(); err != nil {
+			return done, err
+		}
+		record.Sign(key)
+		if err := done.send(ctx, api, key, record, s.replacement); err != nil {
+			return done, fmt.Errorf("claim %s: %w", s.claim.Short(), err)
+		}
+	}
+	return done, nil
+}
+
+// send stores one record and notes what it has done. A claim that cannot come back does not stop the forgetting.
+func (d *Done) send(ctx context.Context, api *client.Client, key assertion.PrivateKey, record *assertion.Supersession, replacement *assertion.Assertion) error {
+	if replacement != nil {
+		replacement.Sign(key, uint64(time.Now().Unix()))
+		stored, err := api.Correct(ctx, replacement, record)
+		if err == nil && stored.Status != v1.StatusQuarantined {
+			d.Restored = append(d.Restored, *record.By)
+		}
+		return err
+	}
+	_, err := api.Supersede(ctx, record)
+	switch {
+	case record.Type == assertion.Restores && errors.Is(err, client.Code(v1.CodeNotOwner)): // an administrator has withdrawn it
+	case err != nil:
+		return err
+	case record.Type == assertion.Restores:
+		d.Restored = append(d.Restored, record.Superseded)
+	default:
+		d.Retracted++
+	}
+	return nil
+}
