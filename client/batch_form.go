@@ -28,7 +28,7 @@ func (f *batchForm) note(answer http.Header) {
 	}
 }
 
-// turnsAway reports whether an older node, or a proxy that filters media types, has refused a request.
+// turnsAway reports whether a request was refused for its media type, as by a proxy that filters them.
 func turnsAway(err error) bool {
 	refusal, ok := errors.AsType[*Error](err)
 	return ok && (refusal.Status == http.StatusUnsupportedMediaType ||

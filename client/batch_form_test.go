@@ -12,7 +12,7 @@ import (
 )
 
 func TestCanonicalBytesAreSentOnlyWhereTheyAreWelcome(t *testing.T) {
-	older := func(w http.ResponseWriter) { problem(w, http.StatusUnsupportedMediaType, v1.CodeUnsupportedMediaType) }
+	unsupported := func(w http.ResponseWriter) { problem(w, http.StatusUnsupportedMediaType, v1.CodeUnsupportedMediaType) }
 	for name, c := range map[string]struct {
 		offers  bool
 		subject string
@@ -21,8 +21,8 @@ func TestCanonicalBytesAreSentOnlyWhereTheyAreWelcome(t *testing.T) {
 		want string
 	}{
 		"a current node":                {true, "s", nil, "JCCC"},
-		"an older node":                 {false, "s", older, "JJJJ"},
-		"both behind a balancer":        {true, "s", older, "JCJJJ"},
+		"a node that makes no offer":    {false, "s", unsupported, "JJJJ"},
+		"a proxy that answers 415":      {true, "s", unsupported, "JCJJJ"},
 		"a proxy that filters":          {true, "s", func(w http.ResponseWriter) { w.WriteHeader(http.StatusForbidden) }, "JCJJJ"},
 		"a claim that is not yet valid": {true, "e\u0301", nil, "JJJJ"},
 	} {

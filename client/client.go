@@ -35,9 +35,6 @@ type Client struct {
 	seen      seen
 	origins   origins
 	form      batchForm
-
-	namesRefused atomic.Bool // a node did not know the field source in a batch
-	sure         atomic.Bool // the cluster's default confidence is 1, which is final
 }
 
 // Option changes a client's behaviour.

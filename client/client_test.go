@@ -13,7 +13,6 @@ import (
 	"net/http/httptest"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 	"sync/atomic"
 	"testing"
@@ -361,22 +360,16 @@ func TestExport(t *testing.T) {
 	}
 }
 
-func TestAnExportAsksOnlyForWhatTheNodeKnows(t *testing.T) {
-	for want, unknown := range map[string][]string{"blocks=true&signed=true": nil, "signed=true": {"blocks"}, "": {"blocks", "signed"}} {
-		node, _ := server(t, func(_ int32, w http.ResponseWriter, r *http.Request) {
-			if slices.ContainsFunc(unknown, r.URL.Query().Has) {
-				problem(w, http.StatusBadRequest, v1.CodeUnknownParameter)
-				return
-			}
-			_, _ = io.WriteString(w, r.URL.Query().Encode())
-		})
-		body, err := newClient(t, []string{node.URL}).Export(t.Context(), ExportQuery{Signed: true})
-		if err != nil {
-			t.Fatal(err)
-		}
-		if got, err := io.ReadAll(body); errors.Join(err, body.Close()) != nil || string(got) != want {
-			t.Errorf("%q, %v; want %q", got, err, want)
-		}
+func TestAWholeExportAsksForBlocks(t *testing.T) {
+	node, _ := server(t, func(_ int32, w http.ResponseWriter, r *http.Request) {
+		_, _ = io.WriteString(w, r.URL.Query().Encode())
+	})
+	body, err := newClient(t, []string{node.URL}).Export(t.Context(), ExportQuery{Signed: true})
+	if err != nil {
+		t.Fatal(err)
+	}
+	if got, err := io.ReadAll(body); errors.Join(err, body.Close()) != nil || string(got) != "blocks=true&signed=true" {
+		t.Errorf("%q, %v", got, err)
 	}
 }
 

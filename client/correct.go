@@ -4,7 +4,6 @@ import (
 	"context"
 	"crypto/ed25519"
 	"encoding/json"
-	"errors"
 	"fmt"
 	"time"
 	"unicode/utf8"
@@ -34,11 +33,7 @@ func (c *Client) AssertWithSource(ctx context.Context, a *assertion.Assertion, s
 	if err != nil {
 		return nil, fmt.Errorf("encode the claim: %w", err)
 	}
-	answer, err := c.AssertJSON(ctx, body)
-	if source != "" && errors.Is(err, Code(assertion.CodeUnknownField)) { // a node of version 0.1
-		return c.Correct(ctx, a, others...)
-	}
-	return answer, err
+	return c.AssertJSON(ctx, body)
 }
 
 // SupersedeBy signs that a claim takes the place of others, for Correct to send with it.

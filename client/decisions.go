@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"net/url"
 	"strconv"
@@ -80,13 +79,8 @@ func (c *Client) Decisions(ctx context.Context, after assertion.Question, limit 
 // DecisionsPage is like Decisions, but a page of large decisions ends before the limit. While
 // more is true, continue after the last question of the page.
 func (c *Client) DecisionsPage(ctx context.Context, after assertion.Question, limit int) (page *v1.DecisionsResponse, more bool, err error) {
-	// The empty cursor asks for a bounded page. The position stays a question, so that a node
-	// of any version can answer the next request.
+	// The empty cursor asks for a bounded page.
 	page, err = c.decisions(ctx, url.Values{"cursor": {""}}, after, limit)
-	if refusal, ok := errors.AsType[*Error](err); ok && refusal.Code == v1.CodeUnknownParameter {
-		page, err = c.Decisions(ctx, after, limit) // version 0.2 has no cursor
-		return page, err == nil && len(page.Decisions) > 0, err
-	}
 	return page, err == nil && page.NextCursor != "", err
 }
 

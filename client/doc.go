@@ -47,6 +47,11 @@
 // that it has seen in an answer and sends it as min_index, so that even a local
 // read on another node sees what it wrote.
 //
+// # Older nodes
+//
+// The client works with nodes of version 0.4 and later. If an older node than the client does not
+// understand a request, the error is ErrNodeTooOld and names the node's version. Upgrade nodes before clients.
+//
 // # Restores
 //
 // A restored cluster has a new id and a shorter log. The client notices that, and

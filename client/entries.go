@@ -62,7 +62,7 @@ func (c *Client) SetAlias(ctx context.Context, a *assertion.Alias) (*v1.AssertRe
 }
 
 // SetAliases is SetAlias for up to v1.MaxBatchClaims aliases, which are stored in order. One that is refused
-// says so in its result, and does not affect the others. A node of version 0.3 or older refuses the request.
+// says so in its result, and does not affect the others.
 func (c *Client) SetAliases(ctx context.Context, aliases []assertion.Alias) (*v1.BatchResponse, error) {
 	return sendJSON[v1.BatchResponse](ctx, c, http.MethodPost, "/v1/concepts/aliases/batch", aliases)
 }

@@ -2,12 +2,9 @@ package client
 
 import (
 	"context"
-	"errors"
 	"io"
 	"net/http"
 	"strconv"
-
-	v1 "github.com/stemedb/stemedb/api/v1"
 )
 
 // ExportQuery selects what an export holds; the zero value is everything.
@@ -16,8 +13,7 @@ type ExportQuery struct {
 	Subject, Predicate string
 	// Since leaves out what was committed up to and with this log index.
 	Since uint64
-	// Signed asks for the node's signature, as a further line that proof.SplitExport takes off. A
-	// node of version 0.2 sends the export without it.
+	// Signed asks for the node's signature, as a further line that proof.SplitExport takes off.
 	Signed      bool
 	Consistency Consistency
 }
@@ -35,15 +31,9 @@ func (c *Client) Export(ctx context.Context, q ExportQuery) (io.ReadCloser, erro
 	if q.Subject == "" && q.Predicate == "" {
 		v.Set("blocks", "true")
 	}
-	for newer := []string{"blocks", "signed"}; ; newer = newer[1:] { // which older nodes do not know
-		var answer opened
-		err := c.do(ctx, call{method: http.MethodGet, path: "/v1/export", query: v, slow: true}, &answer)
-		if err == nil {
-			return answer.Body, nil
-		}
-		if len(newer) == 0 || !errors.Is(err, Code(v1.CodeUnknownParameter)) {
-			return nil, err
-		}
-		v.Del(newer[0])
+	var answer opened
+	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/export", query: v, slow: true}, &answer); err != nil {
+		return nil, err
 	}
+	return answer.Body, nil
 }

@@ -37,6 +37,8 @@ type call struct {
 	// slow says that the node may go through the whole database without sending a byte. The client
 	// waits for as long as the node answers probes.
 	slow bool
+	// forVersion marks the request with which explainRefusal asks for a node's version.
+	forVersion bool
 }
 
 // opened is an answer that is read as it comes; its body is the caller's to close.
@@ -52,6 +54,7 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 	if query := k.query.Encode(); query != "" {
 		target += "?" + query
 	}
+	caller := ctx
 	ctx, pulse := listen(ctx, patience, c.probe(endpoint, k))
 	defer pulse.end()
 	req, err := http.NewRequestWithContext(ctx, k.method, target, bytes.NewReader(k.body))
@@ -106,7 +109,11 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 		return noAnswer(endpoint, fmt.Errorf("it broke off: %w", pulse.why(err)))
 	}
 	if resp.StatusCode/100 != 2 {
-		return problemOf(endpoint, resp, body)
+		refusal := problemOf(endpoint, resp, body)
+		if k.forVersion {
+			return refusal
+		}
+		return c.explainRefusal(caller, refusal, resp.Header)
 	}
 	if raw, ok := out.(*[]byte); ok {
 		*raw = body
@@ -146,7 +153,7 @@ func readAnswer(resp *http.Response) ([]byte, error) {
 
 // problemOf reads the problem in an answer, or makes one where something other
 // than StemeDB has answered.
-func problemOf(endpoint string, resp *http.Response, body []byte) error {
+func problemOf(endpoint string, resp *http.Response, body []byte) *Error {
 	e := &Error{Endpoint: endpoint, RetryAfter: retryAfter(resp.Header.Get("Retry-After"))}
 	if json.Unmarshal(body, &e.Problem) != nil || e.Code == "" {
 		const most = 200

@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"net/url"
 
@@ -42,7 +41,7 @@ func (c *Client) Predicate(ctx context.Context, name string, want Consistency) (
 
 // SetRules changes the standing rules of a predicate, and keeps the rest of its description. A nil
 // prefer and an empty lens stay as they are, while an empty list and assertion.DefaultLens clear
-// them. It needs command format 6.
+// them.
 func (c *Client) SetRules(ctx context.Context, predicate string, prefer []string, lens string) (*v1.AssertResponse, error) {
 	known, err := c.Predicate(ctx, predicate, Consistency{})
 	if err != nil {
@@ -51,12 +50,4 @@ func (c *Client) SetRules(ctx context.Context, predicate string, prefer []string
 	d := assertion.DescriptionOf(predicate, known.Description)
 	d.Prefer, d.Lens = prefer, lens
 	return c.DescribePredicate(ctx, d)
-}
-
-// lensOfOldNodes gives the usual answer on nodes before version 0.4, which have no standing rules.
-const lensOfOldNodes = "skeptic"
-
-// lacksDefaultLens reports whether such a node has refused assertion.DefaultLens.
-func lacksDefaultLens(lens string, err error) bool {
-	return lens == assertion.DefaultLens && errors.Is(err, Code(v1.CodeUnknownLens))
 }

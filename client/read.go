@@ -177,12 +177,7 @@ func (c *Client) Get(ctx context.Context, h assertion.Hash, want Consistency) (*
 // Query returns one page of claims, newest first, and with a lens what it makes
 // of them.
 func (c *Client) Query(ctx context.Context, q Query) (*v1.QueryResponse, error) {
-	page, err := get[v1.QueryResponse](ctx, c, "/v1/query", c.values(q))
-	if lacksDefaultLens(q.Lens, err) {
-		q.Lens = lensOfOldNodes
-		return c.Query(ctx, q)
-	}
-	return page, err
+	return get[v1.QueryResponse](ctx, c, "/v1/query", c.values(q))
 }
 
 // All walks every claim that q selects, page by page, until the end or the
@@ -222,7 +217,7 @@ func (c *Client) Resolve(ctx context.Context, lens string, q Query) (*v1.Resolut
 }
 
 // Answer returns the answer to one question, with its verdict and sources. Without q.Lens the
-// standing rules of the predicate apply. It needs a node of version 0.3 or later.
+// standing rules of the predicate apply.
 func (c *Client) Answer(ctx context.Context, q Query) (*v1.AnswerResponse, error) {
 	return get[v1.AnswerResponse](ctx, c, "/v1/answer", c.values(q))
 }

@@ -12,8 +12,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 )
 
-// logPosition is a log index with the cluster whose log it is in. Nodes of version 0.2 do not
-// name their cluster.
+// logPosition is a log index with the cluster whose log it is in.
 type logPosition struct {
 	cluster string
 	index   uint64
@@ -50,24 +49,21 @@ func (s *seen) note(wasCurrent, method string, answer http.Header) {
 	}
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	switch level := answer.Get(v1.HeaderConsistency); {
-	case got.cluster == "":
-		got.cluster = s.current
-	case s.current == "":
-		s.current, s.indexes[got.cluster] = got.cluster, s.indexes[""]
-	case s.current == wasCurrent && (level == "linearizable" || level == "" && method != http.MethodGet):
+	level := answer.Get(v1.HeaderConsistency)
+	neededQuorum := level == "linearizable" || level == "" && method != http.MethodGet
+	if s.current == "" || s.current == wasCurrent && neededQuorum {
 		s.current = got.cluster
 	}
 	s.indexes[got.cluster] = max(s.indexes[got.cluster], got.index)
 }
 
 // lower replaces an index that turned out to lie beyond the end of the log. That happens
-// when it came from a node that did not name its cluster.
+// when a data directory is replaced by an older copy, which has the same cluster id.
 func (s *seen) lower(doubted uint64, end logPosition) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
-	if cluster := cmp.Or(end.cluster, s.current); s.indexes[cluster] == doubted {
-		s.indexes[cluster] = end.index
+	if s.indexes[end.cluster] == doubted {
+		s.indexes[end.cluster] = end.index
 	}
 }
 

@@ -2,7 +2,6 @@ package client
 
 import (
 	"context"
-	"errors"
 	"net/http"
 	"strconv"
 	"strings"
@@ -36,7 +35,7 @@ type Search struct {
 	// Status keeps the questions with any of Unanimous, Agreed, Contested and Settled.
 	Status []string
 	// ByValue ranks single values: each hit names the value that matched, and a question with many
-	// values has a hit for each one that matches. A node of version 0.2 ranks questions all the same.
+	// values has a hit for each one that matches.
 	ByValue bool
 	// Limit is 1 to 1000; 0 is the server's default of 20.
 	Limit  int
@@ -46,15 +45,6 @@ type Search struct {
 
 // Search returns one page of the questions that match, best first, each with its answer.
 func (c *Client) Search(ctx context.Context, s Search) (*v1.SearchResponse, error) {
-	found, err := c.search(ctx, s)
-	if s.ByValue && errors.Is(err, Code(v1.CodeUnknownParameter)) {
-		s.ByValue = false
-		return c.search(ctx, s)
-	}
-	return found, err
-}
-
-func (c *Client) search(ctx context.Context, s Search) (*v1.SearchResponse, error) {
 	params := c.values(Query{
 		Subject: s.Subject, Predicate: s.Predicate, Source: s.Source, Agent: s.Agent, SourceClass: s.SourceClass,
 		Limit: s.Limit, Cursor: s.Cursor, Consistency: s.Consistency,

@@ -70,8 +70,8 @@ func (c *Client) AwaitRecount(ctx context.Context, progress func(v1.Recount)) er
 	}
 }
 
-// predecessors maps each successor to the key before it. It is empty where the node is too old to
-// tell, or the API key may not ask: names are then not inherited.
+// predecessors maps each successor to the key before it. It is empty where the API key may not
+// ask: names are then not inherited.
 func (c *Client) predecessors(ctx context.Context, want Consistency) map[assertion.AgentID]assertion.AgentID {
 	keys, _ := c.SigningKeys(ctx, nil, want)
 	before := map[assertion.AgentID]assertion.AgentID{}

@@ -1,11 +1,8 @@
 package client
 
 import (
-	"cmp"
 	"context"
-	"errors"
 	"fmt"
-	"net/http"
 	"slices"
 	"strings"
 	"unicode/utf8"
@@ -37,8 +34,6 @@ func (c *Client) Spellings(ctx context.Context, req v1.SpellingsRequest) (*v1.Sp
 // AdoptSpellings replaces names by the spellings that are in use, and returns notes for the user
 // that say so. Call it before claims are signed or their lists are marked. Several new spellings
 // of a name become one, unless there are so many names that they take several requests.
-//
-// With a node of version 0.2 or older, the names stay as they are.
 func (c *Client) AdoptSpellings(ctx context.Context, how Spelling, names ...*Names) (notes []string, err error) {
 	for len(names) > 0 {
 		req, n := spellingsRequest(how, names)
@@ -48,9 +43,7 @@ func (c *Client) AdoptSpellings(ctx context.Context, how Spelling, names ...*Nam
 			continue
 		}
 		got, err := c.Spellings(ctx, req)
-		if lacksSpellings(err) {
-			return notes, nil
-		} else if err != nil {
+		if err != nil {
 			return notes, fmt.Errorf("look up the spellings in use: %w", err)
 		}
 		for field, spellings := range [][]v1.Spelling{got.Subjects, got.Predicates, got.Sources} {
@@ -71,27 +64,9 @@ func (c *Client) AdoptSpellings(ctx context.Context, how Spelling, names ...*Nam
 	return notes, nil
 }
 
-func lacksSpellings(err error) bool {
-	refusal, ok := errors.AsType[*Error](err)
-	return ok && (refusal.Status == http.StatusNotFound || refusal.Status == http.StatusMethodNotAllowed)
-}
-
-// DefaultConfidence is the confidence for a claim whose author gives none. It is 1, or
-// v1.CautiousConfidence while the cluster may have nodes that quarantine such claims.
-func (c *Client) DefaultConfidence(ctx context.Context) (float64, error) {
-	if c.sure.Load() {
-		return 1, nil
-	}
-	got, err := c.Spellings(ctx, v1.SpellingsRequest{})
-	switch {
-	case lacksSpellings(err):
-		return v1.CautiousConfidence, nil
-	case err != nil:
-		return 0, fmt.Errorf("ask for the default confidence: %w", err)
-	}
-	c.sure.Store(got.DefaultConfidence == 1)
-	return cmp.Or(got.DefaultConfidence, v1.CautiousConfidence), nil
-}
+// DefaultConfidence is the confidence for a claim whose author gives none. It is 1 in every cluster
+// that this client works with, so no request is made.
+func (c *Client) DefaultConfidence(context.Context) (float64, error) { return 1, nil }
 
 func (n *Names) fields() [3]*string { return [3]*string{&n.Subject, &n.Predicate, &n.Source} }
 

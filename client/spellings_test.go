@@ -24,20 +24,18 @@ func TestAdoptSpellings(t *testing.T) {
 		}
 		_ = json.NewEncoder(w).Encode(out)
 	}
-	for want, node := range map[string]http.HandlerFunc{"S2499 p [changed]": upper, "s2499 p []": http.NotFound} {
-		server := httptest.NewServer(node)
-		t.Cleanup(server.Close)
-		c, err := client.New([]string{server.URL})
-		if err != nil {
-			t.Fatal(err)
-		}
-		names := make([]*client.Names, 2500)
-		for i := range names {
-			names[i] = &client.Names{Subject: fmt.Sprint("s", i), Predicate: "p"}
-		}
-		notes, err := c.AdoptSpellings(t.Context(), client.Spelling{}, names...)
-		if got := fmt.Sprint(names[2499].Subject, " ", names[2499].Predicate, " ", notes); err != nil || got != want {
-			t.Errorf("got %s, %v; want %s", got, err, want)
-		}
+	server := httptest.NewServer(http.HandlerFunc(upper))
+	t.Cleanup(server.Close)
+	c, err := client.New([]string{server.URL})
+	if err != nil {
+		t.Fatal(err)
+	}
+	names := make([]*client.Names, 2500)
+	for i := range names {
+		names[i] = &client.Names{Subject: fmt.Sprint("s", i), Predicate: "p"}
+	}
+	notes, err := c.AdoptSpellings(t.Context(), client.Spelling{}, names...)
+	if got := fmt.Sprint(names[2499].Subject, " ", names[2499].Predicate, " ", notes); err != nil || got != "S2499 p [changed]" {
+		t.Errorf("got %s, %v", got, err)
 	}
 }

@@ -9,7 +9,7 @@ type vouchKey struct{}
 // operator's patterns and the rule on prompt injection still apply.
 //
 // It has an effect only with an admin API key, one with the roles write and reviewer, or without
-// authentication, and none on nodes before version 0.3. Never vouch for what an AI agent has written.
+// authentication. Never vouch for what an AI agent has written.
 func Vouch(ctx context.Context) context.Context { return context.WithValue(ctx, vouchKey{}, true) }
 
 func vouches(ctx context.Context) bool { return ctx.Value(vouchKey{}) != nil }

@@ -43,8 +43,7 @@ func (c *Client) feed(ctx context.Context, v url.Values) (*v1.FeedResponse, erro
 type Change struct {
 	// Position is the place in the log to resume after.
 	Position string
-	// ClusterID is the cluster that Position belongs to. Keep the two together. It is
-	// empty as long as only nodes of version 0.2 have answered.
+	// ClusterID is the cluster that Position belongs to. Keep the two together.
 	ClusterID  string
 	Event      *v1.Event
 	Resolution *v1.ResolutionChange
@@ -123,9 +122,6 @@ func (w *watch) run(ctx context.Context) {
 			failures, pauses, served = 0, 0, time.Now()
 		case next.again:
 			failures++
-		case lacksDefaultLens(w.query.Get("lens"), err):
-			w.query.Set("lens", lensOfOldNodes)
-			continue
 		default:
 			w.yield(Change{}, err)
 			return
@@ -186,7 +182,7 @@ func (w *watch) stream(ctx context.Context, endpoint string) error {
 		if err != nil {
 			return noAnswer(endpoint, err)
 		}
-		return problemOf(endpoint, resp, body)
+		return w.client.explainRefusal(ctx, problemOf(endpoint, resp, body), resp.Header)
 	}
 	w.cluster = cmp.Or(w.cluster, resp.Header.Get(v1.HeaderCluster))
 	return readEvents(resp.Body, w.take)

@@ -7,7 +7,6 @@ import (
 	"errors"
 	"fmt"
 	"net/http"
-	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -46,15 +45,7 @@ func (c *Client) AssertBatch(ctx context.Context, claims []*assertion.Assertion)
 // AssertBatchWithSources is AssertBatch that also sends the texts that the source
 // hashes were made from, as AssertWithSource does for one claim.
 func (c *Client) AssertBatchWithSources(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string) (*v1.BatchResponse, error) {
-	if len(sources) > 0 && !c.namesRefused.Load() {
-		answer, err := c.assertBatch(ctx, claims, sources, true)
-		if err != nil || !slices.ContainsFunc(answer.Results, func(r v1.BatchResult) bool { return r.Code == assertion.CodeUnknownField }) {
-			return answer, err
-		}
-		// A node of version 0.1. Asking it again and again would open a circuit breaker.
-		c.namesRefused.Store(true)
-	}
-	return c.assertBatch(ctx, claims, nil, true)
+	return c.assertBatch(ctx, claims, sources, true)
 }
 
 func (c *Client) assertBatch(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string, prove bool) (_ *v1.BatchResponse, err error) {

@@ -28,7 +28,6 @@ var notices = map[string]string{
 	"settle":           "The question is settled.",
 	"keep":             "The decision stands.",
 	"reopen":           "The question is open again.",
-	unguarded:          "That is stored. Until the cluster's command format is raised, a decision that a colleague makes in the same instant can be replaced.",
 	"approve":          "The claim is approved and counts in answers.",
 	"reject":           "The claim is rejected and stays out of answers.",
 	"join":             "The names are joined.",

@@ -75,15 +75,10 @@ func (v *visit) lastSeen(form url.Values) (*v1.AnswerResponse, error) {
 	return found, err
 }
 
-// decide stores a decision unless somebody has decided since an answer was read. A cluster whose
-// command format is not raised cannot check that, so there the check of lastSeen has to do.
+// decide stores a decision unless somebody has decided since an answer was read.
 func (v *visit) decide(s *assertion.Settlement, seen *v1.AnswerResponse) (*decided, error) {
 	done := &decided{question: question{s.Subject, s.Predicate}}
 	stored, err := v.api.SettleIf(v.ctx, s, seen.LastDecision)
-	if errors.Is(err, client.Code(v1.CodeFormatTooLow)) {
-		done.how = unguarded
-		stored, err = v.api.Settle(v.ctx, s)
-	}
 	if err != nil {
 		return nil, err
 	}

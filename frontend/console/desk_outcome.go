@@ -11,11 +11,8 @@ import (
 	"github.com/stemedb/stemedb/client"
 )
 
-// How a decision came about, where that is not the usual way.
-const (
-	undone    = "undone"
-	unguarded = "unguarded" // without a condition, because the cluster's command format is too low
-)
+// undone marks a decision that has undone another one.
+const undone = "undone"
 
 // decided is what a form has stored. It travels in the address of the page that follows, so that it
 // can still be undone after a reload.
@@ -62,8 +59,8 @@ func (d *decided) address(back, place string) string {
 // outcome is the notice of what a form has stored.
 type outcome struct {
 	decisionRow
-	Undone, Unguarded bool
-	Left, Place       int
+	Undone      bool
+	Left, Place int
 }
 
 // outcome reads the decision that the page's address names, or nil. Its form returns to back.
@@ -78,8 +75,7 @@ func (v *visit) outcome(back string) (*outcome, error) {
 	}
 	left, _ := strconv.ParseUint(v.Param("left"), 10, 16)
 	place, _ := strconv.ParseUint(v.Param("place"), 10, 16)
-	return &outcome{decisionRow: v.decisionRow(d, back), Undone: v.Param("how") == undone, Unguarded: v.Param("how") == unguarded,
-		Left: int(left), Place: int(place)}, nil
+	return &outcome{decisionRow: v.decisionRow(d, back), Undone: v.Param("how") == undone, Left: int(left), Place: int(place)}, nil
 }
 
 // findDecision returns the decision on a question in a log entry, or with 0 the last one. It may be nil.

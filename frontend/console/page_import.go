@@ -144,9 +144,6 @@ func (v *visit) planImport(file *table.File, name string, form *importForm) (*ma
 		return nil, err
 	}
 	chosen, err := form.mapping(options)
-	if err == nil && chosen.DefaultConfidence {
-		chosen.Confidence, err = v.api.DefaultConfidence(v.ctx)
-	}
 	if err != nil {
 		return nil, err
 	}

@@ -31,9 +31,8 @@ func (r importRow) Unfinished() bool {
 }
 
 type importsView struct {
-	Imports  []importRow
-	Recorded bool
-	Next     string
+	Imports []importRow
+	Next    string
 }
 
 func importsPage(v *visit) (*page, error) {
@@ -41,7 +40,7 @@ func importsPage(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	view := importsView{Recorded: made.Recorded, Next: v.next(made.NextCursor)}
+	view := importsView{Next: v.next(made.NextCursor)}
 	for i := range made.Imports {
 		view.Imports = append(view.Imports, importRow{&made.Imports[i]})
 	}

@@ -64,12 +64,8 @@ func (q question) watch(index uint64) string {
 		"after", strconv.FormatUint(index, 10))
 }
 
-func statePage(v *visit) (p *page, err error) {
-	p = &page{Template: "state", Title: "State a claim"}
-	if v.Writer() {
-		p.Data, err = v.api.DefaultConfidence(v.ctx)
-	}
-	return p, err
+func statePage(*visit) (*page, error) {
+	return &page{Template: "state", Title: "State a claim"}, nil
 }
 
 func keyPage(*visit) (*page, error) { return &page{Template: "key", Title: "Your keys"}, nil }

@@ -238,7 +238,7 @@ func (d *Diagnosis) aside(s *Sighting) {
 func (d *Diagnosis) space(s *Sighting) {
 	size := s.Metrics["stemedb_disk_size_bytes"]
 	if size == 0 {
-		return // an older node, or the metrics cannot be read, which disk says
+		return // the metrics cannot be read, which disk says
 	}
 	free, least, verdict := s.Metrics["stemedb_disk_free_bytes"], s.Metrics["stemedb_disk_min_free_bytes"], OK
 	if s.Metrics["stemedb_disk_low"] == 1 {

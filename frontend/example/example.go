@@ -95,8 +95,7 @@ func Load(ctx context.Context, api *client.Client, now uint64) error {
 		step.Sign(signers[i])
 		steps = append(steps, step)
 	}
-	imports, err := api.Imports(ctx, nil, "", 1)
-	if err == nil && imports.Recorded && len(steps) > 0 {
+	if len(steps) > 0 {
 		_, err = api.RecordImport(ctx, steps, restores)
 	}
 	if err == nil && refused != "" {

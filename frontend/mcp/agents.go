@@ -129,8 +129,7 @@ func (c *call) forEachAgent(ctx context.Context, run func(*call, context.Context
 	return strings.Join(parts, "\n"), nil
 }
 
-// introduce stores the agent's configured name if it does not have it yet. A node of version
-// 0.2 does not let a restricted API key do that, and its agent stays without a name.
+// introduce stores the agent's configured name if it does not have it yet.
 func (c *call) introduce(ctx context.Context) {
 	if c.Name == "" {
 		return
@@ -143,7 +142,7 @@ func (c *call) introduce(ctx context.Context) {
 		}
 		err = c.Client.NameAgent(ctx, c.Key, c.Name)
 	}
-	if err != nil && !outOfScope(err) {
+	if err != nil {
 		c.notes = append(c.notes, "Note: your name was not stored: "+errorText(err))
 	}
 }

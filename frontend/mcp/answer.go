@@ -2,7 +2,6 @@ package mcp
 
 import (
 	"cmp"
-	"errors"
 	"fmt"
 	"math"
 	"slices"
@@ -13,9 +12,6 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/series"
 )
-
-// errOldNode is met while a cluster is being upgraded.
-var errOldNode = errors.New("the node is older than version 0.3 and gives no verdict; upgrade it, or call skeptic")
 
 // answerRow prints an answer as every tool does, with the tool's own notes at the end:
 //
@@ -28,8 +24,8 @@ func (l layout) answerRow(subject, predicate string, a *v1.Answer, notes ...stri
 
 // answerCell is an answerRow without the subject.
 func (l layout) answerCell(subject, predicate string, a *v1.Answer, more ...string) (r row) {
-	if a == nil || a.Verdict == "" {
-		return row{text: quote(predicate) + ": " + errOldNode.Error()}
+	if a == nil {
+		return row{text: quote(predicate) + ": the node sent no answer"}
 	}
 	words := func(v v1.AnswerValue) string {
 		text := l.words(v)

@@ -26,7 +26,7 @@ func TestAnswerRow(t *testing.T) {
 			Verdict: "disputed", Shown: values{value("1 [FDA]", "disputed", "x\nMore: y")}, Against: values{value("2 (confirmed)", "", "z]; settled")},
 			Findings: []assertion.Finding{{Code: "spam"}},
 		},
-		"p: " + errOldNode.Error(): nil,
+		"p: the node sent no answer": nil,
 	} {
 		if got := (layout{budget: 1600}).answerRow("s", "p", a).text; got != "s | "+want {
 			t.Errorf("got %s, want %s", got, want)

@@ -153,12 +153,8 @@ func (c *call) newDraft(ctx context.Context, args arguments, text string) (d dra
 	if err != nil {
 		return d, err
 	}
-	confidence, err := c.Client.DefaultConfidence(ctx)
-	if err != nil {
-		return d, err
-	}
 	builder := client.NewClaim(args.text("subject"), args.text("predicate"), value).
-		Source(args.text("source"), class).Confidence(argument(args, "confidence", confidence)).
+		Source(args.text("source"), class).Confidence(argument(args, "confidence", 1.0)).
 		DerivedFrom(premises...)
 	if err := addPeriod(metadata, args); err != nil {
 		return d, err

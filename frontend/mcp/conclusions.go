@@ -13,8 +13,6 @@ func (c *call) addConclusionsOf(ctx context.Context, p *page, s client.Search) e
 	got, err := c.Client.Impact(ctx, *s.Source, client.Query{Limit: 1})
 	switch {
 	case errors.Is(err, client.Code(v1.CodeNotFound)):
-	case outOfScope(err):
-		p.add("This node is too old to list conclusions within a scope: trace single claims to see theirs")
 	case err != nil:
 		return err
 	default:

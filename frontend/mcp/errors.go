@@ -31,8 +31,8 @@ func (t tool) nextStep(err error) string {
 	switch {
 	case errors.Is(err, errNoNode), errors.Is(err, client.ErrUnreachable), errors.Is(err, context.DeadlineExceeded):
 		return "ask the user to start a node (stemedb serve) or to check --url, then call " + t.name + " again"
-	case errors.Is(err, errOldNode), errors.Is(err, client.ErrScopeIgnored), errors.Is(err, client.Code(v1.CodeRouteNotFound)):
-		return "ask the user to finish the upgrade, then call " + t.name + " again"
+	case errors.Is(err, client.ErrNodeTooOld), errors.Is(err, client.ErrScopeIgnored):
+		return "ask the user to upgrade the node, then call " + t.name + " again"
 	case errors.Is(err, errNotOwner), errors.Is(err, client.Code(v1.CodeNotOwner)):
 		return "to disagree, call state with your own value and source"
 	case !refused:

@@ -1,7 +1,6 @@
 package mcp
 
 import (
-	"encoding/json"
 	"fmt"
 	"net/http"
 	"net/http/httptest"
@@ -11,18 +10,15 @@ import (
 	"github.com/stemedb/stemedb/client"
 )
 
-func TestAHistoryGoesToAnOlderNodeAsAText(t *testing.T) {
+func TestToolsNameTheVersionOfAnOlderNode(t *testing.T) {
 	old := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		var req v1.TextRequest
-		json.NewDecoder(r.Body).Decode(&req)
-		if req.History != nil || req.Timestamp != nil || req.Extract {
-			w.Header().Set("Content-Type", "application/problem+json")
-			w.WriteHeader(http.StatusBadRequest)
-			fmt.Fprint(w, `{"status":400,"code":"unknown_field","field":"history"}`)
+		if r.URL.Path == "/v1/cluster" {
+			fmt.Fprint(w, `{"members":[{"node":"db1","version":"0.3.0"}]}`)
 			return
 		}
-		sent, _ := json.Marshal(req.Messages)
-		json.NewEncoder(w).Encode(v1.TextResponse{ID: string(sent)})
+		w.Header().Set(v1.HeaderNode, "db1")
+		w.WriteHeader(http.StatusBadRequest)
+		fmt.Fprint(w, `{"status":400,"code":"unknown_field"}`)
 	}))
 	defer old.Close()
 	c, err := client.New([]string{old.URL})
@@ -30,7 +26,6 @@ func TestAHistoryGoesToAnOlderNodeAsAText(t *testing.T) {
 		t.Fatal(err)
 	}
 	agent := signingAgent(t, c, "")
-	agent.Call(`remember {"messages":[{"role":"system","content":"Be brief."},{"role":"user","content":"Hi"}],"time":"2024-05-01"}`,
-		`[{"text":"Hi","speaker":"user","timestamp":1714521600}]`, "each history as a new text")
-	agent.Refused(`remember {"text":"Hi","conversation":"trip"}`, "upgrade it")
+	agent.Refused(`remember {"text":"Hi","conversation":"trip"}`, "has version 0.3.0", "ask the user to upgrade the node")
+	agent.Refused(`retract {"text":"3f9a1c07be52d4e8"}`, "has version 0.3.0", "ask the user to upgrade the node")
 }

@@ -3,7 +3,6 @@ package mcp
 import (
 	"context"
 	"errors"
-	"net/http"
 	"strings"
 	"time"
 
@@ -41,7 +40,7 @@ func (c *call) ask(ctx context.Context) (string, error) {
 		}
 	}
 	q.Lens, q.Tolerance, q.Decay = "", "", "" // they apply to answers only
-	got, err := withinScope(ctx, q, c.Client.Query)
+	got, err := c.Client.Query(ctx, q)
 	if err != nil {
 		return "", err
 	}
@@ -101,7 +100,7 @@ func (c *call) addClasses(ctx context.Context, p *page, q client.Query) error {
 		return nil
 	}
 	q.Lens, q.Limit = "", 0
-	got, err := withinScope(ctx, q, c.Client.Layered)
+	got, err := c.Client.Layered(ctx, q)
 	if err != nil {
 		return err
 	}
@@ -128,7 +127,7 @@ func (c *call) query() (q client.Query, err error) {
 
 // resolve asks one question. The response has a Resolution.
 func (c *call) resolve(ctx context.Context, q client.Query) (*v1.QueryResponse, error) {
-	got, err := withinScope(ctx, q, c.Client.Query)
+	got, err := c.Client.Query(ctx, q)
 	if err == nil && got.Resolution == nil {
 		return nil, errors.New("the node's answer has no resolution")
 	}
@@ -138,19 +137,5 @@ func (c *call) resolve(ctx context.Context, q client.Query) (*v1.QueryResponse, 
 // answer reads the answer to one question.
 func (c *call) answer(ctx context.Context, q client.Query) (*v1.AnswerResponse, error) {
 	q.Limit, q.Cursor = 0, ""
-	got, err := withinScope(ctx, q, c.Client.Answer)
-	if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Status == http.StatusNotFound {
-		return nil, errOldNode
-	}
-	return got, err
-}
-
-// withinScope repeats a read without aliases where a node of version 0.2 does not let the API key follow them.
-func withinScope[T any](ctx context.Context, q client.Query, read func(context.Context, client.Query) (T, error)) (T, error) {
-	got, err := read(ctx, q)
-	if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Code == v1.CodeOutOfScope && refusal.Field == "aliases" {
-		q.NoAliases = true
-		return read(ctx, q)
-	}
-	return got, err
+	return c.Client.Answer(ctx, q)
 }

@@ -5,7 +5,6 @@ import (
 	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/client"
 )
 
 func changesTool() tool {
@@ -31,14 +30,7 @@ func (c *call) changes(ctx context.Context) (string, error) {
 		return "", err
 	}
 	c.args["since"] = timeText(*since) // an age would mean another time on the next page
-	got, err := withinScope(ctx, q, func(ctx context.Context, q client.Query) (*v1.DiffResponse, error) {
-		return c.Client.Changes(ctx, q, *since)
-	})
-	if outOfScope(err) && q.Subject == "" {
-		// In version 0.2 a diff must be told the key's scope, which the agent may not know. Search knows it.
-		text, err := c.listHits(ctx, client.Search{Predicate: q.Predicate, Agent: q.Agent, Since: since, Limit: q.Limit, Cursor: q.Cursor})
-		return "Note: new claims only; give subject for all changes\n" + text, err
-	}
+	got, err := c.Client.Changes(ctx, q, *since)
 	if err != nil {
 		return "", err
 	}

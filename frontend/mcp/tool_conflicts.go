@@ -2,10 +2,8 @@ package mcp
 
 import (
 	"context"
-	"errors"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/client"
 )
 
 func conflictsTool() tool {
@@ -29,15 +27,6 @@ func (c *call) conflicts(ctx context.Context) (string, error) {
 		return "", err
 	}
 	got, err := c.Client.Conflicts(ctx, q)
-	if errors.Is(err, client.Code(v1.CodeUnknownParameter)) { // version 0.2 has only one order
-		q.Sort = ""
-		got, err = c.Client.Conflicts(ctx, q)
-	}
-	if outOfScope(err) { // in version 0.2 the list covers all subjects; search has the same questions within a key's scope
-		return c.listHits(ctx, client.Search{
-			Subject: q.Subject, Predicate: q.Predicate, Source: q.Source, Status: []string{"Contested", "Agreed"}, Limit: q.Limit, Cursor: q.Cursor,
-		})
-	}
 	if err != nil {
 		return "", err
 	}
@@ -45,9 +34,7 @@ func (c *call) conflicts(ctx context.Context) (string, error) {
 	if q.OmitSettled {
 		noun = "open dispute"
 	}
-	if got.Total >= len(got.Questions) { // version 0.2 gives no total
-		p.say("%s", count(got.Total, noun))
-	}
+	p.say("%s", count(got.Total, noun))
 	for _, question := range got.Questions {
 		p.rows = append(p.rows, c.answerRow(question.Subject, question.Predicate, question.Answer))
 	}

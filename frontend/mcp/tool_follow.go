@@ -3,7 +3,6 @@ package mcp
 import (
 	"cmp"
 	"context"
-	"errors"
 	"slices"
 	"strconv"
 	"strings"
@@ -39,9 +38,7 @@ func (c *call) followPath(ctx context.Context) (string, error) {
 		return "", err
 	}
 	got, err := c.Client.Follow(ctx, follow)
-	if errors.Is(err, client.Code(v1.CodeRouteNotFound)) {
-		return "", errOldNode
-	} else if err != nil {
+	if err != nil {
 		return "", err
 	}
 	p := page{next: got.NextCursor}

@@ -1,7 +1,6 @@
 package mcp
 
 import (
-	"cmp"
 	"context"
 	"encoding/json"
 	"errors"
@@ -11,9 +10,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/literal"
-	"github.com/stemedb/stemedb/internal/chat"
 )
 
 func rememberTool() tool {
@@ -44,10 +41,6 @@ func (c *call) remember(ctx context.Context) (string, error) {
 	}
 	req.Extract = req.History != nil && len(claims) > 0
 	text, err := c.Client.PrepareText(ctx, req)
-	if errors.Is(err, client.Code(assertion.CodeUnknownField)) {
-		req.Extract = false
-		text, err = c.prepareOnOldNode(ctx, req)
-	}
 	if err != nil {
 		return "", err
 	}
@@ -72,27 +65,6 @@ func (c *call) remember(ctx context.Context) (string, error) {
 	return strings.Join(append(lines, reports...), "\n"), err
 }
 
-// prepareOnOldNode sends a history as a plain text, which is all that a node of version 0.3 takes.
-func (c *call) prepareOnOldNode(ctx context.Context, req v1.TextRequest) (*v1.TextResponse, error) {
-	if req.Conversation != "" || req.Append {
-		return nil, errors.New("a node of version 0.3 cannot continue a conversation; upgrade it")
-	}
-	messages, err := chat.Read(req.History)
-	if err != nil {
-		return nil, err
-	}
-	for _, m := range messages {
-		m.Text = strings.ReplaceAll(m.Text, "\x00", "")
-		if m.Text != "" {
-			m.Timestamp = cmp.Or(m.Timestamp, req.Timestamp)
-			req.Messages = append(req.Messages, m.TextMessage)
-		}
-	}
-	req.History, req.Timestamp = nil, nil
-	c.notes = append(c.notes, "Note: a node of version 0.3 stores each history as a new text; only what was said is kept")
-	return c.Client.PrepareText(ctx, req)
-}
-
 func (c *call) textRequest() (req v1.TextRequest, err error) {
 	req = v1.TextRequest{AgentID: assertion.AgentOf(c.Key), Source: c.args.text("source"),
 		Conversation: c.args.text("conversation"), Append: argument(c.args, "append", false)}
@@ -115,7 +87,7 @@ func (c *call) textRequest() (req v1.TextRequest, err error) {
 		}
 	case req.Conversation != "" || req.Append:
 		req.History = []any{text}
-	default: // as nodes of version 0.3 take it
+	default: // a plain text, which never grows
 		req.Messages, req.Timestamp = []v1.TextMessage{{Text: text, Timestamp: req.Timestamp}}, nil
 	}
 	return req, nil

@@ -35,9 +35,7 @@ func (c *call) search(ctx context.Context) (string, error) {
 	}
 	// Whoever names only a source or an agent wants what it says, not the value that won.
 	if (s.Source != nil || s.Agent != nil) && s.Text == "" && s.Since == nil && s.Until == nil && s.Status == nil {
-		if text, err := c.listClaims(ctx, s); !outOfScope(err) {
-			return text, err
-		}
+		return c.listClaims(ctx, s)
 	}
 	return c.listHits(ctx, s)
 }

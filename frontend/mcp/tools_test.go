@@ -4,7 +4,6 @@ import (
 	"context"
 	"encoding/json"
 	"fmt"
-	"net/http"
 	"net/http/httptest"
 	"regexp"
 	"slices"
@@ -172,24 +171,6 @@ func testLastWord(t *testing.T, c *client.Client) {
 			}
 		}
 	}
-}
-
-func TestConflictsOfAnOlderNode(t *testing.T) {
-	old := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
-		if r.URL.Query().Has("sort") {
-			w.Header().Set("Content-Type", "application/problem+json")
-			w.WriteHeader(http.StatusBadRequest)
-			fmt.Fprint(w, `{"status":400,"code":"unknown_parameter","field":"sort"}`)
-			return
-		}
-		fmt.Fprint(w, `{"questions":[{"subject":"Scarf","predicate":"fibre","leading":{"type":"Text","value":"wool"}}]}`)
-	}))
-	defer old.Close()
-	c, err := client.New([]string{old.URL})
-	if err != nil {
-		t.Fatal(err)
-	}
-	mustLack(t, signingAgent(t, c, "").Call(`conflicts {}`, "Scarf | fibre"), "0 disputes")
 }
 
 func testManyValues(t *testing.T, c *client.Client) {

@@ -63,7 +63,7 @@ func (c *call) v01Query(ctx context.Context, q client.Query) (jsonObject, error)
 }
 
 func (c *call) v01Skeptic(ctx context.Context, q client.Query) (jsonObject, error) {
-	got, err := withinScope(ctx, q, c.Client.Skeptic)
+	got, err := c.Client.Skeptic(ctx, q)
 	if err != nil {
 		return nil, err
 	}
@@ -72,7 +72,7 @@ func (c *call) v01Skeptic(ctx context.Context, q client.Query) (jsonObject, erro
 		values[i] = candidateJSON(&v1.Candidate{Object: v.Object, Share: v.Share, Voices: v.Voices, Backing: v.Backing, Tiers: v.Tiers, Findings: v.Findings})
 	}
 	q.Tolerance = "" // applies to answers only
-	listed, err := withinScope(ctx, q, c.Client.Query)
+	listed, err := c.Client.Query(ctx, q)
 	if err != nil {
 		return nil, err
 	}
@@ -87,7 +87,7 @@ func (c *call) v01Layered(ctx context.Context, q client.Query) (jsonObject, erro
 		return nil, err
 	}
 	q.Limit = 0 // every class is shown
-	got, err := withinScope(ctx, q, c.Client.Layered)
+	got, err := c.Client.Layered(ctx, q)
 	if err != nil {
 		return nil, err
 	}

@@ -107,10 +107,7 @@ func notYetStated(
 		subject, predicate string
 		value              assertion.ObjectValue
 	}
-	confidence, err := c.DefaultConfidence(ctx)
-	if err != nil {
-		return nil, err
-	}
+	confidence := 1.0
 	stated := map[fact]bool{}
 	earlier := client.Query{Agent: &agent, Source: &source, IncludeSuperseded: true, IncludeRetracted: true, Lifecycles: assertion.Lifecycles(), Limit: 1000}
 	for claim, err := range c.All(ctx, earlier) {

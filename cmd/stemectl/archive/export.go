@@ -5,9 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"io"
-	"io/fs"
 	"maps"
-	"os"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -127,13 +125,16 @@ func exportSigned(a *shell.App, cmd *cobra.Command, c *client.Client, q client.E
 		if x, err = readExport(cmd, io.TeeReader(in, w), true); err == nil && in.Signature != "" {
 			err = x.checkSignature(in.Signature, new(shell.NodeKeyFlags))
 		}
+		if err == nil && q.Signed && in.Signature == "" {
+			err = errors.New("it ends without the node's signature")
+		}
 		if err != nil {
 			return fmt.Errorf("receive the export: %w", err)
 		}
 		return nil
 	})
 	if err == nil && q.Signed {
-		err = writeSignature(signatureFile, in.Signature)
+		err = atomicfile.WriteBytes(signatureFile, []byte(in.Signature))
 	}
 	if err != nil {
 		return err
@@ -145,17 +146,6 @@ func exportSigned(a *shell.App, cmd *cobra.Command, c *client.Client, q client.E
 		return showExport(a, cmd, cmd.ErrOrStderr(), x)
 	}
 	return showExport(a, cmd, cmd.OutOrStdout(), x)
-}
-
-// writeSignature leaves no signature of an earlier export behind if there is no new one.
-func writeSignature(path, signature string) error {
-	if signature == "" {
-		if err := os.Remove(path); !errors.Is(err, fs.ErrNotExist) {
-			return err
-		}
-		return nil
-	}
-	return atomicfile.WriteBytes(path, []byte(signature))
 }
 
 // exportSummary is what export and verify print as JSON.

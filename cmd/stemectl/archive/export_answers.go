@@ -22,7 +22,7 @@ func (t *tableExport) answers(ctx context.Context) error {
 	if t.query.Predicate != "" {
 		q.Show = []string{t.query.Predicate}
 	}
-	end, err := read.ReadTable(ctx, t.client, q, func(*v1.TableHeader) error { return nil }, func(r *v1.TableRow) error {
+	end, err := t.client.Table(ctx, q, func(*v1.TableHeader) error { return nil }, func(r *v1.TableRow) error {
 		if q.Exact { // under the name that was asked for
 			r.Subject = q.Subject
 		}

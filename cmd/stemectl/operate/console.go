@@ -5,14 +5,12 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
 	"os"
 	"os/exec"
 	"runtime"
 
 	"github.com/spf13/cobra"
 
-	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 )
 
@@ -39,9 +37,7 @@ meanwhile. The variable BROWSER names another program to open the link with.`,
 				return err
 			}
 			link, err := c.ConsoleLink(cmd.Context())
-			if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Status == http.StatusNotFound {
-				return fmt.Errorf("this node is older than version 0.4 and gives no links: open %s and sign in with your API key", refusal.Endpoint)
-			} else if err != nil {
+			if err != nil {
 				return err
 			}
 			if a.Output == "json" {

@@ -54,7 +54,7 @@ for those words. More than two arguments are taken together in the same way.`,
 			}
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AnswerResponse, error) {
 				q.Receipt = q.Receipt || proofFile != ""
-				got, err := ask(ctx, c, q)
+				got, err := c.Answer(ctx, q)
 				if err == nil && proofFile != "" {
 					err = saveProof(ctx, c, got, proofFile)
 				}
@@ -119,21 +119,12 @@ func saveProof(ctx context.Context, c *client.Client, answer *v1.AnswerResponse,
 	return os.WriteFile(path, file, 0o600)
 }
 
-// ask returns the answer to a question.
-func ask(ctx context.Context, c *client.Client, q client.Query) (*v1.AnswerResponse, error) {
-	got, err := c.Answer(ctx, q)
-	if errors.Is(err, client.Code(v1.CodeRouteNotFound)) {
-		err = fmt.Errorf("this node is older than version 0.3: name an upgraded one with --url, or use stemectl skeptic: %w", err)
-	}
-	return got, err
-}
-
 // answerBeside returns the answer that heads the table of another read of the same question. It is
-// nil if the output is JSON, if that read has no verdict because the node is of version 0.2, or on an error.
-func answerBeside(ctx context.Context, a *shell.App, c *client.Client, q client.Query, verdict string) (*v1.AnswerResponse, error) {
-	if a.Output == "json" || verdict == "" {
+// nil if the output is JSON, or on an error.
+func answerBeside(ctx context.Context, a *shell.App, c *client.Client, q client.Query) (*v1.AnswerResponse, error) {
+	if a.Output == "json" {
 		return nil, nil
 	}
 	q.Limit, q.Cursor, q.Explain, q.Receipt = 0, "", false, false
-	return ask(ctx, c, q)
+	return c.Answer(ctx, q)
 }

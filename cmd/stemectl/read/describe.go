@@ -63,12 +63,11 @@ func entityTable(w io.Writer, got *v1.DescribeResponse) {
 		shell.Row(w, "PREDICATE", "ANSWER", "VERDICT", "VOICES", "NEWEST", "AGAINST")
 	}
 	for _, answer := range got.Answers {
-		a := orReleased(&answer, &answer.Value, answer.Status)
 		newest := "–" // a decision may answer a question that has no claims
 		if answer.Newest > 0 {
 			newest = shell.Day(answer.Newest)
 		}
-		shell.Row(w, answer.Predicate, answerText(a, shell.CellWidth), a.Verdict, answer.Voices, newest, rivalsCell(a))
+		shell.Row(w, answer.Predicate, answerText(&answer, shell.CellWidth), answer.Verdict, answer.Voices, newest, rivalsCell(&answer))
 	}
 	if got.Truncated {
 		shell.Row(w, "truncated: the lists may be incomplete")

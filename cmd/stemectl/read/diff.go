@@ -3,7 +3,6 @@ package read
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"slices"
@@ -62,11 +61,7 @@ func DiffCommand(a *shell.App) *cobra.Command {
 					return c.Diff(ctx, q, begin, end, asOf)
 				}
 				if q.OnlyChanged {
-					got, err := changedAnswers(q, page)
-					if chosen || !errors.Is(err, client.Code(v1.CodeUnknownParameter)) {
-						return got, err
-					}
-					q.OnlyChanged = false // a node of version 0.2 can only list everything
+					return changedAnswers(q, page)
 				}
 				return page(q)
 			}, func(w io.Writer, got *v1.DiffResponse) { printDiff(w, got, q.OnlyChanged) })
@@ -148,5 +143,5 @@ func printDiff(w io.Writer, got *v1.DiffResponse, onlyChanged bool) {
 }
 
 func OutcomeText(o *v1.Outcome) string {
-	return answerCell(orReleased(o.Answer, o.Winner, o.Status))
+	return answerCell(orEmpty(o.Answer))
 }

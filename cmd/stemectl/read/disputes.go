@@ -3,7 +3,6 @@ package read
 import (
 	"cmp"
 	"context"
-	"errors"
 	"fmt"
 	"io"
 	"os"
@@ -62,10 +61,6 @@ func DisputesCommand(a *shell.App) *cobra.Command {
 					got, err = c.Conflicts(ctx, q)
 					return err == nil && got.Learning, err
 				})
-				if errors.Is(err, client.Code(v1.CodeUnknownParameter)) && !cmd.Flags().Changed("sort") {
-					q.Sort = "" // version 0.2 has only one order
-					return c.Conflicts(ctx, q)
-				}
 				return got, err
 			}, func(w io.Writer, got *v1.ConflictsResponse) {
 				conflictTable(w, got)
@@ -99,16 +94,10 @@ func conflictTable(w io.Writer, got *v1.ConflictsResponse) {
 		shell.Row(w, "SUBJECT", "PREDICATE", "ANSWER", "VERDICT", "DISSENT", "VOICES", "AGAINST")
 	}
 	for _, q := range got.Questions {
-		a := orReleased(q.Answer, &q.Leading, q.Status)
-		dissent := "–"
-		if q.Answer != nil {
-			dissent = shell.Percent(a.Dissent)
-		}
-		shell.Row(w, q.Subject, q.Predicate, answerText(a, shell.CellWidth), verdictCell(a), dissent, q.Voices, rivalsCell(a))
+		a := orEmpty(q.Answer)
+		shell.Row(w, q.Subject, q.Predicate, answerText(a, shell.CellWidth), verdictCell(a), shell.Percent(a.Dissent), q.Voices, rivalsCell(a))
 	}
-	if got.Total >= len(got.Questions) { // version 0.2 gives no total
-		shell.Row(w, fmt.Sprintf("%d found", got.Total))
-	}
+	shell.Row(w, fmt.Sprintf("%d found", got.Total))
 	if got.Doubted > 0 {
 		shell.Row(w, fmt.Sprintf("the truth model disagrees with the first %d", got.Doubted))
 	}

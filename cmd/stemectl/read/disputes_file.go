@@ -36,9 +36,6 @@ func writeDisputes(cmd *cobra.Command, c *client.Client, o Output, q client.Quer
 				return err == nil && page.Learning && q.Cursor == "", err
 			})
 			for i := 0; err == nil && i < len(page.Questions); i++ {
-				if q := page.Questions[i]; q.Answer == nil || q.Answer.Verdict == "" {
-					return ErrNoTables
-				}
 				err = out.Row(disputeRow(&page.Questions[i])...)
 			}
 			if err != nil || page.NextCursor == "" || !all {

@@ -57,7 +57,7 @@ func matchTable(w io.Writer, got *v1.FindResponse) {
 		cells := slices.Repeat([]any{shell.Value(nil)}, len(header))
 		cells[0] = match.Subject
 		for _, answer := range match.Answers {
-			cells[column[answer.Predicate]] = answerCell(orReleased(&answer, &answer.Value, answer.Status))
+			cells[column[answer.Predicate]] = answerCell(&answer)
 		}
 		shell.Row(w, cells...)
 	}

@@ -2,8 +2,6 @@ package read
 
 import (
 	"cmp"
-	"context"
-	"errors"
 	"fmt"
 	"io"
 
@@ -31,13 +29,7 @@ where its rival leads.`,
 				return err
 			}
 			q.Subject, q.Path = args[0], args[1:]
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.FollowResponse, error) {
-				got, err := c.Follow(ctx, q)
-				if errors.Is(err, client.Code(v1.CodeRouteNotFound)) {
-					err = fmt.Errorf("this node is older than version 0.3: name an upgraded one with --url: %w", err)
-				}
-				return got, err
-			}, printChains)
+			return shell.Call(a, cmd, (*client.Client).Follow, q, printChains)
 		},
 	}
 	f.AddExcept(cmd, "subject", "predicate", "explain")

@@ -27,7 +27,7 @@ func LayeredCommand(a *shell.App) *cobra.Command {
 				answer, err := c.Layered(ctx, q)
 				if err == nil {
 					q.Lens = "layered"
-					head, err = answerBeside(ctx, a, c, q, answer.Verdict)
+					head, err = answerBeside(ctx, a, c, q)
 				}
 				return answer, err
 			}, func(w io.Writer, answer *v1.LayeredResponse) {

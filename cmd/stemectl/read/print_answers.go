@@ -143,17 +143,12 @@ func findingsAfter(findings []assertion.Finding) string {
 	return " [" + shell.FindingList(findings) + "]"
 }
 
-// orReleased returns the answer. A node of version 0.2 gives none, so its leading value and its
-// status stand in.
-func orReleased(a *v1.Answer, leading *assertion.ObjectValue, status string) *v1.Answer {
-	if a != nil && a.Verdict != "" {
-		return a
+// orEmpty returns an empty answer where a response has none, since the field is optional.
+func orEmpty(a *v1.Answer) *v1.Answer {
+	if a == nil {
+		return new(v1.Answer)
 	}
-	plain := &v1.Answer{Text: shell.Value(leading), Verdict: status}
-	if a != nil && a.Denied {
-		plain.Text = "not " + plain.Text
-	}
-	return plain
+	return a
 }
 
 // didYouMean quotes the names, since they may differ only in spaces.

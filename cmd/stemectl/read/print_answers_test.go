@@ -27,13 +27,6 @@ func TestAnAnswerCannotControlTheTerminal(t *testing.T) {
 	}
 }
 
-func TestTheAnswerOfAnOlderNodeIsPrintedPlainly(t *testing.T) {
-	old := &v1.Answer{Value: assertion.Text("wool"), Denied: true, Status: "Agreed"}
-	if got := answerCell(orReleased(old, &old.Value, old.Status)); got != "not wool (Agreed)" {
-		t.Errorf("got %q", got)
-	}
-}
-
 func TestTheFigureOfTheTruthLensIsCalledAScore(t *testing.T) {
 	for lens, want := range map[string]string{"truth": "score", "epoch,truth": "score", "trust": "confidence"} {
 		var out strings.Builder

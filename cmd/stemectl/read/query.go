@@ -45,8 +45,8 @@ resolve that question to one answer and give the reason for it.`,
 				answer.NextCursor = next
 			}
 			var head *v1.AnswerResponse
-			if r := answer.Resolution; r != nil {
-				if head, err = answerBeside(cmd.Context(), a, c, q, r.Verdict); err != nil {
+			if answer.Resolution != nil {
+				if head, err = answerBeside(cmd.Context(), a, c, q); err != nil {
 					return err
 				}
 			}

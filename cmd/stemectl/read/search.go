@@ -145,7 +145,7 @@ func hitTable(w io.Writer, got *v1.SearchResponse) {
 			}
 			reasons = append(reasons, reason)
 		}
-		a, source, date := orReleased(hit.Answer, hit.Leading, hit.Status), shell.Value(nil), shell.Value(nil)
+		a, source, date := orEmpty(hit.Answer), shell.Value(nil), shell.Value(nil)
 		if values := slices.Concat(a.Shown, a.Previously); len(values) > 0 && len(values[0].Sources) > 0 {
 			source = shell.Shorten(values[0].Sources[0].Name, 30)
 		}

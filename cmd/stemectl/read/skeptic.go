@@ -28,7 +28,7 @@ func SkepticCommand(a *shell.App) *cobra.Command {
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SkepticResponse, error) {
 				answer, err := c.Skeptic(ctx, q)
 				if err == nil {
-					head, err = answerBeside(ctx, a, c, q, answer.Verdict)
+					head, err = answerBeside(ctx, a, c, q)
 				}
 				return answer, err
 			}, func(w io.Writer, answer *v1.SkepticResponse) {

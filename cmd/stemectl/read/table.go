@@ -1,11 +1,8 @@
 package read
 
 import (
-	"context"
-	"errors"
 	"fmt"
 	"io"
-	"net/http"
 
 	"github.com/spf13/cobra"
 
@@ -14,8 +11,6 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/internal/sheet"
 )
-
-var ErrNoTables = errors.New("this node is older than version 0.3 and has no tables of answers: name an upgraded one with --url")
 
 func TableCommand(a *shell.App) *cobra.Command {
 	var f shell.AnswerFlags
@@ -78,7 +73,7 @@ func writeTable(cmd *cobra.Command, c *client.Client, o Output, q client.TableQu
 	var end *v1.TableEnd
 	doubtful := false
 	err := o.Write(cmd, nil, func(out *RowOutput) (err error) {
-		end, err = ReadTable(cmd.Context(), c, q, func(header *v1.TableHeader) error {
+		end, err = c.Table(cmd.Context(), q, func(header *v1.TableHeader) error {
 			layout.Begin(header, out.format)
 			out.columns = layout.Header()
 			return nil
@@ -105,19 +100,6 @@ func writeTable(cmd *cobra.Command, c *client.Client, o Output, q client.TableQu
 	PrintNotes(cmd.ErrOrStderr(), end.Notes)
 	shell.More(cmd.ErrOrStderr(), end.NextCursor)
 	return nil
-}
-
-// ReadTable is Client.Table, with advice if the node does not know the route.
-func ReadTable(ctx context.Context, c *client.Client, q client.TableQuery, header func(*v1.TableHeader) error, each func(*v1.TableRow) error) (*v1.TableEnd, error) {
-	end, err := c.Table(ctx, q, header, each)
-	return end, orNoTables(err)
-}
-
-func orNoTables(err error) error {
-	if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Status == http.StatusNotFound {
-		return ErrNoTables
-	}
-	return err
 }
 
 func PrintNotes(w io.Writer, notes []string) {

@@ -1,7 +1,6 @@
 package read
 
 import (
-	"context"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -21,10 +20,7 @@ func VerdictsCommand(a *shell.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.VerdictsResponse, error) {
-				got, err := c.Verdicts(ctx, q)
-				return got, orNoTables(err)
-			}, verdictTable)
+			return shell.Call(a, cmd, (*client.Client).Verdicts, q, verdictTable)
 		},
 	}
 	f.ReadFlags.Add(cmd)

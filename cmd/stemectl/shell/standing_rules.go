@@ -34,7 +34,7 @@ func AwaitTruth(cmd *cobra.Command, wait time.Duration, read func() (learning bo
 }
 
 // MentionOffers points to the best standing rule that is on offer. It is only a hint, so it says nothing
-// if the node cannot tell, as those before version 0.4 cannot.
+// if the node cannot tell.
 func (a *App) MentionOffers(cmd *cobra.Command) {
 	if a.Output == "json" {
 		return

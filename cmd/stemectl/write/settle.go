@@ -27,7 +27,7 @@ func SettleCommand(a *shell.App) *cobra.Command {
 
 The values that you give are the whole answer. If the predicate is described as
 having many values, you accept or deny only those that you name: earlier decisions on other values stay,
-and the rest is judged by the evidence. Several values and denials need command format 6.`,
+and the rest is judged by the evidence.`,
 		Example: `  stemectl settle Everest height 8849 --reason "the newest survey"
   stemectl settle "Plum pie" contains --value egg --value flour --deny nuts --reason "asked the baker"`,
 		RunE: func(cmd *cobra.Command, _ []string) error {

@@ -2,10 +2,8 @@ package write
 
 import (
 	"context"
-	"errors"
 	"fmt"
 	"io"
-	"net/http"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -14,8 +12,6 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 )
-
-var errNoSourceReport = errors.New("this node is older than version 0.3 and has no report on sources: name an upgraded one with --url")
 
 // namedCopies is how many copied sources a row of the table names.
 const namedCopies = 3
@@ -44,11 +40,7 @@ With SOURCE, show that one with each of its predicates.`,
 				q.Source, byPredicate = &hash, true
 			}
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SourceReport, error) {
-				report, err := c.SourceReport(ctx, q)
-				if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Status == http.StatusNotFound {
-					return nil, errNoSourceReport
-				}
-				return report, err
+				return c.SourceReport(ctx, q)
 			}, func(w io.Writer, report *v1.SourceReport) { printSourceReport(w, report, byPredicate) })
 		},
 	}
