@@ -18,8 +18,7 @@ from typing import Any
 import pytest
 
 from nodes import ROOT, STEMEDB
-from stemedb import APIError, AsyncClient, Client, Key, Memory
-from stemedb._extraction import _prepare
+from stemedb import APIError, Client, Key, Memory
 
 START = 1714521600
 
@@ -168,30 +167,6 @@ def test_an_image_may_stand_in_place_of_a_message(memory: Memory) -> None:
     text = memory.remember_text([object(), b"PNG", part, "Is this a heron?"])
     assert [each.text for each in text.passages] == ["Is this a heron?"]
     assert "not text in messages 1, 2, 3" in str(text)
-
-
-def test_a_node_of_version_03_gets_a_history_as_a_text(
-    memory: Memory, db: Client, monkeypatch: pytest.MonkeyPatch
-) -> None:
-    async def as_in_03(client: AsyncClient, path: str, key: Key, body: dict[str, object]) -> Any:
-        if body.keys() - {"messages", "source", "source_class"}:
-            raise APIError({"code": "unknown_field", "status": 400}, "")
-        return await _prepare(client, path, key, body)
-
-    monkeypatch.setattr("stemedb.texts._prepare", as_in_03)
-    parts = [{"type": "reasoning", "text": "Hm."}, {"type": "text", "text": "Hello."}]
-    history = [
-        {"role": "system", "content": "Be brief."},
-        {"role": "user", "content": "Hi.", "timestamp": "2024-05-01"},
-        {"role": "assistant", "content": parts},
-        "Bye.",
-    ]
-    text = memory.remember_text(history, "chat", timestamp=START + 5)
-    assert [each.text for each in text.passages] == ["user: Hi.", "assistant: Hello.", "Bye."]
-    assert [db.get(each.hash)["timestamp"] - START for each in text.passages] == [0, 5, 5]
-    assert "each history as a new text" in str(text)
-    with pytest.raises(APIError, match="upgrade it"):
-        memory.remember_text(history, conversation="trip")
 
 
 def test_erased_messages_are_not_stored_again(

@@ -1,17 +1,19 @@
 """Memory against real nodes."""
 
+import pickle
 import time
 from datetime import UTC, date, datetime
 
 import pytest
 
-from fake_node import Answer, FakeNodes, problem
+from fake_node import Answer, FakeNodes
 from stemedb import (
     APIError,
     Client,
     InvalidError,
     Keyring,
     Memory,
+    NodeTooOldError,
     Reference,
     StemeDBError,
     verify_receipt,
@@ -186,14 +188,34 @@ def test_a_memory_is_as_sure_as_any_other_tool(url: str, name: str) -> None:
     assert [each["confidence"] for each in memory.client.claims(name, "price")] == [1]
 
 
-def test_an_older_node_takes_writes_and_gives_no_verdicts(fake: FakeNodes) -> None:
-    no_route, hits = problem(404, "not_found"), problem(400, "unknown_parameter")
-    memory = Memory(fake.play(no_route, Answer({"status": "created"}), no_route, no_route, hits))
-    assert memory.remember("s", "p", 1, "chat", timestamp=5)["status"] == "created"
-    with pytest.raises(StemeDBError, match="upgrade"):
-        memory.explain("s", "p")
-    with pytest.raises(StemeDBError, match="upgrade"):
-        memory.recall("s")
+@pytest.mark.parametrize(
+    ("code", "version", "too_old"),
+    [
+        ("unknown_field", "0.4.0", True),
+        ("not_found", "0.2.0", True),
+        ("unknown_field", "0.5.0-dev", False),
+        ("unknown_field", "0.10.0", False),
+        ("unknown_field", "nightly", False),
+        ("forbidden", "0.4.0", False),
+    ],
+)
+def test_an_error_names_the_version_of_an_older_node(
+    fake: FakeNodes, code: str, version: str, too_old: bool
+) -> None:
+    refusal = Answer({"code": code}, 400, {"X-Stemedb-Node": "b"})
+    members = [{"node": "a", "version": "0.1.0"}, {"node": "b", "version": version}]
+    with pytest.raises(APIError) as raised:
+        Memory(fake.play(refusal, Answer({"members": members}))).forget_text("ab" * 8)
+    error = pickle.loads(pickle.dumps(raised.value))
+    assert (error.code, isinstance(error, NodeTooOldError)) == (code, too_old)
+    assert (f"has version {version}; upgrade it" in str(error)) == too_old
+
+
+def test_a_refusal_stands_if_the_node_does_not_tell_its_version(fake: FakeNodes) -> None:
+    refusal = Answer({"code": "route_not_found"}, 404, {"X-Stemedb-Node": "b"})
+    with pytest.raises(APIError, match=r"^route_not_found"):
+        Memory(fake.play(refusal, refusal)).recall("s")
+    assert len(fake.requests) == 2
 
 
 def test_a_refused_value_of_a_list_is_an_error(url: str, name: str) -> None:

@@ -173,6 +173,16 @@ def test_forgetting_one_value(ann: Memory, ben: Memory) -> None:
     assert ann.forget("cheese", "ripens_in", "misread") == 2
 
 
+def test_forgetting_checks_unusual_claims_under_aliases(ann: Memory, db: Client, name: str) -> None:
+    metadata = {"note": "<a> & \u2028", "sizes": [1e21, 0.1, 2**53 - 1]}
+    ann.remember("Lovelace", name + "town", 1e-7, "chat", source_metadata=metadata, vector=[0.1, 3])
+    ann.remember("Ada", name + "city", True, "chat", confidence=0.3, valid_from="1840")
+    db.set_alias(name + "/Lovelace", name + "/Ada")
+    db.describe_predicate(name + "city", aliases=[name + "town"])
+    assert ann.forget("Ada", name + "city") == 2
+    assert ann.forget_all() == 0
+
+
 def test_erasing_a_scope_needs_an_administrator(secured: tuple[str, str], name: str) -> None:
     url, root = secured
     with Client(url, api_key=root) as db:

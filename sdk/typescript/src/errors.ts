@@ -45,6 +45,19 @@ export class ApiError extends StemeDBError {
   }
 }
 
+/** A node did not understand a request, and its `version` is older than this package. */
+export class NodeTooOldError extends ApiError {
+  override name = "NodeTooOldError";
+
+  constructor(
+    { problem, endpoint }: ApiError,
+    readonly version: string,
+  ) {
+    super(problem, endpoint);
+    this.message = `the node is too old for this request: ${endpoint} has version ${version}; upgrade it: ${this.message}`;
+  }
+}
+
 /** No node answered. A write may still have been stored, and is safe to repeat. */
 export class UnreachableError extends StemeDBError {
   override name = "UnreachableError";
@@ -74,7 +87,7 @@ export class BatchError extends StemeDBError {
   }
 }
 
-/** A receipt or an export is damaged, incomplete or forged. */
+/** A receipt or an export is damaged, incomplete or forged, or a node's plan for forgetting is faulty. */
 export class VerificationError extends StemeDBError {
   override name = "VerificationError";
 

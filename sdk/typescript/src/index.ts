@@ -9,7 +9,15 @@
  */
 export { BrowserKeyring } from "./browser-keyring.js";
 export { Client, type ClientOptions } from "./client.js";
-export { ApiError, BatchError, StemeDBError, UnreachableError, ValidationError, VerificationError } from "./errors.js";
+export {
+  ApiError,
+  BatchError,
+  NodeTooOldError,
+  StemeDBError,
+  UnreachableError,
+  ValidationError,
+  VerificationError,
+} from "./errors.js";
 export type { CallOptions } from "./http/transport.js";
 export type { Change } from "./http/watch.js";
 export type { Chain, Followed, Hop } from "./memory/chains.js";

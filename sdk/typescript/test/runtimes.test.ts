@@ -73,28 +73,6 @@ test("Chromium, on a page of another origin", async (t) => {
     assert.deepEqual(seen, ['ferry berth = 4 (single_source; from "notice")', false]);
   });
 
-  await t.test("reads work on a node of version 0.2, which does not allow the cluster's header", async (t) => {
-    const former = await serve(t, (_, response) => {
-      response.writeHead(200, { "Access-Control-Allow-Origin": origin }).end('{"index":1}');
-    });
-    const index = await page.evaluate(
-      async ([url, former]) => {
-        let node = url;
-        const db = new bundled.sdk.Client(url, {
-          readYourWrites: true,
-          attempts: 2,
-          fetch: (target, init) => fetch(String(target).replace(url, node), init),
-        });
-        await db.query();
-        await db.query(); // names the cluster
-        node = former;
-        return (await db.query()).index;
-      },
-      [url, former] as const,
-    );
-    assert.equal(index, 1);
-  });
-
   await t.test("watches and exports stream", async () => {
     const seen = await page.evaluate(async (url) => {
       const memory = new bundled.sdk.Memory(url);

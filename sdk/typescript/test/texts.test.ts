@@ -36,29 +36,15 @@ test("a conversation is kept in passages", async () => {
   await assert.rejects(ada.rememberText([{ words: "x" }]), { code: "object_invalid" });
 });
 
-test("a node of version 0.3 gets a history as a text", async (t) => {
-  const send = globalThis.fetch;
-  t.mock.method(globalThis, "fetch", (...[address, options]: Parameters<typeof fetch>) =>
-    String(options?.body).includes('"history"')
-      ? Response.json({ code: "unknown_field", status: 400 }, { status: 400 })
-      : send(address, options),
-  );
-  const ada = memoryOf("ada", "old node");
-  const parts = [
-    { type: "reasoning", text: "Hm." },
-    { type: "text", text: "Hello." },
-  ];
-  const history = [
-    { role: "system", content: "Be brief." },
-    { role: "user", content: "Hi.", timestamp: "2024-05-01" },
-    { role: "assistant", content: parts },
-    "Bye.",
-  ];
-  const { passages, notes } = await ada.rememberText(history, { timestamp: 1714521605 });
-  const stored = passages.map(async ({ hash, text }) => `${text} ${(await admin.get(hash)).timestamp - 1714521600}`);
-  assert.deepEqual(await Promise.all(stored), ["user: Hi. 0", "assistant: Hello. 5", "Bye. 5"]);
-  assert.match(notes.join(), /each history as a new text/);
-  await assert.rejects(ada.rememberText(history, { conversation: "trip" }), /upgrade it/);
+test("forgetting checks unusual claims under aliases", async () => {
+  const ada = memoryOf("ada", "aliases");
+  const source_metadata = { note: "<a> & \u2028", sizes: [1e21, 0.1, 2 ** 53 - 1] };
+  await ada.remember("Lovelace", "home town", 1e-7, "chat", { source_metadata, vector: [0.1, 3] });
+  await ada.remember("Ada", "home city", true, "chat", { confidence: 0.3 });
+  await admin.setAlias({ alias: "aliases/Lovelace", canonical: "aliases/Ada" });
+  await admin.describePredicate({ name: "home city", aliases: ["home town"], values: "one" });
+  assert.equal(await ada.forget("Ada", "home city"), 2);
+  assert.equal((await ada.forgetAll()).count, 0);
 });
 
 test("a time with a fraction is its whole second", async () => {

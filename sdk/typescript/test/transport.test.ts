@@ -3,7 +3,7 @@ import assert from "node:assert/strict";
 import type { IncomingHttpHeaders, ServerResponse } from "node:http";
 import { text } from "node:stream/consumers";
 import { type TestContext, test } from "node:test";
-import { Client, Key, signClaim, workBits } from "stemedb";
+import { Client, Key, NodeTooOldError, signClaim, workBits } from "stemedb";
 import { serve } from "./support/system.js";
 
 type Reply = (response: ServerResponse, body: string) => void;
@@ -259,4 +259,28 @@ test("a watch resumes after its last whole event, and does not repeat an answer"
     node.requests.slice(1).map(({ url }) => url?.split("after=")[1]),
     ["7", "8.0", "9.0", "10.0"],
   );
+});
+
+test("an error names the version of a node that is too old for a request", async (t) => {
+  for (const [code, version, tooOld] of [
+    ["unknown_field", "0.4.0", true],
+    ["not_found", "0.2.0", true],
+    ["unknown_field", "0.5.0-dev", false],
+    ["unknown_field", "0.10.0", false],
+    ["unknown_field", "nightly", false],
+    ["unknown_field", undefined, false],
+    ["forbidden", "0.4.0", false],
+  ] as const) {
+    const refusal = json({ code }, 400, { "X-Stemedb-Node": "b" });
+    const members = [
+      { node: "a", version: "0.1.0" },
+      { node: "b", version },
+    ];
+    const { url } = await scripted(t, refusal, version ? json({ members }) : refusal);
+    await assert.rejects(new Client(url).query(), (error: NodeTooOldError) => {
+      assert.deepEqual([error.code, error instanceof NodeTooOldError], [code, tooOld]);
+      assert.equal(error.message.includes(`has version ${version}; upgrade it`), tooOld);
+      return true;
+    });
+  }
 });

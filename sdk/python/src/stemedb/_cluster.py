@@ -14,9 +14,10 @@ import httpx2
 from ._http import Call, base_url, encode_json, read_json
 from ._io import IO, Probe, Reply
 from ._local import LocalNode
+from ._old_node import NODE_HEADER, not_understood, old_version
 from ._route import Route
 from ._seen import Place, Seen
-from .errors import APIError, UnreachableError
+from .errors import APIError, NodeTooOldError, UnreachableError
 from .options import Connection
 from .work import find_nonce
 
@@ -30,6 +31,7 @@ WORK_CODES = frozenset({"work_required", "work_invalid", "work_stale", "work_reu
 
 _DOUBTS = frozenset({"history_mismatch", "min_index_not_reached"})
 _NO_CONSISTENCY = dict.fromkeys(("consistency", "max_stale", "min_index"))
+_STATUS = Call("GET", "/v1/cluster")
 _NONCES_PER_TURN = 2048  # a few milliseconds, after which other tasks get to run
 _ATTEMPTS_PER_NODE = 12
 # In bytes a second. The operating system takes megabytes at once, and nobody sees them move.
@@ -41,6 +43,7 @@ _SHORTEST_SILENCE, _LONGEST_SILENCE = 1.0, 30.0
 _LONGEST_WORK = 24 * 60 * 60  # the silence of a slow call whose node goes on answering probes
 _LONGEST_RETRY_AFTER = 30
 _SKIP_HUNG_NODE_FOR = 5
+_WAIT_FOR_VERSION = 2  # which only improves an error
 
 
 class Cluster:
@@ -152,7 +155,7 @@ class Cluster:
             async with self.io.send(call.request(url, api_key, timeout), probe) as reply:
                 self.seen.note(current, call.method, reply)
                 if reply.status // 100 != 2:
-                    await read_json(node, reply)  # raises the problem
+                    await self._raise_refusal(node, call, reply)
                 self.preferred, self._hung_until[node] = node, 0.0
                 yield reply
         except httpx2.TimeoutException as error:
@@ -173,6 +176,25 @@ class Cluster:
         ring = self._nodes[start:] + self._nodes[:start]
         self.preferred = following = next((each for each in ring if each not in hung), ring[0])
         return following
+
+    async def _raise_refusal(self, node: str, call: Call, reply: Reply) -> None:
+        """Raise the problem in a reply, with the node's version if that accounts for it."""
+        try:
+            await read_json(node, reply)
+        except APIError as refusal:
+            if call is not _STATUS and not_understood(refusal, reply):
+                version = await self._old_version(node, reply.headers[NODE_HEADER])
+                if version:
+                    raise NodeTooOldError(refusal.problem, node, version) from None
+            raise
+
+    async def _old_version(self, node: str, name: str) -> str:
+        """The node is looked up by its name, since a load balancer may ask another one."""
+        try:
+            async with self.open(node, _STATUS, _WAIT_FOR_VERSION) as reply:
+                return old_version(await read_json(node, reply), name)
+        except (APIError, UnreachableError):
+            return ""
 
     async def _is_alive(self, node: str, silence: float) -> bool:
         try:

@@ -9,7 +9,6 @@ from ._models import _Asker, _CutOffError
 from ._scope import Scope
 from .claim import Claim
 from .client import AsyncClient
-from .errors import APIError
 from .keys import Key
 from .values import Value
 
@@ -114,12 +113,7 @@ class _Extraction:
 
 async def _prepare(client: AsyncClient, path: str, key: Key, body: Mapping[str, object]) -> Any:
     """Ask a route that says what an agent has to sign."""
-    try:
-        return await client.request("POST", path, {**body, "agent_id": key.agent_id})
-    except APIError as error:
-        if error.code in ("route_not_found", "method_not_allowed"):
-            error.add_note("a node of version 0.2 cannot do this; upgrade it")
-        raise
+    return await client.request("POST", path, {**body, "agent_id": key.agent_id})
 
 
 def _note_findings(name: str, stored: Mapping[str, Any], result: "RememberedText") -> list[str]:

@@ -20,7 +20,6 @@ _TOOL_RESULTS = ("tool", "tool_result", "tool-return")
 _NO_TEXT = ("inline_data", "file_data", "mime_type", "function_call", "function_response")
 _NO_TEXT_IN_JSON = ("inlineData", "fileData", "mimeType", "functionCall", "functionResponse")
 _SAYING = ("role", "type", "kind", "part_kind", "content", "parts", "text", *_WRAPPERS)
-_UNSPOKEN = ("system", "developer", "tool", "function", "reasoning")
 _DEEPEST = 8
 
 
@@ -35,30 +34,6 @@ def plain_history(history: object) -> list[Any]:
     if not isinstance(history, Iterable) or isinstance(history, bytes):
         raise InvalidError("object_invalid", "text", "give a text, or a list of chat messages")
     return [_plain(each) for each in history]
-
-
-def messages_for_old_node(history: list[Any]) -> list[dict[str, Any]]:
-    """Return what was said in a plain history, since a node of version 0.3 cannot read one."""
-    messages = []
-    for item in history:
-        pair = isinstance(item, list) and len(item) == 2 and isinstance(item[0], str)
-        said = {"role": item[0], "content": item[1]} if pair else item
-        said = said if isinstance(said, dict) else {"content": said}
-        text = _words(said.get("content") or said.get("parts") or said.get("text"))
-        if text and (said.get("role") or said.get("type")) not in _UNSPOKEN:
-            speaker = said.get("name") or said.get("speaker") or said.get("role") or ""
-            messages.append({"text": text, "speaker": speaker, "timestamp": said.get("timestamp")})
-    return messages
-
-
-def _words(content: object) -> str:
-    if isinstance(content, list):
-        return "\n\n".join(filter(None, map(_words, content)))
-    if isinstance(content, dict) and not content.get("thought"):
-        return (
-            _words(content.get("text")) if str(content.get("type", "text")).endswith("text") else ""
-        )
-    return content.replace("\0", "") if isinstance(content, str) else ""
 
 
 def _plain(value: Any, depth: int = 0) -> Any:

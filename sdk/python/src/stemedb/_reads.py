@@ -13,7 +13,7 @@ from ._cluster import Cluster
 from ._http import Call, encode_json, read_json, segment
 from ._io import Reply
 from ._source_report import read_source_report
-from .errors import APIError, InvalidError, UnreachableError
+from .errors import InvalidError, UnreachableError
 from .options import Consistency, Filters, Page, Read, Search, Time
 from .table import Table, read_table, warn_of_changed_cells
 
@@ -44,11 +44,6 @@ class Reads:
     ) -> types.QueryResponse:
         """Return a page of claims, newest first. A subject that ends in * is a prefix."""
         query = {"subject": subject, "predicate": predicate, "lens": lens}
-        try:
-            return await self._get(types.QueryResponse, "/v1/query", options, **query)
-        except APIError as error:
-            if not _watch.falls_back(query, error):
-                raise
         return await self._get(types.QueryResponse, "/v1/query", options, **query)
 
     async def claims(

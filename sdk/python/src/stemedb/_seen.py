@@ -10,7 +10,7 @@ _MAX_ORIGINS = 256
 
 
 class Place(NamedTuple):
-    """A log index with the cluster whose log it is in. Nodes of 0.2 do not name their cluster."""
+    """A log index with the cluster whose log it is in."""
 
     cluster: str
     log_index: int
@@ -50,24 +50,18 @@ class Seen:
         level = reply.headers.get("X-Stemedb-Consistency")
         needed_quorum = level == "linearizable" if level else method != "GET"
         with self._lock.get():
-            if not cluster:
-                cluster = self.current
-            elif not self.current:
-                self._indexes[cluster] = self._indexes.get("", 0)
-                self.current = cluster
-            elif needed_quorum and self.current == was_current:
+            if not self.current or (needed_quorum and self.current == was_current):
                 self.current = cluster
             self._indexes[cluster] = max(self._indexes.get(cluster, 0), index)
 
     def lower(self, doubted: int, end: Place) -> None:
         """Replace an index that turned out to lie beyond the end of the log.
 
-        That happens when it came from a node that did not name its cluster.
+        That happens when a data directory is replaced by an older copy with the same cluster id.
         """
         with self._lock.get():
-            cluster = end.cluster or self.current
-            if self._indexes.get(cluster) == doubted:
-                self._indexes[cluster] = end.log_index
+            if self._indexes.get(end.cluster) == doubted:
+                self._indexes[end.cluster] = end.log_index
 
     def remember(self, position: str, cluster: str) -> None:
         """Record where a feed or watch ended, so that continuing from there notices a restore."""

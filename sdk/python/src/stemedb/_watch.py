@@ -43,8 +43,6 @@ async def follow(
                         failures, pauses = 0, 0
                         yield json.loads(event["data"])
         except (APIError, UnreachableError) as error:
-            if falls_back(query, error):
-                continue
             if not is_transient(error):
                 raise
             asked = max(asked, retry_after(error))
@@ -56,15 +54,6 @@ async def follow(
             await cluster.io.sleep(backoff(pauses, asked))
             pauses, asked = pauses + 1, 0.0
         node = cluster.leave(node)
-
-
-def falls_back(query: dict[str, Any], error: Exception) -> bool:
-    """Name the skeptic if a node before version 0.4, which has no standing rules, needs that."""
-    refused = isinstance(error, APIError) and error.code == "unknown_lens"
-    if refused and query.get("lens") == "default":
-        query["lens"] = "skeptic"
-        return True
-    return False
 
 
 async def _now(cluster: Cluster, subject: object) -> Place:
@@ -100,7 +89,7 @@ async def without_repeats(
 
 
 def _same_answer(a: Outcome, b: Outcome) -> bool:
-    """Compare as a node does before it reports a change. Those of version 0.2 send no `answer`."""
+    """Compare as a node does before it reports a change."""
 
     def part(outcome: Mapping[str, Any], name: str, member: str) -> object:
         return outcome.get(name, {}).get(member)
@@ -112,13 +101,11 @@ def _same_answer(a: Outcome, b: Outcome) -> bool:
     def shows_winner(outcome: Outcome) -> bool:
         return outcome.get("winner") in shown(outcome, "value")
 
-    same_winner = a.get("winner") == b.get("winner")
-    if "answer" in a and "answer" in b:
-        if part(a, "answer", "verdict") != part(b, "answer", "verdict"):
-            return False
-        if sorted(shown(a, "text")) != sorted(shown(b, "text")):
-            return False
-        same_winner = same_winner or (shows_winner(a) and shows_winner(b))
+    if part(a, "answer", "verdict") != part(b, "answer", "verdict"):
+        return False
+    if sorted(shown(a, "text")) != sorted(shown(b, "text")):
+        return False
+    same_winner = a.get("winner") == b.get("winner") or (shows_winner(a) and shows_winner(b))
     same_decision = part(a, "settled", "value") == part(b, "settled", "value")
     return a["status"] == b["status"] and same_winner and same_decision
 

@@ -110,7 +110,7 @@ class Writes(Reads):
 
         `value` and `also` are the whole answer. If the predicate has many values, they are
         accepted and the others are left as they are. `denied` denies `value` instead, and
-        `also_denied` further values. These three need command format 6.
+        `also_denied` further values.
 
         With the `last_decision` of the answer that you saw, which is 0 for none, the decision is
         refused with the code `decision_outdated` if somebody has decided since.

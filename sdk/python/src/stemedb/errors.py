@@ -48,6 +48,19 @@ class APIError(StemeDBError):
         return "; ".join(filter(None, (text, self.problem.get("fix"))))
 
 
+class NodeTooOldError(APIError):
+    """A node did not understand a request, and its `version` is older than this package."""
+
+    def __init__(self, problem: Mapping[str, Any], url: str, version: str) -> None:
+        super().__init__(problem, url)
+        self.args = (problem, url, version)
+        self.version = version
+
+    def __str__(self) -> str:
+        advice = f"{self.url} has version {self.version}; upgrade it"
+        return f"the node is too old for this request: {advice}: {super().__str__()}"
+
+
 class UnreachableError(StemeDBError, ConnectionError):
     """No node answered in time. A write may have taken effect; claims can safely be sent again."""
 
@@ -64,4 +77,4 @@ class BatchError(StemeDBError):
 
 
 class VerificationError(StemeDBError):
-    """An export or a receipt is incomplete, altered or wrongly signed."""
+    """An export or a receipt is incomplete, altered or forged, or a plan to forget is faulty."""

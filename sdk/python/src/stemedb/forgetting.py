@@ -1,15 +1,17 @@
-"""Retracting or erasing a value, a question, a text or a scope."""
+"""Retracting or erasing a value, a question, a text or a scope, as the node has planned it."""
 
 import warnings
 from collections.abc import Mapping, Sequence
-from dataclasses import dataclass, field
+from dataclasses import dataclass, replace
 from typing import Any, Self, cast
 
 from . import types
 from ._extraction import _prepare
+from ._forget_check import Checker
 from ._scope import Scope
 from .claim import Claim
 from .client import AsyncClient
+from .entries import Supersession
 from .errors import APIError
 from .facts import _show
 from .keys import Key
@@ -70,25 +72,63 @@ class Forgotten(int):
         return notes + [f"the text {each} still says it; {advice}" for each in self.texts]
 
 
+@dataclass(frozen=True)
+class _Step:
+    """A checked record, without the claims that only the check needs."""
+
+    record: Supersession
+    replacement: Claim | None
+
+    @classmethod
+    def of(cls, planned: types.ForgetRecord) -> Self:
+        content = cast(dict[str, Any] | None, planned.get("replacement"))
+        claim = None if content is None else Claim.from_json(content)
+        by = None if claim is None else claim.hash
+        how, timestamp = planned["type"], planned["timestamp"]
+        return cls(Supersession(planned["superseded"], how, by, timestamp=timestamp), claim)
+
+    async def send(self, client: AsyncClient, key: Key, reason: str) -> list[str]:
+        """Return the claim that counts again. One that cannot come back stops nothing."""
+        retracts = self.record.type == "Retracts"
+        record = replace(self.record, reason=reason if retracts else _BROUGHT_BACK).sign(key)
+        if self.replacement is not None:
+            body = {**self.replacement.sign(key).to_json(), "supersessions": [record.to_json()]}
+            stored = await client.request("POST", "/v1/assert", body)
+            return [] if stored["status"] == "quarantined" else [self.replacement.hash]
+        try:
+            await client.submit(record)
+        except APIError as error:
+            if retracts or error.code != "not_owner":
+                raise
+            return []  # an administrator has withdrawn it
+        return [] if retracts else [record.superseded]
+
+
 @dataclass
 class _Plan:
-    """What must go for something to be forgotten."""
+    """What the node has proposed, after it has been checked."""
 
     erase: bool
+    steps: list[_Step]
     claims: list[str]
     sources: list[str]
     left: Forgotten
-    pages: list[types.ForgetResponse] = field(default_factory=list)
 
     @classmethod
     async def of(
         cls, client: AsyncClient, scope: Scope, key: Key, what: Mapping[str, object], erase: bool
     ) -> Self:
+        request = {**what, "erase": erase, "records": True}
+        checker = Checker(client, scope, request)
         pages: list[types.ForgetResponse] = []
+        steps: dict[str, _Step] = {}
         while not pages or "next_cursor" in pages[-1]:
             cursor = pages[-1]["next_cursor"] if pages else ""
-            request = {**what, "erase": erase, "cursor": cursor}
-            pages.append(await _prepare(client, "/v1/forget/prepare", key, request))
+            page = await _prepare(client, "/v1/forget/prepare", key, {**request, "cursor": cursor})
+            await checker.check(page)
+            for record in page.pop("records", ()):
+                steps.setdefault(record["superseded"], _Step.of(record))
+            pages.append(page)
         others = {
             each["hash"]: StillStated(
                 hash=each["hash"],
@@ -106,14 +146,19 @@ class _Plan:
         sources = {each for page in pages for each in page.get("sources", ())}
         texts = {each for page in pages for each in page.get("texts", ())}
         left = Forgotten(len(claims), list(others.values()), sorted(texts))
-        return cls(erase, claims, sorted(sources), left, pages)
+        return cls(erase, list(steps.values()), claims, sorted(sources), left)
 
     async def carry_out(self, client: AsyncClient, key: Key, reason: str) -> Forgotten:
-        await self._bring_back(client, key)
-        if not self.erase:
-            for each in self.claims:
-                await client.retract(each, key, reason)
-            return self.left
+        if self.erase and self.steps:  # a refusal must come before any change
+            dry_run = {"hashes": self.claims[:1], "dry_run": True}
+            await client.request("POST", "/v1/erasures", dry_run)
+        for step in self.steps:
+            self.left.restored += await step.send(client, key, reason)
+        if self.erase:
+            await self._erase(client, reason)
+        return self.left
+
+    async def _erase(self, client: AsyncClient, reason: str) -> None:
         # Sources go first, since only their claims lead a second attempt to them.
         for name, hashes in (("sources", self.sources), ("hashes", self.claims)):
             for start in range(0, len(hashes), _MAX_ERASED):
@@ -127,23 +172,3 @@ class _Plan:
                 "to erase one message, see Forgetting in docs/use/texts.md"
             )
             warnings.warn(problem, TextRemainsWarning, stacklevel=1)
-        return self.left
-
-    async def _bring_back(self, client: AsyncClient, key: Key) -> None:
-        """This comes first, since an erased update leads no second attempt to what it replaced."""
-        restores = dict.fromkeys(each for page in self.pages for each in page.get("restores", ()))
-        resumed = {c["replaces"][0]: c for page in self.pages for c in page.get("resumed", ())}
-        if self.erase and (restores or resumed):  # a refusal must come before any change
-            body = {"hashes": self.claims[:1], "dry_run": True}
-            await client.request("POST", "/v1/erasures", body)
-        for each in restores:
-            try:
-                await client.restore(each, key, _BROUGHT_BACK)
-                self.left.restored.append(each)
-            except APIError as error:
-                if error.code != "not_owner":  # what an administrator has withdrawn stays so
-                    raise
-        for old, draft in resumed.items():
-            claim = Claim.from_json(cast(dict[str, Any], draft["assertion"]))
-            await client.correct(claim, old, key, _BROUGHT_BACK)
-            self.left.restored.append(claim.hash)

@@ -14,18 +14,16 @@ from .chains import Followed, _followed
 from .claim import Claim, ClaimOptions
 from .client import AsyncClient, Client, _BlockingCore
 from .entries import Supersession
-from .errors import APIError, BatchError, InvalidError, StemeDBError
+from .errors import BatchError, InvalidError
 from .facts import _PASSAGE, Explanation, Remembered, _explanation, _show
 from .forgetting import Forgotten, _Plan
 from .keys import Key, default_key
 from .options import Connection, Read
-from .recall import _OLD_NODE, Recalled, RecallFilters, _context, _recall
+from .recall import Recalled, RecallFilters, _context, _recall
 from .texts import Model, RememberedText, Text, _Writer
 from .values import Value, object_of
 
-_CAUTIOUS = 0.8  # the confidence if the cluster names no default: 0.3 may quarantine a higher one
 _MAX_CORRECTED = 16  # by one request
-_NO_ROUTE = (404, 405)  # how a node of version 0.2 answers for a newer route
 _NOTHING_REPLACED = (
     "this replaced nothing: the agent's key has no other claim on the question, "
     "and the claims of other keys stay"
@@ -38,7 +36,6 @@ class _Names(NamedTuple):
     question: tuple[str, str]
     source: str
     notes: list[str]
-    confidence: float = _CAUTIOUS
 
 
 class _NamedClaim(Claim):
@@ -194,13 +191,7 @@ class AsyncMemory:
         what: dict[str, object] = {"subject": question[0], "predicate": question[1]}
         if value is not None:
             what["value"] = object_of(self._scope.stored_value(value))
-        try:
-            plan = await self._plan(what, erase)
-        except APIError as error:
-            if error.status not in _NO_ROUTE or value is not None or erase:
-                raise
-            hashes = await self._own_hashes(question)
-            return await self._carry_out(_Plan(False, hashes, [], Forgotten(len(hashes))), reason)
+        plan = await self._plan(what, erase)
         if because and reason.strip() and value is None and len(plan.claims) > 1:
             meant = await self._plan({**what, "value": object_of(reason)}, erase)
             if 0 < len(meant.claims) < len(plan.claims):
@@ -255,13 +246,8 @@ class AsyncMemory:
 
     async def explain(self, subject: str, predicate: str, limit: int = 20) -> Explanation:
         """Return the answer to a question, with up to `limit` candidates and claims."""
-        question, _, notes, _ = await self._names(subject, predicate)
-        try:
-            answer = await self._inside.answer(*question, **self._scope.reading)
-        except APIError as error:
-            if error.status in _NO_ROUTE:
-                raise StemeDBError(_OLD_NODE) from error
-            raise
+        question, _, notes = await self._names(subject, predicate)
+        answer = await self._inside.answer(*question, **self._scope.reading)
         reading: Read = {**self._scope.reading, "limit": limit}
         values = (await self._inside.skeptic(*question, **reading))["claims"]
         claims = (await self._inside.query(*question, **reading))["assertions"]
@@ -277,7 +263,7 @@ class AsyncMemory:
         steps, notes = list[str](), list[str]()
         for step in path:
             mark = "^" if step.startswith("^") else ""
-            (start, predicate), _, more, _ = await self._names(subject, step.removeprefix(mark))
+            (start, predicate), _, more = await self._names(subject, step.removeprefix(mark))
             steps.append(mark + predicate)
             notes += [note for note in more if note not in notes]
         reading: Read = {**options, **self._scope.reading}
@@ -289,17 +275,11 @@ class AsyncMemory:
     async def _names(self, subject: str, predicate: str, source: str = "") -> _Names:
         subject, predicate = self._scope.question(subject, predicate)
         sources = [source] if source and isinstance(source, str) else []
-        given = _Names((subject, predicate), source, [])
         if self._exact_names and not sources:  # the forms of a DOI are one source even so
-            return given
-        try:
-            found = await self.client.spellings(
-                [subject], [predicate], sources, scope=self._scope.prefix, exact=self._exact_names
-            )
-        except APIError as error:
-            if error.status in _NO_ROUTE:
-                return given
-            raise
+            return _Names((subject, predicate), source, [])
+        found = await self.client.spellings(
+            [subject], [predicate], sources, scope=self._scope.prefix, exact=self._exact_names
+        )
         spellings = [*found["subjects"], *found["predicates"], *found["sources"]]
         used = [each["use"] for each in spellings]
         notes = [
@@ -307,8 +287,7 @@ class AsyncMemory:
             for each in spellings
             if "note" in each
         ]
-        confidence = found.get("default_confidence", _CAUTIOUS)
-        return _Names((used[0], used[1]), used[2] if sources else source, notes, confidence)
+        return _Names((used[0], used[1]), used[2] if sources else source, notes)
 
     async def _next_claims(
         self, names: _Names, values: Sequence[Value], options: ClaimOptions
@@ -321,7 +300,6 @@ class AsyncMemory:
         # Naming the agent keeps the claim its own: it could not correct one that it only co-signed.
         origin = {"source": names.source, "agent": self.key.agent_id[:12]}
         options["source_metadata"] = {**options.get("source_metadata", {}), **origin}
-        options.setdefault("confidence", names.confidence)
 
         def build() -> list[Claim]:
             return [_NamedClaim(*names.question, each, names.source, **options) for each in values]

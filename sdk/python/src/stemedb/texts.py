@@ -8,21 +8,19 @@ from typing import TypeAlias, cast
 
 from . import _normalize, types
 from ._extraction import ExtractedClaim, _Extraction, _note_findings, _prepare
-from ._history import messages_for_old_node, plain_history
+from ._history import plain_history
 from ._models import ChatModel, Model, _asker
 from ._scope import Scope
 from .claim import Claim
 from .client import AsyncClient, _BlockingCore
 from .entries import Vote
-from .errors import APIError, BatchError, InvalidError
+from .errors import BatchError, InvalidError
 from .keys import Key
 
 __all__ = ["ChatModel", "ExtractedClaim", "Model", "RememberedText", "StoredPassage", "Text"]
 
 #: A text, or chat messages in the form of any library that docs/use/texts.md lists.
 Text: TypeAlias = str | Iterable[object]
-
-_OLD_NODE = "a node of version 0.3 stores each history as a new text; only what was said is kept"
 
 
 @dataclass(frozen=True)
@@ -72,20 +70,7 @@ class _Writer:
             if grows
             else {"messages": [{"text": history[0], **when}]}
         )
-        try:
-            prepared = await self._prepare(request | content)
-        except APIError as error:
-            if error.code != "unknown_field":
-                raise
-            if request.keys() & {"conversation", "append"}:
-                error.add_note("a node of version 0.3 cannot continue a conversation; upgrade it")
-                raise
-            messages, grows = messages_for_old_node(history), False
-            for each in messages:
-                said = each.pop("timestamp")
-                each |= when if said is None else {"timestamp": _seconds(said, "timestamp")}
-            prepared = await self._prepare(request | {"messages": messages})
-            prepared.setdefault("notes", []).append(_OLD_NODE)
+        prepared = await self._prepare(request | content)
         result = RememberedText(prepared["id"], notes=prepared.get("notes", []))
         await self._store_passages(prepared, result)
         if ask is not None:

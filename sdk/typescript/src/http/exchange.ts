@@ -31,6 +31,11 @@ export class Exchange {
     signal?.addEventListener("abort", this.close);
   }
 
+  /** Those of the answer, once it has begun. */
+  get headers(): Headers | undefined {
+    return this.#response?.headers;
+  }
+
   readonly close = (): void => {
     this.signal?.removeEventListener("abort", this.close);
     this.#controller.abort();

@@ -1,7 +1,7 @@
 export const CLUSTER_HEADER = "X-Stemedb-Cluster";
 const MAX_ORIGINS = 256;
 
-/** A log index with the cluster whose log it is in. Nodes of version 0.2 do not name their cluster. */
+/** A log index with the cluster whose log it is in. */
 export interface Place {
   cluster: string;
   index: number;
@@ -38,23 +38,16 @@ export class Seen {
     if (!index) return;
     const level = answer.get("X-Stemedb-Consistency");
     const neededQuorum = level ? level === "linearizable" : method !== "GET";
-    if (cluster && !this.current) {
-      this.#indexes.set(cluster, this.highest().index);
-      this.current = cluster;
-    } else if (cluster && neededQuorum && this.current === wasCurrent) {
-      this.current = cluster;
-    }
-    const last = this.highest(cluster);
-    this.#indexes.set(last.cluster, Math.max(last.index, index));
+    if (!this.current || (neededQuorum && this.current === wasCurrent)) this.current = cluster;
+    this.#indexes.set(cluster, Math.max(this.#indexes.get(cluster) ?? 0, index));
   }
 
   /**
-   * Replaces an index that turned out to lie beyond the end of the log. That happens when it came from a node that
-   * did not name its cluster.
+   * Replaces an index that turned out to lie beyond the end of the log. That happens when a data directory is replaced
+   * by an older copy, which has the same cluster id.
    */
   lower(doubted: number, end: Place): void {
-    const last = this.highest(end.cluster);
-    if (last.index === doubted) this.#indexes.set(last.cluster, end.index);
+    if (this.#indexes.get(end.cluster) === doubted) this.#indexes.set(end.cluster, end.index);
   }
 
   /** Records where a feed or watch ended, so that continuing from there notices a restore. */

@@ -1,11 +1,13 @@
 import { utf8ToBytes } from "@noble/hashes/utils.js";
-import { ApiError, messageOf, StemeDBError, UnreachableError } from "../errors.js";
+import { ApiError, messageOf, NodeTooOldError, StemeDBError } from "../errors.js";
 import { refuse } from "../signing/fields.js";
 import { unixSeconds } from "../signing/sign.js";
 import { solveWork, type Work } from "../signing/work.js";
 import { sleep } from "../sleep.js";
+import type { Schemas } from "../types.js";
 import { Endpoints } from "./endpoints.js";
 import { Exchange } from "./exchange.js";
+import { NODE_HEADER, notUnderstood, oldVersion } from "./old-node.js";
 import { hadNoEffect, isTransient, pauseMs } from "./retry.js";
 import { CLUSTER_HEADER, type Place, placeOf, Seen } from "./seen.js";
 
@@ -51,14 +53,14 @@ const SHORTEST_SILENCE_MS = 1000;
 /** fetch does not report the progress of an upload, so large bodies get extra time at this rate. */
 const UPLOAD_BYTES_PER_MS = 100;
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
+/** A node's version only improves an error. */
+const WAIT_FOR_VERSION_MS = 2000;
 const DOUBTS = ["history_mismatch", "min_index_not_reached"];
 
 /** Gets a request answered by some node: failover, retries, deadlines and proofs of work. */
 export class Transport {
   readonly endpoints: Endpoints;
   readonly seen: Seen;
-  /** The nodes whose last answer named their cluster. */
-  readonly #naming: Set<string>;
   readonly #scope?: string;
   readonly #options: TransportOptions;
   readonly #attempts: number;
@@ -66,7 +68,6 @@ export class Transport {
   constructor(urls: string | readonly string[], options: TransportOptions, view?: { of: Transport; scope: string }) {
     this.endpoints = view?.of.endpoints ?? new Endpoints(urls);
     this.seen = view?.of.seen ?? new Seen();
-    this.#naming = view ? view.of.#naming : new Set();
     this.#scope = view?.scope;
     this.#options = options;
     this.#attempts = options.attempts ?? ATTEMPTS_PER_NODE * this.endpoints.urls.length;
@@ -187,24 +188,10 @@ export class Transport {
     return [{ ...call, cluster, query: { ...query, min_index: index } }, index];
   }
 
-  /**
-   * Nodes of version 0.2 ignore the headers that name a cluster or a scope, but a browser only sends them to another
-   * origin that allows them, which they do not.
-   */
-  async #maySendCluster(endpoint: string, progress: Progress): Promise<boolean> {
-    if (!("origin" in globalThis) || this.#naming.has(endpoint)) return true;
-    await this.#exchange(endpoint, { path: "/v1/health" }, progress, headersOnly);
-    return this.#naming.has(endpoint);
-  }
-
   async #exchange<T>(endpoint: string, call: Call, progress: Progress, read: Reader<T>): Promise<T> {
     const init = { method: call.method, body: call.body, headers: this.#headers(call, progress.work) };
-    if (call.cluster && (await this.#maySendCluster(endpoint, progress))) {
-      init.headers.set(CLUSTER_HEADER, call.cluster);
-    }
-    if (this.#scope && call.path !== "/v1/health" && (await this.#maySendCluster(endpoint, progress))) {
-      init.headers.set("X-Stemedb-Scope", encodeURIComponent(this.#scope));
-    }
+    if (call.cluster) init.headers.set(CLUSTER_HEADER, call.cluster);
+    if (this.#scope && call.path !== "/v1/health") init.headers.set("X-Stemedb-Scope", encodeURIComponent(this.#scope));
     const probe = isSlow(call) ? this.#isAlive.bind(this, endpoint) : undefined;
     const exchange = new Exchange(endpoint, this.#patienceMs(call, progress.deadline), progress.signal, probe);
     const { current } = this.seen;
@@ -212,16 +199,29 @@ export class Transport {
       const headers = await exchange.send(this.#options.fetch ?? fetch, call.path + queryString(call.query), init);
       const answer = await read(exchange, headers);
       this.seen.note(current, call.method ?? "GET", headers);
-      if (headers.has(CLUSTER_HEADER)) this.#naming.add(endpoint);
-      else this.#naming.delete(endpoint);
       this.endpoints.answered(endpoint);
       return answer;
     } catch (error) {
       exchange.close();
-      if (error instanceof UnreachableError) this.#naming.delete(endpoint); // it may have gone back to 0.2
       if (exchange.hung || progress.signal.reason?.code === "deadline_exceeded") this.endpoints.hung(endpoint);
       else if (isTransient(error)) this.endpoints.leave(endpoint);
-      throw error;
+      if (!(error instanceof ApiError && exchange.headers && notUnderstood(error, exchange.headers))) throw error;
+      const version = await this.#oldVersion(endpoint, exchange.headers.get(NODE_HEADER), progress.signal);
+      throw version ? new NodeTooOldError(error, version) : error;
+    }
+  }
+
+  /** The node is looked up by its name, since a load balancer may pass this request to another one. */
+  async #oldVersion(endpoint: string, name: string | null, signal: AbortSignal): Promise<string | undefined> {
+    const path = "/v1/cluster";
+    const exchange = new Exchange(endpoint, WAIT_FOR_VERSION_MS, signal);
+    try {
+      await exchange.send(this.#options.fetch ?? fetch, path, { headers: this.#headers({ path }) });
+      return oldVersion(await exchange.json<Schemas["Cluster"]>(), name);
+    } catch {
+      return undefined;
+    } finally {
+      exchange.close();
     }
   }
 

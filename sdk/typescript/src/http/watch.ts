@@ -9,7 +9,7 @@ import type { Call, CallOptions, Transport } from "./transport.js";
 /** One change. To resume later, pass its `position` as `after`. */
 export interface Change {
   position: string;
-  /** The cluster that `position` belongs to; pass it as `cluster_id`. Nodes of version 0.2 do not tell it. */
+  /** The cluster that `position` belongs to; pass it as `cluster_id`. */
   clusterId?: string;
   /** An entry of the log, if the watch has no lens. */
   event?: Schemas["Event"];
@@ -116,16 +116,14 @@ async function* connect(
   }
 }
 
-/** Compares as a node does before it reports a change. Those of version 0.2 send no `answer`. */
+/** Compares as a node does before it reports a change. */
 function sameAnswer(a: Schemas["Outcome"], b: Schemas["Outcome"]): boolean {
   const same = (x?: Schemas["Object"], y?: Schemas["Object"]) => x?.type === y?.type && x?.value === y?.value;
   const shown = (o: Schemas["Outcome"]) => o.answer?.shown ?? [];
   const texts = (o: Schemas["Outcome"]) => shown(o).map((each) => each.text);
   const showsWinner = (o: Schemas["Outcome"]) => shown(o).some((each) => same(each.value, o.winner));
-  if (a.answer && b.answer) {
-    if (a.answer.verdict !== b.answer.verdict) return false;
-    if (JSON.stringify(texts(a).sort()) !== JSON.stringify(texts(b).sort())) return false;
-  }
+  if (a.answer?.verdict !== b.answer?.verdict) return false;
+  if (JSON.stringify(texts(a).sort()) !== JSON.stringify(texts(b).sort())) return false;
   const sameWinner = same(a.winner, b.winner) || (showsWinner(a) && showsWinner(b));
   return a.status === b.status && sameWinner && same(a.settled?.value, b.settled?.value);
 }

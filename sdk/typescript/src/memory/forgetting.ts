@@ -1,10 +1,11 @@
-// Retracting or erasing a value, a question, a text or a scope.
+// Retracting or erasing a value, a question, a text or a scope, as the node has planned it.
 import { warn } from "#platform";
 import { StemeDBError } from "../errors.js";
 import { encodeClaim } from "../signing/claim.js";
-import { cosign } from "../signing/sign.js";
+import { cosign, signSupersession } from "../signing/sign.js";
 import type { Value } from "../signing/value.js";
 import type { Schemas } from "../types.js";
+import { Checker } from "./forget-check.js";
 import type { Author } from "./texts.js";
 
 export interface ForgetOptions {
@@ -36,44 +37,39 @@ export interface Forgotten {
 }
 
 const MAX_ERASED_AT_ONCE = 500;
-const BROUGHT_BACK = { reason: "the text that had outdated it was forgotten" };
+const BROUGHT_BACK = "the text that had outdated it was forgotten";
+
+/** A checked record, without the claims that only the check needs. */
+type Step = Omit<Schemas["ForgetRecord"], "claim" | "cause">;
 
 export async function forget(
-  { client, scope, key }: Author,
+  author: Author,
   what: Omit<Schemas["ForgetRequest"], "agent_id">,
   { reason, erase }: ForgetOptions,
 ): Promise<Forgotten> {
+  const { client, scope, key } = author;
+  const request = { ...what, erase, records: true, agent_id: key.agentId };
+  const checker = new Checker(client, scope, request);
   const pages: Schemas["ForgetResponse"][] = [];
+  const steps = new Map<string, Step>();
   do {
-    const body = { ...what, erase, agent_id: key.agentId, cursor: pages.at(-1)?.next_cursor };
-    pages.push(await client.request("post", "/v1/forget/prepare", { body }));
+    const body = { ...request, cursor: pages.at(-1)?.next_cursor };
+    const page = await client.request("post", "/v1/forget/prepare", { body });
+    await checker.check(page);
+    for (const { type, superseded, timestamp, replacement } of page.records ?? []) {
+      if (!steps.has(superseded)) steps.set(superseded, { type, superseded, timestamp, replacement });
+    }
+    pages.push({ ...page, records: [] });
   } while (pages.at(-1)?.next_cursor);
-  const all = (name: "claims" | "sources" | "texts" | "restores") => [
-    ...new Set(pages.flatMap((page) => page[name] ?? [])),
-  ];
+  const all = (name: "claims" | "sources" | "texts") => [...new Set(pages.flatMap((page) => page[name] ?? []))];
 
   const claims = all("claims");
-  const resumed = new Map(pages.flatMap((page) => page.resumed ?? []).map((each) => [each.replaces?.[0] ?? "", each]));
-  if (erase && all("restores").length + resumed.size > 0) {
+  if (erase && steps.size > 0) {
     // A refusal must come before any change.
     await client.request("post", "/v1/erasures", { body: { hashes: claims.slice(0, 1), dry_run: true } });
   }
-  // This comes first, since an erased update leads no second attempt to what it replaced.
   const restored: string[] = [];
-  for (const hash of all("restores")) {
-    try {
-      await client.restore(key, hash, BROUGHT_BACK);
-      restored.push(hash);
-    } catch (error) {
-      // What an administrator has withdrawn stays so.
-      if (!(error instanceof StemeDBError && error.code === "not_owner")) throw error;
-    }
-  }
-  for (const [old, { assertion }] of resumed) {
-    const claim = await cosign(key, assertion);
-    await client.correct(key, claim, old, BROUGHT_BACK);
-    restored.push(encodeClaim(claim).hash);
-  }
+  for (const step of steps.values()) restored.push(...(await send(author, step, reason)));
 
   if (erase) {
     // Sources go first, since only their claims lead a second attempt to them.
@@ -89,8 +85,6 @@ export async function forget(
       "forgetText with erase erases a whole text or conversation for good, with all its messages and claims; " +
       "to erase one message, see Forgetting in docs/use/texts.md";
     if (texts) warn(`what was erased is still in the text ${texts}; ${advice}`, "TextRemainsWarning");
-  } else {
-    for (const hash of claims) await client.retract(key, hash, { reason });
   }
 
   const stated = new Map(pages.flatMap(({ others }) => others).map((other) => [other.hash, other]));
@@ -101,4 +95,23 @@ export async function forget(
     denies,
   }));
   return { count: claims.length, others, texts: all("texts"), restored };
+}
+
+/** Signs and stores one record, and returns the claim that counts again. One that cannot come back stops nothing. */
+async function send({ client, key }: Author, { replacement, ...step }: Step, reason?: string): Promise<string[]> {
+  const retracts = step.type === "Retracts";
+  const by = replacement && encodeClaim(replacement).hash;
+  const record = await signSupersession(key, { ...step, by, reason: retracts ? reason : BROUGHT_BACK });
+  if (replacement && by) {
+    const body = { ...(await cosign(key, replacement)), supersessions: [record] };
+    const { status } = await client.request("post", "/v1/assert", { body });
+    return status === "quarantined" ? [] : [by];
+  }
+  try {
+    await client.supersede(record);
+  } catch (error) {
+    if (retracts || !(error instanceof StemeDBError && error.code === "not_owner")) throw error;
+    return []; // an administrator has withdrawn it
+  }
+  return retracts ? [] : [step.superseded];
 }

@@ -15,7 +15,6 @@ const NO_TEXT = [
   ...["inlineData", "fileData", "mimeType", "functionCall", "functionResponse"],
 ];
 const SAYING = ["role", "type", "kind", "part_kind", "content", "parts", "text", ...WRAPPERS];
-const UNSPOKEN = ["system", "developer", "tool", "function", "reasoning"];
 const DEEPEST = 8;
 
 /** A history, or a single message, as a list that JSON can hold. */
@@ -24,27 +23,6 @@ export function plainHistory(history: unknown): unknown[] {
     refuse("object_invalid", "text", "give a text, or a list of chat messages");
   }
   return (Array.isArray(history) ? history : [history]).map((each) => plain(each, 0));
-}
-
-/** What was said in a plain history, since a node of version 0.3 cannot read one. */
-export function messagesForOldNode(
-  history: unknown[],
-): { text: string; speaker: string; timestamp?: number | string }[] {
-  return history.flatMap((item) => {
-    const pair = Array.isArray(item) && item.length === 2 && typeof item[0] === "string";
-    const bare = typeof item === "string" || Array.isArray(item);
-    const said = Object(pair ? { role: item[0], content: item[1] } : bare ? { content: item } : item);
-    const text = words(said.content || said.parts || said.text);
-    if (!text || UNSPOKEN.includes(said.role || said.type)) return [];
-    return [{ text, speaker: said.name || said.speaker || said.role || "", timestamp: said.timestamp }];
-  });
-}
-
-function words(content: unknown): string {
-  if (typeof content === "string") return content.replaceAll("\0", "");
-  if (Array.isArray(content)) return content.map(words).filter(Boolean).join("\n\n");
-  const { type = "text", text, thought } = Object(content);
-  return text && !thought && String(type).endsWith("text") ? words(text) : "";
 }
 
 function plain(value: unknown, depth: number): unknown {

@@ -1,6 +1,6 @@
 import { defaultKey, PrivateNode, setting } from "#platform";
 import { Client, type ClientOptions } from "../client.js";
-import { ApiError, BatchError, StemeDBError } from "../errors.js";
+import { BatchError, StemeDBError } from "../errors.js";
 import { encodeClaim, type SignedClaim } from "../signing/claim.js";
 import { refuse } from "../signing/fields.js";
 import type { Signer } from "../signing/key.js";
@@ -12,7 +12,7 @@ import { Followed } from "./chains.js";
 import { Explanation, PASSAGE, show } from "./facts.js";
 import { type ForgetOptions, type Forgotten, forget } from "./forgetting.js";
 import { DEFAULT_AGENT, Introduction } from "./introduction.js";
-import { type ContextOptions, context, OLD_NODE, type Recalled, type RecallOptions, recall } from "./recall.js";
+import { type ContextOptions, context, type Recalled, type RecallOptions, recall } from "./recall.js";
 import { type Question, Scope } from "./scope.js";
 import { type Author, type RememberedText, rememberText, type Text, type TextOptions } from "./texts.js";
 
@@ -47,18 +47,11 @@ interface Names {
   question: Question;
   source: string;
   notes: string[];
-  /** The cluster's default. */
-  confidence?: number;
 }
 
-/** For a cluster that names no default, because nodes of version 0.3 may quarantine a higher one. */
-const CAUTIOUS_CONFIDENCE = 0.8;
 const MAX_CORRECTED_AT_ONCE = 16;
 const NOTHING_REPLACED =
   "this replaced nothing: the agent's key has no other claim on the question, and the claims of other keys stay";
-
-/** Whether a node of version 0.2 has refused a newer route. */
-const lacksRoute = (error: unknown) => error instanceof ApiError && (error.status === 404 || error.status === 405);
 
 /** The memory of one agent, shared with all agents that use the same cluster and scope. */
 export class Memory {
@@ -185,15 +178,8 @@ export class Memory {
     }
     const { question } = await this.#names(subject, predicate);
     const value = options.value === undefined ? undefined : this.#scope.storedValue(options.value);
-    try {
-      const forgotten = await forget(await this.#author(), { ...question, value }, options);
-      return options.report ? forgotten : forgotten.count;
-    } catch (error) {
-      if (!lacksRoute(error) || value || options.erase || options.report) throw error;
-    }
-    const hashes = await this.#ownHashes(question);
-    for (const hash of hashes) await this.client.retract(await this.key(), hash, options);
-    return hashes.length;
+    const forgotten = await forget(await this.#author(), { ...question, value }, options);
+    return options.report ? forgotten : forgotten.count;
   }
 
   /** Like `forget`, for a text or its id, and for the claims that were extracted from it. */
@@ -226,9 +212,7 @@ export class Memory {
     const { question, notes } = await this.#names(subject, predicate);
     const query = { ...question, ...this.#scope.reading };
     const [answer, { claims }, { assertions }] = await Promise.all([
-      this.#inside.answer(query).catch((cause) => {
-        throw lacksRoute(cause) ? new StemeDBError("unexpected_answer", OLD_NODE, { cause }) : cause;
-      }),
+      this.#inside.answer(query),
       this.#inside.skeptic({ ...query, limit }),
       this.#inside.query({ ...query, limit }),
     ]);
@@ -266,21 +250,14 @@ export class Memory {
     const question = this.#scope.question(subject, predicate);
     const source = written ?? "";
     const sources = source && typeof source === "string" ? [source] : [];
-    const given = { question, source, notes: [] };
-    if (this.#exactNames && written === undefined) return given; // a write needs its DOI and the default confidence
-    let found: Schemas["SpellingsResponse"];
-    try {
-      found = await this.client.spellings({
-        subjects: [question.subject],
-        predicates: [question.predicate],
-        sources,
-        scope: this.#scope.prefix,
-        exact: this.#exactNames,
-      });
-    } catch (error) {
-      if (lacksRoute(error)) return given;
-      throw error;
-    }
+    if (this.#exactNames && sources.length === 0) return { question, source, notes: [] }; // a DOI has one form even so
+    const found = await this.client.spellings({
+      subjects: [question.subject],
+      predicates: [question.predicate],
+      sources,
+      scope: this.#scope.prefix,
+      exact: this.#exactNames,
+    });
     const used = {
       subject: found.subjects[0]?.use ?? question.subject,
       predicate: found.predicates[0]?.use ?? question.predicate,
@@ -288,12 +265,12 @@ export class Memory {
     const notes = [...found.subjects, ...found.predicates, ...found.sources].flatMap(({ note }) =>
       note ? [this.#scope.shownText(note, [question.subject, used.subject])] : [],
     );
-    return { question: used, source: found.sources[0]?.use ?? source, notes, confidence: found.default_confidence };
+    return { question: used, source: found.sources[0]?.use ?? source, notes };
   }
 
   /** Signs the claims that will be this agent's newest on the question. */
   async #nextClaims(
-    { question, source, confidence }: Names,
+    { question, source }: Names,
     list: readonly Value[],
     options: RememberOptions = {},
   ): Promise<SignedClaim[]> {
@@ -307,7 +284,6 @@ export class Memory {
       ...options,
       ...question,
       source,
-      confidence: options.confidence ?? confidence ?? CAUTIOUS_CONFIDENCE,
       // Naming the agent keeps the claim its own: it could not correct one that it only co-signed.
       source_metadata: { ...metadata, source, agent: key.agentId.slice(0, 12) },
     };

@@ -6,7 +6,7 @@ import type { Signer } from "../signing/key.js";
 import { cosign, signVote, unixSeconds } from "../signing/sign.js";
 import type { Schemas } from "../types.js";
 import { type ExtractedClaim, extract, noteFindings } from "./extraction.js";
-import { messagesForOldNode, plainHistory } from "./history.js";
+import { plainHistory } from "./history.js";
 import { askerOf, type ChatModel, type Model } from "./model.js";
 import type { Scope } from "./scope.js";
 
@@ -68,8 +68,6 @@ export interface Author {
   exactNames: boolean;
 }
 
-const OLD_NODE = "a node of version 0.3 stores each history as a new text; only what was said is kept";
-
 export async function rememberText(
   author: Author,
   text: Text,
@@ -78,26 +76,12 @@ export async function rememberText(
   const { client, key } = author;
   const ask = model === undefined ? undefined : askerOf(model);
   const [history, timestamp] = [plainHistory(text), secondsOf(time, "timestamp")];
-  let grows = typeof text !== "string" || conversation || append;
+  const grows = typeof text !== "string" || conversation || append;
   const content = grows
     ? { history, timestamp, conversation, append, extract: ask !== undefined }
     : { messages: [{ text: String(history[0]), timestamp }] };
-  const prepare = (what: Partial<Schemas["TextRequest"]>) =>
-    client.request("post", "/v1/texts/prepare", { body: { ...what, source, source_class, agent_id: key.agentId } });
-  const prepared = await prepare(content).catch(async (error) => {
-    if (error.code !== "unknown_field") throw error;
-    if (conversation || append) {
-      error.message += "; a node of version 0.3 cannot continue a conversation; upgrade it";
-      throw error;
-    }
-    grows = false;
-    const messages = messagesForOldNode(history).map((each) => ({
-      ...each,
-      timestamp: secondsOf(each.timestamp ?? timestamp, "timestamp"),
-    }));
-    const plain = await prepare({ messages });
-    return { ...plain, notes: [...(plain.notes ?? []), OLD_NODE] };
-  });
+  const body = { ...content, source, source_class, agent_id: key.agentId };
+  const prepared = await client.request("post", "/v1/texts/prepare", { body });
   const { id, notes = [], unread = [] } = prepared;
   const result: RememberedText = { id, passages: [], claims: [], notes, complete: true };
   await storePassages(author, prepared.passages, result);

@@ -1,0 +1,108 @@
+"""Checking that the node's records for forgetting are about what was asked for.
+
+The node alone decides which names are aliases, and which values count as the same.
+"""
+
+import time
+from collections.abc import Mapping
+from dataclasses import dataclass, field
+from typing import Any
+
+from . import types
+from ._scope import Scope
+from .claim import Claim
+from .client import AsyncClient
+from .errors import InvalidError, VerificationError
+
+_FAULTY = "the node's plan for forgetting is faulty, so nothing was signed"
+_MAX_CLOCK_DIFFERENCE = 24 * 60 * 60
+_TEXT_ID_DIGITS = 16
+
+
+@dataclass
+class Checker:
+    """Compares the pages of a plan with its request."""
+
+    client: AsyncClient
+    scope: Scope
+    request: Mapping[str, Any]
+    # The names for which aliases were read, with those aliases.
+    _subjects: dict[str, list[str]] = field(default_factory=dict)
+    _predicates: dict[str, list[str]] = field(default_factory=dict)
+
+    async def check(self, page: types.ForgetResponse) -> None:
+        """Raise VerificationError unless every record of a page may be signed."""
+        records = page.get("records", [])
+        for record in records:
+            if problem := await self._problem(record):
+                claim = record["superseded"][:12]
+                raise VerificationError(f"{_FAULTY}: the record for claim {claim} {problem}")
+        retracted = {each["superseded"] for each in records if each["type"] == "Retracts"}
+        if retracted != set([] if self.request["erase"] else page["claims"]):
+            raise VerificationError(f"{_FAULTY}: it does not retract the claims that it should")
+
+    async def _problem(self, record: Mapping[str, Any]) -> str:
+        claim, replacement = record["claim"], record.get("replacement")
+        if _hash(claim) != record["superseded"]:
+            return "shows another claim"
+        if abs(record["timestamp"] - time.time()) > _MAX_CLOCK_DIFFERENCE:
+            return "is dated more than a day from now; check the clocks here and on the node"
+        if not self.scope.contains(claim["subject"]):
+            return "is outside the scope"
+        if record["type"] not in ("Retracts", "Restores", "Replaces"):
+            return "has an unexpected type"
+        if (replacement is not None) != (record["type"] == "Replaces"):
+            return "has an unexpected replacement"
+        if replacement is not None and not _only_lacks_period(replacement, claim):
+            return "has an unexpected replacement"
+        return "" if await self._is_asked_for(record) else "is not about what was to be forgotten"
+
+    async def _is_asked_for(self, record: Mapping[str, Any]) -> bool:
+        """A claim may come back only on a question that the forgotten text is about."""
+        claim, cause = record["claim"], record.get("cause")
+        if record["type"] != "Retracts":
+            if cause is None or not self._is_of_text(cause):
+                return False
+            return await self._is_on_question(claim, cause["subject"], cause["predicate"])
+        if "subject" in self.request:
+            subject, predicate = self.request["subject"], self.request["predicate"]
+            return await self._is_on_question(claim, subject, predicate)
+        return "all" in self.request or self._is_of_text(claim)
+
+    def _is_of_text(self, claim: Mapping[str, Any]) -> bool:
+        return bool(claim["source_hash"][:_TEXT_ID_DIGITS] == self.request.get("text"))
+
+    async def _is_on_question(self, claim: Mapping[str, Any], subject: str, predicate: str) -> bool:
+        """Another name must be an alias that ordinary reads follow too."""
+        if claim["subject"] != subject and subject not in self._subjects:
+            answer = await self.client.skeptic(subject, predicate, limit=1)
+            self._subjects[subject] = answer["explanation"].get("aliases", [])
+        if claim["predicate"] != predicate and predicate not in self._predicates:
+            known = await self.client.request("GET", "/v1/predicates", name=predicate)
+            description = known["predicates"][0].get("description", {"name": predicate})
+            self._predicates[predicate] = [description["name"], *description.get("aliases", ())]
+        subjects = [subject, *self._subjects.get(subject, ())]
+        predicates = [predicate, *self._predicates.get(predicate, ())]
+        return claim["subject"] in subjects and claim["predicate"] in predicates
+
+
+def _hash(claim: Mapping[str, Any]) -> str | None:
+    try:
+        return Claim.from_json(claim).hash
+    except InvalidError:
+        return None
+
+
+def _only_lacks_period(replacement: Mapping[str, Any], old: Mapping[str, Any]) -> bool:
+    """Whether a replacement is the old claim without its period of validity.
+
+    It may have another count in "again", which tells it from an equal claim that was withdrawn.
+    """
+    metadata = dict(old.get("source_metadata") or {})
+    for name in ("valid_from", "valid_until", "again"):
+        metadata.pop(name, None)
+    again = (replacement.get("source_metadata") or {}).get("again")
+    if isinstance(again, int):
+        metadata["again"] = again
+    expected = _hash({**old, "source_metadata": metadata})
+    return not replacement.get("signatures") and _hash(replacement) == expected

@@ -1,0 +1,34 @@
+"""Telling from a refusal, and from a node's version, that the node is too old for a request."""
+
+import re
+from collections.abc import Mapping
+from typing import Any
+
+from ._http import CLUSTER_HEADER
+from ._io import Reply
+from .errors import APIError
+
+NODE_HEADER = "X-Stemedb-Node"
+
+_NEEDED = (0, 5)  # nodes of this version understand every request of this package
+_NOT_UNDERSTOOD = frozenset(
+    {"route_not_found", "method_not_allowed", "unknown_parameter", "unknown_lens", "unknown_field"}
+)
+
+
+def not_understood(refusal: APIError, reply: Reply) -> bool:
+    """Whether a node has refused something that a later version may have added."""
+    if NODE_HEADER not in reply.headers:
+        return False
+    # Before version 0.3, this was the code for an unknown route, and no answer named its cluster.
+    if refusal.code == "not_found":
+        return CLUSTER_HEADER not in reply.headers
+    return refusal.code in _NOT_UNDERSTOOD
+
+
+def old_version(status: Mapping[str, Any], name: str) -> str:
+    """Return the version of a member in the answer of /v1/cluster if it is too old, or else ""."""
+    versions = {member["node"]: member["version"] for member in status.get("members", ())}
+    version: str = versions.get(name, "")
+    numbers = re.match(r"(\d+)\.(\d+)", version)
+    return version if numbers and (int(numbers[1]), int(numbers[2])) < _NEEDED else ""

@@ -1,0 +1,104 @@
+// Checking that the node's records for forgetting are about what was asked for. The node alone decides which names are
+// aliases, and which values count as the same.
+import type { Client } from "../client.js";
+import { ValidationError, VerificationError } from "../errors.js";
+import { encodeClaim } from "../signing/claim.js";
+import { unixSeconds } from "../signing/sign.js";
+import type { Schemas } from "../types.js";
+import type { Question, Scope } from "./scope.js";
+
+type Planned = Schemas["ForgetRecord"];
+type Content = Planned["claim"];
+
+const FAULTY = "the node's plan for forgetting is faulty, so nothing was signed";
+const MAX_CLOCK_DIFFERENCE = 24 * 60 * 60;
+const TEXT_ID_DIGITS = 16;
+
+/** Compares the pages of a plan with its request. */
+export class Checker {
+  /** The names for which aliases were read, with those aliases. */
+  readonly #subjects = new Map<string, string[]>();
+  readonly #predicates = new Map<string, string[]>();
+
+  constructor(
+    private readonly client: Client,
+    private readonly scope: Scope,
+    private readonly request: Schemas["ForgetRequest"],
+  ) {}
+
+  /** @throws VerificationError unless every record of the page may be signed */
+  async check({ records = [], claims }: Schemas["ForgetResponse"]): Promise<void> {
+    const retracted = new Set<string>();
+    for (const record of records) {
+      const problem = await this.#problem(record);
+      const claim = record.superseded.slice(0, 12);
+      if (problem) throw new VerificationError(`${FAULTY}: the record for claim ${claim} ${problem}`);
+      if (record.type === "Retracts") retracted.add(record.superseded);
+    }
+    const expected = new Set(this.request.erase ? [] : claims);
+    if (retracted.size !== expected.size || [...retracted].some((hash) => !expected.has(hash))) {
+      throw new VerificationError(`${FAULTY}: it does not retract the claims that it should`);
+    }
+  }
+
+  async #problem(record: Planned): Promise<string | undefined> {
+    const { type, claim, replacement } = record;
+    if (hashOf(claim) !== record.superseded) return "shows another claim";
+    if (!(Math.abs(record.timestamp - unixSeconds()) <= MAX_CLOCK_DIFFERENCE)) {
+      return "is dated more than a day from now; check the clocks here and on the node";
+    }
+    if (!this.scope.contains(claim.subject)) return "is outside the scope";
+    if (!["Retracts", "Restores", "Replaces"].includes(type)) return "has an unexpected type";
+    if (Boolean(replacement) !== (type === "Replaces") || (replacement && !onlyLacksPeriod(replacement, claim))) {
+      return "has an unexpected replacement";
+    }
+    return (await this.#isAskedFor(record)) ? undefined : "is not about what was to be forgotten";
+  }
+
+  /** A claim may come back only on a question that the forgotten text is about. */
+  async #isAskedFor({ type, claim, cause }: Planned): Promise<boolean> {
+    const { subject, predicate, all } = this.request;
+    if (type !== "Retracts") return cause !== undefined && this.#isOfText(cause) && this.#isOnQuestion(claim, cause);
+    if (subject && predicate) return this.#isOnQuestion(claim, { subject, predicate });
+    return all || this.#isOfText(claim);
+  }
+
+  #isOfText(claim: Content): boolean {
+    return claim.source_hash.slice(0, TEXT_ID_DIGITS) === this.request.text;
+  }
+
+  /** Another name must be an alias that ordinary reads follow too. */
+  async #isOnQuestion(claim: Content, { subject, predicate }: Question): Promise<boolean> {
+    if (claim.subject !== subject && !this.#subjects.has(subject)) {
+      const { explanation } = await this.client.skeptic({ subject, predicate, limit: 1 });
+      this.#subjects.set(subject, explanation.aliases ?? []);
+    }
+    if (claim.predicate !== predicate && !this.#predicates.has(predicate)) {
+      const description = (await this.client.predicates({ name: predicate })).predicates[0]?.description;
+      this.#predicates.set(predicate, description ? [description.name, ...(description.aliases ?? [])] : []);
+    }
+    const subjects = [subject, ...(this.#subjects.get(subject) ?? [])];
+    const predicates = [predicate, ...(this.#predicates.get(predicate) ?? [])];
+    return subjects.includes(claim.subject) && predicates.includes(claim.predicate);
+  }
+}
+
+function hashOf(claim: unknown): string | undefined {
+  try {
+    return encodeClaim(claim).hash;
+  } catch (error) {
+    if (error instanceof ValidationError) return undefined;
+    throw error;
+  }
+}
+
+/**
+ * Whether a replacement is the old claim without its period of validity. It may have another count in `again`, which
+ * tells it from an equal claim that was withdrawn.
+ */
+function onlyLacksPeriod(replacement: Content, old: Content): boolean {
+  const { valid_from: _from, valid_until: _until, again: _again, ...metadata } = old.source_metadata ?? {};
+  const again = replacement.source_metadata?.again;
+  const expected = hashOf({ ...old, source_metadata: typeof again === "number" ? { ...metadata, again } : metadata });
+  return !replacement.signatures?.length && hashOf(replacement) === expected;
+}
