@@ -72,7 +72,7 @@ type ImportStep struct {
 	// File names the imported file for people. It is not signed, so that an erasure can remove it.
 	File string `json:"file,omitempty"`
 	// Team is a prefix of subjects. Each team has its own editions of a source, which bear only on its
-	// subjects. It is not signed, because the node sets it for a restricted API key. It needs command format 6.
+	// subjects. It is not signed, because the node sets it for a restricted API key.
 	Team string `json:"team,omitempty"`
 }
 

@@ -15,7 +15,7 @@ type ValueType string
 const (
 	TypeText    ValueType = "text"
 	TypeNumber  ValueType = "number"
-	TypeInteger ValueType = "integer" // a whole number; it needs command format 6
+	TypeInteger ValueType = "integer" // a whole number
 	TypeBoolean ValueType = "boolean"
 	TypeEntity  ValueType = "entity" // a name of something that may be a subject
 	TypeDate    ValueType = "date"
@@ -92,22 +92,22 @@ type Predicate struct {
 	// 05/03/2024 is not read as a date.
 	DateOrder string `json:"date_order,omitempty" constraint:"enum=dmy|mdy"`
 	// Changes says that the value changes over time, so that the newest one holds and older ones
-	// are shown as previous values. It cannot be combined with many values, and needs command format 5.
+	// are shown as previous values. It cannot be combined with many values.
 	Changes bool `json:"changes,omitempty"`
 	// LooseText makes texts equal regardless of accents and punctuation, except where these belong
-	// to a number, as in 1.5 and -3. The type must be text, entity or none. It needs command format 5.
+	// to a number, as in 1.5 and -3. The type must be text, entity or none.
 	LooseText bool `json:"loose_text,omitempty"`
 	// RivalsWithin shortens the day within which statements on a fact that changes are rivals, as in
-	// 1h, 30m or 0s. It needs Changes and command format 6.
+	// 1h, 30m or 0s. It needs Changes.
 	RivalsWithin string `json:"rivals_within,omitempty"`
 	// Prefer are sources, by name or hash, of which the first that answers a question gives its
-	// value. They stay if a write leaves the field out, and an empty list clears them. It needs
-	// command format 6.
+	// value. They stay if a write leaves the field out, and an empty list
+	// clears them.
 	//
 	// Nil leaves the field out.
 	Prefer []string `json:"prefer,omitzero" constraint:"maxItems=8,minLength=1"`
 	// Lens ranks the values unless a request names another lens. It stays if a write leaves the
-	// field out, and an empty text or the word default clears it. It needs command format 6.
+	// field out, and an empty text or the word default clears it.
 	//
 	// "" leaves the field out, so Go programs clear it with DefaultLens.
 	Lens string `json:"lens,omitempty"`

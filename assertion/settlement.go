@@ -22,11 +22,11 @@ type Settlement struct {
 	// Value is the answer that settles the question. A decision without a value reopens the
 	// question.
 	Value *ObjectValue `json:"value,omitempty"`
-	// Denied says that the decision denies the value. It needs command format 6.
+	// Denied says that the decision denies the value.
 	Denied bool `json:"denied,omitempty"`
-	// Also are the further values that the decision accepts or denies. They need command format 6.
+	// Also are the further values that the decision accepts or denies.
 	Also []DecidedValue `json:"also,omitempty"`
-	// Basis is what the node adds from command format 6 on. Leave it out of a request.
+	// Basis is what the node adds. Leave it out of a request.
 	Basis *DecisionBasis `json:"basis,omitempty"`
 	// Reason is an explanation for people: UTF-8 in NFC without NUL, at most MaxReasonBytes bytes.
 	Reason string `json:"reason" constraint:"minLength=1"`

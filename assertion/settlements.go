@@ -36,11 +36,11 @@ type ConditionalSettlement struct {
 	Predicate string `json:"predicate" constraint:"name"`
 	// Value is the answer that settles the question. Without it, the question is reopened.
 	Value *ObjectValue `json:"value,omitempty"`
-	// Denied says that the decision denies the value. It needs command format 6.
+	// Denied says that the decision denies the value.
 	Denied bool `json:"denied,omitempty"`
-	// Also are the further values that the decision accepts or denies. They need command format 6.
+	// Also are the further values that the decision accepts or denies.
 	Also []DecidedValue `json:"also,omitempty"`
-	// Basis is what the node adds from command format 6 on. Leave it out of a request.
+	// Basis is what the node adds. Leave it out of a request.
 	Basis *DecisionBasis `json:"basis,omitempty"`
 	// Evidence are the claims that the decision rests on.
 	Evidence []Hash `json:"evidence,omitempty" constraint:"maxItems=32"`

@@ -420,7 +420,7 @@ export interface paths {
         put?: never;
         /**
          * Store many signed claims
-         * @description Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. Once the answers name `application/cbor-seq` in the header `Accept-Post`, all nodes also take the claims as canonical bytes, which is cheaper, and answer those with `created` in the place of most results. With authentication on: the role write or admin.
+         * @description Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. As the header `Accept-Post` of the answer says, the claims may also be canonical bytes in `application/cbor-seq`, which is cheaper. Those are answered with `created` in the place of most results. With authentication on: the role write or admin.
          */
         post: operations["assertBatch"];
         delete?: never;
@@ -992,7 +992,7 @@ export interface paths {
         put?: never;
         /**
          * Settle a question, or reopen it
-         * @description Every answer to the question shows the decision first, together with the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request next to it, as `authority`. With `last_decision`, the decision is refused if the question's last one is another when the log entry is applied. That needs command format 5. From format 6, `value` and `also` are the whole answer. If the predicate has many values, they are accepted or denied, earlier decisions on other values stay, and the rest is judged by the evidence. The header `X-Verbatim: true` stores a decision from an export as it is. With authentication on: the role reviewer or admin.
+         * @description Every answer to the question shows the decision first, together with the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request next to it, as `authority`. With `last_decision`, the decision is refused if the question's last one is another when the log entry is applied. `value` and `also` are the whole answer. If the predicate has many values, they are accepted or denied, earlier decisions on other values stay, and the rest is judged by the evidence. The header `X-Verbatim: true` stores a decision from an export as it is. With authentication on: the role reviewer or admin.
          */
         post: operations["settle"];
         delete?: never;
@@ -1012,7 +1012,7 @@ export interface paths {
         put?: never;
         /**
          * Make several decisions together
-         * @description Each is an ordinary decision with `last_decision`. Those whose condition fails are left out, and the others are stored in one log entry. It needs command format 5. With authentication on: the role reviewer or admin.
+         * @description Each is an ordinary decision with `last_decision`. Those whose condition fails are left out, and the others are stored in one log entry. With authentication on: the role reviewer or admin.
          */
         post: operations["settleAll"];
         delete?: never;
@@ -1092,7 +1092,7 @@ export interface paths {
         put?: never;
         /**
          * Undo a decision, and those that were made together with it
-         * @description Each question gets back the decision that stood before, or is reopened. A question on which somebody has decided since is left as it is. It needs command format 5. With authentication on: the role reviewer or admin.
+         * @description Each question gets back the decision that stood before, or is reopened. A question on which somebody has decided since is left as it is. With authentication on: the role reviewer or admin.
          */
         post: operations["undoDecision"];
         delete?: never;
@@ -2250,7 +2250,7 @@ export interface components {
             index: number;
             /** @description Continues the list. It is absent on the last page. */
             next_cursor?: string;
-            /** @description The acts that the answering node keeps until the log can take them, which needs a leader and command format 5. The first page has all that match, newest first. */
+            /** @description The acts that the answering node keeps until the log can take them, which needs a leader. The first page has all that match, newest first. */
             waiting?: components["schemas"]["ActContent"][];
         };
         /** @description Answers GET /v1/admission/status: what an agent may do. */
@@ -3028,11 +3028,11 @@ export interface components {
         };
         /** @description One of several decisions that are made together. */
         ConditionalSettlementContent: {
-            /** @description The further values that the decision accepts or denies. They need command format 6. */
+            /** @description The further values that the decision accepts or denies. */
             also?: components["schemas"]["DecidedValueContent"][];
-            /** @description What the node adds from command format 6 on. Leave it out of a request. */
+            /** @description What the node adds. Leave it out of a request. */
             basis?: components["schemas"]["DecisionBasisContent"];
-            /** @description The decision denies the value. It needs command format 6. */
+            /** @description The decision denies the value. */
             denied?: boolean;
             /** @description The claims that the decision rests on. */
             evidence?: components["schemas"]["Hash"][];
@@ -3148,7 +3148,7 @@ export interface components {
             /** @description The prefix of subjects that the author of the decision was restricted to. */
             team?: string;
         };
-        /** @description A review of a claim that was quarantined. The newest review of a claim counts. */
+        /** @description A review of quarantine: it approves or rejects a claim that was held back. The newest review of a claim counts. A reviewer's choice of a value for a question is a [Settlement]. */
         DecisionContent: {
             approved: boolean;
             assertion_hash: components["schemas"]["Hash"];
@@ -3466,7 +3466,7 @@ export interface components {
             alias?: components["schemas"]["AliasContent"];
             /** @description A new claim, or for a cosignature the claim with its new signatures only. */
             assertion?: components["schemas"]["Assertion"];
-            /** @description The id of the admin API key that authorised an entry other than a claim to change something that its signer does not own, or that nobody owns. Decisions and descriptions of predicates have it from command format 5 on. */
+            /** @description The id of the admin API key that authorised an entry other than a claim to change something that its signer does not own, or that nobody owns. Decisions and descriptions of predicates have it from version 0.3 on. */
             authority?: string;
             committed_at: number;
             computed?: components["schemas"]["ComputedRef"];
@@ -3937,7 +3937,7 @@ export interface components {
             removed?: number;
             signature: string;
             source_hash: components["schemas"]["Hash"];
-            /** @description A prefix of subjects. Each team has its own editions of a source, which bear only on its subjects. It is not signed, because the node sets it for a restricted API key. It needs command format 6. */
+            /** @description A prefix of subjects. Each team has its own editions of a source, which bear only on its subjects. It is not signed, because the node sets it for a restricted API key. */
             team?: string;
             /** @description The date of an edition, or else when the step was made, in Unix seconds. */
             timestamp: number;
@@ -3967,7 +3967,7 @@ export interface components {
             removed?: number;
             signature: string;
             source_hash: components["schemas"]["Hash"];
-            /** @description A prefix of subjects. Each team has its own editions of a source, which bear only on its subjects. It is not signed, because the node sets it for a restricted API key. It needs command format 6. */
+            /** @description A prefix of subjects. Each team has its own editions of a source, which bear only on its subjects. It is not signed, because the node sets it for a restricted API key. */
             team?: string;
             /** @description The date of an edition, or else when the step was made, in Unix seconds. */
             timestamp: number;
@@ -3996,9 +3996,9 @@ export interface components {
             imports: components["schemas"]["Import"][];
             index: number;
             next_cursor?: string;
-            /** @description The cluster's format is high enough for editions to have a position, and for stages. */
+            /** @description Editions may have a position, and that there are stages. It is always true from version 0.5 on. */
             positions?: boolean;
-            /** @description False while the cluster's format is too low for imports to be recorded. */
+            /** @description Imports are recorded. It is always true from version 0.5 on. */
             recorded: boolean;
             /** @description Those of the API key, which an importer can check before it begins. They are absent if the request needs no API key. */
             rights?: components["schemas"]["KeyRights"];
@@ -4591,7 +4591,7 @@ export interface components {
         PredicateContent: {
             /** @description Other names that ask for this predicate: sorted, each once, at most 32. */
             aliases?: string[];
-            /** @description The value changes over time, so that the newest one holds and older ones are shown as previous values. It cannot be combined with many values, and needs command format 5. */
+            /** @description The value changes over time, so that the newest one holds and older ones are shown as previous values. It cannot be combined with many values. */
             changes?: boolean;
             /**
              * @description The order of day and month, either dmy or mdy. Without it, 05/03/2024 is not read as a date.
@@ -4604,17 +4604,17 @@ export interface components {
             decimal_comma?: boolean;
             /** @description For people: NFC without NUL, up to 1,024 bytes. */
             description?: string;
-            /** @description Ranks the values unless a request names another lens. It stays if a write leaves the field out, and an empty text or the word default clears it. It needs command format 6. */
+            /** @description Ranks the values unless a request names another lens. It stays if a write leaves the field out, and an empty text or the word default clears it. */
             lens?: string;
-            /** @description Makes texts equal regardless of accents and punctuation, except where these belong to a number, as in 1.5 and -3. The type must be text, entity or none. It needs command format 5. */
+            /** @description Makes texts equal regardless of accents and punctuation, except where these belong to a number, as in 1.5 and -3. The type must be text, entity or none. */
             loose_text?: boolean;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             name: string;
-            /** @description Sources, by name or hash, of which the first that answers a question gives its value. They stay if a write leaves the field out, and an empty list clears them. It needs command format 6. */
+            /** @description Sources, by name or hash, of which the first that answers a question gives its value. They stay if a write leaves the field out, and an empty list clears them. */
             prefer?: string[];
             /** @description Takes the description back, with its standing rules. */
             removed?: boolean;
-            /** @description Shortens the day within which statements on a fact that changes are rivals, as in 1h, 30m or 0s. It needs `changes` and command format 6. */
+            /** @description Shortens the day within which statements on a fact that changes are rivals, as in 1h, 30m or 0s. It needs `changes`. */
             rivals_within?: string;
             /** @description How far numbers may lie apart and still be one value: a distance, or a part of the larger magnitude in per cent. */
             tolerance?: string;
@@ -5405,14 +5405,14 @@ export interface components {
             also?: components["schemas"]["DecidedValueContent"][];
             /** @description The time of the decision, in Unix seconds. */
             at: number;
-            /** @description The id of the API key that stored the decision in this cluster. Unlike `by`, it is verified. It is absent without authentication, and before command format 5. */
+            /** @description The id of the API key that stored the decision in this cluster. Unlike `by`, it is verified. It is absent without authentication, and in records from before version 0.3. */
             authority?: string;
             /** @description Who settled the question, as the administrator wrote it, or the id of the API key. */
             by?: string;
             /** @description The decision denies the value. */
             denied?: boolean;
             evidence?: components["schemas"]["Hash"][];
-            /** @description The decided values are the whole answer or, if the predicate has many values, that the others are left to the evidence. Decisions from before command format 6 lack it. */
+            /** @description The decided values are the whole answer or, if the predicate has many values, that the others are left to the evidence. Decisions from before version 0.4 lack it. */
             itemized?: boolean;
             /** @description The log entry of the decision. If an undo has brought the decision back, it is the entry in which it was first made, and `since` counts from there. */
             log_index?: number;
@@ -5427,14 +5427,14 @@ export interface components {
             also?: components["schemas"]["DecidedValueContent"][];
             /** @description The time of the decision, in Unix seconds. */
             at: number;
-            /** @description The id of the API key that stored the decision in this cluster. Unlike `by`, it is verified. It is absent without authentication, and before command format 5. */
+            /** @description The id of the API key that stored the decision in this cluster. Unlike `by`, it is verified. It is absent without authentication, and in records from before version 0.3. */
             authority?: string;
             /** @description Who settled the question, as the administrator wrote it, or the id of the API key. */
             by?: string;
             /** @description The decision denies the value. */
             denied?: boolean;
             evidence?: components["schemas"]["Hash"][];
-            /** @description The decided values are the whole answer or, if the predicate has many values, that the others are left to the evidence. Decisions from before command format 6 lack it. */
+            /** @description The decided values are the whole answer or, if the predicate has many values, that the others are left to the evidence. Decisions from before version 0.4 lack it. */
             itemized?: boolean;
             /** @description The log entry of the decision. If an undo has brought the decision back, it is the entry in which it was first made, and `since` counts from there. */
             log_index?: number;
@@ -5449,13 +5449,13 @@ export interface components {
         };
         /** @description An administrator's decision on a question. Answers show it first, but it changes none of them. The newest decision on a question counts. */
         SettlementContent: {
-            /** @description The further values that the decision accepts or denies. They need command format 6. */
+            /** @description The further values that the decision accepts or denies. */
             also?: components["schemas"]["DecidedValueContent"][];
-            /** @description What the node adds from command format 6 on. Leave it out of a request. */
+            /** @description What the node adds. Leave it out of a request. */
             basis?: components["schemas"]["DecisionBasisContent"];
             /** @description Who settled the question, as the administrator writes it; nothing proves it. The API key that stored the decision is the authority of its entry in the log. */
             by?: string;
-            /** @description The decision denies the value. It needs command format 6. */
+            /** @description The decision denies the value. */
             denied?: boolean;
             /** @description The claims that the decision rests on. */
             evidence?: components["schemas"]["Hash"][];
@@ -5843,7 +5843,7 @@ export interface components {
         };
         /** @description Answers POST /v1/spellings. Each list has one entry per name sent, in order. */
         SpellingsResponse: {
-            /** @description For the claims whose author gives no confidence. It is 1 from command format 6 on. Before that it is absent, because nodes of version 0.3 may quarantine such claims. */
+            /** @description For the claims whose author gives no confidence. It is always 1 from version 0.5 on. Older nodes may leave it out. */
             default_confidence?: number;
             index: number;
             predicates: components["schemas"]["Spelling"][];
