@@ -36,6 +36,11 @@ func TestDescribedPredicate(t *testing.T) {
 	if other.Predicate != "nausea_rate" || other.Values != got.Values {
 		t.Errorf("by its other name: %s, %d values", other.Predicate, other.Values)
 	}
+	named := read[v1.PredicatesResponse](t, f.get("/v1/predicates?names=unknown&names=nausea+incidence"), http.StatusOK).Predicates
+	if len(named) != 2 || named[0].Description != nil || named[1].Description.Name != "nausea_rate" {
+		t.Errorf("two predicates by their names: %+v", named)
+	}
+	refused(t, f.get("/v1/predicates?"+strings.Repeat("names=a&", v1.MaxNamedPredicates+1)), http.StatusBadRequest, v1.CodeInvalidParameter)
 	list := read[v1.PredicatesResponse](t, f.get("/v1/predicates"), http.StatusOK)
 	if len(list.Predicates) != 1 || list.Predicates[0].Subjects != 2 || len(list.Predicates[0].Misfits) != 1 || list.Predicates[0].Description.Unit != "%" {
 		t.Errorf("%+v", list.Predicates)

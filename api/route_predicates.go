@@ -49,13 +49,25 @@ func predicatesRoute() route {
 		description: "Each with its description, if it has one, and what its newest claims show: subjects, types of value, and spellings that do not fit the description.",
 		params: append(listParams(),
 			paramDoc{in: inQuery, name: "name", schema: `{"type":"string"}`, example: "nausea_rate", description: "Lists only this predicate, whether or not it is in use; `after` is then ignored."},
+			paramDoc{in: inQuery, name: "names", schema: fmt.Sprintf(`{"type":"array","items":{"type":"string"},"maxItems":%d}`, v1.MaxNamedPredicates), repeated: true,
+				description: "Like `name`, but it may be repeated. The predicates are listed in the order in which they are given."},
 			paramDoc{in: inQuery, name: "after", schema: `{"type":"string"}`, example: "nausea_rate", description: "Lists those after this name: `next` of the page before."}),
 		answers: []answerDoc{{http.StatusOK, "The predicates in the order of their names.", v1.MediaJSON, "PredicatesResponse"}},
 	})
 }
 
 func parsePredicates(c *call) records.PredicatesRequest {
-	return records.PredicatesRequest{Limit: c.query.limit(), After: c.query.Get("after"), Only: norm.NFC.String(c.query.Get("name"))}
+	q := &c.query
+	req := records.PredicatesRequest{Limit: q.limit(), After: q.Get("after")}
+	if len(q.Values["names"]) > v1.MaxNamedPredicates {
+		q.refuse(fault.Invalid("names", "it is given too often", fmt.Sprintf("ask for at most %d predicates at once", v1.MaxNamedPredicates)))
+	}
+	for _, name := range slices.Concat(q.Values["name"], q.Values["names"]) {
+		if name != "" {
+			req.Only = append(req.Only, norm.NFC.String(name))
+		}
+	}
+	return req
 }
 
 func directoryRoute() route {

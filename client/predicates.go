@@ -39,6 +39,32 @@ func (c *Client) Predicate(ctx context.Context, name string, want Consistency) (
 	return &answer.Predicates[0], nil
 }
 
+// PredicatesNamed is Predicate for several names, in as few requests as their length allows. It fails
+// with the code unknown_parameter on a node of version 0.4.
+func (c *Client) PredicatesNamed(ctx context.Context, names []string) (all []v1.Predicate, _ error) {
+	const maxQueryBytes = 6000 // proxies commonly allow 8 KiB for the whole request line
+	for len(names) > 0 {
+		n, size := 0, 0
+		for ; n < min(len(names), v1.MaxNamedPredicates); n++ {
+			size += len("&names=") + len(url.QueryEscape(names[n]))
+			if size > maxQueryBytes && n > 0 {
+				break
+			}
+		}
+		v := url.Values{"names": names[:n]}
+		c.freshness(v, Consistency{})
+		answer, err := get[v1.PredicatesResponse](ctx, c, "/v1/predicates", v)
+		if err != nil {
+			return nil, err
+		}
+		if len(answer.Predicates) == 0 || len(answer.Predicates) > n {
+			return nil, fmt.Errorf("the node lists %d predicates for %d names", len(answer.Predicates), n)
+		}
+		all, names = append(all, answer.Predicates...), names[len(answer.Predicates):] // a large answer is cut short
+	}
+	return all, nil
+}
+
 // SetRules changes the standing rules of a predicate, and keeps the rest of its description. A nil
 // prefer and an empty lens stay as they are, while an empty list and assertion.DefaultLens clear
 // them.

@@ -29,6 +29,9 @@ type Predicate struct {
 	Misfits []assertion.ObjectValue `json:"misfits,omitempty"`
 }
 
+// MaxNamedPredicates bounds the parameter names of GET /v1/predicates.
+const MaxNamedPredicates = 100
+
 // MaxMisfits bounds Predicate.Misfits.
 const MaxMisfits = 5
 

@@ -11,20 +11,21 @@ import (
 // sampledClaims is how many claims a list of predicates looks at for each.
 const sampledClaims = 200
 
-// PredicatesRequest asks for a page of the predicates after a name, or for only one of them.
+// PredicatesRequest asks for a page of the predicates after a name, or for only some of them.
 type PredicatesRequest struct {
-	Limit       int
-	After, Only string
+	Limit int
+	After string
+	Only  []string
 }
 
 // Predicates lists predicates with their descriptions, and what their newest claims show.
 func Predicates(r query.Reader, req PredicatesRequest) (*v1.PredicatesResponse, error) {
-	names, err := predicatesInScope(r, req.After, req.Limit+1)
-	if err != nil {
-		return nil, err
-	}
-	if req.Only != "" {
-		names = []string{req.Only}
+	names := req.Only
+	if len(names) == 0 {
+		var err error
+		if names, err = predicatesInScope(r, req.After, req.Limit+1); err != nil {
+			return nil, err
+		}
 	}
 	predicates, err := paging.Fill(names, req.Limit, func(name string) (*v1.Predicate, error) { return describedPredicate(r, name) })
 	if err != nil {

@@ -145,8 +145,11 @@ func TestPredicatesAndSubjectsArePagedWithinTheScope(t *testing.T) {
 			expect(t, limit, got, want)
 		}
 	}
-	if got := querytest.Run(f, records.Predicates, records.PredicatesRequest{Limit: 5, Only: "rent"}).Predicates; len(got) != 1 || got[0].Description == nil {
+	if got := querytest.Run(f, records.Predicates, records.PredicatesRequest{Limit: 5, Only: []string{"rent"}}).Predicates; len(got) != 1 || got[0].Description == nil {
 		t.Errorf("only rent: %+v", got)
+	}
+	if got := querytest.Run(f, records.Predicates, records.PredicatesRequest{Limit: 5, Only: []string{"unknown", "rent"}}).Predicates; len(got) != 2 || got[0].Name != "unknown" || got[1].Description == nil {
+		t.Errorf("two names: %+v", got)
 	}
 	if got := querytest.Run(f, records.Subjects, records.SubjectsRequest{Prefix: "a/Loft", Limit: 5}).DidYouMean; len(got) != 1 || got[0].Subject != "a/loft" {
 		t.Errorf("the suggestions are %+v", got)
