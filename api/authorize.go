@@ -87,7 +87,7 @@ func (r *route) inScope(c *call) error {
 	switch err := c.readScope(); {
 	case err != nil:
 		return err
-	case c.scope == "", r.access == auth.Write, r.access == auth.Docs, r.access == auth.Probe:
+	case c.scope == "", r.access.Writes(), r.access == auth.Docs, r.access == auth.Probe:
 		return nil
 	case !r.access.Reads() && auth.Scope(c.key) == "": // the header binds neither an administrator nor a reviewer
 		return nil

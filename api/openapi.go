@@ -133,7 +133,7 @@ func (r route) render(codes map[string]kind) (object, error) {
 			v1.CodeForbidden, v1.CodeOutOfScope, v1.CodeRateLimited, v1.CodeRecovering, v1.CodeStopping, v1.CodeNodeFailed)
 	}
 	switch r.access {
-	case auth.Write:
+	case auth.Write, auth.Publish:
 		r.codes = append(slices.Clone(r.codes), v1.CodeQuotaExceeded, v1.CodeCircuitOpen, v1.CodeWorkRequired, v1.CodeWorkInvalid, v1.CodeWorkReused, v1.CodeWorkStale)
 	case auth.Read, auth.Status:
 		r.codes = append(slices.Clone(r.codes), v1.CodeQuotaExceeded, v1.CodeCircuitOpen)

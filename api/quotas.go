@@ -17,7 +17,7 @@ import (
 // admit applies the quotas and breakers to a request, unless an administrator sends it, and charges
 // a read. What a write costs depends on what it stores.
 func (s *Server) admit(c *call, demand auth.Access) (err error) {
-	if c.prepaid || !demand.Reads() && demand != auth.Write || c.key != nil && auth.May(c.key, auth.Admin) {
+	if c.prepaid || !demand.Reads() && !demand.Writes() || c.key != nil && auth.May(c.key, auth.Admin) {
 		return nil
 	}
 	var units uint64
@@ -80,7 +80,7 @@ func (s *Server) finishCharge(c *call, demand auth.Access, err error) {
 	if err != nil {
 		code := fault.Of(err).Code
 		status = s.kinds[code].status
-		if demand == auth.Write && failure == 0 {
+		if demand.Writes() && failure == 0 {
 			failure = failureOf(code, status)
 		}
 	}

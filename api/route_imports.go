@@ -108,7 +108,7 @@ func recordImport(s *Server, c *call) error {
 
 func stageRoute() route {
 	return route{
-		method: http.MethodPost, path: "/v1/imports/:hash", access: auth.Write,
+		method: http.MethodPost, path: "/v1/imports/:hash", access: auth.Publish,
 		id: "decideStage", tag: tagKnowledge, summary: "Publish or discard what was staged",
 		description: "Claims, steps, aliases and descriptions that are sent with the header `X-Stage: ID` do not count until that stage is published, and then all at once. " +
 			"The cluster finishes publishing without the client. Repeat the request while the state is `publishing`.",

@@ -142,7 +142,8 @@ func TestWhichRolesHaveARight(t *testing.T) {
 		auth.Probe: "read-only, write, reviewer, auditor, backup or admin", auth.Docs: readers, auth.Metrics: readers, auth.Read: readers,
 		auth.Status: "read-only, write, reviewer, auditor, backup or admin",
 		auth.Write:  "write or admin", auth.Review: "reviewer or admin", auth.Describe: "reviewer or admin",
-		auth.Audit: "auditor or admin", auth.Backup: "backup or admin", auth.Admin: "admin",
+		auth.Publish: "write, reviewer or admin",
+		auth.Audit:   "auditor or admin", auth.Backup: "backup or admin", auth.Admin: "admin",
 	} {
 		if got := right.Holders(); got != want {
 			t.Errorf("right %d is held by %s, want %s", right, got, want)

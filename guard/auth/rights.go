@@ -21,6 +21,7 @@ const (
 	Write           // store claims and other signed records
 	Review          // settle questions, review the quarantine, and join names
 	Describe        // describe predicates, which all subjects share
+	Publish         // publish or discard what the key itself has staged
 	Audit           // read who did and asked what, and check the history
 	Backup          // take a backup, and see which backups an erasure has outdated
 	Admin           // everything else
@@ -28,11 +29,11 @@ const (
 
 var rightsOf = map[assertion.Role][]Access{
 	assertion.RoleReadOnly: {Docs, Metrics, Status, Read},
-	assertion.RoleWrite:    {Docs, Metrics, Status, Read, Write},
-	assertion.RoleReviewer: {Docs, Metrics, Status, Read, Review, Describe},
+	assertion.RoleWrite:    {Docs, Metrics, Status, Read, Write, Publish},
+	assertion.RoleReviewer: {Docs, Metrics, Status, Read, Review, Describe, Publish},
 	assertion.RoleAuditor:  {Docs, Metrics, Status, Read, Audit},
 	assertion.RoleBackup:   {Status, Backup},
-	assertion.RoleAdmin:    {Docs, Metrics, Status, Read, Write, Review, Describe, Audit, Backup, Admin},
+	assertion.RoleAdmin:    {Docs, Metrics, Status, Read, Write, Review, Describe, Publish, Audit, Backup, Admin},
 }
 
 // Permits reports whether a role has the right.
@@ -45,6 +46,9 @@ func (a Access) Permits(role assertion.Role) bool {
 
 // Reads reports whether the right is to an ordinary read, which is charged and keeps to a scope.
 func (a Access) Reads() bool { return a == Read || a == Status }
+
+// Writes reports whether the right is to an ordinary write, which is charged, and which package ingest keeps to a scope.
+func (a Access) Writes() bool { return a == Write || a == Publish }
 
 // Holders names the roles that have the right, as in "reviewer or admin".
 func (a Access) Holders() string {

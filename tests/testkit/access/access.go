@@ -73,7 +73,6 @@ func Expected() map[string]auth.Access {
 		"POST /v1/assert/batch":       auth.Write,
 		"POST /v1/blocks/check":       auth.Write,
 		"POST /v1/imports":            auth.Write,
-		"POST /v1/imports/{hash}":     auth.Write,
 		"POST /v1/epoch":              auth.Write,
 		"POST /v1/sources":            auth.Write,
 		"POST /v1/successions":        auth.Write,
@@ -92,6 +91,8 @@ func Expected() map[string]auth.Access {
 		"POST /v1/decisions/undo":                  auth.Review,
 
 		"POST /v1/predicates": auth.Describe,
+
+		"POST /v1/imports/{hash}": auth.Publish, // each record has needed its own right when it was staged
 
 		"GET /v1/log/records":      auth.Audit,
 		"GET /v1/audit/acts":       auth.Audit,
