@@ -57,7 +57,7 @@ func (c *Client) ImportStepsOn(ctx context.Context, id assertion.Hash, source *a
 	}
 }
 
-// RecordImport stores signed steps of imports, which must not depend on each other. asAdmin lets
+// RecordImport stores signed steps of imports, in their order. asAdmin lets
 // them take over the source of another signing key, or undo its import.
 func (c *Client) RecordImport(ctx context.Context, steps []assertion.ImportStep, asAdmin bool) (*v1.ImportStepsResponse, error) {
 	return sendJSON[v1.ImportStepsResponse](ctx, c, http.MethodPost, "/v1/imports", v1.ImportStepsRequest{Steps: steps, AsAdmin: asAdmin})

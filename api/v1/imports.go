@@ -9,7 +9,7 @@ const MaxImportSteps = 2000
 //
 //schema:closed
 type ImportStepsRequest struct {
-	// Steps must not depend on each other, since they may be applied in any order.
+	// Steps are applied in their order. In a stage, an edition may name steps that come before it in the same request.
 	Steps []assertion.ImportStep `json:"steps" constraint:"minItems=1,maxItems=MaxImportSteps"`
 	// AsAdmin lets the steps take over the source of another signing key, or undo its import. It needs
 	// an admin key, unless authentication is off.

@@ -1,6 +1,7 @@
 package main
 
 import (
+	"errors"
 	"fmt"
 	"os"
 	"path/filepath"
@@ -147,4 +148,65 @@ func TestAnImportLooksAtTheQuotasFirst(t *testing.T) {
 	n.run(rootSecret, "export "+export, shell.ExitOK, ".")
 	other := startGuardedNode(t)
 	other.run(other.writeKey(nil), "import "+export, shell.ExitRefused, command)
+}
+
+func TestAReviewerLoadsAliasesAndDescriptionsAllAtOnce(t *testing.T) {
+	n := startGuardedNode(t)
+	as := func(role assertion.Role) (string, *client.Client) {
+		root, err := client.New([]string{n.url}, client.WithAPIKey(rootSecret))
+		if err != nil {
+			t.Fatal(err)
+		}
+		key, err := root.CreateAPIKey(t.Context(), v1.KeyRequest{Role: role})
+		if err != nil {
+			t.Fatal(err)
+		}
+		c, err := client.New([]string{n.url}, client.WithAPIKey(key.Secret))
+		if err != nil {
+			t.Fatal(err)
+		}
+		return key.Secret, c
+	}
+	secret, reviewer := as(assertion.RoleReviewer)
+	n.file("huts.csv", "hut,beds\nAlder,12\n")
+	const sources = "sources:\n  club: {file: huts.csv, mapping: {subject_column: hut, value_columns: [beds]}}\n"
+	load := "load " + n.file("job.yaml", sources)
+	n.run(secret, load, shell.ExitRefused, "sources needs the role write")
+	n.run(rootSecret, load, shell.ExitOK, "take the whole load back")
+
+	// The job comes to own what the reviewer loads, which only publishing does.
+	n.file("job.yaml", sources+"aliases: [{alias: Old Alder, canonical: Alder}]\npredicates: {beds: {description: places to sleep}}\n")
+	if out := n.run(secret, load, shell.ExitOK, "(?s).*alias added: .*"); strings.Contains(out, "warning") || strings.Contains(out, "undo") {
+		t.Errorf("the load warns, or offers an undo that it has not recorded:\n%s", out)
+	}
+	n.file("job.yaml", sources)
+	n.run(secret, load, shell.ExitOK, "(?s)no longer mentions.*description of beds.*alias .*Old Alder")
+	n.run(secret, load+" --prune", shell.ExitOK, "alias removed")
+
+	// A reviewer can neither stage a claim, nor publish or discard the stage of another key.
+	_, writer := as(assertion.RoleWrite)
+	_, reader := as(assertion.RoleReadOnly)
+	key, err := client.GenerateKey()
+	if err != nil {
+		t.Fatal(err)
+	}
+	claim, err := client.NewClaim("Birch", "beds", assertion.Number(3)).Source("club", assertion.Expert).Sign(key)
+	if err != nil {
+		t.Fatal(err)
+	}
+	id := assertion.NewStageID()
+	if _, err := reviewer.AssertBatch(client.Stage(t.Context(), id), []*assertion.Assertion{claim}); !errors.Is(err, client.Code(v1.CodeForbidden)) {
+		t.Errorf("a reviewer stages a claim: %v", err)
+	}
+	if _, err := writer.AssertBatch(client.Stage(t.Context(), id), []*assertion.Assertion{claim}); err != nil {
+		t.Fatal(err)
+	}
+	for _, action := range []string{v1.StageNote, v1.StagePublish, v1.StageDiscard} {
+		if _, err := reviewer.DecideStage(t.Context(), id, v1.StageRequest{Action: action}); !errors.Is(err, client.Code(v1.CodeStageClosed)) {
+			t.Errorf("a reviewer's %s on the stage of another key: %v", action, err)
+		}
+	}
+	if _, err := reader.DecideStage(t.Context(), assertion.NewStageID(), v1.StageRequest{Action: v1.StageNote}); !errors.Is(err, client.Code(v1.CodeForbidden)) {
+		t.Errorf("a read-only key opens a stage: %v", err)
+	}
 }

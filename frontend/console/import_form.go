@@ -17,8 +17,8 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/advice"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
@@ -83,14 +83,14 @@ func (f *importForm) Select(name, label, blank string, options []string) importF
 }
 
 // consentLabels are those of the boxes that accept a suspicious edition.
-var consentLabels = map[importer.Consent]string{
-	importer.AllowRemovals: "Allow removals: the file is complete",
-	importer.AllowEarlier:  "Allow an earlier date: this file replaces the current edition",
-	importer.AllowCutOff:   "Allow a short last line: the file is complete",
+var consentLabels = map[compare.Consent]string{
+	compare.AllowRemovals: "Allow removals: the file is complete",
+	compare.AllowEarlier:  "Allow an earlier date: this file replaces the current edition",
+	compare.AllowCutOff:   "Allow a short last line: the file is complete",
 }
 
 // Consent is the box that gives a consent.
-func (f *importForm) Consent(c importer.Consent) importField {
+func (f *importForm) Consent(c compare.Consent) importField {
 	return f.Input(strings.ReplaceAll(string(c), "-", "_"), consentLabels[c], "")
 }
 

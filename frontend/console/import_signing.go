@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/rows"
 	"github.com/stemedb/stemedb/internal/bodies"
@@ -58,10 +59,10 @@ func (v *visit) browserKeys(form url.Values) (*importer.Remote, error) {
 func (v *visit) importOptions(form *importForm) importer.Options {
 	o := importer.Options{BatchSize: 500, Workers: 2, Node: v.api, Scope: v.scope(), NoVouch: form.Get("vouch") == ""}
 	if form.Get("edition") != "" {
-		o.Snapshot = &importer.Snapshot{TakeOver: form.Get("take_over") != "", MaxHeld: maxComparedClaims}
+		o.Edition = &compare.Options{TakeOver: form.Get("take_over") != "", MaxStored: maxComparedClaims}
 		for c := range consentLabels {
 			if form.Consent(c).Value != "" {
-				o.Snapshot.Consents = append(o.Snapshot.Consents, c)
+				o.Edition.Consents = append(o.Edition.Consents, c)
 			}
 		}
 	}

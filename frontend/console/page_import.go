@@ -215,7 +215,8 @@ func (v *visit) compareEdition(view *importView) error {
 	}
 	options := v.importOptions(view.Form)
 	options.Warned = func(note string) { view.Notes = noteOnce(view.Notes, note) }
-	view.Edition, err = keys.Compare(v.ctx, view.Plan, options)
+	summary, err := keys.Preview(v.ctx, view.Plan, options)
+	view.Edition = summary.Edition
 	if errors.Is(err, importer.ErrNoEdition) || errors.Is(err, importer.ErrQuota) {
 		view.Obstacle, err = obstacle(err), nil
 	}

@@ -17,16 +17,16 @@ import (
 func TestAliasesGoInBatches(t *testing.T) {
 	for name, c := range map[string]struct {
 		aliases int
-		// noBatches is a node of version 0.3. Any other refuses the alias with the name refused.
+		// noBatches is a node that refuses a batch as a whole. Any other refuses the alias with the name refused.
 		noBatches        bool
 		refused, wantErr string
 		requests         string
 	}{
-		"none":           {requests: "[]"},
-		"a full batch":   {aliases: 1000, requests: "[1000]"},
-		"one more":       {aliases: 1001, requests: "[1000 1]"},
-		"an older node":  {aliases: 2, noBatches: true, requests: "[2 n0 n1]"},
-		"one is refused": {aliases: 1001, refused: "n7", requests: "[1000 n7]", wantErr: `alias "n7" of "main"`},
+		"none":            {requests: "[]"},
+		"a full batch":    {aliases: 1000, requests: "[1000]"},
+		"one more":        {aliases: 1001, requests: "[1000 1]"},
+		"a refused batch": {aliases: 2, noBatches: true, requests: "[2 n0 n1]"},
+		"one is refused":  {aliases: 1001, refused: "n7", requests: "[1000 n7]", wantErr: `alias "n7" of "main"`},
 	} {
 		var requests []any
 		server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
@@ -44,7 +44,7 @@ func TestAliasesGoInBatches(t *testing.T) {
 			json.NewDecoder(r.Body).Decode(&batch)
 			requests = append(requests, len(batch))
 			if c.noBatches {
-				w.WriteHeader(http.StatusMethodNotAllowed)
+				w.WriteHeader(http.StatusBadRequest)
 			}
 			var answer v1.BatchResponse
 			for _, a := range batch {

@@ -2,11 +2,11 @@ package importer
 
 import (
 	"context"
-	"fmt"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 )
 
 // countedAnswers bounds the changed answers that the report of an edition counts.
@@ -48,18 +48,5 @@ func ListChangedAnswers(ctx context.Context, node *client.Client, id assertion.H
 
 // ChangedAnswers lists the answers that a transaction has changed, once it is published.
 func (t *Transaction) ChangedAnswers(ctx context.Context) (*ChangedAnswers, error) {
-	return ListChangedAnswers(ctx, t.node, t.ID, listedChanges, countedAnswers)
-}
-
-// listAnswers adds the changed answers to the report of an edition that has taken effect. A first edition
-// does without them.
-func (r *run) listAnswers(ctx context.Context) {
-	report := &r.edition.report
-	if report.First || r.deferred {
-		return
-	}
-	var err error
-	if report.Answers, err = ListChangedAnswers(ctx, r.record.node, r.record.ID, listedChanges, countedAnswers); err != nil {
-		r.warn(fmt.Sprintf("the edition is complete, but the changed answers could not be listed (stemectl diff --import %s): %v", r.record.ID.Short(), err))
-	}
+	return ListChangedAnswers(ctx, t.node, t.ID, compare.ListedChanges, countedAnswers)
 }

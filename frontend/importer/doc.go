@@ -1,40 +1,37 @@
-// Package importer signs the claims of a table and sends them to a cluster. Package mapping makes those
-// claims, and package exports imports records that are signed already.
+// Package importer signs the claims of a table and sends them to a cluster. It is the last stage of a pipeline:
 //
-// Run signs and sends the claims of a plan. Remote does the same for keys that are kept in a browser.
+//	table     reads a file, and returns its rows
+//	mapping   returns a Plan of unsigned claims
+//	compare   returns a Comparison of a plan with what is stored
+//	importer  signs, stages and publishes, and undoes
 //
-// An import is recorded in signed steps (record.go), by which Undo reverses it. With a Snapshot it
-// is an edition of its sources: only what differs is stored, and what is gone is withdrawn at the end.
-// An edition and an undo are staged, and count all at once when they are published (Transaction).
+// There are two kinds of import. The claims of a plain import count as they arrive, and the next run continues
+// one that was interrupted (import.go). An edition says that the file is all that its sources now state. It
+// always goes through a Transaction: Compare or Recall returns an Edition (edition.go, memo.go), Stage carries
+// that out (stage.go), and Publish makes all of it count at once. Run and Preview do this for a single file, and
+// package job for several. Both kinds send their claims in the same way (run.go).
+//
+// The signing keys are those of a keyring's folder, or of a Remote, which stands for a browser (signers.go).
+// Every import is recorded in signed steps, which list the claims that it has added and withdrawn (record.go).
+// Undo reverses it by those steps. Package exports imports records that are signed already.
 //
 // Invariants
 //   - Nothing is sent before the whole input has been read without ambiguity.
-//   - An edition is compared in bounded memory (edition_sort.go), and not at all while everything that its
-//     last comparison rested on is the same (edition_memo.go). The first edition of a source is usually
-//     not read for that (edition_first.go), and comes out as if it had been.
-//   - With Input.Recall, a file is not read at all while its content, its mapping, the descriptions of its
-//     predicates and its source's claims are those of its last comparison (plan_memo.go).
-//   - A file and a mapping always give the same claims, so importing again adds nothing.
+//   - Importing a file again adds nothing. For that, its claims get the spellings that are in use, and the class
+//     and confidence that their source had before (adopt.go).
+//   - A transaction is published only if the editions that it was compared with are still the current ones.
+//   - An unchanged edition is neither read nor compared while its memo holds. A missing memo only costs time.
 //   - Claims with the same question and time reach the log in the order of their rows, also
 //     under aliases. Only batches that have no such claims in common overlap (order.go), and
 //     no batch is begun after an earlier one has failed.
-//   - Of the rows with the same question, source and time, the last one therefore counts, unless
-//     only an alias joins them. The report names them if their values differ, and Mapping.RowsAsList makes them a list.
 //   - Once a quota has refused a claim, its signer's later ones are refused too, so that importing
 //     again stores them in their order.
-//   - A plan refuses all that a node would refuse for the claim alone, such as a future time.
-//   - An edition leaves each cell with all rows of the file and no others, the last as the newest, so
-//     a later description finds nothing to bring back (edition_cell.go). Only a fact that changes keeps more.
-//   - With Input.Basis, descriptions and the last edition decide how the columns are read.
-//   - The values of a list in one cell are marked as a list, so they all count. They are a set, and the
-//     report says if that loses their order or repeats (sets.go), unless the column is read as one ordered value.
-//   - A bad cell or row is refused, and the import goes on. A fault of the file, the
-//     keyring or the cluster stops the import.
-//   - An edition sends nothing that was erased or rejected, or that waits for a review (edition_blocks.go).
+//   - An import that a quota is sure to stop changes nothing (ErrQuota).
+//   - If the cluster refuses a cell, a plain import goes on, and an edition is not published. A fault of the
+//     file, the keyring or the cluster stops either.
 //   - An import vouches for its file unless told not to; the node decides whether it may.
-//   - An import that a quota is sure to stop sends nothing (ErrQuota).
-//   - An import is resumable: a state file records how many rows were answered without
-//     a gap, with their hash. Rows are skipped only if they still have that hash.
+//   - With a state file, a plain import records how many rows were answered without a gap, with their hash.
+//     The next run skips those rows only if they still have that hash.
 //
-// It never makes up a part of a claim that neither the row nor the mapping gives.
+// It never writes to a cluster that is too old to stage an edition (state.go).
 package importer

@@ -23,15 +23,15 @@ type aliased interface {
 
 var _ aliased = (*client.Client)(nil)
 
-// slot is what claims have in common if their order in the log decides between them. The source is
+// orderKey is what claims have in common if their order in the log decides between them. The source is
 // no part of it, since the lens recency prefers the later of two claims from any sources. Nor is the
 // predicate, since a description can make any two of them one.
-type slot struct {
+type orderKey struct {
 	entity    string
 	timestamp uint64
 }
 
-// order finds the slots of claims. It goes by the aliases that the cluster has when it is first used.
+// order finds the orderKeys of claims. It goes by the aliases that the cluster has when it is first used.
 type order struct {
 	aliases  aliased
 	entities Entities
@@ -39,24 +39,24 @@ type order struct {
 	unsure bool
 }
 
-// place sets the slots of a batch.
-func (o *order) place(ctx context.Context, b *batch) error {
+// setKeys sets the orderKeys of a batch.
+func (o *order) setKeys(ctx context.Context, b *batch) error {
 	if o.entities == nil && b.claims > 0 {
 		if err := o.readAliases(ctx); err != nil {
 			return fmt.Errorf("read the aliases: %w", err)
 		}
 	}
-	b.slots = make(map[slot]bool, len(b.rows))
+	b.orderKeys = make(map[orderKey]bool, len(b.rows))
 	for _, row := range b.rows {
 		if len(row.Claims) == 0 {
 			continue
 		}
 		first := row.Claims[0].Claim // the others have its subject and its time
-		at := slot{timestamp: first.Timestamp}
+		at := orderKey{timestamp: first.Timestamp}
 		if !o.unsure {
 			at.entity = o.entities.Root(first.Subject)
 		}
-		b.slots[at] = true
+		b.orderKeys[at] = true
 	}
 	return nil
 }
@@ -87,15 +87,15 @@ func (o *order) readAliases(ctx context.Context) error {
 	return nil
 }
 
-// streak follows the consecutive rows of a batch that have one subject. A batch that ended among them
+// sameSubject counts the claims in consecutive rows of a batch that have one subject. A batch that ended among them
 // would make the next one wait, and a table that is sorted by subject would be sent without any overlap.
-type streak struct {
+type sameSubject struct {
 	subject string
 	claims  int
-	longest int // in claims, of those with several rows
+	longest int // the most claims that a subject with several rows has had
 }
 
-func (s *streak) add(row *mapping.MappedRow) {
+func (s *sameSubject) add(row *mapping.MappedRow) {
 	if !s.continuedBy(row) {
 		s.subject, s.claims = row.Claims[0].Claim.Subject, len(row.Claims)
 	} else if len(row.Claims) > 0 {
@@ -104,44 +104,44 @@ func (s *streak) add(row *mapping.MappedRow) {
 	}
 }
 
-func (s *streak) continuedBy(row *mapping.MappedRow) bool {
+func (s *sameSubject) continuedBy(row *mapping.MappedRow) bool {
 	return len(row.Claims) == 0 || row.Claims[0].Claim.Subject == s.subject
 }
 
-// endsBefore reports whether a row begins a streak that may not fit into a batch of some size.
+// endsBefore reports whether a row begins a new subject whose rows may not all fit into a batch of the given size.
 func (b *batch) endsBefore(row *mapping.MappedRow, size int) bool {
-	return !b.streak.continuedBy(row) && b.claims+b.streak.longest > size
+	return !b.sameSubject.continuedBy(row) && b.claims+b.sameSubject.longest > size
 }
 
-// turn says when a batch may be sent.
-type turn struct {
+// predecessors are the batches that decide when, and whether, a later one may be sent.
+type predecessors struct {
 	earlier []*batch // those that were in flight when it started
-	after   []*batch // those of them with which it shares a slot
+	after   []*batch // those of them with which it shares an orderKey
 }
 
-func turnOf(b *batch, inFlight []*batch) (t turn) {
+func predecessorsOf(b *batch, inFlight []*batch) (p predecessors) {
 	for _, other := range inFlight {
-		t.earlier = append(t.earlier, other)
-		for s := range b.slots {
-			if other.slots[s] {
-				t.after = append(t.after, other)
+		p.earlier = append(p.earlier, other)
+		for s := range b.orderKeys {
+			if other.orderKeys[s] {
+				p.after = append(p.after, other)
 				break
 			}
 		}
 	}
-	return t
+	return p
 }
 
 // await waits until the batches that must come first are stored, and fails if any earlier one has failed.
-func (t turn) await(ctx context.Context) error {
-	for _, first := range t.after {
+func (p predecessors) await(ctx context.Context) error {
+	for _, first := range p.after {
 		select {
 		case <-first.sent:
 		case <-ctx.Done():
 			return context.Cause(ctx)
 		}
 	}
-	for _, other := range t.earlier {
+	for _, other := range p.earlier {
 		if other.failed.Load() {
 			return errors.New("not sent, because earlier lines have failed")
 		}

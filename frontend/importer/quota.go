@@ -3,7 +3,6 @@ package importer
 import (
 	"context"
 
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/delivery"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
@@ -11,26 +10,22 @@ import (
 // ErrQuota means that an import did not start, because a quota would have stopped it.
 var ErrQuota = delivery.ErrQuota
 
-// addRows counts the claims of a table, apart from those in its first rows.
-func addRows(ctx context.Context, d *delivery.Demand, plan *mapping.Plan, keep func(mapping.Unsigned) bool, skipped int, signerOf func(source string) *assertion.AgentID) error {
-	return plan.EachFiltered(ctx, keep, func(row mapping.MappedRow) error {
-		skipped--
-		if skipped < 0 {
-			for _, u := range row.Claims {
-				d.Add(u.Claim, signerOf(u.Source))
+// checkQuota checks the quotas for those claims of a plan that keep selects, apart from those in its first rows.
+func checkQuota(ctx context.Context, to any, o Options, keys signers, plan *mapping.Plan, keep func(mapping.Unsigned) bool, skippedRows int) error {
+	return delivery.CheckQuota(ctx, to, o.IgnoreQuota, o.Warned, func(d *delivery.Demand) error {
+		if o.Budget != nil {
+			d = o.Budget.demand
+		}
+		agentOf, rows := existingAgents(keys), 0
+		return plan.EachFiltered(ctx, keep, func(row mapping.MappedRow) error {
+			rows++
+			if rows > skippedRows {
+				for _, u := range row.Claims {
+					d.Add(u.Claim, agentOf(u.Source))
+				}
 			}
-		}
-		return nil
-	})
-}
-
-// checkQuota checks the quotas for the claims of a plan, apart from those in its first rows.
-func (r *run) checkQuota(ctx context.Context, plan *mapping.Plan, to any, skipped int) error {
-	return delivery.CheckQuota(ctx, to, r.options.IgnoreQuota, r.warn, func(d *delivery.Demand) error {
-		if r.options.Budget != nil {
-			d = r.options.Budget.demand
-		}
-		return addRows(ctx, d, plan, r.edition.filter(), skipped, existingAgents(r.keys))
+			return nil
+		})
 	})
 }
 

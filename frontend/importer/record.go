@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
-	"net/http"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -20,9 +19,9 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
 
-// Journal is what the holder of the keys remembers of an import until it is complete, so that the
-// next run continues it. A staged edition is not continued, so only a Remote has a journal of one,
-// between its two calls.
+// Journal is what the owner of the keys remembers of a plain import until it is complete, so that the next
+// run continues it. An edition is never continued. Only a Remote has a journal of one, which keeps its Date
+// from Prepare to Run.
 type Journal struct {
 	ID assertion.Hash `json:"id"`
 	// Start is the cluster's log index before the first claim, and StartedAt its time then.
@@ -36,80 +35,36 @@ type Journal struct {
 type record struct {
 	Journal
 	node *client.Client
-	keys holder
+	keys signers
+	// file is the name that the steps give for the import's file.
 	file string
-	name string // of the journal
-	// fresh is the journal of a run that continues no other, and opened when it was made.
-	fresh  Journal
+	// opened dates the steps that have no date of their own.
 	opened time.Time
-	// positions says that the cluster's editions can have a position, and are staged.
-	positions bool
-	cluster   string
-	// team is the prefix that the API key is restricted to.
-	team string
-	// within is nil unless the import is staged. alone says that no other file is part of it.
-	within *Transaction
-	alone  bool
+	// asAdmin lets the steps take a source over, and staged says that they are part of a Transaction.
+	asAdmin, staged bool
 	// listed are the claims that earlier runs have recorded.
 	listed map[assertion.Hash]bool
+	// unsent are the steps of a staged import's last batch, which go in one request with its editions.
+	unsent []assertion.ImportStep
 
 	mu sync.Mutex
-	// last signs a step like the latest one; it is nil while the import has none.
-	last func() assertion.ImportStep
+	// lastSource and lastSigner are those of the latest step. lastSigner is nil while there is none.
+	lastSource assertion.Hash
+	lastSigner *signer
 }
 
-// errNotRecorded means that the cluster does not record the imports of this client.
-var errNotRecorded = errors.New("the cluster cannot record this import")
+func newRecord(node *client.Client, keys signers, plan *mapping.Plan, j Journal) *record {
+	return &record{Journal: j, node: node, keys: keys, file: fileName(plan.Path), opened: time.Now()}
+}
 
-func openRecord(ctx context.Context, plan *mapping.Plan, keys holder, node *client.Client, snapshot *Snapshot, resumesStage bool) (*record, error) {
-	state, err := node.Imports(ctx, &assertion.Hash{}, "", 1)
-	refusal, _ := errors.AsType[*client.Error](err)
-	switch {
-	case refusal != nil && refusal.Status == http.StatusNotFound:
-		return nil, fmt.Errorf("%w, because the node is older than version 0.3", errNotRecorded)
-	case err != nil:
-		return nil, err
-	case !state.Recorded:
-		return nil, fmt.Errorf("%w until its format is raised (stemectl cluster raise-format)", errNotRecorded)
-	}
-	r := &record{node: node, keys: keys, file: fileName(plan.Path), opened: time.Now(), fresh: Journal{Start: state.Index, StartedAt: state.CommittedAt}}
-	r.positions, r.cluster, r.fresh.ID = state.Positions, state.ClusterID, assertion.NewStageID()
-	if may := state.Rights; may != nil {
-		r.team = may.SubjectPrefix
-		if snapshot != nil && snapshot.TakeOver && !may.Admin {
-			return nil, &client.Error{Problem: v1.Problem{Status: http.StatusForbidden, Code: v1.CodeForbidden,
-				Detail: "only an administrator can take a source over", Fix: "use an admin API key"}}
-		}
-	}
-	how, err := json.Marshal([]any{state.ClusterID, plan.Content, plan.GivenMapping(), snapshot != nil})
+// journalName is the same for every run that imports the same content by the same mapping into the same cluster.
+func journalName(plan *mapping.Plan, state *v1.ImportsResponse, edition bool) (string, error) {
+	how, err := json.Marshal([]any{state.ClusterID, plan.Content, plan.GivenMapping(), edition})
 	if err != nil {
-		return nil, fmt.Errorf("fingerprint the mapping: %w", err)
+		return "", fmt.Errorf("fingerprint the mapping: %w", err)
 	}
 	sum := blake3.Sum256(how)
-	r.Journal, r.name = r.fresh, fmt.Sprintf("%x", sum[:16])
-	if snapshot == nil || !r.positions {
-		return r, r.resume(ctx)
-	}
-	if resumesStage {
-		err = r.resume(ctx)
-	}
-	r.within, r.alone = snapshot.Within, snapshot.Within == nil
-	if r.alone {
-		r.within = newTransaction(node, r.ID)
-	}
-	r.ID, r.fresh.ID = r.within.ID, r.within.ID
-	return r, err
-}
-
-// member returns a context in which the cluster knows that writes belong to the import.
-func (r *record) member(ctx context.Context) context.Context {
-	switch {
-	case r == nil || !r.positions:
-		return ctx
-	case r.within != nil:
-		return r.within.Context(ctx)
-	}
-	return client.ForImport(ctx, r.ID)
+	return fmt.Sprintf("%x", sum[:16]), nil
 }
 
 // fileName makes a path a text that a step can hold.
@@ -122,41 +77,32 @@ func fileName(path string) string {
 	return step.File
 }
 
-// resume continues the import that the journal names, unless that has ended or was undone.
-func (r *record) resume(ctx context.Context) error {
-	unfinished, err := r.keys.readJournal(r.name)
-	if unfinished == nil {
-		return err
-	}
-	r.Journal = *unfinished
-	r.listed = map[assertion.Hash]bool{}
+// resume continues the import that a journal names, unless that has ended or was undone.
+func (r *record) resume(ctx context.Context, unfinished Journal) error {
+	listed := map[assertion.Hash]bool{}
 	var latest *v1.ImportStep
-	for step, err := range r.node.ImportSteps(ctx, r.ID) {
+	for step, err := range r.node.ImportSteps(ctx, unfinished.ID) {
 		switch {
-		case errors.Is(err, client.Code(v1.CodeNotFound)):
+		case errors.Is(err, client.Code(v1.CodeNotFound)): // it was interrupted before its first step
 		case err != nil:
 			return err
 		case step.Last || step.Action == assertion.ImportUndo:
-			r.startAnew()
 			return nil
-		case step.Action != assertion.ImportGone:
+		default:
 			for _, h := range step.Hashes {
-				r.listed[h] = true
+				listed[h] = true
 			}
 			latest = step
 		}
 	}
+	r.Journal, r.listed = unfinished, listed
 	if latest == nil {
 		return nil
 	}
 	by, err := r.keys.byAgent(latest.AgentID)
-	if by != nil {
-		r.last = r.ending(latest.Source, *by)
-	}
+	r.lastSource, r.lastSigner = latest.Source, by
 	return err
 }
-
-func (r *record) startAnew() { r.Journal, r.listed, r.last = r.fresh, nil, nil }
 
 // sign completes a step of this import.
 func (r *record) sign(step assertion.ImportStep, by signer) assertion.ImportStep {
@@ -167,16 +113,9 @@ func (r *record) sign(step assertion.ImportStep, by signer) assertion.ImportStep
 	return by.step(step)
 }
 
-// ending returns a function that signs the last step of an import without editions.
-func (r *record) ending(source assertion.Hash, by signer) func() assertion.ImportStep {
-	return func() assertion.ImportStep {
-		return r.sign(assertion.ImportStep{Source: source, Action: assertion.ImportAdded, Last: true}, by)
-	}
-}
-
-// note records what a batch has added, and brings back those of its claims that an import had
+// noteBatch records what a batch has added, and brings back those of its claims that an import had
 // withdrawn. It is safe for concurrent use.
-func (r *record) note(ctx context.Context, b *batch, keys map[string]signer, asAdmin bool) error {
+func (r *record) noteBatch(ctx context.Context, b *batch, keys map[string]signer) error {
 	type group struct {
 		source string
 		action assertion.ImportAction
@@ -192,22 +131,22 @@ func (r *record) note(ctx context.Context, b *batch, keys map[string]signer, asA
 		}
 	}
 	var steps []assertion.ImportStep
-	var last func() assertion.ImportStep
 	for at, all := range hashes {
-		source := client.SourceHash(at.source)
+		source, by := client.SourceHash(at.source), keys[at.source]
 		for some := range slices.Chunk(all, assertion.MaxStepClaims) {
-			steps = append(steps, r.sign(assertion.ImportStep{Source: source, Action: at.action, Hashes: some, Timestamp: r.Date}, keys[at.source]))
+			steps = append(steps, r.sign(assertion.ImportStep{Source: source, Action: at.action, Hashes: some, Timestamp: r.Date}, by))
 		}
-		last = r.ending(source, keys[at.source])
+		r.mu.Lock()
+		r.lastSource, r.lastSigner = source, &by
+		r.mu.Unlock()
 	}
-	if last == nil {
+	restores := slices.ContainsFunc(steps, func(s assertion.ImportStep) bool { return s.Action == assertion.ImportRestored })
+	if r.staged && b.last && !restores { // a refusal to restore needs the explanation below
+		r.unsent = steps
 		return nil
 	}
-	r.mu.Lock()
-	r.last = last
-	r.mu.Unlock()
-	err := sendSteps(ctx, r.keys, r.node, steps, asAdmin)
-	if errors.Is(err, client.Code(v1.CodeNotOwner)) && slices.ContainsFunc(steps, func(s assertion.ImportStep) bool { return s.Action == assertion.ImportRestored }) {
+	err := r.send(ctx, steps)
+	if restores && errors.Is(err, client.Code(v1.CodeNotOwner)) {
 		return fmt.Errorf("some claims of the file were withdrawn, and only another signing key can bring them back; "+
 			"state them anew with a later --timestamp: %w", err)
 	}
@@ -216,41 +155,37 @@ func (r *record) note(ctx context.Context, b *batch, keys map[string]signer, asA
 
 // actionOn returns how a claim is to be recorded, "" if it was there before the import.
 func (r *record) actionOn(result *v1.BatchResult) assertion.ImportAction {
-	switch was := result.Existing; {
-	case was != nil && was.Withdrawn:
+	was := result.Existing
+	switch {
+	case was == nil && (result.Status == v1.StatusCreated || result.Status == v1.StatusQuarantined):
+		return assertion.ImportAdded
+	case was == nil:
+		return ""
+	case was.Withdrawn:
 		return assertion.ImportRestored
-	case result.Status == v1.StatusCreated, was == nil && result.Status == v1.StatusQuarantined, was != nil && was.Alone && result.Status == v1.StatusCosigned,
-		was != nil && was.LogIndex > r.Start && !r.listed[*result.Hash]:
+	case result.Status == v1.StatusCreated, was.Alone && result.Status == v1.StatusCosigned:
+		return assertion.ImportAdded
+	case was.LogIndex > r.Start && !r.listed[*result.Hash]: // an interrupted run or a repeated request has stored it
 		return assertion.ImportAdded
 	}
 	return ""
 }
 
-// finish completes an import, and reports whether it has recorded anything. Editions have their
-// own last step, or get it from their transaction.
-func (r *record) finish(ctx context.Context, ended bool) (recorded bool, err error) {
-	if r.within != nil {
-		return ended, nil
+// finish sends the last step of a plain import, and reports whether the import has any steps.
+func (r *record) finish(ctx context.Context) (recorded bool, err error) {
+	if r.lastSigner == nil {
+		return false, nil
 	}
-	if !ended && r.last != nil {
-		if err := sendSteps(ctx, r.keys, r.node, []assertion.ImportStep{r.last()}, false); err != nil {
-			return true, err
-		}
-	}
-	r.keys.dropJournal(r.name)
-	return ended || r.last != nil, nil
+	last := r.sign(assertion.ImportStep{Source: r.lastSource, Action: assertion.ImportAdded, Last: true}, *r.lastSigner)
+	return true, r.send(ctx, []assertion.ImportStep{last})
 }
 
-// sendInTurn stores groups of steps, each of which may depend on those before it.
-func sendInTurn(ctx context.Context, r *record, asAdmin bool, groups ...[]assertion.ImportStep) (err error) {
-	for i := 0; i < len(groups) && err == nil; i++ {
-		err = sendSteps(ctx, r.keys, r.node, groups[i], asAdmin)
-	}
-	return err
+func (r *record) send(ctx context.Context, steps []assertion.ImportStep) error {
+	return sendSteps(ctx, r.keys, r.node, steps, r.asAdmin)
 }
 
-// sendSteps stores steps in requests that a slow line can carry.
-func sendSteps(ctx context.Context, keys holder, node *client.Client, steps []assertion.ImportStep, asAdmin bool) error {
+// sendSteps stores steps in their order, in requests that a slow line can carry.
+func sendSteps(ctx context.Context, keys signers, node *client.Client, steps []assertion.ImportStep, asAdmin bool) error {
 	for len(steps) > 0 {
 		n := 0
 		for hashes := 0; n < min(len(steps), v1.MaxImportSteps) && hashes < assertion.MaxStepClaims; n++ {

@@ -5,8 +5,10 @@ import (
 	"errors"
 	"fmt"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/spelling"
@@ -46,6 +48,9 @@ type ToSign struct {
 	// Journal is to be kept among the Journals under JournalName, until all steps are stored.
 	JournalName string   `json:"journal_name,omitempty"`
 	Journal     *Journal `json:"journal,omitempty"`
+
+	// indexes has that of each source in Sources.
+	indexes map[string]int
 }
 
 // SourceToSign has the hashes of one source's claims.
@@ -58,13 +63,12 @@ type SourceToSign struct {
 
 var errUnsigned = errors.New("the file or the stored claims have changed since the claims were signed")
 
-// begin completes the options. o.Node must be set.
-func (k *Remote) begin(ctx context.Context, o Options) (*run, error) {
+// begin completes the options, and finds out whether the personal key has made any claims. o.Node must be set.
+func (k *Remote) begin(ctx context.Context, o *Options) error {
 	k.ownSources, o.Adopt = map[string]bool{}, false
-	o.Speller = &steadySpeller{Speller: o.Node, dois: map[string]string{}}
-	r := &run{options: o, keys: k, deferred: true}
+	o.Speller = &firstDOISpeller{Speller: o.Node, dois: map[string]string{}}
 	if k.Own == nil || k.OnlyOwn {
-		return r, nil
+		return nil
 	}
 	has := func(source *assertion.Hash) (bool, error) {
 		page, err := o.Node.Query(ctx, client.Query{Subject: o.Scope, Agent: k.Own, Source: source, Limit: 1})
@@ -74,70 +78,93 @@ func (k *Remote) begin(ctx context.Context, o Options) (*run, error) {
 	if active {
 		k.ownSource = func(source string) (bool, error) { return has(new(client.SourceHash(source))) }
 	}
-	return r, err
+	return err
 }
 
-// Compare is the dry run of an edition, like the function of that name.
-func (k *Remote) Compare(ctx context.Context, plan *mapping.Plan, o Options) (*EditionReport, error) {
-	r, err := k.begin(ctx, o)
-	if err != nil {
-		return nil, err
+// Preview is the dry run of an edition, like the function of that name.
+func (k *Remote) Preview(ctx context.Context, plan *mapping.Plan, o Options) (Summary, error) {
+	if err := k.begin(ctx, &o); err != nil {
+		return Summary{}, err
 	}
-	return r.compare(ctx, plan)
+	k.Journals = nil // nothing is signed yet
+	return preview(ctx, plan, k, o)
 }
 
 // Prepare lists the claims that Run would store, and fails where Run would not begin.
 func (k *Remote) Prepare(ctx context.Context, plan *mapping.Plan, o Options) (*ToSign, error) {
-	r, err := k.begin(ctx, o)
-	if err == nil {
-		err = r.prepare(ctx, plan)
+	if err := k.begin(ctx, &o); err != nil {
+		return nil, err
 	}
-	if err == nil {
-		err = r.checkQuota(ctx, plan, o.Node, 0)
+	out := &ToSign{Sources: []SourceToSign{}}
+	prepare := k.preparePlain
+	if o.Edition != nil {
+		prepare = k.prepareEdition
+	}
+	err := prepare(ctx, plan, o, out)
+	for i := 0; i < len(out.Sources) && err == nil; i++ {
+		out.Sources[i].Agent, err = k.agentFor(out.Sources[i].Name)
 	}
 	if err != nil {
 		return nil, err
-	}
-	out, places := &ToSign{Sources: []SourceToSign{}}, map[string]int{}
-	add := func(source string, hashes ...assertion.Hash) {
-		if _, known := places[source]; !known {
-			places[source], out.Sources = len(out.Sources), append(out.Sources, SourceToSign{Name: source, Hashes: []assertion.Hash{}})
-		}
-		of := &out.Sources[places[source]]
-		of.Hashes = append(of.Hashes, hashes...)
-	}
-	if err := r.eachAdopted(ctx, plan, r.edition.filter(), func(row *mapping.MappedRow) {
-		for _, u := range row.Claims {
-			add(u.Source, u.Claim.ContentHash())
-		}
-	}); err != nil {
-		return nil, err
-	}
-	if r.edition != nil {
-		for _, s := range r.edition.byName() { // one that only withdraws needs a key too
-			add(s.name)
-		}
-	}
-	for i := range out.Sources {
-		if out.Sources[i].Agent, err = k.agentFor(out.Sources[i].Name); err != nil {
-			return nil, err
-		}
-	}
-	if r.record != nil {
-		out.JournalName, out.Journal = r.record.name, &r.record.Journal
 	}
 	return out, nil
 }
 
+func (k *Remote) preparePlain(ctx context.Context, plan *mapping.Plan, o Options, out *ToSign) error {
+	p, err := openPlainImport(ctx, plan, k, o.Node, o)
+	if err != nil {
+		return err
+	}
+	out.JournalName, out.Journal = p.journalName, &p.record.Journal
+	return p.adopter.each(ctx, nil, out.addRow)
+}
+
+func (k *Remote) prepareEdition(ctx context.Context, plan *mapping.Plan, o Options, out *ToSign) error {
+	k.Journals = nil // the claims are signed anew, so the date of an earlier attempt does not bind
+	e, err := newTransaction(o.Node, k).Compare(ctx, plan, o)
+	if err != nil {
+		return err
+	}
+	if err := e.CheckQuota(ctx, o); err != nil {
+		return err
+	}
+	if err := e.adopter.each(ctx, e.Keep, out.addRow); err != nil {
+		return err
+	}
+	for _, s := range e.Sources { // one that only withdraws needs a key too
+		out.source(s.Name)
+	}
+	out.Journal = &Journal{Start: e.state.Index, StartedAt: e.state.CommittedAt, Date: e.Date}
+	out.JournalName, err = journalName(plan, e.state, true)
+	return err
+}
+
+func (t *ToSign) addRow(row *mapping.MappedRow) {
+	for _, u := range row.Claims {
+		s := t.source(u.Source)
+		s.Hashes = append(s.Hashes, u.Claim.ContentHash())
+	}
+}
+
+// source returns the entry of a source, which it adds if there is none. It is valid until the next call.
+func (t *ToSign) source(name string) *SourceToSign {
+	if t.indexes == nil {
+		t.indexes = map[string]int{}
+	}
+	if _, known := t.indexes[name]; !known {
+		t.indexes[name] = len(t.Sources)
+		t.Sources = append(t.Sources, SourceToSign{Name: name, Hashes: []assertion.Hash{}})
+	}
+	return &t.Sources[t.indexes[name]]
+}
+
 // Run is like the function of that name, except that its report lacks the changed answers.
 func (k *Remote) Run(ctx context.Context, plan *mapping.Plan, o Options) (Summary, error) {
-	r, err := k.begin(ctx, o)
-	if err != nil {
+	if err := k.begin(ctx, &o); err != nil {
 		return Summary{}, err
 	}
-	r.repeats = plan.FileTime.Timestamp != "" // the owner remembers the times of files
-	r.resumesStage = true
-	return r.run(ctx, plan, o.Node)
+	importedBefore := plan.FileTime.Timestamp != "" // it may have been, since the owner remembers the times of files
+	return runWith(ctx, plan, k, o.Node, o, importedBefore)
 }
 
 // Undo is like the function of that name, with the owner's keys.
@@ -164,7 +191,7 @@ func (k *Remote) agentFor(source string) (_ *assertion.AgentID, err error) {
 }
 
 func (k *Remote) signersFor(_ context.Context, sources []string) (map[string]signer, error) {
-	signers := map[string]signer{}
+	found := map[string]signer{}
 	for _, source := range sources {
 		agent, err := k.agentFor(source)
 		if err != nil {
@@ -173,9 +200,9 @@ func (k *Remote) signersFor(_ context.Context, sources []string) (map[string]sig
 		if agent == nil {
 			return nil, fmt.Errorf("%w: the source %s has no signing key", errUnsigned, table.Quote(source))
 		}
-		signers[source] = signer{agent: *agent}
+		found[source] = signer{agent: *agent}
 	}
-	return signers, nil
+	return found, nil
 }
 
 func (k *Remote) byAgent(agent assertion.AgentID) (*signer, error) {
@@ -205,6 +232,15 @@ func (k *Remote) store(_ context.Context, _ *client.Client, steps []assertion.Im
 	return k.Steps(steps, asAdmin)
 }
 
+func (*Remote) storesLater() bool { return true }
+
+func (k *Remote) signedDate(plan *mapping.Plan, state *v1.ImportsResponse) compare.SignedDate {
+	name, _ := journalName(plan, state, true) // without a name there is no journal, and the signatures will not fit
+	return compare.SignedDate{Date: k.Journals[name].Date, Index: k.Journals[name].Start}
+}
+
+func (*Remote) dir() string { return "" }
+
 func (k *Remote) readJournal(name string) (*Journal, error) {
 	if j, ok := k.Journals[name]; ok {
 		return &j, nil
@@ -216,14 +252,14 @@ func (k *Remote) readJournal(name string) (*Journal, error) {
 func (*Remote) saveJournal(string, Journal) error { return nil }
 func (*Remote) dropJournal(string)                {}
 
-// steadySpeller keeps to the first form that it has chosen for a DOI. A node would do so too once
+// firstDOISpeller keeps to the first form that it has chosen for a DOI. A node would do so too once
 // that form is stored, but Prepare must foresee it.
-type steadySpeller struct {
+type firstDOISpeller struct {
 	Speller
 	dois map[string]string
 }
 
-func (s *steadySpeller) AdoptSpellings(ctx context.Context, how client.Spelling, names ...*client.Names) ([]string, error) {
+func (s *firstDOISpeller) AdoptSpellings(ctx context.Context, how client.Spelling, names ...*client.Names) ([]string, error) {
 	notes, err := s.Speller.AdoptSpellings(ctx, how, names...)
 	for _, n := range names {
 		if doi, ok := spelling.DOI(n.Source); ok && s.dois[doi] == "" {

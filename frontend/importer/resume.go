@@ -10,8 +10,8 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
-// mark is a place in a table.
-type mark struct {
+// checkpoint says how far a table has been read.
+type checkpoint struct {
 	rows   int    // read so far
 	digest string // of them
 }
@@ -51,4 +51,6 @@ func (c *cursor) addField(text string) {
 	_, _ = c.hasher.WriteString(text)
 }
 
-func (c *cursor) mark() mark { return mark{c.rows, hex.EncodeToString(c.hasher.Sum(nil)[:16])} }
+func (c *cursor) checkpoint() checkpoint {
+	return checkpoint{c.rows, hex.EncodeToString(c.hasher.Sum(nil)[:16])}
+}

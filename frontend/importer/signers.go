@@ -13,8 +13,11 @@ import (
 
 	"golang.org/x/sync/errgroup"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/internal/atomicfile"
 )
 
@@ -41,9 +44,9 @@ func (s signer) step(step assertion.ImportStep) assertion.ImportStep {
 	return step
 }
 
-// holder has the signing keys of an import and its journal: a keyring's folder, or a Remote. Only
-// sign and store are safe for concurrent use.
-type holder interface {
+// signers has the signing keys of an import, and keeps what has to be remembered with them. It is a keyring's
+// folder, or a Remote. Only sign and store are safe for concurrent use.
+type signers interface {
 	// agentFor returns the agent that signs for a source, or nil if it has no key yet.
 	agentFor(source string) (*assertion.AgentID, error)
 	// signersFor returns the signers of some sources, with new keys where they are needed.
@@ -53,14 +56,21 @@ type holder interface {
 	sign(claim *assertion.Assertion, by signer) error
 	// store sends steps to the node, before any that it is given later.
 	store(ctx context.Context, node *client.Client, steps []assertion.ImportStep, asAdmin bool) error
+	// storesLater reports whether store only passes the steps on, to somebody who signs and sends them later.
+	// The last step of a transaction then publishes it.
+	storesLater() bool
+	// signedDate returns the date with which the claims of an edition have been signed already, if they have.
+	signedDate(plan *mapping.Plan, state *v1.ImportsResponse) compare.SignedDate
 
+	// dir is the folder for memos, or "" if there is none.
+	dir() string
 	// readJournal returns nil if there is none of that name.
 	readJournal(name string) (*Journal, error)
 	saveJournal(name string, j Journal) error
 	dropJournal(name string)
 }
 
-// folder is the holder for a keyring on this machine.
+// folder has the signers of a keyring on this machine.
 type folder struct {
 	keyring *client.Keyring
 	cache   map[string]signer
@@ -83,7 +93,7 @@ func (f *folder) agentFor(source string) (*assertion.AgentID, error) {
 }
 
 // existingAgents caches agentFor. It leaves it to signersFor to report a key that cannot be read.
-func existingAgents(keys holder) func(source string) *assertion.AgentID {
+func existingAgents(keys signers) func(source string) *assertion.AgentID {
 	agents := map[string]*assertion.AgentID{}
 	return func(source string) *assertion.AgentID {
 		agent, seen := agents[source]
@@ -100,11 +110,11 @@ func existingAgents(keys holder) func(source string) *assertion.AgentID {
 }
 
 func (f *folder) signersFor(ctx context.Context, sources []string) (map[string]signer, error) {
-	signers := map[string]signer{}
+	found := map[string]signer{}
 	var missing []string
 	for _, source := range sources {
-		signers[source] = f.cache[source]
-		if signers[source].key == nil {
+		found[source] = f.cache[source]
+		if found[source].key == nil {
 			missing = append(missing, source)
 		}
 	}
@@ -126,10 +136,10 @@ func (f *folder) signersFor(ctx context.Context, sources []string) (map[string]s
 		clear(f.cache)
 	}
 	for i, source := range missing {
-		signers[source] = signerOf(loaded[i])
-		f.cache[strings.Clone(source)] = signers[source] // not to keep the whole line in memory
+		found[source] = signerOf(loaded[i])
+		f.cache[strings.Clone(source)] = found[source] // not to keep the whole line in memory
 	}
-	return signers, nil
+	return found, nil
 }
 
 func (f *folder) byAgent(agent assertion.AgentID) (*signer, error) {
@@ -160,9 +170,15 @@ func (*folder) store(ctx context.Context, node *client.Client, steps []assertion
 	return err
 }
 
-func (f *folder) journalPath(name string) string {
-	return filepath.Join(filepath.Dir(f.keyring.Path("")), "import-runs", name)
+func (*folder) storesLater() bool { return false }
+
+func (*folder) signedDate(*mapping.Plan, *v1.ImportsResponse) compare.SignedDate {
+	return compare.SignedDate{}
 }
+
+func (f *folder) dir() string { return filepath.Dir(f.keyring.Path("")) }
+
+func (f *folder) journalPath(name string) string { return filepath.Join(f.dir(), "import-runs", name) }
 
 func (f *folder) readJournal(name string) (*Journal, error) {
 	j := new(Journal)

@@ -5,62 +5,61 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net/http"
 	"slices"
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 // ErrUnchanged comes with the error of an edition or a load of which nothing counts.
 var ErrUnchanged = errors.New("nothing was changed")
 
-// NotAtomic is what a user is told while the cluster cannot stage.
-const NotAtomic = "this is not atomic until the cluster's format is raised (stemectl cluster raise-format): " +
-	"readers may see a part of it, and if it is interrupted, running it again completes it"
-
-// Transaction makes the editions of several files, and whatever else is written in its Context, one
+// Transaction makes the editions of one or more files, and whatever else is written in its Context, one
 // import. The cluster stages it, and Publish makes all of it count at once. It is not safe for concurrent use.
+//
+// Each file goes through Recall or Compare, and then through Stage. In the end the caller calls Publish or Abandon.
 type Transaction struct {
 	ID assertion.Hash
-	// Job, unless it is zero, comes to own what the transaction makes. Owned are the sources that it owns
-	// already. Any other source gets an edition even if its file is unchanged.
+	// Job, unless it is zero, comes to own what the transaction makes. Owned is nil unless there is a job, and has
+	// the sources that it owns already. Any other source gets an edition even if its file is unchanged.
 	Job   assertion.Hash
 	Owned map[assertion.Hash]bool
 	// Progress, if set, hears how many records the cluster has published, and of how many.
 	Progress func(stored, records uint64)
 
 	node *client.Client
-	// bases are the editions that the sources were last compared with, and names those of the sources.
-	bases map[assertion.Hash]assertion.Hash
-	names map[assertion.Hash]string
-	// pinned are the sources whose bases stay as they are.
-	pinned map[assertion.Hash]bool
-	// spellings are the names that the claims were staged under, which the cluster cannot tell yet.
-	spellings map[spelled]string
-	// end signs the last step, unless the transaction has no source or an edition is that step.
-	end   func(context.Context) (assertion.ImportStep, error)
-	ended bool
+	keys signers
+	// bases are the editions that must still be the current ones when the transaction is published, by source.
+	bases     map[assertion.Hash]sourceBasis
+	spellings stagedSpellings
+	// pending is the last edition so far. It is nil until one is staged.
+	pending *pendingEdition
+	// unchanged is the first source that was compared and has an edition, for RepeatEdition. unchangedFile is its file.
+	unchanged     *compare.Source
+	unchangedFile string
+	// begun says that the cluster may have a stage with the ID.
 	begun bool
 }
 
-// Begin returns a Transaction, or nil if the cluster's format is too low for one.
-func Begin(ctx context.Context, node *client.Client) (*Transaction, error) {
-	state, err := node.Imports(ctx, &assertion.Hash{}, "", 1)
-	if refusal, _ := errors.AsType[*client.Error](err); refusal != nil && refusal.Status == http.StatusNotFound || err == nil && !state.Positions {
-		return nil, nil
-	} else if err != nil {
-		return nil, err
-	}
-	return newTransaction(node, assertion.NewStageID()), nil
+// sourceBasis is the edition that a source was compared with, which is zero if it had none.
+type sourceBasis struct {
+	name    string
+	edition assertion.Hash
+	// pinned says that a later comparison does not replace it.
+	pinned bool
 }
 
-func newTransaction(node *client.Client, id assertion.Hash) *Transaction {
-	return &Transaction{ID: id, node: node, bases: map[assertion.Hash]assertion.Hash{}, names: map[assertion.Hash]string{},
-		pinned: map[assertion.Hash]bool{}, spellings: map[spelled]string{}}
+// Begin returns a Transaction whose editions are signed with the keys of a keyring. It sends nothing yet.
+func Begin(node *client.Client, keyring *client.Keyring) *Transaction {
+	return newTransaction(node, newFolder(keyring))
+}
+
+func newTransaction(node *client.Client, keys signers) *Transaction {
+	return &Transaction{ID: assertion.NewStageID(), node: node, keys: keys, bases: map[assertion.Hash]sourceBasis{}, spellings: stagedSpellings{}}
 }
 
 // Context returns a context in which writes become part of the transaction.
@@ -75,10 +74,19 @@ func (t *Transaction) Compared(source assertion.Hash) bool {
 	return compared
 }
 
-// compared notes the edition that a source was compared with, which is zero if it had none.
-func (t *Transaction) compared(source assertion.Hash, name string, edition assertion.Hash) {
-	if !t.pinned[source] {
-		t.bases[source], t.names[source] = edition, name
+func (t *Transaction) setBasis(source assertion.Hash, name string, edition assertion.Hash) {
+	if !t.bases[source].pinned {
+		t.bases[source] = sourceBasis{name: name, edition: edition}
+	}
+}
+
+// restOn makes the transaction rest on the editions that a file was compared with.
+func (t *Transaction) restOn(e *Edition) {
+	for i, s := range e.Sources {
+		t.setBasis(s.Hash, s.Name, s.Basis)
+		if t.unchanged == nil && s.Latest != nil {
+			t.unchanged, t.unchangedFile = &e.Sources[i], fileName(e.plan.Path)
+		}
 	}
 }
 
@@ -86,51 +94,83 @@ func (t *Transaction) compared(source assertion.Hash, name string, edition asser
 func (t *Transaction) Pin(ctx context.Context, name string) error {
 	source := client.SourceHash(name)
 	page, err := t.node.Imports(ctx, &source, "", 1)
-	if err == nil {
-		t.compared(source, name, page.Edition)
-		t.pinned[source] = true
+	if err == nil && !t.bases[source].pinned {
+		t.bases[source] = sourceBasis{name: name, edition: page.Edition, pinned: true}
 	}
 	return err
 }
 
-// endOn offers a source for the last step. If no source changes, that step is an edition like the source's
-// latest, so that loads which change only aliases or descriptions overtake each other and are undone in order too.
-func (t *Transaction) endOn(r *record, s *sourceEdition) {
-	if t.end != nil && !s.due {
-		return
-	}
-	last := assertion.ImportStep{Source: s.hash, Action: assertion.ImportAdded, Last: true}
-	if !s.due {
-		last.Action, last.Timestamp, last.KeepsDates, last.Position = assertion.ImportEdition, s.latest.Timestamp, s.latest.KeepsDates, s.latest.Position
-	}
-	name := s.name
-	t.end = func(ctx context.Context) (assertion.ImportStep, error) {
-		signers, err := r.keys.signersFor(ctx, []string{name})
-		return r.sign(last, signers[name]), err
-	}
-}
-
 func (t *Transaction) basisList() (bases []assertion.Basis) {
-	for _, source := range slices.SortedFunc(maps.Keys(t.bases), func(a, b assertion.Hash) int { return slices.Compare(a[:], b[:]) }) {
-		bases = append(bases, assertion.Basis{Source: source, Edition: t.bases[source]})
+	for _, source := range slices.SortedFunc(maps.Keys(t.bases), compareHashes) {
+		bases = append(bases, assertion.Basis{Source: source, Edition: t.bases[source].edition})
 	}
 	return bases
+}
+
+// Open opens the stage, and tells the cluster which editions it rests on so far. Any write in the Context
+// would open it too, so this is only needed to learn early whether the API key may publish.
+func (t *Transaction) Open(ctx context.Context) error {
+	_, err := t.node.DecideStage(ctx, t.ID, v1.StageRequest{Action: v1.StageNote, Bases: t.basisList()})
+	t.begun = true
+	return err
+}
+
+// recordOf returns a record that signs steps of the transaction which list no new claims.
+func (t *Transaction) recordOf(file string) *record {
+	return &record{Journal: Journal{ID: t.ID}, node: t.node, keys: t.keys, file: file, opened: time.Now()}
+}
+
+// beginEdition prepares for another edition, so the pending one is not the last and can be sent.
+func (t *Transaction) beginEdition(ctx context.Context) error {
+	if t.keys.storesLater() { // the steps will come without the id of the stage, and join it only if it is open
+		if err := t.Open(ctx); err != nil {
+			return err
+		}
+	}
+	if t.pending == nil {
+		return nil
+	}
+	name := t.pending.name
+	if err := t.sendPending(ctx, false); err != nil {
+		return fmt.Errorf("complete the earlier edition of the source %s: %w", table.Quote(name), err)
+	}
+	return nil
+}
+
+func (t *Transaction) sendPending(ctx context.Context, last bool) error {
+	p := t.pending
+	t.pending = nil
+	return p.record.send(t.Context(ctx), append(p.before, p.sign(last)))
+}
+
+// RepeatEdition gives a transaction that has made no edition one that changes nothing, for the first of its
+// sources that has an earlier one. Loads that change only aliases or descriptions are then listed as imports,
+// overtake each other, and are undone in order too. It reports whether the transaction has an edition now.
+func (t *Transaction) RepeatEdition(ctx context.Context) (bool, error) {
+	if t.pending != nil || t.unchanged == nil {
+		return t.pending != nil, nil
+	}
+	s := t.unchanged
+	keys, err := t.keys.signersFor(ctx, []string{s.Name})
+	if err != nil {
+		return false, err
+	}
+	t.pending = &pendingEdition{record: t.recordOf(t.unchangedFile), name: s.Name, by: keys[s.Name], step: assertion.ImportStep{
+		Source: s.Hash, Action: assertion.ImportEdition, Timestamp: s.Latest.Timestamp, KeepsDates: s.Latest.KeepsDates, Position: s.Latest.Position,
+	}}
+	return true, nil
 }
 
 // Publish makes all that was staged count, and returns when it does. The cluster finishes that even if
 // ctx ends. If nothing was staged, it does nothing.
 func (t *Transaction) Publish(ctx context.Context) error {
-	if !t.begun {
-		return nil
+	if t.pending != nil {
+		if err := t.sendPending(ctx, true); err != nil {
+			return t.Abandon(ctx, err)
+		}
 	}
-	if t.end != nil && !t.ended {
-		last, err := t.end(ctx)
-		if err == nil {
-			_, err = t.node.RecordImport(t.Context(ctx), []assertion.ImportStep{last}, false)
-		}
-		if err != nil {
-			return t.Abandon(ctx, fmt.Errorf("record the import: %w", err))
-		}
+	if !t.begun || t.keys.storesLater() { // in which case the last step publishes
+		return nil
 	}
 	got, err := t.node.Publish(ctx, t.ID, t.Job, t.basisList(), func(so *v1.StageResponse) {
 		if t.Progress != nil {
@@ -147,7 +187,7 @@ func (t *Transaction) outcome(got *v1.StageResponse) error {
 	switch {
 	case got.State == v1.StageOvertaken:
 		return fmt.Errorf("%w: the source %s has got another edition since it was compared; run the command again",
-			ErrUnchanged, table.Quote(t.names[got.Overtaking]))
+			ErrUnchanged, table.Quote(t.bases[got.Overtaking].name))
 	case got.State == v1.StageKeyRevoked:
 		return fmt.Errorf("%w: one of the signing keys was revoked meanwhile; sign with its successor", ErrUnchanged)
 	case got.State != v1.StagePublished:
@@ -180,53 +220,4 @@ func (t *Transaction) Abandon(ctx context.Context, cause error) error {
 		return fmt.Errorf("%w; either all of it counts or none, and stemectl imports shows which", cause)
 	}
 	return fmt.Errorf("%w: %w", ErrUnchanged, cause)
-}
-
-// respell gives a name the spelling under which the transaction has staged it first.
-func (t *Transaction) respell(field int, key func(string) string, name *string) {
-	at := spelled{field, key(*name)}
-	if first, known := t.spellings[at]; known {
-		*name = first
-	} else {
-		t.spellings[at] = *name
-	}
-}
-
-// Withdraw stages an empty edition of a source, whose last one an agent has signed.
-func (t *Transaction) Withdraw(ctx context.Context, source v1.ImportSource, keyring *client.Keyring) error {
-	r := &record{Journal: Journal{ID: t.ID}, node: t.node, keys: newFolder(keyring), opened: time.Now()}
-	line, err := heirs(ctx, t.node, source.AgentID)
-	if err != nil {
-		return err
-	}
-	by, err := newestHeld(r.keys, line)
-	if err != nil {
-		return err
-	}
-	var latest *v1.ImportStep
-	var basis assertion.Hash
-	if err := eachImportOn(ctx, t.node, &source.SourceHash, &basis, func(made *v1.Import) bool {
-		if made.State != v1.ImportUndone {
-			latest = made.Sources[0].Edition
-		}
-		return latest == nil
-	}); err != nil {
-		return err
-	}
-	t.compared(source.SourceHash, source.Name, basis)
-	edition := assertion.ImportStep{Source: source.SourceHash, Timestamp: uint64(r.opened.Unix())}
-	if latest != nil {
-		edition.Timestamp = max(edition.Timestamp, latest.Timestamp)
-	}
-	var held []assertion.Hash
-	for a, err := range t.node.All(ctx, client.Query{Source: &source.SourceHash, Agent: &by.agent, IncludeRetracted: true, Limit: v1.MaxLimit}) {
-		if err != nil {
-			return fmt.Errorf("read its claims: %w", err)
-		}
-		held = append(held, a.Hash)
-	}
-	edition.Removed = uint64(len(held))
-	gone, editions := r.withdrawing(edition, held, *by)
-	t.end = func(context.Context) (assertion.ImportStep, error) { return r.ending(source.SourceHash, *by)(), nil }
-	return sendInTurn(t.Context(ctx), r, false, gone, editions)
 }

@@ -12,7 +12,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer/delivery"
+	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -25,11 +25,11 @@ var ErrNoImport = errors.New("no such import")
 // Find returns the import whose id begins with some digits.
 func Find(ctx context.Context, node *client.Client, digits string) (found *v1.Import, err error) {
 	ambiguous := false
-	err = eachImport(ctx, node, nil, func(made *v1.Import) bool {
+	_, err = basis.EachImport(ctx, node, nil, func(made *v1.Import) (bool, error) {
 		if strings.HasPrefix(made.ID.String(), strings.ToLower(digits)) {
 			found, ambiguous = made, found != nil
 		}
-		return !ambiguous
+		return !ambiguous, nil
 	})
 	switch {
 	case err != nil:
@@ -67,7 +67,6 @@ type Undone struct {
 
 // Undo removes what an import added, and restores what it withdrew or changed. It signs with the import's
 // own keys, or with a new key if asAdmin is set, which needs no keyring. All of it takes effect at once.
-// Until the cluster's format is raised it does not, and running it again completes an interrupted undo.
 func Undo(ctx context.Context, node *client.Client, id assertion.Hash, keys *client.Keyring, asAdmin bool) (Undone, error) {
 	return undo(ctx, node, id, newFolder(keys), asAdmin)
 }
@@ -76,12 +75,13 @@ func Undo(ctx context.Context, node *client.Client, id assertion.Hash, keys *cli
 type undoing struct {
 	node *client.Client
 	id   assertion.Hash
-	keys holder
+	keys signers
 	// admin is nil unless an administrator's new key signs.
 	admin *signer
-	heirs map[assertion.AgentID][]assertion.AgentID
-	// steps are those that stand, and listed the claims that any step has added.
-	steps  []standingStep
+	// successors has each signer of the import, followed by its successors.
+	successors map[assertion.AgentID][]assertion.AgentID
+	// steps are those that are not undone yet, and listed the claims that any step has added.
+	steps  []undoableStep
 	listed map[assertion.Hash]bool
 	// since has the log index at which the import began on each source.
 	since map[assertion.Hash]uint64
@@ -92,8 +92,8 @@ type undoing struct {
 	noted bool
 }
 
-func undo(ctx context.Context, node *client.Client, id assertion.Hash, keys holder, asAdmin bool) (out Undone, err error) {
-	u := &undoing{node: node, id: id, keys: keys, heirs: map[assertion.AgentID][]assertion.AgentID{}, listed: map[assertion.Hash]bool{}, since: map[assertion.Hash]uint64{}}
+func undo(ctx context.Context, node *client.Client, id assertion.Hash, keys signers, asAdmin bool) (out Undone, err error) {
+	u := &undoing{node: node, id: id, keys: keys, successors: map[assertion.AgentID][]assertion.AgentID{}, listed: map[assertion.Hash]bool{}, since: map[assertion.Hash]uint64{}}
 	if asAdmin {
 		key, err := client.GenerateKey()
 		if err != nil {
@@ -101,15 +101,15 @@ func undo(ctx context.Context, node *client.Client, id assertion.Hash, keys hold
 		}
 		u.admin = new(signerOf(key))
 	}
-	t, err := Begin(ctx, node)
-	if t != nil {
-		out.Discarded, err = u.discard(ctx)
+	if _, err := readState(ctx, node, assertion.Hash{}); err != nil {
+		return out, err
 	}
+	out.Discarded, err = u.discard(ctx)
 	if err != nil || out.Discarded {
 		return out, err
 	}
 	missing := u.readSteps(ctx)
-	if t != nil && (missing == nil || errors.Is(missing, client.Code(v1.CodeNotFound))) {
+	if missing == nil || errors.Is(missing, client.Code(v1.CodeNotFound)) {
 		if err := u.readRecords(ctx); err != nil {
 			return out, err
 		}
@@ -118,6 +118,7 @@ func undo(ctx context.Context, node *client.Client, id assertion.Hash, keys hold
 		return out, missing
 	}
 	out.Unsure = !u.noted
+	t := newTransaction(node, keys)
 	undos, err := u.sign(ctx, t, &out)
 	if err == nil {
 		err = sendSteps(ctx, keys, node, u.unrecorded, asAdmin)
@@ -139,7 +140,7 @@ func (u *undoing) sign(ctx context.Context, t *Transaction, out *Undone) ([]asse
 	for _, step := range u.steps {
 		by, err := u.signer(ctx, step.agent)
 		if err == nil && !checked[step.source] {
-			checked[step.source], err = true, u.noLaterEdition(ctx, t, step.source, u.heirs[step.agent])
+			checked[step.source], err = true, u.noLaterEdition(ctx, t, step.source, u.successors[step.agent])
 		}
 		if err != nil {
 			return nil, err
@@ -154,30 +155,19 @@ func (u *undoing) sign(ctx context.Context, t *Transaction, out *Undone) ([]asse
 	return append(added, editions...), nil
 }
 
+// send stages the undos together with the earlier aliases and descriptions, and publishes them.
 func (u *undoing) send(ctx context.Context, t *Transaction, undos []assertion.ImportStep, out *Undone) error {
-	// An undo is small, but the node has to read the step that it names, and without a stage all of its claims.
-	perRequest := max(len(undos)*assertion.MaxStepClaims/(out.Removed+out.Restored+1), 1)
-	_, remote := u.keys.(*Remote)
-	if t != nil && remote { // the node publishes the steps of one request together
-		perRequest, t = v1.MaxImportSteps, nil
-	}
-	sending := ctx
-	if t != nil {
-		sending = t.Context(ctx)
-	}
-	var err error
-	for some := range slices.Chunk(undos, perRequest) {
-		if err == nil {
-			err = sendSteps(sending, u.keys, u.node, some, u.admin != nil)
+	if u.keys.storesLater() { // the steps will come without a stage, and the node publishes those of one request together
+		if err := u.sendInRequests(ctx, undos, v1.MaxImportSteps); err != nil {
+			return fmt.Errorf("%w (undoing it again does the rest)", err)
 		}
-	}
-	switch {
-	case t == nil && err != nil:
-		return fmt.Errorf("%w (undoing it again does the rest)", err)
-	case t == nil:
 		return nil
-	case err == nil:
-		err = u.restoreNames(sending, out)
+	}
+	// An undo is small, but the node has to read the step that it names, so a request covers a bounded number of claims.
+	perRequest := max(len(undos)*assertion.MaxStepClaims/(out.Removed+out.Restored+1), 1)
+	err := u.sendInRequests(t.Context(ctx), undos, perRequest)
+	if err == nil {
+		err = u.restoreNames(t.Context(ctx), out)
 	}
 	if err != nil {
 		return t.Abandon(ctx, err)
@@ -185,8 +175,17 @@ func (u *undoing) send(ctx context.Context, t *Transaction, undos []assertion.Im
 	return t.Publish(ctx)
 }
 
-// standingStep is a step that can be undone, with the number of claims that this would turn.
-type standingStep struct {
+func (u *undoing) sendInRequests(ctx context.Context, undos []assertion.ImportStep, perRequest int) error {
+	for some := range slices.Chunk(undos, perRequest) {
+		if err := sendSteps(ctx, u.keys, u.node, some, u.admin != nil); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// undoableStep is a step that can be undone, with the number of claims that undoing it would remove or restore.
+type undoableStep struct {
 	hash, source assertion.Hash
 	agent        assertion.AgentID
 	edition      bool
@@ -194,14 +193,14 @@ type standingStep struct {
 }
 
 func (u *undoing) readSteps(ctx context.Context) error {
-	var all []standingStep
+	var all []undoableStep
 	gone, undone := map[assertion.Hash]int{}, map[assertion.Hash]bool{}
 	for step, err := range u.node.ImportSteps(ctx, u.id) {
 		if err != nil {
 			return err
 		}
 		u.since[step.Source] = cmp.Or(u.since[step.Source], step.LogIndex)
-		one := standingStep{hash: step.Hash, source: step.Source, agent: step.AgentID, claims: len(step.Hashes)}
+		one := undoableStep{hash: step.Hash, source: step.Source, agent: step.AgentID, claims: len(step.Hashes)}
 		switch step.Action {
 		case assertion.ImportAdded:
 			for _, h := range step.Hashes {
@@ -229,45 +228,42 @@ func (u *undoing) readSteps(ctx context.Context) error {
 	return nil
 }
 
-// heirs returns a key and its successors, in that order.
-func heirs(ctx context.Context, node *client.Client, agent assertion.AgentID) ([]assertion.AgentID, error) {
+// withSuccessors returns a key and its successors, in that order.
+func withSuccessors(ctx context.Context, node *client.Client, agent assertion.AgentID) ([]assertion.AgentID, error) {
 	keys, err := node.SigningKeys(ctx, &agent, client.Consistency{})
-	if _, refused := delivery.RefusalOf(err); refused { // the node is too old to tell
-		err = nil
-	}
-	line := []assertion.AgentID{agent}
+	chain := []assertion.AgentID{agent}
 	for _, key := range keys {
-		if key.Predecessor != nil && key.Predecessor.AgentID == line[len(line)-1] {
-			line = append(line, key.AgentID)
+		if key.Predecessor != nil && key.Predecessor.AgentID == chain[len(chain)-1] {
+			chain = append(chain, key.AgentID)
 		}
 	}
-	return line, err
+	return chain, err
 }
 
 // signer returns the key with which to undo a step of an agent.
 func (u *undoing) signer(ctx context.Context, agent assertion.AgentID) (by *signer, err error) {
-	if u.heirs[agent] == nil {
-		if u.heirs[agent], err = heirs(ctx, u.node, agent); err != nil {
+	if u.successors[agent] == nil {
+		if u.successors[agent], err = withSuccessors(ctx, u.node, agent); err != nil {
 			return nil, err
 		}
 	}
 	if u.admin != nil {
 		return u.admin, nil
 	}
-	if by, err = newestHeld(u.keys, u.heirs[agent]); errors.Is(err, ErrKeyMissing) {
+	if by, err = newestAtHand(u.keys, u.successors[agent]); errors.Is(err, ErrKeyMissing) {
 		err = fmt.Errorf("%w: %w, which made the import; use the keyring of the import, or have an administrator add --as-admin", ErrNotUndone, err)
 	}
 	return by, err
 }
 
-// newestHeld returns the newest key at hand of a signer's heirs, since the older ones may be revoked.
-func newestHeld(keys holder, heirs []assertion.AgentID) (*signer, error) {
-	for _, agent := range slices.Backward(heirs) {
+// newestAtHand returns the newest key at hand of a key and its successors, since the older ones may be revoked.
+func newestAtHand(keys signers, successors []assertion.AgentID) (*signer, error) {
+	for _, agent := range slices.Backward(successors) {
 		if by, err := keys.byAgent(agent); by != nil || err != nil {
 			return by, err
 		}
 	}
-	return nil, fmt.Errorf("%w %.12s", ErrKeyMissing, heirs[0].String())
+	return nil, fmt.Errorf("%w %.12s", ErrKeyMissing, successors[0].String())
 }
 
 // LaterEditionError comes with ErrNotUndone if another import has to be undone first.
@@ -279,27 +275,28 @@ func (e *LaterEditionError) Error() string {
 }
 
 // noLaterEdition asks in advance what the node would refuse, so that an import of several sources is
-// not undone in part. It tells the transaction, which may be nil, the current edition of the source.
-func (u *undoing) noLaterEdition(ctx context.Context, t *Transaction, source assertion.Hash, heirs []assertion.AgentID) error {
+// not undone in part. It tells the transaction the current edition of the source.
+func (u *undoing) noLaterEdition(ctx context.Context, t *Transaction, source assertion.Hash, successors []assertion.AgentID) error {
 	var newest *v1.Import
-	rests := false // the editions of another signer do so only if it has taken the source over
-	var basis assertion.Hash
-	err := eachImportOn(ctx, u.node, &source, &basis, func(made *v1.Import) bool {
+	rests := false
+	current, err := basis.EachImport(ctx, u.node, &source, func(made *v1.Import) (bool, error) {
 		e := made.Sources[0].Edition
 		if made.State == v1.ImportUndone || e == nil {
-			return true
+			return true, nil
 		}
+		newest = cmp.Or(newest, made)
 		later := made.ID != u.id && e.LogIndex > u.since[source]
-		newest, rests = cmp.Or(newest, made), later && (slices.Contains(heirs, e.AgentID) || e.Authority != "")
-		return later && !rests
+		// The edition of another signer rests on the import only if an administrator has taken the source over.
+		rests = later && (slices.Contains(successors, e.AgentID) || e.Authority != "")
+		return later && !rests, nil
 	})
 	switch {
 	case rests:
 		return fmt.Errorf("%w: %w", ErrNotUndone, &LaterEditionError{newest})
-	case t != nil && newest == nil:
-		t.compared(source, source.Short(), basis)
-	case t != nil:
-		t.compared(source, newest.Sources[0].Name, basis)
+	case newest == nil:
+		t.setBasis(source, source.Short(), current)
+	default:
+		t.setBasis(source, newest.Sources[0].Name, current)
 	}
 	return err
 }
@@ -323,7 +320,7 @@ func Quarantined(ctx context.Context, node *client.Client, id assertion.Hash) (w
 		if err != nil {
 			return nil, err
 		}
-		for i := range page.Claims { // a step can list anything, so only its signer's claims count
+		for i := range page.Claims { // a step can list any hash, so only the claims of its own signer count
 			if c := &page.Claims[i]; signerOf[c.Hash] != nil && c.Signed().HasSigner(*signerOf[c.Hash]) {
 				waiting = append(waiting, c.Hash)
 			}

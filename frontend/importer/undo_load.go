@@ -33,7 +33,7 @@ func (u *undoing) discard(ctx context.Context) (discarded bool, _ error) {
 		return false, nil
 	}
 	what, of := v1.StageRequest{Action: v1.StageDiscard}, page.Imports[i].Sources[0]
-	if by, _ := u.signer(ctx, of.AgentID); by != nil && by.key != nil { // without it, the API key may be enough
+	if by, _ := u.signer(ctx, of.AgentID); by != nil && by.key != nil { // without the signing key, the API key may still be allowed to discard it
 		what.Proof = new(by.step(assertion.ImportStep{Import: u.id, Source: of.SourceHash, Action: assertion.ImportUndo, Hashes: []assertion.Hash{u.id}}))
 	}
 	for {
@@ -71,7 +71,7 @@ func (u *undoing) readRecords(ctx context.Context) error {
 		for some := range slices.Chunk(claims, assertion.MaxStepClaims) {
 			step := by.step(assertion.ImportStep{Import: u.id, Source: of.SourceHash, Action: assertion.ImportAdded, Hashes: some, Timestamp: uint64(time.Now().Unix())})
 			u.unrecorded = append(u.unrecorded, step)
-			u.steps = append(u.steps, standingStep{hash: step.Hash(), source: of.SourceHash, agent: of.AgentID, claims: len(some)})
+			u.steps = append(u.steps, undoableStep{hash: step.Hash(), source: of.SourceHash, agent: of.AgentID, claims: len(some)})
 		}
 	}
 	return nil
@@ -91,7 +91,7 @@ func (u *undoing) restoreNames(ctx context.Context, out *Undone) error {
 			aliases = append(aliases, assertion.Alias{Name: a.Name, Canonical: a.Canonical, Removed: !a.Removed})
 		default:
 			before := cmp.Or(record.Before, NoDescription(d.Name))
-			if !before.Removed && before.Prefer == nil && d.Prefer != nil { // a rule stays unless a write names it
+			if !before.Removed && before.Prefer == nil && d.Prefer != nil { // an empty list clears the rule, while nil would keep it
 				before.Prefer = []string{}
 			}
 			if !before.Removed && d.Lens != "" {

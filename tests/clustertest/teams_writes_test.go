@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/job"
 )
 
@@ -70,8 +71,7 @@ func loadJob(t *testing.T, db *client.Client, dir, rows, more string, takeOver b
 	if rows == "" {
 		spec = more
 	}
-	keys, err := client.OpenKeyring(filepath.Join(dir, "keys"))
-	if err = errors.Join(err, os.WriteFile(filepath.Join(dir, "job.yaml"), []byte(spec), 0o600),
+	if err := errors.Join(os.WriteFile(filepath.Join(dir, "job.yaml"), []byte(spec), 0o600),
 		os.WriteFile(filepath.Join(dir, "crm.csv"), []byte("id,state\n"+strings.ReplaceAll(rows, " ", "\n")+"\n"), 0o600)); err != nil {
 		t.Fatal(err)
 	}
@@ -81,17 +81,12 @@ func loadJob(t *testing.T, db *client.Client, dir, rows, more string, takeOver b
 		t.Fatal(err)
 	}
 	defer j.Close()
-	_, err = j.Load(t.Context(), db, func(s *job.Source, snapshot importer.Snapshot, dryRun bool) (summary importer.Summary, err error) {
-		snapshot.TakeOver = takeOver
-		if !strings.Contains(more, withoutConsent) {
-			snapshot.Consents = []importer.Consent{importer.AllowRemovals}
-		}
-		o := importer.Options{BatchSize: 100, Workers: 1, Node: db, Snapshot: &snapshot}
-		if !dryRun {
-			return importer.Run(t.Context(), s.Plan, keys, db, o)
-		}
-		summary.Edition, err = importer.Compare(t.Context(), s.Plan, keys, o)
-		return summary, err
+	how := compare.Options{TakeOver: takeOver}
+	if !strings.Contains(more, withoutConsent) {
+		how.Consents = []compare.Consent{compare.AllowRemovals}
+	}
+	_, err = j.Load(t.Context(), db, func(_ *job.Source, _ bool, step job.Step) (importer.Summary, error) {
+		return step(importer.Options{BatchSize: 100, Workers: 1, Edition: &how})
 	}, false)
 	return err
 }

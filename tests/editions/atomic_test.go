@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 )
 
 // watched calls a function after each batch of claims.
@@ -29,7 +30,7 @@ func (w watched) AssertBatchWithSources(ctx context.Context, claims []*assertion
 func (p *publisher) meanwhile(file cells, other func()) error {
 	slow := *p
 	slow.sender = watched{p.node, other}
-	_, err := slow.run(file, "2024-02-01", &importer.Snapshot{})
+	_, err := slow.run(file, "2024-02-01", &compare.Options{})
 	return err
 }
 

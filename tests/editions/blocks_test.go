@@ -9,7 +9,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/exports"
 )
 
@@ -23,7 +23,7 @@ func TestWhatWasRemovedStaysRemoved(t *testing.T) {
 	questions := strings.Split("odile age,odile ward,piet codes,piet pin,runa note,sam note,sam age", ",")
 	p.edition(file, "")
 	file["piet pin"] = "4711"
-	if got := p.edition(file, ""); got.Quarantined != 0 || got.Edition.LeftOut != (importer.LeftOut{Rows: 2, Pending: 2}) {
+	if got := p.edition(file, ""); got.Quarantined != 0 || got.Edition.LeftOut != (compare.LeftOut{Rows: 2, Pending: 2}) {
 		t.Errorf("with two rows in quarantine: %+v, %+v", got, got.Edition)
 	}
 	queue := must(node.Quarantine(ctx, assertion.ReviewPending, "", 10)).Claims
@@ -40,8 +40,8 @@ func TestWhatWasRemovedStaysRemoved(t *testing.T) {
 	}
 	erased := must(node.Erase(ctx, erase))
 
-	left, want := importer.LeftOut{Rows: 5, Erased: 4, Rejected: 1}, cells{"piet codes": "open;spare", "sam note": junk + " hjkl", "sam age": "9"}
-	if got := must(p.run(file, "", new(importer.Snapshot))); got.Created != 0 || got.Edition.Editions != 0 || got.Edition.LeftOut != left {
+	left, want := compare.LeftOut{Rows: 5, Erased: 4, Rejected: 1}, cells{"piet codes": "open;spare", "sam note": junk + " hjkl", "sam age": "9"}
+	if got := must(p.run(file, "", new(compare.Options))); got.Created != 0 || got.Edition.Editions != 0 || got.Edition.LeftOut != left {
 		t.Errorf("after the erasure: %+v, %+v", got, got.Edition)
 	}
 	p.expect("after the erasure", questions, want)

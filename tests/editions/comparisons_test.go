@@ -21,6 +21,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/job"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
@@ -34,6 +35,8 @@ type watchedJob struct {
 	dir, proxy string
 	mu         sync.Mutex
 	read       []string
+	// requests has the method and the path of each request.
+	requests []string
 }
 
 func newWatchedJob(t *testing.T, sources ...string) *watchedJob {
@@ -41,6 +44,9 @@ func newWatchedJob(t *testing.T, sources ...string) *watchedJob {
 	j := &watchedJob{publisher: newPublisher(t, cluster.Client(), sources[0]), dir: t.TempDir()}
 	forward := httputil.NewSingleHostReverseProxy(must(url.Parse(cluster.URLs()[0])))
 	proxy := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		j.mu.Lock()
+		j.requests = append(j.requests, r.Method+" "+r.URL.Path)
+		j.mu.Unlock()
 		for _, name := range sources {
 			if q := r.URL.Query(); r.URL.Path == "/v1/query" && q.Get("source_hash") == client.SourceHash(name).String() &&
 				q.Get("limit") == fmt.Sprint(v1.MaxLimit) && !q.Has("cursor") {
@@ -166,10 +172,9 @@ func TestASourceIsComparedOnceAndOnlyIfSomethingHasChanged(t *testing.T) {
 		loaded := must(job.Open(t.Context(), filepath.Join(j.dir, "job.yaml"), job.Options{Keyring: j.keyring, Node: j.node, Recall: recall}))
 		defer loaded.Close()
 		var plan *mapping.Plan
-		must(loaded.Load(t.Context(), j.node, func(s *job.Source, how importer.Snapshot, _ bool) (done importer.Summary, err error) {
+		must(loaded.Load(t.Context(), j.node, func(s *job.Source, _ bool, step job.Step) (importer.Summary, error) {
 			plan = s.Plan
-			done.Edition, err = importer.Compare(t.Context(), plan, must(client.OpenKeyring(j.keyring)), importer.Options{Node: j.node, Snapshot: &how})
-			return done, err
+			return step(importer.Options{})
 		}, true))
 		return plan
 	}
@@ -177,27 +182,59 @@ func TestASourceIsComparedOnceAndOnlyIfSomethingHasChanged(t *testing.T) {
 		t.Errorf("an unchanged file is read (%v), or explained as %q instead of %q", !recalled.Unread(), recalled.Understood, read.Understood)
 	}
 
-	// The first edition of a source is only counted, unless it is copied. Both ways must agree.
-	j.write("new.csv", "id,height,width\ng,1,\ng,1,2\nh,3,4\nh,5,4\n,6,7\n")
+	// The first edition of a large file is only counted, unless it is copied. Both ways must agree.
+	large := []byte("id,height,width\ng,1,\ng,1,2\nh,3,4\nh,5,4\n,6,7\n")
+	for i := range v1.MaxBatchClaims / 2 {
+		large = fmt.Appendf(large, "row-%d,8,9\n", i)
+	}
+	j.write("new.csv", string(large))
 	var reports []*importer.EditionReport
 	var notes []string
-	for _, stands := range []func(mapping.Unsigned, func() assertion.Hash){nil, func(mapping.Unsigned, func() assertion.Hash) {}} {
+	for _, onClaim := range []func(*assertion.Assertion, assertion.Hash){nil, func(*assertion.Assertion, assertion.Hash) {}} {
 		in := must(mapping.OpenPath(t.Context(), filepath.Join(j.dir, "new.csv"), "", table.Resources{}))
 		defer in.Close()
 		plan := must(in.Plan(t.Context(), mapping.Mapping{SubjectColumn: "id", ValueColumns: []string{"height", "width"}, Source: "Survey", Timestamp: "2025-01-01"}, ""))
-		var compared importer.Compared
-		report := must(importer.Compare(t.Context(), plan, must(client.OpenKeyring(j.keyring)), importer.Options{Node: j.node, Snapshot: &importer.Snapshot{Stands: stands, Compared: &compared},
+		summary := must(importer.Preview(t.Context(), plan, must(client.OpenKeyring(j.keyring)), importer.Options{Node: j.node, Edition: &compare.Options{OnClaim: onClaim},
 			Speller: j.node, Warned: func(note string) { notes = append(notes, note) }}))
-		reports = append(reports, report)
-		if fmt.Sprint(compared.Names()) != "[Survey] [height width]" {
-			t.Errorf("the names are %s", fmt.Sprint(compared.Names()))
-		}
+		reports = append(reports, summary.Edition)
 	}
 	if strings.Count(strings.Join(notes, "\n"), "differs only in spelling") != len(reports) {
 		t.Errorf("each way must say once that the source resembles another: %q", notes)
 	}
-	if diff := cmp.Diff(reports[1], reports[0]); diff != "" || reports[0].Added != 4 {
+	if diff := cmp.Diff(reports[1], reports[0]); diff != "" || reports[0].Added != 4+v1.MaxBatchClaims {
 		t.Errorf("%d cells are added (-compared +counted):\n%s", reports[0].Added, diff)
+	}
+}
+
+func TestAnEditionOfThreeRowsMakesAtMostEightRequests(t *testing.T) {
+	t.Parallel()
+	j := newWatchedJob(t, "wide")
+	for source, c := range map[string]struct{ columns, first, next string }{
+		"wide": {"--value-columns height,width,colour",
+			"id,height,width,colour\na,1,4,red\nb,2,5,red\nc,3,6,blue\n", "id,height,width,colour\na,1,4,red\nb,20,5,\nd,3,6,blue\n"},
+		"long": {"--predicate-column what --object-column value",
+			"id,what,value\na,depth,1\nb,age,2\nc,weight,3\n", "id,what,value\na,depth,1\nb,age,20\nc,speed,3\n"},
+	} {
+		for _, step := range []struct {
+			name, file     string
+			editions, most int
+		}{{"first", c.first, 1, 8}, {"next", c.next, 1, 8}, {"unchanged", c.next, 0, 3}} {
+			j.write(source+".csv", step.file)
+			command := "import " + source + ".csv --edition --source " + source + " --subject-column id --object-type auto -o json " + c.columns
+			var summary importer.Summary
+			if err := json.Unmarshal(j.stemectl(strings.Fields(command)...), &summary); err != nil {
+				t.Fatal(err)
+			}
+			if e := summary.Edition; e.Editions != step.editions || (e.Answers != nil) != (step.name == "next") {
+				t.Errorf("the %s edition of %s reports %+v", step.name, source, e)
+			}
+			j.mu.Lock()
+			if len(j.requests) > step.most {
+				t.Errorf("the %s edition of %s makes %d requests, want at most %d:\n%s", step.name, source, len(j.requests), step.most, strings.Join(j.requests, "\n"))
+			}
+			j.requests = nil
+			j.mu.Unlock()
+		}
 	}
 }
 

@@ -11,7 +11,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 )
 
 // handOver gives the source to a new signing key, which succeeds the present one.
@@ -106,6 +106,6 @@ func TestATakeoverReplacesTheClaimsOfEveryKeyOfASuccession(t *testing.T) {
 	owner.edition(cells{"elm state": "open", "elm age": "old"}, "2024-01-01")
 	owner.handOver()
 	owner.edition(cells{"elm state": "closed", "elm age": "old"}, "2024-02-01")
-	must(heir.run(cells{"elm state": "closed"}, "2024-03-01", &importer.Snapshot{TakeOver: true}))
+	must(heir.run(cells{"elm state": "closed"}, "2024-03-01", &compare.Options{TakeOver: true}))
 	heir.expect("after the takeover", []string{"elm state", "elm age"}, cells{"elm state": "closed"})
 }

@@ -23,6 +23,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/exports"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
@@ -63,7 +64,7 @@ func must[T any](value T, err error) T {
 // cells maps "subject predicate" to a value, or to a list with semicolons.
 type cells map[string]string
 
-func (p *publisher) run(file cells, date string, snapshot *importer.Snapshot) (importer.Summary, error) {
+func (p *publisher) run(file cells, date string, snapshot *compare.Options) (importer.Summary, error) {
 	text := "id,what,value\n"
 	for _, key := range slices.Sorted(maps.Keys(file)) {
 		text += strings.ReplaceAll(key, " ", ",") + "," + file[key] + "\n"
@@ -82,11 +83,11 @@ func (p *publisher) run(file cells, date string, snapshot *importer.Snapshot) (i
 	if sender == nil {
 		sender = p.node
 	}
-	return importer.Run(p.Context(), plan, must(client.OpenKeyring(p.keyring)), sender, importer.Options{BatchSize: 500, Workers: 1, Node: p.node, Snapshot: snapshot, NoVouch: p.inspected})
+	return importer.Run(p.Context(), plan, must(client.OpenKeyring(p.keyring)), sender, importer.Options{BatchSize: 500, Workers: 1, Node: p.node, Edition: snapshot, NoVouch: p.inspected})
 }
 
 func (p *publisher) edition(file cells, date string) importer.Summary {
-	return must(p.run(file, date, &importer.Snapshot{Consents: []importer.Consent{importer.AllowRemovals, importer.AllowEarlier}}))
+	return must(p.run(file, date, &compare.Options{Consents: []compare.Consent{compare.AllowRemovals, compare.AllowEarlier}}))
 }
 
 func (p *publisher) undo(s importer.Summary) error {
@@ -258,7 +259,7 @@ func (l lossy) AssertBatchWithSources(ctx context.Context, claims []*assertion.A
 func TestImportsAreWholeOrExplainThemselves(t *testing.T) {
 	t.Parallel()
 	node := start(t, 1).Client()
-	for name, snapshot := range map[string]*importer.Snapshot{"interrupted-edition": {}, "interrupted-import": nil} {
+	for name, snapshot := range map[string]*compare.Options{"interrupted-edition": {}, "interrupted-import": nil} {
 		t.Run(name, func(t *testing.T) {
 			t.Parallel()
 			p := newPublisher(t, node, name)
@@ -329,7 +330,7 @@ func TestImportsAreWholeOrExplainThemselves(t *testing.T) {
 		}
 		questions := []string{"large/0 size", "large/1 size", "large/999 size"}
 		p.edition(file, "2024-01-01")
-		if _, err := p.run(cells{questions[0]: "big"}, "2024-02-01", &importer.Snapshot{}); !errors.Is(err, importer.ErrNoEdition) {
+		if _, err := p.run(cells{questions[0]: "big"}, "2024-02-01", &compare.Options{}); !errors.Is(err, importer.ErrNoEdition) {
 			t.Errorf("without consent: %v", err)
 		}
 		p.edition(cells{questions[0]: "big"}, "2024-02-01")
@@ -344,11 +345,11 @@ func TestImportsAreWholeOrExplainThemselves(t *testing.T) {
 		questions := []string{"small/1 size", "small/2 size", "small/3 size"}
 		p.edition(cells{questions[0]: "big", questions[1]: "big", questions[2]: "big"}, "2024-01-01")
 		for _, file := range []cells{{questions[0]: "big"}, {questions[0]: "big", questions[1]: "", questions[2]: ""}, {questions[0]: ""}} {
-			if _, err := p.run(file, "2024-02-01", &importer.Snapshot{}); !errors.Is(err, importer.ErrNoEdition) {
+			if _, err := p.run(file, "2024-02-01", &compare.Options{}); !errors.Is(err, importer.ErrNoEdition) {
 				t.Errorf("the file %v: %v", file, err)
 			}
 		}
-		must(p.run(cells{questions[0]: "big", questions[2]: ""}, "2024-02-01", &importer.Snapshot{}))
+		must(p.run(cells{questions[0]: "big", questions[2]: ""}, "2024-02-01", &compare.Options{}))
 		p.expect("with one row gone and one emptied", questions, cells{questions[0]: "big"})
 	})
 	t.Run("another key", func(t *testing.T) {
@@ -360,7 +361,7 @@ func TestImportsAreWholeOrExplainThemselves(t *testing.T) {
 		must(heir.run(cells{questions[2]: "old"}, "2024-01-01", nil))
 		owner.edition(file, "2024-01-02")
 		owner.expect("with the claim of another key", questions, cells{questions[0]: "big", questions[1]: "red", questions[2]: "old"})
-		if _, err := heir.run(file, "2024-01-01", &importer.Snapshot{}); !errors.Is(err, importer.ErrNoEdition) {
+		if _, err := heir.run(file, "2024-01-01", &compare.Options{}); !errors.Is(err, importer.ErrNoEdition) {
 			t.Errorf("an edition by another key: %v", err)
 		}
 		for _, forged := range []assertion.ImportStep{
@@ -373,7 +374,7 @@ func TestImportsAreWholeOrExplainThemselves(t *testing.T) {
 				t.Errorf("the step %s by a stranger: %v", forged.Action, err)
 			}
 		}
-		must(heir.run(file, "2024-01-01", &importer.Snapshot{TakeOver: true, Consents: []importer.Consent{importer.AllowEarlier}})) // the very same claims, which the heir only co-signs
+		must(heir.run(file, "2024-01-01", &compare.Options{TakeOver: true, Consents: []compare.Consent{compare.AllowEarlier}})) // the very same claims, which the heir only co-signs
 		heir.expect("after the takeover", questions, file)
 		heir.edition(cells{questions[0]: "big"}, "2024-03-01")
 		heir.expect("after the heir's next edition", questions, cells{questions[0]: "big"})

@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 )
 
 func (p *publisher) key() ed25519.PrivateKey {
@@ -74,8 +75,8 @@ func TestSignersKeepToWhatIsTheirs(t *testing.T) {
 	})
 	run("cosigning-after-a-takeover", func(first, second *publisher, size, colour string) {
 		newPublisher(first.T, node, first.source).edition(cells{size: "big"}, "2024-01-01")
-		must(first.run(cells{size: "big"}, "2024-02-01", &importer.Snapshot{TakeOver: true}))
-		must(second.run(cells{size: "big"}, "2024-03-01", &importer.Snapshot{TakeOver: true}))
+		must(first.run(cells{size: "big"}, "2024-02-01", &compare.Options{TakeOver: true}))
+		must(second.run(cells{size: "big"}, "2024-03-01", &compare.Options{TakeOver: true}))
 		must(newPublisher(first.T, node, first.source).run(cells{colour: "red"}, "2024-04-01", nil))
 		must(first.run(cells{size: "big"}, "2024-03-01", nil))
 		_, err := first.record(assertion.Hash{1}, assertion.ImportGone, first.claim(size))
@@ -87,7 +88,7 @@ func TestSignersKeepToWhatIsTheirs(t *testing.T) {
 	run("returning-after-a-takeover", func(owner, heir *publisher, size, colour string) {
 		made := owner.edition(cells{size: "big", colour: "red"}, "2024-01-01")
 		withdrawn := owner.claim(colour)
-		takeover := must(heir.run(cells{size: "big"}, "2024-02-01", &importer.Snapshot{TakeOver: true}))
+		takeover := must(heir.run(cells{size: "big"}, "2024-02-01", &compare.Options{TakeOver: true}))
 		_, err := owner.record(assertion.Hash{2}, assertion.ImportRestored, withdrawn)
 		owner.refused("restoring by a step", err, v1.CodeNotOwner)
 		owner.refused("restoring by hand", owner.supersede(assertion.Supersession{Superseded: withdrawn, Type: assertion.Restores}), v1.CodeNotOwner)

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
@@ -23,7 +24,7 @@ func (p *publisher) text(name, text string, m mapping.Mapping) *importer.Edition
 	defer in.Close()
 	m.SubjectColumn, m.ValueColumns, m.ObjectType, m.Source, m.SourceClass, m.Confidence = "id", []string{"n"}, "number", p.source, "Expert", 1
 	return must(importer.Run(p.Context(), must(in.Plan(p.Context(), m, p.keyring)), must(client.OpenKeyring(p.keyring)), p.node,
-		importer.Options{BatchSize: 500, Workers: 1, Node: p.node, Speller: p.node, Adopt: true, Snapshot: &importer.Snapshot{Consents: []importer.Consent{importer.AllowRemovals}}})).Edition
+		importer.Options{BatchSize: 500, Workers: 1, Node: p.node, Speller: p.node, Adopt: true, Edition: &compare.Options{Consents: []compare.Consent{compare.AllowRemovals}}})).Edition
 }
 
 func TestUntidyEditions(t *testing.T) {

@@ -1,6 +1,7 @@
 package imports
 
 import (
+	"context"
 	"errors"
 	"fmt"
 	"io"
@@ -16,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/basis"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/job"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
@@ -112,7 +114,7 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 		}
 	}
 	done := f.meter.During("reading")
-	plan, err := in.Plan(cmd.Context(), chosen, f.keyring)
+	plan, err := f.plan(cmd.Context(), in, chosen)
 	done()
 	if errors.As(err, new(mapping.InvalidError)) {
 		return shell.Usage(err)
@@ -127,11 +129,11 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 	var result *importResult
 	switch {
 	case !f.dryRun && job.IsURL(path):
-		result, err = f.send(a, cmd, plan, "download")
+		result, err = f.send(a, cmd, plan, "download", f.step(cmd.Context(), plan))
 	case !f.dryRun:
-		result, err = f.send(a, cmd, plan, in.Path)
+		result, err = f.send(a, cmd, plan, in.Path, f.step(cmd.Context(), plan))
 	case f.snapshot:
-		result, err = f.compare(a, cmd, plan, f.meter)
+		result, err = f.compare(a, plan, f.meter, f.step(cmd.Context(), plan))
 	default:
 		return previewPlan(a, cmd, plan)
 	}
@@ -142,6 +144,28 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 		return err
 	}
 	return importOutcome(result.Summary)
+}
+
+// plan reads the input. An edition that the cluster is known to have is left unread, unless the user is to see its first claims.
+func (f *importFlags) plan(ctx context.Context, in *mapping.Input, m mapping.Mapping) (*mapping.Plan, error) {
+	if f.snapshot && !f.dryRun && !f.confirm {
+		return importer.PlanEdition(ctx, in, m, f.keyring)
+	}
+	return in.Plan(ctx, m, f.keyring)
+}
+
+// step returns the function that imports a file which is in no job, or that previews it in a dry run.
+func (f *importFlags) step(ctx context.Context, plan *mapping.Plan) job.Step {
+	return func(o importer.Options) (importer.Summary, error) {
+		keys, err := client.OpenKeyring(f.keyring)
+		if err != nil {
+			return importer.Summary{}, err
+		}
+		if f.dryRun {
+			return importer.Preview(ctx, plan, keys, o)
+		}
+		return importer.Run(ctx, plan, keys, o.Node, o)
+	}
 }
 
 func (f *importFlags) open(cmd *cobra.Command, fetcher *fetch.Fetcher, path, member string) (*mapping.Input, error) {
@@ -175,20 +199,16 @@ type importResult struct {
 	DryRun      bool     `json:"dry_run,omitempty"`
 }
 
-// worded gives remarks on a file the terms of a job, if the file has a position in one.
+// worded gives remarks on a file the terms of a job, if the file is part of one.
 func (f *importFlags) worded(remarks ...string) []string {
-	if f.edition.Position > 0 {
+	if f.inJob {
 		return job.InJobTerms(remarks...)
 	}
 	return remarks
 }
 
 // compare is the dry run of an edition. It explains the file on stderr.
-func (f *importFlags) compare(a *shell.App, cmd *cobra.Command, plan *mapping.Plan, stderr io.Writer) (*importResult, error) {
-	keys, err := client.OpenKeyring(f.keyring)
-	if err != nil {
-		return nil, err
-	}
+func (f *importFlags) compare(a *shell.App, plan *mapping.Plan, stderr io.Writer, step job.Step) (*importResult, error) {
 	c, err := a.Client()
 	if err != nil {
 		return nil, err
@@ -198,23 +218,18 @@ func (f *importFlags) compare(a *shell.App, cmd *cobra.Command, plan *mapping.Pl
 		fmt.Fprintln(stderr, f.worded(refusal.String())[0])
 	}
 	defer f.meter.During("comparing")()
-	edition, err := importer.Compare(cmd.Context(), plan, keys, importer.Options{Node: c, Snapshot: &f.edition, Speller: c, Adopt: f.adopt,
+	summary, err := step(importer.Options{Node: c, Edition: &f.edition, Speller: c, Adopt: f.adopt,
 		IgnoreQuota: f.ignoreQuota, Budget: f.budget, Warned: func(note string) { fmt.Fprintln(stderr, "note:", note) }})
 	if errors.Is(err, importer.ErrNoEdition) {
 		err = shell.Usage(err)
 	} else if errors.Is(err, importer.ErrQuota) {
 		err = shell.NotStarted(err)
 	}
-	summary := importer.Summary{Rows: plan.Rows, Claims: plan.Claims, Nulls: plan.Nulls, Refused: plan.Refused, Edition: edition}
 	return &importResult{Summary: summary, Understood: plan.Understood, DryRun: true}, err
 }
 
 // send stores the claims of a plan, and reports on standard error while it does.
-func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan, path string) (*importResult, error) {
-	keys, err := client.OpenKeyring(f.keyring)
-	if err != nil {
-		return nil, err
-	}
+func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan, path string, step job.Step) (*importResult, error) {
 	c, err := a.Client()
 	if err != nil {
 		return nil, err
@@ -228,14 +243,14 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan,
 	printUnderstood(stderr, f.worded(plan.Understood...))
 	var notes []string
 	unlisted := 0
-	var snapshot *importer.Snapshot
+	var edition *compare.Options
 	if f.snapshot {
-		snapshot = &f.edition
+		edition = &f.edition
 	}
 	done := stderr.During("importing")
-	summary, err := importer.Run(cmd.Context(), plan, keys, c, importer.Options{
+	summary, err := step(importer.Options{
 		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Speller: c, Adopt: f.adopt, NoVouch: f.noVouch, IgnoreQuota: f.ignoreQuota,
-		Node: c, Snapshot: snapshot, Publishing: publishing(stderr),
+		Node: c, Edition: edition, Publishing: publishing(stderr),
 		Progress: func(s importer.Summary) { stderr.Share(s.Rows-s.Skipped, s.Skipped, plan.Rows, "rows") },
 		Warned: func(note string) {
 			switch {

@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
 
@@ -33,10 +34,12 @@ type importFlags struct {
 	adopt                bool
 	noVouch, ignoreQuota bool
 	snapshot             bool
-	edition              importer.Snapshot
-	consents             map[importer.Consent]*bool
+	edition              compare.Options
+	consents             map[compare.Consent]*bool
 	// budget is set if several files are imported one after another.
 	budget *importer.Budget
+	// inJob says that the command loads a job.
+	inJob bool
 	// Each of these is VALUE or COLUMN=VALUE.
 	objectTypes, decimalMarks, missing, splits []string
 	ordered                                    []string
@@ -110,11 +113,11 @@ func (f *importFlags) declareGuards(flags *pflag.FlagSet) {
 
 // declareEdition declares the flags that give consent to an unusual edition.
 func (f *importFlags) declareEdition(flags *pflag.FlagSet) {
-	f.consents = map[importer.Consent]*bool{}
-	allow := func(c importer.Consent, usage string) { f.consents[c] = flags.Bool(string(c), false, usage) }
-	allow(importer.AllowRemovals, "accept an edition that removes more than half of a source, or renumbers records that a job matches")
-	allow(importer.AllowEarlier, "accept an edition whose timestamp is before that of the current one")
-	allow(importer.AllowCutOff, "accept a file whose last line lacks both its line end and some cells")
+	f.consents = map[compare.Consent]*bool{}
+	allow := func(c compare.Consent, usage string) { f.consents[c] = flags.Bool(string(c), false, usage) }
+	allow(compare.AllowRemovals, "accept an edition that removes more than half of a source, or renumbers records that a job matches")
+	allow(compare.AllowEarlier, "accept an edition whose timestamp is before that of the current one")
+	allow(compare.AllowCutOff, "accept a file whose last line lacks both its line end and some cells")
 	flags.BoolVar(&f.edition.TakeOver, "take-over", false, "as an administrator, replace the claims of the signing key that imported a source before")
 }
 

@@ -19,12 +19,13 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/fetch"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/job"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 func LoadCommand(a *shell.App) *cobra.Command {
-	f := importFlags{batch: v1.MaxBatchClaims, workers: defaultWorkers, snapshot: true}
+	f := importFlags{batch: v1.MaxBatchClaims, workers: defaultWorkers, snapshot: true, inJob: true}
 	var dir string
 	var prune, rematch, allowCommands bool
 	var files []string
@@ -76,7 +77,7 @@ are columns.`,
 				o.Files[name] = path
 			}
 			f.readConsents()
-			o.Renumbered = slices.Contains(f.edition.Consents, importer.AllowRemovals)
+			o.Renumbered = slices.Contains(f.edition.Consents, compare.AllowRemovals)
 			return f.load(a, cmd, args[0], o, allowCommands)
 		},
 	}
@@ -130,19 +131,17 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 		return fmt.Errorf("nothing was stored: %w", err)
 	}
 	defer j.Close()
-	report, err := j.Load(cmd.Context(), c, func(s *job.Source, snapshot importer.Snapshot, dryRun bool) (_ importer.Summary, err error) {
+	report, err := j.Load(cmd.Context(), c, func(s *job.Source, dryRun bool, step job.Step) (_ importer.Summary, err error) {
 		var r *importResult
-		snapshot.Consents, snapshot.TakeOver = f.edition.Consents, f.edition.TakeOver
-		f.edition = snapshot
 		var notes io.Writer = f.meter
 		if dryRun && !f.dryRun { // a file that has changed is explained when it is stored
 			notes = io.Discard
 		}
 		fmt.Fprintf(notes, "source %s, from %s\n", table.Name(s.Name), s.Input.Path)
 		if dryRun {
-			r, err = f.compare(a, cmd, s.Plan, notes)
+			r, err = f.compare(a, s.Plan, notes, step)
 		} else {
-			r, err = f.send(a, cmd, s.Plan, j.Home(s))
+			r, err = f.send(a, cmd, s.Plan, j.Home(s), step)
 		}
 		if err != nil {
 			return importer.Summary{}, err

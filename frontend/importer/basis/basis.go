@@ -6,6 +6,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"net/http"
 	"slices"
 
@@ -28,6 +29,7 @@ type Basis struct {
 
 	described map[string]*assertion.Predicate
 	signers   map[assertion.Hash]*assertion.AgentID
+	cache     *sourceCache
 }
 
 // Description returns the description of a predicate as it will be once the job is loaded, or nil.
@@ -39,11 +41,53 @@ func (b *Basis) Description(ctx context.Context, predicate string) (*assertion.P
 	if err = unlessRefused(err); err != nil {
 		return nil, fmt.Errorf("read the description of %s: %w", table.Quote(predicate), err)
 	}
+	b.keep(predicate, d)
+	return d, nil
+}
+
+func (b *Basis) keep(predicate string, d *assertion.Predicate) {
 	if b.described == nil {
 		b.described = map[string]*assertion.Predicate{}
 	}
 	b.described[predicate] = d
-	return d, nil
+}
+
+// ReadDescriptions reads those of several predicates together, so that Description need not ask for each.
+// A node of version 0.4 refuses that, and Description then does ask for each.
+func (b *Basis) ReadDescriptions(ctx context.Context, predicates []string) error {
+	unknown := slices.DeleteFunc(slices.Clone(predicates), func(name string) bool {
+		_, known := b.described[name]
+		return known || name == "" || len(name) > assertion.MaxNameBytes || b.ofJob(name) != nil
+	})
+	if b.Node == nil || b.Adopt || len(unknown) < 2 { // with Adopt, the spelling of each is looked up first
+		return nil
+	}
+	stored, err := b.Node.PredicatesNamed(ctx, unknown)
+	if err = unlessRefused(err); err != nil {
+		return fmt.Errorf("read the descriptions of the predicates: %w", err)
+	}
+	for _, p := range stored {
+		b.keep(p.Name, b.unlessReplaced(p.Description))
+	}
+	return nil
+}
+
+// ofJob returns the job's description of a predicate, or nil.
+func (b *Basis) ofJob(predicate string) *assertion.Predicate {
+	for _, d := range b.Descriptions {
+		if !d.Removed && d.Has(predicate) {
+			return d
+		}
+	}
+	return nil
+}
+
+// unlessReplaced returns a stored description, or nil if the job replaces or removes it.
+func (b *Basis) unlessReplaced(stored *assertion.Predicate) *assertion.Predicate {
+	if stored != nil && slices.ContainsFunc(b.Descriptions, func(d *assertion.Predicate) bool { return d.Name == stored.Name }) {
+		return nil
+	}
+	return stored
 }
 
 // Described returns a fingerprint of each description that has been asked for.
@@ -57,6 +101,9 @@ func (b *Basis) Described() map[string]string {
 
 // StillDescribes reports whether the predicates are described as they were when Described was called.
 func (b *Basis) StillDescribes(ctx context.Context, described map[string]string) (bool, error) {
+	if err := b.ReadDescriptions(ctx, slices.Sorted(maps.Keys(described))); err != nil {
+		return false, err
+	}
 	for predicate, then := range described {
 		if d, err := b.Description(ctx, predicate); err != nil || fingerprint(d) != then {
 			return false, err
@@ -75,20 +122,17 @@ func (b *Basis) describe(ctx context.Context, predicate string) (*assertion.Pred
 	if err := b.spell(ctx, &names); err != nil {
 		return nil, err
 	}
-	for _, d := range b.Descriptions {
-		if !d.Removed && d.Has(names.Predicate) {
-			return d, nil
-		}
+	if d := b.ofJob(names.Predicate); d != nil {
+		return d, nil
 	}
 	if b.Node == nil || predicate == "" {
 		return nil, nil
 	}
 	stored, err := b.Node.Predicate(ctx, names.Predicate, client.Consistency{})
-	if err != nil || stored.Description == nil ||
-		slices.ContainsFunc(b.Descriptions, func(d *assertion.Predicate) bool { return d.Name == stored.Description.Name }) {
+	if err != nil {
 		return nil, err
 	}
-	return stored.Description, nil
+	return b.unlessReplaced(stored.Description), nil
 }
 
 // Describe tells a column what its predicate's description says. That decides its type if the type is
@@ -143,6 +187,13 @@ func (b *Basis) claims(ctx context.Context, names client.Names) ([]v1.Assertion,
 	if signer == nil {
 		return nil, err
 	}
+	// The node would also return the claims under other names of the predicate.
+	if d := b.described[names.Predicate]; d == nil || len(d.Aliases) == 0 {
+		all, cached, err := b.cachedClaims(ctx, &source, signer)
+		if cached || err != nil {
+			return slices.DeleteFunc(all, func(a v1.Assertion) bool { return a.Subject != names.Subject || a.Predicate != names.Predicate }), err
+		}
+	}
 	page, err := b.Node.Query(ctx, client.Query{Subject: names.Subject, Predicate: names.Predicate, Source: &source, Agent: signer, NoAliases: true, IncludeRetracted: true})
 	if err != nil {
 		return nil, err
@@ -152,19 +203,22 @@ func (b *Basis) claims(ctx context.Context, names client.Names) ([]v1.Assertion,
 
 // signer returns the key of a source's last edition, or else of its last import, or nil.
 func (b *Basis) signer(ctx context.Context, source assertion.Hash) (*assertion.AgentID, error) {
-	const pageSize = 20
 	signer, known := b.signers[source]
-	for cursor := ""; !known; {
-		page, err := b.Node.Imports(ctx, &source, cursor, pageSize)
-		if err != nil {
-			return nil, err
+	if known {
+		return signer, nil
+	}
+	_, err := EachImport(ctx, b, &source, func(made *v1.Import) (bool, error) {
+		of := &made.Sources[0]
+		if made.State == v1.ImportUndone {
+			return true, nil
 		}
-		for _, made := range page.Imports {
-			if of := &made.Sources[0]; !known && made.State != v1.ImportUndone && (of.Edition != nil || signer == nil) {
-				signer, known = &of.AgentID, of.Edition != nil
-			}
+		if of.Edition != nil || signer == nil {
+			signer = &of.AgentID
 		}
-		cursor, known = page.NextCursor, known || page.NextCursor == ""
+		return of.Edition == nil, nil
+	})
+	if err != nil {
+		return nil, err
 	}
 	if b.signers == nil {
 		b.signers = map[assertion.Hash]*assertion.AgentID{}
@@ -183,7 +237,7 @@ func (b *Basis) spell(ctx context.Context, names *client.Names) error {
 }
 
 // unlessRefused drops the error for a name that is invalid or outside the prefix of the API key. The
-// import refuses such rows itself, and explains a node that is too old for editions.
+// import refuses such rows itself, and explains a cluster that is too old.
 func unlessRefused(err error) error {
 	if refusal, ok := errors.AsType[*client.Error](err); ok &&
 		slices.Contains([]int{http.StatusBadRequest, http.StatusForbidden, http.StatusNotFound, http.StatusGone}, refusal.Status) {

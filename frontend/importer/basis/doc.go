@@ -4,7 +4,8 @@
 // Invariants
 //   - Everything comes from the cluster or the job, so an edition is read alike on every machine.
 //   - A description in the job outranks the stored one, which it is about to replace.
-//   - Only the claims of the key line that made a source's last edition count as that edition.
+//   - Only the claims of the key that made a source's last edition, and of its predecessors, count as that edition.
+//   - The imports of a source are read before its claims, and each only once until Forget (cache.go).
 //   - What the API key may not read is taken as absent.
 //
 // It stores nothing.

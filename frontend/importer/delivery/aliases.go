@@ -13,7 +13,7 @@ type AliasSender interface {
 }
 
 // SendAliases stores aliases in batches, and tells done the status of each. The caller must send those that
-// are refused again by themselves. That waits for a quota, suits a node without batches, and gives a full error.
+// are refused again by themselves. That waits for a quota, and gives a full error.
 func SendAliases(ctx context.Context, to AliasSender, aliases []assertion.Alias, done func(i int, status v1.Status) error) error {
 	for start := 0; start < len(aliases); start += v1.MaxBatchClaims {
 		batch := aliases[start:min(start+v1.MaxBatchClaims, len(aliases))]

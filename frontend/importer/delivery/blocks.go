@@ -16,13 +16,11 @@ type Checker interface {
 // Screen asks a cluster which claims are blocked.
 type Screen struct {
 	Node Checker
-	// Open says that nothing is blocked, or that the node cannot say. Nothing more is asked then.
+	// Open says that nothing is blocked, or that the API key may not ask. Nothing more is asked then.
 	Open bool
-	// TooOld says that the node could not say, because it is of version 0.3.
-	TooOld bool
 }
 
-// Blocked returns those of any number of claims that must be left out, by their place in the request.
+// Blocked returns those of any number of claims that must be left out, by their index in the request.
 func (s *Screen) Blocked(ctx context.Context, r v1.BlockCheckRequest) (map[int]v1.Blocked, error) {
 	blocked, all := map[int]v1.Blocked{}, r.Claims
 	for from, to := 0, 0; from < len(all) && !s.Open; from = to {
@@ -34,10 +32,8 @@ func (s *Screen) Blocked(ctx context.Context, r v1.BlockCheckRequest) (map[int]v
 		}
 		r.Claims = all[from:to]
 		answer, err := s.Node.CheckBlocks(ctx, r)
-		// The node is of version 0.3, or the key cannot store anything and so makes a dry run.
-		if refusal, refused := RefusalOf(err); refused &&
-			(refusal.Status == http.StatusNotFound || refusal.Status == http.StatusMethodNotAllowed || refusal.Status == http.StatusForbidden) {
-			answer, err, s.TooOld = &v1.BlockCheckResponse{None: true}, nil, refusal.Status != http.StatusForbidden
+		if refusal, refused := RefusalOf(err); refused && refusal.Status == http.StatusForbidden { // such a key only makes dry runs
+			answer, err = &v1.BlockCheckResponse{None: true}, nil
 		}
 		if err != nil {
 			return nil, fmt.Errorf("ask what was erased or rejected: %w", err)

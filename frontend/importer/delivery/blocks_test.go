@@ -47,7 +47,6 @@ func TestAScreenAsksInBoundedRequests(t *testing.T) {
 		"long values":        {claims: large, sizes: []int{2, 1}, blocked: []int{1, 2}},
 		"long names":         {claims: longNames, sizes: []int{2, 1}, blocked: []int{1, 2}},
 		"nothing is blocked": {node: checker{none: true}, claims: small, sizes: []int{most}},
-		"an older node":      {node: checker{status: http.StatusNotFound}, claims: small, sizes: []int{most}},
 		"a read-only key":    {node: checker{status: http.StatusForbidden}, claims: small, sizes: []int{most}},
 		"any other refusal":  {node: checker{status: http.StatusBadRequest}, claims: small, sizes: []int{most}, fails: true},
 	} {

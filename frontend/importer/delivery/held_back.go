@@ -20,12 +20,12 @@ type holdingBack struct {
 
 func (h *holdingBack) AssertBatchWithSources(ctx context.Context, claims []*assertion.Assertion, sources map[assertion.Hash]string) (*v1.BatchResponse, error) {
 	results := make([]v1.BatchResult, len(claims))
-	sent, places := make([]*assertion.Assertion, 0, len(claims)), make([]int, 0, len(claims))
+	sent, indexes := make([]*assertion.Assertion, 0, len(claims)), make([]int, 0, len(claims))
 	for i, claim := range claims {
 		if refusal, held := h.limited.Load(firstSigner(claim)); held {
 			results[i], _ = refusal.(v1.BatchResult)
 		} else {
-			sent, places = append(sent, claim), append(places, i)
+			sent, indexes = append(sent, claim), append(indexes, i)
 		}
 	}
 	if len(sent) == 0 {
@@ -39,7 +39,7 @@ func (h *holdingBack) AssertBatchWithSources(ctx context.Context, claims []*asse
 		return nil, fmt.Errorf("%d results for %d claims", len(answer.Results), len(sent))
 	}
 	for i, result := range answer.Results {
-		results[places[i]] = result
+		results[indexes[i]] = result
 		if result.Code == v1.CodeQuotaExceeded || result.Code == v1.CodeCircuitOpen {
 			h.limited.LoadOrStore(firstSigner(sent[i]), v1.BatchResult{Status: result.Status, Code: result.Code, Detail: result.Detail, Fix: result.Fix})
 		}

@@ -6,7 +6,6 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"net/http"
 	"slices"
 	"time"
 
@@ -55,10 +54,10 @@ func (d *Demand) Empty() bool { return d.claims == 0 }
 func (d *Demand) Add(claim *assertion.Assertion, signer *assertion.AgentID) {
 	d.claims++
 	d.bytes += uint64(WireSize(claim))
-	switch room := len(d.signers)+len(d.newcomers) < maxSigners; {
-	case signer != nil && (room || d.signers[*signer] > 0):
+	switch belowLimit := len(d.signers)+len(d.newcomers) < maxSigners; {
+	case signer != nil && (belowLimit || d.signers[*signer] > 0):
 		d.signers[*signer]++
-	case signer == nil && (room || d.newcomers[claim.SourceHash] > 0):
+	case signer == nil && (belowLimit || d.newcomers[claim.SourceHash] > 0):
 		d.newcomers[claim.SourceHash]++
 	}
 }
@@ -76,12 +75,10 @@ func CheckQuota(ctx context.Context, to any, startAnyway bool, warn func(string)
 		return err
 	}
 	newcomer, err := node.AdmissionStatus(ctx, assertion.AgentOf(stranger))
-	if refusal, ok := errors.AsType[*client.Error](err); ok && refusal.Status == http.StatusNotFound {
-		return nil
-	} else if err != nil {
+	if err != nil {
 		return fmt.Errorf("read the quotas: %w", err)
 	}
-	if newcomer.Sender == nil { // no quota applies, or the node is too old to say so
+	if newcomer.Sender == nil { // no quota applies
 		return nil
 	}
 	d := NewDemand()
@@ -127,7 +124,7 @@ type forecast struct {
 }
 
 func (f *forecast) add(agent *v1.AdmissionStatus, claims uint64) {
-	if agent.Sender == nil || agent.Quota == nil { // an older node has answered
+	if agent.Sender == nil || agent.Quota == nil { // a node on which quotas are off has answered
 		return
 	}
 	f.sender, f.repeats = agent.Sender, f.repeats || agent.Assertions > 0

@@ -220,7 +220,6 @@ func TestADemandKeepsABoundedNumberOfSigners(t *testing.T) {
 func TestClaimsAreCountedOnlyIfQuotasApply(t *testing.T) {
 	for name, node := range map[string]any{
 		"a sender that reads no quotas": new(fakeNode),
-		"a node without the route":      &quotaNode{failure: problem(http.StatusNotFound)},
 		"an admin key":                  &quotaNode{newcomer: v1.AdmissionStatus{Quota: new(v1.Quota)}},
 	} {
 		if err := CheckQuota(t.Context(), node, false, nil, func(*Demand) error { return errors.New("the claims were counted") }); err != nil {

@@ -27,7 +27,7 @@ func TestCheckQuota(t *testing.T) {
 		startAnyway bool
 		want        string
 	}{
-		"an admin key, or an older node":    {},
+		"an admin key":                      {},
 		"just enough":                       {agent: 50, sender: &v1.SenderQuota{Quota: left(50), FirstClaims: 50}},
 		"the agent has too little":          {agent: 49, sender: &v1.SenderQuota{Quota: left(900), FirstClaims: 50}, want: "would stop"},
 		"the key has too little":            {agent: 900, sender: &v1.SenderQuota{Quota: left(49), FirstClaims: 50}, want: "would stop"},

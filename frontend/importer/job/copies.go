@@ -9,7 +9,6 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer"
-	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
 
 // fingerprint stands for a question or a value.
@@ -31,10 +30,12 @@ type lineage struct {
 	entities   importer.Entities
 	predicates map[string]string // the main name for each other name
 	originals  map[*Source]map[fingerprint][]original
+	// joinsDigest is zero until joins has worked it out.
+	joinsDigest fingerprint
 }
 
 func newLineage(joined importer.Entities, descriptions []*assertion.Predicate) *lineage {
-	l := &lineage{joined, map[string]string{}, map[*Source]map[fingerprint][]original{}}
+	l := &lineage{entities: joined, predicates: map[string]string{}, originals: map[*Source]map[fingerprint][]original{}}
 	for _, p := range descriptions {
 		for _, alias := range p.Aliases {
 			l.predicates[alias] = p.Name
@@ -51,27 +52,27 @@ func (l *lineage) question(claim *assertion.Assertion) fingerprint {
 	return fingerprintOf([]byte(l.entities.Root(claim.Subject) + "\x00" + predicate))
 }
 
-// attach makes the claims of a source derive from those that it copies. If it is copied itself, it returns
-// a function for importer.Snapshot.Stands. What that has heard before stays unless it is called.
-func (l *lineage) attach(s *Source, how *importer.Snapshot) (stands func(mapping.Unsigned, func() assertion.Hash)) {
-	for _, copied := range s.copies {
-		how.Copies = append(how.Copies, &copied.compared)
-	}
-	if len(s.copies) > 0 {
-		s.Plan.Amend, how.Joins = func(claim *assertion.Assertion) { l.derive(s, claim) }, l.joins()
-	}
-	if !s.copied {
-		return nil
-	}
+// listenTo returns the compare.Options.OnClaim for a source that others copy. Its first call replaces
+// what an earlier comparison has told of that source.
+func (l *lineage) listenTo(s *Source) func(*assertion.Assertion, assertion.Hash) {
 	heard := map[fingerprint][]original{}
-	return func(u mapping.Unsigned, hash func() assertion.Hash) {
+	return func(claim *assertion.Assertion, hash assertion.Hash) {
 		l.originals[s] = heard
-		l.note(s, u.Claim, hash())
+		q := l.question(claim)
+		heard[q] = append(heard[q], original{fingerprintOf(claim.Object.Canonical()), hash})
 	}
 }
 
-// joins stands for the names that are joined, whichever is the root of each entity.
-func (l *lineage) joins() fingerprint {
+// joins returns a copy of digestOfJoins, which it works out only once.
+func (l *lineage) joins() []byte {
+	if l.joinsDigest == (fingerprint{}) {
+		l.joinsDigest = l.digestOfJoins()
+	}
+	return slices.Clone(l.joinsDigest[:])
+}
+
+// digestOfJoins stands for the names that are joined, whichever is the root of each entity.
+func (l *lineage) digestOfJoins() fingerprint {
 	members := map[string][]string{}
 	for _, name := range slices.Collect(maps.Keys(l.entities)) {
 		root := l.entities.Root(name)
@@ -83,12 +84,6 @@ func (l *lineage) joins() fingerprint {
 	}
 	slices.Sort(entities)
 	return fingerprintOf(fmt.Appendf(nil, "%s %q", entities, l.predicates))
-}
-
-// note records the hash under which a claim of a copied source stands.
-func (l *lineage) note(s *Source, claim *assertion.Assertion, hash assertion.Hash) {
-	q := l.question(claim)
-	l.originals[s][q] = append(l.originals[s][q], original{fingerprintOf(claim.Object.Canonical()), hash})
 }
 
 // derive names the claims on the same question of the sources that s copies. Of each source's,

@@ -8,8 +8,7 @@
 // Invariants
 //   - Nothing is written before all files have been read and compared with the cluster, and the API key
 //     has been found to allow every change (rights.go).
-//   - A load is one import, which counts all at once. Until the cluster's format is raised it is not, and
-//     loading again completes one that was interrupted.
+//   - A load is one import, which counts all at once or not at all.
 //   - No output lies where the job reads (outputs.go).
 //   - Loading the same files again writes nothing.
 //   - Descriptions and aliases are stored before claims, and an original before its copies.

@@ -24,6 +24,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/job"
 	"github.com/stemedb/stemedb/frontend/inprocess"
 	"github.com/stemedb/stemedb/guard/auth"
@@ -206,17 +207,11 @@ func (s *site) open(text string) *job.Job {
 // run loads a job that is open, with the consent to remove any number of claims.
 func (s *site) run(j *job.Job, dryRun bool) (*job.Report, error) {
 	s.Helper()
-	keys, err := client.OpenKeyring(s.options.Keyring)
-	s.must(err)
-	return j.Load(s.Context(), s.loader, func(source *job.Source, snapshot importer.Snapshot, dryRun bool) (summary importer.Summary, err error) {
-		snapshot.Consents = []importer.Consent{importer.AllowRemovals}
-		how := importer.Options{BatchSize: 100, Workers: 1, Node: s.loader, Snapshot: &snapshot}
+	return j.Load(s.Context(), s.loader, func(source *job.Source, dryRun bool, step job.Step) (importer.Summary, error) {
 		if !dryRun {
 			source.Plan.RememberTime()
-			return importer.Run(s.Context(), source.Plan, keys, s.loader, how)
 		}
-		summary.Edition, err = importer.Compare(s.Context(), source.Plan, keys, how)
-		return summary, err
+		return step(importer.Options{BatchSize: 100, Workers: 1, Edition: &compare.Options{Consents: []compare.Consent{compare.AllowRemovals}}})
 	}, dryRun)
 }
 

@@ -42,7 +42,7 @@ type Options struct {
 	Reading func(source, done string)
 	// Prune removes what the job has made earlier and no longer mentions.
 	Prune bool
-	// Rematch matches the unchanged records anew, and TakeOver is as in importer.Snapshot.
+	// Rematch matches the unchanged records anew, and TakeOver is as in compare.Options.
 	Rematch, TakeOver bool
 	// Recall leaves a file unread if the keyring remembers it. A dry run should not set it, since it explains each file before comparing it.
 	Recall bool
@@ -79,7 +79,7 @@ type Job struct {
 // Source is one source of a job, ready to be imported.
 type Source struct {
 	Name string
-	// Position is its place in the job file, counted from 1.
+	// Position is its number in the job file, counted from 1.
 	Position uint64
 	// Origin is nil for a file or a folder.
 	Origin *Origin
@@ -90,8 +90,8 @@ type Source struct {
 	path    string
 	copies  []*Source
 	copied  bool
-	// compared keeps its last comparison.
-	compared importer.Compared
+	// predicates are those of its claims, once it has been compared.
+	predicates map[string]bool
 }
 
 // Open reads a job file and everything that it names. The job file is checked first, so that a
@@ -195,11 +195,7 @@ func (j *Job) plan(ctx context.Context, s *Source) (*mapping.Plan, error) {
 	if !j.options.Recall {
 		return s.Input.Plan(ctx, s.mapping, j.options.Keyring)
 	}
-	plan, err := s.Input.Open(ctx, s.mapping, j.options.Keyring)
-	if err != nil {
-		return nil, err
-	}
-	return plan, importer.ReadUnlessKnown(ctx, plan, j.options.Keyring)
+	return importer.PlanEdition(ctx, s.Input, s.mapping, j.options.Keyring)
 }
 
 func (j *Job) declareSources(ctx context.Context, specs map[string]sourceSpec) error {

@@ -16,9 +16,14 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
-// Import makes an edition of a source's plan. It may add consents and TakeOver to the snapshot.
-// In a dry run it only compares. The summary must have the report of the edition.
-type Import func(s *Source, snapshot importer.Snapshot, dryRun bool) (importer.Summary, error)
+// Step compares the file of a source with the cluster, or stages what the comparison has found.
+// The options say how to send and whom to tell. Their Edition may have the user's consents, and
+// the job fills in the rest of it and the Node.
+type Step func(importer.Options) (importer.Summary, error)
+
+// Import runs a step for a source, so that the caller can give it options and report on it. Each source
+// is first compared, for which dryRun is true. Those that differ are staged afterwards.
+type Import func(s *Source, dryRun bool, step Step) (importer.Summary, error)
 
 // Report says what a load changed, or in a dry run what it would change.
 type Report struct {
@@ -31,14 +36,14 @@ type Report struct {
 	Leftovers  Leftovers         `json:"leftovers"`
 	// Matches is nil unless the job matches records.
 	Matches *rows.Report `json:"matches,omitempty"`
-	// Answers are those that the load has changed. It is nil if the job and all sources are new, or if the load was not atomic.
+	// Answers are those that the load has changed. It is nil if the job and all sources are new.
 	Answers *importer.ChangedAnswers `json:"answers,omitempty"`
-	// Import is the id by which the whole load can be undone. It is nil if it changed nothing, or was not atomic.
+	// Import is the id by which the whole load can be undone. It is nil if the load changed nothing, if the job has
+	// no sources, or if the API key lacks the role write.
 	Import *assertion.Hash `json:"import,omitempty"`
 	// OtherRules are the standing rules that stay although the job lacks them.
 	OtherRules []Rules `json:"other_rules,omitempty"`
-	// Warnings name the preferred sources that neither the job nor the cluster has and the job's retracted sources,
-	// and say if the load is not atomic.
+	// Warnings name the preferred sources that neither the job nor the cluster has, and the job's retracted sources.
 	Warnings []string `json:"warnings,omitempty"`
 	// Challenged counts the cluster's challenged decisions after the load. The caller fills it in.
 	Challenged int `json:"challenged"`
@@ -56,16 +61,17 @@ type SourceReport struct {
 // load is one run of a job.
 type load struct {
 	*Job
-	node *client.Client
-	// within is nil until the cluster's format is raised, and for an API key that cannot publish.
-	within *importer.Transaction
-	// notAtomic says why it is nil.
-	notAtomic string
+	node        *client.Client
+	transaction *importer.Transaction
+	// rights are those of the API key, or nil if the cluster needs none.
+	rights *v1.KeyRights
 	// owned are the sources that the job owns, and after the comparison those that it has left.
 	owned   []v1.ImportSource
 	run     Import
 	report  Report
 	lineage *lineage
+	// editions has the latest comparison of each source.
+	editions map[*Source]*importer.Edition
 	// entries says in which entry of the job each source was found. A source column gives several.
 	entries map[string]*Source
 	// stated are the predicates of the job's claims.
@@ -74,7 +80,8 @@ type load struct {
 
 // Load compares the whole job with the cluster and then, unless it is a dry run, stores what differs.
 func (j *Job) Load(ctx context.Context, node *client.Client, run Import, dryRun bool) (*Report, error) {
-	l := &load{Job: j, node: node, run: run, notAtomic: importer.NotAtomic, report: Report{DryRun: dryRun, Sources: []SourceReport{}}, entries: map[string]*Source{}, stated: map[string]bool{}}
+	l := &load{Job: j, node: node, run: run, editions: map[*Source]*importer.Edition{},
+		report: Report{DryRun: dryRun, Sources: []SourceReport{}}, entries: map[string]*Source{}, stated: map[string]bool{}}
 	l.report.Leftovers = Leftovers{Sources: []string{}, Aliases: []assertion.Alias{}, Descriptions: []string{}, Pruned: j.options.Prune}
 	switch err := l.compare(ctx); {
 	case errors.Is(err, importer.ErrNoEdition): // which says that nothing was stored
@@ -84,22 +91,16 @@ func (j *Job) Load(ctx context.Context, node *client.Client, run Import, dryRun 
 	case dryRun || !l.report.Changed:
 		return &l.report, nil
 	}
-	if l.within == nil {
-		l.report.Warnings = append(l.report.Warnings, l.notAtomic)
-		if err := l.store(ctx); err != nil {
-			return nil, fmt.Errorf("%w; the job's earlier parts are stored, and loading again stores the rest", err)
-		}
-		return &l.report, nil
+	undoable, err := l.stage(ctx)
+	if err != nil {
+		return nil, l.transaction.Abandon(ctx, err)
 	}
-	if err := l.store(l.within.Context(ctx)); err != nil {
-		return nil, l.within.Abandon(ctx, err)
-	}
-	l.within.Progress = j.options.Publishing
-	if err := l.within.Publish(ctx); err != nil {
+	l.transaction.Progress = j.options.Publishing
+	if err := l.transaction.Publish(ctx); err != nil {
 		return nil, err
 	}
-	if len(l.sources)+len(l.owned) > 0 {
-		l.report.Import = &l.within.ID
+	if undoable {
+		l.report.Import = &l.transaction.ID
 	}
 	if l.matching != nil {
 		if err := l.matching.Finish(ctx); err != nil {
@@ -113,12 +114,12 @@ func (j *Job) Load(ctx context.Context, node *client.Client, run Import, dryRun 
 // listAnswers adds the answers that the whole load has changed, unless the job and all of its sources are new.
 func (l *load) listAnswers(ctx context.Context) {
 	r := &l.report
-	if !slices.ContainsFunc(r.Sources, func(s SourceReport) bool { return !s.Edition.First }) && len(r.Sources) > 0 && len(l.within.Owned) == 0 {
+	if !slices.ContainsFunc(r.Sources, func(s SourceReport) bool { return !s.Edition.First }) && len(r.Sources) > 0 && len(l.transaction.Owned) == 0 {
 		return
 	}
 	var err error
-	if r.Answers, err = l.within.ChangedAnswers(ctx); err != nil {
-		r.Warnings = append(r.Warnings, fmt.Sprintf("the load is complete, but the changed answers could not be listed (stemectl diff --import %s): %v", l.within.ID.Short(), err))
+	if r.Answers, err = l.transaction.ChangedAnswers(ctx); err != nil {
+		r.Warnings = append(r.Warnings, fmt.Sprintf("the load is complete, but the changed answers could not be listed (stemectl diff --import %s): %v", l.transaction.ID.Short(), err))
 	}
 	for _, s := range r.Sources {
 		if s.Edition.Editions > 0 && !s.Edition.First { // where programs for version 0.3 look
@@ -128,11 +129,18 @@ func (l *load) listAnswers(ctx context.Context) {
 }
 
 func (l *load) compare(ctx context.Context) (err error) {
-	if l.within, err = importer.Begin(ctx, l.node); err != nil {
+	var keyring *client.Keyring
+	if len(l.sources) > 0 || l.options.Prune { // aliases and descriptions are not signed
+		if keyring, err = client.OpenKeyring(l.options.Keyring); err != nil {
+			return err
+		}
+	}
+	l.transaction = importer.Begin(l.node, keyring)
+	if l.rights, err = importer.ReadRights(ctx, l.node); err != nil {
 		return err
 	}
-	if l.within == nil && l.options.Prune {
-		return errors.New("the cluster does not know what a job has made until its format is raised (stemectl cluster raise-format), so --prune cannot work")
+	for _, s := range l.sources {
+		s.Input.Basis.Forget() // the job may have been opened long ago, and what it compares must be of one moment
 	}
 	if err := l.readOwned(ctx); err != nil {
 		return err
@@ -152,7 +160,7 @@ func (l *load) compare(ctx context.Context) (err error) {
 	r.Changed = len(r.Predicates)+len(r.Aliases.Added)+len(r.Aliases.Removed) > 0 || r.Matches != nil && r.Matches.Changed
 	l.lineage = newLineage(joined, l.predicates)
 	for _, s := range l.sources {
-		summary, err := l.edition(s, true)
+		summary, err := l.runStep(s, true, func(o importer.Options) (importer.Summary, error) { return l.previewSource(ctx, s, o) })
 		if err != nil {
 			return err
 		}
@@ -167,6 +175,20 @@ func (l *load) compare(ctx context.Context) (err error) {
 		return err
 	}
 	return l.options.Admit()
+}
+
+// stage stages the whole load, and reports whether it is recorded as an import that can be undone.
+func (l *load) stage(ctx context.Context) (undoable bool, _ error) {
+	mayRecord := l.rights == nil || l.rights.Write
+	if !mayRecord { // on version 0.4 such a key can stage, but neither publish nor discard
+		if err := l.transaction.Open(ctx); err != nil {
+			return false, fmt.Errorf("open a stage, for which nodes of version 0.4 demand the role write: %w", err)
+		}
+	}
+	if err := l.store(l.transaction.Context(ctx)); err != nil || !mayRecord {
+		return false, err
+	}
+	return l.transaction.RepeatEdition(ctx)
 }
 
 func (l *load) store(ctx context.Context) error {
@@ -186,7 +208,7 @@ func (l *load) store(ctx context.Context) error {
 		if r.Sources[i].Edition.Editions == 0 {
 			continue
 		}
-		summary, err := l.edition(s, false)
+		summary, err := l.runStep(s, false, func(o importer.Options) (importer.Summary, error) { return l.stageSource(ctx, s, o) })
 		if err != nil {
 			return err
 		}
@@ -199,36 +221,6 @@ func (l *load) store(ctx context.Context) error {
 	}
 	if l.options.Prune {
 		return l.pruneSources(ctx)
-	}
-	return nil
-}
-
-// edition imports a source, with its claims derived from those of the sources that it copies.
-func (l *load) edition(s *Source, dryRun bool) (importer.Summary, error) {
-	how := importer.Snapshot{Position: s.Position, Within: l.within, Compared: &s.compared}
-	how.Stands = l.lineage.attach(s, &how)
-	summary, err := l.run(s, how, dryRun)
-	if err != nil && s.Plan.Unread() { // the fault may be one of reading
-		err = inJobTerms(err)
-	}
-	if err = cmp.Or(l.noteNames(s), err); err != nil {
-		return summary, fmt.Errorf("source %s: %w", table.Name(s.Name), err)
-	}
-	return summary, nil
-}
-
-// noteNames records the sources and predicates of an entry that has been compared.
-func (l *load) noteNames(s *Source) error {
-	sources, predicates := s.compared.Names()
-	for _, name := range sources {
-		if other := l.entries[name]; other != nil && other != s {
-			return fmt.Errorf("its file and that of %s both have claims of %s, so each would withdraw the other's: put them in one file or folder",
-				table.Name(other.Name), table.Quote(name))
-		}
-		l.entries[name] = s
-	}
-	for _, name := range predicates {
-		l.stated[name] = true
 	}
 	return nil
 }

@@ -35,8 +35,8 @@ func (l *load) match(ctx context.Context) (stored []v1.Alias, err error) {
 	if o.Matching != nil {
 		defer o.Matching()()
 	}
-	if err := l.matching.Begin(ctx, rows.Options{Node: l.node, Within: l.within, Basis: &basis.Basis{Node: l.node, Adopt: o.Adopt, Descriptions: l.predicates},
-		Keyring: o.Keyring, TempDir: o.TempDir, TakeOver: o.TakeOver, Anew: o.Rematch, Renumbered: o.Renumbered}); err != nil {
+	if err := l.matching.Begin(ctx, rows.Options{Node: l.node, Transaction: l.transaction, Basis: &basis.Basis{Node: l.node, Adopt: o.Adopt, Descriptions: l.predicates},
+		TempDir: o.TempDir, TakeOver: o.TakeOver, Anew: o.Rematch, Renumbered: o.Renumbered}); err != nil {
 		return nil, err
 	}
 	if stored, err = importer.ReadAliases(ctx, l.node); err != nil {

@@ -82,7 +82,7 @@ func (j *Job) Predicate(ctx context.Context, name string) (_ *assertion.Predicat
 		return d, true, err
 	}
 	for _, s := range j.sources {
-		if _, stated := s.compared.Names(); slices.Contains(stated, name) {
+		if s.predicates[name] {
 			return nil, true, nil
 		}
 	}

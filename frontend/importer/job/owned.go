@@ -55,21 +55,18 @@ func (j *Job) id(dryRun bool) (assertion.Hash, error) {
 
 // readOwned asks the cluster what the job owns, and notes the aliases and descriptions that it no longer mentions.
 func (l *load) readOwned(ctx context.Context) (err error) {
-	if l.within == nil {
-		return nil
-	}
-	if l.within.Job, err = l.id(l.report.DryRun); err != nil {
+	if l.transaction.Job, err = l.id(l.report.DryRun); err != nil {
 		return err
 	}
 	left := &l.report.Leftovers
-	l.within.Owned = map[assertion.Hash]bool{}
-	for record, err := range l.node.ImportRecords(ctx, l.within.Job) {
+	l.transaction.Owned = map[assertion.Hash]bool{}
+	for record, err := range l.node.ImportRecords(ctx, l.transaction.Job) {
 		if err != nil {
 			return fmt.Errorf("read what the job has made earlier: %w", err)
 		}
 		switch a, d := record.Alias, record.Description; {
 		case record.Source != nil:
-			l.within.Owned[record.Source.SourceHash], l.owned = true, append(l.owned, *record.Source)
+			l.transaction.Owned[record.Source.SourceHash], l.owned = true, append(l.owned, *record.Source)
 		case a != nil && !a.Removed && l.aliases[a.Name] == "" && (l.matching == nil || !rows.Owns(a)):
 			left.Aliases = append(left.Aliases, *a)
 		case d != nil && !d.Removed && !slices.ContainsFunc(l.predicates, func(p *assertion.Predicate) bool { return p.Name == d.Name }):
@@ -83,7 +80,7 @@ func (l *load) readOwned(ctx context.Context) (err error) {
 func (l *load) findLeftSources(ctx context.Context) error {
 	var left []v1.ImportSource
 	for _, s := range l.owned {
-		if l.within.Compared(s.SourceHash) {
+		if l.transaction.Compared(s.SourceHash) {
 			continue
 		}
 		page, err := l.node.Query(ctx, client.Query{Source: &s.SourceHash, Agent: &s.AgentID, IncludeRetracted: true, Limit: 1})
@@ -103,13 +100,12 @@ func (l *load) findLeftSources(ctx context.Context) error {
 
 // pruneSources gives each source that the job has left an empty edition.
 func (l *load) pruneSources(ctx context.Context) error {
-	keys, err := client.OpenKeyring(l.options.Keyring)
-	for i := 0; i < len(l.owned) && err == nil; i++ {
-		if err = l.within.Withdraw(ctx, l.owned[i], keys); err != nil {
-			err = fmt.Errorf("prune the source %s: %w", table.Name(l.owned[i].Name), err)
+	for _, s := range l.owned {
+		if err := l.transaction.Withdraw(ctx, s); err != nil {
+			return fmt.Errorf("prune the source %s: %w", table.Name(s.Name), err)
 		}
 	}
-	return err
+	return nil
 }
 
 // wantedDescriptions are the job's, and when it prunes also the removals of those that it has left.

@@ -3,29 +3,24 @@ package job
 import (
 	"cmp"
 	"context"
-	"errors"
 	"net/http"
 	"slices"
 	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 // checkRights refuses a load of which the API key may not store every part. A dry run only warns.
-func (l *load) checkRights(ctx context.Context) error {
-	state, err := l.node.Imports(ctx, &assertion.Hash{}, "", 1)
-	if errors.Is(err, client.Code(v1.CodeNotFound)) || err == nil && state.Rights == nil { // the node needs no key, or is too old to tell
+func (l *load) checkRights(ctx context.Context) (err error) {
+	if l.rights == nil {
 		return nil
-	} else if err != nil {
-		return err
 	}
-	problem := l.missingRights(state.Rights)
-	if problem == nil && state.Rights.SubjectPrefix != "" {
-		if problem, err = l.outsideScope(ctx, state.Rights.SubjectPrefix); err != nil {
+	problem := l.missingRights(l.rights)
+	if problem == nil && l.rights.SubjectPrefix != "" {
+		if problem, err = l.outsideScope(ctx, l.rights.SubjectPrefix); err != nil {
 			return err
 		}
 	}
@@ -34,8 +29,6 @@ func (l *load) checkRights(ctx context.Context) error {
 		l.report.Warnings = append(l.report.Warnings, "the load would be refused: "+problem.Detail+"; "+problem.Fix)
 	case problem != nil:
 		return &client.Error{Problem: *problem}
-	case !state.Rights.Write && l.within != nil: // publishing needs that role
-		l.within, l.notAtomic = nil, "this load is not atomic, and the job does not own what it stores, because the API key lacks the role write"
 	}
 	return nil
 }

@@ -87,16 +87,23 @@ func TestPruningASourceNeedsTheRoleWrite(t *testing.T) {
 	s.refused(err, "importing its sources needs the role write")
 }
 
-func TestAReviewerLoadsDescriptionsAndAliasesOneAfterTheOther(t *testing.T) {
+func TestAReviewerLoadsDescriptionsAndAliasesAllAtOnce(t *testing.T) {
 	s := newSite(t)
+	sources := "sources:\n" + s.source("survey", "W-1,Deep", "")
+	s.load(sources)
 	s.loadAs(assertion.RoleReviewer, "")
-	s.fails = func(r *http.Request) bool { return r.Method != http.MethodGet && strings.Contains(r.URL.Path, "alias") }
-	_, err := s.tryLoad(describedAndJoined)
-	s.refused(err, "; the job's earlier parts are stored, and loading again stores the rest")
+	changed := sources + "predicates: {level: {type: number}}\naliases: [{alias: Old Well, canonical: W-1}]\n"
+	for path, want := range map[string]string{"/v1/concepts/aliases": "nothing was changed", "/v1/imports/": "the role write"} {
+		s.fails = func(r *http.Request) bool { return r.Method != http.MethodGet && strings.HasPrefix(r.URL.Path, path) }
+		_, err := s.tryLoad(changed)
+		s.refused(err, want)
+	}
 
 	s.fails = nil
-	report := s.load(describedAndJoined)
-	s.equal("the warnings", report.Warnings, []string{"this load is not atomic, and the job does not own what it stores, because the API key lacks the role write"})
-	s.equal("the descriptions that were left to store", len(report.Predicates), 0)
+	report := s.load(changed)
+	s.equal("the warnings", report.Warnings, []string{})
+	s.equal("the id for an undo, which such a key cannot record", report.Import == nil, true)
+	s.equal("the descriptions that were left to store", len(report.Predicates), 1)
 	s.equal("the stored aliases", s.aliases(), []string{"Old Well>W-1"})
+	s.equal("what the job owns", s.load(sources).Leftovers.Count(), 2)
 }

@@ -3,6 +3,7 @@ package mapping
 import (
 	"cmp"
 	"context"
+	"errors"
 	"maps"
 	"math/big"
 	"slices"
@@ -146,4 +147,32 @@ func (p *Plan) applyBasis(ctx context.Context, c *valueColumn, objectType string
 		}
 	}
 	return p.Basis.Describe(ctx, &c.Column, predicate, objectType == "")
+}
+
+// readDescriptions has the Basis read the descriptions of the file's predicates in one request. Of a
+// table with a predicate column, it takes those of the first rows. Any others are read as they turn up.
+func (p *Plan) readDescriptions(ctx context.Context) error {
+	const firstRows = 100
+	var names []string
+	if p.predicate.name == "" {
+		for _, object := range p.objects {
+			names = append(names, object.name)
+		}
+		return p.Basis.ReadDescriptions(ctx, names)
+	}
+	enough, rows := errors.New("enough rows"), 0
+	err := p.table.Each(ctx, func(row table.Row) error {
+		if name := table.CleanName(row.Cell(p.predicate.index).Text); row.Problem == "" && !slices.Contains(names, name) {
+			names = append(names, strings.Clone(name))
+		}
+		rows++
+		if rows == firstRows {
+			return enough
+		}
+		return nil
+	})
+	if err != nil && !errors.Is(err, enough) {
+		return err
+	}
+	return p.Basis.ReadDescriptions(ctx, names)
 }

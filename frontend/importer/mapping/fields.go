@@ -181,7 +181,7 @@ func (f *compiledField) compute(inputs []table.Cell, missing []string) (cell tab
 	if len(f.rules) == 0 && f.Lookup == nil {
 		return cell, false
 	}
-	items, room := cell.Items(""), f.maxBytes
+	items, bytesLeft := cell.Items(""), f.maxBytes
 	for i, item := range items {
 		if item.Problem != "" || !hasValue(item) {
 			continue
@@ -201,8 +201,8 @@ func (f *compiledField) compute(inputs []table.Cell, missing []string) (cell tab
 				text = *f.Otherwise
 			}
 		}
-		room -= len(text)
-		if room < 0 {
+		bytesLeft -= len(text)
+		if bytesLeft < 0 {
 			return f.tooLong("use shorter replacements"), false
 		}
 		if text != item.Trimmed() {

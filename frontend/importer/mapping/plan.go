@@ -38,7 +38,7 @@ type Plan struct {
 	FirstRefusals []Refusal  `json:"first_refusals"`
 	// Bytes is about the size of all claims.
 	Bytes int `json:"-"`
-	// Amend, if set, may add to each claim before Each hands it on, but must leave its question and its period.
+	// Amend, if set, may add to each claim before Each hands it on. It must not change the subject, the predicate or the period.
 	Amend func(*assertion.Assertion) `json:"-"`
 
 	// Path is that of the input, and Content its digest. NewPlan leaves both empty.
@@ -137,6 +137,9 @@ func (p *Plan) Read(ctx context.Context) error {
 	}
 	var basisErr error
 	if p.Basis != nil {
+		if err := p.readDescriptions(ctx); err != nil {
+			return err
+		}
 		p.columns.complete = func(c *valueColumn, objectType string) {
 			c.Repeats = p.FileTime.Remembered
 			if basisErr == nil {
@@ -147,7 +150,7 @@ func (p *Plan) Read(ctx context.Context) error {
 	if err := p.infer(ctx); err != nil || basisErr != nil {
 		return cmp.Or(basisErr, err)
 	}
-	p.columns.complete = nil // the other rows give no claims
+	p.columns.complete = nil // a column that turns up only now is in a row that gives no claims
 	if err := p.countClaims(ctx); err != nil {
 		return err
 	}

@@ -77,12 +77,12 @@ func digestOf(data []byte) digest {
 type keyedClaim struct {
 	number int
 	at     rowPosition
-	// value stands for the claim's own value, and cell for all values in its cell.
+	// value is a digest of the claim's own value, and cell one of all values in its cell.
 	value, cell digest
 	span        span
 }
 
-// identity stands for all of a claim that its key does not have.
+// identity is a digest of a claim without its subject, predicate, source and time, which are in its key.
 type identity [16]byte
 
 // A record of a keyLog begins with the digests of the claim's value and of its cell, and with its identity.
@@ -96,7 +96,7 @@ const (
 // where that differs from the claim before.
 type keyLog struct {
 	*spill.Log
-	// all has had every claim.
+	// all is the digest of every claim so far.
 	all *blake3.Hasher
 
 	last        *assertion.Assertion
@@ -168,7 +168,7 @@ type keyGroup struct {
 // findSharedKeys goes through the claims that a keyLog has recorded. The result is valid while file is open.
 func findSharedKeys(ctx context.Context, log *spill.Log, claims int, file *table.File, asList bool) (*sharedKeys, error) {
 	s := &sharedKeys{asList: asList, repeated: spill.NewBits(claims)}
-	// The claims whose key is not theirs alone are spread out again, since one key may have any number.
+	// Claims that share a key go into a second log, by their identity too. One key may have more claims than fit in memory.
 	alike, firsts := spill.New(file.TempDir), map[string]string{}
 	defer alike.Close()
 	addAlike := func(key, record string) error {

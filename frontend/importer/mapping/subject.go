@@ -6,6 +6,8 @@ import (
 
 	"github.com/zeebo/blake3"
 
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -37,4 +39,12 @@ func (p *Plan) Source(row table.Row) string {
 		return table.CleanName(p.mapper.mapping.Source)
 	}
 	return table.CleanName(row.Cell(p.source.index).Text)
+}
+
+// FixedSource returns the hash of the source of all claims. It is zero if a column names the source.
+func (p *Plan) FixedSource() assertion.Hash {
+	if p.source.name != "" {
+		return assertion.Hash{}
+	}
+	return client.SourceHash(table.CleanName(p.mapper.mapping.Source))
 }

@@ -68,12 +68,12 @@ func (m *matcher) readColumns() {
 			m.columns = append(m.columns, c)
 		}
 	}
-	places := min(len(lat), len(lon))
-	for i := range places {
+	pairs := min(len(lat), len(lon))
+	for i := range pairs {
 		lat[i].kind, lon[i].kind = latitude, longitude
 		m.columns = append(m.columns, lat[i], lon[i])
 	}
-	for _, c := range slices.Concat(lat[places:], lon[places:]) {
+	for _, c := range slices.Concat(lat[pairs:], lon[pairs:]) {
 		c.kind = quantity
 		m.columns = append(m.columns, c)
 	}

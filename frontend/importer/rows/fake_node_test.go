@@ -251,12 +251,10 @@ func (n *fakeNode) tryLoad(spec Spec, o Options, contents ...string) (*Report, e
 	if o.Basis == nil {
 		o.Basis = &basis.Basis{Descriptions: n.predicates}
 	}
-	if o.Within, err = importer.Begin(ctx, n.client); err != nil {
-		return nil, err
-	}
-	o.Within.Owned = map[assertion.Hash]bool{}
+	o.Transaction = importer.Begin(n.client, nil)
+	o.Transaction.Owned = map[assertion.Hash]bool{}
 	for _, name := range sources {
-		o.Within.Owned[client.SourceHash(assertion.MatchesOf+name)] = !o.TakeOver
+		o.Transaction.Owned[client.SourceHash(assertion.MatchesOf+name)] = !o.TakeOver
 	}
 	if err := m.Begin(ctx, o); err != nil {
 		return nil, err

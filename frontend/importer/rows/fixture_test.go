@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/job"
 	"github.com/stemedb/stemedb/frontend/importer/rows"
 	"github.com/stemedb/stemedb/tests/clustertest"
@@ -120,15 +121,12 @@ func (s *site) tryLoad() (*job.Report, error) {
 		return nil, err
 	}
 	defer j.Close()
-	return j.Load(s.Context(), s.admin, func(source *job.Source, snapshot importer.Snapshot, dryRun bool) (summary importer.Summary, err error) {
-		snapshot.Consents = []importer.Consent{importer.AllowRemovals}
-		how := importer.Options{BatchSize: 100, Workers: 1, Node: s.admin, Snapshot: &snapshot, Speller: s.admin, Adopt: o.Adopt}
+	return j.Load(s.Context(), s.admin, func(source *job.Source, dryRun bool, step job.Step) (importer.Summary, error) {
 		if !dryRun {
 			source.Plan.RememberTime()
-			return importer.Run(s.Context(), source.Plan, s.keyring(), s.admin, how)
 		}
-		summary.Edition, err = importer.Compare(s.Context(), source.Plan, s.keyring(), how)
-		return summary, err
+		return step(importer.Options{BatchSize: 100, Workers: 1, Speller: s.admin, Adopt: o.Adopt,
+			Edition: &compare.Options{Consents: []compare.Consent{compare.AllowRemovals}}})
 	}, false)
 }
 

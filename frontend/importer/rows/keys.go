@@ -144,9 +144,9 @@ func (l *layout) group(ctx context.Context, members []member, answers answers, i
 			in.Records = append(in.Records, match.Record{ID: m.name, Unchanged: true})
 		}
 	}
-	places, kept := make(map[string]int, len(members)), map[string][]int{}
+	indexes, kept := make(map[string]int, len(members)), map[string][]int{}
 	for i, m := range members {
-		places[m.name] = i
+		indexes[m.name] = i
 		if in.Records[i].Unchanged && l.keys[m.name] != "" {
 			kept[l.keys[m.name]] = append(kept[l.keys[m.name]], i)
 		}
@@ -155,8 +155,8 @@ func (l *layout) group(ctx context.Context, members []member, answers answers, i
 		in.Groups = append(in.Groups, kept[key])
 	}
 	for _, a := range answers.given() {
-		first, hasFirst := places[a.A]
-		second, hasSecond := places[a.B]
+		first, hasFirst := indexes[a.A]
+		second, hasSecond := indexes[a.B]
 		if hasFirst && hasSecond && a.Same {
 			in.Same = append(in.Same, match.Pair{first, second})
 		} else if hasFirst && hasSecond {

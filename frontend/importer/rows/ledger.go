@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
@@ -135,13 +136,14 @@ func (l *ledger) store(ctx context.Context, name string, o Options) error {
 			_ = claim.Normalize()                                           // the node refuses what this would
 		}
 	}
-	keys, err := client.OpenKeyring(o.Keyring)
+	how := importer.Options{BatchSize: 500, Workers: 4, Node: o.Node, IgnoreQuota: true,
+		Edition: &compare.Options{TakeOver: o.TakeOver, Consents: []compare.Consent{compare.AllowRemovals}},
+		Refused: func(r mapping.Refusal) error { return errors.New(r.Reason) }}
+	edition, err := o.Transaction.Compare(ctx, plan, how)
 	if err != nil {
 		return err
 	}
-	summary, err := importer.Run(ctx, plan, keys, o.Node, importer.Options{BatchSize: 500, Workers: 4, Node: o.Node, IgnoreQuota: true,
-		Snapshot: &importer.Snapshot{Within: o.Within, TakeOver: o.TakeOver, Consents: []importer.Consent{importer.AllowRemovals}},
-		Refused:  func(r mapping.Refusal) error { return errors.New(r.Reason) }})
+	summary, err := o.Transaction.Stage(ctx, edition, how)
 	if err == nil && summary.Quarantined > 0 {
 		return errors.New("the content defence has held some of these claims back; load with the key of an administrator, or change its rules")
 	}
@@ -207,11 +209,12 @@ func (all answers) given() []storedAnswer {
 }
 
 // waiting returns the doubts that a person has yet to look at, the likeliest first. There is one for any
-// two rows. There is none for rows that an answer keeps apart, nor for a place in a row that one has filled since.
+// two rows. There is none for rows that an answer keeps apart, nor for a row that an answer has since
+// given a record of the same source.
 func (all answers) waiting(doubts map[string]doubt, keys map[string]string) (waiting []doubt) {
 	rows := func(a, b string) [2]string { return [2]string{min(keys[a], keys[b]), max(keys[a], keys[b])} }
 	known := map[[2]string]bool{}
-	place := func(inRowOf, record string) [2]string {
+	rowAndSource := func(inRowOf, record string) [2]string {
 		source, _, _ := (&assertion.Alias{Name: record, Canonical: keys[record]}).Record()
 		return [2]string{keys[inRowOf], source}
 	}
@@ -219,13 +222,13 @@ func (all answers) waiting(doubts map[string]doubt, keys map[string]string) (wai
 	for _, a := range all {
 		known[rows(a.A, a.B)] = true
 		if a.Same {
-			for _, at := range [][2]string{place(a.A, a.B), place(a.B, a.A)} {
+			for _, at := range [][2]string{rowAndSource(a.A, a.B), rowAndSource(a.B, a.A)} {
 				filled[at] = max(filled[at], a.logIndex)
 			}
 		}
 	}
 	for _, d := range slices.SortedFunc(maps.Values(doubts), likeliestFirst) {
-		taken := !d.Duplicates[0] && filled[place(d.second, d.first)] > d.since || !d.Duplicates[1] && filled[place(d.first, d.second)] > d.since
+		taken := !d.Duplicates[0] && filled[rowAndSource(d.second, d.first)] > d.since || !d.Duplicates[1] && filled[rowAndSource(d.first, d.second)] > d.since
 		if pair := rows(d.first, d.second); !taken && pair[0] != "" && pair[0] != pair[1] && !known[pair] {
 			known[pair], waiting = true, append(waiting, d)
 		}

@@ -24,11 +24,11 @@ import (
 // Options say where a load goes.
 type Options struct {
 	Node *client.Client
-	// Within is the load, and Basis has its descriptions.
-	Within           *importer.Transaction
-	Basis            *basis.Basis
-	Keyring, TempDir string
-	// TakeOver is as in importer.Snapshot.
+	// Transaction is the load, and Basis has its descriptions.
+	Transaction *importer.Transaction
+	Basis       *basis.Basis
+	TempDir     string
+	// TakeOver is as in compare.Options.
 	TakeOver bool
 	// Anew matches the unchanged records too. People's answers still hold.
 	Anew bool
@@ -79,9 +79,6 @@ func (m *Matching) warn(format string, args ...any) {
 
 // Begin reads the earlier matches and the answers. The load is published only if no other has come since.
 func (m *Matching) Begin(ctx context.Context, o Options) (err error) {
-	if o.Within == nil {
-		return errors.New(`"match" needs the newest format of the cluster: run stemectl cluster raise-format`)
-	}
 	m.options, m.stated, m.spellings, m.report, m.by, m.equal = o, map[string]bool{}, map[string]string{}, Report{}, nil, nil
 	for i, predicate := range slices.Concat(m.spec.By, m.spec.Equal) {
 		if predicate, err = m.mainName(ctx, predicate); err != nil {
@@ -93,7 +90,7 @@ func (m *Matching) Begin(ctx context.Context, o Options) (err error) {
 		}
 	}
 	for _, s := range m.sources {
-		if err := errors.Join(o.Within.Pin(ctx, s.name), o.Within.Pin(ctx, assertion.MatchesOf+s.name)); err != nil {
+		if err := errors.Join(o.Transaction.Pin(ctx, s.name), o.Transaction.Pin(ctx, assertion.MatchesOf+s.name)); err != nil {
 			return err
 		}
 		if s.stored, err = readLedger(ctx, o.Node, client.Query{Source: new(client.SourceHash(assertion.MatchesOf + s.name))}); err != nil {
@@ -293,7 +290,7 @@ func (m *Matching) warnOfLimits(members []member, rows [][]member, found match.R
 
 // due reports whether the ledger of a source needs an edition, if only to pass to this job.
 func (m *Matching) due(s *source) bool {
-	return !s.wanted.equal(s.stored) || len(s.wanted.notes) > 0 && !m.options.Within.Owned[client.SourceHash(assertion.MatchesOf+s.name)]
+	return !s.wanted.equal(s.stored) || len(s.wanted.notes) > 0 && !m.options.Transaction.Owned[client.SourceHash(assertion.MatchesOf+s.name)]
 }
 
 // applied returns stored aliases as they are after the changes.

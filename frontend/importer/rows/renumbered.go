@@ -8,6 +8,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/match"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
@@ -57,5 +58,5 @@ func (m *Matching) checkIDs(ctx context.Context, s *source, records []*record) e
 	return fmt.Errorf("%w: it seems to have renumbered its records, because %d of its %d earlier ids now name something else: %s was %s and is %s; "+
 		"keys, answers on pairs and decisions would stay with the ids, so choose a subject_column that lasts or leave it out, or add --%s if the file is right",
 		importer.ErrNoEdition, len(replaced), kept, table.Quote(changed[first].id), table.Quote(strings.Join(before[first], ", ")),
-		table.Quote(strings.Join(after[first], ", ")), importer.AllowRemovals)
+		table.Quote(strings.Join(after[first], ", ")), compare.AllowRemovals)
 }

@@ -42,7 +42,7 @@ type Pair struct {
 	Reason     string  `json:"reason"`
 }
 
-// Cursor names the place of a waiting pair. It stays valid while this and other pairs are answered.
+// Cursor says where a waiting pair is in the list. It stays valid while this and other pairs are answered.
 func (p Pair) Cursor() string { return fmt.Sprintf("%v %q %q", p.Similarity, p.A.Name, p.B.Name) }
 
 // From returns the waiting pairs from a cursor on, or all if it is none.

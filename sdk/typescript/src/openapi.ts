@@ -3976,7 +3976,7 @@ export interface components {
         ImportStepsRequest: {
             /** @description Lets the steps take over the source of another signing key, or undo its import. It needs an admin key, unless authentication is off. */
             as_admin?: boolean;
-            /** @description Must not depend on each other, since they may be applied in any order. */
+            /** @description Are applied in their order. In a stage, an edition may name steps that come before it in the same request. */
             steps: components["schemas"]["ImportStepContent"][];
         };
         /** @description Answers POST /v1/imports. */
@@ -9939,6 +9939,8 @@ export interface operations {
                  * @example nausea_rate
                  */
                 name?: string;
+                /** @description Like `name`, but it may be repeated. The predicates are listed in the order in which they are given. */
+                names?: string[];
                 /**
                  * @description Lists those after this name: `next` of the page before.
                  * @example nausea_rate

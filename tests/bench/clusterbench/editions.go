@@ -10,6 +10,7 @@ import (
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	files "github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/node/raftlog"
@@ -99,5 +100,5 @@ func edition(ctx context.Context, db *client.Client, dir string, rows int) (s im
 		return s, err
 	}
 	return importer.Run(ctx, plan, keys, db, importer.Options{BatchSize: 1000, Workers: importers, Node: db, IgnoreQuota: true,
-		Snapshot: &importer.Snapshot{Consents: []importer.Consent{importer.AllowRemovals}}})
+		Edition: &compare.Options{Consents: []compare.Consent{compare.AllowRemovals}}})
 }

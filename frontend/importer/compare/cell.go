@@ -1,15 +1,13 @@
-package importer
+package compare
 
 import (
 	"cmp"
-	"context"
 	"maps"
 	"slices"
 	"strings"
 	"time"
 
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
 
@@ -35,6 +33,10 @@ func keyOf(a *assertion.Assertion) cellKey {
 	return key
 }
 
+func compareKeys(a, b cellKey) int {
+	return cmp.Or(cmp.Compare(a.subject, b.subject), cmp.Compare(a.predicate, b.predicate), cmp.Compare(a.period, b.period))
+}
+
 // content identifies a claim apart from its timestamp.
 type content [16]byte
 
@@ -45,84 +47,82 @@ func contentOf(a *assertion.Assertion) content {
 	return content(hash[:])
 }
 
-// statedClaim is a claim of the file.
-type statedClaim struct {
+// fileClaim is a claim of the file.
+type fileClaim struct {
 	mapping.Unsigned
 	// content is only set if the cluster has claims to compare it with.
 	content content
 }
 
-// heldClaim is a claim that the cluster has, and that counts.
-type heldClaim struct {
+// storedClaim is a claim that the cluster has, and that counts.
+type storedClaim struct {
 	hash      assertion.Hash
 	content   content
 	timestamp uint64
 	value     assertion.ObjectValue
 	list      string
-	// foreign marks a claim of the signer from whom the source is taken over.
-	foreign bool
+	// takenOver marks a claim of the signer from whom the source is taken over.
+	takenOver bool
 }
 
 // cell has the claims of the file in its order, and those of the cluster newest first.
 type cell struct {
-	stated []statedClaim
-	held   []heldClaim
+	file   []fileClaim
+	stored []storedClaim
+	// lastLogIndex is the highest log index of the stored claims.
+	lastLogIndex uint64
 }
 
 // cellChange is what an edition has to do about a cell.
 type cellChange struct {
 	// kind is "" if the source says the same as before.
 	kind ChangeKind
-	// counting are the claims of the file that the cluster is to have, and stands the hashes of those that are stored already.
-	counting []statedClaim
-	stands   map[int]assertion.Hash // by the number of the claim
+	// counting are the claims of the file that the cluster is to have.
+	counting []fileClaim
+	// storedAs has the hashes of those among them that are stored already.
+	storedAs map[int]assertion.Hash // by the number of the claim
 	withdraw []assertion.Hash
 	// before and after are the claims that give the source's values, as the predicate is described now.
-	before []heldClaim
-	after  []statedClaim
+	before []storedClaim
+	after  []fileClaim
 }
 
-// valueRules are the parts of a predicate's description that bear on an edition.
-type valueRules struct{ many, changes bool }
+// storesClaims reports whether some claims of the file are not stored yet.
+func (c *cellChange) storesClaims() bool { return len(c.storedAs) < len(c.counting) }
 
-func (e *edition) rulesOf(ctx context.Context, predicate string) (valueRules, error) {
-	rules, known := e.rules[predicate]
-	if !known {
-		d, err := cmp.Or(e.plan.Basis, &basis.Basis{Node: e.record.node}).Description(ctx, predicate)
-		if err != nil {
-			return rules, err
-		}
-		rules = valueRules{assertion.ManyValued(predicate, d), d != nil && d.Changes}
-		e.rules[predicate] = rules
-	}
-	return rules, nil
+// valueRules are the parts of a predicate's description that matter to an edition.
+type valueRules struct {
+	// many says that all of a source's values count, and not only its newest.
+	many bool
+	// changes says that the fact changes over time, so that earlier values are its history.
+	changes bool
 }
 
 // compare works out how to make the cluster say what the file says. With dated, the rows have dates of
 // their own. Otherwise the new claims get the given date.
 func (c *cell) compare(rules valueRules, dated bool, date uint64) cellChange {
-	change := cellChange{before: c.held}
-	if len(c.held) == 0 && len(c.stated) > 0 {
-		change.kind, change.counting = Added, c.stated
+	change := cellChange{before: c.stored}
+	if len(c.stored) == 0 && len(c.file) > 0 {
+		change.kind, change.counting = Added, c.file
 	} else {
-		change.stands = map[int]assertion.Hash{}
+		change.storedAs = map[int]assertion.Hash{}
 		if dated {
 			for date, part := range c.byDate() {
 				change.arrange(part, rules, date)
 			}
-			slices.SortFunc(change.counting, func(a, b statedClaim) int { return a.Number - b.Number })
+			slices.SortFunc(change.counting, func(a, b fileClaim) int { return a.Number - b.Number })
 		} else {
 			change.arrange(c, rules, date)
 		}
 	}
 	change.after = change.counting
 	if !rules.many && !dated {
-		change.after, change.before = lastValue(change.counting), newestValue(c.held)
+		change.after, change.before = lastValue(change.counting), newestValue(c.stored)
 	}
 	switch {
-	case len(c.stated) == 0:
+	case len(c.file) == 0:
 		change.kind = Removed
-	case len(c.held) > 0 && change.differs(dated):
+	case len(c.stored) > 0 && change.differs(dated):
 		change.kind = Changed
 	}
 	return change
@@ -136,42 +136,42 @@ func (c *cell) byDate() map[uint64]*cell {
 		}
 		return parts[date]
 	}
-	for _, s := range c.stated {
+	for _, s := range c.file {
 		part := at(s.Claim.Timestamp)
-		part.stated = append(part.stated, s)
+		part.file = append(part.file, s)
 	}
-	for _, h := range c.held {
+	for _, h := range c.stored {
 		part := at(h.timestamp)
-		part.held = append(part.held, h)
+		part.stored = append(part.stored, h)
 	}
 	return parts
 }
 
 // lastValue returns the last of some claims, with the rest of its list.
-func lastValue(stated []statedClaim) []statedClaim {
-	if len(stated) < 2 {
-		return stated
+func lastValue(claims []fileClaim) []fileClaim {
+	if len(claims) < 2 {
+		return claims
 	}
-	last := stated[len(stated)-1]
+	last := claims[len(claims)-1]
 	list := last.Claim.List()
-	return slices.DeleteFunc(slices.Clone(stated), func(s statedClaim) bool {
+	return slices.DeleteFunc(slices.Clone(claims), func(s fileClaim) bool {
 		return s.Number != last.Number && (list == "" || s.Claim.List() != list)
 	})
 }
 
 // newestValue returns the first of some claims, with the rest of its list.
-func newestValue(held []heldClaim) []heldClaim {
-	if len(held) < 2 {
-		return held
+func newestValue(stored []storedClaim) []storedClaim {
+	if len(stored) < 2 {
+		return stored
 	}
-	return slices.DeleteFunc(slices.Clone(held), func(h heldClaim) bool {
-		return h.hash != held[0].hash && (h.list == "" || h.list != held[0].list)
+	return slices.DeleteFunc(slices.Clone(stored), func(h storedClaim) bool {
+		return h.hash != stored[0].hash && (h.list == "" || h.list != stored[0].list)
 	})
 }
 
-func contentsOf(stated []statedClaim) map[content]bool {
-	contents := make(map[content]bool, len(stated))
-	for _, s := range stated {
+func contentsOf(claims []fileClaim) map[content]bool {
+	contents := make(map[content]bool, len(claims))
+	for _, s := range claims {
 		contents[s.content] = true
 	}
 	return contents
@@ -181,41 +181,44 @@ func contentsOf(stated []statedClaim) map[content]bool {
 // newest. The answer is then right whether the predicate has one value or many, whenever that is
 // described. Only a fact that changes keeps the values that the source gave before date.
 func (c *cellChange) arrange(of *cell, rules valueRules, date uint64) {
-	last := lastValue(of.stated)
-	inFile, isLast := contentsOf(of.stated), contentsOf(last)
-	stays := func(h heldClaim) bool {
+	last := lastValue(of.file)
+	inFile, isLast := contentsOf(of.file), contentsOf(last)
+	stays := func(h storedClaim) bool {
 		if inFile[h.content] {
-			return !h.foreign || h.timestamp == date // which is sent again
+			return !h.takenOver || h.timestamp == date // with the same date it is the very same claim, which the new key signs too
 		}
-		return rules.changes && len(last) > 0 && !h.foreign && h.timestamp < date && !copies(last, h.value)
+		return rules.changes && len(last) > 0 && !h.takenOver && h.timestamp < date && !copies(last, h.value)
 	}
-	kept := slices.DeleteFunc(slices.Clone(of.held), func(h heldClaim) bool { return !stays(h) })
-	places := placesOf(kept, inFile)
-	if len(places) < len(inFile) || len(kept) > 0 && !isLast[kept[0].content] { // no new claim could outrank the later ones
-		kept = slices.DeleteFunc(kept, func(h heldClaim) bool { return h.timestamp > date })
-		places = placesOf(kept, inFile)
+	kept := slices.DeleteFunc(slices.Clone(of.stored), func(h storedClaim) bool { return !stays(h) })
+	indexes := indexesOf(kept, inFile)
+	if len(indexes) < len(inFile) || len(kept) > 0 && !isLast[kept[0].content] {
+		// Something has to be stored, and a new claim could not outrank those with a later date.
+		kept = slices.DeleteFunc(kept, func(h storedClaim) bool { return h.timestamp > date })
+		indexes = indexesOf(kept, inFile)
 	}
 	if len(last) > 0 {
-		place, stored := places[last[len(last)-1].content]
-		outranks := func(s statedClaim) bool {
-			at, stored := places[s.content]
-			return !isLast[s.content] && (!stored || at < place)
+		index, isStored := indexes[last[len(last)-1].content]
+		outranks := func(s fileClaim) bool {
+			at, isStored := indexes[s.content]
+			return !isLast[s.content] && (!isStored || at < index)
 		}
-		switch outranked := stored && (!isLast[kept[0].content] || slices.ContainsFunc(of.stated, outranks)); {
-		case outranked && kept[place].timestamp < date:
-			maps.DeleteFunc(places, func(what content, _ int) bool { return isLast[what] })
-		case outranked && !rules.many: // the very same claim cannot be stored again, so its rivals give way
-			c.arrange(&cell{slices.DeleteFunc(slices.Clone(of.stated), outranks), of.held}, rules, date)
+		// The last row is stored already, but another value is newer, or is about to be.
+		outranked := isStored && (!isLast[kept[0].content] || slices.ContainsFunc(of.file, outranks))
+		switch {
+		case outranked && kept[index].timestamp < date: // so it is stored again, with the new date
+			maps.DeleteFunc(indexes, func(what content, _ int) bool { return isLast[what] })
+		case outranked && !rules.many: // the same claim cannot be stored twice, so the rows that would outrank it are left out
+			c.arrange(&cell{file: slices.DeleteFunc(slices.Clone(of.file), outranks), stored: of.stored}, rules, date)
 			return
 		}
 	}
-	for _, s := range of.stated {
-		if place, stored := places[s.content]; stored && !kept[place].foreign {
-			c.stands[s.Number] = kept[place].hash
+	for _, s := range of.file {
+		if index, isStored := indexes[s.content]; isStored && !kept[index].takenOver {
+			c.storedAs[s.Number] = kept[index].hash
 		}
 	}
-	c.counting = append(c.counting, of.stated...)
-	for _, h := range of.held {
+	c.counting = append(c.counting, of.file...)
+	for _, h := range of.stored {
 		if len(kept) > 0 && kept[0].hash == h.hash {
 			kept = kept[1:]
 		} else {
@@ -224,21 +227,21 @@ func (c *cellChange) arrange(of *cell, rules valueRules, date uint64) {
 	}
 }
 
-// placesOf finds the newest claim with each of the wanted contents.
-func placesOf(held []heldClaim, wanted map[content]bool) map[content]int {
-	places := make(map[content]int, len(held))
-	for i, h := range slices.Backward(held) {
+// indexesOf returns the index of the newest stored claim with each of the wanted contents.
+func indexesOf(stored []storedClaim, wanted map[content]bool) map[content]int {
+	indexes := make(map[content]int, len(stored))
+	for i, h := range slices.Backward(stored) {
 		if wanted[h.content] {
-			places[h.content] = i
+			indexes[h.content] = i
 		}
 	}
-	return places
+	return indexes
 }
 
 // copies reports whether the source now gives a value as a copy. An earlier claim of that value must
 // not stay as history, because it would still show that the source has the value at first hand.
-func copies(stated []statedClaim, value assertion.ObjectValue) bool {
-	return slices.ContainsFunc(stated, func(s statedClaim) bool { return len(s.Claim.DerivedFrom) > 0 && s.Claim.Object == value })
+func copies(claims []fileClaim, value assertion.ObjectValue) bool {
+	return slices.ContainsFunc(claims, func(s fileClaim) bool { return len(s.Claim.DerivedFrom) > 0 && s.Claim.Object == value })
 }
 
 // differs reports whether the source gives other values than before.

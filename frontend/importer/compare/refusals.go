@@ -1,6 +1,7 @@
-package importer
+package compare
 
 import (
+	"context"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -10,7 +11,7 @@ import (
 )
 
 // refusedParts says what a file may state in rows and cells that were refused. An edition must not
-// take that for gone.
+// withdraw that.
 type refusedParts struct {
 	// adopt says that other spellings of a name stand for the one in use.
 	adopt bool
@@ -30,7 +31,9 @@ func (r *refusedParts) question(subject, predicate string) assertion.Question {
 }
 
 func (r *refusedParts) add(p *mapping.Plan, row *mapping.MappedRow) {
-	if row.Problem != "" || p.Mapping().SubjectColumn == "" && len(row.Claims) == 0 && len(row.Refusals) > 0 { // without an id, only its values tell what it is about
+	// Without a subject column the subject is a digest of the row, which differs once a cell is bad.
+	subjectUnknown := p.Mapping().SubjectColumn == "" && len(row.Claims) == 0 && len(row.Refusals) > 0
+	if row.Problem != "" || subjectUnknown {
 		r.broken = append(r.broken, table.Row{Line: row.Line, Cells: slices.Clone(row.Cells)})
 		return
 	}
@@ -41,7 +44,7 @@ func (r *refusedParts) add(p *mapping.Plan, row *mapping.MappedRow) {
 
 // identify looks for the subjects of the broken rows among those of the sources. A row is accounted
 // for if it names one that the file otherwise lacks.
-func (r *refusedParts) identify(m *mapping.Mapping, eachChunk func(func(*sourceEdition) error) error) error {
+func (r *refusedParts) identify(ctx context.Context, m *mapping.Mapping, sorted *sortedCells) error {
 	if len(r.broken) == 0 {
 		return nil
 	}
@@ -52,10 +55,10 @@ func (r *refusedParts) identify(m *mapping.Mapping, eachChunk func(func(*sourceE
 		}
 	}
 	lacking := map[assertion.Question]bool{} // has every subject that is named
-	err := eachChunk(func(s *sourceEdition) error {
-		for key, c := range s.cells {
+	err := sorted.eachChunk(ctx, func(part *chunk) error {
+		for key, c := range part.cells {
 			if subject := r.question(key.subject, ""); named[subject] {
-				lacking[subject] = lacking[subject] || len(c.stated) == 0
+				lacking[subject] = lacking[subject] || len(c.file) == 0
 			}
 		}
 		return nil

@@ -1,4 +1,4 @@
-package importer
+package compare
 
 import (
 	"fmt"
@@ -13,10 +13,10 @@ import (
 )
 
 // storedCell is what a cluster has of one cell, newest first.
-type storedCell []heldClaim
+type storedCell []storedClaim
 
 // statedRows makes the claims of rows such as "a" and "b+c", which is a list. "a@3" has a date of its own.
-func statedRows(rows []string) (stated []statedClaim) {
+func statedRows(rows []string) (stated []fileClaim) {
 	for _, row := range rows {
 		var list []*assertion.Assertion
 		values, date, _ := strings.Cut(row, "@")
@@ -29,7 +29,7 @@ func statedRows(rows []string) (stated []statedClaim) {
 			panic(err)
 		}
 		for _, claim := range list {
-			stated = append(stated, statedClaim{mapping.Unsigned{Claim: claim, Number: len(stated)}, contentOf(claim)})
+			stated = append(stated, fileClaim{mapping.Unsigned{Claim: claim, Number: len(stated)}, contentOf(claim)})
 		}
 	}
 	return stated
@@ -38,20 +38,20 @@ func statedRows(rows []string) (stated []statedClaim) {
 // edition carries out what compare asks for, and returns how many claims that stores and withdraws.
 // A date of 0 leaves the rows their own.
 func (c *storedCell) edition(rows []string, rules valueRules, date uint64) (writes int) {
-	change := (&cell{statedRows(rows), *c}).compare(rules, date == 0, date)
+	change := (&cell{file: statedRows(rows), stored: *c}).compare(rules, date == 0, date)
 	for _, s := range change.counting {
-		if _, stands := change.stands[s.Number]; stands {
+		if _, isStored := change.storedAs[s.Number]; isStored {
 			continue
 		}
 		claim := *s.Claim
 		claim.Timestamp = max(claim.Timestamp, date)
-		if hash := claim.ContentHash(); !slices.ContainsFunc(*c, func(h heldClaim) bool { return h.hash == hash }) {
-			*c = slices.Insert(*c, 0, heldClaim{hash: hash, content: s.content, timestamp: claim.Timestamp, value: claim.Object, list: claim.List()})
+		if hash := claim.ContentHash(); !slices.ContainsFunc(*c, func(h storedClaim) bool { return h.hash == hash }) {
+			*c = slices.Insert(*c, 0, storedClaim{hash: hash, content: s.content, timestamp: claim.Timestamp, value: claim.Object, list: claim.List()})
 		}
 		writes++
 	}
-	*c = slices.DeleteFunc(*c, func(h heldClaim) bool { return slices.Contains(change.withdraw, h.hash) })
-	slices.SortStableFunc(*c, func(a, b heldClaim) int { return int(b.timestamp) - int(a.timestamp) })
+	*c = slices.DeleteFunc(*c, func(h storedClaim) bool { return slices.Contains(change.withdraw, h.hash) })
+	slices.SortStableFunc(*c, func(a, b storedClaim) int { return int(b.timestamp) - int(a.timestamp) })
 	return writes + len(change.withdraw)
 }
 
@@ -82,7 +82,7 @@ func TestACellSaysWhatItsLastFileSaysHoweverItIsDescribed(t *testing.T) {
 				date = 0
 			}
 			// Claims of one date cannot be put in another order, so only the present description is served then.
-			anyDescription := !dated && !rules.changes && !slices.ContainsFunc(stored, func(h heldClaim) bool { return h.timestamp == date })
+			anyDescription := !dated && !rules.changes && !slices.ContainsFunc(stored, func(h storedClaim) bool { return h.timestamp == date })
 			var alone storedCell
 			alone.edition(file, rules, date)
 			stored.edition(file, rules, date)

@@ -12,17 +12,17 @@ import (
 
 // keepTexts reads a mixed column as texts if its source has stored it so, as version 0.3 always did.
 // An unchanged file then adds nothing. An edition has seen to that already, if the earlier import was recorded.
-func (r *run) keepTexts(ctx context.Context, plan *mapping.Plan) error {
-	columns, err := plan.KeepTexts(ctx, r.storedAsTexts)
+func (a *adopter) keepTexts(ctx context.Context) error {
+	columns, err := a.plan.KeepTexts(ctx, a.storedAsTexts)
 	for _, name := range columns {
-		r.warn(fmt.Sprintf("the numbers and booleans of the column %s stay texts, because they were imported as texts before", table.Name(name)))
+		a.options.warn(fmt.Sprintf("the numbers and booleans of the column %s stay texts, because they were imported as texts before", table.Name(name)))
 	}
 	return err
 }
 
 // storedAsTexts goes by the first sample that its source has stated before, with either type.
-func (r *run) storedAsTexts(ctx context.Context, samples []mapping.Sample) (bool, error) {
-	o, names := &r.options, make([]*client.Names, len(samples))
+func (a *adopter) storedAsTexts(ctx context.Context, samples []mapping.Sample) (bool, error) {
+	o, names := &a.options, make([]*client.Names, len(samples))
 	for i := range samples {
 		names[i] = new(samples[i].Names)
 	}
@@ -32,15 +32,15 @@ func (r *run) storedAsTexts(ctx context.Context, samples []mapping.Sample) (bool
 		}
 	}
 	for i, n := range names {
-		page, err := o.Node.Query(ctx, client.Query{Subject: n.Subject, Predicate: n.Predicate, Source: new(client.SourceHash(n.Source)), IncludeRetracted: true})
+		page, err := a.earlier.Query(ctx, client.Query{Subject: n.Subject, Predicate: n.Predicate, Source: new(client.SourceHash(n.Source)), IncludeRetracted: true})
 		if _, refused := delivery.RefusalOf(err); refused { // such as a subject outside the prefix of the API key
 			continue
 		} else if err != nil {
 			return false, err
 		}
-		for _, a := range page.Assertions {
-			if a.Object == samples[i].Typed || a.Object == samples[i].Text {
-				return a.Object == samples[i].Text, nil
+		for _, claim := range page.Assertions {
+			if claim.Object == samples[i].Typed || claim.Object == samples[i].Text {
+				return claim.Object == samples[i].Text, nil
 			}
 		}
 	}

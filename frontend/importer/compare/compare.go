@@ -1,0 +1,383 @@
+package compare
+
+import (
+	"cmp"
+	"context"
+	"crypto/subtle"
+	"errors"
+	"fmt"
+	"maps"
+	"slices"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/delivery"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
+	"github.com/stemedb/stemedb/frontend/importer/spill"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// ErrNoEdition means that an edition was not begun, because it needs the user's consent or another key.
+var ErrNoEdition = errors.New("nothing was stored")
+
+// Reader reads what a cluster has stored. Apart from Description, its methods are those of client.Client.
+type Reader interface {
+	Imports(ctx context.Context, source *assertion.Hash, cursor string, limit int) (*v1.ImportsResponse, error)
+	Query(ctx context.Context, q client.Query) (*v1.QueryResponse, error)
+	SigningKeys(ctx context.Context, agent *assertion.AgentID, want client.Consistency) ([]v1.SigningKey, error)
+	CheckBlocks(ctx context.Context, r v1.BlockCheckRequest) (*v1.BlockCheckResponse, error)
+	SourceUnchanged(ctx context.Context, source assertion.Hash, since uint64) (bool, error)
+	// Description returns the description that a predicate will have when the edition counts, or nil.
+	Description(ctx context.Context, predicate string) (*assertion.Predicate, error)
+}
+
+// Options are what a user or a job chooses for an edition.
+type Options struct {
+	// Consents are the kinds of suspicious edition that the user accepts.
+	Consents []Consent
+	// TakeOver replaces the claims of the signing key that made the source's earlier imports. It needs
+	// an administrator.
+	TakeOver bool
+	// MaxStored, if set, bounds the stored claims that are read for the comparison.
+	MaxStored int
+	// Position is that of the file in its job, counted from 1. With 0, its sources keep the one they have.
+	Position uint64
+	// OnClaim, if set, hears each claim of the file with the hash under which it will count. For an
+	// unchanged claim, that is the hash of the stored one.
+	OnClaim func(claim *assertion.Assertion, hash assertion.Hash)
+	// Amendments is a digest of all that mapping.Plan.Amend depends on. A Memo holds only for the same digest.
+	Amendments assertion.Hash
+}
+
+// Request is a file to compare, and who wants to import it.
+type Request struct {
+	Options
+	Plan *mapping.Plan
+	// Rows goes through the rows of the plan, with the names, class and confidence that their claims will be stored with.
+	Rows func(ctx context.Context, visit func(*mapping.MappedRow)) error
+	// AdoptsSpellings says that Rows replaces subjects and predicates by their spellings in use.
+	AdoptsSpellings bool
+	// AgentFor returns the key that signs for a source, or nil if the source has none yet.
+	AgentFor func(source string) (*assertion.AgentID, error)
+	// Team is the prefix of subjects that the API key is restricted to, if any.
+	Team string
+	// Owned are the sources that the file's job owns already. It is nil if the file is in no job.
+	Owned map[assertion.Hash]bool
+	// Index is the cluster's log index from before the Reader's first answer, and Now the time in unix seconds.
+	Index, Now uint64
+	// Signed is set if claims have been signed with the date of an earlier comparison of this file.
+	Signed SignedDate
+}
+
+// SignedDate is the Date of an earlier comparison, with the log index at which that began. The date is
+// used again unless a source has got an edition since.
+type SignedDate struct{ Date, Index uint64 }
+
+// comparer holds the state of one comparison while it is made.
+type comparer struct {
+	Request
+	reader  Reader
+	result  *Comparison
+	sources map[assertion.Hash]*source
+	// rules are those of the predicates so far.
+	rules   map[string]valueRules
+	refused refusedParts
+	// screen finds the blocked claims, and blockedRows are the rows that have some.
+	screen      delivery.Screen
+	blockedRows map[int]bool
+	// storedClaims counts the stored claims that were read.
+	storedClaims int
+}
+
+// source is a Source while it is compared.
+type source struct {
+	Source
+	owner
+	// cells counts the cells that were compared, and storedCells those of them that had a value before.
+	cells, storedCells int
+	// emptiedCells counts the removed cells whose rows are still in the file.
+	emptiedCells int
+}
+
+func newComparer(r Request, reader Reader) *comparer {
+	return &comparer{
+		Request: r, reader: reader,
+		result: &Comparison{
+			Report: Report{First: true, Changes: []Change{}}, KeepsDates: r.Plan.Dated(), history: map[sourceCell][]assertion.Hash{},
+			Memo: Memo{Index: r.Index, StatingSources: map[string]bool{}, StatedPredicates: map[string]bool{}},
+		},
+		sources: map[assertion.Hash]*source{}, rules: map[string]valueRules{}, blockedRows: map[int]bool{},
+		refused: refusedParts{adopt: r.AdoptsSpellings, questions: map[assertion.Question]bool{}},
+		screen:  delivery.Screen{Node: reader},
+	}
+}
+
+// Compare compares a file, whose plan must have been read, with the stored claims of its sources.
+// It fails with ErrNoEdition if no consent could make the file an edition.
+func Compare(ctx context.Context, r Request, reader Reader) (*Comparison, error) {
+	c := newComparer(r, reader)
+	c.result.toStore = spill.NewBits(r.Plan.Claims)
+	sorted := newSortedCells(r.Plan.TempDir(), c.sources)
+	defer sorted.Close()
+
+	newest, err := c.readBothSides(ctx, sorted)
+	if err != nil {
+		return nil, err
+	}
+	if err := c.refused.identify(ctx, r.Plan.Mapping(), sorted); err != nil {
+		return nil, err
+	}
+	c.result.Date = c.chooseDate(newest)
+	if err := sorted.eachChunk(ctx, func(part *chunk) error { return c.compareChunk(ctx, part) }); err != nil {
+		return nil, err
+	}
+	for _, s := range c.byName() {
+		c.decideEdition(s)
+	}
+	if line := c.refused.unknownLine; line > 0 && c.result.Report.Kept > 0 {
+		c.remark("the subject of line %d cannot be read, so all that the file lacks is kept; correct that line and import the file again", line)
+	}
+	if c.result.Report.First {
+		c.result.Report.Changes = []Change{}
+	}
+	c.listSources()
+	return c.result, c.completeMemo()
+}
+
+// readBothSides puts the claims of the file and the stored ones into sorted. It returns the latest date
+// that the sources have used.
+func (c *comparer) readBothSides(ctx context.Context, sorted *sortedCells) (newest uint64, _ error) {
+	counted := c.countedSource()
+	if counted == nil { // only the rows tell which sources the file has
+		if err := c.readFile(ctx, sorted); err != nil {
+			return 0, err
+		}
+	}
+	sources := c.byName()
+	for _, s := range sources {
+		if err := c.findOwner(ctx, s); err != nil {
+			return 0, err
+		}
+	}
+	for _, s := range sources {
+		latest, err := c.readStored(ctx, s, sorted)
+		if err != nil {
+			return 0, err
+		}
+		newest = max(newest, latest, s.undoneUntil)
+	}
+	if counted == nil {
+		return newest, nil
+	}
+	if added, err := c.addAll(ctx, counted); added || err != nil {
+		return newest, err
+	}
+	return newest, c.readFile(ctx, sorted)
+}
+
+func (c *comparer) remark(format string, args ...any) {
+	c.result.Notes = append(c.result.Notes, fmt.Sprintf(format, args...))
+}
+
+// source returns the source of a name, and adds it to the comparison if it is new.
+func (c *comparer) source(name string) *source {
+	hash := client.SourceHash(name)
+	if c.sources[hash] == nil {
+		c.sources[hash] = &source{Source: Source{Name: name, Hash: hash}}
+	}
+	return c.sources[hash]
+}
+
+func (c *comparer) byName() []*source {
+	return slices.SortedFunc(maps.Values(c.sources), func(a, b *source) int { return cmp.Compare(a.Name, b.Name) })
+}
+
+func (c *comparer) listSources() {
+	for _, s := range c.byName() {
+		c.result.Sources = append(c.result.Sources, s.Source)
+	}
+}
+
+// readFile sorts the claims of the file, and notes its refused and empty cells.
+func (c *comparer) readFile(ctx context.Context, sorted *sortedCells) error {
+	err := c.Rows(ctx, func(row *mapping.MappedRow) {
+		c.refused.add(c.Plan, row)
+		var s *source
+		if len(row.Claims) > 0 { // they all have the same source
+			s = c.source(row.Claims[0].Source)
+		}
+		for i := range row.Claims {
+			sorted.addFromFile(&s.Source, &row.Claims[i])
+		}
+		switch {
+		case row.Nulls == 0:
+		case s != nil:
+			sorted.addBlank(&s.Source, c.Plan.Subject(row.Row))
+		default: // a row without claims does not make its source one of the edition's
+			name := c.Plan.Source(row.Row)
+			sorted.addBlank(&Source{Name: name, Hash: client.SourceHash(name)}, c.Plan.Subject(row.Row))
+		}
+	})
+	if m := c.Plan.Mapping(); len(c.sources) == 0 && m.SourceColumn == "" {
+		c.source(table.CleanName(m.Source))
+	}
+	return cmp.Or(err, sorted.err)
+}
+
+// chooseDate returns the date of the new editions. newest is the latest date that the sources have used.
+// The file's own time is used only if it is later, which it is not when a source goes back to an earlier file.
+func (c *comparer) chooseDate(newest uint64) uint64 {
+	editedSince := func(s *source) bool { return s.Latest != nil && s.Latest.LogIndex > c.Signed.Index }
+	switch {
+	case c.Signed.Date != 0 && !slices.ContainsFunc(c.byName(), editedSince):
+		return c.Signed.Date
+	case c.Plan.Dated():
+		return c.Now
+	case c.hasFileTime() && c.Plan.Timestamp() <= newest:
+		return max(c.Now, newest+1)
+	}
+	return c.Plan.Timestamp()
+}
+
+// hasFileTime reports whether the claims are dated by the file's own time, because the mapping gives none.
+func (c *comparer) hasFileTime() bool { return c.Plan.FileTime.Timestamp != "" }
+
+// compareChunk compares the cells of a chunk, and adds their changes to the result.
+func (c *comparer) compareChunk(ctx context.Context, part *chunk) error {
+	if err := c.leaveOutBlocked(ctx, part); err != nil {
+		return err
+	}
+	for _, key := range slices.SortedFunc(maps.Keys(part.cells), compareKeys) {
+		rules, err := c.rulesOfCell(ctx, key, part.cells[key])
+		if err != nil {
+			return err
+		}
+		c.compareCell(part, key, rules)
+	}
+	return nil
+}
+
+func (c *comparer) compareCell(part *chunk, key cellKey, rules valueRules) {
+	s, both, report := part.source, part.cells[key], &c.result.Report
+	s.cells++
+	if len(both.stored) > 0 {
+		s.storedCells++
+		report.First = false
+	}
+	if s.Latest != nil && both.lastLogIndex > s.Latest.LogIndex { // a claim was stored since, and belongs to no edition yet
+		s.Due = true
+	}
+	refused := c.refused.names(key) || c.refused.unknownLine > 0
+	allValuesCount := rules.many || c.result.KeepsDates
+	// If one row of a list is refused, the other rows would replace the whole list.
+	partOfList := !allValuesCount && c.Plan.Mapping().RowsAsList && len(both.stored) > 0 && c.refused.names(key)
+	if refused && len(both.file) == 0 || partOfList {
+		report.Kept++
+		return
+	}
+	change := both.compare(rules, c.result.KeepsDates, c.result.Date)
+	if refused && allValuesCount && len(change.withdraw) > 0 { // the missing values may be those of the refused rows
+		change.withdraw = nil
+		report.Kept++
+		if !change.storesClaims() {
+			change.kind = ""
+		}
+	}
+	if rules.changes && !c.result.KeepsDates && change.storesClaims() {
+		at := sourceCell{s.Hash, key}
+		for _, earlier := range both.stored {
+			c.result.history[at] = append(c.result.history[at], earlier.hash)
+		}
+	}
+	c.addClaims(s, key, &change)
+	c.count(s, key, &change)
+	if change.kind == Removed && part.blankSubjects[key.subject] {
+		s.emptiedCells++
+	}
+}
+
+// addClaims notes which claims of a cell are to be stored and withdrawn.
+func (c *comparer) addClaims(s *source, key cellKey, change *cellChange) {
+	memo := &c.result.Memo
+	for _, claim := range change.counting {
+		hash, isStored := change.storedAs[claim.Number]
+		if !isStored {
+			c.result.toStore.Add(claim.Number)
+			c.result.NewClaims++
+			s.Due = true
+		}
+		memo.StatingSources[s.Name], memo.StatedPredicates[key.predicate] = true, true
+		if c.OnClaim == nil {
+			continue
+		}
+		c.result.setDate(claim.Claim)
+		if !isStored {
+			hash = claim.Claim.ContentHash()
+		}
+		subtle.XORBytes(memo.Hashes[:], memo.Hashes[:], hash[:])
+		c.OnClaim(claim.Claim, hash)
+	}
+	if len(change.withdraw) > 0 {
+		s.Withdraw = append(s.Withdraw, change.withdraw...)
+		s.Due = true
+	}
+}
+
+// count adds the change of a cell to the report.
+func (c *comparer) count(s *source, key cellKey, change *cellChange) {
+	report := &c.result.Report
+	var ofSource *uint64
+	var ofFile *int
+	switch change.kind {
+	case Added:
+		ofSource, ofFile = &s.Added, &report.Added
+	case Changed:
+		ofSource, ofFile = &s.Changed, &report.Changed
+	case Removed:
+		ofSource, ofFile = &s.Removed, &report.Removed
+	default:
+		report.Unchanged++
+		return
+	}
+	*ofSource++
+	*ofFile++
+	if *ofFile <= ListedChanges {
+		report.Changes = append(report.Changes, change.describe(s.Name, key))
+	}
+}
+
+// decideEdition decides whether a source gets a new edition once its cells are compared, and with which
+// position and date.
+func (c *comparer) decideEdition(s *source) {
+	report := &c.result.Report
+	c.checkRemovals(s)
+	// Even with the same values, a later file or another signer states them anew.
+	statesAnew := s.Latest == nil || !c.Plan.Dated() && c.Plan.Timestamp() > s.Latest.Timestamp || !s.signedLatest
+	s.Due = s.Due || s.cells > 0 && statesAnew
+	s.Date, s.Position = c.result.Date, c.Position
+	if s.Latest != nil {
+		s.Position = cmp.Or(c.Position, s.Latest.Position)
+	}
+	// A source that has only moved or joined a job has stated nothing new, so it keeps its date.
+	switch {
+	case s.Due:
+		c.checkEnd()
+		c.checkDate(s)
+	case s.Latest != nil && s.Position != s.Latest.Position:
+		s.Due, s.Date = true, s.Latest.Timestamp
+		report.Moved++
+	case c.joinsJob(s):
+		s.Due, s.Date = true, s.Latest.Timestamp
+		report.Joined++
+	default:
+		return
+	}
+	report.Editions++
+	report.Date = max(report.Date, s.Date)
+}
+
+// joinsJob reports whether a source has an edition that does not belong to the job which is being loaded.
+func (c *comparer) joinsJob(s *source) bool {
+	return s.Latest != nil && c.Owned != nil && !c.Owned[s.Hash]
+}

@@ -1,0 +1,174 @@
+package importer
+
+import (
+	"context"
+	"fmt"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
+	"github.com/stemedb/stemedb/frontend/importer/delivery"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
+)
+
+// Sender is what an import needs of a client.
+type Sender = delivery.Sender
+
+// Options control a run.
+type Options struct {
+	BatchSize int // most claims in a request, 1 to 1000
+	Workers   int // requests in flight
+	// StatePath, if set, is where the rows that are done are kept, and from where
+	// they are skipped when the same input is imported by the same mapping again.
+	// More rows may follow by then; other rows are an error.
+	StatePath string
+	// Speller, if set, finds the form in which a DOI is in use as a source. With Adopt, other
+	// sources, subjects and predicates get the spelling in use too.
+	Speller Speller
+	Adopt   bool
+	// NoVouch has the claims inspected like anybody's. By default an import vouches for its file
+	// where it may (client.Vouch).
+	NoVouch bool
+	// IgnoreQuota starts an import even if a quota is sure to stop it.
+	IgnoreQuota bool
+	// Budget, if set, makes the dry run of an edition add its claims there instead of checking the quotas itself.
+	Budget *Budget
+	// Node, if set, records the import, so that it can be listed and undone.
+	Node *client.Client
+	// Scope is the subject pattern of an API key that is restricted to one. Only a Remote needs it.
+	Scope string
+	// Edition, if set, makes the import an edition of each of its sources: the file is all that they now
+	// state. It needs Node, and takes no StatePath.
+	Edition *compare.Options
+	// Warned, if set, hears of new names that resemble those in use, of adopted spellings, and of
+	// quotas that may stop the import.
+	Warned func(message string)
+	// Progress, if set, hears of each acknowledged batch.
+	Progress func(Summary)
+	// Publishing, if set, hears how many records of a large edition the cluster has published, and of how many.
+	Publishing func(stored, records uint64)
+	// Refused, if set, hears of each row or cell that was not taken, in the order
+	// of the rows; its error stops the import. Calls of the two never overlap.
+	Refused func(mapping.Refusal) error
+}
+
+func (o *Options) warn(message string) {
+	if o.Warned != nil {
+		o.Warned(message)
+	}
+}
+
+// Summary counts what an import did.
+type Summary struct {
+	Rows     int `json:"rows"`
+	Skipped  int `json:"skipped_rows"` // done by an earlier run
+	Nulls    int `json:"nulls"`        // values that say nothing
+	Claims   int `json:"claims"`
+	Created  int `json:"created"`
+	Exists   int `json:"exists"`
+	Cosigned int `json:"cosigned"`
+	// Quarantined claims are stored and wait for a review.
+	Quarantined int `json:"quarantined"`
+	// Flagged claims count in answers, which show what the content defence found in them.
+	Flagged int `json:"flagged,omitempty"`
+	Refused int `json:"refused"` // rows and cells
+	// Replaced counts the values that stopped counting, because their source now gives another.
+	Replaced int `json:"replaced,omitempty"`
+	// MoreReplaced says that a node has not named all of those, so that Replaced may be too low.
+	MoreReplaced bool `json:"more_replaced,omitempty"`
+	// Restored counts the claims that count again, after an edition or an undo had withdrawn them.
+	Restored int `json:"restored,omitempty"`
+	// Retracted counts the claims that existed, but stay out of answers because somebody retracted them.
+	Retracted int `json:"retracted,omitempty"`
+	// Outdated counts the claims of a file that was imported before, which a later import has replaced.
+	Outdated int `json:"outdated,omitempty"`
+	// Staged says that nothing of the import counts unless all of it does.
+	Staged bool `json:"-"`
+	// Import is the id of the import, if it changed anything and was recorded.
+	Import  *assertion.Hash `json:"import,omitempty"`
+	Edition *EditionReport  `json:"edition,omitempty"`
+}
+
+// Run signs and sends the claims of a plan. It returns when all are acknowledged, or with the first error of
+// the input, the keyring or the cluster. With Options.Edition, the file is a Transaction by itself.
+func Run(ctx context.Context, plan *mapping.Plan, keys *client.Keyring, to Sender, o Options) (Summary, error) {
+	return runWith(ctx, plan, newFolder(keys), to, o, plan.FileTime.Remembered)
+}
+
+// runWith is Run for any signers. importedBefore says that the claims have the time of an earlier import of the same content.
+func runWith(ctx context.Context, plan *mapping.Plan, keys signers, to Sender, o Options, importedBefore bool) (Summary, error) {
+	if o.Edition != nil {
+		return runEdition(ctx, plan, newTransaction(o.Node, keys), to, o)
+	}
+	p, err := openPlainImport(ctx, plan, keys, to, o)
+	if err != nil {
+		return Summary{}, err
+	}
+	p.countsOutdated = importedBefore
+	err = p.store(ctx, to)
+	return p.summary, err
+}
+
+// plainImport is an import that is no edition. Its claims count as soon as they are stored, and the next
+// run continues it if it is interrupted.
+type plainImport struct {
+	run
+	journalName string
+}
+
+// openPlainImport finds out how far an earlier run has come, and checks the quotas for the rest. It stores nothing.
+func openPlainImport(ctx context.Context, plan *mapping.Plan, keys signers, to Sender, o Options) (_ *plainImport, err error) {
+	o.Budget = nil
+	p := &plainImport{run: run{plan: plan, options: o, keys: keys, adopter: &adopter{plan: plan, options: o, keys: keys}}}
+	if p.state, err = delivery.OpenState(o.StatePath, plan.Mapping()); err != nil {
+		return nil, err
+	}
+	if o.Node != nil {
+		p.adopter.earlier = o.Node
+		if err := p.adopter.keepTexts(ctx); err != nil {
+			return nil, err
+		}
+		if err := p.openRecord(ctx); err != nil {
+			return nil, err
+		}
+	}
+	return p, checkQuota(ctx, to, o, keys, plan, nil, p.state.Rows)
+}
+
+func (p *plainImport) openRecord(ctx context.Context) error {
+	state, err := readState(ctx, p.options.Node, assertion.Hash{})
+	if err != nil {
+		return err
+	}
+	p.record = newRecord(p.options.Node, p.keys, p.plan, Journal{ID: assertion.NewStageID(), Start: state.Index, StartedAt: state.CommittedAt})
+	if p.journalName, err = journalName(p.plan, state, false); err != nil {
+		return err
+	}
+	unfinished, err := p.keys.readJournal(p.journalName)
+	if unfinished == nil {
+		return err
+	}
+	return p.record.resume(ctx, *unfinished)
+}
+
+// store sends the claims, and the steps that record them.
+func (p *plainImport) store(ctx context.Context, to Sender) error {
+	if p.record == nil {
+		return p.sendAll(ctx, to)
+	}
+	if err := p.keys.saveJournal(p.journalName, p.record.Journal); err != nil { // a read-only keyring can still sign
+		p.options.warn(fmt.Sprintf("if the import is interrupted, its record may lack some claims, because its state cannot be kept: %v", err))
+	}
+	ctx = client.ForImport(ctx, p.record.ID)
+	if err := p.sendAll(ctx, to); err != nil {
+		return err
+	}
+	recorded, err := p.record.finish(ctx)
+	if recorded {
+		p.summary.Import = &p.record.ID
+	}
+	if err == nil {
+		p.keys.dropJournal(p.journalName)
+	}
+	return err
+}

@@ -1,0 +1,251 @@
+package importer
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"time"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/basis"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
+	"github.com/stemedb/stemedb/frontend/importer/delivery"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
+)
+
+// smallEdition is the number of new claims up to which the quotas are read only after one has refused
+// something. So few claims cost little more than asking would, and a stage that is refused changes nothing.
+const smallEdition = 20
+
+// errIncomplete means that an edition was not made, because some of its claims were refused.
+var errIncomplete = errors.New("the cluster refused some claims, so the edition is not complete and withdraws nothing")
+
+// Stage carries out a comparison: it signs and sends the new claims, and the editions that withdraw what is
+// gone. None of that counts before Publish. After an error, the caller must Abandon the transaction.
+func (t *Transaction) Stage(ctx context.Context, e *Edition, o Options) (Summary, error) {
+	return t.stage(ctx, e, t.node, o)
+}
+
+// staging is what Stage learns from the cluster's answers to the claims of an edition.
+type staging struct {
+	*Edition
+	// incomplete says that the cluster has refused a claim that the edition needs.
+	incomplete bool
+	// created has the sources of which a claim is staged.
+	created map[assertion.Hash]bool
+	// withdraw has, by source, the claims to withdraw beside those of the comparison.
+	withdraw map[assertion.Hash][]assertion.Hash
+}
+
+func (t *Transaction) stage(ctx context.Context, e *Edition, to Sender, o Options) (Summary, error) {
+	if e.MissingConsent != nil {
+		return Summary{}, e.MissingConsent
+	}
+	if e.Report.Editions == 0 && e.plan.Refused == 0 { // nothing to send, and no refusal to tell of
+		summary := e.Summary()
+		summary.Exists, summary.Staged = summary.Claims, true
+		return summary, nil
+	}
+	o.Budget = nil
+	defer t.readerFor(e.plan).Forget()
+	s := &staging{Edition: e, created: map[assertion.Hash]bool{}, withdraw: map[assertion.Hash][]assertion.Hash{}}
+	r := &run{plan: e.plan, options: o, keys: t.keys, adopter: e.adopter, keep: e.Keep, state: new(delivery.State), summary: Summary{Staged: true}}
+	r.adopter.options = o
+	r.record = newRecord(t.node, t.keys, e.plan, Journal{ID: t.ID, Start: e.state.Index, Date: e.Date})
+	r.record.asAdmin, r.record.staged = o.Edition.TakeOver, true
+
+	if err := t.sendClaims(ctx, s, r, to); err != nil {
+		return r.summary, err
+	}
+	if s.incomplete {
+		return r.summary, errIncomplete
+	}
+	edited, err := t.stageEditions(ctx, s, r.record)
+	if err != nil {
+		return r.summary, err
+	}
+	r.summary.Edition = &EditionReport{Report: e.Report}
+	if len(edited) == 0 {
+		return r.summary, nil
+	}
+	r.summary.Import = &t.ID
+	if r.summary.Quarantined+r.summary.Retracted == 0 && r.summary.Refused == e.plan.Refused { // so every claim will count
+		t.remember(e, edited)
+	}
+	return r.summary, nil
+}
+
+// sendClaims checks the quotas, and stages the new claims of an edition.
+func (t *Transaction) sendClaims(ctx context.Context, s *staging, r *run, to Sender) error {
+	forecast := func() error { return checkQuota(ctx, to, r.options, t.keys, s.plan, s.Keep, 0) }
+	askedAfterwards := s.NewClaims <= smallEdition
+	if !askedAfterwards {
+		if err := forecast(); err != nil {
+			return err
+		}
+	}
+	r.onResult = func(u *mapping.Unsigned, result *v1.BatchResult) error {
+		s.noteResult(u.Claim, result)
+		if !askedAfterwards || result.Code != v1.CodeQuotaExceeded {
+			return nil
+		}
+		askedAfterwards = false
+		return forecast()
+	}
+	staged := ctx
+	if s.Report.Editions > 0 {
+		staged = t.Context(ctx)
+		if err := t.beginEdition(ctx); err != nil {
+			return err
+		}
+	}
+	err := r.sendAll(staged, to)
+	if askedAfterwards && errors.Is(err, client.Code(v1.CodeQuotaExceeded)) {
+		if sure := forecast(); errors.Is(sure, ErrQuota) {
+			return sure
+		}
+	}
+	return err
+}
+
+func (s *staging) noteResult(claim *assertion.Assertion, result *v1.BatchResult) {
+	source := claim.SourceHash
+	switch result.Status {
+	case v1.StatusRefused:
+		s.incomplete = s.incomplete || result.Code != v1.CodeErased
+	case v1.StatusCreated:
+		s.created[source] = true
+	case v1.StatusQuarantined:
+		s.withdraw[source] = append(s.withdraw[source], s.History(claim)...)
+	}
+}
+
+// stageEditions signs the edition of each source that is due, and returns those sources for the memo.
+func (t *Transaction) stageEditions(ctx context.Context, s *staging, r *record) (map[string]compare.MemoSource, error) {
+	edited := map[string]compare.MemoSource{}
+	before, needsOwnRequest := r.unsent, false
+	var editions []assertion.ImportStep
+	var last *pendingEdition
+	for _, source := range s.Sources {
+		if !source.Due {
+			continue
+		}
+		keys, err := t.keys.signersFor(ctx, []string{source.Name})
+		if err != nil {
+			return nil, err
+		}
+		by := keys[source.Name]
+		if last != nil {
+			editions = append(editions, last.sign(false))
+		}
+		gone, parts := r.withdrawing(assertion.ImportStep{
+			Source: source.Hash, Team: source.TakenFrom, Timestamp: source.Date, KeepsDates: s.KeepsDates, Position: source.Position,
+			Added: source.Added, Changed: source.Changed, Removed: source.Removed,
+		}, slices.Concat(source.Withdraw, s.withdraw[source.Hash]), by)
+		for _, part := range parts[:len(parts)-1] {
+			editions = append(editions, r.sign(part, by))
+		}
+		before = append(before, gone...)
+		last = &pendingEdition{record: r, name: source.Name, step: parts[len(parts)-1], by: by}
+		edited[source.Name] = compare.MemoSource{Agent: by.agent, Import: t.ID}
+		// The node checks each step of a restricted key against what was staged before the request. It accepts
+		// an edition only if the stage has something of the same source and signer by then.
+		needsOwnRequest = needsOwnRequest || teamOf(s.state) != "" && !s.created[source.Hash]
+	}
+	if last == nil {
+		return nil, nil
+	}
+	if needsOwnRequest {
+		if err := r.send(t.Context(ctx), before); err != nil {
+			return nil, err
+		}
+		before = nil
+	}
+	last.before = slices.Concat(before, editions)
+	t.pending = last
+	return edited, nil
+}
+
+// pendingEdition is the last edition of a transaction so far. It is signed and sent only once it is known
+// whether another one follows, because the last step of an import is marked as such.
+type pendingEdition struct {
+	record *record
+	// name is that of its source.
+	name string
+	step assertion.ImportStep
+	by   signer
+	// before are signed steps that go ahead of it, in the same request if they fit.
+	before []assertion.ImportStep
+}
+
+func (p *pendingEdition) sign(last bool) assertion.ImportStep {
+	step := p.step
+	step.Last = last
+	return p.record.sign(step, p.by)
+}
+
+// withdrawing signs the steps that list the claims which an edition withdraws, and returns the edition
+// unsigned. One edition can name only so many of those steps, so a very large change takes several.
+func (r *record) withdrawing(edition assertion.ImportStep, claims []assertion.Hash, by signer) (gone, editions []assertion.ImportStep) {
+	slices.SortFunc(claims, compareHashes)
+	var named []assertion.Hash
+	for some := range slices.Chunk(slices.Compact(claims), assertion.MaxStepClaims) {
+		step := r.sign(assertion.ImportStep{Source: edition.Source, Team: edition.Team, Action: assertion.ImportGone, Hashes: some}, by)
+		gone, named = append(gone, step), append(named, step.Hash())
+	}
+	edition.Action = assertion.ImportEdition
+	for len(editions) == 0 || len(named) > 0 {
+		n := min(len(named), assertion.MaxEditionSteps)
+		edition.Hashes, named = named[:n], named[n:]
+		editions = append(editions, edition)
+	}
+	return gone, editions
+}
+
+func compareHashes(a, b assertion.Hash) int { return slices.Compare(a[:], b[:]) }
+
+// Withdraw stages an empty edition of a source, whose last one an agent has signed.
+func (t *Transaction) Withdraw(ctx context.Context, source v1.ImportSource) error {
+	keys, err := withSuccessors(ctx, t.node, source.AgentID)
+	if err != nil {
+		return err
+	}
+	by, err := newestAtHand(t.keys, keys)
+	if err != nil {
+		return err
+	}
+	edition := assertion.ImportStep{Source: source.SourceHash, Timestamp: uint64(time.Now().Unix())}
+	current, err := basis.EachImport(ctx, t.node, &source.SourceHash, func(made *v1.Import) (bool, error) {
+		latest := made.Sources[0].Edition
+		if made.State == v1.ImportUndone || latest == nil {
+			return true, nil
+		}
+		edition.Timestamp = max(edition.Timestamp, latest.Timestamp)
+		return false, nil
+	})
+	if err != nil {
+		return err
+	}
+	t.setBasis(source.SourceHash, source.Name, current)
+	var stored []assertion.Hash
+	for a, err := range t.node.All(ctx, client.Query{Source: &source.SourceHash, Agent: &by.agent, IncludeRetracted: true, Limit: v1.MaxLimit}) {
+		if err != nil {
+			return fmt.Errorf("read its claims: %w", err)
+		}
+		stored = append(stored, a.Hash)
+	}
+	edition.Removed = uint64(len(stored))
+	if err := t.beginEdition(ctx); err != nil {
+		return err
+	}
+	r := t.recordOf("")
+	gone, parts := r.withdrawing(edition, stored, *by)
+	t.pending = &pendingEdition{record: r, name: source.Name, step: parts[len(parts)-1], by: *by}
+	for _, part := range parts[:len(parts)-1] {
+		t.pending.before = append(t.pending.before, r.sign(part, *by))
+	}
+	return r.send(t.Context(ctx), gone)
+}
