@@ -40,7 +40,8 @@ func TestOnlyANewSourceIsLookedUpWithoutAdopt(t *testing.T) {
 	u := newPlainUser(t)
 	u.spellings = map[string]string{"a": "A"}
 	u.run("a,1 b,2 c,3")
-	if u.expectClaims("a=1 b=2 c=3"); u.countReads("spellings") != 1 {
+	u.expectClaims("a=1 b=2 c=3")
+	if u.countReads("spellings") != 1 {
 		t.Errorf("the reads are %v", u.reads)
 	}
 

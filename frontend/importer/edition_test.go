@@ -243,7 +243,8 @@ func TestAPreviewStoresNothing(t *testing.T) {
 
 	stranger := u.newUser()
 	got, err = Preview(t.Context(), stranger.plan("a,1"), stranger.keyring, stranger.options)
-	if u.expectError(err, ErrNoEdition, "--take-over"); got.Edition != nil {
+	u.expectError(err, ErrNoEdition, "--take-over")
+	if got.Edition != nil {
 		t.Errorf("another signer gets the report %+v", got.Edition)
 	}
 }

@@ -131,7 +131,8 @@ func TestWhatPublishingEndsWith(t *testing.T) {
 		u.options.Publishing = func(stored, records uint64) { progress += fmt.Sprint(stored, "/", records) }
 		u.outcomes = []v1.StageResponse{{State: v1.ImportPublishing, Stored: 1, Records: 3}, tc.outcome}
 		_, err := u.try("a,1")
-		if u.expectError(err, nil, want); errors.Is(err, ErrUnchanged) != tc.unchanged || progress != "1/3" {
+		u.expectError(err, nil, want)
+		if errors.Is(err, ErrUnchanged) != tc.unchanged || progress != "1/3" {
 			t.Errorf("got %v after the progress %q", err, progress)
 		}
 	}
@@ -163,7 +164,8 @@ func TestAbandonSaysWhatHasBecomeOfTheStage(t *testing.T) {
 		cancel()
 		err := tx.Abandon(ended, cause)
 		u.expectWrites("note", "discard")
-		if u.expectError(err, cause, tc.want); errors.Is(err, ErrUnchanged) != tc.unchanged {
+		u.expectError(err, cause, tc.want)
+		if errors.Is(err, ErrUnchanged) != tc.unchanged {
 			t.Errorf("%s: %v", name, err)
 		}
 	}
