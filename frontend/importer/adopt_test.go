@@ -24,6 +24,7 @@ func TestSpellingsInUseAreAdopted(t *testing.T) {
 			t.Errorf("stored %+v, with the warnings %q", c, u.warnings)
 		}
 		u.mapping.Rename = func(id string) string { return id }
+		u.mapping.Source = "guide"
 		u.run("a,2")
 		if c := u.claims[0]; c.Subject != "a" {
 			t.Errorf("an id has become %q", c.Subject)

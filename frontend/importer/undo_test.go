@@ -164,7 +164,7 @@ func TestAStagedImportIsDiscarded(t *testing.T) {
 			u.expectUndone(made, tc.want)
 			u.expectWrites(tc.writes...)
 
-			u.refuse = map[string]string{"discard": v1.CodeStageClosed}
+			u.refuse, u.steps = map[string]string{"discard": v1.CodeStageClosed}, nil
 			_, err := u.undo(made)
 			u.expectError(err, ErrNotUndone, "the import is staged")
 		})

@@ -30,8 +30,10 @@ func lastEdition(t *testing.T, values map[string]assertion.ObjectValue) *basis.B
 			answer = v1.ImportsResponse{Imports: []v1.Import{{Sources: []v1.ImportSource{{Edition: new(v1.ImportStep)}}}}}
 		default:
 			var claims []map[string]any
-			if value, ok := values[r.FormValue("predicate")]; ok {
-				claims = append(claims, map[string]any{"subject": "a", "object": value})
+			for predicate, value := range values {
+				if asked := r.FormValue("predicate"); asked == "" || asked == predicate {
+					claims = append(claims, map[string]any{"subject": "a", "predicate": predicate, "object": value, "signatures": []v1.Signature{{}}})
+				}
 			}
 			answer = map[string]any{"assertions": claims}
 		}
