@@ -277,22 +277,19 @@ func TestTheEditionsOfARestrictedKey(t *testing.T) {
 }
 
 func TestAnOldClusterIsRefused(t *testing.T) {
-	for _, makeOld := range []func(*user){
-		func(u *user) { u.tooOld = true },
-		func(u *user) { u.refuse = map[string]string{"read imports": v1.CodeNotFound} },
-	} {
-		u := newUser(t)
-		makeOld(u)
-		_, edition := u.try("a,1")
-		u.options.Edition = nil
-		_, plain := u.try("a,1")
-		_, undo := Undo(t.Context(), u.client, assertion.Hash{1}, u.keyring, false)
-		_, rights := ReadRights(t.Context(), u.client)
-		for _, err := range []error{edition, plain, undo, rights} {
-			u.expectError(err, errOldCluster, "raise-format")
-		}
-		u.expectWrites()
+	old := newUser(t)
+	old.tooOld = true
+	_, edition := old.try("a,1")
+	old.expectWrites()
+	old.options.Edition = nil
+	_, plain := old.try("a,1")
+	_, undo := Undo(t.Context(), old.client, assertion.Hash{1}, old.keyring, false)
+	_, rights := ReadRights(t.Context(), old.client)
+	for _, err := range []error{edition, plain, undo, rights} {
+		old.expectError(err, errOldCluster, "raise-format")
 	}
+	old.expectWrites()
+
 	u := newUser(t)
 	u.rights = &v1.KeyRights{Review: true}
 	if got := must(ReadRights(t.Context(), u.client)); *got != *u.rights {

@@ -18,7 +18,7 @@ var errOldCluster = errors.New("importing needs a cluster of version 0.4 or late
 // page of any source's imports, so a caller that needs such a page anyway names its source.
 func readState(ctx context.Context, node basis.ImportLister, source assertion.Hash) (*v1.ImportsResponse, error) {
 	state, err := node.Imports(ctx, &source, "", basis.ImportsPerPage)
-	if errors.Is(err, client.Code(v1.CodeNotFound)) || err == nil && !state.Positions {
+	if err == nil && !state.Positions {
 		return nil, errOldCluster
 	}
 	return state, err
