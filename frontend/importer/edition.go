@@ -1,6 +1,7 @@
 package importer
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
@@ -152,7 +153,7 @@ func (t *Transaction) Holds(ctx context.Context, e *Edition, o Options) (bool, e
 
 // newEdition returns an Edition that lacks only its Comparison.
 func (t *Transaction) newEdition(ctx context.Context, plan *mapping.Plan, reader storedReader, o Options) (*Edition, error) {
-	state, err := readState(ctx, reader, plan.FixedSource())
+	state, err := readState(ctx, reader, plan.Mapping().FixedSource())
 	if err != nil {
 		return nil, err
 	}
@@ -201,11 +202,8 @@ type storedReader struct {
 }
 
 func (t *Transaction) readerFor(plan *mapping.Plan) storedReader {
-	b := plan.Basis
-	if b == nil {
-		b = new(basis.Basis)
-		b.CacheReadsOf(plan.FixedSource())
-	}
+	b := cmp.Or(plan.Basis, new(basis.Basis))
+	b.CacheReadsOf(plan.Mapping().FixedSource())
 	if b.Node == nil {
 		b.Node = t.node
 	}

@@ -61,6 +61,7 @@ func (u *user) plan(rows string) *mapping.Plan {
 		return must(in.Plan(u.Context(), u.mapping, u.dir))
 	}
 	in.Basis = &basis.Basis{Node: u.client, Adopt: u.options.Adopt}
+	in.Basis.CacheReadsOf(u.mapping.FixedSource())
 	return must(PlanEdition(u.Context(), in, u.mapping, u.dir))
 }
 

@@ -21,12 +21,17 @@ type sourceCache struct {
 }
 
 // CacheReadsOf makes Imports and Query keep their answers about one source, until Forget is called.
-func (b *Basis) CacheReadsOf(source assertion.Hash) { b.cache = &sourceCache{source: source} }
+// Calling it again for the same source changes nothing.
+func (b *Basis) CacheReadsOf(source assertion.Hash) {
+	if !b.caches(&source) {
+		b.cache = &sourceCache{source: source}
+	}
+}
 
 // Forget drops the cached imports and claims, so that the next reads see the cluster as it is then.
 func (b *Basis) Forget() {
 	if b.cache != nil {
-		b.CacheReadsOf(b.cache.source)
+		b.cache = &sourceCache{source: b.cache.source}
 	}
 }
 

@@ -139,9 +139,6 @@ func (l *load) compare(ctx context.Context) (err error) {
 	if l.rights, err = importer.ReadRights(ctx, l.node); err != nil {
 		return err
 	}
-	for _, s := range l.sources {
-		s.Input.Basis.Forget() // the job may have been opened long ago, and what it compares must be of one moment
-	}
 	if err := l.readOwned(ctx); err != nil {
 		return err
 	}

@@ -30,10 +30,8 @@ func lastEdition(t *testing.T, values map[string]assertion.ObjectValue) *basis.B
 			answer = v1.ImportsResponse{Imports: []v1.Import{{Sources: []v1.ImportSource{{Edition: new(v1.ImportStep)}}}}}
 		default:
 			var claims []map[string]any
-			for predicate, value := range values {
-				if asked := r.FormValue("predicate"); asked == "" || asked == predicate {
-					claims = append(claims, map[string]any{"subject": "a", "predicate": predicate, "object": value, "signatures": []v1.Signature{{}}})
-				}
+			if value, ok := values[r.FormValue("predicate")]; ok {
+				claims = append(claims, map[string]any{"subject": "a", "object": value})
 			}
 			answer = map[string]any{"assertions": claims}
 		}

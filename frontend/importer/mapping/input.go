@@ -100,9 +100,6 @@ func (in *Input) Open(ctx context.Context, m Mapping, keyring string) (plan *Pla
 		return nil, err
 	}
 	plan.Path, plan.FileTime, plan.Basis = in.Path, fileTime, in.Basis
-	if in.Basis != nil {
-		in.Basis.CacheReadsOf(plan.FixedSource())
-	}
 	if plan.Content, plan.secret, err = in.File.Identify(); err != nil {
 		return nil, err
 	}

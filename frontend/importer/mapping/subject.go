@@ -42,9 +42,9 @@ func (p *Plan) Source(row table.Row) string {
 }
 
 // FixedSource returns the hash of the source of all claims. It is zero if a column names the source.
-func (p *Plan) FixedSource() assertion.Hash {
-	if p.source.name != "" {
+func (m *Mapping) FixedSource() assertion.Hash {
+	if m.SourceColumn != "" {
 		return assertion.Hash{}
 	}
-	return client.SourceHash(table.CleanName(p.mapper.mapping.Source))
+	return client.SourceHash(table.CleanName(m.Source))
 }
