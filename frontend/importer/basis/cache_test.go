@@ -25,7 +25,8 @@ type smallSource struct {
 
 func (s *smallSource) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	var answer any
-	switch q := r.URL.Query(); {
+	q := r.URL.Query()
+	switch {
 	case r.URL.Path == "/v1/imports":
 		s.requests = append(s.requests, "imports")
 		answer = v1.ImportsResponse{Imports: []v1.Import{{Added: s.added, Sources: []v1.ImportSource{{AgentID: assertion.AgentID{1}}}}}}
@@ -42,8 +43,8 @@ func (s *smallSource) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 		answer = out
 	default:
 		s.requests = append(s.requests, map[bool]string{true: "some", false: "all"}[q.Has("agent_id")])
-		claim := func(subject, predicate string, value int) map[string]any {
-			return map[string]any{"subject": subject, "predicate": predicate, "object": value, "signatures": []v1.Signature{{AgentID: s.signer}}}
+		claim := func(subject, predicate string, value float64) map[string]any {
+			return map[string]any{"subject": subject, "predicate": predicate, "object": assertion.Number(value), "signatures": []v1.Signature{{AgentID: s.signer}}}
 		}
 		answer = map[string]any{"next_cursor": s.nextCursor, "assertions": []any{claim("a", "depth", 1), claim("a", "level", 2), claim("b", "depth", 3)}}
 	}

@@ -19,18 +19,18 @@ func TestWhatARefusedRowMayStateIsKept(t *testing.T) {
 		adopt      bool
 		note       string
 	}{
-		"a cell":                     {rows: "alder,oops,,1 elm,3,4,1", want: "editions=1 removed=3 unchanged=2 kept=1"},
-		"a row":                      {rows: "alder,1,2,oops elm,3,4,1", want: "editions=1 removed=2 unchanged=2 kept=2"},
-		"another spelling":           {rows: "ALDER,1,2,oops elm,3,4,1", want: "editions=1 removed=4 unchanged=2"},
-		"an adopted spelling":        {rows: "ALDER,1,2,oops elm,3,4,1", adopt: true, want: "editions=1 removed=2 unchanged=2 kept=2"},
-		"a broken row":               {rows: "x,alder,1,2,1,1 elm,3,4,1", want: "editions=1 removed=2 unchanged=2 kept=2"},
+		"a cell":                     {rows: "alder-hut,oops,,1 elm,3,4,1", want: "editions=1 removed=3 unchanged=2 kept=1"},
+		"a row":                      {rows: "alder-hut,1,2,oops elm,3,4,1", want: "editions=1 removed=2 unchanged=2 kept=2"},
+		"another spelling":           {rows: "Alder_Hut,1,2,oops elm,3,4,1", want: "editions=1 removed=4 unchanged=2"},
+		"an adopted spelling":        {rows: "Alder_Hut,1,2,oops elm,3,4,1", adopt: true, want: "editions=1 removed=2 unchanged=2 kept=2"},
+		"a broken row":               {rows: "x,alder-hut,1,2,1,1 elm,3,4,1", want: "editions=1 removed=2 unchanged=2 kept=2"},
 		"one that may be anything":   {rows: "elm,3,4,1 x,y,1,2,1,1 x,z,1,2,1,1", want: "unchanged=2 kept=4", note: "line 3 "},
 		"one that names another row": {rows: "elm,3,4,1 x,elm,1,2,1,1", want: "unchanged=2 kept=4", note: "line 3 "},
-		"nothing to keep":            {rows: "alder,1,2,1 elm,3,4,1 oak,5,6,1 x,y,1,2,1,1", want: "unchanged=6"},
+		"nothing to keep":            {rows: "alder-hut,1,2,1 elm,3,4,1 oak,5,6,1 x,y,1,2,1,1", want: "unchanged=6"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			c := newCluster(t)
-			c.edition(numbers("alder,1,2,1 elm,3,4,1 oak,5,6,1", 100))
+			c.edition(numbers("alder-hut,1,2,1 elm,3,4,1 oak,5,6,1", 100))
 			got := c.compare(numbers(tc.rows, 100), func(r *Request) { r.AdoptsSpellings = tc.adopt })
 			expectCounts(t, got, tc.want)
 			if notes := strings.Join(got.Notes, "\n"); !strings.Contains(notes, tc.note) || (notes == "") != (tc.note == "") {

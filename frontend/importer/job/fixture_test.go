@@ -70,6 +70,10 @@ func (s *store) Read(ctx context.Context, c cluster.Consistency) (api.View, erro
 	return s.log.Read(ctx, c)
 }
 
+func (s *store) ReadAccess(ctx context.Context) (api.View, error) {
+	return s.Read(ctx, cluster.Consistency{})
+}
+
 func (s *store) entries() uint64 {
 	s.mu.Lock()
 	defer s.mu.Unlock()
