@@ -1,7 +1,6 @@
 package indextest
 
 import (
-	"errors"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -42,21 +41,6 @@ func (s Story) Tell(entries ...assertion.Entry) cluster.Outcome {
 func (s Story) Recount(steps int) {
 	s.t.Helper()
 	if _, err := s.Slice(steps); err != nil {
-		s.t.Fatal(err)
-	}
-}
-
-func (s Story) inBatch(do func(*index.Batch) error) {
-	s.t.Helper()
-	batch, err := s.DB.NewBatch()
-	if err != nil {
-		s.t.Fatal(err)
-	}
-	defer batch.Close()
-	err = do(batch)
-	s.Entries++
-	batch.SetApplied(cluster.Applied{Index: s.Entries, Term: 1, CommittedAt: s.Clock})
-	if err := errors.Join(err, batch.Commit()); err != nil {
 		s.t.Fatal(err)
 	}
 }
