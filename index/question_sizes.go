@@ -38,6 +38,12 @@ func (v *View) PlainClaims(subject, predicate string) (claims int, plain bool, e
 	return claims, plain, v.db.explain(err)
 }
 
+// HasSums reports whether sums are stored for a question. One with a few plain claims only lists them.
+func (v *View) HasSums(subject, predicate string) (bool, error) {
+	t, err := v.storedState(question(subject, predicate))
+	return !t.inline && t.values > 0, err
+}
+
 // Newest is Claims for the visible claims on a question. It spares reading the hidden ones where the
 // state of the question says which or how many are visible.
 func (v *View) Newest(subject, predicate string, most, scan int) (claims []*assertion.Claim, truncated bool, err error) {

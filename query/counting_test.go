@@ -31,6 +31,11 @@ func (w wayWatcher) Support(subject, predicate string, at uint64, how assertion.
 	return t, ok, err
 }
 
+func (w wayWatcher) Newest(subject, predicate string, most, scan int) ([]*assertion.Claim, bool, error) {
+	w.took["list"] = true
+	return w.View.Newest(subject, predicate, most, scan)
+}
+
 func (w wayWatcher) Evidence(subject, predicate string, how assertion.Counting, groups [][]assertion.ObjectValue, sources, scannable int) ([]*assertion.Claim, bool, error) {
 	claims, ok, err := w.View.Evidence(subject, predicate, how, groups, sources, scannable)
 	w.took["evidence"], w.took["declined evidence"] = ok, !ok
@@ -215,7 +220,7 @@ func TestEveryWayOfCountingGivesTheSameAnswer(t *testing.T) {
 			})
 		}
 	}
-	for _, way := range []string{"roll", "sums", "evidence", "declined evidence", "bundles", "scan"} {
+	for _, way := range []string{"list", "sums", "evidence", "declined evidence", "bundles", "scan"} {
 		if !taken[way] {
 			t.Errorf("no answer came from: %s", way)
 		}
@@ -233,8 +238,12 @@ func compareWays(t *testing.T, f *querytest.Fixture, c *crowd, taken map[string]
 			a := querytest.Ask("clinic", "wait")
 			a.AgentVoices = c.trait == "names and agents"
 			a.Explain = explain // which weighs all claims one by one
+			clear(took)
 			resolution := querytest.Run(f, query.Reader.Query, query.Request{Ask: a, Lens: f.Lens(name), Limit: 1}).Resolution
-			taken["roll"] = taken["roll"] || took["sums"] && c.trait == "plain" && len(c.claims) <= 32
+			if !explain && name == assertion.DefaultLens && c.trait == "plain" && took["sums"] != (len(c.claims) > 32) {
+				t.Errorf("a plain question of %d claims is answered by %v", len(c.claims), took)
+			}
+			taken["list"] = taken["list"] || took["list"]
 			clear(took)
 			return querytest.Run(f, query.Reader.Answer, query.AnswerRequest{Ask: a, Lens: f.Lens(name)}).Answer, resolution
 		}

@@ -12,9 +12,7 @@ func (r Reader) Layered(a Ask) (*v1.LayeredResponse, error) {
 		return nil, err
 	}
 	result := lens.Layered(in.Input)
-	if a.Explain {
-		lens.Explain(in.Input, &result.Explanation)
-	}
+	in.explain(a, &result.Explanation)
 	found, err := r.Findings(a, in.Input)
 	if err != nil {
 		return nil, err

@@ -23,6 +23,19 @@ type Reading struct {
 	Lens lens.Lens
 	// written is the support of the values as they are written, if the reader wants sources and the input is from sums.
 	written []assertion.ValueTally
+	// listed says that the claims were not scanned, but taken from the index's short list for the question.
+	listed bool
+}
+
+// explain completes the explanation of an answer: with the voices if the reader wants them, and with
+// how they were read. The API calls every answer that took no scan one from aggregates.
+func (q *Reading) explain(a Ask, e *lens.Explanation) {
+	if a.Explain {
+		lens.Explain(q.Input, e)
+	}
+	if q.listed {
+		e.Source = lens.FromAggregates
+	}
 }
 
 // resolve answers a question by a lens, with the voices if the reader wants an explanation. Every
@@ -34,9 +47,7 @@ func (r Reader) resolve(a Ask, l lens.Lens) (q Reading, resolution *lens.Resolut
 	if resolution, err = ResolveBy(q.Lens, q.Input); err != nil {
 		return q, nil, err
 	}
-	if a.Explain {
-		lens.Explain(q.Input, &resolution.Explanation)
-	}
+	q.explain(a, &resolution.Explanation)
 	return q, resolution, nil
 }
 

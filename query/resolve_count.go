@@ -43,7 +43,7 @@ func (r Reader) count(q *Reading, a Ask, questions []assertion.Question, rules l
 		}
 	}
 	if summable && !a.EverySource {
-		if ok, err := r.sums(q, a, questions[0], rules, needs); ok || err != nil {
+		if ok, err := r.withoutScan(q, a, questions[0], rules, needs); ok || err != nil {
 			return err
 		}
 	}
@@ -127,14 +127,42 @@ func (r Reader) weighPrepared(a Ask, questions []assertion.Question, rules lens.
 	return in, nil
 }
 
-// sums reads the support of a question's values into q; false if the claims have to be read.
-func (r Reader) sums(q *Reading, a Ask, asked assertion.Question, rules lens.Rules, needs lens.Needs) (ok bool, err error) {
+// withoutScan answers from what the index keeps about a question, at a cost that does not grow with its
+// claims. It reports false if the claims have to be scanned.
+func (r Reader) withoutScan(q *Reading, a Ask, asked assertion.Question, rules lens.Rules, needs lens.Needs) (ok bool, err error) {
 	if rules.Description != nil && rules.Description.Changes { // the sums do not know the order of claims
 		return false, nil
 	}
 	if renewed, err := r.View.MayBeRenewed(asked.Subject, asked.Predicate); err != nil || renewed { // nor the editions
 		return false, err
 	}
+	summed, err := r.View.HasSums(asked.Subject, asked.Predicate)
+	if err != nil {
+		return false, err
+	}
+	if summed {
+		return r.sums(q, a, asked, rules, needs)
+	}
+	return r.weighListed(q, a, asked, rules)
+}
+
+// weighListed weighs the claims that the index lists for a question without sums. So every small
+// question is counted by lens.Weigh, whichever route asks.
+func (r Reader) weighListed(q *Reading, a Ask, asked assertion.Question, rules lens.Rules) (ok bool, err error) {
+	if _, plain, err := r.View.PlainClaims(asked.Subject, asked.Predicate); err != nil || !plain {
+		return false, err
+	}
+	claims, truncated, err := r.View.Newest(asked.Subject, asked.Predicate, SampledForSources, SampledForSources)
+	if err != nil || truncated {
+		return false, err
+	}
+	q.Input, err = r.weigh(a, []assertion.Question{asked}, rules, &scanned{claims: claims})
+	q.listed = true
+	return true, err
+}
+
+// sums reads the support of a question's values into q; false if the claims have to be read.
+func (r Reader) sums(q *Reading, a Ask, asked assertion.Question, rules lens.Rules, needs lens.Needs) (ok bool, err error) {
 	a.Grouping.Path = r.pathOf
 	how := rules.Summing(asked.Predicate, a.Grouping)
 	how.NoListsOrCopies = true

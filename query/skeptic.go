@@ -20,9 +20,7 @@ func (r Reader) Skeptic(req SkepticRequest) (*v1.SkepticResponse, error) {
 		return nil, err
 	}
 	result := lens.Skeptic(in.Input)
-	if a.Explain {
-		lens.Explain(in.Input, &result.Explanation)
-	}
+	in.explain(a, &result.Explanation)
 	found, err := r.Findings(a, in.Input)
 	if err != nil {
 		return nil, err

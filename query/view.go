@@ -110,6 +110,8 @@ type SumView interface {
 	// PlainClaims counts the visible claims on a question, including those of retracted sources. It reports
 	// false if it cannot, or if one has several signers or is a copy, a denial or limited to a period.
 	PlainClaims(subject, predicate string) (claims int, plain bool, err error)
+	// HasSums reports whether sums are stored for a question. One with a few plain claims only lists them.
+	HasSums(subject, predicate string) (bool, error)
 	// HasMoreThan reports whether a question is known to have more than n claims. False says nothing.
 	HasMoreThan(subject, predicate string, n int) (bool, error)
 	// SeveralValues returns up to limit questions of subjects with a prefix that have several values
