@@ -9,7 +9,7 @@
 // # Invariants
 //
 //   - A rule is tried by answering the question in the usual way under another description of its
-//     predicate (trial.go). A score or a preview therefore cannot differ from what accepting would do.
+//     predicate (what_if.go). A score or a preview therefore cannot differ from what accepting would do.
 //   - A lens that learns from gold labels is not tried on a question that has one.
 //   - A lens that picks the newest claim is not tried on a question where a claim has only its edition's date.
 //   - A key with a prefix gets the scores of its own subjects and no offers, because a rule holds for all.

@@ -13,7 +13,7 @@
 //     not all linked (dispute_erasure.go).
 //   - The file from which both continue after a restart (dispute_cache.go, dispute_file.go). It holds no
 //     name and no value, so the names of the disputes are read from the index again (dispute_names.go).
-//   - The last counts by verdict and reports on sources, for reads that cannot wait (kept.go). They
+//   - The last counts by verdict and reports on sources, for reads that cannot wait (background_counts.go). They
 //     are counted again in the background until Tracker.StopCounting.
 //   - The listing of a table's entities, which reads only as far as a page needs (table_listing.go), and
 //     where recent listings start, for as long as the log leaves that true (table_starts.go).
