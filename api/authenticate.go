@@ -23,7 +23,7 @@ const catchUpTimeout = time.Second
 // Identify returns the API key of a secret. Its errors are those of auth.Keyring.Identify,
 // or say that the node cannot tell yet.
 func (s *Server) Identify(ctx context.Context, secret string) (key *assertion.APIKey, err error) {
-	err = s.askKeys(ctx, auth.IDOf(secret), func(ring *auth.Keyring) (err error) {
+	err = s.lookUpSecret(ctx, auth.IDOf(secret), func(ring *auth.Keyring) (err error) {
 		key, err = ring.Identify(secret, s.now())
 		return err
 	})
@@ -35,7 +35,7 @@ func (s *Server) Identify(ctx context.Context, secret string) (key *assertion.AP
 func (s *Server) identify(r *http.Request) (key *assertion.APIKey, err error) {
 	if session, ok := r.Context().Value(sessionKey{}).(*auth.Session); ok {
 		key, err = s.resume(r.Context(), session)
-	} else if secret := presented(r); secret != "" {
+	} else if secret := presentedSecret(r); secret != "" {
 		key, err = s.Identify(r.Context(), secret)
 	} else {
 		return nil, &fault.Error{Code: v1.CodeAPIKeyMissing, Field: v1.HeaderAPIKey, Detail: "the request has no API key", Fix: "send one in " + v1.HeaderAPIKey + ", or as Authorization: Bearer"}
@@ -46,9 +46,9 @@ func (s *Server) identify(r *http.Request) (key *assertion.APIKey, err error) {
 	return key, nil
 }
 
-// askKeys asks the keyring about a secret of the key id. Clients use a secret as soon as they have
+// lookUpSecret asks the keyring about a secret of the key id. Clients use a secret as soon as they have
 // it, which may be before this node has heard of it, so an unknown one gets a second chance.
-func (s *Server) askKeys(ctx context.Context, id string, ask func(*auth.Keyring) error) error {
+func (s *Server) lookUpSecret(ctx context.Context, id string, ask func(*auth.Keyring) error) error {
 	state, err := s.accessState(ctx)
 	if err != nil {
 		return err
@@ -57,7 +57,7 @@ func (s *Server) askKeys(ctx context.Context, id string, ask func(*auth.Keyring)
 	if !errors.Is(err, auth.ErrUnknownKey) || !auth.PossibleID(id) {
 		return err
 	}
-	if _, err := s.catchUp(ctx, id, state.ring.Revision(id)); err != nil {
+	if _, err := s.refreshKeys(ctx, id, state.ring.Revision(id)); err != nil {
 		return err
 	}
 	if state, err = s.accessState(ctx); err != nil {
@@ -66,10 +66,10 @@ func (s *Server) askKeys(ctx context.Context, id string, ask func(*auth.Keyring)
 	return ask(state.ring)
 }
 
-// catchUp drops the keys that this node holds if a linearizable read finds a later revision of one
+// refreshKeys drops the keys that this node holds if a linearizable read finds a later revision of one
 // of them. Anybody can cause that read, so it does not read all keys. It reports whether the read
 // succeeded.
-func (s *Server) catchUp(ctx context.Context, id string, revision uint64) (caughtUp bool, err error) {
+func (s *Server) refreshKeys(ctx context.Context, id string, revision uint64) (caughtUp bool, err error) {
 	store, err := s.store()
 	if err != nil {
 		return false, err
@@ -98,9 +98,9 @@ func (s *Server) catchUp(ctx context.Context, id string, revision uint64) (caugh
 // most.
 const accessStateAge = 250 * time.Millisecond
 
-// gate caches the accessState, counts the watches of each sender, and knows the settings for
+// accessCache caches the accessState, counts the watches of each sender, and knows the settings for
 // company accounts.
-type gate struct {
+type accessCache struct {
 	company  auth.Company // set before the Store is attached
 	cached   atomic.Pointer[accessState]
 	reading  sync.Mutex // one request at a time reads the keys
@@ -117,7 +117,7 @@ type accessState struct {
 // accessState is at most accessStateAge old.
 func (s *Server) accessState(ctx context.Context) (*accessState, error) {
 	fresh := func() *accessState {
-		if cached := s.gate.cached.Load(); cached != nil && time.Since(cached.at) < accessStateAge {
+		if cached := s.access.cached.Load(); cached != nil && time.Since(cached.at) < accessStateAge {
 			return cached
 		}
 		return nil
@@ -125,8 +125,8 @@ func (s *Server) accessState(ctx context.Context) (*accessState, error) {
 	if cached := fresh(); cached != nil {
 		return cached, nil
 	}
-	s.gate.reading.Lock()
-	defer s.gate.reading.Unlock()
+	s.access.reading.Lock()
+	defer s.access.reading.Unlock()
 	if cached := fresh(); cached != nil {
 		return cached, nil
 	}
@@ -144,7 +144,7 @@ func (s *Server) accessState(ctx context.Context) (*accessState, error) {
 	if err != nil {
 		return nil, err
 	}
-	s.gate.cached.Store(now)
+	s.access.cached.Store(now)
 	return now, nil
 }
 
@@ -164,9 +164,9 @@ func (s *Server) viewingAccess(ctx context.Context, look func(View) error) error
 
 // forgetAccessState makes the next request read the keys anew.
 func (s *Server) forgetAccessState() {
-	s.gate.reading.Lock() // a reading that is under way may have an older view
-	defer s.gate.reading.Unlock()
-	s.gate.cached.Store(nil)
+	s.access.reading.Lock() // a reading that is under way may have an older view
+	defer s.access.reading.Unlock()
+	s.access.cached.Store(nil)
 }
 
 // trust is the trust in agents that this node had at most accessStateAge ago.
@@ -178,8 +178,8 @@ func (s *Server) trust(ctx context.Context) (*trust.Scores, error) {
 	return state.scores, nil
 }
 
-// presented is the secret that a request brings, "" if none.
-func presented(r *http.Request) string {
+// presentedSecret is the secret that a request brings, "" if none.
+func presentedSecret(r *http.Request) string {
 	if secret := r.Header.Get(v1.HeaderAPIKey); secret != "" {
 		return secret
 	}

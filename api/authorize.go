@@ -77,9 +77,9 @@ func (s *Server) stillAllowed(c *call) error {
 	return err
 }
 
-// scope refuses a request of a restricted key that asks about other subjects than
+// scopeCheck refuses a request of a restricted key that asks about other subjects than
 // the key's.
-type scope func(c *call) error
+type scopeCheck func(c *call) error
 
 // inScope refuses a read that goes beyond the subjects of a restricted API key. Package ingest
 // does the same for writes, once it knows what they store.

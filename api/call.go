@@ -49,7 +49,7 @@ type call struct {
 	share heavyread.Read
 
 	timeout time.Duration // of waits
-	waits   context.Context
+	waitCtx context.Context
 	end     context.CancelFunc
 }
 
@@ -61,14 +61,14 @@ func (c *call) ready() error {
 	return nil
 }
 
-// bounded is the context of everything that a request waits for in the cluster.
+// waitContext is the context of everything that a request waits for in the cluster.
 // Its time begins with the first wait: what the client takes to send does not
 // count.
-func (c *call) bounded() context.Context {
-	if c.waits == nil {
-		c.waits, c.end = context.WithTimeout(c.Request().Context(), c.timeout)
+func (c *call) waitContext() context.Context {
+	if c.waitCtx == nil {
+		c.waitCtx, c.end = context.WithTimeout(c.Request().Context(), c.timeout)
 	}
-	return c.waits
+	return c.waitCtx
 }
 
 // finish gives back what the request has held.
@@ -79,8 +79,8 @@ func (c *call) finish() {
 	c.memory.Release()
 }
 
-// patience is how long a read that can stop early may work, so that it still answers in time.
-func (c *call) patience() time.Duration { return c.timeout * 2 / 3 }
+// workLimit is how long a read that can stop early may work, so that it still answers in time.
+func (c *call) workLimit() time.Duration { return c.timeout * 2 / 3 }
 
 // caller is on whose behalf a request is answered.
 func (s *Server) caller(c *call) cluster.Caller {

@@ -42,7 +42,7 @@ func (s *Server) checkCluster(c *call) error {
 		if meant == "" || meant == c.store.ClusterID() {
 			continue
 		}
-		if err := s.viewing(c.bounded(), cluster.Consistency{}, func(View) error { return nil }); err != nil {
+		if err := s.withView(c.waitContext(), cluster.Consistency{}, func(View) error { return nil }); err != nil {
 			return err
 		}
 		if own := c.store.ClusterID(); own != meant {

@@ -25,18 +25,18 @@ type connections struct {
 	waiting list.List                  // of net.Conn, the longest waiting first
 }
 
-// limited is a listener whose connections are bounded.
-type limited struct {
+// limitedListener is a listener whose connections are bounded.
+type limitedListener struct {
 	net.Listener
 	*connections
 }
 
 // Limit bounds the connections of a listener for a server of HTTPServer by
 // Config.MaxConnections.
-func (s *Server) Limit(l net.Listener) net.Listener { return limited{l, s.connections} }
+func (s *Server) Limit(l net.Listener) net.Listener { return limitedListener{l, s.connections} }
 
 // Accept implements net.Listener.
-func (l limited) Accept() (net.Conn, error) {
+func (l limitedListener) Accept() (net.Conn, error) {
 	for {
 		conn, err := l.Listener.Accept()
 		if err != nil {

@@ -18,8 +18,8 @@ import (
 //go:embed docs.html
 var docsPage string
 
-// document is the part of an OpenAPI document that the page shows.
-type document struct {
+// openAPIDocument is the part of an OpenAPI document that the page shows.
+type openAPIDocument struct {
 	Info struct {
 		Title, Version, Description string
 	}
@@ -72,7 +72,7 @@ type docRoute struct {
 // renderDocs makes the page of an OpenAPI document. It is rendered once, on the
 // server, and holds no script: it works without internet and in any browser.
 func renderDocs(openapi []byte) ([]byte, error) {
-	var doc document
+	var doc openAPIDocument
 	if err := json.Unmarshal(openapi, &doc); err != nil {
 		return nil, fmt.Errorf("api: read the OpenAPI document: %w", err)
 	}
@@ -92,7 +92,7 @@ func renderDocs(openapi []byte) ([]byte, error) {
 	return out.Bytes(), nil
 }
 
-func sections(doc *document) []docSection {
+func sections(doc *openAPIDocument) []docSection {
 	out := make([]docSection, len(doc.Tags))
 	for i, tag := range doc.Tags {
 		out[i] = docSection{Name: tag.Name, Description: tag.Description}
@@ -166,7 +166,7 @@ type docKind struct{ Code, Status, Title string }
 
 func documentedKinds() []docKind {
 	var out []docKind
-	for _, k := range kinds() {
+	for _, k := range problemKinds() {
 		if k.status != clientClosed {
 			out = append(out, docKind{k.code, strconv.Itoa(k.status), k.title})
 		}

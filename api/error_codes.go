@@ -7,8 +7,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// kind is what all problems of one code have in common.
-type kind struct {
+// problemKind is what all problems of one code have in common.
+type problemKind struct {
 	code   string
 	status int
 	title  string
@@ -20,9 +20,9 @@ type kind struct {
 // went away.
 const clientClosed = 499
 
-// kinds is every problem that the API answers with, in the order of
+// problemKinds is every problem that the API answers with, in the order of
 // docs/reference/errors.md.
-func kinds() []kind {
+func problemKinds() []problemKind {
 	const (
 		bad          = http.StatusBadRequest
 		unauthorized = http.StatusUnauthorized
@@ -34,7 +34,7 @@ func kinds() []kind {
 		unavailable  = http.StatusServiceUnavailable
 		timeout      = http.StatusGatewayTimeout
 	)
-	return []kind{
+	return []problemKind{
 		// The text of a claim.
 		{assertion.CodeInvalidJSON, bad, "The body is not valid JSON", 0},
 		{assertion.CodeUnknownField, bad, "A field is not known", 0},
@@ -158,9 +158,9 @@ func kinds() []kind {
 }
 
 // byCode indexes kinds.
-func byCode() map[string]kind {
-	index := make(map[string]kind)
-	for _, k := range kinds() {
+func byCode() map[string]problemKind {
+	index := make(map[string]problemKind)
+	for _, k := range problemKinds() {
 		index[k.code] = k
 	}
 	return index

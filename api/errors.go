@@ -33,7 +33,7 @@ func routingFault(err error) error {
 func (s *Server) problem(c *call, f *fault.Error) *v1.Problem {
 	k, known := s.kinds[f.Code]
 	if !known {
-		k = kind{code: f.Code, status: http.StatusBadRequest, title: "The request was refused"}
+		k = problemKind{code: f.Code, status: http.StatusBadRequest, title: "The request was refused"}
 	}
 	return &v1.Problem{
 		Type: "/docs#" + k.code, Title: k.title, Status: k.status, Detail: f.Detail, Instance: c.Request().URL.Path,

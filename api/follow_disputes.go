@@ -14,14 +14,14 @@ import (
 )
 
 const (
-	// The list of disputes is held for disputeTurn at a time, which is about as long as a read waits for it.
-	disputeTurn = 25 * time.Millisecond
+	// The list of disputes is held for disputeLockTime at a time, which is about as long as a read waits for it.
+	disputeLockTime = 25 * time.Millisecond
 	// disputeInterval is the rest when no work remains, and after an error.
 	disputeInterval = time.Second
 )
 
-// advancer works on something that follows the log until enough is true, and reports whether work remains.
-type advancer func(ctx context.Context, enough func() bool) (index uint64, more bool, err error)
+// advanceFunc works on something that follows the log until enough is true, and reports whether work remains.
+type advanceFunc func(ctx context.Context, enough func() bool) (index uint64, more bool, err error)
 
 // FollowDisputes keeps what /v1/conflicts, /v1/verdicts and the proofs read close to the log, from when begin is
 // closed or nil until stop is called, which waits for the work to end. Without it, reads do all of that
@@ -29,7 +29,7 @@ type advancer func(ctx context.Context, enough func() bool) (index uint64, more 
 func (s *Server) FollowDisputes(begin <-chan struct{}) (stop func()) {
 	ctx, cancel := context.WithCancel(context.Background())
 	var following sync.WaitGroup
-	for name, work := range map[string]advancer{"the list of conflicts": s.advanceDisputes, "the tree for proofs": s.advanceProofs} {
+	for name, work := range map[string]advanceFunc{"the list of conflicts": s.advanceDisputes, "the tree for proofs": s.advanceProofs} {
 		following.Go(func() {
 			if begin != nil {
 				select {
@@ -47,7 +47,7 @@ func (s *Server) FollowDisputes(begin <-chan struct{}) (stop func()) {
 	}
 }
 
-func (s *Server) keepAdvancing(ctx context.Context, name string, work advancer) {
+func (s *Server) keepAdvancing(ctx context.Context, name string, work advanceFunc) {
 	level := time.Now() // when there was last nothing left to do
 	for failing := false; ctx.Err() == nil; {
 		if s.budget.Postpones(pace.Disputes, level) {
@@ -74,13 +74,13 @@ func (s *Server) keepAdvancing(ctx context.Context, name string, work advancer) 
 
 // advance turns a panic into an error, as a request would: otherwise one stored question
 // could end every node at each start.
-func (s *Server) advance(ctx context.Context, work advancer) (more bool, err error) {
+func (s *Server) advance(ctx context.Context, work advanceFunc) (more bool, err error) {
 	defer func() {
 		if cause := recover(); cause != nil {
 			err = fmt.Errorf("panic: %v\n%s", cause, debug.Stack())
 		}
 	}()
-	until, worker := time.Now().Add(disputeTurn), s.budget.Worker(pace.Disputes, nil)
+	until, worker := time.Now().Add(disputeLockTime), s.budget.Worker(pace.Disputes, nil)
 	_, more, err = work(ctx, func() bool { return !worker.StepUntil(ctx, until) })
 	worker.Rest()
 	return more, err
@@ -91,7 +91,7 @@ func (s *Server) advanceDisputes(ctx context.Context, enough func() bool) (index
 }
 
 func (s *Server) advanceProofs(ctx context.Context, enough func() bool) (index uint64, more bool, err error) {
-	err = s.viewing(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) (err error) {
+	err = s.withView(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) (err error) {
 		index, more, err = s.prover.Advance(ctx, v, enough)
 		return err
 	})

@@ -30,11 +30,11 @@ type outlinedView struct {
 	look func() error
 }
 
-func (v outlinedView) Outline(subject, predicate string) (values, qualified uint64, err error) {
+func (v outlinedView) CountValues(subject, predicate string) (values, qualified uint64, err error) {
 	if err := v.look(); err != nil {
 		return 0, 0, err
 	}
-	return v.View.Outline(subject, predicate)
+	return v.View.CountValues(subject, predicate)
 }
 
 func TestDisputesAreListedInTheBackgroundDespiteFaults(t *testing.T) {

@@ -28,10 +28,10 @@ func (s *Server) TruthMisses() uint64 { return s.engine.TruthMisses() }
 
 // clientLoad says what the clients are doing. It knows of no writes while the node cannot read its state.
 func (s *Server) clientLoad() pace.Load {
-	load := pace.Load{Reads: s.engine.Reads(), Pending: uint64(s.batched.Load()), Heavy: s.heavy.InUse()}
+	load := pace.Load{Reads: s.engine.Reads(), Pending: uint64(s.batchLines.Load()), Heavy: s.heavy.InUse()}
 	ctx, cancel := context.WithTimeout(context.Background(), loadPatience)
 	defer cancel()
-	_ = s.viewing(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error { // the work itself meets the error
+	_ = s.withView(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error { // the work itself meets the error
 		stages, err := v.Unfinished()
 		load.Writes, load.Claims, load.Loading = v.Applied().Index, v.Count(), v.Work().Stages > 0
 		for _, stage := range stages {

@@ -47,19 +47,19 @@ func (s *Server) observe(next echo.HandlerFunc) echo.HandlerFunc {
 		s.nameCluster(header)
 		code := ""
 		span := s.startTrace(c)
-		err := s.guard(c, next)
+		err := s.recoverPanic(c, next)
 		took := time.Since(start) // without the wait for a refused body
 		if err != nil {
 			code = s.fail(c, err)
 		}
-		s.account(c, code, took)
+		s.logRequest(c, code, took)
 		endTrace(span, response.Status, code, start.Add(took))
 		return nil
 	}
 }
 
-// guard calls the handler and returns a panic as an error.
-func (s *Server) guard(c *call, next echo.HandlerFunc) (err error) {
+// recoverPanic calls the handler and returns a panic as an error.
+func (s *Server) recoverPanic(c *call, next echo.HandlerFunc) (err error) {
 	defer c.share.End()
 	defer func() {
 		switch p := recover(); p {
@@ -73,8 +73,8 @@ func (s *Server) guard(c *call, next echo.HandlerFunc) (err error) {
 	return next(c)
 }
 
-// account counts the request and logs it.
-func (s *Server) account(c *call, code string, took time.Duration) {
+// logRequest counts the request and logs it.
+func (s *Server) logRequest(c *call, code string, took time.Duration) {
 	request, response := c.Request(), c.Response()
 	route := s.routeOf(c)
 	s.metrics.requests.WithLabelValues(route, statusLabel(response.Status)).Inc()

@@ -127,7 +127,7 @@ func openAPIPath(path string) string {
 }
 
 // render documents a route. Where authentication is on, it demands a key.
-func (r route) render(codes map[string]kind) (object, error) {
+func (r route) render(codes map[string]problemKind) (object, error) {
 	if r.access != auth.Probe {
 		r.codes = append(slices.Clone(r.codes), v1.CodeAPIKeyMissing, v1.CodeAPIKeyUnknown, v1.CodeAPIKeyRevoked, v1.CodeAPIKeyExpired,
 			v1.CodeForbidden, v1.CodeOutOfScope, v1.CodeRateLimited, v1.CodeRecovering, v1.CodeStopping, v1.CodeNodeFailed)
@@ -181,7 +181,7 @@ func (r route) render(codes map[string]kind) (object, error) {
 
 // renderProblems adds one response per status of the problems that the route
 // may have.
-func (r route) renderProblems(responses object, codes map[string]kind) error {
+func (r route) renderProblems(responses object, codes map[string]problemKind) error {
 	all := append(slices.Concat(r.codes, r.refusals()), v1.CodeInternal)
 	slices.Sort(all)
 	byStatus := map[int][]string{}

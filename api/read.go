@@ -37,7 +37,7 @@ func readTracked[Request, Response any](parse func(*call) Request, answer func(*
 			return c.query.err
 		}
 		options.Endpoint, options.Consistency.After = r.endpoint, c.after
-		result, err := query.Run(c.bounded(), s.engine, options, func(reader query.Reader, request Request) (Response, error) {
+		result, err := query.Run(c.waitContext(), s.engine, options, func(reader query.Reader, request Request) (Response, error) {
 			return answer(s.tracker, reader, request)
 		}, request)
 		if err != nil {

@@ -53,7 +53,7 @@ func (s *Server) acts(c *call) error {
 		out.Waiting = slices.DeleteFunc(c.store.WaitingActs(), func(act assertion.Act) bool { return !filter.matches(&act) })
 		slices.Reverse(out.Waiting)
 	}
-	err := s.viewing(c.bounded(), demand, func(v View) error {
+	err := s.withView(c.waitContext(), demand, func(v View) error {
 		out.Index = v.Applied().Index
 		budget, scanned := paging.NewBudget(limit), 0
 		return v.Acts(before, func(r assertion.Recorded[*assertion.Act]) bool {

@@ -24,11 +24,11 @@ func listKeysRoute() route {
 
 func (s *Server) listKeys(c *call) error {
 	var out v1.KeysResponse
-	err := s.viewing(c.bounded(), cluster.Consistency{}, func(v View) error {
+	err := s.withView(c.waitContext(), cluster.Consistency{}, func(v View) error {
 		keys, err := v.APIKeys()
 		out.Keys, out.Index = make([]v1.Key, len(keys)), v.Applied().Index
 		for i, k := range keys {
-			out.Keys[i] = s.shown(k)
+			out.Keys[i] = s.apiKeyResponse(k)
 		}
 		return err
 	})
@@ -39,7 +39,7 @@ func (s *Server) listKeys(c *call) error {
 	return s.ok(c, out)
 }
 
-func (s *Server) shown(k *assertion.APIKey) v1.Key {
+func (s *Server) apiKeyResponse(k *assertion.APIKey) v1.Key {
 	key := v1.Key{APIKey: *k, LastUsedAt: s.config.LastUsed.At(k.ID)}
 	if k.Role == assertion.RoleWriteAndReviewer {
 		key.Role, key.SecondRole = assertion.RoleWrite, assertion.RoleReviewer
@@ -61,7 +61,7 @@ func (s *Server) createKey(c *call) error {
 	if err := strictBody(c, &want); err != nil {
 		return err
 	}
-	changed, err := s.writer.CreateAPIKey(c.bounded(), c.writeRequest(), want)
+	changed, err := s.writer.CreateAPIKey(c.waitContext(), c.writeRequest(), want)
 	return s.answerKey(c, http.StatusCreated, changed, err)
 }
 
@@ -79,7 +79,7 @@ func (s *Server) updateKey(c *call) error {
 	if err := strictBody(c, &want); err != nil {
 		return err
 	}
-	changed, err := s.writer.UpdateAPIKey(c.bounded(), c.writeRequest(), c.Param("id"), want)
+	changed, err := s.writer.UpdateAPIKey(c.waitContext(), c.writeRequest(), c.Param("id"), want)
 	return s.answerKey(c, http.StatusOK, changed, err)
 }
 
@@ -92,7 +92,7 @@ func revokeKeyRoute() route {
 }
 
 func (s *Server) revokeKey(c *call) error {
-	changed, err := s.writer.RevokeAPIKey(c.bounded(), c.writeRequest(), c.Param("id"))
+	changed, err := s.writer.RevokeAPIKey(c.waitContext(), c.writeRequest(), c.Param("id"))
 	return s.answerKey(c, http.StatusOK, changed, err)
 }
 
@@ -110,7 +110,7 @@ func (s *Server) rotateKey(c *call) error {
 	if err := strictBody(c, &want); err != nil {
 		return err
 	}
-	changed, err := s.writer.RotateAPIKey(c.bounded(), c.writeRequest(), c.Param("id"), want)
+	changed, err := s.writer.RotateAPIKey(c.waitContext(), c.writeRequest(), c.Param("id"), want)
 	return s.answerKey(c, http.StatusOK, changed, err)
 }
 
@@ -140,7 +140,7 @@ func (s *Server) answerKey(c *call, status int, changed ingest.APIKeyChange, err
 	s.forgetAccessState() // the next request to this node sees the change
 	setIndex(c, changed.Index)
 	if changed.Secret == "" {
-		return s.answer(c, status, v1.MediaJSON, v1.KeyResponse{Key: s.shown(changed.Key), Index: changed.Index})
+		return s.answer(c, status, v1.MediaJSON, v1.KeyResponse{Key: s.apiKeyResponse(changed.Key), Index: changed.Index})
 	}
-	return s.answer(c, status, v1.MediaJSON, v1.KeySecret{Key: s.shown(changed.Key), Secret: changed.Secret, Index: changed.Index})
+	return s.answer(c, status, v1.MediaJSON, v1.KeySecret{Key: s.apiKeyResponse(changed.Key), Secret: changed.Secret, Index: changed.Index})
 }

@@ -72,8 +72,8 @@ func storeBatch(store func(*ingest.Writer, context.Context, ingest.Request, []in
 		if err != nil {
 			return err
 		}
-		s.batched.Add(int64(len(lines)))
-		defer s.batched.Add(-int64(len(lines)))
+		s.batchLines.Add(int64(len(lines)))
+		defer s.batchLines.Add(-int64(len(lines)))
 		answer, err := store(s.writer, c.Request().Context(), c.writeRequest(), lines)
 		c.showQuota()
 		if err != nil {

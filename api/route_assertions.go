@@ -96,7 +96,7 @@ func (s *Server) expandPath(c *call, p *paramDoc) error {
 	if c.query.err != nil {
 		return c.query.err
 	}
-	return s.engine.With(c.bounded(), options, func(r query.Reader) error {
+	return s.engine.With(c.waitContext(), options, func(r query.Reader) error {
 		full, err := records.ExpandHash(r, short)
 		if err == nil {
 			c.ParamValues()[slices.Index(c.ParamNames(), p.name)] = full.Hash.String()

@@ -102,20 +102,20 @@ func (s *Server) stream(ctx context.Context, c *call, b Backup) error {
 	if !begin(c, v1.MediaTar) {
 		return nil
 	}
-	return b.WriteTo(ctx, patient{c.Response(), http.NewResponseController(c.Response().Writer)})
+	return b.WriteTo(ctx, deadlineWriter{c.Response(), http.NewResponseController(c.Response().Writer)})
 }
 
 // backupWrite bounds how long a client may take to accept one part of a backup.
 const backupWrite = time.Minute
 
-// patient gives each write a time of its own.
-type patient struct {
+// deadlineWriter gives each write a time of its own.
+type deadlineWriter struct {
 	io.Writer
 	control *http.ResponseController
 }
 
 // Write implements io.Writer.
-func (p patient) Write(b []byte) (int, error) {
+func (p deadlineWriter) Write(b []byte) (int, error) {
 	if err := p.control.SetWriteDeadline(time.Now().Add(backupWrite)); err != nil && !errors.Is(err, http.ErrNotSupported) {
 		return 0, err
 	}
@@ -169,7 +169,7 @@ func (s *Server) restore(c *call) error {
 	if err != nil {
 		return err
 	}
-	answer, err := s.writer.Restore(c.bounded(), c.writeRequest(), records)
+	answer, err := s.writer.Restore(c.waitContext(), c.writeRequest(), records)
 	if err != nil {
 		return err
 	}

@@ -19,7 +19,7 @@ func blocksRoute() route {
 			if err := c.ready(); err != nil {
 				return err
 			}
-			answer, err := s.writer.ListBlocks(c.bounded())
+			answer, err := s.writer.ListBlocks(c.waitContext())
 			if err != nil {
 				return err
 			}
@@ -47,7 +47,7 @@ func checkBlocksRoute() route {
 			if err := strictBodyWithin(c, v1.MaxBatchBytes, &request, listLimit{"claims", v1.MaxBatchClaims, assertion.CodeInvalidField}); err != nil {
 				return err
 			}
-			answer, err := s.writer.CheckBlocks(c.bounded(), c.writeRequest(), request)
+			answer, err := s.writer.CheckBlocks(c.waitContext(), c.writeRequest(), request)
 			if err != nil {
 				return err
 			}

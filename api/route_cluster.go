@@ -53,7 +53,7 @@ func (s *Server) autopilot(c *call) error {
 	if err := c.ready(); err != nil {
 		return err
 	}
-	judged, err := c.store.Autopilot(c.bounded())
+	judged, err := c.store.Autopilot(c.waitContext())
 	if err != nil {
 		return err
 	}
@@ -132,7 +132,7 @@ func changeMembers(action string, r route, example string) route {
 		if err := c.ready(); err != nil {
 			return err
 		}
-		changed, err := c.store.ChangeMembers(c.bounded(), s.caller(c), action, want)
+		changed, err := c.store.ChangeMembers(c.waitContext(), s.caller(c), action, want)
 		if err != nil {
 			return err
 		}

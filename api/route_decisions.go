@@ -12,7 +12,7 @@ import (
 )
 
 func settleRoute() route {
-	return accept(v1.MaxAssertBytes, decoded(assertion.DecodeSettleJSON), route{
+	return accept(v1.MaxAssertBytes, bodyDecoder(assertion.DecodeSettleJSON), route{
 		path: "/v1/decisions", access: auth.Review, scope: checkedWhenStored,
 		id: "settle", tag: tagKnowledge, summary: "Settle a question, or reopen it",
 		description: "Every answer to the question shows the decision first, together with the lens's own winner. Without `value` the question is open again. `by` is free text; answers show the API key of the request next to it, as `authority`. " +

@@ -11,7 +11,7 @@ import (
 )
 
 func voteRoute() route {
-	return accept(v1.MaxAssertBytes, decoded(assertion.DecodeVoteJSON), route{
+	return accept(v1.MaxAssertBytes, bodyDecoder(assertion.DecodeVoteJSON), route{
 		path: "/v1/vote", access: auth.Write,
 		id: "vote", tag: tagKnowledge, summary: "Vote on a claim",
 		description: "Signed (docs/reference/signing.md). Of an agent's votes on a claim the newest counts.",
@@ -21,7 +21,7 @@ func voteRoute() route {
 }
 
 func supersedeRoute() route {
-	return accept(v1.MaxAssertBytes, decoded(assertion.DecodeSupersessionJSON), route{
+	return accept(v1.MaxAssertBytes, bodyDecoder(assertion.DecodeSupersessionJSON), route{
 		path: "/v1/supersede", access: auth.Write,
 		id: "supersede", tag: tagKnowledge, summary: "Supersede or retract a claim",
 		description: "Signed by a signer of the claim, with a reason. What is replaced or retracted is left out of answers from now on; what is refined stays. Nothing is deleted.",
@@ -31,7 +31,7 @@ func supersedeRoute() route {
 }
 
 func declareEpochRoute() route {
-	return accept(v1.MaxAssertBytes, decoded(assertion.DecodeEpochJSON), route{
+	return accept(v1.MaxAssertBytes, bodyDecoder(assertion.DecodeEpochJSON), route{
 		path: "/v1/epoch", access: auth.Write,
 		id: "epoch", tag: tagKnowledge, summary: "Declare an epoch",
 		description: "Signed. Claims name an epoch by its hash. Only the agent of an epoch may supersede it.",

@@ -80,7 +80,7 @@ func (s *Server) purge(c *call) error {
 	if n, _ := io.CopyN(io.Discard, c.Request().Body, 1); n > 0 {
 		return fault.Invalid("body", "this route takes none", "send no body; to erase something, use POST /v1/erasures")
 	}
-	status, err := c.store.PurgeStatus(c.bounded(), c.Request().Method == http.MethodPost)
+	status, err := c.store.PurgeStatus(c.waitContext(), c.Request().Method == http.MethodPost)
 	if err != nil {
 		return err
 	}

@@ -79,12 +79,12 @@ func (s *Server) streamState(c *call, demand cluster.Consistency, act assertion.
 		return &fault.Error{Code: v1.CodeOverloaded, Detail: fmt.Sprintf("%d exports are running on this node", exportSlots), Fix: "wait for one to end, or ask another node"}
 	}
 	defer func() { <-s.exports }()
-	view, err := s.open(c.bounded(), demand)
+	view, err := s.open(c.waitContext(), demand)
 	if err != nil {
 		return err
 	}
 	defer view.Close()
-	if err := c.newShare().Begin(c.bounded()); err != nil {
+	if err := c.newShare().Begin(c.waitContext()); err != nil {
 		return err
 	}
 	if err := prepare(view); err != nil {

@@ -24,7 +24,7 @@ func feedRoute() route {
 }
 
 func parseFeed(c *call) changes.FeedRequest {
-	req := changes.FeedRequest{Limit: c.query.limit(), Since: c.query.since(), Patience: c.patience()}
+	req := changes.FeedRequest{Limit: c.query.limit(), Since: c.query.since(), TimeLimit: c.workLimit()}
 	if c.query.Has("after") {
 		req.After = c.query.position(c.query.Get("after"))
 		c.after = req.After.Index
@@ -118,8 +118,8 @@ func (s *Server) diff(c *call) error {
 	if c.query.err != nil {
 		return c.query.err
 	}
-	request.Patience = c.patience()
-	result, err := changes.Diff(c.bounded(), s.engine, options, request)
+	request.TimeLimit = c.workLimit()
+	result, err := changes.Diff(c.waitContext(), s.engine, options, request)
 	if err != nil {
 		return err
 	}

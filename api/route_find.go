@@ -40,7 +40,7 @@ func findRoute() route {
 
 func parseFind(c *call) find.FindRequest {
 	f := parseSelection(c, v1.MaxFindConditions)
-	f.Window, f.Patience = c.query.window(), c.patience()
+	f.Window, f.Patience = c.query.window(), c.workLimit()
 	if len(f.Where) == 0 && f.Sort == "" {
 		c.query.refuse(missing("where", find.ConditionFix))
 	}

@@ -45,7 +45,7 @@ func parseFollow(c *call) find.FollowRequest {
 	q := &c.query
 	f := find.FollowRequest{
 		Ask: q.askOf(q.subjectOnly()), Lens: q.lens(), Path: q.terms("path", v1.MaxHops),
-		Scope: norm.NFC.String(strings.TrimSuffix(q.Get("scope"), "*")), Window: q.window(), Patience: c.patience(),
+		Scope: norm.NFC.String(strings.TrimSuffix(q.Get("scope"), "*")), Window: q.window(), Patience: c.workLimit(),
 	}
 	if len(f.Path) == 0 {
 		q.refuse(missing("path", "name a predicate for each hop, as in path=employer&path=city"))

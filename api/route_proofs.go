@@ -91,7 +91,7 @@ func prove[Response any](c *call, demand cluster.Consistency, from func(View) (R
 		return c.query.err
 	}
 	var result query.Result[Response]
-	err := c.server.viewing(c.bounded(), demand, func(v View) (err error) {
+	err := c.server.withView(c.waitContext(), demand, func(v View) (err error) {
 		result.Index = v.Applied().Index
 		result.Response, err = from(v)
 		return err
@@ -111,7 +111,7 @@ func (q *queryString) signedRead() cluster.Consistency {
 }
 
 func (s *Server) checkpoint(c *call) error {
-	return prove(c, c.query.signedRead(), func(v View) (*v1.CheckpointResponse, error) { return s.prover.Checkpoint(c.bounded(), v) })
+	return prove(c, c.query.signedRead(), func(v View) (*v1.CheckpointResponse, error) { return s.prover.Checkpoint(c.waitContext(), v) })
 }
 
 func (s *Server) proveConsistency(c *call) error {
@@ -120,7 +120,7 @@ func (s *Server) proveConsistency(c *call) error {
 	}
 	from, to := c.query.treeSize("from"), c.query.treeSize("to")
 	return prove(c, c.query.consistency(), func(v View) (*v1.ConsistencyProof, error) {
-		return s.prover.Consistency(c.bounded(), v, from(v), to(v))
+		return s.prover.Consistency(c.waitContext(), v, from(v), to(v))
 	})
 }
 
@@ -131,7 +131,7 @@ func (s *Server) proveInclusion(c *call) error {
 		if err != nil {
 			return nil, err
 		}
-		return s.prover.Inclusion(c.bounded(), v, claim.Commit.Position, size(v))
+		return s.prover.Inclusion(c.waitContext(), v, claim.Commit.Position, size(v))
 	})
 }
 
@@ -139,7 +139,7 @@ func (s *Server) logRecords(c *call) error {
 	var head *v1.CheckpointResponse
 	return s.streamState(c, c.query.signedRead(), assertion.Act{Action: "log_records"},
 		func(v View) (err error) {
-			head, err = s.prover.Checkpoint(c.bounded(), v)
+			head, err = s.prover.Checkpoint(c.waitContext(), v)
 			return err
 		},
 		func(v View, to io.Writer) error { return proof.WriteRecords(to, head, v.WalkTree) })

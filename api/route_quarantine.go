@@ -72,7 +72,7 @@ func reviewClaim(approved bool, r route) route {
 		if err := strictBody(c, &want); err != nil {
 			return err
 		}
-		answer, err := s.writer.Review(c.bounded(), c.writeRequest(), hash, approved, want.Reason)
+		answer, err := s.writer.Review(c.waitContext(), c.writeRequest(), hash, approved, want.Reason)
 		if err != nil {
 			return err
 		}

@@ -29,7 +29,7 @@ const (
 func searchRoute() route {
 	text := paramDoc{in: inQuery, name: "q", schema: fmt.Sprintf(`{"type":"string","maxLength":%d}`, v1.MaxSearchText), example: "semaglutide nausea",
 		description: "A name, some words or a whole question; send a long message by POST. Without it, every question that passes the filters matches."}
-	return searching(route{
+	return completeSearchRoute(route{
 		method: http.MethodGet, id: "search", summary: "Find questions by words", params: []paramDoc{text},
 		description: "Searches names, aliases, descriptions, values and titles of sources, whatever their case, separators, accents and " +
 			"word endings, and corrects typing errors. It searches the present state: `as_of` and `known_at` are refused.",
@@ -37,7 +37,7 @@ func searchRoute() route {
 }
 
 func searchByVectorRoute() route {
-	return searching(route{
+	return completeSearchRoute(route{
 		method: http.MethodPost, id: "searchByVector", summary: "Find questions by a vector, by words, or by both",
 		description: "Finds the questions whose vectors are nearest by cosine, among those of the same length. " +
 			"With words too, the two scores are mixed. Stores nothing.",
@@ -50,8 +50,8 @@ func searchByVectorRoute() route {
 	})
 }
 
-// searching completes a route of search, given how it reads what to look for.
-func searching(r route, wanted func(*call) (v1.SearchRequest, error)) route {
+// completeSearchRoute completes a route of search, given how it reads what to look for.
+func completeSearchRoute(r route, wanted func(*call) (v1.SearchRequest, error)) route {
 	r.path, r.access, r.scope, r.endpoint, r.tag = "/v1/search", auth.Read, optionalPrefix, "search", tagAnswers
 	r.params = slices.Concat(r.params, searchParams())
 	r.codes = slices.Concat(r.codes, []string{v1.CodeBadCursor, v1.CodeSearchDisabled, v1.CodeSearchUnavailable})

@@ -27,7 +27,7 @@ func (s *Server) signOutPerson(c *call) error {
 	if err := strictBody(c, &want); err != nil {
 		return err
 	}
-	out, err := s.writer.SignOutPerson(c.bounded(), c.writeRequest(), want)
+	out, err := s.writer.SignOutPerson(c.waitContext(), c.writeRequest(), want)
 	if err != nil {
 		return err
 	}

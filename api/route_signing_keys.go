@@ -97,7 +97,7 @@ func keyChange[Request any](plan func(query.Reader, Request) (*changes.KeyChange
 		if err := strictBody(c, &request); err != nil {
 			return err
 		}
-		planned, err := query.Run(c.bounded(), s.engine, query.Options{At: s.now()}, plan, request)
+		planned, err := query.Run(c.waitContext(), s.engine, query.Options{At: s.now()}, plan, request)
 		if err != nil {
 			return err
 		}
@@ -121,7 +121,7 @@ func (s *Server) changeKey(c *call, change *changes.KeyChange) error {
 	}
 	answer := &change.Response
 	answer.Changed, answer.Index = written.Status == v1.StatusCreated, written.Index
-	return s.viewing(c.bounded(), cluster.Consistency{Level: cluster.Local, MinIndex: written.Index}, func(v View) error {
+	return s.withView(c.waitContext(), cluster.Consistency{Level: cluster.Local, MinIndex: written.Index}, func(v View) error {
 		answer.Key = query.SigningKey(v.Keys(), answer.Key.AgentID)
 		return nil
 	})

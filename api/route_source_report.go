@@ -52,7 +52,7 @@ func (s *Server) sourceReport(c *call) error {
 	if c.query.Has("sort") && !slices.Contains(v1.SourceOrders(), request.Sort) {
 		c.query.refuse(fault.Invalid("sort", "not an order of sources", "use one of "+strings.Join(v1.SourceOrders(), ", ")))
 	}
-	return s.servePass(c, func(r query.Reader) (func() error, error) {
+	return s.serveLongRead(c, func(r query.Reader) (func() error, error) {
 		return func() error {
 			return s.sendLines(c, func(ctx context.Context, send func(any) error) error {
 				report, err := s.tracker.SourceReport(ctx, r, request)

@@ -12,7 +12,7 @@ import (
 )
 
 func registerSourceRoute() route {
-	return accept(v1.MaxSourceBytes, decoded(assertion.DecodeSourceJSON), route{
+	return accept(v1.MaxSourceBytes, bodyDecoder(assertion.DecodeSourceJSON), route{
 		path: "/v1/sources", access: auth.Write,
 		id: "registerSource", tag: tagKnowledge, summary: "Describe a source",
 		description: "What stands behind a `source_hash`. The newest description counts, but stored `content` stays. With `content` the hash is that of the content.",

@@ -90,7 +90,7 @@ func parseConcept(c *call) string {
 }
 
 func joinNamesRoute() route {
-	return accept(v1.MaxAssertBytes, decoded(assertion.DecodeAliasJSON), route{
+	return accept(v1.MaxAssertBytes, bodyDecoder(assertion.DecodeAliasJSON), route{
 		path: "/v1/concepts/aliases", access: auth.Review, scope: checkedWhenStored,
 		id: "alias", tag: tagKnowledge, summary: "Join two names of one entity",
 		description: "Questions are read under all names of their subject. With `removed` the alias is taken back, and " +

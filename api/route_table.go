@@ -118,7 +118,7 @@ func (s *Server) table(c *call) error {
 	file := parseTableFile(&c.query, &request)
 	request.Strict, request.IDs = c.query.flag("strict", false), c.query.flag("ids", false)
 	request.Typed = request.Strict || !request.Answers
-	return s.servePass(c, func(r query.Reader) (func() error, error) {
+	return s.serveLongRead(c, func(r query.Reader) (func() error, error) {
 		rows, err := s.tracker.Table(r, request)
 		if err == nil {
 			err = rows.AwaitNeeds()
@@ -134,15 +134,15 @@ func (s *Server) table(c *call) error {
 	})
 }
 
-// servePass answers a read that goes through many entities, unless prepare refuses it. Only waiting
+// serveLongRead answers a read that goes through many entities, unless prepare refuses it. Only waiting
 // for the state is subject to the timeout of a request.
-func (s *Server) servePass(c *call, prepare func(query.Reader) (respond func() error, err error)) error {
+func (s *Server) serveLongRead(c *call, prepare func(query.Reader) (respond func() error, err error)) error {
 	options := s.readOptions(c)
 	if c.query.err != nil {
 		return c.query.err
 	}
 	options.Consistency.After = c.after
-	return s.engine.With(c.bounded(), options, func(r query.Reader) error {
+	return s.engine.With(c.waitContext(), options, func(r query.Reader) error {
 		respond, err := prepare(r)
 		if err != nil {
 			return err
@@ -154,11 +154,11 @@ func (s *Server) servePass(c *call, prepare func(query.Reader) (respond func() e
 	})
 }
 
-// pass makes the lines of a response.
-type pass func(ctx context.Context, send func(line any) error) error
+// lineProducer makes the lines of a response.
+type lineProducer func(ctx context.Context, send func(line any) error) error
 
 // sendLines answers in NDJSON.
-func (s *Server) sendLines(c *call, write pass) error {
+func (s *Server) sendLines(c *call, write lineProducer) error {
 	if !begin(c, v1.MediaNDJSON) {
 		return nil
 	}
@@ -170,7 +170,7 @@ func (s *Server) sendLines(c *call, write pass) error {
 
 // streamLines sends the lines of a pass. While none are ready, as during a sort, it sends empty
 // ones, so that the client keeps waiting and a stopping node or a revoked key ends the work.
-func (s *Server) streamLines(c *call, write pass) error {
+func (s *Server) streamLines(c *call, write lineProducer) error {
 	ctx, stop := context.WithCancelCause(c.Request().Context())
 	var mu sync.Mutex
 	to := &exportStream{server: s, call: c}

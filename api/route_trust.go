@@ -33,7 +33,7 @@ func parseTrust(c *call) records.TrustRequest {
 }
 
 func endorseRoute() route {
-	return accept(v1.MaxAssertBytes, decoded(assertion.DecodeEndorsementJSON), route{
+	return accept(v1.MaxAssertBytes, bodyDecoder(assertion.DecodeEndorsementJSON), route{
 		path: "/v1/trust/endorsements", access: auth.Write,
 		id: "endorse", tag: tagTrust, summary: "Endorse another agent",
 		description: "Signed. An edge of the trust graph; weight 0 takes it back.",
@@ -43,7 +43,7 @@ func endorseRoute() route {
 }
 
 func seedsRoute() route {
-	return accept(v1.MaxAssertBytes, decoded(assertion.DecodeSeedsJSON), route{
+	return accept(v1.MaxAssertBytes, bodyDecoder(assertion.DecodeSeedsJSON), route{
 		path: "/v1/trust/seeds", access: auth.Admin,
 		id: "seeds", tag: tagTrust, summary: "Choose the agents that trust flows from", description: "Replaces the earlier choice.",
 		body: entryBody("SeedsContent", `{"agents": []}`),
@@ -51,7 +51,7 @@ func seedsRoute() route {
 }
 
 func labelRoute() route {
-	return accept(v1.MaxAssertBytes, decoded(assertion.DecodeLabelJSON), route{
+	return accept(v1.MaxAssertBytes, bodyDecoder(assertion.DecodeLabelJSON), route{
 		path: "/v1/admin/gold", access: auth.Admin,
 		id: "gold", tag: tagTrust, summary: "State the right answer to a question",
 		description: "A gold label moves the trust in the agents that had claimed something on the question before. With `removed` it is taken back.",

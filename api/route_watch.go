@@ -88,10 +88,10 @@ func (s *Server) watch(c *call) error {
 	}
 	defer func() { <-s.watches }()
 	who := s.sender(c)
-	if !s.gate.watching.add(who) {
+	if !s.access.watching.add(who) {
 		return &fault.Error{Code: v1.CodeOverloaded, Detail: fmt.Sprintf("%s has %d watches open on this node", who, maxWatchesOfOne), Fix: "close some, or watch another node"}
 	}
-	defer s.gate.watching.remove(who)
+	defer s.access.watching.remove(who)
 	s.metrics.queries.WithLabelValues("watch").Inc()
 	if err := s.record(c, c.store.Health(w.ctx).Index, cluster.Local, nil); err != nil {
 		return err
@@ -136,7 +136,7 @@ func (s *Server) newWatch(c *call) (*watch, error) {
 	} else {
 		w.After = c.query.position(after)
 	}
-	w.choose(&c.query)
+	w.parseSelection(&c.query)
 	since, behind := c.query.since(), c.store.Behind()
 	switch {
 	case c.query.err != nil:
@@ -146,7 +146,7 @@ func (s *Server) newWatch(c *call) (*watch, error) {
 	case behind != nil:
 		return nil, behind
 	case after != "" && w.After.Index > 0:
-		err := w.checkPosition(c.bounded())
+		err := w.checkPosition(c.waitContext())
 		if errors.Is(err, cluster.ErrBeyondLog) {
 			return nil, err
 		}
@@ -155,7 +155,7 @@ func (s *Server) newWatch(c *call) (*watch, error) {
 	case since == nil || after != "":
 		return w, nil
 	}
-	return w, s.viewing(w.ctx, cluster.Consistency{Level: cluster.Local}, func(v View) (err error) {
+	return w, s.withView(w.ctx, cluster.Consistency{Level: cluster.Local}, func(v View) (err error) {
 		w.After, err = v.PositionBefore(*since)
 		return err
 	})
@@ -163,7 +163,7 @@ func (s *Server) newWatch(c *call) (*watch, error) {
 
 // checkPosition fails with cluster.ErrBeyondLog if the log does not reach the watch's position.
 func (w *watch) checkPosition(ctx context.Context) error {
-	return w.server.viewing(ctx, cluster.Consistency{Level: cluster.Local, After: w.After.Index}, func(View) error { return nil })
+	return w.server.withView(ctx, cluster.Consistency{Level: cluster.Local, After: w.After.Index}, func(View) error { return nil })
 }
 
 // awaitLeader checks the position as soon as there is a leader to ask, and sends comments until then.
@@ -187,8 +187,8 @@ func (w *watch) awaitLeader() error {
 	}
 }
 
-// choose reads what the watch reports.
-func (w *watch) choose(q *queryString) {
+// parseSelection reads what the watch reports.
+func (w *watch) parseSelection(q *queryString) {
 	if q.Has("lens") {
 		w.Lens, w.Ask = q.lens(), q.ask()
 		return
@@ -313,15 +313,15 @@ func (w *watch) wait(index uint64) (quiet bool, err error) {
 
 func (w *watch) heartbeatDue() bool { return time.Since(w.lastSent) >= heartbeat }
 
-// reading calls read with the state that this node has now.
-func (w *watch) reading(read func(query.Reader) error) error {
+// withReader calls read with the state that this node has now.
+func (w *watch) withReader(read func(query.Reader) error) error {
 	options := query.Options{Consistency: cluster.Consistency{Level: cluster.Local}, At: w.server.now(), Scope: w.call.scope}
 	return w.server.engine.With(w.ctx, options, read)
 }
 
 // page queues the next events. Its results are those of changes.WatchEvents.
 func (w *watch) page() (more, touched bool, err error) {
-	err = w.reading(func(r query.Reader) (err error) {
+	err = w.withReader(func(r query.Reader) (err error) {
 		more, touched, err = changes.WatchEvents(r, &w.Watch, func(event v1.Event) (full bool, err error) {
 			err = w.send(v1.WatchEvent, event.Position, event)
 			return w.buf.Len() >= paging.MaxBytes, err // as JSON, events may be several times their stored size
@@ -333,7 +333,7 @@ func (w *watch) page() (more, touched bool, err error) {
 
 // resolve queues the answer to the watched question if it has changed.
 func (w *watch) resolve() error {
-	return w.reading(func(r query.Reader) error {
+	return w.withReader(func(r query.Reader) error {
 		change, err := changes.WatchAnswer(r, &w.Watch)
 		if err != nil || change == nil {
 			return err

@@ -24,7 +24,7 @@ type route struct {
 	access auth.Access
 	// scope checks the request of an API key that is restricted to some subjects. A route
 	// without one is closed to such keys, except for writes, which package ingest checks.
-	scope   scope
+	scope   scopeCheck
 	handler handler
 	// endpoint is its name in the metrics of queries; "" if it is in none.
 	endpoint string
@@ -122,7 +122,7 @@ func (s *Server) preferFixedPath(c *call, r *route) error {
 // handle answers a request that was let through.
 func (s *Server) handle(c *call, r *route) error {
 	if !r.lenient {
-		if err := r.strict(c); err != nil {
+		if err := r.checkParams(c); err != nil {
 			return err
 		}
 	}
@@ -180,9 +180,9 @@ func (r *route) refusals() (codes []string) {
 	return codes
 }
 
-// strict refuses a query string with a parameter that the route does not know, or
+// checkParams refuses a query string with a parameter that the route does not know, or
 // with one given twice.
-func (r *route) strict(c *call) error {
+func (r *route) checkParams(c *call) error {
 	if c.query.err != nil {
 		return c.query.err
 	}

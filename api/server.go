@@ -46,27 +46,27 @@ const DefaultMaxConnections = 4096
 // Attach it answers probes, documentation and metrics; everything else gets 503
 // recovering.
 type Server struct {
-	config   Config
-	echo     *echo.Echo
-	kinds    map[string]kind
-	routes   []route
-	patterns map[string]struct{} // of routes: the values of the label route
-	metrics  *metrics
-	tracer   trace.Tracer
-	attached atomic.Pointer[attachment]
-	engine   *query.Engine
-	budget   *pace.Budget
-	batched  atomic.Int64 // the lines of the batches that are being stored
-	tracker  *table.Tracker
-	prover   *prover.Prover
-	writer   *ingest.Writer
-	heavy    *heavyread.Pool
-	exports  chan struct{} // holds one for each that runs
-	watches  chan struct{}
+	config     Config
+	echo       *echo.Echo
+	kinds      map[string]problemKind
+	routes     []route
+	patterns   map[string]struct{} // of routes: the values of the label route
+	metrics    *metrics
+	tracer     trace.Tracer
+	attached   atomic.Pointer[storeWithNode]
+	engine     *query.Engine
+	budget     *pace.Budget
+	batchLines atomic.Int64 // the lines of the batches that are being stored
+	tracker    *table.Tracker
+	prover     *prover.Prover
+	writer     *ingest.Writer
+	heavy      *heavyread.Pool
+	exports    chan struct{} // holds one for each that runs
+	watches    chan struct{}
 	// lingering holds one for each refused request of which the body is read on.
 	lingering chan struct{}
 	audit     atomic.Pointer[auditlog.Log]
-	gate      gate
+	access    accessCache
 	limits    *limits.Limits
 
 	connections *connections
@@ -81,8 +81,8 @@ type Server struct {
 	docs    func() ([]byte, error)
 }
 
-// attachment is a Store with the id of its node.
-type attachment struct {
+// storeWithNode is a Store with the id of its node.
+type storeWithNode struct {
 	node  string
 	store Store
 	// cluster is the value of v1.HeaderCluster once it is known, shared by all answers.
@@ -109,7 +109,7 @@ func New(config Config) (*Server, error) {
 		Engine: s.engine, Inspector: config.Inspector, Trust: s.trust, AcceptV1: config.AcceptV1, Now: s.now,
 		Timeout: config.RequestTimeout, Stopping: s.draining, Logger: config.Logger, Tracer: s.tracer,
 	})
-	s.attached.Store(&attachment{})
+	s.attached.Store(&storeWithNode{})
 	if s.metrics, err = newMetrics(config); err != nil {
 		return nil, err
 	}
@@ -147,7 +147,7 @@ func New(config Config) (*Server, error) {
 
 // Attach gives the Server its Store once that has recovered.
 func (s *Server) Attach(node string, store Store) {
-	s.attached.Store(&attachment{node: node, store: store})
+	s.attached.Store(&storeWithNode{node: node, store: store})
 }
 
 // UseSearch gives the Server the node's search index. Without one, search is switched off.
@@ -195,8 +195,8 @@ func (s *Server) open(ctx context.Context, want cluster.Consistency) (View, erro
 	return store.Read(ctx, want)
 }
 
-// viewing opens a view for as long as use takes.
-func (s *Server) viewing(ctx context.Context, want cluster.Consistency, use func(View) error) error {
+// withView opens a view for as long as use takes.
+func (s *Server) withView(ctx context.Context, want cluster.Consistency, use func(View) error) error {
 	return query.Opener[View](s.open).With(ctx, want, use)
 }
 

@@ -61,7 +61,7 @@ func (s *Server) UseLink(ctx context.Context, token string) (sessionToken string
 		return "", err
 	}
 	if link.OneNode {
-		err = s.spendHere(ctx, store, link, signer)
+		err = s.useLinkLocally(ctx, store, link, signer)
 	} else {
 		err = spendInLog(ctx, store, link)
 	}
@@ -87,8 +87,8 @@ func spendInLog(ctx context.Context, store Store, link *auth.Link) error {
 	return nil
 }
 
-// spendHere records the use of a link that only its signer accepts. That needs no leader.
-func (s *Server) spendHere(ctx context.Context, store Store, link *auth.Link, signer assertion.AgentID) error {
+// useLinkLocally records the use of a link that only its signer accepts. That needs no leader.
+func (s *Server) useLinkLocally(ctx context.Context, store Store, link *auth.Link, signer assertion.AgentID) error {
 	if own, _ := store.Sign(nil); own != signer {
 		return errLinkNode
 	}

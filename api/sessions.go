@@ -31,12 +31,12 @@ func (s *Server) SignIn(ctx context.Context, secret string, lifetime time.Durati
 	if err != nil {
 		return "", err
 	}
-	return s.issue(ctx, session, key)
+	return s.issueSession(ctx, session, key)
 }
 
 // sessionOf makes a new session for the holder of a secret, and returns their API key with it.
 func (s *Server) sessionOf(ctx context.Context, secret string, lifetime time.Duration) (session *auth.Session, key *assertion.APIKey, err error) {
-	err = s.askKeys(ctx, auth.IDOf(secret), func(ring *auth.Keyring) (err error) {
+	err = s.lookUpSecret(ctx, auth.IDOf(secret), func(ring *auth.Keyring) (err error) {
 		if key, err = ring.Identify(secret, s.now()); err != nil {
 			return err
 		}
@@ -48,7 +48,7 @@ func (s *Server) sessionOf(ctx context.Context, secret string, lifetime time.Dur
 
 // UseCompany says under which settings people sign in with a company account. It must be called
 // before Attach. Without it, the session of every person is refused.
-func (s *Server) UseCompany(company auth.Company) { s.gate.company = company }
+func (s *Server) UseCompany(company auth.Company) { s.access.company = company }
 
 // SignInPerson returns the token of a new session for a person whom the caller has identified, and
 // records that as an act. It needs no leader. Its errors wrap auth.ErrSignInRefused, are a
@@ -59,24 +59,24 @@ func (s *Server) SignInPerson(ctx context.Context, person auth.Person) (token st
 		return "", err
 	}
 	if store.Cluster(ctx).Leader != "" { // or a sign-out that this node has yet to apply would end the new session
-		if _, err := s.catchUp(ctx, person.Address, 0); err != nil {
+		if _, err := s.refreshKeys(ctx, person.Address, 0); err != nil {
 			return "", err
 		}
 	}
 	var mark uint64
-	err = s.viewing(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) (err error) {
+	err = s.withView(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) (err error) {
 		mark, err = v.SignedOutThrough(auth.Everywhere(person.Address))
 		return err
 	})
 	if err != nil {
 		return "", err
 	}
-	session := s.gate.company.SignIn(person, mark, s.config.Now())
+	session := s.access.company.SignIn(person, mark, s.config.Now())
 	key, err := s.resume(ctx, session)
 	if err != nil {
 		return "", err
 	}
-	if token, err = s.issue(ctx, session, key); err != nil {
+	if token, err = s.issueSession(ctx, session, key); err != nil {
 		return "", err
 	}
 	act := assertion.Act{Topic: assertion.ActSignIn, Action: assertion.ActionSignIn, Target: key.ID, Detail: "role " + key.Role.String()}
@@ -87,8 +87,8 @@ func (s *Server) SignInPerson(ctx context.Context, person auth.Person) (token st
 	return token, nil
 }
 
-// issue charges a sign-in to the key that its session acts as, and signs the session.
-func (s *Server) issue(ctx context.Context, session *auth.Session, key *assertion.APIKey) (token string, err error) {
+// issueSession charges a sign-in to the key that its session acts as, and signs the session.
+func (s *Server) issueSession(ctx context.Context, session *auth.Session, key *assertion.APIKey) (token string, err error) {
 	store, err := s.admitSession(ctx, key)
 	if err != nil {
 		return "", err
@@ -176,7 +176,7 @@ func (s *Server) verifySigner(ctx context.Context, store Store, hasLeader bool, 
 	}
 	caughtUp := false
 	if hasLeader {
-		if caughtUp, err = s.catchUp(ctx, session.Identity, state.ring.Revision(session.Identity)); err != nil {
+		if caughtUp, err = s.refreshKeys(ctx, session.Identity, state.ring.Revision(session.Identity)); err != nil {
 			return err
 		}
 	}
@@ -225,7 +225,7 @@ func (s *Server) resume(ctx context.Context, session *auth.Session) (*assertion.
 		return nil, err
 	}
 	if assertion.IsPerson(session.Identity) {
-		if err := s.gate.company.Check(session, s.config.Now()); err != nil {
+		if err := s.access.company.Check(session, s.config.Now()); err != nil {
 			return nil, err
 		}
 	}

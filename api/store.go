@@ -134,7 +134,7 @@ func (n attachedStore) Signers(e assertion.Entry) ([]assertion.AgentID, error) {
 }
 
 func (n attachedStore) Assertions(ctx context.Context, agent assertion.AgentID, most int) (count int, err error) {
-	err = n.viewing(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error {
+	err = n.withView(ctx, cluster.Consistency{Level: cluster.Local}, func(v View) error {
 		count, err = records.CountSigned(v, agent, most)
 		return err
 	})

@@ -77,9 +77,9 @@ func (c *call) writeRequest() ingest.Request {
 // timeLimit lets package ingest start the time of a call.
 type timeLimit struct{ call *call }
 
-func (t timeLimit) Start() context.Context { return t.call.bounded() }
+func (t timeLimit) Start() context.Context { return t.call.waitContext() }
 
-// decoded adapts a decoder that needs nothing of the request but its body.
-func decoded[E assertion.Entry](decode func([]byte) (E, error)) func(*call, []byte) (assertion.Entry, error) {
+// bodyDecoder adapts a decoder that needs nothing of the request but its body.
+func bodyDecoder[E assertion.Entry](decode func([]byte) (E, error)) func(*call, []byte) (assertion.Entry, error) {
 	return func(_ *call, body []byte) (assertion.Entry, error) { return decode(body) }
 }

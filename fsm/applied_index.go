@@ -13,28 +13,28 @@ import (
 // nodes that are not at the same index can still be compared.
 const digestRing = 4096
 
-// positions is what the world may know of the applied entries.
-type positions struct {
+// appliedHistory is what the world may know of the applied entries.
+type appliedHistory struct {
 	index atomic.Uint64 // that of now, so that reads need no lock
 
 	mu      sync.Mutex
-	now     state
-	first   uint64            // the index that the ring begins with
-	ring    [digestRing]state // by index modulo its length
-	changed chan struct{}     // closed at the next publish; nil if nobody waits
+	now     appliedState
+	first   uint64                   // the index that the ring begins with
+	ring    [digestRing]appliedState // by index modulo its length
+	changed chan struct{}            // closed at the next publish; nil if nobody waits
 }
 
 // reset begins anew at a state that was not reached by applying. What was
 // remembered of another history is forgotten.
-func (p *positions) reset(s state) {
+func (p *appliedHistory) reset(s appliedState) {
 	p.mu.Lock()
-	p.first, p.ring = s.index, [digestRing]state{}
+	p.first, p.ring = s.index, [digestRing]appliedState{}
 	p.mu.Unlock()
-	p.publishAll([]state{s})
+	p.publishAll([]appliedState{s})
 }
 
 // publishAll records the states after some entries, in order.
-func (p *positions) publishAll(states []state) {
+func (p *appliedHistory) publishAll(states []appliedState) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	for _, s := range states {
@@ -48,15 +48,15 @@ func (p *positions) publishAll(states []state) {
 	}
 }
 
-func (p *positions) applied() uint64 { return p.index.Load() }
+func (p *appliedHistory) applied() uint64 { return p.index.Load() }
 
-func (p *positions) current() (uint64, assertion.Hash, uint64) {
+func (p *appliedHistory) current() (uint64, assertion.Hash, uint64) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.now.index, p.now.digest, p.now.count
 }
 
-func (p *positions) digestAt(index uint64) (assertion.Hash, bool) {
+func (p *appliedHistory) digestAt(index uint64) (assertion.Hash, bool) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if index == 0 || index > p.now.index || p.now.index-index >= digestRing {
@@ -72,7 +72,7 @@ func (p *positions) digestAt(index uint64) (assertion.Hash, bool) {
 	return assertion.Hash{}, false
 }
 
-func (p *positions) wait(ctx context.Context, index uint64, failed <-chan struct{}, failure func() error) error {
+func (p *appliedHistory) wait(ctx context.Context, index uint64, failed <-chan struct{}, failure func() error) error {
 	for {
 		p.mu.Lock()
 		now := p.now.index

@@ -46,7 +46,7 @@ func (f *FSM) Configuration() (index uint64, c raft.Configuration) {
 func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	f.applying.Lock()
 	defer f.applying.Unlock()
-	f.handed.Store(logs[len(logs)-1].Index)
+	f.lastFromRaft.Store(logs[len(logs)-1].Index)
 	return f.applyAll(logs)
 }
 
@@ -82,8 +82,8 @@ func (f *FSM) applyAll(logs []*raft.Log) []any {
 	return responses
 }
 
-// state is the digest and count after one entry.
-type state struct {
+// appliedState is the digest and count after one entry.
+type appliedState struct {
 	index  uint64
 	digest assertion.Hash
 	count  uint64
@@ -95,7 +95,7 @@ func (f *FSM) apply(logs []*raft.Log, responses []any) (err error) {
 		return err
 	}
 	defer batch.Close()
-	var states []state
+	var states []appliedState
 	var skipped *raft.Log
 	for i, log := range logs {
 		response := &Response{Index: log.Index}
@@ -113,10 +113,10 @@ func (f *FSM) apply(logs []*raft.Log, responses []any) (err error) {
 			return fmt.Errorf("apply log entry %d: %w", log.Index, err)
 		}
 		f.replay.apply(log.Index)
-		states = append(states, state{log.Index, batch.Digest(), batch.Count()})
+		states = append(states, appliedState{log.Index, batch.Digest(), batch.Count()})
 	}
 	if skipped != nil {
-		if err := f.sameAs(skipped); err != nil {
+		if err := f.checkSameEntry(skipped); err != nil {
 			return err
 		}
 	}
@@ -184,7 +184,7 @@ func commitOf(a cluster.Applied) assertion.Commit {
 	return assertion.Commit{Position: assertion.Position{Index: a.Index}, At: a.CommittedAt}
 }
 
-// write puts one entry of a command into the batch, and returns how many places it
+// write puts one entry of a command into the batch, and returns how many offsets it
 // takes in the log.
 func (f *FSM) write(batch *index.Batch, record []byte, c assertion.Commit) (r cluster.Result, positions int, err error) {
 	if len(record) == 0 {
@@ -240,13 +240,13 @@ type ReplayStats struct {
 	Skipped     uint64 // entries handed over again whose effect was there
 }
 
-type replay struct {
+type replayCounter struct {
 	mu    sync.Mutex
 	done  bool
 	stats ReplayStats
 }
 
-func (r *replay) apply(index uint64) {
+func (r *replayCounter) apply(index uint64) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if r.done {
@@ -259,7 +259,7 @@ func (r *replay) apply(index uint64) {
 	r.stats.Applied++
 }
 
-func (r *replay) skip() {
+func (r *replayCounter) skip() {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	if !r.done {

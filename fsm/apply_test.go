@@ -207,10 +207,10 @@ func TestWaitApplied(t *testing.T) {
 
 // The digest of an index is kept for 4096 entries, and never mistaken.
 func TestDigestAtForgets(t *testing.T) {
-	var p positions
-	p.reset(state{index: 10, digest: assertion.Hash{10}})
+	var p appliedHistory
+	p.reset(appliedState{index: 10, digest: assertion.Hash{10}})
 	for i := uint64(11); i < 10_000; i += 1 + i%3 {
-		p.publishAll([]state{{index: i, digest: assertion.Hash{byte(i), byte(i >> 8)}}})
+		p.publishAll([]appliedState{{index: i, digest: assertion.Hash{byte(i), byte(i >> 8)}}})
 		for _, back := range []uint64{0, 1, 2, 3, 100, digestRing - 1, digestRing, digestRing + 1} {
 			at := i - min(back, i)
 			got, ok := p.digestAt(at)
@@ -223,7 +223,7 @@ func TestDigestAtForgets(t *testing.T) {
 			}
 		}
 	}
-	p.reset(state{index: 9_000, digest: assertion.Hash{1}})
+	p.reset(appliedState{index: 9_000, digest: assertion.Hash{1}})
 	if _, ok := p.digestAt(8_999); ok {
 		t.Error("a digest from before the restore")
 	}

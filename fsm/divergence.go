@@ -34,9 +34,9 @@ func (f *FSM) TermsAt(index uint64) (lowest, highest uint64, err error) {
 	return lowest, highest, errors.Join(err, v.Close())
 }
 
-// sameAs compares an entry that is handed over with the one that was applied at its
+// checkSameEntry compares an entry that is handed over with the one that was applied at its
 // index. Where the two are the same, so is all before.
-func (f *FSM) sameAs(log *raft.Log) error {
+func (f *FSM) checkSameEntry(log *raft.Log) error {
 	lowest, highest, err := f.TermsAt(log.Index)
 	if err == nil && (log.Term < lowest || log.Term > highest) {
 		err = &Contradiction{Index: log.Index, Own: highest, Other: log.Term}
@@ -44,10 +44,10 @@ func (f *FSM) sameAs(log *raft.Log) error {
 	return err
 }
 
-// leadsTo refuses a state from a snapshot that is to replace the present one and has
+// checkSameHistory refuses a state from a snapshot that is to replace the present one and has
 // another history: what only this node has would be gone. The snapshot is removed, so
 // that it is not installed by the next start, and this node's state fails as it is.
-func (f *FSM) leadsTo(fresh *index.DB, source io.ReadCloser) error {
+func (f *FSM) checkSameHistory(fresh *index.DB, source io.ReadCloser) error {
 	applied, err := f.stored()
 	if err != nil || applied.Index == 0 {
 		return err

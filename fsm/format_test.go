@@ -50,7 +50,7 @@ func raise(t *testing.T, f *FSM) {
 	if err := batch.Close(); err != nil {
 		t.Fatal(err)
 	}
-	f.handed.Store(100) // as if raft had brought it
+	f.lastFromRaft.Store(100) // as if raft had brought it
 }
 
 func TestAStateOfANewerFormatIsNotServed(t *testing.T) {

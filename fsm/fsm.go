@@ -88,19 +88,19 @@ type FSM struct {
 	db      *index.DB
 	closing sync.WaitGroup // databases that were swapped out and still have views
 
-	position positions
-	handed   atomic.Uint64 // last entry that raft has handed over, 0 before the first
-	format   atomic.Uint32 // of the database that is served
-	jobs     atomic.Uint64 // that are unfinished in the database that is served
-	working  chan struct{} // holds an element if there has been a job since it was last emptied
-	failure  atomic.Pointer[error]
-	failed   chan struct{}
-	replay   replay
-	seq      uint64 // of checkpoint folders; guarded by applying
-	switched uint64 // seq when the database was last replaced; guarded by applying
-	members  atomic.Pointer[configuration]
-	live     atomic.Uint64 // number of the database that is served, 0 while opening
-	lacking  atomic.Bool   // the state lacks what the log builds upon
+	position     appliedHistory
+	lastFromRaft atomic.Uint64 // last entry that raft has handed over, 0 before the first
+	format       atomic.Uint32 // of the database that is served
+	jobs         atomic.Uint64 // that are unfinished in the database that is served
+	jobSignal    chan struct{} // holds an element if there has been a job since it was last emptied
+	failure      atomic.Pointer[error]
+	failed       chan struct{}
+	replay       replayCounter
+	seq          uint64 // of checkpoint folders; guarded by applying
+	seqAtSwitch  uint64 // seq when the database was last replaced; guarded by applying
+	members      atomic.Pointer[configuration]
+	live         atomic.Uint64 // number of the database that is served, 0 while opening
+	incomplete   atomic.Bool   // the state lacks what the log builds upon
 }
 
 var (
@@ -115,8 +115,8 @@ var (
 // Errors: index.ErrCorrupt if the disk has damaged the database; see Rebuild.
 func Open(dir string, o Options) (*FSM, error) {
 	o = o.withDefaults()
-	f := &FSM{options: o, log: o.Logger.With("component", "fsm"), failed: make(chan struct{}), working: make(chan struct{}, 1)}
-	f.databases = databases{fs: o.FS, dir: dir, onCorruption: f.corrupt, options: index.Options{
+	f := &FSM{options: o, log: o.Logger.With("component", "fsm"), failed: make(chan struct{}), jobSignal: make(chan struct{}, 1)}
+	f.databases = databases{fs: o.FS, dir: dir, onCorruption: f.onCorruption, options: index.Options{
 		FS: o.FS, CacheBytes: o.CacheBytes, MemTableBytes: o.MemTableBytes, FirstFlushBytes: o.FirstFlushBytes, Logger: o.Logger,
 	}}
 	db, err := f.databases.open()
@@ -130,38 +130,38 @@ func Open(dir string, o Options) (*FSM, error) {
 		err = f.finishInstall()
 	}
 	if err == nil {
-		err = understood(f.db)
+		err = checkFormat(f.db)
 	}
 	if err == nil {
-		err = f.recallMembers()
+		err = f.loadMembers()
 	}
 	if err == nil {
 		err = f.publishStored()
 	}
 	if err == nil {
-		err = f.serve()
+		err = f.markLive()
 	}
 	if err != nil {
 		if damage := f.db.Err(); damage != nil {
-			f.condemn(f.databases.number, damage)
+			f.markDamaged(f.databases.number, damage)
 		}
 		return nil, errors.Join(err, f.Close())
 	}
 	return f, nil
 }
 
-// serve makes damage of the newest database fatal from here on, also damage
+// markLive makes damage of the newest database fatal from here on, also damage
 // that was met while it was opened.
-func (f *FSM) serve() error {
+func (f *FSM) markLive() error {
 	f.live.Store(f.databases.number)
 	return f.db.Err()
 }
 
-// corrupt is told of damage in a database. In one that is not served yet it
+// onCorruption is told of damage in a database. In one that is not served yet it
 // fails the restore, in one that was replaced only the reads that go on in it.
-func (f *FSM) corrupt(number uint64, err error) {
+func (f *FSM) onCorruption(number uint64, err error) {
 	if f.live.Load() == number {
-		f.condemn(number, err)
+		f.markDamaged(number, err)
 		f.fail(err)
 	}
 }
@@ -174,7 +174,7 @@ func (f *FSM) finishInstall() error {
 	}
 	f.StoreConfiguration(newest.ConfigurationIndex, newest.Configuration)
 	if f.options.Incomplete {
-		f.lacking.Store(true)
+		f.incomplete.Store(true)
 		return nil
 	}
 	applied, err := f.stored()
@@ -194,9 +194,9 @@ func (f *FSM) finishInstall() error {
 	return err
 }
 
-// recallMembers takes the configuration from the database, if it is newer than that of
+// loadMembers takes the configuration from the database, if it is newer than that of
 // the newest snapshot.
-func (f *FSM) recallMembers() error {
+func (f *FSM) loadMembers() error {
 	v, err := f.db.View()
 	if err != nil {
 		return err
@@ -228,7 +228,7 @@ func (f *FSM) publishStored() error {
 	defer v.Close()
 	f.format.Store(uint32(v.Format()))
 	f.noteWork(v.Work())
-	f.position.reset(state{v.Applied().Index, v.Digest(), v.Count()})
+	f.position.reset(appliedState{v.Applied().Index, v.Digest(), v.Count()})
 	return nil
 }
 
@@ -297,7 +297,7 @@ func (f *FSM) Jobs() uint64 { return f.jobs.Load() }
 func (f *FSM) WaitJob(ctx context.Context) error {
 	for f.Jobs() == 0 && ctx.Err() == nil {
 		select {
-		case <-f.working:
+		case <-f.jobSignal:
 		case <-ctx.Done():
 		}
 	}
@@ -310,7 +310,7 @@ func (f *FSM) noteWork(w cluster.Work) {
 		return
 	}
 	select {
-	case f.working <- struct{}{}:
+	case f.jobSignal <- struct{}{}:
 	default:
 	}
 }
@@ -390,6 +390,6 @@ func (f *FSM) usable() error {
 // Replaying tells whether raft hands over entries whose effect is there: it begins
 // after the newest snapshot when the process starts.
 func (f *FSM) Replaying() bool {
-	handed := f.handed.Load()
+	handed := f.lastFromRaft.Load()
 	return handed != 0 && handed < f.AppliedIndex()
 }

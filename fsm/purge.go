@@ -168,7 +168,7 @@ func (f *FSM) RemoveSuperseded(generation uint64) error {
 	for _, name := range names { // these go with their last reader
 		number, _ := strconv.ParseUint(name[strings.LastIndexByte(name, '-')+1:], 10, 64)
 		if strings.HasPrefix(name, databasePrefix) && number != generation ||
-			strings.HasPrefix(name, checkpointPrefix) && number <= f.switched {
+			strings.HasPrefix(name, checkpointPrefix) && number <= f.seqAtSwitch {
 			return ErrInUse
 		}
 	}

@@ -32,7 +32,7 @@ var ErrIncomplete = errors.New("the disk has damaged the state and its snapshots
 
 // Incomplete is ErrIncomplete while the state lacks what the log builds upon.
 func (f *FSM) Incomplete() error {
-	if f.lacking.Load() {
+	if f.incomplete.Load() {
 		return ErrIncomplete
 	}
 	return nil
@@ -46,9 +46,9 @@ func (f *FSM) serving() error {
 	return f.Incomplete()
 }
 
-// condemn notes that a database is damaged, for the next start. If that cannot be
+// markDamaged notes that a database is damaged, for the next start. If that cannot be
 // written, the next process meets the damage as this one did.
-func (f *FSM) condemn(number uint64, why error) {
+func (f *FSM) markDamaged(number uint64, why error) {
 	fs := f.options.FS
 	if err := writeFile(fs, fs.PathJoin(f.databases.path(number), condemnedName), []byte(why.Error()+"\n")); err != nil {
 		f.log.Error("it was not noted that the database is damaged", "error", err)
@@ -197,9 +197,9 @@ func (f *FSM) Verify(ctx context.Context, rest int) error {
 		return fmt.Errorf("verify the state: %w", err)
 	}
 	for _, name := range names {
-		err := paced(ctx, rest, func() error { return index.VerifyTable(fs, fs.PathJoin(dir, name)) })
+		err := runThenPause(ctx, rest, func() error { return index.VerifyTable(fs, fs.PathJoin(dir, name)) })
 		if errors.Is(err, index.ErrCorrupt) {
-			f.corrupt(number, err)
+			f.onCorruption(number, err)
 		}
 		if err != nil && !oserror.IsNotExist(err) { // else it was replaced meanwhile
 			return err
@@ -216,7 +216,7 @@ func (f *FSM) Verify(ctx context.Context, rest int) error {
 	defer reader.Close()
 	own := ownSnapshot(reader)
 	for _, file := range own.meta.Files {
-		if err := paced(ctx, rest, func() error { return verifyTable(fs, own.dir, file.Name) }); err != nil {
+		if err := runThenPause(ctx, rest, func() error { return verifyTable(fs, own.dir, file.Name) }); err != nil {
 			return err
 		}
 	}
@@ -233,8 +233,8 @@ func (f *FSM) tables() ([]string, error) {
 	return f.db.Tables()
 }
 
-// paced does something, and rests for so many times as long as that took.
-func paced(ctx context.Context, rest int, do func() error) error {
+// runThenPause does something, and rests for so many times as long as that took.
+func runThenPause(ctx context.Context, rest int, do func() error) error {
 	began := time.Now()
 	if err := do(); err != nil || rest == 0 {
 		return err

@@ -79,7 +79,7 @@ func rebuilding(t *testing.T, dir string, first uint64) *FSM {
 			if err == nil {
 				return f
 			}
-			f.corrupt(f.databases.number, err) // as a reader does
+			f.onCorruption(f.databases.number, err) // as a reader does
 			mustClose(t, f)
 		}
 		if !errors.Is(err, index.ErrCorrupt) {

@@ -25,10 +25,10 @@ func (f *FSM) Restore(source io.ReadCloser) error {
 	if err != nil {
 		return errors.Join(fmt.Errorf("restore a snapshot: %w", err), f.options.FS.RemoveAll(dir))
 	}
-	if err := f.leadsTo(fresh, source); err != nil {
+	if err := f.checkSameHistory(fresh, source); err != nil {
 		return errors.Join(fmt.Errorf("restore a snapshot: %w", err), fresh.Close(), f.options.FS.RemoveAll(dir))
 	}
-	if err := understood(fresh); err != nil {
+	if err := checkFormat(fresh); err != nil {
 		f.fail(err) // the node cannot take part any more; its old state is whole
 		return errors.Join(fmt.Errorf("restore a snapshot: %w", err), fresh.Close(), f.options.FS.RemoveAll(dir))
 	}
@@ -39,7 +39,7 @@ func (f *FSM) Restore(source io.ReadCloser) error {
 		f.fail(err)
 		return err
 	}
-	f.handed.Store(label)
+	f.lastFromRaft.Store(label)
 	f.log.Info("restored a snapshot", "snapshot", label, "applied", f.AppliedIndex())
 	return nil
 }
@@ -54,14 +54,14 @@ func (f *FSM) switchTo(fresh *index.DB, number uint64) error {
 		}
 		return errors.Join(err, fresh.Close(), f.options.FS.RemoveAll(f.databases.path(number)))
 	}
-	f.databases.number, f.switched = number, f.seq
-	f.lacking.Store(false)
+	f.databases.number, f.seqAtSwitch = number, f.seq
+	f.incomplete.Store(false)
 	f.mu.Lock()
 	old := f.db
 	f.db = fresh
 	f.mu.Unlock()
 	if f.live.Load() != 0 { // not while opening
-		if err := f.serve(); err != nil {
+		if err := f.markLive(); err != nil {
 			f.fail(err)
 		}
 	}
@@ -73,8 +73,8 @@ func (f *FSM) switchTo(fresh *index.DB, number uint64) error {
 	return nil
 }
 
-// understood refuses a database of a newer command format.
-func understood(db *index.DB) error {
+// checkFormat refuses a database of a newer command format.
+func checkFormat(db *index.DB) error {
 	v, err := db.View()
 	if err != nil {
 		return err

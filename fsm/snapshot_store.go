@@ -43,8 +43,8 @@ type snapshotMeta struct {
 	Files []snapshotFile    `json:"files"`
 }
 
-// sealedMeta guards the description itself.
-type sealedMeta struct {
+// checksummedMeta guards the description itself.
+type checksummedMeta struct {
 	Description json.RawMessage `json:"description"`
 	BLAKE3      []byte          `json:"blake3"`
 }
@@ -148,7 +148,7 @@ func (s *SnapshotStore) describe(id string) (*snapshotMeta, error) {
 	if err != nil {
 		return nil, fmt.Errorf("read the description of snapshot %s: %w", id, err)
 	}
-	var sealed sealedMeta
+	var sealed checksummedMeta
 	if err := json.Unmarshal(raw, &sealed); err != nil {
 		return nil, fmt.Errorf("%w: description of %s: %w", ErrDamagedSnapshot, id, err)
 	}
@@ -347,7 +347,7 @@ func (k *snapshotSink) finish() error {
 		return fmt.Errorf("describe the snapshot: %w", err)
 	}
 	sum := blake3.Sum256(description)
-	raw, err := json.Marshal(sealedMeta{Description: description, BLAKE3: sum[:]})
+	raw, err := json.Marshal(checksummedMeta{Description: description, BLAKE3: sum[:]})
 	if err != nil {
 		return fmt.Errorf("describe the snapshot: %w", err)
 	}

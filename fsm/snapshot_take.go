@@ -15,7 +15,7 @@ func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
 	f.applying.Lock()
 	defer f.applying.Unlock()
 	if f.Replaying() {
-		return nil, fmt.Errorf("%w: entry %d was handed over last, %d is applied", ErrReplaying, f.handed.Load(), f.AppliedIndex())
+		return nil, fmt.Errorf("%w: entry %d was handed over last, %d is applied", ErrReplaying, f.lastFromRaft.Load(), f.AppliedIndex())
 	}
 	c, err := f.checkpoint("")
 	if err != nil {

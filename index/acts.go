@@ -16,7 +16,7 @@ import (
 // keyAnnounced holds the term and the act of a change of the members that is about to be made.
 var keyAnnounced = []byte{spaceMeta, 'c'}
 
-// PutAct stores an act at a commit, unless the index has it already. It returns how many places
+// PutAct stores an act at a commit, unless the index has it already. It returns how many offsets
 // in the log that took.
 func (b *Batch) PutAct(act *assertion.Act, c assertion.Commit) (positions int, err error) {
 	record, err := act.MarshalBinary()
@@ -30,30 +30,30 @@ func (b *Batch) PutAct(act *assertion.Act, c assertion.Commit) (positions int, e
 }
 
 // PutActAfter stores the act that came with an entry, which has just been stored from a commit on
-// in some places. Only now is it known whether an administrator's key has overruled anybody, and
+// in some offsets. Only now is it known whether an administrator's key has overruled anybody, and
 // whether a source's text has replaced a description: otherwise these are ordinary writes.
-func (b *Batch) PutActAfter(act *assertion.Act, c assertion.Commit, places int) (positions int, err error) {
+func (b *Batch) PutActAfter(act *assertion.Act, c assertion.Commit, offsets int) (positions int, err error) {
 	administrative := true
 	switch act.Topic {
 	case assertion.ActOverruling:
-		administrative, err = b.overruled(c.Position, places)
+		administrative, err = b.overruled(c.Position, offsets)
 	case assertion.ActSource:
-		administrative, err = b.noFirstText(c.Position)
+		administrative, err = b.replacesDescription(c.Position)
 	}
 	if err != nil || !administrative {
 		return 0, err
 	}
-	c.Offset += uint16(places)
+	c.Offset += uint16(offsets)
 	return b.PutAct(act, c)
 }
 
-// overruled reports whether a record in some places needed an administrator's authority.
-func (b *Batch) overruled(at assertion.Position, places int) (bool, error) {
-	for range places {
+// overruled reports whether a record in some offsets needed an administrator's authority.
+func (b *Batch) overruled(at assertion.Position, offsets int) (bool, error) {
+	for range offsets {
 		s := newSeq(at)
-		if raw, err := b.db.get(b.recall, claimKey(s)); err == nil {
+		if raw, err := b.db.get(b.readable, claimKey(s)); err == nil {
 			if stored, err := decodeStored(s, raw); err != nil || stored.claim.Authority != "" {
-				return err == nil, b.db.explain(err)
+				return err == nil, b.db.checkCorruption(err)
 			}
 		} else if !errors.Is(err, pebble.ErrNotFound) {
 			return false, err
@@ -65,20 +65,20 @@ func (b *Batch) overruled(at assertion.Position, places int) (bool, error) {
 	return false, nil
 }
 
-// noFirstText is false for the first description of a source if that holds its text.
-func (b *Batch) noFirstText(at assertion.Position) (bool, error) {
+// replacesDescription is false for the first description of a source if that holds its text.
+func (b *Batch) replacesDescription(at assertion.Position) (bool, error) {
 	s := newSeq(at)
 	e, err := b.storedEntry(s)
 	source, described := e.Entry.(*assertion.Source)
 	if err != nil || !described || source.Content == "" {
 		return err == nil, err
 	}
-	it, err := b.recall.NewIter(&pebble.IterOptions{LowerBound: lookup(aboutSource, source.Hash[:]), UpperBound: lookup(aboutSource, source.Hash[:], s[:])})
+	it, err := b.readable.NewIter(&pebble.IterOptions{LowerBound: lookup(aboutSource, source.Hash[:]), UpperBound: lookup(aboutSource, source.Hash[:], s[:])})
 	if err != nil {
-		return false, b.db.explain(err)
+		return false, b.db.checkCorruption(err)
 	}
 	earlier := it.First()
-	return earlier, b.db.explain(errors.Join(it.Error(), it.Close()))
+	return earlier, b.db.checkCorruption(errors.Join(it.Error(), it.Close()))
 }
 
 // Announce keeps the act of a change of the members until that change is applied. Raft's own
@@ -88,7 +88,7 @@ func (b *Batch) Announce(act *assertion.Act, term uint64) error {
 	if err != nil {
 		return err
 	}
-	return b.recall.Set(keyAnnounced, append(binary.BigEndian.AppendUint64(nil, term), record...), nil)
+	return b.readable.Set(keyAnnounced, append(binary.BigEndian.AppendUint64(nil, term), record...), nil)
 }
 
 // PutAnnounced stores the act that was announced for the change of the members at a commit, if any.
@@ -98,7 +98,7 @@ func (b *Batch) PutAnnounced(c assertion.Commit, term uint64) error {
 		return err
 	}
 	_, err = b.PutAct(act, c)
-	return errors.Join(err, b.recall.Delete(keyAnnounced, nil))
+	return errors.Join(err, b.readable.Delete(keyAnnounced, nil))
 }
 
 // DropAnnounced forgets an announcement from before a term: its change was never made.
@@ -109,7 +109,7 @@ func (b *Batch) DropAnnounced(term uint64) error {
 
 // announced returns the act that was announced in a term, and deletes one of another term.
 func (b *Batch) announced(term uint64) (act *assertion.Act, err error) {
-	raw, err := b.db.get(b.recall, keyAnnounced)
+	raw, err := b.db.get(b.readable, keyAnnounced)
 	switch {
 	case errors.Is(err, pebble.ErrNotFound):
 		return act, nil
@@ -118,10 +118,10 @@ func (b *Batch) announced(term uint64) (act *assertion.Act, err error) {
 	}
 	act = new(assertion.Act)
 	if len(raw) < 8 || act.UnmarshalBinary(raw[8:]) != nil {
-		return nil, b.db.explain(fmt.Errorf("%w: the announced change of the members cannot be read", ErrCorrupt))
+		return nil, b.db.checkCorruption(fmt.Errorf("%w: the announced change of the members cannot be read", ErrCorrupt))
 	}
 	if binary.BigEndian.Uint64(raw) != term {
-		return nil, b.recall.Delete(keyAnnounced, nil)
+		return nil, b.readable.Delete(keyAnnounced, nil)
 	}
 	return act, nil
 }
@@ -132,5 +132,5 @@ func (v *View) Acts(before assertion.Position, visit func(assertion.Recorded[*as
 	if before == (assertion.Position{}) {
 		before = assertion.EndOfLog()
 	}
-	return backwards(v, lookup(aboutActs), &before, func(act assertion.Recorded[*assertion.Act]) (bool, error) { return visit(act), nil })
+	return walkBackwards(v, lookup(aboutActs), &before, func(act assertion.Recorded[*assertion.Act]) (bool, error) { return visit(act), nil })
 }

@@ -41,7 +41,7 @@ func (v *View) AliasesWithin(name, prefix string) (names []string, joins []asser
 	}
 	for i := 0; i < len(names); i++ {
 		for _, about := range []byte{aboutAlias, aboutCanonical} {
-			near, err := v.joined(about, names[i])
+			near, err := v.aliasesInForce(about, names[i])
 			if err != nil {
 				return nil, nil, err
 			}
@@ -91,7 +91,7 @@ func (v *View) firstNames(about byte, begin, after string, limit int) (names []s
 		name, _, _ := bytes.Cut(c.Key()[2:], zero)
 		names, start = append(names, string(name)), append(append(start[:2], name...), 1)
 	}
-	return names, v.db.explain(cmp.Or(c.err, c.close()))
+	return names, v.db.checkCorruption(cmp.Or(c.err, c.close()))
 }
 
 // AliasedOutside returns, sorted, the names with a prefix that an alias has ever joined to one without it.
@@ -130,7 +130,7 @@ func (v *View) AliasPage(after *assertion.Alias, limit int) (out []assertion.Rec
 // walkAliases visits the aliases that hold, in the order of their lookups with a prefix and from a key on,
 // until visit returns false.
 func (v *View) walkAliases(prefix, start []byte, visit func(assertion.Recorded[*assertion.Alias]) (more bool, err error)) error {
-	if v.unused(prefix) {
+	if v.certainlyLacks(prefix) {
 		return nil
 	}
 	// The records of a pair of names follow each other in log order, and the last one that is known decides.
@@ -144,7 +144,7 @@ func (v *View) walkAliases(prefix, start []byte, visit func(assertion.Recorded[*
 		}
 		return visit(a)
 	}
-	err := v.db.groupsFrom(v.snapshot, prefix, start, seqLen, func(k, _ []byte) (bool, error) {
+	err := v.db.walkGroupsFrom(v.snapshot, prefix, start, seqLen, func(k, _ []byte) (bool, error) {
 		if !bytes.Equal(pair, k[:len(k)-seqLen]) {
 			if more, err := endPair(); !more || err != nil {
 				return false, cmp.Or(err, errStop)
@@ -165,24 +165,24 @@ func (v *View) walkAliases(prefix, start []byte, visit func(assertion.Recorded[*
 
 // AliasesBefore returns the aliases of a canonical name that held before a position.
 func (v *View) AliasesBefore(canonical string, before assertion.Position) ([]assertion.Recorded[*assertion.Alias], error) {
-	records, err := all[*assertion.Alias](v, lookup(aboutCanonical, []byte(canonical), zero))
-	return holding(slices.DeleteFunc(records, func(a assertion.Recorded[*assertion.Alias]) bool { return a.Commit.Compare(before) >= 0 })), err
+	records, err := allEntries[*assertion.Alias](v, lookup(aboutCanonical, []byte(canonical), zero))
+	return newestInForce(slices.DeleteFunc(records, func(a assertion.Recorded[*assertion.Alias]) bool { return a.Commit.Compare(before) >= 0 })), err
 }
 
 // AliasHistory returns every record that has set or removed an alias, oldest first.
 func (v *View) AliasHistory(a *assertion.Alias) ([]assertion.Recorded[*assertion.Alias], error) {
-	return all[*assertion.Alias](v, lookup(aboutAlias, []byte(a.Name), zero, []byte(a.Canonical), zero))
+	return allEntries[*assertion.Alias](v, lookup(aboutAlias, []byte(a.Name), zero, []byte(a.Canonical), zero))
 }
 
-// joined returns the aliases that hold, of those that a kind of lookup has for a name. The caller must not change them.
-func (v *View) joined(about byte, name string) ([]assertion.Recorded[*assertion.Alias], error) {
+// aliasesInForce returns the aliases that hold, of those that a kind of lookup has for a name. The caller must not change them.
+func (v *View) aliasesInForce(about byte, name string) ([]assertion.Recorded[*assertion.Alias], error) {
 	if held := v.heldAliases(about); held != nil {
 		return held.holding[name], nil
 	}
 	prefix := lookup(about, []byte(name), zero)
 	read := func() ([]assertion.Recorded[*assertion.Alias], error) {
-		records, err := all[*assertion.Alias](v, prefix)
-		return holding(records), cmp.Or(err, v.noteAliasLookup())
+		records, err := allEntries[*assertion.Alias](v, prefix)
+		return newestInForce(records), cmp.Or(err, v.noteAliasLookup())
 	}
 	if p := v.pass; p != nil && p.known == v.known {
 		return p.aliases.get(string(prefix), read)
@@ -190,8 +190,8 @@ func (v *View) joined(about byte, name string) ([]assertion.Recorded[*assertion.
 	return read()
 }
 
-// holding keeps the newest record of each pair of names, unless that removes it.
-func holding(records []assertion.Recorded[*assertion.Alias]) (out []assertion.Recorded[*assertion.Alias]) {
+// newestInForce keeps the newest record of each pair of names, unless that removes it.
+func newestInForce(records []assertion.Recorded[*assertion.Alias]) (out []assertion.Recorded[*assertion.Alias]) {
 	for i, a := range records { // a pair's records follow each other in log order
 		last := i+1 == len(records) || records[i+1].Entry.Name != a.Entry.Name || records[i+1].Entry.Canonical != a.Entry.Canonical
 		if last && !a.Entry.Removed {

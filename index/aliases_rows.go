@@ -129,7 +129,7 @@ func (v *View) rowRounds(jobPrefix string) (rounds []rowRound, _ error) {
 			rounds, next = append(rounds, round), upperBound(round.keys)
 		}
 		if err := cmp.Or(c.err, c.close()); err != nil {
-			return nil, v.db.explain(err)
+			return nil, v.db.checkCorruption(err)
 		}
 	}
 	slices.SortStableFunc(rounds, func(a, b rowRound) int { return cmp.Compare(b.number, a.number) })

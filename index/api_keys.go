@@ -24,7 +24,7 @@ func (b *Batch) judgeAPIKey(k *assertion.APIKey, record []byte) (cluster.Outcome
 	if ok && !held.Revoked && k.Revision == held.Revision+1 {
 		return cluster.Created, nil
 	}
-	outcome, err := b.unlessCurrent(prefix, k.Kind(), record)
+	outcome, err := b.existsIfNewest(prefix, k.Kind(), record)
 	if outcome == cluster.Created {
 		outcome = cluster.Outdated
 	}
@@ -63,7 +63,7 @@ func (v *View) APIKey(id string) (*assertion.APIKey, error) {
 func (v *View) apiKeyStates(prefix []byte) ([]*assertion.APIKey, error) {
 	present := *v
 	present.known = nil
-	recorded, err := all[*assertion.APIKey](&present, prefix)
+	recorded, err := allEntries[*assertion.APIKey](&present, prefix)
 	states := make([]*assertion.APIKey, len(recorded))
 	for i := range recorded {
 		states[i] = recorded[i].Entry

@@ -16,55 +16,55 @@ import (
 // claims of a batch see earlier ones.
 type Batch struct {
 	db *DB
-	// recall holds the keys that later claims of the batch may look up; blind
+	// readable holds the keys that later claims of the batch may look up; blind
 	// those that nothing reads before the commit, which need no index.
-	recall, blind *pebble.Batch
-	// recollection is an iterator of recall, opened for the first key that seek wants.
-	recollection *pebble.Iterator
+	readable, writeOnly *pebble.Batch
+	// readableIter is an iterator of recall, opened for the first key that seek wants.
+	readableIter *pebble.Iterator
 	// observed is how many bytes of recall the filters and the cache have seen.
 	observed int
 	// sources are those of the batch's new claims, whose keys are in blind.
-	sources        map[assertion.Hash]struct{}
-	sums           map[sumsName]*sums        // touched values; written at Commit
-	questionStates map[string]*questionState // touched questions by name; written at Commit
-	agents         map[string]*agentRecord   // agents on questions by key; written at Commit
-	awaited        map[assertion.Hash][]seq  // new claims that are derived from ones that are not there
-	thinned        map[string]*questionState // questions that lost claims to an erasure
-	termChanges    []termChange              // changes of the term
-	head           *head                     // as if the batch were committed now; the views' from then on
-	closed         bool
-	// sweeping says that the batch has an entry that sweeps.
-	sweeping bool
-	// followed is how many derived claims it has looked at.
-	followed int
+	sources          map[assertion.Hash]struct{}
+	sums             map[sumsName]*valueSums   // touched values; written at Commit
+	questionStates   map[string]*questionState // touched questions by name; written at Commit
+	agents           map[string]*agentRecord   // agents on questions by key; written at Commit
+	awaitingOriginal map[assertion.Hash][]seq  // new claims that are derived from ones that are not there
+	erasedFrom       map[string]*questionState // questions that lost claims to an erasure
+	termChanges      []termChange              // changes of the term
+	head             *head                     // as if the batch were committed now; the views' from then on
+	closed           bool
+	// invalidatesCaches says that the batch has an entry that sweeps.
+	invalidatesCaches bool
+	// copiesUpdated is how many derived claims it has looked at.
+	copiesUpdated int
 	// run is that of the last record that came for an import (stage.go).
 	run *importRun
 }
 
-// writer is what batches hand on to each other.
-type writer struct {
-	busy     atomic.Bool // a batch is open
-	head     *head       // as committed
-	elements *expander   // of claims
-	entries  *expander   // of the rest
-	// supported says that spaceSupport counts every claim. Only noteSupport needs to know.
-	supported bool
+// writerState is what batches hand on to each other.
+type writerState struct {
+	busy         atomic.Bool     // a batch is open
+	head         *head           // as committed
+	claimDigests *digestExpander // of claims
+	entryDigests *digestExpander // of the rest
+	// supportComplete says that spaceSupport counts every claim. Only noteSupport needs to know.
+	supportComplete bool
 	// listsTexts says that keyTextsListed is kept, which an index without texts is spared.
 	listsTexts bool
-	// owes says that there may be derived claims that have yet to be looked at.
-	owes bool
+	// hasPendingCopies says that there may be derived claims that have yet to be looked at.
+	hasPendingCopies bool
 	// support holds what recent batches wrote, and what the open one wrote to recall.
 	support *supportCache
 	// scratch is where large values are encoded, before a Pebble batch copies them.
 	scratch []byte
-	// run holds the leaves of the open batch that it has yet to write.
-	run    []byte
-	sorter sorter
+	// pendingLeaves holds the leaves of the open batch that it has yet to write.
+	pendingLeaves []byte
+	sorter        sorter
 	// changed are the claims that the open batch has written.
 	changed []claimChange
 	// questions is how many the last batch touched: the next one makes room for as many.
 	questions int
-	recounts  recounts
+	recounts  recountCache
 }
 
 // NewBatch begins a batch. Only one may be open at a time, and it must be closed
@@ -75,12 +75,12 @@ func (d *DB) NewBatch() (*Batch, error) {
 	}
 	next, questions := *d.writer.head, d.writer.questions
 	b := &Batch{
-		db: d, recall: d.db.NewIndexedBatch(), blind: d.db.NewBatch(),
+		db: d, readable: d.db.NewIndexedBatch(), writeOnly: d.db.NewBatch(),
 		sources: map[assertion.Hash]struct{}{},
-		sums:    map[sumsName]*sums{}, questionStates: make(map[string]*questionState, questions), agents: map[string]*agentRecord{},
-		awaited: map[assertion.Hash][]seq{}, head: &next,
+		sums:    map[sumsName]*valueSums{}, questionStates: make(map[string]*questionState, questions), agents: map[string]*agentRecord{},
+		awaitingOriginal: map[assertion.Hash][]seq{}, head: &next,
 	}
-	d.writer.run, d.writer.changed = d.writer.run[:0], d.writer.changed[:0]
+	d.writer.pendingLeaves, d.writer.changed = d.writer.pendingLeaves[:0], d.writer.changed[:0]
 	return b, nil
 }
 
@@ -92,13 +92,13 @@ func (b *Batch) Close() error {
 	b.closed = true
 	if w := &b.db.writer; w.head != b.head { // not committed, but the cache may have seen its writes
 		w.support.discard(w.head.applied.Index)
-		w.recounts = recounts{}
+		w.recounts = recountCache{}
 	}
 	var err error
-	if b.recollection != nil {
-		err = b.db.explain(b.recollection.Close())
+	if b.readableIter != nil {
+		err = b.db.checkCorruption(b.readableIter.Close())
 	}
-	err = errors.Join(err, b.recall.Close(), b.blind.Close())
+	err = errors.Join(err, b.readable.Close(), b.writeOnly.Close())
 	b.db.writer.busy.Store(false)
 	return err
 }
@@ -110,7 +110,7 @@ func (b *Batch) SetClusterID(id string) error {
 		return nil
 	}
 	b.head.cluster = id
-	return b.blind.Set(keyClusterID, []byte(id), nil)
+	return b.writeOnly.Set(keyClusterID, []byte(id), nil)
 }
 
 // RaiseFormat sets the command format that the cluster writes; it never falls.
@@ -123,7 +123,7 @@ func (b *Batch) RaiseFormat(format uint16) error {
 		if format >= SliceFormat {
 			layout = layoutVersion
 		}
-		if err := b.blind.Set(keyLayout, []byte{layout}, nil); err != nil {
+		if err := b.writeOnly.Set(keyLayout, []byte{layout}, nil); err != nil {
 			return err
 		}
 	}
@@ -134,7 +134,7 @@ func (b *Batch) RaiseFormat(format uint16) error {
 			return err
 		}
 	}
-	return b.blind.Set(keyFormat, binary.BigEndian.AppendUint16(nil, format), nil)
+	return b.writeOnly.Set(keyFormat, binary.BigEndian.AppendUint16(nil, format), nil)
 }
 
 // Format is the command format that the cluster writes after this batch.
@@ -144,7 +144,7 @@ func (b *Batch) Format() uint16 { return b.head.format }
 // cluster of one node's data; never while a log is applied.
 func (b *Batch) RenameCluster(id string) error {
 	b.head.cluster = id
-	return b.blind.Set(keyClusterID, []byte(id), nil)
+	return b.writeOnly.Set(keyClusterID, []byte(id), nil)
 }
 
 // Applied returns the last entry that SetApplied has set.
@@ -159,45 +159,45 @@ func (b *Batch) Count() uint64 { return b.head.count }
 // Commit makes the batch visible at once. It does not wait for the disk. The
 // batch then only remains to be closed.
 func (b *Batch) Commit() error {
-	if err := errors.Join(b.endRun(), b.pay()); err != nil {
+	if err := errors.Join(b.endRun(), b.updatePendingCopies()); err != nil {
 		return err
 	}
 	if err := errors.Join(b.noteSupport(), b.noteTexts(), b.writeSupport(), b.writeAgents(), b.dropEmptyQuestions()); err != nil {
 		return err
 	}
-	if err := errors.Join(b.writeTermChanges(), b.writeRun(b.blind)); err != nil {
+	if err := errors.Join(b.writeTermChanges(), b.writeRun(b.writeOnly)); err != nil {
 		return err
 	}
-	if err := b.head.write(b.blind); err != nil {
+	if err := b.head.write(b.writeOnly); err != nil {
 		return err
 	}
-	return b.publish()
+	return b.commitToPebble()
 }
 
-// publish hands the writes to Pebble, and the new state to the views.
-func (b *Batch) publish() error {
+// commitToPebble hands the writes to Pebble, and the new state to the views.
+func (b *Batch) commitToPebble() error {
 	all := b.db.db.NewBatch()
 	defer all.Close()
 	// The cache sees recall by itself first: merging keeps only the last write to a key, and the
 	// cache must know of a source that was deleted and written again.
-	if err := errors.Join(b.db.writer.sorter.merge(all, b.blind, b.recall), b.observeRecall(), b.db.observe(all.Reader())); err != nil {
+	if err := errors.Join(b.db.writer.sorter.merge(all, b.writeOnly, b.readable), b.observeReadable(), b.db.observe(all.Reader())); err != nil {
 		return fmt.Errorf("commit to the index: %w", err)
 	}
 	claimsBefore, size := b.db.writer.head.count, all.Len()
 	b.db.journal.Load().record(all)
-	b.db.changes.record(b.db.writer.changed, b.db.writer.head.applied.Index, b.head.applied.Index, b.sweeping)
+	b.db.changes.record(b.db.writer.changed, b.db.writer.head.applied.Index, b.head.applied.Index, b.invalidatesCaches)
 	if err := all.Commit(pebble.NoSync); err != nil {
-		return fmt.Errorf("commit to the index: %w", b.db.explain(err))
+		return fmt.Errorf("commit to the index: %w", b.db.checkCorruption(err))
 	}
 	b.db.writer.head, b.db.writer.questions = b.head, len(b.questionStates)
 	if err := b.db.snapshots.publish(b.db.db, b.head); err != nil {
-		return fmt.Errorf("commit to the index: %w", b.db.explain(err))
+		return fmt.Errorf("commit to the index: %w", b.db.checkCorruption(err))
 	}
 	b.db.commits.Add(1)
 	b.db.writer.support.trim(b.head.applied.Index)
 	for _, filter := range [...]*keyFilter{b.db.hashes, b.db.questions} {
 		if err := filter.load(b.db.db, claimsBefore, b.head.count); err != nil {
-			return fmt.Errorf("read the keys of the index: %w", b.db.explain(err))
+			return fmt.Errorf("read the keys of the index: %w", b.db.checkCorruption(err))
 		}
 	}
 	return b.db.flushFirst(size)
@@ -210,7 +210,7 @@ func (d *DB) flushFirst(written int) error {
 		return nil
 	}
 	if _, err := d.db.AsyncFlush(); err != nil {
-		return fmt.Errorf("flush the index: %w", d.explain(err))
+		return fmt.Errorf("flush the index: %w", d.checkCorruption(err))
 	}
 	return nil
 }

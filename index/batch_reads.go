@@ -14,7 +14,7 @@ import (
 // seek returns the value of a key as recall shows it, or pebble.ErrNotFound. It is fastest for
 // keys that are missing or were written recently. The value is valid until the next seek.
 func (b *Batch) seek(key []byte) (value []byte, err error) {
-	if err := b.observeRecall(); err != nil {
+	if err := b.observeReadable(); err != nil {
 		return nil, err
 	}
 	known := false
@@ -38,20 +38,20 @@ func (b *Batch) seek(key []byte) (value []byte, err error) {
 
 // seekStored is seek in Pebble.
 func (b *Batch) seekStored(key []byte) (value []byte, err error) {
-	if b.recollection == nil {
-		b.recollection, err = b.recall.NewIter(&unlikely)
+	if b.readableIter == nil {
+		b.readableIter, err = b.readable.NewIter(&unlikely)
 		if err != nil {
-			return nil, b.db.explain(err)
+			return nil, b.db.checkCorruption(err)
 		}
 	} else {
-		b.recollection.SetOptions(&unlikely) // shows what was written to recall meanwhile
+		b.readableIter.SetOptions(&unlikely) // shows what was written to recall meanwhile
 	}
-	return b.db.seek(b.recollection, key)
+	return b.db.seek(b.readableIter, key)
 }
 
-// observeRecall observes what was written to recall since the last call.
-func (b *Batch) observeRecall() error {
-	writes := b.recall.Reader()[b.observed:]
+// observeReadable observes what was written to recall since the last call.
+func (b *Batch) observeReadable() error {
+	writes := b.readable.Reader()[b.observed:]
 	if len(writes) == 0 {
 		return nil
 	}
@@ -75,7 +75,7 @@ func (d *DB) observe(writes batchrepr.Reader) error {
 		case k[0] == spaceSupport:
 			d.questions.add(k)
 			if err := d.writer.support.write(k, value); err != nil {
-				return d.explain(err)
+				return d.checkCorruption(err)
 			}
 		default:
 			d.used.add(k)
@@ -83,16 +83,16 @@ func (d *DB) observe(writes batchrepr.Reader) error {
 	}
 }
 
-// first returns the first order after a prefix.
-func (b *Batch) first(prefix []byte) (o order, found bool, err error) {
-	it, err := b.recall.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
+// firstOrder returns the first order after a prefix.
+func (b *Batch) firstOrder(prefix []byte) (o orderKey, found bool, err error) {
+	it, err := b.readable.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
 	if err != nil {
-		return o, false, b.db.explain(err)
+		return o, false, b.db.checkCorruption(err)
 	}
 	if it.First() {
 		if k := it.Key(); len(k) >= len(prefix)+orderLen {
-			o, found = order(k[len(prefix):len(prefix)+orderLen]), true
+			o, found = orderKey(k[len(prefix):len(prefix)+orderLen]), true
 		}
 	}
-	return o, found, b.db.explain(errors.Join(it.Error(), it.Close()))
+	return o, found, b.db.checkCorruption(errors.Join(it.Error(), it.Close()))
 }

@@ -66,13 +66,13 @@ func checkSupportCache(t *testing.T, hashMask uint32) {
 
 // writeAtRandom sets or deletes values of a question.
 func writeAtRandom(b *Batch, random *rand.Rand, question seq) (err error) {
-	to := []*pebble.Batch{b.recall, b.blind}[random.IntN(2)]
+	to := []*pebble.Batch{b.readable, b.writeOnly}[random.IntN(2)]
 	set := func(id valueID) error {
-		s := sums{canonical: assertion.Text(strings.Repeat("x", 1+random.IntN(20))).Canonical(), alike: random.Uint64()}
+		s := valueSums{canonical: assertion.Text(strings.Repeat("x", 1+random.IntN(20))).Canonical(), alike: random.Uint64()}
 		s.one.keys, s.one.tiers[0].voices = random.Uint64N(2), 1
 		s.one.tiers[0].stated.add(random.Float64())
 		if random.IntN(2) == 0 {
-			s.part()
+			s.separateMany()
 			s.many.keys++
 		}
 		return to.Set(supportKey(supportSums, question[:], id[:]), s.append(nil), nil)

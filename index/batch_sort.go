@@ -48,12 +48,12 @@ func (s *sorter) merge(into *pebble.Batch, parts ...*pebble.Batch) error {
 		}
 		return nil
 	}
-	for _, places := range &s.kinds {
-		if len(places) == 0 {
+	for _, sortKeys := range &s.kinds {
+		if len(sortKeys) == 0 {
 			continue
 		}
-		slices.SortFunc(places, s.compare)
-		if err := s.emit(into, places); err != nil {
+		slices.SortFunc(sortKeys, s.compare)
+		if err := s.emit(into, sortKeys); err != nil {
 			return err
 		}
 	}
@@ -61,10 +61,10 @@ func (s *sorter) merge(into *pebble.Batch, parts ...*pebble.Batch) error {
 }
 
 // emit takes sorted places, and passes on only the last write to each key.
-func (s *sorter) emit(into *pebble.Batch, places []sortKey) (err error) {
-	for i, place := range places {
-		switch w := &s.writes[place.write]; {
-		case i+1 < len(places) && bytes.Equal(w.key, s.writes[places[i+1].write].key):
+func (s *sorter) emit(into *pebble.Batch, sortKeys []sortKey) (err error) {
+	for i, item := range sortKeys {
+		switch w := &s.writes[item.write]; {
+		case i+1 < len(sortKeys) && bytes.Equal(w.key, s.writes[sortKeys[i+1].write].key):
 		case w.deletes:
 			err = into.Delete(w.key, nil)
 		default:
@@ -87,8 +87,8 @@ func (s *sorter) collect(parts []*pebble.Batch) (sortable bool, err error) {
 			}
 			var start [16]byte
 			copy(start[:], k[1:])
-			places := &s.kinds[sortKind(k)]
-			*places = append(*places, sortKey{binary.BigEndian.Uint64(start[:]), binary.BigEndian.Uint64(start[8:]), len(s.writes)})
+			sortKeys := &s.kinds[sortKind(k)]
+			*sortKeys = append(*sortKeys, sortKey{binary.BigEndian.Uint64(start[:]), binary.BigEndian.Uint64(start[8:]), len(s.writes)})
 			s.writes = append(s.writes, keyWrite{k, value, kind == pebble.InternalKeyKindDelete})
 		}
 	}

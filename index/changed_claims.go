@@ -28,8 +28,8 @@ type changeLog struct {
 	written int
 	// floor is the least log index from which on the ring has all that changed.
 	floor uint64
-	// swept is the least log index from which on no batch was a sweeping one.
-	swept atomic.Uint64
+	// lastInvalidation is the least log index from which on no batch was a sweeping one.
+	lastInvalidation atomic.Uint64
 }
 
 type claimChange struct {
@@ -52,8 +52,8 @@ func (l *changeLog) hash(subject, predicate string) uint32 {
 
 // record adds the changes of a batch that leads from one log index to another. With sweeping,
 // the batch may have changed how other claims are read too.
-func (l *changeLog) record(changes []claimChange, from, to uint64, sweeping bool) {
-	if len(changes) == 0 && !sweeping {
+func (l *changeLog) record(changes []claimChange, from, to uint64, invalidates bool) {
+	if len(changes) == 0 && !invalidates {
 		return
 	}
 	l.mu.Lock()
@@ -61,13 +61,13 @@ func (l *changeLog) record(changes []claimChange, from, to uint64, sweeping bool
 	switch {
 	case to <= from: // views from before and after it cannot be told apart
 		l.floor = from + 1
-	case sweeping:
+	case invalidates:
 		l.floor = to
 	case l.ring == nil:
 		l.ring = make([]claimChange, changeLogLen)
 	}
-	if sweeping {
-		l.swept.Store(l.floor)
+	if invalidates {
+		l.lastInvalidation.Store(l.floor)
 	}
 	for i := 0; i < len(changes) && l.floor < to; i++ {
 		slot := &l.ring[l.written%len(l.ring)]
@@ -102,7 +102,7 @@ func (b *Batch) noteEntry(e assertion.Entry, s seq) error {
 	step, ok := e.(*assertion.ImportStep)
 	switch {
 	case !ok || step.Action == assertion.ImportUndo:
-		b.sweeping = b.sweeping || (effects.Sources | effects.Editions | effects.Keys | effects.Erasures).ChangedBy(e)
+		b.invalidatesCaches = b.invalidatesCaches || (effects.Sources | effects.Editions | effects.Keys | effects.Erasures).ChangedBy(e)
 		return nil
 	case step.Action == assertion.ImportGone:
 		return nil
@@ -133,14 +133,14 @@ func (v *View) editedAny(editions []seq, questions []assertion.Question) (bool, 
 }
 
 // Mark names the state of the view, for ClaimsChanged.
-func (v *View) Mark() cluster.Mark {
-	return cluster.Mark{Opening: v.db.changes.id, Index: v.head.applied.Index}
+func (v *View) Mark() cluster.StateID {
+	return cluster.StateID{Opening: v.db.changes.id, Index: v.head.applied.Index}
 }
 
 // ClaimsChanged says how the visible claims on some questions differ from those in the state of a mark,
 // which may be earlier or later: some positions are to be forgotten, and some claims to be added.
 // known is false if the index cannot tell; the claims must then be read again. It does not serve a view of the past.
-func (v *View) ClaimsChanged(questions []assertion.Question, since cluster.Mark) (stale []assertion.Position, fresh []*assertion.Claim, known bool, err error) {
+func (v *View) ClaimsChanged(questions []assertion.Question, since cluster.StateID) (stale []assertion.Position, fresh []*assertion.Claim, known bool, err error) {
 	log, now := v.db.changes, v.head.applied.Index
 	if since.Opening != log.id || v.known != nil {
 		return nil, nil, false, nil

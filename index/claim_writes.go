@@ -45,7 +45,7 @@ func (b *Batch) assert(a *assertion.Assertion, h assertion.Hash, record []byte, 
 	if !errors.Is(err, pebble.ErrNotFound) {
 		return 0, err
 	}
-	if refused, err := b.refuses(a, c); err != nil || refused {
+	if refused, err := b.refuseErased(a, c); err != nil || refused {
 		return cluster.Erased, err
 	}
 	if b.revoked(a) {
@@ -69,7 +69,7 @@ func (b *Batch) assert(a *assertion.Assertion, h assertion.Hash, record []byte, 
 			return outcome, nil
 		}
 	}
-	if outcome, err := b.spend(&admission, c.At); err != nil || outcome != cluster.Created {
+	if outcome, err := b.useProofOfWork(&admission, c.At); err != nil || outcome != cluster.Created {
 		return outcome, err
 	}
 	s := &storedClaim{seq: newSeq(c.Position), record: record}
@@ -114,12 +114,14 @@ func sharesSigner(a, b []assertion.Signature) bool {
 }
 
 // find returns the claim of a hash for a record to act on, or pebble.ErrNotFound.
-func (b *Batch) find(h assertion.Hash) (*storedClaim, error) { return b.current(b.loadByHash(h)) }
+func (b *Batch) find(h assertion.Hash) (*storedClaim, error) {
+	return b.recountIfStale(b.loadByHash(h))
+}
 
-// current counts a claim again that is behind the history of keys. The code that keeps the sums
+// recountIfStale counts a claim again that is behind the history of keys. The code that keeps the sums
 // must not call it, since it changes them.
-func (b *Batch) current(s *storedClaim, err error) (*storedClaim, error) {
-	if err != nil || !b.head.behind(s) {
+func (b *Batch) recountIfStale(s *storedClaim, err error) (*storedClaim, error) {
+	if err != nil || !b.head.isStale(s) {
 		return s, err
 	}
 	return s, b.recount(s)
@@ -127,7 +129,7 @@ func (b *Batch) current(s *storedClaim, err error) (*storedClaim, error) {
 
 // loadByHash is load by a claim's hash. The error may be pebble.ErrNotFound.
 func (b *Batch) loadByHash(h assertion.Hash) (*storedClaim, error) {
-	raw, err := b.db.get(b.recall, hashKey(h))
+	raw, err := b.db.get(b.readable, hashKey(h))
 	if err != nil {
 		return nil, err
 	}
@@ -140,30 +142,30 @@ func (b *Batch) loadByHash(h assertion.Hash) (*storedClaim, error) {
 
 // load returns a claim as the sums count it, with all of its signatures, void or not.
 func (b *Batch) load(s seq) (*storedClaim, error) {
-	stored, err := b.db.load(b.recall, s)
+	stored, err := b.db.load(b.readable, s)
 	if err == nil {
-		stored.claim.JudgeBy(b.countedBy(stored))
+		stored.claim.JudgeBy(b.historyCountedBy(stored))
 	}
 	return stored, err
 }
 
-// list writes the keys that find a new claim by what it says, and by whom.
-func (b *Batch) list(s *storedClaim) error {
+// writeClaimKeys writes the keys that find a new claim by what it says, and by whom.
+func (b *Batch) writeClaimKeys(s *storedClaim) error {
 	c, o := &s.claim, s.order()
 	err := errors.Join(
-		b.blind.Set(key(spaceQuestion, question(c.Subject, c.Predicate), o[:]), nil, nil),
-		b.blind.Set(key(spacePredicate, []byte(c.Predicate), zero, o[:]), nil, nil),
-		b.blind.Set(key(spaceSource, c.SourceHash[:], o[:]), nil, nil),
-		b.blind.Set(key(spaceAll, o[:]), nil, nil))
+		b.writeOnly.Set(key(spaceQuestion, question(c.Subject, c.Predicate), o[:]), nil, nil),
+		b.writeOnly.Set(key(spacePredicate, []byte(c.Predicate), zero, o[:]), nil, nil),
+		b.writeOnly.Set(key(spaceSource, c.SourceHash[:], o[:]), nil, nil),
+		b.writeOnly.Set(key(spaceAll, o[:]), nil, nil))
 	err = errors.Join(err, b.listSigners(s, c.Signatures))
 	if k := textKey(s); k != nil {
-		err = errors.Join(err, b.blind.Set(k, nil, nil))
+		err = errors.Join(err, b.writeOnly.Set(k, nil, nil))
 	}
 	if c.ParentHash != nil {
-		err = errors.Join(err, b.recall.Set(childKey(*c.ParentHash, s.seq), nil, nil))
+		err = errors.Join(err, b.readable.Set(childKey(*c.ParentHash, s.seq), nil, nil))
 	}
 	for _, from := range c.DerivedFrom {
-		err = errors.Join(err, b.blind.Set(derivedKey(from, s.seq), nil, nil))
+		err = errors.Join(err, b.writeOnly.Set(derivedKey(from, s.seq), nil, nil))
 	}
 	return err
 }
@@ -172,7 +174,7 @@ func (b *Batch) list(s *storedClaim) error {
 func (b *Batch) listSigners(s *storedClaim, signatures []assertion.Signature) (err error) {
 	o := s.order()
 	for i := range signatures {
-		err = errors.Join(err, b.blind.Set(key(spaceAgent, signatures[i].AgentID[:], o[:]), nil, nil))
+		err = errors.Join(err, b.writeOnly.Set(key(spaceAgent, signatures[i].AgentID[:], o[:]), nil, nil))
 	}
 	return errors.Join(err, b.listVoices(s, signatures))
 }
@@ -182,7 +184,7 @@ func (b *Batch) listVoices(s *storedClaim, signatures []assertion.Signature) (er
 	o := s.order()
 	for i := range signatures {
 		if voice := s.claim.Keys.Voice(signatures[i].AgentID); voice != signatures[i].AgentID {
-			err = errors.Join(err, b.blind.Set(key(spaceAgent, voice[:], o[:]), nil, nil))
+			err = errors.Join(err, b.writeOnly.Set(key(spaceAgent, voice[:], o[:]), nil, nil))
 		}
 	}
 	return err
@@ -192,7 +194,7 @@ func (b *Batch) listVoices(s *storedClaim, signatures []assertion.Signature) (er
 func (b *Batch) unlistSigners(s *storedClaim) (err error) {
 	o := s.order()
 	for _, signature := range s.claim.Signatures {
-		err = errors.Join(err, b.blind.Delete(key(spaceAgent, signature.AgentID[:], o[:]), nil))
+		err = errors.Join(err, b.writeOnly.Delete(key(spaceAgent, signature.AgentID[:], o[:]), nil))
 	}
 	return errors.Join(err, b.unlistVoices(s))
 }
@@ -202,7 +204,7 @@ func (b *Batch) unlistVoices(s *storedClaim) (err error) {
 	o := s.order()
 	for _, signature := range s.claim.Signatures {
 		if voice := s.claim.Keys.Voice(signature.AgentID); !s.claim.HasSigner(voice) {
-			err = errors.Join(err, b.blind.Delete(key(spaceAgent, voice[:], o[:]), nil))
+			err = errors.Join(err, b.writeOnly.Delete(key(spaceAgent, voice[:], o[:]), nil))
 		}
 	}
 	return err
@@ -210,13 +212,13 @@ func (b *Batch) unlistVoices(s *storedClaim) (err error) {
 
 func (b *Batch) create(s *storedClaim) error {
 	c := &s.claim
-	if err := b.list(s); err != nil {
+	if err := b.writeClaimKeys(s); err != nil {
 		return err
 	}
 	if err := b.noteReview(s, assertion.NotQuarantined); err != nil {
 		return err
 	}
-	if err := b.recall.Set(hashKey(c.Hash), s.seq[:], nil); err != nil {
+	if err := b.readable.Set(hashKey(c.Hash), s.seq[:], nil); err != nil {
 		return err
 	}
 	b.sources[c.SourceHash] = struct{}{}
@@ -233,29 +235,31 @@ func (b *Batch) create(s *storedClaim) error {
 	if !c.Visible() {
 		return nil
 	}
-	if err := b.show(s); err != nil || len(b.awaited[c.Hash]) == 0 {
+	if err := b.show(s); err != nil || len(b.awaitingOriginal[c.Hash]) == 0 {
 		return err
 	}
-	return b.follow(s)
+	return b.updateCopies(s)
 }
 
-// forget takes a stored claim out of the digest, before a change to it.
-func (b *Batch) forget(s *storedClaim) { b.head.digest.Remove(b.db.writer.elements.claim(&s.claim)) }
+// removeFromDigest takes a stored claim out of the digest, before a change to it.
+func (b *Batch) removeFromDigest(s *storedClaim) {
+	b.head.digest.Remove(b.db.writer.claimDigests.claim(&s.claim))
+}
 
 // save writes a stored claim, which follows the newest history of keys, and puts it into the digest.
 func (b *Batch) save(s *storedClaim) error {
-	s.counted = 0
+	s.keyChangesCounted = 0
 	if b.head.work.uncounted > 0 {
-		s.counted = b.head.keyChanges()
+		s.keyChangesCounted = b.head.keyChanges()
 	}
-	b.head.digest.Add(b.db.writer.elements.claim(&s.claim))
+	b.head.digest.Add(b.db.writer.claimDigests.claim(&s.claim))
 	raw, err := s.append(b.db.writer.scratch[:0])
 	if err != nil {
 		return err
 	}
 	b.db.writer.scratch = raw
 	b.db.writer.changed = append(b.db.writer.changed, claimChange{question: b.db.changes.hash(s.claim.Subject, s.claim.Predicate), seq: s.seq})
-	return b.recall.Set(claimKey(s.seq), raw, nil)
+	return b.readable.Set(claimKey(s.seq), raw, nil)
 }
 
 // cosign adds the signers of a that the stored claim does not have yet. A
@@ -264,7 +268,7 @@ func (b *Batch) save(s *storedClaim) error {
 // it passes ends a quarantine that nobody has reviewed: its signer could state
 // the same in other words, and nobody can hide a claim by stating it first.
 func (b *Batch) cosign(at seq, a *assertion.Assertion, c assertion.Commit, admission assertion.Admission) (cluster.Outcome, error) {
-	s, err := b.current(b.load(at))
+	s, err := b.recountIfStale(b.load(at))
 	if err != nil {
 		return 0, err
 	}
@@ -272,15 +276,15 @@ func (b *Batch) cosign(at seq, a *assertion.Assertion, c assertion.Commit, admis
 	if outcome != cluster.Cosigned {
 		return outcome, nil
 	}
-	if outcome, err := b.spend(&admission, c.At); err != nil || outcome != cluster.Created {
+	if outcome, err := b.useProofOfWork(&admission, c.At); err != nil || outcome != cluster.Created {
 		return outcome, err
 	}
 	if s.claim.Review == assertion.ReviewPending {
-		if err := b.release(s, len(s.claim.Signatures)); err != nil {
+		if err := b.releaseFromQuarantine(s, len(s.claim.Signatures)); err != nil {
 			return 0, err
 		}
 	}
-	b.forget(s)
+	b.removeFromDigest(s)
 	for _, signature := range fresh {
 		s.claim.Signatures = append(s.claim.Signatures, signature)
 		s.claim.SignatureCommits = append(s.claim.SignatureCommits, c)
@@ -293,13 +297,13 @@ func (b *Batch) cosign(at seq, a *assertion.Assertion, c assertion.Commit, admis
 	}
 	for i := range fresh {
 		if s.claim.Visible() {
-			if err := b.join(s, len(s.claim.Signatures)-len(fresh)+i); err != nil {
+			if err := b.countCosigner(s, len(s.claim.Signatures)-len(fresh)+i); err != nil {
 				return 0, err
 			}
 		}
 	}
 	if s.claim.Void { // until now, unless it is a transition
-		if err := b.review(s, func() { s.claim.JudgeBy(b.head.keys) }); err != nil {
+		if err := b.setReview(s, func() { s.claim.JudgeBy(b.head.keys) }); err != nil {
 			return 0, err
 		}
 	}
@@ -336,18 +340,18 @@ func (b *Batch) judgeCosigners(s *storedClaim, a *assertion.Assertion, admission
 
 // transition gives the parent the child's stage.
 func (b *Batch) transition(parent, child *storedClaim) error {
-	return b.change(parent, func() {
+	return b.updateClaim(parent, func() {
 		parent.claim.Stage = child.claim.Lifecycle
 		parent.claim.Ruled = parent.claim.Ruled || child.claim.Authority != ""
-		parent.moved = true
+		parent.stateChanged = true
 	})
 }
 
-// change rewrites a stored claim, and adds or removes its voices if that shows
+// updateClaim rewrites a stored claim, and adds or removes its voices if that shows
 // or hides it.
-func (b *Batch) change(s *storedClaim, edit func()) error {
+func (b *Batch) updateClaim(s *storedClaim, edit func()) error {
 	was := s.claim.Visible()
-	b.forget(s)
+	b.removeFromDigest(s)
 	edit()
 	if err := b.save(s); err != nil {
 		return err
@@ -359,5 +363,5 @@ func (b *Batch) change(s *storedClaim, edit func()) error {
 	if was {
 		showOrHide = b.hide
 	}
-	return errors.Join(showOrHide(s), b.follow(s))
+	return errors.Join(showOrHide(s), b.updateCopies(s))
 }

@@ -68,13 +68,13 @@ func (d *DB) behind() bool {
 	return m.Levels[0].Sublevels >= backlogLevels || m.MemTable.Size >= (usualMemTables+1)*d.options.MemTableBytes
 }
 
-// job is a kind of background work. Its tables share a pacer, since each alone is a short job.
-type job struct {
+// pacedWork is a kind of background work. Its tables share a pacer, since each alone is a short job.
+type pacedWork struct {
 	mu    sync.Mutex
 	pacer pace.Pacer
 }
 
-func (j *job) step() {
+func (j *pacedWork) step() {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	_ = j.pacer.Step(context.Background()) // fails only if the context ends

@@ -13,7 +13,7 @@ import (
 // nothing of both. What Assert and Put say of their arguments holds here too. The
 // outcome is that of the claim, or that of the first supersession that is refused.
 func (b *Batch) Correct(c *assertion.Correction, h assertion.Hash, commit assertion.Commit, admission assertion.Admission) (cluster.Outcome, error) {
-	if refused, err := b.refuses(c, commit); err != nil || refused {
+	if refused, err := b.refuseErased(c, commit); err != nil || refused {
 		return cluster.Erased, err
 	}
 	for _, s := range c.Supersessions {

@@ -67,7 +67,7 @@ func costsOfEntries(t *testing.T, n int) map[assertion.Kind]entryCost {
 			t.Fatalf("%s: %v", kind, err)
 		}
 		after := db.Metrics().BlockCache
-		found[kind] = entryCost{max(found[kind].written, int64(b.blind.Count()+b.recall.Count())), max(found[kind].read, after.Hits+after.Misses-before.Hits-before.Misses)}
+		found[kind] = entryCost{max(found[kind].written, int64(b.writeOnly.Count()+b.readable.Count())), max(found[kind].read, after.Hits+after.Misses-before.Hits-before.Misses)}
 		return b.Work()
 	}
 	apply(assertion.KindAdmitted, func(b *Batch, _ assertion.Commit) error { return b.RaiseFormat(SliceFormat) })

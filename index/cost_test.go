@@ -182,7 +182,7 @@ func readHints(v *View, a *assertion.Assertion) error {
 		}
 	}
 	agent := a.Signatures[0].AgentID
-	return errors.Join(v.WalkOthers(a, agent, 1000, upTo(10)), v.WalkSaid(a, agent, false, 200, upTo(2)))
+	return errors.Join(v.WalkOwnOtherValues(a, agent, 1000, upTo(10)), v.WalkOwnClaims(a, agent, false, 200, upTo(2)))
 }
 
 // Later pages start at their cursor, also where one name is the beginning of the next.
@@ -252,7 +252,7 @@ func TestCostOfWrites(t *testing.T) {
 			if err := batch.Commit(); err != nil {
 				t.Fatal(err)
 			}
-			costs.Check(t, c.operation, costs.KeysWritten, float64(batch.blind.Count()+batch.recall.Count())/float64(c.n))
+			costs.Check(t, c.operation, costs.KeysWritten, float64(batch.writeOnly.Count()+batch.readable.Count())/float64(c.n))
 		})
 	}
 }

@@ -63,7 +63,7 @@ type DB struct {
 	options Options
 	damage  atomic.Pointer[error]
 	once    sync.Once
-	writer  writer
+	writer  writerState
 	changes *changeLog
 	erased  erasedFilter
 	used    usedKinds
@@ -80,7 +80,7 @@ type DB struct {
 	rankings            rankings
 
 	imported      importedSources
-	firstClaims   scope.Memory
+	firstClaims   scope.Cache
 	importedParts importedParts
 	aliases       newestAliases
 	summaries     summaries
@@ -130,13 +130,13 @@ func Open(dir string, o Options) (*DB, error) {
 	db, err := pebble.Open(dir, d.pebbleOptions())
 	if err != nil {
 		d.cache.Unref()
-		return nil, fmt.Errorf("open the index in %s: %w", dir, d.explain(err))
+		return nil, fmt.Errorf("open the index in %s: %w", dir, d.checkCorruption(err))
 	}
 	d.db = db
 	if err := d.checkLayout(); err != nil {
 		return nil, errors.Join(err, d.Close())
 	}
-	d.writer.elements, d.writer.entries = newExpander(claimContext), newExpander(entryContext)
+	d.writer.claimDigests, d.writer.entryDigests = newDigestExpander(claimContext), newDigestExpander(entryContext)
 	if d.writer.head, err = d.readHead(db); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the index in %s: %w", dir, err), d.Close())
 	}
@@ -147,7 +147,7 @@ func Open(dir string, o Options) (*DB, error) {
 	if err := errors.Join(d.listTexts(), d.readUsedKinds(), d.readErased(), d.adoptLegacy()); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the index in %s: %w", dir, err), d.Close())
 	}
-	d.writer.owes = true // the last process may have left derived claims to look at
+	d.writer.hasPendingCopies = true // the last process may have left derived claims to look at
 	if err := d.snapshots.publish(db, d.writer.head); err != nil {
 		return nil, errors.Join(fmt.Errorf("open the index in %s: %w", dir, err), d.Close())
 	}
@@ -190,7 +190,7 @@ func (d *DB) checkLayout() error {
 		return d.db.Set(keyLayout, []byte{supportLayout}, pebble.NoSync)
 	}
 	if err != nil {
-		return d.explain(err)
+		return d.checkCorruption(err)
 	}
 	defer closer.Close()
 	if len(raw) == 1 && raw[0] >= oldestLayout && raw[0] < supportLayout {
@@ -209,7 +209,7 @@ func (d *DB) Close() error {
 	err := errors.Join(d.snapshots.close(), d.db.Close())
 	d.cache.Unref()
 	if err != nil {
-		return fmt.Errorf("close the index: %w", d.explain(err))
+		return fmt.Errorf("close the index: %w", d.checkCorruption(err))
 	}
 	return nil
 }
@@ -220,7 +220,7 @@ func (d *DB) Flush() error {
 	defer d.files.background.hurry()()
 	flushed, err := d.db.AsyncFlush()
 	if err != nil {
-		return fmt.Errorf("flush the index: %w", d.explain(err))
+		return fmt.Errorf("flush the index: %w", d.checkCorruption(err))
 	}
 	select {
 	case <-flushed:
@@ -254,7 +254,7 @@ func (d *DB) Checkpoint(dir string) error {
 		return err
 	}
 	if err := d.db.Checkpoint(dir); err != nil {
-		return fmt.Errorf("checkpoint the index: %w", d.explain(err))
+		return fmt.Errorf("checkpoint the index: %w", d.checkCorruption(err))
 	}
 	return nil
 }
@@ -273,8 +273,8 @@ func (d *DB) Err() error {
 	return nil
 }
 
-// explain turns Pebble's corruption errors into ErrCorrupt and remembers them.
-func (d *DB) explain(err error) error {
+// checkCorruption turns Pebble's corruption errors into ErrCorrupt and remembers them.
+func (d *DB) checkCorruption(err error) error {
 	if err == nil || errors.Is(err, pebble.ErrNotFound) {
 		return err
 	}
@@ -294,7 +294,7 @@ const backgroundLogPause = 10 * time.Second
 // backgroundFailed notes what a flush or compaction ended with. Damage is as it
 // is; all else, as a full disk, Pebble tries again.
 func (d *DB) backgroundFailed(err error) {
-	if errors.Is(d.explain(err), ErrCorrupt) {
+	if errors.Is(d.checkCorruption(err), ErrCorrupt) {
 		return
 	}
 	if errors.Is(err, cluster.ErrDisk) {
@@ -310,7 +310,7 @@ func (d *DB) backgroundFailed(err error) {
 	}
 }
 
-func (d *DB) note(err error) { _ = d.explain(err) }
+func (d *DB) note(err error) { _ = d.checkCorruption(err) }
 
 func (d *DB) noteCorrupt(err error) error {
 	d.once.Do(func() {
@@ -326,7 +326,7 @@ func (d *DB) noteCorrupt(err error) error {
 func (d *DB) get(r pebble.Reader, key []byte) ([]byte, error) {
 	raw, closer, err := r.Get(key)
 	if err != nil {
-		return nil, d.explain(err)
+		return nil, d.checkCorruption(err)
 	}
 	defer closer.Close()
 	return append([]byte(nil), raw...), nil
@@ -344,13 +344,13 @@ var unlikely = pebble.IterOptions{UseL6Filters: true}
 func (d *DB) seek(it *pebble.Iterator, key []byte) ([]byte, error) {
 	if !it.SeekPrefixGE(key) {
 		if err := it.Error(); err != nil {
-			return nil, d.explain(err)
+			return nil, d.checkCorruption(err)
 		}
 		return nil, pebble.ErrNotFound
 	}
 	value, err := it.ValueAndErr()
 	if err != nil {
-		return nil, d.explain(err)
+		return nil, d.checkCorruption(err)
 	}
 	return append([]byte(nil), value...), nil
 }

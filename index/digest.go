@@ -8,13 +8,15 @@ import (
 	"github.com/stemedb/stemedb/internal/lthash"
 )
 
-// expander makes the elements of one kind of record.
-type expander struct {
+// digestExpander makes the elements of one kind of record.
+type digestExpander struct {
 	*lthash.Expander
 	record []byte
 }
 
-func newExpander(context string) *expander { return &expander{Expander: lthash.NewExpander(context)} }
+func newDigestExpander(context string) *digestExpander {
+	return &digestExpander{Expander: lthash.NewExpander(context)}
+}
 
 const claimContext = "stemedb 2026 digest claim v1"
 
@@ -31,7 +33,7 @@ const (
 // depends on the log it came through: its hash, stage, review, whether it is
 // superseded, its signatures, findings and authority. The signatures are sorted because co-signers
 // may come in another order there.
-func (x *expander) claim(c *assertion.Claim) *lthash.Element {
+func (x *digestExpander) claim(c *assertion.Claim) *lthash.Element {
 	signatures := c.Signatures
 	byAgent := func(a, b assertion.Signature) int { return bytes.Compare(a.AgentID[:], b.AgentID[:]) }
 	if !slices.IsSortedFunc(signatures, byAgent) {
@@ -63,7 +65,7 @@ const entryContext = "stemedb 2026 digest entry v1"
 // entry covers the kind, the record and the authority of an entry that is no
 // claim. An entry that comes again, a source retracted a second time for
 // example, counts again.
-func (x *expander) entry(k assertion.Kind, record []byte, authority string) *lthash.Element {
+func (x *digestExpander) entry(k assertion.Kind, record []byte, authority string) *lthash.Element {
 	x.record = append(append(append(x.record[:0], byte(k)), record...), authority...)
 	return x.Expand(x.record)
 }

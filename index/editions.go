@@ -18,21 +18,21 @@ import (
 // maxRememberedEditions bounds the sources in each of the sourceMemos.
 const maxRememberedEditions = 10_000
 
-// lineOf is the prefix of one line's keys of aboutEdition or aboutStanding.
-func lineOf(about byte, source assertion.Hash, team string) []byte {
+// teamEditionsPrefix is the prefix of one line's keys of aboutEdition or aboutActiveEdition.
+func teamEditionsPrefix(about byte, source assertion.Hash, team string) []byte {
 	if team == "" {
 		return lookup(about, source[:])
 	}
 	return lookup(aboutTeam, source[:], []byte{about}, []byte(team), zero)
 }
 
-// eachLine visits the teams that may have editions of a source, the empty one first.
-func (d *DB) eachLine(r pebble.Reader, source assertion.Hash, visit func(team string) error) error {
+// eachTeam visits the teams that may have editions of a source, the empty one first.
+func (d *DB) eachTeam(r pebble.Reader, source assertion.Hash, visit func(team string) error) error {
 	if err := visit(""); err != nil || d.used.lacks(aboutTeam) {
 		return err
 	}
 	prefix := lookup(aboutTeam, source[:], []byte{aboutEdition})
-	return d.groups(r, prefix, seqLen, func(k, _ []byte) (bool, error) {
+	return d.walkGroups(r, prefix, seqLen, func(k, _ []byte) (bool, error) {
 		return true, visit(string(k[len(prefix) : len(k)-seqLen-len(zero)]))
 	})
 }
@@ -46,8 +46,8 @@ func (v *View) Editions(source assertion.Hash, until uint64) (editions assertion
 	if held, ok := v.editions[source]; ok && held.until == until {
 		return held.editions, nil
 	}
-	err = v.db.eachLine(v.snapshot, source, func(team string) error {
-		return backwards(v, lineOf(aboutEdition, source, team), nil, func(step recordedStep) (bool, error) {
+	err = v.db.eachTeam(v.snapshot, source, func(team string) error {
+		return walkBackwards(v, teamEditionsPrefix(aboutEdition, source, team), nil, func(step recordedStep) (bool, error) {
 			if step.Entry.Timestamp > until {
 				return true, nil
 			}
@@ -85,16 +85,16 @@ func (v *View) EditionBefore(edition *assertion.ImportStep) (index uint64, previ
 		return v.head.applied.Index, nil, err
 	}
 	mixed := false
-	err = v.db.eachLine(v.snapshot, edition.Source, func(team string) (err error) {
+	err = v.db.eachTeam(v.snapshot, edition.Source, func(team string) (err error) {
 		if !mixed && team != edition.Team && assertion.Overlap(team, edition.Team) {
-			mixed, err = v.has(lineOf(aboutEdition, edition.Source, team))
+			mixed, err = v.has(teamEditionsPrefix(aboutEdition, edition.Source, team))
 		}
 		return err
 	})
 	if err != nil || mixed {
 		return own.Commit.Index, nil, err
 	}
-	err = backwards(v, lineOf(aboutEdition, edition.Source, edition.Team), &own.Commit.Position, func(step recordedStep) (bool, error) {
+	err = walkBackwards(v, teamEditionsPrefix(aboutEdition, edition.Source, edition.Team), &own.Commit.Position, func(step recordedStep) (bool, error) {
 		undone, err := v.undone(step.Entry.Hash())
 		if !undone {
 			previous = &step
@@ -123,7 +123,7 @@ func (v *View) MayBeRenewed(subject, predicate string) (may bool, err error) {
 			may, err = v.citesEdition(&t, about, subject)
 		}
 	}
-	return may, v.db.explain(err)
+	return may, v.db.checkCorruption(err)
 }
 
 // citesEdition is MayBeRenewed for the lines of editions in one kind of lookup.
@@ -149,7 +149,7 @@ func (v *View) citesEdition(t *questionState, about byte, subject string) (found
 			look(tag[:])
 		}
 	} else {
-		_, err = (&counter{view: v, question: t.id}).sourcesWith(about, func(source assertion.Hash, _ []byte) error {
+		_, err = (&supportCounter{view: v, question: t.id}).sourcesWith(about, func(source assertion.Hash, _ []byte) error {
 			look(source[:])
 			if found {
 				return errStop
@@ -163,8 +163,8 @@ func (v *View) citesEdition(t *questionState, about byte, subject string) (found
 	return false, cmp.Or(err, lines.err, lines.close())
 }
 
-// standingEdition is what writes need to know of an edition that is not undone.
-type standingEdition struct {
+// activeEdition is what writes need to know of an edition that is not undone.
+type activeEdition struct {
 	at    assertion.Position
 	id    assertion.Hash // of its import
 	agent assertion.AgentID
@@ -174,41 +174,41 @@ type standingEdition struct {
 }
 
 // restsOn reports whether an edition has compared its file with a step's claims.
-func (e *standingEdition) restsOn(step *recordedStep, keys *assertion.KeyHistory) bool {
+func (e *activeEdition) restsOn(step *recordedStep, keys *assertion.KeyHistory) bool {
 	return e.id != step.Entry.Import &&
 		(step.Commit.Compare(e.takeover) < 0 || step.Commit.Compare(e.at) < 0 && keys.Inherits(e.agent, step.Entry.AgentID))
 }
 
 // inherits reports whether a signer has got a claim by taking its source over. It becomes only a
 // co-signer of the claims that stay exactly the same.
-func (e *standingEdition) inherits(signer assertion.AgentID, c *assertion.Claim) bool {
+func (e *activeEdition) inherits(signer assertion.AgentID, c *assertion.Claim) bool {
 	return e != nil && c.Keys.Inherits(signer, e.agent) && c.Commit.Compare(e.takeover) < 0 && c.HasVoice(signer)
 }
 
-// standing returns the latest edition that is not undone of each line that shares subjects with a step.
-func (b *Batch) standing(step *assertion.ImportStep) (editions []*standingEdition, err error) {
-	err = b.db.eachLine(b.recall, step.Source, func(team string) error {
+// activeEditions returns the latest edition that is not undone of each line that shares subjects with a step.
+func (b *Batch) activeEditions(step *assertion.ImportStep) (editions []*activeEdition, err error) {
+	err = b.db.eachTeam(b.readable, step.Source, func(team string) error {
 		if !assertion.Overlap(team, step.Team) {
 			return nil
 		}
-		found, _, err := b.newest(lineOf(aboutStanding, step.Source, team))
+		found, _, err := b.newest(teamEditionsPrefix(aboutActiveEdition, step.Source, team))
 		edition, ok := found.Entry.(*assertion.ImportStep)
 		if err != nil || !ok {
 			return err
 		}
-		value, err := b.db.get(b.recall, standingKey(edition, found.Commit.Position))
+		value, err := b.db.get(b.readable, activeEditionKey(edition, found.Commit.Position))
 		var takeover seq
 		copy(takeover[:], value)
-		editions = append(editions, &standingEdition{found.Commit.Position, edition.Import, edition.AgentID, team, takeover.position()})
+		editions = append(editions, &activeEdition{found.Commit.Position, edition.Import, edition.AgentID, team, takeover.position()})
 		return err
 	})
 	return editions, err
 }
 
-// edition returns the edition that a step follows, or nil. That is the latest of its line, unless its
+// precedingEdition returns the edition that a step follows, or nil. That is the latest of its line, unless its
 // signer has made a later one with an API key of a wider or narrower scope.
-func (b *Batch) edition(step *assertion.ImportStep) (latest *standingEdition, _ error) {
-	editions, err := b.standing(step)
+func (b *Batch) precedingEdition(step *assertion.ImportStep) (latest *activeEdition, _ error) {
+	editions, err := b.activeEditions(step)
 	for _, e := range editions {
 		if (e.team == step.Team || b.head.keys.Inherits(step.AgentID, e.agent)) && (latest == nil || e.at.Compare(latest.at) > 0) {
 			latest = e
@@ -217,14 +217,14 @@ func (b *Batch) edition(step *assertion.ImportStep) (latest *standingEdition, _ 
 	return latest, err
 }
 
-func standingKey(edition *assertion.ImportStep, at assertion.Position) []byte {
+func activeEditionKey(edition *assertion.ImportStep, at assertion.Position) []byte {
 	s := newSeq(at)
-	return append(lineOf(aboutStanding, edition.Source, edition.Team), s[:]...)
+	return append(teamEditionsPrefix(aboutActiveEdition, edition.Source, edition.Team), s[:]...)
 }
 
-// stand makes an edition the latest of its line.
-func (b *Batch) stand(edition recordedStep) error {
-	previous, err := b.edition(edition.Entry)
+// activateEdition makes an edition the latest of its line.
+func (b *Batch) activateEdition(edition recordedStep) error {
+	previous, err := b.precedingEdition(edition.Entry)
 	if err != nil {
 		return err
 	}
@@ -234,31 +234,31 @@ func (b *Batch) stand(edition recordedStep) error {
 	} else if previous != nil {
 		takeover = newSeq(previous.takeover)
 	}
-	return b.recall.Set(standingKey(edition.Entry, edition.Commit.Position), takeover[:], nil)
+	return b.readable.Set(activeEditionKey(edition.Entry, edition.Commit.Position), takeover[:], nil)
 }
 
-// restand works out again which editions of a source stand, and returns how many it has.
-func (b *Batch) restand(source assertion.Hash) (int, error) {
+// recomputeActiveEditions works out again which editions of a source stand, and returns how many it has.
+func (b *Batch) recomputeActiveEditions(source assertion.Hash) (int, error) {
 	v, err := b.view()
 	if err != nil {
 		return 0, err
 	}
 	var standing [][]byte
 	var editions []recordedStep
-	err = b.db.eachLine(b.recall, source, func(team string) error {
-		keys, err := b.keysBelow(lineOf(aboutStanding, source, team))
-		line, unread := all[*assertion.ImportStep](v, lineOf(aboutEdition, source, team))
+	err = b.db.eachTeam(b.readable, source, func(team string) error {
+		keys, err := b.keysBelow(teamEditionsPrefix(aboutActiveEdition, source, team))
+		line, unread := allEntries[*assertion.ImportStep](v, teamEditionsPrefix(aboutEdition, source, team))
 		standing, editions = append(standing, keys...), append(editions, line...)
 		return errors.Join(err, unread)
 	})
 	for _, k := range standing {
-		err = errors.Join(err, b.recall.Delete(k, nil))
+		err = errors.Join(err, b.readable.Delete(k, nil))
 	}
 	slices.SortFunc(editions, func(a, b recordedStep) int { return a.Commit.Compare(b.Commit.Position) })
 	for i := 0; i < len(editions) && err == nil; i++ {
 		var undone bool
 		if undone, err = v.undone(editions[i].Entry.Hash()); err == nil && !undone {
-			err = b.stand(editions[i])
+			err = b.activateEdition(editions[i])
 		}
 	}
 	return len(editions), err

@@ -55,7 +55,7 @@ func TestEachTeamHasItsOwnEditions(t *testing.T) {
 	expect(t, logIndexes(read(s.viewAt(0))), "[10 9 6]")
 	expect(t, logIndexes(read(s.viewAt(9))), "[9 8 6]")
 	s.inBatch(func(b *Batch, _ assertion.Commit) error {
-		n, err := b.restand(assertion.Hash{7})
+		n, err := b.recomputeActiveEditions(assertion.Hash{7})
 		expect(t, printed(n), "4")
 		return err
 	})

@@ -15,53 +15,53 @@ import (
 // changes them: what counts of them at a time is found through the keys of
 // spaceLookup, whose second byte says what they are about.
 const (
-	aboutHash         = 'h' // hash of a signed entry, sequence
-	aboutVote         = 'v' // claim, agent, ^time ^sequence
-	aboutEpoch        = 'e' // epoch that is superseded, sequence
-	aboutSupersession = 's' // claim that is superseded, sequence
-	aboutEndorsement  = 'n' // endorsing agent, endorsed agent, ^time ^sequence
-	aboutSource       = 'o' // source, sequence
-	aboutStatus       = 't' // source, sequence
-	aboutRetracted    = 'r' // source that is retracted now, without a sequence
-	aboutAlias        = 'a' // name 0 canonical 0, sequence
-	aboutCanonical    = 'c' // canonical 0 name 0, sequence
-	aboutLabel        = 'l' // question, sequence
-	aboutNode         = 'k' // node id 0, sequence
-	aboutSeeds        = 'd' // sequence
-	aboutComputed     = 'm' // kind, sequence
-	aboutAPIKey       = 'y' // API key's id 0, sequence
-	aboutReview       = 'q' // claim, sequence
-	aboutReviewState  = 'w' // state of the review, sequence of the claim
-	aboutPredicate    = 'p' // name of a described predicate 0, sequence
-	aboutOtherName    = 'b' // other name of a predicate 0 its name 0, sequence
-	aboutSettlement   = 'z' // question, sequence
-	aboutFinding      = 'f' // question, value, ^time ^sequence of a claim with findings that is not hidden
-	aboutErasure      = 'u' // id 0 part, sequence
-	aboutErased       = 'x' // hash of an erased entry, without a sequence
-	aboutTombstone    = 'g' // hash of an erased entry, first signer, sequence
-	aboutCited        = 'j' // source of an erased claim, without a sequence
-	aboutActs         = 'A' // sequence of an administrative act
-	aboutAct          = 'D' // id of an act 0, sequence
-	aboutSteps        = 'L' // sequence of a step of an import
-	aboutImport       = 'I' // id of an import, sequence
-	aboutImportOf     = 'J' // id of an import, source, sequence
-	aboutImportEnd    = 'Z' // id of an import, sequence of its last step
-	aboutImportsOf    = 'S' // source, sequence of a step
-	aboutEdition      = 'E' // source, sequence of an edition without a team
-	aboutStanding     = 'U' // source, sequence of an edition that is not undone → sequence of the last takeover
-	aboutNamedStep    = 'N' // hash of a step, sequence of the edition or undo that names it
-	aboutKeyChange    = 'K' // sequence of a succession or revocation
-	aboutJob          = 'W' // sequence of a record whose work is unfinished, and the id of its stage if it has one → where that goes on
-	aboutVisibility   = 'T' // claim, sequence of the step that withdrew or restored it → visibilityChange
-	aboutStage        = 'G' // id of a stage or of a plain import → stage
-	aboutUnfinished   = 'O' // id of a stage that has records, or of a plain import without steps
-	aboutSent         = 'R' // id of a plain import, sequence of the first claim of a run → sequence of the last
-	aboutSpan         = 'V' // where a publication ended → where it began (stage_hidden.go)
-	aboutMade         = 'M' // id of a stage or of its job, sequence of an alias, a description or an edition
-	aboutMaker        = 'P' // sequence of such an entry → id of its stage
-	aboutTeam         = 'B' // source, aboutEdition or aboutStanding, team 0, and the rest as below those (editions.go)
-	aboutOwner        = 'C' // source → the marks of the team that cited it first, once that claim is erased
-	aboutKeyChanger   = 'F' // Holder.Actor → how many successions and revocations it has sent
+	aboutHash          = 'h' // hash of a signed entry, sequence
+	aboutVote          = 'v' // claim, agent, ^time ^sequence
+	aboutEpoch         = 'e' // epoch that is superseded, sequence
+	aboutSupersession  = 's' // claim that is superseded, sequence
+	aboutEndorsement   = 'n' // endorsing agent, endorsed agent, ^time ^sequence
+	aboutSource        = 'o' // source, sequence
+	aboutStatus        = 't' // source, sequence
+	aboutRetracted     = 'r' // source that is retracted now, without a sequence
+	aboutAlias         = 'a' // name 0 canonical 0, sequence
+	aboutCanonical     = 'c' // canonical 0 name 0, sequence
+	aboutLabel         = 'l' // question, sequence
+	aboutNode          = 'k' // node id 0, sequence
+	aboutSeeds         = 'd' // sequence
+	aboutComputed      = 'm' // kind, sequence
+	aboutAPIKey        = 'y' // API key's id 0, sequence
+	aboutReview        = 'q' // claim, sequence
+	aboutReviewState   = 'w' // state of the review, sequence of the claim
+	aboutPredicate     = 'p' // name of a described predicate 0, sequence
+	aboutOtherName     = 'b' // other name of a predicate 0 its name 0, sequence
+	aboutSettlement    = 'z' // question, sequence
+	aboutFinding       = 'f' // question, value, ^time ^sequence of a claim with findings that is not hidden
+	aboutErasure       = 'u' // id 0 part, sequence
+	aboutErased        = 'x' // hash of an erased entry, without a sequence
+	aboutTombstone     = 'g' // hash of an erased entry, first signer, sequence
+	aboutCited         = 'j' // source of an erased claim, without a sequence
+	aboutActs          = 'A' // sequence of an administrative act
+	aboutAct           = 'D' // id of an act 0, sequence
+	aboutSteps         = 'L' // sequence of a step of an import
+	aboutImport        = 'I' // id of an import, sequence
+	aboutImportOf      = 'J' // id of an import, source, sequence
+	aboutImportEnd     = 'Z' // id of an import, sequence of its last step
+	aboutImportsOf     = 'S' // source, sequence of a step
+	aboutEdition       = 'E' // source, sequence of an edition without a team
+	aboutActiveEdition = 'U' // source, sequence of an edition that is not undone → sequence of the last takeover
+	aboutNamedStep     = 'N' // hash of a step, sequence of the edition or undo that names it
+	aboutKeyChange     = 'K' // sequence of a succession or revocation
+	aboutJob           = 'W' // sequence of a record whose work is unfinished, and the id of its stage if it has one → where that goes on
+	aboutVisibility    = 'T' // claim, sequence of the step that withdrew or restored it → visibilityChange
+	aboutStage         = 'G' // id of a stage or of a plain import → stage
+	aboutUnfinished    = 'O' // id of a stage that has records, or of a plain import without steps
+	aboutSent          = 'R' // id of a plain import, sequence of the first claim of a run → sequence of the last
+	aboutSpan          = 'V' // where a publication ended → where it began (stage_hidden.go)
+	aboutMade          = 'M' // id of a stage or of its job, sequence of an alias, a description or an edition
+	aboutMaker         = 'P' // sequence of such an entry → id of its stage
+	aboutTeam          = 'B' // source, aboutEdition or aboutActiveEdition, team 0, and the rest as below those (editions.go)
+	aboutOwner         = 'C' // source → the marks of the team that cited it first, once that claim is erased
+	aboutKeyChanger    = 'F' // Holder.Actor → how many successions and revocations it has sent
 )
 
 func lookup(about byte, parts ...[]byte) []byte {
@@ -200,30 +200,30 @@ func decodeEntry(s seq, b []byte) (r assertion.Recorded[assertion.Entry], err er
 func (d *DB) entryAt(r pebble.Reader, s seq) (e assertion.Recorded[assertion.Entry], err error) {
 	raw, err := d.get(r, key(spaceEntry, s[:]))
 	if errors.Is(err, pebble.ErrNotFound) {
-		return e, d.explain(fmt.Errorf("%w: entry %x is missing", ErrCorrupt, s))
+		return e, d.checkCorruption(fmt.Errorf("%w: entry %x is missing", ErrCorrupt, s))
 	}
 	if err != nil {
 		return e, err
 	}
 	e, err = decodeEntry(s, raw)
 	e.Entry = inEffect(e.Entry)
-	return e, d.explain(err)
+	return e, d.checkCorruption(err)
 }
 
-// groups walks the keys below a prefix. Those that are alike but for their last
+// walkGroups walks the keys below a prefix. Those that are alike but for their last
 // tail bytes form a group, of which visit sees keys in order until it says
 // that it is done with the group; the rest of the group is skipped.
-func (d *DB) groups(r pebble.Reader, prefix []byte, tail int, visit func(key, value []byte) (done bool, err error)) error {
-	return d.groupsFrom(r, prefix, prefix, tail, visit)
+func (d *DB) walkGroups(r pebble.Reader, prefix []byte, tail int, visit func(key, value []byte) (done bool, err error)) error {
+	return d.walkGroupsFrom(r, prefix, prefix, tail, visit)
 }
 
-// groupsFrom is groups, starting at a key that has the prefix.
-func (d *DB) groupsFrom(r pebble.Reader, prefix, start []byte, tail int, visit func(key, value []byte) (done bool, err error)) (err error) {
+// walkGroupsFrom is groups, starting at a key that has the prefix.
+func (d *DB) walkGroupsFrom(r pebble.Reader, prefix, start []byte, tail int, visit func(key, value []byte) (done bool, err error)) (err error) {
 	it, err := r.NewIter(&pebble.IterOptions{LowerBound: start, UpperBound: upperBound(prefix)})
 	if err != nil {
-		return d.explain(err)
+		return d.checkCorruption(err)
 	}
-	defer func() { err = errors.Join(err, d.explain(errors.Join(it.Error(), it.Close()))) }()
+	defer func() { err = errors.Join(err, d.checkCorruption(errors.Join(it.Error(), it.Close()))) }()
 	for ok := it.First(); ok; {
 		if len(it.Key()) < len(prefix)+tail {
 			return fmt.Errorf("%w: key %x is too short", ErrCorrupt, it.Key())

@@ -22,7 +22,7 @@ func (v *View) KnownAt(at uint64) {
 	hiddenFrom, err := v.hiddenFromAt(at)
 	v.known, v.hiddenFrom = &at, hiddenFrom
 	if err != nil {
-		v.unread = new(err)
+		v.knownAtErr = new(err)
 	}
 	v.retracted, v.editions, v.sourceNames, v.imported = nil, nil, nil, nil
 	if v.keys != nil && !v.keys.fixed {
@@ -32,20 +32,20 @@ func (v *View) KnownAt(at uint64) {
 
 // knew reports whether a commit had been made.
 func (v *View) knew(c assertion.Commit) bool {
-	return v.known == nil || c.At <= *v.known && !v.beyond(c.Position) && !v.hiddenUntilPublished(c.Position)
+	return v.known == nil || c.At <= *v.known && !v.isPastEnd(c.Position) && !v.hiddenUntilPublished(c.Position)
 }
 
 // latest returns the newest entry below a prefix of keys that end in a
 // sequence, as was known.
 func (v *View) latest(prefix []byte) (e assertion.Recorded[assertion.Entry], found bool, err error) {
-	if v.unused(prefix) {
+	if v.certainlyLacks(prefix) {
 		return e, false, nil
 	}
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
 	if err != nil {
-		return e, false, v.db.explain(err)
+		return e, false, v.db.checkCorruption(err)
 	}
-	defer func() { err = errors.Join(err, v.db.explain(errors.Join(it.Error(), it.Close()))) }()
+	defer func() { err = errors.Join(err, v.db.checkCorruption(errors.Join(it.Error(), it.Close()))) }()
 	for ok := it.Last(); ok; ok = it.Prev() {
 		s, err := seqAtEnd(it.Key())
 		if err != nil {
@@ -54,7 +54,7 @@ func (v *View) latest(prefix []byte) (e assertion.Recorded[assertion.Entry], fou
 		if e, err = v.db.entryAt(v.snapshot, s); err != nil {
 			return e, false, err
 		}
-		if v.heeds(e) {
+		if v.inEffect(e) {
 			return e, true, nil
 		}
 	}
@@ -64,9 +64,9 @@ func (v *View) latest(prefix []byte) (e assertion.Recorded[assertion.Entry], fou
 // skipsBeforeSearch is how many unknown entries backwards reads before it searches for the newest known one.
 const skipsBeforeSearch = 4
 
-// backwards visits the known entries below a prefix of keys that end in a sequence, newest first and
+// walkBackwards visits the known entries below a prefix of keys that end in a sequence, newest first and
 // from before a position if one is given, until visit returns false.
-func backwards[E assertion.Entry](v *View, prefix []byte, before *assertion.Position, visit func(assertion.Recorded[E]) (bool, error)) (err error) {
+func walkBackwards[E assertion.Entry](v *View, prefix []byte, before *assertion.Position, visit func(assertion.Recorded[E]) (bool, error)) (err error) {
 	end := upperBound(prefix)
 	if before != nil {
 		s := newSeq(*before)
@@ -74,9 +74,9 @@ func backwards[E assertion.Entry](v *View, prefix []byte, before *assertion.Posi
 	}
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: end})
 	if err != nil {
-		return v.db.explain(err)
+		return v.db.checkCorruption(err)
 	}
-	defer func() { err = errors.Join(err, v.db.explain(errors.Join(it.Error(), it.Close()))) }()
+	defer func() { err = errors.Join(err, v.db.checkCorruption(errors.Join(it.Error(), it.Close()))) }()
 	for ok, skipped := it.Last(), 0; ok; {
 		s, err := seqAtEnd(it.Key())
 		if err != nil {
@@ -108,13 +108,13 @@ func backwards[E assertion.Entry](v *View, prefix []byte, before *assertion.Posi
 	return nil
 }
 
-// all returns every entry below a prefix of keys that end in a sequence, as was
+// allEntries returns every entry below a prefix of keys that end in a sequence, as was
 // known, in log order within each group of keys.
-func all[E assertion.Entry](v *View, prefix []byte) (out []assertion.Recorded[E], err error) {
-	if v.unused(prefix) {
+func allEntries[E assertion.Entry](v *View, prefix []byte) (out []assertion.Recorded[E], err error) {
+	if v.certainlyLacks(prefix) {
 		return nil, nil
 	}
-	err = v.db.groups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
+	err = v.db.walkGroups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
 		s, err := seqAtEnd(k)
 		if err != nil {
 			return false, err
@@ -131,12 +131,12 @@ func all[E assertion.Entry](v *View, prefix []byte) (out []assertion.Recorded[E]
 // entryOf returns the entry of a sequence; false if it was not known, or is void.
 func entryOf[E assertion.Entry](v *View, s seq) (r assertion.Recorded[E], ok bool, err error) {
 	e, err := v.db.entryAt(v.snapshot, s)
-	if err != nil || !v.heeds(e) {
+	if err != nil || !v.inEffect(e) {
 		return r, false, err
 	}
 	entry, is := e.Entry.(E)
 	if !is {
-		return r, false, v.db.explain(fmt.Errorf("%w: entry %x is a %s", ErrCorrupt, s, e.Entry.Kind()))
+		return r, false, v.db.checkCorruption(fmt.Errorf("%w: entry %x is a %s", ErrCorrupt, s, e.Entry.Kind()))
 	}
 	return assertion.Recorded[E]{Entry: entry, Commit: e.Commit, Authority: e.Authority}, true, nil
 }
@@ -144,10 +144,10 @@ func entryOf[E assertion.Entry](v *View, s seq) (r assertion.Recorded[E], ok boo
 // newestOfEach returns the newest entry, by timestamp and not later than until,
 // of each group of keys that end in an order, as was known.
 func newestOfEach[E assertion.Entry](v *View, prefix []byte, until uint64) (out []assertion.Recorded[E], err error) {
-	if v.unused(prefix) {
+	if v.certainlyLacks(prefix) {
 		return nil, nil
 	}
-	err = v.db.groups(v.snapshot, prefix, orderLen, func(k, _ []byte) (bool, error) {
+	err = v.db.walkGroups(v.snapshot, prefix, orderLen, func(k, _ []byte) (bool, error) {
 		o, err := orderAtEnd(k)
 		if err != nil || o.timestamp() > until {
 			return false, err
@@ -176,12 +176,12 @@ func newestOfVoices[E assertion.Entry](v *View, entries []assertion.Recorded[E],
 	if keys == nil {
 		return entries
 	}
-	kept, places := entries[:0], map[[2]assertion.AgentID]int{}
+	kept, indexes := entries[:0], map[[2]assertion.AgentID]int{}
 	for _, e := range entries {
 		by, on, at := of(e.Entry)
 		pair := [2]assertion.AgentID{keys.Voice(by), keys.Voice(on)}
-		if i, seen := places[pair]; !seen {
-			places[pair], kept = len(kept), append(kept, e)
+		if i, seen := indexes[pair]; !seen {
+			indexes[pair], kept = len(kept), append(kept, e)
 		} else if _, _, other := of(kept[i].Entry); at > other || at == other && e.Commit.Compare(kept[i].Commit.Position) > 0 {
 			kept[i] = e
 		}
@@ -227,10 +227,10 @@ func (v *View) Derived(claim assertion.Hash, limit int) ([]*assertion.Claim, err
 // claimsBelow returns up to limit claims that keys ending in a sequence point
 // to.
 func (v *View) claimsBelow(prefix []byte, limit int, voidToo bool) (out []*assertion.Claim, err error) {
-	if v.unused(prefix) {
+	if v.certainlyLacks(prefix) {
 		return nil, nil
 	}
-	err = v.db.groups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
+	err = v.db.walkGroups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
 		if len(out) == limit {
 			return false, errStop
 		}
@@ -250,7 +250,7 @@ func (v *View) claimsBelow(prefix []byte, limit int, voidToo bool) (out []*asser
 // Labels returns the newest gold label of each question, by question, without
 // those that were taken back.
 func (v *View) Labels() (out []assertion.Recorded[*assertion.Label], err error) {
-	records, err := all[*assertion.Label](v, lookup(aboutLabel))
+	records, err := allEntries[*assertion.Label](v, lookup(aboutLabel))
 	if err != nil {
 		return nil, err
 	}
@@ -284,7 +284,7 @@ func (v *View) ComputedAt(k assertion.Kind) (p assertion.Position, found bool, e
 	prefix := lookup(aboutComputed, []byte{byte(k)})
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
 	if err != nil {
-		return p, false, v.db.explain(err)
+		return p, false, v.db.checkCorruption(err)
 	}
 	found = it.Last()
 	if found {
@@ -292,7 +292,7 @@ func (v *View) ComputedAt(k assertion.Kind) (p assertion.Position, found bool, e
 		s, err = seqAtEnd(it.Key())
 		p = s.position()
 	}
-	return p, found, v.db.explain(errors.Join(err, it.Error(), it.Close()))
+	return p, found, v.db.checkCorruption(errors.Join(err, it.Error(), it.Close()))
 }
 
 // NewestTrustChange is the position in the log of the last gold label, endorsement
@@ -303,7 +303,7 @@ func (v *View) NewestTrustChange() (p assertion.Position, err error) {
 		return p, nil
 	}
 	if err == nil && len(raw) != seqLen {
-		err = v.db.explain(fmt.Errorf("%w: the last change of trust has %d bytes", ErrCorrupt, len(raw)))
+		err = v.db.checkCorruption(fmt.Errorf("%w: the last change of trust has %d bytes", ErrCorrupt, len(raw)))
 	}
 	if err != nil {
 		return p, err
@@ -314,7 +314,7 @@ func (v *View) NewestTrustChange() (p assertion.Position, err error) {
 // NodeKeys returns every key that a node ever signed receipts with, by node and
 // then in log order.
 func (v *View) NodeKeys() ([]assertion.Recorded[*assertion.NodeKey], error) {
-	return all[*assertion.NodeKey](v, lookup(aboutNode))
+	return allEntries[*assertion.NodeKey](v, lookup(aboutNode))
 }
 
 // Subjects returns up to limit subjects that begin with a prefix, in their
@@ -327,9 +327,9 @@ func (v *View) Subjects(begin, cursor string, limit int) (subjects []string, nex
 	prefix := key(spaceSubject, []byte(begin))
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
 	if err != nil {
-		return nil, "", v.db.explain(err)
+		return nil, "", v.db.checkCorruption(err)
 	}
-	defer func() { err = errors.Join(err, v.db.explain(errors.Join(it.Error(), it.Close()))) }()
+	defer func() { err = errors.Join(err, v.db.checkCorruption(errors.Join(it.Error(), it.Close()))) }()
 	ok := it.First()
 	if len(after) > 0 {
 		ok = it.SeekGE(key(spaceSubject, after, []byte{1}))
@@ -337,7 +337,7 @@ func (v *View) Subjects(begin, cursor string, limit int) (subjects []string, nex
 	for ok {
 		end := bytes.IndexByte(it.Key(), 0)
 		if end < 0 {
-			return nil, "", v.db.explain(fmt.Errorf("%w: key %x", ErrCorrupt, it.Key()))
+			return nil, "", v.db.checkCorruption(fmt.Errorf("%w: key %x", ErrCorrupt, it.Key()))
 		}
 		subject := bytes.Clone(it.Key()[1:end])
 		known, err := v.knewSubject(it, subject)
@@ -396,7 +396,7 @@ func (v *View) Predicates(subject string, limit int) (predicates []string, err e
 	prefix := questionStateKey(append([]byte(subject), 0))
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
 	if err != nil {
-		return nil, v.db.explain(err)
+		return nil, v.db.checkCorruption(err)
 	}
 	for ok := it.First(); ok && len(predicates) < limit && err == nil; ok = it.Next() {
 		var t questionState
@@ -404,5 +404,5 @@ func (v *View) Predicates(subject string, limit int) (predicates []string, err e
 			predicates = append(predicates, string(bytes.TrimSuffix(it.Key()[len(prefix):], zero)))
 		}
 	}
-	return predicates, v.db.explain(errors.Join(err, it.Error(), it.Close()))
+	return predicates, v.db.checkCorruption(errors.Join(err, it.Error(), it.Close()))
 }

@@ -236,7 +236,7 @@ func put(t rapid.TB, db *DB, e assertion.Entry, c assertion.Commit, admission as
 // the marks to the questions that have several values.
 func checkTallies(t *rapid.T, v *View) {
 	marked := map[string]bool{}
-	err := v.db.groups(v.snapshot, supportKey(supportSeveral), 0, func(k, _ []byte) (bool, error) {
+	err := v.db.walkGroups(v.snapshot, supportKey(supportSeveral), 0, func(k, _ []byte) (bool, error) {
 		marked[string(k[len(markKey(0, nil)):])] = true
 		return false, nil
 	})

@@ -27,14 +27,14 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 		return cluster.Created, hash, nil // its commit time is all that it is
 	}
 	if p, ok := e.(*assertion.Publication); ok {
-		outcome, err := b.decide(p, c)
+		outcome, err := b.applyPublication(p, c)
 		return outcome, hash, err
 	}
 	if ended, ok := e.(*assertion.SignOut); ok {
 		outcome, err := b.signOut(ended, c.At)
 		return outcome, hash, err
 	}
-	if refused, err := b.refuses(e, c); err != nil || refused {
+	if refused, err := b.refuseErased(e, c); err != nil || refused {
 		return cluster.Erased, hash, err
 	}
 	if step, ok := e.(*assertion.ImportStep); ok && c.Offset < sliceOffset {
@@ -58,7 +58,7 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 		outcome, ruling = cluster.Created, admission.Authority
 	}
 	if err == nil && outcome == cluster.Created {
-		outcome, err = b.spend(&admission, c.At)
+		outcome, err = b.useProofOfWork(&admission, c.At)
 	}
 	changesKey := e.Kind() == assertion.KindSuccession || e.Kind() == assertion.KindRevocation
 	if err == nil && outcome == cluster.Created && changesKey && admission.Member != nil {
@@ -73,7 +73,7 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 	}
 	switch e.Kind() {
 	case assertion.KindLabel, assertion.KindEndorsement, assertion.KindSeeds:
-		if err := b.blind.Set(keyTrust, s[:], nil); err != nil {
+		if err := b.writeOnly.Set(keyTrust, s[:], nil); err != nil {
 			return 0, hash, err
 		}
 	}
@@ -81,12 +81,12 @@ func (b *Batch) Put(e assertion.Entry, record []byte, c assertion.Commit, admiss
 		return cluster.Created, hash, b.erase(erasure, c)
 	}
 	if changesKey {
-		return cluster.Created, hash, b.rekey(recordedEntry{Entry: e, Commit: c, Authority: ruling})
+		return cluster.Created, hash, b.applyKeyChange(recordedEntry{Entry: e, Commit: c, Authority: ruling})
 	}
 	if step, ok := e.(*assertion.ImportStep); ok {
 		return cluster.Created, hash, b.applyStep(recordedStep{Entry: step, Commit: c, Authority: ruling})
 	}
-	return cluster.Created, hash, b.takeEffect(e)
+	return cluster.Created, hash, b.applyEffects(e)
 }
 
 func identity(e assertion.Entry, record []byte) assertion.Hash {
@@ -109,7 +109,7 @@ func (b *Batch) append(e assertion.Entry, record []byte, s seq, at uint64, autho
 		return err
 	}
 	if e.Kind() != assertion.KindAct {
-		b.head.digest.Add(b.db.writer.entries.entry(e.Kind(), record, authority))
+		b.head.digest.Add(b.db.writer.entryDigests.entry(e.Kind(), record, authority))
 	}
 	commit := assertion.Commit{Position: s.position(), At: at}
 	if err := b.addEntryLeaf(proof.Record{Commit: commit, Kind: e.Kind(), Authority: authority, Bytes: record}, e); err != nil {
@@ -117,11 +117,11 @@ func (b *Batch) append(e assertion.Entry, record []byte, s seq, at uint64, autho
 	}
 	for _, k := range lookups(e, s) {
 		b.db.used.add(k) // the condition of a decision in this batch reads it through a View
-		if err := b.recall.Set(k, nil, nil); err != nil {
+		if err := b.readable.Set(k, nil, nil); err != nil {
 			return err
 		}
 	}
-	return b.recall.Set(key(spaceEntry, s[:]), encodeEntry(e.Kind(), at, record, authority), nil)
+	return b.readable.Set(key(spaceEntry, s[:]), encodeEntry(e.Kind(), at, record, authority), nil)
 }
 
 // noteCosignature records that signers joined a claim. It is an event of the
@@ -137,7 +137,7 @@ func (b *Batch) noteCosignature(s *storedClaim, fresh []assertion.Signature, c a
 		return err
 	}
 	q := newSeq(c.Position)
-	return b.recall.Set(key(spaceEntry, q[:]), encodeEntry(assertion.KindCosignature, c.At, record, ""), nil)
+	return b.readable.Set(key(spaceEntry, q[:]), encodeEntry(assertion.KindCosignature, c.At, record, ""), nil)
 }
 
 // judge determines what becomes of an entry.
@@ -146,7 +146,7 @@ func (b *Batch) judge(e assertion.Entry, hash assertion.Hash, record []byte, aut
 	case *assertion.Source:
 		return b.judgeSource(e, authority)
 	case *assertion.Vote:
-		return b.judgeSigned(hash, func() (cluster.Outcome, error) { return b.exists(e.AssertionHash) })
+		return b.judgeSigned(hash, func() (cluster.Outcome, error) { return b.requireClaim(e.AssertionHash) })
 	case *assertion.Endorsement:
 		return b.judgeSigned(hash, func() (cluster.Outcome, error) { return cluster.Created, nil })
 	case *assertion.Epoch:
@@ -164,18 +164,18 @@ func (b *Batch) judge(e assertion.Entry, hash assertion.Hash, record []byte, aut
 	case *assertion.Decision:
 		return b.judgeReview(e)
 	case *assertion.Erasure, *assertion.Act:
-		return b.unlessPresent(e)
+		return b.existsIfPresent(e)
 	case *assertion.Tombstone:
 		return b.judgeTombstone(e)
 	}
 	// The rest has a newest record, which the same one again does not change.
 	keys := lookups(e, seq{})
 	prefix := keys[0][:len(keys[0])-seqLen]
-	return b.unlessCurrent(prefix, e.Kind(), record)
+	return b.existsIfNewest(prefix, e.Kind(), record)
 }
 
-// unlessCurrent is Exists if the newest entry below a prefix has the record.
-func (b *Batch) unlessCurrent(prefix []byte, k assertion.Kind, record []byte) (cluster.Outcome, error) {
+// existsIfNewest is Exists if the newest entry below a prefix has the record.
+func (b *Batch) existsIfNewest(prefix []byte, k assertion.Kind, record []byte) (cluster.Outcome, error) {
 	newest, found, err := b.newest(prefix)
 	if err != nil || !found {
 		return cluster.Created, err
@@ -192,25 +192,25 @@ func (b *Batch) unlessCurrent(prefix []byte, k assertion.Kind, record []byte) (c
 
 // newest returns the entry of the highest sequence below a prefix.
 func (b *Batch) newest(prefix []byte) (e assertion.Recorded[assertion.Entry], found bool, err error) {
-	it, err := b.recall.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
+	it, err := b.readable.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
 	if err != nil {
-		return e, false, b.db.explain(err)
+		return e, false, b.db.checkCorruption(err)
 	}
 	var s seq
 	found = it.Last()
 	if found {
 		s, err = seqAtEnd(it.Key())
 	}
-	if err := b.db.explain(errors.Join(err, it.Error(), it.Close())); err != nil || !found {
+	if err := b.db.checkCorruption(errors.Join(err, it.Error(), it.Close())); err != nil || !found {
 		return e, false, err
 	}
-	e, err = b.db.entryAt(b.recall, s)
+	e, err = b.db.entryAt(b.readable, s)
 	return e, true, err
 }
 
 // judgeSigned is Exists for an entry that is there already.
 func (b *Batch) judgeSigned(hash assertion.Hash, judge func() (cluster.Outcome, error)) (cluster.Outcome, error) {
-	_, found, err := b.signed(hash)
+	_, found, err := b.signedEntry(hash)
 	if err != nil {
 		return 0, err
 	}
@@ -220,45 +220,45 @@ func (b *Batch) judgeSigned(hash assertion.Hash, judge func() (cluster.Outcome, 
 	return judge()
 }
 
-// signed returns a signed entry by its hash.
-func (b *Batch) signed(hash assertion.Hash) (assertion.Recorded[assertion.Entry], bool, error) {
+// signedEntry returns a signed entry by its hash.
+func (b *Batch) signedEntry(hash assertion.Hash) (assertion.Recorded[assertion.Entry], bool, error) {
 	return b.newest(lookup(aboutHash, hash[:]))
 }
 
-// exists is Created if the claim is there.
-func (b *Batch) exists(claim assertion.Hash) (cluster.Outcome, error) {
-	_, err := b.db.get(b.recall, hashKey(claim))
+// requireClaim is Created if the claim is there.
+func (b *Batch) requireClaim(claim assertion.Hash) (cluster.Outcome, error) {
+	_, err := b.db.get(b.readable, hashKey(claim))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return cluster.TargetNotFound, nil
 	}
 	return cluster.Created, err
 }
 
-// any reports whether there is a key below a prefix.
-func (d *DB) any(from pebble.Reader, prefix []byte) (found bool, err error) {
+// hasPrefix reports whether there is a key below a prefix.
+func (d *DB) hasPrefix(from pebble.Reader, prefix []byte) (found bool, err error) {
 	it, err := from.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
 	if err != nil {
-		return false, d.explain(err)
+		return false, d.checkCorruption(err)
 	}
 	found = it.First()
-	return found, d.explain(errors.Join(it.Error(), it.Close()))
+	return found, d.checkCorruption(errors.Join(it.Error(), it.Close()))
 }
 
-// takeEffect changes the claims and sets that an entry bears on.
-func (b *Batch) takeEffect(e assertion.Entry) error {
+// applyEffects changes the claims and sets that an entry bears on.
+func (b *Batch) applyEffects(e assertion.Entry) error {
 	switch e := e.(type) {
 	case *assertion.Supersession:
 		return b.applySupersession(e)
 	case *assertion.Decision:
 		return b.applyReview(e)
 	case *assertion.Tombstone:
-		return errors.Join(b.bar(e.Hash), b.takeEffect(e.StandIn()))
+		return errors.Join(b.markErased(e.Hash), b.applyEffects(e.StandIn()))
 	case *assertion.SourceStatus:
 		k := lookup(aboutRetracted, e.Source[:])
 		if e.Retracted {
-			return b.recall.Set(k, nil, nil)
+			return b.readable.Set(k, nil, nil)
 		}
-		return b.recall.Delete(k, nil)
+		return b.readable.Delete(k, nil)
 	}
 	return nil
 }

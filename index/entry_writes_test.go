@@ -192,7 +192,7 @@ func TestAQuarantinedCorrection(t *testing.T) {
 // What is derived from a claim is looked at in as many steps as it takes, and counts
 // rightly in the end.
 func TestManyDerivedClaims(t *testing.T) {
-	const derived = 2*maxFollowed + 500
+	const derived = 2*maxCopiesPerUpdate + 500
 	s := newLedger(t)
 	origin := claimOf(0, 1)
 	s.put(origin, "")

@@ -12,7 +12,7 @@ func (b *Batch) judgeEpoch(e *assertion.Epoch) (cluster.Outcome, error) {
 	if e.Supersedes == nil {
 		return cluster.Created, nil
 	}
-	older, found, err := b.signed(*e.Supersedes)
+	older, found, err := b.signedEntry(*e.Supersedes)
 	if err != nil {
 		return 0, err
 	}
@@ -43,7 +43,7 @@ func (v *View) Epoch(h assertion.Hash) (assertion.Recorded[*assertion.Epoch], er
 // retracts, each with the first one that does. An epoch by a key that nobody owns
 // does neither, nor does one with a timestamp after until.
 func (v *View) SupersededEpochs(until uint64) (map[assertion.Hash]assertion.Hash, error) {
-	epochs, err := all[*assertion.Epoch](v, lookup(aboutEpoch))
+	epochs, err := allEntries[*assertion.Epoch](v, lookup(aboutEpoch))
 	if err != nil {
 		return nil, err
 	}

@@ -19,14 +19,14 @@ func (b *Batch) erase(e *assertion.Erasure, c assertion.Commit) error {
 		return nil
 	}
 	for _, h := range e.Claims {
-		if err := errors.Join(b.eraseClaim(h), b.bar(h)); err != nil {
+		if err := errors.Join(b.eraseClaim(h), b.markErased(h)); err != nil {
 			return err
 		}
 	}
 	for _, r := range e.Redactions {
 		err := b.redact(r, c)
 		if r.Fields != assertion.OnlyAuthority {
-			err = errors.Join(err, b.bar(r.Hash))
+			err = errors.Join(err, b.markErased(r.Hash))
 		}
 		if err != nil {
 			return err
@@ -52,28 +52,28 @@ func (b *Batch) eraseClaim(h assertion.Hash) error {
 	if err := b.uncount(s); err != nil {
 		return err
 	}
-	return errors.Join(b.keepErasedClaim(&s.claim), b.deleteClaim(s), b.buryClaim(&s.claim), b.eraseAbout(h))
+	return errors.Join(b.keepErasedClaim(&s.claim), b.deleteClaim(s), b.writeClaimTombstones(&s.claim), b.eraseAbout(h))
 }
 
 // uncount takes a claim out of the support of its question.
 func (b *Batch) uncount(s *storedClaim) error {
 	c := &s.claim
-	if err := b.change(s, func() { c.Superseded = true }); err != nil {
+	if err := b.updateClaim(s, func() { c.Superseded = true }); err != nil {
 		return err
 	}
 	t, err := b.questionStateOf(s)
 	if err != nil {
 		return err
 	}
-	if b.thinned == nil {
-		b.thinned = map[string]*questionState{}
+	if b.erasedFrom == nil {
+		b.erasedFrom = map[string]*questionState{}
 	}
-	b.thinned[string(question(c.Subject, c.Predicate))] = t
-	return b.unlink(t, s)
+	b.erasedFrom[string(question(c.Subject, c.Predicate))] = t
+	return b.unlinkCopies(t, s)
 }
 
 func (b *Batch) keysBelow(prefix []byte) (keys [][]byte, err error) {
-	err = b.each(prefix, func(k, _ []byte) error {
+	err = b.walkPrefix(prefix, func(k, _ []byte) error {
 		keys = append(keys, bytes.Clone(k))
 		return nil
 	})
@@ -106,24 +106,24 @@ func (b *Batch) deleteClaim(s *storedClaim) error {
 	}
 	// Whether a source can be retracted must not depend on where a batch ends, so one that
 	// was cited stays known.
-	err := errors.Join(b.recall.Set(lookup(aboutCited, c.SourceHash[:]), nil, nil), b.unlistSigners(s))
+	err := errors.Join(b.readable.Set(lookup(aboutCited, c.SourceHash[:]), nil, nil), b.unlistSigners(s))
 	for _, k := range keys {
-		err = errors.Join(err, b.blind.Delete(k, nil))
+		err = errors.Join(err, b.writeOnly.Delete(k, nil))
 	}
 	if c.ParentHash != nil {
-		err = errors.Join(err, b.recall.Delete(childKey(*c.ParentHash, s.seq), nil))
+		err = errors.Join(err, b.readable.Delete(childKey(*c.ParentHash, s.seq), nil))
 	}
 	if c.Review == assertion.ReviewPending {
 		b.head.pending--
 	}
 	b.head.count--
-	b.forget(s)
-	return errors.Join(err, b.recall.Delete(hashKey(c.Hash), nil), b.recall.Delete(claimKey(s.seq), nil))
+	b.removeFromDigest(s)
+	return errors.Join(err, b.readable.Delete(hashKey(c.Hash), nil), b.readable.Delete(claimKey(s.seq), nil))
 }
 
-// buryClaim leaves a tombstone at each commit of a claim's signatures. All but the first
+// writeClaimTombstones leaves a tombstone at each commit of a claim's signatures. All but the first
 // overwrite a cosignature, which holds a copy of the claim.
-func (b *Batch) buryClaim(c *assertion.Claim) error {
+func (b *Batch) writeClaimTombstones(c *assertion.Claim) error {
 	kind, authority := assertion.KindAssertion, c.Authority
 	for from, to := 0, 0; from < len(c.Signatures); from = to {
 		commit := c.SignatureCommits[from]
@@ -142,11 +142,11 @@ func (b *Batch) buryClaim(c *assertion.Claim) error {
 // dropEmptyQuestions deletes the questions whose last claim the batch has erased: their keys
 // hold names. It runs after writeSupport.
 func (b *Batch) dropEmptyQuestions() error {
-	for name, t := range b.thinned {
+	for name, t := range b.erasedFrom {
 		q := []byte(name)
 		used, err := b.inUse(q, t)
 		if err == nil && !used {
-			err = b.blind.Delete(questionStateKey(q), nil)
+			err = b.writeOnly.Delete(questionStateKey(q), nil)
 		}
 		if err != nil {
 			return err
@@ -158,16 +158,16 @@ func (b *Batch) dropEmptyQuestions() error {
 // inUse reports whether claims still need a questionState. It may miss hidden claims that are new
 // in the batch; those get one when they are shown.
 func (b *Batch) inUse(q []byte, t *questionState) (used bool, err error) {
-	if t.values+t.qualified+t.owed > 0 {
+	if t.values+t.qualified+t.pendingOriginals > 0 {
 		return true, nil
 	}
-	if used, err = b.db.any(b.recall, supportKey(supportDerived, t.id[:])); err != nil || used {
+	if used, err = b.db.hasPrefix(b.readable, supportKey(supportDerived, t.id[:])); err != nil || used {
 		return used, err
 	}
-	err = b.db.groups(b.db.db, key(spaceQuestion, q), orderLen, func(k, _ []byte) (bool, error) {
+	err = b.db.walkGroups(b.db.db, key(spaceQuestion, q), orderLen, func(k, _ []byte) (bool, error) {
 		o, err := orderAtEnd(k)
 		if err == nil {
-			_, err = b.db.get(b.recall, claimKey(o.seq()))
+			_, err = b.db.get(b.readable, claimKey(o.seq()))
 		}
 		if errors.Is(err, pebble.ErrNotFound) {
 			return false, nil

@@ -15,12 +15,12 @@ type recordedEntry = assertion.Recorded[assertion.Entry]
 // storedEntry reads an entry as it is stored: unlike entryAt it returns a tombstone, not
 // its stand-in. The error is pebble.ErrNotFound if there is none.
 func (b *Batch) storedEntry(s seq) (recordedEntry, error) {
-	raw, err := b.db.get(b.recall, key(spaceEntry, s[:]))
+	raw, err := b.db.get(b.readable, key(spaceEntry, s[:]))
 	if err != nil {
 		return recordedEntry{}, err
 	}
 	e, err := decodeEntry(s, raw)
-	return e, b.db.explain(err)
+	return e, b.db.checkCorruption(err)
 }
 
 // inEffect is an entry, or the stand-in of a tombstone that has one.
@@ -49,12 +49,12 @@ func (b *Batch) deleteEntry(e recordedEntry) error {
 		return err
 	}
 	if e.Entry.Kind() != assertion.KindAct {
-		b.head.digest.Remove(b.db.writer.entries.entry(e.Entry.Kind(), record, e.Authority))
+		b.head.digest.Remove(b.db.writer.entryDigests.entry(e.Entry.Kind(), record, e.Authority))
 	}
 	err = b.keepErasedEntry(proof.Record{Commit: e.Commit, Kind: e.Entry.Kind(), Authority: e.Authority, Bytes: record}, e.Entry)
 	s := newSeq(e.Commit.Position)
 	for _, k := range append(lookups(e.Entry, s), key(spaceEntry, s[:])) {
-		err = errors.Join(err, b.recall.Delete(k, nil))
+		err = errors.Join(err, b.readable.Delete(k, nil))
 	}
 	return err
 }
@@ -63,7 +63,7 @@ func (b *Batch) deleteEntry(e recordedEntry) error {
 func (b *Batch) eraseAbout(claim assertion.Hash) error {
 	changes, err := b.keysBelow(lookup(aboutVisibility, claim[:]))
 	for _, k := range changes {
-		err = errors.Join(err, b.recall.Delete(k, nil))
+		err = errors.Join(err, b.readable.Delete(k, nil))
 	}
 	if err != nil {
 		return err
@@ -76,7 +76,7 @@ func (b *Batch) eraseAbout(claim assertion.Hash) error {
 		for _, k := range keys {
 			s := seq(k[len(k)-seqLen:])
 			if about == aboutVote {
-				s = order(k[len(k)-orderLen:]).seq()
+				s = orderKey(k[len(k)-orderLen:]).seq()
 			}
 			e, err := b.storedEntry(s)
 			if err != nil {
@@ -85,7 +85,7 @@ func (b *Batch) eraseAbout(claim assertion.Hash) error {
 			err = b.deleteEntry(e)
 			if t := assertion.TombstoneOf(inEffect(e.Entry)); t != nil {
 				t.Supersedes, t.Type = nil, 0 // nothing is left to supersede
-				err = errors.Join(err, b.insert(t, e.Commit, e.Authority), b.bar(t.Hash))
+				err = errors.Join(err, b.insert(t, e.Commit, e.Authority), b.markErased(t.Hash))
 			}
 			if err != nil {
 				return err
@@ -125,15 +125,15 @@ func (b *Batch) redact(r assertion.Redaction, c assertion.Commit) error {
 	switch e.Entry.(type) {
 	case *assertion.Label, *assertion.Computed: // the leader computes trust again
 		s := newSeq(c.Position)
-		return b.blind.Set(keyTrust, s[:], nil)
+		return b.writeOnly.Set(keyTrust, s[:], nil)
 	}
 	return nil
 }
 
-// unlessPresent is Exists if an entry has the same first lookup, whatever its record.
-func (b *Batch) unlessPresent(e assertion.Entry) (cluster.Outcome, error) {
+// existsIfPresent is Exists if an entry has the same first lookup, whatever its record.
+func (b *Batch) existsIfPresent(e assertion.Entry) (cluster.Outcome, error) {
 	k := lookups(e, seq{})[0]
-	if found, err := b.db.any(b.recall, k[:len(k)-seqLen]); err != nil || found {
+	if found, err := b.db.hasPrefix(b.readable, k[:len(k)-seqLen]); err != nil || found {
 		return cluster.Exists, err
 	}
 	return cluster.Created, nil
@@ -142,13 +142,13 @@ func (b *Batch) unlessPresent(e assertion.Entry) (cluster.Outcome, error) {
 // judgeTombstone checks a tombstone from an export or a backup. Importing only adds:
 // where the entry itself is stored, it stays.
 func (b *Batch) judgeTombstone(t *assertion.Tombstone) (cluster.Outcome, error) {
-	if outcome, err := b.exists(t.Hash); err != nil || outcome == cluster.Created {
+	if outcome, err := b.requireClaim(t.Hash); err != nil || outcome == cluster.Created {
 		return cluster.Exists, err
 	}
 	return b.judgeSigned(t.Hash, func() (cluster.Outcome, error) {
-		outcome, err := b.unlessPresent(t)
+		outcome, err := b.existsIfPresent(t)
 		if s, ok := t.StandIn().(*assertion.Supersession); ok && err == nil && outcome == cluster.Created {
-			return b.exists(s.Superseded)
+			return b.requireClaim(s.Superseded)
 		}
 		return outcome, err
 	})

@@ -100,7 +100,7 @@ func (r *Rewrite) writeTables(ctx context.Context, options sstable.WriterOptions
 	if err != nil {
 		return nil, err
 	}
-	defer func() { err = errors.Join(err, r.source.explain(it.Close())) }()
+	defer func() { err = errors.Join(err, r.source.checkCorruption(it.Close())) }()
 	fs := r.source.options.FS
 	for it.First(); it.Valid(); {
 		path := fs.PathJoin(r.scratch, fmt.Sprintf("%d.sst", len(paths)))

@@ -202,7 +202,7 @@ func TestAnErasureLeavesNothingAndChangesNothingElse(t *testing.T) {
 		x.must(errors.Join(x.db.Flush(), x.db.Close()))
 		x.open()
 		for i, claim := range x.claims {
-			barred, err := x.db.Barred([]assertion.Entry{claim})
+			barred, err := x.db.ErasedResults([]assertion.Entry{claim})
 			x.must(err)
 			erased := after[x.hashes[i]] == ""
 			if erased != (len(barred) == 1) || erased && x.put(claim, assertion.Admission{}) != cluster.Erased {
@@ -228,7 +228,7 @@ func TestAnErasureLeavesNothingAndChangesNothingElse(t *testing.T) {
 // One batch follows only some of the claims that are derived from an erased one. Before SliceFormat
 // the erasure must follow them all, because a node may go back to a version that cannot do the rest.
 func TestErasingAClaimThatManyRepeat(t *testing.T) {
-	const copies = 3*maxFollowed + 5
+	const copies = 3*maxCopiesPerUpdate + 5
 	original := claimOf(0, 1)
 	nth := func(i int) *assertion.Assertion {
 		a := *original
@@ -245,7 +245,7 @@ func TestErasingAClaimThatManyRepeat(t *testing.T) {
 		"in the format of 0.3":    {SliceFormat - 1, copies + 1, 1},
 		"over several batches":    {SliceFormat, copies + 1, 3},
 		"the last copies go too":  {SliceFormat, copies - 9, 2},
-		"the remaining copies go": {SliceFormat, maxFollowed + 1, 1},
+		"the remaining copies go": {SliceFormat, maxCopiesPerUpdate + 1, 1},
 	} {
 		t.Run(name, func(t *testing.T) {
 			l := newLedger(t)
@@ -265,7 +265,7 @@ func TestErasingAClaimThatManyRepeat(t *testing.T) {
 				put(t, l.db, e, assertion.Commit{Position: assertion.Position{Index: uint64(2*copies + batch)}, At: testNow}, assertion.Admission{})
 				l.view(func(v *View) {
 					got, summed, err := v.Support(original.Subject, original.Predicate, testNow, assertion.Counting{})
-					linked, unread := v.db.any(v.snapshot, supportKey(supportDerived))
+					linked, unread := v.db.hasPrefix(v.snapshot, supportKey(supportDerived))
 					if done := batch == c.wantBatches; err != nil || unread != nil || summed != done || linked == done {
 						t.Fatalf("after batch %d: answered from sums %t (%v), links left %t (%v)", batch, summed, err, linked, unread)
 					}

@@ -44,16 +44,16 @@ func (f *erasedFilter) mayHave(h assertion.Hash) bool {
 // readErased fills the filter.
 func (d *DB) readErased() error {
 	prefix := lookup(aboutErased)
-	return d.groups(d.db, prefix, len(assertion.Hash{}), func(k, _ []byte) (bool, error) {
+	return d.walkGroups(d.db, prefix, len(assertion.Hash{}), func(k, _ []byte) (bool, error) {
 		d.erased.add(assertion.Hash(k[len(prefix):]))
 		return false, nil
 	})
 }
 
-// bar marks a hash as erased: its content is never stored again.
-func (b *Batch) bar(h assertion.Hash) error {
+// markErased marks a hash as erased: its content is never stored again.
+func (b *Batch) markErased(h assertion.Hash) error {
 	b.db.erased.add(h)
-	return b.recall.Set(lookup(aboutErased, h[:]), nil, nil)
+	return b.readable.Set(lookup(aboutErased, h[:]), nil, nil)
 }
 
 // anyErased reports whether one of some hashes is erased; nil ones are skipped.
@@ -69,20 +69,20 @@ func (d *DB) anyErased(r pebble.Reader, hashes ...*assertion.Hash) (bool, error)
 	return false, nil
 }
 
-// barred reports whether an entry was erased, or belongs to a claim that was.
-func (d *DB) barred(r pebble.Reader, e assertion.Entry) (bool, error) {
+// isErased reports whether an entry was erased, or belongs to a claim that was.
+func (d *DB) isErased(r pebble.Reader, e assertion.Entry) (bool, error) {
 	var claim, successor *assertion.Hash
 	switch e := e.(type) {
 	case *assertion.Correction:
 		for _, s := range e.Supersessions {
-			if barred, err := d.barred(r, s); err != nil || barred {
+			if barred, err := d.isErased(r, s); err != nil || barred {
 				return barred, err
 			}
 		}
-		return d.barred(r, e.Claim)
+		return d.isErased(r, e.Claim)
 	case *assertion.Settlements:
 		for i := range e.Decisions {
-			if barred, err := d.barred(r, e.Settlement(i)); err != nil || barred {
+			if barred, err := d.isErased(r, e.Settlement(i)); err != nil || barred {
 				return barred, err
 			}
 		}
@@ -103,12 +103,12 @@ func (d *DB) barred(r pebble.Reader, e assertion.Entry) (bool, error) {
 	return d.anyErased(r, &own, claim, successor)
 }
 
-// refuses is barred for an entry that is in the log already, which then has to be purged again.
-func (b *Batch) refuses(e assertion.Entry, c assertion.Commit) (bool, error) {
+// refuseErased is barred for an entry that is in the log already, which then has to be purged again.
+func (b *Batch) refuseErased(e assertion.Entry, c assertion.Commit) (bool, error) {
 	if !b.db.erased.used.Load() {
 		return false, nil
 	}
-	barred, err := b.db.barred(b.recall, e)
+	barred, err := b.db.isErased(b.readable, e)
 	if err != nil || !barred {
 		return false, err
 	}
@@ -116,12 +116,12 @@ func (b *Batch) refuses(e assertion.Entry, c assertion.Commit) (bool, error) {
 }
 
 func (b *Batch) needPurge(c assertion.Commit) error {
-	return b.blind.Set(keyPurge, binary.BigEndian.AppendUint64(nil, c.Index), nil)
+	return b.writeOnly.Set(keyPurge, binary.BigEndian.AppendUint64(nil, c.Index), nil)
 }
 
-// Barred returns the results of those entries that the newest state answers with
+// ErasedResults returns the results of those entries that the newest state answers with
 // cluster.Erased, by their place among the entries. It is cheaper than a view.
-func (d *DB) Barred(entries []assertion.Entry) (map[int]cluster.Result, error) {
+func (d *DB) ErasedResults(entries []assertion.Entry) (map[int]cluster.Result, error) {
 	if !d.erased.used.Load() {
 		return nil, nil
 	}
@@ -135,7 +135,7 @@ func (d *DB) Barred(entries []assertion.Entry) (map[int]cluster.Result, error) {
 		if admitted, ok := e.(*assertion.Admitted); ok {
 			e = admitted.Entry
 		}
-		barred, err := d.barred(shared.snapshot, e)
+		barred, err := d.isErased(shared.snapshot, e)
 		if err != nil {
 			return nil, err
 		}
@@ -181,14 +181,14 @@ func (v *View) missing(h assertion.Hash) error {
 
 // Erasures returns every part of every erasure, in log order.
 func (v *View) Erasures() ([]assertion.Recorded[*assertion.Erasure], error) {
-	parts, err := all[*assertion.Erasure](v, lookup(aboutErasure))
+	parts, err := allEntries[*assertion.Erasure](v, lookup(aboutErasure))
 	slices.SortFunc(parts, func(a, b assertion.Recorded[*assertion.Erasure]) int { return a.Commit.Compare(b.Commit.Position) })
 	return parts, err
 }
 
 // ErasureParts is how many parts Erasures returns, without reading them.
 func (v *View) ErasureParts() (n int, err error) {
-	err = v.db.groups(v.snapshot, lookup(aboutErasure), seqLen, func(_, _ []byte) (bool, error) {
+	err = v.db.walkGroups(v.snapshot, lookup(aboutErasure), seqLen, func(_, _ []byte) (bool, error) {
 		n++
 		return false, nil
 	})

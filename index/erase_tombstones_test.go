@@ -13,7 +13,7 @@ func TestWhatWasErasedIsNeverStoredAgain(t *testing.T) {
 	erased, kept, fresh, decision := stating(ann, "x", "p", "1"), stating(ann, "a", "p", "1"), stating(ann, "a", "p", "2"), deciding("x", "p", "1")
 	gone := erased.ContentHash()
 	s.store(erased, kept, decision)
-	expect(t, printed(s.db.Barred([]assertion.Entry{erased})), "map[]")
+	expect(t, printed(s.db.ErasedResults([]assertion.Entry{erased})), "map[]")
 	expect(t, printed(s.viewAt(0).PurgeIndex()), "0")
 	decisionHash, err := assertion.EntryHash(decision)
 	succeed(t, err)
@@ -44,7 +44,7 @@ func TestWhatWasErasedIsNeverStoredAgain(t *testing.T) {
 		erased, byAdmin(erased), correcting(erased, fresh), correcting(kept, erased), moving(ann, erased, assertion.Deprecated), replacement, decision,
 		&assertion.Vote{AssertionHash: gone, AgentID: agentNumber(bob), Weight: 1}, &assertion.Decision{Claim: gone, Reviewer: "ops"},
 	}
-	results, err := s.db.Barred(append(barred, settling("a", "x"), settling("a"), fresh, correcting(kept, fresh)))
+	results, err := s.db.ErasedResults(append(barred, settling("a", "x"), settling("a"), fresh, correcting(kept, fresh)))
 	expect(t, printed(len(results), results[len(barred)].Outcome, err), printed(len(barred)+1, cluster.Erased))
 	expect(t, printed(results[0].Hash, results[2].Hash, results[5].Hash), printed(gone, fresh.ContentHash(), replacement.Hash()))
 	for i, e := range barred {

@@ -45,16 +45,16 @@ func (v *View) walkFeed(after assertion.Position, limit int, all bool, kinds []a
 	if !wanted(assertion.KindAssertion) {
 		first = seq(bytes.Repeat([]byte{0xff}, seqLen)) // no claim is after it
 	}
-	claims, err := v.after(spaceClaim, first)
+	claims, err := v.iteratorAfter(spaceClaim, first)
 	if err != nil {
 		return false, err
 	}
-	entries, err := v.after(spaceEntry, from)
+	entries, err := v.iteratorAfter(spaceEntry, from)
 	if err != nil {
 		return false, errors.Join(err, claims.Close())
 	}
 	defer func() {
-		err = errors.Join(err, v.db.explain(errors.Join(claims.Error(), entries.Error(), claims.Close(), entries.Close())))
+		err = errors.Join(err, v.db.checkCorruption(errors.Join(claims.Error(), entries.Error(), claims.Close(), entries.Close())))
 	}()
 	budget := paging.NewBudget(limit)
 	for !budget.Full() && (claims.Valid() || entries.Valid()) {
@@ -69,14 +69,14 @@ func (v *View) walkFeed(after assertion.Position, limit int, all bool, kinds []a
 		}
 		s, err := seqAtEnd(append([]byte{0}, it.Key()...))
 		if err != nil {
-			return false, v.db.explain(err)
+			return false, v.db.checkCorruption(err)
 		}
 		if v.hiddenUntilPublished(s.position()) {
 			next := newSeq(assertion.Position{Index: s.position().Index + 1})
 			it.SeekGE(key(it.Key()[0], next[:]))
 			continue
 		}
-		shown := !claim || all || !hides(it.Value())
+		shown := !claim || all || !hiddenByReview(it.Value())
 		if !claim {
 			shown, err = v.visitEntry(s, it.Value(), all, visitEntry)
 		} else if shown {
@@ -97,7 +97,7 @@ func (v *View) walkFeed(after assertion.Position, limit int, all bool, kinds []a
 func (v *View) visitEntry(s seq, raw []byte, all bool, visit func(assertion.Event, int)) (shown bool, err error) {
 	e, err := decodeEntry(s, raw)
 	if err != nil {
-		return false, v.db.explain(err)
+		return false, v.db.checkCorruption(err)
 	}
 	if !all {
 		if hidden, err := v.concealed(e.Entry); hidden || err != nil {
@@ -108,12 +108,12 @@ func (v *View) visitEntry(s seq, raw []byte, all bool, visit func(assertion.Even
 	return true, nil
 }
 
-// after opens an iterator of a log-ordered space at the first key behind a
+// iteratorAfter opens an iterator of a log-ordered space at the first key behind a
 // sequence.
-func (v *View) after(space byte, s seq) (*pebble.Iterator, error) {
+func (v *View) iteratorAfter(space byte, s seq) (*pebble.Iterator, error) {
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: append(key(space, s[:]), 0), UpperBound: []byte{space + 1}})
 	if err != nil {
-		return nil, v.db.explain(err)
+		return nil, v.db.checkCorruption(err)
 	}
 	it.First()
 	return it, nil
@@ -139,7 +139,7 @@ func (v *View) concealed(e assertion.Entry) (bool, error) {
 func (v *View) claimEvent(s seq, raw []byte) (assertion.Event, error) {
 	stored, err := decodeStored(s, raw)
 	if err != nil {
-		return assertion.Event{}, v.db.explain(err)
+		return assertion.Event{}, v.db.checkCorruption(err)
 	}
 	c := &stored.claim
 	n := 0

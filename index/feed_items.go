@@ -17,7 +17,7 @@ func (v *View) FeedItems(after assertion.Position, limit int, kinds ...assertion
 	more, err = v.walkFeed(after, limit, false, kinds, func(s seq, raw []byte) (err error) {
 		last, err = storedQuestion(s, raw, last)
 		items = append(items, cluster.FeedItem{Position: s.position(), Question: last, Bytes: len(last.Subject) + len(last.Predicate)})
-		return v.db.explain(err)
+		return v.db.checkCorruption(err)
 	}, func(e assertion.Event, size int) {
 		items = append(items, cluster.FeedItem{Position: e.Commit.Position, Event: &e, Bytes: size})
 	})
@@ -38,7 +38,7 @@ func (v *View) ClaimAt(p assertion.Position) (*assertion.Claim, error) {
 	}
 	stored, err := decodeStored(newSeq(p), raw)
 	if err != nil {
-		return nil, v.db.explain(err)
+		return nil, v.db.checkCorruption(err)
 	}
 	c, err := v.asKnown(stored)
 	if c == nil && err == nil {

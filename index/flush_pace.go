@@ -30,8 +30,8 @@ func (p *pacedFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File,
 	if err != nil || !strings.HasSuffix(name, ".sst") {
 		return f, err
 	}
-	shared, _ := p.jobs.LoadOrStore(category, new(job))
-	return &pacedFile{File: newBufferedTable(f), fs: p, kind: category, job: shared.(*job)}, nil
+	shared, _ := p.jobs.LoadOrStore(category, new(pacedWork))
+	return &pacedFile{File: newBufferedTable(f), fs: p, kind: category, job: shared.(*pacedWork)}, nil
 }
 
 // Unwrap implements vfs.FS.
@@ -47,7 +47,7 @@ type pacedFile struct {
 	vfs.File
 	fs   *pacedFS
 	kind vfs.DiskWriteCategory
-	job  *job
+	job  *pacedWork
 }
 
 // Write implements vfs.File.

@@ -72,9 +72,9 @@ func (v *View) walkHashes(space []byte, p assertion.HashPrefix, visit func(asser
 		UpperBound: upperBound(slices.Concat(space, p.Last[:])),
 	})
 	if err != nil {
-		return v.db.explain(err)
+		return v.db.checkCorruption(err)
 	}
-	defer func() { err = errors.Join(err, v.db.explain(errors.Join(it.Error(), it.Close()))) }()
+	defer func() { err = errors.Join(err, v.db.checkCorruption(errors.Join(it.Error(), it.Close()))) }()
 	end := len(space) + len(p.First)
 	for ok := it.First(); ok; ok = it.SeekGE(upperBound(it.Key()[:end])) {
 		if len(it.Key()) < end {

@@ -44,7 +44,7 @@ type head struct {
 	leaves  uint64 // of the tree over the records
 	digest  lthash.State
 	keys    *assertion.KeyHistory
-	work    work
+	work    pendingWork
 }
 
 // write puts the head into a batch. The cluster's name and command format
@@ -74,7 +74,7 @@ func (d *DB) readHead(r pebble.Reader) (*head, error) {
 	case err != nil:
 		return nil, err
 	case len(raw) != 2:
-		return nil, d.explain(fmt.Errorf("%w: the command format has %d bytes, not 2", ErrCorrupt, len(raw)))
+		return nil, d.checkCorruption(fmt.Errorf("%w: the command format has %d bytes, not 2", ErrCorrupt, len(raw)))
 	default:
 		h.format = binary.BigEndian.Uint16(raw)
 	}
@@ -91,7 +91,7 @@ func (d *DB) readHead(r pebble.Reader) (*head, error) {
 		return nil, err
 	}
 	if h.applied, err = decodeApplied(raw); err != nil {
-		return nil, d.explain(err)
+		return nil, d.checkCorruption(err)
 	}
 	if h.count, err = d.readCount(r, keyCount); err != nil {
 		return nil, err
@@ -103,7 +103,7 @@ func (d *DB) readHead(r pebble.Reader) (*head, error) {
 		err = fmt.Errorf("%d bytes, not %d", len(raw), lthash.Bytes)
 	}
 	if err != nil {
-		return nil, d.explain(fmt.Errorf("%w: the digest state: %w", ErrCorrupt, err))
+		return nil, d.checkCorruption(fmt.Errorf("%w: the digest state: %w", ErrCorrupt, err))
 	}
 	h.digest = lthash.State(raw)
 	if h.work, err = d.readWork(r); err != nil {
@@ -121,7 +121,7 @@ func (d *DB) readCount(r pebble.Reader, k []byte) (uint64, error) {
 		err = fmt.Errorf("%d bytes, not 8", len(raw))
 	}
 	if err != nil {
-		return 0, d.explain(fmt.Errorf("%w: the counter %q: %w", ErrCorrupt, k, err))
+		return 0, d.checkCorruption(fmt.Errorf("%w: the counter %q: %w", ErrCorrupt, k, err))
 	}
 	return binary.BigEndian.Uint64(raw), nil
 }

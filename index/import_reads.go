@@ -46,7 +46,7 @@ func (v *View) Imports(source *assertion.Hash, before *assertion.Position, visit
 	}
 	var id assertion.Hash // of the last step, whose import begins at first
 	var first assertion.Position
-	return backwards(v, prefix, before, func(step recordedStep) (bool, error) {
+	return walkBackwards(v, prefix, before, func(step recordedStep) (bool, error) {
 		if step.Entry.Import != id || first.Index == 0 {
 			id = step.Entry.Import
 			err := v.ImportSteps(id, source, assertion.Position{}, func(s recordedStep) bool {
@@ -77,7 +77,7 @@ func (v *View) ImportSteps(id assertion.Hash, source *assertion.Hash, after asse
 	if source != nil {
 		prefix = lookup(aboutImportOf, id[:], source[:])
 	}
-	return v.db.groupsFrom(v.snapshot, prefix, slices.Concat(prefix, past[:], zero), seqLen, func(k, _ []byte) (bool, error) {
+	return v.db.walkGroupsFrom(v.snapshot, prefix, slices.Concat(prefix, past[:], zero), seqLen, func(k, _ []byte) (bool, error) {
 		s, err := seqAtEnd(k)
 		if err != nil {
 			return false, err
@@ -94,13 +94,13 @@ func (v *View) ImportSteps(id assertion.Hash, source *assertion.Hash, after asse
 // the hash of its step and no signature.
 func (v *View) visibilityChangesOf(claim assertion.Hash) (out []assertion.Recorded[*assertion.Supersession], err error) {
 	prefix := lookup(aboutVisibility, claim[:])
-	if v.unused(prefix) {
+	if v.certainlyLacks(prefix) {
 		return nil, nil
 	}
-	err = v.db.groups(v.snapshot, prefix, seqLen, func(k, value []byte) (bool, error) {
+	err = v.db.walkGroups(v.snapshot, prefix, seqLen, func(k, value []byte) (bool, error) {
 		t, err := decodeVisibilityChange(k, value)
 		if err != nil {
-			return false, v.db.explain(err)
+			return false, v.db.checkCorruption(err)
 		}
 		step, known, err := entryOf[*assertion.ImportStep](v, t.at)
 		if !known {

@@ -72,5 +72,5 @@ func (v *View) endingBefore(index, at uint64) *View {
 	return past
 }
 
-// beyond reports whether a position lies behind the end of a view of the past.
-func (v *View) beyond(p assertion.Position) bool { return v.end != 0 && p.Index >= v.end }
+// isPastEnd reports whether a position lies behind the end of a view of the past.
+func (v *View) isPastEnd(p assertion.Position) bool { return v.end != 0 && p.Index >= v.end }

@@ -27,7 +27,7 @@ func stepLookups(e *assertion.ImportStep, s seq) [][]byte {
 	}
 	switch e.Action {
 	case assertion.ImportEdition:
-		keys = append(keys, append(lineOf(aboutEdition, e.Source, e.Team), s[:]...))
+		keys = append(keys, append(teamEditionsPrefix(aboutEdition, e.Source, e.Team), s[:]...))
 		for _, gone := range e.Hashes {
 			keys = append(keys, lookup(aboutNamedStep, gone[:], s[:]))
 		}
@@ -69,7 +69,7 @@ func decodeVisibilityChange(k, value []byte) (t visibilityChange, err error) {
 // judgeStep determines what becomes of a step.
 func (b *Batch) judgeStep(e *assertion.ImportStep) (cluster.Outcome, error) {
 	if b.head.work.uncounted > 0 { // the slices may not have come to this source yet
-		if _, err := b.restand(e.Source); err != nil {
+		if _, err := b.recomputeActiveEditions(e.Source); err != nil {
 			return 0, err
 		}
 	}
@@ -93,7 +93,7 @@ func (b *Batch) judgeAction(e *assertion.ImportStep) (cluster.Outcome, error) {
 	case assertion.ImportAdded:
 		return cluster.Created, nil
 	}
-	latest, err := b.edition(e)
+	latest, err := b.precedingEdition(e)
 	if err != nil {
 		return 0, err
 	}
@@ -106,7 +106,7 @@ func (b *Batch) judgeAction(e *assertion.ImportStep) (cluster.Outcome, error) {
 			return cluster.TargetNotFound, err
 		}
 		naming, err := b.newestInEffect(lookup(aboutNamedStep, h[:]))
-		standing, unread := b.standing(named.Entry)
+		standing, unread := b.activeEditions(named.Entry)
 		switch taken := naming != nil; {
 		case err != nil || unread != nil:
 			return 0, errors.Join(err, unread)
@@ -114,7 +114,7 @@ func (b *Batch) judgeAction(e *assertion.ImportStep) (cluster.Outcome, error) {
 			return cluster.Exists, nil
 		case taken, slices.Contains(e.Hashes[:i], h): // by another edition, or by this one
 			return cluster.TargetNotFound, nil
-		case e.Action == assertion.ImportUndo && slices.ContainsFunc(standing, func(later *standingEdition) bool { return later.restsOn(named, b.head.keys) }):
+		case e.Action == assertion.ImportUndo && slices.ContainsFunc(standing, func(later *activeEdition) bool { return later.restsOn(named, b.head.keys) }):
 			return cluster.Outdated, nil
 		case !b.head.keys.Inherits(e.AgentID, named.Entry.AgentID):
 			outcome = cluster.NotOwner
@@ -140,10 +140,10 @@ func (b *Batch) joinsForeignImport(e *assertion.ImportStep) (bool, error) {
 // judgeListed refuses a step that lists a claim which is not its signer's to withdraw or restore.
 func (b *Batch) judgeListed(e *assertion.ImportStep) (cluster.Outcome, error) {
 	outcome := cluster.Created
-	err := b.listed(recordedStep{Entry: e}, func(s *storedClaim, owned bool) (err error) {
+	err := b.walkListedClaims(recordedStep{Entry: e}, func(s *storedClaim, owned bool) (err error) {
 		ruled := false
 		if owned && e.Action == assertion.ImportRestored {
-			ruled, err = b.ruledOut(s.claim.Hash, e.AgentID)
+			ruled, err = b.withdrawnByAdmin(s.claim.Hash, e.AgentID)
 		}
 		if !owned || ruled {
 			outcome = cluster.NotOwner
@@ -155,7 +155,7 @@ func (b *Batch) judgeListed(e *assertion.ImportStep) (cluster.Outcome, error) {
 
 // namedStep returns the step that an edition or an undo names, nil if there is none that it may name.
 func (b *Batch) namedStep(by *assertion.ImportStep, h assertion.Hash) (*recordedStep, error) {
-	found, _, err := b.signed(h)
+	found, _, err := b.signedEntry(h)
 	step, ok := found.Entry.(*assertion.ImportStep)
 	if err != nil || !ok || b.head.keys.Voids(step, found.Commit.Position) || step.Import != by.Import || step.Source != by.Source || step.Action == assertion.ImportUndo ||
 		(step.Action == assertion.ImportGone) != (by.Action == assertion.ImportEdition) {
@@ -164,11 +164,11 @@ func (b *Batch) namedStep(by *assertion.ImportStep, h assertion.Hash) (*recorded
 	return &recordedStep{Entry: step, Commit: found.Commit, Authority: found.Authority}, nil
 }
 
-// listed visits the claims that a step lists on its source, and says whether the step may withdraw
+// walkListedClaims visits the claims that a step lists on its source, and says whether the step may withdraw
 // and restore them. Claims that are not stored, as after an erasure or in a partial export, are left out.
-func (b *Batch) listed(step recordedStep, visit func(s *storedClaim, owned bool) error) error {
+func (b *Batch) walkListedClaims(step recordedStep, visit func(s *storedClaim, owned bool) error) error {
 	e := step.Entry
-	latest, err := b.edition(e)
+	latest, err := b.precedingEdition(e)
 	for i := 0; i < len(e.Hashes) && err == nil; i++ {
 		var s *storedClaim
 		if s, err = b.find(e.Hashes[i]); errors.Is(err, pebble.ErrNotFound) {
@@ -187,7 +187,7 @@ func (b *Batch) applyStep(step recordedStep) error {
 	case assertion.ImportAdded:
 		return err
 	case assertion.ImportEdition:
-		err = errors.Join(err, b.stand(step))
+		err = errors.Join(err, b.activateEdition(step))
 	}
 	if err == nil && step.Commit.Offset < sliceOffset {
 		_, err = b.changeVisibilityFrom(step, new(listCursor), new(math.MaxInt))
@@ -197,11 +197,11 @@ func (b *Batch) applyStep(step recordedStep) error {
 
 // noteRecorded takes a plain import that has got a step off the list of unfinished ones.
 func (b *Batch) noteRecorded(id assertion.Hash) error {
-	s, err := b.db.readStage(b.recall, id)
+	s, err := b.db.readStage(b.readable, id)
 	if s == nil || s.State != cluster.Sent {
 		return err
 	}
-	return b.recall.Delete(lookup(aboutUnfinished, id[:]), nil)
+	return b.readable.Delete(lookup(aboutUnfinished, id[:]), nil)
 }
 
 // visibilityRule decides whether a claim is withdrawn or restored, and returns nil to leave it as it is. last is
@@ -270,14 +270,14 @@ func (b *Batch) changeVisibilityFrom(step recordedStep, at *listCursor, left *in
 		}
 	}
 	if edition && of != &step {
-		err = b.recall.Delete(standingKey(of.Entry, of.Commit.Position), nil)
+		err = b.readable.Delete(activeEditionKey(of.Entry, of.Commit.Position), nil)
 	}
 	return true, err
 }
 
 // changeVisibility withdraws or restores the claims that a step lists.
 func (b *Batch) changeVisibility(step recordedStep, decide visibilityRule) error {
-	return b.listed(step, func(s *storedClaim, owned bool) error {
+	return b.walkListedClaims(step, func(s *storedClaim, owned bool) error {
 		last, err := b.currentVisibilityChange(s)
 		if err != nil || !owned {
 			return err
@@ -286,7 +286,7 @@ func (b *Batch) changeVisibility(step recordedStep, decide visibilityRule) error
 		if t == nil {
 			return nil
 		}
-		if err := b.recall.Set(lookup(aboutVisibility, s.claim.Hash[:], t.at[:]), t.encode(), nil); err != nil {
+		if err := b.readable.Set(lookup(aboutVisibility, s.claim.Hash[:], t.at[:]), t.encode(), nil); err != nil {
 			return err
 		}
 		return b.setSuperseded(s, t.hides)
@@ -294,14 +294,14 @@ func (b *Batch) changeVisibility(step recordedStep, decide visibilityRule) error
 }
 
 func (b *Batch) currentVisibilityChange(s *storedClaim) (last *visibilityChange, err error) {
-	if !s.claim.Superseded && !s.moved {
+	if !s.claim.Superseded && !s.stateChanged {
 		return nil, nil
 	}
 	if last, err = b.newestVisibilityChange(s.claim.Hash); err != nil || last == nil {
 		return nil, err
 	}
 	at := last.at.position()
-	err = b.hidingOrRestoring(s.claim.Hash, func(byHand recordedEntry, _ bool) {
+	err = b.walkSupersessions(s.claim.Hash, func(byHand recordedEntry, _ bool) {
 		if byHand.Commit.Compare(at) > 0 {
 			last = nil
 		}
@@ -310,10 +310,10 @@ func (b *Batch) currentVisibilityChange(s *storedClaim) (last *visibilityChange,
 }
 
 func (b *Batch) newestVisibilityChange(claim assertion.Hash) (last *visibilityChange, err error) {
-	err = b.each(lookup(aboutVisibility, claim[:]), func(k, value []byte) error {
+	err = b.walkPrefix(lookup(aboutVisibility, claim[:]), func(k, value []byte) error {
 		t, err := decodeVisibilityChange(k, value)
 		if err == nil && b.head.keys != nil {
-			step, err := b.db.entryAt(b.recall, t.at)
+			step, err := b.db.entryAt(b.readable, t.at)
 			if err != nil || b.head.keys.Voids(step.Entry, step.Commit.Position) {
 				return err
 			}
@@ -331,7 +331,7 @@ func (b *Batch) takenFrom(agent assertion.AgentID, claim assertion.Hash, after a
 	if err != nil || last == nil || !last.hides {
 		return false, err
 	}
-	by, err := b.db.entryAt(b.recall, last.at)
+	by, err := b.db.entryAt(b.readable, last.at)
 	step, ok := by.Entry.(*assertion.ImportStep)
 	return ok && step.Action == assertion.ImportEdition && by.Authority != "" && !b.head.keys.Inherits(agent, step.AgentID) && by.Commit.Compare(after) > 0, err
 }

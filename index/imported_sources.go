@@ -63,7 +63,7 @@ func (v *View) isImported(source assertion.Hash, subject string) (bool, error) {
 	if v.db.used.lacks(aboutImportsOf) {
 		return false, nil
 	}
-	memory, since := &v.db.imported, v.db.changes.swept.Load()
+	memory, since := &v.db.imported, v.db.changes.lastInvalidation.Load()
 	if !v.committed() || v.known != nil || v.keys != nil || v.head.applied.Index < since {
 		if v.imported == nil {
 			v.imported = new(importedSources)
@@ -86,15 +86,15 @@ func (v *View) isImported(source assertion.Hash, subject string) (bool, error) {
 func (v *View) findImporters(source assertion.Hash, subject string, before *assertion.Position) (found importers, err error) {
 	prefix := lookup(aboutImportsOf, source[:])
 	found.all = true
-	if v.unused(prefix) {
+	if v.certainlyLacks(prefix) {
 		return found, nil
 	}
-	err = backwards(v, prefix, before, func(step recordedStep) (bool, error) {
+	err = walkBackwards(v, prefix, before, func(step recordedStep) (bool, error) {
 		team := step.Entry.Team
 		if slices.Contains(found.teams, team) {
 			return true, nil
 		}
-		imports, err := v.imports(step.Entry)
+		imports, err := v.makesImported(step.Entry)
 		if imports {
 			found.teams, found.all = append(found.teams, team), !strings.HasPrefix(subject, team)
 		}
@@ -103,8 +103,8 @@ func (v *View) findImporters(source assertion.Hash, subject string, before *asse
 	return found, err
 }
 
-// imports reports whether a step that is not void makes its source imported.
-func (v *View) imports(step *assertion.ImportStep) (bool, error) {
+// makesImported reports whether a step that is not void makes its source imported.
+func (v *View) makesImported(step *assertion.ImportStep) (bool, error) {
 	if step.Action == assertion.ImportGone || step.Action == assertion.ImportUndo {
 		return false, nil
 	}
@@ -119,7 +119,7 @@ func (v *View) imports(step *assertion.ImportStep) (bool, error) {
 // or since which it is not. So a follower looks at a source once, however many steps an import has.
 func (v *View) ChangesImported(step *assertion.ImportStep, at assertion.Position) (changes bool, err error) {
 	if step.Action != assertion.ImportUndo {
-		if imports, err := v.imports(step); err != nil || !imports {
+		if imports, err := v.makesImported(step); err != nil || !imports {
 			return false, err
 		}
 		earlier, err := v.findImporters(step.Source, step.Team, &at)
@@ -128,7 +128,7 @@ func (v *View) ChangesImported(step *assertion.ImportStep, at assertion.Position
 	if imported, err := v.isImported(step.Source, step.Team); err != nil || imported {
 		return false, err
 	}
-	err = backwards(v, lookup(aboutImportsOf, step.Source[:]), nil, func(last recordedStep) (bool, error) {
+	err = walkBackwards(v, lookup(aboutImportsOf, step.Source[:]), nil, func(last recordedStep) (bool, error) {
 		changes = last.Commit.Position == at
 		return last.Entry.Action != assertion.ImportUndo || last.Entry.Team != step.Team, nil
 	})
@@ -139,8 +139,8 @@ func (v *View) ChangesImported(step *assertion.ImportStep, at assertion.Position
 // position, in whatever state they are. It gives up and reports false if the source had very many claims.
 func (v *View) WalkHearsay(source assertion.Hash, before assertion.Position, visit func(*assertion.Claim)) (all bool, err error) {
 	var earlier []seq
-	err = v.db.groups(v.snapshot, key(spaceSource, source[:]), orderLen, func(k, _ []byte) (bool, error) {
-		if s := order(k[len(k)-orderLen:]).seq(); s.position().Compare(before) < 0 {
+	err = v.db.walkGroups(v.snapshot, key(spaceSource, source[:]), orderLen, func(k, _ []byte) (bool, error) {
+		if s := orderKey(k[len(k)-orderLen:]).seq(); s.position().Compare(before) < 0 {
 			earlier = append(earlier, s)
 		}
 		if len(earlier) > maxWalkedClaims {
@@ -166,7 +166,7 @@ func (v *View) WalkHearsay(source assertion.Hash, before assertion.Position, vis
 // noteImported makes a batch a sweeping one if the step at a position is the first to import its source.
 // An undo, which can change that back, always does.
 func (b *Batch) noteImported(step *assertion.ImportStep, at assertion.Position) error {
-	if b.sweeping {
+	if b.invalidatesCaches {
 		return nil
 	}
 	v, err := b.view()
@@ -174,6 +174,6 @@ func (b *Batch) noteImported(step *assertion.ImportStep, at assertion.Position) 
 		return err
 	}
 	earlier, err := v.findImporters(step.Source, step.Team, &at)
-	b.sweeping = !earlier.have(step.Team)
+	b.invalidatesCaches = !earlier.have(step.Team)
 	return err
 }

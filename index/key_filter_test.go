@@ -101,7 +101,7 @@ func TestQuestionsKeepTheirValuesWhileTheFilterLoads(t *testing.T) {
 	defer v.Close()
 	for q := range questions {
 		a := onOwnQuestion(q)
-		if values, _, err := v.Outline(a.Subject, a.Predicate); err != nil || values != want[q] {
+		if values, _, err := v.CountValues(a.Subject, a.Predicate); err != nil || values != want[q] {
 			t.Errorf("%s has %d values, want %d: %v", a.Subject, values, want[q], err)
 		}
 	}

@@ -28,7 +28,7 @@ func (d *DB) readKeys(r pebble.Reader) (*assertion.KeyHistory, error) {
 		}
 	}
 	var changes []recordedEntry
-	err = d.groups(r, lookup(aboutKeyChange), seqLen, func(k, _ []byte) (bool, error) {
+	err = d.walkGroups(r, lookup(aboutKeyChange), seqLen, func(k, _ []byte) (bool, error) {
 		change, err := d.entryAt(r, seq(k[len(k)-seqLen:]))
 		changes = append(changes, change)
 		return false, err
@@ -62,14 +62,14 @@ type viewKeys struct {
 // KeepKeys makes the view judge the past by what is known of signing keys now.
 func (v *View) KeepKeys() { v.keys, v.imported = &viewKeys{v.head.keys, true}, nil }
 
-// Supposing returns a Fork that shows the newest state as it would be with another history of keys.
+// WithKeyHistory returns a Fork that shows the newest state as it would be with another history of keys.
 // Like a view of the past, it cannot answer from sums.
-func (v *View) Supposing(keys *assertion.KeyHistory) io.Closer {
+func (v *View) WithKeyHistory(keys *assertion.KeyHistory) io.Closer {
 	return &View{db: v.db, snapshot: v.snapshot, head: v.head, known: new(uint64(math.MaxUint64)), hiddenFrom: v.head.work.hiddenFrom, keys: &viewKeys{keys, true}}
 }
 
-// heeds reports whether an entry was known, and is not void.
-func (v *View) heeds(e recordedEntry) bool {
+// inEffect reports whether an entry was known, and is not void.
+func (v *View) inEffect(e recordedEntry) bool {
 	return v.knew(e.Commit) && !v.Keys().Voids(e.Entry, e.Commit.Position)
 }
 

@@ -10,27 +10,29 @@ import (
 
 // From SliceFormat on, a succession or revocation takes effect with its own log entry, but leaves a
 // job to count the claims again that it bears on. Until that is done, the stored state of a claim and
-// its part in the sums follow from an earlier history of keys, which countedBy finds. Nobody sees that:
+// its part in the sums follow from an earlier history of keys, which historyCountedBy finds. Nobody sees that:
 //
 //   - A view works out the state of each claim that it loads, and does not rely on the sums.
 //   - A batch counts a claim again before it lets a record act on it (Batch.find).
 
-// recounts is what the writer keeps from one slice to the next, since it takes long to work out for
+// recountCache is what the writer keeps from one slice to the next, since it takes long to work out for
 // a long history of keys. Nothing that is stored depends on it.
-type recounts struct {
+type recountCache struct {
 	// walk is that of the oldest job, or nil.
-	walk *Rekeying
+	walk *KeyChangeWalk
 	// histories are those after a number of changes.
 	histories map[uint64]*assertion.KeyHistory
 }
 
 // keyChanges is how many successions and revocations there are, and counted how many of them every
 // claim's stored state follows from.
-func (h *head) keyChanges() uint64 { return uint64(len(h.keys.Changes())) }
-func (h *head) counted() uint64    { return h.keyChanges() - h.work.uncounted }
+func (h *head) keyChanges() uint64        { return uint64(len(h.keys.Changes())) }
+func (h *head) countedKeyChanges() uint64 { return h.keyChanges() - h.work.uncounted }
 
-// behind reports whether the stored state of a claim may not follow from the newest history of keys.
-func (h *head) behind(s *storedClaim) bool { return h.work.uncounted > 0 && s.counted < h.keyChanges() }
+// isStale reports whether the stored state of a claim may not follow from the newest history of keys.
+func (h *head) isStale(s *storedClaim) bool {
+	return h.work.uncounted > 0 && s.keyChangesCounted < h.keyChanges()
+}
 
 // historyAfter returns the history of keys after a number of changes.
 func (b *Batch) historyAfter(changes uint64) *assertion.KeyHistory {
@@ -50,33 +52,33 @@ func (b *Batch) historyAfter(changes uint64) *assertion.KeyHistory {
 	return history
 }
 
-// countedBy returns the history of keys that the stored state of a claim follows from.
-func (b *Batch) countedBy(s *storedClaim) *assertion.KeyHistory {
-	return b.historyAfter(max(s.counted, b.head.counted()))
+// historyCountedBy returns the history of keys that the stored state of a claim follows from.
+func (b *Batch) historyCountedBy(s *storedClaim) *assertion.KeyHistory {
+	return b.historyAfter(max(s.keyChangesCounted, b.head.countedKeyChanges()))
 }
 
 // continueRecount does some steps for the oldest change of keys that has a job. It returns where
 // the job goes on, or nil if it is done.
 func (b *Batch) continueRecount(cursor []byte, steps int) (next []byte, err error) {
-	kept, counted := &b.db.writer.recounts, b.head.counted()
+	kept, counted := &b.db.writer.recounts, b.head.countedKeyChanges()
 	if kept.walk == nil {
-		kept.walk = NewRekeying(b.historyAfter(counted), b.historyAfter(counted+1))
+		kept.walk = NewKeyChangeWalk(b.historyAfter(counted), b.historyAfter(counted+1))
 	}
-	s := rekeyChunk{Rekeying: kept.walk, left: steps}
-	if s.at, err = decodeRekeyCursor(cursor); err != nil {
-		return nil, b.db.explain(err)
+	s := keyChangeChunk{KeyChangeWalk: kept.walk, left: steps}
+	if s.at, err = decodeKeyChangeCursor(cursor); err != nil {
+		return nil, b.db.checkCorruption(err)
 	}
 	if s.view, err = b.view(); err != nil {
 		return nil, err
 	}
 	s.claim = func(c *storedClaim) error {
-		if c.counted > counted {
+		if c.keyChangesCounted > counted {
 			return nil
 		}
-		followed := b.followed
-		c.claim.JudgeBy(b.countedBy(c))
+		followed := b.copiesUpdated
+		c.claim.JudgeBy(b.historyCountedBy(c))
 		err := b.recount(c)
-		s.left -= stepsPerRewrite * (1 + b.followed - followed)
+		s.left -= stepsPerRewrite * (1 + b.copiesUpdated - followed)
 		b.head.work.Claims++
 		return err
 	}
@@ -87,14 +89,14 @@ func (b *Batch) continueRecount(cursor []byte, steps int) (next []byte, err erro
 			return nil
 		}
 		restood[step.Source] = true
-		editions, err := b.restand(step.Source)
+		editions, err := b.recomputeActiveEditions(step.Source)
 		s.left -= stepsPerRewrite * editions
 		return err
 	}
 	if more, err := s.walk(); err != nil || more {
 		return s.at.encode(), err
 	}
-	*kept = recounts{}
+	*kept = recountCache{}
 	b.head.work.uncounted--
 	return nil, nil
 }
@@ -106,29 +108,29 @@ func (b *Batch) recount(s *storedClaim) error {
 		return err
 	}
 	was := s.claim.Visible()
-	if err := b.withdraw(s); err != nil {
+	if err := b.uncountVoices(s); err != nil {
 		return err
 	}
 	s.claim.JudgeBy(b.head.keys)
-	if err := b.readmit(v, s); err != nil || was == s.claim.Visible() {
+	if err := b.recountVoices(v, s); err != nil || was == s.claim.Visible() {
 		return err
 	}
-	return b.follow(s)
+	return b.updateCopies(s)
 }
 
-// withdraw takes a claim out of the sums, and out of the lists of the keys that it has a voice for.
-func (b *Batch) withdraw(s *storedClaim) error {
+// uncountVoices takes a claim out of the sums, and out of the lists of the keys that it has a voice for.
+func (b *Batch) uncountVoices(s *storedClaim) error {
 	if err := b.unlistVoices(s); err != nil || !s.claim.Visible() {
 		return err
 	}
 	return b.hide(s)
 }
 
-// readmit undoes withdraw, after it has given the claim the state that follows from all that is not void.
-func (b *Batch) readmit(v *View, s *storedClaim) error {
+// recountVoices undoes withdraw, after it has given the claim the state that follows from all that is not void.
+func (b *Batch) recountVoices(v *View, s *storedClaim) error {
 	was := s.claim.Review
-	b.forget(s)
-	if err := v.restate(s); err != nil {
+	b.removeFromDigest(s)
+	if err := v.recomputeState(s); err != nil {
 		return err
 	}
 	if err := errors.Join(b.save(s), b.listVoices(s, s.claim.Signatures), b.noteReview(s, was)); err != nil || !s.claim.Visible() {
@@ -137,10 +139,10 @@ func (b *Batch) readmit(v *View, s *storedClaim) error {
 	return b.show(s)
 }
 
-// restate gives a claim the state that follows from all that is not void.
-func (v *View) restate(s *storedClaim) (err error) {
-	s.moved = s.moved || s.claim.Superseded
-	if !s.moved && s.releasedBy == 0 { // moved, so that a view of the past looks what was known
+// recomputeState gives a claim the state that follows from all that is not void.
+func (v *View) recomputeState(s *storedClaim) (err error) {
+	s.stateChanged = s.stateChanged || s.claim.Superseded
+	if !s.stateChanged && s.releasedBy == 0 { // moved, so that a view of the past looks what was known
 		return nil
 	}
 	stored := *v
@@ -149,11 +151,11 @@ func (v *View) restate(s *storedClaim) (err error) {
 		return err
 	}
 	if s.releasedBy > 0 {
-		if s.claim.Review, err = stored.reviewThen(s); err != nil {
+		if s.claim.Review, err = stored.reviewAsKnown(s); err != nil {
 			return err
 		}
 	}
-	if !s.moved {
+	if !s.stateChanged {
 		return nil
 	}
 	transitions, err := stored.Transitions(s.claim.Hash)
@@ -170,12 +172,12 @@ func (v *View) recounting() bool {
 // perhapsSeveral is what Opinions and Statements say while they cannot tell. It makes their callers read the claims.
 const perhapsSeveral = 2
 
-// maxOutlined is how many claims outlineByReading reads of a question that has a visible one.
+// maxOutlined is how many claims countValuesByReading reads of a question that has a visible one.
 const maxOutlined = 256
 
-// outlineByReading is Outline for a view that cannot rely on the sums. Of a large question it
+// countValuesByReading is Outline for a view that cannot rely on the sums. Of a large question it
 // assumes that some claims hold for a time only, which makes callers look closer.
-func (v *View) outlineByReading(subject, predicate string) (values, qualified uint64, err error) {
+func (v *View) countValuesByReading(subject, predicate string) (values, qualified uint64, err error) {
 	present := (&View{db: v.db, snapshot: v.snapshot, head: v.head}).withoutUnpublished()
 	it, distinct := present.Scan(assertion.Filter{Subject: subject, Predicate: predicate, Retracted: true}), map[assertion.ObjectValue]bool{}
 	for it.Next() {
@@ -197,7 +199,7 @@ func (v *View) predicatesByReading(subject string, limit int) (predicates []stri
 	stated, err := v.StatedPredicates(subject, math.MaxInt)
 	for i := 0; i < len(stated) && len(predicates) < limit && err == nil; i++ {
 		var values, qualified uint64
-		values, qualified, err = v.outlineByReading(subject, stated[i])
+		values, qualified, err = v.countValuesByReading(subject, stated[i])
 		if values+qualified > 0 {
 			predicates = append(predicates, stated[i])
 		}

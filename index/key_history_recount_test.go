@@ -22,7 +22,7 @@ func slice(t rapid.TB, db *DB, steps int) (written int, left cluster.Work) {
 	if err := errors.Join(b.Slice(steps), b.Commit()); err != nil {
 		t.Fatal(err)
 	}
-	return int(b.blind.Count() + b.recall.Count()), b.Work()
+	return int(b.writeOnly.Count() + b.readable.Count()), b.Work()
 }
 
 // drawStep draws a step of an import on some of the claims or earlier steps.

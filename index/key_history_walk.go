@@ -13,18 +13,18 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// Rekeying is a walk over what differs between two histories of keys. It goes in bounded chunks,
+// KeyChangeWalk is a walk over what differs between two histories of keys. It goes in bounded chunks,
 // each of which may read another view, and may come upon a claim more than once.
 //
 // The walk has parts, each a range of keys: the claims of each signing key that stands otherwise,
 // then the entries behind the earliest point that moved, and then, for each hash that a revocation
 // lists, the claim and the entries that have it.
-type Rekeying struct {
+type KeyChangeWalk struct {
 	before, after *assertion.KeyHistory
 	signers       []signedAfter
 	earliest      assertion.Position
 	listed        []assertion.Hash
-	at            rekeyCursor
+	at            keyChangeCursor
 }
 
 // signedAfter selects the claims of a signing key that came behind a point.
@@ -33,31 +33,31 @@ type signedAfter struct {
 	point assertion.Position
 }
 
-// rekeyCursor is where a Rekeying goes on: in which part, at which key, and at which of the claims
+// keyChangeCursor is where a Rekeying goes on: in which part, at which key, and at which of the claims
 // that the entry there has hidden or brought back.
-type rekeyCursor struct {
+type keyChangeCursor struct {
 	part, affected uint64
 	key            []byte
 }
 
-func (c rekeyCursor) encode() []byte {
+func (c keyChangeCursor) encode() []byte {
 	return append(binary.AppendUvarint(binary.AppendUvarint(nil, c.part), c.affected), c.key...)
 }
 
-// decodeRekeyCursor reads an empty cursor as the beginning.
-func decodeRekeyCursor(raw []byte) (c rekeyCursor, err error) {
+// decodeKeyChangeCursor reads an empty cursor as the beginning.
+func decodeKeyChangeCursor(raw []byte) (c keyChangeCursor, err error) {
 	if len(raw) == 0 {
 		return c, nil
 	}
-	n := numbers{b: raw}
+	n := numberReader{b: raw}
 	c.part, c.affected = n.uvarint(), n.uvarint()
 	c.key = n.b
 	return c, n.err
 }
 
-// NewRekeying begins the walk between a history and the one that follows from one more change.
-func NewRekeying(before, after *assertion.KeyHistory) *Rekeying {
-	d, r := before.Difference(after), &Rekeying{before: before, after: after, earliest: assertion.EndOfLog()}
+// NewKeyChangeWalk begins the walk between a history and the one that follows from one more change.
+func NewKeyChangeWalk(before, after *assertion.KeyHistory) *KeyChangeWalk {
+	d, r := before.Difference(after), &KeyChangeWalk{before: before, after: after, earliest: assertion.EndOfLog()}
 	points := d.Moved
 	if changes := after.Changes(); len(changes) > 0 { // a key that is revoked from now on has signed nothing since
 		now := changes[len(changes)-1].Commit.Position
@@ -81,16 +81,16 @@ func NewRekeying(before, after *assertion.KeyHistory) *Rekeying {
 }
 
 // Next visits the next claims that may count otherwise, and reports whether the walk goes on.
-func (r *Rekeying) Next(v *View, visit func(*assertion.Claim)) (more bool, err error) {
-	s := rekeyChunk{Rekeying: r, view: v, left: SliceSteps,
+func (r *KeyChangeWalk) Next(v *View, visit func(*assertion.Claim)) (more bool, err error) {
+	s := keyChangeChunk{KeyChangeWalk: r, view: v, left: SliceSteps,
 		claim: func(s *storedClaim) error { visit(&s.claim); return nil },
 		entry: func(recordedEntry) error { return nil }}
 	return s.walk()
 }
 
-// rekeyChunk is one bounded piece of a Rekeying.
-type rekeyChunk struct {
-	*Rekeying
+// keyChangeChunk is one bounded piece of a Rekeying.
+type keyChangeChunk struct {
+	*KeyChangeWalk
 	view *View
 	// left is how many steps it may still take. The visitors may lower it.
 	left int
@@ -103,21 +103,21 @@ type rekeyChunk struct {
 	claims *pebble.Iterator
 }
 
-// amongClaims are the options of rekeyChunk.claims.
+// amongClaims are the options of keyChangeChunk.claims.
 var amongClaims = pebble.IterOptions{LowerBound: []byte{spaceClaim}, UpperBound: []byte{spaceClaim + 1}}
 
 // walk visits some claims, and goes on until the steps are used up. It reports whether anything is left.
-func (s *rekeyChunk) walk(first ...seq) (more bool, err error) {
+func (s *keyChangeChunk) walk(first ...seq) (more bool, err error) {
 	if s.claims, err = s.view.snapshot.NewIter(&amongClaims); err != nil {
-		return false, s.view.db.explain(err)
+		return false, s.view.db.checkCorruption(err)
 	}
-	defer func() { err = errors.Join(err, s.view.db.explain(s.claims.Close())) }()
+	defer func() { err = errors.Join(err, s.view.db.checkCorruption(s.claims.Close())) }()
 	for _, at := range first {
 		if err := s.signedClaim(at); err != nil {
 			return false, err
 		}
 	}
-	for parts := uint64(len(s.signers) + 1 + 2*len(s.listed)); s.at.part < parts; s.at = (rekeyCursor{part: s.at.part + 1}) {
+	for parts := uint64(len(s.signers) + 1 + 2*len(s.listed)); s.at.part < parts; s.at = (keyChangeCursor{part: s.at.part + 1}) {
 		prefix, start, visit := s.part(int(s.at.part))
 		if len(s.at.key) > 0 {
 			start = s.at.key
@@ -126,7 +126,7 @@ func (s *rekeyChunk) walk(first ...seq) (more bool, err error) {
 		if start == nil {
 			start = prefix
 		}
-		err := s.view.db.groupsFrom(s.view.snapshot, prefix, start, 0, func(k, value []byte) (bool, error) {
+		err := s.view.db.walkGroupsFrom(s.view.snapshot, prefix, start, 0, func(k, value []byte) (bool, error) {
 			if !bytes.Equal(k, s.at.key) {
 				s.at.affected = 0
 			}
@@ -144,7 +144,7 @@ func (s *rekeyChunk) walk(first ...seq) (more bool, err error) {
 			return more, err
 		}
 		if s.left <= 0 {
-			s.at = rekeyCursor{part: s.at.part + 1}
+			s.at = keyChangeCursor{part: s.at.part + 1}
 			return s.at.part < parts, nil
 		}
 	}
@@ -152,7 +152,7 @@ func (s *rekeyChunk) walk(first ...seq) (more bool, err error) {
 }
 
 // part returns the keys of a part, where they begin if that is not at the first, and what to do with each.
-func (s *rekeyChunk) part(n int) (prefix, start []byte, visit func(k, value []byte) error) {
+func (s *keyChangeChunk) part(n int) (prefix, start []byte, visit func(k, value []byte) error) {
 	if n < len(s.signers) {
 		signer := s.signers[n]
 		return key(spaceAgent, signer.agent[:]), nil, func(k, _ []byte) error {
@@ -181,7 +181,7 @@ func (s *rekeyChunk) part(n int) (prefix, start []byte, visit func(k, value []by
 }
 
 // byHash passes on the place of a claim, unless it is not stored.
-func (s *rekeyChunk) byHash(h assertion.Hash, visit func(seq) error) error {
+func (s *keyChangeChunk) byHash(h assertion.Hash, visit func(seq) error) error {
 	s.left -= stepsPerKey
 	raw, err := s.view.db.get(s.view.snapshot, hashKey(h))
 	if errors.Is(err, pebble.ErrNotFound) {
@@ -198,22 +198,22 @@ func (s *rekeyChunk) byHash(h assertion.Hash, visit func(seq) error) error {
 }
 
 // read returns nil for a claim that the open batch has erased.
-func (s *rekeyChunk) read(at seq) (*storedClaim, error) {
+func (s *keyChangeChunk) read(at seq) (*storedClaim, error) {
 	s.left -= stepsPerRead
 	s.claims.SetOptions(&amongClaims) // shows what a batch has written meanwhile
 	if k := claimKey(at); !s.claims.SeekGE(k) || !bytes.Equal(s.claims.Key(), k) {
-		return nil, s.view.db.explain(s.claims.Error())
+		return nil, s.view.db.checkCorruption(s.claims.Error())
 	}
 	raw, err := s.claims.ValueAndErr()
 	if err != nil {
-		return nil, s.view.db.explain(err)
+		return nil, s.view.db.checkCorruption(err)
 	}
 	stored, err := decodeStored(at, bytes.Clone(raw))
-	return stored, s.view.db.explain(err)
+	return stored, s.view.db.checkCorruption(err)
 }
 
 // signedClaim visits a claim if one of its signatures stands otherwise, and then the parent of a transition too.
-func (s *rekeyChunk) signedClaim(at seq) error {
+func (s *keyChangeChunk) signedClaim(at seq) error {
 	c, err := s.read(at)
 	if err != nil || c == nil || !c.claim.StandsOtherwise(s.before, s.after) {
 		return err
@@ -224,7 +224,7 @@ func (s *rekeyChunk) signedClaim(at seq) error {
 	return s.byHash(*c.claim.ParentHash, s.affectedClaim)
 }
 
-func (s *rekeyChunk) affectedClaim(at seq) error {
+func (s *keyChangeChunk) affectedClaim(at seq) error {
 	c, err := s.read(at)
 	if err != nil || c == nil {
 		return err
@@ -234,7 +234,7 @@ func (s *rekeyChunk) affectedClaim(at seq) error {
 
 // signedEntry visits an entry if it is void in only one of the histories, and then the claims that it
 // has withdrawn or restored. It returns errStop if the steps end among those.
-func (s *rekeyChunk) signedEntry(at seq) error {
+func (s *keyChangeChunk) signedEntry(at seq) error {
 	s.left -= stepsPerRead
 	e, err := s.view.db.entryAt(s.view.snapshot, at)
 	if cosigned, ok := e.Entry.(*assertion.Cosignature); ok {
@@ -280,7 +280,7 @@ func (v *View) affectedBy(e assertion.Entry) (claims []assertion.Hash, err error
 			return e.Hashes, nil
 		}
 		for _, h := range e.Hashes {
-			err := v.db.groups(v.snapshot, lookup(aboutHash, h[:]), seqLen, func(k, _ []byte) (bool, error) {
+			err := v.db.walkGroups(v.snapshot, lookup(aboutHash, h[:]), seqLen, func(k, _ []byte) (bool, error) {
 				named, err := v.db.entryAt(v.snapshot, seq(k[len(k)-seqLen:]))
 				more, unread := v.affectedBy(named.Entry)
 				claims = append(claims, more...)
@@ -294,17 +294,17 @@ func (v *View) affectedBy(e assertion.Entry) (claims []assertion.Hash, err error
 	return claims, nil
 }
 
-// Rekeyed says what differs between a history of keys and the one that follows from one more change.
+// WalkKeyChange says what differs between a history of keys and the one that follows from one more change.
 // It visits, once each and in no order, the claims that may count otherwise, with all of their
 // signatures, and the other entries that are void in only one of the two. It ends soon after full
 // reports true.
-func (v *View) Rekeyed(before, after *assertion.KeyHistory, full func() bool, claim func(*assertion.Claim), entry func(recordedEntry) error) error {
+func (v *View) WalkKeyChange(before, after *assertion.KeyHistory, full func() bool, claim func(*assertion.Claim), entry func(recordedEntry) error) error {
 	seen := map[seq]bool{}
 	first := func(at seq) bool {
 		defer func() { seen[at] = true }()
 		return !seen[at]
 	}
-	s := rekeyChunk{Rekeying: NewRekeying(before, after), view: v,
+	s := keyChangeChunk{KeyChangeWalk: NewKeyChangeWalk(before, after), view: v,
 		claim: func(s *storedClaim) error {
 			if first(s.seq) {
 				claim(&s.claim)

@@ -22,7 +22,7 @@ const maxKeyChangesOfOne = 1000
 
 // view shows what the batch has written to recall, and needs no closing.
 func (b *Batch) view() (*View, error) {
-	return &View{db: b.db, snapshot: b.recall, head: b.head, asStored: true}, b.observeRecall()
+	return &View{db: b.db, snapshot: b.readable, head: b.head, asStored: true}, b.observeReadable()
 }
 
 // newestInEffect returns the newest entry below a prefix that is not void, or nil.
@@ -67,19 +67,19 @@ func (b *Batch) judgeKeyChange(e assertion.Entry) cluster.Outcome {
 func (b *Batch) chargeKeyChange(sender assertion.Holder) (cluster.Outcome, error) {
 	k := lookup(aboutKeyChanger, sender.Actor[:])
 	sent, err := uint64(0), error(nil)
-	if found, unread := b.db.any(b.recall, k); unread != nil {
+	if found, unread := b.db.hasPrefix(b.readable, k); unread != nil {
 		return 0, unread
 	} else if found {
-		sent, err = b.db.readCount(b.recall, k)
+		sent, err = b.db.readCount(b.readable, k)
 	}
 	if err != nil || sent >= maxKeyChangesOfOne {
 		return cluster.KeyHistoryFull, err
 	}
-	return cluster.Created, b.recall.Set(k, binary.BigEndian.AppendUint64(nil, sent+1), nil)
+	return cluster.Created, b.readable.Set(k, binary.BigEndian.AppendUint64(nil, sent+1), nil)
 }
 
-// rekey puts a succession or revocation into effect.
-func (b *Batch) rekey(change recordedEntry) error {
+// applyKeyChange puts a succession or revocation into effect.
+func (b *Batch) applyKeyChange(change recordedEntry) error {
 	at, after := newSeq(change.Commit.Position), b.head.keys.With(change)
 	var err error
 	if b.head.format >= SliceFormat {
@@ -89,7 +89,7 @@ func (b *Batch) rekey(change recordedEntry) error {
 	} else {
 		err = b.recountAtOnce(after)
 	}
-	return errors.Join(err, b.blind.Set(keyLastKeyChange, at[:], nil), b.outdateTrust(at))
+	return errors.Join(err, b.writeOnly.Set(keyLastKeyChange, at[:], nil), b.outdateTrust(at))
 }
 
 // recountAtOnce goes over to another history of keys as version 0.3 does, however many claims that bears on.
@@ -99,7 +99,7 @@ func (b *Batch) recountAtOnce(after *assertion.KeyHistory) error {
 		return err
 	}
 	wasVisible, sources := map[seq]bool{}, map[assertion.Hash]bool{}
-	found := rekeyChunk{Rekeying: NewRekeying(b.head.keys, after), view: v, left: math.MaxInt,
+	found := keyChangeChunk{KeyChangeWalk: NewKeyChangeWalk(b.head.keys, after), view: v, left: math.MaxInt,
 		claim: func(s *storedClaim) error {
 			s.claim.JudgeBy(b.head.keys)
 			wasVisible[s.seq] = s.claim.Visible()
@@ -120,24 +120,24 @@ func (b *Batch) recountAtOnce(after *assertion.KeyHistory) error {
 	}
 	// All leave the sums before any returns, since nothing tells which of them follow the new history.
 	claims := slices.SortedFunc(maps.Keys(wasVisible), func(a, b seq) int { return a.position().Compare(b.position()) })
-	if err := b.eachClaim(claims, b.withdraw); err != nil {
+	if err := b.eachClaim(claims, b.uncountVoices); err != nil {
 		return err
 	}
 	b.head.keys = after
 	var affected []seq
 	err = b.eachClaim(claims, func(s *storedClaim) error {
-		err := b.readmit(v, s)
+		err := b.recountVoices(v, s)
 		if wasVisible[s.seq] != s.claim.Visible() {
 			affected = append(affected, s.seq)
 		}
 		return err
 	})
 	if err == nil {
-		err = b.eachClaim(affected, b.follow)
+		err = b.eachClaim(affected, b.updateCopies)
 	}
 	for source := range sources {
 		if err == nil {
-			_, err = b.restand(source)
+			_, err = b.recomputeActiveEditions(source)
 		}
 	}
 	return err
@@ -145,13 +145,13 @@ func (b *Batch) recountAtOnce(after *assertion.KeyHistory) error {
 
 // newlySigned returns the claims that were signed in this batch, whose keys are in blind.
 func (b *Batch) newlySigned() (claims []seq, err error) {
-	for writes := b.blind.Reader(); ; {
+	for writes := b.writeOnly.Reader(); ; {
 		kind, k, _, ok, err := writes.Next()
 		if !ok {
 			return claims, err
 		}
 		if kind == pebble.InternalKeyKindSet && k[0] == spaceAgent {
-			claims = append(claims, order(k[len(k)-orderLen:]).seq())
+			claims = append(claims, orderKey(k[len(k)-orderLen:]).seq())
 		}
 	}
 }
@@ -172,8 +172,8 @@ func (b *Batch) eachClaim(claims []seq, visit func(*storedClaim) error) error {
 // outdateTrust has the leader compute the trust in agents again, if there is anything that it rests on.
 func (b *Batch) outdateTrust(at seq) error {
 	for _, about := range []byte{aboutLabel, aboutEndorsement, aboutSeeds} {
-		if found, err := b.db.any(b.recall, lookup(about)); err != nil || found {
-			return errors.Join(err, b.blind.Set(keyTrust, at[:], nil))
+		if found, err := b.db.hasPrefix(b.readable, lookup(about)); err != nil || found {
+			return errors.Join(err, b.writeOnly.Set(keyTrust, at[:], nil))
 		}
 	}
 	return nil

@@ -11,26 +11,26 @@ import (
 // control characters, so a zero byte ends them. An inverted timestamp or
 // sequence sorts the newest first.
 const (
-	spaceHash       = 'h' // hash → sequence
-	spaceClaim      = 'c' // sequence → stored claim, in log order
-	spaceQuestion   = 't' // subject 0 predicate 0 ^time ^sequence
-	spaceSubject    = 's' // subject 0 ^time ^sequence
-	spacePredicate  = 'p' // predicate 0 ^time ^sequence
-	spaceAgent      = 'a' // agent ^time ^sequence, one per signer and one for the first key of its line
-	spaceSource     = 'o' // source ^time ^sequence
-	spaceText       = 'X' // hash of a text's name ^time ^sequence (text_names.go)
-	spaceAll        = 'g' // ^time ^sequence
-	spaceChild      = 'k' // parent's hash, sequence of the child
-	spaceDerived    = 'j' // hash in derived_from, sequence of the claim that names it
-	spaceEntry      = 'r' // sequence → entry that is no claim, in log order
-	spaceLookup     = 'i' // what an entry is about (entry_lookups.go) → its sequence
-	spaceSupport    = 'e' // what stands behind the values of questions (support.go)
-	spaceWork       = 'u' // time, agent, nonce of a proof of work → tag of the request that used it
-	spaceTermChange = 'l' // log index of the first entry of a term → the term, and the entry before (raft_terms.go)
-	spaceSignOut    = 'z' // identity → its console sessions that have ended (signouts.go)
-	spaceTree       = 'f' // the leaves of the Merkle tree over the records (tree_writes.go)
-	spaceStage      = 'd' // id of a stage, part → what waits to be published (stage.go)
-	spaceMeta       = 'x' // name → singleton
+	spaceHash        = 'h' // hash → sequence
+	spaceClaim       = 'c' // sequence → stored claim, in log order
+	spaceQuestion    = 't' // subject 0 predicate 0 ^time ^sequence
+	spaceSubject     = 's' // subject 0 ^time ^sequence
+	spacePredicate   = 'p' // predicate 0 ^time ^sequence
+	spaceAgent       = 'a' // agent ^time ^sequence, one per signer and one for the first key of its line
+	spaceSource      = 'o' // source ^time ^sequence
+	spaceText        = 'X' // hash of a text's name ^time ^sequence (text_names.go)
+	spaceAll         = 'g' // ^time ^sequence
+	spaceChild       = 'k' // parent's hash, sequence of the child
+	spaceDerived     = 'j' // hash in derived_from, sequence of the claim that names it
+	spaceEntry       = 'r' // sequence → entry that is no claim, in log order
+	spaceLookup      = 'i' // what an entry is about (entry_lookups.go) → its sequence
+	spaceSupport     = 'e' // what stands behind the values of questions (support.go)
+	spaceProofOfWork = 'u' // time, agent, nonce of a proof of work → tag of the request that used it
+	spaceTermChange  = 'l' // log index of the first entry of a term → the term, and the entry before (raft_terms.go)
+	spaceSignOut     = 'z' // identity → its console sessions that have ended (signouts.go)
+	spaceTree        = 'f' // the leaves of the Merkle tree over the records (tree_writes.go)
+	spaceStage       = 'd' // id of a stage, part → what waits to be published (stage.go)
+	spaceMeta        = 'x' // name → singleton
 )
 
 // legacySpaces held the sums of version 0.1 (legacy.go). They are not to be used again, and neither is
@@ -86,10 +86,10 @@ func (s seq) position() assertion.Position {
 	return assertion.Position{Index: binary.BigEndian.Uint64(s[:]), Offset: binary.BigEndian.Uint16(s[8:])}
 }
 
-// order is the sort key "newest first": timestamp, then sequence, inverted.
-type order [orderLen]byte
+// orderKey is the sort key "newest first": timestamp, then sequence, inverted.
+type orderKey [orderLen]byte
 
-func newOrder(timestamp uint64, s seq) (o order) {
+func newOrder(timestamp uint64, s seq) (o orderKey) {
 	binary.BigEndian.PutUint64(o[:], ^timestamp)
 	for i, b := range s {
 		o[8+i] = ^b
@@ -97,9 +97,9 @@ func newOrder(timestamp uint64, s seq) (o order) {
 	return o
 }
 
-func (o order) timestamp() uint64 { return ^binary.BigEndian.Uint64(o[:]) }
+func (o orderKey) timestamp() uint64 { return ^binary.BigEndian.Uint64(o[:]) }
 
-func (o order) seq() (s seq) {
+func (o orderKey) seq() (s seq) {
 	for i := range s {
 		s[i] = ^o[8+i]
 	}
@@ -107,7 +107,7 @@ func (o order) seq() (s seq) {
 }
 
 // orderAtEnd reads the order that ends a key.
-func orderAtEnd(key []byte) (o order, err error) {
+func orderAtEnd(key []byte) (o orderKey, err error) {
 	if len(key) < orderLen+1 {
 		return o, fmt.Errorf("%w: key %x is too short", ErrCorrupt, key)
 	}

@@ -12,8 +12,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// boundary is the sequence of the first claim that was committed after a time.
-type boundary struct {
+// timeBoundary is the sequence of the first claim that was committed after a time.
+type timeBoundary struct {
 	at    uint64
 	first seq
 }
@@ -25,16 +25,16 @@ func (v *View) knewClaim(s seq) (bool, error) {
 		return v.known == nil, nil
 	}
 	if *v.known == math.MaxUint64 {
-		return !v.beyond(s.position()), nil
+		return !v.isPastEnd(s.position()), nil
 	}
-	if v.unknown == nil || v.unknown.at != *v.known {
+	if v.knownBoundary == nil || v.knownBoundary.at != *v.known {
 		first, err := v.firstUnknown(spaceClaim, *v.known)
 		if err != nil {
-			return false, v.db.explain(err)
+			return false, v.db.checkCorruption(err)
 		}
-		v.unknown = &boundary{*v.known, first}
+		v.knownBoundary = &timeBoundary{*v.known, first}
 	}
-	return bytes.Compare(s[:], v.unknown.first[:]) < 0 && !v.beyond(s.position()), nil
+	return bytes.Compare(s[:], v.knownBoundary.first[:]) < 0 && !v.isPastEnd(s.position()), nil
 }
 
 // PositionBefore is the position after which the feed has what was committed or published at or
@@ -52,7 +52,7 @@ func (v *View) PositionBefore(at uint64) (assertion.Position, error) {
 	for _, space := range []byte{spaceClaim, spaceEntry} {
 		first, err := v.firstUnknown(space, at-1)
 		if err != nil {
-			return assertion.Position{}, v.db.explain(err)
+			return assertion.Position{}, v.db.checkCorruption(err)
 		}
 		last = min(last, first.position().Index-1)
 	}
@@ -65,7 +65,7 @@ func (v *View) firstUnknownEntry() (seq, error) {
 		return pastEveryClaim(), nil
 	}
 	first, err := v.firstUnknown(spaceEntry, *v.known)
-	return first, v.db.explain(err)
+	return first, v.db.checkCorruption(err)
 }
 
 // firstUnknown is the sequence of the first claim, or other entry, that was committed after a

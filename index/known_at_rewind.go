@@ -21,7 +21,7 @@ func (v *View) isRetracted(source assertion.Hash) (bool, error) {
 	var retracted bool
 	if v.known == nil {
 		key := lookup(aboutRetracted, source[:])
-		if v.unused(key) {
+		if v.certainlyLacks(key) {
 			return false, nil
 		}
 		_, err := v.db.get(v.snapshot, key)
@@ -57,7 +57,7 @@ func (v *View) rewind(s *storedClaim) (known bool, err error) {
 		}
 	}
 	if c.Review != assertion.NotQuarantined {
-		if c.Review, err = v.reviewThen(s); err != nil {
+		if c.Review, err = v.reviewAsKnown(s); err != nil {
 			return false, err
 		}
 	}
@@ -68,12 +68,12 @@ func (v *View) rewind(s *storedClaim) (known bool, err error) {
 // say that the view knows and that have a timestamp up to until.
 func (v *View) rewindState(s *storedClaim, until uint64) (err error) {
 	c := &s.claim
-	if s.moved {
-		if c.Stage, err = v.stageThen(c, until); err != nil {
+	if s.stateChanged {
+		if c.Stage, err = v.stageAsKnown(c, until); err != nil {
 			return err
 		}
 	}
-	if !c.Superseded && !s.moved {
+	if !c.Superseded && !s.stateChanged {
 		return nil
 	}
 	all, err := v.Supersessions(c.Hash)
@@ -86,11 +86,11 @@ func (v *View) rewindState(s *storedClaim, until uint64) (err error) {
 	return err
 }
 
-// stageThen is the stage that the transitions known then, and made until a time, gave a claim.
-func (v *View) stageThen(c *assertion.Claim, until uint64) (assertion.Lifecycle, error) {
+// stageAsKnown is the stage that the transitions known then, and made until a time, gave a claim.
+func (v *View) stageAsKnown(c *assertion.Claim, until uint64) (assertion.Lifecycle, error) {
 	stage := c.Lifecycle
 	prefix := key(spaceChild, c.Hash[:])
-	err := v.db.groups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
+	err := v.db.walkGroups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
 		s, err := seqAtEnd(k)
 		if err != nil {
 			return false, err

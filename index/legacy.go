@@ -23,9 +23,9 @@ func (d *DB) adoptLegacy() error {
 		return nil
 	}
 	for _, space := range []byte(legacySpaces) {
-		found, err := d.any(d.db, []byte{space})
+		found, err := d.hasPrefix(d.db, []byte{space})
 		if found {
-			err = d.explain(d.db.DeleteRange([]byte{space}, []byte{space + 1}, pebble.NoSync))
+			err = d.checkCorruption(d.db.DeleteRange([]byte{space}, []byte{space + 1}, pebble.NoSync))
 		}
 		if err != nil {
 			return err
@@ -36,10 +36,10 @@ func (d *DB) adoptLegacy() error {
 
 // noteSupport spares the next version that opens the index a recount.
 func (b *Batch) noteSupport() error {
-	if b.head.format >= supportFormat || !b.db.writer.supported {
+	if b.head.format >= supportFormat || !b.db.writer.supportComplete {
 		return nil
 	}
-	return b.blind.Set(keySupport, b.head.supportNote(), nil)
+	return b.writeOnly.Set(keySupport, b.head.supportNote(), nil)
 }
 
 // recountBatch is how many claims are counted in one batch.
@@ -59,28 +59,28 @@ func (d *DB) recount() error {
 	}
 	h := d.writer.head
 	if bytes.Equal(noted, h.supportNote()) || h.applied.Index == 0 {
-		d.writer.supported = true
+		d.writer.supportComplete = true
 		return nil
 	}
 	began := time.Now()
-	d.writer.owes = true
+	d.writer.hasPendingCopies = true
 	d.options.Logger.Info("an earlier version wrote to the index: what stands behind the values is counted anew, once", "claims", h.count)
 	if err := d.db.DeleteRange([]byte{spaceSupport}, []byte{spaceSupport + 1}, pebble.NoSync); err != nil {
-		return d.explain(err)
+		return d.checkCorruption(err)
 	}
 	it, err := d.db.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceClaim}, UpperBound: []byte{spaceClaim + 1}})
 	if err != nil {
-		return d.explain(err)
+		return d.checkCorruption(err)
 	}
 	for more := it.First(); more && err == nil; {
 		more, err = d.recountSome(it)
 	}
-	if err := d.explain(errors.Join(err, it.Error(), it.Close())); err != nil {
+	if err := d.checkCorruption(errors.Join(err, it.Error(), it.Close())); err != nil {
 		return fmt.Errorf("count the claims anew: %w", err)
 	}
-	d.writer.supported = true
+	d.writer.supportComplete = true
 	d.options.Logger.Info("every claim is counted", "took", time.Since(began).Round(time.Millisecond))
-	return d.explain(d.db.Set(keySupport, d.writer.head.supportNote(), pebble.NoSync))
+	return d.checkCorruption(d.db.Set(keySupport, d.writer.head.supportNote(), pebble.NoSync))
 }
 
 // recountSome counts the next claims of an iterator, and reports whether there are more.

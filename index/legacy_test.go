@@ -54,7 +54,7 @@ func TestTheSumsOfVersion01AreReplaced(t *testing.T) {
 			fill(t, db, 100, 10, 10, one)
 			keysRead(t, db, resolve("skeptic", 110))
 			for _, space := range []byte(legacySpaces) {
-				if found, err := db.any(db.db, []byte{space}); found || err != nil {
+				if found, err := db.hasPrefix(db.db, []byte{space}); found || err != nil {
 					t.Errorf("the space %c is in use: %v", space, err)
 				}
 			}

@@ -132,10 +132,10 @@ func TestClaimsSinceAPositionAreCounted(t *testing.T) {
 	}
 	s.store(stating(ann, "a", "q", "1"))
 	v, first := s.viewAt(0), assertion.Position{Index: 1}
-	expect(t, printed(v.Since("a", "p", first, math.MaxUint64, 9)), "3")
-	expect(t, printed(v.Since("a", "p", first, math.MaxUint64, 2)), "2")
-	expect(t, printed(v.Since("a", "p", first, shelfTime-20, 9)), "2")
-	expect(t, printed(s.viewAt(2).Since("a", "p", first, math.MaxUint64, 9)), "1")
+	expect(t, printed(v.CountSince("a", "p", first, math.MaxUint64, 9)), "3")
+	expect(t, printed(v.CountSince("a", "p", first, math.MaxUint64, 2)), "2")
+	expect(t, printed(v.CountSince("a", "p", first, shelfTime-20, 9)), "2")
+	expect(t, printed(s.viewAt(2).CountSince("a", "p", first, math.MaxUint64, 9)), "1")
 }
 
 func TestQuestionsWithSeveralValuesAreListed(t *testing.T) {

@@ -21,9 +21,9 @@ func (v *View) Narrower(subject, predicate string, past bool, limit int) (subjec
 	prefix := questionStateKey([]byte(subject + ":"))
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
 	if err != nil {
-		return nil, false, v.db.explain(err)
+		return nil, false, v.db.checkCorruption(err)
 	}
-	defer func() { err = errors.Join(err, v.db.explain(errors.Join(it.Error(), it.Close()))) }()
+	defer func() { err = errors.Join(err, v.db.checkCorruption(errors.Join(it.Error(), it.Close()))) }()
 	wanted := append([]byte(predicate), 0)
 	ok := it.First()
 	for looked := 0; ok; looked++ {
@@ -47,10 +47,10 @@ func (v *View) Narrower(subject, predicate string, past bool, limit int) (subjec
 		}
 		t, err := decodeQuestionState(it.Value())
 		if err == nil && v.recounting() {
-			t.values, t.qualified, err = v.outlineByReading(string(name), predicate)
+			t.values, t.qualified, err = v.countValuesByReading(string(name), predicate)
 		}
 		if err != nil {
-			return nil, false, v.db.explain(err)
+			return nil, false, v.db.checkCorruption(err)
 		}
 		if t.values+t.qualified > 0 || past || v.known != nil { // what was visible then may be hidden now
 			if len(subjects) == limit {
@@ -63,17 +63,17 @@ func (v *View) Narrower(subject, predicate string, past bool, limit int) (subjec
 	return subjects, false, nil
 }
 
-// Since counts the claims on a question that were committed after a position in the log and have
+// CountSince counts the claims on a question that were committed after a position in the log and have
 // a timestamp up to until, as far as the view knows them. It stops at most, and looks at the newest claims by their own time.
-func (v *View) Since(subject, predicate string, after assertion.Position, until uint64, most int) (n int, err error) {
+func (v *View) CountSince(subject, predicate string, after assertion.Position, until uint64, most int) (n int, err error) {
 	prefix, past := key(spaceQuestion, question(subject, predicate)), newSeq(after)
 	newest := binary.BigEndian.AppendUint64(slices.Clip(prefix), ^until)
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: newest, UpperBound: upperBound(prefix)})
 	if err != nil {
-		return 0, v.db.explain(err)
+		return 0, v.db.checkCorruption(err)
 	}
 	for ok, looked := it.First(), 0; ok && n < most && looked < maxNarrower; ok, looked = it.Next(), looked+1 {
-		var o order
+		var o orderKey
 		if o, err = orderAtEnd(it.Key()); err != nil {
 			break
 		}
@@ -89,5 +89,5 @@ func (v *View) Since(subject, predicate string, after assertion.Position, until 
 			n++
 		}
 	}
-	return n, v.db.explain(errors.Join(err, it.Error(), it.Close()))
+	return n, v.db.checkCorruption(errors.Join(err, it.Error(), it.Close()))
 }

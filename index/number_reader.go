@@ -6,21 +6,21 @@ import (
 	"math"
 )
 
-// numbers reads numbers that were written one after the other. After the first
+// numberReader reads numbers that were written one after the other. After the first
 // error it reads zeros.
-type numbers struct {
+type numberReader struct {
 	b   []byte
 	err error
 }
 
-func (n *numbers) fail() {
+func (n *numberReader) fail() {
 	n.b = nil
 	if n.err == nil {
 		n.err = fmt.Errorf("%w: a value ends early", ErrCorrupt)
 	}
 }
 
-func (n *numbers) take(length uint64) []byte {
+func (n *numberReader) take(length uint64) []byte {
 	if length > uint64(len(n.b)) {
 		n.fail()
 		return nil
@@ -30,14 +30,14 @@ func (n *numbers) take(length uint64) []byte {
 	return taken
 }
 
-func (n *numbers) byte() byte {
+func (n *numberReader) byte() byte {
 	if b := n.take(1); b != nil {
 		return b[0]
 	}
 	return 0
 }
 
-func (n *numbers) uvarint() uint64 {
+func (n *numberReader) uvarint() uint64 {
 	v, length := binary.Uvarint(n.b)
 	if length <= 0 {
 		n.fail()
@@ -47,7 +47,7 @@ func (n *numbers) uvarint() uint64 {
 	return v
 }
 
-func (n *numbers) varint() int64 {
+func (n *numberReader) varint() int64 {
 	v, length := binary.Varint(n.b)
 	if length <= 0 {
 		n.fail()
@@ -57,7 +57,7 @@ func (n *numbers) varint() int64 {
 	return v
 }
 
-func (n *numbers) sum(s *sum) {
+func (n *numberReader) sum(s *exactSum) {
 	s.shift = int32(n.varint())
 	s.magnitude.SetBytes(n.take(n.uvarint()))
 }

@@ -12,16 +12,16 @@ import (
 const (
 	// fewSources is up to how many sources of a question are cheaper to read than its claims.
 	fewSources = 64
-	// On a question with more, WalkOthers reads the newest fewClaims, and then lists of fewSources keys. It
+	// On a question with more, WalkOwnOtherValues reads the newest fewClaims, and then lists of fewSources keys. It
 	// goes on with further times as many of each, up to lists of mostListed keys.
 	fewClaims  = 32
 	further    = 8
 	mostListed = 4096
 )
 
-// recent returns the value of a key of spaceSupport for a hint, or pebble.ErrNotFound. It asks the
+// cachedSupport returns the value of a key of spaceSupport for a hint, or pebble.ErrNotFound. It asks the
 // writer's cache first, so the value may be newer than the view.
-func (v *View) recent(k []byte) ([]byte, error) {
+func (v *View) cachedSupport(k []byte) ([]byte, error) {
 	if raw, known := v.db.writer.support.copyOf(k); known {
 		return raw, nil
 	}
@@ -30,7 +30,7 @@ func (v *View) recent(k []byte) ([]byte, error) {
 
 // recentState is recent for the state of a question.
 func (v *View) recentState(q []byte) (questionState, error) {
-	return v.decodedState(v.recent(questionStateKey(q)))
+	return v.decodedState(v.cachedSupport(questionStateKey(q)))
 }
 
 // storedState is recentState as of the view.
@@ -47,12 +47,12 @@ func (v *View) decodedState(raw []byte, err error) (questionState, error) {
 		return questionState{}, err
 	}
 	t, err := decodeQuestionState(raw)
-	return t, v.db.explain(err)
+	return t, v.db.checkCorruption(err)
 }
 
-// Opinions is how many values an agent gives on a question. It is for hints: the answer may be
+// CountAgentValues is how many values an agent gives on a question. It is for hints: the answer may be
 // that of a newer state than the view's, and is perhapsSeveral while claims are counted again.
-func (v *View) Opinions(subject, predicate string, agent assertion.AgentID) (values uint64, err error) {
+func (v *View) CountAgentValues(subject, predicate string, agent assertion.AgentID) (values uint64, err error) {
 	if v.recounting() {
 		return perhapsSeveral, nil
 	}
@@ -61,7 +61,7 @@ func (v *View) Opinions(subject, predicate string, agent assertion.AgentID) (val
 	if err != nil || t.inline || t.values == 0 {
 		return t.inlineList.opinions(agent), err
 	}
-	raw, err := v.recent(supportKey(supportAgent, t.id[:], agent[:]))
+	raw, err := v.cachedSupport(supportKey(supportAgent, t.id[:], agent[:]))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return 0, nil
 	}
@@ -69,12 +69,12 @@ func (v *View) Opinions(subject, predicate string, agent assertion.AgentID) (val
 		return 0, err
 	}
 	r, err := decodeAgent(raw)
-	return r.values, v.db.explain(err)
+	return r.values, v.db.checkCorruption(err)
 }
 
-// Statements is how many statements a source makes on a question, counting each signer and value
+// CountSourceStatements is how many statements a source makes on a question, counting each signer and value
 // once. Like Opinions, it is for hints.
-func (v *View) Statements(subject, predicate string, source assertion.Hash) (uint64, error) {
+func (v *View) CountSourceStatements(subject, predicate string, source assertion.Hash) (uint64, error) {
 	if v.recounting() {
 		return perhapsSeveral, nil
 	}
@@ -90,13 +90,13 @@ func (v *View) Statements(subject, predicate string, source assertion.Hash) (uin
 		return 0, err
 	}
 	record, err := decodeSource(raw)
-	return max(record.kept, 1), v.db.explain(err)
+	return max(record.kept, 1), v.db.checkCorruption(err)
 }
 
-// WalkSaid visits the visible claims of an agent on the question and the source of a, newest first, until
+// WalkOwnClaims visits the visible claims of an agent on the question and the source of a, newest first, until
 // visit returns false or it has read scan of them. It finds those with a period or a denial only if
 // qualified is set, and only among the newest scan such claims on the question.
-func (v *View) WalkSaid(a *assertion.Assertion, agent assertion.AgentID, qualified bool, scan int, visit func(*assertion.Claim) bool) (err error) {
+func (v *View) WalkOwnClaims(a *assertion.Assertion, agent assertion.AgentID, qualified bool, scan int, visit func(*assertion.Claim) bool) (err error) {
 	filter := assertion.Filter{Subject: a.Subject, Predicate: a.Predicate, Source: &a.SourceHash, OwnSource: true, Agent: &agent}
 	selected := func(c *assertion.Claim) bool { return !filter.Match(c) || !qualified && c.Qualified() || visit(c) }
 	w := agentWalk{view: v, agent: v.Keys().Voice(agent)}
@@ -123,10 +123,10 @@ func (v *View) WalkSaid(a *assertion.Assertion, agent assertion.AgentID, qualifi
 	return w.run(scan, selected)
 }
 
-// WalkOthers visits the visible claims of an agent on the question of a that state another value, newest
+// WalkOwnOtherValues visits the visible claims of an agent on the question of a that state another value, newest
 // first, until visit returns false. It leaves out those that a replaces, which are on its source and
 // not newer. Where no key leads to the agent's claims, it looks at the newest scan on the question.
-func (v *View) WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan int, visit func(*assertion.Claim) bool) (err error) {
+func (v *View) WalkOwnOtherValues(a *assertion.Assertion, agent assertion.AgentID, scan int, visit func(*assertion.Claim) bool) (err error) {
 	filter := assertion.Filter{Subject: a.Subject, Predicate: a.Predicate, Agent: &agent}
 	var last *assertion.Claim // a second way of finding them continues after it
 	stopped := false

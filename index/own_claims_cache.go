@@ -83,7 +83,7 @@ func (c *supportCache) statementsOf(q []byte, agent assertion.AgentID, applied u
 		return nil, false
 	}
 	for one := range slices.Chunk(list, saidLen) {
-		if o := order(one); o.seq().position().Index <= applied {
+		if o := orderKey(one); o.seq().position().Index <= applied {
 			said = append(said, statement{order: o, value: valueID(one[orderLen:])})
 		}
 	}

@@ -119,7 +119,7 @@ func TestOwnClaimsAreReadDuringWrites(t *testing.T) {
 		}
 		s.view(func(v *View) {
 			checkOtherClaims(t, v, first)
-			if values, err := v.Opinions(first.Subject, first.Predicate, first.Signatures[0].AgentID); values == 0 || err != nil {
+			if values, err := v.CountAgentValues(first.Subject, first.Predicate, first.Signatures[0].AgentID); values == 0 || err != nil {
 				t.Errorf("the agent gives %d values, %v", values, err)
 			}
 		})
@@ -136,7 +136,7 @@ func TestOpinionsAreTheSameWithAndWithoutTheCache(t *testing.T) {
 			for agent, want := range []uint64{3, 0} {
 				id := claimOf(agent, 0).Signatures[0].AgentID
 				_, known := s.db.writer.support.copyOf(questionStateKey(question(a.Subject, a.Predicate)))
-				if got, err := v.Opinions(a.Subject, a.Predicate, id); got != want || known != cached || err != nil {
+				if got, err := v.CountAgentValues(a.Subject, a.Predicate, id); got != want || known != cached || err != nil {
 					t.Errorf("agent %d gives %d values, want %d; cached %v, want %v; %v", agent, got, want, known, cached, err)
 				}
 			}

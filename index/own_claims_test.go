@@ -11,7 +11,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// checkOtherClaims holds Newest against a scan, and WalkOthers and WalkSaid for each signer of a claim.
+// checkOtherClaims holds Newest against a scan, and WalkOwnOtherValues and WalkOwnClaims for each signer of a claim.
 func checkOtherClaims(t rapid.TB, v *View, a *assertion.Assertion) {
 	const enough = 12
 	all, _, _, err := v.Claims(assertion.Filter{Subject: a.Subject, Predicate: a.Predicate}, 10_000, 10_000)
@@ -46,11 +46,13 @@ func checkOtherClaims(t rapid.TB, v *View, a *assertion.Assertion) {
 		agent := signature.AgentID
 		compare("other claims", func(c *assertion.Claim) bool {
 			return c.HasVoice(agent) && c.Object != a.Object && (c.SourceHash != a.SourceHash || c.Timestamp > a.Timestamp)
-		}, func(visit func(*assertion.Claim) bool) error { return v.WalkOthers(a, agent, 1000, visit) })
+		}, func(visit func(*assertion.Claim) bool) error { return v.WalkOwnOtherValues(a, agent, 1000, visit) })
 		for _, qualified := range []bool{false, true} {
 			compare("claims on the source", func(c *assertion.Claim) bool {
 				return c.HasVoice(agent) && c.SourceHash == a.SourceHash && (qualified || !c.Qualified())
-			}, func(visit func(*assertion.Claim) bool) error { return v.WalkSaid(a, agent, qualified, 1000, visit) })
+			}, func(visit func(*assertion.Claim) bool) error {
+				return v.WalkOwnClaims(a, agent, qualified, 1000, visit)
+			})
 		}
 	}
 }

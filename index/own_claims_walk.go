@@ -27,7 +27,7 @@ type agentWalk struct {
 
 // queuedClaim is the newest unvisited claim of a list. follow queues those that come after it.
 type queuedClaim struct {
-	order   order
+	order   orderKey
 	skipped bool
 	claim   *assertion.Claim // nil if it is not loaded yet
 	follow  func() error     // may be nil
@@ -79,14 +79,14 @@ func (w *agentWalk) close() error {
 	if w.iterator == nil {
 		return nil
 	}
-	return w.view.db.explain(w.iterator.Close())
+	return w.view.db.checkCorruption(w.iterator.Close())
 }
 
 // below limits the walk's iterator to the keys with a prefix.
 func (w *agentWalk) below(prefix []byte) (_ *pebble.Iterator, err error) {
 	if w.iterator == nil {
 		w.iterator, err = w.view.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
-		return w.iterator, w.view.db.explain(err)
+		return w.iterator, w.view.db.checkCorruption(err)
 	}
 	w.iterator.SetBounds(prefix, upperBound(prefix))
 	return w.iterator, nil
@@ -94,7 +94,7 @@ func (w *agentWalk) below(prefix []byte) (_ *pebble.Iterator, err error) {
 
 // after finds the next key in a list whose keys end in an order, or the first one if last is nil.
 // The value is valid until the iterator moves.
-func (w *agentWalk) after(list []byte, last *order) (next *order, value []byte, err error) {
+func (w *agentWalk) after(list []byte, last *orderKey) (next *orderKey, value []byte, err error) {
 	it, err := w.below(list)
 	if err != nil {
 		return nil, nil, err
@@ -104,10 +104,10 @@ func (w *agentWalk) after(list []byte, last *order) (next *order, value []byte, 
 		from = slices.Concat(list, last[:], zero)
 	}
 	if !it.SeekGE(from) {
-		return nil, nil, w.view.db.explain(it.Error())
+		return nil, nil, w.view.db.checkCorruption(it.Error())
 	}
 	o, err := orderAtEnd(it.Key())
-	return &o, it.Value(), w.view.db.explain(err)
+	return &o, it.Value(), w.view.db.checkCorruption(err)
 }
 
 // queueInline queues the agent's claims on a question without sums, of one source unless that is nil.
@@ -128,7 +128,7 @@ func (w *agentWalk) queueInline(source *assertion.Hash) error {
 }
 
 // queueQualified queues up to most claims with a period or a denial. No key says whose they are.
-func (w *agentWalk) queueQualified(last *order, most int) error {
+func (w *agentWalk) queueQualified(last *orderKey, most int) error {
 	if w.state.qualified == 0 || most == 0 {
 		return nil
 	}
@@ -142,7 +142,7 @@ func (w *agentWalk) queueQualified(last *order, most int) error {
 
 // queueSource queues the agent's claims on a source.
 func (w *agentWalk) queueSource(source assertion.Hash) error {
-	who := &speaker{w.state.id, source, w.agent}
+	who := &agentOnSource{w.state.id, source, w.agent}
 	raw, err := w.view.db.get(w.view.snapshot, who.sourceKey())
 	if errors.Is(err, pebble.ErrNotFound) {
 		return nil
@@ -152,12 +152,12 @@ func (w *agentWalk) queueSource(source assertion.Hash) error {
 	}
 	record, err := decodeSource(raw)
 	if err != nil {
-		return w.view.db.explain(err)
+		return w.view.db.checkCorruption(err)
 	}
 	return w.queueRecord(who, &record)
 }
 
-func (w *agentWalk) queueRecord(who *speaker, record *sourceRecord) error {
+func (w *agentWalk) queueRecord(who *agentOnSource, record *sourceRecord) error {
 	if record.kept == 0 {
 		if record.agent == who.agent {
 			w.queueStatement(who, record.only.order, record.only.value, 0)
@@ -173,7 +173,7 @@ func (w *agentWalk) queueRecord(who *speaker, record *sourceRecord) error {
 	}
 	current, err := decodeStatement(raw)
 	if err != nil {
-		return w.view.db.explain(err)
+		return w.view.db.checkCorruption(err)
 	}
 	w.queueStatement(who, current.order, current.value, record.kept-1)
 	return nil
@@ -182,7 +182,7 @@ func (w *agentWalk) queueRecord(who *speaker, record *sourceRecord) error {
 // queueStatement queues a speaker's newest claim on a value. After it come the earlier claims on that
 // value, and up to more statements on other values. That count keeps the walk from the end of
 // their list, which may have many deleted keys.
-func (w *agentWalk) queueStatement(who *speaker, o order, value valueID, more uint64) {
+func (w *agentWalk) queueStatement(who *agentOnSource, o orderKey, value valueID, more uint64) {
 	skipped := w.other != nil && value == w.otherValue
 	if w.replaced(who, o) || skipped && more == 0 {
 		return
@@ -208,7 +208,7 @@ func (w *agentWalk) queueStatement(who *speaker, o order, value valueID, more ui
 }
 
 // queueEarlier queues the claims with which a speaker has stated a value before.
-func (w *agentWalk) queueEarlier(who *speaker, value valueID, last *order) error {
+func (w *agentWalk) queueEarlier(who *agentOnSource, value valueID, last *orderKey) error {
 	o, _, err := w.after(who.key(supportEarlier, value[:]), last)
 	if o == nil || err != nil || w.replaced(who, *o) {
 		return err
@@ -217,7 +217,7 @@ func (w *agentWalk) queueEarlier(who *speaker, value valueID, last *order) error
 	return nil
 }
 
-func (w *agentWalk) replaced(who *speaker, o order) bool {
+func (w *agentWalk) replaced(who *agentOnSource, o orderKey) bool {
 	return w.other != nil && who.source == w.other.SourceHash && o.timestamp() <= w.other.Timestamp
 }
 
@@ -241,15 +241,15 @@ func (w *agentWalk) queueAllSources(most int) (queued bool, err error) {
 		var s stated
 		copy(s.source[:], it.Key()[len(prefix):])
 		if s.record, err = decodeSource(it.Value()); err != nil {
-			return false, w.view.db.explain(err)
+			return false, w.view.db.checkCorruption(err)
 		}
 		if s.record.kept > 0 || s.record.agent == w.agent {
 			found = append(found, s)
 		}
 	}
-	err = w.view.db.explain(it.Error())
+	err = w.view.db.checkCorruption(it.Error())
 	for i := 0; i < len(found) && err == nil; i++ {
-		err = w.queueRecord(&speaker{w.state.id, found[i].source, w.agent}, &found[i].record)
+		err = w.queueRecord(&agentOnSource{w.state.id, found[i].source, w.agent}, &found[i].record)
 	}
 	return true, err
 }
@@ -279,7 +279,7 @@ func (w *agentWalk) queueDissent(most int) (queued bool, err error) {
 		ok = it.Next()
 	}
 	if err := it.Error(); err != nil {
-		return false, w.view.db.explain(err)
+		return false, w.view.db.checkCorruption(err)
 	}
 	for source := range sources {
 		if err := w.queueSource(source); err != nil {

@@ -25,7 +25,7 @@ const (
 // iterator costs many times as much as moving one, so it keeps them open until the view is closed.
 // It changes no result.
 type pass struct {
-	family *family
+	forkGroup *forkGroup
 	cursors
 	// What all subjects share is remembered, for the time known.
 	predicates memo[string, *assertion.Recorded[*assertion.Predicate]]
@@ -34,10 +34,10 @@ type pass struct {
 	aliased    *bool
 	// The aliases of a subject are asked for again with each of its questions.
 	aliases memo[string, []assertion.Recorded[*assertion.Alias]]
-	// left is what the last view of an idle pass has remembered.
-	left sourceMemos
+	// inheritedMemos is what the last view of an idle pass has remembered.
+	inheritedMemos sourceMemos
 	// ahead is nil before the first ReadAhead (pass_ahead.go).
-	ahead *ahead
+	ahead *readAheadBuffer
 }
 
 type cursors struct {
@@ -46,8 +46,8 @@ type cursors struct {
 	lookups           map[byte]*cursor // by their letter
 }
 
-// family is what a view and its forks share while they show the same time by the same keys.
-type family struct {
+// forkGroup is what a view and its forks share while they show the same time by the same keys.
+type forkGroup struct {
 	known   *uint64
 	keys    *viewKeys
 	aliases *heldAliases
@@ -78,31 +78,33 @@ func (m *memo[K, V]) get(key K, read func() (V, error)) (V, error) {
 // order. Close it soon, since it keeps memtables alive, and before the view that it came from.
 // A later fork of that view inherits what it has remembered.
 func (v *View) Fork() io.Closer {
-	f := v.ownFamily()
-	fork := &View{db: v.db, snapshot: v.snapshot, head: v.head, known: v.known, hiddenFrom: v.hiddenFrom, unknown: v.unknown, end: v.end, keys: v.keys, family: f}
+	f := v.ownForkGroup()
+	fork := &View{db: v.db, snapshot: v.snapshot, head: v.head, known: v.known, hiddenFrom: v.hiddenFrom, knownBoundary: v.knownBoundary, end: v.end, keys: v.keys, forkGroup: f}
 	f.mu.Lock()
 	defer f.mu.Unlock()
 	if n := len(f.idle); n > 0 {
 		fork.pass, f.idle = f.idle[n-1], f.idle[:n-1]
-		fork.sourceMemos = fork.pass.left
+		fork.sourceMemos = fork.pass.inheritedMemos
 	}
 	fork.beginPass()
 	return fork
 }
 
-func (v *View) ownFamily() *family {
+func (v *View) ownForkGroup() *forkGroup {
 	v.Keys() // which a view of the past works out on first use
-	if !v.belongsTo(v.family) {
-		v.family = &family{known: v.known, keys: v.keys, aliases: v.aliasesToShare()}
+	if !v.belongsTo(v.forkGroup) {
+		v.forkGroup = &forkGroup{known: v.known, keys: v.keys, aliases: v.aliasesToShare()}
 	}
-	return v.family
+	return v.forkGroup
 }
 
-func (v *View) belongsTo(f *family) bool { return f != nil && f.known == v.known && f.keys == v.keys }
+func (v *View) belongsTo(f *forkGroup) bool {
+	return f != nil && f.known == v.known && f.keys == v.keys
+}
 
 func (v *View) beginPass() {
 	if v.pass == nil {
-		v.pass = &pass{family: v.ownFamily(), known: v.known}
+		v.pass = &pass{forkGroup: v.ownForkGroup(), known: v.known}
 	}
 }
 
@@ -119,8 +121,8 @@ func (v *View) endPass() error {
 	for _, c := range p.lookups {
 		err = errors.Join(err, c.close())
 	}
-	if f := p.family; err == nil && v.belongsTo(f) {
-		p.cursors, p.left = cursors{}, v.sourceMemos
+	if f := p.forkGroup; err == nil && v.belongsTo(f) {
+		p.cursors, p.inheritedMemos = cursors{}, v.sourceMemos
 		f.mu.Lock()
 		defer f.mu.Unlock()
 		f.idle = append(f.idle, p)

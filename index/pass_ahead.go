@@ -19,12 +19,12 @@ const (
 	aheadBytes      = 4 << 20
 )
 
-// ahead is what the last ReadAhead has read. The next one uses its memory again.
-type ahead struct {
+// readAheadBuffer is what the last ReadAhead has read. The next one uses its memory again.
+type readAheadBuffer struct {
 	questions []aheadQuestion
-	// places finds them by their keys, and subjects has the run of each subject whose questions are all there.
-	places   map[string]int
-	subjects map[string][2]int
+	// indexByKey finds them by their keys, and subjects has the run of each subject whose questions are all there.
+	indexByKey map[string]int
+	subjects   map[string][2]int
 	// claims has those of one question after the other, newest first, and byLog is room for sorting them.
 	claims []aheadClaim
 	byLog  []*aheadClaim
@@ -44,7 +44,7 @@ type aheadQuestion struct {
 }
 
 type aheadClaim struct {
-	order  order
+	order  orderKey
 	stored []byte
 }
 
@@ -61,25 +61,25 @@ func (v *View) ReadAhead(questions []assertion.Question) error {
 	p.ahead = p.ahead.emptied()
 	err := v.listAhead(questions)
 	if err == nil {
-		err = v.fetch()
+		err = v.fetchAhead()
 	}
 	if err != nil {
 		p.ahead = nil
 	}
-	return v.db.explain(err)
+	return v.db.checkCorruption(err)
 }
 
-func (a *ahead) emptied() *ahead {
+func (a *readAheadBuffer) emptied() *readAheadBuffer {
 	if a == nil || a.walks > 0 {
-		return &ahead{places: map[string]int{}, subjects: map[string][2]int{}}
+		return &readAheadBuffer{indexByKey: map[string]int{}, subjects: map[string][2]int{}}
 	}
-	clear(a.places)
+	clear(a.indexByKey)
 	clear(a.subjects)
 	a.questions, a.claims, a.byLog, a.stored, a.hasStates = a.questions[:0], a.claims[:0], a.byLog[:0], a.stored[:0], false
 	return a
 }
 
-func (a *ahead) hasAll(questions []assertion.Question) bool {
+func (a *readAheadBuffer) hasAll(questions []assertion.Question) bool {
 	return !slices.ContainsFunc(questions, func(q assertion.Question) bool {
 		_, known := a.find(question(q.Subject, q.Predicate))
 		return !known
@@ -87,11 +87,11 @@ func (a *ahead) hasAll(questions []assertion.Question) bool {
 }
 
 // find returns the question with a key, and whether it has been looked for. Then nil means that it has no claims.
-func (a *ahead) find(q []byte) (_ *aheadQuestion, known bool) {
+func (a *readAheadBuffer) find(q []byte) (_ *aheadQuestion, known bool) {
 	if a == nil {
 		return nil, false
 	}
-	if i, ok := a.places[string(q)]; ok {
+	if i, ok := a.indexByKey[string(q)]; ok {
 		return &a.questions[i], true
 	}
 	_, known = a.subjects[string(q[:bytes.IndexByte(q, 0)])]
@@ -107,11 +107,11 @@ func (v *View) hasReadAhead(q []byte) bool {
 	return listed != nil && !listed.skipped
 }
 
-func (a *ahead) add(q aheadQuestion) {
-	a.places[q.key], a.questions = len(a.questions), append(a.questions, q)
+func (a *readAheadBuffer) add(q aheadQuestion) {
+	a.indexByKey[q.key], a.questions = len(a.questions), append(a.questions, q)
 }
 
-func (a *ahead) full() bool {
+func (a *readAheadBuffer) full() bool {
 	return max(len(a.claims), len(a.questions), len(a.subjects)) >= aheadClaims
 }
 
@@ -155,7 +155,7 @@ func (v *View) listQuestion(asked assertion.Question) {
 			c.seek(v, upperBound(c.Key()[:length-orderLen]), 1, 1)
 			break
 		}
-		a.claims = append(a.claims, aheadClaim{order: order(c.Key()[length-orderLen:])})
+		a.claims = append(a.claims, aheadClaim{order: orderKey(c.Key()[length-orderLen:])})
 	}
 	q.to = len(a.claims)
 	a.add(q)
@@ -165,8 +165,8 @@ func (q *aheadQuestion) predicate(subject string) string {
 	return q.key[min(len(subject)+1, len(q.key)-1) : len(q.key)-1]
 }
 
-// fetch fills in the stored form of the claims, as far as there is room.
-func (v *View) fetch() error {
+// fetchAhead fills in the stored form of the claims, as far as there is room.
+func (v *View) fetchAhead() error {
 	a := v.pass.ahead
 	for i := range a.claims {
 		a.byLog = append(a.byLog, &a.claims[i])
@@ -196,7 +196,7 @@ func (v *View) fetch() error {
 	return nil
 }
 
-func (a *ahead) keep(raw []byte) []byte {
+func (a *readAheadBuffer) keep(raw []byte) []byte {
 	a.stored = append(a.stored, raw...)
 	return slices.Clip(a.stored[len(a.stored)-len(raw):])
 }
@@ -220,7 +220,7 @@ func (it *Iterator) beginAhead() bool {
 }
 
 // predicatesOf is StatedPredicates for a subject that was read as a whole.
-func (a *ahead) predicatesOf(subject string, limit int) (predicates []string, known bool) {
+func (a *readAheadBuffer) predicatesOf(subject string, limit int) (predicates []string, known bool) {
 	if a == nil {
 		return nil, false
 	}
@@ -260,8 +260,8 @@ func (v *View) stateOf(k []byte) ([]byte, error) {
 func (v *View) seekState(k []byte) ([]byte, error) {
 	c := &v.pass.states
 	if !c.seek(v, k, 2, nearKeys) || !bytes.Equal(c.Key(), k) {
-		return nil, v.db.explain(cmp.Or(c.err, pebble.ErrNotFound))
+		return nil, v.db.checkCorruption(cmp.Or(c.err, pebble.ErrNotFound))
 	}
 	raw, err := c.ValueAndErr()
-	return raw, v.db.explain(err)
+	return raw, v.db.checkCorruption(err)
 }

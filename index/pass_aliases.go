@@ -67,7 +67,7 @@ func (v *View) heldAliases(about byte) *aliasList {
 	if v.pass == nil || v.pass.known != v.known {
 		return nil
 	}
-	switch all := v.pass.family.aliases.all.Load(); {
+	switch all := v.pass.forkGroup.aliases.all.Load(); {
 	case all == nil:
 		return nil
 	case about == aboutAlias:
@@ -82,7 +82,7 @@ func (v *View) noteAliasLookup() error {
 	if v.pass == nil || v.pass.known != v.known || v.heldAliases(aboutAlias) != nil {
 		return nil
 	}
-	held := v.pass.family.aliases
+	held := v.pass.forkGroup.aliases
 	lookups := int(held.lookups.Add(1))
 	if lookups < leastAliasLookups || lookups&(lookups-1) != 0 || aliasesPerLookup*lookups >= 2*maxHeldAliasBytes/heldAliasBytes {
 		return nil
@@ -98,7 +98,7 @@ func (v *View) noteAliasLookup() error {
 func (v *View) readAliases(most, room int) (*aliasTable, error) {
 	var names, canonicals []string
 	prefix := lookup(aboutAlias)
-	err := v.db.groups(v.snapshot, prefix, seqLen+len(zero), func(k, _ []byte) (bool, error) {
+	err := v.db.walkGroups(v.snapshot, prefix, seqLen+len(zero), func(k, _ []byte) (bool, error) {
 		name, canonical, _ := bytes.Cut(k[len(prefix):len(k)-seqLen-len(zero)], zero)
 		room -= heldAliasBytes + 2*(len(name)+len(canonical))
 		names, canonicals = append(names, string(name)), append(canonicals, string(canonical))
@@ -110,7 +110,7 @@ func (v *View) readAliases(most, room int) (*aliasTable, error) {
 	if err != nil || len(names) > most || room < 0 {
 		return nil, err
 	}
-	records, err := all[*assertion.Alias](v, prefix)
+	records, err := allEntries[*assertion.Alias](v, prefix)
 	if err != nil {
 		return nil, err
 	}
@@ -120,7 +120,7 @@ func (v *View) readAliases(most, room int) (*aliasTable, error) {
 	for _, list := range []*aliasList{&table.byName, &table.byCanonical} {
 		list.holding = make(map[string][]assertion.Recorded[*assertion.Alias], len(list.names))
 	}
-	for _, a := range holding(records) {
+	for _, a := range newestInForce(records) {
 		table.byName.holding[a.Entry.Name] = append(table.byName.holding[a.Entry.Name], a)
 		table.byCanonical.holding[a.Entry.Canonical] = append(table.byCanonical.holding[a.Entry.Canonical], a)
 	}

@@ -18,7 +18,7 @@ func readsOn(v *View, q assertion.Question, asOf *uint64, timed bool) string {
 	}
 	names, joins, aliasErr := v.Aliases(q.Subject)
 	source, sourceErr := v.Source(assertion.Hash{7})
-	return printed(hashes, scanned, truncated, err, names, logIndexes(joins, aliasErr), logIndexOf(source.Source, sourceErr), printed(v.Outline(q.Subject, q.Predicate)),
+	return printed(hashes, scanned, truncated, err, names, logIndexes(joins, aliasErr), logIndexOf(source.Source, sourceErr), printed(v.CountValues(q.Subject, q.Predicate)),
 		printed(v.StatedPredicates(q.Subject, 9)), printed(v.HasAliases()), logIndexOf(v.Predicate(q.Predicate)), logIndexOf(v.Settlement(q.Subject, q.Predicate)))
 }
 
@@ -175,7 +175,7 @@ func TestAPassHoldsAllAliasesOnceThatIsCheaper(t *testing.T) {
 				t.Fatalf("known at %d:\n got %s\nwant %s", known, got, want)
 			}
 			// There are too many for the first try, and few enough for the second.
-			if lookups := fork.family.aliases.lookups.Load(); (fork.heldAliases(aboutAlias) != nil) != (lookups >= 2*leastAliasLookups) {
+			if lookups := fork.forkGroup.aliases.lookups.Load(); (fork.heldAliases(aboutAlias) != nil) != (lookups >= 2*leastAliasLookups) {
 				t.Fatalf("after %d lookups, the aliases are held: %v", lookups, fork.heldAliases(aboutAlias) != nil)
 			}
 		}

@@ -22,16 +22,16 @@ func (v *View) Predicate(name string) (*assertion.Recorded[*assertion.Predicate]
 }
 
 func (v *View) readPredicate(name string) (*assertion.Recorded[*assertion.Predicate], error) {
-	own, err := v.described(name)
+	own, err := v.newestDescription(name)
 	if err != nil || own != nil {
 		return own, err
 	}
 	prefix := lookup(aboutOtherName, []byte(name), zero)
-	if v.unused(prefix) {
+	if v.certainlyLacks(prefix) {
 		return nil, nil
 	}
 	var names []string
-	err = v.db.groups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
+	err = v.db.walkGroups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
 		names = append(names, string(bytes.TrimSuffix(k[len(prefix):len(k)-seqLen], zero)))
 		return true, nil
 	})
@@ -40,7 +40,7 @@ func (v *View) readPredicate(name string) (*assertion.Recorded[*assertion.Predic
 	}
 	var newest *assertion.Recorded[*assertion.Predicate]
 	for _, of := range names {
-		p, err := v.described(of)
+		p, err := v.newestDescription(of)
 		if err != nil {
 			return nil, err
 		}
@@ -51,8 +51,8 @@ func (v *View) readPredicate(name string) (*assertion.Recorded[*assertion.Predic
 	return newest, nil
 }
 
-// described is the newest description of a name, nil if there is none or it was removed.
-func (v *View) described(name string) (*assertion.Recorded[*assertion.Predicate], error) {
+// newestDescription is the newest description of a name, nil if there is none or it was removed.
+func (v *View) newestDescription(name string) (*assertion.Recorded[*assertion.Predicate], error) {
 	e, found, err := v.latest(lookup(aboutPredicate, []byte(name), zero))
 	if err != nil || !found {
 		return nil, err
@@ -82,7 +82,7 @@ func (b *Batch) keepRules(e assertion.Entry, record []byte) (assertion.Entry, []
 
 // FormerNames returns the names in the last description of a predicate before a position, if it has one.
 func (v *View) FormerNames(predicate string, before assertion.Position) (names []string, err error) {
-	err = backwards(v, lookup(aboutPredicate, []byte(predicate), zero), &before, func(p assertion.Recorded[*assertion.Predicate]) (bool, error) {
+	err = walkBackwards(v, lookup(aboutPredicate, []byte(predicate), zero), &before, func(p assertion.Recorded[*assertion.Predicate]) (bool, error) {
 		names = p.Entry.Names()
 		return false, nil
 	})
@@ -147,7 +147,7 @@ func (v *View) Settlements(begin string, after assertion.Question, at uint64, li
 	if !bytes.HasPrefix(start, prefix) {
 		return nil, nil
 	}
-	err = v.db.groupsFrom(v.snapshot, prefix, start, seqLen, func(k, _ []byte) (bool, error) {
+	err = v.db.walkGroupsFrom(v.snapshot, prefix, start, seqLen, func(k, _ []byte) (bool, error) {
 		subject, predicate := namesInKey(k)
 		held, err := v.SettlementAt(string(subject), string(predicate), at)
 		if held != nil {
@@ -173,13 +173,13 @@ func (v *View) PredicateNames(after string, limit int) (names []string, err erro
 		}
 		it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: at, UpperBound: upperBound(prefix)})
 		if err != nil {
-			return nil, v.db.explain(err)
+			return nil, v.db.checkCorruption(err)
 		}
 		for ok := it.First(); ok && found < limit; {
 			k := it.Key()
 			s := seq(k[len(k)-seqLen:])
 			if k[0] == spacePredicate {
-				s = order(k[len(k)-orderLen:]).seq()
+				s = orderKey(k[len(k)-orderLen:]).seq()
 			}
 			if v.hiddenUntilPublished(s.position()) {
 				ok = it.Next()
@@ -189,7 +189,7 @@ func (v *View) PredicateNames(after string, limit int) (names []string, err erro
 			names, found = append(names, string(name)), found+1
 			ok = it.SeekGE(key(prefix[0], prefix[1:], name, []byte{1}))
 		}
-		if err := v.db.explain(errors.Join(it.Error(), it.Close())); err != nil {
+		if err := v.db.checkCorruption(errors.Join(it.Error(), it.Close())); err != nil {
 			return nil, err
 		}
 	}

@@ -193,7 +193,7 @@ func (h *history) check(t *rapid.T) {
 		t.Fatalf("count %d, want %d", v.Count(), len(h.claims))
 	}
 	var state lthash.State
-	elements := newExpander(claimContext)
+	elements := newDigestExpander(claimContext)
 	for _, c := range h.claims {
 		state.Add(elements.claim(c))
 		got, err := v.Get(c.Hash)

@@ -38,21 +38,21 @@ func (b *Batch) applyReview(d *assertion.Decision) error {
 	if err != nil {
 		return err
 	}
-	return b.review(target, func() { target.claim.Review = d.Review() })
+	return b.setReview(target, func() { target.claim.Review = d.Review() })
 }
 
-// release ends a quarantine by the signature that comes next.
-func (b *Batch) release(s *storedClaim, signature int) error {
-	return b.review(s, func() {
+// releaseFromQuarantine ends a quarantine by the signature that comes next.
+func (b *Batch) releaseFromQuarantine(s *storedClaim, signature int) error {
+	return b.setReview(s, func() {
 		s.claim.Review = assertion.ReviewApproved
 		s.releasedBy = cmp.Or(s.releasedBy, signature)
 	})
 }
 
-// review changes the review of a claim.
-func (b *Batch) review(s *storedClaim, to func()) error {
+// setReview changes the review of a claim.
+func (b *Batch) setReview(s *storedClaim, to func()) error {
 	was := s.claim.Review
-	if err := b.change(s, to); err != nil {
+	if err := b.updateClaim(s, to); err != nil {
 		return err
 	}
 	return b.noteReview(s, was)
@@ -67,15 +67,15 @@ func (b *Batch) noteReview(s *storedClaim, was assertion.Review) error {
 	if c.Review.Hides() || c.Void {
 		mark = []byte{byte(c.Review)}
 	}
-	if err := b.blind.Set(key(spaceSubject, []byte(c.Subject), zero, o[:]), mark, nil); err != nil {
+	if err := b.writeOnly.Set(key(spaceSubject, []byte(c.Subject), zero, o[:]), mark, nil); err != nil {
 		return err
 	}
 	if len(c.Findings) > 0 {
 		value := c.Object.Key()
 		found := lookup(aboutFinding, question(c.Subject, c.Predicate), value[:], o[:])
-		note := b.blind.Set(found, nil, nil)
+		note := b.writeOnly.Set(found, nil, nil)
 		if mark != nil {
-			note = b.blind.Delete(found, nil)
+			note = b.writeOnly.Delete(found, nil)
 		}
 		if note != nil {
 			return note
@@ -91,11 +91,11 @@ func (b *Batch) noteReview(s *storedClaim, was assertion.Review) error {
 		b.head.pending++
 	}
 	if was != assertion.NotQuarantined {
-		if err := b.blind.Delete(reviewKey(was, s.seq), nil); err != nil {
+		if err := b.writeOnly.Delete(reviewKey(was, s.seq), nil); err != nil {
 			return err
 		}
 	}
-	return b.blind.Set(reviewKey(c.Review, s.seq), nil, nil)
+	return b.writeOnly.Set(reviewKey(c.Review, s.seq), nil, nil)
 }
 
 func reviewKey(r assertion.Review, s seq) []byte {
@@ -111,14 +111,14 @@ func (v *View) Reviews(state assertion.Review, after assertion.Position, limit i
 	prefix, past := lookup(aboutReviewState, []byte{byte(state)}), newSeq(after)
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: append(reviewKey(state, past), 0), UpperBound: upperBound(prefix)})
 	if err != nil {
-		return nil, false, v.db.explain(err)
+		return nil, false, v.db.checkCorruption(err)
 	}
-	defer func() { err = errors.Join(err, v.db.explain(errors.Join(it.Error(), it.Close()))) }()
+	defer func() { err = errors.Join(err, v.db.checkCorruption(errors.Join(it.Error(), it.Close()))) }()
 	budget := paging.NewBudget(limit)
 	for more = it.First(); more && !budget.Full(); more = it.Next() {
 		s, err := seqAtEnd(it.Key())
 		if err != nil {
-			return nil, false, v.db.explain(err)
+			return nil, false, v.db.checkCorruption(err)
 		}
 		c, err := v.load(s)
 		if err != nil {
@@ -134,12 +134,12 @@ func (v *View) Reviews(state assertion.Review, after assertion.Position, limit i
 
 // ReviewsOf returns the reviews of a claim, in log order.
 func (v *View) ReviewsOf(claim assertion.Hash) ([]assertion.Recorded[*assertion.Decision], error) {
-	return all[*assertion.Decision](v, lookup(aboutReview, claim[:]))
+	return allEntries[*assertion.Decision](v, lookup(aboutReview, claim[:]))
 }
 
-// reviewThen is the state of the review of a claim that was quarantined, as was
+// reviewAsKnown is the state of the review of a claim that was quarantined, as was
 // known.
-func (v *View) reviewThen(s *storedClaim) (assertion.Review, error) {
+func (v *View) reviewAsKnown(s *storedClaim) (assertion.Review, error) {
 	newest, found, err := v.latest(lookup(aboutReview, s.claim.Hash[:]))
 	switch {
 	case err != nil:
@@ -151,7 +151,7 @@ func (v *View) reviewThen(s *storedClaim) (assertion.Review, error) {
 	}
 	d, ok := newest.Entry.(*assertion.Decision)
 	if !ok {
-		return 0, v.db.explain(fmt.Errorf("%w: a review of %s is a %s", ErrCorrupt, s.claim.Hash, newest.Entry.Kind()))
+		return 0, v.db.checkCorruption(fmt.Errorf("%w: a review of %s is a %s", ErrCorrupt, s.claim.Hash, newest.Entry.Kind()))
 	}
 	return d.Review(), nil
 }
@@ -173,13 +173,13 @@ const (
 	maxFoundClaims = 16
 )
 
-// Found returns the newest visible claims on a question in which the content
+// ClaimsWithFindings returns the newest visible claims on a question in which the content
 // defence found something, up to 16 for each of up to 1,000 values.
-func (v *View) Found(subject, predicate string) (out []*assertion.Claim, err error) {
+func (v *View) ClaimsWithFindings(subject, predicate string) (out []*assertion.Claim, err error) {
 	values, claims := 0, 0
 	var last []byte
 	prefix := lookup(aboutFinding, question(subject, predicate))
-	err = v.db.groups(v.snapshot, prefix, orderLen, func(k, _ []byte) (bool, error) {
+	err = v.db.walkGroups(v.snapshot, prefix, orderLen, func(k, _ []byte) (bool, error) {
 		if value := k[:len(k)-orderLen]; !bytes.Equal(value, last) {
 			values++
 			if values > maxFoundValues {
@@ -204,19 +204,19 @@ func (v *View) Found(subject, predicate string) (out []*assertion.Claim, err err
 // maxForgotten bounds the old proofs of work that one new one forgets.
 const maxForgotten = 16
 
-// spend uses up the proof of work of an admission, at a commit time: it admits
+// useProofOfWork uses up the proof of work of an admission, at a commit time: it admits
 // the entries of one request, which have one tag. Since commit times never
 // decrease, a proof whose window has passed can be forgotten.
-func (b *Batch) spend(a *assertion.Admission, at uint64) (cluster.Outcome, error) {
+func (b *Batch) useProofOfWork(a *assertion.Admission, at uint64) (cluster.Outcome, error) {
 	if a.Work == nil {
 		return cluster.Created, nil
 	}
 	if !a.Work.Timely(at) {
 		return cluster.WorkStale, nil
 	}
-	k := workKey(a.Work)
+	k := proofOfWorkKey(a.Work)
 	tag := binary.BigEndian.AppendUint64(nil, a.Tag)
-	held, err := b.db.get(b.recall, k)
+	held, err := b.db.get(b.readable, k)
 	if err == nil && bytes.Equal(held, tag) {
 		return cluster.Created, nil
 	}
@@ -226,45 +226,45 @@ func (b *Batch) spend(a *assertion.Admission, at uint64) (cluster.Outcome, error
 	if !errors.Is(err, pebble.ErrNotFound) {
 		return 0, err
 	}
-	if err := b.forgetWork(at); err != nil {
+	if err := b.expireProofsOfWork(at); err != nil {
 		return 0, err
 	}
-	b.head.digest.Add(b.workElement(k, tag))
-	return cluster.Created, b.recall.Set(k, tag, nil)
+	b.head.digest.Add(b.proofOfWorkElement(k, tag))
+	return cluster.Created, b.readable.Set(k, tag, nil)
 }
 
-// workElement is what the digest has of a proof of work.
-func (b *Batch) workElement(k, tag []byte) *lthash.Element {
-	return b.db.writer.entries.entry(assertion.KindAdmitted, k, string(tag))
+// proofOfWorkElement is what the digest has of a proof of work.
+func (b *Batch) proofOfWorkElement(k, tag []byte) *lthash.Element {
+	return b.db.writer.entryDigests.entry(assertion.KindAdmitted, k, string(tag))
 }
 
-func workKey(w *assertion.Work) []byte {
-	k := binary.BigEndian.AppendUint64([]byte{spaceWork}, w.Timestamp)
+func proofOfWorkKey(w *assertion.Work) []byte {
+	k := binary.BigEndian.AppendUint64([]byte{spaceProofOfWork}, w.Timestamp)
 	k = append(k, w.Agent[:]...)
 	return binary.BigEndian.AppendUint64(k, w.Nonce)
 }
 
-// forgetWork removes the oldest proofs that can no longer be used. Each new
+// expireProofsOfWork removes the oldest proofs that can no longer be used. Each new
 // proof removes more than itself, so that few are kept.
-func (b *Batch) forgetWork(at uint64) error {
+func (b *Batch) expireProofsOfWork(at uint64) error {
 	if at <= assertion.WorkWindowSeconds {
 		return nil
 	}
-	end := binary.BigEndian.AppendUint64([]byte{spaceWork}, at-assertion.WorkWindowSeconds)
-	it, err := b.recall.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceWork}, UpperBound: end})
+	end := binary.BigEndian.AppendUint64([]byte{spaceProofOfWork}, at-assertion.WorkWindowSeconds)
+	it, err := b.readable.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceProofOfWork}, UpperBound: end})
 	if err != nil {
-		return b.db.explain(err)
+		return b.db.checkCorruption(err)
 	}
 	var old, tags [][]byte
 	for ok := it.First(); ok && len(old) < maxForgotten; ok = it.Next() {
 		old, tags = append(old, bytes.Clone(it.Key())), append(tags, bytes.Clone(it.Value()))
 	}
 	if err := errors.Join(it.Error(), it.Close()); err != nil {
-		return b.db.explain(err)
+		return b.db.checkCorruption(err)
 	}
 	for i, k := range old {
-		b.head.digest.Remove(b.workElement(k, tags[i]))
-		if err := b.recall.Delete(k, nil); err != nil {
+		b.head.digest.Remove(b.proofOfWorkElement(k, tags[i]))
+		if err := b.readable.Delete(k, nil); err != nil {
 			return err
 		}
 	}

@@ -283,11 +283,11 @@ func TestFindingsAreFound(t *testing.T) {
 	s.put(saying(2, "x", "hidden"), 0, held)
 	s.want("flagged", s.shown("x"), "subject, 2 claims, 2 values, 2 events")
 	s.look(func(v *View) {
-		claims, err := v.Found("x", "p")
+		claims, err := v.ClaimsWithFindings("x", "p")
 		if err != nil || len(claims) != 1 || claims[0].Hash != a.ContentHash() || !slices.Equal(claims[0].Findings, found) {
 			t.Errorf("found: %+v, %v", claims, err)
 		}
-		if claims, err := v.Found("y", "p"); err != nil || len(claims) != 0 {
+		if claims, err := v.ClaimsWithFindings("y", "p"); err != nil || len(claims) != 0 {
 			t.Errorf("found on another question: %+v, %v", claims, err)
 		}
 	})

@@ -25,7 +25,7 @@ func (v *View) WalkQuestion(subject, predicate string, visit func(assertion.Posi
 	if err == nil {
 		t, err = decodeQuestionState(raw)
 		if err != nil {
-			return false, v.db.explain(err)
+			return false, v.db.checkCorruption(err)
 		}
 		visit(t.id.position())
 	} else if !errors.Is(err, pebble.ErrNotFound) {
@@ -45,8 +45,8 @@ func (v *View) WalkQuestion(subject, predicate string, visit func(assertion.Posi
 		return true, nil
 	}
 	complete = true
-	err = v.db.groups(v.snapshot, key(spaceQuestion, q), orderLen, func(k, _ []byte) (bool, error) {
-		complete = visit(order(k[len(k)-orderLen:]).seq().position())
+	err = v.db.walkGroups(v.snapshot, key(spaceQuestion, q), orderLen, func(k, _ []byte) (bool, error) {
+		complete = visit(orderKey(k[len(k)-orderLen:]).seq().position())
 		if !complete {
 			return false, errStop
 		}
@@ -63,27 +63,27 @@ func (v *View) WalkSubject(subject string, visit func(assertion.Position) bool) 
 		c = &v.pass.states
 	} else {
 		c = new(cursor)
-		defer func() { err = errors.Join(err, v.db.explain(c.close())) }()
+		defer func() { err = errors.Join(err, v.db.checkCorruption(c.close())) }()
 	}
 	prefix := questionStateKey(append([]byte(subject), 0))
 	for ok := c.seek(v, prefix, 2, nearKeys); ok && bytes.HasPrefix(c.Key(), prefix); ok = c.next() {
 		t, err := decodeQuestionState(c.Value())
 		if err != nil || !visit(t.id.position()) {
-			return v.db.explain(err)
+			return v.db.checkCorruption(err)
 		}
 	}
 	if c.err != nil {
-		return v.db.explain(c.err)
+		return v.db.checkCorruption(c.err)
 	}
 	return v.walkSequences(lookup(aboutSettlement, []byte(subject), zero), visit)
 }
 
 // walkSequences visits the positions that end the lookups below a prefix, until visit returns false.
 func (v *View) walkSequences(prefix []byte, visit func(assertion.Position) bool) error {
-	if v.unused(prefix) {
+	if v.certainlyLacks(prefix) {
 		return nil
 	}
-	return v.db.groups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
+	return v.db.walkGroups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
 		if !visit(seq(k[len(k)-seqLen:]).position()) {
 			return false, errStop
 		}
@@ -99,7 +99,7 @@ func (v *View) EntryAt(p assertion.Position) (assertion.Entry, error) {
 	if err == nil {
 		stored, err := decodeStored(s, raw)
 		if err != nil {
-			return nil, v.db.explain(err)
+			return nil, v.db.checkCorruption(err)
 		}
 		return &stored.claim.Assertion, nil
 	}
@@ -113,7 +113,7 @@ func (v *View) EntryAt(p assertion.Position) (assertion.Entry, error) {
 		return nil, fmt.Errorf("read the record at position %d.%d: %w", p.Index, p.Offset, err)
 	}
 	e, err := decodeEntry(s, raw)
-	return e.Entry, v.db.explain(err)
+	return e.Entry, v.db.checkCorruption(err)
 }
 
 // ErasedAt returns the position that an erased claim had. It reports false if the claim has no tombstone.

@@ -35,7 +35,7 @@ func (v *View) PlainClaims(subject, predicate string) (claims int, plain bool, e
 	}
 	t, err := decodeQuestionState(raw)
 	claims, plain = t.claims()
-	return claims, plain, v.db.explain(err)
+	return claims, plain, v.db.checkCorruption(err)
 }
 
 // HasSums reports whether sums are stored for a question. One with a few plain claims only lists them.
@@ -110,7 +110,7 @@ func (v *View) QuestionSizes(after assertion.Question, limit int) (sizes []Quest
 		LowerBound: upperBound(questionStateKey(question(after.Subject, after.Predicate))), UpperBound: upperBound(prefix),
 	})
 	if err != nil {
-		return nil, v.db.explain(err)
+		return nil, v.db.checkCorruption(err)
 	}
 	for ok := it.First(); ok && len(sizes) < limit && err == nil; ok = it.Next() {
 		var t questionState
@@ -120,5 +120,5 @@ func (v *View) QuestionSizes(after assertion.Question, limit int) (sizes []Quest
 			sizes = append(sizes, QuestionSize{assertion.Question{Subject: string(subject), Predicate: string(bytes.TrimSuffix(predicate, zero))}, claims, plain})
 		}
 	}
-	return sizes, v.db.explain(errors.Join(err, it.Error(), it.Close()))
+	return sizes, v.db.checkCorruption(errors.Join(err, it.Error(), it.Close()))
 }

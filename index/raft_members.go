@@ -18,7 +18,7 @@ type Members struct {
 // SetMembers records who the members are. With them an index can be what a log begins
 // with, should the disk damage the snapshots, or the entries that say so.
 func (b *Batch) SetMembers(m Members) error {
-	return b.blind.Set(keyMembers, append(binary.BigEndian.AppendUint64(nil, m.Index), m.Encoded...), nil)
+	return b.writeOnly.Set(keyMembers, append(binary.BigEndian.AppendUint64(nil, m.Index), m.Encoded...), nil)
 }
 
 // Members are the newest ones; of index 0 if the index was written by a version that
@@ -31,7 +31,7 @@ func (v *View) Members() (Members, error) {
 	case err != nil:
 		return Members{}, err
 	case len(raw) < 8:
-		return Members{}, v.db.explain(fmt.Errorf("%w: the members have %d bytes", ErrCorrupt, len(raw)))
+		return Members{}, v.db.checkCorruption(fmt.Errorf("%w: the members have %d bytes", ErrCorrupt, len(raw)))
 	}
 	return Members{binary.BigEndian.Uint64(raw), raw[8:]}, nil
 }

@@ -31,7 +31,7 @@ func (b *Batch) writeTermChanges() error {
 		value := binary.BigEndian.AppendUint64(nil, t.first.Term)
 		value = binary.BigEndian.AppendUint64(value, t.before.Index)
 		value = binary.BigEndian.AppendUint64(value, t.before.Term)
-		if err := b.blind.Set(termChangeKey(t.first.Index), value, nil); err != nil {
+		if err := b.writeOnly.Set(termChangeKey(t.first.Index), value, nil); err != nil {
 			return err
 		}
 	}
@@ -66,14 +66,14 @@ func (v *View) TermsAt(index uint64) (lowest, highest uint64, err error) {
 	}
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceTermChange}, UpperBound: []byte{spaceTermChange + 1}})
 	if err != nil {
-		return 0, 0, v.db.explain(err)
+		return 0, 0, v.db.checkCorruption(err)
 	}
 	lowest, highest, err = termsAt(it, index, v.head.applied.Term)
 	closed := it.Close()
 	if err == nil {
 		err = closed
 	}
-	return lowest, highest, v.db.explain(err)
+	return lowest, highest, v.db.checkCorruption(err)
 }
 
 func termsAt(termChanges *pebble.Iterator, index, newest uint64) (lowest, highest uint64, err error) {

@@ -42,8 +42,8 @@ func applyOne(t *rapid.T, b *Batch, o operation) cluster.Outcome {
 func digestOfRecords(t *rapid.T, v *View) (lthash.State, uint64) {
 	var d lthash.State
 	pending := uint64(0)
-	ce, ee := newExpander(claimContext), newExpander(entryContext)
-	for _, space := range []byte{spaceClaim, spaceEntry, spaceWork} {
+	ce, ee := newDigestExpander(claimContext), newDigestExpander(entryContext)
+	for _, space := range []byte{spaceClaim, spaceEntry, spaceProofOfWork} {
 		it, _ := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: []byte{space}, UpperBound: []byte{space + 1}})
 		for ok := it.First(); ok; ok = it.Next() {
 			k, raw := it.Key(), it.Value()
@@ -67,7 +67,7 @@ func digestOfRecords(t *rapid.T, v *View) (lthash.State, uint64) {
 				}
 				rec, _ := r.Entry.MarshalBinary()
 				d.Add(ee.entry(r.Entry.Kind(), rec, r.Authority))
-			case spaceWork:
+			case spaceProofOfWork:
 				d.Add(ee.entry(assertion.KindAdmitted, k, string(raw)))
 			}
 		}

@@ -24,10 +24,10 @@ type Iterator struct {
 	view     *View
 	filter   assertion.Filter
 	iter     *pebble.Iterator
-	line     []*pebble.Iterator // if not nil, iter is the one of these that is at the newest claim
+	merged   []*pebble.Iterator // if not nil, iter is the one of these that is at the newest claim
 	prefix   []byte
-	ahead    []aheadClaim // is walked instead if iter is nil, and begins with the current claim
-	from     *ahead       // what that is a part of, or nil
+	ahead    []aheadClaim     // is walked instead if iter is nil, and begins with the current claim
+	from     *readAheadBuffer // what that is a part of, or nil
 	started  bool
 	resume   []byte // key after which to begin
 	claim    *assertion.Claim
@@ -78,15 +78,15 @@ func (it *Iterator) beginAfter(after []byte) {
 	prefix := v.prefixOf(f)
 	it.prefix, it.resume, it.bySigner = prefix, after, prefix[0] == spaceAgent
 	it.iter = it.open(prefix)
-	if prefix[0] == spaceSource && !f.OwnSource && !v.unused([]byte{spaceText}) {
-		it.line = []*pebble.Iterator{it.open(key(spaceText, f.Source[:])), it.iter}
+	if prefix[0] == spaceSource && !f.OwnSource && !v.certainlyLacks([]byte{spaceText}) {
+		it.merged = []*pebble.Iterator{it.open(key(spaceText, f.Source[:])), it.iter}
 	}
 	if it.bySigner && v.recounting() { // the claims of the later keys may not be listed under the first yet
 		for _, agent := range v.head.keys.Line(*f.Agent)[1:] {
-			it.line = append(it.line, it.open(key(spaceAgent, agent[:])))
+			it.merged = append(it.merged, it.open(key(spaceAgent, agent[:])))
 		}
-		if it.line != nil {
-			it.line = append(it.line, it.iter)
+		if it.merged != nil {
+			it.merged = append(it.merged, it.iter)
 		}
 	}
 }
@@ -98,7 +98,7 @@ func (it *Iterator) open(prefix []byte) *pebble.Iterator {
 		lower = binary.BigEndian.AppendUint64(bytes.Clone(prefix), ^*f.AsOf)
 	}
 	iter, err := it.view.snapshot.NewIter(&pebble.IterOptions{LowerBound: lower, UpperBound: upperBound(prefix)})
-	it.err = errors.Join(it.err, it.view.db.explain(err))
+	it.err = errors.Join(it.err, it.view.db.checkCorruption(err))
 	return iter
 }
 
@@ -152,7 +152,7 @@ func (it *Iterator) Next() bool {
 		}
 		o, err := it.order()
 		if err != nil {
-			it.err = it.view.db.explain(err)
+			it.err = it.view.db.checkCorruption(err)
 			return false
 		}
 		it.claim, it.err = it.read(o.seq())
@@ -199,7 +199,7 @@ func (it *Iterator) read(s seq) (*assertion.Claim, error) {
 func (it *Iterator) load(s seq) (*storedClaim, error) {
 	if it.iter == nil && it.ahead[0].stored != nil {
 		stored, err := decodeStoredOn(it.filter.Subject, it.filter.Predicate, s, it.ahead[0].stored)
-		return stored, it.view.db.explain(err)
+		return stored, it.view.db.checkCorruption(err)
 	}
 	var signer []byte
 	if it.filter.Agent != nil && it.view.known == nil && it.view.Keys().Alone(*it.filter.Agent) {
@@ -208,7 +208,7 @@ func (it *Iterator) load(s seq) (*storedClaim, error) {
 	return it.view.db.loadContaining(it.view.snapshot, s, signer)
 }
 
-func (it *Iterator) order() (order, error) {
+func (it *Iterator) order() (orderKey, error) {
 	if it.iter == nil {
 		return it.ahead[0].order, nil
 	}
@@ -225,8 +225,8 @@ func (it *Iterator) advance() bool {
 	}
 	var ok bool
 	switch {
-	case it.line != nil:
-		ok = it.advanceInLine()
+	case it.merged != nil:
+		ok = it.advanceMerged()
 	case it.started:
 		ok = it.iter.Next()
 	case it.resume == nil:
@@ -239,13 +239,13 @@ func (it *Iterator) advance() bool {
 	}
 	it.started = true
 	if !ok {
-		it.err = it.view.db.explain(it.iter.Error())
+		it.err = it.view.db.checkCorruption(it.iter.Error())
 	}
 	return ok
 }
 
-// advanceInLine merges the lists of several signing keys, or of a source and its texts. After an error, iter is the one that failed.
-func (it *Iterator) advanceInLine() bool {
+// advanceMerged merges the lists of several signing keys, or of a source and its texts. After an error, iter is the one that failed.
+func (it *Iterator) advanceMerged() bool {
 	var last []byte // the order of the last claim
 	if it.started {
 		last = bytes.Clone(it.iter.Key()[len(it.prefix):])
@@ -253,7 +253,7 @@ func (it *Iterator) advanceInLine() bool {
 		last = it.resume[len(it.prefix):]
 	}
 	var newest *pebble.Iterator
-	for _, list := range it.line {
+	for _, list := range it.merged {
 		if !it.started && list.First() && last != nil {
 			list.SeekGE(slices.Concat(list.Key()[:len(it.prefix)], last))
 		}
@@ -294,15 +294,15 @@ func (it *Iterator) Close() error {
 		it.from.walks--
 		it.from, it.ahead = nil, nil
 	}
-	for _, list := range it.line {
+	for _, list := range it.merged {
 		if list != nil && list != it.iter {
-			err = errors.Join(err, it.view.db.explain(list.Close()))
+			err = errors.Join(err, it.view.db.checkCorruption(list.Close()))
 		}
 	}
 	if it.iter == nil {
 		return err
 	}
-	return errors.Join(err, it.view.db.explain(it.iter.Close()))
+	return errors.Join(err, it.view.db.checkCorruption(it.iter.Close()))
 }
 
 // maxPageScan bounds the claims that one page reads.

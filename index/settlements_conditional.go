@@ -13,13 +13,13 @@ const lastSettlingOffset = 50_000
 
 // Settle stores each decision whose condition holds, and withdraws those that stand under the
 // question's other names. The outcome is Created if any is stored, else Outdated if any condition
-// fails, else Exists. The hash is that of the first decision, and places is how many positions of
+// fails, else Exists. The hash is that of the first decision, and offsets is how many positions of
 // the log were used. What Put says of its arguments holds here too.
-func (b *Batch) Settle(s *assertion.Settlements, c assertion.Commit, admission assertion.Admission) (outcome cluster.Outcome, hash assertion.Hash, places int, err error) {
+func (b *Batch) Settle(s *assertion.Settlements, c assertion.Commit, admission assertion.Admission) (outcome cluster.Outcome, hash assertion.Hash, offsets int, err error) {
 	if hash, err = resultHash(s); err != nil {
 		return 0, hash, 0, err
 	}
-	if refused, err := b.refuses(s, c); err != nil || refused {
+	if refused, err := b.refuseErased(s, c); err != nil || refused {
 		return cluster.Erased, hash, 1, err
 	}
 	outcome = cluster.Exists
@@ -30,7 +30,7 @@ func (b *Batch) Settle(s *assertion.Settlements, c assertion.Commit, admission a
 			return 0, hash, 0, err
 		}
 		seen := s.Decisions[i].LastDecision
-		if len(last) == 0 && seen != 0 || len(last) > 0 && last[0].Commit.Index != seen || int(c.Offset)+places+len(last) > lastSettlingOffset {
+		if len(last) == 0 && seen != 0 || len(last) > 0 && last[0].Commit.Index != seen || int(c.Offset)+offsets+len(last) > lastSettlingOffset {
 			repeated := len(last) > 0 && last[0].Authority == admission.Authority && reflect.DeepEqual(last[0].Entry, decision)
 			if !repeated && outcome == cluster.Exists {
 				outcome = cluster.Outdated
@@ -40,21 +40,21 @@ func (b *Batch) Settle(s *assertion.Settlements, c assertion.Commit, admission a
 		for _, entry := range append(withdrawals(last, decision), decision) {
 			record, err := entry.MarshalBinary()
 			if err == nil {
-				err = b.append(entry, record, newSeq(assertion.Position{Index: c.Index, Offset: c.Offset + uint16(places)}), c.At, admission.Authority)
+				err = b.append(entry, record, newSeq(assertion.Position{Index: c.Index, Offset: c.Offset + uint16(offsets)}), c.At, admission.Authority)
 			}
 			if err != nil {
 				return 0, hash, 0, err
 			}
-			places++
+			offsets++
 		}
 		outcome = cluster.Created
 	}
-	return outcome, hash, max(places, 1), nil
+	return outcome, hash, max(offsets, 1), nil
 }
 
 // lastSettlements is View.LastSettlements under all names that a question has at this point of the batch.
 func (b *Batch) lastSettlements(q *assertion.Settlement, scope string) ([]assertion.Recorded[*assertion.Settlement], error) {
-	v := &View{db: b.db, snapshot: b.recall, head: b.head}
+	v := &View{db: b.db, snapshot: b.readable, head: b.head}
 	subjects, _, err := v.AliasesWithin(q.Subject, scope)
 	if err != nil {
 		return nil, err

@@ -46,23 +46,23 @@ func (v *View) lastSettlement(subject, predicate string, before assertion.Positi
 	q, end := question(subject, predicate), newSeq(before)
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: lookup(aboutSettlement, q), UpperBound: lookup(aboutSettlement, q, end[:])})
 	if err != nil {
-		return e, false, v.db.explain(err)
+		return e, false, v.db.checkCorruption(err)
 	}
 	for ok := it.Last(); ok && !found && err == nil; ok = it.Prev() {
 		e, found, err = entryOf[*assertion.Settlement](v, seq(it.Key()[len(it.Key())-seqLen:]))
 	}
-	return e, found, errors.Join(err, v.db.explain(errors.Join(it.Error(), it.Close())))
+	return e, found, errors.Join(err, v.db.checkCorruption(errors.Join(it.Error(), it.Close())))
 }
 
 // SettlementsOn returns every decision and reopening under one pair of names, oldest first.
 func (v *View) SettlementsOn(subject, predicate string) ([]assertion.Recorded[*assertion.Settlement], error) {
-	return all[*assertion.Settlement](v, lookup(aboutSettlement, question(subject, predicate)))
+	return allEntries[*assertion.Settlement](v, lookup(aboutSettlement, question(subject, predicate)))
 }
 
 // SettlementsIn returns the decisions and reopenings that one log entry has stored, in order.
 func (v *View) SettlementsIn(logIndex uint64) (out []assertion.Recorded[*assertion.Settlement], err error) {
 	first := newSeq(assertion.Position{Index: logIndex})
-	err = v.db.groups(v.snapshot, key(spaceEntry, first[:8]), 0, func(k, value []byte) (bool, error) {
+	err = v.db.walkGroups(v.snapshot, key(spaceEntry, first[:8]), 0, func(k, value []byte) (bool, error) {
 		if kindOf(value) != assertion.KindSettlement {
 			return false, nil
 		}
@@ -112,7 +112,7 @@ func (w *settlementWalk) byKeys(steps int) (done bool, _ error) {
 		found = found[:min(len(found), w.left)]
 	}
 	for _, prefix := range w.prefixes {
-		err := w.view.db.groups(w.view.snapshot, lookup(aboutSettlement, []byte(prefix)), seqLen, func(k, _ []byte) (bool, error) {
+		err := w.view.db.walkGroups(w.view.snapshot, lookup(aboutSettlement, []byte(prefix)), seqLen, func(k, _ []byte) (bool, error) {
 			steps--
 			if steps < 0 {
 				return false, errStop
@@ -146,9 +146,9 @@ func (w *settlementWalk) byLog(steps int) (done bool, err error) {
 	db := w.view.db
 	it, err := w.view.snapshot.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceEntry}, UpperBound: key(spaceEntry, w.before[:])})
 	if err != nil {
-		return false, db.explain(err)
+		return false, db.checkCorruption(err)
 	}
-	defer func() { err = errors.Join(err, db.explain(errors.Join(it.Error(), it.Close()))) }()
+	defer func() { err = errors.Join(err, db.checkCorruption(errors.Join(it.Error(), it.Close()))) }()
 	for ok := it.Last(); ok; ok = it.Prev() {
 		steps--
 		if steps < 0 {
@@ -160,7 +160,7 @@ func (w *settlementWalk) byLog(steps int) (done bool, err error) {
 		}
 		e, err := decodeEntry(w.before, it.Value())
 		if err != nil {
-			return false, db.explain(err)
+			return false, db.checkCorruption(err)
 		}
 		if !w.selects(e.Entry) {
 			continue

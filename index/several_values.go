@@ -19,15 +19,15 @@ func markKey(rank uint16, q []byte) []byte {
 	return supportKey(supportSeveral, binary.BigEndian.AppendUint16(nil, ^rank), q)
 }
 
-// mark sets or removes the mark of a question.
-func (b *Batch) mark(q []byte, t *questionState) error {
+// updateSeveralValuesMark sets or removes the mark of a question.
+func (b *Batch) updateSeveralValuesMark(q []byte, t *questionState) error {
 	switch several, was := t.values+t.qualified > 1, t.rank; {
 	case several && was == 0:
 		t.rank = 1
-		return b.blind.Set(markKey(t.rank, q), nil, nil)
+		return b.writeOnly.Set(markKey(t.rank, q), nil, nil)
 	case !several && was > 0:
 		t.rank = 0
-		return b.blind.Delete(markKey(was, q), nil)
+		return b.writeOnly.Delete(markKey(was, q), nil)
 	}
 	return nil
 }
@@ -37,10 +37,10 @@ func (v *View) HasSeveralValues() (bool, error) {
 	prefix := supportKey(supportSeveral)
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
 	if err != nil {
-		return false, v.db.explain(err)
+		return false, v.db.checkCorruption(err)
 	}
 	found := it.First()
-	return found || v.recounting(), v.db.explain(errors.Join(it.Error(), it.Close()))
+	return found || v.recounting(), v.db.checkCorruption(errors.Join(it.Error(), it.Close()))
 }
 
 // SeveralValues returns up to limit such questions of subjects with a prefix, in no order.
@@ -48,7 +48,7 @@ func (v *View) SeveralValues(prefix string, limit int) (questions []assertion.Qu
 	marks := supportKey(supportSeveral)
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: marks, UpperBound: upperBound(marks)})
 	if err != nil {
-		return nil, v.db.explain(err)
+		return nil, v.db.checkCorruption(err)
 	}
 	for more := it.First(); more && len(questions) < limit; {
 		rank := bytes.Clone(it.Key()[:len(markKey(0, nil))])
@@ -58,7 +58,7 @@ func (v *View) SeveralValues(prefix string, limit int) (questions []assertion.Qu
 		}
 		more = it.Error() == nil && it.SeekGE(upperBound(rank))
 	}
-	return questions, v.db.explain(errors.Join(it.Error(), it.Close()))
+	return questions, v.db.checkCorruption(errors.Join(it.Error(), it.Close()))
 }
 
 // markedKey returns the part of a mark's key that names its question.
@@ -76,15 +76,15 @@ func (v *View) WalkSeveralValues(cursor string, limit int, visit func(assertion.
 	prefix := supportKey(supportSeveral)
 	marks, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
 	if err != nil {
-		return "", v.db.explain(err)
+		return "", v.db.checkCorruption(err)
 	}
-	defer func() { err = errors.Join(err, v.db.explain(marks.Close())) }()
+	defer func() { err = errors.Join(err, v.db.checkCorruption(marks.Close())) }()
 	prefix = questionStateKey(nil)
 	states, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
 	if err != nil {
-		return "", v.db.explain(err)
+		return "", v.db.checkCorruption(err)
 	}
-	defer func() { err = errors.Join(err, v.db.explain(states.Close())) }()
+	defer func() { err = errors.Join(err, v.db.checkCorruption(states.Close())) }()
 	for marks.SeekGE([]byte(cursor)); marks.Valid(); marks.Next() {
 		if limit == 0 {
 			return string(marks.Key()), nil
@@ -93,13 +93,13 @@ func (v *View) WalkSeveralValues(cursor string, limit int, visit func(assertion.
 		k := questionStateKey(markedKey(marks.Key()))
 		if !states.SeekGE(k) || !bytes.Equal(states.Key(), k) {
 			if err := states.Error(); err != nil {
-				return "", v.db.explain(err)
+				return "", v.db.checkCorruption(err)
 			}
 			continue // the claims are being counted again
 		}
 		t, err := decodeQuestionState(states.Value())
 		if err != nil {
-			return "", v.db.explain(err)
+			return "", v.db.checkCorruption(err)
 		}
 		if err := visit(markedQuestion(marks.Key()), t.id.position()); err != nil {
 			return "", err

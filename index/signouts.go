@@ -14,7 +14,7 @@ import (
 // signOut merges ended sessions into those of their identity. Unlike other entries it leaves
 // no history, so the space that sign-outs take is bounded, and feeds and exports omit them.
 func (b *Batch) signOut(e *assertion.SignOut, at uint64) (cluster.Outcome, error) {
-	held, before, err := b.db.signOutOf(b.recall, e.Identity)
+	held, before, err := b.db.signOutOf(b.readable, e.Identity)
 	if err != nil {
 		return 0, err
 	}
@@ -23,10 +23,10 @@ func (b *Batch) signOut(e *assertion.SignOut, at uint64) (cluster.Outcome, error
 		return cluster.Exists, err
 	}
 	if before != nil {
-		b.head.digest.Remove(b.db.writer.entries.entry(assertion.KindSignOut, before, ""))
+		b.head.digest.Remove(b.db.writer.entryDigests.entry(assertion.KindSignOut, before, ""))
 	}
-	b.head.digest.Add(b.db.writer.entries.entry(assertion.KindSignOut, after, ""))
-	return cluster.Created, b.recall.Set(key(spaceSignOut, []byte(e.Identity)), after, nil)
+	b.head.digest.Add(b.db.writer.entryDigests.entry(assertion.KindSignOut, after, ""))
+	return cluster.Created, b.readable.Set(key(spaceSignOut, []byte(e.Identity)), after, nil)
 }
 
 // SignedOut reports whether a session of an identity has been ended by signing out.
@@ -55,7 +55,7 @@ func (d *DB) signOutOf(r pebble.Reader, identity string) (_ *assertion.SignOut, 
 		return nil, nil, err
 	}
 	if err := held.UnmarshalBinary(record); err != nil {
-		return nil, nil, d.explain(fmt.Errorf("%w: the sign-outs of %s: %w", ErrCorrupt, identity, err))
+		return nil, nil, d.checkCorruption(fmt.Errorf("%w: the sign-outs of %s: %w", ErrCorrupt, identity, err))
 	}
 	return held, record, nil
 }

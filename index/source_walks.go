@@ -14,7 +14,7 @@ import (
 
 // StepsSince visits the steps on a source after a log index, newest first, until visit returns false.
 func (v *View) StepsSince(source assertion.Hash, since uint64, visit func(*assertion.ImportStep) (bool, error)) error {
-	return backwards(v, lookup(aboutImportsOf, source[:]), nil, func(step recordedStep) (bool, error) {
+	return walkBackwards(v, lookup(aboutImportsOf, source[:]), nil, func(step recordedStep) (bool, error) {
 		if step.Commit.Index <= since {
 			return false, nil
 		}
@@ -25,11 +25,11 @@ func (v *View) StepsSince(source assertion.Hash, since uint64, visit func(*asser
 // EachDescription visits the descriptions of predicates that are in force.
 func (v *View) EachDescription(visit func(*assertion.Predicate)) error {
 	prefix := lookup(aboutPredicate)
-	if v.unused(prefix) {
+	if v.certainlyLacks(prefix) {
 		return nil
 	}
-	return v.db.groups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
-		p, err := v.described(string(bytes.TrimSuffix(k[len(prefix):len(k)-seqLen], zero)))
+	return v.db.walkGroups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
+		p, err := v.newestDescription(string(bytes.TrimSuffix(k[len(prefix):len(k)-seqLen], zero)))
 		if p != nil {
 			visit(p.Entry)
 		}
@@ -56,8 +56,8 @@ func (v *View) WalkStored(source assertion.Hash, after, until uint64, most int, 
 // storedAfter visits the claims that were stored on a source after a log index, until visit returns false.
 // Those with one timestamp come newest first, so it reads only one key for each timestamp of the others.
 func (v *View) storedAfter(source assertion.Hash, after uint64, visit func(seq) bool) error {
-	return v.db.groups(v.snapshot, key(spaceSource, source[:]), seqLen, func(k, _ []byte) (bool, error) {
-		s := order(k[len(k)-orderLen:]).seq()
+	return v.db.walkGroups(v.snapshot, key(spaceSource, source[:]), seqLen, func(k, _ []byte) (bool, error) {
+		s := orderKey(k[len(k)-orderLen:]).seq()
 		if s.position().Index <= after {
 			return true, nil
 		}
@@ -93,18 +93,18 @@ func (v *View) visitStored(claims []seq, visit func(*assertion.Claim)) error {
 func (v *View) inBoth(one, other []byte, limit int) (found []seq, err error) {
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: one, UpperBound: upperBound(one)})
 	if err != nil {
-		return nil, v.db.explain(err)
+		return nil, v.db.checkCorruption(err)
 	}
-	defer func() { err = errors.Join(err, v.db.explain(it.Close())) }()
+	defer func() { err = errors.Join(err, v.db.checkCorruption(it.Close())) }()
 	partner, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: other, UpperBound: upperBound(other)})
 	if err != nil {
-		return nil, v.db.explain(err)
+		return nil, v.db.checkCorruption(err)
 	}
-	defer func() { err = errors.Join(err, v.db.explain(partner.Close())) }()
+	defer func() { err = errors.Join(err, v.db.checkCorruption(partner.Close())) }()
 	for ok := it.First(); ok && len(found) < limit && partner.SeekGE(slices.Concat(other, it.Key()[len(one):])); {
 		next, err := orderAtEnd(partner.Key())
 		if err != nil {
-			return nil, v.db.explain(err)
+			return nil, v.db.checkCorruption(err)
 		}
 		if bytes.HasSuffix(it.Key(), next[:]) {
 			found, ok = append(found, next.seq()), it.Next()

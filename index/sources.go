@@ -30,7 +30,7 @@ func (b *Batch) judgeStatus(e *assertion.SourceStatus, record []byte) (cluster.O
 	case err != nil:
 		return 0, err
 	case found:
-		return b.unlessCurrent(prefix, e.Kind(), record)
+		return b.existsIfNewest(prefix, e.Kind(), record)
 	case !e.Retracted:
 		return cluster.Exists, nil
 	}
@@ -38,7 +38,7 @@ func (b *Batch) judgeStatus(e *assertion.SourceStatus, record []byte) (cluster.O
 		return cluster.Created, nil
 	}
 	for _, prefix := range [][]byte{lookup(aboutSource, e.Source[:]), key(spaceSource, e.Source[:]), lookup(aboutCited, e.Source[:])} {
-		if found, err := b.db.any(b.recall, prefix); err != nil || found {
+		if found, err := b.db.hasPrefix(b.readable, prefix); err != nil || found {
 			return cluster.Created, err
 		}
 	}
@@ -55,7 +55,7 @@ func (v *View) Source(h assertion.Hash) (assertion.SourceRecord, error) {
 }
 
 func (v *View) readSource(h assertion.Hash) (out assertion.SourceRecord, err error) {
-	if out.Statuses, err = all[*assertion.SourceStatus](v, lookup(aboutStatus, h[:])); err != nil {
+	if out.Statuses, err = allEntries[*assertion.SourceStatus](v, lookup(aboutStatus, h[:])); err != nil {
 		return out, err
 	}
 	out.Source, err = scope.Common(v, &v.db.firstClaims, h)
@@ -69,7 +69,7 @@ func (b *Batch) pinOwners(owners []assertion.SourceOwner) error {
 		for _, mark := range owner.Marks {
 			marks = append(marks, mark[:]...)
 		}
-		_, err := b.db.get(b.recall, k)
+		_, err := b.db.get(b.readable, k)
 		if errors.Is(err, pebble.ErrNotFound) {
 			err = b.setLookup(k, marks)
 		}
@@ -99,10 +99,10 @@ func (v *View) PinnedOwner(source assertion.Hash) (*assertion.SourceOwner, error
 // Descriptions visits those of a source, the newest first, until visit returns false.
 func (v *View) Descriptions(source assertion.Hash, visit func(assertion.Recorded[*assertion.Source]) (more bool, err error)) error {
 	prefix := lookup(aboutSource, source[:])
-	if v.unused(prefix) {
+	if v.certainlyLacks(prefix) {
 		return nil
 	}
-	return backwards(v, prefix, nil, visit)
+	return walkBackwards(v, prefix, nil, visit)
 }
 
 // CitedBy reports whether a claim on a source was stored up to a position. It may read a key for
@@ -119,9 +119,9 @@ func (v *View) CitedBy(source assertion.Hash, until assertion.Position) (cited b
 // either list by returning false.
 func (v *View) eachOnSource(source assertion.Hash, visit func(seq) bool) (err error) {
 	for _, prefix := range [][]byte{key(spaceSource, source[:]), key(spaceText, source[:])} {
-		if err == nil && !v.unused(prefix) {
-			err = v.db.groups(v.snapshot, prefix, orderLen, func(k, _ []byte) (bool, error) {
-				if !visit(order(k[len(k)-orderLen:]).seq()) {
+		if err == nil && !v.certainlyLacks(prefix) {
+			err = v.db.walkGroups(v.snapshot, prefix, orderLen, func(k, _ []byte) (bool, error) {
+				if !visit(orderKey(k[len(k)-orderLen:]).seq()) {
 					return false, errStop
 				}
 				return false, nil
@@ -158,7 +158,7 @@ func (v *View) Sources(after *assertion.Hash, limit int) (hashes []assertion.Has
 	if after != nil {
 		start = lookup(aboutSource, after[:])
 	}
-	err = v.db.groupsFrom(v.snapshot, prefix, start, seqLen, func(k, _ []byte) (bool, error) {
+	err = v.db.walkGroupsFrom(v.snapshot, prefix, start, seqLen, func(k, _ []byte) (bool, error) {
 		h := assertion.Hash(k[len(prefix) : len(k)-seqLen])
 		if after != nil && bytes.Compare(h[:], after[:]) <= 0 {
 			return true, nil

@@ -16,7 +16,7 @@ const maxSpellings = 32
 // SubjectSpellings maps each name to the other subjects and aliases with the same spelling.Loose
 // key, if there are any. Their claims may be hidden, or later than the view's time.
 func (v *View) SubjectSpellings(names ...string) (map[string][]string, error) {
-	if v.unused(lookup(aboutAlias)) {
+	if v.certainlyLacks(lookup(aboutAlias)) {
 		return v.spellings(names, []byte{spaceSubject})
 	}
 	return v.spellings(names, []byte{spaceSubject}, lookup(aboutAlias), lookup(aboutCanonical))
@@ -33,7 +33,7 @@ func (v *View) AliasSpellings(name string) ([]string, error) {
 
 // PredicateSpellings is SubjectSpellings for predicates, including those that are only described.
 func (v *View) PredicateSpellings(names ...string) (map[string][]string, error) {
-	if v.unused(lookup(aboutPredicate)) {
+	if v.certainlyLacks(lookup(aboutPredicate)) {
 		return v.spellings(names, []byte{spacePredicate})
 	}
 	return v.spellings(names, []byte{spacePredicate}, lookup(aboutPredicate))
@@ -71,14 +71,14 @@ func (v *View) StatedPredicates(subject string, limit int) (predicates []string,
 		c = &v.pass.questions
 	} else {
 		c = new(cursor)
-		defer func() { err = errors.Join(err, v.db.explain(c.close())) }()
+		defer func() { err = errors.Join(err, v.db.checkCorruption(c.close())) }()
 	}
 	prefix := namePrefix(spaceQuestion, subject)
 	for target := prefix; len(predicates) < limit && c.seek(v, target, 1, nearKeys) && bytes.HasPrefix(c.Key(), prefix); {
 		name, _, _ := bytes.Cut(c.Key()[len(prefix):], zero)
 		predicates, target = append(predicates, string(name)), append(append(target[:len(prefix)], name...), 1)
 	}
-	return predicates, v.db.explain(c.err)
+	return predicates, v.db.checkCorruption(c.err)
 }
 
 // seekNames lets use seek among the zero-terminated names that follow a key prefix.
@@ -91,7 +91,7 @@ func (v *View) seekNames(prefix []byte, use func(spelling.Seek)) error {
 	}
 	it, err := v.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
 	if err != nil {
-		return v.db.explain(err)
+		return v.db.checkCorruption(err)
 	}
 	target := append(make([]byte, 0, 64), prefix...)
 	use(func(from []byte) []byte {
@@ -102,7 +102,7 @@ func (v *View) seekNames(prefix []byte, use func(spelling.Seek)) error {
 		name, _, _ := bytes.Cut(it.Key()[len(prefix):], zero)
 		return name
 	})
-	return v.db.explain(errors.Join(it.Error(), it.Close()))
+	return v.db.checkCorruption(errors.Join(it.Error(), it.Close()))
 }
 
 // HasAliases reports whether any names were ever joined.
@@ -119,8 +119,8 @@ func (v *View) HasAliases() (bool, error) {
 
 // has reports whether there is a key with a prefix.
 func (v *View) has(prefix []byte) (bool, error) {
-	if v.unused(prefix) {
+	if v.certainlyLacks(prefix) {
 		return false, nil
 	}
-	return v.db.any(v.snapshot, prefix)
+	return v.db.hasPrefix(v.snapshot, prefix)
 }

@@ -36,15 +36,15 @@ func stageKey(id assertion.Hash, part byte, rest ...[]byte) []byte {
 	return key(spaceStage, id[:], []byte{part}, slices.Concat(rest...))
 }
 
-// stage is what is kept below aboutStage. It stays when the records have gone.
-type stage struct {
+// storedStage is what is kept below aboutStage. It stays when the records have gone.
+type storedStage struct {
 	cluster.Stage
 	// Queued is the log index at which it became a job.
 	Queued uint64
 	Cursor stageCursor
 }
 
-func (d *DB) readStage(r pebble.Reader, id assertion.Hash) (*stage, error) {
+func (d *DB) readStage(r pebble.Reader, id assertion.Hash) (*storedStage, error) {
 	if d.used.lacks(aboutStage) {
 		return nil, nil
 	}
@@ -54,14 +54,14 @@ func (d *DB) readStage(r pebble.Reader, id assertion.Hash) (*stage, error) {
 	} else if err != nil {
 		return nil, err
 	}
-	s := new(stage)
+	s := new(storedStage)
 	if err := cbor.Unmarshal(raw, s); err != nil {
-		return nil, d.explain(fmt.Errorf("%w: the stage %s: %w", ErrCorrupt, id, err))
+		return nil, d.checkCorruption(fmt.Errorf("%w: the stage %s: %w", ErrCorrupt, id, err))
 	}
 	return s, nil
 }
 
-func (b *Batch) saveStage(s *stage) error {
+func (b *Batch) saveStage(s *storedStage) error {
 	raw, err := cbor.Marshal(s)
 	if err != nil {
 		return err
@@ -72,19 +72,19 @@ func (b *Batch) saveStage(s *stage) error {
 // setLookup writes a key of spaceLookup that a View of the same batch may read.
 func (b *Batch) setLookup(k, value []byte) error {
 	b.db.used.add(k)
-	return b.recall.Set(k, value, nil)
+	return b.readable.Set(k, value, nil)
 }
 
 // openStage returns the stage of an id, and begins one if there is none.
-func (b *Batch) openStage(m assertion.Membership, c assertion.Commit) (*stage, error) {
-	s, err := b.db.readStage(b.recall, m.Import)
+func (b *Batch) openStage(m assertion.Membership, c assertion.Commit) (*storedStage, error) {
+	s, err := b.db.readStage(b.readable, m.Import)
 	if s != nil || err != nil {
 		return s, err
 	}
-	s = &stage{Stage: cluster.Stage{ID: m.Import, State: cluster.Sent, Holder: m.Holder, Begun: c, ActiveAt: c.At}}
+	s = &storedStage{Stage: cluster.Stage{ID: m.Import, State: cluster.Sent, Holder: m.Holder, Begun: c, ActiveAt: c.At}}
 	if m.Staged {
 		s.State = cluster.Open
-		if taken, err := b.db.any(b.recall, lookup(aboutImport, m.Import[:])); taken || err != nil { // by an import without a stage
+		if taken, err := b.db.hasPrefix(b.readable, lookup(aboutImport, m.Import[:])); taken || err != nil { // by an import without a stage
 			s.State = cluster.Discarded
 			return s, err
 		}
@@ -94,7 +94,7 @@ func (b *Batch) openStage(m assertion.Membership, c assertion.Commit) (*stage, e
 
 // importRun gathers the records that one entry of the log brings for one import, one after the other.
 type importRun struct {
-	*stage
+	*storedStage
 	first, last assertion.Position
 	records     []byte
 	signer      cluster.StageSource // of the last record
@@ -111,7 +111,7 @@ func (b *Batch) joinRun(m assertion.Membership, c assertion.Commit) (*importRun,
 		if err != nil {
 			return nil, err
 		}
-		r = &importRun{stage: s, first: c.Position}
+		r = &importRun{storedStage: s, first: c.Position}
 	}
 	if r.Holder != m.Holder || m.Staged && r.State != cluster.Open || !m.Staged && r.State != cluster.Sent {
 		return nil, nil
@@ -129,12 +129,12 @@ func (b *Batch) endRun() error {
 	}
 	first, last := newSeq(r.first), newSeq(r.last)
 	if r.State == cluster.Sent {
-		return errors.Join(b.saveStage(r.stage), b.setLookup(lookup(aboutSent, r.ID[:], first[:]), last[:]))
+		return errors.Join(b.saveStage(r.storedStage), b.setLookup(lookup(aboutSent, r.ID[:], first[:]), last[:]))
 	}
 	if len(r.records) == 0 {
-		return b.saveStage(r.stage)
+		return b.saveStage(r.storedStage)
 	}
-	return errors.Join(b.saveStage(r.stage), b.recall.Set(stageKey(r.ID, stagedRun, first[:]), r.records, nil))
+	return errors.Join(b.saveStage(r.storedStage), b.readable.Set(stageKey(r.ID, stagedRun, first[:]), r.records, nil))
 }
 
 // noteSigner reports whether a source and its signer differ from those of the record before.
@@ -190,10 +190,10 @@ func (b *Batch) Stage(whole []byte, c assertion.Commit) (cluster.Outcome, assert
 	if err != nil || r == nil || !assertion.Stageable(e) {
 		return cluster.StageClosed, h, err
 	}
-	outcome, err := b.foresee(r.ID, e, h, c, admission)
+	outcome, err := b.predictOutcome(r.ID, e, h, c, admission)
 	if err == nil && outcome.Stored() {
 		var spent cluster.Outcome
-		spent, err = b.spend(&admission, c.At)
+		spent, err = b.useProofOfWork(&admission, c.At)
 		if spent != cluster.Created {
 			outcome = spent
 		}
@@ -210,28 +210,28 @@ func (b *Batch) Stage(whole []byte, c assertion.Commit) (cluster.Outcome, assert
 	case *assertion.ImportStep:
 		source = e.Source
 		if e.Action == assertion.ImportGone {
-			err = b.recall.Set(stageKey(r.ID, stagedGone, h[:]), nil, nil)
+			err = b.readable.Set(stageKey(r.ID, stagedGone, h[:]), nil, nil)
 		}
 	}
 	for _, agent := range assertion.Signers(e) {
 		if r.noteSigner(source, agent) {
-			err = errors.Join(err, b.recall.Set(stageKey(r.ID, stagedSigner, agent[:], source[:]), nil, nil))
+			err = errors.Join(err, b.readable.Set(stageKey(r.ID, stagedSigner, agent[:], source[:]), nil, nil))
 		}
 	}
 	return outcome, h, err
 }
 
-// foresee determines what would become of an entry if the stage were published now.
-func (b *Batch) foresee(id assertion.Hash, e assertion.Entry, h assertion.Hash, c assertion.Commit, admission assertion.Admission) (cluster.Outcome, error) {
-	if refused, err := b.refuses(e, c); err != nil || refused {
+// predictOutcome determines what would become of an entry if the stage were published now.
+func (b *Batch) predictOutcome(id assertion.Hash, e assertion.Entry, h assertion.Hash, c assertion.Commit, admission assertion.Admission) (cluster.Outcome, error) {
+	if refused, err := b.refuseErased(e, c); err != nil || refused {
 		return cluster.Erased, err
 	}
 	outcome, err := cluster.Created, error(nil)
 	switch e := e.(type) {
 	case *assertion.Assertion:
-		outcome, err = b.foreseeClaim(e, h, admission)
+		outcome, err = b.predictClaimOutcome(e, h, admission)
 	case *assertion.ImportStep:
-		outcome, err = b.judgeSigned(h, func() (cluster.Outcome, error) { return b.foreseeStep(id, *e) })
+		outcome, err = b.judgeSigned(h, func() (cluster.Outcome, error) { return b.predictStepOutcome(id, *e) })
 		if outcome == cluster.NotOwner && admission.Authority != "" {
 			outcome = cluster.Created
 		}
@@ -242,7 +242,7 @@ func (b *Batch) foresee(id assertion.Hash, e assertion.Entry, h assertion.Hash, 
 	return outcome, err
 }
 
-func (b *Batch) foreseeClaim(a *assertion.Assertion, h assertion.Hash, admission assertion.Admission) (cluster.Outcome, error) {
+func (b *Batch) predictClaimOutcome(a *assertion.Assertion, h assertion.Hash, admission assertion.Admission) (cluster.Outcome, error) {
 	if _, err := b.seek(hashKey(h)); errors.Is(err, pebble.ErrNotFound) {
 		if admission.Quarantine {
 			return cluster.Quarantined, nil
@@ -260,12 +260,12 @@ func (b *Batch) foreseeClaim(a *assertion.Assertion, h assertion.Hash, admission
 // isStaged reports whether an import is yet to be published. No step may join it from outside its stage,
 // since that could have its own steps refused after its claims are stored.
 func (b *Batch) isStaged(id assertion.Hash) (bool, error) {
-	s, err := b.db.readStage(b.recall, id)
+	s, err := b.db.readStage(b.readable, id)
 	return s != nil && (s.State == cluster.Open || s.State == cluster.Publishing), err
 }
 
-// foreseeStep takes the steps that an edition names for granted if they are in the same stage.
-func (b *Batch) foreseeStep(id assertion.Hash, step assertion.ImportStep) (_ cluster.Outcome, err error) {
+// predictStepOutcome takes the steps that an edition names for granted if they are in the same stage.
+func (b *Batch) predictStepOutcome(id assertion.Hash, step assertion.ImportStep) (_ cluster.Outcome, err error) {
 	if step.Import != id {
 		if staged, err := b.isStaged(step.Import); staged || err != nil {
 			return cluster.NotOwner, err
@@ -273,7 +273,7 @@ func (b *Batch) foreseeStep(id assertion.Hash, step assertion.ImportStep) (_ clu
 	}
 	if step.Action == assertion.ImportEdition {
 		step.Hashes = slices.DeleteFunc(slices.Clone(step.Hashes), func(h assertion.Hash) bool {
-			staged, unread := b.db.any(b.recall, stageKey(id, stagedGone, h[:]))
+			staged, unread := b.db.hasPrefix(b.readable, stageKey(id, stagedGone, h[:]))
 			err = errors.Join(err, unread)
 			return staged
 		})
@@ -284,8 +284,8 @@ func (b *Batch) foreseeStep(id assertion.Hash, step assertion.ImportStep) (_ clu
 	return b.judgeStep(&step)
 }
 
-// decide applies a Publication. Publishing and discarding leave a job.
-func (b *Batch) decide(p *assertion.Publication, c assertion.Commit) (cluster.Outcome, error) {
+// applyPublication applies a Publication. Publishing and discarding leave a job.
+func (b *Batch) applyPublication(p *assertion.Publication, c assertion.Commit) (cluster.Outcome, error) {
 	if err := b.endRun(); err != nil {
 		return 0, err
 	}
@@ -294,7 +294,7 @@ func (b *Batch) decide(p *assertion.Publication, c assertion.Commit) (cluster.Ou
 		return cluster.StageClosed, err
 	}
 	for i := range p.Bases {
-		err = errors.Join(err, b.recall.Set(stageKey(s.ID, stagedBasis, p.Bases[i].Source[:]), slices.Concat(p.Bases[i].Edition[:], []byte(p.Team)), nil))
+		err = errors.Join(err, b.readable.Set(stageKey(s.ID, stagedBasis, p.Bases[i].Source[:]), slices.Concat(p.Bases[i].Edition[:], []byte(p.Team)), nil))
 	}
 	s.ActiveAt = c.At
 	if !p.Job.IsZero() {

@@ -40,19 +40,19 @@ func (v *View) withoutUnpublished() *View {
 	return v
 }
 
-// spanning returns the first slice of the first publication that ended at or after a log index or a
+// firstSliceEndingFrom returns the first slice of the first publication that ended at or after a log index or a
 // time. That may be the one under way. The index is 0 if there is none.
-func (v *View) spanning(by byte, from uint64) (first assertion.Commit, err error) {
+func (v *View) firstSliceEndingFrom(by byte, from uint64) (first assertion.Commit, err error) {
 	prefix := lookup(aboutSpan, []byte{by})
 	if v.db.used.lacks(aboutSpan) {
 		return assertion.Commit{Position: assertion.Position{Index: v.head.work.hiddenFrom}}, nil
 	}
 	first.Index = v.head.work.hiddenFrom
-	err = v.db.groupsFrom(v.snapshot, prefix, binary.BigEndian.AppendUint64(prefix[:len(prefix):len(prefix)], from), 0, func(_, value []byte) (bool, error) {
-		n := numbers{b: value}
+	err = v.db.walkGroupsFrom(v.snapshot, prefix, binary.BigEndian.AppendUint64(prefix[:len(prefix):len(prefix)], from), 0, func(_, value []byte) (bool, error) {
+		n := numberReader{b: value}
 		first.Index, first.At = n.uvarint(), n.uvarint()
 		if n.err != nil {
-			return false, v.db.explain(n.err)
+			return false, v.db.checkCorruption(n.err)
 		}
 		return false, errStop
 	})
@@ -64,7 +64,7 @@ func (v *View) hiddenFromAt(at uint64) (uint64, error) {
 	if at == math.MaxUint64 {
 		return v.head.work.hiddenFrom, nil
 	}
-	first, err := v.spanning(spanByTime, at+1)
+	first, err := v.firstSliceEndingFrom(spanByTime, at+1)
 	return first.Index, err
 }
 
@@ -83,7 +83,7 @@ func (v *View) HorizonAt(index uint64) (uint64, error) {
 	if index == math.MaxUint64 {
 		return index, nil
 	}
-	first, err := v.spanning(spanByIndex, index+1)
+	first, err := v.firstSliceEndingFrom(spanByIndex, index+1)
 	if first.Index != 0 && first.Index <= index {
 		return first.Index - 1, err
 	}

@@ -22,9 +22,9 @@ type stageCursor struct {
 	// Key is the first key of the stage that is not dealt with, and Offset the next record in its run.
 	Key    []byte
 	Offset int
-	// Turning is the step whose claims are being withdrawn or restored, or zero.
-	Turning assertion.Position
-	Turned  listCursor
+	// Step is the step whose claims are being withdrawn or restored, or zero.
+	Step   assertion.Position `cbor:"Turning"`
+	InStep listCursor         `cbor:"Turned"`
 	// KeyChanges is how many successions and revocations the job has looked at.
 	KeyChanges int
 }
@@ -33,7 +33,7 @@ type stageCursor struct {
 // it stores the records, and at last it deletes what is left of the stage.
 type publisher struct {
 	*Batch
-	*stage
+	*storedStage
 	// left is how many steps the slice may still do, and next the place of its next record.
 	left int
 	next assertion.Commit
@@ -41,30 +41,30 @@ type publisher struct {
 
 // continueStage does a slice, and reports whether the job is finished.
 func (b *Batch) continueStage(id assertion.Hash, steps int) (done bool, err error) {
-	s, err := b.db.readStage(b.recall, id)
+	s, err := b.db.readStage(b.readable, id)
 	if err != nil {
 		return false, err
 	}
 	if s == nil {
-		return false, b.db.explain(fmt.Errorf("%w: the stage %s of a job is missing", ErrCorrupt, id))
+		return false, b.db.checkCorruption(fmt.Errorf("%w: the stage %s of a job is missing", ErrCorrupt, id))
 	}
 	at := b.head.applied
 	p := &publisher{b, s, min(steps, mostStageSteps), assertion.Commit{Position: assertion.Position{Index: at.Index, Offset: sliceOffset}, At: at.CommittedAt}}
 	if s.State == cluster.Publishing {
-		err = p.heedRevocations()
+		err = p.backdateRevocations()
 	}
 	for err == nil && p.left > 0 && s.State == cluster.Publishing {
 		err = p.advance()
 	}
 	if err == nil && s.State != cluster.Publishing {
-		done, err = p.sweep()
+		done, err = p.deleteStageKeys()
 	}
 	return done, errors.Join(err, b.saveStage(s))
 }
 
-// heedRevocations moves the point of a revocation that has come since the last slice to before the
+// backdateRevocations moves the point of a revocation that has come since the last slice to before the
 // first. The key's edition has not taken effect, so none of it may count.
-func (p *publisher) heedRevocations() error {
+func (p *publisher) backdateRevocations() error {
 	at := p.next
 	at.Offset = 0
 	for ; p.Cursor.KeyChanges < len(p.head.keys.Changes()); p.Cursor.KeyChanges++ {
@@ -75,7 +75,7 @@ func (p *publisher) heedRevocations() error {
 		if !revokes || v.Voids != nil || p.head.keys.BanOf(v.AgentID).After.Index < p.First.Index {
 			continue
 		}
-		signs, err := p.db.any(p.recall, stageKey(p.ID, stagedSigner, v.AgentID[:]))
+		signs, err := p.db.hasPrefix(p.readable, stageKey(p.ID, stagedSigner, v.AgentID[:]))
 		if signs && err == nil {
 			earlier := &assertion.Revocation{AgentID: v.AgentID, Timestamp: at.At, After: new(assertion.LogPoint(assertion.EndOf(p.First.Index - 1)))}
 			record, _ := earlier.MarshalBinary() // never fails
@@ -96,12 +96,12 @@ func (p *publisher) keysFrom(start []byte, visit func(k, value []byte) error) er
 	if start == nil {
 		start = prefix
 	}
-	return p.db.groupsFrom(p.recall, prefix, start, 0, func(k, value []byte) (bool, error) { return false, visit(k, value) })
+	return p.db.walkGroupsFrom(p.readable, prefix, start, 0, func(k, value []byte) (bool, error) { return false, visit(k, value) })
 }
 
 // advance deals with the next key of the stage, as far as the slice allows.
 func (p *publisher) advance() (err error) {
-	if p.Cursor.Turning.Index != 0 {
+	if p.Cursor.Step.Index != 0 {
 		return p.continueVisibilityChanges()
 	}
 	var k, value []byte
@@ -127,7 +127,7 @@ func (p *publisher) advance() (err error) {
 		if err := p.storeRun(value); err != nil || p.Cursor.Offset < len(value) {
 			return err
 		}
-		err = p.recall.Delete(k, nil)
+		err = p.readable.Delete(k, nil)
 	}
 	p.Cursor.Key, p.Cursor.Offset = append(k, 0), 0
 	return err
@@ -157,7 +157,7 @@ func (p *publisher) storeRun(records []byte) (err error) {
 			return p.db.damagedStage(p.ID, r.err)
 		}
 		p.Cursor.Offset += r.size
-		if err = p.store(r.entry, r.record, r.hash, r.admission); err != nil || p.left <= 0 || p.Cursor.Turning.Index != 0 {
+		if err = p.store(r.entry, r.record, r.hash, r.admission); err != nil || p.left <= 0 || p.Cursor.Step.Index != 0 {
 			break
 		}
 	}
@@ -165,7 +165,7 @@ func (p *publisher) storeRun(records []byte) (err error) {
 }
 
 func (d *DB) damagedStage(id assertion.Hash, err error) error {
-	return d.explain(fmt.Errorf("%w: a record of the stage %s: %w", ErrCorrupt, id, err))
+	return d.checkCorruption(fmt.Errorf("%w: a record of the stage %s: %w", ErrCorrupt, id, err))
 }
 
 func (p *publisher) store(e assertion.Entry, record []byte, h assertion.Hash, admission assertion.Admission) (err error) {
@@ -186,8 +186,8 @@ func (p *publisher) store(e assertion.Entry, record []byte, h assertion.Hash, ad
 	}
 	p.next.Offset++
 	if admission.Act != nil {
-		places, err := p.PutActAfter(admission.Act, c, 1)
-		p.next.Offset += uint16(places)
+		offsets, err := p.PutActAfter(admission.Act, c, 1)
+		p.next.Offset += uint16(offsets)
 		if err != nil {
 			return err
 		}
@@ -195,7 +195,7 @@ func (p *publisher) store(e assertion.Entry, record []byte, h assertion.Hash, ad
 	if step, ok := e.(*assertion.ImportStep); ok {
 		p.left -= stepsPerKey * len(step.Hashes)
 		if step.Action != assertion.ImportAdded && step.Action != assertion.ImportGone {
-			p.Cursor.Turning, p.Cursor.Turned = c.Position, listCursor{}
+			p.Cursor.Step, p.Cursor.InStep = c.Position, listCursor{}
 		}
 	}
 	return p.noteMade(e, newSeq(c.Position))
@@ -206,14 +206,14 @@ func (p *publisher) refuse(outcome cluster.Outcome) {
 }
 
 func (p *publisher) continueVisibilityChanges() error {
-	found, err := p.db.unlessErased(p.recall, newSeq(p.Cursor.Turning))
+	found, err := p.db.entryUnlessErased(p.readable, newSeq(p.Cursor.Step))
 	step, stands := found.Entry.(*assertion.ImportStep)
 	done := true
 	if err == nil && stands && !p.head.keys.Voids(step, found.Commit.Position) {
-		done, err = p.changeVisibilityFrom(recordedStep{Entry: step, Commit: found.Commit, Authority: found.Authority}, &p.Cursor.Turned, &p.left)
+		done, err = p.changeVisibilityFrom(recordedStep{Entry: step, Commit: found.Commit, Authority: found.Authority}, &p.Cursor.InStep, &p.left)
 	}
 	if done {
-		p.Cursor.Turning = assertion.Position{}
+		p.Cursor.Step = assertion.Position{}
 	}
 	return err
 }
@@ -227,15 +227,15 @@ func (p *publisher) reveal() error {
 	if p.First.Index == p.Last.Index {
 		return nil
 	}
-	p.sweeping = true // what views have kept since the first slice is out of date
+	p.invalidatesCaches = true // what views have kept since the first slice is out of date
 	span := binary.AppendUvarint(binary.AppendUvarint(nil, p.First.Index), p.First.At)
 	byIndex := binary.BigEndian.AppendUint64(nil, p.Last.Index)
 	return errors.Join(p.setLookup(lookup(aboutSpan, []byte{spanByIndex}, byIndex), span),
 		p.setLookup(lookup(aboutSpan, []byte{spanByTime}, binary.BigEndian.AppendUint64(nil, p.Last.At), byIndex), span))
 }
 
-// sweep deletes keys of the stage, and reports whether none is left.
-func (p *publisher) sweep() (done bool, err error) {
+// deleteStageKeys deletes keys of the stage, and reports whether none is left.
+func (p *publisher) deleteStageKeys() (done bool, err error) {
 	var keys [][]byte
 	done = true
 	err = p.keysFrom(nil, func(k, _ []byte) error {
@@ -247,18 +247,18 @@ func (p *publisher) sweep() (done bool, err error) {
 		return nil
 	})
 	for _, k := range keys {
-		err = errors.Join(err, p.recall.Delete(k, nil))
+		err = errors.Join(err, p.readable.Delete(k, nil))
 	}
 	if err != nil || !done {
 		return false, err
 	}
 	// The purge of an erasure that came meanwhile may have copied the records that were still here.
-	purged, err := p.db.readCount(p.recall, keyPurge)
+	purged, err := p.db.readCount(p.readable, keyPurge)
 	if errors.Is(err, pebble.ErrNotFound) {
 		err = nil
 	} else if err == nil && purged >= p.Queued {
 		err = p.needPurge(p.next)
 	}
 	p.Cursor, p.head.work.Stages = stageCursor{}, p.head.work.Stages-1
-	return true, errors.Join(err, p.recall.Delete(lookup(aboutUnfinished, p.ID[:]), nil))
+	return true, errors.Join(err, p.readable.Delete(lookup(aboutUnfinished, p.ID[:]), nil))
 }

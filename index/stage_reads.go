@@ -28,7 +28,7 @@ func (v *View) Unfinished() (stages []*cluster.Stage, err error) {
 	if v.db.used.lacks(aboutUnfinished) {
 		return nil, nil
 	}
-	err = v.db.groups(v.snapshot, prefix, 0, func(k, _ []byte) (bool, error) {
+	err = v.db.walkGroups(v.snapshot, prefix, 0, func(k, _ []byte) (bool, error) {
 		s, err := v.Stage(assertion.Hash(k[len(prefix):]))
 		if s != nil {
 			stages = append(stages, s)
@@ -47,12 +47,12 @@ func (v *View) Abandoned(now uint64) ([]*cluster.Stage, error) {
 
 // StagesFor reports whether a stage has records that an agent has signed on a source.
 func (v *View) StagesFor(id assertion.Hash, agent assertion.AgentID, source assertion.Hash) (bool, error) {
-	return v.db.any(v.snapshot, stageKey(id, stagedSigner, agent[:], source[:]))
+	return v.db.hasPrefix(v.snapshot, stageKey(id, stagedSigner, agent[:], source[:]))
 }
 
 // WalkStaged visits the records that a stage still has, with their hashes, until visit fails.
 func (v *View) WalkStaged(id assertion.Hash, visit func(assertion.Entry, assertion.Hash) error) error {
-	return v.db.groups(v.snapshot, stageKey(id, stagedRun), 0, func(_, records []byte) (bool, error) {
+	return v.db.walkGroups(v.snapshot, stageKey(id, stagedRun), 0, func(_, records []byte) (bool, error) {
 		for len(records) > 0 {
 			r := decodeStaged(records)
 			if r.err != nil {
@@ -71,7 +71,7 @@ func (v *View) WalkStaged(id assertion.Hash, visit func(assertion.Entry, asserti
 // them or not, until visit returns false.
 func (v *View) SentClaims(id assertion.Hash, after assertion.Position, visit func(*assertion.Claim) bool) error {
 	prefix, entry, past := lookup(aboutSent, id[:]), newSeq(assertion.Position{Index: after.Index}), newSeq(after)
-	return v.db.groupsFrom(v.snapshot, prefix, slices.Concat(prefix, entry[:]), seqLen, func(k, last []byte) (bool, error) {
+	return v.db.walkGroupsFrom(v.snapshot, prefix, slices.Concat(prefix, entry[:]), seqLen, func(k, last []byte) (bool, error) {
 		for at := seq(k[len(prefix):]).position(); at.Compare(seq(last).position()) <= 0; at.Offset++ {
 			s := newSeq(at)
 			raw, err := v.db.get(v.snapshot, claimKey(s))
@@ -82,7 +82,7 @@ func (v *View) SentClaims(id assertion.Hash, after assertion.Position, visit fun
 			}
 			stored, err := decodeStored(s, raw)
 			if err != nil {
-				return false, v.db.explain(err)
+				return false, v.db.checkCorruption(err)
 			}
 			if !visit(&stored.claim) {
 				return false, errStop
@@ -104,23 +104,23 @@ func (p *publisher) noteMade(e assertion.Entry, at seq) error {
 	return errors.Join(err, p.setLookup(lookup(aboutMade, p.Job[:], at[:]), nil))
 }
 
-// Made visits the aliases, descriptions and editions that an import has stored after a position, until
+// WalkImportRecords visits the aliases, descriptions and editions that an import has stored after a position, until
 // visit returns false. Given the id of a job, it visits those that the job owns now.
-func (v *View) Made(id assertion.Hash, after assertion.Position, visit func(cluster.Made) (bool, error)) error {
+func (v *View) WalkImportRecords(id assertion.Hash, after assertion.Position, visit func(cluster.ImportRecord) (bool, error)) error {
 	load, err := v.Stage(id)
 	if err != nil {
 		return err
 	}
 	prefix, past, jobs := lookup(aboutMade, id[:]), newSeq(after), map[assertion.Hash]assertion.Hash{}
-	return v.db.groupsFrom(v.snapshot, prefix, slices.Concat(prefix, past[:], zero), seqLen, func(k, _ []byte) (bool, error) {
-		e, err := v.db.unlessErased(v.snapshot, seq(k[len(prefix):]))
+	return v.db.walkGroupsFrom(v.snapshot, prefix, slices.Concat(prefix, past[:], zero), seqLen, func(k, _ []byte) (bool, error) {
+		e, err := v.db.entryUnlessErased(v.snapshot, seq(k[len(prefix):]))
 		history := historyOf(e.Entry)
-		if err != nil || history == nil || !v.heeds(e) {
+		if err != nil || history == nil || !v.inEffect(e) {
 			return false, err
 		}
-		made, wanted := cluster.Made{Recorded: e}, true
+		made, wanted := cluster.ImportRecord{Recorded: e}, true
 		if load == nil {
-			wanted, err = v.decides(e, history, jobs)
+			wanted, err = v.isLastWord(e, history, jobs)
 		} else {
 			err = v.compareMade(&made, history)
 		}
@@ -134,8 +134,8 @@ func (v *View) Made(id assertion.Hash, after assertion.Position, visit func(clus
 	})
 }
 
-// unlessErased is entryAt for a sequence that an erasure may have emptied. The Entry is then nil.
-func (d *DB) unlessErased(r pebble.Reader, s seq) (recordedEntry, error) {
+// entryUnlessErased is entryAt for a sequence that an erasure may have emptied. The Entry is then nil.
+func (d *DB) entryUnlessErased(r pebble.Reader, s seq) (recordedEntry, error) {
 	if _, err := d.get(r, key(spaceEntry, s[:])); errors.Is(err, pebble.ErrNotFound) {
 		return recordedEntry{}, nil
 	}
@@ -150,13 +150,13 @@ func historyOf(e assertion.Entry) []byte {
 	case *assertion.Predicate:
 		return lookup(aboutPredicate, []byte(e.Name), zero)
 	case *assertion.ImportStep:
-		return lineOf(aboutEdition, e.Source, e.Team)
+		return teamEditionsPrefix(aboutEdition, e.Source, e.Team)
 	}
 	return nil
 }
 
 // compareMade sets what an import stored beside the record before it, and beside the newest one.
-func (v *View) compareMade(made *cluster.Made, history []byte) error {
+func (v *View) compareMade(made *cluster.ImportRecord, history []byte) error {
 	if made.Entry.Kind() == assertion.KindImportStep {
 		return nil
 	}
@@ -165,7 +165,7 @@ func (v *View) compareMade(made *cluster.Made, history []byte) error {
 		return err
 	}
 	made.Changed = !saysSame(newest.Entry, made.Entry, true)
-	return backwards(v, history, &made.Commit.Position, func(before recordedEntry) (bool, error) {
+	return walkBackwards(v, history, &made.Commit.Position, func(before recordedEntry) (bool, error) {
 		if p, ok := before.Entry.(*assertion.Predicate); ok && !p.Removed {
 			made.Before = p.InForce()
 		}
@@ -189,11 +189,11 @@ func saysSame(a, b assertion.Entry, rules bool) bool {
 	return encode(a) == encode(b)
 }
 
-// decides reports whether a job's record is the last word on its alias, description or source. Undone
+// isLastWord reports whether a job's record is the last word on its alias, description or source. Undone
 // loads and their undos do not count. Nor do a reviewer's standing rules, or editions made without a job.
 // jobs remembers the job of each stage, which is zero if it has none or was undone.
-func (v *View) decides(e recordedEntry, history []byte, jobs map[assertion.Hash]assertion.Hash) (decides bool, err error) {
-	err = backwards(v, history, nil, func(later recordedEntry) (bool, error) {
+func (v *View) isLastWord(e recordedEntry, history []byte, jobs map[assertion.Hash]assertion.Hash) (decides bool, err error) {
+	err = walkBackwards(v, history, nil, func(later recordedEntry) (bool, error) {
 		if later.Commit.Offset < sliceOffset { // written by hand
 			return e.Entry.Kind() == assertion.KindImportStep || e.Entry.Kind() == assertion.KindPredicate && saysSame(later.Entry, e.Entry, false), nil
 		}

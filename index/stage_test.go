@@ -271,7 +271,7 @@ func TestAJobOwnsWhatItHasMadeLast(t *testing.T) {
 	expect := func(id assertion.Hash, want string) {
 		t.Helper()
 		var got []string
-		s.must(s.view().Made(id, assertion.Position{}, func(m cluster.Made) (bool, error) {
+		s.must(s.view().WalkImportRecords(id, assertion.Position{}, func(m cluster.ImportRecord) (bool, error) {
 			got = append(got, m.Entry.Kind().String()+map[bool]string{true: " changed"}[m.Changed]+map[bool]string{true: " with before"}[m.Before != nil])
 			return true, nil
 		}))
@@ -297,7 +297,7 @@ func TestAJobOwnsWhatItHasMadeLast(t *testing.T) {
 	expect(theirs, "")
 
 	var erased []assertion.Redaction
-	s.must(s.view().Made(assertion.Hash{1}, assertion.Position{}, func(m cluster.Made) (bool, error) {
+	s.must(s.view().WalkImportRecords(assertion.Hash{1}, assertion.Position{}, func(m cluster.ImportRecord) (bool, error) {
 		hash, err := assertion.EntryHash(m.Entry)
 		erased = append(erased, assertion.Redaction{Position: m.Commit.Position, Hash: hash})
 		return len(erased) < 2, err

@@ -24,15 +24,15 @@ const (
 type storedClaim struct {
 	claim assertion.Claim
 	seq   seq
-	// moved says that a transition named the claim once, or that it was restored, so
+	// stateChanged says that a transition named the claim once, or that it was restored, so
 	// that what was known of it earlier has to be looked up.
-	moved bool
+	stateChanged bool
 	// releasedBy is the number of the signature, from 0, that ended the quarantine;
 	// 0, which is that of the first signer, if none did.
 	releasedBy int
-	// counted is how many successions and revocations there were when the claim was saved, if some of
+	// keyChangesCounted is how many successions and revocations there were when the claim was saved, if some of
 	// them had an unfinished job then, and else 0.
-	counted uint64
+	keyChangesCounted uint64
 	// record is the encoded assertion of a new claim.
 	record []byte
 }
@@ -55,7 +55,7 @@ func (s *storedClaim) flags() (f byte) {
 	if s.claim.Superseded {
 		f |= flagSuperseded
 	}
-	if s.moved {
+	if s.stateChanged {
 		f |= flagMoved
 	}
 	if len(s.claim.Findings) > 0 {
@@ -73,7 +73,7 @@ func (s *storedClaim) flags() (f byte) {
 	return f | byte(s.claim.Review)*flagReview
 }
 
-func (s *storedClaim) order() order { return newOrder(s.claim.Timestamp, s.seq) }
+func (s *storedClaim) order() orderKey { return newOrder(s.claim.Timestamp, s.seq) }
 
 func (s *storedClaim) append(b []byte) (_ []byte, err error) {
 	record := s.record
@@ -83,14 +83,14 @@ func (s *storedClaim) append(b []byte) (_ []byte, err error) {
 		}
 	}
 	version := byte(storedVersion)
-	if s.counted > 0 {
+	if s.keyChangesCounted > 0 {
 		version = recountedVersion
 	}
 	b = append(b, version, byte(s.claim.Stage), s.flags())
 	b = binary.BigEndian.AppendUint64(b, s.claim.Commit.At)
 	b = append(b, byte(len(s.claim.SignatureCommits)))
-	if s.counted > 0 {
-		b = binary.AppendUvarint(b, s.counted)
+	if s.keyChangesCounted > 0 {
+		b = binary.AppendUvarint(b, s.keyChangesCounted)
 	}
 	for _, c := range s.claim.SignatureCommits {
 		q := newSeq(c.Position)
@@ -112,7 +112,7 @@ func (s *storedClaim) append(b []byte) (_ []byte, err error) {
 // decodeSeq decodes the sequence that is stored under a claim's hash.
 func (d *DB) decodeSeq(h assertion.Hash, raw []byte) (at seq, err error) {
 	if len(raw) != seqLen {
-		return at, d.explain(fmt.Errorf("%w: claim %s has a sequence of %d bytes", ErrCorrupt, h, len(raw)))
+		return at, d.checkCorruption(fmt.Errorf("%w: claim %s has a sequence of %d bytes", ErrCorrupt, h, len(raw)))
 	}
 	return seq(raw), nil
 }
@@ -124,17 +124,17 @@ func (d *DB) load(r pebble.Reader, s seq) (*storedClaim, error) { return d.loadC
 func (d *DB) loadContaining(r pebble.Reader, s seq, part []byte) (*storedClaim, error) {
 	raw, closer, err := r.Get(claimKey(s))
 	if errors.Is(err, pebble.ErrNotFound) {
-		return nil, d.explain(fmt.Errorf("%w: claim %x is missing", ErrCorrupt, s))
+		return nil, d.checkCorruption(fmt.Errorf("%w: claim %x is missing", ErrCorrupt, s))
 	}
 	if err != nil {
-		return nil, d.explain(err)
+		return nil, d.checkCorruption(err)
 	}
 	defer closer.Close()
 	if !bytes.Contains(raw, part) {
 		return nil, nil
 	}
 	stored, err := decodeStored(s, raw)
-	return stored, d.explain(err)
+	return stored, d.checkCorruption(err)
 }
 
 // isStoredClaim reports whether a value begins like a stored claim.
@@ -173,15 +173,15 @@ func (s *storedClaim) decodeHead(q seq, b []byte, commits bool) (record []byte, 
 		return nil, fmt.Errorf("%w: stored claim %x has no known form", ErrCorrupt, q)
 	}
 	flags := b[2]
-	s.seq, s.moved = q, flags&flagMoved != 0
+	s.seq, s.stateChanged = q, flags&flagMoved != 0
 	s.claim.Stage = assertion.Lifecycle(b[1])
 	s.claim.Superseded = flags&flagSuperseded != 0
 	s.claim.Review = assertion.Review(flags / flagReview & 3)
 	s.claim.Ruled = flags&flagRuled != 0
 	s.claim.Commit = assertion.Commit{Position: q.position(), At: binary.BigEndian.Uint64(b[3:])}
-	n, rest := int(b[11]), numbers{b: b[storedHead:]}
+	n, rest := int(b[11]), numberReader{b: b[storedHead:]}
 	if b[0] == recountedVersion {
-		s.counted = rest.uvarint()
+		s.keyChangesCounted = rest.uvarint()
 	}
 	b = rest.b
 	if rest.err != nil || len(b) < 18*n {
@@ -224,8 +224,8 @@ func (s *storedClaim) decodeAdmission(flags byte, b []byte) (rest []byte, err er
 	return b, nil
 }
 
-// hides reports whether a stored claim is left out of answers for its review,
+// hiddenByReview reports whether a stored claim is left out of answers for its review,
 // without decoding it.
-func hides(raw []byte) bool {
+func hiddenByReview(raw []byte) bool {
 	return len(raw) >= storedHead && assertion.Review(raw[2]/flagReview&3).Hides()
 }

@@ -91,10 +91,10 @@ func (v *View) summarize(rule summaryRule) (_ map[string]seq, err error) {
 func (v *View) makeSummary(rule summaryRule) (*summary, error) {
 	s := &summary{items: map[string]seq{}, made: v.head.applied.Index, through: v.head.applied.Index}
 	for _, prefix := range rule.prefixes {
-		if v.unused(prefix) {
+		if v.certainlyLacks(prefix) {
 			continue
 		}
-		err := v.db.groups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
+		err := v.db.walkGroups(v.snapshot, prefix, seqLen, func(k, _ []byte) (bool, error) {
 			s.add(rule.item(k), seq(k[len(k)-seqLen:]))
 			return false, nil
 		})
@@ -119,7 +119,7 @@ func (v *View) extendSummary(rule summaryRule, s summary) (*summary, error) {
 	start := newSeq(assertion.Position{Index: s.through + 1})
 	s.items, s.through = maps.Clone(s.items), v.head.applied.Index
 	left, outdated := s.keys, false
-	err := v.db.groupsFrom(v.snapshot, []byte{spaceEntry}, key(spaceEntry, start[:]), seqLen, func(k, value []byte) (bool, error) {
+	err := v.db.walkGroupsFrom(v.snapshot, []byte{spaceEntry}, key(spaceEntry, start[:]), seqLen, func(k, value []byte) (bool, error) {
 		kind, at := kindOf(value), seq(k[1:])
 		left--
 		if left < 0 || kind == assertion.KindErasure {
@@ -131,7 +131,7 @@ func (v *View) extendSummary(rule summaryRule, s summary) (*summary, error) {
 		}
 		e, err := decodeEntry(at, value)
 		if err != nil {
-			return false, v.db.explain(err)
+			return false, v.db.checkCorruption(err)
 		}
 		for _, found := range lookups(e.Entry, at) {
 			if slices.ContainsFunc(rule.prefixes, func(prefix []byte) bool { return bytes.HasPrefix(found, prefix) }) {

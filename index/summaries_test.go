@@ -51,9 +51,9 @@ func TestReadsOfRowsAgreeWithAllAliases(t *testing.T) {
 
 func checkReadsOfRows(t *testing.T, v *View) {
 	t.Helper()
-	records, err := all[*assertion.Alias](v, lookup(aboutAlias))
+	records, err := allEntries[*assertion.Alias](v, lookup(aboutAlias))
 	succeed(t, err)
-	aliases := holding(records)
+	aliases := newestInForce(records)
 	if got, want := logIndexes(v.AliasPage(nil, 5)), logIndexes(aliases[:min(5, len(aliases))], nil); got != want {
 		t.Fatalf("the first page has the aliases %s, want %s", got, want)
 	}

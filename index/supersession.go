@@ -21,12 +21,12 @@ func (b *Batch) judgeSupersession(e *assertion.Supersession) (cluster.Outcome, e
 		return 0, err
 	}
 	if e.By != nil {
-		if outcome, err := b.exists(*e.By); err != nil || outcome != cluster.Created {
+		if outcome, err := b.requireClaim(*e.By); err != nil || outcome != cluster.Created {
 			return outcome, err
 		}
 	}
 	if e.Type == assertion.Restores {
-		ruled, err := b.ruledOut(e.Superseded, e.AgentID)
+		ruled, err := b.withdrawnByAdmin(e.Superseded, e.AgentID)
 		if err != nil || ruled {
 			return cluster.NotOwner, err
 		}
@@ -37,12 +37,12 @@ func (b *Batch) judgeSupersession(e *assertion.Supersession) (cluster.Outcome, e
 	return cluster.Created, nil
 }
 
-// ruledOut reports whether an administrator has superseded a claim, or taken its source from an agent,
+// withdrawnByAdmin reports whether an administrator has superseded a claim, or taken its source from an agent,
 // and none has restored it since: then the agent does not bring it back, whatever it has said meanwhile.
 // Reinstating a source only repeats the agent's own updates.
-func (b *Batch) ruledOut(claim assertion.Hash, agent assertion.AgentID) (ruled bool, err error) {
+func (b *Batch) withdrawnByAdmin(claim assertion.Hash, agent assertion.AgentID) (ruled bool, err error) {
 	var since assertion.Position
-	err = b.hidingOrRestoring(claim, func(e recordedEntry, hides bool) {
+	err = b.walkSupersessions(claim, func(e recordedEntry, hides bool) {
 		if e.Authority != "" && (b.head.format < SliceFormat || e.Entry.(*assertion.Supersession).Reason != prose.UpdateRedone) {
 			ruled, since = hides, e.Commit.Position
 		}
@@ -53,14 +53,14 @@ func (b *Batch) ruledOut(claim assertion.Hash, agent assertion.AgentID) (ruled b
 	return b.takenFrom(agent, claim, since)
 }
 
-// hidingOrRestoring visits the supersessions of a claim, apart from refinements and void ones, in log order.
-func (b *Batch) hidingOrRestoring(claim assertion.Hash, visit func(e recordedEntry, hides bool)) error {
-	return b.each(lookup(aboutSupersession, claim[:]), func(k, _ []byte) error {
+// walkSupersessions visits the supersessions of a claim, apart from refinements and void ones, in log order.
+func (b *Batch) walkSupersessions(claim assertion.Hash, visit func(e recordedEntry, hides bool)) error {
+	return b.walkPrefix(lookup(aboutSupersession, claim[:]), func(k, _ []byte) error {
 		s, err := seqAtEnd(k)
 		if err != nil {
 			return err
 		}
-		e, err := b.db.entryAt(b.recall, s)
+		e, err := b.db.entryAt(b.readable, s)
 		if supersession, ok := e.Entry.(*assertion.Supersession); ok && !b.head.keys.Voids(supersession, e.Commit.Position) && (supersession.Type.Hides() || supersession.Type == assertion.Restores) {
 			visit(e, supersession.Type.Hides())
 		}
@@ -85,16 +85,16 @@ func (b *Batch) setSuperseded(s *storedClaim, hides bool) error {
 	if s.claim.Superseded == hides {
 		return nil
 	}
-	return b.change(s, func() {
+	return b.updateClaim(s, func() {
 		s.claim.Superseded = hides
-		s.moved = s.moved || !hides // so that a view of the past looks what was known
+		s.stateChanged = s.stateChanged || !hides // so that a view of the past looks what was known
 	})
 }
 
 // Supersessions returns those that name a claim, in log order. They include one for each time
 // that an import has withdrawn or restored it.
 func (v *View) Supersessions(claim assertion.Hash) ([]assertion.Recorded[*assertion.Supersession], error) {
-	byHand, err := all[*assertion.Supersession](v, lookup(aboutSupersession, claim[:]))
+	byHand, err := allEntries[*assertion.Supersession](v, lookup(aboutSupersession, claim[:]))
 	if err != nil {
 		return nil, err
 	}

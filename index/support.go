@@ -18,23 +18,23 @@ import (
 // log of its first claim, so that the keys are short and of one length. The second
 // byte of spaceSupport says what a key has.
 const (
-	supportQuestion  = 't' // question's names → questionState
-	supportValue     = 'v' // question, value: the values that have support
-	supportSums      = 's' // question, value → sums
-	supportMember    = 'n' // question, value, layer, class, ^time ^sequence, agent → source: what counts, newest first
-	supportSource    = 'o' // question, source → its one statement, or how many it makes
-	supportBySource  = 'w' // question, source, value → sourceSupport, of a source with several statements
-	supportCurrent   = 'c' // question, source, agent → its newest statement, of a source with several
-	supportReplaced  = 'r' // question, source, agent, value → a statement that a newer one on another value has replaced
-	supportRank      = 'k' // question, source, value, measure, layer, class, ^strength, agent: those statements, the strongest first
-	supportLatest    = 'l' // question, source, agent, ^time ^sequence → value: its replaced statements, newest first
-	supportEarlier   = 'p' // question, source, agent, value, ^time ^sequence: claims that a newer one on the same value has replaced
-	supportAgent     = 'a' // question, agent, value → on how many sources the agent states the value
-	supportSplit     = 'm' // question, 'o' or 'a', value, source or agent: those that may give several values
-	supportQualified = 'q' // question, ^time ^sequence: visible claims that hold for a time only, or deny a value
-	supportSeveral   = 'x' // ^rank, question's names: questions of several values
-	supportDerived   = 'd' // question, claim's hash, sequence of a claim that is derived from it and repeats it
-	supportOwed      = 'y' // question, claim's hash → the sequence from which on those have to be looked at
+	supportQuestion      = 't' // question's names → questionState
+	supportValue         = 'v' // question, value: the values that have support
+	supportSums          = 's' // question, value → sums
+	supportMember        = 'n' // question, value, layer, class, ^time ^sequence, agent → source: what counts, newest first
+	supportSource        = 'o' // question, source → its one statement, or how many it makes
+	supportBySource      = 'w' // question, source, value → sourceSupport, of a source with several statements
+	supportCurrent       = 'c' // question, source, agent → its newest statement, of a source with several
+	supportReplaced      = 'r' // question, source, agent, value → a statement that a newer one on another value has replaced
+	supportRank          = 'k' // question, source, value, measure, layer, class, ^strength, agent: those statements, the strongest first
+	supportLatest        = 'l' // question, source, agent, ^time ^sequence → value: its replaced statements, newest first
+	supportEarlier       = 'p' // question, source, agent, value, ^time ^sequence: claims that a newer one on the same value has replaced
+	supportAgent         = 'a' // question, agent, value → on how many sources the agent states the value
+	supportSplit         = 'm' // question, 'o' or 'a', value, source or agent: those that may give several values
+	supportQualified     = 'q' // question, ^time ^sequence: visible claims that hold for a time only, or deny a value
+	supportSeveral       = 'x' // ^rank, question's names: questions of several values
+	supportDerived       = 'd' // question, claim's hash, sequence of a claim that is derived from it and repeats it
+	supportPendingCopies = 'y' // question, claim's hash → the sequence from which on those have to be looked at
 )
 
 func supportKey(what byte, parts ...[]byte) []byte {
@@ -53,23 +53,23 @@ func idOf(v assertion.ObjectValue) valueID {
 	return valueID(h[:len(valueID{})])
 }
 
-// layer says for which way of counting a statement counts: all of them for values
+// statementLayer says for which way of counting a statement counts: all of them for values
 // that can coexist, only current ones for values that exclude each other.
-type layer byte
+type statementLayer byte
 
 const (
-	layerCurrent layer = iota
+	layerCurrent statementLayer = iota
 	layerReplaced
 	layers
 )
 
 // statement is what an agent says on a source: its newest visible claim there.
 type statement struct {
-	order  order
-	value  valueID
-	class  assertion.SourceClass
-	stated float64
-	part   contribution
+	order        orderKey
+	value        valueID
+	class        assertion.SourceClass
+	stated       float64
+	contribution contribution
 	// silent says that it repeats a visible claim that it is derived from: it keeps its
 	// agent's place on the source, and adds no voice.
 	silent bool
@@ -83,7 +83,7 @@ const statementLen = orderLen + len(valueID{}) + 1 + 8 + contributionLen
 func statementOf(s *storedClaim) statement {
 	c := &s.claim
 	return statement{order: s.order(), value: idOf(c.Object), class: c.SourceClass, stated: c.Confidence,
-		part: newContribution(c.SourceClass, c.Confidence, c.EffectiveTime())}
+		contribution: newContribution(c.SourceClass, c.Confidence, c.EffectiveTime())}
 }
 
 func (s *statement) append(b []byte) []byte {
@@ -92,20 +92,20 @@ func (s *statement) append(b []byte) []byte {
 		class |= silentClass
 	}
 	b = append(append(append(b, s.order[:]...), s.value[:]...), class)
-	return s.part.append(appendFloat(b, s.stated))
+	return s.contribution.append(appendFloat(b, s.stated))
 }
 
 func decodeStatement(b []byte) (s statement, err error) {
 	if len(b) != statementLen {
 		return s, fmt.Errorf("%w: a statement of %d bytes", ErrCorrupt, len(b))
 	}
-	s.order, b = order(b[:orderLen]), b[orderLen:]
+	s.order, b = orderKey(b[:orderLen]), b[orderLen:]
 	s.value, b = valueID(b[:len(s.value)]), b[len(s.value):]
 	s.class, s.silent, s.stated = assertion.SourceClass(b[0]&^silentClass), b[0]&silentClass != 0, float(b[1:])
 	if s.class >= assertion.NumTiers {
 		return s, fmt.Errorf("%w: a statement of source class %d", ErrCorrupt, s.class)
 	}
-	s.part, err = decodeContribution(b[9:])
+	s.contribution, err = decodeContribution(b[9:])
 	return s, err
 }
 
@@ -116,14 +116,14 @@ func (s *statement) newer(o *statement) bool { return string(s.order[:]) < strin
 // it holds the best source class, and within that class the highest contribution and the highest stated
 // confidence.
 type strongestStatement struct {
-	n      uint64
-	class  assertion.SourceClass
-	part   contribution
-	stated float64
+	n            uint64
+	class        assertion.SourceClass
+	contribution contribution
+	stated       float64
 }
 
 func (t *strongestStatement) add(s *statement) {
-	one := strongestStatement{1, s.class, s.part, s.stated}
+	one := strongestStatement{1, s.class, s.contribution, s.stated}
 	if t.n == 0 {
 		*t = one
 		return
@@ -136,11 +136,11 @@ func (t *strongestStatement) merge(o *strongestStatement) {
 	t.n += o.n
 	switch {
 	case o.class < t.class:
-		t.class, t.part, t.stated = o.class, o.part, o.stated
+		t.class, t.contribution, t.stated = o.class, o.contribution, o.stated
 	case o.class == t.class:
 		t.stated = max(t.stated, o.stated)
-		if t.part.less(o.part) {
-			t.part = o.part
+		if t.contribution.less(o.contribution) {
+			t.contribution = o.contribution
 		}
 	}
 }
@@ -148,13 +148,13 @@ func (t *strongestStatement) merge(o *strongestStatement) {
 // mayComeFrom reports whether one of the stored maxima may have come from a statement. If that statement is
 // removed, the maxima are stale, and the caller must compute them again from the remaining ones.
 func (t *strongestStatement) mayComeFrom(s *statement) bool {
-	return s.class == t.class && (s.part == t.part || s.stated == t.stated)
+	return s.class == t.class && (s.contribution == t.contribution || s.stated == t.stated)
 }
 
 // sourceSupport is what one source adds to one value, for each way of counting.
 type sourceSupport struct{ one, many strongestStatement }
 
-func (s *sourceSupport) add(st *statement, l layer) {
+func (s *sourceSupport) add(st *statement, l statementLayer) {
 	s.many.add(st)
 	if l == layerCurrent {
 		s.one.add(st)
@@ -165,7 +165,7 @@ func (s *sourceSupport) encode() []byte {
 	var b []byte
 	for _, t := range []*strongestStatement{&s.one, &s.many} {
 		b = append(binary.AppendUvarint(b, t.n), byte(t.class))
-		b = t.part.append(appendFloat(b, t.stated))
+		b = t.contribution.append(appendFloat(b, t.stated))
 	}
 	return b
 }
@@ -177,7 +177,7 @@ func decodeSourceSupport(b []byte) (s sourceSupport, err error) {
 			return s, fmt.Errorf("%w: a source's support has no known form", ErrCorrupt)
 		}
 		t.class, t.stated = assertion.SourceClass(b[n]), float(b[n+1:])
-		if t.part, err = decodeContribution(b[n+9 : n+9+contributionLen]); err != nil {
+		if t.contribution, err = decodeContribution(b[n+9 : n+9+contributionLen]); err != nil {
 			return s, err
 		}
 		b = b[n+9+contributionLen:]
@@ -185,17 +185,17 @@ func decodeSourceSupport(b []byte) (s sourceSupport, err error) {
 	return s, nil
 }
 
-// sums are the support of one value: one where values exclude each other, many where
+// valueSums are the support of one value: one where values exclude each other, many where
 // they do not, nil while that is the same.
-type sums struct {
+type valueSums struct {
 	canonical []byte // the value; the writer hardly ever needs it decoded
 	one       tally
 	many      *tally
 	// alike is only for version 0.2, which ranks the values of a question that share it as one.
 	alike uint64
 	fresh bool // not in the index when the batch began
-	// undated are the classes that may have lost their newest member in this batch.
-	undated [assertion.NumTiers]bool
+	// staleNewest are the classes that may have lost their newest member in this batch.
+	staleNewest [assertion.NumTiers]bool
 }
 
 // tally is the support of one value by source class.
@@ -206,47 +206,47 @@ type tally struct {
 
 type tier struct {
 	voices, newest uint64
-	left           sum
-	stated         confidences
+	decaying       exactSum
+	stated         confidenceSum
 }
 
 func (t *tally) empty() bool { return t.keys == 0 }
 
 // all is the tally of every statement, also those that others have replaced.
-func (s *sums) all() *tally {
+func (s *valueSums) all() *tally {
 	if s.many != nil {
 		return s.many
 	}
 	return &s.one
 }
 
-// part lets the two ways of counting differ from now on.
-func (s *sums) part() {
+// separateMany lets the two ways of counting differ from now on.
+func (s *valueSums) separateMany() {
 	if s.many != nil {
 		return
 	}
 	many := s.one
 	for i := range many.tiers { // sums are changed in place
-		many.tiers[i].left.magnitude = big.Int{}
-		many.tiers[i].left.magnitude.Set(&s.one.tiers[i].left.magnitude)
+		many.tiers[i].decaying.magnitude = big.Int{}
+		many.tiers[i].decaying.magnitude.Set(&s.one.tiers[i].decaying.magnitude)
 	}
 	s.many = &many
 }
 
-// exchange takes out what a source had added, and puts in what it adds now.
-func (s *sums) exchange(was, now *sourceSupport) error {
+// replaceSource takes out what a source had added, and puts in what it adds now.
+func (s *valueSums) replaceSource(was, now *sourceSupport) error {
 	if was.one != was.many || now.one != now.many {
-		s.part()
+		s.separateMany()
 	}
-	err := s.one.exchange(&was.one, &now.one)
+	err := s.one.replaceSource(&was.one, &now.one)
 	if s.many != nil {
-		err = errors.Join(err, s.many.exchange(&was.many, &now.many))
+		err = errors.Join(err, s.many.replaceSource(&was.many, &now.many))
 	}
 	return err
 }
 
-// exchange takes out what a source had added, and puts in what it adds now.
-func (t *tally) exchange(was, now *strongestStatement) error {
+// replaceSource takes out what a source had added, and puts in what it adds now.
+func (t *tally) replaceSource(was, now *strongestStatement) error {
 	if was.n > 0 {
 		tier := &t.tiers[was.class]
 		if tier.voices == 0 {
@@ -254,7 +254,7 @@ func (t *tally) exchange(was, now *strongestStatement) error {
 		}
 		tier.voices--
 		tier.stated.remove(was.stated)
-		if err := tier.left.remove(was.part); err != nil {
+		if err := tier.decaying.remove(was.contribution); err != nil {
 			return err
 		}
 	}
@@ -262,7 +262,7 @@ func (t *tally) exchange(was, now *strongestStatement) error {
 		tier := &t.tiers[now.class]
 		tier.voices++
 		tier.stated.add(now.stated)
-		tier.left.add(now.part)
+		tier.decaying.add(now.contribution)
 	}
 	return nil
 }
@@ -273,13 +273,13 @@ func (t *tally) merge(o *tally) {
 	for i := range t.tiers {
 		a, b := &t.tiers[i], &o.tiers[i]
 		a.voices, a.newest = a.voices+b.voices, max(a.newest, b.newest)
-		a.left.merge(&b.left)
+		a.decaying.merge(&b.decaying)
 		a.stated.merge(b.stated)
 	}
 }
 
 // at is the support of a value at a time, which is not before the last commit.
-func (c *counted) at(decay assertion.Decay, at uint64) (v assertion.ValueTally, err error) {
+func (c *countedValue) at(decay assertion.Decay, at uint64) (v assertion.ValueTally, err error) {
 	v = assertion.ValueTally{Object: c.object, Keys: c.tally.keys}
 	for i := 0; i < len(v.Tiers) && err == nil; i++ {
 		class, from, to := assertion.SourceClass(i), &c.tally.tiers[i], &v.Tiers[i]
@@ -290,7 +290,7 @@ func (c *counted) at(decay assertion.Decay, at uint64) (v assertion.ValueTally, 
 		case c.imported != nil:
 			to.Confidence, err = from.confidenceWith(&c.imported.tiers[i], class, at)
 		default:
-			to.Confidence = from.left.at(class, at)
+			to.Confidence = from.decaying.at(class, at)
 		}
 	}
 	return v, err
@@ -298,7 +298,7 @@ func (c *counted) at(decay assertion.Decay, at uint64) (v assertion.ValueTally, 
 
 // append writes the value, what it is like, and its support: that of values that exclude
 // each other, then, if it differs, that of values that do not.
-func (s *sums) append(b []byte) []byte {
+func (s *valueSums) append(b []byte) []byte {
 	b = append(binary.AppendUvarint(b, uint64(len(s.canonical))), s.canonical...)
 	b = s.one.append(binary.BigEndian.AppendUint64(b, s.alike))
 	if s.many != nil {
@@ -308,8 +308,8 @@ func (s *sums) append(b []byte) []byte {
 }
 
 // decode overwrites s with what append wrote. s.canonical is then a part of raw.
-func (s *sums) decode(raw []byte) error {
-	n := numbers{b: raw}
+func (s *valueSums) decode(raw []byte) error {
+	n := numberReader{b: raw}
 	s.canonical, s.many = n.take(n.uvarint()), nil
 	if alike := n.take(8); alike != nil {
 		s.alike = binary.BigEndian.Uint64(alike)
@@ -325,7 +325,7 @@ func (s *sums) decode(raw []byte) error {
 	return nil
 }
 
-func (s *sums) object() (assertion.ObjectValue, error) {
+func (s *valueSums) object() (assertion.ObjectValue, error) {
 	object, err := assertion.DecodeObject(s.canonical)
 	if err != nil {
 		return object, fmt.Errorf("%w: a supported value has no known form: %w", ErrCorrupt, err)
@@ -344,12 +344,12 @@ func (t *tally) append(b []byte) []byte {
 		}
 		b[mask] |= 1 << i
 		b = binary.AppendUvarint(binary.AppendUvarint(b, tier.voices), tier.newest)
-		b = tier.stated.append(tier.left.append(b))
+		b = tier.stated.append(tier.decaying.append(b))
 	}
 	return b
 }
 
-func (t *tally) decode(r *numbers) {
+func (t *tally) decode(r *numberReader) {
 	t.keys = r.uvarint()
 	mask := r.byte()
 	for i := range t.tiers {
@@ -359,51 +359,51 @@ func (t *tally) decode(r *numbers) {
 		}
 		tier := &t.tiers[i]
 		tier.voices, tier.newest = r.uvarint(), r.uvarint()
-		r.sum(&tier.left)
+		r.sum(&tier.decaying)
 		tier.stated.decode(r)
 	}
 }
 
-// confidences is an exact sum of numbers from 0 to 1, in units of 2^-96: with 2^32 of
+// confidenceSum is an exact sum of numbers from 0 to 1, in units of 2^-96: with 2^32 of
 // them it fits into 128 bits, and the smallest that a claim may have counts as nothing.
-type confidences struct{ high, low uint64 }
+type confidenceSum struct{ high, low uint64 }
 
-func fixed(f float64) confidences {
+func toFixedPoint(f float64) confidenceSum {
 	fraction, exponent := math.Frexp(f)
 	mantissa, shift := uint64(math.Ldexp(fraction, 53)), exponent-53+96
 	switch {
 	case shift < -63:
-		return confidences{}
+		return confidenceSum{}
 	case shift < 0:
-		return confidences{low: mantissa >> -shift}
+		return confidenceSum{low: mantissa >> -shift}
 	}
-	return confidences{high: mantissa >> (64 - shift), low: mantissa << shift}
+	return confidenceSum{high: mantissa >> (64 - shift), low: mantissa << shift}
 }
 
-func (c *confidences) add(f float64) { c.merge(fixed(f)) }
+func (c *confidenceSum) add(f float64) { c.merge(toFixedPoint(f)) }
 
-func (c *confidences) merge(o confidences) {
+func (c *confidenceSum) merge(o confidenceSum) {
 	var carry uint64
 	c.low, carry = bits.Add64(c.low, o.low, 0)
 	c.high, _ = bits.Add64(c.high, o.high, carry)
 }
 
-func (c *confidences) remove(f float64) {
-	o := fixed(f)
+func (c *confidenceSum) remove(f float64) {
+	o := toFixedPoint(f)
 	var borrow uint64
 	c.low, borrow = bits.Sub64(c.low, o.low, 0)
 	c.high, _ = bits.Sub64(c.high, o.high, borrow)
 }
 
-func (c confidences) sum() float64 {
+func (c confidenceSum) sum() float64 {
 	return float64(c.high)*0x1p-32 + float64(c.low)*0x1p-96
 }
 
-func (c confidences) append(b []byte) []byte {
+func (c confidenceSum) append(b []byte) []byte {
 	return binary.BigEndian.AppendUint64(binary.AppendUvarint(b, c.high), c.low)
 }
 
-func (c *confidences) decode(r *numbers) {
+func (c *confidenceSum) decode(r *numberReader) {
 	c.high = r.uvarint()
 	if low := r.take(8); low != nil {
 		c.low = binary.BigEndian.Uint64(low)
@@ -420,24 +420,24 @@ func (n *sumsName) key(what byte) []byte { return supportKey(what, n.question[:]
 
 // sumsOf returns the support of a value of a question, as the batch leaves it. first is a
 // claim that states the value, where there may be no support yet.
-func (b *Batch) sumsOf(question seq, id valueID, first *assertion.Claim) (*sums, error) {
+func (b *Batch) sumsOf(question seq, id valueID, first *assertion.Claim) (*valueSums, error) {
 	name := sumsName{question, id}
 	if known := b.sums[name]; known != nil {
 		return known, nil
 	}
 	raw, err := b.seek(name.key(supportSums))
-	var read *sums
+	var read *valueSums
 	switch {
 	case errors.Is(err, pebble.ErrNotFound) && first != nil:
-		read = &sums{canonical: first.Object.Canonical(), alike: binary.BigEndian.Uint64(id[:]), fresh: true}
+		read = &valueSums{canonical: first.Object.Canonical(), alike: binary.BigEndian.Uint64(id[:]), fresh: true}
 	case errors.Is(err, pebble.ErrNotFound):
-		return nil, b.db.explain(fmt.Errorf("%w: value %x has no support", ErrCorrupt, id))
+		return nil, b.db.checkCorruption(fmt.Errorf("%w: value %x has no support", ErrCorrupt, id))
 	case err != nil:
 		return nil, err
 	default:
-		read = new(sums)
+		read = new(valueSums)
 		if err := read.decode(bytes.Clone(raw)); err != nil {
-			return nil, b.db.explain(err)
+			return nil, b.db.checkCorruption(err)
 		}
 	}
 	b.sums[name] = read

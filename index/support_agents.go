@@ -13,22 +13,22 @@ import (
 type agentRecord struct {
 	values uint64
 	first  valueID
-	on     sources
+	on     sourceCounts
 
-	was    uint64               // values when the record was read
-	others map[valueID]*sources // those that the batch has looked up
+	was    uint64                    // values when the record was read
+	others map[valueID]*sourceCounts // those that the batch has looked up
 }
 
-// sources is on how many an agent states a value, for each way of counting. was is many
+// sourceCounts is on how many an agent states a value, for each way of counting. was is many
 // when it was read.
-type sources struct{ one, many, was uint64 }
+type sourceCounts struct{ one, many, was uint64 }
 
 func (r *agentRecord) encode() []byte {
 	return r.on.append(append(binary.AppendUvarint(make([]byte, 0, 24), r.values), r.first[:]...))
 }
 
 func decodeAgent(b []byte) (r agentRecord, err error) {
-	n := numbers{b: b}
+	n := numberReader{b: b}
 	r.values = n.uvarint()
 	copy(r.first[:], n.take(uint64(len(r.first))))
 	r.on.one, r.on.many = n.uvarint(), n.uvarint()
@@ -36,12 +36,12 @@ func decodeAgent(b []byte) (r agentRecord, err error) {
 	return r, n.err
 }
 
-func (s sources) append(b []byte) []byte {
+func (s sourceCounts) append(b []byte) []byte {
 	return binary.AppendUvarint(binary.AppendUvarint(b, s.one), s.many)
 }
 
-func decodeSources(b []byte) (s sources, err error) {
-	n := numbers{b: b}
+func decodeSources(b []byte) (s sourceCounts, err error) {
+	n := numberReader{b: b}
 	s.one, s.many = n.uvarint(), n.uvarint()
 	s.was = s.many
 	return s, n.err
@@ -59,7 +59,7 @@ func (b *Batch) agentOf(k []byte, v valueID) (*agentRecord, error) {
 		r, err = decodeAgent(raw)
 	}
 	if err != nil && !errors.Is(err, pebble.ErrNotFound) {
-		return nil, b.db.explain(err)
+		return nil, b.db.checkCorruption(err)
 	}
 	r.was = r.values
 	b.agents[string(k)] = &r
@@ -67,23 +67,23 @@ func (b *Batch) agentOf(k []byte, v valueID) (*agentRecord, error) {
 }
 
 // sourcesOf returns on how many sources the agent states a value.
-func (r *agentRecord) sourcesOf(b *Batch, k []byte, v valueID) (*sources, error) {
+func (r *agentRecord) sourcesOf(b *Batch, k []byte, v valueID) (*sourceCounts, error) {
 	if r.first == v {
 		return &r.on, nil
 	}
 	if known := r.others[v]; known != nil {
 		return known, nil
 	}
-	s := new(sources)
+	s := new(sourceCounts)
 	raw, err := b.seek(slices.Concat(k, v[:]))
 	if err == nil {
 		*s, err = decodeSources(raw)
 	}
 	if err != nil && !errors.Is(err, pebble.ErrNotFound) {
-		return nil, b.db.explain(err)
+		return nil, b.db.checkCorruption(err)
 	}
 	if r.others == nil {
-		r.others = map[valueID]*sources{}
+		r.others = map[valueID]*sourceCounts{}
 	}
 	r.others[v] = s
 	return s, nil
@@ -91,7 +91,7 @@ func (r *agentRecord) sourcesOf(b *Batch, k []byte, v valueID) (*sources, error)
 
 // countAgent keeps on how many sources an agent states a value, and by that how many
 // agents do.
-func (b *Batch) countAgent(who *speaker, v valueID, l layer, there bool) error {
+func (b *Batch) countAgent(who *agentOnSource, v valueID, l statementLayer, there bool) error {
 	k := supportKey(supportAgent, who.question[:], who.agent[:])
 	record, err := b.agentOf(k, v)
 	if err != nil {
@@ -113,19 +113,19 @@ func (b *Batch) countAgent(who *speaker, v valueID, l layer, there bool) error {
 	if l == layerCurrent {
 		on.one += by
 	}
-	if by := appears(was.many, on.many); by != appears(was.one, on.one) {
-		s.part()
+	if by := presenceChange(was.many, on.many); by != presenceChange(was.one, on.one) {
+		s.separateMany()
 		s.many.keys += by
 	} else if s.many != nil {
 		s.many.keys += by
 	}
-	s.one.keys += appears(was.one, on.one)
-	record.values += appears(was.many, on.many)
+	s.one.keys += presenceChange(was.one, on.one)
+	record.values += presenceChange(was.many, on.many)
 	return nil
 }
 
-// appears is 1 if a number rises from 0, −1 if it falls to 0, and 0 otherwise.
-func appears(was, now uint64) uint64 {
+// presenceChange is 1 if a number rises from 0, −1 if it falls to 0, and 0 otherwise.
+func presenceChange(was, now uint64) uint64 {
 	switch {
 	case was == 0 && now > 0:
 		return 1
@@ -139,9 +139,9 @@ func appears(was, now uint64) uint64 {
 func (b *Batch) writeAgents() error {
 	put := func(k, value []byte, there bool) error {
 		if there {
-			return b.blind.Set(k, value, nil)
+			return b.writeOnly.Set(k, value, nil)
 		}
-		return b.blind.Delete(k, nil)
+		return b.writeOnly.Delete(k, nil)
 	}
 	for name, r := range b.agents {
 		k := []byte(name)

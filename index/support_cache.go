@@ -22,7 +22,7 @@ type supportCache struct {
 	limit      int // bytes in a generation
 	seed       maphash.Seed
 	hashMask   uint32 // tests narrow it to make keys collide
-	young, old generation
+	young, old cacheGeneration
 	scratch    []byte // where lists are put together
 }
 
@@ -105,7 +105,7 @@ func (c *supportCache) hash(k []byte) uint32 { return uint32(maphash.Bytes(c.see
 
 func (c *supportCache) load(k []byte) (value []byte, known bool) {
 	hash := c.hash(k)
-	for _, g := range [...]*generation{&c.young, &c.old} {
+	for _, g := range [...]*cacheGeneration{&c.young, &c.old} {
 		if at, ok := g.slots[hash]; ok {
 			if heldKey, value := g.pair(at); bytes.Equal(heldKey, k) {
 				return value, true

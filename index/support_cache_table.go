@@ -5,10 +5,10 @@ import (
 	"slices"
 )
 
-// generation is one half of the supportCache: a hash table without pointers, which the garbage
+// cacheGeneration is one half of the supportCache: a hash table without pointers, which the garbage
 // collector need not scan. A lookup mostly waits for memory, so slots are as small as can be.
 // A key takes the slot of another one with the same hash.
-type generation struct {
+type cacheGeneration struct {
 	since uint64            // the log index after which it began
 	slots map[uint32]uint32 // hash → offset in pairs
 	pairs []byte            // each is the lengths of key and value, then both
@@ -22,24 +22,24 @@ const (
 	maxGenerationBytes = 1 << 30
 )
 
-func newGeneration(since uint64) generation {
-	return generation{since: since, slots: map[uint32]uint32{}}
+func newGeneration(since uint64) cacheGeneration {
+	return cacheGeneration{since: since, slots: map[uint32]uint32{}}
 }
 
 // reuse returns an empty generation in the memory of g.
-func (g *generation) reuse(since uint64) generation {
+func (g *cacheGeneration) reuse(since uint64) cacheGeneration {
 	clear(g.slots)
-	return generation{since: since, slots: g.slots, pairs: g.pairs[:0]}
+	return cacheGeneration{since: since, slots: g.slots, pairs: g.pairs[:0]}
 }
 
-func (g *generation) size() int { return len(g.pairs) + slotBytes*len(g.slots) }
+func (g *cacheGeneration) size() int { return len(g.pairs) + slotBytes*len(g.slots) }
 
 // precedes reports whether the generation began before the question of a key.
-func (g *generation) precedes(k []byte) bool {
+func (g *cacheGeneration) precedes(k []byte) bool {
 	return k[1] != supportQuestion && seq(k[2:questionPrefixLen]).position().Index > g.since
 }
 
-func (g *generation) pair(at uint32) (k, value []byte) {
+func (g *cacheGeneration) pair(at uint32) (k, value []byte) {
 	head, rest := g.pairs[at:], g.pairs[at+pairHead:]
 	keyLen, valueLen := binary.LittleEndian.Uint32(head), binary.LittleEndian.Uint32(head[4:])
 	return rest[:keyLen], slices.Clip(rest[keyLen:][:valueLen])
@@ -47,7 +47,7 @@ func (g *generation) pair(at uint32) (k, value []byte) {
 
 // put stores a pair, in the place of the last one with its hash if it fits there. The generation
 // is expected to grow to limit bytes.
-func (g *generation) put(hash uint32, k, value []byte, limit int) {
+func (g *cacheGeneration) put(hash uint32, k, value []byte, limit int) {
 	if at, ok := g.slots[hash]; ok {
 		if heldKey, held := g.pair(at); len(k)+len(value) <= len(heldKey)+len(held) {
 			appendPair(g.pairs[:at], k, value) // overwrites in place

@@ -44,17 +44,17 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 	}
 	about, err := decodeQuestionState(raw)
 	if err != nil {
-		return nil, false, v.db.explain(err)
+		return nil, false, v.db.checkCorruption(err)
 	}
-	if about.owed > 0 {
+	if about.pendingOriginals > 0 {
 		return nil, false, nil
 	}
-	c := counter{view: v, subject: subject, question: about.id, many: how.Many}
-	defer func() { err = errors.Join(err, v.db.explain(c.close())) }()
+	c := supportCounter{view: v, subject: subject, question: about.id, many: how.Many}
+	defer func() { err = errors.Join(err, v.db.checkCorruption(c.close())) }()
 	if about.qualified > 0 {
 		var holds bool
-		if t.Elsewhen, holds, err = c.elsewhen(at); err != nil || holds {
-			return nil, false, v.db.explain(err)
+		if t.Elsewhen, holds, err = c.countQualified(at); err != nil || holds {
+			return nil, false, v.db.checkCorruption(err)
 		}
 	}
 	at = max(at, v.head.applied.CommittedAt)
@@ -62,7 +62,7 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 		return v.countInline(t, about.inlineList, at, how)
 	}
 	if err := c.read(); err != nil {
-		return nil, false, v.db.explain(err)
+		return nil, false, v.db.checkCorruption(err)
 	}
 	if ok, err := c.suffices(subject, predicate, &about, how); err != nil || !ok {
 		return nil, false, err
@@ -72,12 +72,12 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 			return nil, false, err
 		}
 	}
-	retracted, err := c.takeRetracted()
+	retracted, err := c.subtractRetracted()
 	if err != nil {
-		return nil, false, v.db.explain(err)
+		return nil, false, v.db.checkCorruption(err)
 	}
 	if retracted {
-		if derived, err := v.db.any(v.snapshot, supportKey(supportDerived, about.id[:])); err != nil || derived {
+		if derived, err := v.db.hasPrefix(v.snapshot, supportKey(supportDerived, about.id[:])); err != nil || derived {
 			return nil, false, err
 		}
 	}
@@ -88,47 +88,47 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 		t.Values, err = c.tallies(how.Decay, at)
 	}
 	if err != nil {
-		return nil, false, v.db.explain(err)
+		return nil, false, v.db.checkCorruption(err)
 	}
 	if how.Join == nil {
 		return t, true, nil
 	}
 	joined, ok, err := c.join(how.Join(t.Values))
 	if err != nil || !ok {
-		return nil, false, v.db.explain(err)
+		return nil, false, v.db.checkCorruption(err)
 	}
 	t.Others = joined
 	if joined != nil {
 		t.Values, err = c.tallies(how.Decay, at)
 	}
-	return t, err == nil, v.db.explain(err)
+	return t, err == nil, v.db.checkCorruption(err)
 }
 
-// counter counts one question.
-type counter struct {
+// supportCounter counts one question.
+type supportCounter struct {
 	view     *View
 	subject  string
 	question seq
 	many     bool
-	values   []*counted // in the order of their canonical bytes
-	byID     map[valueID]*counted
+	values   []*countedValue // in the order of their canonical bytes
+	byID     map[valueID]*countedValue
 	// replaced says that an agent may have given several values on one source.
 	replaced bool
-	// gone are the retracted sources with claims on the question, and on how many of
+	// retracted are the retracted sources with claims on the question, and on how many of
 	// them an agent states a value.
-	gone  map[assertion.Hash]struct{}
-	quiet map[opinion]uint64
-	// reading is the iterator of each.
-	reading *pebble.Iterator
+	retracted           map[assertion.Hash]struct{}
+	retractedStatements map[agentValue]uint64
+	// iter is the iterator of each.
+	iter *pebble.Iterator
 }
 
-type opinion struct {
+type agentValue struct {
 	agent assertion.AgentID
 	value valueID
 }
 
-// counted is one value with its support.
-type counted struct {
+// countedValue is one value with its support.
+type countedValue struct {
 	id     valueID
 	object assertion.ObjectValue
 	tally  *tally
@@ -138,10 +138,10 @@ type counted struct {
 	// newest is the newest timestamp of its statements, replaced ones too.
 	newest uint64
 	// into is the value that this one counts for, nil for its own.
-	into *counted
+	into *countedValue
 }
 
-func (c *counter) of(s *sums) *tally {
+func (c *supportCounter) of(s *valueSums) *tally {
 	if c.many {
 		return s.all()
 	}
@@ -151,8 +151,8 @@ func (c *counter) of(s *sums) *tally {
 // read reads the values. It seeks the support of each: that of a value that claims
 // keep changing has many versions in memory, and an iterator that goes from one to the
 // next goes past all of them.
-func (c *counter) read() error {
-	c.byID = map[valueID]*counted{}
+func (c *supportCounter) read() error {
+	c.byID = map[valueID]*countedValue{}
 	prefix := supportKey(supportValue, c.question[:])
 	var ids []valueID
 	err := c.each(prefix, func(k, _ []byte) error {
@@ -176,11 +176,11 @@ func (c *counter) read() error {
 			err = errors.Join(it.Error(), fmt.Errorf("%w: value %x has no support", ErrCorrupt, id))
 			break
 		}
-		s := new(sums)
+		s := new(valueSums)
 		if err = s.decode(it.Value()); err != nil {
 			break
 		}
-		one := &counted{id: id, tally: c.of(s)}
+		one := &countedValue{id: id, tally: c.of(s)}
 		for i := range s.all().tiers {
 			one.newest = max(one.newest, s.all().tiers[i].newest)
 		}
@@ -192,35 +192,35 @@ func (c *counter) read() error {
 			c.values = append(c.values, one)
 		}
 	}
-	slices.SortFunc(c.values, func(a, b *counted) int { return a.object.Compare(b.object) })
+	slices.SortFunc(c.values, func(a, b *countedValue) int { return a.object.Compare(b.object) })
 	return errors.Join(err, it.Error(), it.Close())
 }
 
 // each walks the keys below a prefix. It is not called from within visit.
-func (c *counter) each(prefix []byte, visit func(k, value []byte) error) (err error) {
-	if c.reading == nil {
-		if c.reading, err = c.view.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)}); err != nil {
+func (c *supportCounter) each(prefix []byte, visit func(k, value []byte) error) (err error) {
+	if c.iter == nil {
+		if c.iter, err = c.view.snapshot.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)}); err != nil {
 			return err
 		}
 	} else {
-		c.reading.SetBounds(prefix, upperBound(prefix))
+		c.iter.SetBounds(prefix, upperBound(prefix))
 	}
-	for ok := c.reading.First(); ok && err == nil; ok = c.reading.Next() {
-		err = visit(c.reading.Key(), c.reading.Value())
+	for ok := c.iter.First(); ok && err == nil; ok = c.iter.Next() {
+		err = visit(c.iter.Key(), c.iter.Value())
 	}
-	return errors.Join(err, c.reading.Error())
+	return errors.Join(err, c.iter.Error())
 }
 
-func (c *counter) close() error {
-	if c.reading == nil {
+func (c *supportCounter) close() error {
+	if c.iter == nil {
 		return nil
 	}
-	return c.reading.Close()
+	return c.iter.Close()
 }
 
-// elsewhen counts the claims with a period or a denial, which are not in the sums, unless one of
+// countQualified counts the claims with a period or a denial, which are not in the sums, unless one of
 // them holds at a time. Of very many it says so without looking.
-func (c *counter) elsewhen(at uint64) (n int, holds bool, err error) {
+func (c *supportCounter) countQualified(at uint64) (n int, holds bool, err error) {
 	looked := 0
 	err = c.each(supportKey(supportQualified, c.question[:]), func(k, _ []byte) error {
 		o, err := orderAtEnd(k)
@@ -244,7 +244,7 @@ func (c *counter) elsewhen(at uint64) (n int, holds bool, err error) {
 	return n, holds, err
 }
 
-func (c *counter) tallies(decay assertion.Decay, at uint64) (out []assertion.ValueTally, _ error) {
+func (c *supportCounter) tallies(decay assertion.Decay, at uint64) (out []assertion.ValueTally, _ error) {
 	for _, v := range c.values {
 		if v.into == nil && !v.tally.empty() {
 			one, err := v.at(decay, at)

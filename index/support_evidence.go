@@ -38,11 +38,11 @@ func (v *View) Evidence(subject, predicate string, how assertion.Counting, group
 	}
 	t, err := decodeQuestionState(raw)
 	if err != nil {
-		return nil, false, v.db.explain(err)
+		return nil, false, v.db.checkCorruption(err)
 	}
-	c, wanted := counter{view: v, subject: subject, question: t.id, many: how.Many}, map[seq]bool{}
-	defer func() { err = v.db.explain(errors.Join(err, c.close())) }()
-	if err := c.earlier(wanted); err != nil {
+	c, wanted := supportCounter{view: v, subject: subject, question: t.id, many: how.Many}, map[seq]bool{}
+	defer func() { err = v.db.checkCorruption(errors.Join(err, c.close())) }()
+	if err := c.addEarlierClaims(wanted); err != nil {
 		return nil, false, err
 	}
 	if len(wanted) > maxEarlier {
@@ -57,9 +57,9 @@ func (v *View) Evidence(subject, predicate string, how assertion.Counting, group
 	}
 	for _, group := range groups {
 		for _, imported := range []bool{false, true} {
-			var all []witness
+			var all []signedStatement
 			for _, value := range group {
-				all = append(all, ranked[league{idOf(value), imported}]...)
+				all = append(all, ranked[rankGroup{idOf(value), imported}]...)
 			}
 			for _, w := range by.strongest(all, imported) {
 				wanted[w.order.seq()] = true
@@ -69,7 +69,7 @@ func (v *View) Evidence(subject, predicate string, how assertion.Counting, group
 	for e := range t.inlineList.entries {
 		wanted[e.seq()] = true
 	}
-	if err := c.want(wanted, supportKey(supportQualified, t.id[:]), len(wanted)+maxQualified); err != nil {
+	if err := c.addClaimsBelow(wanted, supportKey(supportQualified, t.id[:]), len(wanted)+maxQualified); err != nil {
 		return nil, false, err
 	}
 	for s := range wanted {
@@ -84,10 +84,10 @@ func (v *View) Evidence(subject, predicate string, how assertion.Counting, group
 	return claims, true, nil
 }
 
-// want adds the claims whose orders end the keys below a prefix, until there are more than most.
-func (c *counter) want(wanted map[seq]bool, prefix []byte, most int) error {
-	return c.view.db.groups(c.view.snapshot, prefix, orderLen, func(k, _ []byte) (bool, error) {
-		wanted[order(k[len(k)-orderLen:]).seq()] = true
+// addClaimsBelow adds the claims whose orders end the keys below a prefix, until there are more than most.
+func (c *supportCounter) addClaimsBelow(wanted map[seq]bool, prefix []byte, most int) error {
+	return c.view.db.walkGroups(c.view.snapshot, prefix, orderLen, func(k, _ []byte) (bool, error) {
+		wanted[orderKey(k[len(k)-orderLen:]).seq()] = true
 		if len(wanted) > most {
 			return false, errStop
 		}
@@ -95,33 +95,35 @@ func (c *counter) want(wanted map[seq]bool, prefix []byte, most int) error {
 	})
 }
 
-// earlier adds the claims for values that nobody gives any more, newest value first, and what their
+// addEarlierClaims adds the claims for values that nobody gives any more, newest value first, and what their
 // sources say instead. It stops soon after maxEarlier claims.
-func (c *counter) earlier(wanted map[seq]bool) error {
+func (c *supportCounter) addEarlierClaims(wanted map[seq]bool) error {
 	db, snapshot := c.view.db, c.view.snapshot
-	if replaced, err := db.any(snapshot, supportKey(supportReplaced, c.question[:])); err != nil || !replaced || c.many {
+	if replaced, err := db.hasPrefix(snapshot, supportKey(supportReplaced, c.question[:])); err != nil || !replaced || c.many {
 		return err
 	}
 	if err := c.read(); err != nil {
 		return err
 	}
-	if _, err := c.takeRetracted(); err != nil {
+	if _, err := c.subtractRetracted(); err != nil {
 		return err
 	}
-	former := slices.DeleteFunc(slices.Collect(maps.Values(c.byID)), func(v *counted) bool { return !v.tally.empty() })
-	slices.SortFunc(former, func(a, b *counted) int { return cmp.Or(cmp.Compare(b.newest, a.newest), a.object.Compare(b.object)) })
+	former := slices.DeleteFunc(slices.Collect(maps.Values(c.byID)), func(v *countedValue) bool { return !v.tally.empty() })
+	slices.SortFunc(former, func(a, b *countedValue) int {
+		return cmp.Or(cmp.Compare(b.newest, a.newest), a.object.Compare(b.object))
+	})
 	const tail = orderLen + len(assertion.AgentID{})
 	heard := map[assertion.Hash]bool{}
 	for i := 0; i < len(former) && len(wanted) <= maxEarlier; i++ {
 		value := former[i].id
-		err := db.groups(snapshot, supportKey(supportMember, c.question[:], value[:]), tail, func(k, source []byte) (bool, error) {
-			who := speaker{c.question, assertion.Hash(source), assertion.AgentID(k[len(k)-tail+orderLen:])}
-			if _, gone := c.gone[who.source]; gone {
+		err := db.walkGroups(snapshot, supportKey(supportMember, c.question[:], value[:]), tail, func(k, source []byte) (bool, error) {
+			who := agentOnSource{c.question, assertion.Hash(source), assertion.AgentID(k[len(k)-tail+orderLen:])}
+			if _, gone := c.retracted[who.source]; gone {
 				return false, nil
 			}
 			if !heard[who.source] {
 				heard[who.source] = true
-				err := c.witnesses(source, nil, func(w witness) error {
+				err := c.walkStatements(source, nil, func(w signedStatement) error {
 					wanted[w.order.seq()] = true
 					if len(wanted) > maxEarlier {
 						return errStop
@@ -132,11 +134,11 @@ func (c *counter) earlier(wanted map[seq]bool) error {
 					return false, err
 				}
 			}
-			wanted[order(k[len(k)-tail:]).seq()] = true
+			wanted[orderKey(k[len(k)-tail:]).seq()] = true
 			if len(wanted) > maxEarlier {
 				return false, errStop
 			}
-			return false, c.want(wanted, who.key(supportEarlier, value[:]), maxEarlier)
+			return false, c.addClaimsBelow(wanted, who.key(supportEarlier, value[:]), maxEarlier)
 		})
 		if err != nil {
 			return err
@@ -145,20 +147,20 @@ func (c *counter) earlier(wanted map[seq]bool) error {
 	return nil
 }
 
-// witness is a statement that counts, and who makes it.
-type witness struct {
-	speaker
+// signedStatement is a statement that counts, and who makes it.
+type signedStatement struct {
+	agentOnSource
 	statement
 }
 
-// witnesses visits the statements that count: all, or at least those of a source or of an agent on it.
-func (c *counter) witnesses(source, agent []byte, visit func(witness) error) error {
+// walkStatements visits the statements that count: all, or at least those of a source or of an agent on it.
+func (c *supportCounter) walkStatements(source, agent []byte, visit func(signedStatement) error) error {
 	err := c.each(supportKey(supportSource, c.question[:], source), func(k, value []byte) error {
 		r, err := decodeSource(value)
 		if err != nil || r.kept > 0 {
 			return err
 		}
-		return visit(witness{speaker{c.question, assertion.Hash(k[questionPrefixLen:]), r.agent}, r.only})
+		return visit(signedStatement{agentOnSource{c.question, assertion.Hash(k[questionPrefixLen:]), r.agent}, r.only})
 	})
 	several := func(k, value []byte) error {
 		st, err := decodeStatement(value)
@@ -166,7 +168,7 @@ func (c *counter) witnesses(source, agent []byte, visit func(witness) error) err
 			return err
 		}
 		k = k[questionPrefixLen:]
-		return visit(witness{speaker{c.question, assertion.Hash(k), assertion.AgentID(k[len(assertion.Hash{}):])}, st})
+		return visit(signedStatement{agentOnSource{c.question, assertion.Hash(k), assertion.AgentID(k[len(assertion.Hash{}):])}, st})
 	}
 	if err == nil {
 		err = c.each(supportKey(supportCurrent, c.question[:], source, agent), several)
@@ -186,32 +188,32 @@ type ranking struct {
 	sources  int
 }
 
-// league is the statements on a value that are ranked together. Under assertion.HearsayDecay, those of
+// rankGroup is the statements on a value that are ranked together. Under assertion.HearsayDecay, those of
 // the classes of hearsay on imported sources are ranked apart, since the others fade past them.
-type league struct {
+type rankGroup struct {
 	value    valueID
 	imported bool
 }
 
-func (r ranking) compare(a, b witness, imported bool) int {
+func (r ranking) compare(a, b signedStatement, imported bool) int {
 	switch ageless := r.decay.For(a.class, imported).None(); {
 	case a.class != b.class:
 		return cmp.Compare(a.class, b.class)
 	case ageless && a.stated != b.stated:
 		return cmp.Compare(b.stated, a.stated)
-	case ageless || a.part == b.part:
+	case ageless || a.contribution == b.contribution:
 		return bytes.Compare(a.order[:], b.order[:])
-	case b.part.less(a.part):
+	case b.contribution.less(a.contribution):
 		return -1
 	}
 	return 1
 }
 
 // strongest returns the strongest statement of each of the strongest sources. It reorders all.
-func (r ranking) strongest(all []witness, imported bool) (kept []witness) {
-	slices.SortStableFunc(all, func(a, b witness) int { return r.compare(a, b, imported) })
+func (r ranking) strongest(all []signedStatement, imported bool) (kept []signedStatement) {
+	slices.SortStableFunc(all, func(a, b signedStatement) int { return r.compare(a, b, imported) })
 	for _, w := range all {
-		if len(kept) < r.sources && !slices.ContainsFunc(kept, func(k witness) bool { return k.source == w.source }) {
+		if len(kept) < r.sources && !slices.ContainsFunc(kept, func(k signedStatement) bool { return k.source == w.source }) {
 			kept = append(kept, w)
 		}
 	}
@@ -228,7 +230,7 @@ type rankings struct {
 
 type keptRanking struct {
 	index   uint64
-	byValue map[league][]witness
+	byValue map[rankGroup][]signedStatement
 }
 
 func (r *rankings) get(by ranking) keptRanking {
@@ -252,12 +254,12 @@ func (r *rankings) keep(by ranking, next keptRanking) {
 
 // ranked returns the strongest statements of each value. If it can, it starts from a kept result and
 // reads only the speakers whose claims have changed since. name is the question's in the changeLog.
-func (c *counter) ranked(by ranking, name uint32) (map[league][]witness, error) {
+func (c *supportCounter) ranked(by ranking, name uint32) (map[rankGroup][]signedStatement, error) {
 	db, now := c.view.db, c.view.head.applied.Index
 	kept := db.rankings.get(by)
 	byValue := maps.Clone(kept.byValue)
-	offer := func(w witness) (err error) {
-		in := league{value: w.value}
+	offer := func(w signedStatement) (err error) {
+		in := rankGroup{value: w.value}
 		if by.decay == assertion.HearsayDecay() && w.class.Hearsay() {
 			if in.imported, err = c.view.isImported(w.source, c.subject); err != nil {
 				return err
@@ -285,8 +287,8 @@ func (c *counter) ranked(by ranking, name uint32) (map[league][]witness, error) 
 			}
 		}
 	}
-	byValue = map[league][]witness{}
-	if err := c.witnesses(nil, nil, offer); err != nil {
+	byValue = map[rankGroup][]signedStatement{}
+	if err := c.walkStatements(nil, nil, offer); err != nil {
 		return nil, err
 	}
 	db.rankings.keep(by, keptRanking{now, byValue})
@@ -295,15 +297,15 @@ func (c *counter) ranked(by ranking, name uint32) (map[league][]witness, error) 
 
 // catchUp offers what the signers of some claims say. It reports false if one of the strongest
 // statements does not count any more, because nothing tells which one takes its place.
-func (c *counter) catchUp(byValue map[league][]witness, changed []seq, offer func(witness) error) (holds bool, err error) {
-	asked, counts := map[speaker]bool{}, map[witness]bool{}
+func (c *supportCounter) catchUp(byValue map[rankGroup][]signedStatement, changed []seq, offer func(signedStatement) error) (holds bool, err error) {
+	asked, counts := map[agentOnSource]bool{}, map[signedStatement]bool{}
 	for _, s := range changed {
 		claim, err := c.view.load(s)
 		for i := 0; err == nil && i < len(claim.Signatures); i++ {
 			agent, _ := claim.Voice(i)
-			if who := (speaker{c.question, claim.SourceHash, agent}); !asked[who] {
+			if who := (agentOnSource{c.question, claim.SourceHash, agent}); !asked[who] {
 				asked[who] = true
-				err = c.witnesses(who.source[:], agent[:], func(w witness) error {
+				err = c.walkStatements(who.source[:], agent[:], func(w signedStatement) error {
 					counts[w] = true
 					return offer(w)
 				})
@@ -314,7 +316,7 @@ func (c *counter) catchUp(byValue map[league][]witness, changed []seq, offer fun
 		}
 	}
 	for _, list := range byValue {
-		if slices.ContainsFunc(list, func(w witness) bool { return asked[w.speaker] && !counts[w] }) {
+		if slices.ContainsFunc(list, func(w signedStatement) bool { return asked[w.agentOnSource] && !counts[w] }) {
 			return false, nil
 		}
 	}

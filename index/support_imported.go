@@ -23,11 +23,11 @@ const (
 // changes, and no answer depends on it.
 type importedParts struct {
 	sync.Mutex
-	kept   map[partsOf]keptParts
+	kept   map[importedPartsKey]keptParts
 	values int
 }
 
-type partsOf struct {
+type importedPartsKey struct {
 	question seq
 	many     bool
 }
@@ -37,13 +37,13 @@ type keptParts struct {
 	byValue map[valueID]*tally
 }
 
-func (p *importedParts) get(of partsOf) keptParts {
+func (p *importedParts) get(of importedPartsKey) keptParts {
 	p.Lock()
 	defer p.Unlock()
 	return p.kept[of]
 }
 
-func (p *importedParts) keep(of partsOf, next keptParts) {
+func (p *importedParts) keep(of importedPartsKey, next keptParts) {
 	p.Lock()
 	defer p.Unlock()
 	if next.index < p.kept[of].index {
@@ -51,7 +51,7 @@ func (p *importedParts) keep(of partsOf, next keptParts) {
 	}
 	p.values += len(next.byValue) - len(p.kept[of].byValue)
 	if p.kept == nil || p.values+len(p.kept) > maxKeptParts {
-		p.kept, p.values = map[partsOf]keptParts{}, len(next.byValue)
+		p.kept, p.values = map[importedPartsKey]keptParts{}, len(next.byValue)
 	}
 	p.kept[of] = next
 }
@@ -59,9 +59,9 @@ func (p *importedParts) keep(of partsOf, next keptParts) {
 // findImported gives each value the part of its support that is from imported sources, if that can
 // matter. name is the question's in the changeLog. The result is kept only for a question without
 // copies, since a claim of any source can silence a copy on an imported one.
-func (c *counter) findImported(name uint32, withoutCopies bool) error {
+func (c *supportCounter) findImported(name uint32, withoutCopies bool) error {
 	db := c.view.db
-	if db.used.lacks(aboutImportsOf) || !slices.ContainsFunc(c.values, func(v *counted) bool { return v.tally.hasHearsay() }) {
+	if db.used.lacks(aboutImportsOf) || !slices.ContainsFunc(c.values, func(v *countedValue) bool { return v.tally.hasHearsay() }) {
 		return nil
 	}
 	var parts map[valueID]*tally
@@ -72,7 +72,7 @@ func (c *counter) findImported(name uint32, withoutCopies bool) error {
 	if err == nil && parts == nil {
 		var looked int
 		if parts, looked, err = c.readImported(); err == nil && withoutCopies && looked >= keepPartsAfter {
-			db.importedParts.keep(partsOf{c.question, c.many}, keptParts{c.view.head.applied.Index, parts})
+			db.importedParts.keep(importedPartsKey{c.question, c.many}, keptParts{c.view.head.applied.Index, parts})
 		}
 	}
 	for _, v := range c.values {
@@ -85,8 +85,8 @@ func (c *counter) findImported(name uint32, withoutCopies bool) error {
 }
 
 // keptImported returns the kept parts, or nil if a claim of an imported source may have changed since.
-func (c *counter) keptImported(name uint32) (map[valueID]*tally, error) {
-	db, of, now := c.view.db, partsOf{c.question, c.many}, c.view.head.applied.Index
+func (c *supportCounter) keptImported(name uint32) (map[valueID]*tally, error) {
+	db, of, now := c.view.db, importedPartsKey{c.question, c.many}, c.view.head.applied.Index
 	kept := db.importedParts.get(of)
 	if kept.byValue == nil {
 		return nil, nil
@@ -111,16 +111,16 @@ func (c *counter) keptImported(name uint32) (map[valueID]*tally, error) {
 }
 
 // readImported adds up what the imported sources that are not retracted add to each value.
-func (c *counter) readImported() (parts map[valueID]*tally, looked int, err error) {
+func (c *supportCounter) readImported() (parts map[valueID]*tally, looked int, err error) {
 	parts = map[valueID]*tally{}
 	add := func(value valueID, t *strongestStatement) error {
 		if parts[value] == nil {
 			parts[value] = new(tally)
 		}
-		return parts[value].exchange(&strongestStatement{}, t)
+		return parts[value].replaceSource(&strongestStatement{}, t)
 	}
 	looked, err = c.sourcesWith(aboutImportsOf, func(source assertion.Hash, record []byte) error {
-		_, gone := c.gone[source]
+		_, gone := c.retracted[source]
 		if imported, err := c.view.isImported(source, c.subject); err != nil || !imported || gone {
 			return err
 		}
@@ -128,7 +128,7 @@ func (c *counter) readImported() (parts map[valueID]*tally, looked int, err erro
 		case err != nil:
 			return err
 		case r.kept > 0:
-			return c.eachSourceSupport(source, func(v *counted, t *strongestStatement) error { return add(v.id, t) })
+			return c.eachSourceSupport(source, func(v *countedValue, t *strongestStatement) error { return add(v.id, t) })
 		case !r.only.silent:
 			return add(r.only.value, &sourceSupportOf(&r.only).one)
 		}
@@ -146,21 +146,21 @@ func (t *tally) hasHearsay() bool {
 	return false
 }
 
-// exchange takes out what a source had added to a value, and puts in what it adds now.
-func (c *counted) exchange(was, now *strongestStatement, imported bool) error {
-	err := c.tally.exchange(was, now)
+// replaceSource takes out what a source had added to a value, and puts in what it adds now.
+func (c *countedValue) replaceSource(was, now *strongestStatement, imported bool) error {
+	err := c.tally.replaceSource(was, now)
 	if imported && c.imported != nil {
-		err = errors.Join(err, c.imported.exchange(was, now))
+		err = errors.Join(err, c.imported.replaceSource(was, now))
 	}
 	return err
 }
 
 // confidenceWith is what is left of a tier's confidence at a time, if a part of it keeps what was stated.
 func (t *tier) confidenceWith(lasting *tier, class assertion.SourceClass, at uint64) (float64, error) {
-	var fading sum
-	fading.magnitude.Neg(&lasting.left.magnitude)
-	fading.shift = lasting.left.shift
-	fading.merge(&t.left)
+	var fading exactSum
+	fading.magnitude.Neg(&lasting.decaying.magnitude)
+	fading.shift = lasting.decaying.shift
+	fading.merge(&t.decaying)
 	if fading.magnitude.Sign() < 0 {
 		return 0, fmt.Errorf("%w: imported sources give a value more support than it has", ErrCorrupt)
 	}

@@ -124,7 +124,7 @@ func (b *Batch) startSums(t *questionState) error {
 		}
 		t.composition.note(&s.claim, 1)
 		agent, _ := s.claim.Voice(0)
-		if err := b.say(t.id, s, agent); err != nil {
+		if err := b.addStatement(t.id, s, agent); err != nil {
 			return err
 		}
 	}

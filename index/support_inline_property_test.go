@@ -94,12 +94,12 @@ func compareQuestion(t *rapid.T, got, want *View, predicate string) {
 		}
 	}
 	hints := func(v *View) []uint64 {
-		values, qualified, err := v.Outline("s", predicate)
+		values, qualified, err := v.CountValues("s", predicate)
 		must(err)
 		all := []uint64{values, qualified}
 		for i, key := range testSigningKeys {
-			opinions, err1 := v.Opinions("s", predicate, assertion.AgentOf(key))
-			statements, err2 := v.Statements("s", predicate, assertion.Hash{byte(i)})
+			opinions, err1 := v.CountAgentValues("s", predicate, assertion.AgentOf(key))
+			statements, err2 := v.CountSourceStatements("s", predicate, assertion.Hash{byte(i)})
 			must(errors.Join(err1, err2))
 			all = append(all, opinions, statements)
 		}

@@ -19,7 +19,7 @@ func (s *ledger) isInline(t *testing.T, a *assertion.Assertion) (inline bool) {
 	s.view(func(v *View) {
 		state, err := v.recentState(question(a.Subject, a.Predicate))
 		succeed(t, err)
-		summed, err := s.db.any(v.snapshot, supportKey(supportSums, state.id[:]))
+		summed, err := s.db.hasPrefix(v.snapshot, supportKey(supportSums, state.id[:]))
 		succeed(t, err)
 		inline = state.inline
 		if inline == summed {

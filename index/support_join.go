@@ -14,16 +14,16 @@ import (
 //
 // Sums add up but for sources that give several of the values, of which the strongest
 // claim counts, and for agents that state several.
-func (c *counter) join(positions []int) (joined map[assertion.ObjectValue][]assertion.ObjectValue, ok bool, err error) {
+func (c *supportCounter) join(positions []int) (joined map[assertion.ObjectValue][]assertion.ObjectValue, ok bool, err error) {
 	values := c.values[:0:0]
 	for _, v := range c.values {
 		if !v.tally.empty() {
 			values = append(values, v)
 		}
 	}
-	for i, place := range positions {
-		v, into := values[i], values[place]
-		if i != place {
+	for i, idx := range positions {
+		v, into := values[i], values[idx]
+		if i != idx {
 			if joined == nil {
 				joined = map[assertion.ObjectValue][]assertion.ObjectValue{}
 			}
@@ -40,7 +40,7 @@ func (c *counter) join(positions []int) (joined map[assertion.ObjectValue][]asse
 		return nil, true, nil
 	}
 	for _, kind := range []byte{supportSource, supportAgent} {
-		split, err := c.split(kind)
+		split, err := c.mayGiveSeveral(kind)
 		if err != nil || len(split) > maxSplit {
 			return nil, false, err
 		}
@@ -58,9 +58,9 @@ func (c *counter) join(positions []int) (joined map[assertion.ObjectValue][]asse
 	return joined, true, nil
 }
 
-// split are the sources or agents that may give several of the values that count as one:
+// mayGiveSeveral are the sources or agents that may give several of the values that count as one:
 // all that do give one which counts for another. It ends when they are too many.
-func (c *counter) split(kind byte) (map[[32]byte]struct{}, error) {
+func (c *supportCounter) mayGiveSeveral(kind byte) (map[[32]byte]struct{}, error) {
 	found := map[[32]byte]struct{}{}
 	for _, v := range c.values {
 		if v.into == nil {
@@ -89,12 +89,12 @@ func (c *counter) split(kind byte) (map[[32]byte]struct{}, error) {
 
 // joinSource lets a source that gives several values count once for those that count
 // as one.
-func (c *counter) joinSource(source assertion.Hash) error {
-	if _, gone := c.gone[source]; gone {
+func (c *supportCounter) joinSource(source assertion.Hash) error {
+	if _, gone := c.retracted[source]; gone {
 		return nil
 	}
-	strongestOf := map[*counted][]strongestStatement{}
-	err := c.eachSourceSupport(source, func(v *counted, t *strongestStatement) error {
+	strongestOf := map[*countedValue][]strongestStatement{}
+	err := c.eachSourceSupport(source, func(v *countedValue, t *strongestStatement) error {
 		if v.into != nil {
 			v = v.into
 		}
@@ -114,11 +114,11 @@ func (c *counter) joinSource(source assertion.Hash) error {
 			strongest.merge(&several[1+i])
 		}
 		for i := range several {
-			if err := v.exchange(&several[i], &strongestStatement{}, imported); err != nil {
+			if err := v.replaceSource(&several[i], &strongestStatement{}, imported); err != nil {
 				return err
 			}
 		}
-		if err := v.exchange(&strongestStatement{}, &strongest, imported); err != nil {
+		if err := v.replaceSource(&strongestStatement{}, &strongest, imported); err != nil {
 			return err
 		}
 	}
@@ -126,7 +126,7 @@ func (c *counter) joinSource(source assertion.Hash) error {
 }
 
 // eachSourceSupport reads what a source that gives several values adds to each.
-func (c *counter) eachSourceSupport(source assertion.Hash, visit func(*counted, *strongestStatement) error) error {
+func (c *supportCounter) eachSourceSupport(source assertion.Hash, visit func(*countedValue, *strongestStatement) error) error {
 	prefix := supportKey(supportBySource, c.question[:], source[:])
 	return c.each(prefix, func(k, value []byte) error {
 		s, err := decodeSourceSupport(value)
@@ -150,10 +150,10 @@ func (c *counter) eachSourceSupport(source assertion.Hash, visit func(*counted, 
 
 // joinAgent lets an agent that gives several values count once for those that count
 // as one.
-func (c *counter) joinAgent(agent assertion.AgentID) error {
-	counts := map[*counted]uint64{}
+func (c *supportCounter) joinAgent(agent assertion.AgentID) error {
+	counts := map[*countedValue]uint64{}
 	err := c.opinions(agent, func(id valueID, on uint64) {
-		if v := c.byID[id]; v != nil && on > c.quiet[opinion{agent, id}] {
+		if v := c.byID[id]; v != nil && on > c.retractedStatements[agentValue{agent, id}] {
 			if v.into != nil {
 				v = v.into
 			}
@@ -167,11 +167,11 @@ func (c *counter) joinAgent(agent assertion.AgentID) error {
 }
 
 // opinions reads the values that an agent states, and on how many sources.
-func (c *counter) opinions(agent assertion.AgentID, visit func(id valueID, on uint64)) error {
+func (c *supportCounter) opinions(agent assertion.AgentID, visit func(id valueID, on uint64)) error {
 	prefix := supportKey(supportAgent, c.question[:], agent[:])
 	return c.each(prefix, func(k, value []byte) error {
 		var id valueID
-		var on sources
+		var on sourceCounts
 		var err error
 		if len(k) == len(prefix) {
 			var first agentRecord

@@ -40,7 +40,7 @@ func (m *composition) append(b []byte) []byte {
 	return binary.AppendVarint(binary.AppendVarint(binary.AppendVarint(b, m.claims), m.lists), m.copies)
 }
 
-func (m *composition) decode(n *numbers) {
+func (m *composition) decode(n *numberReader) {
 	m.whole, m.latest = n.byte() == 1, n.uvarint()
 	m.claims, m.lists, m.copies = n.varint(), n.varint(), n.varint()
 }
@@ -64,8 +64,8 @@ func (v *View) compositionOf(subject, predicate string, t *questionState) (compo
 	defer s.Unlock()
 	if !s.lacking.whole {
 		lacking, read := composition{whole: true, claims: -m.claims, lists: -m.lists, copies: -m.copies}, 0
-		err := v.db.groups(v.snapshot, key(spaceQuestion, question(subject, predicate)), orderLen, func(k, _ []byte) (bool, error) {
-			c, err := v.load(order(k[len(k)-orderLen:]).seq())
+		err := v.db.walkGroups(v.snapshot, key(spaceQuestion, question(subject, predicate)), orderLen, func(k, _ []byte) (bool, error) {
+			c, err := v.load(orderKey(k[len(k)-orderLen:]).seq())
 			if err != nil {
 				return false, err
 			}
@@ -93,9 +93,9 @@ func (v *View) compositionOf(subject, predicate string, t *questionState) (compo
 
 // suffices reports whether the sums lack all that the caller wants to weigh by itself. A list matters
 // only where values exclude each other, and then all of its values but one count as replaced.
-func (c *counter) suffices(subject, predicate string, t *questionState, how assertion.Counting) (bool, error) {
+func (c *supportCounter) suffices(subject, predicate string, t *questionState, how assertion.Counting) (bool, error) {
 	lists := how.NoListsOrCopies && c.replaced && !c.many
-	copies := how.NoListsOrCopies && !c.view.unused([]byte{spaceDerived})
+	copies := how.NoListsOrCopies && !c.view.certainlyLacks([]byte{spaceDerived})
 	if !lists && !copies && how.NoneAfter == 0 {
 		return true, nil
 	}

@@ -21,16 +21,16 @@ func (v *View) CountedFor(subject, predicate string, how assertion.Counting, sou
 	}
 	t, err := decodeQuestionState(raw)
 	if err != nil {
-		return nil, v.db.explain(err)
+		return nil, v.db.checkCorruption(err)
 	}
-	c, wanted := counter{view: v, subject: subject, question: t.id, many: how.Many}, map[seq]bool{}
-	defer func() { err = v.db.explain(errors.Join(err, c.close())) }()
+	c, wanted := supportCounter{view: v, subject: subject, question: t.id, many: how.Many}, map[seq]bool{}
+	defer func() { err = v.db.checkCorruption(errors.Join(err, c.close())) }()
 	for e := range t.inlineList.entries {
 		wanted[e.seq()] = true
 	}
-	err = c.want(wanted, supportKey(supportQualified, t.id[:]), len(wanted)+maxQualified)
+	err = c.addClaimsBelow(wanted, supportKey(supportQualified, t.id[:]), len(wanted)+maxQualified)
 	for i := 0; i < len(sources) && err == nil; i++ {
-		err = c.witnesses(sources[i][:], nil, func(w witness) error {
+		err = c.walkStatements(sources[i][:], nil, func(w signedStatement) error {
 			wanted[w.order.seq()] = true
 			return nil
 		})

@@ -18,7 +18,7 @@ type questionState struct {
 	// qualified is how many visible claims hold for a time only, or deny a value; they are
 	// not in the sums. owed is of how many claims those that are derived from them have yet
 	// to be looked at; until then the sums are wrong.
-	qualified, owed uint64
+	qualified, pendingOriginals uint64
 	// values is how many the visible claims give.
 	values uint64
 	// rank is that of its mark (several_values.go), 0 if it has none.
@@ -41,7 +41,7 @@ func (t *questionState) append(b []byte) []byte {
 		b = append(b, inlineMark)
 	}
 	b = append(b, t.id[:]...)
-	for _, n := range []uint64{t.qualified, t.owed, t.values, uint64(t.rank)} {
+	for _, n := range []uint64{t.qualified, t.pendingOriginals, t.values, uint64(t.rank)} {
 		b = binary.AppendUvarint(b, n)
 	}
 	if t.inline {
@@ -57,9 +57,9 @@ func decodeQuestionState(b []byte) (t questionState, err error) {
 	if t.inline {
 		b = b[1:]
 	}
-	n := numbers{b: b}
+	n := numberReader{b: b}
 	copy(t.id[:], n.take(seqLen))
-	t.qualified, t.owed, t.values, t.rank = n.uvarint(), n.uvarint(), n.uvarint(), uint16(n.uvarint())
+	t.qualified, t.pendingOriginals, t.values, t.rank = n.uvarint(), n.uvarint(), n.uvarint(), uint16(n.uvarint())
 	if !t.inline {
 		n.uvarint() // what only version 0.2 uses
 		n.uvarint()
@@ -94,15 +94,15 @@ func (b *Batch) questionStateOf(s *storedClaim) (*questionState, error) {
 		t, err = decodeQuestionState(append(make([]byte, 0, len(raw)+inlineEntryLen), raw...))
 	}
 	if err != nil && !errors.Is(err, pebble.ErrNotFound) {
-		return nil, b.db.explain(err)
+		return nil, b.db.checkCorruption(err)
 	}
 	b.questionStates[string(q)] = &t
 	return &t, nil
 }
 
 // show adds a claim that has become visible to the support of its question. hide takes it out again.
-func (b *Batch) show(s *storedClaim) error { return b.countOrUncount(s, (*Batch).say, 1) }
-func (b *Batch) hide(s *storedClaim) error { return b.countOrUncount(s, (*Batch).unsay, -1) }
+func (b *Batch) show(s *storedClaim) error { return b.countOrUncount(s, (*Batch).addStatement, 1) }
+func (b *Batch) hide(s *storedClaim) error { return b.countOrUncount(s, (*Batch).removeStatement, -1) }
 
 func (b *Batch) countOrUncount(s *storedClaim, each func(*Batch, seq, *storedClaim, assertion.AgentID) error, by int64) error {
 	t, err := b.questionStateOf(s)
@@ -114,13 +114,13 @@ func (b *Batch) countOrUncount(s *storedClaim, each func(*Batch, seq, *storedCla
 		o := s.order()
 		k := supportKey(supportQualified, t.id[:], o[:])
 		if by == 1 {
-			return b.recall.Set(k, nil, nil)
+			return b.readable.Set(k, nil, nil)
 		}
-		return b.recall.Delete(k, nil)
+		return b.readable.Delete(k, nil)
 	}
 	switch {
 	case t.inline && by != 1:
-		return b.db.explain(t.removeInline(s))
+		return b.db.checkCorruption(t.removeInline(s))
 	case t.inline && t.addInline(s):
 		return nil
 	}
@@ -138,8 +138,8 @@ func (b *Batch) countOrUncount(s *storedClaim, each func(*Batch, seq, *storedCla
 	return nil
 }
 
-// join lets a visible claim speak for a signer that has joined it.
-func (b *Batch) join(s *storedClaim, signature int) error {
+// countCosigner lets a visible claim speak for a signer that has joined it.
+func (b *Batch) countCosigner(s *storedClaim, signature int) error {
 	t, err := b.questionStateOf(s)
 	agent, counts := s.claim.Voice(signature)
 	if err != nil || !counts || s.claim.Qualified() {
@@ -148,7 +148,7 @@ func (b *Batch) join(s *storedClaim, signature int) error {
 	if err := b.startSums(t); err != nil {
 		return err
 	}
-	return b.say(t.id, s, agent)
+	return b.addStatement(t.id, s, agent)
 }
 
 // isDerived reports whether a claim repeats a visible one that it is derived from.
@@ -186,9 +186,9 @@ func (b *Batch) noteDerived(s *storedClaim) error {
 		if err != nil {
 			return err
 		}
-		return b.recall.Set(supportKey(supportDerived, t.id[:], from.claim.Hash[:], derived.seq[:]), nil, nil)
+		return b.readable.Set(supportKey(supportDerived, t.id[:], from.claim.Hash[:], derived.seq[:]), nil, nil)
 	}
-	for _, at := range b.awaited[s.claim.Hash] {
+	for _, at := range b.awaitingOriginal[s.claim.Hash] {
 		derived, err := b.load(at)
 		if err == nil {
 			err = note(s, derived)
@@ -200,7 +200,7 @@ func (b *Batch) noteDerived(s *storedClaim) error {
 	for _, h := range s.claim.DerivedFrom {
 		from, err := b.loadByHash(h)
 		if errors.Is(err, pebble.ErrNotFound) {
-			b.awaited[h] = append(b.awaited[h], s.seq)
+			b.awaitingOriginal[h] = append(b.awaitingOriginal[h], s.seq)
 			continue
 		}
 		if err == nil {
@@ -233,12 +233,12 @@ func (b *Batch) writeSupport() error {
 		if t.inline {
 			t.values = t.inlineList.values()
 		}
-		if err := b.mark([]byte(q), t); err != nil {
+		if err := b.updateSeveralValuesMark([]byte(q), t); err != nil {
 			return err
 		}
 		w := &b.db.writer
 		w.scratch = t.append(w.scratch[:0])
-		if err := b.blind.Set(questionStateKey([]byte(q)), w.scratch, nil); err != nil {
+		if err := b.writeOnly.Set(questionStateKey([]byte(q)), w.scratch, nil); err != nil {
 			return err
 		}
 	}
@@ -246,29 +246,29 @@ func (b *Batch) writeSupport() error {
 }
 
 // writeSums stores the support of a value, or removes it with the value.
-func (b *Batch) writeSums(name sumsName, s *sums, empty bool) error {
+func (b *Batch) writeSums(name sumsName, s *valueSums, empty bool) error {
 	switch {
 	case empty && s.fresh:
 		return nil
 	case empty:
-		return errors.Join(b.blind.Delete(name.key(supportSums), nil), b.blind.Delete(name.key(supportValue), nil))
+		return errors.Join(b.writeOnly.Delete(name.key(supportSums), nil), b.writeOnly.Delete(name.key(supportValue), nil))
 	}
-	if err := b.redate(name, s); err != nil {
+	if err := b.recomputeNewest(name, s); err != nil {
 		return err
 	}
 	w := &b.db.writer
 	w.scratch = s.append(w.scratch[:0])
-	if err := b.blind.Set(name.key(supportSums), w.scratch, nil); err != nil || !s.fresh {
+	if err := b.writeOnly.Set(name.key(supportSums), w.scratch, nil); err != nil || !s.fresh {
 		return err
 	}
-	return b.blind.Set(name.key(supportValue), nil, nil)
+	return b.writeOnly.Set(name.key(supportValue), nil, nil)
 }
 
-// Outline says how many values the visible claims on a question give, and how many of
+// CountValues says how many values the visible claims on a question give, and how many of
 // them hold for a time only or deny a value.
-func (v *View) Outline(subject, predicate string) (values, qualified uint64, err error) {
+func (v *View) CountValues(subject, predicate string) (values, qualified uint64, err error) {
 	if v.recounting() {
-		return v.outlineByReading(subject, predicate)
+		return v.countValuesByReading(subject, predicate)
 	}
 	raw, err := v.stateOf(questionStateKey(question(subject, predicate)))
 	if errors.Is(err, pebble.ErrNotFound) {
@@ -278,5 +278,5 @@ func (v *View) Outline(subject, predicate string) (values, qualified uint64, err
 		return 0, 0, err
 	}
 	t, err := decodeQuestionState(raw)
-	return t.values, t.qualified, v.db.explain(err)
+	return t.values, t.qualified, v.db.checkCorruption(err)
 }

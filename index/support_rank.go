@@ -16,8 +16,8 @@ const (
 	byStated = 's'
 )
 
-func (w *speaker) rankKey(st *statement, l layer, by byte) []byte {
-	strength := st.part.sortable()
+func (w *agentOnSource) rankKey(st *statement, l statementLayer, by byte) []byte {
+	strength := st.contribution.sortable()
 	if by == byStated {
 		strength = contribution{mantissa: math.Float64bits(st.stated)}.sortable()
 	}
@@ -27,13 +27,13 @@ func (w *speaker) rankKey(st *statement, l layer, by byte) []byte {
 	return supportKey(supportRank, w.question[:], w.source[:], st.value[:], []byte{by, byte(l), byte(st.class)}, strength, w.agent[:])
 }
 
-// rerank finds anew what counts of the statements behind a sourceSupport, whose numbers are
+// recomputeStrongest finds anew what counts of the statements behind a sourceSupport, whose numbers are
 // right.
-func (b *Batch) rerank(who *speaker, v valueID, was sourceSupport) (now sourceSupport, err error) {
+func (b *Batch) recomputeStrongest(who *agentOnSource, v valueID, was sourceSupport) (now sourceSupport, err error) {
 	var strongestOf [layers]strongestStatement
 	for l := range layers {
 		prefix := supportKey(supportRank, who.question[:], who.source[:], v[:], []byte{byLeft, byte(l)})
-		left, _, err := b.below(prefix)
+		left, _, err := b.firstWithPrefix(prefix)
 		if err != nil || left == nil {
 			if err != nil {
 				return now, err
@@ -41,14 +41,14 @@ func (b *Batch) rerank(who *speaker, v valueID, was sourceSupport) (now sourceSu
 			continue
 		}
 		prefix[len(prefix)-2] = byStated
-		stated, _, err := b.below(prefix)
+		stated, _, err := b.firstWithPrefix(prefix)
 		if err != nil {
 			return now, err
 		}
 		part, class, err := rankedIn(left)
 		most, _, wrong := rankedIn(stated)
 		if err := errors.Join(err, wrong); err != nil {
-			return now, b.db.explain(err)
+			return now, b.db.checkCorruption(err)
 		}
 		strongestOf[l] = strongestStatement{1, class, part, math.Float64frombits(most.mantissa)}
 	}

@@ -10,26 +10,26 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// takeRetracted takes out what retracted sources add to the values, and reports
+// subtractRetracted takes out what retracted sources add to the values, and reports
 // whether there is any such source. So a retraction costs nothing when it is made,
 // however many claims it touches.
-func (c *counter) takeRetracted() (found bool, err error) {
+func (c *supportCounter) subtractRetracted() (found bool, err error) {
 	if c.view.db.used.lacks(aboutRetracted) {
 		return false, nil
 	}
-	c.gone, c.quiet = map[assertion.Hash]struct{}{}, map[opinion]uint64{}
-	aged := map[bucketOf]struct{}{}
-	_, err = c.sourcesWith(aboutRetracted, func(source assertion.Hash, record []byte) error { return c.take(source, record, aged) })
+	c.retracted, c.retractedStatements = map[assertion.Hash]struct{}{}, map[agentValue]uint64{}
+	aged := map[valueAndClass]struct{}{}
+	_, err = c.sourcesWith(aboutRetracted, func(source assertion.Hash, record []byte) error { return c.subtractSource(source, record, aged) })
 	if err != nil {
 		return true, err
 	}
-	return len(c.gone) > 0, c.recomputeAfterRetraction(aged)
+	return len(c.retracted) > 0, c.recomputeAfterRetraction(aged)
 }
 
 // sourcesWith visits the sources of the question that have a lookup of one kind, and returns how many it
 // has looked at. It walks both lists side by side, each skipping to the next source that the other has,
 // so it costs as much as the shorter of the two.
-func (c *counter) sourcesWith(about byte, visit func(source assertion.Hash, record []byte) error) (looked int, err error) {
+func (c *supportCounter) sourcesWith(about byte, visit func(source assertion.Hash, record []byte) error) (looked int, err error) {
 	listed, own := lookup(about), supportKey(supportSource, c.question[:])
 	all, err := c.view.snapshot.NewIter(&pebble.IterOptions{LowerBound: listed, UpperBound: upperBound(listed)})
 	if err != nil {
@@ -62,21 +62,21 @@ func (c *counter) sourcesWith(about byte, visit func(source assertion.Hash, reco
 	return looked, nil
 }
 
-// bucketOf is a value and a source class.
-type bucketOf struct {
+// valueAndClass is a value and a source class.
+type valueAndClass struct {
 	value valueID
 	class assertion.SourceClass
 }
 
-// take takes out one source.
-func (c *counter) take(source assertion.Hash, record []byte, aged map[bucketOf]struct{}) error {
-	c.gone[source] = struct{}{}
+// subtractSource takes out one source.
+func (c *supportCounter) subtractSource(source assertion.Hash, record []byte, aged map[valueAndClass]struct{}) error {
+	c.retracted[source] = struct{}{}
 	silence := func(agent assertion.AgentID, st *statement) {
 		if st.silent {
 			return
 		}
-		aged[bucketOf{st.value, st.class}] = struct{}{}
-		c.quiet[opinion{agent, st.value}]++
+		aged[valueAndClass{st.value, st.class}] = struct{}{}
+		c.retractedStatements[agentValue{agent, st.value}]++
 	}
 	r, err := decodeSource(record)
 	if err != nil {
@@ -91,13 +91,15 @@ func (c *counter) take(source assertion.Hash, record []byte, aged map[bucketOf]s
 		if v == nil {
 			return fmt.Errorf("%w: a source gives the unknown value %x", ErrCorrupt, r.only.value)
 		}
-		return v.tally.exchange(&sourceSupportOf(&r.only).one, &strongestStatement{})
+		return v.tally.replaceSource(&sourceSupportOf(&r.only).one, &strongestStatement{})
 	}
-	if err := c.eachSourceSupport(source, func(v *counted, t *strongestStatement) error { return v.tally.exchange(t, &strongestStatement{}) }); err != nil {
+	if err := c.eachSourceSupport(source, func(v *countedValue, t *strongestStatement) error {
+		return v.tally.replaceSource(t, &strongestStatement{})
+	}); err != nil {
 		return err
 	}
 	for l, what := range [layers]byte{supportCurrent, supportReplaced} {
-		if layer(l) == layerReplaced && !c.many {
+		if statementLayer(l) == layerReplaced && !c.many {
 			break
 		}
 		prefix := supportKey(what, c.question[:], source[:])
@@ -117,7 +119,7 @@ func (c *counter) take(source assertion.Hash, record []byte, aged map[bucketOf]s
 
 // recomputeAfterRetraction finds anew what the retracted sources leave: the newest claim of each value,
 // and the agents that state it elsewhere.
-func (c *counter) recomputeAfterRetraction(aged map[bucketOf]struct{}) error {
+func (c *supportCounter) recomputeAfterRetraction(aged map[valueAndClass]struct{}) error {
 	for b := range aged {
 		v := c.byID[b.value]
 		newest := uint64(0)
@@ -127,10 +129,10 @@ func (c *counter) recomputeAfterRetraction(aged map[bucketOf]struct{}) error {
 			}
 			prefix := memberOf(c.question, b.value, l, b.class)
 			err := c.each(prefix, func(k, source []byte) error {
-				if _, gone := c.gone[assertion.Hash(source)]; gone {
+				if _, gone := c.retracted[assertion.Hash(source)]; gone {
 					return nil
 				}
-				newest = max(newest, order(k[len(prefix):len(prefix)+orderLen]).timestamp())
+				newest = max(newest, orderKey(k[len(prefix):len(prefix)+orderLen]).timestamp())
 				return errStop
 			})
 			if err != nil && !errors.Is(err, errStop) {
@@ -140,12 +142,12 @@ func (c *counter) recomputeAfterRetraction(aged map[bucketOf]struct{}) error {
 		v.tally.tiers[b.class].newest = newest
 	}
 	agents := map[assertion.AgentID]struct{}{}
-	for o := range c.quiet {
+	for o := range c.retractedStatements {
 		agents[o.agent] = struct{}{}
 	}
 	for agent := range agents {
 		err := c.opinions(agent, func(id valueID, on uint64) {
-			if on > 0 && on == c.quiet[opinion{agent, id}] {
+			if on > 0 && on == c.retractedStatements[agentValue{agent, id}] {
 				c.byID[id].tally.keys--
 			}
 		})

@@ -11,18 +11,20 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// speaker is an agent on a source, about a question.
-type speaker struct {
+// agentOnSource is an agent on a source, about a question.
+type agentOnSource struct {
 	question seq
 	source   assertion.Hash
 	agent    assertion.AgentID
 }
 
-func (w *speaker) key(what byte, more ...[]byte) []byte {
+func (w *agentOnSource) key(what byte, more ...[]byte) []byte {
 	return supportKey(what, append([][]byte{w.question[:], w.source[:], w.agent[:]}, more...)...)
 }
 
-func (w *speaker) sourceKey() []byte { return supportKey(supportSource, w.question[:], w.source[:]) }
+func (w *agentOnSource) sourceKey() []byte {
+	return supportKey(supportSource, w.question[:], w.source[:])
+}
 
 // sourceRecord is what a source says on a question: one statement of one agent, or how
 // many statements, which have keys of their own.
@@ -53,21 +55,21 @@ func decodeSource(b []byte) (r sourceRecord, err error) {
 	return r, nil
 }
 
-// says is what a claim states for its agents on its source.
-func (b *Batch) says(s *storedClaim) (statement, error) {
+// statementOfClaim is what a claim states for its agents on its source.
+func (b *Batch) statementOfClaim(s *storedClaim) (statement, error) {
 	st := statementOf(s)
 	var err error
 	st.silent, err = b.isDerived(s)
 	return st, err
 }
 
-// say lets a visible claim speak for one of its signers on its source.
-func (b *Batch) say(q seq, s *storedClaim, agent assertion.AgentID) error {
+// addStatement lets a visible claim speak for one of its signers on its source.
+func (b *Batch) addStatement(q seq, s *storedClaim, agent assertion.AgentID) error {
 	if agent.Ownerless() {
 		return nil
 	}
-	who := speaker{q, s.claim.SourceHash, agent}
-	st, err := b.says(s)
+	who := agentOnSource{q, s.claim.SourceHash, agent}
+	st, err := b.statementOfClaim(s)
 	if err != nil {
 		return err
 	}
@@ -75,49 +77,49 @@ func (b *Batch) say(q seq, s *storedClaim, agent assertion.AgentID) error {
 	raw, err := b.seek(k)
 	if errors.Is(err, pebble.ErrNotFound) {
 		return errors.Join(
-			b.recall.Set(k, (&sourceRecord{agent: agent, only: st}).encode(), nil),
-			b.weigh(&who, st.value, &sourceSupport{}, sourceSupportOf(&st), &s.claim),
-			b.count(&who, &st, layerCurrent, true))
+			b.readable.Set(k, (&sourceRecord{agent: agent, only: st}).encode(), nil),
+			b.updateSums(&who, st.value, &sourceSupport{}, sourceSupportOf(&st), &s.claim),
+			b.countStatement(&who, &st, layerCurrent, true))
 	}
 	if err != nil {
 		return err
 	}
 	record, err := decodeSource(raw)
 	if err != nil {
-		return b.db.explain(err)
+		return b.db.checkCorruption(err)
 	}
 	if record.kept == 0 {
 		if record.agent == agent && record.only.value == st.value {
-			return b.sayAgain(&who, &record, &st, &s.claim)
+			return b.repeatStatement(&who, &record, &st, &s.claim)
 		}
-		if err := b.spread(&who, &record); err != nil {
+		if err := b.expandSourceRecord(&who, &record); err != nil {
 			return err
 		}
 	}
-	return b.sayAlso(&who, &record, &st, &s.claim)
+	return b.addFurtherStatement(&who, &record, &st, &s.claim)
 }
 
-// heard reads what a source says that has said something.
-func (b *Batch) heard(who *speaker) (r sourceRecord, err error) {
-	raw, err := b.db.get(b.recall, who.sourceKey())
+// readSourceRecord reads what a source says that has said something.
+func (b *Batch) readSourceRecord(who *agentOnSource) (r sourceRecord, err error) {
+	raw, err := b.db.get(b.readable, who.sourceKey())
 	if err != nil {
-		return r, b.db.explain(fmt.Errorf("%w: source %s says nothing: %w", ErrCorrupt, who.source, err))
+		return r, b.db.checkCorruption(fmt.Errorf("%w: source %s says nothing: %w", ErrCorrupt, who.source, err))
 	}
 	r, err = decodeSource(raw)
-	return r, b.db.explain(err)
+	return r, b.db.checkCorruption(err)
 }
 
-// hush lets a statement add a voice or none, as the claims have it that it is derived from.
-func (b *Batch) hush(q seq, s *storedClaim, agent assertion.AgentID) error {
+// updateSilent lets a statement add a voice or none, as the claims have it that it is derived from.
+func (b *Batch) updateSilent(q seq, s *storedClaim, agent assertion.AgentID) error {
 	if agent.Ownerless() {
 		return nil
 	}
-	who := speaker{q, s.claim.SourceHash, agent}
-	st, err := b.says(s)
+	who := agentOnSource{q, s.claim.SourceHash, agent}
+	st, err := b.statementOfClaim(s)
 	if err != nil {
 		return err
 	}
-	record, err := b.heard(&who)
+	record, err := b.readSourceRecord(&who)
 	if err != nil {
 		return err
 	}
@@ -127,10 +129,10 @@ func (b *Batch) hush(q seq, s *storedClaim, agent assertion.AgentID) error {
 			return nil
 		}
 		record.only = st
-		return errors.Join(b.recall.Set(who.sourceKey(), record.encode(), nil), b.exchange(&who, &was, &st, &s.claim))
+		return errors.Join(b.readable.Set(who.sourceKey(), record.encode(), nil), b.replaceOnlyStatement(&who, &was, &st, &s.claim))
 	}
 	for l := range layers {
-		held, err := b.statement(who.statementKey(&st, l))
+		held, err := b.readStatement(who.statementKey(&st, l))
 		if err != nil {
 			return err
 		}
@@ -144,22 +146,22 @@ func (b *Batch) hush(q seq, s *storedClaim, agent assertion.AgentID) error {
 	return nil // a newer one has replaced it
 }
 
-// sayAgain lets the only agent of a source repeat itself.
-func (b *Batch) sayAgain(who *speaker, record *sourceRecord, st *statement, first *assertion.Claim) error {
+// repeatStatement lets the only agent of a source repeat itself.
+func (b *Batch) repeatStatement(who *agentOnSource, record *sourceRecord, st *statement, first *assertion.Claim) error {
 	held := record.only
 	if held.newer(st) {
-		return b.recall.Set(who.earlierKey(st), nil, nil)
+		return b.readable.Set(who.earlierKey(st), nil, nil)
 	}
 	record.only = *st
-	return errors.Join(b.recall.Set(who.earlierKey(&held), nil, nil), b.recall.Set(who.sourceKey(), record.encode(), nil),
-		b.exchange(who, &held, st, first))
+	return errors.Join(b.readable.Set(who.earlierKey(&held), nil, nil), b.readable.Set(who.sourceKey(), record.encode(), nil),
+		b.replaceOnlyStatement(who, &held, st, first))
 }
 
-// exchange lets the only statement of a source give way to another one on the same
+// replaceOnlyStatement lets the only statement of a source give way to another one on the same
 // value, that of the claim first.
-func (b *Batch) exchange(who *speaker, was, now *statement, first *assertion.Claim) error {
-	if err := b.weigh(who, now.value, sourceSupportOf(was), sourceSupportOf(now), first); err != nil || was.silent != now.silent {
-		return errors.Join(err, b.count(who, now, layerCurrent, true), b.count(who, was, layerCurrent, false))
+func (b *Batch) replaceOnlyStatement(who *agentOnSource, was, now *statement, first *assertion.Claim) error {
+	if err := b.updateSums(who, now.value, sourceSupportOf(was), sourceSupportOf(now), first); err != nil || was.silent != now.silent {
+		return errors.Join(err, b.countStatement(who, now, layerCurrent, true), b.countStatement(who, was, layerCurrent, false))
 	}
 	return errors.Join(b.countMember(who, now, layerCurrent, true), b.countMember(who, was, layerCurrent, false))
 }
@@ -172,34 +174,34 @@ func sourceSupportOf(st *statement) *sourceSupport {
 	return s
 }
 
-// spread gives the one statement of a source keys of its own, since there will be
+// expandSourceRecord gives the one statement of a source keys of its own, since there will be
 // another one.
-func (b *Batch) spread(who *speaker, record *sourceRecord) error {
-	first := speaker{who.question, who.source, record.agent}
+func (b *Batch) expandSourceRecord(who *agentOnSource, record *sourceRecord) error {
+	first := agentOnSource{who.question, who.source, record.agent}
 	record.kept = 1
-	err := errors.Join(b.recall.Set(who.sourceKey(), record.encode(), nil), b.keep(&first, &record.only, layerCurrent))
+	err := errors.Join(b.readable.Set(who.sourceKey(), record.encode(), nil), b.storeStatement(&first, &record.only, layerCurrent))
 	if record.only.silent {
 		return err
 	}
 	return errors.Join(err, b.writeSourceSupport(&first, record.only.value, sourceSupportOf(&record.only)))
 }
 
-func (w *speaker) sourceSupportKey(v valueID) []byte {
+func (w *agentOnSource) sourceSupportKey(v valueID) []byte {
 	return supportKey(supportBySource, w.question[:], w.source[:], v[:])
 }
 
 // writeSourceSupport notes what a source that makes several statements adds to a value.
-func (b *Batch) writeSourceSupport(who *speaker, v valueID, now *sourceSupport) error {
+func (b *Batch) writeSourceSupport(who *agentOnSource, v valueID, now *sourceSupport) error {
 	split := supportKey(supportSplit, who.question[:], []byte{supportSource}, v[:], who.source[:])
 	if now.many.n == 0 {
-		return errors.Join(b.recall.Delete(who.sourceSupportKey(v), nil), b.blind.Delete(split, nil))
+		return errors.Join(b.readable.Delete(who.sourceSupportKey(v), nil), b.writeOnly.Delete(split, nil))
 	}
-	return errors.Join(b.recall.Set(who.sourceSupportKey(v), now.encode(), nil), b.blind.Set(split, nil, nil))
+	return errors.Join(b.readable.Set(who.sourceSupportKey(v), now.encode(), nil), b.writeOnly.Set(split, nil, nil))
 }
 
-// sayAlso adds a statement to a source that has others.
-func (b *Batch) sayAlso(who *speaker, record *sourceRecord, st *statement, first *assertion.Claim) error {
-	current, err := b.statement(who.key(supportCurrent))
+// addFurtherStatement adds a statement to a source that has others.
+func (b *Batch) addFurtherStatement(who *agentOnSource, record *sourceRecord, st *statement, first *assertion.Claim) error {
+	current, err := b.readStatement(who.key(supportCurrent))
 	if err != nil {
 		return err
 	}
@@ -208,37 +210,37 @@ func (b *Batch) sayAlso(who *speaker, record *sourceRecord, st *statement, first
 	}
 	held, l := current, layerCurrent
 	if current.value != st.value {
-		if held, err = b.statement(who.key(supportReplaced, st.value[:])); err != nil {
+		if held, err = b.readStatement(who.key(supportReplaced, st.value[:])); err != nil {
 			return err
 		}
 		l = layerReplaced
 	}
 	if held != nil && held.newer(st) {
-		return b.recall.Set(who.earlierKey(st), nil, nil)
+		return b.readable.Set(who.earlierKey(st), nil, nil)
 	}
 	to := layerReplaced
 	if st.newer(current) {
 		to = layerCurrent
 	}
 	if held != nil {
-		if err := errors.Join(b.recall.Set(who.earlierKey(held), nil, nil), b.removeFromSource(who, record, held, l)); err != nil {
+		if err := errors.Join(b.readable.Set(who.earlierKey(held), nil, nil), b.removeFromSource(who, record, held, l)); err != nil {
 			return err
 		}
 	}
 	if to == layerCurrent && current.value != st.value {
-		if err := b.move(who, current, layerCurrent, layerReplaced); err != nil {
+		if err := b.moveToLayer(who, current, layerCurrent, layerReplaced); err != nil {
 			return err
 		}
 	}
 	return b.addToSource(who, record, st, to, first)
 }
 
-func (w *speaker) earlierKey(st *statement) []byte {
+func (w *agentOnSource) earlierKey(st *statement) []byte {
 	return w.key(supportEarlier, st.value[:], st.order[:])
 }
 
-// statement reads one by its key; nil if there is none.
-func (b *Batch) statement(k []byte) (*statement, error) {
+// readStatement reads one by its key; nil if there is none.
+func (b *Batch) readStatement(k []byte) (*statement, error) {
 	raw, err := b.seek(k)
 	if errors.Is(err, pebble.ErrNotFound) {
 		return nil, nil
@@ -247,38 +249,38 @@ func (b *Batch) statement(k []byte) (*statement, error) {
 		return nil, err
 	}
 	s, err := decodeStatement(raw)
-	return &s, b.db.explain(err)
+	return &s, b.db.checkCorruption(err)
 }
 
-// unsay silences a claim for one of its signers: what the agent said before on the
+// removeStatement silences a claim for one of its signers: what the agent said before on the
 // source takes its place.
-func (b *Batch) unsay(q seq, s *storedClaim, agent assertion.AgentID) error {
+func (b *Batch) removeStatement(q seq, s *storedClaim, agent assertion.AgentID) error {
 	if agent.Ownerless() {
 		return nil
 	}
-	who, st := speaker{q, s.claim.SourceHash, agent}, statementOf(s)
-	record, err := b.heard(&who)
+	who, st := agentOnSource{q, s.claim.SourceHash, agent}, statementOf(s)
+	record, err := b.readSourceRecord(&who)
 	if err != nil {
 		return err
 	}
 	if record.kept == 0 {
-		return b.unsayOnly(&who, &record, &st)
+		return b.removeOnlyStatement(&who, &record, &st)
 	}
-	current, err := b.statement(who.key(supportCurrent))
+	current, err := b.readStatement(who.key(supportCurrent))
 	if err != nil {
 		return err
 	}
 	held, l := current, layerCurrent
 	if current == nil || current.value != st.value {
-		if held, err = b.statement(who.key(supportReplaced, st.value[:])); err != nil {
+		if held, err = b.readStatement(who.key(supportReplaced, st.value[:])); err != nil {
 			return err
 		}
 		l = layerReplaced
 	}
 	if held == nil || held.order != st.order {
-		return b.recall.Delete(who.earlierKey(&st), nil)
+		return b.readable.Delete(who.earlierKey(&st), nil)
 	}
-	next, first, err := b.earlier(&who, st.value)
+	next, first, err := b.newestReplaced(&who, st.value)
 	if err != nil {
 		return err
 	}
@@ -286,39 +288,39 @@ func (b *Batch) unsay(q seq, s *storedClaim, agent assertion.AgentID) error {
 		return err
 	}
 	if next != nil {
-		if err := errors.Join(b.recall.Delete(who.earlierKey(next), nil), b.addToSource(&who, &record, next, layerReplaced, first)); err != nil {
+		if err := errors.Join(b.readable.Delete(who.earlierKey(next), nil), b.addToSource(&who, &record, next, layerReplaced, first)); err != nil {
 			return err
 		}
 	}
 	if l == layerReplaced {
 		return nil
 	}
-	return b.promote(&who)
+	return b.promoteNewestStatement(&who)
 }
 
-// unsayOnly silences a claim of the only agent of a source that has given one value.
-func (b *Batch) unsayOnly(who *speaker, record *sourceRecord, st *statement) error {
+// removeOnlyStatement silences a claim of the only agent of a source that has given one value.
+func (b *Batch) removeOnlyStatement(who *agentOnSource, record *sourceRecord, st *statement) error {
 	if record.only.order != st.order {
-		return b.recall.Delete(who.earlierKey(st), nil)
+		return b.readable.Delete(who.earlierKey(st), nil)
 	}
-	next, first, err := b.earlier(who, st.value)
+	next, first, err := b.newestReplaced(who, st.value)
 	if err != nil {
 		return err
 	}
 	held := record.only
 	if next == nil {
-		return errors.Join(b.recall.Delete(who.sourceKey(), nil),
-			b.weigh(who, st.value, sourceSupportOf(&held), &sourceSupport{}, nil), b.count(who, &held, layerCurrent, false))
+		return errors.Join(b.readable.Delete(who.sourceKey(), nil),
+			b.updateSums(who, st.value, sourceSupportOf(&held), &sourceSupport{}, nil), b.countStatement(who, &held, layerCurrent, false))
 	}
 	record.only = *next
-	return errors.Join(b.recall.Delete(who.earlierKey(next), nil), b.recall.Set(who.sourceKey(), record.encode(), nil),
-		b.exchange(who, &held, next, first))
+	return errors.Join(b.readable.Delete(who.earlierKey(next), nil), b.readable.Set(who.sourceKey(), record.encode(), nil),
+		b.replaceOnlyStatement(who, &held, next, first))
 }
 
-// earlier is the newest of the claims on a value that a newer one has replaced, nil
+// newestReplaced is the newest of the claims on a value that a newer one has replaced, nil
 // if there is none.
-func (b *Batch) earlier(who *speaker, v valueID) (*statement, *assertion.Claim, error) {
-	o, found, err := b.first(who.key(supportEarlier, v[:]))
+func (b *Batch) newestReplaced(who *agentOnSource, v valueID) (*statement, *assertion.Claim, error) {
+	o, found, err := b.firstOrder(who.key(supportEarlier, v[:]))
 	if err != nil || !found {
 		return nil, nil, err
 	}
@@ -326,89 +328,89 @@ func (b *Batch) earlier(who *speaker, v valueID) (*statement, *assertion.Claim, 
 	if err != nil {
 		return nil, nil, err
 	}
-	st, err := b.says(s)
+	st, err := b.statementOfClaim(s)
 	return &st, &s.claim, err
 }
 
-// promote makes the newest statement that an agent has left on a source its current
+// promoteNewestStatement makes the newest statement that an agent has left on a source its current
 // one.
-func (b *Batch) promote(who *speaker) error {
-	_, value, err := b.below(who.key(supportLatest))
+func (b *Batch) promoteNewestStatement(who *agentOnSource) error {
+	_, value, err := b.firstWithPrefix(who.key(supportLatest))
 	if err != nil || value == nil {
 		return err
 	}
-	newest, err := b.statement(who.key(supportReplaced, value))
+	newest, err := b.readStatement(who.key(supportReplaced, value))
 	if err != nil || newest == nil {
-		return errors.Join(err, b.db.explain(fmt.Errorf("%w: source %s lacks a statement on %x", ErrCorrupt, who.source, value)))
+		return errors.Join(err, b.db.checkCorruption(fmt.Errorf("%w: source %s lacks a statement on %x", ErrCorrupt, who.source, value)))
 	}
-	return b.move(who, newest, layerReplaced, layerCurrent)
+	return b.moveToLayer(who, newest, layerReplaced, layerCurrent)
 }
 
-// each walks the keys below a prefix, as the batch leaves them.
-func (b *Batch) each(prefix []byte, visit func(k, value []byte) error) error {
-	it, err := b.recall.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
+// walkPrefix walks the keys below a prefix, as the batch leaves them.
+func (b *Batch) walkPrefix(prefix []byte, visit func(k, value []byte) error) error {
+	it, err := b.readable.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
 	if err != nil {
-		return b.db.explain(err)
+		return b.db.checkCorruption(err)
 	}
 	for ok := it.First(); ok && err == nil; ok = it.Next() {
 		err = visit(it.Key(), it.Value())
 	}
-	return b.db.explain(errors.Join(err, it.Error(), it.Close()))
+	return b.db.checkCorruption(errors.Join(err, it.Error(), it.Close()))
 }
 
-// below is the first key below a prefix with its value, nil if there is none.
-func (b *Batch) below(prefix []byte) (k, value []byte, err error) {
-	it, err := b.recall.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
+// firstWithPrefix is the first key below a prefix with its value, nil if there is none.
+func (b *Batch) firstWithPrefix(prefix []byte) (k, value []byte, err error) {
+	it, err := b.readable.NewIter(&pebble.IterOptions{LowerBound: prefix, UpperBound: upperBound(prefix)})
 	if err != nil {
-		return nil, nil, b.db.explain(err)
+		return nil, nil, b.db.checkCorruption(err)
 	}
 	if it.First() {
 		k, value = bytes.Clone(it.Key()[len(prefix):]), bytes.Clone(it.Value())
 	}
-	return k, value, b.db.explain(errors.Join(it.Error(), it.Close()))
+	return k, value, b.db.checkCorruption(errors.Join(it.Error(), it.Close()))
 }
 
-func (w *speaker) statementKey(st *statement, l layer) []byte {
+func (w *agentOnSource) statementKey(st *statement, l statementLayer) []byte {
 	if l == layerCurrent {
 		return w.key(supportCurrent)
 	}
 	return w.key(supportReplaced, st.value[:])
 }
 
-// keep stores a statement of a source that has several, with the keys that find it.
-func (b *Batch) keep(who *speaker, st *statement, l layer) error {
+// storeStatement stores a statement of a source that has several, with the keys that find it.
+func (b *Batch) storeStatement(who *agentOnSource, st *statement, l statementLayer) error {
 	var err error
 	if l == layerReplaced {
-		err = b.recall.Set(who.key(supportLatest, st.order[:]), st.value[:], nil)
+		err = b.readable.Set(who.key(supportLatest, st.order[:]), st.value[:], nil)
 	}
-	err = errors.Join(err, b.recall.Set(who.statementKey(st, l), st.append(nil), nil))
+	err = errors.Join(err, b.readable.Set(who.statementKey(st, l), st.append(nil), nil))
 	if st.silent {
 		return err
 	}
 	return errors.Join(err,
-		b.recall.Set(who.rankKey(st, l, byLeft), nil, nil),
-		b.recall.Set(who.rankKey(st, l, byStated), nil, nil))
+		b.readable.Set(who.rankKey(st, l, byLeft), nil, nil),
+		b.readable.Set(who.rankKey(st, l, byStated), nil, nil))
 }
 
-// drop ends what keep has begun.
-func (b *Batch) drop(who *speaker, st *statement, l layer) error {
+// deleteStatement ends what keep has begun.
+func (b *Batch) deleteStatement(who *agentOnSource, st *statement, l statementLayer) error {
 	var err error
 	if l == layerReplaced {
-		err = b.recall.Delete(who.key(supportLatest, st.order[:]), nil)
+		err = b.readable.Delete(who.key(supportLatest, st.order[:]), nil)
 	}
-	err = errors.Join(err, b.recall.Delete(who.statementKey(st, l), nil))
+	err = errors.Join(err, b.readable.Delete(who.statementKey(st, l), nil))
 	if st.silent {
 		return err
 	}
 	return errors.Join(err,
-		b.recall.Delete(who.rankKey(st, l, byLeft), nil),
-		b.recall.Delete(who.rankKey(st, l, byStated), nil))
+		b.readable.Delete(who.rankKey(st, l, byLeft), nil),
+		b.readable.Delete(who.rankKey(st, l, byStated), nil))
 }
 
 // addToSource makes a statement count on a source that has several.
-func (b *Batch) addToSource(who *speaker, record *sourceRecord, st *statement, l layer, first *assertion.Claim) error {
+func (b *Batch) addToSource(who *agentOnSource, record *sourceRecord, st *statement, l statementLayer, first *assertion.Claim) error {
 	record.kept++
-	err := errors.Join(b.recall.Set(who.sourceKey(), record.encode(), nil), b.keep(who, st, l))
+	err := errors.Join(b.readable.Set(who.sourceKey(), record.encode(), nil), b.storeStatement(who, st, l))
 	if err != nil || st.silent {
 		return err
 	}
@@ -418,17 +420,17 @@ func (b *Batch) addToSource(who *speaker, record *sourceRecord, st *statement, l
 	}
 	now := was
 	now.add(st, l)
-	return errors.Join(b.writeSourceSupport(who, st.value, &now), b.weigh(who, st.value, &was, &now, first), b.count(who, st, l, true))
+	return errors.Join(b.writeSourceSupport(who, st.value, &now), b.updateSums(who, st.value, &was, &now, first), b.countStatement(who, st, l, true))
 }
 
 // removeFromSource reverses addToSource.
-func (b *Batch) removeFromSource(who *speaker, record *sourceRecord, st *statement, l layer) error {
-	err := b.drop(who, st, l)
+func (b *Batch) removeFromSource(who *agentOnSource, record *sourceRecord, st *statement, l statementLayer) error {
+	err := b.deleteStatement(who, st, l)
 	record.kept--
 	if record.kept == 0 {
-		err = errors.Join(err, b.recall.Delete(who.sourceKey(), nil))
+		err = errors.Join(err, b.readable.Delete(who.sourceKey(), nil))
 	} else {
-		err = errors.Join(err, b.recall.Set(who.sourceKey(), record.encode(), nil))
+		err = errors.Join(err, b.readable.Set(who.sourceKey(), record.encode(), nil))
 	}
 	if err != nil || st.silent {
 		return err
@@ -437,16 +439,16 @@ func (b *Batch) removeFromSource(who *speaker, record *sourceRecord, st *stateme
 	if err != nil {
 		return err
 	}
-	now, err := b.without(who, was, st, l)
+	now, err := b.supportWithout(who, was, st, l)
 	if err != nil {
 		return err
 	}
-	return errors.Join(b.writeSourceSupport(who, st.value, &now), b.weigh(who, st.value, &was, &now, nil), b.count(who, st, l, false))
+	return errors.Join(b.writeSourceSupport(who, st.value, &now), b.updateSums(who, st.value, &was, &now, nil), b.countStatement(who, st, l, false))
 }
 
-// move changes whether a statement is the agent's current one on the source.
-func (b *Batch) move(who *speaker, st *statement, from, to layer) error {
-	if err := errors.Join(b.drop(who, st, from), b.keep(who, st, to)); err != nil || st.silent {
+// moveToLayer changes whether a statement is the agent's current one on the source.
+func (b *Batch) moveToLayer(who *agentOnSource, st *statement, from, to statementLayer) error {
+	if err := errors.Join(b.deleteStatement(who, st, from), b.storeStatement(who, st, to)); err != nil || st.silent {
 		return err
 	}
 	was, err := b.sourceSupport(who, st.value)
@@ -459,19 +461,19 @@ func (b *Batch) move(who *speaker, st *statement, from, to layer) error {
 	} else {
 		now.one.n--
 		if now.one.n > 0 && was.one.mayComeFrom(st) {
-			if now, err = b.rerank(who, st.value, now); err != nil {
+			if now, err = b.recomputeStrongest(who, st.value, now); err != nil {
 				return err
 			}
 		} else if now.one.n == 0 {
 			now.one = strongestStatement{}
 		}
 	}
-	return errors.Join(b.writeSourceSupport(who, st.value, &now), b.weigh(who, st.value, &was, &now, nil),
-		b.count(who, st, from, false), b.count(who, st, to, true))
+	return errors.Join(b.writeSourceSupport(who, st.value, &now), b.updateSums(who, st.value, &was, &now, nil),
+		b.countStatement(who, st, from, false), b.countStatement(who, st, to, true))
 }
 
 // sourceSupport is what a source that has several statements adds to a value.
-func (b *Batch) sourceSupport(who *speaker, v valueID) (sourceSupport, error) {
+func (b *Batch) sourceSupport(who *agentOnSource, v valueID) (sourceSupport, error) {
 	raw, err := b.seek(who.sourceSupportKey(v))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return sourceSupport{}, nil
@@ -480,18 +482,18 @@ func (b *Batch) sourceSupport(who *speaker, v valueID) (sourceSupport, error) {
 		return sourceSupport{}, err
 	}
 	s, err := decodeSourceSupport(raw)
-	return s, b.db.explain(err)
+	return s, b.db.checkCorruption(err)
 }
 
-// without is a sourceSupport without a statement, whose key is gone already.
-func (b *Batch) without(who *speaker, was sourceSupport, st *statement, l layer) (sourceSupport, error) {
+// supportWithout is a sourceSupport without a statement, whose key is gone already.
+func (b *Batch) supportWithout(who *agentOnSource, was sourceSupport, st *statement, l statementLayer) (sourceSupport, error) {
 	now := was
 	now.many.n--
 	if l == layerCurrent {
 		now.one.n--
 	}
 	if now.many.n > 0 && was.many.mayComeFrom(st) || now.one.n > 0 && l == layerCurrent && was.one.mayComeFrom(st) {
-		return b.rerank(who, st.value, now)
+		return b.recomputeStrongest(who, st.value, now)
 	}
 	if now.many.n == 0 {
 		now.many = strongestStatement{}
@@ -502,8 +504,8 @@ func (b *Batch) without(who *speaker, was sourceSupport, st *statement, l layer)
 	return now, nil
 }
 
-// weigh changes the support of a value by what a source adds to it.
-func (b *Batch) weigh(who *speaker, v valueID, was, now *sourceSupport, first *assertion.Claim) error {
+// updateSums changes the support of a value by what a source adds to it.
+func (b *Batch) updateSums(who *agentOnSource, v valueID, was, now *sourceSupport, first *assertion.Claim) error {
 	if was.many.n == 0 && now.many.n == 0 {
 		return nil
 	}
@@ -511,12 +513,12 @@ func (b *Batch) weigh(who *speaker, v valueID, was, now *sourceSupport, first *a
 	if err != nil {
 		return err
 	}
-	return b.db.explain(s.exchange(was, now))
+	return b.db.checkCorruption(s.replaceSource(was, now))
 }
 
-// count notes a statement, or takes it back, among the members of its value and the
+// countStatement notes a statement, or takes it back, among the members of its value and the
 // values of its agent.
-func (b *Batch) count(who *speaker, st *statement, l layer, there bool) error {
+func (b *Batch) countStatement(who *agentOnSource, st *statement, l statementLayer, there bool) error {
 	if st.silent {
 		return nil
 	}
@@ -524,7 +526,7 @@ func (b *Batch) count(who *speaker, st *statement, l layer, there bool) error {
 }
 
 // countMember notes a statement, or takes it back, among the members of its value.
-func (b *Batch) countMember(who *speaker, st *statement, l layer, there bool) error {
+func (b *Batch) countMember(who *agentOnSource, st *statement, l statementLayer, there bool) error {
 	if st.silent {
 		return nil
 	}
@@ -534,12 +536,12 @@ func (b *Batch) countMember(who *speaker, st *statement, l layer, there bool) er
 	}
 	member := append(append(memberOf(who.question, st.value, l, st.class), st.order[:]...), who.agent[:]...)
 	if there {
-		err = b.recall.Set(member, who.source[:], nil)
+		err = b.readable.Set(member, who.source[:], nil)
 	} else {
-		err = b.recall.Delete(member, nil)
+		err = b.readable.Delete(member, nil)
 	}
 	if l == layerReplaced {
-		s.part()
+		s.separateMany()
 	}
 	for _, t := range []*tally{&s.one, s.many} {
 		if t == nil || t == &s.one && l == layerReplaced {
@@ -549,23 +551,23 @@ func (b *Batch) countMember(who *speaker, st *statement, l layer, there bool) er
 		case there:
 			*newest = max(*newest, at)
 		case *newest == at:
-			s.undated[st.class] = true
+			s.staleNewest[st.class] = true
 		}
 	}
 	return err
 }
 
 // memberOf is the prefix of the members of a value, with room for an order and an agent.
-func memberOf(q seq, v valueID, l layer, class assertion.SourceClass) []byte {
+func memberOf(q seq, v valueID, l statementLayer, class assertion.SourceClass) []byte {
 	k := make([]byte, 0, questionPrefixLen+len(v)+2+orderLen+len(assertion.AgentID{}))
 	k = append(append(append(k, spaceSupport, supportMember), q[:]...), v[:]...)
 	return append(k, byte(l), byte(class))
 }
 
-// redate finds the newest timestamps of a value in the classes that may have lost theirs. That is
+// recomputeNewest finds the newest timestamps of a value in the classes that may have lost theirs. That is
 // done once in a batch, because the search passes over all members that were deleted lately.
-func (b *Batch) redate(name sumsName, s *sums) error {
-	for class, undated := range s.undated {
+func (b *Batch) recomputeNewest(name sumsName, s *valueSums) error {
+	for class, undated := range s.staleNewest {
 		if !undated {
 			continue
 		}
@@ -574,7 +576,7 @@ func (b *Batch) redate(name sumsName, s *sums) error {
 			if t == nil {
 				continue
 			}
-			o, found, err := b.first(memberOf(name.question, name.value, layer(l), assertion.SourceClass(class)))
+			o, found, err := b.firstOrder(memberOf(name.question, name.value, statementLayer(l), assertion.SourceClass(class)))
 			if err != nil {
 				return err
 			}

@@ -77,15 +77,15 @@ func decodeContribution(b []byte) (contribution, error) {
 	return contribution{mantissa: binary.BigEndian.Uint64(b), exponent: int32(binary.BigEndian.Uint32(b[8:]))}, nil
 }
 
-// sum is an exact sum of contributions: magnitude × 2^shift. Adding and
+// exactSum is an exact sum of contributions: magnitude × 2^shift. Adding and
 // removing are integer arithmetic, so the order does not matter and a removed
 // contribution leaves nothing behind.
-type sum struct {
+type exactSum struct {
 	shift     int32
 	magnitude big.Int
 }
 
-func (s *sum) align(exponent int32) (left uint) {
+func (s *exactSum) align(exponent int32) (left uint) {
 	if s.magnitude.Sign() == 0 {
 		s.shift = exponent
 	}
@@ -96,7 +96,7 @@ func (s *sum) align(exponent int32) (left uint) {
 	return uint(exponent - s.shift)
 }
 
-func (s *sum) add(c contribution) {
+func (s *exactSum) add(c contribution) {
 	if c.mantissa == 0 {
 		return
 	}
@@ -106,7 +106,7 @@ func (s *sum) add(c contribution) {
 
 // remove takes out a contribution that was added before; anything else is
 // corruption.
-func (s *sum) remove(c contribution) error {
+func (s *exactSum) remove(c contribution) error {
 	if c.mantissa == 0 {
 		return nil
 	}
@@ -123,7 +123,7 @@ func (s *sum) remove(c contribution) error {
 }
 
 // merge adds another sum.
-func (s *sum) merge(o *sum) {
+func (s *exactSum) merge(o *exactSum) {
 	if o.magnitude.Sign() == 0 {
 		return
 	}
@@ -133,7 +133,7 @@ func (s *sum) merge(o *sum) {
 }
 
 // append writes shift, length of the magnitude, magnitude.
-func (s *sum) append(b []byte) []byte {
+func (s *exactSum) append(b []byte) []byte {
 	length := (s.magnitude.BitLen() + 7) / 8
 	b = binary.AppendUvarint(binary.AppendVarint(b, int64(s.shift)), uint64(length))
 	b = append(b, make([]byte, length)...)
@@ -143,7 +143,7 @@ func (s *sum) append(b []byte) []byte {
 
 // at returns the sum of effective confidences at time t (unix seconds) for
 // claims that are not later than t.
-func (s *sum) at(class assertion.SourceClass, t uint64) float64 {
+func (s *exactSum) at(class assertion.SourceClass, t uint64) float64 {
 	if s.magnitude.Sign() == 0 {
 		return 0
 	}

@@ -15,14 +15,14 @@ func TestSumsMatchTheFormula(t *testing.T) {
 	// 0.8 made 90 days ago and 0.5 made 180 days ago, are worth
 	// 0.8 × 0.5 + 0.5 × 0.25 = 0.4 + 0.125 = 0.525 now.
 	const day, now = 86400, uint64(1_750_000_000)
-	var s sum
+	var s exactSum
 	s.add(newContribution(assertion.Community, 0.8, now-90*day))
 	s.add(newContribution(assertion.Community, 0.5, now-180*day))
 	if got := s.at(assertion.Community, now); math.Abs(got-0.525) > 1e-12 {
 		t.Errorf("got %v, want 0.525", got)
 	}
 	// Regulatory does not decay: 0.9 + 0.05 = 0.95 at any time.
-	var r sum
+	var r exactSum
 	r.add(newContribution(assertion.Regulatory, 0.9, 0))
 	r.add(newContribution(assertion.Regulatory, 0.05, now))
 	if got := r.at(assertion.Regulatory, now+100*365*day); math.Abs(got-0.95) > 1e-12 {
@@ -43,7 +43,7 @@ func TestWhatIsRemovedLeavesNothingBehind(t *testing.T) {
 	rapid.Check(t, func(t *rapid.T) {
 		parts, _ := drawContributions(t)
 		extra, _ := drawContributions(t)
-		var without, with sum
+		var without, with exactSum
 		for _, p := range parts {
 			without.add(p)
 		}
@@ -65,7 +65,7 @@ func TestWhatIsRemovedLeavesNothingBehind(t *testing.T) {
 }
 
 func TestRemovingWhatWasNeverAddedIsNoticed(t *testing.T) {
-	var s sum
+	var s exactSum
 	s.add(newContribution(assertion.Expert, 0.1, 1000))
 	if err := s.remove(newContribution(assertion.Expert, 0.2, 1000)); !errors.Is(err, ErrCorrupt) {
 		t.Errorf("got %v, want ErrCorrupt", err)

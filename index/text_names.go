@@ -28,7 +28,7 @@ func (d *DB) listTexts() error {
 	if d.writer.listsTexts || err != nil && !errors.Is(err, pebble.ErrNotFound) {
 		return err
 	}
-	stale, err := d.any(d.db, []byte{spaceText})
+	stale, err := d.hasPrefix(d.db, []byte{spaceText})
 	if stale {
 		err = d.db.DeleteRange([]byte{spaceText}, []byte{spaceText + 1}, pebble.NoSync)
 	}
@@ -42,14 +42,14 @@ func (d *DB) listTexts() error {
 		return false, err
 	}
 	err = errors.Join(err,
-		d.groups(d.db, namePrefix(spacePredicate, assertion.PassagePredicate), orderLen, func(k, _ []byte) (bool, error) { return list(order(k[len(k)-orderLen:]).seq()) }),
-		d.groups(d.db, []byte{spaceDerived}, seqLen, func(k, _ []byte) (bool, error) { return list(seq(k[len(k)-seqLen:])) }))
+		d.walkGroups(d.db, namePrefix(spacePredicate, assertion.PassagePredicate), orderLen, func(k, _ []byte) (bool, error) { return list(orderKey(k[len(k)-orderLen:]).seq()) }),
+		d.walkGroups(d.db, []byte{spaceDerived}, seqLen, func(k, _ []byte) (bool, error) { return list(seq(k[len(k)-seqLen:])) }))
 	d.writer.listsTexts = read > 0
 	if err == nil && read > 0 {
 		err = d.db.Set(keyTextsListed, d.writer.head.textsNote(), pebble.NoSync)
 	}
 	if err != nil {
-		return fmt.Errorf("list the texts under their names: %w", d.explain(err))
+		return fmt.Errorf("list the texts under their names: %w", d.checkCorruption(err))
 	}
 	return nil
 }
@@ -68,18 +68,18 @@ func (b *Batch) noteTexts() error {
 	if !b.db.writer.listsTexts || b.db.writer.head.format >= SliceFormat {
 		return nil
 	}
-	return b.blind.Set(keyTextsListed, b.head.textsNote(), nil)
+	return b.writeOnly.Set(keyTextsListed, b.head.textsNote(), nil)
 }
 
 // TextName returns the name that a hash was made from, if a text has that name and is not withdrawn.
 // It ignores whether the name is retracted.
 func (v *View) TextName(source assertion.Hash) (name string, err error) {
 	prefix := key(spaceText, source[:])
-	if v.unused(prefix) {
+	if v.certainlyLacks(prefix) {
 		return "", nil
 	}
-	err = v.db.groups(v.snapshot, prefix, orderLen, func(k, _ []byte) (bool, error) {
-		c, err := v.load(order(k[len(k)-orderLen:]).seq())
+	err = v.db.walkGroups(v.snapshot, prefix, orderLen, func(k, _ []byte) (bool, error) {
+		c, err := v.load(orderKey(k[len(k)-orderLen:]).seq())
 		if err == nil && c != nil && c.Visible() {
 			name, err = c.TextName(), errStop
 		}
@@ -108,10 +108,10 @@ func (v *View) TextNames(after *assertion.Hash, limit int) (hashes []assertion.H
 // know a text only by its own source.
 func (v *View) hasRetractedText(subject, predicate string) (found bool, err error) {
 	prefix := lookup(aboutRetracted)
-	if v.unused(prefix) || v.unused([]byte{spaceText}) {
+	if v.certainlyLacks(prefix) || v.certainlyLacks([]byte{spaceText}) {
 		return false, nil
 	}
-	err = v.db.groups(v.snapshot, prefix, 0, func(k, _ []byte) (bool, error) {
+	err = v.db.walkGroups(v.snapshot, prefix, 0, func(k, _ []byte) (bool, error) {
 		both, err := v.inBoth(key(spaceText, k[len(prefix):]), key(spaceQuestion, question(subject, predicate)), 1)
 		found = len(both) > 0
 		if found {

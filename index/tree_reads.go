@@ -13,52 +13,52 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
-// run is the leaves under one key. It is valid until its iterator moves.
-type run struct {
+// leafRun is the leaves under one key. It is valid until its iterator moves.
+type leafRun struct {
 	first  uint64
 	leaves []byte
 }
 
-func (r run) end() uint64 { return r.first + uint64(len(r.leaves)/runLeafBytes) }
+func (r leafRun) end() uint64 { return r.first + uint64(len(r.leaves)/runLeafBytes) }
 
 // leaf takes the index of a leaf in the tree.
-func (r run) leaf(index uint64) (seq, assertion.Hash) {
+func (r leafRun) leaf(index uint64) (seq, assertion.Hash) {
 	raw := r.leaves[int(index-r.first)*runLeafBytes:]
 	return seq(raw), assertion.Hash(raw[seqLen:])
 }
 
-// runs finds the runs of leaves.
-type runs struct{ *pebble.Iterator }
+// leafRunIterator finds the runs of leaves.
+type leafRunIterator struct{ *pebble.Iterator }
 
-func (d *DB) withRuns(r pebble.Reader, use func(runs) error) error {
+func (d *DB) withRuns(r pebble.Reader, use func(leafRunIterator) error) error {
 	it, err := r.NewIter(&pebble.IterOptions{LowerBound: runKey(0), UpperBound: runKey(math.MaxUint64)})
 	if err != nil {
-		return d.explain(err)
+		return d.checkCorruption(err)
 	}
-	return d.explain(errors.Join(use(runs{it}), it.Close()))
+	return d.checkCorruption(errors.Join(use(leafRunIterator{it}), it.Close()))
 }
 
-func (it runs) current() (run, error) {
+func (it leafRunIterator) current() (leafRun, error) {
 	if !it.Valid() {
-		return run{}, it.Error()
+		return leafRun{}, it.Error()
 	}
 	raw, err := it.ValueAndErr()
 	if err == nil && (len(it.Key()) != len(runKey(0)) || len(raw) == 0 || len(raw)%runLeafBytes != 0) {
 		err = fmt.Errorf("%w: the leaves at %x have %d bytes", ErrCorrupt, it.Key(), len(raw))
 	}
 	if err != nil {
-		return run{}, err
+		return leafRun{}, err
 	}
-	return run{binary.BigEndian.Uint64(it.Key()[2:]), raw}, nil
+	return leafRun{binary.BigEndian.Uint64(it.Key()[2:]), raw}, nil
 }
 
 // holding returns the run with a leaf.
-func (it runs) holding(index uint64) (run, error) {
+func (it leafRunIterator) holding(index uint64) (leafRun, error) {
 	it.SeekLT(runKey(index + 1))
 	return it.currentHolding(index)
 }
 
-func (it runs) currentHolding(index uint64) (run, error) {
+func (it leafRunIterator) currentHolding(index uint64) (leafRun, error) {
 	r, err := it.current()
 	if err == nil && (index < r.first || index >= r.end()) {
 		err = fmt.Errorf("%w: leaf %d of the tree is missing", ErrCorrupt, index)
@@ -67,8 +67,8 @@ func (it runs) currentHolding(index uint64) (run, error) {
 }
 
 // each visits the leaves from one index up to another.
-func (it runs) each(from, to uint64, visit func(seq, assertion.Hash) error) (err error) {
-	var r run
+func (it leafRunIterator) each(from, to uint64, visit func(seq, assertion.Hash) error) (err error) {
+	var r leafRun
 	for index := from; index < to && err == nil; index++ {
 		if index == from {
 			r, err = it.holding(index)
@@ -85,7 +85,7 @@ func (it runs) each(from, to uint64, visit func(seq, assertion.Hash) error) (err
 
 // countLeaves reads the size of the tree from its last run, which saves every batch a key.
 func (d *DB) countLeaves(r pebble.Reader) (size uint64, err error) {
-	err = d.withRuns(r, func(it runs) error {
+	err = d.withRuns(r, func(it leafRunIterator) error {
 		it.Last()
 		last, err := it.current()
 		size = last.end()
@@ -100,7 +100,7 @@ func (v *View) TreeSize() uint64 { return v.head.leaves }
 // LeafHashes returns the hashes of the leaves from one index up to another, at most TreeSize.
 func (v *View) LeafHashes(from, to uint64) (hashes []assertion.Hash, err error) {
 	hashes = make([]assertion.Hash, 0, to-from)
-	err = v.db.withRuns(v.snapshot, func(it runs) error {
+	err = v.db.withRuns(v.snapshot, func(it leafRunIterator) error {
 		return it.each(from, to, func(_ seq, hash assertion.Hash) error {
 			hashes = append(hashes, hash)
 			return nil
@@ -113,7 +113,7 @@ func (v *View) LeafHashes(from, to uint64) (hashes []assertion.Hash, err error) 
 // leaf at that position. The error is cluster.ErrNotFound if either is not there.
 func (v *View) LeafAt(p assertion.Position) (leaf proof.Leaf, index uint64, err error) {
 	s, found := newSeq(p), false
-	err = v.db.withRuns(v.snapshot, func(it runs) error {
+	err = v.db.withRuns(v.snapshot, func(it leafRunIterator) error {
 		for low, high := uint64(0), v.head.leaves; low < high && !found; {
 			r, err := it.holding(low + (high-low)/2)
 			if err != nil {

@@ -79,7 +79,7 @@ func (v *View) recordAt(s seq) (*storedRecord, error) {
 			return nil, err
 		}
 		r, err := decodeRecord(space, s, raw)
-		return r, v.db.explain(err)
+		return r, v.db.checkCorruption(err)
 	}
 	return nil, nil
 }
@@ -88,9 +88,9 @@ func (v *View) recordAt(s seq) (*storedRecord, error) {
 func (d *DB) eachRecord(from pebble.Reader, visit func(*storedRecord) error) (err error) {
 	claims, err := from.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceClaim}, UpperBound: []byte{spaceClaim + 1}})
 	if err != nil {
-		return d.explain(err)
+		return d.checkCorruption(err)
 	}
-	defer func() { err = d.explain(errors.Join(err, claims.Close())) }()
+	defer func() { err = d.checkCorruption(errors.Join(err, claims.Close())) }()
 	entries, err := from.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceEntry}, UpperBound: []byte{spaceEntry + 1}})
 	if err != nil {
 		return err
@@ -134,7 +134,7 @@ func (v *View) WalkTree(visit func(*proof.Item) error) error {
 	w := treeWalk{View: v, visit: visit, remains: map[seq]bool{}}
 	ahead, _ := next()
 	var newest seq
-	err := v.db.withRuns(v.snapshot, func(it runs) error {
+	err := v.db.withRuns(v.snapshot, func(it leafRunIterator) error {
 		return it.each(0, v.head.leaves, func(s seq, hash assertion.Hash) (err error) {
 			if bytes.Compare(s[:], newest[:]) <= 0 {
 				return w.laterVersion(s, hash)

@@ -113,7 +113,7 @@ func TestTheTreeStartsAnewAfterACrash(t *testing.T) {
 	db := open()
 	raiseFormat(t, db)
 	fill(t, db, 0, claims, 100, plain)
-	if found, err := db.any(db.db, []byte{spaceTree}); err != nil || found {
+	if found, err := db.hasPrefix(db.db, []byte{spaceTree}); err != nil || found {
 		t.Fatalf("there are leaves before the format is raised (%v)", err)
 	}
 	b, err := db.NewBatch()

@@ -44,8 +44,8 @@ func (h *head) keepsTree() bool { return h.format >= proof.Format }
 // positions, and follow that of the erasure: so runs begin at rising positions.
 func (b *Batch) addLeaf(leaf proof.Leaf) error {
 	w := &b.db.writer
-	if len(w.run) > 0 && leaf.Commit.Index > binary.BigEndian.Uint64(w.run) {
-		if err := b.writeRun(b.blind); err != nil {
+	if len(w.pendingLeaves) > 0 && leaf.Commit.Index > binary.BigEndian.Uint64(w.pendingLeaves) {
+		if err := b.writeRun(b.writeOnly); err != nil {
 			return err
 		}
 	}
@@ -55,14 +55,14 @@ func (b *Batch) addLeaf(leaf proof.Leaf) error {
 
 func (b *Batch) extendRun(leaf *proof.Leaf) {
 	w, s, hash := &b.db.writer, newSeq(leaf.Commit.Position), leaf.Hash()
-	w.run = append(append(w.run, s[:]...), hash[:]...)
+	w.pendingLeaves = append(append(w.pendingLeaves, s[:]...), hash[:]...)
 	b.head.leaves++
 }
 
 func (b *Batch) writeRun(to *pebble.Batch) error {
 	w := &b.db.writer
-	run := w.run
-	w.run = run[:0]
+	run := w.pendingLeaves
+	w.pendingLeaves = run[:0]
 	if len(run) == 0 {
 		return nil
 	}
@@ -82,7 +82,7 @@ func (b *Batch) addEntryLeaf(r proof.Record, e assertion.Entry) error {
 	if !b.head.keepsTree() {
 		return nil
 	}
-	leaf, err := b.saltedLeaf(b.recall, &r, e)
+	leaf, err := b.saltedLeaf(b.readable, &r, e)
 	if err != nil {
 		return err
 	}
@@ -125,15 +125,15 @@ func (b *Batch) keepErasedEntry(r proof.Record, e assertion.Entry) (err error) {
 		return nil
 	}
 	s := newSeq(r.Commit.Position)
-	if r.Salt, err = b.db.salt(b.recall, s); err != nil {
+	if r.Salt, err = b.db.salt(b.readable, s); err != nil {
 		return err
 	}
 	leaf, err := r.EntryLeaf(e)
-	return errors.Join(err, b.keepErased(leaf), b.recall.Delete(saltKey(s), nil))
+	return errors.Join(err, b.keepErased(leaf), b.readable.Delete(saltKey(s), nil))
 }
 
 func (b *Batch) keepErased(leaf proof.Leaf) error {
-	return b.blind.Set(erasedLeafKey(leaf.Hash()), leaf.Append(nil), nil)
+	return b.writeOnly.Set(erasedLeafKey(leaf.Hash()), leaf.Append(nil), nil)
 }
 
 // startTree adds the leaves of all stored records, in the order of their positions. They may be
@@ -144,18 +144,18 @@ func (b *Batch) startTree() (err error) {
 	defer func() { err = errors.Join(err, ahead.Close()) }()
 	commit := func() error {
 		b.db.journal.Load().record(ahead)
-		err := errors.Join(b.db.explain(ahead.Commit(pebble.NoSync)), ahead.Close())
+		err := errors.Join(b.db.checkCorruption(ahead.Commit(pebble.NoSync)), ahead.Close())
 		ahead = b.db.db.NewBatch()
 		return err
 	}
-	left, err := b.db.any(b.db.db, []byte{spaceTree})
+	left, err := b.db.hasPrefix(b.db.db, []byte{spaceTree})
 	if err == nil && left {
 		err = ahead.DeleteRange([]byte{spaceTree}, []byte{spaceTree + 1}, nil)
 	}
 	if err != nil {
 		return err
 	}
-	err = b.db.eachRecord(b.recall, func(r *storedRecord) (err error) {
+	err = b.db.eachRecord(b.readable, func(r *storedRecord) (err error) {
 		var leaf proof.Leaf
 		if r.entry == nil {
 			leaf = r.ClaimLeaf(r.claim)

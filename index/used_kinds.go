@@ -47,16 +47,16 @@ func (u *usedKinds) add(k []byte) {
 func (d *DB) readUsedKinds() error {
 	it, err := d.db.NewIter(&pebble.IterOptions{LowerBound: []byte{spaceLookup}, UpperBound: []byte{spaceLookup + 1}})
 	if err != nil {
-		return d.explain(err)
+		return d.checkCorruption(err)
 	}
 	for ok := it.First(); ok; ok = it.SeekGE(upperBound(it.Key()[:2])) {
 		d.used.add(it.Key())
 	}
 	if err := it.Close(); err != nil {
-		return d.explain(err)
+		return d.checkCorruption(err)
 	}
 	for _, space := range [][]byte{{spaceChild}, {spaceDerived}, {spaceText}} {
-		found, err := d.any(d.db, space)
+		found, err := d.hasPrefix(d.db, space)
 		if err != nil {
 			return err
 		}
@@ -65,8 +65,8 @@ func (d *DB) readUsedKinds() error {
 	return nil
 }
 
-// unused reports that there certainly is no key with a prefix, mostly because there is none of its kind.
-func (v *View) unused(k []byte) bool {
+// certainlyLacks reports that there certainly is no key with a prefix, mostly because there is none of its kind.
+func (v *View) certainlyLacks(k []byte) bool {
 	mark := v.db.used.mark(k)
 	return mark != nil && (!mark.Load() || v.lacksLookup(k))
 }

@@ -14,7 +14,7 @@ func TestAKindIsUsedFromItsFirstKeyOnAndAfterARestart(t *testing.T) {
 	check := func(db *DB, written int) {
 		t.Helper()
 		for i, k := range keys {
-			if unused := (&View{db: db}).unused(k); unused != (i >= written) {
+			if unused := (&View{db: db}).certainlyLacks(k); unused != (i >= written) {
 				t.Errorf("after %d keys, the kind %q is unused: %v", written, k[:2], unused)
 			}
 		}
@@ -29,7 +29,7 @@ func TestAKindIsUsedFromItsFirstKeyOnAndAfterARestart(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		err = errors.Join(b.recall.Set(k, nil, nil), b.Commit(), b.Close())
+		err = errors.Join(b.readable.Set(k, nil, nil), b.Commit(), b.Close())
 		check(db, i+1)
 		if err := errors.Join(err, db.Flush(), db.Close()); err != nil {
 			t.Fatal(err)

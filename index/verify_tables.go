@@ -22,7 +22,7 @@ func IsTable(name string) bool { return strings.HasSuffix(name, ".sst") }
 func (d *DB) Tables() ([]string, error) {
 	levels, err := d.db.SSTables()
 	if err != nil {
-		return nil, d.explain(err)
+		return nil, d.checkCorruption(err)
 	}
 	var names []string
 	for _, tables := range levels {

@@ -21,16 +21,16 @@ type View struct {
 	// hiddenFrom is the log index of the first slice of the publications that the view hides because they have not
 	// ended, or 0 (stage_hidden.go).
 	hiddenFrom uint64
-	// unread is what KnownAt could not read, or nil. Close returns it.
-	unread *error
-	// unknown is where what is not known at known begins, nil until it is needed.
-	unknown *boundary
+	// knownAtErr is what KnownAt could not read, or nil. Close returns it.
+	knownAtErr *error
+	// knownBoundary is where what is not known at known begins, nil until it is needed.
+	knownBoundary *timeBoundary
 	// end, unless it is 0, is the first log index that a view of the past does not know.
 	end uint64
 	sourceMemos
 	// pass is nil until a reader of many subjects asks for one, and family until then or the first Fork (pass.go).
-	pass   *pass
-	family *family
+	pass      *pass
+	forkGroup *forkGroup
 	// imported is nil unless the view cannot share what the DB remembers of imported sources.
 	imported *importedSources
 	// keys is nil unless the history of keys may differ from that of the head.
@@ -73,7 +73,7 @@ func (d *DB) Signers(e assertion.Entry) ([]assertion.AgentID, error) {
 		return d.signersOf(shared.snapshot, signed.ContentHash())
 	case interface{ Hash() assertion.Hash }:
 		h := signed.Hash()
-		if found, err := d.any(shared.snapshot, lookup(aboutHash, h[:])); err != nil || !found {
+		if found, err := d.hasPrefix(shared.snapshot, lookup(aboutHash, h[:])); err != nil || !found {
 			return nil, err
 		}
 	}
@@ -87,11 +87,11 @@ func (d *DB) signersOf(snapshot pebble.Reader, h assertion.Hash) ([]assertion.Ag
 	}
 	it, err := snapshot.NewIter(&unlikely)
 	if err != nil {
-		return nil, d.explain(err)
+		return nil, d.checkCorruption(err)
 	}
 	raw, err := d.seek(it, hashKey(h))
 	if closed := it.Close(); closed != nil {
-		return nil, d.explain(closed)
+		return nil, d.checkCorruption(closed)
 	}
 	if errors.Is(err, pebble.ErrNotFound) {
 		return nil, nil
@@ -119,14 +119,14 @@ func (v *View) Close() error {
 	if v.snapshot == nil {
 		return nil
 	}
-	err := v.db.explain(v.endPass())
-	if v.unread != nil {
-		err = errors.Join(*v.unread, err)
+	err := v.db.checkCorruption(v.endPass())
+	if v.knownAtErr != nil {
+		err = errors.Join(*v.knownAtErr, err)
 	}
 	if v.shared != nil {
 		v.db.snapshots.release(v.shared)
 	}
-	v.snapshot, v.shared, v.pass, v.family = nil, nil, nil, nil
+	v.snapshot, v.shared, v.pass, v.forkGroup = nil, nil, nil, nil
 	return err
 }
 
@@ -184,8 +184,8 @@ func (v *View) asKnown(stored *storedClaim) (_ *assertion.Claim, err error) {
 		if known, err := v.rewind(stored); err != nil || !known {
 			return nil, err
 		}
-	} else if v.recounting() && v.head.behind(stored) {
-		if err := v.restate(stored); err != nil {
+	} else if v.recounting() && v.head.isStale(stored) {
+		if err := v.recomputeState(stored); err != nil {
 			return nil, err
 		}
 	}

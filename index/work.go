@@ -31,8 +31,8 @@ const (
 	stepsPerRewrite = 12
 )
 
-// work is what the head knows of the unfinished jobs.
-type work struct {
+// pendingWork is what the head knows of the unfinished jobs.
+type pendingWork struct {
 	cluster.Work
 	// uncounted is how many of the newest successions and revocations have a job among them.
 	uncounted uint64
@@ -40,14 +40,14 @@ type work struct {
 	hiddenFrom uint64
 }
 
-func (w work) encode() (b []byte) {
+func (w pendingWork) encode() (b []byte) {
 	for _, n := range []uint64{w.Jobs, w.Claims, w.uncounted, w.Stages, w.hiddenFrom} {
 		b = binary.AppendUvarint(b, n)
 	}
 	return b
 }
 
-func (d *DB) readWork(r pebble.Reader) (w work, err error) {
+func (d *DB) readWork(r pebble.Reader) (w pendingWork, err error) {
 	raw, err := d.get(r, keyWork)
 	if errors.Is(err, pebble.ErrNotFound) {
 		return w, nil
@@ -55,9 +55,9 @@ func (d *DB) readWork(r pebble.Reader) (w work, err error) {
 	if err != nil {
 		return w, err
 	}
-	n := numbers{b: raw}
+	n := numberReader{b: raw}
 	w.Jobs, w.Claims, w.uncounted, w.Stages, w.hiddenFrom = n.uvarint(), n.uvarint(), n.uvarint(), n.uvarint(), n.uvarint()
-	return w, d.explain(n.err)
+	return w, d.checkCorruption(n.err)
 }
 
 // Work says what the slices have yet to finish.
@@ -82,20 +82,20 @@ func LeavesJob(e assertion.Entry) bool {
 // beginJob leaves the rest of what the record at a position requires to the slices.
 func (b *Batch) beginJob(at seq, stage ...byte) error {
 	b.head.work.Jobs++
-	return errors.Join(b.recall.Set(lookup(aboutJob, at[:], stage), nil, nil), b.blind.Set(keyWork, b.head.work.encode(), nil))
+	return errors.Join(b.readable.Set(lookup(aboutJob, at[:], stage), nil, nil), b.writeOnly.Set(keyWork, b.head.work.encode(), nil))
 }
 
 // Slice does up to a number of steps of the oldest unfinished job, if there is one. It must be the
 // first thing in its batch, because it reads keys that a batch does not show before its commit.
 // SetApplied must have named its entry of the log.
 func (b *Batch) Slice(steps int) error {
-	if !b.blind.Empty() || !b.recall.Empty() {
+	if !b.writeOnly.Empty() || !b.readable.Empty() {
 		return errors.New("a slice must begin its batch")
 	}
 	if b.head.work.Jobs == 0 {
 		return nil
 	}
-	at, cursor, err := b.below(lookup(aboutJob))
+	at, cursor, err := b.firstWithPrefix(lookup(aboutJob))
 	if err != nil {
 		return err
 	}
@@ -107,19 +107,19 @@ func (b *Batch) Slice(steps int) error {
 	case seqLen + len(assertion.Hash{}):
 		done, err = b.continueStage(assertion.Hash(at[seqLen:]), steps)
 	default:
-		err = b.db.explain(fmt.Errorf("%w: the oldest of %d jobs has the key %x", ErrCorrupt, b.head.work.Jobs, at))
+		err = b.db.checkCorruption(fmt.Errorf("%w: the oldest of %d jobs has the key %x", ErrCorrupt, b.head.work.Jobs, at))
 	}
 	if err != nil {
 		return err
 	}
 	if !done {
-		err = b.recall.Set(lookup(aboutJob, at), cursor, nil)
+		err = b.readable.Set(lookup(aboutJob, at), cursor, nil)
 	} else {
-		err = b.recall.Delete(lookup(aboutJob, at), nil)
+		err = b.readable.Delete(lookup(aboutJob, at), nil)
 		b.head.work.Jobs--
 		if b.head.work.Jobs == 0 {
-			b.head.work = work{}
+			b.head.work = pendingWork{}
 		}
 	}
-	return errors.Join(err, b.blind.Set(keyWork, b.head.work.encode(), nil))
+	return errors.Join(err, b.writeOnly.Set(keyWork, b.head.work.encode(), nil))
 }

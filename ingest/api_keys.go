@@ -39,15 +39,15 @@ func (w *Writer) CreateAPIKey(ctx context.Context, req Request, want v1.KeyReque
 // UpdateAPIKey changes the fields of an API key that want has.
 func (w *Writer) UpdateAPIKey(ctx context.Context, req Request, id string, want v1.KeyUpdate) (APIKeyChange, error) {
 	return w.begin(ctx, req).changeAPIKey(id, "", func(key *assertion.APIKey) {
-		set(&key.Name, want.Name)
-		set(&key.Role, want.Role)
-		set(&key.ExpiresAt, want.ExpiresAt)
-		set(&key.RatePerSecond, want.RatePerSecond)
-		set(&key.QuotaPerHour, want.QuotaPerHour)
+		setIfGiven(&key.Name, want.Name)
+		setIfGiven(&key.Role, want.Role)
+		setIfGiven(&key.ExpiresAt, want.ExpiresAt)
+		setIfGiven(&key.RatePerSecond, want.RatePerSecond)
+		setIfGiven(&key.QuotaPerHour, want.QuotaPerHour)
 	})
 }
 
-func set[T any](into, value *T) {
+func setIfGiven[T any](into, value *T) {
 	if value != nil {
 		*into = *value
 	}
@@ -80,7 +80,7 @@ func (w *Writer) RotateAPIKey(ctx context.Context, req Request, id string, want 
 // that does not expire, because nothing would bring one back.
 func (w *write) changeAPIKey(id, secret string, change func(*assertion.APIKey)) (none APIKeyChange, _ error) {
 	var keys []*assertion.APIKey
-	err := w.config.Open.With(w.bounded(), cluster.Consistency{}, func(v View) (err error) {
+	err := w.config.Open.With(w.waitContext(), cluster.Consistency{}, func(v View) (err error) {
 		keys, err = v.APIKeys()
 		return err
 	})
@@ -120,7 +120,7 @@ func (w *write) storeAPIKey(key *assertion.APIKey, secret string) (none APIKeyCh
 	if result.Results[0].Outcome == cluster.Outdated {
 		return none, &fault.Error{Code: v1.CodeKeyConflict, Field: "id", Detail: "the key was changed meanwhile", Fix: "look at it again, then repeat the change"}
 	}
-	if err := w.config.Store.WaitApplied(w.bounded(), result.Index); err != nil {
+	if err := w.config.Store.WaitApplied(w.waitContext(), result.Index); err != nil {
 		return none, err
 	}
 	return APIKeyChange{Key: key, Secret: secret, Index: result.Index}, nil

@@ -27,7 +27,7 @@ func (w *write) assert(body []byte) (*v1.AssertResponse, error) {
 	if err := w.mayStore(claim); err != nil {
 		return nil, err
 	}
-	if err := w.verifying(func() error { return w.verifier.verify(claim)[0] }); err != nil {
+	if err := w.traceVerification(func() error { return w.verifier.verify(claim)[0] }); err != nil {
 		return nil, err
 	}
 	w.noteSourceName(claim, body)

@@ -18,7 +18,7 @@ func (w *write) authority(ctx context.Context, e assertion.Entry) string {
 		return ""
 	case e.Kind() == assertion.KindSource:
 		return scope.Owner(w.Key)
-	case attributed(e), e.Kind() == assertion.KindAlias, needsAuthority(e) && auth.May(w.Key, auth.Admin):
+	case needsAttribution(e), e.Kind() == assertion.KindAlias, needsAuthority(e) && auth.May(w.Key, auth.Admin):
 		return w.Key.ID
 	default:
 		return ""
@@ -38,8 +38,8 @@ func (w *write) overrules(ctx context.Context, e assertion.Entry) bool {
 	return (w.corrected != nil || e.Kind() == assertion.KindSupersession) && ctx.Value(overrulingKey{}) != nil && auth.May(w.Key, auth.Admin)
 }
 
-// attributed reports whether an entry records the API key that has sent it, whatever that key's role.
-func attributed(e assertion.Entry) bool {
+// needsAttribution reports whether an entry records the API key that has sent it, whatever that key's role.
+func needsAttribution(e assertion.Entry) bool {
 	return e.Kind() == assertion.KindSettlement || e.Kind() == assertion.KindSettlements || e.Kind() == assertion.KindPredicate
 }
 

@@ -30,7 +30,7 @@ func (w *Writer) AssertBatch(ctx context.Context, req Request, lines []Line) (*v
 func (w *write) assertBatch(lines []Line) (*v1.BatchResponse, error) {
 	w.lines = len(lines)
 	if auth.Scope(w.Key) != "" {
-		w.batched = make(map[assertion.Hash]string, len(lines))
+		w.batchSubjects = make(map[assertion.Hash]string, len(lines))
 	}
 	results := make([]v1.BatchResult, len(lines))
 	claims := make([]*assertion.Assertion, 0, len(lines))
@@ -42,8 +42,8 @@ func (w *write) assertBatch(lines []Line) (*v1.BatchResponse, error) {
 			refuse(&results[i], fault.Of(err))
 			continue
 		}
-		if w.batched != nil {
-			w.batched[claim.ContentHash()] = claim.Subject
+		if w.batchSubjects != nil {
+			w.batchSubjects[claim.ContentHash()] = claim.Subject
 		}
 		claims, indexes = append(claims, claim), append(indexes, i)
 	}

@@ -75,19 +75,19 @@ func (w *write) refuseBlocked(claims []*assertion.Assertion, indexes []int, resu
 	if !w.Staged || len(claims) == 0 {
 		return claims, indexes, nil
 	}
-	asked, places := map[assertion.Hash][]v1.CheckedClaim{}, map[assertion.Hash][]int{}
+	asked, positions := map[assertion.Hash][]v1.CheckedClaim{}, map[assertion.Hash][]int{}
 	for i, a := range claims {
 		asked[a.SourceHash] = append(asked[a.SourceHash], v1.CheckedClaim{Subject: a.Subject, Predicate: a.Predicate, Object: &a.Object})
-		places[a.SourceHash] = append(places[a.SourceHash], indexes[i])
+		positions[a.SourceHash] = append(positions[a.SourceHash], indexes[i])
 	}
-	err := w.withBlocks(w.bounded(), func(view View, blocks *erasure.Blocks) error {
+	err := w.withBlocks(w.waitContext(), func(view View, blocks *erasure.Blocks) error {
 		for source, some := range asked {
 			answer, err := blocks.Check(view, cmp.Or(w.Scope, auth.Scope(w.Key)), v1.BlockCheckRequest{Source: source, Claims: some})
 			if err != nil || answer.None {
 				return err
 			}
 			for _, b := range answer.Blocked {
-				refuse(&results[places[source][b.Claim]], &fault.Error{Code: v1.CodeErased,
+				refuse(&results[positions[source][b.Claim]], &fault.Error{Code: v1.CodeErased,
 					Detail: "this was " + b.Why + ", so no edition may state it", Fix: "leave it out, or have the block lifted"})
 			}
 		}
@@ -106,9 +106,9 @@ func (w *Writer) ListBlocks(ctx context.Context) (*v1.BlocksResponse, error) {
 	out := &v1.BlocksResponse{Blocks: []v1.BlockOrigin{}}
 	return out, w.withBlocks(ctx, func(view View, blocks *erasure.Blocks) error {
 		origins, err := blocks.InForce(view)
-		places := map[string]int{} // of erasures, which may have several parts
+		positions := map[string]int{} // of erasures, which may have several parts
 		for _, o := range origins {
-			at, listed := places[o.Erasure]
+			at, listed := positions[o.Erasure]
 			if !listed {
 				at, out.Blocks = len(out.Blocks), append(out.Blocks, v1.BlockOrigin{Erasure: o.Erasure, By: o.By, Reason: o.Reason})
 			}
@@ -117,7 +117,7 @@ func (w *Writer) ListBlocks(ctx context.Context) (*v1.BlocksResponse, error) {
 			if o.Erasure == "" {
 				entry.Rejected = &o.Rejected
 			} else {
-				places[o.Erasure] = at
+				positions[o.Erasure] = at
 			}
 			countBlocks(o.Blocks, &entry.Subjects, &entry.Prefixes, &entry.Values)
 		}
@@ -146,7 +146,7 @@ func countBlocks(blocks []assertion.Block, subjects, prefixes, values *int) {
 
 // LiftBlocks lets editions state again what erasures have blocked. Repeating it is safe.
 func (w *Writer) LiftBlocks(ctx context.Context, req Request, what v1.LiftRequest) (*v1.LiftResponse, error) {
-	x := erasing{config: &w.config, by: req, id: strings.ToLower(rand.Text()[:16])}
+	x := erasureRun{config: &w.config, by: req, id: strings.ToLower(rand.Text()[:16])}
 	if n := len(what.Erasures) + len(what.Subjects); n == 0 || n > v1.MaxEraseTargets {
 		return nil, &fault.Error{Code: assertion.CodeInvalidField, Field: "erasures",
 			Detail: fmt.Sprintf("%d erasures and subjects, not 1 to %d", n, v1.MaxEraseTargets), Fix: "name some that GET /v1/blocks lists"}

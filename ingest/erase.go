@@ -26,7 +26,7 @@ const eraseRounds = 4
 // Erase removes claims, the texts of sources, old passages, or everything about a subject, for good. Repeating
 // it is safe, and finishes an erasure that was interrupted.
 func (w *Writer) Erase(ctx context.Context, req Request, what v1.EraseRequest) (*v1.EraseResponse, error) {
-	x := erasing{config: &w.config, by: req, request: what, id: strings.ToLower(rand.Text()[:16])}
+	x := erasureRun{config: &w.config, by: req, request: what, id: strings.ToLower(rand.Text()[:16])}
 	if err := x.validate(); err != nil {
 		return nil, err
 	}
@@ -43,8 +43,8 @@ func (w *Writer) Erase(ctx context.Context, req Request, what v1.EraseRequest) (
 	return answer, nil
 }
 
-// erasing is one erasure while it is planned and written.
-type erasing struct {
+// erasureRun is one erasure while it is planned and written.
+type erasureRun struct {
 	config  *Config
 	by      Request
 	request v1.EraseRequest
@@ -55,7 +55,7 @@ type erasing struct {
 }
 
 // validate checks the request, and normalises its subjects.
-func (x *erasing) validate() error {
+func (x *erasureRun) validate() error {
 	r := &x.request
 	switch n := len(r.Hashes) + len(r.Sources) + len(r.Subjects); {
 	case r.Texts != nil && n > 0:
@@ -86,7 +86,7 @@ func (x *erasing) validate() error {
 	return (&assertion.Erasure{ID: x.id, Reason: r.Reason}).Validate()
 }
 
-func (x *erasing) run(ctx context.Context) error {
+func (x *erasureRun) run(ctx context.Context) error {
 	plan, err := x.plan(ctx)
 	if err != nil || x.request.DryRun {
 		return err
@@ -108,7 +108,7 @@ func (x *erasing) run(ctx context.Context) error {
 }
 
 // plan finds what the newest state has to erase beyond earlier plans.
-func (x *erasing) plan(ctx context.Context) (plan *erasure.Plan, err error) {
+func (x *erasureRun) plan(ctx context.Context) (plan *erasure.Plan, err error) {
 	ctx, stop := context.WithCancel(ctx)
 	defer stop()
 	defer context.AfterFunc(x.config.Stopping, stop)()
@@ -130,7 +130,7 @@ func (x *erasing) plan(ctx context.Context) (plan *erasure.Plan, err error) {
 
 // withoutPublishing calls use with the newest state once no stage is being published or discarded,
 // since a view does not show all that those hold.
-func (x *erasing) withoutPublishing(ctx context.Context, use func(View) error) error {
+func (x *erasureRun) withoutPublishing(ctx context.Context, use func(View) error) error {
 	for {
 		var busyAt uint64
 		opening, cancel := context.WithTimeout(ctx, x.config.Timeout)
@@ -151,7 +151,7 @@ func (x *erasing) withoutPublishing(ctx context.Context, use func(View) error) e
 	}
 }
 
-func (x *erasing) discard(ctx context.Context, stages []assertion.Hash) (err error) {
+func (x *erasureRun) discard(ctx context.Context, stages []assertion.Hash) (err error) {
 	for i := 0; i < len(stages) && err == nil; i++ {
 		bounded, cancel := context.WithTimeout(ctx, x.config.Timeout)
 		_, err = x.config.Store.Write(bounded, x.by.Caller, &assertion.Publication{Stage: stages[i], Action: assertion.Discard})
@@ -161,7 +161,7 @@ func (x *erasing) discard(ctx context.Context, stages []assertion.Hash) (err err
 }
 
 // begin refuses what the state does not allow, and makes the planner.
-func (x *erasing) begin(ctx context.Context, view View) (err error) {
+func (x *erasureRun) begin(ctx context.Context, view View) (err error) {
 	r := &x.request
 	for i, hash := range r.Sources {
 		described := false // by any team
@@ -187,7 +187,7 @@ func (x *erasing) begin(ctx context.Context, view View) (err error) {
 
 // targets tells prefixes from names. A prefix must be recognisably a team's, so that "Jane*", meant
 // for one person, does not erase Janet.
-func (x *erasing) targets(view View) (erasure.Request, error) {
+func (x *erasureRun) targets(view View) (erasure.Request, error) {
 	request := erasure.Request{Claims: x.request.Hashes, Sources: x.request.Sources}
 	keys, err := view.APIKeys()
 	isTeam := func(prefix string) bool {
@@ -216,7 +216,7 @@ func (x *erasing) targets(view View) (erasure.Request, error) {
 }
 
 // write commits one part at a time, so that other writes get their turn.
-func (x *erasing) write(ctx context.Context, parts []*assertion.Erasure) error {
+func (x *erasureRun) write(ctx context.Context, parts []*assertion.Erasure) error {
 	admission := assertion.Admission{Authority: auth.Actor(x.by.Key)}
 	for i, part := range parts {
 		if i < len(parts)-1 {
@@ -234,7 +234,7 @@ func (x *erasing) write(ctx context.Context, parts []*assertion.Erasure) error {
 }
 
 // failure says that an erasure may be incomplete, unless nothing was written.
-func (x *erasing) failure(err error) error {
+func (x *erasureRun) failure(err error) error {
 	if x.parts == 0 && !errors.Is(err, cluster.ErrOutcomeUnknown) {
 		return err
 	}

@@ -15,13 +15,13 @@ import (
 	"github.com/stemedb/stemedb/query"
 )
 
-// afterWrite calls look with this node's current state, to add hints to the response to a
+// readForHints calls look with this node's current state, to add hints to the response to a
 // write. The write has succeeded, so a failure is only logged.
-func (w *write) afterWrite(look func(query.Reader) error) { w.afterApplied(0, look) }
+func (w *write) readForHints(look func(query.Reader) error) { w.readForHintsAt(0, look) }
 
-// afterApplied is afterWrite once this node has applied a log index.
-func (w *write) afterApplied(index uint64, look func(query.Reader) error) {
-	ctx := trace.ContextWithSpan(w.bounded(), tracing.None()) // a local view is no step of a write
+// readForHintsAt is readForHints once this node has applied a log index.
+func (w *write) readForHintsAt(index uint64, look func(query.Reader) error) {
+	ctx := trace.ContextWithSpan(w.waitContext(), tracing.None()) // a local view is no step of a write
 	err := w.config.Engine.With(ctx, query.Options{Consistency: cluster.Consistency{Level: cluster.Local, MinIndex: index}, Scope: cmp.Or(w.Scope, auth.Scope(w.Key))}, look)
 	if err != nil {
 		w.config.Logger.Warn("a write succeeded, but its warnings could not be read", "error", err)
@@ -30,7 +30,7 @@ func (w *write) afterApplied(index uint64, look func(query.Reader) error) {
 
 // addHints adds to the response to one claim what its author may want to know.
 func (w *write) addHints(claim *assertion.Assertion, answer *v1.AssertResponse) {
-	w.afterWrite(func(r query.Reader) (err error) {
+	w.readForHints(func(r query.Reader) (err error) {
 		if answer.Status == v1.StatusExists {
 			if _, answer.Hint, err = r.Existing(claim, answer.Hash); err != nil {
 				return err
@@ -55,7 +55,7 @@ func (w *write) addHints(claim *assertion.Assertion, answer *v1.AssertResponse) 
 
 // warnStillJoined says in the response to the removal of an alias which others still join its names.
 func (w *write) warnStillJoined(removed *assertion.Alias, answer *v1.AssertResponse) {
-	w.afterApplied(answer.Index, func(r query.Reader) (err error) {
+	w.readForHintsAt(answer.Index, func(r query.Reader) (err error) {
 		answer.StillJoinedBy, answer.Warnings, err = r.StillJoined(removed)
 		return err
 	})
@@ -63,7 +63,7 @@ func (w *write) warnStillJoined(removed *assertion.Alias, answer *v1.AssertRespo
 
 // warnOfPreferred says in the response to a description which of its preferred sources are not in use.
 func (w *write) warnOfPreferred(d *assertion.Predicate, answer *v1.AssertResponse) {
-	w.afterApplied(answer.Index, func(r query.Reader) (err error) {
+	w.readForHintsAt(answer.Index, func(r query.Reader) (err error) {
 		answer.Warnings, err = r.PreferWarnings(d)
 		return err
 	})
@@ -84,7 +84,7 @@ func (w *write) warnBatch(index uint64, claims []*assertion.Assertion, indexes [
 	if w.staged() { // no state has them yet
 		index = math.MaxUint64
 	}
-	w.afterWrite(func(r query.Reader) error {
+	w.readForHints(func(r query.Reader) error {
 		replaced, err := r.Replaced(index, created...)
 		if err != nil {
 			return err
@@ -106,7 +106,7 @@ func (w *write) hintBatch(index uint64, claims []*assertion.Assertion, indexes [
 	if !slices.ContainsFunc(results, existed) {
 		return
 	}
-	w.afterApplied(index, func(r query.Reader) (err error) {
+	w.readForHintsAt(index, func(r query.Reader) (err error) {
 		for i := 0; i < len(claims) && err == nil; i++ {
 			if result := &results[indexes[i]]; existed(*result) {
 				result.Existing, result.Hint, err = r.Existing(claims[i], *result.Hash)

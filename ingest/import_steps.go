@@ -63,8 +63,8 @@ func (w *Writer) RecordSteps(ctx context.Context, req Request, steps []*assertio
 	switch {
 	case publishes && err == nil:
 		answer.Index, err = record.publishSteps()
-	case publishes && record.member.Import != steps[0].Import:
-		_, _ = record.decide(assertion.Publication{Stage: record.member.Import, Action: assertion.Discard}) // or else it expires
+	case publishes && record.membership.Import != steps[0].Import:
+		_, _ = record.decide(assertion.Publication{Stage: record.membership.Import, Action: assertion.Discard}) // or else it expires
 	}
 	return answer, err
 }

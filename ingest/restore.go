@@ -25,7 +25,7 @@ func (w *Writer) Restore(ctx context.Context, req Request, records [][]byte) (*v
 		return err
 	})
 	if err == nil && len(entries) > 0 {
-		err = restore.putBack(entries, indexes, answer)
+		err = restore.writeRestored(entries, indexes, answer)
 	}
 	if err != nil {
 		return nil, err
@@ -51,11 +51,11 @@ func (w *write) restorable(view View, records [][]byte, answer *v1.RestoreRespon
 		case *assertion.Source, *assertion.SourceStatus, *assertion.Label, *assertion.Seeds, *assertion.Decision, *assertion.Predicate:
 			exists, err = view.HasEntryOn(e) // the newest counts, and what the cluster has is newer
 		case *assertion.Settlement:
-			exists, err = decisions.has([2]string{e.Subject, e.Predicate}, e, func() ([]assertion.Recorded[*assertion.Settlement], error) {
+			exists, err = decisions.mustSkip([2]string{e.Subject, e.Predicate}, e, func() ([]assertion.Recorded[*assertion.Settlement], error) {
 				return view.SettlementsOn(e.Subject, e.Predicate)
 			})
 		case *assertion.Alias: // a single one has no history, so the cluster keeps its own
-			exists, err = aliases.has([2]string{e.Name, e.Canonical}, e, func() ([]assertion.Recorded[*assertion.Alias], error) { return view.AliasHistory(e) })
+			exists, err = aliases.mustSkip([2]string{e.Name, e.Canonical}, e, func() ([]assertion.Recorded[*assertion.Alias], error) { return view.AliasHistory(e) })
 		case *assertion.Erasure:
 			exists, err = copied.adapt(e)
 		}
@@ -70,7 +70,7 @@ func (w *write) restorable(view View, records [][]byte, answer *v1.RestoreRespon
 		if review, ok := e.(*assertion.Decision); ok {
 			review.Reviewer = auth.Actor(w.Key)
 		}
-		if attributed(e) {
+		if needsAttribution(e) {
 			admission.Authority = ""
 			if w.Key != nil {
 				admission.Authority = w.Key.ID
@@ -98,9 +98,9 @@ type history[E assertion.Entry] struct {
 	differs   bool
 }
 
-// has reports whether a restored entry must stay out. A request brings a history from its beginning,
+// mustSkip reports whether a restored entry must stay out. A request brings a history from its beginning,
 // and may add to it only if the cluster has nothing but that beginning.
-func (all histories[E]) has(names [2]string, e E, read func() ([]assertion.Recorded[E], error)) (bool, error) {
+func (all histories[E]) mustSkip(names [2]string, e E, read func() ([]assertion.Recorded[E], error)) (bool, error) {
 	if all[names] == nil {
 		stored, err := read()
 		if err != nil {
@@ -159,8 +159,8 @@ func (w *write) validateRestored(e assertion.Entry) error {
 	return nil
 }
 
-// putBack writes entries and counts what became of them.
-func (w *write) putBack(entries []assertion.Entry, indexes []int, answer *v1.RestoreResponse) error {
+// writeRestored writes entries and counts what became of them.
+func (w *write) writeRestored(entries []assertion.Entry, indexes []int, answer *v1.RestoreResponse) error {
 	caller := w.Caller
 	caller.Act = &assertion.Act{Topic: assertion.ActRestore, Action: "add", Detail: fmt.Sprintf("records sent: %d", len(entries))}
 	result, err := w.config.Store.Write(w.ctx, caller, entries...)
@@ -175,7 +175,7 @@ func (w *write) putBack(entries []assertion.Entry, indexes []int, answer *v1.Res
 		if admitted, ok := inner.(*assertion.Admitted); ok {
 			inner = admitted.Entry
 		}
-		if !attributed(inner) {
+		if !needsAttribution(inner) {
 			level = slog.LevelWarn
 		}
 		f := entryRefusal(inner, r.Outcome)

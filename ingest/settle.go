@@ -15,7 +15,7 @@ func (w *write) settle(asked *assertion.Settlement) (*v1.AssertResponse, error) 
 	for {
 		decision, adds, last := asked, false, uint64(0)
 		var settled []assertion.Question
-		err := w.config.Engine.With(w.bounded(), query.Options{Scope: w.scope()}, func(r query.Reader) (err error) {
+		err := w.config.Engine.With(w.waitContext(), query.Options{Scope: w.scope()}, func(r query.Reader) (err error) {
 			if !w.Verbatim {
 				if decision, adds, last, err = r.WithBasis(*asked); err != nil {
 					return err
@@ -25,7 +25,7 @@ func (w *write) settle(asked *assertion.Settlement) (*v1.AssertResponse, error) 
 			if err != nil {
 				return err
 			}
-			if held != nil && !w.Verbatim && repeats(*decision, held.Entry) { // a condition would make a new decision of a retry
+			if held != nil && !w.Verbatim && isRetry(*decision, held.Entry) { // a condition would make a new decision of a retry
 				if adds, last, err = r.RegroupedSince(held); err != nil {
 					return err
 				} else if !adds {
@@ -49,9 +49,9 @@ func (w *write) settle(asked *assertion.Settlement) (*v1.AssertResponse, error) 
 	}
 }
 
-// repeats reports whether a decision is a retry of the standing one. Rivals that came in between do
+// isRetry reports whether a decision is a retry of the standing one. Rivals that came in between do
 // not make it a new one, since its author has not seen them.
-func repeats(decision assertion.Settlement, held *assertion.Settlement) bool {
+func isRetry(decision assertion.Settlement, held *assertion.Settlement) bool {
 	if decision.Basis != nil && held.Basis != nil {
 		decision.Basis = new(*decision.Basis)
 		decision.Basis.Against = held.Basis.Against
@@ -64,7 +64,7 @@ func (w *write) addBases(s *assertion.Settlements) error {
 	if w.Verbatim {
 		return nil
 	}
-	return w.config.Engine.With(w.bounded(), query.Options{Scope: w.scope()}, func(r query.Reader) error {
+	return w.config.Engine.With(w.waitContext(), query.Options{Scope: w.scope()}, func(r query.Reader) error {
 		for i := range s.Decisions {
 			decision, _, _, err := r.WithBasis(*s.Settlement(i))
 			if err != nil {

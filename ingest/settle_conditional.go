@@ -54,7 +54,7 @@ func (w *write) scope() string { return cmp.Or(w.Scope, auth.Scope(w.Key)) }
 
 // readAfter reads a state that includes a log index.
 func (w *write) readAfter(index uint64, read func(query.Reader) error) error {
-	return w.config.Engine.With(w.bounded(), query.Options{Scope: w.scope(), Consistency: cluster.Consistency{Level: cluster.Local, MinIndex: index}}, read)
+	return w.config.Engine.With(w.waitContext(), query.Options{Scope: w.scope(), Consistency: cluster.Consistency{Level: cluster.Local, MinIndex: index}}, read)
 }
 
 // SettleAll stores those of several decisions whose conditions hold, in one log entry.
@@ -125,8 +125,8 @@ func (w *Writer) UndoDecision(ctx context.Context, req Request, undo *v1.UndoDec
 	}
 	var undoing []assertion.ConditionalSettlement
 	var earlierReason string
-	err := w.config.Engine.With(write.bounded(), query.Options{Scope: write.scope()}, func(r query.Reader) (err error) {
-		undoing, earlierReason, err = r.Undoing(assertion.Question{Subject: named.Subject, Predicate: named.Predicate}, undo.LogIndex)
+	err := w.config.Engine.With(write.waitContext(), query.Options{Scope: write.scope()}, func(r query.Reader) (err error) {
+		undoing, earlierReason, err = r.UndoDecisions(assertion.Question{Subject: named.Subject, Predicate: named.Predicate}, undo.LogIndex)
 		return err
 	})
 	if err != nil {
@@ -142,7 +142,7 @@ func (w *Writer) UndoDecision(ctx context.Context, req Request, undo *v1.UndoDec
 	}
 	out := new(v1.DecidedResponse)
 	for len(undoing) > 0 {
-		n := fitting(undoing)
+		n := decisionsPerEntry(undoing)
 		part, err := write.settleAll(&assertion.Settlements{Decisions: undoing[:n], Reason: named.Reason, By: named.By})
 		if err != nil {
 			return nil, err
@@ -152,8 +152,8 @@ func (w *Writer) UndoDecision(ctx context.Context, req Request, undo *v1.UndoDec
 	return out, nil
 }
 
-// fitting is how many decisions go into one log entry. Earlier values may be longer than those that replaced them.
-func fitting(decisions []assertion.ConditionalSettlement) (n int) {
+// decisionsPerEntry is how many decisions go into one log entry. Earlier values may be longer than those that replaced them.
+func decisionsPerEntry(decisions []assertion.ConditionalSettlement) (n int) {
 	for room := assertion.MaxSettlementsBytes; n < min(len(decisions), assertion.MaxSettlements) && room > 0; n++ {
 		d := &decisions[n]
 		room -= len(d.Subject) + len(d.Predicate) + len(d.Evidence)*len(assertion.Hash{})

@@ -22,7 +22,7 @@ func (w *Writer) SignOutPerson(ctx context.Context, req Request, want v1.SignOut
 	if err := checkAddress(out.Person); err != nil {
 		return nil, err
 	}
-	ctx, now := w.begin(ctx, req).bounded(), time.Unix(int64(w.config.Now()), 0)
+	ctx, now := w.begin(ctx, req).waitContext(), time.Unix(int64(w.config.Now()), 0)
 	var mark uint64
 	err := w.config.Open.With(ctx, cluster.Consistency{}, func(v View) (err error) {
 		if mark, err = v.SignedOutThrough(auth.Everywhere(out.Person)); err != nil {

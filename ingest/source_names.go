@@ -48,7 +48,7 @@ func (w *write) registerSourceNames(entries []assertion.Entry, results []limits.
 	// Most sources are known here already. For the others, this node may just not have
 	// applied the description yet, which must not be replaced.
 	for _, level := range []cluster.Level{cluster.Local, cluster.Linearizable} {
-		err = w.config.Open.With(w.bounded(), cluster.Consistency{Level: level}, func(v View) error {
+		err = w.config.Open.With(w.waitContext(), cluster.Consistency{Level: level}, func(v View) error {
 			sources, err = undescribed(v, sources)
 			return err
 		})
@@ -58,7 +58,7 @@ func (w *write) registerSourceNames(entries []assertion.Entry, results []limits.
 	}
 	caller := w.Caller
 	caller.Routine = true
-	_, err = w.config.Store.Write(w.bounded(), caller, sources...)
+	_, err = w.config.Store.Write(w.waitContext(), caller, sources...)
 	return err
 }
 

@@ -14,7 +14,7 @@ import (
 
 // setStatus retracts or reinstates a source, and says how many scopes that affects.
 func (w *write) setStatus(status *assertion.SourceStatus) (*v1.AssertResponse, error) {
-	if err := w.followStatus(status); err != nil {
+	if err := w.applyStatusToTexts(status); err != nil {
 		return nil, err
 	}
 	if status.Retracted {
@@ -26,7 +26,7 @@ func (w *write) setStatus(status *assertion.SourceStatus) (*v1.AssertResponse, e
 	if err != nil {
 		return answer, err
 	}
-	w.afterApplied(answer.Index, func(r query.Reader) error {
+	w.readForHintsAt(answer.Index, func(r query.Reader) error {
 		scopes := query.Scopes{}
 		all, err := r.Walk(query.OnSource(status.Source), v1.MaxScannedClaims, func(c *assertion.Claim) bool {
 			if r.Sees(c.Subject) {
@@ -40,9 +40,9 @@ func (w *write) setStatus(status *assertion.SourceStatus) (*v1.AssertResponse, e
 	return answer, nil
 }
 
-// followStatus undoes or redoes the updates of a source's texts. It comes before the status, so that the import
+// applyStatusToTexts undoes or redoes the updates of a source's texts. It comes before the status, so that the import
 // of an export finds it done. The node signs with a key that it discards, since only the authority counts.
-func (w *write) followStatus(status *assertion.SourceStatus) error {
+func (w *write) applyStatusToTexts(status *assertion.SourceStatus) error {
 	_, key, err := ed25519.GenerateKey(nil)
 	for cursor, more := "", true; more && err == nil; more = cursor != "" {
 		ctx, cancel := context.WithTimeout(w.ctx, w.config.Timeout)
@@ -70,7 +70,7 @@ func (w *write) followStatus(status *assertion.SourceStatus) error {
 // The description leaves out the name, which must not outlive the texts.
 func (w *write) registerTextName(source assertion.Hash) error {
 	var missing []assertion.Entry
-	err := w.config.Open.With(w.bounded(), cluster.Consistency{Level: cluster.Linearizable}, func(v View) error {
+	err := w.config.Open.With(w.waitContext(), cluster.Consistency{Level: cluster.Linearizable}, func(v View) error {
 		every := query.OnSource(source)
 		every.Quarantined, every.Void = true, true
 		_, err := v.Walk(every, 0, func(c *assertion.Claim) bool {
@@ -89,6 +89,6 @@ func (w *write) registerTextName(source assertion.Hash) error {
 	}
 	caller := w.Caller
 	caller.Routine = true
-	_, err = w.config.Store.Write(w.bounded(), caller, missing...)
+	_, err = w.config.Store.Write(w.waitContext(), caller, missing...)
 	return err
 }

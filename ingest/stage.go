@@ -25,7 +25,7 @@ func (w *write) holder() assertion.Holder {
 
 // readMembership notes which import the headers of the request name, if any.
 func (w *write) readMembership() error {
-	if w.Import == "" || w.member != nil {
+	if w.Import == "" || w.membership != nil {
 		return nil
 	}
 	hash, err := assertion.ParseHash(w.Import)
@@ -34,11 +34,11 @@ func (w *write) readMembership() error {
 	} else if err != nil {
 		return fault.InField(v1.HeaderImport, err)
 	}
-	w.member = &assertion.Membership{Import: hash, Staged: w.Staged, Holder: w.holder()}
+	w.membership = &assertion.Membership{Import: hash, Staged: w.Staged, Holder: w.holder()}
 	return nil
 }
 
-func (w *write) staged() bool { return w.member != nil && w.member.Staged }
+func (w *write) staged() bool { return w.membership != nil && w.membership.Staged }
 
 // membershipOf is what the log records of the import that an entry is sent for.
 func (w *write) membershipOf(e assertion.Entry) (*assertion.Membership, error) {
@@ -47,7 +47,7 @@ func (w *write) membershipOf(e assertion.Entry) (*assertion.Membership, error) {
 		return nil, &fault.Error{Code: assertion.CodeInvalidField, Field: v1.HeaderStage,
 			Detail: "only new claims, steps of imports, aliases and descriptions can be staged", Fix: "send this without the header"}
 	case w.staged() || e.Kind() == assertion.KindAssertion:
-		return w.member, nil
+		return w.membership, nil
 	}
 	return nil, nil
 }
@@ -100,8 +100,8 @@ func (w *write) decide(p assertion.Publication) (index uint64, err error) {
 		parts = append(parts, &assertion.Publication{Stage: p.Stage, Holder: p.Holder, Team: p.Team, Bases: p.Bases[:assertion.MaxBases]})
 	}
 	parts = append(parts, &p)
-	if w.member != nil || p.Action == assertion.Discard {
-		written, err := w.config.Store.Write(w.bounded(), w.Caller, parts...)
+	if w.membership != nil || p.Action == assertion.Discard {
+		written, err := w.config.Store.Write(w.waitContext(), w.Caller, parts...)
 		return written.Index, err
 	}
 	for i := 0; i < len(parts) && err == nil; i++ { // one by one, since none may follow one that is refused
@@ -121,7 +121,7 @@ func (w *write) readStage(id assertion.Hash, least uint64) (stage *cluster.Stage
 	if least > 0 {
 		want = cluster.Consistency{Level: cluster.Local, MinIndex: least}
 	}
-	err = w.config.Open.With(w.bounded(), want, func(v View) (err error) {
+	err = w.config.Open.With(w.waitContext(), want, func(v View) (err error) {
 		index = v.Applied().Index
 		stage, err = v.Stage(id)
 		return err
@@ -156,7 +156,7 @@ func (w *write) stageForSteps(steps []*assertion.ImportStep) (publishes bool, er
 		if stage.Holder != w.holder() {
 			return false, refusal(cluster.StageClosed)
 		}
-		w.member = &assertion.Membership{Import: stage.ID, Staged: true, Holder: w.holder()}
+		w.membership = &assertion.Membership{Import: stage.ID, Staged: true, Holder: w.holder()}
 		return slices.ContainsFunc(steps, func(s *assertion.ImportStep) bool { return s.Last }), nil
 	}
 	if !slices.ContainsFunc(steps, func(s *assertion.ImportStep) bool {
@@ -164,16 +164,16 @@ func (w *write) stageForSteps(steps []*assertion.ImportStep) (publishes bool, er
 	}) {
 		return false, nil
 	}
-	w.member = &assertion.Membership{Import: assertion.NewStageID(), Staged: true, Holder: w.holder()}
+	w.membership = &assertion.Membership{Import: assertion.NewStageID(), Staged: true, Holder: w.holder()}
 	return true, nil
 }
 
 // publishSteps publishes the stage of some steps, and waits for that as long as the request may.
 func (w *write) publishSteps() (index uint64, err error) {
-	if index, err = w.decide(assertion.Publication{Stage: w.member.Import, Action: assertion.Publish}); err != nil {
+	if index, err = w.decide(assertion.Publication{Stage: w.membership.Import, Action: assertion.Publish}); err != nil {
 		return 0, err
 	}
-	stage, index, err := w.awaitStage(w.bounded(), w.member.Import, index)
+	stage, index, err := w.awaitStage(w.waitContext(), w.membership.Import, index)
 	switch {
 	case err != nil:
 		return 0, fmt.Errorf("%w: the steps are being published (%w)", cluster.ErrOutcomeUnknown, err)

@@ -15,12 +15,12 @@ import (
 
 // The functions in this file keep the writes of one team from bearing on another.
 
-// inTeam reads the newest state within the prefix of the API key, unless the key has none.
-func (w *write) inTeam(read func(query.Reader) error) error {
+// readInScope reads the newest state within the prefix of the API key, unless the key has none.
+func (w *write) readInScope(read func(query.Reader) error) error {
 	if auth.Scope(w.Key) == "" {
 		return nil
 	}
-	return w.config.Engine.With(w.bounded(), query.Options{Scope: w.Key.SubjectPrefix}, read)
+	return w.config.Engine.With(w.waitContext(), query.Options{Scope: w.Key.SubjectPrefix}, read)
 }
 
 // keepStepsInScope makes the steps of a restricted key those of its team. It refuses those that list claims
@@ -29,10 +29,10 @@ func (w *write) keepStepsInScope(steps []*assertion.ImportStep) error {
 	if auth.Scope(w.Key) == "" {
 		return w.mayNameTeams(steps)
 	}
-	return w.inTeam(func(r query.Reader) error {
+	return w.readInScope(func(r query.Reader) error {
 		for i, step := range steps {
 			step.Team = r.Scope
-			if inside, err := r.HasStep(step, w.member); err != nil {
+			if inside, err := r.HasStep(step, w.membership); err != nil {
 				return err
 			} else if !inside {
 				return fault.OutOfScope(fmt.Sprintf("steps[%d]", i),
@@ -61,7 +61,7 @@ func (w *write) mayNameTeams(steps []*assertion.ImportStep) error {
 	if auth.May(w.Key, auth.Admin) || !slices.ContainsFunc(steps, ofTeam) {
 		return nil
 	}
-	return w.config.Engine.With(w.bounded(), query.Options{}, func(r query.Reader) error {
+	return w.config.Engine.With(w.waitContext(), query.Options{}, func(r query.Reader) error {
 		for i, step := range steps {
 			if !ofTeam(step) {
 				continue
@@ -88,7 +88,7 @@ func notOwnerOf(step int) error {
 
 // mayDecideFor refuses a restricted key's decisions that would replace one which counts for another team too.
 func (w *write) mayDecideFor(s *assertion.Settlements) error {
-	return w.inTeam(func(r query.Reader) error {
+	return w.readInScope(func(r query.Reader) error {
 		for _, d := range s.Decisions {
 			if shared, err := r.DecidedForOthers(assertion.Question{Subject: d.Subject, Predicate: d.Predicate}); err != nil {
 				return err
@@ -106,7 +106,7 @@ func (w *write) mayDecideFor(s *assertion.Settlements) error {
 func (w *write) noteTeam(e assertion.Entry, a *assertion.Admission) error {
 	switch e := e.(type) {
 	case *assertion.Source:
-		return w.inTeam(func(r query.Reader) error {
+		return w.readInScope(func(r query.Reader) error {
 			shared, err := r.Inside.CitedOutside(e.Hash, v1.MaxScannedClaims)
 			if shared {
 				a.Authority = scope.OwnerOfShared(w.Key)

@@ -86,10 +86,10 @@ func (w *write) subjectOf(h assertion.Hash) (string, error) {
 	if w.corrected != nil && w.corrected.Claim.ContentHash() == h {
 		return w.corrected.Claim.Subject, nil
 	}
-	if subject, ok := w.batched[h]; ok {
+	if subject, ok := w.batchSubjects[h]; ok {
 		return subject, nil
 	}
-	view, err := w.config.Open(w.bounded(), cluster.Consistency{})
+	view, err := w.config.Open(w.waitContext(), cluster.Consistency{})
 	if err != nil {
 		return "", err
 	}

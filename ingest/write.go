@@ -25,7 +25,7 @@ func (w *write) store(entries []assertion.Entry) (out writeResult, err error) {
 	if err := w.readMembership(); err != nil {
 		return out, err
 	}
-	ctx, span := tracing.Start(w.bounded(), w.config.Tracer, "admit")
+	ctx, span := tracing.Start(w.waitContext(), w.config.Tracer, "admit")
 	bill := limits.Write{Entries: entries, Bytes: w.Bytes, Lines: int64(max(w.lines, 1)), Nonce: w.Nonce, Timestamp: w.Timestamp}
 	if out.Results, err = w.Account.AdmitWrite(ctx, bill); err == nil {
 		err = w.inspect(ctx, entries, out.Results)
@@ -62,7 +62,7 @@ func (w *write) propose(entries []assertion.Entry, results []limits.Entry) (inde
 	if len(sent) == 0 {
 		return 0, nil
 	}
-	ctx := w.bounded()
+	ctx := w.waitContext()
 	written, err := w.config.Store.Write(ctx, w.Caller, sent...)
 	switch {
 	case err != nil && ctx.Err() != nil && !fault.FromCluster(err):
@@ -95,7 +95,7 @@ func (w *write) validateAndPut(entry assertion.Entry) (*v1.AssertResponse, error
 	if err := w.mayStore(entry); err != nil {
 		return nil, err
 	}
-	if err := w.verifying(func() error { return w.validate(entry) }); err != nil {
+	if err := w.traceVerification(func() error { return w.validate(entry) }); err != nil {
 		return nil, err
 	}
 	if decision, ok := entry.(*assertion.Settlement); ok {
@@ -110,8 +110,8 @@ func (w *write) validateAndPut(entry assertion.Entry) (*v1.AssertResponse, error
 	return w.put(entry)
 }
 
-// verifying runs the verification of signatures in a span of its own.
-func (w *write) verifying(verify func() error) error {
+// traceVerification runs the verification of signatures in a span of its own.
+func (w *write) traceVerification(verify func() error) error {
 	_, span := tracing.Start(w.ctx, w.config.Tracer, "verify")
 	err := verify()
 	fault.EndSpan(span, err)

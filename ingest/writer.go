@@ -134,13 +134,13 @@ type write struct {
 	lines int
 	// asAdmin says that an administrator wants the steps of an import to apply to what others own.
 	asAdmin bool
-	// member is the import that the entries are sent for, or nil.
-	member *assertion.Membership
+	// membership is the import that the entries are sent for, or nil.
+	membership *assertion.Membership
 	// corrected is the claim of the request with the supersessions that it brings, nil if it
 	// brings none.
 	corrected *assertion.Correction
-	// batched has the subjects of the claims in a restricted key's batch, which later lines may name as parents.
-	batched map[assertion.Hash]string
+	// batchSubjects has the subjects of the claims in a restricted key's batch, which later lines may name as parents.
+	batchSubjects map[assertion.Hash]string
 	// sourceNames are the sources that claims of the request give as text.
 	sourceNames map[assertion.Hash]string
 }
@@ -149,8 +149,8 @@ func (w *Writer) begin(ctx context.Context, req Request) *write {
 	return &write{Writer: w, Request: req, ctx: ctx}
 }
 
-// bounded returns the context in which the write waits for the cluster.
-func (w *write) bounded() context.Context {
+// waitContext returns the context in which the write waits for the cluster.
+func (w *write) waitContext() context.Context {
 	if w.TimeLimit == nil {
 		return w.ctx
 	}

@@ -32,7 +32,7 @@ func (l authority) Resolve(in Input) (*Resolution, error) {
 			compareSums(b.Score, a.Score),
 			tieRule(&a, &b))
 	})
-	in.ties.settle(all, func(a, b *Candidate) bool { return a.Tiers[0].Class == b.Tiers[0].Class && level(a, b) })
+	in.ties.sortTies(all, func(a, b *Candidate) bool { return a.Tiers[0].Class == b.Tiers[0].Class && isTie(a, b) })
 	r := resolve(l, in, all)
 	if !r.supported() {
 		return r, nil
@@ -42,7 +42,7 @@ func (l authority) Resolve(in Input) (*Resolution, error) {
 		r.Explanation.TieBreak = ""
 	}
 	r.Confidence = r.Winner.Score
-	r.because("%s is the strongest source class present; its claim for %s has the highest effective confidence, %.6g",
+	r.setReason("%s is the strongest source class present; its claim for %s has the highest effective confidence, %.6g",
 		class, in.asWritten(r.Winner), r.Winner.Score)
 	return r, nil
 }

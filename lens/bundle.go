@@ -193,13 +193,13 @@ func (s *statement) appendStrongest(list []statement, sources int, order memberO
 func (in *Input) tallyBundles(statements []statement, denials bool) *assertion.Tally {
 	t := &assertion.Tally{Subject: in.Subject, Predicate: in.Predicate, At: in.At}
 	var byValue [][]*statement
-	places := map[assertion.ObjectValue]int{}
+	indexes := map[assertion.ObjectValue]int{}
 	for i := range statements {
 		if s := &statements[i]; s.denies == denials {
-			at, known := places[s.value]
+			at, known := indexes[s.value]
 			if !known {
 				at = len(byValue)
-				places[s.value], byValue, t.Values = at, append(byValue, nil), append(t.Values, assertion.ValueTally{Object: s.value})
+				indexes[s.value], byValue, t.Values = at, append(byValue, nil), append(t.Values, assertion.ValueTally{Object: s.value})
 			}
 			byValue[at] = append(byValue[at], s)
 		}

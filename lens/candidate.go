@@ -60,8 +60,8 @@ func denialOf(v *assertion.ValueTally) Denial {
 	return Denial{Support: v.Support(), Stated: v.Stated(), Voices: v.Voices(), Newest: v.Newest()}
 }
 
-// outdone reports whether more stands against the value itself than for it.
-func (c *Candidate) outdone() bool { return compareSums(c.Denied.Support, c.Support) > 0 }
+// outweighedByDenials reports whether more stands against the value itself than for it.
+func (c *Candidate) outweighedByDenials() bool { return compareSums(c.Denied.Support, c.Support) > 0 }
 
 func (c *Candidate) is(entity string) bool {
 	name, _ := c.Object.Reference()
@@ -100,7 +100,7 @@ func Undenied(in Input) *assertion.Tally {
 	t := *in.Tally
 	t.Values = nil
 	for i, c := range in.candidates() {
-		if !c.outdone() {
+		if !c.outweighedByDenials() {
 			t.Values = append(t.Values, in.Tally.Values[i])
 		}
 	}
@@ -118,7 +118,7 @@ func (in *Input) markAnswers(ranked []Candidate) {
 		switch {
 		case c.is(UnknownValue):
 			return 2
-		case c.outdone():
+		case c.outweighedByDenials():
 			return 1
 		}
 		return 0

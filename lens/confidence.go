@@ -20,7 +20,7 @@ func (l confidence) Resolve(in Input) (*Resolution, error) {
 	r := resolve(l, in, all)
 	if r.supported() {
 		r.Confidence = r.Winner.Score
-		r.because("a claim for %s has the highest effective confidence, %.6g",
+		r.setReason("a claim for %s has the highest effective confidence, %.6g",
 			in.asWritten(r.Winner), r.Winner.Score)
 	}
 	return r, nil

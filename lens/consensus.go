@@ -19,7 +19,7 @@ func (l consensus) Resolve(in Input) (*Resolution, error) {
 	r := resolve(l, in, all)
 	if r.supported() {
 		r.Confidence = float64(r.Winner.Voices) / float64(r.Explanation.Voices)
-		r.because("%d of %s say %s",
+		r.setReason("%d of %s say %s",
 			r.Winner.Voices, plural(r.Explanation.Voices, "voice"), quoted(r.Winner))
 	}
 	return r, nil

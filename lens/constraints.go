@@ -144,7 +144,7 @@ func (constraints) Needs() Needs { return NeedsTally }
 func (l constraints) Resolve(in Input) (*Resolution, error) {
 	if !slices.Contains(ConstraintPredicates(), in.Predicate) {
 		return nil, fmt.Errorf("%w: constraints are read from the predicates %s, %s and %s, not from %q",
-			ErrNotForQuestion, MustUse, Forbidden, Requires, cut(in.Predicate))
+			ErrNotForQuestion, MustUse, Forbidden, Requires, truncateText(in.Predicate))
 	}
 	ranked := bySupport(in.Tally)
 	if in.Version >= RulesV3 {
@@ -156,7 +156,7 @@ func (l constraints) Resolve(in Input) (*Resolution, error) {
 		if in.Version < RulesV3 {
 			r.Conflict = Conflict{Status: Unanimous}
 		}
-		r.because("%s by %s; %s has the largest support",
+		r.setReason("%s by %s; %s has the largest support",
 			plural(uint64(len(ranked)), "constraint"), plural(r.Explanation.Voices, "voice"), quoted(r.Winner))
 	}
 	return r, nil

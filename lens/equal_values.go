@@ -19,7 +19,7 @@ func (r *Rules) joiner(g Grouping, version int) func([]assertion.ValueTally) []i
 }
 
 // joinerWith is joiner for values that may come from editions.
-func (r *Rules) joinerWith(ties *standings, g Grouping, version int) func([]assertion.ValueTally) []int {
+func (r *Rules) joinerWith(ties *tieTable, g Grouping, version int) func([]assertion.ValueTally) []int {
 	reader, alias := r.reader(version), r.valueAlias()
 	if d := r.Description; d != nil && !d.Removed && d.Tolerance != "" && g.Tolerance == (Tolerance{}) {
 		if t, err := ParseTolerance(d.Tolerance); err == nil {
@@ -30,7 +30,7 @@ func (r *Rules) joinerWith(ties *standings, g Grouping, version int) func([]asse
 		if len(values) < 2 {
 			return make([]int, len(values))
 		}
-		j := joining{ties.settle(bySupport(&assertion.Tally{Values: values}), level), map[assertion.ObjectValue]assertion.ObjectValue{}, ties}
+		j := valueJoiner{ties.sortTies(bySupport(&assertion.Tally{Values: values}), isTie), map[assertion.ObjectValue]assertion.ObjectValue{}, ties}
 		readings := j.joinSame(reader, alias, version)
 		if version >= RulesV3 {
 			j.joinConversions(reader)
@@ -47,23 +47,23 @@ func (r *Rules) joinerWith(ties *standings, g Grouping, version int) func([]asse
 			j.joinRanges(readings)
 		}
 		if g.Hierarchy {
-			g.joinPaths(j.candidates, j.stands)
+			g.joinPaths(j.candidates, j.countsFor)
 		}
 		return j.positions(values)
 	}
 }
 
-// joining is values on the way to be joined.
-type joining struct {
+// valueJoiner is values on the way to be joined.
+type valueJoiner struct {
 	// candidates are those that count for themselves so far, the strongest first, with
 	// the support of what counts for them.
 	candidates []Candidate
-	stands     map[assertion.ObjectValue]assertion.ObjectValue
-	ties       *standings
+	countsFor  map[assertion.ObjectValue]assertion.ObjectValue
+	ties       *tieTable
 }
 
 // joinSame joins values that say the same, and returns what each that is left says.
-func (j *joining) joinSame(reader *measure.Reader, alias func(string) string, version int) map[assertion.ObjectValue]measure.Reading {
+func (j *valueJoiner) joinSame(reader *measure.Reader, alias func(string) string, version int) map[assertion.ObjectValue]measure.Reading {
 	readings := make(map[assertion.ObjectValue]measure.Reading, len(j.candidates))
 	var first few.Map[measure.Reading, assertion.ObjectValue]
 	ranks := positionsOf(j.candidates)
@@ -82,13 +82,13 @@ func (j *joining) joinSame(reader *measure.Reader, alias func(string) string, ve
 				continue
 			}
 			if a, b := j.root(held), j.root(object); ranks[a] < ranks[b] {
-				j.stands[b] = a
+				j.countsFor[b] = a
 			} else if a != b {
-				j.stands[a] = b
+				j.countsFor[a] = b
 			}
 		}
 	}
-	j.elect(true)
+	j.chooseRepresentatives(true)
 	if version >= RulesV4 {
 		j.showCanonical(readings, reader, alias)
 	}
@@ -106,7 +106,7 @@ func nameOf(v assertion.ObjectValue) string {
 }
 
 // joinConversions joins amounts that are rounded conversions of a stronger one.
-func (j *joining) joinConversions(reader *measure.Reader) {
+func (j *valueJoiner) joinConversions(reader *measure.Reader) {
 	if !slices.ContainsFunc(j.candidates, func(c Candidate) bool { return c.Object.Kind() == assertion.KindText }) {
 		return
 	}
@@ -114,13 +114,13 @@ func (j *joining) joinConversions(reader *measure.Reader) {
 	for i := range values {
 		values[i] = j.candidates[i].Object
 	}
-	reader.Conversions(values, func(from, to int) { j.stands[values[from]] = values[to] })
-	j.elect(false)
+	reader.Conversions(values, func(from, to int) { j.countsFor[values[from]] = values[to] })
+	j.chooseRepresentatives(false)
 	j.merge()
 }
 
 // joinNear joins numbers that are near to a stronger one.
-func (j *joining) joinNear(t Tolerance, readings map[assertion.ObjectValue]measure.Reading) {
+func (j *valueJoiner) joinNear(t Tolerance, readings map[assertion.ObjectValue]measure.Reading) {
 	var points []scale.Point
 	for i := range j.candidates {
 		object := j.candidates[i].Object
@@ -133,12 +133,12 @@ func (j *joining) joinNear(t Tolerance, readings map[assertion.ObjectValue]measu
 		}
 	}
 	scale.JoinNear(points, t.near, j.joinRanks)
-	j.elect(false)
+	j.chooseRepresentatives(false)
 	j.merge()
 }
 
 // joinRanges lets a range count for the strongest value inside it.
-func (j *joining) joinRanges(readings map[assertion.ObjectValue]measure.Reading) {
+func (j *valueJoiner) joinRanges(readings map[assertion.ObjectValue]measure.Reading) {
 	var spans []scale.Span
 	for i := range j.candidates {
 		if r := readings[j.candidates[i].Object]; r.Type == assertion.TypeNumber || r.Type == assertion.TypeDate {
@@ -152,14 +152,14 @@ func (j *joining) joinRanges(readings map[assertion.ObjectValue]measure.Reading)
 }
 
 // joinRanks lets one candidate count for another.
-func (j *joining) joinRanks(from, to int) {
-	j.stands[j.candidates[from].Object] = j.candidates[to].Object
+func (j *valueJoiner) joinRanks(from, to int) {
+	j.countsFor[j.candidates[from].Object] = j.candidates[to].Object
 }
 
 // root is the value that one counts for in the end.
-func (j *joining) root(v assertion.ObjectValue) assertion.ObjectValue {
+func (j *valueJoiner) root(v assertion.ObjectValue) assertion.ObjectValue {
 	for {
-		next, ok := j.stands[v]
+		next, ok := j.countsFor[v]
 		if !ok {
 			return v
 		}
@@ -167,10 +167,10 @@ func (j *joining) root(v assertion.ObjectValue) assertion.ObjectValue {
 	}
 }
 
-// elect lets the tie rule choose the value that stands for each group. Among spellings that only
+// chooseRepresentatives lets the tie rule choose the value that stands for each group. Among spellings that only
 // editions give, it may choose any. Otherwise it chooses among those with the most support.
-func (j *joining) elect(spellings bool) {
-	if j.ties == nil || len(j.stands) == 0 {
+func (j *valueJoiner) chooseRepresentatives(spellings bool) {
+	if j.ties == nil || len(j.countsFor) == 0 {
 		return
 	}
 	groups := map[assertion.ObjectValue][]Candidate{}
@@ -179,20 +179,20 @@ func (j *joining) elect(spellings bool) {
 	}
 	for root, group := range groups {
 		if !spellings || !j.ties.bySourceOrder(group) {
-			group = sorted.Leading(group, level)
+			group = sorted.Leading(group, isTie)
 		}
 		j.ties.order(group)
 		if group[0].Object != root {
-			delete(j.stands, group[0].Object)
-			j.stands[root] = group[0].Object
+			delete(j.countsFor, group[0].Object)
+			j.countsFor[root] = group[0].Object
 		}
 	}
 }
 
 // merge adds the support of values to that of those that they count for, and orders
 // what is left.
-func (j *joining) merge() {
-	if len(j.stands) == 0 {
+func (j *valueJoiner) merge() {
+	if len(j.countsFor) == 0 {
 		return
 	}
 	positions := positionsOf(j.candidates)
@@ -205,7 +205,7 @@ func (j *joining) merge() {
 	}
 	left := j.candidates[:0]
 	for _, c := range j.candidates {
-		if _, gone := j.stands[c.Object]; !gone {
+		if _, gone := j.countsFor[c.Object]; !gone {
 			c.Score = c.Share
 			left = append(left, c)
 		}
@@ -215,7 +215,7 @@ func (j *joining) merge() {
 }
 
 // positions returns for each value the place of the one that it counts for.
-func (j *joining) positions(values []assertion.ValueTally) []int {
+func (j *valueJoiner) positions(values []assertion.ValueTally) []int {
 	var at few.Map[assertion.ObjectValue, int]
 	for i := range values {
 		at.Set(values[i].Object, i)

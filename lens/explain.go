@@ -42,7 +42,7 @@ func Explain(in Input, e *Explanation) {
 	all := make([]VoiceWeight, 0, len(in.Claims))
 	var weights []TruthWeight
 	if in.Truth != nil && in.Truth.Hash() != (assertion.Hash{}) {
-		in.heard = in.mostReliable()
+		in.voiceClaims = in.mostReliable()
 		weights = weighed(in, in.candidates()).Weights
 	}
 	for v := range in.voices() {
@@ -50,8 +50,8 @@ func Explain(in Input, e *Explanation) {
 		w := VoiceWeight{
 			Claim: c.Hash, Agent: v.agent, Source: c.SourceHash, Object: stated[c.Hash], Counted: c.Object,
 			Class: c.SourceClass, Timestamp: c.Timestamp, Confidence: c.Confidence,
-			Decay:     in.part(c),
-			Effective: in.left(c),
+			Decay:     in.decayFactor(c),
+			Effective: in.remainingConfidence(c),
 		}
 		w.Support = w.Effective * c.SourceClass.Weight()
 		if in.Votes != nil {

@@ -15,7 +15,7 @@ func (r *Rules) Grades(predicate string, claims []*assertion.Claim, at uint64, r
 	in := Input{Predicate: predicate, At: at, Stated: claims, Version: r.version(), Rules: *r}
 	var agents []assertion.AgentID
 	byAgent := map[assertion.AgentID][]statement{}
-	for _, s := range in.unreplaced(in.timely()) {
+	for _, s := range in.unreplaced(in.statementsInPeriod()) {
 		if byAgent[s.agent] == nil {
 			agents = append(agents, s.agent)
 		}

@@ -36,15 +36,17 @@ func (in Input) Without(drops func(*assertion.Claim) bool) (out Input, dropped i
 		again = Read(in.Subject, in.Predicate, kept, in.At, in.Grouping, in.Rules)
 	}
 	in.Stated, in.counted, in.Tally, in.Claims, in.Joined = kept, again.counted, again.Tally, again.Claims, again.Joined
-	in.heard, in.Denied, in.Elsewhen = again.heard, again.Denied, again.Elsewhen
+	in.voiceClaims, in.Denied, in.Elsewhen = again.voiceClaims, again.Denied, again.Elsewhen
 	return in, dropped
 }
 
-// left is what is left of the confidence in a claim.
-func (in *Input) left(c *assertion.Claim) float64 { return c.Confidence * in.part(c) }
+// remainingConfidence is what is left of the confidence in a claim.
+func (in *Input) remainingConfidence(c *assertion.Claim) float64 {
+	return c.Confidence * in.decayFactor(c)
+}
 
-// part is the part of its confidence that a claim's age has left.
-func (in *Input) part(c *assertion.Claim) float64 {
+// decayFactor is the part of its confidence that a claim's age has left.
+func (in *Input) decayFactor(c *assertion.Claim) float64 {
 	if in.Version < RulesV2 {
 		return c.SourceClass.EffectiveConfidence(1, c.Timestamp, in.At)
 	}
@@ -56,10 +58,10 @@ func (in *Input) voices() iter.Seq[voice] {
 	if in.Version < RulesV2 {
 		return voices(in.Claims)
 	}
-	if in.heard == nil && in.Version >= RulesV3 && in.prepared == nil {
+	if in.voiceClaims == nil && in.Version >= RulesV3 && in.prepared == nil {
 		return slices.Values(in.oneOfEachVoice(func(a, b *statement) bool { return in.compareStrength(*a, *b) < 0 }))
 	}
-	return slices.Values(in.heard)
+	return slices.Values(in.voiceClaims)
 }
 
 // current returns the claims that are the newest of at least one of their

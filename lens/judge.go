@@ -58,9 +58,9 @@ type judge struct {
 	// deniedRanges are the denials that also deny the values inside theirs.
 	deniedRanges []*assertion.ValueTally
 	// denials says how the denials of a value fare against it.
-	denials map[assertion.ObjectValue]outcome
-	// ballots are the answers of the sources; nil unless one of them is a list.
-	ballots []ballotOfSource
+	denials map[assertion.ObjectValue]contestResult
+	// sourceAnswers are the answers of the sources; nil unless one of them is a list.
+	sourceAnswers []sourceAnswer
 	// inLists are the values that some source gives together with others.
 	inLists map[assertion.ObjectValue]bool
 	// contested counts the statements that were weighed against single values.
@@ -69,7 +69,7 @@ type judge struct {
 	outdated           []Candidate
 	outdatedStatements []statement
 	// outvoted is the rival that the dissent of the last judgement is due to, if no shown value has as much.
-	outvoted outvoted
+	outvoted outvotedRival
 	// preferring says that a preferred source gives the answer.
 	preferring bool
 	// byValue indexes in.statements.
@@ -83,8 +83,8 @@ type side struct {
 
 type sides = few.Map[side, bool]
 
-// shown is a value that answers the question.
-type shown struct {
+// shownValue is a value that answers the question.
+type shownValue struct {
 	*Candidate
 	denied, tied, continues bool
 }
@@ -92,12 +92,12 @@ type shown struct {
 // judge completes a Resolution whose values a lens has ranked. It moves back those that cannot be
 // the answer. If the lens's usual reason would then be false, it gives the reason itself.
 func (in *Input) judge(l Lens, ranked []Candidate, r *Resolution) []Candidate {
-	j := judge{in: in, lens: l, values: in.relations(), ranked: ranked, ballots: in.ballots()}
+	j := judge{in: in, lens: l, values: in.relations(), ranked: ranked, sourceAnswers: in.sourceAnswers()}
 	var first assertion.ObjectValue
 	if len(ranked) > 0 {
 		first = ranked[0].Object
 	}
-	j.inLists = valuesInLists(j.ballots)
+	j.inLists = valuesInLists(j.sourceAnswers)
 	j.weighDenials()
 	j.reorder()
 	answer, preferred := j.prefer(j.choose())
@@ -160,7 +160,7 @@ func (j *judge) findNone() {
 }
 
 // choose returns the values that answer the question by the evidence.
-func (j *judge) choose() (answer []shown) {
+func (j *judge) choose() (answer []shownValue) {
 	open := 0
 	for open < len(j.ranked) && !IsUnknown(j.ranked[open].Object) && j.denials[j.ranked[open].Object] != lost {
 		open++
@@ -171,55 +171,55 @@ func (j *judge) choose() (answer []shown) {
 	for i, n := 0, len(answer); i < n; i++ {
 		if j.denials[answer[i].Object] == drawn && answer[i].Denied.Voices > 0 {
 			answer[i].tied = true
-			answer = append(answer, shown{Candidate: answer[i].Candidate, denied: true, tied: true})
+			answer = append(answer, shownValue{Candidate: answer[i].Candidate, denied: true, tied: true})
 		}
 	}
 	if open == 0 || j.values.many { // otherwise the answer implies that the other values do not hold
 		for _, denied := range [][]Candidate{j.ranked[open:], j.deniedOnly} {
 			for i := range denied {
 				if c := &denied[i]; c.Denied.Voices > 0 && (c.Voices == 0 || j.denials[c.Object] == lost) && !j.deniesShown(c, answer) {
-					answer = append(answer, shown{Candidate: c, denied: true})
+					answer = append(answer, shownValue{Candidate: c, denied: true})
 				}
 			}
 		}
 	}
 	if len(answer) == 0 && len(j.ranked) > 0 {
-		answer = append(answer, shown{Candidate: &j.ranked[0]}) // nobody knows
+		answer = append(answer, shownValue{Candidate: &j.ranked[0]}) // nobody knows
 	}
 	return answer
 }
 
 // deniesShown reports whether a denied range has a value inside that holds all the same.
-func (j *judge) deniesShown(c *Candidate, answer []shown) bool {
-	return len(j.deniedRanges) > 0 && slices.ContainsFunc(answer, func(s shown) bool { return !s.denied && j.values.contains(c.Object, s.Object) })
+func (j *judge) deniesShown(c *Candidate, answer []shownValue) bool {
+	return len(j.deniedRanges) > 0 && slices.ContainsFunc(answer, func(s shownValue) bool { return !s.denied && j.values.contains(c.Object, s.Object) })
 }
 
 // maxTied bounds the values that are shown as tied. Any further ones are rivals.
 const maxTied = 100
 
 // chooseAmong returns the lens's winner, what is tied with it, and what can hold together with it.
-func (j *judge) chooseAmong(open []Candidate) []shown {
+func (j *judge) chooseAmong(open []Candidate) []shownValue {
 	first := &open[0]
-	answer, afterNone := []shown{{Candidate: first}}, isNone(first.Object)
+	answer, afterNone := []shownValue{{Candidate: first}}, isNone(first.Object)
 	withFirst := j.alwaysWith(first.Object)
 	for i := 1; i < len(open); i++ {
 		switch c := &open[i]; {
 		case len(answer) < maxTied && tied(j.lens, first, c) && j.contradict(first.Object, c.Object):
 			answer[0].tied = true
-			answer = append(answer, shown{Candidate: c, tied: true})
+			answer = append(answer, shownValue{Candidate: c, tied: true})
 		case j.values.many:
 			afterNone = afterNone || isNone(c.Object)
 			if !afterNone || !isNone(c.Object) && tied(j.lens, c, &j.none[0]) {
-				answer = append(answer, shown{Candidate: c})
+				answer = append(answer, shownValue{Candidate: c})
 			}
 		case withFirst[c.Object] && c.Denied.Voices == 0, j.inLists[c.Object] && j.holdsInList(c):
-			answer = append(answer, shown{Candidate: c})
+			answer = append(answer, shownValue{Candidate: c})
 		}
 	}
-	if answer[0].tied && j.ballots != nil { // the other values of the winner's list are as tied as it is
+	if answer[0].tied && j.sourceAnswers != nil { // the other values of the winner's list are as tied as it is
 		for i := range open {
 			if c := &open[i]; len(answer) < maxTied && tied(j.lens, first, c) && j.inLists[c.Object] && !isShown(answer, c.Object, false) {
-				answer = append(answer, shown{Candidate: c})
+				answer = append(answer, shownValue{Candidate: c})
 			}
 		}
 		for i := range answer {
@@ -230,8 +230,8 @@ func (j *judge) chooseAmong(open []Candidate) []shown {
 	return answer
 }
 
-func isShown(answer []shown, value assertion.ObjectValue, denied bool) bool {
-	return slices.ContainsFunc(answer, func(s shown) bool { return s.Object == value && s.denied == denied })
+func isShown(answer []shownValue, value assertion.ObjectValue, denied bool) bool {
+	return slices.ContainsFunc(answer, func(s shownValue) bool { return s.Object == value && s.denied == denied })
 }
 
 func (c *Candidate) value(denied bool) Value {
@@ -243,7 +243,7 @@ func (c *Candidate) value(denied bool) Value {
 
 // judgement gives the shown values their verdicts, and sorts the others. The balances are
 // those of the shown values, and then those of the outvoted ones.
-func (j *judge) judgement(answer []shown) (*Judgement, []balance) {
+func (j *judge) judgement(answer []shownValue) (*Judgement, []balance) {
 	out, balances := &Judgement{Verdict: Unclaimed}, make([]balance, 0, len(answer))
 	showing := new(sides)
 	for _, s := range answer {
@@ -271,7 +271,7 @@ func (j *judge) judgement(answer []shown) (*Judgement, []balance) {
 }
 
 // addOthers adds the values that are not shown.
-func (j *judge) addOthers(out *Judgement, answer []shown, showing *sides) {
+func (j *judge) addOthers(out *Judgement, answer []shownValue, showing *sides) {
 	first, newest := answer[0], uint64(0)
 	for _, s := range answer {
 		newest = max(newest, s.value(s.denied).Newest)
@@ -282,7 +282,7 @@ func (j *judge) addOthers(out *Judgement, answer []shown, showing *sides) {
 	}
 	addRival := func(v Value, refuted uint64) {
 		out.Rivals = append(out.Rivals, v)
-		if v.Newest > max(newest, refuted) && j.in.ties.datable(v, answer) {
+		if v.Newest > max(newest, refuted) && j.in.ties.datesComparable(v, answer) {
 			out.Newer, newest = &v, v.Newest
 		}
 	}
@@ -363,14 +363,14 @@ func (j *judge) conflict(judgement *Judgement, balances []balance) (c Conflict) 
 		}
 		contradicting = slices.DeleteFunc(slices.Clone(j.ranked), func(c Candidate) bool { return compatible[c.Object] })
 	}
-	if j.ballots == nil {
+	if j.sourceAnswers == nil {
 		c = j.in.conflict(contradicting)
 	}
 	_, chosen := j.in.Rules.decay()
 	aged, newestFor, newestAgainst := 0.0, uint64(0), uint64(0)
 	for _, b := range balances {
 		aged, newestFor, newestAgainst = max(aged, b.agedDissent()), max(newestFor, b.pro.newest), max(newestAgainst, b.contra.newest)
-		if j.ballots == nil || b.contra.voices == 0 {
+		if j.sourceAnswers == nil || b.contra.voices == 0 {
 			continue
 		}
 		sides := []weight{{b.pro.stated, b.pro.voices}, {b.contra.stated, b.contra.voices}}

@@ -84,15 +84,15 @@ func (in *Input) Overrules(later, earlier assertion.DecidedValue) bool {
 
 // decided returns the judgement with the decided values first. Other values stay if they can hold with
 // those, unless the decision is the whole answer.
-func (j *judge) decided(answer []shown, undecided *Judgement) *Judgement {
+func (j *judge) decided(answer []shownValue, undecided *Judgement) *Judgement {
 	d := j.in.decisionDetail()
 	var rulings []assertion.Ruling
-	var ruled []shown
+	var ruled []shownValue
 	for _, r := range d.Rulings {
 		if !slices.ContainsFunc(rulings, func(later assertion.Ruling) bool {
 			return j.in.Overrules(assertion.DecidedValue{Value: later.Value, Denied: later.Denied}, assertion.DecidedValue{Value: r.Value, Denied: r.Denied})
 		}) {
-			rulings, ruled = append(rulings, r), append(ruled, shown{Candidate: j.candidateOf(r.Value), denied: r.Denied})
+			rulings, ruled = append(rulings, r), append(ruled, shownValue{Candidate: j.candidateOf(r.Value), denied: r.Denied})
 		}
 	}
 	with, rest := slices.Clone(ruled), answer
@@ -101,7 +101,7 @@ func (j *judge) decided(answer []shown, undecided *Judgement) *Judgement {
 	}
 	for _, s := range rest {
 		coexists := j.values.many || j.inLists[s.Object] && !d.Itemized
-		overruled := func(r shown) bool { return r.Object == s.Object || !r.denied && j.contradict(r.Object, s.Object) }
+		overruled := func(r shownValue) bool { return r.Object == s.Object || !r.denied && j.contradict(r.Object, s.Object) }
 		if coexists && !IsUnknown(s.Object) && !slices.ContainsFunc(ruled, overruled) {
 			with = append(with, s)
 		}
@@ -128,7 +128,7 @@ func (j *judge) decided(answer []shown, undecided *Judgement) *Judgement {
 		return out
 	}
 	out.Reason = "A reviewer has settled the question on " + j.quoteSome(out.Shown[:len(ruled)]) + "." + why
-	agrees := !slices.ContainsFunc(ruled, func(r shown) bool { return !isShown(answer, r.Object, r.denied) })
+	agrees := !slices.ContainsFunc(ruled, func(r shownValue) bool { return !isShown(answer, r.Object, r.denied) })
 	if len(answer) > 0 && (!agrees || d.Itemized && undecided.Verdict != Tied && len(answer) > len(ruled)) {
 		out.Reason += " Without the decision, the answer would be " + j.quoteSome(undecided.Shown) + "."
 	}
@@ -137,14 +137,14 @@ func (j *judge) decided(answer []shown, undecided *Judgement) *Judgement {
 
 // despiteNone returns the answer of the evidence. If a decision has overruled its "none", it returns
 // the values that have lost to that instead, since nobody has decided on them.
-func (j *judge) despiteNone(answer, ruled []shown) []shown {
-	if len(j.none) == 0 || !isShown(answer, j.none[0].Object, false) || !slices.ContainsFunc(ruled, func(r shown) bool { return r.denied == isNone(r.Object) }) {
+func (j *judge) despiteNone(answer, ruled []shownValue) []shownValue {
+	if len(j.none) == 0 || !isShown(answer, j.none[0].Object, false) || !slices.ContainsFunc(ruled, func(r shownValue) bool { return r.denied == isNone(r.Object) }) {
 		return answer
 	}
-	rest := slices.DeleteFunc(slices.Clone(answer), func(s shown) bool { return !s.denied })
+	rest := slices.DeleteFunc(slices.Clone(answer), func(s shownValue) bool { return !s.denied })
 	for i := range j.ranked {
 		if c := &j.ranked[i]; !isNone(c.Object) && j.denials[c.Object] != lost {
-			rest = append(rest, shown{Candidate: c, tied: isShown(answer, c.Object, true)})
+			rest = append(rest, shownValue{Candidate: c, tied: isShown(answer, c.Object, true)})
 		}
 	}
 	return rest
@@ -165,13 +165,13 @@ func (j *judge) candidateOf(value assertion.ObjectValue) *Candidate {
 }
 
 // challenge says what has happened since a value was decided, and is empty if nothing has.
-func (j *judge) challenge(r assertion.Ruling, s shown, oneOfSeveral bool) (why string) {
+func (j *judge) challenge(r assertion.Ruling, s shownValue, oneOfSeveral bool) (why string) {
 	decision, verb := "the decision", "gave"
 	if oneOfSeveral {
 		decision += " on " + j.quote(r.Value)
 	}
 	later := func(c statement) bool { return c.lastIndex() > r.LogIndex }
-	contradicted := !s.denied && slices.ContainsFunc(j.contrary(s.Object), later)
+	contradicted := !s.denied && slices.ContainsFunc(j.statementsAgainst(s.Object), later)
 	if !s.denied && j.in.Version >= RulesV4 { // what only another rival has overtaken still speaks against the decision
 		contradicted = contradicted || slices.ContainsFunc(j.outdatedStatements, func(c statement) bool {
 			return later(c) && !c.denies && j.values.exclude(s.Object, c.value)
@@ -201,9 +201,9 @@ func (j *judge) challenge(r assertion.Ruling, s shown, oneOfSeveral bool) (why s
 
 // addedSince reports whether a value that a whole answer lacks was stated after a log index. A list
 // that has the decided values and one more contradicts none of them.
-func (j *judge) addedSince(whole []shown, index uint64) bool {
-	return j.ballots != nil && slices.ContainsFunc(j.in.statements, func(c statement) bool {
-		return !c.denies && c.lastIndex() > index && !slices.ContainsFunc(whole, func(s shown) bool { return !j.values.exclude(s.Object, c.value) })
+func (j *judge) addedSince(whole []shownValue, index uint64) bool {
+	return j.sourceAnswers != nil && slices.ContainsFunc(j.in.statements, func(c statement) bool {
+		return !c.denies && c.lastIndex() > index && !slices.ContainsFunc(whole, func(s shownValue) bool { return !j.values.exclude(s.Object, c.value) })
 	})
 }
 

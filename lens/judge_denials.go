@@ -6,11 +6,11 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// outcome is how a value fares against what contradicts it, by the measure of a lens.
-type outcome int
+// contestResult is how a value fares against what contradicts it, by the measure of a lens.
+type contestResult int
 
 const (
-	won outcome = iota
+	won contestResult = iota
 	drawn
 	lost
 )
@@ -41,7 +41,7 @@ func (j *judge) weighDenials() {
 	}
 	slices.SortStableFunc(j.deniedRanges, func(a, b *assertion.ValueTally) int { return compareSums(b.Support(), a.Support()) })
 	j.deniedRanges = j.deniedRanges[:min(len(j.deniedRanges), maxDeniedRanges)]
-	j.denials = map[assertion.ObjectValue]outcome{}
+	j.denials = map[assertion.ObjectValue]contestResult{}
 	for i := range j.ranked {
 		j.denials[j.ranked[i].Object] = j.againstDenials(&j.ranked[i])
 	}
@@ -49,7 +49,7 @@ func (j *judge) weighDenials() {
 }
 
 // againstDenials is how a value fares against its denials and those of the ranges that it lies in.
-func (j *judge) againstDenials(c *Candidate) outcome {
+func (j *judge) againstDenials(c *Candidate) contestResult {
 	denials, support := [][]statement{j.statementsOn(c.Object, true)}, c.Denied.Support
 	for _, d := range j.deniedRanges {
 		if j.values.contains(d.Object, c.Object) {
@@ -94,13 +94,13 @@ func (j *judge) statementsOn(value assertion.ObjectValue, denies bool) []stateme
 
 // contest lets the lens choose between a value and the statements against it. This gives a denial
 // the weight that a claim of its source would have under that lens.
-func (j *judge) contest(value assertion.ObjectValue, against []statement) outcome {
+func (j *judge) contest(value assertion.ObjectValue, against []statement) contestResult {
 	result, _, _ := j.rankAgainst(value, against)
 	return result
 }
 
 // rankAgainst is contest with the lens's input and ranking, which are nil if nothing is against the value.
-func (j *judge) rankAgainst(value assertion.ObjectValue, against []statement) (outcome, *Input, *Resolution) {
+func (j *judge) rankAgainst(value assertion.ObjectValue, against []statement) (contestResult, *Input, *Resolution) {
 	if len(against) == 0 {
 		return won, nil, nil
 	}
@@ -126,11 +126,11 @@ func (j *judge) rankAgainst(value assertion.ObjectValue, against []statement) (o
 	return won, &in, r
 }
 
-// contrary returns the statements against a value: its denials, and the answers that exclude it.
-func (j *judge) contrary(value assertion.ObjectValue) (against []statement) {
+// statementsAgainst returns the statements against a value: its denials, and the answers that exclude it.
+func (j *judge) statementsAgainst(value assertion.ObjectValue) (against []statement) {
 	for _, s := range j.in.statements {
 		denies := s.denies && (s.value == value || j.values.contains(s.value, value))
-		if denies || !s.denies && j.ballots == nil && j.values.exclude(value, s.value) {
+		if denies || !s.denies && j.sourceAnswers == nil && j.values.exclude(value, s.value) {
 			against = append(against, s)
 		}
 	}

@@ -7,17 +7,17 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// ballotOfSource is one agent's answer on one source: a single value, or a list.
-type ballotOfSource struct {
+// sourceAnswer is one agent's answer on one source: a single value, or a list.
+type sourceAnswer struct {
 	// statement is the strongest of the answer's statements. Its value is the least of the answer's,
 	// so that the same list by two agents is one voice.
 	statement
 	values map[assertion.ObjectValue]bool
 }
 
-// ballots returns the answers of the sources, if any of them is a list of several values. A
+// sourceAnswers returns the answers of the sources, if any of them is a list of several values. A
 // predicate with many values has none, because a source need not give all of its values.
-func (in *Input) ballots() (all []ballotOfSource) {
+func (in *Input) sourceAnswers() (all []sourceAnswer) {
 	if in.Rules.many(in.Predicate) || !slices.ContainsFunc(in.statements, func(s statement) bool { return s.list != "" }) {
 		return nil
 	}
@@ -34,7 +34,7 @@ func (in *Input) ballots() (all []ballotOfSource) {
 		at, ok := positions[who]
 		if !ok {
 			at = len(all)
-			positions[who], all = at, append(all, ballotOfSource{s, map[assertion.ObjectValue]bool{}})
+			positions[who], all = at, append(all, sourceAnswer{s, map[assertion.ObjectValue]bool{}})
 		}
 		b := &all[at]
 		least := slices.MinFunc([]assertion.ObjectValue{b.value, s.value}, assertion.ObjectValue.Compare)
@@ -54,7 +54,7 @@ func (in *Input) ballots() (all []ballotOfSource) {
 			}
 		}
 		if !joined {
-			all = append(all, ballotOfSource{s, map[assertion.ObjectValue]bool{s.value: true}})
+			all = append(all, sourceAnswer{s, map[assertion.ObjectValue]bool{s.value: true}})
 		}
 	}
 	for _, s := range in.overtaken { // its source has not left it out
@@ -69,7 +69,7 @@ func (in *Input) ballots() (all []ballotOfSource) {
 }
 
 // valuesInLists returns the values that some source gives together with others.
-func valuesInLists(ballots []ballotOfSource) (listed map[assertion.ObjectValue]bool) {
+func valuesInLists(ballots []sourceAnswer) (listed map[assertion.ObjectValue]bool) {
 	for _, b := range ballots {
 		if len(b.values) > 1 {
 			if listed == nil {
@@ -84,7 +84,7 @@ func valuesInLists(ballots []ballotOfSource) (listed map[assertion.ObjectValue]b
 // alwaysWith returns the values that are in every answer which has a certain one. They have the same
 // answers for and against them, so a list is not torn apart where it is the strongest answer.
 func (j *judge) alwaysWith(value assertion.ObjectValue) (common map[assertion.ObjectValue]bool) {
-	for _, b := range j.ballots {
+	for _, b := range j.sourceAnswers {
 		switch {
 		case !b.values[value]:
 		case common == nil:
@@ -97,7 +97,7 @@ func (j *judge) alwaysWith(value assertion.ObjectValue) (common map[assertion.Ob
 }
 
 // keepListsTogether moves each tied value up to the first one that it always comes with.
-func (j *judge) keepListsTogether(answer []shown) {
+func (j *judge) keepListsTogether(answer []shownValue) {
 	for next := 0; j.in.Version >= RulesV4 && next < len(answer); {
 		head, with := answer[next], j.alwaysWith(answer[next].Object)
 		next++
@@ -113,13 +113,13 @@ func (j *judge) keepListsTogether(answer []shown) {
 
 // contradict reports whether two values exclude each other, and no source gives them together.
 func (j *judge) contradict(a, b assertion.ObjectValue) bool {
-	return j.values.exclude(a, b) && !slices.ContainsFunc(j.ballots, func(one ballotOfSource) bool { return one.values[a] && one.values[b] })
+	return j.values.exclude(a, b) && !slices.ContainsFunc(j.sourceAnswers, func(one sourceAnswer) bool { return one.values[a] && one.values[b] })
 }
 
 // answersWithout returns one statement for each answer that has neither a value nor anything
 // compatible with it. For a fact that changes, an answer from before the value came is left out.
 func (j *judge) answersWithout(value assertion.ObjectValue) (against []statement) {
-	for _, b := range j.ballots {
+	for _, b := range j.sourceAnswers {
 		without := !b.values[value]
 		for other := range b.values {
 			without = without && j.values.exclude(value, other)
@@ -137,9 +137,9 @@ func (j *judge) answersWithout(value assertion.ObjectValue) (against []statement
 
 // holdsInList reports whether a value of a list has no more against it than for it.
 func (j *judge) holdsInList(c *Candidate) bool {
-	j.contested += len(j.ballots) + len(j.in.updates)
+	j.contested += len(j.sourceAnswers) + len(j.in.updates)
 	if j.contested > maxContested {
-		return 2*c.Voices >= uint64(len(j.ballots))
+		return 2*c.Voices >= uint64(len(j.sourceAnswers))
 	}
 	return j.contest(c.Object, append(j.answersWithout(c.Object), j.statementsOn(c.Object, true)...)) != lost
 }

@@ -9,9 +9,9 @@ import (
 // maxOutvoted bounds the outvoted values, strongest first, whose share is worked out.
 const maxOutvoted = 10
 
-// outvoted is a rival that could hold together with the shown values, and has lost to its denials, to
+// outvotedRival is a rival that could hold together with the shown values, and has lost to its denials, to
 // "none", or to the answers that leave it out. It speaks against no shown value, but against the answer.
-type outvoted struct {
+type outvotedRival struct {
 	*Candidate
 	// dissent is its share of the support for and against it.
 	dissent float64
@@ -21,7 +21,7 @@ type outvoted struct {
 // never calm. It returns their balances, in which they are what is against. If one of them has more
 // dissent than any shown value, j.outvoted is set.
 func (j *judge) addOutvoted(out *Judgement, showing *sides) (balances []balance) {
-	j.outvoted = outvoted{}
+	j.outvoted = outvotedRival{}
 	if j.in.Version < RulesV4 || len(out.Rivals) == 0 {
 		return nil
 	}
@@ -33,7 +33,7 @@ func (j *judge) addOutvoted(out *Judgement, showing *sides) (balances []balance)
 			dissent = max(dissent, min(j.dissent(j.withoutRivals(out, c).balanceAgainst(c, out.Shown[0])), DisputedFrom))
 		}
 		if dissent > out.Dissent || out.Dissent == 0 && j.outvoted.Candidate == nil {
-			out.Dissent, j.outvoted = dissent, outvoted{c, dissent}
+			out.Dissent, j.outvoted = dissent, outvotedRival{c, dissent}
 		}
 		balances = append(balances, b)
 	}
@@ -47,7 +47,7 @@ func (j *judge) addOutvoted(out *Judgement, showing *sides) (balances []balance)
 // outvotedRivals returns the strongest of the rivals that the dissent of the shown values leaves out.
 func (j *judge) outvotedRivals(out *Judgement, showing *sides) (found []*Candidate) {
 	first := out.Shown[0]
-	if j.ballots == nil && j.denials == nil && !j.values.many { // as for most questions
+	if j.sourceAnswers == nil && j.denials == nil && !j.values.many { // as for most questions
 		return nil
 	}
 	rivals := statedAmong(out.Rivals)
@@ -90,7 +90,7 @@ func (j *judge) withoutRivals(out *Judgement, but *Candidate) *judge {
 	rivals, calm := statedAmong(out.Rivals), *j
 	calm.outdated = nil
 	calm.ranked = slices.DeleteFunc(slices.Clone(j.ranked), func(c Candidate) bool { return rivals[c.Object] && c.Object != but.Object })
-	calm.ballots = slices.DeleteFunc(slices.Clone(j.ballots), func(b ballotOfSource) bool {
+	calm.sourceAnswers = slices.DeleteFunc(slices.Clone(j.sourceAnswers), func(b sourceAnswer) bool {
 		for value := range b.values {
 			if !rivals[value] {
 				return false

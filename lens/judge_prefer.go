@@ -17,8 +17,8 @@ type Preference struct {
 	Divided bool
 }
 
-// preferred is what the first preferred source that answers has to say.
-type preferred struct {
+// preferredAnswer is what the first preferred source that answers has to say.
+type preferredAnswer struct {
 	Preference
 	statements []statement
 	// spellings has the values that are shown, as the source writes them.
@@ -39,7 +39,7 @@ func (in *Input) isPreferredEdition(s *statement) bool {
 }
 
 // firstPreferred finds the first preferred source that answers among some statements, or returns nil.
-func (in *Input) firstPreferred(statements []statement) *preferred {
+func (in *Input) firstPreferred(statements []statement) *preferredAnswer {
 	sources := in.Rules.Description.Preferred()
 	if len(sources) == 0 {
 		return nil
@@ -52,7 +52,7 @@ func (in *Input) firstPreferred(statements []statement) *preferred {
 	}
 	for i := range said {
 		if slices.ContainsFunc(said[i], func(s statement) bool { return !s.denies }) {
-			return &preferred{Preference: Preference{Source: in.Rules.Description.Prefer[i]}, statements: said[i]}
+			return &preferredAnswer{Preference: Preference{Source: in.Rules.Description.Prefer[i]}, statements: said[i]}
 		}
 	}
 	return nil
@@ -80,7 +80,7 @@ func (in *Input) keepPreferred(current []statement) []statement {
 func (in *Input) Prefer(claims []*assertion.Claim, editions map[assertion.Hash]*assertion.Recorded[*assertion.ImportStep]) {
 	own, roots := *in, countsFor(in.Tally)
 	own.Stated, own.Rules.Editions = claims, editions
-	for _, s := range own.unreplaced(own.timely()) {
+	for _, s := range own.unreplaced(own.statementsInPeriod()) {
 		s.value = rootOf(roots, s.value)
 		if own.speaksFor(&s) {
 			in.preferable = append(in.preferable, s)
@@ -90,7 +90,7 @@ func (in *Input) Prefer(claims []*assertion.Claim, editions map[assertion.Hash]*
 
 // prefer returns the values of the preferred source in the place of those that the evidence has
 // chosen, and ranks them first. If no preferred source answers, it returns the chosen ones and nil.
-func (j *judge) prefer(chosen []shown) ([]shown, *preferred) {
+func (j *judge) prefer(chosen []shownValue) ([]shownValue, *preferredAnswer) {
 	statements := j.in.statements
 	if j.in.Source == FromAggregates {
 		statements = j.in.preferable
@@ -104,26 +104,30 @@ func (j *judge) prefer(chosen []shown) ([]shown, *preferred) {
 		p.instead = append(p.instead, s.value(s.denied))
 		if !s.denied && p.shows(s.Object) {
 			agreeing++
-		} else if inMostLists := j.ballots != nil && 2*s.Voices > uint64(len(j.ballots)); !s.denied && !s.tied && (inMostLists || j.values.many) {
+		} else if inMostLists := j.sourceAnswers != nil && 2*s.Voices > uint64(len(j.sourceAnswers)); !s.denied && !s.tied && (inMostLists || j.values.many) {
 			p.Outvoted = true
 		}
 	}
 	p.Outvoted = p.Outvoted || agreeing < len(p.spellings)
-	place := map[bool]int{true: 0, false: 1}
-	slices.SortStableFunc(j.ranked, func(a, b Candidate) int { return cmp.Compare(place[p.shows(a.Object)], place[p.shows(b.Object)]) })
+	precedence := map[bool]int{true: 0, false: 1}
+	slices.SortStableFunc(j.ranked, func(a, b Candidate) int {
+		return cmp.Compare(precedence[p.shows(a.Object)], precedence[p.shows(b.Object)])
+	})
 	j.findNone()
-	answer := make([]shown, 0, len(p.spellings))
+	answer := make([]shownValue, 0, len(p.spellings))
 	for i := 0; i < len(j.ranked) && p.shows(j.ranked[i].Object); i++ {
-		answer = append(answer, shown{Candidate: &j.ranked[i]})
+		answer = append(answer, shownValue{Candidate: &j.ranked[i]})
 	}
 	return answer, p
 }
 
-func (p *preferred) shows(value assertion.ObjectValue) bool { return !p.spellings[value].IsZero() }
+func (p *preferredAnswer) shows(value assertion.ObjectValue) bool {
+	return !p.spellings[value].IsZero()
+}
 
 // chooseFrom finds the values to show. They are the one of the source that the lens ranks first,
 // and those that the source gives together with it.
-func (j *judge) chooseFrom(p *preferred) bool {
+func (j *judge) chooseFrom(p *preferredAnswer) bool {
 	type list struct {
 		row
 		name string
@@ -156,7 +160,7 @@ func (j *judge) chooseFrom(p *preferred) bool {
 }
 
 // markPreferred spells the shown values as the preferred source does, apart from those that are decided.
-func (j *judge) markPreferred(out *Judgement, p *preferred) {
+func (j *judge) markPreferred(out *Judgement, p *preferredAnswer) {
 	if p == nil || out.Preferred != nil {
 		return
 	}
@@ -168,7 +172,7 @@ func (j *judge) markPreferred(out *Judgement, p *preferred) {
 }
 
 // preferredReason explains the answer of a preferred source, before it is spelt as that source does.
-func (j *judge) preferredReason(out *Judgement, balances []balance, p *preferred) string {
+func (j *judge) preferredReason(out *Judgement, balances []balance, p *preferredAnswer) string {
 	worst := max(slices.IndexFunc(out.Shown, func(v Value) bool { return v.Verdict == out.Verdict }), 0)
 	spelt := *out
 	spelt.Shown = slices.Clone(out.Shown)

@@ -65,7 +65,7 @@ func (l layered) resolve(in Input) (LayeredResult, *Resolution) {
 		r.Explanation = result.Explanation
 	}
 	if r.supported() {
-		r.because("%s", result.Explanation.Decision)
+		r.setReason("%s", result.Explanation.Decision)
 		r.Explanation.TieBreak, r.Confidence = result.Explanation.TieBreak, r.Winner.Score
 		if in.Version < RulesV3 {
 			r.Confidence = result.Tiers[0].Winner.Share
@@ -84,7 +84,7 @@ func (l layered) layers(in Input) (LayeredResult, []Candidate) {
 	result := LayeredResult{Tiers: []TierResult{}}
 	var strongest []Candidate
 	for _, class := range assertion.SourceClasses() {
-		ranked := in.ties.settle(bySupport(in.Tally.OfClass(class)), level)
+		ranked := in.ties.sortTies(bySupport(in.Tally.OfClass(class)), isTie)
 		if len(ranked) == 0 {
 			continue
 		}
@@ -120,9 +120,9 @@ func (in *Input) firstUndenied(ranked []Candidate, class assertion.SourceClass) 
 		return 0
 	}
 	denied := candidates(in.Denied.OfClass(class))
-	places := positionsOf(denied)
+	indexes := positionsOf(denied)
 	return slices.IndexFunc(ranked, func(c Candidate) bool {
-		at, ok := places[c.Object]
+		at, ok := indexes[c.Object]
 		return !ok || compareSums(denied[at].Support, c.Support) <= 0
 	})
 }
@@ -138,9 +138,9 @@ func (layered) overall(in *Input, strongest []Candidate) []Candidate {
 	ordered := make([]Candidate, len(strongest), len(all))
 	var rest []Candidate
 	for _, c := range all {
-		if place, ok := positions[c.Object]; ok {
-			c.Score = strongest[place].Share
-			ordered[place] = c
+		if idx, ok := positions[c.Object]; ok {
+			c.Score = strongest[idx].Share
+			ordered[idx] = c
 		} else {
 			rest = append(rest, c)
 		}
@@ -154,13 +154,13 @@ func crossTierConflict(tiers []TierResult) float64 {
 	positions := make(map[assertion.ObjectValue]int, len(tiers))
 	var shares []float64 // by distinct winner, in the order of tiers: sums do not depend on map order
 	for _, tier := range tiers {
-		place, ok := positions[tier.Winner.Object]
+		idx, ok := positions[tier.Winner.Object]
 		if !ok {
-			place = len(shares)
-			positions[tier.Winner.Object] = place
+			idx = len(shares)
+			positions[tier.Winner.Object] = idx
 			shares = append(shares, 0)
 		}
-		shares[place] += tier.Class.Weight()
+		shares[idx] += tier.Class.Weight()
 		total += tier.Class.Weight()
 	}
 	for i := range shares {

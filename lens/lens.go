@@ -67,8 +67,8 @@ type Input struct {
 	Denied *assertion.Tally
 	// Elsewhen is how many claims hold at other times only.
 	Elsewhen int
-	// heard are the claims behind the voices. From RulesV3 on it is nil unless a lens has chosen them.
-	heard []voice
+	// voiceClaims are the claims behind the voices. From RulesV3 on it is nil unless a lens has chosen them.
+	voiceClaims []voice
 	// Terse leaves out the sentences that explain a result, for a reader that shows none.
 	Terse bool
 
@@ -77,7 +77,7 @@ type Input struct {
 	statements, replaced, overtaken, ended []statement
 	updates                                []update
 	// ties are the standings of the values that count.
-	ties *standings
+	ties *tieTable
 	// preferable are those of the preferred sources, if the input is from sums.
 	preferable []statement
 	// prepared is nil unless the statements have bundles. The claims outside them are unbundled.
@@ -195,16 +195,16 @@ func Parse(spec string) (Lens, error) {
 			return nil, err
 		}
 		if _, twice := inner.(epoch); twice {
-			return nil, fmt.Errorf("%q: the filter epoch is given twice", cut(spec))
+			return nil, fmt.Errorf("%q: the filter epoch is given twice", truncateText(spec))
 		}
 		return epoch{inner}, nil
 	}
 	l, ok := byName[names[0]]
 	switch {
 	case !ok:
-		return nil, fmt.Errorf("%w %q: the lenses are %s", ErrUnknownLens, cut(names[0]), strings.Join(Names(), ", "))
+		return nil, fmt.Errorf("%w %q: the lenses are %s", ErrUnknownLens, truncateText(names[0]), strings.Join(Names(), ", "))
 	case len(names) > 1:
-		return nil, fmt.Errorf("%q: %s resolves by itself; only filters (%s) stand before another lens", cut(spec), l.Name(), epochName)
+		return nil, fmt.Errorf("%q: %s resolves by itself; only filters (%s) stand before another lens", truncateText(spec), l.Name(), epochName)
 	}
 	return l, nil
 }
@@ -218,5 +218,5 @@ var byName = func() map[string]Lens {
 	return lenses
 }()
 
-// cut bounds foreign text in an error.
-func cut(s string) string { return strings.ToValidUTF8(s[:min(len(s), 64)], "") }
+// truncateText bounds foreign text in an error.
+func truncateText(s string) string { return strings.ToValidUTF8(s[:min(len(s), 64)], "") }

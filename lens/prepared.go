@@ -39,7 +39,7 @@ type entry struct {
 	// renewal is as in a statement, and edited says that the source has an edition.
 	renewal                                   uint32
 	denies, listed, derived, edited, imported bool
-	dating                                    dating
+	dating                                    dateOrigin
 	// first marks one entry of each claim. It is silent if no signer of the claim counts.
 	first, silent bool
 
@@ -154,7 +154,7 @@ func (p *Prepared) number(claims []*assertion.Claim) []*entry {
 		for e.signer = range signersOf(c) {
 			e.agent = number(&n.agents, e.signer)
 			e.speaker, e.first, e.renewed = number(&n.speakers, [2]int32{e.source, e.agent}), len(all) == before, nil
-			e.dating = datingOf(p.editions[c.SourceHash], c, e.signer)
+			e.dating = dateOriginOf(p.editions[c.SourceHash], c, e.signer)
 			if repeated := repetition(p.editions[c.SourceHash], c, e.signer); repeated != nil {
 				renewed := e
 				renewed.claim, renewed.timestamp, renewed.effective = repeated, repeated.Timestamp, repeated.EffectiveTime()

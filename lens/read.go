@@ -16,23 +16,23 @@ import (
 func Read(subject, predicate string, claims []*assertion.Claim, at uint64, g Grouping, rules Rules) Input {
 	in := Input{Subject: subject, Predicate: predicate, At: at, Stated: claims, Source: FromScan, Grouping: g, Version: RulesV2, Rules: rules}
 	how := rules.Counting(predicate, g)
-	stating, denying := in.sort(claims)
+	stating, denying := in.splitDenials(claims)
 	join := how.Join
 	in.Tally = assertion.Count(subject, predicate, stating, at, how)
 	stands := countsFor(in.Tally)
 	if len(denying) > 0 {
 		denied := append(slices.Clone(in.Tally.Values), unstated(in.Tally, stands, denying)...)
-		for i, place := range join(denied) {
-			if i >= len(in.Tally.Values) && place != i {
-				stands[denied[i].Object] = denied[place].Object
+		for i, idx := range join(denied) {
+			if i >= len(in.Tally.Values) && idx != i {
+				stands[denied[i].Object] = denied[idx].Object
 			}
 		}
-		in.Denied = assertion.Count(subject, predicate, under(denying, stands), at, assertion.Counting{Many: true, Agents: how.Agents, Decay: how.Decay})
+		in.Denied = assertion.Count(subject, predicate, withJoinedValues(denying, stands), at, assertion.Counting{Many: true, Agents: how.Agents, Decay: how.Decay})
 	}
-	in.counted = under(stating, stands)
-	in.Claims = under(assertion.Current(stating, how), stands)
+	in.counted = withJoinedValues(stating, stands)
+	in.Claims = withJoinedValues(assertion.Current(stating, how), stands)
 	for _, v := range assertion.Heard(stating, at, how, func(v assertion.ObjectValue) assertion.ObjectValue { return rootOf(stands, v) }) {
-		in.heard = append(in.heard, voice{v.Claim, v.Agent})
+		in.voiceClaims = append(in.voiceClaims, voice{v.Claim, v.Agent})
 	}
 	in.Joined = joinedIn(in.Tally)
 	return in
@@ -45,9 +45,9 @@ func FromCount(t *assertion.Tally, g Grouping, rules Rules) Input {
 		Version: RulesV2, Rules: rules, Joined: joinedIn(t), Elsewhen: t.Elsewhen}
 }
 
-// sort parts the claims that state a value from those that deny one, and counts those
+// splitDenials parts the claims that state a value from those that deny one, and counts those
 // that hold at other times.
-func (in *Input) sort(claims []*assertion.Claim) (stating, denying []*assertion.Claim) {
+func (in *Input) splitDenials(claims []*assertion.Claim) (stating, denying []*assertion.Claim) {
 	type statement struct {
 		agent  assertion.AgentID
 		source assertion.Hash
@@ -124,8 +124,8 @@ func unstated(t *assertion.Tally, stands map[assertion.ObjectValue]assertion.Obj
 	return values
 }
 
-// under are claims with the values that theirs count for.
-func under(claims []*assertion.Claim, stands map[assertion.ObjectValue]assertion.ObjectValue) []*assertion.Claim {
+// withJoinedValues are claims with the values that theirs count for.
+func withJoinedValues(claims []*assertion.Claim, stands map[assertion.ObjectValue]assertion.ObjectValue) []*assertion.Claim {
 	if len(stands) == 0 {
 		return claims
 	}

@@ -124,7 +124,7 @@ func (j *judge) reason(out *Judgement, balances []balance, first assertion.Objec
 		}
 	}
 	if c := j.outvoted.Candidate; c != nil {
-		sentences = append(sentences, fmt.Sprintf("%s is outvoted%s, but %s of the weight speaks for it.", j.quote(c.Object), j.groundOfLoss(c), percent(j.outvoted.dissent)))
+		sentences = append(sentences, fmt.Sprintf("%s is outvoted%s, but %s of the weight speaks for it.", j.quote(c.Object), j.whyOutvoted(c), percent(j.outvoted.dissent)))
 	}
 	sentences = append(sentences, j.strongerUnknown(out.Shown))
 	if out.Newer != nil {
@@ -142,27 +142,27 @@ func (j *judge) decisive(v Value, alone bool) string {
 	case v.Denied:
 		return j.ruledOut(v.Object)
 	}
-	for i := at + 1; i < len(j.ranked) && (alone || j.ballots == nil); i++ {
+	for i := at + 1; i < len(j.ranked) && (alone || j.sourceAnswers == nil); i++ {
 		if c := &j.ranked[i]; j.denials[c.Object] != lost && !j.inLists[c.Object] && j.values.exclude(v.Object, c.Object) {
-			return j.quote(v.Object) + " comes before " + j.quote(c.Object) + " " + j.ground(j.in, &j.ranked[at], c, "for it") + "."
+			return j.quote(v.Object) + " comes before " + j.quote(c.Object) + " " + j.whyWinnerLeads(j.in, &j.ranked[at], c, "for it") + "."
 		}
 	}
-	if ground := j.groundOfContest(v.Object, append(j.answersWithout(v.Object), j.denialsOf(v.Object)...), won); ground != "" {
+	if ground := j.whyContestEnded(v.Object, append(j.answersWithout(v.Object), j.denialsOf(v.Object)...), won); ground != "" {
 		return j.quote(v.Object) + " prevails" + ground + "."
 	}
 	return ""
 }
 
 func (j *judge) ruledOut(value assertion.ObjectValue) string {
-	return j.quote(value) + " is ruled out" + j.groundOfContest(value, j.denialsOf(value), lost) + "."
+	return j.quote(value) + " is ruled out" + j.whyContestEnded(value, j.denialsOf(value), lost) + "."
 }
 
-// groundOfLoss is the ground, after a space, on which a value was outvoted.
-func (j *judge) groundOfLoss(c *Candidate) string {
+// whyOutvoted is the ground, after a space, on which a value was outvoted.
+func (j *judge) whyOutvoted(c *Candidate) string {
 	if j.values.many && j.denials[c.Object] != lost && len(j.none) > 0 {
-		return " " + j.ground(j.in, &j.none[0], c, `for "none"`)
+		return " " + j.whyWinnerLeads(j.in, &j.none[0], c, `for "none"`)
 	}
-	return j.groundOfContest(c.Object, append(j.answersWithout(c.Object), j.denialsOf(c.Object)...), lost)
+	return j.whyContestEnded(c.Object, append(j.answersWithout(c.Object), j.denialsOf(c.Object)...), lost)
 }
 
 // strongerUnknown names the sources that do not know, if they have more support than a shown value,

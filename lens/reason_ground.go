@@ -10,9 +10,9 @@ import (
 
 // The reason names sources by their classes, because the stored sums do not know their names.
 
-// ground says what puts a winner before a loser under the lens, in words that complete a sentence such
+// whyWinnerLeads says what puts a winner before a loser under the lens, in words that complete a sentence such
 // as `"x" comes before "y"`. whose is "for it" or "against it", as the winner stands to that sentence's subject.
-func (j *judge) ground(in *Input, winner, loser *Candidate, whose string) string {
+func (j *judge) whyWinnerLeads(in *Input, winner, loser *Candidate, whose string) string {
 	byScore, byClass := compareSums(winner.Score, loser.Score) > 0, winner.Tiers[0].Class < loser.Tiers[0].Class
 	switch j.lens.(type) {
 	case recency:
@@ -124,15 +124,15 @@ func (in *Input) confidenceOf(c *Candidate) float64 {
 	return 0
 }
 
-// groundOfContest is the ground, after a space, on which a value wins or loses against some statements.
+// whyContestEnded is the ground, after a space, on which a value wins or loses against some statements.
 // It is empty if the contest does not end as expected.
-func (j *judge) groundOfContest(value assertion.ObjectValue, against []statement, expected outcome) string {
+func (j *judge) whyContestEnded(value assertion.ObjectValue, against []statement, expected contestResult) string {
 	switch result, in, r := j.rankAgainst(value, against); {
 	case r == nil, result != expected:
 		return ""
 	case result == won:
-		return " " + j.ground(in, r.Winner, &r.RunnersUp[0], "for it")
+		return " " + j.whyWinnerLeads(in, r.Winner, &r.RunnersUp[0], "for it")
 	default:
-		return " " + j.ground(in, r.Winner, &r.RunnersUp[0], "against it")
+		return " " + j.whyWinnerLeads(in, r.Winner, &r.RunnersUp[0], "against it")
 	}
 }

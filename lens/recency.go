@@ -38,7 +38,7 @@ func (l recency) Resolve(in Input) (*Resolution, error) {
 	slices.SortFunc(all, func(a, b Candidate) int {
 		return cmp.Or(cmp.Compare(b.Newest, a.Newest), tieRule(&a, &b))
 	})
-	in.ties.settle(all, level)
+	in.ties.sortTies(all, isTie)
 	latest := sorted.Leading(all, func(a, b *Candidate) bool { return a.Newest == b.Newest })
 	byPlace := len(latest) > 1 && in.ties.bySourceOrder(latest)
 	if byPlace { // the order in which editions were loaded means nothing
@@ -46,13 +46,13 @@ func (l recency) Resolve(in Input) (*Resolution, error) {
 		object = all[0].Object
 		newest = in.Claims[slices.IndexFunc(in.Claims, func(c *assertion.Claim) bool { return c.Object == object })]
 	}
-	place := slices.IndexFunc(all, func(c Candidate) bool { return c.Object == object })
-	if place < 0 {
+	idx := slices.IndexFunc(all, func(c Candidate) bool { return c.Object == object })
+	if idx < 0 {
 		return nil, fmt.Errorf("recency: the tally lacks the value of the newest claim %s", newest.Hash)
 	}
-	winner := all[place]
+	winner := all[idx]
 	winner.Claim = &newest.Hash
-	copy(all[1:place+1], all[:place])
+	copy(all[1:idx+1], all[:idx])
 	all[0] = winner
 	r := resolve(l, in, all)
 	r.Explanation.TieBreak = ""
@@ -66,8 +66,8 @@ func (l recency) Resolve(in Input) (*Resolution, error) {
 			newest = in.Claims[i]
 		}
 	}
-	r.Confidence = in.left(newest)
-	r.because("the newest claim, of %d at log index %d, says %s",
+	r.Confidence = in.remainingConfidence(newest)
+	r.setReason("the newest claim, of %d at log index %d, says %s",
 		newest.Timestamp, newest.Commit.Index, in.asWritten(r.Winner))
 	return r, nil
 }

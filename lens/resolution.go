@@ -29,8 +29,8 @@ type Resolution struct {
 // Winner too, but that neither holds nor has any voices.
 func (r *Resolution) supported() bool { return r.Winner != nil && r.Winner.Voices > 0 }
 
-// because gives the lens's reason, unless the judgement has given one that is truer.
-func (r *Resolution) because(format string, values ...any) {
+// setReason gives the lens's reason, unless the judgement has given one that is truer.
+func (r *Resolution) setReason(format string, values ...any) {
 	if r.Explanation.Decision == "" {
 		r.Explanation.Decision = fmt.Sprintf(format, values...)
 	}

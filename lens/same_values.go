@@ -23,17 +23,17 @@ func (in *Input) SameValues(a, b []Value) bool {
 	maps.DeleteFunc(surplus, func(_ saying, n int) bool { return n == 0 })
 
 	var rest []assertion.ValueTally
-	place := map[assertion.ObjectValue]int{}
+	indexOf := map[assertion.ObjectValue]int{}
 	for _, list := range [][]Value{a, b} {
 		for _, v := range list {
-			if _, placed := place[v.Object]; !placed && surplus[saying{v.Object, v.Denied}] != 0 {
-				place[v.Object], rest = len(rest), append(rest, assertion.ValueTally{Object: v.Object})
+			if _, known := indexOf[v.Object]; !known && surplus[saying{v.Object, v.Denied}] != 0 {
+				indexOf[v.Object], rest = len(rest), append(rest, assertion.ValueTally{Object: v.Object})
 			}
 		}
 	}
 	roots, joined := in.Rules.joiner(in.Grouping, in.Rules.version())(rest), map[saying]int{}
 	for s, n := range surplus {
-		joined[saying{rest[roots[place[s.object]]].Object, s.denied}] += n
+		joined[saying{rest[roots[indexOf[s.object]]].Object, s.denied}] += n
 	}
 	for _, n := range joined {
 		if n != 0 {

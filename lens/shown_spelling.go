@@ -12,14 +12,14 @@ func (r *Rules) ValuesAreNames() bool {
 }
 
 // showCanonical lets the canonical name of aliases stand for the values that they join, if a claim gives it.
-func (j *joining) showCanonical(readings map[assertion.ObjectValue]measure.Reading, reader *measure.Reader, alias func(string) string) {
-	for i := 0; alias != nil && len(j.stands) > 0 && i < len(j.candidates); i++ {
+func (j *valueJoiner) showCanonical(readings map[assertion.ObjectValue]measure.Reading, reader *measure.Reader, alias func(string) string) {
+	for i := 0; alias != nil && len(j.countsFor) > 0 && i < len(j.candidates); i++ {
 		value := j.candidates[i].Object
 		root, canonical := j.root(value), alias(nameOf(value))
 		said := reader.Read(assertion.Text(canonical))
 		if canonical != "" && root != value && nameOf(root) != alias(nameOf(root)) && (nameOf(value) == canonical || readings[value] == said && readings[root] != said) {
-			delete(j.stands, value)
-			j.stands[root] = value
+			delete(j.countsFor, value)
+			j.countsFor[root] = value
 		}
 	}
 }

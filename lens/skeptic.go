@@ -42,14 +42,16 @@ func (l skeptic) weigh(in Input) *Resolution {
 		if in.Terse {
 			return r
 		}
-		r.because("%s by %s; %s has the largest share, %.6g",
+		r.setReason("%s by %s; %s has the largest share, %.6g",
 			plural(uint64(len(ranked)), "value"), plural(r.Explanation.Voices, "voice"), quoted(r.Winner), r.Winner.Share)
 	}
 	return r
 }
 
 // bySupport returns the values of the input by falling share.
-func (in *Input) bySupport() []Candidate { return in.ties.settle(sortByShare(in.candidates()), level) }
+func (in *Input) bySupport() []Candidate {
+	return in.ties.sortTies(sortByShare(in.candidates()), isTie)
+}
 
 // bySupport returns the values of a tally by falling share.
 func bySupport(t *assertion.Tally) []Candidate { return sortByShare(candidates(t)) }

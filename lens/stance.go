@@ -30,8 +30,8 @@ func (s Stance) Compared() bool { return s.With+s.Against > 0 }
 // Agrees reports whether at least half of those sources say the same.
 func (s Stance) Agrees() bool { return s.With > 0 && s.With >= s.Against }
 
-// camp is the sources that give the same answer.
-type camp struct {
+// answerGroup is the sources that give the same answer.
+type answerGroup struct {
 	sides         []side
 	has           map[side]bool
 	voices        int
@@ -65,14 +65,14 @@ func (in *Input) Stances() (stances []Stance) {
 	}
 	if len(stances) > 1 {
 		values := in.relations()
-		values.compareStances(stances, campsOf(says, sides))
+		values.compareStances(stances, answerGroupsOf(says, sides))
 	}
 	return stances
 }
 
-// campsOf returns the camp of each answer.
-func campsOf(answers [][]int, sides []side) []*camp {
-	of, byAnswer := make([]*camp, len(answers)), map[string]*camp{}
+// answerGroupsOf returns the camp of each answer.
+func answerGroupsOf(answers [][]int, sides []side) []*answerGroup {
+	of, byAnswer := make([]*answerGroup, len(answers)), map[string]*answerGroup{}
 	for i, answer := range answers {
 		slices.Sort(answer)
 		answer = slices.Compact(answer)
@@ -82,7 +82,7 @@ func campsOf(answers [][]int, sides []side) []*camp {
 		}
 		of[i] = byAnswer[string(key)]
 		if of[i] == nil {
-			of[i] = &camp{has: map[side]bool{}}
+			of[i] = &answerGroup{has: map[side]bool{}}
 			for _, n := range answer {
 				of[i].sides, of[i].has[sides[n]] = append(of[i].sides, sides[n]), true
 			}
@@ -93,9 +93,9 @@ func campsOf(answers [][]int, sides []side) []*camp {
 }
 
 // compareStances fills in With and Against. A source and its copies are one voice.
-func (r *relations) compareStances(stances []Stance, campOf []*camp) {
-	voiceOf := make(map[assertion.Hash]*camp, len(stances))
-	var camps []*camp
+func (r *relations) compareStances(stances []Stance, campOf []*answerGroup) {
+	voiceOf := make(map[assertion.Hash]*answerGroup, len(stances))
+	var camps []*answerGroup
 	for i, s := range stances {
 		if voiceOf[s.Origin] == nil {
 			voiceOf[s.Origin] = campOf[i]
@@ -105,9 +105,9 @@ func (r *relations) compareStances(stances []Stance, campOf []*camp) {
 			campOf[i].voices++
 		}
 	}
-	slices.SortStableFunc(camps, func(a, b *camp) int { return cmp.Compare(b.voices, a.voices) })
+	slices.SortStableFunc(camps, func(a, b *answerGroup) int { return cmp.Compare(b.voices, a.voices) })
 	camps = camps[:min(len(camps), maxCompared)]
-	counted := map[*camp]bool{}
+	counted := map[*answerGroup]bool{}
 	for i := range stances {
 		own, s := campOf[i], &stances[i]
 		if !counted[own] {
@@ -129,7 +129,7 @@ func (r *relations) compareStances(stances []Stance, campOf []*camp) {
 }
 
 // compare counts some voices of b as with a, as against it, or as neither.
-func (r *relations) compare(a, b *camp, voices int) (with, against int) {
+func (r *relations) compare(a, b *answerGroup, voices int) (with, against int) {
 	switch {
 	case a != b && (r.refutes(a, b) || r.refutes(b, a)):
 		return 0, voices
@@ -139,12 +139,12 @@ func (r *relations) compare(a, b *camp, voices int) (with, against int) {
 	return 0, 0
 }
 
-func (c *camp) states() bool {
+func (c *answerGroup) states() bool {
 	return slices.ContainsFunc(c.sides, func(s side) bool { return !s.denies })
 }
 
 // refutes reports whether a denies a value of b, or has only values that exclude it.
-func (r *relations) refutes(a, b *camp) bool {
+func (r *relations) refutes(a, b *answerGroup) bool {
 	tested := a.sides[:min(len(a.sides), maxCompared)]
 	return slices.ContainsFunc(b.sides, func(s side) bool {
 		if s.denies || a.has[s] {

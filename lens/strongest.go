@@ -9,12 +9,12 @@ import "github.com/stemedb/stemedb/assertion"
 func strongest(all []Candidate, in Input, counts func(*assertion.Claim) bool) {
 	positions := positionsOf(all)
 	for _, claim := range in.Claims { // newest first, so that > keeps the newest
-		place, ok := positions[claim.Object]
+		idx, ok := positions[claim.Object]
 		if !ok || !counts(claim) {
 			continue
 		}
-		c := &all[place]
-		score := in.left(claim)
+		c := &all[idx]
+		score := in.remainingConfidence(claim)
 		if c.Claim == nil || compareSums(score, c.Score) > 0 {
 			c.Score, c.Claim = score, &claim.Hash
 		}

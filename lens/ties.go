@@ -44,8 +44,8 @@ func (r *Rules) CompareSources(a, b assertion.Hash) int {
 	return orderOf(a).compare(orderOf(b))
 }
 
-// standing is what the tie rule knows of the claims for a value, or of those against it.
-type standing struct {
+// tieInfo is what the tie rule knows of the claims for a value, or of those against it.
+type tieInfo struct {
 	first sourceOrder
 	// date is the newest of the claims' own dates.
 	date uint64
@@ -54,7 +54,7 @@ type standing struct {
 }
 
 // add notes a claim, which belongs to an edition unless that is nil.
-func (s *standing) add(r *Rules, edition *assertion.ImportStep, date uint64) {
+func (s *tieInfo) add(r *Rules, edition *assertion.ImportStep, date uint64) {
 	s.date, s.separate, s.dated = max(s.date, date), s.separate || edition == nil, s.dated || edition == nil || edition.KeepsDates
 	if edition != nil && cmp.Or(edition.Position, math.MaxUint64) <= s.first.position {
 		if own := r.orderOf(edition); own.compare(s.first) < 0 {
@@ -63,38 +63,38 @@ func (s *standing) add(r *Rules, edition *assertion.ImportStep, date uint64) {
 	}
 }
 
-// standings is nil if no source has an edition. The candidates then have all that the tie rule needs.
+// tieTable is nil if no source has an edition. The candidates then have all that the tie rule needs.
 // They are worked out on first use, since most questions have only one value.
-type standings struct {
+type tieTable struct {
 	statements []statement
 	editions   map[assertion.Hash]*assertion.Recorded[*assertion.ImportStep]
 	names      map[assertion.Hash]string
 	once       sync.Once // the copies of an Input share its standings
-	bySide     *few.Map[side, standing]
+	bySide     *few.Map[side, tieInfo]
 }
 
-func (in *Input) standingsOf(statements []statement) *standings {
+func (in *Input) tieTableOf(statements []statement) *tieTable {
 	if in.Version < RulesV4 || len(in.Rules.Editions) == 0 {
 		return nil
 	}
-	return &standings{statements: statements, editions: in.Rules.Editions, names: in.Rules.SourceNames}
+	return &tieTable{statements: statements, editions: in.Rules.Editions, names: in.Rules.SourceNames}
 }
 
 // at returns the standing of a side, which is zero if no current claim takes it.
-func (t *standings) at(s side) standing {
+func (t *tieTable) at(s side) tieInfo {
 	if t == nil {
-		return standing{}
+		return tieInfo{}
 	}
-	t.once.Do(t.workOut)
+	t.once.Do(t.compute)
 	return t.bySide.At(s)
 }
 
-func (t *standings) workOut() {
+func (t *tieTable) compute() {
 	in := Input{Rules: Rules{Editions: t.editions, SourceNames: t.names}}
-	t.bySide = new(few.Map[side, standing])
+	t.bySide = new(few.Map[side, tieInfo])
 	for i := range t.statements {
 		s := &t.statements[i]
-		v, _ := t.bySide.Add(side{s.value, s.denies}, standing{first: lastInOrder})
+		v, _ := t.bySide.Add(side{s.value, s.denies}, tieInfo{first: lastInOrder})
 		if s.bundle == nil {
 			v.add(&in.Rules, in.editionOf(s.claim), s.ownDate())
 		} else {
@@ -110,18 +110,18 @@ func (t *standings) workOut() {
 }
 
 // of returns the standing of a value, or else of its denials. A value that only held before has none.
-func (t *standings) of(c *Candidate) (s standing, current bool) {
+func (t *tieTable) of(c *Candidate) (s tieInfo, current bool) {
 	for _, denies := range [...]bool{false, true} {
 		s = t.at(side{c.Object, denies})
-		if s != (standing{}) {
+		if s != (tieInfo{}) {
 			return s, true
 		}
 	}
-	return standing{first: lastInOrder, date: c.Newest}, false
+	return tieInfo{first: lastInOrder, date: c.Newest}, false
 }
 
 // bySourceOrder reports whether all current claims on some values belong to editions.
-func (t *standings) bySourceOrder(values []Candidate) (all bool) {
+func (t *tieTable) bySourceOrder(values []Candidate) (all bool) {
 	for i := 0; t != nil && i < len(values); i++ {
 		s, current := t.of(&values[i])
 		all = all || current
@@ -133,7 +133,7 @@ func (t *standings) bySourceOrder(values []Candidate) (all bool) {
 }
 
 // order sorts values that are tied or equal.
-func (t *standings) order(values []Candidate) {
+func (t *tieTable) order(values []Candidate) {
 	bySourceOrder := len(values) > 1 && t.bySourceOrder(values)
 	slices.SortFunc(values, func(a, b Candidate) int {
 		x, _ := t.of(&a)
@@ -146,8 +146,8 @@ func (t *standings) order(values []Candidate) {
 	})
 }
 
-// settle puts right the order of ranked values wherever alike does not tell neighbours apart.
-func (t *standings) settle(ranked []Candidate, alike func(a, b *Candidate) bool) []Candidate {
+// sortTies puts right the order of ranked values wherever alike does not tell neighbours apart.
+func (t *tieTable) sortTies(ranked []Candidate, alike func(a, b *Candidate) bool) []Candidate {
 	for rest := ranked; t != nil && len(rest) > 1; {
 		run := sorted.Leading(rest, alike)
 		t.order(run)
@@ -156,25 +156,25 @@ func (t *standings) settle(ranked []Candidate, alike func(a, b *Candidate) bool)
 	return ranked
 }
 
-// level reports whether neither score nor support separates two values.
-func level(a, b *Candidate) bool {
+// isTie reports whether neither score nor support separates two values.
+func isTie(a, b *Candidate) bool {
 	return compareSums(a.Score, b.Score) == 0 && compareSums(a.Support, b.Support) == 0
 }
 
 // rank is the function rank with the whole tie rule.
-func (t *standings) rank(all []Candidate) {
+func (t *tieTable) rank(all []Candidate) {
 	rank(all)
-	t.settle(all, level)
+	t.sortTies(all, isTie)
 }
 
 // tieBreak is the function tieBreak with the whole tie rule.
-func (t *standings) tieBreak(ranked []Candidate) string {
-	if t == nil || len(ranked) < 2 || !level(&ranked[0], &ranked[1]) {
+func (t *tieTable) tieBreak(ranked []Candidate) string {
+	if t == nil || len(ranked) < 2 || !isTie(&ranked[0], &ranked[1]) {
 		return tieBreak(ranked)
 	}
 	a, _ := t.of(&ranked[0])
 	b, _ := t.of(&ranked[1])
-	switch bySourceOrder := t.bySourceOrder(sorted.Leading(ranked, level)); {
+	switch bySourceOrder := t.bySourceOrder(sorted.Leading(ranked, isTie)); {
 	case bySourceOrder && a.first != b.first:
 		return tieByPosition
 	case !bySourceOrder && a.date != b.date:
@@ -218,10 +218,10 @@ func (in *Input) memberOrders() []memberOrder {
 	}}
 }
 
-// datable reports whether the date of a rival can be compared with those of an answer. The
+// datesComparable reports whether the date of a rival can be compared with those of an answer. The
 // times of files cannot.
-func (t *standings) datable(rival Value, answer []shown) bool {
-	return t == nil || t.at(side{rival.Object, rival.Denied}).dated || slices.ContainsFunc(answer, func(s shown) bool { return t.at(side{s.Object, s.denied}).dated })
+func (t *tieTable) datesComparable(rival Value, answer []shownValue) bool {
+	return t == nil || t.at(side{rival.Object, rival.Denied}).dated || slices.ContainsFunc(answer, func(s shownValue) bool { return t.at(side{s.Object, s.denied}).dated })
 }
 
 // newerOfTied returns the tied value that is newer than all that it contradicts, or nil. Between

@@ -25,12 +25,12 @@ func (l trust) Resolve(in Input) (*Resolution, error) {
 	positions := positionsOf(all)
 	var total float64
 	for v := range in.voices() {
-		place, ok := positions[v.claim.Object]
+		idx, ok := positions[v.claim.Object]
 		if !ok {
 			continue
 		}
 		weight := v.claim.Confidence * in.Trust.Trust(v.agent, in.LearntAs(v.claim.Predicate)).Value
-		all[place].Score += weight
+		all[idx].Score += weight
 		total += weight
 	}
 	in.ties.rank(all)
@@ -41,7 +41,7 @@ func (l trust) Resolve(in Input) (*Resolution, error) {
 		if total > 0 {
 			r.Confidence = r.Winner.Score / total
 		}
-		r.because("%s has %.6g of %.6g of trusted confidence", quoted(r.Winner), r.Winner.Score, total)
+		r.setReason("%s has %.6g of %.6g of trusted confidence", quoted(r.Winner), r.Winner.Score, total)
 	}
 	return r, nil
 }

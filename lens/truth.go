@@ -73,7 +73,7 @@ func (l truth) Resolve(in Input) (*Resolution, error) {
 		return r, nil
 	}
 	all := in.candidates()
-	in.heard = in.mostReliable()
+	in.voiceClaims = in.mostReliable()
 	verdict := weighed(in, all)
 	for i := range all {
 		all[i].Score = verdict.Beliefs[i]
@@ -84,7 +84,7 @@ func (l truth) Resolve(in Input) (*Resolution, error) {
 	r.Explanation.TruthHash, r.Explanation.Method, r.Explanation.MethodChoice = &hash, verdict.Method, verdict.Choice
 	if r.supported() {
 		r.Confidence = r.Winner.Score
-		r.because("%s has the score %.6g by %s", quoted(r.Winner), r.Winner.Score, verdict.Method)
+		r.setReason("%s has the score %.6g by %s", quoted(r.Winner), r.Winner.Score, verdict.Method)
 	}
 	return r, nil
 }
@@ -113,7 +113,7 @@ func weighed(in Input, all []Candidate) TruthVerdict {
 // Otherwise anybody could replace a source's record with their own by repeating its claim.
 func (in *Input) mostReliable() []voice {
 	if in.Version < RulesV3 {
-		return in.heard
+		return in.voiceClaims
 	}
 	weight := func(s *statement) float64 {
 		alone := []TruthVoice{{Agent: s.agent, Source: in.sourceOf(s.claim), Confidence: s.claim.Confidence}}

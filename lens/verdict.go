@@ -124,7 +124,7 @@ func (j *judge) balanceOf(c *Candidate, denied bool) balance {
 	if !j.values.many || j.in.Version < RulesV4 { // of many values none is outdated, and version 3 counts "none" twice here
 		b.contra.add(j.against(c.Object, j.outdated))
 	}
-	if j.ballots == nil {
+	if j.sourceAnswers == nil {
 		b.contra.add(j.against(c.Object, j.ranked))
 	} else {
 		for _, v := range j.in.tally(j.answersWithout(c.Object), false).Values {
@@ -188,7 +188,7 @@ func (j *judge) insideBy(value assertion.ObjectValue, strength func(*Candidate) 
 }
 
 // verdictOf is the verdict on one shown value by the evidence.
-func (j *judge) verdictOf(s shown, b balance) AnswerVerdict {
+func (j *judge) verdictOf(s shownValue, b balance) AnswerVerdict {
 	switch sources := j.sources(s, b.pro.voices); {
 	case s.tied:
 		return Tied
@@ -203,7 +203,7 @@ func (j *judge) verdictOf(s shown, b balance) AnswerVerdict {
 }
 
 // sources counts the independent sources among the voices of a shown value.
-func (j *judge) sources(s shown, voices uint64) int {
+func (j *judge) sources(s shownValue, voices uint64) int {
 	if !j.in.Rules.Agents {
 		return int(min(voices, math.MaxInt32))
 	}
@@ -215,7 +215,7 @@ func (j *judge) sources(s shown, voices uint64) int {
 }
 
 // overtookOthers reports whether a shown value has overtaken what another source gave.
-func (j *judge) overtookOthers(s shown) bool {
+func (j *judge) overtookOthers(s shownValue) bool {
 	if len(j.in.overtaken) == 0 {
 		return false
 	}

@@ -27,11 +27,11 @@ func (l votes) Resolve(in Input) (*Resolution, error) {
 	var total float64
 	var voters uint64
 	for _, b := range ballots(in) {
-		place, ok := positions[b.object]
+		idx, ok := positions[b.object]
 		if !ok {
 			continue
 		}
-		all[place].Score += b.vote.Weight
+		all[idx].Score += b.vote.Weight
 		total += b.vote.Weight
 		voters++
 	}
@@ -40,10 +40,10 @@ func (l votes) Resolve(in Input) (*Resolution, error) {
 	switch {
 	case !r.supported():
 	case total == 0:
-		r.because("nobody has voted; %s leads by the tie rule", quoted(r.Winner))
+		r.setReason("nobody has voted; %s leads by the tie rule", quoted(r.Winner))
 	default:
 		r.Confidence = r.Winner.Score / total
-		r.because("%s has %.6g of the %.6g that %s give", quoted(r.Winner), r.Winner.Score, total, plural(voters, "vote"))
+		r.setReason("%s has %.6g of the %.6g that %s give", quoted(r.Winner), r.Winner.Score, total, plural(voters, "vote"))
 	}
 	return r, nil
 }
@@ -61,15 +61,15 @@ func ballots(in Input) []ballot {
 		object assertion.ObjectValue
 		agent  assertion.AgentID
 	}
-	place := map[voter]int{}
+	idx := map[voter]int{}
 	var out []ballot
 	for _, c := range slices.SortedFunc(slices.Values(in.counted), assertion.NewestFirst) {
 		for _, v := range in.Votes[c.Hash] {
 			who := voter{c.Object, c.Keys.Voice(v.AgentID)}
-			at, voted := place[who]
+			at, voted := idx[who]
 			switch {
 			case !voted:
-				place[who] = len(out)
+				idx[who] = len(out)
 				out = append(out, ballot{c.Object, v})
 			case v.Timestamp > out[at].vote.Timestamp:
 				out[at].vote = v

@@ -14,7 +14,7 @@ import (
 // Truncated, and what its lens needs.
 func Weigh(subject, predicate string, claims []*assertion.Claim, at uint64, g Grouping, rules Rules) Input {
 	in := Input{Subject: subject, Predicate: predicate, At: at, Stated: claims, Source: FromScan, Grouping: g, Version: rules.version(), Rules: rules}
-	in.weigh(in.timely())
+	in.weigh(in.statementsInPeriod())
 	return in
 }
 
@@ -56,7 +56,7 @@ func FromSums(t *assertion.Tally, g Grouping, rules Rules) Input {
 // for, all for values that nobody gives any more, and the current ones of the latter's sources.
 func (in Input) WithEvidence(stated []assertion.ValueTally, claims []*assertion.Claim) *Input {
 	in.Stated = claims
-	timely := in.timely()
+	timely := in.statementsInPeriod()
 	in.statements = in.unreplaced(timely)
 	in.join(stated, in.statements, timely)
 	return &in
@@ -84,8 +84,8 @@ type statement struct {
 
 func newestStatementFirst(a, b statement) int { return assertion.NewestFirst(a.claim, b.claim) }
 
-// speaker is one voice.
-type speaker struct {
+// voiceID is one voice.
+type voiceID struct {
 	source assertion.Hash
 	agent  assertion.AgentID // zero unless agents are voices
 }
@@ -98,11 +98,11 @@ func (in *Input) sourceOf(c *assertion.Claim) assertion.Hash {
 	return c.NamedSource()
 }
 
-func (in *Input) speakerOf(s *statement) speaker {
+func (in *Input) voiceOf(s *statement) voiceID {
 	if in.Rules.Agents {
-		return speaker{in.sourceOf(s.claim), s.agent}
+		return voiceID{in.sourceOf(s.claim), s.agent}
 	}
-	return speaker{source: s.origin}
+	return voiceID{source: s.origin}
 }
 
 // counted returns the claim with the value that it counts for.
@@ -115,9 +115,9 @@ func (s *statement) counted() *assertion.Claim {
 	return &same
 }
 
-// timely returns the statements that hold at the time of the answer, newest first. Those whose
+// statementsInPeriod returns the statements that hold at the time of the answer, newest first. Those whose
 // period has ended go to in.ended.
-func (in *Input) timely() []statement {
+func (in *Input) statementsInPeriod() []statement {
 	timely := make([]statement, 0, len(in.Stated))
 	claims := append(make([]*assertion.Claim, 0, few.Inline), in.Stated...)
 	slices.SortFunc(claims, assertion.NewestFirst)
@@ -161,7 +161,7 @@ func (in *Input) joinValues(current, timely []statement) (others map[assertion.O
 // join is joinValues, given the support of the current values as they are written.
 func (in *Input) join(stated []assertion.ValueTally, current, timely []statement) (others map[assertion.ObjectValue][]assertion.ObjectValue) {
 	countsFor := map[assertion.ObjectValue]assertion.ObjectValue{}
-	join := in.Rules.joinerWith(in.standingsOf(current), in.Grouping, in.Version)
+	join := in.Rules.joinerWith(in.tieTableOf(current), in.Grouping, in.Version)
 	for i, to := range join(stated) {
 		from, into := stated[i].Object, stated[to].Object
 		countsFor[from] = into
@@ -245,8 +245,8 @@ func (in *Input) countsAs(value assertion.ObjectValue) assertion.ObjectValue {
 
 // count makes the parts of an Input that lenses read from the statements that count, newest first.
 func (in *Input) count(current []statement) {
-	in.statements, in.Tally, in.Denied, in.Claims, in.heard = current, in.tally(current, false), nil, nil, nil
-	in.ties = in.standingsOf(current)
+	in.statements, in.Tally, in.Denied, in.Claims, in.voiceClaims = current, in.tally(current, false), nil, nil, nil
+	in.ties = in.tieTableOf(current)
 	var last *assertion.Claim
 	for i := range current {
 		switch s := &current[i]; {
@@ -267,20 +267,20 @@ func (in *Input) count(current []statement) {
 
 // compareStrength orders statements by source class and then by the confidence that is left.
 func (in *Input) compareStrength(a, b statement) int {
-	return cmp.Or(cmp.Compare(a.claim.SourceClass, b.claim.SourceClass), cmp.Compare(in.left(b.claim), in.left(a.claim)))
+	return cmp.Or(cmp.Compare(a.claim.SourceClass, b.claim.SourceClass), cmp.Compare(in.remainingConfidence(b.claim), in.remainingConfidence(a.claim)))
 }
 
 // oneOfEachVoice returns one statement of each voice for each value: the first, unless a later one is better.
 func (in *Input) oneOfEachVoice(better func(later, earlier *statement) bool) (heard []voice) {
 	type key struct {
-		speaker
+		voiceID
 		value assertion.ObjectValue
 	}
 	positions, kept := few.Map[key, int]{}, make([]*statement, 0, few.Inline)
 	for i := range in.statements {
 		if s := &in.statements[i]; s.denies {
 			continue
-		} else if at, known := positions.Add(key{in.speakerOf(s), s.value}, len(kept)); !known {
+		} else if at, known := positions.Add(key{in.voiceOf(s), s.value}, len(kept)); !known {
 			kept = append(kept, s)
 		} else if better(s, kept[at]) {
 			kept[at] = s
@@ -299,7 +299,7 @@ type strength struct {
 }
 
 func (in *Input) strengthOf(s *statement) strength {
-	return strength{s.claim.SourceClass, in.left(s.claim), s.claim.Confidence}
+	return strength{s.claim.SourceClass, in.remainingConfidence(s.claim), s.claim.Confidence}
 }
 
 // raise takes in another statement of the voice.
@@ -324,7 +324,7 @@ func (in *Input) tally(statements []statement, denials bool) *assertion.Tally {
 		return in.tallyBundles(statements, denials)
 	}
 	type key struct {
-		speaker
+		voiceID
 		value int
 	}
 	type voice struct {
@@ -345,10 +345,10 @@ func (in *Input) tally(statements []statement, denials bool) *assertion.Tally {
 		}
 		v, own := &t.Values[at], in.strengthOf(s)
 		v.Tiers[own.class].Newest = max(v.Tiers[own.class].Newest, s.claim.Timestamp)
-		if _, known := agents.Add(key{speaker{agent: s.agent}, at}, true); !known {
+		if _, known := agents.Add(key{voiceID{agent: s.agent}, at}, true); !known {
 			v.Keys++
 		}
-		if n, heard := voices.Add(key{in.speakerOf(s), at}, len(strengths)); heard {
+		if n, heard := voices.Add(key{in.voiceOf(s), at}, len(strengths)); heard {
 			strengths[n].raise(own)
 		} else {
 			strengths = append(strengths, voice{at, own})

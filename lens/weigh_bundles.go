@@ -58,15 +58,15 @@ func (b *bundles) add(m member, kinds int) {
 	if b.byKind == nil {
 		b.byKind = make([]int32, kinds)
 	}
-	place := &b.byKind[m.kind]
-	if *place == 0 {
+	idx := &b.byKind[m.kind]
+	if *idx == 0 {
 		b.members = append(b.members, nil)
-		*place = int32(len(b.members))
+		*idx = int32(len(b.members))
 		if b.room != nil {
-			b.members[*place-1] = make([]member, 0, b.room[m.kind])
+			b.members[*idx-1] = make([]member, 0, b.room[m.kind])
 		}
 	}
-	b.members[*place-1] = append(b.members[*place-1], m)
+	b.members[*idx-1] = append(b.members[*idx-1], m)
 }
 
 // appendTo adds a statement for each bundle to a list, which it leaves sorted, newest first.
@@ -87,7 +87,7 @@ func (in *Input) bundled() (timely []statement) {
 		current: bundles{room: make([]int32, p.kinds)}, alive: make([]bool, p.values),
 		meansTheSame: in.sameMeaning(),
 	}
-	b.survey()
+	b.scanEntries()
 	decay := in.Rules.ageing(in.Version)
 	weighed := func(e *entry) member {
 		return member{entry: e, left: e.confidence * decay.For(e.class, e.imported).Left(e.class, 1, e.effective, in.At)}
@@ -100,7 +100,7 @@ func (in *Input) bundled() (timely []statement) {
 		if !holds && e.first {
 			in.Elsewhen++
 		}
-		single := e.silent || b.single(e)
+		single := e.silent || b.needsOwnStatement(e)
 		b.alive[e.value] = b.alive[e.value] || single
 		if single && e.first {
 			in.unbundled = append(in.unbundled, e.claim)
@@ -149,8 +149,8 @@ func (b *bundler) history(entries []*entry, weighed func(*entry) member) *bundle
 	return kept
 }
 
-// survey notes what else each source and speaker says.
-func (b *bundler) survey() {
+// scanEntries notes what else each source and speaker says.
+func (b *bundler) scanEntries() {
 	premises := b.in.prepared.premises()
 	for _, e := range b.in.prepared.entries {
 		source := &b.sources[e.source]
@@ -174,8 +174,8 @@ func (b *bundler) survey() {
 	}
 }
 
-// single reports whether the rules must see an entry by itself, together with the others of its speaker.
-func (b *bundler) single(e *entry) bool {
+// needsOwnStatement reports whether the rules must see an entry by itself, together with the others of its speaker.
+func (b *bundler) needsOwnStatement(e *entry) bool {
 	source, speaker := &b.sources[e.source], &b.speakers[e.speaker]
 	return b.also || source.copies || b.changes && (source.shared || len(b.preferred) > 0 && slices.Contains(b.preferred, e.claim.SourceHash)) ||
 		speaker.hasList || speaker.hasRows || speaker.denies && speaker.entries > 1

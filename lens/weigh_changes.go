@@ -41,7 +41,7 @@ func (in *Input) latestReadings(timely, current []statement) []statement {
 		if last == nil {
 			last = &reading{since: map[measure.Reading]uint64{}}
 			latest[s.claim.SourceHash] = last
-		} else if s.claim.Timestamp > last.at && (s.list == "" || s.list != last.list) && !in.secondGuesses(s, last.surest) {
+		} else if s.claim.Timestamp > last.at && (s.list == "" || s.list != last.list) && !in.tooUnsureToReplace(s, last.surest) {
 			last.since, last.before, last.surest = map[measure.Reading]uint64{}, last.since, nil
 		}
 		if last.surest == nil || s.claim.Confidence >= last.surest.claim.Confidence {
@@ -70,8 +70,8 @@ func (in *Input) latestReadings(timely, current []statement) []statement {
 	return kept
 }
 
-// secondGuesses reports whether a statement is too unsure to replace what another agent has read in the same source.
-func (in *Input) secondGuesses(s, earlier *statement) bool {
+// tooUnsureToReplace reports whether a statement is too unsure to replace what another agent has read in the same source.
+func (in *Input) tooUnsureToReplace(s, earlier *statement) bool {
 	return in.Version >= RulesV4 && s.agent != earlier.agent && isGuess(s.claim.Confidence, earlier.claim.Confidence)
 }
 
@@ -88,7 +88,7 @@ func (in *Input) reversals(timely []statement, meaning func(assertion.ObjectValu
 	reversals := map[topic]*statement{}
 	for i := range slices.Backward(timely) {
 		s := &timely[i]
-		if about := (topic{s.claim.SourceHash, meaning(s.value)}); reversals[about] == nil || reversals[about].denies != s.denies && !in.secondGuesses(s, reversals[about]) {
+		if about := (topic{s.claim.SourceHash, meaning(s.value)}); reversals[about] == nil || reversals[about].denies != s.denies && !in.tooUnsureToReplace(s, reversals[about]) {
 			reversals[about] = s
 		}
 	}

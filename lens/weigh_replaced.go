@@ -32,11 +32,11 @@ func (in *Input) meanings() func(assertion.ObjectValue) measure.Reading {
 
 // row is one agent on one source, or what it says there under one of the question's names.
 type row struct {
-	speaker
+	voiceID
 	number uint16
 }
 
-func (s *statement) inRow() row { return row{speaker{s.claim.SourceHash, s.agent}, s.row} }
+func (s *statement) inRow() row { return row{voiceID{s.claim.SourceHash, s.agent}, s.row} }
 
 func questionOf(c *assertion.Claim) assertion.Question {
 	return assertion.Question{Subject: c.Subject, Predicate: c.Predicate}
@@ -49,20 +49,20 @@ func (in *Input) numberRows(timely []statement) {
 		return
 	}
 	type name struct {
-		speaker
+		voiceID
 		assertion.Question
 	}
-	newest, numbers, rows := map[speaker]*assertion.Claim{}, map[name]uint16{}, map[speaker]uint16{}
+	newest, numbers, rows := map[voiceID]*assertion.Claim{}, map[name]uint16{}, map[voiceID]uint16{}
 	for i := range timely {
 		s := &timely[i]
-		under := name{s.inRow().speaker, questionOf(s.claim)}
+		under := name{s.inRow().voiceID, questionOf(s.claim)}
 		if _, known := numbers[under]; !known {
 			numbers[under] = 0
-			if newest[under.speaker] == nil {
-				newest[under.speaker] = s.claim
-			} else if in.sameFile(newest[under.speaker], s.claim) {
-				rows[under.speaker]++
-				numbers[under] = rows[under.speaker]
+			if newest[under.voiceID] == nil {
+				newest[under.voiceID] = s.claim
+			} else if in.sameFile(newest[under.voiceID], s.claim) {
+				rows[under.voiceID]++
+				numbers[under] = rows[under.voiceID]
 			}
 		}
 		s.row = numbers[under]

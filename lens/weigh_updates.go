@@ -11,17 +11,17 @@ import (
 // maxUpdates bounds the updates of each source class, newest first, that can overtake statements.
 const maxUpdates = 100
 
-// dating says where the time of a statement comes from.
-type dating uint8
+// dateOrigin says where the time of a statement comes from.
+type dateOrigin uint8
 
 const (
-	separate dating = iota // it belongs to no edition
-	datedRow               // it is in its source's edition, with a date or a start of its own
-	undated                // it is in its source's edition, whose date may be a mere file time
+	separate dateOrigin = iota // it belongs to no edition
+	datedRow                   // it is in its source's edition, with a date or a start of its own
+	undated                    // it is in its source's edition, whose date may be a mere file time
 )
 
-// datingOf is the dating of what an agent says in a claim. The edition may be nil.
-func datingOf(edition *assertion.Recorded[*assertion.ImportStep], c *assertion.Claim, agent assertion.AgentID) dating {
+// dateOriginOf is the dating of what an agent says in a claim. The edition may be nil.
+func dateOriginOf(edition *assertion.Recorded[*assertion.ImportStep], c *assertion.Claim, agent assertion.AgentID) dateOrigin {
 	switch {
 	case !assertion.Covers(edition, c), agent != c.Keys.Voice(edition.Entry.AgentID):
 		return separate
@@ -31,29 +31,29 @@ func datingOf(edition *assertion.Recorded[*assertion.ImportStep], c *assertion.C
 	return undated
 }
 
-// report is when and how surely something was last said, and since when its source says it.
-type report struct {
+// recencyInfo is when and how surely something was last said, and since when its source says it.
+type recencyInfo struct {
 	at, since int64
 	sure      float64
-	dating    dating
+	dating    dateOrigin
 }
 
-// reportOn returns the report of a statement, or of a member of a bundle.
-func (in *Input) reportOn(e *entry, since uint64) report {
-	r := report{at: int64(e.timestamp), since: int64(since)}
+// recencyOfStatement returns the report of a statement, or of a member of a bundle.
+func (in *Input) recencyOfStatement(e *entry, since uint64) recencyInfo {
+	r := recencyInfo{at: int64(e.timestamp), since: int64(since)}
 	if in.Version < RulesV4 {
 		return r
 	}
 	if e.dating == undated && e.from != math.MinInt64 {
-		return report{e.from, e.from, e.confidence, datedRow}
+		return recencyInfo{e.from, e.from, e.confidence, datedRow}
 	}
-	return report{max(r.at, e.from), max(r.since, e.from), e.confidence, e.dating} // what was announced is new when it begins
+	return recencyInfo{max(r.at, e.from), max(r.since, e.from), e.confidence, e.dating} // what was announced is new when it begins
 }
 
-func (in *Input) reportOf(s *statement) report {
+func (in *Input) recencyOf(s *statement) recencyInfo {
 	e := entryOf(s.claim)
-	e.dating = datingOf(in.Rules.Editions[s.claim.SourceHash], s.claim, s.agent)
-	return in.reportOn(&e, s.since)
+	e.dating = dateOriginOf(in.Rules.Editions[s.claim.SourceHash], s.claim, s.agent)
+	return in.recencyOfStatement(&e, s.since)
 }
 
 // isGuess reports whether a confidence is less than half of an earlier one.
@@ -61,19 +61,19 @@ func isGuess(sure, earlier float64) bool { return 2*sure < earlier }
 
 // outdates reports whether r may overtake a report that is old enough. A guess does not, an undated
 // edition states its rows for as long as it is current, and its date decides nothing about another edition.
-func (r *report) outdates(earlier *report) bool {
+func (r *recencyInfo) outdates(earlier *recencyInfo) bool {
 	return !isGuess(r.sure, earlier.sure) && earlier.dating != undated && (r.dating != undated || earlier.dating == separate)
 }
 
 // update is a value or a denial that can overtake older statements.
 type update struct {
-	news
-	report
+	updateContent
+	recencyInfo
 	// ended says that it was itself ended by a denial, which brings no earlier value back.
 	ended bool
 }
 
-type news struct {
+type updateContent struct {
 	side
 	list  string
 	class assertion.SourceClass
@@ -91,15 +91,15 @@ func (in *Input) appendUpdates(updates []update, statements []statement, ended b
 		if IsUnknown(s.value) || s.claim.Confidence == 0 || s.origin != in.sourceOf(s.claim) { // a copy only repeats
 			continue
 		}
-		u := update{news: news{side{s.value, s.denies}, s.list, s.claim.SourceClass}, ended: ended}
+		u := update{updateContent: updateContent{side{s.value, s.denies}, s.list, s.claim.SourceClass}, ended: ended}
 		if s.bundle == nil {
-			u.report = in.reportOf(s)
+			u.recencyInfo = in.recencyOf(s)
 			updates = append(updates, u)
 			continue
 		}
 		last := -1
 		for _, m := range s.bundle.members {
-			u.report = in.reportOn(m.entry, m.since)
+			u.recencyInfo = in.recencyOfStatement(m.entry, m.since)
 			if last < 0 || u.since > updates[last].since || u.sure > updates[last].sure || u.dating != updates[last].dating {
 				last, updates = len(updates), append(updates, u)
 			}
@@ -112,7 +112,7 @@ func (in *Input) appendUpdates(updates []update, statements []statement, ended b
 // latestUpdates returns the updates that by accepts, without those that say the same as a newer and surer one.
 func (in *Input) latestUpdates(by func(*update) bool) (latest []*update) {
 	type key struct {
-		news
+		updateContent
 		undated bool
 	}
 	surest := map[key]float64{}
@@ -122,7 +122,7 @@ func (in *Input) latestUpdates(by func(*update) bool) (latest []*update) {
 		if count[u.class] == maxUpdates || !by(u) {
 			continue
 		}
-		k := key{u.news, u.dating == undated}
+		k := key{u.updateContent, u.dating == undated}
 		if sure, known := surest[k]; !known || u.sure > sure {
 			surest[k], latest = u.sure, append(latest, u)
 			count[u.class]++
@@ -139,7 +139,7 @@ func (in *Input) overtake(statements []statement, by func(*update) bool, ends fu
 	}
 	updates, wait := in.latestUpdates(by), in.rivalSeconds()
 	tested, ending := make([]bool, len(updates)), make([]bool, len(updates))
-	overtaken := func(s *statement, r report) bool {
+	overtaken := func(s *statement, r recencyInfo) bool {
 		for i, u := range updates {
 			if u.since < r.at+wait {
 				break
@@ -160,8 +160,8 @@ func (in *Input) overtake(statements []statement, by func(*update) bool, ends fu
 		clear(tested)
 		switch s := &statements[i]; {
 		case s.bundle != nil:
-			older, kept = s.divide(older, kept, func(m member) bool { return overtaken(s, in.reportOn(m.entry, m.since)) })
-		case overtaken(s, in.reportOf(s)):
+			older, kept = s.divide(older, kept, func(m member) bool { return overtaken(s, in.recencyOfStatement(m.entry, m.since)) })
+		case overtaken(s, in.recencyOf(s)):
 			older = append(older, *s)
 		default:
 			kept = append(kept, *s)

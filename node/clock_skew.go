@@ -79,17 +79,17 @@ func judgeClocks(voters int, clocks []time.Duration, logTime func() time.Duratio
 	return clockVerdict{ahead: -clocks[0]}
 }
 
-// clocks is what this node knows of the others' clocks.
-type clocks struct {
+// peerClocks is what this node knows of the others' clocks.
+type peerClocks struct {
 	// far says that this node's clock is far from the cluster's time, as watchClock
 	// has found.
 	far atomic.Bool
-	// metIn is the newest term that this leader began with a look at the clocks.
-	metIn   atomic.Uint64
-	meeting sync.Mutex
+	// checkedInTerm is the newest term that this leader began with a look at the clocks.
+	checkedInTerm atomic.Uint64
+	checking      sync.Mutex
 
-	mu   sync.Mutex
-	said map[string]clockReading // by member
+	mu       sync.Mutex
+	readings map[string]clockReading // by member
 }
 
 // clockReading is what a clock said, and when that was by this process's monotonic
@@ -97,20 +97,20 @@ type clocks struct {
 // is away, and whatever becomes of this node's own.
 type clockReading struct{ clock, at time.Time }
 
-func (c *clocks) note(id string, r clockReading) {
+func (c *peerClocks) note(id string, r clockReading) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	if c.said == nil {
-		c.said = map[string]clockReading{}
+	if c.readings == nil {
+		c.readings = map[string]clockReading{}
 	}
-	c.said[id] = r
+	c.readings[id] = r
 }
 
 // ahead is by how much another node's clock is ahead of this node's, which says now.
-func (c *clocks) ahead(id string, now time.Time) (ahead time.Duration, known bool) {
+func (c *peerClocks) ahead(id string, now time.Time) (ahead time.Duration, known bool) {
 	c.mu.Lock()
 	defer c.mu.Unlock()
-	r, known := c.said[id]
+	r, known := c.readings[id]
 	if !known {
 		return 0, false
 	}
@@ -140,7 +140,7 @@ func (n *Node) unixNow() uint64 { return uint64(max(n.commonTime().Unix(), 0)) }
 // commonTime is the time by which the log is written and read: that of this node's
 // clock, or of the cluster if that is far from it.
 func (n *Node) commonTime() time.Time {
-	n.meetClocks()
+	n.checkClocksOnce()
 	now := n.cfg.Now()
 	if v := n.judgeClock(now); v.far() {
 		return now.Add(-v.ahead)
@@ -148,20 +148,20 @@ func (n *Node) commonTime() time.Time {
 	return now
 }
 
-// meetClocks makes a leader that has just started ask for the others' clocks before it
+// checkClocksOnce makes a leader that has just started ask for the others' clocks before it
 // writes its first command: what it dates wrongly stays in the log.
-func (n *Node) meetClocks() {
+func (n *Node) checkClocksOnce() {
 	term := n.raft.CurrentTerm()
-	if n.clocks.metIn.Load() == term || n.raft.State() != raft.Leader {
+	if n.clocks.checkedInTerm.Load() == term || n.raft.State() != raft.Leader {
 		return
 	}
-	n.clocks.meeting.Lock()
-	defer n.clocks.meeting.Unlock()
+	n.clocks.checking.Lock()
+	defer n.clocks.checking.Unlock()
 	agreed := func() bool { return n.judgeClock(n.cfg.Now()).majority }
-	if n.clocks.metIn.Load() != term && !agreed() {
+	if n.clocks.checkedInTerm.Load() != term && !agreed() {
 		n.askClocks(agreed)
 	}
-	n.clocks.metIn.Store(term)
+	n.clocks.checkedInTerm.Store(term)
 }
 
 // committedAt is the log's newest time as this node has applied it, unix seconds.
@@ -256,12 +256,12 @@ func (v clockVerdict) trouble() string {
 // yieldToRightClock hands the leadership to a voter whose clock is right, unless only
 // one could take it whose disk is worse.
 func (n *Node) yieldToRightClock() {
-	heir, found := n.heir()
-	if !found || n.seen()[string(heir.ID)].Disk > n.diskState() {
+	successor, found := n.bestSuccessor()
+	if !found || n.gossipByID()[string(successor.ID)].Disk > n.diskState() {
 		return
 	}
-	if ahead, known := n.clockOf(string(heir.ID)); known && !isFar(ahead) {
-		n.handOver(heir, "this node's clock is far from that of the majority")
+	if ahead, known := n.clockOf(string(successor.ID)); known && !isFar(ahead) {
+		n.handOver(successor, "this node's clock is far from that of the majority")
 	}
 }
 
@@ -276,8 +276,8 @@ func (n *Node) clockOf(id string) (ahead time.Duration, known bool) {
 	return ahead + v.ahead, known
 }
 
-// rightClock refuses a member whose clock is known to be far off for the leadership.
-func (n *Node) rightClock(id string) error {
+// checkMemberClock refuses a member whose clock is known to be far off for the leadership.
+func (n *Node) checkMemberClock(id string) error {
 	if ahead, known := n.clockOf(id); known && isFar(ahead) {
 		return fmt.Errorf("%w: the clock of %s is %v from the cluster's time: run NTP there, or choose another node", cluster.ErrMembership, identity.NameOf(id), ahead.Abs().Round(time.Second))
 	}

@@ -107,7 +107,7 @@ func TestALeaderWhoseClockTurnsWrongHandsOver(t *testing.T) {
 	c.mustKeepTime(100)
 	waitFor(t, func() bool { // the others have looked since
 		for _, n := range c.nodes {
-			if n.rightClock(wrong.member) == nil {
+			if n.checkMemberClock(wrong.member) == nil {
 				return false
 			}
 		}

@@ -178,7 +178,7 @@ type Config struct {
 	// gossip, by a number that is the same on all nodes.
 	Shared map[byte]gossip.Shared
 	// Derived, if not nil, takes part in the purge after an erasure.
-	Derived Derived
+	Derived DerivedFiles
 	// Searches reports whether the search index answers, and has reached a log index. It is nil if search is off.
 	Searches func(logIndex uint64) bool
 	// Examine, if not nil, makes the report that Node.Examine fetches from this node.

@@ -97,9 +97,9 @@ func TestCostOfTheLog(t *testing.T) {
 		t.Run(c.operation, func(t *testing.T) {
 			var requests []*writeRequest
 			for range c.requests {
-				requests = append(requests, chunk(cluster.Caller{}, tracing.None(), records(claims/c.requests))...)
+				requests = append(requests, splitWrite(cluster.Caller{}, tracing.None(), records(claims/c.requests))...)
 			}
-			first := chunk(cluster.Caller{}, tracing.None(), records(1))[0]
+			first := splitWrite(cluster.Caller{}, tracing.None(), records(1))[0]
 			gate := make(chan struct{})
 			b := newBatcher(2*claims, func(group []*writeRequest) writeReply {
 				<-gate

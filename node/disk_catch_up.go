@@ -129,7 +129,7 @@ func checkRoom(request *raft.InstallSnapshotRequest, room *uint64) error {
 }
 
 // InstallSnapshot implements raft.Transport. Raft sends the newest snapshot at each attempt.
-func (t *installs) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
+func (t *snapshotGuard) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
 	err := t.sendSnapshot(raft.Server{ID: id, Address: target}, args, resp, data)
 	if err != nil {
 		if snapshot, ok := data.(io.Closer); ok {
@@ -149,7 +149,7 @@ func (t *installs) InstallSnapshot(id raft.ServerID, target raft.ServerAddress, 
 
 // sendSnapshot first asks the follower for its room. It would refuse a snapshot that is too large
 // by itself, but only after reading all of it.
-func (t *installs) sendSnapshot(to raft.Server, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
+func (t *snapshotGuard) sendSnapshot(to raft.Server, args *raft.InstallSnapshotRequest, resp *raft.InstallSnapshotResponse, data io.Reader) error {
 	n, opened := t.n, time.Now()
 	ctx, cancel := context.WithTimeout(n.ctx, roomTimeout)
 	defer cancel()

@@ -113,7 +113,7 @@ func TestAFollowerWithoutRoomIsSentNoSnapshotUntilItHasSome(t *testing.T) {
 	defer stream.Close()
 	request := &raft.InstallSnapshotRequest{Term: leader.raft.CurrentTerm(), LastLogIndex: meta.Index, LastLogTerm: meta.Term, Size: meta.Size}
 	answer := make(chan raft.RPCResponse, 1)
-	if !c.nodes[away].installs.answered(raft.RPC{Command: request, Reader: stream, RespChan: answer}) {
+	if !c.nodes[away].snapshotGuard.interceptRPC(raft.RPC{Command: request, Reader: stream, RespChan: answer}) {
 		t.Fatal("the follower takes a snapshot for which it has no room")
 	}
 	if err := (<-answer).Error; !errors.Is(err, catchup.ErrNoRoom) {
@@ -151,7 +151,7 @@ func TestHandOversToAnAbsentVoterDoNotStopWrites(t *testing.T) {
 	c := startCluster(t, 3, nil)
 	leader, absent := c.leader(), c.follower()
 	c.halt(c.number(absent))
-	waitFor(t, func() bool { return !leader.answers(absent.member) })
+	waitFor(t, func() bool { return !leader.answersHeartbeats(absent.member) })
 	for i := range 3 {
 		write(t, leader, i, 1)
 		if _, err := leader.transfer(t.Context(), MemberRequest{NodeID: absent.id, Force: true}); !errors.Is(err, cluster.ErrMembership) {

@@ -28,8 +28,8 @@ func (n *Node) openLog() (err error) {
 	o.Holder = n.files
 	n.logs, err = raftlog.Open(n.cfg.DataDir, o)
 	if errors.Is(err, raftlog.ErrDamaged) {
-		n.damaged(damagedLog)
-		return &lostPart{reason: err.Error()}
+		n.countDamage(damagedLog)
+		return &partialDataError{reason: err.Error()}
 	}
 	return err
 }
@@ -58,7 +58,7 @@ func (l logForRaft) StoreLogs(entries []*raft.Log) error {
 			return err
 		}
 	}
-	return l.confirmed(l.Store.StoreLogs(entries))
+	return l.checkFilesExist(l.Store.StoreLogs(entries))
 }
 
 // GetLog implements raft.LogStore. A damaged entry that a snapshot covers counts as removed:
@@ -68,7 +68,7 @@ func (l logForRaft) GetLog(index uint64, entry *raft.Log) error {
 	if !errors.Is(err, raftlog.ErrDamaged) {
 		return err
 	}
-	if !l.n.needs(index, err) {
+	if !l.n.restartIfEntryNeeded(index, err) {
 		return raft.ErrLogNotFound
 	}
 	runtime.Goexit()
@@ -88,12 +88,12 @@ func (l logForRaft) DeleteRange(minimum, maximum uint64) error {
 			return nil
 		}
 	}
-	var log, snapshot lastLogPosition
+	var log, snapshot logPosition
 	if l.n.running.Load() != nil {
-		log, snapshot = l.n.tips()
+		log, snapshot = l.n.logAndSnapshotPositions()
 	}
 	if maximum >= last && (minimum > first || snapshot.Index > 0 && minimum == snapshot.Index+1) {
-		if err := l.n.mayCut(minimum); err != nil {
+		if err := l.n.checkTruncation(minimum); err != nil {
 			return err
 		}
 	}
@@ -105,7 +105,7 @@ func (l logForRaft) DeleteRange(minimum, maximum uint64) error {
 		return err
 	}
 	if outlived {
-		l.n.startOver(fmt.Errorf("a snapshot has replaced entries up to %d that were never committed, and raft still counts on them", last))
+		l.n.requestRestart(fmt.Errorf("a snapshot has replaced entries up to %d that were never committed, and raft still counts on them", last))
 	}
 	return nil
 }
@@ -132,39 +132,39 @@ func (n *Node) dropReplacedLog() error {
 
 // Set implements raft.StableStore.
 func (l logForRaft) Set(key, value []byte) error {
-	return l.kept(l.confirmed(l.Store.Set(key, value)))
+	return l.exitIfStopping(l.checkFilesExist(l.Store.Set(key, value)))
 }
 
 // SetUint64 implements raft.StableStore.
 func (l logForRaft) SetUint64(key []byte, value uint64) error {
-	return l.kept(l.confirmed(l.Store.SetUint64(key, value)))
+	return l.exitIfStopping(l.checkFilesExist(l.Store.SetUint64(key, value)))
 }
 
-// confirmed lets a write count only if its file is still in the data directory afterwards. A
+// checkFilesExist lets a write count only if its file is still in the data directory afterwards. A
 // periodic check would leave a time in which entries are acknowledged that no start will find.
-func (l logForRaft) confirmed(err error) error {
+func (l logForRaft) checkFilesExist(err error) error {
 	if err != nil {
 		return err
 	}
 	return l.n.disk.Confirm()
 }
 
-// kept ends the goroutine if a write failed while the node stops.
-func (l logForRaft) kept(err error) error {
+// exitIfStopping ends the goroutine if a write failed while the node stops.
+func (l logForRaft) exitIfStopping(err error) error {
 	if err != nil && l.n.disk.Stopped() {
 		runtime.Goexit()
 	}
 	return err
 }
 
-// needs tells whether an entry that turned out to be damaged is held by no snapshot. Then
+// restartIfEntryNeeded tells whether an entry that turned out to be damaged is held by no snapshot. Then
 // the node starts over, which repairs its log.
-func (n *Node) needs(entry uint64, damage error) bool {
-	n.damaged(damagedLog)
+func (n *Node) restartIfEntryNeeded(entry uint64, damage error) bool {
+	n.countDamage(damagedLog)
 	if begins, _, err := n.newestSnapshot(); err == nil && entry <= begins {
 		n.log.Warn("the disk has damaged an entry of the raft log that the newest snapshot holds", "error", damage)
 		return false
 	}
-	n.startOver(damage)
+	n.requestRestart(damage)
 	return true
 }

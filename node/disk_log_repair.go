@@ -18,49 +18,49 @@ import (
 // Those that the state holds are not needed, once there is a snapshot of it. Others are
 // cut off with all that follows, and the member owes them until it has them of a leader.
 
-// examined is what there is of a log, and what the disk has damaged of it.
-type examined struct {
-	begins      uint64          // last entry of the newest snapshot
-	first, last uint64          // entries that the log has
-	applied     uint64          // last entry that the state holds
-	end         lastLogPosition // last entry that is whole
-	reach       uint64          // last entry that was there once
-	members     raft.Configuration
+// logInspection is what there is of a log, and what the disk has damaged of it.
+type logInspection struct {
+	snapshotIndex uint64      // last entry of the newest snapshot
+	first, last   uint64      // entries that the log has
+	applied       uint64      // last entry that the state holds
+	end           logPosition // last entry that is whole
+	formerLast    uint64      // last entry that was there once
+	members       raft.Configuration
 
-	damage error  // nil if every entry is whole
-	needed uint64 // last lost entry that the state holds, 0 if none is
-	cut    uint64 // first lost one that it does not, 0 if there is none
-	doubt  bool   // more may have been there
+	damage             error  // nil if every entry is whole
+	lastLostApplied    uint64 // last lost entry that the state holds, 0 if none is
+	firstLostUnapplied uint64 // first lost one that it does not, 0 if there is none
+	mayBeTruncated     bool   // more may have been there
 }
 
 // lose notes that entries are lost.
-func (e *examined) lose(from, to uint64, damage error) {
+func (e *logInspection) lose(from, to uint64, damage error) {
 	if from > to {
 		return
 	}
 	e.damage = errors.Join(e.damage, damage)
 	if from <= e.applied {
-		e.needed = min(to, e.applied)
+		e.lastLostApplied = min(to, e.applied)
 	}
-	if to > e.applied && e.cut == 0 {
-		e.cut = max(from, e.applied+1)
+	if to > e.applied && e.firstLostUnapplied == 0 {
+		e.firstLostUnapplied = max(from, e.applied+1)
 	}
 }
 
 // examineLog reads the entries that raft is about to read. The state is open.
-func (n *Node) examineLog() (e *examined, err error) {
-	e = &examined{applied: n.fsm.AppliedIndex()}
+func (n *Node) examineLog() (e *logInspection, err error) {
+	e = &logInspection{applied: n.fsm.AppliedIndex()}
 	_, e.members = n.fsm.Configuration()
-	if e.begins, _, err = n.newestSnapshot(); err != nil {
+	if e.snapshotIndex, _, err = n.newestSnapshot(); err != nil {
 		return nil, err
 	}
 	if e.first, e.last, err = n.logs.Bounds(); err != nil {
 		return nil, fmt.Errorf("read the raft log: %w", err)
 	}
 	if e.first > 0 {
-		e.lose(e.begins+1, e.first-1, fmt.Errorf("it begins with entry %d, and no snapshot leads up to that", e.first))
+		e.lose(e.snapshotIndex+1, e.first-1, fmt.Errorf("it begins with entry %d, and no snapshot leads up to that", e.first))
 	}
-	for at := min(max(e.begins+1, e.first), e.last); at <= e.last && at > 0; at++ { // raft reads the last one in any case
+	for at := min(max(e.snapshotIndex+1, e.first), e.last); at <= e.last && at > 0; at++ { // raft reads the last one in any case
 		var entry raft.Log
 		err := n.logs.GetLog(at, &entry)
 		if errors.Is(err, raftlog.ErrDamaged) {
@@ -70,7 +70,7 @@ func (n *Node) examineLog() (e *examined, err error) {
 		if err != nil {
 			return nil, fmt.Errorf("read the raft log: %w", err)
 		}
-		e.end = lastLogPosition{entry.Term, at}
+		e.end = logPosition{entry.Term, at}
 		if entry.Type != raft.LogConfiguration {
 			continue
 		}
@@ -88,16 +88,16 @@ func (n *Node) examineLog() (e *examined, err error) {
 }
 
 // examineEnd finds out whether the log went on once.
-func (n *Node) examineEnd(e *examined, past raftlog.Past) {
-	has := max(e.last, e.begins)
-	e.reach, e.doubt = max(has, past.Last), past.Behind
+func (n *Node) examineEnd(e *logInspection, past raftlog.Past) {
+	has := max(e.last, e.snapshotIndex)
+	e.formerLast, e.mayBeTruncated = max(has, past.Last), past.Behind
 	if past.Torn && e.applied > has { // the last append was not interrupted: it was applied, as far as it went
-		e.reach, e.doubt = max(e.reach, e.applied), true
+		e.formerLast, e.mayBeTruncated = max(e.formerLast, e.applied), true
 	}
 	if e.last > 0 && e.applied <= has && !n.cfg.NoFsync {
-		e.reach = max(e.reach, past.Committed)
+		e.formerLast = max(e.formerLast, past.Committed)
 	}
-	e.lose(has+1, e.reach, fmt.Errorf("%w: it ends with entry %d, and had %d", raftlog.ErrDamaged, has, e.reach))
+	e.lose(has+1, e.formerLast, fmt.Errorf("%w: it ends with entry %d, and had %d", raftlog.ErrDamaged, has, e.formerLast))
 }
 
 // repairLog makes the log one that raft can go on with.
@@ -107,29 +107,29 @@ func (n *Node) repairLog() error {
 		return err
 	}
 	if n.cfg.Alone && e.damage != nil {
-		return &lostPart{reason: firstLine(e.damage), peers: len(e.members.Servers) > 1}
+		return &partialDataError{reason: firstLine(e.damage), peers: len(e.members.Servers) > 1}
 	}
-	if e.cut > 0 {
+	if e.firstLostUnapplied > 0 {
 		if alone, err := n.votesAlone(e.members); alone || err != nil {
 			return errors.Join(err, fmt.Errorf("entries from %d on, which no other node has, cannot be read: %w: restore the newest backup into another data directory and keep this one, "+
-				"or go on without them: `stemedb recover --data-dir %s --yes`", e.cut, e.damage, n.cfg.DataDir))
+				"or go on without them: `stemedb recover --data-dir %s --yes`", e.firstLostUnapplied, e.damage, n.cfg.DataDir))
 		}
 	}
 	if e.damage != nil {
-		n.damaged(damagedLog)
+		n.countDamage(damagedLog)
 	}
 	if err := n.repairVote(e.end.Term); err != nil {
 		return err
 	}
-	if e.needed > 0 {
+	if e.lastLostApplied > 0 {
 		if err := n.beginAfterState(e); err != nil {
 			return err
 		}
 	}
-	if e.cut > 0 {
+	if e.firstLostUnapplied > 0 {
 		err = n.cutLog(e)
-	} else if e.doubt {
-		err = n.recordLogDeficit(logDeficit{Tip: e.end, Leader: true, Why: "the disk may have lost the last write to the raft log"})
+	} else if e.mayBeTruncated {
+		err = n.recordLogDeficit(logDeficit{Position: e.end, Leader: true, Why: "the disk may have lost the last write to the raft log"})
 	}
 	if err != nil {
 		return err
@@ -144,14 +144,14 @@ func firstLine(err error) string {
 
 // beginAfterState makes a snapshot of the state what the log begins after, so that the
 // entries which are lost are not needed.
-func (n *Node) beginAfterState(e *examined) error {
+func (n *Node) beginAfterState(e *logInspection) error {
 	if at, _ := n.fsm.Configuration(); at == 0 {
-		return &lostPart{reason: fmt.Sprintf("entries up to %d of the raft log are lost, and no other part says who the members are: %v", e.needed, e.damage)}
+		return &partialDataError{reason: fmt.Sprintf("entries up to %d of the raft log are lost, and no other part says who the members are: %v", e.lastLostApplied, e.damage)}
 	}
 	if err := n.fsm.StoreSnapshot(); err != nil {
 		return err
 	}
-	gone := e.needed
+	gone := e.lastLostApplied
 	if e.last <= e.applied { // nothing may come before a gap
 		gone = e.last
 	}
@@ -160,7 +160,7 @@ func (n *Node) beginAfterState(e *examined) error {
 			return fmt.Errorf("remove damaged entries from the raft log: %w", err)
 		}
 	}
-	n.log.Warn("the raft log begins anew after a snapshot of the state, which holds the entries that are lost", "lost_up_to", e.needed, "snapshot", e.applied, "error", e.damage)
+	n.log.Warn("the raft log begins anew after a snapshot of the state, which holds the entries that are lost", "lost_up_to", e.lastLostApplied, "snapshot", e.applied, "error", e.damage)
 	return nil
 }
 
@@ -177,21 +177,21 @@ func (n *Node) votesAlone(members raft.Configuration) (bool, error) {
 }
 
 // cutLog cuts the log off where it is damaged. What it was is kept.
-func (n *Node) cutLog(e *examined) error {
+func (n *Node) cutLog(e *logInspection) error {
 	kept := filepath.Join(n.cfg.DataDir, recovery.DamagedLogPrefix+time.Now().UTC().Format("20060102T150405.000Z"))
 	if err := n.logs.CopyTo(kept); err != nil {
 		return err
 	}
-	why := fmt.Sprintf("the disk has damaged its log from entry %d on; what is left of it is in %s", e.cut, kept)
-	if err := n.recordLogDeficit(logDeficit{Tip: lastLogPosition{e.end.Term, e.reach}, Leader: true, Why: why}); err != nil {
+	why := fmt.Sprintf("the disk has damaged its log from entry %d on; what is left of it is in %s", e.firstLostUnapplied, kept)
+	if err := n.recordLogDeficit(logDeficit{Position: logPosition{e.end.Term, e.formerLast}, Leader: true, Why: why}); err != nil {
 		return err
 	}
-	if from := max(e.cut, e.first); from <= e.last {
+	if from := max(e.firstLostUnapplied, e.first); from <= e.last {
 		if err := n.logs.DeleteRange(from, e.last); err != nil {
 			return fmt.Errorf("cut the raft log off where it is damaged: %w", err)
 		}
 	}
-	n.log.Error("the raft log was cut off where the disk has damaged it", "from", e.cut, "to", e.reach, "kept", kept, "error", e.damage)
+	n.log.Error("the raft log was cut off where the disk has damaged it", "from", e.firstLostUnapplied, "to", e.formerLast, "kept", kept, "error", e.damage)
 	return nil
 }
 
@@ -201,10 +201,10 @@ func (n *Node) cutLog(e *examined) error {
 func (n *Node) repairVote(last uint64) error {
 	term, damage, err := n.logs.RepairVote(last)
 	if damage != nil {
-		n.damaged(damagedLog)
+		n.countDamage(damagedLog)
 	}
 	if errors.Is(err, raftlog.ErrDamaged) {
-		return &lostPart{reason: err.Error()}
+		return &partialDataError{reason: err.Error()}
 	}
 	if term > 0 {
 		n.log.Warn("the disk has damaged raft's term or vote, or may have: the node goes on in a later term", "term", term, "error", damage)

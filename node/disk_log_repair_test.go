@@ -120,7 +120,7 @@ func TestADamagedLogIsNeverAShortOne(t *testing.T) {
 					}
 					what := fmt.Sprintf("%s at %d of %s", damage.Name, at, filepath.Base(path))
 					n, err := opened(t, damaged)
-					if part := (*lostPart)(nil); errors.As(err, &part) {
+					if part := (*partialDataError)(nil); errors.As(err, &part) {
 						lost++
 						_ = n.closeFiles()
 						continue
@@ -425,7 +425,7 @@ func TestADamagedEntryIsNeverSent(t *testing.T) {
 }
 
 // The only segment of a log still holds removed entries, and damage to those hides all later ones.
-func TestDamageAmongRemovedEntriesIsOwed(t *testing.T) {
+func TestDamageAmongRemovedEntriesLeavesADeficit(t *testing.T) {
 	cfg := testConfig(t, raftlog.WAL, 1<<20)
 	state, err := fsm.Open(cfg.statePath(), cfg.Offline().State)
 	logs, err2 := raftlog.Open(cfg.DataDir, cfg.logOptions(raftlog.WAL))
@@ -463,7 +463,7 @@ func TestDamageAmongRemovedEntriesIsOwed(t *testing.T) {
 	if last, err := n.logs.LastIndex(); last != 0 || err != nil {
 		t.Errorf("raft will look for entry %d: %v", last, err)
 	}
-	if deficit := n.gate.deficit; deficit == nil || deficit.Tip.Index != 60 {
+	if deficit := n.gate.deficit; deficit == nil || deficit.Position.Index != 60 {
 		t.Errorf("the member owes %+v", deficit)
 	}
 }

@@ -27,7 +27,7 @@ func raftMeetsNoFailure(t *testing.T, kind string) {
 	t.Helper()
 	dir := t.TempDir()
 	n := &Node{disk: disk.New(disk.Config{
-		Disk: disk.Below(dir), Timeout: time.Second, ByProgram: raftlog.ByProgram, Turned: func(error) {}, TurnedLow: func(bool, uint64) {},
+		Disk: disk.Below(dir), Timeout: time.Second, ByProgram: raftlog.ByProgram, OnTrouble: func(error) {}, OnLowSpace: func(bool, uint64) {},
 	})}
 	var refusal atomic.Pointer[error]
 	var attempts atomic.Int32

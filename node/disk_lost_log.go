@@ -20,18 +20,18 @@ import (
 
 var errHasPeers = errors.New("the data directory belongs to a cluster of several nodes: run it with `stemedb serve`, and connect to its URL")
 
-// lostPart is the error of a data directory of which only a part is there, or parts
+// partialDataError is the error of a data directory of which only a part is there, or parts
 // that do not belong together. It has no promise that could be kept.
-type lostPart struct {
+type partialDataError struct {
 	reason string
 	// peers says that the node knows of other members, asked that a recovery has begun.
 	peers, asked bool
 }
 
-func (l *lostPart) Error() string { return l.reason }
+func (l *partialDataError) Error() string { return l.reason }
 
 // resolve makes the directory one that a node can start on, or says why that takes an operator.
-func (l *lostPart) resolve(cfg *Config) error {
+func (l *partialDataError) resolve(cfg *Config) error {
 	switch {
 	case l.asked, cfg.Alone && !l.peers:
 		r, err := recovery.ReplaceLog(cfg.Offline(), l.reason, cfg.OnRecovery)
@@ -50,7 +50,7 @@ func (l *lostPart) resolve(cfg *Config) error {
 }
 
 // setAside makes the directory one of a newcomer.
-func (l *lostPart) setAside(cfg *Config) error {
+func (l *partialDataError) setAside(cfg *Config) error {
 	lock, err := datadir.Lock(cfg.DataDir)
 	if err != nil {
 		return err

@@ -39,38 +39,38 @@ func (n *Node) openCommitted() error {
 		return fmt.Errorf("look at the raft log: %w", err)
 	}
 	applied, served := n.fsm.AppliedIndex(), n.committed.Last()
-	if n.newcomer() {
-		n.lack(errNothingYet)
+	if n.isNewcomer() {
+		n.markNotRecovered(errNothingYet)
 		return nil
 	}
 	if served > applied {
 		n.served = served
 		n.replaying.Store(true)
-		n.lack(fmt.Errorf("it is replaying its log from index %d to %d after a restart", applied+1, served))
+		n.markNotRecovered(fmt.Errorf("it is replaying its log from index %d to %d after a restart", applied+1, served))
 	}
 	if !n.committed.Holds() && last > max(applied, served) { // any of these may have been served
-		n.lack(errUnknownCommit)
+		n.markNotRecovered(errUnknownCommit)
 		return nil
 	}
 	return n.committed.MakeReliable(applied)
 }
 
-// lack makes this node answer nothing that may be older than what it has served.
-func (n *Node) lack(reason error) {
+// markNotRecovered makes this node answer nothing that may be older than what it has served.
+func (n *Node) markNotRecovered(reason error) {
 	err := fmt.Errorf("%w: %w", cluster.ErrRecovering, reason)
-	n.lacking.Store(&err)
+	n.notRecovered.Store(&err)
 }
 
 // recovering wraps ErrRecovering as long as what this node has applied may be older than
 // what it has served.
 func (n *Node) recovering() error {
-	surveyed := n.gate.surveyedOnce()
+	surveyed := n.gate.hasAskedPeers()
 	if surveyed {
-		if err := n.owing(); err != nil {
+		if err := n.checkLogComplete(); err != nil {
 			return err
 		}
 	}
-	if err := n.lacking.Load(); err != nil {
+	if err := n.notRecovered.Load(); err != nil {
 		return *err
 	}
 	if !surveyed {
@@ -87,9 +87,9 @@ func (n *Node) notServing() error {
 	return n.oldDataErr()
 }
 
-// owing wraps ErrRecovering while this member has no state, or less than it promised: then
+// checkLogComplete wraps ErrRecovering while this member has no state, or less than it promised: then
 // it answers no read of any level.
-func (n *Node) owing() error {
+func (n *Node) checkLogComplete() error {
 	if err := n.fsm.Incomplete(); err != nil {
 		return fmt.Errorf("%w: %w", cluster.ErrRecovering, err)
 	}
@@ -103,7 +103,7 @@ func (n *Node) owing() error {
 // committed, or if that is not known, or the log does not reach there, up to where a
 // leader says.
 func (n *Node) replay() {
-	reason := n.lacking.Load()
+	reason := n.notRecovered.Load()
 	if reason == nil {
 		return
 	}
@@ -120,7 +120,7 @@ func (n *Node) replay() {
 			return
 		}
 	}
-	n.lacking.Store(nil)
+	n.notRecovered.Store(nil)
 	n.log.Info("the node has all that it once served", "applied", n.fsm.AppliedIndex(), "took", time.Since(n.started).Round(time.Millisecond).String())
 }
 
@@ -168,14 +168,14 @@ func (n *Node) replayWithLeader() error {
 		if err == nil {
 			return n.committed.MakeReliable(n.fsm.AppliedIndex())
 		}
-		if n.fsm.Failed() != nil || !leaderNews(n.ctx, changed) {
+		if n.fsm.Failed() != nil || !awaitLeaderChange(n.ctx, changed) {
 			return err
 		}
 	}
 }
 
-// notedFSM notes that entries are committed before it applies them.
-type notedFSM struct {
+// commitRecordingFSM notes that entries are committed before it applies them.
+type commitRecordingFSM struct {
 	*fsm.FSM
 	committed   *raftlog.Committed
 	timed       bool   // responses tell when their entry was committed
@@ -183,15 +183,15 @@ type notedFSM struct {
 }
 
 var (
-	_ raft.BatchingFSM        = notedFSM{}
-	_ raft.ConfigurationStore = notedFSM{}
+	_ raft.BatchingFSM        = commitRecordingFSM{}
+	_ raft.ConfigurationStore = commitRecordingFSM{}
 )
 
 // Apply implements raft.FSM.
-func (f notedFSM) Apply(log *raft.Log) any { return f.ApplyBatch([]*raft.Log{log})[0] }
+func (f commitRecordingFSM) Apply(log *raft.Log) any { return f.ApplyBatch([]*raft.Log{log})[0] }
 
 // ApplyBatch implements raft.BatchingFSM.
-func (f notedFSM) ApplyBatch(logs []*raft.Log) []any {
+func (f commitRecordingFSM) ApplyBatch(logs []*raft.Log) []any {
 	if f.beforeApply != nil {
 		f.beforeApply()
 	}

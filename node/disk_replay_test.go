@@ -173,7 +173,7 @@ func TestANodeThatAnEarlierVersionServedWaitsForALeader(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.start(0)
-	waitFor(t, c.nodes[0].gate.surveyedOnce)
+	waitFor(t, c.nodes[0].gate.hasAskedPeers)
 	if err := c.nodes[0].recovering(); !errors.Is(err, errUnknownCommit) {
 		t.Errorf("without a leader it is recovering: %v", err)
 	}

@@ -49,7 +49,7 @@ func (n *Node) scrub() {
 
 // snapshotDamaged notes that a snapshot is damaged. It returns at once.
 func (n *Node) snapshotDamaged(err error) {
-	n.damaged(damagedSnapshot)
+	n.countDamage(damagedSnapshot)
 	n.log.Error("the disk has damaged a snapshot: the node takes another one if its state is whole", "error", err)
 	select {
 	case n.scrubNow <- struct{}{}:
@@ -77,7 +77,7 @@ func (n *Node) scrubOnce(ctx context.Context, rest int) error {
 		if first, _, gone := n.logs.Bounds(); err != nil && gone == nil && at < first { // a snapshot let it go
 			continue
 		}
-		if err != nil && (!errors.Is(err, raftlog.ErrDamaged) || n.needs(at, err)) {
+		if err != nil && (!errors.Is(err, raftlog.ErrDamaged) || n.restartIfEntryNeeded(at, err)) {
 			return err
 		}
 		if at%scrubbedAtOnce != 0 {

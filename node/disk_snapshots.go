@@ -39,7 +39,7 @@ func (n *Node) takeSnapshots() {
 		interval, take := n.cfg.SnapshotInterval, n.snapshotIfDue
 		select {
 		case <-time.After(interval + rand.N(interval)):
-		case index := <-n.installs.outdated:
+		case index := <-n.snapshotGuard.outdated:
 			take = func() error { return n.renewSnapshot(index) }
 		case <-n.ctx.Done():
 			return
@@ -123,11 +123,11 @@ func (n *Node) snapshot(ctx context.Context) (MemberResponse, error) {
 	return response, nil
 }
 
-// installs is raft's transport with a look at the snapshots that leaders send. Raft
+// snapshotGuard is raft's transport with a look at the snapshots that leaders send. Raft
 // installs whatever comes and empties its log: an older snapshot, of a leader that
 // counts a follower for further behind than it is or one that was long under way,
 // would undo what the follower has acknowledged.
-type installs struct {
+type snapshotGuard struct {
 	*transport.RaftTransport
 
 	n *Node
@@ -136,9 +136,9 @@ type installs struct {
 	drains   sync.WaitGroup
 }
 
-// answered answers in raft's place if the call brings a snapshot that must not be
+// interceptRPC answers in raft's place if the call brings a snapshot that must not be
 // installed.
-func (t *installs) answered(call raft.RPC) bool {
+func (t *snapshotGuard) interceptRPC(call raft.RPC) bool {
 	request, ok := call.Command.(*raft.InstallSnapshotRequest)
 	if !ok {
 		if t.n.wantsSnapshot(call) {
@@ -181,14 +181,14 @@ func (n *Node) skipSnapshotted(call raft.RPC) {
 	if !ok || r.PrevLogEntry == 0 && len(r.Entries) == 0 || r.PrevLogEntry >= n.raft.LastIndex() {
 		return
 	}
-	_, snapshot := n.tips()
+	_, snapshot := n.logAndSnapshotPositions()
 	if snapshot.Index == 0 || r.PrevLogEntry > snapshot.Index {
 		return
 	}
 	held := min(uint64(len(r.Entries)), snapshot.Index-r.PrevLogEntry)
-	last := lastLogPosition{r.PrevLogTerm, r.PrevLogEntry}
+	last := logPosition{r.PrevLogTerm, r.PrevLogEntry}
 	if held > 0 {
-		last = lastLogPosition{r.Entries[held-1].Term, r.Entries[held-1].Index}
+		last = logPosition{r.Entries[held-1].Term, r.Entries[held-1].Index}
 	}
 	same := last == snapshot
 	if last.Index < snapshot.Index {
@@ -232,7 +232,7 @@ func (n *Node) judgeInstall(request *raft.InstallSnapshotRequest) installVerdict
 		if err := n.logs.GetLog(request.LastLogIndex, &entry); err == nil && entry.Term == request.LastLogTerm {
 			return haveIt
 		}
-		if _, own := n.tips(); own == (lastLogPosition{request.LastLogTerm, request.LastLogIndex}) && own.Index <= applied {
+		if _, own := n.logAndSnapshotPositions(); own == (logPosition{request.LastLogTerm, request.LastLogIndex}) && own.Index <= applied {
 			return haveIt
 		}
 	}

@@ -158,7 +158,7 @@ func sendSnapshot(t *testing.T, leader, to *Node, s *raft.SnapshotMeta, stream i
 		Configuration: raft.EncodeConfiguration(s.Configuration), ConfigurationIndex: s.ConfigurationIndex,
 	}
 	var response raft.InstallSnapshotResponse
-	if err := leader.installs.InstallSnapshot(raft.ServerID(to.member), raft.ServerAddress(to.address), request, &response, stream); err != nil {
+	if err := leader.snapshotGuard.InstallSnapshot(raft.ServerID(to.member), raft.ServerAddress(to.address), request, &response, stream); err != nil {
 		t.Fatal(err)
 	}
 	return response.Success

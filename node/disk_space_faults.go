@@ -31,7 +31,7 @@ const (
 
 // watchDisk makes the watch over the disk of the data directory.
 func (n *Node) watchDisk() *disk.Watch {
-	c := disk.Config{Disk: n.cfg.disk, Files: n.files, Timeout: n.cfg.DiskTimeout, Quiet: n.cfg.Alone, MinFree: n.cfg.MinFreeDisk, ByProgram: raftlog.ByProgram, Turned: n.diskTroubleChanged, TurnedLow: n.diskLowChanged}
+	c := disk.Config{Disk: n.cfg.disk, Files: n.files, Timeout: n.cfg.DiskTimeout, Quiet: n.cfg.Alone, MinFree: n.cfg.MinFreeDisk, ByProgram: raftlog.ByProgram, OnTrouble: n.diskTroubleChanged, OnLowSpace: n.diskLowChanged}
 	if c.Disk == nil {
 		c.Disk = disk.Below(n.cfg.DataDir)
 	}
@@ -89,7 +89,7 @@ func (n *Node) Files() *disk.Files { return n.files }
 
 // changeIdentity stores a change of the identity of a node that runs.
 func (n *Node) changeIdentity(change func(*identity.Identity)) error {
-	who := n.who.Get()
+	who := n.identityFile.Get()
 	changed := who
 	change(&changed)
 	if changed != who { // else the disk, which may hang, is not touched
@@ -97,7 +97,7 @@ func (n *Node) changeIdentity(change func(*identity.Identity)) error {
 			return err
 		}
 	}
-	return n.who.Change(change)
+	return n.identityFile.Change(change)
 }
 
 // watchSpace checks, while this node leads, whether there is space for writes:
@@ -108,14 +108,14 @@ func (n *Node) watchSpace() {
 	var tried time.Time
 	failures := 0 // to hand over, in a row
 	for range timing.NowAndTicks(n.ctx, spaceInterval) {
-		heir, handOver, refusal := n.judgeSpace(n.disk.View(), failures)
+		successor, handOver, refusal := n.judgeSpace(n.disk.View(), failures)
 		n.noSpace.Store(&refusal)
 		switch {
 		case !handOver:
 			failures = 0
 		case time.Since(tried) >= handOverPause:
 			failures++
-			if n.handOver(heir, "little space is free") {
+			if n.handOver(successor, "little space is free") {
 				failures = 0
 			}
 			tried = time.Now()
@@ -126,24 +126,24 @@ func (n *Node) watchSpace() {
 // judgeSpace says what writes are to be refused with, given the disk of this node
 // and how often in a row it has failed to hand over. An heir is named if this node
 // leads and is low on space and that one is not.
-func (n *Node) judgeSpace(own disk.View, failures int) (heir raft.Server, handOver bool, refusal error) {
+func (n *Node) judgeSpace(own disk.View, failures int) (successor raft.Server, handOver bool, refusal error) {
 	if !n.leads() {
-		return heir, false, nil
+		return successor, false, nil
 	}
-	seen := n.seen()
+	seen := n.gossipByID()
 	refusal = n.tooFewWithSpace(seen)
 	if refusal != nil || !own.Low {
-		return heir, false, refusal
+		return successor, false, refusal
 	}
 	refusal = fmt.Errorf("%w: the leader %s has %d bytes free, at least %d are wanted", cluster.ErrDiskSpace, n.id, own.Free, n.cfg.MinFreeDisk)
-	heir, found := n.heir()
-	if !found || seen[string(heir.ID)].Disk != gossip.DiskOK {
-		return heir, false, fmt.Errorf("%w, and no voter with more room can lead", refusal)
+	successor, found := n.bestSuccessor()
+	if !found || seen[string(successor.ID)].Disk != gossip.DiskOK {
+		return successor, false, fmt.Errorf("%w, and no voter with more room can lead", refusal)
 	}
 	if failures >= maxHandOvers {
-		return heir, true, fmt.Errorf("%w, and the leadership could not be handed to %s", refusal, identity.NameOf(heir.ID))
+		return successor, true, fmt.Errorf("%w, and the leadership could not be handed to %s", refusal, identity.NameOf(successor.ID))
 	}
-	return heir, true, nil
+	return successor, true, nil
 }
 
 // tooFewWithSpace wraps ErrDiskSpace if some voters are low on space and those that
@@ -176,7 +176,7 @@ func (n *Node) voterDisk(id string, seen map[string]gossip.Member) uint8 {
 	switch member := seen[id]; {
 	case id == n.member:
 		return n.diskState()
-	case member.State != gossip.Alive && !n.answers(id):
+	case member.State != gossip.Alive && !n.answersHeartbeats(id):
 		return gossip.DiskUnavailable
 	default:
 		return member.Disk
@@ -196,17 +196,17 @@ func (n *Node) refusesForSpace() error {
 // ErrDiskSpace.
 func (n *Node) checkSpace(records [][]byte) error {
 	refusal := n.refusesForSpace()
-	if refusal == nil || exempt(records) {
+	if refusal == nil || allowedOnLowSpace(records) {
 		return nil
 	}
 	return refusal
 }
 
-// exempt tells whether all records are such as are written even if little space is
+// allowedOnLowSpace tells whether all records are such as are written even if little space is
 // free, for they take little and are needed all the same: API keys (one may have
 // to be revoked) and sign-outs, the status of sources and reviews (answers may
 // have to leave something out), node keys, and the time that past states need.
-func exempt(records [][]byte) bool {
+func allowedOnLowSpace(records [][]byte) bool {
 	for _, record := range records {
 		if len(record) == 0 {
 			return false

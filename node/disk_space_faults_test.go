@@ -92,7 +92,7 @@ func (c *testCluster) seen(n *Node, disk uint8) {
 	c.t.Helper()
 	waitFor(c.t, func() bool {
 		for _, other := range c.nodes {
-			if other != n && other.seen()[n.member].Disk != disk {
+			if other != n && other.gossipByID()[n.member].Disk != disk {
 				return false
 			}
 		}
@@ -147,7 +147,7 @@ func TestALeaderWhoseDiskHangsOrFailsIsSucceeded(t *testing.T) {
 				t.Errorf("the node takes itself for the leader: %+v", h)
 			}
 			c.seen(ill, gossip.DiskUnavailable)
-			ill.standIn(t.Context(), raft.Server{ID: "nobody"}, nil) // it stands for no election
+			ill.campaignIfLeaderDied(t.Context(), raft.Server{ID: "nobody"}, nil) // it stands for no election
 			if ill.raft.State() == raft.Leader {
 				t.Error("the node leads again")
 			}
@@ -180,9 +180,9 @@ func TestALeaderWithLittleSpaceHandsOver(t *testing.T) {
 		t.Errorf("a transfer to a node with little space: %v, want ErrMembership", err)
 	}
 	for _, n := range c.nodes { // whoever leads, the heir is one with space
-		heir, found := n.heir()
-		if !found || string(heir.ID) == low.member || string(heir.ID) == n.member {
-			t.Errorf("the heir of %s is %s", n.id, heir.ID)
+		successor, found := n.bestSuccessor()
+		if !found || string(successor.ID) == low.member || string(successor.ID) == n.member {
+			t.Errorf("the heir of %s is %s", n.id, successor.ID)
 		}
 	}
 	if _, err := leader.promote(t.Context(), MemberRequest{NodeID: low.id}); err != nil {
@@ -319,7 +319,7 @@ func gathered(t *testing.T, n *Node) map[string]float64 {
 func TestALeaderThatCannotHandOverRefusesWrites(t *testing.T) {
 	c, _ := startOnDisks(t, 3)
 	leader := c.leader()
-	waitFor(t, func() bool { _, found := leader.heir(); return found })
+	waitFor(t, func() bool { _, found := leader.bestSuccessor(); return found })
 	low := disk.View{Low: true}
 	for failures := range maxHandOvers + 1 {
 		_, handOver, refusal := leader.judgeSpace(low, failures)
@@ -342,15 +342,15 @@ func TestWhatIsWrittenWithoutSpace(t *testing.T) {
 	}
 	small := []assertion.Entry{&assertion.Clock{}, &assertion.SourceStatus{}, &assertion.Decision{}, &assertion.APIKey{}}
 	for _, e := range small {
-		if !exempt([][]byte{record(e)}) || !exempt([][]byte{record(admitted(e)), record(e)}) {
+		if !allowedOnLowSpace([][]byte{record(e)}) || !allowedOnLowSpace([][]byte{record(admitted(e)), record(e)}) {
 			t.Errorf("a %s is refused", e.Kind())
 		}
-		if exempt([][]byte{record(e), record(claimtest.Claim(1))}) {
+		if allowedOnLowSpace([][]byte{record(e), record(claimtest.Claim(1))}) {
 			t.Errorf("a claim is written along with a %s", e.Kind())
 		}
 	}
 	for _, refused := range [][]byte{nil, record(claimtest.Claim(1)), record(admitted(claimtest.Claim(1))), {byte(assertion.KindAdmitted), 1}} {
-		if exempt([][]byte{refused}) {
+		if allowedOnLowSpace([][]byte{refused}) {
 			t.Errorf("%x is written", refused)
 		}
 	}

@@ -23,7 +23,7 @@ import (
 
 // openState opens the state, and builds it anew if it is damaged. The log is open.
 func (n *Node) openState() error {
-	memTable, firstFlush := staggered(n.cfg.MemTableBytes, n.id)
+	memTable, firstFlush := staggeredFlushSizes(n.cfg.MemTableBytes, n.id)
 	options := fsm.Options{
 		FS: n.files.HoldingFS(), Logger: n.log, CacheBytes: n.cfg.CacheBytes, MemTableBytes: memTable, FirstFlushBytes: firstFlush, OnFatal: n.stateFailed, OnDamagedSnapshot: n.snapshotDamaged,
 	}
@@ -34,7 +34,7 @@ func (n *Node) openState() error {
 	}
 	n.fsm, err = fsm.Open(dir, options)
 	if errors.Is(err, index.ErrCorrupt) {
-		n.damaged(damagedState)
+		n.countDamage(damagedState)
 		n.log.Error("the disk has damaged the state: it is built anew of a snapshot and the log", "error", err)
 		complete, failed := fsm.Rebuild(dir, options, first)
 		if failed != nil {
@@ -100,11 +100,11 @@ func (n *Node) storeState(request *raft.InstallSnapshotRequest, content io.Reade
 	if err := sink.Close(); err != nil {
 		return err
 	}
-	n.startOver(fmt.Errorf("%w: a snapshot up to entry %d has come", fsm.ErrIncomplete, request.LastLogIndex))
+	n.requestRestart(fmt.Errorf("%w: a snapshot up to entry %d has come", fsm.ErrIncomplete, request.LastLogIndex))
 	return nil
 }
 
-// staggered is the size of a node's memtables, up to a quarter less than what is set,
+// staggeredFlushSizes is the size of a node's memtables, up to a quarter less than what is set,
 // and after how much is written it flushes first, between a sixteenth of that and
 // three, which is before Pebble would by itself. Nodes apply the same log: with the
 // same of both all of them would flush at the same entry, and writes would find no
@@ -113,13 +113,13 @@ func (n *Node) storeState(request *raft.InstallSnapshotRequest, content io.Reade
 // Where a node stands between least and most is by its name. Nodes of one name and
 // successive numbers, as most clusters have, stand far from each other: multiples of
 // the golden ratio (Knuth, The Art of Computer Programming 3, section 6.4).
-func staggered(memTableBytes uint64, id string) (size, firstFlush uint64) {
+func staggeredFlushSizes(memTableBytes uint64, id string) (size, firstFlush uint64) {
 	name := strings.TrimRight(id, "0123456789")
 	number, _ := strconv.ParseUint(id[len(name):], 10, 64) // without one 0
 	hash := sha256.Sum256([]byte(name))
-	place := binary.BigEndian.Uint64(hash[:]) + number*goldenRatio
-	less, _ := bits.Mul64(memTableBytes/4, place)
-	more, _ := bits.Mul64(memTableBytes/8, place)
+	fraction := binary.BigEndian.Uint64(hash[:]) + number*goldenRatio
+	less, _ := bits.Mul64(memTableBytes/4, fraction)
+	more, _ := bits.Mul64(memTableBytes/8, fraction)
 	return memTableBytes - less, memTableBytes/16 + more
 }
 

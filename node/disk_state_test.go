@@ -204,7 +204,7 @@ func TestDamagedSmallFilesCostNothing(t *testing.T) {
 func TestNodesFlushAtDifferentTimes(t *testing.T) {
 	const set = 64 << 20
 	placed := func(name string) (size, first uint64) {
-		if size, first = staggered(set, name); size > set || size <= set*3/4 || first < set/16 || first >= set*3/16 {
+		if size, first = staggeredFlushSizes(set, name); size > set || size <= set*3/4 || first < set/16 || first >= set*3/16 {
 			t.Errorf("%q: memtables of %d bytes, the first flush after %d", name, size, first)
 		}
 		return size, first

@@ -86,7 +86,7 @@
 //     (leadershipCheck); the term is still the same here; the local state has reached the index.
 //     Any other order can serve a stale read. A follower counts as seen if it reads its own term
 //     after the read began and sends it with its request. A leader without any other member need not
-//     reach its commit index, since nobody has seen what it has not applied (soleReadIndex).
+//     reach its commit index, since nobody has seen what it has not applied (soleMemberReadIndex).
 //   - A node never takes back what it has served. Before an entry takes effect, the file committed
 //     records that the log is committed up to there. A node that was killed applies that much
 //     before it answers any read that no leader proves to be fresh.

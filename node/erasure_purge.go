@@ -20,8 +20,8 @@ import (
 // An erasure removes content from the state, but files keep what was deleted. So each node
 // then purges: it replaces those files, while it goes on voting and serving.
 
-// Derived is what the layers above keep in a data directory, and have to purge too.
-type Derived interface {
+// DerivedFiles is what the layers above keep in a data directory, and have to purge too.
+type DerivedFiles interface {
 	// PurgeAudit rewrites the running node's audit of reads.
 	PurgeAudit(ctx context.Context, erasures recovery.Erasures) error
 	// PurgeSearch returns once the running node's search index is free of erased content.
@@ -233,12 +233,12 @@ func (p *purge) replaceSnapshots(ctx context.Context) error {
 func (p *purge) rewriteLog(ctx context.Context) error {
 	notePurged := func(i *identity.Identity) { i.LogPurged = p.index }
 	if p.logs.Purged(p.index) {
-		return p.who.Change(notePurged)
+		return p.identityFile.Change(notePurged)
 	}
 	if err := p.commitSuccessor(ctx); err != nil {
 		return err
 	}
-	if p.snapshottedAt.IsZero() || errors.Join(p.owing(), p.history.err()) != nil {
+	if p.snapshottedAt.IsZero() || errors.Join(p.checkLogComplete(), p.divergence.err()) != nil {
 		return errPurgeWaits
 	}
 	covered, _, err := p.newestSnapshot()
@@ -256,12 +256,12 @@ func (p *purge) rewriteLog(ctx context.Context) error {
 		return err
 	}
 	if err = p.logs.Purge(ctx, p.index); errors.Is(err, raftlog.ErrReopen) {
-		p.startOver(err)
+		p.requestRestart(err)
 	}
 	if err != nil {
 		return err
 	}
-	return p.who.Change(notePurged)
+	return p.identityFile.Change(notePurged)
 }
 
 // commitSuccessor makes sure that a committed entry stays in the log. Raft compares logs by their

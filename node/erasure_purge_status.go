@@ -122,9 +122,9 @@ func (n *Node) answerPurge(again bool) MemberResponse {
 	return MemberResponse{NodeID: n.id, Purge: n.purgeReport()}
 }
 
-// hearErasure notes the newest erasure that another member has applied. No read is
+// noteRemoteErasure notes the newest erasure that another member has applied. No read is
 // answered from a state before it. Only the discovery calls it.
-func (n *Node) hearErasure(p peer) {
+func (n *Node) noteRemoteErasure(p peer) {
 	if p.ClusterID == n.ClusterID() && p.PurgeIndex > n.heardErasure.Load() {
 		n.heardErasure.Store(p.PurgeIndex)
 	}
@@ -145,9 +145,9 @@ func (n *Node) clearHeardErasure() {
 	}
 }
 
-// announcedErasure is what this node tells the others for hearErasure.
+// announcedErasure is what this node tells the others for noteRemoteErasure.
 func (n *Node) announcedErasure() uint64 {
-	if n.history.err() != nil {
+	if n.divergence.err() != nil {
 		return 0
 	}
 	return n.PurgeIndex()

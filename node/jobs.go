@@ -44,13 +44,13 @@ func (h jobHost) StoreBackup(ctx context.Context, store backup.Store) (path stri
 		return "", nil, err
 	}
 	defer func() { err = errors.Join(err, b.Close()) }()
-	place, err := store.Create(ctx, b.Head.Timestamp)
+	destination, err := store.Create(ctx, b.Head.Timestamp)
 	if err != nil {
 		return "", nil, err
 	}
-	defer func() { err = errors.Join(err, place.Close()) }()
-	if m, err = b.WriteTo(ctx, place); err == nil {
+	defer func() { err = errors.Join(err, destination.Close()) }()
+	if m, err = b.WriteTo(ctx, destination); err == nil {
 		h.RecordAct(ctx, cluster.Caller{}, assertion.Act{Topic: assertion.ActBackup, Action: string(backup.Full), Detail: fmt.Sprintf("at log index %d, scheduled", m.Index)})
 	}
-	return place.Path(), m, err
+	return destination.Path(), m, err
 }

@@ -12,19 +12,19 @@ import (
 	"github.com/stemedb/stemedb/transport"
 )
 
-// succeedLeader makes a follower stand for election as soon as the leader's
+// watchLeaderProcess makes a follower stand for election as soon as the leader's
 // process has visibly ended, without waiting for raft's heartbeat timeout, which
 // is there for what cannot be seen: a leader that hangs, or is cut off. It holds
 // a connection to the leader; the operating system ends that together with the
 // process.
-func (n *Node) succeedLeader() {
+func (n *Node) watchLeaderProcess() {
 	for n.ctx.Err() == nil {
 		changed := n.leaderWatch.changed()
 		if address, id, found := n.leadsAt(); found {
 			ctx, done := n.whileLeads(n.ctx, id)
 			err := n.client.Watch(ctx, address)
 			if ctx.Err() == nil && !errors.Is(err, transport.ErrUnreachable) && n.disk.Err() == nil {
-				n.standIn(ctx, raft.Server{ID: id, Address: raft.ServerAddress(address)}, err)
+				n.campaignIfLeaderDied(ctx, raft.Server{ID: id, Address: raft.ServerAddress(address)}, err)
 			}
 			done()
 		}
@@ -36,11 +36,11 @@ func (n *Node) succeedLeader() {
 	}
 }
 
-// standIn makes this node a candidate in place of a leader whose connection has
+// campaignIfLeaderDied makes this node a candidate in place of a leader whose connection has
 // ended, unless the leader turns out to live, another node takes over, or another
 // one should. ctx ends with the leader's successor.
-func (n *Node) standIn(ctx context.Context, leader raft.Server, cause error) {
-	silence := n.silence()
+func (n *Node) campaignIfLeaderDied(ctx context.Context, leader raft.Server, cause error) {
+	silence := n.silenceLimit()
 	deadline := time.After(n.cfg.HeartbeatTimeout) // from there on raft sees to it
 	for {
 		select {
@@ -50,11 +50,11 @@ func (n *Node) standIn(ctx context.Context, leader raft.Server, cause error) {
 		case <-ctx.Done():
 			return
 		}
-		if n.disk.Err() != nil || n.certain() != nil || n.history.err() != nil || n.stopping.Load() || n.raft.State() != raft.Follower || n.leaderSilence() < silence {
+		if n.disk.Err() != nil || n.checkTermKnown() != nil || n.divergence.err() != nil || n.stopping.Load() || n.raft.State() != raft.Follower || n.leaderSilence() < silence {
 			return // this node is not to lead, or it was the connection that broke, not the leader
 		}
-		own := candidate{id: n.member, last: n.raft.LastIndex(), silent: true, wrong: n.rightClock(n.member) != nil}
-		others, lives := n.survey(ctx, leader)
+		own := candidate{id: n.member, last: n.raft.LastIndex(), silent: true, wrong: n.checkMemberClock(n.member) != nil}
+		others, lives := n.pollVoters(ctx, leader)
 		switch shouldStand(own, others, lives, n.servers()) {
 		case yes:
 			n.campaign(leader, cause)
@@ -66,9 +66,9 @@ func (n *Node) standIn(ctx context.Context, leader raft.Server, cause error) {
 	}
 }
 
-// silence is how long a follower hears nothing of a leader that has ended before it
+// silenceLimit is how long a follower hears nothing of a leader that has ended before it
 // acts: raft's heartbeats come at least every fifth of the timeout.
-func (n *Node) silence() time.Duration { return 3 * n.cfg.HeartbeatTimeout / 10 }
+func (n *Node) silenceLimit() time.Duration { return 3 * n.cfg.HeartbeatTimeout / 10 }
 
 // leaderSilence is for how long this node has heard nothing of a leader.
 func (n *Node) leaderSilence() time.Duration {
@@ -99,10 +99,10 @@ func (c candidate) before(other candidate) bool {
 	return c.id < other.id
 }
 
-// survey asks the other voters, and whether the leader's process answers after
+// pollVoters asks the other voters, and whether the leader's process answers after
 // all.
-func (n *Node) survey(ctx context.Context, leader raft.Server) (others []candidate, lives bool) {
-	ctx, cancel := context.WithTimeout(ctx, n.silence())
+func (n *Node) pollVoters(ctx context.Context, leader raft.Server) (others []candidate, lives bool) {
+	ctx, cancel := context.WithTimeout(ctx, n.silenceLimit())
 	defer cancel()
 	var mu sync.Mutex
 	var all sync.WaitGroup
@@ -121,8 +121,8 @@ func (n *Node) survey(ctx context.Context, leader raft.Server) (others []candida
 			case err == nil && answer.Of() == string(server.ID):
 				others = append(others, candidate{
 					id: answer.Of(), last: answer.LastLog,
-					silent: answer.LeaderID != string(leader.ID) || time.Duration(answer.LeaderSilence)*time.Millisecond >= n.silence(),
-					wrong:  n.rightClock(answer.Of()) != nil,
+					silent: answer.LeaderID != string(leader.ID) || time.Duration(answer.LeaderSilence)*time.Millisecond >= n.silenceLimit(),
+					wrong:  n.checkMemberClock(answer.Of()) != nil,
 				})
 			}
 		})
@@ -131,19 +131,19 @@ func (n *Node) survey(ctx context.Context, leader raft.Server) (others []candida
 	return others, lives
 }
 
-// standVerdict is whether a node stands for election.
-type standVerdict int
+// electionVerdict is whether a node stands for election.
+type electionVerdict int
 
 const (
-	no    standVerdict = iota // somebody hears the leader, or there would be no majority
-	later                     // another voter comes before it
+	no    electionVerdict = iota // somebody hears the leader, or there would be no majority
+	later                        // another voter comes before it
 	yes
 )
 
 // shouldStand decides for the voter own: only if the leader's process does not live,
 // a majority of the voters is there that has not heard the leader either, and it is
 // the one to lead them.
-func shouldStand(own candidate, others []candidate, lives bool, config []raft.Server) standVerdict {
+func shouldStand(own candidate, others []candidate, lives bool, config []raft.Server) electionVerdict {
 	voters := 0
 	voter := false
 	for _, server := range config {

@@ -29,8 +29,8 @@ func TestALeaderThatEndedIsSucceededBeforeRaftMissesIt(t *testing.T) {
 	c.halt(c.number(leader))
 	// Of a minute's patience waitFor has half.
 	waitFor(t, func() bool {
-		heir := c.leaderOrNil()
-		return heir != nil && heir.appliedTerm.Load() == heir.raft.CurrentTerm()
+		successor := c.leaderOrNil()
+		return successor != nil && successor.appliedTerm.Load() == successor.raft.CurrentTerm()
 	})
 	hashes = append(hashes, write(t, c.leader(), 100, 5)...)
 	for _, n := range c.up() {
@@ -43,7 +43,7 @@ func TestALeaderThatLivesIsNotSucceeded(t *testing.T) {
 	leader, follower := c.leader(), c.follower()
 	server := raft.Server{ID: raft.ServerID(leader.member), Address: raft.ServerAddress(leader.address)}
 	term := leader.raft.CurrentTerm()
-	follower.standIn(t.Context(), server, errors.New("the connection was cut"))
+	follower.campaignIfLeaderDied(t.Context(), server, errors.New("the connection was cut"))
 	write(t, follower, 0, 1)
 	c.waitEqual()
 	if now := follower.raft.CurrentTerm(); now != term || !leader.leads() {
@@ -52,7 +52,7 @@ func TestALeaderThatLivesIsNotSucceeded(t *testing.T) {
 	var others []candidate
 	var lives bool
 	waitFor(t, func() bool { // on a slow machine a heartbeat may come late
-		others, lives = follower.survey(t.Context(), server)
+		others, lives = follower.pollVoters(t.Context(), server)
 		return lives && len(others) == 1 && !others[0].silent && others[0].last == follower.raft.LastIndex()
 	})
 	for _, n := range c.up() {
@@ -60,7 +60,7 @@ func TestALeaderThatLivesIsNotSucceeded(t *testing.T) {
 	}
 	c.halt(c.number(leader))
 	waitFor(t, func() bool {
-		others, lives = follower.survey(t.Context(), server)
+		others, lives = follower.pollVoters(t.Context(), server)
 		return !lives && len(others) == 1 && others[0].silent
 	})
 }
@@ -77,7 +77,7 @@ func TestWhoStandsForElection(t *testing.T) {
 		lives  bool
 		others []candidate
 		config []raft.Server
-		want   standVerdict
+		want   electionVerdict
 	}{
 		"the smaller id":                {silent("b", 7), false, []candidate{silent("c", 7)}, three, yes},
 		"the greater id":                {silent("c", 7), false, []candidate{silent("b", 7)}, three, later},

@@ -29,7 +29,7 @@ func (n *Node) transfer(ctx context.Context, req MemberRequest) (MemberResponse,
 		return MemberResponse{}, fmt.Errorf("%w: %w", cluster.ErrNoLeader, n.notLeader())
 	}
 	n.awaitReport(ctx, req)
-	target, err := n.successor(req)
+	target, err := n.transferTarget(req)
 	if err != nil {
 		return MemberResponse{}, err
 	}
@@ -58,7 +58,7 @@ func (n *Node) transfer(ctx context.Context, req MemberRequest) (MemberResponse,
 		default:
 			return MemberResponse{NodeID: identity.NameOf(now), Index: n.raft.CommitIndex(), Changed: true}, nil
 		}
-		if !leaderNews(ctx, changed) {
+		if !awaitLeaderChange(ctx, changed) {
 			return MemberResponse{}, fmt.Errorf("%w: no new leader is known yet: %w", cluster.ErrOutcomeUnknown, context.Cause(ctx))
 		}
 	}
@@ -85,10 +85,10 @@ func (n *Node) transferLimit(target raft.Server) time.Duration {
 	return n.cfg.ElectionTimeout + tripsPerTransfer*roundTrip + 2*sync
 }
 
-// successor is the voter that a transfer leads to.
-func (n *Node) successor(req MemberRequest) (raft.Server, error) {
+// transferTarget is the voter that a transfer leads to.
+func (n *Node) transferTarget(req MemberRequest) (raft.Server, error) {
 	if req.NodeID == "" {
-		target, found := n.heir()
+		target, found := n.bestSuccessor()
 		if !found {
 			return raft.Server{}, fmt.Errorf("%w: no other voter answers", cluster.ErrMembership)
 		}
@@ -104,17 +104,17 @@ func (n *Node) successor(req MemberRequest) (raft.Server, error) {
 	if err := n.caughtUp(string(target.ID)); err != nil && !req.Force {
 		return raft.Server{}, err
 	}
-	if err := errors.Join(n.checkMemberDisk(string(target.ID)), n.rightClock(string(target.ID))); err != nil && !req.Force {
+	if err := errors.Join(n.checkMemberDisk(string(target.ID)), n.checkMemberClock(string(target.ID))); err != nil && !req.Force {
 		return raft.Server{}, err
 	}
 	return target, nil
 }
 
-// heir is the voter that should lead after this node: alive, its disk not in
+// bestSuccessor is the voter that should lead after this node: alive, its disk not in
 // trouble, if possible with space on it, then with a clock that is right, then with a
 // disk that is not slow, and further along than the others of that kind.
-func (n *Node) heir() (heir raft.Server, found bool) {
-	seen, least, best := n.seen(), 0, uint64(0)
+func (n *Node) bestSuccessor() (successor raft.Server, found bool) {
+	seen, least, best := n.gossipByID(), 0, uint64(0)
 	for id, peer := range n.reports() { // of the live ones
 		server, member := n.server(id)
 		disk := seen[id].Disk
@@ -122,31 +122,31 @@ func (n *Node) heir() (heir raft.Server, found bool) {
 			continue
 		}
 		faults := 4 * int(disk)
-		if n.rightClock(id) != nil {
+		if n.checkMemberClock(id) != nil {
 			faults += 2
 		}
 		if n.syncs.voters.Slow(time.Now(), id, otherVoters(n.servers(), n.member)) {
 			faults++
 		}
 		if !found || faults < least || faults == least && peer.index > best {
-			heir, least, best, found = server, faults, peer.index, true
+			successor, least, best, found = server, faults, peer.index, true
 		}
 	}
-	return heir, found
+	return successor, found
 }
 
 // handOver hands the leadership over, for the reason given, and tells whether the heir
 // leads now.
-func (n *Node) handOver(heir raft.Server, why string) bool {
+func (n *Node) handOver(successor raft.Server, why string) bool {
 	// This node stores its vote before it hears who has won.
 	ctx, cancel := context.WithTimeout(n.ctx, n.cfg.WriteTimeout+syncsPerVote*n.syncs.own.Typical(time.Now()))
 	defer cancel()
-	req := MemberRequest{Action: transport.ActionTransfer, NodeID: identity.NameOf(heir.ID)}
+	req := MemberRequest{Action: transport.ActionTransfer, NodeID: identity.NameOf(successor.ID)}
 	if _, err := n.transfer(ctx, req); err != nil {
-		n.log.Warn(why+", and the leadership was not handed over", "heir", identity.NameOf(heir.ID), "error", err)
+		n.log.Warn(why+", and the leadership was not handed over", "heir", identity.NameOf(successor.ID), "error", err)
 		return false
 	}
-	n.log.Warn(why+": the leadership was handed over", "heir", identity.NameOf(heir.ID))
+	n.log.Warn(why+": the leadership was handed over", "heir", identity.NameOf(successor.ID))
 	act := memberAct(req)
 	act.Detail = why
 	n.acts.Record(ctx, cluster.Caller{}, act)

@@ -18,23 +18,25 @@ import (
 // syncsInterval is the pause between two comparisons of the voters' syncs.
 const syncsInterval = time.Second
 
-// syncs is what a node knows of how long its own and the other voters' syncs take.
-type syncs struct {
+// syncTimes is what a node knows of how long its own and the other voters' syncs take.
+type syncTimes struct {
 	own    syncspeed.Meter
 	voters syncspeed.Judge
 }
 
 // measure is deferred by whoever syncs.
-func (s *syncs) measure(kind syncspeed.Kind, began time.Time) { s.own.Note(kind, began, time.Now()) }
+func (s *syncTimes) measure(kind syncspeed.Kind, began time.Time) {
+	s.own.Note(kind, began, time.Now())
+}
 
 // report is what this node tells the others.
-func (s *syncs) report() transport.Syncs {
+func (s *syncTimes) report() transport.Syncs {
 	now := time.Now()
 	return transport.Syncs{Typical: s.own.Typical(now), SinceHandover: s.voters.SinceHandover(now)}
 }
 
 // hear takes a voter's answer, which has just come.
-func (s *syncs) hear(hello transport.HelloResponse, asked time.Time) {
+func (s *syncTimes) hear(hello transport.HelloResponse, asked time.Time) {
 	s.voters.Hear(hello.Of(), syncspeed.Report{Sync: hello.Syncs.Typical, SinceHandover: hello.Syncs.SinceHandover}, asked, time.Now())
 }
 
@@ -42,7 +44,7 @@ func (s *syncs) hear(hello transport.HelloResponse, asked time.Time) {
 type measuredDisk struct {
 	disk.Disk
 
-	syncs *syncs
+	syncs *syncTimes
 }
 
 // Probe implements disk.Disk.
@@ -63,9 +65,9 @@ func (n *Node) watchSyncs() {
 			continue
 		}
 		for _, id := range n.syncs.voters.Successors(now, own, others) {
-			heir, err := n.successor(MemberRequest{NodeID: identity.NameOf(id)})
+			successor, err := n.transferTarget(MemberRequest{NodeID: identity.NameOf(id)})
 			if err == nil {
-				n.yieldToFasterDisk(heir, own)
+				n.yieldToFasterDisk(successor, own)
 				break
 			}
 		}
@@ -75,7 +77,7 @@ func (n *Node) watchSyncs() {
 // yieldToFasterDisk hands over. An attempt that causes an election counts, whoever wins it. It counts
 // from the moment that this node steps down, since its disk may keep it from hearing the result for
 // longer than the next leader's patience lasts.
-func (n *Node) yieldToFasterDisk(heir raft.Server, own time.Duration) {
+func (n *Node) yieldToFasterDisk(successor raft.Server, own time.Duration) {
 	term := n.raft.CurrentTerm()
 	attempt, ended := context.WithCancel(n.ctx)
 	var watch sync.WaitGroup
@@ -87,8 +89,8 @@ func (n *Node) yieldToFasterDisk(heir raft.Server, own time.Duration) {
 			n.syncs.voters.HandedOver(time.Now())
 		}
 	})
-	its, _ := n.syncs.voters.Last(string(heir.ID))
-	n.handOver(heir, fmt.Sprintf("this node's syncs take %v, and those of %s %v", own.Round(time.Millisecond), identity.NameOf(heir.ID), its.Round(time.Microsecond)))
+	its, _ := n.syncs.voters.Last(string(successor.ID))
+	n.handOver(successor, fmt.Sprintf("this node's syncs take %v, and those of %s %v", own.Round(time.Millisecond), identity.NameOf(successor.ID), its.Round(time.Microsecond)))
 	ended()
 	watch.Wait()
 	n.syncs.voters.Reset()

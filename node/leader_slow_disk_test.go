@@ -39,18 +39,18 @@ func TestALeaderWithSlowSyncsHandsOverOnce(t *testing.T) {
 		return slow.syncs.report().SinceHandover > 0
 	})
 	c.waitReady()
-	heir := c.leader()
-	if heir == slow {
+	successor := c.leader()
+	if successor == slow {
 		t.Fatal("the node with the slow disk leads again")
 	}
-	mustHold(t, heir, cluster.Consistency{}, hashes)
+	mustHold(t, successor, cluster.Consistency{}, hashes)
 
 	// The heir has heard of the handover, which keeps it from making the next one.
-	waitFor(t, func() bool { return heir.syncs.report().SinceHandover > 0 })
+	waitFor(t, func() bool { return successor.syncs.report().SinceHandover > 0 })
 	// If it stops, it passes over the slow voter.
 	waitFor(t, func() bool {
-		next, found := heir.heir()
-		return found && string(next.ID) != slow.member && heir.syncs.voters.Slow(time.Now(), slow.member, otherVoters(heir.servers(), heir.member))
+		next, found := successor.bestSuccessor()
+		return found && string(next.ID) != slow.member && successor.syncs.voters.Slow(time.Now(), slow.member, otherVoters(successor.servers(), successor.member))
 	})
 }
 

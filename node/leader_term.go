@@ -18,9 +18,9 @@ import (
 // news of one comes; raft gives none when a follower learns of an old leader anew.
 const routeRetry = 20 * time.Millisecond
 
-// leaderNews waits for news of the leader on a channel of leaderWatch.changed,
+// awaitLeaderChange waits for news of the leader on a channel of leaderWatch.changed,
 // at most for routeRetry. It reports whether ctx goes on.
-func leaderNews(ctx context.Context, changed <-chan struct{}) bool {
+func awaitLeaderChange(ctx context.Context, changed <-chan struct{}) bool {
 	select {
 	case <-changed:
 		return true
@@ -155,7 +155,7 @@ func (n *Node) beginTerm(ctx context.Context) {
 			return
 		}
 		if errors.Is(err, raft.ErrLeadershipTransferInProgress) && !n.stopping.Load() && time.Since(refusedSince) > n.cfg.WriteTimeout {
-			n.startOver(fmt.Errorf("this leader refuses proposals because of a leadership transfer that has long ended (term %d)", term))
+			n.requestRestart(fmt.Errorf("this leader refuses proposals because of a leadership transfer that has long ended (term %d)", term))
 			return
 		}
 		if timing.Sleep(ctx, routeRetry) != nil {

@@ -22,7 +22,7 @@ const (
 // raftTimeouts owns the timeouts of a running raft, which are longer than the settings for three
 // reasons. It is safe for concurrent use.
 type raftTimeouts struct {
-	raft                reloadable
+	raft                reloadableRaft
 	log                 *slog.Logger
 	heartbeat, election time.Duration // the settings
 
@@ -32,7 +32,7 @@ type raftTimeouts struct {
 	transfer time.Duration
 }
 
-type reloadable interface {
+type reloadableRaft interface {
 	ReloadableConfig() raft.ReloadableConfig
 	ReloadConfig(raft.ReloadableConfig) error
 }

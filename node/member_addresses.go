@@ -13,16 +13,16 @@ import (
 	"github.com/stemedb/stemedb/transport"
 )
 
-// addresses are the addresses at which members answered last. raft's configuration has
+// memberAddresses are the addresses at which members answered last. raft's configuration has
 // those at which they joined, and changes by an entry in the log: when most members
 // have new addresses, there is no leader who could write one until they find each
 // other.
-type addresses struct {
+type memberAddresses struct {
 	mu sync.Mutex
 	at map[raft.ServerID]string
 }
 
-func (p *addresses) note(peers []peer) {
+func (p *memberAddresses) note(peers []peer) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.at == nil {
@@ -59,14 +59,14 @@ func (n *Node) addressOf(s raft.Server) string { return string(n.reachedAt(s.ID,
 // twinMemory is for how long a process counts as running after it was heard from.
 const twinMemory = 3 * joinedInterval
 
-// processes are those that this node has heard from, by member: a copy of a machine
+// memberProcesses are those that this node has heard from, by member: a copy of a machine
 // that runs alongside the original has the same id.
-type processes struct {
+type memberProcesses struct {
 	mu    sync.Mutex
-	heard map[string][]process
+	heard map[string][]memberProcess
 }
 
-type process struct {
+type memberProcess struct {
 	number uint64
 	at     string
 	last   time.Time
@@ -74,16 +74,16 @@ type process struct {
 
 // note takes a greeting, and returns where another process of the same member was
 // heard from lately, if one was.
-func (p *processes) note(r transport.HelloRequest, now time.Time) (twin string) {
+func (p *memberProcesses) note(r transport.HelloRequest, now time.Time) (twin string) {
 	if r.Process == 0 || r.ClusterAddr == "" {
 		return ""
 	}
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.heard == nil {
-		p.heard = map[string][]process{}
+		p.heard = map[string][]memberProcess{}
 	}
-	kept := []process{{r.Process, r.ClusterAddr, now}}
+	kept := []memberProcess{{r.Process, r.ClusterAddr, now}}
 	for _, other := range p.heard[r.Of()] {
 		if other.number == r.Process || now.Sub(other.last) > twinMemory {
 			continue
@@ -100,9 +100,9 @@ func (p *processes) note(r transport.HelloRequest, now time.Time) (twin string) 
 // ErrTwin means that another process runs the same member.
 var ErrTwin = errors.New("another process runs the same member of the cluster")
 
-// meetTwin ends this process if another one at an address runs the same member and
+// stopIfDuplicate ends this process if another one at an address runs the same member and
 // has done so for longer: both would promise things that the other does not know of.
-func (n *Node) meetTwin(ctx context.Context, at string) {
+func (n *Node) stopIfDuplicate(ctx context.Context, at string) {
 	hello, err := n.client.Hello(ctx, at, n.greeting())
 	if err != nil || hello.Of() != n.member || hello.Process == n.process || hello.Process == 0 {
 		return // it is gone, or another member is there now

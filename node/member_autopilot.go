@@ -24,10 +24,10 @@ const autopilotInterval = time.Second
 // readReplica is the type of a member that never becomes a voter.
 const readReplica autopilot.NodeType = "read-replica"
 
-// pilot tells raft-autopilot what this leader knows, for one term, and decides
+// autopilotDelegate tells raft-autopilot what this leader knows, for one term, and decides
 // with it. A member is dead from when both raft and gossip had lost it, and not longer than this
 // node leads: a new leader has not watched it before.
-type pilot struct {
+type autopilotDelegate struct {
 	autopilot.StablePromoter
 	n     *Node
 	began time.Time
@@ -40,19 +40,19 @@ func (n *Node) runAutopilot(ctx context.Context) {
 	if ctx.Err() != nil || !n.leads() {
 		return
 	}
-	p := &pilot{n: n, began: time.Now()}
+	p := &autopilotDelegate{n: n, began: time.Now()}
 	interval := min(autopilotInterval, n.cfg.Stabilization/4)
-	p.run = autopilot.New(steadyRaft{n.raft, n}, p, autopilot.WithPromoter(p), autopilot.WithLogger(raftLogger(n.log)),
+	p.run = autopilot.New(guardedRaft{n.raft, n}, p, autopilot.WithPromoter(p), autopilot.WithLogger(raftLogger(n.log)),
 		autopilot.WithUpdateInterval(interval), autopilot.WithReconcileInterval(interval))
 	p.run.Start(ctx)
-	n.pilot.Store(p)
+	n.autopilotDelegate.Store(p)
 	<-ctx.Done()
-	n.pilot.CompareAndSwap(p, nil)
+	n.autopilotDelegate.CompareAndSwap(p, nil)
 	<-p.run.Stop()
 }
 
 // AutopilotConfig implements autopilot.ApplicationIntegration.
-func (p *pilot) AutopilotConfig() *autopilot.Config {
+func (p *autopilotDelegate) AutopilotConfig() *autopilot.Config {
 	return &autopilot.Config{
 		CleanupDeadServers: p.n.cfg.DeadAfter > 0, LastContactThreshold: p.n.contactLimit(), MaxTrailingLogs: math.MaxInt64,
 		MinQuorum: uint(p.n.cfg.MinQuorum), ServerStabilizationTime: p.n.cfg.Stabilization,
@@ -61,12 +61,12 @@ func (p *pilot) AutopilotConfig() *autopilot.Config {
 
 // NotifyState implements autopilot.ApplicationIntegration; the state is read
 // where it is asked for.
-func (p *pilot) NotifyState(*autopilot.State) {}
+func (p *autopilotDelegate) NotifyState(*autopilot.State) {}
 
 // FetchServerStats implements autopilot.ApplicationIntegration. The library would judge a member
 // by log entries. It is given this leader's verdict instead: a member is in the leader's term if
 // it is healthy, and otherwise in none.
-func (p *pilot) FetchServerStats(context.Context, map[raft.ServerID]*autopilot.Server) map[raft.ServerID]*autopilot.ServerStats {
+func (p *autopilotDelegate) FetchServerStats(context.Context, map[raft.ServerID]*autopilot.Server) map[raft.ServerID]*autopilot.ServerStats {
 	stats := map[raft.ServerID]*autopilot.ServerStats{}
 	for _, m := range p.n.membersHealth() {
 		verdict := &autopilot.ServerStats{}
@@ -80,13 +80,13 @@ func (p *pilot) FetchServerStats(context.Context, map[raft.ServerID]*autopilot.S
 
 // KnownServers implements autopilot.ApplicationIntegration: all members, so that
 // none is taken for one that the node does not know.
-func (p *pilot) KnownServers() map[raft.ServerID]*autopilot.Server {
-	seen := p.n.seen()
+func (p *autopilotDelegate) KnownServers() map[raft.ServerID]*autopilot.Server {
+	seen := p.n.gossipByID()
 	known := map[raft.ServerID]*autopilot.Server{}
 	for _, s := range p.n.servers() {
 		id := string(s.ID)
 		known[s.ID] = &autopilot.Server{
-			ID: s.ID, Name: identity.NameOf(id), Address: s.Address, NodeStatus: nodeStatus(p.n.answers(id), seen[id]), NodeType: p.nodeType(id, seen), Version: seen[id].Version,
+			ID: s.ID, Name: identity.NameOf(id), Address: s.Address, NodeStatus: nodeStatus(p.n.answersHeartbeats(id), seen[id]), NodeType: p.nodeType(id, seen), Version: seen[id].Version,
 			RaftVersion: int(raft.ProtocolVersionMax), IsLeader: id == p.n.member,
 		}
 	}
@@ -104,7 +104,7 @@ func nodeStatus(answers bool, seen gossip.Member) autopilot.NodeStatus {
 	}
 }
 
-func (p *pilot) nodeType(id string, seen map[string]gossip.Member) autopilot.NodeType {
+func (p *autopilotDelegate) nodeType(id string, seen map[string]gossip.Member) autopilot.NodeType {
 	says := seen[id].NonVoter
 	if id == p.n.member {
 		says = p.n.nonVoter()
@@ -116,8 +116,8 @@ func (p *pilot) nodeType(id string, seen map[string]gossip.Member) autopilot.Nod
 }
 
 // GetNodeTypes implements autopilot.Promoter.
-func (p *pilot) GetNodeTypes(_ *autopilot.Config, s *autopilot.State) map[raft.ServerID]autopilot.NodeType {
-	seen, types := p.n.seen(), map[raft.ServerID]autopilot.NodeType{}
+func (p *autopilotDelegate) GetNodeTypes(_ *autopilot.Config, s *autopilot.State) map[raft.ServerID]autopilot.NodeType {
+	seen, types := p.n.gossipByID(), map[raft.ServerID]autopilot.NodeType{}
 	for id := range s.Servers {
 		types[id] = p.nodeType(string(id), seen)
 	}
@@ -128,16 +128,16 @@ func (p *pilot) GetNodeTypes(_ *autopilot.Config, s *autopilot.State) map[raft.S
 // has been healthy for the stabilization time, with space on its disk, becomes a voter, also right after
 // an election, where the library would not wait. A voter that was started as a
 // non-voter becomes one, if it answers and the rest keeps a quorum.
-func (p *pilot) CalculatePromotionsAndDemotions(c *autopilot.Config, s *autopilot.State) (changes autopilot.RaftChanges) {
+func (p *autopilotDelegate) CalculatePromotionsAndDemotions(c *autopilot.Config, s *autopilot.State) (changes autopilot.RaftChanges) {
 	now, members := time.Now(), p.n.memberStates()
 	for id, server := range s.Servers {
 		replica := server.Server.NodeType == readReplica
 		switch {
 		case server.State == autopilot.RaftNonVoter && !replica && server.Health.IsStable(now, c.ServerStabilizationTime):
 			changes.Promotions = append(changes.Promotions, id)
-		case server.State == autopilot.RaftVoter && replica && p.n.answers(string(id)) && quorumGuard(voting(members, string(id), false), "demoting", false) == nil:
+		case server.State == autopilot.RaftVoter && replica && p.n.answersHeartbeats(string(id)) && quorumGuard(withSuffrage(members, string(id), false), "demoting", false) == nil:
 			changes.Demotions = append(changes.Demotions, id)
-			members = voting(members, string(id), false)
+			members = withSuffrage(members, string(id), false)
 		}
 	}
 	return changes
@@ -146,8 +146,8 @@ func (p *pilot) CalculatePromotionsAndDemotions(c *autopilot.Config, s *autopilo
 // FilterFailedServerRemovals implements autopilot.Promoter: what has been dead
 // for long enough. A member that gossip never saw may be removed only by an
 // operator.
-func (p *pilot) FilterFailedServerRemovals(_ *autopilot.Config, _ *autopilot.State, failed *autopilot.FailedServers) *autopilot.FailedServers {
-	seen := p.n.seen()
+func (p *autopilotDelegate) FilterFailedServerRemovals(_ *autopilot.Config, _ *autopilot.State, failed *autopilot.FailedServers) *autopilot.FailedServers {
+	seen := p.n.gossipByID()
 	long := func(servers []*autopilot.Server) (dead []*autopilot.Server) {
 		for _, s := range servers {
 			m, known := seen[string(s.ID)]
@@ -163,7 +163,7 @@ func (p *pilot) FilterFailedServerRemovals(_ *autopilot.Config, _ *autopilot.Sta
 
 // RemoveFailedServer implements autopilot.ApplicationIntegration. It is called
 // from a goroutine that watchLeader waits for, one of the node's loops.
-func (p *pilot) RemoveFailedServer(s *autopilot.Server) {
+func (p *autopilotDelegate) RemoveFailedServer(s *autopilot.Server) {
 	n := p.n
 	n.loops.Go(func() {
 		ctx, cancel := context.WithTimeout(n.ctx, n.cfg.WriteTimeout)
@@ -177,13 +177,13 @@ func (p *pilot) RemoveFailedServer(s *autopilot.Server) {
 	})
 }
 
-// judge is this leader's verdict on the cluster at this moment.
-func (n *Node) judge() (MemberResponse, error) {
-	p := n.pilot.Load()
+// autopilotReport is this leader's verdict on the cluster at this moment.
+func (n *Node) autopilotReport() (MemberResponse, error) {
+	p := n.autopilotDelegate.Load()
 	if p == nil {
 		return MemberResponse{}, fmt.Errorf("%w: the new leader is not at work yet", cluster.ErrNoLeader)
 	}
-	state, seen, heard := p.run.GetState(), n.seen(), n.reports()
+	state, seen, heard := p.run.GetState(), n.gossipByID(), n.reports()
 	out := &Autopilot{Leader: n.id, Stabilization: int64(n.cfg.Stabilization), DeadAfter: int64(n.cfg.DeadAfter), MinQuorum: n.cfg.MinQuorum}
 	var members []health.Member
 	for _, m := range n.membersHealth() {

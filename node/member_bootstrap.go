@@ -25,14 +25,14 @@ import (
 // bootstraps only in the first half of it.
 const promiseTTL = 30 * time.Second
 
-// promise is what makes two bootstraps with a common member impossible: a
+// bootstrapPromise is what makes two bootstraps with a common member impossible: a
 // stateless node promises itself to one proposer at a time, and a proposer
 // needs the promise of every member of the configuration that it writes. It is on
 // disk before it is given, so that a restart does not break it, and ends only when the
 // proposer itself says, after promiseTTL, that it has founded nothing. It is made to a
 // member, not to a name: a proposer that comes back without its data does not know what it
 // has founded. Nothing was committed then if none of the others has anything.
-type promise struct {
+type bootstrapPromise struct {
 	mu       sync.Mutex
 	logs     raft.StableStore
 	proposer string
@@ -42,7 +42,7 @@ type promise struct {
 
 // load reads the promise of an earlier process, which counts as given now: the proposer and
 // the other members, with spaces between.
-func (p *promise) load(logs raft.StableStore, now time.Time) error {
+func (p *bootstrapPromise) load(logs raft.StableStore, now time.Time) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	p.logs = logs
@@ -57,14 +57,14 @@ func (p *promise) load(logs raft.StableStore, now time.Time) error {
 	return nil
 }
 
-// to is the proposer to whom this node is promised, "" if to none.
-func (p *promise) to() string {
+// promisedTo is the proposer to whom this node is promised, "" if to none.
+func (p *bootstrapPromise) promisedTo() string {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	return p.proposer
 }
 
-func (p *promise) keep(proposer string, others ...string) error {
+func (p *bootstrapPromise) keep(proposer string, others ...string) error {
 	if p.logs != nil && (p.proposer != proposer || !slices.Equal(p.others, others)) {
 		ids := append([]string{proposer}, others...)
 		if err := p.logs.Set([]byte(raftlog.KeyPromise), []byte(strings.Join(ids, " "))); err != nil {
@@ -76,7 +76,7 @@ func (p *promise) keep(proposer string, others ...string) error {
 }
 
 // give promises this node to a proposer, unless it is promised to another one.
-func (p *promise) give(proposer string, now time.Time, others ...string) (holder string, ok bool, err error) {
+func (p *bootstrapPromise) give(proposer string, now time.Time, others ...string) (holder string, ok bool, err error) {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.proposer != "" && p.proposer != proposer {
@@ -90,7 +90,7 @@ func (p *promise) give(proposer string, now time.Time, others ...string) (holder
 }
 
 // release ends the promise if proposer holds it.
-func (p *promise) release(proposer string) error {
+func (p *bootstrapPromise) release(proposer string) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	if p.proposer != proposer {
@@ -99,9 +99,9 @@ func (p *promise) release(proposer string) error {
 	return p.keep("")
 }
 
-// reconsider ends a promise whose proposer has founded nothing in its time, or has lost
+// expire ends a promise whose proposer has founded nothing in its time, or has lost
 // its data before anybody else had any.
-func (p *promise) reconsider(peers []peer, now time.Time) error {
+func (p *bootstrapPromise) expire(peers []peer, now time.Time) error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	empty := map[string]bool{}
@@ -120,7 +120,7 @@ func (p *promise) reconsider(peers []peer, now time.Time) error {
 // see each other, none has state, this one has the smallest name among those of them
 // that can ask all others, and every one of them promises itself.
 func (n *Node) bootstrap(peers []peer) error {
-	if err := n.bereft(); err != nil { // an empty cluster would take the place of that one
+	if err := n.checkHasClusterData(); err != nil { // an empty cluster would take the place of that one
 		return err
 	}
 	if err := n.leftToRestore(); err != nil {
@@ -205,7 +205,7 @@ func restoreFirst(ctx context.Context, cfg *Config) error {
 	if _, err := os.Stat(filepath.Join(cfg.DataDir, identity.FileName)); !errors.Is(err, fs.ErrNotExist) && !recovery.Interrupted(cfg.DataDir) {
 		return err
 	}
-	there, err := clusterThere(ctx, cfg)
+	there, err := findExistingCluster(ctx, cfg)
 	if err != nil {
 		return err
 	}
@@ -231,9 +231,9 @@ func restoreFirst(ctx context.Context, cfg *Config) error {
 // once, and taking a distant node for absent would make a second cluster.
 const restorePatience = 10 * time.Second
 
-// clusterThere asks every address to join, once, and returns one that belongs to
+// findExistingCluster asks every address to join, once, and returns one that belongs to
 // a cluster; "" if none that answers does.
-func clusterThere(ctx context.Context, cfg *Config) (string, error) {
+func findExistingCluster(ctx context.Context, cfg *Config) (string, error) {
 	if len(cfg.Join) == 0 {
 		return "", nil
 	}

@@ -15,8 +15,8 @@ func TestAPromiseHoldsUntilItsProposerHasFoundedNothing(t *testing.T) {
 	}
 	defer disk.Close()
 	now := time.Unix(1000, 0)
-	open := func() *promise {
-		p := new(promise)
+	open := func() *bootstrapPromise {
+		p := new(bootstrapPromise)
 		if err := p.load(disk, now); err != nil {
 			t.Fatal(err)
 		}
@@ -36,7 +36,7 @@ func TestAPromiseHoldsUntilItsProposerHasFoundedNothing(t *testing.T) {
 	give("b", false)
 	hears := func(of string, founded bool) {
 		t.Helper()
-		if err := p.reconsider([]peer{{HelloResponse: transport.HelloResponse{NodeID: of, HasState: founded}}}, now); err != nil {
+		if err := p.expire([]peer{{HelloResponse: transport.HelloResponse{NodeID: of, HasState: founded}}}, now); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -56,8 +56,8 @@ func TestAPromiseHoldsUntilItsProposerHasFoundedNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	p = open()
-	if p.to() != "" {
-		t.Errorf("a released promise to %q is still on disk", p.to())
+	if p.promisedTo() != "" {
+		t.Errorf("a released promise to %q is still on disk", p.promisedTo())
 	}
 }
 
@@ -68,7 +68,7 @@ func TestANodeWithoutItsDataFoundsNoOtherCluster(t *testing.T) {
 	c := startCluster(t, 1, nil)
 	write(t, c.leader(), 0, 1)
 	c.halt(0)
-	if err := (&lostPart{reason: "for the test"}).setAside(&c.configs[0]); err != nil {
+	if err := (&partialDataError{reason: "for the test"}).setAside(&c.configs[0]); err != nil {
 		t.Fatal(err)
 	}
 	c.start(0)
@@ -92,7 +92,7 @@ func TestAPromiseIsMadeToAMemberAndNotToItsName(t *testing.T) {
 	}
 	defer disk.Close()
 	now := time.Unix(1000, 0)
-	p := new(promise)
+	p := new(bootstrapPromise)
 	if err := p.load(disk, now); err != nil {
 		t.Fatal(err)
 	}
@@ -108,14 +108,14 @@ func TestAPromiseIsMadeToAMemberAndNotToItsName(t *testing.T) {
 	}
 	successor := said("a", "a~2", false)
 	for _, peers := range [][]peer{{successor}, {successor, said("c", "c~3", true)}, {successor, said("c", "c~4", false)}} {
-		if err := p.reconsider(peers, now); err != nil {
+		if err := p.expire(peers, now); err != nil {
 			t.Fatal(err)
 		}
 		if holder, ok, err := p.give("a~2", now); ok || err != nil || holder != "a~1" {
 			t.Errorf("it promises itself to the successor among %+v: %v, %v", peers, ok, err)
 		}
 	}
-	if err := p.reconsider([]peer{successor, said("c", "c~3", false)}, now); err != nil {
+	if err := p.expire([]peer{successor, said("c", "c~3", false)}, now); err != nil {
 		t.Fatal(err)
 	}
 	if _, ok, err := p.give("a~2", now); !ok || err != nil {
@@ -129,7 +129,7 @@ func TestANodeIsPromisedToTheMemberThatAsks(t *testing.T) {
 	c := startCluster(t, 3, nil)
 	founder := c.nodes[0].member
 	for _, n := range c.nodes {
-		if to := n.promised.to(); to != founder {
+		if to := n.promised.promisedTo(); to != founder {
 			t.Errorf("%s is promised to %q, want %s", n.id, to, founder)
 		}
 	}

@@ -63,7 +63,7 @@ func (n *Node) changeMembers(ctx context.Context, req MemberRequest) (MemberResp
 		if !errors.Is(err, cluster.ErrNoLeader) {
 			return response, err
 		}
-		if !leaderNews(ctx, changed) {
+		if !awaitLeaderChange(ctx, changed) {
 			return MemberResponse{}, err
 		}
 	}
@@ -73,29 +73,29 @@ func (n *Node) changeMembers(ctx context.Context, req MemberRequest) (MemberResp
 // begun.
 func (n *Node) atLeader(ctx context.Context, req MemberRequest) (MemberResponse, error) {
 	if n.leads() {
-		return n.act(ctx, req)
+		return n.performAction(ctx, req)
 	}
 	address, _, found := n.leadsAt()
 	if !found {
 		return MemberResponse{}, cluster.ErrNoLeader
 	}
-	return n.ask(ctx, address, req)
+	return n.requestAction(ctx, address, req)
 }
 
 // atMember does an action of one node at that node, this one if none is named.
 func (n *Node) atMember(ctx context.Context, req MemberRequest) (MemberResponse, error) {
 	if req.NodeID == "" || req.NodeID == n.id {
-		return n.act(ctx, req)
+		return n.performAction(ctx, req)
 	}
 	server, err := n.memberNamed(req.NodeID)
 	if err != nil {
 		return MemberResponse{}, err
 	}
-	return n.ask(ctx, n.addressOf(server), req)
+	return n.requestAction(ctx, n.addressOf(server), req)
 }
 
-// ask lets another node act.
-func (n *Node) ask(ctx context.Context, address string, req MemberRequest) (MemberResponse, error) {
+// requestAction lets another node act.
+func (n *Node) requestAction(ctx context.Context, address string, req MemberRequest) (MemberResponse, error) {
 	response, err := n.client.Member(ctx, address, req)
 	switch {
 	case err == nil, errors.Is(err, cluster.ErrNoMember), errors.Is(err, cluster.ErrQuorumAtRisk), errors.Is(err, cluster.ErrMembership):
@@ -109,8 +109,8 @@ func (n *Node) ask(ctx context.Context, address string, req MemberRequest) (Memb
 	}
 }
 
-// act does an action here.
-func (n *Node) act(ctx context.Context, req MemberRequest) (response MemberResponse, err error) {
+// performAction does an action here.
+func (n *Node) performAction(ctx context.Context, req MemberRequest) (response MemberResponse, err error) {
 	switch req.Action {
 	case transport.ActionSnapshot:
 		return n.snapshot(ctx)
@@ -124,7 +124,7 @@ func (n *Node) act(ctx context.Context, req MemberRequest) (response MemberRespo
 	}
 	switch req.Action {
 	case transport.ActionAutopilot:
-		return n.judge()
+		return n.autopilotReport()
 	case transport.ActionJoin:
 		response, err = n.admit(ctx, req)
 	case transport.ActionRemove:
@@ -170,9 +170,9 @@ type memberChanges struct {
 	lock chan struct{}
 	// term is the one in which the lock was last taken for a change.
 	term uint64
-	// untold are the members that were demoted in that term and have not heard of it, with the
+	// unnotified are the members that were demoted in that term and have not heard of it, with the
 	// log index of the demotion.
-	untold map[raft.ServerID]uint64
+	unnotified map[raft.ServerID]uint64
 	// pending says that a change of that term may still be under way: its caller has stopped waiting.
 	pending bool
 }
@@ -197,7 +197,7 @@ func (n *Node) lockMembers(ctx context.Context) (unlock func(), err error) {
 		return nil, err
 	}
 	if n.changes.term != term {
-		n.changes.term, n.changes.untold, n.changes.pending = term, map[raft.ServerID]uint64{}, false
+		n.changes.term, n.changes.unnotified, n.changes.pending = term, map[raft.ServerID]uint64{}, false
 	}
 	if n.changes.pending {
 		_, err := n.commitEmpty(ctx)
@@ -323,7 +323,7 @@ func (n *Node) admit(ctx context.Context, req MemberRequest) (MemberResponse, er
 
 // checkMemberDisk says why a member's disk is not fit for a part in commits, if so.
 func (n *Node) checkMemberDisk(id string) error {
-	if disk := n.seen()[id].Disk; disk != gossip.DiskOK {
+	if disk := n.gossipByID()[id].Disk; disk != gossip.DiskOK {
 		return fmt.Errorf("%w: the disk of %s is %s: repair it or make space, or choose another node", cluster.ErrMembership, identity.NameOf(id), diskName(disk))
 	}
 	return nil
@@ -339,7 +339,7 @@ func (n *Node) awaitReport(ctx context.Context, req MemberRequest) {
 	ctx, cancel := context.WithTimeout(ctx, 3*health.RenewInterval)
 	defer cancel()
 	id := string(server.ID)
-	n.waitUntil(ctx, func() bool { return !n.answers(id) || n.caughtUp(id) == nil })
+	n.waitUntil(ctx, func() bool { return !n.answersHeartbeats(id) || n.caughtUp(id) == nil })
 }
 
 // caughtUp says why a member does not answer or is behind, if so. checkMemberDisk judges its space.

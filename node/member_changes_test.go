@@ -88,7 +88,7 @@ func TestADemotedNodeStaysANonVoterUntilItIsPromoted(t *testing.T) {
 	waitFor(t, func() bool { return follower.Ready(t.Context()).Ready && follower.role() == "non-voter" })
 	// Another leader does not promote it either.
 	change(t, leader, transport.ActionTransfer, "")
-	waitFor(t, func() bool { l := c.leaderOrNil(); return l != nil && l != leader && l.pilot.Load() != nil })
+	waitFor(t, func() bool { l := c.leaderOrNil(); return l != nil && l != leader && l.autopilotDelegate.Load() != nil })
 	waitFor(t, func() bool {
 		for _, s := range change(t, leader, transport.ActionAutopilot, "").Autopilot.Servers {
 			if s.NodeID == follower.id {
@@ -196,9 +196,9 @@ func TestATransferIsBegunByTheLeaderAlone(t *testing.T) {
 		if n == leader {
 			continue
 		}
-		for _, heir := range []string{"", leader.id} {
-			if done, err := n.transfer(t.Context(), MemberRequest{NodeID: heir}); !errors.Is(err, cluster.ErrNoLeader) {
-				t.Errorf("a transfer to %q by the follower %s: %+v, %v", heir, n.id, done, err)
+		for _, successor := range []string{"", leader.id} {
+			if done, err := n.transfer(t.Context(), MemberRequest{NodeID: successor}); !errors.Is(err, cluster.ErrNoLeader) {
+				t.Errorf("a transfer to %q by the follower %s: %+v, %v", successor, n.id, done, err)
 			}
 		}
 	}
@@ -219,7 +219,7 @@ func TestADeadNodeIsRemovedInTimeAndNotBelowTheSmallestQuorum(t *testing.T) {
 	var leader *Node
 	waitFor(t, func() bool { // it has been dead for long enough, and the autopilot has looked again
 		leader = c.leader()
-		p := leader.pilot.Load()
+		p := leader.autopilotDelegate.Load()
 		if p == nil {
 			return false
 		}
@@ -229,7 +229,7 @@ func TestADeadNodeIsRemovedInTimeAndNotBelowTheSmallestQuorum(t *testing.T) {
 				failed = append(failed, id)
 			}
 		}
-		m, known := leader.seen()[third.member]
+		m, known := leader.gossipByID()[third.member]
 		return len(failed) == 1 && known && m.State != "alive" && time.Since(m.Since) > 4*c.configs[0].DeadAfter
 	})
 	if c.suffrageOf(third.id) != "voter" {

@@ -25,8 +25,8 @@ import (
 // this node answers nothing and changes nothing: what it has may be the last copy. Then it
 // sets its data aside and joins anew.
 
-// ownHistory is whether this node's history is that of the cluster.
-type ownHistory struct {
+// divergenceState is whether this node's history is that of the cluster.
+type divergenceState struct {
 	differs atomic.Bool // something was found; every read and write asks, and needs no lock for that
 
 	mu    sync.Mutex
@@ -35,7 +35,7 @@ type ownHistory struct {
 }
 
 // err wraps ErrDiverged, nil while nothing is known against this node's history.
-func (h *ownHistory) err() error {
+func (h *divergenceState) err() error {
 	if !h.differs.Load() {
 		return nil
 	}
@@ -47,14 +47,14 @@ func (h *ownHistory) err() error {
 	return fmt.Errorf("%w: %s. It answers nothing and keeps its data; it waits %s", cluster.ErrDiverged, h.found.Reason, h.waits)
 }
 
-func (h *ownHistory) get() identity.Divergence {
+func (h *divergenceState) get() identity.Divergence {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	return h.found
 }
 
 // set notes a divergence, or that there is none.
-func (h *ownHistory) set(d identity.Divergence) {
+func (h *divergenceState) set(d identity.Divergence) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	h.found, h.waits = d, "for the leader to say whose history counts"
@@ -62,31 +62,31 @@ func (h *ownHistory) set(d identity.Divergence) {
 }
 
 // wait says for what the node waits, and tells whether that is news.
-func (h *ownHistory) wait(what string) (news bool) {
+func (h *divergenceState) wait(what string) (news bool) {
 	h.mu.Lock()
 	defer h.mu.Unlock()
 	news, h.waits = h.waits != what, what
 	return news
 }
 
-// barred says why this node serves nothing although it runs: it was removed, or has
+// checkServing says why this node serves nothing although it runs: it was removed, or has
 // another history than the cluster.
-func (n *Node) barred() error { return errors.Join(n.removal.err(), n.history.err()) }
+func (n *Node) checkServing() error { return errors.Join(n.removal.err(), n.divergence.err()) }
 
-// diverge makes the node stop answering and leading. The first reason stays, unless only
+// markDiverged makes the node stop answering and leading. The first reason stays, unless only
 // the states were compared: entries say more.
-func (n *Node) diverge(d identity.Divergence) {
-	if known := n.history.get(); known.Index != 0 && (known.Term != 0 || d.Term == 0) {
+func (n *Node) markDiverged(d identity.Divergence) {
+	if known := n.divergence.get(); known.Index != 0 && (known.Term != 0 || d.Term == 0) {
 		return
 	}
-	n.history.set(d)
+	n.divergence.set(d)
 	n.cfg.Logger.Error("this node has another history than the cluster: it answers nothing any more and keeps its data", "index", d.Index, "term", d.Term, "reason", d.Reason)
 	n.leaderWatch.notify()
 }
 
-// converge makes it answer again: its history is that of the cluster.
-func (n *Node) converge() {
-	n.history.set(identity.Divergence{})
+// clearDiverged makes it answer again: its history is that of the cluster.
+func (n *Node) clearDiverged() {
+	n.divergence.set(identity.Divergence{})
 	n.cfg.Logger.Info("this node's history is that of the cluster after all")
 	n.leaderWatch.notify()
 }
@@ -94,16 +94,16 @@ func (n *Node) converge() {
 // stateFailed takes the error with which the state machine has failed.
 func (n *Node) stateFailed(err error) {
 	if other := (*fsm.Contradiction)(nil); errors.As(err, &other) {
-		n.diverge(identity.Divergence{Index: other.Index, Term: other.Own, Reason: other.Error()})
+		n.markDiverged(identity.Divergence{Index: other.Index, Term: other.Own, Reason: other.Error()})
 		return
 	}
 	n.fail(err)
 }
 
-// mayCut refuses that raft removes entries from the end of the log that this node has
+// checkTruncation refuses that raft removes entries from the end of the log that this node has
 // served: it would do that for a leader with another history. After a kill they need not
 // be applied yet.
-func (n *Node) mayCut(from uint64) error {
+func (n *Node) checkTruncation(from uint64) error {
 	if from > max(n.fsm.AppliedIndex(), n.committed.Last()) {
 		return nil
 	}
@@ -111,7 +111,7 @@ func (n *Node) mayCut(from uint64) error {
 	if err := n.logs.GetLog(from, &entry); err != nil {
 		return fmt.Errorf("look at the entry that is to be removed: %w", err)
 	}
-	n.diverge(identity.Divergence{Index: from, Term: entry.Term, Reason: fmt.Sprintf("the leader's log has another entry %d than the one of term %d that this node has served", from, entry.Term)})
+	n.markDiverged(identity.Divergence{Index: from, Term: entry.Term, Reason: fmt.Sprintf("the leader's log has another entry %d than the one of term %d that this node has served", from, entry.Term)})
 	return fmt.Errorf("entry %d was served and stays in the log: %w", from, cluster.ErrDiverged)
 }
 
@@ -126,26 +126,26 @@ func (n *Node) compareStates() {
 	}
 	_, leader := n.raft.LeaderWithID()
 	at, agrees := n.tracker.Status().Compare(n.id, identity.NameOf(leader), voters)
-	switch known := n.history.get(); {
+	switch known := n.divergence.get(); {
 	case at != 0:
-		n.diverge(identity.Divergence{Index: at, Reason: fmt.Sprintf("after entry %d its state was not the one that the committed log leads to", at)})
+		n.markDiverged(identity.Divergence{Index: at, Reason: fmt.Sprintf("after entry %d its state was not the one that the committed log leads to", at)})
 	case agrees && known.Index != 0 && known.Term == 0: // it was the leader's that was another one
-		n.converge()
+		n.clearDiverged()
 	}
 }
 
 // historyPause is the pause between two attempts to find out whose history counts.
 const historyPause = time.Second
 
-// keepHistory resolves divergences until the node stops.
-func (n *Node) keepHistory() {
+// resolveDivergences resolves divergences until the node stops.
+func (n *Node) resolveDivergences() {
 	for range timing.NowAndTicks(n.ctx, historyPause) {
-		found := n.history.get()
+		found := n.divergence.get()
 		if err := n.changeIdentity(func(i *identity.Identity) { i.Diverged = found }); err != nil {
 			n.log.Warn("what this node knows of its history was not kept", "error", err)
 		}
 		if found.Index != 0 && n.Err() == nil {
-			if what := n.resolveDivergence(found); what != "" && n.history.wait(what) {
+			if what := n.resolveDivergence(found); what != "" && n.divergence.wait(what) {
 				n.log.Warn("this node has another history than the cluster", "waits", what)
 			}
 		}
@@ -176,9 +176,9 @@ func (n *Node) resolveDivergence(found identity.Divergence) string {
 	case err != nil:
 		return fmt.Sprintf("for an answer of the leader %s, whose history counts (%v)", identity.NameOf(leader), err)
 	case answer.Same:
-		n.converge()
+		n.clearDiverged()
 		if err := n.fsm.Failed(); err != nil {
-			n.startOver(fmt.Errorf("its state was closed for a history that is that of the cluster after all: %w", err))
+			n.requestRestart(fmt.Errorf("its state was closed for a history that is that of the cluster after all: %w", err))
 		}
 		return ""
 	case answer.Wait != "":
@@ -189,8 +189,8 @@ func (n *Node) resolveDivergence(found identity.Divergence) string {
 	if err := n.changeIdentity(func(i *identity.Identity) { i.Diverged = found }); err != nil {
 		return fmt.Sprintf("until its disk can be written (%v)", err)
 	}
-	n.history.set(found)
-	n.startOver(fmt.Errorf("%w: %s", cluster.ErrDiverged, found.Reason))
+	n.divergence.set(found)
+	n.requestRestart(fmt.Errorf("%w: %s", cluster.ErrDiverged, found.Reason))
 	return ""
 }
 

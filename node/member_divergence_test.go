@@ -79,7 +79,7 @@ func (c *testCluster) mustBeRebuilt(i int, only assertion.Hash) {
 	select {
 	case <-n.Failure():
 	case <-time.After(30 * time.Second):
-		c.t.Fatalf("%s goes on: %v, %+v", n.id, n.history.err(), n.Ready(c.t.Context()))
+		c.t.Fatalf("%s goes on: %v, %+v", n.id, n.divergence.err(), n.Ready(c.t.Context()))
 	}
 	if err := n.Err(); !errors.Is(err, ErrStartOver) || !errors.Is(err, cluster.ErrDiverged) {
 		c.t.Fatalf("%s ended with %v", n.id, err)
@@ -159,7 +159,7 @@ func TestAHistoryThatWasCutIsKeptUntilAMajorityHasAnother(t *testing.T) {
 	c.start(odd)
 	n := c.nodes[odd]
 	waitFor(t, func() bool { // not before the two agree on a leader
-		h := n.history.err()
+		h := n.divergence.err()
 		return h != nil && strings.Contains(h.Error(), "these do: "+other.id+".")
 	})
 	if _, err := n.Read(t.Context(), cluster.Consistency{Level: cluster.Local}); !errors.Is(err, cluster.ErrDiverged) {
@@ -186,8 +186,11 @@ func TestALeaderWithAnotherHistoryHandsOver(t *testing.T) {
 	c.waitEqual()
 	n := c.leader()
 	last := n.lastLogPosition()
-	n.diverge(identity.Divergence{Index: last.Index, Term: last.Term, Reason: "somebody says so"})
-	waitFor(t, func() bool { leader := c.leaderOrNil(); return leader != nil && leader != n && n.history.err() == nil })
+	n.markDiverged(identity.Divergence{Index: last.Index, Term: last.Term, Reason: "somebody says so"})
+	waitFor(t, func() bool {
+		leader := c.leaderOrNil()
+		return leader != nil && leader != n && n.divergence.err() == nil
+	})
 	c.waitReady()
 	mustHold(t, n, cluster.Consistency{}, hashes)
 }
@@ -206,7 +209,7 @@ func TestOfTwoHistoriesAnOperatorChooses(t *testing.T) {
 	waitFor(t, func() bool { return c.leaderOrNil() != nil })
 	odd := c.number(c.follower())
 	waitFor(t, func() bool {
-		err := c.nodes[odd].history.err()
+		err := c.nodes[odd].divergence.err()
 		return err != nil && strings.Contains(err.Error(), "these do: "+c.leader().id+".")
 	})
 	change(t, c.leader(), transport.ActionDemote, c.nodes[odd].id)

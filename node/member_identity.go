@@ -41,17 +41,17 @@ func (n *Node) findMember() error {
 	if err := n.promised.load(n.logs, n.cfg.Now()); err != nil {
 		return err
 	}
-	n.fresh = last == 0 && term == 0 && n.promised.to() == ""
+	n.fresh = last == 0 && term == 0 && n.promised.promisedTo() == ""
 	switch {
 	case n.fresh && applied > 0:
-		return &lostPart{reason: "the raft log is lost: it is empty, and the state has entries up to " + fmt.Sprint(applied)}
-	case n.fresh && n.cfg.Alone && n.who.Get().ClusterID != "" && n.hadEntries():
-		return &lostPart{reason: "the raft log is lost"}
+		return &partialDataError{reason: "the raft log is lost: it is empty, and the state has entries up to " + fmt.Sprint(applied)}
+	case n.fresh && n.cfg.Alone && n.identityFile.Get().ClusterID != "" && n.hadEntries():
+		return &partialDataError{reason: "the raft log is lost"}
 	case applied > reach:
-		return &lostPart{reason: fmt.Sprintf("the raft log is older than the state: it ends at %d, and the state has entries up to %d", reach, applied)}
+		return &partialDataError{reason: fmt.Sprintf("the raft log is older than the state: it ends at %d, and the state has entries up to %d", reach, applied)}
 	case n.fresh:
 		n.member = identity.NewMember(n.id)
-		err = n.who.Change(func(i *identity.Identity) { i.Newcomer = true })
+		err = n.identityFile.Change(func(i *identity.Identity) { i.Newcomer = true })
 	case known != "":
 		n.member = known
 	default:
@@ -81,7 +81,7 @@ func (n *Node) matchState() error {
 	case whose == n.member:
 		return nil
 	case whose != "" && n.fsm.AppliedIndex() > 0:
-		return &lostPart{reason: fmt.Sprintf("the raft log is that of the member %s, the state that of %s: they come from different copies", n.member, whose)}
+		return &partialDataError{reason: fmt.Sprintf("the raft log is that of the member %s, the state that of %s: they come from different copies", n.member, whose)}
 	}
 	return identity.SetStateOwner(n.cfg.DataDir, n.member)
 }
@@ -100,10 +100,10 @@ func (n *Node) hasMemberIDs() bool {
 	return false
 }
 
-// introduced is this node's id among the members for whoever may ask before it is
+// knownMemberID is this node's id among the members for whoever may ask before it is
 // known; it is "" then.
-func (n *Node) introduced() string {
-	if !n.found.Load() {
+func (n *Node) knownMemberID() string {
+	if !n.memberKnown.Load() {
 		return ""
 	}
 	return n.member
@@ -124,12 +124,12 @@ func (n *Node) leadsAt() (address string, id raft.ServerID, found bool) {
 	return string(at), id, at != "" && string(id) != n.member
 }
 
-// newcomer tells whether this node was never a member, as far as it has seen.
-func (n *Node) newcomer() bool { return n.who.Get().Newcomer }
+// isNewcomer tells whether this node was never a member, as far as it has seen.
+func (n *Node) isNewcomer() bool { return n.identityFile.Get().Newcomer }
 
-// bereft says for what a node waits that belongs to a cluster and has no data of it; nil if
+// checkHasClusterData says for what a node waits that belongs to a cluster and has no data of it; nil if
 // it has some.
-func (n *Node) bereft() error {
+func (n *Node) checkHasClusterData() error {
 	id := n.ClusterID()
 	if id == "" || n.hasState() {
 		return nil
@@ -147,15 +147,15 @@ func (n *Node) bereft() error {
 // that it lives.
 const goneTimeout = 2 * time.Second
 
-// succeed removes the members of the same name as a newcomer: a node that lost its disk
+// removeFormerMember removes the members of the same name as a newcomer: a node that lost its disk
 // comes back as another member, and the one that it was will never answer again. It is
 // refused while that one answers, or where the rest could not go on without it.
-func (n *Node) succeed(ctx context.Context, newcomer transport.JoinRequest) error {
+func (n *Node) removeFormerMember(ctx context.Context, newcomer transport.JoinRequest) error {
 	for _, s := range n.servers() {
 		if identity.NameOf(s.ID) != newcomer.NodeID || string(s.ID) == newcomer.Of() {
 			continue
 		}
-		if at := n.addressOf(s); n.lives(ctx, s, at) {
+		if at := n.addressOf(s); n.memberAnswers(ctx, s, at) {
 			return fmt.Errorf("%w: the node %s answers at %s: give the one at %s a name of its own", transport.ErrRefused, newcomer.NodeID, at, newcomer.ClusterAddr)
 		}
 		if err := quorumGuard(without(n.memberStates(), string(s.ID)), "replacing "+newcomer.NodeID+", whose data is gone,", false); err != nil {
@@ -170,8 +170,8 @@ func (n *Node) succeed(ctx context.Context, newcomer transport.JoinRequest) erro
 	return nil
 }
 
-// lives tells whether a member answers at an address.
-func (n *Node) lives(ctx context.Context, s raft.Server, at string) bool {
+// memberAnswers tells whether a member answers at an address.
+func (n *Node) memberAnswers(ctx context.Context, s raft.Server, at string) bool {
 	_, err := n.greetMember(ctx, s, at)
 	return err == nil
 }

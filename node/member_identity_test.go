@@ -47,7 +47,7 @@ func (c *testCluster) copyData(i int) (restore func()) {
 func (c *testCluster) standsInVain(i, voter int) {
 	c.t.Helper()
 	n, other := c.nodes[i], c.nodes[voter]
-	waitFor(c.t, func() bool { return n.raft.State() == raft.Candidate && other.gate.surveyedOnce() })
+	waitFor(c.t, func() bool { return n.raft.State() == raft.Candidate && other.gate.hasAskedPeers() })
 	own := n.lastLogPosition()
 	request := &raft.RequestVoteRequest{
 		RPCHeader: raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.member), Addr: []byte(n.address)},
@@ -119,7 +119,7 @@ func TestAnOlderCopyOfADiskDoesNotElect(t *testing.T) {
 	t.Run("that starts first", func(t *testing.T) { // and has spoken with nobody when it is asked for its vote
 		olderCopyDoesNotElect(t, func(c *testCluster, older, away int) {
 			c.start(older)
-			waitFor(t, c.nodes[older].gate.surveyedOnce)
+			waitFor(t, c.nodes[older].gate.hasAskedPeers)
 			c.start(away)
 		})
 	})
@@ -143,7 +143,7 @@ func olderCopyDoesNotElect(t *testing.T, start func(c *testCluster, older, away 
 	c.start(older)
 	c.waitReady()
 	waitFor(t, func() bool { // the others have heard of the process that is to be forgotten
-		m := c.nodes[away].memories.of(c.nodes[older].member)
+		m := c.nodes[away].progress.of(c.nodes[older].member)
 		return m != nil && m.Process == c.nodes[older].process
 	})
 	c.halt(away)
@@ -278,10 +278,10 @@ func TestAMemberThatWasRemovedIsNotPromoted(t *testing.T) {
 		t.Fatal(err)
 	}
 	change(t, leader, transport.ActionRemove, gone.id)
-	if err := (steadyRaft{leader.raft, leader}).AddVoter(server.ID, server.Address, 0, 0).Error(); err == nil {
+	if err := (guardedRaft{leader.raft, leader}).AddVoter(server.ID, server.Address, 0, 0).Error(); err == nil {
 		t.Error("a member that was removed became a voter")
 	}
-	if err := (steadyRaft{leader.raft, leader}).DemoteVoter(server.ID, 0, 0).Error(); err == nil {
+	if err := (guardedRaft{leader.raft, leader}).DemoteVoter(server.ID, 0, 0).Error(); err == nil {
 		t.Error("a member that was removed became a non-voter")
 	}
 	if _, err := leader.memberNamed(gone.id); !errors.Is(err, cluster.ErrNoMember) {

@@ -46,8 +46,8 @@ func (n *Node) discover() {
 		var unheard error
 		candidates := n.candidates()
 		peers := n.greet(n.ctx, candidates, complaints, func(p peer) {
-			n.hearErasure(p)
-			if err := n.recall(p); err != nil {
+			n.noteRemoteErasure(p)
+			if err := n.compareRememberedProgress(p); err != nil {
 				unheard = errors.Join(unheard, err)
 			} else {
 				n.gate.meet(p.Of())
@@ -55,19 +55,19 @@ func (n *Node) discover() {
 		})
 		n.addresses.note(peers)
 		if unheard != nil {
-			n.complain(complaints, "recall", unheard)
+			n.logOnce(complaints, "recall", unheard)
 		} else {
-			n.gate.survey()
+			n.gate.markAskedPeers()
 		}
 		n.noteMembership(peers)
-		if err := n.promised.reconsider(peers, n.cfg.Now()); err != nil {
-			n.complain(complaints, "promise", err)
+		if err := n.promised.expire(peers, n.cfg.Now()); err != nil {
+			n.logOnce(complaints, "promise", err)
 		}
 		silent := n.connectGossip(peers)
-		done, err := n.enter(peers)
+		done, err := n.ensureMembership(peers)
 		n.noteObstacles(candidates, complaints, silent, err)
 		if err != nil {
-			n.complain(complaints, "enter", err)
+			n.logOnce(complaints, "enter", err)
 		}
 		pause := seekInterval
 		if done {
@@ -75,15 +75,15 @@ func (n *Node) discover() {
 		}
 		select {
 		case <-time.After(pause):
-		case <-n.gate.strangers:
+		case <-n.gate.unknownCaller:
 		case <-n.ctx.Done():
 			return
 		}
 	}
 }
 
-// complain logs a trouble once, until it changes.
-func (n *Node) complain(seen map[string]string, key string, err error) {
+// logOnce logs a trouble once, until it changes.
+func (n *Node) logOnce(seen map[string]string, key string, err error) {
 	if text := err.Error(); seen != nil && seen[key] != text {
 		seen[key] = text
 		n.log.Warn("not yet part of a healthy cluster", "error", err)
@@ -180,16 +180,16 @@ func (n *Node) greet(ctx context.Context, addresses []string, complaints map[str
 					err = dial.Err // the rest only repeats the address
 				}
 				if ctx.Err() == nil || !errors.Is(err, context.Canceled) {
-					n.complain(complaints, address, fmt.Errorf("cannot reach the node at %s: %w", address, err))
+					n.logOnce(complaints, address, fmt.Errorf("cannot reach the node at %s: %w", address, err))
 				}
 			case hello.Of() == n.member && hello.Process != n.process && hello.Process != 0:
 				twins = append(twins, address)
 			case hello.NodeID == n.id && hello.ClusterAddr != n.address:
-				n.complain(complaints, address, fmt.Errorf("the node at %s calls itself %q too: give every node a name of its own", address, n.id))
+				n.logOnce(complaints, address, fmt.Errorf("the node at %s calls itself %q too: give every node a name of its own", address, n.id))
 			case hello.NodeID == n.id:
 				delete(complaints, address)
 			case n.ClusterID() != "" && hello.ClusterID != "" && hello.ClusterID != n.ClusterID():
-				n.complain(complaints, address, fmt.Errorf("%w: %s at %s belongs to cluster %s, this node to %s: each keeps its data; docs/runbooks/quorum-lost.md says how to make one cluster of two", transport.ErrWrongCluster, hello.NodeID, address, hello.ClusterID, n.ClusterID()))
+				n.logOnce(complaints, address, fmt.Errorf("%w: %s at %s belongs to cluster %s, this node to %s: each keeps its data; docs/runbooks/quorum-lost.md says how to make one cluster of two", transport.ErrWrongCluster, hello.NodeID, address, hello.ClusterID, n.ClusterID()))
 			default:
 				delete(complaints, address)
 				p := peer{address: address, HelloResponse: hello}
@@ -205,7 +205,7 @@ func (n *Node) greet(ctx context.Context, addresses []string, complaints map[str
 	}
 	wg.Wait()
 	for _, at := range twins {
-		n.meetTwin(ctx, at)
+		n.stopIfDuplicate(ctx, at)
 	}
 	peers := make([]peer, 0, len(byID))
 	for _, p := range byID {
@@ -245,9 +245,9 @@ func (n *Node) connectGossip(peers []peer) error {
 	return nil
 }
 
-// enter makes this node a member at its present address. Whether it becomes a
+// ensureMembership makes this node a member at its present address. Whether it becomes a
 // voter is for the leader's autopilot. It reports whether nothing is left to do.
-func (n *Node) enter(peers []peer) (done bool, err error) {
+func (n *Node) ensureMembership(peers []peer) (done bool, err error) {
 	if err := n.removal.err(); err != nil {
 		return false, err
 	}
@@ -259,7 +259,7 @@ func (n *Node) enter(peers []peer) (done bool, err error) {
 		return false, n.correctOwnAddress()
 	case member:
 		return false, n.askToJoin(peers)
-	case n.hasState() && len(n.servers()) > 0 && !n.newcomer():
+	case n.hasState() && len(n.servers()) > 0 && !n.isNewcomer():
 		if _, leader := n.raft.LeaderWithID(); leader != "" {
 			return false, nil // the log that it is catching up with leads to its own entry
 		}
@@ -293,7 +293,7 @@ func (n *Node) checkAlone() error {
 	if slices.ContainsFunc(n.servers(), func(s raft.Server) bool { return string(s.ID) != n.member }) {
 		return errHasPeers
 	}
-	return n.bereft()
+	return n.checkHasClusterData()
 }
 
 // askToJoin asks the leader to add this node, or to correct its address.
@@ -306,7 +306,7 @@ func (n *Node) askToJoin(peers []peer) error {
 	request := transport.JoinRequest{
 		NodeID: n.id, MemberID: n.memberID(), ClusterAddr: n.address, ClusterID: n.ClusterID(), CommandFormat: fsm.FormatVersion, Empty: !n.hasState(),
 	}
-	if n.newcomer() {
+	if n.isNewcomer() {
 		request.ClusterID = "" // it was never a member: what it has is a beginning
 	}
 	errs := []error{cluster.ErrNoLeader}

@@ -22,19 +22,19 @@ import (
 // back with an older copy of its disk is told. It learns that from the reports, some
 // a second, so that what a member did last may be missing.
 
-// memory is how far a process of a member had come.
-type memory = transport.Memory
+// memberProgress is how far a process of a member had come.
+type memberProgress = transport.Memory
 
 // rememberInterval is how often the memories are written. A crash of the machine may
 // lose what was written last: that needs a second fault to matter.
 const rememberInterval = time.Second
 
-// memories are those of this node, by member.
-type memories struct {
+// progressStore are those of this node, by member.
+type progressStore struct {
 	saving  sync.Mutex // held while the file is written
 	mu      sync.Mutex
 	path    string
-	members map[string]memory
+	members map[string]memberProgress
 	changed bool
 	urgent  bool // a member has started
 	written time.Time
@@ -42,21 +42,21 @@ type memories struct {
 
 // load reads what earlier processes remembered. A file that cannot be read is begun
 // anew: what was in it helps others, and is not needed by this node.
-func (m *memories) load(dir string) (err error) {
+func (m *progressStore) load(dir string) (err error) {
 	m.path = filepath.Join(dir, recovery.MemoriesFile)
 	m.members, err = recovery.Memories(dir)
 	if m.members == nil {
-		m.members = map[string]memory{}
+		m.members = map[string]memberProgress{}
 	}
 	return err
 }
 
 // note takes what a member says of itself.
-func (m *memories) note(r gossip.Report) {
+func (m *progressStore) note(r gossip.Report) {
 	if r.Process == 0 { // of a version that does not say
 		return
 	}
-	now := memory{Starts: r.Starts, Process: r.Process, Term: r.Term, TipTerm: r.TipTerm, TipIndex: r.TipIndex}
+	now := memberProgress{Starts: r.Starts, Process: r.Process, Term: r.Term, TipTerm: r.TipTerm, TipIndex: r.TipIndex}
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	id := r.Of()
@@ -65,7 +65,7 @@ func (m *memories) note(r gossip.Report) {
 		return
 	}
 	if now.Process != before.Process {
-		if known && (now.Starts <= before.Starts || now.Term < before.Term || (lastLogPosition{now.TipTerm, now.TipIndex}).less(lastLogPosition{before.TipTerm, before.TipIndex})) {
+		if known && (now.Starts <= before.Starts || now.Term < before.Term || (logPosition{now.TipTerm, now.TipIndex}).less(logPosition{before.TipTerm, before.TipIndex})) {
 			return // it has less than it had: what it had counts until it has caught up
 		}
 		m.urgent = true
@@ -74,7 +74,7 @@ func (m *memories) note(r gossip.Report) {
 }
 
 // of is what is remembered of a member; nil if nothing is.
-func (m *memories) of(id string) *memory {
+func (m *progressStore) of(id string) *memberProgress {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if known, ok := m.members[id]; ok {
@@ -85,7 +85,7 @@ func (m *memories) of(id string) *memory {
 
 // save writes what has changed, if it is time. Members that are none any more are
 // forgotten. It holds nobody up while it waits for the disk, but for another save.
-func (m *memories) save(members map[string]bool, files *disk.Files) error {
+func (m *progressStore) save(members map[string]bool, files *disk.Files) error {
 	m.saving.Lock()
 	defer m.saving.Unlock()
 	raw, write, err := m.due(members)
@@ -105,7 +105,7 @@ func (m *memories) save(members map[string]bool, files *disk.Files) error {
 }
 
 // due is what is to be written, and how; nil if nothing is.
-func (m *memories) due(members map[string]bool) (raw []byte, write func(string, []byte) error, err error) {
+func (m *progressStore) due(members map[string]bool) (raw []byte, write func(string, []byte) error, err error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if !m.changed || !m.urgent && time.Since(m.written) < rememberInterval {
@@ -139,26 +139,26 @@ func replaceFile(path string, content []byte) error {
 	return nil
 }
 
-// remember keeps what is known of the others until the node stops. A disk that hangs
+// keepSavingProgress keeps what is known of the others until the node stops. A disk that hangs
 // holds up this loop alone.
-func (n *Node) remember() {
+func (n *Node) keepSavingProgress() {
 	for range timing.NowAndTicks(n.ctx, n.cfg.SyncInterval) {
-		if err := n.memories.save(n.memberSet(), n.files); err != nil && n.files.Lost() == nil {
+		if err := n.progress.save(n.memberSet(), n.files); err != nil && n.files.Lost() == nil {
 			n.log.Warn("how far the other members are was not kept", "error", err)
 		}
 	}
 }
 
-// recall compares what another node remembers of this member with what it had when this
+// compareRememberedProgress compares what another node remembers of this member with what it had when this
 // process started. It returns an error if the answer was not kept, and is called again
 // then.
-func (n *Node) recall(p peer) error {
+func (n *Node) compareRememberedProgress(p peer) error {
 	m := p.Remembers
 	if m == nil || m.Process == n.process {
 		return nil
 	}
-	older, then := m.Starts >= n.began.starts.Load(), lastLogPosition{m.TipTerm, m.TipIndex}
-	if !older && !n.began.logPosition.less(then) {
+	older, then := m.Starts >= n.atStart.starts.Load(), logPosition{m.TipTerm, m.TipIndex}
+	if !older && !n.atStart.logPosition.less(then) {
 		return nil
 	}
 	if err := n.raftNet.EnterTerm(n.ctx, m.Term+1); err != nil {
@@ -167,12 +167,12 @@ func (n *Node) recall(p peer) error {
 	if !older && !n.lastLogPosition().less(then) {
 		return nil // it has caught up since
 	}
-	why := fmt.Sprintf("%s remembers that it had come to %v, and its disk had %v when it started", p.NodeID, then, n.began.logPosition)
+	why := fmt.Sprintf("%s remembers that it had come to %v, and its disk had %v when it started", p.NodeID, then, n.atStart.logPosition)
 	if older {
 		why = fmt.Sprintf("%s remembers a later start of it: its disk is an older copy", p.NodeID)
 	}
 	// The other node may not have heard of the last that this one had.
-	if err := n.recordLogDeficit(logDeficit{Tip: then, Leader: true, Why: why}); err != nil {
+	if err := n.recordLogDeficit(logDeficit{Position: then, Leader: true, Why: why}); err != nil {
 		return err
 	}
 	if older { // what is remembered from now on is of this process
@@ -181,10 +181,10 @@ func (n *Node) recall(p peer) error {
 	return nil
 }
 
-// beginning is what this member had when its process started, and how many had been
+// startState is what this member had when its process started, and how many had been
 // started before, this one included.
-type beginning struct {
-	logPosition lastLogPosition
+type startState struct {
+	logPosition logPosition
 	starts      atomic.Uint64
 }
 
@@ -193,6 +193,6 @@ func (n *Node) countStart(number uint64) error {
 	if err := n.logs.SetUint64([]byte(raftlog.KeyStarts), number); err != nil {
 		return fmt.Errorf("count the start: %w", err)
 	}
-	n.began.starts.Store(number)
+	n.atStart.starts.Store(number)
 	return nil
 }

@@ -27,9 +27,9 @@ func (n *Node) promote(ctx context.Context, req MemberRequest) (MemberResponse, 
 	}
 	defer unlock()
 	if server.Suffrage == raft.Voter {
-		index, err := n.commitEmpty(ctx)                        // proves that this configuration is the newest
-		if err == nil && n.seen()[string(server.ID)].NonVoter { // a hold of version 0.2 may be left over
-			_ = n.release(ctx, server, index) // it is a voter in any case
+		index, err := n.commitEmpty(ctx)                              // proves that this configuration is the newest
+		if err == nil && n.gossipByID()[string(server.ID)].NonVoter { // a hold of version 0.2 may be left over
+			_ = n.releaseHold(ctx, server, index) // it is a voter in any case
 		}
 		return MemberResponse{NodeID: req.NodeID, Index: index}, err
 	}
@@ -40,7 +40,7 @@ func (n *Node) promote(ctx context.Context, req MemberRequest) (MemberResponse, 
 	if err := n.checkMemberDisk(string(server.ID)); err != nil && !req.Force {
 		return MemberResponse{}, err
 	}
-	if err := quorumGuard(voting(n.memberStates(), string(server.ID), true), "promoting "+req.NodeID, req.Force); err != nil {
+	if err := quorumGuard(withSuffrage(n.memberStates(), string(server.ID), true), "promoting "+req.NodeID, req.Force); err != nil {
 		return MemberResponse{}, err
 	}
 	if err := n.mayBePromoted(ctx, server); err != nil && !req.Force {
@@ -48,7 +48,7 @@ func (n *Node) promote(ctx context.Context, req MemberRequest) (MemberResponse, 
 	}
 	index, err := n.reconfigure(ctx, req, func() raft.IndexFuture { return n.raft.AddVoter(server.ID, server.Address, 0, timeLeft(ctx)) })
 	if err == nil {
-		delete(n.changes.untold, server.ID)
+		delete(n.changes.unnotified, server.ID)
 	}
 	return MemberResponse{NodeID: req.NodeID, Index: index, Changed: err == nil}, err
 }
@@ -67,9 +67,9 @@ func (n *Node) mayBePromoted(ctx context.Context, server raft.Server) error {
 	return nil
 }
 
-// release ends a member's hold, unless that is from after the given log index.
-func (n *Node) release(ctx context.Context, server raft.Server, index uint64) error {
-	_, err := n.ask(ctx, n.addressOf(server), MemberRequest{ClusterID: n.ClusterID(), Action: transport.ActionRelease, Index: index})
+// releaseHold ends a member's hold, unless that is from after the given log index.
+func (n *Node) releaseHold(ctx context.Context, server raft.Server, index uint64) error {
+	_, err := n.requestAction(ctx, n.addressOf(server), MemberRequest{ClusterID: n.ClusterID(), Action: transport.ActionRelease, Index: index})
 	return err
 }
 
@@ -88,10 +88,10 @@ func (n *Node) demote(ctx context.Context, req MemberRequest) (MemberResponse, e
 		return MemberResponse{}, err
 	}
 	defer unlock()
-	if err := quorumGuard(voting(n.memberStates(), string(server.ID), false), "demoting "+req.NodeID, req.Force); err != nil {
+	if err := quorumGuard(withSuffrage(n.memberStates(), string(server.ID), false), "demoting "+req.NodeID, req.Force); err != nil {
 		return MemberResponse{}, err
 	}
-	if err := n.sparesItself(req); err != nil {
+	if err := n.refuseSelfRemoval(req); err != nil {
 		return MemberResponse{}, err
 	}
 	response := MemberResponse{NodeID: req.NodeID, Changed: server.Suffrage == raft.Voter}
@@ -117,11 +117,11 @@ func (n *Node) tellHold(ctx context.Context, server raft.Server, index uint64) (
 	if string(server.ID) == n.member {
 		_, err = n.recordHold(req)
 	} else {
-		_, err = n.ask(ctx, n.addressOf(server), req)
+		_, err = n.requestAction(ctx, n.addressOf(server), req)
 	}
-	delete(n.changes.untold, server.ID)
+	delete(n.changes.unnotified, server.ID)
 	if err != nil {
-		n.changes.untold[server.ID] = index
+		n.changes.unnotified[server.ID] = index
 	}
 	return err
 }
@@ -163,21 +163,21 @@ func (n *Node) updateHold(i *identity.Identity) {
 }
 
 // nonVoter tells whether this node is not to become a voter.
-func (n *Node) nonVoter() bool { return n.cfg.NonVoter || n.who.Get().Held }
+func (n *Node) nonVoter() bool { return n.cfg.NonVoter || n.identityFile.Get().Held }
 
-// steadyRaft is raft as the autopilot may change it. The autopilot decides by gossip and by a
+// guardedRaft is raft as the autopilot may change it. The autopilot decides by gossip and by a
 // picture of the members that may be some seconds old. Here each change is checked again, with
 // the members locked, against the current configuration and against what the member says now.
-type steadyRaft struct {
+type guardedRaft struct {
 	*raft.Raft
 
 	n *Node
 }
 
 // AddVoter makes a non-voter a voter, unless it is a read replica or was demoted.
-func (r steadyRaft) AddVoter(id raft.ServerID, _ raft.ServerAddress, _ uint64, _ time.Duration) raft.IndexFuture {
+func (r guardedRaft) AddVoter(id raft.ServerID, _ raft.ServerAddress, _ uint64, _ time.Duration) raft.IndexFuture {
 	return r.change(id, raft.Nonvoter, func(ctx context.Context, s raft.Server, says transport.HelloResponse) (uint64, error) {
-		if index, untold := r.n.changes.untold[id]; untold {
+		if index, untold := r.n.changes.unnotified[id]; untold {
 			return 0, errors.Join(fmt.Errorf("%s was demoted while it was away", identity.NameOf(id)), r.n.tellHold(ctx, s, index))
 		}
 		if says.NonVoter {
@@ -188,44 +188,44 @@ func (r steadyRaft) AddVoter(id raft.ServerID, _ raft.ServerAddress, _ uint64, _
 }
 
 // DemoteVoter makes a voter a non-voter, if it was started as a read replica.
-func (r steadyRaft) DemoteVoter(id raft.ServerID, _ uint64, _ time.Duration) raft.IndexFuture {
+func (r guardedRaft) DemoteVoter(id raft.ServerID, _ uint64, _ time.Duration) raft.IndexFuture {
 	return r.change(id, raft.Voter, func(ctx context.Context, _ raft.Server, says transport.HelloResponse) (uint64, error) {
 		if !says.ReadReplica {
 			return 0, fmt.Errorf("%s stays a voter: it has just been promoted", identity.NameOf(id))
 		}
-		if err := quorumGuard(voting(r.n.memberStates(), string(id), false), "demoting "+identity.NameOf(id), false); err != nil {
+		if err := quorumGuard(withSuffrage(r.n.memberStates(), string(id), false), "demoting "+identity.NameOf(id), false); err != nil {
 			return 0, err
 		}
 		return r.n.reconfigure(ctx, MemberRequest{Action: transport.ActionDemote, NodeID: string(id)}, func() raft.IndexFuture { return r.Raft.DemoteVoter(id, 0, timeLeft(ctx)) })
 	})
 }
 
-func (r steadyRaft) change(id raft.ServerID, from raft.ServerSuffrage, do func(context.Context, raft.Server, transport.HelloResponse) (uint64, error)) raft.IndexFuture {
+func (r guardedRaft) change(id raft.ServerID, from raft.ServerSuffrage, do func(context.Context, raft.Server, transport.HelloResponse) (uint64, error)) raft.IndexFuture {
 	ctx, cancel := context.WithTimeout(r.n.ctx, r.n.cfg.WriteTimeout)
 	defer cancel()
 	unlock, err := r.n.lockMembers(ctx)
 	if err != nil {
-		return finished{err: err}
+		return completedFuture{err: err}
 	}
 	defer unlock()
 	server, member := r.n.server(string(id))
 	if !member || server.Suffrage != from {
-		return finished{err: fmt.Errorf("%s is no %v any more: the members have changed", identity.NameOf(id), from)}
+		return completedFuture{err: fmt.Errorf("%s is no %v any more: the members have changed", identity.NameOf(id), from)}
 	}
 	says, err := r.n.askSuffrage(ctx, server)
 	if err != nil {
-		return finished{err: err}
+		return completedFuture{err: err}
 	}
 	index, err := do(ctx, server, says)
-	return finished{index, err}
+	return completedFuture{index, err}
 }
 
-// finished is a future whose result is known.
-type finished struct {
+// completedFuture is a future whose result is known.
+type completedFuture struct {
 	index uint64
 	err   error
 }
 
-func (f finished) Error() error { return f.err }
+func (f completedFuture) Error() error { return f.err }
 
-func (f finished) Index() uint64 { return f.index }
+func (f completedFuture) Index() uint64 { return f.index }

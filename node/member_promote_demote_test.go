@@ -17,7 +17,7 @@ import (
 // may do on gossip that is out of date.
 func (c *testCluster) autopilotTries(n *Node) {
 	leader := c.leader()
-	steady := steadyRaft{leader.raft, leader}
+	steady := guardedRaft{leader.raft, leader}
 	_ = steady.DemoteVoter(raft.ServerID(n.member), 0, 0).Error()
 	_ = steady.AddVoter(raft.ServerID(n.member), raft.ServerAddress(n.address), 0, 0).Error()
 }
@@ -91,7 +91,7 @@ func TestAHoldThatArrivesLateChangesNothing(t *testing.T) {
 		t.Fatal(err)
 	}
 	c.autopilotTries(n)
-	if who := n.who.Get(); !who.Held || who.HeldAt != second.Index || c.suffrageOf(n.id) != "nonvoter" {
+	if who := n.identityFile.Get(); !who.Held || who.HeldAt != second.Index || c.suffrageOf(n.id) != "nonvoter" {
 		t.Errorf("after a second demotion at %d the node is a %s with %+v", second.Index, c.suffrageOf(n.id), who)
 	}
 }
@@ -105,7 +105,7 @@ func TestAHoldWithoutAnIndexEndsWithAPromotion(t *testing.T) {
 	if _, err := n.recordHold(MemberRequest{Action: transport.ActionHold}); err != nil {
 		t.Fatal(err)
 	}
-	waitFor(t, func() bool { return n.who.Get().HeldAt > 0 })
+	waitFor(t, func() bool { return n.identityFile.Get().HeldAt > 0 })
 	change(t, leader, transport.ActionPromote, n.id)
 	waitFor(t, func() bool { return !n.nonVoter() })
 }

@@ -20,25 +20,25 @@ const (
 	contactLimit   = 2 * time.Second
 )
 
-// reports is what members have reported last, by their ids.
-type reports map[string]report
+// memberReports is what members have reported last, by their ids.
+type memberReports map[string]memberReport
 
-type report struct {
+type memberReport struct {
 	index, term, commit uint64
 	lag, age            time.Duration
 	byIndex             bool // the lag follows from the index, since the member measures none
 }
 
-func (n *Node) reports() reports {
+func (n *Node) reports() memberReports {
 	now := n.cfg.Now()
-	heard := reports{}
+	heard := memberReports{}
 	ids := map[string]string{}
 	for _, m := range n.gossip.Members() {
 		ids[m.NodeID] = m.Of()
 	}
 	for _, p := range n.tracker.Status().Peers {
 		id := cmp.Or(ids[p.NodeID], p.NodeID)
-		heard[id] = report{index: p.Index, term: p.Term, lag: time.Duration(p.LagSeconds * float64(time.Second)), commit: p.CommitIndex, byIndex: p.ByIndex, age: now.Sub(p.LastReport)}
+		heard[id] = memberReport{index: p.Index, term: p.Term, lag: time.Duration(p.LagSeconds * float64(time.Second)), commit: p.CommitIndex, byIndex: p.ByIndex, age: now.Sub(p.LastReport)}
 	}
 	return heard
 }
@@ -47,11 +47,11 @@ func (n *Node) contactLimit() time.Duration {
 	return max(contactLimit, contactReports*n.cfg.SyncInterval, n.cfg.HeartbeatTimeout)
 }
 
-// answers tells whether a member answers this leader's heartbeats.
-func (n *Node) answers(id string) bool { return id == n.member || n.roster.InContact(id) }
+// answersHeartbeats tells whether a member answers this leader's heartbeats.
+func (n *Node) answersHeartbeats(id string) bool { return id == n.member || n.roster.InContact(id) }
 
-// seen is what gossip knows, by the members' ids.
-func (n *Node) seen() map[string]gossip.Member {
+// gossipByID is what gossip knows, by the members' ids.
+func (n *Node) gossipByID() map[string]gossip.Member {
 	seen := map[string]gossip.Member{}
 	for _, m := range n.gossip.Members() {
 		seen[m.Of()] = m
@@ -98,8 +98,8 @@ func without(members []memberState, id string) []memberState {
 	return slices.DeleteFunc(slices.Clone(members), func(s memberState) bool { return s.id == id })
 }
 
-// voting returns the members with the suffrage of one changed.
-func voting(members []memberState, id string, voter bool) []memberState {
+// withSuffrage returns the members with the suffrage of one changed.
+func withSuffrage(members []memberState, id string, voter bool) []memberState {
 	changed := slices.Clone(members)
 	for i := range changed {
 		if changed[i].id == id {
@@ -114,7 +114,7 @@ func (n *Node) memberStates() []memberState {
 	var all []memberState
 	for _, s := range n.servers() {
 		id := string(s.ID)
-		all = append(all, memberState{id: id, voter: s.Suffrage == raft.Voter, live: n.answers(id), leader: id == n.member})
+		all = append(all, memberState{id: id, voter: s.Suffrage == raft.Voter, live: n.answersHeartbeats(id), leader: id == n.member})
 	}
 	return all
 }

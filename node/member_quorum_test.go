@@ -21,7 +21,7 @@ func TestQuorumGuard(t *testing.T) {
 		return func(m []memberState) []memberState { return without(m, id) }
 	}
 	suffrage := func(id string, voter bool) func([]memberState) []memberState {
-		return func(m []memberState) []memberState { return voting(m, id, voter) }
+		return func(m []memberState) []memberState { return withSuffrage(m, id, voter) }
 	}
 	for _, tc := range []struct {
 		what           string

@@ -28,18 +28,18 @@ func (n *Node) removeMember(ctx context.Context, id raft.ServerID, req MemberReq
 	if err := quorumGuard(without(n.memberStates(), string(id)), "removing "+req.NodeID, req.Force); err != nil {
 		return MemberResponse{}, err
 	}
-	if err := n.sparesItself(req); err != nil {
+	if err := n.refuseSelfRemoval(req); err != nil {
 		return MemberResponse{}, err
 	}
 	index, err := n.reconfigure(ctx, req, func() raft.IndexFuture { return n.raft.RemoveServer(id, 0, timeLeft(ctx)) })
 	if err == nil {
-		delete(n.changes.untold, id)
+		delete(n.changes.unnotified, id)
 	}
 	return MemberResponse{NodeID: req.NodeID, Index: index, Changed: err == nil, Detail: "it serves nothing any more until `stemectl cluster join` adds it again"}, err
 }
 
-// sparesItself refuses that the leader takes its own vote away.
-func (n *Node) sparesItself(req MemberRequest) error {
+// refuseSelfRemoval refuses that the leader takes its own vote away.
+func (n *Node) refuseSelfRemoval(req MemberRequest) error {
 	if req.NodeID == n.id && !req.Force {
 		return fmt.Errorf("%w: %s leads: transfer the leadership first", cluster.ErrMembership, n.id)
 	}

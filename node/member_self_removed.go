@@ -14,11 +14,11 @@ import (
 // members only. So a node that was removed and added again does not believe one
 // that has heard of the removal only.
 
-// removal is whether this node was removed from the cluster.
-type removal struct{ reason atomic.Pointer[string] }
+// removalState is whether this node was removed from the cluster.
+type removalState struct{ reason atomic.Pointer[string] }
 
 // err wraps ErrRemoved, nil while the node was not removed.
-func (r *removal) err() error {
+func (r *removalState) err() error {
 	if reason := r.reason.Load(); reason != nil {
 		return fmt.Errorf("%w: %s", cluster.ErrRemoved, *reason)
 	}
@@ -50,7 +50,7 @@ func (n *Node) noteMembership(peers []peer) {
 	config, _ := n.committedConfig(n.member)
 	_, leader := n.raft.LeaderWithID()
 	switch {
-	case n.newcomer(): // it was never a member that could be removed
+	case n.isNewcomer(): // it was never a member that could be removed
 	case newest.Member || leader != "":
 		if n.removal.reason.Swap(nil) != nil {
 			n.log.Info("this node is a member of the cluster again", "config_index", newest.ConfigIndex)

@@ -33,23 +33,23 @@ import (
 
 // logPosition is the term and the index of the last entry of a log. Of two logs, the one with the higher position
 // is more up to date.
-type lastLogPosition struct {
+type logPosition struct {
 	Term  uint64 `json:"term"`
 	Index uint64 `json:"index"`
 }
 
-func (t lastLogPosition) less(than lastLogPosition) bool {
+func (t logPosition) less(than logPosition) bool {
 	return t.Term < than.Term || t.Term == than.Term && t.Index < than.Index
 }
 
-func (t lastLogPosition) String() string {
+func (t logPosition) String() string {
 	return fmt.Sprintf("log index %d of term %d", t.Index, t.Term)
 }
 
 // logDeficit records that a member has lost log entries which it had acknowledged. Until its log has reached Tip
 // again, it must not vote, or it could help to elect a leader that lacks committed entries.
 type logDeficit struct {
-	Tip lastLogPosition `json:"tip"`
+	Position logPosition `json:"tip"`
 	// Leader says that more than Tip may have been promised: the member must have what
 	// a leader knows to be committed.
 	Leader bool   `json:"leader,omitempty"`
@@ -62,7 +62,7 @@ func (d *logDeficit) err() error {
 	if d.Leader {
 		more = " and what came after it"
 	}
-	return fmt.Errorf("%w: it owes %v%s: %s", errLogDeficit, d.Tip, more, d.Why)
+	return fmt.Errorf("%w: it owes %v%s: %s", errLogDeficit, d.Position, more, d.Why)
 }
 
 var (
@@ -76,11 +76,11 @@ type raftGate struct {
 	mu         sync.Mutex
 	open       bool            // raft runs, and this node is a member or has promised itself to a founding
 	firstStart bool            // the member was created by this process, so it cannot have lost acknowledged entries
-	surveyed   bool            // whoever was there was asked once what they remember
+	askedPeers bool            // whoever was there was asked once what they remember
 	met        map[string]bool // members that have said what they remember
 	deficit    *logDeficit
-	// strangers has an element when a member calls that was not met.
-	strangers chan struct{}
+	// unknownCaller has an element when a member calls that was not met.
+	unknownCaller chan struct{}
 }
 
 // admit lets raft hear the others.
@@ -90,10 +90,10 @@ func (g *raftGate) admit() {
 	g.open = true
 }
 
-func (g *raftGate) survey() {
+func (g *raftGate) markAskedPeers() {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	g.surveyed = true
+	g.askedPeers = true
 }
 
 // meet notes that a member has said what it remembers of this one.
@@ -106,11 +106,11 @@ func (g *raftGate) meet(member string) {
 	g.met[member] = true
 }
 
-// surveyedOnce tells whether the others were asked what they remember.
-func (g *raftGate) surveyedOnce() bool {
+// hasAskedPeers tells whether the others were asked what they remember.
+func (g *raftGate) hasAskedPeers() bool {
 	g.mu.Lock()
 	defer g.mu.Unlock()
-	return g.surveyed
+	return g.askedPeers
 }
 
 // recordLogDeficit stores on disk that this member has lost entries which it had acknowledged. It may be called
@@ -119,11 +119,11 @@ func (n *Node) recordLogDeficit(d logDeficit) error {
 	n.gate.mu.Lock()
 	defer n.gate.mu.Unlock()
 	if old := n.gate.deficit; old != nil {
-		if !old.Tip.less(d.Tip) && (old.Leader || !d.Leader) {
+		if !old.Position.less(d.Position) && (old.Leader || !d.Leader) {
 			return nil
 		}
-		if d.Tip.less(old.Tip) {
-			d.Tip = old.Tip
+		if d.Position.less(old.Position) {
+			d.Position = old.Position
 		}
 		d.Leader = d.Leader || old.Leader
 	}
@@ -164,7 +164,7 @@ func (n *Node) logDeficit() *logDeficit {
 	if deficit == nil {
 		return nil
 	}
-	if n.lastLogPosition().less(deficit.Tip) || deficit.Leader && !n.hasWhatIsCommitted() {
+	if n.lastLogPosition().less(deficit.Position) || deficit.Leader && !n.hasWhatIsCommitted() {
 		return deficit
 	}
 	n.gate.mu.Lock()
@@ -177,7 +177,7 @@ func (n *Node) logDeficit() *logDeficit {
 		return deficit
 	}
 	n.gate.deficit = nil
-	n.log.Info("this member has caught up with what it promised", "owed", deficit.Tip.String())
+	n.log.Info("this member has caught up with what it promised", "owed", deficit.Position.String())
 	return nil
 }
 
@@ -208,35 +208,35 @@ func (n *Node) termAt(index uint64) uint64 {
 }
 
 // lastLogPosition is where this node's log ends, snapshots included.
-func (n *Node) lastLogPosition() lastLogPosition {
-	log, snapshot := n.tips()
+func (n *Node) lastLogPosition() logPosition {
+	log, snapshot := n.logAndSnapshotPositions()
 	if log.Index < snapshot.Index {
 		return snapshot
 	}
 	return log
 }
 
-// tips are the ends of the log and of the newest snapshot, as raft knows them.
-func (n *Node) tips() (log, snapshot lastLogPosition) {
+// logAndSnapshotPositions are the ends of the log and of the newest snapshot, as raft knows them.
+func (n *Node) logAndSnapshotPositions() (log, snapshot logPosition) {
 	stats := n.raft.Stats()
 	number := func(key string) uint64 {
 		v, _ := strconv.ParseUint(stats[key], 10, 64) // raft wrote it
 		return v
 	}
-	return lastLogPosition{number("last_log_term"), number("last_log_index")}, lastLogPosition{number("last_snapshot_term"), number("last_snapshot_index")}
+	return logPosition{number("last_log_term"), number("last_log_index")}, logPosition{number("last_snapshot_term"), number("last_snapshot_index")}
 }
 
-// answered answers in raft's place what others may not ask of it.
-func (n *Node) answered(call raft.RPC) bool {
-	if err := n.hear(call.Command); err != nil {
+// interceptRPC answers in raft's place what others may not ask of it.
+func (n *Node) interceptRPC(call raft.RPC) bool {
+	if err := n.checkRPC(call.Command); err != nil {
 		transport.RefuseRaft(call, err)
 		return true
 	}
-	return n.installs.answered(call)
+	return n.snapshotGuard.interceptRPC(call)
 }
 
-// hear says why a request is refused, if so.
-func (n *Node) hear(request any) error {
+// checkRPC says why a request is refused, if so.
+func (n *Node) checkRPC(request any) error {
 	var from string
 	if r, ok := request.(raft.WithRPCHeader); ok {
 		from = string(r.GetRPCHeader().ID)
@@ -251,7 +251,7 @@ func (n *Node) hear(request any) error {
 		if err := n.mayVote(); err != nil {
 			return err
 		}
-		return n.judgeRepeated(r)
+		return n.checkRepeatedVote(r)
 	case *raft.TimeoutNowRequest:
 		// The request has no term, so a late one looks like a new one. It would depose a
 		// leader, and make a candidate ignore the leader of its term.
@@ -273,11 +273,11 @@ func (g *raftGate) mayTalkTo(with string) error {
 	switch {
 	case !g.open:
 		return errOutsider
-	case g.met[with], g.firstStart, with == "" && g.surveyed:
+	case g.met[with], g.firstStart, with == "" && g.askedPeers:
 		return nil
 	}
 	select {
-	case g.strangers <- struct{}{}:
+	case g.unknownCaller <- struct{}{}:
 	default:
 	}
 	return errUnsurveyed
@@ -291,15 +291,15 @@ func (n *Node) mayVote() error {
 	return nil
 }
 
-// certain says why this member cannot vouch for its term yet, if so: it may have forgotten
+// checkTermKnown says why this member cannot vouch for its term yet, if so: it may have forgotten
 // a higher one.
-func (n *Node) certain() error { return errors.Join(n.gate.mayTalkTo(""), n.mayVote()) }
+func (n *Node) checkTermKnown() error { return errors.Join(n.gate.mayTalkTo(""), n.mayVote()) }
 
-// judgeRepeated refuses a candidate whom raft would grant the vote unseen, because it seems to have
+// checkRepeatedVote refuses a candidate whom raft would grant the vote unseen, because it seems to have
 // it already. A candidate asks only once in a term, so this is another one: raft remembers the
 // vote by an address, which may have passed to another member, and in two writes, between which
 // a crash leaves an earlier candidate under the new term (hashicorp/raft issue 661).
-func (n *Node) judgeRepeated(r *raft.RequestVoteRequest) error {
+func (n *Node) checkRepeatedVote(r *raft.RequestVoteRequest) error {
 	voted, err := n.logs.GetUint64([]byte(raftlog.KeyVoteTerm))
 	if err != nil || voted != r.Term {
 		return err
@@ -317,12 +317,12 @@ const longestBatchWindow = 10 * time.Millisecond
 // rules are raft's.
 func (n *Node) rules(log raft.LogStore) transport.RaftRules {
 	return transport.RaftRules{
-		Address: n.reachedAt, Moved: n.moved, Hear: n.answered, Term: n.currentTerm, CommitIndex: n.commitIndex,
+		Address: n.reachedAt, Moved: n.moved, Hear: n.interceptRPC, Term: n.currentTerm, CommitIndex: n.commitIndex,
 		Replicates: n.replicates, Entry: n.entryReader(log), Appended: n.followers.Appended,
 		ElectionTimeout: n.electionTimeout,
 		BatchWindow:     min(n.cfg.CommitInterval, longestBatchWindow),
 		Say: func(to raft.ServerID, _ any) error {
-			return errors.Join(n.gate.mayTalkTo(string(to)), n.mayVote(), n.floor.MayLead(), n.fsm.Incomplete(), n.history.err())
+			return errors.Join(n.gate.mayTalkTo(string(to)), n.mayVote(), n.floor.MayLead(), n.fsm.Incomplete(), n.divergence.err())
 		},
 	}
 }

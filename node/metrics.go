@@ -27,8 +27,8 @@ const (
 	damagedSnapshot = "snapshot"
 )
 
-// damaged counts that the disk has damaged a part of the data.
-func (n *Node) damaged(part string) { n.metrics.damages.WithLabelValues(part).Inc() }
+// countDamage counts that the disk has damaged a part of the data.
+func (n *Node) countDamage(part string) { n.metrics.damages.WithLabelValues(part).Inc() }
 
 func newMetrics(registerer prometheus.Registerer) (*metrics, error) {
 	m := &metrics{
@@ -153,7 +153,7 @@ func (n *Node) Collect(ch chan<- prometheus.Metric) {
 	gauge(descTerm, float64(n.raft.CurrentTerm()))
 	gauge(descFormat, float64(n.fsm.Format()))
 	gauge(descIsLeader, indicator(n.leads()))
-	gauge(descDigestAgrees, indicator(n.history.err() == nil))
+	gauge(descDigestAgrees, indicator(n.divergence.err() == nil))
 	space := n.disk.View()
 	if space.Size > 0 {
 		gauge(descDiskFree, float64(space.Free))
@@ -171,7 +171,7 @@ func (n *Node) Collect(ch chan<- prometheus.Metric) {
 	n.collectClock(ch)
 	n.collectMembers(ch)
 	states := map[gossip.State]int{gossip.Alive: 0, gossip.Dead: 0, gossip.Left: 0}
-	for _, member := range n.seen() {
+	for _, member := range n.gossipByID() {
 		states[member.State]++
 	}
 	live, voters := n.liveVoters()

@@ -36,82 +36,82 @@ import (
 
 // Node is one running node. Start makes it, Stop ends it.
 type Node struct {
-	cfg     Config
-	id      string      // the node's name
-	member  string      // its id among the members of the cluster (see findMember)
-	found   atomic.Bool // member is set
-	fresh   bool        // its log held nothing when the process started
-	process uint64      // a random number
-	key     ed25519.PrivateKey
-	address string // node-to-node address that the others use
-	log     *slog.Logger
-	metrics *metrics
-	tracer  trace.Tracer
-	started time.Time
+	cfg         Config
+	id          string      // the node's name
+	member      string      // its id among the members of the cluster (see findMember)
+	memberKnown atomic.Bool // member is set
+	fresh       bool        // its log held nothing when the process started
+	process     uint64      // a random number
+	key         ed25519.PrivateKey
+	address     string // node-to-node address that the others use
+	log         *slog.Logger
+	metrics     *metrics
+	tracer      trace.Tracer
+	started     time.Time
 
 	ctx    context.Context // ends when the node stops
 	cancel context.CancelFunc
 	loops  sync.WaitGroup
 	truth  *jobs.Truth
 
-	lock      io.Closer
-	files     *disk.Files
-	disk      *disk.Watch
-	logs      *raftlog.Store
-	committed *raftlog.Committed
-	fsm       *fsm.FSM
-	transport *transport.Transport
-	client    *transport.Client
-	raftNet   *transport.RaftTransport
-	installs  *installs
-	followers *catchup.Followers
-	raft      *raft.Raft
-	running   atomic.Pointer[raft.Raft] // the same, for callbacks, which raft may make before it is set
-	gossip    *gossip.Gossip
-	tracker   *convergence.Tracker
+	lock          io.Closer
+	files         *disk.Files
+	disk          *disk.Watch
+	logs          *raftlog.Store
+	committed     *raftlog.Committed
+	fsm           *fsm.FSM
+	transport     *transport.Transport
+	client        *transport.Client
+	raftNet       *transport.RaftTransport
+	snapshotGuard *snapshotGuard
+	followers     *catchup.Followers
+	raft          *raft.Raft
+	running       atomic.Pointer[raft.Raft] // the same, for callbacks, which raft may make before it is set
+	gossip        *gossip.Gossip
+	tracker       *convergence.Tracker
 
-	batcher        *batcher
-	reads          *readIndexer
-	confirmer      *leadershipCheck
-	lag            *lagWatch
-	leadership     chan bool // from raft: this node gained or lost leadership
-	leaderWatch    *broadcast
-	appliedTerm    atomic.Uint64 // newest term that this node leads or led and whose first entry it applied
-	membersChanged atomic.Uint64 // log index of the last configuration that this process has appended
-	lastLeader     atomic.Pointer[string]
-	promised       promise
-	founding       atomic.Bool // this node is writing the configuration of a new cluster
-	joined         atomic.Bool // the leader has added this node since it started
-	gate           raftGate
-	began          beginning
-	memories       memories
-	signOuts       signOuts
-	acts           *acts.Recorder
-	processes      processes
-	addresses      addresses
-	changes        memberChanges
-	proposedFormat atomic.Uint32 // highest that this node proposed as leader
-	formatWait     formatWait
-	floor          *floor.Gate
-	served         uint64                // the last entry that earlier processes are known to have served, 0 if all up to it was applied
-	replaying      atomic.Bool           // entries up to served are being applied
-	lacking        atomic.Pointer[error] // why less may be applied than they have served
-	recovered      atomic.Bool
-	recoveredAt    atomic.Uint64 // the log index at which it had caught up
-	keyRegistered  atomic.Bool   // the log has the node's key for receipts
-	announced      gossip.Meta   // what gossip says of this node; only the report loop uses it
-	clusterID      atomic.Pointer[string]
-	who            *identity.File
-	roster         *health.Roster
-	clocks         clocks
-	syncs          syncs
-	timeouts       *raftTimeouts
-	pilot          atomic.Pointer[pilot] // while this node leads
-	removal        removal
-	history        ownHistory
-	obstacles      atomic.Pointer[string] // what kept discover from the others when it last tried
-	noSpace        atomic.Pointer[error]  // what writes are refused with for want of space
-	scrubNow       chan struct{}          // has something when a snapshot is damaged
+	batcher           *batcher
+	reads             *readIndexer
+	confirmer         *leadershipCheck
+	lag               *lagWatch
+	leadership        chan bool // from raft: this node gained or lost leadership
+	leaderWatch       *broadcast
+	appliedTerm       atomic.Uint64 // newest term that this node leads or led and whose first entry it applied
+	membersChanged    atomic.Uint64 // log index of the last configuration that this process has appended
+	lastLeader        atomic.Pointer[string]
+	promised          bootstrapPromise
+	founding          atomic.Bool // this node is writing the configuration of a new cluster
+	joined            atomic.Bool // the leader has added this node since it started
+	gate              raftGate
+	atStart           startState
+	progress          progressStore
+	signOuts          signOuts
+	acts              *acts.Recorder
+	processes         memberProcesses
+	addresses         memberAddresses
+	changes           memberChanges
+	proposedFormat    atomic.Uint32 // highest that this node proposed as leader
+	formatWait        formatWait
+	floor             *floor.Gate
+	served            uint64                // the last entry that earlier processes are known to have served, 0 if all up to it was applied
+	replaying         atomic.Bool           // entries up to served are being applied
+	notRecovered      atomic.Pointer[error] // why less may be applied than they have served
+	recovered         atomic.Bool
+	recoveredAt       atomic.Uint64 // the log index at which it had caught up
+	keyRegistered     atomic.Bool   // the log has the node's key for receipts
+	announced         gossip.Meta   // what gossip says of this node; only the report loop uses it
+	clusterID         atomic.Pointer[string]
+	identityFile      *identity.File
+	roster            *health.Roster
+	clocks            peerClocks
+	syncs             syncTimes
+	timeouts          *raftTimeouts
+	autopilotDelegate atomic.Pointer[autopilotDelegate] // while this node leads
+	removal           removalState
+	divergence        divergenceState
+	obstacles         atomic.Pointer[string] // what kept discover from the others when it last tried
+	noSpace           atomic.Pointer[error]  // what writes are refused with for want of space
+	scrubNow          chan struct{}          // has something when a snapshot is damaged
 
 	purging      purgeProgress
 	erasing      erasure.Progress
@@ -153,7 +153,7 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 	}
 	datadir.WarnOfForeign(cfg.DataDir, cfg.Logger)
 	n, err := begin(ctx, cfg, m)
-	if lost := (*lostPart)(nil); errors.As(err, &lost) {
+	if lost := (*partialDataError)(nil); errors.As(err, &lost) {
 		if err := lost.resolve(&cfg); err != nil {
 			return nil, err
 		}
@@ -173,13 +173,13 @@ func Start(ctx context.Context, cfg Config) (*Node, error) {
 func begin(ctx context.Context, cfg Config, m *metrics) (*Node, error) {
 	n := &Node{
 		cfg: cfg, metrics: m, tracer: tracing.OrNone(cfg.Tracer), started: time.Now(), process: rand.Uint64(),
-		leadership: make(chan bool, 16), gate: raftGate{strangers: make(chan struct{}, 1)}, changes: memberChanges{lock: make(chan struct{}, 1)}, leaderWatch: newBroadcast(), failed: make(chan struct{}), scrubNow: make(chan struct{}, 1),
+		leadership: make(chan bool, 16), gate: raftGate{unknownCaller: make(chan struct{}, 1)}, changes: memberChanges{lock: make(chan struct{}, 1)}, leaderWatch: newBroadcast(), failed: make(chan struct{}), scrubNow: make(chan struct{}, 1),
 	}
 	n.floor = floor.New(floorState{n})
 	n.roster = health.NewRoster(n.contactLimit(), time.Now)
 	n.ctx, n.cancel = context.WithCancel(context.WithoutCancel(ctx))
 	if err := n.open(); err != nil {
-		if lost := (*lostPart)(nil); errors.As(err, &lost) && !lost.asked {
+		if lost := (*partialDataError)(nil); errors.As(err, &lost) && !lost.asked {
 			lost.peers = lost.peers || n.hasPeers()
 		}
 		return nil, datadir.ExplainDenied(cfg.DataDir, errors.Join(err, n.close()))
@@ -202,17 +202,17 @@ func (n *Node) open() (err error) {
 	if err := disk.Below(cfg.DataDir).Probe(disk.ProvingBytes); err != nil {
 		return fmt.Errorf("the disk of the data directory cannot be written: make space, or repair it: %w", err)
 	}
-	if n.who, err = identity.Open(cfg.DataDir, cfg.NodeID, cfg.Logger); err != nil {
+	if n.identityFile, err = identity.Open(cfg.DataDir, cfg.NodeID, cfg.Logger); err != nil {
 		return err
 	}
-	who := n.who.Get()
+	who := n.identityFile.Get()
 	n.id = who.NodeID
 	if who.Recovery != (identity.Recovery{}) {
-		return &lostPart{reason: recovery.ErrUnfinished.Error(), asked: true}
+		return &partialDataError{reason: recovery.ErrUnfinished.Error(), asked: true}
 	}
-	n.history.set(who.Diverged)
+	n.divergence.set(who.Diverged)
 	if who.Diverged.Confirmed {
-		return &lostPart{reason: who.Diverged.Reason, peers: true}
+		return &partialDataError{reason: who.Diverged.Reason, peers: true}
 	}
 	if who.ClusterID != "" {
 		n.clusterID.Store(&who.ClusterID)
@@ -239,7 +239,7 @@ func (n *Node) open() (err error) {
 	}
 	n.transport, err = transport.Listen(transport.Config{
 		Addr: cfg.ClusterAddr, Alone: cfg.Alone, Advertise: cfg.AdvertiseHost, TLS: cfg.TLS, Logger: n.log,
-		ClusterID: n.ClusterID, Member: n.introduced, Unnamed: func() bool { return !n.floor.Reached() },
+		ClusterID: n.ClusterID, Member: n.knownMemberID, Unnamed: func() bool { return !n.floor.Reached() },
 	})
 	if err != nil {
 		return fmt.Errorf("listen for the other nodes: %w", err)
@@ -249,7 +249,7 @@ func (n *Node) open() (err error) {
 	if err := n.findMember(); err != nil {
 		return err
 	}
-	n.found.Store(true)
+	n.memberKnown.Store(true)
 	if err := n.openCommitted(); err != nil {
 		return err
 	}
@@ -304,25 +304,25 @@ func (n *Node) startRaft() error {
 	if err != nil {
 		return fmt.Errorf("cache the raft log: %w", err)
 	}
-	n.installs = &installs{n: n, outdated: make(chan uint64, 1)}
+	n.snapshotGuard = &snapshotGuard{n: n, outdated: make(chan uint64, 1)}
 	n.followers = n.newFollowers()
 	network := n.transport.RaftTransport(conf.Logger, n.rules(cached))
-	n.raftNet, n.installs.RaftTransport = network, network
+	n.raftNet, n.snapshotGuard.RaftTransport = network, network
 	n.disk.Start() // raft may write its term before it has started
-	n.raft, err = raft.NewRaft(conf, notedFSM{n.fsm, n.committed, n.cfg.Tracer != nil, n.cfg.beforeApply}, cached, log, n.fsm.SnapshotStore(), contactNotes{n.installs, n.roster})
+	n.raft, err = raft.NewRaft(conf, commitRecordingFSM{n.fsm, n.committed, n.cfg.Tracer != nil, n.cfg.beforeApply}, cached, log, n.fsm.SnapshotStore(), contactRecorder{n.snapshotGuard, n.roster})
 	if err != nil {
 		return fmt.Errorf("start raft: %w", err)
 	}
 	n.timeouts = &raftTimeouts{raft: n.raft, log: n.log, heartbeat: n.cfg.HeartbeatTimeout, election: n.cfg.ElectionTimeout}
 	n.syncs.voters.Patience = n.cfg.slowSyncPatience
 	n.running.Store(n.raft)
-	return n.recollect()
+	return n.loadStartState()
 }
 
-// recollect learns what this member had, and what it owes, and lets raft hear the
+// loadStartState learns what this member had, and what it owes, and lets raft hear the
 // others if it is a member already.
-func (n *Node) recollect() error {
-	n.began.logPosition = n.lastLogPosition()
+func (n *Node) loadStartState() error {
+	n.atStart.logPosition = n.lastLogPosition()
 	n.gate.meet(n.member) // it tells itself to stand for election
 	n.gate.firstStart = n.fresh && n.member != n.id
 	starts, err := n.logs.GetUint64([]byte(raftlog.KeyStarts))
@@ -332,7 +332,7 @@ func (n *Node) recollect() error {
 	if err := errors.Join(n.countStart(starts+1), n.loadLogDeficit()); err != nil {
 		return err
 	}
-	if err := n.memories.load(n.cfg.DataDir); err != nil {
+	if err := n.progress.load(n.cfg.DataDir); err != nil {
 		n.log.Warn("what this node remembers of others is lost", "error", err)
 	}
 	if !n.fresh {
@@ -362,7 +362,7 @@ func (n *Node) startSync() (err error) {
 		Key: n.cfg.GossipKey, SecondaryKeys: n.cfg.GossipSecondaryKeys,
 		Shared: n.cfg.Shared, Now: n.cfg.Now, Network: n.cfg.network,
 		OnReport: func(r gossip.Report) {
-			n.memories.note(r)
+			n.progress.note(r)
 			n.roster.Reported(r.Of(), r.Standing)
 			n.tracker.Observe(r)
 		},
@@ -390,12 +390,12 @@ func (n *Node) run() {
 	n.loops.Go(n.watchKeptLog)
 	n.loops.Go(n.scrub)
 	n.loops.Go(n.keepPurged)
-	n.loops.Go(n.succeedLeader)
+	n.loops.Go(n.watchLeaderProcess)
 	n.loops.Go(n.discover)
 	n.loops.Go(n.lag.run)
 	n.loops.Go(n.report)
-	n.loops.Go(n.remember)
-	n.loops.Go(n.keepHistory)
+	n.loops.Go(n.keepSavingProgress)
+	n.loops.Go(n.resolveDivergences)
 	n.loops.Go(n.registerKey)
 	n.loops.Go(n.keepPublishingSignOuts)
 	n.loops.Go(n.keepPublishingActs)
@@ -448,14 +448,14 @@ func (n *Node) storedClusterID() string {
 // is in trouble, and goes on to call itself leader when the others have another. Nor does
 // it notice that there is no state, or one of another history than the cluster's.
 func (n *Node) leads() bool {
-	return n.raft.State() == raft.Leader && n.disk.Err() == nil && n.fsm.Incomplete() == nil && n.history.err() == nil
+	return n.raft.State() == raft.Leader && n.disk.Err() == nil && n.fsm.Incomplete() == nil && n.divergence.err() == nil
 }
 
 // knownLeader is the name of the leader as this node knows it, "" if it knows none: itself only
 // while its disk lets it lead.
 func (n *Node) knownLeader() string {
 	_, leader := n.raft.LeaderWithID()
-	if string(leader) == n.member && (n.disk.Err() != nil || n.history.err() != nil) {
+	if string(leader) == n.member && (n.disk.Err() != nil || n.divergence.err() != nil) {
 		return ""
 	}
 	return identity.NameOf(leader)

@@ -14,10 +14,10 @@ import (
 // with the same settings; `stemedb serve` does both by itself.
 var ErrStartOver = errors.New("the node starts over")
 
-// startOver ends the node, for a reason that the next start deals with. What that
+// requestRestart ends the node, for a reason that the next start deals with. What that
 // start needs to know must be on disk already. It returns at once: the node serves
 // nothing any more, and waits to be stopped.
-func (n *Node) startOver(reason error) {
+func (n *Node) requestRestart(reason error) {
 	n.end(fmt.Errorf("%w: %w", ErrStartOver, reason))
 }
 
@@ -26,7 +26,7 @@ func (n *Node) startOver(reason error) {
 // builds it anew.
 func (n *Node) fail(err error) {
 	if errors.Is(err, index.ErrCorrupt) {
-		n.startOver(err)
+		n.requestRestart(err)
 		return
 	}
 	n.end(err)

@@ -61,7 +61,7 @@ func (n *Node) Sign(message []byte) (key assertion.AgentID, signature assertion.
 // not ready until then, so that the list of a ready cluster is complete.
 func (n *Node) registerKey() {
 	for !n.recovered.Load() || n.ClusterID() == "" {
-		if !leaderNews(n.ctx, n.leaderWatch.changed()) {
+		if !awaitLeaderChange(n.ctx, n.leaderWatch.changed()) {
 			return
 		}
 	}

@@ -17,23 +17,23 @@ func (n *Node) PrepareStop(ctx context.Context) {
 	if !n.leads() {
 		return
 	}
-	heir, found := n.heir()
+	successor, found := n.bestSuccessor()
 	if !found {
 		return
 	}
 	// Raft keeps to its own limit unless its main loop hangs with the disk. It begins after the
 	// append that is under way.
-	ctx, cancel := context.WithTimeout(ctx, n.transferLimit(heir)+2*n.syncs.own.Typical(time.Now()))
+	ctx, cancel := context.WithTimeout(ctx, n.transferLimit(successor)+2*n.syncs.own.Typical(time.Now()))
 	defer cancel()
 	ctx, unguard := n.disk.Guard(ctx)
 	defer unguard()
 	began := time.Now()
-	err := n.passLeadership(ctx, heir)
+	err := n.passLeadership(ctx, successor)
 	if err != nil {
 		n.log.Warn("leadership was not handed over; the others elect a leader when this node is gone", "error", err)
 		return
 	}
-	for changed := n.leaderWatch.changed(); n.leads() && leaderNews(ctx, changed); {
+	for changed := n.leaderWatch.changed(); n.leads() && awaitLeaderChange(ctx, changed); {
 		changed = n.leaderWatch.changed()
 	}
 	n.log.Info("leadership handed over", "took", time.Since(began).Round(time.Millisecond).String())
@@ -137,8 +137,8 @@ func (n *Node) closeRest() error {
 	if n.transport != nil {
 		step("stop the transport", n.transport.Close())
 	}
-	if n.installs != nil {
-		n.installs.drains.Wait()
+	if n.snapshotGuard != nil {
+		n.snapshotGuard.drains.Wait()
 	}
 	if n.fsm != nil {
 		step("close the state", n.fsm.Close())

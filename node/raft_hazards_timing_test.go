@@ -128,7 +128,7 @@ func TestAppendsThatASnapshotCoversCanBeRepeated(t *testing.T) {
 	if err := follower.takeSnapshot(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	_, snapshot := follower.tips()
+	_, snapshot := follower.logAndSnapshotPositions()
 	write(t, leader, 1, 1)
 	c.waitEqual()
 	entries := make([]*raft.Log, snapshot.Index+2)
@@ -144,15 +144,15 @@ func TestAppendsThatASnapshotCoversCanBeRepeated(t *testing.T) {
 	}
 	at := snapshot.Index
 	for name, test := range map[string]struct {
-		previous lastLogPosition
+		previous logPosition
 		entries  []*raft.Log
 		want     bool
 	}{
 		"right after the snapshot":  {snapshot, entries[at+1:], true},
-		"across the snapshot's end": {lastLogPosition{}, entries[1:], true},
-		"before the snapshot's end": {lastLogPosition{}, entries[1:at], true},
-		"after another entry":       {lastLogPosition{snapshot.Term + 1, at}, entries[at+1:], false},
-		"with another history":      {lastLogPosition{snapshot.Term + 1, at - 1}, nil, false},
+		"across the snapshot's end": {logPosition{}, entries[1:], true},
+		"before the snapshot's end": {logPosition{}, entries[1:at], true},
+		"after another entry":       {logPosition{snapshot.Term + 1, at}, entries[at+1:], false},
+		"with another history":      {logPosition{snapshot.Term + 1, at - 1}, nil, false},
 	} {
 		request := &raft.AppendEntriesRequest{RPCHeader: headerOf(leader), Term: snapshot.Term, PrevLogEntry: test.previous.Index, PrevLogTerm: test.previous.Term, Entries: test.entries}
 		var response raft.AppendEntriesResponse
@@ -172,7 +172,7 @@ func TestAServedEntryRightAfterTheSnapshotIsNotCut(t *testing.T) {
 		t.Fatal(err)
 	}
 	write(t, n, 0, 1)
-	_, snapshot := n.tips()
+	_, snapshot := n.logAndSnapshotPositions()
 	if err := (logForRaft{n.logs, n}).DeleteRange(snapshot.Index+1, n.raft.LastIndex()+10); !errors.Is(err, cluster.ErrDiverged) {
 		t.Errorf("removing the served entries: %v", err)
 	}
@@ -211,7 +211,7 @@ func TestALogThatASnapshotHasReplacedIsDroppedAtTheStart(t *testing.T) {
 			if err := c.leader().takeSnapshot(t.Context()); err != nil {
 				t.Fatal(err)
 			}
-			_, snapshot := c.leader().tips()
+			_, snapshot := c.leader().logAndSnapshotPositions()
 			c.halt(0)
 			logs, err := raftlog.Open(c.configs[0].DataDir, c.configs[0].logOptions(""))
 			if err != nil {
@@ -283,7 +283,7 @@ func (c *testCluster) catchUp(i int) {
 	c.start(i)
 	waitFor(c.t, func() bool {
 		n := c.nodes[i]
-		if err := n.history.err(); err != nil {
+		if err := n.divergence.err(); err != nil {
 			c.t.Fatal(err)
 		}
 		if errors.Is(n.Err(), ErrStartOver) {

@@ -25,7 +25,7 @@ import (
 // index was not applied in time, ErrBeyondLog if After is not committed, ErrFutureState if KnownAt lies ahead, ErrRemoved,
 // ErrDiverged, ErrFailed if the state is damaged; those of Write if KnownAt or Receipt needs an entry.
 func (n *Node) Read(ctx context.Context, c cluster.Consistency) (*index.View, error) {
-	if err := n.barred(); err != nil {
+	if err := n.checkServing(); err != nil {
 		return nil, err
 	}
 	if err := n.oldDataErr(); err != nil {
@@ -51,7 +51,7 @@ func (n *Node) Read(ctx context.Context, c cluster.Consistency) (*index.View, er
 // ReadAccess is a Local read that also works below the floor. It is only for finding out who may
 // make a request, because requests about the cluster need an API key there too.
 func (n *Node) ReadAccess(ctx context.Context) (*index.View, error) {
-	if err := n.barred(); err != nil {
+	if err := n.checkServing(); err != nil {
 		return nil, err
 	}
 	ctx, cancel := context.WithTimeout(ctx, n.cfg.ReadTimeout)
@@ -69,7 +69,7 @@ func (n *Node) readAt(ctx context.Context, c cluster.Consistency) (*index.View, 
 		return nil, err
 	}
 	if want > n.fsm.AppliedIndex() {
-		if needed, sole := n.soleReadIndex(); sole {
+		if needed, sole := n.soleMemberReadIndex(); sole {
 			want = min(want, max(needed, c.After))
 		}
 	}
@@ -155,7 +155,7 @@ func (n *Node) freshIndex(ctx context.Context, c cluster.Consistency) (uint64, e
 	if c.Level == cluster.Local || n.cfg.NoReadIndex {
 		return 0, n.recovering()
 	}
-	if err := n.owing(); err != nil {
+	if err := n.checkLogComplete(); err != nil {
 		return 0, err
 	}
 	if err := n.disk.Err(); err != nil { // this node is cut off from the leader
@@ -168,7 +168,7 @@ func (n *Node) freshIndex(ctx context.Context, c cluster.Consistency) (uint64, e
 }
 
 func (n *Node) provenIndex(ctx context.Context, c cluster.Consistency) (uint64, error) {
-	if index, ok := n.unopposedReadIndex(); ok {
+	if index, ok := n.soleVoterReadIndex(); ok {
 		return index, nil
 	}
 	if c.Level != cluster.Bounded {
@@ -213,7 +213,7 @@ func (n *Node) readKnown(ctx context.Context, view *index.View, at uint64) (*ind
 		if now := n.unixNow(); at >= now+maxAhead {
 			return nil, fmt.Errorf("%w: %d, and it is %d", cluster.ErrFutureState, at, now)
 		}
-		if err := n.passTime(ctx, at, ticked); err != nil {
+		if err := n.waitForSecond(ctx, at, ticked); err != nil {
 			return nil, err
 		}
 		ticked = true
@@ -229,9 +229,9 @@ func (n *Node) readKnown(ctx context.Context, view *index.View, at uint64) (*ind
 	return view, nil
 }
 
-// passTime waits until a second has passed as this node knows the time; once more if
+// waitForSecond waits until a second has passed as this node knows the time; once more if
 // the leader turned out to be behind that.
-func (n *Node) passTime(ctx context.Context, at uint64, again bool) error {
+func (n *Node) waitForSecond(ctx context.Context, at uint64, again bool) error {
 	left := time.Unix(int64(at)+1, 0).Sub(n.commonTime())
 	if again {
 		left = max(left, 10*routeRetry)

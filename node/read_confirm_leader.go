@@ -39,9 +39,9 @@ const confirmHedge = 20 * time.Millisecond
 type leadershipCheck struct {
 	// ask returns a voter's term.
 	ask func(ctx context.Context, voter raft.Server) (uint64, error)
-	// patience bounds the wait for answers: the leader may have been succeeded
+	// timeout bounds the wait for answers: the leader may have been succeeded
 	// meanwhile, or a voter be well that could not be asked.
-	patience time.Duration
+	timeout time.Duration
 
 	mu sync.Mutex
 	// slowness is how long each voter takes to answer, a moving average. That of
@@ -54,7 +54,7 @@ type leadershipCheck struct {
 // compares self's term when it has returned. An error is not the last word: the
 // next check may find others.
 func (c *leadershipCheck) confirm(ctx context.Context, term uint64, self raft.ServerID, servers []raft.Server) error {
-	others, missing := confirming(servers, self)
+	others, missing := votersToAsk(servers, self)
 	switch {
 	case missing == 0:
 		return nil
@@ -63,9 +63,9 @@ func (c *leadershipCheck) confirm(ctx context.Context, term uint64, self raft.Se
 	}
 	var asked sync.WaitGroup
 	defer asked.Wait()
-	asking, cancel := context.WithTimeout(ctx, c.patience)
+	asking, cancel := context.WithTimeout(ctx, c.timeout)
 	defer cancel()
-	others = c.byPromise(others, missing)
+	others = c.fastestFirst(others, missing)
 	answers := make(chan error, len(others))
 	next := 0
 	ask := func(count int) {
@@ -131,9 +131,9 @@ func (c *leadershipCheck) note(ctx context.Context, voter raft.ServerID, took ti
 	c.slowness[voter] = took
 }
 
-// byPromise returns the voters with those first that have answered soonest, and
+// fastestFirst returns the voters with those first that have answered soonest, and
 // lets the slowness fade of those that are not among the first.
-func (c *leadershipCheck) byPromise(voters []raft.Server, first int) []raft.Server {
+func (c *leadershipCheck) fastestFirst(voters []raft.Server, first int) []raft.Server {
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	maps.DeleteFunc(c.slowness, func(id raft.ServerID, _ time.Duration) bool {
@@ -150,9 +150,9 @@ func (c *leadershipCheck) byPromise(voters []raft.Server, first int) []raft.Serv
 	return voters
 }
 
-// confirming returns the voters other than self, and how many of them are a majority
+// votersToAsk returns the voters other than self, and how many of them are a majority
 // of the voters together with self.
-func confirming(servers []raft.Server, self raft.ServerID) (others []raft.Server, missing int) {
+func votersToAsk(servers []raft.Server, self raft.ServerID) (others []raft.Server, missing int) {
 	voters := 0
 	for _, s := range servers {
 		if s.Suffrage == raft.Voter {
@@ -172,7 +172,7 @@ func confirming(servers []raft.Server, self raft.ServerID) (others []raft.Server
 // newLeadershipCheck returns the check of this node's leadership.
 func (n *Node) newLeadershipCheck() *leadershipCheck {
 	return &leadershipCheck{
-		patience: min(n.cfg.HeartbeatTimeout, n.cfg.ReadTimeout/4),
+		timeout:  min(n.cfg.HeartbeatTimeout, n.cfg.ReadTimeout/4),
 		slowness: map[raft.ServerID]time.Duration{},
 		ask: func(ctx context.Context, voter raft.Server) (uint64, error) {
 			response, err := n.client.Term(ctx, n.addressOf(voter), transport.TermRequest{ClusterID: n.ClusterID(), NodeID: string(voter.ID)})

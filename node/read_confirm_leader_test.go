@@ -36,7 +36,7 @@ func checkOf(terms terms) *leadershipCheck {
 				return term, nil
 			}
 		},
-		patience: 10 * confirmHedge,
+		timeout:  10 * confirmHedge,
 		slowness: map[raft.ServerID]time.Duration{},
 	}
 }
@@ -139,7 +139,7 @@ func noMoreVotersAreAsked(t *testing.T) {
 func TestTheVotersThatAnswerSoonestAreAsked(t *testing.T) {
 	voters := votersOf(3)[1:]
 	order := func(c *leadershipCheck) (ids []raft.ServerID) {
-		for _, v := range c.byPromise(voters, 1) {
+		for _, v := range c.fastestFirst(voters, 1) {
 			ids = append(ids, v.ID)
 		}
 		return ids
@@ -177,7 +177,7 @@ func TestTheVotersThatAnswerSoonestAreAsked(t *testing.T) {
 }
 
 // In a cluster of three the question of a follower needs no round.
-func TestAFollowerWitnessesItsOwnReadIndex(t *testing.T) {
+func TestAFollowerConfirmsItsOwnReadIndex(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, 3, nil)
 	leader, follower := c.leader(), c.follower()
@@ -201,14 +201,14 @@ func TestAFollowerWitnessesItsOwnReadIndex(t *testing.T) {
 		"a stranger":                   {leader, "stranger", term, false},
 		"asked of a follower":          {follower, leader.member, term, false},
 	} {
-		if index, ok := w.node.witnessedReadIndex(raft.ServerID(w.witness), w.term); ok != w.want {
+		if index, ok := w.node.readIndexConfirmedBy(raft.ServerID(w.witness), w.term); ok != w.want {
 			t.Errorf("%s: read index %d, %v, want %v", name, index, ok, w.want)
 		}
 	}
 	// While the leader has not applied an entry of its term, its commit index may
 	// be behind what was acknowledged.
 	leader.appliedTerm.Store(term - 1)
-	if index, ok := leader.witnessedReadIndex(raft.ServerID(follower.member), term); ok {
+	if index, ok := leader.readIndexConfirmedBy(raft.ServerID(follower.member), term); ok {
 		t.Errorf("a leader that has not begun its term gave the read index %d", index)
 	}
 	leader.appliedTerm.Store(term)
@@ -239,12 +239,12 @@ func TestOneFaultAndASilentVoterFailNoRead(t *testing.T) {
 }
 
 // With five voters a follower and the leader are no majority.
-func TestAWitnessOfFiveVotersIsNotEnough(t *testing.T) {
+func TestOneFollowerOfFiveVotersCannotConfirmAReadIndex(t *testing.T) {
 	t.Parallel()
 	c := startCluster(t, 5, nil)
 	leader, follower := c.leader(), c.follower()
 	written := write(t, leader, 0, 5)
-	if index, ok := leader.witnessedReadIndex(raft.ServerID(follower.member), leader.raft.CurrentTerm()); ok {
+	if index, ok := leader.readIndexConfirmedBy(raft.ServerID(follower.member), leader.raft.CurrentTerm()); ok {
 		t.Errorf("one voter of five was enough for the read index %d", index)
 	}
 	mustHold(t, follower, cluster.Consistency{}, written)

@@ -128,7 +128,7 @@ func (n *Node) fetchReadIndex(parent trace.SpanContext) (index uint64, err error
 		if err == nil {
 			return index, nil
 		}
-		if !leaderNews(ctx, changed) {
+		if !awaitLeaderChange(ctx, changed) {
 			return 0, noLeader(err)
 		}
 	}
@@ -153,9 +153,9 @@ func (n *Node) tryReadIndex(ctx context.Context, renewal bool) (uint64, error) {
 	}
 	ctx, done := n.whileLeads(ctx, id)
 	defer done()
-	request := transport.ReadIndexRequest{ClusterID: n.ClusterID(), NodeID: n.member, Term: n.witnessed(), Renewal: renewal}
+	request := transport.ReadIndexRequest{ClusterID: n.ClusterID(), NodeID: n.member, Term: n.confirmingTerm(), Renewal: renewal}
 	if renewal {
-		request.Standing = n.lag.standing()
+		request.Standing = n.lag.selfReport()
 	}
 	if parent, ok := tracing.Sampled(ctx); ok {
 		request.TraceParent = tracing.Parent(parent)
@@ -184,10 +184,10 @@ func (n *Node) noteCommit(term, index uint64) {
 	}
 }
 
-// witnessed is the term by which this node's question confirms the leader's: none
+// confirmingTerm is the term by which this node's question confirms the leader's: none
 // while it may have forgotten a higher one.
-func (n *Node) witnessed() uint64 {
-	if n.certain() != nil {
+func (n *Node) confirmingTerm() uint64 {
+	if n.checkTermKnown() != nil {
 		return 0
 	}
 	return n.raft.CurrentTerm()
@@ -212,43 +212,43 @@ func (n *Node) leaderReadIndex(ctx context.Context) (uint64, error) {
 	return index, nil
 }
 
-// witnessedReadIndex is the read index for a voter whose request confirms the
+// readIndexConfirmedBy is the read index for a voter whose request confirms the
 // leadership (see leadershipCheck): it was in this leader's term after its reads
 // began, and the two are a majority. It reports false if that is not so, and a
 // round is needed.
-func (n *Node) witnessedReadIndex(witness raft.ServerID, term uint64) (uint64, bool) {
+func (n *Node) readIndexConfirmedBy(witness raft.ServerID, term uint64) (uint64, bool) {
 	if n.raft.State() != raft.Leader || n.appliedTerm.Load() != term || n.disk.Err() != nil {
 		return 0, false
 	}
 	index := n.raft.CommitIndex()
-	others, missing := confirming(n.servers(), raft.ServerID(n.member))
+	others, missing := votersToAsk(n.servers(), raft.ServerID(n.member))
 	if missing > 1 || !slices.ContainsFunc(others, func(s raft.Server) bool { return s.ID == witness }) {
 		return 0, false
 	}
 	return index, n.raft.CurrentTerm() == term
 }
 
-// unopposedReadIndex is the read index of a leader that is the only voter, in the order of
+// soleVoterReadIndex is the read index of a leader that is the only voter, in the order of
 // leaderReadIndex. It has nobody to ask, so the read need not wait for a round's goroutine to get
 // a processor, and then again for its own. It reports false if a round is needed.
-func (n *Node) unopposedReadIndex() (uint64, bool) {
+func (n *Node) soleVoterReadIndex() (uint64, bool) {
 	term := n.raft.CurrentTerm()
 	if n.raft.State() != raft.Leader || n.appliedTerm.Load() != term {
 		return 0, false
 	}
 	index := n.raft.CommitIndex()
-	_, missing := confirming(n.servers(), raft.ServerID(n.member))
+	_, missing := votersToAsk(n.servers(), raft.ServerID(n.member))
 	return index, missing == 0 && n.raft.CurrentTerm() == term
 }
 
-// soleReadIndex is what a cluster's only member must have applied to answer a read. It reports false
+// soleMemberReadIndex is what a cluster's only member must have applied to answer a read. It reports false
 // if there is another member, even a replica, which may have applied and served more.
 //
 // Nobody has seen what a sole member has not applied, so a read need not wait for the commit index. The
 // exceptions are the entries of earlier terms, and those from when there was another member. The first
 // entry of this term follows the former, and the last change of members the latter. Raft stores and
 // announces a change before it sends anything to a newcomer.
-func (n *Node) soleReadIndex() (index uint64, sole bool) {
+func (n *Node) soleMemberReadIndex() (index uint64, sole bool) {
 	if n.raft.State() != raft.Leader || n.appliedTerm.Load() != n.raft.CurrentTerm() {
 		return 0, false
 	}

@@ -15,7 +15,7 @@ func TestTheOnlyVoterReadsWithoutARound(t *testing.T) {
 	n := startCluster(t, 1, nil).leader()
 	hashes := write(t, n, 0, 3)
 	applied := n.fsm.AppliedIndex()
-	if index, ok := n.unopposedReadIndex(); !ok || index < applied {
+	if index, ok := n.soleVoterReadIndex(); !ok || index < applied {
 		t.Errorf("the read index is %d (%t), and %d is applied", index, ok, applied)
 	}
 	mustHold(t, n, cluster.Consistency{Level: cluster.Linearizable}, hashes)
@@ -39,7 +39,7 @@ func TestAFollowerReadsWithoutWaitingForTheNextAppend(t *testing.T) {
 	})
 	follower := c.follower()
 	for _, n := range []*Node{leader, follower} {
-		if _, ok := n.unopposedReadIndex(); ok {
+		if _, ok := n.soleVoterReadIndex(); ok {
 			t.Errorf("%s, one of three voters, would read without asking another", n.id)
 		}
 	}

@@ -33,7 +33,7 @@ func TestARecoveredNodeWaitsForNobody(t *testing.T) {
 	c.waitEqual()
 	owed := left.lastLogPosition()
 	owed.Index += 10
-	if err := left.recordLogDeficit(logDeficit{Tip: owed, Leader: true, Why: "the test says so"}); err != nil {
+	if err := left.recordLogDeficit(logDeficit{Position: owed, Leader: true, Why: "the test says so"}); err != nil {
 		t.Fatal(err)
 	}
 	for i := range c.nodes {
@@ -65,12 +65,12 @@ func TestARecoverySaysWhatTheOthersHold(t *testing.T) {
 	for i := range c.nodes {
 		c.halt(i)
 	}
-	var heard memories
+	var heard progressStore
 	if err := heard.load(c.configs[0].DataDir); err != nil {
 		t.Fatal(err)
 	}
-	more := memory{Starts: 1, Process: 1, Term: own.Term, TipTerm: own.Term, TipIndex: own.Index + 7}
-	heard.members = map[string]memory{ids[1]: more}
+	more := memberProgress{Starts: 1, Process: 1, Term: own.Term, TipTerm: own.Term, TipIndex: own.Index + 7}
+	heard.members = map[string]memberProgress{ids[1]: more}
 	heard.changed, heard.urgent = true, true
 	if err := heard.save(nil, nil); err != nil {
 		t.Fatal(err)

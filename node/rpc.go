@@ -32,7 +32,7 @@ func (h rpcHandler) Hello(_ context.Context, req transport.HelloRequest) (transp
 		RaftState: n.raft.State().String(), CommandFormat: fsm.FormatVersion, Floor: floor.Format, Version: n.cfg.Version,
 		NonVoter: n.nonVoter(), ReadReplica: n.cfg.NonVoter, ConfigIndex: config, Member: member,
 		LastLog: n.raft.LastIndex(), LeaderSilence: uint32(min(n.leaderSilence().Milliseconds(), math.MaxUint32)),
-		MemberID: n.memberID(), MemberIDs: n.hasMemberIDs(), Remembers: n.memories.of(req.Of()),
+		MemberID: n.memberID(), MemberIDs: n.hasMemberIDs(), Remembers: n.progress.of(req.Of()),
 		Process: n.process, Uptime: uint64(time.Since(n.started).Milliseconds()), Twin: n.processes.note(req, time.Now()),
 		Clock: n.cfg.Now().UnixMilli(), PurgeIndex: n.announcedErasure(), Room: n.snapshotRoom(), Syncs: n.syncs.report(),
 	}, nil
@@ -56,7 +56,7 @@ func (h rpcHandler) Forward(ctx context.Context, req transport.ForwardRequest) (
 	if len(req.Callers) > 0 {
 		caller = req.Callers[0]
 	}
-	ctx, span := n.serving(ctx, "serve forwarded write", caller.TraceParent)
+	ctx, span := n.startRPCSpan(ctx, "serve forwarded write", caller.TraceParent)
 	for _, c := range req.Callers {
 		n.log.DebugContext(ctx, "forwarded write", "request_id", c.RequestID, "agent", c.AgentID, "remote", c.RemoteAddr)
 	}
@@ -80,8 +80,8 @@ func (h rpcHandler) ReadIndex(ctx context.Context, req transport.ReadIndexReques
 	} else {
 		n.raftNet.Hurry()
 	}
-	ctx, span := n.serving(ctx, "serve read index", req.TraceParent)
-	at, witnessed := n.witnessedReadIndex(raft.ServerID(req.NodeID), req.Term)
+	ctx, span := n.startRPCSpan(ctx, "serve read index", req.TraceParent)
+	at, witnessed := n.readIndexConfirmedBy(raft.ServerID(req.NodeID), req.Term)
 	var err error
 	if !witnessed {
 		at, err = n.reads.wait(ctx)
@@ -106,7 +106,7 @@ func (h rpcHandler) Term(_ context.Context, req transport.TermRequest) (transpor
 	if req.NodeID != n.member {
 		return transport.TermResponse{}, fmt.Errorf("%w: this is node %s, not %s", transport.ErrRefused, n.member, req.NodeID)
 	}
-	if err := n.certain(); err != nil {
+	if err := n.checkTermKnown(); err != nil {
 		return transport.TermResponse{}, fmt.Errorf("%w: %w", transport.ErrRefused, err)
 	}
 	return transport.TermResponse{Term: n.raft.CurrentTerm()}, nil
@@ -137,7 +137,7 @@ func (h rpcHandler) Join(ctx context.Context, req transport.JoinRequest) (transp
 	case member && req.Empty && known.Suffrage == raft.Voter && req.MemberID == "":
 		return transport.JoinResponse{}, fmt.Errorf("%w: the member %s has promised what the node at %s does not have: it joins when that one is removed: `stemectl cluster remove %s`", transport.ErrRefused, req.NodeID, req.ClusterAddr, req.NodeID)
 	}
-	if err := n.succeed(ctx, req); err != nil {
+	if err := n.removeFormerMember(ctx, req); err != nil {
 		return transport.JoinResponse{}, err
 	}
 	index, _, err := n.addServer(ctx, MemberRequest{}, req.Of(), req.ClusterAddr)
@@ -157,7 +157,7 @@ func (h rpcHandler) Member(ctx context.Context, req transport.MemberRequest) (tr
 	if err := h.n.sameCluster(req.ClusterID); err != nil {
 		return transport.MemberResponse{}, err
 	}
-	return h.n.act(ctx, req)
+	return h.n.performAction(ctx, req)
 }
 
 // Grant implements transport.Handler: it promises this node to a proposer (see

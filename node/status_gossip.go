@@ -21,7 +21,7 @@ func (n *Node) report() {
 func (n *Node) reportOnce() {
 	applied, digest, _ := n.fsm.Current()
 	commit := n.raft.CommitIndex()
-	standing := n.lag.standing()
+	standing := n.lag.selfReport()
 	n.tracker.Local(applied, commit)
 	n.tracker.OwnLag(n.id, standing.Lag)
 	n.roster.Keep(n.memberSet())
@@ -40,7 +40,7 @@ func (n *Node) reportOnce() {
 	n.gossip.Publish(gossip.Report{
 		NodeID: n.id, Index: applied, Term: n.raft.CurrentTerm(), Digest: digest,
 		CommitIndex: commit, SentAtMillis: n.cfg.Now().UnixMilli(),
-		MemberID: n.memberID(), Starts: n.began.starts.Load(), Process: n.process, TipTerm: own.Term, TipIndex: own.Index,
+		MemberID: n.memberID(), Starts: n.atStart.starts.Load(), Process: n.process, TipTerm: own.Term, TipIndex: own.Index,
 		Standing: standing,
 	})
 	n.compareStates()

@@ -106,10 +106,10 @@ func (n *Node) Ready(context.Context) Readiness {
 	removed := n.removal.err()
 	add("in the cluster", removed == nil, "%v", removed)
 	_, member := n.server(n.member)
-	add("member", member && n.ClusterID() != "", "%v", cmp.Or(n.bereft(), errors.New("the node is not part of a cluster yet")))
+	add("member", member && n.ClusterID() != "", "%v", cmp.Or(n.checkHasClusterData(), errors.New("the node is not part of a cluster yet")))
 	add("node key", n.keyRegistered.Load(), "the node has not seen its key for receipts in the log yet: that takes a leader, and the node must have caught up with it")
 	r.Checks = append(r.Checks, Check{Name: "clock", OK: true, Detail: n.judgeClock(n.cfg.Now()).trouble()}) // it serves all the same
-	diverged := n.history.err()
+	diverged := n.divergence.err()
 	add("digest", diverged == nil, "%v", diverged)
 	lagging := n.lag.unready()
 	add("lag", lagging == nil, "%v", lagging)
@@ -156,9 +156,9 @@ func (n *Node) Health() Health {
 		h.Status = "stopping"
 	case n.removal.err() != nil:
 		h.Status = "removed"
-	case n.history.err() != nil:
+	case n.divergence.err() != nil:
 		h.Status = "diverged"
-	case leader == "" && n.newcomer(): // it has nothing to recover
+	case leader == "" && n.isNewcomer(): // it has nothing to recover
 		h.Status = "no_leader"
 	case n.notServing() != nil:
 		h.Status = "recovering"
@@ -253,7 +253,7 @@ func (n *Node) Cluster() Cluster {
 	if self := members[n.id]; self != nil {
 		_, behind := n.entriesBehind(status)
 		self.Disk, self.Recovering, self.Search = diskName(n.diskState()), c.Recovering != "", searchName(n.searchState())
-		self.AppliedIndex, self.LagEntries, self.DigestAgrees = applied, behind, n.history.err() == nil
+		self.AppliedIndex, self.LagEntries, self.DigestAgrees = applied, behind, n.divergence.err() == nil
 	}
 	for _, id := range order {
 		c.Members = append(c.Members, *members[id])

@@ -57,12 +57,12 @@ func (w *lagWatch) run() {
 		changed := n.leaderWatch.changed()
 		asked := time.Now()
 		w.commits.Obtained(asked, w.toCommit())
-		troubled := w.standing().Problem != ""
+		troubled := w.selfReport().Problem != ""
 		w.missing = false
 		index, err := w.renew()
 		if err == nil {
 			w.reads.Obtained(asked, index)
-			w.rest(asked, troubled)
+			w.awaitRenewal(asked, troubled)
 			continue
 		}
 		if n.knownLeader() == "" {
@@ -101,10 +101,10 @@ func (w *lagWatch) noteView(leader string, answer transport.ReadIndexResponse) {
 	w.missing = slices.ContainsFunc(answer.Members, func(m cluster.MemberHealth) bool { return !m.Reachable })
 }
 
-// rest waits for the next renewal, and shows the meter each read index as soon as it is applied.
+// awaitRenewal waits for the next renewal, and shows the meter each read index as soon as it is applied.
 // Good news travels sooner: a node whose trouble has ended renews at once, and the return of a
 // missing member is looked for as often as nodes report.
-func (w *lagWatch) rest(asked time.Time, troubled bool) {
+func (w *lagWatch) awaitRenewal(asked time.Time, troubled bool) {
 	interval := health.RenewInterval
 	if w.missing {
 		interval = min(interval, w.n.cfg.SyncInterval)
@@ -117,22 +117,22 @@ func (w *lagWatch) rest(asked time.Time, troubled bool) {
 			break
 		}
 	}
-	if troubled && w.standing().Problem == "" {
+	if troubled && w.selfReport().Problem == "" {
 		return
 	}
 	<-ctx.Done()
 }
 
-// standing is what this node tells the others of itself.
-func (w *lagWatch) standing() cluster.Standing {
+// selfReport is what this node tells the others of itself.
+func (w *lagWatch) selfReport() cluster.SelfReport {
 	n, reading := w.n, w.read()
-	standing := cluster.Standing{Measured: true, Lag: reading.Lag}
+	standing := cluster.SelfReport{Measured: true, Lag: reading.Lag}
 	switch {
 	case n.stopping.Load():
 		standing.Problem = health.Stopping
 	case n.disk.Err() != nil:
 		standing.Problem = health.DiskTrouble
-	case n.barred() != nil:
+	case n.checkServing() != nil:
 		standing.Problem = health.Barred
 	case n.floor.HasOldData():
 		standing.Problem = health.OldFormat
@@ -179,7 +179,7 @@ func (w *lagWatch) read() health.Reading {
 	if reading.Proven && !reading.Behind {
 		return reading
 	}
-	if _, sole := w.n.unopposedReadIndex(); sole { // it has only just started, or was suspended
+	if _, sole := w.n.soleVoterReadIndex(); sole { // it has only just started, or was suspended
 		return health.Reading{Proven: true}
 	}
 	return reading

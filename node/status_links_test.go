@@ -16,7 +16,7 @@ func TestNoVoterMayBeLostWhileTheFollowersDoNotReachEachOther(t *testing.T) {
 	leader, one := c.leader(), c.follower()
 	other := c.nodes[3-c.number(leader)-c.number(one)]
 	tolerates := func(voters int) bool {
-		verdict, err := leader.judge()
+		verdict, err := leader.autopilotReport()
 		return err == nil && verdict.Autopilot.FailureTolerance == voters && verdict.Autopilot.Healthy == (voters == 1)
 	}
 	callAt := func(address string) {
@@ -30,7 +30,7 @@ func TestNoVoterMayBeLostWhileTheFollowersDoNotReachEachOther(t *testing.T) {
 	waitFor(t, func() bool { return tolerates(1) })
 	waitFor(t, func() bool {
 		callAt(one.address) // again and again, since discovery corrects it
-		return strings.HasPrefix(one.lag.standing().Problem, health.CannotReach+other.id) && tolerates(0)
+		return strings.HasPrefix(one.lag.selfReport().Problem, health.CannotReach+other.id) && tolerates(0)
 	})
 	if !one.Ready(t.Context()).Ready {
 		t.Error("the follower answers reads, and is not ready")

@@ -13,17 +13,17 @@ import (
 	"github.com/stemedb/stemedb/sync/gossip"
 )
 
-// contactNotes is raft's transport, and notes in the roster which members answer.
-type contactNotes struct {
-	*installs
+// contactRecorder is raft's transport, and notes in the roster which members answer.
+type contactRecorder struct {
+	*snapshotGuard
 
 	roster *health.Roster
 }
 
 // AppendEntries implements raft.Transport. Entries that fail say nothing about the contact,
 // because heartbeats go on beside them.
-func (t contactNotes) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
-	err := t.installs.AppendEntries(id, target, args, resp)
+func (t contactRecorder) AppendEntries(id raft.ServerID, target raft.ServerAddress, args *raft.AppendEntriesRequest, resp *raft.AppendEntriesResponse) error {
+	err := t.snapshotGuard.AppendEntries(id, target, args, resp)
 	switch {
 	case err == nil:
 		t.roster.Answered(string(id))
@@ -34,8 +34,8 @@ func (t contactNotes) AppendEntries(id raft.ServerID, target raft.ServerAddress,
 }
 
 // RequestPreVote implements raft.WithPreVote. It is a voter's only contact while nobody leads.
-func (t contactNotes) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
-	err := t.installs.RequestPreVote(id, target, args, resp)
+func (t contactRecorder) RequestPreVote(id raft.ServerID, target raft.ServerAddress, args *raft.RequestPreVoteRequest, resp *raft.RequestPreVoteResponse) error {
+	err := t.snapshotGuard.RequestPreVote(id, target, args, resp)
 	if err == nil {
 		t.roster.Answered(string(id))
 	}
@@ -57,7 +57,7 @@ type memberHealth struct {
 func (n *Node) membersHealth() []memberHealth {
 	_, leaderID := n.raft.LeaderWithID()
 	leader := string(leaderID)
-	seen, heard, transfers := n.seen(), n.reports(), n.Transfers()
+	seen, heard, transfers := n.gossipByID(), n.reports(), n.Transfers()
 	var all []memberHealth
 	for _, server := range n.servers() {
 		id := string(server.ID)
@@ -66,7 +66,7 @@ func (n *Node) membersHealth() []memberHealth {
 		m.Voter, m.Leader = server.Suffrage == raft.Voter, id == leader
 		if id == n.member {
 			m.Answers, m.byRaft = true, true
-			m.Standing, m.DiskLow = n.lag.standing(), n.diskState() == gossip.DiskLow
+			m.Standing, m.DiskLow = n.lag.selfReport(), n.diskState() == gossip.DiskLow
 			all = append(all, m)
 			continue
 		}
@@ -76,7 +76,7 @@ func (n *Node) membersHealth() []memberHealth {
 		}
 		m.Standing, m.DiskLow = n.roster.Standing(leader, id), seen[id].Disk == gossip.DiskLow
 		if r := heard[id]; r.byIndex && r.age < n.contactLimit() {
-			m.Standing = olderStanding(seen[id].Meta, r.lag)
+			m.Standing = reportOfOlderMember(seen[id].Meta, r.lag)
 		}
 		all = append(all, m)
 	}
@@ -110,10 +110,10 @@ func (n *Node) reachable(leader, id string) (reachable, known bool) {
 	}
 }
 
-// olderStanding is the standing of a member of version 0.4, given the lag that follows from the
+// reportOfOlderMember is the standing of a member of version 0.4, given the lag that follows from the
 // index that it reports.
-func olderStanding(meta gossip.Meta, lag time.Duration) cluster.Standing {
-	standing := cluster.Standing{Measured: true, Lag: lag}
+func reportOfOlderMember(meta gossip.Meta, lag time.Duration) cluster.SelfReport {
+	standing := cluster.SelfReport{Measured: true, Lag: lag}
 	switch {
 	case meta.Disk >= gossip.DiskUnavailable:
 		standing.Problem = health.DiskTrouble
@@ -135,7 +135,7 @@ func (n *Node) leadersView() []cluster.MemberHealth {
 // liveVoters counts the voters, and those of them that take part. A leader steps down when it
 // loses contact with a majority, so at least that many do while there is one.
 func (n *Node) liveVoters() (live, voters int) {
-	seen := n.seen()
+	seen := n.gossipByID()
 	for _, m := range n.membersHealth() {
 		if !m.Voter {
 			continue

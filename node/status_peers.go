@@ -32,7 +32,7 @@ func (n *Node) withPeers(checks []Check) []Check {
 	if peers.Detail != "" && n.knownLeader() == "" {
 		peers.OK = !slices.ContainsFunc(checks, func(c Check) bool { return !c.OK })
 	}
-	if i := slices.IndexFunc(checks, func(c Check) bool { return c.Name == "caught up" && !c.OK }); i >= 0 && !peers.OK && n.newcomer() {
+	if i := slices.IndexFunc(checks, func(c Check) bool { return c.Name == "caught up" && !c.OK }); i >= 0 && !peers.OK && n.isNewcomer() {
 		checks[i].Detail = "the node has not heard of a leader yet" // it has nothing to recover, and waiting may not help
 	}
 	return slices.Insert(checks, 0, peers)

@@ -34,9 +34,9 @@ func (n *Node) groupSpan(ctx context.Context, group []*writeRequest, entries int
 	return ctx, span
 }
 
-// forwarding notes that a group goes to a leader and returns on whose behalf. The
+// traceForwarding notes that a group goes to a leader and returns on whose behalf. The
 // first caller carries the trace of the group.
-func forwarding(ctx context.Context, group []*writeRequest, leader string) []cluster.Caller {
+func traceForwarding(ctx context.Context, group []*writeRequest, leader string) []cluster.Caller {
 	callers := make([]cluster.Caller, len(group))
 	for i, req := range group {
 		callers[i] = req.caller
@@ -66,8 +66,8 @@ func noteCommitted(ctx context.Context, answer any) any {
 	return timed.answer
 }
 
-// serving begins what this node does for another one, in the trace that it sent.
-func (n *Node) serving(ctx context.Context, name, parent string) (context.Context, trace.Span) {
+// startRPCSpan begins what this node does for another one, in the trace that it sent.
+func (n *Node) startRPCSpan(ctx context.Context, name, parent string) (context.Context, trace.Span) {
 	remote, ok := tracing.ParseParent(parent)
 	if !ok {
 		return ctx, tracing.None()
@@ -80,13 +80,13 @@ func (n *Node) serving(ctx context.Context, name, parent string) (context.Contex
 // they may name addresses or hold what a user wrote.
 func endSpan(span trace.Span, err error) {
 	if err != nil {
-		span.SetStatus(codes.Error, meaning(err))
+		span.SetStatus(codes.Error, errorClass(err))
 	}
 	span.End()
 }
 
-// meaning says which error of this package, or of the request's context, an error wraps.
-func meaning(err error) string {
+// errorClass says which error of this package, or of the request's context, an error wraps.
+func errorClass(err error) string {
 	// The unknown outcome first: it may wrap one of the others.
 	for _, known := range []error{
 		cluster.ErrOutcomeUnknown, cluster.ErrRemoved, cluster.ErrDiverged, cluster.ErrDisk, cluster.ErrDiskSpace, cluster.ErrStopping, cluster.ErrOverloaded, cluster.ErrTooStale, cluster.ErrMinIndex, cluster.ErrFutureState, cluster.ErrNoLeader, cluster.ErrFailed,

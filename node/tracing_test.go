@@ -30,7 +30,7 @@ func TestSpanOfAGroup(t *testing.T) {
 		group = append(group, &writeRequest{caller: cluster.Caller{RequestID: id}, span: span})
 	}
 	ctx, span := n.groupSpan(t.Context(), group, 4)
-	callers := forwarding(ctx, group, "n2")
+	callers := traceForwarding(ctx, group, "n2")
 	endSpan(span, errors.New("gone"))
 	if parent, ok := tracing.ParseParent(callers[0].TraceParent); !ok || parent.SpanID() != span.SpanContext().SpanID() || callers[3].RequestID != "third" {
 		t.Errorf("callers %+v", callers)

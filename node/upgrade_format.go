@@ -125,7 +125,7 @@ func (n *Node) raiseFormat(ctx context.Context, req MemberRequest) (MemberRespon
 		response.Detail = fmt.Sprintf("the cluster writes command format %d: versions that do not understand it cannot be members any more", to)
 	case to < fsm.FormatVersion:
 		return response, fmt.Errorf("%w: the cluster writes command format %d, and not every member is known to understand %d: upgrade or start these, or remove them: %s",
-			cluster.ErrMembership, n.fsm.Format(), fsm.FormatVersion, strings.Join(lacking(servers, members), ", "))
+			cluster.ErrMembership, n.fsm.Format(), fsm.FormatVersion, strings.Join(outdatedServers(servers, members), ", "))
 	default:
 		response.Detail = fmt.Sprintf("the cluster writes command format %d, the newest that its nodes understand", to)
 	}
@@ -169,8 +169,8 @@ func (n *Node) foundingFormat(ctx context.Context) uint16 {
 		if format := commonFormat(servers, members); format != 0 {
 			return max(format, floor.Format)
 		}
-		if !leaderNews(ctx, changed) {
-			n.log.Warn("the new cluster begins with the oldest command format that this version serves: it is not known which ones these founders understand", "nodes", lacking(servers, members))
+		if !awaitLeaderChange(ctx, changed) {
+			n.log.Warn("the new cluster begins with the oldest command format that this version serves: it is not known which ones these founders understand", "nodes", outdatedServers(servers, members))
 			return floor.Format
 		}
 	}
@@ -186,7 +186,7 @@ func (n *Node) requiredFormat() uint16 {
 // commonFormat is the highest command format that every server of a configuration
 // is known to understand, whether it is up or not; 0 if one is not known.
 func commonFormat(servers []raft.Server, members []gossip.Member) uint16 {
-	known := understood(members)
+	known := formatsByNode(members)
 	lowest := fsm.FormatVersion
 	for _, server := range servers {
 		lowest = min(lowest, known[string(server.ID)])
@@ -194,10 +194,10 @@ func commonFormat(servers []raft.Server, members []gossip.Member) uint16 {
 	return lowest
 }
 
-// lacking names the servers that are not known to understand the newest format of
+// outdatedServers names the servers that are not known to understand the newest format of
 // this build.
-func lacking(servers []raft.Server, members []gossip.Member) (names []string) {
-	known := understood(members)
+func outdatedServers(servers []raft.Server, members []gossip.Member) (names []string) {
+	known := formatsByNode(members)
 	for _, server := range servers {
 		if id := string(server.ID); known[id] < fsm.FormatVersion {
 			names = append(names, identity.NameOf(id))
@@ -207,8 +207,8 @@ func lacking(servers []raft.Server, members []gossip.Member) (names []string) {
 	return names
 }
 
-// understood is the highest command format that each node understands, by name.
-func understood(members []gossip.Member) map[string]uint16 {
+// formatsByNode is the highest command format that each node understands, by name.
+func formatsByNode(members []gossip.Member) map[string]uint16 {
 	known := map[string]uint16{}
 	for _, member := range members {
 		known[member.Of()] = member.CommandFormat

@@ -39,7 +39,7 @@ func (n *Node) Write(ctx context.Context, caller cluster.Caller, entries ...asse
 
 // write is Write for entries that have their acts already.
 func (n *Node) write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {
-	if erased := n.fsm.Barred(entries); len(erased) > 0 {
+	if erased := n.fsm.ErasedResults(entries); len(erased) > 0 {
 		return n.writeUnerased(ctx, caller, entries, erased)
 	}
 	records, format := make([][]byte, len(entries)), n.fsm.Format()
@@ -70,8 +70,8 @@ func (n *Node) write(ctx context.Context, caller cluster.Caller, entries ...asse
 
 // submit runs encoded entries through the group commit. The timeout is for each log entry.
 func (n *Node) submit(ctx context.Context, caller cluster.Caller, records [][]byte, timeout time.Duration) (cluster.WriteResult, error) {
-	if err := errors.Join(n.barred(), n.disk.Err(), n.checkSpace(records)); err != nil {
+	if err := errors.Join(n.checkServing(), n.disk.Err(), n.checkSpace(records)); err != nil {
 		return cluster.WriteResult{}, err
 	}
-	return n.batcher.submitInOrder(ctx, chunk(caller, trace.SpanFromContext(ctx), records), timeout)
+	return n.batcher.submitInOrder(ctx, splitWrite(caller, trace.SpanFromContext(ctx), records), timeout)
 }

@@ -27,7 +27,7 @@ func (n *Node) commitGroup(group []*writeRequest) writeReply {
 	n.metrics.batchClaims.Observe(float64(claims))
 	ctx, span := n.groupSpan(ctx, group, claims)
 	start := time.Now()
-	reply := n.route(ctx, group, start.Add(patience))
+	reply := n.proposeOrForward(ctx, group, start.Add(patience))
 	endSpan(span, reply.err)
 	if reply.err == nil {
 		n.metrics.commitSeconds.Observe(time.Since(start).Seconds())
@@ -35,16 +35,16 @@ func (n *Node) commitGroup(group []*writeRequest) writeReply {
 	return reply
 }
 
-// route proposes here or forwards, and repeats only while it is certain that
+// proposeOrForward proposes here or forwards, and repeats only while it is certain that
 // nothing was proposed. It makes no new attempt after lastAttempt.
-func (n *Node) route(ctx context.Context, group []*writeRequest, lastAttempt time.Time) writeReply {
+func (n *Node) proposeOrForward(ctx context.Context, group []*writeRequest, lastAttempt time.Time) writeReply {
 	for {
 		changed := n.leaderWatch.changed()
 		wanted, records := stillWanted(group)
 		if len(wanted) == 0 {
 			return writeReply{err: errAbandoned}
 		}
-		reply, err := n.attempt(ctx, wanted, records)
+		reply, err := n.tryProposeOrForward(ctx, wanted, records)
 		if err == nil {
 			return reply
 		}
@@ -52,16 +52,16 @@ func (n *Node) route(ctx context.Context, group []*writeRequest, lastAttempt tim
 			return writeReply{err: err}
 		}
 		// The leader is unknown, gone or changing: wait for news of it.
-		if !leaderNews(ctx, changed) || time.Now().After(lastAttempt) {
+		if !awaitLeaderChange(ctx, changed) || time.Now().After(lastAttempt) {
 			return writeReply{err: err}
 		}
 	}
 }
 
-// attempt tries once. Its error is ErrNoLeader exactly if the group was
+// tryProposeOrForward tries once. Its error is ErrNoLeader exactly if the group was
 // certainly not proposed and may be tried again.
-func (n *Node) attempt(ctx context.Context, group []*writeRequest, records [][]byte) (writeReply, error) {
-	if err := errors.Join(n.barred(), n.disk.Err()); err != nil {
+func (n *Node) tryProposeOrForward(ctx context.Context, group []*writeRequest, records [][]byte) (writeReply, error) {
+	if err := errors.Join(n.checkServing(), n.disk.Err()); err != nil {
 		return writeReply{}, err
 	}
 	if n.raft.State() == raft.Leader {
@@ -72,7 +72,7 @@ func (n *Node) attempt(ctx context.Context, group []*writeRequest, records [][]b
 		return writeReply{}, cluster.ErrNoLeader
 	}
 	leader := identity.NameOf(id)
-	callers := forwarding(ctx, group, leader)
+	callers := traceForwarding(ctx, group, leader)
 	ctx, done := n.whileLeads(ctx, id)
 	defer done()
 	response, err := n.client.Forward(ctx, address, transport.ForwardRequest{

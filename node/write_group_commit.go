@@ -25,14 +25,14 @@ var errAbandoned = fmt.Errorf("%w: nobody waits for the write any more", cluster
 // writeRequest is the part of a write that travels together: some claims of
 // one caller, and the place where their outcome is delivered.
 type writeRequest struct {
-	caller  cluster.Caller
-	span    trace.Span // of the write
-	records [][]byte
-	bytes   int
-	done    chan writeReply // buffered: the batcher never waits for a reader
-	taken   bool            // guarded by batcher.mu: part of a group, out of the queue
-	exempt  bool            // written even if little space is free
-	follows bool            // an earlier part of the write is stored
+	caller            cluster.Caller
+	span              trace.Span // of the write
+	records           [][]byte
+	bytes             int
+	done              chan writeReply // buffered: the batcher never waits for a reader
+	taken             bool            // guarded by batcher.mu: part of a group, out of the queue
+	allowedOnLowSpace bool            // written even if little space is free
+	follows           bool            // an earlier part of the write is stored
 
 	abandoned atomic.Bool // its caller has stopped waiting
 	leftOut   bool        // set by commit: the reply for the group has no results for it
@@ -46,9 +46,9 @@ type writeReply struct {
 	pending *writeRequest
 }
 
-// chunk splits the records of one write into requests that fit into one log
+// splitWrite splits the records of one write into requests that fit into one log
 // entry each.
-func chunk(caller cluster.Caller, span trace.Span, records [][]byte) []*writeRequest {
+func splitWrite(caller cluster.Caller, span trace.Span, records [][]byte) []*writeRequest {
 	var requests []*writeRequest
 	var current *writeRequest
 	for _, record := range records {
@@ -60,7 +60,7 @@ func chunk(caller cluster.Caller, span trace.Span, records [][]byte) []*writeReq
 		current.bytes += len(record)
 	}
 	for _, req := range requests {
-		req.exempt = exempt(req.records)
+		req.allowedOnLowSpace = allowedOnLowSpace(req.records)
 	}
 	return requests
 }
@@ -224,7 +224,7 @@ func (b *batcher) next() (group []*writeRequest, closed bool) {
 	claims, bytes := 0, 0
 	for most := evenShare(len(b.queue), b.previous); len(group) < most; {
 		req := b.queue[len(group)]
-		if len(group) > 0 && (claims+len(req.records) > maxGroupClaims || bytes+req.bytes > maxGroupBytes || req.exempt != group[0].exempt) {
+		if len(group) > 0 && (claims+len(req.records) > maxGroupClaims || bytes+req.bytes > maxGroupBytes || req.allowedOnLowSpace != group[0].allowedOnLowSpace) {
 			break
 		}
 		req.taken = true

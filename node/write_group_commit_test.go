@@ -151,7 +151,7 @@ func TestBatcherKeepsApartWhatIsWrittenWithoutSpace(t *testing.T) {
 	<-g.entered
 	for i, exempt := range []bool{false, false, true, true, false} {
 		req := request(byte(10*i), 1, 1)
-		req.exempt = exempt
+		req.allowedOnLowSpace = exempt
 		wg.Go(func() { b.submit(t.Context(), req) })
 		waitFor(t, func() bool { b.mu.Lock(); defer b.mu.Unlock(); return len(b.queue) == i+1 })
 	}
@@ -219,7 +219,7 @@ func TestChunkKeepsOrderAndBounds(t *testing.T) {
 		records = append(records, record)
 	}
 	next := 0
-	for _, req := range chunk(cluster.Caller{RequestID: "r"}, tracing.None(), records) {
+	for _, req := range splitWrite(cluster.Caller{RequestID: "r"}, tracing.None(), records) {
 		if len(req.records) > maxGroupClaims || req.bytes > maxGroupBytes || req.caller.RequestID != "r" {
 			t.Errorf("chunk of %d claims and %d bytes for %q", len(req.records), req.bytes, req.caller.RequestID)
 		}

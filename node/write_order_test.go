@@ -23,7 +23,7 @@ func partsOf(count, size int) []*writeRequest {
 	for i := range records {
 		records[i] = bytes.Repeat([]byte{byte(i / maxGroupClaims)}, size)
 	}
-	return chunk(cluster.Caller{}, tracing.None(), records)
+	return splitWrite(cluster.Caller{}, tracing.None(), records)
 }
 
 // stored answers a group as if it were the entry with the given index.

@@ -50,7 +50,7 @@ func TestAnEntrySentAheadCountsOnlyAfterTheLeadersSync(t *testing.T) {
 			waitFor(t, func() bool { return leader.fsm.AppliedIndex() > synced })
 			mustHold(t, leader, cluster.Consistency{Level: cluster.Linearizable}, write(t, c.leader(), 1, 1))
 			c.waitEqual()
-			if err := errors.Join(leader.owing(), leader.history.err()); err != nil {
+			if err := errors.Join(leader.checkLogComplete(), leader.divergence.err()); err != nil {
 				t.Errorf("the first leader is not well: %v", err)
 			}
 		})

@@ -42,7 +42,7 @@ func (n *Node) proposeSlice(ctx context.Context) error {
 	if n.stopping.Load() {
 		return cluster.ErrStopping
 	}
-	if err := errors.Join(n.barred(), n.disk.Err(), n.refusesForSpace()); err != nil {
+	if err := errors.Join(n.checkServing(), n.disk.Err(), n.refusesForSpace()); err != nil {
 		return err
 	}
 	// Without a deadline, slices cannot pile up behind a quorum that is slow.

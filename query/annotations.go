@@ -17,7 +17,7 @@ const (
 )
 
 // annotate adds what the routes of version 0.2 say in addition to the lens's values.
-func (r Reader) annotate(a Ask, q *Reading, j *lens.Judgement, out *v1.Beside) (err error) {
+func (r Reader) annotate(a Ask, q *QuestionInput, j *lens.Judgement, out *v1.Beside) (err error) {
 	out.Verdict, out.Dissent, out.Settled = string(j.Verdict), j.Dissent, q.Settled
 	if d := q.Rules.Description; d != nil {
 		out.Unit = d.Unit
@@ -30,7 +30,7 @@ func (r Reader) annotate(a Ask, q *Reading, j *lens.Judgement, out *v1.Beside) (
 }
 
 // narrower returns how the subjects below any name of a question's subject answer it.
-func (r Reader) narrower(a Ask, q *Reading) (answers []v1.NarrowerAnswer, truncated bool, err error) {
+func (r Reader) narrower(a Ask, q *QuestionInput) (answers []v1.NarrowerAnswer, truncated bool, err error) {
 	var below []string
 	subjects := q.Aliases
 	if subjects == nil {

@@ -30,7 +30,7 @@ const DefaultLens = "skeptic"
 var plainLens, _ = lens.Parse(DefaultLens)
 
 // ParsedDefaultLens is for the reads that name no lens. It lets the standing rules of each predicate apply.
-var ParsedDefaultLens lens.Lens = unchosen{plainLens}
+var ParsedDefaultLens lens.Lens = defaultLens{plainLens}
 
 // AnswerRequest asks for the answer to one question.
 type AnswerRequest struct {
@@ -73,9 +73,9 @@ func (r Reader) Answer(req AnswerRequest) (*v1.AnswerResponse, error) {
 }
 
 // ResolveOneOfMany is resolve for one of many questions in a response.
-func (r Reader) ResolveOneOfMany(a Ask, l lens.Lens) (Reading, *lens.Resolution, error) {
+func (r Reader) ResolveOneOfMany(a Ask, l lens.Lens) (QuestionInput, *lens.Resolution, error) {
 	if err := r.Ctx.Err(); err != nil {
-		return Reading{}, nil, err
+		return QuestionInput{}, nil, err
 	}
 	a.Scan = cmp.Or(a.Scan, ScannedForOneOfMany)
 	return r.resolve(a, l)
@@ -107,20 +107,20 @@ func (r Reader) AnswersOf(a Ask, l lens.Lens, subject string, predicates []strin
 }
 
 // Outcome returns the Answer to a question in the form that diffs and watches have.
-func (r Reader) Outcome(a Ask, l lens.Lens, more lens.Needs) (lens.Input, Answered, error) {
+func (r Reader) Outcome(a Ask, l lens.Lens, more lens.Needs) (lens.Input, FullOutcome, error) {
 	a.WithSources = true
 	q, err := r.InputFor(a, l, more)
 	if err != nil {
-		return q.Input, Answered{}, err
+		return q.Input, FullOutcome{}, err
 	}
 	resolution, err := ResolveBy(q.Lens, q.Input)
 	if err != nil {
-		return q.Input, Answered{}, err
+		return q.Input, FullOutcome{}, err
 	}
 	out := &v1.Outcome{Settled: q.Settled, Winner: WinnerOf(resolution), Confidence: resolution.Confidence, ConflictScore: resolution.Conflict.Score,
 		Status: string(resolution.Conflict.Status), Values: resolution.Explanation.Values, Voices: resolution.Explanation.Voices}
 	out.Answer, err = r.AnswerFrom(a, &q, resolution)
-	return q.Input, Answered{out, resolution.Judgement.Shown}, err
+	return q.Input, FullOutcome{out, resolution.Judgement.Shown}, err
 }
 
 // WinnerOf is the lens's winner, or nil if there is none or it is denied.
@@ -133,9 +133,9 @@ func WinnerOf(r *lens.Resolution) *assertion.ObjectValue {
 
 // AnswerFrom makes the one Answer out of a resolved question. It adds the names of the sources and
 // what the content defence found, and decides nothing.
-func (r Reader) AnswerFrom(a Ask, q *Reading, resolution *lens.Resolution) (*v1.Answer, error) {
+func (r Reader) AnswerFrom(a Ask, q *QuestionInput, resolution *lens.Resolution) (*v1.Answer, error) {
 	j, conflict := resolution.Judgement, resolution.Conflict
-	if err := r.Spell(q, j); err != nil {
+	if err := r.ApplySpellings(q, j); err != nil {
 		return nil, err
 	}
 	out := &v1.Answer{
@@ -219,7 +219,7 @@ func fillReleasedFields(out *v1.Answer, j *lens.Judgement) {
 
 // evidence returns the input that has the claims behind a judgement, and the previous values. Sums
 // have neither, so the index picks the claims that tell. If those are too many, all are weighed.
-func (r Reader) evidence(a Ask, q *Reading, j *lens.Judgement) (*lens.Input, []lens.Value, error) {
+func (r Reader) evidence(a Ask, q *QuestionInput, j *lens.Judgement) (*lens.Input, []lens.Value, error) {
 	if q.Source != lens.FromAggregates || !a.WithSources {
 		return &q.Input, j.Previous, nil
 	}
@@ -231,7 +231,7 @@ func (r Reader) evidence(a Ask, q *Reading, j *lens.Judgement) (*lens.Input, []l
 	how := q.Rules.Summing(asked.Predicate, q.Grouping)
 	claims, ok, err := r.View.Evidence(asked.Subject, asked.Predicate, how, listed, maxSources, v1.MaxScannedClaims)
 	if err == nil && !ok {
-		var all Reading
+		var all QuestionInput
 		a.EverySource, a.WithSources, a.Scan = true, false, 0
 		if err := r.count(&all, a, []assertion.Question{asked}, q.Rules, lens.NeedsTally); err != nil {
 			return nil, nil, err

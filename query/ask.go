@@ -51,9 +51,9 @@ func Narrowed(f assertion.Filter) bool {
 		f.AsOf != nil || f.Superseded || f.Retracted || f.Quarantined
 }
 
-// heedsDecisions reports whether a decision overrides the lens. It does not if the reader asks
+// decisionsApply reports whether a decision overrides the lens. It does not if the reader asks
 // what only some of the claims say, but it does for a past time.
-func (a Ask) heedsDecisions() bool { return a.Decided || a.selectsAll() }
+func (a Ask) decisionsApply() bool { return a.Decided || a.selectsAll() }
 
 // selectsAll reports whether the filter selects just the claims that count, at whatever time.
 func (a Ask) selectsAll() bool {

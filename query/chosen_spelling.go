@@ -8,8 +8,8 @@ import (
 	"github.com/stemedb/stemedb/lens"
 )
 
-// Spell gives the rules of a reading the chosen spellings of a judgement's values, unless they have them.
-func (r Reader) Spell(q *Reading, j *lens.Judgement) (err error) {
+// ApplySpellings gives the rules of a reading the chosen spellings of a judgement's values, unless they have them.
+func (r Reader) ApplySpellings(q *QuestionInput, j *lens.Judgement) (err error) {
 	if j == nil || q.Rules.Alias == nil || q.Rules.Spelling != nil || !q.Rules.ValuesAreNames() {
 		return nil
 	}

@@ -35,16 +35,16 @@ func (r Reader) TruthModel() (*truth.Model, error) {
 	return newest(r.View, r.Known, assertion.KindTruth, &r.Engine.model, truth.Decode)
 }
 
-// computed is a result of a background computation, kept because decoding it
+// cachedComputation is a result of a background computation, kept because decoding it
 // costs more than reading it.
-type computed[T any] struct {
+type cachedComputation[T any] struct {
 	commit assertion.Commit
 	result *T
 }
 
 // newest is the newest result of a kind that the view, of a time if known is not
 // nil, knows; nil if there is none.
-func newest[T any](view ComputedView, known *uint64, kind assertion.Kind, last *atomic.Pointer[computed[T]], decode func([]byte) (*T, error)) (*T, error) {
+func newest[T any](view ComputedView, known *uint64, kind assertion.Kind, last *atomic.Pointer[cachedComputation[T]], decode func([]byte) (*T, error)) (*T, error) {
 	cached := last.Load()
 	if cached != nil && known == nil { // the result itself may be megabytes
 		at, ok, err := view.ComputedAt(kind)
@@ -66,7 +66,7 @@ func newest[T any](view ComputedView, known *uint64, kind assertion.Kind, last *
 	if err != nil {
 		return nil, fmt.Errorf("the %v of log index %d: %w", kind, found.Commit.Index, err)
 	}
-	last.Store(&computed[T]{found.Commit, result})
+	last.Store(&cachedComputation[T]{found.Commit, result})
 	return result, nil
 }
 

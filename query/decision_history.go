@@ -129,7 +129,7 @@ func (r Reader) decidedTogether(s settlement) (group []decidedTogether, err erro
 	if err != nil {
 		return nil, err
 	}
-	places := map[assertion.Question]int{}
+	indexes := map[assertion.Question]int{}
 	for i := range stored {
 		member := &stored[i]
 		if !madeTogether(s, member) || !r.Sees(member.Entry.Subject) {
@@ -139,9 +139,9 @@ func (r Reader) decidedTogether(s settlement) (group []decidedTogether, err erro
 		if err != nil {
 			return nil, err
 		}
-		at, known := places[main]
+		at, known := indexes[main]
 		if !known {
-			at, places[main] = len(group), len(group)
+			at, indexes[main] = len(group), len(group)
 			group = append(group, decidedTogether{settlement: member, start: member.Commit.Position})
 		}
 		if len(last) > 0 && last[0].Commit == member.Commit {
@@ -177,7 +177,7 @@ func (r Reader) LastDecision(subject, predicate string) (*v1.PastDecision, error
 }
 
 // LastDecisionSeen is the log index of the last decision or reopening that an answer rests on, or 0.
-func (r Reader) LastDecisionSeen(a Ask, q *Reading) (uint64, error) {
+func (r Reader) LastDecisionSeen(a Ask, q *QuestionInput) (uint64, error) {
 	subjects := q.Aliases
 	if subjects == nil {
 		subjects = []string{a.Filter.Subject}
@@ -199,10 +199,10 @@ func (r Reader) StoredIn(logIndex uint64) ([]assertion.Recorded[*assertion.Settl
 	return r.View.SettlementsIn(logIndex)
 }
 
-// Undoing returns the decisions that undo one, together with those that were made with it: each
+// UndoDecisions returns the decisions that undo one, together with those that were made with it: each
 // question gets back the decision that stood before, or is reopened. It returns none if there is no such decision.
 // If there is just one question and it gets a decision back, earlierReason is the reason of that.
-func (r Reader) Undoing(q assertion.Question, logIndex uint64) (undoing []assertion.ConditionalSettlement, earlierReason string, err error) {
+func (r Reader) UndoDecisions(q assertion.Question, logIndex uint64) (undoing []assertion.ConditionalSettlement, earlierReason string, err error) {
 	_, named, err := r.lastSettlements(q.Subject, q.Predicate, assertion.EndOf(logIndex))
 	if err != nil || len(named) == 0 || named[0].Commit.Index != logIndex {
 		return nil, "", err
@@ -232,10 +232,10 @@ func (r Reader) Undoing(q assertion.Question, logIndex uint64) (undoing []assert
 	return undoing, earlierReason, nil
 }
 
-// firstMade returns a decision as it was first made. That is the decision itself, unless an undo has
+// originalDecision returns a decision as it was first made. That is the decision itself, unless an undo has
 // brought it back: then it repeats the value and the reason of the decision before the undone one.
 // Each step shortens the reason.
-func (r Reader) firstMade(s settlement) (settlement, error) {
+func (r Reader) originalDecision(s settlement) (settlement, error) {
 	for s.Entry.Restored() {
 		_, undone, err := r.lastSettlements(s.Entry.Subject, s.Entry.Predicate, assertion.Position{Index: s.Commit.Index})
 		earlier := undone

@@ -10,8 +10,8 @@ import (
 	"github.com/stemedb/stemedb/lens"
 )
 
-// everStated returns the newest claims on a question, whether they count or not.
-func (r Reader) everStated(a Ask, subjects []string) (lens.Rules, []assertion.Question, *scanned, error) {
+// allClaimsOn returns the newest claims on a question, whether they count or not.
+func (r Reader) allClaimsOn(a Ask, subjects []string) (lens.Rules, []assertion.Question, *scanResult, error) {
 	a.Filter = assertion.Filter{Subject: a.Filter.Subject, Predicate: a.Filter.Predicate,
 		Lifecycles: assertion.Lifecycles(), Superseded: true, Retracted: true, Quarantined: true, Void: true}
 	rules, questions, err := r.RulesOf(a, subjects)
@@ -23,8 +23,8 @@ func (r Reader) everStated(a Ask, subjects []string) (lens.Rules, []assertion.Qu
 }
 
 // saidSince reports whether a source began to say the same as a decision after it was made.
-func (r Reader) saidSince(a Ask, in *lens.Input, subjects []string, v ruled) (bool, error) {
-	_, _, all, err := r.everStated(a, subjects)
+func (r Reader) saidSince(a Ask, in *lens.Input, subjects []string, v decidedValue) (bool, error) {
+	_, _, all, err := r.allClaimsOn(a, subjects)
 	return err == nil && slices.ContainsFunc(all.claims, func(c *assertion.Claim) bool {
 		q := c.Qualifiers()
 		return c.Commit.Compare(v.by.Commit.Position) > 0 && c.Timestamp <= Until(a.Filter.AsOf) && (q.From == nil || *q.From <= int64(r.At)) &&
@@ -36,12 +36,12 @@ func (r Reader) saidSince(a Ask, in *lens.Input, subjects []string, v ruled) (bo
 // formerBasis works out the basis of a decision that was stored without one, from the claims as
 // they stood at its place in the log.
 func (r Reader) formerBasis(a Ask, subjects []string, s settlement) (*assertion.DecisionBasis, error) {
-	rules, questions, all, err := r.everStated(a, subjects)
+	rules, questions, all, err := r.allClaimsOn(a, subjects)
 	if err != nil {
 		return nil, err
 	}
 	late := func(c assertion.Commit) bool { return c.Compare(s.Commit.Position) > 0 }
-	keys, counted := r.View.Keys().Before(late), new(scanned)
+	keys, counted := r.View.Keys().Before(late), new(scanResult)
 	for _, c := range all.claims {
 		if late(c.Commit) {
 			continue

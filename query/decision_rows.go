@@ -43,7 +43,7 @@ func (r Reader) RegroupedSince(s *assertion.Recorded[*assertion.Settlement]) (re
 
 // noteRegrouping marks the rulings on a row of matched records that has lost a record since, or that has
 // taken in a row with another decision. Deciding again withdraws that one.
-func (r Reader) noteRegrouping(a Ask, q *Reading, names []string, values []ruled) error {
+func (r Reader) noteRegrouping(a Ask, q *QuestionInput, names []string, values []decidedValue) error {
 	keys := rowKeys(names)
 	if len(keys) == 0 || !a.Aliases {
 		return nil
@@ -62,7 +62,7 @@ func (r Reader) noteRegrouping(a Ask, q *Reading, names []string, values []ruled
 }
 
 // decidesOtherwise reports whether a decision cannot hold beside a decided value.
-func decidesOtherwise(q *Reading, other *assertion.Settlement, v ruled, many bool) bool {
+func decidesOtherwise(q *QuestionInput, other *assertion.Settlement, v decidedValue, many bool) bool {
 	same := func(a, b []assertion.DecidedValue) bool { return q.SameValues(forComparing(a), forComparing(b)) }
 	if !many {
 		return !same(other.Standing(), v.by.Entry.Standing())

@@ -13,15 +13,15 @@ import (
 // maxTracedDecisions bounds the earlier decisions that are read to find where kept values were decided.
 const maxTracedDecisions = 500
 
-// ruled is a decided value, with the decision that named it.
-type ruled struct {
+// decidedValue is a decided value, with the decision that named it.
+type decidedValue struct {
 	assertion.DecidedValue
 	by settlement
 }
 
 // decision returns the newest decision under any name of a question with the values that stand, or
 // nil if it is open. With as_of it is the one that was in force then, by the time at which it was stored.
-func (r Reader) decision(a Ask, names []string, description *assertion.Predicate) (settled *v1.Settled, values []ruled, err error) {
+func (r Reader) decision(a Ask, names []string, description *assertion.Predicate) (settled *v1.Settled, values []decidedValue, err error) {
 	stored, err := r.Settlements(names, a.Filter.Predicate, description, Until(a.Filter.AsOf))
 	if err == nil {
 		stored, err = r.withoutOtherTeams(a.Filter.Subject, stored)
@@ -50,15 +50,15 @@ func (r Reader) decision(a Ask, names []string, description *assertion.Predicate
 
 // traceValues adds the values of a decision that a list lacks. For those that it keeps, it goes back
 // through the question's history.
-func (r Reader) traceValues(values []ruled, s settlement) (_ []ruled, err error) {
+func (r Reader) traceValues(values []decidedValue, s settlement) (_ []decidedValue, err error) {
 	var untraced []int
 	for _, v := range s.Entry.Standing() {
-		if !slices.ContainsFunc(values, func(known ruled) bool { return known.Value == v.Value }) {
-			untraced, values = append(untraced, len(values)), append(values, ruled{v, s})
+		if !slices.ContainsFunc(values, func(known decidedValue) bool { return known.Value == v.Value }) {
+			untraced, values = append(untraced, len(values)), append(values, decidedValue{v, s})
 		}
 	}
 	for range maxTracedDecisions {
-		if s, err = r.firstMade(s); err != nil {
+		if s, err = r.originalDecision(s); err != nil {
 			return nil, err
 		}
 		named, standing := s.Entry.Named(), s.Entry.Standing()
@@ -82,7 +82,7 @@ func (r Reader) traceValues(values []ruled, s settlement) (_ []ruled, err error)
 
 // forLens makes the decision that a lens reads. Its index is that of the oldest value, after which
 // any claim may be a challenge. cites says whether one of the values rests on cited claims.
-func forLens(settled *v1.Settled, values []ruled) (d *lens.Decision, cites bool) {
+func forLens(settled *v1.Settled, values []decidedValue) (d *lens.Decision, cites bool) {
 	d = &lens.Decision{Value: settled.Value, Index: settled.LogIndex, Detail: &lens.DecisionDetail{Itemized: settled.Itemized}}
 	for _, v := range values {
 		d.Detail.Rulings = append(d.Detail.Rulings, assertion.Ruling{Value: v.Value, Denied: v.Denied, LogIndex: v.by.Commit.Index})
@@ -93,7 +93,7 @@ func forLens(settled *v1.Settled, values []ruled) (d *lens.Decision, cites bool)
 
 // noteLosses compares the support that the decided values have with what they had when they were
 // decided, and marks the rulings that have lost some or have more against them. A part of the claims cannot tell that.
-func (r Reader) noteLosses(a Ask, q *Reading, names []string, values []ruled) error {
+func (r Reader) noteLosses(a Ask, q *QuestionInput, names []string, values []decidedValue) error {
 	if err := r.noteRegrouping(a, q, names, values); err != nil || !a.selectsAll() || q.Truncated {
 		return err
 	}
@@ -108,7 +108,7 @@ func (r Reader) noteLosses(a Ask, q *Reading, names []string, values []ruled) er
 		if then := v.by.Entry.Basis; then != nil && at >= 0 && at < len(then.Against) && !q.Rules.Agents && !a.Grouping.Any() {
 			ruling.Opposed = q.VoicesAgainst(v.DecidedValue, named) > then.Against[at]
 		}
-		lapsed, err := r.lapsed(&q.Input, names, v.by.Entry.Evidence)
+		lapsed, err := r.lapsedCitations(&q.Input, names, v.by.Entry.Evidence)
 		if err != nil {
 			return err
 		}
@@ -133,9 +133,9 @@ func (r Reader) noteLosses(a Ask, q *Reading, names []string, values []ruled) er
 	return nil
 }
 
-// lapsed returns the cited claims that are erased, or whose sources do not say the same in an input.
+// lapsedCitations returns the cited claims that are erased, or whose sources do not say the same in an input.
 // Claims on other questions are left out, because a change there must not change this answer.
-func (r Reader) lapsed(in *lens.Input, subjects []string, cited []assertion.Hash) (lapsed []assertion.Hash, _ error) {
+func (r Reader) lapsedCitations(in *lens.Input, subjects []string, cited []assertion.Hash) (lapsed []assertion.Hash, _ error) {
 	for _, h := range cited {
 		switch c, err := r.View.Get(h); {
 		case errors.Is(err, cluster.ErrErased):
@@ -160,7 +160,7 @@ func (r Reader) basisIn(in *lens.Input, subjects []string, s *assertion.Settleme
 			basis.Against = append(basis.Against, in.VoicesAgainst(v, s.Named()))
 		}
 	}
-	basis.Lapsed, err = r.lapsed(in, subjects, s.Evidence)
+	basis.Lapsed, err = r.lapsedCitations(in, subjects, s.Evidence)
 	return basis, err
 }
 

@@ -33,7 +33,7 @@ func (r Reader) Settlements(subjects []string, predicate string, described *asse
 // settled is a decision as answers show it at a time, given the names that its subject is read under.
 func (r Reader) settled(stored settlement, subjects []string, at uint64) (*v1.Settled, error) {
 	s := stored.Entry
-	made, err := r.firstMade(stored)
+	made, err := r.originalDecision(stored)
 	if err != nil {
 		return nil, err
 	}
@@ -45,7 +45,7 @@ func (r Reader) settled(stored settlement, subjects []string, at uint64) (*v1.Se
 	}
 	for _, subject := range subjects {
 		for _, predicate := range predicates {
-			since, err := r.View.Since(subject, predicate, made.Commit.Position, at, v1.MaxSince-out.Since)
+			since, err := r.View.CountSince(subject, predicate, made.Commit.Position, at, v1.MaxSince-out.Since)
 			if err != nil {
 				return nil, err
 			}

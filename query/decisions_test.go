@@ -112,7 +112,7 @@ func TestAnUndoBringsBackWhatStoodBefore(t *testing.T) {
 		{"a/loft", 4, ""},
 	} {
 		got := querytest.Run(f, func(r query.Reader, q assertion.Question) (text string, _ error) {
-			undoing, reason, err := r.Undoing(q, c.index)
+			undoing, reason, err := r.UndoDecisions(q, c.index)
 			for _, d := range undoing {
 				text += fmt.Sprintf("%s %s %d;", d.Subject, *cmp.Or(d.Value, new(assertion.Text("open"))), d.LastDecision)
 			}

@@ -76,12 +76,12 @@ type Engine struct {
 
 	reads, truthMisses atomic.Uint64
 
-	scores   atomic.Pointer[computed[trust.Scores]]
-	model    atomic.Pointer[computed[truth.Model]]
+	scores   atomic.Pointer[cachedComputation[trust.Scores]]
+	model    atomic.Pointer[cachedComputation[truth.Model]]
 	search   atomic.Pointer[search.Index]
 	written  recentNames
 	sources  sourceSpellings
-	scopes   scope.Memory
+	scopes   scope.Cache
 	prepared prepared.Cache
 }
 

@@ -18,7 +18,7 @@ func (r Reader) Findings(a Ask, in lens.Input) (Findings, error) {
 	claims := in.Stated
 	if in.Source == lens.FromAggregates {
 		var err error
-		if claims, err = r.View.Found(in.Subject, a.Filter.Predicate); err != nil {
+		if claims, err = r.View.ClaimsWithFindings(in.Subject, a.Filter.Predicate); err != nil {
 			return nil, err
 		}
 	}

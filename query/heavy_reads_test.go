@@ -34,13 +34,13 @@ func TestAReadThatRunsOutOfTimeInACrowdIsNeverEmpty(t *testing.T) {
 			other := ask
 			other.Filter.Source = &assertion.Hash{9}
 			_, err := changes.Diff(t.Context(), f.Engine, f.Options, changes.DiffRequest{Ask: other, Lens: lens, From: querytest.Now - 1, To: querytest.Now + 100,
-				ToPresent: true, Axis: changes.AxisKnown, Limit: 10, OnlyChanged: true, Patience: -1})
+				ToPresent: true, Axis: changes.AxisKnown, Limit: 10, OnlyChanged: true, TimeLimit: -1})
 			return err
 		},
 		"feed": func() error {
 			f.Options.Scope = "nobody/"
 			defer func() { f.Options.Scope = "" }()
-			_, err := querytest.Try(f, changes.Feed, changes.FeedRequest{Limit: 1, Patience: -1})
+			_, err := querytest.Try(f, changes.Feed, changes.FeedRequest{Limit: 1, TimeLimit: -1})
 			return err
 		},
 	}

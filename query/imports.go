@@ -93,17 +93,17 @@ func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import,
 	if ended {
 		out.State = v1.ImportComplete
 	}
-	places, gone, standing, undone := map[assertion.Hash]int{}, map[assertion.Hash]int{}, 0, 0
+	indexes, gone, standing, undone := map[assertion.Hash]int{}, map[assertion.Hash]int{}, 0, 0
 	walked := r.View.ImportSteps(id, only, assertion.Position{}, func(step recordedStep) bool {
 		e := step.Entry
-		if len(places) == 0 {
+		if len(indexes) == 0 {
 			out.File, out.Commit = e.File, v1.FromCommit(step.Commit)
 		}
-		place, known := places[e.Source]
+		idx, known := indexes[e.Source]
 		if !known {
-			place = len(places)
-			places[e.Source] = place
-			if place < v1.MaxImportSources {
+			idx = len(indexes)
+			indexes[e.Source] = idx
+			if idx < v1.MaxImportSources {
 				out.Sources = append(out.Sources, v1.ImportSource{SourceHash: e.Source, AgentID: e.AgentID, Team: e.Team})
 			}
 		}
@@ -118,8 +118,8 @@ func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import,
 			for _, h := range e.Hashes {
 				out.Withdrawn += gone[h]
 			}
-			if place < len(out.Sources) {
-				out.Sources[place].Edition, out.Sources[place].Team = new(v1.FromImportStep(&step)), e.Team
+			if idx < len(out.Sources) {
+				out.Sources[idx].Edition, out.Sources[idx].Team = new(v1.FromImportStep(&step)), e.Team
 			}
 		default:
 			out.Added += len(e.Hashes)
@@ -127,7 +127,7 @@ func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import,
 		standing++
 		return true
 	})
-	out.SourceCount = len(places)
+	out.SourceCount = len(indexes)
 	if undone > 0 {
 		out.State = v1.ImportUndone
 		if undone < standing {
@@ -279,7 +279,7 @@ func (r Reader) Existing(a *assertion.Assertion, h assertion.Hash) (existing *v1
 // outdated reports whether the first signer of a claim has given another value on its source since.
 func (r Reader) outdated(a *assertion.Assertion) (bool, error) {
 	agent := a.Signatures[0].AgentID
-	if values, err := r.View.Statements(a.Subject, a.Predicate, a.SourceHash); err != nil || values == 0 {
+	if values, err := r.View.CountSourceStatements(a.Subject, a.Predicate, a.SourceHash); err != nil || values == 0 {
 		return false, err
 	}
 	_, description, err := r.PredicateNames(a.Predicate)
@@ -287,7 +287,7 @@ func (r Reader) outdated(a *assertion.Assertion) (bool, error) {
 		return false, err
 	}
 	var later *assertion.Claim
-	err = r.View.WalkSaid(a, agent, true, scannedForOwn, func(newest *assertion.Claim) bool {
+	err = r.View.WalkOwnClaims(a, agent, true, scannedForOwn, func(newest *assertion.Claim) bool {
 		later = newest
 		return false
 	})

@@ -33,7 +33,7 @@ func (r Reader) NeedTruthFor(l lens.Lens, predicates []string) (err error) {
 		if err != nil {
 			return err
 		}
-		if own, _ := (Ask{lens: l}).standing(description); own.Needs()&lens.NeedsTruth != 0 {
+		if own, _ := (Ask{lens: l}).lensAndRules(description); own.Needs()&lens.NeedsTruth != 0 {
 			return r.NeedTruth()
 		}
 	}

@@ -31,7 +31,7 @@ func (r Reader) OwnClaims(a *assertion.Assertion, index uint64, with *assertion.
 	var stated measure.Reading
 	for i := range a.Signatures {
 		agent := a.Signatures[i].AgentID
-		if values, err := r.View.Opinions(a.Subject, a.Predicate, agent); err != nil || values+unapplied < 2 {
+		if values, err := r.View.CountAgentValues(a.Subject, a.Predicate, agent); err != nil || values+unapplied < 2 {
 			if err != nil {
 				return nil, false, err
 			}
@@ -52,7 +52,7 @@ func (r Reader) OwnClaims(a *assertion.Assertion, index uint64, with *assertion.
 			readings = measure.NewReader(description)
 			stated = readings.Read(a.Object)
 		}
-		err := r.View.WalkOthers(a, agent, scannedForOwn, func(other *assertion.Claim) bool {
+		err := r.View.WalkOwnOtherValues(a, agent, scannedForOwn, func(other *assertion.Claim) bool {
 			listed := other.SourceHash == a.SourceHash && a.List() != "" && other.List() == a.List()
 			corrected := with != nil && slices.ContainsFunc(with.Supersessions, func(s *assertion.Supersession) bool { return s.Superseded == other.Hash })
 			if !listed && !corrected && readings.Read(other.Object) != stated {

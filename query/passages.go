@@ -35,7 +35,7 @@ func markPassage(a *v1.Answer, verdict string) {
 
 // DrawnFrom returns the current answers to the claims that were drawn from a passage, and marks the
 // passage's own answer by the worst of them. It does nothing for any other question.
-func (r Reader) DrawnFrom(q *Reading, passage *v1.Answer) (drawn []v1.Drawn, _ error) {
+func (r Reader) DrawnFrom(q *QuestionInput, passage *v1.Answer) (drawn []v1.Drawn, _ error) {
 	if passage.Verdict != v1.VerdictQuotation {
 		return nil, nil
 	}
@@ -65,7 +65,7 @@ func (r Reader) DrawnFrom(q *Reading, passage *v1.Answer) (drawn []v1.Drawn, _ e
 		claims = slices.DeleteFunc(claims, func(c *assertion.Claim) bool {
 			same := c.Subject == a.Filter.Subject && c.Predicate == a.Filter.Predicate
 			if same {
-				worst = min(worst, slices.Index(standings, r.standingOf(c, &now, resolution)))
+				worst = min(worst, slices.Index(standings, r.compareWithAnswer(c, &now, resolution)))
 			}
 			return same
 		})
@@ -81,9 +81,9 @@ func (r Reader) DrawnFrom(q *Reading, passage *v1.Answer) (drawn []v1.Drawn, _ e
 	return paging.First(drawn, maxOthers), nil
 }
 
-// standingOf compares what a claim says with the answer to its question. So it does not matter who has
+// compareWithAnswer compares what a claim says with the answer to its question. So it does not matter who has
 // changed that answer or how, and a value that has come back is current again.
-func (r Reader) standingOf(c *assertion.Claim, q *Reading, resolution *lens.Resolution) string {
+func (r Reader) compareWithAnswer(c *assertion.Claim, q *QuestionInput, resolution *lens.Resolution) string {
 	j, said := resolution.Judgement, c.Qualifiers()
 	value, _ := q.Listed(j, c.Object)
 	among := func(values []lens.Value, denied bool) bool {

@@ -13,16 +13,16 @@ import (
 )
 
 // receipt is the node's signed statement of an answer; nil if none is wanted.
-func (r Reader) receipt(a Ask, l lens.Lens, q *Reading, resolution *lens.Resolution) (*v1.Receipt, error) {
+func (r Reader) receipt(a Ask, l lens.Lens, q *QuestionInput, resolution *lens.Resolution) (*v1.Receipt, error) {
 	if !a.Receipt {
 		return nil, nil
 	}
-	if err := r.Spell(q, resolution.Judgement); err != nil {
+	if err := r.ApplySpellings(q, resolution.Judgement); err != nil {
 		return nil, err
 	}
 	applied := r.View.Applied()
 	state := receipt.State{ClusterID: r.View.ClusterID(), Index: applied.Index, CommittedAt: applied.CommittedAt, Digest: r.View.Digest(), Settled: q.Settled}
-	signed, err := receipt.Make(r.forReceipt(q.Input), l, resolution, state, r.counted, r.Engine.sign)
+	signed, err := receipt.Make(r.forReceipt(q.Input), l, resolution, state, r.countedVotes, r.Engine.sign)
 	if errors.Is(err, receipt.ErrTooManyClaims) {
 		return nil, fault.Invalid("receipt", err.Error(), "narrow the question by a filter, or ask without a receipt")
 	}
@@ -62,8 +62,8 @@ func (r Reader) forReceipt(in lens.Input) lens.Input {
 	return in
 }
 
-// counted are the votes on a claim that count at the time of the answer.
-func (r Reader) counted(claim assertion.Hash) ([]assertion.Vote, error) {
+// countedVotes are the votes on a claim that count at the time of the answer.
+func (r Reader) countedVotes(claim assertion.Hash) ([]assertion.Vote, error) {
 	votes, err := r.View.Votes(claim, r.At)
 	var out []assertion.Vote
 	for _, v := range votes {

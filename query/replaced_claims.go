@@ -17,15 +17,15 @@ const (
 	longestListGap = 16
 )
 
-// speaker is an agent that speaks for a source on a question. Its newest value or list counts.
-type speaker struct {
+// agentOnSource is an agent that speaks for a source on a question. Its newest value or list counts.
+type agentOnSource struct {
 	assertion.Question
 	source assertion.Hash
 	agent  assertion.AgentID
 }
 
-// speakerWrite has the claims of one speaker in a request.
-type speakerWrite struct {
+// agentClaims has the claims of one speaker in a request.
+type agentClaims struct {
 	claims []*assertion.Assertion
 	// hasStored says that they may replace stored claims, and not only each other.
 	hasStored bool
@@ -40,17 +40,17 @@ func (r Reader) Replaced(index uint64, created ...*assertion.Assertion) (map[*as
 	var unheard *assertion.Hash
 	if !applied {
 		var err error
-		if unheard, err = r.unheardSource(created); err != nil {
+		if unheard, err = r.sourceWithoutClaims(created); err != nil {
 			return nil, err
 		}
 		corrected = correctedLater(created)
 	}
-	var written map[speaker]*speakerWrite
-	var last speaker
+	var written map[agentOnSource]*agentClaims
+	var last agentOnSource
 	var several bool // of last, since the values of a list follow each other
 	for i, a := range created {
 		for s := range a.Signatures {
-			who := speaker{assertion.Question{Subject: a.Subject, Predicate: a.Predicate}, a.SourceHash, a.Signatures[s].AgentID}
+			who := agentOnSource{assertion.Question{Subject: a.Subject, Predicate: a.Predicate}, a.SourceHash, a.Signatures[s].AgentID}
 			if unheard != nil && who.source == *unheard {
 				several, last = false, who
 			} else if who != last {
@@ -62,10 +62,10 @@ func (r Reader) Replaced(index uint64, created ...*assertion.Assertion) (map[*as
 			}
 			if several || !applied && (written[who] != nil || corrected[i]) {
 				if written == nil {
-					written = map[speaker]*speakerWrite{}
+					written = map[agentOnSource]*agentClaims{}
 				}
 				if written[who] == nil {
-					written[who] = new(speakerWrite)
+					written[who] = new(agentClaims)
 				}
 				w := written[who]
 				w.claims, w.hasStored = append(w.claims, a), w.hasStored || several
@@ -84,9 +84,9 @@ func (r Reader) Replaced(index uint64, created ...*assertion.Assertion) (map[*as
 	return replaced, nil
 }
 
-// unheardSource returns the source of a long run of claims if it has no claim yet, as while its first edition
+// sourceWithoutClaims returns the source of a long run of claims if it has no claim yet, as while its first edition
 // is staged. One read then stands for one about each question.
-func (r Reader) unheardSource(created []*assertion.Assertion) (*assertion.Hash, error) {
+func (r Reader) sourceWithoutClaims(created []*assertion.Assertion) (*assertion.Hash, error) {
 	const longRun = 16
 	if len(created) < longRun || created[0].SourceHash != created[len(created)-1].SourceHash {
 		return nil, nil
@@ -102,7 +102,7 @@ func (r Reader) unheardSource(created []*assertion.Assertion) (*assertion.Hash, 
 func correctedLater(claims []*assertion.Assertion) []bool {
 	corrected, next, seed := make([]bool, len(claims)), make(map[uint64]int, len(claims)), maphash.MakeSeed()
 	for i, a := range slices.Backward(claims) {
-		key := maphash.Comparable(seed, speaker{Question: assertion.Question{Subject: a.Subject, Predicate: a.Predicate}, source: a.SourceHash})
+		key := maphash.Comparable(seed, agentOnSource{Question: assertion.Question{Subject: a.Subject, Predicate: a.Predicate}, source: a.SourceHash})
 		if later, found := next[key]; found {
 			corrected[i] = corrected[later] || claims[later].Object != a.Object
 		}
@@ -112,37 +112,37 @@ func correctedLater(claims []*assertion.Assertion) []bool {
 }
 
 // saysSeveral reports, without reading claims, whether a speaker may have given several values.
-func (r Reader) saysSeveral(who speaker, applied bool) (bool, error) {
+func (r Reader) saysSeveral(who agentOnSource, applied bool) (bool, error) {
 	several := uint64(2)
 	if !applied {
 		several = 1
 	}
-	if values, err := r.View.Opinions(who.Subject, who.Predicate, who.agent); values < several || err != nil {
+	if values, err := r.View.CountAgentValues(who.Subject, who.Predicate, who.agent); values < several || err != nil {
 		return false, err
 	}
-	statements, err := r.View.Statements(who.Subject, who.Predicate, who.source)
+	statements, err := r.View.CountSourceStatements(who.Subject, who.Predicate, who.source)
 	return statements >= several, err
 }
 
 // addReplaced adds what each of a speaker's new claims replaces.
-func (r Reader) addReplaced(replaced map[*assertion.Assertion][]v1.OwnClaim, who speaker, w *speakerWrite) error {
+func (r Reader) addReplaced(replaced map[*assertion.Assertion][]v1.OwnClaim, who agentOnSource, w *agentClaims) error {
 	_, description, err := r.PredicateNames(who.Predicate)
 	if err != nil || assertion.ManyValued(who.Predicate, description) {
 		return err
 	}
-	var written, stored []utterance
+	var written, stored []parsedClaim
 	for _, a := range w.claims {
-		u := utteranceOf(a)
+		u := parseClaim(a)
 		if !assertion.StandsApart(u.list) {
 			written = append(written, u)
 		}
 	}
 	if w.hasStored {
-		if stored, err = r.saidBefore(who.agent, written); err != nil {
+		if stored, err = r.replaceableClaims(who.agent, written); err != nil {
 			return err
 		}
 	}
-	said, writtenLists := speech{latest: map[period]utterance{}, lists: map[string][]utterance{}}, map[string][]utterance{}
+	said, writtenLists := latestClaims{latest: map[period]parsedClaim{}, lists: map[string][]parsedClaim{}}, map[string][]parsedClaim{}
 	for _, u := range slices.Backward(stored) {
 		said.add(u)
 	}
@@ -163,9 +163,9 @@ func (r Reader) addReplaced(replaced map[*assertion.Assertion][]v1.OwnClaim, who
 	return nil
 }
 
-// saidBefore reads the stored claims that some new ones of a speaker may replace, newest first: the
+// replaceableClaims reads the stored claims that some new ones of a speaker may replace, newest first: the
 // latest for each of their periods, and the rest of its list.
-func (r Reader) saidBefore(agent assertion.AgentID, written []utterance) (said []utterance, err error) {
+func (r Reader) replaceableClaims(agent assertion.AgentID, written []parsedClaim) (said []parsedClaim, err error) {
 	isNew, marks, sought, timed := map[assertion.Hash]bool{}, map[string]bool{}, map[period]bool{}, false
 	for _, u := range written {
 		isNew[u.ContentHash()], marks[u.list] = true, true
@@ -177,8 +177,8 @@ func (r Reader) saidBefore(agent assertion.AgentID, written []utterance) (said [
 		return nil, nil
 	}
 	lists, strangers := map[string]bool{}, 0
-	err = r.View.WalkSaid(written[0].Assertion, agent, timed, scannedForReplaced+len(written), func(c *assertion.Claim) bool {
-		u := utteranceOf(&c.Assertion)
+	err = r.View.WalkOwnClaims(written[0].Assertion, agent, timed, scannedForReplaced+len(written), func(c *assertion.Claim) bool {
+		u := parseClaim(&c.Assertion)
 		if isNew[c.Hash] || assertion.StandsApart(u.list) {
 			return true
 		}
@@ -202,16 +202,16 @@ type period struct {
 	hasFrom, hasUntil, denies bool
 }
 
-// utterance is a claim of a speaker with what its metadata say.
-type utterance struct {
+// parsedClaim is a claim of a speaker with what its metadata say.
+type parsedClaim struct {
 	*assertion.Assertion
 	list   string
 	period period
 }
 
-func utteranceOf(a *assertion.Assertion) utterance {
+func parseClaim(a *assertion.Assertion) parsedClaim {
 	q := a.Qualifiers()
-	u := utterance{Assertion: a, list: a.List(), period: period{denies: q.Denies}}
+	u := parsedClaim{Assertion: a, list: a.List(), period: period{denies: q.Denies}}
 	if q.From != nil {
 		u.period.from, u.period.hasFrom = *q.From, true
 	}
@@ -222,20 +222,20 @@ func utteranceOf(a *assertion.Assertion) utterance {
 }
 
 // withList returns the claims of its list, or itself if it is in none.
-func (u utterance) withList(lists map[string][]utterance) []utterance {
+func (u parsedClaim) withList(lists map[string][]parsedClaim) []parsedClaim {
 	if u.list == "" {
-		return []utterance{u}
+		return []parsedClaim{u}
 	}
 	return lists[u.list]
 }
 
-// speech is what a speaker has said so far: its latest claim for each period, and the claims of each list.
-type speech struct {
-	latest map[period]utterance
-	lists  map[string][]utterance
+// latestClaims is what a speaker has said so far: its latest claim for each period, and the claims of each list.
+type latestClaims struct {
+	latest map[period]parsedClaim
+	lists  map[string][]parsedClaim
 }
 
-func (s speech) add(u utterance) {
+func (s latestClaims) add(u parsedClaim) {
 	last, found := s.latest[u.period]
 	if !u.period.denies && (!found || u.Timestamp >= last.Timestamp) {
 		s.latest[u.period] = u
@@ -246,7 +246,7 @@ func (s speech) add(u utterance) {
 }
 
 // droppedValues returns up to MaxOwnClaims claims of before, one for each value that now does not state.
-func droppedValues(readings *measure.Reader, before, now []utterance) (dropped []v1.OwnClaim) {
+func droppedValues(readings *measure.Reader, before, now []parsedClaim) (dropped []v1.OwnClaim) {
 	stated := map[measure.Reading]bool{}
 	for _, u := range now {
 		stated[readings.Read(u.Object)] = true

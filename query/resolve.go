@@ -14,8 +14,8 @@ import (
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
-// Reading is what was read of one question.
-type Reading struct {
+// QuestionInput is what was read of one question.
+type QuestionInput struct {
 	lens.Input
 	// Settled is the decision on it, or nil.
 	Settled *v1.Settled
@@ -29,7 +29,7 @@ type Reading struct {
 
 // explain completes the explanation of an answer: with the voices if the reader wants them, and with
 // how they were read. The API calls every answer that took no scan one from aggregates.
-func (q *Reading) explain(a Ask, e *lens.Explanation) {
+func (q *QuestionInput) explain(a Ask, e *lens.Explanation) {
 	if a.Explain {
 		lens.Explain(q.Input, e)
 	}
@@ -40,7 +40,7 @@ func (q *Reading) explain(a Ask, e *lens.Explanation) {
 
 // resolve answers a question by a lens, with the voices if the reader wants an explanation. Every
 // answer comes from here.
-func (r Reader) resolve(a Ask, l lens.Lens) (q Reading, resolution *lens.Resolution, err error) {
+func (r Reader) resolve(a Ask, l lens.Lens) (q QuestionInput, resolution *lens.Resolution, err error) {
 	if q, err = r.InputFor(a, l, 0); err != nil {
 		return q, nil, err
 	}
@@ -53,7 +53,7 @@ func (r Reader) resolve(a Ask, l lens.Lens) (q Reading, resolution *lens.Resolut
 
 // fullInput reads the input of a question whose full answer says more than a
 // winner, and the receipt of what the lens of that name makes of it, if wanted.
-func (r Reader) fullInput(a Ask, name string) (in Reading, signed *v1.Receipt, err error) {
+func (r Reader) fullInput(a Ask, name string) (in QuestionInput, signed *v1.Receipt, err error) {
 	l, err := lens.Parse(name)
 	if err != nil {
 		return in, nil, err
@@ -84,7 +84,7 @@ func ResolveBy(l lens.Lens, in lens.Input) (*lens.Resolution, error) {
 
 // Input reads what a lens needs of a question: from sums where they can answer, else by a scan of
 // at most v1.MaxScannedClaims.
-func (r Reader) Input(a Ask, needs lens.Needs) (q Reading, err error) {
+func (r Reader) Input(a Ask, needs lens.Needs) (q QuestionInput, err error) {
 	if err := r.Share.Step(r.Ctx); err != nil {
 		return q, err
 	}
@@ -96,15 +96,15 @@ func (r Reader) Input(a Ask, needs lens.Needs) (q Reading, err error) {
 	if err != nil {
 		return q, err
 	}
-	q.Lens, rules.Description = a.standing(rules.Description)
+	q.Lens, rules.Description = a.lensAndRules(rules.Description)
 	if q.Lens != nil {
 		needs |= q.Lens.Needs()
 	}
-	var decided []ruled
+	var decided []decidedValue
 	if q.Settled, decided, err = r.decision(a, names, rules.Description); err != nil {
 		return q, err
 	}
-	if q.Settled != nil && a.heedsDecisions() {
+	if q.Settled != nil && a.decisionsApply() {
 		var cites bool
 		rules.Decision, cites = forLens(q.Settled, decided)
 		a.EverySource = a.EverySource || cites // the sums do not know what a cited source says
@@ -119,7 +119,7 @@ func (r Reader) Input(a Ask, needs lens.Needs) (q Reading, err error) {
 	}
 	q.Subject, q.Index, q.Parameters, q.Aliases = a.Filter.Subject, r.Index(), parameters(a, r), aliasNames(names, joins)
 	q.Terse = a.Terse
-	return q, r.provide(a, &q.Input, needs)
+	return q, r.addLensInputs(a, &q.Input, needs)
 }
 
 // Entity is the names that a question's subject is read under.
@@ -169,7 +169,7 @@ func (r Reader) RulesOf(a Ask, names []string) (rules lens.Rules, questions []as
 	}
 	answered := questions[:0:0]
 	for _, q := range questions {
-		if values, qualified, err := r.View.Outline(q.Subject, q.Predicate); err != nil {
+		if values, qualified, err := r.View.CountValues(q.Subject, q.Predicate); err != nil {
 			return rules, nil, err
 		} else if values+qualified > 0 {
 			answered = append(answered, q)
@@ -262,8 +262,8 @@ func (r Reader) pathOf(name string) string {
 	return ""
 }
 
-// provide reads what a lens needs besides the claims.
-func (r Reader) provide(a Ask, in *lens.Input, needs lens.Needs) (err error) {
+// addLensInputs reads what a lens needs besides the claims.
+func (r Reader) addLensInputs(a Ask, in *lens.Input, needs lens.Needs) (err error) {
 	if needs&lens.NeedsVotes != 0 {
 		if in.Votes, err = r.votesOn(in.Stated); err != nil {
 			return err
@@ -289,7 +289,7 @@ func (r Reader) provide(a Ask, in *lens.Input, needs lens.Needs) (err error) {
 func (r Reader) votesOn(claims []*assertion.Claim) (map[assertion.Hash][]assertion.Vote, error) {
 	on := map[assertion.Hash][]assertion.Vote{}
 	for _, claim := range claims {
-		votes, err := r.counted(claim.Hash)
+		votes, err := r.countedVotes(claim.Hash)
 		if err != nil {
 			return nil, err
 		}

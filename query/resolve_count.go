@@ -13,7 +13,7 @@ import (
 // count takes the cheapest way to the voices on some questions, which are one under several names:
 // the stored sums, a scan of a small question, or the prepared claims of a large one. The way depends
 // on the question and the request alone. What is in memory only saves steps that would fail or be cut short.
-func (r Reader) count(q *Reading, a Ask, questions []assertion.Question, rules lens.Rules, needs lens.Needs) (err error) {
+func (r Reader) count(q *QuestionInput, a Ask, questions []assertion.Question, rules lens.Rules, needs lens.Needs) (err error) {
 	plainly := r.Known == nil && !Narrowed(a.Filter) && !a.Filter.Transitions && !a.Filter.Void && !a.Explain && !a.Receipt
 	summable := plainly && len(questions) == 1 && needs&^(lens.NeedsTally|lens.NeedsNewest) == 0
 	preparable := plainly && needs&^(lens.NeedsTally|lens.NeedsNewest|lens.NeedsClaims) == 0
@@ -23,12 +23,12 @@ func (r Reader) count(q *Reading, a Ask, questions []assertion.Question, rules l
 			return err
 		}
 	}
-	var few *scanned
+	var few *scanResult
 	isSmall := func() (bool, error) {
 		if large != nil && large.Len() > SampledForSources || few != nil {
 			return false, nil
 		}
-		if crowded, err := r.isCrowded(a, questions); crowded || err != nil {
+		if crowded, err := r.exceedsSample(a, questions); crowded || err != nil {
 			return false, err
 		}
 		if few, err = r.scan(a, questions, SampledForSources); err != nil || few.truncated {
@@ -58,9 +58,9 @@ func (r Reader) count(q *Reading, a Ask, questions []assertion.Question, rules l
 	return err
 }
 
-// isCrowded reports whether a scan of SampledForSources claims would be cut short for certain. It looks only
+// exceedsSample reports whether a scan of SampledForSources claims would be cut short for certain. It looks only
 // for a terse read, such as that of the list of disputes, which is repeated after each write on the question.
-func (r Reader) isCrowded(a Ask, questions []assertion.Question) (crowded bool, err error) {
+func (r Reader) exceedsSample(a Ask, questions []assertion.Question) (crowded bool, err error) {
 	if !a.Terse || a.Filter.AsOf != nil {
 		return false, nil
 	}
@@ -129,7 +129,7 @@ func (r Reader) weighPrepared(a Ask, questions []assertion.Question, rules lens.
 
 // withoutScan answers from what the index keeps about a question, at a cost that does not grow with its
 // claims. It reports false if the claims have to be scanned.
-func (r Reader) withoutScan(q *Reading, a Ask, asked assertion.Question, rules lens.Rules, needs lens.Needs) (ok bool, err error) {
+func (r Reader) withoutScan(q *QuestionInput, a Ask, asked assertion.Question, rules lens.Rules, needs lens.Needs) (ok bool, err error) {
 	if rules.Description != nil && rules.Description.Changes { // the sums do not know the order of claims
 		return false, nil
 	}
@@ -148,7 +148,7 @@ func (r Reader) withoutScan(q *Reading, a Ask, asked assertion.Question, rules l
 
 // weighListed weighs the claims that the index lists for a question without sums. So every small
 // question is counted by lens.Weigh, whichever route asks.
-func (r Reader) weighListed(q *Reading, a Ask, asked assertion.Question, rules lens.Rules) (ok bool, err error) {
+func (r Reader) weighListed(q *QuestionInput, a Ask, asked assertion.Question, rules lens.Rules) (ok bool, err error) {
 	if _, plain, err := r.View.PlainClaims(asked.Subject, asked.Predicate); err != nil || !plain {
 		return false, err
 	}
@@ -156,13 +156,13 @@ func (r Reader) weighListed(q *Reading, a Ask, asked assertion.Question, rules l
 	if err != nil || truncated {
 		return false, err
 	}
-	q.Input, err = r.weigh(a, []assertion.Question{asked}, rules, &scanned{claims: claims})
+	q.Input, err = r.weigh(a, []assertion.Question{asked}, rules, &scanResult{claims: claims})
 	q.listed = true
 	return true, err
 }
 
 // sums reads the support of a question's values into q; false if the claims have to be read.
-func (r Reader) sums(q *Reading, a Ask, asked assertion.Question, rules lens.Rules, needs lens.Needs) (ok bool, err error) {
+func (r Reader) sums(q *QuestionInput, a Ask, asked assertion.Question, rules lens.Rules, needs lens.Needs) (ok bool, err error) {
 	a.Grouping.Path = r.pathOf
 	how := rules.Summing(asked.Predicate, a.Grouping)
 	how.NoListsOrCopies = true
@@ -223,21 +223,21 @@ func (r Reader) newestClaim(f assertion.Filter, tally *assertion.Tally) (newest 
 	return nil, true, nil
 }
 
-// scanned are the claims that a scan has selected, of those that it has read.
-type scanned struct {
+// scanResult are the claims that a scan has selected, of those that it has read.
+type scanResult struct {
 	claims    []*assertion.Claim
 	read      int
 	truncated bool
 }
 
 // scan reads up to most claims on some questions.
-func (r Reader) scan(a Ask, questions []assertion.Question, most int) (*scanned, error) {
-	s, most := new(scanned), min(most, a.scanLimit())
+func (r Reader) scan(a Ask, questions []assertion.Question, most int) (*scanResult, error) {
+	s, most := new(scanResult), min(most, a.scanLimit())
 	for _, q := range questions {
 		f := a.Filter
 		f.Subject, f.Predicate = q.Subject, q.Predicate
 		if f.AsOf != nil { // a claim that holds for a time may have been made later
-			_, qualified, err := r.View.Outline(q.Subject, q.Predicate)
+			_, qualified, err := r.View.CountValues(q.Subject, q.Predicate)
 			if err != nil {
 				return nil, err
 			}
@@ -256,7 +256,7 @@ func (r Reader) scan(a Ask, questions []assertion.Question, most int) (*scanned,
 }
 
 // weigh makes one input of the claims of a scan.
-func (r Reader) weigh(a Ask, questions []assertion.Question, rules lens.Rules, s *scanned) (in lens.Input, err error) {
+func (r Reader) weigh(a Ask, questions []assertion.Question, rules lens.Rules, s *scanResult) (in lens.Input, err error) {
 	if rules.Originals, err = r.originals(a, s.claims, rules.Description); err != nil {
 		return in, err
 	}

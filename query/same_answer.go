@@ -8,15 +8,15 @@ import (
 	"github.com/stemedb/stemedb/lens"
 )
 
-// Answered is an outcome with all of its shown values, of which an Answer lists only the first.
-type Answered struct {
+// FullOutcome is an outcome with all of its shown values, of which an Answer lists only the first.
+type FullOutcome struct {
 	*v1.Outcome
 	shown []lens.Value
 }
 
 // SameValues reports whether two answers to a question have the same shown values and winner, by
 // the rules of the later one's input. Which of several shown values is the winner does not matter.
-func SameValues(in *lens.Input, then, now Answered) bool {
+func SameValues(in *lens.Input, then, now FullOutcome) bool {
 	isNumber := func(v lens.Value) bool { return v.Object.Kind() == assertion.KindNumber }
 	if then.Answer.Unit != now.Answer.Unit && slices.ContainsFunc(then.shown, isNumber) {
 		return false
@@ -26,18 +26,18 @@ func SameValues(in *lens.Input, then, now Answered) bool {
 
 // Taken returns the values that a table takes from an answer. Of a tie that is the first value or list, unless the
 // predicate is described as having many values.
-func (q *Reading) Taken(j *lens.Judgement) []lens.Value {
+func (q *QuestionInput) Taken(j *lens.Judgement) []lens.Value {
 	if d := q.Rules.Description; len(j.Shown) > 1 && j.Shown[0].Verdict == lens.Tied && (d == nil || d.Values != assertion.ValuesMany) {
 		return lens.Alternative(j.Shown)
 	}
 	return j.Shown
 }
 
-func (a Answered) showsWinner() bool {
+func (a FullOutcome) showsWinner() bool {
 	return a.Winner != nil && slices.ContainsFunc(a.shown, func(v lens.Value) bool { return v.Object == *a.Winner })
 }
 
-func (a Answered) winner() []lens.Value {
+func (a FullOutcome) winner() []lens.Value {
 	if a.Winner == nil {
 		return nil
 	}

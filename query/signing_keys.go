@@ -68,7 +68,7 @@ func (r Reader) voidKeysInside() (_ []v1.VoidKey, err error) {
 	if r.Scope == "" || len(all) == 0 {
 		return all, nil
 	}
-	unrevoked := r.On(r.Whole.Supposing(nil).(View)) // which has the void co-signatures too
+	unrevoked := r.On(r.Whole.WithKeyHistory(nil).(View)) // which has the void co-signatures too
 	defer func() { err = errors.Join(err, unrevoked.Whole.Close()) }()
 	return paging.Keep(all, len(all), func(key v1.VoidKey) (bool, error) { return unrevoked.Inside.HasAgent(key.AgentID) })
 }

@@ -91,11 +91,11 @@ func (r Reader) SourceInfo(h assertion.Hash) (*v1.Source, error) {
 		return nil, &fault.Error{Code: v1.CodeNotFound, Field: "hash", Detail: "no source is registered under this hash and no claim rests on it",
 			Fix: "check the hash; register it with POST /v1/sources"}
 	}
-	return r.titled(FromSource(h, &record))
+	return r.withTitle(FromSource(h, &record))
 }
 
-// titled gives a source without a title or a URI the name of its texts, if it has any.
-func (r Reader) titled(source v1.Source) (_ *v1.Source, err error) {
+// withTitle gives a source without a title or a URI the name of its texts, if it has any.
+func (r Reader) withTitle(source v1.Source) (_ *v1.Source, err error) {
 	if source.Title == "" && source.URI == "" {
 		source.Title, err = r.View.TextName(source.Hash)
 	}
@@ -108,7 +108,7 @@ func (r Reader) KnownSource(h assertion.Hash) (*v1.Source, error) {
 	if err != nil {
 		return nil, err
 	}
-	source, err := r.titled(FromSource(h, &record))
+	source, err := r.withTitle(FromSource(h, &record))
 	if err != nil || !source.Registered && len(source.Changes) == 0 && source.Title == "" {
 		return nil, err
 	}

@@ -64,7 +64,7 @@ func (r Reader) ImportRecords(req ImportRequest) (*v1.ImportRecordsResponse, err
 	if err != nil {
 		return nil, err
 	}
-	return out, r.View.Made(req.ID, req.After, func(made cluster.Made) (bool, error) {
+	return out, r.View.WalkImportRecords(req.ID, req.After, func(made cluster.ImportRecord) (bool, error) {
 		if told, err := r.Inside.Tells(&assertion.Event{Commit: made.Commit, Kind: made.Entry.Kind(), Entry: made.Entry}); !told || err != nil {
 			return true, err
 		}

@@ -9,8 +9,8 @@ import (
 	"github.com/stemedb/stemedb/lens"
 )
 
-// unchosen is the lens of a request that names none. The standing rules of each predicate then apply.
-type unchosen struct{ lens.Lens }
+// defaultLens is the lens of a request that names none. The standing rules of each predicate then apply.
+type defaultLens struct{ lens.Lens }
 
 // ParseLens is lens.Parse for a request, in which assertion.DefaultLens stands for ParsedDefaultLens.
 func ParseLens(spec string) (lens.Lens, error) {
@@ -21,15 +21,15 @@ func ParseLens(spec string) (lens.Lens, error) {
 }
 
 // InputFor is Input for a lens, and for more than that needs. Reading.Lens is the one to resolve it by.
-func (r Reader) InputFor(a Ask, l lens.Lens, more lens.Needs) (Reading, error) {
+func (r Reader) InputFor(a Ask, l lens.Lens, more lens.Needs) (QuestionInput, error) {
 	a.lens = l
 	return r.Input(a, more)
 }
 
-// standing returns the lens for a question, and its description with only those standing rules that
+// lensAndRules returns the lens for a question, and its description with only those standing rules that
 // apply. A lens in the request outranks them all, and a filter outranks the preferred sources.
-func (a Ask) standing(d *assertion.Predicate) (lens.Lens, *assertion.Predicate) {
-	fallback, open := a.lens.(unchosen)
+func (a Ask) lensAndRules(d *assertion.Predicate) (lens.Lens, *assertion.Predicate) {
+	fallback, open := a.lens.(defaultLens)
 	l := a.lens
 	if open {
 		l = fallback.Lens
@@ -38,7 +38,7 @@ func (a Ask) standing(d *assertion.Predicate) (lens.Lens, *assertion.Predicate) 
 		return l, d
 	}
 	applied := *d
-	if !open && l != nil || !a.heedsDecisions() {
+	if !open && l != nil || !a.decisionsApply() {
 		applied.Prefer = nil
 	}
 	// A restore may have brought a lens that this version does not know.
@@ -50,7 +50,7 @@ func (a Ask) standing(d *assertion.Predicate) (lens.Lens, *assertion.Predicate) 
 }
 
 // addPreferred gives an input from sums the claims of the preferred sources.
-func (r Reader) addPreferred(q *Reading, asked assertion.Question, how assertion.Counting) error {
+func (r Reader) addPreferred(q *QuestionInput, asked assertion.Question, how assertion.Counting) error {
 	sources := q.Rules.Description.Preferred()
 	if sources == nil {
 		return nil
@@ -89,7 +89,7 @@ func (r Reader) addPreferredEditions(rules *lens.Rules, claims []*assertion.Clai
 }
 
 // RuleOf returns the standing rule that has chosen the shown values of a judgement, or nil.
-func (r Reader) RuleOf(q *Reading, j *lens.Judgement) (rule *v1.StandingRule, err error) {
+func (r Reader) RuleOf(q *QuestionInput, j *lens.Judgement) (rule *v1.StandingRule, err error) {
 	if p := j.Preferred; p != nil {
 		rule = &v1.StandingRule{Prefer: p.Source, Outvoted: p.Outvoted, Divided: p.Divided}
 		if hash := assertion.SourceNamed(p.Source); hash != SourceHash(p.Source) {
@@ -104,7 +104,7 @@ func (r Reader) RuleOf(q *Reading, j *lens.Judgement) (rule *v1.StandingRule, er
 }
 
 // addRule says in an answer which standing rule has chosen it. The lens knows a source only as the rule names it.
-func (r Reader) addRule(out *v1.Answer, q *Reading, j *lens.Judgement) (err error) {
+func (r Reader) addRule(out *v1.Answer, q *QuestionInput, j *lens.Judgement) (err error) {
 	out.Rule, err = r.RuleOf(q, j)
 	switch {
 	case out.Rule == nil || out.Reason == "":

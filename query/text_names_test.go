@@ -75,7 +75,7 @@ func copyOf(original *assertion.Assertion) func(*assertion.Assertion) {
 func TestTheRulesOfOldReceiptsCountEachTextByItself(t *testing.T) {
 	f := querytest.Empty(t)
 	f.Write(append(excerpt("", "page", "one", "90 m"), excerpt("", "page", "two", "90 m")...)...)
-	in := querytest.Run(f, func(r query.Reader, a query.Ask) (query.Reading, error) { return r.Input(a, lens.NeedsClaims) }, querytest.Ask("pier", "length"))
+	in := querytest.Run(f, func(r query.Reader, a query.Ask) (query.QuestionInput, error) { return r.Input(a, lens.NeedsClaims) }, querytest.Ask("pier", "length"))
 	for version, want := range map[int]uint64{lens.RulesV3: 2, lens.RulesV4: 1} {
 		if got := lens.Weigh("pier", "length", in.Stated, now, lens.Grouping{}, lens.Rules{Version: version}).Tally.Values[0].Voices(); got != want {
 			t.Errorf("the rules of version %d count %d voices", version, got)

@@ -42,7 +42,7 @@ func (r Reader) TruthState() (s TruthState, err error) {
 	if s.Model != nil {
 		slack := int(truthSlack * float64(s.Model.Claims))
 		later, more, err := r.View.Feed(assertion.EndOf(s.Model.Index), slack+1, assertion.KindAssertion)
-		if err != nil || !more && len(later) <= slack || !slices.ContainsFunc(later, teaches) {
+		if err != nil || !more && len(later) <= slack || !slices.ContainsFunc(later, isTrainingClaim) {
 			return s, err
 		}
 		note = "The truth model is older than many of the claims. The leader learns it again within an hour, and usually as soon as claims stop arriving."
@@ -74,7 +74,7 @@ func (r Reader) MissesTruth(resolution *lens.Resolution) bool {
 	return true
 }
 
-// teaches reports whether an event is a claim that a model would be learnt from.
-func teaches(e assertion.Event) bool {
+// isTrainingClaim reports whether an event is a claim that a model would be learnt from.
+func isTrainingClaim(e assertion.Event) bool {
 	return e.Claim != nil && !assertion.IsReserved(e.Claim.Predicate)
 }

@@ -104,9 +104,9 @@ type SumView interface {
 	Evidence(subject, predicate string, how assertion.Counting, groups [][]assertion.ObjectValue, sources, scannable int) ([]*assertion.Claim, bool, error)
 	// CountedFor returns the claims that count for some sources in such a count.
 	CountedFor(subject, predicate string, how assertion.Counting, sources []assertion.Hash) ([]*assertion.Claim, error)
-	// Outline says how many values a question has, and how many of its claims hold only for a
+	// CountValues says how many values a question has, and how many of its claims hold only for a
 	// time or deny a value. Both are 0 if no claim answers it.
-	Outline(subject, predicate string) (values, qualified uint64, err error)
+	CountValues(subject, predicate string) (values, qualified uint64, err error)
 	// PlainClaims counts the visible claims on a question, including those of retracted sources. It reports
 	// false if it cannot, or if one has several signers or is a copy, a denial or limited to a period.
 	PlainClaims(subject, predicate string) (claims int, plain bool, err error)
@@ -117,19 +117,19 @@ type SumView interface {
 	// SeveralValues returns up to limit questions of subjects with a prefix that have several values
 	// now, whatever time the view is of.
 	SeveralValues(prefix string, limit int) ([]assertion.Question, error)
-	// Since counts the claims on a question that came after a position in the log and have a
+	// CountSince counts the claims on a question that came after a position in the log and have a
 	// timestamp up to until. It stops at most.
-	Since(subject, predicate string, after assertion.Position, until uint64, most int) (int, error)
-	// Opinions is how many values an agent gives on a question.
-	Opinions(subject, predicate string, agent assertion.AgentID) (values uint64, err error)
-	// Statements is how many values the signers of a source give on a question, added up.
-	Statements(subject, predicate string, source assertion.Hash) (uint64, error)
-	// WalkSaid visits the visible claims of an agent on the question and the source of a, newest first.
+	CountSince(subject, predicate string, after assertion.Position, until uint64, most int) (int, error)
+	// CountAgentValues is how many values an agent gives on a question.
+	CountAgentValues(subject, predicate string, agent assertion.AgentID) (values uint64, err error)
+	// CountSourceStatements is how many values the signers of a source give on a question, added up.
+	CountSourceStatements(subject, predicate string, source assertion.Hash) (uint64, error)
+	// WalkOwnClaims visits the visible claims of an agent on the question and the source of a, newest first.
 	// Those with a period or a denial are among them only if qualified is set.
-	WalkSaid(a *assertion.Assertion, agent assertion.AgentID, qualified bool, scan int, visit func(*assertion.Claim) bool) error
-	// WalkOthers visits the visible claims of an agent on the question of a that state another value,
+	WalkOwnClaims(a *assertion.Assertion, agent assertion.AgentID, qualified bool, scan int, visit func(*assertion.Claim) bool) error
+	// WalkOwnOtherValues visits the visible claims of an agent on the question of a that state another value,
 	// apart from those on its source that are not newer.
-	WalkOthers(a *assertion.Assertion, agent assertion.AgentID, scan int, visit func(*assertion.Claim) bool) error
+	WalkOwnOtherValues(a *assertion.Assertion, agent assertion.AgentID, scan int, visit func(*assertion.Claim) bool) error
 }
 
 // NameView lists subjects and predicates, with their spellings and aliases.
@@ -267,8 +267,8 @@ type ImportView interface {
 	Unfinished() ([]*cluster.Stage, error)
 	// SentClaims visits the claims that a plain import has stored after a position, until visit returns false.
 	SentClaims(id assertion.Hash, after assertion.Position, visit func(*assertion.Claim) bool) error
-	// Made visits the aliases, descriptions and editions that an import has stored, or that a job owns.
-	Made(id assertion.Hash, after assertion.Position, visit func(cluster.Made) (bool, error)) error
+	// WalkImportRecords visits the aliases, descriptions and editions that an import has stored, or that a job owns.
+	WalkImportRecords(id assertion.Hash, after assertion.Position, visit func(cluster.ImportRecord) (bool, error)) error
 }
 
 // TrustView reads what trust in agents is computed from.
@@ -288,9 +288,9 @@ type KeyView interface {
 	LacksSums() bool
 	// Work says how far the claims have been counted again after changes of keys.
 	Work() cluster.Work
-	// Supposing returns a View of the same state under another history. Like a view of the past, it
+	// WithKeyHistory returns a View of the same state under another history. Like a view of the past, it
 	// cannot answer from sums. It is to be closed first.
-	Supposing(keys *assertion.KeyHistory) io.Closer
+	WithKeyHistory(keys *assertion.KeyHistory) io.Closer
 }
 
 // ComputedView reads the results of background computations.
@@ -310,9 +310,9 @@ type QuarantineView interface {
 	Pending() uint64
 	// ReviewsOf returns the reviews of one claim, in log order.
 	ReviewsOf(claim assertion.Hash) ([]assertion.Recorded[*assertion.Decision], error)
-	// Found returns the visible claims on a question in which the content defence found
+	// ClaimsWithFindings returns the visible claims on a question in which the content defence found
 	// something, the newest for each value.
-	Found(subject, predicate string) ([]*assertion.Claim, error)
+	ClaimsWithFindings(subject, predicate string) ([]*assertion.Claim, error)
 }
 
 // LogView reads changes in the order of the log.

@@ -148,8 +148,8 @@ type ReadIndexRequest struct {
 	Term   uint64 `cbor:"4,keyasint,omitempty"`
 	// Renewal says that the node only measures its lag, and that no client waits. Standing is
 	// sent with it.
-	Renewal  bool             `cbor:"5,keyasint,omitempty"`
-	Standing cluster.Standing `cbor:"6,keyasint,omitzero"`
+	Renewal  bool               `cbor:"5,keyasint,omitempty"`
+	Standing cluster.SelfReport `cbor:"6,keyasint,omitzero"`
 }
 
 // ReadIndexResponse is a read index. The key 1 was reserved for a term; it stays

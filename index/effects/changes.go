@@ -25,7 +25,7 @@ type View interface {
 	WalkStored(source assertion.Hash, after, until uint64, most int, visit func(*assertion.Claim)) (all bool, err error)
 	WalkUnder(source assertion.Hash, predicate string, most int, visit func(*assertion.Claim)) (all bool, err error)
 	Keys() *assertion.KeyHistory
-	Rekeyed(before, after *assertion.KeyHistory, full func() bool, claim func(*assertion.Claim), entry func(assertion.Recorded[assertion.Entry]) error) error
+	WalkKeyChange(before, after *assertion.KeyHistory, full func() bool, claim func(*assertion.Claim), entry func(assertion.Recorded[assertion.Entry]) error) error
 }
 
 // Changes names what some events may have changed in the aspects that are Wanted.
@@ -51,7 +51,7 @@ type Changes struct {
 	// Lists are steps whose claims an edition has withdrawn. The follower calls WalkList for each.
 	Lists []assertion.Hash
 	// KeyChanges are the positions of successions and revocations. One may bear on any number of
-	// claims, so a follower calls AddRekeyed for it, or walks them at its own pace.
+	// claims, so a follower calls AddKeyChange for it, or walks them at its own pace.
 	KeyChanges []assertion.Position
 	Everything bool
 }
@@ -173,13 +173,13 @@ func (c *Changes) addHearsay(v View, source assertion.Hash, before assertion.Pos
 	return err
 }
 
-// AddRekeyed adds what differs between a history of keys and the one that follows from one more
+// AddKeyChange adds what differs between a history of keys and the one that follows from one more
 // change. Soon after there are more than most questions, it stops and says Everything.
-func (c *Changes) AddRekeyed(ctx context.Context, v View, before, after *assertion.KeyHistory, most int) error {
+func (c *Changes) AddKeyChange(ctx context.Context, v View, before, after *assertion.KeyHistory, most int) error {
 	imported, renews := map[assertion.Hash]bool{}, c.Renews
 	c.Renews = nil // the view does not tell which edition a void one had replaced
 	defer func() { c.Renews = renews }()
-	err := v.Rekeyed(before, after, func() bool { return len(c.Questions) > most || ctx.Err() != nil }, c.touchClaim,
+	err := v.WalkKeyChange(before, after, func() bool { return len(c.Questions) > most || ctx.Err() != nil }, c.touchClaim,
 		func(e assertion.Recorded[assertion.Entry]) error {
 			if step, ok := e.Entry.(*assertion.ImportStep); ok && c.Wanted&Imports != 0 && !imported[step.Source] {
 				imported[step.Source] = true

@@ -53,7 +53,7 @@ func changesOf(t *testing.T, story indextest.Story, wanted effects.Aspect, most 
 	}
 	for _, at := range c.KeyChanges {
 		before, after := view.Keys().Around(at)
-		if err := c.AddRekeyed(t.Context(), view, before, after, most); err != nil {
+		if err := c.AddKeyChange(t.Context(), view, before, after, most); err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -148,13 +148,13 @@ func TestAClaimThatTheViewLacksMayBeOnAnyQuestion(t *testing.T) {
 	}
 }
 
-func TestRekeyingEndsWithItsContext(t *testing.T) {
+func TestAddKeyChangeEndsWithItsContext(t *testing.T) {
 	story := toldUpTo(t, "a revocation")
 	ctx, cancel := context.WithCancel(t.Context())
 	cancel()
 	view := story.Present()
 	before, after := view.Keys().Around(assertion.Position{Index: story.Entries})
-	if err := new(effects.Changes).AddRekeyed(ctx, view, before, after, 10); !errors.Is(err, context.Canceled) {
+	if err := new(effects.Changes).AddKeyChange(ctx, view, before, after, 10); !errors.Is(err, context.Canceled) {
 		t.Errorf("got %v", err)
 	}
 }

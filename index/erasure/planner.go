@@ -123,7 +123,7 @@ func (p *Planner) Mentions(text string) bool { return p.names.anywhere.Mentions(
 func (p *Planner) Next(ctx context.Context, view View) (*Plan, error) {
 	p.scopes = p.scopes[:0]
 	for _, prefix := range p.request.Prefixes {
-		p.scopes = append(p.scopes, scope.New(ctx, view, prefix, new(scope.Memory)))
+		p.scopes = append(p.scopes, scope.New(ctx, view, prefix, new(scope.Cache)))
 	}
 	missing := map[assertion.Hash]error{}
 	for _, h := range p.request.Claims {

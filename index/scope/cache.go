@@ -10,34 +10,34 @@ import (
 // remembered bounds the findings in a Memory.
 const remembered = 1 << 16
 
-// Memory keeps what takes long to find out and stays true in later states. The zero value is empty,
+// Cache keeps what takes long to find out and stays true in later states. The zero value is empty,
 // and it is safe for concurrent use.
-type Memory struct {
+type Cache struct {
 	mu    sync.Mutex
-	found map[finding]assertion.Hash
+	found map[memoKey]assertion.Hash
 }
 
-// finding is about a source, whose first claim is remembered, or about a step of an import and the
+// memoKey is about a source, whose first claim is remembered, or about a step of an import and the
 // hash of a prefix that has all its claims.
-type finding struct {
+type memoKey struct {
 	about  assertion.Hash
 	prefix uint64
 }
 
 var prefixSeed = maphash.MakeSeed()
 
-func (m *Memory) get(f finding) (assertion.Hash, bool) {
+func (m *Cache) get(f memoKey) (assertion.Hash, bool) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	h, ok := m.found[f]
 	return h, ok
 }
 
-func (m *Memory) put(f finding, h assertion.Hash) {
+func (m *Cache) put(f memoKey, h assertion.Hash) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
 	if m.found == nil || len(m.found) == remembered {
-		m.found = map[finding]assertion.Hash{}
+		m.found = map[memoKey]assertion.Hash{}
 	}
 	m.found[f] = h
 }

@@ -16,7 +16,7 @@ func TestAScopeIsToldOfEveryKindThatIsItsOwn(t *testing.T) {
 	forAll := strings.Fields("node_key erasure")
 	forNoScope := strings.Fields("endorsement seeds trust truth clock api_key sign_out act tombstone")
 	for _, prefix := range []string{kindtest.Team, "other/", "nobody/"} {
-		s, told := scope.New(t.Context(), story.Present(), prefix, new(scope.Memory)), map[assertion.Kind]bool{}
+		s, told := scope.New(t.Context(), story.Present(), prefix, new(scope.Cache)), map[assertion.Kind]bool{}
 		for _, e := range story.Events(0) {
 			tells, err := s.Tells(&e)
 			if err != nil {

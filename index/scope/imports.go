@@ -61,7 +61,7 @@ func (s *Scope) HasStep(step *assertion.ImportStep) (bool, error) {
 
 // listed reports whether a step lists claims of the prefix, and whether it lists any others.
 func (s *Scope) listed(step *assertion.ImportStep) (inside, outside bool, _ error) {
-	key := finding{step.Hash(), maphash.String(prefixSeed, s.prefix)}
+	key := memoKey{step.Hash(), maphash.String(prefixSeed, s.prefix)}
 	if _, known := s.memory.get(key); known {
 		return true, false, nil
 	}

@@ -30,24 +30,24 @@ type Scope struct {
 	ctx    context.Context
 	view   View
 	prefix string
-	memory *Memory
+	memory *Cache
 	// seen is what occurs in the first walked claims of the prefix, which are all if complete is set.
-	seen     map[part]bool
+	seen     map[claimPart]bool
 	walked   int
 	complete bool
 	imports  map[assertion.Hash]bool
 }
 
-// part is something that occurs in claims. One of its fields is set.
-type part struct {
+// claimPart is something that occurs in claims. One of its fields is set.
+type claimPart struct {
 	agent         assertion.AgentID
 	source, epoch assertion.Hash
 	predicate     string
 }
 
 // New returns the part of a view that belongs to a prefix. Its methods fail once ctx has ended.
-func New(ctx context.Context, view View, prefix string, memory *Memory) *Scope {
-	return &Scope{ctx: ctx, view: view, prefix: prefix, memory: memory, seen: map[part]bool{}, imports: map[assertion.Hash]bool{}}
+func New(ctx context.Context, view View, prefix string, memory *Cache) *Scope {
+	return &Scope{ctx: ctx, view: view, prefix: prefix, memory: memory, seen: map[claimPart]bool{}, imports: map[assertion.Hash]bool{}}
 }
 
 // Everything is the scope of the empty prefix. It has no view, and so no Source.
@@ -91,23 +91,23 @@ func (s *Scope) HasClaim(h assertion.Hash) (bool, error) {
 
 // HasAgent reports whether an agent has signed a claim of the prefix.
 func (s *Scope) HasAgent(agent assertion.AgentID) (bool, error) {
-	return s.occurs(part{agent: agent}, &assertion.Filter{Agent: &agent})
+	return s.occurs(claimPart{agent: agent}, &assertion.Filter{Agent: &agent})
 }
 
 // HasPredicate reports whether a claim of the prefix has a predicate.
 func (s *Scope) HasPredicate(name string) (bool, error) {
-	return s.occurs(part{predicate: name}, &assertion.Filter{Predicate: name})
+	return s.occurs(claimPart{predicate: name}, &assertion.Filter{Predicate: name})
 }
 
 // Cites reports whether a claim of the prefix rests on a source.
 func (s *Scope) Cites(source assertion.Hash) (bool, error) {
-	return s.occurs(part{source: source}, &assertion.Filter{Source: &source})
+	return s.occurs(claimPart{source: source}, &assertion.Filter{Source: &source})
 }
 
 // HasEpoch reports whether a claim of the prefix names an epoch, or one that it has superseded.
 func (s *Scope) HasEpoch(h assertion.Hash) (bool, error) {
 	for at := &h; at != nil; {
-		if named, err := s.occurs(part{epoch: *at}, nil); named || err != nil {
+		if named, err := s.occurs(claimPart{epoch: *at}, nil); named || err != nil {
 			return named, err
 		}
 		epoch, err := s.view.Epoch(*at)
@@ -131,7 +131,7 @@ func inAnyState(f assertion.Filter) assertion.Filter {
 // occurs reports whether a claim of the prefix has a part. It reads in turn, and further each time,
 // the claims of the prefix and those that an index lists for the part, so it costs about as much as
 // the shorter of the two.
-func (s *Scope) occurs(p part, indexed *assertion.Filter) (found bool, err error) {
+func (s *Scope) occurs(p claimPart, indexed *assertion.Filter) (found bool, err error) {
 	if s.prefix == "" {
 		return true, nil
 	}
@@ -162,12 +162,12 @@ func (s *Scope) walk(scan int) (err error) {
 	}
 	s.walked = scan
 	s.complete, err = s.view.Walk(inAnyState(assertion.Filter{Subject: s.prefix, SubjectPrefix: true}), scan, func(c *assertion.Claim) bool {
-		s.seen[part{source: c.SourceHash}], s.seen[part{source: c.NamedSource()}], s.seen[part{predicate: c.Predicate}] = true, true, true
+		s.seen[claimPart{source: c.SourceHash}], s.seen[claimPart{source: c.NamedSource()}], s.seen[claimPart{predicate: c.Predicate}] = true, true, true
 		for i := range c.Signatures {
-			s.seen[part{agent: c.Signatures[i].AgentID}] = true
+			s.seen[claimPart{agent: c.Signatures[i].AgentID}] = true
 		}
 		if c.Epoch != nil {
-			s.seen[part{epoch: *c.Epoch}] = true
+			s.seen[claimPart{epoch: *c.Epoch}] = true
 		}
 		return s.ctx.Err() == nil
 	})

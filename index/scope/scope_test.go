@@ -23,7 +23,7 @@ const now = 1_800_000_000
 type teams struct {
 	*testing.T
 	log    *indextest.Log
-	memory scope.Memory
+	memory scope.Cache
 }
 
 func newTeams(t *testing.T) *teams { return &teams{T: t, log: indextest.New(t, now)} }

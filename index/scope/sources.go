@@ -62,7 +62,7 @@ func (s *Scope) Source(h assertion.Hash) (out assertion.SourceRecord, err error)
 // Common returns the description of a source for readers of all subjects, or nil. That of a restricted key
 // counts only if it cannot change what stands behind another team's answers: its team has cited the
 // source first or nobody has, and no other team did when it was written.
-func Common(view View, memory *Memory, source assertion.Hash) (*description, error) {
+func Common(view View, memory *Cache, source assertion.Hash) (*description, error) {
 	var counted, others assertion.SourceRecord
 	err := view.Descriptions(source, func(d description) (bool, error) {
 		counts, err := countsForAll(view, memory, d)
@@ -82,7 +82,7 @@ func Common(view View, memory *Memory, source assertion.Hash) (*description, err
 	return counted.Source, err
 }
 
-func countsForAll(view View, memory *Memory, d description) (bool, error) {
+func countsForAll(view View, memory *Cache, d description) (bool, error) {
 	if d.Authority == "" || strings.HasPrefix(d.Authority, onlyFor) {
 		return d.Authority == "", nil
 	}
@@ -207,13 +207,13 @@ func (s *Scope) CitedFirst(source assertion.Hash) (bool, error) {
 	return first, err
 }
 
-func citedFirst(view View, memory *Memory, source assertion.Hash, prefix string) (first, cited bool, _ error) {
+func citedFirst(view View, memory *Cache, source assertion.Hash, prefix string) (first, cited bool, _ error) {
 	if owner, err := view.PinnedOwner(source); err != nil {
 		return false, true, err
 	} else if owner != nil {
 		return prefix == "" || slices.Contains(owner.Marks, assertion.OwnerMark(source, prefix)), true, nil
 	}
-	if h, ok := memory.get(finding{about: source}); ok {
+	if h, ok := memory.get(memoKey{about: source}); ok {
 		if claim, err := view.Get(h); !errors.Is(err, cluster.ErrNotFound) {
 			return err == nil && strings.HasPrefix(claim.Subject, prefix), true, err
 		}
@@ -222,6 +222,6 @@ func citedFirst(view View, memory *Memory, source assertion.Hash, prefix string)
 	if claim == nil || err != nil {
 		return false, false, err
 	}
-	memory.put(finding{about: source}, claim.Hash)
+	memory.put(memoKey{about: source}, claim.Hash)
 	return strings.HasPrefix(claim.Subject, prefix), true, nil
 }

@@ -196,10 +196,10 @@ func (f *follower) spread(ctx context.Context, c *changes) error {
 		}
 	}
 	for _, at := range c.KeyChanges {
-		var walk *index.Rekeying
+		var walk *index.KeyChangeWalk
 		err := inViews(func(view *index.View) (bool, error) {
 			if walk == nil {
-				walk = index.NewRekeying(view.Keys().Around(at))
+				walk = index.NewKeyChangeWalk(view.Keys().Around(at))
 			}
 			return walk.Next(view, func(claim *assertion.Claim) { c.Touch(claim.Subject, claim.Predicate) })
 		})

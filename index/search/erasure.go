@@ -66,20 +66,20 @@ func (x *Index) retire() error {
 	return discard(x.config.Dir)
 }
 
-// standIn is the index from before an erasure. It answers searches until the new index has
+// previousIndex is the index from before an erasure. It answers searches until the new index has
 // caught up, and hands over its embeddings, which are slow to make and may cost money.
-type standIn struct {
+type previousIndex struct {
 	*follower
 	fingerprint embedding.Fingerprint
 	// stop returns once it no longer follows the store.
 	stop func()
 }
 
-// startStandIn sets x.standIn if there is a retired index that can be used, and removes one that
+// openPrevious sets x.standIn if there is a retired index that can be used, and removes one that
 // cannot. The files of one that was open a moment ago need no check.
-func (x *Index) startStandIn(ctx context.Context, wasOpen bool) error {
+func (x *Index) openPrevious(ctx context.Context, wasOpen bool) error {
 	dir := x.config.Dir + retiredSuffix
-	if there, _ := ownfiles.Exists(dir); !there || x.standIn != nil {
+	if there, _ := ownfiles.Exists(dir); !there || x.previous != nil {
 		return nil
 	}
 	f := &follower{Index: x, retired: true}
@@ -100,16 +100,16 @@ func (x *Index) startStandIn(ctx context.Context, wasOpen bool) error {
 		return discard(dir)
 	}
 	if err == nil {
-		x.standIn = f.serveRetired(ctx)
+		x.previous = f.serveRetired(ctx)
 	}
 	return ctx.Err()
 }
 
 // serveRetired has a retired index follow the store.
-func (f *follower) serveRetired(ctx context.Context) *standIn {
+func (f *follower) serveRetired(ctx context.Context) *previousIndex {
 	ctx, cancel := context.WithCancel(ctx)
 	var workers sync.WaitGroup
-	s := &standIn{follower: f, fingerprint: f.at.Fingerprint, stop: func() { cancel(); workers.Wait() }}
+	s := &previousIndex{follower: f, fingerprint: f.at.Fingerprint, stop: func() { cancel(); workers.Wait() }}
 	if !f.at.Built {
 		return s
 	}
@@ -126,19 +126,19 @@ func (f *follower) serveRetired(ctx context.Context) *standIn {
 	return s
 }
 
-// closeStandIn closes the stand-in, if there is one, and leaves its files.
-func (x *Index) closeStandIn() {
-	if s := x.standIn; s != nil {
+// closePrevious closes the stand-in, if there is one, and leaves its files.
+func (x *Index) closePrevious() {
+	if s := x.previous; s != nil {
 		s.stop()
 		x.withdraw(s.open)
 		_ = s.open.Close() // nothing that it failed to save is needed
-		x.standIn = nil
+		x.previous = nil
 	}
 }
 
 // takeOver builds the index if that is necessary, and then replaces and deletes the stand-in.
 func (f *follower) takeOver(ctx context.Context) error {
-	old := f.standIn
+	old := f.previous
 	if err := f.buildWith(ctx, old); err != nil || old == nil {
 		return err
 	}
@@ -152,7 +152,7 @@ func (f *follower) takeOver(ctx context.Context) error {
 	}
 	old.stop()
 	f.publish(f.open, reached, true)
-	f.closeStandIn()
+	f.closePrevious()
 	if err := discard(f.config.Dir + retiredSuffix); err != nil {
 		return fmt.Errorf("remove the search index from before an erasure: %w", err)
 	}
@@ -160,7 +160,7 @@ func (f *follower) takeOver(ctx context.Context) error {
 }
 
 // buildWith is build with the embeddings of a stand-in. Those that it lacks are fetched again.
-func (f *follower) buildWith(ctx context.Context, old *standIn) error {
+func (f *follower) buildWith(ctx context.Context, old *previousIndex) error {
 	if old == nil {
 		return f.build(ctx)
 	}

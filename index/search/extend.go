@@ -52,7 +52,7 @@ func (a addition) read(view *index.View) (*assertion.Claim, error) {
 }
 
 // toBeRead leaves out the questions that will probably be extended.
-func (u *revision) toBeRead(questions []assertion.Question) []assertion.Question {
+func (u *pendingBatch) toBeRead(questions []assertion.Question) []assertion.Question {
 	if u.before.supplements().IsEmpty() {
 		return questions
 	}
@@ -63,7 +63,7 @@ func (u *revision) toBeRead(questions []assertion.Question) []assertion.Question
 
 // summarize removes the supplements of a question that was read again, and replaces its last summary.
 // That is nil if it had none, and f if the question has no document any more.
-func (u *revision) summarize(id string, last *summary, f *facts) error {
+func (u *pendingBatch) summarize(id string, last *summary, f *facts) error {
 	for n := 1; last != nil && n <= last.Supplements; n++ {
 		u.batch.Delete(supplementID(id, n))
 	}
@@ -76,7 +76,7 @@ func (u *revision) summarize(id string, last *summary, f *facts) error {
 	return nil
 }
 
-func (u *revision) putSummary(id string, s *summary) error {
+func (u *pendingBatch) putSummary(id string, s *summary) error {
 	u.at.Format = supplementedFormat
 	u.batch.Add(flagSupplement)
 	return u.put(summaryID(id), s)
@@ -127,7 +127,7 @@ func (s *summary) admits(c *assertion.Claim, embeds bool) bool {
 
 // extend adds the new claims of a question to its document, and reads no others. It reports false, and
 // has done nothing, if the question has to be read again.
-func (u *revision) extend(q assertion.Question, s *summary) (extended bool, err error) {
+func (u *pendingBatch) extend(q assertion.Question, s *summary) (extended bool, err error) {
 	added := slices.DeleteFunc(u.added[q], func(a addition) bool { return a.at.Index <= s.Read })
 	if len(added) == 0 {
 		return true, nil

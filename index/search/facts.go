@@ -14,7 +14,7 @@ type View interface {
 	Get(h assertion.Hash) (*assertion.Claim, error)
 	Claims(f assertion.Filter, most, scan int) (claims []*assertion.Claim, scanned int, truncated bool, err error)
 	Newest(subject, predicate string, most, scan int) (claims []*assertion.Claim, truncated bool, err error)
-	Outline(subject, predicate string) (values, qualified uint64, err error)
+	CountValues(subject, predicate string) (values, qualified uint64, err error)
 	Support(subject, predicate string, at uint64, how assertion.Counting) (*assertion.Tally, bool, error)
 	Aliases(name string) ([]string, []assertion.Recorded[*assertion.Alias], error)
 	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
@@ -86,7 +86,7 @@ func (r *factReader) read(q assertion.Question) (*facts, error) {
 }
 
 func (r *factReader) readClaims(f *facts) error {
-	values, qualified, err := r.view.Outline(f.Subject, f.Predicate)
+	values, qualified, err := r.view.CountValues(f.Subject, f.Predicate)
 	if err != nil || values+qualified == 0 {
 		return err
 	}

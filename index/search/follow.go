@@ -51,7 +51,7 @@ func (x *Index) follow(ctx context.Context, retired bool) (err error) {
 	if err := x.waitForDisk(ctx); err != nil {
 		return err
 	}
-	if err := x.startStandIn(ctx, retired); err != nil {
+	if err := x.openPrevious(ctx, retired); err != nil {
 		return err
 	}
 	for retired && x.config.Erasing != nil && x.config.Erasing() {

@@ -84,7 +84,7 @@ type Index struct {
 	// claimsRead and claimsStored are what Progress returns.
 	claimsRead, claimsStored atomic.Uint64
 
-	standIn *standIn // of the goroutine run; nil unless an erasure is being purged
+	previous *previousIndex // of the goroutine run; nil unless an erasure is being purged
 
 	mu      sync.Mutex
 	engine  *engine       // nil while it cannot be searched
@@ -234,7 +234,7 @@ func (x *Index) run(ctx context.Context) {
 			return
 		}
 	}
-	defer x.closeStandIn()
+	defer x.closePrevious()
 	var retired bool
 	for pause := firstRetry; ; pause = min(2*pause, lastRetry) {
 		began := time.Now()

@@ -84,8 +84,8 @@ func (t *topK) sorted() []ranked {
 // sets can double with each word.
 const fewWords = 8
 
-// gain is what matching a word in one way adds to a score.
-type gain struct {
+// termScore is what matching a word in one way adds to a score.
+type termScore struct {
 	docs  *roaring.Bitmap
 	score float32
 }
@@ -103,26 +103,26 @@ func (m *matcher) rank(docs *roaring.Bitmap, limit int) []ranked {
 }
 
 // gains has those of each word that matches anything. Both are sorted, the highest first.
-func (m *matcher) gains() (words [][]gain) {
-	highestFirst := func(a, b gain) int { return cmp.Compare(b.score, a.score) }
+func (m *matcher) gains() (words [][]termScore) {
+	highestFirst := func(a, b termScore) int { return cmp.Compare(b.score, a.score) }
 	for _, w := range m.words {
 		if len(w.clauses) == 0 {
 			continue
 		}
-		importance, gains := m.importance(w), make([]gain, len(w.clauses))
+		importance, gains := m.importance(w), make([]termScore, len(w.clauses))
 		for i, c := range w.clauses {
-			gains[i] = gain{c.docs, float32(importance * c.weight)}
+			gains[i] = termScore{c.docs, float32(importance * c.weight)}
 		}
 		slices.SortFunc(gains, highestFirst)
 		words = append(words, gains)
 	}
-	slices.SortStableFunc(words, func(a, b []gain) int { return highestFirst(a[0], b[0]) })
+	slices.SortStableFunc(words, func(a, b []termScore) int { return highestFirst(a[0], b[0]) })
 	return words
 }
 
 // split divides documents that have one score so far by how they match the next word, and
 // drops each set that the remaining words cannot lift among the best.
-func (t *topK) split(docs *roaring.Bitmap, words [][]gain, score float32) {
+func (t *topK) split(docs *roaring.Bitmap, words [][]termScore, score float32) {
 	if !t.admits(highest(score, words)) {
 		return
 	}
@@ -148,7 +148,7 @@ func (t *topK) split(docs *roaring.Bitmap, words [][]gain, score float32) {
 }
 
 // highest is the most that some words can make of a score.
-func highest(score float32, words [][]gain) float64 {
+func highest(score float32, words [][]termScore) float64 {
 	for _, gains := range words {
 		score += gains[0].score
 	}
@@ -156,7 +156,7 @@ func highest(score float32, words [][]gain) float64 {
 }
 
 // accumulate scores every document, at a cost that is linear in the words.
-func (t *topK) accumulate(docs *roaring.Bitmap, words [][]gain) {
+func (t *topK) accumulate(docs *roaring.Bitmap, words [][]termScore) {
 	scores := make([]float32, t.snapshot.size)
 	for _, gains := range words {
 		left := docs.Clone()

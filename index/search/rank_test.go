@@ -46,7 +46,7 @@ func TestRankingEqualsSortingEverything(t *testing.T) {
 		for doc := range docs.Iterate {
 			var score float32
 			for _, gains := range words {
-				if i := slices.IndexFunc(gains, func(g gain) bool { return g.docs.Contains(doc) }); i >= 0 {
+				if i := slices.IndexFunc(gains, func(g termScore) bool { return g.docs.Contains(doc) }); i >= 0 {
 					score += gains[i].score
 				}
 			}

@@ -19,7 +19,7 @@ import (
 type Snapshot struct {
 	engine   *engine
 	stored   *segments.Snapshot
-	parts    []part
+	parts    []segmentPart
 	size     uint32 // above every document number
 	index    uint64
 	outdated bool
@@ -31,17 +31,17 @@ type Snapshot struct {
 	err error
 }
 
-// part is one segment, whose documents are numbered from base.
-type part struct {
+// segmentPart is one segment, whose documents are numbered from base.
+type segmentPart struct {
 	segments.Part
 	base uint32
 }
 
 func (e *engine) snapshot() *Snapshot {
 	s := &Snapshot{engine: e, stored: e.Snapshot()}
-	s.parts = make([]part, len(s.stored.Parts))
+	s.parts = make([]segmentPart, len(s.stored.Parts))
 	for i, p := range s.stored.Parts {
-		s.parts[i] = part{p, s.size}
+		s.parts[i] = segmentPart{p, s.size}
 		s.size += p.Len()
 	}
 	return s
@@ -78,11 +78,11 @@ func (s *Snapshot) read(lookups func() error) error {
 }
 
 // finder adds documents of one segment to a set, by their numbers in it.
-type finder func(p *part, into *roaring.Bitmap)
+type finder func(p *segmentPart, into *roaring.Bitmap)
 
 // collect unites the live documents that find adds for each segment.
 func (s *Snapshot) collect(find finder) *roaring.Bitmap {
-	return s.unite(func(p *part, into *roaring.Bitmap) {
+	return s.unite(func(p *segmentPart, into *roaring.Bitmap) {
 		find(p, into)
 		if !into.IsEmpty() {
 			into.AndNot(p.Deleted)
@@ -124,7 +124,7 @@ func (s *Snapshot) all() *roaring.Bitmap {
 func (s *Snapshot) with(terms ...string) *roaring.Bitmap { return s.collect(postings(terms)) }
 
 func postings(terms []string) finder {
-	return func(p *part, into *roaring.Bitmap) {
+	return func(p *segmentPart, into *roaring.Bitmap) {
 		for _, term := range terms {
 			p.Postings(term).AddTo(into)
 		}
@@ -133,7 +133,7 @@ func postings(terms []string) finder {
 
 // between returns the documents with a term from first to last, both included.
 func (s *Snapshot) between(first, last string) *roaring.Bitmap {
-	return s.collect(func(p *part, into *roaring.Bitmap) {
+	return s.collect(func(p *segmentPart, into *roaring.Bitmap) {
 		for _, docs := range p.Terms(first, last, nil) {
 			docs.AddTo(into)
 		}
@@ -158,7 +158,7 @@ func (s *Snapshot) partOf(doc uint32) int {
 	return sort.Search(len(s.parts), func(i int) bool { return s.parts[i].base > doc }) - 1
 }
 
-func (s *Snapshot) locate(doc uint32) (p *part, local uint32) {
+func (s *Snapshot) locate(doc uint32) (p *segmentPart, local uint32) {
 	p = &s.parts[s.partOf(doc)]
 	return p, doc - p.base
 }

@@ -110,7 +110,7 @@ func (s *Snapshot) supplemented(doc uint32) record {
 
 // storedDocument is a document without its supplements. The zero value has no terms.
 type storedDocument struct {
-	part  *part
+	part  *segmentPart
 	local uint32
 }
 

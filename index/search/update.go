@@ -51,11 +51,11 @@ func (f *follower) catchUp(ctx context.Context, c *changes, progress func(*check
 			return err
 		}
 	}
-	return f.updateWith(ctx, questions, news{added: added}, progress)
+	return f.updateWith(ctx, questions, updateHints{added: added}, progress)
 }
 
-// news are what an update knows besides the state of the store.
-type news struct {
+// updateHints are what an update knows besides the state of the store.
+type updateHints struct {
 	fresh embeddings
 	// added has the questions that have only gained claims.
 	added additions
@@ -64,10 +64,10 @@ type news struct {
 // update computes the documents of questions again and writes those that differ. It works in rounds,
 // each of which fills some batches from one view. If progress is not nil, it moves the checkpoint of the last round.
 func (f *follower) update(ctx context.Context, questions []assertion.Question, fresh embeddings, progress func(*checkpoint)) error {
-	return f.updateWith(ctx, questions, news{fresh: fresh}, progress)
+	return f.updateWith(ctx, questions, updateHints{fresh: fresh}, progress)
 }
 
-func (f *follower) updateWith(ctx context.Context, questions []assertion.Question, known news, progress func(*checkpoint)) error {
+func (f *follower) updateWith(ctx context.Context, questions []assertion.Question, known updateHints, progress func(*checkpoint)) error {
 	f.writing.Lock()
 	defer f.writing.Unlock()
 	questions = slices.Compact(slices.SortedFunc(slices.Values(questions), assertion.Question.Compare))
@@ -76,7 +76,7 @@ func (f *follower) updateWith(ctx context.Context, questions []assertion.Questio
 		if err := f.waitForDisk(ctx); err != nil {
 			return err
 		}
-		var round []*revision
+		var round []*pendingBatch
 		round, questions = f.divide(questions, f.lanes(), known)
 		if err := f.withView(ctx, func(view *index.View) error { return f.fillAll(ctx, view, round, worker.Step) }); err != nil {
 			return err
@@ -115,19 +115,19 @@ func (x *Index) lanes() int {
 }
 
 // divide gives the first questions to the revisions of one round, of which there is at least one.
-func (f *follower) divide(questions []assertion.Question, lanes int, known news) (round []*revision, rest []assertion.Question) {
+func (f *follower) divide(questions []assertion.Question, lanes int, known updateHints) (round []*pendingBatch, rest []assertion.Question) {
 	batch := f.config.batch()
 	lanes = min(lanes, 1+4*len(questions)/batch)
 	for share := min(batch, len(questions)/lanes+1); len(round) == 0 || len(round) < lanes && len(questions) > 0; {
 		n := min(share, len(questions))
-		round, questions = append(round, &revision{follower: f, questions: questions[:n], news: known}), questions[n:]
+		round, questions = append(round, &pendingBatch{follower: f, questions: questions[:n], updateHints: known}), questions[n:]
 	}
 	return round, questions
 }
 
 // fillAll fills the batches of a round in parallel. Only the first one is paced, since there are no
 // others while clients need the processors.
-func (f *follower) fillAll(ctx context.Context, view *index.View, round []*revision, step func(context.Context) error) error {
+func (f *follower) fillAll(ctx context.Context, view *index.View, round []*pendingBatch, step func(context.Context) error) error {
 	f.claimsStored.Store(view.Count())
 	errs := make([]error, len(round))
 	var others sync.WaitGroup
@@ -140,12 +140,12 @@ func (f *follower) fillAll(ctx context.Context, view *index.View, round []*revis
 	return errors.Join(errs...)
 }
 
-// revision is a batch in the making.
-type revision struct {
+// pendingBatch is a batch in the making.
+type pendingBatch struct {
 	follower *follower
 	// questions are those that it has yet to revise.
 	questions []assertion.Question
-	news
+	updateHints
 
 	batch         *segments.Batch
 	at            checkpoint // a copy of the follower's
@@ -156,7 +156,7 @@ type revision struct {
 }
 
 // fill revises questions until the batch is full.
-func (u *revision) fill(ctx context.Context, view *index.View, step func(context.Context) error) error {
+func (u *pendingBatch) fill(ctx context.Context, view *index.View, step func(context.Context) error) error {
 	u.batch = spareBatches.Get().(*segments.Batch)
 	u.at, u.view, u.horizon, u.reader = u.follower.at, view, view.Horizon(), newFactReader(view)
 	if donor := u.follower.donor; donor != nil {
@@ -183,7 +183,7 @@ func (u *revision) fill(ctx context.Context, view *index.View, step func(context
 	})
 }
 
-func (u *revision) revise(q assertion.Question) error {
+func (u *pendingBatch) revise(q assertion.Question) error {
 	id := documentID(q)
 	last := u.before.summary(id)
 	if last != nil && u.added[q] != nil {
@@ -227,9 +227,9 @@ func (u *revision) revise(q assertion.Question) error {
 }
 
 // embeds reports whether documents have embeddings, which outlast a time without their model.
-func (u *revision) embeds() bool { return u.follower.Embeds() || u.at.Fingerprint != nil }
+func (u *pendingBatch) embeds() bool { return u.follower.Embeds() || u.at.Fingerprint != nil }
 
-func (u *revision) noteRead(f *facts) {
+func (u *pendingBatch) noteRead(f *facts) {
 	for _, claim := range f.claims {
 		u.at.NoteClaim(claim.Hash, claim.Commit)
 	}
@@ -237,7 +237,7 @@ func (u *revision) noteRead(f *facts) {
 }
 
 // put ends the draft of the batch.
-func (u *revision) put(id string, record any) error {
+func (u *pendingBatch) put(id string, record any) error {
 	stored, err := cbor.Marshal(record)
 	if err != nil {
 		return fmt.Errorf("encode a document: %w", err)

@@ -62,7 +62,7 @@ func (s *Snapshot) codeTables(length int) []codeTable {
 	return tables
 }
 
-func (s *Snapshot) loadCodes(p *part) map[int]codeTable {
+func (s *Snapshot) loadCodes(p *segmentPart) map[int]codeTable {
 	byLength, docs := map[int]codeTable{}, roaring.New()
 	p.Postings(flagVectors).AddTo(docs)
 	for doc := range roaring.Values(docs) {

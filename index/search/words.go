@@ -43,8 +43,8 @@ type word struct {
 	moreDocs int             // see countValues
 }
 
-// use is a way in which a term stands for a word.
-type use struct {
+// termMatch is a way in which a term stands for a word.
+type termMatch struct {
 	word   *word
 	weight float64
 }
@@ -62,14 +62,14 @@ type matcher struct {
 	fields []*field
 	words  []*word
 	// byTerm says which words a term stands for.
-	byTerm map[string][]use
+	byTerm map[string][]termMatch
 	// moreDocs counts the values that are ranked as documents, and tooLong says that words were left out.
 	moreDocs int
 	tooLong  bool
 }
 
 func newMatcher(s *Snapshot, text string, scope *roaring.Bitmap, fields []*field) *matcher {
-	m := &matcher{snapshot: s, scope: scope, fields: fields, byTerm: map[string][]use{}}
+	m := &matcher{snapshot: s, scope: scope, fields: fields, byTerm: map[string][]termMatch{}}
 	text = strings.TrimSpace(text)
 	if text == "" {
 		return m
@@ -173,7 +173,7 @@ func (m *matcher) add(words []*word, weight float64, terms ...string) bool {
 	}
 	for _, term := range terms {
 		for _, w := range words {
-			m.byTerm[term] = append(m.byTerm[term], use{w, weight * (1 - w.damping)})
+			m.byTerm[term] = append(m.byTerm[term], termMatch{w, weight * (1 - w.damping)})
 		}
 	}
 	return true

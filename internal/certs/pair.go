@@ -25,13 +25,13 @@ type Pair struct {
 	mu        sync.Mutex
 	log       *slog.Logger
 	last      *tls.Certificate
-	cert, key []byte   // the contents of the last good pair
-	seen      [2]stamp // when it was read
-	failure   string   // why the files could not be used when last looked at, "" if they could
+	cert, key []byte         // the contents of the last good pair
+	seen      [2]fileVersion // when it was read
+	failure   string         // why the files could not be used when last looked at, "" if they could
 }
 
-// stamp tells one state of a file from another.
-type stamp struct {
+// fileVersion tells one state of a file from another.
+type fileVersion struct {
 	info   os.FileInfo
 	steady bool // old enough to be relied upon
 }
@@ -78,7 +78,7 @@ func (p *Pair) Current() *tls.Certificate {
 func (p *Pair) Reload() error {
 	p.mu.Lock()
 	defer p.mu.Unlock()
-	p.seen = [2]stamp{}
+	p.seen = [2]fileVersion{}
 	return p.look()
 }
 
@@ -98,13 +98,13 @@ func (p *Pair) GetClientCertificate(*tls.CertificateRequestInfo) (*tls.Certifica
 // look reads the files if they may have changed, and takes a pair that is good.
 func (p *Pair) look() error {
 	now := time.Now()
-	var stamps [2]stamp
+	var stamps [2]fileVersion
 	for i, path := range [2]string{p.certFile, p.keyFile} {
 		info, err := os.Stat(path)
 		if err != nil {
 			return fmt.Errorf("read the certificate and key: %w", err)
 		}
-		stamps[i] = stamp{info, now.Sub(info.ModTime()) > stableAge}
+		stamps[i] = fileVersion{info, now.Sub(info.ModTime()) > stableAge}
 	}
 	if stamps[0].same(p.seen[0]) && stamps[1].same(p.seen[1]) {
 		return nil
@@ -129,7 +129,7 @@ func (p *Pair) look() error {
 }
 
 // same tells whether a file is certainly in the state that was seen.
-func (s stamp) same(seen stamp) bool {
+func (s fileVersion) same(seen fileVersion) bool {
 	return seen.info != nil && seen.steady && os.SameFile(s.info, seen.info) &&
 		s.info.ModTime().Equal(seen.info.ModTime()) && s.info.Size() == seen.info.Size()
 }

@@ -21,43 +21,43 @@ func Overlap(stored, sent []string) int {
 
 // Align returns for each sent message its place among the stored ones, or -1 if it is new. One that is gone
 // is recognised wherever it stands, so its words are new only if the call also has them in their old place.
-func Align(stored, sent []string, gone func(place int) bool) []int {
-	places := byOrder(stored, sent, gone)
+func Align(stored, sent []string, gone func(idx int) bool) []int {
+	indexes := byOrder(stored, sent, gone)
 	found, missing := map[int]bool{}, map[string][]int{}
-	for _, place := range places {
-		found[place] = true
+	for _, idx := range indexes {
+		found[idx] = true
 	}
-	for place, key := range stored {
-		if gone(place) && !found[place] {
-			missing[key] = append(missing[key], place)
+	for idx, key := range stored {
+		if gone(idx) && !found[idx] {
+			missing[key] = append(missing[key], idx)
 		}
 	}
 	var rest []string
 	var items []int
 	for i, key := range sent {
-		if left := missing[key]; places[i] < 0 && len(left) > 0 {
-			places[i], missing[key] = left[0], left[1:]
+		if left := missing[key]; indexes[i] < 0 && len(left) > 0 {
+			indexes[i], missing[key] = left[0], left[1:]
 		} else {
 			rest, items = append(rest, key), append(items, i)
 		}
 	}
 	if len(rest) < len(sent) { // they may have hidden the order of the others
-		for i, place := range byOrder(stored, rest, gone) {
-			places[items[i]] = max(places[items[i]], place)
+		for i, idx := range byOrder(stored, rest, gone) {
+			indexes[items[i]] = max(indexes[items[i]], idx)
 		}
 	}
-	return places
+	return indexes
 }
 
 // byOrder is Align by the longest overlap. Without one, the history may have been edited, as when a reply
 // is regenerated or old messages are summarised.
-func byOrder(stored, sent []string, gone func(place int) bool) []int {
-	places := slices.Repeat([]int{-1}, len(sent))
+func byOrder(stored, sent []string, gone func(idx int) bool) []int {
+	indexes := slices.Repeat([]int{-1}, len(sent))
 	if n := Overlap(stored, sent); n > 0 || len(sent) == 0 {
 		for i := range n {
-			places[i] = len(stored) - n + i
+			indexes[i] = len(stored) - n + i
 		}
-		return places
+		return indexes
 	}
 	// A single turn that merely repeats an earlier one is no edited history.
 	start := slices.IndexFunc(stored, func(key string) bool { return key == sent[0] })
@@ -75,18 +75,18 @@ func byOrder(stored, sent []string, gone func(place int) bool) []int {
 		}
 	}
 	if start < 0 {
-		return places
+		return indexes
 	}
 	unused := map[string][]int{}
-	for place := start; place < len(stored); place++ {
-		unused[stored[place]] = append(unused[stored[place]], place)
+	for idx := start; idx < len(stored); idx++ {
+		unused[stored[idx]] = append(unused[stored[idx]], idx)
 	}
 	for i, key := range sent[:end] {
 		if left := unused[key]; len(left) > 0 {
-			places[i], unused[key] = left[0], left[1:]
+			indexes[i], unused[key] = left[0], left[1:]
 		}
 	}
-	return places
+	return indexes
 }
 
 // pairAt is the first place at which two keys follow each other, or -1.

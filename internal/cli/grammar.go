@@ -70,8 +70,8 @@ func (g Grammar) read(root *cobra.Command, args []string) (line []string, doubtf
 	return slices.Concat(typed.path, typed.flags, []string{"--"}, typed.args), doubtful, other
 }
 
-// reading is a command line in its parts.
-type reading struct {
+// parsedLine is a command line in its parts.
+type parsedLine struct {
 	cmd *cobra.Command
 	// path are the words that lead to cmd, as they were typed.
 	path, args, flags []string
@@ -80,7 +80,7 @@ type reading struct {
 }
 
 // take adds words: to the path as long as they name subcommands, and then to the arguments.
-func (r reading) take(words ...string) *reading {
+func (r parsedLine) take(words ...string) *parsedLine {
 	for _, word := range words {
 		subs := r.cmd.Commands()
 		if i := slices.IndexFunc(subs, func(sub *cobra.Command) bool { return sub.Name() == word || sub.HasAlias(word) }); i >= 0 && len(r.args) == 0 {
@@ -92,7 +92,7 @@ func (r reading) take(words ...string) *reading {
 	return &r
 }
 
-func (r reading) fits() bool {
+func (r parsedLine) fits() bool {
 	return r.cmd.Runnable() && checkSubcommand(r.cmd, r.args) == nil && takes(r.cmd, len(r.args))
 }
 
@@ -100,7 +100,7 @@ var negativeNumber = regexp.MustCompile(`^-\.?\d`)
 
 // split parts words from flags. The flags are those of a command, or if that is nil, of the command that
 // the words before them name. It fails if the last flag lacks its value.
-func (g Grammar) split(root, of *cobra.Command, args []string) (r reading, ok bool) {
+func (g Grammar) split(root, of *cobra.Command, args []string) (r parsedLine, ok bool) {
 	r.cmd = root
 	for i := 0; i < len(args); i++ {
 		switch arg := args[i]; {
@@ -165,7 +165,7 @@ func (g Grammar) namesArgument(cmd *cobra.Command, typed string) bool {
 }
 
 // isMeant chooses between a line as it was typed, and what it says in other words.
-func (g Grammar) isMeant(typed, other reading) bool {
+func (g Grammar) isMeant(typed, other parsedLine) bool {
 	switch {
 	case len(typed.args) == 0: // a plural lists, and a noun alone prints its help
 		return typed.path[len(typed.path)-1] != typed.cmd.Name() || typed.foreign && !typed.cmd.Runnable()
@@ -178,12 +178,12 @@ func (g Grammar) isMeant(typed, other reading) bool {
 }
 
 // rephrase returns what a line may mean in other words, or nil.
-func (g Grammar) rephrase(root *cobra.Command, r reading) *reading {
+func (g Grammar) rephrase(root *cobra.Command, r parsedLine) *parsedLine {
 	words := slices.Concat(r.path, r.args)
 	if len(words) == 0 {
 		return nil
 	}
-	start := reading{cmd: root, flags: r.flags}
+	start := parsedLine{cmd: root, flags: r.flags}
 	if meant := g.withVerb(start, r); meant != nil {
 		return meant
 	}
@@ -206,7 +206,7 @@ func (g Grammar) rephrase(root *cobra.Command, r reading) *reading {
 }
 
 // withVerb rephrases a command whose first argument is a verb.
-func (g Grammar) withVerb(start, r reading) *reading {
+func (g Grammar) withVerb(start, r parsedLine) *parsedLine {
 	if len(r.path) == 0 || len(r.args) == 0 {
 		return nil
 	}
@@ -226,7 +226,7 @@ func (g Grammar) withVerb(start, r reading) *reading {
 }
 
 // phrase returns the meaning of a phrase with some arguments, or nil if it has none.
-func (g Grammar) phrase(r reading, phrase string, args []string) *reading {
+func (g Grammar) phrase(r parsedLine, phrase string, args []string) *parsedLine {
 	meaning, known := g.Phrases[phrase]
 	if !known {
 		return nil

@@ -2,9 +2,9 @@ package cluster
 
 import "time"
 
-// Standing is what a node tells the others of its own health. It holds an age and no time, so
+// SelfReport is what a node tells the others of its own health. It holds an age and no time, so
 // clocks need not agree. Field numbers are part of the protocol.
-type Standing struct {
+type SelfReport struct {
 	// Measured is false for a node of version 0.4, which reports nothing of this.
 	Measured bool `cbor:"1,keyasint,omitempty"`
 	// Lag is the age of the newest read index that the node has applied.
@@ -19,8 +19,8 @@ type MemberHealth struct {
 	// ID is the member's id.
 	ID string `cbor:"1,keyasint"`
 	// Reachable says that the member answers the leader's heartbeats.
-	Reachable bool     `cbor:"2,keyasint,omitempty"`
-	Standing  Standing `cbor:"3,keyasint,omitzero"`
+	Reachable bool       `cbor:"2,keyasint,omitempty"`
+	Standing  SelfReport `cbor:"3,keyasint,omitzero"`
 	// Transfer is nil unless the leader is bringing the member up to date.
 	Transfer *Transfer `cbor:"4,keyasint,omitempty"`
 }

@@ -52,14 +52,16 @@ type Applied struct {
 	CommittedAt uint64
 }
 
-// Mark names a state of a node's index within one process.
-type Mark struct {
+// StateID names a state of a node's index within one process.
+type StateID struct {
 	// Opening differs each time that an index is opened, as after a snapshot was installed.
 	Opening, Index uint64
 }
 
 // Before reports whether m is an earlier state of the same index.
-func (m Mark) Before(other Mark) bool { return m.Opening == other.Opening && m.Index < other.Index }
+func (m StateID) Before(other StateID) bool {
+	return m.Opening == other.Opening && m.Index < other.Index
+}
 
 // Work is what records have left for later entries of the log to do, in bounded slices.
 type Work struct {

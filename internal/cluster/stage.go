@@ -51,8 +51,8 @@ type StageSource struct {
 	Agent  assertion.AgentID
 }
 
-// Made is an alias, a description or an edition that a load has stored.
-type Made struct {
+// ImportRecord is an alias, a description or an edition that a load has stored.
+type ImportRecord struct {
 	assertion.Recorded[assertion.Entry]
 	// Before is the description that it replaced, if any.
 	Before *assertion.Predicate

@@ -36,7 +36,7 @@ type Node struct {
 	// programs, which show no progress. A build has stalled if its progress stays the same for stall.
 	hold, keptHold, stall time.Duration
 
-	offered [parts]atomic.Pointer[offer]
+	offered [parts]atomic.Pointer[buildablePart]
 	kept    chan struct{}
 	keep    func()
 
@@ -46,8 +46,8 @@ type Node struct {
 	building sync.WaitGroup
 }
 
-// offer is a part that the node can build.
-type offer struct {
+// buildablePart is a part that the node can build.
+type buildablePart struct {
 	Work
 	// settled says that it has been complete since the node began to keep it current.
 	settled atomic.Bool
@@ -77,7 +77,7 @@ func New() *Node {
 }
 
 // Offer says how a part is built. No request waits for a part that is not offered.
-func (n *Node) Offer(part Part, work Work) { n.offered[part].Store(&offer{Work: work}) }
+func (n *Node) Offer(part Part, work Work) { n.offered[part].Store(&buildablePart{Work: work}) }
 
 // Keep notes that the parts are to be kept current from now on.
 func (n *Node) Keep() { n.keep() }
@@ -103,7 +103,7 @@ func (n *Node) Stop() {
 }
 
 // join returns the build to wait for, which it starts if none runs. It returns nil if the part is complete.
-func (n *Node) join(o *offer, logIndex uint64) (*build, error) {
+func (n *Node) join(o *buildablePart, logIndex uint64) (*build, error) {
 	n.mu.Lock()
 	defer n.mu.Unlock()
 	o.wanted = max(o.wanted, logIndex)
@@ -121,7 +121,7 @@ func (n *Node) join(o *offer, logIndex uint64) (*build, error) {
 }
 
 // run turns a panic into an error, as the goroutine of a request would.
-func (n *Node) run(o *offer, logIndex uint64) {
+func (n *Node) run(o *buildablePart, logIndex uint64) {
 	var err error
 	defer func() {
 		if cause := recover(); cause != nil {
@@ -143,7 +143,7 @@ func (n *Node) run(o *offer, logIndex uint64) {
 }
 
 // look returns the progress of a build, and whether it has stalled.
-func (n *Node) look(o *offer, b *build) (progress string, stalled bool) {
+func (n *Node) look(o *buildablePart, b *build) (progress string, stalled bool) {
 	progress = o.Progress()
 	n.mu.Lock()
 	defer n.mu.Unlock()

@@ -47,7 +47,7 @@ func Waive(ctx context.Context, part Part) {
 }
 
 // gated returns nil unless a request has to wait for a part.
-func gated(ctx context.Context, part Part) (*request, *offer) {
+func gated(ctx context.Context, part Part) (*request, *buildablePart) {
 	r, _ := ctx.Value(requestKey{}).(*request)
 	if r == nil || r.waived[part].Load() {
 		return nil, nil
@@ -114,7 +114,7 @@ func Result[T any](ctx context.Context, part Part, logIndex uint64, read func() 
 	return result, true, err
 }
 
-func (n *Node) await(ctx context.Context, o *offer, logIndex uint64) error {
+func (n *Node) await(ctx context.Context, o *buildablePart, logIndex uint64) error {
 	b, err := n.join(o, logIndex)
 	if b == nil {
 		return err

@@ -23,7 +23,7 @@ func Install(o *pebble.Options) { install(o, time.Now, time.Sleep) }
 
 func install(o *pebble.Options, now func() time.Time, sleep func(time.Duration)) {
 	o.EnsureDefaults()
-	fs, listener := &pausing{FS: o.FS, now: now, sleep: sleep}, *o.EventListener
+	fs, listener := &pausingFS{FS: o.FS, now: now, sleep: sleep}, *o.EventListener
 	tell := listener.BackgroundError
 	listener.BackgroundError = func(err error) {
 		fs.fail()
@@ -32,8 +32,8 @@ func install(o *pebble.Options, now func() time.Time, sleep func(time.Duration))
 	o.FS, o.EventListener = fs, &listener
 }
 
-// pausing is a file system on which tables wait for the end of a pause.
-type pausing struct {
+// pausingFS is a file system on which tables wait for the end of a pause.
+type pausingFS struct {
 	vfs.FS
 	now   func() time.Time
 	sleep func(time.Duration)
@@ -43,7 +43,7 @@ type pausing struct {
 	pause  time.Duration
 }
 
-func (p *pausing) fail() {
+func (p *pausingFS) fail() {
 	p.mu.Lock()
 	defer p.mu.Unlock()
 	now := p.now()
@@ -53,7 +53,7 @@ func (p *pausing) fail() {
 	p.failed, p.pause = now, min(max(2*p.pause, firstPause), longestPause)
 }
 
-func (p *pausing) wait(name string) {
+func (p *pausingFS) wait(name string) {
 	p.mu.Lock()
 	left := p.failed.Add(p.pause).Sub(p.now())
 	p.mu.Unlock()
@@ -63,13 +63,13 @@ func (p *pausing) wait(name string) {
 }
 
 // Create implements vfs.FS.
-func (p *pausing) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
+func (p *pausingFS) Create(name string, category vfs.DiskWriteCategory) (vfs.File, error) {
 	p.wait(name)
 	return p.FS.Create(name, category)
 }
 
 // Open implements vfs.FS. A compaction that cannot read its tables never gets as far as creating one.
-func (p *pausing) Open(name string, options ...vfs.OpenOption) (vfs.File, error) {
+func (p *pausingFS) Open(name string, options ...vfs.OpenOption) (vfs.File, error) {
 	file, err := p.FS.Open(name, options...)
 	if err != nil {
 		p.wait(name)
@@ -78,4 +78,4 @@ func (p *pausing) Open(name string, options ...vfs.OpenOption) (vfs.File, error)
 }
 
 // Unwrap implements vfs.FS.
-func (p *pausing) Unwrap() vfs.FS { return p.FS }
+func (p *pausingFS) Unwrap() vfs.FS { return p.FS }

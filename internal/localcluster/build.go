@@ -30,8 +30,8 @@ func Build(ctx context.Context, mainPackage string, flags ...string) (string, er
 	if err != nil {
 		return "", err
 	}
-	place := sha256.Sum256([]byte(root + "\x00" + strings.Join(flags, "\x00")))
-	dir := filepath.Join(os.TempDir(), "stemedb-build-"+strconv.Itoa(os.Getuid())+"-"+hex.EncodeToString(place[:6]))
+	digest := sha256.Sum256([]byte(root + "\x00" + strings.Join(flags, "\x00")))
+	dir := filepath.Join(os.TempDir(), "stemedb-build-"+strconv.Itoa(os.Getuid())+"-"+hex.EncodeToString(digest[:6]))
 	if err := os.MkdirAll(dir, 0o700); err != nil {
 		return "", fmt.Errorf("build %s: %w", mainPackage, err)
 	}

@@ -19,12 +19,12 @@ type mount struct {
 func cgroupMounts(mountinfo string) (mounts []mount) {
 	for line := range strings.Lines(mountinfo) {
 		left, right, _ := strings.Cut(line, " - ")
-		place, kind := strings.Fields(left), strings.Fields(right)
-		if len(place) < 5 || len(kind) < 3 {
+		location, kind := strings.Fields(left), strings.Fields(right)
+		if len(location) < 5 || len(kind) < 3 {
 			continue
 		}
-		root := strings.ReplaceAll(place[3], `\134`, `\`) // which systemd has in the names of groups
-		m := mount{controllers: []string{unified}, root: strings.TrimSuffix(root, "/"), folder: strings.TrimPrefix(place[4], "/")}
+		root := strings.ReplaceAll(location[3], `\134`, `\`) // which systemd has in the names of groups
+		m := mount{controllers: []string{unified}, root: strings.TrimSuffix(root, "/"), folder: strings.TrimPrefix(location[4], "/")}
 		mounts = slices.DeleteFunc(mounts, func(hidden mount) bool { return hidden.folder == m.folder })
 		if kind[0] == "cgroup" {
 			m.controllers = strings.Split(kind[2], ",")
@@ -59,23 +59,23 @@ func (s *system) groups(membership, controller string) (group string, folders []
 
 // readGroups adds the signs of the control groups. ran is for how many seconds the process has run,
 // or 0 if the kernel does not keep the times of threads. It is the least that its groups have used.
-func (s *system) readGroups(r reading, ran float64) {
+func (s *system) readGroups(r busySignals, ran float64) {
 	membership := s.text("proc/self/cgroup")
 	// cpu.stat.local also counts the throttling of groups further out, which a container cannot see.
 	_, folders := s.groups(membership, unified)
 	for i, folder := range folders {
 		if quota, period, _ := strings.Cut(s.text(folder+"/cpu.max"), " "); number(quota) > 0 {
 			stat := s.text(folder + "/cpu.stat")
-			r["quota "+folder] = sign{number(field(stat, "usage_usec ")) / 1e6, busyShare * number(quota) / number(period)}
-			r["throttled "+folder] = sign{number(field(stat, "throttled_usec ")) / 1e6, waitingShare}
+			r["quota "+folder] = busySignal{number(field(stat, "usage_usec ")) / 1e6, busyShare * number(quota) / number(period)}
+			r["throttled "+folder] = busySignal{number(field(stat, "throttled_usec ")) / 1e6, waitingShare}
 		}
 		if i > 0 {
 			continue
 		}
-		r["held "+folder] = sign{number(field(s.text(folder+"/cpu.stat.local"), "throttled_usec ")) / 1e6, waitingShare}
+		r["held "+folder] = busySignal{number(field(s.text(folder+"/cpu.stat.local"), "throttled_usec ")) / 1e6, waitingShare}
 		if ran == 0 { // pressure is second best, because it counts other processes of the group too
 			_, stalled, _ := strings.Cut(field(s.text(folder+"/cpu.pressure"), "some "), "total=")
-			r["pressure "+folder] = sign{number(stalled) / 1e6, 2 * waitingShare}
+			r["pressure "+folder] = busySignal{number(stalled) / 1e6, 2 * waitingShare}
 		}
 	}
 	limited, folders := s.groups(membership, "cpu")
@@ -86,11 +86,11 @@ func (s *system) readGroups(r reading, ran float64) {
 			if counted == limited && i < len(accounts) { // version 1 may count in another hierarchy than it limits
 				used = number(s.text(accounts[i]+"/cpuacct.usage")) / 1e9
 			}
-			r["quota "+folder] = sign{used, busyShare * quota / number(s.text(folder+"/cpu.cfs_period_us"))}
-			r["throttled "+folder] = sign{number(field(s.text(folder+"/cpu.stat"), "throttled_time ")) / 1e9, waitingShare}
+			r["quota "+folder] = busySignal{used, busyShare * quota / number(s.text(folder+"/cpu.cfs_period_us"))}
+			r["throttled "+folder] = busySignal{number(field(s.text(folder+"/cpu.stat"), "throttled_time ")) / 1e9, waitingShare}
 		}
 		if i == 0 {
-			r["held "+folder] = sign{number(field(s.text(folder+"/cpu.stat.local"), "throttled_time ")) / 1e9, waitingShare}
+			r["held "+folder] = busySignal{number(field(s.text(folder+"/cpu.stat.local"), "throttled_time ")) / 1e9, waitingShare}
 		}
 	}
 }

@@ -22,7 +22,7 @@ const (
 
 // Gauge measures whether the node is short of processor time. The zero value starts at its first use.
 type Gauge struct {
-	last     reading
+	last     busySignals
 	lookedAt time.Time
 	busy     bool
 }
@@ -45,13 +45,13 @@ func (g *Gauge) Busy() bool {
 	return g.busy
 }
 
-// reading has the signs of being busy that a system offers, by name.
-type reading map[string]sign
+// busySignals has the signs of being busy that a system offers, by name.
+type busySignals map[string]busySignal
 
-// sign is a count that says "busy" if it grows by more than limit in a second.
-type sign struct{ count, limit float64 }
+// busySignal is a count that says "busy" if it grows by more than limit in a second.
+type busySignal struct{ count, limit float64 }
 
-func (r reading) busySince(before reading, elapsed time.Duration) bool {
+func (r busySignals) busySince(before busySignals, elapsed time.Duration) bool {
 	for name, now := range r {
 		if then, ok := before[name]; ok && now.count-then.count > now.limit*elapsed.Seconds() {
 			return true
@@ -66,7 +66,7 @@ type system struct {
 	mounts []mount
 
 	mu     sync.Mutex
-	last   reading
+	last   busySignals
 	readAt time.Time
 	// threads keeps those that have ended too, or the sums would jump. Go hardly ever ends one.
 	threads map[string]threadTime
@@ -83,7 +83,7 @@ func newSystem(files fs.FS) *system {
 }
 
 // latest returns a recent reading and its time.
-func (s *system) latest(now time.Time) (reading, time.Time) {
+func (s *system) latest(now time.Time) (busySignals, time.Time) {
 	s.mu.Lock()
 	defer s.mu.Unlock()
 	if now.Sub(s.readAt) >= LookEvery {
@@ -93,13 +93,13 @@ func (s *system) latest(now time.Time) (reading, time.Time) {
 }
 
 // read looks at everything anew, because limits can change and a process can be moved.
-func (s *system) read() reading {
-	r := reading{}
+func (s *system) read() busySignals {
+	r := busySignals{}
 	allowed := field(s.text("proc/self/status"), "Cpus_allowed_list:")
-	r["processors "+allowed] = sign{count: excessUse(s.text("proc/stat"), allowed)}
+	r["processors "+allowed] = busySignal{count: excessUse(s.text("proc/stat"), allowed)}
 	ran, waited := s.threadTimes()
 	if ran > 0 {
-		r["waiting"] = sign{waited - usualDelay*ran, waitingShare}
+		r["waiting"] = busySignal{waited - usualDelay*ran, waitingShare}
 	}
 	s.readGroups(r, ran)
 	return r

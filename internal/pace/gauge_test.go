@@ -14,7 +14,7 @@ import (
 // edit replaces a text in the file whose name ends as given.
 type edit struct{ file, old, new string }
 
-func recorded(t *testing.T, name string, edits []edit) reading {
+func recorded(t *testing.T, name string, edits []edit) busySignals {
 	t.Helper()
 	archive, err := txtar.ParseFile("testdata/" + name + ".txt")
 	if err != nil {

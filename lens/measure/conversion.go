@@ -112,15 +112,15 @@ func (r *Reader) Conversions(values []assertion.ObjectValue, join func(from, to 
 		sorted[i] = &quantities[i]
 	}
 	slices.SortStableFunc(sorted, func(a, b *quantity) int { return cmp.Or(cmp.Compare(a.Unit, b.Unit), cmp.Compare(a.Low, b.Low)) })
-	places := make([]int, len(values))
-	for place, q := range sorted {
-		places[q.position] = place
+	indexes := make([]int, len(values))
+	for idx, q := range sorted {
+		indexes[q.position] = idx
 	}
 	groups := make([][]*quantity, len(values)) // by the position of their strongest value
 	for i := range quantities {
 		q := &quantities[i]
-		to, place := q.position, places[q.position]
-		for _, o := range sorted[max(0, place-maxNeighbours):min(len(sorted), place+maxNeighbours+1)] {
+		to, idx := q.position, indexes[q.position]
+		for _, o := range sorted[max(0, idx-maxNeighbours):min(len(sorted), idx+maxNeighbours+1)] {
 			group := groups[o.position]
 			if o.position < to && group != nil && !slices.ContainsFunc(group, func(member *quantity) bool { return !q.agrees(member) }) {
 				to = o.position

@@ -54,12 +54,12 @@ func Compute(in Input) (*Scores, error) {
 		positions[s.Agents[i].Agent] = i
 	}
 	for _, st := range trusts {
-		place, ok := positions[st.Agent]
+		idx, ok := positions[st.Agent]
 		if !ok {
-			place = len(s.Agents)
+			idx = len(s.Agents)
 			s.Agents = append(s.Agents, Agent{Agent: st.Agent, Rank: Start, RankedAt: in.At})
 		}
-		s.Agents[place].InGraph, s.Agents[place].Endorsed = true, st.Trust/most
+		s.Agents[idx].InGraph, s.Agents[idx].Endorsed = true, st.Trust/most
 	}
 	for k, r := range parts {
 		s.Records = append(s.Records, Record{Agent: k.agent, Predicate: k.predicate, Rank: r.rank.Value, RankedAt: r.rank.At, Right: r.right, Wrong: r.wrong})

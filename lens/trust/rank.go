@@ -77,14 +77,14 @@ func (r *record) take(v Verdict) {
 // and at the same time the wrong ones first.
 func byTime(verdicts []Verdict) []Verdict {
 	sorted := slices.Clone(verdicts)
-	place := func(v Verdict) int {
+	precedence := func(v Verdict) int {
 		if v.Right {
 			return 1
 		}
 		return 0
 	}
 	slices.SortFunc(sorted, func(a, b Verdict) int {
-		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(place(a), place(b)),
+		return cmp.Or(cmp.Compare(a.At, b.At), cmp.Compare(precedence(a), precedence(b)),
 			bytes.Compare(a.Agent[:], b.Agent[:]), cmp.Compare(a.Predicate, b.Predicate))
 	})
 	return sorted

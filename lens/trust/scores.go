@@ -150,34 +150,34 @@ func (s *Scores) Value(agent assertion.AgentID, predicate string) float64 {
 	return s.weigh(agent, predicate).value
 }
 
-// weighed is a trust and what it rests on: what is known of the agent, and of
+// trustWithBasis is a trust and what it rests on: what is known of the agent, and of
 // the agent on the predicate if there are gold labels there.
-type weighed struct {
+type trustWithBasis struct {
 	value float64
 	of    Agent
 	on    *Record
 }
 
-func (s *Scores) weigh(agent assertion.AgentID, predicate string) weighed {
+func (s *Scores) weigh(agent assertion.AgentID, predicate string) trustWithBasis {
 	a, known := s.Agent(agent)
 	if !known {
-		return weighed{value: Start}
+		return trustWithBasis{value: Start}
 	}
 	prior := Start
 	if a.InGraph {
 		prior = Start + (1-Start)*a.Endorsed
 	}
 	if a.Right+a.Wrong == 0 {
-		return weighed{value: prior, of: a}
+		return trustWithBasis{value: prior, of: a}
 	}
 	total := record{right: a.Right, wrong: a.Wrong}
 	overall := total.accuracy(prior)
 	r, labelled := s.Of(agent, predicate)
 	if !labelled {
-		return weighed{value: overall, of: a}
+		return trustWithBasis{value: overall, of: a}
 	}
 	part := record{right: r.Right, wrong: r.Wrong}
-	return weighed{value: part.accuracy(overall), of: a, on: &r}
+	return trustWithBasis{value: part.accuracy(overall), of: a, on: &r}
 }
 
 // Encode writes the scores: a version byte, then deterministic CBOR.

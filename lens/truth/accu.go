@@ -13,7 +13,7 @@ const falseValues = 10
 
 func (accu) name() string { return "accu" }
 
-func (accu) beliefs(values int, voices []weighed, _ float64) []float64 {
+func (accu) beliefs(values int, voices []weightedVoice, _ float64) []float64 {
 	logs := make([]float64, values)
 	for _, v := range voices {
 		logs[v.value] += v.weight * math.Log(falseValues*v.rate/(1-v.rate))
@@ -21,7 +21,7 @@ func (accu) beliefs(values int, voices []weighed, _ float64) []float64 {
 	return softmax(logs)
 }
 
-func (accu) credit(v weighed, beliefs, _ []float64) float64 { return beliefs[v.value] }
+func (accu) credit(v weightedVoice, beliefs, _ []float64) float64 { return beliefs[v.value] }
 
 func (accu) prior() (rate, voices float64) { return 0.8, 2 }
 

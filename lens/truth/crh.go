@@ -15,7 +15,7 @@ const minLoss = 1e-3
 func (crh) name() string { return "crh" }
 
 // beliefs takes as norm the sum of all losses.
-func (crh) beliefs(values int, voices []weighed, norm float64) []float64 {
+func (crh) beliefs(values int, voices []weightedVoice, norm float64) []float64 {
 	sums := make([]float64, values)
 	for _, v := range voices {
 		loss := max(1-v.rate, minLoss)
@@ -24,7 +24,7 @@ func (crh) beliefs(values int, voices []weighed, norm float64) []float64 {
 	return shares(sums)
 }
 
-func (crh) credit(v weighed, beliefs, _ []float64) float64 {
+func (crh) credit(v weightedVoice, beliefs, _ []float64) float64 {
 	for value, b := range beliefs {
 		if b > beliefs[v.value] || b == beliefs[v.value] && value < v.value {
 			return 0

@@ -22,8 +22,8 @@ func (b *Builder) grouped() *problem {
 }
 
 // group renumbers the values of one question, and finds its gold label among them.
-func (b *Builder) group(place int) question {
-	q, stated := b.questions[place], b.values[place]
+func (b *Builder) group(idx int) question {
+	q, stated := b.questions[idx], b.values[idx]
 	values := make([]assertion.ValueTally, len(stated), len(stated)+1)
 	for i, object := range stated {
 		values[i].Object = object
@@ -32,7 +32,7 @@ func (b *Builder) group(place int) question {
 		values[v.value].Tiers[0].Voices++
 		values[v.value].Tiers[0].Confidence += v.weight
 	}
-	label, labelled := b.goldOf[place]
+	label, labelled := b.goldOf[idx]
 	gold := len(values)
 	if labelled {
 		if i := slices.Index(stated, label); i >= 0 {

@@ -20,7 +20,7 @@ type rates struct {
 	norm    []float64 // by predicate
 	overall []float64 // by agent, over all predicates
 
-	weighed []weighed // the last result of weigh
+	weighed []weightedVoice // the last result of weigh
 }
 
 // learn runs a method on a problem. At first an agent has one rate for all
@@ -86,19 +86,19 @@ func (r *rates) calibrate(p *problem, m method) {
 	r.norm = finish(p, m, r.of)
 }
 
-// earned is what voices earned, by key and by agent.
-type earned struct {
+// earnings is what voices earned, by key and by agent.
+type earnings struct {
 	credit, weight           []float64
 	agentCredit, agentWeight []float64
 }
 
-func newEarned(p *problem) *earned {
-	return &earned{credit: make([]float64, len(p.keys)), weight: make([]float64, len(p.keys)),
+func newEarned(p *problem) *earnings {
+	return &earnings{credit: make([]float64, len(p.keys)), weight: make([]float64, len(p.keys)),
 		agentCredit: make([]float64, len(p.agents)), agentWeight: make([]float64, len(p.agents))}
 }
 
 // take adds the credit of a voice, by the voice's weight.
-func (e *earned) take(v voice, credit float64) {
+func (e *earnings) take(v voice, credit float64) {
 	e.credit[v.key] += v.weight * credit
 	e.weight[v.key] += v.weight
 	e.agentCredit[v.agent] += v.weight * credit
@@ -107,7 +107,7 @@ func (e *earned) take(v voice, credit float64) {
 
 // overall is the mean credit of each agent over all predicates, held towards a
 // prior as by so many more voices.
-func (e *earned) overall(prior, voices float64) []float64 {
+func (e *earnings) overall(prior, voices float64) []float64 {
 	out := make([]float64, len(e.agentCredit))
 	for a := range out {
 		out[a] = mean(e.agentCredit[a]+prior*voices, e.agentWeight[a]+voices, prior)
@@ -117,7 +117,7 @@ func (e *earned) overall(prior, voices float64) []float64 {
 
 // own is the mean credit of each key, held towards the agent's whole as by so
 // many more voices.
-func (e *earned) own(p *problem, overall []float64, voices, absent float64) []float64 {
+func (e *earnings) own(p *problem, overall []float64, voices, absent float64) []float64 {
 	out := make([]float64, len(p.keys))
 	for k, name := range p.keys {
 		out[k] = mean(e.credit[k]+voices*overall[name.agent], e.weight[k]+voices, absent)
@@ -145,10 +145,10 @@ func (r *rates) beliefs(p *problem, m method, weights [][]float64) [][]float64 {
 }
 
 // weigh puts the rates beside the voices of a question. The result is valid until the next call.
-func (r *rates) weigh(q *question, independence []float64) []weighed {
+func (r *rates) weigh(q *question, independence []float64) []weightedVoice {
 	r.weighed = r.weighed[:0]
 	for i, v := range q.voices {
-		r.weighed = append(r.weighed, weighed{value: v.value, weight: v.weight * independence[i], rate: r.of[v.key]})
+		r.weighed = append(r.weighed, weightedVoice{value: v.value, weight: v.weight * independence[i], rate: r.of[v.key]})
 	}
 	return r.weighed
 }

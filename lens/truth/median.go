@@ -71,7 +71,7 @@ func (r *rates) learnPrecision(p *problem, c *copying) {
 	if !slices.ContainsFunc(r.norm, func(scatter float64) bool { return scatter > 0 }) {
 		return
 	}
-	rate := func(distances *earned) {
+	rate := func(distances *earnings) {
 		for k, name := range p.keys {
 			if r.norm[name.predicate] > 0 {
 				r.of[k] = min(1/(1+(distances.credit[k]+pseudo)/(distances.weight[k]+pseudo)), maxAccuracy)
@@ -115,7 +115,7 @@ func deviations(numbers []float64, middle float64) []float64 {
 
 // medianBeliefs believes a value as far as the weight on its lighter side, its own included:
 // most the weighted median, least the extremes. A voice weighs the odds of its rate.
-func medianBeliefs(numbers []float64, voices []weighed) []float64 {
+func medianBeliefs(numbers []float64, voices []weightedVoice) []float64 {
 	weights, above := make([]float64, len(numbers)), 0.0
 	for _, v := range voices {
 		weight := v.weight * v.rate / (1 - min(v.rate, maxAccuracy))

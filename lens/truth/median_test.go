@@ -13,7 +13,7 @@ import (
 
 // The example of docs/design/truth-methods.md: weights 1, 3 and 1 give depths 1, 4 and 1.
 func TestMedianWorked(t *testing.T) {
-	got := medianBeliefs([]float64{101, 9.8, 10.1}, []weighed{{0, 0.5, 1}, {1, 0.5, 1}, {2, 0.75, 1}})
+	got := medianBeliefs([]float64{101, 9.8, 10.1}, []weightedVoice{{0, 0.5, 1}, {1, 0.5, 1}, {2, 0.75, 1}})
 	near(t, "10.1", got[2], 4.0/6)
 	near(t, "101", got[0], 1.0/6)
 }

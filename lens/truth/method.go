@@ -10,10 +10,10 @@ type method interface {
 	name() string
 	// beliefs are how far each value is believed, parallel to the values, summing
 	// to 1, given the voices with their rates.
-	beliefs(values int, voices []weighed, norm float64) []float64
+	beliefs(values int, voices []weightedVoice, norm float64) []float64
 	// credit is what a voice earns, given the beliefs: its mean over an agent's
 	// voices is the agent's next rate.
-	credit(v weighed, beliefs, backing []float64) float64
+	credit(v weightedVoice, beliefs, backing []float64) float64
 	// prior is the rate of an agent of whom nothing is known, and how many voices
 	// it stands for.
 	prior() (rate, voices float64)
@@ -25,8 +25,8 @@ type method interface {
 // methods are all of them; the first is the default.
 func methods() []method { return []method{popAccu{}, accu{}, pooledInvestment{}, crh{}, calibrated{}} }
 
-// weighed is a voice with what it weighs.
-type weighed struct {
+// weightedVoice is a voice with what it weighs.
+type weightedVoice struct {
 	value int
 	// rate is the method's figure for the agent on the predicate.
 	rate float64
@@ -68,7 +68,7 @@ func shares(figures []float64) []float64 {
 }
 
 // backing is the sum of weight × rate behind each value.
-func backing(values int, voices []weighed) []float64 {
+func backing(values int, voices []weightedVoice) []float64 {
 	sums := make([]float64, values)
 	for _, v := range voices {
 		sums[v.value] += v.weight * v.rate

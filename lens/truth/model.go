@@ -181,13 +181,13 @@ func (b *Builder) choices(p *problem) ([]choice, error) {
 	if b.Only == "" {
 		return choose(p), nil
 	}
-	place := slices.Index(Methods(), b.Only)
-	if place < 0 {
+	idx := slices.Index(Methods(), b.Only)
+	if idx < 0 {
 		return nil, fmt.Errorf("no method %q: there are %v", b.Only, Methods())
 	}
 	out := make([]choice, len(p.predicates))
 	for i := range out {
-		out[i].method = place
+		out[i].method = idx
 	}
 	return out, nil
 }
@@ -293,13 +293,13 @@ func (m *Model) Weigh(predicate string, values int, voices []lens.TruthVoice) le
 	}
 	parts := independence(len(voices), func(i int) (agent, value int) { return numberOf[i], voices[i].Value },
 		func(a, b int) float64 { return m.dependence(speakers[a], speakers[b]) })
-	in := make([]weighed, len(voices))
+	in := make([]weightedVoice, len(voices))
 	for i, v := range voices {
 		rate, basis := m.rate(speakers[numberOf[i]], k)
 		if !v.Agent.Owned() {
 			parts[i], basis = 0, "nobody owns the key"
 		}
-		in[i] = weighed{value: v.Value, rate: rate, weight: v.Confidence * parts[i]}
+		in[i] = weightedVoice{value: v.Value, rate: rate, weight: v.Confidence * parts[i]}
 		verdict.Weights[i] = lens.TruthWeight{Reliability: rate, Independence: parts[i], Basis: basis}
 	}
 	// Where measurements scatter, two that agree exactly are no accident, and count as usual.

@@ -15,7 +15,7 @@ const growth = 1.4
 
 func (pooledInvestment) name() string { return "pooled_investment" }
 
-func (pooledInvestment) beliefs(values int, voices []weighed, _ float64) []float64 {
+func (pooledInvestment) beliefs(values int, voices []weightedVoice, _ float64) []float64 {
 	return shares(pool(backing(values, voices)))
 }
 
@@ -35,7 +35,7 @@ func pool(invested []float64) []float64 {
 }
 
 // credit is the return per weight of the voice: B / H of the value × rate.
-func (pooledInvestment) credit(v weighed, beliefs, invested []float64) float64 {
+func (pooledInvestment) credit(v weightedVoice, beliefs, invested []float64) float64 {
 	var grown float64
 	for _, h := range invested {
 		grown += math.Pow(h, growth)

@@ -15,7 +15,7 @@ type popAccu struct{}
 
 func (popAccu) name() string { return "popaccu" }
 
-func (popAccu) beliefs(values int, voices []weighed, _ float64) []float64 {
+func (popAccu) beliefs(values int, voices []weightedVoice, _ float64) []float64 {
 	counts, all := make([]float64, values), 0.0
 	right, wrong, wrongs := make([]float64, values), make([]float64, values), 0.0
 	for _, v := range voices {
@@ -47,7 +47,7 @@ func entropic(n float64) float64 {
 	return n * math.Log(n)
 }
 
-func (popAccu) credit(v weighed, beliefs, _ []float64) float64 { return beliefs[v.value] }
+func (popAccu) credit(v weightedVoice, beliefs, _ []float64) float64 { return beliefs[v.value] }
 
 func (popAccu) prior() (rate, voices float64) { return 0.8, 2 }
 

@@ -25,9 +25,9 @@ type problem struct {
 }
 
 // pause calls Pause at some of the places in a loop over the questions.
-func (p *problem) pause(place int) {
+func (p *problem) pause(idx int) {
 	const questions = 1024
-	if p.Pause != nil && place%questions == 0 {
+	if p.Pause != nil && idx%questions == 0 {
 		p.Pause()
 	}
 }
@@ -93,8 +93,8 @@ type Builder struct {
 	questAt  map[assertion.Hash]int        // by QuestionID
 	goldOf   map[int]assertion.ObjectValue // by question
 	values   [][]assertion.ObjectValue     // by question
-	valueAt  map[stated]int
-	heard    map[heard]struct{}
+	valueAt  map[valueKey]int
+	heard    map[voiceKey]struct{}
 	denied   map[denial]struct{}
 	rules    map[string]lens.Rules
 
@@ -103,17 +103,17 @@ type Builder struct {
 	texts       textSlab
 }
 
-// heard names a voice on a question.
-type heard struct{ pair, question int }
+// voiceKey names a voice on a question.
+type voiceKey struct{ pair, question int }
 
 // denial is a voice's denial of a value.
 type denial struct {
-	heard
+	voiceKey
 	object assertion.ObjectValue
 }
 
-// stated names a value of a question.
-type stated struct {
+// valueKey names a value of a question.
+type valueKey struct {
 	question int
 	object   assertion.ObjectValue
 }
@@ -122,8 +122,8 @@ type stated struct {
 func NewBuilder(labels []assertion.Recorded[*assertion.Label]) *Builder {
 	return &Builder{given: labels, labels: map[assertion.Question]assertion.Recorded[*assertion.Label]{},
 		pairAt: map[Speaker]int{}, owned: map[assertion.AgentID]bool{}, predAt: map[string]int{}, labelled: map[int]int{},
-		questAt: map[assertion.Hash]int{}, goldOf: map[int]assertion.ObjectValue{}, valueAt: map[stated]int{},
-		heard: map[heard]struct{}{}, denied: map[denial]struct{}{}, rules: map[string]lens.Rules{}}
+		questAt: map[assertion.Hash]int{}, goldOf: map[int]assertion.ObjectValue{}, valueAt: map[valueKey]int{},
+		heard: map[voiceKey]struct{}{}, denied: map[denial]struct{}{}, rules: map[string]lens.Rules{}}
 }
 
 // placeLabels finds the question of each label, which needs Rules.
@@ -173,20 +173,20 @@ func (b *Builder) Add(c *assertion.Claim) bool {
 	abstains := c.List() != "" || lens.IsUnknown(c.Object)
 	at := rules.Question(c.Subject, c.Predicate)
 	id := QuestionID(at)
-	place, known := b.questAt[id]
+	idx, known := b.questAt[id]
 	if !known {
-		place = len(b.questions)
-		b.questAt[id] = place
+		idx = len(b.questions)
+		b.questAt[id] = idx
 		b.questions = append(b.questions, question{predicate: number(b.predAt, &b.predicates, at.Predicate), gold: unlabelled, voices: b.firstVoices.take()})
 		b.values = append(b.values, b.firstValues.take())
 		if label, labelled := b.labels[at]; labelled {
-			b.goldOf[place] = label.Entry.Object
-			q := &b.questions[place]
+			b.goldOf[idx] = label.Entry.Object
+			q := &b.questions[idx]
 			q.gold, q.fold = unstated, b.labelled[q.predicate]%2
 			b.labelled[q.predicate]++
 		}
 	}
-	q := &b.questions[place]
+	q := &b.questions[idx]
 	for i := range c.Signatures {
 		id, counts := c.Voice(i)
 		if !counts || !b.owned[id] && !id.Owned() { // anyone can sign for a key that nobody owns
@@ -199,7 +199,7 @@ func (b *Builder) Add(c *assertion.Claim) bool {
 			continue
 		}
 		pair := number(b.pairAt, &b.pairs, Speaker{id, c.NamedSource()})
-		name := heard{pair, place}
+		name := voiceKey{pair, idx}
 		if _, again := b.heard[name]; again {
 			continue
 		}
@@ -212,7 +212,7 @@ func (b *Builder) Add(c *assertion.Claim) bool {
 		if _, withdrawn := b.denied[denial{name, c.Object}]; withdrawn || abstains {
 			continue
 		}
-		q.voices = append(q.voices, voice{agent: pair, value: b.valueOf(place, c.Object), weight: c.Confidence})
+		q.voices = append(q.voices, voice{agent: pair, value: b.valueOf(idx, c.Object), weight: c.Confidence})
 	}
 	return true
 }
@@ -221,13 +221,13 @@ func (b *Builder) Add(c *assertion.Claim) bool {
 func (b *Builder) valueOf(question int, object assertion.ObjectValue) int {
 	values := b.values[question]
 	if len(values) > 0 {
-		if known, ok := b.valueAt[stated{question, object}]; ok || object == values[0] {
+		if known, ok := b.valueAt[valueKey{question, object}]; ok || object == values[0] {
 			return known
 		}
 	}
 	object = b.texts.keep(object)
 	if len(values) > 0 {
-		b.valueAt[stated{question, object}] = len(values)
+		b.valueAt[valueKey{question, object}] = len(values)
 	}
 	b.values[question] = append(values, object)
 	return len(values)
@@ -245,13 +245,13 @@ func (b *Builder) RulesOf(predicate string) lens.Rules {
 
 // number gives each name a number, counted from 0.
 func number[T comparable](positions map[T]int, names *[]T, name T) int {
-	place, known := positions[name]
+	idx, known := positions[name]
 	if !known {
-		place = len(positions)
-		positions[name] = place
+		idx = len(positions)
+		positions[name] = idx
 		*names = append(*names, name)
 	}
-	return place
+	return idx
 }
 
 // corroborated is what is learnt from. It leaves out the questions that say nothing about reliability: a

@@ -33,7 +33,7 @@ func near(t testing.TB, what string, got, want float64) {
 //	b true: 0.9 × (1 − 0.8) × (1 − 0.6) × (2/(3 − 1))² = 0.072
 //	P(a) = 0.048 / 0.12 = 0.4
 func TestPopAccuWorked(t *testing.T) {
-	got := popAccu{}.beliefs(2, []weighed{{0, 0.8, 1}, {0, 0.6, 1}, {1, 0.9, 1}}, 0)
+	got := popAccu{}.beliefs(2, []weightedVoice{{0, 0.8, 1}, {0, 0.6, 1}, {1, 0.9, 1}}, 0)
 	near(t, "P(a)", got[0], 0.4)
 	near(t, "P(b)", got[1], 0.6)
 }
@@ -44,7 +44,7 @@ func TestPopAccuWorked(t *testing.T) {
 //
 //	a true: (1/3) × (2/3)² = 4/27, b the same, c true: (1/2) × (1/2) = 1/4
 func TestPopAccuPopularity(t *testing.T) {
-	got := popAccu{}.beliefs(3, []weighed{{0, 0.5, 1}, {1, 0.5, 1}, {2, 0.5, 1}, {2, 0.5, 1}}, 0)
+	got := popAccu{}.beliefs(3, []weightedVoice{{0, 0.5, 1}, {1, 0.5, 1}, {2, 0.5, 1}, {2, 0.5, 1}}, 0)
 	total := 4.0/27 + 4.0/27 + 1.0/4
 	near(t, "P(a)", got[0], 4.0/27/total)
 	near(t, "P(c)", got[2], 1.0/4/total)
@@ -53,7 +53,7 @@ func TestPopAccuPopularity(t *testing.T) {
 // Accu by hand, 10 wrong values: odds of a are (10 × 0.8/0.2) × (10 × 0.6/0.4) =
 // 40 × 15 = 600, those of b 10 × 0.9/0.1 = 90.
 func TestAccuWorked(t *testing.T) {
-	got := accu{}.beliefs(2, []weighed{{0, 0.8, 1}, {0, 0.6, 1}, {1, 0.9, 1}}, 0)
+	got := accu{}.beliefs(2, []weightedVoice{{0, 0.8, 1}, {0, 0.6, 1}, {1, 0.9, 1}}, 0)
 	near(t, "P(a)", got[0], 600.0/690)
 }
 
@@ -62,7 +62,7 @@ func TestAccuWorked(t *testing.T) {
 // The voice of rate 0.5 for a gets back B(a)/H(a) × 0.5.
 func TestPooledInvestmentWorked(t *testing.T) {
 	a, b := math.Pow(1.5, 1.4), math.Pow(0.5, 1.4)
-	voices := []weighed{{0, 1, 1}, {0, 0.5, 1}, {1, 0.5, 1}}
+	voices := []weightedVoice{{0, 1, 1}, {0, 0.5, 1}, {1, 0.5, 1}}
 	got := pooledInvestment{}.beliefs(2, voices, 0)
 	wantA, wantB := 1.5*a/(a+b), 0.5*b/(a+b)
 	near(t, "B(a)", got[0], wantA/(wantA+wantB))
@@ -72,12 +72,12 @@ func TestPooledInvestmentWorked(t *testing.T) {
 // CRH by hand: losses 0.1, 0.2 and 0.2 sum to 0.5, so that the weights are
 // −ln(0.2) = ln 5 and −ln(0.4) = ln 2.5 twice. a has ln 5, b has 2 ln 2.5 = ln 6.25.
 func TestCRHWorked(t *testing.T) {
-	got := crh{}.beliefs(2, []weighed{{0, 0.9, 1}, {1, 0.8, 1}, {1, 0.8, 1}}, 0.5)
+	got := crh{}.beliefs(2, []weightedVoice{{0, 0.9, 1}, {1, 0.8, 1}, {1, 0.8, 1}}, 0.5)
 	near(t, "a", got[0], math.Log(5)/(math.Log(5)+math.Log(6.25)))
-	if credit := (crh{}).credit(weighed{value: 1}, got, nil); credit != 1 {
+	if credit := (crh{}).credit(weightedVoice{value: 1}, got, nil); credit != 1 {
 		t.Errorf("the winner's voice earns %v", credit)
 	}
-	if credit := (crh{}).credit(weighed{value: 0}, got, nil); credit != 0 {
+	if credit := (crh{}).credit(weightedVoice{value: 0}, got, nil); credit != 0 {
 		t.Errorf("the loser's voice earns %v", credit)
 	}
 }

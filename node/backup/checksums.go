@@ -72,10 +72,10 @@ func readChecksums(stored fs.FS, m *Metadata) ([]File, error) {
 // Errors: ErrDamaged. ErrNoChecksums and the errors of the store leave it open whether the backup is sound.
 func (f Found) Check(ctx context.Context) error {
 	stored := f.files
-	if decrypting, ok := stored.(opening); ok {
+	if decrypting, ok := stored.(decryptingFS); ok {
 		stored = decrypting.FS
 	}
-	entries, err := filesOf(opening{FS: stored}, f.Metadata)
+	entries, err := filesOf(decryptingFS{FS: stored}, f.Metadata)
 	if err != nil {
 		return err
 	}

@@ -69,7 +69,7 @@ type segmenter struct {
 	done   func(int64)
 	pace   *rate.Limiter // nil: none
 	held   []byte        // of the next frame
-	file   encoding
+	file   segmentEncoder
 	failed error
 }
 

@@ -65,9 +65,9 @@ func ParseKeys(recipients []string, identityFile string) (k Keys, err error) {
 	return k, nil
 }
 
-// sealed is a store whose segments are encrypted, if there are recipients, and
+// encryptedStore is a store whose segments are encrypted, if there are recipients, and
 // opened again. Backups that are not encrypted are read as they are.
-type sealed struct {
+type encryptedStore struct {
 	Store
 	keys Keys
 }
@@ -76,7 +76,7 @@ type sealed struct {
 // backup: it has no recipients, and any backup in it, of whatever cluster, is encrypted.
 // Create checks the same; call this before work that would be wasted or cannot be undone.
 func CheckEncryption(ctx context.Context, store Store) error {
-	s, ok := store.(sealed)
+	s, ok := store.(encryptedStore)
 	if !ok || len(s.keys.recipients) > 0 || s.keys.AllowUnencrypted {
 		return nil
 	}
@@ -92,46 +92,46 @@ func CheckEncryption(ctx context.Context, store Store) error {
 }
 
 // Create implements Store.
-func (s sealed) Create(ctx context.Context, at time.Time) (Place, error) {
+func (s encryptedStore) Create(ctx context.Context, at time.Time) (Destination, error) {
 	if err := CheckEncryption(ctx, s); err != nil {
 		return nil, err
 	}
-	place, err := s.Store.Create(ctx, at)
+	destination, err := s.Store.Create(ctx, at)
 	if err != nil || len(s.keys.recipients) == 0 {
-		return place, err
+		return destination, err
 	}
-	return &sealing{Place: place, recipients: s.keys.recipients}, nil
+	return &encryptingDestination{Destination: destination, recipients: s.keys.recipients}, nil
 }
 
 // Open implements Store.
-func (s sealed) Open(ctx context.Context, name string) fs.FS {
-	return opening{s.Store.Open(ctx, name), s.keys}
+func (s encryptedStore) Open(ctx context.Context, name string) fs.FS {
+	return decryptingFS{s.Store.Open(ctx, name), s.keys}
 }
 
-// sealing encrypts what is put into a place, and adds the checksums of the encrypted files.
-type sealing struct {
-	Place
+// encryptingDestination encrypts what is put into a place, and adds the checksums of the encrypted files.
+type encryptingDestination struct {
+	Destination
 	recipients []age.Recipient
 	stored     []File
 }
 
 // Put implements Sink.
-func (s *sealing) Put(ctx context.Context, name string, content []byte) error {
+func (s *encryptingDestination) Put(ctx context.Context, name string, content []byte) error {
 	if name == MetadataName {
 		if err := s.putChecksums(ctx, content); err != nil {
 			return err
 		}
-		return s.Place.Put(ctx, name, content)
+		return s.Destination.Put(ctx, name, content)
 	}
 	out, err := encrypt(content, s.recipients)
 	if err != nil {
 		return err
 	}
 	s.stored = append(s.stored, File{Name: name + sealedSuffix, Size: int64(len(out)), BLAKE3: blake3.Sum256(out)})
-	return s.Place.Put(ctx, name+sealedSuffix, out)
+	return s.Destination.Put(ctx, name+sealedSuffix, out)
 }
 
-func (s *sealing) putChecksums(ctx context.Context, manifest []byte) error {
+func (s *encryptingDestination) putChecksums(ctx context.Context, manifest []byte) error {
 	if len(s.stored) == 0 {
 		return nil
 	}
@@ -139,7 +139,7 @@ func (s *sealing) putChecksums(ctx context.Context, manifest []byte) error {
 	if err != nil {
 		return err
 	}
-	return s.Place.Put(ctx, checksumsName, checksums)
+	return s.Destination.Put(ctx, checksumsName, checksums)
 }
 
 func encrypt(content []byte, recipients []age.Recipient) ([]byte, error) {
@@ -179,15 +179,15 @@ func (k Keys) sealedSize() (of func(plain int64) int64, err error) {
 	}, err
 }
 
-// opening shows the files of a backup under the names, and with the content, that
+// decryptingFS shows the files of a backup under the names, and with the content, that
 // they had before they were encrypted.
-type opening struct {
+type decryptingFS struct {
 	fs.FS
 	keys Keys
 }
 
 // Open implements fs.FS.
-func (o opening) Open(name string) (fs.File, error) {
+func (o decryptingFS) Open(name string) (fs.File, error) {
 	f, err := o.FS.Open(name)
 	if !errors.Is(err, fs.ErrNotExist) || name == MetadataName {
 		return f, err
@@ -210,12 +210,12 @@ func (o opening) Open(name string) (fs.File, error) {
 	case err != nil:
 		return nil, errors.Join(fmt.Errorf("%w: open %s: %w", ErrDamaged, name+sealedSuffix, err), f.Close())
 	}
-	return opened{f, plain}, nil
+	return decryptedFile{f, plain}, nil
 }
 
 // ReadDir implements fs.ReadDirFS. Of a file that is there twice only the plain
 // one has its name: the other one is not expected.
-func (o opening) ReadDir(name string) ([]fs.DirEntry, error) {
+func (o decryptingFS) ReadDir(name string) ([]fs.DirEntry, error) {
 	entries, err := fs.ReadDir(o.FS, name)
 	if err != nil {
 		return nil, err
@@ -223,35 +223,35 @@ func (o opening) ReadDir(name string) ([]fs.DirEntry, error) {
 	for i, e := range entries {
 		plain, ok := strings.CutSuffix(e.Name(), sealedSuffix)
 		if ok && !slices.ContainsFunc(entries, func(other fs.DirEntry) bool { return other.Name() == plain }) {
-			entries[i] = renamed{e, plain}
+			entries[i] = renamedEntry{e, plain}
 		}
 	}
 	return entries, nil
 }
 
-// renamed is an entry under another name.
-type renamed struct {
+// renamedEntry is an entry under another name.
+type renamedEntry struct {
 	fs.DirEntry
 	name string
 }
 
 // Name implements fs.DirEntry.
-func (r renamed) Name() string { return r.name }
+func (r renamedEntry) Name() string { return r.name }
 
 // isSealed tells whether an entry of an opening is an encrypted file.
 func isSealed(e fs.DirEntry) bool {
-	_, ok := e.(renamed)
+	_, ok := e.(renamedEntry)
 	return ok
 }
 
-// opened is a file that is read as what it was before it was encrypted.
-type opened struct {
+// decryptedFile is a file that is read as what it was before it was encrypted.
+type decryptedFile struct {
 	fs.File
 	plain io.Reader
 }
 
 // Read implements io.Reader.
-func (o opened) Read(p []byte) (int, error) {
+func (o decryptedFile) Read(p []byte) (int, error) {
 	n, err := o.plain.Read(p)
 	if err != nil && !errors.Is(err, io.EOF) {
 		err = fmt.Errorf("%w: decrypt: %w", ErrDamaged, err)

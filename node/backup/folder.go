@@ -42,7 +42,9 @@ func (f Folder) Path(name string) string { return filepath.Join(string(f), name)
 func (f Folder) Open(_ context.Context, name string) fs.FS { return os.DirFS(f.Path(name)) }
 
 // Create implements Store.
-func (f Folder) Create(_ context.Context, at time.Time) (Place, error) { return NewDir(string(f), at) }
+func (f Folder) Create(_ context.Context, at time.Time) (Destination, error) {
+	return NewDir(string(f), at)
+}
 
 // names returns the names of the folders in it that match.
 func (f Folder) names(match func(fs.DirEntry) bool) ([]string, error) {

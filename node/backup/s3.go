@@ -122,19 +122,19 @@ func (b *bucket) files(ctx context.Context, prefix string) ([]minio.ObjectInfo, 
 	return slices.DeleteFunc(all, func(o minio.ObjectInfo) bool { return o.Size == 0 && strings.HasSuffix(o.Key, "/") }), err
 }
 
-// state is what there is of a backup.
-type state struct {
+// backupObjects is what there is of a backup.
+type backupObjects struct {
 	counts, encrypted bool
 	newest            time.Time
 }
 
 // scan finds every backup, whether it counts or not.
-func (b *bucket) scan(ctx context.Context) (map[string]state, error) {
+func (b *bucket) scan(ctx context.Context) (map[string]backupObjects, error) {
 	all, err := b.objects(ctx, b.prefix)
 	if err != nil {
 		return nil, err
 	}
-	found := map[string]state{}
+	found := map[string]backupObjects{}
 	for _, o := range all {
 		name, file, ok := strings.Cut(strings.TrimPrefix(o.Key, b.prefix), "/")
 		if !ok || !namePattern.MatchString(name) {
@@ -154,21 +154,21 @@ func (b *bucket) scan(ctx context.Context) (map[string]state, error) {
 // Names implements Store.
 func (b *bucket) Names(ctx context.Context) ([]string, error) {
 	found, err := b.scan(ctx)
-	maps.DeleteFunc(found, func(_ string, s state) bool { return !s.counts })
+	maps.DeleteFunc(found, func(_ string, s backupObjects) bool { return !s.counts })
 	return slices.Collect(maps.Keys(found)), err
 }
 
 // Encrypted implements Store.
 func (b *bucket) Encrypted(ctx context.Context) ([]string, error) {
 	found, err := b.scan(ctx)
-	maps.DeleteFunc(found, func(_ string, s state) bool { return !s.counts || !s.encrypted })
+	maps.DeleteFunc(found, func(_ string, s backupObjects) bool { return !s.counts || !s.encrypted })
 	return slices.Collect(maps.Keys(found)), err
 }
 
 // Leftovers implements Store.
 func (b *bucket) Leftovers(ctx context.Context, since time.Time) ([]string, error) {
 	found, err := b.scan(ctx)
-	maps.DeleteFunc(found, func(_ string, s state) bool { return s.counts || !s.newest.Before(since) })
+	maps.DeleteFunc(found, func(_ string, s backupObjects) bool { return s.counts || !s.newest.Before(since) })
 	return slices.Collect(maps.Keys(found)), err
 }
 
@@ -200,7 +200,7 @@ func (b *bucket) remove(ctx context.Context, key string) error {
 }
 
 // Create implements Store. The name is chosen when the first file comes.
-func (b *bucket) Create(_ context.Context, at time.Time) (Place, error) {
+func (b *bucket) Create(_ context.Context, at time.Time) (Destination, error) {
 	return &upload{bucket: b, at: at, tags: map[string]string{}}, nil
 }
 
@@ -347,7 +347,7 @@ func (o objects) Open(name string) (fs.File, error) {
 	if err != nil {
 		return nil, fmt.Errorf("fetch %s: %w", o.folder+name, o.bucket.failed(err))
 	}
-	return &fetched{bytes.NewReader(content), entry{name, int64(len(content))}}, nil
+	return &fetchedObject{bytes.NewReader(content), objectInfo{name, int64(len(content))}}, nil
 }
 
 // fetch downloads an object, of which it reads one byte more than any file may have. A download that
@@ -388,33 +388,33 @@ func (o objects) ReadDir(string) ([]fs.DirEntry, error) {
 	}
 	entries := make([]fs.DirEntry, len(all))
 	for i, object := range all {
-		entries[i] = fs.FileInfoToDirEntry(entry{strings.TrimPrefix(object.Key, o.folder), object.Size})
+		entries[i] = fs.FileInfoToDirEntry(objectInfo{strings.TrimPrefix(object.Key, o.folder), object.Size})
 	}
 	return entries, nil
 }
 
-// fetched is an object that is in memory.
-type fetched struct {
+// fetchedObject is an object that is in memory.
+type fetchedObject struct {
 	*bytes.Reader
-	entry entry
+	entry objectInfo
 }
 
 // Stat implements fs.File.
-func (f *fetched) Stat() (fs.FileInfo, error) { return f.entry, nil }
+func (f *fetchedObject) Stat() (fs.FileInfo, error) { return f.entry, nil }
 
 // Close implements fs.File.
-func (f *fetched) Close() error { return nil }
+func (f *fetchedObject) Close() error { return nil }
 
-// entry describes an object as a file.
-type entry struct {
+// objectInfo describes an object as a file.
+type objectInfo struct {
 	name string
 	size int64
 }
 
 // Name, Size, Mode, ModTime, IsDir and Sys implement fs.FileInfo.
-func (e entry) Name() string     { return e.name }
-func (e entry) Size() int64      { return e.size }
-func (entry) Mode() fs.FileMode  { return 0o400 }
-func (entry) ModTime() time.Time { return time.Time{} }
-func (entry) IsDir() bool        { return false }
-func (entry) Sys() any           { return nil }
+func (e objectInfo) Name() string     { return e.name }
+func (e objectInfo) Size() int64      { return e.size }
+func (objectInfo) Mode() fs.FileMode  { return 0o400 }
+func (objectInfo) ModTime() time.Time { return time.Time{} }
+func (objectInfo) IsDir() bool        { return false }
+func (objectInfo) Sys() any           { return nil }

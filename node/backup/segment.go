@@ -77,8 +77,8 @@ func frameSum(head []byte, number int, lengths, stored []byte) [sumLen]byte {
 	return [sumLen]byte(h.Sum(nil))
 }
 
-// encoding is the file of a segment as it is made, frame by frame.
-type encoding struct {
+// segmentEncoder is the file of a segment as it is made, frame by frame.
+type segmentEncoder struct {
 	head, file, stored []byte
 	sum                *blake3.Hasher // of file, as far as it goes: taken piece by piece, it delays nobody for long
 	frames             int
@@ -86,7 +86,7 @@ type encoding struct {
 }
 
 // begin makes it an empty segment.
-func (e *encoding) begin(k Kind, number int) {
+func (e *segmentEncoder) begin(k Kind, number int) {
 	e.head = segmentHead(k, number)
 	e.file, e.frames, e.content = append(e.file[:0], e.head...), 0, 0
 	if e.sum == nil {
@@ -97,7 +97,7 @@ func (e *encoding) begin(k Kind, number int) {
 }
 
 // add appends a frame.
-func (e *encoding) add(content []byte) {
+func (e *segmentEncoder) add(content []byte) {
 	encoder, _ := coders()
 	e.stored = encoder.EncodeAll(content, e.stored[:0])
 	e.append(len(content), e.stored)
@@ -105,14 +105,14 @@ func (e *encoding) add(content []byte) {
 	e.content += len(content)
 }
 
-func (e *encoding) append(length int, stored []byte) {
+func (e *segmentEncoder) append(length int, stored []byte) {
 	before := len(e.file)
 	e.file = appendFrame(e.file, e.head, e.frames, length, stored)
 	_, _ = e.sum.Write(e.file[before:])
 }
 
 // end returns the whole file, until the next begin, and its BLAKE3.
-func (e *encoding) end() (file []byte, sum [sumLen]byte) {
+func (e *segmentEncoder) end() (file []byte, sum [sumLen]byte) {
 	e.append(0, nil)
 	return e.file, [sumLen]byte(e.sum.Sum(nil))
 }

@@ -23,7 +23,7 @@ type Store interface {
 	Open(ctx context.Context, name string) fs.FS
 	// Create begins a backup that began at a time. Its name is that of a later
 	// second if there is another one of that second.
-	Create(ctx context.Context, at time.Time) (Place, error)
+	Create(ctx context.Context, at time.Time) (Destination, error)
 	// Remove removes a backup, or a leftover. A removal that is interrupted leaves
 	// nothing that counts.
 	Remove(ctx context.Context, name string) error
@@ -32,8 +32,8 @@ type Store interface {
 	Leftovers(ctx context.Context, since time.Time) ([]string, error)
 }
 
-// Place is a Sink in a store.
-type Place interface {
+// Destination is a Sink in a store.
+type Destination interface {
 	Sink
 	// Path is that of the backup once it is committed; before, it may not be known.
 	Path() string
@@ -52,12 +52,12 @@ func OpenStore(location string, keys Keys) (Store, error) {
 		if err != nil {
 			return nil, fmt.Errorf("backups in %s: %w", location, err)
 		}
-		return sealed{s, keys}, nil
+		return encryptedStore{s, keys}, nil
 	}
 	if scheme, _, ok := strings.Cut(location, "://"); ok {
 		return nil, fmt.Errorf("backups in %s: %s is no kind of store: give the path of a folder, or s3://BUCKET/PREFIX", location, scheme)
 	}
-	return sealed{Folder(location), keys}, nil
+	return encryptedStore{Folder(location), keys}, nil
 }
 
 // Locate returns the store that holds the backup at a location, and its name.

@@ -48,15 +48,15 @@ func openStore(t *testing.T, location string, keys Keys) Store {
 // take writes a backup into a store.
 func take(t *testing.T, s Store, at int64, m Metadata, content []byte) string {
 	t.Helper()
-	place, err := s.Create(t.Context(), time.Unix(at, 0))
+	destination, err := s.Create(t.Context(), time.Unix(at, 0))
 	if err != nil {
 		t.Fatal(err)
 	}
-	_, err = Write(t.Context(), place, m, writing(content), Options{})
-	if err := errors.Join(err, place.Close()); err != nil {
+	_, err = Write(t.Context(), destination, m, writing(content), Options{})
+	if err := errors.Join(err, destination.Close()); err != nil {
 		t.Fatal(err)
 	}
-	return place.Path()
+	return destination.Path()
 }
 
 // identity makes a key, and returns the file that holds it and its recipient.
@@ -223,17 +223,17 @@ func TestNothingUnfinishedInABucketIsABackup(t *testing.T) {
 	suite.System(t, suite.OtherPrograms)
 	at := kinds(t)["bucket"]
 	s := openStore(t, at.location, Keys{})
-	begin := func() Place {
-		place, err := s.Create(t.Context(), time.Unix(1e9, 0))
+	begin := func() Destination {
+		destination, err := s.Create(t.Context(), time.Unix(1e9, 0))
 		if err != nil {
 			t.Fatal(err)
 		}
-		return place
+		return destination
 	}
 	content := noise(5, 2*SegmentBytes)
 	for left := range 3 {
-		place := begin()
-		if _, err := Write(t.Context(), &failing{place, left}, full(7), writing(content), Options{}); !errors.Is(err, errFull) {
+		destination := begin()
+		if _, err := Write(t.Context(), &failing{destination, left}, full(7), writing(content), Options{}); !errors.Is(err, errFull) {
 			t.Errorf("with %d files: %v", left, err)
 		}
 		if got := listedNames(t, s); len(got) != 0 {
@@ -246,7 +246,7 @@ func TestNothingUnfinishedInABucketIsABackup(t *testing.T) {
 		if young, err := s.Leftovers(t.Context(), time.Now().Add(-time.Hour)); err != nil || len(young) != 0 {
 			t.Errorf("an upload under way is a leftover: %v, %v", young, err)
 		}
-		if err := place.Close(); err != nil {
+		if err := destination.Close(); err != nil {
 			t.Error(err)
 		}
 		if old, err := s.Leftovers(t.Context(), time.Now().Add(time.Hour)); err != nil || len(old) != 0 {
@@ -254,7 +254,7 @@ func TestNothingUnfinishedInABucketIsABackup(t *testing.T) {
 		}
 	}
 	// Another node took it for abandoned and removed it.
-	place := begin()
+	destination := begin()
 	removing := Options{Done: func(bytes int64) {
 		if bytes == int64(len(content)) {
 			if err := s.Remove(t.Context(), Name(time.Unix(1e9, 0))); err != nil {
@@ -262,7 +262,7 @@ func TestNothingUnfinishedInABucketIsABackup(t *testing.T) {
 			}
 		}
 	}}
-	if _, err := Write(t.Context(), place, full(7), writing(content), removing); err == nil || !strings.Contains(err.Error(), "changed while it was uploaded") {
+	if _, err := Write(t.Context(), destination, full(7), writing(content), removing); err == nil || !strings.Contains(err.Error(), "changed while it was uploaded") {
 		t.Errorf("an upload whose files were removed: %v", err)
 	}
 	if got := listedNames(t, s); len(got) != 0 {
@@ -289,13 +289,13 @@ func TestUploadsOfOneSecond(t *testing.T) {
 		}
 	}
 	begin := func(name string) *upload {
-		place, err := s.Create(t.Context(), time.Unix(1e9, 0))
+		destination, err := s.Create(t.Context(), time.Unix(1e9, 0))
 		if err != nil {
 			t.Fatal(err)
 		}
-		u, ok := place.(*upload)
+		u, ok := destination.(*upload)
 		if !ok {
-			t.Fatalf("a place in a bucket is a %T", place)
+			t.Fatalf("a place in a bucket is a %T", destination)
 		}
 		u.name = name
 		return u
@@ -330,7 +330,7 @@ func TestUploadsOfOneSecond(t *testing.T) {
 
 // failing is a place with room for so many files.
 type failing struct {
-	Place
+	Destination
 	left int
 }
 
@@ -339,7 +339,7 @@ func (f *failing) Put(ctx context.Context, name string, content []byte) error {
 	if f.left < 0 {
 		return errFull
 	}
-	return f.Place.Put(ctx, name, content)
+	return f.Destination.Put(ctx, name, content)
 }
 
 // What is wrong with a place is said as such, and never called damage.

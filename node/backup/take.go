@@ -90,18 +90,18 @@ func continueChain(ctx context.Context, store Store, before []Found, source Sour
 }
 
 func add(store Store, source Source, r Request) (taken Taken, err error) {
-	sink := &arrival{store: store, began: time.Now(), standsAlone: r.Kind == Log && r.After == 0}
+	sink := &lazySink{store: store, began: time.Now(), standsAlone: r.Kind == Log && r.After == 0}
 	taken.Metadata, err = source(r, sink)
-	if sink.Place != nil {
+	if sink.Destination != nil {
 		taken.Path = sink.Path()
 		err = errors.Join(err, sink.Close())
 	}
 	return taken, err
 }
 
-// arrival is a Sink that touches its store only when the first file comes.
-type arrival struct {
-	Place
+// lazySink is a Sink that touches its store only when the first file comes.
+type lazySink struct {
+	Destination
 	store Store
 	began time.Time
 	// standsAlone says that this log backup continues no other. Only its manifest tells where it begins.
@@ -109,7 +109,7 @@ type arrival struct {
 }
 
 // Put implements Sink.
-func (a *arrival) Put(ctx context.Context, name string, content []byte) error {
+func (a *lazySink) Put(ctx context.Context, name string, content []byte) error {
 	if a.standsAlone && name == MetadataName {
 		if m, err := DecodeMetadata(content); err != nil {
 			return err
@@ -117,12 +117,12 @@ func (a *arrival) Put(ctx context.Context, name string, content []byte) error {
 			return errNoBase
 		}
 	}
-	if a.Place == nil {
-		place, err := a.store.Create(ctx, a.began)
+	if a.Destination == nil {
+		destination, err := a.store.Create(ctx, a.began)
 		if err != nil {
 			return err
 		}
-		a.Place = place
+		a.Destination = destination
 	}
-	return a.Place.Put(ctx, name, content)
+	return a.Destination.Put(ctx, name, content)
 }

@@ -61,7 +61,7 @@ func (f Found) Complete() error {
 			return errLacks(listed.Name)
 		}
 		want := listed.Size
-		if opening, ok := f.files.(opening); ok && isSealed(e) {
+		if opening, ok := f.files.(decryptingFS); ok && isSealed(e) {
 			if sealed == nil {
 				if sealed, err = opening.keys.sealedSize(); err != nil {
 					return err

@@ -28,11 +28,11 @@ type Files struct {
 	mu sync.RWMutex // held for reading during a look, so that nothing is released meanwhile
 	// all begins with the directory. newest leaves that out, and has only the last one of each
 	// extension in a folder, such as the segment that a log appends to.
-	all, newest []*held
+	all, newest []*openFile
 }
 
-// held is a file or folder. While it is open, no other can get its number.
-type held struct {
+// openFile is a file or folder. While it is open, no other can get its number.
+type openFile struct {
 	path string
 	file *os.File
 	info fs.FileInfo
@@ -59,7 +59,7 @@ func (f *Files) Hold(path string) error {
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.all = append(f.all, &held{filepath.Clean(path), file, info})
+	f.all = append(f.all, &openFile{filepath.Clean(path), file, info})
 	f.findNewest()
 	return nil
 }
@@ -67,19 +67,19 @@ func (f *Files) Hold(path string) error {
 // Release ends the hold on a path, if there is one.
 func (f *Files) Release(path string) {
 	path = filepath.Clean(path)
-	f.release(func(h *held) bool { return h.path == path })
+	f.release(func(h *openFile) bool { return h.path == path })
 }
 
 // Close releases everything.
-func (f *Files) Close() { f.release(func(*held) bool { return true }) }
+func (f *Files) Close() { f.release(func(*openFile) bool { return true }) }
 
-func (f *Files) release(which func(*held) bool) {
+func (f *Files) release(which func(*openFile) bool) {
 	if f == nil {
 		return
 	}
 	f.mu.Lock()
 	defer f.mu.Unlock()
-	f.all = slices.DeleteFunc(f.all, func(h *held) bool {
+	f.all = slices.DeleteFunc(f.all, func(h *openFile) bool {
 		if which(h) {
 			_ = h.file.Close() // nothing was written through it
 		}

@@ -63,8 +63,8 @@ func TestFilesNoticeWhatLosesItsName(t *testing.T) {
 
 func TestLostFilesAreTroubleForGood(t *testing.T) {
 	dir, files := heldDir(t)
-	turns := 0
-	w := New(Config{Disk: Below(dir), Files: files, ByProgram: func(error) bool { return false }, Turned: func(error) { turns++ }, TurnedLow: func(bool, uint64) {}})
+	changes := 0
+	w := New(Config{Disk: Below(dir), Files: files, ByProgram: func(error) bool { return false }, OnTrouble: func(error) { changes++ }, OnLowSpace: func(bool, uint64) {}})
 	if err := errors.Join(w.Confirm(), os.Rename(dir, dir+".old"), os.Mkdir(dir, 0o700)); err != nil {
 		t.Fatal(err)
 	}
@@ -79,7 +79,7 @@ func TestLostFilesAreTroubleForGood(t *testing.T) {
 		t.Fatal(err)
 	}
 	w.probeOnce()
-	if err := w.Err(); !errors.Is(err, ErrLost) || !errors.Is(err, cluster.ErrDisk) || turns != 1 {
-		t.Errorf("with the files back: %v, after %d turns", err, turns)
+	if err := w.Err(); !errors.Is(err, ErrLost) || !errors.Is(err, cluster.ErrDisk) || changes != 1 {
+		t.Errorf("with the files back: %v, after %d turns", err, changes)
 	}
 }

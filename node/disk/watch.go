@@ -47,12 +47,12 @@ type Config struct {
 	// ByProgram tells an error of whoever writes, such as a write to a file that is
 	// closed, from one of the disk: no repetition repairs it. Required.
 	ByProgram func(error) bool
-	// Turned is called when trouble begins, with its reason, and with nil when it has
+	// OnTrouble is called when trouble begins, with its reason, and with nil when it has
 	// ended. The next change waits until it returns. Required.
-	Turned func(trouble error)
-	// TurnedLow is called when little space begins to be free, and when more is again.
+	OnTrouble func(trouble error)
+	// OnLowSpace is called when little space begins to be free, and when more is again.
 	// Required.
-	TurnedLow func(low bool, free uint64)
+	OnLowSpace func(low bool, free uint64)
 	// Now is the clock; nil means time.Now.
 	Now func() time.Time
 }
@@ -250,7 +250,7 @@ func (w *Watch) probeOnce() {
 	low := w.low
 	w.mu.Unlock()
 	if low != before {
-		w.cfg.TurnedLow(low, free)
+		w.cfg.OnLowSpace(low, free)
 	}
 	w.check()
 }
@@ -292,7 +292,7 @@ func (w *Watch) check() {
 	w.inTrouble.Store(trouble != nil)
 	w.mu.Unlock()
 	if changed {
-		w.cfg.Turned(trouble)
+		w.cfg.OnTrouble(trouble)
 	}
 }
 

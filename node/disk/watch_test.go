@@ -40,9 +40,9 @@ func newFakeDisk(timeout time.Duration, minFree uint64) *fakeDisk {
 	f.probe = func(bytes int) error { f.probed = append(f.probed, bytes); return f.probeErr }
 	f.Watch = New(Config{
 		Disk: f, Timeout: timeout, MinFree: minFree,
-		ByProgram: func(err error) bool { return errors.Is(err, fs.ErrClosed) },
-		Turned:    func(trouble error) { f.told = append(f.told, trouble) },
-		TurnedLow: func(low bool, free uint64) { f.toldLow = append(f.toldLow, fmt.Sprint(low, free)) },
+		ByProgram:  func(err error) bool { return errors.Is(err, fs.ErrClosed) },
+		OnTrouble:  func(trouble error) { f.told = append(f.told, trouble) },
+		OnLowSpace: func(low bool, free uint64) { f.toldLow = append(f.toldLow, fmt.Sprint(low, free)) },
 		Now: func() time.Time {
 			f.clock.Lock()
 			defer f.clock.Unlock()

@@ -30,7 +30,7 @@ type Roster struct {
 type record struct {
 	answered time.Time // its newest answer to a Raft message
 	failed   bool      // a heartbeat has failed since
-	standing cluster.Standing
+	standing cluster.SelfReport
 	reported time.Time
 }
 
@@ -75,7 +75,7 @@ func (r *Roster) LastAnswer(id string) time.Time {
 }
 
 // Reported notes what a member has just said of itself.
-func (r *Roster) Reported(id string, standing cluster.Standing) {
+func (r *Roster) Reported(id string, standing cluster.SelfReport) {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	member := r.members[id]
@@ -101,7 +101,7 @@ func (r *Roster) LeadersView(leader, id string) (member cluster.MemberHealth, kn
 // Standing is a member's recent report, or failing that what the given leader has heard from it.
 // The lag includes the time since then, so it is never too low. Measured is false if neither
 // is known.
-func (r *Roster) Standing(leader, id string) cluster.Standing {
+func (r *Roster) Standing(leader, id string) cluster.SelfReport {
 	r.mu.Lock()
 	defer r.mu.Unlock()
 	standing, at := r.members[id].standing, r.members[id].reported

@@ -20,7 +20,7 @@ func TestContactEndsWithAFailureOrWithSilence(t *testing.T) {
 		want bool
 	}{
 		{"nothing", func() {}, false},
-		{"a report alone", func() { r.Reported("a", cluster.Standing{Measured: true}) }, false},
+		{"a report alone", func() { r.Reported("a", cluster.SelfReport{Measured: true}) }, false},
 		{"an answer", func() { r.Answered("a") }, true},
 		{"another's failure", func() { r.Failed("b") }, true},
 		{"a short silence", func() { pass(1999 * time.Millisecond) }, true},
@@ -49,27 +49,27 @@ func TestAFailureKeepsTheTimeOfTheLastAnswer(t *testing.T) {
 	}
 }
 
-func TestAStandingAgesAndFallsBackOnTheLeadersView(t *testing.T) {
+func TestASelfReportAgesAndFallsBackOnTheLeadersView(t *testing.T) {
 	r, pass := newRoster()
-	expect := func(what, leader string, want cluster.Standing) {
+	expect := func(what, leader string, want cluster.SelfReport) {
 		t.Helper()
 		if got := r.Standing(leader, "a"); got != want {
 			t.Errorf("%s: %+v, want %+v", what, got, want)
 		}
 	}
-	expect("unknown", "l", cluster.Standing{})
-	r.Reported("a", cluster.Standing{Measured: true, Lag: time.Second})
+	expect("unknown", "l", cluster.SelfReport{})
+	r.Reported("a", cluster.SelfReport{Measured: true, Lag: time.Second})
 	pass(2 * time.Second)
-	r.Relayed("l", []cluster.MemberHealth{{ID: "a", Standing: cluster.Standing{Measured: true, Lag: time.Minute, Problem: Behind}}})
-	expect("its own report", "l", cluster.Standing{Measured: true, Lag: 3 * time.Second})
+	r.Relayed("l", []cluster.MemberHealth{{ID: "a", Standing: cluster.SelfReport{Measured: true, Lag: time.Minute, Problem: Behind}}})
+	expect("its own report", "l", cluster.SelfReport{Measured: true, Lag: 3 * time.Second})
 	pass(time.Second)
-	expect("the leader's view", "l", cluster.Standing{Measured: true, Lag: 61 * time.Second, Problem: Behind})
-	expect("a former leader's view", "m", cluster.Standing{})
+	expect("the leader's view", "l", cluster.SelfReport{Measured: true, Lag: 61 * time.Second, Problem: Behind})
+	expect("a former leader's view", "m", cluster.SelfReport{})
 	pass(2 * time.Second)
-	expect("an old view", "l", cluster.Standing{})
-	r.Reported("a", cluster.Standing{})
+	expect("an old view", "l", cluster.SelfReport{})
+	r.Reported("a", cluster.SelfReport{})
 	pass(time.Second)
-	expect("a member of version 0.4", "l", cluster.Standing{})
+	expect("a member of version 0.4", "l", cluster.SelfReport{})
 }
 
 func TestOnlyARecentViewOfThePresentLeaderSaysWhoIsReachable(t *testing.T) {

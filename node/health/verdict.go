@@ -27,7 +27,7 @@ type Member struct {
 	Voter, Leader bool
 	// Answers says that the member is in contact with the leader.
 	Answers  bool
-	Standing cluster.Standing
+	Standing cluster.SelfReport
 	DiskLow  bool
 }
 

@@ -8,13 +8,13 @@ import (
 )
 
 func TestTheProblemOfAMember(t *testing.T) {
-	fresh := cluster.Standing{Measured: true, Lag: defaultLimit}
+	fresh := cluster.SelfReport{Measured: true, Lag: defaultLimit}
 	for want, m := range map[string]Member{
 		"":          {Answers: true, Standing: fresh},
 		Unreachable: {Standing: fresh},
 		Unreported:  {Answers: true},
-		Recovering:  {Answers: true, Standing: cluster.Standing{Measured: true, Problem: Recovering}},
-		Behind:      {Answers: true, Standing: cluster.Standing{Measured: true, Lag: defaultLimit + time.Millisecond}},
+		Recovering:  {Answers: true, Standing: cluster.SelfReport{Measured: true, Problem: Recovering}},
+		Behind:      {Answers: true, Standing: cluster.SelfReport{Measured: true, Lag: defaultLimit + time.Millisecond}},
 		DiskLow:     {Answers: true, Standing: fresh, DiskLow: true},
 	} {
 		if got := m.Problem(defaultLimit); got != want {

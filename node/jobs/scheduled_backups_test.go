@@ -192,7 +192,7 @@ type faultyStore struct {
 	created             time.Duration
 }
 
-func (s *faultyStore) Create(ctx context.Context, at time.Time) (backup.Place, error) {
+func (s *faultyStore) Create(ctx context.Context, at time.Time) (backup.Destination, error) {
 	s.created += time.Second // the name of a removed backup must not be used again
 	place, err := s.Folder.Create(ctx, at.Add(s.created))
 	if s.damages {
@@ -208,14 +208,14 @@ func (s *faultyStore) Open(ctx context.Context, name string) fs.FS {
 	return s.Folder.Open(ctx, name)
 }
 
-type damagingPlace struct{ backup.Place }
+type damagingPlace struct{ backup.Destination }
 
 func (p damagingPlace) Put(ctx context.Context, name string, content []byte) error {
 	if name != backup.MetadataName {
 		content = slices.Clone(content)
 		content[len(content)/2] ^= 1
 	}
-	return p.Place.Put(ctx, name, content)
+	return p.Destination.Put(ctx, name, content)
 }
 
 type unreadableSegments struct{ fs.FS }

@@ -103,9 +103,9 @@ func copyLogAs(dir string, from, to Options) (err error) {
 	if err = errors.Join(err, target.Close()); err != nil {
 		return err
 	}
-	built, place := logPath(staging, to.Kind), logPath(dir, to.Kind)
+	built, destination := logPath(staging, to.Kind), logPath(dir, to.Kind)
 	if to.Kind == WAL {
-		if err := ownfiles.RemoveAll(ownfiles.Disk{}, place); err != nil { // left by an interrupted first start
+		if err := ownfiles.RemoveAll(ownfiles.Disk{}, destination); err != nil { // left by an interrupted first start
 			return err
 		}
 	}
@@ -115,7 +115,7 @@ func copyLogAs(dir string, from, to Options) (err error) {
 	if err := fsync.Path(staging); err != nil {
 		return err
 	}
-	if err := ownfiles.Move(ownfiles.Disk{}, built, place); err != nil { // the list of segments goes last
+	if err := ownfiles.Move(ownfiles.Disk{}, built, destination); err != nil { // the list of segments goes last
 		return err
 	}
 	return fsync.Path(dir)

@@ -134,7 +134,7 @@ func (s *Store) RepairVote(entry uint64) (term uint64, damage, err error) {
 }
 
 // ballot reads raft's term and last vote.
-func (s *Store) ballot() (b ballot, err error) {
+func (s *Store) ballot() (b storedVote, err error) {
 	for key, number := range map[string]*uint64{KeyTerm: &b.term, KeyVoteTerm: &b.votedIn} {
 		if *number, err = s.GetUint64([]byte(key)); err != nil && !errors.Is(err, ErrDamaged) {
 			return b, fmt.Errorf("read raft's term and vote: %w", err)

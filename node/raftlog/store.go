@@ -35,7 +35,7 @@ type engine interface {
 
 // Store is the raft log of one node and its stable store (term, vote).
 type Store struct {
-	engine swappable
+	engine swappableEngine
 	dir    string
 	o      Options
 	sizes  sizes

@@ -40,8 +40,8 @@ func openVote(stored []byte) (candidate []byte, term uint64, err error) {
 	return stored[:end], binary.BigEndian.Uint64(stored[end:]), nil
 }
 
-// ballot is raft's term and last vote as they are stored.
-type ballot struct {
+// storedVote is raft's term and last vote as they are stored.
+type storedVote struct {
 	term, votedIn uint64
 	vote          []byte
 }
@@ -50,7 +50,7 @@ type ballot struct {
 // of a vote may be ahead of the vote, if the process ended between the two writes.
 //
 // Errors: ErrDamaged.
-func (b ballot) check(last uint64) error {
+func (b storedVote) check(last uint64) error {
 	_, sealed, err := openVote(b.vote)
 	if err == nil && (b.votedIn < sealed || b.term < max(b.votedIn, last) || b.term-last > likelyTerms) {
 		err = fmt.Errorf("%w: raft's term is %d, the last vote was given in %d (or %d), and the last entry is of %d", ErrDamaged, b.term, b.votedIn, sealed, last)
@@ -60,7 +60,7 @@ func (b ballot) check(last uint64) error {
 
 // next is a term in which the member has not voted, although the ballot may be damaged.
 // known is false if too much of it is.
-func (b ballot) next(last uint64) (term uint64, known bool) {
+func (b storedVote) next(last uint64) (term uint64, known bool) {
 	_, sealed, err := openVote(b.vote)
 	term, known = max(last, sealed), err == nil && sealed > 0
 	for _, t := range []uint64{b.term, b.votedIn} {

@@ -10,7 +10,7 @@ import (
 // the voter goes on in is one in which it has not voted.
 func TestADamagedVoteIsNeverAnotherOne(t *testing.T) {
 	const term, last = 12, 11
-	intact := ballot{term, term, sealVote([]byte("127.0.0.1:18182"), term)}
+	intact := storedVote{term, term, sealVote([]byte("127.0.0.1:18182"), term)}
 	if err := intact.check(last); err != nil {
 		t.Fatalf("a whole vote: %v", err)
 	}
@@ -18,14 +18,14 @@ func TestADamagedVoteIsNeverAnotherOne(t *testing.T) {
 		t.Errorf("the vote is for %q in term %d, %v", candidate, in, err)
 	}
 	numbers := func(bit int) (n uint64) { return term ^ 1<<bit }
-	var damaged []ballot
+	var damaged []storedVote
 	for bit := range 64 {
-		damaged = append(damaged, ballot{numbers(bit), term, intact.vote}, ballot{term, numbers(bit), intact.vote})
+		damaged = append(damaged, storedVote{numbers(bit), term, intact.vote}, storedVote{term, numbers(bit), intact.vote})
 	}
 	for bit := range 8 * len(intact.vote) {
 		vote := bytes.Clone(intact.vote)
 		vote[bit/8] ^= 1 << (bit % 8)
-		damaged = append(damaged, ballot{term, term, vote})
+		damaged = append(damaged, storedVote{term, term, vote})
 	}
 	for _, b := range damaged {
 		if b.check(last) != nil {
@@ -40,7 +40,7 @@ func TestADamagedVoteIsNeverAnotherOne(t *testing.T) {
 			t.Errorf("%+v is taken for whole", b)
 		}
 	}
-	if _, known := (ballot{vote: binary.BigEndian.AppendUint64(nil, 0)}).next(last); known {
+	if _, known := (storedVote{vote: binary.BigEndian.AppendUint64(nil, 0)}).next(last); known {
 		t.Error("a ballot of zeros is taken for one")
 	}
 }

@@ -212,7 +212,7 @@ func Backup(ctx context.Context, cfg Config, store backup.Store, logOnly bool) (
 }
 
 // content is what is to be backed up: the whole state, or a part of the log.
-func (f *fork) content(ctx context.Context, logs raft.LogStore, r backup.Request) (*Content, error) {
+func (f *stateCopy) content(ctx context.Context, logs raft.LogStore, r backup.Request) (*Content, error) {
 	if r.Kind == backup.Full {
 		if err := f.Rewrite(ctx); err != nil {
 			return nil, fmt.Errorf("purge erased content: %w", err)

@@ -116,7 +116,7 @@ func (s *keySearch) from(ctx context.Context, full *backup.Found) (keys *asserti
 		state, err = fsm.Open(s.dir, s.options)
 	} else {
 		s.say("reading the signing keys of " + full.Path)
-		if state, err = fsm.Import(s.dir, s.options, &interruptible{ctx, backup.NewReader(full.FS(), full.Metadata)}); err != nil {
+		if state, err = fsm.Import(s.dir, s.options, &contextReader{ctx, backup.NewReader(full.FS(), full.Metadata)}); err != nil {
 			err = fmt.Errorf("%s: %w", full.Path, err)
 		}
 	}

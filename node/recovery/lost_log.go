@@ -52,7 +52,7 @@ func ReplaceLog(cfg Config, reason string, warn func(warning string) error) (r R
 
 // examineLog opens the log if it can, and notes why it cannot be used, if that is so. It calls
 // take with the entries after the state, as far as they can be read and continue it.
-func (r *Report) examineLog(data *stopped, state backup.Metadata, snapshot uint64, take func(*raft.Log) error) (err error) {
+func (r *Report) examineLog(data *stoppedNode, state backup.Metadata, snapshot uint64, take func(*raft.Log) error) (err error) {
 	if data.logs == nil {
 		if data.logs, err = data.openLog(); err != nil {
 			return r.damaged(err)
@@ -116,7 +116,7 @@ func (r *Report) damaged(err error) error {
 }
 
 // replaceLog leaves the data directory with a new, empty log.
-func (r *Report) replaceLog(data *stopped) error {
+func (r *Report) replaceLog(data *stoppedNode) error {
 	if data.who.Get().Recovery == (identity.Recovery{}) {
 		if err := r.salvage(data); err != nil {
 			return err
@@ -153,7 +153,7 @@ func (r *Report) replaceLog(data *stopped) error {
 }
 
 // lostErasures are those that the node had listed, and that were lost with the end of its log.
-func lostErasures(data *stopped) (Erasures, error) {
+func lostErasures(data *stoppedNode) (Erasures, error) {
 	saved, err := savedErasures(data.DataDir)
 	if err != nil {
 		data.Logger.Error("erasures in the lost part of the log cannot be applied again", "error", err)
@@ -162,7 +162,7 @@ func lostErasures(data *stopped) (Erasures, error) {
 }
 
 // salvage applies what can be read of the log, and notes that its replacement has begun.
-func (r *Report) salvage(data *stopped) error {
+func (r *Report) salvage(data *stoppedNode) error {
 	if err := data.state.Verify(context.Background(), 0); err != nil && !errors.Is(err, fsm.ErrDamagedSnapshot) {
 		return fmt.Errorf("%s, and the state is damaged too: %w: restore a backup", r.lost, err)
 	}
@@ -199,7 +199,7 @@ func (r *Report) salvage(data *stopped) error {
 }
 
 // hadState reports whether a state that is empty has held something on the disk before.
-func hadState(data *stopped) bool {
+func hadState(data *stoppedNode) bool {
 	damaged, _ := withPrefix(data.statePath(), fsm.DamagedPrefix, ownfiles.Inner) // it was just opened
 	if data.logs != nil {
 		if first, _, _ := data.logs.Bounds(); first > 1 {

@@ -87,7 +87,7 @@ func Recover(cfg Config, really bool) (r Report, err error) {
 // recover makes the new cluster. Its name is written beside the node's at the very end: from the
 // moment at which the state has the new name until then the two differ, by which a recovery that
 // was interrupted is recognised when the node is started.
-func (r *Report) recover(data *stopped, warn func(string) error) (err error) {
+func (r *Report) recover(data *stoppedNode, warn func(string) error) (err error) {
 	r.LogLost = r.lost != ""
 	if r.LogLost {
 		err = r.replaceLog(data)
@@ -109,7 +109,7 @@ func (r *Report) recover(data *stopped, warn func(string) error) (err error) {
 }
 
 // inspect reads what the directory holds.
-func (r *Report) inspect(data *stopped) error {
+func (r *Report) inspect(data *stoppedNode) error {
 	at, err := headOf(data.state)
 	if err != nil {
 		return err
@@ -157,7 +157,7 @@ func (r *Report) inspect(data *stopped) error {
 }
 
 // makeNew writes the new cluster into the state and the log.
-func (r *Report) makeNew(data *stopped) error {
+func (r *Report) makeNew(data *stoppedNode) error {
 	r.NewClusterID = identity.NewCluster()
 	err := data.who.Change(func(i *identity.Identity) { // which has none if it was killed before it had kept that
 		i.ClusterID = cmp.Or(i.ClusterID, r.ClusterID, identity.NewCluster())
@@ -181,7 +181,7 @@ func (r *Report) makeNew(data *stopped) error {
 	conf.Logger = data.Log.Logger
 	_, unused := raft.NewInmemTransport(raft.ServerAddress(r.Address))
 	defer unused.Close()
-	err = raft.RecoverCluster(conf, renaming{data.state, data.logs, r.NewClusterID, alone}, data.logs, data.logs, data.state.SnapshotStore(), unused, alone)
+	err = raft.RecoverCluster(conf, renamingFSM{data.state, data.logs, r.NewClusterID, alone}, data.logs, data.logs, data.state.SnapshotStore(), unused, alone)
 	if err != nil {
 		return fmt.Errorf("recover: %w: correct this and run the command again; the node does not start before", err)
 	}
@@ -190,7 +190,7 @@ func (r *Report) makeNew(data *stopped) error {
 }
 
 // beginAfterState makes a snapshot of the state what a new log begins after.
-func (r *Report) beginAfterState(data *stopped, members raft.Configuration) error {
+func (r *Report) beginAfterState(data *stoppedNode, members raft.Configuration) error {
 	if err := data.logs.SetUint64([]byte(raftlog.KeyTerm), r.LastTerm); err != nil { // a log must not go back in its terms
 		return fmt.Errorf("keep the term of the state: %w", err)
 	}
@@ -200,9 +200,9 @@ func (r *Report) beginAfterState(data *stopped, members raft.Configuration) erro
 	return data.state.StoreSnapshot()
 }
 
-// renaming is the FSM with the new cluster's name and member in the snapshot that it
+// renamingFSM is the FSM with the new cluster's name and member in the snapshot that it
 // takes.
-type renaming struct {
+type renamingFSM struct {
 	*fsm.FSM
 	logs    *raftlog.Store
 	id      string
@@ -210,7 +210,7 @@ type renaming struct {
 }
 
 // Snapshot implements raft.FSM.
-func (f renaming) Snapshot() (raft.FSMSnapshot, error) {
+func (f renamingFSM) Snapshot() (raft.FSMSnapshot, error) {
 	if f.Replaying() { // RecoverCluster hands over commands, and a configuration was applied last
 		last := new(raft.Log)
 		if err := f.logs.GetLog(f.AppliedIndex(), last); err != nil {

@@ -127,19 +127,19 @@ func Restore(ctx context.Context, cfg Config, r RestoreRequest) (out Restored, e
 			return out, err
 		}
 	}
-	place, err := choosePlace(cfg.DataDir, r.Replace)
+	target, err := chooseTarget(cfg.DataDir, r.Replace)
 	if err != nil {
 		return out, err
 	}
 	defer func() {
 		if err != nil {
-			err = errors.Join(err, place.abandon())
+			err = errors.Join(err, target.abandon())
 		}
 	}()
-	if err := place.build(ctx, &cfg, plan, r, &out); err != nil {
+	if err := target.build(ctx, &cfg, plan, r, &out); err != nil {
 		return out, err
 	}
-	out.Replaced, err = place.commit()
+	out.Replaced, err = target.commit()
 	return out, err
 }
 
@@ -270,7 +270,7 @@ func restoreState(ctx context.Context, staged *Config, plan []backup.Found, r Re
 	}()
 	if base := plan[0]; base.Metadata.Kind == backup.Full {
 		r.Progress("restoring " + base.Path)
-		state, err = fsm.Import(staged.statePath(), staged.State, &interruptible{ctx, backup.NewReader(base.FS(), base.Metadata)})
+		state, err = fsm.Import(staged.statePath(), staged.State, &contextReader{ctx, backup.NewReader(base.FS(), base.Metadata)})
 		if err == nil {
 			err = matches(state, base.Metadata)
 		}
@@ -366,14 +366,14 @@ func checkedPlan(ctx context.Context, r RestoreRequest) ([]backup.Found, error) 
 	return plan, nil
 }
 
-// interruptible is a reader that ends with its context.
-type interruptible struct {
+// contextReader is a reader that ends with its context.
+type contextReader struct {
 	ctx context.Context
 	io.Reader
 }
 
 // Read implements io.Reader.
-func (r *interruptible) Read(p []byte) (int, error) {
+func (r *contextReader) Read(p []byte) (int, error) {
 	if r.ctx.Err() != nil {
 		return 0, context.Cause(r.ctx)
 	}

@@ -19,8 +19,8 @@ import (
 	"github.com/stemedb/stemedb/node/raftlog"
 )
 
-// stopped is the open data directory of a node that does not run.
-type stopped struct {
+// stoppedNode is the open data directory of a node that does not run.
+type stoppedNode struct {
 	Config
 
 	lock  io.Closer
@@ -33,7 +33,7 @@ type stopped struct {
 // lost is an empty one, as when the node is started.
 //
 // Errors: datadir.ErrInUse while a server uses the directory.
-func open(cfg Config) (*stopped, error) {
+func open(cfg Config) (*stoppedNode, error) {
 	s, err := openWithoutLog(cfg)
 	if err != nil {
 		return nil, err
@@ -46,11 +46,11 @@ func open(cfg Config) (*stopped, error) {
 	return nil, datadir.ExplainDenied(cfg.DataDir, errors.Join(err, s.Close()))
 }
 
-func openWithoutLog(cfg Config) (s *stopped, err error) {
+func openWithoutLog(cfg Config) (s *stoppedNode, err error) {
 	if _, err := os.Stat(filepath.Join(cfg.DataDir, identity.FileName)); errors.Is(err, fs.ErrNotExist) {
 		return nil, fmt.Errorf("%s holds no node's data: give the data directory of a node", cfg.DataDir)
 	}
-	s = &stopped{Config: cfg}
+	s = &stoppedNode{Config: cfg}
 	defer func() {
 		if err != nil {
 			err = datadir.ExplainDenied(cfg.DataDir, errors.Join(err, s.Close()))
@@ -73,7 +73,7 @@ func openWithoutLog(cfg Config) (s *stopped, err error) {
 }
 
 // Close closes what was opened and unlocks the directory.
-func (s *stopped) Close() error {
+func (s *stoppedNode) Close() error {
 	var errs []error
 	if s.logs != nil {
 		errs = append(errs, s.logs.Close())
@@ -87,19 +87,19 @@ func (s *stopped) Close() error {
 	return errors.Join(errs...)
 }
 
-// fork is a copy of a state to work on. It is removed when it is closed.
-type fork struct {
+// stateCopy is a copy of a state to work on. It is removed when it is closed.
+type stateCopy struct {
 	*fsm.FSM
 	dir string
 }
 
 // withLog makes a copy of the node's state that has everything in its log.
-func (s *stopped) withLog() (*fork, error) {
+func (s *stoppedNode) withLog() (*stateCopy, error) {
 	full, err := s.state.Copy(0)
 	if err != nil {
 		return nil, err
 	}
-	f := &fork{dir: filepath.Join(s.statePath(), forkName)}
+	f := &stateCopy{dir: filepath.Join(s.statePath(), forkName)}
 	f.FSM, err = full.Fork(f.dir, s.State)
 	if err = errors.Join(err, full.Close()); err != nil {
 		return nil, errors.Join(err, os.RemoveAll(f.dir))
@@ -153,7 +153,7 @@ func readAs(cfg Config, act *assertion.Act, read func(*index.View) error) (err e
 
 // leave records an act for the node's next start. Data must be rescued even from a full disk, so
 // failing to do so is only reported.
-func (s *stopped) leave(act assertion.Act) {
+func (s *stoppedNode) leave(act assertion.Act) {
 	if err := acts.Leave(s.DataDir, s.who.Get().NodeID, act); err != nil {
 		s.Logger.Error("this command was not recorded as an administrative act", "kind", act.Topic, "error", err)
 	}
@@ -164,4 +164,4 @@ func (s *stopped) leave(act assertion.Act) {
 const forkName = "checkpoint-fork"
 
 // Close closes and removes the copy.
-func (f *fork) Close() error { return errors.Join(f.FSM.Close(), os.RemoveAll(f.dir)) }
+func (f *stateCopy) Close() error { return errors.Join(f.FSM.Close(), os.RemoveAll(f.dir)) }

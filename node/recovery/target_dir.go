@@ -60,9 +60,9 @@ func replaces(dir string, may bool) (bool, error) {
 	return len(held) > 0, nil
 }
 
-// choosePlace makes the folder to build in, of a data directory that is locked. An
+// chooseTarget makes the folder to build in, of a data directory that is locked. An
 // earlier restore that was interrupted is cleared away.
-func choosePlace(dir string, replace bool) (*restoreTarget, error) {
+func chooseTarget(dir string, replace bool) (*restoreTarget, error) {
 	replace, err := replaces(dir, replace)
 	if err != nil {
 		return nil, err

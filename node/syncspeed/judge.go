@@ -42,12 +42,12 @@ type Judge struct {
 	Patience time.Duration
 
 	mu       sync.Mutex
-	heard    map[string]heard
+	heard    map[string]receivedReport
 	faster   map[string]time.Time // since when each voter has been far faster than this leader
 	handover time.Time
 }
 
-type heard struct {
+type receivedReport struct {
 	sync time.Duration
 	at   time.Time
 	// roundTrip is the shorter of the last two, so that one late answer does not decide it.
@@ -59,10 +59,10 @@ func (j *Judge) Hear(id string, r Report, asked, answered time.Time) {
 	j.mu.Lock()
 	defer j.mu.Unlock()
 	if j.heard == nil {
-		j.heard = map[string]heard{}
+		j.heard = map[string]receivedReport{}
 	}
 	trip := answered.Sub(asked)
-	j.heard[id] = heard{sync: r.Sync, at: answered, roundTrip: min(trip, cmp.Or(j.heard[id].lastTrip, trip)), lastTrip: trip}
+	j.heard[id] = receivedReport{sync: r.Sync, at: answered, roundTrip: min(trip, cmp.Or(j.heard[id].lastTrip, trip)), lastTrip: trip}
 	// Counted from the answer, a handover would become later each time that it is passed on.
 	then := asked.Add(-r.SinceHandover)
 	if r.SinceHandover > 0 && then.After(j.handover) {

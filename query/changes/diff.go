@@ -49,8 +49,8 @@ type DiffRequest struct {
 	Cursor DiffCursor
 	// OnlyChanged leaves out the questions whose answer is the same, whatever claims came and went.
 	OnlyChanged bool
-	// Patience is how long a page may take to fill before it ends early; 0 is no limit.
-	Patience time.Duration
+	// TimeLimit is how long a page may take to fill before it ends early; 0 is no limit.
+	TimeLimit time.Duration
 
 	// listed bounds the claims in a diff of one subject, which has no further pages.
 	listed paging.Budget
@@ -111,7 +111,7 @@ func (d *DiffRequest) compare(before, after query.Reader) (*v1.DiffResponse, err
 	if d.Filter.SubjectPrefix {
 		out.Subject += "*"
 	}
-	hurried, cancel := after.Within(d.Patience)
+	hurried, cancel := after.Within(d.TimeLimit)
 	defer cancel()
 	questions, err := d.questions(before, after, out)
 	if err != nil {

@@ -70,7 +70,7 @@ func TestADiffOfOnlyTheChangedAnswers(t *testing.T) {
 	}{
 		{changes.DiffRequest{Limit: 2}, 4, 2},
 		{changes.DiffRequest{Limit: 2, OnlyChanged: true}, 1, 1},
-		{changes.DiffRequest{Limit: 2, OnlyChanged: true, Patience: -1}, 1, 4},
+		{changes.DiffRequest{Limit: 2, OnlyChanged: true, TimeLimit: -1}, 1, 4},
 	} {
 		c.request.From = from
 		if got, pages := changedSubjects(f, c.request); len(got) != c.subjects || !got["pill3"] || pages != c.pages {

@@ -19,8 +19,8 @@ type FeedRequest struct {
 	// Since, if not nil, starts with what was committed at or after that time instead.
 	Since *uint64
 	Limit int
-	// Patience is how long a page may pass over the events of other scopes before it ends empty; 0 is no limit.
-	Patience time.Duration
+	// TimeLimit is how long a page may pass over the events of other scopes before it ends empty; 0 is no limit.
+	TimeLimit time.Duration
 }
 
 // Feed lists changes in the order of the log.
@@ -32,7 +32,7 @@ func Feed(r query.Reader, req FeedRequest) (_ *v1.FeedResponse, err error) {
 		}
 	}
 	out := &v1.FeedResponse{Events: []v1.Event{}, More: true, Index: r.Index(), ClusterID: r.View.ClusterID()}
-	hurried, cancel := r.Within(req.Patience)
+	hurried, cancel := r.Within(req.TimeLimit)
 	defer cancel()
 	for limit := req.Limit; out.More && len(out.Events) == 0 && (limit == req.Limit || hurried.Ctx.Err() == nil); limit = v1.MaxLimit + 1 {
 		if limit != req.Limit && r.Share.Light() { // it is passing over the events of other scopes
@@ -50,7 +50,7 @@ func Feed(r query.Reader, req FeedRequest) (_ *v1.FeedResponse, err error) {
 				out.More = true
 				break
 			}
-			if err := tell(r, &events[i], out); err != nil {
+			if err := addEvent(r, &events[i], out); err != nil {
 				return nil, err
 			}
 			after = events[i].Commit.Position
@@ -81,8 +81,8 @@ func inOrder(r query.Reader, after assertion.Position, limit int) ([]assertion.E
 	return events, more, err
 }
 
-// tell adds an event to a page, if the reader's scope is told of it.
-func tell(r query.Reader, e *assertion.Event, page *v1.FeedResponse) error {
+// addEvent adds an event to a page, if the reader's scope is told of it.
+func addEvent(r query.Reader, e *assertion.Event, page *v1.FeedResponse) error {
 	if told, err := r.Inside.Tells(e); !told || err != nil {
 		return err
 	}

@@ -130,7 +130,7 @@ func planKeyChange(r query.Reader, e assertion.Entry, key assertion.AgentID, pre
 func addPreview(r query.Reader, before, after *assertion.KeyHistory) (_ *v1.KeyChangePreview, err error) {
 	out := &v1.KeyChangePreview{Records: []v1.RekeyedRecord{}, Answers: []v1.ChangedAnswer{}}
 	var listed previewRecords
-	err = r.View.Rekeyed(before, after, func() bool { return r.Ctx.Err() != nil }, func(c *assertion.Claim) {
+	err = r.View.WalkKeyChange(before, after, func() bool { return r.Ctx.Err() != nil }, func(c *assertion.Claim) {
 		for i, at := range c.SignatureCommits {
 			key := c.Signatures[i].AgentID
 			if void := after.Voiding(key, at.Position, c.Hash) != nil; void != (before.Voiding(key, at.Position, c.Hash) != nil) {
@@ -143,7 +143,7 @@ func addPreview(r query.Reader, before, after *assertion.KeyHistory) (_ *v1.KeyC
 		return nil
 	})
 	c := effects.Changes{Wanted: compared}
-	if err = cmp.Or(err, c.AddRekeyed(r.Ctx, r.Whole, before, after, maxCompared)); err != nil {
+	if err = cmp.Or(err, c.AddKeyChange(r.Ctx, r.Whole, before, after, maxCompared)); err != nil {
 		return nil, err
 	}
 	for _, record := range listed {
@@ -157,7 +157,7 @@ func addPreview(r query.Reader, before, after *assertion.KeyHistory) (_ *v1.KeyC
 		return nil, err
 	}
 	supposed := r
-	supposed.View, supposed.Known = r.View.Supposing(after).(query.View), new(uint64(math.MaxUint64))
+	supposed.View, supposed.Known = r.View.WithKeyHistory(after).(query.View), new(uint64(math.MaxUint64))
 	defer func() { err = errors.Join(err, supposed.View.Close()) }()
 	out.Truncated = out.Truncated || t.Unread != ""
 	return out, compareWith(r, supposed, questions, out)

@@ -32,24 +32,24 @@ type Touched struct {
 	filters []assertion.Filter
 }
 
-// Rest is what is left of the claims that an event bears on. It can be read in any later state, in which
+// Remainder is what is left of the claims that an event bears on. It can be read in any later state, in which
 // the event itself might name other claims.
-type Rest struct {
+type Remainder struct {
 	lists   []assertion.Hash
 	filters []assertion.Filter
 	unread  string
 }
 
-// Rest returns what the last call of Event or Continue has left, or nil.
-func (t *Touched) Rest() *Rest {
+// Remainder returns what the last call of Event or Continue has left, or nil.
+func (t *Touched) Remainder() *Remainder {
 	if t.Unread == "" {
 		return nil
 	}
-	return &Rest{t.lists, t.filters, t.Unread}
+	return &Remainder{t.lists, t.filters, t.Unread}
 }
 
 // Continue adds the questions of the next chunk of a Rest.
-func (t *Touched) Continue(rest *Rest) error {
+func (t *Touched) Continue(rest *Remainder) error {
 	t.Unread = rest.unread
 	return t.claims(rest.lists, rest.filters...)
 }
@@ -76,7 +76,7 @@ func (t *Touched) Event(e *assertion.Event) error {
 	err := c.Add(t.Whole, e)
 	if err == nil && len(c.KeyChanges) > 0 {
 		before, after := t.View.Keys().Around(e.Commit.Position)
-		err = c.AddRekeyed(t.Ctx, t.Whole, before, after, rekeyedChunks*t.Engine.Limits.ChunkSize)
+		err = c.AddKeyChange(t.Ctx, t.Whole, before, after, rekeyedChunks*t.Engine.Limits.ChunkSize)
 	}
 	if err != nil {
 		return err

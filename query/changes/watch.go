@@ -27,9 +27,9 @@ type Watch struct {
 
 	// last is the answer as it was last read, and told as it was last reported. Comparing with told
 	// keeps a value from creeping away in steps that are each within a tolerance.
-	last   *v1.Outcome
-	told   query.Answered
-	purged uint64
+	last     *v1.Outcome
+	reported query.FullOutcome
+	purged   uint64
 	// These are all names of what is watched.
 	subjects   []string
 	predicates []string
@@ -60,7 +60,7 @@ func WatchEvents(r query.Reader, w *Watch, send func(v1.Event) (full bool, err e
 		e := &events[i]
 		w.After = e.Commit.Position
 		if w.Lens != nil {
-			touched = touched || w.bears(e)
+			touched = touched || w.mayChangeAnswer(e)
 			continue
 		}
 		if w.Claims != nil && !w.matches(e, r.View.Keys()) {
@@ -85,9 +85,9 @@ func WatchEvents(r query.Reader, w *Watch, send func(v1.Event) (full bool, err e
 	return more, touched, nil
 }
 
-// bears reports whether an event may change the watched answer. Every watch asks this of every
+// mayChangeAnswer reports whether an event may change the watched answer. Every watch asks this of every
 // event, so it reads nothing to find the question of one that is no claim.
-func (w *Watch) bears(e *assertion.Event) bool {
+func (w *Watch) mayChangeAnswer(e *assertion.Event) bool {
 	if claim := e.Stated(); claim != nil {
 		return slices.Contains(w.predicates, claim.Predicate) && slices.Contains(w.subjects, claim.Subject)
 	}
@@ -150,10 +150,10 @@ func WatchAnswer(r query.Reader, w *Watch) (_ *v1.ResolutionChange, err error) {
 		return nil, err
 	}
 	before, first, erased := w.last, w.last == nil, purged != w.purged
-	same := !first && w.told.SameVerdict(outcome.Outcome) && query.SameValues(&in, w.told, outcome)
+	same := !first && w.reported.SameVerdict(outcome.Outcome) && query.SameValues(&in, w.reported, outcome)
 	w.last, w.purged = outcome.Outcome, purged
 	if !same || erased {
-		w.told = outcome
+		w.reported = outcome
 	}
 	if same {
 		return nil, nil

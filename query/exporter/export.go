@@ -55,8 +55,8 @@ type Request struct {
 	Unsound func(*export.Unsound)
 }
 
-// exporting is one export on its view.
-type exporting struct {
+// exportRun is one export on its view.
+type exportRun struct {
 	Request
 	view View
 	to   *export.Writer
@@ -80,7 +80,7 @@ type exporting struct {
 // Write writes everything that is signed, and whatever else answers rest on, in the format of
 // package export. After an error the file has no trailer.
 func Write(view View, to io.Writer, req Request) (trailer *export.Trailer, err error) {
-	x := &exporting{Request: req, view: view, left: map[assertion.Hash]bool{}, imported: map[assertion.Hash]bool{}}
+	x := &exportRun{Request: req, view: view, left: map[assertion.Hash]bool{}, imported: map[assertion.Hash]bool{}}
 	x.Filter.Lifecycles, x.Filter.Superseded, x.Filter.Retracted, x.Filter.Void = assertion.Lifecycles(), true, true, true
 	selection := export.Selection{Subject: x.Filter.Subject, Predicate: x.Filter.Predicate, Since: x.Since}
 	if x.Filter.SubjectPrefix {
@@ -130,7 +130,7 @@ func Write(view View, to io.Writer, req Request) (trailer *export.Trailer, err e
 
 // each writes the events of some kinds that are to be kept, in the order of the
 // log; all if keep is nil.
-func (x *exporting) each(keep func(*assertion.Event) (bool, error), kinds ...assertion.Kind) error {
+func (x *exportRun) each(keep func(*assertion.Event) (bool, error), kinds ...assertion.Kind) error {
 	return x.records(x.Since, func(e *assertion.Event) (err error) {
 		kept := true
 		if t, ok := e.Entry.(*assertion.Tombstone); ok {
@@ -146,7 +146,7 @@ func (x *exporting) each(keep func(*assertion.Event) (bool, error), kinds ...ass
 }
 
 // records visits the events of some kinds after a log index.
-func (x *exporting) records(since uint64, visit func(*assertion.Event) error, kinds ...assertion.Kind) error {
+func (x *exportRun) records(since uint64, visit func(*assertion.Event) error, kinds ...assertion.Kind) error {
 	for after := assertion.EndOf(since); ; {
 		events, more, err := x.view.Records(after, exportPage, kinds...)
 		if err != nil {
@@ -166,7 +166,7 @@ func (x *exporting) records(since uint64, visit func(*assertion.Event) error, ki
 
 // keepsTombstone keeps those of some kinds. Where claims are chosen, only tombstones that
 // bear on them are needed.
-func (x *exporting) keepsTombstone(t *assertion.Tombstone, kinds []assertion.Kind) (bool, error) {
+func (x *exportRun) keepsTombstone(t *assertion.Tombstone, kinds []assertion.Kind) (bool, error) {
 	kind := t.ErasedKind()
 	switch {
 	case !slices.Contains(kinds, kind):
@@ -182,7 +182,7 @@ func (x *exporting) keepsTombstone(t *assertion.Tombstone, kinds []assertion.Kin
 }
 
 // add writes a record.
-func (x *exporting) add(e *assertion.Event) error {
+func (x *exportRun) add(e *assertion.Event) error {
 	err := x.to.Add(e)
 	if unsound := (*export.Unsound)(nil); errors.As(err, &unsound) {
 		x.Unsound(unsound)
@@ -197,7 +197,7 @@ func (x *exporting) add(e *assertion.Event) error {
 
 // kept reports whether a claim is exported, now or by an export of what was
 // before.
-func (x *exporting) kept(h assertion.Hash) (bool, error) {
+func (x *exportRun) kept(h assertion.Hash) (bool, error) {
 	c, err := x.view.Get(h)
 	if errors.Is(err, cluster.ErrErased) { // an erasure is under way
 		return false, nil
@@ -214,7 +214,7 @@ func withheld(c *assertion.Claim) bool { return c.Review.Hides() && !c.Transitio
 
 // keepsClaim leaves out what is withheld, later signatures of what is hidden, and transitions
 // of what is left out: they could not be stored.
-func (x *exporting) keepsClaim(e *assertion.Event) (bool, error) {
+func (x *exportRun) keepsClaim(e *assertion.Event) (bool, error) {
 	var claim *assertion.Assertion
 	var hash assertion.Hash
 	if e.Claim != nil && !withheld(e.Claim) {
@@ -238,7 +238,7 @@ func (x *exporting) keepsClaim(e *assertion.Event) (bool, error) {
 	return kept, err
 }
 
-func (x *exporting) keepsVote(e *assertion.Event) (bool, error) {
+func (x *exportRun) keepsVote(e *assertion.Event) (bool, error) {
 	v, ok := e.Entry.(*assertion.Vote)
 	if !ok {
 		return false, nil
@@ -249,7 +249,7 @@ func (x *exporting) keepsVote(e *assertion.Event) (bool, error) {
 // keepsSupersession keeps the supersessions of an exported claim. A replacement is in effect even if
 // the replacing claim is left out. A refinement says nothing without the refining claim. The steps of
 // imports withdraw and restore claims too, and are kept with their source.
-func (x *exporting) keepsSupersession(e *assertion.Event) (_ bool, err error) {
+func (x *exportRun) keepsSupersession(e *assertion.Event) (_ bool, err error) {
 	if step, ok := e.Entry.(*assertion.ImportStep); ok {
 		if _, known := x.imported[step.Source]; !known {
 			x.imported[step.Source], err = x.includesSource(step.Source, true)
@@ -272,7 +272,7 @@ func (x *exporting) keepsSupersession(e *assertion.Event) (_ bool, err error) {
 }
 
 // keepsReview keeps the approval that is in effect for an exported claim.
-func (x *exporting) keepsReview(e *assertion.Event) (bool, error) {
+func (x *exportRun) keepsReview(e *assertion.Event) (bool, error) {
 	d, ok := e.Entry.(*assertion.Decision)
 	if !ok || !d.Approved {
 		return false, nil
@@ -284,13 +284,13 @@ func (x *exporting) keepsReview(e *assertion.Event) (bool, error) {
 	return x.kept(d.Claim)
 }
 
-func (x *exporting) keepsEpoch(e *assertion.Event) (bool, error) {
+func (x *exportRun) keepsEpoch(e *assertion.Event) (bool, error) {
 	epoch, ok := e.Entry.(*assertion.Epoch)
 	return ok && (!x.narrowed() || x.epochs[epoch.Hash()]), nil
 }
 
 // keepsDescription keeps the description of a selected predicate that counts.
-func (x *exporting) keepsDescription(e *assertion.Event) (bool, error) {
+func (x *exportRun) keepsDescription(e *assertion.Event) (bool, error) {
 	p, ok := e.Entry.(*assertion.Predicate)
 	if !ok || x.narrowed() && !slices.ContainsFunc(p.Names(), func(name string) bool { return x.stated[name] }) {
 		return false, nil
@@ -301,7 +301,7 @@ func (x *exporting) keepsDescription(e *assertion.Event) (bool, error) {
 
 // decisions writes every decision and reopening on a selected question. With Since, it writes the whole
 // history of each question that has a later one, because an import adds only to a history that it can compare.
-func (x *exporting) decisions() error {
+func (x *exportRun) decisions() error {
 	visit := func(since uint64, do func(*assertion.Event, assertion.Question) error) error {
 		return x.records(since, func(e *assertion.Event) error {
 			if s, ok := e.Entry.(*assertion.Settlement); ok && x.about(s.Subject, s.Predicate) {
@@ -326,7 +326,7 @@ func (x *exporting) decisions() error {
 }
 
 // blocks writes those that are in force. Nobody knows whose they are, so a selection has none.
-func (x *exporting) blocks() error {
+func (x *exportRun) blocks() error {
 	if !x.Blocks || x.narrowed() {
 		return nil
 	}
@@ -344,7 +344,7 @@ func (x *exporting) blocks() error {
 }
 
 // keepsSource keeps the description that counts, with the text that an earlier one has stored.
-func (x *exporting) keepsSource(e *assertion.Event) (bool, error) {
+func (x *exportRun) keepsSource(e *assertion.Event) (bool, error) {
 	s, ok := e.Entry.(*assertion.Source)
 	if !ok {
 		return false, nil
@@ -359,7 +359,7 @@ func (x *exporting) keepsSource(e *assertion.Event) (bool, error) {
 
 // keepsStatus keeps the status that counts. A source stands unless it is retracted, so a
 // reinstatement is needed only where an earlier export may have had the retraction.
-func (x *exporting) keepsStatus(e *assertion.Event) (bool, error) {
+func (x *exportRun) keepsStatus(e *assertion.Event) (bool, error) {
 	s, ok := e.Entry.(*assertion.SourceStatus)
 	if !ok || !s.Retracted && x.Since == 0 {
 		return false, nil
@@ -374,7 +374,7 @@ func (x *exporting) keepsStatus(e *assertion.Event) (bool, error) {
 
 // includesSource reports whether a source belongs to the export: a registered one to one
 // of everything, else if an exported claim rests on it.
-func (x *exporting) includesSource(h assertion.Hash, registered bool) (bool, error) {
+func (x *exportRun) includesSource(h assertion.Hash, registered bool) (bool, error) {
 	if registered && !x.narrowed() {
 		return true, nil
 	}
@@ -396,7 +396,7 @@ func (x *exporting) includesSource(h assertion.Hash, registered bool) (bool, err
 
 // trust writes what trust rests on: endorsements, gold labels and seeds. All but
 // the labels are about agents, and left out if claims are chosen.
-func (x *exporting) trust() error {
+func (x *exportRun) trust() error {
 	if !x.narrowed() {
 		if err := x.each(nil, assertion.KindEndorsement); err != nil {
 			return err
@@ -418,7 +418,7 @@ func (x *exporting) trust() error {
 }
 
 // addSorted writes entries in the order of the log.
-func addSorted[E assertion.Entry](x *exporting, all []assertion.Recorded[E], keep func(E) bool) error {
+func addSorted[E assertion.Entry](x *exportRun, all []assertion.Recorded[E], keep func(E) bool) error {
 	slices.SortFunc(all, func(a, b assertion.Recorded[E]) int { return a.Commit.Compare(b.Commit.Position) })
 	for _, r := range all {
 		if r.Commit.Index <= x.Since || !keep(r.Entry) {

@@ -8,7 +8,7 @@ import (
 
 // keyHistory writes the revocations, each with the records of the selection that it voids, and then
 // the successions. Where claims are chosen, it writes only those that bear on their signers.
-func (x *exporting) keyHistory() error {
+func (x *exportRun) keyHistory() error {
 	keys := x.view.Keys()
 	changes := keys.Changes()
 	if len(changes) == 0 || changes[len(changes)-1].Commit.Index <= x.Since {
@@ -46,7 +46,7 @@ func (x *exporting) keyHistory() error {
 
 // readSignatures lists what is void in the selection, also before Since. It notes the keys with a
 // history that have signed in it, and all that successions tie to them.
-func (x *exporting) readSignatures(voids *assertion.VoidList, concerned map[assertion.AgentID]bool) error {
+func (x *exportRun) readSignatures(voids *assertion.VoidList, concerned map[assertion.AgentID]bool) error {
 	keys, tied := x.view.Keys(), map[assertion.AgentID][]assertion.AgentID{}
 	for _, c := range keys.Changes() {
 		if s, ok := c.Entry.(*assertion.Succession); ok {
@@ -82,7 +82,7 @@ func (x *exporting) readSignatures(voids *assertion.VoidList, concerned map[asse
 }
 
 // selects reports whether a signed record belongs to the selection.
-func (x *exporting) selects(e *assertion.Event) (bool, error) {
+func (x *exportRun) selects(e *assertion.Event) (bool, error) {
 	if !x.narrowed() {
 		return true, nil
 	}

@@ -10,24 +10,24 @@ import (
 )
 
 // narrowed reports whether claims are chosen by what they are about.
-func (x *exporting) narrowed() bool {
+func (x *exportRun) narrowed() bool {
 	return x.Filter.Subject != "" || x.Filter.SubjectPrefix || x.Filter.Predicate != ""
 }
 
 // about reports whether a question is selected, under any of its names.
-func (x *exporting) about(subject, predicate string) bool {
+func (x *exportRun) about(subject, predicate string) bool {
 	return (x.namesSubject(subject) || x.otherSubjects[subject]) && (x.predicates == nil || slices.Contains(x.predicates, predicate))
 }
 
 // namesSubject reports whether the request selects a subject under this very name.
-func (x *exporting) namesSubject(subject string) bool {
+func (x *exportRun) namesSubject(subject string) bool {
 	f := &x.Filter
 	return f.Subject == "" || f.Subject == subject || f.SubjectPrefix && strings.HasPrefix(subject, f.Subject)
 }
 
 // findNames finds the other names of the selected subjects and predicate, and the aliases that the
 // export needs: those of its subjects and those of its values. It notes the predicates and epochs in use.
-func (x *exporting) findNames() (err error) {
+func (x *exportRun) findNames() (err error) {
 	if x.Filter.Predicate != "" {
 		described, err := x.view.Predicate(x.Filter.Predicate)
 		if err != nil {
@@ -78,7 +78,7 @@ func (x *exporting) findNames() (err error) {
 
 // findEpochs adds to the epochs in use those that supersede them, and those without which these
 // could not be stored.
-func (x *exporting) findEpochs() error {
+func (x *exportRun) findEpochs() error {
 	if len(x.epochs) == 0 {
 		return nil
 	}
@@ -108,7 +108,7 @@ func (x *exporting) findEpochs() error {
 }
 
 // selectedValue is the value that a claim, gold label or decision gives to a selected question, or nil.
-func (x *exporting) selectedValue(e *assertion.Event) (predicate string, _ *assertion.ObjectValue) {
+func (x *exportRun) selectedValue(e *assertion.Event) (predicate string, _ *assertion.ObjectValue) {
 	if c := e.Claim; c != nil && !withheld(c) && x.about(c.Subject, c.Predicate) {
 		return c.Predicate, &c.Object
 	}

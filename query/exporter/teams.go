@@ -10,20 +10,20 @@ import (
 
 // findTeam confines the export of a team's prefix to what a key with that prefix would be shown. A
 // prefix is a team's if an API key is restricted to it or to its beginning, or if it ends in a slash.
-func (x *exporting) findTeam() error {
+func (x *exportRun) findTeam() error {
 	if !x.Filter.SubjectPrefix || x.Filter.Subject == "" {
 		return nil
 	}
 	var err error
 	x.keys, err = x.view.APIKeys()
 	if prefix := x.Filter.Subject; scope.OfATeam(x.keys, prefix) && (strings.HasSuffix(prefix, "/") || scope.HasKey(x.keys, prefix)) {
-		x.team = scope.New(context.Background(), x.view, prefix, new(scope.Memory))
+		x.team = scope.New(context.Background(), x.view, prefix, new(scope.Cache))
 	}
 	return err
 }
 
 // crosses reports whether an alias leads out of the exported team's prefix, or has a name of another team.
-func (x *exporting) crosses(a assertion.Recorded[*assertion.Alias]) bool {
+func (x *exportRun) crosses(a assertion.Recorded[*assertion.Alias]) bool {
 	if x.team == nil || x.team.HasAlias(a.Entry) {
 		return false
 	}
@@ -32,7 +32,7 @@ func (x *exporting) crosses(a assertion.Recorded[*assertion.Alias]) bool {
 }
 
 // source is what the export may say of a source.
-func (x *exporting) source(h assertion.Hash) (assertion.SourceRecord, error) {
+func (x *exportRun) source(h assertion.Hash) (assertion.SourceRecord, error) {
 	if x.team == nil {
 		return x.view.Source(h)
 	}
@@ -41,7 +41,7 @@ func (x *exporting) source(h assertion.Hash) (assertion.SourceRecord, error) {
 
 // keepsStep leaves out the steps of other teams on a shared source. One that may still withdraw the
 // team's claims stays, without the name of its file.
-func (x *exporting) keepsStep(e *assertion.Event, step *assertion.ImportStep) (bool, error) {
+func (x *exportRun) keepsStep(e *assertion.Event, step *assertion.ImportStep) (bool, error) {
 	if x.team == nil {
 		return true, nil
 	}

@@ -201,7 +201,7 @@ func questionsMeeting(r query.Reader, a query.Ask, c *Condition) (_ []assertion.
 }
 
 // distinctQuestions returns questions under their main names, sorted and each once.
-func distinctQuestions(r query.Reader, a query.Ask, found claimed) (questions []assertion.Question, err error) {
+func distinctQuestions(r query.Reader, a query.Ask, found candidateQuestions) (questions []assertion.Question, err error) {
 	mainName, err := MainNames(r, a)
 	if err != nil {
 		return nil, err

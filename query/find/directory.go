@@ -14,10 +14,10 @@ import (
 
 const maxExamples = 3
 
-// census has, for each name of a predicate, the subjects that were seen with it.
-type census map[string]map[string]bool
+// subjectsByPredicate has, for each name of a predicate, the subjects that were seen with it.
+type subjectsByPredicate map[string]map[string]bool
 
-func (c census) add(claim *assertion.Claim) bool {
+func (c subjectsByPredicate) add(claim *assertion.Claim) bool {
 	if assertion.IsReserved(claim.Predicate) {
 		return true
 	}
@@ -33,7 +33,7 @@ type directory struct {
 	query.Reader
 	prefix string
 	lens   lens.Lens
-	seen   census
+	seen   subjectsByPredicate
 	// counted says that seen has every claim under the prefix.
 	counted bool
 	// waited says that the request has waited for the search index, which it does only once.
@@ -51,7 +51,7 @@ type DirectoryRequest struct {
 // Directory lists the predicates in use, each with its description and some examples.
 func Directory(r query.Reader, req DirectoryRequest) (*v1.DirectoryResponse, error) {
 	w := req.Window
-	d := directory{Reader: r, prefix: req.Prefix, lens: req.Lens, seen: census{}}
+	d := directory{Reader: r, prefix: req.Prefix, lens: req.Lens, seen: subjectsByPredicate{}}
 	names, complete, err := d.predicates()
 	if err != nil {
 		return nil, err
@@ -172,6 +172,6 @@ func (d *directory) count(name string, scan int, onlyName bool) (indexed int, ex
 
 // DirectoryPredicates returns the predicates that the directory of the reader's scope lists, in its order.
 func DirectoryPredicates(r query.Reader) ([]string, error) {
-	predicates, _, err := (&directory{Reader: r, prefix: r.Scope, seen: census{}}).predicates()
+	predicates, _, err := (&directory{Reader: r, prefix: r.Scope, seen: subjectsByPredicate{}}).predicates()
 	return predicates, err
 }

@@ -77,7 +77,7 @@ func matching(r query.Reader, f FindRequest, conditions []*Condition, out *v1.Fi
 	}
 	hurried, cancel := r.Within(f.Patience)
 	defer cancel()
-	m := matcher{Reader: hurried, request: f, conditions: conditions, outweighed: make([]someNames, len(conditions)),
+	m := matcher{Reader: hurried, request: f, conditions: conditions, outweighed: make([]nameSample, len(conditions)),
 		ranking: NewRanking(ScalesOf(description), f.Descending, f.Window.Offset+f.Window.Limit)}
 	var cut []string
 	switch err := eachCandidate(hurried, f.Ask, conditions, m.test); {
@@ -112,9 +112,9 @@ type matcher struct {
 	ranking    *Ranking
 	tested     int
 	// outweighed has for each condition the subjects on which only a losing value meets it.
-	outweighed []someNames
+	outweighed []nameSample
 	// partlyRead are the subjects with a question that has more claims than were read.
-	partlyRead someNames
+	partlyRead nameSample
 }
 
 // test adds a subject to the ranking if its answers meet all conditions.

@@ -22,9 +22,9 @@ const maxCandidates = 1_000_000
 
 var errTooManyCandidates = fmt.Errorf("one request tests at most %d subjects", maxCandidates)
 
-// claimed are questions on which some claim may meet a condition. Only resolving them
+// candidateQuestions are questions on which some claim may meet a condition. Only resolving them
 // shows whether the answer does.
-type claimed struct {
+type candidateQuestions struct {
 	questions map[assertion.Question]bool
 	// complete says that no other question can meet the condition.
 	complete bool
@@ -67,7 +67,7 @@ func walkClaimed(r query.Reader, f assertion.Filter, c *Condition, scan int, vis
 }
 
 // scanClaimed collects the questions that walkClaimed visits.
-func scanClaimed(r query.Reader, f assertion.Filter, c *Condition, scan int) (out claimed, err error) {
+func scanClaimed(r query.Reader, f assertion.Filter, c *Condition, scan int) (out candidateQuestions, err error) {
 	out.questions = map[assertion.Question]bool{}
 	out.complete, err = walkClaimed(r, f, c, scan, func(q assertion.Question) bool {
 		out.questions[q] = true
@@ -77,7 +77,7 @@ func scanClaimed(r query.Reader, f assertion.Filter, c *Condition, scan int) (ou
 }
 
 // lookUpClaimed tries the cheap ways: a short scan, then the search index.
-func lookUpClaimed(r query.Reader, f assertion.Filter, c *Condition) (claimed, error) {
+func lookUpClaimed(r query.Reader, f assertion.Filter, c *Condition) (candidateQuestions, error) {
 	found, err := scanClaimed(r, f, c, query.ShortScan)
 	found.final = found.complete
 	if err == nil && !found.complete {
@@ -87,7 +87,7 @@ func lookUpClaimed(r query.Reader, f assertion.Filter, c *Condition) (claimed, e
 }
 
 // scanAllClaimed makes a long scan.
-func scanAllClaimed(r query.Reader, f assertion.Filter, c *Condition) (claimed, error) {
+func scanAllClaimed(r query.Reader, f assertion.Filter, c *Condition) (candidateQuestions, error) {
 	return scanClaimed(r, f, c, v1.MaxScannedClaims)
 }
 
@@ -147,7 +147,7 @@ func fewCandidates(r query.Reader, a query.Ask, conditions []*Condition, mainNam
 	// Resolving this many costs less than narrowing them by another condition, or by a long scan.
 	const fewEnough, notWorthAScan = 100, 1000
 	final := map[*Condition]bool{}
-	for _, lookUp := range []func(query.Reader, assertion.Filter, *Condition) (claimed, error){lookUpClaimed, scanAllClaimed} {
+	for _, lookUp := range []func(query.Reader, assertion.Filter, *Condition) (candidateQuestions, error){lookUpClaimed, scanAllClaimed} {
 		for _, c := range conditions {
 			if final[c] || few != nil && len(few) <= fewEnough {
 				continue

@@ -19,27 +19,27 @@ const maxNoted = 3
 const maxHintBytes = 200
 
 func quoteSome(names []string) string {
-	return someNames{paging.First(names, maxNoted), len(names)}.String()
+	return nameSample{paging.First(names, maxNoted), len(names)}.String()
 }
 
-// someNames counts names for a note, and keeps the few that it quotes.
-type someNames struct {
+// nameSample counts names for a note, and keeps the few that it quotes.
+type nameSample struct {
 	first []string
 	count int
 }
 
-func (s *someNames) add(name string) {
+func (s *nameSample) add(name string) {
 	s.first, s.count = paging.First(query.SortedSet(append(s.first, name)), maxNoted), s.count+1
 }
 
-func (s someNames) String() string {
+func (s nameSample) String() string {
 	if s.count <= len(s.first) {
 		return query.QuoteAll(s.first)
 	}
 	return fmt.Sprintf("%s and %d more", query.QuoteAll(s.first), s.count-len(s.first))
 }
 
-func outweighedNote(c *Condition, subjects someNames) string {
+func outweighedNote(c *Condition, subjects nameSample) string {
 	note := fmt.Sprintf("%s is claimed for %s, but is not the answer", c.clause, subjects)
 	if c.isEquality() && c.description == nil {
 		note += fmt.Sprintf("; if %s can have several values, describe it with values=many", c.Predicate)

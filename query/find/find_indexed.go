@@ -35,7 +35,7 @@ func indexedCount(r query.Reader, predicate, prefix string, wait bool) (count in
 
 // addIndexed adds the questions that the search index has for a condition, and those of
 // claims that it has not seen yet.
-func addIndexed(r query.Reader, f assertion.Filter, c *Condition, found *claimed) (err error) {
+func addIndexed(r query.Reader, f assertion.Filter, c *Condition, found *candidateQuestions) (err error) {
 	if r.Known != nil || f.AsOf != nil || f.Lifecycles != nil || f.Superseded || f.Retracted || f.Quarantined {
 		return nil // the index has only what is visible now
 	}
@@ -69,7 +69,7 @@ func addIndexed(r query.Reader, f assertion.Filter, c *Condition, found *claimed
 
 // addUnindexed adds the questions of the claims after a log index. It returns false if there
 // are too many, or if an entry may have changed which older claims match.
-func addUnindexed(r query.Reader, after uint64, prefix string, c *Condition, found *claimed) (complete bool, err error) {
+func addUnindexed(r query.Reader, after uint64, prefix string, c *Condition, found *candidateQuestions) (complete bool, err error) {
 	if published, err := tail.PublishedBehind(r.View, after); published || err != nil {
 		return false, err
 	}

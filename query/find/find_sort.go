@@ -56,7 +56,7 @@ type Ranking struct {
 	// kinds has the first match of each scale and unit.
 	kinds map[sortKey]ranked
 	// texts are values that look like amounts but are sorted as texts.
-	texts someNames
+	texts nameSample
 }
 
 type ranked struct {

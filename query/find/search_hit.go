@@ -29,7 +29,7 @@ type hitReader struct {
 }
 
 type resolvedQuestion struct {
-	query.Reading
+	query.QuestionInput
 	resolution *lens.Resolution
 }
 
@@ -45,7 +45,7 @@ func (r *hitReader) hit(c search.Candidate, confirmed *search.Hit) (*v1.SearchHi
 	if err != nil {
 		return nil, err
 	}
-	q, resolution := whole.Reading, whole.resolution
+	q, resolution := whole.QuestionInput, whole.resolution
 	if confirmed.Value == nil {
 		return searchHit(r.Reader, c, a, &q, resolution)
 	}
@@ -120,7 +120,7 @@ func standing(a *v1.Answer, value assertion.ObjectValue) (*v1.AnswerValue, strin
 	return nil, ""
 }
 
-func searchHit(r query.Reader, c search.Candidate, a query.Ask, q *query.Reading, resolution *lens.Resolution) (*v1.SearchHit, error) {
+func searchHit(r query.Reader, c search.Candidate, a query.Ask, q *query.QuestionInput, resolution *lens.Resolution) (*v1.SearchHit, error) {
 	answer, err := r.AnswerFrom(a, q, resolution)
 	if err != nil {
 		return nil, err

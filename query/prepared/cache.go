@@ -20,8 +20,8 @@ const (
 
 // View is the state that claims are read from; package index documents the methods.
 type View interface {
-	Mark() cluster.Mark
-	ClaimsChanged(questions []assertion.Question, since cluster.Mark) (stale []assertion.Position, fresh []*assertion.Claim, known bool, err error)
+	Mark() cluster.StateID
+	ClaimsChanged(questions []assertion.Question, since cluster.StateID) (stale []assertion.Position, fresh []*assertion.Claim, known bool, err error)
 	Editions(source assertion.Hash, until uint64) (assertion.Editions, error)
 	SourceName(source assertion.Hash) (string, error)
 }
@@ -34,7 +34,7 @@ type Question struct {
 	// SourceNames are those of the sources with editions, as in lens.Rules.
 	SourceNames map[assertion.Hash]string
 
-	mark cluster.Mark
+	mark cluster.StateID
 	// bytes counts claims that were dropped too, since lens.Prepared keeps their names.
 	bytes int
 	used  uint64

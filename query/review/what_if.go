@@ -36,9 +36,9 @@ func (x rule) addTo(predicate string, d *assertion.Predicate, sourceName string)
 	return with
 }
 
-// trial is a view for answering one question several times. It reads the claims once, and can pretend
+// whatIfView is a view for answering one question several times. It reads the claims once, and can pretend
 // that there is no decision, or that the predicate has another description.
-type trial struct {
+type whatIfView struct {
 	query.View
 	reader query.Reader
 	ask    query.Ask
@@ -61,21 +61,21 @@ type scan struct {
 
 // answer is a question as one trial has read and resolved it.
 type answer struct {
-	query.Reading
+	query.QuestionInput
 	*lens.Judgement
 	// learnt says that the lens may have learnt from gold labels.
 	learnt bool
 }
 
-func newTrial(r query.Reader, q assertion.Question) *trial {
-	t := &trial{View: r.View, reader: r, scans: map[scanKey]scan{},
+func newTrial(r query.Reader, q assertion.Question) *whatIfView {
+	t := &whatIfView{View: r.View, reader: r, scans: map[scanKey]scan{},
 		ask: query.Ask{Aliases: true, EverySource: true, Terse: true, Scan: query.ShortScan}.About(q.Subject, q.Predicate)}
 	t.reader.View = t
 	return t
 }
 
 // answer resolves the question by its standing rules, under another description unless that is nil.
-func (t *trial) answer(description *assertion.Predicate) (*answer, error) {
+func (t *whatIfView) answer(description *assertion.Predicate) (*answer, error) {
 	t.description = description
 	q, resolution, err := t.reader.ResolveOneOfMany(t.ask, query.ParsedDefaultLens)
 	if err != nil {
@@ -84,14 +84,14 @@ func (t *trial) answer(description *assertion.Predicate) (*answer, error) {
 	return &answer{q, resolution.Judgement, resolution.Explanation.TruthHash != nil || resolution.Explanation.TrustHash != nil}, nil
 }
 
-func (t *trial) Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error) {
+func (t *whatIfView) Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error) {
 	if t.description == nil || !t.description.Has(name) {
 		return t.View.Predicate(name)
 	}
 	return &assertion.Recorded[*assertion.Predicate]{Entry: t.description}, nil
 }
 
-func (t *trial) SettlementAt(subject, predicate string, at uint64) (*assertion.Recorded[*assertion.Settlement], error) {
+func (t *whatIfView) SettlementAt(subject, predicate string, at uint64) (*assertion.Recorded[*assertion.Settlement], error) {
 	if t.undecided {
 		return nil, nil
 	}
@@ -99,7 +99,7 @@ func (t *trial) SettlementAt(subject, predicate string, at uint64) (*assertion.R
 }
 
 // Claims remembers only the scans of all visible claims on a pair of names.
-func (t *trial) Claims(f assertion.Filter, most, limit int) (_ []*assertion.Claim, read int, truncated bool, err error) {
+func (t *whatIfView) Claims(f assertion.Filter, most, limit int) (_ []*assertion.Claim, read int, truncated bool, err error) {
 	if query.Narrowed(f) {
 		return t.View.Claims(f, most, limit)
 	}

@@ -12,15 +12,15 @@ import (
 	"github.com/stemedb/stemedb/query"
 )
 
-// dated are some figures with the time that they were counted at.
-type dated[T any] struct {
+// datedFigures are some figures with the time that they were counted at.
+type datedFigures[T any] struct {
 	figures T
 	at      uint64
 }
 
-// keptCount says how some figures are counted in the background. Its key need not name the scope.
-type keptCount[T any] struct {
-	keeper      *recount.Keeper[dated[T]]
+// backgroundCount says how some figures are counted in the background. Its key need not name the scope.
+type backgroundCount[T any] struct {
+	keeper      *recount.Keeper[datedFigures[T]]
 	key         string
 	incremental bool
 	// count also returns how many items the figures have.
@@ -29,7 +29,7 @@ type keptCount[T any] struct {
 
 // within returns the figures of a Reader's state if they can be had after a wait, and else the last
 // ones that this node has counted, with their log index. Without any, it returns the zero value.
-func (k keptCount[T]) within(r query.Reader, wait time.Duration) (figures T, index uint64, fresh v1.Freshness, err error) {
+func (k backgroundCount[T]) within(r query.Reader, wait time.Duration) (figures T, index uint64, fresh v1.Freshness, err error) {
 	purged, err := r.View.PurgeIndex()
 	if err != nil {
 		return figures, 0, fresh, err
@@ -37,9 +37,9 @@ func (k keptCount[T]) within(r query.Reader, wait time.Duration) (figures T, ind
 	engine, options := r.Engine, query.Options{Consistency: cluster.Consistency{Level: cluster.Local}, At: r.At, Scope: r.Scope}
 	sender := r.Share.Detached() // the request is over before a long count is
 	r.Share.Yield()
-	request := recount.Request[dated[T]]{
+	request := recount.Request[datedFigures[T]]{
 		Key: r.Scope + "\x00" + k.key, Basis: fmt.Sprint(r.View.ClusterID(), " ", purged), Index: r.Index(), Wait: wait, Incremental: k.incremental,
-		Count: func(ctx context.Context) (out recount.Result[dated[T]], err error) {
+		Count: func(ctx context.Context) (out recount.Result[datedFigures[T]], err error) {
 			options := options
 			options.Share = sender.Detached()
 			defer options.Share.End()

@@ -47,7 +47,7 @@ func TestKeptCountsBelongToOnePrefixAndOneScope(t *testing.T) {
 	}
 }
 
-func TestACountWithoutAPlaceDoesNotFailAnotherSender(t *testing.T) {
+func TestACountWithoutASlotDoesNotFailAnotherSender(t *testing.T) {
 	w := scenario.New(t)
 	w.Write("one: a/1 rent 700")
 	engine, pool := w.NewEngine(nil), heavyread.NewPool(2)

@@ -137,9 +137,9 @@ type cancellingView struct {
 	look func()
 }
 
-func (v cancellingView) Outline(subject, predicate string) (values, qualified uint64, err error) {
+func (v cancellingView) CountValues(subject, predicate string) (values, qualified uint64, err error) {
 	v.look()
-	return v.View.Outline(subject, predicate)
+	return v.View.CountValues(subject, predicate)
 }
 
 func TestConflictsKeepTheWorkOfReadsThatEndedEarly(t *testing.T) {

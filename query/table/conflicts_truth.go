@@ -14,8 +14,8 @@ import (
 // maxDoubted bounds the disputes that one request compares with the truth model.
 const maxDoubted = 10_000
 
-// doubt says whether a model of the truth lens disagrees with the answer to a dispute.
-type doubt struct {
+// truthDisagreement says whether a model of the truth lens disagrees with the answer to a dispute.
+type truthDisagreement struct {
 	model     assertion.Hash
 	disagrees bool
 }
@@ -35,7 +35,7 @@ func (req *ConflictsRequest) findDoubted(r query.Reader, disputes []*dispute, ou
 	for _, d := range paging.First(disputes, maxDoubted) {
 		known := d.doubt.Load()
 		if known == nil || known.model != state.Model.Hash() {
-			known = &doubt{model: state.Model.Hash()}
+			known = &truthDisagreement{model: state.Model.Hash()}
 			if known.disagrees, err = truthDisagrees(r, d.Question); err != nil {
 				return err
 			}

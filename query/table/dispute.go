@@ -37,7 +37,7 @@ type dispute struct {
 	// values has the names among its values, which an alias may join or part.
 	values nameFilter
 	// doubt is nil until a read asks for it. It is the only field that changes.
-	doubt atomic.Pointer[doubt]
+	doubt atomic.Pointer[truthDisagreement]
 }
 
 // needsLearning are the needs of the lenses whose answers change with the trust in agents and sources.
@@ -61,14 +61,14 @@ func (f *nameFilter) add(name string) { *f |= 1 << (maphash.String(query.RecentS
 // anyName seems to have every name. A dispute that was loaded has it, since the file holds no hashes of values.
 const anyName nameFilter = math.MaxUint64
 
-// notingView notes what an answer depends on apart from the visible claims and the decisions of its question.
-type notingView struct {
+// dependencyRecorder notes what an answer depends on apart from the visible claims and the decisions of its question.
+type dependencyRecorder struct {
 	query.View
 	dispute *dispute
-	*noted
+	*dependencies
 }
 
-type noted struct {
+type dependencies struct {
 	// filter has the names whose aliases were looked up, and aliases are those that were found.
 	filter  nameFilter
 	aliases []assertion.Position
@@ -81,7 +81,7 @@ type noted struct {
 	err error
 }
 
-func (n *noted) add(name string) {
+func (n *dependencies) add(name string) {
 	if n.first == nil {
 		n.first = new(name)
 	}
@@ -91,13 +91,13 @@ func (n *noted) add(name string) {
 	}
 }
 
-func (n *noted) addAliases(joins []assertion.Recorded[*assertion.Alias]) {
+func (n *dependencies) addAliases(joins []assertion.Recorded[*assertion.Alias]) {
 	for _, join := range joins {
 		n.aliases = append(n.aliases, join.Commit.Position)
 	}
 }
 
-func (v notingView) CommonName(name string) string {
+func (v dependencyRecorder) CommonName(name string) string {
 	v.add(name)
 	common := v.View.CommonName(name)
 	if common != "" {
@@ -108,7 +108,7 @@ func (v notingView) CommonName(name string) string {
 	return common
 }
 
-func (v notingView) Aliases(name string) ([]string, []assertion.Recorded[*assertion.Alias], error) {
+func (v dependencyRecorder) Aliases(name string) ([]string, []assertion.Recorded[*assertion.Alias], error) {
 	names, joins, err := v.View.Aliases(name)
 	if name != v.dispute.Subject {
 		v.add(name)
@@ -117,7 +117,7 @@ func (v notingView) Aliases(name string) ([]string, []assertion.Recorded[*assert
 	return names, joins, err
 }
 
-func (v notingView) AliasesBefore(canonical string, before assertion.Position) ([]assertion.Recorded[*assertion.Alias], error) {
+func (v dependencyRecorder) AliasesBefore(canonical string, before assertion.Position) ([]assertion.Recorded[*assertion.Alias], error) {
 	joins, err := v.View.AliasesBefore(canonical, before)
 	for _, join := range joins {
 		v.records = append(v.records, join.Commit.Position)
@@ -125,7 +125,7 @@ func (v notingView) AliasesBefore(canonical string, before assertion.Position) (
 	return joins, err
 }
 
-func (v notingView) Get(h assertion.Hash) (*assertion.Claim, error) {
+func (v dependencyRecorder) Get(h assertion.Hash) (*assertion.Claim, error) {
 	c, err := v.View.Get(h)
 	if err == nil {
 		v.records = append(v.records, c.Commit.Position)
@@ -133,7 +133,7 @@ func (v notingView) Get(h assertion.Hash) (*assertion.Claim, error) {
 	return c, err
 }
 
-func (v notingView) Claims(f assertion.Filter, most, scan int) (claims []*assertion.Claim, scanned int, truncated bool, err error) {
+func (v dependencyRecorder) Claims(f assertion.Filter, most, scan int) (claims []*assertion.Claim, scanned int, truncated bool, err error) {
 	claims, scanned, truncated, err = v.View.Claims(f, most, scan)
 	if f.Superseded { // the past of a decision is being read
 		for _, c := range claims {
@@ -153,8 +153,8 @@ func resolveDispute(r query.Reader, subjects, predicates []string, sets sourceSe
 	if q.stated.Subject == "" || err != nil {
 		return q, err
 	}
-	read := new(noted)
-	r.View = notingView{r.View, d, read}
+	read := new(dependencies)
+	r.View = dependencyRecorder{r.View, d, read}
 	err = judgeDispute(r, d, sets)
 	q.used = read.records
 	if d.listed || read.several { // an alias can only join or part two names
@@ -235,7 +235,7 @@ func outline(r query.Reader, d *dispute, predicates []string) (stated assertion.
 	}
 	for _, subject := range d.names {
 		for _, predicate := range predicates {
-			values, qualified, err := r.View.Outline(subject, predicate)
+			values, qualified, err := r.View.CountValues(subject, predicate)
 			if err == nil && qualified > 0 {
 				_, err = r.Walk(assertion.Filter{Subject: subject, Predicate: predicate}, query.ScannedForOneOfMany, d.notePeriod)
 			}

@@ -16,10 +16,10 @@ import (
 // cacheFormat names the layout of the file, and the rules by which its figures were worked out.
 const cacheFormat = 3
 
-// progress is how far a list has come with the log and with its sweep. The stale questions are known
+// listProgress is how far a list has come with the log and with its sweep. The stale questions are known
 // only by their names and so cannot be saved. The file therefore has the last progress up to which none
 // of them is left, and a list that is loaded finds them again from there.
-type progress struct {
+type listProgress struct {
 	read             tail.Position
 	passed           uint64
 	leapFrom, leapTo uint64
@@ -30,11 +30,11 @@ type progress struct {
 	renaming bool
 }
 
-func (s *disputeState) progress() progress {
+func (s *disputeState) progress() listProgress {
 	if s.rest != nil {
 		return s.beforeRest
 	}
-	return progress{s.read, s.passed, s.leap.from, s.leap.to, s.sweptTo, s.swept, len(s.renamed)+len(s.described) > 0}
+	return listProgress{s.read, s.passed, s.leap.from, s.leap.to, s.sweptTo, s.swept, len(s.renamed)+len(s.described) > 0}
 }
 
 // savedList is a list on its way into the file, or on its way back.
@@ -44,13 +44,13 @@ type savedList struct {
 	basis disputeBasis
 	at    uint64
 	needs lens.Needs
-	progress
+	listProgress
 	ledger *verdictLedger
 	known  map[uint32]*dispute
 
 	// accepted says that the node's state is known to continue seen. Its names are read from then on.
 	accepted bool
-	naming   naming
+	naming   namingProgress
 }
 
 // UseCache makes the Tracker keep its list of disputes and its counts in a file. It must be called before
@@ -72,12 +72,12 @@ func (s *disputeState) noteUnsaved(questions uint64) {
 // Save implements cachefile.Cache. Reads wait only while the list is frozen, not while it is written.
 func (l *disputeList) Save(ctx context.Context) error {
 	select {
-	case l.turn <- struct{}{}:
+	case l.lock <- struct{}{}:
 	case <-ctx.Done():
 		return ctx.Err()
 	}
 	frozen, changed := l.freeze(), l.unsaved.Load()
-	<-l.turn
+	<-l.lock
 	if frozen == nil {
 		return nil
 	}
@@ -99,7 +99,7 @@ func (s *disputeState) freeze() *savedList {
 		s.finished = s.progress()
 	}
 	ledger := &verdictLedger{ledgerTables: s.ledger.freeze(), answers: s.ledger.answers.Freeze(), predicates: make([]ledgerPredicate, len(s.ledger.predicates))}
-	return &savedList{seen: s.seen, basis: s.basis, at: s.at, needs: s.needs, progress: s.finished, ledger: ledger, known: maps.Clone(s.known)}
+	return &savedList{seen: s.seen, basis: s.basis, at: s.at, needs: s.needs, listProgress: s.finished, ledger: ledger, known: maps.Clone(s.known)}
 }
 
 // restore puts the list from the file in the place of this one, as soon as the node's state has reached

@@ -21,7 +21,7 @@ func (l *savedList) encode(e *cachefile.Encoder) {
 	e.Bool(l.basis.aliased)
 	e.Uint(l.at)
 	e.Uint(uint64(l.needs))
-	l.progress.encode(e)
+	l.listProgress.encode(e)
 	l.ledger.encode(e)
 	sets := map[*sourceSet]int{}
 	for n := range l.ledger.entries.Len() {
@@ -38,7 +38,7 @@ func (l *savedList) decode(d *cachefile.Decoder) {
 	l.basis = disputeBasis{cluster: l.seen.Cluster, purged: d.Uint(), aliased: d.Bool()}
 	l.at = d.Uint()
 	l.needs = lens.Needs(d.Uint())
-	l.progress.decode(d)
+	l.listProgress.decode(d)
 	l.ledger = decodeLedger(d)
 	l.known = map[uint32]*dispute{}
 	var sets []*sourceSet
@@ -58,7 +58,7 @@ func decodePosition(d *cachefile.Decoder) assertion.Position {
 	return assertion.Position{Index: d.Uint(), Offset: uint16(d.Uint())}
 }
 
-func (p *progress) encode(e *cachefile.Encoder) {
+func (p *listProgress) encode(e *cachefile.Encoder) {
 	encodePosition(e, p.read.After)
 	e.Bool(p.read.Again != nil)
 	if p.read.Again != nil {
@@ -72,7 +72,7 @@ func (p *progress) encode(e *cachefile.Encoder) {
 	e.Bool(p.renaming)
 }
 
-func (p *progress) decode(d *cachefile.Decoder) {
+func (p *listProgress) decode(d *cachefile.Decoder) {
 	p.read.After = decodePosition(d)
 	if d.Bool() {
 		p.read.Again = new(decodePosition(d))
@@ -167,8 +167,8 @@ func decodeDispute(d *cachefile.Decoder, sets *[]*sourceSet) *dispute {
 		out.values = anyName
 	}
 	out.needs = lens.Needs(d.Uint())
-	if place := d.Int(); place >= 0 && place < int64(len(countedVerdicts)) {
-		out.verdict = countedVerdicts[place]
+	if idx := d.Int(); idx >= 0 && idx < int64(len(countedVerdicts)) {
+		out.verdict = countedVerdicts[idx]
 	}
 	out.score = d.Float()
 	out.dissent = d.Float()

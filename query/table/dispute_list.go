@@ -41,7 +41,7 @@ const (
 // follows the log: AdvanceDisputes keeps it close, and the read that needs it does the rest. That
 // work is done in small steps, so whatever one has done before its time ran out is there for the next.
 type disputeList struct {
-	turn chan struct{} // holds an element while the rest is in use
+	lock chan struct{} // holds an element while the rest is in use
 	disputeState
 }
 
@@ -62,8 +62,8 @@ type disputeState struct {
 	// during a publication, this includes the hidden claims, so the list follows them instead of starting again.
 	passed uint64
 	// rest, unless it is nil, has further claims that the last event bears on. beforeRest is the progress before that event.
-	rest       *changes.Rest
-	beforeRest progress
+	rest       *changes.Remainder
+	beforeRest listProgress
 	// stale are the questions that have yet to be resolved, under any of their names.
 	stale map[assertion.Question]bool
 	// renamed and described are the names and predicates of the events that were followed since the list was
@@ -95,7 +95,7 @@ type disputeState struct {
 	seen    continuity.Mark
 	sweptTo assertion.Position
 	// queued is the progress when the queue was made. It becomes finished once the queue is empty.
-	queued, finished progress
+	queued, finished listProgress
 	// unsaved counts the questions that have changed since the last save, and size all of them. They may
 	// be read without the turn.
 	unsaved, size atomic.Uint64
@@ -115,8 +115,8 @@ func (t *Tracker) AdvanceDisputes(ctx context.Context, at uint64, enough func() 
 	err = t.engine.With(ctx, query.Options{Consistency: cluster.Consistency{Level: cluster.Local}, At: at}, func(r query.Reader) error {
 		list := &t.disputes
 		select {
-		case list.turn <- struct{}{}:
-			defer func() { <-list.turn }()
+		case list.lock <- struct{}{}:
+			defer func() { <-list.lock }()
 		default:
 			return nil
 		}
@@ -140,13 +140,13 @@ func withDisputes[T any](r query.Reader, list *disputeList, rerank bool, take fu
 		return err
 	}
 	select {
-	case list.turn <- struct{}{}:
+	case list.lock <- struct{}{}:
 	case <-r.Ctx.Done():
 		return stillListing(r.Ctx.Err())
 	}
 	var newer query.View
 	taken, err := func() (none T, err error) {
-		defer func() { <-list.turn }()
+		defer func() { <-list.lock }()
 		if r.Index() < list.index {
 			if newer, err = r.Engine.Open(r.Ctx, cluster.Consistency{Level: cluster.Local}); err != nil {
 				newer = nil
@@ -225,7 +225,7 @@ func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (
 	if basis.aliased, err = r.View.HasAliases(); err != nil {
 		return err
 	}
-	switch obstacle := s.obstacle(r, basis); {
+	switch obstacle := s.reasonToRebuild(r, basis); {
 	case s.known == nil || obstacle != "":
 		s.startAgain(r, obstacle)
 		s.index = r.Index() // the sweep finds what has been published so far, so its events need not be followed
@@ -250,9 +250,9 @@ func (s *disputeState) update(r query.Reader, rerank bool, enough func() bool) (
 	return fmt.Errorf("update the list of conflicts: %w", err)
 }
 
-// obstacle says why the log does not lead from the list's last state to that of a Reader, or is the longer
+// reasonToRebuild says why the log does not lead from the list's last state to that of a Reader, or is the longer
 // way there. It is empty if the log is to be followed, or if there is no list yet.
-func (s *disputeState) obstacle(r query.Reader, basis disputeBasis) string {
+func (s *disputeState) reasonToRebuild(r query.Reader, basis disputeBasis) string {
 	switch {
 	case s.known == nil:
 		return ""
@@ -262,16 +262,16 @@ func (s *disputeState) obstacle(r query.Reader, basis disputeBasis) string {
 		return "the first alias may bear on any answer"
 	case r.At < s.at:
 		return "the clock was set back"
-	case s.overtaken(r):
+	case s.sweepIsShorter(r):
 		return "more claims are waiting than it has handled"
 	}
 	return ""
 }
 
-// overtaken reports whether more claims wait in the log than the list has handled, as after a first load. A
+// sweepIsShorter reports whether more claims wait in the log than the list has handled, as after a first load. A
 // sweep is then the shorter way. It resolves each question once, whereas the log brings it up again for every
 // source, and for a description that comes after its claims.
-func (s *disputeState) overtaken(r query.Reader) bool {
+func (s *disputeState) sweepIsShorter(r query.Reader) bool {
 	waiting := max(r.View.Count(), s.passed) - s.passed
 	if r.Publishing() || waiting <= uint64(r.Engine.Limits.Backlog) {
 		return false
@@ -423,7 +423,7 @@ func (s *disputeState) followRest(r query.Reader) error {
 	if err := t.Continue(s.rest); err != nil {
 		return err
 	}
-	s.rest = t.Rest()
+	s.rest = t.Remainder()
 	return nil
 }
 
@@ -477,7 +477,7 @@ func (s *disputeState) follow(r query.Reader) error {
 	if err := s.markRenamed(&t, more); err != nil {
 		return err
 	}
-	s.read, s.rest, s.beforeRest = read, t.Rest(), before
+	s.read, s.rest, s.beforeRest = read, t.Remainder(), before
 	if !more && !r.Publishing() {
 		s.passed = r.View.Count()
 	}

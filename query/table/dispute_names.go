@@ -39,8 +39,8 @@ func nameEntries(r query.Reader, records *compact.Links, from assertion.Position
 // few of them are disputed, reading the disputes' records costs less.
 const marksPerDispute = 16
 
-// naming is how far a loaded list has come with reading its names.
-type naming struct {
+// namingProgress is how far a loaded list has come with reading its names.
+type namingProgress struct {
 	// marks counts the questions with several values that were looked at, and nextMark continues with them.
 	marks     int
 	nextMark  string

@@ -20,9 +20,9 @@ type outlinedView struct {
 	subjects map[string]int
 }
 
-func (v outlinedView) Outline(subject, predicate string) (values, qualified uint64, err error) {
+func (v outlinedView) CountValues(subject, predicate string) (values, qualified uint64, err error) {
 	v.subjects[subject]++
-	return v.View.Outline(subject, predicate)
+	return v.View.CountValues(subject, predicate)
 }
 
 func (f *fixture) allVerdicts() string {

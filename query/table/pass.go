@@ -63,8 +63,8 @@ func readAheadAll(r query.Reader, a query.Ask, entities, predicates []string) er
 	return r.View.ReadAhead(slices.Compact(questions))
 }
 
-// reading is what the work on each entity of a pass is likely to read. The zero value announces nothing.
-type reading struct {
+// readAheadPlan is what the work on each entity of a pass is likely to read. The zero value announces nothing.
+type readAheadPlan struct {
 	ask        query.Ask
 	predicates []string
 }
@@ -80,11 +80,11 @@ type batch[T any] struct {
 // inOrder does some work for each entity, in batches that run side by side, and passes the results
 // to use in the order of the entities. One result has about as many cells as width says.
 func inOrder[T any](r query.Reader, entities entityWalk, width int, work func(query.Reader, string) (T, error), use func(string, T) error) error {
-	return inOrderAhead(r, entities, width, reading{}, work, use)
+	return inOrderAhead(r, entities, width, readAheadPlan{}, work, use)
 }
 
 // inOrderAhead is inOrder that reads ahead for each batch.
-func inOrderAhead[T any](r query.Reader, entities entityWalk, width int, ahead reading, work func(query.Reader, string) (T, error), use func(string, T) error) error {
+func inOrderAhead[T any](r query.Reader, entities entityWalk, width int, ahead readAheadPlan, work func(query.Reader, string) (T, error), use func(string, T) error) error {
 	full := min(1+batchCells/max(width, 1), batchEntities)
 	size := min(firstBatch, full)
 	if r.Background {
@@ -132,7 +132,7 @@ func inOrderAhead[T any](r query.Reader, entities entityWalk, width int, ahead r
 }
 
 // run turns a panic into an error, as the goroutine of a request would.
-func (b *batch[T]) run(r query.Reader, ahead reading, work func(query.Reader, string) (T, error)) {
+func (b *batch[T]) run(r query.Reader, ahead readAheadPlan, work func(query.Reader, string) (T, error)) {
 	defer close(b.done)
 	defer func() {
 		if cause := recover(); cause != nil {

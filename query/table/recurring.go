@@ -73,14 +73,14 @@ func (t *pairTally) add(r query.Reader, disputed assertion.Question) error {
 			// The values of one list do not stand against each other, and a denial is no spelling.
 			listed := k < len(j.Shown) && (j.Verdict != lens.Tied || !slices.ContainsFunc(values[i+1:k+1], func(v lens.Value) bool { return !v.Continues }))
 			if !listed && !first.Denied && !second.Denied {
-				t.count(disputed, pairedOf(r, &q.Rules, first), pairedOf(r, &q.Rules, second))
+				t.count(disputed, pairValueOf(r, &q.Rules, first), pairValueOf(r, &q.Rules, second))
 			}
 		}
 	}
 	return r.Ctx.Err()
 }
 
-func (t *pairTally) count(q assertion.Question, a, b paired) {
+func (t *pairTally) count(q assertion.Question, a, b pairValue) {
 	if a.folded > b.folded {
 		a, b = b, a
 	}
@@ -104,11 +104,11 @@ func (t *pairTally) count(q assertion.Question, a, b paired) {
 	p.Count, p.Predicates, p.Subjects = p.Count+1, note(p.Predicates, q.Predicate, maxPairPredicates), note(p.Subjects, q.Subject, maxPairSubjects)
 }
 
-// paired is one value of a pair.
-type paired struct{ text, folded, obstacle string }
+// pairValue is one value of a pair.
+type pairValue struct{ text, folded, obstacle string }
 
-func pairedOf(r query.Reader, rules *lens.Rules, v lens.Value) paired {
-	p := paired{text: rules.Words(v)}
+func pairValueOf(r query.Reader, rules *lens.Rules, v lens.Value) pairValue {
+	p := pairValue{text: rules.Words(v)}
 	_, isText := v.Object.Text()
 	reference, isReference := v.Object.Reference()
 	switch {

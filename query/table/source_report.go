@@ -47,7 +47,7 @@ func (t *Tracker) SourceReport(ctx context.Context, r query.Reader, req SourceRe
 		}
 		return req.page(*all), nil
 	}
-	kept := keptCount[v1.SourceReport]{&t.reports, req.Prefix + "\x00" + req.Predicate, false, func(r query.Reader) (v1.SourceReport, int, error) {
+	kept := backgroundCount[v1.SourceReport]{&t.reports, req.Prefix + "\x00" + req.Predicate, false, func(r query.Reader) (v1.SourceReport, int, error) {
 		all, err := reportOnSources(r, SourceReportRequest{Prefix: req.Prefix, Predicate: req.Predicate})
 		if err != nil {
 			return v1.SourceReport{}, 0, err

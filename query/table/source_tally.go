@@ -68,7 +68,7 @@ func tallySources(r query.Reader, req SourceReportRequest) (*sourcesTally, error
 		return nil, err
 	}
 	t := &sourcesTally{sources: map[assertion.Hash]*sourceTally{}, only: req.Source}
-	err = inOrderAhead(r, entities, batchCells/stancesPerBatch, reading{a, []string{req.Predicate}}, func(r query.Reader, name string) (entityStances, error) {
+	err = inOrderAhead(r, entities, batchCells/stancesPerBatch, readAheadPlan{a, []string{req.Predicate}}, func(r query.Reader, name string) (entityStances, error) {
 		return stancesOn(r, a.About(name, req.Predicate), req.Prefix)
 	}, func(name string, e entityStances) error {
 		t.truncated += e.truncated

@@ -229,11 +229,11 @@ type tableMatch struct {
 }
 
 // tested is what match is likely to read of an entity.
-func (t *Table) tested() reading {
+func (t *Table) tested() readAheadPlan {
 	if len(t.req.Verdicts) > 0 { // which few have
-		return reading{}
+		return readAheadPlan{}
 	}
-	tested := reading{ask: t.req.Ask}
+	tested := readAheadPlan{ask: t.req.Ask}
 	for _, c := range t.conditions {
 		tested.predicates = append(tested.predicates, c.Predicate)
 	}
@@ -339,11 +339,11 @@ type tableRow struct {
 }
 
 // shown is what a row reads.
-func (t *Table) shown() reading {
+func (t *Table) shown() readAheadPlan {
 	if len(t.req.Show) > 0 {
-		return reading{t.req.Ask, t.req.Show}
+		return readAheadPlan{t.req.Ask, t.req.Show}
 	}
-	return reading{t.req.Ask, everyPredicate}
+	return readAheadPlan{t.req.Ask, everyPredicate}
 }
 
 // row answers the columns of an entity.

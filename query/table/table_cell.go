@@ -68,7 +68,7 @@ func (c *tableColumn) plain(rules *lens.Rules, v lens.Value) any {
 }
 
 // cell puts a resolved question into the form of a table. It decides nothing.
-func (t *Table) cell(r query.Reader, a query.Ask, q *query.Reading, resolution *lens.Resolution, row *tableRow) (v1.TableCell, error) {
+func (t *Table) cell(r query.Reader, a query.Ask, q *query.QuestionInput, resolution *lens.Resolution, row *tableRow) (v1.TableCell, error) {
 	j, column := resolution.Judgement, t.columns[a.Filter.Predicate]
 	shown, cell := q.Taken(j), v1.TableCell{Verdict: string(j.Verdict)}
 	if len(shown) < len(j.Shown) {
@@ -81,7 +81,7 @@ func (t *Table) cell(r query.Reader, a query.Ask, q *query.Reading, resolution *
 		row.truncated++
 	}
 	row.unlearnt = r.MissesTruth(resolution) || row.unlearnt
-	if err := r.Spell(q, j); err != nil {
+	if err := r.ApplySpellings(q, j); err != nil {
 		return cell, err
 	}
 	values := make([]any, 0, 1)

@@ -230,7 +230,7 @@ func (t *Table) plainlyAnswered(r query.Reader, name, predicate string) (bool, e
 	subjects, _, err := r.Entity(t.req.About(name, predicate))
 	for i := 0; i < len(subjects) && err == nil; i++ {
 		var values, qualified uint64
-		if values, qualified, err = r.View.Outline(subjects[i], predicate); err == nil && values > 0 && qualified == 0 {
+		if values, qualified, err = r.View.CountValues(subjects[i], predicate); err == nil && values > 0 && qualified == 0 {
 			return true, nil
 		}
 	}

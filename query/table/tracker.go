@@ -12,13 +12,13 @@ type Tracker struct {
 	engine   *query.Engine
 	disputes disputeList
 	starts   listingStarts
-	censuses recount.Keeper[dated[answerCensus]]
-	reports  recount.Keeper[dated[v1.SourceReport]]
+	censuses recount.Keeper[datedFigures[answerCounts]]
+	reports  recount.Keeper[datedFigures[v1.SourceReport]]
 }
 
 // NewTracker returns a Tracker for the Readers of an Engine.
 func NewTracker(engine *query.Engine) *Tracker {
-	return &Tracker{engine: engine, disputes: disputeList{turn: make(chan struct{}, 1)}}
+	return &Tracker{engine: engine, disputes: disputeList{lock: make(chan struct{}, 1)}}
 }
 
 // StopCounting ends the counts that reads have left running in the background, and waits for them.

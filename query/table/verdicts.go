@@ -24,8 +24,8 @@ type VerdictsRequest struct {
 	Wait *time.Duration
 }
 
-// answerCensus is what is counted of the answers on some subjects.
-type answerCensus struct {
+// answerCounts is what is counted of the answers on some subjects.
+type answerCounts struct {
 	counts   predicateCounts
 	entities int
 	// disputes are the first v1.MostDisputed of those that wait for a decision, by dissent.
@@ -40,14 +40,14 @@ func (t *Tracker) Verdicts(r query.Reader, req VerdictsRequest) (out *v1.Verdict
 	}
 	prefix := cmp.Or(req.Prefix, r.Scope)
 	if req.Wait == nil || r.Known != nil {
-		err = t.census(r, prefix, func(r query.Reader, c answerCensus) (err error) {
+		err = t.census(r, prefix, func(r query.Reader, c answerCounts) (err error) {
 			out, err = req.respond(r, c)
 			return err
 		})
 		return out, err
 	}
-	kept := keptCount[answerCensus]{&t.censuses, prefix, prefix == "", func(r query.Reader) (found answerCensus, size int, err error) {
-		err = t.census(r, prefix, func(_ query.Reader, c answerCensus) error { found = c; return nil })
+	kept := backgroundCount[answerCounts]{&t.censuses, prefix, prefix == "", func(r query.Reader) (found answerCounts, size int, err error) {
+		err = t.census(r, prefix, func(_ query.Reader, c answerCounts) error { found = c; return nil })
 		return found, len(found.counts), err
 	}}
 	c, index, fresh, err := kept.within(r, *req.Wait)
@@ -61,10 +61,10 @@ func (t *Tracker) Verdicts(r query.Reader, req VerdictsRequest) (out *v1.Verdict
 }
 
 // census passes on the counts of the subjects with a prefix, and a Reader of the state that they are of.
-func (t *Tracker) census(r query.Reader, prefix string, use func(query.Reader, answerCensus) error) error {
+func (t *Tracker) census(r query.Reader, prefix string, use func(query.Reader, answerCounts) error) error {
 	if prefix == "" && r.Known == nil {
-		return withDisputes(r, &t.disputes, true, func(s *disputeState) answerCensus {
-			c := answerCensus{counts: s.ledger.counts(), entities: s.ledger.entities}
+		return withDisputes(r, &t.disputes, true, func(s *disputeState) answerCounts {
+			c := answerCounts{counts: s.ledger.counts(), entities: s.ledger.entities}
 			for _, d := range s.known {
 				if !assertion.IsAgentName(d.Subject, d.Predicate) { // the ledger does not count those
 					c.consider(d)
@@ -77,7 +77,7 @@ func (t *Tracker) census(r query.Reader, prefix string, use func(query.Reader, a
 	if err != nil {
 		return err
 	}
-	c := answerCensus{counts: predicateCounts{}}
+	c := answerCounts{counts: predicateCounts{}}
 	err = table.Write(r.Ctx, func(line v1.TableLine) error {
 		if line.Row == nil {
 			return nil
@@ -90,7 +90,7 @@ func (t *Tracker) census(r query.Reader, prefix string, use func(query.Reader, a
 	return use(r, c)
 }
 
-func (c *answerCensus) addRow(r query.Reader, row *v1.TableRow) error {
+func (c *answerCounts) addRow(r query.Reader, row *v1.TableRow) error {
 	c.entities++
 	for predicate, cell := range row.Cells {
 		verdict := lens.AnswerVerdict(cell.Verdict)
@@ -120,7 +120,7 @@ func awaitsDecision(v lens.AnswerVerdict) bool {
 }
 
 // consider keeps a question if it is among the most disputed, in the order of Conflicts.
-func (c *answerCensus) consider(d *dispute) {
+func (c *answerCounts) consider(d *dispute) {
 	if !d.waits() {
 		return
 	}
@@ -155,7 +155,7 @@ func (t *Table) withVerdicts() (found *entitySet, _ error) {
 }
 
 // respond adds up the counts under the main names of their predicates.
-func (req VerdictsRequest) respond(r query.Reader, c answerCensus) (*v1.VerdictsResponse, error) {
+func (req VerdictsRequest) respond(r query.Reader, c answerCounts) (*v1.VerdictsResponse, error) {
 	joined, total := predicateCounts{}, verdictTally{}
 	for predicate, tally := range c.counts {
 		names, _, err := r.PredicateNames(predicate)

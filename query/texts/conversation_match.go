@@ -103,12 +103,12 @@ func (c *conversation) align() bool {
 			return false
 		}
 	}
-	places := chat.Align(stored, sent[before:], func(place int) bool { return storedMessages[place].gone })
+	indexes := chat.Align(stored, sent[before:], func(idx int) bool { return storedMessages[idx].gone })
 	for i := range c.messages {
 		m := &c.messages[i]
 		m.storedMessage = byID[m.id]
-		if m.storedMessage == nil && i >= before && places[i-before] >= 0 {
-			m.storedMessage = storedMessages[places[i-before]]
+		if m.storedMessage == nil && i >= before && indexes[i-before] >= 0 {
+			m.storedMessage = storedMessages[indexes[i-before]]
 		}
 		m.old = m.storedMessage != nil || i < before
 	}
@@ -159,17 +159,17 @@ func (c *conversation) matchUnnamed() (began int, err error) {
 	return began, nil
 }
 
-// beginning is a call that may have begun a conversation.
-type beginning struct {
-	*identity
+// firstCall is a call that may have begun a conversation.
+type firstCall struct {
+	*sourceHasher
 	messages int
 	// legacy says that it is hashed as by version 0.3, which also stored system messages.
 	legacy bool
 }
 
 // beginnings yields those of this call, the shortest first. Each is valid until the next.
-func (c *conversation) beginnings() iter.Seq[beginning] {
-	return func(yield func(beginning) bool) {
+func (c *conversation) beginnings() iter.Seq[firstCall] {
+	return func(yield func(firstCall) bool) {
 		spoken, legacy := newIdentity(c.Scope, c.req.Source), newIdentity(c.Scope, c.req.Source)
 		n, differs := 0, false
 		for i, item := range c.req.History {
@@ -178,13 +178,13 @@ func (c *conversation) beginnings() iter.Seq[beginning] {
 			for ; n < len(c.messages) && c.messages[n].Item == i+1; n++ {
 				differs = differs || !reflect.DeepEqual(m, c.messages[n].TextMessage)
 				spoken.add(c.messages[n].TextMessage)
-				if !yield(beginning{spoken, n + 1, false}) {
+				if !yield(firstCall{spoken, n + 1, false}) {
 					return
 				}
 			}
 			differs = differs || n != i+1
 			legacy.add(m)
-			if differs && !yield(beginning{legacy, n, true}) {
+			if differs && !yield(firstCall{legacy, n, true}) {
 				return
 			}
 		}
@@ -236,31 +236,31 @@ func (c *conversation) continues(s *transcript) bool {
 	return same
 }
 
-// identity makes the source hash of a text from the JSON of [scope, source, messages].
-type identity struct {
+// sourceHasher makes the source hash of a text from the JSON of [scope, source, messages].
+type sourceHasher struct {
 	hasher *blake3.Hasher
 	comma  string
 }
 
-func newIdentity(scope, source string) *identity {
-	id := &identity{hasher: blake3.NewDeriveKey("stemedb text v1")}
+func newIdentity(scope, source string) *sourceHasher {
+	id := &sourceHasher{hasher: blake3.NewDeriveKey("stemedb text v1")}
 	id.write("[", scope)
 	id.write(",", source)
 	_, _ = id.hasher.WriteString(",[") // never fails
 	return id
 }
 
-func (id *identity) write(before string, value any) {
+func (id *sourceHasher) write(before string, value any) {
 	text, _ := json.Marshal(value) // strings and numbers cannot fail
 	_, _ = id.hasher.Write(append([]byte(before), norm.NFC.Bytes(text)...))
 }
 
-func (id *identity) add(m v1.TextMessage) {
+func (id *sourceHasher) add(m v1.TextMessage) {
 	id.write(id.comma, m)
 	id.comma = ","
 }
 
-func (id *identity) sum() assertion.Hash {
+func (id *sourceHasher) sum() assertion.Hash {
 	ended := id.hasher.Clone()
 	_, _ = ended.WriteString("]]") // never fails
 	return assertion.Hash(ended.Sum(nil))

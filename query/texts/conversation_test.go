@@ -170,7 +170,7 @@ func TestALongConversationIsContinuedFromItsEnd(t *testing.T) {
 	})
 }
 
-func TestATurnCostsTheSameHoweverLongTheConversationIs(t *testing.T) {
+func TestAMessageCostsTheSameHoweverLongTheConversationIs(t *testing.T) {
 	cost := func(length int, appended bool) float64 {
 		c := newTalk(t, "trip")
 		c.send(numbered(1, length), numbered(1, length))

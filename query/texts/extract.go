@@ -91,14 +91,14 @@ func (x *extraction) draft(items []prose.Item, exact bool) error {
 		return err
 	}
 	text := prose.NewText(x.text)
-	places, order := make([][]int, len(items)), make([]int, len(items))
+	indexes, order := make([][]int, len(items)), make([]int, len(items))
 	for i, item := range items {
-		places[i], order[i] = text.Locate(item.Quote), i
+		indexes[i], order[i] = text.Locate(item.Quote), i
 	}
 	// A later message corrects an earlier one, in whatever order the model lists them.
-	slices.SortStableFunc(order, func(a, b int) int { return slices.Compare(paging.First(places[a], 1), paging.First(places[b], 1)) })
+	slices.SortStableFunc(order, func(a, b int) int { return slices.Compare(paging.First(indexes[a], 1), paging.First(indexes[b], 1)) })
 	for _, i := range order {
-		item, quoted := items[i], places[i]
+		item, quoted := items[i], indexes[i]
 		switch {
 		case item.Fault != nil:
 		case !prose.Substantial(item.Quote):
@@ -136,19 +136,19 @@ func (x *extraction) draftItem(item prose.Item, quoted []int) (err error) {
 	if item.Denies && item.Replaces == nil { // "no longer X" leaves the other values alone
 		item.Replaces = item.Values
 	}
-	model := said{by: x.agent, extracted: true, drafted: true, list: x.listMark(h, item, passage), Qualifiers: assertion.Qualifiers{Denies: item.Denies},
+	model := datedClaim{by: x.agent, extracted: true, drafted: true, list: x.listMark(h, item, passage), Qualifiers: assertion.Qualifiers{Denies: item.Denies},
 		update: item.Action == prose.Update && (item.Denies || item.Replaces == nil)}
 	model.saidIn(passage)
 	var drafts []v1.ExtractedClaim
-	var stated []*said
+	var stated []*datedClaim
 	for _, value := range item.Values {
 		c := model
 		c.Claim = &assertion.Claim{Assertion: assertion.Assertion{Subject: q.Subject, Predicate: q.Predicate, Object: value, SourceHash: passage.SourceHash,
 			Confidence: min(passage.Confidence, query.DefaultConfidence), SourceClass: passage.SourceClass, Timestamp: passage.Timestamp, Signatures: []assertion.Signature{}}}
-		for _, place := range quoted {
-			c.DerivedFrom = append(c.DerivedFrom, x.passages[place].Hash)
+		for _, idx := range quoted {
+			c.DerivedFrom = append(c.DerivedFrom, x.passages[idx].Hash)
 		}
-		ends := func(u *said) bool {
+		ends := func(u *datedClaim) bool {
 			return !u.gone && (u.updates(&c) || item.Action == prose.Update && !u.Superseded && u.mayEnd(&c))
 		}
 		if newer := h.next(&c, ends); newer != nil {
@@ -163,7 +163,7 @@ func (x *extraction) draftItem(item prose.Item, quoted []int) (err error) {
 	}
 	if item.Action == prose.Update {
 		drafts[0].Replaces = x.update(h, item, stated[0])
-	} else if item.Action == prose.Also && !h.many && len(h.standingOf(x.agent)) == 0 && slices.ContainsFunc(h.claims, func(c *said) bool { return c.by != x.agent && c.Visible() }) {
+	} else if item.Action == prose.Also && !h.many && len(h.standingOf(x.agent)) == 0 && slices.ContainsFunc(h.claims, func(c *datedClaim) bool { return c.by != x.agent && c.Visible() }) {
 		x.note("the further value of %s joins only this agent's own claims, and there are none; describe the predicate as having many values", x.questionText(q))
 	}
 	x.out.Claims, h.claims = append(x.out.Claims, drafts...), append(h.claims, stated...)
@@ -174,7 +174,7 @@ func (x *extraction) questionText(q assertion.Question) string {
 	return fmt.Sprintf("%q %q", strings.TrimPrefix(q.Subject, x.Scope), q.Predicate)
 }
 
-func (x *extraction) metadata(c *said, item prose.Item, passage *assertion.Claim) map[string]any {
+func (x *extraction) metadata(c *datedClaim, item prose.Item, passage *assertion.Claim) map[string]any {
 	var named struct{ Source string }
 	_ = json.Unmarshal(passage.SourceMetadata, &named) // a passage that was made by hand may have no name
 	metadata := textMetadata(cmp.Or(named.Source, "text "+assertion.TextID(passage.SourceHash)), passage.SourceHash, x.agent)
@@ -210,10 +210,10 @@ func (x *extraction) listMark(h *history, item prose.Item, passage *assertion.Cl
 // says nothing against the rest. Another text that leaves out part of a list does speak against that part.
 func (x *extraction) continuesList(h *history, item prose.Item, source assertion.Hash) bool {
 	own := h.standingOf(x.agent)
-	return slices.ContainsFunc(own, func(c *said) bool {
+	return slices.ContainsFunc(own, func(c *datedClaim) bool {
 		repeats, replaces := item.Action == prose.Add && h.among(item.Values, c), item.Action == prose.Update && h.among(item.Replaces, c)
 		sameText := repeats && c.SourceHash == source
-		return !c.Denies && (repeats || replaces) && slices.ContainsFunc(own, func(d *said) bool {
+		return !c.Denies && (repeats || replaces) && slices.ContainsFunc(own, func(d *datedClaim) bool {
 			inOneList := c.list != "" && c.list == d.list && c.SourceHash == d.SourceHash
 			return !d.Denies && d.Object != c.Object && (assertion.IsAlso(c.list) || assertion.IsAlso(d.list) || inOneList && (replaces || sameText))
 		})
@@ -221,14 +221,14 @@ func (x *extraction) continuesList(h *history, item prose.Item, source assertion
 }
 
 // update returns the agent's claims that an update withdraws, which may have come earlier in the same reply.
-func (x *extraction) update(h *history, item prose.Item, c *said) (replaces []assertion.Hash) {
+func (x *extraction) update(h *history, item prose.Item, c *datedClaim) (replaces []assertion.Hash) {
 	agrees := false
 	for _, old := range h.standingOf(x.agent) {
 		switch {
 		case old.Denies == item.Denies && h.among(item.Values, old):
 			agrees = true
 		case old.compare(c) > 0:
-		case old.place == c.place && (!old.drafted || old.list == c.list): // an earlier reading of the passage, or the same update
+		case old.position == c.position && (!old.drafted || old.list == c.list): // an earlier reading of the passage, or the same update
 		case item.Replaces == nil || h.among(item.Replaces, old):
 			old.gone = true
 			if !slices.Contains(replaces, old.Hash) {

@@ -13,8 +13,8 @@ import (
 	"github.com/stemedb/stemedb/query/records"
 )
 
-// forgetting is one call of PrepareForget.
-type forgetting struct {
+// forgetPlan is one call of PrepareForget.
+type forgetPlan struct {
 	query.Reader
 	v1.ForgetRequest
 	out *v1.ForgetResponse
@@ -29,7 +29,7 @@ type forgetting struct {
 // it also returns the records that do all this, in the order in which a client must send them.
 func PrepareForget(r query.Reader, req v1.ForgetRequest) (*v1.ForgetResponse, error) {
 	out := &v1.ForgetResponse{Claims: []assertion.Hash{}, Others: []v1.StillStated{}, Index: r.Index()}
-	f := forgetting{Reader: r, ForgetRequest: req, out: out, checked: map[assertion.Hash]bool{}}
+	f := forgetPlan{Reader: r, ForgetRequest: req, out: out, checked: map[assertion.Hash]bool{}}
 	var err error
 	if req.Passage != nil {
 		err = f.takePassage()
@@ -46,7 +46,7 @@ func PrepareForget(r query.Reader, req v1.ForgetRequest) (*v1.ForgetResponse, er
 }
 
 // takePage takes one page of the claims on a question, from a text, or in the scope.
-func (f *forgetting) takePage() error {
+func (f *forgetPlan) takePage() error {
 	rules, filters, err := f.selection()
 	if err != nil || len(filters) == 0 {
 		return err
@@ -83,7 +83,7 @@ func (f *forgetting) takePage() error {
 }
 
 // takeAll takes those of some selected claims that are still there, and brings back what those of a text had updated.
-func (f *forgetting) takeAll(claims []*assertion.Claim, rules lens.Rules) error {
+func (f *forgetPlan) takeAll(claims []*assertion.Claim, rules lens.Rules) error {
 	touched := map[assertion.Question]bool{}
 	for _, claim := range claims {
 		if q := (assertion.Question{Subject: claim.Subject, Predicate: claim.Predicate}); f.Text != "" && !assertion.IsPassage(q.Predicate) && !touched[q] {
@@ -107,7 +107,7 @@ func (f *forgetting) takeAll(claims []*assertion.Claim, rules lens.Rules) error 
 }
 
 // takePassage forgets one passage as if it were a text of its own. The passage is the last of the claims.
-func (f *forgetting) takePassage() error {
+func (f *forgetPlan) takePassage() error {
 	passage, err := records.ClaimUntil(f.Reader, *f.Passage, query.Forever)
 	if err != nil {
 		return err
@@ -125,12 +125,12 @@ func (f *forgetting) takePassage() error {
 }
 
 // isFrom reports whether a claim was extracted from the text that is being forgotten, or from its chosen passage.
-func (f *forgetting) isFrom(c *assertion.Claim, text assertion.Hash) bool {
+func (f *forgetPlan) isFrom(c *assertion.Claim, text assertion.Hash) bool {
 	return c.SourceHash == text && (f.Passage == nil || slices.Contains(c.DerivedFrom, *f.Passage))
 }
 
 // selection returns filters for the claims that the request names, and the rules of their values.
-func (f *forgetting) selection() (rules lens.Rules, filters []assertion.Filter, err error) {
+func (f *forgetPlan) selection() (rules lens.Rules, filters []assertion.Filter, err error) {
 	inScope := query.Under(f.Scope, "")
 	switch {
 	case f.All:
@@ -151,7 +151,7 @@ func (f *forgetting) selection() (rules lens.Rules, filters []assertion.Filter, 
 }
 
 // take adds a selected claim to those that go, or to those that stay.
-func (f *forgetting) take(claim *assertion.Claim) error {
+func (f *forgetPlan) take(claim *assertion.Claim) error {
 	if !f.Erase && !claim.Owner(f.AgentID) {
 		return f.stays(claim)
 	}
@@ -171,7 +171,7 @@ func (f *forgetting) take(claim *assertion.Claim) error {
 	return nil
 }
 
-func (f *forgetting) stays(claim *assertion.Claim) error {
+func (f *forgetPlan) stays(claim *assertion.Claim) error {
 	if !claim.Visible() || claim.SourceRetracted || f.listed(claim.Hash) {
 		return nil
 	}
@@ -184,13 +184,13 @@ func (f *forgetting) stays(claim *assertion.Claim) error {
 	return nil
 }
 
-func (f *forgetting) listed(h assertion.Hash) bool {
+func (f *forgetPlan) listed(h assertion.Hash) bool {
 	return slices.ContainsFunc(f.out.Others, func(o v1.StillStated) bool { return o.Hash == h })
 }
 
 // decided adds the decision on a question to what stays, since it answers the question even without
 // claims. If a value is given, only a decision for that value counts.
-func (f *forgetting) decided(subject, predicate string, rules lens.Rules, value *assertion.ObjectValue) error {
+func (f *forgetPlan) decided(subject, predicate string, rules lens.Rules, value *assertion.ObjectValue) error {
 	stored, err := f.View.Settlement(subject, predicate)
 	if err != nil || stored == nil {
 		return err
@@ -213,7 +213,7 @@ func (f *forgetting) decided(subject, predicate string, rules lens.Rules, value 
 }
 
 // saidElsewhere adds the claims from other sources that agree with one from a text, the newest few.
-func (f *forgetting) saidElsewhere(extracted *assertion.Claim) error {
+func (f *forgetPlan) saidElsewhere(extracted *assertion.Claim) error {
 	rules, claims, err := claimsOn(f.Reader, assertion.Question{Subject: extracted.Subject, Predicate: extracted.Predicate})
 	claims = slices.DeleteFunc(claims, func(c *assertion.Claim) bool {
 		return c.SourceHash == extracted.SourceHash || c.Qualifiers().Denies != extracted.Qualifiers().Denies || !sameValue(rules, c.Object, extracted.Object)
@@ -226,7 +226,7 @@ func (f *forgetting) saidElsewhere(extracted *assertion.Claim) error {
 
 // takeSource adds a source whose description is merely the name that claims gave it, if all of those
 // claims are in the scope. Such a name may be as personal as they are.
-func (f *forgetting) takeSource(h assertion.Hash) error {
+func (f *forgetPlan) takeSource(h assertion.Hash) error {
 	if f.checked[h] {
 		return nil
 	}

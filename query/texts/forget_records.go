@@ -46,7 +46,7 @@ func (c change) phase() int {
 
 // records returns the changes of a page in the order of their phases, each once. A text finds the
 // same change twice if it names a question in two ways.
-func (f *forgetting) records() ([]v1.ForgetRecord, error) {
+func (f *forgetPlan) records() ([]v1.ForgetRecord, error) {
 	slices.SortStableFunc(f.changes, func(a, b change) int { return cmp.Compare(a.phase(), b.phase()) })
 	var records []v1.ForgetRecord
 	listed := map[assertion.Hash]bool{}
@@ -70,7 +70,7 @@ func (f *forgetting) records() ([]v1.ForgetRecord, error) {
 
 // unusedTimestamp returns the first second from now on in which no supersession of a claim is dated. If a claim
 // is retracted, restored and retracted within one second, the last record would otherwise equal the first, and be ignored.
-func (f *forgetting) unusedTimestamp(claim assertion.Hash) (uint64, error) {
+func (f *forgetPlan) unusedTimestamp(claim assertion.Hash) (uint64, error) {
 	earlier, err := f.View.Supersessions(claim)
 	if err != nil {
 		return 0, err

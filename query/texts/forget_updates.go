@@ -16,14 +16,14 @@ import (
 // bringBack adds the claims on a question that only the forgotten text keeps out of the answer. It goes by
 // what is stored, so the order in which texts are forgotten, and how often, makes no difference. The cause
 // is one of the text's claims on that question.
-func (f *forgetting) bringBack(q assertion.Question, cause *assertion.Claim) error {
+func (f *forgetPlan) bringBack(q assertion.Question, cause *assertion.Claim) error {
 	h, err := readHistory(f.Reader, f.AgentID, q)
 	if err != nil {
 		return err
 	}
-	mayChange := func(c *said) bool { return f.Erase || c.by == f.AgentID }
-	inText := func(c *said) bool { return f.isFrom(c.Claim, cause.SourceHash) && mayChange(c) }
-	restored := map[*said]bool{}
+	mayChange := func(c *datedClaim) bool { return f.Erase || c.by == f.AgentID }
+	inText := func(c *datedClaim) bool { return f.isFrom(c.Claim, cause.SourceHash) && mayChange(c) }
+	restored := map[*datedClaim]bool{}
 	for _, c := range h.claims {
 		c.gone = c.gone || inText(c)
 	}
@@ -42,7 +42,9 @@ func (f *forgetting) bringBack(q assertion.Question, cause *assertion.Claim) err
 	}
 	for _, c := range h.claims {
 		if c.previous() && !c.gone && !c.Superseded && c.by == f.AgentID && h.next(c, inText) != nil &&
-			h.next(c, func(u *said) bool { return !u.gone && (u.updates(c) || (!u.Superseded || restored[u]) && u.mayEnd(c)) }) == nil {
+			h.next(c, func(u *datedClaim) bool {
+				return !u.gone && (u.updates(c) || (!u.Superseded || restored[u]) && u.mayEnd(c))
+			}) == nil {
 			if err := f.resume(c, cause); err != nil {
 				return err
 			}
@@ -53,14 +55,14 @@ func (f *forgetting) bringBack(q assertion.Question, cause *assertion.Claim) err
 
 // mustGo reports whether a selected claim is still to be forgotten. One that is only replaced is, if it or its
 // replacement is from a text: otherwise bringBack or FollowStatus would restore it when a later text goes.
-func (f *forgetting) mustGo(claim *assertion.Claim) (bool, error) {
+func (f *forgetPlan) mustGo(claim *assertion.Claim) (bool, error) {
 	if f.Erase || !claim.Superseded {
 		return true, nil
 	}
 	if f.Text != "" || assertion.IsPassage(claim.Predicate) || !claim.Owner(f.AgentID) {
 		return false, nil
 	}
-	c := &said{Claim: claim}
+	c := &datedClaim{Claim: claim}
 	if err := c.date(f.Reader); err != nil || c.gone {
 		return false, err
 	}
@@ -91,7 +93,7 @@ func (f *forgetting) mustGo(claim *assertion.Claim) (bool, error) {
 // withdrawal is why a claim is out of the answers, apart from what a node has undone or redone.
 type withdrawal struct {
 	// through are the claims that have replaced it, or each other, and are gone.
-	through []*said
+	through []*datedClaim
 	// by is a claim that keeps it out and is not gone, if there is one.
 	by *assertion.Hash
 	// retracted says that it was retracted, erased that the chain breaks off at an erased claim, and undone
@@ -99,26 +101,26 @@ type withdrawal struct {
 	retracted, erased, undone bool
 }
 
-func (h *history) withdrawalOf(r query.Reader, c *said) (*withdrawal, error) {
+func (h *history) withdrawalOf(r query.Reader, c *datedClaim) (*withdrawal, error) {
 	w := new(withdrawal)
 	err := w.follow(r, h, c)
 	// An erased update no longer says what has replaced it, so any later claim may have.
-	if later := h.next(c, func(u *said) bool { return !u.gone && (u.updates(c) || w.erased && u.by == c.by) }); later != nil {
+	if later := h.next(c, func(u *datedClaim) bool { return !u.gone && (u.updates(c) || w.erased && u.by == c.by) }); later != nil {
 		w.by = cmp.Or(w.by, &later.Hash)
 	}
 	return w, err
 }
 
 // onlyBecause reports whether nothing keeps a claim out but updates that are gone, one of which is meant.
-func (h *history) onlyBecause(w *withdrawal, c *said, meant func(*said) bool) bool {
-	return w.by == nil && !w.retracted && (slices.ContainsFunc(w.through, meant) || h.next(c, func(u *said) bool { return meant(u) && u.updates(c) }) != nil)
+func (h *history) onlyBecause(w *withdrawal, c *datedClaim, meant func(*datedClaim) bool) bool {
+	return w.by == nil && !w.retracted && (slices.ContainsFunc(w.through, meant) || h.next(c, func(u *datedClaim) bool { return meant(u) && u.updates(c) }) != nil)
 }
 
-func (w *withdrawal) follow(r query.Reader, h *history, c *said) error {
+func (w *withdrawal) follow(r query.Reader, h *history, c *datedClaim) error {
 	supersessions, err := r.View.Supersessions(c.Hash)
 	for i := len(supersessions) - 1; i >= 0 && err == nil; i-- {
 		s := supersessions[i].Entry
-		by := slices.IndexFunc(h.claims, func(u *said) bool { return s.By != nil && u.Hash == *s.By })
+		by := slices.IndexFunc(h.claims, func(u *datedClaim) bool { return s.By != nil && u.Hash == *s.By })
 		switch {
 		case supersessions[i].Authority != "" && (s.Reason == prose.UpdateUndone || s.Reason == prose.UpdateRedone):
 			w.undone = w.undone || !c.gone
@@ -140,7 +142,7 @@ func (w *withdrawal) follow(r query.Reader, h *history, c *said) error {
 }
 
 // resume adds a previous value without its period.
-func (f *forgetting) resume(c *said, cause *assertion.Claim) error {
+func (f *forgetPlan) resume(c *datedClaim, cause *assertion.Claim) error {
 	var metadata map[string]any
 	if err := json.Unmarshal(c.SourceMetadata, &metadata); err != nil {
 		return err

@@ -15,37 +15,39 @@ import (
 // metaUpdate, in source_metadata, marks an extracted claim that outdates whatever its agent had said against it.
 const metaUpdate = "update"
 
-// said is a claim with what decides whether it outdates another.
-type said struct {
+// datedClaim is a claim with what decides whether it outdates another.
+type datedClaim struct {
 	*assertion.Claim
 	assertion.Qualifiers
 	by   assertion.AgentID
 	list string
 	// at is when it was said, and place orders what was said in one second. For an extracted
 	// claim both are those of its passage, however late a model has read that.
-	at    uint64
-	place assertion.Position
+	at       uint64
+	position assertion.Position
 	// drafted says that it is not stored yet, retracted that its source is, and gone that it is that,
 	// forgotten, or about to be withdrawn.
 	extracted, update, drafted, retracted, gone bool
 }
 
 // saidIn dates a claim by a stored one. A client whose clock is fast must not seem to be newer.
-func (c *said) saidIn(stored *assertion.Claim) {
-	c.at, c.place = min(stored.Timestamp, stored.Commit.At), stored.Commit.Position
+func (c *datedClaim) saidIn(stored *assertion.Claim) {
+	c.at, c.position = min(stored.Timestamp, stored.Commit.At), stored.Commit.Position
 }
 
-func (c *said) compare(d *said) int { return cmp.Or(cmp.Compare(c.at, d.at), c.place.Compare(d.place)) }
+func (c *datedClaim) compare(d *datedClaim) int {
+	return cmp.Or(cmp.Compare(c.at, d.at), c.position.Compare(d.position))
+}
 
 // previous reports whether a newer claim had already ended this one when it was extracted.
-func (c *said) previous() bool { return c.extracted && c.Until != nil }
+func (c *datedClaim) previous() bool { return c.extracted && c.Until != nil }
 
 // updates reports whether c is an update by the agent of an older claim.
-func (c *said) updates(older *said) bool { return c.update && c.by == older.by }
+func (c *datedClaim) updates(older *datedClaim) bool { return c.update && c.by == older.by }
 
 // mayEnd reports whether c is good enough to make an older update a previous value. The date of a
 // claim with a period of its own says nothing about when it holds.
-func (c *said) mayEnd(older *said) bool {
+func (c *datedClaim) mayEnd(older *datedClaim) bool {
 	return (c.extracted || !c.Timed()) && (c.by == older.by || c.SourceClass <= older.SourceClass && !lens.IsUnknown(c.Object))
 }
 
@@ -53,7 +55,7 @@ func (c *said) mayEnd(older *said) bool {
 type history struct {
 	rules  lens.Rules
 	many   bool
-	claims []*said
+	claims []*datedClaim
 }
 
 // readHistory reads the newest claims on a question, also the withdrawn ones. Those that an
@@ -71,7 +73,7 @@ func readHistory(r query.Reader, agent assertion.AgentID, q assertion.Question) 
 			return nil, err
 		}
 		for _, claim := range claims {
-			c := &said{Claim: claim, Qualifiers: claim.Qualifiers(), by: claim.Signatures[0].AgentID, list: claim.List(),
+			c := &datedClaim{Claim: claim, Qualifiers: claim.Qualifiers(), by: claim.Signatures[0].AgentID, list: claim.List(),
 				retracted: claim.SourceRetracted, gone: claim.SourceRetracted}
 			if claim.Owner(agent) {
 				c.by = agent
@@ -86,7 +88,7 @@ func readHistory(r query.Reader, agent assertion.AgentID, q assertion.Question) 
 }
 
 // date finds out when a stored claim was said, and whether it has been forgotten with its text.
-func (c *said) date(r query.Reader) error {
+func (c *datedClaim) date(r query.Reader) error {
 	c.saidIn(c.Claim)
 	c.extracted = len(c.DerivedFrom) > 0 && textOf(c.Claim) != ""
 	if !c.extracted {
@@ -108,16 +110,16 @@ func (c *said) date(r query.Reader) error {
 }
 
 // standingOf returns the claims of an agent that count today.
-func (h *history) standingOf(agent assertion.AgentID) []*said {
-	return slices.DeleteFunc(slices.Clone(h.claims), func(c *said) bool { return c.by != agent || c.gone || c.Superseded || c.previous() })
+func (h *history) standingOf(agent assertion.AgentID) []*datedClaim {
+	return slices.DeleteFunc(slices.Clone(h.claims), func(c *datedClaim) bool { return c.by != agent || c.gone || c.Superseded || c.previous() })
 }
 
-func (h *history) among(values []assertion.ObjectValue, c *said) bool {
+func (h *history) among(values []assertion.ObjectValue, c *datedClaim) bool {
 	return slices.ContainsFunc(values, func(v assertion.ObjectValue) bool { return v == c.Object || sameValue(h.rules, v, c.Object) })
 }
 
 // next returns the first claim that was said after c, cannot hold together with it, and counts. It may be nil.
-func (h *history) next(c *said, counts func(*said) bool) (first *said) {
+func (h *history) next(c *datedClaim, counts func(*datedClaim) bool) (first *datedClaim) {
 	for _, u := range h.claims {
 		if u.compare(c) <= 0 || first != nil && u.compare(first) >= 0 || !counts(u) {
 			continue

@@ -60,7 +60,7 @@ func (h *history) followStatus(r query.Reader, status *assertion.SourceStatus) (
 		switch w, err := h.withdrawalOf(r, c); {
 		case err != nil:
 			return nil, err
-		case c.Superseded && h.onlyBecause(w, c, func(u *said) bool { return u.extracted && u.retracted }):
+		case c.Superseded && h.onlyBecause(w, c, func(u *datedClaim) bool { return u.extracted && u.retracted }):
 			changes = append(changes, &assertion.Supersession{Superseded: c.Hash, Type: assertion.Restores, Reason: prose.UpdateUndone})
 		case !c.Superseded && w.by != nil && (w.undone || c.SourceRetracted && !c.previous()): // an update meanwhile has passed it over
 			changes = append(changes, &assertion.Supersession{Superseded: c.Hash, Type: assertion.Replaces, By: w.by, Reason: prose.UpdateRedone})
@@ -70,7 +70,7 @@ func (h *history) followStatus(r query.Reader, status *assertion.SourceStatus) (
 }
 
 // assume gives a claim the state that it has with a status. Its text can be retracted by hash and by name.
-func (c *said) assume(r query.Reader, status *assertion.SourceStatus) error {
+func (c *datedClaim) assume(r query.Reader, status *assertion.SourceStatus) error {
 	others := slices.DeleteFunc([]assertion.Hash{c.SourceHash, c.NamedSource()}, func(h assertion.Hash) bool { return h == status.Source })
 	otherwise, err := anyRetracted(r, others...)
 	if err != nil {

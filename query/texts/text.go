@@ -114,8 +114,8 @@ func textSource(scope string, req v1.TextRequest) assertion.Hash {
 	return identity.sum()
 }
 
-// drafting collects the passages of one text.
-type drafting struct {
+// textDraft collects the passages of one text.
+type textDraft struct {
 	query.Reader
 	req      v1.TextRequest
 	model    assertion.Assertion
@@ -126,16 +126,16 @@ type drafting struct {
 	seen int
 }
 
-func newDrafting(r query.Reader, req v1.TextRequest, source assertion.Hash) *drafting {
+func newDrafting(r query.Reader, req v1.TextRequest, source assertion.Hash) *textDraft {
 	id := assertion.TextID(source)
-	return &drafting{Reader: r, req: req, metadata: textMetadata(cmp.Or(req.Source, "text "+id), source, req.AgentID),
+	return &textDraft{Reader: r, req: req, metadata: textMetadata(cmp.Or(req.Source, "text "+id), source, req.AgentID),
 		model: assertion.Assertion{Predicate: assertion.PassagePredicate, SourceHash: source, Confidence: query.DefaultConfidence,
 			SourceClass: *cmp.Or(req.SourceClass, new(assertion.Anecdotal)), Signatures: []assertion.Signature{}},
 		out: &v1.TextResponse{ID: id, Passages: []assertion.Assertion{}, Parts: [][]assertion.Hash{}, Index: r.Index()}}
 }
 
 // add drafts the passage with a number, whose text is a piece of a message.
-func (d *drafting) add(message v1.TextMessage, text string, number int) error {
+func (d *textDraft) add(message v1.TextMessage, text string, number int) error {
 	d.seen++
 	if d.seen > v1.MaxPassages {
 		return &fault.Error{Code: assertion.CodeObjectInvalid, Field: "messages",

@@ -166,7 +166,7 @@ func differs(s Status) uint64 {
 func TestTheLagOfAPeerIsWhatItReportsAndTheTimeSince(t *testing.T) {
 	b := newBench(t)
 	b.SetLive([]string{"a"})
-	b.Observe(gossip.Report{NodeID: "a", Index: 5, SentAtMillis: 1, Standing: cluster.Standing{Measured: true, Lag: 30 * time.Second}})
+	b.Observe(gossip.Report{NodeID: "a", Index: 5, SentAtMillis: 1, Standing: cluster.SelfReport{Measured: true, Lag: 30 * time.Second}})
 	b.now = b.now.Add(2 * time.Second)
 	b.Local(5, 5)
 	b.OwnLag("self", time.Second)

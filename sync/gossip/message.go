@@ -80,7 +80,7 @@ type Report struct {
 	TipTerm  uint64 `cbor:"10,keyasint,omitempty"`
 	TipIndex uint64 `cbor:"11,keyasint,omitempty"`
 	// Standing is zero in the reports of version 0.4, which ignores it in those of others.
-	Standing cluster.Standing `cbor:"12,keyasint,omitzero"`
+	Standing cluster.SelfReport `cbor:"12,keyasint,omitzero"`
 }
 
 // Of is the node's id among the members of its cluster.

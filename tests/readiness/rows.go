@@ -90,7 +90,7 @@ func recoveryRows() []Row {
 }
 
 // misfiled stores claims where a reader who has their hash does not find them.
-var misfiled = edit{"index/claim_writes.go", "b.recall.Set(hashKey(c.Hash), s.seq[:], nil)", "b.recall.Set(hashKey(c.SourceHash), s.seq[:], nil)"}
+var misfiled = edit{"index/claim_writes.go", "b.readable.Set(hashKey(c.Hash), s.seq[:], nil)", "b.readable.Set(hashKey(c.SourceHash), s.seq[:], nil)"}
 
 // logShort loses the end of the log when it is opened, as if it had not been synced.
 var logShort = edit{"node/raftlog/store.go", "\tif err := store.seedSizes(); err != nil {\n",

@@ -25,11 +25,11 @@ func JoinInside(spans []Span, each func(from, to int)) {
 	slices.Sort(highs)
 	best := newLeast(len(highs))
 	for _, s := range spans {
-		place := sort.Search(len(highs), func(i int) bool { return highs[i] > s.High })
-		if inside := best.below(place); inside < math.MaxInt && s.Low != s.High {
+		idx := sort.Search(len(highs), func(i int) bool { return highs[i] > s.High })
+		if inside := best.below(idx); inside < math.MaxInt && s.Low != s.High {
 			each(s.Rank, inside)
 		}
-		best.note(place-1, s.Rank)
+		best.note(idx-1, s.Rank)
 	}
 }
 
@@ -45,15 +45,15 @@ func newLeast(n int) least {
 	return l
 }
 
-func (l least) note(place, n int) {
-	for i := place + 1; i < len(l); i += i & -i {
+func (l least) note(idx, n int) {
+	for i := idx + 1; i < len(l); i += i & -i {
 		l[i] = min(l[i], n)
 	}
 }
 
-func (l least) below(place int) int {
+func (l least) below(idx int) int {
 	found := math.MaxInt
-	for i := place; i > 0; i -= i & -i {
+	for i := idx; i > 0; i -= i & -i {
 		found = min(found, l[i])
 	}
 	return found

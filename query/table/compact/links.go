@@ -43,7 +43,7 @@ func unpack(high uint32, word uint64) (assertion.Position, uint32) {
 
 // locate returns the leaf in which a link belongs, and its place there. If no leaf has its first bits,
 // it returns the leaf that would follow.
-func (l *Links) locate(high uint32, word uint64) (i, place int, exists bool) {
+func (l *Links) locate(high uint32, word uint64) (i, idx int, exists bool) {
 	i = sort.Search(len(l.leaves), func(i int) bool {
 		f := &l.leaves[i]
 		return f.high > high || f.high == high && f.first > word
@@ -51,8 +51,8 @@ func (l *Links) locate(high uint32, word uint64) (i, place int, exists bool) {
 	if i == 0 || l.leaves[i-1].high != high {
 		return i, 0, false
 	}
-	place, exists = slices.BinarySearch(l.leaves[i-1].words, word)
-	return i - 1, place, exists
+	idx, exists = slices.BinarySearch(l.leaves[i-1].words, word)
+	return i - 1, idx, exists
 }
 
 // Len is the number of links.
@@ -66,14 +66,14 @@ func (l *Links) Len() (n int) {
 // Add links a position to a number, unless they are linked already.
 func (l *Links) Add(at assertion.Position, n uint32) {
 	high, word := pack(at, n)
-	i, place, exists := l.locate(high, word)
+	i, idx, exists := l.locate(high, word)
 	switch {
 	case exists:
 	case i == len(l.leaves) || l.leaves[i].high != high:
 		l.insertLeaf(i, high, []uint64{word})
 	case len(l.leaves[i].words) < leafLen:
-		l.insertWord(&l.leaves[i], place, word)
-	case place == leafLen && i == len(l.leaves)-1: // links mostly come in the order of the log
+		l.insertWord(&l.leaves[i], idx, word)
+	case idx == leafLen && i == len(l.leaves)-1: // links mostly come in the order of the log
 		l.insertLeaf(i+1, high, []uint64{word})
 	default:
 		full := &l.leaves[i]
@@ -88,26 +88,26 @@ func (l *Links) insertLeaf(i int, high uint32, words []uint64) {
 	l.leaves = slices.Insert(l.leaves, i, leaf{high, words[0], words, l.generation})
 }
 
-func (l *Links) insertWord(f *leaf, place int, word uint64) {
+func (l *Links) insertWord(f *leaf, idx int, word uint64) {
 	if f.generation != l.generation || len(f.words) == cap(f.words) {
 		room := make([]uint64, 0, min(len(f.words)+leafGrowth, leafLen))
 		f.words, f.generation = append(room, f.words...), l.generation
 	}
-	f.words = slices.Insert(f.words, place, word)
+	f.words = slices.Insert(f.words, idx, word)
 	f.first = f.words[0]
 }
 
 // From yields the links from a position on, in order. The Links must not change meanwhile.
 func (l *Links) From(at assertion.Position) iter.Seq2[assertion.Position, uint32] {
 	return func(yield func(assertion.Position, uint32) bool) {
-		i, place, _ := l.locate(pack(at, 0))
+		i, idx, _ := l.locate(pack(at, 0))
 		for _, f := range l.leaves[i:] {
-			for _, word := range f.words[place:] {
+			for _, word := range f.words[idx:] {
 				if !yield(unpack(f.high, word)) {
 					return
 				}
 			}
-			place = 0
+			idx = 0
 		}
 	}
 }

@@ -196,18 +196,18 @@ func (v view) PredicateNames(after string, limit int) ([]string, error) {
 	return v.View.PredicateNames(after, limit)
 }
 
-func (v view) Outline(subject, predicate string) (uint64, uint64, error) {
+func (v view) CountValues(subject, predicate string) (uint64, uint64, error) {
 	if v.failed.strike() {
 		return 0, 0, errDisk
 	}
-	return v.View.Outline(subject, predicate)
+	return v.View.CountValues(subject, predicate)
 }
 
-func (v view) Found(subject, predicate string) ([]*assertion.Claim, error) {
+func (v view) ClaimsWithFindings(subject, predicate string) ([]*assertion.Claim, error) {
 	if v.failed.strike() {
 		return nil, errDisk
 	}
-	return v.View.Found(subject, predicate)
+	return v.View.ClaimsWithFindings(subject, predicate)
 }
 
 func (v view) HasSettlements(subject string) (bool, error) {
