@@ -98,7 +98,7 @@ func (s *Server) refreshKeys(ctx context.Context, id string, revision uint64) (c
 // most.
 const accessStateAge = 250 * time.Millisecond
 
-// accessCache caches the accessState, counts the watches of each sender, and knows the settings for
+// accessCache caches the accessState. It also counts the watches of each sender, and holds the settings for
 // company accounts.
 type accessCache struct {
 	company  auth.Company // set before the Store is attached

@@ -77,8 +77,7 @@ func (s *Server) stillAllowed(c *call) error {
 	return err
 }
 
-// scopeCheck refuses a request of a restricted key that asks about other subjects than
-// the key's.
+// scopeCheck refuses a request of a restricted API key that asks about subjects outside the key's prefix.
 type scopeCheck func(c *call) error
 
 // inScope refuses a read that goes beyond the subjects of a restricted API key. Package ingest

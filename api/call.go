@@ -61,9 +61,8 @@ func (c *call) ready() error {
 	return nil
 }
 
-// waitContext is the context of everything that a request waits for in the cluster.
-// Its time begins with the first wait: what the client takes to send does not
-// count.
+// waitContext is the context of everything that a request waits for in the cluster. Its time begins with the first
+// wait, so the time that the client takes to send its body does not count.
 func (c *call) waitContext() context.Context {
 	if c.waitCtx == nil {
 		c.waitCtx, c.end = context.WithTimeout(c.Request().Context(), c.timeout)

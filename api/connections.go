@@ -10,11 +10,9 @@ import (
 	"github.com/prometheus/client_golang/prometheus"
 )
 
-// connections bounds the HTTP connections that are open at once. One more than
-// that costs the one its place that has been waiting for longest, for its first
-// request or its next one; only if every connection has a request under way is
-// the new one closed. So neither idle clients nor those that never finish their
-// headers can keep others out.
+// connections bounds the HTTP connections that are open at once. At the limit, a new connection evicts the one
+// that has waited longest for a request. The new one is closed only if every connection has a request under way.
+// So neither idle clients nor those that never finish their headers can keep others out.
 type connections struct {
 	most    int
 	evicted prometheus.Counter
@@ -49,7 +47,7 @@ func (l limitedListener) Accept() (net.Conn, error) {
 	}
 }
 
-// admit gives a connection a place.
+// admit registers a new connection, and makes room for it if necessary.
 func (c *connections) admit(conn net.Conn) bool {
 	c.mu.Lock()
 	defer c.mu.Unlock()

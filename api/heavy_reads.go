@@ -28,7 +28,8 @@ func (c *call) weight() heavyread.Weight {
 	return heavyread.Small
 }
 
-// newShare makes a request one of the reads that share the node's processors. guard ends that.
+// newShare makes a request one of the reads that share the node's processors. Server.recoverPanic ends that when
+// the handler returns.
 func (c *call) newShare() *heavyread.Read {
 	c.share = heavyread.Read{Pool: c.server.heavy, From: c, Weight: c.weight()}
 	return &c.share

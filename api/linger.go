@@ -26,9 +26,8 @@ const (
 // unless the connection is to be closed after it.
 const netHTTPDiscards = 256 << 10
 
-// linger reads on what is left of the body of a request that is refused for code. A
-// client that asks before it sends (Expect: 100-continue) and was not told to send
-// is not told so now.
+// linger reads and discards the rest of the body of a request that is refused with a code. A client that sent
+// Expect: 100-continue and has not been asked for its body is not asked now.
 func (s *Server) linger(c *call, code string) {
 	r := c.Request()
 	switch begun := c.read >= 0; {
@@ -65,9 +64,9 @@ func (s *Server) discard(c *call) bool {
 	return false
 }
 
-// closeGently has the connection closed after the answer, with the half second
-// that net/http gives a client to read it if its body was longer than what
-// http.MaxBytesReader lets through: nothing else tells net/http so.
+// closeGently makes net/http close the connection after the answer, but only after half a second in which the
+// client can read it. net/http does that only for a body that exceeds an http.MaxBytesReader, so this function
+// provokes that.
 func closeGently(c *call) {
 	c.Response().Header()["Connection"] = []string{"close"}
 	longer := http.MaxBytesReader(c.Response().Writer, io.NopCloser(strings.NewReader("longer")), 0)

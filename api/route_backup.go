@@ -108,7 +108,8 @@ func (s *Server) stream(ctx context.Context, c *call, b Backup) error {
 // backupWrite bounds how long a client may take to accept one part of a backup.
 const backupWrite = time.Minute
 
-// deadlineWriter gives each write a time of its own.
+// deadlineWriter sets a new write deadline before each write, so that a long download is bounded only by its
+// progress.
 type deadlineWriter struct {
 	io.Writer
 	control *http.ResponseController

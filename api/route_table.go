@@ -154,7 +154,7 @@ func (s *Server) serveLongRead(c *call, prepare func(query.Reader) (respond func
 	})
 }
 
-// lineProducer makes the lines of a response.
+// lineProducer makes the lines of a streamed response, and passes each to send.
 type lineProducer func(ctx context.Context, send func(line any) error) error
 
 // sendLines answers in NDJSON.

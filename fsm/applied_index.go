@@ -13,7 +13,8 @@ import (
 // nodes that are not at the same index can still be compared.
 const digestRing = 4096
 
-// appliedHistory is what the world may know of the applied entries.
+// appliedHistory holds the applied index, and the digests after the newest entries, for other goroutines to read
+// and wait for.
 type appliedHistory struct {
 	index atomic.Uint64 // that of now, so that reads need no lock
 

@@ -25,7 +25,7 @@ func (f *FSM) StoreConfiguration(index uint64, c raft.Configuration) {
 	}
 }
 
-// configuration is one of the cluster at its log index.
+// configuration is a raft configuration with the log index of its entry.
 type configuration struct {
 	index uint64
 	raft.Configuration
@@ -179,13 +179,12 @@ func (f *FSM) applyEntry(batch *index.Batch, log *raft.Log, response *Response) 
 	return err
 }
 
-// commitOf is the first place of a log entry.
+// commitOf is the first position in a log entry.
 func commitOf(a cluster.Applied) assertion.Commit {
 	return assertion.Commit{Position: assertion.Position{Index: a.Index}, At: a.CommittedAt}
 }
 
-// write puts one entry of a command into the batch, and returns how many offsets it
-// takes in the log.
+// write puts one entry of a command into the batch, and returns how many offsets of the log entry it has used.
 func (f *FSM) write(batch *index.Batch, record []byte, c assertion.Commit) (r cluster.Result, positions int, err error) {
 	if len(record) == 0 {
 		return r, 0, fmt.Errorf("%w: an empty entry", errMalformed)

@@ -34,8 +34,8 @@ func (f *FSM) TermsAt(index uint64) (lowest, highest uint64, err error) {
 	return lowest, highest, errors.Join(err, v.Close())
 }
 
-// checkSameEntry compares an entry that is handed over with the one that was applied at its
-// index. Where the two are the same, so is all before.
+// checkSameEntry compares an entry from raft with the one that was applied at its index. If the two have the same
+// term, all earlier entries are the same too.
 func (f *FSM) checkSameEntry(log *raft.Log) error {
 	lowest, highest, err := f.TermsAt(log.Index)
 	if err == nil && (log.Term < lowest || log.Term > highest) {
@@ -44,9 +44,9 @@ func (f *FSM) checkSameEntry(log *raft.Log) error {
 	return err
 }
 
-// checkSameHistory refuses a state from a snapshot that is to replace the present one and has
-// another history: what only this node has would be gone. The snapshot is removed, so
-// that it is not installed by the next start, and this node's state fails as it is.
+// checkSameHistory refuses to replace the state by a snapshot of another history, because records that only this
+// node has would be lost. The snapshot is removed, so that the next start does not install it, and the state
+// machine fails with its data unchanged.
 func (f *FSM) checkSameHistory(fresh *index.DB, source io.ReadCloser) error {
 	applied, err := f.stored()
 	if err != nil || applied.Index == 0 {

@@ -157,8 +157,8 @@ func (f *FSM) markLive() error {
 	return f.db.Err()
 }
 
-// onCorruption is told of damage in a database. In one that is not served yet it
-// fails the restore, in one that was replaced only the reads that go on in it.
+// onCorruption is called when a database is found damaged. If that database is not live yet, the restore fails. If
+// it has been replaced, only the reads that still use it fail.
 func (f *FSM) onCorruption(number uint64, err error) {
 	if f.live.Load() == number {
 		f.markDamaged(number, err)

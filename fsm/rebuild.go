@@ -15,9 +15,9 @@ import (
 	"github.com/stemedb/stemedb/internal/timing"
 )
 
-// A database that the disk has damaged is not repaired but built anew, from a snapshot and the
-// log that follows it. Opened again it may look whole, since damage is met only where
-// somebody reads: so a file in its folder condemns it, and says why.
+// A database that the disk has damaged is not repaired but built anew, from a snapshot and the log that follows
+// it. Damage is noticed only where something is read, so the database may look whole when it is opened again. A
+// file in its folder therefore marks it as damaged, and says why.
 
 const (
 	condemnedName = "DAMAGED"
@@ -68,8 +68,8 @@ func (d *databases) checkLive(number uint64) error {
 	return nil
 }
 
-// openLive is openIndex for a database that was there. Pebble does not call all damage by
-// its name.
+// openLive is openIndex for an existing database. It also recognises the kinds of damage that Pebble does not
+// report as corruption.
 //
 // Errors: index.ErrCorrupt.
 func (d *databases) openLive(number uint64) (*index.DB, error) {
@@ -233,7 +233,7 @@ func (f *FSM) tables() ([]string, error) {
 	return f.db.Tables()
 }
 
-// runThenPause does something, and rests for so many times as long as that took.
+// runThenPause does some work, and then pauses for a multiple of the time that it took.
 func runThenPause(ctx context.Context, rest int, do func() error) error {
 	began := time.Now()
 	if err := do(); err != nil || rest == 0 {

@@ -43,7 +43,7 @@ type snapshotMeta struct {
 	Files []snapshotFile    `json:"files"`
 }
 
-// checksummedMeta guards the description itself.
+// checksummedMeta is the stored form of a snapshotMeta, with a checksum.
 type checksummedMeta struct {
 	Description json.RawMessage `json:"description"`
 	BLAKE3      []byte          `json:"blake3"`

@@ -27,8 +27,7 @@ func (f *FSM) Snapshot() (raft.FSMSnapshot, error) {
 	return c, nil
 }
 
-// StoreSnapshot makes the applied state the newest snapshot, without raft's doing: it must
-// not run.
+// StoreSnapshot makes the applied state the newest snapshot without involving raft, which must not be running.
 func (f *FSM) StoreSnapshot() error {
 	c, err := f.Snapshot()
 	if err != nil {

@@ -16,8 +16,8 @@ import (
 // keyAnnounced holds the term and the act of a change of the members that is about to be made.
 var keyAnnounced = []byte{spaceMeta, 'c'}
 
-// PutAct stores an act at a commit, unless the index has it already. It returns how many offsets
-// in the log that took.
+// PutAct stores an act at a commit, unless the index has it already. It returns how many offsets of the log entry
+// it has used.
 func (b *Batch) PutAct(act *assertion.Act, c assertion.Commit) (positions int, err error) {
 	record, err := act.MarshalBinary()
 	if err != nil {
@@ -29,9 +29,9 @@ func (b *Batch) PutAct(act *assertion.Act, c assertion.Commit) (positions int, e
 	return 1, nil
 }
 
-// PutActAfter stores the act that came with an entry, which has just been stored from a commit on
-// in some offsets. Only now is it known whether an administrator's key has overruled anybody, and
-// whether a source's text has replaced a description: otherwise these are ordinary writes.
+// PutActAfter stores the act that came with an entry. The entry has just been stored, in some offsets from a
+// commit on. Some writes are acts only if an administrator's key has overruled somebody, or if a source's text has
+// replaced a description. That is known only now, and their acts are dropped if they were ordinary writes.
 func (b *Batch) PutActAfter(act *assertion.Act, c assertion.Commit, offsets int) (positions int, err error) {
 	administrative := true
 	switch act.Topic {
@@ -65,7 +65,8 @@ func (b *Batch) overruled(at assertion.Position, offsets int) (bool, error) {
 	return false, nil
 }
 
-// replacesDescription is false for the first description of a source if that holds its text.
+// replacesDescription reports whether a write of a source counts as an administrative act. It does not if it is
+// the first description of the source and holds its text.
 func (b *Batch) replacesDescription(at assertion.Position) (bool, error) {
 	s := newSeq(at)
 	e, err := b.storedEntry(s)

@@ -174,7 +174,8 @@ func (v *View) AliasHistory(a *assertion.Alias) ([]assertion.Recorded[*assertion
 	return allEntries[*assertion.Alias](v, lookup(aboutAlias, []byte(a.Name), zero, []byte(a.Canonical), zero))
 }
 
-// aliasesInForce returns the aliases that hold, of those that a kind of lookup has for a name. The caller must not change them.
+// aliasesInForce returns the aliases that hold, of those that a kind of lookup has for a name. The caller must not
+// change them.
 func (v *View) aliasesInForce(about byte, name string) ([]assertion.Recorded[*assertion.Alias], error) {
 	if held := v.heldAliases(about); held != nil {
 		return held.holding[name], nil

@@ -16,14 +16,14 @@ import (
 // claims of a batch see earlier ones.
 type Batch struct {
 	db *DB
-	// readable holds the keys that later claims of the batch may look up; blind
-	// those that nothing reads before the commit, which need no index.
+	// readable holds the writes that later claims of the batch may look up, so Pebble indexes it. writeOnly holds
+	// those that nothing reads before the commit, which saves indexing them.
 	readable, writeOnly *pebble.Batch
-	// readableIter is an iterator of recall, opened for the first key that seek wants.
+	// readableIter is an iterator of the readable batch, opened for the first key that seek wants.
 	readableIter *pebble.Iterator
-	// observed is how many bytes of recall the filters and the cache have seen.
+	// observed is how many bytes of the readable batch the filters and the cache have seen.
 	observed int
-	// sources are those of the batch's new claims, whose keys are in blind.
+	// sources are those of the batch's new claims, whose keys are in the write-only batch.
 	sources          map[assertion.Hash]struct{}
 	sums             map[sumsName]*valueSums   // touched values; written at Commit
 	questionStates   map[string]*questionState // touched questions by name; written at Commit
@@ -33,15 +33,16 @@ type Batch struct {
 	termChanges      []termChange              // changes of the term
 	head             *head                     // as if the batch were committed now; the views' from then on
 	closed           bool
-	// invalidatesCaches says that the batch has an entry that sweeps.
+	// invalidatesCaches says that the batch has an entry which may change how any number of claims are read, such
+	// as an undo. Whatever was cached about claims must then be read again.
 	invalidatesCaches bool
-	// copiesUpdated is how many derived claims it has looked at.
+	// copiesUpdated is how many derived claims the batch has updated (support_derived.go).
 	copiesUpdated int
 	// run is that of the last record that came for an import (stage.go).
 	run *importRun
 }
 
-// writerState is what batches hand on to each other.
+// writerState is the state of the index's only writer. It lasts from one batch to the next.
 type writerState struct {
 	busy         atomic.Bool     // a batch is open
 	head         *head           // as committed
@@ -51,9 +52,10 @@ type writerState struct {
 	supportComplete bool
 	// listsTexts says that keyTextsListed is kept, which an index without texts is spared.
 	listsTexts bool
-	// hasPendingCopies says that there may be derived claims that have yet to be looked at.
+	// hasPendingCopies says that some derived claims may still have to be updated after a change of their
+	// original.
 	hasPendingCopies bool
-	// support holds what recent batches wrote, and what the open one wrote to recall.
+	// support holds what recent batches wrote, and what the open one wrote to the readable batch.
 	support *supportCache
 	// scratch is where large values are encoded, before a Pebble batch copies them.
 	scratch []byte
@@ -103,8 +105,8 @@ func (b *Batch) Close() error {
 	return err
 }
 
-// SetClusterID names the cluster. The first name stays: a later one is ignored,
-// since every node ignores it alike.
+// SetClusterID names the cluster. Only the first name counts. Every node ignores a later one, so they stay in
+// agreement.
 func (b *Batch) SetClusterID(id string) error {
 	if b.head.cluster != "" {
 		return nil
@@ -178,7 +180,7 @@ func (b *Batch) Commit() error {
 func (b *Batch) commitToPebble() error {
 	all := b.db.db.NewBatch()
 	defer all.Close()
-	// The cache sees recall by itself first: merging keeps only the last write to a key, and the
+	// The cache sees the readable batch by itself first: merging keeps only the last write to a key, and the
 	// cache must know of a source that was deleted and written again.
 	if err := errors.Join(b.db.writer.sorter.merge(all, b.writeOnly, b.readable), b.observeReadable(), b.db.observe(all.Reader())); err != nil {
 		return fmt.Errorf("commit to the index: %w", err)

@@ -11,7 +11,7 @@ import (
 // A batch answers most of its lookups from memory: from the keyFilters and the supportCache.
 // They are fed from the bytes of Pebble's batches, so code that writes need not know of them.
 
-// seek returns the value of a key as recall shows it, or pebble.ErrNotFound. It is fastest for
+// seek returns the value of a key as the readable batch shows it, or pebble.ErrNotFound. It is fastest for
 // keys that are missing or were written recently. The value is valid until the next seek.
 func (b *Batch) seek(key []byte) (value []byte, err error) {
 	if err := b.observeReadable(); err != nil {
@@ -44,12 +44,12 @@ func (b *Batch) seekStored(key []byte) (value []byte, err error) {
 			return nil, b.db.checkCorruption(err)
 		}
 	} else {
-		b.readableIter.SetOptions(&unlikely) // shows what was written to recall meanwhile
+		b.readableIter.SetOptions(&unlikely) // shows what was written to the readable batch meanwhile
 	}
 	return b.db.seek(b.readableIter, key)
 }
 
-// observeReadable observes what was written to recall since the last call.
+// observeReadable observes what was written to the readable batch since the last call.
 func (b *Batch) observeReadable() error {
 	writes := b.readable.Reader()[b.observed:]
 	if len(writes) == 0 {

@@ -14,7 +14,7 @@ import (
 // a search follows the path of the one before, which the processor has cached and predicts.
 type sorter struct {
 	writes []keyWrite
-	// kinds has the places of the writes by sortKind. Many kinds come sorted already, or reversed.
+	// kinds has the sort keys of the writes by sortKind. Many kinds come sorted already, or reversed.
 	kinds [64][]sortKey
 }
 
@@ -60,7 +60,7 @@ func (s *sorter) merge(into *pebble.Batch, parts ...*pebble.Batch) error {
 	return nil
 }
 
-// emit takes sorted places, and passes on only the last write to each key.
+// emit takes sorted keys, and passes on only the last write to each key.
 func (s *sorter) emit(into *pebble.Batch, sortKeys []sortKey) (err error) {
 	for i, item := range sortKeys {
 		switch w := &s.writes[item.write]; {
@@ -77,7 +77,7 @@ func (s *sorter) emit(into *pebble.Batch, sortKeys []sortKey) (err error) {
 	return nil
 }
 
-// collect lists the writes. They are not sortable if one deletes a range: its place among them matters.
+// collect lists the writes. They are not sortable if one deletes a range: its order among them matters.
 func (s *sorter) collect(parts []*pebble.Batch) (sortable bool, err error) {
 	for _, part := range parts {
 		for writes := part.Reader(); len(writes) > 0; {

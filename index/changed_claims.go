@@ -28,7 +28,8 @@ type changeLog struct {
 	written int
 	// floor is the least log index from which on the ring has all that changed.
 	floor uint64
-	// lastInvalidation is the least log index from which on no batch was a sweeping one.
+	// lastInvalidation is the log index of the last batch that invalidated the caches (Batch.invalidatesCaches).
+	// Changes cannot be listed across it.
 	lastInvalidation atomic.Uint64
 }
 
@@ -50,8 +51,8 @@ func (l *changeLog) hash(subject, predicate string) uint32 {
 	return uint32(maphash.String(l.seed, subject)*31 + maphash.String(l.seed, predicate))
 }
 
-// record adds the changes of a batch that leads from one log index to another. With sweeping,
-// the batch may have changed how other claims are read too.
+// record adds the changes of a batch that leads from one log index to another. If the batch has invalidated the
+// caches, it may have changed how other claims are read too.
 func (l *changeLog) record(changes []claimChange, from, to uint64, invalidates bool) {
 	if len(changes) == 0 && !invalidates {
 		return

@@ -94,9 +94,9 @@ func (b *Batch) assert(a *assertion.Assertion, h assertion.Hash, record []byte, 
 	return cluster.Created, nil
 }
 
-// judgeTransition lets only an owner of a claim move it to another stage, unless
-// an administrator has ruled on it, by a claim that says the same: it would else
-// affect something that it is not about.
+// judgeTransition decides whether a claim may move its parent to another stage. It must say the same as the
+// parent, or it would affect something that it is not about. One of its signers must own the parent, and no
+// administrator may have ruled on the parent.
 func judgeTransition(parent *assertion.Claim, a *assertion.Assertion) cluster.Outcome {
 	switch {
 	case a.Subject != parent.Subject, a.Predicate != parent.Predicate, a.Object != parent.Object, a.SourceHash != parent.SourceHash:
@@ -118,8 +118,8 @@ func (b *Batch) find(h assertion.Hash) (*storedClaim, error) {
 	return b.recountIfStale(b.loadByHash(h))
 }
 
-// recountIfStale counts a claim again that is behind the history of keys. The code that keeps the sums
-// must not call it, since it changes them.
+// recountIfStale counts a claim again if its stored state is older than the history of keys. It changes the sums,
+// so the code that updates the sums must not call it.
 func (b *Batch) recountIfStale(s *storedClaim, err error) (*storedClaim, error) {
 	if err != nil || !b.head.isStale(s) {
 		return s, err
@@ -262,11 +262,10 @@ func (b *Batch) save(s *storedClaim) error {
 	return b.readable.Set(claimKey(s.seq), raw, nil)
 }
 
-// cosign adds the signers of a that the stored claim does not have yet. A
-// co-signature cannot be quarantined by itself: one that the content defence
-// would quarantine is refused, unless a reviewer has approved the claim. One that
-// it passes ends a quarantine that nobody has reviewed: its signer could state
-// the same in other words, and nobody can hide a claim by stating it first.
+// cosign adds the signers of a that the stored claim does not have yet. A co-signature cannot be quarantined by
+// itself, so one that the content defence would quarantine is refused, unless a reviewer has approved the claim. A
+// co-signature that passes the defence ends a quarantine that nobody has reviewed. Otherwise an attacker could
+// hide a claim by stating it first, although its signer could state the same in other words.
 func (b *Batch) cosign(at seq, a *assertion.Assertion, c assertion.Commit, admission assertion.Admission) (cluster.Outcome, error) {
 	s, err := b.recountIfStale(b.load(at))
 	if err != nil {

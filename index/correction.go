@@ -9,9 +9,9 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
-// Correct stores a claim and takes those out of answers that it corrects, or does
-// nothing of both. What Assert and Put say of their arguments holds here too. The
-// outcome is that of the claim, or that of the first supersession that is refused.
+// Correct stores a claim and withdraws the claims that it corrects. Either all of that happens or none of it. The
+// arguments must meet the conditions of Assert and Put. The outcome is that of the claim, or that of the first
+// supersession that is refused.
 func (b *Batch) Correct(c *assertion.Correction, h assertion.Hash, commit assertion.Commit, admission assertion.Admission) (cluster.Outcome, error) {
 	if refused, err := b.refuseErased(c, commit); err != nil || refused {
 		return cluster.Erased, err

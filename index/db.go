@@ -273,7 +273,8 @@ func (d *DB) Err() error {
 	return nil
 }
 
-// checkCorruption turns Pebble's corruption errors into ErrCorrupt and remembers them.
+// checkCorruption returns an error as it is, unless it is one of Pebble's corruption errors. Those become
+// ErrCorrupt, and are remembered.
 func (d *DB) checkCorruption(err error) error {
 	if err == nil || errors.Is(err, pebble.ErrNotFound) {
 		return err
@@ -291,8 +292,8 @@ func (d *DB) checkCorruption(err error) error {
 // background.
 const backgroundLogPause = 10 * time.Second
 
-// backgroundFailed notes what a flush or compaction ended with. Damage is as it
-// is; all else, as a full disk, Pebble tries again.
+// backgroundFailed takes the error of a flush or compaction. Corruption is final. Pebble retries after any other
+// error, such as a full disk.
 func (d *DB) backgroundFailed(err error) {
 	if errors.Is(d.checkCorruption(err), ErrCorrupt) {
 		return

@@ -12,13 +12,13 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// A source has a line of editions for each team, and one for those without a team, to which all
-// from before assertion.TeamFormat belong. Each line has one signer at a time.
+// A source has a separate series of editions for each team, called a line. Editions without a team form one more
+// line, to which all from before assertion.TeamFormat belong. Each line has one signer at a time.
 
 // maxRememberedEditions bounds the sources in each of the sourceMemos.
 const maxRememberedEditions = 10_000
 
-// teamEditionsPrefix is the prefix of one line's keys of aboutEdition or aboutActiveEdition.
+// teamEditionsPrefix is the prefix of one team's editions of a source, below aboutEdition or aboutActiveEdition.
 func teamEditionsPrefix(about byte, source assertion.Hash, team string) []byte {
 	if team == "" {
 		return lookup(about, source[:])
@@ -173,19 +173,20 @@ type activeEdition struct {
 	takeover assertion.Position
 }
 
-// restsOn reports whether an edition has compared its file with a step's claims.
+// restsOn reports whether an edition was compared with the claims of a step. Undoing that step would then leave
+// the edition incomplete.
 func (e *activeEdition) restsOn(step *recordedStep, keys *assertion.KeyHistory) bool {
 	return e.id != step.Entry.Import &&
 		(step.Commit.Compare(e.takeover) < 0 || step.Commit.Compare(e.at) < 0 && keys.Inherits(e.agent, step.Entry.AgentID))
 }
 
-// inherits reports whether a signer has got a claim by taking its source over. It becomes only a
-// co-signer of the claims that stay exactly the same.
+// inherits reports whether a signer owns a claim because it has taken over the claim's source. That matters for
+// the claims that stay exactly the same, of which the new signer is only a co-signer.
 func (e *activeEdition) inherits(signer assertion.AgentID, c *assertion.Claim) bool {
 	return e != nil && c.Keys.Inherits(signer, e.agent) && c.Commit.Compare(e.takeover) < 0 && c.HasVoice(signer)
 }
 
-// activeEditions returns the latest edition that is not undone of each line that shares subjects with a step.
+// activeEditions returns, for each team that shares subjects with a step, the latest edition that is not undone.
 func (b *Batch) activeEditions(step *assertion.ImportStep) (editions []*activeEdition, err error) {
 	err = b.db.eachTeam(b.readable, step.Source, func(team string) error {
 		if !assertion.Overlap(team, step.Team) {
@@ -222,7 +223,7 @@ func activeEditionKey(edition *assertion.ImportStep, at assertion.Position) []by
 	return append(teamEditionsPrefix(aboutActiveEdition, edition.Source, edition.Team), s[:]...)
 }
 
-// activateEdition makes an edition the latest of its line.
+// activateEdition makes an edition the latest one of its team.
 func (b *Batch) activateEdition(edition recordedStep) error {
 	previous, err := b.precedingEdition(edition.Entry)
 	if err != nil {
@@ -237,7 +238,8 @@ func (b *Batch) activateEdition(edition recordedStep) error {
 	return b.readable.Set(activeEditionKey(edition.Entry, edition.Commit.Position), takeover[:], nil)
 }
 
-// recomputeActiveEditions works out again which editions of a source stand, and returns how many it has.
+// recomputeActiveEditions works out again which editions of a source are active, and returns how many editions it
+// has.
 func (b *Batch) recomputeActiveEditions(source assertion.Hash) (int, error) {
 	v, err := b.view()
 	if err != nil {

@@ -53,7 +53,7 @@ const (
 	aboutKeyChange     = 'K' // sequence of a succession or revocation
 	aboutJob           = 'W' // sequence of a record whose work is unfinished, and the id of its stage if it has one → where that goes on
 	aboutVisibility    = 'T' // claim, sequence of the step that withdrew or restored it → visibilityChange
-	aboutStage         = 'G' // id of a stage or of a plain import → stage
+	aboutStage         = 'G' // id of a stage or of a plain import → storedStage
 	aboutUnfinished    = 'O' // id of a stage that has records, or of a plain import without steps
 	aboutSent          = 'R' // id of a plain import, sequence of the first claim of a run → sequence of the last
 	aboutSpan          = 'V' // where a publication ended → where it began (stage_hidden.go)
@@ -210,14 +210,14 @@ func (d *DB) entryAt(r pebble.Reader, s seq) (e assertion.Recorded[assertion.Ent
 	return e, d.checkCorruption(err)
 }
 
-// walkGroups walks the keys below a prefix. Those that are alike but for their last
-// tail bytes form a group, of which visit sees keys in order until it says
-// that it is done with the group; the rest of the group is skipped.
+// walkGroups visits the keys with a prefix. Keys that differ only in their last tail bytes form a group. visit
+// sees the keys of a group in order, and once it reports that it is done with the group, the rest of that group is
+// skipped.
 func (d *DB) walkGroups(r pebble.Reader, prefix []byte, tail int, visit func(key, value []byte) (done bool, err error)) error {
 	return d.walkGroupsFrom(r, prefix, prefix, tail, visit)
 }
 
-// walkGroupsFrom is groups, starting at a key that has the prefix.
+// walkGroupsFrom is walkGroups, starting at a key that has the prefix.
 func (d *DB) walkGroupsFrom(r pebble.Reader, prefix, start []byte, tail int, visit func(key, value []byte) (done bool, err error)) (err error) {
 	it, err := r.NewIter(&pebble.IterOptions{LowerBound: start, UpperBound: upperBound(prefix)})
 	if err != nil {

@@ -61,7 +61,7 @@ func (v *View) latest(prefix []byte) (e assertion.Recorded[assertion.Entry], fou
 	return e, false, nil
 }
 
-// skipsBeforeSearch is how many unknown entries backwards reads before it searches for the newest known one.
+// skipsBeforeSearch is how many unknown entries walkBackwards reads before it searches for the newest known one.
 const skipsBeforeSearch = 4
 
 // walkBackwards visits the known entries below a prefix of keys that end in a sequence, newest first and
@@ -161,8 +161,8 @@ func newestOfEach[E assertion.Entry](v *View, prefix []byte, until uint64) (out 
 	return out, err
 }
 
-// Votes returns the newest vote of each agent on a claim that is not later than
-// until, unix seconds, by agent. Those of keys that nobody owns are nobody's.
+// Votes returns the newest vote of each agent on a claim that is not later than until, in unix seconds, sorted by
+// agent. It leaves out the votes of signing keys that nobody owns.
 func (v *View) Votes(claim assertion.Hash, until uint64) ([]assertion.Recorded[*assertion.Vote], error) {
 	votes, err := newestOfEach[*assertion.Vote](v, lookup(aboutVote, claim[:]), until)
 	votes = newestOfVoices(v, votes, func(e *assertion.Vote) (by, on assertion.AgentID, at uint64) { return e.AgentID, on, e.Timestamp })

@@ -174,7 +174,7 @@ func (b *Batch) judge(e assertion.Entry, hash assertion.Hash, record []byte, aut
 	return b.existsIfNewest(prefix, e.Kind(), record)
 }
 
-// existsIfNewest is Exists if the newest entry below a prefix has the record.
+// existsIfNewest returns Exists if the newest entry below a prefix is the same record.
 func (b *Batch) existsIfNewest(prefix []byte, k assertion.Kind, record []byte) (cluster.Outcome, error) {
 	newest, found, err := b.newest(prefix)
 	if err != nil || !found {
@@ -225,7 +225,7 @@ func (b *Batch) signedEntry(hash assertion.Hash) (assertion.Recorded[assertion.E
 	return b.newest(lookup(aboutHash, hash[:]))
 }
 
-// requireClaim is Created if the claim is there.
+// requireClaim judges an entry that is about a claim. It returns Created only if that claim is stored.
 func (b *Batch) requireClaim(claim assertion.Hash) (cluster.Outcome, error) {
 	_, err := b.db.get(b.readable, hashKey(claim))
 	if errors.Is(err, pebble.ErrNotFound) {

@@ -9,8 +9,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// erase applies an erasure. Hashes that are not in the index are barred all the same: a
-// restored backup may be older than what they name.
+// erase applies an erasure. Hashes that are not in the index are marked as erased too, because a restored backup
+// may be older than the records that they name.
 func (b *Batch) erase(e *assertion.Erasure, c assertion.Commit) error {
 	if err := b.pinOwners(e.Owners); err != nil {
 		return err

@@ -130,7 +130,7 @@ func (b *Batch) redact(r assertion.Redaction, c assertion.Commit) error {
 	return nil
 }
 
-// existsIfPresent is Exists if an entry has the same first lookup, whatever its record.
+// existsIfPresent returns Exists if a stored entry has the same first lookup key, whatever its record.
 func (b *Batch) existsIfPresent(e assertion.Entry) (cluster.Outcome, error) {
 	k := lookups(e, seq{})[0]
 	if found, err := b.db.hasPrefix(b.readable, k[:len(k)-seqLen]); err != nil || found {

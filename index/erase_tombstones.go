@@ -103,7 +103,8 @@ func (d *DB) isErased(r pebble.Reader, e assertion.Entry) (bool, error) {
 	return d.anyErased(r, &own, claim, successor)
 }
 
-// refuseErased is barred for an entry that is in the log already, which then has to be purged again.
+// refuseErased is DB.isErased for an entry that is in the log already. If it was erased, the log holds its content
+// again and has to be purged again.
 func (b *Batch) refuseErased(e assertion.Entry, c assertion.Commit) (bool, error) {
 	if !b.db.erased.used.Load() {
 		return false, nil
@@ -120,7 +121,7 @@ func (b *Batch) needPurge(c assertion.Commit) error {
 }
 
 // ErasedResults returns the results of those entries that the newest state answers with
-// cluster.Erased, by their place among the entries. It is cheaper than a view.
+// cluster.Erased, by their index among the entries. It is cheaper than a view.
 func (d *DB) ErasedResults(entries []assertion.Entry) (map[int]cluster.Result, error) {
 	if !d.erased.used.Load() {
 		return nil, nil

@@ -119,8 +119,8 @@ func (v *View) iteratorAfter(space byte, s seq) (*pebble.Iterator, error) {
 	return it, nil
 }
 
-// concealed reports whether an entry is no event of the feed: who may read that
-// need not know who else may, nor who signs what is hidden.
+// concealed reports whether the feed leaves an entry out. Readers of the feed need not know who else has an API
+// key, or who has signed a claim that is hidden.
 func (v *View) concealed(e assertion.Entry) (bool, error) {
 	switch e := e.(type) {
 	case *assertion.APIKey, *assertion.Act:

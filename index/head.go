@@ -33,8 +33,8 @@ func decodeApplied(b []byte) (cluster.Applied, error) {
 // firstFormat is the command format of a cluster that never raised it.
 const firstFormat = 1
 
-// head is what the index says of itself: how far it has come, and the totals of
-// its records.
+// head is the summary record of the index: the last applied entry, the totals of the records, and the unfinished
+// work. Every commit makes a new one.
 type head struct {
 	applied cluster.Applied
 	cluster string

@@ -19,8 +19,8 @@ const (
 	maxWalkedClaims = 10_000
 )
 
-// importedSources remembers which sources are imported. Only a sweeping batch changes that, so the
-// views of the present share what they have found since the last one.
+// importedSources remembers which sources are imported. That changes only in a batch that invalidates the caches,
+// so the views of the present share what they have found since the last such batch.
 type importedSources struct {
 	sync.RWMutex
 	since uint64 // the log index of that batch
@@ -163,8 +163,8 @@ func (v *View) WalkHearsay(source assertion.Hash, before assertion.Position, vis
 	return true, nil
 }
 
-// noteImported makes a batch a sweeping one if the step at a position is the first to import its source.
-// An undo, which can change that back, always does.
+// noteImported invalidates the caches if the step at a position is the first to import its source. An undo, which
+// can reverse that, always invalidates them.
 func (b *Batch) noteImported(step *assertion.ImportStep, at assertion.Position) error {
 	if b.invalidatesCaches {
 		return nil

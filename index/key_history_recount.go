@@ -118,7 +118,7 @@ func (b *Batch) recount(s *storedClaim) error {
 	return b.updateCopies(s)
 }
 
-// uncountVoices takes a claim out of the sums, and out of the lists of the keys that it has a voice for.
+// uncountVoices takes a claim out of the sums, and out of the lists of the signing keys that it counts for.
 func (b *Batch) uncountVoices(s *storedClaim) error {
 	if err := b.unlistVoices(s); err != nil || !s.claim.Visible() {
 		return err
@@ -126,7 +126,8 @@ func (b *Batch) uncountVoices(s *storedClaim) error {
 	return b.hide(s)
 }
 
-// recountVoices undoes withdraw, after it has given the claim the state that follows from all that is not void.
+// recountVoices reverses uncountVoices, after it has recomputed the claim's state from the records that are not
+// void.
 func (b *Batch) recountVoices(v *View, s *storedClaim) error {
 	was := s.claim.Review
 	b.removeFromDigest(s)
@@ -139,7 +140,7 @@ func (b *Batch) recountVoices(v *View, s *storedClaim) error {
 	return b.show(s)
 }
 
-// recomputeState gives a claim the state that follows from all that is not void.
+// recomputeState works out a claim's state from the records that are not void.
 func (v *View) recomputeState(s *storedClaim) (err error) {
 	s.stateChanged = s.stateChanged || s.claim.Superseded
 	if !s.stateChanged && s.releasedBy == 0 { // moved, so that a view of the past looks what was known
@@ -169,13 +170,14 @@ func (v *View) recounting() bool {
 	return (v.head.work.uncounted > 0 || v.head.work.hiddenFrom > 0) && !v.asStored
 }
 
-// perhapsSeveral is what Opinions and Statements say while they cannot tell. It makes their callers read the claims.
+// perhapsSeveral is what CountAgentValues and CountSourceStatements say while they cannot tell. It makes their
+// callers read the claims.
 const perhapsSeveral = 2
 
 // maxOutlined is how many claims countValuesByReading reads of a question that has a visible one.
 const maxOutlined = 256
 
-// countValuesByReading is Outline for a view that cannot rely on the sums. Of a large question it
+// countValuesByReading is CountValues for a view that cannot rely on the sums. Of a large question it
 // assumes that some claims hold for a time only, which makes callers look closer.
 func (v *View) countValuesByReading(subject, predicate string) (values, qualified uint64, err error) {
 	present := (&View{db: v.db, snapshot: v.snapshot, head: v.head}).withoutUnpublished()

@@ -33,7 +33,7 @@ type signedAfter struct {
 	point assertion.Position
 }
 
-// keyChangeCursor is where a Rekeying goes on: in which part, at which key, and at which of the claims
+// keyChangeCursor is where a KeyChangeWalk goes on: in which part, at which key, and at which of the claims
 // that the entry there has hidden or brought back.
 type keyChangeCursor struct {
 	part, affected uint64
@@ -88,7 +88,7 @@ func (r *KeyChangeWalk) Next(v *View, visit func(*assertion.Claim)) (more bool, 
 	return s.walk()
 }
 
-// keyChangeChunk is one bounded piece of a Rekeying.
+// keyChangeChunk is one bounded piece of a KeyChangeWalk.
 type keyChangeChunk struct {
 	*KeyChangeWalk
 	view *View
@@ -180,7 +180,7 @@ func (s *keyChangeChunk) part(n int) (prefix, start []byte, visit func(k, value 
 	return lookup(aboutHash, h[:]), nil, func(k, _ []byte) error { return s.signedEntry(seq(k[len(k)-seqLen:])) }
 }
 
-// byHash passes on the place of a claim, unless it is not stored.
+// byHash passes on the sequence of a claim, unless it is not stored.
 func (s *keyChangeChunk) byHash(h assertion.Hash, visit func(seq) error) error {
 	s.left -= stepsPerKey
 	raw, err := s.view.db.get(s.view.snapshot, hashKey(h))

@@ -20,7 +20,7 @@ const maxKeyChanges = 50_000
 // maxKeyChangesOfOne is how many of those one API key or person may send, from assertion.TeamFormat on.
 const maxKeyChangesOfOne = 1000
 
-// view shows what the batch has written to recall, and needs no closing.
+// view shows what the batch has written to the readable batch, and needs no closing.
 func (b *Batch) view() (*View, error) {
 	return &View{db: b.db, snapshot: b.readable, head: b.head, asStored: true}, b.observeReadable()
 }
@@ -43,8 +43,9 @@ func (b *Batch) revoked(e assertion.Entry) bool {
 	return b.head.keys != nil && slices.ContainsFunc(assertion.Signers(inEffect(e)), b.head.keys.Revoked)
 }
 
-// judgeKeyChange determines what becomes of a succession or revocation. Keys can only add a key
-// without a past succession to the end of their line. What is not signed needs an administrator.
+// judgeKeyChange determines what becomes of a succession or revocation. A signed succession can only add a key to
+// the end of the signer's line of keys, and only a key that is in no earlier succession. An unsigned change needs
+// an administrator.
 func (b *Batch) judgeKeyChange(e assertion.Entry) cluster.Outcome {
 	keys := b.head.keys
 	switch {
@@ -143,7 +144,7 @@ func (b *Batch) recountAtOnce(after *assertion.KeyHistory) error {
 	return err
 }
 
-// newlySigned returns the claims that were signed in this batch, whose keys are in blind.
+// newlySigned returns the claims that were signed in this batch, whose keys are in the write-only batch.
 func (b *Batch) newlySigned() (claims []seq, err error) {
 	for writes := b.writeOnly.Reader(); ; {
 		kind, k, _, ok, err := writes.Next()

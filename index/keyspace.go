@@ -73,7 +73,7 @@ const (
 	orderLen = 8 + seqLen // an inverted timestamp and sequence
 )
 
-// seq is a claim's position in the log; it orders claims by commit.
+// seq is the position of a record in the log, encoded so that it sorts by commit. Comments call it the sequence.
 type seq [seqLen]byte
 
 func newSeq(p assertion.Position) (s seq) {
@@ -86,7 +86,8 @@ func (s seq) position() assertion.Position {
 	return assertion.Position{Index: binary.BigEndian.Uint64(s[:]), Offset: binary.BigEndian.Uint16(s[8:])}
 }
 
-// orderKey is the sort key "newest first": timestamp, then sequence, inverted.
+// orderKey sorts claims newest first. It is the timestamp and then the sequence, both inverted. Comments call it
+// the order of a claim.
 type orderKey [orderLen]byte
 
 func newOrder(timestamp uint64, s seq) (o orderKey) {

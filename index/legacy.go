@@ -34,7 +34,8 @@ func (d *DB) adoptLegacy() error {
 	return d.recount()
 }
 
-// noteSupport spares the next version that opens the index a recount.
+// noteSupport records that the sums are complete, so that the next version which opens the index need not count
+// all claims again.
 func (b *Batch) noteSupport() error {
 	if b.head.format >= supportFormat || !b.db.writer.supportComplete {
 		return nil

@@ -73,7 +73,7 @@ func (v *View) CountAgentValues(subject, predicate string, agent assertion.Agent
 }
 
 // CountSourceStatements is how many statements a source makes on a question, counting each signer and value
-// once. Like Opinions, it is for hints.
+// once. Like CountAgentValues, it is for hints.
 func (v *View) CountSourceStatements(subject, predicate string, source assertion.Hash) (uint64, error) {
 	if v.recounting() {
 		return perhapsSeveral, nil

@@ -37,7 +37,7 @@ type readAheadBuffer struct {
 
 type aheadQuestion struct {
 	key string // as question makes it
-	// Its claims are those from one place up to another, unless it is skipped.
+	// Its claims are those from one index up to another, unless it is skipped.
 	from, to int
 	skipped  bool
 	state    []byte

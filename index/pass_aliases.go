@@ -23,7 +23,7 @@ const (
 	maxHeldAliasBytes = 32 << 20
 )
 
-// heldAliases is shared by the passes of a family, and by the families of the newest state.
+// heldAliases is shared by the passes of a fork group, and by the fork groups of the newest state.
 type heldAliases struct {
 	lookups atomic.Int64
 	all     atomic.Pointer[aliasTable]
@@ -37,7 +37,7 @@ type newestAliases struct {
 	held weak.Pointer[heldAliases]
 }
 
-// aliasesToShare returns the heldAliases for a new family.
+// aliasesToShare returns the heldAliases for a new fork group.
 func (v *View) aliasesToShare() *heldAliases {
 	if v.known != nil || v.keys != nil || !v.db.snapshots.isNewest(v.head) {
 		return new(heldAliases)

@@ -15,8 +15,8 @@ import (
 	"github.com/stemedb/stemedb/internal/paging"
 )
 
-// judgeReview wants a claim that was quarantined. The review that counts
-// already changes nothing.
+// judgeReview refuses the review of a claim that was never quarantined. A review that repeats the current one
+// changes nothing.
 func (b *Batch) judgeReview(d *assertion.Decision) (cluster.Outcome, error) {
 	target, err := b.find(d.Claim)
 	switch {
@@ -41,7 +41,7 @@ func (b *Batch) applyReview(d *assertion.Decision) error {
 	return b.setReview(target, func() { target.claim.Review = d.Review() })
 }
 
-// releaseFromQuarantine ends a quarantine by the signature that comes next.
+// releaseFromQuarantine ends a claim's quarantine because of the signature that is about to be added.
 func (b *Batch) releaseFromQuarantine(s *storedClaim, signature int) error {
 	return b.setReview(s, func() {
 		s.claim.Review = assertion.ReviewApproved
@@ -58,9 +58,9 @@ func (b *Batch) setReview(s *storedClaim, to func()) error {
 	return b.noteReview(s, was)
 }
 
-// noteReview moves a claim among the lists of reviews, from where it was. It
-// marks the subject of one that is hidden, so that it is not listed if every
-// claim on it is, and keeps findings of those only that are not.
+// noteReview moves a claim from the list of its former state of review to that of its new one. If the claim is
+// hidden, its subject is marked, so that a subject with only hidden claims is not listed. Findings are indexed
+// only for claims that are not hidden.
 func (b *Batch) noteReview(s *storedClaim, was assertion.Review) error {
 	c, o := &s.claim, s.order()
 	mark := []byte(nil)
@@ -167,7 +167,7 @@ func (s *storedClaim) released(keys *assertion.KeyHistory) bool {
 	return false
 }
 
-// The bounds of Found: the values, and the newest claims of each.
+// The bounds of ClaimsWithFindings: the values, and the newest claims of each.
 const (
 	maxFoundValues = 1000
 	maxFoundClaims = 16
@@ -204,9 +204,8 @@ func (v *View) ClaimsWithFindings(subject, predicate string) (out []*assertion.C
 // maxForgotten bounds the old proofs of work that one new one forgets.
 const maxForgotten = 16
 
-// useProofOfWork uses up the proof of work of an admission, at a commit time: it admits
-// the entries of one request, which have one tag. Since commit times never
-// decrease, a proof whose window has passed can be forgotten.
+// useProofOfWork uses up the proof of work of an admission at a commit time. A proof admits the entries of one
+// request, which share a tag. Commit times never decrease, so a proof can be forgotten once its window has passed.
 func (b *Batch) useProofOfWork(a *assertion.Admission, at uint64) (cluster.Outcome, error) {
 	if a.Work == nil {
 		return cluster.Created, nil

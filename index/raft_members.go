@@ -15,8 +15,8 @@ type Members struct {
 	Encoded []byte
 }
 
-// SetMembers records who the members are. With them an index can be what a log begins
-// with, should the disk damage the snapshots, or the entries that say so.
+// SetMembers records who the members are. If the disk damages the snapshots, or the log entries that name the
+// members, the log can then begin anew from the index.
 func (b *Batch) SetMembers(m Members) error {
 	return b.writeOnly.Set(keyMembers, append(binary.BigEndian.AppendUint64(nil, m.Index), m.Encoded...), nil)
 }

@@ -56,10 +56,9 @@ func readTermChange(it *pebble.Iterator) (t termChange, err error) {
 	return t, nil
 }
 
-// TermsAt are the lowest and the highest term that the log's entry at an index can have
-// in the history of this state. They are one where this version has applied the entries
-// around it, but for those that raft keeps to itself. Of an index that is not reached,
-// any term can be.
+// TermsAt returns the lowest and the highest term that the log entry at an index can have in the history of this
+// state. The two are equal if this version has applied the entries around it, except for entries that raft does
+// not pass to the state machine. An index that is not applied yet can have any later term.
 func (v *View) TermsAt(index uint64) (lowest, highest uint64, err error) {
 	if index > v.head.applied.Index {
 		return v.head.applied.Term, math.MaxUint64, nil

@@ -244,7 +244,8 @@ func (it *Iterator) advance() bool {
 	return ok
 }
 
-// advanceMerged merges the lists of several signing keys, or of a source and its texts. After an error, iter is the one that failed.
+// advanceMerged merges the lists of several signing keys, or of a source and its texts. After an error, iter is
+// the one that failed.
 func (it *Iterator) advanceMerged() bool {
 	var last []byte // the order of the last claim
 	if it.started {

@@ -21,8 +21,8 @@ func (b *Batch) judgeSource(e *assertion.Source, authority string) (cluster.Outc
 	return cluster.Created, err
 }
 
-// judgeStatus wants a source that is registered or that a claim rests on.
-// Reinstating one that was never retracted changes nothing.
+// judgeStatus refuses a status for a source that is neither registered nor cited by a claim. Reinstating a source
+// that was never retracted changes nothing.
 func (b *Batch) judgeStatus(e *assertion.SourceStatus, record []byte) (cluster.Outcome, error) {
 	prefix := lookup(aboutStatus, e.Source[:])
 	_, found, err := b.newest(prefix)

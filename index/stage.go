@@ -36,7 +36,7 @@ func stageKey(id assertion.Hash, part byte, rest ...[]byte) []byte {
 	return key(spaceStage, id[:], []byte{part}, slices.Concat(rest...))
 }
 
-// storedStage is what is kept below aboutStage. It stays when the records have gone.
+// storedStage is the record of a stage below aboutStage. It stays after the staged records are deleted.
 type storedStage struct {
 	cluster.Stage
 	// Queued is the log index at which it became a job.
@@ -264,7 +264,8 @@ func (b *Batch) isStaged(id assertion.Hash) (bool, error) {
 	return s != nil && (s.State == cluster.Open || s.State == cluster.Publishing), err
 }
 
-// predictStepOutcome takes the steps that an edition names for granted if they are in the same stage.
+// predictStepOutcome is predictOutcome for a step. It assumes that the steps which an edition names will be
+// stored, if they are in the same stage.
 func (b *Batch) predictStepOutcome(id assertion.Hash, step assertion.ImportStep) (_ cluster.Outcome, err error) {
 	if step.Import != id {
 		if staged, err := b.isStaged(step.Import); staged || err != nil {

@@ -17,12 +17,13 @@ import (
 // revokedInStage is the authority of a revocation that voids what a key has signed in an unfinished publication.
 const revokedInStage = "publication"
 
-// stageCursor is where the job of a stage goes on.
+// stageCursor is where the job of a stage continues. It is stored as CBOR, so its fields must keep their stored
+// names.
 type stageCursor struct {
 	// Key is the first key of the stage that is not dealt with, and Offset the next record in its run.
 	Key    []byte
 	Offset int
-	// Step is the step whose claims are being withdrawn or restored, or zero.
+	// Step is the step whose claims are being withdrawn or restored, or zero. InStep is the next of those claims.
 	Step   assertion.Position `cbor:"Turning"`
 	InStep listCursor         `cbor:"Turned"`
 	// KeyChanges is how many successions and revocations the job has looked at.
@@ -34,7 +35,7 @@ type stageCursor struct {
 type publisher struct {
 	*Batch
 	*storedStage
-	// left is how many steps the slice may still do, and next the place of its next record.
+	// left is how many steps the slice may still do, and next the position of its next record.
 	left int
 	next assertion.Commit
 }
@@ -62,8 +63,8 @@ func (b *Batch) continueStage(id assertion.Hash, steps int) (done bool, err erro
 	return done, errors.Join(err, b.saveStage(s))
 }
 
-// backdateRevocations moves the point of a revocation that has come since the last slice to before the
-// first. The key's edition has not taken effect, so none of it may count.
+// backdateRevocations makes a revocation that has come since the last slice count from before the first slice. The
+// revoked key's edition has not taken effect yet, so none of it may count.
 func (p *publisher) backdateRevocations() error {
 	at := p.next
 	at.Offset = 0

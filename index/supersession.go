@@ -37,9 +37,9 @@ func (b *Batch) judgeSupersession(e *assertion.Supersession) (cluster.Outcome, e
 	return cluster.Created, nil
 }
 
-// withdrawnByAdmin reports whether an administrator has superseded a claim, or taken its source from an agent,
-// and none has restored it since: then the agent does not bring it back, whatever it has said meanwhile.
-// Reinstating a source only repeats the agent's own updates.
+// withdrawnByAdmin reports whether an administrator has superseded a claim or taken its source from an agent, and
+// no administrator has restored it since. The agent then cannot bring the claim back, whatever it has sent
+// meanwhile. Reinstating a source does not count as restoring, since it only repeats the agent's own updates.
 func (b *Batch) withdrawnByAdmin(claim assertion.Hash, agent assertion.AgentID) (ruled bool, err error) {
 	var since assertion.Position
 	err = b.walkSupersessions(claim, func(e recordedEntry, hides bool) {

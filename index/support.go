@@ -14,13 +14,13 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// The support of the values of a question is kept by its number, the place in the
+// The support of the values of a question is kept by its number, the position in the
 // log of its first claim, so that the keys are short and of one length. The second
 // byte of spaceSupport says what a key has.
 const (
 	supportQuestion      = 't' // question's names → questionState
 	supportValue         = 'v' // question, value: the values that have support
-	supportSums          = 's' // question, value → sums
+	supportSums          = 's' // question, value → valueSums
 	supportMember        = 'n' // question, value, layer, class, ^time ^sequence, agent → source: what counts, newest first
 	supportSource        = 'o' // question, source → its one statement, or how many it makes
 	supportBySource      = 'w' // question, source, value → sourceSupport, of a source with several statements
@@ -53,8 +53,8 @@ func idOf(v assertion.ObjectValue) valueID {
 	return valueID(h[:len(valueID{})])
 }
 
-// statementLayer says for which way of counting a statement counts: all of them for values
-// that can coexist, only current ones for values that exclude each other.
+// statementLayer says whether a statement is its agent's current one on the source, or has been replaced. Where
+// values can coexist, statements of both layers count. Where they exclude each other, only the current ones do.
 type statementLayer byte
 
 const (
@@ -70,8 +70,8 @@ type statement struct {
 	class        assertion.SourceClass
 	stated       float64
 	contribution contribution
-	// silent says that it repeats a visible claim that it is derived from: it keeps its
-	// agent's place on the source, and adds no voice.
+	// silent says that the claim is a copy of a visible claim. It still replaces what its agent said before on the
+	// source, but adds no voice.
 	silent bool
 }
 
@@ -185,8 +185,8 @@ func decodeSourceSupport(b []byte) (s sourceSupport, err error) {
 	return s, nil
 }
 
-// valueSums are the support of one value: one where values exclude each other, many where
-// they do not, nil while that is the same.
+// valueSums are the support of one value, counted in two ways. one is for predicates whose values exclude each
+// other, and many for those whose values can coexist. many is nil while the two are equal.
 type valueSums struct {
 	canonical []byte // the value; the writer hardly ever needs it decoded
 	one       tally
@@ -220,7 +220,7 @@ func (s *valueSums) all() *tally {
 	return &s.one
 }
 
-// separateMany lets the two ways of counting differ from now on.
+// separateMany gives many a tally of its own, because it is about to differ from one.
 func (s *valueSums) separateMany() {
 	if s.many != nil {
 		return

@@ -8,8 +8,8 @@ import (
 	"github.com/cockroachdb/pebble/v2"
 )
 
-// agentRecord is what an agent says on a question: how many values it gives, and on
-// how many sources the first of them; the others have keys of their own.
+// agentRecord is what an agent says on a question: how many values it gives, and on how many sources it gives the
+// first of them. The counts of its other values have keys of their own.
 type agentRecord struct {
 	values uint64
 	first  valueID
@@ -19,8 +19,8 @@ type agentRecord struct {
 	others map[valueID]*sourceCounts // those that the batch has looked up
 }
 
-// sourceCounts is on how many an agent states a value, for each way of counting. was is many
-// when it was read.
+// sourceCounts says on how many sources an agent states a value, for each way of counting (valueSums). was is the
+// stored value of many.
 type sourceCounts struct{ one, many, was uint64 }
 
 func (r *agentRecord) encode() []byte {

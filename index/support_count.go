@@ -104,7 +104,7 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 	return t, err == nil, v.db.checkCorruption(err)
 }
 
-// supportCounter counts one question.
+// supportCounter reads the support of the values of one question from the stored sums.
 type supportCounter struct {
 	view     *View
 	subject  string
@@ -114,7 +114,7 @@ type supportCounter struct {
 	byID     map[valueID]*countedValue
 	// replaced says that an agent may have given several values on one source.
 	replaced bool
-	// retracted are the retracted sources with claims on the question, and on how many of
+	// retracted are the retracted sources with claims on the question. retractedStatements counts on how many of
 	// them an agent states a value.
 	retracted           map[assertion.Hash]struct{}
 	retractedStatements map[agentValue]uint64
@@ -218,8 +218,8 @@ func (c *supportCounter) close() error {
 	return c.iter.Close()
 }
 
-// countQualified counts the claims with a period or a denial, which are not in the sums, unless one of
-// them holds at a time. Of very many it says so without looking.
+// countQualified counts the claims with a period or a denial, which are not in the sums. If one of them holds at
+// the given time, the sums cannot answer. It assumes that without looking if there are very many.
 func (c *supportCounter) countQualified(at uint64) (n int, holds bool, err error) {
 	looked := 0
 	err = c.each(supportKey(supportQualified, c.question[:]), func(k, _ []byte) error {

@@ -11,12 +11,12 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// maxCopiesPerUpdate is how many derived claims one batch looks at. Any number of claims may be
-// derived from one that is hidden: the rest is owed, and paid by the batches that follow.
+// maxCopiesPerUpdate bounds how many copies of a claim are updated at once. There may be any number of them, so
+// the rest is recorded as pending, and later batches update it.
 const maxCopiesPerUpdate = 1000
 
-// updateCopies lets the claims add voices that repeat one which was hidden, and silences them
-// when it is visible again.
+// updateCopies updates the claims that are copies of one whose visibility has changed. A copy adds a voice while
+// its original is hidden, and is silent while that is visible.
 func (b *Batch) updateCopies(from *storedClaim) error {
 	t, err := b.questionStateOf(from)
 	if err == nil && !t.inline { // a question with a copy that counts has sums
@@ -29,13 +29,14 @@ func (b *Batch) updateCopies(from *storedClaim) error {
 type copiedClaim struct {
 	question *questionState
 	hash     assertion.Hash
-	// erased says that the claim is gone, so that each link to it goes when it has been followed.
+	// erased says that the claim is erased, so that the link of each copy is deleted once the copy is updated.
 	erased bool
 }
 
 func (o copiedClaim) links() []byte { return supportKey(supportDerived, o.question.id[:], o.hash[:]) }
 
-// updateCopiesAfter goes on behind a claim that was looked at. It returns where the rest begins, or nil.
+// updateCopiesAfter updates up to maxCopiesPerUpdate copies, from a sequence on. It returns where the rest begins,
+// or nil.
 func (b *Batch) updateCopiesAfter(from copiedClaim, after seq) (rest *seq, err error) {
 	prefix := from.links()
 	it, err := b.readable.NewIter(&pebble.IterOptions{LowerBound: slices.Concat(prefix, after[:]), UpperBound: upperBound(prefix)})
@@ -71,8 +72,8 @@ func (b *Batch) updateCopiesAfter(from copiedClaim, after seq) (rest *seq, err e
 	return rest, b.setPendingCopies(from, rest)
 }
 
-// setPendingCopies notes from which claim on those that are derived from one have to be looked at, or
-// that nothing is owed.
+// setPendingCopies records the sequence from which on the copies of a claim still have to be updated. With nil it
+// records that none are left.
 func (b *Batch) setPendingCopies(from copiedClaim, rest *seq) error {
 	t, more := from.question, rest != nil
 	if !more && t.pendingOriginals == 0 {
@@ -112,7 +113,7 @@ func (b *Batch) unlinkCopies(t *questionState, s *storedClaim) (err error) {
 		if err = b.readable.Delete(slices.Concat(from.links(), s.seq[:]), nil); err != nil || t.pendingOriginals == 0 {
 			continue
 		}
-		var linked bool // without a link, pay would not find the question of an erased claim
+		var linked bool // without a link, updatePendingCopies would not find the question of an erased claim
 		if linked, err = b.db.hasPrefix(b.readable, from.links()); err == nil && !linked {
 			err = b.setPendingCopies(from, nil)
 		}
@@ -120,7 +121,7 @@ func (b *Batch) unlinkCopies(t *questionState, s *storedClaim) (err error) {
 	return err
 }
 
-// updatePendingCopies looks at some of what earlier batches have left.
+// updatePendingCopies updates some of the copies that earlier batches have left.
 func (b *Batch) updatePendingCopies() error {
 	if !b.db.writer.hasPendingCopies {
 		return nil

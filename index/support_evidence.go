@@ -147,7 +147,7 @@ func (c *supportCounter) addEarlierClaims(wanted map[seq]bool) error {
 	return nil
 }
 
-// signedStatement is a statement that counts, and who makes it.
+// signedStatement is a statement that counts, with the agent and the source that make it.
 type signedStatement struct {
 	agentOnSource
 	statement
@@ -180,7 +180,7 @@ func (c *supportCounter) walkStatements(source, agent []byte, visit func(signedS
 }
 
 // ranking is a way to find the strongest sources of each value of a question. Statements of one
-// league and source class age alike, so their order does not depend on the time.
+// rankGroup and source class age alike, so their order does not depend on the time.
 type ranking struct {
 	question seq
 	many     bool

@@ -8,7 +8,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// join lets values count for others, places[i] being the one that the value i counts
+// join lets values count for others, positions[i] being the one that the value i counts
 // for. It returns which were joined, by the value that they count for, nil if none
 // were; false if too much would have to be read.
 //
@@ -58,8 +58,8 @@ func (c *supportCounter) join(positions []int) (joined map[assertion.ObjectValue
 	return joined, true, nil
 }
 
-// mayGiveSeveral are the sources or agents that may give several of the values that count as one:
-// all that do give one which counts for another. It ends when they are too many.
+// mayGiveSeveral returns the sources or agents that may give several of the values that count as one. Those are
+// all that give a value which counts for another. It stops when there are too many.
 func (c *supportCounter) mayGiveSeveral(kind byte) (map[[32]byte]struct{}, error) {
 	found := map[[32]byte]struct{}{}
 	for _, v := range c.values {

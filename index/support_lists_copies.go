@@ -91,8 +91,9 @@ func (v *View) compositionOf(subject, predicate string, t *questionState) (compo
 	return composition{true, m.claims + l.claims, m.lists + l.lists, m.copies + l.copies, max(m.latest, l.latest)}, nil
 }
 
-// suffices reports whether the sums lack all that the caller wants to weigh by itself. A list matters
-// only where values exclude each other, and then all of its values but one count as replaced.
+// suffices reports whether the sums can answer, which they cannot if they include claims that the caller wants to
+// weigh one by one. A list matters only where values exclude each other, and then all of its values but one count
+// as replaced.
 func (c *supportCounter) suffices(subject, predicate string, t *questionState, how assertion.Counting) (bool, error) {
 	lists := how.NoListsOrCopies && c.replaced && !c.many
 	copies := how.NoListsOrCopies && !c.view.certainlyLacks([]byte{spaceDerived})

@@ -15,9 +15,9 @@ type questionState struct {
 	// id names the question in the keys of its support: the position in the log of its
 	// first claim.
 	id seq
-	// qualified is how many visible claims hold for a time only, or deny a value; they are
-	// not in the sums. owed is of how many claims those that are derived from them have yet
-	// to be looked at; until then the sums are wrong.
+	// qualified is how many visible claims hold for a time only, or deny a value. They are not in the sums.
+	// pendingOriginals is how many claims have copies that are still to be updated. The sums are wrong until it is
+	// 0.
 	qualified, pendingOriginals uint64
 	// values is how many the visible claims give.
 	values uint64
@@ -138,7 +138,7 @@ func (b *Batch) countOrUncount(s *storedClaim, each func(*Batch, seq, *storedCla
 	return nil
 }
 
-// countCosigner lets a visible claim speak for a signer that has joined it.
+// countCosigner adds the statement of a new co-signer of a visible claim to the support.
 func (b *Batch) countCosigner(s *storedClaim, signature int) error {
 	t, err := b.questionStateOf(s)
 	agent, counts := s.claim.Voice(signature)

@@ -27,8 +27,8 @@ func (w *agentOnSource) rankKey(st *statement, l statementLayer, by byte) []byte
 	return supportKey(supportRank, w.question[:], w.source[:], st.value[:], []byte{by, byte(l), byte(st.class)}, strength, w.agent[:])
 }
 
-// recomputeStrongest finds anew what counts of the statements behind a sourceSupport, whose numbers are
-// right.
+// recomputeStrongest reads the remaining statements of a sourceSupport to find the strongest. Their number must be
+// correct already.
 func (b *Batch) recomputeStrongest(who *agentOnSource, v valueID, was sourceSupport) (now sourceSupport, err error) {
 	var strongestOf [layers]strongestStatement
 	for l := range layers {

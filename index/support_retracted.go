@@ -117,8 +117,8 @@ func (c *supportCounter) subtractSource(source assertion.Hash, record []byte, ag
 	return nil
 }
 
-// recomputeAfterRetraction finds anew what the retracted sources leave: the newest claim of each value,
-// and the agents that state it elsewhere.
+// recomputeAfterRetraction works out two figures without the retracted sources: the newest claim of each value,
+// and the agents that state it on other sources.
 func (c *supportCounter) recomputeAfterRetraction(aged map[valueAndClass]struct{}) error {
 	for b := range aged {
 		v := c.byID[b.value]

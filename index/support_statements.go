@@ -26,8 +26,8 @@ func (w *agentOnSource) sourceKey() []byte {
 	return supportKey(supportSource, w.question[:], w.source[:])
 }
 
-// sourceRecord is what a source says on a question: one statement of one agent, or how
-// many statements, which have keys of their own.
+// sourceRecord is what a source says on a question. A single statement is stored in the record itself. Several
+// have keys of their own, and the record only counts them.
 type sourceRecord struct {
 	agent assertion.AgentID
 	only  statement
@@ -55,7 +55,7 @@ func decodeSource(b []byte) (r sourceRecord, err error) {
 	return r, nil
 }
 
-// statementOfClaim is what a claim states for its agents on its source.
+// statementOfClaim returns the statement that a claim makes on its source.
 func (b *Batch) statementOfClaim(s *storedClaim) (statement, error) {
 	st := statementOf(s)
 	var err error
@@ -63,7 +63,7 @@ func (b *Batch) statementOfClaim(s *storedClaim) (statement, error) {
 	return st, err
 }
 
-// addStatement lets a visible claim speak for one of its signers on its source.
+// addStatement counts a visible claim for one of its signers on its source.
 func (b *Batch) addStatement(q seq, s *storedClaim, agent assertion.AgentID) error {
 	if agent.Ownerless() {
 		return nil
@@ -99,7 +99,7 @@ func (b *Batch) addStatement(q seq, s *storedClaim, agent assertion.AgentID) err
 	return b.addFurtherStatement(&who, &record, &st, &s.claim)
 }
 
-// readSourceRecord reads what a source says that has said something.
+// readSourceRecord reads the record of a source that has a statement on the question.
 func (b *Batch) readSourceRecord(who *agentOnSource) (r sourceRecord, err error) {
 	raw, err := b.db.get(b.readable, who.sourceKey())
 	if err != nil {
@@ -109,7 +109,7 @@ func (b *Batch) readSourceRecord(who *agentOnSource) (r sourceRecord, err error)
 	return r, b.db.checkCorruption(err)
 }
 
-// updateSilent lets a statement add a voice or none, as the claims have it that it is derived from.
+// updateSilent makes a statement silent if it is a copy of a visible claim, and lets it add a voice otherwise.
 func (b *Batch) updateSilent(q seq, s *storedClaim, agent assertion.AgentID) error {
 	if agent.Ownerless() {
 		return nil
@@ -146,7 +146,7 @@ func (b *Batch) updateSilent(q seq, s *storedClaim, agent assertion.AgentID) err
 	return nil // a newer one has replaced it
 }
 
-// repeatStatement lets the only agent of a source repeat itself.
+// repeatStatement handles a claim in which the only agent of a source gives the same value again.
 func (b *Batch) repeatStatement(who *agentOnSource, record *sourceRecord, st *statement, first *assertion.Claim) error {
 	held := record.only
 	if held.newer(st) {
@@ -157,8 +157,8 @@ func (b *Batch) repeatStatement(who *agentOnSource, record *sourceRecord, st *st
 		b.replaceOnlyStatement(who, &held, st, first))
 }
 
-// replaceOnlyStatement lets the only statement of a source give way to another one on the same
-// value, that of the claim first.
+// replaceOnlyStatement replaces the only statement of a source by another one on the same value. first is a claim
+// that states the value.
 func (b *Batch) replaceOnlyStatement(who *agentOnSource, was, now *statement, first *assertion.Claim) error {
 	if err := b.updateSums(who, now.value, sourceSupportOf(was), sourceSupportOf(now), first); err != nil || was.silent != now.silent {
 		return errors.Join(err, b.countStatement(who, now, layerCurrent, true), b.countStatement(who, was, layerCurrent, false))
@@ -174,8 +174,8 @@ func sourceSupportOf(st *statement) *sourceSupport {
 	return s
 }
 
-// expandSourceRecord gives the one statement of a source keys of its own, since there will be
-// another one.
+// expandSourceRecord moves the only statement of a source to keys of its own, because a second one is about to be
+// added.
 func (b *Batch) expandSourceRecord(who *agentOnSource, record *sourceRecord) error {
 	first := agentOnSource{who.question, who.source, record.agent}
 	record.kept = 1
@@ -252,8 +252,8 @@ func (b *Batch) readStatement(k []byte) (*statement, error) {
 	return &s, b.db.checkCorruption(err)
 }
 
-// removeStatement silences a claim for one of its signers: what the agent said before on the
-// source takes its place.
+// removeStatement stops counting a claim for one of its signers. What the agent said before on the source then
+// counts again.
 func (b *Batch) removeStatement(q seq, s *storedClaim, agent assertion.AgentID) error {
 	if agent.Ownerless() {
 		return nil
@@ -298,7 +298,7 @@ func (b *Batch) removeStatement(q seq, s *storedClaim, agent assertion.AgentID) 
 	return b.promoteNewestStatement(&who)
 }
 
-// removeOnlyStatement silences a claim of the only agent of a source that has given one value.
+// removeOnlyStatement is removeStatement for a source with one agent that has given one value.
 func (b *Batch) removeOnlyStatement(who *agentOnSource, record *sourceRecord, st *statement) error {
 	if record.only.order != st.order {
 		return b.readable.Delete(who.earlierKey(st), nil)
@@ -392,7 +392,7 @@ func (b *Batch) storeStatement(who *agentOnSource, st *statement, l statementLay
 		b.readable.Set(who.rankKey(st, l, byStated), nil, nil))
 }
 
-// deleteStatement ends what keep has begun.
+// deleteStatement reverses storeStatement.
 func (b *Batch) deleteStatement(who *agentOnSource, st *statement, l statementLayer) error {
 	var err error
 	if l == layerReplaced {
@@ -485,7 +485,7 @@ func (b *Batch) sourceSupport(who *agentOnSource, v valueID) (sourceSupport, err
 	return s, b.db.checkCorruption(err)
 }
 
-// supportWithout is a sourceSupport without a statement, whose key is gone already.
+// supportWithout returns a sourceSupport without one statement, whose keys are deleted already.
 func (b *Batch) supportWithout(who *agentOnSource, was sourceSupport, st *statement, l statementLayer) (sourceSupport, error) {
 	now := was
 	now.many.n--
@@ -504,7 +504,7 @@ func (b *Batch) supportWithout(who *agentOnSource, was sourceSupport, st *statem
 	return now, nil
 }
 
-// updateSums changes the support of a value by what a source adds to it.
+// updateSums replaces what a source has added to the support of a value by what it adds now.
 func (b *Batch) updateSums(who *agentOnSource, v valueID, was, now *sourceSupport, first *assertion.Claim) error {
 	if was.many.n == 0 && now.many.n == 0 {
 		return nil

@@ -63,7 +63,7 @@ func (h *head) textsNote() []byte {
 	return h.supportNote()
 }
 
-// noteTexts spares the next start the reading of every passage.
+// noteTexts records that the list of texts is complete, so that the next start need not read every passage.
 func (b *Batch) noteTexts() error {
 	if !b.db.writer.listsTexts || b.db.writer.head.format >= SliceFormat {
 		return nil

@@ -28,7 +28,7 @@ type View struct {
 	// end, unless it is 0, is the first log index that a view of the past does not know.
 	end uint64
 	sourceMemos
-	// pass is nil until a reader of many subjects asks for one, and family until then or the first Fork (pass.go).
+	// pass is nil until a reader of many subjects asks for one, and forkGroup until then or the first Fork (pass.go).
 	pass      *pass
 	forkGroup *forkGroup
 	// imported is nil unless the view cannot share what the DB remembers of imported sources.

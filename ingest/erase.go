@@ -43,7 +43,7 @@ func (w *Writer) Erase(ctx context.Context, req Request, what v1.EraseRequest) (
 	return answer, nil
 }
 
-// erasureRun is one erasure while it is planned and written.
+// erasureRun holds the state of one erasure while it is planned and written.
 type erasureRun struct {
 	config  *Config
 	by      Request

@@ -97,8 +97,8 @@ func (w *write) warnBatch(index uint64, claims []*assertion.Assertion, indexes [
 	})
 }
 
-// hintBatch says what has become of the claims of a batch that existed, once this node has applied
-// the batch; indexes are those of claims in results.
+// hintBatch adds to the results of a batch the present state of the claims that were stored already. It waits
+// until this node has applied the batch. indexes are those of claims in results.
 func (w *write) hintBatch(index uint64, claims []*assertion.Assertion, indexes []int, results []v1.BatchResult) {
 	existed := func(r v1.BatchResult) bool {
 		return r.Status == v1.StatusExists || r.Status == v1.StatusCosigned || r.Status == v1.StatusQuarantined

@@ -61,7 +61,7 @@ func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted
 // descriptions tell the content defence how the predicates of one request are described on this node.
 type descriptions struct {
 	*Writer
-	// The claims of a batch take turns among few predicates, so the latest answers are kept.
+	// The claims of a batch alternate between few predicates, so the latest answers are kept.
 	latest [8]struct {
 		predicate string
 		many      bool
@@ -90,8 +90,8 @@ func (d *descriptions) HasManyValues(predicate string) (many bool) {
 	return known.many
 }
 
-// leastTrusted is the signer of a claim whom the cluster trusts least: each of
-// them adds a voice.
+// leastTrusted returns the signer of a claim whom the cluster trusts least. Every signer adds a voice, so the
+// claim is inspected as that signer's.
 func leastTrusted(claim *assertion.Assertion, scores *trust.Scores) defense.Subject {
 	least := defense.Subject{Trust: math.Inf(1)}
 	for i := range claim.Signatures {

@@ -152,7 +152,8 @@ func (w *Writer) UndoDecision(ctx context.Context, req Request, undo *v1.UndoDec
 	return out, nil
 }
 
-// decisionsPerEntry is how many decisions go into one log entry. Earlier values may be longer than those that replaced them.
+// decisionsPerEntry is how many decisions go into one log entry. Earlier values may be longer than those that
+// replaced them.
 func decisionsPerEntry(decisions []assertion.ConditionalSettlement) (n int) {
 	for room := assertion.MaxSettlementsBytes; n < min(len(decisions), assertion.MaxSettlements) && room > 0; n++ {
 		d := &decisions[n]

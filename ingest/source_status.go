@@ -40,8 +40,9 @@ func (w *write) setStatus(status *assertion.SourceStatus) (*v1.AssertResponse, e
 	return answer, nil
 }
 
-// applyStatusToTexts undoes or redoes the updates of a source's texts. It comes before the status, so that the import
-// of an export finds it done. The node signs with a key that it discards, since only the authority counts.
+// applyStatusToTexts undoes or redoes the updates that a source's texts have made. These records are written
+// before the status, so that the import of an export finds them done. The node signs them with a key that it
+// discards, since only the authority counts.
 func (w *write) applyStatusToTexts(status *assertion.SourceStatus) error {
 	_, key, err := ed25519.GenerateKey(nil)
 	for cursor, more := "", true; more && err == nil; more = cursor != "" {

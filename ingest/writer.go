@@ -125,7 +125,7 @@ type TimeLimit interface {
 	Start() context.Context
 }
 
-// write is one request while it is taken in.
+// write holds the state of one request while it is processed.
 type write struct {
 	*Writer
 	Request

@@ -8,8 +8,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// bundle is the statements that one statement stands for (weigh_bundles.go). They have its value,
-// source class and stance, and its claim is the newest of theirs.
+// bundle is a group of alike statements that the rules treat as one (weigh_bundles.go). They share a value, a
+// source class and whether they deny. The statement that represents them has the newest of their claims.
 type bundle struct {
 	members   []member // newest first, by their own dates
 	strongest *entry

@@ -53,7 +53,7 @@ func (r *Rules) joinerWith(ties *tieTable, g Grouping, version int) func([]asser
 	}
 }
 
-// valueJoiner is values on the way to be joined.
+// valueJoiner works out which values of a question count as one.
 type valueJoiner struct {
 	// candidates are those that count for themselves so far, the strongest first, with
 	// the support of what counts for them.
@@ -214,7 +214,7 @@ func (j *valueJoiner) merge() {
 	j.ties.rank(j.candidates)
 }
 
-// positions returns for each value the place of the one that it counts for.
+// positions returns for each value the index of the one that it counts for.
 func (j *valueJoiner) positions(values []assertion.ValueTally) []int {
 	var at few.Map[assertion.ObjectValue, int]
 	for i := range values {

@@ -40,12 +40,12 @@ func (in Input) Without(drops func(*assertion.Claim) bool) (out Input, dropped i
 	return in, dropped
 }
 
-// remainingConfidence is what is left of the confidence in a claim.
+// remainingConfidence is a claim's confidence after decay.
 func (in *Input) remainingConfidence(c *assertion.Claim) float64 {
 	return c.Confidence * in.decayFactor(c)
 }
 
-// decayFactor is the part of its confidence that a claim's age has left.
+// decayFactor is the part of a claim's confidence that remains at its age, from 0 to 1.
 func (in *Input) decayFactor(c *assertion.Claim) float64 {
 	if in.Version < RulesV2 {
 		return c.SourceClass.EffectiveConfidence(1, c.Timestamp, in.At)

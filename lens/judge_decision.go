@@ -207,8 +207,8 @@ func (j *judge) addedSince(whole []shownValue, index uint64) bool {
 	})
 }
 
-// judgeRest completes a judgement whose first values are decided, while the others have the verdicts of
-// their evidence. It is never calmer than Settled, since the decided values may have rivals.
+// judgeRest completes a judgement whose first values are decided, while the others keep the verdicts of their
+// evidence. Its verdict is never stronger than Settled, since the decided values may have rivals.
 func (j *judge) judgeRest(out *Judgement, decided int, why string) {
 	out.Reason = "A reviewer has decided on " + j.quoteSome(out.Shown[:decided]) + "." + why
 	var contested []Value

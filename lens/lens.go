@@ -76,7 +76,7 @@ type Input struct {
 	// overtaken by one of updates, or held in a period that has ended.
 	statements, replaced, overtaken, ended []statement
 	updates                                []update
-	// ties are the standings of the values that count.
+	// ties has what the tie rule knows of the values that count.
 	ties *tieTable
 	// preferable are those of the preferred sources, if the input is from sums.
 	preferable []statement

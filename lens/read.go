@@ -124,7 +124,7 @@ func unstated(t *assertion.Tally, stands map[assertion.ObjectValue]assertion.Obj
 	return values
 }
 
-// withJoinedValues are claims with the values that theirs count for.
+// withJoinedValues returns claims in which each value is replaced by the one that it counts for.
 func withJoinedValues(claims []*assertion.Claim, stands map[assertion.ObjectValue]assertion.ObjectValue) []*assertion.Claim {
 	if len(stands) == 0 {
 		return claims

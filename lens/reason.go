@@ -157,7 +157,7 @@ func (j *judge) ruledOut(value assertion.ObjectValue) string {
 	return j.quote(value) + " is ruled out" + j.whyContestEnded(value, j.denialsOf(value), lost) + "."
 }
 
-// whyOutvoted is the ground, after a space, on which a value was outvoted.
+// whyOutvoted is the reason, with a space in front, why a value was outvoted.
 func (j *judge) whyOutvoted(c *Candidate) string {
 	if j.values.many && j.denials[c.Object] != lost && len(j.none) > 0 {
 		return " " + j.whyWinnerLeads(j.in, &j.none[0], c, `for "none"`)

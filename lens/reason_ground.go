@@ -55,7 +55,7 @@ func (j *judge) whyWinnerLeads(in *Input, winner, loser *Candidate, whose string
 	return "by the tie rule"
 }
 
-// byScore is the ground under a lens that does not rank by support or by single claims.
+// byScore is the reason under a lens that does not rank by support or by single claims.
 func (j *judge) byScore(in *Input, winner, loser *Candidate, whose string) string {
 	switch j.lens.(type) {
 	case votes:
@@ -124,7 +124,7 @@ func (in *Input) confidenceOf(c *Candidate) float64 {
 	return 0
 }
 
-// whyContestEnded is the ground, after a space, on which a value wins or loses against some statements.
+// whyContestEnded is the reason, with a space in front, why a value wins or loses against some statements.
 // It is empty if the contest does not end as expected.
 func (j *judge) whyContestEnded(value assertion.ObjectValue, against []statement, expected contestResult) string {
 	switch result, in, r := j.rankAgainst(value, against); {

@@ -29,7 +29,7 @@ type Resolution struct {
 // Winner too, but that neither holds nor has any voices.
 func (r *Resolution) supported() bool { return r.Winner != nil && r.Winner.Voices > 0 }
 
-// setReason gives the lens's reason, unless the judgement has given one that is truer.
+// setReason sets the lens's reason for the answer, unless the judgement has set a more accurate one.
 func (r *Resolution) setReason(format string, values ...any) {
 	if r.Explanation.Decision == "" {
 		r.Explanation.Decision = fmt.Sprintf(format, values...)

@@ -44,7 +44,7 @@ type answerGroup struct {
 func (in *Input) Stances() (stances []Stance) {
 	positions, numbers := map[assertion.Hash]int{}, map[side]int{}
 	var sides []side
-	var says [][]int // by stance, as places in sides
+	var says [][]int // by stance, as indexes in sides
 	for _, s := range slices.Concat(in.unbundle(in.statements), in.unbundle(in.overtaken)) {
 		source := in.sourceOf(s.claim)
 		at, known := positions[source]
@@ -70,7 +70,7 @@ func (in *Input) Stances() (stances []Stance) {
 	return stances
 }
 
-// answerGroupsOf returns the camp of each answer.
+// answerGroupsOf returns the group of each answer.
 func answerGroupsOf(answers [][]int, sides []side) []*answerGroup {
 	of, byAnswer := make([]*answerGroup, len(answers)), map[string]*answerGroup{}
 	for i, answer := range answers {

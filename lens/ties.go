@@ -63,13 +63,13 @@ func (s *tieInfo) add(r *Rules, edition *assertion.ImportStep, date uint64) {
 	}
 }
 
-// tieTable is nil if no source has an edition. The candidates then have all that the tie rule needs.
-// They are worked out on first use, since most questions have only one value.
+// tieTable has the tieInfo of each value. It is filled on first use, since most questions have only one value. It
+// is nil if no source has an edition, because the candidates then have all that the tie rule needs.
 type tieTable struct {
 	statements []statement
 	editions   map[assertion.Hash]*assertion.Recorded[*assertion.ImportStep]
 	names      map[assertion.Hash]string
-	once       sync.Once // the copies of an Input share its standings
+	once       sync.Once // the copies of an Input share its tieTable
 	bySide     *few.Map[side, tieInfo]
 }
 
@@ -80,7 +80,7 @@ func (in *Input) tieTableOf(statements []statement) *tieTable {
 	return &tieTable{statements: statements, editions: in.Rules.Editions, names: in.Rules.SourceNames}
 }
 
-// at returns the standing of a side, which is zero if no current claim takes it.
+// at returns the tieInfo of a side, which is zero if no current claim takes that side.
 func (t *tieTable) at(s side) tieInfo {
 	if t == nil {
 		return tieInfo{}
@@ -109,7 +109,7 @@ func (t *tieTable) compute() {
 	}
 }
 
-// of returns the standing of a value, or else of its denials. A value that only held before has none.
+// of returns the tieInfo of a value, or else that of its denials. A value that only held before has none.
 func (t *tieTable) of(c *Candidate) (s tieInfo, current bool) {
 	for _, denies := range [...]bool{false, true} {
 		s = t.at(side{c.Object, denies})
@@ -146,7 +146,7 @@ func (t *tieTable) order(values []Candidate) {
 	})
 }
 
-// sortTies puts right the order of ranked values wherever alike does not tell neighbours apart.
+// sortTies applies the tie rule to each run of ranked values that alike does not tell apart.
 func (t *tieTable) sortTies(ranked []Candidate, alike func(a, b *Candidate) bool) []Candidate {
 	for rest := ranked; t != nil && len(rest) > 1; {
 		run := sorted.Leading(rest, alike)

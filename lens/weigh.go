@@ -84,7 +84,7 @@ type statement struct {
 
 func newestStatementFirst(a, b statement) int { return assertion.NewestFirst(a.claim, b.claim) }
 
-// voiceID is one voice.
+// voiceID identifies one voice: a source, or an agent on a source if the reader counts agents.
 type voiceID struct {
 	source assertion.Hash
 	agent  assertion.AgentID // zero unless agents are voices

@@ -37,7 +37,8 @@ type speakerState struct {
 	newest          *entry // of those that hold
 	entries         int32
 	denies, hasList bool
-	// hasRows says that it may have rows of one file under different names or periods. last is the entry that the survey saw last.
+	// hasRows says that it may have rows of one file under different names or periods. last is the entry that
+	// scanEntries saw last.
 	hasRows bool
 	last    *entry
 	// The speaker has given the value of newest since then. Its readings are gone through
@@ -46,9 +47,9 @@ type speakerState struct {
 	since, reading uint64
 }
 
-// bundles are those of one fate, in the order of their newest members.
+// bundles collects either the current or the replaced bundles of a question, in the order of their newest members.
 type bundles struct {
-	byKind  []int32 // one more than the place in members
+	byKind  []int32 // one more than the index in members
 	members [][]member
 	// room, if not nil, is how many members to expect of each kind.
 	room []int32
@@ -78,7 +79,7 @@ func (b *bundles) appendTo(statements []statement) []statement {
 	return statements
 }
 
-// bundled is timely for prepared claims. It also puts the bundles of replaced statements into in.replaced.
+// bundled is statementsInPeriod for prepared claims. It also puts the bundles of replaced statements into in.replaced.
 func (in *Input) bundled() (timely []statement) {
 	p := in.prepared
 	b := bundler{

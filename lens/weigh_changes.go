@@ -70,7 +70,8 @@ func (in *Input) latestReadings(timely, current []statement) []statement {
 	return kept
 }
 
-// tooUnsureToReplace reports whether a statement is too unsure to replace what another agent has read in the same source.
+// tooUnsureToReplace reports whether a statement is too unsure to replace what another agent has read in the same
+// source.
 func (in *Input) tooUnsureToReplace(s, earlier *statement) bool {
 	return in.Version >= RulesV4 && s.agent != earlier.agent && isGuess(s.claim.Confidence, earlier.claim.Confidence)
 }

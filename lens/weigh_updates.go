@@ -20,7 +20,7 @@ const (
 	undated                    // it is in its source's edition, whose date may be a mere file time
 )
 
-// dateOriginOf is the dating of what an agent says in a claim. The edition may be nil.
+// dateOriginOf says where the date of an agent's claim comes from. The edition may be nil.
 func dateOriginOf(edition *assertion.Recorded[*assertion.ImportStep], c *assertion.Claim, agent assertion.AgentID) dateOrigin {
 	switch {
 	case !assertion.Covers(edition, c), agent != c.Keys.Voice(edition.Entry.AgentID):
@@ -31,7 +31,8 @@ func dateOriginOf(edition *assertion.Recorded[*assertion.ImportStep], c *asserti
 	return undated
 }
 
-// recencyInfo is when and how surely something was last said, and since when its source says it.
+// recencyInfo says when something was last stated and with what confidence, and since when its source has stated
+// it.
 type recencyInfo struct {
 	at, since int64
 	sure      float64
@@ -73,6 +74,7 @@ type update struct {
 	ended bool
 }
 
+// updateContent is what an update says, apart from when and how confidently.
 type updateContent struct {
 	side
 	list  string

@@ -49,12 +49,11 @@ func (v clockVerdict) far() bool { return isFar(v.ahead) }
 
 func isFar(ahead time.Duration) bool { return ahead.Abs() > clockBound }
 
-// judgeClocks finds the cluster's time from the clocks of the voters that are known,
-// each given as its distance from this node's. It is their median, if more than half
-// of all voters are near it. Where too few are known or agree, the log is a witness,
-// since its time came from a majority: a clock that is behind it is wrong. Of the
-// others the earliest counts. A time that is too early is corrected with the clock that
-// it came from; one that is too late stays in the log until real time has caught up.
+// judgeClocks finds the cluster's time from the known clocks of the voters, each given as its distance from this
+// node's. If more than half of all voters are near the median, that is the time. Otherwise the clocks that are
+// behind the log's time are ruled out, since that time came from a majority, and the earliest of the others
+// counts. The earliest is the safer choice: a time that is too early is corrected together with its clock, but one
+// that is too late stays in the log until real time has caught up.
 func judgeClocks(voters int, clocks []time.Duration, logTime func() time.Duration) clockVerdict {
 	if len(clocks) == 0 {
 		return clockVerdict{}
@@ -92,9 +91,9 @@ type peerClocks struct {
 	readings map[string]clockReading // by member
 }
 
-// clockReading is what a clock said, and when that was by this process's monotonic
-// clock, which nobody sets. So it tells also what the clock says later, while its node
-// is away, and whatever becomes of this node's own.
+// clockReading is the time that another node reported, and when it did so by this process's monotonic clock.
+// Nobody can set that clock. So the other node's time can be worked out later too, even while that node is away or
+// after this node's wall clock has jumped.
 type clockReading struct{ clock, at time.Time }
 
 func (c *peerClocks) note(id string, r clockReading) {
@@ -148,8 +147,8 @@ func (n *Node) commonTime() time.Time {
 	return now
 }
 
-// checkClocksOnce makes a leader that has just started ask for the others' clocks before it
-// writes its first command: what it dates wrongly stays in the log.
+// checkClocksOnce makes a new leader ask for the others' clocks before it writes its first command, because a
+// wrong date would stay in the log.
 func (n *Node) checkClocksOnce() {
 	term := n.raft.CurrentTerm()
 	if n.clocks.checkedInTerm.Load() == term || n.raft.State() != raft.Leader {
@@ -276,7 +275,7 @@ func (n *Node) clockOf(id string) (ahead time.Duration, known bool) {
 	return ahead + v.ahead, known
 }
 
-// checkMemberClock refuses a member whose clock is known to be far off for the leadership.
+// checkMemberClock refuses to make a member the leader if its clock is known to be far off.
 func (n *Node) checkMemberClock(id string) error {
 	if ahead, known := n.clockOf(id); known && isFar(ahead) {
 		return fmt.Errorf("%w: the clock of %s is %v from the cluster's time: run NTP there, or choose another node", cluster.ErrMembership, identity.NameOf(id), ahead.Abs().Round(time.Second))

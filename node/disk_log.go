@@ -149,7 +149,8 @@ func (l logForRaft) checkFilesExist(err error) error {
 	return l.n.disk.Confirm()
 }
 
-// exitIfStopping ends the goroutine if a write failed while the node stops.
+// exitIfStopping ends raft's goroutine if a write has failed while the node stops. Raft would end the whole
+// process.
 func (l logForRaft) exitIfStopping(err error) error {
 	if err != nil && l.n.disk.Stopped() {
 		runtime.Goexit()
@@ -157,8 +158,8 @@ func (l logForRaft) exitIfStopping(err error) error {
 	return err
 }
 
-// restartIfEntryNeeded tells whether an entry that turned out to be damaged is held by no snapshot. Then
-// the node starts over, which repairs its log.
+// restartIfEntryNeeded reports whether no snapshot covers a damaged entry. In that case it restarts the node,
+// which repairs its log.
 func (n *Node) restartIfEntryNeeded(entry uint64, damage error) bool {
 	n.countDamage(damagedLog)
 	if begins, _, err := n.newestSnapshot(); err == nil && entry <= begins {

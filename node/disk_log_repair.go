@@ -14,11 +14,11 @@ import (
 	"github.com/stemedb/stemedb/node/recovery"
 )
 
-// Entries that the disk has damaged are no shorter log: the member has acknowledged them.
-// Those that the state holds are not needed, once there is a snapshot of it. Others are
-// cut off with all that follows, and the member owes them until it has them of a leader.
+// A log with damaged entries must not be taken for a shorter log, because the member has acknowledged them.
+// Entries that the state has applied are not needed once there is a snapshot of it. Any other damaged entry is cut
+// off with all that follows, and the member records a logDeficit until it has got them from a leader again.
 
-// logInspection is what there is of a log, and what the disk has damaged of it.
+// logInspection says which entries the log has, and which of them the disk has damaged.
 type logInspection struct {
 	snapshotIndex uint64      // last entry of the newest snapshot
 	first, last   uint64      // entries that the log has

@@ -189,7 +189,7 @@ func damageEntry(t *testing.T, cfg *Config, text string) {
 }
 
 // A log is repaired so that raft can go on: what was applied needs no entries, and what is
-// missing after that is owed.
+// missing after that is recorded as a deficit.
 func TestARepairedLogHasWhatTheStateLacks(t *testing.T) {
 	const last = 60
 	at := func(address string) raft.Configuration {

@@ -20,8 +20,8 @@ import (
 
 var errHasPeers = errors.New("the data directory belongs to a cluster of several nodes: run it with `stemedb serve`, and connect to its URL")
 
-// partialDataError is the error of a data directory of which only a part is there, or parts
-// that do not belong together. It has no promise that could be kept.
+// partialDataError says that a data directory is incomplete, or has parts that do not belong together. The node
+// then cannot know what it has voted for or acknowledged.
 type partialDataError struct {
 	reason string
 	// peers says that the node knows of other members, asked that a recovery has begun.

@@ -55,7 +55,7 @@ func (n *Node) openCommitted() error {
 	return n.committed.MakeReliable(applied)
 }
 
-// markNotRecovered makes this node answer nothing that may be older than what it has served.
+// markNotRecovered makes this node refuse every read that may be older than what it has served before.
 func (n *Node) markNotRecovered(reason error) {
 	err := fmt.Errorf("%w: %w", cluster.ErrRecovering, reason)
 	n.notRecovered.Store(&err)
@@ -87,8 +87,8 @@ func (n *Node) notServing() error {
 	return n.oldDataErr()
 }
 
-// checkLogComplete wraps ErrRecovering while this member has no state, or less than it promised: then
-// it answers no read of any level.
+// checkLogComplete wraps ErrRecovering while this member has no state, or lacks entries that it has acknowledged.
+// It then answers no read of any level.
 func (n *Node) checkLogComplete() error {
 	if err := n.fsm.Incomplete(); err != nil {
 		return fmt.Errorf("%w: %w", cluster.ErrRecovering, err)
@@ -174,7 +174,8 @@ func (n *Node) replayWithLeader() error {
 	}
 }
 
-// commitRecordingFSM notes that entries are committed before it applies them.
+// commitRecordingFSM records on disk that entries are committed before it applies them, so that a restart knows
+// how much to replay.
 type commitRecordingFSM struct {
 	*fsm.FSM
 	committed   *raftlog.Committed

@@ -123,10 +123,9 @@ func (n *Node) snapshot(ctx context.Context) (MemberResponse, error) {
 	return response, nil
 }
 
-// snapshotGuard is raft's transport with a look at the snapshots that leaders send. Raft
-// installs whatever comes and empties its log: an older snapshot, of a leader that
-// counts a follower for further behind than it is or one that was long under way,
-// would undo what the follower has acknowledged.
+// snapshotGuard wraps raft's transport, and checks the snapshots that leaders send. Raft installs any snapshot and
+// empties its log, so an outdated one would undo entries that the follower has acknowledged. Such a snapshot comes
+// if the transfer took long, or if the leader takes the follower to be further behind than it is.
 type snapshotGuard struct {
 	*transport.RaftTransport
 
@@ -136,8 +135,7 @@ type snapshotGuard struct {
 	drains   sync.WaitGroup
 }
 
-// interceptRPC answers in raft's place if the call brings a snapshot that must not be
-// installed.
+// interceptRPC answers a call instead of raft if it brings a snapshot that must not be installed.
 func (t *snapshotGuard) interceptRPC(call raft.RPC) bool {
 	request, ok := call.Command.(*raft.InstallSnapshotRequest)
 	if !ok {

@@ -124,7 +124,7 @@ func (n *Node) watchSpace() {
 }
 
 // judgeSpace says what writes are to be refused with, given the disk of this node
-// and how often in a row it has failed to hand over. An heir is named if this node
+// and how often in a row it has failed to hand over. A successor is named if this node
 // leads and is low on space and that one is not.
 func (n *Node) judgeSpace(own disk.View, failures int) (successor raft.Server, handOver bool, refusal error) {
 	if !n.leads() {

@@ -179,7 +179,7 @@ func TestALeaderWithLittleSpaceHandsOver(t *testing.T) {
 	if _, err := leader.ChangeMembers(t.Context(), MemberRequest{Action: "transfer", NodeID: low.id}); !errors.Is(err, cluster.ErrMembership) {
 		t.Errorf("a transfer to a node with little space: %v, want ErrMembership", err)
 	}
-	for _, n := range c.nodes { // whoever leads, the heir is one with space
+	for _, n := range c.nodes { // whoever leads, the successor is one with space
 		successor, found := n.bestSuccessor()
 		if !found || string(successor.ID) == low.member || string(successor.ID) == n.member {
 			t.Errorf("the heir of %s is %s", n.id, successor.ID)

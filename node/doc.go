@@ -118,7 +118,7 @@
 //     member or has promised itself to the founding of a cluster, and until it has asked the others
 //     once what they remember of it.
 //   - A log entry that raftlog finds damaged is neither sent nor taken for the end of the log. If
-//     the log is cut off at the damage, the member owes the rest and must catch up before it votes.
+//     the log is cut off at the damage, the member lacks the rest and must catch up before it votes.
 //   - A snapshot from the leader is installed only if it brings something new. Otherwise raft would
 //     replace the state with an older one and empty the log, including acknowledged entries. If the
 //     node has the snapshot's last entry, it tells the leader to continue after it. If it has

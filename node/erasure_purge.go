@@ -246,7 +246,7 @@ func (p *purge) rewriteLog(ctx context.Context) error {
 		return errors.Join(err, errors.New("no snapshot covers the erasure"))
 	}
 	p.awaitFollowers(ctx, covered)
-	// A member that owes nothing has every committed entry of the logs that it once cut off.
+	// A member without a logDeficit has every committed entry of the logs that it once cut off.
 	damaged, err := recovery.DamagedLogs(p.cfg.DataDir)
 	for _, folder := range damaged {
 		p.log.Warn("removing a damaged raft log that may hold erased content", "folder", folder)

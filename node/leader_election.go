@@ -36,9 +36,9 @@ func (n *Node) watchLeaderProcess() {
 	}
 }
 
-// campaignIfLeaderDied makes this node a candidate in place of a leader whose connection has
-// ended, unless the leader turns out to live, another node takes over, or another
-// one should. ctx ends with the leader's successor.
+// campaignIfLeaderDied makes this node a candidate after its connection to the leader has ended. It does nothing
+// if the leader turns out to be alive, if another node takes over, or if another one is better suited. ctx ends
+// when there is a new leader.
 func (n *Node) campaignIfLeaderDied(ctx context.Context, leader raft.Server, cause error) {
 	silence := n.silenceLimit()
 	deadline := time.After(n.cfg.HeartbeatTimeout) // from there on raft sees to it
@@ -66,8 +66,8 @@ func (n *Node) campaignIfLeaderDied(ctx context.Context, leader raft.Server, cau
 	}
 }
 
-// silenceLimit is how long a follower hears nothing of a leader that has ended before it
-// acts: raft's heartbeats come at least every fifth of the timeout.
+// silenceLimit is how long a follower must have heard nothing from the leader before it acts. Raft's heartbeats
+// come at least every fifth of the timeout.
 func (n *Node) silenceLimit() time.Duration { return 3 * n.cfg.HeartbeatTimeout / 10 }
 
 // leaderSilence is for how long this node has heard nothing of a leader.
@@ -99,8 +99,8 @@ func (c candidate) before(other candidate) bool {
 	return c.id < other.id
 }
 
-// pollVoters asks the other voters, and whether the leader's process answers after
-// all.
+// pollVoters asks the other voters whether they still hear the leader, and checks whether the leader's process
+// answers after all.
 func (n *Node) pollVoters(ctx context.Context, leader raft.Server) (others []candidate, lives bool) {
 	ctx, cancel := context.WithTimeout(ctx, n.silenceLimit())
 	defer cancel()
@@ -170,8 +170,8 @@ func shouldStand(own candidate, others []candidate, lives bool, config []raft.Se
 	return yes
 }
 
-// campaign makes raft stand for election at once: the message that a leader sends
-// to the heir that it chose, from the heir itself.
+// campaign makes raft stand for election at once. It does so by sending this node the message with which a leader
+// hands over to its successor.
 func (n *Node) campaign(leader raft.Server, cause error) {
 	n.log.Info("the leader's process has ended: standing for election", "leader", identity.NameOf(leader.ID), "error", cause)
 	self := raft.RPCHeader{ProtocolVersion: raft.ProtocolVersionMax, ID: []byte(n.member), Addr: []byte(n.address)}

@@ -56,7 +56,7 @@ func TestALeaderThatLivesIsNotSucceeded(t *testing.T) {
 		return lives && len(others) == 1 && !others[0].silent && others[0].last == follower.raft.LastIndex()
 	})
 	for _, n := range c.up() {
-		patient(t, n) // or the survey meets their election
+		patient(t, n) // or the poll meets their election
 	}
 	c.halt(c.number(leader))
 	waitFor(t, func() bool {

@@ -135,7 +135,7 @@ func (n *Node) bestSuccessor() (successor raft.Server, found bool) {
 	return successor, found
 }
 
-// handOver hands the leadership over, for the reason given, and tells whether the heir
+// handOver hands the leadership over, for the reason given, and tells whether the successor
 // leads now.
 func (n *Node) handOver(successor raft.Server, why string) bool {
 	// This node stores its vote before it hears who has won.

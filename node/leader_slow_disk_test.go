@@ -45,7 +45,7 @@ func TestALeaderWithSlowSyncsHandsOverOnce(t *testing.T) {
 	}
 	mustHold(t, successor, cluster.Consistency{}, hashes)
 
-	// The heir has heard of the handover, which keeps it from making the next one.
+	// The successor has heard of the handover, which keeps it from making the next one.
 	waitFor(t, func() bool { return successor.syncs.report().SinceHandover > 0 })
 	// If it stops, it passes over the slow voter.
 	waitFor(t, func() bool {

@@ -13,10 +13,9 @@ import (
 	"github.com/stemedb/stemedb/transport"
 )
 
-// memberAddresses are the addresses at which members answered last. raft's configuration has
-// those at which they joined, and changes by an entry in the log: when most members
-// have new addresses, there is no leader who could write one until they find each
-// other.
+// memberAddresses are the addresses at which the members last answered. Raft's configuration has those at which
+// they joined, and only a log entry can change it. If most members have moved, there is no leader to write that
+// entry until they have found each other.
 type memberAddresses struct {
 	mu sync.Mutex
 	at map[raft.ServerID]string
@@ -59,8 +58,8 @@ func (n *Node) addressOf(s raft.Server) string { return string(n.reachedAt(s.ID,
 // twinMemory is for how long a process counts as running after it was heard from.
 const twinMemory = 3 * joinedInterval
 
-// memberProcesses are those that this node has heard from, by member: a copy of a machine
-// that runs alongside the original has the same id.
+// memberProcesses are the processes that this node has heard from, by member. A member can have two if a copy of
+// its machine runs beside the original.
 type memberProcesses struct {
 	mu    sync.Mutex
 	heard map[string][]memberProcess
@@ -100,8 +99,8 @@ func (p *memberProcesses) note(r transport.HelloRequest, now time.Time) (twin st
 // ErrTwin means that another process runs the same member.
 var ErrTwin = errors.New("another process runs the same member of the cluster")
 
-// stopIfDuplicate ends this process if another one at an address runs the same member and
-// has done so for longer: both would promise things that the other does not know of.
+// stopIfDuplicate ends this process if another one runs as the same member and has done so for longer. Each would
+// otherwise cast votes and acknowledge entries that the other does not know of.
 func (n *Node) stopIfDuplicate(ctx context.Context, at string) {
 	hello, err := n.client.Hello(ctx, at, n.greeting())
 	if err != nil || hello.Of() != n.member || hello.Process == n.process || hello.Process == 0 {

@@ -25,13 +25,12 @@ import (
 // bootstraps only in the first half of it.
 const promiseTTL = 30 * time.Second
 
-// bootstrapPromise is what makes two bootstraps with a common member impossible: a
-// stateless node promises itself to one proposer at a time, and a proposer
-// needs the promise of every member of the configuration that it writes. It is on
-// disk before it is given, so that a restart does not break it, and ends only when the
-// proposer itself says, after promiseTTL, that it has founded nothing. It is made to a
-// member, not to a name: a proposer that comes back without its data does not know what it
-// has founded. Nothing was committed then if none of the others has anything.
+// bootstrapPromise keeps a node from founding two clusters at once. A node without state promises itself to one
+// proposer at a time, and a proposer needs the promise of every member of the configuration that it writes. The
+// promise is stored before it is given, so that a restart does not break it. It ends only when the proposer says,
+// after promiseTTL, that it has founded nothing. It is given to a member id and not to a name, because a proposer
+// that returns without its data does not know what it has founded. In that case nothing was committed if none of
+// the others has any data.
 type bootstrapPromise struct {
 	mu       sync.Mutex
 	logs     raft.StableStore

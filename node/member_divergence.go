@@ -25,7 +25,7 @@ import (
 // this node answers nothing and changes nothing: what it has may be the last copy. Then it
 // sets its data aside and joins anew.
 
-// divergenceState is whether this node's history is that of the cluster.
+// divergenceState records whether this node's history differs from the cluster's.
 type divergenceState struct {
 	differs atomic.Bool // something was found; every read and write asks, and needs no lock for that
 
@@ -69,8 +69,8 @@ func (h *divergenceState) wait(what string) (news bool) {
 	return news
 }
 
-// checkServing says why this node serves nothing although it runs: it was removed, or has
-// another history than the cluster.
+// checkServing returns why this node serves nothing although it runs: it was removed, or its history differs from
+// the cluster's. Otherwise it returns nil.
 func (n *Node) checkServing() error { return errors.Join(n.removal.err(), n.divergence.err()) }
 
 // markDiverged makes the node stop answering and leading. The first reason stays, unless only

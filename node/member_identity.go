@@ -100,8 +100,7 @@ func (n *Node) hasMemberIDs() bool {
 	return false
 }
 
-// knownMemberID is this node's id among the members for whoever may ask before it is
-// known; it is "" then.
+// knownMemberID is this node's member id, or "" while that is not known yet. Any goroutine may call it.
 func (n *Node) knownMemberID() string {
 	if !n.memberKnown.Load() {
 		return ""
@@ -127,8 +126,8 @@ func (n *Node) leadsAt() (address string, id raft.ServerID, found bool) {
 // isNewcomer tells whether this node was never a member, as far as it has seen.
 func (n *Node) isNewcomer() bool { return n.identityFile.Get().Newcomer }
 
-// checkHasClusterData says for what a node waits that belongs to a cluster and has no data of it; nil if
-// it has some.
+// checkHasClusterData returns an error if this node belongs to a cluster but has none of its data. The error says
+// what the node waits for.
 func (n *Node) checkHasClusterData() error {
 	id := n.ClusterID()
 	if id == "" || n.hasState() {
@@ -147,9 +146,9 @@ func (n *Node) checkHasClusterData() error {
 // that it lives.
 const goneTimeout = 2 * time.Second
 
-// removeFormerMember removes the members of the same name as a newcomer: a node that lost its disk
-// comes back as another member, and the one that it was will never answer again. It is
-// refused while that one answers, or where the rest could not go on without it.
+// removeFormerMember removes the members that have the same name as a newcomer. A node that has lost its disk
+// returns under a new member id, and its former one will never answer again. The removal is refused while the
+// former member answers, or if the others would have no quorum.
 func (n *Node) removeFormerMember(ctx context.Context, newcomer transport.JoinRequest) error {
 	for _, s := range n.servers() {
 		if identity.NameOf(s.ID) != newcomer.NodeID || string(s.ID) == newcomer.Of() {

@@ -25,11 +25,12 @@ import (
 // memberProgress is how far a process of a member had come.
 type memberProgress = transport.Memory
 
-// rememberInterval is how often the memories are written. A crash of the machine may
+// rememberInterval is how often the progress of the members is written. A crash of the machine may
 // lose what was written last: that needs a second fault to matter.
 const rememberInterval = time.Second
 
-// progressStore are those of this node, by member.
+// progressStore remembers how far each other member had come, so that one which returns with an older disk can be
+// told.
 type progressStore struct {
 	saving  sync.Mutex // held while the file is written
 	mu      sync.Mutex
@@ -139,8 +140,8 @@ func replaceFile(path string, content []byte) error {
 	return nil
 }
 
-// keepSavingProgress keeps what is known of the others until the node stops. A disk that hangs
-// holds up this loop alone.
+// keepSavingProgress writes the progressStore to disk until the node stops. If the disk hangs, only this loop
+// waits.
 func (n *Node) keepSavingProgress() {
 	for range timing.NowAndTicks(n.ctx, n.cfg.SyncInterval) {
 		if err := n.progress.save(n.memberSet(), n.files); err != nil && n.files.Lost() == nil {
@@ -181,8 +182,8 @@ func (n *Node) compareRememberedProgress(p peer) error {
 	return nil
 }
 
-// startState is what this member had when its process started, and how many had been
-// started before, this one included.
+// startState is where this member's log ended when its process started, and how often the member has been started,
+// this time included.
 type startState struct {
 	logPosition logPosition
 	starts      atomic.Uint64

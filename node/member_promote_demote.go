@@ -165,9 +165,9 @@ func (n *Node) updateHold(i *identity.Identity) {
 // nonVoter tells whether this node is not to become a voter.
 func (n *Node) nonVoter() bool { return n.cfg.NonVoter || n.identityFile.Get().Held }
 
-// guardedRaft is raft as the autopilot may change it. The autopilot decides by gossip and by a
-// picture of the members that may be some seconds old. Here each change is checked again, with
-// the members locked, against the current configuration and against what the member says now.
+// guardedRaft is the raft that the autopilot is given. The autopilot decides by gossip, and by a view of the
+// members that may be some seconds old. So each of its changes is checked again here, with the members locked,
+// against the current configuration and against what the member says now.
 type guardedRaft struct {
 	*raft.Raft
 

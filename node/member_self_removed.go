@@ -14,7 +14,7 @@ import (
 // members only. So a node that was removed and added again does not believe one
 // that has heard of the removal only.
 
-// removalState is whether this node was removed from the cluster.
+// removalState records whether this node was removed from the cluster.
 type removalState struct{ reason atomic.Pointer[string] }
 
 // err wraps ErrRemoved, nil while the node was not removed.

@@ -16,12 +16,11 @@ import (
 	"github.com/stemedb/stemedb/transport"
 )
 
-// raft is safe as long as a voter remembers its votes and the entries that it has
-// acknowledged. A disk may forget: an older copy of it is put back, or damaged entries
-// were cut off. The gate keeps a member that has less than it promised from taking
-// part in elections and from following a leader of a term that it had left, until its
-// log has caught up. What it promised, its own disk says as far as it knows
-// (StemeDBOwes), and the other members, who remember how far each had come.
+// Raft is safe as long as a voter remembers its votes and the entries that it has acknowledged. But a disk can
+// lose them: somebody puts back an older copy of it, or damaged entries are cut off. The gate keeps such a member
+// out of elections, and from following the leader of a term that it had left, until its log has caught up. The
+// member learns what it lacks from its own disk (raftlog.KeyOwes), and from the other members, who remember how
+// far each had come.
 //
 // A member that forgot its term could vote twice in one, or lead in it again and write
 // other entries under the same index and term, which raft takes for the same entries. So
@@ -46,11 +45,11 @@ func (t logPosition) String() string {
 	return fmt.Sprintf("log index %d of term %d", t.Index, t.Term)
 }
 
-// logDeficit records that a member has lost log entries which it had acknowledged. Until its log has reached Tip
+// logDeficit records that a member has lost log entries which it had acknowledged. Until its log has reached Position
 // again, it must not vote, or it could help to elect a leader that lacks committed entries.
 type logDeficit struct {
 	Position logPosition `json:"tip"`
-	// Leader says that more than Tip may have been promised: the member must have what
+	// Leader says that more than Position may have been promised: the member must have what
 	// a leader knows to be committed.
 	Leader bool   `json:"leader,omitempty"`
 	Why    string `json:"why"`
@@ -74,9 +73,10 @@ var (
 // raftGate says what raft may hear and ask.
 type raftGate struct {
 	mu         sync.Mutex
-	open       bool            // raft runs, and this node is a member or has promised itself to a founding
-	firstStart bool            // the member was created by this process, so it cannot have lost acknowledged entries
-	askedPeers bool            // whoever was there was asked once what they remember
+	open       bool // raft runs, and this node is a member or has promised itself to a founding
+	firstStart bool // the member was created by this process, so it cannot have lost acknowledged entries
+	// askedPeers says that the members who could be reached were asked once how far this one had come.
+	askedPeers bool
 	met        map[string]bool // members that have said what they remember
 	deficit    *logDeficit
 	// unknownCaller has an element when a member calls that was not met.
@@ -226,7 +226,7 @@ func (n *Node) logAndSnapshotPositions() (log, snapshot logPosition) {
 	return logPosition{number("last_log_term"), number("last_log_index")}, logPosition{number("last_snapshot_term"), number("last_snapshot_index")}
 }
 
-// interceptRPC answers in raft's place what others may not ask of it.
+// interceptRPC answers a call instead of raft if raft must not see it (checkRPC).
 func (n *Node) interceptRPC(call raft.RPC) bool {
 	if err := n.checkRPC(call.Command); err != nil {
 		transport.RefuseRaft(call, err)
@@ -235,7 +235,7 @@ func (n *Node) interceptRPC(call raft.RPC) bool {
 	return n.snapshotGuard.interceptRPC(call)
 }
 
-// checkRPC says why a request is refused, if so.
+// checkRPC returns why a call of another member is refused, or nil.
 func (n *Node) checkRPC(request any) error {
 	var from string
 	if r, ok := request.(raft.WithRPCHeader); ok {
@@ -291,8 +291,8 @@ func (n *Node) mayVote() error {
 	return nil
 }
 
-// checkTermKnown says why this member cannot vouch for its term yet, if so: it may have forgotten
-// a higher one.
+// checkTermKnown returns an error while this member may have forgotten a higher term, and so must not confirm a
+// leader.
 func (n *Node) checkTermKnown() error { return errors.Join(n.gate.mayTalkTo(""), n.mayVote()) }
 
 // checkRepeatedVote refuses a candidate whom raft would grant the vote unseen, because it seems to have

@@ -319,8 +319,8 @@ func (n *Node) startRaft() error {
 	return n.loadStartState()
 }
 
-// loadStartState learns what this member had, and what it owes, and lets raft hear the
-// others if it is a member already.
+// loadStartState reads where this member's log ended and what it lacks, and lets raft hear the others if the node
+// is a member already.
 func (n *Node) loadStartState() error {
 	n.atStart.logPosition = n.lastLogPosition()
 	n.gate.meet(n.member) // it tells itself to stand for election

@@ -229,8 +229,8 @@ func (n *Node) readKnown(ctx context.Context, view *index.View, at uint64) (*ind
 	return view, nil
 }
 
-// waitForSecond waits until a second has passed as this node knows the time; once more if
-// the leader turned out to be behind that.
+// waitForSecond waits until the second at is over, as this node knows the time. With again it waits a little in
+// any case, because the leader's clock has turned out to be behind.
 func (n *Node) waitForSecond(ctx context.Context, at uint64, again bool) error {
 	left := time.Unix(int64(at)+1, 0).Sub(n.commonTime())
 	if again {

@@ -131,8 +131,8 @@ func (c *leadershipCheck) note(ctx context.Context, voter raft.ServerID, took ti
 	c.slowness[voter] = took
 }
 
-// fastestFirst returns the voters with those first that have answered soonest, and
-// lets the slowness fade of those that are not among the first.
+// fastestFirst sorts the voters by how soon they have answered. The recorded slowness of those that are not among
+// the first fades, so that they are tried again.
 func (c *leadershipCheck) fastestFirst(voters []raft.Server, first int) []raft.Server {
 	c.mu.Lock()
 	defer c.mu.Unlock()

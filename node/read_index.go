@@ -184,8 +184,8 @@ func (n *Node) noteCommit(term, index uint64) {
 	}
 }
 
-// confirmingTerm is the term by which this node's question confirms the leader's: none
-// while it may have forgotten a higher one.
+// confirmingTerm is the term that this node sends with its request for a read index, by which it confirms the
+// leader. It sends none while it may have forgotten a higher one.
 func (n *Node) confirmingTerm() uint64 {
 	if n.checkTermKnown() != nil {
 		return 0

@@ -16,7 +16,7 @@ import (
 	"github.com/stemedb/stemedb/transport"
 )
 
-// A recovery keeps the member and what it promised. What it owes, and only the lost ones
+// A recovery keeps the member and what it promised. What its log lacks, and only the lost ones
 // had, does not keep it from leading once an operator has given them up.
 func TestARecoveredNodeWaitsForNobody(t *testing.T) {
 	t.Parallel()

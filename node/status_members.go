@@ -13,7 +13,7 @@ import (
 	"github.com/stemedb/stemedb/sync/gossip"
 )
 
-// contactRecorder is raft's transport, and notes in the roster which members answer.
+// contactRecorder wraps raft's transport, and records in the roster which members answer.
 type contactRecorder struct {
 	*snapshotGuard
 

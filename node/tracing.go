@@ -66,7 +66,7 @@ func noteCommitted(ctx context.Context, answer any) any {
 	return timed.answer
 }
 
-// startRPCSpan begins what this node does for another one, in the trace that it sent.
+// startRPCSpan begins the span of what this node does for another one, in the trace that the other has sent.
 func (n *Node) startRPCSpan(ctx context.Context, name, parent string) (context.Context, trace.Span) {
 	remote, ok := tracing.ParseParent(parent)
 	if !ok {

@@ -22,8 +22,8 @@ const (
 
 var errAbandoned = fmt.Errorf("%w: nobody waits for the write any more", cluster.ErrNoLeader)
 
-// writeRequest is the part of a write that travels together: some claims of
-// one caller, and the place where their outcome is delivered.
+// writeRequest is the part of a write that goes into one log entry: some claims of one caller, and the channel on
+// which their outcome is delivered.
 type writeRequest struct {
 	caller            cluster.Caller
 	span              trace.Span // of the write

@@ -217,8 +217,8 @@ func fillReleasedFields(out *v1.Answer, j *lens.Judgement) {
 	}
 }
 
-// evidence returns the input that has the claims behind a judgement, and the previous values. Sums
-// have neither, so the index picks the claims that tell. If those are too many, all are weighed.
+// evidence returns an input that has the claims behind a judgement, and the values that held before. Sums have
+// neither, so the index picks the claims that are needed. If those are too many, all claims are weighed.
 func (r Reader) evidence(a Ask, q *QuestionInput, j *lens.Judgement) (*lens.Input, []lens.Value, error) {
 	if q.Source != lens.FromAggregates || !a.WithSources {
 		return &q.Input, j.Previous, nil

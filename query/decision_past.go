@@ -34,7 +34,7 @@ func (r Reader) saidSince(a Ask, in *lens.Input, subjects []string, v decidedVal
 }
 
 // formerBasis works out the basis of a decision that was stored without one, from the claims as
-// they stood at its place in the log.
+// they stood at its position in the log.
 func (r Reader) formerBasis(a Ask, subjects []string, s settlement) (*assertion.DecisionBasis, error) {
 	rules, questions, all, err := r.allClaimsOn(a, subjects)
 	if err != nil {

@@ -29,9 +29,9 @@ func (r Reader) receipt(a Ask, l lens.Lens, q *QuestionInput, resolution *lens.R
 	return signed, err
 }
 
-// forReceipt keeps the names of other scopes out of a receipt. Aliases make values equal in every
-// scope, and a receipt shows that by their common name. A number does as well, unless one of the
-// question's own values reads like that name.
+// forReceipt keeps the names of other scopes out of a receipt. Aliases make values equal in every scope, and a
+// receipt normally shows that by their common name. Here a number replaces that name, unless one of the question's
+// own values reads like it.
 func (r Reader) forReceipt(in lens.Input) lens.Input {
 	common := in.Rules.Alias
 	if r.Scope == "" || common == nil {

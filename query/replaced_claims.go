@@ -17,14 +17,14 @@ const (
 	longestListGap = 16
 )
 
-// agentOnSource is an agent that speaks for a source on a question. Its newest value or list counts.
+// agentOnSource is an agent that speaks for a source on a question. Only its newest value or list counts.
 type agentOnSource struct {
 	assertion.Question
 	source assertion.Hash
 	agent  assertion.AgentID
 }
 
-// agentClaims has the claims of one speaker in a request.
+// agentClaims has the claims of one agentOnSource in a request.
 type agentClaims struct {
 	claims []*assertion.Assertion
 	// hasStored says that they may replace stored claims, and not only each other.
@@ -84,8 +84,8 @@ func (r Reader) Replaced(index uint64, created ...*assertion.Assertion) (map[*as
 	return replaced, nil
 }
 
-// sourceWithoutClaims returns the source of a long run of claims if it has no claim yet, as while its first edition
-// is staged. One read then stands for one about each question.
+// sourceWithoutClaims returns the source of a long run of claims if nothing is stored on it yet, as while its
+// first edition is staged. The caller can then skip a read for each question.
 func (r Reader) sourceWithoutClaims(created []*assertion.Assertion) (*assertion.Hash, error) {
 	const longRun = 16
 	if len(created) < longRun || created[0].SourceHash != created[len(created)-1].SourceHash {
@@ -202,7 +202,7 @@ type period struct {
 	hasFrom, hasUntil, denies bool
 }
 
-// parsedClaim is a claim of a speaker with what its metadata say.
+// parsedClaim is a claim with the list and the period that its metadata name.
 type parsedClaim struct {
 	*assertion.Assertion
 	list   string
@@ -229,7 +229,8 @@ func (u parsedClaim) withList(lists map[string][]parsedClaim) []parsedClaim {
 	return lists[u.list]
 }
 
-// latestClaims is what a speaker has said so far: its latest claim for each period, and the claims of each list.
+// latestClaims is what an agent has said on a source so far: its latest claim for each period, and the claims of
+// each list.
 type latestClaims struct {
 	latest map[period]parsedClaim
 	lists  map[string][]parsedClaim

@@ -14,7 +14,7 @@ import (
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
-// QuestionInput is what was read of one question.
+// QuestionInput is the lens's input for one question, with what else was read for the answer.
 type QuestionInput struct {
 	lens.Input
 	// Settled is the decision on it, or nil.
@@ -38,8 +38,8 @@ func (q *QuestionInput) explain(a Ask, e *lens.Explanation) {
 	}
 }
 
-// resolve answers a question by a lens, with the voices if the reader wants an explanation. Every
-// answer comes from here.
+// resolve answers a question by a lens, with the voices if the reader wants an explanation. Every answer comes
+// from here.
 func (r Reader) resolve(a Ask, l lens.Lens) (q QuestionInput, resolution *lens.Resolution, err error) {
 	if q, err = r.InputFor(a, l, 0); err != nil {
 		return q, nil, err

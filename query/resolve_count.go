@@ -10,9 +10,9 @@ import (
 	"github.com/stemedb/stemedb/query/prepared"
 )
 
-// count takes the cheapest way to the voices on some questions, which are one under several names:
-// the stored sums, a scan of a small question, or the prepared claims of a large one. The way depends
-// on the question and the request alone. What is in memory only saves steps that would fail or be cut short.
+// count reads the support of the values of a question, under all of its names, in the cheapest way: from the
+// stored sums, by a scan if the question is small, or from prepared claims if it is large. The choice depends only
+// on the question and the request. Caches merely skip steps that would fail or be cut short.
 func (r Reader) count(q *QuestionInput, a Ask, questions []assertion.Question, rules lens.Rules, needs lens.Needs) (err error) {
 	plainly := r.Known == nil && !Narrowed(a.Filter) && !a.Filter.Transitions && !a.Filter.Void && !a.Explain && !a.Receipt
 	summable := plainly && len(questions) == 1 && needs&^(lens.NeedsTally|lens.NeedsNewest) == 0
@@ -193,11 +193,10 @@ func (r Reader) sums(q *QuestionInput, a Ask, asked assertion.Question, rules le
 	return ok, err
 }
 
-// newestClaim reads the newest claim of a question whose support is known. It begins at
-// the newest timestamp that counts, since any number of hidden claims may be newer; those
-// of that very second it reads past, page by page, as well as claims that are nobody's
-// voice. False if the newest is derived from another one or holds for a time only, and so
-// is perhaps no voice.
+// newestClaim reads the newest claim of a question whose support is known. Any number of hidden claims may be
+// newer, so it begins at the newest timestamp that counts. It pages past the hidden claims of that second, and
+// past claims that count for nobody. It reports false if the newest claim is a copy or holds only for a time,
+// since such a claim may not count.
 func (r Reader) newestClaim(f assertion.Filter, tally *assertion.Tally) (newest []*assertion.Claim, ok bool, err error) {
 	var at uint64
 	for i := range tally.Values {

@@ -20,7 +20,7 @@ func ParseLens(spec string) (lens.Lens, error) {
 	return lens.Parse(spec)
 }
 
-// InputFor is Input for a lens, and for more than that needs. Reading.Lens is the one to resolve it by.
+// InputFor is Input for a lens, and for more than that needs. QuestionInput.Lens is the one to resolve it by.
 func (r Reader) InputFor(a Ask, l lens.Lens, more lens.Needs) (QuestionInput, error) {
 	a.lens = l
 	return r.Input(a, more)

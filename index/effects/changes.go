@@ -37,7 +37,7 @@ type Changes struct {
 	// Since, unless it is 0, is a log index. The follower has seen no state between it and the event, and
 	// adds the events of the claims in between as well.
 	Since uint64
-	// Stretch, unless it is 0, says that the follower goes through so many claims at a time. What an edition
+	// ChunkSize, unless it is 0, says that the follower goes through so many claims at a time. What an edition
 	// withdraws is then named in Lists, and more claims than that are named by their source.
 	ChunkSize int
 

@@ -7,7 +7,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// remembered bounds the findings in a Memory.
+// remembered bounds the entries of a Cache.
 const remembered = 1 << 16
 
 // Cache keeps what takes long to find out and stays true in later states. The zero value is empty,

@@ -17,7 +17,7 @@
 //
 //   - What lies outside the prefix gets the same result as what does not exist.
 //   - The empty prefix has everything, and asking it reads nothing.
-//   - A Memory changes no result, and holds no text.
+//   - A Cache changes no result, and holds no text.
 //
 // # What it must never do
 //

@@ -56,7 +56,7 @@ func (c *checkpoint) observeErasures(view *index.View) error {
 	return err
 }
 
-// retire makes way for a rebuild. The index becomes the stand-in, unless an interrupted rebuild
+// retire makes way for a rebuild. The index becomes the previous index, unless an interrupted rebuild
 // has left one, which is more complete.
 func (x *Index) retire() error {
 	retired := x.config.Dir + retiredSuffix
@@ -75,7 +75,7 @@ type previousIndex struct {
 	stop func()
 }
 
-// openPrevious sets x.standIn if there is a retired index that can be used, and removes one that
+// openPrevious sets x.previous if there is a retired index that can be used, and removes one that
 // cannot. The files of one that was open a moment ago need no check.
 func (x *Index) openPrevious(ctx context.Context, wasOpen bool) error {
 	dir := x.config.Dir + retiredSuffix
@@ -126,7 +126,7 @@ func (f *follower) serveRetired(ctx context.Context) *previousIndex {
 	return s
 }
 
-// closePrevious closes the stand-in, if there is one, and leaves its files.
+// closePrevious closes the previous index, if there is one, and leaves its files.
 func (x *Index) closePrevious() {
 	if s := x.previous; s != nil {
 		s.stop()
@@ -136,7 +136,7 @@ func (x *Index) closePrevious() {
 	}
 }
 
-// takeOver builds the index if that is necessary, and then replaces and deletes the stand-in.
+// takeOver builds the index if that is necessary, and then replaces and deletes the previous index.
 func (f *follower) takeOver(ctx context.Context) error {
 	old := f.previous
 	if err := f.buildWith(ctx, old); err != nil || old == nil {
@@ -159,7 +159,7 @@ func (f *follower) takeOver(ctx context.Context) error {
 	return nil
 }
 
-// buildWith is build with the embeddings of a stand-in. Those that it lacks are fetched again.
+// buildWith is build with the embeddings of a previous index. Those that it lacks are fetched again.
 func (f *follower) buildWith(ctx context.Context, old *previousIndex) error {
 	if old == nil {
 		return f.build(ctx)

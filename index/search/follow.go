@@ -34,7 +34,7 @@ type follower struct {
 	*Index
 	open  *engine
 	donor *Snapshot // see buildWith
-	// retired says that this is a standIn.
+	// retired says that this is a previousIndex.
 	retired bool
 	// writing guards at, and makes the follower and the embedding worker take turns.
 	writing sync.Mutex

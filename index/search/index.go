@@ -155,7 +155,7 @@ func (x *Index) Await(ctx context.Context, logIndex uint64) (*Snapshot, error) {
 	return x.Snapshot()
 }
 
-// await reports whether the index got to a log index before ctx ended. With purged, a stand-in
+// await reports whether the index got to a log index before ctx ended. With purged, a previous index
 // does not count.
 func (x *Index) await(ctx context.Context, logIndex uint64, purged bool) bool {
 	x.Need()

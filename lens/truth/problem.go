@@ -81,7 +81,7 @@ type Builder struct {
 	// Sampled says that claims which could have been compared were left out.
 	Sampled bool
 
-	problem  // until seat, the agent of a voice is its place in pairs
+	problem  // until seat, the agent of a voice is its index in pairs
 	pairs    []Speaker
 	claims   int
 	given    []assertion.Recorded[*assertion.Label] // until the first Add puts them into labels

@@ -108,7 +108,7 @@ func (s encryptedStore) Open(ctx context.Context, name string) fs.FS {
 	return decryptingFS{s.Store.Open(ctx, name), s.keys}
 }
 
-// encryptingDestination encrypts what is put into a place, and adds the checksums of the encrypted files.
+// encryptingDestination encrypts what is put into a destination, and adds the checksums of the encrypted files.
 type encryptingDestination struct {
 	Destination
 	recipients []age.Recipient
@@ -238,7 +238,7 @@ type renamedEntry struct {
 // Name implements fs.DirEntry.
 func (r renamedEntry) Name() string { return r.name }
 
-// isSealed tells whether an entry of an opening is an encrypted file.
+// isSealed tells whether an entry of a decryptingFS is an encrypted file.
 func isSealed(e fs.DirEntry) bool {
 	_, ok := e.(renamedEntry)
 	return ok

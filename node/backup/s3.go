@@ -213,7 +213,7 @@ type upload struct {
 	committed bool
 }
 
-// Path implements Place.
+// Path implements Destination.
 func (u *upload) Path() string { return u.bucket.Path(u.name) }
 
 // Put implements Sink. Before the manifest makes the backup count, all that was put
@@ -301,7 +301,7 @@ func (u *upload) Commit(context.Context) error {
 	return nil
 }
 
-// Close implements Place. It removes what this upload has put, and nothing that
+// Close implements Destination. It removes what this upload has put, and nothing that
 // another one may have put beside it; the manifest first.
 func (u *upload) Close() error {
 	if u.committed {

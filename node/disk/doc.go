@@ -5,7 +5,7 @@
 //
 //   - The detection of trouble, which is a write that takes longer than Config.Timeout or that the
 //     file system refuses. Watch.Err returns the trouble, work under Watch.Guard ends with it, and
-//     Config.Turned notifies the node.
+//     Config.OnTrouble notifies the node.
 //   - Probes, which are small writes of its own. They show when trouble begins and ends even if
 //     nothing else writes. With Config.Quiet they only show when it ends.
 //   - The repetition of refused writes. Watch.Run returns when the write has succeeded or Stop was

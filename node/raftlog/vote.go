@@ -58,7 +58,7 @@ func (b storedVote) check(last uint64) error {
 	return err
 }
 
-// next is a term in which the member has not voted, although the ballot may be damaged.
+// next is a term in which the member has not voted, although the stored vote may be damaged.
 // known is false if too much of it is.
 func (b storedVote) next(last uint64) (term uint64, known bool) {
 	_, sealed, err := openVote(b.vote)

@@ -37,7 +37,7 @@
 // # Hazards
 //
 //   - raft.RecoverCluster takes the first snapshot of the new cluster from the state machine, which
-//     must have the new name and member by then, but it hands over only commands. The type renaming
+//     must have the new name and member by then, but it hands over only commands. The type renamingFSM
 //     in lost_quorum.go does the rest (node.TestARecoveredNodeWaitsForNobody).
 //   - Only Linux can swap two folders in one step. Elsewhere, a data directory that holds data is
 //     not replaced.

@@ -48,7 +48,7 @@ func (t *Touched) Remainder() *Remainder {
 	return &Remainder{t.lists, t.filters, t.Unread}
 }
 
-// Continue adds the questions of the next chunk of a Rest.
+// Continue adds the questions of the next chunk of a Remainder.
 func (t *Touched) Continue(rest *Remainder) error {
 	t.Unread = rest.unread
 	return t.claims(rest.lists, rest.filters...)

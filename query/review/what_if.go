@@ -59,7 +59,7 @@ type scan struct {
 	truncated bool
 }
 
-// answer is a question as one trial has read and resolved it.
+// answer is a question as one whatIfView has read and resolved it.
 type answer struct {
 	query.QuestionInput
 	*lens.Judgement

@@ -14,7 +14,7 @@ import (
 // maxDoubted bounds the disputes that one request compares with the truth model.
 const maxDoubted = 10_000
 
-// truthDisagreement says whether a model of the truth lens disagrees with the answer to a dispute.
+// truthDisagreement records whether one model of the truth lens disagrees with the answer to a dispute.
 type truthDisagreement struct {
 	model     assertion.Hash
 	disagrees bool

@@ -61,13 +61,15 @@ func (f *nameFilter) add(name string) { *f |= 1 << (maphash.String(query.RecentS
 // anyName seems to have every name. A dispute that was loaded has it, since the file holds no hashes of values.
 const anyName nameFilter = math.MaxUint64
 
-// dependencyRecorder notes what an answer depends on apart from the visible claims and the decisions of its question.
+// dependencyRecorder is a View that records what an answer depends on, apart from the visible claims and the
+// decisions of its question.
 type dependencyRecorder struct {
 	query.View
 	dispute *dispute
 	*dependencies
 }
 
+// dependencies are what a dependencyRecorder has recorded.
 type dependencies struct {
 	// filter has the names whose aliases were looked up, and aliases are those that were found.
 	filter  nameFilter

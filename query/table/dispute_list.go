@@ -81,9 +81,9 @@ type disputeState struct {
 	search dirtySearch
 	// needs are those of the lenses that have resolved its questions.
 	needs lens.Needs
-	// resolved counts the questions that were resolved. It may be read without the turn.
+	// resolved counts the questions that were resolved. It may be read without the lock.
 	resolved atomic.Uint64
-	// advanced says that AdvanceDisputes has had a turn since the last first page.
+	// advanced says that AdvanceDisputes has run since the last first page.
 	advanced bool
 
 	// The rest is for the file, which is nil unless UseCache was called (dispute_cache.go). opened says
@@ -97,7 +97,7 @@ type disputeState struct {
 	// queued is the progress when the queue was made. It becomes finished once the queue is empty.
 	queued, finished listProgress
 	// unsaved counts the questions that have changed since the last save, and size all of them. They may
-	// be read without the turn.
+	// be read without the lock.
 	unsaved, size atomic.Uint64
 }
 

@@ -16,7 +16,7 @@ const enoughLinked = 64
 // entities and predicates are numbered as they come.
 type ledgerEntry struct {
 	entity, predicate uint32
-	// verdict is 1 more than its place in a verdictTally. It is 0 if the pair has no answer, or if that is
+	// verdict is 1 more than its index in a verdictTally. It is 0 if the pair has no answer, or if that is
 	// counted under another pair of the question's names.
 	verdict uint8
 	flags   entryFlags
@@ -52,7 +52,7 @@ type ledgerTables struct {
 	descriptions compact.Links
 }
 
-// freeze returns a copy that may be read without the list's turn.
+// freeze returns a copy that may be read without the list's lock.
 func (t *ledgerTables) freeze() ledgerTables {
 	return ledgerTables{t.entries.Freeze(), t.records.Freeze(), t.anchors.Freeze(), t.uses.Freeze(), t.descriptions.Freeze()}
 }

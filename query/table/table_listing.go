@@ -171,7 +171,7 @@ func (l *listing) exists(r query.Reader, name string, isClaimed, wasSettled bool
 	return len(settled) > 0, err
 }
 
-// nameList is a place in a sorted list of names. It holds what has been read but is not due yet.
+// nameList is a cursor in a sorted list of names. It holds what has been read but is not due yet.
 type nameList struct {
 	read  func(prefix, after string, limit int) ([]string, error)
 	held  []string

@@ -197,7 +197,7 @@ func (c *conversation) notes(again bool) (notes []string) {
 	return notes
 }
 
-// naming names some messages by their places in the history.
+// naming names some messages by their positions in the history.
 func naming(items []int) string {
 	items = slices.Compact(slices.Clone(items))
 	var names []string

@@ -123,7 +123,7 @@ func (x *extraction) draft(items []prose.Item, exact bool) error {
 	return nil
 }
 
-// draftItem adds a claim for each value of an item, whose quotation is in the passages at some places.
+// draftItem adds a claim for each value of an item, whose quotation is in the passages at some indexes.
 func (x *extraction) draftItem(item prose.Item, quoted []int) (err error) {
 	q, passage := assertion.Question{Subject: item.Subject, Predicate: item.Predicate}, x.passages[quoted[0]]
 	h := x.histories[q]

@@ -21,7 +21,7 @@ type datedClaim struct {
 	assertion.Qualifiers
 	by   assertion.AgentID
 	list string
-	// at is when it was said, and place orders what was said in one second. For an extracted
+	// at is when it was said, and position orders what was said in one second. For an extracted
 	// claim both are those of its passage, however late a model has read that.
 	at       uint64
 	position assertion.Position

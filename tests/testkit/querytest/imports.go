@@ -21,7 +21,7 @@ func Importing(a *assertion.Assertion, edits ...func(*assertion.ImportStep)) *as
 	return step
 }
 
-// ImportTurns returns two claims on the rent of a loft, of which the older one has faded. Each of the
+// ImportChanges returns two claims on the rent of a loft, of which the older one has faded. Each of the
 // steps then changes whether its source is imported, and names neither of the claims. While it is, the
 // rent is tied.
 func ImportChanges() (claims, steps []assertion.Entry) {
