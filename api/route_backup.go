@@ -150,32 +150,54 @@ func restoreRoute() route {
 	return route{
 		method: http.MethodPost, path: "/v1/cluster/restore", access: auth.Admin, handler: (*Server).restore,
 		id: "restore", tag: tagCluster, summary: "Put records of a backup into the log",
-		description: "For `stemectl restore`, which reads them from a backup. Signatures are verified as always; quotas, proofs of work and the content defence do not apply, and what the defence had decided on a claim comes with its record. It only adds: where the newest entry counts (sources and their status, aliases, labels, seeds, decisions) one that the cluster has stays. An API key that it has takes only the revisions that follow its own, and a revoked key stays revoked. An administrator's decisions count as those of the key that restores. Erasures are the exception: those of the backup apply here too, and what this cluster has erased stays erased. Repeating it is safe.",
-		body:        &bodyDoc{description: fmt.Sprintf("Up to %d records as the log holds them, each with its length as a big-endian u32 before it.", v1.MaxBatchClaims), media: []string{v1.MediaBinary}, schemas: []string{""}},
-		answers:     []answerDoc{{http.StatusOK, "What became of them.", v1.MediaJSON, "RestoreResponse"}},
-		codes: append(bodyCodes(), assertion.CodeRecordInvalid, v1.CodeBatchTooLong, v1.CodeBatchEmpty, v1.CodeNoLeader, v1.CodeOutcomeUnknown, v1.CodeOverloaded, v1.CodeStopping,
+		description: "For `stemectl restore`, which reads them from a backup. Signatures are verified as always; quotas, proofs of work and the content defence do not apply, and what the defence had decided on a claim comes with its record. It only adds: where the newest entry counts (sources and their status, labels, seeds, reviews) one that the cluster has stays. A decision or alias is added only if it continues the history that the cluster has, unless a decision asks to overrule that. An API key that it has takes only the revisions that follow its own, and a revoked key stays revoked. An administrator's decisions count as those of the key that restores. Erasures are the exception: those of the backup apply here too, and what this cluster has erased stays erased. Repeating it is safe.",
+		body: &bodyDoc{description: fmt.Sprintf("Up to %d records in their log encoding. In the binary form each has its length as a big-endian u32 before it, and every history must be sent from its beginning.", v1.MaxBatchClaims),
+			media: []string{v1.MediaBinary, v1.MediaJSON}, schemas: []string{"", "RestoreRequest"}},
+		answers: []answerDoc{{http.StatusOK, "What became of them.", v1.MediaJSON, "RestoreResponse"}},
+		codes: append(bodyCodes(), assertion.CodeInvalidJSON, assertion.CodeUnknownField, assertion.CodeDuplicateField, assertion.CodeInvalidField, assertion.CodeTooLarge,
+			assertion.CodeHashInvalid, assertion.CodeRecordInvalid, v1.CodeBatchTooLong, v1.CodeBatchEmpty, v1.CodeNoLeader, v1.CodeOutcomeUnknown, v1.CodeOverloaded, v1.CodeStopping,
 			v1.CodeRecovering, v1.CodeNodeRemoved, v1.CodeNodeDiverged, v1.CodeNodeFailed, v1.CodeTooStale, v1.CodeTimeout, v1.CodeFormatTooLow),
 	}
 }
 
 func (s *Server) restore(c *call) error {
-	if _, err := mediaType(c.Request(), v1.MediaBinary); err != nil {
-		return err
-	}
-	body, err := readRecords(new(bytes.Buffer), c)
+	media, err := mediaType(c.Request(), v1.MediaBinary, v1.MediaJSON)
 	if err != nil {
 		return err
 	}
-	records, err := splitRecords(body)
-	if err != nil {
-		return err
+	restore := s.restoreBinary
+	if media == v1.MediaJSON {
+		restore = s.restoreJSON
 	}
-	answer, err := s.writer.Restore(c.waitContext(), c.writeRequest(), records)
+	answer, err := restore(c)
 	if err != nil {
 		return err
 	}
 	setIndex(c, answer.Index)
 	return s.ok(c, answer)
+}
+
+func (s *Server) restoreBinary(c *call) (*v1.RestoreResponse, error) {
+	body, err := readRecords(new(bytes.Buffer), c)
+	if err != nil {
+		return nil, err
+	}
+	records, err := splitRecords(body)
+	if err != nil {
+		return nil, err
+	}
+	return s.writer.Restore(c.waitContext(), c.writeRequest(), records)
+}
+
+func (s *Server) restoreJSON(c *call) (*v1.RestoreResponse, error) {
+	var body v1.RestoreRequest
+	if err := strictBodyWithin(c, v1.MaxBatchBytes, &body, listLimit{"records", v1.MaxBatchClaims, v1.CodeBatchTooLong}); err != nil {
+		return nil, err
+	}
+	if len(body.Records) == 0 {
+		return nil, &fault.Error{Code: v1.CodeBatchEmpty, Field: "records", Detail: "there are none", Fix: fmt.Sprintf("send 1 to %d", v1.MaxBatchClaims)}
+	}
+	return s.writer.RestoreInOrder(c.waitContext(), c.writeRequest(), body.Records)
 }
 
 // splitRecords takes the body apart: before each record is its length as u32,

@@ -36,7 +36,7 @@ func (c *Client) explainRefusal(ctx context.Context, refusal *Error, answer http
 // notUnderstood reports whether a refusal may be about something that a later version has added.
 func notUnderstood(refusal *Error, answer http.Header) bool {
 	switch refusal.Code {
-	case v1.CodeRouteNotFound, v1.CodeMethodNotAllowed, v1.CodeUnknownParameter, v1.CodeUnknownLens, assertion.CodeUnknownField:
+	case v1.CodeRouteNotFound, v1.CodeMethodNotAllowed, v1.CodeUnknownParameter, v1.CodeUnknownLens, v1.CodeUnsupportedMediaType, assertion.CodeUnknownField:
 		return true
 	case v1.CodeNotFound: // before version 0.3, this was the code for an unknown route, and no answer named its cluster
 		return answer.Get(v1.HeaderNode) != "" && answer.Get(v1.HeaderCluster) == ""

@@ -24,6 +24,7 @@ func TestARefusalNamesTheVersionOfAnOlderNode(t *testing.T) {
 		"an unknown route before 0.3":   {v1.CodeNotFound, "", "0.2.0", true, 2},
 		"something that does not exist": {v1.CodeNotFound, "c", "0.4.0", false, 1},
 		"another refusal":               {v1.CodeForbidden, "c", "0.4.0", false, 1},
+		"an unknown media type":         {v1.CodeUnsupportedMediaType, "c", "0.4.0", true, 2},
 		"a node of this version":        {v1.CodeUnknownParameter, "c", "0.5.0-dev", false, 2},
 		"a node of version 0.10":        {v1.CodeUnknownParameter, "c", "0.10.0", false, 2},
 		"a node of version 1.0":         {v1.CodeUnknownParameter, "c", "1.0.0", false, 2},

@@ -9,14 +9,16 @@
 //  4. Propose it to the cluster, and report the outcome.
 //
 // Erasing (erase.go), restoring (restore.go) and signing a person out (sign_out.go) are for
-// administrators, and skip steps 2 and 3.
+// administrators, and skip steps 2 and 3. The rules for copying a history of decisions or aliases
+// from another log are in restore.go, so that no client has to know them.
 //
 // # Invariants
 //
 //   - What reaches the Store is normalised, valid and verified. Nothing after it checks again.
 //   - A refused entry has no effect: it is refused before the Store, or by the Store's own outcome.
-//   - The entries of a batch or a restore go to the Store in one call and in their order, which the
-//     Store keeps. Each is refused or stored by itself, and their results come in the same order.
+//   - The entries of a batch go to the Store in one call and in their order, which the Store keeps.
+//     Each is refused or stored by itself, and their results come in the same order. A restore keeps
+//     the order too, but makes a separate call for decisions that had a log entry of their own.
 //   - Whatever this node concludes about an entry, such as a quarantine, goes into the log with
 //     it, so that every node applies the same.
 //   - A failure after the proposal is reported as an unknown outcome, never as a refusal. A failure

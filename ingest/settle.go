@@ -79,14 +79,19 @@ func (w *write) addBases(s *assertion.Settlements) error {
 // replaceDecisions stores a decision, and withdraws those on the same question under its other names,
 // which would otherwise outlive it.
 func (w *write) replaceDecisions(decision *assertion.Settlement, settled []assertion.Question) (*v1.AssertResponse, error) {
-	var entries []assertion.Entry
+	entries := withdrawals(decision, settled)
+	if decision.Value == nil && len(entries) > 0 { // report on an entry that really reopens something
+		return w.put(entries[0], append(entries[1:], decision)...)
+	}
+	return w.put(decision, entries...)
+}
+
+// withdrawals reopen a decision's question under the other names by which it is settled.
+func withdrawals(decision *assertion.Settlement, settled []assertion.Question) (entries []assertion.Entry) {
 	for _, other := range settled {
 		if other.Subject != decision.Subject || other.Predicate != decision.Predicate {
 			entries = append(entries, &assertion.Settlement{Subject: other.Subject, Predicate: other.Predicate, Reason: decision.Reason, By: decision.By})
 		}
 	}
-	if decision.Value == nil && len(entries) > 0 { // report on an entry that really reopens something
-		return w.put(entries[0], append(entries[1:], decision)...)
-	}
-	return w.put(decision, entries...)
+	return entries
 }

@@ -74,12 +74,39 @@ type BatchResponse struct {
 	Index uint64 `json:"index"`
 }
 
+// RestoreRequest is the JSON body of POST /v1/cluster/restore.
+//
+//schema:closed
+type RestoreRequest struct {
+	// Records are in the order of the log that they come from.
+	Records []RestoreRecord `json:"records" constraint:"minItems=1,maxItems=MaxBatchClaims"`
+}
+
+// RestoreRecord is a record of another log.
+//
+//schema:closed
+type RestoreRecord struct {
+	// Record is the record in its log encoding.
+	Record []byte `json:"record"`
+	// LogIndex is the entry of the other log that had the record. Decisions share a log entry here only
+	// with records that have the same index.
+	LogIndex uint64 `json:"log_index,omitempty"`
+	// Previous is the digest of the history that a decision or alias continues. Without it, the record
+	// continues the earlier ones of its history in this request, or else begins the history.
+	Previous *assertion.Hash `json:"previous,omitempty"`
+	// Overrule says that a decision replaces the cluster's own, even if it does not continue the cluster's history.
+	Overrule bool `json:"overrule,omitempty"`
+}
+
 // RestoreResponse answers POST /v1/cluster/restore.
 type RestoreResponse struct {
 	// Added counts the records that changed something.
 	Added int `json:"added"`
 	// Existing counts the records that the cluster already had, or of which it had a newer state.
 	Existing int `json:"existing"`
+	// Diverged are the positions in the request, from 0, of the decisions and aliases that were left out
+	// because the cluster has a different history of them. They are counted in Existing too.
+	Diverged []int `json:"diverged,omitempty"`
 	// Refused are the other records.
 	Refused []RestoreRefusal `json:"refused"`
 	// Index is the highest log index at which a record was processed; 0 if none reached the log.

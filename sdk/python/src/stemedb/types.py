@@ -671,15 +671,27 @@ class RekeyedRecord(TypedDict):
     void: bool
 
 
+class RestoreRecord(TypedDict):
+    record: str
+    log_index: NotRequired[int]
+    previous: NotRequired[Hash]
+    overrule: NotRequired[bool]
+
+
 class RestoreRefusal(TypedDict):
     record: int
     code: str
     detail: str
 
 
+class RestoreRequest(TypedDict):
+    records: list[RestoreRecord]
+
+
 class RestoreResponse(TypedDict):
     added: int
     existing: int
+    diverged: NotRequired[list[int]]
     refused: list[RestoreRefusal]
     index: int
 

@@ -1,0 +1,41 @@
+// Package history identifies the histories that are copied from one cluster to another: the decisions
+// on one question, and the changes to one alias.
+//
+// A client and a node compare two histories by their digests. The digest of a history covers all its
+// records and their order, but nothing that differs between clusters, such as log positions or API keys.
+// It is part of the HTTP API, and docs/reference/http-api.md defines it.
+package history
+
+import (
+	"fmt"
+
+	"github.com/zeebo/blake3"
+
+	"github.com/stemedb/stemedb/assertion"
+)
+
+// Key identifies a history. Names are taken literally, so a question has a history under each of its names.
+type Key struct {
+	kind          assertion.Kind
+	first, second string
+}
+
+// KeyOf returns the history that an entry belongs to, if it is a decision or an alias.
+func KeyOf(e assertion.Entry) (key Key, ok bool) {
+	switch e := e.(type) {
+	case *assertion.Settlement:
+		return Key{kind: e.Kind(), first: e.Subject, second: e.Predicate}, true
+	case *assertion.Alias:
+		return Key{kind: e.Kind(), first: e.Name, second: e.Canonical}, true
+	}
+	return Key{}, false
+}
+
+// Extend returns the digest that a history has after an entry is added to it. An empty history has the zero hash.
+func Extend(digest assertion.Hash, e assertion.Entry) (assertion.Hash, error) {
+	input, err := assertion.AppendEntry(digest[:], e)
+	if err != nil {
+		return assertion.Hash{}, fmt.Errorf("encode a %s: %w", e.Kind(), err)
+	}
+	return blake3.Sum256(input), nil
+}
