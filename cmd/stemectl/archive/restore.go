@@ -8,15 +8,14 @@ import (
 	"io"
 	"os"
 	"path/filepath"
-	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/restoring"
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/index/scope"
@@ -26,8 +25,10 @@ import (
 
 // restored is what a restore into a running cluster has done.
 type restored struct {
-	Added    int                 `json:"added"`
-	Existing int                 `json:"existing"`
+	Added    int `json:"added"`
+	Existing int `json:"existing"`
+	// Diverged counts those of Existing that were left out because the cluster has a different history of them.
+	Diverged int                 `json:"diverged"`
 	Refused  int                 `json:"refused"`
 	LeftOut  int                 `json:"left_out"`
 	Index    uint64              `json:"index"`
@@ -38,7 +39,7 @@ type restored struct {
 const keptRefusals = 20
 
 func RestoreCommand(a *shell.App) *cobra.Command {
-	r := &restoring{app: a}
+	r := &restoreRun{app: a}
 	var from backupLocation
 	var toTime string
 	cmd := &cobra.Command{
@@ -47,9 +48,10 @@ func RestoreCommand(a *shell.App) *cobra.Command {
 command needs an admin API key. To create a new cluster from a backup, use "stemedb restore" on a
 stopped node instead.
 
-Where only the newest entry counts (sources and their status, aliases, gold labels, seeds, reviews),
-the cluster keeps its own. Added records are committed now, so queries about past states do not show
-them.
+Where only the newest entry counts (sources and their status, gold labels, seeds, reviews), the
+cluster keeps its own. The history of an alias, or of the decisions on a question, is added only if
+the cluster has none or just its beginning. Added records are committed now, so queries about past
+states do not show them.
 
 API keys are left out unless you give --with-keys. An API key that the cluster already knows then
 takes only later revisions, and a revoked one stays revoked.
@@ -82,38 +84,29 @@ backups, unless you give --skip-key-changes. The exit code is 6 if some records 
 	return cmd
 }
 
-// restoring is a restore that is under way.
-type restoring struct {
+// restoreRun is a restore that is under way.
+type restoreRun struct {
 	app           *shell.App
 	request       recovery.RestoreRequest
 	yes, withKeys bool
 
-	client *client.Client
-	last   map[string]assertion.Position // position of the newest entry, where only that one counts
-	// earlier are the decisions on each question that wait for its last one, since a history is sent as a whole.
-	earlier map[string][][]byte
-	// keeping marks the questions on which a decision keeps earlier ones or brings one back. Their
-	// decisions are sent at their own places, since what came after an earlier one may challenge it. So is
-	// each change to the alias of a matched record, since its leaving challenges the decisions on its row.
-	keeping map[string]bool
-	// deciding says that the gathered records may include a decision.
-	deciding bool
-	// gathered marks the aliases whose histories are among them.
-	gathered map[string]bool
-
-	voids   *assertion.VoidList
-	later   []recovery.KeyChange
-	records [][]byte
-	bytes   int
-	done    restored
+	sender *restoring.Sender
+	// newest has the position of the newest entry on each thing of which only that one counts.
+	newest map[string]assertion.Position
+	voids  *assertion.VoidList
+	// later are the revocations and successions that later backups know.
+	later []recovery.KeyChange
+	done  restored
 }
 
-func (r *restoring) run(cmd *cobra.Command) (err error) {
+func (r *restoreRun) run(cmd *cobra.Command) (err error) {
 	ctx := cmd.Context()
-	if r.client, err = r.app.Client(); err != nil {
+	db, err := r.app.Client()
+	if err != nil {
 		return err
 	}
-	defer r.client.Close()
+	defer db.Close()
+	r.sender = restoring.NewSender(db, r.count)
 	cluster, err := r.app.Cluster(cmd)
 	if err != nil {
 		return err
@@ -129,7 +122,7 @@ func (r *restoring) run(cmd *cobra.Command) (err error) {
 	}
 	defer func() { err = errors.Join(err, state.Close()) }()
 	r.later = later
-	if err := r.agreed(cmd, state, cluster); err != nil {
+	if err := r.askForConsent(cmd, state, cluster); err != nil {
 		return err
 	}
 	view, err := state.View()
@@ -137,20 +130,21 @@ func (r *restoring) run(cmd *cobra.Command) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, view.Close()) }()
-	if err := r.findLast(view); err != nil {
+	if err := r.survey(view); err != nil {
 		return err
 	}
-	if err := r.walk(view, func(e assertion.Event) error { return r.take(ctx, view, e) }); err != nil {
-		return err
+	err = walkLog(view, func(e assertion.Event) error { return r.add(ctx, view, e) })
+	if err == nil {
+		err = r.sender.Flush(ctx)
 	}
-	if err := r.send(ctx); err != nil {
-		return err
+	if err != nil {
+		return fmt.Errorf("%w: %d records were added before; repeating the command is safe", err, r.done.Added)
 	}
 	return r.report(cmd)
 }
 
-// agreed asks, unless --yes says so already.
-func (r *restoring) agreed(cmd *cobra.Command, state *fsm.FSM, into *v1.Cluster) error {
+// askForConsent says what the restore will do, and asks for a confirmation unless --yes was given.
+func (r *restoreRun) askForConsent(cmd *cobra.Command, state *fsm.FSM, into *v1.Cluster) error {
 	at, digest, count := state.Current()
 	fmt.Fprintf(cmd.ErrOrStderr(), "the backup holds %d claims at log index %d, digest %s\nthe cluster %s holds %d claims; nothing that is added can be taken back, and erasures in the backup apply here too\n", count, at, digest, into.ClusterID, into.AssertionsCount)
 	if r.yes {
@@ -172,8 +166,8 @@ func confirm(cmd *cobra.Command, question string) error {
 	return nil
 }
 
-// walk calls each for everything that the log has recorded, in order.
-func (r *restoring) walk(view *index.View, each func(assertion.Event) error) error {
+// walkLog calls each for everything that the log has recorded, in order.
+func walkLog(view *index.View, each func(assertion.Event) error) error {
 	const page = 500
 	var after assertion.Position
 	for {
@@ -193,50 +187,40 @@ func (r *restoring) walk(view *index.View, each func(assertion.Event) error) err
 	}
 }
 
-// newestCounts names what an entry is about, if of several only the newest counts.
+// newestCounts returns what an entry is about, if only the newest entry on that counts.
 func newestCounts(e assertion.Entry) (string, bool) {
 	switch e := e.(type) {
 	case *assertion.Source:
 		return "source " + e.Hash.String(), true
 	case *assertion.SourceStatus:
 		return "status " + e.Source.String(), true
-	case *assertion.Alias:
-		return "alias " + e.Name + "\x00" + e.Canonical, true
 	case *assertion.Label:
 		return "label " + e.Subject + "\x00" + e.Predicate, true
 	case *assertion.Seeds:
 		return "seeds", true
 	case *assertion.Predicate:
 		return "predicate " + e.Name, true
-	case *assertion.Settlement:
-		return "decision " + e.Subject + "\x00" + e.Predicate, true
 	case *assertion.Decision:
 		return "review " + e.Claim.String(), true
 	}
 	return "", false
 }
 
-// findLast notes the position of each newest entry, and what revocations void.
-func (r *restoring) findLast(view *index.View) error {
-	r.last, r.earlier, r.keeping = map[string]assertion.Position{}, map[string][][]byte{}, map[string]bool{}
-	r.voids, r.gathered = assertion.NewVoidList(view.Keys()), map[string]bool{}
-	return r.walk(view, func(e assertion.Event) error {
+// survey finds the newest entries, and the records that revocations void.
+func (r *restoreRun) survey(view *index.View) error {
+	r.newest = map[string]assertion.Position{}
+	r.voids = assertion.NewVoidList(view.Keys())
+	return walkLog(view, func(e assertion.Event) error {
 		r.voids.Add(&e)
-		if about, counts := newestCounts(e.Entry); counts {
-			if a, ok := e.Entry.(*assertion.Alias); ok && a.Removed {
-				_, _, r.keeping[about] = a.Record()
-			}
-			r.last[about] = e.Commit.Position
-			if s, ok := e.Entry.(*assertion.Settlement); ok && (s.Basis != nil && len(s.Basis.Kept) > 0 || s.Restored()) {
-				r.keeping[about] = true
-			}
+		if about, ok := newestCounts(e.Entry); ok {
+			r.newest[about] = e.Commit.Position
 		}
 		return nil
 	})
 }
 
-// take sends an event, together with others, or leaves it out.
-func (r *restoring) take(ctx context.Context, view *index.View, e assertion.Event) error {
+// add queues the record of an event, unless it is outdated or belongs only to the cluster of the backup.
+func (r *restoreRun) add(ctx context.Context, view *index.View, e assertion.Event) error {
 	entry, admission := e.Entry, assertion.Admission{Authority: e.Authority}
 	switch e.Kind {
 	case assertion.KindAssertion:
@@ -262,107 +246,44 @@ func (r *restoring) take(ctx context.Context, view *index.View, e assertion.Even
 			return nil
 		}
 	}
-	about, counts := newestCounts(entry)
-	replaced := counts && r.last[about] != e.Commit.Position
-	if replaced && e.Kind != assertion.KindSettlement && !r.keeping[about] {
+	if about, ok := newestCounts(entry); ok && r.newest[about] != e.Commit.Position {
 		return nil
 	}
 	if revocation, ok := entry.(*assertion.Revocation); ok && !revocation.Signed() {
-		return r.takeRevocation(ctx, revocation, e.Commit, admission)
+		return r.addRevocation(ctx, revocation, e.Commit, admission)
 	}
-	if !admission.Plain() {
-		entry = &assertion.Admitted{Entry: entry, Admission: admission}
-	}
-	record, err := assertion.AppendEntry(nil, entry)
-	if err != nil {
-		return err
-	}
-	records := append(r.earlier[about], record)
-	delete(r.earlier, about)
-	if replaced {
-		r.earlier[about] = records
-		if !r.keeping[about] {
-			return nil
-		}
-	}
-	// Only a claim in a later log entry challenges a decision, and a request may have a history only once.
-	if r.deciding && (e.Kind == assertion.KindAssertion || r.keeping[about]) || r.gathered[about] {
-		if err := r.send(ctx); err != nil {
-			return err
-		}
-		r.deciding = false
-	}
-	r.deciding = r.deciding || e.Kind == assertion.KindSettlement
-	if r.keeping[about] {
-		r.done.Existing -= len(records) - 1 // these were counted when they were first sent
-	}
-	err = r.gather(ctx, records)
-	if e.Kind == assertion.KindAlias {
-		r.gathered[about] = true
-	}
-	return err
+	return r.sender.Add(ctx, restoring.Record{Entry: entry, Admission: admission, LogIndex: e.Commit.Index})
 }
 
-// takeRevocation sends an administrator's revocation with a list of what it voids, since its point
-// means nothing in another log.
-func (r *restoring) takeRevocation(ctx context.Context, v *assertion.Revocation, at assertion.Commit, admission assertion.Admission) error {
+// addRevocation queues an administrator's revocation with a list of the records that it voids, because
+// the log position from which it applies means nothing in another cluster.
+func (r *restoreRun) addRevocation(ctx context.Context, v *assertion.Revocation, at assertion.Commit, admission assertion.Admission) error {
 	for _, part := range r.voids.Portable(recovery.AsRecorded(v, r.later), at) {
-		record, err := assertion.AppendEntry(nil, &assertion.Admitted{Entry: part, Admission: admission})
-		if err == nil {
-			err = r.gather(ctx, [][]byte{record})
-		}
-		if err != nil {
+		if err := r.sender.Add(ctx, restoring.Record{Entry: part, Admission: admission, LogIndex: at.Index}); err != nil {
 			return err
 		}
 	}
 	return nil
 }
 
-// gather adds records that must go into one request.
-func (r *restoring) gather(ctx context.Context, records [][]byte) error {
-	const head = 4
-	size := 0
-	for i, record := range slices.Backward(records) {
-		if len(records)-i > v1.MaxBatchClaims || size+head+len(record) > v1.MaxBatchBytes {
-			r.done.Refused, records = r.done.Refused+i+1, records[i+1:]
-			r.done.Refusals = append(r.done.Refusals, v1.RestoreRefusal{Code: v1.CodeBodyTooLarge,
-				Detail: "the history of a question is too long for one request, so its oldest decisions are left out"})[:min(len(r.done.Refusals)+1, keptRefusals)]
-			break
-		}
-		size += head + len(record)
-	}
-	if len(r.records)+len(records) > v1.MaxBatchClaims || r.bytes+size > client.RequestBytes {
-		if err := r.send(ctx); err != nil {
-			return err
-		}
-	}
-	r.records, r.bytes = append(r.records, records...), r.bytes+size
-	return nil
-}
-
-// send sends what has gathered.
-func (r *restoring) send(ctx context.Context) error {
-	if len(r.records) == 0 {
-		return nil
-	}
-	answer, err := r.client.Restore(ctx, r.records)
-	if err != nil {
-		return fmt.Errorf("%w: %d records were added before; repeating the command is safe", err, r.done.Added)
-	}
-	r.records, r.bytes, r.gathered = r.records[:0], 0, map[string]bool{}
+// count adds the answer to one request to the report.
+func (r *restoreRun) count(_ []restoring.Record, answer *v1.RestoreResponse) {
 	r.done.Added += answer.Added
 	r.done.Existing += answer.Existing
+	r.done.Diverged += len(answer.Diverged)
 	r.done.Refused += len(answer.Refused)
 	r.done.Index = max(r.done.Index, answer.Index)
 	r.done.Refusals = append(r.done.Refusals, answer.Refused[:min(len(answer.Refused), keptRefusals-len(r.done.Refusals))]...)
-	return nil
 }
 
-func (r *restoring) report(cmd *cobra.Command) error {
+func (r *restoreRun) report(cmd *cobra.Command) error {
 	d := r.done
 	err := r.app.Show(cmd, d, func(w io.Writer) {
 		shell.Row(w, "added", d.Added)
 		shell.Row(w, "there already", d.Existing)
+		if d.Diverged > 0 {
+			shell.Row(w, "  decisions and aliases of which the cluster keeps its own", d.Diverged)
+		}
 		shell.Row(w, "API keys left out", d.LeftOut)
 		shell.Row(w, "refused", d.Refused)
 		for _, f := range d.Refusals {
