@@ -8,6 +8,7 @@ import (
 	"fmt"
 	"net/http"
 	"slices"
+	"strconv"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -41,12 +42,23 @@ func batchRoute() route {
 	return route{
 		method: http.MethodPost, path: "/v1/assert/batch", access: auth.Write, handler: assertBatch(),
 		id: "assertBatch", tag: tagClaims, summary: "Store many signed claims",
-		description: "Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. As the header `Accept-Post` of the answer says, the claims may also be canonical bytes in `application/cbor-seq`, which is cheaper. Those are answered with `created` in the place of most results.",
+		description: "Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. As the header `Accept-Post` of the answer says, the claims may also be canonical bytes in `application/cbor-seq`, which is cheaper. Those are answered with `created` in the place of most results. With the header `Prefer: return=minimal`, the results have no warnings, hints or replaced values.",
+		params: []paramDoc{
+			{in: inQuery, name: "after", schema: hashSchema,
+				description: "The hash of a claim that is being stored by another request. The batch is checked at once, but stored only after that claim."},
+			{in: inQuery, name: "after_index", schema: `{"type":"integer","minimum":0}`,
+				description: "With `after`, the log index of an earlier answer. If that claim was stored up to this index, or does not arrive in time, the batch is refused."},
+		},
 		body: &bodyDoc{description: "One claim per line, a JSON array of claims, or a CBOR sequence with an array for each claim: its signed record as a byte string, and the text of its source, which may be empty.",
 			media: []string{v1.MediaNDJSON, v1.MediaJSON, v1.MediaClaims}, schemas: []string{"", "AssertionInputs", ""}, example: "[" + exampleJSON(exampleClaim()) + "]"},
 		answers: []answerDoc{{http.StatusOK, "What became of each line.", v1.MediaJSON, "BatchResponse"}},
-		codes:   slices.Concat(bodyCodes(), writeCodes(), []string{assertion.CodeInvalidJSON, assertion.CodeRecordInvalid, v1.CodeBatchEmpty, v1.CodeBatchTooLong}),
+		codes:   append(batchCodes(), assertion.CodeHashInvalid, v1.CodeInvalidParameter, v1.CodeMissingParameter, v1.CodeTargetNotFound),
 	}
+}
+
+// batchCodes are those of every route that stores the lines of its body.
+func batchCodes() []string {
+	return slices.Concat(bodyCodes(), writeCodes(), []string{assertion.CodeInvalidJSON, assertion.CodeRecordInvalid, v1.CodeBatchEmpty, v1.CodeBatchTooLong})
 }
 
 // assertBatch makes the handler of batches of claims, which offers to take canonical bytes.
@@ -66,6 +78,10 @@ func storeBatch(store func(*ingest.Writer, context.Context, ingest.Request, []in
 		if err := c.ready(); err != nil {
 			return err
 		}
+		after := c.query.predecessor()
+		if c.query.err != nil {
+			return c.query.err
+		}
 		buffer := s.buffer()
 		defer s.release(buffer) // decoded entries share no memory with it
 		lines, err := batchLines(c, buffer, accepted)
@@ -74,7 +90,9 @@ func storeBatch(store func(*ingest.Writer, context.Context, ingest.Request, []in
 		}
 		s.batchLines.Add(int64(len(lines)))
 		defer s.batchLines.Add(-int64(len(lines)))
-		answer, err := store(s.writer, c.Request().Context(), c.writeRequest(), lines)
+		request := c.writeRequest()
+		request.After = after
+		answer, err := store(s.writer, c.Request().Context(), request, lines)
 		c.showQuota()
 		if err != nil {
 			return err
@@ -88,6 +106,25 @@ func storeBatch(store func(*ingest.Writer, context.Context, ingest.Request, []in
 		}
 		return s.ok(c, answer)
 	}
+}
+
+// predecessor reads which claim a batch must follow, and returns nil if it names none.
+func (q *queryString) predecessor() *ingest.Predecessor {
+	claim := q.hash("after")
+	switch {
+	case claim == nil && q.Has("after_index"):
+		q.refuse(missing("after", "give the hash of the claim that the batch follows, or remove after_index"))
+	case claim == nil:
+	case !q.Has("after_index"):
+		q.refuse(missing("after_index", "give the index of an answer from before that claim was sent"))
+	default:
+		index, err := strconv.ParseUint(q.Get("after_index"), 10, 64)
+		if err != nil {
+			q.refuse(fault.Invalid("after_index", "not a log index", "give the index of an earlier answer"))
+		}
+		return &ingest.Predecessor{Claim: *claim, EarlierIndex: index}
+	}
+	return nil
 }
 
 // batchLines reads the body and takes it apart by its media type.

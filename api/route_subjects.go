@@ -103,6 +103,7 @@ func joinNamesRoute() route {
 func aliasBatchRoute() route {
 	r := batchRoute()
 	r.path, r.access, r.scope, r.handler = "/v1/concepts/aliases/batch", auth.Review, checkedWhenStored, storeBatch((*ingest.Writer).AliasBatch)
+	r.params, r.codes = nil, batchCodes()
 	r.id, r.tag, r.summary = "aliasBatch", tagKnowledge, "Set or remove many aliases"
 	r.description = "They are stored in order, and one that is refused does not touch the others. At most 1000 aliases and 8 MiB."
 	r.body = &bodyDoc{description: "One alias per line, or a JSON array of aliases.", media: []string{v1.MediaNDJSON, v1.MediaJSON},

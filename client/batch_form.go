@@ -79,7 +79,7 @@ func sourceName(a *assertion.Assertion, sources map[assertion.Hash]string) strin
 
 // postLines sends one request, and returns a result for each of its lines.
 func (c *Client) postLines(ctx context.Context, media string, lines [][]byte) (*v1.BatchResponse, error) {
-	answer, err := exchange[v1.BatchResponse](ctx, c, call{method: http.MethodPost, path: batchPath, contentType: media, body: bytes.Join(lines, nil)}, nil)
+	answer, err := exchange[v1.BatchResponse](ctx, c, call{method: http.MethodPost, path: batchPath, query: batchQuery(ctx), contentType: media, body: bytes.Join(lines, nil)}, nil)
 	if err != nil {
 		return nil, err
 	}

@@ -81,6 +81,9 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 	if vouches(ctx) {
 		req.Header.Set(v1.HeaderVouch, "true")
 	}
+	if wantsNoHints(ctx) {
+		req.Header.Set(v1.HeaderPrefer, v1.PreferMinimal)
+	}
 	passMember(req)
 	passTrace(req)
 	passScope(req)

@@ -48,6 +48,9 @@ func (w *write) assertBatch(lines []Line) (*v1.BatchResponse, error) {
 		claims, indexes = append(claims, claim), append(indexes, i)
 	}
 	claims, indexes = w.verifyLines(claims, indexes, results)
+	if err := w.awaitPredecessor(); err != nil {
+		return nil, err
+	}
 	claims, indexes, err := w.refuseBlocked(claims, indexes, results)
 	if err != nil {
 		return nil, err
@@ -79,8 +82,10 @@ func (w *write) assertBatch(lines []Line) (*v1.BatchResponse, error) {
 			result.Status, result.Findings = status(outcome.Outcome), outcome.Admission.Findings
 		}
 	}
-	w.warnBatch(index, claims, indexes, results)
-	w.hintBatch(index, claims, indexes, results)
+	if !w.NoHints {
+		w.warnBatch(index, claims, indexes, results)
+		w.hintBatch(index, claims, indexes, results)
+	}
 	return &v1.BatchResponse{Results: results, Index: index}, nil
 }
 

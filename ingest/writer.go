@@ -69,8 +69,8 @@ type Config struct {
 	AcceptV1 bool
 	// Now is the clock that timestamps are checked against, in unix seconds.
 	Now func() uint64
-	// Timeout bounds each step of an erasure, which has no time limit as a whole. Stopping ends
-	// when the node stops, and interrupts the planning of one.
+	// Timeout bounds each step of an erasure, which has no time limit as a whole, and a batch's wait for
+	// its Predecessor. Stopping ends when the node stops, and interrupts the planning of an erasure.
 	Timeout  time.Duration
 	Stopping context.Context
 	Logger   *slog.Logger
@@ -114,6 +114,10 @@ type Request struct {
 	// Staged says that Import is the id of a stage. Without it, Import is that of a plain import, or empty.
 	Staged bool
 	Import string
+	// NoHints asks that the results of a batch have no warnings, hints or replaced values.
+	NoHints bool
+	// After is the claim that a batch must follow in the log, or nil.
+	After *Predecessor
 	// TimeLimit bounds the waits for the cluster. If it is nil, only the context of the call does.
 	TimeLimit TimeLimit
 }

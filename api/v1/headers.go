@@ -34,6 +34,9 @@ const (
 	// HeaderVerbatim, with the value true, stores decisions as they are sent. The node then adds no
 	// basis, so that a decision of an older format keeps its meaning.
 	HeaderVerbatim = "X-Verbatim"
+	// HeaderPrefer, with the value PreferMinimal, leaves warnings, hints and replaced values out of the results of a batch.
+	HeaderPrefer  = "Prefer"
+	PreferMinimal = "return=minimal"
 	// HeaderQuotaLimit, HeaderQuotaRemaining and HeaderQuotaReset tell who is
 	// charged for the request how many units an hour there are, how many are left,
 	// and when the next hour begins, in Unix seconds.

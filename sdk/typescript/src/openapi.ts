@@ -420,7 +420,7 @@ export interface paths {
         put?: never;
         /**
          * Store many signed claims
-         * @description Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. As the header `Accept-Post` of the answer says, the claims may also be canonical bytes in `application/cbor-seq`, which is cheaper. Those are answered with `created` in the place of most results. With authentication on: the role write or admin.
+         * @description Lines are independent: one that is refused does not touch the others. Results come in the order of the lines. At most 1000 claims and 8 MiB. With the header `X-Vouch: true` and a key that may both write and review, or without authentication, the built-in rules of the content defence only flag the claims. As the header `Accept-Post` of the answer says, the claims may also be canonical bytes in `application/cbor-seq`, which is cheaper. Those are answered with `created` in the place of most results. With the header `Prefer: return=minimal`, the results have no warnings, hints or replaced values. With authentication on: the role write or admin.
          */
         post: operations["assertBatch"];
         delete?: never;
@@ -804,7 +804,7 @@ export interface paths {
         put?: never;
         /**
          * Put records of a backup into the log
-         * @description For `stemectl restore`, which reads them from a backup. Signatures are verified as always; quotas, proofs of work and the content defence do not apply, and what the defence had decided on a claim comes with its record. It only adds: where the newest entry counts (sources and their status, aliases, labels, seeds, decisions) one that the cluster has stays. An API key that it has takes only the revisions that follow its own, and a revoked key stays revoked. An administrator's decisions count as those of the key that restores. Erasures are the exception: those of the backup apply here too, and what this cluster has erased stays erased. Repeating it is safe. With authentication on: the role admin.
+         * @description For `stemectl restore`, which reads them from a backup. Signatures are verified as always; quotas, proofs of work and the content defence do not apply, and what the defence had decided on a claim comes with its record. It only adds: where the newest entry counts (sources and their status, labels, seeds, reviews) one that the cluster has stays. A decision or alias is added only if it continues the history that the cluster has, unless a decision asks to overrule that. An API key that it has takes only the revisions that follow its own, and a revoked key stays revoked. An administrator's decisions count as those of the key that restores. Erasures are the exception: those of the backup apply here too, and what this cluster has erased stays erased. Repeating it is safe. With authentication on: the role admin.
          */
         post: operations["restore"];
         delete?: never;
@@ -1384,7 +1384,7 @@ export interface paths {
         put?: never;
         /**
          * Publish or discard what was staged
-         * @description Claims, steps, aliases and descriptions that are sent with the header `X-Stage: ID` do not count until that stage is published, and then all at once. The cluster finishes publishing without the client. Repeat the request while the state is `publishing`. With authentication on: the role write or admin.
+         * @description Claims, steps, aliases and descriptions that are sent with the header `X-Stage: ID` do not count until that stage is published, and then all at once. The cluster finishes publishing without the client. Repeat the request while the state is `publishing`. With authentication on: the role write, reviewer or admin.
          */
         post: operations["decideStage"];
         delete?: never;
@@ -5147,6 +5147,17 @@ export interface components {
             predicate: string;
             subject: string;
         };
+        /** @description A record of another log. */
+        RestoreRecord: {
+            /** @description The entry of the other log that had the record. Decisions share a log entry here only with records that have the same index. */
+            log_index?: number;
+            /** @description A decision replaces the cluster's own, even if it does not continue the cluster's history. */
+            overrule?: boolean;
+            /** @description The digest of the history that a decision or alias continues. Without it, the record continues the earlier ones of its history in this request, or else begins the history. */
+            previous?: components["schemas"]["Hash"];
+            /** @description The record in its log encoding. */
+            record: string;
+        };
         /** @description A record that was refused. */
         RestoreRefusal: {
             code: string;
@@ -5154,10 +5165,17 @@ export interface components {
             /** @description The place of the record in the request, from 0. */
             record: number;
         };
+        /** @description The JSON body of POST /v1/cluster/restore. */
+        RestoreRequest: {
+            /** @description In the order of the log that they come from. */
+            records: components["schemas"]["RestoreRecord"][];
+        };
         /** @description Answers POST /v1/cluster/restore. */
         RestoreResponse: {
             /** @description Counts the records that changed something. */
             added: number;
+            /** @description The positions in the request, from 0, of the decisions and aliases that were left out because the cluster has a different history of them. They are counted in `existing` too. */
+            diverged?: number[];
             /** @description Counts the records that the cluster already had, or of which it had a newer state. */
             existing: number;
             /** @description The highest log index at which a record was processed; 0 if none reached the log. */
@@ -7134,7 +7152,12 @@ export interface operations {
     };
     assertBatch: {
         parameters: {
-            query?: never;
+            query?: {
+                /** @description The hash of a claim that is being stored by another request. The batch is checked at once, but stored only after that claim. */
+                after?: string;
+                /** @description With `after`, the log index of an earlier answer. If that claim was stored up to this index, or does not arrive in time, the batch is refused. */
+                after_index?: number;
+            };
             header?: never;
             path?: never;
             cookie?: never;
@@ -7768,9 +7791,10 @@ export interface operations {
             path?: never;
             cookie?: never;
         };
-        /** @description Up to 1000 records as the log holds them, each with its length as a big-endian u32 before it. */
+        /** @description Up to 1000 records in their log encoding. In the binary form each has its length as a big-endian u32 before it, and every history must be sent from its beginning. */
         requestBody: {
             content: {
+                "application/json": components["schemas"]["RestoreRequest"];
                 "application/octet-stream": string;
             };
         };
