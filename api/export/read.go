@@ -69,9 +69,9 @@ type Options struct {
 	Each func(records []Record, through int) error
 }
 
-// The parts that are checked at a time, by a goroutine each.
+// One goroutine checks at most this much at a time. Signatures are cheaper to verify in larger batches.
 const (
-	chunkLines = 256
+	chunkLines = 1024
 	chunkBytes = 1 << 20
 )
 
@@ -340,12 +340,21 @@ func (c *chunk) check(x *lthash.Expander, trusted bool) {
 	c.records = good
 }
 
-// readLine reads a record and holds it to its rules and its hash.
-func readLine(raw []byte) (r Record, record json.RawMessage, err error) {
+// readLine reads a record, and checks its rules and its hash.
+func readLine(raw []byte) (Record, json.RawMessage, error) {
+	if l, ok := cutPlainLine(raw); ok {
+		if r, record, err := l.read(); err == nil {
+			return r, record, nil
+		}
+	}
 	var l line
 	if err := strict(raw, &l); err != nil {
-		return r, nil, err
+		return Record{}, nil, err
 	}
+	return l.read()
+}
+
+func (l *line) read() (r Record, record json.RawMessage, err error) {
 	if r.Kind, err = assertion.ParseKind(l.Kind); err != nil || Section(r.Kind) < 0 && r.Kind != assertion.KindTombstone {
 		return r, nil, fmt.Errorf("%.40q is no kind of record", l.Kind)
 	}
