@@ -1,81 +1,73 @@
 package exports
 
 import (
-	"bytes"
-	"cmp"
 	"context"
 	"errors"
 	"fmt"
+	"net/http"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/export"
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
-	"github.com/stemedb/stemedb/frontend/importer/delivery"
+	"github.com/stemedb/stemedb/frontend/restoring"
 )
 
-// pastDecision is a decision or reopening of an export.
-type pastDecision struct {
+// decision is a decision or reopening of an export.
+type decision struct {
 	*assertion.Settlement
 	line     int
-	logIndex uint64
-	place    assertion.Position
-	record   []byte // as Restore takes it
-	counted  bool   // by repeat
+	position assertion.Position
+	// overrules says that it replaces the cluster's own decision on its question.
+	overrules bool
+	sent      bool
 }
 
-// pastDecisions are the decisions and reopenings of a whole export, in the order of the file.
-type pastDecisions struct {
-	// waiting have not reached their place among the claims yet.
-	waiting []*pastDecision
-	// histories has those of each question, without the oldest if they do not fit into one request.
-	histories map[assertion.Question][]*pastDecision
-	// entries has those of each entry of the exporting cluster's log.
-	entries map[uint64][]*pastDecision
-	// hiding are the records for which mayHide holds, until a decision has passed them.
+// decisions holds those of an export. The file has them after all claims, but they are sent at their
+// positions in the original log, because only what is stored after a decision challenges it.
+type decisions struct {
+	// waiting are those that the import has not reached yet, in the order of the log.
+	waiting []*decision
+	// lastLine is the line of the last one.
+	lastLine int
+	// broughtBack has the overruling decisions with which an undo has brought back an earlier one, by the line of that one.
+	broughtBack map[int]*decision
+	// hiding are the waiting records that hid or restored claims before a decision without a basis.
+	// The cluster works out the support of such a decision from its log, so they are sent before it.
 	hiding []export.Record
-	// firstClaims has the place of the first claim on each source.
+	// firstClaims has the position of the first claim of each source.
 	firstClaims map[assertion.Hash]assertion.Position
 }
 
-func newPastDecisions() *pastDecisions {
-	return &pastDecisions{histories: map[assertion.Question][]*pastDecision{}, entries: map[uint64][]*pastDecision{},
-		firstClaims: map[assertion.Hash]assertion.Position{}}
+func newDecisions() *decisions {
+	return &decisions{broughtBack: map[int]*decision{}, firstClaims: map[assertion.Hash]assertion.Position{}}
 }
 
-func (p *pastDecisions) add(r *export.Record, s *assertion.Settlement) error {
-	record, err := restorable(s, assertion.Admission{})
-	if err != nil {
-		return fmt.Errorf("line %d: %w", r.Line, err)
+// note is called with the records of the file, in its order.
+func (d *decisions) note(r *export.Record) {
+	position := r.Commit.Position
+	switch e := r.Entry.(type) {
+	case *assertion.Settlement:
+		d.waiting = append(d.waiting, &decision{Settlement: e, line: r.Line, position: position})
+		d.lastLine = r.Line
+	case *assertion.Assertion:
+		if _, known := d.firstClaims[e.SourceHash]; !known {
+			d.firstClaims[e.SourceHash] = position
+		}
+	case *assertion.SourceStatus: // a status needs a claim of its source, and the file may lack the earlier ones
+		if first := d.firstClaims[e.Source]; position.Compare(first) < 0 {
+			position = first
+		}
 	}
-	d := &pastDecision{Settlement: s, line: r.Line, logIndex: r.Commit.Index, place: r.Commit.Position, record: record}
-	history := append(p.historyOf(d), d)
-	for !fitOneRequest(history) {
-		history = history[1:]
+	if mayHide(r) {
+		hiding := *r
+		hiding.Commit.Position = position
+		d.hiding = append(d.hiding, hiding)
 	}
-	p.histories[assertion.Question{Subject: s.Subject, Predicate: s.Predicate}] = history
-	p.waiting, p.entries[d.logIndex] = append(p.waiting, d), append(p.entries[d.logIndex], d)
-	return nil
 }
 
-func (p *pastDecisions) historyOf(d *pastDecision) []*pastDecision {
-	return p.histories[assertion.Question{Subject: d.Subject, Predicate: d.Predicate}]
-}
-
-func fitOneRequest(decisions []*pastDecision) bool {
-	const head = 4
-	size := 0
-	for _, d := range decisions {
-		size += head + len(d.record)
-	}
-	return size <= v1.MaxBatchBytes && len(decisions) <= v1.MaxBatchClaims
-}
-
-// lacksBasis reports whether a cluster has to work out from the order of its log what support the decision had.
-func (d *pastDecision) lacksBasis() bool { return d.Value != nil && d.Basis == nil }
-
-// mayHide reports whether a record that is no claim can withdraw claims or bring them back.
+// mayHide reports whether a record that is not a claim can withdraw claims or bring them back.
 func mayHide(r *export.Record) bool {
 	kind := r.Kind
 	if t, ok := r.Entry.(*assertion.Tombstone); ok {
@@ -84,245 +76,147 @@ func mayHide(r *export.Record) bool {
 	return kind == assertion.KindSourceStatus || export.Section(kind) == export.Section(assertion.KindSupersession)
 }
 
-// note is called with the records of the file in its order, and keeps those that may hide claims.
-func (p *pastDecisions) note(r export.Record) {
-	switch e := r.Entry.(type) {
-	case *assertion.Assertion:
-		if _, known := p.firstClaims[e.SourceHash]; !known {
-			p.firstClaims[e.SourceHash] = r.Commit.Position
+// plan is called once all records of a file that begins after a log index are noted.
+func (d *decisions) plan(since uint64) {
+	var lastWithoutBasis assertion.Position
+	histories := map[assertion.Question][]*decision{}
+	for _, one := range d.waiting {
+		if one.Value != nil && one.Basis == nil {
+			lastWithoutBasis = one.position
 		}
-	case *assertion.SourceStatus: // it needs a claim on its source, and the file may lack the earlier ones
-		if first := p.firstClaims[e.Source]; r.Commit.Compare(first) < 0 {
-			r.Commit.Position = first
-		}
+		question := assertion.Question{Subject: one.Subject, Predicate: one.Predicate}
+		histories[question] = append(histories[question], one)
 	}
-	if mayHide(&r) {
-		p.hiding = append(p.hiding, r)
+	for _, history := range histories {
+		d.chooseOverruling(history, since)
+	}
+	d.hiding = slices.DeleteFunc(d.hiding, func(r export.Record) bool { return r.Commit.Compare(lastWithoutBasis) >= 0 })
+	slices.SortFunc(d.hiding, func(a, b export.Record) int { return a.Commit.Compare(b.Commit.Position) })
+}
+
+// chooseOverruling lets the last decision of a history replace the cluster's own. A reopening does
+// so only in an export of changes, where it is news to the cluster.
+func (d *decisions) chooseOverruling(history []*decision, since uint64) {
+	last := history[len(history)-1]
+	last.overrules = last.position.Index > since && (last.Value != nil || since > 0)
+	original := len(history) - 1
+	for original >= 2 && history[original].Restores(history[original-2].Settlement) { // the undone decision is between them
+		original -= 2
+	}
+	if first := history[original]; first != last && first.position.Index > since {
+		d.broughtBack[first.line] = last
 	}
 }
 
-// keepNeeded sorts hiding, and keeps only the records that come before a decision without a basis.
-func (p *pastDecisions) keepNeeded() {
-	var last assertion.Position
-	for _, d := range p.waiting {
-		if d.lacksBasis() {
-			last = d.place
-		}
+// checkRestore finds out, before anything is stored, whether the node can take the file's decisions.
+func (d *decisions) checkRestore(ctx context.Context, to Cluster) error {
+	if len(d.waiting) == 0 {
+		return nil
 	}
-	p.hiding = slices.DeleteFunc(p.hiding, func(r export.Record) bool { return r.Commit.Compare(last) >= 0 })
-	slices.SortFunc(p.hiding, func(a, b export.Record) int { return a.Commit.Compare(b.Commit.Position) })
+	_, err := to.RestoreInOrder(ctx, v1.RestoreRequest{})
+	if _, forbidden := asForbidden(err); forbidden || err == nil || errors.Is(err, client.Code(v1.CodeBatchEmpty)) {
+		return nil
+	}
+	return fmt.Errorf("ask whether the node can take the decisions of the export: %w", err)
 }
 
-// decideBefore sends the decisions that were made before a place in the exporting cluster's log. They
-// come last in the file, but only what is stored after a decision challenges it. For the same reason,
-// one without a basis is preceded by the records that had hidden claims when it was made.
-func (s *signedRun) decideBefore(ctx context.Context, place assertion.Position) error {
-	for p := s.decisions; len(p.waiting) > 0 && p.waiting[0].place.Compare(place) < 0; p.waiting = p.waiting[1:] {
-		if err := s.flush(ctx); err != nil {
+// asForbidden returns the refusal of an API key that lacks the role for a request.
+func asForbidden(err error) (*client.Error, bool) {
+	refusal, ok := errors.AsType[*client.Error](err)
+	return refusal, ok && refusal.Status == http.StatusForbidden
+}
+
+// sendDecisionsBefore sends the decisions that were made before a position in the original log.
+func (r *run) sendDecisionsBefore(ctx context.Context, position assertion.Position) error {
+	d := r.decisions
+	if len(d.waiting) == 0 || d.waiting[0].position.Compare(position) >= 0 {
+		return nil
+	}
+	if err := r.flushClaims(ctx); err != nil {
+		return err
+	}
+	for len(d.waiting) > 0 && d.waiting[0].position.Compare(position) < 0 {
+		next := d.waiting[0]
+		d.waiting = d.waiting[1:]
+		if err := r.sendHidingBefore(ctx, next.position); err != nil {
 			return err
 		}
-		d := p.waiting[0]
-		var ahead []export.Record
-		for ; len(p.hiding) > 0 && p.hiding[0].Commit.Compare(d.place) < 0; p.hiding = p.hiding[1:] {
-			if p.hiding[0].Line > s.state.Rows {
-				ahead = append(ahead, p.hiding[0])
-			}
-		}
-		if err := s.sendOthers(ctx, ahead); err != nil {
-			return err
-		}
-		if err := s.settle(ctx, d.line, d.logIndex); err != nil {
-			return fmt.Errorf("line %d: %w", d.line, err)
-		}
-		for i := range ahead {
-			s.sentAhead[ahead[i].Line] = true
-		}
-		s.sentAhead[d.line] = true
-	}
-	return nil
-}
-
-// settle stores the decisions of one log entry when the last of their lines comes, so that they are
-// challenged and undone as in the exporting cluster. They stay in one entry, unless their histories
-// need several requests or some repeat the decision before them.
-func (s *signedRun) settle(ctx context.Context, line int, logIndex uint64) error {
-	entry := s.decisions.entries[logIndex]
-	if line != entry[len(entry)-1].line {
-		return nil
-	}
-	var request []*pastDecision
-	for _, d := range entry {
-		history := s.decisions.historyOf(d)
-		end := slices.Index(history, d) + 1
-		if end == 0 && logIndex <= s.since { // an earlier export had it
-			s.stored(v1.StatusExists)
-			continue
-		}
-		if end == 0 {
-			s.refuse(d.line, errors.New("the question's history is too long for one request, so its oldest decisions are left out"))
-			continue
-		}
-		if end > 1 && bytes.Equal(history[end-2].record, d.record) {
-			if err := s.repeat(ctx, d, history[:end-1]); err != nil {
-				return err
-			}
-		}
-		if end < len(history) && history[end].logIndex == logIndex {
-			continue // it is sent with the next one
-		}
-		// The cluster adds to a history only if it is shown the beginning that it has.
-		request = append(request, history[:end]...)
-		if !fitOneRequest(request) {
-			if err := s.extendHistories(ctx, request[:len(request)-end], logIndex); err != nil {
-				return err
-			}
-			request = request[len(request)-end:]
-		}
-	}
-	return s.extendHistories(ctx, request, logIndex)
-}
-
-// extendHistories sends the histories of some questions up to a log entry, and counts the decisions
-// of that entry. It restores them, because settling in the usual way would withdraw the decisions
-// under a question's other names, which the file may contain too.
-func (s *signedRun) extendHistories(ctx context.Context, request []*pastDecision, logIndex uint64) error {
-	if len(request) == 0 {
-		return nil
-	}
-	slices.SortFunc(request, func(a, b *pastDecision) int { return a.line - b.line })
-	records := make([][]byte, len(request))
-	for i, d := range request {
-		records[i] = d.record
-	}
-	answer, failure := s.to.Restore(ctx, records)
-	if _, refused := delivery.RefusalOf(failure); failure != nil && !refused {
-		return failure
-	}
-	var accepted []*pastDecision
-	for i, d := range request {
-		if d.logIndex != logIndex || d.counted {
-			continue
-		}
-		if failure != nil {
-			s.refuse(d.line, failure)
-		} else if at := slices.IndexFunc(answer.Refused, func(r v1.RestoreRefusal) bool { return r.Record == i }); at >= 0 {
-			s.refuse(d.line, fmt.Errorf("%s: %s", answer.Refused[at].Code, answer.Refused[at].Detail))
-		} else {
-			accepted = append(accepted, d)
-		}
-	}
-	if len(accepted) == 0 {
-		return nil
-	}
-	added := min(answer.Added, len(accepted))
-	s.count(func(sum *SignedSummary) { sum.Created, sum.Exists = sum.Created+added, sum.Exists+len(accepted)-added })
-	if added == len(accepted) || logIndex <= s.since { // only what has changed overrules another history
-		return nil
-	}
-	for _, d := range accepted {
-		stored, err := s.overrule(ctx, d)
-		if !stored && err == nil {
-			continue
-		}
-		s.count(func(sum *SignedSummary) { sum.Exists-- })
-		if err := s.outcome(d.line, err, func() { s.stored(v1.StatusCreated) }); err != nil {
+		if err := r.queueDecision(ctx, next); err != nil {
 			return err
 		}
 	}
-	return nil
+	return r.flushDecisions(ctx)
 }
 
-// overrule stores the last decision on a question if the cluster has another history of it. If an undo
-// has brought that decision back, it is stored where it was first made, to keep its challenge.
-func (s *signedRun) overrule(ctx context.Context, d *pastDecision) (stored bool, err error) {
-	history := s.decisions.historyOf(d)
-	made := len(history) - 1
-	last := history[made]
-	for made >= 2 && history[made].Restores(history[made-2].Settlement) { // between them is the one that was undone
-		made -= 2
-	}
-	if d != last && d != history[made] || last.Value == nil && s.since == 0 {
-		return false, nil
-	}
-	if d != last {
-		if held, _, err := s.historyInCluster(ctx, d); err != nil || beginsWith(history, held) {
-			return false, err
+func (r *run) sendHidingBefore(ctx context.Context, position assertion.Position) error {
+	d := r.decisions
+	var due []export.Record
+	for len(d.hiding) > 0 && d.hiding[0].Commit.Compare(position) < 0 {
+		if d.hiding[0].Line > r.state.Rows {
+			due = append(due, d.hiding[0])
+			r.sentEarly[d.hiding[0].Line] = true
 		}
+		d.hiding = d.hiding[1:]
 	}
-	if held, err := s.holds(ctx, last.Settlement); held || err != nil {
-		return false, err
+	if len(due) == 0 {
+		return nil
 	}
-	answer, err := s.to.Settle(client.Verbatim(ctx), last.Settlement)
-	return err == nil && answer.Status == v1.StatusCreated, err
+	if err := r.flushDecisions(ctx); err != nil {
+		return err
+	}
+	return r.sendRecords(ctx, due)
 }
 
-// repeat stores a decision that is the same as the one before it, if the cluster has just the earlier
-// ones under its names. It needs a condition, without which the cluster would take it for a retry.
-func (s *signedRun) repeat(ctx context.Context, d *pastDecision, earlier []*pastDecision) error {
-	held, lastDecision, err := s.historyInCluster(ctx, d)
-	if err == nil {
-		if len(held) != len(earlier) || !beginsWith(earlier, held) {
-			return nil
-		}
-		var answer *v1.DecidedResponse
-		answer, err = s.to.SettleAll(client.Verbatim(ctx), d.If(lastDecision))
-		if err == nil && answer.Results[0].Status != v1.StatusCreated {
-			return nil
-		}
+func (r *run) queueDecision(ctx context.Context, d *decision) error {
+	if d.sent {
+		return nil
 	}
-	d.counted = true
-	return s.outcome(d.line, err, func() { s.stored(v1.StatusCreated) })
+	d.sent = true
+	return r.restorer.Add(ctx, restoring.Record{Entry: d.Settlement, LogIndex: d.position.Index, Overrule: d.overrules, Line: d.line})
 }
 
-// historyInCluster returns what the cluster has decided under exactly the names of a decision, oldest
-// first, and the log index of its last decision under any name of that question.
-func (s *signedRun) historyInCluster(ctx context.Context, d *pastDecision) (held []v1.PastDecision, lastDecision uint64, err error) {
-	query := client.HistoryQuery{Query: client.Query{Subject: d.Subject, Predicate: d.Predicate}}
-	for more := true; more && len(held) <= v1.MaxBatchClaims; { // no history of the file is longer
-		page, err := s.to.DecisionHistory(ctx, query)
-		if err != nil {
-			return nil, 0, err
-		}
-		for _, past := range page.Decisions {
-			lastDecision = max(lastDecision, past.LogIndex)
-			if past.Subject == d.Subject && past.Predicate == d.Predicate {
-				held = append(held, past)
-			}
-		}
-		query.Cursor, more = page.NextCursor, page.NextCursor != ""
+// flushDecisions sends the queued decisions. If the cluster has left one out that a later undo has
+// brought back, the undo's decision overrules the cluster's now, so that the same claims challenge it.
+func (r *run) flushDecisions(ctx context.Context) error {
+	if err := r.restorer.Flush(ctx); err != nil {
+		return err
 	}
-	slices.Reverse(held)
-	return held, lastDecision, nil
+	for len(r.overrulingNow) > 0 {
+		next := r.overrulingNow[0]
+		r.overrulingNow = r.overrulingNow[1:]
+		if err := r.queueDecision(ctx, next); err != nil {
+			return err
+		}
+	}
+	return r.restorer.Flush(ctx)
 }
 
-func beginsWith(history []*pastDecision, held []v1.PastDecision) bool {
-	return len(held) <= len(history) && slices.EqualFunc(history[:len(held)], held, func(d *pastDecision, past v1.PastDecision) bool {
-		return slices.Equal(d.Named(), past.Values()) && d.Reason == past.Reason && d.By == past.By && slices.Equal(d.Evidence, past.Evidence)
-	})
+// countDecisions takes the answer to one request.
+func (r *run) countDecisions(records []restoring.Record, answer *v1.RestoreResponse) {
+	r.countRestored(answer, func(i int) int { return records[i].Line })
+	for _, i := range answer.Diverged {
+		if last := r.decisions.broughtBack[records[i].Line]; last != nil {
+			r.overrulingNow = append(r.overrulingNow, last)
+		}
+	}
 }
 
-// holds reports whether the cluster has the same decision under exactly the same names. A reopening
-// holds unless the question's last decision has its names, since it may only have made way for one under others.
-func (s *signedRun) holds(ctx context.Context, d *assertion.Settlement) (bool, error) {
-	if d.Value == nil {
-		history, err := s.to.DecisionHistory(ctx, client.HistoryQuery{Query: client.Query{Subject: d.Subject, Predicate: d.Predicate}})
-		return err == nil && !slices.ContainsFunc(history.Decisions, func(past v1.PastDecision) bool {
-			return past.Last && past.Value != nil && past.Subject == d.Subject && past.Predicate == d.Predicate
-		}), err
-	}
-	const pageSize = 20
-	for after := (assertion.Question{Subject: d.Subject}); after.Subject == d.Subject; {
-		page, err := s.to.Decisions(ctx, after, pageSize)
-		if err != nil || len(page.Decisions) == 0 {
-			return false, err
+// decisionSender sends requests to restore decisions. If the API key may not restore, it answers
+// that each of them was refused, so that the import goes on.
+type decisionSender struct{ to Cluster }
+
+func (s decisionSender) RestoreInOrder(ctx context.Context, request v1.RestoreRequest) (*v1.RestoreResponse, error) {
+	answer, err := s.to.RestoreInOrder(ctx, request)
+	refusal, forbidden := asForbidden(err)
+	switch {
+	case forbidden:
+		answer = new(v1.RestoreResponse)
+		for i := range request.Records {
+			answer.Refused = append(answer.Refused, v1.RestoreRefusal{Record: i, Code: refusal.Code, Detail: refusal.Detail})
 		}
-		for _, held := range page.Decisions {
-			if held.Subject == d.Subject && held.Predicate == d.Predicate {
-				return slices.Equal(held.Values(), d.Standing()) && held.Reason == d.Reason &&
-					held.By == cmp.Or(d.By, held.Authority) && slices.Equal(held.Evidence, d.Evidence), nil
-			}
-			after = assertion.Question{Subject: held.Subject, Predicate: held.Predicate}
-		}
+		return answer, nil
+	case err != nil:
+		return nil, fmt.Errorf("send decisions: %w", err)
 	}
-	return false, nil
+	return answer, nil
 }

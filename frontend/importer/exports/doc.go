@@ -1,9 +1,14 @@
 // Package exports imports an export, whose records are signed already, into a cluster (Signed).
 //
+// It reads the file once, to verify it and to note what must be sent out of the file's order
+// (contents.go). Meanwhile it keeps the decoded records in a temporary file (spool.go), from which it
+// then sends the claims (claims.go), the decisions (decisions.go) and everything else (records.go).
+//
 // Invariants
 //   - Nothing is sent before the whole file has been verified.
-//   - The claims of an export are sent one request after the other. Its other records overlap
-//     only with those of their kind that are about something else (laneOf).
+//   - Claims and decisions reach the cluster's log in the order of the original log. The node checks
+//     the histories of decisions, and chooses their log entries.
+//   - Other records are sent concurrently only with those of their kind that are about something else.
 //   - A record that the cluster refuses is counted, and the import goes on.
 //   - An import is resumable: a state file records how many lines were answered without a gap.
 //

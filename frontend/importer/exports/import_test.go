@@ -21,7 +21,7 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 )
 
-// cluster is a Taker that remembers what it took, in order.
+// cluster is a Cluster that remembers what it took, in order.
 type cluster struct {
 	client.Client
 	mu       sync.Mutex
@@ -70,7 +70,11 @@ func (*cluster) AdmissionStatus(context.Context, assertion.AgentID) (*v1.Admissi
 	return new(v1.AdmissionStatus), nil
 }
 
-func (c *cluster) AssertBatchWithSources(_ context.Context, claims []*assertion.Assertion, _ map[assertion.Hash]string) (*v1.BatchResponse, error) {
+// AssertBatchWithSources refuses early batches, as a node of version 0.4 does.
+func (c *cluster) AssertBatchWithSources(ctx context.Context, claims []*assertion.Assertion, _ map[assertion.Hash]string) (*v1.BatchResponse, error) {
+	if batchRequest(ctx).URL.Query().Has("after") {
+		return nil, problem(http.StatusBadRequest, v1.CodeUnknownParameter)
+	}
 	c.mu.Lock()
 	defer c.mu.Unlock()
 	if err := c.request(); err != nil {
@@ -108,17 +112,20 @@ func (c *cluster) DescribePredicate(_ context.Context, p *assertion.Predicate) (
 	return c.take("predicate " + p.Name)
 }
 
-func (c *cluster) Settle(_ context.Context, s *assertion.Settlement) (*v1.AssertResponse, error) {
-	return c.take("settlement of " + s.Subject)
-}
-
-func (c *cluster) Decisions(context.Context, assertion.Question, int) (*v1.DecisionsResponse, error) {
-	return &v1.DecisionsResponse{}, nil
-}
-
-// Restore adds nothing, like a cluster that has settled every question.
-func (c *cluster) Restore(_ context.Context, records [][]byte) (*v1.RestoreResponse, error) {
-	return &v1.RestoreResponse{Existing: len(records)}, nil
+func (c *cluster) RestoreInOrder(_ context.Context, request v1.RestoreRequest) (*v1.RestoreResponse, error) {
+	out := new(v1.RestoreResponse)
+	for _, record := range request.Records {
+		answer, err := c.take("settlement of " + decodeRestored(record.Record).Entry.(*assertion.Settlement).Subject)
+		switch {
+		case err != nil:
+			return nil, err
+		case answer.Status == v1.StatusCreated:
+			out.Added++
+		default:
+			out.Existing++
+		}
+	}
+	return out, nil
 }
 
 func (c *cluster) Get(context.Context, assertion.Hash, client.Consistency) (*v1.AssertionDetail, error) {
@@ -143,10 +150,10 @@ func exported(t rapid.TB, claims int) (file []byte, want []string) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	place := assertion.Position{}
+	position := assertion.Position{}
 	add := func(e assertion.Event, record string) {
-		place.Index++
-		e.Commit.Position = place
+		position.Index++
+		e.Commit.Position = position
 		if e.Claim == nil {
 			e.Kind = e.Entry.Kind()
 		}

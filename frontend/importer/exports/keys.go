@@ -12,39 +12,39 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/delivery"
 )
 
-// lastRecords are those of an export that are sent after all others. A revoked key cannot write, so
+// deferredRecords are those of an export that are sent after all others. A revoked key cannot write, so
 // revocations come last. Void retractions and steps of imports come just before them, where they
 // cannot get in the way of valid ones.
-type lastRecords struct {
-	void                 map[assertion.Voided]bool
-	retractions, revoked []export.Record
+type deferredRecords struct {
+	void                     map[assertion.Voided]bool
+	retractions, revocations []export.Record
 }
 
 // note is called with each record of the file, which begins with the revocations.
-func (l *lastRecords) note(r *export.Record) {
+func (d *deferredRecords) note(r *export.Record) {
 	if v, ok := r.Entry.(*assertion.Revocation); ok {
 		for _, voided := range v.Voids {
-			l.void[voided] = true
+			d.void[voided] = true
 		}
-		l.revoked = append(l.revoked, *r)
-	} else if l.has(r) {
-		l.retractions = append(l.retractions, *r)
+		d.revocations = append(d.revocations, *r)
+	} else if d.has(r) {
+		d.retractions = append(d.retractions, *r)
 	}
 }
 
-func (l *lastRecords) isVoid(r *export.Record) bool {
-	return len(l.void) > 0 && slices.ContainsFunc(assertion.Signers(r.Entry), func(key assertion.AgentID) bool {
-		return l.void[assertion.Voided{Hash: r.Hash, AgentID: key}]
+func (d *deferredRecords) isVoid(r *export.Record) bool {
+	return len(d.void) > 0 && slices.ContainsFunc(assertion.Signers(r.Entry), func(key assertion.AgentID) bool {
+		return d.void[assertion.Voided{Hash: r.Hash, AgentID: key}]
 	})
 }
 
-func (l *lastRecords) has(r *export.Record) bool {
-	return r.Kind == assertion.KindRevocation || export.Section(r.Kind) == export.Section(assertion.KindSupersession) && l.isVoid(r)
+func (d *deferredRecords) has(r *export.Record) bool {
+	return r.Kind == assertion.KindRevocation || export.Section(r.Kind) == export.Section(assertion.KindSupersession) && d.isVoid(r)
 }
 
 // checkRights fails if void records would be stored but could not be voided.
-func (l *lastRecords) checkRights(ctx context.Context, to Taker) error {
-	if len(l.void) == 0 {
+func (d *deferredRecords) checkRights(ctx context.Context, to Cluster) error {
+	if len(d.void) == 0 {
 		return nil
 	}
 	_, err := to.Restore(ctx, nil)
@@ -54,29 +54,30 @@ func (l *lastRecords) checkRights(ctx context.Context, to Taker) error {
 	return fmt.Errorf("the export has records that a revocation voids, and only an admin key can keep them void: %w", err)
 }
 
-func (s *signedRun) sendLast(ctx context.Context) error {
-	for _, r := range slices.Concat(s.last.retractions, s.last.revoked) {
-		if err := s.put(ctx, &r); err != nil {
-			return fmt.Errorf("line %d: %w; void records count until you have repeated the import", r.Line, err)
+func (r *run) sendDeferred(ctx context.Context) error {
+	for _, record := range slices.Concat(r.deferred.retractions, r.deferred.revocations) {
+		if err := r.put(ctx, &record); err != nil {
+			return fmt.Errorf("line %d: %w; void records count until you have repeated the import", record.Line, err)
 		}
 	}
 	return nil
 }
 
-// changeKey stores a succession or revocation. An administrator's is stored as the importer's own.
-func (s *signedRun) changeKey(ctx context.Context, r *export.Record) (answer *v1.AssertResponse, err error) {
-	if assertion.Signers(r.Entry) == nil {
+// changeKey stores a succession or revocation. One that an administrator has made is restored in the
+// name of the importing API key.
+func (r *run) changeKey(ctx context.Context, record *export.Record) (answer *v1.AssertResponse, err error) {
+	if assertion.Signers(record.Entry) == nil {
 		answer = new(v1.AssertResponse)
-		if answer.Status, err = s.restore(ctx, r.Entry, assertion.Admission{Authority: importing}); err == nil && answer.Status == v1.StatusRefused {
-			err = fmt.Errorf("the cluster has refused the %s", r.Kind)
+		if answer.Status, err = r.restore(ctx, record.Entry, assertion.Admission{Authority: importing}); err == nil && answer.Status == v1.StatusRefused {
+			err = fmt.Errorf("the cluster has refused the %s", record.Kind)
 		}
 		return answer, err
 	}
-	if succession, ok := r.Entry.(*assertion.Succession); ok {
-		return s.to.Succeed(ctx, succession)
+	if succession, ok := record.Entry.(*assertion.Succession); ok {
+		return r.to.Succeed(ctx, succession)
 	}
-	return s.to.RevokeOwnKey(ctx, r.Entry.(*assertion.Revocation))
+	return r.to.RevokeOwnKey(ctx, record.Entry.(*assertion.Revocation))
 }
 
-// importing asks for the authority of the importing key, which the cluster puts in its place.
+// importing is a placeholder for an authority. The cluster replaces it with the API key that imports.
 const importing = "import"
