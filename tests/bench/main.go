@@ -44,6 +44,7 @@ var benchmarks = []benchmark{
 	{"peers", "", "a comparison with etcd, rqlite, DuckDB and the newest release", peerbench.Command},
 	{"scale", "", "one node with 20 million claims: writes, a new node, restarts, reads and memory", scalebench.Command},
 	{"import", "", "the rate and the memory of stemectl import", importbench.Command},
+	{"import-export", "", "the time that the import of an export of the airports takes", importbench.ExportCommand},
 	{"table", "", "the table of the airports beside DuckDB, and the pages of the console", tablebench.Command},
 	{"heavy", "", "probes and small questions while one key floods a node with heavy reads", heavybench.Command},
 	{"search", "", "the rebuild, size and latency of the search index", searchbench.Command},

@@ -26,6 +26,7 @@ func TestCommandLinesThatMeasureNothing(t *testing.T) {
 		"balancer -cpus 0":        {2, "-cpus at least"},
 		"data":                    {2, "-into"},
 		"data airport":            {2, "not one of the sets airports,"},
+		"import-export":           {2, "-data"},
 		"table":                   {2, "-data"},
 		"recall":                  {2, "locomo10.json"},
 		"recall no-such-folder":   {1, "bench recall: open no-such-folder"},
