@@ -25,6 +25,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/transport"
 )
 
@@ -92,6 +93,7 @@ func shown(t *testing.T, address string, config *tls.Config) *x509.Certificate {
 // Three nodes with the certificates of one command: writes through each of
 // them, nothing for a stranger, and a renewal that nobody notices.
 func TestAClusterWithTheCertificatesOfTheCommand(t *testing.T) {
+	suite.System(t, suite.Slow)
 	c, ca, dir, roots := secured(t)
 	written := 0
 	write := func() {

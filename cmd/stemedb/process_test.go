@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
@@ -108,6 +109,7 @@ func TestAPortInUseIsExplained(t *testing.T) {
 }
 
 func TestDevRunsAClusterAndLeavesNothing(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	for _, end := range []syscall.Signal{syscall.SIGTERM, syscall.SIGKILL} {
 		t.Run(end.String(), func(t *testing.T) {

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/tests/testkit/access"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // routesOf reads the routes that a node documents: method and path.
@@ -64,6 +65,7 @@ func ask(t *testing.T, n *Node, method, target, secret string) (status int, body
 // documents × every kind of key gets what the fixed table says. Then one team calls
 // every route, MCP tool and console page, finds nothing of another, and changes none of its answers.
 func TestEveryRouteByEveryKindOfKey(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Settings: map[string]string{"auth-enabled": "true", "root-api-key": rootSecret,
 		"meter-enabled": "false", "breakers-enabled": "false", "admission-enabled": "false"}})

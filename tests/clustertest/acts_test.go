@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/tests/testkit/access"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 func withKeys(more ...string) map[string]string {
@@ -155,7 +156,7 @@ func TestEveryAdministrativeRouteLeavesAnAct(t *testing.T) {
 		want, walked[step.route] = append(want, admin.ID+" "+step.act), true
 	}
 	for route, right := range access.Expected() {
-		ordinary := slices.Contains([]auth.Access{auth.Probe, auth.Docs, auth.Metrics, auth.Status, auth.Read, auth.Write, auth.Audit}, right)
+		ordinary := slices.Contains([]auth.Access{auth.Probe, auth.Docs, auth.Metrics, auth.Status, auth.Read, auth.Write, auth.Publish, auth.Audit}, right)
 		if !ordinary && !walked[route] && withoutActs[route] == "" {
 			t.Errorf("%s is administrative: record an act for it, and add a step to this test", route)
 		}
@@ -197,6 +198,7 @@ func TestEveryAdministrativeRouteLeavesAnAct(t *testing.T) {
 }
 
 func TestOrdinaryWritesAreActsOnlyIfTheyReplaceOrOverrule(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	lines := filepath.Join(t.TempDir(), "reads.jsonl")
 	c := Start(t, Options{Nodes: 1, Settings: withKeys("audit-file", lines, "access-log", "true")})
@@ -242,6 +244,7 @@ func TestOrdinaryWritesAreActsOnlyIfTheyReplaceOrOverrule(t *testing.T) {
 }
 
 func TestActsWaitForAQuorum(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Settings: withKeys()})
 	c.WaitEqual()
@@ -271,6 +274,7 @@ func TestActsWaitForAQuorum(t *testing.T) {
 }
 
 func TestErasureCoversActs(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1, Settings: withKeys()})
 	n := c.Nodes[0]
@@ -298,6 +302,7 @@ func TestErasureCoversActs(t *testing.T) {
 }
 
 func TestRestoresKeepActsAndRecordThemselves(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1, Settings: withKeys()})
 	n, dir := c.Nodes[0], filepath.Join(c.Dir, "backups")
@@ -334,6 +339,7 @@ func TestRestoresKeepActsAndRecordThemselves(t *testing.T) {
 }
 
 func TestTheActOfARestoreNamesThePointOfTheBackup(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1, Settings: withKeys()})
 	dir := filepath.Join(c.Dir, "backups")

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 const rootSecret = "0f5a6c1be2d94387a1c0de5b7f93e8126d4b0a97c3f1e85d2b6a7094fc31e8da"
@@ -202,6 +203,7 @@ func TestKeysOnEveryNode(t *testing.T) {
 // A node that was killed and comes back alone has flushed less than it had applied: it
 // must know the key that was made after that, and refuse the one that was revoked.
 func TestAKilledNodeKnowsItsKeysWithoutALeader(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Settings: map[string]string{"auth-enabled": "true", "root-api-key": rootSecret}})
 	alone, root := c.Nodes[0], c.Client(c.Nodes[1:]...)

@@ -48,6 +48,7 @@ func visible(t *testing.T, dir string) (names []string) {
 }
 
 func TestFullDiskDuringBackupAndRestore(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	tiny := smallDisk(t, "64k")
 	c := Start(t, Options{Nodes: 1})
@@ -91,6 +92,7 @@ func TestFullDiskDuringBackupAndRestore(t *testing.T) {
 // Whenever a backup is killed, what can be seen in the folder is a whole backup
 // or nothing.
 func TestKilledBackupIsNone(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1})
 	n, dir := c.Nodes[0], filepath.Join(c.Dir, "backups")

@@ -7,10 +7,12 @@ import (
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // No command and no schedule adds an unencrypted backup to encrypted ones, unless asked to.
 func TestAnEncryptedSeriesStaysEncrypted(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1})
 	n, dir := c.Nodes[0], filepath.Join(c.Dir, "series")
@@ -48,6 +50,7 @@ func TestAnEncryptedSeriesStaysEncrypted(t *testing.T) {
 }
 
 func TestARestoreKeepsAKeyRevokedThatAnEncryptedBackupKnows(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1})
 	dir, agent := filepath.Join(c.Dir, "series"), claimtest.Agent(0).String()

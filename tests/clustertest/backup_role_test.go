@@ -9,10 +9,12 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // The role backup is enough for all that the timers in deploy/ run, also after an erasure.
 func TestTheBackupTimersNeedOnlyTheirRole(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1, Settings: map[string]string{"auth-enabled": "true", "root-api-key": rootSecret}})
 	root, dir := as(t, rootSecret, c.Nodes[0]), t.TempDir()

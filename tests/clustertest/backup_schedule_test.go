@@ -235,6 +235,7 @@ func TestKilledUpload(t *testing.T) {
 
 // The same with a folder: what a killed node leaves there has a hidden name.
 func TestKilledBackupIntoAFolder(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	dir := t.TempDir()
 	c := Start(t, Options{Nodes: 1})
@@ -275,6 +276,7 @@ func TestKilledBackupIntoAFolder(t *testing.T) {
 // A store that cannot be written is a failure that is counted, logged and tried
 // again; wrong settings end the start.
 func TestScheduledBackupsThatFail(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	dir := t.TempDir()
 	blocked := filepath.Join(dir, "file")

@@ -19,6 +19,7 @@ import (
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/node/backup"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // acks are acknowledged claims with the log index of each.
@@ -118,6 +119,7 @@ func (c *Cluster) restored(backup string, flags ...string) (output string) {
 }
 
 func TestBackupUnderLoadAndRestoreToEveryPoint(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Settings: map[string]string{"snapshot-threshold": "300", "snapshot-interval": "100ms"}})
 	old := c.MustStatus(c.Nodes[0]).ClusterID
@@ -253,6 +255,7 @@ func TestRestoreToATime(t *testing.T) {
 
 // The log was truncated after the last backup, so that a log backup would have a gap.
 func TestLogBackupFallsBackToAFullOne(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1, Settings: map[string]string{"snapshot-threshold": "5", "snapshot-interval": "50ms", "trailing-logs": "3"}})
 	n, dir, stopped := c.Nodes[0], filepath.Join(c.Dir, "backups"), filepath.Join(c.Dir, "stopped")
@@ -333,6 +336,7 @@ func backupOfAStoppedNode(t *testing.T, settings map[string]string) {
 // leaves either what was there before or something that is refused until it is
 // run again.
 func TestRestoreIsAllOrNothing(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1})
 	n, dir := c.Nodes[0], filepath.Join(c.Dir, "backups")
@@ -399,6 +403,7 @@ func (c *Cluster) mustBeOne() {
 // one names; nodes with the same settings join it and form no cluster without it.
 // Later starts, and nodes that find a cluster, do not restore.
 func TestBootFromABackup(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	source := Start(t, Options{Nodes: 1, Name: "source"})
 	hashes := source.Write(0, 50)
@@ -450,6 +455,7 @@ func TestBootFromABackup(t *testing.T) {
 
 // The scripts find a running cluster, a stopped node, and what is wrong.
 func TestBackupScripts(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1})
 	n := c.Nodes[0]

@@ -18,6 +18,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/tests/bench/harness"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 type largeRequest struct {
@@ -127,6 +128,7 @@ func upload(t *testing.T, path, name, file string) largeRequest {
 }
 
 func TestNoListIsDecodedBeforeItIsCounted(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1, Settings: map[string]string{"breakers-enabled": "false"}})
 	n := c.Nodes[0]
@@ -192,6 +194,7 @@ func largestRequests() []largeRequest {
 }
 
 func TestTheLargestRequestsAtOnceFitIntoMemory(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	const capMiB = 768
 	c := Start(t, Options{Nodes: 1, Settings: map[string]string{"breakers-enabled": "false"}, Wrap: func(string, *Node) []string {

@@ -7,9 +7,12 @@ import (
 	"sync"
 	"sync/atomic"
 	"testing"
+
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 func TestAConsoleLinkWorksOnceThroughAnyNode(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Settings: map[string]string{"auth-enabled": "true", "root-api-key": "5e0f1c7a9b3d4e6f8a2c1b0d9e7f6a5b4c3d2e1f0a9b8c7d6e5f4a3b2c1d0e9f"}})
 	newLink := func(n *Node) (path string) {

@@ -33,6 +33,7 @@ func mountDisk(t testing.TB, dir string, size int) *disk.Disk {
 // says why it refuses, and nothing acknowledged is lost. Not parallel: what others
 // write could make the disk slow enough to be taken for one that hangs.
 func TestADiskThatHangsOrIsFull(t *testing.T) {
+	suite.System(t, suite.Slow)
 	for _, kind := range logStores {
 		t.Run(kind, func(t *testing.T) { hangsOrIsFull(t, map[string]string{"log-store": kind}) })
 	}

@@ -46,6 +46,7 @@ func startApart(t *testing.T, link relay.Link, settings map[string]string) *Clus
 // A new connection over these links takes longer than the default election timeout, which also
 // bounds a transfer. A busy machine may spoil an attempt, so each one may be repeated.
 func TestDistantNodesFoundAClusterAndHandOver(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := startApart(t, relay.Link{Rate: relay.Mbit, RoundTrip: 200 * time.Millisecond},
 		map[string]string{"raft-heartbeat-timeout": "500ms", "raft-election-timeout": "500ms", "raft-leader-lease": "400ms"})

@@ -14,6 +14,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/tests/testkit/disk"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // stemectl runs the admin tool against all nodes of a cluster, as root.
@@ -46,6 +47,7 @@ func runCtl(c *Cluster, program string, nodes []*Node, args ...string) (output s
 }
 
 func TestDoctorAndSupportBundle(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	const gossipKey = "6b1f0c2d3e4f5a6978695a4b3c2d1e0f"
 	c := Start(t, Options{Settings: map[string]string{"auth-enabled": "true", "root-api-key": rootSecret, "gossip-key": gossipKey}})
@@ -107,6 +109,7 @@ func TestDoctorAndSupportBundle(t *testing.T) {
 // A node that was killed and does not know how much of its log is committed waits for a
 // leader, and says so in the same words wherever somebody looks.
 func TestARecoveringNodeSaysWhatItLacks(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{})
 	c.Write(0, 50)

@@ -18,6 +18,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // story writes what disagrees, is voted on, moved, superseded, retracted and
@@ -124,6 +125,7 @@ func timeless(t *testing.T, answer any) any {
 // What one cluster exports another one takes in: the same ids, answers and
 // content digest, also if the import is killed on its way and begun again.
 func TestExportIntoAnotherCluster(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	settings := map[string]string{"auth-enabled": "true", "root-api-key": rootSecret, "meter-enabled": "false", "admission-enabled": "false"} // the last import is a writer's
 	from, to := Start(t, Options{Settings: settings}), Start(t, Options{Nodes: 1, Name: "other", Settings: settings})
@@ -246,6 +248,7 @@ func TestExportIntoAnotherCluster(t *testing.T) {
 
 // A stopped node's data gives the same export as the running one, and it can be taken in.
 func TestExportOfAStoppedNode(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1, Settings: map[string]string{"auth-enabled": "true", "root-api-key": rootSecret}})
 	n := c.Nodes[0]

@@ -116,6 +116,7 @@ func (c *relayed) refuses(n *Node, code string) {
 }
 
 func TestAFollowerThatGetsHeartbeatsButNoEntriesIsNotHealthy(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := startRelayed(t, nil)
 	leader, followers := c.Leader(), c.Followers()
@@ -141,6 +142,7 @@ func TestAFollowerThatGetsHeartbeatsButNoEntriesIsNotHealthy(t *testing.T) {
 }
 
 func TestALeaderThatCannotCommitIsNotHealthy(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := startRelayed(t, nil)
 	leader := c.Leader()
@@ -156,6 +158,7 @@ func TestALeaderThatCannotCommitIsNotHealthy(t *testing.T) {
 }
 
 func TestWithoutALeaderNoNodeIsReadyAndLocalReadsGoOn(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := startRelayed(t, map[string]string{"auth-enabled": "true", "root-api-key": rootSecret})
 	heal := c.hold(func(relay.Message) bool { return true })
@@ -174,6 +177,7 @@ func TestWithoutALeaderNoNodeIsReadyAndLocalReadsGoOn(t *testing.T) {
 }
 
 func TestTheQuorumDoesNotDependOnGossip(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := startRelayed(t, nil)
 	c.network.Impose(t.Context(), func(m relay.Message) relay.Fate { return relay.Fate{Lost: m.Kind == relay.Gossip} })

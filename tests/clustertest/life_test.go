@@ -11,10 +11,12 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/transport"
 )
 
 func TestOneCommandLineForFirstStartRestartAndScaleUp(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{})
 	hashes := c.Write(0, 50)
@@ -111,6 +113,7 @@ func TestReadsThroughFollowers(t *testing.T) {
 }
 
 func TestAJoinAddressThatSpeaksHTTPIsExplained(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1})
 	stray := New(t, Options{Nodes: 1})
@@ -131,6 +134,7 @@ func TestAJoinAddressThatSpeaksHTTPIsExplained(t *testing.T) {
 }
 
 func TestNodesOfAnotherClusterAreRefused(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	a := Start(t, Options{Nodes: 1, Name: "alpha"})
 	b := Start(t, Options{Nodes: 1, Name: "beta", Settings: map[string]string{"snapshot-interval": "50ms", "snapshot-threshold": "1"}})

@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // gauged adds up a metric over the nodes.
@@ -39,6 +40,7 @@ func (c *Cluster) waitForHour() {
 // quota. It is held off by all nodes together, what they count is
 // what it was refused, and the other one is served.
 func TestAFloodIsHeldOff(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Settings: map[string]string{"auth-enabled": "true", "auth-open-metrics": "true", "root-api-key": rootSecret, "trust-interval": "200ms"}})
 	root := as(t, rootSecret, c.Nodes[0])
@@ -226,6 +228,7 @@ func post(t *testing.T, n *Node, secret string, claim *assertion.Assertion, head
 // A proof of work that one node has taken is refused by every other, also if
 // both are asked at once.
 func TestAProofCountsOnceInTheCluster(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Settings: map[string]string{"admission-enabled": "true"}})
 	codes, agent := make([]string, 9), byte(3)

@@ -10,6 +10,7 @@ import (
 	"time"
 
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 var logStores = []string{"boltdb", "wal"}
@@ -91,6 +92,7 @@ func TestAStoppingLeaderFailsNoRequest(t *testing.T) {
 }
 
 func TestAFrozenLeaderIsReplacedAndComesBack(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	// A write that was forwarded to the frozen leader takes its whole time.
 	c := Start(t, Options{Settings: map[string]string{"write-timeout": "2s"}})

@@ -11,6 +11,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // act does an action on the membership through a node.
@@ -69,6 +70,7 @@ func (c *Cluster) waitVoters(n *Node, count int, but ...string) {
 // Three nodes become five and three again while clients write: the founders that
 // lead or follow are removed, so that only newcomers and one founder are left.
 func TestScaleFromThreeToFiveToThreeUnderLoad(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{})
 	founders := append([]*Node(nil), c.Nodes...)
@@ -145,6 +147,7 @@ func TestScaleFromThreeToFiveToThreeUnderLoad(t *testing.T) {
 }
 
 func TestADeadNodeIsReplaced(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{})
 	hashes := c.Write(0, 50)
@@ -206,6 +209,7 @@ func TestTransferThroughAFollowerFailsNoRequest(t *testing.T) {
 }
 
 func TestAReadReplicaServesAndIsNeverPromoted(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1})
 	hashes := c.Write(0, 20)

@@ -28,6 +28,9 @@ const (
 	manyForged = 1100
 	// tarns is the number of rows in each edition of the job.
 	tarns = 10
+	// betweenRounds leaves the processor to the nodes. A round starts seven processes, and all that it
+	// writes is read back after each phase. A restart still takes long enough to meet a round.
+	betweenRounds = 500 * time.Millisecond
 )
 
 // oldWriter writes in rounds with the stemectl of a released version. All its questions are about
@@ -66,7 +69,7 @@ func startOldWriter(c *Cluster, release versions.Release) *oldWriter {
 	var wg sync.WaitGroup
 	w.stop = func() { cancel(); wg.Wait() }
 	wg.Go(func() {
-		for pace(ctx) && !c.t.Failed() {
+		for pause(ctx, betweenRounds) && !c.t.Failed() {
 			w.round()
 		}
 	})

@@ -7,9 +7,11 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 func TestIdleConnectionsLeaveFilesForTheLogAndTheIndex(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	const limit = 1024
 	c := Start(t, Options{Nodes: 1, Settings: map[string]string{"memtable-bytes": "1048576"}, Wrap: func(string, *Node) []string {

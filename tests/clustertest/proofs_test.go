@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // expect runs stemectl against one node, and checks its exit code and a part of its output.
@@ -32,6 +33,7 @@ func (c *Cluster) verifyLog(n *Node, exit int, text string, args ...string) {
 }
 
 func TestVerifyLogAgainstEveryNode(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Settings: map[string]string{"snapshot-threshold": "4", "snapshot-interval": "50ms", "trailing-logs": "1"}})
 	c.WaitNodeKeys()
@@ -68,6 +70,7 @@ func TestVerifyLogAgainstEveryNode(t *testing.T) {
 }
 
 func TestVerifyLogAfterARollbackAndARestore(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1})
 	n, saved, older := c.Nodes[0], filepath.Join(c.Dir, "checkpoint.json"), filepath.Join(c.Dir, "older")
@@ -99,6 +102,7 @@ func TestVerifyLogAfterARollbackAndARestore(t *testing.T) {
 }
 
 func TestProofsForNarrowKeys(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1, Settings: map[string]string{"auth-enabled": "true", "root-api-key": rootSecret}})
 	n, saved := c.Nodes[0], filepath.Join(c.Dir, "checkpoint.json")
@@ -118,6 +122,7 @@ func TestProofsForNarrowKeys(t *testing.T) {
 }
 
 func TestASignedExportWithALineRemovedFails(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1})
 	n, file, keys := c.Nodes[0], filepath.Join(c.Dir, "all.ndjson"), filepath.Join(c.Dir, "keys.json")

@@ -18,6 +18,7 @@ import (
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/remnants"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // The surname is in everything that is written about the person, and nowhere else.
@@ -83,7 +84,10 @@ func (c *Cluster) mustBeRidOfPerson() {
 	}
 }
 
-func TestErasureLeavesNothingInAnyFile(t *testing.T) { eachLogStore(t, erasureLeavesNothing) }
+func TestErasureLeavesNothingInAnyFile(t *testing.T) {
+	suite.System(t, suite.Slow)
+	eachLogStore(t, erasureLeavesNothing)
+}
 
 func erasureLeavesNothing(t *testing.T, settings map[string]string) {
 	settings["auth-enabled"], settings["root-api-key"] = "true", rootSecret
@@ -171,6 +175,7 @@ func erasureLeavesNothing(t *testing.T, settings map[string]string) {
 
 // Without a committed entry, a follower could not compare its log with the leader's.
 func TestPurgingAnIdleClusterLeavesAnEntryInTheLog(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{})
 	c.writeAboutPerson(1)
@@ -193,6 +198,7 @@ func TestPurgingAnIdleClusterLeavesAnEntryInTheLog(t *testing.T) {
 }
 
 func TestRestoresApplyLaterErasures(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	scheduled, own, apart := t.TempDir(), t.TempDir(), t.TempDir()
 	c := Start(t, Options{Nodes: 1, Settings: map[string]string{"backup-url": scheduled, "backup-keep": "3"}})
@@ -255,6 +261,7 @@ func TestRestoresApplyLaterErasures(t *testing.T) {
 }
 
 func TestErasureWithinReplacedData(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1})
 	n, backups := c.Nodes[0], t.TempDir()

@@ -9,11 +9,13 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // A machine is lost with its disk, and another takes its place while clients write:
 // under the same name by itself, under another one with one command.
 func TestALostMachineIsReplacedWhileClientsWrite(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{})
 	var all sync.WaitGroup

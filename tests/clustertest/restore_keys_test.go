@@ -9,10 +9,12 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // The point of a revocation means nothing in another log, and yet the same records must be void there.
 func TestRestoreKeepsWhatIsVoid(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	start := func() (*Cluster, *client.Client) {
 		c := Start(t, Options{Nodes: 1})

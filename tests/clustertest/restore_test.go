@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // putBack runs stemectl restore and returns what it says.
@@ -36,6 +37,7 @@ func putBack(c *Cluster, path string, flags ...string) (counts map[string]int) {
 // A backup is put into the cluster that it is of, which has committed more since,
 // and into another one.
 func TestRestoreIntoARunningCluster(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	settings := func() map[string]string {
 		return map[string]string{"auth-enabled": "true", "root-api-key": rootSecret,

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/webhook"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // firstOf returns the error that a watch begins with, nil if it begins with a change.
@@ -25,6 +26,7 @@ func firstOf(ctx context.Context, db *client.Client, after string, q client.Quer
 }
 
 func TestClientsNoticeARestore(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1, Settings: map[string]string{"read-timeout": "1s"}})
 	ctx, mismatch := t.Context(), client.Code(v1.CodeHistoryMismatch)
@@ -105,6 +107,7 @@ func TestClientsNoticeARestore(t *testing.T) {
 // A position that a node has yet to apply is not one of another history, and neither is
 // the cluster's id wrong only because a node without a quorum has another one.
 func TestOnlyAQuorumRefusesAPosition(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 3, Settings: map[string]string{"read-timeout": "1s"}})
 	c.Write(0, 1)

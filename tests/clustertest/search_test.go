@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/node/datadir"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // searched is what a node finds once its search index has caught up. Totals and scores
@@ -40,6 +41,7 @@ func (c *Cluster) searched(n *Node) (found []string) {
 }
 
 func TestSearchIndexRecovers(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Settings: map[string]string{"snapshot-threshold": "4", "snapshot-interval": "100ms", "trailing-logs": "2"}})
 	victim, witness, key, written := c.Nodes[1], c.Nodes[2], claimtest.Key(0), 0

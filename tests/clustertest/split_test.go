@@ -9,10 +9,12 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // A prefix moves by the commands of docs/design/scaling.md, and loses what that page says.
 func TestAPrefixMovesToAnotherCluster(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	const partlyRefused = 6
 	options := Options{Nodes: 1, Settings: map[string]string{"auth-enabled": "true", "root-api-key": rootSecret}}

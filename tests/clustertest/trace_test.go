@@ -19,6 +19,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/otlptest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // begin is a context in which the client has begun a trace.
@@ -182,6 +183,7 @@ F: GET /v1/assertions/:hash
 // A collector that refuses, or is gone, fails no request and hardly delays a
 // stop; what could not be sent is counted and told once.
 func TestRequestsGoOnWithoutACollector(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	collector := otlptest.New(t)
 	collector.Refuse(http.StatusForbidden)
@@ -219,6 +221,7 @@ N: POST /v1/assert
 // Without an endpoint nothing is sent, whatever the standard variables say; a
 // trace of the client is named all the same, one that is not there is not made up.
 func TestNoTracesWithoutAnEndpoint(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	collector := otlptest.New(t)
 	c := New(t, Options{Nodes: 1})

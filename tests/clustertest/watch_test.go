@@ -15,6 +15,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // follower collects what a watch reports.
@@ -155,6 +156,7 @@ func TestWatchAndFeedOutliveTheLeader(t *testing.T) {
 // A node that has lost the others ends its watches and refuses new ones. A client that goes on
 // trying misses nothing.
 func TestAWatchOnANodeThatIsCutOffEnds(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{})
 	alone := c.Followers()[0]

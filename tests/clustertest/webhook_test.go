@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/webhook"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // receiver answers posts with the statuses given, then with 200, and notes those it takes.
@@ -46,6 +47,7 @@ func (r *receiver) texts() []string {
 }
 
 func TestAWebhookResumesWhereItStopped(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := Start(t, Options{Nodes: 1})
 	db := c.Client()

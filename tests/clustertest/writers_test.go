@@ -12,9 +12,11 @@ import (
 // pace makes a writer in the background pause before its next write, and reports whether
 // it should go on. Writers that never pause take all the processor time there is, for as
 // long as their test waits for something else.
-func pace(ctx context.Context) bool {
+func pace(ctx context.Context) bool { return pause(ctx, 25*time.Millisecond) }
+
+func pause(ctx context.Context, d time.Duration) bool {
 	select {
-	case <-time.After(25 * time.Millisecond):
+	case <-time.After(d):
 	case <-ctx.Done():
 	}
 	return ctx.Err() == nil

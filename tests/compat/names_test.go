@@ -14,6 +14,7 @@ import (
 
 	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/mcptest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 var (
@@ -22,6 +23,7 @@ var (
 )
 
 func TestReleasedNames(t *testing.T) {
+	suite.System(t, suite.Slow)
 	if *record != "" {
 		released := names(t, *source, func(name string) string { return filepath.Join(*source, "bin", name) })
 		if err := os.WriteFile(*record, []byte(strings.Join(released, "\n")+"\n"), 0o600); err != nil {

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 const decision = "subject=drug&predicate=rate&value=1"
@@ -85,6 +86,7 @@ func TestRolesScopesAndQuotasHold(t *testing.T) {
 }
 
 func TestTheClusterPageAsNodesFail(t *testing.T) {
+	suite.System(t, suite.Slow)
 	files := clustertest.NewNodeCertificates(t, 24*time.Hour).Settings()
 	s := start(t, 3, "backup-url", t.TempDir(), "backup-interval", "1s",
 		"tls-ca", files["tls-ca"], "tls-cert", files["tls-cert"], "tls-key", files["tls-key"],

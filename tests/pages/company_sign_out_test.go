@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/idptest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // person signs somebody of the group qa in at a node.
@@ -54,6 +55,7 @@ func (s *site) auditShows(want ...string) {
 }
 
 func TestASignInEndsForGoodWhenTheSettingsChange(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	const noor = "noor@example.com"
 	idp := idptest.Start(t)
@@ -93,6 +95,7 @@ func TestASignInEndsForGoodWhenTheSettingsChange(t *testing.T) {
 }
 
 func TestAnAdministratorEndsAllSignInsOfAPerson(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	const noor, ravi = "Noor.Haddad@example.com", "ravi@example.com"
 	idp := idptest.Start(t)

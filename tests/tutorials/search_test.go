@@ -15,10 +15,12 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // Every row of the table in docs/use/find.md gives its answer by stemectl, HTTP and the SDK.
 func TestSevenQuestions(t *testing.T) {
+	suite.System(t, suite.Slow)
 	page, err := os.ReadFile(root + findPage)
 	if err != nil {
 		t.Fatal(err)

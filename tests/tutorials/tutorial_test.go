@@ -21,6 +21,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/clustertest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 var update = flag.Bool("update", false, "write what the commands print into the pages")
@@ -228,6 +229,7 @@ func pagesByNode(t *testing.T) map[string][]string {
 const secured = "secured"
 
 func TestTutorials(t *testing.T) {
+	suite.System(t, suite.Slow)
 	for name, pages := range pagesByNode(t) {
 		t.Run(name, func(t *testing.T) {
 			settings, env := map[string]string{"truth-interval": "200ms", "trust-interval": "200ms"}, []string(nil)

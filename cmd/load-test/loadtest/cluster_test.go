@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // tiny is a load that a test can bear.
@@ -48,6 +49,7 @@ func mustBeClean(t *testing.T, r *Result) {
 }
 
 func TestOnRealNodes(t *testing.T) {
+	suite.System(t, suite.Slow)
 	server, err := localcluster.Build(t.Context(), "cmd/stemedb")
 	if err != nil {
 		t.Fatal(err)

@@ -12,6 +12,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/cmd/load-test/loadtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 func parseFlags(args []string) (*config, error) {
@@ -170,6 +171,7 @@ func TestBatchesHaveTheFormThatTheNodeOffers(t *testing.T) {
 }
 
 func TestEveryWorkloadRunsAgainstStemeDB(t *testing.T) {
+	suite.System(t, suite.Slow)
 	if runtime.GOOS != "linux" {
 		t.Skip("processor time is read from /proc")
 	}

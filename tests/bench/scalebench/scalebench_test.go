@@ -8,6 +8,8 @@ import (
 	"strings"
 	"testing"
 	"time"
+
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 func TestGoalsOnBothSidesOfTheirLimits(t *testing.T) {
@@ -62,6 +64,7 @@ func TestNodesStillLogTheSnapshotsThatTheyRestore(t *testing.T) {
 }
 
 func TestARunTakesEveryStepAndAnotherContinuesFromItsData(t *testing.T) {
+	suite.System(t, suite.Slow)
 	if runtime.GOOS != "linux" {
 		t.Skip("memory and processor time are read from /proc")
 	}

@@ -2,7 +2,7 @@
 //
 // `make test` runs every test unless it begins with System, and `make test-system` runs those that do:
 //
-//	func TestARollingUpgrade(t *testing.T) {
+//	func TestARollingUpgradeAndTheWayBack(t *testing.T) {
 //		suite.System(t, suite.OldReleases)
 //
 // The call belongs into the test function itself, because tests/runner looks for it there. A plain
