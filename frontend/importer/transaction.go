@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/compare"
+	"github.com/stemedb/stemedb/frontend/importer/delivery"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
@@ -84,6 +85,9 @@ func (t *Transaction) setBasis(source assertion.Hash, name string, edition asser
 func (t *Transaction) restOn(e *Edition) {
 	for i, s := range e.Sources {
 		t.setBasis(s.Hash, s.Name, s.Basis)
+		if t.unchanged != nil && t.unchanged.Hash == s.Hash { // it was compared again, and may have got another edition since
+			t.unchanged = nil
+		}
 		if t.unchanged == nil && s.Latest != nil {
 			t.unchanged, t.unchangedFile = &e.Sources[i], fileName(e.plan.Path)
 		}
@@ -111,7 +115,9 @@ func (t *Transaction) basisList() (bases []assertion.Basis) {
 // would open it too, so this is only needed to learn early whether the API key may publish.
 func (t *Transaction) Open(ctx context.Context) error {
 	_, err := t.node.DecideStage(ctx, t.ID, v1.StageRequest{Action: v1.StageNote, Bases: t.basisList()})
-	t.begun = true
+	if _, refused := delivery.RefusalOf(err); !refused {
+		t.begun = true
+	}
 	return err
 }
 

@@ -118,6 +118,31 @@ func TestATransactionWithoutChangedSourcesRepeatsAnEdition(t *testing.T) {
 	}
 }
 
+func TestTheRepeatedEditionIsThatOfTheLastComparison(t *testing.T) {
+	u := newUser(t)
+	u.run("a,1")
+	u.mapping.Timestamp = "2021-01-01"
+	tx := Begin(u.client, u.keyring)
+	u.compareIn(tx, "atlas", "a,2")
+	u.run("a,2") // another run gets there first, so the second comparison finds nothing to change
+	newest := u.steps[len(u.steps)-1]
+	must(tx.Stage(t.Context(), u.compareIn(tx, "atlas", "a,2"), u.options))
+	if made, err := tx.RepeatEdition(t.Context()); !made || err != nil || tx.Publish(t.Context()) != nil {
+		t.Fatal(made, err)
+	}
+	if got := u.steps[len(u.steps)-1]; got.Import != tx.ID || got.Timestamp != newest.Timestamp {
+		t.Errorf("the repeated edition has the date %d, want %d", got.Timestamp, newest.Timestamp)
+	}
+}
+
+func TestAStageThatMayNotBeOpenedHasChangedNothing(t *testing.T) {
+	u := newUser(t)
+	u.refuse = map[string]string{"note": v1.CodeForbidden, "discard": v1.CodeForbidden} // as version 0.4 answers a reviewer
+	tx := Begin(u.client, u.keyring)
+	u.expectError(tx.Abandon(t.Context(), tx.Open(t.Context())), ErrUnchanged, v1.CodeForbidden)
+	u.expectWrites("note")
+}
+
 func TestWhatPublishingEndsWith(t *testing.T) {
 	for want, tc := range map[string]struct {
 		outcome   v1.StageResponse
