@@ -109,7 +109,9 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 	}
 	if f.snapshot {
 		in.Basis = &basis.Basis{Adopt: f.adopt}
-		in.Basis.CacheReadsOf(chosen.FixedSource()) // the comparison follows at once, and needs the same
+		if !f.confirm { // the comparison needs the same reads, but must not use any from before a prompt
+			in.Basis.CacheReadsOf(chosen.FixedSource())
+		}
 		if in.Basis.Node, err = a.Client(); err != nil {
 			return err
 		}
