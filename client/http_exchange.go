@@ -116,7 +116,7 @@ func (c *Client) try(ctx context.Context, endpoint string, patience time.Duratio
 		if k.forVersion {
 			return refusal
 		}
-		return c.explainRefusal(caller, refusal, resp.Header)
+		return c.explainRefusal(caller, k.path, refusal, resp.Header)
 	}
 	if raw, ok := out.(*[]byte); ok {
 		*raw = body

@@ -15,19 +15,22 @@ import (
 // client. The error names that version, and also wraps the node's refusal.
 var ErrNodeTooOld = errors.New("the node is too old for this request")
 
-// Nodes of this version understand every request of this client.
-const neededMajor, neededMinor = 0, 5
+// Nodes of version 0.5 understand every request of this client, and those of 0.4 know every lens.
+const minorForRequests, minorForLenses = 5, 4
 
 // versionPatience limits the wait for a node's version, which only improves an error.
 const versionPatience = 2 * time.Second
 
 // explainRefusal adds ErrNodeTooOld to a refusal if the node's version accounts for it.
-func (c *Client) explainRefusal(ctx context.Context, refusal *Error, answer http.Header) error {
+func (c *Client) explainRefusal(ctx context.Context, path string, refusal *Error, answer http.Header) error {
 	if !notUnderstood(refusal, answer) {
 		return refusal
 	}
 	version := c.versionOf(ctx, refusal.Endpoint, answer.Get(v1.HeaderNode))
-	if !tooOld(version) {
+	if version == "" && cannotPlanForgetting(path, refusal) {
+		version = "0.4 or older"
+	}
+	if !tooOld(version, refusal.Code) {
 		return refusal
 	}
 	return fmt.Errorf("%w: %s has version %s; upgrade it: %w", ErrNodeTooOld, refusal.Endpoint, version, refusal)
@@ -45,8 +48,13 @@ func notUnderstood(refusal *Error, answer http.Header) bool {
 	}
 }
 
-// versionOf returns the version of a node, or "" if the endpoint does not tell. The node is looked up by
-// its name, since a load balancer may pass this request to another one.
+// cannotPlanForgetting reports whether a refusal is one that only nodes before version 0.5 give.
+func cannotPlanForgetting(path string, refusal *Error) bool {
+	return path == "/v1/forget/prepare" && refusal.Code == assertion.CodeUnknownField && refusal.Field == "records"
+}
+
+// versionOf returns the version of a node, or "" if the endpoint does not tell, as for an API key with a scope.
+// The node is looked up by its name, since a load balancer may pass this request to another one.
 func (c *Client) versionOf(ctx context.Context, endpoint, node string) string {
 	if node == "" {
 		return ""
@@ -63,11 +71,14 @@ func (c *Client) versionOf(ctx context.Context, endpoint, node string) string {
 	return ""
 }
 
-// tooOld is false for a version that does not begin with two numbers.
-func tooOld(version string) bool {
+// tooOld reports whether a version accounts for a refusal. It is false for one that does not begin with two numbers.
+func tooOld(version, code string) bool {
 	var major, minor int
 	if _, err := fmt.Sscanf(version, "%d.%d", &major, &minor); err != nil {
 		return false
 	}
-	return major < neededMajor || major == neededMajor && minor < neededMinor
+	if code == v1.CodeUnknownLens {
+		return major == 0 && minor < minorForLenses
+	}
+	return major == 0 && minor < minorForRequests
 }

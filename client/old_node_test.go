@@ -23,6 +23,8 @@ func TestARefusalNamesTheVersionOfAnOlderNode(t *testing.T) {
 		"an unknown route":              {v1.CodeRouteNotFound, "c", "0.3.0-dev", true, 2},
 		"an unknown route before 0.3":   {v1.CodeNotFound, "", "0.2.0", true, 2},
 		"something that does not exist": {v1.CodeNotFound, "c", "0.4.0", false, 1},
+		"a lens that 0.3 lacks":         {v1.CodeUnknownLens, "c", "0.3.0", true, 2},
+		"a misspelled lens":             {v1.CodeUnknownLens, "c", "0.4.0", false, 2},
 		"another refusal":               {v1.CodeForbidden, "c", "0.4.0", false, 1},
 		"an unknown media type":         {v1.CodeUnsupportedMediaType, "c", "0.4.0", true, 2},
 		"a node of this version":        {v1.CodeUnknownParameter, "c", "0.5.0-dev", false, 2},
@@ -49,5 +51,23 @@ func TestARefusalNamesTheVersionOfAnOlderNode(t *testing.T) {
 				t.Errorf("the error does not name the version: %v", err)
 			}
 		})
+	}
+}
+
+func TestAKeyWithAScopeLearnsThatANodeIsTooOldToPlanForgetting(t *testing.T) {
+	for field, tooOld := range map[string]bool{"records": true, "colour": false} {
+		node, _ := server(t, func(_ int32, w http.ResponseWriter, r *http.Request) {
+			w.Header().Set(v1.HeaderNode, "b")
+			if r.URL.Path == "/v1/cluster" {
+				problem(w, http.StatusForbidden, v1.CodeOutOfScope)
+				return
+			}
+			w.WriteHeader(http.StatusBadRequest)
+			_ = json.NewEncoder(w).Encode(v1.Problem{Status: http.StatusBadRequest, Code: assertion.CodeUnknownField, Field: field})
+		})
+		_, err := newClient(t, []string{node.URL}).PrepareForget(t.Context(), v1.ForgetRequest{Records: true})
+		if !errors.Is(err, Code(assertion.CodeUnknownField)) || errors.Is(err, ErrNodeTooOld) != tooOld {
+			t.Errorf("%s: %v", field, err)
+		}
 	}
 }

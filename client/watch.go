@@ -182,7 +182,7 @@ func (w *watch) stream(ctx context.Context, endpoint string) error {
 		if err != nil {
 			return noAnswer(endpoint, err)
 		}
-		return w.client.explainRefusal(ctx, problemOf(endpoint, resp, body), resp.Header)
+		return w.client.explainRefusal(ctx, "/v1/watch", problemOf(endpoint, resp, body), resp.Header)
 	}
 	w.cluster = cmp.Or(w.cluster, resp.Header.Get(v1.HeaderCluster))
 	return readEvents(resp.Body, w.take)

@@ -265,6 +265,8 @@ test("an error names the version of a node that is too old for a request", async
   for (const [code, version, tooOld] of [
     ["unknown_field", "0.4.0", true],
     ["not_found", "0.2.0", true],
+    ["unknown_lens", "0.3.0", true],
+    ["unknown_lens", "0.4.0", false],
     ["unknown_field", "0.5.0-dev", false],
     ["unknown_field", "0.10.0", false],
     ["unknown_field", "nightly", false],
@@ -283,4 +285,12 @@ test("an error names the version of a node that is too old for a request", async
       return true;
     });
   }
+});
+
+test("a key with a scope learns that a node is too old to plan forgetting", async (t) => {
+  const refusal = json({ code: "unknown_field", field: "records" }, 400, { "X-Stemedb-Node": "b" });
+  const { url } = await scripted(t, refusal, json({ code: "out_of_scope" }, 403));
+  const body = { agent_id: "ab".repeat(32), all: true, records: true };
+  const planning = new Client(url).request("post", "/v1/forget/prepare", { body });
+  await assert.rejects(planning, { name: "NodeTooOldError", version: "0.4 or older" });
 });

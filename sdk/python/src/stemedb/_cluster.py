@@ -183,18 +183,19 @@ class Cluster:
             await read_json(node, reply)
         except APIError as refusal:
             if call is not _STATUS and not_understood(refusal, reply):
-                version = await self._old_version(node, reply.headers[NODE_HEADER])
+                # A load balancer may ask another node, so this one is looked up by its name.
+                status = await self._status(node)
+                version = old_version(status, reply.headers[NODE_HEADER], call.path, refusal)
                 if version:
                     raise NodeTooOldError(refusal.problem, node, version) from None
             raise
 
-    async def _old_version(self, node: str, name: str) -> str:
-        """The node is looked up by its name, since a load balancer may ask another one."""
+    async def _status(self, node: str) -> Any:
         try:
             async with self.open(node, _STATUS, _WAIT_FOR_VERSION) as reply:
-                return old_version(await read_json(node, reply), name)
+                return await read_json(node, reply)
         except (APIError, UnreachableError):
-            return ""
+            return {}
 
     async def _is_alive(self, node: str, silence: float) -> bool:
         try:

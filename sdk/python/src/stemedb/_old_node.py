@@ -11,6 +11,7 @@ from .errors import APIError
 NODE_HEADER = "X-Stemedb-Node"
 
 _NEEDED = (0, 5)  # nodes of this version understand every request of this package
+_NEEDED_FOR_LENSES = (0, 4)
 _NOT_UNDERSTOOD = frozenset(
     {"route_not_found", "method_not_allowed", "unknown_parameter", "unknown_lens", "unknown_field"}
 )
@@ -26,9 +27,21 @@ def not_understood(refusal: APIError, reply: Reply) -> bool:
     return refusal.code in _NOT_UNDERSTOOD
 
 
-def old_version(status: Mapping[str, Any], name: str) -> str:
-    """Return the version of a member in the answer of /v1/cluster if it is too old, or else ""."""
+def old_version(status: Mapping[str, Any], name: str, path: str, refusal: APIError) -> str:
+    """Return the version of a member if that accounts for a refusal, or else "".
+
+    `status` is the answer of /v1/cluster. It is empty if the node does not tell, as for an API key
+    with a scope.
+    """
     versions = {member["node"]: member["version"] for member in status.get("members", ())}
     version: str = versions.get(name, "")
+    if not version and _cannot_plan_forgetting(path, refusal):
+        return "0.4 or older"
+    needed = _NEEDED_FOR_LENSES if refusal.code == "unknown_lens" else _NEEDED
     numbers = re.match(r"(\d+)\.(\d+)", version)
-    return version if numbers and (int(numbers[1]), int(numbers[2])) < _NEEDED else ""
+    return version if numbers and (int(numbers[1]), int(numbers[2])) < needed else ""
+
+
+def _cannot_plan_forgetting(path: str, refusal: APIError) -> bool:
+    """Whether a refusal is one that only nodes before version 0.5 give."""
+    return (path, refusal.code, refusal.field) == ("/v1/forget/prepare", "unknown_field", "records")

@@ -1,12 +1,12 @@
 // Telling from a refusal, and from a node's version, that the node is too old for a request.
 import type { ApiError } from "../errors.js";
-import type { Schemas } from "../types.js";
 import { CLUSTER_HEADER } from "./seen.js";
 
 export const NODE_HEADER = "X-Stemedb-Node";
 
-/** Nodes of this version understand every request of this package. */
-const NEEDED = { major: 0, minor: 5 };
+/** Nodes of version 0.5 understand every request of this package, and those of 0.4 know every lens. */
+const MINOR_FOR_REQUESTS = 5;
+const MINOR_FOR_LENSES = 4;
 const NOT_UNDERSTOOD = ["route_not_found", "method_not_allowed", "unknown_parameter", "unknown_lens", "unknown_field"];
 
 /** Whether a node has refused something that a later version may have added. */
@@ -17,11 +17,18 @@ export function notUnderstood(refusal: ApiError, answer: Headers): boolean {
   return NOT_UNDERSTOOD.includes(refusal.code);
 }
 
-/** The version of a member, if it is too old. */
-export function oldVersion(status: Schemas["Cluster"], name: string | null): string | undefined {
-  const version = status.members.find(({ node }) => node === name)?.version ?? "";
-  const numbers = /^(\d+)\.(\d+)/.exec(version);
-  if (!numbers) return undefined;
-  const [major, minor] = [Number(numbers[1]), Number(numbers[2])];
-  return major < NEEDED.major || (major === NEEDED.major && minor < NEEDED.minor) ? version : undefined;
+/**
+ * The version of a node, if that accounts for a refusal. `told` is undefined if the node does not tell its version, as
+ * for an API key with a scope.
+ */
+export function oldVersion(told: string | undefined, path: string, refusal: ApiError): string | undefined {
+  if (!told) return cannotPlanForgetting(path, refusal) ? "0.4 or older" : undefined;
+  const needed = refusal.code === "unknown_lens" ? MINOR_FOR_LENSES : MINOR_FOR_REQUESTS;
+  const minor = /^0\.(\d+)/.exec(told)?.[1];
+  return minor !== undefined && Number(minor) < needed ? told : undefined;
+}
+
+/** Whether a refusal is one that only nodes before version 0.5 give. */
+function cannotPlanForgetting(path: string, { code, problem }: ApiError): boolean {
+  return path === "/v1/forget/prepare" && code === "unknown_field" && problem.field === "records";
 }

@@ -206,18 +206,20 @@ export class Transport {
       if (exchange.hung || progress.signal.reason?.code === "deadline_exceeded") this.endpoints.hung(endpoint);
       else if (isTransient(error)) this.endpoints.leave(endpoint);
       if (!(error instanceof ApiError && exchange.headers && notUnderstood(error, exchange.headers))) throw error;
-      const version = await this.#oldVersion(endpoint, exchange.headers.get(NODE_HEADER), progress.signal);
+      const told = await this.#versionOf(endpoint, exchange.headers.get(NODE_HEADER), progress.signal);
+      const version = oldVersion(told, call.path, error);
       throw version ? new NodeTooOldError(error, version) : error;
     }
   }
 
   /** The node is looked up by its name, since a load balancer may pass this request to another one. */
-  async #oldVersion(endpoint: string, name: string | null, signal: AbortSignal): Promise<string | undefined> {
+  async #versionOf(endpoint: string, name: string | null, signal: AbortSignal): Promise<string | undefined> {
     const path = "/v1/cluster";
     const exchange = new Exchange(endpoint, WAIT_FOR_VERSION_MS, signal);
     try {
       await exchange.send(this.#options.fetch ?? fetch, path, { headers: this.#headers({ path }) });
-      return oldVersion(await exchange.json<Schemas["Cluster"]>(), name);
+      const { members } = await exchange.json<Schemas["Cluster"]>();
+      return members.find(({ node }) => node === name)?.version;
     } catch {
       return undefined;
     } finally {
