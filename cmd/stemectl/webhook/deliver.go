@@ -88,11 +88,8 @@ func summary(d *v1.QuestionDiff) string {
 }
 
 func answer(o *v1.Outcome) string {
-	switch a := o.Answer; {
-	case a != nil && a.Verdict != v1.VerdictNone:
-		return fmt.Sprintf("%.200s (%s)", a.Text, a.Verdict)
-	case a == nil && o.Winner != nil: // from a node of version 0.2
-		return fmt.Sprintf("%.200s (%s)", o.Winner, o.Status)
+	if o.Answer != nil && o.Answer.Verdict != v1.VerdictNone {
+		return fmt.Sprintf("%.200s (%s)", o.Answer.Text, o.Answer.Verdict)
 	}
 	return "no answer"
 }
