@@ -22,7 +22,7 @@ func auditQueriesRoute() route {
 	return route{
 		method: http.MethodGet, path: "/v1/audit/queries", access: auth.Audit, handler: (*Server).auditQueries,
 		id: "auditQueries", tag: tagHistory, summary: "Who asked this node what",
-		description: "Reads that named an agent in X-Agent-Id, newest first, and watches when they began. Each node keeps its own, a bounded number of them.",
+		description: "Reads that came with an API key or named an agent in X-Agent-Id, newest first. A watch is recorded when it begins. Each node keeps a limited number of its own records.",
 		params:      slices.Concat([]paramDoc{{in: inQuery, name: "agent_id", schema: hashSchema, description: "Reads of this agent."}}, listParams(), []paramDoc{cursorParam()}),
 		answers:     []answerDoc{{http.StatusOK, "The reads.", v1.MediaJSON, "AuditResponse"}},
 		codes:       []string{v1.CodeInvalidParameter, v1.CodeBadCursor, v1.CodeNotFound},
@@ -140,9 +140,9 @@ func (s *Server) audited(c *call) bool {
 	return (c.agent != nil || c.key != nil) && s.audit.Load() != nil
 }
 
-// record hands a read that is to be recorded to the audit, which writes it
-// behind the answer.
-func (s *Server) record(c *call, index uint64, level cluster.Level, claims []assertion.Hash) error {
+// auditRead queues an audit record for the read, if it is audited. The record is written in the background, so the
+// response does not wait for it.
+func (s *Server) auditRead(c *call, index uint64, level cluster.Level, claims []assertion.Hash) error {
 	if !s.audited(c) {
 		return nil
 	}

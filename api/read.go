@@ -17,17 +17,17 @@ import (
 	"github.com/stemedb/stemedb/query/table"
 )
 
-// read completes the route of a read. parse makes the request from the parameters, and a function of
+// readRoute completes the route of a read. parse makes the request from the parameters, and a function of
 // query or of one of its parts answers it from a state that is as fresh as the client demands.
 // A mistake of the client is reported before anything waits.
-func read[Request, Response any](parse func(*call) Request, answer func(query.Reader, Request) (Response, error), r route) route {
-	return readTracked(parse, func(_ *table.Tracker, reader query.Reader, request Request) (Response, error) {
+func readRoute[Request, Response any](parse func(*call) Request, answer func(query.Reader, Request) (Response, error), r route) route {
+	return readRouteWithTracker(parse, func(_ *table.Tracker, reader query.Reader, request Request) (Response, error) {
 		return answer(reader, request)
 	}, r)
 }
 
-// readTracked is read for a method of the Server's table.Tracker.
-func readTracked[Request, Response any](parse func(*call) Request, answer func(*table.Tracker, query.Reader, Request) (Response, error), r route) route {
+// readRouteWithTracker is like readRoute, but also passes answer the server's table.Tracker.
+func readRouteWithTracker[Request, Response any](parse func(*call) Request, answer func(*table.Tracker, query.Reader, Request) (Response, error), r route) route {
 	r.method = cmp.Or(r.method, http.MethodGet)
 	r.params = append(r.params, consistencyParams()...)
 	r.codes = append(r.codes, readCodes()...)
@@ -53,7 +53,7 @@ func noParameters(*call) struct{} { return struct{}{} }
 
 // readOptions reads the parameters that all reads share.
 func (s *Server) readOptions(c *call) query.Options {
-	return query.Options{Consistency: c.query.consistency(), At: c.query.decayTime(s.now()), Scope: c.scope, Audited: s.audited(c), Share: c.newShare()}
+	return query.Options{Consistency: c.query.consistency(), At: c.query.decayTime(s.now()), Scope: c.scope, Audited: s.audited(c), Throttle: c.newShare()}
 }
 
 // answerRead sends the result of a read, and records it if it is audited.
@@ -66,7 +66,7 @@ func answerRead[Response any](c *call, o query.Options, result query.Result[Resp
 
 // beginRead records a read if it is audited, and sets the headers that describe its state.
 func (s *Server) beginRead(c *call, index uint64, level cluster.Level, claims []assertion.Hash) error {
-	if err := s.record(c, index, level, claims); err != nil {
+	if err := s.auditRead(c, index, level, claims); err != nil {
 		return err
 	}
 	setIndex(c, index)

@@ -10,7 +10,7 @@ import (
 )
 
 func answerRoute() route {
-	return read(parseAnswer, query.Reader.Answer, route{
+	return readRoute(parseAnswer, query.Reader.Answer, route{
 		path: "/v1/answer", access: auth.Read, scope: oneSubject, endpoint: "answer",
 		id: "answer", tag: tagAnswers, summary: "The answer to a question",
 		description: "The value or values that answer the question, their rivals, the sources behind each, what was true before, a verdict, and the reason. Every other route that answers a question gives the same answer.",
@@ -25,7 +25,7 @@ func parseAnswer(c *call) query.AnswerRequest {
 }
 
 func skepticRoute() route {
-	return read(parseSkeptic, query.Reader.Skeptic, route{
+	return readRoute(parseSkeptic, query.Reader.Skeptic, route{
 		path: "/v1/skeptic", access: auth.Read, scope: oneSubject, endpoint: "skeptic",
 		id: "skeptic", tag: tagAnswers, summary: "How contested a question is",
 		description: "Every value of the question with its share of the support, and how much they disagree: `conflict_score` is the entropy of the shares over ln(values), `disagreement` is 1 − the largest share.",
@@ -39,7 +39,7 @@ func parseSkeptic(c *call) query.SkepticRequest {
 }
 
 func layeredRoute() route {
-	return read(parseLayered, query.Reader.Layered, route{
+	return readRoute(parseLayered, query.Reader.Layered, route{
 		path: "/v1/layered", access: auth.Read, scope: oneSubject, endpoint: "layered",
 		id: "layered", tag: tagAnswers, summary: "The answer of each source class",
 		description: "Each source class resolved on its own, strongest first; the winner of the strongest class with claims is that of the whole.",
@@ -51,7 +51,7 @@ func layeredRoute() route {
 func parseLayered(c *call) query.Ask { return c.query.askForReceipt() }
 
 func constraintsRoute() route {
-	return read(parseConstraints, query.Reader.Constraints, route{
+	return readRoute(parseConstraints, query.Reader.Constraints, route{
 		path: "/v1/constraints", access: auth.Read, scope: oneSubject, endpoint: "constraints",
 		id: "constraints", tag: tagAnswers, summary: "What a subject must use, must not use and requires",
 		description: "Resolves the predicates `must_use`, `forbidden` and `requires` together: every thing they name with a verdict, reasons, and the conflict between them.",

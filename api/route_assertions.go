@@ -14,7 +14,7 @@ import (
 )
 
 func claimRoute() route {
-	return read(parseClaim, records.Claim, route{
+	return readRoute(parseClaim, records.Claim, route{
 		path: "/v1/assertions/:hash", access: auth.Read, scope: byHash, endpoint: "assertions",
 		id: "assertion", tag: tagAnswers, summary: "One claim by its hash",
 		description: "With signatures, votes, lifecycle, supersessions, source and position in the log, whatever its stage.",
@@ -29,7 +29,7 @@ func parseClaim(c *call) records.ClaimRequest {
 }
 
 func traceRoute() route {
-	return read(parseTrace, records.Trace, route{
+	return readRoute(parseTrace, records.Trace, route{
 		path: "/v1/trace/:hash", access: auth.Read, scope: byHash, endpoint: "trace",
 		id: "trace", tag: tagHistory, summary: "Where a claim comes from",
 		description: "The chain of parents, derivations and supersessions, with votes, stages and sources.",
@@ -53,7 +53,7 @@ const (
 )
 
 func hashRoute() route {
-	return read(parseHash, records.ExpandHash, route{
+	return readRoute(parseHash, records.ExpandHash, route{
 		path: "/v1/hashes/:prefix", access: auth.Read, scope: byHash,
 		id: "expandHash", tag: tagAnswers, summary: "The full hash for a short one",
 		description: "What is signed names full hashes. A key that is restricted to some subjects finds only the hashes in claims on them.",

@@ -33,7 +33,7 @@ func (s *Server) cluster(c *call) error {
 }
 
 func nodeKeysRoute() route {
-	return read(noParameters, query.Reader.NodeKeys, route{
+	return readRoute(noParameters, query.Reader.NodeKeys, route{
 		path: "/v1/cluster/keys", access: auth.Read, scope: noSubject, endpoint: "node_keys",
 		id: "nodeKeys", tag: tagCluster, summary: "The keys that nodes sign with",
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "NodeKeysResponse"}},

@@ -12,7 +12,7 @@ import (
 )
 
 func conflictsRoute() route {
-	return readTracked(parseConflicts, (*table.Tracker).Conflicts, route{
+	return readRouteWithTracker(parseConflicts, (*table.Tracker).Conflicts, route{
 		path: "/v1/conflicts", access: auth.Read, scope: optionalPrefix, endpoint: "conflicts",
 		id: "conflicts", tag: tagAnswers, summary: "The questions on which sources disagree",
 		description: "Every question whose status is Agreed or Contested, or whose decision is challenged, once, under the main names of its subject and predicate, with its answer. The read waits until the list has caught up with the log.",
@@ -35,7 +35,7 @@ func recurringRoute() route {
 	parse := func(c *call) table.RecurringRequest {
 		return table.RecurringRequest{Filter: c.query.selection(), Limit: c.query.limit()}
 	}
-	return readTracked(parse, (*table.Tracker).Recurring, route{
+	return readRouteWithTracker(parse, (*table.Tracker).Recurring, route{
 		path: "/v1/conflicts/recurring", access: auth.Read, scope: optionalPrefix, endpoint: "conflicts",
 		id: "recurring", tag: tagAnswers, summary: "The pairs of values that recur in disputes",
 		description: "Counts in how many waiting disputes each two values stand against each other. POST /v1/concepts/aliases makes two values equal, and the canonical one is shown.",

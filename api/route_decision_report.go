@@ -13,7 +13,7 @@ func decisionReportRoute() route {
 	parse := func(c *call) review.Request {
 		return review.Request{Limit: c.query.number("limit", review.DefaultDecisions, 1, review.MaxDecisions), Preview: c.query.flag("preview", true)}
 	}
-	return readTracked(parse, review.Report, route{
+	return readRouteWithTracker(parse, review.Report, route{
 		path: "/v1/decisions/report", access: auth.Read, scope: keptByReader, endpoint: "decisions",
 		id: "decisionReport", tag: tagKnowledge, summary: "How lenses and sources would have done on the decisions",
 		description: "Counts the wins and losses of each lens, and of each source for each predicate, and offers the best as standing rules. " +

@@ -79,7 +79,7 @@ func undoDecisionRoute() route {
 }
 
 func decisionHistoryRoute() route {
-	return read(parseDecisionHistory, query.Reader.DecisionHistory, route{
+	return readRoute(parseDecisionHistory, query.Reader.DecisionHistory, route{
 		path: "/v1/decisions/history", access: auth.Read, scope: optionalPrefix, endpoint: "decisions",
 		id: "decisionHistory", tag: tagKnowledge, summary: "Who decided what: every decision and reopening, newest first",
 		params: slices.Concat(disputeParams()[:2], []paramDoc{
@@ -119,7 +119,7 @@ func decisionPreviewRoute() route {
 		}
 		return req
 	}
-	return readTracked(parse, (*table.Tracker).DecisionPreview, route{
+	return readRouteWithTracker(parse, (*table.Tracker).DecisionPreview, route{
 		path: "/v1/decisions/preview", access: auth.Read, scope: conflictsRoute().scope, endpoint: "conflicts",
 		id: "decisionPreview", tag: tagKnowledge, summary: "What preferring a source would decide",
 		description: "Proposes to settle each disputed or tied question on the value that a source gives, and says which are left out and why. Nothing is stored: send the decisions to POST /v1/decisions/batch.",
@@ -132,7 +132,7 @@ func decisionPreviewRoute() route {
 }
 
 func decisionsRoute() route {
-	return read(parseDecisions, query.Reader.Decisions, route{
+	return readRoute(parseDecisions, query.Reader.Decisions, route{
 		path: "/v1/decisions", access: auth.Read, scope: keptByReader, endpoint: "decisions",
 		id: "decisions", tag: tagKnowledge, summary: "The questions that are settled",
 		params: slices.Concat(listParams(), []paramDoc{

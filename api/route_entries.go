@@ -41,7 +41,7 @@ func declareEpochRoute() route {
 }
 
 func epochRoute() route {
-	return read((*call).hashInPath, records.Epoch, route{
+	return readRoute((*call).hashInPath, records.Epoch, route{
 		path: "/v1/epochs/:hash", access: auth.Read, scope: keptByReader, endpoint: "epochs",
 		id: "readEpoch", tag: tagKnowledge, summary: "One epoch",
 		params:  slices.Concat([]paramDoc{hashParamDoc(v1.HashOfEpoch)}, pastParams()),

@@ -13,7 +13,7 @@ import (
 )
 
 func feedRoute() route {
-	return read(parseFeed, changes.Feed, route{
+	return readRoute(parseFeed, changes.Feed, route{
 		path: "/v1/feed", access: auth.Read, scope: keptByReader, endpoint: "feed",
 		id: "feed", tag: tagHistory, summary: "Every change, in the order of the log",
 		description: "The feed is the same on every node: what continues from `next`, here or elsewhere, misses and repeats nothing. A page of large events is shorter than `limit`; continue until a page is empty. A claim that the content defence hides is not in it; its approval is, as an event of the kind `decision`.",

@@ -18,7 +18,7 @@ import (
 
 func findRoute() route {
 	list := fmt.Sprintf(`{"type":"array","items":{"type":"string","minLength":1},"maxItems":%d}`, v1.MaxFindConditions)
-	return read(parseFind, find.Find, route{
+	return readRoute(parseFind, find.Find, route{
 		path: "/v1/find", access: auth.Read, scope: optionalPrefix, endpoint: "find",
 		id: "find", tag: tagAnswers, summary: "The subjects whose answers meet conditions",
 		description: "Conditions test what the lens resolves, not single claims. Conditions, sorting and `total` cover all subjects; " +

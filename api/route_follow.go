@@ -15,7 +15,7 @@ import (
 
 func followRoute() route {
 	path := fmt.Sprintf(`{"type":"array","items":{"type":"string","minLength":1},"minItems":1,"maxItems":%d}`, v1.MaxHops)
-	return read(parseFollow, find.Follow, route{
+	return readRoute(parseFollow, find.Follow, route{
 		path: "/v1/follow", access: auth.Read, scope: followScope, endpoint: "follow",
 		id: "follow", tag: tagAnswers, summary: "Where a path of predicates leads from a subject",
 		description: "Each hop has its answer, and each chain the verdict of its weakest hop. A list forks a chain, and so does the rival of a disputed answer. " +

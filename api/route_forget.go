@@ -14,7 +14,7 @@ import (
 )
 
 func prepareForgetRoute() route {
-	return read(parseForget, texts.PrepareForget, route{
+	return readRoute(parseForget, texts.PrepareForget, route{
 		method: http.MethodPost, path: "/v1/forget/prepare", access: auth.Read, scope: noSubject,
 		id: "prepareForget", tag: tagClaims, summary: "The claims to retract or erase in order to forget something",
 		description: "Selects a value, a question, a text or one of its passages with the claims extracted from it, or the whole scope of the request. " +

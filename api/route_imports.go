@@ -31,7 +31,7 @@ func importsRoute() route {
 		}
 		return req
 	}
-	return read(parse, query.Reader.Imports, route{
+	return readRoute(parse, query.Reader.Imports, route{
 		path: "/v1/imports", access: auth.Read, scope: keptByReader, endpoint: "imports",
 		id: "imports", tag: tagKnowledge, summary: "The imports, newest first",
 		description: "Each comes with its state, its sources, and the editions that it made.",
@@ -50,7 +50,7 @@ func importRoute() route {
 	parse := func(c *call) query.ImportRequest {
 		return query.ImportRequest{ID: c.hashInPath(), Source: c.query.hash("source_hash"), After: cursor(&c.query, v1.ParsePosition), Limit: c.query.limit()}
 	}
-	return read(parse, query.Reader.Import, route{
+	return readRoute(parse, query.Reader.Import, route{
 		path: "/v1/imports/:hash", access: auth.Read, scope: keptByReader, endpoint: "imports",
 		id: "readImport", tag: tagKnowledge, summary: "The signed steps of one import",
 		params: append([]paramDoc{
@@ -130,7 +130,7 @@ func decideStage(s *Server, c *call) error {
 	if err != nil {
 		return err
 	}
-	answer, err := s.writer.Decide(c.Request().Context(), c.writeRequest(), id, body)
+	answer, err := s.writer.UpdateStage(c.Request().Context(), c.writeRequest(), id, body)
 	if err != nil {
 		return err
 	}
@@ -177,7 +177,7 @@ func importRecordsRoute() route {
 	parse := func(c *call) query.ImportRequest {
 		return query.ImportRequest{ID: c.hashInPath(), After: cursor(&c.query, v1.ParsePosition), Limit: c.query.limit()}
 	}
-	return read(parse, query.Reader.ImportRecords, route{
+	return readRoute(parse, query.Reader.ImportRecords, route{
 		path: "/v1/imports/:hash/records", access: auth.Read, scope: keptByReader, endpoint: "imports",
 		id: "readImportRecords", tag: tagKnowledge, summary: "What an import has stored beside its steps, or what a job owns",
 		description: "Of a plain import, these are the claims that were sent with the header `X-Import: ID`. Of a stage, they are its aliases, descriptions and editions.",

@@ -43,7 +43,7 @@ func describedPredicate(_ *call, body []byte) (assertion.Entry, error) {
 }
 
 func predicatesRoute() route {
-	return read(parsePredicates, records.Predicates, route{
+	return readRoute(parsePredicates, records.Predicates, route{
 		path: "/v1/predicates", access: auth.Read, scope: keptByReader, endpoint: "predicates",
 		id: "predicates", tag: tagKnowledge, summary: "The predicates, and what the data say",
 		description: "Each with its description, if it has one, and what its newest claims show: subjects, types of value, and spellings that do not fit the description.",
@@ -71,7 +71,7 @@ func parsePredicates(c *call) records.PredicatesRequest {
 }
 
 func directoryRoute() route {
-	return read(parseDirectory, find.Directory, route{
+	return readRoute(parseDirectory, find.Directory, route{
 		path: "/v1/directory", access: auth.Read, scope: optionalPrefix, endpoint: "directory",
 		id: "directory", tag: tagAnswers, summary: "The predicates in use, with examples",
 		description: "Each predicate with its description, its number of subjects, and some of them with their answers.",
@@ -89,7 +89,7 @@ var lintKinds = []string{v1.LintNearPredicates, v1.LintNearSubjects, v1.LintNear
 
 func lintRoute() route {
 	kind := "(" + strings.Join(lintKinds, "|") + ")"
-	return read(parseLint, lint.Lint, route{
+	return readRoute(parseLint, lint.Lint, route{
 		path: "/v1/lint", access: auth.Read, scope: optionalPrefix, endpoint: "lint",
 		id: "lint", tag: tagKnowledge, summary: "Near names, misfit values, stale and orphaned claims",
 		description: "A page does a bounded amount of work, so it can be empty and still have a `next_cursor`.",

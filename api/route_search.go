@@ -56,7 +56,7 @@ func completeSearchRoute(r route, wanted func(*call) (v1.SearchRequest, error)) 
 	r.params = slices.Concat(r.params, searchParams())
 	r.codes = slices.Concat(r.codes, []string{v1.CodeBadCursor, v1.CodeSearchDisabled, v1.CodeSearchUnavailable})
 	r.answers = []answerDoc{{http.StatusOK, "The questions found, best first.", v1.MediaJSON, "SearchResponse"}}
-	return read(func(c *call) find.SearchRequest { return parseSearch(c, wanted) }, find.Search, r)
+	return readRoute(func(c *call) find.SearchRequest { return parseSearch(c, wanted) }, find.Search, r)
 }
 
 func searchParams() []paramDoc {

@@ -18,7 +18,7 @@ func signingKeysRoute() route {
 		q := &c.query
 		return query.SigningKeysRequest{Agent: q.agent("give the 64 digits of a public key"), After: cursor(q, assertion.ParseAgentID), Limit: q.limit()}
 	}
-	return read(parse, query.Reader.SigningKeys, route{
+	return readRoute(parse, query.Reader.SigningKeys, route{
 		path: "/v1/signing-keys", access: auth.Read, scope: keptByReader, endpoint: "signing_keys",
 		id: "signingKeys", tag: tagTrust, summary: "The signing keys that are revoked, have a successor, or are one",
 		params: append([]paramDoc{

@@ -52,7 +52,7 @@ func sourceStatusRoute(retracted bool, r route) route {
 }
 
 func sourcesRoute() route {
-	return read(parseSources, query.Reader.Sources, route{
+	return readRoute(parseSources, query.Reader.Sources, route{
 		path: "/v1/sources", access: auth.Read, scope: keptByReader, endpoint: "sources",
 		id: "sources", tag: tagKnowledge, summary: "The registered sources",
 		params:  slices.Concat(listParams(), []paramDoc{cursorParam()}, pastParams()[1:]),
@@ -65,7 +65,7 @@ func parseSources(c *call) query.SourcesRequest {
 }
 
 func sourceRoute() route {
-	return read((*call).hashInPath, query.Reader.Source, route{
+	return readRoute((*call).hashInPath, query.Reader.Source, route{
 		path: "/v1/sources/:hash", access: auth.Read, scope: keptByReader, endpoint: "source",
 		id: "source", tag: tagKnowledge, summary: "One source with its content",
 		params:  slices.Concat([]paramDoc{hashParamDoc(v1.HashOfSource)}, pastParams()[1:]),
@@ -75,7 +75,7 @@ func sourceRoute() route {
 }
 
 func impactRoute() route {
-	return read(parseImpact, records.Impact, route{
+	return readRoute(parseImpact, records.Impact, route{
 		path: "/v1/sources/:hash/impact", access: auth.Read, scope: keptByReader, endpoint: "impact",
 		id: "impact", tag: tagKnowledge, summary: "What rests on a source",
 		description: "The claims on the source, what is derived from them, and which answers would be others without it.",

@@ -20,7 +20,7 @@ import (
 )
 
 func subjectsRoute() route {
-	return read(parseSubjects, records.Subjects, route{
+	return readRoute(parseSubjects, records.Subjects, route{
 		path: "/v1/subjects", access: auth.Read, scope: prefixOfSubjects, endpoint: "subjects",
 		id: "subjects", tag: tagAnswers, summary: "The subjects and their predicates",
 		description: "`/v1/subjects/{name}` describes one subject, and `/v1/directory` lists the predicates with examples.",
@@ -39,7 +39,7 @@ func parseSubjects(c *call) records.SubjectsRequest {
 }
 
 func describeSubjectRoute() route {
-	return read(parseDescribe, find.Describe, route{
+	return readRoute(parseDescribe, find.Describe, route{
 		path: "/v1/subjects/:name", access: auth.Read, scope: subjectInPath, endpoint: "describe",
 		id: "describeSubject", tag: tagAnswers, summary: "Everything known of an entity",
 		description: "Its aliases, the answer for each predicate, narrower subjects, and the questions that have it as a value. " +
@@ -67,7 +67,7 @@ func parseDescribe(c *call) find.DescribeRequest {
 }
 
 func conceptRoute() route {
-	return read(parseConcept, query.Reader.Concept, route{
+	return readRoute(parseConcept, query.Reader.Concept, route{
 		path: "/v1/concepts/*", access: auth.Read, scope: conceptInPath, endpoint: "concepts",
 		id: "concept", tag: tagKnowledge, summary: "One entity: its names, predicates and place",
 		description: "The path may be a concept path (`scheme://a/b`) or any name.",
@@ -112,7 +112,7 @@ func aliasBatchRoute() route {
 }
 
 func aliasesRoute() route {
-	return read(parseAliases, query.Reader.Aliases, route{
+	return readRoute(parseAliases, query.Reader.Aliases, route{
 		path: "/v1/concepts/aliases", access: auth.Read, scope: keptByReader, endpoint: "aliases",
 		id: "aliases", tag: tagKnowledge, summary: "The aliases that hold",
 		params: slices.Concat(listParams(), []paramDoc{cursorParam(), {in: inQuery, name: "newest_row", schema: `{"type":"string"}`,

@@ -18,7 +18,7 @@ import (
 const exampleAgent = `"agent_id":"d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a"`
 
 func prepareTextRoute() route {
-	return read(parseText, texts.PrepareText, route{
+	return readRoute(parseText, texts.PrepareText, route{
 		method: http.MethodPost, path: "/v1/texts/prepare", access: auth.Read, scope: noSubject,
 		id: "prepareText", tag: tagClaims, summary: "Cut a text into passages to sign",
 		description: "Returns a claim for each passage, with a subject in the scope of the request. Search finds passages; tables, " +
@@ -77,7 +77,7 @@ func readText(c *call, req *v1.TextRequest) error {
 }
 
 func extractRoute() route {
-	return read(parseExtract, texts.Extract, route{
+	return readRoute(parseExtract, texts.Extract, route{
 		method: http.MethodPost, path: "/v1/texts/extract", access: auth.Read, scope: byHash,
 		id: "extract", tag: tagClaims, summary: "What to ask a model about passages, and the claims in its reply",
 		description: "Without `reply`, returns the messages for a chat model, which hold the passages and related answers. With `reply`, " +

@@ -14,7 +14,7 @@ import (
 )
 
 func trustRoute() route {
-	return read(parseTrust, records.Trust, route{
+	return readRoute(parseTrust, records.Trust, route{
 		path: "/v1/trust/:agent", access: auth.Read, scope: keptByReader, endpoint: "trust",
 		id: "trust", tag: tagTrust, summary: "How far an agent is trusted, and why",
 		params: slices.Concat([]paramDoc{{in: inPath, name: "agent", schema: hashSchema, required: true, example: exampleHash(v1.HashOfAgent).String(), description: "The agent's public key."},
@@ -61,7 +61,7 @@ func labelRoute() route {
 }
 
 func goldRoute() route {
-	return read(noParameters, records.Gold, route{
+	return readRoute(noParameters, records.Gold, route{
 		path: "/v1/admin/gold", access: auth.Admin, endpoint: "gold",
 		id: "goldLabels", tag: tagTrust, summary: "The gold labels and seeds",
 		params:  pastParams()[1:],

@@ -14,7 +14,7 @@ import (
 )
 
 func verdictsRoute() route {
-	return readTracked(parseVerdicts, (*table.Tracker).Verdicts, route{
+	return readRouteWithTracker(parseVerdicts, (*table.Tracker).Verdicts, route{
 		path: "/v1/verdicts", access: auth.Read, scope: optionalPrefix, endpoint: "verdicts",
 		id: "verdicts", tag: tagAnswers, summary: "How many answers have each verdict, in total and by predicate",
 		description: "Counts the cells of /v1/table. The counts of all subjects are kept with the list of conflicts, and the read waits until they have caught up with the log. " +

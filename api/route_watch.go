@@ -93,7 +93,7 @@ func (s *Server) watch(c *call) error {
 	}
 	defer s.access.watching.remove(who)
 	s.metrics.queries.WithLabelValues("watch").Inc()
-	if err := s.record(c, c.store.Health(w.ctx).Index, cluster.Local, nil); err != nil {
+	if err := s.auditRead(c, c.store.Health(w.ctx).Index, cluster.Local, nil); err != nil {
 		return err
 	}
 	if !beginEvents(c) {

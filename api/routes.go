@@ -149,7 +149,7 @@ func (s *Server) handle(c *call, r *route) error {
 	return r.handler(s, c)
 }
 
-// versioned tells the routes of the API from those of operation.
+// versioned reports whether the route is under /v1/, unlike operational routes such as the probes.
 func (r *route) versioned() bool { return strings.HasPrefix(r.path, "/v1/") }
 
 // refusals are the codes that serve itself may answer with.
@@ -169,7 +169,7 @@ func (r *route) refusals() (codes []string) {
 	if r.knows("cluster_id") {
 		codes = append(append(codes, readCodes()...), v1.CodeHistoryMismatch)
 	}
-	if r.knows("decay") { // read as the field of a description is
+	if r.knows("decay") { // it is parsed like the field of a predicate's description, and fails with the same code
 		codes = append(codes, assertion.CodeInvalidField)
 	}
 	for _, p := range r.params {

@@ -15,7 +15,7 @@ import (
 )
 
 func spellingsRoute() route {
-	return read(parseSpellings, query.Reader.Spellings, route{
+	return readRoute(parseSpellings, query.Reader.Spellings, route{
 		method: http.MethodPost, path: "/v1/spellings", access: auth.Read, scope: optionalPrefix, endpoint: "spellings",
 		id: "spellings", tag: tagKnowledge, summary: "The spellings of names that are in use",
 		description: "Says under which spelling to write or read subjects, predicates and sources. All other routes take names exactly " +

@@ -45,7 +45,8 @@ type Admission struct {
 	// one request only.
 	Work *Work
 	Tag  uint64
-	// Act says who sends an administrative entry. It is stored behind the entry, if that is.
+	// Act is the audit record of who sent an administrative entry. If the entry is stored, Act is stored directly
+	// after it.
 	Act *Act
 	// Member names the import that the entry is sent for, if the client has named one.
 	Member *Membership

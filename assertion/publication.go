@@ -25,8 +25,9 @@ func Stageable(e Entry) bool {
 	return false
 }
 
-// Membership says which import a record is sent for. That of a succession or revocation has only a
-// Holder, to whose allowance it counts.
+// Membership names the import or stage that a record belongs to. It has nothing to do with the members of the
+// cluster. For a key succession or revocation only Holder is set, which says whose allowance the record is counted
+// against.
 type Membership struct {
 	// Import is the id of the import, or of the stage.
 	Import Hash

@@ -40,8 +40,8 @@ func (all Editions) On(subject string) *Recorded[*ImportStep] {
 	return nil
 }
 
-// For returns the newest edition that may bear on the subjects of a prefix, or nil. own says that one of
-// the editions bears on no other subjects.
+// For returns the newest edition whose team's prefix overlaps prefix, or nil. own reports whether some edition
+// lies entirely within prefix.
 func (all Editions) For(prefix string) (newest *Recorded[*ImportStep], own bool) {
 	for _, edition := range all {
 		if newest == nil && Overlap(edition.Entry.Team, prefix) {

@@ -41,8 +41,9 @@ func (f *FSM) Configuration() (index uint64, c raft.Configuration) {
 	return 0, raft.Configuration{}
 }
 
-// ApplyBatch implements raft.BatchingFSM: the entries become one index batch, except that each
-// slice begins a new one. Each response is a *Response.
+// ApplyBatch implements raft.BatchingFSM. It applies the log entries in one index batch, but starts a new batch
+// before each entry that continues a background job (a slice, see index/work.go). Raft groups entries differently
+// on each node, and the job must read the same keys on all of them. Each response is a *Response.
 func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	f.applying.Lock()
 	defer f.applying.Unlock()
@@ -50,10 +51,9 @@ func (f *FSM) ApplyBatch(logs []*raft.Log) []any {
 	return f.applyAll(logs)
 }
 
-// Replay applies committed entries that raft has not handed over yet: it does that only
-// when a leader says how far the log is committed. The entries must follow each other
-// without a gap, but for those that raft keeps to itself, and begin at the latest after
-// the applied one. Raft hands them over all the same, and may do so meanwhile.
+// Replay applies committed entries without waiting for raft, which delivers them only after a leader has reported
+// the commit index. logs must start no later than the entry after the last applied one, and may omit only entries
+// that raft never gives to an FSM. Raft delivers them again, possibly concurrently, and they are then skipped.
 func (f *FSM) Replay(logs []*raft.Log) error {
 	f.applying.Lock()
 	defer f.applying.Unlock()
@@ -109,7 +109,7 @@ func (f *FSM) apply(logs []*raft.Log, responses []any) (err error) {
 			skipped = log
 			continue
 		}
-		if err := f.applyEntry(batch, log, response); err != nil {
+		if err := f.applyLogEntry(batch, log, response); err != nil {
 			return fmt.Errorf("apply log entry %d: %w", log.Index, err)
 		}
 		f.replay.apply(log.Index)
@@ -132,8 +132,8 @@ func (f *FSM) apply(logs []*raft.Log, responses []any) (err error) {
 	return nil
 }
 
-// applyEntry puts the effect of one entry into the batch.
-func (f *FSM) applyEntry(batch *index.Batch, log *raft.Log, response *Response) error {
+// applyLogEntry puts the effect of one raft log entry into the batch.
+func (f *FSM) applyLogEntry(batch *index.Batch, log *raft.Log, response *Response) error {
 	applied := cluster.Applied{Index: log.Index, Term: log.Term, CommittedAt: batch.Applied().CommittedAt}
 	if log.Type != raft.LogCommand { // a configuration: raft's own business
 		batch.SetApplied(applied)
@@ -151,7 +151,7 @@ func (f *FSM) applyEntry(batch *index.Batch, log *raft.Log, response *Response) 
 		for i, record := range c.records {
 			commit := assertion.Commit{Position: assertion.Position{Index: log.Index, Offset: uint16(place)}, At: applied.CommittedAt}
 			var positions int
-			if response.Results[i], positions, err = f.write(batch, record, commit); err != nil {
+			if response.Results[i], positions, err = f.applyRecord(batch, record, commit); err != nil {
 				return fmt.Errorf("entry %d: %w", i, err)
 			}
 			place += positions
@@ -184,8 +184,9 @@ func commitOf(a cluster.Applied) assertion.Commit {
 	return assertion.Commit{Position: assertion.Position{Index: a.Index}, At: a.CommittedAt}
 }
 
-// write puts one entry of a command into the batch, and returns how many offsets of the log entry it has used.
-func (f *FSM) write(batch *index.Batch, record []byte, c assertion.Commit) (r cluster.Result, positions int, err error) {
+// applyRecord puts one record of a write command, such as a claim or a vote, into the batch. It returns how many
+// offsets of the log entry it has used.
+func (f *FSM) applyRecord(batch *index.Batch, record []byte, c assertion.Commit) (r cluster.Result, positions int, err error) {
 	if len(record) == 0 {
 		return r, 0, fmt.Errorf("%w: an empty entry", errMalformed)
 	}
@@ -205,7 +206,7 @@ func (f *FSM) write(batch *index.Batch, record []byte, c assertion.Commit) (r cl
 	return r, positions + more, err
 }
 
-// store is write for the entry inside an admission.
+// store is the part of applyRecord that stores a record, once that has been separated from its admission.
 func store(batch *index.Batch, kind assertion.Kind, record []byte, c assertion.Commit, admission assertion.Admission) (r cluster.Result, positions int, err error) {
 	if kind == assertion.KindAssertion {
 		r.Outcome, r.Hash, err = batch.AssertRecord(record, c, admission)

@@ -264,7 +264,7 @@ func TestReadersDoNotWaitForABatch(t *testing.T) {
 		t.Fatal(err)
 	}
 	defer batch.Close()
-	if err := f.applyEntry(batch, assertEntry(t, 2, claim(2)), new(Response)); err != nil {
+	if err := f.applyLogEntry(batch, assertEntry(t, 2, claim(2)), new(Response)); err != nil {
 		t.Fatal(err)
 	}
 

@@ -6,15 +6,15 @@
 //   - The commands, each of which has a type byte, a version byte, the proposer's clock and a body.
 //     They are the format of the log, which every later version must read. One command carries many
 //     entries that users wrote, each with its assertion.Kind.
-//   - Where an administrative act is stored: right behind the entry that carries it, at the command
+//   - Where an administrative act is stored: directly after the entry that carries it, at the command
 //     that raises the format, or at the configuration that follows its announcement.
 //   - The command format of the cluster: a number in the log that says which commands, versions and
 //     kinds of entries may be written. A command raises it, and it never falls. A build that does
 //     not know the format stops.
 //   - ApplyBatch, which turns all entries that raft hands over into one index batch. The batch
-//     holds both the data and the applied position (index, term and committed_at). A slice of
-//     the work that earlier entries have left begins a new batch, so that it reads the same keys
-//     on every node.
+//     holds both the data and the applied position (index, term and committed_at). An entry that
+//     continues a background job (a slice, see index/work.go) begins a new batch, so that it reads
+//     the same keys on every node.
 //   - The database folder of the index, and its replacement by a snapshot.
 //   - The snapshot store.
 //

@@ -290,7 +290,8 @@ func (f *FSM) AppliedIndex() uint64 { return f.position.applied() }
 // falls.
 func (f *FSM) Format() uint16 { return uint16(f.format.Load()) }
 
-// Jobs is how many applied records have left work that needs further slices (EncodeSlice).
+// Jobs returns the number of unfinished background jobs. Further log entries, made by EncodeSlice, each do a part
+// of one (see index/work.go).
 func (f *FSM) Jobs() uint64 { return f.jobs.Load() }
 
 // WaitJob waits until there is a job, or ctx ends. It serves one caller at a time.

@@ -80,7 +80,7 @@ func (b *Batch) assert(a *assertion.Assertion, h assertion.Hash, record []byte, 
 	for range a.Signatures {
 		s.claim.SignatureCommits = append(s.claim.SignatureCommits, c)
 	}
-	if err := errors.Join(b.create(s), b.noteSent(admission.Member, &s.claim)); err != nil {
+	if err := errors.Join(b.create(s), b.recordUnstagedClaim(admission.Member, &s.claim)); err != nil {
 		return 0, err
 	}
 	if parent != nil {
@@ -94,7 +94,7 @@ func (b *Batch) assert(a *assertion.Assertion, h assertion.Hash, record []byte, 
 	return cluster.Created, nil
 }
 
-// judgeTransition decides whether a claim may move its parent to another stage. It must say the same as the
+// judgeTransition decides whether a claim may change its parent's lifecycle state. It must say the same as the
 // parent, or it would affect something that it is not about. One of its signers must own the parent, and no
 // administrator may have ruled on the parent.
 func judgeTransition(parent *assertion.Claim, a *assertion.Assertion) cluster.Outcome {
@@ -179,7 +179,8 @@ func (b *Batch) listSigners(s *storedClaim, signatures []assertion.Signature) (e
 	return errors.Join(err, b.listVoices(s, signatures))
 }
 
-// listVoices lists a claim under the first key of the line of some of its signers.
+// listVoices also indexes a claim under each signer's original key, if that signer has rotated keys, so that all
+// claims of one agent are found under one id.
 func (b *Batch) listVoices(s *storedClaim, signatures []assertion.Signature) (err error) {
 	o := s.order()
 	for i := range signatures {
@@ -337,7 +338,7 @@ func (b *Batch) judgeCosigners(s *storedClaim, a *assertion.Assertion, admission
 	return fresh, cluster.Cosigned
 }
 
-// transition gives the parent the child's stage.
+// transition sets the parent claim's lifecycle state to that of the child.
 func (b *Batch) transition(parent, child *storedClaim) error {
 	return b.updateClaim(parent, func() {
 		parent.claim.Stage = child.claim.Lifecycle

@@ -1,5 +1,9 @@
 // Package index is one node's local index of claims, on Pebble.
 //
+// Start with the writes in claim_writes.go and the layout of the keys in keyspace.go.
+// A voice is one unit of support for a value: a source, or one signer of a source if a read asks
+// for agents to be counted separately.
+//
 // # What it owns
 //
 //   - The keyspace (keyspace.go). Claims are stored in log order, with one key for each way of
@@ -23,11 +27,11 @@
 //     What they add to the sums is found when those are read (support_imported.go).
 //   - Administrative acts (acts.go), which the digest and the feed leave out.
 //   - The history of signing keys, in memory (key_history.go). Views leave out what it voids, and
-//     the sums count each signature for the first key of its line. A succession or revocation takes
-//     effect at once, and leaves a job to count the claims again that it bears on
+//     the sums count each signature for the first key in its chain of rotated keys. A succession or
+//     revocation takes effect at once, and leaves a job to count the affected claims again
 //     (key_history_recount.go). Before SliceFormat it does that in its own batch.
-//   - Jobs: work of any size that a record has left, and that later entries of the log do in
-//     bounded slices (work.go).
+//   - Background jobs: work of any size that a record has left. Later entries of the log do it in
+//     bounded parts, which are called slices (work.go).
 //   - Stages, which hold the records of a load until it is published (stage.go). Slices then store
 //     them (stage_publish.go), and views know none of them before the last slice (stage_hidden.go).
 //   - Console sessions that were signed out, in one bounded record for each identity (signouts.go).
@@ -44,8 +48,9 @@
 //     Readers do not wait for the writer. Only hints may wait for an update of the cache.
 //   - Passes, in which a view keeps its iterators open for a reader of many subjects (pass.go), reads
 //     claims ahead (pass_ahead.go), and holds all aliases once it has looked up many (pass_aliases.go).
-//   - Summaries in memory of what no key leads to: the sources of matched records, the aliases that leave a
-//     prefix and the predicates of decisions (summaries.go). No result depends on whether one is kept.
+//   - In-memory summaries of data that has no index of its own in Pebble: the sources of matched
+//     records, the aliases that leave a prefix and the predicates of decisions (summaries.go). No
+//     result depends on whether one is kept.
 //   - Filters of the stored hashes and questions, at two bytes for each (key_filter.go), and a cache
 //     of recently written support. They save the writer most of its reads (batch_reads.go). The
 //     hints in the response to a write (own_claims_cache.go) also come from that cache, and on a

@@ -55,7 +55,7 @@ const (
 	aboutVisibility    = 'T' // claim, sequence of the step that withdrew or restored it → visibilityChange
 	aboutStage         = 'G' // id of a stage or of a plain import → storedStage
 	aboutUnfinished    = 'O' // id of a stage that has records, or of a plain import without steps
-	aboutSent          = 'R' // id of a plain import, sequence of the first claim of a run → sequence of the last
+	aboutUnstagedRun   = 'R' // id of a plain import, sequence of the first claim of a run → sequence of the last
 	aboutSpan          = 'V' // where a publication ended → where it began (stage_hidden.go)
 	aboutMade          = 'M' // id of a stage or of its job, sequence of an alias, a description or an edition
 	aboutMaker         = 'P' // sequence of such an entry → id of its stage

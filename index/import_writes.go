@@ -198,7 +198,7 @@ func (b *Batch) applyStep(step recordedStep) error {
 // noteRecorded takes a plain import that has got a step off the list of unfinished ones.
 func (b *Batch) noteRecorded(id assertion.Hash) error {
 	s, err := b.db.readStage(b.readable, id)
-	if s == nil || s.State != cluster.Sent {
+	if s == nil || s.State != cluster.Unstaged {
 		return err
 	}
 	return b.readable.Delete(lookup(aboutUnfinished, id[:]), nil)
@@ -261,8 +261,8 @@ func (b *Batch) changeVisibilityFrom(step recordedStep, at *listCursor, left *in
 		}
 		if list != nil {
 			part, rest := *list.Entry, list.Entry.Hashes[at.Claim:]
-			part.Hashes = rest[:min(len(rest), max(*left/stepsPerRewrite, 1))]
-			at.Claim, *left = at.Claim+len(part.Hashes), *left-stepsPerRewrite*len(part.Hashes)
+			part.Hashes = rest[:min(len(rest), max(*left/costPerRewrite, 1))]
+			at.Claim, *left = at.Claim+len(part.Hashes), *left-costPerRewrite*len(part.Hashes)
 			err = b.changeVisibility(recordedStep{Entry: &part, Authority: list.Authority}, visibilityRuleOf(step, *of))
 		}
 		if err != nil || list != nil && at.Claim < len(list.Entry.Hashes) {

@@ -78,7 +78,7 @@ func (b *Batch) continueRecount(cursor []byte, steps int) (next []byte, err erro
 		followed := b.copiesUpdated
 		c.claim.JudgeBy(b.historyCountedBy(c))
 		err := b.recount(c)
-		s.left -= stepsPerRewrite * (1 + b.copiesUpdated - followed)
+		s.left -= costPerRewrite * (1 + b.copiesUpdated - followed)
 		b.head.work.Claims++
 		return err
 	}
@@ -90,7 +90,7 @@ func (b *Batch) continueRecount(cursor []byte, steps int) (next []byte, err erro
 		}
 		restood[step.Source] = true
 		editions, err := b.recomputeActiveEditions(step.Source)
-		s.left -= stepsPerRewrite * editions
+		s.left -= costPerRewrite * editions
 		return err
 	}
 	if more, err := s.walk(); err != nil || more {

@@ -122,7 +122,7 @@ func (s *keyChangeChunk) walk(first ...seq) (more bool, err error) {
 		if len(s.at.key) > 0 {
 			start = s.at.key
 		}
-		s.left -= stepsPerKey
+		s.left -= costPerKey
 		if start == nil {
 			start = prefix
 		}
@@ -131,7 +131,7 @@ func (s *keyChangeChunk) walk(first ...seq) (more bool, err error) {
 				s.at.affected = 0
 			}
 			err := visit(k, value)
-			s.left -= stepsPerKey
+			s.left -= costPerKey
 			if err == nil && s.left <= 0 {
 				s.at.key, s.at.affected, err = slices.Concat(k, zero), 0, errStop
 			} else if errors.Is(err, errStop) { // in the middle of this key
@@ -182,7 +182,7 @@ func (s *keyChangeChunk) part(n int) (prefix, start []byte, visit func(k, value 
 
 // byHash passes on the sequence of a claim, unless it is not stored.
 func (s *keyChangeChunk) byHash(h assertion.Hash, visit func(seq) error) error {
-	s.left -= stepsPerKey
+	s.left -= costPerKey
 	raw, err := s.view.db.get(s.view.snapshot, hashKey(h))
 	if errors.Is(err, pebble.ErrNotFound) {
 		return nil
@@ -199,7 +199,7 @@ func (s *keyChangeChunk) byHash(h assertion.Hash, visit func(seq) error) error {
 
 // read returns nil for a claim that the open batch has erased.
 func (s *keyChangeChunk) read(at seq) (*storedClaim, error) {
-	s.left -= stepsPerRead
+	s.left -= costPerRead
 	s.claims.SetOptions(&amongClaims) // shows what a batch has written meanwhile
 	if k := claimKey(at); !s.claims.SeekGE(k) || !bytes.Equal(s.claims.Key(), k) {
 		return nil, s.view.db.checkCorruption(s.claims.Error())
@@ -235,7 +235,7 @@ func (s *keyChangeChunk) affectedClaim(at seq) error {
 // signedEntry visits an entry if it is void in only one of the histories, and then the claims that it
 // has withdrawn or restored. It returns errStop if the steps end among those.
 func (s *keyChangeChunk) signedEntry(at seq) error {
-	s.left -= stepsPerRead
+	s.left -= costPerRead
 	e, err := s.view.db.entryAt(s.view.snapshot, at)
 	if cosigned, ok := e.Entry.(*assertion.Cosignature); ok {
 		return s.byHash(cosigned.Hash, s.signedClaim)

@@ -17,12 +17,12 @@ import (
 // load. They lie in spaceStage as the log had them, where no read of claims looks. Publishing stores
 // them in slices (stage_publish.go), and views know none of them before the last (stage_hidden.go).
 
-// The parts of spaceStage, each behind the id of its stage. Publishing goes through them in this order.
+// The parts of spaceStage, each after the id of its stage. Publishing goes through them in this order.
 const (
 	stagedBasis  = 'a' // source → the edition that was compared with, and the team that read it
 	stagedSigner = 'b' // agent, source
 	stagedGone   = 'c' // hash of a step that lists what is gone
-	stagedRun    = 'd' // sequence → records that came one after the other, each behind its length
+	stagedRun    = 'd' // sequence → records that came one after the other, each preceded by its length
 )
 
 const (
@@ -39,7 +39,7 @@ func stageKey(id assertion.Hash, part byte, rest ...[]byte) []byte {
 // storedStage is the record of a stage below aboutStage. It stays after the staged records are deleted.
 type storedStage struct {
 	cluster.Stage
-	// Queued is the log index at which it became a job.
+	// Queued is the log index at which its background job was queued.
 	Queued uint64
 	Cursor stageCursor
 }
@@ -81,7 +81,7 @@ func (b *Batch) openStage(m assertion.Membership, c assertion.Commit) (*storedSt
 	if s != nil || err != nil {
 		return s, err
 	}
-	s = &storedStage{Stage: cluster.Stage{ID: m.Import, State: cluster.Sent, Holder: m.Holder, Begun: c, ActiveAt: c.At}}
+	s = &storedStage{Stage: cluster.Stage{ID: m.Import, State: cluster.Unstaged, Holder: m.Holder, Begun: c, ActiveAt: c.At}}
 	if m.Staged {
 		s.State = cluster.Open
 		if taken, err := b.db.hasPrefix(b.readable, lookup(aboutImport, m.Import[:])); taken || err != nil { // by an import without a stage
@@ -92,7 +92,7 @@ func (b *Batch) openStage(m assertion.Membership, c assertion.Commit) (*storedSt
 	return s, errors.Join(b.saveStage(s), b.setLookup(lookup(aboutUnfinished, m.Import[:]), nil))
 }
 
-// importRun gathers the records that one entry of the log brings for one import, one after the other.
+// importRun collects a run: consecutive records of one log entry that belong to the same import.
 type importRun struct {
 	*storedStage
 	first, last assertion.Position
@@ -113,7 +113,7 @@ func (b *Batch) joinRun(m assertion.Membership, c assertion.Commit) (*importRun,
 		}
 		r = &importRun{storedStage: s, first: c.Position}
 	}
-	if r.Holder != m.Holder || m.Staged && r.State != cluster.Open || !m.Staged && r.State != cluster.Sent {
+	if r.Holder != m.Holder || m.Staged && r.State != cluster.Open || !m.Staged && r.State != cluster.Unstaged {
 		return nil, nil
 	}
 	b.run, r.last, r.ActiveAt = r, c.Position, c.At
@@ -128,8 +128,8 @@ func (b *Batch) endRun() error {
 		return nil
 	}
 	first, last := newSeq(r.first), newSeq(r.last)
-	if r.State == cluster.Sent {
-		return errors.Join(b.saveStage(r.storedStage), b.setLookup(lookup(aboutSent, r.ID[:], first[:]), last[:]))
+	if r.State == cluster.Unstaged {
+		return errors.Join(b.saveStage(r.storedStage), b.setLookup(lookup(aboutUnstagedRun, r.ID[:], first[:]), last[:]))
 	}
 	if len(r.records) == 0 {
 		return b.saveStage(r.storedStage)
@@ -150,9 +150,9 @@ func (r *importRun) noteSigner(source assertion.Hash, agent assertion.AgentID) b
 	return true
 }
 
-// noteSent remembers that a plain import has stored a claim, so that it can be undone even if its
-// client never records that.
-func (b *Batch) noteSent(m *assertion.Membership, claim *assertion.Claim) error {
+// recordUnstagedClaim remembers that an import without a stage has stored a claim, so that the import can be
+// undone even if its client never sends the steps that list its claims.
+func (b *Batch) recordUnstagedClaim(m *assertion.Membership, claim *assertion.Claim) error {
 	if m == nil {
 		return nil
 	}
@@ -165,8 +165,8 @@ func (b *Batch) noteSent(m *assertion.Membership, claim *assertion.Claim) error 
 }
 
 // openRecord reads an entry as the log holds it, with its identity.
-func openRecord(whole []byte) (e assertion.Entry, record []byte, h assertion.Hash, admission assertion.Admission, err error) {
-	kind, record, admission, err := assertion.OpenEntry(whole)
+func openRecord(encoded []byte) (e assertion.Entry, record []byte, h assertion.Hash, admission assertion.Admission, err error) {
+	kind, record, admission, err := assertion.OpenEntry(encoded)
 	switch {
 	case err != nil:
 	case kind == assertion.KindAssertion:
@@ -179,10 +179,11 @@ func openRecord(whole []byte) (e assertion.Entry, record []byte, h assertion.Has
 	return e, record, h, admission, err
 }
 
-// Stage adds an entry, as the log holds it, to the stage that its admission names. The outcome is the
-// one that storing it would have now. Only what that would change is kept.
-func (b *Batch) Stage(whole []byte, c assertion.Commit) (cluster.Outcome, assertion.Hash, error) {
-	e, _, h, admission, err := openRecord(whole)
+// Stage adds an encoded record to the stage named in its admission. It returns the outcome that the record would
+// get if it were stored now. If that would change nothing, as for a duplicate or a refused record, the record is
+// not staged.
+func (b *Batch) Stage(encoded []byte, c assertion.Commit) (cluster.Outcome, assertion.Hash, error) {
+	e, _, h, admission, err := openRecord(encoded)
 	if err != nil {
 		return 0, h, err
 	}
@@ -201,7 +202,7 @@ func (b *Batch) Stage(whole []byte, c assertion.Commit) (cluster.Outcome, assert
 	if err != nil || !outcome.Stored() {
 		return outcome, h, err
 	}
-	r.records = append(binary.AppendUvarint(r.records, uint64(len(whole))), whole...)
+	r.records = append(binary.AppendUvarint(r.records, uint64(len(encoded))), encoded...)
 	r.Records++
 	var source assertion.Hash
 	switch e := e.(type) {
@@ -285,7 +286,8 @@ func (b *Batch) predictStepOutcome(id assertion.Hash, step assertion.ImportStep)
 	return b.judgeStep(&step)
 }
 
-// applyPublication applies a Publication. Publishing and discarding leave a job.
+// applyPublication applies a Publication. Publishing and discarding are done later, by a background job (see
+// work.go). p.Job is unrelated to that: it identifies the user's import job.
 func (b *Batch) applyPublication(p *assertion.Publication, c assertion.Commit) (cluster.Outcome, error) {
 	if err := b.endRun(); err != nil {
 		return 0, err

@@ -15,8 +15,8 @@ import (
 // never reach that offset (lastSettlingOffset), so a position tells whether its record is part of a publication.
 const sliceOffset = 60_000
 
-// mostStageSteps keeps the records of one slice, each of which may bring an act, within the offsets that remain.
-const mostStageSteps = (math.MaxUint16 - sliceOffset) / 2 * stepsPerRewrite
+// maxPublishBudget keeps the records of one slice, each of which may bring an act, within the offsets that remain.
+const maxPublishBudget = (math.MaxUint16 - sliceOffset) / 2 * costPerRewrite
 
 // The keys below aboutSpan find the publications that took several slices. Both have the log index
 // and the time of the first slice as their value.

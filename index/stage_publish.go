@@ -17,31 +17,34 @@ import (
 // revokedInStage is the authority of a revocation that voids what a key has signed in an unfinished publication.
 const revokedInStage = "publication"
 
-// stageCursor is where the job of a stage continues. It is stored as CBOR, so its fields must keep their stored
-// names.
+// stageCursor is where the background job of a stage continues. It is stored as CBOR, so its fields must keep
+// their stored names.
 type stageCursor struct {
-	// Key is the first key of the stage that is not dealt with, and Offset the next record in its run.
+	// Key is the first key of the stage that is not dealt with. If it holds a run of records (see importRun), Offset
+	// is the byte at which the next record begins.
 	Key    []byte
 	Offset int
-	// Step is the step whose claims are being withdrawn or restored, or zero. InStep is the next of those claims.
+	// Step is the import step whose claims are being withdrawn or restored, or zero. InStep is the next of those
+	// claims.
 	Step   assertion.Position `cbor:"Turning"`
 	InStep listCursor         `cbor:"Turned"`
 	// KeyChanges is how many successions and revocations the job has looked at.
 	KeyChanges int
 }
 
-// publisher is one slice of the job of a stage. The job first checks the bases and the signers. Then
-// it stores the records, and at last it deletes what is left of the stage.
+// publisher does one slice of the background job that publishes a stage. A slice is the bounded part of a job that
+// one log entry does (see work.go). The job first checks the editions that the files were compared with, and the
+// signers. Then it stores the records, and at last it deletes what is left of the stage.
 type publisher struct {
 	*Batch
 	*storedStage
-	// left is how many steps the slice may still do, and next the position of its next record.
-	left int
-	next assertion.Commit
+	// budget is how much work the slice may still do (see costPerKey), and next is the position of its next record.
+	budget int
+	next   assertion.Commit
 }
 
-// continueStage does a slice, and reports whether the job is finished.
-func (b *Batch) continueStage(id assertion.Hash, steps int) (done bool, err error) {
+// continueStage does one slice of a stage's job within a budget, and reports whether the job is finished.
+func (b *Batch) continueStage(id assertion.Hash, budget int) (done bool, err error) {
 	s, err := b.db.readStage(b.readable, id)
 	if err != nil {
 		return false, err
@@ -50,11 +53,11 @@ func (b *Batch) continueStage(id assertion.Hash, steps int) (done bool, err erro
 		return false, b.db.checkCorruption(fmt.Errorf("%w: the stage %s of a job is missing", ErrCorrupt, id))
 	}
 	at := b.head.applied
-	p := &publisher{b, s, min(steps, mostStageSteps), assertion.Commit{Position: assertion.Position{Index: at.Index, Offset: sliceOffset}, At: at.CommittedAt}}
+	p := &publisher{b, s, min(budget, maxPublishBudget), assertion.Commit{Position: assertion.Position{Index: at.Index, Offset: sliceOffset}, At: at.CommittedAt}}
 	if s.State == cluster.Publishing {
 		err = p.backdateRevocations()
 	}
-	for err == nil && p.left > 0 && s.State == cluster.Publishing {
+	for err == nil && p.budget > 0 && s.State == cluster.Publishing {
 		err = p.advance()
 	}
 	if err == nil && s.State != cluster.Publishing {
@@ -63,8 +66,9 @@ func (b *Batch) continueStage(id assertion.Hash, steps int) (done bool, err erro
 	return done, errors.Join(err, b.saveStage(s))
 }
 
-// backdateRevocations makes a revocation that has come since the last slice count from before the first slice. The
-// revoked key's edition has not taken effect yet, so none of it may count.
+// backdateRevocations handles keys that signed staged records and were revoked after publishing began. For each,
+// it adds a revocation that takes effect before the first published record. The edition is not visible yet, so
+// nothing that the key signed in it may count.
 func (p *publisher) backdateRevocations() error {
 	at := p.next
 	at.Offset = 0
@@ -100,7 +104,7 @@ func (p *publisher) keysFrom(start []byte, visit func(k, value []byte) error) er
 	return p.db.walkGroupsFrom(p.readable, prefix, start, 0, func(k, value []byte) (bool, error) { return false, visit(k, value) })
 }
 
-// advance deals with the next key of the stage, as far as the slice allows.
+// advance deals with the next key of the stage, as far as the budget allows.
 func (p *publisher) advance() (err error) {
 	if p.Cursor.Step.Index != 0 {
 		return p.continueVisibilityChanges()
@@ -116,7 +120,7 @@ func (p *publisher) advance() (err error) {
 		return p.reveal()
 	}
 	name := k[1+len(p.ID)+1:]
-	p.left -= stepsPerRead
+	p.budget -= costPerRead
 	switch k[1+len(p.ID)] {
 	case stagedBasis:
 		err = p.checkBasis(assertion.Hash(name), assertion.Hash(value), string(value[len(assertion.Hash{}):]))
@@ -125,7 +129,7 @@ func (p *publisher) advance() (err error) {
 			p.State = cluster.KeyRevoked
 		}
 	case stagedRun:
-		if err := p.storeRun(value); err != nil || p.Cursor.Offset < len(value) {
+		if err := p.storeRecords(value); err != nil || p.Cursor.Offset < len(value) {
 			return err
 		}
 		err = p.readable.Delete(k, nil)
@@ -134,8 +138,10 @@ func (p *publisher) advance() (err error) {
 	return err
 }
 
-// checkBasis ends a stage whose source has got another edition. A team without one of its own may not
-// have been told of a wider one.
+// checkBasis marks the stage Overtaken if the source's current edition is not the one that the file was compared
+// with, because the staged changes would then be wrong. team is the subject prefix of the importer's API key. If
+// the importer saw no edition (compared is zero), only an edition within that prefix is a conflict: one that
+// covers a broader prefix may have been hidden from the importer.
 func (p *publisher) checkBasis(source, compared assertion.Hash, team string) error {
 	v, err := p.view()
 	if err != nil {
@@ -148,17 +154,18 @@ func (p *publisher) checkBasis(source, compared assertion.Hash, team string) err
 	return err
 }
 
-// storeRun stores the records of a run from the cursor on. It ends early behind a step that has claims to withdraw or restore.
-func (p *publisher) storeRun(records []byte) (err error) {
+// storeRecords stores consecutive staged records, starting at the cursor. It stops when the budget is used up, or
+// after an import step that withdraws or restores claims, because those must be handled before the next record.
+func (p *publisher) storeRecords(records []byte) (err error) {
 	if p.First.Index == 0 {
 		p.First, p.head.work.hiddenFrom = p.next, p.next.Index
 	}
-	for r := range decodeRun(records[p.Cursor.Offset:], (p.left+stepsPerRewrite-1)/stepsPerRewrite) {
+	for r := range decodeRun(records[p.Cursor.Offset:], (p.budget+costPerRewrite-1)/costPerRewrite) {
 		if r.err != nil {
 			return p.db.damagedStage(p.ID, r.err)
 		}
 		p.Cursor.Offset += r.size
-		if err = p.store(r.entry, r.record, r.hash, r.admission); err != nil || p.left <= 0 || p.Cursor.Step.Index != 0 {
+		if err = p.store(r.entry, r.record, r.hash, r.admission); err != nil || p.budget <= 0 || p.Cursor.Step.Index != 0 {
 			break
 		}
 	}
@@ -178,7 +185,7 @@ func (p *publisher) store(e assertion.Entry, record []byte, h assertion.Hash, ad
 	} else {
 		outcome, _, err = p.Put(e, record, c, admission)
 	}
-	p.left, p.Stored = p.left-stepsPerRewrite, p.Stored+1
+	p.budget, p.Stored = p.budget-costPerRewrite, p.Stored+1
 	if err != nil || !outcome.Stored() {
 		if outcome != cluster.Exists && outcome != cluster.Held {
 			p.refuse(outcome)
@@ -194,7 +201,7 @@ func (p *publisher) store(e assertion.Entry, record []byte, h assertion.Hash, ad
 		}
 	}
 	if step, ok := e.(*assertion.ImportStep); ok {
-		p.left -= stepsPerKey * len(step.Hashes)
+		p.budget -= costPerKey * len(step.Hashes)
 		if step.Action != assertion.ImportAdded && step.Action != assertion.ImportGone {
 			p.Cursor.Step, p.Cursor.InStep = c.Position, listCursor{}
 		}
@@ -211,7 +218,7 @@ func (p *publisher) continueVisibilityChanges() error {
 	step, stands := found.Entry.(*assertion.ImportStep)
 	done := true
 	if err == nil && stands && !p.head.keys.Voids(step, found.Commit.Position) {
-		done, err = p.changeVisibilityFrom(recordedStep{Entry: step, Commit: found.Commit, Authority: found.Authority}, &p.Cursor.InStep, &p.left)
+		done, err = p.changeVisibilityFrom(recordedStep{Entry: step, Commit: found.Commit, Authority: found.Authority}, &p.Cursor.InStep, &p.budget)
 	}
 	if done {
 		p.Cursor.Step = assertion.Position{}
@@ -240,11 +247,11 @@ func (p *publisher) deleteStageKeys() (done bool, err error) {
 	var keys [][]byte
 	done = true
 	err = p.keysFrom(nil, func(k, _ []byte) error {
-		if len(keys) > 0 && p.left <= 0 {
+		if len(keys) > 0 && p.budget <= 0 {
 			done = false
 			return errStop
 		}
-		keys, p.left = append(keys, slices.Clone(k)), p.left-stepsPerRead
+		keys, p.budget = append(keys, slices.Clone(k)), p.budget-costPerRead
 		return nil
 	})
 	for _, k := range keys {

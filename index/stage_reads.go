@@ -70,7 +70,7 @@ func (v *View) WalkStaged(id assertion.Hash, visit func(assertion.Entry, asserti
 // SentClaims visits the claims that a plain import has stored after a position, whether a step lists
 // them or not, until visit returns false.
 func (v *View) SentClaims(id assertion.Hash, after assertion.Position, visit func(*assertion.Claim) bool) error {
-	prefix, entry, past := lookup(aboutSent, id[:]), newSeq(assertion.Position{Index: after.Index}), newSeq(after)
+	prefix, entry, past := lookup(aboutUnstagedRun, id[:]), newSeq(assertion.Position{Index: after.Index}), newSeq(after)
 	return v.db.walkGroupsFrom(v.snapshot, prefix, slices.Concat(prefix, entry[:]), seqLen, func(k, last []byte) (bool, error) {
 		for at := seq(k[len(prefix):]).position(); at.Compare(seq(last).position()) <= 0; at.Offset++ {
 			s := newSeq(at)

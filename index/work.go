@@ -11,9 +11,11 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
-// A record that bears on any number of stored ones does not rewrite them in its own log entry. It
-// leaves a job, and further entries, the slices, each do a bounded number of steps of the oldest job.
-// The jobs and their cursors are part of the state, so every node does the same steps at the same
+// A record that affects any number of stored ones does not rewrite them in its own log entry. It
+// leaves a background job, which has nothing to do with the import jobs that users write. Further log
+// entries, called slices, each do a bounded part of the oldest job. The size of a slice is given in
+// steps, which are units of cost and not the signed steps of an import.
+// The jobs and their cursors are part of the state, so every node does the same work at the same
 // log index, and any leader can propose the next slice.
 
 const (
@@ -23,12 +25,12 @@ const (
 	SliceSteps = 8192
 )
 
-// What a job is charged, in steps. A charge must depend on the log alone, and never on a cache or on
-// where batches ended.
+// What an operation takes from the budget of a slice. A cost must depend on the log alone, and
+// never on a cache or on where batches ended.
 const (
-	stepsPerKey     = 1
-	stepsPerRead    = 3
-	stepsPerRewrite = 12
+	costPerKey     = 1
+	costPerRead    = 3
+	costPerRewrite = 12
 )
 
 // pendingWork is what the head knows of the unfinished jobs.

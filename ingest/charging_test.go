@@ -128,10 +128,10 @@ func TestAStageCanBeDiscardedButNotPublishedWithoutUnits(t *testing.T) {
 	w := newWatched(t)
 	request, _ := withQuota(t, 1)
 	w.stages(request.Key)
-	if _, err := w.Decide(t.Context(), request, stageID, v1.StageRequest{Action: v1.StagePublish}); codeOf(err) != v1.CodeQuotaExceeded {
+	if _, err := w.UpdateStage(t.Context(), request, stageID, v1.StageRequest{Action: v1.StagePublish}); codeOf(err) != v1.CodeQuotaExceeded {
 		t.Errorf("publishing: %v", err)
 	}
-	if answer, err := w.Decide(t.Context(), request, stageID, v1.StageRequest{Action: v1.StageDiscard}); err != nil || answer.State != v1.StageDiscarded {
+	if answer, err := w.UpdateStage(t.Context(), request, stageID, v1.StageRequest{Action: v1.StageDiscard}); err != nil || answer.State != v1.StageDiscarded {
 		t.Errorf("discarding: %+v, %v", answer, err)
 	}
 }

@@ -79,7 +79,7 @@ func TestNoFailureOfTheClusterIsSwallowed(t *testing.T) {
 			return errorOf(w.RecordSteps(ctx, anybody, []*assertion.ImportStep{step("ann", assertion.ImportAdded, old)}, false))
 		}},
 		"bases of a stage": {theFailure, func(w *watched) error {
-			return errorOf(w.Decide(ctx, anybody, stageID, v1.StageRequest{Action: v1.StageNote, Bases: []assertion.Basis{{Source: old.SourceHash}}}))
+			return errorOf(w.UpdateStage(ctx, anybody, stageID, v1.StageRequest{Action: v1.StageNote, Bases: []assertion.Basis{{Source: old.SourceHash}}}))
 		}},
 		"an API key": {theFailure, func(w *watched) error { return errorOf(w.RevokeAPIKey(ctx, anybody, "app")) }},
 		"a sign-out": {theFailure, func(w *watched) error {

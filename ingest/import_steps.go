@@ -30,7 +30,7 @@ func (w *Writer) RecordSteps(ctx context.Context, req Request, steps []*assertio
 			return nil, fault.InField(fmt.Sprintf("steps[%d]", i), err)
 		}
 	}
-	publishes, err := false, record.readMembership()
+	publishes, err := false, record.parseImportHeader()
 	if err == nil && !record.staged() {
 		publishes, err = record.stageForSteps(steps)
 	}
@@ -63,8 +63,8 @@ func (w *Writer) RecordSteps(ctx context.Context, req Request, steps []*assertio
 	switch {
 	case publishes && err == nil:
 		answer.Index, err = record.publishSteps()
-	case publishes && record.membership.Import != steps[0].Import:
-		_, _ = record.decide(assertion.Publication{Stage: record.membership.Import, Action: assertion.Discard}) // or else it expires
+	case publishes && record.importRef.Import != steps[0].Import:
+		_, _ = record.writePublication(assertion.Publication{Stage: record.importRef.Import, Action: assertion.Discard}) // or else it expires
 	}
 	return answer, err
 }

@@ -21,14 +21,14 @@ type Inspector interface {
 
 // inspect notes what the log must record with each entry, so that every node applies the same
 // whatever it knows by then.
-func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted []limits.Entry) error {
+func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted []limits.EntryResult) error {
 	key := w.Key
 	var described *descriptions
 	for i, e := range entries {
 		a := &admitted[i].Admission
 		a.Authority = w.authority(ctx, e)
 		var err error
-		if a.Member, err = w.membershipOf(e); err != nil {
+		if a.Member, err = w.importRefOf(e); err != nil {
 			return err
 		}
 		if err := w.noteTeam(e, a); err != nil {

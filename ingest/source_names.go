@@ -29,11 +29,10 @@ func (w *write) nameSource(source assertion.Hash, name string) {
 	w.sourceNames[source] = name
 }
 
-// registerSourceNames describes the sources of accepted claims by the text that they
-// were given as, unless somebody has described them, so that readers see more than a
-// hash. The price of the claim covers it. Any key that may write may do this, because
-// the hash leaves no choice of the text.
-func (w *write) registerSourceNames(entries []assertion.Entry, results []limits.Entry) (err error) {
+// registerSourceNames stores the name of each accepted claim's source, unless the source is registered already, so
+// that readers see a name instead of a hash. This is not charged, and needs only write access: the hash is
+// computed from the name, so a writer cannot attach a different name to it.
+func (w *write) registerSourceNames(entries []assertion.Entry, results []limits.EntryResult) (err error) {
 	var sources []assertion.Entry
 	for i, entry := range entries {
 		claim, ok := entry.(*assertion.Assertion)
@@ -63,7 +62,7 @@ func (w *write) registerSourceNames(entries []assertion.Entry, results []limits.
 }
 
 // accepted reports whether a claim is stored and not quarantined.
-func accepted(e *limits.Entry) bool {
+func accepted(e *limits.EntryResult) bool {
 	return e.Refused == nil && (e.Outcome == cluster.Created || e.Outcome == cluster.Cosigned || e.Outcome == cluster.Exists)
 }
 

@@ -23,9 +23,9 @@ func (w *write) holder() assertion.Holder {
 	return assertion.HolderOf(auth.Actor(w.Key), auth.Scope(w.Key))
 }
 
-// readMembership notes which import the headers of the request name, if any.
-func (w *write) readMembership() error {
-	if w.Import == "" || w.membership != nil {
+// parseImportHeader sets w.importRef to the import or stage that the headers of the request name, if any.
+func (w *write) parseImportHeader() error {
+	if w.Import == "" || w.importRef != nil {
 		return nil
 	}
 	hash, err := assertion.ParseHash(w.Import)
@@ -34,27 +34,28 @@ func (w *write) readMembership() error {
 	} else if err != nil {
 		return fault.InField(v1.HeaderImport, err)
 	}
-	w.membership = &assertion.Membership{Import: hash, Staged: w.Staged, Holder: w.holder()}
+	w.importRef = &assertion.Membership{Import: hash, Staged: w.Staged, Holder: w.holder()}
 	return nil
 }
 
-func (w *write) staged() bool { return w.membership != nil && w.membership.Staged }
+func (w *write) staged() bool { return w.importRef != nil && w.importRef.Staged }
 
-// membershipOf is what the log records of the import that an entry is sent for.
-func (w *write) membershipOf(e assertion.Entry) (*assertion.Membership, error) {
+// importRefOf is what the log records of the import that an entry is sent for.
+func (w *write) importRefOf(e assertion.Entry) (*assertion.Membership, error) {
 	switch {
 	case w.staged() && (w.corrected != nil || !assertion.Stageable(e)):
 		return nil, &fault.Error{Code: assertion.CodeInvalidField, Field: v1.HeaderStage,
 			Detail: "only new claims, steps of imports, aliases and descriptions can be staged", Fix: "send this without the header"}
 	case w.staged() || e.Kind() == assertion.KindAssertion:
-		return w.membership, nil
+		return w.importRef, nil
 	}
 	return nil, nil
 }
 
-// Decide adds bases to a stage, publishes it or discards it. It waits a moment for the cluster to finish,
-// and may be repeated until that has.
-func (w *Writer) Decide(ctx context.Context, req Request, id assertion.Hash, what v1.StageRequest) (*v1.StageResponse, error) {
+// UpdateStage publishes or discards a stage, or records which editions it was compared with (its bases). It waits
+// up to stagePatience for publishing to finish. If the returned state is still publishing, the caller may repeat
+// the request.
+func (w *Writer) UpdateStage(ctx context.Context, req Request, id assertion.Hash, what v1.StageRequest) (*v1.StageResponse, error) {
 	req.Import = ""
 	write := w.begin(ctx, req)
 	action, known := map[string]assertion.StageAction{v1.StageNote: assertion.NoteBases, v1.StagePublish: assertion.Publish, v1.StageDiscard: assertion.Discard}[what.Action]
@@ -67,10 +68,10 @@ func (w *Writer) Decide(ctx context.Context, req Request, id assertion.Hash, wha
 		return nil, err
 	case stage == nil && (action == assertion.Discard || len(what.Bases) == 0 && action == assertion.Publish):
 		return nil, &fault.Error{Code: v1.CodeNotFound, Field: "hash", Detail: "there is no stage with this id", Fix: "list the stages with GET /v1/imports"}
-	case stage != nil && (stage.State == cluster.Sent || !write.mayDecide(stage, action, what.Proof)):
+	case stage != nil && (stage.State == cluster.Unstaged || !write.mayUpdateStage(stage, action, what.Proof)):
 		return nil, refusal(cluster.StageClosed)
 	case stage == nil || stage.State == cluster.Open:
-		if index, err = write.decide(assertion.Publication{Stage: id, Action: action, Job: what.Job, Bases: what.Bases}); err != nil {
+		if index, err = write.writePublication(assertion.Publication{Stage: id, Action: action, Job: what.Job, Bases: what.Bases}); err != nil {
 			return nil, err
 		}
 	}
@@ -82,9 +83,9 @@ func (w *Writer) Decide(ctx context.Context, req Request, id assertion.Hash, wha
 	return query.StageResponse(stage, index), nil
 }
 
-// mayDecide lets the holder of a stage do anything with it. An administrator can discard it too, and
+// mayUpdateStage lets the holder of a stage do anything with it. An administrator can discard it too, and
 // so can one of its signers, with a signed undo of it.
-func (w *write) mayDecide(stage *cluster.Stage, action assertion.StageAction, proof *assertion.ImportStep) bool {
+func (w *write) mayUpdateStage(stage *cluster.Stage, action assertion.StageAction, proof *assertion.ImportStep) bool {
 	if stage.Holder == w.holder() || action != assertion.Discard {
 		return stage.Holder == w.holder()
 	}
@@ -92,15 +93,15 @@ func (w *write) mayDecide(stage *cluster.Stage, action assertion.StageAction, pr
 		slices.Contains(stage.Sources, cluster.StageSource{Source: proof.Source, Agent: proof.AgentID}) && proof.Verify() == nil
 }
 
-// decide writes a Publication in as many parts as its bases need. A request that only does that pays for
-// it like for any write, unless it discards.
-func (w *write) decide(p assertion.Publication) (index uint64, err error) {
+// writePublication writes a Publication, split into parts if it has more than MaxBases bases. It is charged like
+// any write, unless it discards the stage or accompanies staged records.
+func (w *write) writePublication(p assertion.Publication) (index uint64, err error) {
 	var parts []assertion.Entry
 	for p.Holder, p.Team = w.holder(), w.scope(); len(p.Bases) > assertion.MaxBases; p.Bases = p.Bases[assertion.MaxBases:] {
 		parts = append(parts, &assertion.Publication{Stage: p.Stage, Holder: p.Holder, Team: p.Team, Bases: p.Bases[:assertion.MaxBases]})
 	}
 	parts = append(parts, &p)
-	if w.membership != nil || p.Action == assertion.Discard {
+	if w.importRef != nil || p.Action == assertion.Discard {
 		written, err := w.config.Store.Write(w.waitContext(), w.Caller, parts...)
 		return written.Index, err
 	}
@@ -114,12 +115,12 @@ func (w *write) decide(p assertion.Publication) (index uint64, err error) {
 	return index, err
 }
 
-// readStage returns a stage, which may be nil, and the log index of the state. That is the newest one,
-// or with a least index any state of this node from that on.
-func (w *write) readStage(id assertion.Hash, least uint64) (stage *cluster.Stage, index uint64, err error) {
+// readStage returns a stage, or nil, and the log index at which it was read. If minIndex is 0, the read is
+// linearizable. Otherwise it is local, and waits until this node has applied minIndex.
+func (w *write) readStage(id assertion.Hash, minIndex uint64) (stage *cluster.Stage, index uint64, err error) {
 	want := cluster.Consistency{}
-	if least > 0 {
-		want = cluster.Consistency{Level: cluster.Local, MinIndex: least}
+	if minIndex > 0 {
+		want = cluster.Consistency{Level: cluster.Local, MinIndex: minIndex}
 	}
 	err = w.config.Open.With(w.waitContext(), want, func(v View) (err error) {
 		index = v.Applied().Index
@@ -145,18 +146,19 @@ func (w *write) awaitStage(ctx context.Context, id assertion.Hash, index uint64)
 //
 // Steps of an import that has an open stage join that, and its last step publishes it. A browser
 // relies on this, since it signs the steps of an import that the console has begun. Other steps
-// that withdraw or restore claims get a stage of their own, so that this work is done in slices.
+// that withdraw or restore claims get a stage of their own, so that a background job does this
+// work a little at a time.
 func (w *write) stageForSteps(steps []*assertion.ImportStep) (publishes bool, err error) {
 	stage, _, err := w.readStage(steps[0].Import, 0)
 	if err != nil {
 		return false, err
 	}
 	undoes := slices.ContainsFunc(steps, func(s *assertion.ImportStep) bool { return s.Action == assertion.ImportUndo })
-	if stage != nil && stage.State != cluster.Sent && stage.State != cluster.Published && !undoes {
+	if stage != nil && stage.State != cluster.Unstaged && stage.State != cluster.Published && !undoes {
 		if stage.Holder != w.holder() {
 			return false, refusal(cluster.StageClosed)
 		}
-		w.membership = &assertion.Membership{Import: stage.ID, Staged: true, Holder: w.holder()}
+		w.importRef = &assertion.Membership{Import: stage.ID, Staged: true, Holder: w.holder()}
 		return slices.ContainsFunc(steps, func(s *assertion.ImportStep) bool { return s.Last }), nil
 	}
 	if !slices.ContainsFunc(steps, func(s *assertion.ImportStep) bool {
@@ -164,16 +166,16 @@ func (w *write) stageForSteps(steps []*assertion.ImportStep) (publishes bool, er
 	}) {
 		return false, nil
 	}
-	w.membership = &assertion.Membership{Import: assertion.NewStageID(), Staged: true, Holder: w.holder()}
+	w.importRef = &assertion.Membership{Import: assertion.NewStageID(), Staged: true, Holder: w.holder()}
 	return true, nil
 }
 
 // publishSteps publishes the stage of some steps, and waits for that as long as the request may.
 func (w *write) publishSteps() (index uint64, err error) {
-	if index, err = w.decide(assertion.Publication{Stage: w.membership.Import, Action: assertion.Publish}); err != nil {
+	if index, err = w.writePublication(assertion.Publication{Stage: w.importRef.Import, Action: assertion.Publish}); err != nil {
 		return 0, err
 	}
-	stage, index, err := w.awaitStage(w.waitContext(), w.membership.Import, index)
+	stage, index, err := w.awaitStage(w.waitContext(), w.importRef.Import, index)
 	switch {
 	case err != nil:
 		return 0, fmt.Errorf("%w: the steps are being published (%w)", cluster.ErrOutcomeUnknown, err)

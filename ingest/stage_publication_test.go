@@ -29,7 +29,7 @@ func (w *watched) stages(key *assertion.APIKey) {
 
 // stateOrRefusal is what a decision on the stage stageID comes to.
 func (w *watched) stateOrRefusal(request ingest.Request, what v1.StageRequest) string {
-	answer, err := w.Decide(w.t.Context(), request, stageID, what)
+	answer, err := w.UpdateStage(w.t.Context(), request, stageID, what)
 	if err != nil {
 		return refusal(err)
 	}
@@ -110,7 +110,7 @@ func TestPublishingIsRepeatedUntilTheClusterHasFinished(t *testing.T) {
 	w.stages(key)
 	w.stalled = true
 	// The header of a client that sends it with every request does not stage the publication.
-	answer, err := w.Decide(t.Context(), inStage(key), stageID, publish)
+	answer, err := w.UpdateStage(t.Context(), inStage(key), stageID, publish)
 	if want := (v1.StageResponse{State: v1.ImportPublishing, Records: 1, Index: 2}); err != nil || *answer != want {
 		t.Errorf("got %+v and %v, want %+v", answer, err, want)
 	}
@@ -120,7 +120,7 @@ func TestPublishingIsRepeatedUntilTheClusterHasFinished(t *testing.T) {
 	}
 
 	w.stalled = false
-	answer, err = w.Decide(t.Context(), inStage(key), stageID, publish)
+	answer, err = w.UpdateStage(t.Context(), inStage(key), stageID, publish)
 	if want := (v1.StageResponse{State: v1.StagePublished, Records: 1, Stored: 1, Index: 3}); err != nil || *answer != want {
 		t.Errorf("got %+v and %v, want %+v", answer, err, want)
 	}
@@ -136,7 +136,7 @@ func TestManyBasesGoInPartsOfWhichOnlyTheLastPublishes(t *testing.T) {
 	for count, want := range map[int][]string{most: {"2500 true"}, 2*most + 1: {"2500 false", "2500 false", "1 true"}} {
 		w := newWatched(t)
 		w.stalled = true
-		w.must(errorOf(w.Decide(t.Context(), with(assertion.RoleWrite, "team/"), stageID, v1.StageRequest{Action: v1.StagePublish, Bases: bases[:count]})))
+		w.must(errorOf(w.UpdateStage(t.Context(), with(assertion.RoleWrite, "team/"), stageID, v1.StageRequest{Action: v1.StagePublish, Bases: bases[:count]})))
 		var got []string
 		var sent []assertion.Basis
 		for _, e := range w.sent {
@@ -203,7 +203,7 @@ func TestWhichStepsGetAStageOfTheirOwn(t *testing.T) {
 	staged := func(w *watched) { w.stages(nil) }
 	published := func(w *watched) {
 		w.stages(nil)
-		w.must(errorOf(w.Decide(t.Context(), ingest.Request{}, stageID, v1.StageRequest{Action: v1.StagePublish})))
+		w.must(errorOf(w.UpdateStage(t.Context(), ingest.Request{}, stageID, v1.StageRequest{Action: v1.StagePublish})))
 	}
 	added := stepOf(stageID, "owner", assertion.ImportAdded, false)
 	undo := stepOf(stageID, "owner", assertion.ImportUndo, false, added.Hash())

@@ -66,7 +66,7 @@ func TestWhoMayDecideOnAStage(t *testing.T) {
 		if _, err := f.RecordSteps(t.Context(), ingest.Request{Key: other}, []*assertion.ImportStep{stepOf(id, "stranger", assertion.ImportAdded, true)}, false); codeOf(err) != v1.CodeStageClosed {
 			t.Fatalf("a stranger's last step: %v", err)
 		}
-		got, err := f.Decide(t.Context(), ingest.Request{Key: c.key}, id, c.what)
+		got, err := f.UpdateStage(t.Context(), ingest.Request{Key: c.key}, id, c.what)
 		if err != nil && codeOf(err) != c.want || err == nil && got.State != c.want {
 			t.Errorf("%s: %+v, %v; want %s", name, got, err, c.want)
 		}

@@ -32,7 +32,7 @@ func (w *write) keepStepsInScope(steps []*assertion.ImportStep) error {
 	return w.readInScope(func(r query.Reader) error {
 		for i, step := range steps {
 			step.Team = r.Scope
-			if inside, err := r.HasStep(step, w.membership); err != nil {
+			if inside, err := r.HasStep(step, w.importRef); err != nil {
 				return err
 			} else if !inside {
 				return fault.OutOfScope(fmt.Sprintf("steps[%d]", i),

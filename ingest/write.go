@@ -16,13 +16,13 @@ import (
 // cluster.WriteResult.
 type writeResult struct {
 	Index   uint64
-	Results []limits.Entry // parallel to the entries
+	Results []limits.EntryResult // parallel to the entries
 }
 
 // store takes verified entries through charging and inspection to the cluster. An entry that a
 // quota refuses says so in its result, and the others go on.
 func (w *write) store(entries []assertion.Entry) (out writeResult, err error) {
-	if err := w.readMembership(); err != nil {
+	if err := w.parseImportHeader(); err != nil {
 		return out, err
 	}
 	ctx, span := tracing.Start(w.waitContext(), w.config.Tracer, "admit")
@@ -45,7 +45,7 @@ func (w *write) store(entries []assertion.Entry) (out writeResult, err error) {
 
 // propose hands the entries that were let in to the store, notes in results what
 // became of them, and counts the claims that were stored.
-func (w *write) propose(entries []assertion.Entry, results []limits.Entry) (index uint64, err error) {
+func (w *write) propose(entries []assertion.Entry, results []limits.EntryResult) (index uint64, err error) {
 	sent, indexes := make([]assertion.Entry, 0, len(entries)), make([]int, 0, len(entries))
 	for i, e := range entries {
 		if results[i].Refused != nil {

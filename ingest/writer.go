@@ -138,8 +138,8 @@ type write struct {
 	lines int
 	// asAdmin says that an administrator wants the steps of an import to apply to what others own.
 	asAdmin bool
-	// membership is the import that the entries are sent for, or nil.
-	membership *assertion.Membership
+	// importRef is the import that the entries are sent for, or nil.
+	importRef *assertion.Membership
 	// corrected is the claim of the request with the supersessions that it brings, nil if it
 	// brings none.
 	corrected *assertion.Correction

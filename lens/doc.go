@@ -1,6 +1,8 @@
 // Package lens resolves the disagreement between claims. Given the claims on one question, a
 // subject and a predicate, it finds the answer and says how contested that is.
 //
+// A voice is one unit of support for a value: a source, or with Rules.Agents one signer of a source.
+//
 // An answer comes about in three steps:
 //
 //  1. Weigh works out what counts: which claims hold now, which were replaced or overtaken, which

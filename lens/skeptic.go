@@ -5,14 +5,16 @@ import "github.com/stemedb/stemedb/assertion"
 // SkepticResult is every value of a question with what stands behind it.
 type SkepticResult struct {
 	Conflict Conflict
-	// Values are all values by falling share, the tie rule among equals.
+	// Values are all values in descending order of their share of the support. Equal shares are ordered by the rule in
+	// ties.go.
 	Values      []Candidate
 	Explanation Explanation
 	// Judgement is nil before RulesV3.
 	Judgement *Judgement
 }
 
-// Skeptic weighs every value of a question. It reads the tally only.
+// Skeptic ranks the values of a question by their support, and scores the conflict. It needs only the totals for
+// each value (the tally), not the claims.
 func Skeptic(in Input) SkepticResult {
 	r := skeptic{}.weigh(in)
 	result := SkepticResult{Conflict: r.Conflict, Explanation: r.Explanation, Values: []Candidate{}, Judgement: r.Judgement}

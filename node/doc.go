@@ -27,8 +27,9 @@
 //
 //   - The life of the node. One command line serves the first start, a restart and scaling up. A
 //     node with state resumes, and a node without state looks for a cluster to join. It founds a
-//     cluster only if BootstrapExpect nodes see each other, none of them has state, and all have
-//     promised themselves to it as the proposer. It then stands for election at once.
+//     cluster only if BootstrapExpect nodes see each other, none of them has state, and each has
+//     recorded that it will found a cluster only with this node (its promise). It then stands for
+//     election at once.
 //   - The path of a write. Write encodes verified entries. The batcher groups whatever arrives
 //     while a proposal is in flight into the next log entry. It leaves a short time between entries
 //     only if writes arrive steadily from several clients (package spacing). The entry is proposed
@@ -57,8 +58,9 @@
 //   - The command format. The leader raises it when every member understands a higher one, either
 //     on an operator's request or after a configured time, and admits no member that does not
 //     understand it. Nodes can therefore be upgraded one at a time under load, and can go back
-//     until then. A node whose data has a format below the floor refuses every Read and Write. Its
-//     leader raises the format to the floor as soon as no member of an older version answers.
+//     until then. The floor is the oldest command format that this version serves. A node whose
+//     data has an older format refuses every Read and Write. Its leader raises the format to the
+//     floor as soon as no member of an older version answers.
 //   - The reaction to disk trouble. While its disk hangs or fails, a node refuses requests and cuts
 //     itself off, so that the others elect a new leader. Below the minimum of free space, a leader
 //     hands over or refuses writes. A leader whose syncs stay far slower than another voter's hands
@@ -114,9 +116,9 @@
 //   - A purge drops log entries only when a snapshot covers them and a later entry is committed.
 //     The node votes and serves throughout. A node that has heard of an erasure answers no read
 //     from before it.
-//   - A promise is on disk before anybody hears it. Raft receives no message until this node is a
-//     member or has promised itself to the founding of a cluster, and until it has asked the others
-//     once what they remember of it.
+//   - A node writes its promise to disk before it tells any other node. Raft receives no message
+//     until this node is a member or has promised to found a cluster, and until it has asked the
+//     others once what they remember of it.
 //   - A log entry that raftlog finds damaged is neither sent nor taken for the end of the log. If
 //     the log is cut off at the damage, the member lacks the rest and must catch up before it votes.
 //   - A snapshot from the leader is installed only if it brings something new. Otherwise raft would

@@ -17,7 +17,7 @@ import (
 // Write makes entries durable on a quorum and returns their outcomes. They must
 // be normalised, validated and, where they are signed, verified. Each has its own
 // outcome. They may end in several commands, but always reach the log in their
-// order. Administrative entries are recorded as acts of the caller.
+// order. Each administrative entry gets an audit record (an assertion.Act) that names the caller.
 //
 // Errors: ErrNoLeader, ErrOverloaded, ErrStopping, ErrRemoved, ErrDiverged, ErrDisk, ErrDiskSpace,
 // ErrFormat, those of Read (nothing was proposed),
@@ -37,7 +37,8 @@ func (n *Node) Write(ctx context.Context, caller cluster.Caller, entries ...asse
 	return result, err
 }
 
-// write is Write for entries that have their acts already.
+// write appends entries to the log. Write reaches it through acts.Recorder, which first attaches an audit record
+// to each administrative entry.
 func (n *Node) write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {
 	if erased := n.fsm.ErasedResults(entries); len(erased) > 0 {
 		return n.writeUnerased(ctx, caller, entries, erased)

@@ -50,7 +50,7 @@ func (n *Node) proposeSlice(ctx context.Context) error {
 	return err
 }
 
-// awaitJobs gives the slices a moment to finish what the entries of a write may have left.
+// awaitJobs waits a moment for the background jobs that the entries of a write may have started.
 func (n *Node) awaitJobs(ctx context.Context, entries []assertion.Entry, written uint64) {
 	if !slices.ContainsFunc(entries, index.LeavesJob) {
 		return

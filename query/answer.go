@@ -233,7 +233,7 @@ func (r Reader) evidence(a Ask, q *QuestionInput, j *lens.Judgement) (*lens.Inpu
 	if err == nil && !ok {
 		var all QuestionInput
 		a.EverySource, a.WithSources, a.Scan = true, false, 0
-		if err := r.count(&all, a, []assertion.Question{asked}, q.Rules, lens.NeedsTally); err != nil {
+		if err := r.loadSupport(&all, a, []assertion.Question{asked}, q.Rules, lens.NeedsTally); err != nil {
 			return nil, nil, err
 		}
 		if !all.Truncated {

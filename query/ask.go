@@ -95,7 +95,7 @@ func parameters(a Ask, r Reader) map[string]any {
 	set("source_hash", f.Source != nil, f.Source)
 	set("min_confidence", f.MinConfidence > 0, f.MinConfidence)
 	set("as_of", f.AsOf != nil, f.AsOf)
-	set("known_at", r.Known != nil, r.Known)
+	set("known_at", r.KnownAt != nil, r.KnownAt)
 	set("include_superseded", f.Superseded, true)
 	set("include_retracted", f.Retracted, true)
 	set("include_quarantined", f.Quarantined, true)

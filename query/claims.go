@@ -88,7 +88,7 @@ func (r Reader) page(a Ask, cursor string, limit int) (*v1.QueryResponse, error)
 
 // pageOf is page under several names of the predicate, too. It also returns the claims of the page.
 func (r Reader) pageOf(a Ask, predicates []string, cursor string, limit int) (_ *v1.QueryResponse, listed []*assertion.Claim, _ error) {
-	names, _, err := r.Entity(a)
+	names, _, err := r.SubjectNames(a)
 	if err != nil {
 		return nil, nil, err
 	}

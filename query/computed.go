@@ -13,14 +13,14 @@ import (
 
 // TrustScores is the newest trust in agents; that of nobody if none was computed yet.
 func (r Reader) TrustScores() (*trust.Scores, error) {
-	scores, err := newest(r.View, r.Known, assertion.KindTrust, &r.Engine.scores, trust.Decode)
+	scores, err := newest(r.View, r.KnownAt, assertion.KindTrust, &r.Engine.scores, trust.Decode)
 	return scores.WithKeys(r.View.Keys()), err
 }
 
 // TruthModel is the newest model of the truth lens; nil if none was learnt yet. A private node may
 // have to learn it first. That model is of the Reader's state, but only a later state has it.
 func (r Reader) TruthModel() (*truth.Model, error) {
-	if r.Known == nil || *r.Known == Forever { // the preview of a key change supposes another present
+	if r.KnownAt == nil || *r.KnownAt == Forever { // the preview of a key change supposes another present
 		model, waited, err := demand.Result(r.Ctx, demand.Truth, r.Index(), func() (model *truth.Model, err error) {
 			err = r.Engine.Open.With(r.Ctx, cluster.Consistency{}, func(later View) (err error) {
 				model, err = newest(later, nil, assertion.KindTruth, &r.Engine.model, truth.Decode)
@@ -32,7 +32,7 @@ func (r Reader) TruthModel() (*truth.Model, error) {
 			return model, err
 		}
 	}
-	return newest(r.View, r.Known, assertion.KindTruth, &r.Engine.model, truth.Decode)
+	return newest(r.View, r.KnownAt, assertion.KindTruth, &r.Engine.model, truth.Decode)
 }
 
 // cachedComputation is a result of a background computation, kept because decoding it

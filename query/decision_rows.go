@@ -24,7 +24,7 @@ func rowKeys(names []string) []string {
 // RegroupedSince reports whether the row of a decision has gained or lost a record since. The same decision is
 // then no retry, and is stored on the condition that last is still the log index of the question's last one.
 func (r Reader) RegroupedSince(s *assertion.Recorded[*assertion.Settlement]) (regrouped bool, last uint64, _ error) {
-	names, joins, err := r.Entity(Ask{Aliases: true}.About(s.Entry.Subject, ""))
+	names, joins, err := r.SubjectNames(Ask{Aliases: true}.About(s.Entry.Subject, ""))
 	regrouped = slices.ContainsFunc(joins, func(a assertion.Recorded[*assertion.Alias]) bool {
 		return assertion.IsRowKey(a.Entry.Canonical) && a.Commit.Compare(s.Commit.Position) > 0
 	})

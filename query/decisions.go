@@ -123,7 +123,7 @@ func (r Reader) Decisions(req DecisionsRequest) (*v1.DecisionsResponse, error) {
 // SettledAs returns the names under which a question is settled: every pair of a name of its
 // subject and a name of its predicate that has a decision.
 func (r Reader) SettledAs(q assertion.Question) ([]assertion.Question, error) {
-	subjects, _, err := r.Entity(Ask{Aliases: true}.About(q.Subject, q.Predicate))
+	subjects, _, err := r.SubjectNames(Ask{Aliases: true}.About(q.Subject, q.Predicate))
 	if err != nil {
 		return nil, err
 	}

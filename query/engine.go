@@ -112,8 +112,8 @@ type Options struct {
 	Audited bool
 	// Endpoint names the read in its trace.
 	Endpoint string
-	// Share, if not nil, makes the read share the processors with other heavy ones. The caller ends it.
-	Share *heavyread.Read
+	// Throttle, if not nil, makes the read share the processors with other heavy ones. The caller ends it.
+	Throttle *heavyread.Read
 }
 
 // Reader answers reads from one state. Its exported methods are the reads.
@@ -121,15 +121,16 @@ type Reader struct {
 	Ctx    context.Context
 	Engine *Engine
 	View   View
-	// Whole is the view without regard to the scope, and inside says what of it belongs to the scope.
-	Whole  View
-	Inside *scope.Scope
-	At     uint64  // as in Options
-	Scope  string  // as in Options
-	Known  *uint64 // the time whose knowledge the view shows; nil is now
+	// Whole is the view before it is restricted to the API key's scope. Inside tells which of its records are within
+	// that scope.
+	Whole   View
+	Inside  *scope.Scope
+	At      uint64  // as in Options
+	Scope   string  // as in Options
+	KnownAt *uint64 // if not nil, the past time as of which the state is read
 	// Background keeps a pass to one processor, since nobody waits for it.
 	Background bool
-	Share      *heavyread.Read // as in Options
+	Throttle   *heavyread.Read // as in Options
 }
 
 // Reader opens a view, which the caller closes. A heavy read takes its slot only then, so that it
@@ -137,11 +138,11 @@ type Reader struct {
 func (e *Engine) Reader(ctx context.Context, o Options) (Reader, error) {
 	view, err := e.Open(ctx, o.Consistency)
 	if err == nil {
-		if err = o.Share.Begin(ctx); err != nil {
+		if err = o.Throttle.Begin(ctx); err != nil {
 			return Reader{}, errors.Join(err, view.Close())
 		}
 	}
-	return Reader{Ctx: ctx, Engine: e, At: o.At, Scope: o.Scope, Known: o.Consistency.KnownAt, Share: o.Share}.On(view), err
+	return Reader{Ctx: ctx, Engine: e, At: o.At, Scope: o.Scope, KnownAt: o.Consistency.KnownAt, Throttle: o.Throttle}.On(view), err
 }
 
 // With calls read with a Reader, which is valid until read returns.
@@ -165,7 +166,7 @@ func (r Reader) Within(patience time.Duration) (Reader, context.CancelFunc) {
 
 // Step comes before each small piece of a long read. It waits for the read's time slice, and fails if the read
 // has to end.
-func (r Reader) Step() error { return cmp.Or(r.Ctx.Err(), r.Share.Step(r.Ctx)) }
+func (r Reader) Step() error { return cmp.Or(r.Ctx.Err(), r.Throttle.Step(r.Ctx)) }
 
 // Index is the log index of the view.
 func (r Reader) Index() uint64 { return r.View.Applied().Index }

@@ -53,11 +53,11 @@ func TestAReadThatRunsOutOfTimeInACrowdIsNeverEmpty(t *testing.T) {
 			}
 		}
 		for name, read := range reads {
-			f.Options.Share = &heavyread.Read{Pool: pool, From: heavyread.Name("reader"), Weight: heavyread.Heavy}
+			f.Options.Throttle = &heavyread.Read{Pool: pool, From: heavyread.Name("reader"), Weight: heavyread.Heavy}
 			if err := read(); (err != nil) != crowded || crowded && fault.Of(err).Code != v1.CodeOverloaded {
 				t.Errorf("%s, crowded %t: %v", name, crowded, err)
 			}
-			f.Options.Share.End()
+			f.Options.Throttle.End()
 		}
 	}
 }
@@ -70,17 +70,17 @@ func TestOnlyTheScanOfAVeryLargeQuestionIsHeavy(t *testing.T) {
 			more = append(more, querytest.Rent("loft", float64(stored%3), fmt.Sprint("site", stored), querytest.Now-10))
 		}
 		f.Write(more...)
-		f.Options.Share = &heavyread.Read{Pool: heavyread.NewPool(2), From: heavyread.Name("reader")}
+		f.Options.Throttle = &heavyread.Read{Pool: heavyread.NewPool(2), From: heavyread.Name("reader")}
 		ask := querytest.Ask("loft", "rent")
 		ask.Explain = true
 		err := f.Engine.With(t.Context(), f.Options, func(r query.Reader) error {
 			q, err := r.InputFor(ask, f.Lens("consensus"), 0)
-			if q.Truncated || q.Scanned != claims || r.Share.Light() != (claims == 2000) {
-				t.Errorf("of %d claims, %d were read; light: %t", claims, q.Scanned, r.Share.Light())
+			if q.Truncated || q.Scanned != claims || r.Throttle.Light() != (claims == 2000) {
+				t.Errorf("of %d claims, %d were read; light: %t", claims, q.Scanned, r.Throttle.Light())
 			}
 			return err
 		})
-		f.Options.Share.End()
+		f.Options.Throttle.End()
 		if err != nil {
 			t.Fatal(err)
 		}
@@ -103,8 +103,8 @@ func TestASmallQuestionDoesNotWaitForTheScansOfHeavyReads(t *testing.T) {
 		ctx, cancel := context.WithTimeout(t.Context(), time.Minute)
 		defer cancel()
 		o := f.Options
-		o.Share = &heavyread.Read{Pool: pool, From: heavyread.Name("reader"), Weight: weight}
-		defer o.Share.End()
+		o.Throttle = &heavyread.Read{Pool: pool, From: heavyread.Name("reader"), Weight: weight}
+		defer o.Throttle.End()
 		if err := f.Engine.With(ctx, o, func(r query.Reader) error {
 			_, err := r.InputFor(ask, lens, 0)
 			return err

@@ -71,17 +71,17 @@ func (r Reader) Imports(req ImportsRequest) (*v1.ImportsResponse, error) {
 // currentEdition returns the hash of a source's edition. It is zero if there is none, or if only other scopes cite the source.
 func (r Reader) currentEdition(source assertion.Hash) (hash assertion.Hash, _ error) {
 	editions, err := r.Whole.Editions(source, Forever)
-	current, told := editions.For(r.Scope)
+	current, visible := editions.For(r.Scope)
 	if current == nil {
 		return hash, err
 	}
-	if !told {
-		told, err = r.Inside.Cites(source)
+	if !visible {
+		visible, err = r.Inside.Cites(source)
 	}
-	if !told && err == nil { // as after an erasure of all its claims
-		told, err = r.Whole.WalkStored(source, 0, Forever, 0, nil)
+	if !visible && err == nil { // as after an erasure of all its claims
+		visible, err = r.Whole.WalkStored(source, 0, Forever, 0, nil)
 	}
-	if told {
+	if visible {
 		hash = current.Entry.Hash()
 	}
 	return hash, err
@@ -199,9 +199,10 @@ func (r Reader) AnotherSignsFor(step *assertion.ImportStep) (bool, error) {
 	return r.Inside.HasImport(latest.Entry.Import)
 }
 
-// shareImported makes a source imported for all names of a subject if it is for one of them, because a
-// receipt says that of whole sources.
-func shareImported(claims []*assertion.Claim) {
+// propagateImported matters if the claims come from several aliases of a subject. If one claim of a source is
+// marked Imported, it marks that source's other hearsay claims too. A receipt records the mark once for each
+// source, so the answer could not be verified otherwise.
+func propagateImported(claims []*assertion.Claim) {
 	if !slices.ContainsFunc(claims, func(c *assertion.Claim) bool { return c.Imported }) ||
 		!slices.ContainsFunc(claims, func(c *assertion.Claim) bool { return c.Subject != claims[0].Subject }) {
 		return
@@ -217,11 +218,12 @@ func shareImported(claims []*assertion.Claim) {
 	}
 }
 
-// addEditions gives rules the latest editions that some claims belong to, and the names of their
-// sources if the positions do not order them.
+// addEditions sets rules.Editions to the latest edition of each source that any of the claims belongs to. The lens
+// uses these to break ties. If two editions have the same position in their import job, it also sets
+// rules.SourceNames, so that the names can decide.
 func (r Reader) addEditions(rules *lens.Rules, claims []*assertion.Claim, until uint64) (err error) {
 	rules.Editions, rules.SourceNames = nil, nil
-	shareImported(claims)
+	propagateImported(claims)
 	for _, c := range claims {
 		editions, err := r.View.Editions(c.SourceHash, until)
 		if err != nil {

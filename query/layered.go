@@ -7,7 +7,7 @@ import (
 
 // Layered resolves a question for each source class on its own.
 func (r Reader) Layered(a Ask) (*v1.LayeredResponse, error) {
-	in, signed, err := r.fullInput(a, "layered")
+	in, signed, err := r.inputAndReceipt(a, "layered")
 	if err != nil {
 		return nil, err
 	}

@@ -33,7 +33,7 @@ func (r Reader) Walk(f assertion.Filter, scan int, visit func(*assertion.Claim) 
 	inPrefix := func(claim *assertion.Claim) bool {
 		visited++
 		if visited%claimsPerStep == 0 {
-			ended = r.Share.Step(r.Ctx)
+			ended = r.Throttle.Step(r.Ctx)
 		}
 		wanted = ended == nil && (!strings.HasPrefix(claim.Subject, prefix) || visit(claim))
 		return wanted
@@ -77,7 +77,7 @@ func (r Reader) Exists(f assertion.Filter) (found bool, err error) {
 // HasClaims is exists under every name of the subject and of the predicate.
 func (r Reader) HasClaims(a Ask) (bool, error) {
 	a.Aliases = a.Aliases && a.Filter.Subject != "" && !a.Filter.SubjectPrefix
-	subjects, _, err := r.Entity(a)
+	subjects, _, err := r.SubjectNames(a)
 	if err != nil {
 		return false, err
 	}
@@ -124,7 +124,7 @@ func (r Reader) MainPredicates(names []string) ([]string, error) {
 // StatedPredicates returns, sorted, the predicates that any claim has under a name of the
 // subject. The claims may be hidden. complete is false if there are more than MaxNames.
 func (r Reader) StatedPredicates(a Ask) (predicates []string, complete bool, err error) {
-	subjects, _, err := r.Entity(a)
+	subjects, _, err := r.SubjectNames(a)
 	if err != nil {
 		return nil, false, err
 	}
@@ -172,7 +172,7 @@ var SubjectField = NameField{
 		return assertion.Filter{Subject: name}, strings.HasPrefix(name, prefix)
 	},
 	Joined: func(r Reader, name string) ([]string, error) {
-		names, joins, err := r.Entity(Ask{Aliases: true}.About(name, ""))
+		names, joins, err := r.SubjectNames(Ask{Aliases: true}.About(name, ""))
 		if err != nil || len(joins) == 0 {
 			return names, err
 		}
@@ -180,7 +180,7 @@ var SubjectField = NameField{
 		return Union([]string{CanonicalName(names, joins)}, names), nil
 	},
 	declared: func(r Reader, name string) (bool, error) {
-		names, _, err := r.Entity(Ask{Aliases: true}.About(name, ""))
+		names, _, err := r.SubjectNames(Ask{Aliases: true}.About(name, ""))
 		return len(names) > 1, err
 	},
 	same: spelling.SameSubject,

@@ -11,7 +11,7 @@ func (r Reader) NeedSearch() error { return demand.Need(r.Ctx, demand.Search, r.
 // NeedTruth makes a private node learn the truth model. TruthModel does that too, but a read that
 // calls this before it begins its response lets the client show the progress.
 func (r Reader) NeedTruth() error {
-	if r.Known != nil {
+	if r.KnownAt != nil {
 		return nil
 	}
 	return demand.Need(r.Ctx, demand.Truth, r.Index())
@@ -19,7 +19,7 @@ func (r Reader) NeedTruth() error {
 
 // NeedTruthFor is NeedTruth if a lens would use the model on one of some predicates, or on any if none is named.
 func (r Reader) NeedTruthFor(l lens.Lens, predicates []string) (err error) {
-	if r.Known != nil || !demand.Gates(r.Ctx, demand.Truth) {
+	if r.KnownAt != nil || !demand.Gates(r.Ctx, demand.Truth) {
 		return nil
 	}
 	if l.Needs()&lens.NeedsTruth != 0 {

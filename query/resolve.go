@@ -38,8 +38,8 @@ func (q *QuestionInput) explain(a Ask, e *lens.Explanation) {
 	}
 }
 
-// resolve answers a question by a lens, with the voices if the reader wants an explanation. Every answer comes
-// from here.
+// resolve reads a question's input and applies a lens to it. If a.Explain is set, the explanation also lists the
+// voices. Reads that return more than a winner, such as Skeptic, use inputAndReceipt.
 func (r Reader) resolve(a Ask, l lens.Lens) (q QuestionInput, resolution *lens.Resolution, err error) {
 	if q, err = r.InputFor(a, l, 0); err != nil {
 		return q, nil, err
@@ -51,9 +51,9 @@ func (r Reader) resolve(a Ask, l lens.Lens) (q QuestionInput, resolution *lens.R
 	return q, resolution, nil
 }
 
-// fullInput reads the input of a question whose full answer says more than a
-// winner, and the receipt of what the lens of that name makes of it, if wanted.
-func (r Reader) fullInput(a Ask, name string) (in QuestionInput, signed *v1.Receipt, err error) {
+// inputAndReceipt reads the input for the lens called name, for callers that run the lens themselves to get more
+// than the winning value. If a.Receipt is set, it also runs the lens and returns a signed receipt of the result.
+func (r Reader) inputAndReceipt(a Ask, name string) (in QuestionInput, signed *v1.Receipt, err error) {
 	l, err := lens.Parse(name)
 	if err != nil {
 		return in, nil, err
@@ -85,10 +85,10 @@ func ResolveBy(l lens.Lens, in lens.Input) (*lens.Resolution, error) {
 // Input reads what a lens needs of a question: from sums where they can answer, else by a scan of
 // at most v1.MaxScannedClaims.
 func (r Reader) Input(a Ask, needs lens.Needs) (q QuestionInput, err error) {
-	if err := r.Share.Step(r.Ctx); err != nil {
+	if err := r.Throttle.Step(r.Ctx); err != nil {
 		return q, err
 	}
-	names, joins, err := r.Entity(a)
+	names, aliasRecords, err := r.SubjectNames(a)
 	if err != nil {
 		return q, err
 	}
@@ -109,7 +109,7 @@ func (r Reader) Input(a Ask, needs lens.Needs) (q QuestionInput, err error) {
 		rules.Decision, cites = forLens(q.Settled, decided)
 		a.EverySource = a.EverySource || cites // the sums do not know what a cited source says
 	}
-	if err := r.count(&q, a, questions, rules, needs); err != nil {
+	if err := r.loadSupport(&q, a, questions, rules, needs); err != nil {
 		return q, err
 	}
 	if rules.Decision != nil {
@@ -117,33 +117,34 @@ func (r Reader) Input(a Ask, needs lens.Needs) (q QuestionInput, err error) {
 			return q, err
 		}
 	}
-	q.Subject, q.Index, q.Parameters, q.Aliases = a.Filter.Subject, r.Index(), parameters(a, r), aliasNames(names, joins)
+	q.Subject, q.Index, q.Parameters, q.Aliases = a.Filter.Subject, r.Index(), parameters(a, r), aliasNames(names, aliasRecords)
 	q.Terse = a.Terse
 	return q, r.addLensInputs(a, &q.Input, needs)
 }
 
-// Entity is the names that a question's subject is read under.
-func (r Reader) Entity(a Ask) (names []string, joins []assertion.Recorded[*assertion.Alias], err error) {
+// SubjectNames returns the names that a question's subject is read under, and the alias records that connect them.
+func (r Reader) SubjectNames(a Ask) (names []string, aliasRecords []assertion.Recorded[*assertion.Alias], err error) {
 	if !a.Aliases {
 		return []string{a.Filter.Subject}, nil, nil
 	}
-	if names, joins, err = r.View.Aliases(a.Filter.Subject); err != nil {
+	if names, aliasRecords, err = r.View.Aliases(a.Filter.Subject); err != nil {
 		return nil, nil, err
 	}
 	// An alias must not lead a restricted key out of its scope.
 	names = slices.DeleteFunc(names, func(name string) bool { return name != a.Filter.Subject && !r.Sees(name) })
-	return names, joins, nil
+	return names, aliasRecords, nil
 }
 
-func aliasNames(names []string, joins []assertion.Recorded[*assertion.Alias]) []string {
-	if len(joins) == 0 {
+func aliasNames(names []string, aliasRecords []assertion.Recorded[*assertion.Alias]) []string {
+	if len(aliasRecords) == 0 {
 		return nil
 	}
 	return names
 }
 
-// RulesOf says by which rules a question is read, and which questions are read for it: under
-// each name of its subject and of its predicate, as far as claims answer them.
+// RulesOf returns the lens's rules for a question, and the pairs of subject and predicate to read, one for each
+// combination of their names. For an unfiltered read of the present state it drops pairs without values, but
+// always keeps one.
 func (r Reader) RulesOf(a Ask, names []string) (rules lens.Rules, questions []assertion.Question, err error) {
 	rules = lens.Rules{Agents: a.AgentVoices, Decay: a.Decay, AgeByClass: r.Engine.AgeByClass}
 	described, err := r.View.Predicate(a.Filter.Predicate)
@@ -164,7 +165,7 @@ func (r Reader) RulesOf(a Ask, names []string) (rules lens.Rules, questions []as
 			questions = append(questions, assertion.Question{Subject: subject, Predicate: predicate})
 		}
 	}
-	if len(questions) == 1 || r.Known != nil || Narrowed(a.Filter) {
+	if len(questions) == 1 || r.KnownAt != nil || Narrowed(a.Filter) {
 		return rules, questions, nil
 	}
 	answered := questions[:0:0]
@@ -218,7 +219,7 @@ func (r Reader) originals(a Ask, claims []*assertion.Claim, description *asserti
 	if len(wanted) == 0 {
 		return nil, nil
 	}
-	subjects, _, err := r.Entity(a)
+	subjects, _, err := r.SubjectNames(a)
 	if err != nil {
 		return nil, err
 	}

@@ -10,11 +10,11 @@ import (
 	"github.com/stemedb/stemedb/query/prepared"
 )
 
-// count reads the support of the values of a question, under all of its names, in the cheapest way: from the
+// loadSupport reads the support of the values of a question, under all of its names, in the cheapest way: from the
 // stored sums, by a scan if the question is small, or from prepared claims if it is large. The choice depends only
 // on the question and the request. Caches merely skip steps that would fail or be cut short.
-func (r Reader) count(q *QuestionInput, a Ask, questions []assertion.Question, rules lens.Rules, needs lens.Needs) (err error) {
-	plainly := r.Known == nil && !Narrowed(a.Filter) && !a.Filter.Transitions && !a.Filter.Void && !a.Explain && !a.Receipt
+func (r Reader) loadSupport(q *QuestionInput, a Ask, questions []assertion.Question, rules lens.Rules, needs lens.Needs) (err error) {
+	plainly := r.KnownAt == nil && !Narrowed(a.Filter) && !a.Filter.Transitions && !a.Filter.Void && !a.Explain && !a.Receipt
 	summable := plainly && len(questions) == 1 && needs&^(lens.NeedsTally|lens.NeedsNewest) == 0
 	preparable := plainly && needs&^(lens.NeedsTally|lens.NeedsNewest|lens.NeedsClaims) == 0
 	var large *prepared.Question
@@ -75,7 +75,7 @@ func (r Reader) exceedsSample(a Ask, questions []assertion.Question) (crowded bo
 // than heavyScan claims starts again as a heavy one.
 func (r Reader) countLarge(a Ask, questions []assertion.Question, rules lens.Rules, prepare bool) (in lens.Input, err error) {
 	slots, most := r.Engine.scans, a.scanLimit()
-	if r.Share.Light() {
+	if r.Throttle.Light() {
 		slots, most = r.Engine.lightScans, min(most, heavyScan+1)
 	}
 	select {
@@ -91,7 +91,7 @@ func (r Reader) countLarge(a Ask, questions []assertion.Question, rules lens.Rul
 	}
 	if all.truncated && most < a.scanLimit() {
 		release()
-		if err := r.Share.Admit(r.Ctx); err != nil {
+		if err := r.Throttle.Admit(r.Ctx); err != nil {
 			return in, err
 		}
 		return r.countLarge(a, questions, rules, prepare)

@@ -15,7 +15,7 @@ func TrySearch(open func() (*search.Snapshot, error), lookUp func(*search.Snapsh
 
 // indexedSubjects returns the subjects that the search index finds similar to a name.
 func (r Reader) indexedSubjects(name string) (near []string, _ error) {
-	if r.Known != nil { // the answer must not change with later writes
+	if r.KnownAt != nil { // the answer must not change with later writes
 		return nil, nil
 	}
 	if err := r.NeedSearch(); err != nil {

@@ -15,7 +15,7 @@ type SkepticRequest struct {
 // Skeptic returns every value of a question with its share of the support.
 func (r Reader) Skeptic(req SkepticRequest) (*v1.SkepticResponse, error) {
 	a := req.Ask
-	in, signed, err := r.fullInput(a, "skeptic")
+	in, signed, err := r.inputAndReceipt(a, "skeptic")
 	if err != nil {
 		return nil, err
 	}

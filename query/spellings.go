@@ -129,7 +129,7 @@ func (r Reader) mostUsed(field *NameField, names []string) (best string, _ error
 // otherSpellings returns the questions with claims that differ from the asked one only in
 // spelling, and are not read together with it.
 func (r Reader) otherSpellings(a Ask) (others []v1.Suggestion, err error) {
-	subjects, _, err := r.Entity(a)
+	subjects, _, err := r.SubjectNames(a)
 	if err != nil {
 		return nil, err
 	}

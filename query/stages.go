@@ -10,7 +10,7 @@ import (
 )
 
 var stageStates = map[cluster.StageState]string{
-	cluster.Sent: v1.ImportInterrupted, cluster.Open: v1.ImportStaged, cluster.Publishing: v1.ImportPublishing, cluster.Published: v1.StagePublished,
+	cluster.Unstaged: v1.ImportInterrupted, cluster.Open: v1.ImportStaged, cluster.Publishing: v1.ImportPublishing, cluster.Published: v1.StagePublished,
 	cluster.Overtaken: v1.StageOvertaken, cluster.KeyRevoked: v1.StageKeyRevoked, cluster.Discarded: v1.StageDiscarded,
 }
 

@@ -20,7 +20,8 @@ func ParseLens(spec string) (lens.Lens, error) {
 	return lens.Parse(spec)
 }
 
-// InputFor is Input for a lens, and for more than that needs. QuestionInput.Lens is the one to resolve it by.
+// InputFor reads what the lens l needs, plus the data named in more. Resolve the result with QuestionInput.Lens,
+// which may be the predicate's own lens if l is only the default.
 func (r Reader) InputFor(a Ask, l lens.Lens, more lens.Needs) (QuestionInput, error) {
 	a.lens = l
 	return r.Input(a, more)

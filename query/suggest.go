@@ -65,7 +65,7 @@ func (r Reader) suggestForList(a Ask) (out []v1.Suggestion, err error) {
 	if err != nil {
 		return nil, err
 	}
-	subjects, _, err := r.Entity(a)
+	subjects, _, err := r.SubjectNames(a)
 	if err != nil {
 		return nil, err
 	}

@@ -33,7 +33,7 @@ func (r Reader) TruthState() (s TruthState, err error) {
 		return s, err
 	}
 	note := "The truth model is missing. It needs questions on which sources differ about a single value, and the leader looks for those every STEMEDB_TRUTH_INTERVAL."
-	if r.Known == nil && demand.Gates(r.Ctx, demand.Truth) { // the read has waited for it
+	if r.KnownAt == nil && demand.Gates(r.Ctx, demand.Truth) { // the read has waited for it
 		if s.Model == nil {
 			s.Notes = []string{"The truth model is missing. It needs questions on which sources differ about a single value."}
 		}
@@ -68,7 +68,7 @@ func (r Reader) MissesTruth(resolution *lens.Resolution) bool {
 	if model == nil || !model.IsZero() || len(j.Shown) == 0 || j.Preferred != nil || j.Verdict == lens.Settled || j.Verdict == lens.Challenged {
 		return false
 	}
-	if r.Known == nil {
+	if r.KnownAt == nil {
 		r.Engine.truthMisses.Add(1)
 	}
 	return true

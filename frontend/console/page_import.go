@@ -152,7 +152,7 @@ func (v *visit) planImport(file *table.File, name string, form *importForm) (*ma
 		in.Modified = time.Unix(seconds, 0)
 	}
 	if form.Get("edition") != "" && !v.Leaderless {
-		in.Basis = &basis.Basis{Node: v.api}
+		in.Basis = &basis.ClusterLookup{Node: v.api}
 	}
 	plan, err := in.Plan(v.ctx, chosen, "")
 	if err == nil && (plan.Claims > maxImportClaims || plan.Bytes > maxClaimBytes) {

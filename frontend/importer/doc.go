@@ -1,4 +1,4 @@
-// Package importer signs the claims of a table and sends them to a cluster. It is the last stage of a pipeline:
+// Package importer signs the claims of a table and sends them to a cluster. It is the last phase of a pipeline:
 //
 //	table     reads a file, and returns its rows
 //	mapping   returns a Plan of unsigned claims
@@ -20,7 +20,8 @@
 //   - Importing a file again adds nothing. For that, its claims get the spellings that are in use, and the class
 //     and confidence that their source had before (adopt.go).
 //   - A transaction is published only if the editions that it was compared with are still the current ones.
-//   - An unchanged edition is neither read nor compared while its memo holds. A missing memo only costs time.
+//   - An unchanged edition is neither read nor compared while its cached comparison (its memo) is valid.
+//     A missing memo only costs time.
 //   - Claims with the same question and time reach the log in the order of their rows, also
 //     under aliases. Only batches that have no such claims in common overlap (order.go), and
 //     no batch is begun after an earlier one has failed.

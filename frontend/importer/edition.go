@@ -93,7 +93,7 @@ func runEdition(ctx context.Context, plan *mapping.Plan, t *Transaction, to Send
 	if err := t.Publish(ctx); err != nil {
 		return summary, err
 	}
-	if e.Report.Editions == 0 || e.Report.First || t.keys.storesLater() {
+	if e.Report.Editions == 0 || e.Report.First || t.keys.signsRemotely() {
 		return summary, nil
 	}
 	if summary.Edition.Answers, err = t.ChangedAnswers(ctx); err != nil {
@@ -109,8 +109,8 @@ func (t *Transaction) recallOrCompare(ctx context.Context, plan *mapping.Plan, o
 	return t.Compare(ctx, plan, o)
 }
 
-// Compare compares a file with the cluster, as an edition of its sources, and makes the transaction rest on
-// their current editions. It stores nothing. If only a consent is missing, it returns the edition with the error.
+// Compare compares a file with the cluster, as an edition of its sources, and records their current editions in
+// the transaction. It stores nothing. If only a consent is missing, it returns the edition with the error.
 func (t *Transaction) Compare(ctx context.Context, plan *mapping.Plan, o Options) (*Edition, error) {
 	if err := plan.Read(ctx); err != nil {
 		return nil, err
@@ -137,7 +137,7 @@ func (t *Transaction) Compare(ctx context.Context, plan *mapping.Plan, o Options
 	if err := e.checkScope(ctx); err != nil {
 		return nil, err
 	}
-	t.restOn(e)
+	t.recordBases(e)
 	if e.Report.Editions == 0 && e.MissingConsent == nil {
 		t.remember(e, nil)
 	}
@@ -195,14 +195,14 @@ func (e *Edition) checkScope(ctx context.Context) error {
 	return err
 }
 
-// storedReader is the compare.Reader for one file. It asks through the Basis that the file was read
+// storedReader is the compare.Reader for one file. It asks through the ClusterLookup that the file was read
 // against, which has some of the answers already.
 type storedReader struct {
-	*basis.Basis
+	*basis.ClusterLookup
 }
 
 func (t *Transaction) readerFor(plan *mapping.Plan) storedReader {
-	b := cmp.Or(plan.Basis, new(basis.Basis))
+	b := cmp.Or(plan.Basis, new(basis.ClusterLookup))
 	b.CacheReadsOf(plan.Mapping().FixedSource())
 	if b.Node == nil {
 		b.Node = t.node

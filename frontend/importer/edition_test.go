@@ -60,7 +60,7 @@ func (u *user) plan(rows string) *mapping.Plan {
 	if u.options.Edition == nil {
 		return must(in.Plan(u.Context(), u.mapping, u.dir))
 	}
-	in.Basis = &basis.Basis{Node: u.client, Adopt: u.options.Adopt}
+	in.Basis = &basis.ClusterLookup{Node: u.client, Adopt: u.options.Adopt}
 	in.Basis.CacheReadsOf(u.mapping.FixedSource())
 	return must(PlanEdition(u.Context(), in, u.mapping, u.dir))
 }
@@ -317,7 +317,7 @@ func TestNothingIsPublishedAfterAFailure(t *testing.T) {
 				u.refuse = map[string]string{tc.refuse: "broken"}
 			}
 			got, err := u.try("a,3 b,4")
-			u.expectError(err, ErrUnchanged, tc.want)
+			u.expectError(err, ErrAborted, tc.want)
 			u.expectClaims("a=1 b=2")
 			if !got.Staged || u.writes[len(u.writes)-1] != "discard" || len(u.stages) > 0 {
 				t.Errorf("got %+v after the writes %q", got, u.writes)
@@ -351,7 +351,7 @@ func TestGoingBackRestoresWithdrawnClaims(t *testing.T) {
 	u.run("a,2")
 	u.refuse = map[string]string{"restored": v1.CodeNotOwner}
 	_, err := u.try("a,1")
-	u.expectError(err, ErrUnchanged, "only another signing key can bring them back")
+	u.expectError(err, ErrAborted, "only another signing key can bring them back")
 	u.refuse = nil
 	if got := u.run("a,1"); got.Restored != 1 || got.Exists != 0 {
 		t.Errorf("got %+v", got)
@@ -380,7 +380,7 @@ func TestAVeryLargeWithdrawalTakesSeveralEditions(t *testing.T) {
 	for i := range most + 1 {
 		claims[i] = assertion.Hash{byte(i), byte(i >> 8), byte(i >> 16)} // so the last is the first again
 	}
-	gone, editions := new(record).withdrawing(assertion.ImportStep{Team: "t/", Removed: 7}, claims, signer{})
+	gone, editions := new(stepWriter).signWithdrawals(assertion.ImportStep{Team: "t/", Removed: 7}, claims, signer{})
 	if len(gone) != assertion.MaxEditionSteps+1 || len(gone[assertion.MaxEditionSteps].Hashes) != 1 || gone[0].Team != "t/" {
 		t.Fatalf("there are %d steps", len(gone))
 	}

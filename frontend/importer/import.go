@@ -140,7 +140,7 @@ func (p *plainImport) openRecord(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	p.record = newRecord(p.options.Node, p.keys, p.plan, Journal{ID: assertion.NewStageID(), Start: state.Index, StartedAt: state.CommittedAt})
+	p.stepWriter = newStepWriter(p.options.Node, p.keys, p.plan, Journal{ID: assertion.NewStageID(), Start: state.Index, StartedAt: state.CommittedAt})
 	if p.journalName, err = journalName(p.plan, state, false); err != nil {
 		return err
 	}
@@ -148,24 +148,24 @@ func (p *plainImport) openRecord(ctx context.Context) error {
 	if unfinished == nil {
 		return err
 	}
-	return p.record.resume(ctx, *unfinished)
+	return p.stepWriter.resume(ctx, *unfinished)
 }
 
 // store sends the claims, and the steps that record them.
 func (p *plainImport) store(ctx context.Context, to Sender) error {
-	if p.record == nil {
+	if p.stepWriter == nil {
 		return p.sendAll(ctx, to)
 	}
-	if err := p.keys.saveJournal(p.journalName, p.record.Journal); err != nil { // a read-only keyring can still sign
+	if err := p.keys.saveJournal(p.journalName, p.stepWriter.Journal); err != nil { // a read-only keyring can still sign
 		p.options.warn(fmt.Sprintf("if the import is interrupted, its record may lack some claims, because its state cannot be kept: %v", err))
 	}
-	ctx = client.ForImport(ctx, p.record.ID)
+	ctx = client.ForImport(ctx, p.stepWriter.ID)
 	if err := p.sendAll(ctx, to); err != nil {
 		return err
 	}
-	recorded, err := p.record.finish(ctx)
+	recorded, err := p.stepWriter.finish(ctx)
 	if recorded {
-		p.summary.Import = &p.record.ID
+		p.summary.Import = &p.stepWriter.ID
 	}
 	if err == nil {
 		p.keys.dropJournal(p.journalName)

@@ -12,9 +12,9 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/sealed"
 )
 
-// memo is what the keyring's folder remembers of the last file of a source, once the cluster has all
-// that the file says. With it, an unchanged file is neither read nor compared. A memo that is missing,
-// damaged or outdated only costs time.
+// memo is the cached comparison of a source's last file. It is kept in the keyring's folder once the cluster
+// has all that the file says. With it, the rows of an unchanged file are neither parsed nor compared. A memo
+// that is missing, damaged or outdated only costs time.
 //
 // It quotes cells, so it is encrypted with a secret that only the holder of the same file can work out.
 // An erasure therefore need not reach it.
@@ -69,8 +69,8 @@ func PlanEdition(ctx context.Context, in *mapping.Input, m mapping.Mapping, keyr
 	return plan, nil
 }
 
-// Recall is like Compare for a file that the cluster is known to have already, and reads neither the file
-// nor the stored claims. It returns nil if the file has to be compared.
+// Recall is like Compare, but returns the cached result of the last comparison (the memo) if that is still valid.
+// It parses no rows and reads no stored claims. It returns nil if the file has to be compared.
 func (t *Transaction) Recall(ctx context.Context, plan *mapping.Plan, o Options) (*Edition, error) {
 	last := readMemo(plan, t.keys.dir())
 	if last == nil {
@@ -92,7 +92,7 @@ func (t *Transaction) Recall(ctx context.Context, plan *mapping.Plan, o Options)
 	for _, note := range e.Report.KeptSettings {
 		e.adopter.options.warn(note)
 	}
-	t.restOn(e)
+	t.recordBases(e)
 	if !plan.Unread() {
 		last.Reading = plan.Reading()
 	}
@@ -102,7 +102,7 @@ func (t *Transaction) Recall(ctx context.Context, plan *mapping.Plan, o Options)
 }
 
 // remember keeps the memo of a file that the cluster has, or will have once the transaction is published.
-// If it never is, the memo names editions that do not exist, and does not hold.
+// If it never is, the memo names editions that do not exist, and is not valid.
 func (t *Transaction) remember(e *Edition, edited map[string]compare.MemoSource) {
 	if after := e.MemoAfter(edited); after != nil {
 		t.writeMemo(e.plan, &memo{Cluster: e.state.ClusterID, Reading: e.plan.Reading(), Comparison: after})

@@ -21,7 +21,7 @@ func TestAnImportThatAQuotaWouldStopSendsNothing(t *testing.T) {
 		_, err := u.try(numbered(smallEdition+1, "x"))
 		u.expectError(err, ErrQuota, "21 claims")
 		u.expectWrites()
-		if errors.Is(err, ErrUnchanged) {
+		if errors.Is(err, ErrAborted) {
 			t.Errorf("%s: %v", name, err)
 		}
 		u.options.IgnoreQuota = true
@@ -70,7 +70,7 @@ func TestASmallEditionReadsTheQuotasOnlyAfterARefusal(t *testing.T) {
 			// If the quotas do not explain the refusal, it is reported as it is.
 			u.quota = nil
 			_, err = u.try(numbered(smallEdition, "x"))
-			u.expectError(err, ErrUnchanged, "")
+			u.expectError(err, ErrAborted, "")
 			if first := slices.Index(u.reads, "admission/status"); first != len(u.reads)-1 {
 				t.Errorf("the quotas are not read once: %v", u.reads)
 			}

@@ -31,8 +31,8 @@ type Journal struct {
 	Date uint64 `json:"date,omitempty"`
 }
 
-// record writes the signed steps that let an import be listed and undone.
-type record struct {
+// stepWriter writes the signed steps that let an import be listed and undone.
+type stepWriter struct {
 	Journal
 	node *client.Client
 	keys signers
@@ -53,8 +53,8 @@ type record struct {
 	lastSigner *signer
 }
 
-func newRecord(node *client.Client, keys signers, plan *mapping.Plan, j Journal) *record {
-	return &record{Journal: j, node: node, keys: keys, file: fileName(plan.Path), opened: time.Now()}
+func newStepWriter(node *client.Client, keys signers, plan *mapping.Plan, j Journal) *stepWriter {
+	return &stepWriter{Journal: j, node: node, keys: keys, file: fileName(plan.Path), opened: time.Now()}
 }
 
 // journalName is the same for every run that imports the same content by the same mapping into the same cluster.
@@ -78,7 +78,7 @@ func fileName(path string) string {
 }
 
 // resume continues the import that a journal names, unless that has ended or was undone.
-func (r *record) resume(ctx context.Context, unfinished Journal) error {
+func (r *stepWriter) resume(ctx context.Context, unfinished Journal) error {
 	listed := map[assertion.Hash]bool{}
 	var latest *v1.ImportStep
 	for step, err := range r.node.ImportSteps(ctx, unfinished.ID) {
@@ -105,7 +105,7 @@ func (r *record) resume(ctx context.Context, unfinished Journal) error {
 }
 
 // sign completes a step of this import.
-func (r *record) sign(step assertion.ImportStep, by signer) assertion.ImportStep {
+func (r *stepWriter) sign(step assertion.ImportStep, by signer) assertion.ImportStep {
 	step.Import, step.File = r.ID, r.file
 	if step.Timestamp == 0 && step.Action != assertion.ImportEdition {
 		step.Timestamp = uint64(r.opened.Unix())
@@ -115,7 +115,7 @@ func (r *record) sign(step assertion.ImportStep, by signer) assertion.ImportStep
 
 // noteBatch records what a batch has added, and brings back those of its claims that an import had
 // withdrawn. It is safe for concurrent use.
-func (r *record) noteBatch(ctx context.Context, b *batch, keys map[string]signer) error {
+func (r *stepWriter) noteBatch(ctx context.Context, b *batch, keys map[string]signer) error {
 	type group struct {
 		source string
 		action assertion.ImportAction
@@ -154,7 +154,7 @@ func (r *record) noteBatch(ctx context.Context, b *batch, keys map[string]signer
 }
 
 // actionOn returns how a claim is to be recorded, "" if it was there before the import.
-func (r *record) actionOn(result *v1.BatchResult) assertion.ImportAction {
+func (r *stepWriter) actionOn(result *v1.BatchResult) assertion.ImportAction {
 	was := result.Existing
 	switch {
 	case was == nil && (result.Status == v1.StatusCreated || result.Status == v1.StatusQuarantined):
@@ -172,7 +172,7 @@ func (r *record) actionOn(result *v1.BatchResult) assertion.ImportAction {
 }
 
 // finish sends the last step of a plain import, and reports whether the import has any steps.
-func (r *record) finish(ctx context.Context) (recorded bool, err error) {
+func (r *stepWriter) finish(ctx context.Context) (recorded bool, err error) {
 	if r.lastSigner == nil {
 		return false, nil
 	}
@@ -180,7 +180,7 @@ func (r *record) finish(ctx context.Context) (recorded bool, err error) {
 	return true, r.send(ctx, []assertion.ImportStep{last})
 }
 
-func (r *record) send(ctx context.Context, steps []assertion.ImportStep) error {
+func (r *stepWriter) send(ctx context.Context, steps []assertion.ImportStep) error {
 	return sendSteps(ctx, r.keys, r.node, steps, r.asAdmin)
 }
 

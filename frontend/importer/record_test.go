@@ -104,7 +104,7 @@ func TestAJournalThatCannotBeUsed(t *testing.T) {
 
 func TestWhichClaimsAnImportLists(t *testing.T) {
 	listed, other := assertion.Hash{1}, assertion.Hash{2}
-	r := &record{Journal: Journal{Start: 10}, listed: map[assertion.Hash]bool{listed: true}}
+	r := &stepWriter{Journal: Journal{Start: 10}, listed: map[assertion.Hash]bool{listed: true}}
 	for _, tc := range []struct {
 		status v1.Status
 		was    *v1.Existing

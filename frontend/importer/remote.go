@@ -115,7 +115,7 @@ func (k *Remote) preparePlain(ctx context.Context, plan *mapping.Plan, o Options
 	if err != nil {
 		return err
 	}
-	out.JournalName, out.Journal = p.journalName, &p.record.Journal
+	out.JournalName, out.Journal = p.journalName, &p.stepWriter.Journal
 	return p.adopter.each(ctx, nil, out.addRow)
 }
 
@@ -232,7 +232,7 @@ func (k *Remote) store(_ context.Context, _ *client.Client, steps []assertion.Im
 	return k.Steps(steps, asAdmin)
 }
 
-func (*Remote) storesLater() bool { return true }
+func (*Remote) signsRemotely() bool { return true }
 
 func (k *Remote) signedDate(plan *mapping.Plan, state *v1.ImportsResponse) compare.SignedDate {
 	name, _ := journalName(plan, state, true) // without a name there is no journal, and the signatures will not fit

@@ -22,7 +22,7 @@ type run struct {
 	// keep is as in mapping.Plan.EachFiltered.
 	keep func(mapping.Unsigned) bool
 	// record is nil if the import is not recorded.
-	record *record
+	stepWriter *stepWriter
 	// state says which rows an earlier run has done, and hears of those that this one does.
 	state *delivery.State
 	// onResult, if set, hears the result of each claim, in their order. Its error stops the run.
@@ -130,8 +130,8 @@ func (r *run) start(ctx context.Context, b *batch) error {
 		b.results, b.err = r.send(ctx, b, keys, before)
 		b.failed.Store(b.err != nil)
 		close(b.sent)
-		if b.err == nil && r.record != nil {
-			b.err = r.record.noteBatch(ctx, b, keys)
+		if b.err == nil && r.stepWriter != nil {
+			b.err = r.stepWriter.noteBatch(ctx, b, keys)
 		}
 	})
 	return nil
@@ -243,7 +243,7 @@ func (r *run) tallyExisting(result *v1.BatchResult) {
 	s, was := &r.summary, result.Existing
 	s.Exists++
 	switch {
-	case was != nil && was.Withdrawn && r.record != nil:
+	case was != nil && was.Withdrawn && r.stepWriter != nil:
 		s.Exists, s.Restored = s.Exists-1, s.Restored+1
 	case result.Hint != "":
 		s.Retracted++

@@ -56,9 +56,9 @@ type signers interface {
 	sign(claim *assertion.Assertion, by signer) error
 	// store sends steps to the node, before any that it is given later.
 	store(ctx context.Context, node *client.Client, steps []assertion.ImportStep, asAdmin bool) error
-	// storesLater reports whether store only passes the steps on, to somebody who signs and sends them later.
+	// signsRemotely reports whether store only passes the steps on, to somebody who signs and sends them later.
 	// The last step of a transaction then publishes it.
-	storesLater() bool
+	signsRemotely() bool
 	// signedDate returns the date with which the claims of an edition have been signed already, if they have.
 	signedDate(plan *mapping.Plan, state *v1.ImportsResponse) compare.SignedDate
 
@@ -170,7 +170,7 @@ func (*folder) store(ctx context.Context, node *client.Client, steps []assertion
 	return err
 }
 
-func (*folder) storesLater() bool { return false }
+func (*folder) signsRemotely() bool { return false }
 
 func (*folder) signedDate(*mapping.Plan, *v1.ImportsResponse) compare.SignedDate {
 	return compare.SignedDate{}

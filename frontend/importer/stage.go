@@ -16,8 +16,8 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
 
-// smallEdition is the number of new claims up to which the quotas are read only after one has refused
-// something. So few claims cost little more than asking would, and a stage that is refused changes nothing.
+// smallEdition is the largest number of new claims that is sent without checking the quotas first. The check would
+// cost about as much as sending them, and a refused stage changes nothing.
 const smallEdition = 20
 
 // errIncomplete means that an edition was not made, because some of its claims were refused.
@@ -54,8 +54,8 @@ func (t *Transaction) stage(ctx context.Context, e *Edition, to Sender, o Option
 	s := &staging{Edition: e, created: map[assertion.Hash]bool{}, withdraw: map[assertion.Hash][]assertion.Hash{}}
 	r := &run{plan: e.plan, options: o, keys: t.keys, adopter: e.adopter, keep: e.Keep, state: new(delivery.State), summary: Summary{Staged: true}}
 	r.adopter.options = o
-	r.record = newRecord(t.node, t.keys, e.plan, Journal{ID: t.ID, Start: e.state.Index, Date: e.Date})
-	r.record.asAdmin, r.record.staged = o.Edition.TakeOver, true
+	r.stepWriter = newStepWriter(t.node, t.keys, e.plan, Journal{ID: t.ID, Start: e.state.Index, Date: e.Date})
+	r.stepWriter.asAdmin, r.stepWriter.staged = o.Edition.TakeOver, true
 
 	if err := t.sendClaims(ctx, s, r, to); err != nil {
 		return r.summary, err
@@ -63,7 +63,7 @@ func (t *Transaction) stage(ctx context.Context, e *Edition, to Sender, o Option
 	if s.incomplete {
 		return r.summary, errIncomplete
 	}
-	edited, err := t.stageEditions(ctx, s, r.record)
+	edited, err := t.stageEditions(ctx, s, r.stepWriter)
 	if err != nil {
 		return r.summary, err
 	}
@@ -81,18 +81,18 @@ func (t *Transaction) stage(ctx context.Context, e *Edition, to Sender, o Option
 // sendClaims checks the quotas, and stages the new claims of an edition.
 func (t *Transaction) sendClaims(ctx context.Context, s *staging, r *run, to Sender) error {
 	forecast := func() error { return checkQuota(ctx, to, r.options, t.keys, s.plan, s.Keep, 0) }
-	askedAfterwards := s.NewClaims <= smallEdition
-	if !askedAfterwards {
+	checkQuotaOnRefusal := s.NewClaims <= smallEdition
+	if !checkQuotaOnRefusal {
 		if err := forecast(); err != nil {
 			return err
 		}
 	}
 	r.onResult = func(u *mapping.Unsigned, result *v1.BatchResult) error {
 		s.noteResult(u.Claim, result)
-		if !askedAfterwards || result.Code != v1.CodeQuotaExceeded {
+		if !checkQuotaOnRefusal || result.Code != v1.CodeQuotaExceeded {
 			return nil
 		}
-		askedAfterwards = false
+		checkQuotaOnRefusal = false
 		return forecast()
 	}
 	staged := ctx
@@ -103,7 +103,7 @@ func (t *Transaction) sendClaims(ctx context.Context, s *staging, r *run, to Sen
 		}
 	}
 	err := r.sendAll(staged, to)
-	if askedAfterwards && errors.Is(err, client.Code(v1.CodeQuotaExceeded)) {
+	if checkQuotaOnRefusal && errors.Is(err, client.Code(v1.CodeQuotaExceeded)) {
 		if sure := forecast(); errors.Is(sure, ErrQuota) {
 			return sure
 		}
@@ -123,14 +123,14 @@ func (s *staging) noteResult(claim *assertion.Assertion, result *v1.BatchResult)
 	}
 }
 
-// stageEditions signs the edition of each source that is due, and returns those sources for the memo.
-func (t *Transaction) stageEditions(ctx context.Context, s *staging, r *record) (map[string]compare.MemoSource, error) {
+// stageEditions signs the edition of each source that needs one, and returns those sources for the memo.
+func (t *Transaction) stageEditions(ctx context.Context, s *staging, writer *stepWriter) (map[string]compare.MemoSource, error) {
 	edited := map[string]compare.MemoSource{}
-	before, needsOwnRequest := r.unsent, false
+	before, needsOwnRequest := writer.unsent, false
 	var editions []assertion.ImportStep
 	var last *pendingEdition
 	for _, source := range s.Sources {
-		if !source.Due {
+		if !source.NeedsEdition {
 			continue
 		}
 		keys, err := t.keys.signersFor(ctx, []string{source.Name})
@@ -141,15 +141,15 @@ func (t *Transaction) stageEditions(ctx context.Context, s *staging, r *record) 
 		if last != nil {
 			editions = append(editions, last.sign(false))
 		}
-		gone, parts := r.withdrawing(assertion.ImportStep{
+		gone, parts := writer.signWithdrawals(assertion.ImportStep{
 			Source: source.Hash, Team: source.TakenFrom, Timestamp: source.Date, KeepsDates: s.KeepsDates, Position: source.Position,
 			Added: source.Added, Changed: source.Changed, Removed: source.Removed,
 		}, slices.Concat(source.Withdraw, s.withdraw[source.Hash]), by)
 		for _, part := range parts[:len(parts)-1] {
-			editions = append(editions, r.sign(part, by))
+			editions = append(editions, writer.sign(part, by))
 		}
 		before = append(before, gone...)
-		last = &pendingEdition{record: r, name: source.Name, step: parts[len(parts)-1], by: by}
+		last = &pendingEdition{stepWriter: writer, name: source.Name, step: parts[len(parts)-1], by: by}
 		edited[source.Name] = compare.MemoSource{Agent: by.agent, Import: t.ID}
 		// The node checks each step of a restricted key against what was staged before the request. It accepts
 		// an edition only if the stage has something of the same source and signer by then.
@@ -159,7 +159,7 @@ func (t *Transaction) stageEditions(ctx context.Context, s *staging, r *record) 
 		return nil, nil
 	}
 	if needsOwnRequest {
-		if err := r.send(t.Context(ctx), before); err != nil {
+		if err := writer.send(t.Context(ctx), before); err != nil {
 			return nil, err
 		}
 		before = nil
@@ -172,7 +172,7 @@ func (t *Transaction) stageEditions(ctx context.Context, s *staging, r *record) 
 // pendingEdition is the last edition of a transaction so far. It is signed and sent only once it is known
 // whether another one follows, because the last step of an import is marked as such.
 type pendingEdition struct {
-	record *record
+	stepWriter *stepWriter
 	// name is that of its source.
 	name string
 	step assertion.ImportStep
@@ -184,12 +184,12 @@ type pendingEdition struct {
 func (p *pendingEdition) sign(last bool) assertion.ImportStep {
 	step := p.step
 	step.Last = last
-	return p.record.sign(step, p.by)
+	return p.stepWriter.sign(step, p.by)
 }
 
-// withdrawing signs the steps that list the claims which an edition withdraws, and returns the edition
+// signWithdrawals signs the steps that list the claims which an edition withdraws, and returns the edition
 // unsigned. One edition can name only so many of those steps, so a very large change takes several.
-func (r *record) withdrawing(edition assertion.ImportStep, claims []assertion.Hash, by signer) (gone, editions []assertion.ImportStep) {
+func (r *stepWriter) signWithdrawals(edition assertion.ImportStep, claims []assertion.Hash, by signer) (gone, editions []assertion.ImportStep) {
 	slices.SortFunc(claims, compareHashes)
 	var named []assertion.Hash
 	for some := range slices.Chunk(slices.Compact(claims), assertion.MaxStepClaims) {
@@ -241,9 +241,9 @@ func (t *Transaction) Withdraw(ctx context.Context, source v1.ImportSource) erro
 	if err := t.beginEdition(ctx); err != nil {
 		return err
 	}
-	r := t.recordOf("")
-	gone, parts := r.withdrawing(edition, stored, *by)
-	t.pending = &pendingEdition{record: r, name: source.Name, step: parts[len(parts)-1], by: *by}
+	r := t.stepWriterFor("")
+	gone, parts := r.signWithdrawals(edition, stored, *by)
+	t.pending = &pendingEdition{stepWriter: r, name: source.Name, step: parts[len(parts)-1], by: *by}
 	for _, part := range parts[:len(parts)-1] {
 		t.pending.before = append(t.pending.before, r.sign(part, *by))
 	}

@@ -16,8 +16,8 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
-// ErrUnchanged comes with the error of an edition or a load of which nothing counts.
-var ErrUnchanged = errors.New("nothing was changed")
+// ErrAborted is wrapped in the error of a transaction that failed before any of it took effect.
+var ErrAborted = errors.New("nothing was changed")
 
 // Transaction makes the editions of one or more files, and whatever else is written in its Context, one
 // import. The cluster stages it, and Publish makes all of it count at once. It is not safe for concurrent use.
@@ -25,8 +25,9 @@ var ErrUnchanged = errors.New("nothing was changed")
 // Each file goes through Recall or Compare, and then through Stage. In the end the caller calls Publish or Abandon.
 type Transaction struct {
 	ID assertion.Hash
-	// Job, unless it is zero, comes to own what the transaction makes. Owned is nil unless there is a job, and has
-	// the sources that it owns already. Any other source gets an edition even if its file is unchanged.
+	// Job identifies the import job that runs the transaction, or is zero. The job becomes the owner of what is
+	// published. Owned has the sources that it owns already, and is nil without a job. With a job, any other source
+	// gets an edition even if its file is unchanged, to record the new owner.
 	Job   assertion.Hash
 	Owned map[assertion.Hash]bool
 	// Progress, if set, hears how many records the cluster has published, and of how many.
@@ -81,8 +82,8 @@ func (t *Transaction) setBasis(source assertion.Hash, name string, edition asser
 	}
 }
 
-// restOn makes the transaction rest on the editions that a file was compared with.
-func (t *Transaction) restOn(e *Edition) {
+// recordBases records the editions that e was compared with. Publishing fails if one of them is no longer current.
+func (t *Transaction) recordBases(e *Edition) {
 	for i, s := range e.Sources {
 		t.setBasis(s.Hash, s.Name, s.Basis)
 		if t.unchanged != nil && t.unchanged.Hash == s.Hash { // it was compared again, and may have got another edition since
@@ -94,7 +95,8 @@ func (t *Transaction) restOn(e *Edition) {
 	}
 }
 
-// Pin makes the transaction rest on the edition that a source has now, whichever a later comparison finds.
+// Pin records the edition that a source has now as the one that must still be current at publication, whichever a
+// later comparison finds.
 func (t *Transaction) Pin(ctx context.Context, name string) error {
 	source := client.SourceHash(name)
 	page, err := t.node.Imports(ctx, &source, "", 1)
@@ -111,8 +113,8 @@ func (t *Transaction) basisList() (bases []assertion.Basis) {
 	return bases
 }
 
-// Open opens the stage, and tells the cluster which editions it rests on so far. Any write in the Context
-// would open it too, so this is only needed to learn early whether the API key may publish.
+// Open opens the stage, and tells the cluster which editions were compared with so far. Any write in the
+// Context would open it too, so this is only needed to learn early whether the API key may publish.
 func (t *Transaction) Open(ctx context.Context) error {
 	_, err := t.node.DecideStage(ctx, t.ID, v1.StageRequest{Action: v1.StageNote, Bases: t.basisList()})
 	if _, refused := delivery.RefusalOf(err); !refused {
@@ -121,14 +123,14 @@ func (t *Transaction) Open(ctx context.Context) error {
 	return err
 }
 
-// recordOf returns a record that signs steps of the transaction which list no new claims.
-func (t *Transaction) recordOf(file string) *record {
-	return &record{Journal: Journal{ID: t.ID}, node: t.node, keys: t.keys, file: file, opened: time.Now()}
+// stepWriterFor returns a stepWriter for those steps of the transaction that list no new claims.
+func (t *Transaction) stepWriterFor(file string) *stepWriter {
+	return &stepWriter{Journal: Journal{ID: t.ID}, node: t.node, keys: t.keys, file: file, opened: time.Now()}
 }
 
 // beginEdition prepares for another edition, so the pending one is not the last and can be sent.
 func (t *Transaction) beginEdition(ctx context.Context) error {
-	if t.keys.storesLater() { // the steps will come without the id of the stage, and join it only if it is open
+	if t.keys.signsRemotely() { // the steps will come without the id of the stage, and join it only if it is open
 		if err := t.Open(ctx); err != nil {
 			return err
 		}
@@ -146,7 +148,7 @@ func (t *Transaction) beginEdition(ctx context.Context) error {
 func (t *Transaction) sendPending(ctx context.Context, last bool) error {
 	p := t.pending
 	t.pending = nil
-	return p.record.send(t.Context(ctx), append(p.before, p.sign(last)))
+	return p.stepWriter.send(t.Context(ctx), append(p.before, p.sign(last)))
 }
 
 // RepeatEdition gives a transaction that has made no edition one that changes nothing, for the first of its
@@ -161,7 +163,7 @@ func (t *Transaction) RepeatEdition(ctx context.Context) (bool, error) {
 	if err != nil {
 		return false, err
 	}
-	t.pending = &pendingEdition{record: t.recordOf(t.unchangedFile), name: s.Name, by: keys[s.Name], step: assertion.ImportStep{
+	t.pending = &pendingEdition{stepWriter: t.stepWriterFor(t.unchangedFile), name: s.Name, by: keys[s.Name], step: assertion.ImportStep{
 		Source: s.Hash, Action: assertion.ImportEdition, Timestamp: s.Latest.Timestamp, KeepsDates: s.Latest.KeepsDates, Position: s.Latest.Position,
 	}}
 	return true, nil
@@ -175,7 +177,7 @@ func (t *Transaction) Publish(ctx context.Context) error {
 			return t.Abandon(ctx, err)
 		}
 	}
-	if !t.begun || t.keys.storesLater() { // in which case the last step publishes
+	if !t.begun || t.keys.signsRemotely() { // in which case the last step publishes
 		return nil
 	}
 	got, err := t.node.Publish(ctx, t.ID, t.Job, t.basisList(), func(so *v1.StageResponse) {
@@ -193,11 +195,11 @@ func (t *Transaction) outcome(got *v1.StageResponse) error {
 	switch {
 	case got.State == v1.StageOvertaken:
 		return fmt.Errorf("%w: the source %s has got another edition since it was compared; run the command again",
-			ErrUnchanged, table.Quote(t.bases[got.Overtaking].name))
+			ErrAborted, table.Quote(t.bases[got.Overtaking].name))
 	case got.State == v1.StageKeyRevoked:
-		return fmt.Errorf("%w: one of the signing keys was revoked meanwhile; sign with its successor", ErrUnchanged)
+		return fmt.Errorf("%w: one of the signing keys was revoked meanwhile; sign with its successor", ErrAborted)
 	case got.State != v1.StagePublished:
-		return fmt.Errorf("%w: what was staged has been discarded, by an erasure, an undo or a long pause; run the command again", ErrUnchanged)
+		return fmt.Errorf("%w: what was staged has been discarded, by an erasure, an undo or a long pause; run the command again", ErrAborted)
 	case got.Refused > 0:
 		return fmt.Errorf("the import %s is published, but an erasure or a revocation has kept a part of it out meanwhile; run the command again", t.ID.Short())
 	}
@@ -225,5 +227,5 @@ func (t *Transaction) Abandon(ctx context.Context, cause error) error {
 	case "":
 		return fmt.Errorf("%w; either all of it counts or none, and stemectl imports shows which", cause)
 	}
-	return fmt.Errorf("%w: %w", ErrUnchanged, cause)
+	return fmt.Errorf("%w: %w", ErrAborted, cause)
 }

@@ -84,7 +84,7 @@ func TestATransactionIsOvertakenByAnotherEdition(t *testing.T) {
 				e = u.compareIn(tx, "atlas", "a,2")
 			}
 			must(tx.Stage(t.Context(), e, u.options))
-			u.expectError(tx.Publish(t.Context()), ErrUnchanged, `the source "atlas" has got another edition`)
+			u.expectError(tx.Publish(t.Context()), ErrAborted, `the source "atlas" has got another edition`)
 			u.expectClaims("a=3")
 		})
 	}
@@ -139,7 +139,7 @@ func TestAStageThatMayNotBeOpenedHasChangedNothing(t *testing.T) {
 	u := newUser(t)
 	u.refuse = map[string]string{"note": v1.CodeForbidden, "discard": v1.CodeForbidden} // as version 0.4 answers a reviewer
 	tx := Begin(u.client, u.keyring)
-	u.expectError(tx.Abandon(t.Context(), tx.Open(t.Context())), ErrUnchanged, v1.CodeForbidden)
+	u.expectError(tx.Abandon(t.Context(), tx.Open(t.Context())), ErrAborted, v1.CodeForbidden)
 	u.expectWrites("note")
 }
 
@@ -157,7 +157,7 @@ func TestWhatPublishingEndsWith(t *testing.T) {
 		u.outcomes = []v1.StageResponse{{State: v1.ImportPublishing, Stored: 1, Records: 3}, tc.outcome}
 		_, err := u.try("a,1")
 		u.expectError(err, nil, want)
-		if errors.Is(err, ErrUnchanged) != tc.unchanged || progress != "1/3" {
+		if errors.Is(err, ErrAborted) != tc.unchanged || progress != "1/3" {
 			t.Errorf("got %v after the progress %q", err, progress)
 		}
 	}
@@ -177,7 +177,7 @@ func TestAbandonSaysWhatHasBecomeOfTheStage(t *testing.T) {
 	} {
 		u := newUser(t)
 		tx := Begin(u.client, u.keyring)
-		u.expectError(tx.Abandon(t.Context(), cause), ErrUnchanged, "the cause")
+		u.expectError(tx.Abandon(t.Context(), cause), ErrAborted, "the cause")
 		if err := tx.Open(t.Context()); err != nil {
 			t.Fatal(err)
 		}
@@ -190,7 +190,7 @@ func TestAbandonSaysWhatHasBecomeOfTheStage(t *testing.T) {
 		err := tx.Abandon(ended, cause)
 		u.expectWrites("note", "discard")
 		u.expectError(err, cause, tc.want)
-		if errors.Is(err, ErrUnchanged) != tc.unchanged {
+		if errors.Is(err, ErrAborted) != tc.unchanged {
 			t.Errorf("%s: %v", name, err)
 		}
 	}

@@ -157,7 +157,7 @@ func (u *undoing) sign(ctx context.Context, t *Transaction, out *Undone) ([]asse
 
 // send stages the undos together with the earlier aliases and descriptions, and publishes them.
 func (u *undoing) send(ctx context.Context, t *Transaction, undos []assertion.ImportStep, out *Undone) error {
-	if u.keys.storesLater() { // the steps will come without a stage, and the node publishes those of one request together
+	if u.keys.signsRemotely() { // the steps will come without a stage, and the node publishes those of one request together
 		if err := u.sendInRequests(ctx, undos, v1.MaxImportSteps); err != nil {
 			return fmt.Errorf("%w (undoing it again does the rest)", err)
 		}

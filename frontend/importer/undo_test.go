@@ -91,7 +91,7 @@ func TestAFailedUndoChangesNothing(t *testing.T) {
 		u.records, u.refuse = []v1.ImportRecord{{Description: &assertion.Predicate{Name: "v", Values: assertion.ValuesOne}}}, map[string]string{refused: "broken"}
 		got, err := u.undo(made)
 		u.expectClaims("a=1")
-		if err == nil || got.Removed != 0 || errors.Is(err, ErrUnchanged) == strings.HasPrefix(refused, "read") || len(u.stages) > 0 {
+		if err == nil || got.Removed != 0 || errors.Is(err, ErrAborted) == strings.HasPrefix(refused, "read") || len(u.stages) > 0 {
 			t.Errorf("%s: %+v, %v", refused, got, err)
 		}
 	}

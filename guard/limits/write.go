@@ -24,8 +24,8 @@ type Write struct {
 	Nonce, Timestamp string
 }
 
-// Entry is one entry of a write, from its admission to its outcome.
-type Entry struct {
+// EntryResult says whether one entry of a write was admitted, who paid for it, and what became of it.
+type EntryResult struct {
 	// Refused is why it was not let in, nil if it was.
 	Refused error
 	// Admission is what the log entry must record with it.
@@ -39,13 +39,12 @@ type Entry struct {
 	work  bool // rests on the request's proof of work
 }
 
-// AdmitWrite decides which entries of a write are let in, and charges them. What an
-// agent's signature adds to the cluster is charged to the agent; what is stored
-// already anybody can send again, so that the sender pays for it. A sender with an
-// API key also pays for the first claims of new agents, in place of a proof of work.
-// An error refuses the whole request, of which the sender pays the body.
-func (a *Account) AdmitWrite(ctx context.Context, w Write) ([]Entry, error) {
-	out := make([]Entry, len(w.Entries))
+// AdmitWrite decides which entries are accepted, and charges for them. An entry that adds a new signature is
+// charged to its signer. One that is already stored is charged to the sender, because anybody can replay it. A
+// sender with an API key also pays for a new agent's first claims, instead of a proof of work. If AdmitWrite
+// returns an error, the whole request is refused and the sender is charged only for the size of the body.
+func (a *Account) AdmitWrite(ctx context.Context, w Write) ([]EntryResult, error) {
+	out := make([]EntryResult, len(w.Entries))
 	if a == nil || a.limits.Config == (Config{}) {
 		return out, nil
 	}
@@ -91,7 +90,7 @@ func tagOf(entries []assertion.Entry) uint64 {
 
 // bill finds out who pays for each entry, and sums up the proof of work that they
 // need.
-func (a *Account) bill(ctx context.Context, w Write, out []Entry, demand *Demand) error {
+func (a *Account) bill(ctx context.Context, w Write, out []EntryResult, demand *Demand) error {
 	body := BodyCost(w.Bytes / w.Lines)
 	for i, e := range w.Entries {
 		o := &out[i]
@@ -121,9 +120,9 @@ func (a *Account) bill(ctx context.Context, w Write, out []Entry, demand *Demand
 	return nil
 }
 
-// newSigners are the agents whose signatures an entry would add to the cluster, as
-// far as this node knows. Of what needs no proof of work new agents count as none:
-// anybody can make them.
+// newSigners returns the signers of e whose signatures this node has not stored yet. If e is not a claim and its
+// first signer is an unknown agent, it returns none, so that the sender pays. Such entries need no proof of work,
+// and a sender could otherwise get a fresh quota by generating a key.
 func (l *Limits) newSigners(ctx context.Context, e assertion.Entry) ([]assertion.AgentID, error) {
 	signers := assertion.Signers(e)
 	if len(signers) == 0 {
@@ -147,7 +146,7 @@ func cost(e assertion.Entry) uint64 {
 }
 
 // admit charges an entry, or says why it is not let in.
-func (a *Account) admit(ctx context.Context, e *Entry) (err error) {
+func (a *Account) admit(ctx context.Context, e *EntryResult) (err error) {
 	if e.payer != a.sender { // whose breaker has let the request in
 		if state, wait := a.limits.Breakers.Of(e.payer, a.limits.node.Now()); state == Open {
 			return a.limits.keptOut(e.payer, wait)
@@ -164,10 +163,10 @@ func (a *Account) admit(ctx context.Context, e *Entry) (err error) {
 	return err
 }
 
-// FinishWriteCharge ends the charging of a write. What the cluster has processed and not
-// stored is the sender's to pay. An error says that no outcome is known: the units
-// are given back, unless the outcome is unknown.
-func (a *Account) FinishWriteCharge(entries []Entry, err error) {
+// FinishWriteCharge corrects the charges once the write has ended. If err is ErrOutcomeUnknown, they stand,
+// because the entries may be stored. After any other error they are refunded. Without an error, the charge for an
+// entry that was not stored moves from its agent to the sender, so that nobody can use up another's quota.
+func (a *Account) FinishWriteCharge(entries []EntryResult, err error) {
 	if a == nil || a.limits.Meter == nil || errors.Is(err, cluster.ErrOutcomeUnknown) {
 		return
 	}

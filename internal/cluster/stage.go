@@ -7,8 +7,8 @@ type StageState uint8
 
 // The states.
 const (
-	// Sent is that of a plain import, whose claims count as they come.
-	Sent StageState = iota + 1
+	// Unstaged is the state of a plain import, whose claims take effect as they arrive.
+	Unstaged StageState = iota + 1
 	// Open takes further records.
 	Open
 	// Publishing waits for its turn, or is being stored in slices.

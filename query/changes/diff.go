@@ -138,7 +138,7 @@ func (d *DiffRequest) compare(before, after query.Reader) (*v1.DiffResponse, err
 		out.Questions = append(out.Questions, *question)
 	}
 	if len(out.Questions) == 0 && out.NextCursor != "" && hurried.Ctx.Err() != nil {
-		err = after.Share.OutOfTime()
+		err = after.Throttle.OutOfTime()
 	}
 	if len(out.Questions) == 0 && err == nil {
 		out.DidYouMean, err = after.Suggest(d.Ask)
@@ -170,7 +170,7 @@ func (d *DiffRequest) questions(before, after query.Reader, out *v1.DiffResponse
 // been joined or parted between them. It reads up to most of each sort for a name.
 func (d *DiffRequest) predicates(before, after query.Reader, subject string, most int) (all []string, err error) {
 	for _, r := range []query.Reader{before, after} {
-		names, _, err := r.Entity(d.About(subject, ""))
+		names, _, err := r.SubjectNames(d.About(subject, ""))
 		if err != nil {
 			return nil, err
 		}

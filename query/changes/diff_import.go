@@ -24,7 +24,7 @@ func (d *DiffRequest) withImport(ctx context.Context, e *query.Engine, o query.O
 			return &fault.Error{Code: v1.CodeNotFound, Field: "import", Detail: "there is no import with this id", Fix: "list the imports with GET /v1/imports"}
 		}
 		d.From, d.To = d.span.First.At-min(d.span.First.At, 1), d.span.Last.At
-		r.At, r.Known = d.To, &d.To
+		r.At, r.KnownAt = d.To, &d.To
 		err = use(r.On(d.span.Before.(query.View)), r.On(d.span.After.(query.View)))
 		return errors.Join(err, d.span.Before.Close(), d.span.After.Close())
 	})

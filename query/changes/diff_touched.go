@@ -208,7 +208,7 @@ func (t *chunk) feed(start string, since uint64, aspects effects.Aspect) (string
 		}
 		for i := range events {
 			e := &events[i]
-			if t.Known != nil && e.Commit.At > *t.Known || span != nil && e.Commit.Index > span.Last.Index {
+			if t.KnownAt != nil && e.Commit.At > *t.KnownAt || span != nil && e.Commit.Index > span.Last.Index {
 				return "", nil
 			}
 			t.Records++

@@ -35,10 +35,10 @@ func Feed(r query.Reader, req FeedRequest) (_ *v1.FeedResponse, err error) {
 	hurried, cancel := r.Within(req.TimeLimit)
 	defer cancel()
 	for limit := req.Limit; out.More && len(out.Events) == 0 && (limit == req.Limit || hurried.Ctx.Err() == nil); limit = v1.MaxLimit + 1 {
-		if limit != req.Limit && r.Share.Light() { // it is passing over the events of other scopes
-			err = r.Share.Admit(r.Ctx)
+		if limit != req.Limit && r.Throttle.Light() { // it is passing over the events of other scopes
+			err = r.Throttle.Admit(r.Ctx)
 		}
-		if err = cmp.Or(err, r.Share.Step(r.Ctx)); err != nil {
+		if err = cmp.Or(err, r.Throttle.Step(r.Ctx)); err != nil {
 			return nil, err
 		}
 		var events []assertion.Event
@@ -58,7 +58,7 @@ func Feed(r query.Reader, req FeedRequest) (_ *v1.FeedResponse, err error) {
 	}
 	out.Next = v1.FormatPosition(after)
 	if out.More && len(out.Events) == 0 {
-		err = r.Share.OutOfTime()
+		err = r.Throttle.OutOfTime()
 	}
 	return out, err
 }

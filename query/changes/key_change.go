@@ -157,7 +157,7 @@ func addPreview(r query.Reader, before, after *assertion.KeyHistory) (_ *v1.KeyC
 		return nil, err
 	}
 	supposed := r
-	supposed.View, supposed.Known = r.View.WithKeyHistory(after).(query.View), new(uint64(math.MaxUint64))
+	supposed.View, supposed.KnownAt = r.View.WithKeyHistory(after).(query.View), new(uint64(math.MaxUint64))
 	defer func() { err = errors.Join(err, supposed.View.Close()) }()
 	out.Truncated = out.Truncated || t.Unread != ""
 	return out, compareWith(r, supposed, questions, out)

@@ -129,7 +129,7 @@ func (w *Watch) selects(f assertion.Filter, c *assertion.Claim) bool {
 // watchNames notes the names that a watched subject and predicate have now.
 func watchNames(r query.Reader, w *Watch, a query.Ask) (err error) {
 	if w.predicates, _, err = r.PredicateNames(a.Filter.Predicate); err == nil {
-		w.subjects, _, err = r.Entity(a)
+		w.subjects, _, err = r.SubjectNames(a)
 	}
 	return err
 }

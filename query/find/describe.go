@@ -23,7 +23,7 @@ type DescribeRequest struct {
 // subjects, and the questions that have it as a value.
 func Describe(r query.Reader, req DescribeRequest) (*v1.DescribeResponse, error) {
 	a, l, w := req.Ask, req.Lens, req.Window
-	names, joins, err := r.Entity(a)
+	names, joins, err := r.SubjectNames(a)
 	if err != nil {
 		return nil, err
 	}
@@ -95,7 +95,7 @@ func AnsweredPredicates(r query.Reader, a query.Ask, l lens.Lens) (predicates []
 // SettledPredicates returns the main names of the predicates on which an entity has a decision.
 // That answers a question even if no claim does.
 func SettledPredicates(r query.Reader, a query.Ask) (predicates []string, err error) {
-	subjects, _, err := r.Entity(a)
+	subjects, _, err := r.SubjectNames(a)
 	if err != nil {
 		return nil, err
 	}
@@ -128,7 +128,7 @@ func SettledPredicates(r query.Reader, a query.Ask) (predicates []string, err er
 // onlyHidden reports whether it is certain that the reader sees no claim on an entity under
 // exactly this name of a predicate.
 func onlyHidden(r query.Reader, a query.Ask, predicate string) (bool, error) {
-	subjects, _, err := r.Entity(a)
+	subjects, _, err := r.SubjectNames(a)
 	if err != nil {
 		return false, err
 	}

@@ -82,7 +82,7 @@ func matching(r query.Reader, f FindRequest, conditions []*Condition, out *v1.Fi
 	var cut []string
 	switch err := eachCandidate(hurried, f.Ask, conditions, m.test); {
 	case errors.Is(err, context.DeadlineExceeded) && r.Ctx.Err() == nil:
-		if err := r.Share.OutOfTime(); err != nil && m.ranking.Total == 0 {
+		if err := r.Throttle.OutOfTime(); err != nil && m.ranking.Total == 0 {
 			return nil, err
 		}
 		cut = append(cut, fmt.Sprintf("the time limit of %s ended the search", f.Patience.Round(time.Millisecond)))

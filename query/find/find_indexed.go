@@ -36,7 +36,7 @@ func indexedCount(r query.Reader, predicate, prefix string, wait bool) (count in
 // addIndexed adds the questions that the search index has for a condition, and those of
 // claims that it has not seen yet.
 func addIndexed(r query.Reader, f assertion.Filter, c *Condition, found *candidateQuestions) (err error) {
-	if r.Known != nil || f.AsOf != nil || f.Lifecycles != nil || f.Superseded || f.Retracted || f.Quarantined {
+	if r.KnownAt != nil || f.AsOf != nil || f.Lifecycles != nil || f.Superseded || f.Retracted || f.Quarantined {
 		return nil // the index has only what is visible now
 	}
 	if err := r.NeedSearch(); err != nil {

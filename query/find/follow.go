@@ -52,7 +52,7 @@ func Follow(r query.Reader, req FollowRequest) (*v1.FollowResponse, error) {
 	if limit, ok := errors.AsType[limitError](err); ok {
 		w.cut(string(limit))
 	} else if errors.Is(err, context.DeadlineExceeded) && r.Ctx.Err() == nil {
-		if err := r.Share.OutOfTime(); err != nil && len(w.chains) == 0 {
+		if err := r.Throttle.OutOfTime(); err != nil && len(w.chains) == 0 {
 			return nil, err
 		}
 		w.cut(fmt.Sprintf("the time limit of %s ended the walk", req.Patience.Round(time.Millisecond)))

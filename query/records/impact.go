@@ -66,7 +66,7 @@ func Impact(r query.Reader, req ImpactRequest) (*v1.ImpactResponse, error) {
 			continue
 		}
 		a := query.Ask{Filter: assertion.Filter{Subject: question.Subject, Predicate: question.Predicate, Retracted: true}, Aliases: true, Decided: true}
-		names, _, err := r.Entity(a)
+		names, _, err := r.SubjectNames(a)
 		if err != nil {
 			return nil, err
 		}

@@ -35,14 +35,14 @@ func (k backgroundCount[T]) within(r query.Reader, wait time.Duration) (figures 
 		return figures, 0, fresh, err
 	}
 	engine, options := r.Engine, query.Options{Consistency: cluster.Consistency{Level: cluster.Local}, At: r.At, Scope: r.Scope}
-	sender := r.Share.Detached() // the request is over before a long count is
-	r.Share.Yield()
+	sender := r.Throttle.Detached() // the request is over before a long count is
+	r.Throttle.Yield()
 	request := recount.Request[datedFigures[T]]{
 		Key: r.Scope + "\x00" + k.key, Basis: fmt.Sprint(r.View.ClusterID(), " ", purged), Index: r.Index(), Wait: wait, Incremental: k.incremental,
 		Count: func(ctx context.Context) (out recount.Result[datedFigures[T]], err error) {
 			options := options
-			options.Share = sender.Detached()
-			defer options.Share.End()
+			options.Throttle = sender.Detached()
+			defer options.Throttle.End()
 			err = engine.With(ctx, options, func(r query.Reader) (err error) {
 				r.Background, out.Index, out.Value.at = true, r.Index(), r.At
 				out.Value.figures, out.Size, err = k.count(r)

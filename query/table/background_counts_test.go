@@ -56,7 +56,7 @@ func TestACountWithoutASlotDoesNotFailAnotherSender(t *testing.T) {
 	ask := func(sender string, wait time.Duration) (out *v1.VerdictsResponse) {
 		read := &heavyread.Read{Pool: pool, From: heavyread.Name(sender), Weight: heavyread.Unlimited}
 		t.Cleanup(read.End)
-		err := engine.With(t.Context(), query.Options{At: w.Log.Clock, Share: read}, func(r query.Reader) (err error) {
+		err := engine.With(t.Context(), query.Options{At: w.Log.Clock, Throttle: read}, func(r query.Reader) (err error) {
 			out, err = tracker.Verdicts(r, table.VerdictsRequest{Prefix: "a/", Wait: &wait})
 			return err
 		})

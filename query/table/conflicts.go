@@ -40,7 +40,7 @@ type ConflictsRequest struct {
 // Conflicts lists the disputes. The Tracker's disputeList says which there are and in what order,
 // and the view answers each one on the page.
 func (t *Tracker) Conflicts(r query.Reader, req ConflictsRequest) (out *v1.ConflictsResponse, err error) {
-	if r.Known != nil {
+	if r.KnownAt != nil {
 		return nil, fault.Invalid("known_at", "the list of conflicts is of the present state", "ask single questions instead")
 	}
 	after, err := req.parseCursor()

@@ -49,7 +49,7 @@ func readAheadAll(r query.Reader, a query.Ask, entities, predicates []string) er
 	}
 	questions := make([]assertion.Question, 0, len(entities)*len(names))
 	for _, entity := range entities {
-		subjects, _, err := r.Entity(a.About(entity, ""))
+		subjects, _, err := r.SubjectNames(a.About(entity, ""))
 		if err != nil {
 			return err
 		}
@@ -123,7 +123,7 @@ func inOrderAhead[T any](r query.Reader, entities entityWalk, width int, ahead r
 			size = min(2*size, full)
 			return advance(0)
 		}
-		return advance(min(r.Share.Processors(), passWorkers))
+		return advance(min(r.Throttle.Processors(), passWorkers))
 	})
 	if err != nil {
 		return err

@@ -169,7 +169,7 @@ func modelForReport(r query.Reader, out *v1.SourceReport) (*truth.Model, error) 
 	if !model.BySource() {
 		note("an older version has learnt this reliability, for signers only; the leader learns it for each source soon")
 	}
-	if r.Known == nil && demand.Gates(r.Ctx, demand.Truth) { // the read has waited for a current model
+	if r.KnownAt == nil && demand.Gates(r.Ctx, demand.Truth) { // the read has waited for a current model
 		return model, nil
 	}
 	later, _, err := r.View.Feed(assertion.EndOf(model.Index), 1, (effects.Claims | effects.Sources | effects.Keys | effects.Erasures).Kinds()...)

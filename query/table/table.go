@@ -78,7 +78,7 @@ func (t *Tracker) Table(r query.Reader, req TableRequest) (*Table, error) {
 		return nil, err
 	}
 	table := &Table{r: r, disputes: &t.disputes, starts: &t.starts, req: req, columns: map[string]*tableColumn{}, filled: map[string]bool{}, unanswered: map[string]bool{}}
-	table.plain = !retracted && r.Known == nil && !query.Narrowed(req.Filter) && req.Lens.Name() == query.DefaultLens
+	table.plain = !retracted && r.KnownAt == nil && !query.Narrowed(req.Filter) && req.Lens.Name() == query.DefaultLens
 	for _, text := range req.Where {
 		c, err := find.ParseCondition(r, text)
 		if err != nil {

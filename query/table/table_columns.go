@@ -227,7 +227,7 @@ func (t *Table) isAnswered(r query.Reader, name, predicate string) (bool, error)
 
 // plainlyAnswered reports whether a question of a plain table is sure to have an answer.
 func (t *Table) plainlyAnswered(r query.Reader, name, predicate string) (bool, error) {
-	subjects, _, err := r.Entity(t.req.About(name, predicate))
+	subjects, _, err := r.SubjectNames(t.req.About(name, predicate))
 	for i := 0; i < len(subjects) && err == nil; i++ {
 		var values, qualified uint64
 		if values, qualified, err = r.View.CountValues(subjects[i], predicate); err == nil && values > 0 && qualified == 0 {

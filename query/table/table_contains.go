@@ -22,7 +22,7 @@ func (t *Table) containing(entities entityWalk) entityWalk {
 		return !slices.ContainsFunc(words, func(word string) bool { return !strings.Contains(name, word) })
 	}
 	underAnyName := func(r query.Reader, entity string) (bool, error) {
-		names, _, err := r.Entity(t.req.About(entity, ""))
+		names, _, err := r.SubjectNames(t.req.About(entity, ""))
 		return slices.ContainsFunc(names, matches), err
 	}
 	noted := false // the entities are walked more than once

@@ -56,7 +56,7 @@ func (t *Table) addIDColumns(header *v1.TableHeader, sources []string) error {
 
 // addIDs gives a row a cell for each source of its current records.
 func (t *Table) addIDs(row *v1.TableRow) error {
-	_, joins, err := t.r.Entity(t.req.About(row.Subject, ""))
+	_, joins, err := t.r.SubjectNames(t.req.About(row.Subject, ""))
 	ids := map[string][]string{}
 	for _, a := range joins {
 		source, id, isRecord := a.Entry.Record()

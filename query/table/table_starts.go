@@ -75,7 +75,7 @@ func keyOf(l *listing) (_ listingKey, usable bool, _ error) {
 	r := l.r
 	purged, err := r.View.PurgeIndex()
 	key := listingKey{cluster: r.View.ClusterID(), scope: r.Scope, prefix: l.a.Filter.Subject, aliases: l.a.Aliases, pairs: l.pairs,
-		known: query.Until(r.Known), until: query.Until(l.a.Filter.AsOf), purged: purged}
+		known: query.Until(r.KnownAt), until: query.Until(l.a.Filter.AsOf), purged: purged}
 	return key, err == nil && !r.Publishing(), err
 }
 

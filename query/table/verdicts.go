@@ -39,7 +39,7 @@ func (t *Tracker) Verdicts(r query.Reader, req VerdictsRequest) (out *v1.Verdict
 		return nil, err
 	}
 	prefix := cmp.Or(req.Prefix, r.Scope)
-	if req.Wait == nil || r.Known != nil {
+	if req.Wait == nil || r.KnownAt != nil {
 		err = t.census(r, prefix, func(r query.Reader, c answerCounts) (err error) {
 			out, err = req.respond(r, c)
 			return err
@@ -62,7 +62,7 @@ func (t *Tracker) Verdicts(r query.Reader, req VerdictsRequest) (out *v1.Verdict
 
 // census passes on the counts of the subjects with a prefix, and a Reader of the state that they are of.
 func (t *Tracker) census(r query.Reader, prefix string, use func(query.Reader, answerCounts) error) error {
-	if prefix == "" && r.Known == nil {
+	if prefix == "" && r.KnownAt == nil {
 		return withDisputes(r, &t.disputes, true, func(s *disputeState) answerCounts {
 			c := answerCounts{counts: s.ledger.counts(), entities: s.ledger.entities}
 			for _, d := range s.known {
@@ -98,7 +98,7 @@ func (c *answerCounts) addRow(r query.Reader, row *v1.TableRow) error {
 		if !awaitsDecision(verdict) || cell.Rule.Decides() {
 			continue
 		}
-		subjects, _, err := r.Entity(askOfDispute(assertion.Question{Subject: row.Subject, Predicate: predicate}))
+		subjects, _, err := r.SubjectNames(askOfDispute(assertion.Question{Subject: row.Subject, Predicate: predicate}))
 		if err != nil {
 			return err
 		}
@@ -136,7 +136,7 @@ func (c *answerCounts) consider(d *dispute) {
 // A list that would first have to be built saves nothing.
 func (t *Table) withVerdicts() (found *entitySet, _ error) {
 	req, asked := t.req, t.r.Index()
-	sameAnswers := req.Lens == query.ParsedDefaultLens && !query.Narrowed(req.Filter) && t.r.Known == nil && t.r.Scope == "" &&
+	sameAnswers := req.Lens == query.ParsedDefaultLens && !query.Narrowed(req.Filter) && t.r.KnownAt == nil && t.r.Scope == "" &&
 		req.Aliases && !req.AgentVoices && req.Decay == nil && !req.Grouping.Hierarchy && req.Grouping.Tolerance == lens.Tolerance{}
 	sameCells := len(req.Show)+len(req.Entities) == 0 && req.VerdictOn == "" && req.Filter.Subject == ""
 	if len(req.Verdicts) == 0 || !sameAnswers || !sameCells || demand.Gates(t.r.Ctx, demand.Disputes) {

@@ -253,7 +253,7 @@ func (f *forgetPlan) takeSource(h assertion.Hash) error {
 // everyName returns a filter for each pair of names of a question, and the rules of its values.
 func everyName(r query.Reader, q assertion.Question) (rules lens.Rules, filters []assertion.Filter, err error) {
 	a := query.Ask{Aliases: true}.About(q.Subject, q.Predicate)
-	subjects, _, err := r.Entity(a)
+	subjects, _, err := r.SubjectNames(a)
 	if err != nil {
 		return rules, nil, err
 	}

@@ -58,7 +58,7 @@ func TestNothingOfAnEditionCountsUnlessAllOfItDoes(t *testing.T) {
 			p.edition(third, "2024-03-01")
 		})
 		p.expect("after both", questions, third)
-		if !errors.Is(err, importer.ErrUnchanged) {
+		if !errors.Is(err, importer.ErrAborted) {
 			p.Errorf("the slower edition ended with %v", err)
 		}
 	})
@@ -71,7 +71,7 @@ func TestNothingOfAnEditionCountsUnlessAllOfItDoes(t *testing.T) {
 			}
 		})
 		p.expect("afterwards", questions, first)
-		if !errors.Is(err, importer.ErrUnchanged) || p.newestImport().State != v1.ImportComplete {
+		if !errors.Is(err, importer.ErrAborted) || p.newestImport().State != v1.ImportComplete {
 			p.Errorf("the edition ended with %v, and the newest import is %+v", err, p.newestImport())
 		}
 	})
@@ -82,7 +82,7 @@ func TestNothingOfAnEditionCountsUnlessAllOfItDoes(t *testing.T) {
 			}
 		})
 		p.expect("afterwards", questions, first)
-		if !errors.Is(err, importer.ErrUnchanged) {
+		if !errors.Is(err, importer.ErrAborted) {
 			p.Errorf("the edition ended with %v", err)
 		}
 	})

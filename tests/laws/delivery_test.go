@@ -105,7 +105,7 @@ func (d *delivery) load(w *world, sources ...source) string {
 	d.Helper()
 	command := d.job(w, sources)
 	out, err := d.try(d.Context(), command...)
-	if errors.Is(err, importer.ErrUnchanged) && d.interrupted {
+	if errors.Is(err, importer.ErrAborted) && d.interrupted {
 		out, err = d.try(d.Context(), command...)
 	}
 	var report struct{ Import string }

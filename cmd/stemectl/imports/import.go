@@ -64,11 +64,11 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 	if f.batch < 1 || f.batch > 1000 || f.workers < 1 {
 		return shell.Usage(fmt.Errorf("--batch must be 1 to 1000 and --workers at least 1"))
 	}
-	if f.snapshot && f.state != "" {
+	if f.isEdition && f.state != "" {
 		return shell.Usage(errors.New("--edition does not take --resume: an interrupted edition changes nothing, so run it again"))
 	}
 	f.readConsents()
-	if !f.snapshot && (len(f.edition.Consents) > 0 || f.edition.TakeOver) {
+	if !f.isEdition && (len(f.editionOptions.Consents) > 0 || f.editionOptions.TakeOver) {
 		return shell.Usage(errors.New("--allow-removals, --allow-earlier, --allow-cut-off and --take-over need --edition"))
 	}
 	chosen, err := f.resolveMapping(cmd.Context(), cmd.Flags())
@@ -85,7 +85,7 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 	defer in.Close()
 	file := in.File
 	if file.HasPrefix(export.Magic) {
-		if f.snapshot {
+		if f.isEdition {
 			return shell.Usage(errors.New("--edition takes a table, but this file is an export"))
 		}
 		return f.signed(a, cmd, file)
@@ -107,8 +107,8 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 			return shell.Usage(err)
 		}
 	}
-	if f.snapshot {
-		in.Basis = &basis.Basis{Adopt: f.adopt}
+	if f.isEdition {
+		in.Basis = &basis.ClusterLookup{Adopt: f.adopt}
 		if !f.confirm { // the comparison needs the same reads, but must not use any from before a prompt
 			in.Basis.CacheReadsOf(chosen.FixedSource())
 		}
@@ -135,7 +135,7 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 		result, err = f.send(a, cmd, plan, "download", f.step(cmd.Context(), plan))
 	case !f.dryRun:
 		result, err = f.send(a, cmd, plan, in.Path, f.step(cmd.Context(), plan))
-	case f.snapshot:
+	case f.isEdition:
 		result, err = f.compare(a, plan, f.meter, f.step(cmd.Context(), plan))
 	default:
 		return previewPlan(a, cmd, plan)
@@ -151,7 +151,7 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 
 // plan reads the input. An edition that the cluster is known to have is left unread, unless the user is to see its first claims.
 func (f *importFlags) plan(ctx context.Context, in *mapping.Input, m mapping.Mapping) (*mapping.Plan, error) {
-	if f.snapshot && !f.dryRun && !f.confirm {
+	if f.isEdition && !f.dryRun && !f.confirm {
 		return importer.PlanEdition(ctx, in, m, f.keyring)
 	}
 	return in.Plan(ctx, m, f.keyring)
@@ -221,7 +221,7 @@ func (f *importFlags) compare(a *shell.App, plan *mapping.Plan, stderr io.Writer
 		fmt.Fprintln(stderr, f.worded(refusal.String())[0])
 	}
 	defer f.meter.During("comparing")()
-	summary, err := step(importer.Options{Node: c, Edition: &f.edition, Speller: c, Adopt: f.adopt,
+	summary, err := step(importer.Options{Node: c, Edition: &f.editionOptions, Speller: c, Adopt: f.adopt,
 		IgnoreQuota: f.ignoreQuota, Budget: f.budget, Warned: func(note string) { fmt.Fprintln(stderr, "note:", note) }})
 	if errors.Is(err, importer.ErrNoEdition) {
 		err = shell.Usage(err)
@@ -247,8 +247,8 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan,
 	var notes []string
 	unlisted := 0
 	var edition *compare.Options
-	if f.snapshot {
-		edition = &f.edition
+	if f.isEdition {
+		edition = &f.editionOptions
 	}
 	done := stderr.During("importing")
 	summary, err := step(importer.Options{
@@ -282,7 +282,7 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan,
 	if unlisted > 0 {
 		fmt.Fprintf(stderr, "and %s about names; stemectl lint lists similar names\n", table.Count(unlisted, "more note"))
 	}
-	if err = errors.Join(err, refusals.finish(stderr, cmd.Flags(), f.snapshot)); err != nil && summary.Staged {
+	if err = errors.Join(err, refusals.finish(stderr, cmd.Flags(), f.isEdition)); err != nil && summary.Staged {
 		return nil, err
 	} else if err != nil {
 		return nil, fmt.Errorf("%w (%d rows done, %d claims acknowledged; importing again adds only what is missing)", err, summary.Rows, summary.Claims)

@@ -33,8 +33,8 @@ type importFlags struct {
 	subjectPart          string
 	adopt                bool
 	noVouch, ignoreQuota bool
-	snapshot             bool
-	edition              compare.Options
+	isEdition            bool
+	editionOptions       compare.Options
 	consents             map[compare.Consent]*bool
 	// budget is set if several files are imported one after another.
 	budget *importer.Budget
@@ -51,7 +51,7 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.SortFlags = false
 	flags.BoolVar(&f.dryRun, "dry-run", false, "show what was understood and the first claims, and store nothing")
 	flags.BoolVar(&f.yes, "yes", false, "accept the proposed mapping without asking")
-	flags.BoolVar(&f.snapshot, "edition", false, "the file is all that its sources now state: store what differs, and retract what is gone")
+	flags.BoolVar(&f.isEdition, "edition", false, "the file is all that its sources now state: store what differs, and retract what is gone")
 	f.declareEdition(flags)
 	flags.StringVar(&f.refused, "refused", "", "file for refused rows and cells (default: NAME.refused.csv next to the input)")
 	m := &f.mapping
@@ -118,14 +118,14 @@ func (f *importFlags) declareEdition(flags *pflag.FlagSet) {
 	allow(compare.AllowRemovals, "accept an edition that removes more than half of a source, or renumbers records that a job matches")
 	allow(compare.AllowEarlier, "accept an edition whose timestamp is before that of the current one")
 	allow(compare.AllowCutOff, "accept a file whose last line lacks both its line end and some cells")
-	flags.BoolVar(&f.edition.TakeOver, "take-over", false, "as an administrator, replace the claims of the signing key that imported a source before")
+	flags.BoolVar(&f.editionOptions.TakeOver, "take-over", false, "as an administrator, replace the claims of the signing key that imported a source before")
 }
 
 // readConsents adds the consents that the flags give to the edition.
 func (f *importFlags) readConsents() {
 	for c, given := range f.consents {
 		if *given {
-			f.edition.Consents = append(f.edition.Consents, c)
+			f.editionOptions.Consents = append(f.editionOptions.Consents, c)
 		}
 	}
 }
@@ -134,7 +134,7 @@ func (f *importFlags) readConsents() {
 func (f *importFlags) resolveMapping(ctx context.Context, given *pflag.FlagSet) (mapping.Mapping, error) {
 	m := f.mapping
 	m.ObjectType, m.DefaultConfidence, m.DefaultClass = "text", !given.Changed("confidence"), !given.Changed("class")
-	if f.snapshot { // whose columns are texts only if nothing describes them
+	if f.isEdition { // whose columns are texts only if nothing describes them
 		m.ObjectType = ""
 	}
 	if f.mappingFile != "" {

@@ -25,7 +25,7 @@ import (
 )
 
 func LoadCommand(a *shell.App) *cobra.Command {
-	f := importFlags{batch: v1.MaxBatchClaims, workers: defaultWorkers, snapshot: true, inJob: true}
+	f := importFlags{batch: v1.MaxBatchClaims, workers: defaultWorkers, isEdition: true, inJob: true}
 	var dir string
 	var prune, rematch, allowCommands bool
 	var files []string
@@ -67,7 +67,7 @@ are columns.`,
   stemectl load wells.yaml --file survey=survey-june.csv
   stemectl load wells.yaml --data-dir wells-db --allow-commands`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			o := job.Options{Dir: dir, Files: map[string]string{}, Keyring: f.keyring, TempDir: f.tempDir(), Prune: prune, Rematch: rematch, TakeOver: f.edition.TakeOver,
+			o := job.Options{Dir: dir, Files: map[string]string{}, Keyring: f.keyring, TempDir: f.tempDir(), Prune: prune, Rematch: rematch, TakeOver: f.editionOptions.TakeOver,
 				Recall: !f.dryRun}
 			for _, argument := range files {
 				name, path, _ := strings.Cut(argument, "=")
@@ -77,7 +77,7 @@ are columns.`,
 				o.Files[name] = path
 			}
 			f.readConsents()
-			o.Renumbered = slices.Contains(f.edition.Consents, compare.AllowRemovals)
+			o.Renumbered = slices.Contains(f.editionOptions.Consents, compare.AllowRemovals)
 			return f.load(a, cmd, args[0], o, allowCommands)
 		},
 	}

@@ -18,8 +18,9 @@ import (
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
-// Basis is what one file is read against. It remembers its answers, and is not safe for concurrent use.
-type Basis struct {
+// ClusterLookup reads from the cluster what is needed to interpret one file. It caches its answers, and is not
+// safe for concurrent use.
+type ClusterLookup struct {
 	// Node may be nil, which stands for an empty cluster.
 	Node *client.Client
 	// Adopt says that names stand for their spellings in use.
@@ -33,7 +34,7 @@ type Basis struct {
 }
 
 // Description returns the description of a predicate as it will be once the job is loaded, or nil.
-func (b *Basis) Description(ctx context.Context, predicate string) (*assertion.Predicate, error) {
+func (b *ClusterLookup) Description(ctx context.Context, predicate string) (*assertion.Predicate, error) {
 	if d, known := b.described[predicate]; known {
 		return d, nil
 	}
@@ -45,7 +46,7 @@ func (b *Basis) Description(ctx context.Context, predicate string) (*assertion.P
 	return d, nil
 }
 
-func (b *Basis) keep(predicate string, d *assertion.Predicate) {
+func (b *ClusterLookup) keep(predicate string, d *assertion.Predicate) {
 	if b.described == nil {
 		b.described = map[string]*assertion.Predicate{}
 	}
@@ -54,7 +55,7 @@ func (b *Basis) keep(predicate string, d *assertion.Predicate) {
 
 // ReadDescriptions reads those of several predicates together, so that Description need not ask for each.
 // A node of version 0.4 refuses that, and Description then does ask for each.
-func (b *Basis) ReadDescriptions(ctx context.Context, predicates []string) error {
+func (b *ClusterLookup) ReadDescriptions(ctx context.Context, predicates []string) error {
 	unknown := slices.DeleteFunc(slices.Clone(predicates), func(name string) bool {
 		_, known := b.described[name]
 		return known || name == "" || len(name) > assertion.MaxNameBytes || b.ofJob(name) != nil
@@ -73,7 +74,7 @@ func (b *Basis) ReadDescriptions(ctx context.Context, predicates []string) error
 }
 
 // ofJob returns the job's description of a predicate, or nil.
-func (b *Basis) ofJob(predicate string) *assertion.Predicate {
+func (b *ClusterLookup) ofJob(predicate string) *assertion.Predicate {
 	for _, d := range b.Descriptions {
 		if !d.Removed && d.Has(predicate) {
 			return d
@@ -83,7 +84,7 @@ func (b *Basis) ofJob(predicate string) *assertion.Predicate {
 }
 
 // unlessReplaced returns a stored description, or nil if the job replaces or removes it.
-func (b *Basis) unlessReplaced(stored *assertion.Predicate) *assertion.Predicate {
+func (b *ClusterLookup) unlessReplaced(stored *assertion.Predicate) *assertion.Predicate {
 	if stored != nil && slices.ContainsFunc(b.Descriptions, func(d *assertion.Predicate) bool { return d.Name == stored.Name }) {
 		return nil
 	}
@@ -91,7 +92,7 @@ func (b *Basis) unlessReplaced(stored *assertion.Predicate) *assertion.Predicate
 }
 
 // Described returns a fingerprint of each description that has been asked for.
-func (b *Basis) Described() map[string]string {
+func (b *ClusterLookup) Described() map[string]string {
 	all := map[string]string{}
 	for predicate, d := range b.described {
 		all[predicate] = fingerprint(d)
@@ -100,7 +101,7 @@ func (b *Basis) Described() map[string]string {
 }
 
 // StillDescribes reports whether the predicates are described as they were when Described was called.
-func (b *Basis) StillDescribes(ctx context.Context, described map[string]string) (bool, error) {
+func (b *ClusterLookup) StillDescribes(ctx context.Context, described map[string]string) (bool, error) {
 	if err := b.ReadDescriptions(ctx, slices.Sorted(maps.Keys(described))); err != nil {
 		return false, err
 	}
@@ -117,7 +118,7 @@ func fingerprint(d *assertion.Predicate) string {
 	return string(raw)
 }
 
-func (b *Basis) describe(ctx context.Context, predicate string) (*assertion.Predicate, error) {
+func (b *ClusterLookup) describe(ctx context.Context, predicate string) (*assertion.Predicate, error) {
 	names := client.Names{Predicate: predicate}
 	if err := b.spell(ctx, &names); err != nil {
 		return nil, err
@@ -137,7 +138,7 @@ func (b *Basis) describe(ctx context.Context, predicate string) (*assertion.Pred
 
 // Describe tells a column what its predicate's description says. That decides its type if the type is
 // table.Auto, or if byDefault says that nobody chose it.
-func (b *Basis) Describe(ctx context.Context, c *table.Column, predicate string, byDefault bool) error {
+func (b *ClusterLookup) Describe(ctx context.Context, c *table.Column, predicate string, byDefault bool) error {
 	d, err := b.Description(ctx, predicate)
 	if d == nil || d.Type == "" {
 		return err
@@ -157,7 +158,7 @@ func (b *Basis) Describe(ctx context.Context, c *table.Column, predicate string,
 }
 
 // Values returns what the last edition of a source states on a question, newest first.
-func (b *Basis) Values(ctx context.Context, names client.Names) ([]table.Value, error) {
+func (b *ClusterLookup) Values(ctx context.Context, names client.Names) ([]table.Value, error) {
 	claims, err := b.claims(ctx, names)
 	if err = unlessRefused(err); err != nil {
 		return nil, fmt.Errorf("read the last edition of the source %s: %w", table.Quote(names.Source), err)
@@ -175,7 +176,7 @@ func (b *Basis) Values(ctx context.Context, names client.Names) ([]table.Value, 
 	return values, nil
 }
 
-func (b *Basis) claims(ctx context.Context, names client.Names) ([]v1.Assertion, error) {
+func (b *ClusterLookup) claims(ctx context.Context, names client.Names) ([]v1.Assertion, error) {
 	if b.Node == nil || names.Source == "" || names.Predicate == "" {
 		return nil, nil
 	}
@@ -202,7 +203,7 @@ func (b *Basis) claims(ctx context.Context, names client.Names) ([]v1.Assertion,
 }
 
 // signer returns the key of a source's last edition, or else of its last import, or nil.
-func (b *Basis) signer(ctx context.Context, source assertion.Hash) (*assertion.AgentID, error) {
+func (b *ClusterLookup) signer(ctx context.Context, source assertion.Hash) (*assertion.AgentID, error) {
 	signer, known := b.signers[source]
 	if known {
 		return signer, nil
@@ -228,7 +229,7 @@ func (b *Basis) signer(ctx context.Context, source assertion.Hash) (*assertion.A
 }
 
 // spell gives names the spellings under which an import stores them.
-func (b *Basis) spell(ctx context.Context, names *client.Names) error {
+func (b *ClusterLookup) spell(ctx context.Context, names *client.Names) error {
 	if _, isDOI := spelling.DOI(names.Source); b.Node == nil || !b.Adopt && !isDOI {
 		return nil
 	}

@@ -34,7 +34,7 @@ func TestTheJobsDescriptionsOutrankTheStoredOnes(t *testing.T) {
 	stored := []*assertion.Predicate{
 		{Name: "depth", Aliases: []string{"deep"}, Type: assertion.TypeText}, {Name: "zip", Type: assertion.TypeCode}, {Name: "gone", Type: assertion.TypeDate},
 	}
-	b := &Basis{
+	b := &ClusterLookup{
 		Descriptions: []*assertion.Predicate{{Name: "depth", Aliases: []string{"Tiefe"}, Type: assertion.TypeNumber}, {Name: "gone", Removed: true}},
 		Node: nodeWith(t, func(r *http.Request) any {
 			p := v1.Predicate{Name: r.FormValue("name")}
@@ -79,7 +79,7 @@ func TestADescribedTypeYieldsOnlyToAChosenOne(t *testing.T) {
 	} {
 		c.described.Name = "p"
 		column := table.Column{Type: c.given}
-		if err := (&Basis{Descriptions: []*assertion.Predicate{&c.described}}).Describe(t.Context(), &column, "p", c.byDefault); err != nil {
+		if err := (&ClusterLookup{Descriptions: []*assertion.Predicate{&c.described}}).Describe(t.Context(), &column, "p", c.byDefault); err != nil {
 			t.Fatal(err)
 		}
 		if got, err := column.Read(table.Cell{Text: c.cell, Kind: table.Untyped}); string(got.Type) != c.want || (err != nil) != (c.want == "") {
@@ -90,7 +90,7 @@ func TestADescribedTypeYieldsOnlyToAChosenOne(t *testing.T) {
 
 func TestValuesAreThoseOfTheLastEditionsSigner(t *testing.T) {
 	owner, guest, undone := assertion.AgentID{1}, assertion.AgentID{2}, assertion.AgentID{3}
-	b := &Basis{Node: nodeWith(t, func(r *http.Request) any {
+	b := &ClusterLookup{Node: nodeWith(t, func(r *http.Request) any {
 		switch {
 		case r.FormValue("subject") == "secret":
 			return http.StatusForbidden

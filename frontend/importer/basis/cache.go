@@ -11,7 +11,7 @@ import (
 )
 
 // Reading a file, keeping its source's settings and comparing it all ask for the source's imports and
-// claims. A Basis reads the first page of each once, which for a small source is everything.
+// claims. A ClusterLookup reads the first page of each once, which for a small source is everything.
 
 // sourceCache has what was read of one source. Each page is nil until it is needed.
 type sourceCache struct {
@@ -22,25 +22,25 @@ type sourceCache struct {
 
 // CacheReadsOf makes Imports and Query keep their answers about one source, until Forget is called.
 // Calling it again for the same source changes nothing.
-func (b *Basis) CacheReadsOf(source assertion.Hash) {
+func (b *ClusterLookup) CacheReadsOf(source assertion.Hash) {
 	if !b.caches(&source) {
 		b.cache = &sourceCache{source: source}
 	}
 }
 
 // Forget drops the cached imports and claims, so that the next reads see the cluster as it is then.
-func (b *Basis) Forget() {
+func (b *ClusterLookup) Forget() {
 	if b.cache != nil {
 		b.cache = &sourceCache{source: b.cache.source}
 	}
 }
 
-func (b *Basis) caches(source *assertion.Hash) bool {
+func (b *ClusterLookup) caches(source *assertion.Hash) bool {
 	return b.cache != nil && source != nil && *source == b.cache.source
 }
 
 // Imports is that of the Node. The caller must not change the answer.
-func (b *Basis) Imports(ctx context.Context, source *assertion.Hash, cursor string, limit int) (_ *v1.ImportsResponse, err error) {
+func (b *ClusterLookup) Imports(ctx context.Context, source *assertion.Hash, cursor string, limit int) (_ *v1.ImportsResponse, err error) {
 	if !b.caches(source) || cursor != "" || limit != ImportsPerPage {
 		return b.Node.Imports(ctx, source, cursor, limit)
 	}
@@ -51,7 +51,7 @@ func (b *Basis) Imports(ctx context.Context, source *assertion.Hash, cursor stri
 }
 
 // Query is that of the Node, except that it may return all claims of a small source, whatever the limit.
-func (b *Basis) Query(ctx context.Context, q client.Query) (*v1.QueryResponse, error) {
+func (b *ClusterLookup) Query(ctx context.Context, q client.Query) (*v1.QueryResponse, error) {
 	wholeSource := client.Query{Source: q.Source, Agent: q.Agent, IncludeRetracted: true, Limit: q.Limit}
 	if reflect.DeepEqual(q, wholeSource) {
 		claims, cached, err := b.cachedClaims(ctx, q.Source, q.Agent)
@@ -65,7 +65,7 @@ func (b *Basis) Query(ctx context.Context, q client.Query) (*v1.QueryResponse, e
 // cachedClaims returns a copy of all claims that an agent, or anybody if it is nil, has made on a source.
 // It reports false if the source is too large for that, or has claims of other keys. Only the node knows
 // whether those keys are predecessors of the agent.
-func (b *Basis) cachedClaims(ctx context.Context, source *assertion.Hash, agent *assertion.AgentID) (_ []v1.Assertion, cached bool, _ error) {
+func (b *ClusterLookup) cachedClaims(ctx context.Context, source *assertion.Hash, agent *assertion.AgentID) (_ []v1.Assertion, cached bool, _ error) {
 	if !b.caches(source) {
 		return nil, false, nil
 	}

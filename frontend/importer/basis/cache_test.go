@@ -51,7 +51,7 @@ func (s *smallSource) ServeHTTP(w http.ResponseWriter, r *http.Request) {
 	json.NewEncoder(w).Encode(answer)
 }
 
-func (s *smallSource) basis(t *testing.T) *basis.Basis {
+func (s *smallSource) basis(t *testing.T) *basis.ClusterLookup {
 	t.Helper()
 	server := httptest.NewServer(s)
 	t.Cleanup(server.Close)
@@ -59,7 +59,7 @@ func (s *smallSource) basis(t *testing.T) *basis.Basis {
 	if err != nil {
 		t.Fatal(err)
 	}
-	return &basis.Basis{Node: node}
+	return &basis.ClusterLookup{Node: node}
 }
 
 func TestASmallSourceIsReadOnce(t *testing.T) {

@@ -18,8 +18,8 @@ import (
 
 func TestADescriptionIsAskedForOnceAndComparedLater(t *testing.T) {
 	var requests atomic.Int32
-	basisWith := func(depth assertion.ValueType) *Basis {
-		return &Basis{Node: nodeWith(t, func(r *http.Request) any {
+	basisWith := func(depth assertion.ValueType) *ClusterLookup {
+		return &ClusterLookup{Node: nodeWith(t, func(r *http.Request) any {
 			requests.Add(1)
 			p := v1.Predicate{Name: r.FormValue("name")}
 			switch {
@@ -56,7 +56,7 @@ func TestOnlyARefusalIsTakenForAbsence(t *testing.T) {
 		http.StatusBadRequest: false, http.StatusForbidden: false, http.StatusNotFound: false, http.StatusGone: false, http.StatusUnauthorized: true,
 	} {
 		for _, adopt := range []bool{false, true} {
-			b := &Basis{Adopt: adopt, Node: nodeWith(t, func(*http.Request) any { return status })}
+			b := &ClusterLookup{Adopt: adopt, Node: nodeWith(t, func(*http.Request) any { return status })}
 			err := b.Describe(t.Context(), new(table.Column), "depth", true)
 			if (err != nil) != fails || fails && !strings.HasPrefix(err.Error(), `read the description of "depth": `) {
 				t.Errorf("%d: the description gives %v", status, err)
@@ -71,7 +71,7 @@ func TestOnlyARefusalIsTakenForAbsence(t *testing.T) {
 
 func TestNothingIsAskedWithoutANodeOrAName(t *testing.T) {
 	failing := nodeWith(t, func(*http.Request) any { return http.StatusUnauthorized })
-	for names, b := range map[client.Names]*Basis{
+	for names, b := range map[client.Names]*ClusterLookup{
 		{Subject: "well", Predicate: "depth", Source: "survey"}: {Adopt: true},
 		{Subject: "well", Predicate: "depth"}:                   {Node: failing},
 		{Subject: "well", Source: "survey"}:                     {Node: failing},
@@ -80,7 +80,7 @@ func TestNothingIsAskedWithoutANodeOrAName(t *testing.T) {
 			t.Errorf("%+v gives %v and %v", names, values, err)
 		}
 	}
-	if d, err := new(Basis).Description(t.Context(), "depth"); d != nil || err != nil {
+	if d, err := new(ClusterLookup).Description(t.Context(), "depth"); d != nil || err != nil {
 		t.Errorf("an empty cluster describes %+v (%v)", d, err)
 	}
 }
@@ -99,7 +99,7 @@ func TestWhatAColumnLearnsFromADescription(t *testing.T) {
 	} {
 		c.described.Name = "p"
 		column := table.Column{Type: c.given}
-		if err := (&Basis{Descriptions: []*assertion.Predicate{&c.described}}).Describe(t.Context(), &column, "p", c.byDefault); err != nil {
+		if err := (&ClusterLookup{Descriptions: []*assertion.Predicate{&c.described}}).Describe(t.Context(), &column, "p", c.byDefault); err != nil {
 			t.Fatal(err)
 		}
 		d := column.Described
@@ -115,7 +115,7 @@ func TestTheSignerIsThatOfTheLastEditionOrElseOfTheLastImport(t *testing.T) {
 		"": {0, 1}, "u": {0, 1}, "ee e": {1, 1}, "pp p": {1, 2}, "up": {2, 1}, "p pee e": {3, 2},
 	} {
 		var pages, queries, signer atomic.Int32
-		b := &Basis{Node: nodeWith(t, func(r *http.Request) any {
+		b := &ClusterLookup{Node: nodeWith(t, func(r *http.Request) any {
 			if r.URL.Path != "/v1/imports" {
 				first, _ := strconv.Atoi(r.FormValue("agent_id")[:2])
 				signer.Store(int32(first))
@@ -158,7 +158,7 @@ func TestValuesAreReadUnderTheSpellingsOfAnImport(t *testing.T) {
 		adopt        bool
 		source, want string
 	}{{false, "survey", "Well"}, {true, "survey", "adopted"}, {false, doi, "exact"}, {true, doi, "adopted"}} {
-		b := &Basis{Adopt: c.adopt, Node: nodeWith(t, func(r *http.Request) any {
+		b := &ClusterLookup{Adopt: c.adopt, Node: nodeWith(t, func(r *http.Request) any {
 			switch r.URL.Path {
 			case "/v1/spellings":
 				var asked v1.SpellingsRequest

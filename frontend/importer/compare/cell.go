@@ -108,11 +108,11 @@ func (c *cell) compare(rules valueRules, dated bool, date uint64) cellChange {
 		change.storedAs = map[int]assertion.Hash{}
 		if dated {
 			for date, part := range c.byDate() {
-				change.arrange(part, rules, date)
+				change.planChanges(part, rules, date)
 			}
 			slices.SortFunc(change.counting, func(a, b fileClaim) int { return a.Number - b.Number })
 		} else {
-			change.arrange(c, rules, date)
+			change.planChanges(c, rules, date)
 		}
 	}
 	change.after = change.counting
@@ -177,10 +177,10 @@ func contentsOf(claims []fileClaim) map[content]bool {
 	return contents
 }
 
-// arrange leaves the cluster with all claims of the file and no others, and with the last value as the
-// newest. The answer is then right whether the predicate has one value or many, whenever that is
-// described. Only a fact that changes keeps the values that the source gave before date.
-func (c *cellChange) arrange(of *cell, rules valueRules, date uint64) {
+// planChanges chooses which claims to store and withdraw, so that the cell ends up with the file's values and no
+// others, the last row being the newest. The answer is then right even if the predicate is later declared to have
+// one value or many. If the predicate is declared to change over time, values older than date are kept as history.
+func (c *cellChange) planChanges(of *cell, rules valueRules, date uint64) {
 	last := lastValue(of.file)
 	inFile, isLast := contentsOf(of.file), contentsOf(last)
 	stays := func(h storedClaim) bool {
@@ -208,7 +208,7 @@ func (c *cellChange) arrange(of *cell, rules valueRules, date uint64) {
 		case outranked && kept[index].timestamp < date: // so it is stored again, with the new date
 			maps.DeleteFunc(indexes, func(what content, _ int) bool { return isLast[what] })
 		case outranked && !rules.many: // the same claim cannot be stored twice, so the rows that would outrank it are left out
-			c.arrange(&cell{file: slices.DeleteFunc(slices.Clone(of.file), outranks), stored: of.stored}, rules, date)
+			c.planChanges(&cell{file: slices.DeleteFunc(slices.Clone(of.file), outranks), stored: of.stored}, rules, date)
 			return
 		}
 	}

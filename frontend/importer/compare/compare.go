@@ -266,7 +266,7 @@ func (c *comparer) compareCell(part *chunk, key cellKey, rules valueRules) {
 		report.First = false
 	}
 	if s.Latest != nil && both.lastLogIndex > s.Latest.LogIndex { // a claim was stored since, and belongs to no edition yet
-		s.Due = true
+		s.NeedsEdition = true
 	}
 	refused := c.refused.names(key) || c.refused.unknownLine > 0
 	allValuesCount := rules.many || c.result.KeepsDates
@@ -305,7 +305,7 @@ func (c *comparer) addClaims(s *source, key cellKey, change *cellChange) {
 		if !isStored {
 			c.result.toStore.Add(claim.Number)
 			c.result.NewClaims++
-			s.Due = true
+			s.NeedsEdition = true
 		}
 		memo.StatingSources[s.Name], memo.StatedPredicates[key.predicate] = true, true
 		if c.OnClaim == nil {
@@ -320,7 +320,7 @@ func (c *comparer) addClaims(s *source, key cellKey, change *cellChange) {
 	}
 	if len(change.withdraw) > 0 {
 		s.Withdraw = append(s.Withdraw, change.withdraw...)
-		s.Due = true
+		s.NeedsEdition = true
 	}
 }
 
@@ -354,21 +354,21 @@ func (c *comparer) decideEdition(s *source) {
 	c.checkRemovals(s)
 	// Even with the same values, a later file or another signer states them anew.
 	statesAnew := s.Latest == nil || !c.Plan.Dated() && c.Plan.Timestamp() > s.Latest.Timestamp || !s.signedLatest
-	s.Due = s.Due || s.cells > 0 && statesAnew
+	s.NeedsEdition = s.NeedsEdition || s.cells > 0 && statesAnew
 	s.Date, s.Position = c.result.Date, c.Position
 	if s.Latest != nil {
 		s.Position = cmp.Or(c.Position, s.Latest.Position)
 	}
 	// A source that has only moved or joined a job has stated nothing new, so it keeps its date.
 	switch {
-	case s.Due:
+	case s.NeedsEdition:
 		c.checkEnd()
 		c.checkDate(s)
 	case s.Latest != nil && s.Position != s.Latest.Position:
-		s.Due, s.Date = true, s.Latest.Timestamp
+		s.NeedsEdition, s.Date = true, s.Latest.Timestamp
 		report.Moved++
 	case c.joinsJob(s):
-		s.Due, s.Date = true, s.Latest.Timestamp
+		s.NeedsEdition, s.Date = true, s.Latest.Timestamp
 		report.Joined++
 	default:
 		return

@@ -254,7 +254,7 @@ func TestWhenUnchangedValuesGetANewEdition(t *testing.T) {
 			c.edition(rows("a,1", 100), at(2))
 			got := c.compare(rows("a,1", tc.date), tc.change)
 			expectCounts(t, got, tc.want)
-			if s := got.Sources[0]; s.Position != tc.position || got.Report.Date != tc.when || s.Due != (tc.when != 0) || got.NewClaims != 0 || got.MissingConsent != nil {
+			if s := got.Sources[0]; s.Position != tc.position || got.Report.Date != tc.when || s.NeedsEdition != (tc.when != 0) || got.NewClaims != 0 || got.MissingConsent != nil {
 				t.Errorf("got %+v", got)
 			}
 		})

@@ -46,8 +46,8 @@ type Source struct {
 	// TakenFrom is the prefix of the team that the source is taken over from, if that is another team.
 	TakenFrom string
 
-	// Due says that the source gets a new edition, with the given position in its job and the given date.
-	Due            bool
+	// NeedsEdition says that the source gets a new edition, with the given position in its job and the given date.
+	NeedsEdition   bool
 	Position, Date uint64
 	// Added, Changed and Removed count cells.
 	Added, Changed, Removed uint64

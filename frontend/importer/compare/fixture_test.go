@@ -175,7 +175,7 @@ func (c *cluster) apply(r Request, result *Comparison) (edited map[string]MemoSo
 	}
 	edited = map[string]MemoSource{}
 	for _, s := range result.Sources {
-		if s.Due {
+		if s.NeedsEdition {
 			c.claims = slices.DeleteFunc(c.claims, func(a v1.Assertion) bool { return slices.Contains(s.Withdraw, a.Hash) })
 			edited[s.Name] = MemoSource{Agent: by, Import: c.record(s.Hash, by, s.Date, s.Position).ID}
 		}

@@ -177,7 +177,7 @@ func (j *Job) planSources(ctx context.Context) error {
 			defer func() { <-slots }()
 			var err error
 			if s.Input, err = j.openSource(ctx, s); err == nil {
-				s.Input.Basis = &basis.Basis{Node: j.options.Node, Adopt: j.options.Adopt, Descriptions: j.predicates}
+				s.Input.Basis = &basis.ClusterLookup{Node: j.options.Node, Adopt: j.options.Adopt, Descriptions: j.predicates}
 				s.Plan, err = j.plan(ctx, s)
 			}
 			if err != nil {

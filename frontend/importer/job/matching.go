@@ -35,7 +35,7 @@ func (l *load) match(ctx context.Context) (stored []v1.Alias, err error) {
 	if o.Matching != nil {
 		defer o.Matching()()
 	}
-	if err := l.matching.Begin(ctx, rows.Options{Node: l.node, Transaction: l.transaction, Basis: &basis.Basis{Node: l.node, Adopt: o.Adopt, Descriptions: l.predicates},
+	if err := l.matching.Begin(ctx, rows.Options{Node: l.node, Transaction: l.transaction, Basis: &basis.ClusterLookup{Node: l.node, Adopt: o.Adopt, Descriptions: l.predicates},
 		TempDir: o.TempDir, TakeOver: o.TakeOver, Anew: o.Rematch, Renumbered: o.Renumbered}); err != nil {
 		return nil, err
 	}

@@ -77,7 +77,7 @@ func (j *Job) Predicate(ctx context.Context, name string) (_ *assertion.Predicat
 	if (&assertion.Predicate{Name: name, Values: assertion.ValuesOne}).Validate() != nil {
 		return nil, false, nil //nolint:nilerr // no predicate can have such a name, so it is unknown
 	}
-	d, err := (&basis.Basis{Node: j.options.Node, Descriptions: j.predicates}).Description(ctx, name)
+	d, err := (&basis.ClusterLookup{Node: j.options.Node, Descriptions: j.predicates}).Description(ctx, name)
 	if d != nil || err != nil {
 		return d, true, err
 	}

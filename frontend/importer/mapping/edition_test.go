@@ -17,7 +17,7 @@ import (
 
 // lastEdition is a node on which the source "survey" has these values for the subject a, by predicate.
 // It does not let anybody read the description of the predicate "secret".
-func lastEdition(t *testing.T, values map[string]assertion.ObjectValue) *basis.Basis {
+func lastEdition(t *testing.T, values map[string]assertion.ObjectValue) *basis.ClusterLookup {
 	t.Helper()
 	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		var answer any
@@ -43,14 +43,14 @@ func lastEdition(t *testing.T, values map[string]assertion.ObjectValue) *basis.B
 		t.Fatal(err)
 	}
 	t.Cleanup(func() { node.Close() })
-	return &basis.Basis{Node: node}
+	return &basis.ClusterLookup{Node: node}
 }
 
-func describing(name string, as assertion.ValueType) *basis.Basis {
-	return &basis.Basis{Descriptions: []*assertion.Predicate{{Name: name, Type: as}}}
+func describing(name string, as assertion.ValueType) *basis.ClusterLookup {
+	return &basis.ClusterLookup{Descriptions: []*assertion.Predicate{{Name: name, Type: as}}}
 }
 
-func openEdition(t *testing.T, m Mapping, content string, b *basis.Basis) *Plan {
+func openEdition(t *testing.T, m Mapping, content string, b *basis.ClusterLookup) *Plan {
 	t.Helper()
 	in := inputOf(t, content)
 	in.Basis = b
@@ -152,7 +152,7 @@ func TestAReadingStandsInForTheRowsWhileTheDescriptionsAreTheSame(t *testing.T) 
 
 func TestAReadingIsNotKeptIfATimeMayBeAcceptedLater(t *testing.T) {
 	for content, want := range map[string]bool{"s,v\na,2020\n": true, "s,v\na,2150\n": false} {
-		plan := openEdition(t, mappingWith(t, "timestamp_column: v"), content, new(basis.Basis))
+		plan := openEdition(t, mappingWith(t, "timestamp_column: v"), content, new(basis.ClusterLookup))
 		mappedRows(t, plan)
 		same(t, content, plan.Reading() != nil, want)
 	}
@@ -160,7 +160,7 @@ func TestAReadingIsNotKeptIfATimeMayBeAcceptedLater(t *testing.T) {
 
 func TestTheSecretOfAPlanCoversAllThatDecidesItsClaims(t *testing.T) {
 	secret := func(keys, content string, change func(*Plan)) [32]byte {
-		plan := openEdition(t, mappingWith(t, keys), content, new(basis.Basis))
+		plan := openEdition(t, mappingWith(t, keys), content, new(basis.ClusterLookup))
 		plan.Path = "/data/t.csv"
 		change(plan)
 		secret, err := plan.Secret()

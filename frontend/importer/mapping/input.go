@@ -22,7 +22,7 @@ type Input struct {
 	// Modified is zero for a stream.
 	Modified time.Time
 	// Basis, if set, has the input read as an edition: by the descriptions of its predicates, and as the last edition was.
-	Basis  *basis.Basis
+	Basis  *basis.ClusterLookup
 	opened io.Closer
 }
 

@@ -141,7 +141,7 @@ func TestAFileThatChangesNeverGivesMoreClaimsThanWerePlanned(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		in.Basis = new(basis.Basis)
+		in.Basis = new(basis.ClusterLookup)
 		edition, err := in.Open(t.Context(), mappingWith(t, ""), "")
 		if err != nil {
 			t.Fatal(err)

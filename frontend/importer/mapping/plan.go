@@ -49,7 +49,7 @@ type Plan struct {
 	// FileTime is the time that Input.Plan chose for the claims. It is zero if the mapping gives one.
 	FileTime FileTime `json:"-"`
 	// Basis is nil unless the file is read as an edition.
-	Basis *basis.Basis `json:"-"`
+	Basis *basis.ClusterLookup `json:"-"`
 
 	mapper *Mapper
 	file   *table.File

@@ -43,7 +43,7 @@ func TestAReadingInTheLocalZoneIsNotKept(t *testing.T) {
 		if err != nil {
 			t.Fatal(err)
 		}
-		plan.Basis = new(basis.Basis)
+		plan.Basis = new(basis.ClusterLookup)
 		if kept := plan.Reading(); (kept != nil) != want {
 			t.Errorf("%s: %v", zone, kept)
 		}

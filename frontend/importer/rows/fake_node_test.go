@@ -249,7 +249,7 @@ func (n *fakeNode) tryLoad(spec Spec, o Options, contents ...string) (*Report, e
 	}
 	o.Node = n.client
 	if o.Basis == nil {
-		o.Basis = &basis.Basis{Descriptions: n.predicates}
+		o.Basis = &basis.ClusterLookup{Descriptions: n.predicates}
 	}
 	o.Transaction = importer.Begin(n.client, nil)
 	o.Transaction.Owned = map[assertion.Hash]bool{}

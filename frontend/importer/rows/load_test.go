@@ -155,7 +155,7 @@ func TestValuesAreComparedUnderTheirMainNames(t *testing.T) {
 	n.load(spec, "id,name,country|1,Hamburg,Germany|2,Paris,France", "id,town,country|1,Hamburg,Deutschland|2,Paris,USA")
 	same(t, "aliases", n.rows(), "a:1 b:1, a:2, b:2")
 	n = newFakeNode(t)
-	_, err := n.tryLoad(byName(), Options{Basis: &basis.Basis{Adopt: true}}, "id,Name|1,Hamburg", "id,NAME|1,Hamburg")
+	_, err := n.tryLoad(byName(), Options{Basis: &basis.ClusterLookup{Adopt: true}}, "id,Name|1,Hamburg", "id,NAME|1,Hamburg")
 	same(t, "spellings", n.rows()+message(err), "a:1 b:1")
 	same(t, "a list", texts{"name": {"b", "a", "b"}}.of([]string{"name", "gone"}), []string{"a; b", ""})
 }
@@ -316,7 +316,7 @@ func TestOlderValuesOfAPredicateThatChangesAreHistory(t *testing.T) {
 		n.state("a", "a:1", predicate, assertion.Text("new"), nil)
 		n.state("a", "a:2", predicate+"2", assertion.Text("other"), nil)
 	}
-	m := Matching{options: Options{Node: n.client, Basis: &basis.Basis{Descriptions: []*assertion.Predicate{{Name: "name", Changes: true}, {Name: "tag"}}}}}
+	m := Matching{options: Options{Node: n.client, Basis: &basis.ClusterLookup{Descriptions: []*assertion.Predicate{{Name: "name", Changes: true}, {Name: "tag"}}}}}
 	stored, predicates, err := m.readStored(t.Context(), &source{name: "a"}, map[string]note{"a:1": {}})
 	same(t, "the values"+message(err), stored, map[string]texts{"a:1": {"name": {"new"}, "tag": {"new", "old"}}})
 	same(t, "the predicates", predicates, []string{"name", "tag"})

@@ -26,7 +26,7 @@ type Options struct {
 	Node *client.Client
 	// Transaction is the load, and Basis has its descriptions.
 	Transaction *importer.Transaction
-	Basis       *basis.Basis
+	Basis       *basis.ClusterLookup
 	TempDir     string
 	// TakeOver is as in compare.Options.
 	TakeOver bool

@@ -254,7 +254,7 @@ func overlappingLoads(s *site) {
 		s.load()
 		faster = s.keys()
 	}
-	if _, err := s.tryLoad(); !errors.Is(err, importer.ErrUnchanged) {
+	if _, err := s.tryLoad(); !errors.Is(err, importer.ErrAborted) {
 		s.Errorf("the slower load gives %v", err)
 	}
 	s.hasKeys(faster)

@@ -498,7 +498,7 @@ export interface paths {
         };
         /**
          * Who asked this node what
-         * @description Reads that named an agent in X-Agent-Id, newest first, and watches when they began. Each node keeps its own, a bounded number of them. With authentication on: the role auditor or admin.
+         * @description Reads that came with an API key or named an agent in X-Agent-Id, newest first. A watch is recorded when it begins. Each node keeps a limited number of its own records. With authentication on: the role auditor or admin.
          */
         get: operations["auditQueries"];
         put?: never;
