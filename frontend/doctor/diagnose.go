@@ -345,6 +345,8 @@ func (d *Diagnosis) members(views []*v1.Cluster, seen []Sighting) {
 			d.add("digest", m.Node, Fail, "nothing, unless it goes on: the node that differs from the cluster is rebuilt from the others, and its readiness says what it waits for: docs/runbooks/divergence.md", "its state differs from that of %s at the same log index", c.Node)
 		case m.Disk == "unavailable":
 			d.add("members", m.Node, Fail, "docs/runbooks/disk-hung.md", "its disk hangs or fails, and it takes part in nothing")
+		case m.Recovering && c.CommandFormat != nil && c.CommandFormat.Possible > c.CommandFormat.Current:
+			d.add("members", m.Node, Warn, "see its own readiness: an upgraded node may need `stemectl cluster raise-format`", "it serves no data, and the cluster still writes command format %d", c.CommandFormat.Current)
 		case m.Recovering:
 			d.add("members", m.Node, Warn, "nothing, unless it goes on: its own readiness says what it lacks", "it is recovering, and answers when it has caught up, which it does by itself")
 		case !Answers(m):

@@ -63,6 +63,10 @@ func TestDiagnose(t *testing.T) {
 		{"the newest format", func(s []Sighting) { s[0].Cluster.CommandFormat = &v1.CommandFormat{Current: 2, Possible: 2} }, "format", OK, "format 2", nil},
 		{"a removed node", func(s []Sighting) { s[1].Health.Status = "removed" }, "status", Fail, "removed", nil},
 		{"a recovering node", func(s []Sighting) { s[0].Cluster.Members[1].Recovering = true }, "members", Warn, "by itself", nil},
+		{"an upgraded node that waits for the format", func(s []Sighting) {
+			s[0].Cluster.Members[1].Recovering = true
+			s[0].Cluster.CommandFormat = &v1.CommandFormat{Current: 5, Possible: 6}
+		}, "members", Warn, "still writes command format 5", nil},
 		{"a node with another history", func(s []Sighting) { s[1].Health.Status = "diverged" }, "status", Fail, "diverged", nil},
 		{"data set aside", func(s []Sighting) { s[1].Metrics["stemedb_data_aside_folders"] = 1 }, "data set aside", Warn, "keeps what it had", nil},
 		{"not ready", func(s []Sighting) { s[1].Ready.Checks[0] = v1.Check{Name: "lag", Detail: "slow"} }, "ready", Fail, "lag: slow", nil},

@@ -129,6 +129,16 @@ func notAlive(m v1.Member) error {
 	return fmt.Errorf("the state of %s is %q: start it, or remove it from the cluster", m.Node, m.State)
 }
 
+// belowFloor says what to do about a member that serves no data while the command format is below the floor.
+func belowFloor(m v1.Member, format *v1.CommandFormat) error {
+	remedy := "run `stemectl cluster raise-format`"
+	if format.Possible != 0 && !floor.Serves(uint16(format.Possible)) {
+		remedy = "stop all nodes, upgrade them and start them again, because some are too old for a rolling upgrade"
+	}
+	return fmt.Errorf("%s serves no data, and the cluster still writes command format %d: an upgraded node needs format %d, so %s",
+		m.Node, format.Current, floor.Format, remedy)
+}
+
 // checkViews asks the leader only if every node knows one, because that request would wait for it.
 func checkViews(ctx context.Context, c *client.Client) (*v1.Autopilot, error) {
 	var views []*v1.Cluster
@@ -168,8 +178,7 @@ func checkMembers(view *v1.Cluster, health *v1.Autopilot) error {
 		case m.State != "alive":
 			return notAlive(m)
 		case m.Recovering && view.CommandFormat != nil && !floor.Serves(uint16(view.CommandFormat.Current)):
-			return fmt.Errorf("%s serves no data, and the cluster still writes command format %d: an upgraded node needs format %d, so run `stemectl cluster raise-format`",
-				m.Node, view.CommandFormat.Current, floor.Format)
+			return belowFloor(m, view.CommandFormat)
 		case doctor.Problem(m) != "":
 			return fmt.Errorf("%s %s", m.Node, doctor.Problem(m))
 		case m.Recovering || at < 0 || !health.Servers[at].Healthy:

@@ -11,6 +11,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/node/floor"
 )
 
 func TestWhatClusterWaitWaitsFor(t *testing.T) {
@@ -100,5 +101,20 @@ func TestClusterWaitNamesTheDeadMember(t *testing.T) {
 	if !strings.HasPrefix(said, `the state of db1 is "dead"`) || !strings.Contains(said, "no answer from "+c.Endpoints()[0]) ||
 		strings.Contains(said, "stemedb serve") || shell.ExitCode(err) != shell.ExitUnavailable {
 		t.Errorf("exit code %d: %s", shell.ExitCode(err), said)
+	}
+}
+
+func TestClusterWaitAdvisesToRaiseTheFormatOnlyWhereThatCanWork(t *testing.T) {
+	for possible, want := range map[int]string{
+		int(floor.Format):     "`stemectl cluster raise-format`",
+		int(floor.Format) - 1: "stop all nodes",
+	} {
+		view := &v1.Cluster{
+			CommandFormat: &v1.CommandFormat{Current: int(floor.Format) - 1, Possible: possible},
+			Members:       []v1.Member{{Node: "db2", State: "alive", Suffrage: "voter", Recovering: true}},
+		}
+		if err := checkMembers(view, &v1.Autopilot{}); err == nil || !strings.Contains(err.Error(), want) {
+			t.Errorf("where format %d is possible: %v, want it to say %q", possible, err, want)
+		}
 	}
 }
