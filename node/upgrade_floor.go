@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"sync"
+	"time"
 
 	"github.com/hashicorp/raft"
 
@@ -52,6 +53,7 @@ func (n *Node) watchOlderMembers() {
 			continue
 		}
 		n.askVersions(n.ctx)
+		n.floor.NoteLeader(n.knownLeader() != "", time.Now())
 		if err := n.oldDataErr(); err != nil && err.Error() != logged {
 			logged = err.Error()
 			n.log.Warn("this node answers only probes and requests about the cluster", "reason", err)
@@ -64,7 +66,11 @@ func (n *Node) askVersions(ctx context.Context) (absent []string) {
 	var mu sync.Mutex
 	var asking sync.WaitGroup
 	var answers []floor.Member
+	voters := 0
 	for _, server := range n.servers() {
+		if server.Suffrage == raft.Voter {
+			voters++
+		}
 		if string(server.ID) == n.member {
 			continue
 		}
@@ -82,13 +88,13 @@ func (n *Node) askVersions(ctx context.Context) (absent []string) {
 	}
 	asking.Wait()
 	if ctx.Err() == nil { // otherwise the members had no chance to answer
-		n.floor.NoteAnswers(answers)
+		n.floor.NoteAnswers(answers, voters)
 	}
 	return absent
 }
 
 // leadToFloor is the first job of a leader with old data: it raises the format as soon as it may. If an
-// older voter has come back since the election, it hands the leadership to that one instead. It reports
+// older voter answers, it hands the leadership to that one instead. It reports
 // whether the floor was reached before ctx, which is that of the term, ended.
 func (n *Node) leadToFloor(ctx context.Context) bool {
 	for !n.floor.Reached() {

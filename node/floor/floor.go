@@ -5,13 +5,18 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"sync"
 	"sync/atomic"
+	"time"
 
 	"github.com/stemedb/stemedb/internal/cluster"
 )
 
 // Format is the oldest command format that a node serves.
 const Format uint16 = 6
+
+// Patience is how long a node with old data leaves an election to the voters of an older version.
+const Patience = 10 * time.Second
 
 // Serves reports whether a node serves a state of the given command format.
 func Serves(format uint16) bool { return format >= Format }
@@ -37,9 +42,22 @@ type State interface {
 // Gate applies the floor to one node. It is safe for concurrent use.
 type Gate struct {
 	state State
-	// older are the members of an older version that answered last time, by name. It is nil
-	// until the members have been asked.
-	older atomic.Pointer[[]Member]
+	// last is nil until the members have been asked.
+	last atomic.Pointer[survey]
+
+	mu sync.Mutex
+	// leaderlessSince is since when an older voter has answered while nobody led, or zero.
+	leaderlessSince time.Time
+	// stalled says that this has lasted for Patience.
+	stalled bool
+}
+
+// survey is what the members answered when they were last asked.
+type survey struct {
+	// older are the members of an older version, sorted by name.
+	older []Member
+	// upgradedMajority says that this node and the upgraded voters that answered are a majority.
+	upgradedMajority bool
 }
 
 // New returns the Gate of a node that has not asked the other members yet.
@@ -57,16 +75,42 @@ func (g *Gate) HasOldData() bool {
 	return format != 0 && !Serves(format)
 }
 
-// NoteAnswers takes the members that have just answered, in place of those that answered before.
-func (g *Gate) NoteAnswers(members []Member) {
+// NoteAnswers takes the other members that have just answered, in place of those that answered before.
+// The cluster has the given number of voters, including this node and those that did not answer.
+func (g *Gate) NoteAnswers(members []Member, voters int) {
 	var older []Member
+	upgradedVoters := 1
 	for _, m := range members {
 		if m.Floor < Format {
 			older = append(older, m)
+		} else if m.Voter {
+			upgradedVoters++
 		}
 	}
 	slices.SortFunc(older, func(a, b Member) int { return strings.Compare(a.Name, b.Name) })
-	g.older.Store(&older)
+	g.last.Store(&survey{older: older, upgradedMajority: upgradedVoters > voters/2})
+}
+
+// NoteLeader takes whether this node knows a leader at the given time.
+func (g *Gate) NoteLeader(known bool, now time.Time) {
+	_, olderVoter := g.OlderVoter()
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	if known || !olderVoter {
+		g.leaderlessSince, g.stalled = time.Time{}, false
+		return
+	}
+	if g.leaderlessSince.IsZero() {
+		g.leaderlessSince = now
+	}
+	g.stalled = now.Sub(g.leaderlessSince) >= Patience
+}
+
+// electionStalled reports whether the older voters have had their time to elect one of them, and have not.
+func (g *Gate) electionStalled() bool {
+	g.mu.Lock()
+	defer g.mu.Unlock()
+	return g.stalled
 }
 
 // OlderVoter returns the name of a voter of an older version that answers, if there is one.
@@ -88,7 +132,7 @@ func (g *Gate) MayLead() error {
 	if _, asked := g.olderMembers(); !asked {
 		return errors.New("this node has data of an older command format, and has not asked the other members for their versions yet")
 	}
-	if name, found := g.OlderVoter(); found {
+	if name, found := g.OlderVoter(); found && !g.electionStalled() {
 		return fmt.Errorf("this node has data of an older command format, and leaves leading to %s, which runs an older version", name)
 	}
 	return nil
@@ -96,8 +140,8 @@ func (g *Gate) MayLead() error {
 
 // MayRaise reports whether a leader should now raise the format to the floor.
 func (g *Gate) MayRaise() bool {
-	older, asked := g.olderMembers()
-	return g.HasOldData() && asked && len(older) == 0
+	last := g.last.Load()
+	return g.HasOldData() && last != nil && len(last.older) == 0 && last.upgradedMajority
 }
 
 // Check returns nil if the node serves a state of the given format. Otherwise its error wraps
@@ -133,11 +177,11 @@ func (g *Gate) remedy() string {
 }
 
 func (g *Gate) olderMembers() (older []Member, asked bool) {
-	noted := g.older.Load()
-	if noted == nil {
+	last := g.last.Load()
+	if last == nil {
 		return nil, false
 	}
-	return *noted, true
+	return last.older, true
 }
 
 // tooOldError counts as cluster.ErrRecovering, so that clients try another node. It has a text of its

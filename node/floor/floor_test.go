@@ -4,6 +4,7 @@ import (
 	"errors"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stemedb/stemedb/internal/cluster"
 )
@@ -42,7 +43,7 @@ func TestWhatANodeMayDo(t *testing.T) {
 		"a founder":                     {state{format: 1, empty: true}, []Member{previous}, true, false, "no data to serve"},
 		"a founder on its own":          {state{format: 1, empty: true}, []Member{}, true, false, "no data to serve"},
 		"before it has asked":           {old, nil, false, false, "the leader raises the format"},
-		"nobody answers":                {old, []Member{}, true, true, "the leader raises the format"},
+		"the only member":               {old, []Member{}, true, true, "the leader raises the format"},
 		"no older version answers":      {old, []Member{current, newer}, true, true, "the leader raises the format"},
 		"a voter of the last version":   {old, []Member{current, previous}, false, false, "`stemectl cluster raise-format` while all members are up, or upgrade previous too"},
 		"a replica of the last version": {old, []Member{replica, current}, true, false, "upgrade replica too"},
@@ -52,7 +53,7 @@ func TestWhatANodeMayDo(t *testing.T) {
 		t.Run(name, func(t *testing.T) {
 			g := New(&c.state)
 			if c.answers != nil {
-				g.NoteAnswers(c.answers)
+				g.NoteAnswers(c.answers, 1+len(c.answers))
 			}
 			if err := g.MayLead(); (err == nil) != c.leads {
 				t.Errorf("MayLead() = %v, want it to lead: %t", err, c.leads)
@@ -74,19 +75,71 @@ func TestWhatANodeMayDo(t *testing.T) {
 func TestOnlyTheLatestAnswersCount(t *testing.T) {
 	s := &state{format: Format - 1}
 	g := New(s)
-	g.NoteAnswers([]Member{{Name: "n3", Understands: Format}, {Name: "n2", Voter: true, Understands: Format}})
+	g.NoteAnswers([]Member{{Name: "n3", Understands: Format}, {Name: "n2", Voter: true, Understands: Format}}, 3)
 	if name, found := g.OlderVoter(); name != "n2" || !found {
 		t.Errorf("the older voter is %q, want n2", name)
 	}
 	if err := g.Check(s.format); strings.Contains(err.Error(), "by itself") {
 		t.Errorf("a node that needs its operator says %q", err)
 	}
-	g.NoteAnswers(nil)
+	g.NoteAnswers([]Member{{Name: "n4", Voter: true, Understands: Format, Floor: Format}}, 3)
 	if err := g.MayLead(); err != nil || !g.MayRaise() {
 		t.Errorf("after the older members have stopped, MayLead() = %v and MayRaise() = %t", err, g.MayRaise())
 	}
 	s.format = Format
 	if g.Check(Format-1) == nil {
 		t.Error("a view from before the format was raised is served")
+	}
+}
+
+func TestOnlyAnUpgradedMajorityRaisesTheFormat(t *testing.T) {
+	voter := Member{Voter: true, Understands: Format, Floor: Format}
+	replica := Member{Understands: Format, Floor: Format}
+	for name, c := range map[string]struct {
+		answers []Member
+		voters  int
+		raises  bool
+	}{
+		"one of one":                 {nil, 1, true},
+		"one of three":               {nil, 3, false},
+		"one of three and a replica": {[]Member{replica}, 3, false},
+		"two of three":               {[]Member{voter}, 3, true},
+		"two of four":                {[]Member{voter}, 4, false},
+		"three of five":              {[]Member{voter, voter}, 5, true},
+	} {
+		g := New(&state{format: Format - 1})
+		g.NoteAnswers(c.answers, c.voters)
+		if got := g.MayRaise(); got != c.raises {
+			t.Errorf("%s: MayRaise() = %t, want %t", name, got, c.raises)
+		}
+	}
+}
+
+func TestANodeStandsWhenTheOlderVotersElectNobody(t *testing.T) {
+	g := New(&state{format: Format - 1})
+	older := []Member{{Name: "n2", Voter: true, Understands: Format}}
+	now := time.Unix(1, 0)
+	for _, step := range []struct {
+		what          string
+		after         time.Duration
+		answers       []Member
+		leader, leads bool
+	}{
+		{"nobody answers", 0, nil, false, true},
+		{"an older voter comes back much later", 2 * Patience, older, false, false},
+		{"it may still win", Patience - time.Second, older, false, false},
+		{"it has not won", time.Second, older, false, true},
+		{"there is a leader", time.Second, older, true, false},
+		{"the next election begins", 2 * Patience, older, false, false},
+	} {
+		now = now.Add(step.after)
+		g.NoteAnswers(step.answers, 3)
+		g.NoteLeader(step.leader, now)
+		if err := g.MayLead(); (err == nil) != step.leads {
+			t.Errorf("%s: MayLead() = %v, want it to lead: %t", step.what, err, step.leads)
+		}
+		if g.MayRaise() {
+			t.Errorf("%s: the format may be raised", step.what)
+		}
 	}
 }

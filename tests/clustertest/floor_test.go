@@ -204,6 +204,32 @@ func TestARollingUpgradeAsksForTheFormatToBeRaised(t *testing.T) {
 	c.MustHold(upgraded, client.Consistency{}, hashes)
 }
 
+// The only older voter that runs lacks entries which the upgraded one has, so it cannot win an election.
+func TestAnUpgradedNodeBringsAnOlderVoterUpToDateAndLetsItLead(t *testing.T) {
+	suite.System(t, suite.OldReleases)
+	t.Parallel()
+	c, v04, current := startUnraised(t)
+	behind := c.Followers()[0]
+	upgraded := c.Leader()
+	c.Kill(behind)
+	hashes := c.Write(0, 5)
+	for _, n := range others(c, behind) {
+		c.Kill(n)
+	}
+
+	c.startWith(v04, behind)
+	c.WaitFor("the older voter answers", func() bool { return c.Status(behind) != nil })
+	c.startWith(current, upgraded)
+	c.WaitFor("the older voter leads", func() bool {
+		status := c.Status(behind)
+		return status != nil && status.Leader == behind.Name
+	})
+	c.MustHold(behind, client.Consistency{}, hashes)
+	if format := c.MustStatus(behind).CommandFormat.Current; format != versions.V03.CommandFormat {
+		t.Errorf("the command format was raised to %d", format)
+	}
+}
+
 // A non-voter of an older version does not keep the others from leading, but from raising the format.
 func TestAnOlderNonVoterHoldsTheFormatBack(t *testing.T) {
 	suite.System(t, suite.OldReleases)
