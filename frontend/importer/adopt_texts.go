@@ -26,7 +26,7 @@ func (a *adopter) storedAsTexts(ctx context.Context, samples []mapping.Sample) (
 	for i := range samples {
 		names[i] = new(samples[i].Names)
 	}
-	if o.Speller != nil && len(names) > 0 {
+	if o.Speller != nil {
 		if _, err := o.Speller.AdoptSpellings(ctx, client.Spelling{Exact: !o.Adopt}, names...); err != nil {
 			return false, err
 		}

@@ -96,11 +96,11 @@ func (u *user) expectWarnings(want ...string) {
 	}
 }
 
-// numbered returns some rows that all have one value.
-func numbered(n int, value string) string {
+// numbered returns some rows that all have the value x.
+func numbered(n int) string {
 	var rows strings.Builder
 	for i := range n {
-		fmt.Fprintf(&rows, "s%d,%s ", i, value)
+		fmt.Fprintf(&rows, "s%d,x ", i)
 	}
 	return rows.String()
 }

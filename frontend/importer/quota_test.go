@@ -18,35 +18,35 @@ func TestAnImportThatAQuotaWouldStopSendsNothing(t *testing.T) {
 	for name, u := range map[string]*user{"an edition": newUser(t), "a plain import": newPlainUser(t)} {
 		u.options.BatchSize = 100
 		u.hasQuotaFor(smallEdition)
-		_, err := u.try(numbered(smallEdition+1, "x"))
+		_, err := u.try(numbered(smallEdition + 1))
 		u.expectError(err, ErrQuota, "21 claims")
 		u.expectWrites()
 		if errors.Is(err, ErrAborted) {
 			t.Errorf("%s: %v", name, err)
 		}
 		u.options.IgnoreQuota = true
-		u.run(numbered(smallEdition+1, "x"))
+		u.run(numbered(smallEdition + 1))
 		u.expectWarnings("a quota will stop the import")
 	}
 }
 
 func TestOnlyTheClaimsThatAreSentNeedQuota(t *testing.T) {
 	u := newUser(t)
-	u.run(numbered(5, "x"))
+	u.run(numbered(5))
 	u.hasQuotaFor(1)
-	must(Preview(t.Context(), u.plan(numbered(6, "x")), u.keyring, u.options))
-	_, err := Preview(t.Context(), u.plan(numbered(7, "x")), u.keyring, u.options)
+	must(Preview(t.Context(), u.plan(numbered(6)), u.keyring, u.options))
+	_, err := Preview(t.Context(), u.plan(numbered(7)), u.keyring, u.options)
 	u.expectError(err, ErrQuota, "2 claims")
-	must(Preview(t.Context(), u.plan(numbered(4, "x")), u.keyring, u.options))
+	must(Preview(t.Context(), u.plan(numbered(4)), u.keyring, u.options))
 	if slices.Contains(u.reads, "admission/status") {
 		t.Errorf("without new claims the reads are %v", u.reads)
 	}
 
 	u = newPlainUser(t)
 	u.options.StatePath = filepath.Join(t.TempDir(), "state")
-	u.run(numbered(3, "x"))
+	u.run(numbered(3))
 	u.hasQuotaFor(1)
-	_, err = u.try(numbered(5, "x"))
+	_, err = u.try(numbered(5))
 	u.expectError(err, ErrQuota, "2 claims")
 }
 
@@ -61,7 +61,7 @@ func TestASmallEditionReadsTheQuotasOnlyAfterARefusal(t *testing.T) {
 			u := newUser(t)
 			refuse(u)
 			u.hasQuotaFor(smallEdition - 1)
-			_, err := u.try(numbered(smallEdition, "x"))
+			_, err := u.try(numbered(smallEdition))
 			u.expectError(err, ErrQuota, "20 claims")
 			if len(u.writes) != 2 || u.writes[1] != "discard" || len(u.refusals) > 0 {
 				t.Errorf("the writes are %q, and the refusals %q", u.writes, u.refusals)
@@ -69,7 +69,7 @@ func TestASmallEditionReadsTheQuotasOnlyAfterARefusal(t *testing.T) {
 
 			// If the quotas do not explain the refusal, it is reported as it is.
 			u.quota = nil
-			_, err = u.try(numbered(smallEdition, "x"))
+			_, err = u.try(numbered(smallEdition))
 			u.expectError(err, ErrAborted, "")
 			if first := slices.Index(u.reads, "admission/status"); first != len(u.reads)-1 {
 				t.Errorf("the quotas are not read once: %v", u.reads)
@@ -93,9 +93,9 @@ func TestABudgetAddsUpSeveralEditions(t *testing.T) {
 		}
 	}
 	// A run checks the quotas itself.
-	_, edition := u.try(numbered(smallEdition+1, "x"))
+	_, edition := u.try(numbered(smallEdition + 1))
 	u.options.Edition = nil
-	_, plain := u.try(numbered(4, "x"))
+	_, plain := u.try(numbered(4))
 	if !errors.Is(edition, ErrQuota) || !errors.Is(plain, ErrQuota) {
 		t.Errorf("got %v and %v", edition, plain)
 	}

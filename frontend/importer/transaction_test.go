@@ -201,10 +201,12 @@ func TestWithdrawEmptiesASource(t *testing.T) {
 	u.mapping.Source = "guide"
 	u.run("z,9")
 	u.mapping.Source = "atlas"
+	u.run("a,1")
+	older := len(u.steps) - 1
 	u.run("a,1 b,2")
 	kept, future := len(u.steps)-1, uint64(1)<<33
 	undone := u.run("a,1 b,2 c,3")
-	u.steps[kept].Timestamp, u.steps[len(u.steps)-1].Timestamp = future, future+1
+	u.steps[older].Timestamp, u.steps[kept].Timestamp, u.steps[len(u.steps)-1].Timestamp = future+1, future, future+1
 	must(Undo(t.Context(), u.client, *undone.Import, u.keyring, false))
 	source := v1.ImportSource{SourceHash: client.SourceHash("atlas"), Name: "atlas", AgentID: u.agent()}
 

@@ -67,6 +67,7 @@ func TestTheTableOfRoutes(t *testing.T) {
 	role := map[auth.Access]string{
 		auth.Probe: "none", auth.Docs: "read-only", auth.Metrics: "read-only", auth.Read: "read-only", auth.Write: "write", auth.Admin: "admin",
 		auth.Review: "reviewer", auth.Describe: "reviewer", auth.Audit: "auditor", auth.Backup: "backup", auth.Status: "any",
+		auth.Publish: "write or reviewer",
 	}
 	listed := map[string]string{}
 	for line := range strings.Lines(read(t, "docs/reference/http-api.md")) {

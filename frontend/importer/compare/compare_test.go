@@ -1,7 +1,6 @@
 package compare
 
 import (
-	"context"
 	"errors"
 	"fmt"
 	"maps"
@@ -71,7 +70,7 @@ func TestApplyingAComparisonGivesTheSecondFile(t *testing.T) {
 
 		// What the second file says does not go through Compare.
 		alone := described()
-		err := alone.request(second).Plan.Each(context.Background(), func(row mapping.MappedRow) error {
+		err := alone.request(second).Plan.Each(t.Context(), func(row mapping.MappedRow) error {
 			for _, u := range row.Claims {
 				alone.store(*u.Claim, ownKey)
 			}
