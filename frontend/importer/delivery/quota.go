@@ -70,13 +70,9 @@ func CheckQuota(ctx context.Context, to any, startAnyway bool, warn func(string)
 	if !ok {
 		return nil
 	}
-	stranger, err := client.GenerateKey()
+	newcomer, err := newcomerStatus(ctx, node)
 	if err != nil {
 		return err
-	}
-	newcomer, err := node.AdmissionStatus(ctx, assertion.AgentOf(stranger))
-	if err != nil {
-		return fmt.Errorf("read the quotas: %w", err)
 	}
 	if newcomer.Sender == nil { // no quota applies
 		return nil
@@ -107,6 +103,30 @@ func CheckQuota(ctx context.Context, to any, startAnyway bool, warn func(string)
 		warn("a quota may stop the import: " + f.advice())
 	}
 	return nil
+}
+
+// QuotasMayApply reports whether a quota may refuse the claims that are sent to a node. It is also
+// true if the node does not answer the question.
+func QuotasMayApply(ctx context.Context, to any) bool {
+	node, ok := to.(Metered)
+	if !ok {
+		return false
+	}
+	newcomer, err := newcomerStatus(ctx, node)
+	return err != nil || newcomer.Sender != nil
+}
+
+// newcomerStatus reads the limits of an agent that has never stored a claim.
+func newcomerStatus(ctx context.Context, node Metered) (*v1.AdmissionStatus, error) {
+	stranger, err := client.GenerateKey()
+	if err != nil {
+		return nil, err
+	}
+	status, err := node.AdmissionStatus(ctx, assertion.AgentOf(stranger))
+	if err != nil {
+		return nil, fmt.Errorf("read the quotas: %w", err)
+	}
+	return status, nil
 }
 
 // forecast works out who pays for the claims of an import. An agent pays for its new claims, and

@@ -100,6 +100,22 @@ func TestABatchIsSentEarlyOnlyIfTheNodeCanKeepTheOrder(t *testing.T) {
 	}
 }
 
+// limitedNode is a waitingNode that reports a quota for the sender.
+type limitedNode struct{ waitingNode }
+
+func (n *limitedNode) AdmissionStatus(context.Context, assertion.AgentID) (*v1.AdmissionStatus, error) {
+	return &v1.AdmissionStatus{Sender: new(v1.SenderQuota), Quota: new(v1.Quota)}, nil
+}
+
+func TestNoClaimOvertakesOneThatAQuotaHasRefused(t *testing.T) {
+	file := logOf(claim("a"), claim("b"), claim("c"), claimBy("ben", "d"), claim("e"), claimBy("ben", "f")).export(t, export.Selection{})
+	to := &limitedNode{waitingNode: waitingNode{script: script{replies: replies{"claim c": v1.CodeQuotaExceeded}}, created: map[string]chan struct{}{}}}
+	outcome := outcomeOf(t, file, to, SignedOptions{BatchSize: 2, Workers: 2, IgnoreQuota: true})
+	if requests := strings.Join(to.requests, ", "); outcome != "4 created, 2 refused, line 4, line 6" || requests != "claims a b, claims c d+ben, claims f+ben" {
+		t.Errorf("%s, after %s", outcome, requests)
+	}
+}
+
 // meteredNode is a script that notes the headers of a batch, and may have no quota left.
 type meteredNode struct {
 	script

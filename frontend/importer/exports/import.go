@@ -130,8 +130,10 @@ func prepare(ctx context.Context, file *contents, to Cluster, o SignedOptions) (
 			return nil, err
 		}
 	}
+	// Once a quota has refused a claim, its signer's later claims must not be sent. An early batch would be under way by then.
+	overlaps := o.Workers > 1 && !delivery.QuotasMayApply(ctx, to)
 	r := &run{
-		contents: file, options: o, to: to, state: state, claims: newClaimQueue(to, o.Workers > 1), sentEarly: map[int]bool{},
+		contents: file, options: o, to: to, state: state, claims: newClaimQueue(to, overlaps), sentEarly: map[int]bool{},
 		summary: SignedSummary{Records: file.trailer.Lines - 1, Digest: file.trailer.Digest},
 	}
 	r.restorer = restoring.NewSender(decisionSender{to}, r.countDecisions)
