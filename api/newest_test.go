@@ -73,7 +73,10 @@ func TestRecencyBehindHiddenClaims(t *testing.T) {
 			f := newFixture(t)
 			s := &nearsighted{store: f.store}
 			f.server.Attach("n1", s)
-			f.put(made(1, 1, now-500), made(9, 5, now-900))
+			f.put(made(1, 1, now-500))
+			for i := range byte(32) { // so that the question has sums
+				f.put(made(9, 5+i, now-900))
+			}
 			for i := range 7 {
 				tc.hide(f, i)
 			}

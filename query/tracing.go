@@ -44,3 +44,12 @@ func (v tracedView) Claims(f assertion.Filter, most, scan int) ([]*assertion.Cla
 	fault.EndSpan(span, err)
 	return claims, scanned, truncated, err
 }
+
+// Newest implements View.
+func (v tracedView) Newest(subject, predicate string, most, scan int) ([]*assertion.Claim, bool, error) {
+	_, span := tracing.Start(v.ctx, v.tracer, "index scan")
+	claims, truncated, err := v.View.Newest(subject, predicate, most, scan)
+	span.SetAttributes(attribute.Int("stemedb.claims", len(claims)))
+	fault.EndSpan(span, err)
+	return claims, truncated, err
+}

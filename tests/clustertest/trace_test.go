@@ -164,7 +164,7 @@ F: GET /v1/skeptic
       F: read index round
         L: serve read index
   F: resolve
-    F: index tally
+    F: index scan
 `))
 
 	ctx, root = begin(t)
