@@ -20,6 +20,7 @@ type Story struct {
 func NewStory(t testing.TB, examples ...kindtest.Example) Story {
 	t.Helper()
 	s := Story{NewServed(t, kindtest.Start), t}
+	s.Entries++ // the first entry of a cluster's log raises the format
 	for _, e := range examples {
 		s.Tell(e.Entry)
 	}
