@@ -11,6 +11,7 @@ import (
 	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/tests/testkit/costs"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // way is how a request is sent. Each request is sent in every way that its route allows.
@@ -207,6 +208,7 @@ func TestEveryReadRouteHasASmallRequestOrADeclaration(t *testing.T) {
 
 // A small request does a small amount of work, however large the database is.
 func TestCostOfSmallReadsDoesNotGrow(t *testing.T) {
+	suite.System(t, suite.Slow)
 	if costs.Race {
 		t.Skip("the race detector allocates too, and makes the large database take long")
 	}

@@ -19,6 +19,7 @@ import (
 	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 const documentURL = "openapi.json"
@@ -582,6 +583,7 @@ func membersErr(err error) func(*fixture) {
 // Every registered route is documented and nothing else is; every real answer,
 // good or bad, is one that the document allows.
 func TestEveryRouteKeepsItsDocument(t *testing.T) {
+	suite.System(t, suite.Slow)
 	walk := calls(t)
 	routes := newFixture(t).server.Routes()
 	c, documented := newContract(t, newFixture(t)), 0

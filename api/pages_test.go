@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
@@ -57,6 +58,7 @@ func largeLists(f *fixture) {
 
 // Every list of large entries comes in bounded pages, whose cursors lead to each entry once.
 func TestPagesAreBoundedByBytes(t *testing.T) {
+	suite.System(t, suite.Slow)
 	f := newFixture(t)
 	largeLists(f)
 	searchable(f)

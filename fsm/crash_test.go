@@ -10,6 +10,8 @@ import (
 	"github.com/cockroachdb/pebble/v2/vfs"
 	"github.com/cockroachdb/pebble/v2/vfs/errorfs"
 	"github.com/hashicorp/raft"
+
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // crashPoints counts the changing operations of a file system and keeps what a
@@ -243,6 +245,7 @@ func TestP0CrashRecoveryNeedsSync(t *testing.T) {
 // place of the database: afterwards there is the old state or the new one, and
 // with the new one raft's snapshot too.
 func TestP0CrashRecoveryWithinInstall(t *testing.T) {
+	suite.System(t, suite.Slow)
 	logs := testLog(t, 30)
 	want := outlines(t, logs)
 	leader := mustOpen(t, "leader", small(vfs.NewMem()))

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/wait"
 )
 
@@ -123,6 +124,7 @@ func costsOfEntries(t *testing.T, n int) map[assertion.Kind]entryCost {
 // No entry of the log costs more because the index holds more. The allowance for reads is that for
 // the deeper indexes of larger tables.
 func TestCostOfAnEntryDoesNotGrow(t *testing.T) {
+	suite.System(t, suite.Slow)
 	small, large := costsOfEntries(t, 400), costsOfEntries(t, 4000)
 	for kind := assertion.Kind(0); kind == 0 || kind.String()[0] != 'K'; kind++ {
 		few, tried := small[kind]

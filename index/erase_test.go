@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 const person = "Zelda Quimby"
@@ -228,6 +229,7 @@ func TestAnErasureLeavesNothingAndChangesNothingElse(t *testing.T) {
 // One batch follows only some of the claims that are derived from an erased one. Before SliceFormat
 // the erasure must follow them all, because a node may go back to a version that cannot do the rest.
 func TestErasingAClaimThatManyRepeat(t *testing.T) {
+	suite.System(t, suite.Slow)
 	const copies = 3*maxCopiesPerUpdate + 5
 	original := claimOf(0, 1)
 	nth := func(i int) *assertion.Assertion {

@@ -19,6 +19,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/raftlog"
 	"github.com/stemedb/stemedb/tests/testkit/logtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // longLog makes a log of 300 entries, some of them large, in appends of up to seven, with
@@ -93,6 +94,7 @@ func testConfig(t *testing.T, kind string, segment int) Config {
 // Whatever the disk does to a file of a stopped log, the node never goes on with another
 // entry or vote than was written, and never takes a log that was cut for a short one.
 func TestADamagedLogIsNeverAShortOne(t *testing.T) {
+	suite.System(t, suite.Slow)
 	logtest.EachKind(t, func(t *testing.T, kind string) {
 		cfg := testConfig(t, kind, 64<<10)
 		r := rand.New(rand.NewPCG(3, 4))
@@ -341,6 +343,7 @@ func flipAfter(text string, bytesOn int) func([]byte) []byte {
 // A node whose disk has damaged its log while it was down comes back with everything: as
 // the member that it was, or as another one if nothing of the log can be read.
 func TestANodeWithADamagedLogComesBack(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	logtest.EachKind(t, func(t *testing.T, kind string) {
 		c := startCluster(t, 3, func(_ int, cfg *Config) { cfg.LogStore, cfg.logSegmentBytes = kind, logtest.SmallSegment })

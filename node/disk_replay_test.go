@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/raftlog"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // crashed halts all nodes of a cluster and leaves the state of the first as a kill does:
@@ -117,6 +118,7 @@ func TestAKilledNodeKeepsWhatItServedBeforeItIsApplied(t *testing.T) {
 }
 
 func TestANodeThatCannotKnowWhatItServedWaitsForALeader(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c, hashes := crashed(t)
 	if err := os.Remove(filepath.Join(c.configs[0].DataDir, "committed")); err != nil {

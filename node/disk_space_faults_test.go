@@ -188,9 +188,10 @@ func TestALeaderWithLittleSpaceHandsOver(t *testing.T) {
 	if _, err := leader.promote(t.Context(), MemberRequest{NodeID: low.id}); err != nil {
 		t.Errorf("a promotion of what is a voter: %v", err)
 	}
-	if _, err := leader.ChangeMembers(t.Context(), MemberRequest{Action: "demote", NodeID: low.id}); err != nil {
-		t.Fatal(err)
-	}
+	waitFor(t, func() bool { // a new leader refuses until it has heard from the third node
+		_, err := leader.ChangeMembers(t.Context(), MemberRequest{Action: "demote", NodeID: low.id})
+		return err == nil
+	})
 	if _, err := leader.ChangeMembers(t.Context(), MemberRequest{Action: "promote", NodeID: low.id}); !errors.Is(err, cluster.ErrMembership) || !strings.Contains(err.Error(), "the disk of "+low.id+" is low") {
 		t.Errorf("a promotion of a node with little space: %v, want ErrMembership", err)
 	}

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/identity"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // changeFiles changes the contents of files and keeps what else they are: snapshots
@@ -53,6 +54,7 @@ func half(content []byte) []byte { return content[:len(content)/2] }
 // A member whose state alone is damaged keeps its vote, wherever the state comes from:
 // the others elect a leader that needs it.
 func TestADamagedStateDoesNotCostTheVote(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	for name, damage := range map[string]func(t *testing.T, state string){
 		"the state": func(t *testing.T, state string) {

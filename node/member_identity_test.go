@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/node/identity"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/transport"
 )
 
@@ -97,6 +98,7 @@ func TestANodeThatLostItsDiskComesBackByItself(t *testing.T) {
 // One node is away, another loses its disk, the third, which alone has what was
 // acknowledged meanwhile, goes away as well: the two that are there must not go on.
 func TestANodeThatLostItsDiskDoesNotElect(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	c := startCluster(t, 3, nil)
 	keeper := c.number(c.leader())
@@ -115,6 +117,7 @@ func TestANodeThatLostItsDiskDoesNotElect(t *testing.T) {
 }
 
 func TestAnOlderCopyOfADiskDoesNotElect(t *testing.T) {
+	suite.System(t, suite.Slow)
 	t.Parallel()
 	t.Run("that starts first", func(t *testing.T) { // and has spoken with nobody when it is asked for its vote
 		olderCopyDoesNotElect(t, func(c *testCluster, older, away int) {
@@ -292,6 +295,7 @@ func TestAMemberThatWasRemovedIsNotPromoted(t *testing.T) {
 // The leader writes the newcomer into its log, sends it that, and dies before a
 // majority has it: the next leader knows nothing of it.
 func TestANewcomerWhoseLeaderDiesWhileItJoinsAsksAgain(t *testing.T) {
+	suite.System(t, suite.Slow)
 	const steadfast = 6 * time.Second // for which a leader goes on without its followers
 	tweak := func(_ int, cfg *Config) {
 		cfg.HeartbeatTimeout, cfg.ElectionTimeout, cfg.LeaderLease = steadfast, steadfast, steadfast

@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // wayWatcher notes which ways of counting a read takes.
@@ -175,6 +176,7 @@ func (c *crowd) change(strongest assertion.Hash) assertion.Entry {
 // counting changes: an inline list holds 32 claims, 200 are weighed to name their sources, an answer looks at 200
 // earlier values, version 0.3 inspected 256 claims, and 1,000 are read for the values that were replaced.
 func TestEveryWayOfCountingGivesTheSameAnswer(t *testing.T) {
+	suite.System(t, suite.Slow)
 	taken := map[string]bool{}
 	for i, trait := range []string{"plain", "corrections", "a list", "a copy", "periods", "readings", "co-signers", "editions",
 		"revocations", "retracted sources", "a decision", "many values", "a rule",

@@ -21,6 +21,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/restoring"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 func TestARestoreKeepsTheChallengesOfDecisions(t *testing.T) {
@@ -237,6 +238,7 @@ func TestRandomHistoriesSurviveBothWaysOfCopying(t *testing.T) {
 }
 
 func TestAHistoryOf5000DecisionsSurvivesBothWaysOfCopying(t *testing.T) {
+	suite.System(t, suite.Slow)
 	const decisions, inOneEntry = 5000, 25 // as if many reviewers had worked at once, which saves the test's time
 	question := assertion.Question{Subject: "kiln", Predicate: "heat"}
 	origin := startGuardedNode(t)

@@ -10,9 +10,11 @@ import (
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 func TestFindCoversMoreCandidatesThanItCollects(t *testing.T) {
+	suite.System(t, suite.Slow)
 	f := querytest.New(t)
 	f.Lakes(20_100)
 	f.Write(&assertion.Alias{Name: "lake:1", Canonical: "lake:2"},

@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/query/table"
 	"github.com/stemedb/stemedb/tests/testkit/claimtest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 type desk struct {
@@ -360,6 +361,7 @@ func TestLensesAreNotJudgedOnWhatTheyHaveLearnt(t *testing.T) {
 
 // Ties are the hardest case, because every decision is a win for some source.
 func TestRandomDecisionsSeldomOfferARule(t *testing.T) {
+	suite.System(t, suite.Slow)
 	const runs, decisions = 40, 22
 	for _, sources := range []int{1, 10} { // on each side of a tie
 		d, random, offers := newDesk(t), rand.New(rand.NewPCG(1, 0)), 0

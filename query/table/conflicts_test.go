@@ -18,6 +18,7 @@ import (
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/table"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // disputes pages through the conflicts, and returns them as "subject predicate".
@@ -95,6 +96,7 @@ func TestConflictsFindASourceAmongManyClaims(t *testing.T) {
 // After every few random changes, the list that has followed them is the one that a new Engine
 // builds, and it has exactly the questions whose answers are disputed.
 func TestConflictsFollowTheLog(t *testing.T) {
+	suite.System(t, suite.Slow)
 	flats, predicates := []string{"a", "b", "c"}, []string{"rent", "price"}
 	for seed := range uint64(40) {
 		f, random := newFixture(t), rand.New(rand.NewPCG(seed, 1))

@@ -31,6 +31,7 @@ func TestALeanClientHidesNoFailure(t *testing.T) {
 		case "/hung":
 			giveUp()
 			<-r.Context().Done()
+			panic(http.ErrAbortHandler) // or an empty answer could still reach the client
 		default:
 			fmt.Fprint(w, strings.Repeat("long ", 10_000))
 		}
