@@ -3976,7 +3976,7 @@ export interface components {
         ImportStepsRequest: {
             /** @description Lets the steps take over the source of another signing key, or undo its import. It needs an admin key, unless authentication is off. */
             as_admin?: boolean;
-            /** @description Are applied in their order. In a stage, an edition may name steps that come before it in the same request. */
+            /** @description Applied in their order. In a stage, an edition may name steps that come before it in the same request. */
             steps: components["schemas"]["ImportStepContent"][];
         };
         /** @description Answers POST /v1/imports. */
