@@ -14,6 +14,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/restoring"
 	"github.com/stemedb/stemedb/fsm"
@@ -136,6 +137,9 @@ func (r *restoreRun) run(cmd *cobra.Command) (err error) {
 	err = walkLog(view, func(e assertion.Event) error { return r.add(ctx, view, e) })
 	if err == nil {
 		err = r.sender.Flush(ctx)
+	}
+	if errors.Is(err, client.ErrNodeTooOld) {
+		return fmt.Errorf("restoring needs nodes of version 0.5 or later, and %d records were added: %w", r.done.Added, err)
 	}
 	if err != nil {
 		return fmt.Errorf("%w: %d records were added before; repeating the command is safe", err, r.done.Added)
