@@ -74,7 +74,7 @@ func TestATraceShowsTheStepsOfAWriteAndWhichOneFailed(t *testing.T) {
 	} {
 		recorder := tracetest.NewSpanRecorder()
 		tracer := sdktrace.NewTracerProvider(sdktrace.WithSpanProcessor(recorder)).Tracer("test")
-		ctx, _ = tracer.Start(t.Context(), "request")
+		ctx, _ = tracer.Start(t.Context(), "request") //nolint:fatcontext // each starts from the context of the test, and the cases read it
 		err := c.do(newWatched(t, func(c *ingest.Config) { c.Tracer = tracer }))
 		var got []string
 		for _, span := range recorder.Ended() {

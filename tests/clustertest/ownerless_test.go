@@ -47,12 +47,12 @@ func (c *Cluster) checkOldWord(n *Node) {
 	if err == nil || found == nil || found.Ownerless != 1 || !strings.Contains(err.Error(), "1 of its signatures are not valid, because nobody owns their keys") {
 		c.t.Errorf("a receipt that counts a claim of nobody: %+v, %v", found, err)
 	}
-	file, err := c.Client(n).Export(c.t.Context(), client.ExportQuery{})
+	exported, err := http.Get(n.URL + "/v1/export") // the client sends a parameter that version 0.1 does not know
 	if err != nil {
 		c.t.Fatal(err)
 	}
-	defer file.Close()
-	report, err := export.Read(file, export.Options{})
+	defer exported.Body.Close()
+	report, err := export.Read(exported.Body, export.Options{})
 	if err == nil {
 		err = report.Err()
 	}

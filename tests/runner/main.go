@@ -50,7 +50,7 @@ func goTestArguments(args []string) ([]string, error) {
 	}
 	first := slices.IndexFunc(args, func(arg string) bool { return strings.HasPrefix(arg, "./") })
 	if first < 0 {
-		return nil, errors.New("name the packages after the flags, as in ./...")
+		return nil, errors.New("name the packages after the flags, with paths that begin with ./")
 	}
 	packages, tests, err := findSystemTests(args[first:])
 	if err != nil {
