@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // folder is where the claim sets lie; they are not part of the repository.
@@ -24,6 +25,7 @@ func folder(t *testing.T) string {
 // The truth lens learns without labels whom to believe; the trust lens does with
 // a tenth of the labels.
 func TestFlights(t *testing.T) {
+	suite.System(t, suite.Slow)
 	for _, tc := range []struct {
 		without      []string
 		consensus    float64 // about

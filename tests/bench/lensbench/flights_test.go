@@ -8,10 +8,12 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/internal/localcluster"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 // The flights are imported into three nodes, which then answer every question that has a known answer.
 func TestFlightsInACluster(t *testing.T) {
+	suite.System(t, suite.Slow)
 	ctx, data := t.Context(), filepath.Join(folder(t), "flights-small")
 	cluster, err := localcluster.Temporary(ctx, 3, nil)
 	if err != nil {

@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/query/review"
 	"github.com/stemedb/stemedb/query/table"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
 var reviewRuns = flag.Int("review-runs", 0, "measure reviews on all claim sets, with so many runs of random decisions")
@@ -114,6 +115,7 @@ func measureReview(t *testing.T, set *Dataset, byTruth bool, runs int) (byChance
 }
 
 func TestReviewsPayOffOnFlights(t *testing.T) {
+	suite.System(t, suite.Slow)
 	flights, err := Flights(folder(t))
 	if err != nil {
 		t.Fatal(err)
