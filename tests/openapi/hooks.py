@@ -41,6 +41,7 @@ BEYOND_SCHEMAS = [
     r"invalid_parameter (import|unchanged_since|agent_name)",
     r"invalid_field (erasures|messages|texts)",
     r"missing_parameter (max_stale|subject|predicate|where|agent_id|from)",
+    r"missing_parameter (after|after_index)",
     r"missing_field (hash|hashes|source_hash|agent_id)|unknown_field supersessions",
     r"invalid_field (decisions\[\d+\]\.)?(basis|also|value)",
 ]
@@ -71,6 +72,10 @@ def before_call(context: HookContext, case: Case[Any], **kwargs: object) -> None
     # A log index that does not exist yet is waited for, and then rightly answered with 503.
     if re.fullmatch(r"[0-9]{2,}", str(case.query.get("min_index"))):
         case.query["min_index"] = 1
+    # A batch that follows a made-up claim waits for it, and is then rightly refused.
+    predecessor = f"{case.query.get('after')} {case.query.get('after_index')}"
+    if re.fullmatch(r"[0-9a-fA-F]{64} [0-9]+", predecessor):
+        del case.query["after"], case.query["after_index"]
 
 
 @schemathesis.check
