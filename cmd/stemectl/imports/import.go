@@ -282,7 +282,8 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan,
 	if unlisted > 0 {
 		fmt.Fprintf(stderr, "and %s about names; stemectl lint lists similar names\n", table.Count(unlisted, "more note"))
 	}
-	if err = errors.Join(err, refusals.finish(stderr, cmd.Flags(), f.isEdition)); err != nil && summary.Staged {
+	err = errors.Join(err, refusals.finish(stderr, cmd.Flags(), f.isEdition))
+	if err != nil && summary.Staged {
 		return nil, err
 	} else if err != nil {
 		return nil, fmt.Errorf("%w (%d rows done, %d claims acknowledged; importing again adds only what is missing)", err, summary.Rows, summary.Claims)

@@ -68,7 +68,8 @@ func (r *run) sendDeferred(ctx context.Context) error {
 func (r *run) changeKey(ctx context.Context, record *export.Record) (answer *v1.AssertResponse, err error) {
 	if assertion.Signers(record.Entry) == nil {
 		answer = new(v1.AssertResponse)
-		if answer.Status, err = r.restore(ctx, record.Entry, assertion.Admission{Authority: importing}); err == nil && answer.Status == v1.StatusRefused {
+		answer.Status, err = r.restore(ctx, record.Entry, assertion.Admission{Authority: importing})
+		if err == nil && answer.Status == v1.StatusRefused {
 			err = fmt.Errorf("the cluster has refused the %s", record.Kind)
 		}
 		return answer, err

@@ -61,7 +61,8 @@ func TestRecordsWithOneKeyKeepTheirOrderAcrossBlocks(t *testing.T) {
 			got = append(got, value)
 			return nil
 		})
-		if err = errors.Join(err, s.close()); err != nil || !slices.Equal(got, want) {
+		err = errors.Join(err, s.close())
+		if err != nil || !slices.Equal(got, want) {
 			t.Errorf("the %s gives %.5q and %v", name, got, err)
 		}
 	}
