@@ -89,6 +89,7 @@ func parts(node ast.Node) (clause ast.Stmt, tested []ast.Node, next token.Pos) {
 
 // onlyGetsTheValue is the rule. A clause may declare variables of which one is tested. It may also
 // assign the results of one operation, if the statement tests the error or the flag that comes last.
+// Adding to an earlier error, as in err = errors.Join(err, file.Close()), is a step of its own.
 func onlyGetsTheValue(clause ast.Stmt, tested []ast.Node) bool {
 	assignment, ok := clause.(*ast.AssignStmt)
 	if !ok {
@@ -105,7 +106,11 @@ func onlyGetsTheValue(clause ast.Stmt, tested []ast.Node) bool {
 	if assignment.Tok != token.ASSIGN || len(assignment.Rhs) > 1 || !isTested(last) {
 		return false
 	}
-	return len(assignment.Lhs) > 1 || strings.HasSuffix(strings.ToLower(last.(*ast.Ident).Name), "err")
+	name := last.(*ast.Ident).Name
+	if uses(assignment.Rhs[0], name) > usesInFunctions(assignment.Rhs[0], name) {
+		return false
+	}
+	return len(assignment.Lhs) > 1 || strings.HasSuffix(strings.ToLower(name), "err")
 }
 
 // declaresANameInUse reports whether the clause declares a name that also occurs outside its statement.
@@ -135,6 +140,19 @@ func uses(within ast.Node, name string) int {
 			}
 		}
 	}
+	return count
+}
+
+// usesInFunctions counts the uses within function literals, which usually have an err of their own.
+func usesInFunctions(within ast.Node, name string) int {
+	count := 0
+	ast.Inspect(within, func(node ast.Node) bool {
+		function, ok := node.(*ast.FuncLit)
+		if ok {
+			count += uses(function, name)
+		}
+		return !ok
+	})
 	return count
 }
 
