@@ -60,7 +60,8 @@ func (s *Server) backup(c *call) error {
 	began := time.Now()
 	err = s.stream(ctx, c, b)
 	log := s.config.Logger.With("index", b.Index(), "log_only", want.Log, "by", auth.Actor(c.key))
-	if err = errors.Join(err, b.Close()); err != nil {
+	err = errors.Join(err, b.Close())
+	if err != nil {
 		log.Warn("a backup was cut off", "error", err)
 		panic(http.ErrAbortHandler) // the client must not take the end for the end
 	}

@@ -51,7 +51,8 @@ func (c *Client) do(ctx context.Context, k call, out any) error {
 			return fmt.Errorf("%w; stopped waiting: %w", building, ctx.Err())
 		}
 		if wanted := workWanted(err); wanted && proofs < maxProofs {
-			if k.work, err = c.prove(ctx, err); err != nil {
+			k.work, err = c.prove(ctx, err)
+			if err != nil {
 				return err
 			}
 			proofs++

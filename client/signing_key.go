@@ -51,7 +51,8 @@ func saveKey(path string, key ed25519.PrivateKey, remark string) error {
 	if err == nil {
 		err = tmp.Sync()
 	}
-	if err = errors.Join(err, tmp.Close()); err != nil {
+	err = errors.Join(err, tmp.Close())
+	if err != nil {
 		return fmt.Errorf("write the key: %w", err)
 	}
 	if err := os.Link(tmp.Name(), path); err != nil {

@@ -57,7 +57,8 @@ func (f *FSM) checkSameHistory(fresh *index.DB, source io.ReadCloser) error {
 		return err
 	}
 	lowest, highest, err := v.TermsAt(applied.Index)
-	if err = errors.Join(err, v.Close()); err != nil || lowest <= applied.Term && applied.Term <= highest {
+	err = errors.Join(err, v.Close())
+	if err != nil || lowest <= applied.Term && applied.Term <= highest {
 		return err
 	}
 	err = &Contradiction{Index: applied.Index, Own: applied.Term, Other: lowest}

@@ -388,7 +388,8 @@ func writeFile(fs vfs.FS, path string, content []byte) error {
 	if err == nil {
 		err = f.Sync()
 	}
-	if err = errors.Join(err, f.Close()); err != nil {
+	err = errors.Join(err, f.Close())
+	if err != nil {
 		return fmt.Errorf("write %s: %w", path, err)
 	}
 	return nil

@@ -64,7 +64,8 @@ func costsOfEntries(t *testing.T, n int) map[assertion.Kind]entryCost {
 		before, at := db.Metrics().BlockCache, cluster.Applied{Index: b.Applied().Index + 1, Term: 1, CommittedAt: testNow}
 		b.SetApplied(at)
 		err = do(b, assertion.Commit{Position: assertion.Position{Index: at.Index}, At: testNow})
-		if err = errors.Join(err, b.Commit()); err != nil {
+		err = errors.Join(err, b.Commit())
+		if err != nil {
 			t.Fatalf("%s: %v", kind, err)
 		}
 		after := db.Metrics().BlockCache

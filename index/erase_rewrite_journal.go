@@ -54,7 +54,8 @@ func (j *journal) replay(ctx context.Context, to *pebble.DB) error {
 		if err == nil {
 			err = batch.Commit(pebble.NoSync)
 		}
-		if err = errors.Join(err, batch.Close(), ctx.Err()); err != nil {
+		err = errors.Join(err, batch.Close(), ctx.Err())
+		if err != nil {
 			return err
 		}
 	}

@@ -37,7 +37,8 @@ func (v *View) SpanOf(id assertion.Hash) (span *cluster.Span, err error) {
 		}
 		return err == nil
 	})
-	if err = cmp.Or(walked, err); err != nil || span == nil {
+	err = cmp.Or(walked, err)
+	if err != nil || span == nil {
 		return nil, err
 	}
 	span.Has = func(e *assertion.Event) bool {

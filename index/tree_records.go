@@ -148,7 +148,8 @@ func (v *View) WalkTree(visit func(*proof.Item) error) error {
 					err = w.withoutLeaf(&ahead.Record)
 				}
 			}
-			if err = errors.Join(err, failed); err != nil {
+			err = errors.Join(err, failed)
+			if err != nil {
 				return err
 			}
 			return w.leaf(s, hash, stored)
@@ -157,7 +158,8 @@ func (v *View) WalkTree(visit func(*proof.Item) error) error {
 	for ; err == nil && ahead != nil; ahead, _ = next() {
 		err = w.withoutLeaf(&ahead.Record)
 	}
-	if err = errors.Join(err, failed); err != nil {
+	err = errors.Join(err, failed)
+	if err != nil {
 		return err
 	}
 	for _, s := range slices.SortedFunc(maps.Keys(w.remains), func(a, b seq) int { return bytes.Compare(a[:], b[:]) }) {

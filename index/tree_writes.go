@@ -171,7 +171,8 @@ func (b *Batch) startTree() (err error) {
 		}
 		return commit()
 	})
-	if err = errors.Join(err, b.writeRun(ahead)); err == nil && !ahead.Empty() {
+	err = errors.Join(err, b.writeRun(ahead))
+	if err == nil && !ahead.Empty() {
 		err = commit()
 	}
 	if err != nil {

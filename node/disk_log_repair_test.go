@@ -148,7 +148,8 @@ func TestADamagedLogIsNeverAShortOne(t *testing.T) {
 					term, err := n.logs.GetUint64([]byte(raftlog.KeyTerm))
 					votedIn, err2 := n.logs.GetUint64([]byte(raftlog.KeyVoteTerm))
 					vote, err3 := n.logs.Get([]byte(raftlog.KeyVote))
-					if err = errors.Join(err, err2, err3); err != nil || term < 5 || term == 5 && (votedIn != 5 || string(vote) != "n3") {
+					err = errors.Join(err, err2, err3)
+					if err != nil || term < 5 || term == 5 && (votedIn != 5 || string(vote) != "n3") {
 						t.Errorf("%s: the term is %d, the vote of %d for %s, %v", what, term, votedIn, vote, err)
 					}
 					if err := n.closeFiles(); err != nil {
@@ -432,7 +433,8 @@ func TestDamageAmongRemovedEntriesLeavesADeficit(t *testing.T) {
 	cfg := testConfig(t, raftlog.WAL, 1<<20)
 	state, err := fsm.Open(cfg.statePath(), cfg.Offline().State)
 	logs, err2 := raftlog.Open(cfg.DataDir, cfg.logOptions(raftlog.WAL))
-	if err = errors.Join(err, err2); err != nil {
+	err = errors.Join(err, err2)
+	if err != nil {
 		t.Fatal(err)
 	}
 	members := raft.Configuration{Servers: []raft.Server{{ID: "n1", Address: "one.example:1"}, {ID: "n2", Address: "two.example:1"}}}
@@ -446,7 +448,8 @@ func TestDamageAmongRemovedEntriesLeavesADeficit(t *testing.T) {
 			state.ApplyBatch([]*raft.Log{e})
 		}
 	}
-	if err = errors.Join(err, logs.SetUint64([]byte(raftlog.KeyTerm), 1), state.StoreSnapshot(), logs.DeleteRange(1, 30), logs.Close(), state.Close()); err != nil {
+	err = errors.Join(err, logs.SetUint64([]byte(raftlog.KeyTerm), 1), state.StoreSnapshot(), logs.DeleteRange(1, 30), logs.Close(), state.Close())
+	if err != nil {
 		t.Fatal(err)
 	}
 	for _, path := range logtest.Files(t, cfg.DataDir) {

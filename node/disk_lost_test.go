@@ -127,7 +127,8 @@ func TestANodeNoticesAnOlderCopyInItsOpenLog(t *testing.T) {
 		older, err := os.ReadFile(paths[0])
 		write(t, n, 1, 1)
 		file, failed := os.OpenFile(paths[0], os.O_WRONLY, 0)
-		if err = errors.Join(err, failed); err != nil {
+		err = errors.Join(err, failed)
+		if err != nil {
 			t.Fatal(err)
 		}
 		if _, err := file.Write(older); errors.Join(err, file.Close()) != nil {

@@ -252,7 +252,8 @@ func (p *purge) rewriteLog(ctx context.Context) error {
 		p.log.Warn("removing a damaged raft log that may hold erased content", "folder", folder)
 		err = errors.Join(err, ownfiles.RemoveAll(ownfiles.Disk{}, folder))
 	}
-	if err = errors.Join(err, p.DiskTrouble()); err != nil {
+	err = errors.Join(err, p.DiskTrouble())
+	if err != nil {
 		return err
 	}
 	if err = p.logs.Purge(ctx, p.index); errors.Is(err, raftlog.ErrReopen) {

@@ -59,7 +59,8 @@ func (r Reader) settled(stored settlement, subjects []string, at uint64) (*v1.Se
 func (r Reader) EachDecision(prefix string, at uint64, visit func(assertion.Question) error) error {
 	for after := (assertion.Question{}); ; {
 		decisions, err := r.View.Settlements(prefix, after, at, v1.DefaultLimit)
-		if err = cmp.Or(err, r.Ctx.Err()); err != nil || len(decisions) == 0 {
+		err = cmp.Or(err, r.Ctx.Err())
+		if err != nil || len(decisions) == 0 {
 			return err
 		}
 		for _, d := range decisions {

@@ -41,7 +41,8 @@ func (r Reader) unchangedSince(source assertion.Hash, since uint64) (bool, error
 	})
 	for at, read := assertion.EndOf(since), 0; read < maxSinceRecords; {
 		events, more, err := r.Whole.Feed(at, r.Engine.Limits.Events, kinds...)
-		if err = cmp.Or(err, r.Ctx.Err()); err != nil {
+		err = cmp.Or(err, r.Ctx.Err())
+		if err != nil {
 			return false, err
 		}
 		for _, e := range events {

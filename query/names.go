@@ -220,7 +220,8 @@ func Union(all, more []string) []string {
 func (r Reader) SubjectsInUse(begin, cursor string, limit int) (subjects []string, next string, _ error) {
 	for batch := limit; ; batch = max(limit, min(2*batch, v1.MaxLimit)) {
 		read, next, err := r.View.Subjects(begin, cursor, batch)
-		if err = cmp.Or(err, r.Step()); err != nil {
+		err = cmp.Or(err, r.Step())
+		if err != nil {
 			return nil, "", err
 		}
 		for i, subject := range read {

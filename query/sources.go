@@ -22,7 +22,8 @@ type SourcesRequest struct {
 func (r Reader) Sources(req SourcesRequest) (*v1.SourcesResponse, error) {
 	hashes, err := r.View.Sources(req.After, req.Limit+1)
 	named, unread := r.View.TextNames(req.After, req.Limit+1)
-	if err = cmp.Or(err, unread); err != nil {
+	err = cmp.Or(err, unread)
+	if err != nil {
 		return nil, err
 	}
 	hashes = append(hashes, named...)

@@ -193,7 +193,8 @@ func (r *reading) body() error {
 		}
 	}
 	running.Wait()
-	if err = errors.Join(err, readErr); err != nil {
+	err = errors.Join(err, readErr)
+	if err != nil {
 		return err
 	}
 	return r.finish()

@@ -57,7 +57,8 @@ func exportStopped(config recovery.Config, path string, unsound func(*export.Uns
 	if err == nil {
 		err = file.Sync()
 	}
-	if err = errors.Join(err, file.Close()); err != nil {
+	err = errors.Join(err, file.Close())
+	if err != nil {
 		return nil, errors.Join(err, os.Remove(path))
 	}
 	return trailer, nil

@@ -97,7 +97,8 @@ func (p *process) ensurePrivateKey(ctx context.Context, n *node.Node) error {
 		return err
 	}
 	keys, err := view.APIKeys()
-	if err = errors.Join(err, view.Close()); err != nil {
+	err = errors.Join(err, view.Close())
+	if err != nil {
 		return err
 	}
 	now := uint64(max(time.Now().Unix(), 0))

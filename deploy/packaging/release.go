@@ -60,7 +60,8 @@ func (r *release) build(ctx context.Context) (err error) {
 		return err
 	}
 	sdk, err := r.compileSDK(ctx)
-	if err = errors.Join(err, r.createSDKWheel()); err != nil {
+	err = errors.Join(err, r.createSDKWheel())
+	if err != nil {
 		return err
 	}
 	manuals, err := r.manuals(ctx)

@@ -38,7 +38,8 @@ func TestMemoryConformance(t *testing.T) {
 			Steps    []memoryStep
 		}
 		text, err := os.ReadFile(file)
-		if err = cmp.Or(err, json.Unmarshal(text, &cases)); err != nil {
+		err = cmp.Or(err, json.Unmarshal(text, &cases))
+		if err != nil {
 			t.Fatalf("%s: %v", file, err)
 		}
 		for j, each := range cases {

@@ -31,7 +31,8 @@ func (p patient) RoundTrip(request *http.Request) (*http.Response, error) {
 			return response, err
 		}
 		body, err := io.ReadAll(response.Body)
-		if err = errors.Join(err, response.Body.Close()); err != nil {
+		err = errors.Join(err, response.Body.Close())
+		if err != nil {
 			return nil, err
 		}
 		var problem v1.Problem

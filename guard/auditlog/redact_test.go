@@ -16,7 +16,8 @@ func TestRedactAfterAnInterruptedSwap(t *testing.T) {
 	reopen := func(errs ...error) *Log {
 		t.Helper()
 		l, err := Open(dir, Options{})
-		if err = errors.Join(append(errs, err)...); err != nil {
+		err = errors.Join(append(errs, err)...)
+		if err != nil {
 			t.Fatal(err)
 		}
 		return l

@@ -92,7 +92,8 @@ func newPlanner(ctx context.Context, view View, r Request, n *names) (*Planner, 
 	// The subjects that stay must be known before any text is read.
 	for cursor := ""; ; {
 		subjects, next, err := view.Subjects("", cursor, page)
-		if err = cmp.Or(err, ctx.Err()); err != nil {
+		err = cmp.Or(err, ctx.Err())
+		if err != nil {
 			return nil, err
 		}
 		for _, subject := range subjects {
@@ -135,7 +136,8 @@ func (p *Planner) Next(ctx context.Context, view View) (*Plan, error) {
 	}
 	for {
 		events, more, err := p.read(view)
-		if err = cmp.Or(err, ctx.Err()); err != nil {
+		err = cmp.Or(err, ctx.Err())
+		if err != nil {
 			return nil, err
 		}
 		for i := range events {

@@ -19,7 +19,8 @@ func (s *Scope) HasImport(id assertion.Hash) (has bool, err error) {
 		has, err = s.HasStep(step.Entry)
 		return has && err == nil
 	})
-	if err = cmp.Or(walked, err); err != nil {
+	err = cmp.Or(walked, err)
+	if err != nil {
 		return false, err
 	}
 	s.imports[id] = has

@@ -144,7 +144,8 @@ func (s *Scope) occurs(p claimPart, indexed *assertion.Filter) (found bool, err 
 			if found {
 				s.seen[p] = true
 			}
-			if err = cmp.Or(err, s.ctx.Err()); found || complete || err != nil {
+			err = cmp.Or(err, s.ctx.Err())
+			if found || complete || err != nil {
 				return found, err
 			}
 		}

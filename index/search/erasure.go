@@ -88,7 +88,8 @@ func (x *Index) openPrevious(ctx context.Context, wasOpen bool) error {
 		if !wasOpen {
 			err = f.open.scrub(ctx)
 		}
-		if err = errors.Join(err, f.open.inspect(f.readCheckpoint)); err != nil {
+		err = errors.Join(err, f.open.inspect(f.readCheckpoint))
+		if err != nil {
 			err = errors.Join(err, f.open.Close())
 		}
 	}

@@ -32,7 +32,8 @@ func (u *User) ReadWarnings() {
 	f := u.folder
 	moveErr := unlessMissing(os.Rename(f.path(recoveredFile), f.path(toldFile)))
 	warnings, err := f.lines(toldFile)
-	if err = errors.Join(moveErr, err); err != nil {
+	err = errors.Join(moveErr, err)
+	if err != nil {
 		warnings = append(warnings, "a warning about a recovery cannot be read: "+err.Error())
 	}
 	if foreign := ownfiles.Ignored(filepath.Dir(string(f))); foreign != "" {

@@ -322,7 +322,8 @@ func (r *Recorder) publish(ctx context.Context, oldest []assertion.Act) error {
 	for i := range oldest {
 		entries[i], err = &oldest[i], errors.Join(err, r.redact(&oldest[i], view))
 	}
-	if err = errors.Join(err, view.Close()); err != nil {
+	err = errors.Join(err, view.Close())
+	if err != nil {
 		return err
 	}
 	if _, err := r.config.Log.Append(ctx, cluster.Caller{}, entries...); err != nil {

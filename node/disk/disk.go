@@ -30,7 +30,8 @@ func (dir Below) Probe(bytes int) error {
 	if err == nil {
 		err = file.Sync()
 	}
-	if err = errors.Join(err, file.Close()); err != nil {
+	err = errors.Join(err, file.Close())
+	if err != nil {
 		return errors.Join(err, os.Remove(next))
 	}
 	return os.Rename(next, path)

@@ -22,7 +22,8 @@ func heldDir(t *testing.T) (string, *Files) {
 		path := filepath.Join(dir, "log", name)
 		err = errors.Join(err, os.WriteFile(path, nil, 0o600), files.Hold(path))
 	}
-	if err = errors.Join(err, failed); err != nil {
+	err = errors.Join(err, failed)
+	if err != nil {
 		t.Fatal(err)
 	}
 	t.Cleanup(files.Close)

@@ -34,7 +34,8 @@ func refreshTrust(ctx context.Context, n Node, checked uint64, log *slog.Logger)
 	}
 	index := view.Applied().Index
 	scores, err := computeTrust(view, checked)
-	if err = errors.Join(err, view.Close()); err != nil || scores == nil {
+	err = errors.Join(err, view.Close())
+	if err != nil || scores == nil {
 		return index, err
 	}
 	if _, err := writeComputed(ctx, n, assertion.KindTrust, scores.Index, scores.Encode); err != nil {

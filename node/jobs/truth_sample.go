@@ -139,7 +139,8 @@ func (s *sampler) takeAll(most int) (fits bool, err error) {
 func (s *sampler) walk(visit func([]index.QuestionSize) (bool, error)) error {
 	for after := (assertion.Question{}); ; {
 		page, err := s.view.QuestionSizes(after, sampledTogether)
-		if err = cmp.Or(err, s.step()); err != nil || len(page) == 0 {
+		err = cmp.Or(err, s.step())
+		if err != nil || len(page) == 0 {
 			return err
 		}
 		after = page[len(page)-1].Question

@@ -57,7 +57,8 @@ func Convert(dir string, o Options) (entries uint64, err error) {
 			return 0, err
 		}
 		entries, err := logs.entries()
-		if err = errors.Join(err, logs.Close()); err != nil {
+		err = errors.Join(err, logs.Close())
+		if err != nil {
 			return 0, err
 		}
 		return entries, ErrConverted
@@ -75,7 +76,8 @@ func Convert(dir string, o Options) (entries uint64, err error) {
 		return 0, errors.Join(err, source.Close())
 	}
 	entries, err = sameEntries(source, target)
-	if err = errors.Join(err, source.Close(), target.Close()); err != nil {
+	err = errors.Join(err, source.Close(), target.Close())
+	if err != nil {
 		return 0, fmt.Errorf("compare the converted raft log with the old one, both of which are still there: %w", err)
 	}
 	return entries, removeLog(dir, old.Kind)
@@ -100,7 +102,8 @@ func copyLogAs(dir string, from, to Options) (err error) {
 		return err
 	}
 	err = errors.Join(appendMissing(context.Background(), source, target), copyStable(source, target))
-	if err = errors.Join(err, target.Close()); err != nil {
+	err = errors.Join(err, target.Close())
+	if err != nil {
 		return err
 	}
 	built, destination := logPath(staging, to.Kind), logPath(dir, to.Kind)

@@ -30,7 +30,8 @@ func (s *Store) Purge(ctx context.Context, through uint64) (err error) {
 	if err == nil && first > 0 && first <= through {
 		err = s.DeleteRange(first, min(through, last))
 	}
-	if err = errors.Join(err, removeConversion(s.dir)); err != nil {
+	err = errors.Join(err, removeConversion(s.dir))
+	if err != nil {
 		return err
 	}
 	defer func() { err = errors.Join(err, removeConversion(s.dir)) }()
@@ -124,7 +125,8 @@ func (s *Store) adopt(staging string) error {
 		for name := range segments {
 			err = errors.Join(err, os.Rename(filepath.Join(walPath(staging), name), filepath.Join(walPath(s.dir), name)))
 		}
-		if err = errors.Join(err, fsync.Path(walPath(s.dir))); err != nil {
+		err = errors.Join(err, fsync.Path(walPath(s.dir)))
+		if err != nil {
 			return err
 		}
 	}

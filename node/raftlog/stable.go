@@ -141,7 +141,8 @@ func (s *Store) ballot() (b storedVote, err error) {
 		}
 	}
 	b.vote, err = s.engine.Get([]byte(KeyVote))
-	if err = present(err); err != nil {
+	err = present(err)
+	if err != nil {
 		return b, fmt.Errorf("read raft's term and vote: %w", err)
 	}
 	return b, nil

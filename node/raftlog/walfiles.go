@@ -185,7 +185,8 @@ func removeSeal(path string, start uint64) error {
 	if err == nil {
 		err = file.Sync()
 	}
-	if err = errors.Join(err, file.Close()); err != nil {
+	err = errors.Join(err, file.Close())
+	if err != nil {
 		return fmt.Errorf("take away the unfinished end of the segment %s: %w", path, err)
 	}
 	return nil

@@ -235,7 +235,8 @@ func (all Erasures) applyByName(ctx context.Context, state *fsm.FSM) error {
 		return err
 	}
 	plan, err := erasure.ByNames(ctx, view, names, blocks...)
-	if err = errors.Join(err, view.Close()); err != nil {
+	err = errors.Join(err, view.Close())
+	if err != nil {
 		return err
 	}
 	return Erasures(plan.Parts(rand.Text(), copiedReason, 0)).applyTo(ctx, state)

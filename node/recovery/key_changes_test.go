@@ -78,7 +78,8 @@ func TestARestoreAppliesLaterKeyChanges(t *testing.T) {
 		revocation("stolen", 2))
 	damage := func(path string) {
 		segments, err := filepath.Glob(filepath.Join(path, "*.seg"))
-		if err = errors.Join(err, os.WriteFile(segments[0], []byte("damaged"), 0o600)); err != nil {
+		err = errors.Join(err, os.WriteFile(segments[0], []byte("damaged"), 0o600))
+		if err != nil {
 			t.Fatal(err)
 		}
 	}
@@ -155,7 +156,8 @@ func TestAnEarlyBackupDoesNotCorrectTheRevocationOfALateOne(t *testing.T) {
 		}
 		voids, ban := assertion.NewVoidList(view.Keys()), view.Keys().BanOf(claimtest.Agent("stolen"))
 		events, _, err := view.Records(assertion.Position{}, 100)
-		if err = errors.Join(err, view.Close(), state.Close()); err != nil || len(later) != i {
+		err = errors.Join(err, view.Close(), state.Close())
+		if err != nil || len(later) != i {
 			t.Fatalf("%d later changes, %v", len(later), err)
 		}
 		for _, e := range events {

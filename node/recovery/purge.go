@@ -96,7 +96,8 @@ func Purge(ctx context.Context, cfg Config, r PurgeRequest) error {
 	if r.Derived != nil {
 		err = errors.Join(err, r.Derived(ctx, cfg.DataDir, r.Erasures))
 	}
-	if err = errors.Join(err, acts.Purge(cfg.DataDir, r.Erasures), PurgeSetAside(ctx, cfg, r), unreadable(&cfg, r.DiscardDamaged)); err == nil {
+	err = errors.Join(err, acts.Purge(cfg.DataDir, r.Erasures), PurgeSetAside(ctx, cfg, r), unreadable(&cfg, r.DiscardDamaged))
+	if err == nil {
 		err = datadir.WriteFile(marker, []byte(version))
 	}
 	return errors.Join(err, lock.Close())

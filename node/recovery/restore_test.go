@@ -61,7 +61,8 @@ func taken(t *testing.T, dir string, logs []*raft.Log, first uint64, change func
 	for _, log := range logs {
 		err = errors.Join(err, r.add(log))
 	}
-	if err = errors.Join(err, r.flush()); err != nil {
+	err = errors.Join(err, r.flush())
+	if err != nil {
 		t.Fatal(err)
 	}
 	b := new(Content)
@@ -146,7 +147,8 @@ func TestRestoreToAPointChecksEachBackupAgainstItsManifest(t *testing.T) {
 				continue
 			}
 			at, err := headOf(state)
-			if err = errors.Join(err, state.Close()); err != nil || at.Index != test.to.Index {
+			err = errors.Join(err, state.Close())
+			if err != nil || at.Index != test.to.Index {
 				t.Errorf("%s: the state is that of %d, %v", what, at.Index, err)
 			}
 			continue

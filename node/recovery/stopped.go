@@ -101,7 +101,8 @@ func (s *stoppedNode) withLog() (*stateCopy, error) {
 	}
 	f := &stateCopy{dir: filepath.Join(s.statePath(), forkName)}
 	f.FSM, err = full.Fork(f.dir, s.State)
-	if err = errors.Join(err, full.Close()); err != nil {
+	err = errors.Join(err, full.Close())
+	if err != nil {
 		return nil, errors.Join(err, os.RemoveAll(f.dir))
 	}
 	r, err := newReplay(f.FSM, backup.Target{})

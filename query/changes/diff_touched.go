@@ -51,7 +51,8 @@ type chunk struct {
 func (d *DiffRequest) touchedPage(before, after query.Reader, out *v1.DiffResponse) ([]assertion.Question, error) {
 	then, _, err := before.PredicateNames(d.Filter.Predicate)
 	now, _, unread := after.PredicateNames(d.Filter.Predicate)
-	if err = cmp.Or(err, unread); err != nil {
+	err = cmp.Or(err, unread)
+	if err != nil {
 		return nil, err
 	}
 	t := chunk{Touched: Touched{Reader: after, Wanted: compared, Questions: map[assertion.Question]bool{}}, diff: d, predicates: query.Union(now, then)}
@@ -82,7 +83,8 @@ func (t *chunk) renamedSubjects(before query.Reader) error {
 			continue
 		}
 		predicates, err := t.diff.predicates(before, t.Reader, names[0], query.MaxNames)
-		if err = cmp.Or(err, t.Step()); err != nil {
+		err = cmp.Or(err, t.Step())
+		if err != nil {
 			return err
 		}
 		t.truncated = t.truncated || len(predicates) >= query.MaxNames
@@ -161,7 +163,8 @@ func (t *chunk) datedClaims(cursor string) (string, error) {
 	}
 	for ; t.Records < t.Engine.Limits.ChunkSize; t.Records += t.Engine.Limits.Claims {
 		claims, next, err := t.View.Page(f, cursor, t.Engine.Limits.Claims)
-		if err = cmp.Or(err, t.Step()); err != nil {
+		err = cmp.Or(err, t.Step())
+		if err != nil {
 			return "", err
 		}
 		for _, c := range claims {
@@ -203,7 +206,8 @@ func (t *chunk) feed(start string, since uint64, aspects effects.Aspect) (string
 	}
 	for {
 		events, _, err := t.View.Feed(at, t.Engine.Limits.Events, aspects.Kinds()...)
-		if err = cmp.Or(err, t.Step()); err != nil || len(events) == 0 {
+		err = cmp.Or(err, t.Step())
+		if err != nil || len(events) == 0 {
 			return "", err
 		}
 		for i := range events {

@@ -38,7 +38,8 @@ func Feed(r query.Reader, req FeedRequest) (_ *v1.FeedResponse, err error) {
 		if limit != req.Limit && r.Throttle.Light() { // it is passing over the events of other scopes
 			err = r.Throttle.Admit(r.Ctx)
 		}
-		if err = cmp.Or(err, r.Throttle.Step(r.Ctx)); err != nil {
+		err = cmp.Or(err, r.Throttle.Step(r.Ctx))
+		if err != nil {
 			return nil, err
 		}
 		var events []assertion.Event

@@ -143,7 +143,8 @@ func addPreview(r query.Reader, before, after *assertion.KeyHistory) (_ *v1.KeyC
 		return nil
 	})
 	c := effects.Changes{Wanted: compared}
-	if err = cmp.Or(err, c.AddKeyChange(r.Ctx, r.Whole, before, after, maxCompared)); err != nil {
+	err = cmp.Or(err, c.AddKeyChange(r.Ctx, r.Whole, before, after, maxCompared))
+	if err != nil {
 		return nil, err
 	}
 	for _, record := range listed {
@@ -153,7 +154,8 @@ func addPreview(r query.Reader, before, after *assertion.KeyHistory) (_ *v1.KeyC
 	out.Truncated, c.Everything = c.Everything, false // the first questions will do
 	unread := t.addChanges(&c)
 	questions, err := t.joined()
-	if err = cmp.Or(err, unread); err != nil {
+	err = cmp.Or(err, unread)
+	if err != nil {
 		return nil, err
 	}
 	supposed := r
@@ -195,7 +197,8 @@ func compareWith(r query.Reader, supposed query.Reader, questions []assertion.Qu
 		a := query.Ask{Aliases: true}.About(q.Subject, q.Predicate)
 		_, now, err := r.Outcome(a, query.ParsedDefaultLens, 0)
 		in, then, unread := supposed.Outcome(a, query.ParsedDefaultLens, 0)
-		if err = cmp.Or(err, unread); err != nil {
+		err = cmp.Or(err, unread)
+		if err != nil {
 			return err
 		}
 		if query.SameValues(&in, now, then) && now.Answer.Verdict == then.Answer.Verdict {

@@ -162,7 +162,8 @@ func (t *Touched) claims(lists []assertion.Hash, filters ...assertion.Filter) er
 		}
 		f.Lifecycles, f.Superseded, f.Retracted, f.Void = assertion.Lifecycles(), true, true, true
 		claims, next, err := t.View.Page(f, cursor, t.Engine.Limits.Claims)
-		if err = cmp.Or(err, t.Step()); err != nil {
+		err = cmp.Or(err, t.Step())
+		if err != nil {
 			return err
 		}
 		for _, c := range claims {

@@ -54,7 +54,8 @@ func Lint(r query.Reader, req LintRequest) (*v1.LintResponse, error) {
 	budget := paging.NewBudget(req.Limit)
 	for range lintChunks {
 		findings, next, err := lintStages[stage](l, chunk)
-		if err = cmp.Or(err, r.Step()); err != nil {
+		err = cmp.Or(err, r.Step())
+		if err != nil {
 			return nil, err
 		}
 		for ; returned < len(findings) && !budget.Full(); returned++ {

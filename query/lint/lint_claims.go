@@ -130,7 +130,8 @@ func (c claimChecker) newestIfStale(q assertion.Question, decay assertion.Decay)
 				failed = err
 				return faded && err == nil
 			})
-			if err = cmp.Or(err, failed); err != nil || !allFaded {
+			err = cmp.Or(err, failed)
+			if err != nil || !allFaded {
 				return assertion.Hash{}, err
 			}
 		}

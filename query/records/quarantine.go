@@ -74,7 +74,8 @@ func eachUnderReview(r query.Reader, state assertion.Review, after assertion.Pos
 				return err
 			}
 		}
-		if err = cmp.Or(err, r.Ctx.Err()); !more || err != nil {
+		err = cmp.Or(err, r.Ctx.Err())
+		if !more || err != nil {
 			return err
 		}
 	}

@@ -70,7 +70,8 @@ func (l *listing) begin() (err error) {
 	var outside []string
 	for _, name := range joined {
 		main, err := mainName(name)
-		if err = cmp.Or(err, r.Ctx.Err()); err != nil {
+		err = cmp.Or(err, r.Ctx.Err())
+		if err != nil {
 			return err
 		}
 		if !strings.HasPrefix(main, l.a.Filter.Subject) {

@@ -32,7 +32,8 @@ func (f *importFlags) agree(a *shell.App, cmd *cobra.Command, file *table.File, 
 	f.confirm = !f.yes && path != "-" && shell.OnTerminal(cmd)
 	if f.confirm && !f.hasSource() {
 		source, err := shell.Prompt(cmd, "Who states this? Name the source, such as its publisher:")
-		if err = cmp.Or(err, cmd.Flags().Set("source", source)); err != nil {
+		err = cmp.Or(err, cmd.Flags().Set("source", source))
+		if err != nil {
 			return err
 		}
 	}

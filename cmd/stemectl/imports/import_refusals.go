@@ -90,7 +90,8 @@ func (r *refusalFile) finish(w io.Writer, flags *pflag.FlagSet, edition bool) er
 		return nil
 	}
 	info, err := os.Lstat(r.name())
-	if err = errors.Join(err, r.file.Close()); err != nil || !info.Mode().IsRegular() {
+	err = errors.Join(err, r.file.Close())
+	if err != nil || !info.Mode().IsRegular() {
 		return err
 	}
 	if edition { // corrected rows that were imported by themselves would be no part of it

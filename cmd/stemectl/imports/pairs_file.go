@@ -54,7 +54,8 @@ func withValues(ctx context.Context, c *client.Client, pairs []rows.Pair) ([]sho
 	for _, p := range pairs {
 		first, err := show(ctx, c, p.A)
 		second, unread := show(ctx, c, p.B)
-		if err = cmp.Or(err, unread); err != nil {
+		err = cmp.Or(err, unread)
+		if err != nil {
 			return nil, err
 		}
 		shown = append(shown, shownPair{first, second, p.Similarity, p.Reason})

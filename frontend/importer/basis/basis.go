@@ -39,7 +39,8 @@ func (b *ClusterLookup) Description(ctx context.Context, predicate string) (*ass
 		return d, nil
 	}
 	d, err := b.describe(ctx, predicate)
-	if err = unlessRefused(err); err != nil {
+	err = unlessRefused(err)
+	if err != nil {
 		return nil, fmt.Errorf("read the description of %s: %w", table.Quote(predicate), err)
 	}
 	b.keep(predicate, d)
@@ -64,7 +65,8 @@ func (b *ClusterLookup) ReadDescriptions(ctx context.Context, predicates []strin
 		return nil
 	}
 	stored, err := b.Node.PredicatesNamed(ctx, unknown)
-	if err = unlessRefused(err); err != nil {
+	err = unlessRefused(err)
+	if err != nil {
 		return fmt.Errorf("read the descriptions of the predicates: %w", err)
 	}
 	for _, p := range stored {
@@ -160,7 +162,8 @@ func (b *ClusterLookup) Describe(ctx context.Context, c *table.Column, predicate
 // Values returns what the last edition of a source states on a question, newest first.
 func (b *ClusterLookup) Values(ctx context.Context, names client.Names) ([]table.Value, error) {
 	claims, err := b.claims(ctx, names)
-	if err = unlessRefused(err); err != nil {
+	err = unlessRefused(err)
+	if err != nil {
 		return nil, fmt.Errorf("read the last edition of the source %s: %w", table.Quote(names.Source), err)
 	}
 	var values []table.Value

@@ -21,7 +21,8 @@ func (l *load) runStep(s *Source, dryRun bool, step Step) (importer.Summary, err
 	if err != nil && s.Plan.Unread() { // the fault may be one of reading
 		err = inJobTerms(err)
 	}
-	if err = cmp.Or(l.noteNames(s), err); err != nil {
+	err = cmp.Or(l.noteNames(s), err)
+	if err != nil {
 		return summary, fmt.Errorf("source %s: %w", table.Name(s.Name), err)
 	}
 	return summary, nil

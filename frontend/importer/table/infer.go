@@ -65,7 +65,8 @@ func (t *Table) InferColumns(ctx context.Context, assign func(row Row, to func(*
 	elsewhere, earlier := commonDecimalMark(columns), &recall{ctx: ctx}
 	for _, c := range columns {
 		sure, err := c.chooseMark(c.seen.decimalMark(elsewhere, t.separator), earlier)
-		if err = cmp.Or(earlier.err, err); err != nil {
+		err = cmp.Or(earlier.err, err)
+		if err != nil {
 			return err
 		}
 		if !sure {

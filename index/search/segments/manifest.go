@@ -96,7 +96,8 @@ func (s *Set) writeFile(name string, fill func(io.Writer) error) error {
 	if err = fill(&syncingWriter{file: file}); err == nil {
 		err = file.Sync()
 	}
-	if err = errors.Join(err, file.Close()); err != nil {
+	err = errors.Join(err, file.Close())
+	if err != nil {
 		return errors.Join(err, s.folder.Remove(name))
 	}
 	return nil

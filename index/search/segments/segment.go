@@ -110,7 +110,8 @@ func (s *Segment) verify() error {
 	}
 	content, sum, want := io.NewSectionReader(s.file, 0, int64(len(s.data))), crc32.New(checksums), uint32(0)
 	_, err := io.CopyN(sum, content, content.Size()-crc32.Size)
-	if err = errors.Join(err, binary.Read(content, binary.LittleEndian, &want)); err == nil && sum.Sum32() != want {
+	err = errors.Join(err, binary.Read(content, binary.LittleEndian, &want))
+	if err == nil && sum.Sum32() != want {
 		err = errors.New("wrong checksum")
 	}
 	if err != nil {

@@ -43,7 +43,8 @@ func (t *trial) run(ctx context.Context, s system, nodes int, work func(context.
 	if err == nil {
 		err = work(ctx, t)
 	}
-	if err = errors.Join(err, t.cluster.close()); err != nil && ctx.Err() == nil {
+	err = errors.Join(err, t.cluster.close())
+	if err != nil && ctx.Err() == nil {
 		return fmt.Errorf("%w; the logs and data of the nodes are kept in %s", err, t.dir)
 	}
 	return errors.Join(err, os.RemoveAll(t.dir))

@@ -92,7 +92,8 @@ func Start(t testing.TB) *Server {
 		if !errors.Is(err, os.ErrProcessDone) {
 			_ = <-ended // it was killed
 		}
-		if err = errors.Join(err, os.RemoveAll(dir)); err != nil {
+		err = errors.Join(err, os.RemoveAll(dir))
+		if err != nil {
 			t.Errorf("end the S3 server: %v\n%s", err, output.String())
 		}
 	})
