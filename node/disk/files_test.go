@@ -84,3 +84,16 @@ func TestLostFilesAreTroubleForGood(t *testing.T) {
 		t.Errorf("with the files back: %v, after %d turns", err, changes)
 	}
 }
+
+func TestALossThatAWriteFindsIsTroubleBeforeTheNextProbe(t *testing.T) {
+	dir, files := heldDir(t)
+	w := New(Config{Disk: Below(dir), Files: files})
+	if err := os.Rename(dir, dir+".old"); err != nil {
+		t.Fatal(err)
+	}
+	for _, err := range []error{files.Check(), w.Err(), w.View().Trouble} {
+		if !errors.Is(err, ErrLost) {
+			t.Errorf("after the directory was moved: %v", err)
+		}
+	}
+}

@@ -298,6 +298,10 @@ func (w *Watch) check() {
 
 // Err wraps cluster.ErrDisk while the disk is in trouble.
 func (w *Watch) Err() error {
+	// Any write may find the loss, and its caller must not see a healthy node afterwards.
+	if lost := w.cfg.Files.Lost(); lost != nil {
+		return lost
+	}
 	if !w.inTrouble.Load() {
 		return nil
 	}
@@ -328,10 +332,10 @@ type View struct {
 
 // View is what is known of the disk now.
 func (w *Watch) View() View {
-	now := w.cfg.Now()
+	now, trouble := w.cfg.Now(), w.Err()
 	w.mu.Lock()
 	defer w.mu.Unlock()
-	v := View{Trouble: w.trouble, Low: w.low, Free: w.free, Size: w.size}
+	v := View{Trouble: trouble, Low: w.low, Free: w.free, Size: w.size}
 	for op := range w.writes {
 		v.Waiting = max(v.Waiting, now.Sub(op.since))
 	}
