@@ -2,6 +2,8 @@ package api
 
 import (
 	"context"
+	"errors"
+	"net/http"
 	"time"
 
 	"github.com/labstack/echo/v4"
@@ -68,6 +70,15 @@ func (c *call) waitContext() context.Context {
 		c.waitCtx, c.end = context.WithTimeout(c.Request().Context(), c.timeout)
 	}
 	return c.waitCtx
+}
+
+// liftWriteDeadline is for a request that has a time limit for each of its steps, but none as a whole.
+func liftWriteDeadline(c *call) error {
+	err := http.NewResponseController(c.Response().Writer).SetWriteDeadline(time.Time{})
+	if errors.Is(err, http.ErrNotSupported) {
+		return nil
+	}
+	return err
 }
 
 // finish gives back what the request has held.

@@ -198,7 +198,10 @@ func (s *Server) restoreJSON(c *call) (*v1.RestoreResponse, error) {
 	if len(body.Records) == 0 {
 		return nil, &fault.Error{Code: v1.CodeBatchEmpty, Field: "records", Detail: "there are none", Fix: fmt.Sprintf("send 1 to %d", v1.MaxBatchClaims)}
 	}
-	return s.writer.RestoreInOrder(c.waitContext(), c.writeRequest(), body.Records)
+	if err := liftWriteDeadline(c); err != nil {
+		return nil, err
+	}
+	return s.writer.RestoreInOrder(c.Request().Context(), c.writeRequest(), body.Records)
 }
 
 // splitRecords takes the body apart: before each record is its length as u32,

@@ -1,11 +1,9 @@
 package api
 
 import (
-	"errors"
 	"io"
 	"net/http"
 	"slices"
-	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -43,8 +41,7 @@ func (s *Server) erase(c *call) error {
 	if err := strictBody(c, &request); err != nil {
 		return err
 	}
-	err := http.NewResponseController(c.Response().Writer).SetWriteDeadline(time.Time{})
-	if err != nil && !errors.Is(err, http.ErrNotSupported) {
+	if err := liftWriteDeadline(c); err != nil {
 		return err
 	}
 	answer, err := s.writer.Erase(c.Request().Context(), c.writeRequest(), request)

@@ -16,6 +16,7 @@ import (
 
 	"github.com/stemedb/stemedb/api"
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/internal/cluster"
 )
@@ -81,6 +82,22 @@ func TestTimeOutOfAWriteIsAnUnknownOutcome(t *testing.T) {
 	f := newFixture(t, func(c *api.Config) { c.RequestTimeout = time.Nanosecond })
 	f.store.assertErr = context.DeadlineExceeded
 	refused(t, f.assert(text(t, signed(claim(), "x"))), http.StatusServiceUnavailable, v1.CodeOutcomeUnknown)
+}
+
+func TestTheLogEntriesOfARestoreDoNotShareATimeLimit(t *testing.T) {
+	f := newFixture(t)
+	var request v1.RestoreRequest
+	for i, subject := range []string{"sky", "sea"} {
+		record, err := assertion.AppendEntry(nil, &assertion.Settlement{Subject: subject, Predicate: "colour", Reason: "unsure"})
+		if err != nil {
+			t.Fatal(err)
+		}
+		request.Records = append(request.Records, v1.RestoreRecord{Record: record, LogIndex: uint64(i + 1)})
+	}
+	read[v1.RestoreResponse](t, f.do(http.MethodPost, "/v1/cluster/restore", text(t, request), "Content-Type: "+v1.MediaJSON), http.StatusOK)
+	if d := f.store.deadlines; len(d) != 2 || !d[1].After(d[0]) {
+		t.Errorf("the writes have the deadlines %v", d)
+	}
 }
 
 func TestPanicBecomesAProblem(t *testing.T) {

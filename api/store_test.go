@@ -40,7 +40,9 @@ type store struct {
 	mu      sync.Mutex
 	changed chan struct{} // closed at the next write
 	callers []cluster.Caller
-	acts    []assertion.Act // those that are no entry; they wait for good
+	// deadlines has the deadline of each write.
+	deadlines []time.Time
+	acts      []assertion.Act // those that are no entry; they wait for good
 
 	assertErr, readErr error
 	behind             error
@@ -70,6 +72,8 @@ func (s *store) Write(ctx context.Context, caller cluster.Caller, entries ...ass
 		return cluster.WriteResult{}, s.assertErr
 	}
 	s.callers = append(s.callers, caller)
+	deadline, _ := ctx.Deadline()
+	s.deadlines = append(s.deadlines, deadline)
 	defer func() {
 		close(s.changed)
 		s.changed = make(chan struct{})

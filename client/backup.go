@@ -74,7 +74,7 @@ func (c *Client) Restore(ctx context.Context, records [][]byte) (*v1.RestoreResp
 // RestoreInOrder is Restore for records that say where they stood in their log, so that histories of
 // any length can be copied. It needs a node of version 0.5 or later.
 func (c *Client) RestoreInOrder(ctx context.Context, request v1.RestoreRequest) (*v1.RestoreResponse, error) {
-	return sendJSON[v1.RestoreResponse](ctx, c, http.MethodPost, "/v1/cluster/restore", request)
+	return exchange[v1.RestoreResponse](ctx, c, call{method: http.MethodPost, path: "/v1/cluster/restore", slow: true}, request)
 }
 
 // Read implements io.Reader.

@@ -150,3 +150,20 @@ func TestStepsThatTakeEffectTogetherNeedUnitsOnlyForThemselves(t *testing.T) {
 		}
 	}
 }
+
+func TestADecisionNeedsUnitsForTheReopeningsThatGoWithIt(t *testing.T) {
+	for _, word := range []string{"sky=blue", "sky="} {
+		for units, want := range map[uint64]struct {
+			code  string
+			sent  int
+			spent uint64
+		}{limits.CostAssert: {v1.CodeQuotaExceeded, 0, 0}, 2 * limits.CostAssert: {"", 2, 2 * limits.CostAssert}} {
+			f := newFixture(t).holdsWords("sea=red +sea")
+			request, spent := withQuota(t, units)
+			_, err := f.Put(t.Context(), request, copiedEntry(word))
+			if codeOf(err) != want.code || len(f.sent) != want.sent || spent() != want.spent {
+				t.Errorf("%s with %d units: %v, after %d entries were sent for %d units", word, units, err, len(f.sent), spent())
+			}
+		}
+	}
+}

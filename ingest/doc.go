@@ -10,7 +10,7 @@
 //
 // Erasing (erase.go), restoring (restore.go) and signing a person out (sign_out.go) are for
 // administrators, and skip steps 2 and 3. The rules for copying a history of decisions or aliases
-// from another log are in restore.go, so that no client has to know them.
+// from another log are in restore.go and restore_history.go, so that no client has to know them.
 //
 // # Invariants
 //

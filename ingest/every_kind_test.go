@@ -6,6 +6,7 @@ import (
 	"slices"
 	"strings"
 	"testing"
+	"time"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/ingest"
@@ -23,7 +24,7 @@ func TestARestoreTakesEveryKindThatIsNotTheClustersOwn(t *testing.T) {
 	w := ingest.New(ingest.Config{
 		Store: restoreTarget{target.Log},
 		Open:  func(ctx context.Context, c cluster.Consistency) (ingest.View, error) { return target.Read(ctx, c) },
-		Now:   func() uint64 { return source.Clock }, Logger: slog.New(slog.DiscardHandler),
+		Now:   func() uint64 { return source.Clock }, Timeout: time.Minute, Logger: slog.New(slog.DiscardHandler),
 	})
 	own, voids := strings.Fields("node_key trust truth clock sign_out"), assertion.NewVoidList(source.Present().Keys())
 	for _, e := range source.Events(0) {

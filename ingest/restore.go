@@ -2,6 +2,7 @@ package ingest
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"log/slog"
 	"reflect"
@@ -13,7 +14,6 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/history"
-	"github.com/stemedb/stemedb/query"
 )
 
 // Restore is RestoreInOrder for records that say nothing about their log. They are written together,
@@ -32,21 +32,21 @@ func (w *Writer) Restore(ctx context.Context, req Request, encoded [][]byte) (*v
 // Two rules make a copied history mean the same as the original:
 //
 //   - A decision or alias is added only if the cluster's history of it is exactly the one that the record
-//     continues. So a repeated request adds nothing twice, and two different histories are never mixed.
+//     continues (restore_history.go). So a repeated request adds nothing twice, and two different
+//     histories are never mixed.
 //   - Decisions share a log entry only with records that were in the same entry of the original log. A
 //     claim challenges a decision only from a later entry, and the decisions of one entry are undone together.
+//
+// Each log entry has its own time limit, and the request as a whole has none.
 func (w *Writer) RestoreInOrder(ctx context.Context, req Request, records []v1.RestoreRecord) (*v1.RestoreResponse, error) {
 	r := &restore{
 		write: w.begin(ctx, req), records: records, answer: &v1.RestoreResponse{Refused: []v1.RestoreRefusal{}},
 		sent: map[history.Key]assertion.Hash{}, stored: map[history.Key]*storedHistory{}, logLevel: slog.LevelDebug,
 	}
 	defer r.log()
-	for r.next < len(records) {
-		entry := &logEntry{decisions: map[history.Key]*assertion.Settlement{}}
-		err := w.config.Open.With(ctx, cluster.Consistency{}, func(view View) error { return r.fill(entry, view) })
-		if err == nil {
-			err = r.commit(entry)
-		}
+	hasHistories := slices.ContainsFunc(records, belongsToHistory)
+	for r.next < len(records) || len(r.retries) > 0 {
+		err := r.writeEntry(hasHistories)
 		if err != nil && r.answer.Index > 0 {
 			return nil, fmt.Errorf("%w: the restore stopped after some of its records (%w)", cluster.ErrOutcomeUnknown, err)
 		}
@@ -54,7 +54,31 @@ func (w *Writer) RestoreInOrder(ctx context.Context, req Request, records []v1.R
 			return nil, err
 		}
 	}
+	slices.Sort(r.answer.Diverged)
 	return r.answer, nil
+}
+
+// writeEntry fills and commits the next log entry.
+func (r *restore) writeEntry(hasHistories bool) error {
+	ctx, cancel := context.WithTimeout(r.ctx, r.config.Timeout)
+	defer cancel()
+	if hasHistories {
+		select {
+		case r.historyLock <- struct{}{}:
+			defer func() { <-r.historyLock }()
+		case <-ctx.Done():
+			return fmt.Errorf("wait for another restore: %w", ctx.Err())
+		}
+	}
+	fill := r.fill
+	if len(r.retries) > 0 {
+		fill = r.fillWithRetries
+	}
+	entry := &logEntry{decisions: map[history.Key]*assertion.Settlement{}, current: map[history.Key]bool{}}
+	if err := r.config.Open.With(ctx, cluster.Consistency{}, func(view View) error { return fill(entry, view) }); err != nil {
+		return err
+	}
+	return r.commit(ctx, entry)
 }
 
 // restore is one request to restore records.
@@ -67,7 +91,9 @@ type restore struct {
 	// sent has the digest of each history of the request, up to the last record that was looked at.
 	sent map[history.Key]assertion.Hash
 	// stored caches the cluster's histories, including the records that are about to be written.
-	stored   map[history.Key]*storedHistory
+	stored map[history.Key]*storedHistory
+	// retries are the decisions whose conditions have failed in the last log entry.
+	retries  []restoredItem
 	logLevel slog.Level
 }
 
@@ -78,6 +104,10 @@ type logEntry struct {
 	originalIndex uint64
 	// decisions has the last decision of each history among the items.
 	decisions map[history.Key]*assertion.Settlement
+	// current has the cached histories that were compared with the view from which this entry is filled.
+	current map[history.Key]bool
+	// unredacted has the hashes that entries had before an erasure blanked parts of them. It is nil until it is needed.
+	unredacted map[assertion.Position]assertion.Hash
 }
 
 // restoredItem is an entry that a restore writes.
@@ -86,6 +116,12 @@ type restoredItem struct {
 	admission assertion.Admission
 	// position is that of its record in the request, or notInRequest.
 	position int
+	// previous is the digest of the history that a decision or alias continues.
+	previous assertion.Hash
+	// conditional, unless it is nil, is the same decision with a condition, and is written instead.
+	conditional *assertion.Settlements
+	// overrules says that a decision replaces one of the cluster's own, and retried that its condition has failed once.
+	overrules, retried bool
 }
 
 const notInRequest = -1
@@ -111,9 +147,6 @@ func (r *restore) fill(entry *logEntry, view View) error {
 	for ; r.next < len(r.records); r.next++ {
 		record := &r.records[r.next]
 		e, admission, err := decodeRecord(record.Record)
-		if err == nil && entry.endsBefore(e, record.LogIndex) {
-			return nil
-		}
 		if err == nil {
 			r.notePrevious(e, record)
 			err = r.validateRestored(e)
@@ -122,13 +155,43 @@ func (r *restore) fill(entry *logEntry, view View) error {
 			r.refuse(r.next, fault.Of(err))
 			continue
 		}
+		if later, err := r.needsLaterEntry(entry, view, e, record); later || err != nil {
+			return err
+		}
 		if len(entry.items) == 0 {
 			entry.originalIndex = record.LogIndex
 		}
-		if err := r.add(entry, view, &blocks, restoredItem{e, admission, r.next}); err != nil {
+		if err := r.add(entry, view, &blocks, restoredItem{entry: e, admission: admission, position: r.next}); err != nil {
 			return err
 		}
 	}
+	return nil
+}
+
+// needsLaterEntry is endsBefore, except that a decision which is left out ends no log entry. So a repeated
+// request passes what an earlier attempt has stored in one step, and gets further.
+func (r *restore) needsLaterEntry(entry *logEntry, view View, e assertion.Entry, record *v1.RestoreRecord) (bool, error) {
+	ends := entry.endsBefore(e, record.LogIndex)
+	if !ends || e.Kind() != assertion.KindSettlement || record.Overrule {
+		return ends, nil
+	}
+	stored, err := r.storedHistory(entry, view, e)
+	if err != nil {
+		return false, err
+	}
+	key, _ := history.KeyOf(e)
+	return stored.is(r.sent[key]), nil
+}
+
+// fillWithRetries compares the decisions whose conditions have failed with the cluster's histories again.
+func (r *restore) fillWithRetries(entry *logEntry, view View) error {
+	for _, item := range r.retries {
+		item.conditional, item.retried = nil, true
+		if _, err := r.addToHistory(entry, view, item); err != nil {
+			return err
+		}
+	}
+	r.retries = nil
 	return nil
 }
 
@@ -145,7 +208,10 @@ func (r *restore) add(entry *logEntry, view View, blocks *copiedBlocks, item res
 	exists := false
 	switch e := item.entry.(type) {
 	case *assertion.Settlement, *assertion.Alias:
-		return r.addToHistory(entry, view, item)
+		key, _ := history.KeyOf(e)
+		item.previous = r.sent[key]
+		r.sent[key], err = r.addToHistory(entry, view, item)
+		return err
 	case *assertion.Source, *assertion.SourceStatus, *assertion.Label, *assertion.Seeds, *assertion.Decision, *assertion.Predicate:
 		exists, err = view.HasEntryOn(e) // only the newest counts, and the cluster's own is taken to be newer
 	case *assertion.Erasure:
@@ -159,175 +225,22 @@ func (r *restore) add(entry *logEntry, view View, blocks *copiedBlocks, item res
 	return err
 }
 
-// addToHistory puts a decision or alias into a log entry if it continues the cluster's history, or overrules it.
-func (r *restore) addToHistory(entry *logEntry, view View, item restoredItem) (err error) {
-	record := &r.records[item.position]
-	key, _ := history.KeyOf(item.entry)
-	previous := r.sent[key]
-	if r.sent[key], err = history.Extend(previous, item.entry); err != nil {
-		return err
-	}
-	if r.stored[key] == nil {
-		if r.stored[key], err = readHistory(view, item.entry); err != nil {
-			return err
-		}
-	}
-	stored := r.stored[key]
-	decision, isDecision := item.entry.(*assertion.Settlement)
-	switch {
-	case stored.digest == previous:
-		repeated := isDecision && record.LogIndex != 0 && reflect.DeepEqual(stored.last, item.entry)
-		if isDecision {
-			entry.decisions[key] = decision
-		}
-		if repeated {
-			err = r.addRepeated(entry, decision, item)
-		} else {
-			entry.items = append(entry.items, item)
-		}
-		stored.append(item.entry, r.sent[key])
-	case isDecision && record.Overrule:
-		err = r.addOverruling(entry, decision, item)
-	case stored.prefixes[r.sent[key]]:
-		r.answer.Existing++
-	default:
-		r.answer.Existing++
-		r.answer.Diverged = append(r.answer.Diverged, item.position)
-	}
-	return err
-}
-
-// storedHistory is what the cluster has of one history.
-type storedHistory struct {
-	// digest is that of the whole history, and prefixes has the digest after each of its records.
-	digest   assertion.Hash
-	prefixes map[assertion.Hash]bool
-	last     assertion.Entry
-}
-
-func (h *storedHistory) append(e assertion.Entry, digest assertion.Hash) {
-	h.digest, h.last = digest, e
-	h.prefixes[digest] = true
-}
-
-// readHistory reads the history that a decision or alias belongs to.
-func readHistory(view View, e assertion.Entry) (*storedHistory, error) {
-	if decision, ok := e.(*assertion.Settlement); ok {
-		return historyOf(view.SettlementsOn(decision.Subject, decision.Predicate))
-	}
-	return historyOf(view.AliasHistory(e.(*assertion.Alias)))
-}
-
-func historyOf[E assertion.Entry](records []assertion.Recorded[E], readErr error) (*storedHistory, error) {
-	if readErr != nil {
-		return nil, readErr
-	}
-	h := &storedHistory{prefixes: map[assertion.Hash]bool{}}
-	for _, record := range records {
-		digest, err := history.Extend(h.digest, record.Entry)
-		if err != nil {
-			return nil, err
-		}
-		h.append(record.Entry, digest)
-	}
-	return h, nil
-}
-
-// withoutAliases is a prefix that no name has. A conditional decision with this scope looks at none
-// of its subject's other names, and withdraws no decision under them.
-const withoutAliases = "\x00"
-
-// addRepeated adds a decision that is identical to the one before it. The store would take that for
-// a retry, unless it has a condition that names the last decision on its question.
-func (r *restore) addRepeated(entry *logEntry, decision *assertion.Settlement, item restoredItem) error {
-	return r.readLocally(func(reader query.Reader) error {
-		predicates, _, err := reader.PredicateNames(decision.Predicate)
-		if err != nil {
-			return err
-		}
-		last, err := reader.View.LastSettlements([]string{decision.Subject}, predicates, assertion.EndOfLog())
-		if err != nil {
-			return err
-		}
-		conditional := decision.If(0)
-		conditional.Scope = withoutAliases
-		if len(last) > 0 { // there is none if the decision has just been erased
-			conditional.Decisions[0].LastDecision = last[0].Commit.Index
-		}
-		item.entry = conditional
-		// The condition covers all names of the predicate, so it must be checked before this log entry changes any of them.
-		at := slices.IndexFunc(entry.items, func(earlier restoredItem) bool {
-			other, ok := earlier.entry.(*assertion.Settlement)
-			return ok && other.Subject == decision.Subject && slices.Contains(predicates, other.Predicate)
-		})
-		if at < 0 {
-			at = len(entry.items)
-		}
-		entry.items = slices.Insert(entry.items, at, item)
-		return nil
-	})
-}
-
-// addOverruling adds a decision to a different history, unless it is in effect already. Like a new
-// decision, it withdraws those under the question's other names.
-func (r *restore) addOverruling(entry *logEntry, decision *assertion.Settlement, item restoredItem) error {
-	return r.readLocally(func(reader query.Reader) error {
-		effective, err := inEffect(reader, decision)
-		if err != nil {
-			return err
-		}
-		if effective {
-			r.answer.Existing++
-			return nil
-		}
-		settled, err := reader.SettledAs(assertion.Question{Subject: decision.Subject, Predicate: decision.Predicate})
-		if err != nil {
-			return err
-		}
-		entry.items = append(entry.items, item)
-		for _, withdrawal := range withdrawals(decision, settled) {
-			entry.items = append(entry.items, restoredItem{entry: withdrawal, position: notInRequest})
-		}
-		key, _ := history.KeyOf(decision)
-		entry.decisions[key] = decision
-		return nil
-	})
-}
-
-// inEffect reports whether the cluster has the same decision under exactly the same names. A reopening
-// may only have made way for a decision under another name. So it is in effect unless the last
-// decision on the question settles it under the reopening's own names.
-func inEffect(reader query.Reader, decision *assertion.Settlement) (bool, error) {
-	if decision.Value == nil {
-		last, err := reader.LastDecision(decision.Subject, decision.Predicate)
-		return last == nil || last.Value == nil || last.Subject != decision.Subject || last.Predicate != decision.Predicate, err
-	}
-	current, err := reader.View.Settlement(decision.Subject, decision.Predicate)
-	if current == nil {
-		return false, err
-	}
-	own := current.Entry
-	return slices.Equal(own.Standing(), decision.Standing()) && own.Reason == decision.Reason &&
-		own.By == decision.By && slices.Equal(own.Evidence, decision.Evidence), nil
-}
-
-// readLocally reads this node's state. That is current, because the caller has a linearizable view open.
-func (r *restore) readLocally(read func(query.Reader) error) error {
-	return r.config.Engine.With(r.ctx, query.Options{Consistency: cluster.Consistency{Level: cluster.Local}}, read)
-}
-
 // commit writes a log entry and counts what became of its records.
-func (r *restore) commit(entry *logEntry) error {
+func (r *restore) commit(ctx context.Context, entry *logEntry) error {
 	if len(entry.items) == 0 {
 		return nil
 	}
 	entries := make([]assertion.Entry, len(entry.items))
 	for i, item := range entry.items {
-		entries[i] = r.attributeToRestorer(item.entry, item.admission)
+		e := item.entry
+		if item.conditional != nil {
+			e = item.conditional
+		}
+		entries[i] = r.attributeToRestorer(e, item.admission)
 	}
 	caller := r.Caller
 	caller.Act = &assertion.Act{Topic: assertion.ActRestore, Action: "add", Detail: fmt.Sprintf("records sent: %d", len(entries))}
-	written, err := r.config.Store.Write(r.ctx, caller, entries...)
+	written, err := r.config.Store.Write(ctx, caller, entries...)
 	if err != nil {
 		return err
 	}
@@ -337,12 +250,16 @@ func (r *restore) commit(entry *logEntry) error {
 		if item.position == notInRequest {
 			continue
 		}
-		_, inHistory := history.KeyOf(item.entry)
-		inHistory = inHistory || item.entry.Kind() == assertion.KindSettlements
-		if inHistory && (r.records[item.position].Overrule || !result.Outcome.Stored()) {
-			clear(r.stored) // a history may now differ from what the cache expects
+		r.updateCache(item, result.Outcome, written.Index)
+		conditionFailed := item.conditional != nil && (result.Outcome == cluster.Outdated || result.Outcome == cluster.Exists)
+		switch {
+		case conditionFailed && item.retried:
+			return errors.New("somebody else is deciding on the same question")
+		case conditionFailed:
+			r.retries = append(r.retries, item)
+		default:
+			r.count(item, result.Outcome)
 		}
-		r.count(item, result.Outcome)
 	}
 	return nil
 }
@@ -360,6 +277,9 @@ func (r *restore) count(item restoredItem, outcome cluster.Outcome) {
 		r.refuse(item.position, refusal)
 	case outcome.Stored():
 		r.answer.Added++
+		if item.overrules {
+			r.answer.Overruled++
+		}
 	default:
 		r.answer.Existing++
 	}

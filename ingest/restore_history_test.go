@@ -11,7 +11,6 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/ingest"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/history"
 )
@@ -38,7 +37,7 @@ func copiedEntry(word string) assertion.Entry {
 		return decision
 	}
 	if word == "hue" {
-		return &assertion.Predicate{Name: "colour", Aliases: []string{"hue"}}
+		return &assertion.Predicate{Name: "colour", Aliases: []string{"hue"}, Values: assertion.ValuesOne}
 	}
 	return &assertion.Alias{Name: word[1:], Canonical: "sky", Removed: word[0] == '-'}
 }
@@ -82,6 +81,15 @@ func (f *fixture) copiedRecords(log string) (records []v1.RestoreRecord) {
 		}
 	}
 	return records
+}
+
+// holdsWords gives each word a log entry of its own.
+func (f *fixture) holdsWords(words string) *fixture {
+	f.t.Helper()
+	for word := range strings.FieldsSeq(words) {
+		f.holds(copiedEntry(word))
+	}
+	return f
 }
 
 // loggedWords is the log after an index, in the words of copiedRecords.
@@ -133,6 +141,9 @@ func TestARestoreChecksHistoriesAndChoosesLogEntries(t *testing.T) {
 		"it is repeated within an entry":      {"", "sky=red sky=red sky=blue", "sky=red | sky=red sky=blue", "3 0 [] []"},
 		"a repetition withdraws nothing":      {"sky=red sea=blue +sea", "(sky=red)sky=red", "sky=red", "1 0 [] []"},
 		"a repetition with its withdrawal":    {"sky=red sky.hue=blue hue", "sea=red (sky.hue=blue)sky.hue= (sky=red)sky=red", "sea=red sky.hue= sky=red", "2 1 [] []"},
+		"a decision under another name stays": {"sky.hue=blue hue", "sky=red", "sky=red", "1 0 [] []"},
+		"a repetition that would withdraw it": {"sky=red sky.hue=blue hue", "sky=red | sky=red | sky=grey", "sky=grey", "1 2 [1] []"},
+		"a name that comes with the decision": {"sky.hue=blue sky=red", "hue (sky=red)sky=grey", "hue sky=grey", "2 0 [] []"},
 		"overruling":                          {"sky=grey", "sky=red | sky=blue!", "sky=blue", "1 1 [0] []"},
 		"overruling what came later":          {"sky=red sky=grey", "sky=red!", "sky=red", "1 0 [] []"},
 		"overruling what is the same":         {"sky=grey sky=red", "sky=red!", "", "0 1 [] []"},
@@ -141,10 +152,7 @@ func TestARestoreChecksHistoriesAndChoosesLogEntries(t *testing.T) {
 		"a reopening for another name":        {"sky=grey sea=blue +sea", "sky=red | sky=!", "", "0 2 [0] []"},
 		"a history that overruling has ended": {"sky=grey sea=blue +sea", "sea=blue | sky=red! | sea=red", "sky=red sea=", "1 2 [2] []"},
 	} {
-		f := newFixture(t)
-		for word := range strings.FieldsSeq(c.own) {
-			f.holds(copiedEntry(word))
-		}
+		f := newFixture(t).holdsWords(c.own)
 		before := f.Entries
 		answer := f.restoreInOrder(f.copiedRecords(c.sent))
 		var refused []int
@@ -189,24 +197,16 @@ func TestAnEmptyRecordIsRefused(t *testing.T) {
 	}
 }
 
-// failingStore fails the write with a number, counted from 1.
-type failingStore struct {
-	ingest.Store
-	writes, failAt int
-}
-
-func (s *failingStore) Write(ctx context.Context, caller cluster.Caller, entries ...assertion.Entry) (cluster.WriteResult, error) {
-	s.writes++
-	if s.writes == s.failAt {
-		return cluster.WriteResult{}, cluster.ErrNoLeader
-	}
-	return s.Store.Write(ctx, caller, entries...)
-}
-
 func TestARestoreThatFailsHalfwayCanBeRepeated(t *testing.T) {
 	const log = "sky=red | sky:blue | sky=red sea=red | sky=blue | sky=red | sky:grey"
 	for failAt := 1; failAt <= 6; failAt++ {
-		f := newFixture(t, func(c *ingest.Config) { c.Store = &failingStore{Store: c.Store, failAt: failAt} })
+		f, store, _ := newHooked(t)
+		store.before = func(_ context.Context, write int) error {
+			if write == failAt {
+				return cluster.ErrNoLeader
+			}
+			return nil
+		}
 		_, err := f.RestoreInOrder(t.Context(), with(assertion.RoleAdmin, ""), f.copiedRecords(log))
 		if !errors.Is(err, cluster.ErrNoLeader) || errors.Is(err, cluster.ErrOutcomeUnknown) != (failAt > 1) {
 			t.Errorf("write %d fails: %v", failAt, err)
@@ -241,5 +241,24 @@ func TestAHistoryMayBeLongerThanARequest(t *testing.T) {
 	}
 	if f.loggedWords(0) != log {
 		t.Error("the log differs from the original")
+	}
+}
+
+func TestOverruledDecisionsAreCounted(t *testing.T) {
+	for name, c := range map[string]struct {
+		own, sent string
+		want      int
+	}{
+		"a newer decision":           {"sky=red sky=grey sea=grey", "sky=red! sea=red!", 2},
+		"a newer reopening":          {"sky=red sky=", "sky=red!", 1},
+		"one under another name too": {"sky=grey sea=blue +sea", "sky=red!", 1},
+		"the same decision":          {"sky=grey sky=red", "sky=red!", 0},
+		"the history only goes on":   {"sky=red", "sky=red | sky=blue!", 0},
+		"the cluster has none":       {"", "(sky=red)sky=blue!", 0},
+	} {
+		f := newFixture(t).holdsWords(c.own)
+		if answer := f.restoreInOrder(f.copiedRecords(c.sent)); answer.Overruled != c.want {
+			t.Errorf("%s: %+v, want %d overruled", name, answer, c.want)
+		}
 	}
 }

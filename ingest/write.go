@@ -20,14 +20,18 @@ type writeResult struct {
 }
 
 // store takes verified entries through charging and inspection to the cluster. An entry that a
-// quota refuses says so in its result, and the others go on.
+// quota refuses says so in its result, and the others go on, unless the write is allOrNothing.
 func (w *write) store(entries []assertion.Entry) (out writeResult, err error) {
 	if err := w.parseImportHeader(); err != nil {
 		return out, err
 	}
 	ctx, span := tracing.Start(w.waitContext(), w.config.Tracer, "admit")
 	bill := limits.Write{Entries: entries, Bytes: w.Bytes, Lines: int64(max(w.lines, 1)), Nonce: w.Nonce, Timestamp: w.Timestamp}
-	if out.Results, err = w.Account.AdmitWrite(ctx, bill); err == nil {
+	out.Results, err = w.Account.AdmitWrite(ctx, bill)
+	if err == nil && w.allOrNothing {
+		err = firstRefusal(out.Results)
+	}
+	if err == nil {
 		err = w.inspect(ctx, entries, out.Results)
 	}
 	fault.EndSpan(span, err)
@@ -41,6 +45,15 @@ func (w *write) store(entries []assertion.Entry) (out writeResult, err error) {
 		}
 	}
 	return out, err
+}
+
+func firstRefusal(results []limits.EntryResult) error {
+	for i := range results {
+		if results[i].Refused != nil {
+			return results[i].Refused
+		}
+	}
+	return nil
 }
 
 // propose hands the entries that were let in to the store, notes in results what
@@ -119,8 +132,9 @@ func (w *write) traceVerification(verify func() error) error {
 }
 
 // put stores one verified entry and reports what became of it. Entries that go along with it are
-// written in the same request.
+// written in the same request, and the quota must suffice for all of them.
 func (w *write) put(entry assertion.Entry, along ...assertion.Entry) (*v1.AssertResponse, error) {
+	w.allOrNothing = len(along) > 0
 	result, err := w.store(append([]assertion.Entry{entry}, along...))
 	if err != nil {
 		return nil, err

@@ -34,6 +34,8 @@ type View interface {
 	HasEntryOn(e assertion.Entry) (bool, error)
 	// SettlementsOn returns every decision and reopening under one pair of names, oldest first.
 	SettlementsOn(subject, predicate string) ([]assertion.Recorded[*assertion.Settlement], error)
+	// LastSettlements returns the newest decision or reopening under each pair of names, with the newest of all first.
+	LastSettlements(subjects, predicates []string, before assertion.Position) ([]assertion.Recorded[*assertion.Settlement], error)
 	// AliasHistory returns every record that has set or removed an alias, oldest first.
 	AliasHistory(a *assertion.Alias) ([]assertion.Recorded[*assertion.Alias], error)
 	// APIKeys returns the newest state of every API key.
@@ -69,8 +71,8 @@ type Config struct {
 	AcceptV1 bool
 	// Now is the clock that timestamps are checked against, in unix seconds.
 	Now func() uint64
-	// Timeout bounds each step of an erasure, which has no time limit as a whole, and a batch's wait for
-	// its Predecessor. Stopping ends when the node stops, and interrupts the planning of an erasure.
+	// Timeout bounds each step of an erasure or a restore, which have no time limit as a whole, and a batch's
+	// wait for its Predecessor. Stopping ends when the node stops, and interrupts the planning of an erasure.
 	Timeout  time.Duration
 	Stopping context.Context
 	Logger   *slog.Logger
@@ -83,12 +85,15 @@ type Writer struct {
 	verifier verifier
 	metrics  metrics
 	blocks   atomic.Pointer[erasure.Blocks] // see blocksIn
+	// historyLock is held by a restore from reading histories until it has added to them. It protects
+	// the records that cannot have a condition from other restores at this node.
+	historyLock chan struct{}
 }
 
 // New returns a Writer.
 func New(config Config) *Writer {
 	config.Tracer = tracing.OrNone(config.Tracer)
-	w := &Writer{config: config, metrics: newMetrics()}
+	w := &Writer{config: config, metrics: newMetrics(), historyLock: make(chan struct{}, 1)}
 	w.verifier.check = func(claims []*assertion.Assertion) []error { return assertion.VerifyBatch(claims, w.verification()) }
 	return w
 }
@@ -136,6 +141,8 @@ type write struct {
 	ctx context.Context
 	// lines is how many claims a batch holds, valid or not; 0 for any other request.
 	lines int
+	// allOrNothing says that no entry of the request is stored if a quota refuses one of them.
+	allOrNothing bool
 	// asAdmin says that an administrator wants the steps of an import to apply to what others own.
 	asAdmin bool
 	// importRef is the import that the entries are sent for, or nil.

@@ -107,6 +107,11 @@ type RestoreResponse struct {
 	// Diverged are the positions in the request, from 0, of the decisions and aliases that were left out
 	// because the cluster has a different history of them. They are counted in Existing too.
 	Diverged []int `json:"diverged,omitempty"`
+	// Skipped are the positions of the decisions and aliases that their history here goes on without, such as
+	// erased ones. Leave them out of the next `previous`. They are counted in Existing too.
+	Skipped []int `json:"skipped,omitempty"`
+	// Overruled counts those of Added that have replaced a decision or reopening of the cluster's own.
+	Overruled int `json:"overruled,omitempty"`
 	// Refused are the other records.
 	Refused []RestoreRefusal `json:"refused"`
 	// Index is the highest log index at which a record was processed; 0 if none reached the log.

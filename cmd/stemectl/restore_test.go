@@ -274,7 +274,7 @@ func TestARestoreKeepsTheClustersDecisionAndAnImportOverrulesIt(t *testing.T) {
 	commands := origin.copyCommands()
 	other.run(rootSecret, commands["the restore"], 0, `keeps its own +1\b`)
 	restored := other.reviewer().answer(question).Text
-	other.run(rootSecret, commands["the import"], 0, `created +1\b`)
+	other.run(rootSecret, commands["the import"], 0, `(?s)created +1\b.*has overruled +1\b`)
 	if imported := other.reviewer().answer(question).Text; restored != "1" || imported != "0" {
 		t.Errorf("the answer is %s after the restore and %s after the import", restored, imported)
 	}

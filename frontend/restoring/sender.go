@@ -12,7 +12,7 @@ import (
 )
 
 // maxDecidingEntries bounds the log entries with decisions in one request. The node commits them one
-// after the other, and has a time limit for the whole request.
+// after the other, and a load balancer waits only so long for an answer.
 const maxDecidingEntries = 16
 
 // Node is what a Sender needs of a client.
@@ -93,7 +93,7 @@ func (s *Sender) send(ctx context.Context, n int) error {
 	if err != nil {
 		return err
 	}
-	if err := s.extendHistories(records, answer.Refused); err != nil {
+	if err := s.extendHistories(records, answer); err != nil {
 		return err
 	}
 	s.answered(records, answer)
@@ -120,16 +120,19 @@ func (s *Sender) request(records []Record) (request v1.RestoreRequest) {
 	return request
 }
 
-// extendHistories adds records to the digests of their histories. One that the node has refused is no
-// part of its history there, so the next record continues the history without it.
-func (s *Sender) extendHistories(records []Record, refusals []v1.RestoreRefusal) (err error) {
-	refused := map[int]bool{}
-	for _, refusal := range refusals {
-		refused[refusal.Record] = true
+// extendHistories adds records to the digests of their histories. One that the node has refused or skipped
+// is no part of its history there, so the next record continues the history without it.
+func (s *Sender) extendHistories(records []Record, answer *v1.RestoreResponse) (err error) {
+	leftOut := map[int]bool{}
+	for _, refusal := range answer.Refused {
+		leftOut[refusal.Record] = true
+	}
+	for _, i := range answer.Skipped {
+		leftOut[i] = true
 	}
 	for i, r := range records {
 		key, ok := history.KeyOf(r.Entry)
-		if !ok || refused[i] {
+		if !ok || leftOut[i] {
 			continue
 		}
 		if s.digests[key], err = history.Extend(s.digests[key], r.Entry); err != nil {

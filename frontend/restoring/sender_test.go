@@ -81,9 +81,9 @@ func TestRequestsKeepToTheirLimitsAndKeepLogEntriesTogether(t *testing.T) {
 
 func TestTheFirstRecordOfAHistoryNamesWhatTheNodeHasTaken(t *testing.T) {
 	first, refused, third, alias := decision("a", "1"), decision("a", "2"), decision("a", "3"), &assertion.Alias{Name: "a", Canonical: "p"}
-	to := node{answer: v1.RestoreResponse{Refused: []v1.RestoreRefusal{{Record: 1}}}}
+	to := node{answer: v1.RestoreResponse{Refused: []v1.RestoreRefusal{{Record: 1}}, Skipped: []int{4}}}
 	s := NewSender(&to, func([]Record, *v1.RestoreResponse) {})
-	send(t, s, Record{Entry: first}, Record{Entry: refused}, Record{Entry: third}, Record{Entry: alias})
+	send(t, s, Record{Entry: first}, Record{Entry: refused}, Record{Entry: third}, Record{Entry: alias}, Record{Entry: decision("a", "erased")})
 	send(t, s, Record{Entry: &assertion.Seeds{}}, Record{Entry: first}, Record{Entry: first}, Record{Entry: alias}, Record{Entry: decision("b", "1")})
 	digest := func(entries ...assertion.Entry) *assertion.Hash {
 		var h assertion.Hash

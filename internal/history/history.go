@@ -33,9 +33,14 @@ func KeyOf(e assertion.Entry) (key Key, ok bool) {
 
 // Extend returns the digest that a history has after an entry is added to it. An empty history has the zero hash.
 func Extend(digest assertion.Hash, e assertion.Entry) (assertion.Hash, error) {
-	input, err := assertion.AppendEntry(digest[:], e)
+	hash, err := assertion.EntryHash(e)
 	if err != nil {
 		return assertion.Hash{}, fmt.Errorf("encode a %s: %w", e.Kind(), err)
 	}
-	return blake3.Sum256(input), nil
+	return ExtendByHash(digest, hash), nil
+}
+
+// ExtendByHash is Extend for an entry of which only assertion.EntryHash is known, as after an erasure.
+func ExtendByHash(digest, entry assertion.Hash) assertion.Hash {
+	return blake3.Sum256(append(digest[:], entry[:]...))
 }

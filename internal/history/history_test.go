@@ -38,8 +38,9 @@ func TestTheDigestIsTheOneThatTheReferenceDefines(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
+	hash := blake3.Sum256(record)
 	got, err := Extend(previous, alias)
-	if want := blake3.Sum256(append(previous[:], record...)); err != nil || got != want {
+	if want := blake3.Sum256(append(previous[:], hash[:]...)); err != nil || got != want {
 		t.Errorf("the digest is %s, want %x: %v", got, want, err)
 	}
 }

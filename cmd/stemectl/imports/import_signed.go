@@ -66,6 +66,9 @@ func (f *importFlags) signed(a *shell.App, cmd *cobra.Command, in *table.File) e
 		if summary.Unreplaced > 0 {
 			shell.Row(w, "supersessions stored as tombstones, since their replacing claim is missing", summary.Unreplaced)
 		}
+		if summary.Overruled > 0 {
+			shell.Row(w, "decisions of the cluster that the file has overruled", summary.Overruled)
+		}
 		shell.Row(w, "skipped", summary.Skipped)
 		shell.Row(w, "refused", summary.Refused)
 		shell.Row(w, "content digest", summary.Digest)

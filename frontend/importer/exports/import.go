@@ -63,6 +63,8 @@ type SignedSummary struct {
 	// Unreplaced counts those of Created that are supersessions whose replacing claim is neither
 	// in the file nor in the cluster. They are in effect, as tombstones.
 	Unreplaced int `json:"supersessions_without_replacement"`
+	// Overruled counts those of Created that are decisions and have replaced one of the cluster's own.
+	Overruled int `json:"overruled_decisions,omitempty"`
 	// VoidLeftOut counts void records that the cluster refused because they conflict with valid ones. No answer depends on them.
 	VoidLeftOut int `json:"void_left_out,omitempty"`
 	Refused     int `json:"refused"`
@@ -265,6 +267,7 @@ func (r *run) countRestored(answer *v1.RestoreResponse, lineOf func(int) int) {
 	r.count(func(sum *SignedSummary) {
 		sum.Created += answer.Added
 		sum.Exists += answer.Existing
+		sum.Overruled += answer.Overruled
 	})
 	for _, refusal := range answer.Refused {
 		r.refuse(lineOf(refusal.Record), fmt.Errorf("%s: %s", refusal.Code, refusal.Detail))

@@ -5180,8 +5180,12 @@ export interface components {
             existing: number;
             /** @description The highest log index at which a record was processed; 0 if none reached the log. */
             index: number;
+            /** @description Counts those of `added` that have replaced a decision or reopening of the cluster's own. */
+            overruled?: number;
             /** @description The other records. */
             refused: components["schemas"]["RestoreRefusal"][];
+            /** @description The positions of the decisions and aliases that their history here goes on without, such as erased ones. Leave them out of the next `previous`. They are counted in `existing` too. */
+            skipped?: number[];
         };
         /** @description Ends a signing key. One that the key has signed holds from its own place in the log, because a thief could sign it as well. One without a signature is an administrator's. */
         RevocationContent: {

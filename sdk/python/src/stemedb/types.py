@@ -692,6 +692,8 @@ class RestoreResponse(TypedDict):
     added: int
     existing: int
     diverged: NotRequired[list[int]]
+    skipped: NotRequired[list[int]]
+    overruled: NotRequired[int]
     refused: list[RestoreRefusal]
     index: int
 
