@@ -9,8 +9,12 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/compare"
 )
 
-// countedAnswers bounds the changed answers that the report of an edition counts.
-const countedAnswers = 10_000
+// countedAnswers bounds the changed answers that the report of an edition counts. To count an answer, the
+// node has to resolve its question twice, so a large count would cost it more than the edition did.
+const countedAnswers = 100
+
+// maxCompared is the number of compared questions after which no further page is asked for.
+const maxCompared = 5000
 
 // ChangedAnswers lists the answers that an import has changed.
 type ChangedAnswers struct {
@@ -24,10 +28,14 @@ type ChangedAnswers struct {
 	Since uint64 `json:"since"`
 }
 
-// ListChangedAnswers lists some of the answers that an import has changed, and counts them up to about a bound.
+// ListChangedAnswers lists some of the answers that an import has changed, and counts those on one page of its diff.
+// It asks for another page only if the node has ended one early, before there were enough answers to list.
 func ListChangedAnswers(ctx context.Context, node *client.Client, id assertion.Hash, listed, counted int) (*ChangedAnswers, error) {
-	out, seen := &ChangedAnswers{First: []v1.QuestionDiff{}, Import: id}, map[assertion.Question]bool{}
-	for q, more := (client.Query{OnlyChanged: true, Limit: min(counted, v1.MaxLimit)}), true; more; more = q.Cursor != "" && len(seen) < counted {
+	out := &ChangedAnswers{First: []v1.QuestionDiff{}, Import: id}
+	q := client.Query{OnlyChanged: true, Limit: counted}
+	seen := map[assertion.Question]bool{}
+	compared := 0
+	for {
 		page, err := node.ImportDiff(ctx, q, id)
 		if err != nil {
 			return nil, err
@@ -39,11 +47,18 @@ func ListChangedAnswers(ctx context.Context, node *client.Client, id assertion.H
 			}
 			seen[question] = true
 		}
-		q.Cursor, out.Since = page.NextCursor, page.From
-		out.AtLeast = out.AtLeast || page.Truncated || q.Cursor != "" && len(seen) >= counted
+		compared += len(page.Questions) + page.Unchanged
+		out.Count, out.Since = len(seen), page.From
+		out.AtLeast = out.AtLeast || page.Truncated
+		q.Cursor = page.NextCursor
+		if q.Cursor == "" {
+			return out, nil
+		}
+		if len(out.First) == listed || compared >= maxCompared {
+			out.AtLeast = true
+			return out, nil
+		}
 	}
-	out.Count = len(seen)
-	return out, nil
 }
 
 // ChangedAnswers lists the answers that a transaction has changed, once it is published.

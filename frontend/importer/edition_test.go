@@ -397,7 +397,7 @@ func TestAnEditionIsCompleteWithoutItsChangedAnswers(t *testing.T) {
 	u.expectWarnings("the changed answers could not be listed")
 }
 
-func TestChangedAnswersAreCountedUpToABound(t *testing.T) {
+func TestChangedAnswersAreCountedOnOnePageUnlessItHasTooFew(t *testing.T) {
 	page := func(next string, truncated bool, subjects ...string) v1.DiffResponse {
 		out := v1.DiffResponse{NextCursor: next, Truncated: truncated, From: 77}
 		for _, subject := range subjects {
@@ -411,8 +411,10 @@ func TestChangedAnswersAreCountedUpToABound(t *testing.T) {
 		counted int
 		want    string
 	}{
-		{[]v1.DiffResponse{page("1", false, "a", "a", "b"), page("", false, "b", "c", "d")}, 4, "4 false ab 77"},
-		{[]v1.DiffResponse{page("1", false, "a", "b", "c"), page("", false, "d")}, 3, "3 true ab 77"},
+		{[]v1.DiffResponse{page("", false, "a", "b", "c")}, 4, "3 false ab 77"},
+		{[]v1.DiffResponse{page("1", false, "a", "b", "c"), page("", false, "d")}, 4, "3 true ab 77"},
+		{[]v1.DiffResponse{page("1", false, "a"), page("", false, "a", "b", "c")}, 4, "3 false ab 77"},
+		{[]v1.DiffResponse{{NextCursor: "1", Unchanged: maxCompared, From: 77}, page("", false, "a")}, 4, "0 true  77"},
 		{[]v1.DiffResponse{page("1", true, "a"), page("", false)}, 9, "1 true a 77"},
 	} {
 		n.diffs = tc.pages

@@ -139,12 +139,18 @@ func printEdition(w io.Writer, e *importer.EditionReport) {
 		shell.Row(w, "left out", e.LeftOut.String())
 	}
 	if e.Answers != nil {
-		count := fmt.Sprint(e.Answers.Count)
-		if e.Answers.AtLeast {
-			count = "at least " + count
-		}
-		shell.Row(w, "changed answers", count)
+		shell.Row(w, "changed answers", changedAnswerCount(e.Answers))
 	}
+}
+
+func changedAnswerCount(answers *importer.ChangedAnswers) string {
+	switch {
+	case !answers.AtLeast:
+		return fmt.Sprint(answers.Count)
+	case answers.Count == 0:
+		return "none among those that were compared"
+	}
+	return fmt.Sprint("at least ", answers.Count)
 }
 
 // printEditionChanges lists the first changes of an edition, and the first answers that they changed.
@@ -170,16 +176,25 @@ func printChanges(w io.Writer, e *importer.EditionReport) {
 }
 
 func printChangedAnswers(w io.Writer, answers *importer.ChangedAnswers) {
-	if answers == nil || answers.Count == 0 {
+	if answers == nil || answers.Count == 0 && !answers.AtLeast {
 		return
 	}
 	shell.Row(w)
-	shell.Row(w, "SUBJECT", "PREDICATE", "ANSWER BEFORE", "ANSWER AFTER")
+	if answers.Count > 0 {
+		shell.Row(w, "SUBJECT", "PREDICATE", "ANSWER BEFORE", "ANSWER AFTER")
+	}
 	for i := range answers.First {
 		d := &answers.First[i]
 		shell.Row(w, d.Subject, d.Predicate, read.OutcomeText(&d.Before), read.OutcomeText(&d.After))
 	}
-	if rest := answers.Count - len(answers.First); rest > 0 {
-		shell.Row(w, fmt.Sprintf("and %s: stemectl diff --import %s", table.Count(rest, "more answer"), answers.Import.Short()))
+	command := "stemectl diff --import " + answers.Import.Short()
+	rest := answers.Count - len(answers.First)
+	switch {
+	case rest > 0 && answers.AtLeast:
+		shell.Row(w, fmt.Sprintf("and at least %s: %s", table.Count(rest, "more answer"), command))
+	case rest > 0:
+		shell.Row(w, fmt.Sprintf("and %s: %s", table.Count(rest, "more answer"), command))
+	case answers.AtLeast:
+		shell.Row(w, "Not all answers were compared, so others may have changed: "+command)
 	}
 }
