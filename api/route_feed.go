@@ -118,7 +118,7 @@ func (s *Server) diff(c *call) error {
 	if c.query.err != nil {
 		return c.query.err
 	}
-	request.TimeLimit = c.workLimit()
+	request.TimeLimit, request.Lists = c.workLimit(), &s.diffLists
 	result, err := changes.Diff(c.waitContext(), s.engine, options, request)
 	if err != nil {
 		return err

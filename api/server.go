@@ -24,6 +24,7 @@ import (
 	"github.com/stemedb/stemedb/internal/pace"
 	"github.com/stemedb/stemedb/internal/tracing"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/changes"
 	"github.com/stemedb/stemedb/query/prover"
 	"github.com/stemedb/stemedb/query/table"
 )
@@ -58,6 +59,7 @@ type Server struct {
 	budget     *pace.Budget
 	batchLines atomic.Int64 // the lines of the batches that are being stored
 	tracker    *table.Tracker
+	diffLists  changes.ListCache
 	prover     *prover.Prover
 	writer     *ingest.Writer
 	heavy      *heavyread.Pool

@@ -51,6 +51,8 @@ type DiffRequest struct {
 	OnlyChanged bool
 	// TimeLimit is how long a page may take to fill before it ends early; 0 is no limit.
 	TimeLimit time.Duration
+	// Lists, if not nil, saves a page the work that the one before it has done.
+	Lists *ListCache
 
 	// listed bounds the claims in a diff of one subject, which has no further pages.
 	listed paging.Budget
@@ -113,29 +115,14 @@ func (d *DiffRequest) compare(before, after query.Reader) (*v1.DiffResponse, err
 	}
 	hurried, cancel := after.Within(d.TimeLimit)
 	defer cancel()
-	questions, err := d.questions(before, after, out)
+	var err error
+	if d.Paged() {
+		err = d.comparePage(before, after, func() bool { return hurried.Ctx.Err() != nil }, out)
+	} else {
+		err = d.compareSubject(before, after, out)
+	}
 	if err != nil {
 		return nil, err
-	}
-	budget := paging.NewBudget(d.Limit)
-	for i, q := range questions {
-		if d.Paged() && i > 0 && (budget.Full() || i == maxCompared || hurried.Ctx.Err() != nil) {
-			out.NextCursor = DiffCursor{d.Cursor.chunk, questions[i-1]}.String()
-			break
-		}
-		question, short, err := d.question(before, after, q)
-		if err != nil {
-			return nil, err
-		}
-		if !d.OnlyChanged || !question.SameAnswer() {
-			budget.Add(paging.JSONSize(question))
-		}
-		out.Truncated = out.Truncated || short
-		if question.SameAnswer() && (d.OnlyChanged || len(question.Added)+len(question.Removed) == 0) {
-			out.Unchanged++
-			continue
-		}
-		out.Questions = append(out.Questions, *question)
 	}
 	if len(out.Questions) == 0 && out.NextCursor != "" && hurried.Ctx.Err() != nil {
 		err = after.Throttle.OutOfTime()
@@ -146,24 +133,79 @@ func (d *DiffRequest) compare(before, after query.Reader) (*v1.DiffResponse, err
 	return out, err
 }
 
-// questions are those to compare; out is told if there are more.
-func (d *DiffRequest) questions(before, after query.Reader, out *v1.DiffResponse) (questions []assertion.Question, err error) {
-	if d.Paged() {
-		return d.touchedPage(before, after, out)
+// comparePage compares the questions behind the cursor until the page is full, time is up or the chunk ends.
+func (d *DiffRequest) comparePage(before, after query.Reader, timeIsUp func() bool, out *v1.DiffResponse) error {
+	list, err := d.openList(before, after)
+	if err != nil {
+		return err
 	}
+	start, err := list.start(d.Cursor)
+	if err != nil {
+		return err
+	}
+	budget := paging.NewBudget(d.Limit)
+	position := start
+	for ; position == start || !budget.Full() && position-start < maxCompared && !timeIsUp(); position++ {
+		found, err := list.reach(position)
+		if err != nil {
+			return err
+		}
+		if !found {
+			break
+		}
+		question, err := d.add(before, after, list.questions[position], out)
+		if err != nil {
+			return err
+		}
+		if !d.OnlyChanged || !question.SameAnswer() {
+			budget.Add(paging.JSONSize(question))
+		}
+	}
+	slices.SortFunc(out.Questions, func(a, b v1.QuestionDiff) int {
+		return cmp.Or(cmp.Compare(a.Subject, b.Subject), cmp.Compare(a.Predicate, b.Predicate))
+	})
+	out.Truncated = out.Truncated || list.chunk.truncated
+	if list.mayHave(position) {
+		out.NextCursor = list.cursorBehind(position - 1).String()
+		d.Lists.put(list)
+	} else if list.chunk.next != "" {
+		out.NextCursor = DiffCursor{chunk: list.chunk.next}.String()
+	}
+	return nil
+}
+
+// compareSubject compares the questions of one subject.
+func (d *DiffRequest) compareSubject(before, after query.Reader, out *v1.DiffResponse) (err error) {
 	predicates := []string{d.Filter.Predicate}
 	if predicates[0] == "" {
 		if predicates, err = d.predicates(before, after, d.Filter.Subject, maxDiffPredicates+1); err != nil {
-			return nil, err
+			return err
 		}
 		if len(predicates) > maxDiffPredicates {
 			predicates, out.Truncated = predicates[:maxDiffPredicates], true
 		}
 	}
 	for _, predicate := range predicates {
-		questions = append(questions, assertion.Question{Subject: d.Filter.Subject, Predicate: predicate})
+		if _, err := d.add(before, after, assertion.Question{Subject: d.Filter.Subject, Predicate: predicate}, out); err != nil {
+			return err
+		}
 	}
-	return questions, nil
+	return nil
+}
+
+// add compares a question, and lists it in out or counts it as unchanged.
+func (d *DiffRequest) add(before, after query.Reader, q assertion.Question, out *v1.DiffResponse) (*v1.QuestionDiff, error) {
+	question, short, err := d.question(before, after, q)
+	if err != nil {
+		return nil, err
+	}
+	out.Truncated = out.Truncated || short
+	if question.SameAnswer() && (d.OnlyChanged || len(question.Added)+len(question.Removed) == 0) {
+		out.Unchanged++
+	} else {
+		out.Questions = append(out.Questions, *question)
+	}
+	return question, nil
 }
 
 // predicates are those of a subject under each name that it has at one of the times: names may have

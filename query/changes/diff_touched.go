@@ -2,9 +2,6 @@ package changes
 
 import (
 	"cmp"
-	"encoding/base64"
-	"maps"
-	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -14,75 +11,88 @@ import (
 	"github.com/stemedb/stemedb/query"
 )
 
-// DiffCursor is where a diff of many subjects continues. Such a diff compares only the questions
-// that something touched in between. It reads that span in chunks of a limited number of records,
-// and pages through each by name. An entry that bears on more claims than that, as the retraction
-// of a source may, spans several chunks.
-type DiffCursor struct {
-	chunk string // where the chunk begins; empty for the first
-	after assertion.Question
-}
-
-func (c DiffCursor) String() string {
-	return base64.RawURLEncoding.EncodeToString([]byte(c.chunk + "\x00" + c.after.Subject + "\x00" + c.after.Predicate))
-}
-
-// ParseDiffCursor reads the cursor of a page of a diff.
-func ParseDiffCursor(text string) (DiffCursor, error) {
-	raw, err := base64.RawURLEncoding.DecodeString(text)
-	parts := strings.Split(string(raw), "\x00")
-	if err != nil || len(parts) != 3 {
-		return DiffCursor{}, cluster.ErrBadCursor
-	}
-	return DiffCursor{parts[0], assertion.Question{Subject: parts[1], Predicate: parts[2]}}, nil
-}
-
-// chunk is a part of the span of a diff, with the questions that it has touched.
+// chunk finds the questions that a section of the span of a diff has touched.
 type chunk struct {
 	Touched
-	diff *DiffRequest
+	diff   *DiffRequest
+	before query.Reader
 	// predicates are the names that the one which is asked for has at either time.
 	predicates []string
-	truncated  bool
+	// partSize is the number of records that one call of readPart reads, or 0 for all of them.
+	partSize int
+	// at is the position of the last event that was read to its end, and current that of the one after it.
+	at, current assertion.Position
+	// eventsRead says that the chunk has no further events, and complete that it has no further part.
+	eventsRead, complete bool
+	// next is where the next chunk begins, "" if there is none. It is known once the events are read.
+	next      string
+	truncated bool
 }
 
-// touchedPage returns the questions of a chunk that are still to be compared, and notes in
-// out where the next chunk begins.
-func (d *DiffRequest) touchedPage(before, after query.Reader, out *v1.DiffResponse) ([]assertion.Question, error) {
-	then, _, err := before.PredicateNames(d.Filter.Predicate)
-	now, _, unread := after.PredicateNames(d.Filter.Predicate)
+// attach lets the chunk read for a request.
+func (t *chunk) attach(d *DiffRequest, before, after query.Reader) {
+	t.diff, t.before, t.Reader = d, before, after
+}
+
+// detach drops what belongs to a request, so that the chunk can outlive it.
+func (t *chunk) detach() {
+	t.attach(nil, query.Reader{}, query.Reader{})
+	t.Questions = nil
+}
+
+// begin comes before the first part.
+func (t *chunk) begin() error {
+	d := t.diff
+	then, _, err := t.before.PredicateNames(d.Filter.Predicate)
+	now, _, unread := t.PredicateNames(d.Filter.Predicate)
 	err = cmp.Or(err, unread)
-	if err != nil {
-		return nil, err
+	t.Wanted, t.predicates = compared, query.Union(now, then)
+	if err != nil || d.Axis == AxisAsOf {
+		return err
 	}
-	t := chunk{Touched: Touched{Reader: after, Wanted: compared, Questions: map[assertion.Question]bool{}}, diff: d, predicates: query.Union(now, then)}
-	var next string
-	if d.Axis == AxisAsOf {
-		next, err = t.byTimestamp(d.Cursor.chunk)
+	return t.seek(d.Cursor.chunk, d.From+1)
+}
+
+// readPart replaces Questions with those of the next part.
+func (t *chunk) readPart() error {
+	t.Questions = map[assertion.Question]bool{}
+	if !t.eventsRead {
+		if err := t.readNextEvents(); err != nil || !t.eventsRead {
+			return err
+		}
+		if t.partSize > 0 && len(t.Entities) > 0 { // the search for values is long, so it is a part of its own
+			return nil
+		}
+	}
+	t.complete = true
+	return cmp.Or(t.AddDecisions(), t.renamedValues())
+}
+
+// readNextEvents adds the questions of the events of one part.
+func (t *chunk) readNextEvents() (err error) {
+	earlier := len(t.Entities)
+	if t.partSize > 0 {
+		t.pauseAt = t.Records + t.partSize
+	}
+	if t.diff.Axis == AxisAsOf {
+		t.next, err = t.byTimestamp(t.diff.Cursor.chunk)
 	} else {
-		next, err = t.feed(d.Cursor.chunk, d.From+1, compared)
-	}
-	if err == nil {
-		err = cmp.Or(t.AddDecisions(), t.renamedSubjects(before), t.renamedValues())
+		t.next, err = t.feed(compared)
 	}
 	if err != nil {
-		return nil, err
+		return err
 	}
-	out.Truncated = t.truncated
-	if next != "" {
-		out.NextCursor = DiffCursor{chunk: next}.String()
-	}
-	questions, err := t.joined()
-	return slices.DeleteFunc(questions, func(q assertion.Question) bool { return q.Compare(d.Cursor.after) <= 0 }), err
+	t.eventsRead = !t.paused
+	return t.renamedSubjects(t.Entities[earlier:])
 }
 
 // renamedSubjects adds what a diff of each end of an alias alone would compare.
-func (t *chunk) renamedSubjects(before query.Reader) error {
-	for _, names := range t.Entities {
+func (t *chunk) renamedSubjects(entities [][]string) error {
+	for _, names := range entities {
 		if !t.diff.Aliases || !t.Sees(names[0]) {
 			continue
 		}
-		predicates, err := t.diff.predicates(before, t.Reader, names[0], query.MaxNames)
+		predicates, err := t.diff.predicates(t.before, t.Reader, names[0], query.MaxNames)
 		err = cmp.Or(err, t.Step())
 		if err != nil {
 			return err
@@ -93,33 +103,6 @@ func (t *chunk) renamedSubjects(before query.Reader) error {
 		}
 	}
 	return nil
-}
-
-// joined returns the questions that are asked for, sorted, and each under one name: the main one, or
-// else the first that has the prefix.
-func (t *chunk) joined() ([]assertion.Question, error) {
-	asked, joined := t.diff.Filter, make(map[assertion.Question]bool, len(t.Questions))
-	outside := func(subject string) bool { return !strings.HasPrefix(subject, asked.Subject) }
-	for q := range t.Questions {
-		if (asked.Predicate != "" || assertion.IsReserved(q.Predicate)) && !slices.Contains(t.predicates, q.Predicate) {
-			continue
-		}
-		subjects, predicates, err := []string{q.Subject}, []string{asked.Predicate}, t.Step()
-		if err == nil && t.diff.Aliases {
-			subjects, err = query.SubjectField.Joined(t.Reader, q.Subject)
-		}
-		if err == nil && asked.Predicate == "" {
-			predicates, _, err = t.PredicateNames(q.Predicate)
-		}
-		if err != nil {
-			return nil, err
-		}
-		subjects = slices.DeleteFunc(subjects, outside)
-		if len(subjects) > 0 {
-			joined[assertion.Question{Subject: subjects[0], Predicate: predicates[0]}] = true
-		}
-	}
-	return slices.SortedFunc(maps.Keys(joined), assertion.Question.Compare), nil
 }
 
 // compared are the aspects that a diff follows. An erasure changes both of its times alike, and
@@ -145,7 +128,10 @@ func (t *chunk) byTimestamp(cursor string) (next string, err error) {
 	// An entry may be committed long after its timestamp, but only a little before it.
 	const clockAhead = 24 * 60 * 60
 	t.Wanted &^= effects.Imports // a source is imported at both times or at neither
-	next, err = t.feed(start, t.diff.From-min(t.diff.From, clockAhead), effects.Dated)
+	if err := t.seek(start, t.diff.From-min(t.diff.From, clockAhead)); err != nil {
+		return "", err
+	}
+	next, err = t.feed(effects.Dated)
 	if next != "" {
 		next = inEntries + next
 	}
@@ -184,53 +170,85 @@ func (t *chunk) datedClaims(cursor string) (string, error) {
 	return cursor, nil
 }
 
-// feed adds the questions of the events that change some aspects. It begins behind the position
-// start or, without one, with what was committed at the time since.
-func (t *chunk) feed(start string, since uint64, aspects effects.Aspect) (string, error) {
-	at, err := t.View.PositionBefore(since)
-	if err != nil {
-		return "", err
+// seek lets the feed begin behind the position start or, without one, with what was committed at the time since.
+func (t *chunk) seek(start string, since uint64) (err error) {
+	if t.at, err = t.View.PositionBefore(since); err != nil {
+		return err
 	}
-	span := t.diff.span
-	if span != nil {
-		at = assertion.EndOf(span.First.Index - 1)
+	if span := t.diff.span; span != nil {
+		t.at = assertion.EndOf(span.First.Index - 1)
 	}
 	if t.diff.Axis == AxisKnown { // along as_of, editions follow each other by date and not in the order of the log
-		t.Renews, t.Since, t.ChunkSize = Renewing(t.Engine, t.diff.Decay), at.Index, t.Engine.Limits.ChunkSize
+		t.Renews, t.Since, t.ChunkSize = Renewing(t.Engine, t.diff.Decay), t.at.Index, t.Engine.Limits.ChunkSize
 	}
 	if start != "" {
 		start, t.Unread, _ = strings.Cut(start, inEvent)
-		if at, err = v1.ParsePosition(start); err != nil {
-			return "", cluster.ErrBadCursor
+		if t.at, err = v1.ParsePosition(start); err != nil {
+			return cluster.ErrBadCursor
 		}
 	}
+	return nil
+}
+
+// feed adds the questions of the events that change some aspects, until it has to pause or the chunk ends. In that case it
+// returns where the next chunk begins, "" if there is none.
+func (t *chunk) feed(aspects effects.Aspect) (next string, err error) {
+	if t.paused && t.current != t.at { // in the middle of an event
+		if err := t.readClaims(); err != nil {
+			return "", err
+		}
+		if next, stop := t.afterEvent(); stop {
+			return next, nil
+		}
+	}
+	t.paused = false
 	for {
-		events, _, err := t.View.Feed(at, t.Engine.Limits.Events, aspects.Kinds()...)
+		events, _, err := t.View.Feed(t.at, t.Engine.Limits.Events, aspects.Kinds()...)
 		err = cmp.Or(err, t.Step())
 		if err != nil || len(events) == 0 {
 			return "", err
 		}
 		for i := range events {
 			e := &events[i]
-			if t.KnownAt != nil && e.Commit.At > *t.KnownAt || span != nil && e.Commit.Index > span.Last.Index {
+			switch {
+			case t.isPastEnd(e):
+				return "", nil
+			case t.Records >= t.Engine.Limits.ChunkSize:
+				return v1.FormatPosition(t.at), nil
+			case t.mustPause():
+				t.paused = true
 				return "", nil
 			}
 			t.Records++
-			if t.Records > t.Engine.Limits.ChunkSize {
-				return v1.FormatPosition(at), nil
+			t.current = e.Commit.Position
+			if !t.diff.follows(e) {
+				t.Unread = ""
+			} else if err := t.Event(e); err != nil {
+				return "", err
 			}
-			resumed := t.Unread
-			if t.diff.follows(e) {
-				if err := t.Event(e); err != nil {
-					return "", err
-				}
+			if next, stop := t.afterEvent(); stop {
+				return next, nil
 			}
-			if t.Unread != "" && t.Unread != resumed {
-				return v1.FormatPosition(at) + inEvent + t.Unread, nil
-			}
-			at, t.Unread = e.Commit.Position, ""
 		}
 	}
+}
+
+// afterEvent moves on to the next event, unless the part or the chunk has ended within the current one.
+func (t *chunk) afterEvent() (next string, stop bool) {
+	switch {
+	case t.paused:
+		return "", true
+	case t.Unread != "":
+		return v1.FormatPosition(t.at) + inEvent + t.Unread, true
+	}
+	t.at = t.current
+	return "", false
+}
+
+// isPastEnd reports whether an event comes after the later state.
+func (t *chunk) isPastEnd(e *assertion.Event) bool {
+	span := t.diff.span
+	return t.KnownAt != nil && e.Commit.At > *t.KnownAt || span != nil && e.Commit.Index > span.Last.Index
 }
 
 // follows reports whether an event between the two states is one whose questions are compared.

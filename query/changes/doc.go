@@ -5,4 +5,7 @@
 // Whether an answer has changed is decided by its values and not by their text (query.SameValues).
 // Diff takes the Engine and not a Reader, because it may need two views. The invariants of package
 // query apply.
+//
+// A page of the diff of an import reads only as much of the import as it needs to fill (diff_list.go). The next
+// page goes on from there if a ListCache still has the list, and otherwise reads its chunk again up to the cursor.
 package changes

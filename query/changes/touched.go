@@ -30,6 +30,12 @@ type Touched struct {
 	// lists and filters are what Unread is a cursor of.
 	lists   []assertion.Hash
 	filters []assertion.Filter
+	// chunkEnd is the count of Records at which a chunk of those claims is complete.
+	chunkEnd int
+	// pauseAt, unless it is 0, is a count of Records at which reading pauses within that chunk, and sets paused.
+	// A call of readClaims goes on from there. inList counts the claims of the current list that were read before.
+	pauseAt, inList int
+	paused          bool
 }
 
 // Remainder is what is left of the claims that an event bears on. It can be read in any later state, in which
@@ -128,31 +134,38 @@ func (t *Touched) AddDecisions() error {
 // cursor fits only the same filters, so one event must pass all of its filters in one call.
 func (t *Touched) claims(lists []assertion.Hash, filters ...assertion.Filter) error {
 	t.lists, t.filters = lists, filters
-	filters = append(make([]assertion.Filter, len(lists)), filters...) // so that one cursor counts both
+	t.chunkEnd = t.Records + t.Engine.Limits.ChunkSize
+	return t.readClaims()
+}
+
+func (t *Touched) mustPause() bool { return t.pauseAt > 0 && t.Records >= t.pauseAt }
+
+// readClaims goes on with the last call of claims.
+func (t *Touched) readClaims() error {
+	filters := append(make([]assertion.Filter, len(t.lists)), t.filters...) // so that one cursor counts both
 	i, cursor, err := paging.SplitCursor(t.Unread, len(filters))
 	if err != nil {
 		return err
 	}
-	t.Unread = ""
-	for end := t.Records + t.Engine.Limits.ChunkSize; i < len(filters); {
+	t.Unread, t.paused = "", false
+	for i < len(filters) {
 		if has, err := t.mayHave(filters[i]); err != nil {
 			return err
 		} else if !has {
 			i, cursor = i+1, ""
 			continue
 		}
-		if t.Records >= end {
-			t.Unread = paging.JoinCursor(i, cursor)
+		chunkFull := t.Records >= t.chunkEnd && t.inList == 0 // a cursor cannot point into a list
+		if chunkFull || t.mustPause() {
+			t.Unread, t.paused = paging.JoinCursor(i, cursor), !chunkFull
 			break
 		}
-		if i < len(lists) {
-			err := effects.WalkList(t.Whole, lists[i], func(c *assertion.Claim) {
-				t.add(c.Subject, c.Predicate)
-				t.Records++
-			})
-			i++
-			if err != nil {
+		if i < len(t.lists) {
+			if err := t.readList(t.lists[i]); err != nil {
 				return err
+			}
+			if t.inList == 0 {
+				i++
 			}
 			continue
 		}
@@ -174,10 +187,37 @@ func (t *Touched) claims(lists []assertion.Hash, filters ...assertion.Filter) er
 		if next == "" {
 			i++
 		} else if len(claims) < t.Engine.Limits.Claims && (f.Epoch != nil || f.SubjectPrefix) { // no index has these, so that was a long scan
-			t.Records = max(t.Records, end)
+			t.Records = max(t.Records, t.chunkEnd)
 		}
 	}
 	return nil
+}
+
+// readList adds the questions of the claims in a list, up to the next pause. It leaves inList at 0 if it has come to the end.
+func (t *Touched) readList(list assertion.Hash) error {
+	visit := func(c *assertion.Claim) {
+		t.add(c.Subject, c.Predicate)
+		t.Records++
+	}
+	if t.pauseAt == 0 {
+		return effects.WalkList(t.Whole, list, visit)
+	}
+	step, err := t.Whole.NamedStep(list)
+	if err != nil {
+		return err
+	}
+	if step == nil || step.Action != assertion.ImportGone {
+		t.inList = 0
+		return effects.WalkList(t.Whole, list, visit)
+	}
+	start := min(t.inList, len(step.Hashes))
+	end := min(start+t.pauseAt-t.Records, len(step.Hashes))
+	t.inList = end
+	if end == len(step.Hashes) {
+		t.inList = 0
+	}
+	// The index walks the claims that a restoring step names itself, and those of a step of this kind only through its edition.
+	return t.Whole.WalkWithdrawnOrRestored(&assertion.ImportStep{Action: assertion.ImportRestored, Hashes: step.Hashes[start:end]}, visit)
 }
 
 // mayHave reports whether the scope may have claims on the source or the predicate of a filter.

@@ -71,6 +71,12 @@ func budgets() []Budget {
 		{"index a claim with a vector and a title", ClaimsRead, 2.6},
 		{"index a claim that retracts the last", ClaimsRead, 0.3},
 
+		// query/changes: all pages of a diff, with the cache of its lists.
+		{"an answer in pages of 10, of a load's changed values", KeysRead, 18.8},
+		{"an answer in pages of 10, of a load's joined rows", KeysRead, 51},
+		{"an answer in pages of 10, of a load's removed values", KeysRead, 12.9},
+		{"an answer in pages of 10, between two times", KeysRead, 14},
+
 		// index: whatever number of claims is stored; opening a view takes none.
 		{"point read", KeysRead, 2},
 		{"skeptic, 7 values", KeysRead, 15},
