@@ -9,6 +9,7 @@ import (
 	"path"
 	"regexp"
 	"strings"
+	"time"
 
 	"github.com/stemedb/stemedb/frontend/importer/job"
 	"github.com/stemedb/stemedb/internal/version"
@@ -22,7 +23,7 @@ var (
 	query    = regexp.MustCompile(`(?s)[?#].*`)
 )
 
-func (f *Fetcher) download(ctx context.Context, from job.Origin) (in stream, _ error) {
+func (f *Fetcher) download(ctx context.Context, from job.Origin, deadline time.Time) (in stream, _ error) {
 	in.name = query.ReplaceAllString(userInfo.ReplaceAllString(from.URL, "$1"), "")
 	request, err := f.request(ctx, from)
 	if err != nil {
@@ -43,7 +44,7 @@ func (f *Fetcher) download(ctx context.Context, from job.Origin) (in stream, _ e
 		}
 		return nil
 	}}
-	response, err := client.Do(request)
+	response, err := f.send(&client, request, in.name, deadline)
 	if failure, ok := errors.AsType[*url.Error](err); ok { // its own words have the URL
 		err = failure.Err
 	}
@@ -57,7 +58,7 @@ func (f *Fetcher) download(ctx context.Context, from job.Origin) (in stream, _ e
 	if response.ContentLength < 0 && response.ProtoMajor == 1 && response.TransferEncoding == nil && !response.Uncompressed {
 		fmt.Fprintf(f.Notes, "warning: %s comes without its length, so a download that breaks off may look complete\n", in.name)
 	}
-	in.ReadCloser, in.file = response.Body, path.Base(request.URL.Path)
+	in.ReadCloser, in.header, in.file = response.Body, response.Header, path.Base(request.URL.Path)
 	if path.Ext(in.file) == "" {
 		in.file = path.Base(response.Request.URL.Path)
 	}

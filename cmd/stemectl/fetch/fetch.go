@@ -34,6 +34,8 @@ type stream struct {
 	io.ReadCloser
 	// name may be shown and stored. The extension of file hints at the format.
 	name, file string
+	// header is that of the reply to a download.
+	header http.Header
 }
 
 // Open is a job.Fetch.
@@ -48,7 +50,7 @@ func (f *Fetcher) Open(ctx context.Context, from job.Origin, dir, member string,
 	defer timer.Stop()
 	var in stream
 	if from.URL != "" {
-		in, err = f.download(ctx, from)
+		in, err = f.download(ctx, from, time.Now().Add(limit))
 	} else {
 		in, err = f.run(ctx, from.Command, dir)
 	}
@@ -60,6 +62,11 @@ func (f *Fetcher) Open(ctx context.Context, from job.Origin, dir, member string,
 		}
 		file, err = table.Unpack(ctx, counted, in.file, member, r)
 		_ = in.Close() // it was only read
+	}
+	if err == nil && from.URL != "" {
+		if err = markIfPaged(ctx, file, in, from); err != nil {
+			err = errors.Join(err, file.Close())
+		}
 	}
 	if err != nil {
 		return nil, fmt.Errorf("%s: %w", in.name, f.Hide(cmp.Or(context.Cause(ctx), err)))

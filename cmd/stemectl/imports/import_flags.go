@@ -103,6 +103,7 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.IntVar(&file.HeaderRow, "header-row", 0, "line with the names of the columns (default: detected)")
 	flags.IntVar(&file.LastRow, "last-row", 0, "last line to read, to leave out totals and footnotes")
 	flags.StringSliceVar(&file.ColumnNames, "column-names", nil, "names of the columns of a table without a header")
+	flags.BoolVar(&file.AllowPartial, "allow-partial", false, "accept a reply that names a next page, or a folder with the log of Delta Lake, Iceberg or Hudi")
 }
 
 // declareGuards adds the flags about the content defence and the quotas.
@@ -212,6 +213,7 @@ func overlay(given *pflag.FlagSet, file, flags mapping.Mapping) mapping.Mapping 
 		"header-row":         func() { file.File.HeaderRow = flags.File.HeaderRow },
 		"last-row":           func() { file.File.LastRow = flags.File.LastRow },
 		"column-names":       func() { file.File.ColumnNames = flags.File.ColumnNames },
+		"allow-partial":      func() { file.File.AllowPartial = flags.File.AllowPartial },
 	} {
 		if given.Changed(name) {
 			set()

@@ -41,6 +41,9 @@ type Resources struct {
 // File is an unpacked input that can be read any number of times.
 type File struct {
 	Resources
+	// Partial is set if the content is known not to be the table that its source states.
+	Partial *Partial
+
 	name      string
 	content   *io.SectionReader
 	archives  []string // what it was packed in, for people

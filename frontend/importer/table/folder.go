@@ -57,6 +57,9 @@ func OpenFolder(dir, pattern string, r Resources) (_ *File, modified time.Time, 
 	if err == nil && len(f.members) == 0 {
 		err = errors.New("it has no file to read; --member chooses files by a pattern such as '*.csv'")
 	}
+	if err == nil {
+		f.Partial, err = findLog(dir, f.members)
+	}
 	if err != nil {
 		return nil, modified, fmt.Errorf("the folder %s: %w", dir, err)
 	}

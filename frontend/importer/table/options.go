@@ -51,6 +51,8 @@ type Options struct {
 	ColumnNames []string `yaml:"column_names,omitempty"`
 	// Rows is the path to the records in JSON or YAML; empty if they are at the top.
 	Rows string `yaml:"rows,omitempty"`
+	// AllowPartial accepts one page of several, and the files of a folder without regard to its log.
+	AllowPartial bool `yaml:"allow_partial,omitempty" json:",omitzero"`
 	// Optional are those of the wanted columns that need not exist.
 	Optional []string `yaml:"-"`
 

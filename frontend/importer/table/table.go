@@ -105,6 +105,9 @@ func Open(ctx context.Context, f *File, o Options, wanted []string) (*Table, err
 		return nil, err
 	}
 	t := &Table{file: f, options: o, layout: slices.Clone(f.archives), charset: charset{name: "UTF-8"}}
+	if err := t.checkWhole(); err != nil {
+		return nil, err
+	}
 	switch head := f.head(); {
 	case f.folder != nil:
 		err = t.openFolder(ctx, wanted)

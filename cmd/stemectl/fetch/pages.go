@@ -1,0 +1,228 @@
+package fetch
+
+import (
+	"context"
+	"fmt"
+	"net/http"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/stemedb/stemedb/frontend/importer/job"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// nextPage is how a reply names its next page. It has none of the reply's values, which may repeat a secret.
+type nextPage struct {
+	// where is the header or the key, for people.
+	where string
+	// One of these prints the next page's address, or nothing: sed from the headers, or jq from the body.
+	sed, jq string
+	// parameter, if set, says that they print only a value for this parameter, whose name is a guess.
+	parameter string
+}
+
+// These names are in lower case, without anything but letters.
+var (
+	// envelopeKeys lead to what a server says about its pages. The keys within rows are not looked at.
+	envelopeKeys = strings.Fields(`meta metadata link links paging pagination page pages pageinfo info cursor cursors
+		responsemetadata next nextpage d data result response properties`)
+	// nextKeys have the address, the number or the token of the next page.
+	nextKeys = regexp.MustCompile(`^((odata)?next(page|records)?(url|uri|link|href|token|cursor|offset|key|number)?|hydranext|continuationtoken)$`)
+	// linkKeys and tokenKeys are those within an object that stands for the next page.
+	linkKeys  = strings.Fields("rel relation href url uri")
+	tokenKeys = strings.Fields("after cursor offset page token")
+	// moreKeys are true if there is a next page.
+	moreKeys = strings.Fields("hasmore hasmorepages hasnext hasnextpage more moreresults exceededtransferlimit")
+	// pageKeys have the number of this page, and lastPageKeys that of the last.
+	pageKeys     = strings.Fields("page currentpage pagenumber")
+	lastPageKeys = strings.Fields("pages totalpages lastpage pagecount numpages")
+)
+
+var (
+	notLetters = regexp.MustCompile(`[^a-z]+`)
+	nextPrefix = regexp.MustCompile(`(?i)^_*next[_-]?`)
+	// linkAddress and linkRelation match parts of a Link header.
+	linkAddress  = regexp.MustCompile(`<[^>]*>`)
+	linkRelation = regexp.MustCompile(`(?i);\s*rel\s*=\s*(?:"([^"]*)"|([^\s;,]+))`)
+	// plainKey matches the keys that may stand in a command.
+	plainKey = regexp.MustCompile(`^[\w@.:$-]{1,40}$`)
+)
+
+func folded(key string) string { return notLetters.ReplaceAllString(strings.ToLower(key), "") }
+
+// markIfPaged marks a download as partial if its headers or its JSON name a next page.
+func markIfPaged(ctx context.Context, file *table.File, in stream, from job.Origin) error {
+	next := nextInHeader(in.header)
+	if next == nil {
+		values, err := file.Envelope(ctx, mayBeAboutPages)
+		if err != nil {
+			return err
+		}
+		next = nextInEnvelope(values)
+	}
+	if next != nil {
+		file.Partial = &table.Partial{
+			Reason: "the reply names a next page in " + next.where + ", so it has only a part of the table",
+			Remedy: next.remedy(in.name, from),
+		}
+	}
+	return nil
+}
+
+func nextInHeader(header http.Header) *nextPage {
+	links := linkAddress.ReplaceAllString(strings.Join(header.Values("Link"), ","), "")
+	for _, relation := range linkRelation.FindAllStringSubmatch(links, -1) {
+		if slices.Contains(strings.Fields(strings.ToLower(relation[1]+relation[2])), "next") {
+			return &nextPage{where: "its Link header", sed: `s/^link:.*<([^>]*)>[^<]*rel *= *"?([^",]* )?next.*/\1/Ip`}
+		}
+	}
+	if header.Get("X-Next-Page") != "" {
+		return &nextPage{where: "its X-Next-Page header", sed: `s/^x-next-page: *([0-9]+).*/\1/Ip`, parameter: "page"}
+	}
+	return nil
+}
+
+// envelope is what a JSON reply has beside its rows.
+type envelope []table.EnvelopeValue
+
+// nextInEnvelope prefers an address, which needs no guess about parameters.
+func nextInEnvelope(values envelope) *nextPage {
+	var found []*nextPage
+	for _, v := range values {
+		if next := values.nextAt(v); next != nil {
+			found = append(found, next)
+		}
+	}
+	if i := slices.IndexFunc(found, func(next *nextPage) bool { return next.parameter == "" }); i >= 0 {
+		return found[i]
+	}
+	// Some servers send a token with the last page too, and say beside it that there is no more.
+	if len(found) == 0 || slices.ContainsFunc(values, saysNoMore) {
+		return nil
+	}
+	if i := slices.IndexFunc(found, func(next *nextPage) bool { return next.parameter != "page" }); i >= 0 {
+		return found[i]
+	}
+	return found[0]
+}
+
+// mayBeAboutPages reports whether the last step of a path is worth taking. Of lists, only those of links
+// are, since any other may hold the rows.
+func mayBeAboutPages(path []string) bool {
+	last := len(path) - 1
+	if _, err := strconv.Atoi(path[last]); err == nil {
+		return last > 0 && strings.Contains(strings.ToLower(path[last-1]), "link")
+	}
+	key := folded(path[last])
+	isAmong := func(keys []string) bool { return slices.Contains(keys, key) }
+	known := nextKeys.MatchString(key) || slices.ContainsFunc([][]string{envelopeKeys, linkKeys, tokenKeys, moreKeys, pageKeys, lastPageKeys}, isAmong)
+	return known && plainKey.MatchString(path[last])
+}
+
+func saysNoMore(v table.EnvelopeValue) bool {
+	return slices.Contains(moreKeys, keyOf(v)) && v.Kind == table.BooleanCell && v.Text == "false"
+}
+
+func keyOf(v table.EnvelopeValue) string { return folded(v.Path[len(v.Path)-1]) }
+
+// nextAt returns nil unless a value says that there is a next page.
+func (values envelope) nextAt(v table.EnvelopeValue) *nextPage {
+	key, parents, path := keyOf(v), v.Path[:len(v.Path)-1], jqPath(v.Path)
+	next := &nextPage{where: table.Quote(strings.Join(v.Path, "."))}
+	withinNext := len(parents) > 0 && nextKeys.MatchString(folded(parents[len(parents)-1]))
+	isAddress := job.IsURL(v.Text) || strings.HasPrefix(v.Text, "/") || strings.HasPrefix(v.Text, "?")
+	switch {
+	case slices.Contains([]string{"", "false", "0", "-1"}, v.Text):
+		return nil
+	case (key == "rel" || key == "relation") && v.Text == "next" && len(parents) > 1:
+		next.jq = jqPath(parents[:len(parents)-1]) + `[]? | select((.rel // .relation) == "next") | .href // .url`
+	case v.Kind == table.BooleanCell && (slices.Contains(moreKeys, key) || nextKeys.MatchString(key)):
+		next.jq, next.parameter = "select("+path+") | env.pages | tonumber + 1", "page"
+	case isAddress && (nextKeys.MatchString(key) || withinNext):
+		next.jq = path + " // empty"
+	case nextKeys.MatchString(key) || withinNext && slices.Contains(tokenKeys, key):
+		next.jq, next.parameter = path+" // empty | @uri", parameterFor(v)
+	case slices.Contains(lastPageKeys, key):
+		page := values.pageBefore(v)
+		if page == nil {
+			return nil
+		}
+		next.jq, next.parameter = fmt.Sprintf("(%s | tonumber) as $page | select($page < (%s | tonumber)) | $page + 1", jqPath(page), path), "page"
+	default:
+		return nil
+	}
+	return next
+}
+
+// pageBefore returns the path to the number of this page, if that stands beside the number of the last page and is lower.
+func (values envelope) pageBefore(last table.EnvelopeValue) []string {
+	pages, _ := strconv.Atoi(last.Text) // no page comes before what is no number
+	for _, v := range values {
+		page, err := strconv.Atoi(v.Text)
+		beside := slices.Equal(v.Path[:len(v.Path)-1], last.Path[:len(last.Path)-1])
+		if err == nil && beside && slices.Contains(pageKeys, keyOf(v)) && max(page, 1) < pages {
+			return v.Path
+		}
+	}
+	return nil
+}
+
+// parameterFor guesses the parameter that takes a value: pageToken for that of nextPageToken.
+func parameterFor(v table.EnvelopeValue) string {
+	name := nextPrefix.ReplaceAllString(v.Path[len(v.Path)-1], "")
+	switch {
+	case name != "" && !strings.Contains(name, "$"):
+		return strings.ToLower(name[:1]) + name[1:]
+	case v.Kind == table.NumberCell:
+		return "page"
+	}
+	return "cursor"
+}
+
+func jqPath(path []string) string {
+	text := "."
+	for _, key := range path {
+		if _, err := strconv.Atoi(key); err != nil {
+			key = strconv.Quote(key)
+		}
+		text += "[" + key + "]"
+	}
+	return text
+}
+
+// remedy shows a command that prints all pages, one after the other. name is the URL without its user and query.
+func (next *nextPage) remedy(name string, from job.Origin) string {
+	lines := []string{
+		`first="` + escapeForShell.Replace(name) + `"`,
+		`url=$first pages=0`,
+		`while [ -n "$url" ]; do`,
+	}
+	if next.sed != "" {
+		lines = append(lines, `  { next=$(curl -fsSL -D - -o /dev/fd/3 "$url" | sed -nE '`+next.sed+`'); } 3>&1; echo`)
+	} else {
+		lines = append(lines,
+			`  page=$(curl -fsSL "$url"); printf '%s\n' "$page"; export pages=$((pages + 1))`,
+			`  [ "$page" != "${before-}" ]; before=$page  # fails if the same page comes again`,
+			`  next=$(printf '%s' "$page" | jq -r '`+next.jq+`')`)
+	}
+	var checks []string
+	if next.parameter != "" {
+		lines = append(lines, `  url=${next:+$first?`+next.parameter+`=$next}`)
+		checks = append(checks, "check that the server calls its parameter "+next.parameter)
+	} else {
+		lines = append(lines, `  case $next in /*) url=${first%"/${first#*://*/}"}$next ;; \?*) url=$first$next ;; *) url=$next ;; esac`)
+	}
+	if name != from.URL || len(from.Headers) > 0 {
+		checks = append(checks, "add the URL's query and your credentials")
+	}
+	advice := "In a job, give the source a command that prints all pages"
+	if len(checks) > 0 {
+		advice += " (" + strings.Join(checks, ", and ") + ")"
+	}
+	return advice + ":\n  command: |\n    " + strings.Join(append(lines, "done"), "\n    ")
+}
+
+// escapeForShell makes a text fit between double quotes. Only ${NAME} keeps its meaning there, as it does in a URL.
+var escapeForShell = strings.NewReplacer("${", "${", "$", `\$`, `"`, `\"`, "`", "\\`", `\`, `\\`)

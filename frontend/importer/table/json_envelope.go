@@ -1,0 +1,100 @@
+package table
+
+import (
+	"bufio"
+	"context"
+	"errors"
+	"io"
+	"slices"
+	"strconv"
+)
+
+// These bound what Envelope keeps.
+const (
+	maxEnvelopeDepth  = 4
+	maxEnvelopeValues = 1000
+	maxEnvelopeBytes  = 16 << 10 // of one value
+)
+
+// EnvelopeValue is a string, number, boolean or null that stands beside the rows of a JSON document.
+type EnvelopeValue struct {
+	// Path has the keys that lead to it, and the positions within lists.
+	Path []string
+	Cell
+}
+
+// Envelope returns the values with which a server wraps its rows, such as a count or the address of the next
+// page. It skips each value, list and object whose path is not wanted, without keeping it in memory.
+// The document is an object, or a list of such an object and the list of rows.
+//
+// There is no envelope if the file is no sound JSON, has several documents, or has no list or object for the rows.
+func (f *File) Envelope(ctx context.Context, wanted func(path []string) bool) ([]EnvelopeValue, error) {
+	text := contextReader{ctx, detectCharset(f.head()).decode(f)}
+	e := &envelopeReader{jsonSplitter: jsonSplitter{in: bufio.NewReaderSize(text, 64<<10)}, wanted: wanted}
+	if !e.readDocument() || !e.hasRows {
+		return nil, ctx.Err() // Open reports any damage, with its line
+	}
+	return e.values, nil
+}
+
+type envelopeReader struct {
+	jsonSplitter
+	wanted  func(path []string) bool
+	values  []EnvelopeValue
+	hasRows bool
+}
+
+// readDocument reports whether the text has one of the two shapes.
+func (e *envelopeReader) readDocument() bool {
+	c, err := e.nextToken()
+	inList, path := c == '[', []string(nil)
+	if err == nil && inList {
+		path = []string{"0"}
+		c, err = e.nextToken()
+	}
+	if err != nil || c != '{' || e.readContainer(c, path) != nil {
+		return false
+	}
+	c, err = e.nextToken()
+	if inList {
+		e.hasRows = true
+		return err == nil && c == '['
+	}
+	return errors.Is(err, io.EOF)
+}
+
+// readContainer reads the rest of the object or list that begins with open.
+func (e *envelopeReader) readContainer(open byte, path []string) error {
+	for position := 0; ; position++ {
+		c, err := e.nextToken()
+		if err != nil || c == '}' || c == ']' {
+			return err
+		}
+		name := strconv.Itoa(position)
+		if open == '{' {
+			var key string
+			if key, c, err = e.readKey(c); err != nil {
+				return err
+			}
+			name = jsonCell([]byte(key)).Text
+		}
+		if err := e.readMember(c, append(slices.Clip(path), name)); err != nil {
+			return err
+		}
+	}
+}
+
+// readMember reads the value that begins with c.
+func (e *envelopeReader) readMember(c byte, path []string) error {
+	container, wanted := c == '{' || c == '[', e.wanted(path)
+	e.hasRows = e.hasRows || container
+	if container && wanted && len(path) < maxEnvelopeDepth {
+		return e.readContainer(c, path)
+	}
+	keep := wanted && !container && len(e.values) < maxEnvelopeValues
+	raw, err := e.readValue(c, keep)
+	if err == nil && keep && len(raw) <= maxEnvelopeBytes {
+		e.values = append(e.values, EnvelopeValue{path, jsonCell([]byte(raw))})
+	}
+	return err
+}
