@@ -45,7 +45,7 @@ func TestDescribedPredicate(t *testing.T) {
 	if len(list.Predicates) != 1 || list.Predicates[0].Subjects != 2 || len(list.Predicates[0].Misfits) != 1 || list.Predicates[0].Description.Unit != "%" {
 		t.Errorf("%+v", list.Predicates)
 	}
-	refused(t, f.do(http.MethodPost, "/v1/predicates", `{"name":"price","type":"number","unit":"EUR"}`, jsonType), http.StatusBadRequest, assertion.CodePredicateInvalid)
+	refused(t, f.do(http.MethodPost, "/v1/predicates", `{"name":"price","type":"number","unit":"euros"}`, jsonType), http.StatusBadRequest, assertion.CodePredicateInvalid)
 }
 
 func TestSettledQuestion(t *testing.T) {

@@ -341,7 +341,7 @@ func calls(t *testing.T) map[string][]call {
 			{target: "/v1/trust/" + claimtest.Agent("x").String(), prepare: computeTrust}, {target: "/v1/trust/1"},
 		},
 		"POST /v1/predicates": {
-			{target: "/v1/predicates", body: `{"name":"p","type":"number","unit":"mg"}`, headers: bearer}, {target: "/v1/predicates", body: `{"name":"p","type":"number","unit":"EUR"}`, headers: bearer},
+			{target: "/v1/predicates", body: `{"name":"p","type":"number","unit":"mg"}`, headers: bearer}, {target: "/v1/predicates", body: `{"name":"p","type":"number","unit":"euros"}`, headers: bearer},
 		},
 		"GET /v1/predicates": {{target: "/v1/predicates", prepare: agreed}, {target: "/v1/predicates?limit=0"}},
 		"POST /v1/decisions": {

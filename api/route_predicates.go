@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/lens/currency"
 	"github.com/stemedb/stemedb/lens/measure"
 	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/query/lint"
@@ -34,9 +35,9 @@ func describedPredicate(_ *call, body []byte) (assertion.Entry, error) {
 	if err != nil {
 		return nil, err
 	}
-	if p.Unit != "" && !measure.KnowsUnit(p.Unit) {
+	if p.Unit != "" && !measure.KnowsUnit(p.Unit) && !currency.IsCode(p.Unit) {
 		return nil, &assertion.Error{Code: assertion.CodePredicateInvalid, Field: "unit", Detail: "no unit that is known here",
-			Fix: "use a UCUM code such as mg, %, h or mmol/L; currencies are none"}
+			Fix: "use a UCUM code such as mg, %, h or mmol/L, or a currency such as USD"}
 	}
 	_, err = lens.Described(p)
 	return p, err

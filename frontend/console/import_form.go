@@ -60,6 +60,8 @@ type columnRecipe struct {
 	Split   string `yaml:"split"`
 	Scale   string `yaml:"scale"`
 	Ordered *bool  `yaml:"ordered"`
+
+	DateFormat table.DateFormat `yaml:"date_format"`
 }
 
 const skipColumn = "skip"
@@ -257,6 +259,7 @@ func (f *importForm) mapping(file table.Options) (mapping.Mapping, error) {
 			m.Columns[column] = mapping.ColumnOptions{
 				ObjectType: kind, DecimalMark: f.Get("decimal:" + column), Missing: f.list("missing:" + column),
 				Split: recipe.Columns[column].Split, Scale: recipe.Columns[column].Scale, Ordered: recipe.Columns[column].Ordered,
+				DateFormat: recipe.Columns[column].DateFormat,
 			}
 		}
 	}

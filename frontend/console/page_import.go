@@ -153,6 +153,8 @@ func (v *visit) planImport(file *table.File, name string, form *importForm) (*ma
 	}
 	if form.Get("edition") != "" && !v.Leaderless {
 		in.Basis = &basis.ClusterLookup{Node: v.api}
+	} else if !v.Leaderless {
+		in.Lookup = &basis.ClusterLookup{Node: v.api}
 	}
 	plan, err := in.Plan(v.ctx, chosen, "")
 	if err == nil && (plan.Claims > maxImportClaims || plan.Bytes > maxClaimBytes) {

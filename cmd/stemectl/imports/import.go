@@ -116,6 +116,7 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 			return err
 		}
 	}
+	in.Lookup = &plainLookup{app: a, cluster: basis.ClusterLookup{Adopt: f.adopt}, dryRun: f.dryRun, notes: f.meter}
 	done := f.meter.During("reading")
 	plan, err := f.plan(cmd.Context(), in, chosen)
 	done()

@@ -132,7 +132,7 @@ and --lens stay unless you give them. If you give nothing but those, the rest st
 	flags.StringVar(&p.Description, "description", "", "what it means, in a sentence")
 	flags.StringSliceVar(&p.Aliases, "alias", nil, "another name for the predicate; may be repeated")
 	flags.StringVar(&kind, "type", "", "type of its values: text, number, integer, boolean, entity, date, code")
-	flags.StringVar(&p.Unit, "unit", "", "unit of its numbers, a UCUM code such as mg, %, h")
+	flags.StringVar(&p.Unit, "unit", "", "unit of its numbers, a UCUM code such as mg, %, h, or a currency such as USD")
 	flags.BoolVar(&many, "many", false, "a subject can have several values that do not contradict each other")
 	flags.BoolVar(&p.Changes, "changes", false, "the value changes over time, so the newest one holds; cannot be combined with --many")
 	flags.StringVar(&p.RivalsWithin, "rivals-within", "", "with --changes, statements within this time are rivals: 0s, 30m, 1h (default: a day)")
@@ -142,7 +142,7 @@ and --lens stay unless you give them. If you give nothing but those, the rest st
 	flags.StringVar(&p.Tolerance, "tolerance", "", "numbers within this distance count as the same value: 0.5 or 1%")
 	flags.StringVar(&p.Decay, "ageing", "", "how its evidence ages: class, none, or a half-life as in 180d")
 	flags.BoolVar(&p.DecimalComma, "decimal-comma", false, "treat a comma in a number as the decimal mark")
-	flags.StringVar(&p.DateOrder, "date-order", "", "order of day and month in 05/03/2024: dmy or mdy")
+	flags.StringVar(&p.DateOrder, "date-order", "", "order of day and month in 05/03/2024, where its source shows none: dmy or mdy")
 	flags.BoolVar(&remove, "remove", false, "remove the description")
 	return cmd
 }

@@ -96,11 +96,17 @@ type valueRules struct {
 	many bool
 	// changes says that the fact changes over time, so that earlier values are its history.
 	changes bool
+	// dates says that the values are dates, and dateOrder how answers read one such as 05/03/2024.
+	dates     bool
+	dateOrder string
 }
 
 // compare works out how to make the cluster say what the file says. With dated, the rows have dates of
 // their own. Otherwise the new claims get the given date.
 func (c *cell) compare(rules valueRules, dated bool, date uint64) cellChange {
+	if rules.dates {
+		c.equateDates(rules.dateOrder)
+	}
 	change := cellChange{before: c.stored}
 	if len(c.stored) == 0 && len(c.file) > 0 {
 		change.kind, change.counting = Added, c.file

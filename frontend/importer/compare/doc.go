@@ -15,6 +15,7 @@
 //   - Once a comparison is carried out, each cell has all values of the file and no others, and the last
 //     row is the newest. A later description of the predicate therefore finds nothing to bring back (cell.go).
 //     Only a fact that is described as changing keeps its earlier values, as its history.
+//   - A stored date that means the same as the file's stays, however it is written (dates.go).
 //   - Comparing the same file again then finds nothing to do.
 //   - Values that may be those of a refused row or cell are not withdrawn (refusals.go).
 //   - Nothing is added that was erased or rejected, or that waits for a review (blocks.go).

@@ -103,6 +103,10 @@ func (c *comparer) rulesOf(ctx context.Context, predicate string) (valueRules, e
 	if err != nil {
 		return valueRules{}, err
 	}
-	c.rules[predicate] = valueRules{many: assertion.ManyValued(predicate, d), changes: d != nil && d.Changes}
-	return c.rules[predicate], nil
+	rules := valueRules{many: assertion.ManyValued(predicate, d)}
+	if d != nil {
+		rules.changes, rules.dates, rules.dateOrder = d.Changes, d.Type == assertion.TypeDate, d.DateOrder
+	}
+	c.rules[predicate] = rules
+	return rules, nil
 }

@@ -68,7 +68,7 @@ func TestFaultsOfAJobAreNamed(t *testing.T) {
 		{"predicates: {depth: {typ: number}}", `unknown key "typ": the keys are aliases, changes, `},
 		{"predicates: {tags: {many: true}}", `unknown key "many": write "values: many"`},
 		{"predicates: {depth: {type: [number]}}", "line 1: type has a list"},
-		{"predicates: {depth: {type: number, unit: USD}}", `the unit "USD" is unknown`},
+		{"predicates: {depth: {type: number, unit: dollars}}", `the unit "dollars" is unknown`},
 		{"predicates: {depth: {aliases: deep}, deep: {}}", `both have the name "deep"`},
 		{"aliases: {a: b}", "aliases are a list"},
 		{"aliases: [{alias: a}]", `entry 1 of aliases: give "alias" and "canonical"`},

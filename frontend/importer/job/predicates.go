@@ -18,6 +18,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/lens/currency"
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
@@ -90,8 +91,8 @@ func readPredicate(name string, keys map[string]yaml.Node) (*assertion.Predicate
 	if err := p.Validate(); err != nil {
 		return nil, err
 	}
-	if p.Unit != "" && !measure.KnowsUnit(p.Unit) {
-		return nil, errors.New("the unit " + table.Quote(p.Unit) + " is unknown: use a UCUM code such as mg, % or [ft_i]; currencies are none")
+	if p.Unit != "" && !measure.KnowsUnit(p.Unit) && !currency.IsCode(p.Unit) {
+		return nil, errors.New("the unit " + table.Quote(p.Unit) + " is unknown: use a UCUM code such as mg, % or [ft_i], or a currency such as USD")
 	}
 	_, err = lens.Described(p)
 	return p, err

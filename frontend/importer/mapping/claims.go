@@ -102,7 +102,7 @@ func (p *Plan) cellClaims(row *table.Row, object field, shared *assertion.Assert
 	column, cells := p.objectCells(row, object)
 	before := len(in.unsigned)
 	for _, cell := range cells {
-		value, err := column.read(cell)
+		value, err := column.read(cell, source)
 		if err != nil {
 			return err
 		}

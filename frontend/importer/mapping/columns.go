@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/lens/currency"
 )
 
 // maxValueColumns bounds how many predicates of a long table get a type of their own.
@@ -32,6 +33,13 @@ type valueColumn struct {
 	samples []Sample
 	// inLastEdition says that the last edition has values in it.
 	inLastEdition bool
+	// dateFormat is the one that the mapping gives, and ownDateFormat says that it is given for this column alone.
+	dateFormat    table.DateFormat
+	ownDateFormat bool
+	// lookedUp says that the description of its predicate has been read. If that calls for it, dates or amounts is set.
+	lookedUp bool
+	dates    *dateColumn
+	amounts  *currency.Reader
 }
 
 func (c *valueColumn) object(v table.Value) assertion.ObjectValue {
@@ -69,10 +77,11 @@ func (v *valueColumns) named(name string) *valueColumn {
 		return v.named(m.ObjectColumn)
 	}
 	o := m.columnDefaults()
+	var ownDateFormat table.DateFormat
 	for _, more := range []ColumnOptions{m.optionsOf(m.ObjectColumn), m.optionsOf(m.Predicate), m.optionsOf(name)} {
 		o.ObjectType, o.DecimalMark = cmp.Or(more.ObjectType, o.ObjectType), cmp.Or(more.DecimalMark, o.DecimalMark)
 		o.Split, o.Scale = cmp.Or(more.Split, o.Split), cmp.Or(more.Scale, o.Scale)
-		o.Ordered = cmp.Or(more.Ordered, o.Ordered)
+		o.Ordered, ownDateFormat = cmp.Or(more.Ordered, o.Ordered), cmp.Or(more.DateFormat, ownDateFormat)
 		if more.Missing != nil {
 			o.Missing = more.Missing
 		}
@@ -90,6 +99,9 @@ func (v *valueColumns) named(name string) *valueColumn {
 		scale:     parseScale(o.Scale),
 		split:     o.Split,
 		ordered:   o.Ordered,
+
+		dateFormat:    cmp.Or(ownDateFormat, o.DateFormat),
+		ownDateFormat: ownDateFormat != "",
 	}
 	if v.complete != nil {
 		v.complete(c, o.ObjectType)
@@ -124,10 +136,7 @@ func (m *Mapping) unknownOptions(names []string) []string {
 // applyBasis makes a column follow the description of its predicate. Where the file leaves the type
 // open, the values of the last edition decide.
 func (p *Plan) applyBasis(ctx context.Context, c *valueColumn, objectType string) error {
-	m, predicate := &p.mapper.mapping, c.Name
-	if m.ObjectColumn != "" && p.predicate.name == "" {
-		predicate = table.CleanName(m.Predicate)
-	}
+	m, predicate := &p.mapper.mapping, p.predicateOf(c)
 	c.Earlier = func(row table.Row) table.Lookup {
 		name := func(f field, fixed string) string {
 			if f.name != "" {

@@ -13,6 +13,9 @@
 //   - A plan refuses all that a node would refuse for the claim alone, such as a future time.
 //   - A bad cell or row is refused, and the rest is read. A refusal keeps the file's own cells.
 //   - With Input.Basis, descriptions and the last edition decide how the columns are read.
+//   - The values of a predicate that is described as a date are given in the form of ISO 8601. The order of day
+//     and month is that of the source, and a file that contradicts it gives no plan (dates.go).
+//   - An amount in the currency that is its predicate's unit is given without that currency (descriptions.go).
 //   - The values of a list in one cell are marked as a list, so they all count. They are a set, and the
 //     report says if that loses their order or repeats (sets.go), unless the column is read as one ordered value.
 //   - A plan keeps one bit in memory for each claim. All else that grows with the file is in temporary files.

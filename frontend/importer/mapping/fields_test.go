@@ -109,7 +109,7 @@ func TestMappingsReadRealFiles(t *testing.T) {
 			more: map[string]string{"in/a.csv": "s,v\na,1\n", "in/sub/b.tsv": "V\tS\n2\tb\n3\t\n", "in/README.md": "words", "in/.git/x": "y"},
 			want: "a v=1; a $file=a.csv; b v=2; b $file=sub/b.tsv; refused sub/b.tsv: line 3: column s", report: "left out: README.md"},
 		{name: "totals in a folder", mapping: plainMapping, more: map[string]string{"in/a": "s,v\nk,1\nTotal,1\n"},
-			want: "k v=1; Total v=1", report: `"skip" in a mapping file leaves it out`},
+			want: "k v=1; Total v=1", report: `"skip" in a mapping leaves it out`},
 		{name: "YAML codes that look like numbers", mapping: plainMapping + "format: yaml",
 			in: "- {s: 1E3, v: TRUE}\n- {s: 1e3, v: False}\n", want: "1E3 v=true; 1e3 v=false"},
 		{name: "an outer record without rows", mapping: plainMapping + "rows: '*.models.*.prices'",

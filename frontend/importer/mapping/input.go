@@ -22,7 +22,9 @@ type Input struct {
 	// Modified is zero for a stream.
 	Modified time.Time
 	// Basis, if set, has the input read as an edition: by the descriptions of its predicates, and as the last edition was.
-	Basis  *basis.ClusterLookup
+	Basis *basis.ClusterLookup
+	// Lookup, if set, has dates and amounts read by their descriptions although the input is no edition.
+	Lookup Lookup
 	opened io.Closer
 }
 
@@ -100,6 +102,10 @@ func (in *Input) Open(ctx context.Context, m Mapping, keyring string) (plan *Pla
 		return nil, err
 	}
 	plan.Path, plan.FileTime, plan.Basis = in.Path, fileTime, in.Basis
+	plan.lookup = in.Lookup
+	if in.Basis != nil {
+		plan.lookup = in.Basis
+	}
 	if plan.Content, plan.secret, err = in.File.Identify(); err != nil {
 		return nil, err
 	}

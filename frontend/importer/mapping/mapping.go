@@ -70,8 +70,8 @@ type Mapping struct {
 	// Columns override the type, decimal mark, missing marks and Split by column, or by
 	// predicate if there is a predicate column.
 	Columns map[string]ColumnOptions `yaml:"columns,omitempty" json:",omitempty"`
-	// DateFormat and Timezone say how to read timestamps; empty to detect the
-	// format and assume UTC.
+	// DateFormat says how to read timestamps, periods and the values of predicates that are described as dates;
+	// empty to detect it. Timezone is that of timestamps and periods; empty for UTC.
 	DateFormat table.DateFormat `yaml:"date_format,omitempty" json:",omitzero"`
 	Timezone   string           `yaml:"timezone,omitempty" json:",omitzero"`
 	// ValidFromColumn or ValidFrom, and ValidUntilColumn or ValidUntil, bound the time for which the
@@ -97,6 +97,8 @@ type ColumnOptions struct {
 	DecimalMark string   `yaml:"decimal_mark,omitempty"`
 	Missing     []string `yaml:"missing,omitempty"`
 	Split       string   `yaml:"split,omitempty" json:",omitzero"`
+	// DateFormat is for a column whose predicate is described as a date.
+	DateFormat table.DateFormat `yaml:"date_format,omitempty" json:",omitzero"`
 	// Scale multiplies the values, which must then be numbers.
 	Scale string `yaml:"scale,omitempty" json:",omitzero"`
 	// Ordered reads a list as one text, which keeps its order and its repeats. Otherwise it is a set
@@ -159,8 +161,6 @@ func (m *Mapping) validate() error {
 		return errors.New("the mapping names neither a timestamp column nor a timestamp for all: without one the claims would differ at each import")
 	case m.ConfidenceColumn == "" && !(m.Confidence >= 0 && m.Confidence <= 1):
 		return fmt.Errorf("--confidence %v is not between 0 and 1", m.Confidence)
-	case m.DateFormat != "" && !slices.Contains(table.DateFormats(), m.DateFormat):
-		return fmt.Errorf("--date-format %q: use one of %v", m.DateFormat, table.DateFormats())
 	}
 	for _, o := range append(slices.Collect(maps.Values(m.Columns)), m.columnDefaults()) {
 		if _, ok := objectTypes[o.ObjectType]; !ok {
@@ -171,6 +171,9 @@ func (m *Mapping) validate() error {
 		}
 		if o.isOrdered() && (o.Scale != "" || !slices.Contains([]string{"", "text", "auto"}, o.ObjectType)) {
 			return errors.New("an ordered list is stored as one text, so it takes no scale and no other type: name its parts instead, as in position.0")
+		}
+		if o.DateFormat != "" && !slices.Contains(table.DateFormats(), o.DateFormat) {
+			return fmt.Errorf("--date-format %q: use one of %v", o.DateFormat, table.DateFormats())
 		}
 		if _, ok := decimalMarks[o.DecimalMark]; !ok {
 			return fmt.Errorf("decimal mark %q: point or comma", o.DecimalMark)
@@ -183,7 +186,7 @@ func (m *Mapping) validate() error {
 }
 
 func (m *Mapping) columnDefaults() ColumnOptions {
-	return ColumnOptions{ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing, Split: m.Split}
+	return ColumnOptions{ObjectType: m.ObjectType, DecimalMark: m.DecimalMark, Missing: m.Missing, Split: m.Split, DateFormat: m.DateFormat}
 }
 
 // objectColumns are the columns whose cells become the objects of claims.

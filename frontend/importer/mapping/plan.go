@@ -61,6 +61,11 @@ type Plan struct {
 	objects    []field
 	columns    *valueColumns
 	dateFormat table.DateFormat
+	// lookup is the Basis, or else that of the Input. It may be nil.
+	lookup Lookup
+	// dateOrders are by source. dateSurveys counts towards maxDateSurveys.
+	dateOrders  map[string]DateOrders
+	dateSurveys int
 	// predicates are those of the claims. It stops growing beyond maxValueColumns.
 	predicates       map[string]bool
 	earliest, latest uint64
@@ -166,6 +171,8 @@ func (p *Plan) Read(ctx context.Context) error {
 // infer determines the types of the columns and the format of the dates.
 func (p *Plan) infer(ctx context.Context) error {
 	var dates, bounds table.DateSurvey
+	var times table.OrderSurvey
+	var lookupErr error
 	detectDates := p.timestamp.name != "" && p.dateFormat == ""
 	err := p.table.InferColumns(ctx, func(row table.Row, to func(*table.Column, table.Cell)) {
 		if row.Problem != "" || p.subject.name != "" && row.Cell(p.subject.index).Trimmed() == "" {
@@ -175,13 +182,26 @@ func (p *Plan) infer(ctx context.Context) error {
 			dates.Add(row.Line, row.Cell(p.timestamp.index).Trimmed())
 		}
 		p.surveyBounds(row, &bounds)
+		for _, f := range []field{p.timestamp, p.validFrom, p.validUntil} {
+			if f.name != "" && p.lookup != nil {
+				times.Add(row.Line, row.Cell(f.index).Trimmed())
+			}
+		}
 		for _, object := range p.objects {
 			column, cells := p.objectCells(&row, object)
 			for _, cell := range cells {
-				to(&column.Column, cell)
+				if lookupErr == nil {
+					lookupErr = p.describe(ctx, column, cell)
+				}
+				p.surveyDate(column, row, cell)
+				to(&column.Column, column.withoutCurrency(cell))
 			}
 		}
 	})
+	err = cmp.Or(lookupErr, err)
+	if err == nil {
+		err = p.chooseDateOrders(ctx, &times)
+	}
 	if err == nil && detectDates {
 		if p.dateFormat, err = dates.Format(); err != nil {
 			err = fmt.Errorf("column %s: %w", table.Name(p.timestamp.name), err)

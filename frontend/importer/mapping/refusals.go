@@ -93,6 +93,10 @@ func (p *Plan) RefusalMapping() Mapping {
 		if c.lists && p.table.Format == table.Parquet { // its refusals are text
 			o.Split, pinned = table.SplitJSON, true
 		}
+		if c.dates != nil && c.dateFormat == "" { // so that the format of the timestamps does not apply to it
+			o.DateFormat = commonOrder(c.dates.knownOrders())
+			pinned = pinned || o.DateFormat != ""
+		}
 		if pinned {
 			if m.Columns == nil {
 				m.Columns = map[string]ColumnOptions{}

@@ -39,7 +39,7 @@ func (p *Plan) report() []string {
 func (p *Plan) reportValues() (lines []string) {
 	columns := slices.Clone(p.columns.inOrder)
 	if len(columns) > reportedColumns { // those with most to explain must not be cut off
-		slices.SortStableFunc(columns, func(a, b *valueColumn) int { return len(b.Remarks()) - len(a.Remarks()) })
+		slices.SortStableFunc(columns, func(a, b *valueColumn) int { return len(b.remarks()) - len(a.remarks()) })
 	}
 	for i, c := range columns {
 		if i == reportedColumns {
@@ -54,7 +54,7 @@ func (p *Plan) reportValues() (lines []string) {
 			}
 			counts = append(counts, table.Count(c.counts[kind], noun))
 		}
-		parts := append([]string{cmp.Or(strings.Join(counts, ", "), "no values")}, c.Remarks()...)
+		parts := append([]string{cmp.Or(strings.Join(counts, ", "), "no values")}, c.remarks()...)
 		lines = append(lines, table.Name(c.Name)+": "+strings.Join(parts, "; "))
 	}
 	if unknown := p.mapper.mapping.unknownOptions(slices.Collect(maps.Keys(p.columns.byName))); len(unknown) > 0 {
@@ -62,6 +62,8 @@ func (p *Plan) reportValues() (lines []string) {
 	}
 	return lines
 }
+
+func (c *valueColumn) remarks() []string { return append(c.Remarks(), c.dates.remarks()...) }
 
 func (p *Plan) reportHeader() (lines []string) {
 	fields := append(p.sharedFields(), p.objects...)

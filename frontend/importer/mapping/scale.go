@@ -21,9 +21,13 @@ func parseScale(text string) *big.Rat {
 	return nil
 }
 
-// read returns what a cell means. It scales the decimal digits and rounds once, so that
+// read returns what a cell of a source means. It scales the decimal digits and rounds once, so that
 // 2e-7 times a million is 0.2.
-func (c *valueColumn) read(cell table.Cell) (table.Value, error) {
+func (c *valueColumn) read(cell table.Cell, source string) (table.Value, error) {
+	cell, err := c.inISO(c.withoutCurrency(cell), source)
+	if err != nil {
+		return table.Value{}, err
+	}
 	value, err := c.Read(cell)
 	if err != nil || value.Type != table.Number || value.Number == 0 {
 		return value, err

@@ -23,7 +23,7 @@ func TestAnIntegerMustBeWholeHoweverItIsRead(t *testing.T) {
 		if err := described.Describe(t.Context(), &column.Column, "p", false); err != nil {
 			t.Fatal(err)
 		}
-		if got, err := column.read(table.Cell{Text: c.cell, Kind: table.Untyped}); (err == nil) != c.fits {
+		if got, err := column.read(table.Cell{Text: c.cell, Kind: table.Untyped}, ""); (err == nil) != c.fits {
 			t.Errorf("%+v gives %+v and %v", c, got, err)
 		}
 	}

@@ -7,6 +7,7 @@
 // its format, encoding, separator and header. Table.Each streams the rows.
 // Table.InferColumns and DateSurvey decide what the cells of a column mean, after
 // seeing all of them. A Description and the last edition (Column.Earlier) settle what they leave open.
+// OrderSurvey and DateReader do the same for dates that are values, and write them in the form of ISO 8601.
 //
 // Invariants
 //   - Every guess is described in words and can be overridden. Where two readings

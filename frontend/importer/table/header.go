@@ -4,7 +4,6 @@ import (
 	"context"
 	"errors"
 	"fmt"
-	"regexp"
 	"slices"
 	"strings"
 	"unicode"
@@ -18,8 +17,6 @@ const (
 	sampleRows  = 200
 	sampleBytes = 1 << 20
 )
-
-var totalsLabel = regexp.MustCompile(`(?i)^((grand )?totals?|sum|summe|gesamt):?$`)
 
 // CleanName returns a name in NFC and without surrounding spaces.
 func CleanName(name string) string {

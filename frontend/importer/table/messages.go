@@ -62,8 +62,21 @@ func (t *tally) add(line int, text string) {
 
 func (t *tally) example() string { return fmt.Sprintf("%s in line %d", Quote(t.text), t.line) }
 
+func (t *tally) exampleIfAny() string {
+	if t.count == 0 {
+		return ""
+	}
+	return t.example()
+}
+
 // notes counts irregularities by their description.
-type notes []tally
+type notes []note
+
+type note struct {
+	tally
+	// warning says that wrong values are likely to be stored.
+	warning bool
+}
 
 func (n *notes) add(line int, text string) {
 	for i := range *n {
@@ -72,7 +85,11 @@ func (n *notes) add(line int, text string) {
 			return
 		}
 	}
-	*n = append(*n, tally{count: 1, line: line, text: text})
+	*n = append(*n, note{tally: tally{count: 1, line: line, text: text}})
+}
+
+func (n *notes) addWarning(line int, text string) {
+	*n = append(*n, note{tally{count: 1, line: line, text: text}, true})
 }
 
 func (n *notes) lines() (lines []string) {
@@ -80,6 +97,9 @@ func (n *notes) lines() (lines []string) {
 		where := fmt.Sprintf("line %d", note.line)
 		if note.count > 1 {
 			where += fmt.Sprintf(" and %d more", note.count-1)
+		}
+		if note.warning {
+			where = "warning: " + where
 		}
 		lines = append(lines, where+": "+note.text)
 	}

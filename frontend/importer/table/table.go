@@ -166,7 +166,7 @@ func (t *Table) CutOff() string { return t.cutOff }
 func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 	t.notes, t.cutOff = nil, ""
 	header := newHeaderSet(t.Columns)
-	var last Row
+	var last, beforeLast Row
 	rows := 0
 	err := t.source(ctx, func(row Row) error {
 		switch {
@@ -190,15 +190,14 @@ func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 		if t.Prepare != nil && row.Problem == "" && !t.Prepare(&row) {
 			return nil
 		}
-		last = row
+		last, beforeLast = row, last
 		return visit(row)
 	})
-	if t.file.folder == nil && totalsLabel.MatchString(last.Cell(slices.IndexFunc(last.Cells, Cell.filled)).Trimmed()) {
-		remedy := fmt.Sprintf("--last-row %d", last.Line-1)
-		if t.options.inFolder {
-			remedy = `"skip" in a mapping file`
+	if t.file.folder == nil {
+		t.warnOfTotals(last)
+		if beforeLast.Line > 0 && isFootnote(last) {
+			t.warnOfTotals(beforeLast)
 		}
-		t.notes.add(last.Line, "looks like a row of totals; "+remedy+" leaves it out")
 	}
 	if errors.Is(err, errStop) {
 		return nil

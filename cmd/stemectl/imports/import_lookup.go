@@ -1,0 +1,53 @@
+package imports
+
+import (
+	"context"
+	"fmt"
+	"io"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer/basis"
+)
+
+// plainLookup is the mapping.Lookup of an import that is no edition. It connects only when it is asked,
+// and a dry run goes on without a database.
+type plainLookup struct {
+	app     *shell.App
+	cluster basis.ClusterLookup
+	dryRun  bool
+	notes   io.Writer
+	// absent says that a dry run has found no database.
+	absent bool
+}
+
+func (l *plainLookup) Description(ctx context.Context, predicate string) (d *assertion.Predicate, _ error) {
+	err := l.ask(ctx, func(ctx context.Context) (err error) {
+		d, err = l.cluster.Description(ctx, predicate)
+		return err
+	})
+	return d, err
+}
+
+func (l *plainLookup) ask(ctx context.Context, question func(context.Context) error) (err error) {
+	if l.absent || !l.app.HasDatabase() {
+		return nil
+	}
+	if l.cluster.Node == nil {
+		l.cluster.Node, err = l.app.Client()
+	}
+	if l.dryRun {
+		var cancel context.CancelFunc
+		ctx, cancel = context.WithTimeout(ctx, lookupTime)
+		defer cancel()
+	}
+	if err == nil {
+		err = question(ctx)
+	}
+	if err == nil || !l.dryRun {
+		return err
+	}
+	l.absent = true
+	fmt.Fprintln(l.notes, "note: the descriptions of the predicates cannot be read, so dates and amounts are shown as they are written")
+	return nil
+}

@@ -1,0 +1,83 @@
+package mapping
+
+import (
+	"context"
+	"math"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/lens/currency"
+)
+
+// Lookup tells a plan what the cluster knows about dates and amounts. A basis.ClusterLookup is one.
+type Lookup interface {
+	// Description returns that of a predicate, or nil.
+	Description(ctx context.Context, predicate string) (*assertion.Predicate, error)
+}
+
+// predicateOf returns the predicate of a column's claims.
+func (p *Plan) predicateOf(c *valueColumn) string {
+	if m := &p.mapper.mapping; m.ObjectColumn != "" && p.predicate.name == "" {
+		return table.CleanName(m.Predicate)
+	}
+	return c.Name
+}
+
+// describe has a column read as dates or as amounts if its predicate is described so. It asks only once the
+// column has a cell for which that matters, so that most plain imports need no request.
+func (p *Plan) describe(ctx context.Context, c *valueColumn, cell table.Cell) error {
+	if c.lookedUp || p.lookup == nil || p.Basis == nil && !c.mayBeRewritten(cell) {
+		return nil
+	}
+	c.lookedUp = true
+	if c.reference || c.ordered != nil && *c.ordered {
+		return nil
+	}
+	d, err := p.lookup.Description(ctx, p.predicateOf(c))
+	if d == nil {
+		return err
+	}
+	c.amounts = currency.NewReader(d)
+	if d.Type == assertion.TypeDate && (c.Type == table.Text || c.Type == table.Auto) {
+		c.dates = p.newDateColumn(c, table.DateFormat(d.DateOrder))
+	}
+	return nil
+}
+
+// mayBeRewritten reports whether a cell could be a date or an amount, other than a plain number.
+func (c *valueColumn) mayBeRewritten(cell table.Cell) bool {
+	if !strings.ContainsAny(cell.Text, "0123456789") {
+		return false
+	}
+	_, err := strconv.ParseFloat(cell.Trimmed(), 64)
+	return err != nil || c.dateFormat != ""
+}
+
+// hasValue reports whether a cell is sound, and neither empty nor marked as missing.
+func (c *valueColumn) hasValue(cell table.Cell) bool {
+	text := cell.Trimmed()
+	return cell.Problem == "" && text != "" && !slices.Contains(c.Missing, text)
+}
+
+// withoutCurrency returns an amount in the predicate's currency as a bare number, and any other cell as it is.
+func (c *valueColumn) withoutCurrency(cell table.Cell) table.Cell {
+	if c.amounts == nil || cell.Kind == table.NumberCell || !c.hasValue(cell) || strings.Trim(cell.Text, "0123456789.,- ") == "" {
+		return cell
+	}
+	if digits, ok := c.amounts.Digits(cell.Trimmed()); ok {
+		return table.Cell{Text: digits, Kind: table.Untyped}
+	}
+	amount, ok := c.amounts.Amount(cell.Trimmed())
+	switch {
+	case !ok:
+		return cell
+	case amount.Low == amount.High:
+		return table.Cell{Text: strconv.FormatFloat(amount.Low, 'f', -1, 64), Kind: table.NumberCell}
+	case c.scale != nil, amount.Low != math.Trunc(amount.Low), amount.High != math.Trunc(amount.High):
+		return cell // a range stays a text, to which no scale or decimal mark is applied
+	}
+	return table.Cell{Text: amount.String(), Kind: table.StringCell}
+}

@@ -1,0 +1,77 @@
+package currency
+
+import (
+	"regexp"
+	"slices"
+	"strings"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/lens/measure"
+)
+
+// sharedSigns lists the currencies that are written with a sign which measure takes for none of them.
+var sharedSigns = map[string][]string{
+	"$": {"USD", "CAD", "AUD", "NZD", "HKD", "SGD", "TWD", "MXN", "ARS", "CLP", "COP", "UYU"},
+	"¥": {"JPY", "CNY"},
+}
+
+var (
+	undescribed = measure.NewReader(nil)
+	// aroundDigits splits a text into one number with its marks, and what stands before and after it.
+	aroundDigits = regexp.MustCompile(`^([^\d.,]*)([.,]?\d(?:[\d.,'’\pZ]*\d)?)(\D*)$`)
+)
+
+// IsCode reports whether a text is the code of a known currency, such as USD.
+func IsCode(code string) bool {
+	const letters = 3
+	if len(code) != letters || strings.Trim(code, "ABCDEFGHIJKLMNOPQRSTUVWXYZ") != "" || measure.KnowsUnit(code) {
+		return false
+	}
+	return undescribed.Read(assertion.Text("1 "+code)).Unit == code
+}
+
+// Reader reads the amounts of a predicate whose unit is a currency. It is immutable.
+type Reader struct {
+	code   string
+	values *measure.Reader
+}
+
+// NewReader returns nil unless the description's unit is a currency.
+func NewReader(p *assertion.Predicate) *Reader {
+	if p == nil {
+		return nil
+	}
+	code := strings.Trim(p.Unit, "{}") // UCUM writes {USD}
+	if !IsCode(code) {
+		return nil
+	}
+	withoutUnit := &assertion.Predicate{Type: assertion.TypeNumber, DecimalComma: p.DecimalComma} // so that each amount names its currency
+	return &Reader{code: code, values: measure.NewReader(withoutUnit)}
+}
+
+// Digits returns the number in a plain amount as it is written, so that the caller can choose its decimal
+// mark: -1.250,00 for -1.250,00 €. It reports false for any other text, and for another currency.
+func (r *Reader) Digits(text string) (string, bool) {
+	parts := aroundDigits.FindStringSubmatch(text)
+	if parts == nil || parts[1]+parts[3] == "" {
+		return "", false
+	}
+	one, ok := r.Amount(parts[1] + "1" + parts[3])
+	switch {
+	case ok && one.Low == 1 && one.High == 1:
+		return parts[2], true
+	case ok && one.Low == -1 && one.High == -1:
+		return "-" + parts[2], true
+	}
+	return "", false
+}
+
+// Amount reads any sum or range in the currency, such as $1.2M or $10 to $20, as a reading without a unit.
+func (r *Reader) Amount(text string) (measure.Reading, bool) {
+	reading := r.values.Read(assertion.Text(text))
+	if reading.Unit != r.code && !slices.Contains(sharedSigns[reading.Unit], r.code) {
+		return measure.Reading{}, false
+	}
+	reading.Unit = ""
+	return reading, true
+}
