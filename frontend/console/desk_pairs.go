@@ -72,10 +72,7 @@ func (w *workView) doubtfulPairs(cursor string) (next string, err error) {
 		}
 		w.Pairs = append(w.Pairs, pairEntry{p, pairID(p.A.Name, p.B.Name), w.Here, grid, v.Reviewer()})
 	}
-	return next, w.notePair(func(a, b string) (bool, error) {
-		row, err := rows.Records(v.ctx, v.api, a)
-		return slices.ContainsFunc(row, func(r rows.Record) bool { return r.Name == b }), err
-	})
+	return next, w.notePair(func(a, b string) (bool, error) { return rows.ShareARow(v.ctx, v.api, a, b) })
 }
 
 func answerPair(v *visit, form url.Values) (a, b string, err error) {

@@ -128,6 +128,7 @@ func printMatches(w io.Writer, r *rows.Report, where string) {
 	if r == nil {
 		return
 	}
+	printFollowed(w, r.Followed)
 	printRowChanges(w, r.Changes)
 	shell.Row(w, fmt.Sprintf("matched: %s in %s; %d joined, %d parted", table.Count(r.Records, "record"), table.Count(r.Rows, "row"), len(r.Joined), len(r.Parted)))
 	if r.Waiting > 0 {
@@ -135,18 +136,29 @@ func printMatches(w io.Writer, r *rows.Report, where string) {
 	}
 }
 
+// shownChanges is how many changes of one kind a report prints.
+const shownChanges = 10
+
+func printFollowed(w io.Writer, followed []rows.Followed) {
+	for _, f := range followed[:min(len(followed), shownChanges)] {
+		shell.Row(w, fmt.Sprintf("followed: %s is now %s, and keeps %s", f.Was, f.Record, f.Key))
+	}
+	if len(followed) > shownChanges {
+		shell.Row(w, fmt.Sprintf("and %d more followed; -o json lists all", len(followed)-shownChanges))
+	}
+}
+
 func printRowChanges(w io.Writer, c *rows.Changes) {
-	const shown = 10
 	list := func(what string, changes []rows.Change) {
-		for _, change := range changes[:min(len(changes), shown)] {
+		for _, change := range changes[:min(len(changes), shownChanges)] {
 			line := fmt.Sprintf("%s: %s, now %s", what, strings.Join(change.Records, " + "), change.Key)
 			if len(change.From) > 0 {
 				line += " (before: " + strings.Join(change.From, ", ") + ")"
 			}
 			shell.Row(w, line)
 		}
-		if len(changes) > shown {
-			shell.Row(w, fmt.Sprintf("and %d more %s; -o json lists all", len(changes)-shown, what))
+		if len(changes) > shownChanges {
+			shell.Row(w, fmt.Sprintf("and %d more %s; -o json lists all", len(changes)-shownChanges, what))
 		}
 	}
 	list("parted", c.Parted)

@@ -11,7 +11,8 @@
 //  4. It joins the likely pairs, best first, and leaves the doubtful ones to a person (groups.go).
 //
 // Follow uses the same steps to find the rows of an edition without ids in the edition before, and
-// Replaced to see whether the ids of an edition still name the same things.
+// Replaced to see whether the ids of an edition still name the same things. CompareEditions and Similar say
+// how far single rows have changed, and which new rows resemble those that are gone (likeness.go).
 //
 // Invariants
 //   - The result does not depend on the order of records or sources. Ids only order records that are alike in all else.

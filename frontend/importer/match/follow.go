@@ -108,11 +108,14 @@ func namesakes(all Input, by []string, paired []bool) (pairs [][]int) {
 }
 
 // unlike says whether two records of the input have something to compare, and are clearly different things.
-func (m *matcher) unlike(i, j int) bool {
+func (m *matcher) unlike(i, j int) bool { return m.lessAlike(i, j, leastSimilarity) }
+
+// lessAlike says whether two records of the input have something to compare, and fall short of a similarity.
+func (m *matcher) lessAlike(i, j int, similarity float64) bool {
 	a, b := &m.records[m.position[i]], &m.records[m.position[j]]
 	for k := range m.columns {
 		if has(a.cells[k]) && has(b.cells[k]) {
-			return m.compare(a, b) < leastSimilarity
+			return m.compare(a, b) < similarity
 		}
 	}
 	return false

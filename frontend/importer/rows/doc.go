@@ -10,6 +10,8 @@
 //   - Each current record has a note, which is a claim with its age and digests of its values. Each doubtful
 //     pair is a claim too. They form editions of a source of their own beside each of the job's.
 //   - A person's answer is a decision on the claim of a pair, whether that claim exists or not.
+//   - A record that is gone stays an alias of its key. If a record has become something else, what it was may get
+//     such an alias too, so that a person can compare the two (former.go).
 //   - A record without an id is named by a digest of what it is matched by. If that changes, the new digest
 //     becomes an alias of the record, so that an erasure blocks the row as it is now (names.go).
 //
@@ -19,6 +21,9 @@
 //   - The same files give the same keys on an empty cluster, and loading them again writes nothing.
 //   - Answers prevail over matches. They are stored before the aliases that follow from them, and every
 //     later load or answer completes what an interruption has left.
+//   - A key follows the thing. A record with the values of one whose id has vanished takes its place (ids.go), and
+//     when a row splits, the part that has changed least keeps the key (heirs.go). What is less clear becomes a
+//     pair that waits until it is answered (key_doubts.go).
 //   - An edition whose ids seem to be renumbered is stopped (renumbered.go).
 //   - A row has at most MaxRecords records, and never more names than a node reads.
 //   - No note, pair or key holds a value, and each is erased with its records.

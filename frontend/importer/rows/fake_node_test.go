@@ -32,6 +32,7 @@ type fakeNode struct {
 	// claims and decisions are in the order of the log.
 	claims    []v1.Assertion
 	decisions []v1.PastDecision
+	withdrawn []v1.Assertion
 	// erased reports whether an erasure blocks a subject.
 	erased func(subject string) bool
 	// before is called first for each request, which fails if it returns false.
@@ -74,7 +75,14 @@ func (n *fakeNode) answer(r *http.Request) any {
 	case "/v1/imports":
 		return map[string]any{"positions": true}
 	case "/v1/query":
-		return v1.QueryResponse{Assertions: n.query(query.Get("subject"), query.Get("predicate"), query.Get("source_hash"), !query.Has("aliases"))}
+		found := n.query(query.Get("subject"), query.Get("predicate"), query.Get("source_hash"), !query.Has("aliases"))
+		for _, a := range slices.Backward(n.withdrawn) {
+			if strings.Contains(query.Get("include"), "superseded") && selects(query.Get("subject"), a.Subject) &&
+				selects(query.Get("predicate"), a.Predicate) && selects(query.Get("source_hash"), a.SourceHash.String()) {
+				found = append(found, a)
+			}
+		}
+		return v1.QueryResponse{Assertions: found}
 	case "/v1/concepts/aliases":
 		page, next := pageOf(n.stored, r)
 		return v1.AliasesResponse{Aliases: page, NextCursor: next}
@@ -184,6 +192,12 @@ func (n *fakeNode) state(source, subject, predicate string, value assertion.Obje
 }
 
 func (n *fakeNode) withdraw(source string) {
+	for _, a := range n.claims {
+		if a.SourceHash == client.SourceHash(source) {
+			a.Superseded = true
+			n.withdrawn = append(n.withdrawn, a)
+		}
+	}
 	n.claims = slices.DeleteFunc(n.claims, func(a v1.Assertion) bool { return a.SourceHash == client.SourceHash(source) })
 }
 

@@ -75,11 +75,18 @@ type layout struct {
 	keys map[string]string
 	// handles has the record for each of the other names that records without ids have.
 	handles map[string]string
+	// changed has the records that differ from the last edition (ids.go).
+	changed map[string]change
+	// leaving has the records that take no key along from their row, and adopting the keys that a record
+	// takes on from former ones (heirs.go).
+	leaving  map[string]bool
+	adopting map[string][]string
 }
 
 // newLayout goes by a name's newest alias. It has several after an interruption, or when writers overlap.
 func newLayout(stored []v1.Alias) *layout {
-	l := &layout{keys: map[string]string{}, handles: map[string]string{}}
+	l := &layout{keys: map[string]string{}, handles: map[string]string{},
+		changed: map[string]change{}, leaving: map[string]bool{}, adopting: map[string][]string{}}
 	for _, a := range stored {
 		if leadsToRow(&a.Alias) {
 			l.aliases = append(l.aliases, a)
@@ -154,7 +161,7 @@ func (l *layout) group(ctx context.Context, members []member, answers answers, i
 	for _, key := range slices.Sorted(maps.Keys(kept)) {
 		in.Groups = append(in.Groups, kept[key])
 	}
-	for _, a := range answers.given() {
+	for _, a := range answers.givenOn(members) {
 		first, hasFirst := indexes[a.A]
 		second, hasSecond := indexes[a.B]
 		if hasFirst && hasSecond && a.Same {
@@ -195,24 +202,17 @@ func newKey(prefix string, round int, row []member) string {
 	return assertion.RowKey(prefix, round, blake3.Sum256(text))
 }
 
-// arrange gives rows their keys, and returns the layout that follows. A key stays with the oldest of its
-// current records. If several keys come together, the oldest stays and the others become its aliases.
+// arrange gives rows their keys, and returns the layout that follows. A key stays with the part of its row that
+// has the best claim (heirs.go). If several keys come together, the oldest stays and the others become its aliases.
 // Names that are in none of the rows, such as records that are gone, follow their key.
 func (l *layout) arrange(rows [][]member, fresh func(row []member) string) (*Changes, map[string]string) {
-	heirs := map[string]member{}
-	for _, m := range slices.Concat(rows...) {
-		if heir, known := heirs[l.keys[m.name]]; !known || byAge(m, heir) < 0 {
-			heirs[l.keys[m.name]] = m
-		}
-	}
+	inheritances := l.inheritances(rows)
 	c := &Changes{Joined: []Change{}, Parted: []Change{}}
 	wanted, current, successors := map[string]string{}, map[string]bool{}, map[string]string{}
 	for _, row := range rows {
 		var inherited []string
 		for _, m := range row {
-			if key := l.keys[m.name]; key != "" && heirs[key].name == m.name {
-				inherited = append(inherited, key)
-			}
+			inherited = append(inherited, inheritances[m.name]...)
 		}
 		var key string
 		if len(inherited) == 0 {
@@ -253,7 +253,7 @@ func (l *layout) arrange(rows [][]member, fresh func(row []member) string) (*Cha
 // describe adds what is new about a row.
 func (c *Changes) describe(l *layout, row []member, key string, inherited []string) {
 	joined, parted := Change{Key: key}, Change{Key: key}
-	mixed := false
+	mixed := len(inherited) > 1
 	for i, m := range row {
 		old := l.keys[m.name]
 		joined.Records, mixed = append(joined.Records, m.name), mixed || i > 0 && (old == "" || old != l.keys[row[0].name])

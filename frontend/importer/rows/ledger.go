@@ -12,6 +12,7 @@ import (
 	"maps"
 	"math"
 	"slices"
+	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -29,10 +30,24 @@ type note struct {
 	// rules is a digest of how it was matched, and values of what it was matched by. whole stands for all of
 	// its values if it has no id, and is "-" otherwise.
 	rules, values, whole string
+	// formerly stands for the earlier ids on which people have answered, if any (former.go). Version 0.4 ignores it.
+	formerly string
 }
 
 func (n note) String() string {
-	return fmt.Sprintf("%d %d %s %s %s", n.round, n.position, n.rules, n.values, n.whole)
+	return strings.TrimSpace(fmt.Sprintf("%d %d %s %s %s %s", n.round, n.position, n.rules, n.values, n.whole, n.formerly))
+}
+
+func readNote(a *v1.Assertion) (n note, ok bool) {
+	if a.Predicate != assertion.RecordPredicate {
+		return note{}, false
+	}
+	text, _ := a.Object.Text()
+	if _, err := fmt.Sscan(text, &n.round, &n.position, &n.rules, &n.values, &n.whole); err != nil {
+		return note{}, false
+	}
+	n.formerly = strings.Join(strings.Fields(text)[5:], " ")
+	return n, true
 }
 
 // doubt is a pair that was proposed. Its exported fields are the metadata of its claim.
@@ -42,8 +57,20 @@ type doubt struct {
 	Reason        string  `json:"reason"`
 	// Duplicates says of the sources of both records whether they may have several in a row.
 	Duplicates [2]bool `json:"duplicates"`
+	// AboutKey says that the pair decides whether a key follows a record that has changed, or has got another id
+	// (key_doubts.go). One of the two may then be a former record.
+	AboutKey bool `json:"about_key,omitempty"`
+	// Before is a log index at which a record still was what the pair compares it with.
+	Before uint64 `json:"before,omitempty"`
 	// since is the log index of its claim.
 	since uint64
+}
+
+func readDoubt(a *v1.Assertion) (d doubt, ok bool) {
+	d.since = a.LogIndex
+	d.first, d.second = recordsOf(a.Subject, &a.Object)
+	ok = d.first != "" && json.Unmarshal(a.SourceMetadata, &d) == nil
+	return d, ok
 }
 
 func likeliestFirst(a, b doubt) int {
@@ -54,11 +81,15 @@ func likeliestFirst(a, b doubt) int {
 type ledger struct {
 	notes  map[string]note
 	doubts map[string]doubt
+	// former has the last notes of the records that are gone, if the query has asked for superseded claims.
+	former map[string]note
 	// newest is the highest log index of their claims.
 	newest uint64
 }
 
-func newLedger() *ledger { return &ledger{notes: map[string]note{}, doubts: map[string]doubt{}} }
+func newLedger() *ledger {
+	return &ledger{notes: map[string]note{}, doubts: map[string]doubt{}, former: map[string]note{}}
+}
 
 func (l *ledger) equal(other *ledger) bool {
 	return maps.Equal(l.notes, other.notes) && maps.EqualFunc(l.doubts, other.doubts, func(a, b doubt) bool {
@@ -69,28 +100,33 @@ func (l *ledger) equal(other *ledger) bool {
 
 // readLedger reads the notes and doubts that a query selects. It ignores claims of any other form.
 func readLedger(ctx context.Context, node *client.Client, q client.Query) (*ledger, error) {
-	l := newLedger()
+	l, formerSince := newLedger(), map[string]uint64{}
 	q.Limit, q.IncludeRetracted = v1.MaxLimit, true
 	for a, err := range node.All(ctx, q) {
 		if err != nil {
 			return nil, fmt.Errorf("read the earlier matches: %w", err)
 		}
-		l.newest = max(l.newest, a.LogIndex)
-		var n note
-		d := doubt{since: a.LogIndex}
-		text, _ := a.Object.Text()
-		if a.Predicate == assertion.RecordPredicate {
-			if _, err := fmt.Sscan(text, &n.round, &n.position, &n.rules, &n.values, &n.whole); err == nil {
-				l.notes[a.Subject] = n
-			}
-		} else {
-			d.first, d.second = recordsOf(a.Subject, &a.Object)
-			if d.first != "" && json.Unmarshal(a.SourceMetadata, &d) == nil {
-				l.doubts[a.Subject] = d
-			}
+		if !a.Superseded {
+			l.add(a)
+			continue
+		}
+		if n, ok := readNote(a); ok && !a.Void && a.LogIndex > formerSince[a.Subject] {
+			l.former[a.Subject], formerSince[a.Subject] = n, a.LogIndex
 		}
 	}
+	for name := range l.notes {
+		delete(l.former, name)
+	}
 	return l, nil
+}
+
+func (l *ledger) add(a *v1.Assertion) {
+	l.newest = max(l.newest, a.LogIndex)
+	if n, ok := readNote(a); ok {
+		l.notes[a.Subject] = n
+	} else if d, ok := readDoubt(a); ok {
+		l.doubts[a.Subject] = d
+	}
 }
 
 // recordsOf returns the records that a claim or a decision on a pair is about, or nothing if it is none.
@@ -228,6 +264,12 @@ func (all answers) waiting(doubts map[string]doubt, keys map[string]string) (wai
 		}
 	}
 	for _, d := range slices.SortedFunc(maps.Values(doubts), likeliestFirst) {
+		if d.isAboutOneID() && keys[d.first] == keys[d.second] {
+			if keys[d.first] != "" && all[assertion.PairSubject(d.first, d.second)].A == "" {
+				waiting = append(waiting, d)
+			}
+			continue
+		}
 		taken := !d.Duplicates[0] && filled[rowAndSource(d.second, d.first)] > d.since || !d.Duplicates[1] && filled[rowAndSource(d.first, d.second)] > d.since
 		if pair := rows(d.first, d.second); !taken && pair[0] != "" && pair[0] != pair[1] && !known[pair] {
 			known[pair], waiting = true, append(waiting, d)

@@ -358,7 +358,7 @@ func TestAnEditionThatSeemsRenumberedIsStopped(t *testing.T) {
 	n.load(byName(), "id,name|1,Alderminster|2,Birchington|3,Coldharbour|4,Dunstable|5,Ely")
 	_, err := n.tryLoad(byName(), Options{}, "id,name|1,Birchington|2,Coldharbour|3,Dunstable|5,Ely|6,Rye")
 	if want := `: it seems to have renumbered its records, because 3 of its 4 earlier ids now name something else: "1" was "Alderminster" and is "Birchington"; ` +
-		"keys, answers on pairs and decisions would stay with the ids, so choose a subject_column that lasts or leave it out, " +
+		"keys, answers on pairs and decisions can follow only the records whose values are unchanged, so choose a subject_column that lasts or leave it out, " +
 		"or add --allow-removals if the file is right"; !strings.HasSuffix(message(err), want) {
 		t.Errorf("got %v", err)
 	}

@@ -51,10 +51,19 @@ type Report struct {
 	Rows    int `json:"rows"`
 	// Waiting counts the pairs that wait for a person.
 	Waiting int `json:"waiting"`
+	// Followed are the records that have taken the place of one with the same values and another id.
+	Followed []Followed `json:"followed,omitempty"`
 	*Changes
 	// Changed says that something has to be stored.
 	Changed  bool     `json:"-"`
 	Warnings []string `json:"-"`
+}
+
+// Followed names a record, the name that it had in the last edition, and the key that it has kept.
+type Followed struct {
+	Record string `json:"record"`
+	Was    string `json:"was"`
+	Key    string `json:"key"`
 }
 
 // Matching matches the records of one load. Call Begin, Compare and Store in this order, and Finish once
@@ -90,10 +99,11 @@ func (m *Matching) Begin(ctx context.Context, o Options) (err error) {
 		}
 	}
 	for _, s := range m.sources {
+		s.earlier = nil
 		if err := errors.Join(o.Transaction.Pin(ctx, s.name), o.Transaction.Pin(ctx, assertion.MatchesOf+s.name)); err != nil {
 			return err
 		}
-		if s.stored, err = readLedger(ctx, o.Node, client.Query{Source: new(client.SourceHash(assertion.MatchesOf + s.name))}); err != nil {
+		if s.stored, err = readLedger(ctx, o.Node, client.Query{Source: new(client.SourceHash(assertion.MatchesOf + s.name)), IncludeSuperseded: s.hasIDs}); err != nil {
 			return err
 		}
 	}
@@ -129,13 +139,20 @@ func (m *Matching) Compare(ctx context.Context, files []File, stored []v1.Alias,
 	}
 	rows := rowsOf(members, found.Groups)
 	added, removed := m.layout.moveHandles(records)
+	m.layout.heedAnswersOnFormerRecords(members, m.answers)
+	aboutKeys, err := m.doubtKeys(ctx, records, rows, round)
+	if err != nil {
+		return nil, nil, err
+	}
 	keys, err := m.arrange(ctx, rows, round)
 	if err != nil {
 		return nil, nil, err
 	}
 	r := &m.report
 	r.added, r.removed = append(r.added, added...), append(r.removed, removed...)
-	r.Records, r.Rows, r.Waiting = len(records), len(rows), len(m.answers.waiting(m.noteDoubts(records, found, changed), keys))
+	doubts := m.noteDoubts(records, found, changed)
+	m.noteKeyDoubts(doubts, aboutKeys, keys, changed)
+	r.Records, r.Rows, r.Waiting = len(records), len(rows), len(m.answers.waiting(doubts, keys))
 	r.Changed = len(r.added)+len(r.removed) > 0 || slices.ContainsFunc(slices.Collect(maps.Values(m.sources)), m.due)
 	m.warnOfLimits(members, rows, found)
 	return r, r.applied(stored), nil
@@ -180,8 +197,11 @@ func (m *Matching) read(ctx context.Context, files []File) (all []*record, round
 			if earlier, known := s.stored.notes[r.name]; known && r.refused && slices.Contains(r.texts.of(slices.Concat(m.by, m.equal)), "") {
 				r.note = earlier // its edition keeps the value that cannot be read
 			} else if known {
-				r.round, r.position = earlier.round, earlier.position
+				r.round, r.position, r.formerly = earlier.round, earlier.position, earlier.formerly
 			}
+		}
+		if err := m.followIDs(ctx, s, records, round, file.Position); err != nil {
+			return nil, 0, fmt.Errorf("source %s: %w", table.Name(s.name), err)
 		}
 		all, s.wanted = append(all, records...), newLedger()
 	}
@@ -219,18 +239,17 @@ func (m *Matching) input(records []*record, common func(string) string) (in matc
 		in.Duplicates[s.name], before = slices.Contains(m.spec.Duplicates, s.name), before+len(s.stored.notes)
 	}
 	for i, r := range records {
-		earlier := r.source.stored.notes[r.name]
 		in.Records[i] = match.Record{Source: r.source.name, ID: r.name, Values: r.texts.of(m.by), Equal: r.texts.of(m.equal),
-			Unchanged: !m.options.Anew && earlier.rules == r.rules && earlier.values == r.values && m.layout.keys[r.name] != ""}
+			Unchanged: !m.options.Anew && r.earlier.rules == r.rules && r.earlier.values == r.values && m.layout.keys[r.name] != ""}
 		if !m.options.Anew {
-			in.Records[i].Was = m.layout.keys[r.name]
+			in.Records[i].Was = m.layout.earlierGroup(r.name)
 		}
 		for j, value := range in.Records[i].Equal {
 			in.Records[i].Equal[j] = common(value)
 		}
 		changed = changed || !in.Records[i].Unchanged
 	}
-	return in, changed || before != len(records)
+	return in, changed || before != len(records) || len(m.report.Followed) > 0
 }
 
 // arrange gives the rows their keys. It passes over a round in which an erasure has barred one of them.
@@ -262,7 +281,7 @@ func (m *Matching) noteDoubts(records []*record, found match.Result, changed boo
 	for _, d := range found.Doubts {
 		pair, subject := Answer{A: records[d.Pair[0]].name, B: records[d.Pair[1]].name}.inOrder()
 		duplicates := [2]bool{slices.Contains(m.spec.Duplicates, sources[pair.A].name), slices.Contains(m.spec.Duplicates, sources[pair.B].name)}
-		all[subject] = doubt{pair.A, pair.B, math.Round(100*d.Similarity) / 100, d.Reason, duplicates, math.MaxUint64}
+		all[subject] = doubt{first: pair.A, second: pair.B, Similarity: math.Round(100*d.Similarity) / 100, Reason: d.Reason, Duplicates: duplicates, since: math.MaxUint64}
 	}
 	for _, s := range m.sources {
 		if !changed {

@@ -70,6 +70,8 @@ func TestMatching(t *testing.T) {
 		"an erased row without ids stays away":                erasureWithoutIDs,
 		"equal, duplicates and copies":                        options,
 		"a cell that cannot be read leaves its row as it was": refusedCells,
+		"a key and its decisions follow a new id":             newID,
+		"a person says whether an id was reused":              reusedID,
 		"a renumbered source is stopped":                      renumbered,
 		"a parted record is proposed again":                   proposedAgain,
 		"a split goes by likeness":                            splitByLikeness,
@@ -352,6 +354,64 @@ func renumbered(s *site) {
 	s.options.Renumbered = true
 	s.load()
 	s.hasRows("1|3", "2|2", "3|1", "4|", "5|", "6|", "|4", "|5", "|6")
+}
+
+func newID(s *site) {
+	s.load()
+	keys := s.keys()
+	s.settle(keys["6|"], "8")
+	s.settle(keys["|7"], "60")
+	s.write("atlas.csv", strings.Replace(atlas, "6,Ravenglass", "16,Ravenglass", 1))
+	s.write("survey.csv", strings.Replace(survey, "7,Wroxeter,60", "17,Wroxeter Village,60", 1))
+	next := s.load()
+	s.loadsNothing()
+	s.hasVerdict("16|", v1.VerdictSettled)
+	s.undo(next)
+	s.hasKeys(keys)
+	s.load()
+	if got := s.keys()["16|"]; got != keys["6|"] {
+		s.Errorf("the record with the new id has the key %q instead of %s", got, keys["6|"])
+	}
+	s.hasValues("survey:7", "Wroxeter", "60")
+	s.answer("survey:7", "survey:17", true)
+	s.hasVerdict("|17", v1.VerdictSettled)
+	if got := s.keys()["|17"]; got != keys["|7"] {
+		s.Errorf("after the answer, the record has the key %q instead of %s", got, keys["|7"])
+	}
+	s.loadsNothing()
+}
+
+func (s *site) hasValues(record, name, height string) {
+	s.Helper()
+	got := must(rows.Values(s.Context(), s.reviewer, s.record(record)))(s)
+	if !cmp.Equal(got, map[string][]string{"name": {name}, "height": {height}}) {
+		s.Errorf("%s has the values %v", record, got)
+	}
+}
+
+func reusedID(s *site) {
+	s.load()
+	key := s.keys()["6|"]
+	s.settle(key, "8")
+	s.write("atlas.csv", strings.Replace(atlas, "Ravenglass,8", "Ravenglass,9", 1))
+	s.load()
+	s.write("atlas.csv", strings.Replace(atlas, "Ravenglass,8", "Yeavering,110", 1))
+	s.load()
+	s.loadsNothing()
+	if !slices.ContainsFunc(s.waiting(), func(p rows.Pair) bool { return p.B.ID == "6@before-2" }) || s.keys()["6|"] != key {
+		s.Fatalf("the pairs are %+v, and the keys %v", s.waiting(), s.keys())
+	}
+	s.hasValues("atlas:6@before-2", "Ravenglass", "9")
+	s.answer("atlas:6", "atlas:6@before-2", false)
+	s.hasVerdict("6|", v1.VerdictSingleSource)
+	s.hasVerdict("|", v1.VerdictChallenged) // the row that has only the decision left
+	s.loadsNothing()
+	s.answer("atlas:6", "atlas:6@before-2", true)
+	if got := s.keys()["6|"]; got != key {
+		s.Errorf("after the answer was changed, the record has the key %q instead of %s", got, key)
+	}
+	s.erase(key)
+	s.mentionsNone("Yeavering", s.record("atlas:6"))
 }
 
 func proposedAgain(s *site) {

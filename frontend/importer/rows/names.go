@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"fmt"
+	"iter"
 	"maps"
 	"regexp"
 	"slices"
@@ -63,12 +64,9 @@ func (m *Matching) follow(ctx context.Context, s *source, records []*record) err
 // readStored returns the values that the cluster has of some records of a source, and all their predicates.
 func (m *Matching) readStored(ctx context.Context, s *source, wanted map[string]note) (map[string]texts, []string, error) {
 	stored, predicates := map[string]texts{}, map[string]bool{}
-	for a, err := range m.options.Node.All(ctx, client.Query{Source: new(client.SourceHash(s.name)), IncludeRetracted: true, Limit: v1.MaxLimit}) {
+	for a, err := range m.claimsOf(ctx, s, wanted) {
 		if err != nil {
 			return nil, nil, fmt.Errorf("read its last edition: %w", err)
-		}
-		if _, is := wanted[a.Subject]; !is {
-			continue
 		}
 		predicate, err := m.mainName(ctx, a.Predicate)
 		if err != nil {
@@ -86,6 +84,29 @@ func (m *Matching) readStored(ctx context.Context, s *source, wanted map[string]
 		stored[a.Subject][predicate], predicates[predicate] = append(stored[a.Subject][predicate], textOf(a)), true
 	}
 	return stored, slices.Sorted(maps.Keys(predicates)), nil
+}
+
+// claimsOf yields the claims of some records of a source. It looks a few up, and otherwise goes through the source.
+func (m *Matching) claimsOf(ctx context.Context, s *source, wanted map[string]note) iter.Seq2[*v1.Assertion, error] {
+	subjects := []string{""}
+	if len(wanted) <= fewLookups {
+		subjects = slices.Sorted(maps.Keys(wanted))
+	}
+	return func(yield func(*v1.Assertion, error) bool) {
+		for _, subject := range subjects {
+			q := client.Query{Subject: subject, NoAliases: subject != "", Source: new(client.SourceHash(s.name)), IncludeRetracted: true, Limit: v1.MaxLimit}
+			for a, err := range m.options.Node.All(ctx, q) {
+				if err != nil {
+					yield(nil, err)
+					return
+				}
+				_, isWanted := wanted[a.Subject]
+				if isWanted && (subject == "" || subject == a.Subject) && !yield(a, nil) { // a name may end in *
+					return
+				}
+			}
+		}
+	}
 }
 
 // followChanged compares all values of the records with those that the cluster has of the ones that are left.

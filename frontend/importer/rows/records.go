@@ -29,6 +29,10 @@ type record struct {
 	refused bool
 	// handle is the new name that it needs beside its own, if any (names.go).
 	handle string
+	// earlier is its note in the last edition, or that of its predecessor. It is empty for a new record.
+	earlier note
+	// resemblance is how similar a replaced record is to what it was.
+	resemblance float64
 }
 
 type texts map[string][]string

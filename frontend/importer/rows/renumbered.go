@@ -17,27 +17,25 @@ import (
 // than before. In a source of any size, it is enough that manyMoved records have taken the ids of others.
 const fewReplaced, manyMoved = 3, 10
 
-// checkIDs stops an edition that seems renumbered, since keys, answers and decisions would stay with the ids.
+// checkIDs stops an edition that seems renumbered, since keys can follow only the records whose values are unchanged.
 func (m *Matching) checkIDs(ctx context.Context, s *source, records []*record) error {
 	var changed, added []*record
-	left := maps.Clone(s.stored.notes)
 	for _, r := range records {
-		switch earlier, known := left[r.name]; {
+		switch earlier, known := s.stored.notes[r.name]; {
 		case !known:
 			added = append(added, r)
-		case earlier.values == r.values:
-			delete(left, r.name)
-		default:
+		case earlier.values != r.values:
 			changed = append(changed, r)
 		}
 	}
 	if len(changed) < fewReplaced {
 		return nil
 	}
-	stored, _, err := m.readStored(ctx, s, left)
+	stored, err := m.earlierValues(ctx, s, records)
 	if err != nil {
 		return err
 	}
+	stored = maps.Clone(stored)
 	var before, after [][]string
 	for _, r := range changed {
 		before = append(before, stored[r.name].of(m.by))
@@ -56,7 +54,7 @@ func (m *Matching) checkIDs(ctx context.Context, s *source, records []*record) e
 	}
 	first := replaced[0]
 	return fmt.Errorf("%w: it seems to have renumbered its records, because %d of its %d earlier ids now name something else: %s was %s and is %s; "+
-		"keys, answers on pairs and decisions would stay with the ids, so choose a subject_column that lasts or leave it out, or add --%s if the file is right",
+		"keys, answers on pairs and decisions can follow only the records whose values are unchanged, so choose a subject_column that lasts or leave it out, or add --%s if the file is right",
 		importer.ErrNoEdition, len(replaced), kept, table.Quote(changed[first].id), table.Quote(strings.Join(before[first], ", ")),
 		table.Quote(strings.Join(after[first], ", ")), compare.AllowRemovals)
 }

@@ -85,16 +85,20 @@ func Waiting(ctx context.Context, node *client.Client) ([]Pair, error) {
 	return pairs, nil
 }
 
-// Values returns what one record states, by predicate.
+// Values returns what one record states, by predicate. For a former record, that is what it stated last.
 func Values(ctx context.Context, node *client.Client, record string) (map[string][]string, error) {
-	values := map[string][]string{}
+	values, current := map[string][]string{}, false
 	for a, err := range node.All(ctx, client.Query{Subject: record, NoAliases: true, Limit: v1.MaxLimit}) {
 		if err != nil {
 			return nil, fmt.Errorf("read the record %s: %w", table.Name(record), err)
 		}
+		current = current || a.Subject == record
 		if a.Subject == record && !assertion.IsReserved(a.Predicate) { // the name may end in *
 			values[a.Predicate] = slices.Insert(values[a.Predicate], 0, textOf(a))
 		}
+	}
+	if !current {
+		return lastValues(ctx, node, record)
 	}
 	return values, nil
 }
@@ -130,6 +134,15 @@ func Records(ctx context.Context, node *client.Client, name string) ([]Record, e
 		records = append(records, l.record(m.name))
 	}
 	return records, err
+}
+
+// ShareARow reports whether two records, current or former, have the same key.
+func ShareARow(ctx context.Context, node *client.Client, a, b string) (bool, error) {
+	l, _, err := lookUpRows(ctx, node, []string{a})
+	if err != nil {
+		return false, err
+	}
+	return l.keys[a] != "" && l.keys[a] == l.keys[b], nil
 }
 
 func noRecord(name string) error {
@@ -190,6 +203,9 @@ func Decide(ctx context.Context, node *client.Client, given []Answer, by Author)
 		}
 		asked[subject] = a
 	}
+	if err := l.checkFormerRecords(ctx, node, members, stored, given); err != nil {
+		return nil, err
+	}
 	if err := l.checkAnswers(ctx, members, all, given); err != nil {
 		return nil, err
 	}
@@ -208,19 +224,12 @@ func Decide(ctx context.Context, node *client.Client, given []Answer, by Author)
 	return changes, nil
 }
 
-// checkAnswers refuses new answers that are on unknown records, or that cannot hold together with all others.
+// checkAnswers refuses new answers that span two jobs, or that cannot hold together with all others.
 func (l *layout) checkAnswers(ctx context.Context, members []member, all answers, given []Answer) error {
-	prefixes := map[string]string{}
-	for _, m := range members {
-		prefixes[m.name], _, _ = assertion.ParseRowKey(l.keys[m.name])
-	}
 	for _, a := range given {
-		for _, name := range []string{a.A, a.B} {
-			if _, current := prefixes[name]; !current {
-				return noRecord(name)
-			}
-		}
-		if prefixes[a.A] != prefixes[a.B] {
+		first, _, _ := assertion.ParseRowKey(l.keys[a.A])
+		second, _, _ := assertion.ParseRowKey(l.keys[a.B])
+		if first != second {
 			return fmt.Errorf("%w: %s and %s belong to jobs with different prefixes, so they cannot share a row", ErrRefused, table.Quote(a.A), table.Quote(a.B))
 		}
 	}
@@ -292,6 +301,7 @@ func planFit(ctx context.Context, node *client.Client, names []string) (*Changes
 	if err != nil {
 		return nil, err
 	}
+	l.heedAnswersOnFormerRecords(members, all)
 	rounds := map[string]int{}
 	changes, _ := l.arrange(rowsOf(members, found.Groups), func(row []member) string {
 		prefix, _, _ := assertion.ParseRowKey(l.keys[row[0].name])
@@ -309,7 +319,7 @@ func planFit(ctx context.Context, node *client.Client, names []string) (*Changes
 // records goes with the one that it resembles. Only the job knows what they were matched by, so all values count.
 func (l *layout) readLikeness(ctx context.Context, node *client.Client, members []member, all answers) (in match.Input, err error) {
 	split, sizes := map[string]bool{}, map[string]int{}
-	for _, a := range all.given() {
+	for _, a := range all.givenOn(members) {
 		if !a.Same && l.keys[a.A] == l.keys[a.B] {
 			split[l.keys[a.A]] = true
 		}

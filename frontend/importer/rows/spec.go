@@ -56,6 +56,12 @@ type source struct {
 	renamed map[string]string
 	// stored is what the cluster has of its notes and pairs, and wanted what it is to have.
 	stored, wanted *ledger
+	// vanished has the notes of the records that are gone with this edition, and that none has succeeded.
+	vanished map[string]note
+	// successors has the names that records of the last edition have now, if their ids have changed.
+	successors map[string]string
+	// earlier is what Matching.earlierValues has read.
+	earlier map[string]texts
 }
 
 // Name makes the mapping of a source give its rows the names of records. The mapping must have its Source.

@@ -1,0 +1,190 @@
+package rows
+
+import (
+	"context"
+	"fmt"
+	"math"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// A former record is one that its source no longer has. It stays an alias of its key. If a record was replaced
+// under the same id, what it was before gets a name of its own, so that a person can compare the two.
+
+var earlierEnd = regexp.MustCompile(`@before-[0-9]+$`)
+
+// earlierName names what a record was before the load of some round.
+func earlierName(record string, round int) string { return fmt.Sprint(record, "@before-", round) }
+
+// lastValues returns what a former record stated last.
+func lastValues(ctx context.Context, node *client.Client, name string) (texts, error) {
+	record := earlierEnd.ReplaceAllString(name, "")
+	if record == name {
+		return valuesUpTo(ctx, node, client.Query{Subject: name}, math.MaxUint64)
+	}
+	d, err := readKeyDoubt(ctx, node, assertion.PairSubject(record, name))
+	if err != nil || !d.AboutKey {
+		return texts{}, err
+	}
+	return valuesUpTo(ctx, node, client.Query{Subject: record}, d.Before)
+}
+
+// readKeyDoubt returns the doubt about a key that a load has stored for a pair, even if a later one has withdrawn it.
+// It is empty if there is none.
+func readKeyDoubt(ctx context.Context, node *client.Client, subject string) (doubt, error) {
+	for a, err := range node.All(ctx, client.Query{Subject: subject, Predicate: assertion.PairPredicate, IncludeSuperseded: true, IncludeRetracted: true}) {
+		if err != nil {
+			return doubt{}, fmt.Errorf("read the pair %s: %w", table.Name(subject), err)
+		}
+		if d, ok := readDoubt(a); ok && d.AboutKey {
+			return d, nil
+		}
+	}
+	return doubt{}, nil
+}
+
+// valuesUpTo returns the newest values that a record has got up to a log index, whether they still count or not.
+func valuesUpTo(ctx context.Context, node *client.Client, q client.Query, upTo uint64) (texts, error) {
+	values, newest := texts{}, map[string]uint64{}
+	q.NoAliases, q.IncludeSuperseded, q.Limit = true, true, v1.MaxLimit
+	for a, err := range node.All(ctx, q) {
+		if err != nil {
+			return nil, fmt.Errorf("read the earlier values of %s: %w", table.Name(q.Subject), err)
+		}
+		switch {
+		case a.Subject != q.Subject || assertion.IsReserved(a.Predicate) || a.Void || a.LogIndex > upTo:
+		case a.LogIndex > newest[a.Predicate]:
+			values[a.Predicate], newest[a.Predicate] = []string{textOf(a)}, a.LogIndex
+		case a.LogIndex == newest[a.Predicate]:
+			values[a.Predicate] = slices.Insert(values[a.Predicate], 0, textOf(a))
+		}
+	}
+	return values, nil
+}
+
+// readLast returns the last values of a former record of a source, by the main names of their predicates.
+func (m *Matching) readLast(ctx context.Context, s *source, name string) (texts, error) {
+	stated, err := valuesUpTo(ctx, m.options.Node, client.Query{Subject: name, Source: new(client.SourceHash(s.name))}, math.MaxUint64)
+	if err != nil {
+		return nil, err
+	}
+	values := texts{}
+	for predicate, list := range stated {
+		main, err := m.mainName(ctx, predicate)
+		if err != nil {
+			return nil, err
+		}
+		values[main] = append(values[main], list...)
+	}
+	return values, nil
+}
+
+// maxFormerIDs bounds the earlier ids of a record whose answers still count for it.
+const maxFormerIDs = 16
+
+// handOver returns note.formerly for the successor of a record, which is given by its name and its own note.formerly.
+// Each entry has the digest of a name and the log index of the last answer on it, because later answers on that
+// name are about whatever has it then.
+func (all answers) handOver(name, formerly string) string {
+	var last uint64
+	for _, a := range all {
+		if a.A == name || a.B == name {
+			last = max(last, a.logIndex)
+		}
+	}
+	if last == 0 {
+		return formerly
+	}
+	entries := append(strings.Fields(formerly), fmt.Sprint(digest([]string{name}), "@", last))
+	return strings.Join(entries[max(0, len(entries)-maxFormerIDs):], " ")
+}
+
+// givenOn returns the answers that stand, the newest first, with the names that their records have now.
+func (all answers) givenOn(members []member) []storedAnswer {
+	type heir struct {
+		name string
+		upTo uint64
+	}
+	heirs := map[string][]heir{}
+	for _, m := range members {
+		for entry := range strings.FieldsSeq(m.formerly) {
+			former, index, _ := strings.Cut(entry, "@")
+			if upTo, err := strconv.ParseUint(index, 10, 64); err == nil {
+				heirs[former] = append(heirs[former], heir{m.name, upTo})
+			}
+		}
+	}
+	if len(heirs) == 0 {
+		return all.given()
+	}
+	nameNow := func(name string, answered uint64) string {
+		first := heir{name, math.MaxUint64}
+		for _, h := range heirs[digest([]string{name})] {
+			if answered <= h.upTo && h.upTo < first.upTo {
+				first = h
+			}
+		}
+		return first.name
+	}
+	var given []storedAnswer
+	seen := map[[2]string]bool{}
+	for _, a := range all.given() {
+		first, second := nameNow(a.A, a.logIndex), nameNow(a.B, a.logIndex)
+		a.A, a.B = min(first, second), max(first, second)
+		if pair := [2]string{a.A, a.B}; a.A != a.B && !seen[pair] {
+			seen[pair], given = true, append(given, a)
+		}
+	}
+	return given
+}
+
+// checkFormerRecords refuses the answers on records that are not current, apart from those that checkFormer accepts.
+func (l *layout) checkFormerRecords(ctx context.Context, node *client.Client, members []member, stored answers, given []Answer) error {
+	current := map[string]bool{}
+	for _, m := range members {
+		current[m.name] = true
+	}
+	for _, a := range given {
+		var err error
+		switch {
+		case !current[a.A] && !current[a.B]:
+			err = noRecord(a.A)
+		case !current[a.A]:
+			err = l.checkFormer(ctx, node, members, stored, a, a.A)
+		case !current[a.B]:
+			err = l.checkFormer(ctx, node, members, stored, a, a.B)
+		}
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// checkFormer refuses an answer on a record that is not current, unless a load has asked about that pair.
+// stored are the answers before this one.
+func (l *layout) checkFormer(ctx context.Context, node *client.Client, members []member, stored answers, given Answer, former string) error {
+	given, subject := given.inOrder()
+	if l.keys[former] == "" {
+		return noRecord(former)
+	}
+	proposed, err := readKeyDoubt(ctx, node, subject)
+	if err != nil {
+		return err
+	}
+	if !proposed.AboutKey {
+		return noRecord(former)
+	}
+	at := slices.IndexFunc(members, func(m member) bool { return l.keys[m.name] == l.keys[former] })
+	if given.Same && at >= 0 && l.keys[given.A] != l.keys[given.B] && stored[subject].Answer != given {
+		return fmt.Errorf("%w: %s is gone, and %s has its key now; answer on that record instead", ErrRefused, table.Quote(former), table.Quote(members[at].name))
+	}
+	return nil
+}

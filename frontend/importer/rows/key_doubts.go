@@ -1,0 +1,265 @@
+package rows
+
+import (
+	"context"
+	"maps"
+	"math"
+	"slices"
+	"strings"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer/match"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// The reasons for which a person is asked whether a key should follow a record.
+const (
+	reasonLeft = "They were in one row until one of them changed. The thing may have been renamed, or the id may name something else now. " +
+		"The key stays with the record that has changed less, and is the key of both if they are the same."
+	reasonReplaced = "The record has little in common with what its id named before. The thing may have been renamed, or the id may name something else now. " +
+		"The record has kept the key and its decisions, and gives them up if the two are different."
+	reasonMoved = "The record has little in common with what its id named before, and has joined another row. " +
+		"The key of its earlier row and its decisions follow only if the two are the same."
+	reasonNewID = "One record is gone and the other is new, so the thing may have got another id. " +
+		"The key of the earlier row and its decisions follow only if the two are the same."
+)
+
+// maxNamesakes bounds the new records with the same values that are proposed for one that is gone.
+const maxNamesakes = 3
+
+// keyDoubts collects the pairs of a load about which it is unclear whether a key should follow.
+type keyDoubts struct {
+	*Matching
+	records map[string]*record
+	rows    [][]member
+	round   int
+	found   []doubt
+}
+
+// doubtKeys finds those pairs. It changes the layout where a key has to wait for the answer.
+func (m *Matching) doubtKeys(ctx context.Context, records []*record, rows [][]member, round int) ([]doubt, error) {
+	k := &keyDoubts{Matching: m, records: make(map[string]*record, len(records)), rows: rows, round: round}
+	bySource := map[*source][]*record{}
+	for _, r := range records {
+		k.records[r.name], bySource[r.source] = r, append(bySource[r.source], r)
+	}
+	parts := m.layout.parts(rows)
+	changedKeys := map[string]bool{}
+	for name := range m.layout.changed {
+		changedKeys[m.layout.keys[name]] = true
+	}
+	for _, key := range slices.Sorted(maps.Keys(changedKeys)) {
+		if len(parts[key]) > 0 {
+			k.askAboutLeavers(parts[key])
+			k.askAboutKeeper(key, parts[key][0])
+		}
+	}
+	for _, name := range slices.Sorted(maps.Keys(m.sources)) {
+		if s := m.sources[name]; s.hasIDs {
+			if err := k.askAboutNewIDs(ctx, s, bySource[s], parts); err != nil {
+				return nil, err
+			}
+		}
+	}
+	return k.found, nil
+}
+
+func (k *keyDoubts) ask(a, b string, similarity float64, reason string) *doubt {
+	k.found = append(k.found, doubt{first: min(a, b), second: max(a, b), Similarity: math.Round(100*similarity) / 100,
+		Reason: reason, AboutKey: true, since: math.MaxUint64})
+	return &k.found[len(k.found)-1]
+}
+
+// stayers are the records of a part that the last edition had too.
+func (k *keyDoubts) stayers(p part) []member {
+	return slices.DeleteFunc(slices.Clone(p.members), func(m member) bool { return k.hasReturned(k.records[m.name]) })
+}
+
+// askAboutLeavers proposes the records that have changed and left a row, unless most of the row has stayed together.
+func (k *keyDoubts) askAboutLeavers(parts []part) {
+	size := 0
+	for _, p := range parts {
+		size += len(k.stayers(p))
+	}
+	if 2*len(k.stayers(parts[0])) > size {
+		return
+	}
+	keeper := k.records[slices.MinFunc(parts[0].members, k.byChange).name]
+	for _, p := range parts[1:] {
+		leavers := k.stayers(p)
+		if p.change == unchanged || len(leavers) == 0 {
+			continue
+		}
+		leaver := k.records[leavers[0].name]
+		editions := match.CompareEditions(k.by, [][]string{keeper.texts.of(k.by)}, [][]string{leaver.texts.of(k.by)})
+		k.ask(keeper.name, leaver.name, editions.Similarity(0, 0), reasonLeft)
+	}
+}
+
+func (k *keyDoubts) byChange(a, b member) int {
+	return int(k.layout.changed[a.name] - k.layout.changed[b.name])
+}
+
+// askAboutKeeper proposes a record with what it was before, if all records that are left with its key were replaced.
+// They keep the key meanwhile, unless they have joined a row that has another.
+func (k *keyDoubts) askAboutKeeper(key string, keeper part) {
+	if keeper.change != replaced {
+		k.warnOfHeldRecords(keeper)
+		return
+	}
+	r, reason := k.records[keeper.members[0].name], reasonReplaced
+	for _, other := range k.rows[keeper.row] {
+		own := k.layout.keys[other.name]
+		if own == "" || own == key || k.layout.changed[other.name] == replaced {
+			continue
+		}
+		if other.round < roundOf(own) { // it has left a row too, so the sources have made the same change one after the other
+			return
+		}
+		reason = reasonMoved
+	}
+	earlier := earlierName(r.name, k.round)
+	if k.records[earlier] != nil {
+		k.warn("%s has little in common with what its id named before, and has kept the key %s", table.Name(r.name), key)
+		return
+	}
+	k.layout.keys[earlier] = key
+	if reason == reasonMoved {
+		k.layout.leaving[r.name] = true
+	}
+	k.ask(r.name, earlier, r.resemblance, reason).Before = k.options.Node.SeenIndex()
+}
+
+// warnOfHeldRecords names the replaced records that stay in a row because a person has once put them there.
+func (k *keyDoubts) warnOfHeldRecords(p part) {
+	for _, m := range k.stayers(p) {
+		if k.layout.changed[m.name] != replaced {
+			continue
+		}
+		for _, a := range k.answers {
+			if a.Same && (a.A == m.name || a.B == m.name) {
+				k.warn("%s has little in common with what its id named before, but an answer keeps it in its row; "+
+					"if it is something else now, take it out with stemectl pairs part", table.Name(m.name))
+				break
+			}
+		}
+	}
+}
+
+// askAboutNewIDs proposes new records of a source for those that are gone and have left their key without a record.
+func (k *keyDoubts) askAboutNewIDs(ctx context.Context, s *source, records []*record, parts map[string][]part) error {
+	var fresh []*record
+	byValues := map[string][]*record{}
+	for _, r := range records {
+		if k.layout.keys[r.name] == "" && k.hasValues(r) {
+			fresh, byValues[r.values] = append(fresh, r), append(byValues[r.values], r)
+		}
+	}
+	if len(fresh) == 0 {
+		return nil
+	}
+	gone := maps.Clone(s.stored.former)
+	maps.Copy(gone, s.vanished)
+	var unexplained []string
+	asked := map[string]int{}
+	for _, name := range slices.Sorted(maps.Keys(gone)) {
+		key, values := k.layout.keys[name], gone[name].values
+		if key == "" || len(parts[key]) > 0 {
+			continue
+		}
+		namesakes := byValues[values]
+		for i := range min(len(namesakes), maxNamesakes) {
+			k.ask(name, namesakes[(asked[values]+i)%len(namesakes)].name, 1, reasonNewID)
+		}
+		asked[values]++
+		if _, recent := s.vanished[name]; recent && len(namesakes) == 0 {
+			unexplained = append(unexplained, name)
+		}
+	}
+	if len(unexplained) == 0 {
+		return nil
+	}
+	earlier, err := k.earlierValues(ctx, s, records)
+	if err != nil {
+		return err
+	}
+	var before, after [][]string
+	for _, name := range unexplained {
+		before = append(before, earlier[name].of(k.by))
+	}
+	for _, r := range fresh {
+		after = append(after, r.texts.of(k.by))
+	}
+	pairs, err := match.Similar(ctx, k.by, before, after)
+	if err != nil || len(pairs) == 0 {
+		return err
+	}
+	editions := match.CompareEditions(k.by, before, after)
+	for _, p := range pairs {
+		if !editions.MayDiffer(p[0], p[1]) {
+			k.ask(unexplained[p[0]], fresh[p[1]].name, editions.Similarity(p[0], p[1]), reasonNewID)
+		}
+	}
+	return nil
+}
+
+// noteKeyDoubts puts the new doubts about keys into the ledgers and into all, beside the stored ones that are still
+// open. Unlike other doubts, a later load cannot find them again. keys are those after the load.
+func (m *Matching) noteKeyDoubts(all map[string]doubt, found []doubt, keys map[string]string, changed bool) {
+	current, occupied := map[string]bool{}, map[string]bool{}
+	for _, s := range m.sources {
+		for name := range s.wanted.notes {
+			current[name], occupied[keys[name]] = true, true
+		}
+	}
+	isOpen := func(d doubt, subject string) bool {
+		first, second := keys[d.first], keys[d.second]
+		if first == "" || second == "" || m.answers[subject].A != "" || !current[d.first] && !current[d.second] {
+			return false
+		}
+		if first == second {
+			return d.isAboutOneID()
+		}
+		return (current[d.first] || !occupied[first]) && (current[d.second] || !occupied[second])
+	}
+	var doubts []doubt
+	for _, s := range m.sources {
+		for _, d := range s.stored.doubts {
+			if d.AboutKey {
+				doubts = append(doubts, m.withNewIDs(d))
+			}
+		}
+	}
+	for _, d := range append(doubts, found...) {
+		subject := assertion.PairSubject(d.first, d.second)
+		first, second := m.sourceOf(d.first), m.sourceOf(d.second)
+		if first == nil || second == nil || changed && !isOpen(d, subject) {
+			continue
+		}
+		d.Duplicates = [2]bool{slices.Contains(m.spec.Duplicates, first.name), slices.Contains(m.spec.Duplicates, second.name)}
+		all[subject], first.wanted.doubts[subject] = d, d
+	}
+}
+
+// withNewIDs returns a doubt with the names that its records have now.
+func (m *Matching) withNewIDs(d doubt) doubt {
+	names := []string{d.first, d.second}
+	for i, name := range names {
+		if s := m.sourceOf(name); s != nil && s.successors[name] != "" {
+			names[i] = s.successors[name]
+		}
+	}
+	d.first, d.second = slices.Min(names), slices.Max(names)
+	return d
+}
+
+// sourceOf returns the source of a record, or nil if the job does not have it.
+func (m *Matching) sourceOf(record string) *source {
+	name, _, _ := strings.Cut(strings.TrimPrefix(record, m.spec.Prefix), ":")
+	return m.sources[name]
+}
+
+// isAboutOneID reports whether a doubt compares a record with what it was before.
+func (d doubt) isAboutOneID() bool {
+	return d.AboutKey && (earlierEnd.MatchString(d.first) || earlierEnd.MatchString(d.second))
+}
