@@ -65,6 +65,8 @@ func (r *run) try(ctx context.Context, arguments ...string) (string, error) {
 type delivery struct {
 	*run
 	prefix, dir string
+	// keys names the keyring, once the delivery has changed to another. It then takes its sources over.
+	keys        string
 	interrupted bool
 }
 
@@ -81,7 +83,7 @@ func (d *delivery) write(name, text string) (path string) {
 	return path
 }
 
-func (d *delivery) keyring() string { return filepath.Join(d.dir, "keys") }
+func (d *delivery) keyring() string { return filepath.Join(d.dir, cmp.Or(d.keys, "keys")) }
 
 func (d *delivery) key(source string) (key ed25519.PrivateKey, path string) {
 	keyring, err := client.OpenKeyring(d.keyring())
@@ -96,7 +98,8 @@ func (d *delivery) job(w *world, sources []source) []string {
 	for _, s := range sources {
 		d.write(s.name+".csv", w.csv(s, d.prefix))
 	}
-	return []string{"load", d.write("job.yaml", w.job(sources, d.prefix)), "--keyring", d.keyring(), "--allow-removals", "-o", "json"}
+	return []string{"load", d.write("job.yaml", w.job(sources, d.prefix)), "--keyring", d.keyring(), "--allow-removals",
+		fmt.Sprint("--take-over=", d.keys != ""), "-o", "json"}
 }
 
 // load runs a job, and returns the id of its import, which is "" if it changed nothing. An interrupted

@@ -12,6 +12,8 @@
 // its own prefix before the names of subjects, predicates and sources, so that all can share a node.
 //
 // A job that matches records keeps its earlier matches, so it has a test of its own (matching_test.go).
+// Another one changes and reuses the ids of such a job (ids_test.go). No key may then pass to another thing
+// while most of its records are unchanged, and no decision may be lost without a challenge.
 //
 // To extend the test, add a row to one of three tables: predicates for a kind of value or a rule, ways
 // for a way to run a job, or tools for a way to store claims.

@@ -103,6 +103,28 @@ var ways = []way{
 		}
 		d.decide(w)
 	}},
+	{"with other signing keys, before and after the decisions", func(d *delivery, w *world) {
+		earlier := d.earlier(w)
+		d.load(earlier, earlier.sources...)
+		d.keys = "colleague"
+		d.load(w, w.sources...)
+		d.stateNotes(w)
+		d.decide(w)
+		d.keys = "successor"
+		d.load(w, w.sources...)
+	}},
+	{"through the console, before the job takes over", func(d *delivery, w *world) {
+		d.load(w)
+		earlier := d.earlier(w)
+		d.upload(earlier, pick(d.dice, earlier.sources...))
+		for _, s := range shuffled(d.dice, w.sources) {
+			d.upload(w, s)
+		}
+		d.stateNotes(w)
+		d.decide(w)
+		d.keys = "job"
+		d.load(w, w.sources...)
+	}},
 }
 
 func (r *run) checkJob(w *world, other way) {

@@ -1,13 +1,10 @@
 package laws
 
 import (
-	"bytes"
 	"crypto/ed25519"
 	"encoding/hex"
 	"encoding/json"
 	"fmt"
-	"io"
-	"net/http"
 	"slices"
 	"strconv"
 	"strings"
@@ -153,15 +150,7 @@ func (d *delivery) byClient(w *world, s source) {
 }
 
 func (d *delivery) post(path string, body any) []byte {
-	response, err := http.Post(d.url+path, "application/json", bytes.NewReader(d.json(body)))
-	d.check(err)
-	defer response.Body.Close()
-	text, err := io.ReadAll(response.Body)
-	d.check(err)
-	if response.StatusCode >= http.StatusBadRequest {
-		d.Fatalf("%s: %s %s", path, response.Status, text)
-	}
-	return text
+	return d.postAs("application/json", path, d.json(body))
 }
 
 func (d *delivery) byHTTP(w *world, s source) {
