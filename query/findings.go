@@ -17,8 +17,12 @@ type Findings map[assertion.Hash][]assertion.Finding
 func (r Reader) Findings(a Ask, in lens.Input) (Findings, error) {
 	claims := in.Stated
 	if in.Source == lens.FromAggregates {
+		subject, predicate := in.Subject, a.Filter.Predicate
+		if in.Tally != nil && in.Tally.Subject != "" { // the claims may be under other names than those that were asked for
+			subject, predicate = in.Tally.Subject, in.Tally.Predicate
+		}
 		var err error
-		if claims, err = r.View.ClaimsWithFindings(in.Subject, a.Filter.Predicate); err != nil {
+		if claims, err = r.View.ClaimsWithFindings(subject, predicate); err != nil {
 			return nil, err
 		}
 	}
