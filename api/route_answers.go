@@ -7,10 +7,11 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/label"
 )
 
 func answerRoute() route {
-	return readRoute(parseAnswer, query.Reader.Answer, route{
+	return readRoute(parseAnswer, label.Answer, route{
 		path: "/v1/answer", access: auth.Read, scope: oneSubject, endpoint: "answer",
 		id: "answer", tag: tagAnswers, summary: "The answer to a question",
 		description: "The value or values that answer the question, their rivals, the sources behind each, what was true before, a verdict, and the reason. Every other route that answers a question gives the same answer.",

@@ -40,7 +40,7 @@ func tableRoute() route {
 			{in: inQuery, name: "entity", schema: fmt.Sprintf(list, v1.MaxTableEntities), repeated: true,
 				description: "A name, or a prefix that ends in `*`, to have rows for. May be repeated, and takes the place of `subject`."},
 			{in: inQuery, name: "contains", schema: nameSchema, example: "glutide",
-				description: "Only rows that have a name, or an alias, with every word of this text in it. Case and accents do not matter."},
+				description: "Only rows that have a name, an alias or a label with every word of this text in it. Case and accents do not matter."},
 			verdictParam("Only rows with a cell that has one of these verdicts, separated by commas."),
 			{in: inQuery, name: "verdict_on", schema: nameSchema, description: "The predicate that `verdict` tests. Default: any column."},
 			{in: inQuery, name: "show", schema: fmt.Sprintf(list, v1.MaxLimit), repeated: true,

@@ -11,15 +11,15 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/fault"
-	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/find"
 )
 
 func spellingsRoute() route {
-	return readRoute(parseSpellings, query.Reader.Spellings, route{
+	return readRoute(parseSpellings, find.Spellings, route{
 		method: http.MethodPost, path: "/v1/spellings", access: auth.Read, scope: optionalPrefix, endpoint: "spellings",
 		id: "spellings", tag: tagKnowledge, summary: "The spellings of names that are in use",
 		description: "Says under which spelling to write or read subjects, predicates and sources. All other routes take names exactly " +
-			"as they are given. Stores nothing.",
+			"as they are given. With `labels`, it also finds rows of matched records by their labels. Stores nothing.",
 		body: &bodyDoc{description: "The names.", media: []string{v1.MediaJSON}, schemas: []string{"SpellingsRequest"},
 			example: `{"subjects":["semaglutide"],"predicates":["Nausea rate"]}`},
 		answers: []answerDoc{{http.StatusOK, "The names to use.", v1.MediaJSON, "SpellingsResponse"}},
@@ -54,6 +54,9 @@ func parseSpellings(c *call) (req v1.SpellingsRequest) {
 	if max(len(req.Subjects), len(req.Predicates), len(req.Sources)) > v1.MaxSpellings {
 		q.refuse(&fault.Error{Code: assertion.CodeInvalidField, Detail: fmt.Sprintf("more than %d subjects, predicates or sources", v1.MaxSpellings),
 			Fix: "send them in several requests"})
+	}
+	if req.Labels != "" && req.Labels != v1.LabelsForRead && req.Labels != v1.LabelsForWrite {
+		q.refuse(&fault.Error{Code: assertion.CodeInvalidField, Field: "labels", Detail: "neither read nor write", Fix: "use read or write, or leave it out"})
 	}
 	req.Scope = norm.NFC.String(req.Scope)
 	if strings.HasPrefix(c.scope, req.Scope) { // the call sees only a part of it

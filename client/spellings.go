@@ -2,6 +2,7 @@ package client
 
 import (
 	"context"
+	"errors"
 	"fmt"
 	"slices"
 	"strings"
@@ -23,12 +24,19 @@ type Spelling struct {
 	Exact bool
 	// Scope is what the subjects begin with. Names in other claims do not count as in use.
 	Scope string
+	// Labels is v1.LabelsForRead or v1.LabelsForWrite to take the labels of matched rows into account.
+	Labels string
 }
 
 // Spellings asks under which spelling to write or read names, by the rule that
-// v1.SpellingsRequest states. Most callers want AdoptSpellings.
+// v1.SpellingsRequest states. Most callers want AdoptSpellings. A node that knows no labels is asked without them.
 func (c *Client) Spellings(ctx context.Context, req v1.SpellingsRequest) (*v1.SpellingsResponse, error) {
-	return readByPost[v1.SpellingsResponse](ctx, c, "/v1/spellings", req)
+	got, err := readByPost[v1.SpellingsResponse](ctx, c, "/v1/spellings", req)
+	if req.Labels != "" && errors.Is(err, Code(assertion.CodeUnknownField)) { // the node is of version 0.4
+		req.Labels = ""
+		return c.Spellings(ctx, req)
+	}
+	return got, err
 }
 
 // AdoptSpellings replaces names by the spellings that are in use, and returns notes for the user
@@ -72,13 +80,14 @@ func (n *Names) fields() [3]*string { return [3]*string{&n.Subject, &n.Predicate
 
 // spellingsRequest asks for the distinct names of as many as fit into one request, and counts those.
 func spellingsRequest(how Spelling, names []*Names) (req v1.SpellingsRequest, n int) {
-	req = v1.SpellingsRequest{Scope: how.Scope, Exact: how.Exact}
+	req = v1.SpellingsRequest{Scope: how.Scope, Exact: how.Exact, Labels: how.Labels}
 	lists := [3]*[]string{&req.Subjects, &req.Predicates, &req.Sources}
 	seen, size := [3]map[string]bool{{}, {}, {}}, 0
 	const room = v1.MaxAssertBytes/6 - 4*assertion.MaxURIBytes // JSON takes up to six bytes for one
 	for ; n < len(names) && size < room && max(len(seen[0]), len(seen[1]), len(seen[2])) < v1.MaxSpellings; n++ {
 		for field, name := range names[n].fields() {
-			kept := how.Exact && lists[field] != &req.Sources
+			mayBeLabel := how.Labels != "" && lists[field] == &req.Subjects
+			kept := how.Exact && lists[field] != &req.Sources && !mayBeLabel
 			if *name != "" && !kept && !seen[field][*name] && len(*name) <= assertion.MaxURIBytes && utf8.ValidString(*name) {
 				seen[field][*name], *lists[field], size = true, append(*lists[field], *name), size+len(*name)+1
 			}

@@ -36,6 +36,7 @@ func (w *Writer) Erase(ctx context.Context, req Request, what v1.EraseRequest) (
 	found := x.planner.Summary
 	answer := &v1.EraseResponse{DryRun: x.request.DryRun, Claims: found.Claims, Mentions: found.Mentions, Passages: found.Passages, Entries: found.Entries,
 		Subjects: found.Subjects, Affected: found.Affected, Kept: found.Kept, Index: x.index}
+	addKeptRows(answer, x.rows)
 	if x.parts > 0 {
 		answer.ID = x.id
 		w.config.Logger.Warn("content was erased", "erasure", x.id, "claims", found.Claims, "index", x.index, "by", auth.Actor(req.Key))
@@ -52,6 +53,8 @@ type erasureRun struct {
 	planner *erasure.Planner
 	parts   uint32 // written so far
 	index   uint64
+	// rows lose their labels, and stay.
+	rows []v1.LabelledRow
 }
 
 // validate checks the request, and normalises its subjects.
@@ -88,7 +91,10 @@ func (x *erasureRun) validate() error {
 
 func (x *erasureRun) run(ctx context.Context) error {
 	plan, err := x.plan(ctx)
-	if err != nil || x.request.DryRun {
+	if err != nil {
+		return err
+	}
+	if x.rows, err = x.keptRows(ctx, plan); err != nil || x.request.DryRun {
 		return err
 	}
 	// From here on, a client that goes away must not leave half an erasure.

@@ -124,6 +124,7 @@ func bodies() []any {
 		v1.KeyUpdate{},
 		v1.KeysResponse{},
 		v1.Key{},
+		v1.LabelledRow{},
 		v1.LayeredResponse{},
 		v1.LeftOutQuestion{},
 		v1.LeftOut{},

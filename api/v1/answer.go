@@ -165,6 +165,8 @@ type AnswerSource struct {
 // AnswerResponse answers GET /v1/answer.
 type AnswerResponse struct {
 	Answer
+	// Label is what people call the subject, if that is the key of a row of matched records.
+	Label string `json:"label,omitempty"`
 	// OtherSpellings are questions with claims whose names differ from this one's only in letter
 	// case or in the choice among space, _ and -. Their claims are not part of the answer.
 	OtherSpellings []Suggestion `json:"other_spellings,omitempty"`

@@ -33,6 +33,8 @@ type ConflictsResponse struct {
 type ContestedQuestion struct {
 	Subject   string `json:"subject"`
 	Predicate string `json:"predicate"`
+	// Label is what people call the subject, if that is the key of a row of matched records.
+	Label string `json:"label,omitempty"`
 	// Answer is the answer to the question, with its decision if it is settled. Nodes before
 	// version 0.3 leave it out.
 	Answer        *Answer `json:"answer,omitempty"`

@@ -7,6 +7,8 @@ type DescribeResponse struct {
 	Subject string `json:"subject"`
 	// Canonical is the name that the entity's aliases lead to.
 	Canonical string `json:"canonical"`
+	// Label is what people call the entity, if it is a row of matched records.
+	Label string `json:"label,omitempty"`
 	// Aliases are the entity's other names.
 	Aliases []string `json:"aliases"`
 	Lens    string   `json:"lens"`

@@ -55,6 +55,11 @@ type EraseResponse struct {
 	Affected []string `json:"affected,omitempty"`
 	// Kept are names that stay although they may mean the same person.
 	Kept []string `json:"kept,omitempty"`
+	// Rows are rows of matched records that lose a label with one of the names, and keep their other cells.
+	// To erase such a row, give its key as a subject. Kept has these keys too.
+	Rows []LabelledRow `json:"rows,omitempty"`
+	// UnlistedRows counts those that did not fit into the list.
+	UnlistedRows int `json:"unlisted_rows,omitempty"`
 	// Index is a log index at which the erasure is complete.
 	Index uint64 `json:"index"`
 }

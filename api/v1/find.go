@@ -31,6 +31,8 @@ type FindResponse struct {
 // FindMatch is a subject that meets every condition.
 type FindMatch struct {
 	Subject string `json:"subject"`
+	// Label is what people call the subject, if that is the key of a row of matched records.
+	Label string `json:"label,omitempty"`
 	// Answers are the answers for the predicates of where, sort and show, in that order, each once.
 	// A predicate without an answer is left out.
 	Answers []Answer `json:"answers"`

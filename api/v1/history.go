@@ -310,6 +310,8 @@ type DiffResponse struct {
 type QuestionDiff struct {
 	Subject   string `json:"subject"`
 	Predicate string `json:"predicate"`
+	// Label is what people call the subject, if that is the key of a row of matched records.
+	Label string `json:"label,omitempty"`
 	// Changed says that the shown values or the winner are different. Their order does not count,
 	// nor does another way to write an equal value.
 	Changed bool    `json:"changed"`

@@ -45,6 +45,10 @@ type SearchHit struct {
 	Answer    *Answer `json:"answer,omitempty"`
 	Subject   string  `json:"subject"`
 	Predicate string  `json:"predicate"`
+	// RowKey is the key of the row of matched records that the subject belongs to, if there is one.
+	RowKey string `json:"row_key,omitempty"`
+	// Label is what people call that row.
+	Label string `json:"label,omitempty"`
 	// Value is the value that matches best in a search by value, as Answer lists it. It is absent if
 	// the words match only the names of the question.
 	Value *AnswerValue `json:"value,omitempty"`

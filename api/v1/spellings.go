@@ -26,6 +26,10 @@ type SpellingsRequest struct {
 	Scope string `json:"scope,omitempty"`
 	// Exact keeps every name as it is, except that the forms of a DOI are still one source.
 	Exact bool `json:"exact,omitempty"`
+	// Labels asks for the labels of the subjects that are keys of matched rows, and looks for rows that are
+	// labelled with the first 20 subjects which have no claims. For a read, a label that only one row has is
+	// replaced by its key, even with exact. For a write it never is. Nodes of version 0.4 refuse this field.
+	Labels string `json:"labels,omitempty" constraint:"enum=read|write"`
 }
 
 // SpellingsResponse answers POST /v1/spellings. Each list has one entry per name sent, in order.
@@ -54,7 +58,13 @@ type Spelling struct {
 	// Similar are up to 5 names in use that resemble a new name, and are not joined with it. For
 	// subjects and predicates, the answer to the write warns of them too.
 	Similar []string `json:"similar,omitempty"`
-	// Note is a sentence to show to the user. It says that the name was changed, or that a source
-	// which was kept has another spelling.
+	// Label is that of the row whose key is Use, if labels were asked for.
+	Label string `json:"label,omitempty"`
+	// Rows are up to 100 rows of matched records that have the name as their label, if labels were asked for.
+	Rows []LabelledRow `json:"rows,omitempty"`
+	// MoreRows says that other rows may have the label too.
+	MoreRows bool `json:"more_rows,omitempty"`
+	// Note is a sentence to show to the user. It says that the name was changed, that a source
+	// which was kept has another spelling, or which rows have the name as their label.
 	Note string `json:"note,omitempty"`
 }

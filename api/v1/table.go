@@ -92,6 +92,8 @@ func (c *TableColumn) Widen(value any) {
 type TableRow struct {
 	// Subject is the entity's main name.
 	Subject string `json:"subject"`
+	// Label is what people call a row of matched records. Only a table with whole answers has it.
+	Label string `json:"label,omitempty"`
 	// Cells are the answers by predicate. A predicate without an answer is left out.
 	Cells map[string]TableCell `json:"cells"`
 }

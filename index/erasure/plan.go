@@ -18,6 +18,8 @@ type Plan struct {
 	First []assertion.Redaction
 	// Owners go before the claims too.
 	Owners []assertion.SourceOwner
+	// Mentioning are the questions of the claims that go from subjects which stay. They are not written.
+	Mentioning []assertion.Question
 	// Stages are to be discarded before the parts are written.
 	Stages []assertion.Hash
 }

@@ -280,6 +280,7 @@ func (p *Planner) takeFamily(view View, c *assertion.Claim) error {
 		list(&p.Summary.Affected, c.Subject)
 		if !p.values[statement{c.Subject, c.Predicate, c.Object}] {
 			p.Summary.Mentions++
+			p.plan.Mentioning = append(p.plan.Mentioning, assertion.Question{Subject: c.Subject, Predicate: c.Predicate})
 		}
 	}
 	return p.takeTransitions(view, c.Hash)

@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/label"
 )
 
 // The axes of time that a diff may be taken along.
@@ -202,10 +203,21 @@ func (d *DiffRequest) add(before, after query.Reader, q assertion.Question, out 
 	out.Truncated = out.Truncated || short
 	if question.SameAnswer() && (d.OnlyChanged || len(question.Added)+len(question.Removed) == 0) {
 		out.Unchanged++
-	} else {
-		out.Questions = append(out.Questions, *question)
+		return question, nil
 	}
+	if question.Label, err = labelInDiff(before, after, q.Subject); err != nil {
+		return nil, err
+	}
+	out.Questions = append(out.Questions, *question)
 	return question, nil
+}
+
+// labelInDiff is the later label of a row, or the earlier one if the row is gone.
+func labelInDiff(before, after query.Reader, subject string) (string, error) {
+	if name, err := label.Of(after, subject); name != "" || err != nil {
+		return name, err
+	}
+	return label.Of(before, subject)
 }
 
 // predicates are those of a subject under each name that it has at one of the times: names may have

@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/internal/spelling"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/label"
 )
 
 // DescribeRequest asks for everything that is known of the subject of its filter.
@@ -50,6 +51,9 @@ func Describe(r query.Reader, req DescribeRequest) (*v1.DescribeResponse, error)
 		Totals:     v1.DescribeTotals{Answers: len(predicates), Narrower: len(narrower), ReferredBy: len(referrers)},
 		Truncated:  !allPredicates || !allNarrower || !allReferrers,
 		NextCursor: w.Next(max(len(predicates), len(narrower), len(referrers))), Index: r.Index(),
+	}
+	if _, out.Label, err = label.Among(r, names); err != nil {
+		return nil, err
 	}
 	if len(predicates) == 0 {
 		out.DidYouMean, err = r.Suggest(a)

@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/label"
 )
 
 // FindRequest asks for the subjects whose answers meet conditions. Its filter has the subject prefix.
@@ -59,7 +60,11 @@ func Find(r query.Reader, f FindRequest) (*v1.FindResponse, error) {
 	}
 	out.Matches, err = paging.FillWindow(&f.Window, subjects, func(subject string) (v1.FindMatch, error) {
 		answers, err := r.AnswersOf(f.Ask, f.Lens, subject, columns)
-		return v1.FindMatch{Subject: subject, Answers: answers}, err
+		if err != nil {
+			return v1.FindMatch{}, err
+		}
+		name, err := label.Of(r, subject)
+		return v1.FindMatch{Subject: subject, Label: name, Answers: answers}, err
 	})
 	if err != nil {
 		return nil, err

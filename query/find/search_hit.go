@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/label"
 )
 
 const (
@@ -129,6 +130,9 @@ func searchHit(r query.Reader, c search.Candidate, a query.Ask, q *query.Questio
 		Subject: c.Subject, Predicate: c.Predicate, Score: c.Score, Answer: answer, Top: []v1.SearchValue{}, Matched: []v1.SearchMatch{},
 		Status: answer.Status, ConflictScore: answer.ConflictScore, Aged: answer.Aged, Unit: answer.Unit, Settled: answer.Settled,
 		Many: resolution.Explanation.Many, Values: answer.Values, Voices: answer.Voices,
+	}
+	if hit.RowKey, hit.Label, err = label.Among(r, q.Aliases); err != nil {
+		return nil, err
 	}
 	for _, v := range resolution.Judgement.Shown {
 		hit.Newest = max(hit.Newest, v.Newest)

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/label"
 )
 
 // ConflictsRequest asks for a page of the questions on which sources disagree.
@@ -212,6 +213,9 @@ func contested(r query.Reader, disputed assertion.Question) (*v1.ContestedQuesti
 	}
 	if leading := resolution.Winner; leading != nil {
 		out.Leading, out.Share = leading.Object, leading.Share
+	}
+	if out.Label, err = label.Of(r, disputed.Subject); err != nil {
+		return nil, err
 	}
 	if out.LastDecision, err = r.LastDecisionSeen(a, &q); err != nil {
 		return nil, err

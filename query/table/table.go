@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
+	"github.com/stemedb/stemedb/query/label"
 )
 
 // TableRequest asks for a row for each entity that FindRequest selects. Show are the columns, and
@@ -26,7 +27,7 @@ type TableRequest struct {
 	// Entities, if there are any, are the only ones to have a row. Each is a name, or a prefix
 	// that ends in *. The subject of the filter then plays no part.
 	Entities []string
-	// Contains keeps the entities that have a name with all of its words in it, whatever their case and accents.
+	// Contains keeps the entities that have a name or a label with all of its words in it, whatever their case and accents.
 	Contains string
 	// Verdicts, if there are any, keep the rows with such a cell: on the predicate VerdictOn, or
 	// else in any column.
@@ -144,7 +145,7 @@ func (t *Table) Write(ctx context.Context, send func(v1.TableLine) error) error 
 		}
 		t.end.Rows, t.tied, t.challenged, t.truncated = t.end.Rows+1, t.tied+row.tied, t.challenged+row.challenged, t.truncated+row.truncated
 		t.unlearnt = t.unlearnt || row.unlearnt
-		return send(v1.TableLine{Row: &v1.TableRow{Subject: name, Cells: row.cells}})
+		return send(v1.TableLine{Row: &v1.TableRow{Subject: name, Label: row.label, Cells: row.cells}})
 	})
 	if err == nil && t.end.Rows == 0 {
 		if err = t.inferTypes(header, sample); err == nil {
@@ -333,6 +334,7 @@ func (t *Table) columnsOf(r query.Reader, name string) ([]string, error) {
 
 // tableRow has the cells of an entity, and counts those that a note mentions.
 type tableRow struct {
+	label                       string
 	cells                       map[string]v1.TableCell
 	tied, challenged, truncated int
 	unlearnt                    bool
@@ -366,7 +368,10 @@ func (t *Table) row(r query.Reader, name string) (row tableRow, err error) {
 			return row, err
 		}
 	}
-	return row, nil
+	if t.req.Answers {
+		row.label, err = label.Of(r, name)
+	}
+	return row, err
 }
 
 // namedPredicates returns those that the request names, each once. One of them may be empty.

@@ -9,9 +9,10 @@ import (
 
 	"github.com/stemedb/stemedb/internal/spelling"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/label"
 )
 
-// containing narrows a walk to the entities that have a name with all words of the request's Contains in it.
+// containing narrows a walk to the entities that have a name or a label with all words of the request's Contains in it.
 func (t *Table) containing(entities entityWalk) entityWalk {
 	words := strings.Fields(folded(t.req.Contains))
 	if len(words) == 0 {
@@ -23,7 +24,11 @@ func (t *Table) containing(entities entityWalk) entityWalk {
 	}
 	underAnyName := func(r query.Reader, entity string) (bool, error) {
 		names, _, err := r.SubjectNames(t.req.About(entity, ""))
-		return slices.ContainsFunc(names, matches), err
+		if found := slices.ContainsFunc(names, matches); found || err != nil {
+			return found, err
+		}
+		labels, err := label.Texts(r, entity)
+		return slices.ContainsFunc(labels, matches), err
 	}
 	noted := false // the entities are walked more than once
 	return func(visit func(string) error) error {

@@ -1884,7 +1884,7 @@ export interface paths {
         put?: never;
         /**
          * The spellings of names that are in use
-         * @description Says under which spelling to write or read subjects, predicates and sources. All other routes take names exactly as they are given. Stores nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         * @description Says under which spelling to write or read subjects, predicates and sources. All other routes take names exactly as they are given. With `labels`, it also finds rows of matched records by their labels. Stores nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         post: operations["spellings"];
         delete?: never;
@@ -2387,6 +2387,8 @@ export interface components {
             /** @description What the content defence found in claims for the listed values. */
             findings?: components["schemas"]["Finding"][];
             index: number;
+            /** @description What people call the subject, if that is the key of a row of matched records. */
+            label?: string;
             /** @description The log index of the last decision or reopening on the question, or 0 if there was none. Send it with a decision, so that it cannot replace one that you have not seen. */
             last_decision?: number;
             /** @description The lens that ranked the values. */
@@ -3100,6 +3102,8 @@ export interface components {
             disagreement: number;
             /** @description What the content defence found in claims for the leading value. */
             findings?: components["schemas"]["Finding"][];
+            /** @description What people call the subject, if that is the key of a row of matched records. */
+            label?: string;
             /** @description The log index of the last decision or reopening on the question, or 0 if there was none. Send it with a decision, so that it cannot replace one that you have not seen. */
             last_decision?: number;
             /** @description The value with the most support, whatever was decided. */
@@ -3244,6 +3248,8 @@ export interface components {
             /** @description Lists similar subjects if this one has no answers. */
             did_you_mean?: components["schemas"]["Suggestion"][];
             index: number;
+            /** @description What people call the entity, if it is a row of matched records. */
+            label?: string;
             lens: string;
             /** @description The subjects below this one, as a:b and a/b are below a. */
             narrower: string[];
@@ -3433,8 +3439,12 @@ export interface components {
             mentions: number;
             /** @description How many of the claims are passages, if old texts were asked for. */
             passages?: number;
+            /** @description Rows of matched records that lose a label with one of the names, and keep their other cells. To erase such a row, give its key as a subject. Kept has these keys too. */
+            rows?: components["schemas"]["LabelledRow"][];
             /** @description The subjects that lose all their claims. */
             subjects?: string[];
+            /** @description Counts those that did not fit into the list. */
+            unlisted_rows?: number;
         };
         /** @description The record of one erasure. Its commit is that of its last part. */
         Erasure: {
@@ -3622,6 +3632,8 @@ export interface components {
         FindMatch: {
             /** @description The answers for the predicates of where, sort and show, in that order, each once. A predicate without an answer is left out. */
             answers: components["schemas"]["Answer"][];
+            /** @description What people call the subject, if that is the key of a row of matched records. */
+            label?: string;
             subject: string;
         };
         /** @description Answers GET /v1/find. */
@@ -4236,6 +4248,15 @@ export interface components {
             /** @description Takes the label back. */
             removed?: boolean;
             subject: string;
+        };
+        /** @description A row of matched records. */
+        LabelledRow: {
+            /** @description The subject of the row. */
+            key: string;
+            /** @description What people call it. It is absent if the row has none. */
+            label?: string;
+            /** @description The names of its records, present and former, which tell rows with the same label apart. */
+            records?: string[];
         };
         /** @description Answers GET /v1/layered. */
         LayeredResponse: {
@@ -4867,6 +4888,8 @@ export interface components {
             before: components["schemas"]["Outcome"];
             /** @description The shown values or the winner are different. Their order does not count, nor does another way to write an equal value. */
             changed: boolean;
+            /** @description What people call the subject, if that is the key of a row of matched records. */
+            label?: string;
             predicate: string;
             /** @description The claims that are no longer selected, because they are hidden, superseded or retracted. A claim whose signers have stated something newer stays. */
             removed: components["schemas"]["Assertion"][];
@@ -5300,6 +5323,8 @@ export interface components {
             drawn?: components["schemas"]["Drawn"][];
             /** @description What the content defence found in claims for any of the values. */
             findings?: components["schemas"]["Finding"][];
+            /** @description What people call that row. */
+            label?: string;
             /** @description The value with the most support. It is absent if no value holds now, as when every claim has expired or the value is denied. */
             leading?: components["schemas"]["Object"];
             /** @description The values do not exclude each other. */
@@ -5311,6 +5336,8 @@ export interface components {
             predicate: string;
             /** @description The first passages of the next speaker, if the hit is a passage that asks something. */
             reply?: components["schemas"]["Reply"][];
+            /** @description The key of the row of matched records that the subject belongs to, if there is one. */
+            row_key?: string;
             /** @description Orders the hits of one search. It means nothing across searches. */
             score: number;
             /** @description An administrator's decision on the question. */
@@ -5845,8 +5872,14 @@ export interface components {
             changed?: boolean;
             /** @description The name as it was sent. */
             given?: string;
-            /** @description A sentence to show to the user. It says that the name was changed, or that a source which was kept has another spelling. */
+            /** @description That of the row whose key is `use`, if labels were asked for. */
+            label?: string;
+            /** @description Other rows may have the label too. */
+            more_rows?: boolean;
+            /** @description A sentence to show to the user. It says that the name was changed, that a source which was kept has another spelling, or which rows have the name as their label. */
             note?: string;
+            /** @description Up to 100 rows of matched records that have the name as their label, if labels were asked for. */
+            rows?: components["schemas"]["LabelledRow"][];
             /** @description Up to 5 names in use that resemble a new name, and are not joined with it. For subjects and predicates, the answer to the write warns of them too. */
             similar?: string[];
             /** @description The name to write and to read. */
@@ -5856,6 +5889,11 @@ export interface components {
         SpellingsRequest: {
             /** @description Keeps every name as it is, except that the forms of a DOI are still one source. */
             exact?: boolean;
+            /**
+             * @description Asks for the labels of the subjects that are keys of matched rows, and looks for rows that are labelled with the first 20 subjects which have no claims. For a read, a label that only one row has is replaced by its key, even with exact. For a write it never is. Nodes of version 0.4 refuse this field.
+             * @enum {string}
+             */
+            labels?: "read" | "write";
             predicates?: string[];
             /** @description What the subjects begin with, such as "alice/". Only the names in claims on such subjects count as in use. The default is the API key's prefix. */
             scope?: string;
@@ -6062,6 +6100,8 @@ export interface components {
             cells: {
                 [key: string]: components["schemas"]["TableCell"];
             };
+            /** @description What people call a row of matched records. Only a table with whole answers has it. */
+            label?: string;
             /** @description The entity's main name. */
             subject: string;
         };
@@ -11140,7 +11180,7 @@ export interface operations {
                 /** @description A name, or a prefix that ends in `*`, to have rows for. May be repeated, and takes the place of `subject`. */
                 entity?: string[];
                 /**
-                 * @description Only rows that have a name, or an alias, with every word of this text in it. Case and accents do not matter.
+                 * @description Only rows that have a name, an alias or a label with every word of this text in it. Case and accents do not matter.
                  * @example glutide
                  */
                 contains?: string;

@@ -137,19 +137,6 @@ class EndorsementContent(TypedDict):
     signature: str
 
 
-class EraseResponse(TypedDict):
-    id: NotRequired[str]
-    dry_run: NotRequired[bool]
-    claims: int
-    mentions: int
-    passages: NotRequired[int]
-    entries: dict[str, int]
-    subjects: NotRequired[list[str]]
-    affected: NotRequired[list[str]]
-    kept: NotRequired[list[str]]
-    index: int
-
-
 class Erasure(TypedDict):
     id: str
     reason: str
@@ -399,6 +386,12 @@ class KeyUpdate(TypedDict):
 class KeysResponse(TypedDict):
     keys: list[Key]
     index: int
+
+
+class LabelledRow(TypedDict):
+    key: str
+    label: NotRequired[str]
+    records: NotRequired[list[str]]
 
 
 class LeftOutQuestion(TypedDict):
@@ -945,6 +938,9 @@ class Spelling(TypedDict):
     use: NotRequired[str]
     changed: NotRequired[bool]
     similar: NotRequired[list[str]]
+    label: NotRequired[str]
+    rows: NotRequired[list[LabelledRow]]
+    more_rows: NotRequired[bool]
     note: NotRequired[str]
 
 
@@ -954,6 +950,7 @@ class SpellingsRequest(TypedDict):
     sources: NotRequired[list[str]]
     scope: NotRequired[str]
     exact: NotRequired[bool]
+    labels: NotRequired[Literal["read", "write"]]
 
 
 class SpellingsResponse(TypedDict):
@@ -1604,6 +1601,21 @@ class EraseRequest(TypedDict):
     dry_run: NotRequired[bool]
 
 
+class EraseResponse(TypedDict):
+    id: NotRequired[str]
+    dry_run: NotRequired[bool]
+    claims: int
+    mentions: int
+    passages: NotRequired[int]
+    entries: dict[str, int]
+    subjects: NotRequired[list[str]]
+    affected: NotRequired[list[str]]
+    kept: NotRequired[list[str]]
+    rows: NotRequired[list[LabelledRow]]
+    unlisted_rows: NotRequired[int]
+    index: int
+
+
 class ErasureEvent(TypedDict):
     id: str
     claims: NotRequired[list[Hash]]
@@ -2221,6 +2233,7 @@ class ConstraintsResponse(TypedDict):
 class ContestedQuestion(TypedDict):
     subject: str
     predicate: str
+    label: NotRequired[str]
     answer: NotRequired[Answer]
     conflict_score: float
     disagreement: float
@@ -2265,6 +2278,7 @@ class DecisionsResponse(TypedDict):
 class DescribeResponse(TypedDict):
     subject: str
     canonical: str
+    label: NotRequired[str]
     aliases: list[str]
     lens: str
     answers: list[Answer]
@@ -2370,6 +2384,7 @@ class FeedResponse(TypedDict):
 
 class FindMatch(TypedDict):
     subject: str
+    label: NotRequired[str]
     answers: list[Answer]
 
 
@@ -2550,6 +2565,7 @@ class QuarantineResponse(TypedDict):
 class QuestionDiff(TypedDict):
     subject: str
     predicate: str
+    label: NotRequired[str]
     changed: bool
     before: Outcome
     after: Outcome
@@ -2634,6 +2650,8 @@ class SearchHit(TypedDict):
     answer: NotRequired[Answer]
     subject: str
     predicate: str
+    row_key: NotRequired[str]
+    label: NotRequired[str]
     value: NotRequired[AnswerValue]
     standing: NotRequired[Literal["shown", "against", "compatible", "previously"]]
     alone: NotRequired[bool]
@@ -2687,6 +2705,7 @@ class TableCell(TypedDict):
 
 class TableRow(TypedDict):
     subject: str
+    label: NotRequired[str]
     cells: dict[str, TableCell]
 
 
@@ -2859,6 +2878,7 @@ class AnswerResponse(TypedDict):
     settled: NotRequired[Settled]
     findings: NotRequired[list[Finding]]
     truncated: NotRequired[bool]
+    label: NotRequired[str]
     other_spellings: NotRequired[list[Suggestion]]
     narrower: NotRequired[list[NarrowerAnswer]]
     narrower_truncated: NotRequired[bool]
