@@ -9,6 +9,7 @@
 //   - A record is the subject SOURCE:ID, and an alias of the key of its row. So is a key that a merge has retired.
 //   - Each current record has a note, which is a claim with its age and digests of its values. Each doubtful
 //     pair is a claim too. They form editions of a source of their own beside each of the job's.
+//   - The metadata of a note names the predicate that labels the record's row (label.go). The node reads the label.
 //   - A person's answer is a decision on the claim of a pair, whether that claim exists or not.
 //   - A record that is gone stays an alias of its key. If a record has become something else, what it was may get
 //     such an alias too, so that a person can compare the two (former.go).

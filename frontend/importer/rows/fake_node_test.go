@@ -337,7 +337,9 @@ func (n *fakeNode) publish(m *Matching, files []File) error {
 		if s := m.sources[file.Source]; m.due(s) {
 			n.withdraw(assertion.MatchesOf + s.name)
 			for name, note := range s.wanted.notes {
-				n.state(assertion.MatchesOf+s.name, name, assertion.RecordPredicate, assertion.Text(note.String()), nil)
+				var claim assertion.Assertion
+				addLabel(&claim, note.label)
+				n.state(assertion.MatchesOf+s.name, name, assertion.RecordPredicate, assertion.Text(note.String()), claim.SourceMetadata)
 			}
 			for _, d := range s.wanted.doubts {
 				n.propose(assertion.MatchesOf+s.name, d)

@@ -32,6 +32,8 @@ type note struct {
 	rules, values, whole string
 	// formerly stands for the earlier ids on which people have answered, if any (former.go). Version 0.4 ignores it.
 	formerly string
+	// label is the predicate that labels its row, or "" to leave that to the node. It is in the claim's metadata.
+	label string
 }
 
 func (n note) String() string {
@@ -39,6 +41,7 @@ func (n note) String() string {
 }
 
 func readNote(a *v1.Assertion) (n note, ok bool) {
+	n.label = labelIn(a.SourceMetadata)
 	if a.Predicate != assertion.RecordPredicate {
 		return note{}, false
 	}
@@ -167,6 +170,7 @@ func (l *ledger) store(ctx context.Context, name string, o Options) error {
 		return err
 	}
 	plan.Amend = func(claim *assertion.Assertion) {
+		addLabel(claim, l.notes[claim.Subject].label)
 		if claim.Predicate == assertion.PairPredicate {
 			claim.SourceMetadata, _ = json.Marshal(l.doubts[claim.Subject]) // a text and a finite number
 			_ = claim.Normalize()                                           // the node refuses what this would

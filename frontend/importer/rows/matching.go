@@ -119,6 +119,9 @@ func (m *Matching) Compare(ctx context.Context, files []File, stored []v1.Alias,
 	if err != nil {
 		return nil, nil, err
 	}
+	if err := m.noteLabel(ctx, records); err != nil {
+		return nil, nil, err
+	}
 	in, changed := m.input(records, common)
 	members := make([]member, len(records))
 	for i, r := range records {

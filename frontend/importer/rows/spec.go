@@ -18,6 +18,8 @@ type Spec struct {
 	Equal mapping.OneOrMore `yaml:"equal"`
 	// Duplicates are the sources in which several records may describe the same thing.
 	Duplicates mapping.OneOrMore `yaml:"duplicates"`
+	// Label is the predicate whose value people call a row by.
+	Label string `yaml:"label"`
 	// Prefix stands before the names of all records and rows.
 	Prefix string `yaml:"prefix"`
 }
