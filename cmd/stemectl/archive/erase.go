@@ -22,6 +22,8 @@ type eraseFlags struct {
 	blocks, lift bool
 	files        eraseStatus
 	texts        eraseTexts
+	// command begins the command that erases the rows which stay.
+	command string
 }
 
 func EraseCommand(a *shell.App) *cobra.Command {
@@ -115,11 +117,18 @@ func (f *eraseFlags) erase(a *shell.App, cmd *cobra.Command, hashes []string) er
 		}
 		f.request.Sources = append(f.request.Sources, hash)
 	}
+	f.command = cmd.CommandPath() + a.Where()
 	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.EraseResponse, error) {
-		if !f.yes && !f.request.DryRun {
-			if err := f.confirm(cmd, c); err != nil {
-				return nil, err
-			}
+		var err error
+		switch {
+		case f.request.DryRun:
+		case f.yes:
+			err = f.warnOfRows(cmd, c)
+		default:
+			err = f.confirm(cmd, c)
+		}
+		if err != nil {
+			return nil, err
 		}
 		erased, err := c.Erase(ctx, f.request)
 		f.files.recorded = err == nil && erased.ID != ""
@@ -175,10 +184,12 @@ func (f *eraseFlags) print(w io.Writer, e *v1.EraseResponse) {
 	}
 	column("everything on", e.Subjects)
 	column("some claims on", e.Affected)
-	column("NOT erased", e.Kept)
-	if len(e.Kept) > 0 {
+	names := e.Kept[min(len(e.Rows), len(e.Kept)):] // the keys of the rows come first
+	column("NOT erased", names)
+	if len(names) > 0 {
 		shell.Row(w, "If one of these names means the same person, add it with --subject.")
 	}
+	f.printRows(w, e)
 }
 
 func listErasures(a *shell.App, cmd *cobra.Command) error {

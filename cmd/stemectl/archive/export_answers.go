@@ -12,7 +12,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
 )
 
-var answerColumns = []string{"subject", "predicate", "settled", "value", "type", "share", "voices", "status", "conflict_score", "lens", "verdict", "dissent"}
+var answerColumns = []string{"subject", "predicate", "settled", "value", "type", "share", "voices", "status", "conflict_score", "lens", "verdict", "dissent", "label"}
 
 // answers writes the cells of the resolved table one below the other.
 func (t *tableExport) answers(ctx context.Context) error {
@@ -27,7 +27,7 @@ func (t *tableExport) answers(ctx context.Context) error {
 			r.Subject = q.Subject
 		}
 		for _, predicate := range slices.Sorted(maps.Keys(r.Cells)) {
-			if err := t.answer(r.Subject, r.Cells[predicate].Answer); err != nil {
+			if err := t.answer(r, r.Cells[predicate].Answer); err != nil {
 				return err
 			}
 		}
@@ -40,7 +40,7 @@ func (t *tableExport) answers(ctx context.Context) error {
 }
 
 // answer writes a row for each value of an answer.
-func (t *tableExport) answer(subject string, a *v1.Answer) error {
+func (t *tableExport) answer(r *v1.TableRow, a *v1.Answer) error {
 	var settled any
 	if a.Settled != nil {
 		settled, _ = cellOf(a.Settled.Value)
@@ -53,7 +53,7 @@ func (t *tableExport) answer(subject string, a *v1.Answer) error {
 		if v.Denied {
 			value, kind = v.Text, "denial"
 		}
-		if err := t.row(subject, a.Predicate, settled, value, kind, v.Share, v.Voices, a.Status, a.ConflictScore, a.Lens, a.Verdict, a.Dissent); err != nil {
+		if err := t.row(r.Subject, a.Predicate, settled, value, kind, v.Share, v.Voices, a.Status, a.ConflictScore, a.Lens, a.Verdict, a.Dissent, read.LabelCell(r.Label)); err != nil {
 			return err
 		}
 	}

@@ -18,6 +18,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer"
 	"github.com/stemedb/stemedb/frontend/importer/rows"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/frontend/rowlabel"
 )
 
 func ImportsCommand(a *shell.App) *cobra.Command {
@@ -185,7 +186,7 @@ func printChangedAnswers(w io.Writer, answers *importer.ChangedAnswers) {
 	}
 	for i := range answers.First {
 		d := &answers.First[i]
-		shell.Row(w, d.Subject, d.Predicate, read.OutcomeText(&d.Before), read.OutcomeText(&d.After))
+		shell.Row(w, rowlabel.Text(d.Subject, d.Label), d.Predicate, read.OutcomeText(&d.Before), read.OutcomeText(&d.After))
 	}
 	command := "stemectl diff --import " + answers.Import.Short()
 	rest := answers.Count - len(answers.First)

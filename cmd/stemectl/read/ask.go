@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/prooffile"
+	"github.com/stemedb/stemedb/frontend/rowlabel"
 	"github.com/stemedb/stemedb/internal/cli"
 )
 
@@ -31,7 +32,9 @@ The verdict is confirmed, single_source, leading, disputed or tied. After a deci
 challenged, and without any claim it is none.
 
 Without a predicate, the command shows all about the subject. If there is no such subject, it searches
-for those words. More than two arguments are taken together in the same way.`,
+for those words. More than two arguments are taken together in the same way.
+
+The subject may be the label of a row of matched records. If several rows have it, the command lists them.`,
 		Example: `  stemectl ask Everest height
   stemectl ask Everest
   stemectl ask Semaglutide nausea_rate --lens authority --as-of 2021-03-01
@@ -52,14 +55,25 @@ for those words. More than two arguments are taken together in the same way.`,
 				}
 				return askAbout(a, cmd, q)
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AnswerResponse, error) {
+			var shared v1.Spelling
+			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (got *v1.AnswerResponse, err error) {
 				q.Receipt = q.Receipt || proofFile != ""
-				got, err := c.Answer(ctx, q)
+				got, shared, err = answerOrLabel(ctx, cmd, c, q)
+				if err == nil && proofFile != "" && len(shared.Rows) > 0 {
+					err = errors.New(shared.Note)
+				}
 				if err == nil && proofFile != "" {
 					err = saveProof(ctx, c, got, proofFile)
 				}
 				return got, err
 			}, func(w io.Writer, got *v1.AnswerResponse) {
+				if len(shared.Rows) > 0 {
+					printLabelledRows(w, shared)
+					return
+				}
+				if got.Label != "" {
+					shell.Row(w, "row", rowlabel.Text(got.Subject, got.Label))
+				}
 				PrintVerdict(w, &got.Answer)
 				printSources(w, &got.Answer)
 				printRelated(w, got)
@@ -92,7 +106,19 @@ func askAbout(a *shell.App, cmd *cobra.Command, q client.Query) error {
 	cmd.LocalFlags().VisitAll(func(flag *pflag.Flag) {
 		searchable = searchable && (!flag.Changed || slices.Contains(searchedWith, flag.Name))
 	})
-	switch got, err := c.Describe(cmd.Context(), name, q); {
+	got, err := c.Describe(cmd.Context(), name, q)
+	if errors.Is(err, client.Code(v1.CodeOutOfScope)) || err == nil && got.Totals.Answers == 0 {
+		switch found := findLabel(cmd, c, name); {
+		case found.Changed:
+			got, err = c.Describe(cmd.Context(), found.Use, q)
+		case len(found.Rows) > 0 && err != nil:
+			return errors.New(found.Note)
+		case len(found.Rows) > 0:
+			got.DidYouMean = suggestRows(found.Rows, "")
+			return a.Show(cmd, got, func(w io.Writer) { printLabelledRows(w, found) })
+		}
+	}
+	switch {
 	case searchable && errors.Is(err, client.Code(v1.CodeOutOfScope)): // words do not begin with the prefix of an API key
 	case err != nil:
 		return err

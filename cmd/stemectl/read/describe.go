@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/rowlabel"
 )
 
 func DescribeCommand(a *shell.App) *cobra.Command {
@@ -42,6 +43,9 @@ func DescribeCommand(a *shell.App) *cobra.Command {
 
 func entityTable(w io.Writer, got *v1.DescribeResponse) {
 	shell.Row(w, "subject", got.Subject)
+	if got.Label != "" {
+		shell.Row(w, "row", rowlabel.Text(got.Canonical, got.Label))
+	}
 	if len(got.Aliases) > 0 {
 		shell.Row(w, "aliases", strings.Join(got.Aliases, ", "))
 	}

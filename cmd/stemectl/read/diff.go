@@ -15,6 +15,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/rowlabel"
 	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
@@ -123,7 +124,7 @@ func printDiff(w io.Writer, got *v1.DiffResponse, onlyChanged bool) {
 	}
 	line("SUBJECT", "PREDICATE", "BEFORE", "AFTER", "ADDED", "REMOVED")
 	for _, d := range got.Questions {
-		line(d.Subject, d.Predicate, OutcomeText(&d.Before), OutcomeText(&d.After), len(d.Added), len(d.Removed))
+		line(rowlabel.Text(d.Subject, d.Label), d.Predicate, OutcomeText(&d.Before), OutcomeText(&d.After), len(d.Added), len(d.Removed))
 	}
 	for _, d := range got.Questions {
 		if d.Truncated {

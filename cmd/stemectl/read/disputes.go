@@ -14,6 +14,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/rowlabel"
 	"github.com/stemedb/stemedb/internal/cli"
 )
 
@@ -95,7 +96,7 @@ func conflictTable(w io.Writer, got *v1.ConflictsResponse) {
 	}
 	for _, q := range got.Questions {
 		a := orEmpty(q.Answer)
-		shell.Row(w, q.Subject, q.Predicate, answerText(a, shell.CellWidth), verdictCell(a), shell.Percent(a.Dissent), q.Voices, rivalsCell(a))
+		shell.Row(w, rowlabel.Text(q.Subject, q.Label), q.Predicate, answerText(a, shell.CellWidth), verdictCell(a), shell.Percent(a.Dissent), q.Voices, rivalsCell(a))
 	}
 	shell.Row(w, fmt.Sprintf("%d found", got.Total))
 	if got.Doubted > 0 {

@@ -21,6 +21,7 @@ var disputeColumns = append(sheet.Texts("subject", "predicate", "verdict"),
 	v1.TableColumn{Predicate: "dissent", Type: assertion.TypeNumber},
 	v1.TableColumn{Predicate: "voices", Type: assertion.TypeInteger},
 	v1.TableColumn{Predicate: "unlisted", Type: assertion.TypeInteger},
+	v1.TableColumn{Predicate: "label", Type: assertion.TypeText},
 )
 
 // writeDisputes writes a row for each question on which sources disagree: all of them, or one page if q
@@ -60,5 +61,13 @@ func disputeRow(q *v1.ContestedQuestion) []any {
 			sources = append(sources, source.Name+": "+v.Text)
 		}
 	}
-	return []any{q.Subject, q.Predicate, a.Verdict, texts[:len(a.Shown)], texts[len(a.Shown):], sources, a.Dissent, q.Voices, a.Unlisted}
+	return []any{q.Subject, q.Predicate, a.Verdict, texts[:len(a.Shown)], texts[len(a.Shown):], sources, a.Dissent, q.Voices, a.Unlisted, LabelCell(q.Label)}
+}
+
+// LabelCell is the cell of a file's column "label". It is null for a subject without a label.
+func LabelCell(label string) any {
+	if label == "" {
+		return nil
+	}
+	return label
 }

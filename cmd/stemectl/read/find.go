@@ -10,6 +10,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/rowlabel"
 )
 
 func FindCommand(a *shell.App) *cobra.Command {
@@ -55,7 +56,7 @@ func matchTable(w io.Writer, got *v1.FindResponse) {
 	}
 	for _, match := range got.Matches {
 		cells := slices.Repeat([]any{shell.Value(nil)}, len(header))
-		cells[0] = match.Subject
+		cells[0] = rowlabel.Text(match.Subject, match.Label)
 		for _, answer := range match.Answers {
 			cells[column[answer.Predicate]] = answerCell(&answer)
 		}

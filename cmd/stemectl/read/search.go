@@ -13,6 +13,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/rowlabel"
 )
 
 type searchFlags struct {
@@ -152,7 +153,11 @@ func hitTable(w io.Writer, got *v1.SearchResponse) {
 		if hit.Newest > 0 {
 			date = shell.Day(hit.Newest)
 		}
-		shell.Row(w, hit.Subject, hit.Predicate, answerText(fromMatch(a, &hit), shell.CellWidth), a.Verdict, hit.Voices, strings.Join(reasons, ", "), source, date)
+		subject := hit.Subject
+		if hit.Label != "" {
+			subject = rowlabel.Text(hit.RowKey, hit.Label)
+		}
+		shell.Row(w, subject, hit.Predicate, answerText(fromMatch(a, &hit), shell.CellWidth), a.Verdict, hit.Voices, strings.Join(reasons, ", "), source, date)
 		drawnRows(w, hit.Drawn)
 		for _, reply := range hit.Reply {
 			shell.Row(w, "  reply", "", answerText(&reply.Answer, shell.CellWidth), reply.Answer.Verdict, "", "", "", "")

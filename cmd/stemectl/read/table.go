@@ -51,7 +51,7 @@ does not fit is left empty, and a note says so.`,
 	f.Add(cmd)
 	flags := cmd.Flags()
 	flags.Lookup("limit").Usage = "maximum number of rows (default: all)"
-	flags.StringVar(&q.Contains, "contains", "", "only subjects that have a name with these words in it, in any case")
+	flags.StringVar(&q.Contains, "contains", "", "only subjects that have a name or a label with these words in it, in any case")
 	flags.StringArrayVar(&q.Where, "where", nil, "a condition such as 'price<200'; may be repeated")
 	flags.StringVar(&q.Sort, "sort", "", "predicate to sort by; a leading - puts the highest first")
 	flags.StringArrayVar(&q.Show, "show", nil, "a predicate to make a column of; may be repeated (default: all)")

@@ -14,6 +14,7 @@ import (
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/frontend/rowlabel"
 	"github.com/stemedb/stemedb/internal/timing"
 )
 
@@ -83,7 +84,7 @@ func (r *Relay) post(ctx context.Context, body []byte, key string) (retryAfter t
 // summary is a change in one line. Chat services read <…> as links and mentions, so users'
 // text is escaped as they ask.
 func summary(d *v1.QuestionDiff) string {
-	line := fmt.Sprintf("%s / %s: %s → %s", d.Subject, d.Predicate, answer(&d.Before), answer(&d.After))
+	line := fmt.Sprintf("%s / %s: %s → %s", rowlabel.Text(d.Subject, d.Label), d.Predicate, answer(&d.Before), answer(&d.After))
 	return strings.NewReplacer("&", "&amp;", "<", "&lt;", ">", "&gt;").Replace(line)
 }
 

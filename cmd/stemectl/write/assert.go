@@ -56,7 +56,7 @@ signing key that signed the original, or an admin API key.`,
 			}
 			if f.file == "" {
 				names := client.Names{Subject: claim.Subject, Predicate: claim.Predicate, Source: f.source}
-				if err := a.AdoptSpellings(cmd, client.Spelling{Exact: !adopt}, &names); err != nil {
+				if err := a.AdoptSpellings(cmd, client.Spelling{Exact: !adopt, Labels: v1.LabelsForWrite}, &names); err != nil {
 					return err
 				}
 				claim.Subject, claim.Predicate, f.source = names.Subject, names.Predicate, names.Source

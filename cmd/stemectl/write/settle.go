@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/rowlabel"
 	"github.com/stemedb/stemedb/frontend/settling"
 )
 
@@ -65,6 +66,15 @@ func checkDecision(ctx context.Context, cmd *cobra.Command, c *client.Client, s 
 	now, err := c.Answer(ctx, client.Query{Subject: s.Subject, Predicate: s.Predicate})
 	if err != nil {
 		return err
+	}
+	if rowlabel.WorthFinding(now, nil) {
+		found, err := rowlabel.Find(ctx, c, s.Subject, v1.LabelsForWrite)
+		if err != nil {
+			return err
+		}
+		if len(found.Rows) > 0 {
+			return fmt.Errorf("nothing was stored: %s; add --force if you mean a subject of its own", found.Note)
+		}
 	}
 	objection, err := settling.Objection(ctx, c, s, now)
 	if objection != "" {
