@@ -17,9 +17,23 @@ import (
 //
 //	Aspirin | dose = 100 mg (disputed; from FDA label, leaflet; vs 75 mg [forum]; previously 50 mg stated 2024-01-31)
 func (l layout) answerRow(subject, predicate string, a *v1.Answer, notes ...string) row {
+	return l.labelledRow(subject, "", predicate, a, notes...)
+}
+
+// labelledRow is answerRow for a subject that may be a matched row with a label.
+func (l layout) labelledRow(subject, label, predicate string, a *v1.Answer, notes ...string) row {
 	r := l.answerCell(subject, predicate, a, notes...)
-	r.text = quote(subject) + " | " + r.text
+	r.text = subjectText(subject, label) + " | " + r.text
 	return r
+}
+
+// subjectText puts the key of a row before its label, because the key is what the agent has to write to.
+func subjectText(subject, label string) string {
+	const labelWidth = 80
+	if label == "" {
+		return quote(subject)
+	}
+	return quote(subject) + " (" + excerpt(label, labelWidth) + ")"
 }
 
 // answerCell is an answerRow without the subject.

@@ -13,8 +13,9 @@
 //     tools of version 0.1 answer in JSON.
 //   - Stored text cannot forge a line or a part of one: it is quoted if it contains
 //     a separator or anything unprintable. Quarantined text is never shown.
-//   - Every tool prints a question's v1.Answer through answerRow, and judges nothing itself.
-//   - Names are looked up before a tool runs, so that it reads and signs the spelling in use.
+//   - Every tool prints a question's v1.Answer through answerCell, and judges nothing itself.
+//   - Names are looked up before a tool runs, so that it reads and signs the spelling in use. Only a
+//     tool that reads takes the label of a matched row for its key.
 //   - With a scope, every request to the node names it, so no tool filters answers itself. Only the
 //     names of agents are read outside of it.
 //   - A refusal is an error of the tool, not of the protocol, and names the next call.

@@ -4,12 +4,22 @@ import (
 	"context"
 	"strings"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 )
 
 // adopt replaces names by the spellings in use, and keeps the notes that say so for the answer.
-func (c *call) adopt(ctx context.Context, names ...*client.Names) error {
-	notes, err := c.Client.AdoptSpellings(ctx, client.Spelling{Exact: c.ExactNames}, names...)
+// A tool that reads may name a row by its label, and one that writes is told the key.
+func (c *call) adopt(ctx context.Context, e effect, names ...*client.Names) error {
+	how := client.Spelling{Exact: c.ExactNames}
+	switch {
+	case c.ExactNames:
+	case e == reads:
+		how.Labels = v1.LabelsForRead
+	default:
+		how.Labels = v1.LabelsForWrite
+	}
+	notes, err := c.Client.AdoptSpellings(ctx, how, names...)
 	c.addNotes(notes)
 	return err
 }
@@ -30,7 +40,7 @@ func (c *call) adoptArguments(ctx context.Context, e effect, sets ...arguments) 
 			names[i].Subject = ""
 		}
 	}
-	if err := c.adopt(ctx, names...); err != nil {
+	if err := c.adopt(ctx, e, names...); err != nil {
 		return err
 	}
 	for i, n := range names {
@@ -61,7 +71,7 @@ func (c *call) adoptInFind(ctx context.Context, q *client.FindQuery) error {
 	for i, p := range places {
 		names[i] = &client.Names{Predicate: (*p.text)[p.start:p.end]}
 	}
-	if err := c.adopt(ctx, names...); err != nil {
+	if err := c.adopt(ctx, reads, names...); err != nil {
 		return err
 	}
 	for i, p := range places {

@@ -57,7 +57,7 @@ func (c *call) addAnswer(ctx context.Context, p *page, q client.Query) error {
 	if err != nil {
 		return err
 	}
-	p.add("%s", c.answerRow(q.Subject, q.Predicate, &got.Answer).text) // the claims say how to read on
+	p.add("%s", c.labelledRow(q.Subject, got.Label, q.Predicate, &got.Answer).text) // the claims say how to read on
 	p.add("Why (%s): %s", got.Lens, oneLine(got.Reason))
 	if len(got.OtherSpellings) > 0 {
 		name := func(s v1.Suggestion) string { return questionText(s.Subject, s.Predicate) }

@@ -51,7 +51,7 @@ func (c *call) changes(ctx context.Context) (string, error) {
 		if len(change.Added) > 0 {
 			notes = append(notes, "by "+c.signersText(ctx, change.Added...))
 		}
-		p.rows = append(p.rows, c.answerRow(change.Subject, change.Predicate, change.After.Answer, notes...))
+		p.rows = append(p.rows, c.labelledRow(change.Subject, change.Label, change.Predicate, change.After.Answer, notes...))
 	}
 	if len(got.DidYouMean) > 0 {
 		p.suggest(got.DidYouMean, "")

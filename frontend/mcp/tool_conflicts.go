@@ -36,7 +36,7 @@ func (c *call) conflicts(ctx context.Context) (string, error) {
 	}
 	p.say("%s", count(got.Total, noun))
 	for _, question := range got.Questions {
-		p.rows = append(p.rows, c.answerRow(question.Subject, question.Predicate, question.Answer))
+		p.rows = append(p.rows, c.labelledRow(question.Subject, question.Label, question.Predicate, question.Answer))
 	}
 	return c.render(p), nil
 }

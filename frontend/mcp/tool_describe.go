@@ -38,7 +38,7 @@ func (c *call) describe(ctx context.Context) (string, error) {
 		return "", err
 	}
 	p := page{next: got.NextCursor}
-	p.say("%s: %s", quote(got.Subject), count(got.Totals.Answers, "predicate"))
+	p.say("%s: %s", subjectText(got.Subject, got.Label), count(got.Totals.Answers, "predicate"))
 	if len(got.Aliases) > 0 {
 		p.say("Also called %s", enumerate(got.Aliases, 0, c.valueWidth(), quote))
 	}

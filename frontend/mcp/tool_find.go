@@ -45,7 +45,7 @@ func (c *call) find(ctx context.Context) (string, error) {
 		p.say("Note: %s", oneLine(note))
 	}
 	for _, match := range got.Matches {
-		line := row{text: quote(match.Subject)}
+		line := row{text: subjectText(match.Subject, match.Label)}
 		for i := range match.Answers {
 			share := layout{budget: c.budget / len(match.Answers)}
 			cell := share.answerCell(match.Subject, match.Answers[i].Predicate, &match.Answers[i])

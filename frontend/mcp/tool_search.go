@@ -1,6 +1,7 @@
 package mcp
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"slices"
@@ -174,13 +175,14 @@ func (l layout) hitRow(hit *v1.SearchHit) row {
 		said := slices.Concat([]string{reply.Answer.Verdict}, warnings(reply.Answer.Findings), l.drawnNotes(reply.Drawn))
 		notes = append(notes, "reply: "+excerpt(reply.Answer.Text, l.valueWidth())+" ("+strings.Join(said, "; ")+")")
 	}
-	r := l.answerRow(hit.Subject, hit.Predicate, hit.Answer, notes...)
+	subject := cmp.Or(hit.RowKey, hit.Subject)
+	r := l.labelledRow(subject, hit.Label, hit.Predicate, hit.Answer, notes...)
 	line := strings.ToLower(r.text)
 	unseen := func(text string) bool { return !strings.Contains(line, strings.ToLower(text)) }
 	for _, match := range hit.Matched {
 		if match.Field != "description" && unseen(match.Text) && slices.ContainsFunc(match.Words, unseen) {
 			matched := "matched " + match.Field + " " + excerpt(match.Text, l.valueWidth())
-			return l.answerRow(hit.Subject, hit.Predicate, hit.Answer, append([]string{matched}, notes...)...)
+			return l.labelledRow(subject, hit.Label, hit.Predicate, hit.Answer, append([]string{matched}, notes...)...)
 		}
 	}
 	return r

@@ -8,8 +8,10 @@ import (
 	"slices"
 	"strings"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/rowlabel"
 	"github.com/stemedb/stemedb/frontend/settling"
 )
 
@@ -51,7 +53,10 @@ func (c *call) settle(ctx context.Context) (string, error) {
 		s.SetValues(append(s.Named(), assertion.DecidedValue{Value: value, Denied: i >= len(accepted)}))
 		done = "settled"
 	}
-	doubt := c.doubt(ctx, s)
+	doubt, err := c.doubt(ctx, s)
+	if err != nil {
+		return "", err
+	}
 	stored, err := c.Client.Settle(ctx, s)
 	if err != nil {
 		return "", err
@@ -64,16 +69,22 @@ func (c *call) settle(ctx context.Context) (string, error) {
 }
 
 // doubt says why a decision looks like a mistake. It is stored all the same, as in earlier versions, and
-// so a check that fails is left for the write to report.
-func (c *call) doubt(ctx context.Context, s *assertion.Settlement) string {
+// so a check that fails is left for the write to report. The only error is that its subject is the label of a row.
+func (c *call) doubt(ctx context.Context, s *assertion.Settlement) (string, error) {
 	if s.Value == nil {
-		return ""
+		return "", nil
 	}
-	now, err := c.Client.Answer(ctx, client.Query{Subject: s.Subject, Predicate: s.Predicate})
-	if err != nil {
-		return ""
+	now, _ := c.Client.Answer(ctx, client.Query{Subject: s.Subject, Predicate: s.Predicate})
+	if now == nil {
+		return "", nil
+	}
+	if rowlabel.WorthFinding(now, nil) && !c.ExactNames {
+		if found, _ := rowlabel.Find(ctx, c.Client, s.Subject, v1.LabelsForWrite); len(found.Rows) > 0 {
+			c.notes = nil // they say the same
+			return "", errors.New("nothing was stored: " + oneLine(found.Note))
+		}
 	}
 	objection, _ := settling.Objection(ctx, c.Client, s, now)
 	caution, _ := settling.Caution(ctx, c.Client, s, now)
-	return oneLine(cmp.Or(objection, caution))
+	return oneLine(cmp.Or(objection, caution)), nil
 }

@@ -40,6 +40,7 @@ func TestTools(t *testing.T) {
 		"disagreement": testDisagreement, "decision": testDecision, "correction": testCorrection, "many values": testManyValues,
 		"lists": testLists, "own claims": testOwnClaims, "last word": testLastWord, "spellings": testSpellings, "denial": testDenial,
 		"follow": testFollow, "near names": testNearNames, "bad input": testBadInput, "poison": testPoison, "prompt": testPrompt, "tools of 0.1": testV01Tools,
+		"labels": testLabels,
 	} {
 		t.Run(name, func(t *testing.T) { test(t, c) })
 	}
