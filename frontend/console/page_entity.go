@@ -1,12 +1,14 @@
 package console
 
 import (
+	"errors"
 	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/rows"
+	"github.com/stemedb/stemedb/frontend/rowlabel"
 )
 
 type entityView struct {
@@ -26,9 +28,19 @@ func entityPage(v *visit) (*page, error) {
 	}
 	query := v.list(rowsPerPage)
 	entity, err := v.api.Describe(v.ctx, name, query)
+	if errors.Is(err, client.Code(v1.CodeOutOfScope)) || err == nil && entity.Totals.Answers == 0 {
+		pageOf := func(key string) string { return address("/console/entity", "name", key) }
+		switch found := v.findLabel(name); {
+		case found.Changed:
+			return v.redirect(pageOf(found.Use))
+		case len(found.Rows) > 0:
+			return rowsPage(found, pageOf), nil
+		}
+	}
 	if err != nil {
 		return nil, err
 	}
+	v.noteLabel(entity.Canonical, entity.Label)
 	view := entityView{DescribeResponse: entity, Next: v.next(entity.NextCursor)}
 	for i := range entity.Answers {
 		view.Known = append(view.Known, answer{&entity.Answers[i]})
@@ -59,5 +71,5 @@ func entityPage(v *visit) (*page, error) {
 			view.Records.Back = address("/console/entity", "name", entity.Canonical)
 		}
 	}
-	return &page{Template: "entity", Title: name, Data: view}, nil
+	return &page{Template: "entity", Title: rowlabel.Text(name, entity.Label), Data: view}, nil
 }

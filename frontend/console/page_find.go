@@ -66,6 +66,8 @@ func (v *visit) search(text string) (*findView, error) {
 	for _, one := range found.Hits {
 		unanswered := &v1.Answer{Subject: one.Subject, Predicate: one.Predicate, Verdict: v1.VerdictNone}
 		h := hit{answer: answer{cmp.Or(one.Answer, unanswered)}, Date: one.Newest, Drawn: one.Drawn, Reply: one.Reply}
+		h.Subject = cmp.Or(one.RowKey, h.Subject)
+		v.noteLabel(one.RowKey, one.Label)
 		if one.Value != nil && !strings.HasPrefix(h.Answer.Text, one.Value.Text) {
 			h.Matched = &answerValue{*one.Value, one.Standing}
 		}

@@ -101,6 +101,7 @@ func importedPage(v *visit) (*page, error) {
 			return nil, err
 		}
 		for _, d := range view.Answers.First {
+			v.noteLabel(d.Subject, d.Label)
 			view.Changed = append(view.Changed, changedAnswer{question{d.Subject, d.Predicate}, answer{d.Before.Answer}, answer{d.After.Answer}})
 		}
 	}

@@ -10,6 +10,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/rowlabel"
 )
 
 type questionView struct {
@@ -53,9 +54,19 @@ func questionPage(v *visit) (*page, error) {
 		return nil, err
 	}
 	found, err := v.api.Answer(v.ctx, query)
+	if v.Param("exact") == "" && rowlabel.WorthFinding(found, err) {
+		pageOf := func(key string) string { return v.With("subject", key) }
+		switch labelled := v.findLabel(query.Subject); {
+		case labelled.Changed:
+			return v.redirect(pageOf(labelled.Use))
+		case len(labelled.Rows) > 0:
+			return rowsPage(labelled, pageOf), nil
+		}
+	}
 	if err != nil {
 		return nil, err
 	}
+	v.noteLabel(query.Subject, found.Label)
 	query.Consistency = v.consistency()
 	view := &questionView{Exact: v.With("exact", "true")}
 	// The names of a question that has claims are in use, and need no lookup.
@@ -71,7 +82,7 @@ func questionPage(v *visit) (*page, error) {
 	}
 	view.fill(v, query, found)
 	view.LastDecision = found.LastDecision
-	p := &page{Template: "question", Title: view.Question.title(), Data: view}
+	p := &page{Template: "question", Title: question{cmp.Or(found.Label, query.Subject), query.Predicate}.title(), Data: view}
 	if axis := v.Param("history"); axis != "" {
 		view.History, err = v.history(query, axis == "known_at", view.Answer)
 		return p, err

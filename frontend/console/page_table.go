@@ -139,6 +139,7 @@ func (view *tableView) read(v *visit, consistency client.Consistency, counted fu
 			}
 			return nil
 		}, func(row *v1.TableRow) error {
+			v.noteLabel(row.Subject, row.Label)
 			rows = append(rows, row)
 			return nil
 		})

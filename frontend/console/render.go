@@ -40,7 +40,7 @@ func parsePage(name string) (*template.Template, error) {
 		"address": address, "clip": clip, "visible": visible, "sentence": sentence, "words": words,
 		"day": day, "moment": moment, "percent": percent, "count": count, "digits": digits, "fixed": fixed,
 		"finding": findingText, "attribution": v1.Attribution, "classes": assertion.SourceClasses,
-		"classExample": classExample, "classAgeing": classAgeing, "fullStop": fullStop, "valueText": valueText,
+		"classExample": classExample, "classAgeing": classAgeing, "fullStop": fullStop, "valueText": valueText, "subject": subjectName,
 		"list": func(items ...string) []string { return items },
 	}).ParseFS(files, "templates/shared/*.html", "templates/"+name+".html")
 }
@@ -57,14 +57,15 @@ func (c *Console) execute(w io.Writer, p *page) error {
 }
 
 func (c *Console) render(v *visit, p *page) {
-	p.Visit, p.Notice = v, v.takeNotice()
+	p.Visit, p.Notice = v, cmp.Or(v.takeNotice(), v.filterNote)
 	var body bytes.Buffer
 	if err := c.execute(&body, p); err != nil {
 		c.config.Logger.ErrorContext(v.ctx, "a page of the console failed", "page", p.Template, "error", err)
 		http.Error(v.w, "This page could not be shown. The node's log says why.", http.StatusInternalServerError)
 		return
 	}
+	labelled := v.withLabels(body.Bytes())
 	v.w.Header().Set("Content-Type", "text/html; charset=utf-8")
 	v.w.WriteHeader(cmp.Or(p.Status, http.StatusOK))
-	_, _ = body.WriteTo(v.w) // fails only if the browser has left
+	_, _ = v.w.Write(labelled) // fails only if the browser has left
 }

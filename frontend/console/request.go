@@ -41,9 +41,13 @@ type visit struct {
 	// Private says that the node is that of a folder.
 	Private bool
 
+	// filterNote says why the subject of a filter selects nothing.
+	filterNote string
+
 	caughtUp   bool
 	predicates map[string]v1.Predicate
 	units      map[string]string // by predicate
+	labels     map[string]string // by the key of a row
 	sources    map[assertion.Hash]string
 	agents     map[assertion.AgentID]*agent
 }

@@ -37,6 +37,7 @@ export const actions: Record<string, Action> = {
       predicates: [form.predicate ?? ""],
       sources: source_hash ? [] : [form.source ?? ""],
       exact: form.exact !== undefined,
+      labels: "write",
     });
     const names = [...subjects, ...predicates, ...sources];
     const [subject = "", predicate = "", source = form.source] = names.map(({ use }) => use);
