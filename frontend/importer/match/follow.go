@@ -69,7 +69,7 @@ func Follow(ctx context.Context, columns, by []string, before, after [][]string)
 }
 
 func editions(columns []string, before, after [][]string) Input {
-	in := Input{Columns: columns}
+	in := Input{Columns: columns, editions: true}
 	for _, row := range before {
 		in.Records = append(in.Records, Record{Source: "before", Values: row})
 	}

@@ -1,13 +1,9 @@
 package match
 
-import (
-	"fmt"
-	"slices"
-)
+import "slices"
 
-// A pair is joined from the chance likely on, if it has the leastSimilarity. A person is asked from the chance doubtful on,
-// and about all records that are nearlyEqual.
-const likely, leastSimilarity, doubtful, nearlyEqual = 0.6, 0.3, 0.2, 0.9
+// A pair is joined from the chance likely on, if it has the leastSimilarity.
+const likely, leastSimilarity = 0.6, 0.3
 
 // group is what must be known of joined records to decide whether others may join them.
 type group struct {
@@ -114,8 +110,8 @@ func (g *groups) merge(a, b int32) {
 func (g *groups) coherent(c candidate) bool {
 	x, y := g.of[g.root(c.a)].members, g.of[g.root(c.b)].members
 	var sum, count float64
-	for _, a := range x[:min(len(x), 4)] {
-		for _, b := range y[:min(len(y), 4)] {
+	for _, a := range x[:min(len(x), comparedMembers)] {
+		for _, b := range y[:min(len(y), comparedMembers)] {
 			if a != c.a || b != c.b {
 				sum, count = sum+g.compare(&g.records[a], &g.records[b]), count+1
 			}
@@ -125,60 +121,57 @@ func (g *groups) coherent(c candidate) bool {
 }
 
 // hesitation says why a pair is not joined without a person. It is empty if there is no such reason.
-func (g *groups) hesitation(c candidate) string {
-	switch a, b := &g.records[c.a], &g.records[c.b]; {
-	case c.tied, a.vague && g.vaguer(a, b), b.vague && g.vaguer(b, a):
-		return "Another record fits one of them just as well."
-	case c.chance < likely || c.similarity < leastSimilarity:
-		return "Different things can be as similar as these."
-	case !g.coherent(c):
-		return "One of them is already joined with records that are unlike the other."
-	case g.Records[a.at].Unchanged && g.Records[b.at].Unchanged:
-		return "They were left apart before, and neither has changed."
-	}
-	return ""
+type hesitation struct {
+	why string
+	// isContradiction says that nothing but a contradiction holds the pair back.
+	isTie, isContradiction bool
 }
+
+func (g *groups) hesitate(c candidate) hesitation {
+	a, b := &g.records[c.a], &g.records[c.b]
+	switch {
+	case c.tied, a.vague && g.vaguer(a, b), b.vague && g.vaguer(b, a):
+		return hesitation{why: "Another record fits one of them just as well.", isTie: true}
+	case c.chance < likely || c.similarity < leastSimilarity:
+		return hesitation{why: "Different things can be as similar as these."}
+	case !g.coherent(c):
+		return hesitation{why: "One of them is already joined with records that are unlike the other."}
+	}
+	if why := g.contradiction(c); why != "" {
+		return hesitation{why: why, isContradiction: true}
+	}
+	if g.Records[a.at].Unchanged && g.Records[b.at].Unchanged {
+		return hesitation{why: "They were left apart before, and neither has changed."}
+	}
+	return hesitation{}
+}
+
+// hopeless says that a pair is too weak to look at any further.
+func (c *candidate) hopeless() bool { return c.chance < doubtful && c.similarity < nearlyEqual }
 
 // join joins the likely pairs, and lists the doubtful ones.
 func (g *groups) join(candidates []candidate) Result {
-	type doubt struct {
-		candidate
-		why string
-	}
 	var doubts []doubt
 	for _, c := range candidates {
-		if c.chance < doubtful && c.similarity < nearlyEqual || !g.compatible(c.a, c.b) {
+		if c.hopeless() || !g.compatible(c.a, c.b) {
+			if c.tied { // it may be shown as the rival of another
+				doubts = append(doubts, doubt{c, g.hesitate(c)})
+			}
 			continue
 		}
-		if why := g.hesitation(c); why != "" {
-			doubts = append(doubts, doubt{c, why})
+		if h := g.hesitate(c); h.why != "" {
+			doubts = append(doubts, doubt{c, h})
 		} else {
 			g.merge(c.a, c.b)
 		}
 	}
 	for _, d := range doubts {
-		if g.wereJoined(d.a, d.b) && g.compatible(d.a, d.b) {
+		if g.wereJoined(d.a, d.b) && !d.hopeless() && g.compatible(d.a, d.b) {
 			g.merge(d.a, d.b)
 		}
 	}
-	result, asked := Result{Refused: g.refused}, map[[2]int32]bool{}
-	for _, d := range doubts {
-		roots := [2]int32{min(g.root(d.a), g.root(d.b)), max(g.root(d.a), g.root(d.b))}
-		if asked[roots] || !g.compatible(d.a, d.b) {
-			continue
-		}
-		asked[roots] = true
-		if len(result.Doubts) == max(len(g.records)/10, 3) {
-			result.MoreDoubts++
-			continue
-		}
-		a, b := &g.records[d.a], &g.records[d.b]
-		if g.sources[a.source].name > g.sources[b.source].name {
-			a, b = b, a
-		}
-		result.Doubts = append(result.Doubts, Doubt{Pair{int(a.at), int(b.at)}, float64(d.similarity),
-			fmt.Sprintf("The records are %.0f %% alike: %s. %s", 100*d.similarity, g.describe(a, b), d.why)})
-	}
+	result := g.queue(doubts)
+	result.Refused = g.refused
 	for _, joined := range g.of {
 		if len(joined.members) > 1 {
 			members := make([]int, len(joined.members))

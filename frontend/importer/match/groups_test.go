@@ -26,12 +26,13 @@ func TestWhatBecomesOfACandidate(t *testing.T) {
 		{candidate{chance: 1, similarity: 1, tied: true}, "Another record fits one of them just as well."},
 	} {
 		c.b = 1
-		result, got := newGroups(matcherOf("name", "b|Ann", "a|Tom")).join([]candidate{c.candidate}), ""
+		m := matcherOf("name", "b|Ann Lee", "a|Tom Lee")
+		result, got := newGroups(m).join([]candidate{c.candidate}), ""
 		if len(result.Groups) > 0 {
 			got = "joined"
 		}
 		for _, d := range result.Doubts {
-			got = strings.TrimPrefix(d.Reason, fmt.Sprintf("The records are %.0f %% alike: name differs. ", 100*d.Similarity))
+			got = strings.TrimPrefix(d.Reason, fmt.Sprintf("The records are %.0f %% alike: %s. ", 100*d.Similarity, m.describe(m.row(0), m.row(1))))
 			if d.Pair != (Pair{1, 0}) || !near(c.similarity, d.Similarity) {
 				t.Errorf("%+v gives %+v, want the source a first", c, d)
 			}
@@ -52,7 +53,7 @@ func TestAChainOfLikenessesDoesNotJoinUnlikeThings(t *testing.T) {
 		m := matcherOf("name", rows...)
 		m.Groups = [][]int{group}
 		for _, c := range []candidate{{a: 0, b: 1, chance: 1, similarity: 0.95}, {a: 1, b: 0, chance: 1, similarity: 0.95}} {
-			if got := newGroups(m).hesitation(c); got != want {
+			if got := newGroups(m).hesitate(c).why; got != want {
 				t.Errorf("beside %s: got %q", others, got)
 			}
 		}

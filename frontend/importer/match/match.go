@@ -40,6 +40,8 @@ type Input struct {
 	Groups [][]int
 	// MaxGroup bounds the records of a group, unless it is 0.
 	MaxGroup int
+	// editions says that the sources are editions of one. Any value may have changed, so no difference is a contradiction.
+	editions bool
 }
 
 // Doubt is a pair that is not joined until a person says so.
@@ -47,6 +49,10 @@ type Doubt struct {
 	Pair Pair
 	// Similarity is between 0 and 1.
 	Similarity float64
+	// Chance estimates how likely the records are one thing.
+	Chance float64
+	// Tied says that another record fits one of them just as well. It forms a tied pair with that one, among Doubts or Rivals.
+	Tied bool
 	// Reason says in full sentences why the pair is proposed, and why it was not joined.
 	Reason string
 }
@@ -60,6 +66,11 @@ type Result struct {
 	Doubts []Doubt
 	// MoreDoubts counts those that did not fit. They move up when others have been answered.
 	MoreDoubts int
+	// Rivals are the tied pairs that share a record with one of Doubts, and are not among those themselves.
+	Rivals []Doubt
+	// Ambiguous counts the records that are in no doubt because too many others fit them equally well.
+	// Among thousands of equal records, it misses some.
+	Ambiguous int
 	// Refused are the pairs of Same that were not joined, because of a Different or of MaxGroup.
 	Refused []Pair
 }
@@ -77,6 +88,9 @@ type matcher struct {
 	nearKm float64
 	// spread has the weights of the pieces of the record that is being compared, by their numbers.
 	spread []float32
+	// tallies has one for each of features, by the numbers of two sources.
+	features []feature
+	tallies  map[[2]int32][]tally
 }
 
 type source struct {
@@ -106,7 +120,11 @@ func Match(ctx context.Context, in Input) (Result, error) {
 		return Result{}, err
 	}
 	g := newGroups(m)
-	return g.join(m.candidates(g)), nil
+	candidates := m.candidates(g)
+	if !in.editions {
+		m.tallySurePairs(candidates)
+	}
+	return g.join(candidates), nil
 }
 
 func newMatcher(in Input) *matcher {

@@ -246,8 +246,8 @@ func TestThousandsOfEqualRecordsCostNoMoreEach(t *testing.T) {
 		runtime.ReadMemStats(&before)
 		result := run(t, input("name", rows...))
 		runtime.ReadMemStats(&after)
-		if len(result.Groups) != 1 || len(result.Groups[0]) != n || len(result.Doubts) == 0 || len(result.Doubts) > 4*n/10 {
-			t.Errorf("%d groups, %d doubts and %d more, want only the duplicates joined", len(result.Groups), len(result.Doubts), result.MoreDoubts)
+		if len(result.Groups) != 1 || len(result.Groups[0]) != n || len(result.Doubts) > 0 || result.Ambiguous < n/2 {
+			t.Errorf("%d groups, %d doubts and %d ambiguous records, want only the duplicates joined", len(result.Groups), len(result.Doubts), result.Ambiguous)
 		}
 		return float64(after.TotalAlloc - before.TotalAlloc)
 	}

@@ -33,7 +33,9 @@ type word struct {
 	pieces  []uint32
 	letters uint64 // a bit for each character, which quickly shows that two words are unlike
 	digits  bool
-	count   int
+	// numberForm is as in formOfNumber.
+	numberForm string
+	count      int
 }
 
 // vocabulary numbers the words of all records, and their pieces.
@@ -113,7 +115,7 @@ func (v *vocabulary) add(r *record, column int, value string) {
 
 // newWord cuts a word into overlapping pieces of three characters, or of one where a character is a syllable.
 func (v *vocabulary) newWord(text string) word {
-	w, runes, size := word{text: text, digits: strings.ContainsFunc(text, unicode.IsDigit)}, []rune(text), 1
+	w, runes, size := word{text: text, digits: strings.ContainsFunc(text, unicode.IsDigit), numberForm: formOfNumber(text)}, []rune(text), 1
 	for _, r := range runes {
 		w.letters |= 1 << (r % 61)
 	}

@@ -22,6 +22,9 @@ import (
 // maxGrowth is how many times the time and the memory may grow with ten times the records.
 const maxGrowth = 15
 
+// leastTrue is the share of the waiting pairs of a real set that must be true.
+const leastTrue = 0.2
+
 var realSets = []struct {
 	folder, columns string
 	target          float64
@@ -49,7 +52,7 @@ func Command(flags *flag.FlagSet) harness.Run {
 				q.measure(ctx, fmt.Sprintf("made-up %s, %.0f %% with a partner", kind.Name, 100*share), kind.Sources(1000, share, 1), 0)
 			}
 		}
-		harness.PrintTable(os.Stdout, []string{"set", "records", "F1", "target", "wrong pairs", "waiting", "F1 once answered"}, q.rows)
+		harness.PrintTable(os.Stdout, []string{"set", "records", "F1", "target", "wrong pairs", "waiting", "of them true", "still to come", "F1 once answered"}, q.rows)
 		return errors.Join(q.err, growth(ctx, *records))
 	}
 }
@@ -70,8 +73,13 @@ func (q *quality) measure(ctx context.Context, name string, set matchtest.Set, t
 	if grade.F1() < target {
 		q.err = errors.Join(q.err, fmt.Errorf("%s misses its target", name))
 	}
+	right := set.TrueDoubts(result)
+	if target > 0 && float64(right) < leastTrue*float64(len(result.Doubts)) {
+		q.err = errors.Join(q.err, fmt.Errorf("only %d of the %d waiting pairs of %s are true", right, len(result.Doubts), name))
+	}
 	q.rows = append(q.rows, []string{name, fmt.Sprint(len(set.Records)), fmt.Sprintf("%.3f", grade.F1()), goal,
-		fmt.Sprint(grade.Wrong), fmt.Sprint(len(result.Doubts)), fmt.Sprintf("%.3f", set.Grade(answered.Groups).F1())})
+		fmt.Sprint(grade.Wrong), fmt.Sprint(len(result.Doubts)), fmt.Sprint(right), fmt.Sprint(result.MoreDoubts),
+		fmt.Sprintf("%.3f", set.Grade(answered.Groups).F1())})
 }
 
 // growth counts all memory that is allocated, which bounds the peak and does not depend on the collector.

@@ -56,6 +56,16 @@ func (s Set) Grade(groups [][]int) (grade Grade) {
 	return grade
 }
 
+// TrueDoubts counts the doubts of a result whose records are one thing.
+func (s Set) TrueDoubts(result match.Result) (n int) {
+	for _, d := range result.Doubts {
+		if s.Things[d.Pair[0]] == s.Things[d.Pair[1]] {
+			n++
+		}
+	}
+	return n
+}
+
 // Answered matches the same records again, after a person has answered the doubts of a result rightly.
 func (s Set) Answered(ctx context.Context, result match.Result) (match.Result, error) {
 	in := s.Input
