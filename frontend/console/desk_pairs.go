@@ -25,7 +25,12 @@ type recordGrid struct {
 	Lines   []recordLine
 	// Back is where the buttons that part a record return to, or empty if there are none.
 	Back string
+	// rivals counts the last records, which are not part of a doubtful pair but fit just as well.
+	rivals int
 }
+
+// IsRival reports whether the record at a position is only shown for comparison.
+func (g recordGrid) IsRival(i int) bool { return i >= len(g.Records)-g.rivals }
 
 type recordLine struct {
 	Predicate string
@@ -56,20 +61,21 @@ func (v *visit) recordGrid(records ...rows.Record) (recordGrid, error) {
 
 func (w *workView) doubtfulPairs(cursor string) (next string, err error) {
 	v := w.v
-	waiting, err := rows.Waiting(v.ctx, v.api)
+	queue, err := rows.Waiting(v.ctx, v.api)
 	if err != nil {
 		return "", err
 	}
-	w.Total = len(waiting)
-	waiting = rows.From(waiting, cursor)
+	w.Total, w.MorePairs = len(queue.Pairs), queue.More
+	waiting := rows.From(queue.Pairs, cursor)
 	if len(waiting) > entriesPerPage {
 		next = waiting[entriesPerPage].Cursor()
 	}
 	for _, p := range first(entriesPerPage, waiting) {
-		grid, err := v.recordGrid(p.A, p.B)
+		grid, err := v.recordGrid(append([]rows.Record{p.A, p.B}, p.Rivals...)...)
 		if err != nil {
 			return "", err
 		}
+		grid.rivals = len(p.Rivals)
 		w.Pairs = append(w.Pairs, pairEntry{p, pairID(p.A.Name, p.B.Name), w.Here, grid, v.Reviewer()})
 	}
 	return next, w.notePair(func(a, b string) (bool, error) { return rows.ShareARow(v.ctx, v.api, a, b) })

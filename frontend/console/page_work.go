@@ -73,6 +73,8 @@ type workView struct {
 	Values    []recurringEntry
 	Recurring *v1.RecurringResponse
 	Pairs     []pairEntry
+	// MorePairs counts the doubtful matches that later loads propose.
+	MorePairs int
 	// Answered is what the visitor has just made of such a pair, or nil.
 	Answered *pairOutcome
 	// Here is the page's address without its outcome, and Next that of the following page.

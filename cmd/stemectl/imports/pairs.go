@@ -34,11 +34,12 @@ every later edition. It needs a reviewer or admin API key, but not the job's fil
 			if err != nil {
 				return err
 			}
-			waiting, err := rows.Waiting(cmd.Context(), c)
+			queue, err := rows.Waiting(cmd.Context(), c)
 			if err != nil {
 				return err
 			}
-			list := pairList{Total: len(waiting)}
+			waiting := queue.Pairs
+			list := pairList{Total: len(waiting), More: queue.More}
 			if limit > 0 && (cmd.Flags().Changed("limit") || csv.Path == "") {
 				waiting = waiting[:min(len(waiting), limit)]
 			}
@@ -47,6 +48,7 @@ every later edition. It needs a reviewer or admin API key, but not the job's fil
 			}
 			csv.Format = "csv"
 			if csv.Path != "" {
+				printStillToCome(cmd.ErrOrStderr(), list.More)
 				return writePairs(cmd, csv, list.Pairs)
 			}
 			return a.Show(cmd, list, list.print)
@@ -133,6 +135,13 @@ func printMatches(w io.Writer, r *rows.Report, where string) {
 	shell.Row(w, fmt.Sprintf("matched: %s in %s; %d joined, %d parted", table.Count(r.Records, "record"), table.Count(r.Rows, "row"), len(r.Joined), len(r.Parted)))
 	if r.Waiting > 0 {
 		shell.Row(w, fmt.Sprintf("pairs that wait for a person: %d; stemectl pairs%s lists them", r.Waiting, where))
+	}
+	printStillToCome(w, r.More)
+}
+
+func printStillToCome(w io.Writer, more int) {
+	if more > 0 {
+		shell.Row(w, fmt.Sprintf("pairs that are still to come: up to %d; load the job again once the waiting ones are answered", more))
 	}
 }
 

@@ -47,6 +47,8 @@ type shownPair struct {
 	B          shownRecord `json:"b"`
 	Similarity float64     `json:"similarity"`
 	Reason     string      `json:"reason"`
+	// Rivals are other records that fit A or B just as well.
+	Rivals []shownRecord `json:"rivals,omitempty"`
 }
 
 func withValues(ctx context.Context, c *client.Client, pairs []rows.Pair) ([]shownPair, error) {
@@ -58,14 +60,32 @@ func withValues(ctx context.Context, c *client.Client, pairs []rows.Pair) ([]sho
 		if err != nil {
 			return nil, err
 		}
-		shown = append(shown, shownPair{first, second, p.Similarity, p.Reason})
+		pair := shownPair{A: first, B: second, Similarity: p.Similarity, Reason: p.Reason}
+		for _, r := range p.Rivals {
+			rival, err := show(ctx, c, r)
+			if err != nil {
+				return nil, err
+			}
+			pair.Rivals = append(pair.Rivals, rival)
+		}
+		shown = append(shown, pair)
 	}
 	return shown, nil
+}
+
+// rivalTexts has a line for each rival, with its name and its values.
+func (p shownPair) rivalTexts() (texts []string) {
+	for _, r := range p.Rivals {
+		texts = append(texts, fmt.Sprintf("%s (%s)", r.Name, r.text()))
+	}
+	return texts
 }
 
 type pairList struct {
 	Pairs []shownPair `json:"pairs"`
 	Total int         `json:"total"`
+	// More counts the pairs that later loads propose.
+	More int `json:"more"`
 }
 
 func (l pairList) print(w io.Writer) {
@@ -73,12 +93,16 @@ func (l pairList) print(w io.Writer) {
 		shell.Row(w, p.A.Name, p.A.text())
 		shell.Row(w, p.B.Name, p.B.text())
 		shell.Row(w, "", p.Reason)
+		for _, rival := range p.rivalTexts() {
+			shell.Row(w, "", "Fits just as well: "+rival)
+		}
 		shell.Row(w)
 	}
 	shell.Row(w, fmt.Sprintf("pairs that wait for a person: %d", l.Total))
 	if len(l.Pairs) < l.Total {
 		shell.Row(w, "--limit 0 or --csv FILE gives all")
 	}
+	printStillToCome(w, l.More)
 }
 
 // writePairs puts the two values of each predicate side by side, after an empty column for the answer.
@@ -92,13 +116,13 @@ func writePairs(cmd *cobra.Command, to read.Output, pairs []shownPair) error {
 	for _, predicate := range predicates {
 		names = append(names, "a."+predicate, "b."+predicate)
 	}
-	return to.Write(cmd, sheet.Texts(append(names, "similarity", "reason")...), func(out *read.RowOutput) error {
+	return to.Write(cmd, sheet.Texts(append(names, "similarity", "reason", "rivals")...), func(out *read.RowOutput) error {
 		for _, p := range pairs {
 			cells := []any{nil, p.A.Name, p.B.Name}
 			for _, predicate := range predicates {
 				cells = append(cells, p.A.value(predicate), p.B.value(predicate))
 			}
-			if err := out.Row(append(cells, p.Similarity, p.Reason)...); err != nil {
+			if err := out.Row(append(cells, p.Similarity, p.Reason, strings.Join(p.rivalTexts(), "; "))...); err != nil {
 				return err
 			}
 		}

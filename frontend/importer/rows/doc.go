@@ -10,6 +10,7 @@
 //   - Each current record has a note, which is a claim with its age and digests of its values. Each doubtful
 //     pair is a claim too. They form editions of a source of their own beside each of the job's.
 //   - The metadata of a note names the predicate that labels the record's row (label.go). The node reads the label.
+//   - The queue of doubtful pairs is bounded (queue.go). A load fills it up again after answers, even if no file has changed.
 //   - A person's answer is a decision on the claim of a pair, whether that claim exists or not.
 //   - A record that is gone stays an alias of its key. If a record has become something else, what it was may get
 //     such an alias too, so that a person can compare the two (former.go).

@@ -192,7 +192,7 @@ func (s *site) part(record string) {
 
 func (s *site) waiting() []rows.Pair {
 	s.Helper()
-	return must(rows.Waiting(s.Context(), s.reviewer))(s)
+	return must(rows.Waiting(s.Context(), s.reviewer))(s).Pairs
 }
 
 func (s *site) settle(subject, height string) {

@@ -65,7 +65,8 @@ func (m *Matching) doubtKeys(ctx context.Context, records []*record, rows [][]me
 }
 
 func (k *keyDoubts) ask(a, b string, similarity float64, reason string) *doubt {
-	k.found = append(k.found, doubt{first: min(a, b), second: max(a, b), Similarity: math.Round(100*similarity) / 100,
+	similarity = math.Round(100*similarity) / 100
+	k.found = append(k.found, doubt{first: min(a, b), second: max(a, b), Similarity: similarity, Chance: similarity,
 		Reason: reason, AboutKey: true, since: math.MaxUint64})
 	return &k.found[len(k.found)-1]
 }
@@ -237,6 +238,7 @@ func (m *Matching) noteKeyDoubts(all map[string]doubt, found []doubt, keys map[s
 			continue
 		}
 		d.Duplicates = [2]bool{slices.Contains(m.spec.Duplicates, first.name), slices.Contains(m.spec.Duplicates, second.name)}
+		d.More = all[subject].More // of the doubt that it may replace
 		all[subject], first.wanted.doubts[subject] = d, d
 	}
 }

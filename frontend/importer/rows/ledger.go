@@ -58,6 +58,15 @@ type doubt struct {
 	first, second string
 	Similarity    float64 `json:"similarity"`
 	Reason        string  `json:"reason"`
+	// Chance estimates how likely the records are one thing. Version 0.4 did not store it.
+	Chance float64 `json:"chance,omitempty"`
+	// Tied says that another record fits one of them just as well. That record is not named here, where its
+	// erasure would not reach. It is in another tied pair with one of these records.
+	Tied bool `json:"tied,omitempty"`
+	// Rival says that the pair does not wait, and is only stored to name such a record.
+	Rival bool `json:"rival,omitempty"`
+	// More counts the doubtful pairs that did not fit into the queue. Only the last one that did has the count.
+	More int `json:"more,omitempty"`
 	// Duplicates says of the sources of both records whether they may have several in a row.
 	Duplicates [2]bool `json:"duplicates"`
 	// AboutKey says that the pair decides whether a key follows a record that has changed, or has got another id
@@ -77,7 +86,7 @@ func readDoubt(a *v1.Assertion) (d doubt, ok bool) {
 }
 
 func likeliestFirst(a, b doubt) int {
-	return cmp.Or(cmp.Compare(b.Similarity, a.Similarity), cmp.Compare(a.first, b.first), cmp.Compare(a.second, b.second))
+	return cmp.Or(cmp.Compare(b.Chance, a.Chance), cmp.Compare(b.Similarity, a.Similarity), cmp.Compare(a.first, b.first), cmp.Compare(a.second, b.second))
 }
 
 // ledger has notes by their records, and doubts by their subjects.
@@ -275,7 +284,7 @@ func (all answers) waiting(doubts map[string]doubt, keys map[string]string) (wai
 			continue
 		}
 		taken := !d.Duplicates[0] && filled[rowAndSource(d.second, d.first)] > d.since || !d.Duplicates[1] && filled[rowAndSource(d.first, d.second)] > d.since
-		if pair := rows(d.first, d.second); !taken && pair[0] != "" && pair[0] != pair[1] && !known[pair] {
+		if pair := rows(d.first, d.second); !d.Rival && !taken && pair[0] != "" && pair[0] != pair[1] && !known[pair] {
 			known[pair], waiting = true, append(waiting, d)
 		}
 	}

@@ -32,7 +32,7 @@ func (n *fakeNode) waiting() (pairs []string) {
 	if err != nil {
 		n.t.Fatal(err)
 	}
-	for _, p := range found {
+	for _, p := range found.Pairs {
 		pairs = append(pairs, p.A.Name+"?"+p.B.Name)
 	}
 	return pairs
@@ -114,7 +114,8 @@ func TestPairsFollowTheRecordsThatAreLeft(t *testing.T) {
 	n.load(byName(), towns, otherTowns)
 	report := n.load(byName(), towns, "id,name|2,Newport West|3,Alderminster")
 	same(t, "the pairs", n.waiting(), []string{"a:3?b:2"})
-	pairs, _ := Waiting(t.Context(), n.client)
+	queue, _ := Waiting(t.Context(), n.client)
+	pairs := queue.Pairs
 	if !report.Changed || pairs[0].Similarity != 0.77 || !strings.HasSuffix(pairs[0].Reason, "They were left apart before, and neither has changed.") {
 		t.Errorf("the report is %+v, and the pair %+v", report, pairs[0])
 	}
@@ -124,7 +125,6 @@ func TestARecordThatWasPartedGetsItsNextPartnerProposed(t *testing.T) {
 	const second = "id,name|1,Newport|2,Newport Town|3,Alderminster"
 	n := newFakeNode(t)
 	n.load(byName(), towns, second)
-	n.arrange("a:1, b:3, a:2, a:3 b:1, b:2") // a pair that could be proposed, but that no answer concerns
 	same(t, "before", n.load(byName(), towns, second).Changed, false)
 	if _, err := Part(t.Context(), n.client, "b:1", Author{}); err != nil {
 		t.Fatal(err)
@@ -198,8 +198,8 @@ func TestALoadWarnsOfItsLimits(t *testing.T) {
 	same(t, "room in the row", newFakeNode(t).load(duplicates, copies(MaxRecords-1)).Warnings, nil)
 	same(t, "a full row", newFakeNode(t).load(duplicates, copies(MaxRecords)).Warnings,
 		[]string{"the row of a:0 has 30 records, which is the most that a row can have, so further ones like it have other rows"})
-	same(t, "too many doubts", newFakeNode(t).load(byName(), copies(1), copies(4)).Warnings,
-		[]string{"1 more doubtful pair did not fit into the queue; once you have answered the others, the next edition or --rematch proposes them"})
+	same(t, "too many namesakes", newFakeNode(t).load(byName(), copies(1), copies(9)).Warnings,
+		[]string{`no pair is proposed for at least 10 records, because too many others fit equally well; add a predicate to "by" that tells them apart`})
 	same(t, "equal rows", newFakeNode(t).load(byName(), "name,height|Rye,1|Rye,1|Rye,1|Ayr,2", "id,name|1,Ely|1,Ely").Warnings,
 		[]string{"the source a has no ids, so rows that are equal in every cell are one record; it repeats 2 rows"})
 	n := newFakeNode(t)

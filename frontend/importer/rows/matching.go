@@ -6,9 +6,7 @@ import (
 	"errors"
 	"fmt"
 	"maps"
-	"math"
 	"slices"
-	"strings"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -51,6 +49,8 @@ type Report struct {
 	Rows    int `json:"rows"`
 	// Waiting counts the pairs that wait for a person.
 	Waiting int `json:"waiting"`
+	// More counts the doubtful pairs that later loads propose, as the waiting ones are answered.
+	More int `json:"more"`
 	// Followed are the records that have taken the place of one with the same values and another id.
 	Followed []Followed `json:"followed,omitempty"`
 	*Changes
@@ -127,18 +127,13 @@ func (m *Matching) Compare(ctx context.Context, files []File, stored []v1.Alias,
 	for i, r := range records {
 		members[i], r.source.wanted.notes[r.name] = r.member, r.note
 	}
-	parted := m.partedRows()
-	if !changed && len(parted) == 0 {
+	search := changed || m.queueHasRoom() || m.hasPartedRows()
+	if !search {
 		in = match.Input{}
 	}
 	found, err := m.layout.group(ctx, members, m.answers, in)
 	if err != nil {
 		return nil, nil, err
-	}
-	if !changed {
-		found.Doubts = slices.DeleteFunc(found.Doubts, func(d match.Doubt) bool {
-			return !parted[m.layout.keys[records[d.Pair[0]].name]] && !parted[m.layout.keys[records[d.Pair[1]].name]]
-		})
 	}
 	rows := rowsOf(members, found.Groups)
 	added, removed := m.layout.moveHandles(records)
@@ -153,32 +148,16 @@ func (m *Matching) Compare(ctx context.Context, files []File, stored []v1.Alias,
 	}
 	r := &m.report
 	r.added, r.removed = append(r.added, added...), append(r.removed, removed...)
-	doubts := m.noteDoubts(records, found, changed)
+	doubts := m.storedDoubts()
+	if proposed := m.proposedDoubts(records, found); changed || search && addsToQueue(proposed, doubts) {
+		doubts = proposed
+	}
+	noteDoubts(records, doubts)
 	m.noteKeyDoubts(doubts, aboutKeys, keys, changed)
-	r.Records, r.Rows, r.Waiting = len(records), len(rows), len(m.answers.waiting(doubts, keys))
+	r.Records, r.Rows, r.Waiting, r.More = len(records), len(rows), len(m.answers.waiting(doubts, keys)), stillToCome(doubts)
 	r.Changed = len(r.added)+len(r.removed) > 0 || slices.ContainsFunc(slices.Collect(maps.Values(m.sources)), m.due)
 	m.warnOfLimits(members, rows, found)
 	return r, r.applied(stored), nil
-}
-
-// partedRows are the keys of the rows that people have parted since pairs were last stored. They may have other partners.
-func (m *Matching) partedRows() map[string]bool {
-	parted, answers, since := map[string]bool{}, maps.Clone(m.answers), uint64(0)
-	own := func(record string) bool {
-		return slices.ContainsFunc(slices.Collect(maps.Values(m.sources)), func(s *source) bool { return strings.HasPrefix(record, s.base) })
-	}
-	for _, s := range m.sources {
-		since = max(since, s.stored.newest)
-		for subject := range s.stored.doubts { // which were never joined
-			delete(answers, subject)
-		}
-	}
-	for _, a := range answers {
-		if !a.Same && a.logIndex > since && own(a.A) {
-			parted[m.layout.keys[a.A]], parted[m.layout.keys[a.B]] = true, true
-		}
-	}
-	return parted
 }
 
 // read returns the records of all files with their names and notes, and the round of what is new.
@@ -274,33 +253,9 @@ func (m *Matching) arrange(ctx context.Context, rows [][]member, round int) (key
 	return nil, errors.New(`match: an erasure blocks the keys of the rows: lift its block, or give "match" another prefix`)
 }
 
-// noteDoubts puts each doubt into the ledger of its first record, and returns all. If no record has changed,
-// the stored ones stay.
-func (m *Matching) noteDoubts(records []*record, found match.Result, changed bool) map[string]doubt {
-	all, sources := map[string]doubt{}, make(map[string]*source, len(records))
-	for _, r := range records {
-		sources[r.name] = r.source
-	}
-	for _, d := range found.Doubts {
-		pair, subject := Answer{A: records[d.Pair[0]].name, B: records[d.Pair[1]].name}.inOrder()
-		duplicates := [2]bool{slices.Contains(m.spec.Duplicates, sources[pair.A].name), slices.Contains(m.spec.Duplicates, sources[pair.B].name)}
-		all[subject] = doubt{first: pair.A, second: pair.B, Similarity: math.Round(100*d.Similarity) / 100, Reason: d.Reason, Duplicates: duplicates, since: math.MaxUint64}
-	}
-	for _, s := range m.sources {
-		if !changed {
-			maps.Copy(all, s.stored.doubts)
-		}
-	}
-	maps.DeleteFunc(all, func(_ string, d doubt) bool { return sources[d.first] == nil || sources[d.second] == nil })
-	for subject, d := range all {
-		sources[d.first].wanted.doubts[subject] = d
-	}
-	return all
-}
-
 func (m *Matching) warnOfLimits(members []member, rows [][]member, found match.Result) {
-	if found.MoreDoubts > 0 {
-		m.warn("%s did not fit into the queue; once you have answered the others, the next edition or --rematch proposes them", table.Count(found.MoreDoubts, "more doubtful pair"))
+	if found.Ambiguous > 0 {
+		m.warn(`no pair is proposed for at least %s, because too many others fit equally well; add a predicate to "by" that tells them apart`, table.Count(found.Ambiguous, "record"))
 	}
 	if i := slices.IndexFunc(rows, func(row []member) bool { return len(row) == MaxRecords }); i >= 0 {
 		m.warn("the row of %s has %d records, which is the most that a row can have, so further ones like it have other rows", table.Name(rows[i][0].name), MaxRecords)

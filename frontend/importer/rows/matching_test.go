@@ -4,6 +4,7 @@ import (
 	"errors"
 	"io"
 	"maps"
+	"reflect"
 	"slices"
 	"strings"
 	"testing"
@@ -444,11 +445,11 @@ func cursors(s *site) {
 	pairs := s.waiting()
 	s.answer("atlas:5", "survey:"+pairs[0].B.ID, false)
 	for _, cursor := range []string{pairs[1].Cursor(), pairs[0].Cursor(), "", "20"} {
-		if got := rows.From(s.waiting(), cursor); !slices.Equal(got, pairs[1:]) {
+		if got := rows.From(s.waiting(), cursor); !reflect.DeepEqual(got, pairs[1:]) {
 			s.Errorf("from %q, the pairs are %+v", cursor, got)
 		}
 	}
-	if got := rows.From(pairs, pairs[1].Cursor()); !slices.Equal(got, pairs[1:]) {
+	if got := rows.From(pairs, pairs[1].Cursor()); !reflect.DeepEqual(got, pairs[1:]) {
 		s.Errorf("the second page has %+v", got)
 	}
 }

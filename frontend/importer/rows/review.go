@@ -33,57 +33,8 @@ func (l *layout) record(name string) Record {
 	return Record{name, source, id, l.keys[name]}
 }
 
-// Pair is two records that may describe the same thing.
-type Pair struct {
-	A Record `json:"a"`
-	B Record `json:"b"`
-	// Similarity is between 0 and 1, and Reason says why the pair was proposed and not joined.
-	Similarity float64 `json:"similarity"`
-	Reason     string  `json:"reason"`
-}
-
-// Cursor says where a waiting pair is in the list. It stays valid while this and other pairs are answered.
-func (p Pair) Cursor() string { return fmt.Sprintf("%v %q %q", p.Similarity, p.A.Name, p.B.Name) }
-
-// From returns the waiting pairs from a cursor on, or all if it is none.
-func From(waiting []Pair, cursor string) []Pair {
-	var at doubt
-	if _, err := fmt.Sscanf(cursor, "%v %q %q", &at.Similarity, &at.first, &at.second); err != nil {
-		return waiting
-	}
-	start, _ := slices.BinarySearchFunc(waiting, at, func(p Pair, at doubt) int {
-		return likeliestFirst(doubt{first: p.A.Name, second: p.B.Name, Similarity: p.Similarity}, at)
-	})
-	return waiting[start:]
-}
-
 // Author says who answers, and why. Both may be empty.
 type Author struct{ By, Reason string }
-
-// Waiting returns the pairs that wait for a person, the likeliest first.
-func Waiting(ctx context.Context, node *client.Client) ([]Pair, error) {
-	pairs := []Pair{}
-	proposed, err := readLedger(ctx, node, client.Query{Predicate: assertion.PairPredicate})
-	if err != nil || len(proposed.doubts) == 0 {
-		return pairs, err
-	}
-	var names []string
-	for _, d := range proposed.doubts {
-		names = append(names, d.first, d.second)
-	}
-	l, err := readLayout(ctx, node, names)
-	if err != nil {
-		return nil, err
-	}
-	answers, err := l.readAnswers(ctx, node)
-	if err != nil {
-		return nil, err
-	}
-	for _, d := range answers.waiting(proposed.doubts, l.keys) {
-		pairs = append(pairs, Pair{l.record(d.first), l.record(d.second), d.Similarity, d.Reason})
-	}
-	return pairs, nil
-}
 
 // Values returns what one record states, by predicate. For a former record, that is what it stated last.
 func Values(ctx context.Context, node *client.Client, record string) (map[string][]string, error) {

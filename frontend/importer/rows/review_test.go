@@ -18,20 +18,19 @@ func (n *fakeNode) give(given ...Answer) (*Changes, error) {
 func TestWaitingPairsAndTheirCursors(t *testing.T) {
 	n := newFakeNode(t)
 	none, err := Waiting(t.Context(), n.client)
-	if none == nil || len(none) > 0 || err != nil || len(n.requests) != 1 {
+	if len(none.Pairs) > 0 || err != nil || len(n.requests) != 1 {
 		t.Errorf("an empty cluster gives %#v and %v after the requests %v", none, err, n.requests)
 	}
 	keys := n.fill("a:1, b:1, b:2, b:3")
-	for i, similarity := range []float64{0.25, 0.75, 0.5} {
-		n.propose("s", doubt{first: "a:1", second: fmt.Sprint("b:", i+1), Similarity: similarity, Reason: "why"})
+	for i, d := range []doubt{{Chance: 0.3, Similarity: 0.9}, {Chance: 0.5, Similarity: 0.75}, {Chance: 0.5, Similarity: 0.5}} {
+		d.first, d.second, d.Reason = "a:1", fmt.Sprint("b:", i+1), "why"
+		n.propose("s", d)
 	}
-	all, err := Waiting(t.Context(), n.client)
-	if err != nil || len(all) != 3 {
-		t.Fatalf("got %+v and %v", all, err)
-	}
-	same(t, "the likeliest", all[0], Pair{Record{"a:1", "a", "1", keys["a:1"]}, Record{"b:2", "b", "2", keys["b:2"]}, 0.75, "why"})
+	all := n.queue().Pairs
+	same(t, "the order", n.waiting(), []string{"a:1?b:2", "a:1?b:3", "a:1?b:1"})
+	same(t, "the likeliest", all[0], Pair{A: Record{"a:1", "a", "1", keys["a:1"]}, B: Record{"b:2", "b", "2", keys["b:2"]}, Similarity: 0.75, Reason: "why", Chance: 0.5})
 	n.decide("a:1", "b:3", false)
-	left, _ := Waiting(t.Context(), n.client)
+	left := n.queue().Pairs
 	for cursor, want := range map[string][]Pair{"": {all[0], all[2]}, all[0].Cursor(): {all[0], all[2]}, all[1].Cursor(): all[2:], all[2].Cursor(): all[2:]} {
 		same(t, cursor, From(left, cursor), want)
 	}
@@ -232,7 +231,7 @@ func TestManyRowsAreListedUnlessTheListIsFarLonger(t *testing.T) {
 		waiting, err := Waiting(t.Context(), n.client)
 		c.want["/v1/query"] = 1
 		same(t, fmt.Sprint(c.pairs, " pairs beside ", c.others), n.count(), c.want)
-		same(t, "the waiting pairs"+message(err), len(waiting), c.pairs-1)
+		same(t, "the waiting pairs"+message(err), len(waiting.Pairs), c.pairs-1)
 	}
 }
 

@@ -43,6 +43,7 @@ test("doubtful pairs are answered by keyboard, and a wrong match is parted from 
   await visitor.audit();
   await visitor.sees("#waiting", "2 pairs of records wait");
   await visitor.sees(".current", /Another record fits.*height\s*(, differs)?\s*10\s*1[24].*Newport\s*<b>Newport<\/b>/s);
+  await visitor.sees(".current thead", /survey\s*[23]\s*fits just as well/);
 
   await press(visitor, "d");
   await visitor.sees(".outcome", /atlas:2 and survey:\d are different/);
