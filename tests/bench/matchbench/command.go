@@ -22,8 +22,9 @@ import (
 // maxGrowth is how many times the time and the memory may grow with ten times the records.
 const maxGrowth = 15
 
-// leastTrue is the share of the waiting pairs of a real set that must be true.
-const leastTrue = 0.2
+// The share leastTrue of the waiting pairs of a real set must be true. Fewer than enoughPairs are only reported,
+// because a single pair then decides the share.
+const leastTrue, enoughPairs = 0.2, 10
 
 var realSets = []struct {
 	folder, columns string
@@ -74,7 +75,7 @@ func (q *quality) measure(ctx context.Context, name string, set matchtest.Set, t
 		q.err = errors.Join(q.err, fmt.Errorf("%s misses its target", name))
 	}
 	right := set.TrueDoubts(result)
-	if target > 0 && float64(right) < leastTrue*float64(len(result.Doubts)) {
+	if target > 0 && len(result.Doubts) >= enoughPairs && float64(right) < leastTrue*float64(len(result.Doubts)) {
 		q.err = errors.Join(q.err, fmt.Errorf("only %d of the %d waiting pairs of %s are true", right, len(result.Doubts), name))
 	}
 	q.rows = append(q.rows, []string{name, fmt.Sprint(len(set.Records)), fmt.Sprintf("%.3f", grade.F1()), goal,
