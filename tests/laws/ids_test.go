@@ -172,9 +172,9 @@ func (d *delivery) marketRows() map[string]marketRow {
 
 // waitingPairs are those of this delivery.
 func (d *delivery) waitingPairs() []rows.Pair {
-	pairs, err := rows.Waiting(d.Context(), d.api)
+	queue, err := rows.Waiting(d.Context(), d.api)
 	d.check(err)
-	return slices.DeleteFunc(pairs, func(p rows.Pair) bool { return !strings.HasPrefix(p.A.Name, d.prefix) })
+	return slices.DeleteFunc(queue.Pairs, func(p rows.Pair) bool { return !strings.HasPrefix(p.A.Name, d.prefix) })
 }
 
 // answerTruthfully goes by what a reviewer is shown, in which the staff gives the company away.
