@@ -18,6 +18,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/rows"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/frontend/rowlabel"
 	"github.com/stemedb/stemedb/internal/sheet"
 )
 
@@ -25,11 +26,13 @@ import (
 type shownRecord struct {
 	rows.Record
 	Values map[string][]string `json:"values"`
+	// Label is that of its row. Only the two records of a pair have it.
+	Label string `json:"label,omitempty"`
 }
 
 func show(ctx context.Context, c *client.Client, r rows.Record) (shownRecord, error) {
 	values, err := rows.Values(ctx, c, r.Name)
-	return shownRecord{r, values}, err
+	return shownRecord{Record: r, Values: values}, err
 }
 
 func (r shownRecord) value(predicate string) string { return strings.Join(r.Values[predicate], "; ") }
@@ -70,7 +73,27 @@ func withValues(ctx context.Context, c *client.Client, pairs []rows.Pair) ([]sho
 		}
 		shown = append(shown, pair)
 	}
-	return shown, nil
+	return shown, addLabels(ctx, c, shown)
+}
+
+func addLabels(ctx context.Context, c *client.Client, pairs []shownPair) error {
+	var keys []string
+	for _, p := range pairs {
+		keys = append(keys, p.A.Key, p.B.Key)
+	}
+	labels, err := rowlabel.Of(ctx, c, keys)
+	for i, p := range pairs {
+		pairs[i].A.Label, pairs[i].B.Label = labels[p.A.Key], labels[p.B.Key]
+	}
+	return err
+}
+
+// label has the labels of both rows, or one if they are the same.
+func (p shownPair) label() string {
+	if p.A.Label == p.B.Label || p.A.Label == "" || p.B.Label == "" {
+		return cmp.Or(p.A.Label, p.B.Label)
+	}
+	return p.A.Label + " / " + p.B.Label
 }
 
 // rivalTexts has a line for each rival, with its name and its values.
@@ -90,6 +113,7 @@ type pairList struct {
 
 func (l pairList) print(w io.Writer) {
 	for _, p := range l.Pairs {
+		shell.Row(w, "rows", rowlabel.Text(p.A.Key, p.A.Label)+" and "+rowlabel.Text(p.B.Key, p.B.Label))
 		shell.Row(w, p.A.Name, p.A.text())
 		shell.Row(w, p.B.Name, p.B.text())
 		shell.Row(w, "", p.Reason)
@@ -116,13 +140,13 @@ func writePairs(cmd *cobra.Command, to read.Output, pairs []shownPair) error {
 	for _, predicate := range predicates {
 		names = append(names, "a."+predicate, "b."+predicate)
 	}
-	return to.Write(cmd, sheet.Texts(append(names, "similarity", "reason", "rivals")...), func(out *read.RowOutput) error {
+	return to.Write(cmd, sheet.Texts(append(names, "similarity", "reason", "rivals", "label")...), func(out *read.RowOutput) error {
 		for _, p := range pairs {
 			cells := []any{nil, p.A.Name, p.B.Name}
 			for _, predicate := range predicates {
 				cells = append(cells, p.A.value(predicate), p.B.value(predicate))
 			}
-			if err := out.Row(append(cells, p.Similarity, p.Reason, strings.Join(p.rivalTexts(), "; "))...); err != nil {
+			if err := out.Row(append(cells, p.Similarity, p.Reason, strings.Join(p.rivalTexts(), "; "), p.label())...); err != nil {
 				return err
 			}
 		}

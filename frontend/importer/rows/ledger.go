@@ -41,7 +41,6 @@ func (n note) String() string {
 }
 
 func readNote(a *v1.Assertion) (n note, ok bool) {
-	n.label = labelIn(a.SourceMetadata)
 	if a.Predicate != assertion.RecordPredicate {
 		return note{}, false
 	}
@@ -49,6 +48,7 @@ func readNote(a *v1.Assertion) (n note, ok bool) {
 	if _, err := fmt.Sscan(text, &n.round, &n.position, &n.rules, &n.values, &n.whole); err != nil {
 		return note{}, false
 	}
+	n.label = labelIn(a.SourceMetadata)
 	n.formerly = strings.Join(strings.Fields(text)[5:], " ")
 	return n, true
 }
