@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/stepsettings"
 	"github.com/stemedb/stemedb/lens"
 )
 
@@ -56,12 +57,21 @@ func (r Reader) Imports(req ImportsRequest) (*v1.ImportsResponse, error) {
 		}
 	}
 	var last assertion.Position
+	// wanted says whether the page is yet to get the settings of an edition (true), and of a plain import (false).
+	showsSettings := req.Source != nil && (req.Rights == nil || req.Rights.Write)
+	wanted := map[bool]bool{true: showsSettings, false: showsSettings}
 	err := r.View.Imports(req.Source, before, func(id assertion.Hash, at assertion.Position) (bool, error) {
 		if len(out.Imports) == req.Limit {
 			out.NextCursor = v1.FormatPosition(last)
 			return false, nil
 		}
-		one, err := r.summary(id, req.Source)
+		one, settings, err := r.summary(id, req.Source)
+		if settings != "" && one.State != v1.ImportUndone {
+			isEdition := one.Sources[0].Edition != nil
+			if wanted[isEdition] {
+				one.Sources[0].Settings, wanted[isEdition] = settings, false
+			}
+		}
 		out.Imports, last = append(out.Imports, one), at
 		return true, cmp.Or(err, r.Ctx.Err())
 	})
@@ -87,7 +97,10 @@ func (r Reader) currentEdition(source assertion.Hash) (hash assertion.Hash, _ er
 	return hash, err
 }
 
-func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import, err error) {
+// summary sums up an import. With only, it keeps to that source, and also returns the settings with which the
+// reader's own team has read it.
+func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import, settings string, err error) {
+	var collector stepsettings.Collector
 	out = v1.Import{ID: id, State: v1.ImportInterrupted}
 	ended, err := r.View.ImportEnded(id)
 	if ended {
@@ -97,7 +110,10 @@ func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import,
 	walked := r.View.ImportSteps(id, only, assertion.Position{}, func(step recordedStep) bool {
 		e := step.Entry
 		if len(indexes) == 0 {
-			out.File, out.Commit = e.File, v1.FromCommit(step.Commit)
+			out.File, out.Commit = stepsettings.Without(e).File, v1.FromCommit(step.Commit)
+		}
+		if only != nil && e.Team == r.Scope {
+			collector.Add(e)
 		}
 		idx, known := indexes[e.Source]
 		if !known {
@@ -137,7 +153,7 @@ func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import,
 	for i := 0; i < len(out.Sources) && err == nil; i++ {
 		out.Sources[i].Name, err = r.sourceName(out.Sources[i].SourceHash, nil)
 	}
-	return out, cmp.Or(walked, err)
+	return out, collector.Text(), cmp.Or(walked, err)
 }
 
 // ImportRequest asks for a page of the steps of an import.
@@ -157,6 +173,7 @@ func (r Reader) Import(req ImportRequest) (*v1.ImportResponse, error) {
 			out.NextCursor = v1.FormatPosition(last)
 			return false
 		}
+		step.Entry = stepsettings.Without(step.Entry)
 		out.Steps, last = append(out.Steps, v1.FromImportStep(&step)), step.Commit.Position
 		budget.Add(len(step.Entry.Hashes) * 2 * len(assertion.Hash{}))
 		return true

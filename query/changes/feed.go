@@ -10,6 +10,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/stepsettings"
 	"github.com/stemedb/stemedb/query"
 )
 
@@ -121,7 +122,7 @@ func fromEvent(e *assertion.Event) (v1.Event, error) {
 	case *assertion.Endorsement:
 		out.Endorsement = entry
 	case *assertion.ImportStep:
-		out.ImportStep = entry
+		out.ImportStep = stepsettings.Without(entry)
 	case *assertion.Succession:
 		out.Succession = entry
 	case *assertion.Revocation:
