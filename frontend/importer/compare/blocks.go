@@ -48,7 +48,7 @@ func (c *comparer) leaveOutBlocked(ctx context.Context, part *chunk) error {
 		keys = append(keys, key)
 		for _, claim := range both.file {
 			a := claim.Claim
-			c.result.setDate(a)
+			c.result.setDate(claim.Unsigned)
 			request.Claims = append(request.Claims, v1.CheckedClaim{Subject: a.Subject, Predicate: a.Predicate, Object: &a.Object, Hash: new(a.ContentHash())})
 		}
 	}

@@ -63,6 +63,10 @@ type storedClaim struct {
 	list      string
 	// takenOver marks a claim of the signer from whom the source is taken over.
 	takenOver bool
+	// shared marks a claim that another key has signed beside the source's own, as after a take-over.
+	shared bool
+	// full marks a claim that has no room for another signature.
+	full bool
 }
 
 // cell has the claims of the file in its order, and those of the cluster newest first.
@@ -81,6 +85,9 @@ type cellChange struct {
 	counting []fileClaim
 	// storedAs has the hashes of those among them that are stored already.
 	storedAs map[int]assertion.Hash // by the number of the claim
+	// cosigned has the timestamps of those that are stored only with the signature of the key that the source is
+	// taken from. With that timestamp the new key signs the very same claim, which keeps its place in the log.
+	cosigned map[int]uint64
 	withdraw []assertion.Hash
 	// before and after are the claims that give the source's values, as the predicate is described now.
 	before []storedClaim
@@ -191,9 +198,11 @@ func (c *cellChange) planChanges(of *cell, rules valueRules, date uint64) {
 	inFile, isLast := contentsOf(of.file), contentsOf(last)
 	stays := func(h storedClaim) bool {
 		if inFile[h.content] {
-			return !h.takenOver || h.timestamp == date // with the same date it is the very same claim, which the new key signs too
+			return !h.takenOver || !h.full || h.timestamp == date
 		}
-		return rules.changes && len(last) > 0 && !h.takenOver && h.timestamp < date && !copies(last, h.value)
+		// A new value replaces only what its own signer has said, so the other key would go on giving the old one.
+		signedByOther := h.takenOver || h.shared
+		return rules.changes && len(last) > 0 && !signedByOther && h.timestamp < date && !copies(last, h.value)
 	}
 	kept := slices.DeleteFunc(slices.Clone(of.stored), func(h storedClaim) bool { return !stays(h) })
 	indexes := indexesOf(kept, inFile)
@@ -218,16 +227,36 @@ func (c *cellChange) planChanges(of *cell, rules valueRules, date uint64) {
 			return
 		}
 	}
+	c.carryOver(of, kept, indexes)
+}
+
+// carryOver notes which claims of the file are among the kept ones, and withdraws the stored claims that are not
+// kept. indexes says which of the kept claims stands for each content. Of the claims that are taken over, only
+// those stay that the new key signs too, since its later editions would not see the others.
+func (c *cellChange) carryOver(of *cell, kept []storedClaim, indexes map[content]int) {
 	for _, s := range of.file {
-		if index, isStored := indexes[s.content]; isStored && !kept[index].takenOver {
+		index, isStored := indexes[s.content]
+		switch {
+		case !isStored:
+		case kept[index].takenOver:
+			if c.cosigned == nil {
+				c.cosigned = map[int]uint64{}
+			}
+			c.cosigned[s.Number] = kept[index].timestamp
+		default:
 			c.storedAs[s.Number] = kept[index].hash
 		}
 	}
 	c.counting = append(c.counting, of.file...)
+	next := 0 // of kept, which is in the same order
 	for _, h := range of.stored {
-		if len(kept) > 0 && kept[0].hash == h.hash {
-			kept = kept[1:]
-		} else {
+		stays := next < len(kept) && kept[next].hash == h.hash
+		if stays {
+			index, isStored := indexes[h.content]
+			stays = !h.takenOver || isStored && index == next
+			next++
+		}
+		if !stays {
 			c.withdraw = append(c.withdraw, h.hash)
 		}
 	}

@@ -98,6 +98,8 @@ type source struct {
 	cells, storedCells int
 	// emptiedCells counts the removed cells whose rows are still in the file.
 	emptiedCells int
+	// newest is the date of its latest edition, or of its newest stored claim if that is later.
+	newest uint64
 }
 
 func newComparer(r Request, reader Reader) *comparer {
@@ -165,6 +167,7 @@ func (c *comparer) readBothSides(ctx context.Context, sorted *sortedCells) (newe
 		if err != nil {
 			return 0, err
 		}
+		s.newest = latest
 		newest = max(newest, latest, s.undoneUntil)
 	}
 	if counted == nil {
@@ -307,11 +310,14 @@ func (c *comparer) addClaims(s *source, key cellKey, change *cellChange) {
 			c.result.NewClaims++
 			s.NeedsEdition = true
 		}
+		if timestamp, cosigned := change.cosigned[claim.Number]; cosigned {
+			c.result.keepTimestamp(claim.Number, timestamp, c.Plan.Claims)
+		}
 		memo.StatingSources[s.Name], memo.StatedPredicates[key.predicate] = true, true
 		if c.OnClaim == nil {
 			continue
 		}
-		c.result.setDate(claim.Claim)
+		c.result.setDate(claim.Unsigned)
 		if !isStored {
 			hash = claim.Claim.ContentHash()
 		}
@@ -359,8 +365,14 @@ func (c *comparer) decideEdition(s *source) {
 	if s.Latest != nil {
 		s.Position = cmp.Or(c.Position, s.Latest.Position)
 	}
-	// A source that has only moved or joined a job has stated nothing new, so it keeps its date.
+	// A source that has only changed hands, moved or joined a job has stated nothing new, so it keeps its date.
 	switch {
+	case s.NeedsEdition && c.onlyChangesHands(s):
+		c.checkEnd()
+		s.Date, s.KeepsDate = s.newest, true
+		if s.Latest != nil {
+			s.Date = s.Latest.Timestamp
+		}
 	case s.NeedsEdition:
 		c.checkEnd()
 		c.checkDate(s)
@@ -375,6 +387,13 @@ func (c *comparer) decideEdition(s *source) {
 	}
 	report.Editions++
 	report.Date = max(report.Date, s.Date)
+}
+
+// onlyChangesHands reports whether a source is taken over with the values that it has. The time of the file
+// says nothing then, since it is often that of a copy on another machine. A timestamp that the user gives counts.
+func (c *comparer) onlyChangesHands(s *source) bool {
+	takenOver := s.takesClaims || s.Latest != nil && !s.signedLatest
+	return takenOver && s.Added+s.Changed+s.Removed == 0 && (c.hasFileTime() || c.Plan.Dated())
 }
 
 // joinsJob reports whether a source has an edition that does not belong to the job which is being loaded.

@@ -30,6 +30,9 @@ type Comparison struct {
 
 	// toStore has the numbers of the new claims.
 	toStore spill.Bits
+	// timestamps has, by their numbers, those of the claims that a take-over signs as they are stored.
+	// It is 0 for the other claims, and nil if there are none.
+	timestamps []uint64
 	// history has the stored claims of the changing facts that get a new value.
 	history map[sourceCell][]assertion.Hash
 }
@@ -40,6 +43,8 @@ type Source struct {
 	Hash assertion.Hash
 	// Latest is the source's latest edition, or nil.
 	Latest *v1.ImportStep
+	// Settings are those that are stored with that edition, as v1.ImportSource has them.
+	Settings string
 	// Basis is the hash of the edition that must still be the source's current one when the next is
 	// published. It is zero if the source has none.
 	Basis assertion.Hash
@@ -49,6 +54,8 @@ type Source struct {
 	// NeedsEdition says that the source gets a new edition, with the given position in its job and the given date.
 	NeedsEdition   bool
 	Position, Date uint64
+	// KeepsDate says that the source is taken over with the same values, so that Date is the one that it had.
+	KeepsDate bool
 	// Added, Changed and Removed count cells.
 	Added, Changed, Removed uint64
 	// Withdraw are the stored claims that must stop counting.
@@ -65,15 +72,41 @@ func (c *Comparison) Keep(u mapping.Unsigned) bool {
 	if c.NewClaims == 0 || !c.toStore.Has(u.Number) {
 		return false
 	}
-	c.setDate(u.Claim)
+	c.setDate(u)
 	return true
 }
 
-// setDate gives a claim the date of the edition, unless its row has one.
-func (c *Comparison) setDate(claim *assertion.Assertion) {
-	if !c.KeepsDates {
-		claim.Timestamp = c.Date
+// setDate gives a claim the date of the edition, unless its row has one or it is stored with another.
+func (c *Comparison) setDate(u mapping.Unsigned) {
+	switch {
+	case c.KeepsDates:
+	case c.timestamps != nil && c.timestamps[u.Number] != 0:
+		u.Claim.Timestamp = c.timestamps[u.Number]
+	default:
+		u.Claim.Timestamp = c.Date
 	}
+}
+
+// keepTimestamp makes setDate give a claim the timestamp that it is stored with. claims counts those of the file.
+func (c *Comparison) keepTimestamp(number int, timestamp uint64, claims int) {
+	if c.timestamps == nil {
+		c.timestamps = make([]uint64, claims)
+	}
+	c.timestamps[number] = timestamp
+}
+
+// KeptDate returns the date that the sources keep if they are all taken over with the same values, or else 0.
+// If their dates differ, it is the earliest.
+func (c *Comparison) KeptDate() (date uint64) {
+	for i, s := range c.Sources {
+		if !s.KeepsDate {
+			return 0
+		}
+		if i == 0 || s.Date < date {
+			date = s.Date
+		}
+	}
+	return date
 }
 
 // History returns the earlier values of a changing fact, which stay stored because a new claim outranks

@@ -21,8 +21,10 @@
 //   - Nothing is added that was erased or rejected, or that waits for a review (blocks.go).
 //   - Only the claims of the source's own signing key and its predecessors are withdrawn, unless an
 //     administrator takes the source over (owner.go).
+//   - A take-over signs the unchanged claims as they are stored, and keeps the date of a source whose values
+//     are all the same. It then changes no answer, and challenges no decision.
 //   - Both sides are sorted in a temporary file (sort.go). Memory grows only with the claims that are
-//     withdrawn or replaced, with the rows that are refused or left out, and by one bit for each claim.
+//     withdrawn, replaced or taken over, with the rows that are refused or left out, and by one bit for each claim.
 //   - The first edition of a source is usually not read and sorted, and comes out as if it had been (first.go).
 //
 // It never writes to the cluster, and never signs.

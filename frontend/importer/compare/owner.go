@@ -23,6 +23,8 @@ type owner struct {
 	// takenKeys are the keys that the source is taken over from. takesAll says that it is taken from every key.
 	takenKeys []assertion.AgentID
 	takesAll  bool
+	// takesClaims says that some of the stored claims are those of such a key alone.
+	takesClaims bool
 	// undoneUntil is the latest date of another signer's import that was undone. The new edition must be
 	// later, or its claims could be the very ones that the undo has withdrawn.
 	undoneUntil uint64
@@ -40,6 +42,10 @@ func (c *comparer) isOwn(ctx context.Context, s *source, signedBy func(assertion
 		s.ownKeys, err = c.withPredecessors(ctx, *s.agent)
 	}
 	return slices.ContainsFunc(s.ownKeys, signedBy), err
+}
+
+func (c *comparer) isOwnKey(ctx context.Context, s *source, key assertion.AgentID) (bool, error) {
+	return c.isOwn(ctx, s, func(own assertion.AgentID) bool { return own == key })
 }
 
 // withPredecessors returns a key and the keys before it, whose claims it may withdraw.
@@ -74,7 +80,8 @@ func (c *comparer) findOwner(ctx context.Context, s *source) (err error) {
 		s.takenKeys, err = c.withPredecessors(ctx, *signer)
 	default:
 		err = fmt.Errorf("%w: the source %s was imported with the signing key %.12s, which is not its key in this keyring, and an edition covers only "+
-			"the claims of its own signer; use the keyring of the earlier import, or have an administrator replace that key's claims with --take-over",
+			"the claims of its own signer; use the keyring of the earlier import, have an administrator replace that key's claims with --take-over, "+
+			"or import the file as another source",
 			ErrNoEdition, table.Quote(s.Name), signer.String())
 	}
 	return err
@@ -87,7 +94,7 @@ func (c *comparer) readImports(ctx context.Context, s *source) (signer *assertio
 	var otherTeam *v1.ImportSource // with its latest edition
 	s.Basis, err = basis.EachImport(ctx, c.reader, &s.Hash, func(made *v1.Import) (bool, error) {
 		of := &made.Sources[0]
-		own, err := c.isOwn(ctx, s, func(key assertion.AgentID) bool { return key == of.AgentID })
+		own, err := c.isOwnKey(ctx, s, of.AgentID)
 		switch {
 		case made.State == v1.ImportUndone:
 			if !own {
@@ -99,6 +106,7 @@ func (c *comparer) readImports(ctx context.Context, s *source) (signer *assertio
 			}
 		case of.Edition != nil, signer == nil, own && !c.TakeOver:
 			s.Latest, signer, signerIsOwn = of.Edition, &of.AgentID, own
+			s.Settings = of.Settings
 		}
 		return s.Latest == nil, err
 	})
@@ -114,4 +122,58 @@ func latestDate(made *v1.Import) uint64 {
 		return max(made.CommittedAt, edition.Timestamp)
 	}
 	return made.CommittedAt
+}
+
+// OtherSigner is a signing key that has imported claims on a source, and is not the importer's.
+type OtherSigner struct {
+	Agent assertion.AgentID
+	// Owns says that the source belongs to this key, so that the importer could not make its next edition.
+	Owns bool
+}
+
+// FindOtherSigner returns a key whose claims a plain import of a source would stand beside instead of replacing
+// them, or nil. It looks at the owner of the source, and at the signers of its latest imports. Of the request,
+// it needs only AgentFor and Team.
+func FindOtherSigner(ctx context.Context, r Request, reader Reader, name string) (_ *OtherSigner, err error) {
+	c := &comparer{Request: r, reader: reader, sources: map[assertion.Hash]*source{}}
+	s := c.source(name)
+	if s.agent, err = c.AgentFor(name); err != nil {
+		return nil, err
+	}
+	signer, own, err := c.readImports(ctx, s)
+	if err != nil || signer == nil {
+		return nil, err
+	}
+	candidates := []OtherSigner{{Agent: *signer, Owns: !own}}
+	latest, err := reader.Imports(ctx, &s.Hash, "", basis.ImportsPerPage)
+	if err != nil {
+		return nil, err
+	}
+	for _, made := range latest.Imports {
+		of := &made.Sources[0]
+		listed := slices.ContainsFunc(candidates, func(other OtherSigner) bool { return other.Agent == of.AgentID })
+		if !listed && made.State != v1.ImportUndone && (of.Team == "" || of.Team == c.Team) {
+			candidates = append(candidates, OtherSigner{Agent: of.AgentID, Owns: !own})
+		}
+	}
+	for _, other := range candidates {
+		if counts, err := c.hasOthersClaims(ctx, s, other.Agent); err != nil {
+			return nil, err
+		} else if counts {
+			return &other, nil
+		}
+	}
+	return nil, nil
+}
+
+// hasOthersClaims reports whether a key is not the source's own, and has signed a claim on it that still counts.
+func (c *comparer) hasOthersClaims(ctx context.Context, s *source, key assertion.AgentID) (bool, error) {
+	if own, err := c.isOwnKey(ctx, s, key); own || err != nil {
+		return false, err
+	}
+	page, err := c.reader.Query(ctx, client.Query{Source: &s.Hash, Agent: &key, IncludeRetracted: true, Limit: 1})
+	if err != nil {
+		return false, fmt.Errorf("read the claims of the source %s: %w", table.Quote(s.Name), err)
+	}
+	return len(page.Assertions) > 0, nil
 }

@@ -2,9 +2,11 @@ package compare
 
 import (
 	"errors"
+	"reflect"
 	"strings"
 	"testing"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/basis"
 )
@@ -28,7 +30,7 @@ func TestAnotherSignersSourceNeedsATakeOver(t *testing.T) {
 			}
 			got := c.edition(rows("a,1 b,2 c,30", 200), takingOver)
 			expectCounts(t, got, "editions=1 changed=1 removed=1 unchanged=2")
-			c.expect("a=1@200 b=2@200 c=30@200 z=9@7")
+			c.expect("a=1@100 b=2@100 c=30@200 z=9@7")
 			if noted := len(got.Notes) > 0; noted != plain {
 				t.Errorf("the notes are %q", got.Notes)
 			}
@@ -144,5 +146,75 @@ func TestEachTeamHasItsOwnEditions(t *testing.T) {
 	c.record(atlas, ownKey, 0, 0)
 	if got := c.compare(rows("b,1", 200), takingOver); got.Sources[0].TakenFrom != "" {
 		t.Errorf("a source with an import outside the teams is taken from %s", got.Sources[0].TakenFrom)
+	}
+}
+
+func TestATakeOverWithTheSameValuesKeepsTheDates(t *testing.T) {
+	copied := func(text string) file {
+		f := rows(text, 0)
+		f.mapping.Timestamp, f.modified = "", 900
+		return f
+	}
+	for name, tc := range map[string]struct {
+		file       file
+		claims     string
+		date, kept uint64
+	}{
+		"a fresh copy":      {copied("a,1 b,3"), "a=1@100 b=3@200", 200, 200},
+		"a changed value":   {copied("a,1 b,4"), "a=1@100 b=4@900", 900, 0},
+		"a given timestamp": {rows("a,1 b,3", 300), "a=1@100 b=3@200", 300, 0},
+	} {
+		t.Run(name, func(t *testing.T) {
+			c := newCluster(t)
+			c.edition(rows("a,1 b,2", 100), signedBy(&otherKey))
+			c.edition(rows("a,1 b,3", 200), signedBy(&otherKey))
+			got := c.edition(tc.file, takingOver)
+			c.expect(tc.claims)
+			if s := got.Sources[0]; s.Date != tc.date || got.KeptDate() != tc.kept || len(s.Withdraw) != got.Report.Changed {
+				t.Errorf("got %+v", s)
+			}
+		})
+	}
+}
+
+func TestAnotherKeysSignatureKeepsNoValueAsHistory(t *testing.T) {
+	c := newCluster(t)
+	c.descriptions["v"] = &assertion.Predicate{Name: "v", Changes: true}
+	c.edition(rows("a,1 b,1", 100))
+	for i, claim := range c.claims {
+		if claim.Subject == "a" {
+			c.claims[i].Signatures = append(claim.Signatures, claim.Signatures[0])
+			c.claims[i].Signatures[1].AgentID = otherKey
+		}
+	}
+	c.edition(rows("a,2 b,2", 200))
+	c.expect("a=2@200 b=1@100 b=2@200")
+}
+
+func TestWhoseClaimsAPlainImportWouldStandBeside(t *testing.T) {
+	plain := func(c *cluster, by assertion.AgentID) *v1.Import {
+		c.byHand("x", by.String(), by)
+		return c.record(atlas, by, 0, 0)
+	}
+	for name, tc := range map[string]struct {
+		history func(*cluster)
+		want    *OtherSigner
+	}{
+		"a new source":              {func(*cluster) {}, nil},
+		"the own import":            {func(c *cluster) { plain(c, ownKey) }, nil},
+		"a predecessor's":           {func(c *cluster) { c.keys = []assertion.AgentID{oldKey, ownKey}; plain(c, oldKey) }, nil},
+		"another key's":             {func(c *cluster) { plain(c, otherKey) }, &OtherSigner{otherKey, true}},
+		"another key's edition":     {func(c *cluster) { c.edition(rows("a,1", 100), signedBy(&otherKey)); plain(c, ownKey) }, &OtherSigner{otherKey, true}},
+		"one beside the own":        {func(c *cluster) { plain(c, ownKey); plain(c, otherKey) }, &OtherSigner{otherKey, false}},
+		"an undone one":             {func(c *cluster) { plain(c, otherKey).State = v1.ImportUndone }, nil},
+		"another team's":            {func(c *cluster) { plain(c, otherKey).Sources[0].Team = "ops/" }, nil},
+		"one whose claims are gone": {func(c *cluster) { c.record(atlas, otherKey, 0, 0) }, nil},
+	} {
+		c := newCluster(t)
+		tc.history(c)
+		got, err := FindOtherSigner(t.Context(), c.request(rows("a,1", 200)), c, "atlas")
+		if err != nil || !reflect.DeepEqual(got, tc.want) {
+			t.Errorf("%s: got %+v, %v", name, got, err)
+		}
 	}
 }

@@ -23,7 +23,9 @@ const (
 	blankRecord     = iota // a row has an empty cell; the subject follows
 	fileRecord             // the claim's number, that of its row, and its record follow
 	storedRecord           // the claim's log index, its hash and its record follow
+	sharedRecord           // as storedRecord, for a claim that another key has signed too
 	takenOverRecord        // as storedRecord, for a claim of the signer from whom the source is taken over
+	fullRecord             // as takenOverRecord, for a claim that has no room for another signature
 )
 
 // sortedCells collects both sides of a comparison. It keeps the first error, which eachChunk returns.
@@ -76,12 +78,10 @@ func (c *sortedCells) addFromFile(s *Source, u *mapping.Unsigned) {
 	c.end(u.Claim)
 }
 
-// addStored must be called for the newest claims first.
-func (c *sortedCells) addStored(s *Source, a *v1.Assertion, claim *assertion.Assertion, takenOver bool) {
+// addStored must be called for the newest claims first. kind is storedRecord, or one of the kinds after it.
+func (c *sortedCells) addStored(s *Source, a *v1.Assertion, claim *assertion.Assertion, kind byte) {
 	c.begin(storedRecord, s, keyOf(claim))
-	if takenOver {
-		c.value[0] = takenOverRecord
-	}
+	c.value[0] = kind
 	c.value = append(binary.BigEndian.AppendUint64(c.value, a.LogIndex), a.Hash[:]...)
 	c.end(claim)
 }
@@ -171,7 +171,10 @@ func (part *chunk) add(kind byte, record []byte) error {
 			both.file[i].content = contentOf(both.file[i].Claim)
 		}
 	}
-	both.stored = append(both.stored, storedClaim{hash, contentOf(claim), claim.Timestamp, claim.Object, claim.List(), kind == takenOverRecord})
+	both.stored = append(both.stored, storedClaim{
+		hash: hash, content: contentOf(claim), timestamp: claim.Timestamp, value: claim.Object, list: claim.List(),
+		takenOver: kind == takenOverRecord || kind == fullRecord, shared: kind == sharedRecord, full: kind == fullRecord,
+	})
 	both.lastLogIndex = max(both.lastLogIndex, number)
 	return nil
 }

@@ -33,7 +33,12 @@ func (c *comparer) readStored(ctx context.Context, s *source, sorted *sortedCell
 			ofOthers++
 			return nil
 		}
-		sorted.addStored(&s.Source, a, claim, !own)
+		kind, err := c.storedKind(ctx, s, claim, own)
+		if err != nil {
+			return err
+		}
+		s.takesClaims = s.takesClaims || !own
+		sorted.addStored(&s.Source, a, claim, kind)
 		newest = max(newest, a.Timestamp)
 		if checked || !strings.Contains(a.Subject, s.Name+":") { // as in the names of a job's matched records
 			return nil
@@ -46,6 +51,23 @@ func (c *comparer) readStored(ctx context.Context, s *source, sorted *sortedCell
 			table.Count(ofOthers, "claim"), table.Quote(s.Name))
 	}
 	return newest, err
+}
+
+// storedKind returns the kind of record for a stored claim, which depends on who has signed it.
+func (c *comparer) storedKind(ctx context.Context, s *source, claim *assertion.Assertion, own bool) (byte, error) {
+	switch {
+	case !own && len(claim.Signatures) >= assertion.MaxSignatures:
+		return fullRecord, nil
+	case !own:
+		return takenOverRecord, nil
+	}
+	for i := range claim.Signatures {
+		isOwn, err := c.isOwnKey(ctx, s, claim.Signatures[i].AgentID)
+		if err != nil || !isOwn {
+			return sharedRecord, err
+		}
+	}
+	return storedRecord, nil
 }
 
 // eachStored visits the claims of a query, newest first.

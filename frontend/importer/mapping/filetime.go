@@ -58,3 +58,13 @@ func (t FileTime) Remember() error {
 	}
 	return atomicfile.WriteBytes(t.path, []byte(t.Timestamp+"\n"))
 }
+
+// RememberAs stores another time for later imports of the same content, in place of any that was remembered.
+// It does nothing if the mapping gave the time, or if there is no keyring.
+func (t FileTime) RememberAs(seconds uint64) error {
+	if t.path == "" {
+		return nil
+	}
+	other := FileTime{Timestamp: time.Unix(int64(seconds), 0).UTC().Format(time.RFC3339), path: t.path}
+	return other.Remember()
+}
