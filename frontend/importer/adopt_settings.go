@@ -21,10 +21,9 @@ type sourceSettings struct {
 	confidence float64
 }
 
-// keepsClass reports whether a source keeps its class. Only an edition does so.
 func (a *adopter) keepsClass() bool {
 	m := a.plan.Mapping()
-	return m.DefaultClass && m.SourceClassColumn == "" && a.options.Edition != nil
+	return m.DefaultClass && m.SourceClassColumn == ""
 }
 
 func (a *adopter) keepsConfidence() bool {

@@ -13,12 +13,14 @@
 //
 // The signing keys are those of a keyring's folder, or of a Remote, which stands for a browser (signers.go).
 // Every import is recorded in signed steps, which list the claims that it has added and withdrawn (record.go).
+// Further steps hold the settings with which each source was read (record_settings.go, package settings).
 // Undo reverses it by those steps. Package exports imports records that are signed already.
 //
 // Invariants
 //   - Nothing is sent before the whole input has been read without ambiguity.
 //   - Importing a file again adds nothing. For that, its claims get the spellings that are in use, and the class
 //     and confidence that their source had before (adopt.go).
+//   - A plain import says so, or stops, if the claims of another signing key would stay beside its own (other_signer.go).
 //   - A transaction is published only if the editions that it was compared with are still the current ones.
 //   - An unchanged edition is neither read nor compared while its cached comparison (its memo) is valid.
 //     A missing memo only costs time.

@@ -4,11 +4,14 @@ import (
 	"context"
 	"fmt"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/delivery"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
+	"github.com/stemedb/stemedb/frontend/importer/settings"
+	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 // Sender is what an import needs of a client.
@@ -40,6 +43,13 @@ type Options struct {
 	// Edition, if set, makes the import an edition of each of its sources: the file is all that they now
 	// state. It needs Node, and takes no StatePath.
 	Edition *compare.Options
+	// Job names the job that loads the file, in the settings that are stored for its sources.
+	Job *settings.Job
+	// NoSettings stores none, for a table that a program has made for its own use.
+	NoSettings bool
+	// StopAtOtherSigner makes a plain import fail with ErrOtherSigner instead of warning, if a source of the file
+	// belongs to another signing key. It is for an import whose mapping was only proposed.
+	StopAtOtherSigner bool
 	// Warned, if set, hears of new names that resemble those in use, of adopted spellings, and of
 	// quotas that may stop the import.
 	Warned func(message string)
@@ -114,6 +124,8 @@ func runWith(ctx context.Context, plan *mapping.Plan, keys signers, to Sender, o
 type plainImport struct {
 	run
 	journalName string
+	// team is the prefix that the API key is restricted to, if any.
+	team string
 }
 
 // openPlainImport finds out how far an earlier run has come, and checks the quotas for the rest. It stores nothing.
@@ -124,22 +136,27 @@ func openPlainImport(ctx context.Context, plan *mapping.Plan, keys signers, to S
 		return nil, err
 	}
 	if o.Node != nil {
-		p.adopter.earlier = o.Node
+		reader := newPlainReader(o.Node, plan)
+		p.adopter.earlier = reader
+		state, err := readState(ctx, reader, plan.Mapping().FixedSource())
+		if err != nil {
+			return nil, err
+		}
+		p.team = teamOf(state)
+		if err := checkSigners(ctx, plan, keys, reader, p.team, o); err != nil {
+			return nil, err
+		}
 		if err := p.adopter.keepTexts(ctx); err != nil {
 			return nil, err
 		}
-		if err := p.openRecord(ctx); err != nil {
+		if err := p.openRecord(ctx, state); err != nil {
 			return nil, err
 		}
 	}
 	return p, checkQuota(ctx, to, o, keys, plan, nil, p.state.Rows)
 }
 
-func (p *plainImport) openRecord(ctx context.Context) error {
-	state, err := readState(ctx, p.options.Node, assertion.Hash{})
-	if err != nil {
-		return err
-	}
+func (p *plainImport) openRecord(ctx context.Context, state *v1.ImportsResponse) (err error) {
 	p.stepWriter = newStepWriter(p.options.Node, p.keys, p.plan, Journal{ID: assertion.NewStageID(), Start: state.Index, StartedAt: state.CommittedAt})
 	if p.journalName, err = journalName(p.plan, state, false); err != nil {
 		return err
@@ -148,7 +165,13 @@ func (p *plainImport) openRecord(ctx context.Context) error {
 	if unfinished == nil {
 		return err
 	}
-	return p.stepWriter.resume(ctx, *unfinished)
+	if err := p.stepWriter.resume(ctx, *unfinished); err != nil {
+		return err
+	}
+	if m := p.plan.Mapping(); m.SourceColumn == "" && p.stepWriter.lastSigner != nil && p.stepWriter.lastSource == m.FixedSource() {
+		p.stepWriter.noteSource(table.CleanName(m.Source), *p.stepWriter.lastSigner) // this run may add no step to it
+	}
+	return nil
 }
 
 // store sends the claims, and the steps that record them.
@@ -163,7 +186,11 @@ func (p *plainImport) store(ctx context.Context, to Sender) error {
 	if err := p.sendAll(ctx, to); err != nil {
 		return err
 	}
-	recorded, err := p.stepWriter.finish(ctx)
+	recorder, err := newSettingsRecorder(ctx, p.adopter, p.team, false)
+	if err != nil {
+		return err
+	}
+	recorded, err := p.stepWriter.finish(ctx, recorder)
 	if recorded {
 		p.summary.Import = &p.stepWriter.ID
 	}

@@ -5,6 +5,7 @@ import (
 	"encoding/json"
 	"errors"
 	"fmt"
+	"maps"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -51,6 +52,8 @@ type stepWriter struct {
 	// lastSource and lastSigner are those of the latest step. lastSigner is nil while there is none.
 	lastSource assertion.Hash
 	lastSigner *signer
+	// sources has the signers of the first sources that have steps, by name.
+	sources map[string]signer
 }
 
 func newStepWriter(node *client.Client, keys signers, plan *mapping.Plan, j Journal) *stepWriter {
@@ -125,6 +128,9 @@ func (r *stepWriter) noteBatch(ctx context.Context, b *batch, keys map[string]si
 		for _, u := range row.Claims {
 			if action := r.actionOn(&results[0]); action != "" {
 				at := group{u.Source, action}
+				if hashes[at] == nil {
+					r.noteSource(u.Source, keys[u.Source])
+				}
 				hashes[at] = append(hashes[at], *results[0].Hash)
 			}
 			results = results[1:]
@@ -153,6 +159,18 @@ func (r *stepWriter) noteBatch(ctx context.Context, b *batch, keys map[string]si
 	return err
 }
 
+// noteSource notes that the import has a step on a source, so that finish stores its settings. It is safe for concurrent use.
+func (r *stepWriter) noteSource(name string, by signer) {
+	r.mu.Lock()
+	defer r.mu.Unlock()
+	if r.sources == nil {
+		r.sources = map[string]signer{}
+	}
+	if len(r.sources) < sourcesWithSettings {
+		r.sources[strings.Clone(name)] = by
+	}
+}
+
 // actionOn returns how a claim is to be recorded, "" if it was there before the import.
 func (r *stepWriter) actionOn(result *v1.BatchResult) assertion.ImportAction {
 	was := result.Existing
@@ -171,13 +189,17 @@ func (r *stepWriter) actionOn(result *v1.BatchResult) assertion.ImportAction {
 	return ""
 }
 
-// finish sends the last step of a plain import, and reports whether the import has any steps.
-func (r *stepWriter) finish(ctx context.Context) (recorded bool, err error) {
+// finish sends the settings and the last step of a plain import, and reports whether the import has any steps.
+func (r *stepWriter) finish(ctx context.Context, recorder *settingsRecorder) (recorded bool, err error) {
 	if r.lastSigner == nil {
 		return false, nil
 	}
+	var steps []assertion.ImportStep
+	for _, name := range slices.Sorted(maps.Keys(r.sources)) {
+		steps = append(steps, r.signSettings(client.SourceHash(name), recorder.parts(name), r.sources[name], false)...)
+	}
 	last := r.sign(assertion.ImportStep{Source: r.lastSource, Action: assertion.ImportAdded, Last: true}, *r.lastSigner)
-	return true, r.send(ctx, []assertion.ImportStep{last})
+	return true, r.send(ctx, append(steps, last))
 }
 
 func (r *stepWriter) send(ctx context.Context, steps []assertion.ImportStep) error {
@@ -189,7 +211,7 @@ func sendSteps(ctx context.Context, keys signers, node *client.Client, steps []a
 	for len(steps) > 0 {
 		n := 0
 		for hashes := 0; n < min(len(steps), v1.MaxImportSteps) && hashes < assertion.MaxStepClaims; n++ {
-			hashes += len(steps[n].Hashes)
+			hashes += len(steps[n].Hashes) + len(steps[n].File)/(2*len(assertion.Hash{})) // settings count as the hashes that take as much room
 		}
 		if err := keys.store(ctx, node, steps[:n], asAdmin); err != nil {
 			return fmt.Errorf("record the import: %w", err)

@@ -90,6 +90,19 @@ func (k *Remote) Preview(ctx context.Context, plan *mapping.Plan, o Options) (Su
 	return preview(ctx, plan, k, o)
 }
 
+// CheckSigners is the part of a plain import that looks for the claims of other signing keys on its sources.
+func (k *Remote) CheckSigners(ctx context.Context, plan *mapping.Plan, o Options) error {
+	if err := k.begin(ctx, &o); err != nil {
+		return err
+	}
+	reader := newPlainReader(o.Node, plan)
+	state, err := readState(ctx, reader, plan.Mapping().FixedSource())
+	if err != nil {
+		return err
+	}
+	return checkSigners(ctx, plan, k, reader, teamOf(state), o)
+}
+
 // Prepare lists the claims that Run would store, and fails where Run would not begin.
 func (k *Remote) Prepare(ctx context.Context, plan *mapping.Plan, o Options) (*ToSign, error) {
 	if err := k.begin(ctx, &o); err != nil {

@@ -72,6 +72,11 @@ func (t *Transaction) stage(ctx context.Context, e *Edition, to Sender, o Option
 		return r.summary, nil
 	}
 	r.summary.Import = &t.ID
+	if date := e.KeptDate(); date != 0 { // or else the next import of this file would renew the edition
+		if err := e.plan.FileTime.RememberAs(date); err != nil {
+			o.warn(fmt.Sprintf("the date of the edition cannot be remembered, so importing this file again may give it a later one: %v", err))
+		}
+	}
 	if r.summary.Quarantined+r.summary.Retracted == 0 && r.summary.Refused == e.plan.Refused { // so every claim will count
 		t.remember(e, edited)
 	}
@@ -129,6 +134,10 @@ func (t *Transaction) stageEditions(ctx context.Context, s *staging, writer *ste
 	before, needsOwnRequest := writer.unsent, false
 	var editions []assertion.ImportStep
 	var last *pendingEdition
+	recorder, err := newSettingsRecorder(ctx, s.adopter, teamOf(s.state), s.Report.LeftOut.Erased > 0)
+	if err != nil {
+		return nil, err
+	}
 	for _, source := range s.Sources {
 		if !source.NeedsEdition {
 			continue
@@ -145,6 +154,10 @@ func (t *Transaction) stageEditions(ctx context.Context, s *staging, writer *ste
 			Source: source.Hash, Team: source.TakenFrom, Timestamp: source.Date, KeepsDates: s.KeepsDates, Position: source.Position,
 			Added: source.Added, Changed: source.Changed, Removed: source.Removed,
 		}, slices.Concat(source.Withdraw, s.withdraw[source.Hash]), by)
+		if len(edited) < sourcesWithSettings {
+			opens := !s.created[source.Hash] && len(gone) == 0
+			editions = append(editions, writer.signSettings(source.Hash, recorder.parts(source.Name), by, opens)...)
+		}
 		for _, part := range parts[:len(parts)-1] {
 			editions = append(editions, writer.sign(part, by))
 		}

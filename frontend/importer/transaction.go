@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/delivery"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/stepsettings"
 )
 
 // ErrAborted is wrapped in the error of a transaction that failed before any of it took effect.
@@ -166,6 +167,9 @@ func (t *Transaction) RepeatEdition(ctx context.Context) (bool, error) {
 	t.pending = &pendingEdition{stepWriter: t.stepWriterFor(t.unchangedFile), name: s.Name, by: keys[s.Name], step: assertion.ImportStep{
 		Source: s.Hash, Action: assertion.ImportEdition, Timestamp: s.Latest.Timestamp, KeepsDates: s.Latest.KeepsDates, Position: s.Latest.Position,
 	}}
+	if parts, ok := stepsettings.Split(s.Settings); ok {
+		t.pending.before = t.pending.stepWriter.signSettings(s.Hash, parts, keys[s.Name], true)
+	}
 	return true, nil
 }
 

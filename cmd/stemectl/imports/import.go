@@ -32,7 +32,8 @@ in .gz or .zip, a folder of such files, an http or https URL, or - for standard 
 
 Without --subject-column or --mapping, the command proposes a mapping and prints it as a full command.
 On a terminal it asks for the source and a confirmation, and goes on. Elsewhere it stores nothing,
-unless you give --yes.
+unless you give --yes. For a source that was imported before, the proposal is the mapping that was used
+then. --yes never adds a new column to that, and never makes an edition without --edition.
 
 The command reads the whole file first and reports how it interprets it. If something is ambiguous,
 it stores nothing and names the flag that you need to give. Bad rows and cells are written to a file
@@ -94,17 +95,14 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 		if err := previewColumns(a, cmd, file, chosen.File); err != nil {
 			return err
 		}
-		if f.mappingFile == "" && f.propose(a, cmd, file) == nil {
-			shell.Row(cmd.ErrOrStderr(), "proposed: "+f.commandLine(cmd.Flags(), path))
+		if f.mappingFile == "" {
+			f.previewProposal(a, cmd, file, path)
 		}
 		return nil
 	}
 	if chosen.SubjectColumn == "" && f.mappingFile == "" {
-		if err := f.agree(a, cmd, file, path); err != nil {
+		if chosen, err = f.agree(a, cmd, file, path); err != nil {
 			return err
-		}
-		if chosen, err = f.resolveMapping(cmd.Context(), cmd.Flags()); err != nil {
-			return shell.Usage(err)
 		}
 	}
 	if f.isEdition {
@@ -126,7 +124,7 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 		return fmt.Errorf("nothing was stored: %w", err)
 	}
 	if f.confirm {
-		if err := confirmed(cmd, plan); err != nil {
+		if err := confirmed(cmd, plan, f.isEdition); err != nil {
 			return err
 		}
 	}
@@ -254,7 +252,7 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan,
 	done := stderr.During("importing")
 	summary, err := step(importer.Options{
 		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Speller: c, Adopt: f.adopt, NoVouch: f.noVouch, IgnoreQuota: f.ignoreQuota,
-		Node: c, Edition: edition, Publishing: publishing(stderr),
+		Node: c, Edition: edition, StopAtOtherSigner: f.proposed, Publishing: publishing(stderr),
 		Progress: func(s importer.Summary) { stderr.Share(s.Rows-s.Skipped, s.Skipped, plan.Rows, "rows") },
 		Warned: func(note string) {
 			switch {
@@ -279,6 +277,9 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan,
 	}
 	if errors.Is(err, importer.ErrNoEdition) {
 		return nil, shell.Usage(err)
+	}
+	if errors.Is(err, importer.ErrOtherSigner) {
+		return nil, shell.Usage(fmt.Errorf("%w; to import it all the same, give its mapping in the command", err))
 	}
 	if unlisted > 0 {
 		fmt.Fprintf(stderr, "and %s about names; stemectl lint lists similar names\n", table.Count(unlisted, "more note"))

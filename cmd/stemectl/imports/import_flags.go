@@ -29,7 +29,9 @@ type importFlags struct {
 	workers     int
 	dryRun      bool
 	// yes accepts a proposed mapping, and confirm says that the user has yet to.
-	yes, confirm         bool
+	yes, confirm bool
+	// proposed says that the command line has no mapping of its own.
+	proposed             bool
 	subjectPart          string
 	adopt                bool
 	noVouch, ignoreQuota bool
@@ -70,7 +72,7 @@ func (f *importFlags) declare(flags *pflag.FlagSet) {
 	flags.StringVar(&m.SourceColumn, "source-column", "", "column of the source's name")
 	flags.StringVar(&m.Source, "source", "", "source of every row")
 	flags.StringVar(&m.SourceClassColumn, "class-column", "", "column of the source class")
-	flags.StringVar(&m.SourceClass, "class", "Anecdotal", "source class of every row; without it, the next edition of a source keeps its own")
+	flags.StringVar(&m.SourceClass, "class", "Anecdotal", "source class of every row; without it, a source that was imported before keeps its own")
 	flags.StringVar(&m.ConfidenceColumn, "confidence-column", "", "column of the confidence")
 	flags.Float64Var(&m.Confidence, "confidence", 1, "confidence of every row; without it, a source that was imported before keeps its own")
 	flags.StringVar(&m.TimestampColumn, "timestamp-column", "", "column of the date or time")
@@ -131,8 +133,11 @@ func (f *importFlags) readConsents() {
 	}
 }
 
+// givenFlags says which flags were given, as a pflag.FlagSet does.
+type givenFlags interface{ Changed(name string) bool }
+
 // resolveMapping puts the mapping file and the flags together.
-func (f *importFlags) resolveMapping(ctx context.Context, given *pflag.FlagSet) (mapping.Mapping, error) {
+func (f *importFlags) resolveMapping(ctx context.Context, given givenFlags) (mapping.Mapping, error) {
 	m := f.mapping
 	m.ObjectType, m.DefaultConfidence, m.DefaultClass = "text", !given.Changed("confidence"), !given.Changed("class")
 	if f.isEdition { // whose columns are texts only if nothing describes them
@@ -145,6 +150,11 @@ func (f *importFlags) resolveMapping(ctx context.Context, given *pflag.FlagSet) 
 		}
 		m = overlay(given, file, f.mapping)
 	}
+	return f.withColumnFlags(m), nil
+}
+
+// withColumnFlags adds the second part of the subject and the options for columns to a mapping.
+func (f *importFlags) withColumnFlags(m mapping.Mapping) mapping.Mapping {
 	if f.subjectPart != "" && m.SubjectColumn != "" {
 		joined := m.SubjectColumn + " and " + f.subjectPart
 		fields := map[string]mapping.Field{joined: {Join: []string{m.SubjectColumn, f.subjectPart}, With: new(" + ")}}
@@ -174,11 +184,11 @@ func (f *importFlags) resolveMapping(ctx context.Context, given *pflag.FlagSet) 
 	all := columns[""]
 	delete(columns, "")
 	m.ObjectType, m.DecimalMark, m.Missing, m.Split, m.Columns = all.ObjectType, all.DecimalMark, all.Missing, all.Split, columns
-	return m, nil
+	return m
 }
 
 // overlay replaces the parts of a mapping whose flags were given.
-func overlay(given *pflag.FlagSet, file, flags mapping.Mapping) mapping.Mapping {
+func overlay(given givenFlags, file, flags mapping.Mapping) mapping.Mapping {
 	for name, set := range map[string]func(){
 		"subject-column":     func() { file.SubjectColumn = flags.SubjectColumn },
 		"value-columns":      func() { file.ValueColumns = flags.ValueColumns },
@@ -188,7 +198,7 @@ func overlay(given *pflag.FlagSet, file, flags mapping.Mapping) mapping.Mapping 
 		"source-column":      func() { file.SourceColumn = flags.SourceColumn },
 		"source":             func() { file.Source = flags.Source },
 		"class-column":       func() { file.SourceClassColumn = flags.SourceClassColumn },
-		"class":              func() { file.SourceClass = flags.SourceClass },
+		"class":              func() { file.SourceClass, file.DefaultClass = flags.SourceClass, false },
 		"confidence-column":  func() { file.ConfidenceColumn = flags.ConfidenceColumn },
 		"confidence":         func() { file.Confidence, file.DefaultConfidence = flags.Confidence, false },
 		"timestamp-column":   func() { file.TimestampColumn = flags.TimestampColumn },

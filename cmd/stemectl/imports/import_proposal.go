@@ -24,39 +24,102 @@ import (
 // lookupTime bounds the search for the stored subjects, without which a proposal is merely less certain.
 const lookupTime = 3 * time.Second
 
-// agree proposes a mapping, and returns nil if the import is to go on with it.
-func (f *importFlags) agree(a *shell.App, cmd *cobra.Command, file *table.File, path string) error {
-	if err := f.propose(a, cmd, file); err != nil {
-		return fmt.Errorf("nothing was stored: %w", err)
-	}
+// proposal is a mapping that the user has yet to accept.
+type proposal struct {
+	mapping mapping.Mapping
+	command string
+	// edition says that the command has --edition, although the user has not given that.
+	edition bool
+	// doubt, if set, says why --yes does not accept it.
+	doubt string
+}
+
+// agree proposes a mapping, and returns it if the import is to go on with it.
+func (f *importFlags) agree(a *shell.App, cmd *cobra.Command, file *table.File, path string) (none mapping.Mapping, _ error) {
+	f.proposed = true
 	f.confirm = !f.yes && path != "-" && shell.OnTerminal(cmd)
+	p, err := f.choose(a, cmd, file, path)
+	if err != nil {
+		return none, fmt.Errorf("nothing was stored: %w", err)
+	}
+	if f.hasSource() && (f.yes && p.doubt == "" || f.confirm) {
+		if p.doubt != "" {
+			shell.Row(cmd.ErrOrStderr(), "note: "+p.doubt)
+		}
+		shell.Row(cmd.ErrOrStderr(), "the full command is: "+p.command)
+		f.isEdition = f.isEdition || p.edition
+		return p.mapping, nil
+	}
+	if err := a.Show(cmd, map[string]string{"command": p.command}, func(w io.Writer) { shell.Row(w, p.command) }); err != nil {
+		return none, err
+	}
+	next := "run it, or add --yes to accept it"
+	switch {
+	case !f.hasSource():
+		next = "name the source of the file in place of NAME, and run it"
+	case p.doubt != "":
+		next = "check it and run it, because " + p.doubt
+	case p.edition:
+		next = "run it, or add --edition and --yes to accept it"
+	}
+	return none, shell.Usage(errors.New("nothing was stored: this mapping is a proposal; " + next))
+}
+
+// previewProposal is the part of a dry run that shows what would be proposed. If nothing would be, it says why.
+func (f *importFlags) previewProposal(a *shell.App, cmd *cobra.Command, file *table.File, path string) {
+	p, err := f.choose(a, cmd, file, path)
+	if err != nil {
+		shell.Row(cmd.ErrOrStderr(), "no mapping is proposed: "+err.Error())
+		return
+	}
+	if p.doubt != "" {
+		shell.Row(cmd.ErrOrStderr(), "note: "+p.doubt)
+	}
+	shell.Row(cmd.ErrOrStderr(), "proposed: "+p.command)
+}
+
+// choose proposes the mapping that the file's source was last read with, or else one from the file's content.
+// On a terminal it asks for the source if nothing names it.
+func (f *importFlags) choose(a *shell.App, cmd *cobra.Command, file *table.File, path string) (*proposal, error) {
+	last := newLastMapping(f, a, cmd, file, path)
+	if f.hasSource() {
+		if p, err := last.propose(f.mapping); p != nil || err != nil {
+			return p, err
+		}
+	}
+	named := f.hasSource()
+	if err := f.propose(a, cmd, file); err != nil {
+		return nil, err
+	}
 	if f.confirm && !f.hasSource() {
 		source, err := shell.Prompt(cmd, "Who states this? Name the source, such as its publisher:")
 		err = cmp.Or(err, cmd.Flags().Set("source", source))
 		if err != nil {
-			return err
+			return nil, err
 		}
 	}
-	command := f.commandLine(cmd.Flags(), path)
-	if f.hasSource() && (f.yes || f.confirm) {
-		shell.Row(cmd.ErrOrStderr(), "the full command is: "+command)
-		return nil
+	if !named && f.hasSource() {
+		if p, err := last.propose(f.mapping); p != nil || err != nil {
+			return p, err
+		}
 	}
-	if err := a.Show(cmd, map[string]string{"command": command}, func(w io.Writer) { shell.Row(w, command) }); err != nil {
-		return err
+	m, err := f.resolveMapping(cmd.Context(), cmd.Flags())
+	if err != nil {
+		return nil, shell.Usage(err)
 	}
-	if !f.hasSource() {
-		return shell.Usage(errors.New("nothing was stored: this mapping is a proposal; name the source of the file in place of NAME, and run it"))
-	}
-	return shell.Usage(errors.New("nothing was stored: this mapping is a proposal; run it, or add --yes to accept it"))
+	return &proposal{mapping: m, command: f.commandLine(cmd.Flags(), path), doubt: last.misfit}, nil
 }
 
 // confirmed shows the first claims, and asks whether to store all.
-func confirmed(cmd *cobra.Command, plan *mapping.Plan) error {
+func confirmed(cmd *cobra.Command, plan *mapping.Plan, edition bool) error {
 	if err := shell.Align(cmd.ErrOrStderr(), func(w io.Writer) { printFirstClaims(w, plan) }); err != nil {
 		return err
 	}
-	answer, err := shell.Prompt(cmd, fmt.Sprintf("Import %s? [y/N]", table.Count(plan.Claims, "claim")))
+	what := table.Count(plan.Claims, "claim")
+	if edition {
+		what += " as an edition, and retract what the file lacks"
+	}
+	answer, err := shell.Prompt(cmd, fmt.Sprintf("Import %s? [y/N]", what))
 	if err == nil && !slices.Contains([]string{"y", "yes"}, strings.ToLower(answer)) {
 		err = errors.New("nothing was stored; you can change the command above and run it")
 	}
@@ -158,11 +221,16 @@ func storedSubjects(ctx context.Context, a *shell.App) func(string) bool {
 	}
 }
 
+// isRepeated reports whether a flag that was given belongs in a proposed command.
+func isRepeated(flag string) bool {
+	return !slices.Contains([]string{"api-key", "yes", "dry-run", "json", "output"}, flag)
+}
+
 // commandLine is the import with the flags as they are now.
 func (f *importFlags) commandLine(flags *pflag.FlagSet, path string) string {
 	var names []string
 	flags.VisitAll(func(flag *pflag.Flag) {
-		if !slices.Contains([]string{"api-key", "yes", "dry-run", "json", "output"}, flag.Name) && (flag.Name != "source" || f.hasSource()) {
+		if isRepeated(flag.Name) && (flag.Name != "source" || f.hasSource()) {
 			names = append(names, flag.Name)
 		}
 	})

@@ -1,7 +1,6 @@
 package imports
 
 import (
-	"bytes"
 	"errors"
 	"fmt"
 	"io"
@@ -12,7 +11,6 @@ import (
 	"strings"
 
 	"github.com/spf13/pflag"
-	"go.yaml.in/yaml/v3"
 
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
@@ -103,14 +101,11 @@ func (r *refusalFile) finish(w io.Writer, flags *pflag.FlagSet, edition bool) er
 			"because a part of a list would replace the rest\n", r.name())
 		return nil
 	}
-	mapping, err := yaml.Marshal(r.plan.RefusalMapping())
+	mapping, err := mappingFile(r.plan.RefusalMapping())
 	if err != nil {
 		return err
 	}
-	if r.plan.RefusalMapping().DefaultConfidence { // the corrected rows get that of their source too
-		mapping = bytes.Replace(mapping, []byte("\nconfidence: 1\n"), []byte("\n"), 1)
-	}
-	if err := os.WriteFile(r.name()+".yaml", mapping, 0o600); err != nil {
+	if err := os.WriteFile(r.name()+".yaml", []byte(mapping), 0o600); err != nil {
 		return err
 	}
 	command := fmt.Sprintf("stemectl import %s --mapping %s", shell.Argument(r.name()), shell.Argument(r.name()+".yaml"))

@@ -74,7 +74,7 @@ func (l *load) optionsFor(s *Source, o importer.Options) importer.Options {
 		}
 		how.Amendments = blake3.Sum256(amendments)
 	}
-	o.Node, o.Edition = l.node, &how
+	o.Node, o.Edition, o.Job = l.node, &how, &l.shown
 	return o
 }
 

@@ -18,6 +18,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/rows"
+	"github.com/stemedb/stemedb/frontend/importer/settings"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/spelling"
 )
@@ -66,7 +67,9 @@ type Job struct {
 
 	options Options
 	// name is the one that the job file gives, or else its absolute path.
-	name       string
+	name string
+	// shown is how the settings of its sources name the job.
+	shown      settings.Job
 	sources    []*Source // each after those that it copies
 	predicates []*assertion.Predicate
 	aliases    aliasTable
@@ -130,6 +133,7 @@ func (j *Job) read(ctx context.Context, path string) error {
 	if err != nil {
 		return err
 	}
+	j.shown = settings.Job{Name: spec.Name, File: filepath.Base(path)}
 	j.name = "name " + spec.Name
 	if spec.Name == "" {
 		if j.name, err = filepath.Abs(path); err != nil {

@@ -76,16 +76,8 @@ func (v *valueColumns) named(name string) *valueColumn {
 		(len(v.byName) >= maxValueColumns || len(name) > assertion.MaxNameBytes) {
 		return v.named(m.ObjectColumn)
 	}
-	o := m.columnDefaults()
-	var ownDateFormat table.DateFormat
-	for _, more := range []ColumnOptions{m.optionsOf(m.ObjectColumn), m.optionsOf(m.Predicate), m.optionsOf(name)} {
-		o.ObjectType, o.DecimalMark = cmp.Or(more.ObjectType, o.ObjectType), cmp.Or(more.DecimalMark, o.DecimalMark)
-		o.Split, o.Scale = cmp.Or(more.Split, o.Split), cmp.Or(more.Scale, o.Scale)
-		o.Ordered, ownDateFormat = cmp.Or(more.Ordered, o.Ordered), cmp.Or(more.DateFormat, ownDateFormat)
-		if more.Missing != nil {
-			o.Missing = more.Missing
-		}
-	}
+	o := m.OptionsFor(name)
+	ownDateFormat := o.DateFormat
 	if o.isOrdered() {
 		o.ObjectType = string(table.Text)
 	} else if o.Scale != "" {
@@ -108,6 +100,22 @@ func (v *valueColumns) named(name string) *valueColumn {
 	}
 	v.byName[c.Name], v.inOrder = c, append(v.inOrder, c)
 	return c
+}
+
+// OptionsFor returns the options that hold for a column or a predicate, including those for all columns.
+// Its DateFormat is set only if the column has its own.
+func (m *Mapping) OptionsFor(name string) ColumnOptions {
+	o := m.columnDefaults()
+	o.DateFormat = ""
+	for _, more := range []ColumnOptions{m.optionsOf(m.ObjectColumn), m.optionsOf(m.Predicate), m.optionsOf(name)} {
+		o.ObjectType, o.DecimalMark = cmp.Or(more.ObjectType, o.ObjectType), cmp.Or(more.DecimalMark, o.DecimalMark)
+		o.Split, o.Scale = cmp.Or(more.Split, o.Split), cmp.Or(more.Scale, o.Scale)
+		o.Ordered, o.DateFormat = cmp.Or(more.Ordered, o.Ordered), cmp.Or(more.DateFormat, o.DateFormat)
+		if more.Missing != nil {
+			o.Missing = more.Missing
+		}
+	}
+	return o
 }
 
 // optionsOf returns what the mapping says about one column or predicate.

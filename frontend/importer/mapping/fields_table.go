@@ -20,20 +20,9 @@ type fieldTable struct {
 // openTable opens a file so that its rows have the mapping's fields, and the skipped ones are gone.
 func (c *Mapper) openTable(ctx context.Context, file *table.File) (_ *fieldTable, err error) {
 	m := &c.mapping
-	wanted, options := m.usedColumns(), m.File
-	for _, condition := range m.Skip {
-		wanted = append(wanted, condition.Column)
-	}
-	wanted = slices.DeleteFunc(wanted, func(name string) bool { return m.isField(name, "") })
-	for _, f := range c.recipe.fields {
-		columns := slices.DeleteFunc(f.inputs(), func(name string) bool { return m.isField(name, f.name) })
-		if len(f.From) > 1 {
-			options.Optional = append(options.Optional, columns...)
-		} else {
-			wanted = append(wanted, columns...)
-		}
-	}
-	options.Optional = slices.DeleteFunc(options.Optional, func(name string) bool { return slices.Contains(wanted, name) })
+	options := m.File
+	wanted, alternatives := m.fileColumns()
+	options.Optional = alternatives
 	t := &fieldTable{mapper: c}
 	if t.table, err = table.Open(ctx, file, options, append(wanted, options.Optional...)); err != nil {
 		return nil, err

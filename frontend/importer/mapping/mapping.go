@@ -36,7 +36,7 @@ type Mapping struct {
 	// SourceClassColumn or SourceClass.
 	SourceClassColumn string `yaml:"source_class_column,omitempty"`
 	SourceClass       string `yaml:"source_class,omitempty"`
-	// DefaultClass says that nobody chose SourceClass, so that the next edition of a source keeps its own.
+	// DefaultClass says that nobody chose SourceClass, so that a source which was imported before keeps its own.
 	DefaultClass bool `yaml:"-" json:"-"`
 	// ConfidenceColumn or Confidence, 0 to 1.
 	ConfidenceColumn string  `yaml:"confidence_column,omitempty"`

@@ -185,7 +185,7 @@ func (l *ledger) store(ctx context.Context, name string, o Options) error {
 			_ = claim.Normalize()                                           // the node refuses what this would
 		}
 	}
-	how := importer.Options{BatchSize: 500, Workers: 4, Node: o.Node, IgnoreQuota: true,
+	how := importer.Options{BatchSize: 500, Workers: 4, Node: o.Node, IgnoreQuota: true, NoSettings: true,
 		Edition: &compare.Options{TakeOver: o.TakeOver, Consents: []compare.Consent{compare.AllowRemovals}},
 		Refused: func(r mapping.Refusal) error { return errors.New(r.Reason) }}
 	edition, err := o.Transaction.Compare(ctx, plan, how)

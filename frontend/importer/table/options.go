@@ -86,6 +86,16 @@ func (o Options) separator() string {
 	return strings.ReplaceAll(o.Separator, `\t`, "\t")
 }
 
+// SeparatorName returns the separator by its name if it has one, such as "comma", and otherwise as it was given.
+func (o Options) SeparatorName() string {
+	for name, separator := range separatorsByName {
+		if separator == o.separator() {
+			return name
+		}
+	}
+	return o.Separator
+}
+
 func separatorName(separator string) string {
 	for name, s := range separatorsByName {
 		if s == separator {

@@ -1,0 +1,175 @@
+package imports
+
+import (
+	"context"
+	"errors"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+	"github.com/spf13/pflag"
+
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
+	"github.com/stemedb/stemedb/frontend/importer/settings"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// lastMapping proposes to read a file as its source was last read.
+type lastMapping struct {
+	app  *shell.App
+	cmd  *cobra.Command
+	file *table.File
+	path string
+	// flags and given are what the user has given, before any proposal has set further flags.
+	flags importFlags
+	given flagNames
+	// misfit, if set, says why the file cannot be read like the last one of its source.
+	misfit string
+}
+
+// flagNames is a set of flags.
+type flagNames map[string]bool
+
+func (n flagNames) Changed(name string) bool { return n[name] }
+
+func newLastMapping(f *importFlags, a *shell.App, cmd *cobra.Command, file *table.File, path string) *lastMapping {
+	l := &lastMapping{app: a, cmd: cmd, file: file, path: path, flags: *f, given: flagNames{}}
+	cmd.Flags().VisitAll(func(flag *pflag.Flag) { l.given[flag.Name] = flag.Changed })
+	return l
+}
+
+func (l *lastMapping) note(format string, args ...any) {
+	fmt.Fprintf(l.cmd.ErrOrStderr(), "note: "+format+"\n", args...)
+}
+
+// propose returns nil if the source that a mapping names is not known, or if the file is another table.
+func (l *lastMapping) propose(named mapping.Mapping) (*proposal, error) {
+	known, err := l.find(named)
+	if known == nil {
+		return nil, err
+	}
+	source := table.Quote(known.Source)
+	if known.Job != nil {
+		l.note("the source %s belongs to the job %s, whose next load replaces this import; to keep it with the job, run: stemectl load %s --file %s",
+			source, known.Job, shell.Argument(known.Job.File), shell.Argument(known.Source+"="+l.path))
+	}
+	if known.Mapping == nil {
+		return nil, shell.Usage(fmt.Errorf("the source %s was imported before, but its mapping %s, so none is proposed: give it with --mapping FILE",
+			source, known.Withheld.Explain()))
+	}
+	fitted, err := known.Fit(l.cmd.Context(), l.file, l.withFlags(known.Proposed()))
+	if errors.Is(err, settings.ErrOtherTable) {
+		if named.SourceColumn == "" { // tables with a column of sources often cite the same ones
+			l.misfit = err.Error()
+		}
+		return nil, nil
+	} else if err != nil {
+		return nil, fmt.Errorf("read the file as the source %s was last read: %w", source, err)
+	}
+	l.note("the source %s was imported before, so this is the mapping that was used then", source)
+	for _, note := range fitted.Notes() {
+		l.note("%s", note)
+	}
+	p := &proposal{mapping: fitted.Mapping}
+	if known.Editions && !l.flags.isEdition {
+		p.edition = !l.flags.yes && l.flags.state == ""
+		l.note("the source %s comes in editions; without --edition, the file only adds and corrects", source)
+	}
+	if (l.flags.isEdition || p.edition) && len(fitted.Dropped) > 0 {
+		p.doubt = "the edition would retract all values of " + table.List(fitted.Dropped)
+	}
+	if lacking := slices.DeleteFunc(slices.Clone(known.PerFile), l.given.Changed); len(lacking) > 0 {
+		p.doubt = fmt.Sprintf("the last file was read with --%s, which this one may need too", strings.Join(lacking, " and --"))
+	}
+	p.command, err = l.commandLine(p)
+	return p, err
+}
+
+// find looks the source up. Without an answer, an import must not go on as if the source were new. A mere
+// proposal can, and works without a database too.
+func (l *lastMapping) find(named mapping.Mapping) (*settings.Settings, error) {
+	if !l.app.HasDatabase() {
+		return nil, nil
+	}
+	if !l.flags.dryRun && (l.flags.yes || l.flags.confirm) {
+		return l.lookUp(l.cmd.Context(), named)
+	}
+	ctx, cancel := context.WithTimeout(l.cmd.Context(), lookupTime)
+	defer cancel()
+	known, err := l.lookUp(ctx, named)
+	if err != nil {
+		l.note("the proposal takes the source for a new one: %v", err)
+	}
+	return known, nil
+}
+
+func (l *lastMapping) lookUp(ctx context.Context, named mapping.Mapping) (*settings.Settings, error) {
+	c, err := l.app.Client()
+	if err != nil {
+		return nil, err
+	}
+	if named.SourceColumn == "" {
+		return settings.Find(ctx, c, named.Source)
+	}
+	t, err := table.Open(ctx, l.file, named.File, []string{named.SourceColumn})
+	if err != nil {
+		return nil, err
+	}
+	return settings.FindByColumn(ctx, c, t, named.SourceColumn)
+}
+
+// withFlags replaces the parts of a mapping that the user has given. A value for all rows takes the place
+// of a column, and value columns take that of an object column, and the other way round.
+func (l *lastMapping) withFlags(m mapping.Mapping) mapping.Mapping {
+	for flag, column := range map[string]*string{
+		"source": &m.SourceColumn, "class": &m.SourceClassColumn, "confidence": &m.ConfidenceColumn, "timestamp": &m.TimestampColumn,
+		"predicate": &m.PredicateColumn, "valid-from": &m.ValidFromColumn, "valid-until": &m.ValidUntilColumn,
+	} {
+		if l.given[flag] {
+			*column = ""
+		}
+	}
+	if l.given["source"] {
+		m.Source = l.flags.mapping.Source
+	}
+	if l.given["value-columns"] {
+		m.ObjectColumn, m.PredicateColumn, m.Predicate = "", "", ""
+	}
+	if l.given["object-column"] {
+		m.ValueColumns = nil
+	}
+	m = overlay(l.given, m, l.flags.mapping)
+	m.KeepValueColumns(m.ValueColumns)
+	return l.flags.withColumnFlags(m)
+}
+
+// commandLine returns the import with a proposed mapping as flags. If flags cannot express the mapping, it
+// prints it as a mapping file, and the command names such a file.
+func (l *lastMapping) commandLine(p *proposal) (string, error) {
+	proposed, complete, err := flagsFor(l.cmd.Context(), p.mapping, l.flags.isEdition || p.edition)
+	if err != nil {
+		return "", err
+	}
+	command := "stemectl import " + shell.Argument(l.path)
+	if !complete {
+		text, err := mappingFile(p.mapping)
+		if err != nil {
+			return "", err
+		}
+		l.note("flags cannot express this mapping; to change it, save these lines as mapping.yaml:\n%s", strings.TrimSpace(text))
+		command += " --mapping mapping.yaml"
+	}
+	l.cmd.Flags().VisitAll(func(flag *pflag.Flag) {
+		inMapping := proposed.Changed(flag.Name) && flag.Name != "edition"
+		switch {
+		case inMapping && !complete:
+		case proposed.Changed(flag.Name):
+			command += shell.FlagsAsGiven(proposed, flag.Name)
+		case l.given[flag.Name] && isRepeated(flag.Name):
+			command += shell.FlagsAsGiven(l.cmd.Flags(), flag.Name)
+		}
+	})
+	return command, nil
+}
