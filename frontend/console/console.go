@@ -140,7 +140,7 @@ func (c *Console) routes() map[string]http.Handler {
 		"POST /console/seen":             c.action(markSeen),
 
 		"GET /console/import":          c.page(importPage),
-		"POST /console/import":         c.upload(previewImport),
+		"POST /console/import":         c.preview(),
 		"POST /console/import/prepare": c.upload(prepareImport),
 		"POST /console/import/run":     c.upload(runImport),
 		"POST /console/import/refused": c.upload(downloadRefusals),

@@ -30,6 +30,8 @@ type importForm struct {
 	// Columns are those of the file and the computed ones, and Unlisted counts the file's others.
 	Columns  []string
 	Unlisted int
+	// Last is nil unless the source was imported before.
+	Last *lastMapping
 }
 
 // columnRoles are the fields that pick a column, with what is proposed for them.
@@ -50,18 +52,18 @@ const (
 
 // importRecipe is the part of a mapping file that the form takes as YAML.
 type importRecipe struct {
-	Fields      map[string]mapping.Field `yaml:"fields"`
-	Skip        []mapping.Condition      `yaml:"skip"`
-	NullPattern string                   `yaml:"null_pattern"`
-	Columns     map[string]columnRecipe  `yaml:"columns"`
+	Fields      map[string]mapping.Field `yaml:"fields,omitempty"`
+	Skip        []mapping.Condition      `yaml:"skip,omitempty"`
+	NullPattern string                   `yaml:"null_pattern,omitempty"`
+	Columns     map[string]columnRecipe  `yaml:"columns,omitempty"`
 }
 
 type columnRecipe struct {
-	Split   string `yaml:"split"`
-	Scale   string `yaml:"scale"`
-	Ordered *bool  `yaml:"ordered"`
+	Split   string `yaml:"split,omitempty"`
+	Scale   string `yaml:"scale,omitempty"`
+	Ordered *bool  `yaml:"ordered,omitempty"`
 
-	DateFormat table.DateFormat `yaml:"date_format"`
+	DateFormat table.DateFormat `yaml:"date_format,omitempty"`
 }
 
 const skipColumn = "skip"
@@ -98,6 +100,11 @@ func (f *importForm) Consent(c compare.Consent) importField {
 
 // ID lets the script give the focus back after it has replaced the form.
 func (f importField) ID() string { return fmt.Sprintf("field-%x", f.Name) }
+
+// Classes are the choices for the class of all rows.
+func (*importForm) Classes() []string {
+	return []string{"Regulatory", "Clinical", "Observational", "Expert", "Community", "Anecdotal"}
+}
 
 // HasSource reports whether the claims have a source. A file's name is not proposed
 // as one, because a renamed copy would then count as a second voice.
@@ -169,8 +176,7 @@ func (f *importForm) LacksHeader() bool { return slices.ContainsFunc(f.Columns, 
 func (f *importForm) adopt(ctx context.Context, t *table.Table, stored func(string) bool) error {
 	names, taken := make([]string, len(t.Columns)), map[string]bool{"": true}
 	for i, name := range t.Columns {
-		// Browsers rewrite line breaks and quote marks in the names of fields.
-		name = strings.Join(strings.Fields(table.CleanName(name)), " ")
+		name = formName(name)
 		if len(name) > assertion.MaxNameBytes {
 			return fmt.Errorf("a name in the header has more than %d bytes: check the separator and the header row", assertion.MaxNameBytes)
 		}
@@ -196,13 +202,22 @@ func (f *importForm) adopt(ctx context.Context, t *table.Table, stored func(stri
 		f.Columns, f.Unlisted = survey.Fullest(maxImportColumns), max(len(f.Columns)-maxImportColumns, 0)
 		f.Set("header", digest)
 		if isNew {
-			f.take(survey.Propose(f.Columns, stored))
+			proposal := survey.Propose(f.Columns, stored)
+			if f.Get("next_of") != "" && f.Get("source") != "" { // the file is of that source, whatever its columns are called
+				proposal.Source = ""
+			}
+			f.take(proposal)
 		}
 	}
 	for _, column := range f.Columns {
 		f.restoreQuotes(column)
 	}
 	return nil
+}
+
+// formName is the name of a column in the form. Browsers rewrite line breaks in the names of fields.
+func formName(column string) string {
+	return strings.Join(strings.Fields(table.CleanName(column)), " ")
 }
 
 func (f *importForm) take(p advice.Proposal) {
@@ -222,6 +237,14 @@ func (f *importForm) restoreQuotes(column string) {
 	}
 }
 
+func (f *importForm) confidence() (float64, error) {
+	confidence, err := strconv.ParseFloat(strings.Replace(cmp.Or(f.Get("confidence"), "1"), ",", ".", 1), 64)
+	if err != nil {
+		return 0, errors.New("the confidence must be a number from 0 to 1")
+	}
+	return confidence, nil
+}
+
 // mapping adds the computed columns to the form's, and reads what the visitor has chosen.
 func (f *importForm) mapping(file table.Options) (mapping.Mapping, error) {
 	recipe, err := f.recipe()
@@ -233,9 +256,9 @@ func (f *importForm) mapping(file table.Options) (mapping.Mapping, error) {
 			f.Columns = append(f.Columns, name)
 		}
 	}
-	confidence, err := strconv.ParseFloat(strings.Replace(cmp.Or(f.Get("confidence"), "1"), ",", ".", 1), 64)
+	confidence, err := f.confidence()
 	if err != nil {
-		return mapping.Mapping{}, errors.New("the confidence must be a number from 0 to 1")
+		return mapping.Mapping{}, err
 	}
 	m := mapping.Mapping{
 		SubjectColumn: f.Get("subject_column"), PredicateColumn: f.Get("predicate_column"),
@@ -289,6 +312,7 @@ var controlsByFlag = map[string]string{
 	"--unescape": "Unescape", "--header-row": "Header row", "--last-row": "Last row", "--column-names": "Column names",
 	"--sheet": "Sheet", "--member": "Member", "--date-format": "Date format", "--timezone": "Time zone", "--decimal-mark": "Decimal mark",
 	"--missing": "Marks for missing", "--object-type": "Type", "--valid-from-column": "Valid from column",
+	"--edition": "Replace the previous edition", "--valid-from": "Valid from", "--valid-until": "Valid until",
 }
 
 var flagPattern = regexp.MustCompile(`\B--[a-z-]+`)

@@ -58,6 +58,7 @@ func (v *visit) browserKeys(form url.Values) (*importer.Remote, error) {
 
 func (v *visit) importOptions(form *importForm) importer.Options {
 	o := importer.Options{BatchSize: 500, Workers: 2, Node: v.api, Scope: v.scope(), NoVouch: form.Get("vouch") == ""}
+	o.StopAtOtherSigner = form.Get("beside_other_signer") == ""
 	if form.Get("edition") != "" {
 		o.Edition = &compare.Options{TakeOver: form.Get("take_over") != "", MaxStored: maxComparedClaims}
 		for c := range consentLabels {
@@ -90,7 +91,7 @@ func prepareImport(v *visit, view importView) (*page, error) {
 	switch {
 	case errors.Is(err, importer.ErrQuota):
 		return nil, &refusal{http.StatusTooManyRequests, "Nothing was stored, because " + err.Error()}
-	case errors.Is(err, importer.ErrNoEdition):
+	case errors.Is(err, importer.ErrNoEdition), errors.Is(err, importer.ErrOtherSigner):
 		return nil, &refusal{http.StatusConflict, "Nothing was stored, because " + view.Form.Worded(obstacle(err))}
 	case err != nil:
 		return nil, err
@@ -174,7 +175,7 @@ func runImport(v *visit, view importView) (*page, error) {
 		known := len(remarks)
 		remarks = noteOnce(remarks, note)
 		if len(remarks) > known {
-			stream.send(signingLine{Remark: clip(600, view.Form.Worded(remarks[known]))})
+			stream.send(signingLine{Remark: clip(600, view.Form.Worded(inBrowserTerms(remarks[known])))})
 		}
 	}
 	options.Refused = func(r mapping.Refusal) error {

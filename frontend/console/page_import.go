@@ -47,7 +47,9 @@ type importView struct {
 	// Edition is what the file would change as an edition. Obstacle says why it cannot be one yet.
 	Edition  *importer.EditionReport
 	Obstacle string
-	Notes    []string
+	// OtherSigner says why a file that is no edition would make its source dispute itself.
+	OtherSigner string
+	Notes       []string
 }
 
 func importPage(*visit) (*page, error) {
@@ -57,6 +59,13 @@ func importPage(*visit) (*page, error) {
 // upload reads the posted table for respond. The node keeps nothing between
 // requests, so each of them carries the file and the form.
 func (c *Console) upload(respond func(*visit, importView) (*page, error)) http.Handler {
+	return c.readUpload(false, respond)
+}
+
+// preview is like upload, but also proposes to read the file of a known source as last time.
+func (c *Console) preview() http.Handler { return c.readUpload(true, previewImport) }
+
+func (c *Console) readUpload(isPreview bool, respond func(*visit, importView) (*page, error)) http.Handler {
 	return c.page(func(v *visit) (*page, error) {
 		if !v.Writer() {
 			return nil, &refusal{http.StatusForbidden, "Your API key may not write claims. Sign in with one that has the role write."}
@@ -76,7 +85,7 @@ func (c *Console) upload(respond func(*visit, importView) (*page, error)) http.H
 			table.Resources{MaxBytes: maxUnpackedBytes, MaxRows: maxImportClaims, TempDir: c.config.TempDir})
 		if err == nil {
 			defer file.Close()
-			view.Plan, err = v.planImport(file, name, view.Form)
+			view.Plan, err = v.planImport(file, name, view.Form, isPreview)
 		}
 		if errors.Is(err, context.DeadlineExceeded) {
 			view.Problem = "Reading the file takes too long here: use stemectl import."
@@ -126,24 +135,11 @@ func (v *visit) uploadedFile(command string) (content *io.SectionReader, name st
 	return io.NewSectionReader(file, 0, header.Size), header.Filename, nil
 }
 
-func (v *visit) planImport(file *table.File, name string, form *importForm) (*mapping.Plan, error) {
+func (v *visit) planImport(file *table.File, name string, form *importForm, isPreview bool) (*mapping.Plan, error) {
 	if file.HasPrefix(export.Magic) {
 		return nil, errors.New("this is an export, whose claims are signed already: use stemectl import")
 	}
-	options, err := form.fileOptions()
-	if err != nil {
-		return nil, err
-	}
-	t, err := table.Open(v.ctx, file, options, nil)
-	if err != nil {
-		return nil, err
-	}
-	if err := form.adopt(v.ctx, t, v.isSubject); errors.Is(err, errOtherRows) {
-		return v.planImport(file, name, form)
-	} else if err != nil {
-		return nil, err
-	}
-	chosen, err := form.mapping(options)
+	chosen, err := v.chooseMapping(file, form, isPreview)
 	if err != nil {
 		return nil, err
 	}
@@ -162,6 +158,73 @@ func (v *visit) planImport(file *table.File, name string, form *importForm) (*ma
 			count(plan.Claims, "claim"), plan.Bytes>>20, count(maxImportClaims, "claim"), maxClaimBytes>>20)
 	}
 	return plan, err
+}
+
+// chooseMapping returns the mapping with which the source was last read, or else the one in the form's controls.
+func (v *visit) chooseMapping(file *table.File, form *importForm, isPreview bool) (none mapping.Mapping, _ error) {
+	if !form.Has("source") && !form.Has("source_column") {
+		form.Set("source", form.Get("next_of"))
+	}
+	tryLast := func(t *table.Table) (*mapping.Mapping, error) {
+		known, err := v.recall(form, t)
+		if err != nil {
+			return nil, err
+		}
+		offered := isPreview && form.offer(known)
+		last, err := form.lastMapping(v.ctx, known, file)
+		if offered && last != nil && known.Editions {
+			form.Set("edition", "on")
+		}
+		return last, err
+	}
+	if last, err := tryLast(nil); err != nil {
+		return none, err
+	} else if last != nil {
+		return *last, nil
+	}
+	// The visitor has just asked for the controls, which then begin with the last mapping.
+	fills := form.Last != nil && form.Last.Mapping != nil && len(form.Last.Notes) == 0 && form.Get("hidden") != ""
+	if fills {
+		form.fillFileOptions(form.Last.Mapping)
+	}
+	t, options, err := v.openUpload(file, form)
+	if err != nil {
+		return none, err
+	}
+	if fills {
+		if err := form.fillColumns(form.Last.Proposed(), t); err != nil {
+			return none, err
+		}
+	}
+	if isPreview && form.Last == nil && slices.Contains(form.Columns, form.Get("source_column")) {
+		if last, err := tryLast(t); err != nil {
+			return none, err
+		} else if last != nil {
+			return *last, nil
+		}
+	}
+	if form.Last != nil && form.Last.Mapping == nil && form.Get("new_mapping") == "" {
+		return none, fmt.Errorf("the mapping of the source %s %s, so none is proposed: use stemectl import with --mapping FILE, "+
+			"or choose another mapping below", table.Quote(form.Last.Source), form.Last.Withheld.Explain())
+	}
+	return form.mapping(options)
+}
+
+// openUpload finds the layout of a file, and gives the form its columns.
+func (v *visit) openUpload(file *table.File, form *importForm) (*table.Table, table.Options, error) {
+	options, err := form.fileOptions()
+	if err != nil {
+		return nil, options, err
+	}
+	t, err := table.Open(v.ctx, file, options, nil)
+	if err != nil {
+		return nil, options, err
+	}
+	err = form.adopt(v.ctx, t, v.isSubject)
+	if errors.Is(err, errOtherRows) {
+		return v.openUpload(file, form)
+	}
+	return t, options, err
 }
 
 // isSubject reports whether there are claims on a name, as far as the visitor may know.
@@ -204,9 +267,25 @@ func (v *visit) advise(view *importView) (err error) {
 		}
 	}
 	if view.Form.Get("edition") == "" {
-		return nil
+		return v.checkSigners(view)
 	}
 	return v.compareEdition(view)
+}
+
+// checkSigners shows whether a plain import would stand beside the claims of another signing key.
+func (v *visit) checkSigners(view *importView) error {
+	keys, err := v.browserKeys(view.Form.Values)
+	if err != nil {
+		return err
+	}
+	options := v.importOptions(view.Form)
+	options.StopAtOtherSigner = true
+	options.Warned = func(note string) { view.Notes = noteOnce(view.Notes, inBrowserTerms(note)) }
+	err = keys.CheckSigners(v.ctx, view.Plan, options)
+	if errors.Is(err, importer.ErrOtherSigner) {
+		view.OtherSigner, err = obstacle(err), nil
+	}
+	return err
 }
 
 // compareEdition shows what an edition would change, also if it may not do so without consent.
@@ -227,8 +306,11 @@ func (v *visit) compareEdition(view *importView) error {
 
 // obstacle is the reason in the error of an import that has not begun.
 func obstacle(err error) string {
-	return strings.NewReplacer(importer.ErrNoEdition.Error()+": ", "", "in this keyring", "in this browser",
-		"use the keyring of", "use the browser or the keyring of").Replace(err.Error())
+	return inBrowserTerms(strings.ReplaceAll(err.Error(), importer.ErrNoEdition.Error()+": ", ""))
+}
+
+func inBrowserTerms(message string) string {
+	return strings.NewReplacer("in this keyring", "in this browser", "use the keyring of", "use the browser or the keyring of").Replace(message)
 }
 
 // noteOnce adds a note to a short list that lacks it.

@@ -24,6 +24,7 @@ type sourceView struct {
 	Summary  *v1.SourceSummary
 	Behind   *behind
 	Editions *editionsView
+	NextFile *nextFile
 	Disputes string
 	Changes  []impactRow
 	// Partial says that more questions may rest on the source than were compared.
@@ -87,10 +88,14 @@ func (view *sourceView) addRecord(v *visit, hash assertion.Hash) error {
 	if len(report.Sources) > 0 {
 		view.Summary = &report.Sources[0]
 	}
-	if !v.Leaderless {
-		view.Disputes = address("/console/work", "source", hash.String())
-		view.Editions, err = v.editions(hash)
+	if v.Leaderless {
+		return nil
 	}
+	view.Disputes = address("/console/work", "source", hash.String())
+	if view.Editions, err = v.editions(hash); err != nil {
+		return err
+	}
+	view.NextFile, err = v.nextFile(hash, view.Editions, view.Title, view.URI)
 	return err
 }
 

@@ -68,7 +68,7 @@ class ImportPage {
       signal.throwIfAborted();
       for (const field of all<HTMLInputElement>("[name=modified]", this.form)) field.value = modified;
       const body = new FormData(this.form);
-      const key = isSecureContext && body.has("edition") ? await currentKey() : undefined;
+      const key = isSecureContext ? await currentKey() : undefined;
       if (key) body.set("keys", (await ImportKeys.open(key)).describe());
       const page = await pageOf(await fetch("/console/import", { method: "POST", body, signal }));
       for (const region of REGIONS) replaceRegion(region, page);

@@ -13,15 +13,12 @@ export const importing: Scenarios = {
     const visitor = await site.visitor(t, { access: { role: "write" } });
     const { page } = visitor;
     await visitor.makeKey();
-    const importWithoutCrew = async () => {
-      await visitor.sees("#import-claims", "<b>Register</b>");
-      await visitor.fill({ "type:crew": "skip" });
-      await visitor.click(page.locator("[data-import-start]"));
-    };
 
     await visitor.open("/console/import");
     await page.setInputFiles("[name=file]", { name: "ships.csv", mimeType: "text/csv", buffer: Buffer.from(table) });
-    await importWithoutCrew();
+    await visitor.sees("#import-claims", "<b>Register</b>");
+    await visitor.fill({ "type:crew": "skip" });
+    await visitor.click(page.locator("[data-import-start]"));
     await visitor.sees("output", "240 created, 0 existed, 0 quarantined, 0 refused");
     await visitor.audit();
     assert.deepEqual(await site.values("North hull 39", "speed"), [39.5]);
@@ -35,7 +32,8 @@ export const importing: Scenarios = {
       return dropped;
     }, table);
     await page.dispatchEvent("form[data-import]", "drop", { dataTransfer });
-    await importWithoutCrew();
+    await visitor.sees("#last-mapping", "as this source was read last time"); // so crew is skipped again
+    await visitor.click(page.locator("[data-import-start]"));
     await visitor.sees("output", "0 created, 240 existed");
     const { assertions } = await site.db.query({ source_hash: sourceHash("<b>Register</b>"), limit: 1000 });
     assert.equal(assertions.length, 240);

@@ -136,9 +136,50 @@ test("an edition keeps the class of its source, and asks about a file that is cu
   await page.getByLabel("Allow a short last line").check();
   await visitor.sees("[data-import-start]", "edition");
   await visitor.sees("#edition", /0 added\s*1 changed\s*1 retracted\s*1 unchanged/);
-  await visitor.sees("main", "keeps its class, which is Regulatory");
+  await visitor.sees("[name=source_class]", "as before: Regulatory");
   await sign(visitor, "1 retracted");
   assert.deepEqual(await site.values("P2"), [22]);
+});
+
+test("the next file of a source goes straight to its changes, and another browser is stopped", async (t) => {
+  const visitor = await site.visitor(t, { access: { role: "write" } });
+  const { page } = visitor;
+  await visitor.makeKey();
+  await choose(visitor, "may.csv", "hut,beds,warden\nAlder,12,Al\nBirch,30,Bo\n");
+  await page.fill("[name=source]", "alpine club");
+  await page.locator("[name=source]").blur();
+  await visitor.sees("[data-import-start]", "4 claims");
+  await page.selectOption("[name='type:warden']", "skip");
+  await visitor.sees("[data-import-start]", "2 claims");
+  await page.getByLabel("Import as an edition").check();
+  await visitor.sees("[data-import-start]", "edition");
+  await sign(visitor, "2 created");
+
+  const buffer = Buffer.from("hut,beds,warden,phone\nAlder,12,Al,1\nBirch,24,Bo,2\n");
+  const uploadNext = async (by: Visitor) => {
+    await by.open(`/console/source/${sourceHash("alpine club")}`);
+    await by.follow("Upload the next file");
+    await by.page.setInputFiles("[name=file]", { name: "june.csv", mimeType: "text/csv", buffer });
+  };
+  const colleague = await site.visitor(t, { access: { role: "write" } });
+  await colleague.makeKey();
+  await uploadNext(colleague);
+  await colleague.sees("#edition [role=alert]", "not its key in this browser");
+  await colleague.page.getByLabel("Replace the previous edition").uncheck();
+  await colleague.sees("#other-signer", "disputes itself");
+  assert.equal(await colleague.count("[data-import-start]"), 0);
+
+  await uploadNext(visitor);
+  await visitor.sees("#edition", /0 added\s*1 changed\s*0 retracted\s*1 unchanged/);
+  await visitor.sees("#last-mapping", "left out: phone");
+  await visitor.audit();
+  await sign(visitor, "1 created");
+  assert.deepEqual(await site.values("Birch", "beds"), [24]);
+
+  await page.getByLabel("Read the file as this source was read last time").uncheck();
+  await page.locator("[name='type:warden'] [selected]", { hasText: "skip" }).waitFor({ state: "attached" });
+  await page.selectOption("[name='type:phone']", "text");
+  await visitor.sees("#edition", /2 added\s*0 changed/);
 });
 
 test("nested rows and computed columns, but no file of the node", async (t) => {

@@ -1,0 +1,67 @@
+package pages
+
+import (
+	"io"
+	"net/http"
+	"strings"
+	"testing"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/compare"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
+	"github.com/stemedb/stemedb/frontend/importer/settings"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+)
+
+// importEdition imports a table of lakes as stemectl does. It returns the source's key as the script describes it.
+func importEdition(t *testing.T, s *site, m mapping.Mapping, job *settings.Job) string {
+	t.Helper()
+	const lakes = "lake,depth,warden\nFir,12 m,Al\nOak,30 m,Bo\n"
+	file, err := table.Unpack(t.Context(), io.NopCloser(strings.NewReader(lakes)), "may.csv", "", table.Resources{TempDir: t.TempDir()})
+	s.must(nil, err)
+	defer file.Close()
+	m.SubjectColumn, m.ValueColumns, m.Confidence, m.Timestamp = "lake", []string{"depth"}, 1, "2025-05-01"
+	plan, err := (&mapping.Input{File: file, Path: "may.csv"}).Plan(t.Context(), m, "")
+	s.must(nil, err)
+	keyring, err := client.OpenKeyring(t.TempDir())
+	s.must(nil, err)
+	s.must(importer.Run(t.Context(), plan, keyring, s.api, importer.Options{BatchSize: 10, Workers: 1, Node: s.api, Edition: new(compare.Options), Job: job}))
+	key, err := keyring.Key(m.Source)
+	s.must(nil, err)
+	return `{"agents": {"` + m.Source + `": "` + assertion.AgentOf(key).String() + `"}}`
+}
+
+func TestTheNextFileOfASource(t *testing.T) {
+	s := start(t, 1)
+	b := s.signIn(rootKey)
+	pageOf := func(source string) string { return "/console/source/" + client.SourceHash(source).String() }
+	keys := importEdition(t, s, mapping.Mapping{Source: "office", SourceClass: "Regulatory", Normalize: []string{`\d+`}, ObjectType: "number"}, nil)
+	b.open(pageOf("office")).shows("Upload the next file")
+	s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReadOnly}).Secret).open(pageOf("office")).lacks("Upload the next file")
+	b.open("/console/import?source=office").shows("Upload the next file of")
+
+	// The first preview has the changes, by a mapping that the form's controls could not express.
+	const preview, june = "/console/import", "lake,depth,warden,phone\nFir,12 m,Al,1\nOak,24 m,Bo,2\n"
+	b.upload(preview, june, "next_of", "office", "keys", keys).
+		shows("as before: Regulatory", "left out: phone", "0 added", "1 changed", "1 unchanged", "Sign and import the edition").lacks("Marks for missing")
+
+	// The controls begin with the last mapping.
+	b.upload(preview, june, "source", "office", "known", "office", "hidden", "on", "keys", keys).
+		shows("Marks for missing", "not used: warden, phone", "except for its patterns that rewrite values")
+
+	// Another browser is stopped, unless the visitor insists.
+	plain := []string{"source", "office", "known", "office", "as_before", "on"}
+	b.upload(preview, june, plain...).shows("disputes itself", "Import it all the same").lacks("Sign and import")
+	b.upload(preview+"/prepare", june, plain...).status(http.StatusConflict)
+	insisting := append(plain, "beside_other_signer", "on")
+	b.upload(preview, june, insisting...).shows("Sign and import 2 claims")
+	b.upload(preview+"/prepare", june, insisting...).status(http.StatusOK)
+
+	keys = importEdition(t, s, mapping.Mapping{Source: "survey", LookupPaths: []string{"codes.csv"}}, &settings.Job{Name: "lakes", File: "job.yaml"})
+	b.open(pageOf("survey")).shows("belongs to the job", "lakes", "stemectl load job.yaml").lacks("Upload the next file")
+	b.upload(preview, june, "source", "survey", "keys", keys).shows("needs a lookup file", "stemectl load job.yaml").lacks("Sign and import")
+	b.upload(preview, june, "source", "survey", "known", "survey", "new_mapping", "on", "keys", keys).shows("Sign and import 6 claims")
+}
