@@ -131,14 +131,13 @@ func TestASourceKeepsItsClassAndConfidence(t *testing.T) {
 
 		u.mapping.SourceClass, u.mapping.Confidence, u.mapping.DefaultClass, u.mapping.DefaultConfidence = "", 1, true, true
 		got := u.run("a,1 c,3 d,4")
-		if c := u.claims[0]; c.Confidence != 0.5 || (c.SourceClass == assertion.Expert) != edition {
+		if c := u.claims[0]; c.Confidence != 0.5 || c.SourceClass != assertion.Expert {
 			t.Errorf("edition is %v, and the claim is %+v", edition, c)
 		}
+		u.expectWarnings("keeps its class, which is Expert", `keeps its confidence, which is 0.5 for "atlas"`)
 		if !edition {
-			u.expectWarnings(`keeps its confidence, which is 0.5 for "atlas"`)
 			continue
 		}
-		u.expectWarnings("keeps its class, which is Expert", "keeps its confidence")
 		tx := Begin(u.client, u.keyring)
 		recalled := must(tx.Recall(t.Context(), u.plan("a,1 c,3 d,4"), u.options))
 		if !slices.Equal(got.Edition.KeptSettings, u.warnings) || !slices.Equal(recalled.Warnings, u.warnings) || got.Edition.Unchanged != 1 {
@@ -154,7 +153,7 @@ func TestInAFileOfSeveralSourcesOnlyThoseWithAKeyAreLookedUp(t *testing.T) {
 	u.mapping.Confidence, u.mapping.DefaultConfidence = 1, true
 	u.run("a,2,x b,2,y c,2,z d,2,x")
 	u.expectWarnings("keeps its confidence")
-	if u.claims[0].Confidence != 0.5 || u.claims[1].Confidence != 1 || u.countReads("query") != 2 || u.countReads("imports") != 1 {
+	if u.claims[0].Confidence != 0.5 || u.claims[1].Confidence != 1 || u.countReads("query") != 2 || u.countReads("imports") != 1+3 { // each source's signer is checked
 		t.Errorf("the reads are %v, and the claims %+v", u.reads, u.claims[:2])
 	}
 	u.refuse = map[string]string{"read query": "broken"}

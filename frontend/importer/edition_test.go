@@ -110,7 +110,7 @@ func TestAnEditionIsStagedAndPublished(t *testing.T) {
 	u.mapping.ObjectType, u.mapping.DefaultConfidence = "auto", true
 	first := u.run("a,1 b,2 c,3 e,")
 	u.expectReads("predicates imports spellings query blocks/check")
-	u.expectWrites("staged claims a=1 b=2 c=3", "staged steps added:3 edition:0!", "publish on 1")
+	u.expectWrites("staged claims a=1 b=2 c=3", "staged steps added:3 settings edition:0!", "publish on 1")
 	want := Summary{Rows: 4, Nulls: 1, Claims: 3, Created: 3, Staged: true, Import: &u.steps[0].Import,
 		Edition: &EditionReport{Report: compare.Report{Editions: 1, Date: 1577836800, First: true, Added: 3, Changes: []compare.Change{}}}}
 	if diff := cmp.Diff(want, first); diff != "" {
@@ -121,7 +121,7 @@ func TestAnEditionIsStagedAndPublished(t *testing.T) {
 	u.diffs = []v1.DiffResponse{{Questions: []v1.QuestionDiff{{Subject: "b"}}}}
 	next := u.run("a,1 b,20 d,4 f,5")
 	u.expectReads("predicates imports query blocks/check diff")
-	u.expectWrites("staged claims b=20 d=4 f=5", "staged steps added:3 gone:2 edition:1!", "publish on 1")
+	u.expectWrites("staged claims b=20 d=4 f=5", "staged steps added:3 gone:2 settings edition:1!", "publish on 1")
 	u.expectClaims("a=1 b=20 d=4 f=5")
 	if next.Claims != 4 || next.Exists != 1 || next.Created != 3 || next.Edition.Answers.Count != 1 || next.Edition.Answers.Import != *next.Import {
 		t.Errorf("the next edition did %+v", next)
@@ -130,7 +130,7 @@ func TestAnEditionIsStagedAndPublished(t *testing.T) {
 	if got := fmt.Sprint(step.File, " ", step.Timestamp, step.Position, step.Added, step.Changed, step.Removed, step.KeepsDates); got != "rows.csv 1577923200 4 2 1 1 false" {
 		t.Errorf("the edition has %s", got)
 	}
-	if added, gone := u.steps[len(u.steps)-3], u.steps[len(u.steps)-2]; added.Timestamp != step.Timestamp || gone.Timestamp <= step.Timestamp {
+	if added, gone := u.steps[len(u.steps)-4], u.steps[len(u.steps)-3]; added.Timestamp != step.Timestamp || gone.Timestamp <= step.Timestamp {
 		t.Errorf("the claims were added at %d and withdrawn at %d", added.Timestamp, gone.Timestamp)
 	}
 }
@@ -178,7 +178,7 @@ func TestAMemoHoldsOnlyWhileTheClusterHasTheFile(t *testing.T) {
 	byHand := must(client.NewClaim("z", "v", assertion.Text("9")).Source("atlas", assertion.Expert).Sign(must(u.keyring.Key("atlas"))))
 	must(u.client.AssertBatch(t.Context(), []*assertion.Assertion{byHand}))
 	u.run("a,1 b,2")
-	u.expectWrites("staged steps gone:1 edition:1!", "publish on 1")
+	u.expectWrites("staged steps gone:1 settings edition:1!", "publish on 1")
 
 	other := newUser(t)
 	other.dir, other.keyring, other.steps, other.index = u.dir, u.keyring, u.steps, u.index
@@ -259,16 +259,16 @@ func TestOnlyAnAdministratorTakesASourceOver(t *testing.T) {
 	u.expectError(err, client.Code(v1.CodeForbidden), "only an administrator")
 	u.rights.Admin = true
 	heir.run("a,2")
-	u.expectWrites("staged claims a=2", "staged steps added:1 gone:1 edition:1! as admin", "publish on 1")
+	u.expectWrites("staged claims a=2", "staged steps added:1 gone:1 settings edition:1! as admin", "publish on 1")
 }
 
 func TestTheEditionsOfARestrictedKey(t *testing.T) {
 	u := newUser(t)
 	u.rights = &v1.KeyRights{Write: true, SubjectPrefix: "t/"}
 	u.run("t/a,1 t/b,2 t/c,3")
-	u.expectWrites("staged claims t/a=1 t/b=2 t/c=3", "staged steps added:3 edition:0!", "publish on 1")
+	u.expectWrites("staged claims t/a=1 t/b=2 t/c=3", "staged steps added:3 settings edition:0!", "publish on 1")
 	u.run("t/a,1 t/b,2")
-	u.expectWrites("staged steps gone:1", "staged steps edition:1!", "publish on 1")
+	u.expectWrites("staged steps gone:1", "staged steps settings edition:1!", "publish on 1")
 
 	_, err := u.try("t/x,1 other,2 third,3")
 	u.expectError(err, ErrNoEdition, `begin with "t/", and the file has "other"`)
@@ -356,7 +356,7 @@ func TestGoingBackRestoresWithdrawnClaims(t *testing.T) {
 	if got := u.run("a,1"); got.Restored != 1 || got.Exists != 0 {
 		t.Errorf("got %+v", got)
 	}
-	u.expectWrites("staged claims a=1", "staged steps restored:1", "staged steps gone:1 edition:1!", "publish on 1")
+	u.expectWrites("staged claims a=1", "staged steps restored:1", "staged steps gone:1 settings edition:1!", "publish on 1")
 	u.expectClaims("a=1")
 }
 
@@ -366,9 +366,9 @@ func TestOnlyTheLastBatchSharesARequestWithTheEditions(t *testing.T) {
 	var progress []int
 	u.options.Progress = func(s Summary) { progress = append(progress, s.Rows) }
 	u.run("a,1,x b,2,x c,3,y")
-	u.expectWrites("staged claims a=1 b=2", "staged steps added:2", "staged claims c=3", "staged steps added:1 edition:0 edition:0!", "publish on 2")
+	u.expectWrites("staged claims a=1 b=2", "staged steps added:2", "staged claims c=3", "staged steps added:1 settings edition:0 settings edition:0!", "publish on 2")
 	u.run("a,1,x b,2,x c,4,y")
-	u.expectWrites("staged claims c=4", "staged steps added:1 gone:1 edition:1!", "publish on 2")
+	u.expectWrites("staged claims c=4", "staged steps added:1 gone:1 settings edition:1!", "publish on 2")
 	if !slices.Equal(progress, []int{2, 3, 3}) {
 		t.Errorf("the progress is %v", progress)
 	}

@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
+	"github.com/stemedb/stemedb/internal/stepsettings"
 )
 
 // fakeNode answers the routes that the importer uses, from memory. It keeps claims, steps and stages, checks
@@ -348,6 +349,10 @@ func (n *fakeNode) storeSteps(r *http.Request) any {
 	for _, step := range body.Steps {
 		if err := cmp.Or(step.Validate(), step.Verify()); err != nil {
 			n.Errorf("%+v: %v", step, err)
+		}
+		if stepsettings.Without(&step).File != step.File {
+			words = append(words, "settings")
+			continue
 		}
 		words = append(words, fmt.Sprint(step.Action, ":", len(step.Hashes), map[bool]string{true: "!"}[step.Last]))
 	}

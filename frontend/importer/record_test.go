@@ -28,7 +28,7 @@ func (u *user) journals() []string {
 func TestAPlainImportIsRecordedAsItGoes(t *testing.T) {
 	u := newPlainUser(t)
 	got := u.run("a,1 b,2")
-	u.expectWrites("import claims a=1", "import steps added:1", "import claims b=2", "import steps added:1", "import steps added:0!")
+	u.expectWrites("import claims a=1", "import steps added:1", "import claims b=2", "import steps added:1", "import steps settings added:0!")
 	if got.Staged || *got.Import != u.steps[0].Import || len(u.journals()) > 0 || u.steps[0].Timestamp == 0 || u.steps[2].Source != client.SourceHash("atlas") {
 		t.Errorf("got %+v, with the journals %v and the steps %+v", got, u.journals(), u.steps)
 	}
@@ -41,9 +41,9 @@ func TestAPlainImportIsRecordedAsItGoes(t *testing.T) {
 
 func TestAnInterruptedImportIsContinuedUnderItsID(t *testing.T) {
 	for refused, next := range map[string][]string{
-		"claims b=2": {"import claims a=1", "import claims b=2", "import steps added:1", "import steps added:0!"},
-		"added:1":    {"import claims a=1", "import steps added:1", "import claims b=2", "import steps added:1", "import steps added:0!"},
-		"added:0!":   {"import claims a=1", "import claims b=2", "import steps added:0!"},
+		"claims b=2": {"import claims a=1", "import claims b=2", "import steps added:1", "import steps settings added:0!"},
+		"added:1":    {"import claims a=1", "import steps added:1", "import claims b=2", "import steps added:1", "import steps settings added:0!"},
+		"added:0!":   {"import claims a=1", "import claims b=2", "import steps settings added:0!"},
 	} {
 		u := newPlainUser(t)
 		u.refuse = map[string]string{refused: "broken"}

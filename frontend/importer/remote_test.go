@@ -70,7 +70,7 @@ func (b *browser) upload(rows string) Summary {
 func TestABrowserSignsAnEditionAndItsLastStepPublishes(t *testing.T) {
 	b := newBrowser(newUser(t))
 	b.upload("a,1 b,2 c,3")
-	b.expectWrites("note on 1", "staged claims a=1 b=2 c=3", "steps added:3 edition:0!")
+	b.expectWrites("note on 1", "staged claims a=1 b=2 c=3", "steps added:3 settings edition:0!")
 
 	if got := must(b.remote().Preview(t.Context(), b.plan("a,1 b,20"), b.options)); got.Edition.Changed != 1 {
 		t.Errorf("the preview is %+v", got.Edition)
@@ -79,7 +79,7 @@ func TestABrowserSignsAnEditionAndItsLastStepPublishes(t *testing.T) {
 		t.Errorf("an edition that only withdraws asks for %+v", s)
 	}
 	made := b.upload("a,1 b,20")
-	b.expectWrites("note on 1", "staged claims b=20", "steps added:1 gone:2 edition:1!")
+	b.expectWrites("note on 1", "staged claims b=20", "steps added:1 gone:2 settings edition:1!")
 	b.expectClaims("a=1 b=20")
 	if made.Edition.Answers != nil || len(b.signatures) != 1 {
 		t.Errorf("got %+v with %d signatures", made.Edition, len(b.signatures))
@@ -93,7 +93,7 @@ func TestABrowserSignsAnEditionAndItsLastStepPublishes(t *testing.T) {
 	b.expectError(err, nil, "undoing it again does the rest")
 	b.refuse, b.writes = nil, nil
 	must(b.remote().Undo(t.Context(), b.client, *made.Import))
-	b.expectWrites("steps undo:1 undo:1")
+	b.expectWrites("steps undo:1 undo:1 undo:1")
 	b.expectClaims("a=1 b=2 c=3")
 }
 
@@ -139,7 +139,7 @@ func TestABrowserContinuesAPlainImport(t *testing.T) {
 	if got := b.upload(rows); *got.Import != first.Journal.ID || got.Created != 1 {
 		t.Errorf("got %+v, after the import %s", got, first.Journal.ID)
 	}
-	b.expectWrites("import claims a=1", "import claims b=2", "import claims c=3", "steps added:1", "steps added:0!")
+	b.expectWrites("import claims a=1", "import claims b=2", "import claims c=3", "steps added:1", "steps settings added:0!")
 }
 
 func TestWhenThePersonalKeySigns(t *testing.T) {

@@ -34,7 +34,7 @@ func TestSeveralFilesCountTogether(t *testing.T) {
 	if err := tx.Publish(t.Context()); err != nil {
 		t.Fatal(err)
 	}
-	u.expectWrites("staged claims a=1", "staged steps added:1 edition:0", "staged claims b=2", "staged steps added:1 edition:0!", "publish on 2 for a job")
+	u.expectWrites("staged claims a=1", "staged steps added:1 settings edition:0", "staged claims b=2", "staged steps added:1 settings edition:0!", "publish on 2 for a job")
 	u.expectClaims("a=1 b=2")
 }
 
@@ -96,7 +96,7 @@ func TestATransactionWithoutChangedSourcesRepeatsAnEdition(t *testing.T) {
 	u.run("a,1")
 	u.mapping.Source = "guide"
 	u.run("b,1")
-	before := u.steps[1]
+	before := u.steps[2]
 
 	tx := Begin(u.client, u.keyring)
 	u.compareIn(tx, "new", "c,")
@@ -218,7 +218,7 @@ func TestWithdrawEmptiesASource(t *testing.T) {
 	if err := errors.Join(tx.Withdraw(t.Context(), source), tx.Publish(t.Context())); err != nil {
 		t.Fatal(err)
 	}
-	u.expectWrites("staged claims z=8", "staged steps added:1 gone:1 edition:1", "staged steps gone:2", "staged steps edition:1!", "publish on 2")
+	u.expectWrites("staged claims z=8", "staged steps added:1 gone:1 settings edition:1", "staged steps gone:2", "staged steps edition:1!", "publish on 2")
 	u.expectClaims("z=8")
 	if last := u.steps[len(u.steps)-1]; last.Removed != 2 || last.Timestamp != future {
 		t.Errorf("the empty edition is %+v", last)

@@ -35,7 +35,7 @@ func TestEditionsAreUndoneFromTheNewest(t *testing.T) {
 
 	u.expectUndone(third, Undone{Removed: 1, Unsure: true})
 	u.expectUndone(second, Undone{Removed: 1, Restored: 2, Unsure: true})
-	u.expectWrites("staged steps undo:1 undo:1", "publish on 1")
+	u.expectWrites("staged steps undo:1 undo:1 undo:1", "publish on 1")
 	u.expectClaims("a=1 b=2 c=3")
 	if last := u.steps[len(u.steps)-1]; u.step(last.Hashes[0]).Action != assertion.ImportEdition {
 		t.Error("the edition is not undone last")
@@ -80,7 +80,7 @@ func TestWhoCanUndo(t *testing.T) {
 	made = u.run("a,2")
 	u.forgetRequests()
 	must(Undo(t.Context(), u.client, *made.Import, nil, true))
-	u.expectWrites("staged steps undo:1 undo:1 as admin", "publish on 1")
+	u.expectWrites("staged steps undo:1 undo:1 undo:1 as admin", "publish on 1")
 	u.expectClaims("")
 }
 
@@ -115,7 +115,7 @@ func TestAnUndoPutsAliasesAndDescriptionsBack(t *testing.T) {
 		{Source: &v1.ImportSource{}},
 	}
 	u.expectUndone(made, Undone{Removed: 1, Aliases: 2, Descriptions: 4, Kept: []string{"the description of changed", "the alias changed for a"}})
-	u.expectWrites("staged steps undo:1 undo:1",
+	u.expectWrites("staged steps undo:1 undo:1 undo:1",
 		"staged describe plain removed=false prefer=[]string(nil) lens=",
 		`staged describe reruled removed=false prefer=[]string{"guide"} lens=authority`,
 		"staged describe ruled removed=false prefer=[]string{} lens="+assertion.DefaultLens,
@@ -148,7 +148,7 @@ func TestAStagedImportIsDiscarded(t *testing.T) {
 		"staged":         {v1.ImportStaged, []string{v1.StageDiscarded}, false, Undone{Discarded: true}, []string{"discard with proof"}},
 		"by another key": {v1.ImportStaged, []string{v1.StageDiscarded}, true, Undone{Discarded: true}, []string{"discard"}},
 		"publishing": {v1.ImportPublishing, []string{v1.ImportPublishing, v1.StagePublished}, false, Undone{Removed: 1, Unsure: true},
-			[]string{"discard with proof", "discard with proof", "staged steps undo:1 undo:1", "publish on 1"}},
+			[]string{"discard with proof", "discard with proof", "staged steps undo:1 undo:1 undo:1", "publish on 1"}},
 	} {
 		t.Run(name, func(t *testing.T) {
 			u := newUser(t)
