@@ -77,7 +77,6 @@ func (v *valueColumns) named(name string) *valueColumn {
 		return v.named(m.ObjectColumn)
 	}
 	o := m.OptionsFor(name)
-	ownDateFormat := o.DateFormat
 	if o.isOrdered() {
 		o.ObjectType = string(table.Text)
 	} else if o.Scale != "" {
@@ -92,8 +91,8 @@ func (v *valueColumns) named(name string) *valueColumn {
 		split:     o.Split,
 		ordered:   o.Ordered,
 
-		dateFormat:    cmp.Or(ownDateFormat, o.DateFormat),
-		ownDateFormat: ownDateFormat != "",
+		dateFormat:    cmp.Or(o.DateFormat, m.DateFormat),
+		ownDateFormat: o.DateFormat != "",
 	}
 	if v.complete != nil {
 		v.complete(c, o.ObjectType)
