@@ -1676,6 +1676,7 @@ class ImportSource(TypedDict):
     agent_id: AgentID
     team: NotRequired[str]
     edition: NotRequired[ImportStep]
+    settings: NotRequired[str]
 
 
 class JoinedValues(TypedDict):
