@@ -65,7 +65,7 @@ type ImportSource struct {
 	Team string `json:"team,omitempty"`
 	// Edition is present if the import made an edition of the source.
 	Edition *ImportStep `json:"edition,omitempty"`
-	// Settings say in YAML how the import has read the source, or are `[erased]`. They are given only if the imports of one
+	// Settings are how the import has read the source, in YAML, or `[erased]`. They are given only if the imports of one
 	// source are listed, and only to an API key that may write and belongs to the import's team. A page has them for its
 	// newest edition and its newest plain import that are not undone.
 	Settings string `json:"settings,omitempty"`

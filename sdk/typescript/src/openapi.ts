@@ -3913,7 +3913,7 @@ export interface components {
             edition?: components["schemas"]["ImportStep"];
             /** @description The source's title or URI, or else the beginning of its hash. */
             name: string;
-            /** @description In YAML how the import has read the source, or are `[erased]`. They are given only if the imports of one source are listed, and only to an API key that may write and belongs to the import's team. A page has them for its newest edition and its newest plain import that are not undone. */
+            /** @description How the import has read the source, in YAML, or `[erased]`. They are given only if the imports of one source are listed, and only to an API key that may write and belongs to the import's team. A page has them for its newest edition and its newest plain import that are not undone. */
             settings?: string;
             source_hash: components["schemas"]["Hash"];
             /** @description The prefix of subjects that the import was restricted to, or whose edition it has taken over. */
