@@ -4,14 +4,9 @@ import (
 	"context"
 	"fmt"
 
-	v1 "github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
-
-// searchedPages bounds the pages of a source's imports that Find reads.
-const searchedPages = 10
 
 // searchedSources is how many of the sources in a column FindByColumn looks up.
 const searchedSources = 5
@@ -20,7 +15,7 @@ const searchedSources = 5
 // a version before 0.5 has imported it, or if the key may not write.
 func Find(ctx context.Context, node basis.ImportLister, source string) (*Settings, error) {
 	source = table.CleanName(source)
-	text, editions, err := findText(ctx, node, source)
+	text, editions, err := basis.SettingsText(ctx, node, source)
 	if err != nil {
 		return nil, fmt.Errorf("look up how the source %s was last read: %w", table.Quote(source), err)
 	}
@@ -30,41 +25,6 @@ func Find(ctx context.Context, node basis.ImportLister, source string) (*Setting
 	s := decode(text)
 	s.Source, s.Editions = source, editions
 	return &s, nil
-}
-
-// findText returns the settings of the latest edition. If there is none, or it has none, they are those
-// of the latest plain import since.
-func findText(ctx context.Context, node basis.ImportLister, source string) (text string, editions bool, _ error) {
-	hash, cursor := client.SourceHash(source), ""
-	for range searchedPages {
-		page, err := node.Imports(ctx, &hash, cursor, basis.ImportsPerPage)
-		if err != nil {
-			return "", false, err
-		}
-		team := ""
-		if page.Rights != nil {
-			team = page.Rights.SubjectPrefix
-		}
-		for _, made := range page.Imports {
-			of := &made.Sources[0]
-			ofOtherTeam := of.Team != "" && of.Team != team && of.Settings == ""
-			if made.State == v1.ImportUndone || ofOtherTeam {
-				continue
-			}
-			if of.Settings != "" && (text == "" || of.Edition != nil) {
-				text = of.Settings
-			}
-			if of.Edition != nil {
-				return text, true, nil
-			}
-		}
-		hasEdition := !page.Edition.IsZero()
-		if page.NextCursor == "" || text != "" && !hasEdition {
-			break
-		}
-		cursor = page.NextCursor
-	}
-	return text, false, nil
 }
 
 // FindByColumn is Find for a table whose sources are in a column. It returns the settings of the first source
