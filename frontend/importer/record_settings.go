@@ -30,6 +30,7 @@ func newSettingsRecorder(ctx context.Context, a *adopter, team string, hasErased
 	}
 	r := &settingsRecorder{adopter: a, common: settings.Of(a.plan)}
 	r.common.Job = a.options.Job
+	r.common.DateOrders = a.plan.DateOrders(table.CleanName(a.plan.Mapping().Source))
 	if !hasErased && !r.common.QuotesValues() {
 		return r, nil
 	}
@@ -66,6 +67,9 @@ func (r *settingsRecorder) parts(source string) []string {
 	}
 	if m.ConfidenceColumn == "" && (!severalSources || !a.keepsConfidence()) {
 		s.Confidence = &used.confidence
+	}
+	if severalSources && s.Withheld != settings.Erased {
+		s.DateOrders = a.plan.DateOrders(source)
 	}
 	return s.Parts()
 }

@@ -8,6 +8,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/basis"
+	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 // plainLookup is the mapping.Lookup of an import that is no edition. It connects only when it is asked,
@@ -27,6 +28,14 @@ func (l *plainLookup) Description(ctx context.Context, predicate string) (d *ass
 		return err
 	})
 	return d, err
+}
+
+func (l *plainLookup) DateOrders(ctx context.Context, source string) (orders map[string]table.DateFormat, _ error) {
+	err := l.ask(ctx, func(ctx context.Context) (err error) {
+		orders, err = l.cluster.DateOrders(ctx, source)
+		return err
+	})
+	return orders, err
 }
 
 func (l *plainLookup) ask(ctx context.Context, question func(context.Context) error) (err error) {

@@ -1,5 +1,6 @@
 // Package basis asks a cluster for what an edition is read against: the descriptions of its predicates,
-// and the values of the last edition. Package table draws the conclusions.
+// the values of the last edition, and the order of day and month in the source's dates.
+// Package table draws the conclusions.
 //
 // Invariants
 //   - Everything comes from the cluster or the job, so an edition is read alike on every machine.

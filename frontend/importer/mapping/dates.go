@@ -121,6 +121,16 @@ func (p *Plan) rememberedOrders(ctx context.Context, columns []*valueColumn) (ma
 			orders[source] = DateOrders{}
 		}
 	}
+	if len(orders) > maxRememberedSources {
+		return orders, nil
+	}
+	for _, source := range slices.Sorted(maps.Keys(orders)) {
+		remembered, err := p.lookup.DateOrders(ctx, source)
+		if err != nil {
+			return nil, err
+		}
+		maps.Copy(orders[source], remembered)
+	}
 	return orders, nil
 }
 

@@ -16,6 +16,8 @@ import (
 type Lookup interface {
 	// Description returns that of a predicate, or nil.
 	Description(ctx context.Context, predicate string) (*assertion.Predicate, error)
+	// DateOrders returns the orders of day and month in a source's earlier files, by column.
+	DateOrders(ctx context.Context, source string) (map[string]table.DateFormat, error)
 }
 
 // predicateOf returns the predicate of a column's claims.

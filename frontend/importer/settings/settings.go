@@ -8,6 +8,7 @@ import (
 	"go.yaml.in/yaml/v3"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/stepsettings"
@@ -28,6 +29,8 @@ type Settings struct {
 	PerFile []string `yaml:"per_file,omitempty"`
 	// Columns are all those of the file, including the ones that were left out.
 	Columns []string `yaml:"file_columns,omitempty"`
+	// The orders of day and month are stored even if the mapping is withheld, unless it was erased.
+	basis.StoredDates `yaml:",inline"`
 
 	// Source is the name of the source, and Editions says that it comes in editions. Find sets both.
 	Source   string `yaml:"-"`
@@ -136,7 +139,11 @@ func (s Settings) QuotesValues() bool {
 
 // Without returns the settings without their mapping.
 func (s Settings) Without(why Reason) Settings {
-	return Settings{Class: s.Class, Confidence: s.Confidence, Job: s.Job, Withheld: why}
+	rest := Settings{Class: s.Class, Confidence: s.Confidence, Job: s.Job, Withheld: why}
+	if why != Erased {
+		rest.StoredDates = s.StoredDates
+	}
+	return rest
 }
 
 // Parts returns the settings as they are stored. A mapping that does not fit is withheld.
