@@ -14,6 +14,7 @@
 // A job that matches records keeps its earlier matches, so it has a test of its own (matching_test.go).
 // Another one changes and reuses the ids of such a job (ids_test.go). No key may then pass to another thing
 // while most of its records are unchanged, and no decision may be lost without a challenge.
+// A third mixes formats of dates, which must all be read as the same days (dates_test.go).
 //
 // To extend the test, add a row to one of three tables: predicates for a kind of value or a rule, ways
 // for a way to run a job, or tools for a way to store claims.
