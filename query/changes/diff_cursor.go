@@ -29,10 +29,11 @@ const positionInParts = "%s %d %q %q"
 // String puts the position in a list of parts where the predicate is, behind an empty subject. A node
 // of version 0.4 reads that as a name before all others, so it repeats the chunk and misses nothing.
 func (c DiffCursor) String() string {
+	subject, predicate := c.after.Subject, c.after.Predicate
 	if c.version != "" {
-		c.after = assertion.Question{Predicate: fmt.Sprintf(positionInParts, c.version, c.part, c.after.Subject, c.after.Predicate)}
+		subject, predicate = "", fmt.Sprintf(positionInParts, c.version, c.part, subject, predicate)
 	}
-	return base64.RawURLEncoding.EncodeToString([]byte(c.chunk + "\x00" + c.after.Subject + "\x00" + c.after.Predicate))
+	return base64.RawURLEncoding.EncodeToString([]byte(c.chunk + "\x00" + subject + "\x00" + predicate))
 }
 
 // ParseDiffCursor reads the cursor of a page of a diff.

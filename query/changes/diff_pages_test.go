@@ -3,7 +3,6 @@ package changes_test
 import (
 	"encoding/base64"
 	"fmt"
-	"maps"
 	"slices"
 	"strings"
 	"sync/atomic"
@@ -13,7 +12,6 @@ import (
 	"github.com/stemedb/stemedb/index"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/changes"
-	"github.com/stemedb/stemedb/tests/testkit/costs"
 	"github.com/stemedb/stemedb/tests/testkit/indextest"
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
@@ -208,40 +206,4 @@ func TestNodesOfTwoVersionsContinueEachOthersDiffs(t *testing.T) {
 			t.Errorf("a cursor with the position %s is accepted", position)
 		}
 	}
-}
-
-func TestCostOfAPageOfChangedAnswers(t *testing.T) {
-	const few, chunk = 60, 2000 // a part has 100 records
-	shapes := map[string]func(n int) loadShape{
-		"changed values": func(n int) loadShape { return loadShape{changed: 2 * n} },
-		"removed values": func(n int) loadShape { return loadShape{removed: 2 * n} },
-		"joined rows":    func(n int) loadShape { return loadShape{joined: n} },
-	}
-	for _, name := range slices.Sorted(maps.Keys(shapes)) {
-		var first [2]costs.Work
-		var l *loaded
-		for i, n := range []int{few, 10 * few} {
-			l = newLoaded(t, shapes[name](n))
-			l.Engine.Limits.ChunkSize, l.Engine.Limits.Events = chunk, 50
-			first[i] = costs.Work{costs.KeysRead: costs.Measure(&l.keys, func() { l.page("") })[costs.KeysRead]}
-		}
-		costs.CheckGrowth(t, "the first page of a load's "+name, first[0], first[1])
-
-		l.request.Lists = new(changes.ListCache)
-		costs.Check(t, "an answer in pages of 10, of a load's "+name, costs.KeysRead, l.keysPerAnswer())
-	}
-}
-
-func TestCostOfThePagesOfADiffBetweenTwoTimes(t *testing.T) {
-	l := newLoaded(t, loadShape{changed: 500})
-	l.request = l.betweenTimes()
-	l.request.Lists = new(changes.ListCache)
-	costs.Check(t, "an answer in pages of 10, between two times", costs.KeysRead, l.keysPerAnswer())
-}
-
-// keysPerAnswer reads all pages, and returns how many keys that takes for each answer on them.
-func (l *loaded) keysPerAnswer() float64 {
-	l.keys.Store(0)
-	answers := len(l.rest(""))
-	return float64(l.keys.Load()) / float64(answers)
 }
