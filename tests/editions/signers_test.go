@@ -78,7 +78,6 @@ func TestSignersKeepToWhatIsTheirs(t *testing.T) {
 		must(first.run(cells{size: "big"}, "2024-02-01", &compare.Options{TakeOver: true}))
 		must(second.run(cells{size: "big"}, "2024-03-01", &compare.Options{TakeOver: true}))
 		must(newPublisher(first.T, node, first.source).run(cells{colour: "red"}, "2024-04-01", nil))
-		must(first.run(cells{size: "big"}, "2024-03-01", nil))
 		_, err := first.record(assertion.Hash{1}, assertion.ImportGone, first.claim(size))
 		first.refused("the former heir withdraws the claim of the present one", err, v1.CodeNotOwner)
 		must(second.run(cells{colour: "red"}, "2024-04-01", nil))
