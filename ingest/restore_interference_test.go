@@ -141,12 +141,12 @@ func TestARestoreGetsFurtherWithEachAttemptThatIsCutShort(t *testing.T) {
 
 func TestEachLogEntryOfARestoreHasItsOwnTimeLimit(t *testing.T) {
 	f, store, _ := newHooked(t)
-	earlier := t.Context()
+	var earlierErr func() error
 	store.before = func(ctx context.Context, write int) error {
-		if _, limited := ctx.Deadline(); !limited || ctx.Err() != nil || write > 1 && earlier.Err() == nil {
+		if _, limited := ctx.Deadline(); !limited || ctx.Err() != nil || write > 1 && earlierErr() == nil {
 			t.Errorf("write %d has no time limit of its own", write)
 		}
-		earlier = ctx
+		earlierErr = ctx.Err
 		return nil
 	}
 	f.restoreInOrder(f.copiedRecords("sky=red | sky=blue"))

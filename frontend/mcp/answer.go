@@ -13,14 +13,14 @@ import (
 	"github.com/stemedb/stemedb/internal/series"
 )
 
-// answerRow prints an answer as every tool does, with the tool's own notes at the end:
+// answerRow prints an answer as every tool does:
 //
 //	Aspirin | dose = 100 mg (disputed; from FDA label, leaflet; vs 75 mg [forum]; previously 50 mg stated 2024-01-31)
-func (l layout) answerRow(subject, predicate string, a *v1.Answer, notes ...string) row {
-	return l.labelledRow(subject, "", predicate, a, notes...)
+func (l layout) answerRow(subject, predicate string, a *v1.Answer) row {
+	return l.labelledRow(subject, "", predicate, a)
 }
 
-// labelledRow is answerRow for a subject that may be a matched row with a label.
+// labelledRow is answerRow for a subject that may be a matched row with a label, with the tool's own notes at the end.
 func (l layout) labelledRow(subject, label, predicate string, a *v1.Answer, notes ...string) row {
 	r := l.answerCell(subject, predicate, a, notes...)
 	r.text = subjectText(subject, label) + " | " + r.text
