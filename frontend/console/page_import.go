@@ -183,7 +183,7 @@ func (v *visit) chooseMapping(file *table.File, form *importForm, isPreview bool
 		return *last, nil
 	}
 	// The visitor has just asked for the controls, which then begin with the last mapping.
-	fills := form.Last != nil && form.Last.Mapping != nil && len(form.Last.Notes) == 0 && form.Get("hidden") != ""
+	fills := form.Last != nil && form.Last.Mapping != nil && len(form.Last.Notes) == 0 && form.Get("controls_hidden") != ""
 	if fills {
 		form.fillFileOptions(form.Last.Mapping)
 	}

@@ -49,7 +49,7 @@ func TestTheNextFileOfASource(t *testing.T) {
 		shows("as before: Regulatory", "left out: phone", "0 added", "1 changed", "1 unchanged", "Sign and import the edition").lacks("Marks for missing")
 
 	// The controls begin with the last mapping.
-	b.upload(preview, june, "source", "office", "known", "office", "hidden", "on", "keys", keys).
+	b.upload(preview, june, "source", "office", "known", "office", "controls_hidden", "on", "keys", keys).
 		shows("Marks for missing", "not used: warden, phone", "except for its patterns that rewrite values")
 
 	// Another browser is stopped, unless the visitor insists.
