@@ -21,11 +21,11 @@ import (
 // The file of a known source is read by the stored mapping itself, since the form's controls cannot express every
 // mapping. These fields of the form keep track of that:
 //
-//	next_of    the source whose page has led here
-//	known      the source whose settings the last preview has offered
-//	as_before  the box that accepts them
-//	new_mapping  the box that accepts the form's mapping for a source whose own is not stored
-//	hidden     says that the last preview had no controls for the mapping
+//	next_of          the source whose page has led here
+//	known            the source whose settings the last preview has offered
+//	as_before        the box that accepts them
+//	new_mapping      the box that accepts the form's mapping for a source whose own is not stored
+//	controls_hidden  says that the last preview had no controls for the mapping
 
 // lastMapping is how the source of an upload was last read.
 type lastMapping struct {
@@ -124,7 +124,6 @@ func (f *importForm) withOverrides(m mapping.Mapping) (mapping.Mapping, error) {
 	if class := f.Get("source_class"); class != "" {
 		m.SourceClass, m.DefaultClass = class, false
 	}
-	m.SourceClass = cmp.Or(m.SourceClass, "Anecdotal")
 	if f.Get("confidence") != "" {
 		m.DefaultConfidence = false
 		m.Confidence, err = f.confidence()

@@ -1,12 +1,14 @@
 package settings
 
 import (
+	"cmp"
 	"context"
 	"errors"
 	"fmt"
 	"maps"
 	"slices"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
@@ -23,13 +25,14 @@ type Proposal struct {
 }
 
 // Proposed returns the stored mapping with the source, its class and its confidence. Mapping must not be nil.
+// What is not stored gets the default of a first import, so that --resume takes the mapping for the same one.
 func (s *Settings) Proposed() mapping.Mapping {
 	m := *s.Mapping
 	m.ValueColumns, m.Columns, m.Fields = slices.Clone(m.ValueColumns), maps.Clone(m.Columns), maps.Clone(m.Fields)
 	if m.SourceColumn == "" {
 		m.Source = s.Source
 	}
-	m.SourceClass, m.DefaultClass = s.Class, s.Class == ""
+	m.SourceClass, m.DefaultClass = cmp.Or(s.Class, assertion.Anecdotal.String()), s.Class == ""
 	m.Confidence, m.DefaultConfidence = 1, s.Confidence == nil
 	if s.Confidence != nil {
 		m.Confidence = *s.Confidence

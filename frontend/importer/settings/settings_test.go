@@ -49,8 +49,9 @@ func depthAndArea() mapping.Mapping {
 func TestWhatHoldsForOneFileIsNotStored(t *testing.T) {
 	m := depthAndArea()
 	m.Timestamp, m.ValidFrom, m.File.LastRow, m.Missing = "2019-03-04", "2018-01-01", 77, []string{}
+	m.File.AllowPartial = true
 	text := stored(t, lakes, m)
-	for _, secret := range []string{"2019", "2018", "77", "private", "office"} {
+	for _, secret := range []string{"2019", "2018", "77", "private", "office", "partial"} {
 		if strings.Contains(text, secret) {
 			t.Errorf("%q is in %s", secret, text)
 		}
