@@ -186,7 +186,7 @@ func (p *plainImport) store(ctx context.Context, to Sender) error {
 	if err := p.sendAll(ctx, to); err != nil {
 		return err
 	}
-	recorder, err := newSettingsRecorder(ctx, p.adopter, p.team, false)
+	recorder, err := newSettingsRecorder(ctx, p.adopter, p.team, p.summary.Refused > 0)
 	if err != nil {
 		return err
 	}

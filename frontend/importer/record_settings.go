@@ -22,16 +22,16 @@ type settingsRecorder struct {
 	common  settings.Settings
 }
 
-// newSettingsRecorder takes the settings from the adopter's plan. hasErased says that the file has something
-// that was erased. It returns nil for a file of refused rows, which is not how its source comes.
-func newSettingsRecorder(ctx context.Context, a *adopter, team string, hasErased bool) (*settingsRecorder, error) {
+// newSettingsRecorder takes the settings from the adopter's plan. mayHaveErased says that the file may have something
+// that was erased. It returns nil for a file of refused rows, whose layout is not that of the source's own files.
+func newSettingsRecorder(ctx context.Context, a *adopter, team string, mayHaveErased bool) (*settingsRecorder, error) {
 	if a.options.NoSettings || slices.ContainsFunc(a.plan.Table().Columns, table.IsRejectColumn) {
 		return nil, nil
 	}
 	r := &settingsRecorder{adopter: a, common: settings.Of(a.plan)}
 	r.common.Job = a.options.Job
 	r.common.DateOrders = a.plan.DateOrders(table.CleanName(a.plan.Mapping().Source))
-	if !hasErased && !r.common.QuotesValues() {
+	if !mayHaveErased && !r.common.QuotesValues() {
 		return r, nil
 	}
 	// The mapping must not bring a name back that an erasure has removed from the last one.
