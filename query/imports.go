@@ -57,20 +57,21 @@ func (r Reader) Imports(req ImportsRequest) (*v1.ImportsResponse, error) {
 		}
 	}
 	var last assertion.Position
-	// wanted says whether the page is yet to get the settings of an edition (true), and of a plain import (false).
+	// A page has the settings of its newest edition and of its newest plain import.
 	showsSettings := req.Source != nil && (req.Rights == nil || req.Rights.Write)
-	wanted := map[bool]bool{true: showsSettings, false: showsSettings}
+	needsEdition, needsPlain := showsSettings, showsSettings
 	err := r.View.Imports(req.Source, before, func(id assertion.Hash, at assertion.Position) (bool, error) {
 		if len(out.Imports) == req.Limit {
 			out.NextCursor = v1.FormatPosition(last)
 			return false, nil
 		}
 		one, settings, err := r.summary(id, req.Source)
-		if settings != "" && one.State != v1.ImportUndone {
-			isEdition := one.Sources[0].Edition != nil
-			if wanted[isEdition] {
-				one.Sources[0].Settings, wanted[isEdition] = settings, false
-			}
+		switch {
+		case settings == "" || one.State == v1.ImportUndone:
+		case one.Sources[0].Edition != nil && needsEdition:
+			one.Sources[0].Settings, needsEdition = settings, false
+		case one.Sources[0].Edition == nil && needsPlain && one.Added > 0: // steps that list no claims have read no file
+			one.Sources[0].Settings, needsPlain = settings, false
 		}
 		out.Imports, last = append(out.Imports, one), at
 		return true, cmp.Or(err, r.Ctx.Err())
@@ -98,7 +99,7 @@ func (r Reader) currentEdition(source assertion.Hash) (hash assertion.Hash, _ er
 }
 
 // summary sums up an import. With only, it keeps to that source, and also returns the settings with which the
-// reader's own team has read it.
+// reader's own team has read it, or an administrator who took it over for that team.
 func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import, settings string, err error) {
 	var collector stepsettings.Collector
 	out = v1.Import{ID: id, State: v1.ImportInterrupted}
@@ -112,7 +113,7 @@ func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import,
 		if len(indexes) == 0 {
 			out.File, out.Commit = stepsettings.Without(e).File, v1.FromCommit(step.Commit)
 		}
-		if only != nil && e.Team == r.Scope {
+		if only != nil && (e.Team == r.Scope || e.Team == "") {
 			collector.Add(e)
 		}
 		idx, known := indexes[e.Source]
@@ -153,7 +154,10 @@ func (r Reader) summary(id assertion.Hash, only *assertion.Hash) (out v1.Import,
 	for i := 0; i < len(out.Sources) && err == nil; i++ {
 		out.Sources[i].Name, err = r.sourceName(out.Sources[i].SourceHash, nil)
 	}
-	return out, collector.Text(), cmp.Or(walked, err)
+	if r.Scope == "" || len(out.Sources) > 0 && out.Sources[0].Team == r.Scope {
+		settings = collector.Text()
+	}
+	return out, settings, cmp.Or(walked, err)
 }
 
 // ImportRequest asks for a page of the steps of an import.

@@ -6,6 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/index/scope"
+	"github.com/stemedb/stemedb/internal/stepsettings"
 )
 
 // findTeam confines the export of a team's prefix to what a key with that prefix would be shown. A
@@ -40,9 +41,13 @@ func (x *exportRun) source(h assertion.Hash) (assertion.SourceRecord, error) {
 }
 
 // keepsStep leaves out the steps of other teams on a shared source. One that may still withdraw the
-// team's claims stays, without the name of its file.
+// team's claims stays, without the name of its file. An export of some subjects or of a predicate is no
+// team's, and leaves out the settings of sources, which may name other subjects and columns.
 func (x *exportRun) keepsStep(e *assertion.Event, step *assertion.ImportStep) (bool, error) {
 	if x.team == nil {
+		if x.narrowed() {
+			e.Entry = stepsettings.Without(step)
+		}
 		return true, nil
 	}
 	if own, err := x.team.HasStored(step); own || err != nil || !x.team.Overlaps(step.Team) {
