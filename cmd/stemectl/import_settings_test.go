@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/internal/stepsettings"
 )
 
 func TestSettingsAreShownOnlyToTheWritersOfTheirTeam(t *testing.T) {
@@ -62,4 +63,34 @@ func TestSettingsAreShownOnlyToTheWritersOfTheirTeam(t *testing.T) {
 	if !seen(east) || seen(newKey(assertion.RoleReadOnly, "east/")) || seen(newKey(assertion.RoleReadOnly, "")) || seen(newKey(assertion.RoleWrite, "")) {
 		t.Error("the settings are not shown to exactly the writers of their team")
 	}
+
+	// An administrator has to give the mapping to take a team's source over, and the team goes on with that one.
+	takenOver := "import " + n.dir + "/east.csv --source prices --edition --keyring " + n.dir
+	n.run(east, takenOver+"/east --subject-column id --value-columns price", shell.ExitOK, "edition")
+	n.run(rootSecret, takenOver+"/new --take-over --yes", shell.ExitUsage, "may have read the source in another way")
+	n.run(rootSecret, takenOver+"/new --take-over --subject-column id --value-columns price", shell.ExitOK, "edition")
+	n.run(east, takenOver+"/new", shell.ExitUsage, "--value-columns price --source prices")
+}
+
+func TestSettingsWithoutAnImportedClaimAreIgnored(t *testing.T) {
+	n := startGuardedNode(t)
+	command := "import " + n.file("list.csv", "id,price,margin\n1,10,2\n") + " --source list --keyring " + n.dir + "/keys"
+	n.run(rootSecret, command+" --subject-column id --value-columns price", shell.ExitOK, "created +1")
+
+	c, err := client.New([]string{n.url}, client.WithAPIKey(rootSecret))
+	if err != nil {
+		t.Fatal(err)
+	}
+	key, err := client.GenerateKey()
+	if err != nil {
+		t.Fatal(err)
+	}
+	parts, _ := stepsettings.Split("mapping: {subject_column: id, value_columns: [margin]}\n")
+	steps := stepsettings.Steps(parts, 1000)
+	steps[0].Import, steps[0].Source = assertion.NewStageID(), client.SourceHash("list")
+	steps[0].Sign(key)
+	if _, err := c.RecordImport(t.Context(), steps, false); err != nil {
+		t.Fatal(err)
+	}
+	n.run(rootSecret, command, shell.ExitUsage, "--value-columns price --source list")
 }

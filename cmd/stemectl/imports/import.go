@@ -91,6 +91,7 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 		}
 		return f.signed(a, cmd, file)
 	}
+	f.cluster = &basis.ClusterLookup{Adopt: f.adopt}
 	if f.dryRun && chosen.SubjectColumn == "" {
 		if err := previewColumns(a, cmd, file, chosen.File); err != nil {
 			return err
@@ -108,6 +109,7 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 	if f.isEdition {
 		in.Basis = &basis.ClusterLookup{Adopt: f.adopt}
 		if !f.confirm { // the comparison needs the same reads, but must not use any from before a prompt
+			in.Basis = f.cluster
 			in.Basis.CacheReadsOf(chosen.FixedSource())
 		}
 		if in.Basis.Node, err = a.Client(); err != nil {

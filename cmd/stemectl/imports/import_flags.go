@@ -9,6 +9,7 @@ import (
 
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/compare"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 )
@@ -30,6 +31,8 @@ type importFlags struct {
 	dryRun      bool
 	// yes accepts a proposed mapping, and confirm says that the user has yet to.
 	yes, confirm bool
+	// cluster has what the proposal has read of the source, so that an edition need not read it again.
+	cluster *basis.ClusterLookup
 	// proposed says that the command line has no mapping of its own.
 	proposed             bool
 	subjectPart          string

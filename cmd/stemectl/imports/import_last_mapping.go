@@ -10,7 +10,9 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/settings"
 	"github.com/stemedb/stemedb/frontend/importer/table"
@@ -25,8 +27,8 @@ type lastMapping struct {
 	// flags and given are what the user has given, before any proposal has set further flags.
 	flags importFlags
 	given flagNames
-	// misfit, if set, says why the file cannot be read like the last one of its source.
-	misfit string
+	// doubt, if set, says why --yes does not accept a mapping that is proposed from the file alone.
+	doubt string
 }
 
 // flagNames is a set of flags.
@@ -62,7 +64,7 @@ func (l *lastMapping) propose(named mapping.Mapping) (*proposal, error) {
 	fitted, err := known.Fit(l.cmd.Context(), l.file, l.withFlags(known.Proposed()))
 	if errors.Is(err, settings.ErrOtherTable) {
 		if named.SourceColumn == "" { // tables with a column of sources often cite the same ones
-			l.misfit = err.Error()
+			l.doubt = err.Error()
 		}
 		return nil, nil
 	} else if err != nil {
@@ -111,13 +113,37 @@ func (l *lastMapping) lookUp(ctx context.Context, named mapping.Mapping) (*setti
 		return nil, err
 	}
 	if named.SourceColumn == "" {
-		return settings.Find(ctx, c, named.Source)
+		cluster := l.flags.cluster
+		cluster.Node = c
+		cluster.CacheReadsOf(named.FixedSource())
+		known, err := settings.Find(ctx, cluster, named.Source)
+		if known != nil || err != nil {
+			return known, err
+		}
+		return nil, l.noteUnknownMapping(ctx, named)
 	}
 	t, err := table.Open(ctx, l.file, named.File, []string{named.SourceColumn})
 	if err != nil {
 		return nil, err
 	}
 	return settings.FindByColumn(ctx, c, t, named.SourceColumn)
+}
+
+// noteUnknownMapping tells the user if a source without settings is not new. An older version or another team
+// has imported it then, and may have left columns out on purpose.
+func (l *lastMapping) noteUnknownMapping(ctx context.Context, named mapping.Mapping) error {
+	_, err := basis.EachImport(ctx, l.flags.cluster, new(named.FixedSource()), func(made *v1.Import) (bool, error) {
+		if made.State == v1.ImportUndone {
+			return true, nil
+		}
+		l.note("the source %s was imported before, but this API key finds no mapping for it, so the proposal may have columns that were left out then",
+			table.Quote(named.Source))
+		if team := made.Sources[0].Team; team != "" && l.given["take-over"] {
+			l.doubt = fmt.Sprintf("the team %s may have read the source in another way", table.Quote(team))
+		}
+		return false, nil
+	})
+	return err
 }
 
 // withFlags replaces the parts of a mapping that the user has given. A value for all rows takes the place

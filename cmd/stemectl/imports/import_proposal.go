@@ -107,7 +107,7 @@ func (f *importFlags) choose(a *shell.App, cmd *cobra.Command, file *table.File,
 	if err != nil {
 		return nil, shell.Usage(err)
 	}
-	return &proposal{mapping: m, command: f.commandLine(cmd.Flags(), path), doubt: last.misfit}, nil
+	return &proposal{mapping: m, command: f.commandLine(cmd.Flags(), path), doubt: last.doubt}, nil
 }
 
 // confirmed shows the first claims, and asks whether to store all.
