@@ -46,9 +46,9 @@ func (l *layout) parts(rows [][]member) map[string][]part {
 }
 
 // inheritances returns the keys that each record brings into its row.
-func (l *layout) inheritances(rows [][]member) map[string][]string {
+func (l *layout) inheritances(partsOfKeys map[string][]part) map[string][]string {
 	keys := map[string][]string{}
-	for key, parts := range l.parts(rows) {
+	for key, parts := range partsOfKeys {
 		at := slices.IndexFunc(parts, func(p part) bool {
 			return !slices.ContainsFunc(p.members, func(m member) bool { return l.leaving[m.name] })
 		})

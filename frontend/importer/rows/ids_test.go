@@ -61,6 +61,7 @@ func TestWhichRecordsAKeyFollows(t *testing.T) {
 		"a namesake beside a correction": {editions: []string{alone, "5,Elena Marsch,Krems|9,E"}, holders: "a:5"},
 		"an id that comes back":          {editions: []string{alone, "", alone}, holders: "a:5"},
 		"reused in the first of three":   {editions: []string{three, "5,Y; 5,E; 5,E"}, holders: "b:5 c:5"},
+		"reused in a common town":        {editions: []string{"5,E|6,Ida Roth,Krems; 5,E; 5,E", "5,Ulf Brandt,Krems|6,Ida Roth,Krems; 5,E; 5,E"}, holders: "b:5 c:5"},
 		"reused beside corrections":      {editions: []string{three, "5,Y; 5,Elena Marsch,Krems; 5,Elena Marsch,Krems"}, holders: "b:5 c:5"},
 		"renamed in one after the other": {editions: []string{two, "5,Y; 5,E", "5,Y; 5,Y"}, holders: "a:5 b:5"},
 
@@ -71,6 +72,7 @@ func TestWhichRecordsAKeyFollows(t *testing.T) {
 		"the question outlasts loads":   {[]string{alone, "9,Elena Marsh-Ito,Krems", "7,Elena Marsh-Ito,Krems|3,Y"}, "", "a:5?a:7", "a:7", ""},
 		"changed in the first of two":   {[]string{two, "5,Y; 5,E"}, "b:5", "a:5?b:5", "a:5 b:5", "b:5"},
 		"another name in the same town": {[]string{two, "5,Ulf Brandt,Krems; 5,E"}, "b:5", "a:5?b:5", "a:5 b:5", "b:5"},
+		"renamed in one of three":       {[]string{three, "5,Ulf Brandt,Krems; 5,E; 5,E"}, "b:5 c:5", "a:5?b:5", "a:5 b:5 c:5", "b:5 c:5"},
 		"changed in the second":         {[]string{two, "5,E; 5,Y"}, "a:5", "a:5?b:5", "a:5 b:5", "a:5"},
 		"changed in two of three":       {[]string{three, "5,Y; 5,Y; 5,E"}, "c:5", "a:5?c:5", "a:5 b:5 c:5", "c:5"},
 		"the other record goes too":     {[]string{two, "5,Y; 5,E", "5,Y;"}, "", "a:5?b:5", "a:5", ""},
@@ -114,6 +116,19 @@ func TestAFollowedRecordIsReportedAndKeepsItsAge(t *testing.T) {
 	same(t, "the report", report, &Report{Records: 6, Rows: 3, Changed: true, Changes: &Changes{}, Followed: []Followed{{"a:9", "a:5", n.keyOf("b:5")}}})
 	same(t, "the note", n.noteOf("a:9").String(), "1 0"+strings.TrimPrefix(n.noteOf("b:5").String(), "1 1"))
 	same(t, "the old id", n.keyOf("a:5"), n.keyOf("a:9"))
+}
+
+func TestARenamedRecordWaitsAndIsNotPartedWhenItComesBack(t *testing.T) {
+	const countries = "id,name,num|TUR,Turkey,792|PER,Peru,604|POL,Poland,616"
+	n, spec := newFakeNode(t), Spec{By: []string{"name", "num"}}
+	n.load(spec, countries, countries, countries)
+	key := n.keyOf("a:TUR")
+	n.load(spec, strings.Replace(countries, "Turkey", "Türkiye", 1), countries, countries)
+	same(t, "the pairs", n.waiting(), []string{"a:TUR?b:TUR"})
+	interim := n.keyOf("a:TUR")
+	report := n.load(spec, countries, countries, countries)
+	same(t, "the joined records", report.Joined, []Change{{key, []string{"a:TUR", "b:TUR", "c:TUR"}, []string{interim}}})
+	same(t, "the parted records", report.Parted, nil)
 }
 
 func TestIDsAreFollowedWhileTheRulesChange(t *testing.T) {

@@ -34,6 +34,8 @@ type keyDoubts struct {
 	rows    [][]member
 	round   int
 	found   []doubt
+	// rowsWith counts the rows that have each value. It is nil until it is needed.
+	rowsWith map[sourceValue]int
 }
 
 // doubtKeys finds those pairs. It changes the layout where a key has to wait for the answer.
@@ -76,18 +78,20 @@ func (k *keyDoubts) stayers(p part) []member {
 	return slices.DeleteFunc(slices.Clone(p.members), func(m member) bool { return k.hasReturned(k.records[m.name]) })
 }
 
-// askAboutLeavers proposes the records that have changed and left a row, unless most of the row has stayed together.
+// askAboutLeavers proposes the records that have changed and left a row. Nobody is asked if they have clearly
+// become something else, and most of the row has stayed together.
 func (k *keyDoubts) askAboutLeavers(parts []part) {
 	size := 0
 	for _, p := range parts {
 		size += len(k.stayers(p))
 	}
-	if 2*len(k.stayers(parts[0])) > size {
-		return
-	}
+	mostStayed := 2*len(k.stayers(parts[0])) > size
 	keeper := k.records[slices.MinFunc(parts[0].members, k.byChange).name]
 	for _, p := range parts[1:] {
 		leavers := k.stayers(p)
+		if mostStayed {
+			leavers = slices.DeleteFunc(leavers, func(m member) bool { return k.isSomethingElse(k.records[m.name], parts[0]) })
+		}
 		if p.change == unchanged || len(leavers) == 0 {
 			continue
 		}
@@ -95,6 +99,62 @@ func (k *keyDoubts) askAboutLeavers(parts []part) {
 		editions := match.CompareEditions(k.by, [][]string{keeper.texts.of(k.by)}, [][]string{leaver.texts.of(k.by)})
 		k.ask(keeper.name, leaver.name, editions.Similarity(0, 0), reasonLeft)
 	}
+}
+
+// isSomethingElse reports whether a record was replaced, and shares no telling value with the rest of its earlier
+// row or with what it was before.
+func (k *keyDoubts) isSomethingElse(r *record, rest part) bool {
+	if k.layout.changed[r.name] != replaced {
+		return false
+	}
+	others := [][]string{r.source.earlier[r.name].of(k.by)}
+	for _, m := range rest.members {
+		others = append(others, k.records[m.name].texts.of(k.by))
+	}
+	for column, text := range r.texts.of(k.by) {
+		value := newSourceValue(r.source, column, text)
+		shared := slices.ContainsFunc(others, func(other []string) bool { return newSourceValue(r.source, column, other[column]) == value })
+		if text != "" && shared && k.isTelling(value) {
+			return false
+		}
+	}
+	return true
+}
+
+// sourceValue is a value that a source has in a column of "by", whatever its case and spacing.
+type sourceValue struct {
+	source *source
+	column int
+	text   string
+}
+
+func newSourceValue(s *source, column int, text string) sourceValue {
+	return sourceValue{s, column, strings.ToLower(strings.Join(strings.Fields(text), " "))}
+}
+
+// isTelling reports whether a source has a value in only one row.
+func (k *keyDoubts) isTelling(value sourceValue) bool {
+	if k.rowsWith == nil {
+		k.rowsWith = k.countRowsByValue()
+	}
+	return k.rowsWith[value] == 1
+}
+
+func (k *keyDoubts) countRowsByValue() map[sourceValue]int {
+	counts, inRow := map[sourceValue]int{}, map[sourceValue]bool{}
+	for _, row := range k.rows {
+		clear(inRow)
+		for _, m := range row {
+			r := k.records[m.name]
+			for column, text := range r.texts.of(k.by) {
+				inRow[newSourceValue(r.source, column, text)] = true
+			}
+		}
+		for value := range inRow {
+			counts[value]++
+		}
+	}
+	return counts
 }
 
 func (k *keyDoubts) byChange(a, b member) int {

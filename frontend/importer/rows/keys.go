@@ -206,7 +206,8 @@ func newKey(prefix string, round int, row []member) string {
 // has the best claim (heirs.go). If several keys come together, the oldest stays and the others become its aliases.
 // Names that are in none of the rows, such as records that are gone, follow their key.
 func (l *layout) arrange(rows [][]member, fresh func(row []member) string) (*Changes, map[string]string) {
-	inheritances := l.inheritances(rows)
+	parts := l.parts(rows)
+	inheritances := l.inheritances(parts)
 	c := &Changes{Joined: []Change{}, Parted: []Change{}}
 	wanted, current, successors := map[string]string{}, map[string]bool{}, map[string]string{}
 	for _, row := range rows {
@@ -228,7 +229,7 @@ func (l *layout) arrange(rows [][]member, fresh func(row []member) string) (*Cha
 		for _, m := range row {
 			wanted[m.name], current[m.name] = key, true
 		}
-		c.describe(l, row, key, inherited)
+		c.describe(l, parts, row, key, inherited)
 	}
 	for name, key := range l.keys {
 		if !current[name] {
@@ -251,7 +252,7 @@ func (l *layout) arrange(rows [][]member, fresh func(row []member) string) (*Cha
 }
 
 // describe adds what is new about a row.
-func (c *Changes) describe(l *layout, row []member, key string, inherited []string) {
+func (c *Changes) describe(l *layout, parts map[string][]part, row []member, key string, inherited []string) {
 	joined, parted := Change{Key: key}, Change{Key: key}
 	mixed := len(inherited) > 1
 	for i, m := range row {
@@ -260,7 +261,11 @@ func (c *Changes) describe(l *layout, row []member, key string, inherited []stri
 		if old != "" && old != key && !slices.Contains(joined.From, old) {
 			joined.From = append(joined.From, old)
 		}
-		if old != "" && !slices.Contains(inherited, old) {
+	}
+	for _, m := range row {
+		old := l.keys[m.name]
+		onlyJoined := mixed && len(parts[old]) == 1 // it has left no other record behind
+		if old != "" && !slices.Contains(inherited, old) && !onlyJoined {
 			parted.Records = append(parted.Records, m.name)
 			if !slices.Contains(parted.From, old) {
 				parted.From = append(parted.From, old)
