@@ -40,6 +40,7 @@ func entityPage(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
+	v.noteHiddenRows(name, entity.Answers...)
 	v.noteLabel(entity.Canonical, entity.Label)
 	view := entityView{DescribeResponse: entity, Next: v.next(entity.NextCursor)}
 	for i := range entity.Answers {

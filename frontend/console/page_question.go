@@ -66,6 +66,7 @@ func questionPage(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
+	v.noteHiddenRows(query.Subject, found.Answer)
 	v.noteLabel(query.Subject, found.Label)
 	query.Consistency = v.consistency()
 	view := &questionView{Exact: v.With("exact", "true")}

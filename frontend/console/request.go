@@ -41,7 +41,7 @@ type visit struct {
 	// Private says that the node is that of a folder.
 	Private bool
 
-	// filterNote says why the subject of a filter selects nothing.
+	// filterNote says why the subject of a filter selects nothing, or that a subject hides a row.
 	filterNote string
 
 	caughtUp   bool

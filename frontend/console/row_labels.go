@@ -90,6 +90,17 @@ func (v *visit) findLabel(name string) v1.Spelling {
 	return found
 }
 
+// noteHiddenRows names the rows whose label is the name of a subject that has only decisions.
+func (v *visit) noteHiddenRows(name string, answers ...v1.Answer) {
+	if !rowlabel.MayHideRow(answers...) {
+		return
+	}
+	found := v.findLabel(name)
+	if len(found.Rows) > 0 && !found.Changed {
+		v.filterNote = sentence(found.Note)
+	}
+}
+
 // rowsPage lets a visitor choose among the rows that have a label. link makes the address for a key.
 func rowsPage(found v1.Spelling, link func(key string) string) *page {
 	view := rowsView{Label: found.Given, More: found.MoreRows}

@@ -78,7 +78,7 @@ func (c *call) doubt(ctx context.Context, s *assertion.Settlement) (string, erro
 	if now == nil {
 		return "", nil
 	}
-	if rowlabel.WorthFinding(now, nil) && !c.ExactNames {
+	if (rowlabel.WorthFinding(now, nil) || rowlabel.MayHideRow(now.Answer)) && !c.ExactNames {
 		if found, _ := rowlabel.Find(ctx, c.Client, s.Subject, v1.LabelsForWrite); len(found.Rows) > 0 {
 			c.notes = nil // they say the same
 			return "", errors.New("nothing was stored: " + oneLine(found.Note))

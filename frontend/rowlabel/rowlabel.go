@@ -61,7 +61,18 @@ func WorthFinding(got *v1.AnswerResponse, err error) bool {
 	return got.Verdict == v1.VerdictNone && !hasOtherAnswers
 }
 
-// Find looks for the rows that a name is the label of, unless it is a subject itself. purpose is
+// MayHideRow reports whether some answers on a subject rest on decisions alone. Those may have been meant for a row
+// that has the subject as its label.
+func MayHideRow(answers ...v1.Answer) bool {
+	for _, a := range answers {
+		if a.Settled == nil || a.Voices > 0 || assertion.IsRowKey(a.Subject) {
+			return false
+		}
+	}
+	return len(answers) > 0
+}
+
+// Find looks for the rows that a name is the label of, unless it has claims itself. purpose is
 // v1.LabelsForRead or v1.LabelsForWrite.
 func Find(ctx context.Context, node Node, name, purpose string) (v1.Spelling, error) {
 	unchanged := v1.Spelling{Given: name, Use: name}

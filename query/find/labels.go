@@ -63,7 +63,7 @@ type labelFinder struct {
 	lookups int
 }
 
-// complete gives the key of a row its label, and a name that is no subject the rows that it is the label of.
+// complete gives the key of a row its label, and a name that has no claims the rows that it is the label of.
 func (f *labelFinder) complete(s *v1.Spelling) (err error) {
 	name := norm.NFC.String(s.Use)
 	text := strings.TrimPrefix(name, f.Scope)
@@ -77,18 +77,28 @@ func (f *labelFinder) complete(s *v1.Spelling) (err error) {
 	if f.lookups == v1.MaxLabelLookups {
 		return nil
 	}
-	if isSubject, err := f.isSubject(name); isSubject || err != nil {
+	hasClaims, hasDecisions, err := f.contents(name)
+	if hasClaims || err != nil {
 		return err
 	}
 	f.lookups++
-	rows, complete, err := rowsLabelled(f.Reader, text)
-	if len(rows) == 0 || err != nil {
+	candidates, complete, err := questionsWith(f.Reader, text)
+	if err != nil {
 		return err
+	}
+	rows, err := label.Rows(f.Reader, text, candidates)
+	if err != nil {
+		return err
+	}
+	if len(rows) == 0 {
+		return f.noteOtherNames(s, text, candidates)
 	}
 	s.Rows, s.MoreRows = paging.First(rows, maxLabelledRows), !complete || len(rows) > maxLabelledRows
 	switch {
 	case !f.forRead:
 		s.Note = fmt.Sprintf("%q is only a label, and a write has to name the key of its row: %s", text, listRows(rows, complete))
+	case hasDecisions:
+		s.Note = fmt.Sprintf("the subject %q has decisions but no claims; if you mean a row with that label, give its key: %s", text, listRows(rows, complete))
 	case len(rows) > 1 || !complete:
 		s.Note = fmt.Sprintf("the label %q does not name a single row, so give a key: %s", text, listRows(rows, complete))
 	default:
@@ -98,21 +108,37 @@ func (f *labelFinder) complete(s *v1.Spelling) (err error) {
 	return nil
 }
 
-// isSubject reports whether a name has claims or decisions, under any of its aliases.
-func (f *labelFinder) isSubject(name string) (bool, error) {
+// noteOtherNames tells a writer of the rows that a source calls by a text, although they have another label.
+func (f *labelFinder) noteOtherNames(s *v1.Spelling, text string, candidates []assertion.Question) error {
+	if f.forRead || s.Note != "" {
+		return nil
+	}
+	rows, err := label.RowsNamedBy(f.Reader, candidates)
+	if len(rows) == 0 || err != nil {
+		return err
+	}
+	s.Note = fmt.Sprintf("%q is a subject of its own; if you mean a row that a source calls so, give its key: %s", text, listRows(rows, true))
+	if len(rows) == 1 && rows[0].Label != "" {
+		s.Note += fmt.Sprintf(", whose label is %.60q", rows[0].Label)
+	}
+	return nil
+}
+
+// contents reports whether a name has claims under any of its aliases, and if not, whether it has decisions.
+func (f *labelFinder) contents(name string) (hasClaims, hasDecisions bool, _ error) {
 	if !f.Sees(name) {
-		return false, nil
+		return false, false, nil
 	}
 	a := query.Ask{Aliases: true}.About(name, "")
 	if found, err := f.HasClaims(a); found || err != nil {
-		return found, err
+		return found, false, err
 	}
 	settled, err := SettledPredicates(f.Reader, a)
-	return len(settled) > 0, err
+	return false, len(settled) > 0, err
 }
 
-// rowsLabelled returns the rows that have a label, and whether those are certainly all.
-func rowsLabelled(r query.Reader, text string) (_ []v1.LabelledRow, complete bool, _ error) {
+// questionsWith returns the questions on which a claim or a decision has a text, and whether those are certainly all.
+func questionsWith(r query.Reader, text string) (_ []assertion.Question, complete bool, _ error) {
 	isText, err := newCondition(r, clause{operator: ":", operand: text})
 	if err != nil {
 		return nil, false, err
@@ -128,8 +154,7 @@ func rowsLabelled(r query.Reader, text string) (_ []v1.LabelledRow, complete boo
 	if err != nil {
 		return nil, false, err
 	}
-	rows, err := label.Rows(r, text, slices.SortedFunc(maps.Keys(found.questions), assertion.Question.Compare))
-	return rows, found.complete, err
+	return slices.SortedFunc(maps.Keys(found.questions), assertion.Question.Compare), found.complete, nil
 }
 
 // listRows names the first rows by their keys, each with one of its records.

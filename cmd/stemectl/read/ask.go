@@ -107,6 +107,9 @@ func askAbout(a *shell.App, cmd *cobra.Command, q client.Query) error {
 		searchable = searchable && (!flag.Changed || slices.Contains(searchedWith, flag.Name))
 	})
 	got, err := c.Describe(cmd.Context(), name, q)
+	if err == nil && rowlabel.MayHideRow(got.Answers...) {
+		warnOfHiddenRows(cmd, c, name)
+	}
 	if errors.Is(err, client.Code(v1.CodeOutOfScope)) || err == nil && got.Totals.Answers == 0 {
 		switch found := findLabel(cmd, c, name); {
 		case found.Changed:

@@ -23,6 +23,9 @@ const labelPatience = 3 * time.Second
 // that row instead. If several rows have the label, it returns them, and the response suggests their keys.
 func answerOrLabel(ctx context.Context, cmd *cobra.Command, c *client.Client, q client.Query) (*v1.AnswerResponse, v1.Spelling, error) {
 	got, err := c.Answer(ctx, q)
+	if err == nil && rowlabel.MayHideRow(got.Answer) {
+		warnOfHiddenRows(cmd, c, q.Subject)
+	}
 	if !rowlabel.WorthFinding(got, err) {
 		return got, v1.Spelling{}, err
 	}
@@ -56,6 +59,14 @@ func findLabel(cmd *cobra.Command, c *client.Client, name string) v1.Spelling {
 	return found
 }
 
+// warnOfHiddenRows names the rows whose label is the name of a subject that has only decisions.
+func warnOfHiddenRows(cmd *cobra.Command, c *client.Client, name string) {
+	found := findLabel(cmd, c, name)
+	if len(found.Rows) > 0 && !found.Changed {
+		fmt.Fprintln(cmd.ErrOrStderr(), "warning:", found.Note)
+	}
+}
+
 func suggestRows(rows []v1.LabelledRow, predicate string) (suggestions []v1.Suggestion) {
 	for _, row := range rows {
 		suggestions = append(suggestions, v1.Suggestion{Subject: row.Key, Predicate: predicate})
@@ -71,6 +82,10 @@ func printLabelledRows(w io.Writer, found v1.Spelling) {
 	}
 	if found.MoreRows {
 		shell.Row(w, "there may be more; stemectl table --contains finds them all")
+	}
+	if len(found.Rows) == 1 {
+		shell.Row(w, found.Note)
+		return
 	}
 	shell.Row(w, fmt.Sprintf("the label %.80q does not name a single row, so ask again with a key", found.Given))
 }

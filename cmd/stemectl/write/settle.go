@@ -67,13 +67,16 @@ func checkDecision(ctx context.Context, cmd *cobra.Command, c *client.Client, s 
 	if err != nil {
 		return err
 	}
-	if rowlabel.WorthFinding(now, nil) {
+	if rowlabel.WorthFinding(now, nil) || rowlabel.MayHideRow(now.Answer) {
 		found, err := rowlabel.Find(ctx, c, s.Subject, v1.LabelsForWrite)
 		if err != nil {
 			return err
 		}
 		if len(found.Rows) > 0 {
 			return fmt.Errorf("nothing was stored: %s; add --force if you mean a subject of its own", found.Note)
+		}
+		if found.Note != "" {
+			fmt.Fprintln(cmd.ErrOrStderr(), "warning:", found.Note)
 		}
 	}
 	objection, err := settling.Objection(ctx, c, s, now)
