@@ -35,9 +35,15 @@ var (
 	tokenKeys = strings.Fields("after cursor offset page token")
 	// moreKeys are true if there is a next page.
 	moreKeys = strings.Fields("hasmore hasmorepages hasnext hasnextpage more moreresults exceededtransferlimit")
+	// isLastKeys are false if there is a next page.
+	isLastKeys = strings.Fields("last islast lastpage islastpage")
 	// pageKeys have the number of this page, and lastPageKeys that of the last.
 	pageKeys     = strings.Fields("page currentpage pagenumber")
 	lastPageKeys = strings.Fields("pages totalpages lastpage pagecount numpages")
+	// totalKeys may have the number of rows on all pages, offsetKeys that on earlier pages, and sizeKeys that on a full page.
+	totalKeys  = strings.Fields("total count totalcount totalresults totalitems totalelements totalrecords totalrows totalentries")
+	offsetKeys = strings.Fields("offset skip startat")
+	sizeKeys   = strings.Fields("limit perpage pagesize maxresults itemsperpage")
 )
 
 var (
@@ -56,11 +62,11 @@ func folded(key string) string { return notLetters.ReplaceAllString(strings.ToLo
 func markIfPaged(ctx context.Context, file *table.File, in stream, from job.Origin) error {
 	next := nextInHeader(in.header)
 	if next == nil {
-		values, err := file.Envelope(ctx, mayBeAboutPages)
+		values, rows, err := file.Envelope(ctx, mayBeAboutPages)
 		if err != nil {
 			return err
 		}
-		next = nextInEnvelope(values)
+		next = nextInEnvelope(values, rows)
 	}
 	if next != nil {
 		file.Partial = &table.Partial{
@@ -88,7 +94,7 @@ func nextInHeader(header http.Header) *nextPage {
 type envelope []table.EnvelopeValue
 
 // nextInEnvelope prefers an address, which needs no guess about parameters.
-func nextInEnvelope(values envelope) *nextPage {
+func nextInEnvelope(values envelope, rows int) *nextPage {
 	var found []*nextPage
 	for _, v := range values {
 		if next := values.nextAt(v); next != nil {
@@ -99,8 +105,11 @@ func nextInEnvelope(values envelope) *nextPage {
 		return found[i]
 	}
 	// Some servers send a token with the last page too, and say beside it that there is no more.
-	if len(found) == 0 || slices.ContainsFunc(values, saysNoMore) {
+	if slices.ContainsFunc(values, saysNoMore) {
 		return nil
+	}
+	if len(found) == 0 {
+		return values.nextByTotal(rows)
 	}
 	if i := slices.IndexFunc(found, func(next *nextPage) bool { return next.parameter != "page" }); i >= 0 {
 		return found[i]
@@ -117,12 +126,17 @@ func mayBeAboutPages(path []string) bool {
 	}
 	key := folded(path[last])
 	isAmong := func(keys []string) bool { return slices.Contains(keys, key) }
-	known := nextKeys.MatchString(key) || slices.ContainsFunc([][]string{envelopeKeys, linkKeys, tokenKeys, moreKeys, pageKeys, lastPageKeys}, isAmong)
+	lists := [][]string{envelopeKeys, linkKeys, tokenKeys, moreKeys, isLastKeys, pageKeys, lastPageKeys, totalKeys, offsetKeys, sizeKeys}
+	known := nextKeys.MatchString(key) || key == "number" || slices.ContainsFunc(lists, isAmong)
 	return known && plainKey.MatchString(path[last])
 }
 
 func saysNoMore(v table.EnvelopeValue) bool {
-	return slices.Contains(moreKeys, keyOf(v)) && v.Kind == table.BooleanCell && v.Text == "false"
+	keys := isLastKeys
+	if v.Text == "false" {
+		keys = moreKeys
+	}
+	return v.Kind == table.BooleanCell && slices.Contains(keys, keyOf(v))
 }
 
 func keyOf(v table.EnvelopeValue) string { return folded(v.Path[len(v.Path)-1]) }
@@ -134,12 +148,14 @@ func (values envelope) nextAt(v table.EnvelopeValue) *nextPage {
 	withinNext := len(parents) > 0 && nextKeys.MatchString(folded(parents[len(parents)-1]))
 	isAddress := job.IsURL(v.Text) || strings.HasPrefix(v.Text, "/") || strings.HasPrefix(v.Text, "?")
 	switch {
+	case v.Kind == table.BooleanCell && v.Text == "false" && slices.Contains(isLastKeys, key):
+		next.jq, next.parameter = "select("+path+" == false) | "+values.followingPage(), "page"
 	case slices.Contains([]string{"", "false", "0", "-1"}, v.Text):
 		return nil
 	case (key == "rel" || key == "relation") && v.Text == "next" && len(parents) > 1:
 		next.jq = jqPath(parents[:len(parents)-1]) + `[]? | select((.rel // .relation) == "next") | .href // .url`
 	case v.Kind == table.BooleanCell && (slices.Contains(moreKeys, key) || nextKeys.MatchString(key)):
-		next.jq, next.parameter = "select("+path+") | env.pages | tonumber + 1", "page"
+		next.jq, next.parameter = "select("+path+") | "+values.followingPage(), "page"
 	case isAddress && (nextKeys.MatchString(key) || withinNext):
 		next.jq = path + " // empty"
 	case nextKeys.MatchString(key) || withinNext && slices.Contains(tokenKeys, key):
@@ -149,7 +165,7 @@ func (values envelope) nextAt(v table.EnvelopeValue) *nextPage {
 		if page == nil {
 			return nil
 		}
-		next.jq, next.parameter = fmt.Sprintf("(%s | tonumber) as $page | select($page < (%s | tonumber)) | $page + 1", jqPath(page), path), "page"
+		next.jq, next.parameter = fmt.Sprintf("select((env.pages | tonumber) < (%s | tonumber)) | (%s | tonumber) + 1", path, jqPath(page)), "page"
 	default:
 		return nil
 	}
@@ -162,11 +178,65 @@ func (values envelope) pageBefore(last table.EnvelopeValue) []string {
 	for _, v := range values {
 		page, err := strconv.Atoi(v.Text)
 		beside := slices.Equal(v.Path[:len(v.Path)-1], last.Path[:len(last.Path)-1])
-		if err == nil && beside && slices.Contains(pageKeys, keyOf(v)) && max(page, 1) < pages {
+		if err == nil && beside && values.isPageNumber(v) && max(page, 1) < pages {
 			return v.Path
 		}
 	}
 	return nil
+}
+
+// isPageNumber reports whether a value is the number of this page. A mere "number" is one only beside "totalPages".
+func (values envelope) isPageNumber(v table.EnvelopeValue) bool {
+	if keyOf(v) == "number" {
+		_, paged := values.integer("totalpages")
+		return paged != nil
+	}
+	return slices.Contains(pageKeys, keyOf(v))
+}
+
+// followingPage is the jq expression for the number of the next page. Some servers count from 0.
+func (values envelope) followingPage() string {
+	if slices.ContainsFunc(values, func(v table.EnvelopeValue) bool { return v.Text == "0" && values.isPageNumber(v) }) {
+		return "env.pages | tonumber"
+	}
+	return "env.pages | tonumber + 1"
+}
+
+// integer returns the highest whole number under any of some keys, with its path. That is nil if there is none.
+func (values envelope) integer(keys ...string) (highest int, path []string) {
+	for _, v := range values {
+		n, err := strconv.Atoi(v.Text)
+		if err == nil && slices.Contains(keys, keyOf(v)) && (path == nil || n > highest) {
+			highest, path = n, v.Path
+		}
+	}
+	return highest, path
+}
+
+// nextByTotal returns nil unless the reply counts more rows than it has up to its end. A total may also be a sum,
+// so it only counts beside an offset, a page's number or a page's size, and where no number of pages says otherwise.
+func (values envelope) nextByTotal(rows int) *nextPage {
+	total, totalPath := values.integer(totalKeys...)
+	earlier, offsetPath := values.integer(offsetKeys...)
+	size, sizePath := values.integer(sizeKeys...)
+	page, pagePath := values.integer(pageKeys...)
+	pages, pagesPath := values.integer(lastPageKeys...)
+	if offsetPath == nil && page > 1 {
+		earlier = (page - 1) * max(size, rows)
+	}
+	paged := offsetPath != nil || sizePath != nil || pagePath != nil || pages > 1
+	isLast := pagesPath != nil && pages <= max(page, 1)
+	if totalPath == nil || !paged || isLast || earlier+rows >= total {
+		return nil
+	}
+	next := &nextPage{where: table.Quote(strings.Join(totalPath, ".")), parameter: "page"}
+	seen := fmt.Sprintf("(env.pages | tonumber) * %d", max(rows, 1))
+	following := values.followingPage()
+	if offsetPath != nil {
+		next.parameter, following = offsetPath[len(offsetPath)-1], seen
+	}
+	next.jq = fmt.Sprintf("select(%s < (%s | tonumber)) | %s", seen, jqPath(totalPath), following)
+	return next
 }
 
 // parameterFor guesses the parameter that takes a value: pageToken for that of nextPageToken.

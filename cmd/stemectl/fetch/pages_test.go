@@ -37,6 +37,12 @@ var pagedAPIs = []pagedAPI{
 	{query: "cursor=x", first: `{"items": ROWS, "has_more": true, "meta": {"next_cursor": "x"}}`, where: `"meta.next_cursor"`},
 	{query: "page=2", first: `{"items": ROWS, "has_more": true}`, where: `"has_more"`},
 	{query: "page=2", first: `[{"page": 1, "pages": "2"}, ROWS]`, second: `[{"page": 2, "pages": "2"}, ROWS]`, rows: "1", where: `"0.pages"`},
+	{query: "offset=1", first: `{"items": ROWS, "total": 2, "offset": 0, "limit": 1}`, second: `{"items": ROWS, "total": 2, "offset": 1}`, where: `"total"`},
+	{query: "page=2", first: `{"items": ROWS, "meta": {"count": 1, "total_count": 2, "page": 1}}`,
+		second: `{"items": ROWS, "meta": {"total_count": 2, "page": 2}}`, where: `"meta.total_count"`},
+	{query: "page=1", first: `{"items": ROWS, "totalPages": 2, "number": 0, "last": false}`,
+		second: `{"items": ROWS, "totalPages": 2, "number": 1, "last": true}`, where: `"totalPages"`},
+	{query: "page=2", first: `{"items": ROWS, "isLast": false}`, where: `"isLast"`},
 }
 
 // serve returns the address of the table, and the options that read it.
@@ -110,7 +116,12 @@ func TestAWholeReplyIsNotTakenForAPage(t *testing.T) {
 		{first: `{"data": [{"well": "W-1", "next": "URL", "links": {"next": "URL"}, "rel": "next"}]}`, rows: "data"},
 		{first: `{"items": ROWS, "has_more": false, "next_cursor": "x"}`},
 		{first: `{"items": ROWS, "next_update": "tomorrow", "next": false, "page": 1, "pages": 1}`},
-		{first: `{"items": ROWS, "pages": 320}`},
+		{first: `{"items": ROWS, "pages": 320, "number": 7}`},
+		{first: `{"items": ROWS, "total": 1, "offset": 0, "limit": 100}`},
+		{first: `{"hits": {"items": ROWS}, "total": 1, "offset": 0}`, rows: "hits.items"},
+		{first: `[{"total": 1, "per_page": 50}, ROWS]`, rows: "1"},
+		{first: `{"items": ROWS, "total": 950}`},
+		{first: `{"items": ROWS, "total": 950, "page": 1, "pages": 1}`},
 	} {
 		api.query = "none"
 		address, options := api.serve(t)

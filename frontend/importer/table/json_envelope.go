@@ -26,15 +26,16 @@ type EnvelopeValue struct {
 // Envelope returns the values with which a server wraps its rows, such as a count or the address of the next
 // page. It skips each value, list and object whose path is not wanted, without keeping it in memory.
 // The document is an object, or a list of such an object and the list of rows.
+// It also estimates the number of rows, as the most items in a list or the most objects in an object.
 //
 // There is no envelope if the file is no sound JSON, has several documents, or has no list or object for the rows.
-func (f *File) Envelope(ctx context.Context, wanted func(path []string) bool) ([]EnvelopeValue, error) {
+func (f *File) Envelope(ctx context.Context, wanted func(path []string) bool) (values []EnvelopeValue, rows int, _ error) {
 	text := contextReader{ctx, detectCharset(f.head()).decode(f)}
 	e := &envelopeReader{jsonSplitter: jsonSplitter{in: bufio.NewReaderSize(text, 64<<10)}, wanted: wanted}
 	if !e.readDocument() || !e.hasRows {
-		return nil, ctx.Err() // Open reports any damage, with its line
+		return nil, 0, ctx.Err() // Open reports any damage, with its line
 	}
-	return e.values, nil
+	return e.values, e.rows, nil
 }
 
 type envelopeReader struct {
@@ -42,6 +43,7 @@ type envelopeReader struct {
 	wanted  func(path []string) bool
 	values  []EnvelopeValue
 	hasRows bool
+	rows    int
 }
 
 // readDocument reports whether the text has one of the two shapes.
@@ -52,19 +54,20 @@ func (e *envelopeReader) readDocument() bool {
 		path = []string{"0"}
 		c, err = e.nextToken()
 	}
-	if err != nil || c != '{' || e.readContainer(c, path) != nil {
+	if err != nil || c != '{' || e.readContainer(c, path, true) != nil {
 		return false
 	}
 	c, err = e.nextToken()
 	if inList {
 		e.hasRows = true
-		return err == nil && c == '['
+		return err == nil && c == '[' && e.readContainer(c, nil, false) == nil
 	}
 	return errors.Is(err, io.EOF)
 }
 
-// readContainer reads the rest of the object or list that begins with open.
-func (e *envelopeReader) readContainer(open byte, path []string) error {
+// readContainer reads the rest of the object or list that begins with open. Unless that is wanted, it only counts rows.
+func (e *envelopeReader) readContainer(open byte, path []string, wanted bool) error {
+	rows := 0
 	for position := 0; ; position++ {
 		c, err := e.nextToken()
 		if err != nil || c == '}' || c == ']' {
@@ -78,18 +81,23 @@ func (e *envelopeReader) readContainer(open byte, path []string) error {
 			}
 			name = jsonCell([]byte(key)).Text
 		}
-		if err := e.readMember(c, append(slices.Clip(path), name)); err != nil {
+		if open == '[' || c == '{' {
+			rows++
+			e.rows = max(e.rows, rows)
+		}
+		member := append(slices.Clip(path), name)
+		if err := e.readMember(c, member, wanted && e.wanted(member), open == '['); err != nil {
 			return err
 		}
 	}
 }
 
-// readMember reads the value that begins with c.
-func (e *envelopeReader) readMember(c byte, path []string) error {
-	container, wanted := c == '{' || c == '[', e.wanted(path)
+// readMember reads the value that begins with c. An item of a list may be a row, and is only entered if it is wanted.
+func (e *envelopeReader) readMember(c byte, path []string, wanted, isItem bool) error {
+	container := c == '{' || c == '['
 	e.hasRows = e.hasRows || container
-	if container && wanted && len(path) < maxEnvelopeDepth {
-		return e.readContainer(c, path)
+	if container && (wanted || !isItem) && len(path) < maxEnvelopeDepth {
+		return e.readContainer(c, path, wanted)
 	}
 	keep := wanted && !container && len(e.values) < maxEnvelopeValues
 	raw, err := e.readValue(c, keep)

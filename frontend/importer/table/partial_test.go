@@ -55,7 +55,7 @@ func TestTheEnvelopeIsWhatStandsBesideTheRows(t *testing.T) {
 		`{"a": [], "next": 1`:                                                   "",
 		"next\nb\n":                                                             "",
 	} {
-		values, err := mustUnpack(t, "reply", content, Resources{}).Envelope(t.Context(), func(path []string) bool { return !slices.Contains(path, "rows") })
+		values, _, err := mustUnpack(t, "reply", content, Resources{}).Envelope(t.Context(), func(path []string) bool { return !slices.Contains(path, "rows") })
 		var got []string
 		for _, v := range values {
 			got = append(got, strings.Join(v.Path, ".")+"="+v.Text)
