@@ -131,7 +131,7 @@ func TestNotesCountWhatOneReadingMet(t *testing.T) {
 	for content, want := range map[string][]string{
 		"a,b\n1,2\n":                  nil,
 		"a,b\n1\n2,x\n3\n4\nA,B\n":    {"line 2 and 2 more: fewer cells than columns; the last columns count as empty", "line 6: repeats the header and is skipped"},
-		"a,b\n1,2\n,Grand total:\n":   {`warning: line 3: "Grand total:" looks like a row of totals, but is read like any other; "skip" in a mapping or --last-row 2 leaves it out`},
+		"a,b\n1,2\n,Grand total:\n":   {`warning: line 3: "Grand total:" looks like a row of totals, but is read like any other; "skip" in a mapping leaves it out, as in skip: [{column: 'b', if: '^Grand total:$'}]; so does --last-row 2, but only for this file`},
 		"a,b\nTotal,2\n3,4\n":         nil,
 		"a,b\n1,2\n3,\"x\ny\"\n":      {"line 3: a cell spans several lines; see --quotes"},
 		"a,b\n1,\"Big\" one\n":        {"line 2: a quote mark that does not enclose its cell is read as text"},

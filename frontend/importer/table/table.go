@@ -167,11 +167,12 @@ func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 	t.notes, t.cutOff = nil, ""
 	header := newHeaderSet(t.Columns)
 	var last, beforeLast Row
+	var rest tail
 	rows := 0
 	err := t.source(ctx, func(row Row) error {
 		switch {
 		case t.options.LastRow > 0 && row.Line > t.options.LastRow:
-			return errStop
+			return t.lookAtTail(&rest, row, last, t.headerLine > 0 && header.matches(row))
 		case row.Line <= t.headerLine, row.Raw == "" && !slices.ContainsFunc(row.Cells, Cell.filled):
 			return nil
 		case t.headerLine > 0 && header.matches(row):
@@ -193,6 +194,10 @@ func (t *Table) Each(ctx context.Context, visit func(Row) error) error {
 		last, beforeLast = row, last
 		return visit(row)
 	})
+	if rest.rows > 0 {
+		t.warnOfTail(&rest)
+		err = ctx.Err() // damage after the last row does not matter
+	}
 	if t.file.folder == nil {
 		t.warnOfTotals(last)
 		if beforeLast.Line > 0 && isFootnote(last) {

@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"regexp"
 	"slices"
+	"strings"
 )
 
 var (
@@ -16,18 +17,31 @@ var (
 // warnOfTotals notes a row at the end of the table that seems to add up the others. The row is still read,
 // since Total is also the name of a company.
 func (t *Table) warnOfTotals(row Row) {
-	label := row.Cell(slices.IndexFunc(row.Cells, Cell.filled))
-	if !totalsLabel.MatchString(label.Trimmed()) {
-		label = row.Cell(slices.IndexFunc(row.Cells, func(c Cell) bool { return totalsName.MatchString(c.Trimmed()) }))
-	}
-	if !label.filled() {
+	column := totalsColumn(row)
+	if column < 0 {
 		return
 	}
-	remedy := `"skip" in a mapping`
-	if !t.options.inFolder && !t.hasRecords() {
-		remedy += fmt.Sprintf(" or --last-row %d", row.Line-1)
+	label := row.Cell(column).Trimmed()
+	remedy := `"skip" in a mapping leaves it out`
+	if column < len(t.Columns) && t.Columns[column] != "" {
+		remedy += fmt.Sprintf(", as in skip: [{column: %s, if: %s}]", singleQuoted(CleanName(t.Columns[column])), singleQuoted("^"+regexp.QuoteMeta(label)+"$"))
 	}
-	t.notes.addWarning(row.Line, fmt.Sprintf("%s looks like a row of totals, but is read like any other; %s leaves it out", Quote(label.Trimmed()), remedy))
+	if !t.options.inFolder && !t.hasRecords() {
+		remedy += fmt.Sprintf("; so does --last-row %d, but only for this file", row.Line-1)
+	}
+	t.notes.addWarning(row.Line, fmt.Sprintf("%s looks like a row of totals, but is read like any other; %s", Quote(label), remedy))
+}
+
+// singleQuoted writes a text for YAML.
+func singleQuoted(text string) string { return "'" + strings.ReplaceAll(text, "'", "''") + "'" }
+
+// totalsColumn returns the column that calls a row a total, or -1.
+func totalsColumn(row Row) int {
+	first := slices.IndexFunc(row.Cells, Cell.filled)
+	if totalsLabel.MatchString(row.Cell(first).Trimmed()) {
+		return first
+	}
+	return slices.IndexFunc(row.Cells, func(c Cell) bool { return totalsName.MatchString(c.Trimmed()) })
 }
 
 // isFootnote reports whether a row has a single filled cell.

@@ -22,3 +22,20 @@ func TestALastRowOfTotalsGetsAWarning(t *testing.T) {
 		same(t, content, got, want)
 	}
 }
+
+func TestDataAfterTheLastRowGetsAWarning(t *testing.T) {
+	for rest, want := range map[string]string{
+		"b,2\nTotal,3\n":              `warning: line 3: "b"`,
+		"A remark\n\nb,call us\n":     `warning: line 5: "b"`,
+		"":                            "",
+		"Total,1\nPer head,2\n":       "",
+		"Source:,a survey\n* new,\n":  "",
+		"\nname,n\nb,2\n":             "",
+		"Notes\n\"A long\nremark\"\n": "",
+	} {
+		table := mustOpen(t, "name,n\na,1\n"+rest, Options{LastRow: 2}, "name")
+		same(t, "the rows", textsOf(mustReadRows(t, table)), []string{"a|1"})
+		got, _, _ := strings.Cut(strings.Join(table.Notes(), "\n"), " looks like a row of data")
+		same(t, rest, got, want)
+	}
+}

@@ -1,0 +1,62 @@
+package table
+
+import (
+	"fmt"
+	"regexp"
+	"slices"
+)
+
+// maxTailRows is how many rows after Options.LastRow are looked at.
+const maxTailRows = 20
+
+// remarkLabel matches the first filled cell of a footnote or a summary that has several cells.
+var remarkLabel = regexp.MustCompile(`(?i)^([*†#©]|(sources?|notes?|quelle|average|mean|median)\s*(:|$))`)
+
+// tail looks for data in the rows that Options.LastRow leaves out. A number that fitted the last file cuts
+// rows off a longer one.
+type tail struct {
+	rows int
+	// notes are those of the table before the tail was read.
+	notes notes
+	// data is the first row that looks like data. Its Line is 0 if there is none.
+	data Row
+}
+
+// lookAtTail examines a row after the last one, and returns errStop once it has seen enough. A row of totals and
+// the header of another table end the data.
+func (t *Table) lookAtTail(tail *tail, row, last Row, isHeader bool) error {
+	if tail.rows == 0 {
+		tail.notes = slices.Clone(t.notes)
+	}
+	tail.rows++
+	if tail.rows > maxTailRows || isHeader || totalsColumn(row) >= 0 {
+		return errStop
+	}
+	label := row.Cell(slices.IndexFunc(row.Cells, Cell.filled)).Trimmed()
+	if filled := countFilled(row); filled < 2 || 2*filled < countFilled(last) || remarkLabel.MatchString(label) {
+		return nil
+	}
+	tail.data = row
+	return errStop
+}
+
+// warnOfTail replaces the notes on the rows of the tail by a warning, if it has data.
+func (t *Table) warnOfTail(tail *tail) {
+	t.notes = tail.notes
+	row := tail.data
+	if row.Line == 0 {
+		return
+	}
+	label := row.Cell(slices.IndexFunc(row.Cells, Cell.filled)).Trimmed()
+	t.notes.addWarning(row.Line, fmt.Sprintf(`%s looks like a row of data, but --last-row %d leaves it out, with all that follows; `+
+		`check the number, or leave totals out with "skip" in a mapping`, Quote(label), t.options.LastRow))
+}
+
+func countFilled(row Row) (filled int) {
+	for _, cell := range row.Cells {
+		if cell.filled() {
+			filled++
+		}
+	}
+	return filled
+}
