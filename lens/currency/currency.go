@@ -69,9 +69,28 @@ func (r *Reader) Digits(text string) (string, bool) {
 // Amount reads any sum or range in the currency, such as $1.2M or $10 to $20, as a reading without a unit.
 func (r *Reader) Amount(text string) (measure.Reading, bool) {
 	reading := r.values.Read(assertion.Text(text))
-	if reading.Unit != r.code && !slices.Contains(sharedSigns[reading.Unit], r.code) {
+	if !r.isOwn(reading.Unit) {
 		return measure.Reading{}, false
 	}
 	reading.Unit = ""
 	return reading, true
+}
+
+// Foreign returns the code or the sign of the currency in an amount, if that is not the predicate's.
+func (r *Reader) Foreign(text string) (string, bool) {
+	if parts := aroundDigits.FindStringSubmatch(text); parts != nil { // whatever its decimal mark
+		text = parts[1] + "1" + parts[3]
+	}
+	unit := r.values.Read(assertion.Text(text)).Unit
+	if r.isOwn(unit) || !IsCode(unit) && sharedSigns[unit] == nil {
+		return "", false
+	}
+	return unit, true
+}
+
+// Code returns that of the predicate's currency.
+func (r *Reader) Code() string { return r.code }
+
+func (r *Reader) isOwn(unit string) bool {
+	return unit == r.code || slices.Contains(sharedSigns[unit], r.code)
 }

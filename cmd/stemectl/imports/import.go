@@ -93,13 +93,14 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 	}
 	f.cluster = &basis.ClusterLookup{Adopt: f.adopt}
 	if f.dryRun && chosen.SubjectColumn == "" {
-		if err := previewColumns(a, cmd, file, chosen.File); err != nil {
+		if f.mappingFile != "" {
+			return previewColumns(a, cmd, file, chosen.File)
+		}
+		last, err := f.previewProposal(a, cmd, file, path)
+		if last == nil {
 			return err
 		}
-		if f.mappingFile == "" {
-			f.previewProposal(a, cmd, file, path)
-		}
-		return nil
+		chosen, f.isEdition = last.mapping, f.isEdition || last.edition
 	}
 	if chosen.SubjectColumn == "" && f.mappingFile == "" {
 		if chosen, err = f.agree(a, cmd, file, path); err != nil {

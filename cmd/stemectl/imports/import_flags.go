@@ -3,6 +3,7 @@ package imports
 import (
 	"context"
 	"maps"
+	"slices"
 	"strings"
 
 	"github.com/spf13/pflag"
@@ -143,6 +144,7 @@ type givenFlags interface{ Changed(name string) bool }
 func (f *importFlags) resolveMapping(ctx context.Context, given givenFlags) (mapping.Mapping, error) {
 	m := f.mapping
 	m.ObjectType, m.DefaultConfidence, m.DefaultClass = "text", !given.Changed("confidence"), !given.Changed("class")
+	m.DefaultType = true
 	if f.isEdition { // whose columns are texts only if nothing describes them
 		m.ObjectType = ""
 	}
@@ -184,10 +186,16 @@ func (f *importFlags) withColumnFlags(m mapping.Mapping) mapping.Mapping {
 	for _, name := range f.ordered {
 		apply([]string{name + "="}, func(o *mapping.ColumnOptions, _ string) { o.Ordered = new(true) })
 	}
+	m.DefaultType = m.DefaultType && !f.hasTypeForAll()
 	all := columns[""]
 	delete(columns, "")
 	m.ObjectType, m.DecimalMark, m.Missing, m.Split, m.Columns = all.ObjectType, all.DecimalMark, all.Missing, all.Split, columns
 	return m
+}
+
+// hasTypeForAll reports whether --object-type was given without a column.
+func (f *importFlags) hasTypeForAll() bool {
+	return slices.ContainsFunc(f.objectTypes, func(given string) bool { return !strings.Contains(given, "=") })
 }
 
 // overlay replaces the parts of a mapping whose flags were given.

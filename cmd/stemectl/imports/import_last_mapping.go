@@ -11,11 +11,13 @@ import (
 	"github.com/spf13/pflag"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/settings"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/spelling"
 )
 
 // lastMapping proposes to read a file as its source was last read.
@@ -74,7 +76,7 @@ func (l *lastMapping) propose(named mapping.Mapping) (*proposal, error) {
 	for _, note := range fitted.Notes() {
 		l.note("%s", note)
 	}
-	p := &proposal{mapping: fitted.Mapping}
+	p := &proposal{mapping: fitted.Mapping, remembered: true}
 	if known.Editions && !l.flags.isEdition {
 		p.edition = !l.flags.yes && l.flags.state == ""
 		l.note("the source %s comes in editions; without --edition, the file only adds and corrects", source)
@@ -120,6 +122,10 @@ func (l *lastMapping) lookUp(ctx context.Context, named mapping.Mapping) (*setti
 		if known != nil || err != nil {
 			return known, err
 		}
+		known, err = l.lookUpSpelling(ctx, c, table.CleanName(named.Source))
+		if known != nil || err != nil {
+			return known, err
+		}
 		return nil, l.noteUnknownMapping(ctx, named)
 	}
 	t, err := table.Open(ctx, l.file, named.File, []string{named.SourceColumn})
@@ -144,6 +150,23 @@ func (l *lastMapping) noteUnknownMapping(ctx context.Context, named mapping.Mapp
 		return false, nil
 	})
 	return err
+}
+
+// lookUpSpelling looks for the source under another spelling. With --adopt that is the same source. Otherwise it
+// is a reason to doubt a proposal for a new one.
+func (l *lastMapping) lookUpSpelling(ctx context.Context, c *client.Client, source string) (*settings.Settings, error) {
+	inUse := client.Names{Source: source}
+	_, err := c.AdoptSpellings(ctx, client.Spelling{}, &inUse)
+	if err != nil || inUse.Source == source {
+		return nil, err
+	}
+	similar, err := settings.Find(ctx, c, inUse.Source)
+	if _, isDOI := spelling.DOI(source); similar == nil || l.flags.adopt || isDOI {
+		return similar, err
+	}
+	l.doubt = fmt.Sprintf("%s would be a new source beside %s; to read the file as that one was last read, give --source %s",
+		table.Quote(source), table.Quote(similar.Source), shell.Argument(similar.Source))
+	return nil, nil
 }
 
 // withFlags replaces the parts of a mapping that the user has given. A value for all rows takes the place

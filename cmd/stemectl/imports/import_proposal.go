@@ -28,6 +28,8 @@ const lookupTime = 3 * time.Second
 type proposal struct {
 	mapping mapping.Mapping
 	command string
+	// remembered says that the source was last read with this mapping.
+	remembered bool
 	// edition says that the command has --edition, although the user has not given that.
 	edition bool
 	// doubt, if set, says why --yes does not accept it.
@@ -66,16 +68,28 @@ func (f *importFlags) agree(a *shell.App, cmd *cobra.Command, file *table.File, 
 }
 
 // previewProposal is the part of a dry run that shows what would be proposed. If nothing would be, it says why.
-func (f *importFlags) previewProposal(a *shell.App, cmd *cobra.Command, file *table.File, path string) {
-	p, err := f.choose(a, cmd, file, path)
-	if err != nil {
-		shell.Row(cmd.ErrOrStderr(), "no mapping is proposed: "+err.Error())
-		return
+// It returns the proposal if that is a known source's mapping, with which the dry run goes on. Otherwise it
+// shows the file's columns.
+func (f *importFlags) previewProposal(a *shell.App, cmd *cobra.Command, file *table.File, path string) (*proposal, error) {
+	options := f.mapping.File
+	p, whyNone := f.choose(a, cmd, file, path)
+	if p == nil || !p.remembered {
+		if err := previewColumns(a, cmd, file, options); err != nil {
+			return nil, err
+		}
+	}
+	if p == nil {
+		shell.Row(cmd.ErrOrStderr(), fmt.Sprint("no mapping is proposed: ", whyNone))
+		return nil, nil
 	}
 	if p.doubt != "" {
 		shell.Row(cmd.ErrOrStderr(), "note: "+p.doubt)
 	}
 	shell.Row(cmd.ErrOrStderr(), "proposed: "+p.command)
+	if !p.remembered {
+		return nil, nil
+	}
+	return p, nil
 }
 
 // choose proposes the mapping that the file's source was last read with, or else one from the file's content.
@@ -197,7 +211,7 @@ func (f *importFlags) proposeValues(flags *pflag.FlagSet, columns []string) erro
 			m.ValueColumns, flags.Lookup("value-columns").Changed = columns, true
 		}
 	}
-	if !slices.ContainsFunc(f.objectTypes, func(given string) bool { return !strings.Contains(given, "=") }) {
+	if !f.hasTypeForAll() {
 		return flags.Set("object-type", "auto")
 	}
 	return nil

@@ -138,16 +138,22 @@ func (b *ClusterLookup) describe(ctx context.Context, predicate string) (*assert
 	return b.unlessReplaced(stored.Description), nil
 }
 
-// Describe tells a column what its predicate's description says. That decides its type if the type is
-// table.Auto, or if byDefault says that nobody chose it.
+// Describe reads the description of a predicate, and has a column follow it.
 func (b *ClusterLookup) Describe(ctx context.Context, c *table.Column, predicate string, byDefault bool) error {
 	d, err := b.Description(ctx, predicate)
+	Follow(c, d, byDefault)
+	return err
+}
+
+// Follow tells a column what its predicate's description says, if there is one. That decides its type if the
+// type is table.Auto, or if byDefault says that nobody chose it.
+func Follow(c *table.Column, d *assertion.Predicate, byDefault bool) {
 	if d == nil || d.Type == "" {
-		return err
+		return
 	}
 	c.Described = &table.Description{DecimalComma: d.DecimalComma, Whole: d.Type == assertion.TypeInteger}
 	if c.Type != table.Auto && !byDefault {
-		return nil
+		return
 	}
 	c.Described.Type, c.Described.Literal = string(d.Type), byDefault
 	types := map[assertion.ValueType]table.Type{assertion.TypeNumber: table.Number, assertion.TypeInteger: table.Number, assertion.TypeBoolean: table.Boolean}
@@ -156,7 +162,6 @@ func (b *ClusterLookup) Describe(ctx context.Context, c *table.Column, predicate
 	if c.Type != table.Text || d.Type == assertion.TypeDate {
 		c.Described.Fits = func(text string) bool { return reader.Fits(assertion.Text(text)) }
 	}
-	return nil
 }
 
 // Values returns what the last edition of a source states on a question, newest first.

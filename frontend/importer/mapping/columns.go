@@ -23,6 +23,7 @@ const maxValueColumns = 10_000
 type valueColumn struct {
 	table.Column
 	reference bool
+	untyped   bool               // the mapping gives it no type
 	scale     *big.Rat           // nil for none
 	split     string             // as in Mapping
 	ordered   *bool              // as in ColumnOptions
@@ -59,8 +60,8 @@ type valueColumns struct {
 	mapping *Mapping
 	byName  map[string]*valueColumn
 	inOrder []*valueColumn
-	// complete, if set, is called with each new column and the type that the mapping gives it.
-	complete func(c *valueColumn, objectType string)
+	// complete, if set, is called with each new column.
+	complete func(c *valueColumn)
 }
 
 func newValueColumns(m *Mapping) *valueColumns {
@@ -87,6 +88,7 @@ func (v *valueColumns) named(name string) *valueColumn {
 			Name: strings.Clone(name), Type: objectTypes[o.ObjectType], DecimalMark: decimalMarks[o.DecimalMark], Missing: o.Missing,
 		},
 		reference: o.ObjectType == referenceType,
+		untyped:   o.ObjectType == "",
 		scale:     parseScale(o.Scale),
 		split:     o.Split,
 		ordered:   o.Ordered,
@@ -95,7 +97,7 @@ func (v *valueColumns) named(name string) *valueColumn {
 		ownDateFormat: o.DateFormat != "",
 	}
 	if v.complete != nil {
-		v.complete(c, o.ObjectType)
+		v.complete(c)
 	}
 	v.byName[c.Name], v.inOrder = c, append(v.inOrder, c)
 	return c
@@ -106,6 +108,9 @@ func (v *valueColumns) named(name string) *valueColumn {
 func (m *Mapping) OptionsFor(name string) ColumnOptions {
 	o := m.columnDefaults()
 	o.DateFormat = ""
+	if m.DefaultType {
+		o.ObjectType = ""
+	}
 	for _, more := range []ColumnOptions{m.optionsOf(m.ObjectColumn), m.optionsOf(m.Predicate), m.optionsOf(name)} {
 		o.ObjectType, o.DecimalMark = cmp.Or(more.ObjectType, o.ObjectType), cmp.Or(more.DecimalMark, o.DecimalMark)
 		o.Split, o.Scale = cmp.Or(more.Split, o.Split), cmp.Or(more.Scale, o.Scale)
@@ -142,7 +147,7 @@ func (m *Mapping) unknownOptions(names []string) []string {
 
 // applyBasis makes a column follow the description of its predicate. Where the file leaves the type
 // open, the values of the last edition decide.
-func (p *Plan) applyBasis(ctx context.Context, c *valueColumn, objectType string) error {
+func (p *Plan) applyBasis(ctx context.Context, c *valueColumn) error {
 	m, predicate := &p.mapper.mapping, p.predicateOf(c)
 	c.Earlier = func(row table.Row) table.Lookup {
 		name := func(f field, fixed string) string {
@@ -162,7 +167,7 @@ func (p *Plan) applyBasis(ctx context.Context, c *valueColumn, objectType string
 			return values, err
 		}
 	}
-	return p.Basis.Describe(ctx, &c.Column, predicate, objectType == "")
+	return p.Basis.Describe(ctx, &c.Column, predicate, c.untyped)
 }
 
 // readDescriptions has the Basis read the descriptions of the file's predicates in one request. Of a

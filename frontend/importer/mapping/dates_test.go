@@ -142,14 +142,17 @@ func TestAnEditionRefusesWhatIsNoDate(t *testing.T) {
 }
 
 func TestAnAmountInTheUnitOfItsPredicateIsANumber(t *testing.T) {
+	const convert = ": convert it, or give it another predicate"
 	for _, c := range []struct{ unit, keys, cells, want string }{
 		{"USD", "", "$177.25|12|-$1,200.50|$1.2M|5 USD|NA", "177.25 12 -1200.5 1200000 5"},
-		{"USD", "object_type: number", "$177.25|€5", `177.25 "€5" is not a number such as 1234.5`},
+		{"USD", "object_type: number", "$177.25|€5", `177.25 "€5" is in EUR, but the predicate's currency is USD` + convert},
+		{"USD", "", "5,00 €", `"5,00 €" is in EUR, but the predicate's currency is USD` + convert},
+		{"USD", "", "(5.00)|($5.00)", `"(5.00)" is not a number such as 1234.5 "($5.00)" is not a number such as 1234.5`},
 		{"USD", "", "$10 to $20", "'10 to 20'"},
 		{"USD", "columns: {v: {scale: 1000}}", "$1.5", "1500"},
 		{"USD", "missing: [$0]", "$0|$1", "1"},
 		{"EUR", "object_type: auto", "1.250 €|3,50 €", "1250 3.5"},
-		{"EUR", "", "$5", `"$5" is not a number such as 1234.5`},
+		{"EUR", "", "$5", `"$5" is in $, but the predicate's currency is EUR` + convert},
 	} {
 		content := "s;v\n"
 		for i, cell := range strings.Split(c.cells, "|") {

@@ -2,12 +2,14 @@ package mapping
 
 import (
 	"context"
+	"fmt"
 	"math"
 	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/lens/currency"
 )
@@ -30,8 +32,12 @@ func (p *Plan) predicateOf(c *valueColumn) string {
 
 // describe has a column read as dates or as amounts if its predicate is described so. It asks only once the
 // column has a cell for which that matters, so that most plain imports need no request.
+//
+// A plain import also takes the type from the description, as an edition has done already, if the column
+// holds money or the mapping is that of an edition.
 func (p *Plan) describe(ctx context.Context, c *valueColumn, cell table.Cell) error {
-	if c.lookedUp || p.lookup == nil || p.Basis == nil && !c.mayBeRewritten(cell) {
+	fromEdition := p.mapper.mapping.FromEdition
+	if c.lookedUp || p.lookup == nil || p.Basis == nil && !fromEdition && !c.mayBeRewritten(cell) {
 		return nil
 	}
 	c.lookedUp = true
@@ -43,6 +49,9 @@ func (p *Plan) describe(ctx context.Context, c *valueColumn, cell table.Cell) er
 		return err
 	}
 	c.amounts = currency.NewReader(d)
+	if p.Basis == nil && (fromEdition || c.amounts != nil) {
+		basis.Follow(&c.Column, d, c.untyped)
+	}
 	if d.Type == assertion.TypeDate && (c.Type == table.Text || c.Type == table.Auto) {
 		c.dates = p.newDateColumn(c, table.DateFormat(d.DateOrder))
 	}
@@ -82,4 +91,17 @@ func (c *valueColumn) withoutCurrency(cell table.Cell) table.Cell {
 		return cell // a range stays a text, to which no scale or decimal mark is applied
 	}
 	return table.Cell{Text: amount.String(), Kind: table.StringCell}
+}
+
+// explainCurrency replaces the reason for refusing a cell if that is an amount in another currency.
+func (c *valueColumn) explainCurrency(cell table.Cell, refusal error) error {
+	if c.amounts == nil || cell.Problem != "" {
+		return refusal
+	}
+	foreign, ok := c.amounts.Foreign(cell.Trimmed())
+	if !ok {
+		return refusal
+	}
+	return fmt.Errorf("%s is in %s, but the predicate's currency is %s: convert it, or give it another predicate",
+		table.Quote(cell.Trimmed()), foreign, c.amounts.Code())
 }

@@ -145,10 +145,10 @@ func (p *Plan) Read(ctx context.Context) error {
 		if err := p.readDescriptions(ctx); err != nil {
 			return err
 		}
-		p.columns.complete = func(c *valueColumn, objectType string) {
+		p.columns.complete = func(c *valueColumn) {
 			c.Repeats = p.FileTime.Remembered
 			if basisErr == nil {
-				basisErr = p.applyBasis(ctx, c, objectType)
+				basisErr = p.applyBasis(ctx, c)
 			}
 		}
 	}

@@ -29,8 +29,11 @@ func (c *valueColumn) read(cell table.Cell, source string) (table.Value, error) 
 		return table.Value{}, err
 	}
 	value, err := c.Read(cell)
-	if err != nil || value.Type != table.Number || value.Number == 0 {
-		return value, err
+	if err != nil {
+		return value, c.explainCurrency(cell, err)
+	}
+	if value.Type != table.Number || value.Number == 0 {
+		return value, nil
 	}
 	if c.scale != nil {
 		exact, _ := new(big.Rat).SetString(strconv.FormatFloat(value.Number, 'e', -1, 64)) // it is finite

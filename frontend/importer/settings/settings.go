@@ -95,6 +95,9 @@ func Of(plan *mapping.Plan) Settings {
 	m.Source, m.SourceClass, m.Confidence = "", "", 1
 	m.Timestamp, m.ValidFrom, m.ValidUntil, m.File.LastRow, m.File.Member = "", "", "", 0, ""
 	m.File.AllowPartial = false // if the next input is partial too, the user has to accept that again
+	if m.DefaultType {
+		m.ObjectType, m.DefaultType = "", false
+	}
 	m.Missing = keepEmpty(m.Missing)
 	m.Columns = maps.Clone(m.Columns)
 	for name, options := range m.Columns {
