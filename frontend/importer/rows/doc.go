@@ -12,8 +12,8 @@
 //   - The metadata of a note names the predicate that labels the record's row (label.go). The node reads the label.
 //   - The queue of doubtful pairs is bounded (queue.go). A load fills it up again after answers, even if no file has changed.
 //   - A person's answer is a decision on the claim of a pair, whether that claim exists or not.
-//   - A record that is gone stays an alias of its key. If a record has become something else, what it was may get
-//     such an alias too, so that a person can compare the two (former.go).
+//   - A record that is gone stays an alias of its key. If a record has become something else, what it was gets
+//     such an alias too, so that a person can compare the two, and an erasure can name what it leaves (former.go).
 //   - A record without an id is named by a digest of what it is matched by. If that changes, the new digest
 //     becomes an alias of the record, so that an erasure blocks the row as it is now (names.go).
 //

@@ -16,17 +16,25 @@ import (
 )
 
 // A former record is one that its source no longer has. It stays an alias of its key. If a record was replaced
-// under the same id, what it was before gets a name of its own, so that a person can compare the two.
+// under the same id, what it was before gets a name of its own, so that a person can compare the two. That name is
+// also the only link from the earlier row to the claims that it has left under the id, which an erasure has to name.
 
 var earlierEnd = regexp.MustCompile(`@before-[0-9]+$`)
 
-// earlierName names what a record was before the load of some round.
-func earlierName(record string, round int) string { return fmt.Sprint(record, "@before-", round) }
+// earlierName names what a record was before some load. A later load has a higher number.
+func earlierName(record string, number int) string { return fmt.Sprint(record, "@before-", number) }
+
+// RecordOfEarlier returns the record a:5 for a name such as a:5@before-2, and false for any other name.
+// The claims of the earlier thing are among the superseded ones of that record.
+func RecordOfEarlier(name string) (record string, ok bool) {
+	record = earlierEnd.ReplaceAllString(name, "")
+	return record, record != name
+}
 
 // lastValues returns what a former record stated last.
 func lastValues(ctx context.Context, node *client.Client, name string) (texts, error) {
-	record := earlierEnd.ReplaceAllString(name, "")
-	if record == name {
+	record, isEarlier := RecordOfEarlier(name)
+	if !isEarlier {
 		return valuesUpTo(ctx, node, client.Query{Subject: name}, math.MaxUint64)
 	}
 	d, err := readKeyDoubt(ctx, node, assertion.PairSubject(record, name))

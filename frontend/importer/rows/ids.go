@@ -60,6 +60,7 @@ func (m *Matching) followIDs(ctx context.Context, s *source, records []*record, 
 	for _, r := range differing {
 		if s.successors[r.name] != "" { // what its id named lives on under another id, so this is a new record
 			r.round, r.position, r.formerly, r.earlier = round, position, "", note{}
+			m.layout.reused[r.name] = m.layout.keys[r.name]
 			delete(m.layout.keys, r.name)
 			delete(m.layout.changed, r.name)
 		}
@@ -248,6 +249,9 @@ func (m *Matching) hasValues(r *record) bool {
 func (m *Matching) succeed(r *record, p predecessor) {
 	r.earlier, r.round, r.position = p.note, p.round, p.position
 	r.formerly = m.answers.handOver(p.name, p.formerly)
+	if own := m.layout.keys[r.name]; own != "" && own != p.key {
+		m.layout.reused[r.name] = own
+	}
 	m.layout.keys[r.name] = p.key
 	delete(m.layout.changed, r.name)
 	delete(r.source.vanished, p.name)

@@ -109,6 +109,36 @@ func TestWhichRecordsAKeyFollows(t *testing.T) {
 	}
 }
 
+func TestEachReplacementOfARecordIsAskedAbout(t *testing.T) {
+	n := newFakeNode(t)
+	n.loadPeople("5," + elena)
+	n.loadPeople("5," + yusuf)
+	if _, err := n.give(Answer{"a:5", "a:5@before-2", true}); err != nil {
+		t.Fatal(err)
+	}
+	n.loadPeople("5,Dmitri Salazar,Steyr")
+	same(t, "the pairs", n.waiting(), []string{"a:5?a:5@before-3"})
+}
+
+func TestARowKeepsANameForWhatAReusedIDWas(t *testing.T) {
+	for _, c := range []struct{ before, after, names string }{
+		{"5,E; 5,E; 5,E", "5,Y; 5,E; 5,E", "a:5"},
+		{"5,E; 5,E", "5,Y; 5,Y", "a:5 b:5"},
+		{"5,E", "9,E|5,Y", "a:5"},
+		{"5,E|6,Y", "6,E|5,Y", "a:5"},
+		{"5,E|6,Y; 5,E", "5,Y; 5,E", "a:5"},
+		{"5,E", "9,E", ""},
+		{"5,E; 5,E", "5,Elena Marsch,Krems; 5,E", ""},
+	} {
+		n, people := newFakeNode(t), strings.NewReplacer(",El", ",El", ",E", ","+elena, ",Y", ","+yusuf)
+		n.loadPeople(people.Replace(c.before))
+		key := n.keyOf("a:5")
+		n.loadPeople(people.Replace(c.after))
+		names := slices.DeleteFunc([]string{"a:5", "b:5", "c:5"}, func(record string) bool { return n.keyOf(earlierName(record, 2)) != key })
+		same(t, c.after, strings.Join(names, " "), c.names)
+	}
+}
+
 func TestAFollowedRecordIsReportedAndKeepsItsAge(t *testing.T) {
 	n := newFakeNode(t)
 	n.loadPeople("5," + elena + "; 5," + elena)

@@ -33,6 +33,8 @@ type keyDoubts struct {
 	records map[string]*record
 	rows    [][]member
 	round   int
+	// earlier has the names of what records were before this load.
+	earlier map[string]string
 	found   []doubt
 	// rowsWith counts the rows that have each value. It is nil until it is needed.
 	rowsWith map[sourceValue]int
@@ -40,7 +42,7 @@ type keyDoubts struct {
 
 // doubtKeys finds those pairs. It changes the layout where a key has to wait for the answer.
 func (m *Matching) doubtKeys(ctx context.Context, records []*record, rows [][]member, round int) ([]doubt, error) {
-	k := &keyDoubts{Matching: m, records: make(map[string]*record, len(records)), rows: rows, round: round}
+	k := &keyDoubts{Matching: m, records: make(map[string]*record, len(records)), rows: rows, round: round, earlier: map[string]string{}}
 	bySource := map[*source][]*record{}
 	for _, r := range records {
 		k.records[r.name], bySource[r.source] = r, append(bySource[r.source], r)
@@ -52,9 +54,13 @@ func (m *Matching) doubtKeys(ctx context.Context, records []*record, rows [][]me
 	}
 	for _, key := range slices.Sorted(maps.Keys(changedKeys)) {
 		if len(parts[key]) > 0 {
+			k.nameReplacedRecords(key, parts[key])
 			k.askAboutLeavers(parts[key])
 			k.askAboutKeeper(key, parts[key][0])
 		}
+	}
+	for record, key := range m.layout.reused {
+		k.nameEarlier(record, key)
 	}
 	for _, name := range slices.Sorted(maps.Keys(m.sources)) {
 		if s := m.sources[name]; s.hasIDs {
@@ -71,6 +77,28 @@ func (k *keyDoubts) ask(a, b string, similarity float64, reason string) *doubt {
 	k.found = append(k.found, doubt{first: min(a, b), second: max(a, b), Similarity: similarity, Chance: similarity,
 		Reason: reason, AboutKey: true, since: math.MaxUint64})
 	return &k.found[len(k.found)-1]
+}
+
+// nameReplacedRecords names what the replaced records of a row were, unless they stay with records that were not replaced.
+func (k *keyDoubts) nameReplacedRecords(key string, parts []part) {
+	for i, p := range parts {
+		for _, m := range p.members {
+			if k.layout.changed[m.name] == replaced && (i > 0 || p.change == replaced) {
+				k.nameEarlier(m.name, key)
+			}
+		}
+	}
+}
+
+// nameEarlier gives what a record was before a name in the row with a key. Several loads can have one round, so
+// it looks for a free name. Otherwise an answer on an earlier change of the record would count for this one too.
+func (k *keyDoubts) nameEarlier(record, key string) {
+	for number := k.round; ; number++ {
+		if name := earlierName(record, number); k.records[name] == nil && k.layout.keys[name] == "" {
+			k.layout.keys[name], k.earlier[record] = key, name
+			return
+		}
+	}
 }
 
 // stayers are the records of a part that the last edition had too.
@@ -179,16 +207,10 @@ func (k *keyDoubts) askAboutKeeper(key string, keeper part) {
 		}
 		reason = reasonMoved
 	}
-	earlier := earlierName(r.name, k.round)
-	if k.records[earlier] != nil {
-		k.warn("%s has little in common with what its id named before, and has kept the key %s", table.Name(r.name), key)
-		return
-	}
-	k.layout.keys[earlier] = key
 	if reason == reasonMoved {
 		k.layout.leaving[r.name] = true
 	}
-	k.ask(r.name, earlier, r.resemblance, reason).Before = k.options.Node.SeenIndex()
+	k.ask(r.name, k.earlier[r.name], r.resemblance, reason).Before = k.options.Node.SeenIndex()
 }
 
 // warnOfHeldRecords names the replaced records that stay in a row because a person has once put them there.

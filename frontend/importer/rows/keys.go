@@ -77,6 +77,8 @@ type layout struct {
 	handles map[string]string
 	// changed has the records that differ from the last edition (ids.go).
 	changed map[string]change
+	// reused has the earlier keys of the ids that have changed rows because a record was followed (ids.go).
+	reused map[string]string
 	// leaving has the records that take no key along from their row, and adopting the keys that a record
 	// takes on from former ones (heirs.go).
 	leaving  map[string]bool
@@ -86,7 +88,7 @@ type layout struct {
 // newLayout goes by a name's newest alias. It has several after an interruption, or when writers overlap.
 func newLayout(stored []v1.Alias) *layout {
 	l := &layout{keys: map[string]string{}, handles: map[string]string{},
-		changed: map[string]change{}, leaving: map[string]bool{}, adopting: map[string][]string{}}
+		changed: map[string]change{}, reused: map[string]string{}, leaving: map[string]bool{}, adopting: map[string][]string{}}
 	for _, a := range stored {
 		if leadsToRow(&a.Alias) {
 			l.aliases = append(l.aliases, a)
