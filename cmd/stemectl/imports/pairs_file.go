@@ -113,7 +113,11 @@ type pairList struct {
 
 func (l pairList) print(w io.Writer) {
 	for _, p := range l.Pairs {
-		shell.Row(w, "rows", rowlabel.Text(p.A.Key, p.A.Label)+" and "+rowlabel.Text(p.B.Key, p.B.Label))
+		if p.A.Key == p.B.Key { // a record is compared with what it was before
+			shell.Row(w, "row", rowlabel.Text(p.A.Key, p.A.Label))
+		} else {
+			shell.Row(w, "rows", rowlabel.Text(p.A.Key, p.A.Label)+" and "+rowlabel.Text(p.B.Key, p.B.Label))
+		}
 		shell.Row(w, p.A.Name, p.A.text())
 		shell.Row(w, p.B.Name, p.B.text())
 		shell.Row(w, "", p.Reason)
