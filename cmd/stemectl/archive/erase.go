@@ -22,8 +22,8 @@ type eraseFlags struct {
 	blocks, lift bool
 	files        eraseStatus
 	texts        eraseTexts
-	// command begins the command that erases the rows which stay.
-	command string
+	// command begins the command that erases the rows which stay, and listCommand the one that lists claims.
+	command, listCommand string
 }
 
 func EraseCommand(a *shell.App) *cobra.Command {
@@ -118,6 +118,7 @@ func (f *eraseFlags) erase(a *shell.App, cmd *cobra.Command, hashes []string) er
 		f.request.Sources = append(f.request.Sources, hash)
 	}
 	f.command = cmd.CommandPath() + a.Where()
+	f.listCommand = cmd.Root().Name() + " claim list" + a.Where()
 	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.EraseResponse, error) {
 		var err error
 		switch {

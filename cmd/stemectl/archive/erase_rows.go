@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 	"text/tabwriter"
 
@@ -13,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer/rows"
 	"github.com/stemedb/stemedb/frontend/rowlabel"
 )
 
@@ -43,19 +45,73 @@ func (f *eraseFlags) warnOfRows(cmd *cobra.Command, c *client.Client) error {
 }
 
 // printRows names the matched rows that lose their label and nothing else, with the command that erases them.
+// That command leaves out the rows with another label, which may have passed to somebody else with a reused id.
 func (f *eraseFlags) printRows(w io.Writer, e *v1.EraseResponse) {
-	if len(e.Rows) == 0 {
-		return
+	var names []assertion.NameHash
+	for _, subject := range f.request.Subjects {
+		names = append(names, assertion.HashName(subject))
 	}
-	title, command := "NOT erased", f.command
+	matcher := assertion.NewNameMatcher(names...)
+	var named, relabelled []v1.LabelledRow
 	for _, row := range e.Rows {
-		shell.Row(w, title, rowlabel.Text(row.Key, row.Label)+", with the records "+strings.Join(row.Records, ", "))
-		title = ""
-		command += " --subject " + shell.Argument(row.Key)
+		if row.Label == "" || matcher.Mentions(row.Label) {
+			named = append(named, row)
+		} else {
+			relabelled = append(relabelled, row)
+		}
+	}
+	if len(named) > 0 {
+		listRows(w, named)
+		command := f.command
+		for _, row := range named {
+			command += " --subject " + shell.Argument(row.Key)
+		}
+		shell.Row(w, "These matched rows lose only the cells with the name. To erase those that are the person:")
+		shell.Row(w, "  "+command+" --reason "+shell.Argument(cmp.Or(f.request.Reason, "REASON")))
+	}
+	if len(relabelled) > 0 {
+		listRows(w, relabelled)
+		shell.Row(w, "These matched rows have had the name, but have another label. If one is the person, erase it by its key with --subject.")
 	}
 	if e.UnlistedRows > 0 {
-		shell.Row(w, "", fmt.Sprintf("and %d more; to see those, erase the listed rows by their keys before you erase the name", e.UnlistedRows))
+		shell.Row(w, fmt.Sprintf("%d more rows are not listed. To see those, erase the listed rows by their keys before you erase the name.", e.UnlistedRows))
 	}
-	shell.Row(w, "These matched rows lose only the cells with the name. To erase those that are the person:")
-	shell.Row(w, "  "+command+" --reason "+shell.Argument(cmp.Or(f.request.Reason, "REASON")))
+	f.printReusedIDs(w, reusedIDs(e, relabelled))
+}
+
+func listRows(w io.Writer, list []v1.LabelledRow) {
+	title := "NOT erased"
+	for _, row := range list {
+		shell.Row(w, title, rowlabel.Text(row.Key, row.Label)+", with the records "+strings.Join(row.Records, ", "))
+		title = ""
+	}
+}
+
+// reusedIDs returns the records that stay, and may have described the person before their ids were reused.
+func reusedIDs(e *v1.EraseResponse, relabelled []v1.LabelledRow) (records []string) {
+	for _, row := range relabelled {
+		for _, record := range row.Records {
+			if slices.Contains(e.Affected, record) {
+				records = append(records, record)
+			}
+		}
+	}
+	for _, name := range e.Subjects {
+		record, isEarlier := rows.RecordOfEarlier(name)
+		if isEarlier && !slices.Contains(e.Subjects, record) {
+			records = append(records, record)
+		}
+	}
+	slices.Sort(records)
+	return slices.Compact(records)
+}
+
+func (f *eraseFlags) printReusedIDs(w io.Writer, records []string) {
+	if len(records) == 0 {
+		return
+	}
+	shell.Row(w, "These ids may have passed to somebody else. Their earlier claims are NOT erased. List them, and erase the person's by hash:")
+	for _, record := range records {
+		shell.Row(w, "  "+f.listCommand+" --subject "+shell.Argument(record)+" --no-aliases --include superseded,retracted")
+	}
 }
