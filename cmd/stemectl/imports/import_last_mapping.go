@@ -88,6 +88,9 @@ func (l *lastMapping) propose(named mapping.Mapping) (*proposal, error) {
 		p.doubt = fmt.Sprintf("the last file was read with --%s, which this one may need too", strings.Join(lacking, " and --"))
 	}
 	p.command, err = l.commandLine(p)
+	if p.mapping.ObjectType == "" && l.flags.state != "" { // a state file has the default type of the command line
+		p.mapping.ObjectType, p.mapping.DefaultType = "text", true
+	}
 	return p, err
 }
 
