@@ -44,6 +44,8 @@ var (
 	totalKeys  = strings.Fields("total count totalcount totalresults totalitems totalelements totalrecords totalrows totalentries")
 	offsetKeys = strings.Fields("offset skip startat")
 	sizeKeys   = strings.Fields("limit perpage pagesize maxresults itemsperpage")
+	// recordKeys are those of CKAN's list of rows and of the number of all rows.
+	recordKeys = strings.Fields("records total")
 )
 
 var (
@@ -102,7 +104,7 @@ func nextInEnvelope(values envelope, rows int) *nextPage {
 		}
 	}
 	if i := slices.IndexFunc(found, func(next *nextPage) bool { return next.parameter == "" }); i >= 0 {
-		return found[i]
+		return values.untilRecordsEnd(found[i])
 	}
 	// Some servers send a token with the last page too, and say beside it that there is no more.
 	if slices.ContainsFunc(values, saysNoMore) {
@@ -117,6 +119,30 @@ func nextInEnvelope(values envelope, rows int) *nextPage {
 	return found[0]
 }
 
+// untilRecordsEnd is for CKAN, the usual portal for open data, which names a next page even behind the last row.
+// It returns nil if the reply has all records, and otherwise makes the command end at the first empty page.
+func (values envelope) untilRecordsEnd(next *nextPage) *nextPage {
+	records, hasRecords := values.at("result", "records")
+	total, hasTotal := values.at("result", "total")
+	if !hasRecords || !hasTotal || !records.IsList {
+		return next
+	}
+	if total.Text == strconv.Itoa(records.Length) {
+		return nil
+	}
+	next.jq = "select(.result.records != []) | " + next.jq
+	return next
+}
+
+func (values envelope) at(path ...string) (table.EnvelopeValue, bool) {
+	for _, v := range values {
+		if slices.Equal(v.Path, path) {
+			return v, true
+		}
+	}
+	return table.EnvelopeValue{}, false
+}
+
 // mayBeAboutPages reports whether the last step of a path is worth taking. Of lists, only those of links
 // are, since any other may hold the rows.
 func mayBeAboutPages(path []string) bool {
@@ -126,7 +152,7 @@ func mayBeAboutPages(path []string) bool {
 	}
 	key := folded(path[last])
 	isAmong := func(keys []string) bool { return slices.Contains(keys, key) }
-	lists := [][]string{envelopeKeys, linkKeys, tokenKeys, moreKeys, isLastKeys, pageKeys, lastPageKeys, totalKeys, offsetKeys, sizeKeys}
+	lists := [][]string{envelopeKeys, linkKeys, tokenKeys, moreKeys, isLastKeys, pageKeys, lastPageKeys, totalKeys, offsetKeys, sizeKeys, recordKeys}
 	known := nextKeys.MatchString(key) || key == "number" || slices.ContainsFunc(lists, isAmong)
 	return known && plainKey.MatchString(path[last])
 }
@@ -265,27 +291,39 @@ func jqPath(path []string) string {
 // remedy shows a command that prints all pages, one after the other. name is the URL without its user and query.
 func (next *nextPage) remedy(name string, from job.Origin) string {
 	lines := []string{
-		`first="` + escapeForShell.Replace(name) + `"`,
-		`url=$first pages=0`,
+		`base="` + escapeForShell.Replace(name) + `"`,
+		`query=""`,
+		`url=$base${query:+?$query} pages=0`,
 		`while [ -n "$url" ]; do`,
 	}
+	// Without -g, curl takes the brackets in page[number]=2 for a range.
 	if next.sed != "" {
-		lines = append(lines, `  { next=$(curl -fsSL -D - -o /dev/fd/3 "$url" | sed -nE '`+next.sed+`'); } 3>&1; echo`)
+		lines = append(lines, `  { next=$(curl -gfsSL -D - -o /dev/fd/3 "$url" | sed -nE '`+next.sed+`'); } 3>&1; echo`)
 	} else {
 		lines = append(lines,
-			`  page=$(curl -fsSL "$url"); printf '%s\n' "$page"; export pages=$((pages + 1))`,
+			`  page=$(curl -gfsSL "$url"); printf '%s\n' "$page"; export pages=$((pages + 1))`,
 			`  [ "$page" != "${before-}" ]; before=$page  # fails if the same page comes again`,
 			`  next=$(printf '%s' "$page" | jq -r '`+next.jq+`')`)
 	}
 	var checks []string
 	if next.parameter != "" {
-		lines = append(lines, `  url=${next:+$first?`+next.parameter+`=$next}`)
+		lines = append(lines, `  url=${next:+$base?${query:+$query&}`+next.parameter+`=$next}`)
 		checks = append(checks, "check that the server calls its parameter "+next.parameter)
 	} else {
-		lines = append(lines, `  case $next in /*) url=${first%"/${first#*://*/}"}$next ;; \?*) url=$first$next ;; *) url=$next ;; esac`)
+		// Whatever the server sends, curl gets an HTTP address, and never an option or a local file.
+		lines = append(lines,
+			`  case $next in`,
+			`    "" | http://* | https://*) url=$next ;;`,
+			`    /*) url=${base%"/${base#*://*/}"}$next ;;`,
+			`    \?*) url=$base$next ;;`,
+			`    *) url=${base%/*}/$next ;;`,
+			`  esac`)
 	}
-	if name != from.URL || len(from.Headers) > 0 {
-		checks = append(checks, "add the URL's query and your credentials")
+	if strings.Contains(from.URL, "?") {
+		checks = append(checks, "copy the URL's query into its second line")
+	}
+	if userInfo.MatchString(from.URL) || len(from.Headers) > 0 {
+		checks = append(checks, "give curl your credentials")
 	}
 	advice := "In a job, give the source a command that prints all pages"
 	if len(checks) > 0 {

@@ -2,10 +2,12 @@ package fetch
 
 import (
 	"cmp"
+	"fmt"
 	"io"
 	"net/http"
 	"net/http/httptest"
 	"os/exec"
+	"strconv"
 	"strings"
 	"testing"
 
@@ -28,6 +30,8 @@ type pagedAPI struct {
 var pagedAPIs = []pagedAPI{
 	{header: `Link: <URL?p=2>; rel="next", <URL?p=9>; rel="last"`, query: "p=2", first: "ROWS", where: "its Link header"},
 	{header: `Link: <URL>; rel=first, </wells?p=2>; REL="last next"`, query: "p=2", first: "ROWS", where: "its Link header"},
+	{header: `Link: <wells?p=2>; rel=next`, query: "p=2", first: "ROWS", where: "its Link header"},
+	{query: "page[number]=2", first: `{"items": ROWS, "links": {"next": "URL?page[number]=2"}}`, where: `"links.next"`},
 	{header: `X-Next-Page: 2`, query: "page=2", first: "ROWS", where: "its X-Next-Page header"},
 	{query: "p=2", first: `{"items": ROWS, "next": "URL?p=2"}`, second: `{"items": ROWS, "next": null}`, where: `"next"`},
 	{query: "p=2", first: `{"@odata.nextLink": "?p=2", "items": ROWS}`, where: `"@odata.nextLink"`},
@@ -138,15 +142,60 @@ func TestTheCommandInARefusalReadsAllPages(t *testing.T) {
 			t.Skipf("%s is not installed", tool)
 		}
 	}
-	for _, api := range pagedAPIs {
-		address, options := api.serve(t)
-		refusal := strings.Split(wellsOf(t, job.Origin{URL: address}, options), "\n")
-		var from job.Origin
-		if err := yaml.Unmarshal([]byte(strings.Join(refusal[1:len(refusal)-1], "\n")), &from); err != nil {
-			t.Fatal(err)
-		}
+	check := func(address, query string, options table.Options) {
+		t.Helper()
+		from := commandIn(t, wellsOf(t, job.Origin{URL: address}, options))
+		from.Command.Line = strings.Replace(from.Command.Line, `query=""`, `query="`+query+`"`, 1)
 		if got := wellsOf(t, from, options); got != "W-1 W-2" {
 			t.Errorf("%s\ngives %s", from.Command.Line, got)
+		}
+	}
+	for _, api := range pagedAPIs {
+		address, options := api.serve(t)
+		check(address, "", options)
+	}
+	address, options := pagedAPI{query: "state=open&page=2", first: `{"items": ROWS, "has_more": true}`}.serve(t)
+	check(address, "state=open", options)
+	address, options = serveCKAN(t)
+	check(address, "", options)
+}
+
+// commandIn returns the source that a refusal suggests.
+func commandIn(t *testing.T, refusal string) (from job.Origin) {
+	t.Helper()
+	lines := strings.Split(refusal, "\n")
+	if len(lines) < 3 {
+		t.Fatalf("there is no command in %q", refusal)
+	}
+	if err := yaml.Unmarshal([]byte(strings.Join(lines[1:len(lines)-1], "\n")), &from); err != nil {
+		t.Fatal(err)
+	}
+	return from
+}
+
+// serveCKAN has two wells, and names a next page in every reply. A page has as many rows as the parameter limit says.
+func serveCKAN(t *testing.T) (string, table.Options) {
+	t.Helper()
+	rows := []string{`{"well": "W-1"}`, `{"well": "W-2"}`}
+	server := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		limit, _ := strconv.Atoi(cmp.Or(r.FormValue("limit"), "1"))
+		offset, _ := strconv.Atoi(r.FormValue("offset"))
+		if offset > len(rows) {
+			http.NotFound(w, r) // so that a command which never stops fails
+			return
+		}
+		page := strings.Join(rows[offset:min(offset+limit, len(rows))], ",")
+		fmt.Fprintf(w, `{"result": {"records": [%s], "_links": {"next": "/search?offset=%d"}, "total": 2}}`, page, offset+limit)
+	}))
+	t.Cleanup(server.Close)
+	return server.URL + "/search", table.Options{Rows: "result.records"}
+}
+
+func TestAReplyOfCKANIsWholeIfItHasAllRecords(t *testing.T) {
+	address, options := serveCKAN(t)
+	for query, want := range map[string]string{"limit=100": "W-1 W-2", "limit=1": "names a next page", "limit=100&offset=1": "names a next page"} {
+		if got := wellsOf(t, job.Origin{URL: address + "?" + query}, options); !strings.Contains(got, want) {
+			t.Errorf("%s gives %s", query, got)
 		}
 	}
 }

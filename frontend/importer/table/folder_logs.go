@@ -20,10 +20,12 @@ type loggedFormat struct {
 }
 
 var loggedFormats = []loggedFormat{
-	{"Delta Lake", hasSubfolder("_delta_log"), duckDB("delta_scan")},
-	{"Iceberg", hasIcebergMetadata, duckDB("iceberg_scan")},
+	{"Delta Lake", hasSubfolder("_delta_log"), duckDB("", "delta_scan")},
+	// Most writers of Iceberg leave no version-hint.text, and DuckDB takes the newest metadata only with this setting.
+	{"Iceberg", hasIcebergMetadata, duckDB("install iceberg; load iceberg; set unsafe_enable_version_guessing = true; ", "iceberg_scan")},
 	{"Hudi", hasSubfolder(".hoodie"), func(dir string) string {
-		const script = "import daft, sys; daft.read_hudi(sys.argv[1]).to_pandas().to_csv(sys.stdout, index=False)"
+		const script = "import sys, hudi, pyarrow.csv; batches = hudi.HudiTableBuilder.from_base_uri(sys.argv[1]).build().read(); " +
+			"pyarrow.csv.write_csv(pyarrow.Table.from_batches(batches), sys.stdout.buffer)"
 		return fmt.Sprintf("[python3, -c, %q, %q]", script, dir)
 	}},
 }
@@ -43,9 +45,9 @@ func hasIcebergMetadata(dir string) bool {
 
 var icebergFile = regexp.MustCompile(`^(v?\d+(-.+)?(\.gz)?\.metadata\.json(\.gz)?|snap-\d.*\.avro|version-hint\.text)$`)
 
-func duckDB(function string) func(string) string {
+func duckDB(setup, function string) func(string) string {
 	return func(dir string) string {
-		query := fmt.Sprintf("select * from %s('%s')", function, strings.ReplaceAll(dir, "'", "''"))
+		query := setup + fmt.Sprintf("select * from %s('%s')", function, strings.ReplaceAll(dir, "'", "''"))
 		return "[duckdb, -json, -c, " + strconv.Quote(query) + "]"
 	}
 }

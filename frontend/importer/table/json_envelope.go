@@ -16,11 +16,14 @@ const (
 	maxEnvelopeBytes  = 16 << 10 // of one value
 )
 
-// EnvelopeValue is a string, number, boolean or null that stands beside the rows of a JSON document.
+// EnvelopeValue is a string, number, boolean or null that stands beside the rows of a JSON document, or the length of a list.
 type EnvelopeValue struct {
 	// Path has the keys that lead to it, and the positions within lists.
 	Path []string
 	Cell
+	// IsList says that the value is a list with Length entries. Its Cell is then empty.
+	IsList bool
+	Length int
 }
 
 // Envelope returns the values with which a server wraps its rows, such as a count or the address of the next
@@ -70,6 +73,9 @@ func (e *envelopeReader) readContainer(open byte, path []string, wanted bool) er
 	rows := 0
 	for position := 0; ; position++ {
 		c, err := e.nextToken()
+		if open == '[' && c == ']' && len(e.values) < maxEnvelopeValues {
+			e.values = append(e.values, EnvelopeValue{Path: path, IsList: true, Length: position})
+		}
 		if err != nil || c == '}' || c == ']' {
 			return err
 		}
@@ -102,7 +108,7 @@ func (e *envelopeReader) readMember(c byte, path []string, wanted, isItem bool) 
 	keep := wanted && !container && len(e.values) < maxEnvelopeValues
 	raw, err := e.readValue(c, keep)
 	if err == nil && keep && len(raw) <= maxEnvelopeBytes {
-		e.values = append(e.values, EnvelopeValue{path, jsonCell([]byte(raw))})
+		e.values = append(e.values, EnvelopeValue{Path: path, Cell: jsonCell([]byte(raw))})
 	}
 	return err
 }

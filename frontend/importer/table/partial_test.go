@@ -1,6 +1,7 @@
 package table
 
 import (
+	"fmt"
 	"path/filepath"
 	"slices"
 	"strings"
@@ -16,7 +17,7 @@ func TestAFolderWithALogIsRefused(t *testing.T) {
 		{"lake/_delta_log/00.json", ".", "*.csv", "the folder lake has the log of Delta Lake"},
 		{"lake/metadata/v1.metadata.json", "lake", "*.csv", "iceberg_scan"},
 		{"lake/metadata/00001-9c1d.metadata.json", "lake/data", "", "the log of Iceberg"},
-		{"lake/.hoodie/hoodie.properties", "lake", "", "read_hudi"},
+		{"lake/.hoodie/hoodie.properties", "lake", "", "HudiTableBuilder"},
 		{"lake/_delta_log/00.json", ".", "other.csv", ""},
 		{"lake/metadata/wells.metadata.json", "lake", "*.csv", ""},
 		{"lake/_delta_log", "lake", "*.csv", ""},
@@ -46,7 +47,7 @@ func TestAPartialInputIsReadIfThatIsAllowed(t *testing.T) {
 func TestTheEnvelopeIsWhatStandsBesideTheRows(t *testing.T) {
 	for content, want := range map[string]string{
 		`{"rows": [{"a": 1}], "count": 2, "meta": {"next": "b", "last": null}}`: "count=2 meta.next=b meta.last=",
-		`{"meta": [{"rel": "next"}, true], "rows": {"a": {"b": 1}}}`:            "meta.0.rel=next meta.1=true",
+		`{"meta": [{"rel": "next"}, true], "rows": {"a": {"b": 1}}}`:            "meta.0.rel=next meta.1=true meta=[2]",
 		`{"meta": {"meta": {"meta": {"meta": {"a": 1}, "b": 2}}}}`:              "meta.meta.meta.b=2",
 		`[{"page": 1}, [{"a": 1}]]`:                                             "0.page=1",
 		`[{"page": 1}, {"page": 2}]`:                                            "",
@@ -58,6 +59,9 @@ func TestTheEnvelopeIsWhatStandsBesideTheRows(t *testing.T) {
 		values, _, err := mustUnpack(t, "reply", content, Resources{}).Envelope(t.Context(), func(path []string) bool { return !slices.Contains(path, "rows") })
 		var got []string
 		for _, v := range values {
+			if v.IsList {
+				v.Text = fmt.Sprintf("[%d]", v.Length)
+			}
 			got = append(got, strings.Join(v.Path, ".")+"="+v.Text)
 		}
 		same(t, content, strings.Join(got, " ")+message(err), want)
