@@ -17,6 +17,9 @@ var sharedSigns = map[string][]string{
 
 var (
 	undescribed = measure.NewReader(nil)
+	// withPoint and withComma have no unit, so that each amount names its currency.
+	withPoint = measure.NewReader(&assertion.Predicate{Type: assertion.TypeNumber})
+	withComma = measure.NewReader(&assertion.Predicate{Type: assertion.TypeNumber, DecimalComma: true})
 	// aroundDigits splits a text into one number with its marks, and what stands before and after it.
 	aroundDigits = regexp.MustCompile(`^([^\d.,]*)([.,]?\d(?:[\d.,'’\pZ]*\d)?)(\D*)$`)
 )
@@ -32,8 +35,7 @@ func IsCode(code string) bool {
 
 // Reader reads the amounts of a predicate whose unit is a currency. It is immutable.
 type Reader struct {
-	code   string
-	values *measure.Reader
+	code string
 }
 
 // NewReader returns nil unless the description's unit is a currency.
@@ -45,8 +47,7 @@ func NewReader(p *assertion.Predicate) *Reader {
 	if !IsCode(code) {
 		return nil
 	}
-	withoutUnit := &assertion.Predicate{Type: assertion.TypeNumber, DecimalComma: p.DecimalComma} // so that each amount names its currency
-	return &Reader{code: code, values: measure.NewReader(withoutUnit)}
+	return &Reader{code: code}
 }
 
 // Digits returns the number in a plain amount as it is written, so that the caller can choose its decimal
@@ -56,7 +57,7 @@ func (r *Reader) Digits(text string) (string, bool) {
 	if parts == nil || parts[1]+parts[3] == "" {
 		return "", false
 	}
-	one, ok := r.Amount(parts[1] + "1" + parts[3])
+	one, ok := r.Amount(parts[1]+"1"+parts[3], false)
 	switch {
 	case ok && one.Low == 1 && one.High == 1:
 		return parts[2], true
@@ -67,8 +68,13 @@ func (r *Reader) Digits(text string) (string, bool) {
 }
 
 // Amount reads any sum or range in the currency, such as $1.2M or $10 to $20, as a reading without a unit.
-func (r *Reader) Amount(text string) (measure.Reading, bool) {
-	reading := r.values.Read(assertion.Text(text))
+// decimalComma says how to read a single mark before three digits. Without it, 1.250 € is too doubtful to be read.
+func (r *Reader) Amount(text string, decimalComma bool) (measure.Reading, bool) {
+	values := withPoint
+	if decimalComma {
+		values = withComma
+	}
+	reading := values.Read(assertion.Text(text))
 	if !r.isOwn(reading.Unit) {
 		return measure.Reading{}, false
 	}
@@ -81,7 +87,7 @@ func (r *Reader) Foreign(text string) (string, bool) {
 	if parts := aroundDigits.FindStringSubmatch(text); parts != nil { // whatever its decimal mark
 		text = parts[1] + "1" + parts[3]
 	}
-	unit := r.values.Read(assertion.Text(text)).Unit
+	unit := withPoint.Read(assertion.Text(text)).Unit
 	if r.isOwn(unit) || !IsCode(unit) && sharedSigns[unit] == nil {
 		return "", false
 	}

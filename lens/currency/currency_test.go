@@ -43,7 +43,7 @@ func TestAmounts(t *testing.T) {
 		if digits, ok := r.Digits(c.text); digits != c.digits || ok != (c.digits != "") {
 			t.Errorf("the digits of %q in %s are %q, want %q", c.text, c.unit, digits, c.digits)
 		}
-		if amount, ok := r.Amount(c.text); amount.String() != c.amount || ok != (c.amount != "") {
+		if amount, ok := r.Amount(c.text, false); amount.String() != c.amount || ok != (c.amount != "") {
 			t.Errorf("%q in %s is %q, want %q", c.text, c.unit, amount, c.amount)
 		}
 	}

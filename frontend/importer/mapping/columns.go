@@ -12,7 +12,6 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/table"
-	"github.com/stemedb/stemedb/lens/currency"
 )
 
 // maxValueColumns bounds how many predicates of a long table get a type of their own.
@@ -40,7 +39,7 @@ type valueColumn struct {
 	// lookedUp says that the description of its predicate has been read. If that calls for it, dates or amounts is set.
 	lookedUp bool
 	dates    *dateColumn
-	amounts  *currency.Reader
+	amounts  *amountColumn
 }
 
 func (c *valueColumn) object(v table.Value) assertion.ObjectValue {

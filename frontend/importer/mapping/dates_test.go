@@ -152,6 +152,11 @@ func TestAnAmountInTheUnitOfItsPredicateIsANumber(t *testing.T) {
 		{"USD", "columns: {v: {scale: 1000}}", "$1.5", "1500"},
 		{"USD", "missing: [$0]", "$0|$1", "1"},
 		{"EUR", "object_type: auto", "1.250 €|3,50 €", "1250 3.5"},
+		{"EUR", "decimal_mark: comma", "€1,250M|€1.250k", "1250000 1250000"},
+		{"EUR", "", "€1,250M|3,50 €", "1250000 3.5"},
+		{"EUR", "", "1.250 €|7 €", `the point in "1.250 €" may separate decimals or thousands: choose --decimal-mark point or comma 7`},
+		{"USD", "", "$1.250|$1.25", "1.25 1.25"},
+		{"USD", "decimal_mark: point", "$1.250", "1.25"},
 		{"EUR", "", "$5", `"$5" is in $, but the predicate's currency is EUR` + convert},
 	} {
 		content := "s;v\n"
@@ -171,4 +176,10 @@ func TestAnAmountInTheUnitOfItsPredicateIsANumber(t *testing.T) {
 		t.Fatal(err)
 	}
 	same(t, "a plain import", outcomes(t, plan), []string{"a v=177.25"})
+
+	plan, err = plainImport(t, "", "s,v a,€1.250 b,€3.50", &knownCluster{description: assertion.Predicate{Type: assertion.TypeNumber, Unit: "EUR"}})
+	if err != nil {
+		t.Fatal(err)
+	}
+	same(t, "a plain import of texts", outcomes(t, plan), []string{"a v='€1.250'", "b v='3.50'"})
 }

@@ -2,8 +2,6 @@ package mapping
 
 import (
 	"context"
-	"fmt"
-	"math"
 	"slices"
 	"strconv"
 	"strings"
@@ -11,7 +9,6 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/table"
-	"github.com/stemedb/stemedb/lens/currency"
 )
 
 // Lookup tells a plan what the cluster knows about dates and amounts. A basis.ClusterLookup is one.
@@ -48,7 +45,7 @@ func (p *Plan) describe(ctx context.Context, c *valueColumn, cell table.Cell) er
 	if d == nil {
 		return err
 	}
-	c.amounts = currency.NewReader(d)
+	c.amounts = c.newAmountColumn(d)
 	if p.Basis == nil && (fromEdition || c.amounts != nil) {
 		basis.Follow(&c.Column, d, c.untyped)
 	}
@@ -71,37 +68,4 @@ func (c *valueColumn) mayBeRewritten(cell table.Cell) bool {
 func (c *valueColumn) hasValue(cell table.Cell) bool {
 	text := cell.Trimmed()
 	return cell.Problem == "" && text != "" && !slices.Contains(c.Missing, text)
-}
-
-// withoutCurrency returns an amount in the predicate's currency as a bare number, and any other cell as it is.
-func (c *valueColumn) withoutCurrency(cell table.Cell) table.Cell {
-	if c.amounts == nil || cell.Kind == table.NumberCell || !c.hasValue(cell) || strings.Trim(cell.Text, "0123456789.,- ") == "" {
-		return cell
-	}
-	if digits, ok := c.amounts.Digits(cell.Trimmed()); ok {
-		return table.Cell{Text: digits, Kind: table.Untyped}
-	}
-	amount, ok := c.amounts.Amount(cell.Trimmed())
-	switch {
-	case !ok:
-		return cell
-	case amount.Low == amount.High:
-		return table.Cell{Text: strconv.FormatFloat(amount.Low, 'f', -1, 64), Kind: table.NumberCell}
-	case c.scale != nil, amount.Low != math.Trunc(amount.Low), amount.High != math.Trunc(amount.High):
-		return cell // a range stays a text, to which no scale or decimal mark is applied
-	}
-	return table.Cell{Text: amount.String(), Kind: table.StringCell}
-}
-
-// explainCurrency replaces the reason for refusing a cell if that is an amount in another currency.
-func (c *valueColumn) explainCurrency(cell table.Cell, refusal error) error {
-	if c.amounts == nil || cell.Problem != "" {
-		return refusal
-	}
-	foreign, ok := c.amounts.Foreign(cell.Trimmed())
-	if !ok {
-		return refusal
-	}
-	return fmt.Errorf("%s is in %s, but the predicate's currency is %s: convert it, or give it another predicate",
-		table.Quote(cell.Trimmed()), foreign, c.amounts.Code())
 }

@@ -15,7 +15,7 @@
 //   - With Input.Basis, descriptions and the last edition decide how the columns are read.
 //   - The values of a predicate that is described as a date are given in the form of ISO 8601. The order of day
 //     and month is that of the source, and a file that contradicts it gives no plan (dates.go).
-//   - An amount in the currency that is its predicate's unit is given without that currency (descriptions.go).
+//   - An amount in the currency that is its predicate's unit is given without that currency (amounts.go).
 //     Also in a plain import, such a column has the described type, and so has any column with Mapping.FromEdition.
 //   - The values of a list in one cell are marked as a list, so they all count. They are a set, and the
 //     report says if that loses their order or repeats (sets.go), unless the column is read as one ordered value.

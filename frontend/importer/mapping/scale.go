@@ -24,7 +24,10 @@ func parseScale(text string) *big.Rat {
 // read returns what a cell of a source means. It scales the decimal digits and rounds once, so that
 // 2e-7 times a million is 0.2.
 func (c *valueColumn) read(cell table.Cell, source string) (table.Value, error) {
-	cell, err := c.inISO(c.withoutCurrency(cell), source)
+	cell, err := c.asAmount(cell)
+	if err == nil {
+		cell, err = c.inISO(cell, source)
+	}
 	if err != nil {
 		return table.Value{}, err
 	}

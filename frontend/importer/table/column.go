@@ -87,6 +87,11 @@ func (d *Description) takesLiterally(text string) bool {
 // Mixed reports whether Auto has found numbers or booleans in a column of the type Text.
 func (c *Column) Mixed() bool { return c.mixed }
 
+// MarkIsCertain reports whether the decimal mark was given, or is shown by one of the column's own cells.
+func (c *Column) MarkIsCertain() bool {
+	return c.markGiven || c.seen.under(c.DecimalMark).alone.count > 0
+}
+
 // KeepText makes texts of all cells of a mixed column, as version 0.3 did.
 func (c *Column) KeepText() {
 	c.mixed = false

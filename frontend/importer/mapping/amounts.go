@@ -1,0 +1,90 @@
+package mapping
+
+import (
+	"fmt"
+	"math"
+	"strconv"
+	"strings"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/lens/currency"
+)
+
+// amountColumn reads a column whose predicate has a currency as its unit.
+type amountColumn struct {
+	reader *currency.Reader
+	// describedComma says that the predicate is described with a decimal comma, and givenPoint that the mapping gives a point.
+	describedComma, givenPoint bool
+}
+
+// newAmountColumn returns nil unless the unit is a currency. It is called before the decimal mark is inferred.
+func (c *valueColumn) newAmountColumn(d *assertion.Predicate) *amountColumn {
+	reader := currency.NewReader(d)
+	if reader == nil {
+		return nil
+	}
+	return &amountColumn{reader: reader, describedComma: d.DecimalComma, givenPoint: c.DecimalMark == "."}
+}
+
+// hasDecimalComma says how the column's amounts are written.
+func (c *valueColumn) hasDecimalComma() bool {
+	return c.DecimalMark == "," || c.amounts.describedComma && !c.amounts.givenPoint
+}
+
+// asAmount is withoutCurrency for a column whose type and decimal mark have been inferred. It does not guess
+// whether 1.250 € is more than a thousand euros or less than two.
+func (c *valueColumn) asAmount(cell table.Cell) (table.Cell, error) {
+	bare, text := c.withoutCurrency(cell), cell.Trimmed()
+	if bare == cell {
+		return cell, nil
+	}
+	amount, understood := c.amounts.reader.Amount(text, c.hasDecimalComma())
+	if c.Type == table.Text && !c.Mixed() {
+		// The number is stored as a text, which answers read with the decimal mark of the description.
+		if described, _ := c.amounts.reader.Amount(text, c.amounts.describedComma); !understood || described != amount {
+			return cell, nil
+		}
+		return bare, nil
+	}
+	if understood || c.MarkIsCertain() {
+		return bare, nil
+	}
+	if _, withComma := c.amounts.reader.Amount(text, true); withComma {
+		return cell, fmt.Errorf("the point in %s may separate decimals or thousands: choose --decimal-mark point or comma", table.Quote(text))
+	}
+	return bare, nil
+}
+
+// withoutCurrency returns an amount in the predicate's currency as a bare number, and any other cell as it is.
+func (c *valueColumn) withoutCurrency(cell table.Cell) table.Cell {
+	if c.amounts == nil || cell.Kind == table.NumberCell || !c.hasValue(cell) || strings.Trim(cell.Text, "0123456789.,- ") == "" {
+		return cell
+	}
+	if digits, ok := c.amounts.reader.Digits(cell.Trimmed()); ok {
+		return table.Cell{Text: digits, Kind: table.Untyped}
+	}
+	amount, ok := c.amounts.reader.Amount(cell.Trimmed(), c.hasDecimalComma())
+	switch {
+	case !ok:
+		return cell
+	case amount.Low == amount.High:
+		return table.Cell{Text: strconv.FormatFloat(amount.Low, 'f', -1, 64), Kind: table.NumberCell}
+	case c.scale != nil, amount.Low != math.Trunc(amount.Low), amount.High != math.Trunc(amount.High):
+		return cell // a range stays a text, to which no scale or decimal mark is applied
+	}
+	return table.Cell{Text: amount.String(), Kind: table.StringCell}
+}
+
+// explainCurrency replaces the reason for refusing a cell if that is an amount in another currency.
+func (c *valueColumn) explainCurrency(cell table.Cell, refusal error) error {
+	if c.amounts == nil || cell.Problem != "" {
+		return refusal
+	}
+	foreign, ok := c.amounts.reader.Foreign(cell.Trimmed())
+	if !ok {
+		return refusal
+	}
+	return fmt.Errorf("%s is in %s, but the predicate's currency is %s: convert it, or give it another predicate",
+		table.Quote(cell.Trimmed()), foreign, c.amounts.reader.Code())
+}
