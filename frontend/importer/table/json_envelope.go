@@ -73,7 +73,7 @@ func (e *envelopeReader) readContainer(open byte, path []string, wanted bool) er
 	rows := 0
 	for position := 0; ; position++ {
 		c, err := e.nextToken()
-		if open == '[' && c == ']' && len(e.values) < maxEnvelopeValues {
+		if open == '[' && c == ']' && wanted && len(e.values) < maxEnvelopeValues {
 			e.values = append(e.values, EnvelopeValue{Path: path, IsList: true, Length: position})
 		}
 		if err != nil || c == '}' || c == ']' {
