@@ -177,7 +177,7 @@ func TestAnAmountInTheUnitOfItsPredicateIsANumber(t *testing.T) {
 	}
 	same(t, "a plain import", outcomes(t, plan), []string{"a v=177.25"})
 
-	plan, err = plainImport(t, "", "s,v a,€1.250 b,€3.50", &knownCluster{description: assertion.Predicate{Type: assertion.TypeNumber, Unit: "EUR"}})
+	plan, err = plainImport(t, "object_type: text", "s,v a,€1.250 b,€3.50", &knownCluster{description: assertion.Predicate{Type: assertion.TypeNumber, Unit: "EUR"}})
 	if err != nil {
 		t.Fatal(err)
 	}
