@@ -94,7 +94,8 @@ func (x *erasureRun) run(ctx context.Context) error {
 	if err != nil {
 		return err
 	}
-	if x.rows, err = x.keptRows(ctx, plan); err != nil || x.request.DryRun {
+	x.rows, err = x.keptRows(ctx, plan)
+	if err != nil || x.request.DryRun {
 		return err
 	}
 	// From here on, a client that goes away must not leave half an erasure.
