@@ -21,18 +21,25 @@ func Of(r query.Reader, subject string) (string, error) {
 // Texts returns what the row with a key can be found by: its label, and then the values that are tied with
 // that or hold beside it.
 func Texts(r query.Reader, subject string) ([]string, error) {
+	_, texts, err := keyAndTexts(r, subject)
+	return texts, err
+}
+
+// keyAndTexts is Texts, and also returns the key that the row has now.
+func keyAndTexts(r query.Reader, subject string) (key string, texts []string, _ error) {
 	if !assertion.IsRowKey(subject) {
-		return nil, nil
+		return "", nil, nil
 	}
 	row, err := rowOf(r, subject)
 	if row.Key == "" || err != nil {
-		return nil, err
+		return "", nil, err
 	}
 	predicate, err := predicateOf(r, row)
 	if err != nil {
-		return nil, err
+		return "", nil, err
 	}
-	return values(r, row.Key, predicate)
+	texts, err = values(r, row.Key, predicate)
+	return row.Key, texts, err
 }
 
 // Among returns the key and the label of the row that has some names, as an answer has read them. Both are
@@ -42,16 +49,8 @@ func Among(r query.Reader, names []string) (key, label string, _ error) {
 	if at < 0 {
 		return "", "", nil
 	}
-	row, err := rowOf(r, names[at])
-	if row.Key == "" || err != nil {
-		return "", "", err
-	}
-	predicate, err := predicateOf(r, row)
-	if err != nil {
-		return "", "", err
-	}
-	texts, err := values(r, row.Key, predicate)
-	return row.Key, first(texts), err
+	key, texts, err := keyAndTexts(r, names[at])
+	return key, first(texts), err
 }
 
 // Answer is Reader.Answer, with the label if the subject is the key of a row.
