@@ -93,17 +93,18 @@ func joinNamesRoute() route {
 	return accept(v1.MaxAssertBytes, bodyDecoder(assertion.DecodeAliasJSON), route{
 		path: "/v1/concepts/aliases", access: auth.Review, scope: checkedWhenStored,
 		id: "alias", tag: tagKnowledge, summary: "Join two names of one entity",
-		description: "Questions are read under all names of their subject. With `removed` the alias is taken back, and " +
+		description: "Questions are read under all names of their subject, and values with either name are equal. A warning says if that " +
+			"affects several predicates, or both values and subjects. With `predicate`, the alias only makes two values of that predicate equal. With `removed` the alias is taken back, and " +
 			"`still_joined_by` says if others still join the names.",
 		body:  entryBody("AliasContent", `{"alias": "Ozempic", "canonical": "Semaglutide"}`),
-		codes: []string{assertion.CodeAliasInvalid},
+		codes: []string{assertion.CodeAliasInvalid, v1.CodeFormatTooLow},
 	})
 }
 
 func aliasBatchRoute() route {
 	r := batchRoute()
 	r.path, r.access, r.scope, r.handler = "/v1/concepts/aliases/batch", auth.Review, checkedWhenStored, storeBatch((*ingest.Writer).AliasBatch)
-	r.params, r.codes = nil, batchCodes()
+	r.params, r.codes = nil, append(batchCodes(), v1.CodeFormatTooLow)
 	r.id, r.tag, r.summary = "aliasBatch", tagKnowledge, "Set or remove many aliases"
 	r.description = "They are stored in order, and one that is refused does not touch the others. At most 1000 aliases and 8 MiB."
 	r.body = &bodyDoc{description: "One alias per line, or a JSON array of aliases.", media: []string{v1.MediaNDJSON, v1.MediaJSON},
@@ -117,6 +118,8 @@ func aliasesRoute() route {
 		id: "aliases", tag: tagKnowledge, summary: "The aliases that hold",
 		params: slices.Concat(listParams(), []paramDoc{cursorParam(), {in: inQuery, name: "newest_row", schema: `{"type":"string"}`,
 			description: "The prefix of a job that matches records, which may be empty. Lists only one alias, which has the job's newest row key."},
+			{in: inQuery, name: "predicate", schema: `{"type":"string"}`,
+				description: "Lists the aliases that hold for only this predicate, or with `*` for any one predicate. Without it, only those that hold for all are listed."},
 		}, pastParams()[1:]),
 		answers: []answerDoc{{http.StatusOK, "The answer.", v1.MediaJSON, "AliasesResponse"}},
 		codes:   []string{v1.CodeBadCursor},
@@ -125,6 +128,10 @@ func aliasesRoute() route {
 
 func parseAliases(c *call) query.AliasesRequest {
 	req := query.AliasesRequest{Limit: c.query.limit(), After: cursor(&c.query, query.ParseAliasCursor)}
+	req.Predicate = norm.NFC.String(c.query.Get("predicate"))
+	if req.Predicate != "" && c.query.Has("newest_row") {
+		c.query.refuse(fault.Invalid("predicate", "the aliases of rows have no predicate", "leave out predicate or newest_row"))
+	}
 	if c.query.Has("newest_row") {
 		req.NewestRow = new(c.query.Get("newest_row"))
 	}

@@ -53,8 +53,11 @@ func PathContains(ancestor, descendant string) bool {
 		len(descendant) > len(ancestor)+1 && strings.HasPrefix(descendant, ancestor) && descendant[len(ancestor)] == '/'
 }
 
+// ValueAliasFormat is the command format from which on an alias may have a Predicate.
+const ValueAliasFormat uint16 = 7
+
 // Alias joins a name to the canonical name of the same entity, or parts them
-// again. Subjects under either name are read together.
+// again. Subjects under either name are read together, and values with either name are equal.
 //
 //schema:closed
 type Alias struct {
@@ -64,6 +67,9 @@ type Alias struct {
 	Canonical string `json:"canonical" constraint:"minLength=1"`
 	// Removed takes the alias back.
 	Removed bool `json:"removed,omitempty"`
+	// Predicate limits the alias to the values of one predicate, under all of its names. Such an alias
+	// joins no subjects. It needs command format 7.
+	Predicate string `json:"predicate,omitempty" constraint:"name"`
 }
 
 // DecodeAliasJSON reads the JSON form as strictly as DecodeJSON and normalises
@@ -75,6 +81,7 @@ func DecodeAliasJSON(b []byte) (*Alias, error) {
 			{"alias", true, readString(&a.Name)},
 			{"canonical", true, readString(&a.Canonical)},
 			{"removed", false, readBool(&a.Removed)},
+			{"predicate", false, a.readPredicate},
 		})
 	})
 	if err != nil {
@@ -83,9 +90,20 @@ func DecodeAliasJSON(b []byte) (*Alias, error) {
 	return a, a.Normalize()
 }
 
-// Normalize brings both names to NFC; it fails on what is not UTF-8.
+// readPredicate refuses an empty name, which would silently make the alias hold for everything.
+func (a *Alias) readPredicate(r *jsonReader) error {
+	if err := readString(&a.Predicate)(r); err != nil || a.Predicate != "" {
+		return err
+	}
+	return &Error{Code: CodeAliasInvalid, Detail: "the name of the predicate is empty", Fix: "name a predicate, or leave the field out"}
+}
+
+// Normalize brings all names to NFC; it fails on what is not UTF-8.
 func (a *Alias) Normalize() (err error) {
 	if a.Name, err = normalText(a.Name, CodeAliasInvalid, "alias"); err != nil {
+		return err
+	}
+	if a.Predicate, err = normalText(a.Predicate, CodeAliasInvalid, "predicate"); err != nil {
 		return err
 	}
 	a.Canonical, err = normalText(a.Canonical, CodeAliasInvalid, "canonical")
@@ -104,16 +122,27 @@ func (a *Alias) Validate() error {
 	if a.Name == a.Canonical {
 		return &Error{Code: CodeAliasInvalid, Field: "canonical", Detail: "the same as alias", Fix: "name another one"}
 	}
+	if a.Predicate != "" {
+		return checkName(a.Predicate, CodeAliasInvalid, "predicate")
+	}
 	return nil
 }
 
-// MarshalBinary returns the record, [alias, canonical, removed]; the error is
-// always nil.
+// MarshalBinary returns the record, [alias, canonical, removed], with the predicate as a
+// fourth field if there is one. The error is always nil.
 func (a *Alias) MarshalBinary() ([]byte, error) {
-	b := appendArray(beginRecord(16+len(a.Name)+len(a.Canonical)), 3)
+	fields := 3
+	if a.Predicate != "" {
+		fields = 4
+	}
+	b := appendArray(beginRecord(16+len(a.Name)+len(a.Canonical)+len(a.Predicate)), fields)
 	b = appendText(b, a.Name)
 	b = appendText(b, a.Canonical)
-	return appendBool(b, a.Removed), nil
+	b = appendBool(b, a.Removed)
+	if a.Predicate != "" {
+		b = appendText(b, a.Predicate)
+	}
+	return b, nil
 }
 
 // UnmarshalBinary reads a record and accepts only the bytes that MarshalBinary
@@ -124,10 +153,16 @@ func (a *Alias) UnmarshalBinary(b []byte) error {
 	if err != nil {
 		return err
 	}
-	r.array(3, 3)
+	fields := r.array(3, 4)
 	decoded.Name = r.text()
 	decoded.Canonical = r.text()
 	decoded.Removed = r.bool()
+	if fields == 4 {
+		decoded.Predicate = r.text()
+		if decoded.Predicate == "" {
+			r.fail("the predicate is written although it is not set")
+		}
+	}
 	if err := r.done(); err != nil {
 		return err
 	}

@@ -34,7 +34,8 @@ func genEntry() *rapid.Generator[Entry] {
 		case 1:
 			return &SourceStatus{Source: genHash().Draw(t, "source"), Retracted: rapid.Bool().Draw(t, "retracted"), Reason: genText().Draw(t, "reason")}
 		case 2:
-			return &Alias{Name: genName().Draw(t, "name"), Canonical: genName().Draw(t, "canonical"), Removed: rapid.Bool().Draw(t, "removed")}
+			return &Alias{Name: genName().Draw(t, "name"), Canonical: genName().Draw(t, "canonical"), Removed: rapid.Bool().Draw(t, "removed"),
+				Predicate: rapid.SampledFrom([]string{"", "country"}).Draw(t, "predicate")}
 		case 3:
 			return &Label{Subject: genName().Draw(t, "subject"), Predicate: genName().Draw(t, "predicate"),
 				Object: Number(rapid.Float64Range(-1e9, 1e9).Draw(t, "number")), Removed: rapid.Bool().Draw(t, "removed")}
@@ -170,6 +171,7 @@ func TestEntriesAreHeldToTheirRules(t *testing.T) {
 		"alias of itself":         {&Alias{Name: "a", Canonical: "a"}, CodeAliasInvalid},
 		"alias of nothing":        {&Alias{Name: "a"}, CodeAliasInvalid},
 		"alias with control":      {&Alias{Name: "a\n", Canonical: "b"}, CodeAliasInvalid},
+		"alias of bad predicate":  {&Alias{Name: "a", Canonical: "b", Predicate: "p\n"}, CodeAliasInvalid},
 		"label without subject":   {&Label{Predicate: "p", Object: Number(1)}, CodeSubjectInvalid},
 		"label without object":    {&Label{Subject: "s", Predicate: "p"}, CodeObjectInvalid},
 		"seed that nobody owns":   {&Seeds{Agents: []AgentID{weak}}, CodeInvalidField},
@@ -224,6 +226,32 @@ func TestEntryDefaults(t *testing.T) {
 	}
 	if _, err := DecodeAliasJSON([]byte(`{"alias":"a","canonical":"b","removed":"yes"}`)); err == nil {
 		t.Error("removed may be a text")
+	}
+}
+
+// An alias without a predicate keeps the bytes and the format of earlier versions.
+func TestRecordAndFormatOfAnAlias(t *testing.T) {
+	for _, c := range []struct {
+		json, record string
+		format       uint16
+	}{
+		{`{"alias":"a","canonical":"b"}`, "\x01\x83aaab\xf4", 1},
+		{`{"alias":"a","canonical":"b","predicate":"p"}`, "\x01\x84aaab\xf4ap", 7},
+	} {
+		a, err := DecodeAliasJSON([]byte(c.json))
+		if err != nil {
+			t.Fatal(err)
+		}
+		record, err := a.MarshalBinary()
+		if err != nil || string(record) != c.record || FormatOf(a) != c.format {
+			t.Errorf("%s: the record is %x in format %d, %v", c.json, record, FormatOf(a), err)
+		}
+	}
+	if err := new(Alias).UnmarshalBinary([]byte("\x01\x84aaab\xf4\x60")); codeOf(t, err) != CodeRecordInvalid {
+		t.Errorf("a second spelling of an alias without a predicate: %v", err)
+	}
+	if _, err := DecodeAliasJSON([]byte(`{"alias":"a","canonical":"b","predicate":""}`)); codeOf(t, err) != CodeAliasInvalid {
+		t.Errorf("an empty predicate: %v", err)
 	}
 }
 

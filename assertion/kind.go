@@ -173,6 +173,10 @@ func FormatOf(e Entry) uint16 {
 		return ErasureFormat
 	case *Tombstone:
 		return ErasureFormat
+	case *Alias:
+		if e.Predicate != "" {
+			return ValueAliasFormat
+		}
 	case *Predicate:
 		if e.RivalsWithin != "" || e.Lens != "" || e.Prefer != nil || e.Type == TypeInteger {
 			return RulesFormat

@@ -97,7 +97,7 @@ func IsRowKey(name string) bool {
 // Record returns the source and the id of the record that the alias puts into a row, if it does that.
 func (a *Alias) Record() (source, id string, ok bool) {
 	prefix, _, isKey := ParseRowKey(a.Canonical)
-	if !isKey || !strings.HasPrefix(a.Name, prefix) || IsRowKey(a.Name) {
+	if !isKey || a.Predicate != "" || !strings.HasPrefix(a.Name, prefix) || IsRowKey(a.Name) {
 		return "", "", false
 	}
 	return strings.Cut(a.Name[len(prefix):], ":")

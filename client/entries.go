@@ -57,6 +57,7 @@ func (c *Client) SetSourceStatus(ctx context.Context, s *assertion.SourceStatus)
 }
 
 // SetAlias joins two names of one entity, or parts them.
+// With a predicate, it only makes two values of that predicate equal.
 func (c *Client) SetAlias(ctx context.Context, a *assertion.Alias) (*v1.AssertResponse, error) {
 	return c.put(ctx, "/v1/concepts/aliases", a)
 }

@@ -359,6 +359,7 @@ func (c *Client) Concept(ctx context.Context, name string, q Query) (*v1.Concept
 }
 
 // Aliases returns one page of the aliases that hold.
+// With q.Predicate it lists those that hold for only that predicate, or with "*" for any one predicate.
 func (c *Client) Aliases(ctx context.Context, q Query) (*v1.AliasesResponse, error) {
 	return get[v1.AliasesResponse](ctx, c, "/v1/concepts/aliases", c.values(q))
 }

@@ -15,14 +15,38 @@ import (
 // are none. Of several ends it is the first, and in a circle it is where the newest alias leads.
 func (v *View) CommonName(name string) string {
 	names, joins, err := v.Aliases(name)
-	if err != nil || len(joins) == 0 { // a value that cannot be placed stays a value of its own
+	if err != nil { // a name that cannot be placed stays a name of its own
 		return ""
 	}
+	return endOfAliases(names, joins)
+}
+
+// endOfAliases is where some aliases lead, or "" if there are none. It prefers those for one predicate
+// when it has to choose among several ends, or within a circle. It changes names.
+func endOfAliases(names []string, joins []assertion.Recorded[*assertion.Alias]) string {
+	if len(joins) == 0 {
+		return ""
+	}
+	var preferred []assertion.Recorded[*assertion.Alias]
 	for _, a := range joins {
 		names = slices.DeleteFunc(names, func(name string) bool { return name == a.Entry.Name })
+		if a.Entry.Predicate != "" {
+			preferred = append(preferred, a)
+		}
 	}
-	if len(names) > 0 {
+	var preferredEnds []string
+	for _, a := range preferred {
+		if slices.Contains(names, a.Entry.Canonical) {
+			preferredEnds = append(preferredEnds, a.Entry.Canonical)
+		}
+	}
+	switch {
+	case len(preferredEnds) > 0:
+		return slices.Min(preferredEnds)
+	case len(names) > 0:
 		return slices.Min(names)
+	case len(preferred) > 0:
+		joins = preferred
 	}
 	return slices.MaxFunc(joins, func(a, b assertion.Recorded[*assertion.Alias]) int { return a.Commit.Compare(b.Commit.Position) }).Entry.Canonical
 }
@@ -171,7 +195,15 @@ func (v *View) AliasesBefore(canonical string, before assertion.Position) ([]ass
 
 // AliasHistory returns every record that has set or removed an alias, oldest first.
 func (v *View) AliasHistory(a *assertion.Alias) ([]assertion.Recorded[*assertion.Alias], error) {
-	return allEntries[*assertion.Alias](v, lookup(aboutAlias, []byte(a.Name), zero, []byte(a.Canonical), zero))
+	return allEntries[*assertion.Alias](v, aliasHistoryPrefix(a))
+}
+
+// aliasHistoryPrefix begins the lookups of all records that set or remove an alias.
+func aliasHistoryPrefix(a *assertion.Alias) []byte {
+	if a.Predicate != "" {
+		return lookup(aboutValueAlias, []byte(a.Predicate), zero, []byte(a.Name), zero, []byte(a.Canonical), zero)
+	}
+	return lookup(aboutAlias, []byte(a.Name), zero, []byte(a.Canonical), zero)
 }
 
 // aliasesInForce returns the aliases that hold, of those that a kind of lookup has for a name. The caller must not
@@ -194,10 +226,15 @@ func (v *View) aliasesInForce(about byte, name string) ([]assertion.Recorded[*as
 // newestInForce keeps the newest record of each pair of names, unless that removes it.
 func newestInForce(records []assertion.Recorded[*assertion.Alias]) (out []assertion.Recorded[*assertion.Alias]) {
 	for i, a := range records { // a pair's records follow each other in log order
-		last := i+1 == len(records) || records[i+1].Entry.Name != a.Entry.Name || records[i+1].Entry.Canonical != a.Entry.Canonical
+		last := i+1 == len(records) || !sameAlias(records[i+1].Entry, a.Entry)
 		if last && !a.Entry.Removed {
 			out = append(out, a)
 		}
 	}
 	return out
+}
+
+// sameAlias reports whether two records set or remove the same alias.
+func sameAlias(a, b *assertion.Alias) bool {
+	return a.Name == b.Name && a.Canonical == b.Canonical && a.Predicate == b.Predicate
 }

@@ -18,6 +18,7 @@
 //     them instead (support_inline.go). Each question records whether its sums have lists or copies
 //     (support_lists_copies.go), and the strongest sources are found beside them (support_evidence.go).
 //   - All other log entries, such as votes, epochs, supersessions, sources, aliases and labels.
+//     An alias for one predicate has lookups of its own, so it never joins subjects (aliases_values.go).
 //     They are stored in log order and found through one space of lookups (entry_lookups.go). A
 //     view can therefore show what was known at any committed_at (known_at.go), and the feed is a
 //     plain walk (feed.go). Followers of the log read it without decoding the claims (feed_items.go).

@@ -25,6 +25,9 @@ const (
 	aboutRetracted     = 'r' // source that is retracted now, without a sequence
 	aboutAlias         = 'a' // name 0 canonical 0, sequence
 	aboutCanonical     = 'c' // canonical 0 name 0, sequence
+	aboutValueAlias    = 'Q' // predicate 0 name 0 canonical 0, sequence of an alias for one predicate
+	aboutValue         = 'X' // name 0 canonical 0 predicate 0, sequence of such an alias
+	aboutShownValue    = 'Y' // canonical 0 name 0 predicate 0, sequence of such an alias
 	aboutLabel         = 'l' // question, sequence
 	aboutNode          = 'k' // node id 0, sequence
 	aboutSeeds         = 'd' // sequence
@@ -101,6 +104,9 @@ func lookups(e assertion.Entry, s seq) [][]byte {
 	case *assertion.SourceStatus:
 		return [][]byte{lookup(aboutStatus, e.Source[:], s[:])}
 	case *assertion.Alias:
+		if e.Predicate != "" {
+			return valueAliasLookups(e, s)
+		}
 		return [][]byte{
 			lookup(aboutAlias, []byte(e.Name), zero, []byte(e.Canonical), zero, s[:]),
 			lookup(aboutCanonical, []byte(e.Canonical), zero, []byte(e.Name), zero, s[:]),

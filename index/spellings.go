@@ -22,12 +22,17 @@ func (v *View) SubjectSpellings(names ...string) (map[string][]string, error) {
 	return v.spellings(names, []byte{spaceSubject}, lookup(aboutAlias), lookup(aboutCanonical))
 }
 
-// AliasSpellings returns the other names with the same spelling.Loose key that an alias has ever joined.
+// AliasSpellings returns the other names with the same spelling.Loose key that an alias has ever joined,
+// whether for all predicates or for one.
 func (v *View) AliasSpellings(name string) ([]string, error) {
 	if err := v.noteAliasLookup(); err != nil {
 		return nil, err
 	}
-	found, err := v.spellings([]string{name}, lookup(aboutAlias), lookup(aboutCanonical))
+	spaces := [][]byte{lookup(aboutAlias), lookup(aboutCanonical)}
+	if !v.db.used.lacks(aboutValueAlias) {
+		spaces = append(spaces, lookup(aboutValue), lookup(aboutShownValue))
+	}
+	found, err := v.spellings([]string{name}, spaces...)
 	return found[name], err
 }
 
@@ -105,12 +110,15 @@ func (v *View) seekNames(prefix []byte, use func(spelling.Seek)) error {
 	return v.db.checkCorruption(errors.Join(it.Error(), it.Close()))
 }
 
-// HasAliases reports whether any names were ever joined.
+// HasAliases reports whether any names were ever joined, if only as values of one predicate.
 func (v *View) HasAliases() (bool, error) {
 	if v.pass != nil && v.pass.aliased != nil {
 		return *v.pass.aliased, nil
 	}
 	aliased, err := v.has(lookup(aboutAlias))
+	if err == nil && !aliased && !v.db.used.lacks(aboutValueAlias) {
+		aliased, err = v.has(lookup(aboutValueAlias))
+	}
 	if v.pass != nil && err == nil {
 		v.pass.aliased = new(aliased)
 	}

@@ -146,7 +146,7 @@ func (d *DB) entryUnlessErased(r pebble.Reader, s seq) (recordedEntry, error) {
 func historyOf(e assertion.Entry) []byte {
 	switch e := e.(type) {
 	case *assertion.Alias:
-		return lookup(aboutAlias, []byte(e.Name), zero, []byte(e.Canonical), zero)
+		return aliasHistoryPrefix(e)
 	case *assertion.Predicate:
 		return lookup(aboutPredicate, []byte(e.Name), zero)
 	case *assertion.ImportStep:

@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/tracing"
 	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/find"
 )
 
 // readForHints calls look with this node's current state, to add hints to the response to a
@@ -57,6 +58,14 @@ func (w *write) addHints(claim *assertion.Assertion, answer *v1.AssertResponse) 
 func (w *write) warnStillJoined(removed *assertion.Alias, answer *v1.AssertResponse) {
 	w.readForHintsAt(answer.Index, func(r query.Reader) (err error) {
 		answer.StillJoinedBy, answer.Warnings, err = r.StillJoined(removed)
+		return err
+	})
+}
+
+// warnOfAlias says in the response to a new alias where it may do more or less than was meant.
+func (w *write) warnOfAlias(alias *assertion.Alias, answer *v1.AssertResponse) {
+	w.readForHintsAt(answer.Index, func(r query.Reader) (err error) {
+		answer.Warnings, err = find.AliasWarnings(r, alias)
 		return err
 	})
 }

@@ -148,7 +148,7 @@ func TestRemovingAnAliasTellsWhichOthersStillJoinItsNames(t *testing.T) {
 	if err != nil || answer.StillJoinedBy != nil {
 		t.Errorf("setting it gives %+v, %v", answer, err)
 	}
-	w.called("write alias")
+	w.called("write alias", "read local 2")
 	answer, err = w.Put(t.Context(), ingest.Request{}, &assertion.Alias{Name: "sky", Canonical: "heaven", Removed: true})
 	if err != nil || !cmp.Equal(answer.StillJoinedBy, chain) || len(answer.Warnings) != 1 {
 		t.Errorf("removing it gives %+v, %v", answer, err)

@@ -156,6 +156,8 @@ func (w *write) put(entry assertion.Entry, along ...assertion.Entry) (*v1.Assert
 	}
 	if alias, ok := entry.(*assertion.Alias); ok && alias.Removed {
 		w.warnStillJoined(alias, answer)
+	} else if ok && !w.staged() {
+		w.warnOfAlias(alias, answer)
 	}
 	if d, ok := entry.(*assertion.Predicate); ok && len(d.Prefer) > 0 {
 		w.warnOfPreferred(d, answer)

@@ -37,6 +37,9 @@ type Rules struct {
 	// Alias, if not nil, gives every name that aliases join the same one of them, and
 	// "" a name that has no alias. From RulesV4 on, that name is the value that is shown, if a claim gives it.
 	Alias func(name string) string
+	// SubjectAlias, if not nil, takes the place of Alias for subjects. Question needs it if Alias also
+	// follows aliases that hold only for the values of this predicate.
+	SubjectAlias func(name string) string
 	// Spelling, if not nil, gives the words for a name, or "" to keep its own. It decides nothing.
 	Spelling func(name string) string
 
@@ -90,8 +93,12 @@ func (r *Rules) version() int { return cmp.Or(r.Version, RulesV4) }
 
 // Question gives all names of a question the same one.
 func (r *Rules) Question(subject, predicate string) assertion.Question {
-	if r.Alias != nil {
-		subject = cmp.Or(r.Alias(subject), subject)
+	alias := r.SubjectAlias
+	if alias == nil {
+		alias = r.Alias
+	}
+	if alias != nil {
+		subject = cmp.Or(alias(subject), subject)
 	}
 	return assertion.Question{Subject: subject, Predicate: r.mainName(predicate)}
 }

@@ -49,7 +49,7 @@ func (n *Node) write(ctx context.Context, caller cluster.Caller, entries ...asse
 	}
 	for i, e := range entries {
 		if needs := assertion.FormatOf(e); needs > format { // what the log says, every member understands
-			return cluster.WriteResult{}, fmt.Errorf("%w: this %s needs format %d, the cluster writes %d", cluster.ErrFormat, e.Kind(), needs, format)
+			return cluster.WriteResult{}, fmt.Errorf("%w: this %s needs format %d, the cluster writes %d", cluster.ErrFormat, sentKind(e), needs, format)
 		}
 		record, err := assertion.AppendEntry(nil, e)
 		if err != nil {
@@ -67,6 +67,14 @@ func (n *Node) write(ctx context.Context, caller cluster.Caller, entries ...asse
 	}
 	endSpan(span, err)
 	return result, err
+}
+
+// sentKind is the kind of an entry as its sender knows it, without the admission around it.
+func sentKind(e assertion.Entry) assertion.Kind {
+	if admitted, ok := e.(*assertion.Admitted); ok {
+		return admitted.Entry.Kind()
+	}
+	return e.Kind()
 }
 
 // submit runs encoded entries through the group commit. The timeout is for each log entry.

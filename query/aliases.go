@@ -21,7 +21,13 @@ type AliasesRequest struct {
 	// NewestRow, unless it is nil, is the prefix of a job that matches. It asks for just one alias, which has the
 	// key with the highest round among the rows of that job.
 	NewestRow *string
+	// Predicate, unless it is empty, asks for the aliases that hold for only that predicate. With
+	// AnyPredicate, it asks for all that hold for only one.
+	Predicate string
 }
+
+// AnyPredicate stands for every predicate in an AliasesRequest.
+const AnyPredicate = "*"
 
 // ParseAliasCursor reads the cursor of a page of aliases.
 func ParseAliasCursor(text string) (after *assertion.Alias, _ error) {
@@ -54,7 +60,12 @@ func (r Reader) Aliases(req AliasesRequest) (*v1.AliasesResponse, error) {
 
 // listedAliases returns those that a request asks for, and one more if there is a next page.
 func (r Reader) listedAliases(req AliasesRequest) ([]assertion.Recorded[*assertion.Alias], error) {
-	if req.NewestRow == nil {
+	switch {
+	case req.Predicate == AnyPredicate:
+		return r.View.ValueAliasPage("", req.After, req.Limit+1)
+	case req.Predicate != "":
+		return r.View.ValueAliasPage(req.Predicate, req.After, req.Limit+1)
+	case req.NewestRow == nil:
 		return r.View.AliasPage(req.After, req.Limit+1)
 	}
 	newest, err := r.View.NewestRowAlias(*req.NewestRow, r.Scope)
@@ -86,7 +97,7 @@ func (r Reader) JoinedOutside(a Ask) ([]string, error) {
 // StillJoined returns a shortest chain of aliases between the names of a removed one, and a warning
 // that names them. Both are nil if the names are separate.
 func (r Reader) StillJoined(removed *assertion.Alias) (chain []assertion.Alias, _ []v1.NameWarning, _ error) {
-	_, joins, err := r.View.Aliases(removed.Name)
+	joins, err := r.joinsBeside(removed)
 	if err != nil {
 		return nil, nil, err
 	}
@@ -107,6 +118,9 @@ func (r Reader) StillJoined(removed *assertion.Alias) (chain []assertion.Alias, 
 	links := make([]string, len(chain))
 	for i, link := range chain {
 		links[i] = fmt.Sprintf("%q is an alias of %q", link.Name, link.Canonical)
+		if link.Predicate != "" {
+			links[i] += fmt.Sprintf(" for the predicate %q", link.Predicate)
+		}
 	}
 	fix := "remove one of these aliases"
 	if len(chain) == 1 {
@@ -115,6 +129,22 @@ func (r Reader) StillJoined(removed *assertion.Alias) (chain []assertion.Alias, 
 	return chain, []v1.NameWarning{{Field: SubjectField.Label, Name: removed.Name, Existing: []string{removed.Canonical},
 		Message: fmt.Sprintf("%q and %q are still joined, because %s; to separate them, %s",
 			removed.Name, removed.Canonical, strings.Join(links, " and "), fix)}}, nil
+}
+
+// joinsBeside returns the aliases that the reader may see around the name of one, and that hold wherever that one does.
+func (r Reader) joinsBeside(alias *assertion.Alias) ([]assertion.Recorded[*assertion.Alias], error) {
+	if alias.Predicate == "" {
+		_, joins, err := r.View.Aliases(alias.Name)
+		return joins, err
+	}
+	predicates, _, err := r.PredicateNames(alias.Predicate)
+	if err != nil {
+		return nil, err
+	}
+	_, joins, err := r.View.EqualValues(predicates, alias.Name)
+	return slices.DeleteFunc(joins, func(a assertion.Recorded[*assertion.Alias]) bool {
+		return !r.Sees(a.Entry.Name) || !r.Sees(a.Entry.Canonical)
+	}), err
 }
 
 func fromAliases(stored []assertion.Recorded[*assertion.Alias]) []v1.Alias {

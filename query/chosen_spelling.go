@@ -20,7 +20,7 @@ func (r Reader) ApplySpellings(q *QuestionInput, j *lens.Judgement) (err error) 
 			name, isName = v.Object.Reference()
 		}
 		if isName && len(name) <= assertion.MaxNameBytes {
-			if chosen[name], err = r.chosenSpelling(name, q.Rules.Alias(name)); err != nil {
+			if chosen[name], err = r.chosenSpelling(q, name, q.Rules.Alias(name)); err != nil {
 				return err
 			}
 		}
@@ -30,10 +30,20 @@ func (r Reader) ApplySpellings(q *QuestionInput, j *lens.Judgement) (err error) 
 }
 
 // chosenSpelling returns the name that the aliases of a value lead to, or "" if one of its names is a subject.
-// Such aliases identify an entity, and its code must not take the place of its name.
-func (r Reader) chosenSpelling(value, common string) (string, error) {
+// Such aliases identify an entity, and its code must not take the place of its name. An alias for one predicate
+// identifies no entity, so its canonical name is always shown.
+func (r Reader) chosenSpelling(q *QuestionInput, value, common string) (string, error) {
 	if common == "" || common == value || !r.Sees(common) {
 		return "", nil
+	}
+	_, joins, err := r.View.EqualValues(assertion.PredicateNames(q.Predicate, q.Rules.Description), common)
+	if err != nil {
+		return "", err
+	}
+	for _, join := range joins {
+		if join.Entry.Predicate != "" && join.Entry.Canonical == common {
+			return common, nil
+		}
 	}
 	if isSubject, err := r.HasClaims(Ask{Aliases: true}.About(common, "")); isSubject || err != nil {
 		return "", err

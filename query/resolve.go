@@ -158,7 +158,7 @@ func (r Reader) RulesOf(a Ask, names []string) (rules lens.Rules, questions []as
 	if aliased, err := r.View.HasAliases(); err != nil {
 		return rules, nil, err
 	} else if aliased {
-		rules.Alias = commonNameOfValue(r.View, rules.Description)
+		rules.Alias = commonNameOfValue(r.View, a.Filter.Predicate, rules.Description)
 	}
 	for _, subject := range names {
 		for _, predicate := range predicates {
@@ -182,11 +182,12 @@ func (r Reader) RulesOf(a Ask, names []string) (rules lens.Rules, questions []as
 	return rules, answered, nil
 }
 
-// commonNameOfValue is View.CommonName for the values of a predicate. An alias of "New York" also holds for
+// commonNameOfValue is View.CommonValue for all spellings of a value. An alias of "New York" also holds for
 // "new york", since the two are one value. It does not if such spellings name different entities.
-func commonNameOfValue(view View, description *assertion.Predicate) func(string) string {
+func commonNameOfValue(view View, predicate string, description *assertion.Predicate) func(string) string {
+	predicates := assertion.PredicateNames(predicate, description)
 	return func(value string) (common string) {
-		common = view.CommonName(value)
+		common = view.CommonValue(predicates, value)
 		if common != "" || value == "" {
 			return common
 		}
@@ -199,7 +200,7 @@ func commonNameOfValue(view View, description *assertion.Predicate) func(string)
 			if reader.Read(assertion.Text(other)) != reader.Read(assertion.Text(value)) {
 				continue
 			}
-			name := view.CommonName(other)
+			name := view.CommonValue(predicates, other)
 			common = cmp.Or(common, name)
 			if name != "" && name != common {
 				return ""

@@ -59,6 +59,21 @@ func (v scopedView) AliasPage(after *assertion.Alias, limit int) ([]assertion.Re
 	}
 }
 
+func (v scopedView) ValueAliasPage(predicate string, after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error) {
+	var own []assertion.Recorded[*assertion.Alias]
+	for {
+		page, err := v.View.ValueAliasPage(predicate, after, v1.MaxLimit)
+		more := len(page) == v1.MaxLimit
+		if more {
+			after = page[len(page)-1].Entry
+		}
+		own = append(own, slices.DeleteFunc(page, func(a assertion.Recorded[*assertion.Alias]) bool { return !v.inside.HasAlias(a.Entry) })...)
+		if err != nil || !more || len(own) >= limit {
+			return paging.First(own, limit), err
+		}
+	}
+}
+
 func (v scopedView) Source(h assertion.Hash) (assertion.SourceRecord, error) {
 	return v.inside.Source(h)
 }

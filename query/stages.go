@@ -71,7 +71,11 @@ func (r Reader) ImportRecords(req ImportRequest) (*v1.ImportRecordsResponse, err
 		record, err := v1.ImportRecord{Before: made.Before, Changed: made.Changed}, r.Ctx.Err()
 		switch e := made.Entry.(type) {
 		case *assertion.Alias:
-			record.Alias = e
+			if e.Predicate == "" {
+				record.Alias = e
+			} else {
+				record.ValueAlias = e
+			}
 		case *assertion.Predicate:
 			record.Description = e.InForce()
 		case *assertion.ImportStep:

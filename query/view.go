@@ -161,7 +161,13 @@ type NameView interface {
 	AliasesWithin(name, prefix string) ([]string, []assertion.Recorded[*assertion.Alias], error)
 	// CommonName is the same for all names of an entity, and "" for a name without aliases.
 	CommonName(name string) string
+	// EqualValues and CommonValue are Aliases and CommonName for a value of the predicate with some names.
+	// They also follow the aliases that hold for only that predicate, and they ignore scopes.
+	EqualValues(predicates []string, value string) ([]string, []assertion.Recorded[*assertion.Alias], error)
+	CommonValue(predicates []string, value string) string
+	// AliasPage lists the aliases without a predicate. ValueAliasPage lists those of one, or of any if it is "".
 	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
+	ValueAliasPage(predicate string, after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
 	// AliasNames returns up to limit names that an alias has ever joined and that have a prefix, in order,
 	// after one. It ignores scopes.
 	AliasNames(begin, after string, limit int) ([]string, error)

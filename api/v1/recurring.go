@@ -15,11 +15,12 @@ type RecurringResponse struct {
 
 // RecurringPair is two values that stand against each other in several disputes.
 type RecurringPair struct {
-	// Values are the two, in words and in alphabetical order. An alias from one to the other makes them equal.
+	// Values are the two, in words and in alphabetical order. An alias from one to the other, with their
+	// predicate, makes them equal.
 	Values []string `json:"values"`
 	// Count is the number of those disputes.
 	Count int `json:"count"`
-	// Predicates are at most 5 of theirs.
+	// Predicates has the predicate of those disputes. Version 0.4 counts all predicates together, and lists up to 5.
 	Predicates []string `json:"predicates"`
 	// Subjects are at most 3 of theirs, as examples.
 	Subjects []string `json:"subjects"`

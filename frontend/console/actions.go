@@ -159,7 +159,7 @@ func joinNames(v *visit, form url.Values) error {
 }
 
 func separateNames(v *visit, form url.Values) error {
-	answer, err := v.api.SetAlias(v.ctx, &assertion.Alias{Name: form.Get("alias"), Canonical: form.Get("canonical"), Removed: true})
+	answer, err := v.api.SetAlias(v.ctx, &assertion.Alias{Name: form.Get("alias"), Canonical: form.Get("canonical"), Predicate: form.Get("predicate"), Removed: true})
 	if err == nil && len(answer.Warnings) > 0 {
 		return &refusal{http.StatusConflict, "The alias is removed, but " + answer.Warnings[0].Message + "."}
 	}

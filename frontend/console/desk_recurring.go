@@ -1,7 +1,6 @@
 package console
 
 import (
-	"errors"
 	"net/url"
 	"slices"
 
@@ -30,27 +29,58 @@ func (w *workView) recurringValues(string) (string, error) {
 	}
 	w.Total, w.Index, w.Recurring = found.Total, found.Index, found
 	for _, p := range found.Pairs {
-		e := recurringEntry{RecurringPair: p, ID: pairID(p.Values[0], p.Values[1]), Back: w.Here}
-		if p.Obstacle != "" { // the same two values may be listed without one, for another predicate
+		predicate := p.Predicates[0]
+		e := recurringEntry{RecurringPair: p, ID: pairID(p.Values[0], p.Values[1]) + digest(predicate), Back: w.Here}
+		if p.Obstacle != "" { // two values with the same text may be listed without one
 			e.ID += digest(p.Obstacle)
 		} else if v.Reviewer() {
-			e.Choices = []assertion.Alias{{Name: p.Values[1], Canonical: p.Values[0]}, {Name: p.Values[0], Canonical: p.Values[1]}}
+			e.Choices = []assertion.Alias{
+				{Name: p.Values[1], Canonical: p.Values[0], Predicate: predicate},
+				{Name: p.Values[0], Canonical: p.Values[1], Predicate: predicate},
+			}
 		}
 		w.Values = append(w.Values, e)
 	}
-	return "", w.notePair(func(alias, shown string) (bool, error) {
-		concept, err := v.api.Concept(v.ctx, alias, client.Query{Consistency: v.consistency()})
-		if errors.Is(err, client.Code(v1.CodeNotFound)) {
-			return false, nil
-		}
-		return err == nil && slices.Contains(concept.Names, shown), err
+	predicate := v.Param(predicateOfPair)
+	if predicate == "" {
+		return "", nil
+	}
+	err = w.notePair(func(alias, shown string) (bool, error) {
+		return v.hasAlias(assertion.Alias{Name: alias, Canonical: shown, Predicate: predicate})
 	})
+	if w.Answered != nil {
+		w.Answered.ID += digest(predicate)
+		w.Answered.Predicate = predicate
+	}
+	return "", err
+}
+
+// predicateOfPair is the parameter that names the predicate of the two values in a page's address.
+// The parameter "predicate" is the desk's filter.
+const predicateOfPair = "of"
+
+// hasAlias reports whether an alias for one predicate holds.
+func (v *visit) hasAlias(alias assertion.Alias) (bool, error) {
+	query := client.Query{Predicate: alias.Predicate, Limit: v1.MaxLimit, Consistency: v.consistency()}
+	for {
+		page, err := v.api.Aliases(v.ctx, query)
+		if err != nil {
+			return false, err
+		}
+		found := slices.ContainsFunc(page.Aliases, func(a v1.Alias) bool { return a.Alias == alias })
+		if found || page.NextCursor == "" {
+			return found, nil
+		}
+		query.Cursor = page.NextCursor
+	}
 }
 
 // pairOutcome is the notice of what a form has made of two values or records.
 type pairOutcome struct {
 	ID, A, B string
 	Joined   bool
+	// Predicate is that of two values.
+	Predicate string
 }
 
 // notePair asks how the pair in the page's address stands now, so that a link cannot make the page say anything untrue.
@@ -81,17 +111,24 @@ func pairForm(do func(v *visit, form url.Values) (a, b string, err error)) pageF
 		params := back.Query()
 		params.Set("a", a)
 		params.Set("b", b)
+		if form.Has("predicate") {
+			params.Set(predicateOfPair, form.Get("predicate"))
+		}
 		back.RawQuery = params.Encode()
 		return v.redirect(back.String())
 	}
 }
 
-// makeEqual makes one value an alias of the one to show, or takes that back.
+// makeEqual makes one value an alias of the one to show, for one predicate, or takes that back.
 func makeEqual(v *visit, form url.Values) (alias, shown string, err error) {
 	alias, shown = form.Get("alias"), form.Get("canonical")
+	predicate := form.Get("predicate")
+	if predicate == "" {
+		return alias, shown, badRequest("The form names no predicate. Reload the page and try again.")
+	}
 	if form.Has("removed") {
 		return alias, shown, separateNames(v, form)
 	}
-	_, err = v.api.SetAlias(v.ctx, &assertion.Alias{Name: alias, Canonical: shown})
+	_, err = v.api.SetAlias(v.ctx, &assertion.Alias{Name: alias, Canonical: shown, Predicate: predicate})
 	return alias, shown, err
 }

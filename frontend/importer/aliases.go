@@ -11,9 +11,23 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
-// ReadAliases returns all aliases that hold.
-func ReadAliases(ctx context.Context, node *client.Client) (all []v1.Alias, _ error) {
-	for q := (client.Query{Limit: v1.MaxLimit}); ; {
+// AliasText names an alias in a message.
+func AliasText(a *assertion.Alias) string {
+	text := table.Name(a.Name) + " for " + table.Name(a.Canonical)
+	if a.Predicate != "" {
+		text += " in " + table.Name(a.Predicate)
+	}
+	return text
+}
+
+// ReadAliases returns the aliases that hold for all subjects and predicates.
+func ReadAliases(ctx context.Context, node *client.Client) ([]v1.Alias, error) {
+	return ReadAliasesOf(ctx, node, "")
+}
+
+// ReadAliasesOf returns the aliases that hold for only one predicate. Without one, it is ReadAliases.
+func ReadAliasesOf(ctx context.Context, node *client.Client, predicate string) (all []v1.Alias, _ error) {
+	for q := (client.Query{Predicate: predicate, Limit: v1.MaxLimit}); ; {
 		page, err := node.Aliases(ctx, q)
 		if err != nil {
 			return nil, fmt.Errorf("read the aliases: %w", err)

@@ -56,7 +56,7 @@ func (u *undoing) readRecords(ctx context.Context) error {
 		switch {
 		case err != nil:
 			return err
-		case record.Alias != nil, record.Description != nil:
+		case record.Alias != nil, record.ValueAlias != nil, record.Description != nil:
 			u.names = append(u.names, *record)
 		case !record.Claim.IsZero() && !u.listed[record.Claim]:
 			unlisted[*record.Source] = append(unlisted[*record.Source], record.Claim)
@@ -82,13 +82,13 @@ func (u *undoing) readRecords(ctx context.Context) error {
 func (u *undoing) restoreNames(ctx context.Context, out *Undone) error {
 	var aliases []assertion.Alias
 	for _, record := range slices.Backward(u.names) {
-		switch a, d := record.Alias, record.Description; {
+		switch a, d := cmp.Or(record.Alias, record.ValueAlias), record.Description; {
 		case record.Changed && a != nil:
-			out.Kept = append(out.Kept, fmt.Sprintf("the alias %s for %s", table.Name(a.Name), table.Name(a.Canonical)))
+			out.Kept = append(out.Kept, "the alias "+AliasText(a))
 		case record.Changed:
 			out.Kept = append(out.Kept, "the description of "+table.Name(d.Name))
 		case a != nil:
-			aliases = append(aliases, assertion.Alias{Name: a.Name, Canonical: a.Canonical, Removed: !a.Removed})
+			aliases = append(aliases, assertion.Alias{Name: a.Name, Canonical: a.Canonical, Predicate: a.Predicate, Removed: !a.Removed})
 		default:
 			before := cmp.Or(record.Before, NoDescription(d.Name))
 			if !before.Removed && before.Prefer == nil && d.Prefer != nil { // an empty list clears the rule, while nil would keep it

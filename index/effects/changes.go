@@ -14,7 +14,7 @@ import (
 type View interface {
 	Get(h assertion.Hash) (*assertion.Claim, error)
 	Derived(claim assertion.Hash, limit int) ([]*assertion.Claim, error)
-	Aliases(name string) ([]string, []assertion.Recorded[*assertion.Alias], error)
+	EqualValues(predicates []string, value string) ([]string, []assertion.Recorded[*assertion.Alias], error)
 	FormerNames(predicate string, before assertion.Position) ([]string, error)
 	NamedStep(h assertion.Hash) (*assertion.ImportStep, error)
 	WalkWithdrawnOrRestored(step *assertion.ImportStep, visit func(*assertion.Claim)) error
@@ -42,7 +42,8 @@ type Changes struct {
 	ChunkSize int
 
 	Questions map[assertion.Question]bool
-	// Entities has all names of each end of an alias, that end first. They may be subjects or values.
+	// Entities has all names of each end of an alias, that end first. They may be subjects or values,
+	// and include those that are equal for only one predicate.
 	Entities [][]string
 	// Every question under one of the Predicates may have changed, and every one that has a claim on
 	// one of the Sources or in one of the Epochs.
@@ -111,9 +112,9 @@ func (c *Changes) Add(v View, e *assertion.Event) error {
 		former, err := v.FormerNames(entry.Name, e.Commit.Position)
 		c.Predicates = append(append(c.Predicates, entry.Names()...), former...)
 		return err
-	case *assertion.Alias:
-		names, _, err := v.Aliases(entry.Name)
-		others, _, unread := v.Aliases(entry.Canonical)
+	case *assertion.Alias: // aliases for one predicate may lead on from either end, so those are followed too
+		names, _, err := v.EqualValues(nil, entry.Name)
+		others, _, unread := v.EqualValues(nil, entry.Canonical)
 		c.Entities = append(c.Entities, names, others)
 		return cmp.Or(err, unread)
 	default:

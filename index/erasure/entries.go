@@ -53,6 +53,9 @@ func (p *Planner) examineEntry(view View, e *assertion.Event) (err error) {
 func (p *Planner) erasesEntirely(entry assertion.Entry) bool {
 	switch e := entry.(type) {
 	case *assertion.Alias:
+		if e.Predicate != "" && (p.takesText(e.Predicate) || p.takesText(e.Name) || p.takesText(e.Canonical)) {
+			return true
+		}
 		return p.takesSubject(e.Name) || p.takesSubject(e.Canonical)
 	case *assertion.Label:
 		return p.takesSubject(e.Subject) || p.takesText(e.Predicate)

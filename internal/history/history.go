@@ -18,6 +18,8 @@ import (
 type Key struct {
 	kind          assertion.Kind
 	first, second string
+	// predicate is that of an alias which holds for only one.
+	predicate string
 }
 
 // KeyOf returns the history that an entry belongs to, if it is a decision or an alias.
@@ -26,7 +28,7 @@ func KeyOf(e assertion.Entry) (key Key, ok bool) {
 	case *assertion.Settlement:
 		return Key{kind: e.Kind(), first: e.Subject, second: e.Predicate}, true
 	case *assertion.Alias:
-		return Key{kind: e.Kind(), first: e.Name, second: e.Canonical}, true
+		return Key{kind: e.Kind(), first: e.Name, second: e.Canonical, predicate: e.Predicate}, true
 	}
 	return Key{}, false
 }

@@ -26,7 +26,7 @@ func Of(e assertion.Entry) *assertion.Act {
 	case *assertion.SourceStatus:
 		return &assertion.Act{Topic: assertion.ActSource, Action: either(e.Retracted, "retract", "reinstate"), Target: e.Source.String()}
 	case *assertion.Alias:
-		return &assertion.Act{Topic: assertion.ActAlias, Action: either(e.Removed, "remove", "add"), Subject: e.Name, Canonical: e.Canonical}
+		return &assertion.Act{Topic: assertion.ActAlias, Action: either(e.Removed, "remove", "add"), Subject: e.Name, Canonical: e.Canonical, Predicate: e.Predicate}
 	case *assertion.Label:
 		return &assertion.Act{Topic: assertion.ActLabel, Action: either(e.Removed, "remove", "set"), Subject: e.Subject, Predicate: e.Predicate}
 	case *assertion.Seeds:

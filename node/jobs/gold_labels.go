@@ -106,7 +106,9 @@ func rulesOf(view *index.View, predicate string) (rules lens.Rules, err error) {
 	}
 	aliased, unread := view.HasAliases()
 	if aliased {
-		rules.Alias = view.CommonName
+		predicates := assertion.PredicateNames(predicate, rules.Description)
+		rules.Alias = func(value string) string { return view.CommonValue(predicates, value) }
+		rules.SubjectAlias = view.CommonName
 	}
 	return rules, cmp.Or(err, unread)
 }

@@ -76,7 +76,9 @@ func (s *sampler) begin(most int) error {
 		rules, err := rulesOf(s.view, predicate)
 		s.unread = cmp.Or(s.unread, err)
 		if rules.Alias != nil {
-			rules.Alias = func(name string) string { return s.fork.CommonName(name) }
+			predicates := assertion.PredicateNames(predicate, rules.Description)
+			rules.Alias = func(value string) string { return s.fork.CommonValue(predicates, value) }
+			rules.SubjectAlias = func(name string) string { return s.fork.CommonName(name) }
 		}
 		return rules
 	}

@@ -31,6 +31,7 @@ type View interface {
 	APIKeys() ([]*assertion.APIKey, error)
 	Predicate(name string) (*assertion.Recorded[*assertion.Predicate], error)
 	AliasPage(after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
+	ValueAliasPage(predicate string, after *assertion.Alias, limit int) ([]assertion.Recorded[*assertion.Alias], error)
 	Labels() ([]assertion.Recorded[*assertion.Label], error)
 	erasure.Quarantine
 	Erasures() ([]assertion.Recorded[*assertion.Erasure], error)

@@ -38,16 +38,24 @@ func (x *exportRun) findNames() (err error) {
 			x.predicates = described.Entry.Names()
 		}
 	}
-	if x.aliases, err = x.view.AliasPage(nil, math.MaxInt); err != nil || !x.narrowed() {
+	if x.aliases, err = x.view.AliasPage(nil, math.MaxInt); err != nil {
+		return err
+	}
+	ofValues, err := x.view.ValueAliasPage("", nil, math.MaxInt)
+	x.aliases = append(x.aliases, ofValues...)
+	if err != nil || !x.narrowed() {
 		return err
 	}
 	x.aliases, x.stated, x.epochs = slices.DeleteFunc(x.aliases, x.crosses), map[string]bool{}, map[assertion.Hash]bool{}
 	for _, name := range x.predicates {
 		x.stated[name] = true
 	}
-	links := aliasLinks{}
+	links, valueLinks := aliasLinks{}, aliasLinks{}
 	for _, a := range x.aliases {
-		links.add(a.Entry)
+		valueLinks.add(a.Entry)
+		if a.Entry.Predicate == "" {
+			links.add(a.Entry)
+		}
 	}
 	needed := map[string]bool{}
 	for name := range links {
@@ -57,6 +65,7 @@ func (x *exportRun) findNames() (err error) {
 	}
 	x.otherSubjects = maps.Clone(needed)
 	maps.DeleteFunc(x.otherSubjects, func(name string, _ bool) bool { return x.namesSubject(name) })
+	values := map[string]bool{}
 	// A new alias may join values that an earlier export had, so this reads from the start.
 	err = x.records(0, func(e *assertion.Event) error {
 		if predicate, value := x.selectedValue(e); value != nil {
@@ -68,12 +77,38 @@ func (x *exportRun) findNames() (err error) {
 			if !ok {
 				name, _ = value.Text()
 			}
-			links.reach(name, needed)
+			valueLinks.reach(name, values)
 		}
 		return nil
 	}, assertion.KindAssertion, assertion.KindLabel, assertion.KindSettlement)
-	x.aliases = slices.DeleteFunc(x.aliases, func(a assertion.Recorded[*assertion.Alias]) bool { return !needed[a.Entry.Name] })
-	return err
+	if err != nil {
+		return err
+	}
+	return x.keepAliasesOf(needed, values)
+}
+
+// keepAliasesOf drops the aliases that join none of some subjects and values, and those for a predicate that is not in use.
+func (x *exportRun) keepAliasesOf(subjects, values map[string]bool) error {
+	inUse := maps.Clone(x.stated)
+	for predicate := range x.stated {
+		described, err := x.view.Predicate(predicate)
+		if err != nil {
+			return err
+		}
+		if described == nil {
+			continue
+		}
+		for _, name := range described.Entry.Names() {
+			inUse[name] = true
+		}
+	}
+	x.aliases = slices.DeleteFunc(x.aliases, func(a assertion.Recorded[*assertion.Alias]) bool {
+		if a.Entry.Predicate != "" {
+			return !inUse[a.Entry.Predicate] || !values[a.Entry.Name]
+		}
+		return !subjects[a.Entry.Name] && !values[a.Entry.Name]
+	})
+	return nil
 }
 
 // findEpochs adds to the epochs in use those that supersede them, and those without which these

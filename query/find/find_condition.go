@@ -160,7 +160,7 @@ func newCondition(r query.Reader, written clause) (c *Condition, err error) {
 	}
 	// Lenses count values as equal by their aliases, whatever the key's scope. The names
 	// are only compared, and never shown.
-	if c.names, _, err = r.Whole.Aliases(c.operand); err != nil {
+	if c.names, _, err = r.Whole.EqualValues(c.predicates, c.operand); err != nil {
 		return nil, err
 	}
 	c.values = measure.NewReader(c.description)

@@ -79,7 +79,7 @@ type dependencies struct {
 	several bool
 	// records are what a decision or a copy has led to: cited claims, originals, hidden claims and former aliases.
 	records []assertion.Position
-	// err is a failure that CommonName cannot report.
+	// err is a failure that CommonValue cannot report.
 	err error
 }
 
@@ -99,11 +99,11 @@ func (n *dependencies) addAliases(joins []assertion.Recorded[*assertion.Alias]) 
 	}
 }
 
-func (v dependencyRecorder) CommonName(name string) string {
-	v.add(name)
-	common := v.View.CommonName(name)
+func (v dependencyRecorder) CommonValue(predicates []string, value string) string {
+	v.add(value)
+	common := v.View.CommonValue(predicates, value)
 	if common != "" {
-		_, joins, err := v.View.Aliases(name)
+		_, joins, err := v.View.EqualValues(predicates, value)
 		v.addAliases(joins)
 		v.err = cmp.Or(v.err, err)
 	}

@@ -15,8 +15,8 @@ import (
 const (
 	// maxPaired bounds the values of one dispute that are paired with each other, the strongest first.
 	maxPaired = 6
-	// maxPairPredicates and maxPairSubjects bound the examples of a pair, and maxPairRunes the text of a value that is no name.
-	maxPairPredicates, maxPairSubjects, maxPairRunes = 5, 3, 200
+	// maxPairSubjects bounds the examples of a pair, and maxPairRunes the text of a value that is no name.
+	maxPairSubjects, maxPairRunes = 3, 200
 )
 
 // RecurringRequest asks for the pairs of values that recur in the waiting disputes.
@@ -26,7 +26,8 @@ type RecurringRequest struct {
 	Limit  int
 }
 
-// Recurring counts in how many waiting disputes each two values stand against each other.
+// Recurring counts in how many waiting disputes each two values stand against each other. It counts each
+// predicate by itself, because values that mean the same for one need not do so for another.
 func (t *Tracker) Recurring(r query.Reader, req RecurringRequest) (out *v1.RecurringResponse, err error) {
 	waiting := ConflictsRequest{Filter: req.Filter, Verdicts: v1.WaitingVerdicts()}
 	err = waiting.withSelected(r, &t.disputes, false, func(r query.Reader, disputes []*dispute) error {
@@ -35,7 +36,7 @@ func (t *Tracker) Recurring(r query.Reader, req RecurringRequest) (out *v1.Recur
 		if out.Examined < len(disputes) { // so that the sample does not keep hitting one predicate of each subject
 			slices.SortStableFunc(disputes, func(a, b *dispute) int { return cmp.Compare(a.Predicate, b.Predicate) })
 		}
-		tally := pairTally{at: map[[3]string]int{}, written: map[string]int{}}
+		tally := pairTally{at: map[[4]string]int{}, written: map[string]int{}}
 		for i := range out.Examined {
 			if err := tally.add(r, disputes[i*len(disputes)/out.Examined].Question); err != nil {
 				return err
@@ -43,7 +44,7 @@ func (t *Tracker) Recurring(r query.Reader, req RecurringRequest) (out *v1.Recur
 		}
 		pairs := slices.DeleteFunc(tally.pairs, func(p v1.RecurringPair) bool { return p.Count < 2 })
 		slices.SortStableFunc(pairs, func(a, b v1.RecurringPair) int {
-			return cmp.Or(cmp.Compare(b.Count, a.Count), slices.Compare(a.Values, b.Values))
+			return cmp.Or(cmp.Compare(b.Count, a.Count), slices.Compare(a.Values, b.Values), slices.Compare(a.Predicates, b.Predicates))
 		})
 		out.Total, out.Pairs = len(pairs), append([]v1.RecurringPair{}, paging.First(pairs, req.Limit)...)
 		return nil
@@ -51,9 +52,9 @@ func (t *Tracker) Recurring(r query.Reader, req RecurringRequest) (out *v1.Recur
 	return out, err
 }
 
-// pairTally counts pairs by their folded values and their obstacle.
+// pairTally counts pairs by their folded values, their obstacle and their predicate.
 type pairTally struct {
-	at    map[[3]string]int
+	at    map[[4]string]int
 	pairs []v1.RecurringPair
 	// written counts the spellings, so that a pair is listed in the usual ones.
 	written map[string]int
@@ -84,15 +85,9 @@ func (t *pairTally) count(q assertion.Question, a, b pairValue) {
 	if a.folded > b.folded {
 		a, b = b, a
 	}
-	key := [3]string{a.folded, b.folded, cmp.Or(a.obstacle, b.obstacle)}
+	key := [4]string{a.folded, b.folded, cmp.Or(a.obstacle, b.obstacle), q.Predicate}
 	if _, known := t.at[key]; !known {
-		t.at[key], t.pairs = len(t.pairs), append(t.pairs, v1.RecurringPair{Values: []string{a.text, b.text}, Obstacle: key[2]})
-	}
-	note := func(names []string, name string, most int) []string {
-		if len(names) < most && !slices.Contains(names, name) {
-			return append(names, name)
-		}
-		return names
+		t.at[key], t.pairs = len(t.pairs), append(t.pairs, v1.RecurringPair{Values: []string{a.text, b.text}, Predicates: []string{q.Predicate}, Obstacle: key[2]})
 	}
 	p := &t.pairs[t.at[key]]
 	for i, text := range []string{a.text, b.text} {
@@ -101,7 +96,10 @@ func (t *pairTally) count(q assertion.Question, a, b pairValue) {
 			p.Values[i] = text
 		}
 	}
-	p.Count, p.Predicates, p.Subjects = p.Count+1, note(p.Predicates, q.Predicate, maxPairPredicates), note(p.Subjects, q.Subject, maxPairSubjects)
+	p.Count++
+	if len(p.Subjects) < maxPairSubjects && !slices.Contains(p.Subjects, q.Subject) {
+		p.Subjects = append(p.Subjects, q.Subject)
+	}
 }
 
 // pairValue is one value of a pair.

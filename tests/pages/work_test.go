@@ -77,3 +77,18 @@ func TestAChallengeBehindAPageOfLargeClaims(t *testing.T) {
 	}
 	s.signIn(rootKey).open("/console/work?kind=decision").shows("Challenged", "calm Against")
 }
+
+func TestTheDeskMakesValuesEqualForOnePredicate(t *testing.T) {
+	s := start(t, 1)
+	for _, subject := range []string{"acme", "globex"} {
+		s.state("ada", draft(subject, "country", assertion.Text("CA"), "A register"))
+		s.state("ben", draft(subject, "country", assertion.Text("Canada"), "A shop"))
+	}
+	s.state("ada", draft("hooli", "state", assertion.Text("CA"), "A register"))
+	b := s.signIn(rootKey)
+	done := b.open("/console/work?kind=recurring").shows("2 disputes on country").
+		press("Make equal, and show Canada").shows("now counts as", "for country", "Nothing is waiting")
+	b.open(question("acme", "country")).shows("Canada Confirmed")
+	b.open(question("hooli", "state")).lacks("Canada")
+	done.press("Undo").shows("different values again", "2 disputes on country")
+}

@@ -234,7 +234,7 @@ func printLeftovers(w io.Writer, left *job.Leftovers) {
 		shell.Row(w, "  description of "+table.Name(name))
 	}
 	for _, alias := range left.Aliases {
-		shell.Row(w, fmt.Sprintf("  alias %s for %s", table.Name(alias.Name), table.Name(alias.Canonical)))
+		shell.Row(w, "  alias "+importer.AliasText(&alias))
 	}
 }
 
@@ -305,7 +305,7 @@ func descriptionKeys(p *assertion.Predicate) string {
 func printAliases(w io.Writer, change string, aliases []assertion.Alias) {
 	const shown = 10
 	for _, alias := range aliases[:min(len(aliases), shown)] {
-		shell.Row(w, fmt.Sprintf("alias %s: %s for %s", change, table.Name(alias.Name), table.Name(alias.Canonical)))
+		shell.Row(w, fmt.Sprintf("alias %s: %s", change, importer.AliasText(&alias)))
 	}
 	if len(aliases) > shown {
 		shell.Row(w, fmt.Sprintf("and %d more %s; -o json lists all", len(aliases)-shown, change))

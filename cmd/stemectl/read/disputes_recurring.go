@@ -4,6 +4,7 @@ import (
 	"context"
 	"fmt"
 	"io"
+	"slices"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -35,12 +36,14 @@ func recurringCommand(a *shell.App) *cobra.Command {
 
 func recurringTable(w io.Writer, got *v1.RecurringResponse) {
 	if len(got.Pairs) > 0 {
-		shell.Row(w, "DISPUTES", "VALUE", "AGAINST", "PREDICATES", "NOTE")
+		shell.Row(w, "DISPUTES", "VALUE", "AGAINST", "PREDICATE", "NOTE")
 	}
-	joinable := false
+	var joinable []string // the predicates of the pairs that can be made equal
 	for _, p := range got.Pairs {
 		shell.Row(w, p.Count, p.Values[0], p.Values[1], strings.Join(p.Predicates, ", "), p.Obstacle)
-		joinable = joinable || p.Obstacle == ""
+		if p.Obstacle == "" {
+			joinable = append(joinable, p.Predicates...)
+		}
 	}
 	shell.Row(w, fmt.Sprintf("%d found in %d waiting disputes", got.Total, got.Disputes))
 	if got.Examined < got.Disputes {
@@ -49,7 +52,12 @@ func recurringTable(w io.Writer, got *v1.RecurringResponse) {
 	if len(got.Pairs) < got.Total {
 		shell.Row(w, fmt.Sprintf("the first %d are shown; raise --limit for more", len(got.Pairs)))
 	}
-	if joinable {
-		shell.Row(w, "to make two values equal, and show the second: stemectl alias VALUE SHOWN")
+	if len(joinable) == 0 {
+		return
 	}
+	predicate := "PREDICATE"
+	if len(slices.Compact(joinable)) == 1 {
+		predicate = shell.Argument(joinable[0])
+	}
+	shell.Row(w, "to make two values of a predicate equal, and show the second: stemectl names alias VALUE SHOWN --predicate "+predicate)
 }

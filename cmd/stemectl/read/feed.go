@@ -82,6 +82,8 @@ func eventText(e *v1.Event) string {
 		return fmt.Sprintf("%s, claims: %d", e.Erasure.ID, len(e.Erasure.Claims))
 	case e.Tombstone != nil:
 		return fmt.Sprintf("erased %s %s", e.Tombstone.Of, e.Tombstone.Hash.Short())
+	case e.Alias != nil && e.Alias.Predicate != "":
+		return fmt.Sprintf("%s = %s in %s", e.Alias.Name, e.Alias.Canonical, e.Alias.Predicate)
 	case e.Alias != nil:
 		return fmt.Sprintf("%s = %s", e.Alias.Name, e.Alias.Canonical)
 	}

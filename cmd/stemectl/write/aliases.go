@@ -12,18 +12,39 @@ import (
 
 func AliasesCommand(a *shell.App) *cobra.Command {
 	var f shell.PageFlags
+	var predicate string
 	cmd := &cobra.Command{
-		Use: "aliases", Short: "List the names that are joined", Example: "  stemectl aliases",
+		Use: "aliases", Short: "List the names that are joined",
+		Example: `  stemectl aliases
+  stemectl aliases --predicate country`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return shell.Call(a, cmd, (*client.Client).Aliases, f.Query(), func(w io.Writer, got *v1.AliasesResponse) {
-				shell.Row(w, "NAME", "CANONICAL", "SINCE")
-				for _, alias := range got.Aliases {
-					shell.Row(w, alias.Name, alias.Canonical, shell.Day(alias.CommittedAt))
+			q := f.Query()
+			q.Predicate = predicate
+			return shell.Call(a, cmd, (*client.Client).Aliases, q, func(w io.Writer, got *v1.AliasesResponse) {
+				if predicate == "" {
+					printAliases(w, got.Aliases)
+				} else {
+					printValueAliases(w, got.Aliases)
 				}
 				shell.More(w, got.NextCursor)
 			})
 		},
 	}
 	f.Add(cmd)
+	cmd.Flags().StringVar(&predicate, "predicate", "", "list the aliases that hold for only this predicate instead; '*' stands for any")
 	return cmd
+}
+
+func printAliases(w io.Writer, aliases []v1.Alias) {
+	shell.Row(w, "NAME", "CANONICAL", "SINCE")
+	for _, alias := range aliases {
+		shell.Row(w, alias.Name, alias.Canonical, shell.Day(alias.CommittedAt))
+	}
+}
+
+func printValueAliases(w io.Writer, aliases []v1.Alias) {
+	shell.Row(w, "PREDICATE", "VALUE", "SHOWN AS", "SINCE")
+	for _, alias := range aliases {
+		shell.Row(w, alias.Predicate, alias.Name, alias.Canonical, shell.Day(alias.CommittedAt))
+	}
 }

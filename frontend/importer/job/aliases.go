@@ -36,33 +36,54 @@ type AliasChanges struct {
 type aliasTable map[string]string
 
 func (j *Job) readAliases(ctx context.Context, specs []aliasSpec) error {
-	j.aliases = aliasTable{}
+	j.aliases, j.valueAliases = aliasTable{}, map[string]aliasTable{}
 	for i, s := range specs {
-		var err error
+		into, err := j.tableFor(s.Predicate)
 		switch {
+		case err != nil:
 		case len(s.Alias) == 0 || s.Canonical == "":
 			err = errors.New(`give "alias" and "canonical"`)
 		case s.File != "":
-			if err = j.readAliasFile(ctx, s); err != nil {
+			if err = j.readAliasFile(ctx, s, into); err != nil {
 				err = fmt.Errorf("%s: %w", s.File, err)
 			}
 		case s.Mapping != nil:
 			err = errors.New(`"mapping" needs a "file"`)
 		default:
 			for _, name := range s.Alias {
-				err = cmp.Or(err, j.aliases.add(name, s.Canonical))
+				err = cmp.Or(err, into.add(name, s.Canonical))
 			}
 		}
 		if err != nil {
 			return fmt.Errorf("entry %d of aliases: %w", i+1, err)
 		}
 	}
+	for _, predicate := range slices.Sorted(maps.Keys(j.valueAliases)) {
+		if err := j.valueAliases[predicate].checkChains(); err != nil {
+			return fmt.Errorf("aliases of the predicate %s: %w", table.Name(predicate), err)
+		}
+	}
 	return j.aliases.checkChains()
+}
+
+// tableFor returns the table for the aliases of a predicate as a job file names it, or for those without one.
+func (j *Job) tableFor(written string) (aliasTable, error) {
+	if written == "" {
+		return j.aliases, nil
+	}
+	predicate := table.CleanName(written)
+	if err := assertion.DescriptionOf(predicate, nil).Validate(); err != nil {
+		return nil, fmt.Errorf("predicate %s: %w", table.Quote(written), err)
+	}
+	if j.valueAliases[predicate] == nil {
+		j.valueAliases[predicate] = aliasTable{}
+	}
+	return j.valueAliases[predicate], nil
 }
 
 // readAliasFile reads the table as if it made claims about each canonical name, so that all
 // that a mapping can do applies.
-func (j *Job) readAliasFile(ctx context.Context, s aliasSpec) error {
+func (j *Job) readAliasFile(ctx context.Context, s aliasSpec, into aliasTable) error {
 	m, err := j.mapping(ctx, s.Mapping)
 	if err != nil {
 		return err
@@ -85,7 +106,7 @@ func (j *Job) readAliasFile(ctx context.Context, s aliasSpec) error {
 			return fmt.Errorf(`%s; correct the row, or leave it out with "skip" in the mapping`, row.Refusals[0])
 		}
 		for _, u := range row.Claims {
-			if err := j.aliases.add(u.Value(), u.Claim.Subject); err != nil {
+			if err := into.add(u.Value(), u.Claim.Subject); err != nil {
 				return fmt.Errorf("%s: %w", mapping.Refusal{File: row.File, Line: row.Line, Reason: "column " + table.Name(u.Column)}, err)
 			}
 		}
@@ -135,10 +156,38 @@ func (t aliasTable) checkChains() error {
 	return nil
 }
 
-// compare returns the changes, and the entities that there are once they are made. The leftovers lose
-// the aliases that the job contradicts.
-func (t aliasTable) compare(ctx context.Context, node *client.Client, stored []v1.Alias, left *Leftovers) (AliasChanges, importer.Entities, error) {
-	changes, joined := AliasChanges{Added: []assertion.Alias{}, Removed: []assertion.Alias{}}, importer.Entities{}
+// compareAliases notes how the job's aliases differ from the stored ones, and returns the entities that there
+// are once that is changed. It reads the aliases of a predicate only if the job has or had some for it.
+func (l *load) compareAliases(ctx context.Context, stored []v1.Alias) (importer.Entities, error) {
+	changes, left := &l.report.Aliases, &l.report.Leftovers
+	*changes = AliasChanges{Added: []assertion.Alias{}, Removed: []assertion.Alias{}}
+	joined := l.aliases.compare("", stored, changes, left)
+	predicates := slices.Collect(maps.Keys(l.valueAliases))
+	for _, a := range left.Aliases {
+		if a.Predicate != "" {
+			predicates = append(predicates, a.Predicate)
+		}
+	}
+	slices.Sort(predicates)
+	for _, predicate := range slices.Compact(predicates) {
+		ofPredicate, err := importer.ReadAliasesOf(ctx, l.node, predicate)
+		if errors.Is(err, client.Code(v1.CodeUnknownParameter)) {
+			return nil, fmt.Errorf("an alias for one predicate needs nodes of version 0.5: %w", err)
+		}
+		if err != nil {
+			return nil, err
+		}
+		ofPredicate = slices.DeleteFunc(ofPredicate, func(a v1.Alias) bool { return a.Predicate != predicate }) // "*" lists all
+		l.valueAliases[predicate].compare(predicate, ofPredicate, changes, left)
+	}
+	return joined, changes.leaveOutErased(ctx, l.node)
+}
+
+// compare adds to changes how the table differs from the stored aliases of its predicate, which may be "".
+// It returns the names that are joined once the changes are made. The leftovers lose the aliases that the
+// job contradicts.
+func (t aliasTable) compare(predicate string, stored []v1.Alias, changes *AliasChanges, left *Leftovers) importer.Entities {
+	joined := importer.Entities{}
 	missing, canonicals := maps.Clone(t), map[string]bool{}
 	for name, canonical := range t {
 		canonicals[canonical] = true
@@ -149,16 +198,18 @@ func (t aliasTable) compare(ctx context.Context, node *client.Client, stored []v
 		own[a] = true
 	}
 	for _, a := range stored {
+		removal := a.Alias
+		removal.Removed = true
 		switch wanted, listed := t[a.Name]; {
 		case wanted == a.Canonical:
 			changes.Unchanged++
 			delete(missing, a.Name)
 		case listed, canonicals[a.Name] && t[a.Canonical] != "" && t.end(a.Canonical) == a.Name:
-			changes.Removed = append(changes.Removed, assertion.Alias{Name: a.Name, Canonical: a.Canonical, Removed: true})
-			delete(own, assertion.Alias{Name: a.Name, Canonical: a.Canonical})
-		case own[assertion.Alias{Name: a.Name, Canonical: a.Canonical}]:
+			changes.Removed = append(changes.Removed, removal)
+			delete(own, a.Alias)
+		case own[a.Alias]:
 			if left.Pruned {
-				changes.Removed = append(changes.Removed, assertion.Alias{Name: a.Name, Canonical: a.Canonical, Removed: true})
+				changes.Removed = append(changes.Removed, removal)
 			} else {
 				joined.Join(a.Name, a.Canonical)
 			}
@@ -171,10 +222,9 @@ func (t aliasTable) compare(ctx context.Context, node *client.Client, stored []v
 	}
 	left.Aliases = slices.DeleteFunc(left.Aliases, func(a assertion.Alias) bool { return !own[a] })
 	for _, name := range slices.Sorted(maps.Keys(missing)) {
-		changes.Added = append(changes.Added, assertion.Alias{Name: name, Canonical: t[name]})
+		changes.Added = append(changes.Added, assertion.Alias{Name: name, Canonical: t[name], Predicate: predicate})
 	}
-	err := changes.leaveOutErased(ctx, node)
-	return changes, joined, err
+	return joined
 }
 
 // end is the name that the aliases of a name lead to.

@@ -73,6 +73,8 @@ type Job struct {
 	sources    []*Source // each after those that it copies
 	predicates []*assertion.Predicate
 	aliases    aliasTable
+	// valueAliases are those that hold for only one predicate, by its name.
+	valueAliases map[string]aliasTable
 	// matching is nil unless the job matches records.
 	matching *rows.Matching
 	// inputs are the paths of all that the job reads.

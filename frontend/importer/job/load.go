@@ -150,8 +150,8 @@ func (l *load) compare(ctx context.Context) (err error) {
 	if err != nil {
 		return err
 	}
-	var joined importer.Entities
-	if r.Aliases, joined, err = l.aliases.compare(ctx, l.node, stored, &r.Leftovers); err != nil {
+	joined, err := l.compareAliases(ctx, stored)
+	if err != nil {
 		return err
 	}
 	r.Changed = len(r.Predicates)+len(r.Aliases.Added)+len(r.Aliases.Removed) > 0 || r.Matches != nil && r.Matches.Changed

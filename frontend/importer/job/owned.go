@@ -67,6 +67,11 @@ func (l *load) readOwned(ctx context.Context) (err error) {
 		switch a, d := record.Alias, record.Description; {
 		case record.Source != nil:
 			l.transaction.Owned[record.Source.SourceHash], l.owned = true, append(l.owned, *record.Source)
+		case record.ValueAlias != nil:
+			a = record.ValueAlias
+			if !a.Removed && l.valueAliases[a.Predicate][a.Name] == "" {
+				left.Aliases = append(left.Aliases, *a)
+			}
 		case a != nil && !a.Removed && l.aliases[a.Name] == "" && (l.matching == nil || !rows.Owns(a)):
 			left.Aliases = append(left.Aliases, *a)
 		case d != nil && !d.Removed && !slices.ContainsFunc(l.predicates, func(p *assertion.Predicate) bool { return p.Name == d.Name }):

@@ -54,9 +54,11 @@ type sourceSpec struct {
 }
 
 // aliasSpec gives other names of an entity. With a File, Alias and Canonical are its columns.
+// With a Predicate, it only makes values of that predicate equal.
 type aliasSpec struct {
 	Alias     mapping.OneOrMore `yaml:"alias"`
 	Canonical string            `yaml:"canonical"`
+	Predicate string            `yaml:"predicate"`
 	File      string            `yaml:"file"`
 	Mapping   *mappingSpec      `yaml:"mapping"`
 }

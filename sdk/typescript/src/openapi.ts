@@ -868,7 +868,7 @@ export interface paths {
         put?: never;
         /**
          * Join two names of one entity
-         * @description Questions are read under all names of their subject. With `removed` the alias is taken back, and `still_joined_by` says if others still join the names. With authentication on: the role reviewer or admin.
+         * @description Questions are read under all names of their subject, and values with either name are equal. A warning says if that affects several predicates, or both values and subjects. With `predicate`, the alias only makes two values of that predicate equal. With `removed` the alias is taken back, and `still_joined_by` says if others still join the names. With authentication on: the role reviewer or admin.
          */
         post: operations["alias"];
         delete?: never;
@@ -2288,15 +2288,19 @@ export interface components {
             committed_at: number;
             /** @description The log index of the commit. */
             log_index: number;
+            /** @description Limits the alias to the values of one predicate, under all of its names. Such an alias joins no subjects. It needs command format 7. UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            predicate?: string;
             /** @description Takes the alias back. */
             removed?: boolean;
         };
-        /** @description Joins a name to the canonical name of the same entity, or parts them again. Subjects under either name are read together. */
+        /** @description Joins a name to the canonical name of the same entity, or parts them again. Subjects under either name are read together, and values with either name are equal. */
         AliasContent: {
             /** @description Follows the rules of a subject, and differs from `canonical`. */
             alias: string;
             /** @description Follows the rules of a subject. */
             canonical: string;
+            /** @description Limits the alias to the values of one predicate, under all of its names. Such an alias joins no subjects. It needs command format 7. UTF-8 in NFC, 1 to 512 bytes, no control characters. */
+            predicate?: string;
             /** @description Takes the alias back. */
             removed?: boolean;
         };
@@ -3891,6 +3895,8 @@ export interface components {
             log_index: number;
             /** @description That of the claim, or else of the edition. */
             source?: components["schemas"]["ImportSource"];
+            /** @description An alias for one predicate. It has a field of its own, so that clients of version 0.4 do not take it for one that holds everywhere. */
+            value_alias?: components["schemas"]["AliasContent"];
         };
         /** @description Answers GET /v1/imports/{id}/records. */
         ImportRecordsResponse: {
@@ -4449,7 +4455,7 @@ export interface components {
         NameWarning: {
             /** @description The other names, at most 5. */
             existing: string[];
-            /** @description Subject or predicate, or prefer for a preferred source that is not known. */
+            /** @description Subject or predicate, prefer for a preferred source that is not known, or alias for an alias that affects several predicates, or both values and subjects. */
             field: string;
             /** @description All of this in a sentence. */
             message: string;
@@ -5074,11 +5080,11 @@ export interface components {
             count: number;
             /** @description Why the reader cannot make the values equal, if that is so. */
             obstacle?: string;
-            /** @description At most 5 of theirs. */
+            /** @description Has the predicate of those disputes. Version 0.4 counts all predicates together, and lists up to 5. */
             predicates: string[];
             /** @description At most 3 of theirs, as examples. */
             subjects: string[];
-            /** @description The two, in words and in alphabetical order. An alias from one to the other makes them equal. */
+            /** @description The two, in words and in alphabetical order. An alias from one to the other, with their predicate, makes them equal. */
             values: string[];
         };
         /** @description Answers GET /v1/conflicts/recurring. */
@@ -7924,6 +7930,8 @@ export interface operations {
                 cursor?: string;
                 /** @description The prefix of a job that matches records, which may be empty. Lists only one alias, which has the job's newest row key. */
                 newest_row?: string;
+                /** @description Lists the aliases that hold for only this predicate, or with `*` for any one predicate. Without it, only those that hold for all are listed. */
+                predicate?: string;
                 /** @description The state as it was committed by then. For a time that has passed, the answer never changes. Unix seconds, RFC 3339, or a date, which means the end of that day in UTC, or the present if that is sooner. */
                 known_at?: string;
                 /**

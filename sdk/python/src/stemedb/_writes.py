@@ -76,10 +76,15 @@ class Writes(Reads):
         return await self._store(path, {"reason": reason})
 
     async def set_alias(
-        self, alias: str, canonical: str, *, removed: bool = False
+        self, alias: str, canonical: str, *, removed: bool = False, predicate: str | None = None
     ) -> AssertResponse:
-        """Join two names of one entity, or separate them. Needs a reviewer API key."""
+        """Join two names of one entity, or separate them. Needs a reviewer API key.
+
+        With a `predicate`, the alias only makes two values of that predicate equal.
+        """
         body = {"alias": alias, "canonical": canonical, "removed": removed}
+        if predicate is not None:
+            body["predicate"] = predicate
         return await self._store("/v1/concepts/aliases", body)
 
     async def describe_predicate(self, /, name: str, **description: Any) -> AssertResponse:

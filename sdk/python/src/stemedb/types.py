@@ -16,6 +16,7 @@ class Alias(TypedDict):
     alias: str
     canonical: str
     removed: NotRequired[bool]
+    predicate: NotRequired[str]
     log_index: int
     committed_at: int
 
@@ -24,6 +25,7 @@ class AliasContent(TypedDict):
     alias: str
     canonical: str
     removed: NotRequired[bool]
+    predicate: NotRequired[str]
 
 
 AliasInputs: TypeAlias = list[AliasContent]
@@ -2479,6 +2481,7 @@ class ImportRecord(TypedDict):
     source: NotRequired[ImportSource]
     alias: NotRequired[AliasContent]
     description: NotRequired[PredicateContent]
+    value_alias: NotRequired[AliasContent]
     before: NotRequired[PredicateContent]
     changed: NotRequired[bool]
     log_index: int
