@@ -17,7 +17,7 @@ import (
 )
 
 // Version is that of the first receipts, whose claims are counted by lens.RulesV1. Those
-// that a node makes now are of version 4, by lens.RulesV4.
+// that a node makes now are of version 5, by lens.RulesV5.
 const Version = lens.RulesV1
 
 // MaxClaims bounds the claims of a receipt.
