@@ -21,6 +21,8 @@ type Message struct {
 	ID string
 	// Item is its place in the history, counted from 1.
 	Item int
+	// Assistant says that its role is that of the assistant, whatever its speaker is called.
+	Assistant bool
 	// NotText and Unspoken say that a part was left out: a tool call or an image, or else a system
 	// prompt or reasoning.
 	NotText, Unspoken bool
@@ -160,7 +162,8 @@ func readMessage(fields object) (m Message, _ *fault.Error) {
 	}
 	m.NotText = first(fields, "tool_calls", "function_call") != nil
 	m.Text = strings.Join(m.words(content), "\n\n")
-	if role == "assistant" {
+	m.Assistant = role == Assistant
+	if m.Assistant {
 		spoken := prose.Spoken(m.Text)
 		m.Text, m.Unspoken = spoken, m.Unspoken || spoken != m.Text
 	}

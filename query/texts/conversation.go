@@ -133,7 +133,7 @@ func (c *conversation) draft() (_ *v1.TextResponse, err error) {
 			if c.req.Conversation == "" {
 				number = i + 1
 			}
-			t = &storedMessage{Mark: chat.Mark{Number: number, First: max(number, last+1), Key: m.key, ID: m.id, Extract: c.req.Extract, Backlog: backlog}}
+			t = &storedMessage{Mark: chat.Mark{Number: number, First: max(number, last+1), Key: m.key, ID: m.id, Assistant: m.Assistant, Extract: c.req.Extract, Backlog: backlog}}
 			t.Last = t.First + len(passages) - 1
 			last = t.Last
 		}

@@ -13,6 +13,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/internal/prose"
@@ -179,6 +180,9 @@ func (x *extraction) metadata(c *datedClaim, item prose.Item, passage *assertion
 	_ = json.Unmarshal(passage.SourceMetadata, &named) // a passage that was made by hand may have no name
 	metadata := textMetadata(cmp.Or(named.Source, "text "+assertion.TextID(passage.SourceHash)), passage.SourceHash, x.agent)
 	metadata[assertion.MetaQuote], metadata[assertion.MetaList] = item.Quote, c.list
+	if chat.ByAssistant(&passage.Assertion) {
+		metadata[chat.MetaRole] = chat.Assistant
+	}
 	if c.Denies {
 		metadata[assertion.MetaDenies] = true
 	}
