@@ -86,6 +86,32 @@ def test_a_recipe_recalls_and_remembers(framework: str, memory: Memory, name: st
     assert stored(memory, name) == said
 
 
+def finds_the_kayak(_: object) -> list[dict[str, str]]:
+    return [{"subject": "user", "predicate": "owns", "value": "kayak", "quote": "my kayak"}]
+
+
+@pytest.mark.parametrize("framework", MODELS)
+def test_a_recipe_extracts_with_the_model_of_the_memory(
+    framework: str, url: str, name: str
+) -> None:
+    page = (ROOT / "docs/use/frameworks.md").read_text(encoding="utf-8")
+    (recipe, *_) = re.findall(r"```python\n(.*?)```", page.split(f"\n## {framework}\n")[1], re.S)
+    with Memory(url, key=Key.generate(), scope=name, model=finds_the_kayak) as memory:
+        names: dict[str, Any] = {"memory": memory, "model": MODELS[framework]()[0]}
+        exec(recipe, names)
+        names["chat"](TURNS[0][0])
+        assert memory.explain("user", "owns").value == "kayak"
+
+
+def test_a_call_may_overrule_the_model_of_the_memory(url: str, name: str) -> None:
+    with Memory(url, key=Key.generate(), scope=name, model=finds_the_kayak) as memory:
+        assert not memory.remember_text("I sold my kayak.", model=False).claims
+        assert not memory.remember_text("I miss my kayak.", model=lambda _: []).claims
+        assert memory.remember_text("I love my kayak.").claims
+    with pytest.raises(TypeError, match="model must be"):
+        Memory(url, model=3)  # type: ignore[arg-type]
+
+
 def test_a_session_makes_up_for_a_failed_copy(
     url: str, name: str, memory: Memory, caplog: pytest.LogCaptureFixture
 ) -> None:

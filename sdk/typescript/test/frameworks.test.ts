@@ -80,3 +80,11 @@ test("what a model has missed is read at the next turn", async () => {
   await send([...history, "Fine.", "Bye."], () => ++calls && { claims: [] });
   assert.equal(calls, 1);
 });
+
+test("the model of a memory extracts, unless a call gives another or none", async () => {
+  const model = () => ({ claims: [{ subject: "user", predicate: "owns", value: "kayak", quote: "my kayak" }] });
+  const memory = new Memory({ url: cluster.url, key: await Key.generate(), scope: "once", model });
+  assert.deepEqual((await memory.rememberText("I sold my kayak.", { model: false })).claims, []);
+  assert.deepEqual((await memory.rememberText("I miss my kayak.", { model: () => ({ claims: [] }) })).claims, []);
+  assert.equal((await memory.rememberText("I love my kayak.", "chat")).claims.length, 1);
+});

@@ -4,11 +4,12 @@ import time
 from collections.abc import Callable, Mapping, Sequence
 from contextlib import aclosing, suppress
 from datetime import datetime
-from typing import Any, ClassVar, NamedTuple, Self, Unpack, cast
+from typing import Any, ClassVar, Literal, NamedTuple, Self, Unpack, cast
 
 from . import _lists, types
 from ._introduction import Introduction
 from ._io import blocking
+from ._models import _asker
 from ._scope import Scope
 from .chains import Followed, _followed
 from .claim import Claim, ClaimOptions
@@ -60,10 +61,14 @@ class AsyncMemory:
         scope: str | None = None,
         key: Key | None = None,
         exact_names: bool = False,
+        model: Model | str | None = None,
         **options: Unpack[Connection],
     ) -> None:
         self._scope, self._exact_names = Scope(scope), exact_names
         self._agent, self._key = agent, key
+        if model is not None:  # a mistake shows here, and not at the first text
+            _asker(model, self._client_type is _BlockingCore)
+        self._model = model
         self._introduction = Introduction(agent)
         self.client = self._client_type(url, **options)
 
@@ -150,7 +155,7 @@ class AsyncMemory:
         text: Text,
         source: str = "",
         *,
-        model: Model | str | None = None,
+        model: Model | str | Literal[False] | None = None,
         source_class: types.SourceClass = "Anecdotal",
         timestamp: datetime | float | None = None,
         conversation: str | None = None,
@@ -162,8 +167,13 @@ class AsyncMemory:
         `conversation`, only the new messages are stored. `append` says that all of them are new.
 
         With a `model`, which is a callable, a ChatModel or an OpenAI-compatible address, also state
-        the claims that it finds. The text is kept whatever the model does.
+        the claims that it finds. The text is kept whatever the model does. The default is the model
+        of this memory, and False asks none.
         """
+        if model is None:
+            model = self._model
+        elif model is False:
+            model = None
         writer = _Writer(self._inside, self._scope, self.key, self._exact_names)
         names = {"source": source, "source_class": source_class, "conversation": conversation}
         result = await writer.remember(text, timestamp, model, {**names, "append": append})
@@ -382,7 +392,7 @@ class Memory:
     key in the default Keyring, unless you give a `key` or set $STEMEDB_SIGNING_KEY. `scope`
     separates users: subjects are stored as "scope/subject", and only those are read. A new name
     that differs from one in use only in case, spaces, _ or - is replaced by that one, unless
-    `exact_names` is set.
+    `exact_names` is set. `model` extracts claims from the texts that `remember_text` stores.
     The other arguments are those of Client.
     """
 
@@ -394,10 +404,11 @@ class Memory:
         scope: str | None = None,
         key: Key | None = None,
         exact_names: bool = False,
+        model: Model | str | None = None,
         **options: Unpack[Connection],
     ) -> None:
         self._core = _BlockingMemory(
-            url, agent=agent, scope=scope, key=key, exact_names=exact_names, **options
+            url, agent=agent, scope=scope, key=key, exact_names=exact_names, model=model, **options
         )
         self.client = Client._around(self._core.client)
 

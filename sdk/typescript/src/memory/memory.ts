@@ -12,6 +12,7 @@ import { Followed } from "./chains.js";
 import { Explanation, PASSAGE, show } from "./facts.js";
 import { type ForgetOptions, type Forgotten, forget } from "./forgetting.js";
 import { DEFAULT_AGENT, Introduction } from "./introduction.js";
+import { askerOf, type ChatModel, type Model } from "./model.js";
 import { type ContextOptions, context, type Recalled, type RecallOptions, recall } from "./recall.js";
 import { type Question, Scope } from "./scope.js";
 import { type Author, type RememberedText, rememberText, type Text, type TextOptions } from "./texts.js";
@@ -29,6 +30,8 @@ export interface MemoryOptions extends ClientOptions {
   scope?: string;
   /** Keeps a new name as it is, even if one in use differs from it only in case, spaces, `_` or `-`. */
   exactNames?: boolean;
+  /** Extracts claims from the texts that `rememberText` stores: a function, or an OpenAI-compatible address. */
+  model?: Model | ChatModel | string;
 }
 
 /** Further fields of the claim, such as `source_class`, `confidence` (by default 1) or `timestamp`. */
@@ -62,14 +65,17 @@ export class Memory {
   readonly #agent: string;
   readonly #introduction: Introduction;
   readonly #exactNames: boolean;
+  readonly #model?: Model | ChatModel | string;
   readonly #node?: PrivateNode;
   #key?: Signer;
 
   /** @param options the options, or just the URL */
   constructor(options: MemoryOptions | string = {}) {
-    const { url, path, agent, key, scope, exactNames, ...connection } =
+    const { url, path, agent, key, scope, exactNames, model, ...connection } =
       typeof options === "string" ? { url: options } : options;
     if (path !== undefined && url !== undefined) refuse("invalid_option", "path", "give a url or a path, not both");
+    if (model !== undefined) askerOf(model); // a mistake shows here, and not at the first text
+    this.#model = model;
     this.#node = path === undefined ? undefined : new PrivateNode(path, connection.fetch);
     this.client = new Client(this.#node?.url ?? url ?? setting("STEMEDB_URL") ?? "http://localhost:18180", {
       readYourWrites: true,
@@ -153,7 +159,8 @@ export class Memory {
    */
   async rememberText(text: Text, options: TextOptions | string = {}): Promise<RememberedText> {
     const author = await this.#author();
-    const result = await rememberText(author, text, typeof options === "string" ? { source: options } : options);
+    const given: TextOptions = typeof options === "string" ? { source: options } : options;
+    const result = await rememberText(author, text, { ...given, model: given.model ?? this.#model });
     result.notes.push(...(await this.#introduction.make(this.client, author.key)));
     return result;
   }

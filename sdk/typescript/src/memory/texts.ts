@@ -35,8 +35,8 @@ export interface TextOptions {
   source_class?: Schemas["SourceClass"];
   /** When it was said, for messages without a time of their own. By default now. */
   timestamp?: Date | number;
-  /** Extracts claims: a function, or an OpenAI-compatible address. Without it, nothing goes to any model. */
-  model?: Model | ChatModel | string;
+  /** Extracts claims: a function, or an OpenAI-compatible address. By default the memory's model; `false` asks none. */
+  model?: Model | ChatModel | string | false;
 }
 
 export interface StoredPassage {
@@ -74,7 +74,7 @@ export async function rememberText(
   { source, source_class, timestamp: time, model, conversation, append }: TextOptions,
 ): Promise<RememberedText> {
   const { client, key } = author;
-  const ask = model === undefined ? undefined : askerOf(model);
+  const ask = model === undefined || model === false ? undefined : askerOf(model);
   const [history, timestamp] = [plainHistory(text), secondsOf(time, "timestamp")];
   const grows = typeof text !== "string" || conversation || append;
   const content = grows
