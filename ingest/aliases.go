@@ -44,5 +44,6 @@ func (w *Writer) AliasBatch(ctx context.Context, req Request, lines []Line) (*v1
 		}
 	}
 	answer.Index = written.Index
+	write.warnOfAliases(written.Index, entries, results)
 	return answer, nil
 }

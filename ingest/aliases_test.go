@@ -4,6 +4,7 @@ import (
 	"fmt"
 	"testing"
 
+	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/ingest"
 )
@@ -31,5 +32,22 @@ func TestEachAliasOfABatchHasItsOwnResult(t *testing.T) {
 	}
 	if answer, err := f.AliasBatch(t.Context(), with(assertion.RoleReviewer, "c/"), lines); err != nil || answer.Index != 0 {
 		t.Errorf("a batch of which nothing is allowed gives %+v and %v", answer, err)
+	}
+}
+
+func TestTheFirstAliasesOfABatchGetWarnings(t *testing.T) {
+	f := newFixture(t)
+	var lines []ingest.Line
+	for i := range v1.MaxExaminedAliases + 1 {
+		name := fmt.Sprint("colour ", i)
+		f.holds(says("ann", "car", name), says("ann", name, "red"))
+		lines = append(lines, ingest.Line{Number: i + 1, Text: fmt.Appendf(nil, `{"alias":%q,"canonical":"shade %d"}`, name, i)})
+	}
+	answer, err := f.AliasBatch(t.Context(), with(assertion.RoleReviewer, ""), lines)
+	f.must(err)
+	for i, r := range answer.Results {
+		if got, want := len(r.Warnings) > 0, i < v1.MaxExaminedAliases; got != want {
+			t.Errorf("alias %d has the warnings %v", i, r.Warnings)
+		}
 	}
 }

@@ -70,6 +70,32 @@ func (w *write) warnOfAlias(alias *assertion.Alias, answer *v1.AssertResponse) {
 	})
 }
 
+// warnOfAliases is warnOfAlias for the first aliases that a batch has set. It leaves out those of
+// matched rows, which are meant to join subjects. A staged batch gets no warnings, because the
+// claims that come with it cannot be read yet.
+func (w *write) warnOfAliases(index uint64, entries []assertion.Entry, results []*v1.BatchResult) {
+	var examined []int
+	for i, entry := range entries {
+		alias := entry.(*assertion.Alias)
+		isSet := !alias.Removed && results[i].Status != v1.StatusRefused
+		if isSet && !assertion.IsRowKey(alias.Canonical) && len(examined) < v1.MaxExaminedAliases {
+			examined = append(examined, i)
+		}
+	}
+	if len(examined) == 0 || w.staged() {
+		return
+	}
+	w.readForHintsAt(index, func(r query.Reader) (err error) {
+		for _, i := range examined {
+			results[i].Warnings, err = find.AliasWarnings(r, entries[i].(*assertion.Alias))
+			if err != nil {
+				return err
+			}
+		}
+		return nil
+	})
+}
+
 // warnOfPreferred says in the response to a description which of its preferred sources are not in use.
 func (w *write) warnOfPreferred(d *assertion.Predicate, answer *v1.AssertResponse) {
 	w.readForHintsAt(answer.Index, func(r query.Reader) (err error) {

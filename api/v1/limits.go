@@ -8,6 +8,8 @@ const (
 	MaxBatchBytes = 8 << 20
 	// MaxBatchClaims bounds the claims in one batch.
 	MaxBatchClaims = 1000
+	// MaxExaminedAliases bounds the aliases of one batch that are examined for warnings.
+	MaxExaminedAliases = 10
 	// MaxSourceBytes bounds the body of POST /v1/sources: the text of a source with
 	// every character escaped.
 	MaxSourceBytes = 6<<20 + MaxAssertBytes

@@ -38,8 +38,8 @@ type AssertResponse struct {
 	// Replaced are the values that stop counting, because a signer of this claim gave them for the
 	// same source before. What a list replaces is named with its first claim.
 	Replaced []OwnClaim `json:"replaced,omitempty" constraint:"maxItems=10"`
-	// Warnings are present if the claim introduces a name that resembles one in use, or if the names
-	// of a removed alias are still joined.
+	// Warnings are present if the claim introduces a name that resembles one in use, if an alias
+	// may do more or less than was meant, or if the names of a removed alias are still joined.
 	Warnings []NameWarning `json:"warnings,omitempty"`
 	// Hint says how to bring back a claim that exists but was retracted.
 	Hint string `json:"hint,omitempty"`
@@ -144,7 +144,8 @@ type BatchResult struct {
 	// Replaced are the values that stop counting, because a signer of this claim gave them for the
 	// same source before. What a list replaces is named with its first claim.
 	Replaced []OwnClaim `json:"replaced,omitempty" constraint:"maxItems=10"`
-	// Warnings are present if the claim introduces a name that resembles one in use.
+	// Warnings are present if the claim introduces a name that resembles one in use, or if one of the
+	// first ten aliases of a batch may do more or less than was meant.
 	Warnings []NameWarning `json:"warnings,omitempty"`
 	// Hint says how to bring back a claim that exists but was retracted.
 	Hint string `json:"hint,omitempty"`

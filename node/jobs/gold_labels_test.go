@@ -144,6 +144,24 @@ func TestAGoldLabelOnNamesAndOnManyValues(t *testing.T) {
 	}
 }
 
+func TestAGoldLabelFollowsOnlyTheAliasesOfItsPredicate(t *testing.T) {
+	h := newHistory(t)
+	h.write(&assertion.Alias{Name: "CA", Canonical: "Canada", Predicate: "country"})
+	for agent, predicate := range map[string]string{"ann": "country", "ben": "state"} {
+		h.says(agent, "Shop", predicate, saying{"CA"})
+		h.write(&assertion.Label{Subject: "Shop", Predicate: predicate, Object: assertion.Text("Canada")})
+	}
+	got, err := goldVerdicts(h.view())
+	if err != nil || len(got) != 2 {
+		t.Fatalf("got %+v (%v), want a verdict on each agent", got, err)
+	}
+	for _, verdict := range got {
+		if verdict.Right != (verdict.Agent == claimtest.Agent("ann")) {
+			t.Errorf("got %+v, want that only ann is right", got)
+		}
+	}
+}
+
 // However the claims are written, the same is learnt as from their plain form.
 func TestLearningReadsClaimsAsAnswersDo(t *testing.T) {
 	plain, untidy := newHistory(t), newHistory(t)

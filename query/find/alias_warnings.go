@@ -38,7 +38,7 @@ func AliasWarnings(r query.Reader, alias *assertion.Alias) ([]v1.NameWarning, er
 		return nil, nil
 	}
 	named := paging.First(predicates, maxWarnedPredicates)
-	message := fmt.Sprintf("this alias makes %.80q and %.80q equal in every predicate, and they are values of %s", alias.Name, alias.Canonical, query.QuoteAll(named))
+	message := fmt.Sprintf("the alias makes %.80q and %.80q equal in every predicate, and they are values of %s", alias.Name, alias.Canonical, query.QuoteAll(named))
 	switch {
 	case len(named) < len(predicates):
 		message += fmt.Sprintf(" and %d more", len(predicates)-len(named))

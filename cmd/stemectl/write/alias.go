@@ -56,7 +56,7 @@ of that predicate equal, and CANONICAL is the one that is shown.`,
 // noteShownName says what an alias has done, and how to take that back.
 func noteShownName(a *shell.App, cmd *cobra.Command, c *client.Client, alias *assertion.Alias) {
 	if alias.Predicate != "" {
-		shell.Row(cmd.ErrOrStderr(), fmt.Sprintf("note: %q now counts as %q for the predicate %q only; to undo that, run stemectl alias %s %s --predicate %s --remove%s",
+		shell.Row(cmd.ErrOrStderr(), fmt.Sprintf("note: %q now counts as %q for the predicate %q only; to undo that, run stemectl names alias %s %s --predicate %s --remove%s",
 			alias.Name, alias.Canonical, alias.Predicate, shell.Argument(alias.Name), shell.Argument(alias.Canonical), shell.Argument(alias.Predicate), a.Where()))
 		return
 	}

@@ -234,3 +234,31 @@ func (t aliasTable) end(name string) string {
 	}
 	return name
 }
+
+// warnOfAliases reports where the first aliases that the load has added may do more or less than was meant.
+// The node can tell only once the load's claims are published, so they are sent again, which stores nothing.
+func (l *load) warnOfAliases(ctx context.Context) {
+	added := l.report.Aliases.Added
+	if len(added) == 0 {
+		return
+	}
+	examined := added[:min(len(added), v1.MaxExaminedAliases)]
+	answer, err := l.node.SetAliases(ctx, examined)
+	if err != nil {
+		l.report.Warnings = append(l.report.Warnings, fmt.Sprintf("the load is complete, but its new aliases could not be checked: %v", err))
+		return
+	}
+	var warnings []string
+	for _, result := range answer.Results {
+		for _, warning := range result.Warnings {
+			warnings = append(warnings, warning.Message)
+		}
+	}
+	switch len(warnings) {
+	case 0:
+	case 1:
+		l.report.Warnings = append(l.report.Warnings, warnings[0])
+	default:
+		l.report.Warnings = append(l.report.Warnings, fmt.Sprintf("%s (%d of the first %d new aliases have such a warning)", warnings[0], len(warnings), len(examined)))
+	}
+}

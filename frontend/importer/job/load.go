@@ -107,6 +107,7 @@ func (j *Job) Load(ctx context.Context, node *client.Client, run Import, dryRun 
 			l.report.Warnings = append(l.report.Warnings, fmt.Sprintf("the load is complete, but answers on pairs that were given meanwhile may not show until the next one: %v", err))
 		}
 	}
+	l.warnOfAliases(ctx)
 	l.listAnswers(ctx)
 	return &l.report, nil
 }

@@ -121,6 +121,20 @@ func TestTwoEntriesMayNotHaveClaimsOfOneSource(t *testing.T) {
 	s.refused(err, `nothing was stored: source survey: its file and that of mixed both have claims of "survey", so each would withdraw the other's: put them in one file or folder`)
 }
 
+func TestALoadIsCompleteEvenIfItsChangedAnswersCannotBeListed(t *testing.T) {
+	s := newSite(t)
+	s.load("sources:\n" + s.source("survey", "W-1,41", ""))
+	s.fails = func(r *http.Request) bool { return r.URL.Path == "/v1/diff" }
+	report, err := s.run(s.open("sources:\n"+s.source("survey", "W-1,42", "")), false)
+	if err != nil {
+		t.Fatal(err)
+	}
+	want := fmt.Sprintf("the load is complete, but the changed answers could not be listed (stemectl diff --import %s): ", report.Import.Short())
+	if got := fmt.Sprint(s.values()); got != "[W-1=42]" || len(report.Warnings) != 1 || !strings.HasPrefix(report.Warnings[0], want) {
+		t.Errorf("the load leaves %s, with the warnings %q", got, report.Warnings)
+	}
+}
+
 // Each request of a load fails in turn. The load says so, and either all of it counts or none.
 func TestALoadIsAllOrNothingWhicheverRequestFails(t *testing.T) {
 	s := newSite(t)
@@ -142,7 +156,7 @@ func TestALoadIsAllOrNothingWhicheverRequestFails(t *testing.T) {
 			continue
 		}
 		// The first failure that does not stop the load comes after its publication.
-		want := fmt.Sprintf("the load is complete, but the changed answers could not be listed (stemectl diff --import %s): ", report.Import.Short())
+		want := "the load is complete, but its new aliases could not be checked: "
 		if state() != after || !slices.ContainsFunc(report.Warnings, func(w string) bool { return strings.HasPrefix(w, want) }) {
 			t.Errorf("request %d fails with the warnings %q, and leaves %s", failAt, report.Warnings, state())
 		}

@@ -2507,7 +2507,7 @@ export interface components {
             status: "created" | "exists" | "cosigned" | "quarantined";
             /** @description A chain of other aliases that still joins the two names of a removed alias. */
             still_joined_by?: components["schemas"]["AliasContent"][];
-            /** @description Present if the claim introduces a name that resembles one in use, or if the names of a removed alias are still joined. */
+            /** @description Present if the claim introduces a name that resembles one in use, if an alias may do more or less than was meant, or if the names of a removed alias are still joined. */
             warnings?: components["schemas"]["NameWarning"][];
         };
         /** @description A claim in an answer: its content, who signed it, and what the cluster knows about it. */
@@ -2778,7 +2778,7 @@ export interface components {
             replaced?: components["schemas"]["OwnClaim"][];
             /** @enum {string} */
             status: "created" | "exists" | "cosigned" | "quarantined" | "refused";
-            /** @description Present if the claim introduces a name that resembles one in use. */
+            /** @description Present if the claim introduces a name that resembles one in use, or if one of the first ten aliases of a batch may do more or less than was meant. */
             warnings?: components["schemas"]["NameWarning"][];
         };
         /** @description The body of POST /v1/blocks/check. It asks which of some claims an edition must leave out. Nodes of version 0.3 answer 404; leave nothing out then. */
