@@ -31,8 +31,6 @@ type Ask struct {
 	Terse bool
 	// EverySource asks for those of every source, and not only of the strongest.
 	EverySource bool
-	// Decided lets a decision override the lens whatever the filter selects.
-	Decided bool
 
 	// lens is that of the request, or nil if the question is read for none.
 	lens lens.Lens
@@ -51,9 +49,11 @@ func Narrowed(f assertion.Filter) bool {
 		f.AsOf != nil || f.Superseded || f.Retracted || f.Quarantined
 }
 
-// decisionsApply reports whether a decision overrides the lens. It does not if the reader asks
-// what only some of the claims say, but it does for a past time.
-func (a Ask) decisionsApply() bool { return a.Decided || a.selectsAll() }
+// decisionsApply reports whether decisions and preferred sources override the lens. They do unless the
+// reader asks what somebody said: a source, a class of sources or an agent.
+func (a Ask) decisionsApply() bool {
+	return a.Filter.Source == nil && a.Filter.SourceClass == nil && a.Filter.Agent == nil
+}
 
 // selectsAll reports whether the filter selects just the claims that count, at whatever time.
 func (a Ask) selectsAll() bool {

@@ -28,7 +28,7 @@ func (r Reader) InputFor(a Ask, l lens.Lens, more lens.Needs) (QuestionInput, er
 }
 
 // lensAndRules returns the lens for a question, and its description with only those standing rules that
-// apply. A lens in the request outranks them all, and a filter outranks the preferred sources.
+// apply. A lens in the request outranks them all, and a filter by source, class or agent outranks the preferred sources.
 func (a Ask) lensAndRules(d *assertion.Predicate) (lens.Lens, *assertion.Predicate) {
 	fallback, open := a.lens.(defaultLens)
 	l := a.lens

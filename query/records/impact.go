@@ -65,7 +65,7 @@ func Impact(r query.Reader, req ImpactRequest) (*v1.ImpactResponse, error) {
 			out.MoreQuestions = true
 			continue
 		}
-		a := query.Ask{Filter: assertion.Filter{Subject: question.Subject, Predicate: question.Predicate, Retracted: true}, Aliases: true, Decided: true}
+		a := query.Ask{Filter: assertion.Filter{Subject: question.Subject, Predicate: question.Predicate, Retracted: true}, Aliases: true}
 		names, _, err := r.SubjectNames(a)
 		if err != nil {
 			return nil, err
