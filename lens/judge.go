@@ -102,7 +102,7 @@ func (in *Input) judge(l Lens, ranked []Candidate, r *Resolution) []Candidate {
 	j.reorder()
 	answer, preferred := j.prefer(j.choose())
 	for i, s := range answer {
-		s.Holds = !s.denied && !IsUnknown(s.Object) && (i == 0 || !j.contradict(answer[0].Object, s.Object))
+		s.Holds = !s.denied && !j.in.Rules.IsUnknown(s.Object) && (i == 0 || !j.contradict(answer[0].Object, s.Object))
 	}
 	j.preferring = preferred != nil
 	judgement, balances := j.judgement(answer)
@@ -134,7 +134,7 @@ func (in *Input) judge(l Lens, ranked []Candidate, r *Resolution) []Candidate {
 func (j *judge) reorder() {
 	rank := func(c *Candidate) int {
 		switch {
-		case IsUnknown(c.Object):
+		case j.in.Rules.IsUnknown(c.Object):
 			return 2
 		case j.denials[c.Object] == lost:
 			return 1
@@ -162,7 +162,7 @@ func (j *judge) findNone() {
 // choose returns the values that answer the question by the evidence.
 func (j *judge) choose() (answer []shownValue) {
 	open := 0
-	for open < len(j.ranked) && !IsUnknown(j.ranked[open].Object) && j.denials[j.ranked[open].Object] != lost {
+	for open < len(j.ranked) && !j.in.Rules.IsUnknown(j.ranked[open].Object) && j.denials[j.ranked[open].Object] != lost {
 		open++
 	}
 	if open > 0 {
@@ -304,7 +304,7 @@ func (j *judge) addOthers(out *Judgement, answer []shownValue, showing *sides) {
 			}
 			switch {
 			case held, c.Voices == 0:
-			case denied, j.denials[c.Object] == lost, j.values.many && !IsUnknown(c.Object), j.values.exclude(first.Object, c.Object), inside[c]:
+			case denied, j.denials[c.Object] == lost, j.values.many && !j.in.Rules.IsUnknown(c.Object), j.values.exclude(first.Object, c.Object), inside[c]:
 				addRival(c.value(false), c.Denied.Newest)
 			default:
 				out.Compatible = append(out.Compatible, c.value(false))
@@ -346,7 +346,7 @@ func (j *judge) addPrevious(out *Judgement, showing *sides, overtaken []statemen
 		}
 	}
 	for _, c := range candidates(j.in.tally(slices.Concat(overtaken, j.in.ended, replaced), false)) {
-		if !current[c.Object] && !IsUnknown(c.Object) {
+		if !current[c.Object] && !j.in.Rules.IsUnknown(c.Object) {
 			out.Previous = append(out.Previous, Value{Object: c.Object, Support: c.Support, Voices: c.Voices, Newest: c.Newest})
 		}
 	}

@@ -102,7 +102,7 @@ func (j *judge) decided(answer []shownValue, undecided *Judgement) *Judgement {
 	for _, s := range rest {
 		coexists := j.values.many || j.inLists[s.Object] && !d.Itemized
 		overruled := func(r shownValue) bool { return r.Object == s.Object || !r.denied && j.contradict(r.Object, s.Object) }
-		if coexists && !IsUnknown(s.Object) && !slices.ContainsFunc(ruled, overruled) {
+		if coexists && !j.in.Rules.IsUnknown(s.Object) && !slices.ContainsFunc(ruled, overruled) {
 			with = append(with, s)
 		}
 	}

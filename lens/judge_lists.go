@@ -24,7 +24,7 @@ func (in *Input) sourceAnswers() (all []sourceAnswer) {
 	positions, anyList := map[row]int{}, false
 	var also []statement
 	for _, s := range in.statements {
-		if s.denies || IsUnknown(s.value) {
+		if s.denies || in.Rules.IsUnknown(s.value) {
 			continue
 		} else if in.Version >= RulesV4 && assertion.IsAlso(s.list) {
 			also = append(also, s)

@@ -46,7 +46,7 @@ func (in *Input) firstPreferred(statements []statement) *preferredAnswer {
 	}
 	said, reader := make([][]statement, len(sources)), in.Rules.reader(in.Version)
 	for s := range each(statements) {
-		if i := slices.Index(sources, in.sourceOf(s.claim)); i >= 0 && in.speaksFor(&s) && !IsUnknown(s.claim.Object) && reader.Fits(s.claim.Object) {
+		if i := slices.Index(sources, in.sourceOf(s.claim)); i >= 0 && in.speaksFor(&s) && !in.Rules.IsUnknown(s.claim.Object) && reader.Fits(s.claim.Object) {
 			said[i] = append(said[i], s)
 		}
 	}

@@ -72,7 +72,7 @@ func (l layered) resolve(in Input) (LayeredResult, *Resolution) {
 		}
 	}
 	result.Winner, result.Explanation, result.Judgement = r.Winner, r.Explanation, r.Judgement
-	if w := r.Winner; in.Version >= RulesV4 && w != nil && !w.Holds && !IsUnknown(w.Object) {
+	if w := r.Winner; in.Version >= RulesV4 && w != nil && !w.Holds && !in.Rules.IsUnknown(w.Object) {
 		result.Winner = nil
 	}
 	return result, r

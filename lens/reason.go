@@ -19,7 +19,7 @@ func (r *Rules) Words(v Value) string {
 	switch number, isNumber := v.Object.Number(); {
 	case isNone(v.Object):
 		text = "none"
-	case IsUnknown(v.Object):
+	case r.IsUnknown(v.Object):
 		text = "unknown"
 	case isNumber:
 		text = v.Object.String()
@@ -168,7 +168,7 @@ func (j *judge) whyOutvoted(c *Candidate) string {
 // strongerUnknown names the sources that do not know, if they have more support than a shown value,
 // a stronger class, or more confidence in the same class. Being newer is not enough.
 func (j *judge) strongerUnknown(shown []Value) string {
-	at := slices.IndexFunc(j.ranked, func(c Candidate) bool { return IsUnknown(c.Object) })
+	at := slices.IndexFunc(j.ranked, func(c Candidate) bool { return j.in.Rules.IsUnknown(c.Object) })
 	if at < 0 {
 		return ""
 	}

@@ -5,8 +5,14 @@ import (
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
-// IsUnknown reports whether a value says that its source does not know.
+// IsUnknown reports whether a value is the word "unknown". Rules.IsUnknown also knows the phrases that mean the same.
 func IsUnknown(v assertion.ObjectValue) bool { return measure.Says(v, "unknown") }
+
+// IsUnknown reports whether a value says that its source does not know. From RulesV5 on, so do phrases such
+// as "N/A" and "not reported", unless the predicate is described as a text or a code.
+func (r *Rules) IsUnknown(v assertion.ObjectValue) bool {
+	return IsUnknown(v) || r.version() >= RulesV5 && measure.Missing(v, r.Description)
+}
 
 func isNone(v assertion.ObjectValue) bool { return measure.Says(v, "none") }
 
@@ -23,9 +29,11 @@ func (in *Input) relations() relations {
 	return relations{description: in.Rules.Description, version: in.Rules.Version, many: in.Rules.many(in.Predicate)}
 }
 
+func (r *relations) rules() Rules { return Rules{Description: r.description, Version: r.version} }
+
 func (r *relations) read(v assertion.ObjectValue) measure.Reading {
 	if r.reader == nil {
-		rules := Rules{Description: r.description, Version: r.version}
+		rules := r.rules()
 		r.reader, r.readings = rules.reader(rules.version()), map[assertion.ObjectValue]measure.Reading{}
 	}
 	reading, ok := r.readings[v]
@@ -43,13 +51,16 @@ func plainNumbers(a, b assertion.ObjectValue) bool {
 
 // exclude reports whether two values cannot both be true.
 func (r *relations) exclude(a, b assertion.ObjectValue) bool {
-	switch {
-	case a == b, IsUnknown(a), IsUnknown(b):
+	if a == b || r.many && !isNone(a) && !isNone(b) {
 		return false
-	case r.many:
-		return isNone(a) || isNone(b)
 	}
-	return plainNumbers(a, b) || !r.read(a).Overlaps(r.read(b))
+	if plainNumbers(a, b) {
+		return true
+	}
+	if rules := r.rules(); rules.IsUnknown(a) || rules.IsUnknown(b) {
+		return false
+	}
+	return r.many || !r.read(a).Overlaps(r.read(b))
 }
 
 // contains reports whether inner is a more precise form of outer, as a number in a range is.

@@ -140,6 +140,8 @@ func (r *Rules) reader(version int) *measure.Reader {
 		return measure.NewLegacyReader(r.Description)
 	case version < RulesV4:
 		return measure.NewLiteralReader(r.Description)
+	case version < RulesV5:
+		return measure.NewFormerReader(r.Description)
 	}
 	return measure.NewReader(r.Description)
 }

@@ -56,7 +56,7 @@ func (in *Input) Stances() (stances []Stance) {
 			stances[at].Claims = append(claims, s.claim)
 		}
 		one := side{s.value, s.denies}
-		if !IsUnknown(s.value) {
+		if !in.Rules.IsUnknown(s.value) {
 			if _, numbered := numbers[one]; !numbered {
 				numbers[one], sides = len(sides), append(sides, one)
 			}

@@ -90,7 +90,7 @@ func newestUpdateFirst(a, b update) int {
 func (in *Input) appendUpdates(updates []update, statements []statement, ended bool) []update {
 	for i := range statements {
 		s := &statements[i]
-		if IsUnknown(s.value) || s.claim.Confidence == 0 || s.origin != in.sourceOf(s.claim) { // a copy only repeats
+		if in.Rules.IsUnknown(s.value) || s.claim.Confidence == 0 || s.origin != in.sourceOf(s.claim) { // a copy only repeats
 			continue
 		}
 		u := update{updateContent: updateContent{side{s.value, s.denies}, s.list, s.claim.SourceClass}, ended: ended}

@@ -53,7 +53,7 @@ func amongWords(value assertion.ObjectValue, now *v1.AnswerResponse) bool {
 		assertion.KindBoolean: func(v v1.AnswerValue) bool { return booleans.Fits(v.Value) },
 	}[value.Kind()]
 	stated := slices.DeleteFunc(slices.Concat(now.Shown, now.Against, now.Compatible), func(v v1.AnswerValue) bool {
-		return measure.Says(v.Value, "unknown") || measure.Says(v.Value, "none")
+		return measure.NewReader(nil).Unknown(v.Value) || measure.Says(v.Value, "none")
 	})
 	return alike != nil && len(stated) > 0 && !slices.ContainsFunc(stated, alike)
 }

@@ -17,7 +17,7 @@
 //     8 Gb, 4K, 09L and 1.200 EUR stay texts. In a text, a unit after a number keeps
 //     its case where that matters: "5 mW peak" is not "5 MW peak".
 //   - The words unknown and none equal the references stemedb:unknown and stemedb:none,
-//     and fit every type.
+//     and fit every type. Phrases such as N/A and "not reported" equal unknown, except in a text or a code.
 //   - A complete date that can mean only one day or time is a date.
 //   - Everyday wording is read as its usual spelling: yes as true, 1.2 million and 1,200,000 as
 //     1200000, about 35 as 35, and 2 pm as 14:00. 5m, 1,200 and almost 35 stay as they are, and

@@ -86,6 +86,8 @@ type Reader struct {
 	whole     bool // only whole numbers fit
 	// literal selects the rules of version 0.3, and legacy with it those of version 0.2.
 	literal, legacy bool
+	// keepsPhrases reads "N/A" and the like as values, as the rules before version 0.5 do.
+	keepsPhrases bool
 }
 
 // NewReader returns the reader of a predicate's values. The description may be nil or a
@@ -105,10 +107,18 @@ func NewReader(p *assertion.Predicate) *Reader {
 	return r
 }
 
+// NewFormerReader returns a reader with the rules of version 0.4, which its receipts need. It does
+// not read the phrases of Missing as "unknown".
+func NewFormerReader(p *assertion.Predicate) *Reader {
+	r := NewReader(p)
+	r.keepsPhrases = true
+	return r
+}
+
 // NewLiteralReader returns a reader with the rules of version 0.3, which its receipts need. It
 // does not know everyday wording, so yes is not true and 2 pm is not 14:00.
 func NewLiteralReader(p *assertion.Predicate) *Reader {
-	r := NewReader(p)
+	r := NewFormerReader(p)
 	r.literal = true
 	return r
 }
@@ -178,7 +188,12 @@ func (r *Reader) Fits(v assertion.ObjectValue) bool {
 	if n := reading.Low; r.whole && n == reading.High && (n != math.Trunc(n) || math.Abs(n) >= 1<<53) {
 		return false
 	}
-	return r.kind == "" || reading.Type == r.kind && reading.Unit == "" || !r.legacy && (Says(v, "unknown") || Says(v, "none"))
+	return r.kind == "" || reading.Type == r.kind && reading.Unit == "" || !r.legacy && (r.Unknown(v) || Says(v, "none"))
+}
+
+// Unknown reports whether a value says that its source does not know, with that word or a phrase of Missing.
+func (r *Reader) Unknown(v assertion.ObjectValue) bool {
+	return Says(v, "unknown") || !r.keepsPhrases && missingAmong(v, r.kind)
 }
 
 func (p *parser) value(v assertion.ObjectValue) Reading {
@@ -186,10 +201,11 @@ func (p *parser) value(v assertion.ObjectValue) Reading {
 	if isNumber && p.kind == assertion.TypeNumber {
 		return Reading{Type: p.kind, Low: number, High: number}
 	}
-	for _, word := range []string{"unknown", "none"} {
-		if !p.legacy && Says(v, word) {
-			return Reading{Text: word}
-		}
+	if !p.legacy && p.Unknown(v) {
+		return Reading{Text: "unknown"}
+	}
+	if !p.legacy && Says(v, "none") {
+		return Reading{Text: "none"}
 	}
 	out, s := Reading{Type: p.kind}, spelling(v)
 	var ok bool

@@ -170,7 +170,7 @@ func (b *Builder) Add(c *assertion.Claim) bool {
 	if !Comparable(c, rules.Description) {
 		return true
 	}
-	abstains := c.List() != "" || lens.IsUnknown(c.Object)
+	abstains := c.List() != "" || rules.IsUnknown(c.Object)
 	at := rules.Question(c.Subject, c.Predicate)
 	id := QuestionID(at)
 	idx, known := b.questAt[id]

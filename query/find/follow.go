@@ -88,9 +88,9 @@ func (w *walker) walk(from string, before []v1.Hop) error {
 	last := len(before) == len(w.request.Path)-1
 	var onward []v1.Hop
 	for _, hop := range hops {
-		if last || !hop.Denied && w.subjectOf(*hop.To) != "" {
+		if last || !leadsNowhere(&hop) && w.subjectOf(*hop.To) != "" {
 			onward = append(onward, hop)
-		} else if !hop.Denied && !isPlaceholder(*hop.To) {
+		} else if !leadsNowhere(&hop) {
 			w.cut("some values were not followed, because they lie outside the scope or cannot name a subject")
 		}
 	}

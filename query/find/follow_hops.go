@@ -57,7 +57,7 @@ func (w *walker) scoped(name string) string {
 func (w *walker) subjectOf(value assertion.ObjectValue) string {
 	name, isReference := value.Reference()
 	if !isReference {
-		plain := lens.Rules{} // a number is a name without its unit
+		plain := lens.Rules{Description: &assertion.Predicate{Type: assertion.TypeText}} // a number is a name without its unit
 		name = w.scoped(strings.TrimSpace(plain.Words(lens.Value{Object: value})))
 	}
 	if isPlaceholder(value) || !w.Sees(name) || len(name) > assertion.MaxURIBytes || strings.ContainsRune(name, 0) {
@@ -69,6 +69,12 @@ func (w *walker) subjectOf(value assertion.ObjectValue) string {
 // isPlaceholder reports whether a value says that there is none, or that it is unknown.
 func isPlaceholder(value assertion.ObjectValue) bool {
 	return lens.IsUnknown(value) || measure.Says(value, "none")
+}
+
+// leadsNowhere reports whether a hop is a denial, or has a value that stands for none or an unknown one.
+// Its text is "unknown" for whatever means that under its predicate.
+func leadsNowhere(hop *v1.Hop) bool {
+	return hop.Denied || isPlaceholder(*hop.To) || hop.Text == "unknown"
 }
 
 // hopsFrom returns where one step of the path leads from an entity, with the rivals last. fromValue

@@ -7,7 +7,6 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/defense"
-	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 )
 
@@ -110,7 +109,7 @@ func values(r query.Reader, key, predicate string) (texts []string, _ error) {
 		return nil, err
 	}
 	for _, v := range j.Shown {
-		if !v.Denied && !lens.IsUnknown(v.Object) && !slices.ContainsFunc(found.Of(v.Object), isInjection) {
+		if !v.Denied && !q.Rules.IsUnknown(v.Object) && !slices.ContainsFunc(found.Of(v.Object), isInjection) {
 			texts = append(texts, q.Rules.Words(v))
 		}
 	}

@@ -150,7 +150,7 @@ func (x *extraction) draftItem(item prose.Item, quoted []int) (err error) {
 			c.DerivedFrom = append(c.DerivedFrom, x.passages[idx].Hash)
 		}
 		ends := func(u *datedClaim) bool {
-			return !u.gone && (u.updates(&c) || item.Action == prose.Update && !u.Superseded && u.mayEnd(&c))
+			return !u.gone && (u.updates(&c) || item.Action == prose.Update && !u.Superseded && u.mayEnd(&c, &h.rules))
 		}
 		if newer := h.next(&c, ends); newer != nil {
 			c.From, c.Until = new(int64(c.at)), new(int64(newer.at))

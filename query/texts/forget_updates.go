@@ -43,7 +43,7 @@ func (f *forgetPlan) bringBack(q assertion.Question, cause *assertion.Claim) err
 	for _, c := range h.claims {
 		if c.previous() && !c.gone && !c.Superseded && c.by == f.AgentID && h.next(c, inText) != nil &&
 			h.next(c, func(u *datedClaim) bool {
-				return !u.gone && (u.updates(c) || (!u.Superseded || restored[u]) && u.mayEnd(c))
+				return !u.gone && (u.updates(c) || (!u.Superseded || restored[u]) && u.mayEnd(c, &h.rules))
 			}) == nil {
 			if err := f.resume(c, cause); err != nil {
 				return err

@@ -47,8 +47,8 @@ func (c *datedClaim) updates(older *datedClaim) bool { return c.update && c.by =
 
 // mayEnd reports whether c is good enough to make an older update a previous value. The date of a
 // claim with a period of its own says nothing about when it holds.
-func (c *datedClaim) mayEnd(older *datedClaim) bool {
-	return (c.extracted || !c.Timed()) && (c.by == older.by || c.SourceClass <= older.SourceClass && !lens.IsUnknown(c.Object))
+func (c *datedClaim) mayEnd(older *datedClaim, rules *lens.Rules) bool {
+	return (c.extracted || !c.Timed()) && (c.by == older.by || c.SourceClass <= older.SourceClass && !rules.IsUnknown(c.Object))
 }
 
 // history is what has been said on a question, under all of its names.
