@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/guard/auth"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/series"
 	"github.com/stemedb/stemedb/query"
 )
 
@@ -38,7 +39,7 @@ func (w *write) settleIf(s *assertion.Settlements) (*v1.AssertResponse, error) {
 	default:
 		what := "reopened"
 		if d.Value != nil {
-			what = fmt.Sprintf("settled on %q", fault.Excerpt(assertion.DecidedText(d.Values(), assertion.ObjectValue.String)))
+			what = fmt.Sprintf("settled on %q", fault.Excerpt(series.Decided(d.Values(), assertion.ObjectValue.String)))
 		}
 		if who := v1.Attribution(d.By, d.Authority); who != "" {
 			what += " " + who

@@ -148,7 +148,7 @@ func TestAVoiceCountsWithItsStrongestStatement(t *testing.T) {
 func TestAgentsOnOneSourceConfirmNothing(t *testing.T) {
 	for claims, want := range map[string]lens.AnswerVerdict{"a: x|a by=ben: x": lens.SingleSource, "a: x|b: x": lens.Confirmed} {
 		j := judged(t, "skeptic", story(t, claims), lens.Rules{Agents: true}).Judgement
-		if j.Verdict != want || j.Reason != `2 voices give "x", and nothing contradicts that.` {
+		if j.Verdict != want || j.Reason != `2 voices say "x", and nothing contradicts that.` {
 			t.Errorf("%s: %s. %s", claims, j.Verdict, j.Reason)
 		}
 	}

@@ -27,8 +27,10 @@ type Judgement struct {
 	Dissent float64
 	// Preferred is nil unless a preferred source has given shown values.
 	Preferred *Preference
-	// Reason says in plain sentences why this is the answer.
+	// Reason says in plain sentences why this is the answer. It counts sources, and ReasonNaming names them.
 	Reason string
+	// wording has the phrases that Reason begins with.
+	wording wording
 }
 
 // Value is one value of a Judgement.
@@ -69,7 +71,7 @@ type judge struct {
 	outdated           []Candidate
 	outdatedStatements []statement
 	// outvoted is the rival that the dissent of the last judgement is due to, if no shown value has as much.
-	outvoted outvotedRival
+	outvoted *Candidate
 	// preferring says that a preferred source gives the answer.
 	preferring bool
 	// byValue indexes in.statements.
@@ -111,10 +113,11 @@ func (in *Input) judge(l Lens, ranked []Candidate, r *Resolution) []Candidate {
 	}
 	r.Conflict = j.conflict(judgement, balances)
 	if !in.Terse && j.preferring {
-		judgement.Reason = j.preferredReason(judgement, balances, preferred)
+		judgement.wording = j.preferredReason(judgement, balances, preferred)
 	} else if !in.Terse {
-		judgement.Reason = j.reason(judgement, balances, first)
+		judgement.wording = j.reason(judgement, balances, first)
 	}
+	judgement.Reason = judgement.wording.String()
 	if j.preferring || len(answer) > 1 || len(answer) == 1 && (answer[0].denied || answer[0].Object != first) {
 		r.Explanation.Decision = judgement.Reason
 	}

@@ -9,19 +9,14 @@ import (
 // maxOutvoted bounds the outvoted values, strongest first, whose share is worked out.
 const maxOutvoted = 10
 
-// outvotedRival is a rival that could hold together with the shown values, and has lost to its denials, to
-// "none", or to the answers that leave it out. It speaks against no shown value, but against the answer.
-type outvotedRival struct {
-	*Candidate
-	// dissent is its share of the support for and against it.
-	dissent float64
-}
+// An outvoted rival could hold together with the shown values, and has lost to its denials, to "none",
+// or to the answers that leave it out. It speaks against no shown value, but against the answer.
 
 // addOutvoted lets the outvoted values worsen the verdict of a judgement, so that one with a rival is
 // never calm. It returns their balances, in which they are what is against. If one of them has more
 // dissent than any shown value, j.outvoted is set.
 func (j *judge) addOutvoted(out *Judgement, showing *sides) (balances []balance) {
-	j.outvoted = outvotedRival{}
+	j.outvoted = nil
 	if j.in.Version < RulesV4 || len(out.Rivals) == 0 {
 		return nil
 	}
@@ -32,8 +27,8 @@ func (j *judge) addOutvoted(out *Judgement, showing *sides) (balances []balance)
 		if diluted && dissent < DisputedFrom { // another rival weighs against this one too, but must not end the dispute
 			dissent = max(dissent, min(j.dissent(j.withoutRivals(out, c).balanceAgainst(c, out.Shown[0])), DisputedFrom))
 		}
-		if dissent > out.Dissent || out.Dissent == 0 && j.outvoted.Candidate == nil {
-			out.Dissent, j.outvoted = dissent, outvotedRival{c, dissent}
+		if dissent > out.Dissent || out.Dissent == 0 && j.outvoted == nil {
+			out.Dissent, j.outvoted = dissent, c
 		}
 		balances = append(balances, b)
 	}

@@ -5,6 +5,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/series"
 )
 
 // Preference says that a source which the description prefers has given the shown values.
@@ -101,7 +102,11 @@ func (j *judge) prefer(chosen []shownValue) ([]shownValue, *preferredAnswer) {
 	}
 	agreeing := 0
 	for _, s := range chosen {
-		p.instead = append(p.instead, s.value(s.denied))
+		v := s.value(s.denied)
+		if s.tied {
+			v.Verdict, v.Continues = Tied, s.continues
+		}
+		p.instead = append(p.instead, v)
 		if !s.denied && p.shows(s.Object) {
 			agreeing++
 		} else if inMostLists := j.sourceAnswers != nil && 2*s.Voices > uint64(len(j.sourceAnswers)); !s.denied && !s.tied && (inMostLists || j.values.many) {
@@ -172,27 +177,43 @@ func (j *judge) markPreferred(out *Judgement, p *preferredAnswer) {
 }
 
 // preferredReason explains the answer of a preferred source, before it is spelt as that source does.
-func (j *judge) preferredReason(out *Judgement, balances []balance, p *preferredAnswer) string {
-	worst := max(slices.IndexFunc(out.Shown, func(v Value) bool { return v.Verdict == out.Verdict }), 0)
+func (j *judge) preferredReason(out *Judgement, balances []balance, p *preferredAnswer) (w wording) {
 	spelt := *out
 	spelt.Shown = slices.Clone(out.Shown)
 	j.markPreferred(&spelt, p)
-	reason := "A standing rule prefers the source " + quoteText(p.Source) + ", which gives " + j.quoteSome(spelt.Shown) + "."
+	w.add("A standing rule prefers the source ", series.Quote(p.Source), ", which says ", j.quoteAll(spelt.Shown), ".")
 	if p.Divided {
-		reason += " That source also contradicts itself."
+		w.sentence("That source also contradicts itself.")
 	}
-	reason += " " + j.evidence(spelt.Shown[worst], balances[worst])
-	if c := j.outvoted.Candidate; c != nil {
-		reason += " The source leaves out " + j.quote(c.Object) + ", for which " + percent(j.outvoted.dissent) + " of the weight speaks."
+	worst := leastCertain(out.Shown)
+	v, b := out.Shown[worst], balances[worst]
+	if b.contra.voices > 0 {
+		w.sentence(j.singleOut(out, spelt.Shown[worst]))
+	}
+	var agreement string
+	if others := max(v.Voices, 1) - 1; others > 0 {
+		agreement = plural(others, "other "+j.voice()) + agreeing(others, " agrees", " agree")
+	}
+	switch {
+	case b.contra.voices > 0:
+		w.begin()
+		if agreement != "" {
+			w.add(agreement, "; ")
+		}
+		j.countAgainst(&w, out, v, b)
+		w.add(".")
+	case j.outvoted != nil:
+	case agreement != "" && len(out.Shown) == 1:
+		w.sentence(agreement + ", and nothing contradicts that.")
+	default:
+		w.sentence("Nothing contradicts that.")
+	}
+	if j.outvoted != nil {
+		j.countOutvoted(&w, ", which the preferred source leaves out")
 	}
 	if p.Outvoted {
-		reason += " Without the rule, the answer would be " + j.quoteSome(p.instead) + "."
+		w.sentence("Without the rule, the answer would be " + j.quoteSome(p.instead) + ".")
 	}
-	if unknown := j.strongerUnknown(out.Shown); unknown != "" {
-		reason += " " + unknown
-	}
-	if out.Newer != nil {
-		reason += " The newest evidence says " + j.quoteSome([]Value{*out.Newer}) + "."
-	}
-	return reason
+	j.addCaveats(&w, out)
+	return w
 }

@@ -333,32 +333,27 @@ func TestDecisions(t *testing.T) {
 
 func TestReasons(t *testing.T) {
 	for _, c := range []struct{ lens, description, claims, want string }{
-		{"skeptic", "", "a: x|b: x", `2 sources give "x", and nothing contradicts that.`},
-		{"skeptic", "", "a Regulatory 3d: 20|b Anecdotal: 60", `"20" comes before "60" because 1 Regulatory source outranks 1 Anecdotal source. ` +
-			`1 source gives "20", and 9 % of the weight is against that. The newest evidence says "60".`},
-		{"authority", "", "a Regulatory: not 20|b Clinical: 20|c Anecdotal: 60", `"20" is ruled out because 1 Regulatory source outranks 1 Clinical source. 1 source gives "60", and 89 % of the weight is against that.`},
-		{"skeptic", "", "a Regulatory 3d: 20|b Anecdotal: not 20", `"20" prevails because 1 Regulatory source outranks 1 Anecdotal source. 1 source gives "20", and 9 % of the weight is against that. The newest evidence says not "20".`},
-		{"trust", "", "a: x|b: x|c: y", `"x" comes before "y" by 2 sources against 1. 2 sources give "x", and 33 % of the weight is against that.`},
-		{"skeptic", "", "a until=2020: x|b from=2999: y", "No claim holds at this time. Claims that hold at other times: 2."},
+		{"skeptic", "", "a: x|b: x", `2 sources say "x", and nothing contradicts that.`},
+		{"skeptic", "", "a Regulatory 3d: 20|b Anecdotal: 60", `1 source says "20"; 1 source says "60". "20" wins because a Regulatory source outranks an Anecdotal source. The newest evidence says "60".`},
+		{"authority", "", "a Regulatory: not 20|b Clinical: 20|c Anecdotal: 60", `1 source says "60"; 1 source says "20". "20" is ruled out because a Regulatory source outranks a Clinical source.`},
+		{"skeptic", "", "a Regulatory 3d: 20|b Anecdotal: not 20", `1 source says "20"; 1 source denies it. "20" stands because a Regulatory source outranks an Anecdotal source. The newest evidence denies "20".`},
+		{"trust", "", "a: x|b: x|c: y", `2 of 3 sources say "x"; 1 source says "y".`},
+		{"skeptic", "", "a until=2020: x|b from=2999: y", "No claim holds at this time, but 2 claims hold at other times."},
 		{"skeptic", "", "", "No claim answers the question."},
-		{"skeptic", "", "a: x|b: X", `2 sources give "X" or an equal value, and nothing contradicts that.`},
+		{"skeptic", "", "a: x|b: X", `2 sources say "X" or an equal value, and nothing contradicts that.`},
 		{"skeptic", "", "a: not x", `1 source denies "x", and nothing contradicts that.`},
 		{"skeptic", "", "a: not x|b: not x", `2 sources deny "x", and nothing contradicts that.`},
-		{"skeptic", "", "a: x|b: y|c: z|d sure=0.1: w", `"x", "y" and "z" have about the same support, and the sources disagree about them.`},
-		{"skeptic", "", "a: v|b: w|c: x|d: y|e: z", `"v", "w", "x" and 2 more have about the same support, and the sources disagree about them.`},
-		{"skeptic", "", "a: x + y|b sure=0.2: x", `Each of the 2 values is judged by itself. "y" prevails because the claims for it have more confidence. 1 source gives "y", and 20 % of the weight is against that.`},
-		{"skeptic", `"changes":true`, "a 9d: 1|b: 2", `1 source gives "2", and nothing contradicts that. It has overtaken older sources, and no second source has confirmed it yet.`},
-		{"skeptic", "", "a sure=1: x|b sure=0.01: not x", `"x" prevails because the claims for it have more confidence. 1 source gives "x", and less than 1 % of the weight is against that.`},
-		{"skeptic", "", "a sure=0.99: x|b sure=0.0101: not x", `"x" prevails because the claims for it have more confidence. 1 source gives "x", and 1 % of the weight is against that.`},
-		{"skeptic", "", "a sure=0.892: x|b sure=0.108: not x", `"x" prevails because the claims for it have more confidence. 1 source gives "x", and 10 % of the weight is against that.`},
-		{"skeptic", "", "a sure=0.889: x|b sure=0.111: not x", `"x" prevails because the claims for it have more confidence. 1 source gives "x", and 11 % of the weight is against that.`},
-		{"recency", "", "a 1d sure=1: not x|b sure=0.001: x", `"x" prevails because the claim for it is newer. 1 source gives "x", and more than 99 % of the weight is against that.`},
-		{"recency", "", "a 1d sure=1: not x|b sure=0: x", `"x" prevails because the claim for it is newer. 1 source gives "x", and 100 % of the weight is against that.`},
-		{"recency", "", "a: x|b: y", `"y" comes before "x" because the claim for it has the same time, and was stored later. 1 source gives "y", and 50 % of the weight is against that.`},
-		{"authority", "", "a Regulatory sure=0.1: x|b Anecdotal sure=1: y", `"x" comes before "y" because 1 Regulatory source outranks 1 Anecdotal source. 1 source gives "x", and 50 % of the weight is against that.`},
-		{"layered", "", "a Regulatory sure=0.1: x|b Anecdotal sure=1: y", `"x" comes before "y" because 1 Regulatory source outranks 1 Anecdotal source. 1 source gives "x", and 50 % of the weight is against that.`},
-		{"layered", "", "a: x|b sure=0.2: y", `"x" comes before "y" in the class Expert because the claims for it have more confidence. 1 source gives "x", and 20 % of the weight is against that.`},
-		{"votes", "", "a: x|b: x|c: y", `"x" comes before "y" by 2 sources against 1 (the votes lens does not separate them). 2 sources give "x", and 33 % of the weight is against that.`},
+		{"skeptic", "", "a: x|b: y|c: z|d sure=0.1: w", `The evidence is evenly split: 1 source says "x"; 1 source says "y"; 1 source says "z".`},
+		{"skeptic", "", "a: v|b: w|c: x|d: y|e: z", `The evidence is evenly split: 1 source says "v"; 1 source says "w"; 1 source says "x"; there are 2 more values.`},
+		{"skeptic", "", "a: x + y|b sure=0.2: x", `Of the 2 values, "y" is the least certain. 1 source says "y"; 1 source leaves it out. "y" stands because the claims for it are more confident.`},
+		{"skeptic", `"changes":true`, "a 9d: 1|b: 2", `1 source says "2", and nothing contradicts that. Other sources said something else earlier, and no second source has confirmed the change yet.`},
+		{"skeptic", "", "a sure=1: x|b sure=0.01: not x", `1 source says "x"; 1 source denies it. "x" stands because the claims for it are more confident.`},
+		{"recency", "", "a 1d sure=1: not x|b sure=0: x", `1 source says "x"; 1 source denies it. "x" stands because the claim for it is newer.`},
+		{"recency", "", "a: x|b: y", `1 source says "y"; 1 source says "x". "y" wins because the claim for it is just as recent and was stored later.`},
+		{"authority", "", "a Regulatory sure=0.1: x|b Anecdotal sure=1: y", `1 source says "x"; 1 source says "y". "x" wins because a Regulatory source outranks an Anecdotal source.`},
+		{"layered", "", "a Regulatory sure=0.1: x|b Anecdotal sure=1: y", `1 source says "x"; 1 source says "y". "x" wins because a Regulatory source outranks an Anecdotal source.`},
+		{"layered", "", "a: x|b sure=0.2: y", `1 source says "x"; 1 source says "y". "x" wins among the Expert sources because the claims for it are more confident.`},
+		{"votes", "", "a: x|b: x|c: y", `2 of 3 sources say "x"; 1 source says "y". "x" wins because more sources are for it (2 to 1); the votes lens itself favours neither side.`},
 	} {
 		if got := judged(t, c.lens, story(t, c.claims), described(t, c.description)).Judgement.Reason; got != c.want {
 			t.Errorf("%s, %s:\n got %s\nwant %s", c.lens, c.claims, got, c.want)
@@ -409,7 +404,7 @@ func TestAJudgementIsSoundAndIgnoresTheOrderOfClaims(t *testing.T) {
 			rules.Decision = &lens.Decision{Value: valueOf(rapid.SampledFrom(someValues).Draw(t, "decided")), Index: 3}
 		}
 		r := judged(t, name, claims, rules)
-		if diff := cmp.Diff(r, judged(t, name, rapid.Permutation(claims).Draw(t, "order"), rules), cmpopts.EquateApprox(1e-9, 0)); diff != "" {
+		if diff := cmp.Diff(r, judged(t, name, rapid.Permutation(claims).Draw(t, "order"), rules), cmpopts.EquateApprox(1e-9, 0), withoutWording); diff != "" {
 			t.Fatal(diff)
 		}
 		if _, err := json.Marshal([]float64{r.Confidence, r.Conflict.Score, r.Conflict.Disagreement, r.Judgement.Dissent}); err != nil {

@@ -115,7 +115,7 @@ func preparedDiffers(t rapid.TB, name string, claims []*assertion.Claim, prepare
 	}
 	want := answer(lens.Weigh("Semaglutide", "nausea_rate", claims, at, lens.Grouping{}, rules))
 	got := answer(prepared.Weigh("Semaglutide", "nausea_rate", at, lens.Grouping{}, rules))
-	return cmp.Diff(want, got, cmpopts.EquateApprox(1e-9, 1e-12))
+	return cmp.Diff(want, got, cmpopts.EquateApprox(1e-9, 1e-12), withoutWording)
 }
 
 // Few sources that report again and again reach the rules for facts that change, which a crowd seldom does.

@@ -47,110 +47,177 @@ func Alternative(values []Value) []Value {
 }
 
 // Text returns the shown values of a judgement in a few words. A tie reads "A, B or C", or with a list "(A, B) or C".
+// One of several values is quoted if it could be taken for more than one.
 func (r *Rules) Text(j *Judgement, most int) string {
 	if len(j.Shown) == 1 && most > 0 { // as for most questions
 		return r.Words(j.Shown[0])
 	}
-	ties := r.version() >= RulesV4 || len(j.Shown) == 2 // before, a larger tie reads like a list
+	if r.version() < RulesV5 { // a receipt has signed its text
+		return r.join(j.Shown, most, r.Words)
+	}
+	return r.join(j.Shown, most, func(v Value) string { return series.Statement(r.Words(v), v.Denied) })
+}
+
+// join writes the first of some shown values as a list or as a tie.
+func (r *Rules) join(shown []Value, most int, write func(Value) string) string {
+	ties := r.version() >= RulesV4 || len(shown) == 2 // before, a larger tie reads like a list
 	values, more := []series.Value(nil), ""
-	for rest := j.Shown[:min(len(j.Shown), most)]; len(rest) > 0; {
+	for rest := shown[:min(len(shown), most)]; len(rest) > 0; {
 		list, words := Alternative(rest), []string(nil)
 		for _, v := range list {
-			words = append(words, r.Words(v))
+			words = append(words, write(v))
 		}
 		if len(list) > 1 {
 			words = []string{"(" + strings.Join(words, ", ") + ")"}
 		}
 		values, rest = append(values, series.Value{Text: words[0], Tied: ties && list[0].Verdict == Tied, Denied: list[0].Denied}), rest[len(list):]
 	}
-	if len(j.Shown) > most {
-		more = fmt.Sprintf("%d more", len(j.Shown)-most)
+	if len(shown) > most {
+		more = fmt.Sprintf("%d more", len(shown)-most)
 	}
 	return series.Answer(values, more)
 }
 
 // quote is a value for a sentence.
 func (j *judge) quote(v assertion.ObjectValue) string {
-	return quoteText(j.in.Rules.Words(Value{Object: v}))
+	return series.Quote(j.in.Rules.Words(Value{Object: v}))
 }
 
-// quoteSome lists the first few of some values.
-func (j *judge) quoteSome(values []Value) string {
-	const most = 3
-	var quoted []string
-	for _, v := range values[:min(len(values), most)] {
-		quoted = append(quoted, j.quote(v.Object))
-		if v.Denied {
-			quoted[len(quoted)-1] = "not " + j.quote(v.Object)
-		}
+func (j *judge) quoteStatement(v Value) string {
+	if v.Denied {
+		return "not " + j.quote(v.Object)
 	}
-	if len(values) > most {
-		quoted = append(quoted, fmt.Sprintf("%d more", len(values)-most))
+	return j.quote(v.Object)
+}
+
+// maxListed bounds the values that a sentence lists.
+const maxListed = 3
+
+// quoteAll lists the first few of some values that hold together.
+func (j *judge) quoteAll(values []Value) string {
+	var quoted []string
+	for _, v := range values[:min(len(values), maxListed)] {
+		quoted = append(quoted, j.quoteStatement(v))
+	}
+	if len(values) > maxListed {
+		quoted = append(quoted, fmt.Sprintf("%d more", len(values)-maxListed))
 	}
 	return series.Join(quoted, "and")
 }
 
+// quoteSome is quoteAll for values that may be tied, and are then alternatives.
+func (j *judge) quoteSome(values []Value) string {
+	if slices.ContainsFunc(values, func(v Value) bool { return v.Verdict == Tied }) {
+		return j.in.Rules.join(values, maxListed, j.quoteStatement)
+	}
+	return j.quoteAll(values)
+}
+
 // reason explains a judgement of the evidence. first is the value that the lens itself ranked first.
-func (j *judge) reason(out *Judgement, balances []balance, first assertion.ObjectValue) string {
+func (j *judge) reason(out *Judgement, balances []balance, first assertion.ObjectValue) wording {
+	w := make(wording, 0, 2) // enough if nothing is against the answer
 	if len(out.Shown) == 0 {
-		if j.in.Elsewhen > 0 {
-			return "No claim holds at this time. Claims that hold at other times: " + strconv.Itoa(j.in.Elsewhen) + "."
+		w.add(j.whyNoAnswer())
+		return w
+	}
+	worst := leastCertain(out.Shown)
+	v, b := out.Shown[worst], balances[worst]
+	switch {
+	case v.Verdict == Tied:
+		j.countTie(&w, out.Shown)
+	case len(out.Shown) > 1 && (v.Verdict == Confirmed || v.Verdict == SingleSource):
+		j.countList(&w, out.Shown)
+	default:
+		w.sentence(j.singleOut(out, v))
+		w.begin()
+		j.countValue(&w, out, v, b)
+		if b.contra.voices > 0 {
+			w.sentence(j.decisive(out, v))
+		} else if v.Verdict == Leading {
+			w.sentence("Other sources said something else earlier, and no second source has confirmed the change yet.")
 		}
-		return "No claim answers the question."
 	}
-	var sentences []string
-	if j.denials[first] == lost && !out.Shown[0].Denied && !slices.ContainsFunc(out.Shown, func(v Value) bool { return v.Object == first }) {
-		sentences = append(sentences, j.ruledOut(first))
+	if j.denials[first] == lost && !out.Shown[0].Denied && !slices.ContainsFunc(out.Shown, func(v Value) bool { return v.Object == first }) &&
+		(j.outvoted == nil || j.outvoted.Object != first) {
+		w.sentence(j.ruledOut(first))
 	}
-	worst := 0
-	for i, v := range out.Shown {
-		if before := out.Shown[worst].Verdict; Weaker(before, v.Verdict) != before {
+	if c := j.outvoted; c != nil {
+		j.countOutvoted(&w, ", which is outvoted"+j.whyOutvoted(c))
+	}
+	j.addCaveats(&w, out)
+	return w
+}
+
+func (j *judge) whyNoAnswer() string {
+	if n := uint64(j.in.Elsewhen); n > 0 {
+		return "No claim holds at this time, but " + plural(n, "claim") + agreeing(n, " holds at another time.", " hold at other times.")
+	}
+	return "No claim answers the question."
+}
+
+// leastCertain returns the position of the first shown value with the weakest verdict.
+func leastCertain(shown []Value) (worst int) {
+	for i, v := range shown {
+		if before := shown[worst].Verdict; Weaker(before, v.Verdict) != before {
 			worst = i
 		}
 	}
-	if v := out.Shown[worst]; v.Verdict == Tied {
-		tied := slices.DeleteFunc(slices.Clone(out.Shown), func(v Value) bool { return v.Verdict != Tied })
-		sentences = append(sentences, j.quoteSome(tied)+" have about the same support, and the sources disagree about them.")
-	} else {
-		if len(out.Shown) > 1 {
-			sentences = append(sentences, fmt.Sprintf("Each of the %d values is judged by itself.", len(out.Shown)))
-		}
-		if balances[worst].contra.voices > 0 {
-			sentences = append(sentences, j.decisive(v, len(out.Shown) == 1))
-		}
-		sentences = append(sentences, j.evidence(v, balances[worst]))
-		if v.Verdict == Leading && balances[worst].contra.voices == 0 {
-			sentences = append(sentences, "It has overtaken older sources, and no second source has confirmed it yet.")
-		}
-	}
-	if c := j.outvoted.Candidate; c != nil {
-		sentences = append(sentences, fmt.Sprintf("%s is outvoted%s, but %s of the weight speaks for it.", j.quote(c.Object), j.whyOutvoted(c), percent(j.outvoted.dissent)))
-	}
-	sentences = append(sentences, j.strongerUnknown(out.Shown))
-	if out.Newer != nil {
-		sentences = append(sentences, "The newest evidence says "+j.quoteSome([]Value{*out.Newer})+".")
-	}
-	return strings.Join(slices.DeleteFunc(sentences, func(s string) bool { return s == "" }), " ")
+	return worst
 }
 
-// decisive says why a shown value prevails over what is against it. It is empty if the lens has not chosen between them.
-func (j *judge) decisive(v Value, alone bool) string {
-	at := slices.IndexFunc(j.ranked, func(c Candidate) bool { return c.Object == v.Object })
-	switch {
-	case at < 0:
+// singleOut says which of several shown values the reason is about. It is empty if there is only one.
+func (j *judge) singleOut(out *Judgement, v Value) string {
+	if len(out.Shown) == 1 {
 		return ""
-	case v.Denied:
-		return j.ruledOut(v.Object)
 	}
-	for i := at + 1; i < len(j.ranked) && (alone || j.sourceAnswers == nil); i++ {
+	return fmt.Sprintf("Of the %d values, %s is the least certain.", len(out.Shown), j.quoteStatement(v))
+}
+
+// addCaveats ends a reason with the evidence that has not decided, but that a reader should know of.
+func (j *judge) addCaveats(w *wording, out *Judgement) {
+	w.sentence(j.strongerUnknown(out.Shown))
+	switch newer := out.Newer; {
+	case newer == nil:
+	case newer.Denied:
+		w.sentence("The newest evidence denies " + j.quote(newer.Object) + ".")
+	default:
+		w.sentence("The newest evidence says " + j.quote(newer.Object) + ".")
+	}
+}
+
+// decisive says why a shown value prevails over what is against it. It is empty if the lens has not chosen
+// between them, and if the number of sources has decided, since the reason has already counted those.
+func (j *judge) decisive(out *Judgement, v Value) string {
+	at := slices.IndexFunc(j.ranked, func(c Candidate) bool { return c.Object == v.Object })
+	if at < 0 {
+		return ""
+	}
+	winner := &j.ranked[at]
+	if v.Denied {
+		return j.outcome(v.Object, " is ruled out", j.whyContestEnded(v.Object, j.denialsOf(v.Object), lost), j.outnumbers(v.Voices, winner.Voices, againstIt))
+	}
+	for i := at + 1; i < len(j.ranked) && (len(out.Shown) == 1 || j.sourceAnswers == nil); i++ {
 		if c := &j.ranked[i]; j.denials[c.Object] != lost && !j.inLists[c.Object] && j.values.exclude(v.Object, c.Object) {
-			return j.quote(v.Object) + " comes before " + j.quote(c.Object) + " " + j.whyWinnerLeads(j.in, &j.ranked[at], c, "for it") + "."
+			wins := " wins"
+			if len(out.Rivals) > 1 || j.sourceAnswers != nil {
+				wins = " wins over " + j.quote(c.Object)
+			}
+			return j.outcome(v.Object, wins, " "+j.whyWinnerLeads(j.in, winner, c, forIt), j.outnumbers(winner.Voices, c.Voices, forIt))
 		}
 	}
-	if ground := j.whyContestEnded(v.Object, append(j.answersWithout(v.Object), j.denialsOf(v.Object)...), won); ground != "" {
-		return j.quote(v.Object) + " prevails" + ground + "."
+	against := append(j.answersWithout(v.Object), j.denialsOf(v.Object)...)
+	if len(against) == 0 && j.contradictionsInside(v.Object).voices > 0 {
+		return "The values within that range contradict each other."
 	}
-	return ""
+	return j.outcome(v.Object, " stands", j.whyContestEnded(v.Object, against, won), j.outnumbers(v.Voices, j.balanceOf(winner, false).contra.voices, forIt))
+}
+
+// outcome says how a value fares, and why. It is empty if there is no ground, or only the obvious one.
+func (j *judge) outcome(value assertion.ObjectValue, fares, ground, obvious string) string {
+	if ground == "" || ground[1:] == obvious {
+		return ""
+	}
+	return j.quote(value) + fares + ground + "."
 }
 
 func (j *judge) ruledOut(value assertion.ObjectValue) string {
@@ -191,7 +258,7 @@ func (j *judge) strongerUnknown(shown []Value) string {
 		more := above(unknown.Support, c.Support) && above(unknown.Stated, c.Stated)
 		surer := above(u.Confidence/float64(u.Voices), s.Confidence/float64(s.Voices)) && above(unknown.Stated/float64(unknown.Voices), c.Stated/float64(c.Voices))
 		if u.Class < s.Class || more || u.Class == s.Class && surer {
-			return `Stronger evidence, from ` + j.classes(unknown.Tiers) + `, says "unknown".`
+			return "Stronger evidence, from " + j.classes(unknown.Tiers) + ", says that the answer is unknown."
 		}
 	}
 	return ""
@@ -203,41 +270,4 @@ func (j *judge) voice() string {
 		return "voice"
 	}
 	return "source"
-}
-
-// evidence says how many voices are for a value, and how much is against it.
-func (j *judge) evidence(v Value, b balance) string {
-	verb := "gives"
-	switch {
-	case v.Denied && v.Voices == 1:
-		verb = "denies"
-	case v.Denied:
-		verb = "deny"
-	case v.Voices != 1:
-		verb = "give"
-	}
-	text := plural(v.Voices, j.voice()) + " " + verb + " " + j.quote(v.Object)
-	if len(j.in.Tally.Others[v.Object]) > 0 {
-		text += " or an equal value"
-	}
-	if b.contra.voices == 0 && j.outvoted.Candidate != nil {
-		return text + "."
-	}
-	if b.contra.voices == 0 {
-		return text + ", and nothing contradicts that."
-	}
-	return fmt.Sprintf("%s, and %s of the weight is against that.", text, percent(v.Dissent))
-}
-
-// percent never rounds a part to nothing, to everything, or across the bound between two verdicts.
-func percent(part float64) string {
-	switch {
-	case part < 0.01:
-		return "less than 1 %"
-	case part > 0.99 && part < 1:
-		return "more than 99 %"
-	case part < DisputedFrom:
-		return strconv.Itoa(min(int(math.Round(part*100)), 100*DisputedFrom-1)) + " %"
-	}
-	return strconv.Itoa(int(math.Round(part*100))) + " %"
 }

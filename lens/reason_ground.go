@@ -3,15 +3,20 @@ package lens
 import (
 	"fmt"
 	"slices"
+	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/series"
 )
 
-// The reason names sources by their classes, because the stored sums do not know their names.
+// The two sides of a contest, as a sentence about a value calls them.
+const (
+	forIt     = "for it"
+	againstIt = "against it"
+)
 
 // whyWinnerLeads says what puts a winner before a loser under the lens, in words that complete a sentence such
-// as `"x" comes before "y"`. whose is "for it" or "against it", as the winner stands to that sentence's subject.
+// as `"x" wins`. whose is forIt or againstIt, as the winner stands to that sentence's subject.
 func (j *judge) whyWinnerLeads(in *Input, winner, loser *Candidate, whose string) string {
 	byScore, byClass := compareSums(winner.Score, loser.Score) > 0, winner.Tiers[0].Class < loser.Tiers[0].Class
 	switch j.lens.(type) {
@@ -20,14 +25,14 @@ func (j *judge) whyWinnerLeads(in *Input, winner, loser *Candidate, whose string
 			return "because the claim " + whose + " is newer"
 		}
 		if winner.Claim != nil {
-			return "because the claim " + whose + " has the same time, and was stored later"
+			return "because the claim " + whose + " is just as recent and was stored later"
 		}
 	case authority, confidence:
 		if _, classFirst := j.lens.(authority); classFirst && byClass {
 			return j.outranks(winner.Tiers[:1], loser.Tiers)
 		}
 		if byScore && in.confidenceOf(winner) > in.confidenceOf(loser) {
-			return "because the best claim " + whose + " has more confidence"
+			return "because the best claim " + whose + " is more confident"
 		}
 		if byScore {
 			return "because the best claim " + whose + " has faded less with age"
@@ -39,7 +44,7 @@ func (j *judge) whyWinnerLeads(in *Input, winner, loser *Candidate, whose string
 		tier := candidates(in.Tally.OfClass(winner.Tiers[0].Class))
 		at := positionsOf(tier)
 		if byScore && winner.Tiers[0].Class == loser.Tiers[0].Class {
-			return "in the class " + winner.Tiers[0].Class.String() + " " + j.bySupport(&tier[at[winner.Object]], &tier[at[loser.Object]], whose)
+			return "among the " + winner.Tiers[0].Class.String() + " sources " + j.bySupport(&tier[at[winner.Object]], &tier[at[loser.Object]], whose)
 		}
 	case skeptic:
 		if compareSums(winner.Support, loser.Support) > 0 {
@@ -50,7 +55,7 @@ func (j *judge) whyWinnerLeads(in *Input, winner, loser *Candidate, whose string
 	case byScore:
 		return j.byScore(in, winner, loser, whose)
 	case compareSums(winner.Support, loser.Support) > 0:
-		return j.bySupport(winner, loser, whose) + " (the " + j.lens.Name() + " lens does not separate them)"
+		return j.bySupport(winner, loser, whose) + "; the " + j.lens.Name() + " lens itself favours neither side"
 	}
 	return "by the tie rule"
 }
@@ -61,16 +66,16 @@ func (j *judge) byScore(in *Input, winner, loser *Candidate, whose string) strin
 	case votes:
 		return "because the votes " + whose + " weigh more"
 	case truth:
-		return "because the learnt reliability of the sources " + whose + " gives a higher score"
+		return "because the sources " + whose + " weigh more, given how reliable each has been"
 	case trust:
 		if !in.trustedAlike() {
-			return "because the claims " + whose + " have more confidence, weighed by the trust in their agents"
+			return "because the claims " + whose + " weigh more, given the trust in their agents"
 		}
 		if winner.Voices <= loser.Voices {
-			return "because the claims " + whose + " have more confidence"
+			return "because the claims " + whose + " are more confident"
 		}
 	}
-	return j.outnumbers(winner, loser)
+	return j.outnumbers(winner.Voices, loser.Voices, whose)
 }
 
 // bySupport names what gives a winner more support. Support is built from the number of sources,
@@ -88,15 +93,15 @@ func (j *judge) bySupport(winner, loser *Candidate, whose string) string {
 	case aged:
 		return "because the evidence " + whose + " has faded less with age"
 	case compareSums(byClass(winner), byClass(loser)) <= 0:
-		return "because the claims " + whose + " have more confidence"
+		return "because the claims " + whose + " are more confident"
 	case winner.Voices <= loser.Voices:
 		return j.outranks(winner.Tiers, loser.Tiers)
 	}
-	return j.outnumbers(winner, loser)
+	return j.outnumbers(winner.Voices, loser.Voices, whose)
 }
 
-func (j *judge) outnumbers(winner, loser *Candidate) string {
-	return fmt.Sprintf("by %s against %d", plural(winner.Voices, j.voice()), loser.Voices)
+func (j *judge) outnumbers(more, fewer uint64, whose string) string {
+	return fmt.Sprintf("because more %ss are %s (%d to %d)", j.voice(), whose, more, fewer)
 }
 
 func (j *judge) outranks(winner, loser []TierSupport) string {
@@ -107,11 +112,18 @@ func (j *judge) outranks(winner, loser []TierSupport) string {
 	return "because " + j.classes(winner) + verb + j.classes(loser)
 }
 
-// classes counts voices, as in "1 Regulatory source and 2 Clinical sources".
+// classes counts voices, as in "a Regulatory source and 2 Clinical sources".
 func (j *judge) classes(tiers []TierSupport) string {
 	words := make([]string, len(tiers))
 	for i, tier := range tiers {
-		words[i] = plural(tier.Voices, tier.Class.String()+" "+j.voice())
+		switch noun := tier.Class.String() + " " + j.voice(); {
+		case tier.Voices != 1:
+			words[i] = plural(tier.Voices, noun)
+		case strings.ContainsAny(noun[:1], "AEIOU"):
+			words[i] = "an " + noun
+		default:
+			words[i] = "a " + noun
+		}
 	}
 	return series.Join(words, "and")
 }
@@ -131,8 +143,8 @@ func (j *judge) whyContestEnded(value assertion.ObjectValue, against []statement
 	case r == nil, result != expected:
 		return ""
 	case result == won:
-		return " " + j.whyWinnerLeads(in, r.Winner, &r.RunnersUp[0], "for it")
+		return " " + j.whyWinnerLeads(in, r.Winner, &r.RunnersUp[0], forIt)
 	default:
-		return " " + j.whyWinnerLeads(in, r.Winner, &r.RunnersUp[0], "against it")
+		return " " + j.whyWinnerLeads(in, r.Winner, &r.RunnersUp[0], againstIt)
 	}
 }

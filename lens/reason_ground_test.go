@@ -12,34 +12,34 @@ import (
 func TestTheReasonNamesWhatDecided(t *testing.T) {
 	const monthly, byClass = `"decay":"30d"`, `"decay":"class"`
 	for _, c := range []struct{ lens, description, claims, want string }{
-		{"skeptic", "", "a: x|b: x|c: x|d: y", `"x" comes before "y" by 3 sources against 1.`},
-		{"skeptic", monthly, "a 9d: x|b 9d: x|c: y", `"x" comes before "y" by 2 sources against 1.`},
-		{"skeptic", "", "a Regulatory: x|b Anecdotal: y|c Anecdotal: y", `"x" comes before "y" because 1 Regulatory source outranks 2 Anecdotal sources.`},
-		{"skeptic", monthly, "a Regulatory: x|b 9d: y", `because 1 Regulatory source outranks 1 Expert source.`},
-		{"skeptic", "", "a Regulatory: x|b Clinical: x|c: y|d: y", `because 1 Regulatory source and 1 Clinical source outrank 2 Expert sources.`},
-		{"skeptic", "", "a: x|b sure=0.3: y|c sure=0.3: y", `because the claims for it have more confidence.`},
-		{"skeptic", "", "a Clinical sure=1: x|b Regulatory sure=0.3: y", `because the claims for it have more confidence.`},
+		{"skeptic", "", "a: x|b: x|c: x|d: y", `3 of 4 sources say "x"; 1 source says "y".`},
+		{"skeptic", monthly, "a 9d: x|b 9d: x|c: y", `2 of 3 sources say "x"; 1 source says "y".`},
+		{"skeptic", "", "a Regulatory: x|b Anecdotal: y|c Anecdotal: y", `"x" wins because a Regulatory source outranks 2 Anecdotal sources.`},
+		{"skeptic", monthly, "a Regulatory: x|b 9d: y", `because a Regulatory source outranks an Expert source.`},
+		{"skeptic", "", "a Regulatory: x|b Clinical: x|c: y|d: y", `because a Regulatory source and a Clinical source outrank 2 Expert sources.`},
+		{"skeptic", "", "a: x|b sure=0.3: y|c sure=0.3: y", `because the claims for it are more confident.`},
+		{"skeptic", "", "a Clinical sure=1: x|b Regulatory sure=0.3: y", `because the claims for it are more confident.`},
 		{"skeptic", "", "a Anecdotal: x|b Anecdotal 90d: y|c Anecdotal 90d: y", `because the evidence for it is newer.`},
 		{"skeptic", "", "a Anecdotal: x|b Anecdotal 9d: y", `because the evidence for it is newer.`},
 		{"skeptic", byClass, "a Regulatory 400d sure=0.1: x|b Anecdotal 90d sure=1: y", `because the evidence for it has faded less with age.`},
-		{"consensus", "", "a Regulatory: y|b Anecdotal: x|c Anecdotal: x", `"x" comes before "y" by 2 sources against 1.`},
-		{"consensus", "", "a Regulatory: x|b: y", `because 1 Regulatory source outranks 1 Expert source (the consensus lens does not separate them).`},
-		{"confidence", "", "a sure=0.9: x|b: y|c: y", `because the best claim for it has more confidence.`},
+		{"consensus", "", "a Regulatory: y|b Anecdotal: x|c Anecdotal: x", `2 of 3 sources say "x"; 1 source says "y".`},
+		{"consensus", "", "a Regulatory: x|b: y", `because a Regulatory source outranks an Expert source; the consensus lens itself favours neither side.`},
+		{"confidence", "", "a sure=0.9: x|b: y|c: y", `because the best claim for it is more confident.`},
 		{"confidence", monthly, "a: x|b 90d sure=0.9: y", `because the best claim for it has faded less with age.`},
-		{"authority", "", "a sure=0.9: x|b: y|c: y", `because the best claim for it has more confidence.`},
-		{"layered", "", "a: x|b: x|c: y|d Community: y|e Community: y", `"x" comes before "y" in the class Expert by 2 sources against 1.`},
-		{"layered", "", "a Regulatory sure=0: x|b: y", `because 1 Regulatory source outranks 1 Expert source.`},
-		{"trust", "", "a: x|b sure=0.3: y|c sure=0.3: y", `because the claims for it have more confidence.`},
+		{"authority", "", "a sure=0.9: x|b: y|c: y", `because the best claim for it is more confident.`},
+		{"layered", "", "a: x|b: x|c: y|d Community: y|e Community: y", `"x" wins among the Expert sources because more sources are for it (2 to 1).`},
+		{"layered", "", "a Regulatory sure=0: x|b: y", `because a Regulatory source outranks an Expert source.`},
+		{"trust", "", "a: x|b sure=0.3: y|c sure=0.3: y", `because the claims for it are more confident.`},
 		{"recency", "", "a 1d: y|b: x", `because the claim for it is newer.`},
-		{"recency", "", "a 1d: x|b 1d: x|c 1d: y|d: unknown", `"x" comes before "y" by 2 sources against 1 (the recency lens does not separate them).`},
+		{"recency", "", "a 1d: x|b 1d: x|c 1d: y|d: unknown", `"x" wins because more sources are for it (2 to 1); the recency lens itself favours neither side.`},
 		// Denials and lists.
-		{"skeptic", "", "a: x|b: x|c: not x", `"x" prevails by 2 sources against 1.`},
-		{"skeptic", "", "a: x|b: not x|c: not x", `"x" is ruled out by 2 sources against 1.`},
+		{"skeptic", "", "a: x|b: x|c: not x", `2 of 3 sources say "x"; 1 source denies it.`},
+		{"skeptic", "", "a: x|b: not x|c: not x", `2 of 3 sources deny "x"; 1 source says "x".`},
 		{"recency", "", "a 1d: x|b: not x", `"x" is ruled out because the claim against it is newer.`},
-		{"skeptic", "", "a: x + y|b: x + y|c: x", `"y" prevails by 2 sources against 1.`},
+		{"skeptic", "", "a: x + y|b: x + y|c: x", `2 sources say "y"; 1 source leaves it out.`},
 		{"skeptic", "", "a Regulatory: milk + nuts|b: milk|c: milk|d: milk",
-			`4 sources give "milk". "nuts" is outvoted by 3 sources against 1, but 43 % of the weight speaks for it.`},
-		{"skeptic", many, "a Regulatory sure=1: x|b sure=0.15: none|c sure=0.05: y", `"y" is outvoted because the claims for "none" have more confidence, but 25 %`},
+			`4 sources say "milk". 1 source says "nuts", which is outvoted because more sources are against it (3 to 1).`},
+		{"skeptic", many, "a Regulatory sure=1: x|b sure=0.15: none|c sure=0.05: y", `1 source says "y", which is outvoted because the claims for "none" are more confident.`},
 	} {
 		for way, in := range inBothWays(story(t, c.claims), described(t, c.description)) {
 			if way == "prepared" && c.lens == "trust" { // it reads single voices
@@ -54,23 +54,23 @@ func TestTheReasonNamesWhatDecided(t *testing.T) {
 
 func TestTheReasonSaysThatAStrongerSourceDoesNotKnow(t *testing.T) {
 	for claims, want := range map[string]string{
-		"label Regulatory: unknown|review Clinical: Unknown|post Anecdotal sure=0.3: yes": "1 Regulatory source and 1 Clinical source",
-		"a Regulatory: unknown|b: x|c: x|d: x":                                            "1 Regulatory source",
-		"a Regulatory: unknown|b: x|c: y":                                                 "1 Regulatory source",
-		"a Regulatory: unknown|b: not x":                                                  "1 Regulatory source",
+		"label Regulatory: unknown|review Clinical: Unknown|post Anecdotal sure=0.3: yes": "a Regulatory source and a Clinical source",
+		"a Regulatory: unknown|b: x|c: x|d: x":                                            "a Regulatory source",
+		"a Regulatory: unknown|b: x|c: y":                                                 "a Regulatory source",
+		"a Regulatory: unknown|b: not x":                                                  "a Regulatory source",
 		"a: unknown|b: unknown|c: x":                                                      "2 Expert sources",
-		"a sure=1: unknown|b: x|c: x":                                                     "1 Expert source",
+		"a sure=1: unknown|b: x|c: x":                                                     "an Expert source",
 		"a: unknown|b: x":                                                                 "",
 		"a: unknown|b Regulatory: x|c Anecdotal: x":                                       "",
 		"a Anecdotal: unknown|b Anecdotal 2d: x":                                          "",
 		"a: unknown":                                                                      "",
 	} {
 		reason := judged(t, "skeptic", story(t, claims), lens.Rules{}).Judgement.Reason
-		if strings.Contains(reason, "Stronger evidence") != (want != "") || want != "" && !strings.Contains(reason, "from "+want+`, says "unknown".`) {
+		if strings.Contains(reason, "Stronger evidence") != (want != "") || want != "" && !strings.Contains(reason, "from "+want+", says that the answer is unknown.") {
 			t.Errorf("%s: %s", claims, reason)
 		}
 	}
-	if reason := judged(t, "skeptic", story(t, "a Regulatory: unknown|b: x"), preferring(t, "", "a", "b")).Judgement.Reason; !strings.Contains(reason, `says "unknown"`) {
+	if reason := judged(t, "skeptic", story(t, "a Regulatory: unknown|b: x"), preferring(t, "", "a", "b")).Judgement.Reason; !strings.Contains(reason, "says that the answer is unknown") {
 		t.Errorf("under a standing rule: %s", reason)
 	}
 }

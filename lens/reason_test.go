@@ -57,15 +57,15 @@ func TestTheDecisionOfALens(t *testing.T) {
 		confidence         float64
 	}{
 		{"skeptic", "a: x|b sure=0.2: y", `2 values by 2 voices; "x" has the largest share, 0.8`, 0.8},
-		{"skeptic", "a: x + y", `Each of the 2 values is judged by itself. 1 source gives "x", and nothing contradicts that.`, 0.5},
-		{"skeptic", "a sure=0.2: x|b: not x", `"x" is ruled out because the claims against it have more confidence. 1 source denies "x", and 20 % of the weight is against that.`, 1},
-		{"skeptic", "a sure=0.6: unknown|b sure=0.2: x", `1 source gives "x", and nothing contradicts that. Stronger evidence, from 1 Expert source, says "unknown".`, 0.25},
+		{"skeptic", "a: x + y", `"x" and "y" each have 1 source, and nothing contradicts them.`, 0.5},
+		{"skeptic", "a sure=0.2: x|b: not x", `1 source denies "x"; 1 source says "x". "x" is ruled out because the claims against it are more confident.`, 1},
+		{"skeptic", "a sure=0.6: unknown|b sure=0.2: x", `1 source says "x", and nothing contradicts that. Stronger evidence, from an Expert source, says that the answer is unknown.`, 0.25},
 		{"skeptic", "a until=2020: x", "no claim holds at that time; 1 claim at others", 0},
 		{"skeptic", "a until=2020: x|b: y", `1 value by 1 voice; "y" has the largest share, 1`, 1},
 		{"skeptic", "", "no claim answers the question", 0},
 		{"layered", "a: x|b sure=0.2: y|c Anecdotal: z", `Expert is the strongest of 2 tiers with claims; "x" has the largest support in it`, 0.8},
-		{"layered", "a Regulatory: unknown|b: x", `1 source gives "x", and nothing contradicts that. Stronger evidence, from 1 Regulatory source, says "unknown".`, 0},
-		{"recency", "a Regulatory 9d sure=0.4: y|b Regulatory 3d sure=0.1: x|c: unknown", `"x" comes before "y" because the claim for it is newer. 1 source gives "x", and 80 % of the weight is against that. Stronger evidence, from 1 Expert source, says "unknown".`, 0.1},
+		{"layered", "a Regulatory: unknown|b: x", `1 source says "x", and nothing contradicts that. Stronger evidence, from a Regulatory source, says that the answer is unknown.`, 0},
+		{"recency", "a Regulatory 9d sure=0.4: y|b Regulatory 3d sure=0.1: x|c: unknown", `1 source says "x"; 1 source says "y". "x" wins because the claim for it is newer. Stronger evidence, from an Expert source, says that the answer is unknown.`, 0.1},
 		{"truth", "a: x|b: x", `no reliability was learnt yet, so by consensus: 2 of 2 voices say "x"`, 1},
 		{"epoch,consensus", "a: x", `0 claims of superseded epochs left out; 1 of 1 voice say "x"`, 1},
 	} {

@@ -3,10 +3,9 @@ package lens
 import (
 	"fmt"
 	"slices"
-	"strconv"
-	"unicode/utf8"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/series"
 )
 
 // Resolution is a lens's answer.
@@ -125,23 +124,14 @@ func plural(n uint64, noun string) string {
 }
 
 // quoted is a value for a sentence.
-func quoted(c *Candidate) string { return quoteText(c.Object.String()) }
+func quoted(c *Candidate) string { return series.Quote(c.Object.String()) }
 
 // asWritten quotes the claim that a lens has picked for a candidate, in its own spelling.
 func (in *Input) asWritten(c *Candidate) string {
 	for _, claims := range [][]*assertion.Claim{in.Stated, in.Claims} {
 		if i := slices.IndexFunc(claims, func(claim *assertion.Claim) bool { return c.Claim != nil && claim.Hash == *c.Claim }); i >= 0 {
-			return quoteText(claims[i].Object.String())
+			return series.Quote(claims[i].Object.String())
 		}
 	}
 	return quoted(c)
-}
-
-// quoteText quotes a text, and cuts it if it is long.
-func quoteText(text string) string {
-	const most = 80
-	if utf8.RuneCountInString(text) > most {
-		return fmt.Sprintf("%.*q…", most, text)
-	}
-	return strconv.Quote(text)
 }

@@ -257,7 +257,7 @@ func TestByVersion2OnlyOldEvidenceMakesAConflictAged(t *testing.T) {
 func TestARemovedDescriptionHasNoEffect(t *testing.T) {
 	claims, rules := story(t, "a 9d: 10|b 900d: 11|c: 20"), described(t, changes+`,"decay":"30d","tolerance":"2",`+mg)
 	rules.Description.Removed = true
-	if diff := cmp.Diff(judged(t, "skeptic", claims, lens.Rules{}), judged(t, "skeptic", claims, rules)); diff != "" {
+	if diff := cmp.Diff(judged(t, "skeptic", claims, lens.Rules{}), judged(t, "skeptic", claims, rules), withoutWording); diff != "" {
 		t.Error(diff)
 	}
 }

@@ -74,7 +74,7 @@ func TestExplainListsTheHeaviestVoices(t *testing.T) {
 	if w := e.Weights[0]; len(e.Weights) != lens.MaxWeights || e.Unlisted != 3 || w.Claim != label.Hash || *w.Votes != (lens.VoteSum{Weight: 0.75, Voters: 2}) || w.Trust.Value != 0.9 || w.Truth != nil {
 		t.Errorf("%d voices and %d more, the first %+v", len(e.Weights), e.Unlisted, w)
 	}
-	want := `"x" comes before "y" because the claims for it have more confidence, weighed by the trust in their agents. 1 source gives "x", and 50 % of the weight is against that.`
+	want := `1 source says "x"; 1 source says "y". "x" wins because the claims for it weigh more, given the trust in their agents.`
 	in = weigh(story(t, "a: x|b: y"), lens.Rules{})
 	in.Trust = trusted{"a": 0.9}
 	if resolve(t, "trust", in).Judgement.Reason != want {

@@ -140,7 +140,7 @@ func (r Reader) AnswerFrom(a Ask, q *QuestionInput, resolution *lens.Resolution)
 	}
 	out := &v1.Answer{
 		Subject: a.Filter.Subject, Predicate: a.Filter.Predicate, Text: q.Rules.Text(j, MaxWords), Lens: resolution.Explanation.Lens,
-		Verdict: string(j.Verdict), Dissent: j.Dissent, Reason: j.Reason, Settled: q.Settled, Truncated: q.Truncated,
+		Verdict: string(j.Verdict), Dissent: j.Dissent, Settled: q.Settled, Truncated: q.Truncated,
 		Status: string(conflict.Status), ConflictScore: conflict.Score, Aged: conflict.Aged,
 		Values: resolution.Explanation.Values, Voices: resolution.Explanation.Voices, Shown: []v1.AnswerValue{},
 	}
@@ -174,14 +174,33 @@ func (r Reader) AnswerFrom(a Ask, q *QuestionInput, resolution *lens.Resolution)
 			*list.into, out.Findings = append(*list.into, one), WithFindings(out.Findings, one.Findings)
 		}
 	}
+	out.Reason = j.ReasonNaming(func(v lens.Value) []string { return sourceNames(out, v) })
 	if r.MissesTruth(resolution) && out.Reason != "" {
-		out.Reason += " No reliability has been learnt yet, so the lens truth answers like consensus."
+		out.Reason += " No reliability has been learnt yet, so the truth lens answers like consensus."
 	}
 	fillReleasedFields(out, j)
 	if assertion.IsPassage(out.Predicate) && len(out.Shown) > 0 {
 		markPassage(out, v1.VerdictQuotation)
 	}
 	return out, r.addRule(out, q, j)
+}
+
+// sourceNames returns the names that an answer lists for a shown value or a rival, so its reason tells a
+// restricted key of no other source. A source that is known only by its hash has an empty name.
+func sourceNames(a *v1.Answer, of lens.Value) (names []string) {
+	for _, values := range [][]v1.AnswerValue{a.Shown, a.Against} {
+		at := slices.IndexFunc(values, func(v v1.AnswerValue) bool { return v.Value == of.Object && v.Denied == of.Denied })
+		if at < 0 {
+			continue
+		}
+		names = make([]string, len(values[at].Sources))
+		for i, source := range values[at].Sources {
+			if source.Name != source.Hash.Short() {
+				names[i] = source.Name
+			}
+		}
+	}
+	return names
 }
 
 // AnswerValue is a value of an Answer without its sources and findings.

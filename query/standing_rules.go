@@ -6,6 +6,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/series"
 	"github.com/stemedb/stemedb/lens"
 )
 
@@ -110,9 +111,9 @@ func (r Reader) addRule(out *v1.Answer, q *QuestionInput, j *lens.Judgement) (er
 	switch {
 	case out.Rule == nil || out.Reason == "":
 	case out.Rule.Lens != "":
-		out.Reason += " A standing rule chooses the lens " + out.Rule.Lens + "."
+		out.Reason += " A standing rule chooses the " + out.Rule.Lens + " lens."
 	default:
-		out.Reason = strings.Replace(out.Reason, j.Preferred.Source, out.Rule.Prefer, 1)
+		out.Reason = strings.Replace(out.Reason, series.Quote(j.Preferred.Source), series.Quote(out.Rule.Prefer), 1)
 	}
 	return err
 }

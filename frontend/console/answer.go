@@ -5,6 +5,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/series"
 )
 
 // This file lays out a v1.Answer. The server has decided everything in it.
@@ -39,6 +40,15 @@ func valueText(x v1.AnswerValue) string {
 		return grouped(x.Text)
 	}
 	return x.Text
+}
+
+// listedValue is the beginning of a value that stands among others. The commas that group digits need no quotes.
+func listedValue(x v1.AnswerValue) string {
+	const width = 40
+	if isNumber(x.Value) {
+		return clip(width, valueText(x))
+	}
+	return series.Statement(clip(width, x.Text), x.Denied)
 }
 
 // Headline is the answer's text. That of a single value can link to a subject or to its full text.

@@ -9,6 +9,7 @@ import (
 	"strings"
 
 	"github.com/stemedb/stemedb/frontend/importer/rows"
+	"github.com/stemedb/stemedb/internal/series"
 )
 
 // pairEntry is two records that may describe the same thing.
@@ -49,7 +50,7 @@ func (v *visit) recordGrid(records ...rows.Record) (recordGrid, error) {
 			if cells[predicate] == nil {
 				cells[predicate] = make([]string, len(records))
 			}
-			cells[predicate][i] = strings.Join(slices.Sorted(slices.Values(texts)), "; ")
+			cells[predicate][i] = series.Cell(slices.Sorted(slices.Values(texts)))
 		}
 	}
 	for _, predicate := range slices.Sorted(maps.Keys(cells)) {

@@ -8,6 +8,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/series"
 )
 
 const decisionsPath = "/console/decisions"
@@ -35,7 +36,7 @@ type decisionsView struct {
 func (v *visit) decisionRow(d *v1.PastDecision, back string) decisionRow {
 	row := decisionRow{PastDecision: d, Question: question{d.Subject, d.Predicate}}
 	if d.Denied || len(d.Also) > 0 {
-		row.Shown = textValue(assertion.DecidedText(d.Values(), func(x assertion.ObjectValue) string { return v.value(d.Predicate, x).Text }))
+		row.Shown = textValue(series.Decided(d.Values(), func(x assertion.ObjectValue) string { return v.value(d.Predicate, x).Text }))
 	} else if d.Value != nil {
 		row.Shown = v.value(d.Predicate, *d.Value)
 	}

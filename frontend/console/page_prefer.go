@@ -10,6 +10,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/series"
 )
 
 var leftOutTexts = map[string]string{
@@ -72,6 +73,10 @@ func (v *visit) preview() (*preferView, error) {
 			p.Text = grouped(p.Text)
 			for i := range p.Over {
 				p.Over[i] = grouped(p.Over[i])
+			}
+		} else if len(p.Over) > 1 {
+			for i := range p.Over {
+				p.Over[i] = series.Item(p.Over[i])
 			}
 		}
 		view.Proposals = append(view.Proposals, proposalRow{p, question{d.Subject, d.Predicate}, key})

@@ -40,7 +40,7 @@ func parsePage(name string) (*template.Template, error) {
 		"address": address, "clip": clip, "visible": visible, "sentence": sentence, "words": words,
 		"day": day, "moment": moment, "percent": percent, "count": count, "digits": digits, "fixed": fixed,
 		"finding": findingText, "attribution": v1.Attribution, "classes": assertion.SourceClasses,
-		"classExample": classExample, "classAgeing": classAgeing, "fullStop": fullStop, "valueText": valueText, "subject": subjectName,
+		"classExample": classExample, "classAgeing": classAgeing, "fullStop": fullStop, "listedValue": listedValue, "subject": subjectName,
 		"list": func(items ...string) []string { return items },
 	}).ParseFS(files, "templates/shared/*.html", "templates/"+name+".html")
 }

@@ -48,12 +48,7 @@ func (l layout) answerCell(subject, predicate string, a *v1.Answer, more ...stri
 		}
 		return text
 	}
-	withSource := func(v v1.AnswerValue) string {
-		if len(v.Sources) == 0 {
-			return words(v)
-		}
-		return words(v) + " [" + sourcesText(0, v) + "]"
-	}
+	withSource := func(v v1.AnswerValue) string { return words(v) + sourcesAfter(v) }
 	withDate := func(v v1.AnswerValue) string {
 		if v.Newest == 0 {
 			return words(v)
@@ -68,7 +63,7 @@ func (l layout) answerCell(subject, predicate string, a *v1.Answer, more ...stri
 	}
 	shown := words
 	if a.Verdict == v1.VerdictTied { // no value leads, so each is printed like a rival
-		shown = withSource
+		shown = func(v v1.AnswerValue) string { return asAlternative(words(v), v.Denied) + sourcesAfter(v) }
 	} else {
 		note("from ", sourcesText(l.valueWidth()/3, a.Shown...))
 	}
@@ -114,6 +109,22 @@ func shownText(a *v1.Answer, width int, words func(v1.AnswerValue) string) strin
 		values[i] = series.Value{Text: text, Tied: a.Shown[i].Verdict == v1.VerdictTied, Denied: a.Shown[i].Denied}
 	}
 	return series.Answer(values, more)
+}
+
+// asAlternative quotes the words of a tied value if they have none yet, and could be read as several, as "red or blue" could.
+func asAlternative(words string, denied bool) string {
+	if strings.Contains(words, `"`) {
+		return words
+	}
+	return series.Statement(words, denied)
+}
+
+// sourcesAfter names the sources of a value in brackets, with a space in front.
+func sourcesAfter(v v1.AnswerValue) string {
+	if len(v.Sources) == 0 {
+		return ""
+	}
+	return " [" + sourcesText(0, v) + "]"
 }
 
 // words shows a value with its unit. Only a denial begins with a "not" outside quotes.

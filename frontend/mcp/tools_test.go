@@ -56,7 +56,7 @@ func testDisagreement(t *testing.T, c *client.Client) {
 	thesis := firstHash(bob.Call(`state {`+question+`,`+observed+`,"value":52,"source":"thesis","source_class":"Clinical","confidence":"0.7",
 		"metadata":"{\"page\":3}","derived_from":["`+survey+`"]}`, answer))
 
-	text := ada.Call(`ask {`+question+`}`, answer, `Why (skeptic): "48" comes before "52"`, survey+" 48 (from county survey; Regulatory 1;")
+	text := ada.Call(`ask {`+question+`}`, answer, `Why (skeptic): county survey says "48"; `, survey+" 48 (from county survey; Regulatory 1;")
 	if line := survey + mcptest.After(text, survey); len(line) > 40*bytesPerToken {
 		t.Errorf("a claim takes more than 40 tokens: %s", line)
 	}

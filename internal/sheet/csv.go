@@ -12,6 +12,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/series"
 )
 
 const plainNumber = `[+-]?[\d.,]*\d\.?([eE][+-]?\d+)?`
@@ -54,8 +55,12 @@ func (w *csvWriter) text(c v1.TableColumn, cell any) string {
 		}
 		items = append(items, textOf(item))
 	}
+	isList := c.List || len(items) > 1
+	if isList && !w.exact {
+		return series.Cell(items)
+	}
 	text := strings.Join(items, "; ")
-	if w.exact && len(items) > 0 && (c.List || len(items) > 1) && (strings.Count(text, ";") >= len(items) || strings.HasPrefix(text, `["`)) {
+	if isList && len(items) > 0 && (strings.Count(text, ";") >= len(items) || strings.HasPrefix(text, `["`)) {
 		w.arrays++
 		return jsonArray(items)
 	}

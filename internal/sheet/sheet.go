@@ -7,11 +7,11 @@ import (
 	"fmt"
 	"io"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/series"
 )
 
 // Writer takes rows until it is closed, which completes the output.
@@ -91,7 +91,7 @@ func textOf(cell any) string {
 		for i, item := range cell {
 			items[i] = textOf(item)
 		}
-		return strings.Join(items, "; ")
+		return series.Cell(items)
 	}
 	return fmt.Sprint(cell)
 }

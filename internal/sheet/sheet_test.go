@@ -117,7 +117,7 @@ func TestCSVSaysWhatItChanges(t *testing.T) {
 	columns := []v1.TableColumn{{Predicate: "@id"}, {Predicate: "uses", List: true}, {Predicate: "mass", Type: "number"}}
 	rows := [][]any{{"+1-555", []any{"a; b", "c"}, -2.5e30}, {"x; y", "d;e", -1e-200}, {"z", []any{"f", "g"}, nil}, {"", []any{}, nil}}
 	for exact, want := range map[bool][2]string{
-		false: {"'@id,uses,mass\n'+1-555,a; b; c,-2.5e+30\nx; y,d;e,-1e-200\nz,f; g,\n,,\n", "runs them: 2;"},
+		false: {"'@id,uses,mass\n" + `'+1-555,"""a; b""; c",-2.5e+30` + "\n" + `x; y,"""d;e""",-1e-200` + "\nz,f; g,\n,,\n", "runs them: 2;"},
 		true:  {"@id,uses,mass\n" + `+1-555,"[""a; b"",""c""]",-2.5e+30` + "\n" + `x; y,"[""d;e""]",-1e-200` + "\nz,f; g,\n,,\n", "stay apart: 2"},
 	} {
 		if got, notes := write(t, Format{Name: "csv", ExactCSV: exact}, columns, rows...); got != want[0] || !strings.Contains(fmt.Sprint(notes), want[1]) {

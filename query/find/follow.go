@@ -147,19 +147,25 @@ func chainRank(c v1.Chain) (rank int) {
 // endsOf names the ends of the chains that answer a request, and returns their weakest verdict.
 func endsOf(chains []v1.Chain) (text, verdict string) {
 	var ends []string
+	denied := map[string]bool{}
 	verdict, tied := v1.VerdictConfirmed, true
 	for _, c := range chains {
 		if chainRank(c) > 0 {
 			continue
 		}
 		tied = tied && c.Verdict == v1.VerdictTied
-		ends, verdict = query.Union(ends, []string{c.Hops[len(c.Hops)-1].Text}), weaker(verdict, c.Verdict)
+		last := c.Hops[len(c.Hops)-1]
+		ends, verdict = query.Union(ends, []string{last.Text}), weaker(verdict, c.Verdict)
+		denied[last.Text] = last.Denied
 	}
 	if len(ends) == 0 {
 		return "", v1.VerdictNone
 	}
 	var values []series.Value
 	for _, end := range paging.First(ends, query.MaxWords) {
+		if len(ends) > 1 {
+			end = series.Statement(end, denied[end])
+		}
 		values = append(values, series.Value{Text: end, Tied: tied})
 	}
 	more := ""

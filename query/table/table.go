@@ -386,7 +386,7 @@ func (t *Table) namedPredicates() []string {
 func (t *Table) addNotes() error {
 	t.noteMisfits()
 	if t.unlearnt {
-		t.end.Notes = append(t.end.Notes, "no reliability has been learnt yet, so the lens truth answers like consensus")
+		t.end.Notes = append(t.end.Notes, "no reliability has been learnt yet, so the truth lens answers like consensus")
 	}
 	if t.tied > 0 && !t.req.Answers {
 		t.end.Notes = append(t.end.Notes, fmt.Sprintf("tied cells hold the first of their values, and have the verdict tied: %d", t.tied))

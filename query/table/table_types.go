@@ -7,12 +7,12 @@ import (
 	"math"
 	"slices"
 	"strconv"
-	"strings"
 	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/internal/series"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/lens/measure"
 	"github.com/stemedb/stemedb/query"
@@ -51,7 +51,7 @@ func (c *tableColumn) typed(shown []lens.Value, plain []any) *v1.TypedValue {
 		for i, value := range values {
 			texts[i] = fmt.Sprint(value)
 		}
-		typed.Value = strings.Join(texts, "; ")
+		typed.Value = series.Cell(texts)
 	default:
 		typed.Misfit = true
 	}

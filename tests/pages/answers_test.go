@@ -53,7 +53,7 @@ func TestEveryPageGivesTheOneAnswer(t *testing.T) {
 			b.open(list).shows(line).lacks("Agreed", "Unanimous", "Contested")
 		}
 	}
-	b.open(question("ferry", "colour") + "&lens=trust").shows("have more confidence").lacks("weighed by the trust")
+	b.open(question("ferry", "colour") + "&lens=trust").shows("are more confident").lacks("given the trust")
 	b.open(question("ferry", "engine")).in("claims").click("A register").in("impact").shows("engine not steam (no answer)")
 
 	work := b.open("/console/work?kind=contested").shows("Tied", "Disputed").lacks("hull")

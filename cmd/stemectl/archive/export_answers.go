@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/read"
+	"github.com/stemedb/stemedb/internal/series"
 )
 
 var answerColumns = []string{"subject", "predicate", "settled", "value", "type", "share", "voices", "status", "conflict_score", "lens", "verdict", "dissent", "label"}
@@ -45,7 +46,7 @@ func (t *tableExport) answer(r *v1.TableRow, a *v1.Answer) error {
 	if a.Settled != nil {
 		settled, _ = cellOf(a.Settled.Value)
 		if a.Settled.Denied || len(a.Settled.Also) > 0 {
-			settled = assertion.DecidedText(a.Settled.Values(), assertion.ObjectValue.String)
+			settled = series.Decided(a.Settled.Values(), assertion.ObjectValue.String)
 		}
 	}
 	for _, v := range a.Shown {

@@ -19,6 +19,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/rows"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/frontend/rowlabel"
+	"github.com/stemedb/stemedb/internal/series"
 	"github.com/stemedb/stemedb/internal/sheet"
 )
 
@@ -35,7 +36,7 @@ func show(ctx context.Context, c *client.Client, r rows.Record) (shownRecord, er
 	return shownRecord{Record: r, Values: values}, err
 }
 
-func (r shownRecord) value(predicate string) string { return strings.Join(r.Values[predicate], "; ") }
+func (r shownRecord) value(predicate string) string { return series.Cell(r.Values[predicate]) }
 
 func (r shownRecord) text() string {
 	var parts []string

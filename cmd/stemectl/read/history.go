@@ -13,6 +13,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/internal/cli"
+	"github.com/stemedb/stemedb/internal/series"
 )
 
 // history is what the command prints.
@@ -126,7 +127,7 @@ func (h *history) addDecisions(decided *v1.DecisionHistoryResponse) {
 			Subject: d.Subject, Predicate: d.Predicate, Source: v1.Attribution(d.By, d.Authority), Note: d.Reason}
 		switch {
 		case d.Value != nil:
-			e.Value = assertion.DecidedText(d.Values(), assertion.ObjectValue.String)
+			e.Value = series.Decided(d.Values(), assertion.ObjectValue.String)
 		case d.Erased:
 			e.Event, e.Note = "decided", "erased"
 		default:

@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/series"
 )
 
 // PrintVerdict prints what an answer says, how well that is supported, and why.
@@ -128,7 +129,7 @@ func rivalsCell(a *v1.Answer) string {
 	const most = 3
 	var texts []string
 	for _, v := range a.Against[:min(len(a.Against), most)] {
-		texts = append(texts, shell.Shorten(v.Text, 40))
+		texts = append(texts, series.Statement(shell.Shorten(v.Text, 40), v.Denied))
 	}
 	if len(a.Against) > most {
 		texts = append(texts, "…")

@@ -15,6 +15,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/series"
 )
 
 // Show prints an answer: as JSON for programs, or by table for people.
@@ -119,5 +120,5 @@ const CellWidth = 100
 
 // Decided is the values of a decision in a cell of a table.
 func Decided(values []assertion.DecidedValue) string {
-	return assertion.DecidedText(values, func(v assertion.ObjectValue) string { return Value(&v) })
+	return series.Decided(values, func(v assertion.ObjectValue) string { return Value(&v) })
 }
