@@ -15,7 +15,9 @@ import (
 	"github.com/stemedb/stemedb/index/search"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/lens"
+	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
+	"github.com/stemedb/stemedb/query/recall"
 )
 
 const (
@@ -56,7 +58,24 @@ func completeSearchRoute(r route, wanted func(*call) (v1.SearchRequest, error)) 
 	r.params = slices.Concat(r.params, searchParams())
 	r.codes = slices.Concat(r.codes, []string{v1.CodeBadCursor, v1.CodeSearchDisabled, v1.CodeSearchUnavailable})
 	r.answers = []answerDoc{{http.StatusOK, "The questions found, best first.", v1.MediaJSON, "SearchResponse"}}
-	return readRoute(func(c *call) find.SearchRequest { return parseSearch(c, wanted) }, find.Search, r)
+	parse := func(c *call) searchRequest { return searchRequest{parseSearch(c, wanted), c.query.Get("by")} }
+	return readRoute(parse, answerSearch, r)
+}
+
+// searchRequest is a search with its parameter by.
+type searchRequest struct {
+	find.SearchRequest
+	by string
+}
+
+func answerSearch(r query.Reader, req searchRequest) (*v1.SearchResponse, error) {
+	switch req.by {
+	case "recall":
+		return recall.Recall(r, req.SearchRequest)
+	case "context":
+		return recall.Context(r, req.SearchRequest)
+	}
+	return find.Search(r, req.SearchRequest)
 }
 
 func searchParams() []paramDoc {
@@ -67,8 +86,10 @@ func searchParams() []paramDoc {
 	return append(ofClaims, []paramDoc{
 		{in: inQuery, name: "subject", schema: nameSchema, description: "Any name of one subject, or a prefix that ends in *."},
 		{in: inQuery, name: "predicate", schema: nameSchema, description: "Any name of one predicate."},
-		{in: inQuery, name: "by", schema: `{"type":"string","enum":["question","value"],"default":"question"}`,
-			description: "What is ranked. With value, each hit names the value that matched, and a question with many values has a hit for each one that matches."},
+		{in: inQuery, name: "by", schema: `{"type":"string","enum":["question","value","recall","context"],"default":"question"}`,
+			description: "What is ranked. With value, each hit names the value that matched, and a question with many values has a hit for each one that matches. " +
+				"recall is value for a memory: repeats of a passage fold into the newest, the assistant's passages come last, and a passage that names " +
+				"an outdated value is marked. context gives lines for a prompt instead of hits, and takes no predicate, status or cursor."},
 		{in: inQuery, name: "since", schema: text, description: "Unix seconds, RFC 3339 or a date: questions with a claim stored then or later."},
 		{in: inQuery, name: "until", schema: text, description: "Unix seconds, RFC 3339 or a date: questions with a claim stored then or earlier."},
 		{in: inQuery, name: "time", schema: `{"type":"string","enum":["stored","stated"],"default":"stored"}`,
@@ -78,7 +99,7 @@ func searchParams() []paramDoc {
 			description: "Any of Unanimous, Agreed, Contested and Settled, separated by commas."},
 		{in: inQuery, name: "min_similarity", schema: `{"type":"number","minimum":-1,"maximum":1}`,
 			description: fmt.Sprintf("Least cosine of a match. Default: -1 for a vector, %g for the meaning of a text.", defaultTextSimilarity)},
-		{in: inQuery, name: "limit", description: "Most hits on the page.",
+		{in: inQuery, name: "limit", description: "Most hits on the page, or most facts in a context.",
 			schema: fmt.Sprintf(`{"type":"integer","minimum":1,"maximum":%d,"default":%d}`, v1.MaxLimit, defaultSearchLimit)},
 		cursorParam(),
 	}...)
@@ -97,7 +118,8 @@ func parseSearch(c *call, wanted func(*call) (v1.SearchRequest, error)) (req fin
 		Statuses: q.statuses(), Limit: q.number("limit", defaultSearchLimit, 1, v1.MaxLimit), From: q.searchCursor(request),
 		Consistency: q.consistency(), MinSimilarity: q.minSimilarity(request),
 		Filter: q.selection(), Until: q.answerTime("until"),
-		ByValue: q.Get("by") == "value", Stated: q.Get("time") == "stated", AgentName: strings.TrimSpace(q.Get("agent_name")),
+		ByValue: slices.Contains([]string{"value", "recall", "context"}, q.Get("by")),
+		Stated:  q.Get("time") == "stated", AgentName: strings.TrimSpace(q.Get("agent_name")),
 	}
 	if q.Has("since") {
 		req.Since = new(q.start("since"))
@@ -109,7 +131,12 @@ func parseSearch(c *call, wanted func(*call) (v1.SearchRequest, error)) (req fin
 		q.refuse(fault.Invalid("agent_name", "empty, or given together with agent_id", "name the agent by its name or by its id"))
 	}
 	if q.Has("by") && !req.ByValue && q.Get("by") != "question" {
-		q.refuse(fault.Invalid("by", fmt.Sprintf("%.40q cannot be ranked", q.Get("by")), "use question or value"))
+		q.refuse(fault.Invalid("by", fmt.Sprintf("%.40q cannot be ranked", q.Get("by")), "use question, value, recall or context"))
+	}
+	for _, name := range []string{"predicate", "status", "cursor"} {
+		if q.Get("by") == "context" && q.Has(name) {
+			q.refuse(fault.Invalid(name, "given together with by=context", "leave it out, or use by=recall"))
+		}
 	}
 	if req.Since != nil && req.Until != nil && *req.Until < *req.Since {
 		q.refuse(fault.Invalid("until", "before since", "swap the two"))

@@ -125,7 +125,8 @@ func TestSearchRefuses(t *testing.T) {
 	refused(t, f.get("/v1/search?q=x"), http.StatusConflict, v1.CodeSearchDisabled)
 	for code, queries := range map[string][]string{
 		v1.CodeUnknownParameter: {"as_of=1", "known_at=1", "include=quarantined"},
-		v1.CodeInvalidParameter: {"q=%ff", "q=" + strings.Repeat("x", v1.MaxSearchText+1), "time=said", "agent_name=", "status=odd", "since=2&until=1", "min_similarity=NaN", "limit=0", "by=word"},
+		v1.CodeInvalidParameter: {"q=%ff", "q=" + strings.Repeat("x", v1.MaxSearchText+1), "time=said", "agent_name=", "status=odd", "since=2&until=1", "min_similarity=NaN", "limit=0", "by=word",
+			"by=context&predicate=colour", "by=context&status=Agreed"},
 	} {
 		for _, query := range queries {
 			refused(t, f.get("/v1/search?"+query), http.StatusBadRequest, code)

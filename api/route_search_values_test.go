@@ -90,4 +90,8 @@ func TestAScopedSearchFollowsNoAliasOutOfItsPrefix(t *testing.T) {
 	if len(got.Hits) != 1 || got.Hits[0].Answer.Text != "red" || !slices.Equal(got.Unmatched, []string{"blue", "van"}) {
 		t.Errorf("%+v", got)
 	}
+	facts := f.search("by=context&subject=ann/*", v1.HeaderScope+": ann/").Context.Sections[0]
+	if len(facts.Lines) != 1 || !strings.HasPrefix(facts.Lines[0].Text, "car colour = red") {
+		t.Errorf("%+v", facts)
+	}
 }

@@ -37,6 +37,12 @@ type Search struct {
 	// ByValue ranks single values: each hit names the value that matched, and a question with many
 	// values has a hit for each one that matches.
 	ByValue bool
+	// Recall is ByValue for a memory: repeats of a passage fold into the newest, the assistant's passages
+	// come last, and a passage that names an outdated value is marked. It needs a node of version 0.5.
+	Recall bool
+	// Context asks for the lines of a prompt instead of hits, with up to Limit facts. It needs a node of
+	// version 0.5, and cannot be combined with Predicate, Status or Cursor.
+	Context bool
 	// Limit is 1 to 1000; 0 is the server's default of 20.
 	Limit  int
 	Cursor string
@@ -54,7 +60,12 @@ func (c *Client) Search(ctx context.Context, s Search) (*v1.SearchResponse, erro
 			params.Set(name, strconv.FormatUint(*at, 10))
 		}
 	}
-	if s.ByValue {
+	switch {
+	case s.Context:
+		params.Set("by", "context")
+	case s.Recall:
+		params.Set("by", "recall")
+	case s.ByValue:
 		params.Set("by", "value")
 	}
 	if s.Stated {

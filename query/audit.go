@@ -61,6 +61,9 @@ func (r Reader) ClaimsBehind(request, response any) ([]assertion.Hash, error) {
 		for i := range body.Hits {
 			questions[i] = a.About(body.Hits[i].Subject, body.Hits[i].Predicate)
 		}
+		if body.Context != nil {
+			questions = questionsIn(body.Context, a)
+		}
 		return r.newestOfEach(questions)
 	case *v1.SubjectsResponse:
 		questions := make([]Ask, len(body.Subjects))
@@ -127,4 +130,16 @@ func (r Reader) newestOn(a Ask, predicates ...string) ([]assertion.Hash, error) 
 		questions[i].Filter.Predicate = predicate
 	}
 	return r.newestOfEach(questions)
+}
+
+// questionsIn returns the facts and passages that the lines of a context stand for.
+func questionsIn(context *v1.Context, a Ask) (questions []Ask) {
+	for _, section := range context.Sections {
+		for _, line := range section.Lines {
+			if line.Subject != "" {
+				questions = append(questions, a.About(line.Subject, line.Predicate))
+			}
+		}
+	}
+	return questions
 }

@@ -7,8 +7,8 @@
 //	result, err := query.Run(ctx, engine, options, find.Find, request)
 //
 // The reads of one question, and those of names, sources, decisions, imports and keys, are methods of
-// Reader. The others are in the parts lint, records, changes, find, texts, table and review, which
-// import this package. They get the labels of matched rows from package label.
+// Reader. The others are in the parts lint, records, changes, find, recall, texts, table and review,
+// which import this package. They get the labels of matched rows from package label.
 // Exports are made by package exporter.
 //
 // # What it owns

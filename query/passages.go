@@ -71,14 +71,37 @@ func (r Reader) DrawnFrom(q *QuestionInput, passage *v1.Answer) (drawn []v1.Draw
 		})
 		drawn = append(drawn, v1.Drawn{Standing: standings[worst], Answer: *answer})
 	}
+	return MarkByWorst(passage, drawn), nil
+}
+
+// MarkByWorst marks the answer of a passage by the worst standing of its claims. It returns as many of
+// them as an answer lists, the worst first.
+func MarkByWorst(passage *v1.Answer, drawn []v1.Drawn) []v1.Drawn {
 	slices.SortStableFunc(drawn, func(a, b v1.Drawn) int {
 		return cmp.Compare(slices.Index(standings, a.Standing), slices.Index(standings, b.Standing))
 	})
 	if len(drawn) > 0 && drawn[0].Standing != v1.StandingCurrent {
 		markPassage(passage, drawn[0].Standing)
+		if drawn[0].Repeated {
+			passage.Reason = "This passage names a value that is " + drawn[0].Standing + "."
+		}
 	}
 	passage.Unlisted += max(len(drawn)-maxOthers, 0)
-	return paging.First(drawn, maxOthers), nil
+	return paging.First(drawn, maxOthers)
+}
+
+// StandingOf says what has become of one claim, and gives the current answer to its question.
+func (r Reader) StandingOf(c *assertion.Claim) (v1.Drawn, error) {
+	a := Ask{Aliases: true, WithSources: true}.About(c.Subject, c.Predicate)
+	now, resolution, err := r.ResolveOneOfMany(a, ParsedDefaultLens)
+	if err != nil {
+		return v1.Drawn{}, err
+	}
+	answer, err := r.AnswerFrom(a, &now, resolution)
+	if err != nil {
+		return v1.Drawn{}, err
+	}
+	return v1.Drawn{Standing: r.compareWithAnswer(c, &now, resolution), Answer: *answer}, nil
 }
 
 // compareWithAnswer compares what a claim says with the answer to its question. So it does not matter who has

@@ -21,6 +21,8 @@ type SearchRequest struct {
 type SearchResponse struct {
 	// Hits are the questions found, best first.
 	Hits []SearchHit `json:"hits"`
+	// Context is the answer to a search with by=context, which has no hits.
+	Context *Context `json:"context,omitempty"`
 	// Total counts the hits on all pages.
 	Total int `json:"total"`
 	// Truncated says that there were too many candidates to check or to list them all:
@@ -100,6 +102,9 @@ type Drawn struct {
 	Standing string `json:"standing" constraint:"enum=current|disputed|outdated"`
 	// Answer is the question's, whichever sources it comes from now.
 	Answer Answer `json:"answer"`
+	// Repeated says that no claim was drawn from the passage, which only names a value of the question.
+	// A search with by=recall finds these.
+	Repeated bool `json:"repeated,omitempty"`
 }
 
 // Label introduces the answer where it is printed after its passage.

@@ -10,14 +10,14 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// KeptQuery is the query string of a read as the audit keeps it. A recall, which is a search by value, loses its
+// KeptQuery is the query string of a read as the audit keeps it. A search by value, recall or context loses its
 // words: they are often a message that is stored only afterwards, so no erasure of it could find them here.
 func KeptQuery(path, rawQuery string) string {
 	if path != "/v1/search" {
 		return rawQuery
 	}
 	values, _ := url.ParseQuery(rawQuery) // the pairs that can be read are enough
-	if values.Get("by") != "value" || !values.Has("q") {
+	if !slices.Contains([]string{"value", "recall", "context"}, values.Get("by")) || !values.Has("q") {
 		return rawQuery
 	}
 	values.Del("q")

@@ -10,6 +10,8 @@ import (
 func TestTheWordsOfARecallAreNotKept(t *testing.T) {
 	for target, want := range map[string]string{
 		"/v1/search?q=My+code+is+7731.&by=value&limit=5": "by=value&limit=5",
+		"/v1/search?q=a&by=recall":                       "by=recall",
+		"/v1/search?q=a&by=context":                      "by=context",
 		"/v1/search?%71=a&by=%76alue&q=b":                "by=value",
 		"/v1/search?q=goats&limit=5":                     "q=goats&limit=5",
 		"/v1/query?subject=a&by=value":                   "subject=a&by=value",

@@ -48,6 +48,8 @@ type SearchRequest struct {
 	Consistency cluster.Consistency
 	Limit       int
 	From        SearchCursor
+	// Depth is the least number of candidates that the index is asked for.
+	Depth int
 
 	embedded bool // Vector is that of Text
 	warnings []string
@@ -100,6 +102,7 @@ func (p *SearchRequest) indexQuery(scope string, agents []assertion.AgentID, out
 	if outdated || p.Statuses != nil || f.Narrows() {
 		q.Depth += maxConfirmed
 	}
+	q.Depth = max(q.Depth, p.Depth)
 	return q
 }
 
@@ -128,7 +131,12 @@ func (c *SearchCursor) Continue(text string) error {
 }
 
 // Search finds questions in the search index, and answers each from the view.
-func Search(r query.Reader, p SearchRequest) (_ *v1.SearchResponse, err error) {
+func Search(r query.Reader, p SearchRequest) (*v1.SearchResponse, error) {
+	return WithMatches(r, p, (*Matches).FillPage)
+}
+
+// WithMatches searches the index, and lets answer complete the response from the candidates.
+func WithMatches(r query.Reader, p SearchRequest, answer func(*Matches) error) (_ *v1.SearchResponse, err error) {
 	defer func() { err = searchFault(err) }()
 	if p.unready != nil {
 		return nil, p.unready
@@ -179,7 +187,8 @@ func Search(r query.Reader, p SearchRequest) (_ *v1.SearchResponse, err error) {
 	for _, q := range paging.First(result.Cut, 3) {
 		warn("%q %q has more values than are searched", q.Subject, q.Predicate)
 	}
-	return out, p.fill(r, result, snapshot.Outdated(), out)
+	hits := hitReader{Reader: r, resolved: map[assertion.Question]*resolvedQuestion{}, listed: map[listedValue]bool{}}
+	return out, answer(&Matches{Result: result, Response: out, request: &p, snapshot: snapshot, agents: agents, hits: hits})
 }
 
 // agents returns the voices that a request asks for, or nil if any will do. Several keys may share a name.
@@ -211,15 +220,15 @@ func (p *SearchRequest) agents(r query.Reader) (voices []assertion.AgentID, err 
 	return all, err
 }
 
-// fill confirms candidates until the page is full. If the index could not decide the
+// FillPage confirms candidates until the page is full. If the index could not decide the
 // filters, it goes on in order to count. An outdated index adds nothing to that count.
-func (p *SearchRequest) fill(r query.Reader, result *search.Result, outdated bool, out *v1.SearchResponse) error {
+func (m *Matches) FillPage() error {
+	p, result, out, hits := m.request, m.Result, m.Response, &m.hits
 	exact := result.Exact && p.Statuses == nil
 	end := min(len(result.Candidates), p.From.rank+maxConfirmed)
 	at, next, budget := p.From, p.From, paging.NewBudget(p.Limit)
-	hits := hitReader{Reader: r, resolved: map[assertion.Question]*resolvedQuestion{}, listed: map[listedValue]bool{}}
 	for at.rank < end && (!budget.Full() || !exact) {
-		hit, err := p.confirm(&hits, result, result.Candidates[at.rank])
+		hit, err := p.confirm(hits, result, result.Candidates[at.rank])
 		if err != nil {
 			return err
 		}
@@ -243,7 +252,7 @@ func (p *SearchRequest) fill(r query.Reader, result *search.Result, outdated boo
 	}
 	unchecked := max(result.Total-at.rank, 0)
 	out.Total = at.hits
-	if !outdated {
+	if !m.snapshot.Outdated() {
 		out.Total += unchecked
 	}
 	if at.hits+unchecked > next.hits && next.rank > p.From.rank && next.rank < search.MaxDepth {

@@ -27,6 +27,12 @@ var (
 		`(who|what|when|where|which|why|how|(do|did|are|were|have|can|could|would|will) you|(tell|give|remind) me|let me know|describe|list)\b`)
 )
 
+// Speaker returns the "speaker: " with which a passage of a conversation begins, or else "".
+func Speaker(passage string) string { return spoken.FindString(passage) }
+
+// Asks reports whether some words ask something, so that a search gives the reply to them.
+func Asks(words string) bool { return asking.MatchString(words) }
+
 // addPassage adds to a hit on a passage what has become of it, and its reply.
 func (r *hitReader) addPassage(hit *v1.SearchHit) (err error) {
 	if !assertion.IsPassage(hit.Predicate) {
@@ -59,8 +65,8 @@ func (r *hitReader) passage(subject string) (*v1.Reply, error) {
 // replyTo returns what the next speaker said after a passage that asks something. It stops at a hidden
 // passage, since what follows that one is no reply to the question.
 func (r *hitReader) replyTo(subject, text string) (reply []v1.Reply, _ error) {
-	asker := spoken.FindString(text)
-	if !assertion.IsPassageSubject(subject) || !asking.MatchString(text[len(asker):]) || asker == "" && !endsInQuestion(text) {
+	asker := Speaker(text)
+	if !assertion.IsPassageSubject(subject) || !Asks(text[len(asker):]) || asker == "" && !endsInQuestion(text) {
 		return nil, nil
 	}
 	numberAt := strings.LastIndexByte(subject, '#') + 1
@@ -71,7 +77,7 @@ func (r *hitReader) replyTo(subject, text string) (reply []v1.Reply, _ error) {
 		if next == nil || err != nil {
 			return reply, err
 		}
-		speaker := spoken.FindString(next.Answer.Text)
+		speaker := Speaker(next.Answer.Text)
 		switch {
 		case asker == "": // without speakers, nothing tells where the reply ends
 			return []v1.Reply{*next}, nil

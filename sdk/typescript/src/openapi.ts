@@ -3120,6 +3120,34 @@ export interface components {
             values: number;
             voices: number;
         };
+        /** @description What a memory has to say before a model answers a message, as lines for a prompt. The node chooses and orders them, and a client cuts them to its budget of tokens. */
+        Context: {
+            /** @description Printed whatever the budget is. */
+            notes: string[];
+            /** @description The facts, what people have said, and what the assistant has said. Empty ones are left out. */
+            sections: components["schemas"]["ContextSection"][];
+        };
+        /** @description A fact, a passage or a hint, in words. */
+        ContextLine: {
+            predicate?: string;
+            /** @description And `predicate` are the stored names of the fact or the passage. */
+            subject?: string;
+            /** @description Has no line break. */
+            text: string;
+        };
+        /** @description One part of a Context. */
+        ContextSection: {
+            /** @description Printed before the first line, unless it is empty. */
+            heading: string;
+            /** @description The most important first. Each is printed whole or not at all. */
+            lines: components["schemas"]["ContextLine"][];
+            /** @description In the plural what the lines are, such as facts. */
+            name: string;
+            /** @description The part that the section may take at first, of the budget that those before it have left. */
+            share: number;
+            /** @description Also counts the lines beyond the limit, and is then an estimate. It is 0 for a section of hints, which can be left out without a word. */
+            total: number;
+        };
         /** @description Answers POST /v1/decisions/batch and POST /v1/decisions/undo. */
         DecidedResponse: {
             /** @description The log index of the decisions that were stored. */
@@ -3331,6 +3359,8 @@ export interface components {
         Drawn: {
             /** @description The question's, whichever sources it comes from now. */
             answer: components["schemas"]["Answer"];
+            /** @description No claim was drawn from the passage, which only names a value of the question. A search with by=recall finds these. */
+            repeated?: boolean;
             /**
              * @description Outdated if one of them no longer holds, disputed if one is contradicted, and otherwise current.
              * @enum {string}
@@ -5396,6 +5426,8 @@ export interface components {
         };
         /** @description Answers GET and POST /v1/search with the questions that were found, best first. */
         SearchResponse: {
+            /** @description The answer to a search with by=context, which has no hits. */
+            context?: components["schemas"]["Context"];
             /** @description The questions found, best first. */
             hits: components["schemas"]["SearchHit"][];
             /** @description The log index of the state that the answers were read from. */
@@ -10284,8 +10316,8 @@ export interface operations {
                 subject?: string;
                 /** @description Any name of one predicate. */
                 predicate?: string;
-                /** @description What is ranked. With value, each hit names the value that matched, and a question with many values has a hit for each one that matches. */
-                by?: "question" | "value";
+                /** @description What is ranked. With value, each hit names the value that matched, and a question with many values has a hit for each one that matches. recall is value for a memory: repeats of a passage fold into the newest, the assistant's passages come last, and a passage that names an outdated value is marked. context gives lines for a prompt instead of hits, and takes no predicate, status or cursor. */
+                by?: "question" | "value" | "recall" | "context";
                 /** @description Unix seconds, RFC 3339 or a date: questions with a claim stored then or later. */
                 since?: string;
                 /** @description Unix seconds, RFC 3339 or a date: questions with a claim stored then or earlier. */
@@ -10301,7 +10333,7 @@ export interface operations {
                 status?: string;
                 /** @description Least cosine of a match. Default: -1 for a vector, 0.2 for the meaning of a text. */
                 min_similarity?: number;
-                /** @description Most hits on the page. */
+                /** @description Most hits on the page, or most facts in a context. */
                 limit?: number;
                 /** @description `next_cursor` of the page before. */
                 cursor?: string;
@@ -10352,8 +10384,8 @@ export interface operations {
                 subject?: string;
                 /** @description Any name of one predicate. */
                 predicate?: string;
-                /** @description What is ranked. With value, each hit names the value that matched, and a question with many values has a hit for each one that matches. */
-                by?: "question" | "value";
+                /** @description What is ranked. With value, each hit names the value that matched, and a question with many values has a hit for each one that matches. recall is value for a memory: repeats of a passage fold into the newest, the assistant's passages come last, and a passage that names an outdated value is marked. context gives lines for a prompt instead of hits, and takes no predicate, status or cursor. */
+                by?: "question" | "value" | "recall" | "context";
                 /** @description Unix seconds, RFC 3339 or a date: questions with a claim stored then or later. */
                 since?: string;
                 /** @description Unix seconds, RFC 3339 or a date: questions with a claim stored then or earlier. */
@@ -10369,7 +10401,7 @@ export interface operations {
                 status?: string;
                 /** @description Least cosine of a match. Default: -1 for a vector, 0.2 for the meaning of a text. */
                 min_similarity?: number;
-                /** @description Most hits on the page. */
+                /** @description Most hits on the page, or most facts in a context. */
                 limit?: number;
                 /** @description `next_cursor` of the page before. */
                 cursor?: string;

@@ -66,7 +66,7 @@ func TeamRoutes() map[string]Calls {
 		"GET /v1/log/inclusion/{hash}":   {"/v1/log/inclusion/{claim}"},
 		"GET /v1/predicates":             {"", "?limit=1", "?name=price"},
 		"GET /v1/query":                  {"", "?limit=1", "?agent_id={agent}", "?source_hash={source}", question + "&lens=trust&receipt=true&hierarchy=true", "?subject=agent:*&predicate=name", "?subject=agent:*&predicate=name&limit=1", "?subject=agent:{agent}&predicate=name"},
-		"GET /v1/search":                 {"?q=price", "?q=deal", "?q=zebr", "?source_hash={source}"},
+		"GET /v1/search":                 {"?q=price", "?q=deal", "?q=zebr", "?source_hash={source}", "?q=price&by=recall", "?q=price&by=context"},
 		"GET /v1/skeptic":                {question + "&explain=true&receipt=true", "?subject={alias}&predicate=price"},
 		"GET /v1/source-report":          {"", "?source_hash={source}"},
 		"GET /v1/sources":                {"", "?limit=1"},

@@ -77,6 +77,9 @@ func budgets() []Budget {
 		{"an answer in pages of 10, of a load's removed values", KeysRead, 12.9},
 		{"an answer in pages of 10, between two times", KeysRead, 14},
 
+		// query/recall
+		{"a context in a scope of 2,000 facts", KeysRead, 6390},
+
 		// index: whatever number of claims is stored; opening a view takes none.
 		{"point read", KeysRead, 2},
 		{"skeptic, 7 values", KeysRead, 15},

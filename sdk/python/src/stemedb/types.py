@@ -103,6 +103,20 @@ class Commit(TypedDict):
     committed_at: int
 
 
+class ContextLine(TypedDict):
+    text: str
+    subject: NotRequired[str]
+    predicate: NotRequired[str]
+
+
+class ContextSection(TypedDict):
+    name: str
+    heading: str
+    share: float
+    lines: list[ContextLine]
+    total: int
+
+
 class Decision(TypedDict):
     approved: bool
     reviewer: str
@@ -1533,6 +1547,11 @@ ConsistencyProof = TypedDict(
 )
 
 
+class Context(TypedDict):
+    notes: list[str]
+    sections: list[ContextSection]
+
+
 class DecidedValueContent(TypedDict):
     value: Object
     denied: NotRequired[bool]
@@ -2315,6 +2334,7 @@ class DirectoryResponse(TypedDict):
 class Drawn(TypedDict):
     standing: Literal["current", "disputed", "outdated"]
     answer: Answer
+    repeated: NotRequired[bool]
 
 
 class Event(TypedDict):
@@ -2680,6 +2700,7 @@ class SearchHit(TypedDict):
 
 class SearchResponse(TypedDict):
     hits: list[SearchHit]
+    context: NotRequired[Context]
     total: int
     truncated: NotRequired[bool]
     next_cursor: NotRequired[str]

@@ -1,0 +1,22 @@
+// Package recall turns a search into what an agent's memory recalls: hits (Recall), or lines for a prompt (Context).
+//
+// # What it owns
+//
+//   - The order of passages. Repeats fold into the newest, and the assistant's words come after facts and
+//     people's words (sift.go).
+//   - The mark on a passage that names an outdated or disputed value, although no claim was drawn from it
+//     (marks.go). The search index knows only current values, so earlier ones are read from the store (survey.go).
+//   - Which facts a context has, in which order and in which words (facts.go, fact_line.go), and which
+//     passages follow them (quotations.go).
+//
+// # Invariants
+//
+//   - The work depends on the scope that is read, and not on other scopes.
+//   - A value that was forgotten is never given as a previous one.
+//   - Stored text cannot end a line or pass for a mark.
+//   - The invariants of package query apply.
+//
+// # What it must never do
+//
+// Choose an answer, or count tokens. Only a client knows its model's tokens, so it cuts a context to its budget.
+package recall

@@ -1,0 +1,296 @@
+package recall
+
+import (
+	"cmp"
+	"errors"
+	"slices"
+	"strconv"
+	"strings"
+	"time"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/chat"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/internal/paging"
+	"github.com/stemedb/stemedb/internal/series"
+)
+
+const (
+	daySeconds = 24 * 60 * 60
+	// recentSeconds is for how long a change is pointed out.
+	recentSeconds = 30 * daySeconds
+	// maxBeside bounds the rivals, the previous values and the sources in a line.
+	maxBeside = 3
+	// maxPlainWords is the length up to which a text needs no quotes. A longer one might read as an instruction.
+	maxPlainWords = 4
+)
+
+// verdictMarks are the verdicts that a line points out.
+var verdictMarks = map[string]string{
+	v1.VerdictDisputed: "disputed", v1.VerdictTied: "disputed", v1.VerdictChallenged: "settled, but disputed since",
+	v1.VerdictSettled: "settled", v1.VerdictLeading: "leading",
+}
+
+// wording puts answers into words.
+type wording struct {
+	*survey
+	// scope is left out of the names of subjects.
+	scope string
+}
+
+// factLine returns a line such as
+//
+//	user lives_in = Porto (previously Graz)
+//
+// A detailed one also has the sources and the date, and the previous values however long ago they held.
+func (w wording) factLine(a *v1.Answer, detailed bool) (string, error) {
+	var notes []string
+	if mark := verdictMarks[a.Verdict]; mark != "" {
+		notes = append(notes, mark)
+	}
+	if len(a.Against) > 0 {
+		rivals, err := w.rivals(a.Against, detailed)
+		if err != nil {
+			return "", err
+		}
+		notes = append(notes, "against: "+rivals)
+	}
+	if a.Newer != nil {
+		notes = append(notes, "the newest evidence says "+w.name(a.Newer.String()))
+	}
+	newest := newestOf(a.Shown)
+	if detailed || newest+recentSeconds > w.At || len(a.Shown) == 0 {
+		change, err := w.change(a)
+		if err != nil {
+			return "", err
+		}
+		notes = append(notes, change...)
+	}
+	origin, err := w.origin(a.Shown, detailed)
+	if origin != "" {
+		notes = append(notes, origin)
+	}
+	if detailed && newest > 0 {
+		notes = append(notes, timeText(newest, time.DateOnly))
+	}
+	if a.Unlisted > 0 || a.Truncated {
+		notes = append(notes, "more is not listed")
+	}
+	return withNotes(w.statement(a), append(notes, flags(a.Findings)...)), err
+}
+
+// statement returns a question with its shown values.
+func (w wording) statement(a *v1.Answer) string {
+	question := w.name(a.Subject) + " " + plain(a.Predicate)
+	if len(a.Shown) == 0 {
+		return question + " is unknown"
+	}
+	shown, more := a.Shown, ""
+	if isLong(a) && len(shown) > maxBeside {
+		shown, more = shown[:maxBeside], "more"
+	}
+	values := make([]series.Value, len(shown))
+	for i, v := range shown {
+		values[i] = series.Value{Text: w.value(v), Tied: v.Verdict == v1.VerdictTied, Denied: v.Denied}
+	}
+	return question + " = " + series.Answer(values, more)
+}
+
+func (w wording) name(subject string) string { return plain(strings.TrimPrefix(subject, w.scope)) }
+
+// value returns a value with its unit. Only a denial begins with a "not" outside quotes.
+func (w wording) value(v v1.AnswerValue) string {
+	text, not := v.Text, ""
+	if v.Denied {
+		text, not = strings.TrimPrefix(text, "not "), "not "
+	}
+	if _, isReference := v.Value.Reference(); isReference {
+		text = strings.TrimPrefix(text, w.scope)
+	}
+	if len(v.Findings) > 0 {
+		return not + strconv.Quote(text)
+	}
+	return not + plain(text)
+}
+
+func (w wording) rivals(against []v1.AnswerValue, detailed bool) (string, error) {
+	var texts []string
+	for i, v := range paging.First(against, maxBeside) {
+		origin, err := w.origin(against[i:i+1], detailed)
+		if err != nil {
+			return "", err
+		}
+		texts = append(texts, strings.TrimSpace(w.value(v)+" "+origin))
+	}
+	if len(against) > maxBeside {
+		texts = append(texts, "and more")
+	}
+	return strings.Join(texts, ", "), nil
+}
+
+// origin names the sources of some values in a detailed line. Any line says if only the assistant has stated them.
+func (w wording) origin(values []v1.AnswerValue, detailed bool) (string, error) {
+	var sources []v1.AnswerSource
+	for _, v := range values {
+		sources = append(sources, v.Sources...)
+	}
+	byAssistant := len(sources) > 0
+	for i := 0; i < len(sources) && byAssistant; i++ {
+		claim, err := w.View.Get(sources[i].Claim)
+		if err != nil {
+			return "", err
+		}
+		byAssistant = chat.ByAssistant(&claim.Assertion)
+	}
+	switch {
+	case byAssistant:
+		return "according to the assistant", nil
+	case detailed:
+		return from(sources), nil
+	}
+	return "", nil
+}
+
+// from names some sources. One without a name has only an id, which tells a model nothing.
+func from(sources []v1.AnswerSource) string {
+	var names []string
+	for _, source := range sources {
+		name := plain(source.Name)
+		named := source.Name != "text "+assertion.TextID(source.Hash) && source.Name != source.Hash.Short()
+		if named && !slices.Contains(names, name) {
+			names = append(names, name)
+		}
+	}
+	if len(names) == 0 {
+		return ""
+	}
+	return "from " + series.Join(paging.First(names, maxBeside), "and")
+}
+
+// change returns a note if an answer has replaced other values, and else none.
+func (w wording) change(a *v1.Answer) ([]string, error) {
+	if err := w.readSubject(a.Subject); err != nil {
+		return nil, err
+	}
+	var previous []string
+	for _, v := range a.Previously {
+		previous = append(previous, w.value(v))
+	}
+	changed := false
+	for _, old := range cmp.Or(w.byName[questionOf(a)], &history{}).values {
+		isOld := func(v v1.AnswerValue) bool { return v.Value == old.value }
+		if !old.hidden || slices.ContainsFunc(slices.Concat(a.Shown, a.Against, a.Previously), isOld) {
+			continue
+		}
+		replaced, err := w.replacedBy(old.claim, a.Shown)
+		if err != nil {
+			return nil, err
+		}
+		if !replaced {
+			continue
+		}
+		changed = true
+		said, err := w.stillSaid(old.claim)
+		if err != nil {
+			return nil, err
+		}
+		if said && !old.denies {
+			previous = append(previous, w.value(v1.AnswerValue{Value: old.value, Text: old.value.String()}))
+		}
+	}
+	switch {
+	case len(previous) > 0:
+		return []string{"previously " + strings.Join(paging.First(previous, maxBeside), ", ")}, nil
+	case changed:
+		return []string{"changed"}, nil
+	}
+	return nil, nil
+}
+
+// replacedBy reports whether a claim for one of some values has replaced a claim that was not forgotten as well.
+func (w wording) replacedBy(old assertion.Hash, values []v1.AnswerValue) (replaced bool, _ error) {
+	supersessions, err := w.View.Supersessions(old)
+	if err != nil {
+		return false, err
+	}
+	for _, s := range supersessions {
+		if s.Entry.Type == assertion.Retracts {
+			return false, nil
+		}
+		if s.Entry.Type != assertion.Replaces {
+			continue
+		}
+		successor, err := w.visible(*s.Entry.By)
+		if err != nil {
+			return false, err
+		}
+		replaced = replaced || successor != nil && slices.ContainsFunc(values, func(v v1.AnswerValue) bool { return v.Value == successor.Object })
+	}
+	return replaced, nil
+}
+
+// stillSaid reports whether a claim was drawn from a person's passage that can still be recalled. Only then is
+// its value given as a previous one: a value that was corrected directly may never have been true.
+func (w wording) stillSaid(hash assertion.Hash) (bool, error) {
+	claim, err := w.View.Get(hash)
+	if err != nil || len(claim.DerivedFrom) == 0 || len(claim.Findings) > 0 || claim.SourceRetracted {
+		return false, err
+	}
+	said, err := w.visible(claim.DerivedFrom[0])
+	return said != nil && assertion.IsPassage(said.Predicate) && !chat.ByAssistant(&said.Assertion), err
+}
+
+// visible returns a claim, or nil if it is hidden, erased or unknown.
+func (w wording) visible(hash assertion.Hash) (*assertion.Claim, error) {
+	claim, err := w.View.Get(hash)
+	switch {
+	case errors.Is(err, cluster.ErrErased), errors.Is(err, cluster.ErrNotFound):
+		return nil, nil
+	case err != nil || !claim.Visible() || claim.SourceRetracted:
+		return nil, err
+	}
+	return claim, nil
+}
+
+func newestOf(values []v1.AnswerValue) (newest uint64) {
+	for _, v := range values {
+		newest = max(newest, v.Newest)
+	}
+	return newest
+}
+
+// flags returns a note if the content defence has found something, and else none.
+func flags(findings []assertion.Finding) []string {
+	var codes []string
+	for _, finding := range findings {
+		codes = append(codes, finding.Code)
+	}
+	if len(codes) == 0 {
+		return nil
+	}
+	slices.Sort(codes)
+	return []string{"flagged as " + strings.Join(slices.Compact(codes), ", ")}
+}
+
+// plain returns a short name or value as it is. It quotes one that could be mistaken for a part of the line.
+func plain(text string) string {
+	words := strings.Fields(text)
+	simple := len(words) > 0 && len(words) <= maxPlainWords && strings.Join(words, " ") == text && words[0] != "not" &&
+		!slices.Contains(words, "or") && !strings.ContainsAny(text, `"=(),;`) && !strings.Contains(text, ": ")
+	if simple && !strings.ContainsFunc(text, func(r rune) bool { return !strconv.IsPrint(r) }) {
+		return text
+	}
+	return strconv.Quote(text)
+}
+
+func withNotes(text string, notes []string) string {
+	if len(notes) == 0 {
+		return text
+	}
+	return text + " (" + strings.Join(notes, "; ") + ")"
+}
+
+func timeText(unix uint64, layout string) string {
+	return time.Unix(int64(unix), 0).UTC().Format(layout)
+}

@@ -1,0 +1,81 @@
+package recall
+
+import (
+	"cmp"
+	"regexp"
+	"slices"
+	"strconv"
+	"strings"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/chat"
+	"github.com/stemedb/stemedb/query"
+	"github.com/stemedb/stemedb/query/find"
+)
+
+// passagePrefix follows the scope in the subject of a passage.
+const passagePrefix = "text:"
+
+// sign matches what is no word but changes the meaning of one, as in -5, $5 and C++.
+var sign = regexp.MustCompile(`[\p{Sc}\p{Sm}%#]|-\d`)
+
+// passage is the claim that holds a passage, with its words.
+type passage struct {
+	*assertion.Claim
+	text        string
+	byAssistant bool
+}
+
+// readPassage returns the visible passage with a subject, or nil.
+func readPassage(r query.Reader, subject string) (*passage, error) {
+	if err := r.Step(); err != nil {
+		return nil, err
+	}
+	claims, _, err := r.View.Newest(subject, assertion.PassagePredicate, 1, query.ShortScan)
+	if len(claims) == 0 || err != nil {
+		return nil, err
+	}
+	return &passage{Claim: claims[0], text: claims[0].Object.String(), byAssistant: chat.ByAssistant(&claims[0].Assertion)}, nil
+}
+
+// scope returns the prefix of the subjects that the passage was stored among.
+func (p *passage) scope() string {
+	return p.Subject[:max(strings.LastIndex(p.Subject, passagePrefix), 0)]
+}
+
+// number returns the passage's position in its text, or 0 if it was made by hand.
+func (p *passage) number() int {
+	n, _ := strconv.Atoi(p.Subject[strings.LastIndexByte(p.Subject, '#')+1:])
+	return n
+}
+
+// next returns the passage that follows in the same text, or nil.
+func (p *passage) next(r query.Reader) (*passage, error) {
+	return readPassage(r, p.Subject[:strings.LastIndexByte(p.Subject, '#')+1]+strconv.Itoa(p.number()+1))
+}
+
+// moment orders passages by when they were said. Within a second, the order of storing decides.
+type moment struct {
+	timestamp uint64
+	stored    assertion.Position
+}
+
+func (p *passage) moment() moment { return moment{p.Timestamp, p.Commit.Position} }
+
+func (m moment) compare(other moment) int {
+	return cmp.Or(cmp.Compare(m.timestamp, other.timestamp), m.stored.Compare(other.stored))
+}
+
+// repeatKey is the same for passages that repeat each other. People's passages must have the same words. The
+// assistant words a reply anew each time, so fillers and the words of the query make no difference to its passages.
+func (p *passage) repeatKey(asked vocabulary) string {
+	said := p.text
+	if p.byAssistant {
+		news := slices.DeleteFunc(substance(withoutSpeaker(p.text)), func(word string) bool { return asked.has(word) && !nameOrNumber(word) })
+		if len(news) > 0 {
+			said = find.Speaker(p.text) + strings.Join(news, " ")
+		}
+	}
+	signs := strings.Join(sign.FindAllString(p.text, -1), "")
+	return chat.Digest(p.scope(), phraseOf(said), signs, strconv.FormatBool(onlyAsks(p.text)))
+}
