@@ -88,6 +88,9 @@ func (s memoryStep) call(texts map[any]string) string {
 		args[name] = s.Args[i]
 	}
 	maps.Copy(args, s.Options)
+	if s.Do == "recall" {
+		args["context"] = false
+	}
 	args["time"] = args["timestamp"]
 	delete(args, "timestamp")
 	if args["since"] != nil || args["until"] != nil {

@@ -38,7 +38,7 @@ func TestTextsAndForgetting(t *testing.T) {
 	ada.Call(`retract {`+question+`,"value":"2000 g"}`, "retracted 1 claim", "Still stated: home/larder | holds = 2000 g (from visit; by bob @", `retract {"text":"`+id)
 	ada.Call(`retract {`+question+`,"value":"rice"}`, "retracted nothing")
 	ada.Call(`retract {"text":"`+id+`"}`, "retracted 3 claims", "oats (from visit")
-	bob.Call(`search {"query":"rye"}`, "0 hits")
+	bob.Call(`search {"query":"rye","context":false}`, "0 hits")
 	bob.Call(`retract {`+question+`}`, "retracted 2 claims", "nothing (none)")
 	ada.Call(`retract {"all":true}`, "retracted 1 claim")
 	ada.Refused(`retract {"subject":"larder"}`, "predicate is missing")
@@ -52,7 +52,7 @@ func TestATextIsFoundByTheNameOfItsSource(t *testing.T) {
 		"claims":[{"subject":"boiler","predicate":"serviced","value":"May","quote":"serviced in May"}]}`))
 	ada.Call(`remember {"text":"The house has a log store.","source":"survey"}`)
 	ada.Call(`search {"source":"house log"}`, "boiler | serviced = May", "The boiler was serviced")
-	ada.Call(`search {"query":"boiler","source":"house log"}`, "2 hits")
+	ada.Call(`search {"query":"boiler","source":"house log","context":false}`, "2 hits")
 	ada.Call(`state {"subject":"roof","predicate":"leaks","value":"no","source":"house log"}`)
 	ada.Call(`search {"source":"house log"}`, "roof | leaks", "boiler | serviced = May")
 	ada.Call(`search {"source":"`+id+`"}`, "boiler | serviced = May")
@@ -102,7 +102,8 @@ func TestNothingOfOneScopeShowsInAnother(t *testing.T) {
 	for call, want := range map[string]string{
 		`ask {` + question + `}`: "depth = 4 (single_source", `ask {"subject":"harbour zebr","predicate":"zebr_count"}`: "nothing",
 		`describe {}`: "1 predicate\n", `describe {"subject":"harbour"}`: "1 predicate\n", `describe {"subject":"east/har*"}`: "1 subject;",
-		`search {"query":"harbour depth"}`: "1 hit\n", `search {"query":"foal"}`: "0 hits", `search {"source":"notes"}`: "No claims",
+		`search {"query":"harbour depth"}`: "harbour depth = 4", `search {"query":"foal"}`: "No match for",
+		`search {"query":"harbour depth","context":false}`: "1 hit\n", `search {"query":"foal","context":false}`: "0 hits", `search {"source":"notes"}`: "No claims",
 		`search {"source":"chart"}`: own, `search {"agent":"me"}`: own, `search {"agent":"keeper"}`: "the agents are ada",
 		`find {"where":["depth"]}`: "1 subject\n", `find {"where":["zebr_count>0"]}`: "0 subjects",
 		`conflicts {}`: "0 ", `changes {"since":"1h"}`: "east/harbour", `trace {"hash":"` + own + `"}`: "chart",
@@ -130,7 +131,7 @@ func TestNothingOfOneScopeShowsInAnother(t *testing.T) {
 	other.Call(`search {"agent":"ada"}`, "depth = zebra")
 
 	ofNode := mcptest.Connect(t, &sdk.StreamableClientTransport{Endpoint: c.Endpoints()[0] + Path, HTTPClient: &http.Client{Transport: scopeHeader("east%2F")}})
-	keepsToScope(t, ofNode, `search {"query":"harbour"}`, "hit")
+	keepsToScope(t, ofNode, `search {"query":"harbour"}`, "harbour depth = 6")
 }
 
 type scopeHeader string

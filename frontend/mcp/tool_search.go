@@ -24,6 +24,7 @@ func searchTool() tool {
 			param{name: "source", description: "What rests on it, e.g. FDA label"},
 			agentParam,
 			param{name: "predicate"}, param{name: "source_class"}, param{name: "since"}, param{name: "until"}, param{name: "time"}, param{name: "status", kind: listKind},
+			param{name: "context", kind: booleanKind},
 		),
 		run: (*call).search,
 	}
@@ -37,6 +38,9 @@ func (c *call) search(ctx context.Context) (string, error) {
 	// Whoever names only a source or an agent wants what it says, not the value that won.
 	if (s.Source != nil || s.Agent != nil) && s.Text == "" && s.Since == nil && s.Until == nil && s.Status == nil {
 		return c.listClaims(ctx, s)
+	}
+	if c.wantsContext(s) {
+		return c.giveContext(ctx, s)
 	}
 	return c.listHits(ctx, s)
 }
@@ -123,8 +127,13 @@ func (c *call) similarSources(ctx context.Context, name string) (names []string)
 }
 
 func (c *call) listHits(ctx context.Context, s client.Search) (string, error) {
-	s.ByValue = true
+	s.Recall = true
 	got, err := c.Client.Search(ctx, s)
+	if isOldSearch(err) {
+		s.Recall, s.ByValue = false, true
+		c.notes = append(c.notes, oldSearchNote)
+		got, err = c.Client.Search(ctx, s)
+	}
 	if err != nil {
 		return "", err
 	}

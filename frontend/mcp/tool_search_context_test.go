@@ -1,0 +1,46 @@
+package mcp
+
+import (
+	"fmt"
+	"net/http"
+	"net/http/httptest"
+	"strings"
+	"testing"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+)
+
+func TestAContextIsCutToItsBudget(t *testing.T) {
+	var facts []v1.ContextLine
+	for i := range 100 {
+		facts = append(facts, v1.ContextLine{Text: fmt.Sprint("shelf holds = ", i)})
+	}
+	c := &v1.Context{Sections: []v1.ContextSection{
+		{Name: "facts", Heading: "Facts:", Share: 0.6, Lines: facts, Total: 2000},
+		{Name: "quotations", Heading: "Said:", Share: 1, Lines: []v1.ContextLine{{Text: strings.Repeat("long ", 500)}, {Text: "short"}}, Total: 2},
+	}}
+	for _, budget := range []int{200, 700, 1500} {
+		text := cutToBudget(c, budget)
+		if len(text) > budget || len(text) < budget-30 || !strings.Contains(text, "Said:\nshort\nLeft out: ") || !strings.HasPrefix(text, "Facts:\nshelf holds = 0\n") {
+			t.Errorf("%d bytes give %d:\n%s", budget, len(text), text)
+		}
+	}
+}
+
+func TestSearchWorksWithAnOlderNode(t *testing.T) {
+	old := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
+		if by := r.URL.Query().Get("by"); by == "recall" || by == "context" {
+			w.WriteHeader(http.StatusBadRequest)
+			fmt.Fprint(w, `{"status":400,"code":"invalid_parameter","field":"by"}`)
+			return
+		}
+		fmt.Fprint(w, `{"hits":[],"total":0}`)
+	}))
+	defer old.Close()
+	c, err := client.New([]string{old.URL})
+	if err != nil {
+		t.Fatal(err)
+	}
+	signingAgent(t, c, "").Call(`search {"query":"pier","context":true}`, "0 hits", "upgrade the node")
+}
