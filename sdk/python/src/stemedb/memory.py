@@ -247,8 +247,9 @@ class AsyncMemory:
         count_tokens: Callable[[str], int] | None = None,
         **filters: Unpack[RecallFilters],
     ) -> str:
-        """Return what `recall` finds as a block for a prompt, of at most `budget` tokens.
+        """Return a block for a prompt, of at most `budget` tokens: facts, then what was said.
 
+        In a scope, it has all current facts while they fit, and else the most relevant ones.
         Tokens are estimated on the high side, unless you give your model's `count_tokens`.
         """
         filters = self._with_me(filters)

@@ -79,4 +79,4 @@ class Search(Provenance, Page, total=False):
     until: Time
     status: str | Sequence[str]
     min_similarity: float
-    by: str  # "value" ranks single values instead of questions
+    by: str  # "value" ranks single values; "recall" and "context" are those of Memory

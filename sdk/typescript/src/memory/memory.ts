@@ -209,7 +209,7 @@ export class Memory {
     return options.agent === "me" ? { ...options, agent: (await this.key()).agentId } : options;
   }
 
-  /** What `recall` finds, as a block for a prompt within a budget of tokens. */
+  /** A block for a prompt within a budget of tokens: the current facts, and then what was said about the words. */
   async context(words: string, options: ContextOptions = {}): Promise<string> {
     return context(this.#inside, this.#scope, words, await this.#withMe(options));
   }
