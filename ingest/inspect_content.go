@@ -49,6 +49,7 @@ func (w *write) inspect(ctx context.Context, entries []assertion.Entry, admitted
 			described = &descriptions{Writer: w.Writer}
 		}
 		signer.Predicates = described
+		signer.Scope = w.scope()
 		if w.corrected != nil {
 			signer.Corrects = w.corrected.Supersessions
 		}

@@ -18,6 +18,8 @@ type Subject struct {
 	Bound bool
 	// Vouched says that somebody who could approve it vouches for the claim, as for a file of their own.
 	Vouched bool
+	// Scope is the prefix of the subjects that the request keeps to, if it names one.
+	Scope string
 	// Corrects are the supersessions that come with the claim.
 	Corrects []*assertion.Supersession
 	// Predicates, unless it is nil, says on which questions a source's new value leaves its earlier ones standing.

@@ -28,7 +28,7 @@
 // about such text quotes it; together with any reason but overconfidence it is quarantined.
 // The passage of a text is not judged for its quality or for repeating others,
 // and is quarantined only for what does not occur in ordinary talk (passage.go).
-// Claims that their agent has replaced are no part of a flood.
+// Claims that their agent has replaced are no part of a flood, nor are those of another scope.
 //
 // The memory is local and is lost on a restart, so two nodes may judge one
 // claim differently. Whoever proposes the claim therefore records the verdict

@@ -2,6 +2,7 @@ package defense
 
 import (
 	"fmt"
+	"strconv"
 	"strings"
 	"sync"
 	"testing"
@@ -236,4 +237,28 @@ func (m *floodMemory) size() (texts, agents int) {
 		s.mu.Unlock()
 	}
 	return texts, agents
+}
+
+func TestScopesAreIndependent(t *testing.T) {
+	for name, c := range map[string]struct {
+		subject, scope string
+		flood          bool
+	}{
+		"a scope for each user":          {"user#/me", "user#/", false},
+		"one scope":                      {"ann/thing#", "ann/", true},
+		"no scope":                       {"user#/me", "", true},
+		"subjects outside the scope":     {"thing#", "user#/", true},
+		"a prefix that ends in no slash": {"thing#", "thing#", true},
+	} {
+		d, found := newDefense(t, floodOnly), false
+		for i := range 30 {
+			number := strings.NewReplacer("#", strconv.Itoa(i))
+			by := Subject{Agent: agentNamed("assistant"), Trust: 0.5, Scope: number.Replace(c.scope)}
+			verdict := d.Inspect(textClaim(number.Replace(c.subject), longText, i), by, testNow)
+			found = found || verdict.Action != Pass
+		}
+		if found != c.flood {
+			t.Errorf("%s: taken for a flood: %v", name, found)
+		}
+	}
 }

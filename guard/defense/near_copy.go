@@ -3,6 +3,9 @@ package defense
 import (
 	"encoding/binary"
 	"fmt"
+	"strings"
+
+	"github.com/zeebo/blake3"
 
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -31,7 +34,7 @@ func (d *Defense) nearCopy(a *assertion.Assertion, t claimText, s Subject, now u
 			o.list = uint32(hashText(list)) | 1
 		}
 	}
-	found := d.flood.observe(s.Agent, text.folded, &o)
+	found := d.flood.observe(author(a, s), text.folded, &o)
 	if found.action == Pass {
 		return Reason{}, false
 	}
@@ -40,6 +43,15 @@ func (d *Defense) nearCopy(a *assertion.Assertion, t claimText, s Subject, now u
 		detail += "; nearly all are about different subjects and draw on few texts, as a table of set phrases does"
 	}
 	return Reason{Code: CodeNearCopy, Action: found.action, Detail: detail, Score: found.similarity}, true
+}
+
+// author is whose earlier texts a claim is compared with. An agent that writes for many users counts
+// as another one in each of their scopes, since users may well say the same.
+func author(a *assertion.Assertion, s Subject) assertion.AgentID {
+	if !strings.HasSuffix(s.Scope, "/") || !strings.HasPrefix(a.Subject, s.Scope) {
+		return s.Agent
+	}
+	return blake3.Sum256(append(s.Agent[:], s.Scope...))
 }
 
 // contentKey identifies the content of a claim within the memory of one agent.

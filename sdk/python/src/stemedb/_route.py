@@ -9,6 +9,9 @@ from urllib.parse import urlsplit
 
 import httpx2
 
+# For plain HTTP. Each HTTP client would otherwise load all certificate authorities, which is slow.
+_TRUST_NOBODY = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
+
 
 class Route:
     """Makes HTTP clients. They ask nodes on this machine directly, whatever HTTP_PROXY says."""
@@ -23,6 +26,8 @@ class Route:
             self._verify = ca
         elif ca is not None:
             self._verify = ssl.create_default_context(cafile=ca)
+        elif not any(urlsplit(node).scheme == "https" for node in nodes):
+            self._verify = _TRUST_NOBODY
 
     def __reduce__(self) -> tuple[Any, ...]:
         if isinstance(self.ca, ssl.SSLContext):
