@@ -18,6 +18,7 @@ func prepareForgetRoute() route {
 		method: http.MethodPost, path: "/v1/forget/prepare", access: auth.Read, scope: noSubject,
 		id: "prepareForget", tag: tagClaims, summary: "The claims to retract or erase in order to forget something",
 		description: "Selects a value, a question, a text or one of its passages with the claims extracted from it, or the whole scope of the request. " +
+			"With `records`, the question of a passage selects its whole message. " +
 			"Returns the agent's claims, and what others still state. With `records`, it also returns the unsigned records in their order. " +
 			"Read all pages first, then use `/v1/supersede`, `/v1/assert` or `/v1/erasures`. Changes nothing.",
 		body: &bodyDoc{description: "What to forget.", media: []string{v1.MediaJSON}, schemas: []string{"ForgetRequest"},

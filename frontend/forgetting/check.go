@@ -15,6 +15,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/chat"
 )
 
 // ErrFaultyPlan means that the node has proposed a record that the request does not call for.
@@ -93,7 +94,7 @@ func (c *checker) isAskedFor(ctx context.Context, r *v1.ForgetRecord) (bool, err
 			return false, nil
 		}
 		return c.isOnQuestion(ctx, &r.Claim, r.Cause.Subject, r.Cause.Predicate)
-	case c.req.Subject != "":
+	case c.req.Subject != "" && !c.isOfMessage(&r.Claim):
 		return c.isOnQuestion(ctx, &r.Claim, c.req.Subject, c.req.Predicate)
 	case c.req.All:
 		return c.scope != "", nil
@@ -102,12 +103,26 @@ func (c *checker) isAskedFor(ctx context.Context, r *v1.ForgetRecord) (bool, err
 	}
 }
 
-// isOfText reports whether a claim belongs to the text or the passage that the request names.
+// isOfText reports whether a claim belongs to the text, the passage or the message that the request names.
 func (c *checker) isOfText(claim *assertion.Assertion) bool {
 	if passage := c.req.Passage; passage != nil {
 		return claim.ContentHash() == *passage || slices.Contains(claim.DerivedFrom, *passage)
 	}
-	return assertion.TextID(claim.SourceHash) == c.req.Text
+	return assertion.TextID(claim.SourceHash) == c.req.Text || c.isOfMessage(claim)
+}
+
+// isOfMessage reports whether the request names the question of a passage, and a claim is a passage of
+// the same message or was drawn from the same text.
+func (c *checker) isOfMessage(claim *assertion.Assertion) bool {
+	text, _, ok := chat.PlaceOf(c.req.Subject)
+	switch {
+	case !ok || !assertion.IsPassage(c.req.Predicate):
+		return false
+	case assertion.IsPassage(claim.Predicate):
+		return chat.InMessageAt(claim, c.req.Subject)
+	default:
+		return assertion.TextID(claim.SourceHash) == text && len(claim.DerivedFrom) > 0
+	}
 }
 
 // isOnQuestion reports whether a claim is on a question. Another name must be an alias that ordinary reads follow too.

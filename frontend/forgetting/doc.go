@@ -1,5 +1,5 @@
-// Package forgetting carries out the node's plan for forgetting a value, a question, a text, a passage
-// or a scope. MCP, the console and stemectl use it. The node makes the plan in package query/texts.
+// Package forgetting carries out the node's plan for forgetting a value, a question, a text, a passage,
+// a message or a scope. MCP, the console and stemectl use it. The node makes the plan in package query/texts.
 //
 // Invariants:
 //   - All pages are read and checked before anything is signed, so a faulty plan changes nothing.

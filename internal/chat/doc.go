@@ -5,6 +5,7 @@
 //   - Which words of a history are stored, in the forms in which chat libraries keep one (history.go).
 //   - Which messages of a call are stored already (align.go).
 //   - How a passage says which message it belongs to, and what an erasure keeps of that (mark.go).
+//   - Which passages are of the same message as another (place.go).
 //   - Which passages and claims are the assistant's (assistant.go).
 //
 // # Invariants

@@ -20,6 +20,8 @@ type forgetPlan struct {
 	out *v1.ForgetResponse
 	// checked has the sources that were considered for erasure.
 	checked map[assertion.Hash]bool
+	// passages are those that go, if only a part of a text does.
+	passages map[assertion.Hash]bool
 	// changes are what the records of this page will do, in the order in which they were found.
 	changes []change
 }
@@ -31,9 +33,12 @@ func PrepareForget(r query.Reader, req v1.ForgetRequest) (*v1.ForgetResponse, er
 	out := &v1.ForgetResponse{Claims: []assertion.Hash{}, Others: []v1.StillStated{}, Index: r.Index()}
 	f := forgetPlan{Reader: r, ForgetRequest: req, out: out, checked: map[assertion.Hash]bool{}}
 	var err error
-	if req.Passage != nil {
+	switch {
+	case req.Passage != nil:
 		err = f.takePassage()
-	} else {
+	case f.asksForMessage():
+		err = f.takeMessage()
+	default:
 		err = f.takePage()
 	}
 	if err == nil && req.Records {
@@ -106,7 +111,7 @@ func (f *forgetPlan) takeAll(claims []*assertion.Claim, rules lens.Rules) error 
 	return nil
 }
 
-// takePassage forgets one passage as if it were a text of its own. The passage is the last of the claims.
+// takePassage forgets one passage with the claims that were drawn from it.
 func (f *forgetPlan) takePassage() error {
 	passage, err := records.ClaimUntil(f.Reader, *f.Passage, query.Forever)
 	if err != nil {
@@ -115,18 +120,13 @@ func (f *forgetPlan) takePassage() error {
 	if !assertion.IsPassage(passage.Predicate) {
 		return &fault.Error{Code: v1.CodeAssertionNotFound, Field: "passage", Detail: passage.Hash.Short() + " is no passage", Fix: "give its subject, predicate and value instead"}
 	}
-	drawn, err := f.View.Derived(passage.Hash, v1.MaxScannedClaims)
-	if err != nil {
-		return err
-	}
-	f.Text = assertion.TextID(passage.SourceHash)
-	drawn = slices.DeleteFunc(drawn, func(c *assertion.Claim) bool { return !f.Sees(c.Subject) || !f.isFrom(c, passage.SourceHash) })
-	return f.takeAll(append(drawn, passage), lens.Rules{})
+	return f.takePassages([]*assertion.Claim{passage})
 }
 
-// isFrom reports whether a claim was extracted from the text that is being forgotten, or from its chosen passage.
+// isFrom reports whether a claim was extracted from the text that is being forgotten, or from its chosen passages.
 func (f *forgetPlan) isFrom(c *assertion.Claim, text assertion.Hash) bool {
-	return c.SourceHash == text && (f.Passage == nil || slices.Contains(c.DerivedFrom, *f.Passage))
+	chosen := func(passage assertion.Hash) bool { return f.passages[passage] }
+	return c.SourceHash == text && (f.passages == nil || slices.ContainsFunc(c.DerivedFrom, chosen))
 }
 
 // selection returns filters for the claims that the request names, and the rules of their values.
@@ -212,11 +212,11 @@ func (f *forgetPlan) decided(subject, predicate string, rules lens.Rules, value 
 	return err
 }
 
-// saidElsewhere adds the claims from other sources that agree with one from a text, the newest few.
+// saidElsewhere adds the claims from other sources or other messages that agree with one from a text, the newest few.
 func (f *forgetPlan) saidElsewhere(extracted *assertion.Claim) error {
 	rules, claims, err := claimsOn(f.Reader, assertion.Question{Subject: extracted.Subject, Predicate: extracted.Predicate})
 	claims = slices.DeleteFunc(claims, func(c *assertion.Claim) bool {
-		return c.SourceHash == extracted.SourceHash || c.Qualifiers().Denies != extracted.Qualifiers().Denies || !sameValue(rules, c.Object, extracted.Object)
+		return f.isFrom(c, extracted.SourceHash) || c.Qualifiers().Denies != extracted.Qualifiers().Denies || !sameValue(rules, c.Object, extracted.Object)
 	})
 	for _, claim := range paging.First(claims, query.MaxOwnClaims) {
 		err = cmp.Or(err, f.stays(claim))

@@ -1296,7 +1296,7 @@ export interface paths {
         put?: never;
         /**
          * The claims to retract or erase in order to forget something
-         * @description Selects a value, a question, a text or one of its passages with the claims extracted from it, or the whole scope of the request. Returns the agent's claims, and what others still state. With `records`, it also returns the unsigned records in their order. Read all pages first, then use `/v1/supersede`, `/v1/assert` or `/v1/erasures`. Changes nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         * @description Selects a value, a question, a text or one of its passages with the claims extracted from it, or the whole scope of the request. With `records`, the question of a passage selects its whole message. Returns the agent's claims, and what others still state. With `records`, it also returns the unsigned records in their order. Read all pages first, then use `/v1/supersede`, `/v1/assert` or `/v1/erasures`. Changes nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         post: operations["prepareForget"];
         delete?: never;

@@ -3,6 +3,7 @@
 The node alone decides which names are aliases, and which values count as the same.
 """
 
+import re
 import time
 from collections.abc import Mapping
 from dataclasses import dataclass, field
@@ -13,10 +14,12 @@ from ._scope import Scope
 from .claim import Claim
 from .client import AsyncClient
 from .errors import InvalidError, VerificationError
+from .facts import _PASSAGE
 
 _FAULTY = "the node's plan for forgetting is faulty, so nothing was signed"
 _MAX_CLOCK_DIFFERENCE = 24 * 60 * 60
 _TEXT_ID_DIGITS = 16
+_PLACE = re.compile(r"text:([0-9a-f]{16})#([0-9]+)\Z")  # the end of the subject of a passage
 
 
 @dataclass
@@ -64,13 +67,28 @@ class Checker:
             if cause is None or not self._is_of_text(cause):
                 return False
             return await self._is_on_question(claim, cause["subject"], cause["predicate"])
-        if "subject" in self.request:
+        if "subject" in self.request and not self._is_of_message(claim):
             subject, predicate = self.request["subject"], self.request["predicate"]
             return await self._is_on_question(claim, subject, predicate)
         return "all" in self.request or self._is_of_text(claim)
 
     def _is_of_text(self, claim: Mapping[str, Any]) -> bool:
-        return bool(claim["source_hash"][:_TEXT_ID_DIGITS] == self.request.get("text"))
+        text = claim["source_hash"][:_TEXT_ID_DIGITS]
+        return text == self.request.get("text") or self._is_of_message(claim)
+
+    def _is_of_message(self, claim: Mapping[str, Any]) -> bool:
+        """Whether a claim is of the same message as the named passage, or drawn from its text."""
+        place = _PLACE.search(self.request.get("subject", ""))
+        if not place or self.request["predicate"] != _PASSAGE:
+            return False
+        if claim["source_hash"][:_TEXT_ID_DIGITS] != place[1]:
+            return False
+        if claim["predicate"] != _PASSAGE:
+            return bool(claim.get("derived_from"))
+        match (claim.get("source_metadata") or {}).get("stemedb:message"):
+            case {"first": int(first), "last": int(last)}:
+                return first <= int(place[2]) <= last
+        return False
 
     async def _is_on_question(self, claim: Mapping[str, Any], subject: str, predicate: str) -> bool:
         """Another name must be an alias that ordinary reads follow too."""

@@ -5,6 +5,7 @@ import { ValidationError, VerificationError } from "../errors.js";
 import { encodeClaim } from "../signing/claim.js";
 import { unixSeconds } from "../signing/sign.js";
 import type { Schemas } from "../types.js";
+import { PASSAGE } from "./facts.js";
 import type { Question, Scope } from "./scope.js";
 
 type Planned = Schemas["ForgetRecord"];
@@ -13,6 +14,8 @@ type Content = Planned["claim"];
 const FAULTY = "the node's plan for forgetting is faulty, so nothing was signed";
 const MAX_CLOCK_DIFFERENCE = 24 * 60 * 60;
 const TEXT_ID_DIGITS = 16;
+/** The end of the subject of a passage. */
+const PLACE = /text:([0-9a-f]{16})#([0-9]+)$/;
 
 /** Compares the pages of a plan with its request. */
 export class Checker {
@@ -59,12 +62,21 @@ export class Checker {
   async #isAskedFor({ type, claim, cause }: Planned): Promise<boolean> {
     const { subject, predicate, all } = this.request;
     if (type !== "Retracts") return cause !== undefined && this.#isOfText(cause) && this.#isOnQuestion(claim, cause);
-    if (subject && predicate) return this.#isOnQuestion(claim, { subject, predicate });
+    if (subject && predicate && !this.#isOfMessage(claim)) return this.#isOnQuestion(claim, { subject, predicate });
     return all || this.#isOfText(claim);
   }
 
   #isOfText(claim: Content): boolean {
-    return claim.source_hash.slice(0, TEXT_ID_DIGITS) === this.request.text;
+    return claim.source_hash.slice(0, TEXT_ID_DIGITS) === this.request.text || this.#isOfMessage(claim);
+  }
+
+  /** Whether a claim is of the same message as the named passage, or drawn from its text. */
+  #isOfMessage(claim: Content): boolean {
+    const [, text, number] = PLACE.exec(this.request.subject ?? "") ?? [];
+    if (this.request.predicate !== PASSAGE || claim.source_hash.slice(0, TEXT_ID_DIGITS) !== text) return false;
+    if (claim.predicate !== PASSAGE) return Boolean(claim.derived_from?.length);
+    const { first, last } = Object(claim.source_metadata?.["stemedb:message"]);
+    return first <= Number(number) && Number(number) <= last;
   }
 
   /** Another name must be an alias that ordinary reads follow too. */
