@@ -45,6 +45,8 @@ type draft struct {
 	period [2]string
 	// list is the mark of a corrected claim from the same source, if that was one of a list.
 	list string
+	// update says that the fact has changed.
+	update bool
 }
 
 func (d draft) question() assertion.Question {

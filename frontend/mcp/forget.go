@@ -11,7 +11,7 @@ import (
 	"github.com/stemedb/stemedb/frontend/forgetting"
 )
 
-// forget is the tool retract for a value, a question, a text or the whole scope.
+// forget is the tool retract for a value, a question, a message, a text or the whole scope.
 func (c *call) forget(ctx context.Context) (string, error) {
 	req := v1.ForgetRequest{AgentID: assertion.AgentOf(c.Key), Subject: c.args.text("subject"), Predicate: c.args.text("predicate"),
 		Text: c.args.text("text"), All: argument(c.args, "all", false)}
@@ -49,7 +49,7 @@ func (c *call) forgotten(ctx context.Context, req v1.ForgetRequest, got *forgett
 	if len(got.Claims) > 0 {
 		lines[0] = "retracted " + count(len(got.Claims), "claim") + ": " + enumerate(got.Claims, 0, c.budget/8, hashText)
 	}
-	if req.Subject != "" {
+	if req.Subject != "" && !assertion.IsPassage(req.Predicate) {
 		lines[0] += "; " + c.answerNow(ctx, req.Subject, req.Predicate)
 	}
 	if len(got.Others) > 0 {

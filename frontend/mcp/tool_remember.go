@@ -25,7 +25,7 @@ func rememberTool() tool {
 			{name: "source", description: "Name, e.g. chat"},
 			{name: "claims", kind: objectsKind, description: "Facts, e.g. dates", fields: []param{
 				subjectParam, predicateParam, value, {name: "quote", description: "Verbatim, e.g. left", required: true},
-				{name: "action"}, {name: "replaces", kind: valuesKind}, {name: "denies", kind: booleanKind},
+				actionParam, {name: "replaces", kind: valuesKind}, {name: "denies", kind: booleanKind},
 			}},
 			{name: "source_class"}, {name: "time"}, budgetParam.unlisted(),
 		},

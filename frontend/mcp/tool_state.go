@@ -15,10 +15,10 @@ import (
 
 func stateTool() tool {
 	return tool{
-		name: "state", summary: "Store what you learned. A source's values in one call form a list; a later call replaces them.", effect: signs,
+		name: "state", summary: "Store what you learned. A source's values in one call form a list.", effect: signs,
 		example: `{"claims":[{"subject":"Aspirin","predicate":"dose","value":"100","source":"FDA label"}]}`,
 		params: []param{
-			{name: "claims", kind: objectsKind, fields: claimParams(valuesKind), description: "Up to 100 facts, e.g. as above", required: true},
+			{name: "claims", kind: objectsKind, fields: append(claimParams(valuesKind), actionParam), description: "Up to 100 facts, e.g. as above", required: true},
 			budgetParam.unlisted(),
 		},
 		run: func(c *call, ctx context.Context) (string, error) {
@@ -38,6 +38,9 @@ func (c *call) state(ctx context.Context, claims []arguments) (string, error) {
 	var numbers []int // of each draft's claim in the call
 	for i, args := range claims {
 		some, err := c.newDrafts(ctx, args)
+		if err == nil {
+			err = takeAction(some, args.text("action"))
+		}
 		if err == nil && len(drafts)+len(some) > maxListItems {
 			err = fmt.Errorf("more than %d values; split them over several calls, keeping each list in one", maxListItems)
 		}
@@ -50,6 +53,9 @@ func (c *call) state(ctx context.Context, claims []arguments) (string, error) {
 		return "Nothing was stored.", err
 	}
 	if err := c.stampLast(ctx, drafts); err != nil {
+		return "Nothing was stored.", err
+	}
+	if err := c.addOutdated(ctx, drafts); err != nil {
 		return "Nothing was stored.", err
 	}
 	lines, err := c.storeAll(ctx, drafts)
