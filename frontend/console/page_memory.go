@@ -14,9 +14,30 @@ import (
 	"github.com/stemedb/stemedb/frontend/memories"
 )
 
+const (
+	factsPerPage    = 50
+	passagesPerPage = 50
+)
+
 type memoryView struct {
-	Rows []memoryRow
-	Next string
+	Scope  memoryScope
+	Scopes []memoryScope
+	// Texts says that the conversations are shown, and Everywhere that a search has covered all scopes.
+	Texts, Everywhere           bool
+	ScopesLeftOut, TextsLeftOut bool
+
+	Rows          []memoryRow
+	Conversations []conversationView
+	Next          string
+}
+
+// conversationView is the part of a text that is on this page.
+type conversationView struct {
+	memories.Conversation
+	Title string
+	Rows  []memoryRow
+	// Whole is the address of all of it, if only its beginning is shown.
+	Whole string
 }
 
 // memoryRow is a passage or a value that an agent has stored.
@@ -24,46 +45,100 @@ type memoryRow struct {
 	claimRow
 	Passage     bool
 	CorrectedBy string
+	// Subject is shown without the scope of the page, and InScope says that the page has one.
+	Subject string
+	InScope bool
+	// InText says that it stands under the heading of its text, which names the source.
+	InText bool
 	// Word is what has become of it, if that needs saying, and Now the answer that has outdated it.
 	Word verdict
 	Now  string
+	// Previously is the value that held before this one, if there was one.
+	Previously string
 	// Back is where its forms return to, or empty if the visitor may not change it.
 	Back string
 }
 
-func memoryPage(v *visit) (_ *page, err error) {
-	view, list := new(memoryView), memories.List{API: v.api, Limit: hitsPerPage, Cursor: v.Param("cursor"), Consistency: v.consistency, Unmarked: !v.Leaderless}
-	var claims []v1.Assertion
-	var cursor string
-	switch text := strings.TrimSpace(v.Param("find")); {
-	case text != "":
-		claims, cursor, err = list.Find(v.ctx, text)
-	case v.Param("only") == "texts":
-		claims, cursor, err = list.Texts(v.ctx, "")
-	default:
-		claims, cursor, err = list.Newest(v.ctx)
-	}
-	view.Next = v.next(cursor)
-	if err == nil {
-		view.Rows, err = v.memoryRows(claims)
-	}
-	return &page{Template: "memory", Title: "Memory", Poll: livePoll, Data: view}, err
+func (v *visit) memoryList(limit int) *memories.List {
+	return &memories.List{API: v.api, Query: v.queryInProcess, Limit: limit, Consistency: v.consistency, Unmarked: !v.Leaderless}
 }
 
-// latestMemories are those for the front page. It asks for texts by themselves if an import has pushed all else out of sight.
-func (v *visit) latestMemories() ([]memoryRow, error) {
-	list := memories.List{API: v.api, Limit: frontMemories, Consistency: v.consistency}
-	claims, further, err := list.Newest(v.ctx)
-	if err == nil && len(claims) == 0 && further != "" {
-		claims, _, err = list.Texts(v.ctx, strings.TrimSuffix(v.scope(), "*"))
+func memoryPage(v *visit) (*page, error) {
+	words := strings.TrimSpace(v.Param("find"))
+	view := &memoryView{Texts: words == "" && v.Param("only") == "texts", Everywhere: words != "" && v.Param("scope") == ""}
+	list := v.memoryList(factsPerPage)
+	list.Cursor = v.Param("cursor")
+	err := view.chooseScope(v, list)
+	if err != nil {
+		return nil, err
+	}
+	scope := new(string(view.Scope))
+	if view.Everywhere {
+		view.Scope, scope = "", nil
+	} else {
+		// Forms and further pages stay with this scope, even if another one is written to meanwhile.
+		v.params.Set("scope", view.Scope.Param())
+	}
+	var claims []v1.Assertion
+	var cursor string
+	switch {
+	case words != "":
+		list.Limit = hitsPerPage
+		v.caughtUp = false // only a search that is not local waits for the search index
+		claims, cursor, err = list.Find(v.ctx, words, scope)
+	case view.Texts:
+		list.Limit = passagesPerPage
+		cursor, err = view.addConversations(v, list)
+	default:
+		claims, cursor, err = list.Facts(v.ctx, *scope, uint64(v.now.Unix()))
 	}
 	if err != nil {
 		return nil, err
 	}
-	return v.memoryRows(claims)
+	view.Next = v.next(cursor)
+	view.Rows, err = v.memoryRows(claims, scope)
+	return &page{Template: "memory", Title: "Memory", Poll: livePoll, Data: view}, err
 }
 
-func (v *visit) memoryRows(claims []v1.Assertion) (rows []memoryRow, _ error) {
+// addConversations returns the cursor of the next page.
+func (view *memoryView) addConversations(v *visit, list *memories.List) (string, error) {
+	scope, id := string(view.Scope), v.Param("text")
+	found, next, complete, err := list.Conversations(v.ctx, scope, id)
+	if errors.Is(err, memories.ErrBadCursor) {
+		return "", badRequest("%s", sentence(err.Error()))
+	}
+	if err != nil {
+		return "", err
+	}
+	view.TextsLeftOut = !complete
+	for _, text := range found {
+		rows, err := v.memoryRows(text.Passages, &scope)
+		if err != nil {
+			return "", err
+		}
+		for i := range rows {
+			rows[i].InText = true
+		}
+		shown := conversationView{Conversation: text, Title: cmp.Or(rows[0].SourceName(), "A text"), Rows: rows}
+		if id == "" && len(rows) < text.Total {
+			shown.Whole = view.Scope.Texts(text.ID)
+		}
+		view.Conversations = append(view.Conversations, shown)
+	}
+	return next, nil
+}
+
+// latestMemories are those for the front page.
+func (v *visit) latestMemories() ([]memoryRow, error) {
+	claims, err := v.memoryList(frontMemories).Newest(v.ctx, strings.TrimSuffix(v.scope(), "*"))
+	if err != nil {
+		return nil, err
+	}
+	return v.memoryRows(claims, nil)
+}
+
+// memoryRows are for a page that shows one scope, or several if that is nil.
+func (v *visit) memoryRows(claims []v1.Assertion, scope *string) (rows []memoryRow, _ error) {
 	for i := range claims {
 		c := &claims[i]
 		a, err := v.answer(question{c.Subject, c.Predicate})
@@ -71,23 +146,37 @@ func (v *visit) memoryRows(claims []v1.Assertion) (rows []memoryRow, _ error) {
 			return nil, err
 		}
 		v.units[c.Predicate] = a.Unit
-		row := memoryRow{claimRow: v.claimRow(c), Passage: assertion.IsPassage(c.Predicate), CorrectedBy: memories.CorrectedBy(c)}
+		row := memoryRow{claimRow: v.claimRow(c), Passage: assertion.IsPassage(c.Predicate), CorrectedBy: memories.CorrectedBy(c), Subject: c.Subject}
+		if scope != nil {
+			row.Subject, row.InScope = strings.TrimPrefix(c.Subject, memories.ScopeOf(*scope)), true
+		}
 		switch {
 		case row.Passage || memories.Among(a.Shown, c):
 			if a.Verdict != v1.VerdictQuotation && a.Verdict != v1.VerdictSingleSource {
 				row.Word = a.Word()
 			}
+			if len(a.Previously) > 0 {
+				row.Previously = a.Previously[0].Text
+			}
 		case memories.Among(a.Against, c):
 			row.Word, row.Now = v1.VerdictDisputed, a.Text()
-		case !memories.Among(a.Compatible, c):
+		case memories.Outdated(a.Answer, c, uint64(v.now.Unix())):
 			row.Word, row.Now = v1.VerdictOutdated, a.Text()
 		}
 		if v.Admin() && !v.Leaderless {
-			row.Back = v.Here()
+			row.Back = v.With()
 		}
 		rows = append(rows, row)
 	}
 	return rows, nil
+}
+
+// SourceName is empty if nothing but a hash names the memory's source.
+func (row memoryRow) SourceName() string {
+	if row.Source == "text "+assertion.TextID(row.SourceHash) || row.Source == row.SourceHash.Short() {
+		return ""
+	}
+	return row.Source
 }
 
 // Editable is the memory's value as its form offers it.

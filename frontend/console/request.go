@@ -138,8 +138,13 @@ func (v *visit) about(q question, limit int) client.Query {
 // largeQuery is api.Query without the cost of JSON, for up to v1.MaxLimit claims.
 func (v *visit) largeQuery(query client.Query) (*v1.QueryResponse, error) {
 	query.Limit = v1.MaxLimit
+	return v.queryInProcess(v.ctx, query)
+}
+
+// queryInProcess is api.Query without the cost of JSON.
+func (v *visit) queryInProcess(ctx context.Context, query client.Query) (*v1.QueryResponse, error) {
 	answer := new(v1.QueryResponse)
-	_, err := v.api.Query(v.server.HandOver(v.ctx, answer), query)
+	_, err := v.api.Query(v.server.HandOver(ctx, answer), query)
 	return answer, err
 }
 

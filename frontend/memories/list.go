@@ -11,18 +11,21 @@ import (
 )
 
 const (
-	// claimPages bounds the pages of claims that are read to fill one of memories, and importLookups
-	// the sources of which a List asks whether they were imported.
-	claimPages    = 10
+	// maxReads bounds the pages of claims that are read to fill one of memories. The newest memories
+	// are for a glance, and get fewer. So do searches, whose pages cost more.
+	maxReads, glanceReads, maxSearches = 100, 6, 10
+	// importLookups bounds the sources of which a List asks whether they were imported.
 	importLookups = 50
 	// valuesPerHit bounds the values of a question that was found by its names alone.
 	valuesPerHit = 5
 )
 
-// List reads one page of memories. Each method also returns the cursor of the next page, which may
-// be there although this one is empty.
+// List reads one page of memories, and leaves out what is none before it counts them. Each method also
+// returns the cursor of the next page. That may be there although this page is not full, if it took too many reads.
 type List struct {
-	API    *client.Client
+	API *client.Client
+	// Query is API.Query, or a way to do the same that is faster for large pages.
+	Query  func(context.Context, client.Query) (*v1.QueryResponse, error)
 	Limit  int
 	Cursor string
 	// Consistency is asked before each read.
@@ -50,46 +53,54 @@ func (l *List) takes(ctx context.Context, claim *v1.Assertion) bool {
 	return !l.imported[claim.SourceHash]
 }
 
-// Newest returns passages and values.
-func (l *List) Newest(ctx context.Context) ([]v1.Assertion, string, error) {
-	return l.read(ctx, client.Query{}, claimPages)
-}
-
-// Texts returns the newest passages: those of one scope, or all if it is empty.
-func (l *List) Texts(ctx context.Context, scope string) ([]v1.Assertion, string, error) {
-	query := client.Query{Predicate: assertion.PassagePredicate}
-	if scope != "" {
-		query.Subject = scope + "text:*"
+// Newest returns passages and values. If an import has pushed all of them out of sight, it returns the
+// newest passages among the subjects with a prefix.
+func (l *List) Newest(ctx context.Context, prefix string) ([]v1.Assertion, error) {
+	isMemory := func(claim *v1.Assertion) (choice, error) {
+		if l.takes(ctx, claim) {
+			return take, nil
+		}
+		return skip, nil
 	}
-	return l.read(ctx, query, 1)
-}
-
-func (l *List) read(ctx context.Context, query client.Query, pages int) (claims []v1.Assertion, next string, _ error) {
-	query.Cursor = l.Cursor
-	for range pages {
-		query.Limit, query.Consistency = l.Limit-len(claims), l.Consistency()
-		found, err := l.API.Query(ctx, query)
-		if err != nil {
-			return nil, "", err
-		}
-		claims = append(claims, slices.DeleteFunc(found.Assertions, func(c v1.Assertion) bool { return !l.takes(ctx, &c) })...)
-		query.Cursor = found.NextCursor
-		if query.Cursor == "" || len(claims) == l.Limit {
-			break
-		}
+	claims, further, err := l.scan(ctx, client.Query{}, l.Limit, glanceReads, isMemory)
+	if err == nil && len(claims) == 0 && further != "" {
+		claims, _, err = l.scan(ctx, client.Query{Subject: under(prefix), Predicate: assertion.PassagePredicate}, l.Limit, 1, isMemory)
 	}
 	// A restricted API key gets its claims by subject.
 	slices.SortStableFunc(claims, func(a, b v1.Assertion) int { return cmp.Compare(b.Timestamp, a.Timestamp) })
-	return claims, query.Cursor, nil
+	return claims, err
 }
 
-// Find searches as an agent's recall does, and returns the claim behind each hit.
-func (l *List) Find(ctx context.Context, words string) (claims []v1.Assertion, next string, _ error) {
-	found, err := l.API.Search(ctx, client.Search{Text: words, ByValue: true, Limit: l.Limit, Cursor: l.Cursor, Consistency: l.Consistency()})
-	if err != nil {
-		return nil, "", err
+// Find searches as an agent's recall does, and returns the claim behind each hit. It keeps to a scope, or to
+// the subjects without one if that is empty, or searches everywhere if it is nil.
+func (l *List) Find(ctx context.Context, words string, scope *string) (claims []v1.Assertion, next string, _ error) {
+	search := client.Search{Text: words, ByValue: true, Limit: l.Limit, Cursor: l.Cursor}
+	if scope != nil {
+		search.Subject = under(*scope)
 	}
-	for _, hit := range found.Hits {
+	for range maxSearches {
+		search.Consistency = l.Consistency()
+		found, err := l.API.Search(ctx, search)
+		if err != nil {
+			return nil, "", err
+		}
+		if scope != nil && *scope == "" {
+			found.Hits = slices.DeleteFunc(found.Hits, func(hit v1.SearchHit) bool { return ScopeOf(hit.Subject) != "" })
+		}
+		more, err := l.claimsBehind(ctx, found.Hits)
+		if err != nil {
+			return nil, "", err
+		}
+		claims, search.Cursor = append(claims, more...), found.NextCursor
+		if search.Cursor == "" || len(claims) >= l.Limit {
+			break
+		}
+	}
+	return claims, search.Cursor, nil
+}
+
+func (l *List) claimsBehind(ctx context.Context, hits []v1.SearchHit) (claims []v1.Assertion, _ error) {
+	for _, hit := range hits {
 		var values []v1.AnswerValue
 		if hit.Value != nil {
 			values = []v1.AnswerValue{*hit.Value}
@@ -102,12 +113,12 @@ func (l *List) Find(ctx context.Context, words string) (claims []v1.Assertion, n
 			}
 			claim, err := l.API.Get(ctx, x.Sources[0].Claim, l.Consistency())
 			if err != nil {
-				return nil, "", err
+				return nil, err
 			}
 			if l.takes(ctx, &claim.Assertion) {
 				claims = append(claims, claim.Assertion)
 			}
 		}
 	}
-	return claims, found.NextCursor, nil
+	return claims, nil
 }

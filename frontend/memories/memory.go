@@ -1,6 +1,7 @@
 package memories
 
 import (
+	"bytes"
 	"encoding/json"
 	"errors"
 	"math"
@@ -29,13 +30,21 @@ func metadata(claim *v1.Assertion) map[string]json.RawMessage {
 }
 
 func field(claim *v1.Assertion, name string) (text string) {
+	if !bytes.Contains(claim.SourceMetadata, []byte(name)) { // which saves decoding every claim of an import
+		return ""
+	}
 	_ = json.Unmarshal(metadata(claim)[name], &text) // what is no text says nothing
 	return text
 }
 
 // remembered reports whether a claim was evidently stored as a memory, by an SDK, an MCP tool or an Editor.
 func remembered(claim *v1.Assertion) bool {
-	return assertion.IsPassage(claim.Predicate) || CorrectedBy(claim) != "" || field(claim, metaAgent) == claim.Signatures[0].AgentID.Short()
+	return assertion.IsPassage(claim.Predicate) || CorrectedBy(claim) != "" || StoredByAgent(claim)
+}
+
+// StoredByAgent reports whether the signer of a claim has stored it with an SDK's Memory or an MCP tool.
+func StoredByAgent(claim *v1.Assertion) bool {
+	return field(claim, metaAgent) == claim.Signatures[0].AgentID.Short()
 }
 
 // CorrectedBy is the name that an Editor has given for itself in a correction, and "" for any other claim.

@@ -53,7 +53,15 @@ func (s *site) chat(ctx context.Context, reply string, messages ...any) []assert
 }
 
 func (b *browser) edit(action string, memory assertion.Hash, value string) *page {
-	return b.send(http.MethodPost, "/console/"+action, url.Values{"back": {"/console/memory"}, "hash": {memory.String()}, "value": {value}}.Encode())
+	return b.editOn("/console/memory?scope=/", action, memory, value)
+}
+
+func (b *browser) editPassage(action string, memory assertion.Hash, value string) *page {
+	return b.editOn("/console/memory?scope=ann&only=texts", action, memory, value)
+}
+
+func (b *browser) editOn(back, action string, memory assertion.Hash, value string) *page {
+	return b.send(http.MethodPost, "/console/"+action, url.Values{"back": {back}, "hash": {memory.String()}, "value": {value}}.Encode())
 }
 
 // answers checks the text and the verdict of an answer, and returns its first claim.
@@ -102,11 +110,11 @@ func (b *browser) editTexts() {
 	b.name("ada", "ada", "Planner", year2020)
 	b.counted("/").lacks("no answers yet").in("memories").shows("My job is nursing. By Planner", "from chat in the scope ann", "own a cat. Outdated")
 
-	b.edit("forget", passages[1], "").shows("The memory is forgotten").lacks("Porto")
+	b.editPassage("forget", passages[1], "").shows("The memory is forgotten").lacks("Porto")
 	b.answers("ann/me", "city", "Graz single_source")
-	b.edit("correct", passages[1], "I moved to Faro.").status(http.StatusConflict).shows("in the meantime")
+	b.editPassage("correct", passages[1], "I moved to Faro.").status(http.StatusConflict).shows("in the meantime")
 
-	b.edit("correct", passages[0], "I live in Linz and own a cat.").shows("The memory is corrected", "Linz and own a cat. Corrected by").lacks("Graz")
+	b.editPassage("correct", passages[0], "I live in Linz and own a cat.").shows("The memory is corrected", "Linz and own a cat. Corrected by").lacks("Graz")
 	b.answers("ann/me", "city", "none")
 	b.answers("ann/me", "pet", "cat single_source")
 	if again := b.chat(ann, "", history...); len(again) > 0 {
@@ -115,7 +123,7 @@ func (b *browser) editTexts() {
 	b.open("/console/memory?find=Graz").shows("No memory matches")
 	b.open("/console/memory?find=Linz").shows("I live in Linz").press("Forget it").shows("is forgotten")
 	b.answers("ann/me", "pet", "none")
-	b.open("/console/memory?only=texts").shows("nursing").lacks("Linz")
+	b.open("/console/memory?only=texts&scope=ann").shows("nursing").lacks("Linz")
 }
 
 func (b *browser) editValues() {
@@ -159,7 +167,8 @@ func (b *browser) editValues() {
 func (b *browser) onlyAdministratorsEdit() {
 	own := b.remember("ada", "ann/me", "car", "a call", assertion.Text("van"))
 	writer := b.signIn(b.key(v1.KeyRequest{Role: assertion.RoleWrite, SubjectPrefix: "ann/"}).Secret)
-	writer.open("/console/memory").shows("nursing", "van").lacks("Bo ·", "Forget it")
+	writer.open("/console/memory").shows("van").lacks("Bo ·", "Forget it")
+	writer.open("/console/memory?only=texts&scope=bob").shows("nursing")
 	writer.edit("forget", own, "").status(http.StatusForbidden)
 	b.answers("ann/me", "car", "van single_source")
 }

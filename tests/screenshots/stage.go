@@ -36,7 +36,29 @@ func stageExample(ctx context.Context, node, _ string) error {
 	return err
 }
 
-// stageMemory stores what an agent has learnt over a few days.
+// told is a message of a user, the assistant's reply, and the claims that a model finds in the message.
+type told struct {
+	user          string
+	daysAgo       uint64
+	said, replied string
+	claims        string
+}
+
+var chats = []told{
+	{"jon", 9, "I would rather not eat late.", "Noted.", `[{"subject":"Jon","predicate":"dinner","value":"early","quote":"rather not eat late"}]`},
+	{"mara", 8, "I live in Graz, and I am allergic to nuts.", "Understood.", `[
+		{"subject":"Mara","predicate":"lives_in","value":"Graz","quote":"I live in Graz"},
+		{"subject":"Mara","predicate":"allergic_to","value":"nuts","quote":"allergic to nuts"}]`},
+	{"mara", 5, "Book me a quiet room on a high floor. My passport expires in March.", "I will look for one.", `[
+		{"subject":"Mara","predicate":"preferred_room","value":"quiet, on a high floor","quote":"a quiet room on a high floor"},
+		{"subject":"Mara","predicate":"passport_expires","value":"March","quote":"passport expires in March"}]`},
+	{"mara", 2, "My sister Ines comes along. She is vegetarian.", "I will tell the hotel.", `[
+		{"subject":"Ines","predicate":"diet","value":"vegetarian","quote":"She is vegetarian"}]`},
+	{"mara", 0, "I have moved to Porto.", "Your trips now start there.", `[
+		{"subject":"Mara","predicate":"lives_in","value":"Porto","action":"update","quote":"moved to Porto"}]`},
+}
+
+// stageMemory stores what an agent has learnt from two users over a few days.
 func stageMemory(ctx context.Context, node, _ string) error {
 	c, err := client.New([]string{node})
 	if err != nil {
@@ -47,30 +69,43 @@ func stageMemory(ctx context.Context, node, _ string) error {
 	if err != nil {
 		return err
 	}
+	if err := c.NameAgent(ctx, key, "Travel planner"); err != nil {
+		return err
+	}
+	for _, turn := range chats {
+		if err := turn.store(client.InScope(ctx, turn.user+"/"), c, key); err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+func (t told) store(ctx context.Context, c *client.Client, key assertion.PrivateKey) error {
 	agent, now := assertion.AgentOf(key), uint64(time.Now().Unix())
-	self := client.AgentSubjectPrefix + agent.String()
-	name, err := client.NewClaim(self, client.AgentNamePredicate, assertion.Text("Travel planner")).Source(self, assertion.Anecdotal).Sign(key)
+	history := []any{[]string{"user", t.said}, []string{"assistant", t.replied}}
+	text, err := c.PrepareText(ctx, v1.TextRequest{AgentID: agent, Source: "chat", Conversation: "trip", Append: true, History: history, Timestamp: new(now - t.daysAgo*86400)})
 	if err != nil {
 		return err
 	}
-	claims := []*assertion.Assertion{name}
-	for daysAgo, told := range [][2]string{
-		{"chat with Mara", "Mara wants a quiet room on a high floor, away from the lift."},
-		{"booking confirmation", "The ferry to Gullhaven leaves at 9:40 on Friday. Check-in closes half an hour earlier."},
-		{"chat with Jon", "Jon is allergic to shellfish, and would rather not eat late."},
-		{"company travel policy", "Hotels may cost up to 180 euros a night. Journeys under five hours are made by train."},
-		{"chat with Mara", "Mara has moved to Porto, so her trips now start there."},
-		{"chat with Jon", "Jon's passport expires in March."},
-	} {
-		text, err := c.PrepareText(ctx, v1.TextRequest{
-			AgentID: agent, Source: told[0], Messages: []v1.TextMessage{{Text: told[1]}}, Timestamp: new(now - uint64(daysAgo)*86400),
-		})
+	for i := range text.Passages {
+		text.Passages[i].Sign(key, now)
+		if _, err := c.Assert(ctx, &text.Passages[i]); err != nil {
+			return err
+		}
+	}
+	found, err := c.Extract(ctx, v1.ExtractRequest{AgentID: agent, Passages: text.Parts[0], Reply: &t.claims})
+	if err != nil {
+		return err
+	}
+	for _, claim := range found.Claims {
+		claim.Assertion.Sign(key, now)
+		replaced, err := client.SupersedeBy(key, &claim.Assertion, "", claim.Replaces...)
 		if err != nil {
 			return err
 		}
-		text.Passages[0].Sign(key, now)
-		claims = append(claims, &text.Passages[0])
+		if _, err := c.Correct(ctx, &claim.Assertion, replaced...); err != nil {
+			return err
+		}
 	}
-	_, err = c.AssertBatch(ctx, claims)
-	return err
+	return nil
 }

@@ -154,7 +154,7 @@ func TeamPages() map[string]Calls {
 		"GET /console/imports/{hash}":    {"/console/imports/{import}"},
 		"GET /console/key":               {""},
 		"GET /console/link":              {Bare},
-		"GET /console/memory":            {"", "?only=texts", "?find=deal", "?find=zebr"},
+		"GET /console/memory":            {"", "?only=texts", "?find=deal", "?find=zebr", "?scope=/", "?scope=/&only=texts"},
 		"GET /console/predicate":         {"?name=price"},
 		"GET /console/prefer":            {"?prefer={shared}"},
 		"GET /console/proof":             {question},

@@ -52,12 +52,15 @@ test("tasks: see what my agent knows, then correct and forget a memory", async (
 
   await memory.remember("Mara", "room", 312, "booking");
   await owner.follow("Memory");
+  assert.equal(await row("ferry").count(), 0);
   await row("room").getByText("Correct", { exact: true }).press("Enter");
   await owner.fill({ value: "314" });
   await owner.follow("Save the correction");
   assert.match(await recall("Mara room"), /314/);
   assert.doesNotMatch(await recall("Mara room"), /312/);
 
+  await owner.follow("Conversations");
+  await owner.audit();
   await owner.click(row("quiet floor").getByText("Forget", { exact: true }));
   await owner.follow("Forget it");
   assert.equal(await row("quiet floor").count(), 0);
