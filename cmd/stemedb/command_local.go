@@ -30,7 +30,7 @@ const purgePoll = 25 * time.Millisecond
 
 func localCommand() *cobra.Command {
 	var dataDir string
-	var asNode, awaitPurge bool
+	var asNode, awaitPurge, chooseKey bool
 	cmd := &cobra.Command{
 		Use: "local", Short: "Start or join a private node on a folder",
 		Long: `Start a private node on a folder, or join the one that already runs there, and print its url and
@@ -51,8 +51,11 @@ of the user that starts it.`,
 				return servePrivately(cmd, dataDir)
 			}
 			use := useLocalNode
-			if awaitPurge {
+			switch {
+			case awaitPurge:
 				use = awaitLocalPurge
+			case chooseKey:
+				use = chooseLocalKey
 			}
 			if err := use(cmd, dataDir); err != nil && !errors.Is(err, context.Canceled) {
 				return &exitcode.Error{Code: exitError, Err: err}
@@ -64,6 +67,8 @@ of the user that starts it.`,
 	cmd.Flags().BoolVar(&awaitPurge, "await-purge", false, "only wait until erased content has left the folder, delete its damaged files, and warn of foreign ones")
 	cmd.Flags().BoolVar(&asNode, localnode.NodeFlag, false, "be the node itself")
 	cmd.Flags().Lookup(localnode.NodeFlag).Hidden = true
+	cmd.Flags().BoolVar(&chooseKey, "choose-key", false, "only find and check the signing key of an agent, for the SDKs")
+	cmd.Flags().Lookup("choose-key").Hidden = true
 	return cmd
 }
 

@@ -381,6 +381,10 @@ func (p *process) warnAboutExposure(listening net.Addr) {
 	if a, ok := listening.(*net.TCPAddr); ok && !a.IP.IsLoopback() && p.settings.HTTPCertificate == nil {
 		p.log.Warn("HTTP is not encrypted and can be reached from other machines: keys and claims can be read on the way, unless a proxy or tunnel in front encrypts (http-tls-cert, http-tls-key)", "http_addr", listening.String())
 	}
+	if dir := p.settings.Node.DataDir; p.private == nil && localnode.HoldsKeys(dir) {
+		p.log.Warn("the data directory holds the signing keys of a private memory, so whoever reads it can sign as its agents: move them to the keyring of those agents, who need them to correct their claims through this server",
+			"folder", localnode.Keyring(dir))
+	}
 	if p.settings.AcceptV1 {
 		p.log.Warn("signatures of version 1 are accepted: they do not cover the object of a claim")
 	}

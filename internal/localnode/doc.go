@@ -16,6 +16,8 @@
 //   - model: in its first line, the URL of an embedding service for the node. The Python SDK writes
 //     it, and it counts only while the program that runs the model has it locked.
 //   - api-key: the secret of an admin API key.
+//   - keys: the signing keys of the agents. If it has the file only-these, the data directory has kept them
+//     from its beginning, and so takes none from the user's keyring (keys.go).
 //   - log and log.1: the messages of the last two nodes. An erasure empties them, and the file
 //     purged says for which erasures that was done.
 //   - recovered: warnings that no user has read yet. The first one renames the file to told, where

@@ -48,12 +48,8 @@ func (f folder) open(name string) (*os.File, error) {
 // with common names, so a directory in which those belong to something else, such as a project, is refused.
 func (f folder) create() error {
 	dataDir := filepath.Dir(string(f))
-	exists := func(path string) bool {
-		_, err := os.Lstat(path)
-		return err == nil
-	}
 	for _, name := range []string{"state", "search", "audit"} {
-		if exists(filepath.Join(dataDir, name)) && !exists(filepath.Join(dataDir, "node.json")) {
+		if exists(filepath.Join(dataDir, name)) && isNew(dataDir) {
 			return fmt.Errorf("it is no data directory, but already has an entry %q: give a new or empty folder", name)
 		}
 	}
@@ -61,9 +57,11 @@ func (f folder) create() error {
 		return err
 	}
 	if path := filepath.Join(dataDir, ".gitignore"); !exists(path) {
-		return atomicfile.WriteBytes(path, []byte(ignoreAll))
+		if err := atomicfile.WriteBytes(path, []byte(ignoreAll)); err != nil {
+			return err
+		}
 	}
-	return nil
+	return prepareKeys(dataDir)
 }
 
 // vacant reports whether no node runs or starts.

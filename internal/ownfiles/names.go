@@ -29,7 +29,7 @@ var (
 	// dataDirs are folders that are data directories themselves.
 	dataDirs = oneOf(`aside-`+stamp, `restore\.tmp`)
 	// localFiles are those of a private node, in the folder "local".
-	localFiles = oneOf(`users`, `lasting`, `running`, `model`, `address(-\d+)?`, `log(\.1)?`, `(api-key|purged|recovered|told)`+leftover)
+	localFiles = oneOf(`users`, `lasting`, `running`, `model`, `keys`, `address(-\d+)?`, `log(\.1)?`, `(api-key|purged|recovered|told)`+leftover)
 )
 
 // In the folders of the log, the state, the search index and the audit, at any depth.

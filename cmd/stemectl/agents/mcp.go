@@ -9,12 +9,15 @@ import (
 	"net"
 	"net/http"
 	"os"
+	"path/filepath"
 	"strings"
 	"time"
 
 	"github.com/spf13/cobra"
 
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/lostkeys"
 	"github.com/stemedb/stemedb/frontend/mcp"
 )
 
@@ -40,7 +43,7 @@ Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
   stemectl mcp --key agent.pem --listen 127.0.0.1:18170
   stemectl mcp --read-only`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			key, err := shell.MCPKey(keyFile, a.DataDir, readOnly)
+			key, err := shell.MCPKey(cmd, keyFile, a.DataDir, readOnly)
 			if err != nil {
 				return err
 			}
@@ -57,6 +60,10 @@ Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
 			}
 			logger := slog.New(slog.NewTextHandler(cmd.ErrOrStderr(), &slog.HandlerOptions{Level: slog.LevelWarn}))
 			config := mcp.Config{Client: c, Key: key, Name: strings.TrimSpace(name), Settle: !readOnly, Prefix: scope.prefix, ExactNames: exactNames, Logger: logger}
+			// Several agents without a name may have been given keys of their own.
+			if a.DataDir != "" && key != nil && (config.Name != "" || keyFile == "") {
+				warnOfLostKeys(cmd, a.DataDir, config)
+			}
 			if listen != "" {
 				return listenMCP(cmd, listen, config)
 			}
@@ -67,7 +74,7 @@ Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
 			return err
 		},
 	}
-	cmd.Flags().StringVar(&keyFile, "key", "", "signing key of the agent (default: "+shell.SigningKeyVariable+", or with --data-dir mcp-memory.pem in the keyring)")
+	cmd.Flags().StringVar(&keyFile, "key", "", "signing key of the agent (default: "+shell.SigningKeyVariable+", or with --data-dir mcp-memory.pem in that folder)")
 	cmd.Flags().BoolVar(&readOnly, "read-only", false, "offer only the tools that read")
 	cmd.Flags().BoolVar(&exactNames, "exact-names", false, "read and write names as given, instead of under the spelling in use")
 	cmd.Flags().StringVar(&listen, "listen", "", "serve HTTP at [HOST]:PORT instead of standard input and output (default host: 127.0.0.1)")
@@ -76,6 +83,14 @@ Callers of --listen must send "Authorization: Bearer TOKEN". Set the token in
 	scope.addTo(cmd)
 	cmd.AddCommand(mcpInstallCommand(a), mcpImportCommand(a))
 	return cmd
+}
+
+// warnOfLostKeys tells the host's log if the agent has used another signing key in a folder.
+func warnOfLostKeys(cmd *cobra.Command, dataDir string, config mcp.Config) {
+	agent := lostkeys.Agent{Name: config.Name, ID: assertion.AgentOf(config.Key), Usual: filepath.Join(shell.DefaultKeyring(), shell.MemoryKeyName)}
+	if warning := lostkeys.Warning(cmd.Context(), config.Client, dataDir, agent); warning != "" {
+		cmd.PrintErrln("warning:", warning)
+	}
 }
 
 // scopeFlag is --scope. An empty name, as from an unset variable, is refused: it must not show everything.

@@ -44,14 +44,14 @@ signing key with --key, so that the agent can correct these claims.`,
 			if err != nil {
 				return fmt.Errorf("%s: %w; nothing was imported", args[0], err)
 			}
-			key, err := shell.MemoryKey(keyFile)
+			key, err := shell.MemoryKey(cmd, keyFile)
 			if err != nil {
 				return err
 			}
 			return importMemory(a, cmd, claims, key, client.SourceHash(source))
 		},
 	}
-	cmd.Flags().StringVar(&keyFile, "key", "", "signing key (default: "+shell.SigningKeyVariable+", or mcp-memory.pem in the keyring, made if it is missing)")
+	cmd.Flags().StringVar(&keyFile, "key", "", "signing key (default: "+shell.SigningKeyVariable+", or mcp-memory.pem in the folder of --data-dir or the keyring, made if it is missing)")
 	cmd.Flags().StringVar(&source, "source", "MCP memory", "name of the source of all claims")
 	shell.SourceFlag(cmd)
 	return cmd

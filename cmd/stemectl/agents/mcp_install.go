@@ -51,7 +51,7 @@ Hosts: ` + strings.Join(mcphost.Names(), ", "),
 	}
 	cmd.Flags().BoolVar(&f.write, "write", false, "change the file instead of only showing the entry")
 	cmd.Flags().StringVar(&f.config, "config", "", "configuration file (default: the host's, for this user)")
-	cmd.Flags().StringVar(&f.key, "key", "", "signing key of the agent, made if it is missing (default: mcp-HOST.pem in the keyring)")
+	cmd.Flags().StringVar(&f.key, "key", "", "signing key of the agent, made if it is missing (default: mcp-HOST.pem in the folder of --data-dir or the keyring)")
 	cmd.Flags().StringVar(&f.name, "name", "", "name of the agent, which other agents see beside its claims (default: HOST)")
 	cmd.Flags().BoolVar(&f.readOnly, "read-only", false, "offer only the tools that read")
 	f.scope.addTo(cmd)
@@ -63,7 +63,7 @@ func (f *mcpInstallFlags) run(a *shell.App, cmd *cobra.Command, host mcphost.Hos
 		return err
 	}
 	if f.key == "" && !f.readOnly {
-		f.key = filepath.Join(shell.DefaultKeyring(), "mcp-"+host.Name+".pem")
+		f.key = shell.KeyFile(a.DataDir, "mcp-"+host.Name+".pem")
 	}
 	if f.config == "" {
 		if f.config, err = host.Path(); err != nil {
@@ -114,7 +114,7 @@ func (f *mcpInstallFlags) run(a *shell.App, cmd *cobra.Command, host mcphost.Hos
 		return nil
 	}
 	if !f.readOnly {
-		if err := shell.EnsureKeyFile(f.key); err != nil {
+		if err := shell.EnsureKeyIn(a.DataDir, f.key); err != nil {
 			return err
 		}
 	}

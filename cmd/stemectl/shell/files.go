@@ -11,6 +11,7 @@ import (
 
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/atomicfile"
+	"github.com/stemedb/stemedb/internal/localnode"
 )
 
 // WriteOutput fills a file, whole or not at all, or the standard output for -.
@@ -22,7 +23,7 @@ func WriteOutput(cmd *cobra.Command, path string, fill func(io.Writer) error) er
 }
 
 func DefaultKeyring() string {
-	if dir := os.Getenv("STEMEDB_KEYRING"); dir != "" {
+	if dir := os.Getenv(localnode.KeyringVariable); dir != "" {
 		return dir
 	}
 	dir, err := os.UserConfigDir()

@@ -89,9 +89,11 @@ func (a *App) choosePrivateNode() (err error) {
 }
 
 // HasDatabase is false if --data-dir names a folder that holds none yet.
-func (a *App) HasDatabase() bool {
-	_, err := os.Stat(filepath.Join(a.DataDir, "node.json"))
-	return a.DataDir == "" || err == nil
+func (a *App) HasDatabase() bool { return a.DataDir == "" || hasDatabase(a.DataDir) }
+
+func hasDatabase(dataDir string) bool {
+	_, err := os.Stat(filepath.Join(dataDir, "node.json"))
+	return err == nil
 }
 
 // Close leaves the node of --data-dir, and waits until it has stopped unless another program uses it.

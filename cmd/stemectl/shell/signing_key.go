@@ -3,7 +3,6 @@ package shell
 import (
 	"fmt"
 	"os"
-	"path/filepath"
 
 	"github.com/spf13/cobra"
 
@@ -27,10 +26,13 @@ func SigningKey(file string) (assertion.PrivateKey, error) {
 // KeyUsage is the help of a flag that OwnKey reads.
 const KeyUsage = "file with the signing key (default: the key in " + SigningKeyVariable + ", else your own, which is made at first use)"
 
-// DefaultKeyFile holds the key with which a person signs who has named none.
-func DefaultKeyFile() string { return filepath.Join(DefaultKeyring(), "default.pem") }
+// The names of the key files with which a person and an MCP server sign, if they have named none.
+const (
+	ownKeyName    = "default.pem"
+	MemoryKeyName = "mcp-memory.pem"
+)
 
-// OwnKey is SigningKey, with the key in DefaultKeyFile as the last resort.
+// OwnKey is SigningKey, with the person's own key as the last resort.
 func OwnKey(cmd *cobra.Command, file string) (assertion.PrivateKey, error) {
 	if HasSigningKey(file) {
 		return SigningKey(file)
@@ -39,9 +41,10 @@ func OwnKey(cmd *cobra.Command, file string) (assertion.PrivateKey, error) {
 	if err := Required(!cmd.Flags().Changed("key"), "--key is empty: name a file, or leave it out to sign with your own key"); err != nil {
 		return nil, err
 	}
-	file = DefaultKeyFile()
+	dataDir := keyFolder(cmd)
+	file = KeyFile(dataDir, ownKeyName)
 	_, missing := os.Stat(file)
-	if err := EnsureKeyFile(file); err != nil {
+	if err := EnsureKeyIn(dataDir, file); err != nil {
 		return nil, fmt.Errorf("%w; give another signing key with --key", err)
 	}
 	if missing != nil {
@@ -59,11 +62,15 @@ func SourceKey(source string) (key assertion.PrivateKey, ok bool) {
 	return key, err == nil
 }
 
-// MemoryKey is SigningKey, with a key of the keyring as the last resort.
-func MemoryKey(file string) (assertion.PrivateKey, error) {
-	if !HasSigningKey(file) {
-		file = filepath.Join(DefaultKeyring(), "mcp-memory.pem")
-		if err := EnsureKeyFile(file); err != nil {
+// MemoryKey is SigningKey, with a key of the folder or the keyring as the last resort. A file among the keys of
+// the folder is made again if it is missing, so that an MCP host goes on after its memory was deleted.
+func MemoryKey(cmd *cobra.Command, file string) (assertion.PrivateKey, error) {
+	dataDir, given := keyFolder(cmd), HasSigningKey(file)
+	if !given {
+		file = KeyFile(dataDir, MemoryKeyName)
+	}
+	if !given || isKeyOf(dataDir, file) {
+		if err := EnsureKeyIn(dataDir, file); err != nil {
 			return nil, err
 		}
 	}
@@ -71,12 +78,12 @@ func MemoryKey(file string) (assertion.PrivateKey, error) {
 }
 
 // MCPKey returns the key with which `stemectl mcp` signs, or nil if it only reads.
-func MCPKey(file, dataDir string, readOnly bool) (assertion.PrivateKey, error) {
+func MCPKey(cmd *cobra.Command, file, dataDir string, readOnly bool) (assertion.PrivateKey, error) {
 	if readOnly && file == "" {
 		return nil, nil
 	}
 	if err := Required(!readOnly && (HasSigningKey(file) || dataDir != ""), "give --key for the agent to sign with, or --read-only"); err != nil {
 		return nil, err
 	}
-	return MemoryKey(file)
+	return MemoryKey(cmd, file)
 }
