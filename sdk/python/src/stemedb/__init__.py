@@ -4,13 +4,13 @@ Start with Memory, or with Client and Claim for the whole API. `stemedb.types` h
 answers, and `stemedb.options` those of keyword arguments.
 """
 
-from ._introduction import AgentKeyWarning
 from .chains import Followed
 from .claim import Claim, Signature, source_hash
 from .client import AsyncClient, Client
 from .dataframes import from_dataframe, to_dataframe
 from .entries import Endorsement, Epoch, Supersession, Vote
 from .errors import (
+    AgentKeyWarning,
     APIError,
     BatchError,
     EditionWarning,

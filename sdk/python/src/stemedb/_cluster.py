@@ -74,7 +74,7 @@ class Cluster:
         self.preferred = random.choice(self._nodes)  # so that many clients spread out
         self.route = Route(self._nodes if path is None else [], options.get("ca"))
         self.io = make_io(self.route)
-        self._local = None if path is None else LocalNode(path, options.get("timeout"), meaning)
+        self.local = None if path is None else LocalNode(path, options.get("timeout"), meaning)
 
     def __getstate__(self) -> dict[str, Any]:
         # A copy may go to another machine, whose monotonic clock differs.
@@ -83,14 +83,14 @@ class Cluster:
     async def close(self) -> None:
         """Close the connections, and leave a private node."""
         await self.io.close()
-        if self._local:
-            await self.io.wait_for(self._local.leave)
+        if self.local:
+            await self.io.wait_for(self.local.leave)
 
     async def variables(self) -> dict[str, str]:
         """The environment in which stemectl reaches the same nodes."""
         url, api_key = ",".join(self._nodes), self._api_key
-        if self._local:
-            access = self._local.access() or await self.io.wait_for(self._local.join)
+        if self.local:
+            access = self.local.access() or await self.io.wait_for(self.local.join)
             url, api_key = access.url, api_key or access.api_key
         return {"STEMEDB_URL": url, "STEMEDB_API_KEY": api_key}
 
@@ -143,10 +143,10 @@ class Cluster:
         A slow call may be silent for `longest_work` seconds, as long as its node answers probes.
         """
         current, url, api_key = self.seen.current, node, self._api_key
-        if self._local:
-            access = self._local.access() or await self.io.wait_for(self._local.join)
+        if self.local:
+            access = self.local.access() or await self.io.wait_for(self.local.join)
             url, api_key = access.url, api_key or access.api_key
-            self._local.erased |= call.erases
+            self.local.erased |= call.erases
         timeout, probe = httpx2.Timeout(silence), None
         if call.slow:
             timeout = httpx2.Timeout(silence, read=longest_work)

@@ -6,23 +6,21 @@ from contextlib import aclosing
 from . import types
 from .claim import Claim
 from .client import AsyncClient
-from .errors import APIError, StemeDBError
+from .errors import AgentKeyWarning, APIError, StemeDBError
 from .keys import KEY_VARIABLE, Key
 
 _DEFAULT_AGENT = "default"  # which is nobody's name
 _MAX_NAMES = 5000  # as in the Go SDK
 
 
-class AgentKeyWarning(UserWarning):
-    """An agent's name and its signing key do not go together as they did before."""
-
-
 class Introduction:
     """Gives a key its name, once, in the claim that the console and the MCP tools read."""
 
-    def __init__(self, agent: str) -> None:
+    def __init__(self, agent: str, private: bool) -> None:
         self._name = agent.strip()
-        self._done = self._name in ("", _DEFAULT_AGENT)
+        self.named = self._name not in ("", _DEFAULT_AGENT)
+        self._done = not self.named
+        self._private = private  # a folder has reported other keys already
 
     async def make(self, client: AsyncClient, key: Key) -> list[str]:
         """Return notes for the result of a write, which must not fail because of this."""
@@ -50,7 +48,7 @@ class Introduction:
                 f'agent "{self._name}" signs with the key {me} of agent "{own[key.agent_id]}", '
                 "so the two count as one; give each a key of its own"
             )
-        names = await _names(client, "agent:*")
+        names = {} if self._private else await _names(client, "agent:*")
         claim = Claim(subject, "name", self._name, subject, confidence=0.8)
         await client.assert_claim(claim.sign(key))
         others = [each for each in names if names[each] == self._name and each != key.agent_id]

@@ -14,9 +14,11 @@ from importlib import metadata
 from pathlib import Path
 from typing import Any, NamedTuple
 
+from ._folder_key import choose_key
 from ._model_process import DEFAULT_MODEL, model_name, running_model, start_model
 from ._process import PerProcess, new_lock
 from .errors import FolderWarning, StemeDBError
+from .keys import Key
 
 
 class Access(NamedTuple):
@@ -39,6 +41,7 @@ class _Command:
             )
         except OSError as error:
             raise StemeDBError(f"cannot run {program}: {error}") from error
+        self.keys: dict[tuple[str, str | None], Key] = {}  # by agent and the id of a given key
         end = weakref.finalize(self, _end, self.process, os.getpid())
         try:
             self.access = self._read_access(program, folder, timeout)
@@ -151,6 +154,15 @@ class LocalNode:
             self._model = None
             _warn([f"the model has ended, so {self._folder} is searched by words only: {error}"])
         return command.access
+
+    def signing_key(self, agent: str, given: Key | None) -> Key:
+        """Return an agent's key for this folder. A process asks once while it has that open."""
+        command = self._held.get(os.getpid())
+        known = command.keys if command else {}
+        which = agent, given.agent_id if given else None
+        if which not in known:
+            known[which] = choose_key(find_program(), self._folder, agent, given)
+        return given or known[which]
 
     def leave(self) -> None:
         """Stop using the node. Wait for a purge, and for the node's end if nobody else uses it."""

@@ -78,3 +78,7 @@ class BatchError(StemeDBError):
 
 class VerificationError(StemeDBError):
     """An export or a receipt is incomplete, altered or forged, or a plan to forget is faulty."""
+
+
+class AgentKeyWarning(UserWarning):
+    """An agent's name and its signing key do not go together as they did before."""

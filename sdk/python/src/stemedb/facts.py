@@ -69,6 +69,8 @@ class Fact:
     date: datetime.date | None = None  # of the newest claim for what is shown, in UTC
     matched: SourcedValue | None = None  # the value that the words of a search matched best
     standing: str = ""  # of that value: shown, against, compatible or previously
+    alone: bool = False  # the result stands for that value only, as one of many
+    scope: str = field(default="", repr=False)  # the prefix that was taken off the subject
     preferred: str = ""  # the source that gave the answer because a standing rule prefers it
     # For a passage: the answers to the claims from it, each with current, disputed or outdated
     drawn: list[tuple[str, "Fact"]] = field(default_factory=list)
@@ -178,6 +180,7 @@ def _fact(scope: Scope, answer: Mapping[str, Any], values: Sequence[Mapping[str,
     return Fact(
         subject=scope.shown_name(answer["subject"]),
         predicate=answer["predicate"],
+        scope=scope.prefix,
         status="Settled" if "settled" in answer else status,
         value=shown[0].value if shown and not shown[0].denied else None,
         unit=answer.get("unit", ""),
@@ -216,6 +219,7 @@ def _hit(scope: Scope, hit: Mapping[str, Any]) -> Fact:
         date=_date(hit.get("newest") if "top" in hit else answer["newest"]),
         matched=_sourced(scope, hit["value"], answer) if "value" in hit else None,
         standing=hit.get("standing", ""),
+        alone=hit.get("alone", False),
         drawn=[(d["standing"], _fact(scope, d["answer"], ())) for d in hit.get("drawn", ())],
         reply=[_hit(scope, each) for each in hit.get("reply", ())],
     )

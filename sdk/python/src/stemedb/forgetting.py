@@ -169,6 +169,18 @@ class _Plan:
             problem = (
                 f"what was erased is still in the text {texts}; forget_text with erase=True "
                 "erases a whole text or conversation for good, with all its messages and claims; "
-                "to erase one message, see Forgetting in docs/use/texts.md"
+                "to erase one message, recall it and give it to forget with erase=True"
             )
             warnings.warn(problem, TextRemainsWarning, stacklevel=1)
+
+
+def _together(plans: Sequence[_Plan]) -> Forgotten:
+    """Report on plans that were carried out in turn. One may have taken what another had left."""
+    gone = {claim for plan in plans for claim in plan.claims}
+    others = {each.hash: each for plan in plans for each in plan.left.others}
+    texts = {each for plan in plans for each in plan.left.texts}
+    restored = dict.fromkeys(each for plan in plans for each in plan.left.restored)
+    staying = [each for each in others.values() if each.hash not in gone]
+    result = Forgotten(sum(plan.left for plan in plans), staying, sorted(texts))
+    result.restored = [each for each in restored if each not in gone]
+    return result

@@ -110,6 +110,12 @@ def default_key(agent: str) -> Key:
     return Key.from_env() if os.environ.get(KEY_VARIABLE) else Keyring().key(agent)
 
 
+def _key_of_environment(agent: str) -> Key | None:
+    """Return the default key only if the environment names a key or a keyring."""
+    named = os.environ.get(KEY_VARIABLE) or os.environ.get("STEMEDB_KEYRING")
+    return default_key(agent) if named else None
+
+
 def verify_signature(
     agent_id: str, message: bytes, signature: str, *, allow_ownerless: bool = False
 ) -> None:

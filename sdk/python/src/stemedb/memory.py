@@ -1,12 +1,13 @@
 """A memory for agents that keeps track of who said what, and of who disagrees."""
 
 import time
-from collections.abc import Callable, Mapping, Sequence
+from collections.abc import Callable, Iterable, Mapping, Sequence
 from contextlib import aclosing, suppress
 from datetime import datetime
 from typing import Any, ClassVar, Literal, NamedTuple, Self, Unpack, cast
 
 from . import _lists, types
+from ._forget_recalled import selections
 from ._introduction import Introduction
 from ._io import blocking
 from ._models import _asker
@@ -16,9 +17,9 @@ from .claim import Claim, ClaimOptions
 from .client import AsyncClient, Client, _BlockingCore
 from .entries import Supersession
 from .errors import BatchError, InvalidError
-from .facts import _PASSAGE, Explanation, Remembered, _explanation, _show
-from .forgetting import Forgotten, _Plan
-from .keys import Key, default_key
+from .facts import _PASSAGE, Explanation, Fact, Remembered, _explanation, _show
+from .forgetting import Forgotten, _Plan, _together
+from .keys import Key, _key_of_environment, default_key
 from .options import Connection, Read
 from .recall import Recalled, RecallFilters, _context, _recall
 from .texts import Model, RememberedText, Text, _Writer
@@ -69,7 +70,9 @@ class AsyncMemory:
         if model is not None:  # a mistake shows here, and not at the first text
             _asker(model, self._client_type is _BlockingCore)
         self._model = model
-        self._introduction = Introduction(agent)
+        self._introduction = Introduction(agent, options.get("path") is not None)
+        # Several agents without a name may have been given keys of their own.
+        self._key_is_final = key is not None and not self._introduction.named
         self.client = self._client_type(url, **options)
 
     def __getstate__(self) -> dict[str, Any]:
@@ -91,9 +94,16 @@ class AsyncMemory:
     @property
     def key(self) -> Key:
         """The key that signs, which is created when it is first needed."""
-        if self._key is None:  # cached_property has a lock in Python 3.11, which a fork may inherit
-            self._key = default_key(self._agent)
+        # cached_property has a lock in Python 3.11, which a fork may inherit.
+        if self._key is None or not self._key_is_final:
+            self._key, self._key_is_final = self._choose_key(), True
         return self._key
+
+    def _choose_key(self) -> Key:
+        local = self.client._cluster.local
+        if local is None:
+            return self._key or default_key(self._agent)
+        return local.signing_key(self._agent, self._key or _key_of_environment(self._agent))
 
     @key.setter
     def key(self, key: Key) -> None:
@@ -182,8 +192,8 @@ class AsyncMemory:
 
     async def forget(
         self,
-        subject: str,
-        predicate: str,
+        subject: str | Fact | Iterable[Fact],
+        predicate: str | None = None,
         *because: str,
         value: Value | None = None,
         reason: str = "",
@@ -191,9 +201,16 @@ class AsyncMemory:
     ) -> Forgotten:
         """Retract this agent's claims on the question, or only those with `value`, and count them.
 
+        In place of the question, give one result of `recall` or several. A passage stands for its
+        whole message, with the claims that were drawn from it.
+
         The third positional argument is the reason. The history keeps the claims, unless `erase`
         removes those of every agent for good, which needs an admin API key.
         """
+        if not isinstance(subject, str) and predicate is None:
+            return await self._forget_recalled(subject, value, reason, erase)
+        if not isinstance(subject, str) or predicate is None:
+            raise TypeError("give a subject and a predicate, or results of recall and reason=...")
         if because and (reason or len(because) > 1 or not isinstance(because[0], str)):
             raise TypeError("the third argument is the reason; give a value as value=...")
         reason = because[0] if because else reason
@@ -210,6 +227,17 @@ class AsyncMemory:
                     f"write value={reason!r} to forget only that, or reason={reason!r} for all"
                 )
         return await self._carry_out(plan, reason)
+
+    async def _forget_recalled(
+        self, recalled: Fact | Iterable[Fact], value: Value | None, reason: str, erase: bool
+    ) -> Forgotten:
+        if value is not None:
+            raise TypeError("a result of recall takes no value; give its subject and predicate")
+        done = []
+        for what in selections(self._scope, recalled):
+            done.append(await self._plan(what, erase))
+            await self._carry_out(done[-1], reason)
+        return _together(done)
 
     async def forget_text(
         self, text: RememberedText | str, reason: str = "", *, erase: bool = False
@@ -390,9 +418,10 @@ class Memory:
     """The memory of one agent, shared with all agents that use the same cluster and scope.
 
     With `path` instead of `url`, it starts or joins a private node on that folder. `agent` names a
-    key in the default Keyring, unless you give a `key` or set $STEMEDB_SIGNING_KEY. `scope`
-    separates users: subjects are stored as "scope/subject", and only those are read. A new name
-    that differs from one in use only in case, spaces, _ or - is replaced by that one, unless
+    key in that folder or in the default Keyring, unless you give a `key` or set
+    $STEMEDB_SIGNING_KEY or $STEMEDB_KEYRING.
+    `scope` separates users: subjects are stored as "scope/subject", and only those are read. A new
+    name that differs from one in use only in case, spaces, _ or - is replaced by that one, unless
     `exact_names` is set. `model` extracts claims from the texts that `remember_text` stores.
     The other arguments are those of Client.
     """

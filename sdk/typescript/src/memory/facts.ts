@@ -92,6 +92,10 @@ export class Fact {
   /** The value that the words of a search matched best, and the part that it plays in the answer. */
   readonly matched: SourcedValue | undefined;
   readonly standing: Schemas["SearchHit"]["standing"];
+  /** Whether the result stands for that value only, as one of many. */
+  readonly alone: boolean;
+  /** The prefix that was taken off the subject. */
+  readonly scope: string;
   /** For a passage: the current answers to the claims that were drawn from it. */
   readonly drawn: { standing: Schemas["Drawn"]["standing"]; answer: Fact }[];
   /** What the next speaker said, if this is a passage that asks something. */
@@ -131,6 +135,8 @@ export class Fact {
     this.date = newest > 0 ? new Date(1000 * newest).toISOString().slice(0, 10) : undefined;
     [this.matched] = sourced(hit?.value && [hit.value]);
     this.standing = hit?.standing;
+    this.alone = hit?.alone ?? false;
+    this.scope = scope.prefix;
     this.drawn = (hit?.drawn ?? []).map((each) => ({ ...each, answer: new Fact(scope, each.answer, []) }));
     this.reply = (hit?.reply ?? []).map((each) => new Fact(scope, each.answer, [], each));
   }

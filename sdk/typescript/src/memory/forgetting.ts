@@ -42,10 +42,12 @@ const BROUGHT_BACK = "the text that had outdated it was forgotten";
 /** A checked record, without the claims that only the check needs. */
 type Step = Omit<Schemas["ForgetRecord"], "claim" | "cause">;
 
+/** Adds the hashes of the claims that it has forgotten to `gone`. */
 export async function forget(
   author: Author,
   what: Omit<Schemas["ForgetRequest"], "agent_id">,
   { reason, erase }: ForgetOptions,
+  gone = new Set<string>(),
 ): Promise<Forgotten> {
   const { client, scope, key } = author;
   const request = { ...what, erase, records: true, agent_id: key.agentId };
@@ -83,10 +85,11 @@ export async function forget(
     const texts = all("texts").join(", ");
     const advice =
       "forgetText with erase erases a whole text or conversation for good, with all its messages and claims; " +
-      "to erase one message, see Forgetting in docs/use/texts.md";
+      "to erase one message, recall it and give it to forget with erase";
     if (texts) warn(`what was erased is still in the text ${texts}; ${advice}`, "TextRemainsWarning");
   }
 
+  for (const hash of claims) gone.add(hash);
   const stated = new Map(pages.flatMap(({ others }) => others).map((other) => [other.hash, other]));
   const others = [...stated.values()].map(({ subject, object, denies = false, ...rest }) => ({
     ...rest,

@@ -12,12 +12,17 @@ const MAX_NAMES = 5000;
 
 /** Gives a key its name, once, in the claim that the console and the MCP tools read. */
 export class Introduction {
+  readonly named: boolean;
   readonly #name: string;
+  readonly #inFolder: boolean;
   #done: boolean;
 
-  constructor(agent: string) {
+  /** @param inFolder says that the node is a private one, which has reported other keys already */
+  constructor(agent: string, inFolder: boolean) {
     this.#name = agent.trim();
-    this.#done = ["", DEFAULT_AGENT].includes(this.#name);
+    this.#inFolder = inFolder;
+    this.named = !["", DEFAULT_AGENT].includes(this.#name);
+    this.#done = !this.named;
   }
 
   /** Returns notes for the result of a write, which must not fail because of this. */
@@ -43,7 +48,7 @@ export class Introduction {
     if (own !== undefined) {
       return `agent "${name}" signs with the key ${me} of agent "${own}", so the two count as one; give each a key of its own`;
     }
-    const names = await namesOf(client, "agent:*");
+    const names = this.#inFolder ? new Map<string, string>() : await namesOf(client, "agent:*");
     await client.assert(
       await signClaim(key, { subject, predicate: "name", value: name, source: subject, confidence: 0.8 }),
     );

@@ -9,7 +9,8 @@ import { type ClaimDraft, signClaim, signSupersession, unixSeconds } from "../si
 import type { Value } from "../signing/value.js";
 import type { Query, Schemas } from "../types.js";
 import { Followed } from "./chains.js";
-import { Explanation, PASSAGE, show } from "./facts.js";
+import { Explanation, type Fact, PASSAGE, show } from "./facts.js";
+import { forgetRecalled } from "./forget-recalled.js";
 import { type ForgetOptions, type Forgotten, forget } from "./forgetting.js";
 import { DEFAULT_AGENT, Introduction } from "./introduction.js";
 import { askerOf, type ChatModel, type Model } from "./model.js";
@@ -22,7 +23,7 @@ export interface MemoryOptions extends ClientOptions {
   url?: string | readonly string[];
   /** Instead of `url`, starts or joins a private node on this folder. Only in Node, on Linux and macOS. */
   path?: string;
-  /** Names the key, which is made at first use and kept: in Node in a file, in a browser in IndexedDB. */
+  /** Names the key, which is made at first use and kept: in the folder of `path`, in the keyring, or in IndexedDB. */
   agent?: string;
   /** A key to use instead, by default `STEMEDB_SIGNING_KEY`. Edge runtimes need it, since they have nowhere to keep one. */
   key?: Signer;
@@ -52,6 +53,8 @@ interface Names {
   notes: string[];
 }
 
+type ForgetArguments = ForgetOptions & { value?: Value; report?: boolean };
+
 const MAX_CORRECTED_AT_ONCE = 16;
 const NOTHING_REPLACED =
   "this replaced nothing: the agent's key has no other claim on the question, and the claims of other keys stay";
@@ -67,6 +70,7 @@ export class Memory {
   readonly #exactNames: boolean;
   readonly #model?: Model | ChatModel | string;
   readonly #node?: PrivateNode;
+  readonly #givenKey?: Signer;
   #key?: Signer;
 
   /** @param options the options, or just the URL */
@@ -84,10 +88,12 @@ export class Memory {
     });
     this.#scope = new Scope(scope);
     this.#agent = agent ?? DEFAULT_AGENT;
-    this.#introduction = new Introduction(this.#agent);
+    this.#introduction = new Introduction(this.#agent, path !== undefined);
     this.#inside = this.#scope.prefix ? this.client.within(this.#scope.prefix) : this.client;
     this.#exactNames = exactNames ?? false;
-    this.#key = key;
+    this.#givenKey = key;
+    // Several agents without a name may have been given keys of their own, so a folder does not check those.
+    this.#key = this.#node && this.#introduction.named ? undefined : key;
   }
 
   /**
@@ -100,7 +106,7 @@ export class Memory {
 
   /** The key that signs, which is made when it is first needed. */
   async key(): Promise<Signer> {
-    this.#key ??= await defaultKey(this.#agent);
+    this.#key ??= await (this.#node?.signingKey(this.#agent, this.#givenKey) ?? defaultKey(this.#agent));
     return this.#key;
   }
 
@@ -175,18 +181,33 @@ export class Memory {
     options: ForgetOptions & { value?: Value; report: true },
   ): Promise<Forgotten>;
   forget(subject: string, predicate: string, options?: ForgetOptions & { value?: Value }): Promise<number>;
+  /** The same for one result of `recall` or several. A passage stands for its whole message, with its claims. */
+  forget(recalled: Fact | readonly Fact[], options: ForgetOptions & { report: true }): Promise<Forgotten>;
+  forget(recalled: Fact | readonly Fact[], options?: ForgetOptions): Promise<number>;
   async forget(
-    subject: string,
-    predicate: string,
-    options: ForgetOptions & { value?: Value; report?: boolean } = {},
+    what: string | Fact | readonly Fact[],
+    second?: string | ForgetArguments,
+    third?: ForgetArguments,
   ): Promise<Forgotten | number> {
+    const given = typeof what === "string" ? third : second;
+    const options = given === undefined ? {} : given;
     if (typeof options !== "object" || Array.isArray(options) || "type" in options) {
       refuse("invalid_option", "options", "give { value } to forget one value, or { reason }");
     }
+    if (typeof what !== "string" && options.value !== undefined) {
+      refuse("invalid_option", "value", "a result of recall takes no value; give its subject and predicate");
+    }
+    const forgotten =
+      typeof what === "string"
+        ? await this.#forgetQuestion(what, second as string, options)
+        : await forgetRecalled(await this.#author(), what, options);
+    return options.report ? forgotten : forgotten.count;
+  }
+
+  async #forgetQuestion(subject: string, predicate: string, options: ForgetArguments): Promise<Forgotten> {
     const { question } = await this.#names(subject, predicate);
     const value = options.value === undefined ? undefined : this.#scope.storedValue(options.value);
-    const forgotten = await forget(await this.#author(), { ...question, value }, options);
-    return options.report ? forgotten : forgotten.count;
+    return forget(await this.#author(), { ...question, value }, options);
   }
 
   /** Like `forget`, for a text or its id, and for the claims that were extracted from it. */

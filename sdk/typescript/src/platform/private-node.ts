@@ -7,6 +7,8 @@ import { homedir } from "node:os";
 import { resolve } from "node:path";
 import { StemeDBError } from "../errors.js";
 import { refuse } from "../signing/fields.js";
+import type { Signer } from "../signing/key.js";
+import { chooseKey, keyOfEnvironment } from "./folder-key.js";
 
 interface Access {
   url: string;
@@ -35,6 +37,8 @@ function awaitPurge(folder: string): Promise<void> {
 class Command {
   readonly access: Promise<Access>;
   readonly users = new Set<PrivateNode>();
+  /** By agent and the id of a given key. */
+  readonly keys = new Map<string, Promise<Signer>>();
   ready = false;
   ended = false;
   readonly #child: ChildProcessWithoutNullStreams;
@@ -128,6 +132,20 @@ export class PrivateNode {
     if (!headers.has("X-API-Key")) headers.set("X-API-Key", access.api_key);
     return (this.#fetch ?? fetch)(access.url + path, { ...init, headers });
   };
+
+  /** An agent's key for this folder. A process asks once while it has that open. */
+  async signingKey(agent: string, key?: Signer): Promise<Signer> {
+    const command = this.#command;
+    if (command && !command.ended) await command.access;
+    const given = key ?? (await keyOfEnvironment(agent));
+    const known = command?.keys ?? new Map<string, Promise<Signer>>();
+    const which = JSON.stringify([agent, given?.agentId]);
+    const chosen = known.get(which) ?? chooseKey(findProgram(), this.#folder, agent, given);
+    known.set(which, chosen);
+    chosen.catch(() => known.delete(which));
+    const found = await chosen;
+    return given ?? found;
+  }
 
   async leave(): Promise<void> {
     const command = this.#command;

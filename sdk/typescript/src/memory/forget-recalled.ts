@@ -1,0 +1,42 @@
+// Forgetting the results of a recall.
+import { refuse } from "../signing/fields.js";
+import { Fact } from "./facts.js";
+import { type ForgetOptions, type Forgotten, forget } from "./forgetting.js";
+import type { Author } from "./texts.js";
+
+/** Forgets each result in turn, and reports on all together. The node takes a passage for its whole message. */
+export async function forgetRecalled(
+  author: Author,
+  recalled: Fact | readonly Fact[],
+  options: ForgetOptions,
+): Promise<Forgotten> {
+  const { scope } = author;
+  const facts = [recalled].flat();
+  for (const fact of facts) {
+    if (!(fact instanceof Fact)) {
+      refuse("invalid_option", "subject", "give a subject and a predicate, or results of recall");
+    }
+    if (fact.scope !== scope.prefix) {
+      refuse(
+        "subject_invalid",
+        "subject",
+        "it was recalled in another scope; forget it with the memory that recalled it",
+      );
+    }
+  }
+  // Messages go first, so that no fact is reported as still being in one that goes too.
+  facts.sort((a, b) => Number(b.passage) - Number(a.passage));
+  const reports: Forgotten[] = [];
+  const gone = new Set<string>();
+  for (const { subject, predicate, alone, matched, passage } of facts) {
+    const value = alone && matched && !passage ? scope.storedValue(matched.value) : undefined;
+    reports.push(await forget(author, { subject: scope.prefix + subject, predicate, value }, options, gone));
+  }
+  const others = new Map(reports.flatMap((each) => each.others).map((other) => [other.hash, other]));
+  return {
+    count: reports.reduce((sum, { count }) => sum + count, 0),
+    others: [...others.values()].filter(({ hash }) => !gone.has(hash)),
+    texts: [...new Set(reports.flatMap(({ texts }) => texts))],
+    restored: [...new Set(reports.flatMap(({ restored }) => restored))].filter((hash) => !gone.has(hash)),
+  };
+}
