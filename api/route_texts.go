@@ -1,6 +1,7 @@
 package api
 
 import (
+	"encoding/json"
 	"fmt"
 	"net/http"
 	"slices"
@@ -8,9 +9,11 @@ import (
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/guard/auth"
+	"github.com/stemedb/stemedb/guard/limits"
 	"github.com/stemedb/stemedb/internal/bodies"
 	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/fault"
+	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/texts"
 )
 
@@ -18,7 +21,7 @@ import (
 const exampleAgent = `"agent_id":"d75a980182b10ab7d54bfed3c964073a0ee172f3daa62325af021a68f707511a"`
 
 func prepareTextRoute() route {
-	return readRoute(parseText, texts.PrepareText, route{
+	return readRoute(parseText, prepareText, route{
 		method: http.MethodPost, path: "/v1/texts/prepare", access: auth.Read, scope: noSubject,
 		id: "prepareText", tag: tagClaims, summary: "Cut a text into passages to sign",
 		description: "Returns a claim for each passage, with a subject in the scope of the request. Search finds passages; tables, " +
@@ -30,8 +33,37 @@ func prepareTextRoute() route {
 	})
 }
 
-func parseText(c *call) (req v1.TextRequest) {
+// textCall is a request to prepare a text, with the call that has paid for its body.
+type textCall struct {
+	v1.TextRequest
+	call *call
+}
+
+// freeHistoryBytes bounds the part of a body that is refunded because it repeats what is stored. Reading it is work too.
+const freeHistoryBytes = 1 << 20
+
+// prepareText charges a chat only for its new messages, although each of its calls sends the whole history.
+func prepareText(r query.Reader, req textCall) (*v1.TextResponse, error) {
+	out, err := texts.PrepareText(r, req.TextRequest)
+	if err != nil || out.LastStored == 0 || req.call.account == nil {
+		return out, err
+	}
+	fresh, err := json.Marshal(req.History[out.LastStored:])
+	if err != nil {
+		return nil, err
+	}
+	paid := max(int64(len(fresh)), req.call.Request().ContentLength-freeHistoryBytes)
+	req.call.account.ReduceRead(limits.QueryCost(1) + limits.BodyCost(paid))
+	req.call.showQuota()
+	return out, nil
+}
+
+func parseText(c *call) textCall {
+	var req v1.TextRequest
 	c.query.refuse(readText(c, &req))
+	if req.UTCOffset < -v1.MaxUTCOffset || req.UTCOffset > v1.MaxUTCOffset {
+		c.query.refuse(&fault.Error{Code: assertion.CodeInvalidField, Field: "utc_offset", Detail: "it is more than a day", Fix: "give seconds east of UTC"})
+	}
 	c.requireAgent(req.AgentID)
 	if req.History == nil {
 		c.refuseEmpty("messages", len(req.Messages), v1.MaxPassages)
@@ -44,7 +76,7 @@ func parseText(c *call) (req v1.TextRequest) {
 		c.query.refuse(&fault.Error{Code: assertion.CodeSourceMetadataInvalid, Field: "source",
 			Detail: fmt.Sprintf("the name of the source or of a speaker has more than %d bytes", assertion.MaxNameBytes), Fix: "shorten it"})
 	}
-	return req
+	return textCall{req, c}
 }
 
 // maxHistoryValues bounds the JSON values of a history, and so the memory that it takes to decode them.
@@ -80,7 +112,7 @@ func extractRoute() route {
 	return readRoute(parseExtract, texts.Extract, route{
 		method: http.MethodPost, path: "/v1/texts/extract", access: auth.Read, scope: byHash,
 		id: "extract", tag: tagClaims, summary: "What to ask a model about passages, and the claims in its reply",
-		description: "Without `reply`, returns the messages for a chat model, which hold the passages and related answers. With `reply`, " +
+		description: "Without `reply`, returns the messages for a chat model, which hold the passages, earlier messages and related answers. With `reply`, " +
 			"checks each quotation and returns the claims to sign. The node calls no model, and stores nothing.",
 		body: &bodyDoc{description: "The passages, and the model's reply.", media: []string{v1.MediaJSON}, schemas: []string{"ExtractRequest"},
 			example: `{"passages":["` + exampleClaim().ContentHash().String() + `"],` + exampleAgent + `}`},
@@ -93,6 +125,10 @@ func parseExtract(c *call) (req v1.ExtractRequest) {
 	c.query.refuse(strictBodyWithin(c, v1.MaxAssertBytes, &req, listLimit{"passages", v1.MaxLimit, assertion.CodeInvalidField}))
 	c.requireAgent(req.AgentID)
 	c.refuseEmpty("passages", len(req.Passages), v1.MaxLimit)
+	if len(req.Instructions) > v1.MaxInstructionBytes {
+		c.query.refuse(&fault.Error{Code: assertion.CodeInvalidField, Field: "instructions",
+			Detail: fmt.Sprintf("they have more than %d bytes", v1.MaxInstructionBytes), Fix: "shorten them"})
+	}
 	return req
 }
 

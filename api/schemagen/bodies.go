@@ -180,6 +180,7 @@ func bodies() []any {
 		v1.RecurringResponse{},
 		v1.Referrer{},
 		v1.RekeyedRecord{},
+		v1.RepeatingReply{},
 		v1.Reply{},
 		v1.ResolutionChange{},
 		v1.Resolution{},

@@ -46,10 +46,14 @@ type ForgetResponse struct {
 	// Others are the claims that will still say the same: those of other agents and, for a text,
 	// those from other sources.
 	Others []StillStated `json:"others"`
-	// Texts are the ids of texts that stay although selected claims were extracted from them.
-	Texts      []string `json:"texts,omitempty"`
-	NextCursor string   `json:"next_cursor,omitempty"`
-	Index      uint64   `json:"index"`
+	// Texts are the ids of texts that stay although selected claims were extracted from them, or that have `replies`.
+	Texts []string `json:"texts,omitempty"`
+	// Replies are the assistant's passages that repeat a value which is to be erased, and that stay.
+	Replies []RepeatingReply `json:"replies,omitempty"`
+	// MoreReplies says that there were too many passages to find or list all of those.
+	MoreReplies bool   `json:"more_replies,omitempty"`
+	NextCursor  string `json:"next_cursor,omitempty"`
+	Index       uint64 `json:"index"`
 }
 
 // ForgetRecord is an unsigned supersession, with the claims that a client needs in order to check it.
@@ -83,4 +87,10 @@ type StillStated struct {
 	// Source is the name of its source.
 	Source  string            `json:"source"`
 	AgentID assertion.AgentID `json:"agent_id"`
+}
+
+// RepeatingReply is a passage in which the assistant repeats a value.
+type RepeatingReply struct {
+	Hash    assertion.Hash `json:"hash"`
+	Subject string         `json:"subject"`
 }

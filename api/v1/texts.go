@@ -9,6 +9,12 @@ import (
 // MaxPassages bounds the messages and the passages of one text.
 const MaxPassages = 10000
 
+// MaxInstructionBytes bounds the instructions that a caller adds for the extracting model.
+const MaxInstructionBytes = 16000
+
+// MaxUTCOffset bounds the offset of a time zone, in seconds.
+const MaxUTCOffset = 86400
+
 // TextRequest is the body of POST /v1/texts/prepare: a text or a conversation to cut into passages.
 //
 //schema:closed
@@ -28,6 +34,15 @@ type TextRequest struct {
 	Extract bool `json:"extract,omitempty"`
 	// Timestamp is the time of the messages that have none, in Unix seconds. The default is now.
 	Timestamp *uint64 `json:"timestamp,omitempty"`
+	// WrittenTime is Timestamp as the user has written it, if that was in ISO 8601. It tells whether the time had a
+	// zone, and which. Nodes of version 0.4 refuse it.
+	WrittenTime string `json:"written_time,omitempty"`
+	// UTCOffset is the caller's time zone, in seconds east of UTC. It gives the speaker's date for a time in UTC or in
+	// Unix seconds, and is the zone of a time without one that would otherwise be in the future. Nodes of version 0.4 refuse it.
+	UTCOffset int `json:"utc_offset,omitempty"`
+	// Replace says that new words under the id of a stored message replace the old ones, and that the caller carries
+	// out `replaced`. Without it, the old words stay. Nodes of version 0.4 refuse it.
+	Replace bool `json:"replace,omitempty"`
 	// AgentID is the agent that will sign the passages.
 	AgentID assertion.AgentID `json:"agent_id"`
 	// Source is what people call the text. Texts of one name are one voice, together with the source of that name.
@@ -57,6 +72,11 @@ type TextResponse struct {
 	Parts [][]assertion.Hash `json:"parts"`
 	// Unread are parts that earlier calls on the conversation have stored, and that the model has yet to read.
 	Unread [][]assertion.Hash `json:"unread,omitempty"`
+	// Replaced is the plan for forgetting the earlier words of edited messages, with the claims that were drawn from
+	// them. Check and send its records as for this text's id, after you have stored the passages and before you extract.
+	Replaced *ForgetResponse `json:"replaced,omitempty"`
+	// LastStored is the position in the history, counted from 1, of the last message that an earlier call has stored.
+	LastStored int `json:"last_stored,omitempty"`
 	// Notes say what was left out.
 	Notes []string `json:"notes,omitempty"`
 	Index uint64   `json:"index"`
@@ -72,6 +92,8 @@ type ExtractRequest struct {
 	AgentID assertion.AgentID `json:"agent_id"`
 	// Reply is what the model answered. Leave it out to get the messages for the model.
 	Reply *string `json:"reply,omitempty"`
+	// Instructions of the caller's own are added to those for the model. Nodes of version 0.4 refuse them.
+	Instructions string `json:"instructions,omitempty"`
 	// Exact keeps the model's names, even if one in use differs only in spelling.
 	Exact bool `json:"exact,omitempty"`
 }
@@ -104,6 +126,7 @@ type ExtractedClaim struct {
 	Action string `json:"action" constraint:"enum=add|also|contradict|update"`
 	// Assertion is the claim without signatures. It is derived from the passages that it quotes.
 	Assertion assertion.Assertion `json:"assertion"`
-	// Replaces are the agent's own claims that an update withdraws. Send supersessions of them with the claim.
+	// Replaces are the agent's own claims that it withdraws, as an update or as a person's word after the
+	// assistant's. Send supersessions of them with the claim.
 	Replaces []assertion.Hash `json:"replaces,omitempty"`
 }

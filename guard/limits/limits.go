@@ -140,6 +140,9 @@ type Account struct {
 	key    *assertion.APIKey // nil without one
 	// Left is the quota of whoever was charged last, zero if nobody was.
 	Left Quota
+	// readUnits is what Admit has charged, at the time readAt.
+	readUnits uint64
+	readAt    time.Time
 }
 
 // Admit lets a request in unless its sender is kept out or has too few units left
@@ -153,8 +156,22 @@ func (l *Limits) Admit(ctx context.Context, sender Principal, key *assertion.API
 	if units == 0 {
 		return a, nil
 	}
-	_, err := a.charge(ctx, sender, units)
+	at, err := a.charge(ctx, sender, units)
+	if err == nil {
+		a.readUnits, a.readAt = units, at
+	}
 	return a, err
+}
+
+// ReduceRead refunds what Admit has charged beyond some units, once a read has turned out to cost only those.
+func (a *Account) ReduceRead(units uint64) {
+	if a.limits.Meter == nil || units >= a.readUnits {
+		return
+	}
+	refund := a.readUnits - units
+	a.limits.Meter.Refund(a.sender, refund, a.readAt)
+	a.readUnits = units
+	a.Left.Remaining = min(a.Left.Remaining+refund, a.Left.Limit)
 }
 
 // FinishCharge tells the sender's breaker how the request went: it failed for a reason,

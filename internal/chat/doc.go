@@ -3,6 +3,8 @@
 // # What it owns
 //
 //   - Which words of a history are stored, in the forms in which chat libraries keep one (history.go).
+//   - Which of its items are the chunks of one streamed reply (chunks.go).
+//   - When a message was said, and on which day for its speaker (time.go).
 //   - Which messages of a call are stored already (align.go).
 //   - How a passage says which message it belongs to, and what an erasure keeps of that (mark.go).
 //   - Which passages are of the same message as another (place.go).

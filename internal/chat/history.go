@@ -6,7 +6,6 @@ import (
 	"regexp"
 	"slices"
 	"strings"
-	"time"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -26,6 +25,14 @@ type Message struct {
 	// NotText and Unspoken say that a part was left out: a tool call or an image, or else a system
 	// prompt or reasoning.
 	NotText, Unspoken bool
+	// Zone is that of its timestamp.
+	Zone Zone
+	// Chunks are the messages of a streamed reply that it was joined from.
+	Chunks []Message
+
+	// chunk says that it may be a piece of a streamed reply. written is its text with any reasoning.
+	chunk   bool
+	written string
 }
 
 // object is an item of a history, or one of its parts.
@@ -43,8 +50,7 @@ var (
 	unspokenKind = regexp.MustCompile(`system|instruction|reasoning|thinking|thought|compaction`)
 	toolKind     = regexp.MustCompile(`(^|[_-])(tool|call)($|[_-])`)
 	// bareParts are the members of Gemini's parts that are no text. Such a part has no kind, and may stand for a message.
-	bareParts   = strings.Fields("inline_data inlineData file_data fileData mime_type mimeType function_call functionCall function_response functionResponse")
-	timeLayouts = []string{time.RFC3339, "2006-01-02T15:04:05Z0700", "2006-01-02T15:04Z07:00", "2006-01-02T15:04:05", "2006-01-02T15:04", time.DateOnly}
+	bareParts = strings.Fields("inline_data inlineData file_data fileData mime_type mimeType function_call functionCall function_response functionResponse")
 )
 
 // MaxMessages bounds a history, and so the memory that its messages take.
@@ -54,7 +60,8 @@ const MaxMessages = 100_000
 const placeholderID = "__fake_id__"
 
 // Read returns the messages of a history, which is decoded JSON. It knows the forms of OpenAI (chat
-// completions and responses), Anthropic, Gemini, LangChain, Pydantic AI and the Vercel AI SDK.
+// completions and responses), Anthropic, Gemini, LangChain, Pydantic AI and the Vercel AI SDK. The chunks of
+// a streamed reply become one message.
 func Read(history []any) ([]Message, error) {
 	messages, uses := make([]Message, 0, len(history)), map[string]int{}
 	for i, item := range history {
@@ -70,8 +77,11 @@ func Read(history []any) ([]Message, error) {
 			}
 			m.Item = i + 1
 			messages = append(messages, m)
-			uses[m.ID]++
 		}
+	}
+	messages = joinChunks(messages)
+	for _, m := range messages {
+		uses[m.ID]++
 	}
 	for i, m := range messages {
 		if uses[m.ID] > 1 || m.ID == placeholderID { // it identifies nothing
@@ -164,6 +174,7 @@ func readMessage(fields object) (m Message, _ *fault.Error) {
 	m.Text = strings.Join(m.words(content), "\n\n")
 	m.Assistant = role == Assistant
 	if m.Assistant {
+		m.chunk, m.written = isChunk(fields), m.Text
 		spoken := prose.Spoken(m.Text)
 		m.Text, m.Unspoken = spoken, m.Unspoken || spoken != m.Text
 	}
@@ -173,7 +184,7 @@ func readMessage(fields object) (m Message, _ *fault.Error) {
 		m.ID = fmt.Sprint(id)
 	}
 	if given := fields["timestamp"]; given != nil {
-		m.Timestamp = seconds(given)
+		m.Timestamp, m.Zone = seconds(given), ZoneOf(text(fields, "timestamp"))
 		if m.Timestamp == nil {
 			return m, &fault.Error{Code: assertion.CodeInvalidField, Detail: "its timestamp is no time from 1970 on", Fix: "give Unix seconds or an ISO 8601 time"}
 		}
@@ -225,25 +236,4 @@ func first(fields object, names ...string) any {
 func text(fields object, name string) string {
 	value, _ := fields[name].(string)
 	return value
-}
-
-// seconds reads Unix seconds, the milliseconds of JavaScript, or an ISO 8601 time, which is in UTC
-// unless it has a zone. It returns nil for anything else.
-func seconds(given any) *uint64 {
-	const latest = 1e11 // in the year 5138
-	at, isNumber := given.(float64)
-	if written, ok := given.(string); ok {
-		for _, layout := range timeLayouts {
-			if t, err := time.Parse(layout, strings.Replace(written, " ", "T", 1)); err == nil {
-				at, isNumber = float64(t.Unix()), true
-				break
-			}
-		}
-	} else if at > latest {
-		at /= 1000
-	}
-	if !isNumber || at < 0 || at > latest {
-		return nil
-	}
-	return new(uint64(at))
 }

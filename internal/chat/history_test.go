@@ -97,3 +97,24 @@ func TestWhatIsNoMessageIsRefused(t *testing.T) {
 		}
 	}
 }
+
+func TestTheChunksOfAReplyAreJoined(t *testing.T) {
+	for history, want := range map[string]string{
+		`{"role":"model","parts":["Lju"]}, {"role":"model","parts":[]}, {"role":"model","parts":["bljana"]}, {"role":"model","parts":[" "]}, {"role":"model","parts":["it is"]}`:       "Ljubljana it is|",
+		`{"role":"model","parts":["<think>A"]}, {"role":"model","parts":["B</think>C"]}, {"role":"user","parts":["D"]}, {"role":"user","parts":["E"]}, {"role":"model","parts":["F"]}`: "C|D|E|F|",
+		`{"role":"model","parts":["A",{"function_call":{}}]}, {"role":"model","parts":["B"]}`:                                                                                          "A\n\nB|",
+		`{"type":"AIMessageChunk","content":"A"}, {"type":"AIMessageChunk","content":"B"}`:                                                                                             "AB|",
+		`{"type":"ai","id":"1","content":"A"}, {"type":"ai","id":"1","content":"B"}, {"type":"AIMessageChunk","id":"2","content":"C"}`:                                                 "AB1|C2|",
+		`{"role":"assistant","content":"A"}, {"role":"assistant","content":"B"}`:                                                                                                       "A|B|",
+		`{"role":"assistant","id":"__fake_id__","content":"A"}, {"role":"assistant","id":"__fake_id__","content":"B"}`:                                                                 "A|B|",
+	} {
+		messages, err := read(t, history)
+		got := ""
+		for _, m := range messages {
+			got += m.Text + m.ID + "|"
+		}
+		if got != want || err != nil {
+			t.Errorf("%s: %q, %v, want %q", history, got, err, want)
+		}
+	}
+}

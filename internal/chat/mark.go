@@ -27,6 +27,8 @@ type Mark struct {
 	// Key is the Digest of what was said, and ID that of the message's id, which may be "".
 	Key string `json:"key"`
 	ID  string `json:"id"`
+	// Edit counts how often other words have replaced the message under its id.
+	Edit int `json:"edit,omitempty"`
 	// Assistant says that the assistant has said it, under whatever name.
 	Assistant bool `json:"assistant,omitempty"`
 	// Extract says that a model was to read the message.

@@ -1,6 +1,7 @@
 package prose
 
 import (
+	"iter"
 	"strings"
 	"unicode"
 
@@ -38,24 +39,46 @@ func NewText(passages []string) Text {
 // Locate returns the places of the passages that the first occurrence of a quotation lies in, or nil
 // if it does not occur as whole words or is not Substantial. Only spacing and the shape of quotation
 // marks may differ.
-func (t Text) Locate(quote string) (passages []int) {
-	if !Substantial(quote) {
-		return nil
+func (t Text) Locate(quote string) []int {
+	for passages := range t.Occurrences(quote) {
+		return passages
 	}
-	quote = strings.Join(fields(quote), "")
-	from := -1
-	for whole := false; !whole; whole = !t.inWord[from] && !t.inWord[from+len(quote)] {
-		skipped := strings.Index(t.joined[from+1:], quote)
-		if skipped < 0 {
-			return nil
+	return nil
+}
+
+// Occurrences is Locate for the first occurrence that begins in each passage.
+func (t Text) Occurrences(quote string) iter.Seq[[]int] {
+	return func(yield func([]int) bool) {
+		if !Substantial(quote) {
+			return
 		}
-		from += 1 + skipped
+		joined := strings.Join(fields(quote), "")
+		for from := 0; ; {
+			skipped := strings.Index(t.joined[from:], joined)
+			if skipped < 0 {
+				return
+			}
+			from += skipped
+			if t.inWord[from] || t.inWord[from+len(joined)] {
+				from++
+				continue
+			}
+			passages := t.passagesAt(from, from+len(joined))
+			if !yield(passages) {
+				return
+			}
+			from = t.ends[passages[0]]
+		}
 	}
+}
+
+// passagesAt returns the places of the passages that a range of the joined text lies in.
+func (t Text) passagesAt(from, to int) (passages []int) {
 	for i, end := range t.ends {
 		if end > from {
 			passages = append(passages, i)
 		}
-		if end >= from+len(quote) {
+		if end >= to {
 			break
 		}
 	}

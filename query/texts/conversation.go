@@ -30,6 +30,8 @@ type conversation struct {
 	stored  *transcript
 	// repeated says that the call is the very one that stored all of the conversation.
 	repeated bool
+	// edited are the stored messages whose words the call replaces.
+	edited []*storedMessage
 }
 
 func prepareConversation(r query.Reader, req v1.TextRequest) (*v1.TextResponse, error) {
@@ -43,13 +45,13 @@ func prepareConversation(r query.Reader, req v1.TextRequest) (*v1.TextResponse, 
 		}
 		return c.draft()
 	}
-	began, err := c.matchUnnamed()
+	began, err := c.matchUnnamedChunks()
 	if err != nil {
 		return nil, err
 	}
 	c.repeated = began == len(c.messages) && c.stored.messages() <= began
 	// A call that has only the first of the stored messages adds nothing, like one that the next has overtaken.
-	anew := c.stored.messages() > len(c.messages) && saidAtAnotherTime(c.messages[len(c.messages)-1], req.Timestamp)
+	anew := c.stored.messages() > len(c.messages) && c.saidAtAnotherTime(c.messages[len(c.messages)-1])
 	if !anew && (!c.repeated || began == 0) {
 		return c.draft()
 	}
@@ -68,7 +70,7 @@ func prepareConversation(r query.Reader, req v1.TextRequest) (*v1.TextResponse, 
 	}
 	if earlier.unmarked || source != c.stored.source && c.storedAtAnotherTime() {
 		c.repeated = true
-		return preparePlain(r, plain, c.notes(true))
+		return preparePlain(r, plain, c.zones(), c.notes(true))
 	}
 	c.repeated = c.repeated && !c.stored.unmarked
 	return c.draft()
@@ -96,12 +98,32 @@ func (c *conversation) readHistory() (err error) {
 
 func (c *conversation) storedAtAnotherTime() bool {
 	return !slices.ContainsFunc(c.stored.storedMessages, func(t *storedMessage) bool { return t.gone }) &&
-		slices.ContainsFunc(c.messages, func(m message) bool { return saidAtAnotherTime(m, c.req.Timestamp) })
+		slices.ContainsFunc(c.messages, c.saidAtAnotherTime)
 }
 
 // saidAtAnotherTime reports whether the time of a call gives a stored message another date.
-func saidAtAnotherTime(m message, at *uint64) bool {
-	return at != nil && m.Timestamp == nil && m.storedMessage != nil && len(m.storedMessage.held) > 0 && m.storedMessage.held[0].timestamp != *at
+func (c *conversation) saidAtAnotherTime(m message) bool {
+	if c.req.Timestamp == nil || m.Timestamp != nil || m.storedMessage == nil || len(m.storedMessage.held) == 0 {
+		return false
+	}
+	given, stored := *c.req.Timestamp, m.storedMessage.held[0].timestamp
+	wasLocalTime := chat.ZoneOf(c.req.WrittenTime).Missing && int64(given)-int64(stored) == int64(c.req.UTCOffset)
+	return given != stored && !wasLocalTime
+}
+
+// zoneOf is the zone of a message's time, which may be that of the call.
+func (c *conversation) zoneOf(m message) chat.Zone {
+	if m.Timestamp != nil {
+		return m.Zone
+	}
+	return chat.ZoneOf(c.req.WrittenTime)
+}
+
+func (c *conversation) zones() (zones []chat.Zone) {
+	for _, m := range c.messages {
+		zones = append(zones, c.zoneOf(m))
+	}
+	return zones
 }
 
 // draft returns the passages of the new messages, and those that an interrupted call has not stored.
@@ -110,6 +132,14 @@ func (c *conversation) draft() (_ *v1.TextResponse, err error) {
 	d.metadata[assertion.MetaList] = d.out.ID // if two calls at once give two passages one subject, both hold
 	// A text that was forgotten as a whole can be stored again, as long as it never grew.
 	again := c.repeated && !slices.ContainsFunc(c.stored.storedMessages, func(t *storedMessage) bool { return len(t.held) > 0 || t.erased })
+	for _, m := range c.messages {
+		if c.edits(m) {
+			c.edited = append(c.edited, m.storedMessage)
+		}
+		if m.old {
+			d.out.LastStored = m.Item
+		}
+	}
 	var backlog chat.Backlog
 	if c.req.Extract && !c.repeated {
 		if backlog, err = c.leaveUnread(d.out); err != nil {
@@ -119,7 +149,8 @@ func (c *conversation) draft() (_ *v1.TextResponse, err error) {
 	number, last, size := c.stored.messages(), c.stored.passages, 0
 	for i, m := range c.messages {
 		t := m.storedMessage
-		if m.gone || m.old && (t == nil || t.Key != m.key || !c.repeated && !t.unfinished()) {
+		edits := c.edits(m)
+		if !edits && (m.gone || m.old && (t == nil || t.Key != m.key || !c.repeated && !t.unfinished())) {
 			continue
 		}
 		size += len(m.Text)
@@ -128,25 +159,50 @@ func (c *conversation) draft() (_ *v1.TextResponse, err error) {
 				Detail: fmt.Sprintf("with it, the new messages have more than %d bytes", v1.MaxAssertBytes), Fix: "add fewer or shorter messages in each call"}
 		}
 		passages := prose.Split(m.Text)
-		if t == nil {
-			number++
-			if c.req.Conversation == "" {
-				number = i + 1
+		said := utterance{TextMessage: m.TextMessage, zone: c.zoneOf(m)}
+		if t == nil || edits {
+			mark := chat.Mark{Key: m.key, ID: m.id, Assistant: m.Assistant, Extract: c.req.Extract, Backlog: backlog}
+			if edits {
+				mark.Edit = t.Edit + 1
 			}
-			t = &storedMessage{Mark: chat.Mark{Number: number, First: max(number, last+1), Key: m.key, ID: m.id, Assistant: m.Assistant, Extract: c.req.Extract, Backlog: backlog}}
-			t.Last = t.First + len(passages) - 1
-			last = t.Last
+			switch {
+			case edits && c.keepsPlace(i):
+				mark.Number, said.replaces = t.Number, t
+			case c.req.Conversation == "":
+				mark.Number = i + 1
+			default:
+				number++
+				mark.Number = number
+			}
+			mark.First = max(mark.Number, last+1)
+			if said.replaces != nil && (t.Last == last || len(passages) <= t.Last-t.First+1) {
+				mark.First = t.First
+			}
+			mark.Last = mark.First + len(passages) - 1
+			if mark.First < mark.Unread { // the model has yet to read the new words
+				mark.Backlog = chat.Backlog{Unread: mark.First}
+				backlog = mark.Backlog
+			}
+			last = max(last, mark.Last)
+			t = &storedMessage{Mark: mark}
 		}
+		said.edited = t.Edit > 0
 		d.metadata[chat.MetaMessage] = t.Mark
 		for j, text := range passages {
 			if held := t.holds(t.First + j); held && c.repeated || !held && (!t.gone || again) {
-				if err := d.add(m.TextMessage, text, t.First+j); err != nil {
+				if err := d.add(said, text, t.First+j); err != nil {
 					return nil, assertion.InField(fmt.Sprintf("message %d", m.Item), err)
 				}
 			}
 		}
+		if edits && t.Number < c.stored.messages() { // what follows has other messages before it
+			d.parts.end()
+		}
 	}
 	d.out.Notes = append(c.notes(again), d.out.Notes...)
+	if err := c.planReplacement(d.out); err != nil {
+		return nil, err
+	}
 	if c.repeated { // the model may have read some parts
 		unread, err := paging.Keep(d.out.Parts, len(d.out.Parts), func(part []assertion.Hash) (bool, error) { return isUnread(c.Reader, part[len(part)-1]) })
 		d.out.Parts = append([][]assertion.Hash{}, unread...)
@@ -158,13 +214,15 @@ func (c *conversation) draft() (_ *v1.TextResponse, err error) {
 // notes say what was left out. Earlier calls have said so for the items up to the last old message.
 func (c *conversation) notes(again bool) (notes []string) {
 	told, gone := 0, false
-	var changed, notText, unspoken, empty []int
+	var changed, edited, notText, unspoken, empty []int
 	for _, m := range c.messages {
 		if m.old && !c.repeated {
 			told = m.Item
 		}
 		gone = gone || m.gone || m.storedMessage != nil && m.storedMessage.gone && !again
-		if m.storedMessage != nil && m.storedMessage.Key != m.key {
+		if c.edits(m) {
+			edited = append(edited, m.Item)
+		} else if m.storedMessage != nil && m.storedMessage.Key != m.key && !m.storedMessage.gone {
 			changed = append(changed, m.Item)
 		}
 	}
@@ -189,11 +247,12 @@ func (c *conversation) notes(again bool) (notes []string) {
 	note(unspoken != nil, "system prompts and reasoning in "+naming(unspoken)+" were left out")
 	note(empty != nil, fmt.Sprintf(emptyNote, len(empty)))
 	note(len(cleaned) > 0, "a NUL was removed from "+naming(cleaned))
+	note(edited != nil, "the new words of "+naming(edited)+" replace those that were stored under the same id")
 	note(changed != nil, "other words are stored under the id of "+naming(changed)+", and they stay")
 	note(gone, "messages that were forgotten or erased were not stored again")
 	note(c.req.Append && c.req.Conversation == "", "append has no effect without the name of a conversation")
 	note(len(c.messages) == 0, "there is nothing to store")
-	note(told > 0 && !slices.ContainsFunc(c.messages, func(m message) bool { return !m.old }), "no message is new")
+	note(told > 0 && edited == nil && !slices.ContainsFunc(c.messages, func(m message) bool { return !m.old }), "no message is new")
 	return notes
 }
 

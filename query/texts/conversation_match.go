@@ -39,7 +39,7 @@ func (c *conversation) matchNamed() (err error) {
 		return err
 	}
 	if c.req.Append {
-		return c.matchGoneIDs()
+		return c.matchAppended()
 	}
 	if c.stored, err = c.stored.withWhatIsGone(c.Reader); err != nil || c.align() {
 		return err
@@ -50,22 +50,19 @@ func (c *conversation) matchNamed() (err error) {
 	return err
 }
 
-// matchGoneIDs finds the appended messages whose ids say that they were forgotten or erased.
-func (c *conversation) matchGoneIDs() (err error) {
-	if !slices.ContainsFunc(c.messages, func(m message) bool { return m.ID != "" }) {
+func (m message) hasID() bool { return m.ID != "" }
+
+// matchAppended finds the appended messages whose ids say that they were forgotten or erased, or that they edit a recent one.
+func (c *conversation) matchAppended() (err error) {
+	if !slices.ContainsFunc(c.messages, message.hasID) {
 		return nil
 	}
 	if c.stored, err = c.stored.withWhatIsGone(c.Reader); err != nil {
 		return err
 	}
-	gone := map[string]*storedMessage{}
-	for _, t := range c.stored.storedMessages {
-		if t.gone {
-			gone[t.ID] = t
-		}
-	}
+	byID := c.stored.byID()
 	for i, m := range c.messages {
-		if t := gone[m.id]; t != nil && m.ID != "" {
+		if t := byID.find(m); t != nil && (t.gone || c.req.Replace) {
 			c.messages[i].storedMessage, c.messages[i].old = t, true
 		}
 	}
@@ -74,19 +71,18 @@ func (c *conversation) matchGoneIDs() (err error) {
 
 // align marks the old messages, unless it takes more than the end of the conversation to tell them.
 func (c *conversation) align() bool {
+	c.splitStoredChunks()
 	storedMessages, noID := c.stored.storedMessages, chat.Digest("")
 	stored, sent := make([]string, len(storedMessages)), make([]string, len(c.messages))
-	byID, withoutID := map[string]*storedMessage{}, map[string]bool{}
+	byID, withoutID := c.stored.byID(), map[string]bool{}
 	for i, t := range storedMessages {
 		stored[i] = t.Key
 		if t.ID == noID {
 			withoutID[t.Key] = true
-		} else {
-			byID[t.ID] = t
 		}
 	}
 	for i, m := range c.messages {
-		if t := byID[m.id]; t != nil {
+		if t := byID.find(m); t != nil {
 			sent[i] = t.Key
 		} else {
 			sent[i] = m.key
@@ -103,10 +99,13 @@ func (c *conversation) align() bool {
 			return false
 		}
 	}
+	if c.req.Replace && slices.ContainsFunc(c.messages[:before], message.hasID) { // any of them may have been edited
+		return false
+	}
 	indexes := chat.Align(stored, sent[before:], func(idx int) bool { return storedMessages[idx].gone })
 	for i := range c.messages {
 		m := &c.messages[i]
-		m.storedMessage = byID[m.id]
+		m.storedMessage = byID.find(*m)
 		if m.storedMessage == nil && i >= before && indexes[i-before] >= 0 {
 			m.storedMessage = storedMessages[indexes[i-before]]
 		}

@@ -41,6 +41,10 @@ type storedMessage struct {
 	held []heldPassage
 	// gone says that one was forgotten or erased.
 	gone, erased bool
+	// storedAt is where the log has one of its passages.
+	storedAt assertion.Position
+	// earlier are the versions that it has replaced under its id.
+	earlier []*storedMessage
 }
 
 type heldPassage struct {
@@ -71,7 +75,8 @@ func (s *transcript) messages() int {
 func readTranscript(r query.Reader, source assertion.Hash, most int) (*transcript, error) {
 	s, storedMessages := &transcript{source: source}, map[chat.Mark]*storedMessage{}
 	messageOf := func(m chat.Mark) *storedMessage {
-		same := chat.Mark{Number: m.Number, Key: m.Key, ID: m.ID}
+		same := wordsIn(m)
+		same.Edit = m.Edit
 		if storedMessages[same] == nil {
 			storedMessages[same] = &storedMessage{Mark: m}
 			s.storedMessages = append(s.storedMessages, storedMessages[same])
@@ -104,10 +109,22 @@ func readTranscript(r query.Reader, source assertion.Hash, most int) (*transcrip
 		oldest = slices.MinFunc(s.storedMessages, byNumber).Number
 	}
 	traces, err := r.View.ClaimHashes(chat.Traces(subject), everyPassage)
-	for _, trace := range traces {
-		t := messageOf(chat.Traced(trace))
-		t.gone, t.erased, s.erased = true, true, true
+	versions := map[chat.Mark][]*storedMessage{} // a trace does not say how often its message was edited
+	for _, t := range s.storedMessages {
+		versions[wordsIn(t.Mark)] = append(versions[wordsIn(t.Mark)], t)
 	}
+	for _, trace := range traces {
+		mark := chat.Traced(trace)
+		s.passages, s.erased = max(s.passages, mark.Last), true
+		erased := versions[wordsIn(mark)]
+		if erased == nil {
+			erased = []*storedMessage{messageOf(mark)}
+		}
+		for _, t := range erased {
+			t.gone, t.erased = true, true
+		}
+	}
+	s.setAsideEarlierVersions()
 	s.storedMessages = slices.DeleteFunc(s.storedMessages, func(t *storedMessage) bool { return t.Number <= oldest })
 	slices.SortStableFunc(s.storedMessages, byNumber)
 	if err != nil || s.whole {
@@ -122,11 +139,14 @@ func readTranscript(r query.Reader, source assertion.Hash, most int) (*transcrip
 	return s, err
 }
 
+// wordsIn reduces a mark to which words it stands for, in which message.
+func wordsIn(m chat.Mark) chat.Mark { return chat.Mark{Number: m.Number, Key: m.Key, ID: m.ID} }
+
 func byNumber(a, b *storedMessage) int { return cmp.Compare(a.Number, b.Number) }
 
 func (t *storedMessage) add(c *assertion.Claim, number int) {
 	text, _ := c.Object.Text()
-	t.gone = t.gone || c.Superseded
+	t.gone, t.storedAt = t.gone || c.Superseded, c.Commit.Position
 	if !c.Superseded && !c.Void && !t.holds(number) {
 		t.held = append(t.held, heldPassage{number, len(text), c.Hash, c.Timestamp, c.Visible() && !c.SourceRetracted})
 	}
@@ -134,7 +154,7 @@ func (t *storedMessage) add(c *assertion.Claim, number int) {
 
 func (s *transcript) hasGap() bool {
 	for i, t := range s.storedMessages {
-		if t.unfinished() || i > 0 && t.Number > s.storedMessages[i-1].Number+1 {
+		if t.unfinished() || len(t.earlier) < t.Edit || i > 0 && t.Number > s.storedMessages[i-1].Number+1 {
 			return true
 		}
 	}

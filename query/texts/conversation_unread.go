@@ -28,25 +28,30 @@ func (c *conversation) leaveUnread(out *v1.TextResponse) (chat.Backlog, error) {
 		if err != nil {
 			return chat.Backlog{}, err
 		}
-		return whole.unread(c.Reader, out)
+		return whole.unread(c.Reader, c.edited, out)
 	}
-	return c.stored.unread(c.Reader, out)
+	return c.stored.unread(c.Reader, c.edited, out)
 }
 
-// lastForModel is the last message that a model was to read, or nil.
-func (s *transcript) lastForModel() *storedMessage {
+// lastForModel is the last message that a model was to read, or nil. An edited one may have been stored after
+// those that follow it, and its mark then has the newest backlog.
+func (s *transcript) lastForModel() (last *storedMessage) {
 	for _, t := range slices.Backward(s.storedMessages) {
-		if t.Extract {
-			return t
+		if t.Extract && (last == nil || t.Edit > 0 && t.storedAt.Compare(last.storedAt) > 0) {
+			last = t
 		}
 	}
-	return nil
+	return last
 }
 
-func (s *transcript) unread(r query.Reader, out *v1.TextResponse) (next chat.Backlog, _ error) {
+// unread leaves out the messages that the call edits, whose words no longer count.
+func (s *transcript) unread(r query.Reader, edited []*storedMessage, out *v1.TextResponse) (next chat.Backlog, _ error) {
 	last := cmp.Or(s.lastForModel(), &storedMessage{})
 	var passages []heldPassage
 	for _, t := range s.storedMessages {
+		if slices.ContainsFunc(edited, func(e *storedMessage) bool { return e.Mark == t.Mark }) {
+			continue
+		}
 		for _, p := range t.held {
 			if t.Extract && !t.gone && p.visible && p.number >= last.Unread {
 				passages = append(passages, p)

@@ -3,7 +3,10 @@
 // or redoes (FollowStatus).
 //
 // A conversation is a text that grows. Its passages say which message they belong to (package chat), so a
-// call stores only the messages that are missing, whatever became of earlier calls (conversation*.go).
+// call stores only the messages that are missing, whatever became of earlier calls (conversation*.go). New words
+// under the id of a stored message replace it (conversation_edits.go).
+//
+// A claim that is drawn from the assistant never confirms or withdraws what a person said (extract_assistant.go).
 //
 // Forgetting is planned only here: clients check, sign and send the records in the order of forget_records.go.
 //

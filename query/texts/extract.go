@@ -28,7 +28,9 @@ type extraction struct {
 	// passages are the visible ones of the request, and text is their words.
 	passages []*assertion.Claim
 	text     []string
-	out      *v1.ExtractResponse
+	// byAssistant says for each of them whether the assistant has said it.
+	byAssistant []bool
+	out         *v1.ExtractResponse
 	// histories include the claims that were drafted so far.
 	histories map[assertion.Question]*history
 }
@@ -52,7 +54,7 @@ func Extract(r query.Reader, req v1.ExtractRequest) (*v1.ExtractResponse, error)
 	}
 	material, err := x.material()
 	x.out.Schema = json.RawMessage(prose.Schema)
-	x.out.Messages = append([]v1.ModelMessage{{Role: "system", Content: prose.Instructions}, {Role: "user", Content: material.String()}}, again...)
+	x.out.Messages = append([]v1.ModelMessage{{Role: "system", Content: prose.InstructionsWith(req.Instructions)}, {Role: "user", Content: material.String()}}, again...)
 	return x.out, err
 }
 
@@ -70,6 +72,7 @@ func (x *extraction) readPassages(hashes []assertion.Hash) error {
 		}
 		if claim.Visible() && !claim.SourceRetracted {
 			x.passages, x.text = append(x.passages, claim), append(x.text, text)
+			x.byAssistant = append(x.byAssistant, chat.ByAssistant(&claim.Assertion))
 		}
 	}
 	return nil
@@ -91,10 +94,9 @@ func (x *extraction) draft(items []prose.Item, exact bool) error {
 	if err != nil {
 		return err
 	}
-	text := prose.NewText(x.text)
-	indexes, order := make([][]int, len(items)), make([]int, len(items))
-	for i, item := range items {
-		indexes[i], order[i] = text.Locate(item.Quote), i
+	indexes, order := x.locate(items), make([]int, len(items))
+	for i := range items {
+		order[i] = i
 	}
 	// A later message corrects an earlier one, in whatever order the model lists them.
 	slices.SortStableFunc(order, func(a, b int) int { return slices.Compare(paging.First(indexes[a], 1), paging.First(indexes[b], 1)) })
@@ -137,15 +139,23 @@ func (x *extraction) draftItem(item prose.Item, quoted []int) (err error) {
 	if item.Denies && item.Replaces == nil { // "no longer X" leaves the other values alone
 		item.Replaces = item.Values
 	}
-	model := datedClaim{by: x.agent, extracted: true, drafted: true, list: x.listMark(h, item, passage), Qualifiers: assertion.Qualifiers{Denies: item.Denies},
+	model := datedClaim{by: x.agent, extracted: true, drafted: true, assistant: x.quotesAssistant(quoted), Qualifiers: assertion.Qualifiers{Denies: item.Denies},
 		update: item.Action == prose.Update && (item.Denies || item.Replaces == nil)}
-	model.saidIn(passage)
+	model.drawnFrom(passage)
+	model.list = x.listMark(h, item, passage, model.assistant)
+	values, confidence := item.Values, min(passage.Confidence, query.DefaultConfidence)
+	if model.assistant {
+		values, confidence = x.newValues(h, item, &model), h.assistantConfidence(passage)
+	}
+	if len(values) == 0 {
+		return nil
+	}
 	var drafts []v1.ExtractedClaim
 	var stated []*datedClaim
-	for _, value := range item.Values {
+	for _, value := range values {
 		c := model
 		c.Claim = &assertion.Claim{Assertion: assertion.Assertion{Subject: q.Subject, Predicate: q.Predicate, Object: value, SourceHash: passage.SourceHash,
-			Confidence: min(passage.Confidence, query.DefaultConfidence), SourceClass: passage.SourceClass, Timestamp: passage.Timestamp, Signatures: []assertion.Signature{}}}
+			Confidence: confidence, SourceClass: passage.SourceClass, Timestamp: passage.Timestamp, Signatures: []assertion.Signature{}}}
 		for _, idx := range quoted {
 			c.DerivedFrom = append(c.DerivedFrom, x.passages[idx].Hash)
 		}
@@ -164,8 +174,13 @@ func (x *extraction) draftItem(item prose.Item, quoted []int) (err error) {
 	}
 	if item.Action == prose.Update {
 		drafts[0].Replaces = x.update(h, item, stated[0])
-	} else if item.Action == prose.Also && !h.many && len(h.standingOf(x.agent)) == 0 && slices.ContainsFunc(h.claims, func(c *datedClaim) bool { return c.by != x.agent && c.Visible() }) {
+	} else if item.Action == prose.Also && !model.assistant && !h.many && len(h.standingOf(x.agent)) == 0 && slices.ContainsFunc(h.claims, func(c *datedClaim) bool { return c.by != x.agent && c.Visible() }) {
 		x.note("the further value of %s joins only this agent's own claims, and there are none; describe the predicate as having many values", x.questionText(q))
+	}
+	for i, c := range stated {
+		if !c.assistant {
+			drafts[i].Replaces = append(drafts[i].Replaces, x.overruled(h, c)...)
+		}
 	}
 	x.out.Claims, h.claims = append(x.out.Claims, drafts...), append(h.claims, stated...)
 	return nil
@@ -176,11 +191,9 @@ func (x *extraction) questionText(q assertion.Question) string {
 }
 
 func (x *extraction) metadata(c *datedClaim, item prose.Item, passage *assertion.Claim) map[string]any {
-	var named struct{ Source string }
-	_ = json.Unmarshal(passage.SourceMetadata, &named) // a passage that was made by hand may have no name
-	metadata := textMetadata(cmp.Or(named.Source, "text "+assertion.TextID(passage.SourceHash)), passage.SourceHash, x.agent)
+	metadata := textMetadata(cmp.Or(metadataText(passage, "source"), "text "+assertion.TextID(passage.SourceHash)), passage.SourceHash, x.agent)
 	metadata[assertion.MetaQuote], metadata[assertion.MetaList] = item.Quote, c.list
-	if chat.ByAssistant(&passage.Assertion) {
+	if c.assistant {
 		metadata[chat.MetaRole] = chat.Assistant
 	}
 	if c.Denies {
@@ -198,13 +211,17 @@ func (x *extraction) metadata(c *datedClaim, item prose.Item, passage *assertion
 
 // listMark sets an item apart from the others of its text, so that none replaces another by accident.
 // Items with the same quotation hold together, unless they are meant to contradict.
-func (x *extraction) listMark(h *history, item prose.Item, passage *assertion.Claim) string {
+func (x *extraction) listMark(h *history, item prose.Item, passage *assertion.Claim, assistant bool) string {
 	identity := fmt.Appendf(nil, "%s %s %t %q", passage.Hash, item.Action, item.Denies, item.Quote)
 	if item.Action == prose.Contradict {
 		identity = fmt.Appendf(identity, "%q", item.Values)
 	}
 	kind, sum := assertion.ApartList, blake3.Sum256(identity)
-	if !item.Denies && (item.Action == prose.Also || x.continuesList(h, item, passage.SourceHash)) {
+	joins := item.Action == prose.Also || x.continuesList(h, item, passage.SourceHash)
+	if assistant {
+		joins = x.assistantJoinsList(h, item, passage.SourceHash)
+	}
+	if joins && !item.Denies {
 		kind = assertion.AlsoList
 	}
 	return fmt.Sprintf("%s%x", kind, sum[:6])
@@ -226,9 +243,11 @@ func (x *extraction) continuesList(h *history, item prose.Item, source assertion
 
 // update returns the agent's claims that an update withdraws, which may have come earlier in the same reply.
 func (x *extraction) update(h *history, item prose.Item, c *datedClaim) (replaces []assertion.Hash) {
-	agrees := false
+	agrees, rival := false, false
 	for _, old := range h.standingOf(x.agent) {
 		switch {
+		case !c.mayOutdate(old):
+			rival = true
 		case old.Denies == item.Denies && h.among(item.Values, old):
 			agrees = true
 		case old.compare(c) > 0:
@@ -240,7 +259,9 @@ func (x *extraction) update(h *history, item prose.Item, c *datedClaim) (replace
 			}
 		}
 	}
-	if replaces == nil && !agrees && !c.previous() {
+	if rival {
+		x.note("the assistant's update of %s withdraws nothing that a person has said", x.questionText(assertion.Question{Subject: c.Subject, Predicate: c.Predicate}))
+	} else if replaces == nil && !agrees && !c.previous() {
 		x.note("the update of %s replaced nothing: this agent has no such claim, and those of others stay", x.questionText(assertion.Question{Subject: c.Subject, Predicate: c.Predicate}))
 	}
 	return replaces

@@ -3,11 +3,11 @@ package texts
 import (
 	"slices"
 	"strings"
-	"time"
 	"unicode"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/internal/prose"
 	"github.com/stemedb/stemedb/internal/spelling"
@@ -20,38 +20,63 @@ const (
 	shownPredicates = 100
 	shownAnswers    = 60
 	shownValueRunes = 200
+	// answersPerPassage raises shownAnswers for a part with many messages.
+	answersPerPassage = 4
 	// longestName is the most words of a name that is looked up, and lookedUpWords bounds the words that may begin one.
 	longestName, lookedUpWords = 3, 2000
 )
 
-// material is what a model gets to read: the passages, the predicates in use, and the answers on
-// the subjects that the passages mention.
+// material is what a model gets to read: the passages, the messages before them, and the answers and
+// predicates that bear on them most.
 func (x *extraction) material() (m prose.Material, err error) {
 	m.Known = []prose.Known{}
 	for i, passage := range x.passages {
-		m.Passages = append(m.Passages, prose.Passage{Date: day(passage.Timestamp), Text: x.text[i]})
+		m.Passages = append(m.Passages, shownPassage(passage, x.text[i]))
 	}
-	subjects, err := x.mentioned()
+	if m.Earlier, err = x.earlier(); err != nil {
+		return m, err
+	}
+	var earlier []string
+	for _, message := range m.Earlier {
+		earlier = append(earlier, message.Text)
+	}
+	questions, err := x.related(strings.Join(earlier, " "))
 	if err != nil {
 		return m, err
 	}
-	var related []string
-	for i, subject := range subjects {
-		predicates, _, err := find.AnsweredPredicates(x.Reader, query.Ask{Aliases: true}.About(subject, ""), query.ParsedDefaultLens)
-		if err != nil {
+	shown := slices.Clone(paging.First(questions, max(shownAnswers, answersPerPassage*len(x.passages))))
+	slices.SortFunc(shown, func(a, b *relatedQuestion) int { return compareNames(a.Question, b.Question) })
+	for _, q := range shown {
+		if err := x.addKnown(&m, q.Question); err != nil {
 			return m, err
 		}
-		related = query.Union(related, predicates)
-		share := (shownAnswers - len(m.Known)) / (len(subjects) - i)
-		for _, predicate := range paging.First(predicates, share) {
-			if err := x.addKnown(&m, assertion.Question{Subject: subject, Predicate: predicate}); err != nil {
-				return m, err
-			}
+	}
+	m.Predicates, err = x.predicatesToShow(questions)
+	return m, err
+}
+
+// predicatesToShow returns the predicates of the first questions, and others that are in use while there is room.
+func (x *extraction) predicatesToShow(questions []*relatedQuestion) ([]string, error) {
+	names := []string{}
+	add := func(name string) {
+		if len(names) < shownPredicates && !slices.Contains(names, name) {
+			names = append(names, name)
 		}
 	}
-	inUse, err := find.DirectoryPredicates(x.Reader)
-	m.Predicates = append([]string{}, paging.First(query.Union(related, inUse), shownPredicates)...)
-	return m, err
+	for _, q := range questions {
+		add(q.Predicate)
+	}
+	if x.Scope == "" { // in a scope, the questions are all that there are
+		inUse, err := find.DirectoryPredicates(x.Reader)
+		if err != nil {
+			return nil, err
+		}
+		for _, name := range inUse {
+			add(name)
+		}
+	}
+	names, err := x.MainPredicates(names)
+	return append([]string{}, names...), err
 }
 
 func (x *extraction) addKnown(m *prose.Material, q assertion.Question) error {
@@ -74,7 +99,7 @@ func (x *extraction) addKnown(m *prose.Material, q assertion.Question) error {
 	return err
 }
 
-func day(unix uint64) string { return time.Unix(int64(unix), 0).UTC().Format(time.DateOnly) }
+func day(unix uint64) string { return chat.Date(unix, 0) }
 
 func shortened(text string) string {
 	if runes := []rune(text); len(runes) > shownValueRunes {
@@ -83,11 +108,13 @@ func shortened(text string) string {
 	return text
 }
 
-// mentioned returns the subjects in the scope whose names occur in the passages, in any case.
+// mentioned returns the subjects in the scope whose names occur in a text, in any case.
 // An identifier must occur as it is.
-func (x *extraction) mentioned() ([]string, error) {
-	written := strings.Join(x.text, " ")
+func (x *extraction) mentioned(written string) ([]string, error) {
 	words := wordsOf(written)
+	if len(words) == 0 {
+		return nil, nil
+	}
 	names, next, err := x.SubjectsInUse(x.Scope, "", v1.MaxLimit)
 	if err != nil {
 		return nil, err

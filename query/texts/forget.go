@@ -41,6 +41,9 @@ func PrepareForget(r query.Reader, req v1.ForgetRequest) (*v1.ForgetResponse, er
 	default:
 		err = f.takePage()
 	}
+	if err == nil {
+		err = f.nameReplies()
+	}
 	if err == nil && req.Records {
 		out.Records, err = f.records()
 	}

@@ -105,7 +105,9 @@ func (h *history) withdrawalOf(r query.Reader, c *datedClaim) (*withdrawal, erro
 	w := new(withdrawal)
 	err := w.follow(r, h, c)
 	// An erased update no longer says what has replaced it, so any later claim may have.
-	if later := h.next(c, func(u *datedClaim) bool { return !u.gone && (u.updates(c) || w.erased && u.by == c.by) }); later != nil {
+	if later := h.next(c, func(u *datedClaim) bool {
+		return !u.gone && (u.updates(c) || w.erased && u.by == c.by && u.mayOutdate(c))
+	}); later != nil {
 		w.by = cmp.Or(w.by, &later.Hash)
 	}
 	return w, err

@@ -7,6 +7,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
@@ -25,6 +26,11 @@ type datedClaim struct {
 	// claim both are those of its passage, however late a model has read that.
 	at       uint64
 	position assertion.Position
+	// text is the source of its passage, and message the mark of that. Both are zero unless it was extracted.
+	text    assertion.Hash
+	message chat.Mark
+	// assistant says that it was drawn from the assistant's words.
+	assistant bool
 	// drafted says that it is not stored yet, retracted that its source is, and gone that it is that,
 	// forgotten, or about to be withdrawn.
 	extracted, update, drafted, retracted, gone bool
@@ -35,20 +41,47 @@ func (c *datedClaim) saidIn(stored *assertion.Claim) {
 	c.at, c.position = min(stored.Timestamp, stored.Commit.At), stored.Commit.Position
 }
 
-func (c *datedClaim) compare(d *datedClaim) int {
-	return cmp.Or(cmp.Compare(c.at, d.at), c.position.Compare(d.position))
+// drawnFrom dates an extracted claim by its passage, and notes who has said that.
+func (c *datedClaim) drawnFrom(passage *assertion.Claim) {
+	c.saidIn(passage)
+	c.text = passage.SourceHash
+	c.message, _ = chat.MarkOf(&passage.Assertion)
+	c.assistant = c.assistant || chat.ByAssistant(&passage.Assertion)
 }
+
+// compare orders claims by when they were said. An edited message is stored later than those that follow it.
+func (c *datedClaim) compare(d *datedClaim) int {
+	inConversation := 0
+	if c.text == d.text {
+		inConversation = cmp.Compare(c.message.Number, d.message.Number)
+	}
+	return cmp.Or(cmp.Compare(c.at, d.at), inConversation, c.position.Compare(d.position))
+}
+
+// sameMessage reports whether two claims were drawn from one message, in any of its versions.
+func (c *datedClaim) sameMessage(d *datedClaim) bool {
+	sameID := c.message.ID == d.message.ID && c.message.ID != chat.Digest("")
+	return c.text == d.text && (c.message.Number == d.message.Number || sameID)
+}
+
+// standing reports whether a claim counts today.
+func (c *datedClaim) standing() bool { return !c.gone && !c.Superseded && !c.previous() }
+
+// mayOutdate reports whether c could end or withdraw another claim at all. The assistant's words never do that to a person's.
+func (c *datedClaim) mayOutdate(older *datedClaim) bool { return !c.assistant || older.assistant }
 
 // previous reports whether a newer claim had already ended this one when it was extracted.
 func (c *datedClaim) previous() bool { return c.extracted && c.Until != nil }
 
 // updates reports whether c is an update by the agent of an older claim.
-func (c *datedClaim) updates(older *datedClaim) bool { return c.update && c.by == older.by }
+func (c *datedClaim) updates(older *datedClaim) bool {
+	return c.update && c.by == older.by && c.mayOutdate(older)
+}
 
 // mayEnd reports whether c is good enough to make an older update a previous value. The date of a
 // claim with a period of its own says nothing about when it holds.
 func (c *datedClaim) mayEnd(older *datedClaim, rules *lens.Rules) bool {
-	return (c.extracted || !c.Timed()) && (c.by == older.by || c.SourceClass <= older.SourceClass && !rules.IsUnknown(c.Object))
+	return c.mayOutdate(older) && (c.extracted || !c.Timed()) && (c.by == older.by || c.SourceClass <= older.SourceClass && !rules.IsUnknown(c.Object))
 }
 
 // history is what has been said on a question, under all of its names.
@@ -96,6 +129,7 @@ func (c *datedClaim) date(r query.Reader) error {
 	}
 	var metadata map[string]any
 	c.update = json.Unmarshal(c.SourceMetadata, &metadata) == nil && metadata[metaUpdate] == true
+	c.assistant = chat.ByAssistant(&c.Assertion)
 	passage, err := r.View.Get(c.DerivedFrom[0])
 	switch {
 	case errors.Is(err, cluster.ErrErased), errors.Is(err, cluster.ErrNotFound):
@@ -103,7 +137,7 @@ func (c *datedClaim) date(r query.Reader) error {
 	case err != nil:
 		return err
 	default:
-		c.saidIn(passage)
+		c.drawnFrom(passage)
 		c.gone = c.gone || c.Superseded && passage.Superseded
 	}
 	return nil
@@ -111,7 +145,7 @@ func (c *datedClaim) date(r query.Reader) error {
 
 // standingOf returns the claims of an agent that count today.
 func (h *history) standingOf(agent assertion.AgentID) []*datedClaim {
-	return slices.DeleteFunc(slices.Clone(h.claims), func(c *datedClaim) bool { return c.by != agent || c.gone || c.Superseded || c.previous() })
+	return slices.DeleteFunc(slices.Clone(h.claims), func(c *datedClaim) bool { return c.by != agent || !c.standing() })
 }
 
 func (h *history) among(values []assertion.ObjectValue, c *datedClaim) bool {

@@ -12,6 +12,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/prose"
@@ -54,6 +55,12 @@ func prepare(r query.Reader, req v1.TextRequest) (*v1.TextResponse, error) {
 	if req.History != nil {
 		return prepareConversation(r, req)
 	}
+	zones := make([]chat.Zone, len(req.Messages))
+	for i, message := range req.Messages {
+		if message.Timestamp == nil {
+			zones[i] = chat.ZoneOf(req.WrittenTime)
+		}
+	}
 	req.Messages = dated(req.Messages, req.Timestamp)
 	var notes []string
 	for i := range req.Messages {
@@ -61,11 +68,11 @@ func prepare(r query.Reader, req v1.TextRequest) (*v1.TextResponse, error) {
 			notes = []string{"a NUL was removed"}
 		}
 	}
-	return preparePlain(r, req, notes)
+	return preparePlain(r, req, zones, notes)
 }
 
-// preparePlain prepares a text that does not grow, from messages that are dated and clean.
-func preparePlain(r query.Reader, req v1.TextRequest, notes []string) (*v1.TextResponse, error) {
+// preparePlain prepares a text that does not grow, from messages that are dated and clean, and the zones of their times.
+func preparePlain(r query.Reader, req v1.TextRequest, zones []chat.Zone, notes []string) (*v1.TextResponse, error) {
 	d, empty := newDrafting(r, req, textSource(r.Scope, req)), 0
 	for i, message := range req.Messages {
 		passages := prose.Split(message.Text)
@@ -73,7 +80,7 @@ func preparePlain(r query.Reader, req v1.TextRequest, notes []string) (*v1.TextR
 			empty++
 		}
 		for _, text := range passages {
-			if err := d.add(message, text, d.seen+1); err != nil {
+			if err := d.add(utterance{TextMessage: message, zone: zones[i]}, text, d.seen+1); err != nil {
 				return nil, assertion.InField(fmt.Sprintf("messages[%d]", i), err)
 			}
 		}
@@ -134,8 +141,17 @@ func newDrafting(r query.Reader, req v1.TextRequest, source assertion.Hash) *tex
 		out: &v1.TextResponse{ID: id, Passages: []assertion.Assertion{}, Parts: [][]assertion.Hash{}, Index: r.Index()}}
 }
 
+// utterance is a message with what decides the date of its passages.
+type utterance struct {
+	v1.TextMessage
+	zone chat.Zone
+	// edited says that other words were stored under its id before. If it keeps their time, replaces is that version.
+	edited   bool
+	replaces *storedMessage
+}
+
 // add drafts the passage with a number, whose text is a piece of a message.
-func (d *textDraft) add(message v1.TextMessage, text string, number int) error {
+func (d *textDraft) add(message utterance, text string, number int) error {
 	d.seen++
 	if d.seen > v1.MaxPassages {
 		return &fault.Error{Code: assertion.CodeObjectInvalid, Field: "messages",
@@ -146,8 +162,7 @@ func (d *textDraft) add(message v1.TextMessage, text string, number int) error {
 	}
 	claim := d.model
 	claim.Subject, claim.Object = assertion.PassageSubject(d.Scope, claim.SourceHash, number), assertion.Text(text)
-	message.Timestamp = cmp.Or(message.Timestamp, d.req.Timestamp)
-	switch corrected, err := stamp(d.Reader, &claim, message, d.req.AgentID); {
+	switch corrected, err := d.stamp(&claim, message); {
 	case err != nil:
 		return err
 	case corrected:
@@ -171,6 +186,9 @@ type partition struct {
 	size int
 }
 
+// end makes the next passage begin a part.
+func (p *partition) end() { p.size = partBytes }
+
 func (p *partition) add(passage assertion.Hash, size int) {
 	p.size += size
 	if len(p.parts) == 0 || p.size > partBytes || len(p.parts[len(p.parts)-1]) == partPassages {
@@ -188,22 +206,42 @@ func textMetadata(name string, source assertion.Hash, agent assertion.AgentID) m
 // stamp dates a passage. One that the agent has stored already keeps its time and its confidence, so
 // that sending a text again changes nothing. It reports whether the passage was corrected: its words were
 // withdrawn, and others stand in their place.
-func stamp(r query.Reader, passage *assertion.Assertion, message v1.TextMessage, agent assertion.AgentID) (corrected bool, _ error) {
-	passage.Timestamp = r.At
-	var stored, withdrawn, reworded bool
+func (d *textDraft) stamp(passage *assertion.Assertion, message utterance) (corrected bool, _ error) {
+	var stored *assertion.Claim
+	var withdrawn, reworded bool
 	versions := assertion.Filter{Subject: passage.Subject, Predicate: assertion.PassagePredicate, Quarantined: true, Retracted: true, Superseded: true}
-	_, err := r.Walk(versions, query.ShortScan, func(c *assertion.Claim) bool {
+	_, err := d.Walk(versions, query.ShortScan, func(c *assertion.Claim) bool {
 		same := c.Object == passage.Object
 		withdrawn, reworded = withdrawn || same && c.Superseded, reworded || !same && c.Visible()
-		if !stored && !c.Superseded && c.Owner(agent) {
-			stored, passage.Timestamp, passage.Confidence = true, c.Timestamp, c.Confidence
+		if stored == nil && !c.Superseded && c.Owner(d.req.AgentID) {
+			stored = c
 		}
 		return true
 	})
-	if message.Timestamp != nil {
-		passage.Timestamp = *message.Timestamp
+	if err != nil {
+		return false, err
 	}
-	return withdrawn && reworded, err
+	given := cmp.Or(message.Timestamp, d.req.Timestamp)
+	if message.replaces != nil && message.Timestamp == nil && len(message.replaces.held) > 0 {
+		given = nil
+		if stored, err = d.View.Get(message.replaces.held[0].hash); err != nil {
+			return false, err
+		}
+	}
+	var date string
+	passage.Timestamp, date = message.zone.Resolve(*cmp.Or(given, &d.At), d.At, d.req.UTCOffset)
+	if stored != nil {
+		passage.Confidence = stored.Confidence
+		// A time without a zone may have been in the future, and so local time, only when it was first sent.
+		if given == nil || message.zone.Missing || stored.Timestamp == passage.Timestamp {
+			passage.Timestamp, date = stored.Timestamp, ownDate(stored)
+		}
+	}
+	delete(d.metadata, chat.MetaDate)
+	if date != "" && date != day(passage.Timestamp) {
+		d.metadata[chat.MetaDate] = date
+	}
+	return withdrawn && reworded && !message.edited, nil
 }
 
 // complete gives a claim its metadata and checks it. If that very claim was withdrawn or erased,

@@ -2004,7 +2004,7 @@ export interface paths {
         put?: never;
         /**
          * What to ask a model about passages, and the claims in its reply
-         * @description Without `reply`, returns the messages for a chat model, which hold the passages and related answers. With `reply`, checks each quotation and returns the claims to sign. The node calls no model, and stores nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         * @description Without `reply`, returns the messages for a chat model, which hold the passages, earlier messages and related answers. With `reply`, checks each quotation and returns the claims to sign. The node calls no model, and stores nothing. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         post: operations["extract"];
         delete?: never;
@@ -3619,6 +3619,8 @@ export interface components {
             agent_id: components["schemas"]["AgentID"];
             /** @description Keeps the model's names, even if one in use differs only in spelling. */
             exact?: boolean;
+            /** @description Of the caller's own are added to those for the model. Nodes of version 0.4 refuse them. */
+            instructions?: string;
             /** @description Stored passages of one text, in their order. */
             passages: components["schemas"]["Hash"][];
             /** @description What the model answered. Leave it out to get the messages for the model. */
@@ -3647,7 +3649,7 @@ export interface components {
             action: "add" | "also" | "contradict" | "update";
             /** @description The claim without signatures. It is derived from the passages that it quotes. */
             assertion: components["schemas"]["PreparedAssertion"];
-            /** @description The agent's own claims that an update withdraws. Send supersessions of them with the claim. */
+            /** @description The agent's own claims that it withdraws, as an update or as a person's word after the assistant's. Send supersessions of them with the claim. */
             replaces?: components["schemas"]["Hash"][];
         };
         /** @description Answers GET /v1/feed. */
@@ -3763,18 +3765,22 @@ export interface components {
             /** @description Those to retract, or to erase. */
             claims: components["schemas"]["Hash"][];
             index: number;
+            /** @description There were too many passages to find or list all of those. */
+            more_replies?: boolean;
             next_cursor?: string;
             /** @description The claims that will still say the same: those of other agents and, for a text, those from other sources. */
             others: components["schemas"]["StillStated"][];
             /** @description What the agent has to sign, if the request asks for them. They restore `restores`, store `resumed` and retract `claims`. Read all pages, and then send the records in this order, so that an interrupted attempt can be repeated. An erasure has no retractions, and follows the last record. */
             records?: components["schemas"]["ForgetRecord"][];
+            /** @description The assistant's passages that repeat a value which is to be erased, and that stay. */
+            replies?: components["schemas"]["RepeatingReply"][];
             /** @description The claims that a forgotten text had updated, and that count again. Restore them before anything goes, so that a second attempt still finds them. Several pages may name the same. */
             restores?: components["schemas"]["Hash"][];
             /** @description The agent's claims that were only "previously" because the forgotten text was newer. They have no period any more. Sign each, and send it with a supersession of the claim that it replaces. */
             resumed?: components["schemas"]["ExtractedClaim"][];
             /** @description To be erased with a scope, because they were named by its claims and by no others. */
             sources?: components["schemas"]["Hash"][];
-            /** @description The ids of texts that stay although selected claims were extracted from them. */
+            /** @description The ids of texts that stay although selected claims were extracted from them, or that have `replies`. */
             texts?: string[];
         };
         /** @description How old the figures of a read are that has set a limit on its wait. */
@@ -5147,6 +5153,11 @@ export interface components {
             /** @description False for a signature that would count again. */
             void: boolean;
         };
+        /** @description A passage in which the assistant repeats a value. */
+        RepeatingReply: {
+            hash: components["schemas"]["Hash"];
+            subject: string;
+        };
         /** @description A passage that follows a question in a conversation. */
         Reply: {
             /** @description Has the passage as its text, and says in its verdict what has become of it. */
@@ -6167,24 +6178,34 @@ export interface components {
             history?: unknown[];
             /** @description A text that does not grow. A plain text is one message without a speaker. */
             messages?: components["schemas"]["TextMessage"][];
+            /** @description New words under the id of a stored message replace the old ones, and that the caller carries out `replaced`. Without it, the old words stay. Nodes of version 0.4 refuse it. */
+            replace?: boolean;
             /** @description What people call the text. Texts of one name are one voice, together with the source of that name. */
             source?: string;
             /** @description The kind of source, by default Anecdotal. */
             source_class?: components["schemas"]["SourceClass"];
             /** @description The time of the messages that have none, in Unix seconds. The default is now. */
             timestamp?: number;
+            /** @description The caller's time zone, in seconds east of UTC. It gives the speaker's date for a time in UTC or in Unix seconds, and is the zone of a time without one that would otherwise be in the future. Nodes of version 0.4 refuse it. */
+            utc_offset?: number;
+            /** @description `timestamp` as the user has written it, if that was in ISO 8601. It tells whether the time had a zone, and which. Nodes of version 0.4 refuse it. */
+            written_time?: string;
         };
         /** @description Answers POST /v1/texts/prepare. */
         TextResponse: {
             /** @description Names the text. The same messages from the same source in the same scope have the same one. */
             id: string;
             index: number;
+            /** @description The position in the history, counted from 1, of the last message that an earlier call has stored. */
+            last_stored?: number;
             /** @description What was left out. */
             notes?: string[];
             /** @description The hashes of the passages, in groups that are small enough for one call of a model. */
             parts: components["schemas"]["Hash"][][];
             /** @description Claims without signatures. Sign them and send them to POST /v1/assert/batch. */
             passages: components["schemas"]["PreparedAssertion"][];
+            /** @description The plan for forgetting the earlier words of edited messages, with the claims that were drawn from them. Check and send its records as for this text's id, after you have stored the passages and before you extract. */
+            replaced?: components["schemas"]["ForgetResponse"];
             /** @description Parts that earlier calls on the conversation have stored, and that the model has yet to read. */
             unread?: components["schemas"]["Hash"][][];
         };

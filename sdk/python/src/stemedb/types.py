@@ -680,6 +680,11 @@ class RekeyedRecord(TypedDict):
     void: bool
 
 
+class RepeatingReply(TypedDict):
+    hash: Hash
+    subject: str
+
+
 class RestoreRecord(TypedDict):
     record: str
     log_index: NotRequired[int]
@@ -1084,6 +1089,9 @@ class TextRequest(TypedDict):
     append: NotRequired[bool]
     extract: NotRequired[bool]
     timestamp: NotRequired[int]
+    written_time: NotRequired[str]
+    utc_offset: NotRequired[int]
+    replace: NotRequired[bool]
     agent_id: AgentID
     source: NotRequired[str]
     source_class: NotRequired[SourceClass]
@@ -1652,6 +1660,7 @@ class ExtractRequest(TypedDict):
     passages: list[Hash]
     agent_id: AgentID
     reply: NotRequired[str]
+    instructions: NotRequired[str]
     exact: NotRequired[bool]
 
 
@@ -2048,15 +2057,6 @@ class SubjectsResponse(TypedDict):
     did_you_mean: NotRequired[list[Suggestion]]
 
 
-class TextResponse(TypedDict):
-    id: str
-    passages: list[PreparedAssertion]
-    parts: list[list[Hash]]
-    unread: NotRequired[list[list[Hash]]]
-    notes: NotRequired[list[str]]
-    index: int
-
-
 class TraceNode(TypedDict):
     hash: Hash
     depth: int
@@ -2440,6 +2440,8 @@ class ForgetResponse(TypedDict):
     resumed: NotRequired[list[ExtractedClaim]]
     others: list[StillStated]
     texts: NotRequired[list[str]]
+    replies: NotRequired[list[RepeatingReply]]
+    more_replies: NotRequired[bool]
     next_cursor: NotRequired[str]
     index: int
 
@@ -2732,6 +2734,17 @@ class TableRow(TypedDict):
     subject: str
     label: NotRequired[str]
     cells: dict[str, TableCell]
+
+
+class TextResponse(TypedDict):
+    id: str
+    passages: list[PreparedAssertion]
+    parts: list[list[Hash]]
+    unread: NotRequired[list[list[Hash]]]
+    replaced: NotRequired[ForgetResponse]
+    last_stored: NotRequired[int]
+    notes: NotRequired[list[str]]
+    index: int
 
 
 class Chain(TypedDict):

@@ -1,0 +1,156 @@
+package texts
+
+import (
+	"encoding/json"
+	"slices"
+
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/chat"
+	"github.com/stemedb/stemedb/internal/prose"
+)
+
+// The assistant mostly repeats what the memory has told it, and sometimes gets that wrong. So a claim that is
+// drawn from its words never confirms or withdraws what a person said. Here, every other claim is a person's.
+
+// assistantShare is how much a claim of the assistant weighs beside a person's. It is less than half, because
+// answers never let a claim win by being newer against one that is more than twice as sure.
+const assistantShare = 0.4
+
+// personsClaims returns the claims that count today and were not drawn from the assistant.
+func (h *history) personsClaims() []*datedClaim {
+	return slices.DeleteFunc(slices.Clone(h.claims), func(c *datedClaim) bool { return c.assistant || !c.standing() })
+}
+
+// assistantConfidence is that of a claim from a passage of the assistant, which must rank below every person's.
+func (h *history) assistantConfidence(passage *assertion.Claim) float64 {
+	confidence := float64(passage.Confidence)
+	for _, c := range h.personsClaims() {
+		weight := float64(c.Confidence) * min(1, c.SourceClass.Weight()/passage.SourceClass.Weight())
+		if weight > 0 {
+			confidence = min(confidence, weight)
+		}
+	}
+	return assistantShare * confidence
+}
+
+// newValues returns those values of an item from the assistant that add something, and notes the others.
+func (x *extraction) newValues(h *history, item prose.Item, said *datedClaim) (values []assertion.ObjectValue) {
+	question := x.questionText(assertion.Question{Subject: item.Subject, Predicate: item.Predicate})
+	for _, value := range item.Values {
+		c := *said
+		c.Claim = &assertion.Claim{Assertion: assertion.Assertion{Object: value}}
+		answeredSince := func(later *datedClaim) bool { return later.compare(&c) > 0 && h.overrules(later, &c) }
+		switch {
+		case h.repeats(&c):
+			x.note("the assistant only repeats a value of %s, which adds nothing", question)
+		case slices.ContainsFunc(h.personsClaims(), answeredSince):
+			x.note("the assistant's value of %s was left out, because a person has spoken on it since", question)
+		default:
+			values = append(values, value)
+		}
+	}
+	return values
+}
+
+// repeats reports whether a claim says what is known already, or was known and is outdated or forgotten. To
+// contradict a claim that still counts is no repetition. An earlier version of the same message does not count.
+func (h *history) repeats(c *datedClaim) bool {
+	known := slices.DeleteFunc(slices.Clone(h.claims), func(old *datedClaim) bool {
+		return old.gone && old.sameMessage(c) || !h.among([]assertion.ObjectValue{c.Object}, old)
+	})
+	if slices.ContainsFunc(known, func(old *datedClaim) bool { return old.Denies == c.Denies }) {
+		return true
+	}
+	return len(known) > 0 && !slices.ContainsFunc(known, (*datedClaim).standing)
+}
+
+// overrules reports whether a person's claim takes the place of an earlier one from the assistant. It does
+// unless both can hold side by side.
+func (h *history) overrules(person, assistant *datedClaim) bool {
+	switch {
+	case h.among([]assertion.ObjectValue{person.Object}, assistant):
+		return true
+	case person.Denies || assistant.Denies || h.many:
+		return false
+	case assertion.IsAlso(person.list): // the assistant's value is then a rival only if a person had answered before
+		return slices.ContainsFunc(h.personsClaims(), func(c *datedClaim) bool { return !c.Denies && c.compare(assistant) < 0 })
+	}
+	return true
+}
+
+// overruled withdraws the agent's claims from the assistant that a person's later claim replaces, and returns them.
+func (x *extraction) overruled(h *history, person *datedClaim) (replaces []assertion.Hash) {
+	for _, old := range h.standingOf(x.agent) {
+		if old.assistant && old.compare(person) < 0 && h.overrules(person, old) {
+			old.gone = true
+			replaces = append(replaces, old.Hash)
+		}
+	}
+	return replaces
+}
+
+// assistantJoinsList reports whether values from the assistant hold together with the agent's earlier ones. They
+// never join a person's, which would make them a part of what that person said.
+func (x *extraction) assistantJoinsList(h *history, item prose.Item, source assertion.Hash) bool {
+	if slices.ContainsFunc(h.personsClaims(), func(c *datedClaim) bool { return !c.Denies }) {
+		return false
+	}
+	extends := slices.ContainsFunc(h.standingOf(x.agent), func(c *datedClaim) bool { return !c.Denies && h.among(item.Values, c) })
+	return item.Action == prose.Also || extends && item.Action != prose.Contradict || x.continuesList(h, item, source)
+}
+
+// locate returns for each item the indexes of the passages that its quotation lies in, or nil. If the words occur
+// several times, a person's come before the assistant's, and items that are equal get one occurrence each.
+func (x *extraction) locate(items []prose.Item) [][]int {
+	equal := map[string][]int{}
+	for i, item := range items {
+		identity, _ := json.Marshal([]any{item.Quote, item.Subject, item.Predicate, item.Denies, valueTexts(item.Values)}) // texts always encode
+		equal[string(identity)] = append(equal[string(identity)], i)
+	}
+	text, indexes := prose.NewText(x.text), make([][]int, len(items))
+	for _, group := range equal {
+		var byPersons, byAssistant [][]int
+		for quoted := range text.Occurrences(items[group[0]].Quote) {
+			if x.quotesAssistant(quoted) {
+				byAssistant = append(byAssistant, quoted)
+			} else {
+				byPersons = append(byPersons, quoted)
+			}
+			if len(byPersons) == len(group) {
+				break
+			}
+		}
+		chosen := append(byPersons, byAssistant...)
+		if len(chosen) == 0 {
+			continue
+		}
+		chosen = chosen[:min(len(chosen), len(group))]
+		slices.SortFunc(chosen, slices.Compare)
+		for n, i := range group {
+			indexes[i] = chosen[min(n, len(chosen)-1)]
+		}
+	}
+	return indexes
+}
+
+func (x *extraction) quotesAssistant(quoted []int) bool {
+	return slices.ContainsFunc(quoted, func(idx int) bool { return x.byAssistant[idx] })
+}
+
+func valueTexts(values []assertion.ObjectValue) (texts []string) {
+	for _, value := range values {
+		texts = append(texts, value.String())
+	}
+	return texts
+}
+
+// speakerOf is what a model is told of who has said a passage. A plain text has no speaker.
+func speakerOf(passage *assertion.Claim) string {
+	if chat.ByAssistant(&passage.Assertion) {
+		return prose.SpeakerAssistant
+	}
+	if _, marked := chat.MarkOf(&passage.Assertion); marked {
+		return prose.SpeakerPerson
+	}
+	return ""
+}
