@@ -25,6 +25,8 @@ type Plan struct {
 	Texts []string
 
 	steps []step
+	// planned has the claims that the steps are about.
+	planned map[assertion.Hash]bool
 }
 
 // step is a checked record, without the claims that only the check needs.
@@ -44,7 +46,6 @@ func Prepare(ctx context.Context, api *client.Client, scope string, req v1.Forge
 	req.Records = true
 	check := newChecker(api, scope, req)
 	plan := new(Plan)
-	planned := map[assertion.Hash]bool{}
 	for more := true; more; more = req.Cursor != "" {
 		page, err := api.PrepareForget(ctx, req)
 		if err != nil {
@@ -53,24 +54,44 @@ func Prepare(ctx context.Context, api *client.Client, scope string, req v1.Forge
 		if err := check.page(ctx, page); err != nil {
 			return nil, err
 		}
-		for _, r := range page.Records {
-			if !planned[r.Superseded] {
-				planned[r.Superseded] = true
-				plan.steps = append(plan.steps, step{r.Type, r.Superseded, r.Timestamp, r.Replacement})
-			}
-		}
-		plan.Others = append(plan.Others, page.Others...)
-		plan.Texts = append(plan.Texts, page.Texts...)
+		plan.add(page)
 		req.Cursor = page.NextCursor
 	}
-	for _, s := range plan.steps {
-		if s.how == assertion.Retracts {
-			plan.Claims = append(plan.Claims, s.claim)
+	return plan, nil
+}
+
+// OfEdits checks the plan for the earlier words of edited messages, which comes with the passages of their text.
+func OfEdits(ctx context.Context, api *client.Client, scope string, text *v1.TextResponse) (*Plan, error) {
+	plan := new(Plan)
+	if text.Replaced == nil {
+		return plan, nil
+	}
+	if err := newChecker(api, scope, v1.ForgetRequest{Text: text.ID}).page(ctx, text.Replaced); err != nil {
+		return nil, err
+	}
+	plan.add(text.Replaced)
+	return plan, nil
+}
+
+// add takes a checked page, without the records on claims that an earlier page has named.
+func (p *Plan) add(page *v1.ForgetResponse) {
+	if p.planned == nil {
+		p.planned = map[assertion.Hash]bool{}
+	}
+	for _, r := range page.Records {
+		if p.planned[r.Superseded] {
+			continue
+		}
+		p.planned[r.Superseded] = true
+		p.steps = append(p.steps, step{r.Type, r.Superseded, r.Timestamp, r.Replacement})
+		if r.Type == assertion.Retracts {
+			p.Claims = append(p.Claims, r.Superseded)
 		}
 	}
-	slices.Sort(plan.Texts)
-	plan.Texts = slices.Compact(plan.Texts)
-	return plan, nil
+	p.Others = append(p.Others, page.Others...)
+	p.Texts = append(p.Texts, page.Texts...)
+	slices.Sort(p.Texts)
+	p.Texts = slices.Compact(p.Texts)
 }
 
 // Done is how far CarryOut has come.

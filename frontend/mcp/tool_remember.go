@@ -7,9 +7,12 @@ import (
 	"fmt"
 	"slices"
 	"strings"
+	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/frontend/forgetting"
 	"github.com/stemedb/stemedb/frontend/literal"
 )
 
@@ -40,14 +43,21 @@ func (c *call) remember(ctx context.Context) (string, error) {
 		return "", err
 	}
 	req.Extract = req.History != nil && len(claims) > 0
-	text, err := c.Client.PrepareText(ctx, req)
+	text, err := c.prepareText(ctx, req)
 	if err != nil {
 		return "", err
 	}
 	for _, note := range text.Notes {
 		c.notes = append(c.notes, "Note: "+oneLine(note))
 	}
+	edits, err := forgetting.OfEdits(ctx, c.Client, c.Prefix, text)
+	if err != nil {
+		return "", err
+	}
 	lines, err := c.storePassages(ctx, text)
+	if err == nil {
+		_, err = edits.CarryOut(ctx, c.Client, c.Key, "the message was edited")
+	}
 	if err != nil || len(claims) == 0 {
 		return strings.Join(lines, "\n"), err
 	}
@@ -63,6 +73,21 @@ func (c *call) remember(ctx context.Context) (string, error) {
 		_, err = c.Client.Vote(ctx, vote)
 	}
 	return strings.Join(append(lines, reports...), "\n"), err
+}
+
+// prepareText adds what nodes know from version 0.5 on, and asks an older one again without that.
+func (c *call) prepareText(ctx context.Context, req v1.TextRequest) (*v1.TextResponse, error) {
+	full := req
+	full.Replace = req.Conversation != ""
+	_, full.UTCOffset = time.Now().Zone()
+	if _, err := time.Parse(time.RFC3339, c.args.text("time")); err == nil {
+		full.WrittenTime = c.args.text("time")
+	}
+	text, err := c.Client.PrepareText(ctx, full)
+	if errors.Is(err, client.Code(assertion.CodeUnknownField)) {
+		return c.Client.PrepareText(ctx, req)
+	}
+	return text, err
 }
 
 func (c *call) textRequest() (req v1.TextRequest, err error) {
@@ -88,7 +113,7 @@ func (c *call) textRequest() (req v1.TextRequest, err error) {
 	case req.Conversation != "" || req.Append:
 		req.History = []any{text}
 	default: // a plain text, which never grows
-		req.Messages, req.Timestamp = []v1.TextMessage{{Text: text, Timestamp: req.Timestamp}}, nil
+		req.Messages = []v1.TextMessage{{Text: text}}
 	}
 	return req, nil
 }

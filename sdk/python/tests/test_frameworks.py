@@ -1,6 +1,7 @@
 """The recipes of docs/use/frameworks.md, and the messages of those libraries."""
 
 import asyncio
+import json
 import re
 from collections.abc import Callable, Iterator
 from typing import Any
@@ -147,6 +148,31 @@ def test_a_session_makes_up_for_a_failed_copy(
 
     asyncio.run(run())
     assert "the node is down" in caplog.text
+
+
+def test_the_session_extracts_once_for_each_turn(memory: Memory) -> None:
+    read: list[list[str]] = []
+
+    def extractor(sent: list[Any]) -> list[object]:
+        assert sent[0]["content"].endswith("Keep only tides.")
+        read.append([each["text"] for each in json.loads(sent[1]["content"])["passages"]])
+        return []
+
+    def tide() -> str:
+        """Tell the tide."""
+        return "High at noon."
+
+    steps = [[assistant_message("One moment."), function_call("tide", {}, call_id="1")]]
+    model = ScriptedModel([*steps, [assistant_message("At noon.")], [assistant_message("Enjoy.")]])
+    agent = agents.Agent(name="guide", model=model, tools=[agents.function_tool(tide)])
+    own = agents.SQLiteSession("trip")
+    session = MemorySession(own, memory, model=extractor, instructions="Keep only tides.")
+    for said in ("When?", "Good."):
+        asyncio.run(agents.Runner.run(agent, said, session=session))
+    assert read == [
+        ["user: When?", "assistant: One moment.", "assistant: At noon."],
+        ["user: Good.", "assistant: Enjoy."],
+    ]
 
 
 def histories() -> dict[str, Any]:

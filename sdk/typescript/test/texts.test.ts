@@ -123,3 +123,36 @@ test("nothing of one scope shows in another", async () => {
   assert.equal((await mine.forgetText(theirs.id)).count, 0);
   assert.equal((await other.explain("harbour", "depth")).value, "zebra");
 });
+
+test("the model gets the speaker's date and the caller's instructions", async (t) => {
+  const zone = process.env.TZ;
+  t.after(() => {
+    process.env.TZ = zone ?? "UTC";
+  });
+  process.env.TZ = "Asia/Kolkata";
+  const dates: string[] = [];
+  const model = (sent: { content: string }[]) => {
+    assert.match(sent[0]?.content ?? "", /Keep only exams\.$/);
+    dates.push(JSON.parse(sent[1]?.content ?? "").passages[0].date);
+    return "[]";
+  };
+  const [ada, options] = [memoryOf("ada", "zones"), { model, instructions: "Keep only exams." }];
+  const now = Math.floor(Date.now() / 1000);
+  const local = new Date((now + 19800) * 1000).toISOString().slice(0, 19);
+  const text = await ada.rememberText([{ content: "I am in Pune.", timestamp: local }], options);
+  await ada.rememberText("It is late.", { ...options, timestamp: "2024-03-12T18:30:00-07:00" });
+  await ada.rememberText("It is early.", { ...options, timestamp: new Date("2024-03-12T21:00:00Z") });
+  assert.equal((await admin.get(text.passages[0]?.hash ?? "")).timestamp, now);
+  assert.deepEqual(dates, [local.slice(0, 10), "2024-03-12", "2024-03-13"]);
+});
+
+test("an erasure names the replies that repeat the value", async () => {
+  const ada = memoryOf("ada", "echo", { apiKey });
+  await ada.remember("user", "city", "Graz", "form");
+  const { passages } = await ada.rememberText([{ role: "assistant", content: "You live in Graz." }]);
+  const { replies = [] } = await ada.forget("user", "city", { erase: true, report: true });
+  assert.deepEqual(
+    replies.map(({ hash }) => hash),
+    [passages[0]?.hash],
+  );
+});

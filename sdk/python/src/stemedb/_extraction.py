@@ -31,7 +31,7 @@ class ExtractedClaim:
     action: str  # add, also, contradict or update
     quote: str
     passages: list[str]  # the hashes of those that the quotation is in
-    replaced: list[str]  # the hashes of the agent's claims that an update withdrew
+    replaced: list[str]  # the hashes of the agent's claims that it withdrew
     status: str
 
 
@@ -44,6 +44,7 @@ class _Extraction:
     key: Key
     exact_names: bool
     ask: _Asker
+    instructions: str = ""
 
     async def run(
         self,
@@ -77,6 +78,8 @@ class _Extraction:
 
     async def _consult(self, part: list[str]) -> types.ExtractResponse:
         request: dict[str, object] = {"passages": part, "exact": self.exact_names}
+        if self.instructions:
+            request["instructions"] = self.instructions
         step = await _prepare(self.client, "/v1/texts/extract", self.key, request)
         for _ in range(_ATTEMPTS):
             if "messages" in step:

@@ -44,12 +44,22 @@ class StillStated:
         return f"{_show(self.source)} still {says} {what}"
 
 
+@dataclass(frozen=True)
+class Reply:
+    """A passage in which the assistant repeats an erased value."""
+
+    hash: str
+    subject: str
+
+
 class Forgotten(int):
     """The number of claims that were retracted or erased, together with what is left."""
 
     others: list[StillStated]  # by other agents and, for a text, from other sources
     texts: list[str]  # the ids of the texts that the claims were extracted from, which stay
     restored: list[str]  # the hashes of the claims that a text had updated, and that count again
+    replies: list[Reply]  # after an erasure, the assistant's passages that repeat an erased value
+    more_replies: bool  # there were too many passages to find all of those
 
     def __new__(
         cls, count: int, others: Sequence[StillStated] = (), texts: Sequence[str] = ()
@@ -58,6 +68,7 @@ class Forgotten(int):
         self = super().__new__(cls, count)
         self.others, self.texts = list(others), list(texts)
         self.restored = []
+        self.replies, self.more_replies = [], False
         return self
 
     @property
@@ -68,8 +79,20 @@ class Forgotten(int):
             notes.append(f"further claims that stay: {len(self.others) - _SHOWN_OTHERS}")
         if self.restored:
             notes.append(f"claims that the text had updated count again: {len(self.restored)}")
+        notes += self._reply_notes()
         advice = "forget_text forgets that whole text or conversation"
         return notes + [f"the text {each} still says it; {advice}" for each in self.texts]
+
+    def _reply_notes(self) -> list[str]:
+        notes = []
+        if self.replies:
+            named = [f"{each.subject} ({each.hash[:12]})" for each in self.replies[:_SHOWN_OTHERS]]
+            more = len(self.replies) - len(named)
+            rest = f" and {more} more" if more else ""
+            notes.append(f"the assistant repeats it in {', '.join(named)}{rest}")
+        if self.more_replies:
+            notes.append("there are too many passages to name every reply that repeats it")
+        return notes
 
 
 @dataclass(frozen=True)
@@ -146,7 +169,19 @@ class _Plan:
         sources = {each for page in pages for each in page.get("sources", ())}
         texts = {each for page in pages for each in page.get("texts", ())}
         left = Forgotten(len(claims), list(others.values()), sorted(texts))
+        replies = {r["hash"]: r["subject"] for page in pages for r in page.get("replies", ())}
+        left.replies = [Reply(each, subject) for each, subject in replies.items()]
+        left.more_replies = any(page.get("more_replies") for page in pages)
         return cls(erase, list(steps.values()), claims, sorted(sources), left)
+
+    @classmethod
+    async def of_edits(cls, client: AsyncClient, scope: Scope, text: types.TextResponse) -> Self:
+        """The plan for the earlier words of edited messages, which comes with the new passages."""
+        steps = []
+        if page := text.get("replaced"):
+            await Checker(client, scope, {"text": text["id"], "erase": False}).check(page)
+            steps = [_Step.of(record) for record in page.get("records", ())]
+        return cls(False, steps, [], [], Forgotten(0))
 
     async def carry_out(self, client: AsyncClient, key: Key, reason: str) -> Forgotten:
         if self.erase and self.steps:  # a refusal must come before any change
@@ -171,6 +206,7 @@ class _Plan:
                 "erases a whole text or conversation for good, with all its messages and claims; "
                 "to erase one message, recall it and give it to forget with erase=True"
             )
+            problem = "; ".join([problem, *self.left._reply_notes()])
             warnings.warn(problem, TextRemainsWarning, stacklevel=1)
 
 
@@ -183,4 +219,7 @@ def _together(plans: Sequence[_Plan]) -> Forgotten:
     staying = [each for each in others.values() if each.hash not in gone]
     result = Forgotten(sum(plan.left for plan in plans), staying, sorted(texts))
     result.restored = [each for each in restored if each not in gone]
+    replies = dict.fromkeys(each for plan in plans for each in plan.left.replies)
+    result.replies = [each for each in replies if each.hash not in gone]
+    result.more_replies = any(plan.left.more_replies for plan in plans)
     return result

@@ -22,7 +22,7 @@ from .forgetting import Forgotten, _Plan, _together
 from .keys import Key, _key_of_environment, default_key
 from .options import Connection, Read
 from .recall import Recalled, RecallFilters, _context, _recall
-from .texts import Model, RememberedText, Text, _Writer
+from .texts import Model, RememberedText, Text, _Turn, _Writer
 from .values import Value, object_of
 
 _MAX_CORRECTED = 16  # by one request
@@ -170,6 +170,8 @@ class AsyncMemory:
         timestamp: datetime | float | None = None,
         conversation: str | None = None,
         append: bool = False,
+        instructions: str = "",
+        _turn: _Turn | None = None,
     ) -> RememberedText:
         """Store a text, or a list of chat messages, in passages that `recall` finds.
 
@@ -178,13 +180,14 @@ class AsyncMemory:
 
         With a `model`, which is a callable, a ChatModel or an OpenAI-compatible address, also state
         the claims that it finds. The text is kept whatever the model does. The default is the model
-        of this memory, and False asks none.
+        of this memory, and False asks none. Your `instructions` are added to those for the model.
         """
         if model is None:
             model = self._model
         elif model is False:
             model = None
-        writer = _Writer(self._inside, self._scope, self.key, self._exact_names)
+        author = (self._inside, self._scope, self.key, self._exact_names)
+        writer = _Writer(*author, instructions, _turn or _Turn())
         names = {"source": source, "source_class": source_class, "conversation": conversation}
         result = await writer.remember(text, timestamp, model, {**names, "append": append})
         result.notes += await self._introduction.make(self.client, self.key)

@@ -2,11 +2,12 @@
 
 import asyncio
 import logging
+from collections.abc import Mapping
 from typing import Any
 
 from .errors import StemeDBError
 from .memory import AsyncMemory, Memory
-from .texts import Model
+from .texts import Model, _Turn
 
 _EARLIER_ITEMS = 100  # sent with the new ones, so that a copy that failed is made up for
 _log = logging.getLogger("stemedb")
@@ -18,6 +19,8 @@ class MemorySession:
     The messages also go into the memory, as the conversation that is named by the session's id. If
     that fails, it is logged, and the next turn copies them. Removing items from the session forgets
     nothing: call `memory.forget_text(session.text_id)` for that.
+
+    Messages are stored as they come, and the extracting model reads them once the turn is over.
     """
 
     def __init__(
@@ -27,9 +30,12 @@ class MemorySession:
         *,
         source: str = "chat",
         model: Model | str | None = None,
+        instructions: str = "",
     ) -> None:
         self._session, self._memory = session, memory
         self._options: dict[str, Any] = {"source": source, "model": model}
+        self._turn = _Turn()
+        self._options |= {"instructions": instructions, "_turn": self._turn}
         self.text_id = ""  # of the conversation, once something was added
         self.session_id: str = session.session_id
         self.session_settings = getattr(session, "session_settings", None)
@@ -48,6 +54,7 @@ class MemorySession:
         await self._session.add_items(items, **context)
         recent = await self._session.get_items(len(items) + _EARLIER_ITEMS, **context)
         options = {**self._options, "conversation": self.session_id}
+        self._turn.over = self._ends_turn(items)
         try:
             if isinstance(self._memory, AsyncMemory):
                 text = await self._memory.remember_text(recent, **options)
@@ -59,3 +66,8 @@ class MemorySession:
         self.text_id = text.id
         if not text.complete:
             _log.warning("the model has not read all of the session %r: %s", self.session_id, text)
+
+    def _ends_turn(self, items: list[Any]) -> bool:
+        """A turn ends with the assistant's reply. One that had none ends when the user goes on."""
+        roles = [item.get("role") if isinstance(item, Mapping) else None for item in items]
+        return roles[-1:] == ["assistant"] or ("user" in roles and bool(self._turn.waiting))

@@ -3,7 +3,8 @@
 import math
 from collections.abc import Iterable
 from dataclasses import dataclass, field
-from datetime import UTC, datetime
+from datetime import datetime
+from time import localtime
 from typing import TypeAlias, cast
 
 from . import _normalize, types
@@ -14,7 +15,8 @@ from ._scope import Scope
 from .claim import Claim
 from .client import AsyncClient, _BlockingCore
 from .entries import Vote
-from .errors import BatchError, InvalidError
+from .errors import APIError, BatchError, InvalidError
+from .forgetting import _Plan
 from .keys import Key
 
 __all__ = ["ChatModel", "ExtractedClaim", "Model", "RememberedText", "StoredPassage", "Text"]
@@ -49,6 +51,28 @@ class RememberedText:
 
 
 @dataclass
+class _Turn:
+    """A turn of a chat that is stored in several calls, and that the model reads in one."""
+
+    over: bool = True
+    waiting: list[str] = field(default_factory=list)  # the passages that were stored so far
+
+    def parts_to_read(self, prepared: types.TextResponse) -> list[list[list[str]]]:
+        """Return the parts that are left from earlier turns, and those of this turn."""
+        unread, parts = prepared.get("unread", []), prepared["parts"]
+        if not self.over:
+            self.waiting += [passage for part in parts for passage in part]
+            return []
+        waiting, self.waiting = set(self.waiting), []
+        begun = [each for each in unread[-1] if each in waiting] if unread else []
+        if begun and parts:
+            rest = [each for each in unread[-1] if each not in waiting]
+            unread = [*unread[:-1], rest] if rest else unread[:-1]
+            parts = [begun + parts[0], *parts[1:]]
+        return [unread, parts]
+
+
+@dataclass
 class _Writer:
     """Stores a text for one agent, through a client that keeps to its scope."""
 
@@ -56,31 +80,49 @@ class _Writer:
     scope: Scope
     key: Key
     exact_names: bool
+    instructions: str = ""
+    turn: _Turn = field(default_factory=_Turn)
 
     async def remember(
         self, text: Text, timestamp: object, model: Model | str | None, request: dict[str, object]
     ) -> RememberedText:
         ask = None if model is None else _asker(model, isinstance(self.client, _BlockingCore))
         history = plain_history(text)
+        timestamp = _parsed(timestamp, "timestamp")
         when = {} if timestamp is None else {"timestamp": _seconds(timestamp, "timestamp")}
         request = {name: value for name, value in request.items() if value}
         grows = not isinstance(text, str) or bool(request.keys() & {"conversation", "append"})
         content: dict[str, object] = (
-            {"history": history, "extract": ask is not None, **when}
+            {"history": history, "extract": ask is not None}
             if grows
-            else {"messages": [{"text": history[0], **when}]}
+            else {"messages": [{"text": history[0]}]}
         )
-        prepared = await self._prepare(request | content)
+        prepared = await self._prepare(request | content | when, timestamp)
         result = RememberedText(prepared["id"], notes=prepared.get("notes", []))
+        edits = await _Plan.of_edits(self.client, self.scope, prepared)
         await self._store_passages(prepared, result)
+        await edits.carry_out(self.client, self.key, "the message was edited")
         if ask is not None:
-            extraction = _Extraction(self.client, self.scope, self.key, self.exact_names, ask)
-            for parts in (prepared.get("unread", []), prepared["parts"]):
+            author = (self.client, self.scope, self.key, self.exact_names)
+            extraction = _Extraction(*author, ask, self.instructions)
+            for parts in self.turn.parts_to_read(prepared):
                 await extraction.run(parts, result, self._mark_read if grows else None)
         return result
 
-    async def _prepare(self, request: dict[str, object]) -> types.TextResponse:
-        prepared = await _prepare(self.client, "/v1/texts/prepare", self.key, request)
+    async def _prepare(self, request: dict[str, object], time: object) -> types.TextResponse:
+        """Add what nodes know from version 0.5 on, and ask an older one again without that."""
+        added = {
+            "replace": "conversation" in request,
+            "utc_offset": localtime().tm_gmtoff,
+            "written_time": time.isoformat() if isinstance(time, datetime) else "",
+        }
+        full = request | {name: value for name, value in added.items() if value}
+        try:
+            prepared = await _prepare(self.client, "/v1/texts/prepare", self.key, full)
+        except APIError as error:
+            if error.code != "unknown_field" or full == request:
+                raise
+            prepared = await _prepare(self.client, "/v1/texts/prepare", self.key, request)
         return cast(types.TextResponse, prepared)
 
     async def _mark_read(self, part: list[str]) -> None:
@@ -102,13 +144,16 @@ class _Writer:
             )
 
 
+def _parsed(time: object, name: str) -> object:
+    if not isinstance(time, str):
+        return time
+    try:
+        return datetime.fromisoformat(time)
+    except ValueError:
+        raise InvalidError("invalid_field", name, f"{time!r} is no ISO 8601 time") from None
+
+
 def _seconds(time: object, name: str) -> int:
-    if isinstance(time, str):
-        try:
-            parsed = datetime.fromisoformat(time)
-        except ValueError:
-            raise InvalidError("invalid_field", name, f"{time!r} is no ISO 8601 time") from None
-        time = parsed if parsed.tzinfo else parsed.replace(tzinfo=UTC)
-    elif isinstance(time, float) and math.isfinite(time):
+    if isinstance(time, float) and math.isfinite(time):
         time = math.floor(time)
     return _normalize.timestamp(time, name)

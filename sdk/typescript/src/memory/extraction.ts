@@ -17,9 +17,15 @@ export interface ExtractedClaim {
   quote: string;
   /** The hashes of the passages that the quotation is in. */
   passages: string[];
-  /** The hashes of the agent's claims that an update withdrew. */
+  /** The hashes of the agent's claims that it withdrew. */
   replaced: string[];
   status: string;
+}
+
+/** The extracting model, with the caller's own instructions for it. */
+interface Reader {
+  ask: Asker;
+  instructions?: string;
 }
 
 const MAX_CORRECTED_AT_ONCE = 16;
@@ -29,7 +35,7 @@ const ATTEMPTS = 2;
 export async function extract(
   author: Author,
   parts: string[][],
-  ask: Asker,
+  reader: Reader,
   result: RememberedText,
   done?: (part: string[]) => Promise<unknown>,
 ) {
@@ -43,7 +49,7 @@ export async function extract(
     last += part.length;
     const reply = `the reply on passages ${first} to ${last}`;
     try {
-      const { claims, notes = [], malformed } = await consult(author, part, ask);
+      const { claims, notes = [], malformed } = await consult(author, part, reader);
       result.notes.push(...notes);
       for (const draft of claims) await storeClaim(author, draft, result);
       if (malformed) fail(`${reply} was malformed: ${malformed}`);
@@ -56,10 +62,10 @@ export async function extract(
   }
 }
 
-async function consult({ client, key, exactNames }: Author, passages: string[], ask: Asker) {
+async function consult({ client, key, exactNames }: Author, passages: string[], { ask, instructions }: Reader) {
   const send = (reply?: string) =>
     client.request("post", "/v1/texts/extract", {
-      body: { passages, reply, exact: exactNames, agent_id: key.agentId },
+      body: { passages, reply, instructions: instructions || undefined, exact: exactNames, agent_id: key.agentId },
     });
   let step = await send();
   for (let attempt = 0; attempt < ATTEMPTS && step.messages; attempt++)

@@ -34,9 +34,14 @@ export interface Forgotten {
   texts: string[];
   /** The hashes of the claims that a text had updated, and that count again. */
   restored: string[];
+  /** After an erasure, the assistant's passages that repeat an erased value. */
+  replies?: Schemas["RepeatingReply"][];
+  /** There were too many passages to find all of those. */
+  more_replies?: boolean;
 }
 
 const MAX_ERASED_AT_ONCE = 500;
+const NAMED_REPLIES = 10;
 const BROUGHT_BACK = "the text that had outdated it was forgotten";
 
 /** A checked record, without the claims that only the check needs. */
@@ -73,6 +78,8 @@ export async function forget(
   const restored: string[] = [];
   for (const step of steps.values()) restored.push(...(await send(author, step, reason)));
 
+  const replies = [...new Map(pages.flatMap((page) => page.replies ?? []).map((each) => [each.hash, each])).values()];
+  const repeated = erase ? { replies, more_replies: pages.some((page) => page.more_replies) } : {};
   if (erase) {
     // Sources go first, since only their claims lead a second attempt to them.
     for (const [name, hashes] of Object.entries({ sources: all("sources"), hashes: claims })) {
@@ -86,7 +93,8 @@ export async function forget(
     const advice =
       "forgetText with erase erases a whole text or conversation for good, with all its messages and claims; " +
       "to erase one message, recall it and give it to forget with erase";
-    if (texts) warn(`what was erased is still in the text ${texts}; ${advice}`, "TextRemainsWarning");
+    const problem = `what was erased is still in the text ${texts}; ${advice}${namingReplies(repeated)}`;
+    if (texts) warn(problem, "TextRemainsWarning");
   }
 
   for (const hash of claims) gone.add(hash);
@@ -97,7 +105,25 @@ export async function forget(
     value: scope.shownValue(object),
     denies,
   }));
-  return { count: claims.length, others, texts: all("texts"), restored };
+  return { count: claims.length, others, texts: all("texts"), restored, ...repeated };
+}
+
+function namingReplies({ replies = [], more_replies }: Pick<Forgotten, "replies" | "more_replies">): string {
+  const named = replies.slice(0, NAMED_REPLIES).map(({ subject, hash }) => `${subject} (${hash.slice(0, 12)})`);
+  const rest = replies.length > named.length ? ` and ${replies.length - named.length} more` : "";
+  const found = named.length > 0 ? `; the assistant repeats it in ${named.join(", ")}${rest}` : "";
+  return more_replies ? `${found}; there are too many passages to name every reply that repeats it` : found;
+}
+
+/** Checks the plan for the earlier words of edited messages, and returns the function that carries it out. */
+export async function planOfEdits(author: Author, { id, replaced }: Schemas["TextResponse"]) {
+  if (replaced)
+    await new Checker(author.client, author.scope, { text: id, agent_id: author.key.agentId }).check(replaced);
+  return async () => {
+    for (const { type, superseded, timestamp, replacement } of replaced?.records ?? []) {
+      await send(author, { type, superseded, timestamp, replacement }, "the message was edited");
+    }
+  };
 }
 
 /** Signs and stores one record, and returns the claim that counts again. One that cannot come back stops nothing. */

@@ -6,6 +6,7 @@ import type { Signer } from "../signing/key.js";
 import { cosign, signVote, unixSeconds } from "../signing/sign.js";
 import type { Schemas } from "../types.js";
 import { type ExtractedClaim, extract, noteFindings } from "./extraction.js";
+import { planOfEdits } from "./forgetting.js";
 import { plainHistory } from "./history.js";
 import { askerOf, type ChatModel, type Model } from "./model.js";
 import type { Scope } from "./scope.js";
@@ -33,10 +34,12 @@ export interface TextOptions {
   /** Says that all the messages are new to that conversation. */
   append?: boolean;
   source_class?: Schemas["SourceClass"];
-  /** When it was said, for messages without a time of their own. By default now. */
-  timestamp?: Date | number;
+  /** When it was said, for messages without a time of their own. By default now. A string is in ISO 8601. */
+  timestamp?: Date | number | string;
   /** Extracts claims: a function, or an OpenAI-compatible address. By default the memory's model; `false` asks none. */
   model?: Model | ChatModel | string | false;
+  /** Added to the instructions for that model. */
+  instructions?: string;
 }
 
 export interface StoredPassage {
@@ -71,28 +74,45 @@ export interface Author {
 export async function rememberText(
   author: Author,
   text: Text,
-  { source, source_class, timestamp: time, model, conversation, append }: TextOptions,
+  { source, source_class, timestamp: time, model, conversation, append, instructions }: TextOptions,
 ): Promise<RememberedText> {
   const { client, key } = author;
   const ask = model === undefined || model === false ? undefined : askerOf(model);
   const [history, timestamp] = [plainHistory(text), secondsOf(time, "timestamp")];
   const grows = typeof text !== "string" || conversation || append;
   const content = grows
-    ? { history, timestamp, conversation, append, extract: ask !== undefined }
-    : { messages: [{ text: String(history[0]), timestamp }] };
-  const body = { ...content, source, source_class, agent_id: key.agentId };
-  const prepared = await client.request("post", "/v1/texts/prepare", { body });
+    ? { history, conversation, append, extract: ask !== undefined }
+    : { messages: [{ text: String(history[0]) }] };
+  const prepared = await prepare(client, { ...content, timestamp, source, source_class, agent_id: key.agentId }, time);
   const { id, notes = [], unread = [] } = prepared;
   const result: RememberedText = { id, passages: [], claims: [], notes, complete: true };
+  const forgetEarlierWords = await planOfEdits(author, prepared);
   await storePassages(author, prepared.passages, result);
+  await forgetEarlierWords();
   // The votes tell later calls that the model has read a part.
   const markRead = async (part: string[]) => {
     for (const passage of part) await client.vote(await signVote(key, { assertion_hash: passage, weight: 1 }));
   };
   for (const parts of [unread, prepared.parts]) {
-    if (ask) await extract(author, parts, ask, result, grows ? markRead : undefined);
+    if (ask) await extract(author, parts, { ask, instructions }, result, grows ? markRead : undefined);
   }
   return result;
+}
+
+/** Adds what nodes know from version 0.5 on, and asks an older one again without that. */
+async function prepare(client: Client, body: Schemas["TextRequest"], time: TextOptions["timestamp"]) {
+  const added = {
+    replace: body.conversation ? true : undefined,
+    utc_offset: Math.round(-60 * new Date().getTimezoneOffset()) || undefined,
+    written_time: typeof time === "string" ? time : undefined,
+  };
+  try {
+    return await client.request("post", "/v1/texts/prepare", { body: { ...body, ...added } });
+  } catch (error) {
+    const unknown = error instanceof StemeDBError && error.code === "unknown_field";
+    if (!unknown || !Object.values(added).some(Boolean)) throw error;
+    return client.request("post", "/v1/texts/prepare", { body });
+  }
 }
 
 async function storePassages({ client, key }: Author, drafts: Schemas["PreparedAssertion"][], result: RememberedText) {

@@ -1,0 +1,48 @@
+"""What the SDK adds to the node's rules for chats: its time zone, and what it asks and reports."""
+
+import json
+import time
+from collections.abc import Iterator
+from datetime import datetime
+from typing import Any
+
+import pytest
+
+from stemedb import Client, Key, Memory
+from stemedb.forgetting import TextRemainsWarning
+
+
+@pytest.fixture
+def in_india(monkeypatch: pytest.MonkeyPatch) -> Iterator[None]:
+    with monkeypatch.context() as patch:
+        patch.setenv("TZ", "IST-5:30")
+        time.tzset()
+        yield
+    time.tzset()
+
+
+@pytest.mark.usefixtures("in_india")
+def test_the_model_gets_the_speakers_date(url: str, db: Client, name: str) -> None:
+    dates: list[str] = []
+
+    def model(sent: list[Any]) -> list[object]:
+        dates.append(json.loads(sent[1]["content"])["passages"][0]["date"])
+        return []
+
+    local = datetime.fromtimestamp(now := int(time.time()))
+    with Memory(url, key=Key.generate(), scope=name, model=model) as memory:
+        text = memory.remember_text("I am in Pune.", timestamp=local)
+        memory.remember_text("It is late.", timestamp=datetime.fromisoformat("2024-03-12T18:30-07"))
+        memory.remember_text(["It is early."], timestamp=1710277200)  # 21:00 on the 12th in UTC
+    assert db.get(text.passages[0].hash)["timestamp"] == now
+    assert dates == [local.date().isoformat(), "2024-03-12", "2024-03-13"]
+
+
+def test_an_erasure_names_the_replies_that_repeat_it(secured: tuple[str, str], name: str) -> None:
+    url, root = secured
+    with Memory(url, key=Key.generate(), scope=name, api_key=root) as memory:
+        memory.remember("user", "city", "Graz", "form")
+        reply = memory.remember_text([("assistant", "You live in Graz.")]).passages[0].hash
+        with pytest.warns(TextRemainsWarning, match=f"repeats it in .*#1 .{reply[:12]}"):
+            left = memory.forget("user", "city", erase=True)
+    assert [each.hash for each in left.replies] == [reply]
