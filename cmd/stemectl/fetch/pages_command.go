@@ -6,20 +6,39 @@ import (
 	"github.com/stemedb/stemedb/frontend/importer/job"
 )
 
+// followLink are the lines of the loop that make an address of a link. Whatever the link is, that address has the
+// scheme, the host and the port of the first one.
+var followLink = []string{
+	`  server=$(echo "$base" | cut -d/ -f1-3)`,
+	`  case $next in`,
+	`    "" | "$server"/* | "$server"\?*) url=$next ;;`,
+	`    //* | [Hh][Tt][Tt][Pp]:* | [Hh][Tt][Tt][Pp][Ss]:*) echo "the next page is not on $server" >&2; exit 1 ;;`,
+	`    /*) url=$server$next ;;`,
+	`    \?*) url=$base$next ;;`,
+	`    *) path=${base#"$server"}; url=$server${path%/*}/$next ;;`,
+	`  esac`,
+}
+
 // remedy shows a command that prints all pages, one after the other. name is the URL without its user and query.
+//
+// The user adds credentials to that command, so it must not take them to any other server than that of name.
 func (next *nextPage) remedy(name string, from job.Origin) string {
+	// Without -g, curl takes the brackets in page[number]=2 for a range.
+	curl := "curl -gfsSL"
+	if len(from.Headers) > 0 { // curl would pass most headers on to wherever a redirect leads
+		curl += " --max-redirs 0"
+	}
 	lines := []string{
 		`base="` + escapeForShell.Replace(name) + `"`,
 		`query=""`,
 		`url=$base${query:+?$query} pages=0`,
 		`while [ -n "$url" ]; do`,
 	}
-	// Without -g, curl takes the brackets in page[number]=2 for a range.
 	if next.sed != "" {
-		lines = append(lines, `  { next=$(curl -gfsSL -D - -o /dev/fd/3 "$url" | sed -nE '`+next.sed+`'); } 3>&1; echo`)
+		lines = append(lines, `  { next=$(`+curl+` -D - -o /dev/fd/3 "$url" | sed -nE '`+next.sed+`'); } 3>&1; echo`)
 	} else {
 		lines = append(lines,
-			`  page=$(curl -gfsSL "$url"); printf '%s\n' "$page"; export pages=$((pages + 1))`,
+			`  page=$(`+curl+` "$url"); printf '%s\n' "$page"; export pages=$((pages + 1))`,
 			`  [ "$page" != "${before-}" ]; before=$page  # fails if the same page comes again`,
 			`  next=$(printf '%s' "$page" | jq -r '`+next.jq+`')`)
 	}
@@ -28,14 +47,7 @@ func (next *nextPage) remedy(name string, from job.Origin) string {
 		lines = append(lines, `  url=${next:+$base?${query:+$query&}`+next.parameter+`=$next}`)
 		checks = append(checks, "check that the server calls its parameter "+next.parameter)
 	} else {
-		// Whatever the server sends, curl gets an HTTP address, and never an option or a local file.
-		lines = append(lines,
-			`  case $next in`,
-			`    "" | http://* | https://*) url=$next ;;`,
-			`    /*) url=${base%"/${base#*://*/}"}$next ;;`,
-			`    \?*) url=$base$next ;;`,
-			`    *) url=${base%/*}/$next ;;`,
-			`  esac`)
+		lines = append(lines, followLink...)
 	}
 	if strings.Contains(from.URL, "?") {
 		checks = append(checks, "copy the URL's query into its second line")
