@@ -6,8 +6,6 @@ import (
 	"path/filepath"
 	"regexp"
 	"slices"
-	"strconv"
-	"strings"
 )
 
 // loggedFormat is a format that keeps old files in a folder, and whose log says which of them count.
@@ -15,19 +13,30 @@ type loggedFormat struct {
 	name string
 	// hasLog reports whether a folder is the root of such a table.
 	hasLog func(dir string) bool
-	// command returns a job's command that prints the table.
-	command func(dir string) string
+	// packages are the Python packages that read it, as pip takes them.
+	packages string
+	// script is Python that reads the folder in sys.argv[1] into an Arrow table called rows.
+	script string
 }
 
 var loggedFormats = []loggedFormat{
-	{"Delta Lake", hasSubfolder("_delta_log"), duckDB("", "delta_scan")},
-	// Most writers of Iceberg leave no version-hint.text, and DuckDB takes the newest metadata only with this setting.
-	{"Iceberg", hasIcebergMetadata, duckDB("install iceberg; load iceberg; set unsafe_enable_version_guessing = true; ", "iceberg_scan")},
-	{"Hudi", hasSubfolder(".hoodie"), func(dir string) string {
-		const script = "import sys, hudi, pyarrow.csv; batches = hudi.HudiTableBuilder.from_base_uri(sys.argv[1]).build().read(); " +
-			"pyarrow.csv.write_csv(pyarrow.Table.from_batches(batches), sys.stdout.buffer)"
-		return fmt.Sprintf("[python3, -c, %q, %q]", script, dir)
-	}},
+	{"Delta Lake", hasSubfolder("_delta_log"), "deltalake pyarrow",
+		"import deltalake; query = deltalake.QueryBuilder().register('t', deltalake.DeltaTable(sys.argv[1])); " +
+			"rows = pyarrow.table(query.execute('select * from t').read_all())"},
+	// Most writers of Iceberg leave no version-hint.text, so the metadata with the highest number counts.
+	{"Iceberg", hasIcebergMetadata, "'pyiceberg[pyarrow]'",
+		"import pathlib, re, pyiceberg.table; versions = pathlib.Path(sys.argv[1]).glob('metadata/*.metadata.json'); " +
+			"newest = max(versions, key=lambda p: int(re.search('[0-9]+', p.name)[0])); " +
+			"rows = pyiceberg.table.StaticTable.from_metadata(str(newest)).scan().to_arrow()"},
+	{"Hudi", hasSubfolder(".hoodie"), "hudi",
+		"import hudi; rows = pyarrow.Table.from_batches(hudi.HudiTableBuilder.from_base_uri(sys.argv[1]).build().read())"},
+}
+
+// command returns a job's command that prints the table in a folder. It prints Parquet, since CSV has neither
+// types nor lists.
+func (f loggedFormat) command(dir string) string {
+	script := "import sys, pyarrow.parquet; " + f.script + "; pyarrow.parquet.write_table(rows, sys.stdout.buffer)"
+	return fmt.Sprintf("[python3, -c, %q, %q]", script, dir)
 }
 
 func hasSubfolder(name string) func(string) bool {
@@ -44,13 +53,6 @@ func hasIcebergMetadata(dir string) bool {
 }
 
 var icebergFile = regexp.MustCompile(`^(v?\d+(-.+)?(\.gz)?\.metadata\.json(\.gz)?|snap-\d.*\.avro|version-hint\.text)$`)
-
-func duckDB(setup, function string) func(string) string {
-	return func(dir string) string {
-		query := setup + fmt.Sprintf("select * from %s('%s')", function, strings.ReplaceAll(dir, "'", "''"))
-		return "[duckdb, -json, -c, " + strconv.Quote(query) + "]"
-	}
-}
 
 // findLog looks for a log in each folder above the members, also beyond dir, since that may be one
 // partition of a table. It returns nil if there is none.
@@ -79,7 +81,7 @@ func logIn(dir string) *Partial {
 		if format.hasLog(dir) {
 			return &Partial{
 				Reason: fmt.Sprintf("the folder %s has the log of %s, so its files may hold rows that were deleted or changed", Name(filepath.Base(dir)), format.name),
-				Remedy: "In a job, give the source a command that reads the log, such as:\n  command: " + format.command(dir),
+				Remedy: "In a job, give the source a command that reads the log, such as this one after pip install " + format.packages + ":\n  command: " + format.command(dir),
 			}
 		}
 	}

@@ -11,11 +11,11 @@ import (
 func TestAFolderWithALogIsRefused(t *testing.T) {
 	const rows = "id,price\np1,10\n"
 	for _, c := range []struct{ log, opened, pattern, want string }{
-		{"lake/_delta_log/00.json", "lake", "", `command: [duckdb, -json, -c, "select * from delta_scan('`},
+		{"lake/_delta_log/00.json", "lake", "", "pip install deltalake pyarrow:\n  command: [python3, -c, "},
 		{"lake/_delta_log/00.json", "lake", "*.csv", "the folder lake has the log of Delta Lake"},
 		{"lake/_delta_log/00.json", "lake/data", "", "the folder lake has the log of Delta Lake"},
 		{"lake/_delta_log/00.json", ".", "*.csv", "the folder lake has the log of Delta Lake"},
-		{"lake/metadata/v1.metadata.json", "lake", "*.csv", "iceberg_scan"},
+		{"lake/metadata/v1.metadata.json", "lake", "*.csv", "StaticTable"},
 		{"lake/metadata/00001-9c1d.metadata.json", "lake/data", "", "the log of Iceberg"},
 		{"lake/.hoodie/hoodie.properties", "lake", "", "HudiTableBuilder"},
 		{"lake/_delta_log/00.json", ".", "other.csv", ""},
