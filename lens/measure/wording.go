@@ -17,6 +17,12 @@ var (
 	hedgesAfter  = []string{" or so", " (approx.)", " (approx)", " approx.", " approx", " (estimated)"}
 )
 
+// IsHedged reports whether a text has a word such as "about", which its reading leaves out.
+func IsHedged(text string) bool {
+	s := tidy(text)
+	return new(Reader).unhedged(s) != s
+}
+
 // unhedged takes a word such as "about" off a tidy text.
 func (r *Reader) unhedged(s string) string {
 	if r.literal {

@@ -84,3 +84,11 @@ func TestWordedNumbersHaveAPlaceOnTheScale(t *testing.T) {
 		}
 	}
 }
+
+func TestIsHedged(t *testing.T) {
+	for text, want := range map[string]bool{"About  $100": true, "~5": true, "100 USD or so": true, "$100": false, "over 5": false, "CA$5": false} {
+		if IsHedged(text) != want {
+			t.Errorf("IsHedged(%q) is not %v", text, want)
+		}
+	}
+}

@@ -2,18 +2,20 @@ package mapping
 
 import (
 	"fmt"
-	"math"
 	"strconv"
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/lens/currency"
+	"github.com/stemedb/stemedb/lens/measure"
 )
 
 // amountColumn reads a column whose predicate has a currency as its unit.
 type amountColumn struct {
 	reader *currency.Reader
+	// described reads a stored text as answers do.
+	described *measure.Reader
 	// describedComma says that the predicate is described with a decimal comma, and givenPoint that the mapping gives a point.
 	describedComma, givenPoint bool
 }
@@ -24,7 +26,7 @@ func (c *valueColumn) newAmountColumn(d *assertion.Predicate) *amountColumn {
 	if reader == nil {
 		return nil
 	}
-	return &amountColumn{reader: reader, describedComma: d.DecimalComma, givenPoint: c.DecimalMark == "."}
+	return &amountColumn{reader: reader, described: measure.NewReader(d), describedComma: d.DecimalComma, givenPoint: c.DecimalMark == "."}
 }
 
 // hasDecimalComma says how the column's amounts are written.
@@ -57,23 +59,36 @@ func (c *valueColumn) asAmount(cell table.Cell) (table.Cell, error) {
 }
 
 // withoutCurrency returns an amount in the predicate's currency as a bare number, and any other cell as it is.
+// An amount such as "about $100" remains a text, and keeps the word.
 func (c *valueColumn) withoutCurrency(cell table.Cell) table.Cell {
 	if c.amounts == nil || cell.Kind == table.NumberCell || !c.hasValue(cell) || strings.Trim(cell.Text, "0123456789.,- ") == "" {
 		return cell
 	}
-	if digits, ok := c.amounts.reader.Digits(cell.Trimmed()); ok {
+	hedged := measure.IsHedged(cell.Text)
+	if digits, ok := c.amounts.reader.Digits(cell.Trimmed()); ok && !hedged {
 		return table.Cell{Text: digits, Kind: table.Untyped}
 	}
 	amount, ok := c.amounts.reader.Amount(cell.Trimmed(), c.hasDecimalComma())
 	switch {
 	case !ok:
 		return cell
-	case amount.Low == amount.High:
+	case amount.Low == amount.High && !hedged:
 		return table.Cell{Text: strconv.FormatFloat(amount.Low, 'f', -1, 64), Kind: table.NumberCell}
-	case c.scale != nil, amount.Low != math.Trunc(amount.Low), amount.High != math.Trunc(amount.High):
-		return cell // a range stays a text, to which no scale or decimal mark is applied
+	case c.scale != nil:
+		return cell // no scale is applied to a text
 	}
-	return table.Cell{Text: amount.String(), Kind: table.StringCell}
+	text := amount.String()
+	if amount.Low == amount.High { // String may use an exponent
+		text = strconv.FormatFloat(amount.Low, 'f', -1, 64)
+	}
+	if hedged {
+		text = "about " + text
+	}
+	// Answers read the text with the decimal mark of the description, which must not change what it says.
+	if c.amounts.described.Read(assertion.Text(text)) != amount {
+		return cell
+	}
+	return table.Cell{Text: text, Kind: table.StringCell}
 }
 
 // explainCurrency replaces the reason for refusing a cell if that is an amount in another currency.

@@ -17,8 +17,9 @@ import (
 //  2. the order that the column had in the source's earlier files,
 //  3. the source's dates in the column,
 //  4. the source's other columns of dates, if they agree,
-//  5. the rest of the file: other sources in the column if they agree, or else the timestamps and periods,
-//  6. the description of the predicate.
+//  5. the timestamps and periods, if the file has no other source,
+//  6. the description of the predicate,
+//  7. the rest of the file: other sources in the column if they agree, or else the timestamps and periods.
 //
 // The first three are remembered for the next file.
 
@@ -200,12 +201,13 @@ func (s *sourceDates) choose(remembered table.DateFormat) error {
 // borrowOrders gives an order to the sources that have none of their own in this column.
 func (d *dateColumn) borrowOrders(orders map[string]DateOrders, ofTimes table.DateFormat) {
 	inFile := cmp.Or(commonOrder(d.knownOrders()), ofTimes)
+	hasOtherSources := len(orders) > 1 || d.crowded
 	borrow := func(s *sourceDates, ofSource table.DateFormat) {
 		switch {
 		case s.order != "":
 		case ofSource != "":
 			s.order, s.why = ofSource, "as in the source's other columns"
-		case inFile != "":
+		case inFile != "" && (!hasOtherSources || d.described == ""):
 			s.order, s.why = inFile, "as other dates in the file show"
 		default:
 			s.order, s.why = d.described, "as the predicate is described"
