@@ -132,7 +132,8 @@ type plainImport struct {
 func openPlainImport(ctx context.Context, plan *mapping.Plan, keys signers, to Sender, o Options) (_ *plainImport, err error) {
 	o.Budget = nil
 	p := &plainImport{run: run{plan: plan, options: o, keys: keys, adopter: &adopter{plan: plan, options: o, keys: keys}}}
-	if p.state, err = delivery.OpenState(o.StatePath, plan.Mapping()); err != nil {
+	// The time of the file changes as it grows, so it is no part of the state. Up to version 0.4 it was.
+	if p.state, err = delivery.OpenState(o.StatePath, plan.GivenMapping(), plan.Mapping()); err != nil {
 		return nil, err
 	}
 	if o.Node != nil {

@@ -5,6 +5,7 @@ import (
 	"errors"
 	"fmt"
 	"os"
+	"slices"
 
 	"github.com/zeebo/blake3"
 
@@ -21,13 +22,18 @@ type State struct {
 
 // OpenState reads the state of an earlier run of the same import, which how tells
 // from others; there need not be one. Without a path the state is not kept.
-func OpenState(path string, how any) (*State, error) {
-	raw, err := json.Marshal(how)
-	if err != nil {
-		return nil, fmt.Errorf("fingerprint the mapping: %w", err)
+// formerly are the forms that how has in the states of older versions.
+func OpenState(path string, how any, formerly ...any) (*State, error) {
+	var fingerprints []string
+	for _, form := range append([]any{how}, formerly...) {
+		raw, err := json.Marshal(form)
+		if err != nil {
+			return nil, fmt.Errorf("fingerprint the mapping: %w", err)
+		}
+		sum := blake3.Sum256(raw)
+		fingerprints = append(fingerprints, fmt.Sprintf("%x", sum[:16]))
 	}
-	sum := blake3.Sum256(raw)
-	fresh := &State{Mapping: fmt.Sprintf("%x", sum[:16]), path: path}
+	fresh := &State{Mapping: fingerprints[0], path: path}
 	if path == "" {
 		return fresh, nil
 	}
@@ -42,9 +48,10 @@ func OpenState(path string, how any) (*State, error) {
 	if err := json.Unmarshal(old, known); err != nil {
 		return nil, fmt.Errorf("%s is no import state: %w", path, err)
 	}
-	if known.Mapping != fresh.Mapping {
+	if !slices.Contains(fingerprints, known.Mapping) {
 		return nil, fmt.Errorf("%s belongs to an import with another mapping, or of another export: remove it to import from the beginning", path)
 	}
+	known.Mapping = fresh.Mapping
 	return known, nil
 }
 

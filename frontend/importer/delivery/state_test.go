@@ -73,3 +73,17 @@ func TestAStateThatCannotBeReadOrWrittenIsAnError(t *testing.T) {
 		t.Errorf("saving into a folder that does not exist gives %v", err)
 	}
 }
+
+func TestTheStateOfAnOlderVersionIsContinuedInTheNewForm(t *testing.T) {
+	path := filepath.Join(t.TempDir(), "state")
+	for rows, forms := range [][]any{{"old"}, {"new", "old"}, {"new"}} {
+		state, err := OpenState(path, forms[0], forms[1:]...)
+		if err != nil || state.Rows != rows {
+			t.Fatalf("%v: %+v, %v", forms, state, err)
+		}
+		state.Rows++
+		if err := state.Save(); err != nil {
+			t.Fatal(err)
+		}
+	}
+}
