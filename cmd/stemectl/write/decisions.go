@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/rowlabel"
 )
 
 func DecisionsCommand(a *shell.App) *cobra.Command {
@@ -24,13 +25,7 @@ func DecisionsCommand(a *shell.App) *cobra.Command {
 			if history || q.Subject+q.Predicate+q.By+q.Since != "" {
 				return decisionHistory(a, cmd, q)
 			}
-			return shell.Fetch(a, cmd, allDecisions, func(w io.Writer, answer *v1.DecisionsResponse) {
-				shell.Row(w, "SUBJECT", "PREDICATE", "VALUE", "BY", "KEY", "DATE", "CLAIMS SINCE", "REASON")
-				for i := range answer.Decisions {
-					d := &answer.Decisions[i]
-					shell.Row(w, shell.Shorten(d.Subject, 40), shell.Shorten(d.Predicate, 40), shell.Shorten(shell.Decided(d.Values()), 40), shell.Shorten(d.By, 30), cmp.Or(d.Authority, "-"), shell.Day(d.At), fmt.Sprint(d.SincePrefix(), d.Since), shell.Shorten(d.Reason, 60))
-				}
-			})
+			return currentDecisions(a, cmd)
 		},
 		PostRun: func(cmd *cobra.Command, _ []string) { a.MentionOffers(cmd) },
 	}
@@ -43,7 +38,35 @@ func DecisionsCommand(a *shell.App) *cobra.Command {
 	return cmd
 }
 
+// subjectCell shows the key of a row with its label.
+func subjectCell(subject string, labels map[string]string) string {
+	return rowlabel.Text(shell.Shorten(subject, 40), labels[subject])
+}
+
+func currentDecisions(a *shell.App, cmd *cobra.Command) error {
+	var labels map[string]string
+	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DecisionsResponse, error) {
+		all, err := allDecisions(ctx, c)
+		if err != nil {
+			return nil, err
+		}
+		var subjects []string
+		for i := range all.Decisions {
+			subjects = append(subjects, all.Decisions[i].Subject)
+		}
+		labels, _ = rowlabel.Of(ctx, c, subjects) // a node of version 0.4 has none, and the keys will do
+		return all, nil
+	}, func(w io.Writer, answer *v1.DecisionsResponse) {
+		shell.Row(w, "SUBJECT", "PREDICATE", "VALUE", "BY", "KEY", "DATE", "CLAIMS SINCE", "REASON")
+		for i := range answer.Decisions {
+			d := &answer.Decisions[i]
+			shell.Row(w, subjectCell(d.Subject, labels), shell.Shorten(d.Predicate, 40), shell.Shorten(shell.Decided(d.Values()), 40), shell.Shorten(d.By, 30), cmp.Or(d.Authority, "-"), shell.Day(d.At), fmt.Sprint(d.SincePrefix(), d.Since), shell.Shorten(d.Reason, 60))
+		}
+	})
+}
+
 func decisionHistory(a *shell.App, cmd *cobra.Command, q client.HistoryQuery) error {
+	var labels map[string]string
 	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DecisionHistoryResponse, error) {
 		all := &v1.DecisionHistoryResponse{Decisions: []v1.PastDecision{}}
 		for q.Limit = v1.MaxLimit; ; {
@@ -54,9 +77,15 @@ func decisionHistory(a *shell.App, cmd *cobra.Command, q client.HistoryQuery) er
 			all.Index, all.Decisions = page.Index, append(all.Decisions, page.Decisions...)
 			q.Cursor = page.NextCursor
 			if q.Cursor == "" {
-				return all, nil
+				break
 			}
 		}
+		var subjects []string
+		for i := range all.Decisions {
+			subjects = append(subjects, all.Decisions[i].Subject)
+		}
+		labels, _ = rowlabel.Of(ctx, c, subjects) // as in currentDecisions
+		return all, nil
 	}, func(w io.Writer, answer *v1.DecisionHistoryResponse) {
 		shell.Row(w, "LOG INDEX", "DATE", "SUBJECT", "PREDICATE", "VALUE", "BY", "KEY", "REASON")
 		for _, d := range answer.Decisions {
@@ -64,7 +93,7 @@ func decisionHistory(a *shell.App, cmd *cobra.Command, q client.HistoryQuery) er
 			if d.Value != nil {
 				decided = shell.Shorten(shell.Decided(d.Values()), 40)
 			}
-			shell.Row(w, d.LogIndex, shell.Day(d.At), shell.Shorten(d.Subject, 40), shell.Shorten(d.Predicate, 40), decided, shell.Shorten(cmp.Or(d.By, "-"), 30), cmp.Or(d.Authority, "-"), shell.Shorten(d.Reason, 60))
+			shell.Row(w, d.LogIndex, shell.Day(d.At), subjectCell(d.Subject, labels), shell.Shorten(d.Predicate, 40), decided, shell.Shorten(cmp.Or(d.By, "-"), 30), cmp.Or(d.Authority, "-"), shell.Shorten(d.Reason, 60))
 		}
 	})
 }
