@@ -172,7 +172,7 @@ func (t *Transaction) newEdition(ctx context.Context, plan *mapping.Plan, reader
 }
 
 func (t *Transaction) request(e *Edition, o Options) compare.Request {
-	return compare.Request{
+	r := compare.Request{
 		Options: *o.Edition, Plan: e.plan, AdoptsSpellings: o.Adopt, AgentFor: t.keys.agentFor,
 		Rows: func(ctx context.Context, visit func(*mapping.MappedRow)) error {
 			return e.adopter.each(ctx, nil, visit)
@@ -180,6 +180,10 @@ func (t *Transaction) request(e *Edition, o Options) compare.Request {
 		Team: teamOf(e.state), Owned: t.Owned, Index: e.state.Index, Now: uint64(time.Now().Unix()),
 		Signed: t.keys.signedDate(e.plan, e.state),
 	}
+	if storesSettings(e.plan, &o) && (e.state.Rights == nil || e.state.Rights.Write) {
+		r.SourcesWithSettings = sourcesWithSettings
+	}
+	return r
 }
 
 // checkScope comes before asking for a consent. A file with subjects that the API key may not write is

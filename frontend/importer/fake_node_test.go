@@ -274,7 +274,7 @@ func (n *fakeNode) listImports(source, unchangedSince string) v1.ImportsResponse
 			made.State = v1.ImportUndone
 		}
 		if step.Action == assertion.ImportEdition {
-			made.Sources[0].Edition = &step
+			made.Sources[0].Edition, made.Sources[0].Settings = &step, n.settingsIn(step.Import, step.Source)
 			if out.Edition.IsZero() && made.State != v1.ImportUndone {
 				out.Edition = step.Hash
 			}
@@ -285,6 +285,17 @@ func (n *fakeNode) listImports(source, unchangedSince string) v1.ImportsResponse
 		return c.SourceHash.String() == source && c.LogIndex > n.steps[len(n.steps)-1].LogIndex
 	})
 	return out
+}
+
+// settingsIn returns the settings that an import has stored for a source.
+func (n *fakeNode) settingsIn(id, source assertion.Hash) string {
+	var collector stepsettings.Collector
+	for _, step := range n.steps {
+		if step.Import == id && step.Source == source {
+			collector.Add(&assertion.ImportStep{Action: step.Action, File: step.File, Hashes: step.Hashes, Last: step.Last})
+		}
+	}
+	return collector.Text()
 }
 
 // stageOf returns the stage that a request names, or nil.

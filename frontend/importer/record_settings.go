@@ -7,6 +7,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/delivery"
+	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/settings"
 	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/stepsettings"
@@ -22,10 +23,15 @@ type settingsRecorder struct {
 	common  settings.Settings
 }
 
+// storesSettings is false for a file of refused rows too, whose layout is not that of the source's own files.
+func storesSettings(plan *mapping.Plan, o *Options) bool {
+	return !o.NoSettings && !slices.ContainsFunc(plan.Table().Columns, table.IsRejectColumn)
+}
+
 // newSettingsRecorder takes the settings from the adopter's plan. mayHaveErased says that the file may have something
-// that was erased. It returns nil for a file of refused rows, whose layout is not that of the source's own files.
+// that was erased. It returns nil unless the import stores settings.
 func newSettingsRecorder(ctx context.Context, a *adopter, team string, mayHaveErased bool) (*settingsRecorder, error) {
-	if a.options.NoSettings || slices.ContainsFunc(a.plan.Table().Columns, table.IsRejectColumn) {
+	if !storesSettings(a.plan, &a.options) {
 		return nil, nil
 	}
 	r := &settingsRecorder{adopter: a, common: settings.Of(a.plan)}

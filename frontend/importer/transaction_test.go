@@ -111,7 +111,7 @@ func TestATransactionWithoutChangedSourcesRepeatsAnEdition(t *testing.T) {
 	if made, err := tx.RepeatEdition(t.Context()); !made || err != nil || tx.Publish(t.Context()) != nil {
 		t.Fatal(made, err)
 	}
-	u.expectWrites("staged steps edition:0!", "publish on 3")
+	u.expectWrites("staged steps added:0 settings edition:0!", "publish on 3")
 	got := u.steps[len(u.steps)-1]
 	if got.Source != before.Source || got.Timestamp != before.Timestamp || got.Position != 3 || got.File != "rows.csv" || got.Import != tx.ID {
 		t.Errorf("the edition is %+v, after %+v", got, before)

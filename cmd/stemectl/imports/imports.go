@@ -129,6 +129,9 @@ func printEdition(w io.Writer, e *importer.EditionReport) {
 	} else {
 		shell.Row(w, "edition", shell.Moment(e.Date))
 	}
+	if e.Remembered > 0 {
+		shell.Row(w, "mapping", "stored for the source's next file")
+	}
 	shell.Row(w, "added", e.Added)
 	shell.Row(w, "changed", e.Changed)
 	shell.Row(w, "removed", e.Removed)

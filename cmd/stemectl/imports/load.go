@@ -253,6 +253,9 @@ func printSourceChanges(w io.Writer, sources []job.SourceReport, withAnswers boo
 		if e.Joined > 0 {
 			edition += ", now belongs to this job"
 		}
+		if e.Remembered > 0 {
+			edition += ", its mapping is now stored"
+		}
 		if s.Import != nil {
 			edition += ", import " + s.Import.Short()
 		}

@@ -64,6 +64,8 @@ type Request struct {
 	Team string
 	// Owned are the sources that the file's job owns already. It is nil if the file is in no job.
 	Owned map[assertion.Hash]bool
+	// SourcesWithSettings is for how many sources of the file the editions store settings that the API key can read back.
+	SourcesWithSettings int
 	// Index is the cluster's log index from before the Reader's first answer, and Now the time in unix seconds.
 	Index, Now uint64
 	// Signed is set if claims have been signed with the date of an earlier comparison of this file.
@@ -365,7 +367,7 @@ func (c *comparer) decideEdition(s *source) {
 	if s.Latest != nil {
 		s.Position = cmp.Or(c.Position, s.Latest.Position)
 	}
-	// A source that has only changed hands, moved or joined a job has stated nothing new, so it keeps its date.
+	// A source that has only changed hands, moved, joined a job or got settings has stated nothing new, so it keeps its date.
 	switch {
 	case s.NeedsEdition && c.onlyChangesHands(s):
 		c.checkEnd()
@@ -382,6 +384,9 @@ func (c *comparer) decideEdition(s *source) {
 	case c.joinsJob(s):
 		s.NeedsEdition, s.Date = true, s.Latest.Timestamp
 		report.Joined++
+	case c.lacksSettings(s):
+		s.NeedsEdition, s.Date = true, s.Latest.Timestamp
+		report.Remembered++
 	default:
 		return
 	}
@@ -394,6 +399,12 @@ func (c *comparer) decideEdition(s *source) {
 func (c *comparer) onlyChangesHands(s *source) bool {
 	takenOver := s.takesClaims || s.Latest != nil && !s.signedLatest
 	return takenOver && s.Added+s.Changed+s.Removed == 0 && (c.hasFileTime() || c.Plan.Dated())
+}
+
+// lacksSettings reports whether a source's edition has no settings, as one of version 0.4, although a new one would.
+// Recall does not ask, so a node that returns no settings does not cause an edition with every load.
+func (c *comparer) lacksSettings(s *source) bool {
+	return s.Latest != nil && s.Latest.Team == c.Team && s.Settings == "" && s.cells > 0 && len(c.sources) <= c.SourcesWithSettings
 }
 
 // joinsJob reports whether a source has an edition that does not belong to the job which is being loaded.

@@ -258,6 +258,18 @@ func TestWhenUnchangedValuesGetANewEdition(t *testing.T) {
 			}
 		})
 	}
+	t.Run("an edition without settings", func(t *testing.T) {
+		c := newCluster(t)
+		c.edition(rows("a,1", 100))
+		storing := func(r *Request) { r.SourcesWithSettings = 1 }
+		got := c.compare(rows("a,1", 50), storing)
+		expectCounts(t, got, "editions=1 remembered=1 unchanged=1")
+		if got.Report.Date != 100 || got.NewClaims != 0 {
+			t.Errorf("got %+v", got)
+		}
+		c.imports[0].Sources[0].Settings = "class: Expert"
+		expectCounts(t, c.compare(rows("a,1", 50), storing), "unchanged=1")
+	})
 	t.Run("a plain import", func(t *testing.T) {
 		c := newCluster(t)
 		c.edition(rows("a,1", 100))

@@ -150,6 +150,8 @@ type Report struct {
 	Moved int `json:"moved,omitempty"`
 	// Joined counts those that only pass to their job, because another job made them, or none.
 	Joined int `json:"joined,omitempty"`
+	// Remembered counts those that only store their settings, which the last edition has not done.
+	Remembered int `json:"remembered,omitempty"`
 	// First says that the cluster had no claims of these sources.
 	First     bool `json:"first,omitempty"`
 	Added     int  `json:"added"`

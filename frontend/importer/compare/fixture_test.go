@@ -284,7 +284,7 @@ func counts(r Report) string {
 	for _, count := range []struct {
 		name string
 		n    int
-	}{{"editions", r.Editions}, {"moved", r.Moved}, {"joined", r.Joined}, {"added", r.Added}, {"changed", r.Changed}, {"removed", r.Removed}, {"unchanged", r.Unchanged}, {"kept", r.Kept}} {
+	}{{"editions", r.Editions}, {"moved", r.Moved}, {"joined", r.Joined}, {"remembered", r.Remembered}, {"added", r.Added}, {"changed", r.Changed}, {"removed", r.Removed}, {"unchanged", r.Unchanged}, {"kept", r.Kept}} {
 		if count.n != 0 {
 			parts = append(parts, fmt.Sprint(count.name, "=", count.n))
 		}
