@@ -32,6 +32,8 @@ type importForm struct {
 	Unlisted int
 	// Last is nil unless the source was imported before.
 	Last *lastMapping
+	// SourceNote says why a source without Last may not be new.
+	SourceNote string
 }
 
 // columnRoles are the fields that pick a column, with what is proposed for them.

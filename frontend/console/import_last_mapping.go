@@ -59,13 +59,33 @@ func (v *visit) recall(form *importForm, t *table.Table) (known *settings.Settin
 	switch {
 	case v.Leaderless:
 	case column == "" && source != "":
-		known, err = settings.Find(v.ctx, v.api, source)
+		known, err = v.recallNamed(form, source)
 	case column != "" && t != nil:
 		known, err = settings.FindByColumn(v.ctx, v.api, t, column)
 	case column != "" && form.Get("known") != "":
 		known, err = settings.Find(v.ctx, v.api, form.Get("known"))
 	}
 	return known, err
+}
+
+// recallNamed is recall for a source of all rows. If that has no settings, it sets form.SourceNote.
+func (v *visit) recallNamed(form *importForm, source string) (*settings.Settings, error) {
+	known, err := settings.Find(v.ctx, v.api, source)
+	if known != nil || err != nil {
+		return known, err
+	}
+	last, err := settings.LastImport(v.ctx, v.api, source)
+	if last != nil || err != nil {
+		form.SourceNote = settings.UnknownMapping(source)
+		return nil, err
+	}
+	similar, same, err := settings.FindSimilar(v.ctx, v.api, source)
+	if similar == nil || same {
+		return similar, err
+	}
+	form.SourceNote = fmt.Sprintf("%s would be a new source beside %s; to read the file as that one was last read, enter its name",
+		table.Quote(source), table.Quote(similar.Source))
+	return nil, nil
 }
 
 // offer ticks the box for a source that the last preview did not know, and reports whether it has. It is for

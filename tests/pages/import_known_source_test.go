@@ -17,7 +17,7 @@ import (
 )
 
 // importEdition imports a table of lakes as stemectl does. It returns the source's key as the script describes it.
-func importEdition(t *testing.T, s *site, m mapping.Mapping, job *settings.Job) string {
+func importEdition(t *testing.T, s *site, m mapping.Mapping, o importer.Options) string {
 	t.Helper()
 	const lakes = "lake,depth,warden\nFir,12 m,Al\nOak,30 m,Bo\n"
 	file, err := table.Unpack(t.Context(), io.NopCloser(strings.NewReader(lakes)), "may.csv", "", table.Resources{TempDir: t.TempDir()})
@@ -28,7 +28,8 @@ func importEdition(t *testing.T, s *site, m mapping.Mapping, job *settings.Job) 
 	s.must(nil, err)
 	keyring, err := client.OpenKeyring(t.TempDir())
 	s.must(nil, err)
-	s.must(importer.Run(t.Context(), plan, keyring, s.api, importer.Options{BatchSize: 10, Workers: 1, Node: s.api, Edition: new(compare.Options), Job: job}))
+	o.BatchSize, o.Workers, o.Node, o.Edition = 10, 1, s.api, new(compare.Options)
+	s.must(importer.Run(t.Context(), plan, keyring, s.api, o))
 	key, err := keyring.Key(m.Source)
 	s.must(nil, err)
 	return `{"agents": {"` + m.Source + `": "` + assertion.AgentOf(key).String() + `"}}`
@@ -38,7 +39,7 @@ func TestTheNextFileOfASource(t *testing.T) {
 	s := start(t, 1)
 	b := s.signIn(rootKey)
 	pageOf := func(source string) string { return "/console/source/" + client.SourceHash(source).String() }
-	keys := importEdition(t, s, mapping.Mapping{Source: "office", SourceClass: "Regulatory", Normalize: []string{`\d+`}, ObjectType: "number"}, nil)
+	keys := importEdition(t, s, mapping.Mapping{Source: "office", SourceClass: "Regulatory", Normalize: []string{`\d+`}, ObjectType: "number"}, importer.Options{})
 	b.open(pageOf("office")).shows("Upload the next file")
 	s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReadOnly}).Secret).open(pageOf("office")).lacks("Upload the next file")
 	b.open("/console/import?source=office").shows("Upload the next file of")
@@ -60,8 +61,20 @@ func TestTheNextFileOfASource(t *testing.T) {
 	b.upload(preview, june, insisting...).shows("Sign and import 2 claims")
 	b.upload(preview+"/prepare", june, insisting...).status(http.StatusOK)
 
-	keys = importEdition(t, s, mapping.Mapping{Source: "survey", LookupPaths: []string{"codes.csv"}}, &settings.Job{Name: "lakes", File: "job.yaml"})
+	keys = importEdition(t, s, mapping.Mapping{Source: "survey", LookupPaths: []string{"codes.csv"}}, importer.Options{Job: &settings.Job{Name: "lakes", File: "job.yaml"}})
 	b.open(pageOf("survey")).shows("belongs to the job", "lakes", "stemectl load job.yaml").lacks("Upload the next file")
 	b.upload(preview, june, "source", "survey", "keys", keys).shows("needs a lookup file", "stemectl load job.yaml").lacks("Sign and import")
 	b.upload(preview, june, "source", "survey", "known", "survey", "new_mapping", "on", "keys", keys).shows("Sign and import 6 claims")
+}
+
+func TestTheImportPageSaysThatASourceMayNotBeNew(t *testing.T) {
+	s := start(t, 1)
+	b := s.signIn(rootKey)
+	const preview, june, similar, unknown = "/console/import", "lake,depth\nFir,12 m\n", "would be a new source beside", "finds no mapping"
+	importEdition(t, s, mapping.Mapping{Source: "Lake Office"}, importer.Options{})
+	importEdition(t, s, mapping.Mapping{Source: "archive"}, importer.Options{NoSettings: true})
+	b.upload(preview, june, "source", "lake office").shows(similar, "Lake Office").lacks(unknown)
+	b.upload(preview, june, "source", "archive").shows(unknown).lacks(similar)
+	b.upload(preview, june, "source", "Lake Office").lacks(similar, unknown)
+	b.upload(preview, june, "source", "survey").lacks(similar, unknown)
 }

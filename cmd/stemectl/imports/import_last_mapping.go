@@ -10,14 +10,11 @@ import (
 	"github.com/spf13/cobra"
 	"github.com/spf13/pflag"
 
-	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/mapping"
 	"github.com/stemedb/stemedb/frontend/importer/settings"
 	"github.com/stemedb/stemedb/frontend/importer/table"
-	"github.com/stemedb/stemedb/internal/spelling"
 )
 
 // lastMapping proposes to read a file as its source was last read.
@@ -138,33 +135,24 @@ func (l *lastMapping) lookUp(ctx context.Context, named mapping.Mapping) (*setti
 	return settings.FindByColumn(ctx, c, t, named.SourceColumn)
 }
 
-// noteUnknownMapping tells the user if a source without settings is not new. An older version or another team
-// has imported it then, and may have left columns out on purpose.
+// noteUnknownMapping tells the user if a source without settings is not new.
 func (l *lastMapping) noteUnknownMapping(ctx context.Context, named mapping.Mapping) error {
-	_, err := basis.EachImport(ctx, l.flags.cluster, new(named.FixedSource()), func(made *v1.Import) (bool, error) {
-		if made.State == v1.ImportUndone {
-			return true, nil
-		}
-		l.note("the source %s was imported before, but this API key finds no mapping for it, so the proposal may have columns that were left out then",
-			table.Quote(named.Source))
-		if team := made.Sources[0].Team; team != "" && l.given["take-over"] {
-			l.doubt = fmt.Sprintf("the team %s may have read the source in another way", table.Quote(team))
-		}
-		return false, nil
-	})
+	last, err := settings.LastImport(ctx, l.flags.cluster, named.Source)
+	if last == nil {
+		return err
+	}
+	l.note("%s", settings.UnknownMapping(named.Source))
+	if last.Team != "" && l.given["take-over"] {
+		l.doubt = fmt.Sprintf("the team %s may have read the source in another way", table.Quote(last.Team))
+	}
 	return err
 }
 
 // lookUpSpelling looks for the source under another spelling. With --adopt that is the same source. Otherwise it
 // is a reason to doubt a proposal for a new one.
 func (l *lastMapping) lookUpSpelling(ctx context.Context, c *client.Client, source string) (*settings.Settings, error) {
-	inUse := client.Names{Source: source}
-	_, err := c.AdoptSpellings(ctx, client.Spelling{}, &inUse)
-	if err != nil || inUse.Source == source {
-		return nil, err
-	}
-	similar, err := settings.Find(ctx, c, inUse.Source)
-	if _, isDOI := spelling.DOI(source); similar == nil || l.flags.adopt || isDOI {
+	similar, same, err := settings.FindSimilar(ctx, c, source)
+	if similar == nil || same || l.flags.adopt {
 		return similar, err
 	}
 	l.doubt = fmt.Sprintf("%s would be a new source beside %s; to read the file as that one was last read, give --source %s",

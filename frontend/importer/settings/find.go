@@ -4,8 +4,11 @@ import (
 	"context"
 	"fmt"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/basis"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/spelling"
 )
 
 // searchedSources is how many of the sources in a column FindByColumn looks up.
@@ -53,4 +56,36 @@ func FindByColumn(ctx context.Context, node basis.ImportLister, t *table.Table, 
 func hasColumn(t *table.Table, name string) bool {
 	_, err := t.Index(name)
 	return err == nil
+}
+
+// LastImport returns a source's part in its latest import that was not undone, or nil. If Find has no settings for such a
+// source, an older version or another team has imported it, and may have left columns out on purpose.
+func LastImport(ctx context.Context, node basis.ImportLister, source string) (last *v1.ImportSource, _ error) {
+	_, err := basis.EachImport(ctx, node, new(client.SourceHash(table.CleanName(source))), func(made *v1.Import) (bool, error) {
+		if made.State != v1.ImportUndone {
+			last = &made.Sources[0]
+		}
+		return last == nil, nil
+	})
+	return last, err
+}
+
+// UnknownMapping is the note on a source that has a LastImport, but no settings.
+func UnknownMapping(source string) string {
+	return fmt.Sprintf("the source %s was imported before, but this API key finds no mapping for it, so the proposal may have columns that were left out then",
+		table.Quote(source))
+}
+
+// FindSimilar is Find for the spelling of a source that is in use, if that is another. same says that an import
+// always takes that spelling, as it does for a DOI.
+func FindSimilar(ctx context.Context, node *client.Client, source string) (similar *Settings, same bool, _ error) {
+	source = table.CleanName(source)
+	inUse := client.Names{Source: source}
+	_, err := node.AdoptSpellings(ctx, client.Spelling{}, &inUse)
+	if err != nil || inUse.Source == source {
+		return nil, false, err
+	}
+	_, isDOI := spelling.DOI(source)
+	similar, err = Find(ctx, node, inUse.Source)
+	return similar, isDOI, err
 }
