@@ -5,6 +5,7 @@
 //
 //   - Which subjects a name stands for, and which texts mention it (names.go).
 //   - Which claims and entries go, whole or in part (planner.go, entries.go).
+//   - Which claims of a matched record are those of whoever had its id before (reused_ids.go).
 //   - Which texts go with a prefix (prefixes.go).
 //   - Which stages go, because they hold such a claim or entry (staged.go).
 //   - Which passages and extracted claims go because of their age (retention.go).

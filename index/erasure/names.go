@@ -1,7 +1,6 @@
 package erasure
 
 import (
-	"math"
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -26,11 +25,7 @@ type names struct {
 }
 
 // withAliases returns subjects and every name that aliases join with one of them.
-func withAliases(view View, subjects []string) ([]string, error) {
-	aliases, err := view.AliasPage(nil, math.MaxInt)
-	if err != nil {
-		return nil, err
-	}
+func withAliases(aliases []assertion.Recorded[*assertion.Alias], subjects []string) []string {
 	joined := map[string][][2]string{}
 	for _, alias := range aliases {
 		a, b := alias.Entry.Name, alias.Entry.Canonical
@@ -50,7 +45,7 @@ func withAliases(view View, subjects []string) ([]string, error) {
 			}
 		}
 	}
-	return all, nil
+	return all
 }
 
 func newNames(subjects []string) *names {

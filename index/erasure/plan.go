@@ -19,6 +19,7 @@ type Plan struct {
 	// Owners go before the claims too.
 	Owners []assertion.SourceOwner
 	// Mentioning are the questions of the claims that go from subjects which stay. They are not written.
+	// If a record's id has been reused since a claim, its question has the name of what the record was then.
 	Mentioning []assertion.Question
 	// Stages are to be discarded before the parts are written.
 	Stages []assertion.Hash

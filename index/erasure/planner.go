@@ -4,6 +4,7 @@ import (
 	"cmp"
 	"context"
 	"errors"
+	"math"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -48,6 +49,7 @@ type Planner struct {
 
 	request Request
 	names   *names
+	reused  reusedIDs
 	// scopes are those of the requested prefixes in the current view.
 	scopes  []*scope.Scope
 	plan    Plan
@@ -70,11 +72,16 @@ func NewPlanner(ctx context.Context, view View, r Request) (*Planner, error) {
 	if len(r.Subjects) == 0 {
 		return newPlanner(ctx, view, r, newNames(nil))
 	}
-	all, err := withAliases(view, r.Subjects)
+	aliases, err := view.AliasPage(nil, math.MaxInt)
 	if err != nil {
 		return nil, err
 	}
-	return newPlanner(ctx, view, r, newNames(all))
+	p, err := newPlanner(ctx, view, r, newNames(withAliases(aliases, r.Subjects)))
+	if err != nil {
+		return nil, err
+	}
+	p.reused = newReusedIDs(aliases)
+	return p, nil
 }
 
 func newPlanner(ctx context.Context, view View, r Request, n *names) (*Planner, error) {
@@ -181,6 +188,7 @@ func (p *Planner) read(view View) (events []assertion.Event, more bool, err erro
 func (p *Planner) examine(view View, e *assertion.Event) error {
 	c := e.Claim
 	if c == nil {
+		p.reused.see(e.Entry)
 		return p.examineEntry(view, e)
 	}
 	if r := p.request.Texts; r != nil && !c.Transition() {
@@ -189,7 +197,11 @@ func (p *Planner) examine(view View, e *assertion.Event) error {
 		}
 		return p.takeFamily(view, c)
 	}
-	if p.takesClaim(&c.Assertion) || c.Transition() && p.claims[*c.ParentHash] {
+	about, err := p.reused.subjectOf(view, c)
+	if err != nil {
+		return err
+	}
+	if p.takesClaim(&c.Assertion) || about != c.Subject && p.covers(about) || c.Transition() && p.claims[*c.ParentHash] {
 		return p.takeFamily(view, c)
 	}
 	return nil
@@ -270,17 +282,27 @@ func (p *Planner) takeFamily(view View, c *assertion.Claim) error {
 		p.plan.Claims = append(p.plan.Claims, trace)
 	}
 	p.Summary.Claims++
+	about, err := p.reused.subjectOf(view, c)
+	if err != nil {
+		return err
+	}
 	switch retention := p.request.Texts != nil; {
 	case retention && assertion.IsPassage(c.Predicate):
 		p.Summary.Passages++
 	case retention:
 		list(&p.Summary.Affected, c.Subject)
-	case !p.covers(c.Subject):
+	case p.covers(c.Subject):
+	case p.covers(about): // whose id has passed to somebody else
+		if !assertion.IsReserved(c.Predicate) { // the job may need the same note for the record as it is now
+			p.plan.Blocks = append(p.plan.Blocks, blockOf(c))
+		}
+		list(&p.Summary.Affected, c.Subject)
+	default:
 		p.plan.Blocks = append(p.plan.Blocks, blockOf(c))
 		list(&p.Summary.Affected, c.Subject)
 		if !p.values[statement{c.Subject, c.Predicate, c.Object}] {
 			p.Summary.Mentions++
-			p.plan.Mentioning = append(p.plan.Mentioning, assertion.Question{Subject: c.Subject, Predicate: c.Predicate})
+			p.plan.Mentioning = append(p.plan.Mentioning, assertion.Question{Subject: about, Predicate: c.Predicate})
 		}
 	}
 	return p.takeTransitions(view, c.Hash)

@@ -7,6 +7,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/recordname"
 	"github.com/stemedb/stemedb/query"
 )
 
@@ -44,7 +45,8 @@ func predicateOf(r query.Reader, row v1.LabelledRow) (string, error) {
 // gives all its notes the same one. If all the records are gone from their sources, their last notes count.
 func notedPredicate(r query.Reader, records []string) (string, error) {
 	for _, gone := range []bool{false, true} {
-		for _, record := range records {
+		for _, name := range records {
+			record, _, _ := recordname.Parse(name) // what a record was before has no notes of its own
 			var note *assertion.Claim
 			notes := assertion.Filter{Subject: record, Predicate: assertion.RecordPredicate, Superseded: gone}
 			_, err := r.Walk(notes, query.ShortScan, func(c *assertion.Claim) bool {

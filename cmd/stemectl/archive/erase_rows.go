@@ -14,8 +14,8 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/importer/rows"
 	"github.com/stemedb/stemedb/frontend/rowlabel"
+	"github.com/stemedb/stemedb/internal/recordname"
 )
 
 // warnOfRows names the matched rows that an erasure without confirmation will leave. It does so beforehand,
@@ -45,7 +45,7 @@ func (f *eraseFlags) warnOfRows(cmd *cobra.Command, c *client.Client) error {
 }
 
 // printRows names the matched rows that lose their label and nothing else, with the command that erases them.
-// That command leaves out the rows with another label, which may have passed to somebody else with a reused id.
+// That command leaves out the rows with another label, which may describe somebody else by now.
 func (f *eraseFlags) printRows(w io.Writer, e *v1.EraseResponse) {
 	var names []assertion.NameHash
 	for _, subject := range f.request.Subjects {
@@ -76,7 +76,7 @@ func (f *eraseFlags) printRows(w io.Writer, e *v1.EraseResponse) {
 	if e.UnlistedRows > 0 {
 		shell.Row(w, fmt.Sprintf("%d more rows are not listed. To see those, erase the listed rows by their keys before you erase the name.", e.UnlistedRows))
 	}
-	f.printReusedIDs(w, reusedIDs(e, relabelled))
+	f.printReusedIDs(w, reusedIDs(e))
 }
 
 func listRows(w io.Writer, list []v1.LabelledRow) {
@@ -87,17 +87,10 @@ func listRows(w io.Writer, list []v1.LabelledRow) {
 	}
 }
 
-// reusedIDs returns the records that stay, and may have described the person before their ids were reused.
-func reusedIDs(e *v1.EraseResponse, relabelled []v1.LabelledRow) (records []string) {
-	for _, row := range relabelled {
-		for _, record := range row.Records {
-			if slices.Contains(e.Affected, record) {
-				records = append(records, record)
-			}
-		}
-	}
+// reusedIDs returns the records that stay, and have described the person before their ids were reused.
+func reusedIDs(e *v1.EraseResponse) (records []string) {
 	for _, name := range e.Subjects {
-		record, isEarlier := rows.RecordOfEarlier(name)
+		record, _, isEarlier := recordname.Parse(name)
 		if isEarlier && !slices.Contains(e.Subjects, record) {
 			records = append(records, record)
 		}
@@ -110,8 +103,8 @@ func (f *eraseFlags) printReusedIDs(w io.Writer, records []string) {
 	if len(records) == 0 {
 		return
 	}
-	shell.Row(w, "These ids may have passed to somebody else. Their earlier claims are NOT erased. List them, and erase the person's by hash:")
+	shell.Row(w, "These ids have passed to somebody else. They lose the person's superseded claims, and keep those that are in force. To check them:")
 	for _, record := range records {
-		shell.Row(w, "  "+f.listCommand+" --subject "+shell.Argument(record)+" --no-aliases --include superseded,retracted")
+		shell.Row(w, "  "+f.listCommand+" --subject "+shell.Argument(record)+" --no-aliases")
 	}
 }

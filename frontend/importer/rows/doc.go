@@ -13,7 +13,7 @@
 //   - The queue of doubtful pairs is bounded (queue.go). A load fills it up again after answers, even if no file has changed.
 //   - A person's answer is a decision on the claim of a pair, whether that claim exists or not.
 //   - A record that is gone stays an alias of its key. If a record has become something else, what it was gets
-//     such an alias too, so that a person can compare the two, and an erasure can name what it leaves (former.go).
+//     such an alias too, so that a person can compare the two, and an erasure can find its claims (former.go).
 //   - A record without an id is named by a digest of what it is matched by. If that changes, the new digest
 //     becomes an alias of the record, so that an erasure blocks the row as it is now (names.go).
 //

@@ -4,7 +4,6 @@ import (
 	"context"
 	"fmt"
 	"math"
-	"regexp"
 	"slices"
 	"strconv"
 	"strings"
@@ -13,27 +12,16 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/recordname"
 )
 
 // A former record is one that its source no longer has. It stays an alias of its key. If a record was replaced
 // under the same id, what it was before gets a name of its own, so that a person can compare the two. That name is
-// also the only link from the earlier row to the claims that it has left under the id, which an erasure has to name.
-
-var earlierEnd = regexp.MustCompile(`@before-[0-9]+$`)
-
-// earlierName names what a record was before some load. A later load has a higher number.
-func earlierName(record string, number int) string { return fmt.Sprint(record, "@before-", number) }
-
-// RecordOfEarlier returns the record a:5 for a name such as a:5@before-2, and false for any other name.
-// The claims of the earlier thing are among the superseded ones of that record.
-func RecordOfEarlier(name string) (record string, ok bool) {
-	record = earlierEnd.ReplaceAllString(name, "")
-	return record, record != name
-}
+// also the only link from the earlier row to the claims that it has left under the id, which an erasure has to take.
 
 // lastValues returns what a former record stated last.
 func lastValues(ctx context.Context, node *client.Client, name string) (texts, error) {
-	record, isEarlier := RecordOfEarlier(name)
+	record, _, isEarlier := recordname.Parse(name)
 	if !isEarlier {
 		return valuesUpTo(ctx, node, client.Query{Subject: name}, math.MaxUint64)
 	}

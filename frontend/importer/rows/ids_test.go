@@ -8,6 +8,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/recordname"
 )
 
 const elena, yusuf = "Elena Marsh,Krems", "Yusuf Brandt,Ried"
@@ -134,7 +135,7 @@ func TestARowKeepsANameForWhatAReusedIDWas(t *testing.T) {
 		n.loadPeople(people.Replace(c.before))
 		key := n.keyOf("a:5")
 		n.loadPeople(people.Replace(c.after))
-		names := slices.DeleteFunc([]string{"a:5", "b:5", "c:5"}, func(record string) bool { return n.keyOf(earlierName(record, 2)) != key })
+		names := slices.DeleteFunc([]string{"a:5", "b:5", "c:5"}, func(record string) bool { return n.keyOf(recordname.Earlier(record, 2)) != key })
 		same(t, c.after, strings.Join(names, " "), c.names)
 	}
 }
@@ -252,6 +253,6 @@ func TestFollowingIDsCanFailAnywhereAndBeRepeated(t *testing.T) {
 }
 
 func TestTheLongestRecordStillHasAnEarlierName(t *testing.T) {
-	name := earlierName(strings.Repeat("7", assertion.MaxRecordNameBytes), 999_999_999)
+	name := recordname.Earlier(strings.Repeat("7", assertion.MaxRecordNameBytes), 999_999_999)
 	same(t, "it fits", len(name) <= assertion.MaxNameBytes, true)
 }

@@ -10,6 +10,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/frontend/importer/match"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/recordname"
 )
 
 // The reasons for which a person is asked whether a key should follow a record.
@@ -94,7 +95,7 @@ func (k *keyDoubts) nameReplacedRecords(key string, parts []part) {
 // it looks for a free name. Otherwise an answer on an earlier change of the record would count for this one too.
 func (k *keyDoubts) nameEarlier(record, key string) {
 	for number := k.round; ; number++ {
-		if name := earlierName(record, number); k.records[name] == nil && k.layout.keys[name] == "" {
+		if name := recordname.Earlier(record, number); k.records[name] == nil && k.layout.keys[name] == "" {
 			k.layout.keys[name], k.earlier[record] = key, name
 			return
 		}
@@ -345,5 +346,5 @@ func (m *Matching) sourceOf(record string) *source {
 
 // isAboutOneID reports whether a doubt compares a record with what it was before.
 func (d doubt) isAboutOneID() bool {
-	return d.AboutKey && (earlierEnd.MatchString(d.first) || earlierEnd.MatchString(d.second))
+	return d.AboutKey && (recordname.IsEarlier(d.first) || recordname.IsEarlier(d.second))
 }
