@@ -43,10 +43,13 @@ func (wary) Inspect(a *assertion.Assertion, signer defense.Subject, _ uint64) de
 func waryNode(t testing.TB, authenticates bool) *fixture {
 	t.Helper()
 	inspecting := func(c *api.Config) { c.Inspector = wary{} }
+	open := newFixture
 	if authenticates {
-		return guarded(t, inspecting)
+		open = guarded
 	}
-	return newFixture(t, inspecting)
+	f := open(t, inspecting)
+	f.store.RaiseFormat(t, assertion.DecisionStateFormat)
+	return f
 }
 
 // The few names of a history, so that its steps meet.
@@ -248,6 +251,9 @@ func importInto(t testing.TB, fail rapid.TB, from, to *fixture, selection string
 		fail.Fatal(err)
 	}
 	defer db.Close()
+	if !strings.Contains(selection, "states=") {
+		selection = "?states=true&" + strings.TrimPrefix(selection, "?")
+	}
 	file := from.do(http.MethodGet, "/v1/export"+selection, "", asRoot).Body.Bytes()
 	_, err = exports.Signed(t.Context(), bytes.NewReader(file), db, exports.SignedOptions{BatchSize: batch, Workers: 2,
 		Refused: func(line int, err error) { refusals = append(refusals, fmt.Sprintf("line %d: %v", line, err)) }})

@@ -288,6 +288,11 @@ func TestAnImportAddsOnlyItsLastDecisionToAnotherHistory(t *testing.T) {
 				origin.record(signed(claim(func(a *assertion.Assertion) { a.Subject, a.Object = "Kiln", assertion.Number(2) }), "ben"))
 				continue
 			}
+			if reason == restored {
+				undo := v1.UndoDecisionRequest{Subject: "Kiln", Predicate: "nausea_rate", LogIndex: origin.answerOn("Kiln").LastDecision, Reason: "a slip"}
+				read[v1.DecidedResponse](t, origin.do(http.MethodPost, "/v1/decisions/undo", text(t, undo), jsonType, asRoot), http.StatusOK)
+				continue
+			}
 			read[v1.AssertResponse](t, origin.decideIf(settlingOn("Kiln", float64(reason[0]), reason), origin.answerOn("Kiln").LastDecision), http.StatusCreated)
 		}
 		for range 2 {

@@ -146,12 +146,11 @@ func FormatOf(e Entry) uint16 {
 	case *Act:
 		return ActFormat
 	case *Settlements:
+		format := ConditionFormat
 		for i := range e.Decisions {
-			if e.Settlement(i).Itemized() {
-				return ItemizedFormat
-			}
+			format = max(format, FormatOf(e.Settlement(i)))
 		}
-		return ConditionFormat
+		return format
 	case *Succession, *Revocation:
 		return KeyHistoryFormat
 	case *Publication:
@@ -186,6 +185,9 @@ func FormatOf(e Entry) uint16 {
 		}
 		return 3
 	case *Settlement:
+		if e.State() != nil {
+			return DecisionStateFormat
+		}
 		if e.Itemized() {
 			return ItemizedFormat
 		}

@@ -39,6 +39,8 @@ type DecisionBasis struct {
 	Lapsed []Hash `json:"lapsed,omitempty"`
 	// Team is the prefix of subjects that the author of the decision was restricted to.
 	Team string `json:"team,omitempty"`
+	// State is what the sources said, from command format 7 on. Only exports show it.
+	State *DecisionState `json:"state,omitempty"`
 }
 
 // Ruling is the decision on one value, with what has become of its support since.
@@ -49,10 +51,21 @@ type Ruling struct {
 	LogIndex uint64 `json:"log_index"`
 	// Lapsed says that a cited claim has stopped counting and its source does not say the same.
 	Lapsed bool `json:"lapsed,omitempty"`
-	// Dropped says that the last source which said the same has stopped saying it.
+	// Compared says that the node has compared the sources for and against the value with those of when it
+	// was decided. Otherwise any contrary claim that was stored after the decision is a challenge too.
+	Compared bool `json:"compared,omitempty"`
+	// Dropped says that the last source which said the same has stopped saying it. It is set only if the states were not compared.
 	Dropped bool `json:"dropped,omitempty"`
-	// Opposed says that more voices contradict the value than when it was decided.
+	// Opposed says that a source contradicts the value that did not when it was decided.
 	Opposed bool `json:"opposed,omitempty"`
+	// Changed says that a source which contradicted the value now does so with another value.
+	Changed bool `json:"changed,omitempty"`
+	// Repeated says that a source has contradicted the value again, on a fact that changes.
+	Repeated bool `json:"repeated,omitempty"`
+	// Weakened says that the value has lost at least half of its support.
+	Weakened bool `json:"weakened,omitempty"`
+	// Abandoned says that the question had sources and has none left.
+	Abandoned bool `json:"abandoned,omitempty"`
 	// Regrouped says that a row of matched records was split since, or merged with one that was decided differently.
 	Regrouped bool `json:"regrouped,omitempty"`
 }
@@ -106,15 +119,18 @@ func (s *Settlement) drop(value ObjectValue) {
 	is := func(v DecidedValue) bool { return v.Value == value }
 	named, basis := s.Named(), s.Basis
 	if basis != nil {
-		basis = &DecisionBasis{Kept: slices.DeleteFunc(slices.Clone(basis.Kept), is), Sourced: slices.Clone(basis.Sourced), Against: basis.Against, Lapsed: basis.Lapsed, Team: basis.Team}
+		basis = &DecisionBasis{Kept: slices.DeleteFunc(slices.Clone(basis.Kept), is), Sourced: slices.Clone(basis.Sourced), Against: basis.Against, Lapsed: basis.Lapsed,
+			Team: basis.Team, State: basis.State}
 		if i := slices.IndexFunc(named, is); i >= 0 {
 			// Claims of the dropped value were not counted against the others, but would be now.
 			basis.Sourced, basis.Against = slices.Delete(basis.Sourced, i, i+1), nil
+			basis.State = basis.State.without(i)
 		}
 	}
 	named = slices.DeleteFunc(named, is)
 	if len(named) == 0 && basis != nil && len(basis.Kept) > 0 {
 		named, basis.Kept, basis.Sourced = basis.Kept[:1], basis.Kept[1:], []bool{false}
+		basis.State = nil
 	}
 	s.SetValues(named)
 	if len(named) == 0 {
@@ -151,7 +167,7 @@ func (s *Settlement) readBasis(r *jsonReader) error {
 	s.Basis = new(DecisionBasis)
 	return r.fields("the basis of a decision", []jsonField{
 		{"kept", false, readList(&s.Basis.Kept, readDecided)}, {"sourced", true, readList(&s.Basis.Sourced, readBool)}, {"lapsed", false, readHashes(&s.Basis.Lapsed)},
-		{"against", false, readList(&s.Basis.Against, readUint)}, {"team", false, readString(&s.Basis.Team)},
+		{"against", false, readList(&s.Basis.Against, readUint)}, {"team", false, readString(&s.Basis.Team)}, {"state", false, s.Basis.readState},
 	})
 }
 
@@ -165,7 +181,7 @@ func (s *Settlement) validateValues() error {
 	case s.Value == nil && s.Itemized():
 		return fault("value", "missing, although the decision has other values or a denial", "give the first value")
 	case s.Basis != nil && (len(s.Basis.Sourced) != 1+len(s.Also) || len(s.Basis.Lapsed) > maxEvidence || checkTeam(s.Basis.Team, CodeInvalidField, "basis") != nil ||
-		len(s.Basis.Against) > 0 && len(s.Basis.Against) != len(s.Basis.Sourced)):
+		len(s.Basis.Against) > 0 && len(s.Basis.Against) != len(s.Basis.Sourced) || !s.Basis.State.fits(1+len(s.Also))):
 		return fault("basis", "it does not fit the decision", "leave it out")
 	}
 	for i, v := range values {
@@ -206,7 +222,11 @@ func (s *Settlement) appendItems(b []byte) []byte {
 	if s.Basis == nil {
 		return append(b, cborNull)
 	}
-	b = appendArray(appendDecided(appendArray(b, 4+min(len(s.Basis.Team), 1)), s.Basis.Kept), len(s.Basis.Sourced))
+	elements := 4 + min(len(s.Basis.Team), 1)
+	if s.Basis.State != nil {
+		elements = 6
+	}
+	b = appendArray(appendDecided(appendArray(b, elements), s.Basis.Kept), len(s.Basis.Sourced))
 	for _, sourced := range s.Basis.Sourced {
 		b = appendBool(b, sourced)
 	}
@@ -215,8 +235,11 @@ func (s *Settlement) appendItems(b []byte) []byte {
 		b = appendUint(b, voices)
 	}
 	b = appendHashList(b, s.Basis.Lapsed)
-	if s.Basis.Team != "" {
+	if elements > 4 {
 		b = appendText(b, s.Basis.Team)
+	}
+	if s.Basis.State != nil {
+		b = appendState(b, s.Basis.State)
 	}
 	return b
 }
@@ -229,8 +252,10 @@ func (r *cborReader) decided() (values []DecidedValue) {
 	return values
 }
 
-func (r *cborReader) evidence() (hashes []Hash) {
-	for i := range r.array(0, maxEvidence) {
+func (r *cborReader) evidence() []Hash { return r.hashList(maxEvidence) }
+
+func (r *cborReader) hashList(most int) (hashes []Hash) {
+	for i := range r.array(0, most) {
 		hashes = append(hashes, Hash{})
 		r.fixed(hashes[i][:])
 	}
@@ -240,7 +265,7 @@ func (r *cborReader) evidence() (hashes []Hash) {
 func (s *Settlement) readItems(r *cborReader) {
 	s.Denied, s.Also = r.bool(), r.decided()
 	if !r.null() {
-		elements := r.array(4, 5)
+		elements := r.array(4, 6)
 		s.Basis = &DecisionBasis{Kept: r.decided()}
 		for range r.array(1+len(s.Also), 1+len(s.Also)) {
 			s.Basis.Sourced = append(s.Basis.Sourced, r.bool())
@@ -249,8 +274,12 @@ func (s *Settlement) readItems(r *cborReader) {
 			s.Basis.Against = append(s.Basis.Against, r.uint())
 		}
 		s.Basis.Lapsed = r.evidence()
-		if elements == 5 {
+		switch elements {
+		case 5:
 			s.Basis.Team = r.team()
+		case 6:
+			s.Basis.Team = r.text()
+			s.Basis.State = r.decisionState(1 + len(s.Also))
 		}
 	}
 	if s.Value == nil || !s.Itemized() {

@@ -346,7 +346,7 @@ func TestExport(t *testing.T) {
 		t.Fatal(err)
 	}
 	got, err := io.ReadAll(body)
-	if want := "/v1/export?consistency=local&since=7&subject=a%2A"; err != nil || string(got) != want || c.SeenIndex() != 9 {
+	if want := "/v1/export?consistency=local&since=7&states=true&subject=a%2A"; err != nil || string(got) != want || c.SeenIndex() != 9 {
 		t.Errorf("%q, %v, index %d; want %q", got, err, c.SeenIndex(), want)
 	}
 	if err := body.Close(); err != nil {

@@ -28,6 +28,7 @@ func (c *Client) Export(ctx context.Context, q ExportQuery) (io.ReadCloser, erro
 	if q.Signed {
 		v.Set("signed", "true")
 	}
+	v.Set("states", "true")
 	if q.Subject == "" && q.Predicate == "" {
 		v.Set("blocks", "true")
 	}

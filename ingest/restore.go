@@ -34,8 +34,8 @@ func (w *Writer) Restore(ctx context.Context, req Request, encoded [][]byte) (*v
 //   - A decision or alias is added only if the cluster's history of it is exactly the one that the record
 //     continues (restore_history.go). So a repeated request adds nothing twice, and two different
 //     histories are never mixed.
-//   - Decisions share a log entry only with records that were in the same entry of the original log. A
-//     claim challenges a decision only from a later entry, and the decisions of one entry are undone together.
+//   - Decisions share a log entry only with records that were in the same entry of the original log. The
+//     log then tells which claims came after a decision, and the decisions of one entry are undone together.
 //
 // Each log entry has its own time limit, and the request as a whole has none.
 func (w *Writer) RestoreInOrder(ctx context.Context, req Request, records []v1.RestoreRecord) (*v1.RestoreResponse, error) {

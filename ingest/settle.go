@@ -15,7 +15,7 @@ func (w *write) settle(asked *assertion.Settlement) (*v1.AssertResponse, error) 
 	for {
 		decision, adds, last := asked, false, uint64(0)
 		var settled []assertion.Question
-		err := w.config.Engine.With(w.waitContext(), query.Options{Scope: w.scope()}, func(r query.Reader) (err error) {
+		err := w.config.Engine.With(w.waitContext(), query.Options{Scope: w.scope(), At: w.config.Now()}, func(r query.Reader) (err error) {
 			if !w.Verbatim {
 				if decision, adds, last, err = r.WithBasis(*asked); err != nil {
 					return err
@@ -26,7 +26,7 @@ func (w *write) settle(asked *assertion.Settlement) (*v1.AssertResponse, error) 
 				return err
 			}
 			if held != nil && !w.Verbatim && isRetry(*decision, held.Entry) { // a condition would make a new decision of a retry
-				if adds, last, err = r.RegroupedSince(held); err != nil {
+				if adds, last, err = needsRenewal(r, held); err != nil {
 					return err
 				} else if !adds {
 					decision = new(*held.Entry)
@@ -54,21 +54,39 @@ func (w *write) settle(asked *assertion.Settlement) (*v1.AssertResponse, error) 
 func isRetry(decision assertion.Settlement, held *assertion.Settlement) bool {
 	if decision.Basis != nil && held.Basis != nil {
 		decision.Basis = new(*decision.Basis)
-		decision.Basis.Against = held.Basis.Against
+		decision.Basis.Against, decision.Basis.State = held.Basis.Against, held.Basis.State
 	}
 	return reflect.DeepEqual(&decision, held)
 }
+
+// needsRenewal reports whether repeating a standing decision makes a new one, because its row has changed
+// or sources have left it. last is then the log index of the question's last decision.
+func needsRenewal(r query.Reader, held *assertion.Recorded[*assertion.Settlement]) (renew bool, last uint64, err error) {
+	renew, last, err = r.RegroupedSince(held)
+	if renew || err != nil {
+		return renew, last, err
+	}
+	return r.HasLostSupport(held.Entry)
+}
+
+// maxListedInEntry bounds the claims that the states of one log entry list, which take half a megabyte then.
+const maxListedInEntry = 16_000
 
 // addBases gives conditional decisions their bases.
 func (w *write) addBases(s *assertion.Settlements) error {
 	if w.Verbatim {
 		return nil
 	}
-	return w.config.Engine.With(w.waitContext(), query.Options{Scope: w.scope()}, func(r query.Reader) error {
+	return w.config.Engine.With(w.waitContext(), query.Options{Scope: w.scope(), At: w.config.Now()}, func(r query.Reader) error {
+		listed := 0
 		for i := range s.Decisions {
 			decision, _, _, err := r.WithBasis(*s.Settlement(i))
 			if err != nil {
 				return err
+			}
+			listed += decision.State().Claims()
+			if listed > maxListedInEntry && decision.State() != nil {
+				decision.State().Unlist()
 			}
 			s.Decisions[i].Subject, s.Decisions[i].Basis = decision.Subject, decision.Basis
 		}

@@ -159,7 +159,9 @@ func decisionsPerEntry(decisions []assertion.ConditionalSettlement) (n int) {
 	for room := assertion.MaxSettlementsBytes; n < min(len(decisions), assertion.MaxSettlements) && room > 0; n++ {
 		d := &decisions[n]
 		room -= len(d.Subject) + len(d.Predicate) + len(d.Evidence)*len(assertion.Hash{})
-		for _, v := range (&assertion.Settlements{Decisions: decisions}).Settlement(n).Standing() {
+		decision := (&assertion.Settlements{Decisions: decisions}).Settlement(n)
+		room -= decision.State().Claims() * len(assertion.Hash{})
+		for _, v := range decision.Standing() {
 			room -= len(v.Value.String())
 		}
 	}

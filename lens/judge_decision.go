@@ -1,6 +1,7 @@
 package lens
 
 import (
+	"fmt"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -113,7 +114,7 @@ func (j *judge) decided(answer []shownValue, undecided *Judgement) *Judgement {
 		v := &out.Shown[i]
 		v.Object, v.Verdict = r.Value, Settled
 		challenge := j.challenge(r, ruled[i], len(rulings) > 1)
-		if challenge == "" && i == 0 && d.Itemized && !j.values.many && j.addedSince(ruled, r.LogIndex) {
+		if challenge == "" && !r.Compared && i == 0 && d.Itemized && !j.values.many && j.addedSince(ruled, r.LogIndex) {
 			challenge = " A claim with another value was stored after the decision."
 		}
 		if challenge != "" {
@@ -164,12 +165,40 @@ func (j *judge) candidateOf(value assertion.ObjectValue) *Candidate {
 	return &Candidate{Object: value}
 }
 
-// challenge says what has happened since a value was decided, and is empty if nothing has.
+// challenge says on which grounds a decided value is challenged, and is empty if it is not.
 func (j *judge) challenge(r assertion.Ruling, s shownValue, oneOfSeveral bool) (why string) {
-	decision, verb := "the decision", "gave"
+	decision := "the decision"
 	if oneOfSeveral {
 		decision += " on " + j.quote(r.Value)
 	}
+	if !r.Compared {
+		why = j.challengeByEvents(r, s, decision)
+	}
+	for _, ground := range []struct {
+		holds    bool
+		sentence string
+	}{
+		{r.Opposed && r.Compared, "A source that did not contradict %s when it was made now does."},
+		{r.Changed, "A source that contradicted %s now does so with another value."},
+		{r.Repeated, "A source has contradicted %s again, and this is a fact that changes."},
+		{r.Weakened && !r.Abandoned, "At least half of the support for %s is gone."},
+		{r.Abandoned, "The question had sources when %s was made, and has none left."},
+		{r.Lapsed, "A claim that %s cites has stopped counting, and its source no longer says the same."},
+	} {
+		if ground.holds {
+			why += " " + fmt.Sprintf(ground.sentence, decision)
+		}
+	}
+	if r.Regrouped {
+		why += " Its row has been split since, or merged with one that was decided differently."
+	}
+	return why
+}
+
+// challengeByEvents is the rule for a ruling whose states nobody has compared: that of receipts before
+// RulesV5, and of questions with more claims than a node reads.
+func (j *judge) challengeByEvents(r assertion.Ruling, s shownValue, decision string) (why string) {
+	verb := "gave"
 	later := func(c statement) bool { return c.lastIndex() > r.LogIndex }
 	contradicted := !s.denied && slices.ContainsFunc(j.statementsAgainst(s.Object), later)
 	if !s.denied && j.in.Version >= RulesV4 { // what only another rival has overtaken still speaks against the decision
@@ -186,12 +215,6 @@ func (j *judge) challenge(r assertion.Ruling, s shownValue, oneOfSeveral bool) (
 		why += " A claim that contradicts " + decision + " was stored after it."
 	} else if r.Opposed {
 		why += " More " + j.voice() + "s contradict " + decision + " than when it was made."
-	}
-	if r.Lapsed {
-		why += " A claim that " + decision + " cites has stopped counting, and its source no longer says the same."
-	}
-	if r.Regrouped {
-		why += " Its row has been split since, or merged with one that was decided differently."
 	}
 	if r.Dropped {
 		why += " The last source that " + verb + " " + j.quote(r.Value) + " no longer does."

@@ -24,7 +24,7 @@ const (
 	Tied AnswerVerdict = "tied"
 	// Settled means that a reviewer has decided.
 	Settled AnswerVerdict = "settled"
-	// Challenged means that a claim against the decision was stored after it, or that it has lost support.
+	// Challenged means that the sources for or against a decided value have changed since the decision.
 	Challenged AnswerVerdict = "challenged"
 	// Unclaimed means that nothing is claimed.
 	Unclaimed AnswerVerdict = "none"

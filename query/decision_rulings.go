@@ -1,12 +1,10 @@
 package query
 
 import (
-	"errors"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
-	"github.com/stemedb/stemedb/internal/cluster"
 	"github.com/stemedb/stemedb/lens"
 )
 
@@ -18,6 +16,9 @@ type decidedValue struct {
 	assertion.DecidedValue
 	by settlement
 }
+
+// position is the value's index among those that its decision names, or -1 if it could not be traced to one.
+func (v decidedValue) position() int { return slices.Index(v.by.Entry.Named(), v.DecidedValue) }
 
 // decision returns the newest decision under any name of a question with the values that stand, or
 // nil if it is open. With as_of it is the one that was in force then, by the time at which it was stored.
@@ -80,117 +81,12 @@ func (r Reader) traceValues(values []decidedValue, s settlement) (_ []decidedVal
 	return values, nil
 }
 
-// forLens makes the decision that a lens reads. Its index is that of the oldest value, after which
-// any claim may be a challenge. cites says whether one of the values rests on cited claims.
-func forLens(settled *v1.Settled, values []decidedValue) (d *lens.Decision, cites bool) {
-	d = &lens.Decision{Value: settled.Value, Index: settled.LogIndex, Detail: &lens.DecisionDetail{Itemized: settled.Itemized}}
+// forLens makes the decision that a lens reads. Its index is that of the oldest value.
+func forLens(settled *v1.Settled, values []decidedValue) *lens.Decision {
+	d := &lens.Decision{Value: settled.Value, Index: settled.LogIndex, Detail: &lens.DecisionDetail{Itemized: settled.Itemized}}
 	for _, v := range values {
 		d.Detail.Rulings = append(d.Detail.Rulings, assertion.Ruling{Value: v.Value, Denied: v.Denied, LogIndex: v.by.Commit.Index})
-		d.Index, cites = min(d.Index, v.by.Commit.Index), cites || len(v.by.Entry.Evidence) > 0
+		d.Index = min(d.Index, v.by.Commit.Index)
 	}
-	return d, cites
-}
-
-// noteLosses compares the support that the decided values have with what they had when they were
-// decided, and marks the rulings that have lost some or have more against them. A part of the claims cannot tell that.
-func (r Reader) noteLosses(a Ask, q *QuestionInput, names []string, values []decidedValue) error {
-	if err := r.noteRegrouping(a, q, names, values); err != nil || !a.selectsAll() || q.Truncated {
-		return err
-	}
-	if !a.Aliases {
-		if all, _, err := r.View.Aliases(a.Filter.Subject); err != nil || len(all) > 1 {
-			return err
-		}
-	}
-	for i, v := range values {
-		named := v.by.Entry.Named()
-		ruling, at := &q.Rules.Decision.Detail.Rulings[i], slices.Index(named, v.DecidedValue)
-		if then := v.by.Entry.Basis; then != nil && at >= 0 && at < len(then.Against) && !q.Rules.Agents && !a.Grouping.Any() {
-			ruling.Opposed = q.VoicesAgainst(v.DecidedValue, named) > then.Against[at]
-		}
-		lapsed, err := r.lapsedCitations(&q.Input, names, v.by.Entry.Evidence)
-		if err != nil {
-			return err
-		}
-		sourced := q.Says(nil, v.DecidedValue)
-		if sourced && len(lapsed) == 0 {
-			continue
-		}
-		then := v.by.Entry.Basis
-		if then == nil {
-			if then, err = r.formerBasis(a, names, v.by); err != nil {
-				return err
-			}
-		}
-		ruling.Lapsed = slices.ContainsFunc(lapsed, func(h assertion.Hash) bool { return !slices.Contains(then.Lapsed, h) })
-		ruling.Dropped = !sourced && at >= 0 && then.Sourced[at]
-		if !sourced && !ruling.Dropped && (q.Settled.Since > 0 || len(values) > 1) {
-			if ruling.Dropped, err = r.saidSince(a, &q.Input, names, v); err != nil {
-				return err
-			}
-		}
-	}
-	return nil
-}
-
-// lapsedCitations returns the cited claims that are erased, or whose sources do not say the same in an input.
-// Claims on other questions are left out, because a change there must not change this answer.
-func (r Reader) lapsedCitations(in *lens.Input, subjects []string, cited []assertion.Hash) (lapsed []assertion.Hash, _ error) {
-	for _, h := range cited {
-		switch c, err := r.View.Get(h); {
-		case errors.Is(err, cluster.ErrErased):
-			lapsed = append(lapsed, h)
-		case errors.Is(err, cluster.ErrNotFound):
-		case err != nil:
-			return nil, err
-		case slices.Contains(subjects, c.Subject) && slices.Contains(assertion.PredicateNames(in.Predicate, in.Rules.Description), c.Predicate) &&
-			!in.Says(new(c.NamedSource()), assertion.DecidedValue{Value: c.Object, Denied: c.Qualifiers().Denies}):
-			lapsed = append(lapsed, h)
-		}
-	}
-	return lapsed, nil
-}
-
-// basisIn returns the support that a decision has in an input.
-func (r Reader) basisIn(in *lens.Input, subjects []string, s *assertion.Settlement) (basis *assertion.DecisionBasis, err error) {
-	basis = &assertion.DecisionBasis{Team: r.Scope}
-	for _, v := range s.Named() {
-		basis.Sourced = append(basis.Sourced, in.Says(nil, v))
-		if !in.Truncated {
-			basis.Against = append(basis.Against, in.VoicesAgainst(v, s.Named()))
-		}
-	}
-	basis.Lapsed, err = r.lapsedCitations(in, subjects, s.Evidence)
-	return basis, err
-}
-
-// WithBasis returns a new decision as it is stored, with its basis. If it keeps the
-// earlier decisions on other values, adds is true, and it is only right while last is the log index of
-// the question's last decision.
-func (r Reader) WithBasis(s assertion.Settlement) (_ *assertion.Settlement, adds bool, last uint64, err error) {
-	s.Basis = nil
-	if s.Value == nil {
-		return &s, false, 0, nil
-	}
-	a := Ask{Aliases: true, EverySource: len(s.Evidence) > 0, Scan: ScannedForOneOfMany}.About(s.Subject, s.Predicate)
-	q, err := r.Input(a, lens.NeedsTally)
-	if err != nil {
-		return nil, false, 0, err
-	}
-	if s.Subject, err = r.rowKeyOr(s.Subject); err != nil {
-		return nil, false, 0, err
-	}
-	if s.Basis, err = r.basisIn(&q.Input, append(q.Aliases, s.Subject), &s); err != nil || !assertion.ManyValued(s.Predicate, q.Rules.Description) {
-		return &s, false, 0, err
-	}
-	for _, earlier := range q.Rulings() {
-		v := assertion.DecidedValue{Value: earlier.Value, Denied: earlier.Denied}
-		if !slices.ContainsFunc(s.Standing(), func(later assertion.DecidedValue) bool { return q.Overrules(later, v) }) {
-			s.Basis.Kept = append(s.Basis.Kept, v)
-		}
-	}
-	if last, err = r.LastDecisionSeen(a, &q); err != nil {
-		return nil, false, 0, err
-	}
-	return &s, true, last, s.Validate()
+	return d
 }

@@ -86,8 +86,10 @@ func (d *desk) expects(text, verdict, reason string) {
 }
 
 const (
-	citedGone  = "cites has stopped counting"
-	sourceGone = "The last source that gave"
+	citedGone = "cites has stopped counting"
+	halfGone  = "At least half of the support"
+	noneLeft  = "and has none left"
+	newRival  = "A source that did not contradict the decision"
 )
 
 // losses are the ways in which a claim stops counting.
@@ -116,7 +118,7 @@ var losses = map[string]func(*desk, *assertion.Assertion){
 }
 
 func eachFormat(t *testing.T, name string, test func(*desk)) {
-	for _, format := range []uint16{5, 6} {
+	for _, format := range []uint16{5, 6, 7} {
 		t.Run(fmt.Sprint(name, " in format ", format), func(t *testing.T) { test(newDesk(t, format)) })
 	}
 }
@@ -136,15 +138,17 @@ func TestADecisionIsChallengedWhenItsEvidenceStopsCounting(t *testing.T) {
 	}
 }
 
-func TestADecisionIsChallengedWhenTheLastSourceDropsItsValue(t *testing.T) {
+func TestADecisionIsChallengedWhenItLosesHalfOfItsSupport(t *testing.T) {
 	for name, lose := range losses {
 		eachFormat(t, name, func(d *desk) {
 			lease, advert := d.says("lease", "LIEGE"), d.says("advert", "Liege")
+			d.states("map", "surveyor", "Liege", nil)
+			d.states("atlas", "surveyor", "Liege", nil)
 			d.decides("Liege")
 			d.retracts(advert)
 			d.expects("Liege", v1.VerdictSettled, "")
 			lose(d, lease)
-			d.expects("Liege", v1.VerdictChallenged, sourceGone)
+			d.expects("Liege", v1.VerdictChallenged, halfGone)
 			d.decides("Liege")
 			d.expects("Liege", v1.VerdictSettled, "")
 		})
@@ -152,7 +156,6 @@ func TestADecisionIsChallengedWhenTheLastSourceDropsItsValue(t *testing.T) {
 }
 
 func TestAnOldRivalThatTheReviewerHasNotSeenChallengesADecision(t *testing.T) {
-	const moreAgainst = "More sources contradict the decision"
 	for name, hide := range map[string]func(*desk, string) (bringBack assertion.Entry){
 		"restored": func(d *desk, rival string) assertion.Entry {
 			a := d.says("advert", rival)
@@ -174,15 +177,17 @@ func TestAnOldRivalThatTheReviewerHasNotSeenChallengesADecision(t *testing.T) {
 		},
 	} {
 		for _, c := range []struct{ decided, rival string }{{"Liege", "Ghent"}, {"Liege", "not Liege"}, {"not Ghent", "Ghent"}} {
-			t.Run(name+", "+c.rival+" against "+c.decided, func(t *testing.T) {
-				d := newDesk(t, 6)
+			eachFormat(t, name+", "+c.rival+" against "+c.decided, func(d *desk) {
+				if d.older && (name == "its source is reinstated" || name == "under another name") {
+					return // a copy could not tell these
+				}
 				d.says("lease", "Liege")
 				d.says("blog", "Ghent")
 				bringBack := hide(d, c.rival)
 				d.decides(c.decided)
 				d.expects(c.decided, v1.VerdictSettled, "")
 				d.Write(bringBack)
-				d.expects(c.decided, v1.VerdictChallenged, moreAgainst)
+				d.expects(c.decided, v1.VerdictChallenged, newRival)
 				d.decides(c.decided)
 				d.expects(c.decided, v1.VerdictSettled, "")
 			})
@@ -193,17 +198,19 @@ func TestAnOldRivalThatTheReviewerHasNotSeenChallengesADecision(t *testing.T) {
 func TestWhatDoesAndDoesNotChallengeADecision(t *testing.T) {
 	for name, story := range map[string]func(*desk){
 		"no source ever gave the value": func(d *desk) {
-			lease := d.says("lease", "Ghent")
+			lease, advert := d.says("lease", "Ghent"), d.says("advert", "Ghent")
 			d.decides("Liege")
 			d.retracts(lease)
 			d.expects("Liege", v1.VerdictSettled, "")
+			d.retracts(advert)
+			d.expects("Liege", v1.VerdictChallenged, noneLeft)
 		},
 		"a source comes round and leaves again": func(d *desk) {
 			d.decides("Liege")
 			lease := d.says("lease", "liege")
 			d.expects("Liege", v1.VerdictSettled, "")
 			d.retracts(lease)
-			d.expects("Liege", v1.VerdictChallenged, sourceGone)
+			d.expects("Liege", v1.VerdictSettled, "")
 		},
 		"the source says the same in another claim": func(d *desk) {
 			lease := d.says("lease", "Liege")
@@ -278,7 +285,7 @@ func TestADecisionOnOneOfManyValuesLeavesTheRestOpen(t *testing.T) {
 	d.says("blog", "not Liege")
 	d.retracts(lease)
 	d.decides("GHENT")
-	d.expects("GHENT, Liege", v1.VerdictChallenged, `A claim that contradicts the decision on "Liege" was stored after it. A claim that the decision on "Liege" `+citedGone)
+	d.expects("GHENT, Liege", v1.VerdictChallenged, newRival+` on "Liege" when it was made now does. At least half of the support for the decision on "Liege" is gone. A claim that the decision on "Liege" `+citedGone)
 	d.decides("Liege")
 	d.expects("Liege, GHENT", v1.VerdictSettled, "")
 }

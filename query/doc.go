@@ -16,8 +16,9 @@
 //   - How a question is read: under which names of its subject and predicate, by which rules,
 //     and whether from stored sums or from its claims (resolve*.go, package prepared). Every answer
 //     goes through this one path, so that all reads agree. The lenses do the arithmetic.
-//   - Which decisions stand on a question, and what support they have lost since they were made
-//     (decision_rulings.go, decision_past.go).
+//   - Which decisions stand on a question, and whether they are challenged (decision_rulings.go,
+//     decision_challenge.go). The state in which one was made is in its record, or else found in the log
+//     (decision_state.go, decision_past.go).
 //   - What to suggest for a question without an answer (suggest.go).
 //   - Where a read waits for what a private node builds on demand (needs.go).
 //   - The hints that come with the response to a write (own_claims.go, replaced_claims.go and

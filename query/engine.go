@@ -83,6 +83,8 @@ type Engine struct {
 	sources  sourceSpellings
 	scopes   scope.Cache
 	prepared prepared.Cache
+
+	earlierStates earlierStateCache
 }
 
 // New returns an Engine that reads the views of open and signs receipts with sign. The tracer may be nil.

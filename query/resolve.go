@@ -105,15 +105,13 @@ func (r Reader) Input(a Ask, needs lens.Needs) (q QuestionInput, err error) {
 		return q, err
 	}
 	if q.Settled != nil && a.decisionsApply() {
-		var cites bool
-		rules.Decision, cites = forLens(q.Settled, decided)
-		a.EverySource = a.EverySource || cites // the sums do not know what a cited source says
+		rules.Decision = forLens(q.Settled, decided)
 	}
 	if err := r.loadSupport(&q, a, questions, rules, needs); err != nil {
 		return q, err
 	}
 	if rules.Decision != nil {
-		if err := r.noteLosses(a, &q, names, decided); err != nil {
+		if err := r.noteChallenges(a, &q, names, decided); err != nil {
 			return q, err
 		}
 	}

@@ -166,7 +166,7 @@ func (r Reader) sums(q *QuestionInput, a Ask, asked assertion.Question, rules le
 	a.Grouping.Path = r.pathOf
 	how := rules.Summing(asked.Predicate, a.Grouping)
 	how.NoListsOrCopies = true
-	if rules.Decision != nil { // a later claim may challenge it
+	if rules.Decision != nil { // on a question that is too large to compare its states, a later claim may challenge it
 		how.NoneAfter = rules.Decision.Index
 	}
 	if a.WithSources {

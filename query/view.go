@@ -46,6 +46,8 @@ type StateView interface {
 	// Digest is the hash over all of its records.
 	Digest() assertion.Hash
 	ClusterID() string
+	// Format is the command format that the cluster writes.
+	Format() uint16
 	// Count is the number of claims.
 	Count() uint64
 }

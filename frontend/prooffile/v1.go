@@ -74,8 +74,12 @@ func renderV1(c *content, raw []byte) ([]byte, error) {
 			p.Decided += ", " + valueText(s, v.Value, v.Denied)
 		}
 	}
-	if slices.ContainsFunc(c.Receipt.Evidence.Rulings, func(r assertion.Ruling) bool { return r.Lapsed || r.Dropped }) {
+	if slices.ContainsFunc(c.Receipt.Evidence.Rulings, func(r assertion.Ruling) bool { return r.Abandoned }) {
+		p.Meaning = "This answer was decided, but the question has no sources left."
+	} else if slices.ContainsFunc(c.Receipt.Evidence.Rulings, func(r assertion.Ruling) bool { return r.Lapsed || r.Dropped || r.Weakened }) {
 		p.Meaning = "This answer was decided, but a source behind the decision no longer says the same."
+	} else if slices.ContainsFunc(c.Receipt.Evidence.Rulings, func(r assertion.Ruling) bool { return r.Compared && r.Opposed || r.Changed || r.Repeated }) {
+		p.Meaning = "This answer was decided, but a source has contradicted it since."
 	} else if slices.ContainsFunc(c.Receipt.Evidence.Rulings, func(r assertion.Ruling) bool { return r.Opposed }) {
 		p.Meaning = "This answer was decided, but more sources contradict it now than did then."
 	} else if slices.ContainsFunc(c.Receipt.Evidence.Rulings, func(r assertion.Ruling) bool { return r.Regrouped }) {

@@ -146,7 +146,7 @@ func fromEvent(e *assertion.Event) (v1.Event, error) {
 	case *assertion.Predicate:
 		out.Predicate = entry
 	case *assertion.Settlement:
-		out.Settlement = entry
+		out.Settlement = entry.WithoutState() // which may be about another team's claims
 	case *assertion.Erasure:
 		out.Erasure = erasureEvent(entry)
 	case *assertion.Tombstone:

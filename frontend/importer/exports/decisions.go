@@ -25,7 +25,7 @@ type decision struct {
 }
 
 // decisions holds those of an export. The file has them after all claims, but they are sent at their
-// positions in the original log, because only what is stored after a decision challenges it.
+// positions in the original log, because the cluster may have to find in its log what a decision was based on.
 type decisions struct {
 	// waiting are those that the import has not reached yet, in the order of the log.
 	waiting []*decision
@@ -33,8 +33,8 @@ type decisions struct {
 	lastLine int
 	// broughtBack has the overruling decisions with which an undo has brought back an earlier one, by the line of that one.
 	broughtBack map[int]*decision
-	// hiding are the waiting records that hid or restored claims before a decision without a basis.
-	// The cluster works out the support of such a decision from its log, so they are sent before it.
+	// hiding are the waiting records that hid or restored claims before a decision that lists no claims.
+	// The cluster works out the earlier state of such a decision from its log, so they are sent before it.
 	hiding []export.Record
 	// firstClaims has the position of the first claim of each source.
 	firstClaims map[assertion.Hash]assertion.Position
@@ -78,11 +78,11 @@ func mayHide(r *export.Record) bool {
 
 // plan is called once all records of a file that begins after a log index are noted.
 func (d *decisions) plan(since uint64) {
-	var lastWithoutBasis assertion.Position
+	var lastUnlisted assertion.Position
 	histories := map[assertion.Question][]*decision{}
 	for _, one := range d.waiting {
-		if one.Value != nil && one.Basis == nil {
-			lastWithoutBasis = one.position
+		if one.Value != nil && (one.State() == nil || !one.State().Listed) {
+			lastUnlisted = one.position
 		}
 		question := assertion.Question{Subject: one.Subject, Predicate: one.Predicate}
 		histories[question] = append(histories[question], one)
@@ -90,7 +90,7 @@ func (d *decisions) plan(since uint64) {
 	for _, history := range histories {
 		d.chooseOverruling(history, since)
 	}
-	d.hiding = slices.DeleteFunc(d.hiding, func(r export.Record) bool { return r.Commit.Compare(lastWithoutBasis) >= 0 })
+	d.hiding = slices.DeleteFunc(d.hiding, func(r export.Record) bool { return r.Commit.Compare(lastUnlisted) >= 0 })
 	slices.SortFunc(d.hiding, func(a, b export.Record) int { return a.Commit.Compare(b.Commit.Position) })
 }
 

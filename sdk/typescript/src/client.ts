@@ -374,7 +374,7 @@ export class Client {
 
   /** The bytes of an export, to save or to pass to `verifyExport` or `readExport`. Needs an admin API key. */
   export(query?: Query<"/v1/export">, options?: CallOptions): AsyncGenerator<Uint8Array> {
-    return this.#transport.stream({ ...options, path: "/v1/export", ...this.#fresh(query) });
+    return this.#transport.stream({ ...options, path: "/v1/export", ...this.#fresh({ states: true, ...query }) });
   }
 
   /**

@@ -434,7 +434,7 @@ class Reads:
         **options: Unpack[Consistency],
     ) -> None:
         """Write an export to a file, which appears once it is complete. Needs an admin API key."""
-        query = {"subject": subject, "predicate": predicate, "since": since, **options}
+        query = {"subject": subject, "predicate": predicate, "since": since, "states": True, **options}
         await self._download(Call("GET", "/v1/export", query, fresh=True), path, _save_export)
 
     async def _download(

@@ -755,8 +755,13 @@ class RulingContent(TypedDict):
     denied: NotRequired[bool]
     log_index: int
     lapsed: NotRequired[bool]
+    compared: NotRequired[bool]
     dropped: NotRequired[bool]
     opposed: NotRequired[bool]
+    changed: NotRequired[bool]
+    repeated: NotRequired[bool]
+    weakened: NotRequired[bool]
+    abandoned: NotRequired[bool]
     regrouped: NotRequired[bool]
 
 
@@ -1181,6 +1186,16 @@ class UndoDecisionRequest(TypedDict):
     by: NotRequired[str]
 
 
+ValueStateContent = TypedDict(
+    "ValueStateContent",
+    {
+        "support": float,
+        "for": NotRequired[list[Hash]],
+        "against": NotRequired[list[Hash]],
+    },
+)
+
+
 class VerdictCounts(TypedDict):
     total: int
     open: int
@@ -1565,14 +1580,6 @@ class DecidedValueContent(TypedDict):
     denied: NotRequired[bool]
 
 
-class DecisionBasisContent(TypedDict):
-    kept: NotRequired[list[DecidedValueContent]]
-    sourced: list[bool]
-    against: NotRequired[list[int]]
-    lapsed: NotRequired[list[Hash]]
-    team: NotRequired[str]
-
-
 class DecisionContent(TypedDict):
     assertion_hash: Hash
     approved: bool
@@ -1585,6 +1592,15 @@ class DecisionResponse(TypedDict):
     review: Literal["approved", "rejected"]
     status: Literal["created", "exists"]
     index: int
+
+
+class DecisionStateContent(TypedDict):
+    at: int
+    within: NotRequired[str]
+    stated: NotRequired[bool]
+    known: NotRequired[bool]
+    listed: NotRequired[bool]
+    values: list[ValueStateContent]
 
 
 class Endorsement(TypedDict):
@@ -1973,19 +1989,6 @@ class SettledQuestion(TypedDict):
     since: int
 
 
-class SettlementContent(TypedDict):
-    subject: str
-    predicate: str
-    value: NotRequired[Object]
-    denied: NotRequired[bool]
-    also: NotRequired[list[DecidedValueContent]]
-    basis: NotRequired[DecisionBasisContent]
-    reason: str
-    evidence: NotRequired[list[Hash]]
-    by: NotRequired[str]
-    last_decision: NotRequired[int]
-
-
 class Side(TypedDict):
     support: float
     voices: int
@@ -2225,17 +2228,6 @@ class Cluster(TypedDict):
     command_format: NotRequired[CommandFormat]
 
 
-class ConditionalSettlementContent(TypedDict):
-    subject: str
-    predicate: str
-    value: NotRequired[Object]
-    denied: NotRequired[bool]
-    also: NotRequired[list[DecidedValueContent]]
-    basis: NotRequired[DecisionBasisContent]
-    evidence: NotRequired[list[Hash]]
-    last_decision: int
-
-
 class Constraint(TypedDict):
     object: Object
     verdict: str
@@ -2266,6 +2258,15 @@ class ContestedQuestion(TypedDict):
     voices: int
     last_decision: NotRequired[int]
     findings: NotRequired[list[Finding]]
+
+
+class DecisionBasisContent(TypedDict):
+    kept: NotRequired[list[DecidedValueContent]]
+    sourced: list[bool]
+    against: NotRequired[list[int]]
+    lapsed: NotRequired[list[Hash]]
+    team: NotRequired[str]
+    state: NotRequired[DecisionStateContent]
 
 
 class DecisionHistoryResponse(TypedDict):
@@ -2337,34 +2338,6 @@ class Drawn(TypedDict):
     repeated: NotRequired[bool]
 
 
-class Event(TypedDict):
-    position: str
-    kind: str
-    committed_at: int
-    authority: NotRequired[str]
-    assertion: NotRequired[Assertion]
-    vote: NotRequired[VoteContent]
-    epoch: NotRequired[EpochContent]
-    supersession: NotRequired[SupersessionContent]
-    restoration: NotRequired[SupersessionContent]
-    import_step: NotRequired[ImportStepContent]
-    endorsement: NotRequired[EndorsementContent]
-    succession: NotRequired[SuccessionContent]
-    revocation: NotRequired[RevocationContent]
-    source: NotRequired[SourceContent]
-    source_status: NotRequired[SourceStatusContent]
-    alias: NotRequired[AliasContent]
-    label: NotRequired[LabelContent]
-    seeds: NotRequired[SeedsContent]
-    node_key: NotRequired[NodeKeyContent]
-    decision: NotRequired[DecisionContent]
-    computed: NotRequired[ComputedRef]
-    predicate: NotRequired[PredicateContent]
-    settlement: NotRequired[SettlementContent]
-    erasure: NotRequired[ErasureEvent]
-    tombstone: NotRequired[Tombstone]
-
-
 class Explanation(TypedDict):
     lens: str
     parameters: NotRequired[dict[str, Any]]
@@ -2395,14 +2368,6 @@ class ExtractedClaim(TypedDict):
     action: Literal["add", "also", "contradict", "update"]
     assertion: PreparedAssertion
     replaces: NotRequired[list[Hash]]
-
-
-class FeedResponse(TypedDict):
-    events: list[Event]
-    next: str
-    more: NotRequired[bool]
-    index: int
-    cluster_id: NotRequired[str]
 
 
 class FindMatch(TypedDict):
@@ -2574,13 +2539,6 @@ class PrepareResult(TypedDict):
     fix: NotRequired[str]
 
 
-class Proposal(TypedDict):
-    decision: ConditionalSettlementContent
-    text: str
-    over: list[str]
-    changes: bool
-
-
 class QuarantineResponse(TypedDict):
     claims: list[QuarantinedClaim]
     pending: int
@@ -2712,10 +2670,17 @@ class SearchResponse(TypedDict):
     search_index: int
 
 
-class SettleAllRequest(TypedDict):
-    decisions: list[ConditionalSettlementContent]
+class SettlementContent(TypedDict):
+    subject: str
+    predicate: str
+    value: NotRequired[Object]
+    denied: NotRequired[bool]
+    also: NotRequired[list[DecidedValueContent]]
+    basis: NotRequired[DecisionBasisContent]
     reason: str
+    evidence: NotRequired[list[Hash]]
     by: NotRequired[str]
+    last_decision: NotRequired[int]
 
 
 class TableCell(TypedDict):
@@ -2755,6 +2720,17 @@ class Chain(TypedDict):
     hops: list[Hop]
 
 
+class ConditionalSettlementContent(TypedDict):
+    subject: str
+    predicate: str
+    value: NotRequired[Object]
+    denied: NotRequired[bool]
+    also: NotRequired[list[DecidedValueContent]]
+    basis: NotRequired[DecisionBasisContent]
+    evidence: NotRequired[list[Hash]]
+    last_decision: int
+
+
 class ConflictsResponse(TypedDict):
     questions: list[ContestedQuestion]
     total: NotRequired[int]
@@ -2767,14 +2743,6 @@ class ConflictsResponse(TypedDict):
 
 class DecidedResponse(TypedDict):
     results: list[DecisionResult]
-    index: int
-
-
-class DecisionPreviewResponse(TypedDict):
-    proposals: list[Proposal]
-    left_out: list[LeftOut]
-    total: int
-    unexamined: int
     index: int
 
 
@@ -2796,6 +2764,34 @@ DiffResponse = TypedDict(
 )
 
 
+class Event(TypedDict):
+    position: str
+    kind: str
+    committed_at: int
+    authority: NotRequired[str]
+    assertion: NotRequired[Assertion]
+    vote: NotRequired[VoteContent]
+    epoch: NotRequired[EpochContent]
+    supersession: NotRequired[SupersessionContent]
+    restoration: NotRequired[SupersessionContent]
+    import_step: NotRequired[ImportStepContent]
+    endorsement: NotRequired[EndorsementContent]
+    succession: NotRequired[SuccessionContent]
+    revocation: NotRequired[RevocationContent]
+    source: NotRequired[SourceContent]
+    source_status: NotRequired[SourceStatusContent]
+    alias: NotRequired[AliasContent]
+    label: NotRequired[LabelContent]
+    seeds: NotRequired[SeedsContent]
+    node_key: NotRequired[NodeKeyContent]
+    decision: NotRequired[DecisionContent]
+    computed: NotRequired[ComputedRef]
+    predicate: NotRequired[PredicateContent]
+    settlement: NotRequired[SettlementContent]
+    erasure: NotRequired[ErasureEvent]
+    tombstone: NotRequired[Tombstone]
+
+
 class ExtractResponse(TypedDict):
     messages: NotRequired[list[ModelMessage]]
     schema: NotRequired[dict[str, Any]]
@@ -2803,6 +2799,14 @@ class ExtractResponse(TypedDict):
     claims: list[ExtractedClaim]
     notes: NotRequired[list[str]]
     index: int
+
+
+class FeedResponse(TypedDict):
+    events: list[Event]
+    next: str
+    more: NotRequired[bool]
+    index: int
+    cluster_id: NotRequired[str]
 
 
 class FollowResponse(TypedDict):
@@ -2825,11 +2829,24 @@ class PrepareBatchResponse(TypedDict):
     results: list[PrepareResult]
 
 
+class Proposal(TypedDict):
+    decision: ConditionalSettlementContent
+    text: str
+    over: list[str]
+    changes: bool
+
+
 class Receipt(TypedDict):
     statement: ReceiptStatement
     evidence: ReceiptEvidence
     node_key: AgentID
     signature: str
+
+
+class SettleAllRequest(TypedDict):
+    decisions: list[ConditionalSettlementContent]
+    reason: str
+    by: NotRequired[str]
 
 
 class SkepticResponse(TypedDict):
@@ -2923,6 +2940,14 @@ class AnswerResponse(TypedDict):
     did_you_mean: NotRequired[list[Suggestion]]
     last_decision: NotRequired[int]
     receipt: NotRequired[Receipt]
+    index: int
+
+
+class DecisionPreviewResponse(TypedDict):
+    proposals: list[Proposal]
+    left_out: list[LeftOut]
+    total: int
+    unexamined: int
     index: int
 
 

@@ -1,0 +1,293 @@
+package query
+
+import (
+	"cmp"
+	"errors"
+	"maps"
+	"slices"
+
+	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/cluster"
+	"github.com/stemedb/stemedb/lens"
+)
+
+// One rule challenges a decision: it compares the sources for and against each decided value when it was
+// decided with those of now. This file has the rule. The earlier state comes from the decision itself
+// (decision_state.go), or else from the log (decision_past.go).
+
+// earlierState is what the sources said about a value when it was decided. It never changes once it is made.
+type earlierState struct {
+	// support is the weight for the value, and weights has that of each supporting source that is still known.
+	support float64
+	weights map[assertion.Hash]float64
+	// rivals has what each source said against the value.
+	rivals map[assertion.Hash][]rival
+	// stated and known are as in lens.Sides.
+	stated, known bool
+	// subjects are those of the claims, which need not be names of the question any more.
+	subjects []string
+	// lapsed are the cited claims that had stopped counting. It is set only for a decision without a basis.
+	lapsed []assertion.Hash
+}
+
+// rival is a value or a denial that contradicts a decided value, with the time at which it was stated.
+type rival struct {
+	value  assertion.ObjectValue
+	denies bool
+	date   uint64
+}
+
+func newEarlierState(sides lens.Sides) *earlierState {
+	s := &earlierState{support: supportOf(sides.For, nil), weights: map[assertion.Hash]float64{}, rivals: map[assertion.Hash][]rival{},
+		stated: sides.Stated, known: sides.Known}
+	subjects := map[string]bool{}
+	for _, testimony := range sides.For {
+		source := testimony.Claim.NamedSource()
+		s.weights[source] = max(s.weights[source], weightOf(testimony.Claim))
+		subjects[testimony.Claim.Subject] = true
+	}
+	for _, testimony := range sides.Against {
+		c, source := testimony.Claim, testimony.Claim.NamedSource()
+		s.rivals[source] = append(s.rivals[source], rival{c.Object, c.Qualifiers().Denies, cmp.Or(testimony.Date, c.Timestamp)})
+		subjects[c.Subject] = true
+	}
+	s.subjects = slices.Collect(maps.Keys(subjects))
+	return s
+}
+
+func weightOf(c *assertion.Claim) float64 { return c.SourceClass.Weight() * c.Confidence }
+
+// supportOf adds up the weights of the voices behind some claims. A source has at least its earlier
+// weight, so one that repeats itself less surely takes nothing away.
+func supportOf(testimonies []lens.Testimony, earlier map[assertion.Hash]float64) (support float64) {
+	voices := make(map[assertion.Hash]float64, len(testimonies))
+	for _, s := range testimonies {
+		counted := voices[s.Voice]
+		weight := max(counted, weightOf(s.Claim), earlier[s.Claim.NamedSource()])
+		voices[s.Voice] = weight
+		support += weight - counted
+	}
+	return support
+}
+
+// compare notes in a ruling how the sides of its value differ from what they were.
+func (then *earlierState) compare(in *lens.Input, now lens.Sides, ruling *assertion.Ruling) {
+	const rounding = 1e-9 // sums of the same weights differ with their order
+	ruling.Compared = true
+	ruling.Weakened = then.support > 0 && 2*supportOf(now.For, then.weights) <= then.support*(1+rounding)
+	ruling.Abandoned = then.stated && !now.Stated || then.known && !now.Known
+	same := in.Equality()
+	for _, testimony := range now.Against {
+		c := testimony.Claim
+		earlier, denies := then.rivals[c.NamedSource()], c.Qualifiers().Denies
+		said, lastSaid := false, uint64(0)
+		for _, r := range earlier {
+			if r.denies == denies && (r.value == c.Object || same(r.value, c.Object)) {
+				said, lastSaid = true, max(lastSaid, r.date)
+			}
+		}
+		switch {
+		case len(earlier) == 0:
+			ruling.Opposed = true
+		case !said:
+			ruling.Changed = true
+		case testimony.Date > lastSaid && in.Changes():
+			ruling.Repeated = true
+		}
+	}
+}
+
+// noteChallenges marks the rulings of a question with the grounds on which they are challenged. Those do not
+// depend on which of the claims the reader has asked for.
+func (r Reader) noteChallenges(a Ask, q *QuestionInput, names []string, values []decidedValue) error {
+	if err := r.noteRegrouping(a, q, names, values); err != nil {
+		return err
+	}
+	now, err := r.wholeQuestion(a, q, names)
+	if err != nil {
+		return err
+	}
+	past := pastReader{r: r, now: now}
+	for i, v := range values {
+		ruling := &q.Rules.Decision.Detail.Rulings[i]
+		then, listed, err := r.earlierStateOf(&past, v)
+		if err != nil {
+			return err
+		}
+		if then == nil {
+			r.compareCounts(now, v, ruling)
+			continue
+		}
+		sides := now.Sides(v.DecidedValue, wholeAnswer(v.by.Entry))
+		then.compare(now.Input, sides, ruling)
+		if !listed {
+			r.completeByBasis(now, sides, v, ruling)
+		}
+		lapsed, err := r.lapsedCitations(now.Input, slices.Concat(now.names, then.subjects), v.by.Entry.Evidence)
+		if err != nil {
+			return err
+		}
+		before := then.lapsed
+		if basis := v.by.Entry.Basis; basis != nil {
+			before = basis.Lapsed
+		}
+		ruling.Lapsed = slices.ContainsFunc(lapsed, func(h assertion.Hash) bool { return !slices.Contains(before, h) })
+	}
+	return nil
+}
+
+// wholeAnswer returns the values of a decision for lens.Input.Sides.
+func wholeAnswer(s *assertion.Settlement) []assertion.DecidedValue {
+	if !s.Itemized() {
+		return nil
+	}
+	return s.Named()
+}
+
+// presentQuestion is a question under all of its names, with every claim that counts.
+type presentQuestion struct {
+	*lens.Input
+	ask   Ask
+	names []string
+}
+
+// hasEveryClaim is false for a question that is too large to be read.
+func (q presentQuestion) hasEveryClaim() bool { return q.Source != lens.FromAggregates && !q.Truncated }
+
+// wholeQuestion returns the input that a reader has got if that has every claim, and otherwise reads the
+// question again.
+func (r Reader) wholeQuestion(a Ask, q *QuestionInput, names []string) (_ presentQuestion, err error) {
+	whole := presentQuestion{Input: &q.Input, names: names, ask: Ask{Aliases: true, Grouping: a.Grouping, Terse: true, EverySource: true}}
+	whole.ask.Filter = assertion.Filter{Subject: a.Filter.Subject, Predicate: a.Filter.Predicate, AsOf: a.Filter.AsOf}
+	if !a.Aliases {
+		if whole.names, _, err = r.SubjectNames(whole.ask); err != nil {
+			return whole, err
+		}
+	}
+	a.Filter.AsOf = nil
+	unfiltered := !Narrowed(a.Filter) && !a.Filter.Transitions && !a.Filter.Void && len(whole.names) == len(names) && !a.AgentVoices
+	if unfiltered && whole.hasEveryClaim() {
+		return whole, nil
+	}
+	rules, questions, err := r.RulesOf(whole.ask, whole.names)
+	if err != nil {
+		return whole, err
+	}
+	tooLarge, err := r.exceedsScan(questions)
+	if err != nil || tooLarge && unfiltered {
+		return whole, err
+	}
+	whole.ask.EverySource = !tooLarge
+	var again QuestionInput
+	err = r.loadSupport(&again, whole.ask, questions, rules, lens.NeedsTally)
+	whole.Input = &again.Input
+	return whole, err
+}
+
+// exceedsScan reports whether a question is known to have more claims than a scan reads.
+func (r Reader) exceedsScan(questions []assertion.Question) (exceeds bool, err error) {
+	for i := 0; i < len(questions) && !exceeds && err == nil; i++ {
+		exceeds, err = r.View.HasMoreThan(questions[i].Subject, questions[i].Predicate, v1.MaxScannedClaims)
+	}
+	return exceeds, err
+}
+
+// earlierStateOf returns the state in which a value was decided, or nil if the question is too large to
+// tell. listed says that all of it comes from the decision.
+func (r Reader) earlierStateOf(past *pastReader, v decidedValue) (then *earlierState, listed bool, err error) {
+	if !past.now.hasEveryClaim() {
+		return nil, false, nil
+	}
+	state, at := v.by.Entry.State(), v.position()
+	if state == nil || at < 0 || !r.seesState(state) {
+		then, err = past.stateOf(v)
+		return then, false, err
+	}
+	if state.Listed {
+		then, err = r.listedState(past.now.Input, state.Values[at])
+	} else {
+		then, err = past.stateOf(v)
+	}
+	if then == nil || err != nil {
+		return nil, false, err
+	}
+	stored := *then // the claims may have been erased since, or be missing from a copy
+	stored.support, stored.stated, stored.known = state.Values[at].Support, state.Stated, state.Known
+	return &stored, state.Listed, nil
+}
+
+// countedBasis returns the basis of a decided value, and the value's position in it. It returns nil if
+// there is none, or if it counts claims outside the reader's scope.
+func (r Reader) countedBasis(v decidedValue) (basis *assertion.DecisionBasis, at int) {
+	basis, at = v.by.Entry.Basis, v.position()
+	if basis == nil || at < 0 || basis.State != nil && !r.seesState(basis.State) {
+		return nil, 0
+	}
+	return basis, at
+}
+
+// hasMoreRivals reports whether more voices contradict a value than its basis has counted.
+func (q presentQuestion) hasMoreRivals(v decidedValue, basis *assertion.DecisionBasis, at int) bool {
+	return at < len(basis.Against) && !q.Truncated && !q.ask.Grouping.Any() && q.VoicesAgainst(v.DecidedValue, v.by.Entry.Named()) > basis.Against[at]
+}
+
+// completeByBasis corrects a comparison with the log by the counts in the decision's basis. The log lacks
+// what was erased, and that of a copy has other times and only the last of some records.
+func (r Reader) completeByBasis(now presentQuestion, sides lens.Sides, v decidedValue, ruling *assertion.Ruling) {
+	basis, at := r.countedBasis(v)
+	if basis == nil {
+		return
+	}
+	if !ruling.Changed && now.hasMoreRivals(v, basis, at) && uint64(len(sides.Against)) > basis.Against[at] {
+		ruling.Opposed = true
+	}
+	if basis.State == nil && basis.Sourced[at] && len(sides.For) == 0 && !now.Says(nil, v.DecidedValue) {
+		ruling.Weakened = true
+	}
+}
+
+// compareCounts does what can be done for a question whose claims cannot all be read. The lens then also
+// takes any contrary claim that was stored after the decision for a challenge.
+func (r Reader) compareCounts(now presentQuestion, v decidedValue, ruling *assertion.Ruling) {
+	if basis, at := r.countedBasis(v); basis != nil && !now.Truncated {
+		ruling.Opposed = now.hasMoreRivals(v, basis, at)
+		ruling.Dropped = basis.Sourced[at] && !now.Says(nil, v.DecidedValue)
+	}
+}
+
+// lapsedCitations returns the cited claims that are erased, or whose sources do not say the same in an input.
+// Claims on other questions are left out, because a change there must not change this answer.
+func (r Reader) lapsedCitations(in *lens.Input, subjects []string, cited []assertion.Hash) (lapsed []assertion.Hash, _ error) {
+	for _, h := range cited {
+		switch c, err := r.View.Get(h); {
+		case errors.Is(err, cluster.ErrErased):
+			lapsed = append(lapsed, h)
+		case errors.Is(err, cluster.ErrNotFound):
+		case err != nil:
+			return nil, err
+		case slices.Contains(subjects, c.Subject) && slices.Contains(assertion.PredicateNames(in.Predicate, in.Rules.Description), c.Predicate) &&
+			!in.Says(new(c.NamedSource()), assertion.DecidedValue{Value: c.Object, Denied: c.Qualifiers().Denies}):
+			lapsed = append(lapsed, h)
+		}
+	}
+	return lapsed, nil
+}
+
+// HasLostSupport reports whether a standing decision is challenged because sources have left it. The same
+// decision is then no retry, and is stored on the condition that last is still the log index of the question's last one.
+func (r Reader) HasLostSupport(s *assertion.Settlement) (lost bool, last uint64, err error) {
+	a := Ask{Aliases: true, Terse: true}.About(s.Subject, s.Predicate)
+	q, err := r.Input(a, lens.NeedsTally)
+	if err != nil {
+		return false, 0, err
+	}
+	lost = slices.ContainsFunc(q.Rulings(), func(ruling assertion.Ruling) bool {
+		named := slices.Contains(s.Named(), assertion.DecidedValue{Value: ruling.Value, Denied: ruling.Denied})
+		return named && (ruling.Weakened || ruling.Abandoned)
+	})
+	if lost {
+		last, err = r.LastDecisionSeen(a, &q)
+	}
+	return lost, last, err
+}
