@@ -33,7 +33,13 @@ export async function forgetRecalled(
     reports.push(await forget(author, { subject: scope.prefix + subject, predicate, value }, options, gone));
   }
   const others = new Map(reports.flatMap((each) => each.others).map((other) => [other.hash, other]));
+  const replies = new Map(reports.flatMap((each) => each.replies ?? []).map((reply) => [reply.hash, reply]));
+  const repeated = {
+    replies: [...replies.values()].filter(({ hash }) => !gone.has(hash)),
+    more_replies: reports.some((each) => each.more_replies),
+  };
   return {
+    ...(options.erase ? repeated : {}),
     count: reports.reduce((sum, { count }) => sum + count, 0),
     others: [...others.values()].filter(({ hash }) => !gone.has(hash)),
     texts: [...new Set(reports.flatMap(({ texts }) => texts))],
