@@ -17,6 +17,7 @@ func decisionReportRoute() route {
 		path: "/v1/decisions/report", access: auth.Read, scope: keptByReader, endpoint: "decisions",
 		id: "decisionReport", tag: tagKnowledge, summary: "How lenses and sources would have done on the decisions",
 		description: "Counts the wins and losses of each lens, and of each source for each predicate, and offers the best as standing rules. " +
+			"A source that has not been tested on answers like those that it would overturn is a candidate instead, with the questions to decide next. " +
 			"Nothing is stored: to accept an offer, send its descriptions to POST /v1/predicates.",
 		params: []paramDoc{
 			{in: inQuery, name: "limit", schema: fmt.Sprintf(`{"type":"integer","minimum":1,"maximum":%d,"default":%d}`, review.MaxDecisions, review.DefaultDecisions),

@@ -34,10 +34,15 @@ func (c *Client) DecisionReport(ctx context.Context, q DecisionReportQuery) (*v1
 	return get[v1.DecisionReport](ctx, c, "/v1/decisions/report", v)
 }
 
-// BestOffer returns the best rule that the newest 100 decisions favour, without a preview, or nil if there
-// is none. It is cheap enough for a hint beside the queue.
+// RecentDecisionReport is the report on the newest 100 decisions, without previews. It is cheap enough for
+// hints beside the queue.
+func (c *Client) RecentDecisionReport(ctx context.Context, want Consistency) (*v1.DecisionReport, error) {
+	return c.DecisionReport(ctx, DecisionReportQuery{Limit: 100, NoPreview: true, Consistency: want})
+}
+
+// BestOffer returns the best rule that RecentDecisionReport offers, or nil if there is none.
 func (c *Client) BestOffer(ctx context.Context, want Consistency) (*v1.RuleOffer, error) {
-	report, err := c.DecisionReport(ctx, DecisionReportQuery{Limit: 100, NoPreview: true, Consistency: want})
+	report, err := c.RecentDecisionReport(ctx, want)
 	if err != nil || len(report.Offers) == 0 {
 		return nil, err
 	}

@@ -189,6 +189,7 @@ func bodies() []any {
 		v1.RestoreRequest{},
 		v1.RestoreResponse{},
 		v1.RevokeRequest{},
+		v1.RuleCandidate{},
 		v1.RuleExample{},
 		v1.RuleOffer{},
 		v1.RulePreview{},

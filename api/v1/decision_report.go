@@ -12,6 +12,9 @@ type DecisionReport struct {
 	Sources []RuleScore `json:"sources"`
 	// Offers are the rules that have done well enough to become standing rules, the best first; at most 10.
 	Offers []RuleOffer `json:"offers"`
+	// Candidates are the sources that have won enough decisions for an offer, but too few on answers like
+	// those that they would overturn. The best is first; at most 10.
+	Candidates []RuleCandidate `json:"candidates,omitempty"`
 	// Learning says that a new model of the truth lens is expected soon, so it is worth asking again.
 	Learning bool `json:"learning,omitempty"`
 	// Notes say what the report lacks, and what to do about it.
@@ -64,6 +67,15 @@ func (o RuleOffer) Predicates() (names []string) {
 		names = append(names, o.Descriptions[i].Name)
 	}
 	return names
+}
+
+// RuleCandidate is a source that needs a few more decisions before it can be offered.
+type RuleCandidate struct {
+	RuleScore
+	// Reason says in plain sentences why it is not on offer yet.
+	Reason string `json:"reason"`
+	// Questions are the ones to decide next, because preferring the source would overturn their answers; at most 5.
+	Questions []RuleExample `json:"questions"`
 }
 
 // RulePreview says what accepting one offer would do to the answers.

@@ -22,6 +22,8 @@ type disputeEntry struct {
 	Unshown int
 	// Decides says that the entry has buttons.
 	Decides bool
+	// Tests is the candidate for whose sake the entry comes first, or nil.
+	Tests *v1.RuleCandidate
 	// Back and Place are the page that the entry is on, and its position there.
 	Back  string
 	Place int

@@ -4,6 +4,7 @@ import (
 	"errors"
 	"net/http"
 	"net/url"
+	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
@@ -23,11 +24,37 @@ func acceptRule(v *visit, form url.Values) error {
 	return err
 }
 
-// bestOffer is the rule that the review desk points to, or nil. The desk also works if the report fails.
-func (v *visit) bestOffer() *v1.RuleOffer {
-	if !v.Describer() {
+// recentReport has the offers and the candidates that the review desk points to. It is empty if the report
+// fails, because the desk works without it.
+func (v *visit) recentReport() *v1.DecisionReport {
+	if v.Describer() {
+		if report, err := v.api.RecentDecisionReport(v.ctx, v.consistency()); err == nil {
+			return report
+		}
+	}
+	return new(v1.DecisionReport)
+}
+
+// addTests begins the queue with the questions that test the best candidate for a standing rule. It adds
+// none if the filters select subjects or a source, since the questions may not pass them.
+func (w *workView) addTests(candidates []v1.RuleCandidate) error {
+	v, f := w.v, w.Filter
+	i := slices.IndexFunc(candidates, func(c v1.RuleCandidate) bool { return f.Predicate == "" || f.Predicate == c.Predicate })
+	if i < 0 || f.Subject != "" || f.Source != "" {
 		return nil
 	}
-	offer, _ := v.api.BestOffer(v.ctx, v.consistency())
-	return offer
+	w.Candidate = &candidates[i]
+	for _, q := range w.Candidate.Questions {
+		now, err := v.api.Answer(v.ctx, v.about(question{q.Subject, q.Predicate}, 0))
+		if err != nil {
+			return err
+		}
+		if now.Settled == nil { // a colleague may have been faster
+			w.addDispute(answer{&now.Answer}, now.LastDecision)
+		}
+	}
+	for i := range w.Disputes {
+		w.Disputes[i].Tests = w.Candidate
+	}
+	return nil
 }

@@ -62,6 +62,8 @@ type workView struct {
 	Notes   []string
 	// Offer is the best standing rule on offer, or nil.
 	Offer *v1.RuleOffer
+	// Candidate is the source that the first entries test, or nil.
+	Candidate *v1.RuleCandidate
 	// Index is the log index of the state that the entries are of.
 	Index uint64
 	// Disputes are the entries of the first three tabs, and Tasks those of the others.
@@ -122,6 +124,17 @@ func workPage(v *visit) (*page, error) {
 
 func (w *workView) fill(kind workKind) (err error) {
 	cursor := w.v.Param("cursor")
+	if w.Queue {
+		report := w.v.recentReport()
+		if len(report.Offers) > 0 {
+			w.Offer = &report.Offers[0]
+		}
+		if w.Kind == "" && cursor == "" {
+			if err := w.addTests(report.Candidates); err != nil {
+				return err
+			}
+		}
+	}
 	for pages := 0; pages == 0 || pages < pagesPerKind && cursor != "" && len(w.Tasks)+len(w.Disputes)+len(w.Pairs) < entriesPerPage/2; pages++ {
 		if cursor, err = kind.find(w, cursor); err != nil {
 			return err
@@ -132,7 +145,6 @@ func (w *workView) fill(kind workKind) (err error) {
 	}
 	if w.Queue {
 		w.offerFilters()
-		w.Offer = w.v.bestOffer()
 	}
 	w.Outcome, err = w.v.outcome(w.Here)
 	if w.Outcome != nil {

@@ -86,20 +86,13 @@ func addPreview(r query.Reader, o *v1.RuleOffer, disputes []assertion.Question, 
 	p := &v1.RulePreview{Truncated: !complete || len(questions) > most}
 	var changed, others []v1.RuleExample
 	for _, q := range paging.First(questions, most) {
-		t := newTrial(r, q)
-		t.ask.Scan = 0 // as much as a table reads
-		before, err := t.answer(nil)
+		before, after, err := beforeAndAfter(r, q, described[q.Predicate])
 		if err != nil {
 			return 0, err
 		}
-		after, err := t.answer(described[q.Predicate])
-		if err != nil {
-			return 0, err
-		}
-		e := v1.RuleExample{Subject: q.Subject, Predicate: q.Predicate,
-			Before: before.Rules.Text(before.Judgement, query.MaxWords), After: after.Rules.Text(after.Judgement, query.MaxWords)}
+		e := exampleOf(q, before, after)
 		switch {
-		case !before.SameValues(before.Taken(before.Judgement), after.Taken(after.Judgement)):
+		case changesValue(before, after):
 			p.Changes, changed = p.Changes+1, paging.First(append(changed, e), maxExamples)
 		case before.Verdict == lens.Tied && after.Verdict != lens.Tied:
 			p.Ties, others = p.Ties+1, paging.First(append(others, e), maxExamples)

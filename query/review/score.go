@@ -106,6 +106,8 @@ type scoreboard struct {
 	names  map[assertion.Hash]string
 	// records have the number of each decision that a rule has won, and its negative for each that it has lost.
 	records map[rule][]byte
+	// contests have the decisions on which each source contradicts the present answer.
+	contests map[rule]trackRecord
 	// predicates are those of the decisions.
 	predicates map[string]bool
 	// decisions were scored. Some learning lens had to leave out the labelled ones, and all rules the large ones.
@@ -158,7 +160,11 @@ func (b *scoreboard) add(names []assertion.Question) error {
 		}
 		score := b.scores[x]
 		score.Decisions++
-		switch after := gradeOf(a, decided); {
+		after := gradeOf(a, decided)
+		if x.lens == "" && differ[x] {
+			b.addContest(x, present, a, before, after)
+		}
+		switch {
 		case after < before:
 			score.Losses, b.records[x] = score.Losses+1, binary.AppendVarint(b.records[x], -int64(b.decisions))
 		case after == right:
@@ -169,6 +175,27 @@ func (b *scoreboard) add(names []assertion.Question) error {
 		}
 	}
 	return nil
+}
+
+// addContest adds a decision to the track record of a source, if that contradicts the present answer.
+func (b *scoreboard) addContest(x rule, present, preferred *answer, before, after grade) {
+	c, differs := contestOf(present, preferred)
+	if !differs {
+		return
+	}
+	if b.contests[x] == nil {
+		b.contests[x] = trackRecord{}
+	}
+	o := b.contests[x][c]
+	switch {
+	case after < before:
+		o.losses++
+	case after == right && before != right:
+		o.wins++
+	default:
+		o.draws++
+	}
+	b.contests[x][c] = o
 }
 
 // datedByEdition reports whether a claim has only the date of its edition. That is usually the time of a
@@ -202,7 +229,7 @@ func (b *scoreboard) rulesFor(present *answer) (rules []rule, differ map[rule]bo
 			enter(v1.RuleScore{Lens: l.Name()}, len(values) > 1)
 		}
 	}
-	for i, v := range values {
+	for i, v := range slices.Concat(values, present.Previous) { // nothing outdates a preferred source
 		sources, err := b.r.SourcesOf(present.Behind(v, query.ShortScan), b.names)
 		if err != nil {
 			return nil, nil, err

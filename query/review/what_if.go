@@ -5,6 +5,7 @@ import (
 
 	"github.com/zeebo/blake3"
 
+	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
@@ -127,4 +128,26 @@ func namesOf(r query.Reader, q assertion.Question) (all []assertion.Question, er
 		}
 	}
 	return all, err
+}
+
+// beforeAndAfter answers a question as a table does, by the present rules and under another description.
+func beforeAndAfter(r query.Reader, q assertion.Question, with *assertion.Predicate) (before, after *answer, err error) {
+	t := newTrial(r, q)
+	t.ask.Scan = 0 // as much as a table reads
+	before, err = t.answer(nil)
+	if err != nil {
+		return nil, nil, err
+	}
+	after, err = t.answer(with)
+	return before, after, err
+}
+
+// changesValue reports whether a table would show another value.
+func changesValue(before, after *answer) bool {
+	return !before.SameValues(before.Taken(before.Judgement), after.Taken(after.Judgement))
+}
+
+func exampleOf(q assertion.Question, before, after *answer) v1.RuleExample {
+	return v1.RuleExample{Subject: q.Subject, Predicate: q.Predicate,
+		Before: before.Rules.Text(before.Judgement, query.MaxWords), After: after.Rules.Text(after.Judgement, query.MaxWords)}
 }

@@ -78,3 +78,18 @@ func (t *Tracker) Disputes(r query.Reader) (questions []assertion.Question, err 
 	slices.SortFunc(questions, assertion.Question.Compare)
 	return questions, err
 }
+
+// UnsettledDisputes returns the disputes that pass a filter and are not settled, in no particular order. They
+// include those that a standing rule decides.
+func (t *Tracker) UnsettledDisputes(r query.Reader, f assertion.Filter) (questions []assertion.Question, err error) {
+	req := ConflictsRequest{Filter: f}
+	err = req.withSelected(r, &t.disputes, false, func(_ query.Reader, disputes []*dispute) error {
+		for _, d := range disputes {
+			if !d.settled {
+				questions = append(questions, d.Question)
+			}
+		}
+		return nil
+	})
+	return questions, err
+}

@@ -30,3 +30,24 @@ func TestTheDeskOffersARuleThatTheDecisionsFavour(t *testing.T) {
 	rules.press("Accept this rule").shows("The rule is accepted").lacks("On offer")
 	b.open("/console/work").shows("0 disputes").lacks("suggest a standing rule")
 }
+
+func TestTheDeskTestsASourceBeforeItOffersIt(t *testing.T) {
+	s := start(t, 1)
+	for i := range 5 {
+		subject := fmt.Sprint("tie", i)
+		s.state("ada", draft(subject, "capital", assertion.Text("Newtown"), "atlas"))
+		s.state("ben", draft(subject, "capital", assertion.Text("Oldtown"), "blog"))
+		s.must(s.api.Settle(t.Context(), &assertion.Settlement{Subject: subject, Predicate: "capital", Value: new(assertion.Text("Newtown")), Reason: "Checked"}))
+	}
+	s.state("ada", draft("clearland", "capital", assertion.Text("Newtown"), "atlas"))
+	for _, source := range []string{"blog", "wiki", "forum", "guide", "almanac"} {
+		s.state(source, draft("clearland", "capital", assertion.Text("Oldtown"), source))
+	}
+	b := s.signIn(s.key(v1.KeyRequest{Role: assertion.RoleReviewer, Name: "Rae"}).Secret)
+	b.open("/console/work").shows("atlas wins 5 and loses 0", "would overturn 1 answer", "clearland", "Your decision tests the rule").lacks("suggest a standing rule")
+	b.open("/console/work?subject=tie*").lacks("clearland")
+	b.open("/console/work?kind=decision").lacks("clearland")
+	b.open("/console/rules").shows("Not tested enough", "clearland").lacks("Accept this rule")
+
+	b.open("/console/work").press("Settle on Newtown").shows("The decisions suggest a standing rule").lacks("Your decision tests the rule")
+}

@@ -56,21 +56,13 @@ func DisputesCommand(a *shell.App) *cobra.Command {
 				}
 				return writeDisputes(cmd, c, out, q, wait)
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ConflictsResponse, error) {
-				var got *v1.ConflictsResponse
-				err := shell.AwaitTruth(cmd, wait, func() (_ bool, err error) {
-					got, err = c.Conflicts(ctx, q)
-					return err == nil && got.Learning, err
-				})
-				return got, err
-			}, func(w io.Writer, got *v1.ConflictsResponse) {
-				conflictTable(w, got)
-				if q.Predicate != "" && open && !outvoted && got.Total > 1 {
-					shell.Row(w, "to believe a source on all of them, and in its later editions: stemectl predicate set PREDICATE --prefer SOURCE")
-				}
-			})
+			return listDisputes(a, cmd, q, wait)
 		},
-		PostRun: func(cmd *cobra.Command, _ []string) { a.MentionOffers(cmd) },
+		PostRun: func(cmd *cobra.Command, _ []string) {
+			if out.Format != "" { // a list for people has its own hints
+				shell.MentionRules(cmd, a.RecentReport(cmd))
+			}
+		},
 	}
 	f.AddQuestions(cmd)
 	flags := cmd.Flags()
@@ -85,22 +77,94 @@ func DisputesCommand(a *shell.App) *cobra.Command {
 	return a.WritesFile(cmd, Formats()...)
 }
 
+// listDisputes prints the disputes for people.
+func listDisputes(a *shell.App, cmd *cobra.Command, q client.Query, wait time.Duration) error {
+	var report *v1.DecisionReport
+	var tests ruleTests
+	err := shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ConflictsResponse, error) {
+		var got *v1.ConflictsResponse
+		err := shell.AwaitTruth(cmd, wait, func() (_ bool, err error) {
+			got, err = c.Conflicts(ctx, q)
+			return err == nil && got.Learning, err
+		})
+		if err != nil {
+			return nil, err
+		}
+		report = a.RecentReport(cmd)
+		tests, err = testsFor(ctx, c, q, report.Candidates)
+		return got, err
+	}, func(w io.Writer, got *v1.ConflictsResponse) {
+		conflictTable(w, got, tests)
+		if q.Predicate != "" && q.OmitSettled && !q.Outvoted && got.Total > 1 {
+			shell.Row(w, "to believe a source on all of them, and in its later editions: stemectl predicate set PREDICATE --prefer SOURCE")
+		}
+	})
+	if err != nil {
+		return err
+	}
+	if len(tests.questions) > 0 { // the list has said it
+		report.Candidates = nil
+	}
+	shell.MentionRules(cmd, report)
+	return nil
+}
+
+// ruleTests are the questions that come first, because they test a candidate for a standing rule.
+type ruleTests struct {
+	candidate v1.RuleCandidate
+	questions []v1.ContestedQuestion
+}
+
+// testsFor returns the tests of the best candidate, if a query asks for the head of the open disputes. There are
+// none if it selects subjects or a source, since the questions may not pass those filters.
+func testsFor(ctx context.Context, c *client.Client, q client.Query, candidates []v1.RuleCandidate) (tests ruleTests, _ error) {
+	i := slices.IndexFunc(candidates, func(c v1.RuleCandidate) bool { return q.Predicate == "" || q.Predicate == c.Predicate })
+	if i < 0 || !q.OmitSettled || q.Outvoted || q.Cursor != "" || q.Subject != "" || q.Source != nil {
+		return tests, nil
+	}
+	tests.candidate = candidates[i]
+	for _, e := range tests.candidate.Questions {
+		got, err := c.Answer(ctx, client.Query{Subject: e.Subject, Predicate: e.Predicate, Consistency: q.Consistency})
+		if err != nil {
+			return tests, err
+		}
+		tests.questions = append(tests.questions, v1.ContestedQuestion{Subject: e.Subject, Predicate: e.Predicate, Label: got.Label, Answer: &got.Answer, Voices: got.Voices})
+	}
+	return tests, nil
+}
+
 // namesFile reports whether the only argument is a file instead of a subject. A job gives nothing else.
 func namesFile(cmd *cobra.Command, arg string) bool {
 	return !cmd.HasParent() || arg == "-" || slices.Contains(Formats(), extensionOf(arg))
 }
 
-func conflictTable(w io.Writer, got *v1.ConflictsResponse) {
-	if len(got.Questions) > 0 {
+func conflictTable(w io.Writer, got *v1.ConflictsResponse, tests ruleTests) {
+	questions := slices.Clone(tests.questions)
+	for _, q := range got.Questions {
+		if !slices.ContainsFunc(tests.questions, func(t v1.ContestedQuestion) bool { return t.Subject == q.Subject && t.Predicate == q.Predicate }) {
+			questions = append(questions, q)
+		}
+	}
+	if len(questions) > 0 {
 		shell.Row(w, "SUBJECT", "PREDICATE", "ANSWER", "VERDICT", "DISSENT", "VOICES", "AGAINST")
 	}
-	for _, q := range got.Questions {
+	for _, q := range questions {
 		a := orEmpty(q.Answer)
 		shell.Row(w, rowlabel.Text(q.Subject, q.Label), q.Predicate, answerText(a, shell.CellWidth), verdictCell(a), shell.Percent(a.Dissent), q.Voices, rivalsCell(a))
 	}
 	shell.Row(w, fmt.Sprintf("%d found", got.Total))
+	doubted := "the truth model disagrees with the first %d"
+	if n := len(tests.questions); n > 0 {
+		first := fmt.Sprintf("%d questions", n)
+		if n == 1 {
+			first = "question"
+		}
+		shell.Row(w, fmt.Sprintf("Decide the first %s to test the rule %q.", first, tests.candidate.Rule()))
+		shell.Row(w, tests.candidate.Reason)
+		doubted = "the truth model disagrees with %d, which come next"
+	}
 	if got.Doubted > 0 {
-		shell.Row(w, fmt.Sprintf("the truth model disagrees with the first %d", got.Doubted))
+		shell.Row(w, fmt.Sprintf(doubted, got.Doubted))
 	}
 	for _, note := range got.Notes {
 		shell.Row(w, note)

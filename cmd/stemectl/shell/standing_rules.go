@@ -7,6 +7,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/internal/timing"
 )
@@ -33,18 +34,31 @@ func AwaitTruth(cmd *cobra.Command, wait time.Duration, read func() (learning bo
 	}
 }
 
-// MentionOffers points to the best standing rule that is on offer. It is only a hint, so it says nothing
-// if the node cannot tell.
-func (a *App) MentionOffers(cmd *cobra.Command) {
+// RecentReport returns the offers and the candidates that hints point to. The report is empty if the output
+// is JSON or the node cannot tell, because a command works without hints.
+func (a *App) RecentReport(cmd *cobra.Command) *v1.DecisionReport {
+	none := new(v1.DecisionReport)
 	if a.Output == "json" {
-		return
+		return none
 	}
 	c, err := a.Client()
 	if err != nil {
-		return
+		return none
 	}
 	defer c.Close()
-	if offer, _ := c.BestOffer(cmd.Context(), client.Consistency{}); offer != nil {
-		Row(cmd.ErrOrStderr(), fmt.Sprintf("The decisions suggest a standing rule: %s. To preview it, run: stemectl decisions report", offer.Rule()))
+	report, err := c.RecentDecisionReport(cmd.Context(), client.Consistency{})
+	if err != nil {
+		return none
+	}
+	return report
+}
+
+// MentionRules points to the best standing rule that a report offers, or else to its best candidate.
+func MentionRules(cmd *cobra.Command, report *v1.DecisionReport) {
+	switch {
+	case len(report.Offers) > 0:
+		Row(cmd.ErrOrStderr(), fmt.Sprintf("The decisions suggest a standing rule: %s. To preview it, run: stemectl decisions report", report.Offers[0].Rule()))
+	case len(report.Candidates) > 0:
+		Row(cmd.ErrOrStderr(), fmt.Sprintf("A few more decisions would test a standing rule: %s. To see which, run: stemectl decisions report", report.Candidates[0].Rule()))
 	}
 }

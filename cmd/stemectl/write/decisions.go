@@ -27,7 +27,7 @@ func DecisionsCommand(a *shell.App) *cobra.Command {
 			}
 			return currentDecisions(a, cmd)
 		},
-		PostRun: func(cmd *cobra.Command, _ []string) { a.MentionOffers(cmd) },
+		PostRun: func(cmd *cobra.Command, _ []string) { shell.MentionRules(cmd, a.RecentReport(cmd)) },
 	}
 	cmd.Flags().BoolVar(&history, "history", false, "list every decision and reopening, newest first; the filters imply it")
 	cmd.Flags().StringVar(&q.Subject, "subject", "", "only the history of this subject, or of a prefix that ends in *")

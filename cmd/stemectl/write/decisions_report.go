@@ -64,6 +64,12 @@ func printDecisionReport(w io.Writer, report *v1.DecisionReport, all bool) {
 		printOffer(w, "On offer", &report.Offers[i])
 		shell.Row(w, "To accept it, run: stemectl decisions accept "+report.Offers[i].ID)
 	}
+	for _, c := range report.Candidates {
+		shell.Row(w)
+		shell.Row(w, fmt.Sprintf("Not tested enough: %s.", c.Rule()))
+		shell.Row(w, c.Reason+" Decide these questions next:")
+		printExamples(w, c.Questions)
+	}
 	for _, note := range report.Notes {
 		shell.Row(w, note)
 	}
@@ -79,7 +85,11 @@ func printOffer(w io.Writer, state string, o *v1.RuleOffer) {
 	if p.Truncated {
 		shell.Row(w, "There were too many questions to look at, so there may be more.")
 	}
-	for _, e := range p.Examples {
+	printExamples(w, p.Examples)
+}
+
+func printExamples(w io.Writer, examples []v1.RuleExample) {
+	for _, e := range examples {
 		shell.Row(w, "", shell.Shorten(e.Subject, 40), shell.Shorten(e.Predicate, 40), shell.Shorten(e.Before, 40), "→ "+shell.Shorten(e.After, 40))
 	}
 }

@@ -165,6 +165,8 @@ class Desk {
       this.#note(outcome);
       // A refusal is a page of its own, without the queue.
       this.#takeIn(answer.getElementById("desk") ? answer : await fetchPage(body.get("back") ?? location.href));
+      // The questions that test a standing rule come next, unless they were skipped.
+      outcome.after(...this.#entriesAfter(outcome).filter((entry) => "testsRule" in entry.dataset));
       const waitsAgain = document.getElementById(question);
       if (waitsAgain) outcome.after(waitsAgain);
       this.#hold(outcome, top);
@@ -233,10 +235,14 @@ class Desk {
     return all(".dispute", this.queue);
   }
 
-  #entryAfter(item?: Element | null): HTMLElement | undefined {
-    return this.#entries().find(
+  #entriesAfter(item?: Element | null): HTMLElement[] {
+    return this.#entries().filter(
       (entry) => item && item.compareDocumentPosition(entry) & Node.DOCUMENT_POSITION_FOLLOWING,
     );
+  }
+
+  #entryAfter(item?: Element | null): HTMLElement | undefined {
+    return this.#entriesAfter(item)[0];
   }
 
   #select(entry?: HTMLElement): void {

@@ -1070,7 +1070,7 @@ export interface paths {
         };
         /**
          * How lenses and sources would have done on the decisions
-         * @description Counts the wins and losses of each lens, and of each source for each predicate, and offers the best as standing rules. Nothing is stored: to accept an offer, send its descriptions to POST /v1/predicates. With authentication on: the role read-only, write, reviewer, auditor or admin.
+         * @description Counts the wins and losses of each lens, and of each source for each predicate, and offers the best as standing rules. A source that has not been tested on answers like those that it would overturn is a candidate instead, with the questions to decide next. Nothing is stored: to accept an offer, send its descriptions to POST /v1/predicates. With authentication on: the role read-only, write, reviewer, auditor or admin.
          */
         get: operations["decisionReport"];
         put?: never;
@@ -3214,6 +3214,8 @@ export interface components {
         };
         /** @description Answers GET /v1/decisions/report. */
         DecisionReport: {
+            /** @description The sources that have won enough decisions for an offer, but too few on answers like those that they would overturn. The best is first; at most 10. */
+            candidates?: components["schemas"]["RuleCandidate"][];
             /** @description Counts the settled questions that the rules were tried on. */
             decisions: number;
             index: number;
@@ -5281,6 +5283,28 @@ export interface components {
             from?: components["schemas"]["Hash"];
             /** @description A time in Unix seconds. What the cluster committed at or after it is void. */
             since?: number;
+        };
+        /** @description A source that needs a few more decisions before it can be offered. */
+        RuleCandidate: {
+            /** @description Counts those that the rule was tried on. A source is tried where it has a claim. */
+            decisions: number;
+            /** @description The name of a lens. It is absent for a source. */
+            lens?: string;
+            /** @description Counts the decisions on which the rule does worse than the present answer. */
+            losses: number;
+            /** @description What the source would be preferred for. It is absent for a lens. */
+            predicate?: string;
+            /** @description The ones to decide next, because preferring the source would overturn their answers; at most 5. */
+            questions: components["schemas"]["RuleExample"][];
+            /** @description In plain sentences why it is not on offer yet. */
+            reason: string;
+            /** @description Counts those of them that the rule agrees with. */
+            right: number;
+            source_hash?: components["schemas"]["Hash"];
+            /** @description What people call the source. */
+            source_name?: string;
+            /** @description Counts the decisions that the rule agrees with, where the present answer is wrong or tied. */
+            wins: number;
         };
         /** @description An answer in words, before and after a rule is accepted. */
         RuleExample: {

@@ -52,7 +52,7 @@ func (d *Dataset) add(q assertion.Question, source string, object assertion.Obje
 	}
 	d.claims++
 	a := assertion.Assertion{Subject: q.Subject, Predicate: q.Predicate, Object: object, Confidence: 0.8, SourceClass: assertion.Observational,
-		SourceHash: blake3.Sum256([]byte("source " + source)), Timestamp: stated, Signatures: []assertion.Signature{{AgentID: agent, Version: 2}}}
+		SourceHash: sourceHash(source), Timestamp: stated, Signatures: []assertion.Signature{{AgentID: agent, Version: 2}}}
 	commit := assertion.Commit{Position: assertion.Position{Index: d.claims}, At: stated}
 	c := &assertion.Claim{Assertion: a, Hash: a.ContentHash(), Commit: commit, SignatureCommits: []assertion.Commit{commit}}
 	if d.Claims[q] == nil {
@@ -60,6 +60,8 @@ func (d *Dataset) add(q assertion.Question, source string, object assertion.Obje
 	}
 	d.Claims[q] = append(d.Claims[q], c)
 }
+
+func sourceHash(name string) assertion.Hash { return blake3.Sum256([]byte("source " + name)) }
 
 // matches reports whether an answer counts as the right one.
 func (d *Dataset) matches(answer, right assertion.ObjectValue) bool {

@@ -1945,6 +1945,19 @@ class RevocationContent(TypedDict):
     voids: NotRequired[list[VoidedContent]]
 
 
+class RuleCandidate(TypedDict):
+    lens: NotRequired[str]
+    predicate: NotRequired[str]
+    source_hash: NotRequired[Hash]
+    source_name: NotRequired[str]
+    decisions: int
+    right: int
+    wins: int
+    losses: int
+    reason: str
+    questions: list[RuleExample]
+
+
 class RuleOffer(TypedDict):
     lens: NotRequired[str]
     predicate: NotRequired[str]
@@ -2280,6 +2293,7 @@ class DecisionReport(TypedDict):
     lenses: list[RuleScore]
     sources: list[RuleScore]
     offers: list[RuleOffer]
+    candidates: NotRequired[list[RuleCandidate]]
     learning: NotRequired[bool]
     notes: NotRequired[list[str]]
     index: int

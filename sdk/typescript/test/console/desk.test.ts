@@ -142,3 +142,25 @@ test("listing who decided what takes two clicks, and one more for a person", asy
   await visitor.follow("Una");
   assert.equal(await visitor.count(".decisions tbody tr"), 1);
 });
+
+test("a question that tests a standing rule comes next, without a page load", async (t) => {
+  const predicate = "clearance";
+  const state = (subject: string, value: number, source: string) =>
+    site.state(subject, value, { by: source, source, predicate });
+  for (let i = 0; i < 7; i++) {
+    await state(`Bridge ${i}`, 9, "Harbour log");
+    await state(`Bridge ${i}`, 12, `Yacht club ${i}`);
+  }
+  await state("Viaduct", 9, "Harbour log");
+  for (let i = 0; i < 5; i++) await state("Viaduct", 12, `Yacht club ${i}`);
+  const visitor = await reviewer(t, "Tam");
+  const { page } = visitor;
+  await visitor.open(address("work", { predicate }));
+  page.on("load", () => assert.fail("a page was loaded"));
+  for (let i = 0; i < 7 && !(await page.locator("[data-tests-rule]").count()); i++) {
+    const choice = await page.locator(".current [data-choice]", { hasText: "9" }).getAttribute("data-choice");
+    await press(visitor, choice ?? "", "Enter");
+  }
+  await visitor.sees(".current", "Viaduct");
+  await visitor.sees(".current", "Your decision tests the rule");
+});
