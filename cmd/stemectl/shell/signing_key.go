@@ -47,7 +47,7 @@ func OwnKey(cmd *cobra.Command, file string) (assertion.PrivateKey, error) {
 	if err := EnsureKeyIn(dataDir, file); err != nil {
 		return nil, fmt.Errorf("%w; give another signing key with --key", err)
 	}
-	if missing != nil {
+	if missing != nil && !isKeyOf(dataDir, file) { // a folder keeps the key together with what it has signed
 		fmt.Fprintf(cmd.ErrOrStderr(), "note: made your signing key %s; keep it, because it lets you retract what you sign\n", file)
 	}
 	return SigningKey(file)

@@ -99,15 +99,15 @@ class AsyncMemory:
             self._key, self._key_is_final = self._choose_key(), True
         return self._key
 
+    @key.setter
+    def key(self, key: Key) -> None:
+        self._key = key
+
     def _choose_key(self) -> Key:
         local = self.client._cluster.local
         if local is None:
             return self._key or default_key(self._agent)
         return local.signing_key(self._agent, self._key or _key_of_environment(self._agent))
-
-    @key.setter
-    def key(self, key: Key) -> None:
-        self._key = key
 
     @property
     def _inside(self) -> AsyncClient:
