@@ -3,6 +3,8 @@ package review
 import (
 	"cmp"
 	"fmt"
+	"maps"
+	"math"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -36,9 +38,22 @@ func vetRules(t *table.Tracker, b *scoreboard, worthy []v1.RuleScore, out *v1.De
 			passed = append(passed, s)
 		}
 	}
-	// The lead would be no fair order, since the decisions that test a source are picked for its sake.
-	slices.SortStableFunc(passed, func(x, y v1.RuleScore) int { return cmp.Compare(promise[ruleOf(y)], promise[ruleOf(x)]) })
+	sortByPromise(passed, promise)
 	return passed, nil
+}
+
+// sortByPromise reorders rules that are sorted by their lead, given the right answers that each is expected to gain.
+// The lead of a source is no fair measure, since the decisions that test it are picked for its sake. Lenses are all
+// scored on the same decisions, so they keep their order: a weaker one does not get ahead by changing more answers.
+func sortByPromise(rules []v1.RuleScore, promise map[rule]float64) {
+	rank, ceiling := maps.Clone(promise), math.Inf(1)
+	for _, s := range rules {
+		if s.Lens != "" {
+			ceiling = min(ceiling, promise[ruleOf(s)])
+			rank[ruleOf(s)] = ceiling
+		}
+	}
+	slices.SortStableFunc(rules, func(x, y v1.RuleScore) int { return cmp.Compare(rank[ruleOf(y)], rank[ruleOf(x)]) })
 }
 
 // withBestSources keeps all lenses, and the first maxVetted sources.

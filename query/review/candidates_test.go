@@ -167,3 +167,13 @@ func TestTheOfferThatPromisesMostComesFirst(t *testing.T) {
 		t.Errorf("want first the rule that changes ten answers, although it has fewer wins: %s", querytest.AsJSON(offers))
 	}
 }
+
+func TestAWeakerLensDoesNotGetAheadByChangingMore(t *testing.T) {
+	source := v1.RuleScore{Predicate: "p", Source: new(assertion.SourceNamed("a"))}
+	truth, recency := v1.RuleScore{Lens: "truth"}, v1.RuleScore{Lens: "recency"}
+	rules := []v1.RuleScore{source, truth, recency}
+	sortByPromise(rules, map[rule]float64{ruleOf(source): 20, ruleOf(truth): 36, ruleOf(recency): 50})
+	if want := []v1.RuleScore{truth, recency, source}; !slices.Equal(rules, want) {
+		t.Errorf("got %v, want %v", rules, want)
+	}
+}
