@@ -29,7 +29,7 @@ type Judgement struct {
 	Preferred *Preference
 	// Reason says in plain sentences why this is the answer. It counts sources, and ReasonNaming names them.
 	Reason string
-	// wording has the phrases that Reason begins with.
+	// wording says where Reason counts sources.
 	wording wording
 }
 

@@ -177,7 +177,8 @@ func (j *judge) markPreferred(out *Judgement, p *preferredAnswer) {
 }
 
 // preferredReason explains the answer of a preferred source, before it is spelt as that source does.
-func (j *judge) preferredReason(out *Judgement, balances []balance, p *preferredAnswer) (w wording) {
+func (j *judge) preferredReason(out *Judgement, balances []balance, p *preferredAnswer) wording {
+	w := newWording()
 	spelt := *out
 	spelt.Shown = slices.Clone(out.Shown)
 	j.markPreferred(&spelt, p)

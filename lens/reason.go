@@ -115,7 +115,7 @@ func (j *judge) quoteSome(values []Value) string {
 
 // reason explains a judgement of the evidence. first is the value that the lens itself ranked first.
 func (j *judge) reason(out *Judgement, balances []balance, first assertion.ObjectValue) wording {
-	w := make(wording, 0, 2) // enough if nothing is against the answer
+	w := newWording()
 	if len(out.Shown) == 0 {
 		w.add(j.whyNoAnswer())
 		return w

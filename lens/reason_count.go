@@ -15,14 +15,14 @@ const (
 )
 
 // sourcesOf is the subject of a clause about the sources of a value.
-func (j *judge) sourcesOf(v Value) phrase {
-	return phrase{text: plural(v.Voices, j.voice()), side: side{v.Object, v.Denied}, voices: v.Voices, maxNamed: maxNamed}
+func sourcesOf(v Value) mention {
+	return mention{side: side{v.Object, v.Denied}, voices: v.Voices, nameable: v.Voices > 0 && v.Voices <= maxNamed}
 }
 
 // says writes that some sources give or deny a value, or give a list.
-func (j *judge) says(w *wording, who phrase, list ...Value) {
+func (j *judge) says(w *wording, who mention, list ...Value) {
 	v := list[0]
-	*w = append(*w, who)
+	w.count(who, j.voice())
 	switch {
 	case v.Denied:
 		w.add(agreeing(v.Voices, " denies ", " deny "), j.quote(v.Object))
@@ -58,7 +58,7 @@ func (j *judge) countTie(w *wording, shown []Value) {
 			break
 		}
 		list := Alternative(tied)
-		j.says(w, j.sourcesOf(list[0]), list...)
+		j.says(w, sourcesOf(list[0]), list...)
 		tied = tied[len(list):]
 	}
 	w.add(".")
@@ -83,10 +83,10 @@ func (j *judge) countList(w *wording, shown []Value) {
 
 // countValue says who gives a shown value, and who contradicts it.
 func (j *judge) countValue(w *wording, out *Judgement, v Value, b balance) {
-	who := j.sourcesOf(v)
-	who.maxNamed = 1
+	who := sourcesOf(v)
+	who.nameable = v.Voices == 1
 	if total := j.total(out); total > v.Voices && v.Voices > 1 {
-		who.withoutTotal, who.text = who.text, outOf(v.Voices, total, j.voice())
+		who.total = total
 	}
 	j.says(w, who, v)
 	switch {
@@ -129,10 +129,10 @@ func (j *judge) countAgainst(w *wording, out *Judgement, v Value, b balance) {
 			break
 		}
 		if rival.Denied && rival.Object == v.Object && i == 0 {
-			*w = append(*w, j.sourcesOf(rival))
+			w.count(sourcesOf(rival), j.voice())
 			w.add(agreeing(rival.Voices, " denies it", " deny it"))
 		} else {
-			j.says(w, j.sourcesOf(rival), rival)
+			j.says(w, sourcesOf(rival), rival)
 		}
 	}
 	var omitting uint64
@@ -151,6 +151,9 @@ func (j *judge) countAgainst(w *wording, out *Judgement, v Value, b balance) {
 // rivalsOf returns the rivals that contradict one of the shown values. Those in the lists of other
 // sources are not among them, since a list counts against a value by leaving it out.
 func (j *judge) rivalsOf(out *Judgement, v Value) (rivals []Value) {
+	if j.singleValued(out) && j.in.Denied == nil && j.outvoted == nil { // as for most questions
+		return out.Rivals
+	}
 	for _, rival := range out.Rivals {
 		var against bool
 		switch {
@@ -174,6 +177,6 @@ func (j *judge) rivalsOf(out *Judgement, v Value) (rivals []Value) {
 func (j *judge) countOutvoted(w *wording, how string) {
 	rival := j.outvoted.value(false)
 	w.begin()
-	j.says(w, j.sourcesOf(rival), rival)
+	j.says(w, sourcesOf(rival), rival)
 	w.add(how, ".")
 }

@@ -9,35 +9,54 @@ import (
 	"github.com/stemedb/stemedb/internal/series"
 )
 
-// A lens counts sources, but does not know their names. So a reason is kept as phrases, in which
+// A lens counts sources, but does not know their names. So a reason notes where it counts them, and
 // a caller that has the names can have "1 source" replaced by the name of that source.
 
-// phrase is a part of a reason.
-type phrase struct {
-	text string
-	// If voices is not zero, text counts the sources of a side, and is followed by a verb.
+// mention is a place in a reason that counts the sources of a side. A verb follows it.
+type mention struct {
 	side
 	voices uint64
-	// maxNamed is up to how many sources are named instead.
-	maxNamed uint64
-	// withoutTotal takes the place of a text such as "2 of 3 sources" if one source is on two sides.
-	withoutTotal string
+	// total is not zero in a mention such as "2 of 3 sources".
+	total uint64
+	// start and end are positions in the reason.
+	start, end int32
+	// nameable says that the sources are few enough to be named instead.
+	nameable bool
 }
 
-// wording is a reason while it is being written.
-type wording []phrase
+// wording is the text of a reason, with its mentions.
+type wording struct {
+	text     []byte
+	mentions []mention
+}
+
+// newWording has room for most reasons, since one is written for every answer.
+func newWording() wording {
+	return wording{text: make([]byte, 0, 192), mentions: make([]mention, 0, 3)}
+}
 
 func (w *wording) add(texts ...string) {
-	if last := len(*w) - 1; last >= 0 && (*w)[last].voices == 0 {
-		(*w)[last].text += strings.Join(texts, "")
-		return
+	for _, text := range texts {
+		w.text = append(w.text, text...)
 	}
-	*w = append(*w, phrase{text: strings.Join(texts, "")})
+}
+
+// count adds a mention, such as "1 source" or "2 of 3 sources".
+func (w *wording) count(m mention, noun string) {
+	m.start = int32(len(w.text))
+	w.text = strconv.AppendUint(w.text, m.voices, 10)
+	if m.total > 0 {
+		w.add(" of ")
+		w.text = strconv.AppendUint(w.text, m.total, 10)
+	}
+	w.add(" ", noun, agreeing(m.voices, "", "s"))
+	m.end = int32(len(w.text))
+	w.mentions = append(w.mentions, m)
 }
 
 // begin starts a new sentence.
 func (w *wording) begin() {
-	if len(*w) > 0 {
+	if len(w.text) > 0 {
 		w.add(" ")
 	}
 }
@@ -50,52 +69,48 @@ func (w *wording) sentence(text string) {
 	}
 }
 
-func (w wording) String() string {
-	var text strings.Builder
-	text.Grow(w.size())
-	for i := range w {
-		text.WriteString(w[i].text)
-	}
-	return text.String()
-}
-
-func (w wording) size() (bytes int) {
-	for i := range w {
-		bytes += len(w[i].text)
-	}
-	return bytes
-}
+func (w *wording) String() string { return string(w.text) }
 
 // ReasonNaming returns the Reason with the names of sources where it counts only one or two, as in
 // `2 of 3 sources say "EUR"; codes says "HRK".` sources returns the names of those behind a value, which
 // has only its Object and Denied set. An empty name stands for a source that has none.
 func (j *Judgement) ReasonNaming(sources func(Value) []string) string {
 	var text strings.Builder
-	text.Grow(len(j.Reason) + maxPlainName)
-	for _, p := range j.wording {
-		words := p.text
-		if p.withoutTotal != "" && j.wording.sharesSource(sources) {
-			words = p.withoutTotal
+	copied := 0
+	for _, m := range j.wording.mentions {
+		if int(m.end) > len(j.Reason) { // the caller has replaced it
+			return j.Reason
 		}
-		if p.voices > 0 && p.voices <= p.maxNamed {
-			if names := sources(Value{Object: p.value, Denied: p.denies}); tellsApart(names, p.voices) {
+		var words string
+		if m.nameable {
+			if names := sources(Value{Object: m.value, Denied: m.denies}); tellsApart(names, m.voices) {
 				words = joinNames(names)
 			}
+		} else if m.total > 0 && sharesSource(j.wording.mentions, sources) {
+			words = strings.Replace(j.Reason[m.start:m.end], " of "+strconv.FormatUint(m.total, 10), "", 1)
 		}
+		if words == "" {
+			continue
+		}
+		if copied == 0 {
+			text.Grow(len(j.Reason) + maxPlainName)
+		}
+		text.WriteString(j.Reason[copied:m.start])
 		text.WriteString(words)
+		copied = int(m.end)
 	}
-	text.WriteString(j.Reason[min(j.wording.size(), len(j.Reason)):]) // all of it, if it counts no sources
+	if copied == 0 {
+		return j.Reason
+	}
+	text.WriteString(j.Reason[copied:])
 	return text.String()
 }
 
-// sharesSource reports whether one source is known to stand on two of the sides that are counted.
-func (w wording) sharesSource(sources func(Value) []string) bool {
+// sharesSource reports whether one source is known to stand on two sides, so that a total would count it twice.
+func sharesSource(mentions []mention, sources func(Value) []string) bool {
 	var earlier []string
-	for _, p := range w {
-		if p.voices == 0 {
-			continue
-		}
-		names := sources(Value{Object: p.value, Denied: p.denies})
+	for _, m := range mentions {
+		names := sources(Value{Object: m.value, Denied: m.denies})
 		if slices.ContainsFunc(names, func(name string) bool { return name != "" && slices.Contains(earlier, name) }) {
 			return true
 		}
@@ -144,9 +159,4 @@ func agreeing(n uint64, singular, plural string) string {
 		return singular
 	}
 	return plural
-}
-
-// outOf is "2 of 3 sources".
-func outOf(n, total uint64, noun string) string {
-	return strconv.FormatUint(n, 10) + " of " + plural(total, noun)
 }

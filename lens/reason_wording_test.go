@@ -11,7 +11,7 @@ import (
 	"github.com/stemedb/stemedb/lens"
 )
 
-// withoutWording compares judgements by their reasons, and not by the phrases that those are made of.
+// withoutWording compares judgements by their reasons, and not by the places where those count sources.
 var withoutWording = cmpopts.IgnoreUnexported(lens.Judgement{})
 
 // namedReason is the reason of a story whose sources are called a, b, c and so on.
