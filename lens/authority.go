@@ -20,6 +20,7 @@ func (authority) Rule() string {
 func (authority) Needs() Needs { return NeedsTally | NeedsClaims }
 
 func (l authority) Resolve(in Input) (*Resolution, error) {
+	in = in.adaptedTo(l)
 	all := in.candidates()
 	best := make(map[assertion.ObjectValue]assertion.SourceClass, len(all))
 	for i := range all {

@@ -13,6 +13,9 @@ import (
 type bundle struct {
 	members   []member // newest first, by their own dates
 	strongest *entry
+	// surest has the highest stated confidence, and leastSure is the lowest.
+	surest    *entry
+	leastSure float64
 	// tally is that of the members alone, once it has been counted.
 	tally *assertion.ValueTally
 	// lastIndex is the highest log index of the members.
@@ -28,7 +31,7 @@ type member struct {
 
 // of returns the statement for some members, of which there must be at least one.
 func (s statement) of(members []member) statement {
-	b := &bundle{members: members}
+	b := &bundle{members: members, surest: members[0].entry, leastSure: members[0].confidence}
 	first, newest, strongest := members[0].entry, members[0].entry, members[0]
 	for _, m := range members {
 		if m.newestFirst(newest) < 0 {
@@ -43,6 +46,10 @@ func (s statement) of(members []member) statement {
 				strongest = m
 			}
 		}
+		if m.confidence > b.surest.confidence {
+			b.surest = m.entry
+		}
+		b.leastSure = min(b.leastSure, m.confidence)
 		b.lastIndex = max(b.lastIndex, m.at.Index)
 		b.varied = b.varied || m.confidence != first.confidence || m.from != first.from || m.dating != first.dating || m.renewal > 0
 	}
@@ -57,6 +64,14 @@ func (s *statement) lastIndex() uint64 {
 		return s.bundle.lastIndex
 	}
 	return s.claim.Commit.Index
+}
+
+// confidences returns the lowest and the highest confidence of the claims that a statement stands for.
+func (s *statement) confidences() (least, most float64) {
+	if s.bundle != nil {
+		return s.bundle.leastSure, s.bundle.surest.confidence
+	}
+	return s.claim.Confidence, s.claim.Confidence
 }
 
 // appendMembers adds to a list a statement for those members of a bundle that keep accepts, if there are any.

@@ -14,6 +14,7 @@ func (confidence) Rule() string {
 func (confidence) Needs() Needs { return NeedsTally | NeedsClaims }
 
 func (l confidence) Resolve(in Input) (*Resolution, error) {
+	in = in.adaptedTo(l)
 	all := in.candidates()
 	strongest(all, in, func(*assertion.Claim) bool { return true })
 	in.ties.rank(all)

@@ -11,6 +11,7 @@ func (consensus) Rule() string {
 func (consensus) Needs() Needs { return NeedsTally }
 
 func (l consensus) Resolve(in Input) (*Resolution, error) {
+	in = in.adaptedTo(l)
 	all := in.candidates()
 	for i := range all {
 		all[i].Score = float64(all[i].Voices)

@@ -7,7 +7,8 @@
 //
 //  1. Weigh works out what counts: which claims hold now, which were replaced or overtaken, which
 //     values are equal, and which claims are copies (weigh*.go). FromSums is its shortcut for
-//     plain questions, and Prepared its shortcut for large ones.
+//     plain questions, and Prepared its shortcut for large ones. Input.AdaptTo counts again where the
+//     count depends on the answer, as a tolerance does (adapt.go, tolerance.go).
 //  2. A lens ranks the values. Each lens has a file of its name.
 //  3. The judge turns any ranking into a Judgement: the shown values, their rivals, the verdict and
 //     the reason (judge*.go, verdict.go, reason*.go). It is the same for every lens.
@@ -26,6 +27,7 @@
 //     dissent never improves it.
 //   - Texts of one name are one voice, together with the source of that name, but none replaces the claims of another.
 //   - An answer that is Confirmed or SingleSource has no rival.
+//   - Unless an answer is Tied, exactly the numbers within the tolerance of a shown one count for it.
 //   - Shares and conflict scores are between 0 and 1.
 //
 // The package does no I/O, reads no clock (Input.At is the time), and keeps no state.

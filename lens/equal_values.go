@@ -12,20 +12,23 @@ import (
 
 // joiner says which values count as one, in this order: those that say the same, as package
 // measure reads them, and names that aliases join; rounded conversions, from RulesV3 on; numbers
-// within the tolerance of a stronger one; before RulesV3, ranges, for the strongest value inside;
+// within the tolerance of a shown or a stronger one; before RulesV3, ranges, for the strongest value inside;
 // and concept paths, for the strongest below.
 func (r *Rules) joiner(g Grouping, version int) func([]assertion.ValueTally) []int {
 	return r.joinerWith(nil, g, version)
 }
 
+// pairJoiner is joiner for comparing values with each other, whatever the answer is.
+func (r Rules) pairJoiner(g Grouping, version int) func([]assertion.ValueTally) []int {
+	r.centres = nil
+	return r.joiner(g, version)
+}
+
 // joinerWith is joiner for values that may come from editions.
 func (r *Rules) joinerWith(ties *tieTable, g Grouping, version int) func([]assertion.ValueTally) []int {
 	reader, alias := r.reader(version), r.valueAlias()
-	if d := r.Description; d != nil && !d.Removed && d.Tolerance != "" && g.Tolerance == (Tolerance{}) {
-		if t, err := ParseTolerance(d.Tolerance); err == nil {
-			g.Tolerance = t
-		}
-	}
+	g.Tolerance = r.tolerance(g)
+	centres := r.centres
 	return func(values []assertion.ValueTally) []int {
 		if len(values) < 2 {
 			return make([]int, len(values))
@@ -41,7 +44,7 @@ func (r *Rules) joinerWith(ties *tieTable, g Grouping, version int) func([]asser
 					readings[value] = reader.Span(value)
 				}
 			}
-			j.joinNear(g.Tolerance, readings)
+			j.joinNear(g.Tolerance, centres, readings)
 		}
 		if version < RulesV3 {
 			j.joinRanges(readings)
@@ -119,21 +122,22 @@ func (j *valueJoiner) joinConversions(reader *measure.Reader) {
 	j.merge()
 }
 
-// joinNear joins numbers that are near to a stronger one.
-func (j *valueJoiner) joinNear(t Tolerance, readings map[assertion.ObjectValue]measure.Reading) {
+// joinNear joins numbers that are near to one of some centres, or else to a stronger number.
+func (j *valueJoiner) joinNear(t Tolerance, centres []float64, readings map[assertion.ObjectValue]measure.Reading) {
 	var points []scale.Point
 	for i := range j.candidates {
 		object := j.candidates[i].Object
-		number, ok := object.Number()
-		if r := readings[object]; r.Type == assertion.TypeNumber {
-			number, ok = r.Low, r.Low == r.High && r.Unit == ""
-		}
-		if ok {
+		if number, ok := pointOf(object, readings[object]); ok {
 			points = append(points, scale.Point{At: number, Rank: i})
 		}
 	}
+	for _, centre := range centres {
+		points = j.joinAround(centre, t, points)
+	}
 	scale.JoinNear(points, t.near, j.joinRanks)
-	j.chooseRepresentatives(false)
+	if centres == nil {
+		j.chooseRepresentatives(false)
+	}
 	j.merge()
 }
 

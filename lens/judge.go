@@ -101,8 +101,9 @@ func (in *Input) judge(l Lens, ranked []Candidate, r *Resolution) []Candidate {
 	}
 	j.inLists = valuesInLists(j.sourceAnswers)
 	j.weighDenials()
+	preferred, vetoes := j.findPreferred()
 	j.reorder()
-	answer, preferred := j.prefer(j.choose())
+	answer, preferred := j.prefer(j.choose(), preferred)
 	for i, s := range answer {
 		s.Holds = !s.denied && !j.in.Rules.IsUnknown(s.Object) && (i == 0 || !j.contradict(answer[0].Object, s.Object))
 	}
@@ -117,12 +118,18 @@ func (in *Input) judge(l Lens, ranked []Candidate, r *Resolution) []Candidate {
 	} else if !in.Terse {
 		judgement.wording = j.reason(judgement, balances, first)
 	}
+	if !in.Terse && len(vetoes) > 0 {
+		judgement.wording.sentence(j.vetoReason(vetoes[0]))
+	}
 	judgement.Reason = judgement.wording.String()
 	if j.preferring || len(answer) > 1 || len(answer) == 1 && (answer[0].denied || answer[0].Object != first) {
 		r.Explanation.Decision = judgement.Reason
 	}
 	r.Judgement = judgement
 	if in.Rules.Decision != nil {
+		if in.undecided != nil { // numbers are grouped around the decided ones here
+			judgement, r.Conflict = in.undecided.Judgement, in.undecided.Conflict
+		}
 		r.Judgement = j.decided(answer, judgement)
 	}
 	j.markPreferred(r.Judgement, preferred)
@@ -132,7 +139,8 @@ func (in *Input) judge(l Lens, ranked []Candidate, r *Resolution) []Candidate {
 	return ranked
 }
 
-// reorder moves back the values that are ruled out by their denials, and "unknown" behind those.
+// reorder moves back the guesses that only ageing has put ahead, behind those the values that are ruled out by
+// their denials, and "unknown" to the end.
 // Of values that the lens does not separate, the more precise comes first.
 func (j *judge) reorder() {
 	rank := func(c *Candidate) int {
@@ -145,11 +153,16 @@ func (j *judge) reorder() {
 		return 0
 	}
 	slices.SortStableFunc(j.ranked, func(a, b Candidate) int { return cmp.Compare(rank(&a), rank(&b)) })
+	open := slices.IndexFunc(j.ranked, func(c Candidate) bool { return rank(&c) > 0 })
+	if open < 0 {
+		open = len(j.ranked)
+	}
+	j.in.holdBackGuesses(j.lens, j.ranked[:open], j.contradict)
 	if j.in.Version >= RulesV4 {
-		j.in.ties.order(sorted.Leading(j.ranked, func(a, b *Candidate) bool { return rank(b) == 0 && tied(j.lens, a, b) }))
+		j.in.ties.order(sorted.Leading(j.ranked, func(a, b *Candidate) bool { return rank(b) == 0 && j.in.tied(j.lens, a, b) }))
 	}
 	for i := 1; i < len(j.ranked) && rank(&j.ranked[i]) == 0; i++ {
-		if first, c := &j.ranked[0], &j.ranked[i]; tied(j.lens, first, c) && j.values.contains(first.Object, c.Object) {
+		if first, c := &j.ranked[0], &j.ranked[i]; j.in.tied(j.lens, first, c) && j.values.contains(first.Object, c.Object) {
 			*first, *c = *c, *first
 		}
 	}
@@ -207,12 +220,12 @@ func (j *judge) chooseAmong(open []Candidate) []shownValue {
 	withFirst := j.alwaysWith(first.Object)
 	for i := 1; i < len(open); i++ {
 		switch c := &open[i]; {
-		case len(answer) < maxTied && tied(j.lens, first, c) && j.contradict(first.Object, c.Object):
+		case len(answer) < maxTied && j.in.tied(j.lens, first, c) && j.contradict(first.Object, c.Object):
 			answer[0].tied = true
 			answer = append(answer, shownValue{Candidate: c, tied: true})
 		case j.values.many:
 			afterNone = afterNone || isNone(c.Object)
-			if !afterNone || !isNone(c.Object) && tied(j.lens, c, &j.none[0]) {
+			if !afterNone || !isNone(c.Object) && j.in.tied(j.lens, c, &j.none[0]) {
 				answer = append(answer, shownValue{Candidate: c})
 			}
 		case withFirst[c.Object] && c.Denied.Voices == 0, j.inLists[c.Object] && j.holdsInList(c):
@@ -221,12 +234,12 @@ func (j *judge) chooseAmong(open []Candidate) []shownValue {
 	}
 	if answer[0].tied && j.sourceAnswers != nil { // the other values of the winner's list are as tied as it is
 		for i := range open {
-			if c := &open[i]; len(answer) < maxTied && tied(j.lens, first, c) && j.inLists[c.Object] && !isShown(answer, c.Object, false) {
+			if c := &open[i]; len(answer) < maxTied && j.in.tied(j.lens, first, c) && j.inLists[c.Object] && !isShown(answer, c.Object, false) {
 				answer = append(answer, shownValue{Candidate: c})
 			}
 		}
 		for i := range answer {
-			answer[i].tied = tied(j.lens, first, answer[i].Candidate)
+			answer[i].tied = j.in.tied(j.lens, first, answer[i].Candidate)
 		}
 		j.keepListsTogether(answer)
 	}

@@ -115,10 +115,14 @@ func (j *judge) rankAgainst(value assertion.ObjectValue, against []statement) (c
 	in.count(both)
 	in.counted, in.rankOnly = in.Claims, true
 	r, err := j.lens.Resolve(in)
-	switch {
-	case err != nil, len(r.RunnersUp) == 0: // the lens has just ranked these claims, and an outdated value has none
+	if err != nil || len(r.RunnersUp) == 0 { // the lens has just ranked these claims, and an outdated value has none
 		return won, nil, nil
-	case tied(j.lens, r.Winner, &r.RunnersUp[0]):
+	}
+	ranked := []Candidate{*r.Winner, r.RunnersUp[0]}
+	in.holdBackGuesses(j.lens, ranked, func(_, _ assertion.ObjectValue) bool { return true })
+	*r.Winner, r.RunnersUp[0] = ranked[0], ranked[1]
+	switch {
+	case in.tied(j.lens, r.Winner, &r.RunnersUp[0]):
 		return drawn, &in, r
 	case r.Winner.Object == opposite:
 		return lost, &in, r

@@ -28,22 +28,42 @@ type preferredAnswer struct {
 	instead []Value
 }
 
-// speaksFor reports whether a statement is its source's own. If the source has editions, only their signer's are.
-func (in *Input) speaksFor(s *statement) bool {
-	edition := in.Rules.Editions[in.sourceOf(s.claim)]
-	return edition == nil || s.agent == s.claim.Keys.Voice(edition.Entry.AgentID)
+// veto is a denial by a preferred source that keeps a later one from giving a value.
+type veto struct {
+	denial, value statement
+	// by and against are the two sources, as the description has them.
+	by, against string
 }
 
-// isPreferredEdition reports whether the signer of a preferred source's editions has made a statement.
+// speakerOf returns the only agent who speaks for a source, and false if any agent does.
+func (in *Input) speakerOf(source assertion.Hash) (assertion.AgentID, bool) {
+	if speaker, named := in.Rules.Speakers[source]; named && in.Version >= RulesV5 {
+		return speaker, true
+	}
+	if edition := in.Rules.Editions[source]; edition != nil {
+		return edition.Entry.AgentID, true
+	}
+	return assertion.AgentID{}, false
+}
+
+// speaksFor reports whether a statement is its source's own.
+func (in *Input) speaksFor(s *statement) bool {
+	speaker, only := in.speakerOf(in.sourceOf(s.claim))
+	return !only || s.agent == s.claim.Keys.Voice(speaker)
+}
+
+// isPreferredEdition reports whether the only agent who speaks for a preferred source has made a statement.
 func (in *Input) isPreferredEdition(s *statement) bool {
-	return in.Rules.Editions[s.claim.SourceHash] != nil && in.speaksFor(s) && slices.Contains(in.Rules.Description.Preferred(), s.claim.SourceHash)
+	_, only := in.speakerOf(s.claim.SourceHash)
+	return only && in.speaksFor(s) && slices.Contains(in.Rules.Description.Preferred(), s.claim.SourceHash)
 }
 
 // firstPreferred finds the first preferred source that answers among some statements, or returns nil.
-func (in *Input) firstPreferred(statements []statement) *preferredAnswer {
+// No source answers with a value that an earlier one denies.
+func (in *Input) firstPreferred(statements []statement) (_ *preferredAnswer, vetoes []veto) {
 	sources := in.Rules.Description.Preferred()
 	if len(sources) == 0 {
-		return nil
+		return nil, nil
 	}
 	said, reader := make([][]statement, len(sources)), in.Rules.reader(in.Version)
 	for s := range each(statements) {
@@ -51,22 +71,55 @@ func (in *Input) firstPreferred(statements []statement) *preferredAnswer {
 			said[i] = append(said[i], s)
 		}
 	}
-	for i := range said {
-		if slices.ContainsFunc(said[i], func(s statement) bool { return !s.denies }) {
-			return &preferredAnswer{Preference: Preference{Source: in.Rules.Description.Prefer[i]}, statements: said[i]}
+	var denials []veto
+	for i, name := range in.Rules.Description.Prefer {
+		own, found := in.withoutDenied(said[i], name, denials)
+		vetoes = append(vetoes, found...)
+		if slices.ContainsFunc(own, func(s statement) bool { return !s.denies }) {
+			return &preferredAnswer{Preference: Preference{Source: name}, statements: own}, vetoes
+		}
+		for _, s := range own {
+			if in.Version >= RulesV5 && len(denials) < maxBindingDenials {
+				denials = append(denials, veto{denial: s, by: name})
+			}
 		}
 	}
-	return nil
+	return nil, vetoes
 }
 
-// keepPreferred takes back the overtaken statements of the preferred source, since no other source outdates it.
+// maxBindingDenials bounds the denials of preferred sources, newest first for each, that bind later sources.
+const maxBindingDenials = 1000
+
+// withoutDenied returns the statements of a preferred source without the values that earlier ones deny.
+func (in *Input) withoutDenied(said []statement, source string, denials []veto) (kept []statement, vetoes []veto) {
+	if len(denials) == 0 {
+		return said, nil
+	}
+	same, values := in.equality(), in.relations()
+	for _, s := range said {
+		at := slices.IndexFunc(denials, func(v veto) bool {
+			near := v.denial.value == s.value && same(v.denial.claim.Object, s.claim.Object) // a group is wider than the tolerance
+			return !s.denies && (near || values.contains(v.denial.claim.Object, s.claim.Object))
+		})
+		if at < 0 {
+			kept = append(kept, s)
+		} else {
+			vetoes = append(vetoes, veto{denials[at].denial, s, denials[at].by, source})
+		}
+	}
+	return kept, vetoes
+}
+
+// keepPreferred takes back the overtaken statements of the preferred source, and the denials that bind it,
+// since no other source outdates those.
 func (in *Input) keepPreferred(current []statement) []statement {
 	if len(in.overtaken) == 0 || in.Rules.Description.Preferred() == nil {
 		return current
 	}
-	p := in.firstPreferred(slices.Concat(current, in.overtaken))
+	p, vetoes := in.firstPreferred(slices.Concat(current, in.overtaken))
 	in.overtaken = slices.DeleteFunc(in.overtaken, func(s statement) bool {
 		own := p != nil && in.sourceOf(s.claim) == in.sourceOf(p.statements[0].claim) && in.speaksFor(&s)
+		own = own || slices.ContainsFunc(vetoes, func(v veto) bool { return v.denial.claim == s.claim && v.denial.agent == s.agent })
 		if own {
 			current = append(current, s)
 		}
@@ -89,27 +142,48 @@ func (in *Input) Prefer(claims []*assertion.Claim, editions map[assertion.Hash]*
 	}
 }
 
-// prefer returns the values of the preferred source in the place of those that the evidence has
-// chosen, and ranks them first. If no preferred source answers, it returns the chosen ones and nil.
-func (j *judge) prefer(chosen []shownValue) ([]shownValue, *preferredAnswer) {
+// findPreferred is firstPreferred for the statements that count. If vetoes have left no source
+// that answers, it rules out their values, so that the evidence does not bring one back.
+func (j *judge) findPreferred() (*preferredAnswer, []veto) {
 	statements := j.in.statements
 	if j.in.Source == FromAggregates {
 		statements = j.in.preferable
 	}
-	p := j.in.firstPreferred(statements)
+	p, vetoes := j.in.firstPreferred(statements)
+	for i := 0; p == nil && i < len(vetoes); i++ {
+		j.denials[vetoes[i].value.value] = lost
+	}
+	return p, vetoes
+}
+
+func (j *judge) vetoReason(v veto) string {
+	return "The preferred source " + series.Quote(v.by) + " denies " + j.quote(v.value.claim.Object) + ", so a standing rule does not take it from " + series.Quote(v.against) + "."
+}
+
+// prefer returns the values of the preferred source in the place of those that the evidence has
+// chosen, and ranks them first. If no preferred source answers, it returns the chosen ones and nil.
+func (j *judge) prefer(chosen []shownValue, p *preferredAnswer) ([]shownValue, *preferredAnswer) {
 	if p == nil || !j.chooseFrom(p) {
 		return chosen, nil
 	}
-	agreeing := 0
 	for _, s := range chosen {
 		v := s.value(s.denied)
 		if s.tied {
 			v.Verdict, v.Continues = Tied, s.continues
 		}
 		p.instead = append(p.instead, v)
-		if !s.denied && p.shows(s.Object) {
+	}
+	if r := j.in.unpreferred; r != nil { // numbers are grouped around the preferred ones here
+		p.instead = r.Judgement.Shown
+	}
+	agreeing := 0
+	for _, v := range p.instead {
+		if j.in.unpreferred != nil {
+			v.Object = j.in.countsAs(v.Object)
+		}
+		if !v.Denied && p.shows(v.Object) {
 			agreeing++
-		} else if inMostLists := j.sourceAnswers != nil && 2*s.Voices > uint64(len(j.sourceAnswers)); !s.denied && !s.tied && (inMostLists || j.values.many) {
+		} else if inMostLists := j.sourceAnswers != nil && 2*v.Voices > uint64(len(j.sourceAnswers)); !v.Denied && v.Verdict != Tied && (inMostLists || j.values.many) {
 			p.Outvoted = true
 		}
 	}

@@ -46,6 +46,12 @@ func TestThePreferredSourceGivesTheAnswer(t *testing.T) {
 		{"the first is silent", "", "b: 2|x: 3|y: 3", "2; disputed; by b outvoted"},
 		{"the first does not know", "", "a: unknown|b: 2", "2; single_source; by b"},
 		{"the first only denies", "", "a: not 3|b: 2", "2; single_source; by b"},
+		{"the first denies what the second says", "", "a Regulatory: not 2|b Community: 2", "not 2; disputed"},
+		{"its denial binds however weak it is", "", "a Anecdotal: not 2|b Regulatory: 2|x: 3", "3; disputed"},
+		{"its denial of a range binds", mg, "a: not 1-3|b Regulatory: 2", "not 1-3; disputed"},
+		{"its denial leaves the rest of a list", many, "a: not gout|b: gout|b: acne", "acne; disputed; by b"},
+		{"its denial is not outdated by the second", changes, "a 9d: not 2|b: 2", "not 2; disputed"},
+		{"the denial of the second binds nobody", "", "a: 2|b Regulatory: not 2", "2; disputed; by a outvoted"},
 		{"the first has the wrong type", mg, "a: plenty|b: 2|x: 2", "2 mg; disputed; by b"},
 		{"the period of the first has ended", "", "a until=2001: 1|b: 2", "2; single_source; by b"},
 		{"none of them answers", "", "a: unknown|x: 1|y: 1", "1; confirmed"},
@@ -101,6 +107,18 @@ func TestOnlyTheSignerOfItsEditionsSpeaksForAPreferredSource(t *testing.T) {
 		}
 		if got := ruled(rules, judged(t, "skeptic", claims, rules).Judgement); got != c.want {
 			t.Errorf("%s: %s, want %s", c.claims, got, c.want)
+		}
+	}
+}
+
+func TestANamedSpeakerOutranksTheSignerOfAnEdition(t *testing.T) {
+	rules, claims := preferring(t, "", "a"), story(t, "a: EUR|a by=forger: XXX|x: XXX")
+	source := claims[0].SourceHash
+	rules.Editions = editions{source: {Entry: &assertion.ImportStep{Source: source, Action: assertion.ImportEdition, AgentID: agentNamed("forger")}}}
+	for speaker, want := range map[string]string{"a": "EUR; disputed; by a outvoted", "revoked": "XXX; disputed"} {
+		rules.Speakers = map[assertion.Hash]assertion.AgentID{source: agentNamed(speaker)}
+		if got := ruled(rules, judged(t, "skeptic", claims, rules).Judgement); got != want {
+			t.Errorf("%s speaks: %s, want %s", speaker, got, want)
 		}
 	}
 }

@@ -59,6 +59,7 @@ func (l layered) Resolve(in Input) (*Resolution, error) {
 }
 
 func (l layered) resolve(in Input) (LayeredResult, *Resolution) {
+	in = in.adaptedTo(l)
 	result, ranked := l.layers(in)
 	r := resolve(l, in, ranked)
 	if in.Version < RulesV3 {

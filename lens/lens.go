@@ -83,6 +83,12 @@ type Input struct {
 	// prepared is nil unless the statements have bundles. The claims outside them are unbundled.
 	prepared  *Prepared
 	unbundled []*assertion.Claim
+	// adapted is zero unless AdaptTo has checked the groups of numbers. If it has changed them, unpreferred and
+	// undecided are the answers without the preferred sources and without the decision.
+	adapted                adaptation
+	unpreferred, undecided *Resolution
+	// guesses are the values that holdBackGuesses has moved back.
+	guesses map[assertion.ObjectValue]bool
 	// rankOnly asks for the lens's order without a Judgement.
 	rankOnly bool
 	// Votes are the newest of each agent on each claim of Stated that are not

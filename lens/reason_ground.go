@@ -19,6 +19,9 @@ const (
 // as `"x" wins`. whose is forIt or againstIt, as the winner stands to that sentence's subject.
 func (j *judge) whyWinnerLeads(in *Input, winner, loser *Candidate, whose string) string {
 	byScore, byClass := compareSums(winner.Score, loser.Score) > 0, winner.Tiers[0].Class < loser.Tiers[0].Class
+	if in.guesses[loser.Object] && !in.guesses[winner.Object] {
+		return "because a claim " + whose + " is more than twice as sure, which age does not make up for"
+	}
 	switch j.lens.(type) {
 	case recency:
 		if byScore {

@@ -23,6 +23,7 @@ func (recency) Rule() string {
 func (recency) Needs() Needs { return NeedsTally | NeedsNewest }
 
 func (l recency) Resolve(in Input) (*Resolution, error) {
+	in = in.adaptedTo(l)
 	all := in.candidates()
 	if len(all) == 0 {
 		return resolve(l, in, all), nil

@@ -60,6 +60,12 @@ type Rules struct {
 	Editions map[assertion.Hash]*assertion.Recorded[*assertion.ImportStep]
 	// SourceNames order the editions that have the same position, from RulesV4 on.
 	SourceNames map[assertion.Hash]string
+	// Speakers has, from RulesV5 on, the only agent whose claims a preferred source answers with. For a
+	// source that is not among them, that is the signer of its edition, or any agent if it has none.
+	Speakers map[assertion.Hash]assertion.AgentID
+
+	// centres are the numbers that take in those within the tolerance before any other does.
+	centres []float64
 }
 
 // Decision is a settlement: the value that a reviewer has settled a question on, at a log index. It has nothing to

@@ -31,7 +31,7 @@ func (in *Input) SameValues(a, b []Value) bool {
 			}
 		}
 	}
-	roots, joined := in.Rules.joiner(in.Grouping, in.Rules.version())(rest), map[saying]int{}
+	roots, joined := in.Rules.pairJoiner(in.Grouping, in.Rules.version())(rest), map[saying]int{}
 	for s, n := range surplus {
 		joined[saying{rest[roots[indexOf[s.object]]].Object, s.denied}] += n
 	}

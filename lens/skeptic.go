@@ -37,6 +37,7 @@ func (skeptic) Needs() Needs { return NeedsTally }
 func (l skeptic) Resolve(in Input) (*Resolution, error) { return l.weigh(in), nil }
 
 func (l skeptic) weigh(in Input) *Resolution {
+	in = in.adaptedTo(l)
 	ranked := in.bySupport()
 	r := resolve(l, in, ranked)
 	if r.supported() {

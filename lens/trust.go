@@ -21,6 +21,7 @@ func (trust) Rule() string {
 func (trust) Needs() Needs { return NeedsTally | NeedsClaims | NeedsTrust }
 
 func (l trust) Resolve(in Input) (*Resolution, error) {
+	in = in.adaptedTo(l)
 	all := in.candidates()
 	positions := positionsOf(all)
 	var total float64

@@ -62,7 +62,9 @@ func (truth) Rule() string {
 func (truth) Needs() Needs { return NeedsTally | NeedsClaims | NeedsTruth }
 
 func (l truth) Resolve(in Input) (*Resolution, error) {
+	in = in.adaptedTo(l)
 	if in.Truth.Hash() == (assertion.Hash{}) {
+		in.adapted = in.adaptationTo(consensus{})
 		r, err := consensus{}.Resolve(in)
 		if err != nil {
 			return nil, err

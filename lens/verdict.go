@@ -223,6 +223,11 @@ func (j *judge) overtookOthers(s shownValue) bool {
 	return len(overtaken) > 0
 }
 
+// tied reports whether two values are tied under a lens, and neither is held back as a guess.
+func (in *Input) tied(l Lens, a, b *Candidate) bool {
+	return tied(l, a, b) && in.guesses[a.Object] == in.guesses[b.Object]
+}
+
 // tied reports whether two values have about the same support, and the lens does not separate them.
 func tied(l Lens, a, b *Candidate) bool {
 	near := func(x, y float64) bool { return math.Abs(x-y) <= tiedWithin*max(x, y) }

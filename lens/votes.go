@@ -22,6 +22,7 @@ func (votes) Rule() string {
 func (votes) Needs() Needs { return NeedsTally | NeedsClaims | NeedsVotes }
 
 func (l votes) Resolve(in Input) (*Resolution, error) {
+	in = in.adaptedTo(l)
 	all := in.candidates()
 	positions := positionsOf(all)
 	var total float64

@@ -87,7 +87,7 @@ func (in *Input) originals(timely map[assertion.Hash]*statement) map[assertion.H
 
 // equality returns a test of whether two values count as one.
 func (in *Input) equality() func(a, b assertion.ObjectValue) bool {
-	join, known := in.Rules.joiner(in.Grouping, in.Version), map[[2]assertion.ObjectValue]bool{}
+	join, known := in.Rules.pairJoiner(in.Grouping, in.Version), map[[2]assertion.ObjectValue]bool{}
 	return func(a, b assertion.ObjectValue) bool {
 		pair := [2]assertion.ObjectValue{a, b}
 		if _, ok := known[pair]; !ok && a != b {

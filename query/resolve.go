@@ -117,7 +117,16 @@ func (r Reader) Input(a Ask, needs lens.Needs) (q QuestionInput, err error) {
 	}
 	q.Subject, q.Index, q.Parameters, q.Aliases = a.Filter.Subject, r.Index(), parameters(a, r), aliasNames(names, aliasRecords)
 	q.Terse = a.Terse
-	return q, r.addLensInputs(a, &q.Input, needs)
+	if err := r.addLensInputs(a, &q.Input, needs); err != nil || q.Lens == nil {
+		return q, err
+	}
+	err = q.AdaptTo(q.Lens, func(rules lens.Rules, claims bool) (lens.Input, error) {
+		var again QuestionInput
+		a.EverySource, a.Scan = claims, 0 // as with the sums, a table and a single answer must agree
+		err := r.loadSupport(&again, a, questions, rules, needs)
+		return again.Input, err
+	})
+	return q, err
 }
 
 // SubjectNames returns the names that a question's subject is read under, and the alias records that connect them.
