@@ -51,7 +51,7 @@ type Claim struct {
 	Superseded bool
 	// SourceRetracted says that the claim's source is retracted, or the name of its text.
 	SourceRetracted bool
-	// Imported says that a recorded import has brought the claim's source in, so that it does not fade
+	// Imported says that a recorded import has brought the claim in or repeats it, so that it does not fade
 	// under HearsayDecay. It is set only for the classes of hearsay.
 	Imported bool
 	// Findings are what the content defence found as the claim came in.

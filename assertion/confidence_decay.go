@@ -18,14 +18,14 @@ type Decay struct {
 func NoDecay() Decay { return Decay{math.Inf(1)} }
 
 // HearsayDecay lets only hearsay fade, with the half-life of its class: the claims of the classes
-// Community and Anecdotal on sources that are not imported. It is the default of answers. No request
+// Community and Anecdotal that no import has brought in or repeats. It is the default of answers. No request
 // or description can choose it, so ParseDecay does not read it.
 func HearsayDecay() Decay { return Decay{-1} }
 
-// Hearsay reports whether the claims of a class fade under HearsayDecay, unless their source is imported.
+// Hearsay reports whether the claims of a class fade under HearsayDecay, unless they are imported.
 func (c SourceClass) Hearsay() bool { return c == Community || c == Anecdotal }
 
-// For returns how the claims of one class age on a source that is imported or not.
+// For returns how the claims of one class age if they are imported, or if they are not.
 func (d Decay) For(class SourceClass, imported bool) Decay {
 	switch {
 	case d != HearsayDecay():
@@ -83,7 +83,7 @@ func (d Decay) String() string {
 }
 
 // Left is what is left at the time at of a confidence that was stated at timestamp
-// on a source of a class, times in unix seconds. For a source that may be imported, call Of or For first.
+// on a source of a class, times in unix seconds. For a claim that may be imported, call Of or For first.
 func (d Decay) Left(class SourceClass, confidence float64, timestamp, at uint64) float64 {
 	d = d.For(class, false)
 	switch {

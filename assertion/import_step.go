@@ -27,8 +27,8 @@ type ImportAction string
 
 // The actions.
 const (
-	// ImportAdded notes claims that the import has stored. Its only effect on answers is that the
-	// source counts as imported (HearsayDecay).
+	// ImportAdded notes claims that the import has stored. Its only effect on answers is that
+	// they do not fade (HearsayDecay).
 	ImportAdded ImportAction = "added"
 	// ImportRestored brings back claims that an edition or an undo has withdrawn.
 	ImportRestored ImportAction = "restored"

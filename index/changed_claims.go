@@ -14,8 +14,12 @@ import (
 // changeLogLen is how many changes of claims are remembered.
 const changeLogLen = 1 << 16
 
-// maxEditionsBetween bounds the editions that ClaimsChanged looks into.
-const maxEditionsBetween = 100
+const (
+	// maxStepsBetween bounds the steps of imports that changedBetween looks into.
+	maxStepsBetween = 1000
+	// maxLookedUp bounds the claims of a source on a question that are looked up in the list of a step.
+	maxLookedUp = 32
+)
 
 // changeLog remembers which claims the last batches wrote, so that a reader who keeps the claims of
 // a question in memory need not read all of them again. It is not stored.
@@ -28,17 +32,14 @@ type changeLog struct {
 	written int
 	// floor is the least log index from which on the ring has all that changed.
 	floor uint64
-	// lastInvalidation is the log index of the last batch that invalidated the caches (Batch.invalidatesCaches).
-	// Changes cannot be listed across it.
-	lastInvalidation atomic.Uint64
 }
 
 type claimChange struct {
 	index    uint64 // the last of the batch
 	question uint32
 	seq      seq
-	// edition says that seq is that of an edition, which bears on whichever questions its source has claims on.
-	edition bool
+	// step says that seq is that of a step of an import, which may bear on any question that its source has claims on.
+	step bool
 }
 
 var changeLogs atomic.Uint64
@@ -67,20 +68,12 @@ func (l *changeLog) record(changes []claimChange, from, to uint64, invalidates b
 	case l.ring == nil:
 		l.ring = make([]claimChange, changeLogLen)
 	}
-	if invalidates {
-		l.lastInvalidation.Store(l.floor)
-	}
 	for i := 0; i < len(changes) && l.floor < to; i++ {
 		slot := &l.ring[l.written%len(l.ring)]
 		l.floor = max(l.floor, slot.index)
 		*slot, l.written = changes[i], l.written+1
 		slot.index = to
 	}
-}
-
-// between returns the claims on some questions that changed after one log index and up to another.
-func (l *changeLog) between(questions []uint32, from, to uint64) (changed []seq, known bool) {
-	return l.selected(from, to, func(c *claimChange) bool { return !c.edition && slices.Contains(questions, c.question) })
 }
 
 func (l *changeLog) selected(from, to uint64, wanted func(*claimChange) bool) (changed []seq, known bool) {
@@ -98,35 +91,64 @@ func (l *changeLog) selected(from, to uint64, wanted func(*claimChange) bool) (c
 	return changed, true
 }
 
-// noteEntry notes how an entry may change claims, or their editions, without rewriting them.
-func (b *Batch) noteEntry(e assertion.Entry, s seq) error {
+// noteEntry notes how an entry may change claims, their editions or their ageing, without rewriting them.
+func (b *Batch) noteEntry(e assertion.Entry, s seq) {
 	step, ok := e.(*assertion.ImportStep)
 	switch {
 	case !ok || step.Action == assertion.ImportUndo:
 		b.invalidatesCaches = b.invalidatesCaches || (effects.Sources | effects.Editions | effects.Keys | effects.Erasures).ChangedBy(e)
-		return nil
-	case step.Action == assertion.ImportGone:
-		return nil
-	case step.Action == assertion.ImportEdition:
-		b.db.writer.changed = append(b.db.writer.changed, claimChange{seq: s, edition: true})
+	case step.Action == assertion.ImportEdition, step.Action != assertion.ImportGone && len(step.Hashes) > 0:
+		b.db.writer.changed = append(b.db.writer.changed, claimChange{seq: s, step: true})
 	}
-	return b.noteImported(step, s.position())
 }
 
-// editedAny reports whether the source of one of some editions may have a claim on one of some questions.
-func (v *View) editedAny(editions []seq, questions []assertion.Question) (bool, error) {
-	for _, s := range editions {
-		if s.position().Index > v.head.applied.Index {
-			return true, nil
+// changedBetween returns the claims on some questions that changed between a log index and the view. known is
+// false if the index cannot tell, or if an import may have changed how other claims on them are read.
+func (v *View) changedBetween(questions []assertion.Question, index uint64) (changed []seq, known bool, _ error) {
+	log, now := v.db.changes, v.head.applied.Index
+	hashes := make([]uint32, len(questions))
+	for i, q := range questions {
+		hashes[i] = log.hash(q.Subject, q.Predicate)
+	}
+	from, to := min(index, now), max(index, now)
+	steps, _ := log.selected(from, to, func(c *claimChange) bool { return c.step })
+	changed, known = log.selected(from, to, func(c *claimChange) bool { return !c.step && slices.Contains(hashes, c.question) })
+	if !known || len(steps) > maxStepsBetween {
+		return nil, false, nil
+	}
+	for _, s := range steps {
+		if bears, err := v.mayBearOn(s, questions); bears || err != nil {
+			return nil, false, err
 		}
-		step, known, err := entryOf[*assertion.ImportStep](v, s)
-		if err != nil || !known {
+	}
+	return changed, true, nil
+}
+
+// mayBearOn reports whether a step is an edition whose source has a claim on one of some questions, or may
+// list hearsay on them. Of a step that is newer than itself, the view knows only what another reader has kept.
+func (v *View) mayBearOn(step seq, questions []assertion.Question) (_ bool, err error) {
+	list := v.db.stepLists.get(step)
+	if step.position().Index > v.head.applied.Index && (list == nil || list.edition) {
+		return true, nil
+	}
+	if list == nil {
+		if list, err = v.listOf(step); err != nil {
+			return false, err
+		}
+	}
+	for _, q := range questions {
+		found, err := v.inBoth(key(spaceSource, list.source[:]), key(spaceQuestion, question(q.Subject, q.Predicate)), maxLookedUp)
+		if err != nil || len(found) == maxLookedUp || len(found) > 0 && list.edition {
 			return true, err
 		}
-		for _, q := range questions {
-			found, err := v.inBoth(key(spaceSource, step.Entry.Source[:]), key(spaceQuestion, question(q.Subject, q.Predicate)), 1)
-			if err != nil || len(found) > 0 {
-				return true, err
+		for _, s := range found {
+			stored, err := v.stored(s)
+			if err != nil {
+				return false, err
+			}
+			stored.claim.JudgeBy(v.Keys())
+			if stored.claim.SourceClass.Hearsay() && list.lists(&stored.claim) {
+				return true, nil
 			}
 		}
 	}
@@ -146,17 +168,8 @@ func (v *View) ClaimsChanged(questions []assertion.Question, since cluster.State
 	if since.Opening != log.id || v.known != nil {
 		return nil, nil, false, nil
 	}
-	hashes := make([]uint32, len(questions))
-	for i, q := range questions {
-		hashes[i] = log.hash(q.Subject, q.Predicate)
-	}
-	from, to := min(since.Index, now), max(since.Index, now)
-	editions, _ := log.selected(from, to, func(c *claimChange) bool { return c.edition })
-	changed, known := log.between(hashes, from, to)
-	if !known || len(editions) > maxEditionsBetween {
-		return nil, nil, false, nil
-	}
-	if edited, err := v.editedAny(editions, questions); edited {
+	changed, known, err := v.changedBetween(questions, since.Index)
+	if !known {
 		return nil, nil, false, err
 	}
 	for _, s := range changed {

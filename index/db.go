@@ -79,7 +79,7 @@ type DB struct {
 	missingCompositions sync.Map // a question's id → *missingComposition
 	rankings            rankings
 
-	imported      importedSources
+	stepLists     stepLists
 	firstClaims   scope.Cache
 	importedParts importedParts
 	aliases       newestAliases

@@ -24,7 +24,7 @@
 //     plain walk (feed.go). Followers of the log read it without decoding the claims (feed_items.go).
 //   - The steps of imports, by which editions withdraw claims and imports are undone
 //     (import_writes.go). Each team has its own editions of a source (editions.go).
-//   - Which sources are imported, so that their claims do not fade by default (imported_sources.go).
+//   - Which claims are imported, so that they do not fade by default (imported_claims.go).
 //     What they add to the sums is found when those are read (support_imported.go).
 //   - Administrative acts (acts.go), which the digest and the feed leave out.
 //   - The history of signing keys, in memory (key_history.go). Views leave out what it voids, and

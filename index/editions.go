@@ -62,7 +62,7 @@ func (v *View) Editions(source assertion.Hash, until uint64) (editions assertion
 	if err != nil {
 		return nil, err
 	}
-	slices.SortFunc(editions, func(a, b *recordedStep) int { return b.Commit.Compare(a.Commit.Position) })
+	sortNewestFirst(editions)
 	if v.editions == nil || len(v.editions) >= maxRememberedEditions {
 		v.editions = map[assertion.Hash]editionsUntil{}
 	}
@@ -70,15 +70,19 @@ func (v *View) Editions(source assertion.Hash, until uint64) (editions assertion
 	return editions, nil
 }
 
-// editionsUntil is what a view remembers of one call of Editions.
+func sortNewestFirst(editions assertion.Editions) {
+	slices.SortFunc(editions, func(a, b *recordedStep) int { return b.Commit.Compare(a.Commit.Position) })
+}
+
+// editionsUntil is what a view remembers of one call of Editions or Speakers.
 type editionsUntil struct {
 	editions assertion.Editions
 	until    uint64
 }
 
 // EditionBefore returns the log index of an edition, and the latest edition of its line before it that is
-// not undone. That is nil if there is none, if the view does not know the given one, or if another line
-// bears on the same subjects.
+// not undone. That is nil if there is none, if the view does not know the given one, if that takes
+// the source over, or if another line bears on the same subjects.
 func (v *View) EditionBefore(edition *assertion.ImportStep) (index uint64, previous *recordedStep, err error) {
 	own, found, err := v.latest(lookup(aboutHash, new(edition.Hash())[:]))
 	if err != nil || !found {
@@ -91,7 +95,7 @@ func (v *View) EditionBefore(edition *assertion.ImportStep) (index uint64, previ
 		}
 		return err
 	})
-	if err != nil || mixed {
+	if err != nil || mixed || own.Authority != "" {
 		return own.Commit.Index, nil, err
 	}
 	err = walkBackwards(v, teamEditionsPrefix(aboutEdition, edition.Source, edition.Team), &own.Commit.Position, func(step recordedStep) (bool, error) {

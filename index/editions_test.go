@@ -1,6 +1,7 @@
 package index
 
 import (
+	"slices"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -66,18 +67,17 @@ func TestATeamsImportBearsOnItsOwnSubjectsOnly(t *testing.T) {
 	s := newLedger(t)
 	first, second := ofTeam("a/", importStep(ann, 1, assertion.ImportEdition, 20)), ofTeam("a/", importStep(ann, 2, assertion.ImportEdition, 10))
 	other := ofTeam("b/", importStep(bob, 3, assertion.ImportEdition, 10))
-	s.store(stating(ann, "a/1", "p", "1"), stating(ann, "b/1", "p", "1"), first)
+	posts := map[string]*assertion.Assertion{"a/1": stating(ann, "a/1", "p", "1", ofClass(assertion.Anecdotal)), "b/1": stating(bob, "b/1", "p", "1", ofClass(assertion.Anecdotal))}
+	s.store(posts["a/1"], posts["b/1"], first)
 	bears := func() (text string) {
 		for _, subject := range []string{"b/1", "a/1", "b/1"} { // whichever is remembered first
-			text += printed(s.viewAt(0).isImported(first.Source, subject)) + "/" + printed(s.viewAt(0).MayBeRenewed(subject, "p")) + " "
+			text += printed(isImportedIn(t, s.viewAt(0), posts[subject])) + "/" + printed(s.viewAt(0).MayBeRenewed(subject, "p")) + " "
 		}
 		return text
 	}
 	expect(t, bears(), "false/false true/true false/false ")
 	s.store(other, second)
 	expect(t, bears(), "true/true true/true true/true ")
-	expect(t, printed(s.viewAt(0).ChangesImported(other, assertion.Position{Index: 4})), "true")
-	expect(t, printed(s.viewAt(0).ChangesImported(second, assertion.Position{Index: 5})), "false")
 	before := func() string {
 		_, previous, err := s.viewAt(0).EditionBefore(second)
 		return logIndexOf(previous, err)
@@ -109,6 +109,45 @@ func TestOneSenderCannotUseUpTheChangesOfKeys(t *testing.T) {
 				t.Errorf("change %d: %v, want %v", i+1, got, c.want)
 			}
 			return err
+		})
+	}
+}
+
+func TestWhoSpeaksForASource(t *testing.T) {
+	const cy = 2
+	type entries = []assertion.Entry
+	edition := func(signer int, id byte) *assertion.ImportStep {
+		return importStep(signer, id, assertion.ImportEdition, 100-uint64(id))
+	}
+	revoking := func(signer int) assertion.Entry {
+		return byAdmin(&assertion.Revocation{AgentID: agentNumber(signer), Timestamp: shelfTime, After: new(assertion.LogPoint)})
+	}
+	first := edition(ann, 1)
+	for name, c := range map[string]struct {
+		entries entries
+		want    []int
+	}{
+		"its editions":              {entries{first, revoking(cy)}, []int{ann}},
+		"an undone edition":         {entries{first, undoing(ann, first), revoking(cy)}, nil},
+		"a revoked signer":          {entries{first, revoking(ann)}, []int{ann}},
+		"a stranger after that":     {entries{first, revoking(ann), edition(bob, 2), edition(bob, 3)}, []int{ann}},
+		"a take-over after that":    {entries{first, revoking(ann), edition(bob, 2), byAdmin(edition(cy, 3)), edition(cy, 4)}, []int{cy}},
+		"a take-over before that":   {entries{first, byAdmin(edition(bob, 2)), revoking(ann)}, []int{bob}},
+		"a take-over that is void":  {entries{first, byAdmin(edition(bob, 2)), revoking(bob)}, []int{ann}},
+		"both signers are revoked":  {entries{first, byAdmin(edition(bob, 2)), revoking(bob), revoking(ann), edition(cy, 3)}, []int{bob}},
+		"each team has its speaker": {entries{first, revoking(ann), ofTeam("a/", edition(bob, 2))}, []int{bob, ann}},
+	} {
+		t.Run(name, func(t *testing.T) {
+			s := newLedger(t)
+			for _, e := range c.entries {
+				e, authority := withAuthority(e)
+				s.storeAs(authority, e)
+			}
+			editions, err := s.viewAt(0).Speakers(first.Source, shelfTime)
+			succeed(t, err)
+			if !slices.EqualFunc(editions, c.want, func(e *recordedStep, signer int) bool { return e.Entry.AgentID == agentNumber(signer) }) {
+				t.Errorf("%d editions speak, but not those of the signers %v", len(editions), c.want)
+			}
 		})
 	}
 }

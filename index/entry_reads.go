@@ -24,7 +24,7 @@ func (v *View) KnownAt(at uint64) {
 	if err != nil {
 		v.knownAtErr = new(err)
 	}
-	v.retracted, v.editions, v.sourceNames, v.imported = nil, nil, nil, nil
+	v.sourceMemos = sourceMemos{}
 	if v.keys != nil && !v.keys.fixed {
 		v.keys = nil
 	}

@@ -105,9 +105,7 @@ func identity(e assertion.Entry, record []byte) assertion.Hash {
 
 // append writes an entry, its leaf and the keys that find it.
 func (b *Batch) append(e assertion.Entry, record []byte, s seq, at uint64, authority string) error {
-	if err := b.noteEntry(e, s); err != nil {
-		return err
-	}
+	b.noteEntry(e, s)
 	if e.Kind() != assertion.KindAct {
 		b.head.digest.Add(b.db.writer.entryDigests.entry(e.Kind(), record, authority))
 	}

@@ -129,15 +129,16 @@ func (v *View) WalkWithdrawnOrRestored(step *assertion.ImportStep, visit func(*a
 	if step.Action == assertion.ImportAdded || step.Action == assertion.ImportGone {
 		return nil
 	}
-	return v.walkListed(step, visit)
+	return v.WalkListed(step, visit)
 }
 
-func (v *View) walkListed(step *assertion.ImportStep, visit func(*assertion.Claim)) error {
+// WalkListed visits the claims that a step lists, or that the steps list which it names.
+func (v *View) WalkListed(step *assertion.ImportStep, visit func(*assertion.Claim)) error {
 	for _, h := range step.Hashes {
 		if step.Action == assertion.ImportEdition || step.Action == assertion.ImportUndo {
 			named, err := v.NamedStep(h)
 			if named != nil {
-				err = v.walkListed(named, visit)
+				err = v.WalkListed(named, visit)
 			}
 			if err != nil {
 				return err

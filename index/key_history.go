@@ -60,7 +60,7 @@ type viewKeys struct {
 }
 
 // KeepKeys makes the view judge the past by what is known of signing keys now.
-func (v *View) KeepKeys() { v.keys, v.imported = &viewKeys{v.head.keys, true}, nil }
+func (v *View) KeepKeys() { v.keys, v.sourceMemos = &viewKeys{v.head.keys, true}, sourceMemos{} }
 
 // WithKeyHistory returns a Fork that shows the newest state as it would be with another history of keys.
 // Like a view of the past, it cannot answer from sums.

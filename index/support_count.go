@@ -25,6 +25,7 @@ const maxQualified = 1024
 // It reports false where sums cannot answer, so that the claims have to be read: a past
 // state, another half-life than those of the classes, agents as voices, claims that hold
 // at that time and not always or deny a value, retracted sources together with derived claims,
+// a source of whose hearsay on the question only some is imported,
 // derived claims that are still looked at, a change of keys whose claims are still counted again,
 // and more than 10,000 sources and agents that may give several of the values that are joined. If the
 // caller asks for that, it also reports false for lists, copies and claims after a log index. Claims from
@@ -49,7 +50,7 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 	if about.pendingOriginals > 0 {
 		return nil, false, nil
 	}
-	c := supportCounter{view: v, subject: subject, question: about.id, many: how.Many}
+	c := supportCounter{view: v, asked: assertion.Question{Subject: subject, Predicate: predicate}, question: about.id, many: how.Many}
 	defer func() { err = errors.Join(err, v.db.checkCorruption(c.close())) }()
 	if about.qualified > 0 {
 		var holds bool
@@ -82,7 +83,10 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 		}
 	}
 	if how.Decay == assertion.HearsayDecay() {
-		err = c.findImported(v.db.changes.hash(subject, predicate), how.NoListsOrCopies)
+		err = c.findImported(how.NoListsOrCopies)
+	}
+	if errors.Is(err, errPartlyImported) {
+		return nil, false, nil
 	}
 	if err == nil {
 		t.Values, err = c.tallies(how.Decay, at)
@@ -107,7 +111,7 @@ func (v *View) Support(subject, predicate string, at uint64, how assertion.Count
 // supportCounter reads the support of the values of one question from the stored sums.
 type supportCounter struct {
 	view     *View
-	subject  string
+	asked    assertion.Question
 	question seq
 	many     bool
 	values   []*countedValue // in the order of their canonical bytes
@@ -132,7 +136,7 @@ type countedValue struct {
 	id     valueID
 	object assertion.ObjectValue
 	tally  *tally
-	// imported is the part of the tally that is from imported sources. It is nil if there is none, or
+	// imported is the part of the tally that is from imported claims. It is nil if there is none, or
 	// if that does not matter.
 	imported *tally
 	// newest is the newest timestamp of its statements, replaced ones too.

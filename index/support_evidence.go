@@ -40,7 +40,7 @@ func (v *View) Evidence(subject, predicate string, how assertion.Counting, group
 	if err != nil {
 		return nil, false, v.db.checkCorruption(err)
 	}
-	c, wanted := supportCounter{view: v, subject: subject, question: t.id, many: how.Many}, map[seq]bool{}
+	c, wanted := supportCounter{view: v, asked: assertion.Question{Subject: subject, Predicate: predicate}, question: t.id, many: how.Many}, map[seq]bool{}
 	defer func() { err = v.db.checkCorruption(errors.Join(err, c.close())) }()
 	if err := c.addEarlierClaims(wanted); err != nil {
 		return nil, false, err
@@ -51,7 +51,7 @@ func (v *View) Evidence(subject, predicate string, how assertion.Counting, group
 		}
 	}
 	by := ranking{t.id, how.Many, how.Decay, sources}
-	ranked, err := c.ranked(by, v.db.changes.hash(subject, predicate))
+	ranked, err := c.ranked(by)
 	if err != nil {
 		return nil, false, err
 	}
@@ -188,8 +188,8 @@ type ranking struct {
 	sources  int
 }
 
-// rankGroup is the statements on a value that are ranked together. Under assertion.HearsayDecay, those of
-// the classes of hearsay on imported sources are ranked apart, since the others fade past them.
+// rankGroup is the statements on a value that are ranked together. Under assertion.HearsayDecay, the imported
+// ones of the classes of hearsay are ranked apart, since the others fade past them.
 type rankGroup struct {
 	value    valueID
 	imported bool
@@ -253,15 +253,15 @@ func (r *rankings) keep(by ranking, next keptRanking) {
 }
 
 // ranked returns the strongest statements of each value. If it can, it starts from a kept result and
-// reads only the speakers whose claims have changed since. name is the question's in the changeLog.
-func (c *supportCounter) ranked(by ranking, name uint32) (map[rankGroup][]signedStatement, error) {
+// reads only the speakers whose claims have changed since.
+func (c *supportCounter) ranked(by ranking) (map[rankGroup][]signedStatement, error) {
 	db, now := c.view.db, c.view.head.applied.Index
 	kept := db.rankings.get(by)
 	byValue := maps.Clone(kept.byValue)
 	offer := func(w signedStatement) (err error) {
 		in := rankGroup{value: w.value}
 		if by.decay == assertion.HearsayDecay() && w.class.Hearsay() {
-			if in.imported, err = c.view.isImported(w.source, c.subject); err != nil {
+			if in.imported, err = c.isImported(w); err != nil {
 				return err
 			}
 		}
@@ -276,7 +276,10 @@ func (c *supportCounter) ranked(by ranking, name uint32) (map[rankGroup][]signed
 		return err
 	}
 	if byValue != nil {
-		changed, known := db.changes.between([]uint32{name}, min(kept.index, now), max(kept.index, now))
+		changed, known, err := c.view.changedBetween([]assertion.Question{c.asked}, kept.index)
+		if err != nil {
+			return nil, err
+		}
 		if known && (kept.index <= now || len(changed) == 0) {
 			holds, err := c.catchUp(byValue, changed, offer)
 			if holds && (len(changed) == 0 || len(changed) >= rerankAfter) {

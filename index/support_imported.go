@@ -9,11 +9,15 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 )
 
-// The sums do not know which sources are imported, so recording or undoing an import rewrites none
-// of them. A reader finds what the imported sources add to each value, and counts that part as stated.
+// The sums do not know which claims are imported, so recording or undoing an import rewrites none of them.
+// A reader finds the sources whose hearsay on the question is imported, and counts what they add as stated.
+
+// errPartlyImported says that only some of a source's hearsay on a question is imported. The sums have
+// only its strongest claim for each value, and which that is then depends on the time.
+var errPartlyImported = errors.New("a source is partly imported")
 
 const (
-	// keepPartsAfter is how many sources must have been looked at for the result to be kept.
+	// keepPartsAfter is how many sources and claims must have been looked at for the result to be kept.
 	keepPartsAfter = 64
 	// maxKeptParts bounds the values whose imported parts are kept in memory.
 	maxKeptParts = 10_000
@@ -57,9 +61,9 @@ func (p *importedParts) keep(of importedPartsKey, next keptParts) {
 }
 
 // findImported gives each value the part of its support that is from imported sources, if that can
-// matter. name is the question's in the changeLog. The result is kept only for a question without
+// matter. The result is kept only for a question without
 // copies, since a claim of any source can silence a copy on an imported one.
-func (c *supportCounter) findImported(name uint32, withoutCopies bool) error {
+func (c *supportCounter) findImported(withoutCopies bool) error {
 	db := c.view.db
 	if db.used.lacks(aboutImportsOf) || !slices.ContainsFunc(c.values, func(v *countedValue) bool { return v.tally.hasHearsay() }) {
 		return nil
@@ -67,7 +71,7 @@ func (c *supportCounter) findImported(name uint32, withoutCopies bool) error {
 	var parts map[valueID]*tally
 	var err error
 	if withoutCopies {
-		parts, err = c.keptImported(name)
+		parts, err = c.keptImported()
 	}
 	if err == nil && parts == nil {
 		var looked int
@@ -84,23 +88,23 @@ func (c *supportCounter) findImported(name uint32, withoutCopies bool) error {
 	return err
 }
 
-// keptImported returns the kept parts, or nil if a claim of an imported source may have changed since.
-func (c *supportCounter) keptImported(name uint32) (map[valueID]*tally, error) {
+// keptImported returns the kept parts, or nil if a claim of a source with imports may have changed since.
+func (c *supportCounter) keptImported() (map[valueID]*tally, error) {
 	db, of, now := c.view.db, importedPartsKey{c.question, c.many}, c.view.head.applied.Index
 	kept := db.importedParts.get(of)
 	if kept.byValue == nil {
 		return nil, nil
 	}
-	changed, known := db.changes.between([]uint32{name}, min(kept.index, now), max(kept.index, now))
+	changed, known, err := c.view.changedBetween([]assertion.Question{c.asked}, kept.index)
 	if !known || kept.index > now && len(changed) > 0 {
-		return nil, nil
+		return nil, err
 	}
 	for _, s := range changed {
 		stored, err := c.view.stored(s)
 		if err != nil {
 			return nil, err
 		}
-		if imported, err := c.view.isImported(stored.claim.SourceHash, c.subject); err != nil || imported {
+		if imported, err := c.view.hasImports(stored.claim.SourceHash); err != nil || imported {
 			return nil, err
 		}
 	}
@@ -119,9 +123,13 @@ func (c *supportCounter) readImported() (parts map[valueID]*tally, looked int, e
 		}
 		return parts[value].replaceSource(&strongestStatement{}, t)
 	}
-	looked, err = c.sourcesWith(aboutImportsOf, func(source assertion.Hash, record []byte) error {
-		_, gone := c.retracted[source]
-		if imported, err := c.view.isImported(source, c.subject); err != nil || !imported || gone {
+	sources, err := c.sourcesWith(aboutImportsOf, func(source assertion.Hash, record []byte) error {
+		if _, gone := c.retracted[source]; gone {
+			return nil
+		}
+		imported, claims, err := c.importsAll(source)
+		looked += claims
+		if err != nil || !imported {
 			return err
 		}
 		switch r, err := decodeSource(record); {
@@ -134,7 +142,33 @@ func (c *supportCounter) readImported() (parts map[valueID]*tally, looked int, e
 		}
 		return nil
 	})
-	return parts, looked, err
+	return parts, looked + sources, err
+}
+
+// importsAll reports whether the hearsay that counts for a source is imported, and how many claims that is. If
+// only some of it is, the error is errPartlyImported.
+func (c *supportCounter) importsAll(source assertion.Hash) (all bool, claims int, err error) {
+	err = c.walkStatements(source[:], nil, func(w signedStatement) error {
+		if !w.class.Hearsay() {
+			return nil
+		}
+		imported, err := c.isImported(w)
+		if err == nil && claims > 0 && imported != all {
+			return errPartlyImported
+		}
+		all, claims = imported, claims+1
+		return err
+	})
+	return all, claims, err
+}
+
+// isImported reports whether the claim of a statement is imported hearsay.
+func (c *supportCounter) isImported(w signedStatement) (bool, error) {
+	if may, err := c.view.hasImports(w.source); err != nil || !may {
+		return false, err
+	}
+	claim, err := c.view.load(w.order.seq())
+	return err == nil && claim.Imported, err
 }
 
 func (t *tally) hasHearsay() bool {

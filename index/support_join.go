@@ -104,11 +104,13 @@ func (c *supportCounter) joinSource(source assertion.Hash) error {
 	if err != nil {
 		return err
 	}
-	imported, err := c.view.isImported(source, c.subject)
-	if err != nil {
-		return err
-	}
 	for v, several := range strongestOf {
+		imported := false
+		if v.imported != nil && len(several) > 1 {
+			if imported, _, err = c.importsAll(source); err != nil {
+				return err
+			}
+		}
 		strongest := several[0]
 		for i := range several[1:] {
 			strongest.merge(&several[1+i])

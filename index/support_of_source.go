@@ -23,7 +23,7 @@ func (v *View) CountedFor(subject, predicate string, how assertion.Counting, sou
 	if err != nil {
 		return nil, v.db.checkCorruption(err)
 	}
-	c, wanted := supportCounter{view: v, subject: subject, question: t.id, many: how.Many}, map[seq]bool{}
+	c, wanted := supportCounter{view: v, question: t.id, many: how.Many}, map[seq]bool{}
 	defer func() { err = v.db.checkCorruption(errors.Join(err, c.close())) }()
 	for e := range t.inlineList.entries {
 		wanted[e.seq()] = true

@@ -31,8 +31,6 @@ type View struct {
 	// pass is nil until a reader of many subjects asks for one, and forkGroup until then or the first Fork (pass.go).
 	pass      *pass
 	forkGroup *forkGroup
-	// imported is nil unless the view cannot share what the DB remembers of imported sources.
-	imported *importedSources
 	// keys is nil unless the history of keys may differ from that of the head.
 	keys *viewKeys
 	// asStored shows the stored states of claims even if they are behind the history of keys.
@@ -42,10 +40,11 @@ type View struct {
 }
 
 // sourceMemos is what a view remembers of sources: which are retracted, their latest editions, and the
-// results of SourceName.
+// results of Speakers and SourceName.
 type sourceMemos struct {
 	retracted   map[assertion.Hash]bool
 	editions    map[assertion.Hash]editionsUntil
+	speakers    map[assertion.Hash]editionsUntil
 	sourceNames map[assertion.Hash]string
 }
 
@@ -193,7 +192,7 @@ func (v *View) asKnown(stored *storedClaim) (_ *assertion.Claim, err error) {
 	c.JudgeBy(v.Keys())
 	c.DropVoidSignatures()
 	if c.SourceRetracted, err = v.sourceRetracted(c); err == nil && c.SourceClass.Hearsay() {
-		c.Imported, err = v.isImported(c.SourceHash, c.Subject)
+		c.Imported, err = v.isImported(c)
 	}
 	return c, err
 }

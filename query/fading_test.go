@@ -75,12 +75,26 @@ func TestByDefaultAnEditionRenewsNoWeight(t *testing.T) {
 			f, row := querytest.Empty(t), querytest.Rent("loft", 1, "list", now-1e8, func(a *assertion.Assertion) { a.SourceClass = class })
 			f.Write(row)
 			for _, date := range []uint64{now - 1e8, now - 1e7, now} {
-				f.Write(querytest.Importing(row, func(step *assertion.ImportStep) { step.Action, step.Timestamp = assertion.ImportEdition, date }))
+				f.Write(querytest.Importing(row, func(step *assertion.ImportStep) {
+					step.Action, step.Hashes, step.Timestamp = assertion.ImportEdition, nil, date
+				}))
 				got := querytest.Run(f, query.Reader.Query, query.Request{Ask: querytest.Ask("loft", "rent"), Lens: f.Lens("skeptic"), Limit: 1}).Resolution.Winner.Support
 				if want := row.Confidence * class.Weight(); math.Abs(got-want) > 1e-9 {
 					t.Errorf("with an edition of %d the support is %g, want %g", date, got, want)
 				}
 			}
 		})
+	}
+}
+
+func TestAnImportKeepsOnlyItsOwnClaimsFromFading(t *testing.T) {
+	hearsay := func(a *assertion.Assertion) { a.SourceClass = assertion.Anecdotal }
+	f, row := querytest.Empty(t), querytest.Rent("attic", 500, "crm", now-1e8, hearsay)
+	f.Write(querytest.Rent("loft", 700, "crm", now-1e8, hearsay), querytest.Rent("loft", 800, "chat", now, hearsay))
+	f.Write(row, querytest.Rent("attic", 600, "chat", now-1e7, hearsay), querytest.Importing(row))
+	for flat, want := range map[string]string{"loft": "800", "attic": "500"} {
+		if got := onEveryPath(t, f, flat, query.ParsedDefaultLens); got.Text != want {
+			t.Errorf("the %s costs %s, want %s", flat, got.Text, want)
+		}
 	}
 }

@@ -220,31 +220,11 @@ func (r Reader) AnotherSignsFor(step *assertion.ImportStep) (bool, error) {
 	return r.Inside.HasImport(latest.Entry.Import)
 }
 
-// propagateImported matters if the claims come from several aliases of a subject. If one claim of a source is
-// marked Imported, it marks that source's other hearsay claims too. A receipt records the mark once for each
-// source, so the answer could not be verified otherwise.
-func propagateImported(claims []*assertion.Claim) {
-	if !slices.ContainsFunc(claims, func(c *assertion.Claim) bool { return c.Imported }) ||
-		!slices.ContainsFunc(claims, func(c *assertion.Claim) bool { return c.Subject != claims[0].Subject }) {
-		return
-	}
-	imported := map[assertion.Hash]bool{}
-	for _, c := range claims {
-		imported[c.SourceHash] = imported[c.SourceHash] || c.Imported
-	}
-	for _, c := range claims {
-		if !c.Imported && c.SourceClass.Hearsay() && imported[c.SourceHash] {
-			c.Imported = true
-		}
-	}
-}
-
 // addEditions sets rules.Editions to the latest edition of each source that any of the claims belongs to. The lens
 // uses these to break ties. If two editions have the same position in their import job, it also sets
 // rules.SourceNames, so that the names can decide.
 func (r Reader) addEditions(rules *lens.Rules, claims []*assertion.Claim, until uint64) (err error) {
 	rules.Editions, rules.SourceNames = nil, nil
-	propagateImported(claims)
 	for _, c := range claims {
 		editions, err := r.View.Editions(c.SourceHash, until)
 		if err != nil {

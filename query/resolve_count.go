@@ -119,7 +119,7 @@ func (r Reader) weighPrepared(a Ask, questions []assertion.Question, rules lens.
 		return in, err
 	}
 	a.Grouping.Path, rules.SourceNames = r.pathOf, large.SourceNames
-	if err := r.addPreferredEditions(&rules, large.Claims()); err != nil {
+	if err := r.addSpeakers(&rules, large.Claims()); err != nil {
 		return in, err
 	}
 	in = large.Weigh(a.Filter.Subject, questions[0].Predicate, r.At, a.Grouping, rules)
@@ -263,7 +263,7 @@ func (r Reader) weigh(a Ask, questions []assertion.Question, rules lens.Rules, s
 		return in, err
 	}
 	a.Grouping.Path = r.pathOf
-	if err := r.addPreferredEditions(&rules, s.claims); err != nil {
+	if err := r.addSpeakers(&rules, s.claims); err != nil {
 		return in, err
 	}
 	in = lens.Weigh(a.Filter.Subject, questions[0].Predicate, s.claims, r.At, a.Grouping, rules)

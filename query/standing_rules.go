@@ -2,6 +2,7 @@ package query
 
 import (
 	"fmt"
+	"slices"
 	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -61,33 +62,47 @@ func (r Reader) addPreferred(q *QuestionInput, asked assertion.Question, how ass
 	if err != nil {
 		return err
 	}
-	rules := lens.Rules{Description: q.Rules.Description}
-	err = r.addPreferredEditions(&rules, claims)
-	q.Prefer(claims, rules.Editions)
+	err = r.addSpeakers(&q.Rules, claims)
+	q.Prefer(claims, nil)
 	return err
 }
 
-// addPreferredEditions gives rules the editions of the preferred sources that some claims cite. They
-// say who speaks for those sources, also on a question that their files do not have.
-func (r Reader) addPreferredEditions(rules *lens.Rules, claims []*assertion.Claim) error {
+// addSpeakers tells rules who speaks for the preferred sources that some claims cite. The editions of a
+// source say that, also on a question that their files do not have.
+func (r Reader) addSpeakers(rules *lens.Rules, claims []*assertion.Claim) error {
+	rules.Speakers = nil
 	for _, source := range rules.Description.Preferred() {
-		editions, err := r.View.Editions(source, r.At)
+		editions, err := r.View.Speakers(source, r.At)
 		if err != nil {
 			return err
 		}
-		if editions == nil || rules.Editions[source] != nil {
+		edition := speakingFor(editions, claims)
+		if edition == nil {
 			continue
 		}
-		for _, c := range claims {
-			if edition := editions.On(c.Subject); edition != nil && c.RestsOn(source) {
-				if rules.Editions == nil {
-					rules.Editions = map[assertion.Hash]*recordedStep{}
-				}
-				assertion.KeepNewest(rules.Editions, edition)
-			}
+		if rules.Speakers == nil {
+			rules.Speakers = map[assertion.Hash]assertion.AgentID{}
 		}
+		rules.Speakers[source] = r.View.Keys().Voice(edition.Entry.AgentID)
 	}
 	return nil
+}
+
+// speakingFor chooses among the editions of a source that cover the subject of a claim on it. One without a
+// team comes first, since any team can use the name of its source. Otherwise the newest does.
+func speakingFor(editions assertion.Editions, claims []*assertion.Claim) (chosen *recordedStep) {
+	for _, edition := range editions {
+		step := edition.Entry
+		if chosen != nil && step.Team != "" {
+			continue
+		}
+		if slices.ContainsFunc(claims, func(c *assertion.Claim) bool {
+			return c.RestsOn(step.Source) && strings.HasPrefix(c.Subject, step.Team)
+		}) {
+			chosen = edition
+		}
+	}
+	return chosen
 }
 
 // RuleOf returns the standing rule that has chosen the shown values of a judgement, or nil.

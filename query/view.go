@@ -249,6 +249,8 @@ type ProvenanceView interface {
 type ImportView interface {
 	// Editions returns the latest edition of each team on a source that is dated up to until.
 	Editions(source assertion.Hash, until uint64) (assertion.Editions, error)
+	// Speakers returns the edition of each team whose signer speaks for a source. It ignores scopes.
+	Speakers(source assertion.Hash, until uint64) (assertion.Editions, error)
 	// SourceName returns the text that a source's hash was made from, or "". It ignores scopes, so it
 	// serves only to order sources.
 	SourceName(source assertion.Hash) (string, error)

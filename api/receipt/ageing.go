@@ -16,9 +16,16 @@ func noteAgeing(r *v1.Receipt, in *lens.Input) {
 		if c.Imported {
 			r.Evidence.Imported = append(r.Evidence.Imported, c.SourceHash)
 		}
+		if c.Imported && in.Version >= lens.RulesV5 {
+			r.Evidence.ImportedClaims = append(r.Evidence.ImportedClaims, c.Hash)
+		}
 	}
-	slices.SortFunc(r.Evidence.Imported, func(a, b assertion.Hash) int { return slices.Compare(a[:], b[:]) })
-	r.Evidence.Imported = slices.Compact(r.Evidence.Imported)
+	r.Evidence.Imported, r.Evidence.ImportedClaims = sortedSet(r.Evidence.Imported), sortedSet(r.Evidence.ImportedClaims)
+}
+
+func sortedSet(hashes []assertion.Hash) []assertion.Hash {
+	slices.SortFunc(hashes, func(a, b assertion.Hash) int { return slices.Compare(a[:], b[:]) })
+	return slices.Compact(hashes)
 }
 
 // readAgeing gives the claims and the rules what noteAgeing has recorded.
@@ -34,7 +41,11 @@ func readAgeing(r *v1.Receipt, claims []*assertion.Claim, rules *lens.Rules) err
 		return invalid("the default decay %q is neither hearsay nor class", r.Statement.DefaultDecay)
 	}
 	for _, c := range claims {
-		c.Imported = c.SourceClass.Hearsay() && slices.Contains(r.Evidence.Imported, c.SourceHash)
+		imported := slices.Contains(r.Evidence.ImportedClaims, c.Hash)
+		if r.Statement.Version < lens.RulesV5 {
+			imported = slices.Contains(r.Evidence.Imported, c.SourceHash)
+		}
+		c.Imported = imported && c.SourceClass.Hearsay()
 	}
 	return nil
 }

@@ -154,6 +154,12 @@ func gather(out *v1.Receipt, in lens.Input, needs lens.Needs, votes Votes) error
 		e.Editions = append(e.Editions, v1.FromImportStep(edition))
 	}
 	slices.SortFunc(e.Editions, func(a, b v1.ImportStep) int { return in.Rules.CompareSources(a.Source, b.Source) })
+	for source, speaker := range in.Rules.Speakers {
+		if e.Speakers == nil {
+			e.Speakers = map[string]assertion.AgentID{}
+		}
+		e.Speakers[source.String()] = speaker
+	}
 	gatherSuccessions(e, in.Stated)
 	return gatherScores(e, in, needs, func(a assertion.AgentID) bool { return agents[a] })
 }

@@ -137,6 +137,14 @@ func counted(r *v1.Receipt, claims []*assertion.Claim, g lens.Grouping) (in lens
 		}
 		rules.Originals[hash] = lens.Original{Source: original.SourceHash, DerivedFrom: original.DerivedFrom, Value: original.Object, Denies: original.Denies}
 	}
+	rules.Speakers = map[assertion.Hash]assertion.AgentID{}
+	for text, speaker := range r.Evidence.Speakers {
+		source, err := assertion.ParseHash(text)
+		if err != nil {
+			return in, invalid("the source of a speaker: %v", err)
+		}
+		rules.Speakers[source] = speaker
+	}
 	rules.Editions = map[assertion.Hash]*assertion.Recorded[*assertion.ImportStep]{}
 	rules.SourceNames = map[assertion.Hash]string{}
 	_, past := s.Parameters["as_of"]

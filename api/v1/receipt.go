@@ -111,9 +111,15 @@ type ReceiptEvidence struct {
 	// Editions are the latest editions that the claims belong to. From version 4 on, they are in the
 	// order of their positions, and then of the names of their sources.
 	Editions []ImportStep `json:"editions,omitempty"`
+	// Speakers maps preferred sources to the only agent whose claims they answer with. The node
+	// attests this; since version 5.
+	Speakers map[string]assertion.AgentID `json:"speakers,omitempty"`
 	// Imported are those sources of the Community and Anecdotal claims that a recorded import has
 	// brought in. The node attests this; since version 4.
 	Imported []assertion.Hash `json:"imported,omitempty"`
+	// ImportedClaims are the Community and Anecdotal claims that an import has brought in or repeats. From
+	// version 5 on, only these do not age, whatever else their sources say. The node attests this.
+	ImportedClaims []assertion.Hash `json:"imported_claims,omitempty"`
 	// Successions make the keys of signers and voters one voice with others. The node attests those
 	// of administrators, which have no signatures.
 	Successions []assertion.Succession `json:"successions,omitempty"`

@@ -198,7 +198,7 @@ type Explanation struct {
 	// Aliases are the names that the question was read under, if several.
 	Aliases []string `json:"aliases,omitempty"`
 	// Decay is how evidence ages: hearsay, class, none, or a half-life. With hearsay, which is the
-	// default, only Community and Anecdotal claims on sources that were not imported fade.
+	// default, only Community and Anecdotal claims that were not imported fade.
 	Decay string `json:"decay"`
 	// Many says that the values do not exclude each other.
 	Many bool `json:"many"`

@@ -48,7 +48,7 @@ func classExample(class assertion.SourceClass) string { return classExamples[cla
 func classAgeing(class assertion.SourceClass) string {
 	const secondsInDay = 24 * 60 * 60
 	if class.Hearsay() {
-		return fmt.Sprintf("halves in %.0f days unless its source was imported", class.HalfLifeSeconds()/secondsInDay)
+		return fmt.Sprintf("halves in %.0f days unless it was imported", class.HalfLifeSeconds()/secondsInDay)
 	}
 	return "does not age"
 }

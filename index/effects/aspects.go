@@ -14,7 +14,7 @@ const (
 	Claims    Aspect = 1 << iota // a single claim comes, goes or gains a signer
 	Sources                      // many claims of a source go or come back
 	Editions                     // claims come to belong to an edition, or get a new date or position
-	Imports                      // a source becomes an imported one or ceases to be, which decides whether its hearsay fades
+	Imports                      // claims become imported ones or cease to be, which decides whether hearsay fades
 	Keys                         // signatures become void, or count for another key
 	Names                        // subjects or values are joined or parted, or a predicate is described
 	Decisions                    // a question is settled or reopened

@@ -18,8 +18,7 @@ type View interface {
 	FormerNames(predicate string, before assertion.Position) ([]string, error)
 	NamedStep(h assertion.Hash) (*assertion.ImportStep, error)
 	WalkWithdrawnOrRestored(step *assertion.ImportStep, visit func(*assertion.Claim)) error
-	ChangesImported(step *assertion.ImportStep, at assertion.Position) (bool, error)
-	WalkHearsay(source assertion.Hash, before assertion.Position, visit func(*assertion.Claim)) (all bool, err error)
+	WalkListed(step *assertion.ImportStep, visit func(*assertion.Claim)) error
 	EditionBefore(edition *assertion.ImportStep) (index uint64, previous *assertion.Recorded[*assertion.ImportStep], err error)
 	EachDescription(visit func(*assertion.Predicate)) error
 	WalkStored(source assertion.Hash, after, until uint64, most int, visit func(*assertion.Claim)) (all bool, err error)
@@ -105,7 +104,7 @@ func (c *Changes) Add(v View, e *assertion.Event) error {
 	case *assertion.SourceStatus:
 		c.Sources = append(c.Sources, entry.Source)
 	case *assertion.ImportStep:
-		return c.addStep(v, entry, e.Commit.Position)
+		return c.addStep(v, entry)
 	case *assertion.Succession, *assertion.Revocation:
 		c.KeyChanges = append(c.KeyChanges, e.Commit.Position)
 	case *assertion.Predicate:
@@ -135,9 +134,12 @@ func (c *Changes) addClaim(v View, h assertion.Hash) error {
 	return err
 }
 
-// addStep adds the claims that a step withdraws or restores. An edition, and its undoing, may
+// addStep adds the claims that a step withdraws or restores, or keeps from fading. An edition, and its undoing, may
 // bear on other claims of its source too.
-func (c *Changes) addStep(v View, step *assertion.ImportStep, at assertion.Position) (err error) {
+func (c *Changes) addStep(v View, step *assertion.ImportStep) (err error) {
+	if step.Action == assertion.ImportAdded {
+		return v.WalkListed(step, c.touchHearsay)
+	}
 	done := step
 	if step.Action == assertion.ImportUndo {
 		done, err = v.NamedStep(step.Hashes[0])
@@ -153,41 +155,25 @@ func (c *Changes) addStep(v View, step *assertion.ImportStep, at assertion.Posit
 	}
 	if done.Action == assertion.ImportEdition && c.ChunkSize > 0 {
 		c.Lists = append(c.Lists, done.Hashes...)
-	} else {
-		err = v.WalkWithdrawnOrRestored(step, c.touchClaim)
+		return nil
 	}
-	if err != nil || c.Wanted&Imports == 0 {
-		return err
-	}
-	if changes, err := v.ChangesImported(step, at); err != nil || !changes {
-		return err
-	}
-	return c.addHearsay(v, step.Source, at) // later claims are events of their own
+	return v.WalkWithdrawnOrRestored(step, c.touchClaim)
 }
 
-// addHearsay adds the claims before a position whose weight depends on whether their source is imported.
-func (c *Changes) addHearsay(v View, source assertion.Hash, before assertion.Position) error {
-	all, err := v.WalkHearsay(source, before, c.touchClaim)
-	if !all {
-		c.Sources = append(c.Sources, source)
+func (c *Changes) touchHearsay(claim *assertion.Claim) {
+	if claim.SourceClass.Hearsay() {
+		c.touchClaim(claim)
 	}
-	return err
 }
 
 // AddKeyChange adds what differs between a history of keys and the one that follows from one more
 // change. Soon after there are more than most questions, it stops and says Everything.
 func (c *Changes) AddKeyChange(ctx context.Context, v View, before, after *assertion.KeyHistory, most int) error {
-	imported, renews := map[assertion.Hash]bool{}, c.Renews
+	renews := c.Renews
 	c.Renews = nil // the view does not tell which edition a void one had replaced
 	defer func() { c.Renews = renews }()
 	err := v.WalkKeyChange(before, after, func() bool { return len(c.Questions) > most || ctx.Err() != nil }, c.touchClaim,
 		func(e assertion.Recorded[assertion.Entry]) error {
-			if step, ok := e.Entry.(*assertion.ImportStep); ok && c.Wanted&Imports != 0 && !imported[step.Source] {
-				imported[step.Source] = true
-				if err := c.addHearsay(v, step.Source, assertion.EndOfLog()); err != nil {
-					return err
-				}
-			}
 			return c.Add(v, &assertion.Event{Entry: e.Entry, Commit: e.Commit})
 		})
 	c.Everything = c.Everything || len(c.Questions) > most

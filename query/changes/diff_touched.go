@@ -127,7 +127,7 @@ func (t *chunk) byTimestamp(cursor string) (next string, err error) {
 	}
 	// An entry may be committed long after its timestamp, but only a little before it.
 	const clockAhead = 24 * 60 * 60
-	t.Wanted &^= effects.Imports // a source is imported at both times or at neither
+	t.Wanted &^= effects.Imports // a claim is imported at both times or at neither
 	if err := t.seek(start, t.diff.From-min(t.diff.From, clockAhead)); err != nil {
 		return "", err
 	}

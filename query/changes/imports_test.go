@@ -11,7 +11,7 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
 
-func TestDiffsAndWatchesNoticeThatASourceIsImported(t *testing.T) {
+func TestDiffsAndWatchesNoticeThatAClaimIsImported(t *testing.T) {
 	f := querytest.Empty(t)
 	claims, steps := querytest.ImportChanges()
 	f.Write(claims...)

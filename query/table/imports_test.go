@@ -8,7 +8,7 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/querytest"
 )
 
-func TestVerdictsNoticeThatASourceIsImported(t *testing.T) {
+func TestVerdictsNoticeThatAClaimIsImported(t *testing.T) {
 	f := tracking(querytest.Empty(t))
 	claims, steps := querytest.ImportChanges()
 	f.Write(claims...)

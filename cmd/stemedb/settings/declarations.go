@@ -103,7 +103,7 @@ func answerSettings() []Setting {
 				}
 				return nil
 			},
-			Help: "Which claims fade if neither the request nor the predicate's description has a decay. With hearsay, only Community and Anecdotal claims on sources that were not imported do. With class, all but Regulatory claims do, as in version 0.3. Use the same value on every node."},
+			Help: "Which claims fade if neither the request nor the predicate's description has a decay. With hearsay, only Community and Anecdotal claims that were not imported do. With class, all but Regulatory claims do, as in version 0.3. Use the same value on every node."},
 	}
 }
 
