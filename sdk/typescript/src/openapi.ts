@@ -3565,7 +3565,7 @@ export interface components {
             aliases?: string[];
             /** @description The time that confidences decayed to, in Unix seconds. */
             at: number;
-            /** @description How evidence ages: hearsay, class, none, or a half-life. With hearsay, which is the default, only Community and Anecdotal claims on sources that were not imported fade. */
+            /** @description How evidence ages: hearsay, class, none, or a half-life. With hearsay, which is the default, only Community and Anecdotal claims that were not imported fade. */
             decay: string;
             /** @description The lens's reason for this answer. */
             decision: string;
@@ -5021,6 +5021,8 @@ export interface components {
             editions?: components["schemas"]["ImportStep"][];
             /** @description Those sources of the Community and Anecdotal claims that a recorded import has brought in. The node attests this; since version 4. */
             imported?: components["schemas"]["Hash"][];
+            /** @description The Community and Anecdotal claims that an import has brought in or repeats. From version 5 on, only these do not age, whatever else their sources say. The node attests this. */
+            imported_claims?: components["schemas"]["Hash"][];
             /** @description The withdrawn claims that others are copies of, by their hashes. */
             originals?: {
                 [key: string]: components["schemas"]["ReceiptOriginal"];
@@ -5031,6 +5033,10 @@ export interface components {
             };
             /** @description The decided values, with what the node attests about the support that they have lost. */
             rulings?: components["schemas"]["RulingContent"][];
+            /** @description Maps preferred sources to the only agent whose claims they answer with. The node attests this; since version 5. */
+            speakers?: {
+                [key: string]: components["schemas"]["AgentID"];
+            };
             /** @description The words in which the answer shows some of the values. */
             spellings?: {
                 [key: string]: string;
@@ -7166,7 +7172,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims on sources that were not imported fade, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
@@ -9123,7 +9129,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims on sources that were not imported fade, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
@@ -9238,7 +9244,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims on sources that were not imported fade, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
@@ -9817,7 +9823,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims on sources that were not imported fade, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
@@ -10238,7 +10244,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims on sources that were not imported fade, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
@@ -10591,7 +10597,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims on sources that were not imported fade, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
@@ -11109,7 +11115,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims on sources that were not imported fade, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;
@@ -11385,7 +11391,7 @@ export interface operations {
                  */
                 hierarchy?: boolean;
                 /**
-                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims on sources that were not imported fade, and status and conflict_score ignore age.
+                 * @description How evidence ages, for the answer and for how contested it is: class, none, or a half-life as in 180d. Default: as the predicate's description says; without one, only Community and Anecdotal claims that were not imported fade, and status and conflict_score ignore age.
                  * @example none
                  */
                 decay?: string;

@@ -1933,7 +1933,9 @@ class ReceiptEvidence(TypedDict):
     originals: NotRequired[dict[str, ReceiptOriginal]]
     rulings: NotRequired[list[RulingContent]]
     editions: NotRequired[list[ImportStep]]
+    speakers: NotRequired[dict[str, AgentID]]
     imported: NotRequired[list[Hash]]
+    imported_claims: NotRequired[list[Hash]]
     successions: NotRequired[list[SuccessionContent]]
 
 
