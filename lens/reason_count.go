@@ -93,7 +93,7 @@ func (j *judge) countValue(w *wording, out *Judgement, v Value, b balance) {
 	case b.contra.voices > 0:
 		w.add("; ")
 		j.countAgainst(w, out, v, b)
-	case IsUnknown(v.Object) && !v.Denied:
+	case j.in.Rules.IsUnknown(v.Object) && !v.Denied:
 		w.add(", and no source gives a value")
 	case j.outvoted == nil:
 		w.add(", and nothing contradicts that")

@@ -41,7 +41,7 @@ func (in *Input) Sides(v assertion.DecidedValue, whole []assertion.DecidedValue)
 		mayContradict := i < 2
 		for j := range statements {
 			s := &statements[j]
-			sides.Stated, sides.Known = true, sides.Known || !IsUnknown(s.claim.Object)
+			sides.Stated, sides.Known = true, sides.Known || !in.Rules.IsUnknown(s.claim.Object)
 			switch b := d.bearingOf(s); {
 			case b == supports:
 				sides.For = in.appendTestimonies(sides.For, s)
@@ -175,7 +175,7 @@ func (d *sideSorter) findAgreeingAnswers() {
 	}
 	for _, s := range slices.Concat(d.in.statements, d.in.overtaken) {
 		switch {
-		case s.denies, IsUnknown(s.claim.Object), d.bearingOfValue(side{s.claim.Object, false}) == contradicts:
+		case s.denies, d.in.Rules.IsUnknown(s.claim.Object), d.bearingOfValue(side{s.claim.Object, false}) == contradicts:
 		case adding[s.agent]:
 			d.agreeingAgents[s.agent] = true
 		case s.list != "":

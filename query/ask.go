@@ -55,12 +55,6 @@ func (a Ask) decisionsApply() bool {
 	return a.Filter.Source == nil && a.Filter.SourceClass == nil && a.Filter.Agent == nil
 }
 
-// selectsAll reports whether the filter selects just the claims that count, at whatever time.
-func (a Ask) selectsAll() bool {
-	a.Filter.AsOf = nil
-	return !Narrowed(a.Filter)
-}
-
 // Forever is the bound on time that leaves nothing out.
 const Forever = math.MaxUint64
 
