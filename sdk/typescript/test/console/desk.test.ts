@@ -161,6 +161,6 @@ test("a question that tests a standing rule comes next, without a page load", as
     const choice = await page.locator(".current [data-choice]", { hasText: "9" }).getAttribute("data-choice");
     await press(visitor, choice ?? "", "Enter");
   }
-  await visitor.sees(".current", "Viaduct");
+  await visitor.sees("[data-tests-rule]", "Viaduct");
   await visitor.sees(".current", "Your decision tests the rule");
 });
