@@ -59,6 +59,7 @@ test("forget takes what recall has returned, and can erase it", async (t) => {
       others: [],
       texts: [],
       restored: [],
+      ...(erase && { replies: [], more_replies: false }),
     });
     const [kayak, ...rest] = await memory.recall("kayak locker weather");
     assert.deepEqual([kayak?.text, rest], [history[0], []]);
