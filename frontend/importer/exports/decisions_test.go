@@ -22,7 +22,7 @@ func TestDecisionsAreSentInTheOrderOfTheLog(t *testing.T) {
 		"a claim of the same log entry challenges nothing": {
 			log:      logOf().then(decides("a", "1"), claim("a"), decides("b", "2")).then(claim("b")),
 			requests: "decisions, claims a, decisions 1@1! 2@1!, claims b", outcome: "4 created"},
-		"a decision with a basis needs no retraction": {
+		"a decision that lists its claims needs no retraction": {
 			log:      logOf(claim("a"), retracts("a"), decides("a", "1"), reopens("a", "2"), claim("b")),
 			requests: "decisions, claims a, decisions 1@3 2@4, claims b, supersession a", outcome: "5 created"},
 		"one without a basis follows what hid claims": {

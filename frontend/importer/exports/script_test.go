@@ -102,7 +102,8 @@ func approval(subject string) *assertion.Decision {
 // decides has a basis, and decidedEarlier has none. The reason names each in a transcript.
 func decides(subject, reason string) *assertion.Settlement {
 	s := decidedEarlier(subject, reason)
-	s.Basis = &assertion.DecisionBasis{Sourced: []bool{true}}
+	state := &assertion.DecisionState{Listed: true, Values: []assertion.ValueState{{}}}
+	s.Basis = &assertion.DecisionBasis{Sourced: []bool{true}, State: state}
 	return s
 }
 
