@@ -3181,6 +3181,8 @@ export interface components {
             lapsed?: components["schemas"]["Hash"][];
             /** @description Has one entry for each value that the decision names, which tells whether a source said the same. */
             sourced: boolean[];
+            /** @description What the sources said, from command format 7 on. Only exports show it. */
+            state?: components["schemas"]["DecisionStateContent"];
             /** @description The prefix of subjects that the author of the decision was restricted to. */
             team?: string;
         };
@@ -3258,6 +3260,21 @@ export interface components {
              */
             status: "created" | "exists" | "refused";
             subject: string;
+        };
+        /** @description What the sources said when a decision was made. It names claims only by their hashes, which an erasure keeps too, and holds neither their values nor their sources. */
+        DecisionStateContent: {
+            /** @description The time at which the claims were counted, in Unix seconds. */
+            at: number;
+            /** @description One of those claims said more than "unknown". */
+            known?: boolean;
+            /** @description The values list their claims. If there are too many, the node finds them in its log. */
+            listed?: boolean;
+            /** @description A claim on the question counted. */
+            stated?: boolean;
+            /** @description Has one entry for each value that the decision names. */
+            values: components["schemas"]["ValueStateContent"][];
+            /** @description The beginning that the subjects of those claims share with that of the decision. A key whose scope is narrower is not shown the state. */
+            within?: string;
         };
         /** @description Answers GET /v1/decisions with the questions that are settled. */
         DecisionsResponse: {
@@ -5376,18 +5393,28 @@ export interface components {
         };
         /** @description The decision on one value, with what has become of its support since. */
         RulingContent: {
+            /** @description The question had sources and has none left. */
+            abandoned?: boolean;
+            /** @description A source which contradicted the value now does so with another value. */
+            changed?: boolean;
+            /** @description The node has compared the sources for and against the value with those of when it was decided. Otherwise any contrary claim that was stored after the decision is a challenge too. */
+            compared?: boolean;
             denied?: boolean;
-            /** @description The last source which said the same has stopped saying it. */
+            /** @description The last source which said the same has stopped saying it. It is set only if the states were not compared. */
             dropped?: boolean;
             /** @description A cited claim has stopped counting and its source does not say the same. */
             lapsed?: boolean;
             /** @description The log entry in which the value was decided. */
             log_index: number;
-            /** @description More voices contradict the value than when it was decided. */
+            /** @description A source contradicts the value that did not when it was decided. */
             opposed?: boolean;
             /** @description A row of matched records was split since, or merged with one that was decided differently. */
             regrouped?: boolean;
+            /** @description A source has contradicted the value again, on a fact that changes. */
+            repeated?: boolean;
             value: components["schemas"]["Object"];
+            /** @description The value has lost at least half of its support. */
+            weakened?: boolean;
         };
         /** @description A question that a search found, with the skeptic's answer to it. In a search by value it may be a single value of a question. */
         SearchHit: {
@@ -6405,6 +6432,15 @@ export interface components {
             reason: string;
             /** @description UTF-8 in NFC, 1 to 512 bytes, no control characters. */
             subject: string;
+        };
+        /** @description The part of a decision's state that is about one decided value. */
+        ValueStateContent: {
+            /** @description Has one claim for each source and value that contradicted the decided value. */
+            against?: components["schemas"]["Hash"][];
+            /** @description Has one claim of each of those sources. */
+            for?: components["schemas"]["Hash"][];
+            /** @description The weight of the sources that said the same, without ageing. */
+            support: number;
         };
         /** @description How many answers have each verdict. */
         VerdictCounts: {
@@ -8983,6 +9019,8 @@ export interface operations {
                 since?: number;
                 /** @description Adds the hashes of what erasures and rejections keep out of editions. Programs of version 0.3 cannot read a file that has any. */
                 blocks?: boolean;
+                /** @description Adds to each decision the hashes of the claims for and against it when it was made, so that a copy challenges it on the same grounds. Programs of version 0.4 cannot read a file that has any. */
+                states?: boolean;
                 /** @description Adds a line after the trailer, whose field `stemedb_signature` is the node's signature over all bytes before that line. Keep it in a separate file. */
                 signed?: boolean;
                 /**
