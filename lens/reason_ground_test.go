@@ -21,7 +21,7 @@ func TestTheReasonNamesWhatDecided(t *testing.T) {
 		{"skeptic", "", "a Clinical sure=1: x|b Regulatory sure=0.3: y", `because the claims for it are more confident.`},
 		{"skeptic", "", "a Anecdotal: x|b Anecdotal 90d: y|c Anecdotal 90d: y", `because the evidence for it is newer.`},
 		{"skeptic", "", "a Anecdotal: x|b Anecdotal 9d: y", `because the evidence for it is newer.`},
-		{"skeptic", byClass, "a Regulatory 400d sure=0.15: x|b 300d sure=0.3: y", `because the evidence for it has faded less with age.`},
+		{"skeptic", byClass, "a Regulatory 400d sure=0.15: x|b 390d sure=0.3: y|c 390d sure=0.3: y", `because the evidence for it has faded less with age.`},
 		{"consensus", "", "a Regulatory: y|b Anecdotal: x|c Anecdotal: x", `2 of 3 sources say "x"; 1 source says "y".`},
 		{"consensus", "", "a Regulatory: x|b: y", `because a Regulatory source outranks an Expert source; the consensus lens itself favours neither side.`},
 		{"confidence", "", "a sure=0.9: x|b: y|c: y", `because the best claim for it is more confident.`},
