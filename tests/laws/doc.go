@@ -16,11 +16,17 @@
 // while most of its records are unchanged, and no decision may be lost without a challenge.
 // A third mixes formats of dates, which must all be read as the same days (dates_test.go).
 //
-// To extend the test, add a row to one of three tables: predicates for a kind of value or a rule, ways
+// The third law also has a test without a node (calm_test.go). Claims, denials, periods, retractions,
+// revocations, tolerances, standing rules and decisions happen in random order on one question. After each
+// event a plain check, which shares no code with the package lens, judges the verdict (calm_check_test.go).
+// A confirmed value agrees with every claim that counts, a settled one has no ground for a challenge, and a
+// challenged one has.
+//
+// To extend the first test, add a row to one of three tables: predicates for a kind of value or a rule, ways
 // for a way to run a job, or tools for a way to store claims.
 //
 //	go test ./tests/laws -runs 1000 -timeout 30m
 //
-// makes more runs than make test does, and -seed chooses others. A run that fails prints its files,
-// and the flags that repeat it alone.
+// makes more runs than make test does, and -seed chooses others. With -run CalmVerdict, they need no node.
+// A run that fails prints its files or its events, and the flags that repeat it alone.
 package laws
