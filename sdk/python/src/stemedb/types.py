@@ -2575,7 +2575,7 @@ class QuestionDiff(TypedDict):
 
 
 class ReceiptStatement(TypedDict):
-    version: Literal[1, 2, 3, 4]
+    version: Literal[1, 2, 3, 4, 5]
     cluster_id: str
     subject: str
     predicate: str
