@@ -121,6 +121,11 @@ func (r Reader) Input(a Ask, needs lens.Needs) (q QuestionInput, err error) {
 		return q, err
 	}
 	err = q.AdaptTo(q.Lens, func(rules lens.Rules, claims bool) (lens.Input, error) {
+		if claims { // a scan that is certain to be cut short would be thrown away
+			if tooLarge, err := r.exceedsScan(questions); tooLarge || err != nil {
+				return lens.Input{Truncated: true}, err
+			}
+		}
 		var again QuestionInput
 		a.EverySource, a.Scan = claims, 0 // as with the sums, a table and a single answer must agree
 		err := r.loadSupport(&again, a, questions, rules, needs)
