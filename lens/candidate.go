@@ -92,15 +92,24 @@ func (in *Input) candidates() []Candidate {
 }
 
 // Undenied is the tally of an input without the values that are denied with more support
-// than they have.
+// than they have. From RulesV5 on, ageing lets no guess win between a value and its denials.
 func Undenied(in Input) *assertion.Tally {
 	if in.Denied == nil {
 		return in.Tally
 	}
 	t := *in.Tally
 	t.Values = nil
+	statements := in.statementsBySide()
 	for i, c := range in.candidates() {
-		if !c.outweighedByDenials() {
+		ahead, behind := statements[side{c.Object, false}], statements[side{c.Object, true}]
+		stands := !c.outweighedByDenials()
+		if !stands {
+			ahead, behind = behind, ahead
+		}
+		if in.leadsByGuesses(ahead, behind) {
+			stands = !stands
+		}
+		if stands {
 			t.Values = append(t.Values, in.Tally.Values[i])
 		}
 	}

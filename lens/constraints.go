@@ -61,8 +61,13 @@ type ConstraintsResult struct {
 // Constraints resolves the three questions of a subject together. Values of one
 // predicate do not exclude each other: each is a constraint of its own, and is
 // contradicted only by what another predicate says of the same thing. It reads
-// the tallies, which are given by predicate.
+// the tallies, which are given by predicate. They do not tell guesses apart, as ConstraintsOf does.
 func Constraints(tallies map[string]*assertion.Tally) ConstraintsResult {
+	return inOrder(constraintsIn(tallies))
+}
+
+// constraintsIn returns the things that some tallies name, each with the verdict by its support.
+func constraintsIn(tallies map[string]*assertion.Tally) map[assertion.ObjectValue]*Constraint {
 	things := map[assertion.ObjectValue]*Constraint{}
 	for _, predicate := range ConstraintPredicates() {
 		t := tallies[predicate]
@@ -78,9 +83,16 @@ func Constraints(tallies map[string]*assertion.Tally) ConstraintsResult {
 			thing.Sides[predicate] = Side{Support: c.Support, Voices: c.Voices, Tiers: c.Tiers}
 		}
 	}
-	result := ConstraintsResult{Constraints: []Constraint{}, Conflicts: []string{}}
 	for _, thing := range things {
 		thing.setVerdict()
+	}
+	return things
+}
+
+// inOrder makes the result out of constraints that have their verdicts.
+func inOrder(things map[assertion.ObjectValue]*Constraint) ConstraintsResult {
+	result := ConstraintsResult{Constraints: []Constraint{}, Conflicts: []string{}}
+	for _, thing := range things {
 		result.Constraints = append(result.Constraints, *thing)
 	}
 	order := []Verdict{VerdictMustUse, VerdictForbidden, VerdictRequires}

@@ -57,3 +57,33 @@ func TestOnlyADenialContestsAConstraint(t *testing.T) {
 		}
 	}
 }
+
+func TestAgeingLetsNoGuessDecideAConstraint(t *testing.T) {
+	const old, guess = "a Anecdotal 400d sure=1: ", "g Anecdotal sure=0.1: "
+	for _, c := range []struct{ name, mustUse, forbidden, requires, want string }{
+		{"a guess asks for it", guess + "x", old + "x", "", "[forbidden x]"},
+		{"two guesses ask for it", guess + "x", old + "x", "h Anecdotal sure=0.2: x", "[forbidden x]"},
+		{"a guess forbids it", "", guess + "x", old + "x", "[requires x]"},
+		{"a guess denies it", "", old + "x|" + guess + "not x", "", "[forbidden x]"},
+		{"a guess against a denial", old + "not x|" + guess + "x", "", "", "[]"},
+		{"half as sure is no guess", "g Anecdotal sure=0.5: x", old + "x", "", "[must_use x]"},
+		{"a sure denial", "", old + "x|b Anecdotal sure=0.9: not x", "", "[]"},
+		{"it wins without ageing", "g Regulatory sure=0.4: x", old + "x", "", "[must_use x]"},
+		{"a denied value takes no part", guess + "x", old + "x", "b Expert: x|c Regulatory: not x", "[forbidden x]"},
+	} {
+		inputs := map[string]lens.Input{}
+		for predicate, lines := range map[string]string{lens.MustUse: c.mustUse, lens.Forbidden: c.forbidden, lens.Requires: c.requires} {
+			if lines != "" {
+				inputs[predicate] = lens.Weigh("app", predicate, story(t, lines), at, lens.Grouping{}, lens.Rules{})
+			}
+		}
+		r, err := lens.ConstraintsOf(inputs, nil)
+		var got []string
+		for _, constraint := range r.Constraints {
+			got = append(got, fmt.Sprint(constraint.Verdict, " ", constraint.Object))
+		}
+		if err != nil || fmt.Sprint(got) != c.want {
+			t.Errorf("%s: %v and the error %v, want %s", c.name, got, err, c.want)
+		}
+	}
+}

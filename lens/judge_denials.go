@@ -84,12 +84,17 @@ func (j *judge) denialsOf(value assertion.ObjectValue) (denials []statement) {
 // statementsOn returns those that give a value, or those that deny it.
 func (j *judge) statementsOn(value assertion.ObjectValue, denies bool) []statement {
 	if j.byValue == nil {
-		j.byValue = map[side][]statement{}
-		for _, s := range j.in.statements {
-			j.byValue[side{s.value, s.denies}] = append(j.byValue[side{s.value, s.denies}], s)
-		}
+		j.byValue = j.in.statementsBySide()
 	}
 	return j.byValue[side{value, denies}]
+}
+
+func (in *Input) statementsBySide() map[side][]statement {
+	bySide := map[side][]statement{}
+	for _, s := range in.statements {
+		bySide[side{s.value, s.denies}] = append(bySide[side{s.value, s.denies}], s)
+	}
+	return bySide
 }
 
 // contest lets the lens choose between a value and the statements against it. This gives a denial

@@ -41,6 +41,27 @@ func (in *Input) holdBackGuesses(l Lens, ranked []Candidate, contradict func(a, 
 	slices.SortStableFunc(ranked, func(a, b Candidate) int { return last[in.guesses[a.Object]] - last[in.guesses[b.Object]] })
 }
 
+// leadsByGuesses is holdBackGuesses for two sides that are compared by their support alone. It reports whether
+// the side that is ahead is held back. The statements age by the rules of the input, even if they are from another.
+func (in Input) leadsByGuesses(ahead, behind []statement) bool {
+	if in.Version < RulesV5 || len(ahead) == 0 || len(behind) == 0 {
+		return false
+	}
+	var both []statement
+	for i, statements := range [][]statement{ahead, behind} {
+		for s := range each(statements) {
+			s.value, s.denies = assertion.Boolean(i == 0), false
+			both = append(both, s)
+		}
+	}
+	slices.SortStableFunc(both, newestStatementFirst)
+	in.prepared, in.rankOnly = nil, true
+	in.count(both)
+	in.counted = in.Claims
+	in.holdBackGuesses(skeptic{}, in.ranking(skeptic{}), func(_, _ assertion.ObjectValue) bool { return true })
+	return in.guesses[assertion.Boolean(true)]
+}
+
 // mayRestOnGuesses reports whether the claims behind some sums may have a value for holdBackGuesses.
 func (in *Input) mayRestOnGuesses(l Lens) bool {
 	mayHaveGuesses := func(v assertion.ValueTally) bool {

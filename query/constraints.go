@@ -2,24 +2,30 @@ package query
 
 import (
 	"github.com/stemedb/stemedb/api/v1"
-	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/lens"
 )
 
 // Constraints resolves what a subject must use, must not use and requires.
 func (r Reader) Constraints(a Ask) (*v1.ConstraintsResponse, error) {
-	tallies := map[string]*assertion.Tally{}
-	for _, predicate := range lens.ConstraintPredicates() {
+	read := func(predicate string, claims bool) (lens.Input, error) {
 		each := a
-		each.Filter.Predicate = predicate
-		in, err := r.Input(each, lens.NeedsTally)
+		each.Filter.Predicate, each.EverySource = predicate, claims
+		q, err := r.Input(each, lens.NeedsTally)
+		return q.Input, err
+	}
+	inputs := map[string]lens.Input{}
+	for _, predicate := range lens.ConstraintPredicates() {
+		in, err := read(predicate, false)
 		if err != nil {
 			return nil, err
 		}
-		tallies[predicate] = lens.Undenied(in.Input)
+		inputs[predicate] = in
 	}
-	out := fromConstraints(a.Filter.Subject, r.Index(), lens.Constraints(tallies))
-	var err error
+	result, err := lens.ConstraintsOf(inputs, func(predicate string) (lens.Input, error) { return read(predicate, true) })
+	if err != nil {
+		return nil, err
+	}
+	out := fromConstraints(a.Filter.Subject, r.Index(), result)
 	if len(out.Constraints) == 0 {
 		out.DidYouMean, err = r.Suggest(a)
 	}

@@ -67,9 +67,7 @@ func TestAToleranceIsMeasuredFromTheShownValueOnEveryPath(t *testing.T) {
 }
 
 func TestAgeingLetsNoGuessWinOnAnyPath(t *testing.T) {
-	sure := func(confidence float64) func(*assertion.Assertion) {
-		return func(a *assertion.Assertion) { a.SourceClass, a.Confidence = assertion.Anecdotal, confidence }
-	}
+	sure := func(confidence float64) func(*assertion.Assertion) { return hearsay("rent", confidence) }
 	for _, sources := range []int{2, query.SampledForSources + 1} {
 		f := querytest.Empty(t)
 		f.Write(manySources(sources, 700, now-4e7, sure(1))...)
@@ -80,6 +78,51 @@ func TestAgeingLetsNoGuessWinOnAnyPath(t *testing.T) {
 		f.Write(querytest.Rent("loft", 800, "tenant", now, sure(0.6)))
 		if got := onEveryPath(t, f, "loft", query.ParsedDefaultLens); got.Text != "800" {
 			t.Errorf("%d old sources beat a new one: %s", sources, got.Reason)
+		}
+	}
+}
+
+// hugeQuestions is a view that takes every question for too large to be read, and counts the scans.
+type hugeQuestions struct {
+	query.View
+	scans *int
+}
+
+func (hugeQuestions) HasMoreThan(string, string, int) (bool, error) { return true, nil }
+
+func (v hugeQuestions) Claims(f assertion.Filter, most, limit int) ([]*assertion.Claim, int, bool, error) {
+	*v.scans++
+	return v.View.Claims(f, most, limit)
+}
+
+func hearsay(predicate string, confidence float64) func(*assertion.Assertion) {
+	return func(a *assertion.Assertion) {
+		a.Predicate, a.SourceClass, a.Confidence = predicate, assertion.Anecdotal, confidence
+	}
+}
+
+func TestAQuestionThatIsTooLargeIsNotScannedForGuesses(t *testing.T) {
+	f := querytest.Empty(t)
+	f.Write(manySources(query.SampledForSources+1, 700, now-4e7, hearsay("rent", 1))...)
+	f.Write(querytest.Rent("loft", 800, "tenant", now, hearsay("rent", 0.4)))
+	scans := 0
+	got := querytest.Run(f, func(r query.Reader, a query.Ask) (query.QuestionInput, error) {
+		r.View = hugeQuestions{r.View, &scans}
+		return r.InputFor(a, query.ParsedDefaultLens, 0)
+	}, query.Ask{Terse: true}.About("loft", "rent"))
+	if scans > 0 || got.Source != lens.FromAggregates || got.Truncated {
+		t.Errorf("%d scans, and an input from %v, want only the sums", scans, got.Source)
+	}
+}
+
+func TestAgeingLetsNoGuessLiftAProhibition(t *testing.T) {
+	for _, sources := range []int{1, query.SampledForSources + 1} {
+		f := querytest.Empty(t)
+		f.Write(manySources(sources, 700, now-4e7, hearsay(lens.Forbidden, 1))...)
+		f.Write(querytest.Rent("loft", 700, "guess", now, hearsay(lens.MustUse, 0.1)))
+		got := querytest.Run(f, query.Reader.Constraints, querytest.Ask("loft", "")).Constraints
+		if len(got) != 1 || got[0].Verdict != lens.Forbidden {
+			t.Errorf("%d sure sources lose to a guess: %+v", sources, got)
 		}
 	}
 }
