@@ -208,6 +208,35 @@ func TestTheAssistantsOlderWordsYieldAndItsNewerOnesEndNothing(t *testing.T) {
 	}
 }
 
+func TestTheAssistantsNewValueStaysSecondToAPersonsOldOne(t *testing.T) {
+	for _, description := range []assertion.Predicate{{}, {Changes: true}, {Decay: "30d"}, {Values: assertion.ValuesMany}} {
+		c := newChatter(t)
+		description.Name = "p"
+		c.Write(&description)
+		for i, row := range []struct{ said, source, want string }{
+			{"a update gluten", "a chat", "nuts > gluten"},
+			{"a update gluten", "another chat", "nuts > gluten"},
+			{"a update !nuts", "a chat", "nuts > not nuts"},
+			{"a update !nuts", "another chat", "nuts > not nuts"},
+			{"a update none", "a chat", "nuts > none"},
+		} {
+			if description.Values == assertion.ValuesMany && row.said == "a update gluten" {
+				row.want = "gluten nuts" // both can hold
+			}
+			for _, days := range []uint64{2, 90, 3000} {
+				c.enter(fmt.Sprintf("row%d-%d/", i, days))
+				c.talk.req.Conversation, c.talk.req.Source, c.talk.req.Timestamp = "then", "a chat", new(now-days*86400)
+				c.say("u add nuts")
+				c.talk.req.Conversation, c.talk.req.Source, c.talk.req.Timestamp = "now", row.source, nil
+				c.say(row.said)
+				if got := c.facts(); got != row.want {
+					t.Errorf("%s in %s after %d days, with %s: %q, want %q", row.said, row.source, days, querytest.AsJSON(description), got, row.want)
+				}
+			}
+		}
+	}
+}
+
 func TestNewWordsUnderAnOldIDReplaceTheOldOnes(t *testing.T) {
 	long := strings.Repeat("word ", 150)
 	c := newChatter(t)
