@@ -175,6 +175,34 @@ def test_the_session_extracts_once_for_each_turn(memory: Memory) -> None:
     ]
 
 
+def test_a_turn_without_a_reply_is_read_when_the_user_goes_on(memory: Memory) -> None:
+    read: list[list[str]] = []
+
+    def extractor(sent: list[Any]) -> list[object]:
+        read.append([each["text"] for each in json.loads(sent[1]["content"])["passages"]])
+        return []
+
+    def add(session: MemorySession, role: str, content: str) -> None:
+        asyncio.run(session.add_items([{"role": role, "content": content}]))
+
+    own = agents.SQLiteSession("trip")
+    session = MemorySession(own, memory, model=extractor)
+    add(session, "user", "One.")
+    assert not read
+    add(session, "user", "Two.")
+    add(session, "assistant", "Three.")
+    add(session, "user", "Four.")
+    restarted = MemorySession(own, memory, model=extractor)
+    add(restarted, "user", "Five.")
+    add(restarted, "assistant", "Six.")
+    assert read == [
+        ["user: One.", "user: Two."],
+        ["assistant: Three."],
+        ["user: Four."],
+        ["user: Five.", "assistant: Six."],
+    ]
+
+
 def histories() -> dict[str, Any]:
     call = {"id": "1", "type": "function", "function": {"name": "tide", "arguments": "{}"}}
     image = b"\x89PNG" * (3 << 20)  # more than a request may have
