@@ -120,6 +120,7 @@ func (f *eraseFlags) erase(a *shell.App, cmd *cobra.Command, hashes []string) er
 	f.command = cmd.CommandPath() + a.Where()
 	f.listCommand = cmd.Root().Name() + " claim list" + a.Where()
 	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.EraseResponse, error) {
+		f.warnOfReplies(cmd, c)
 		var err error
 		switch {
 		case f.request.DryRun:

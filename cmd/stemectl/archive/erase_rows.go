@@ -67,7 +67,7 @@ func (f *eraseFlags) printRows(w io.Writer, e *v1.EraseResponse) {
 			command += " --subject " + shell.Argument(row.Key)
 		}
 		shell.Row(w, "These matched rows lose only the cells with the name. To erase those that are the person:")
-		shell.Row(w, "  "+command+" --reason "+shell.Argument(cmp.Or(f.request.Reason, "REASON")))
+		shell.Row(w, "  "+command+" --reason "+f.reasonArgument())
 	}
 	if len(relabelled) > 0 {
 		listRows(w, relabelled)
@@ -77,6 +77,11 @@ func (f *eraseFlags) printRows(w io.Writer, e *v1.EraseResponse) {
 		shell.Row(w, fmt.Sprintf("%d more rows are not listed. To see those, erase the listed rows by their keys before you erase the name.", e.UnlistedRows))
 	}
 	f.printReusedIDs(w, reusedIDs(e))
+}
+
+// reasonArgument is the reason in a suggested command.
+func (f *eraseFlags) reasonArgument() string {
+	return shell.Argument(cmp.Or(f.request.Reason, "REASON"))
 }
 
 func listRows(w io.Writer, list []v1.LabelledRow) {
