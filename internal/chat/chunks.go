@@ -13,6 +13,9 @@ func isChunk(fields object) bool {
 	return text(fields, "role") == "model" || strings.HasSuffix(strings.ToLower(text(fields, "type")), "chunk")
 }
 
+// MayBeChunk reports whether a message may be only a piece of a streamed reply.
+func (m *Message) MayBeChunk() bool { return m.chunk }
+
 // sameReply reports whether next goes on with the streamed reply that m is a chunk of.
 func (m *Message) sameReply(next *Message) bool {
 	if !m.Assistant || !next.Assistant || m.Speaker != next.Speaker {

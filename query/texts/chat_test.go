@@ -282,6 +282,23 @@ func TestAnEditIsFoundFarBackAndWhenAppending(t *testing.T) {
 	}
 }
 
+func TestAnAppendedChunkReplacesNoEarlierOne(t *testing.T) {
+	c := newChatter(t)
+	c.talk.req.Append = true
+	for i, row := range []struct{ chunks, want string }{
+		{"It is not| refundable| now.", "1 It is not; 2 refundable; 3 now."},
+		{"It is not|It is not refundable", "1 It is not refundable"},
+	} {
+		c.enter(fmt.Sprintf("row%d/", i))
+		for chunk := range strings.SplitSeq(row.chunks, "|") {
+			c.sayAll([]any{map[string]any{"type": "AIMessageChunk", "id": "run", "content": chunk}})
+		}
+		if got := c.transcript(); got != row.want {
+			t.Errorf("%s is stored as %q, want %q", row.chunks, got, row.want)
+		}
+	}
+}
+
 func TestTheNextCallFinishesAnInterruptedEdit(t *testing.T) {
 	c := newChatter(t)
 	c.say("u add peas#1; a Noted#2; u Good#3")

@@ -24,6 +24,23 @@ func chunksOf(m message) (chunks []message) {
 	return chunks
 }
 
+// isNextChunk reports whether an appended message is a further chunk of the reply that is stored under its id. It
+// must then not replace that. A chunk that begins with the stored words is the sum of all chunks so far.
+func (c *conversation) isNextChunk(m message, t *storedMessage) (bool, error) {
+	if !m.MayBeChunk() || t.gone || t.Key == m.key || len(t.held) == 0 {
+		return false, nil
+	}
+	first := slices.MinFunc(t.held, func(a, b heldPassage) int { return a.number - b.number })
+	passage, err := c.View.Get(first.hash)
+	if err != nil {
+		return false, err
+	}
+	stored, _ := passage.Object.Text()
+	stored = strings.TrimPrefix(stored, m.Speaker+": ")
+	withoutSpaces := func(text string) string { return strings.Join(strings.Fields(text), "") }
+	return !strings.HasPrefix(withoutSpaces(m.Text), withoutSpaces(stored)), nil
+}
+
 // splitStoredChunks takes apart the replies whose chunks are all stored in a named conversation.
 func (c *conversation) splitStoredChunks() {
 	stored := map[string]bool{}

@@ -62,7 +62,17 @@ func (c *conversation) matchAppended() (err error) {
 	}
 	byID := c.stored.byID()
 	for i, m := range c.messages {
-		if t := byID.find(m); t != nil && (t.gone || c.req.Replace) {
+		t := byID.find(m)
+		if t == nil || !t.gone && !c.req.Replace {
+			continue
+		}
+		follows, err := c.isNextChunk(m, t)
+		if err != nil {
+			return err
+		}
+		if follows {
+			c.messages[i].id = chat.Digest("") // the id stays with the first chunk
+		} else {
 			c.messages[i].storedMessage, c.messages[i].old = t, true
 		}
 	}
