@@ -129,6 +129,49 @@ func TestPassagesThatNameAStaleValueAreMarked(t *testing.T) {
 	checkLines(t, m.context("fly", 1), "replies", `"assistant: From Graz you could fly to Porto casecccccc" (outdated; now: user city = Porto;`)
 }
 
+func TestTheAssistantsOwnSpellingOfAStaleValueIsMarked(t *testing.T) {
+	m := newMemory(t, "ann/")
+	for predicate, values := range map[string][2]string{
+		"car": {"Toyota Corolla", "Toyota Yaris"}, "dentist": {"Dr. Helena Rebane", "Dr. Tamm"}, "employer": {"Tartu University", "Wise"},
+		"wedding": {"2027-06-14", "2027-09-03"}, "rent": {"1250 euros", "900 euros"}, "standup": {"09:30", "10:15"}, "cats": {"2", "3"},
+	} {
+		m.say(10, "It is now "+values[1], predicate, values[1], m.say(200, "It is "+values[0], predicate, values[0]))
+	}
+	m.say(200, "I live in Tartu.", "city", "Tartu")
+	for i, c := range [][2]string{
+		{"assistant: Your Corolla needs oil", "outdated"},
+		{"assistant: Your Toyota needs oil", "quotation"},
+		{"assistant: A flower has a corolla", "quotation"},
+		{"user: Bo has a Corolla", "quotation"},
+		{"assistant: Call Dr. Rebane", "outdated"},
+		{"assistant: Tartu is lovely", "quotation"},
+		{"assistant: See you on June 14", "outdated"},
+		{"assistant: See you on the 14th of June", "outdated"},
+		{"assistant: See you on June 15", "quotation"},
+		{"assistant: You pay €1,250", "outdated"},
+		{"assistant: Be there at 9:30", "outdated"},
+		{"assistant: Feed your two cats", "outdated"},
+		{"assistant: You have two options", "quotation"},
+	} {
+		word := "case" + strings.Repeat(string(rune('a'+i)), 6)
+		m.chat(100, c[0]+" "+word)
+		if got := m.read(recall.Recall, find.SearchRequest{Text: word, Limit: 1}).Hits[0].Answer.Verdict; got != c[1] {
+			t.Errorf("%q is %s", c[0], got)
+		}
+	}
+}
+
+func TestFindingsOnDifferentWordsOfTheQueryDoNotFold(t *testing.T) {
+	m := newMemory(t, "ann/")
+	m.chat(3, "assistant: The fern is harmless.")
+	m.chat(2, "assistant: The palm is harmless.")
+	m.chat(1, "assistant: The fern is harmless to cats.")
+	replies := sectionOf(m.context("Is a fern or a palm better for cats?", 30), "replies")
+	if all := querytest.AsJSON(replies); replies.Total != 2 || !strings.Contains(all, "palm is") || !strings.Contains(all, "to cats") {
+		t.Error(all)
+	}
+}
+
 func TestRepeatsDoNotCrowdOutACorrection(t *testing.T) {
 	m := newMemory(t, "ann/")
 	m.chat(90, "user: My wifi network is called Heron.")

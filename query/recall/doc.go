@@ -3,9 +3,10 @@
 // # What it owns
 //
 //   - The order of passages. Repeats fold into the newest, and the assistant's words come after facts and
-//     people's words (sift.go).
+//     people's words (repeats.go, sift.go).
 //   - The mark on a passage that names an outdated or disputed value, although no claim was drawn from it
-//     (marks.go). The search index knows only current values, so earlier ones are read from the store (survey.go).
+//     (marks.go, mention.go). The search index knows only current values, so earlier ones are read from the
+//     store (survey.go).
 //   - Which facts a context has, in which order and in which words (facts.go, fact_line.go), and which
 //     passages follow them (quotations.go).
 //

@@ -4,7 +4,6 @@ import (
 	"cmp"
 	"slices"
 	"strings"
-	"unicode"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
@@ -17,22 +16,19 @@ const (
 	maxMarks = 3
 	// maxCompared bounds the claims of one request that are compared with the answers to their questions.
 	maxCompared = 500
-	// shortValue is the length up to which a value, such as 2 or no, occurs in many passages by chance.
-	shortValue = 2
 )
-
-// personal are the words by which a sentence speaks of the user.
-var personal = []string{" i ", " my ", " we ", " our ", " you ", " your "}
 
 // marker finds the outdated and disputed values that passages name.
 type marker struct {
 	*survey
-	phrases   map[assertion.Hash]string
+	mentions  map[assertion.Hash]mention
 	standings map[assertion.Hash]*v1.Drawn
+	// holders has up to two questions with a word in a visible value, under a scope and that word.
+	holders map[[2]string][]*history
 }
 
 func newMarker(s *survey) *marker {
-	return &marker{survey: s, phrases: map[assertion.Hash]string{}, standings: map[assertion.Hash]*v1.Drawn{}}
+	return &marker{survey: s, mentions: map[assertion.Hash]mention{}, standings: map[assertion.Hash]*v1.Drawn{}, holders: map[[2]string][]*history{}}
 }
 
 // markHit marks the passage of a hit and its reply. It does nothing to a fact.
@@ -74,6 +70,11 @@ func (m *marker) named(p *passage, drawn []v1.Drawn) (named []v1.Drawn, _ error)
 		return nil, err
 	}
 	said, inChat := phraseOf(withoutSpeaker(p.text)), find.Speaker(p.text) != ""
+	// A person who says a part of a name may mean anything, but the assistant mostly shortens what it has recalled.
+	var written []string
+	if p.byAssistant {
+		written = wordsOf(withoutSpeaker(p.text))
+	}
 	for _, h := range m.questions {
 		isDrawn := func(d v1.Drawn) bool { return questionOf(&d.Answer) == h.Question }
 		if !h.doubtful || !strings.HasPrefix(h.Subject, scope) || slices.ContainsFunc(drawn, isDrawn) {
@@ -81,7 +82,9 @@ func (m *marker) named(p *passage, drawn []v1.Drawn) (named []v1.Drawn, _ error)
 		}
 		subject := strings.TrimPrefix(h.Subject, scope)
 		for _, stated := range h.values {
-			if !names(said, m.phrase(h, stated, scope), subject+" "+h.Predicate) || drawnAsCurrent(drawn, stated.value) {
+			words := m.mention(h, stated, scope)
+			whole, parts := words.namedIn(said, subject, h.Predicate), words.partsIn(written)
+			if !whole && len(parts) == 0 || drawnAsCurrent(drawn, stated.value) {
 				continue
 			}
 			// A chat speaks of its own facts without naming their subjects. Other facts may share a value by chance.
@@ -93,7 +96,7 @@ func (m *marker) named(p *passage, drawn []v1.Drawn) (named []v1.Drawn, _ error)
 			if err != nil {
 				return nil, err
 			}
-			if now != nil && misleads(p, said, stated, now) {
+			if now != nil && misleads(p, said, words, now) && (whole || m.identifies(parts, h, scope, now)) {
 				named = append(named, *now)
 				break
 			}
@@ -105,44 +108,43 @@ func (m *marker) named(p *passage, drawn []v1.Drawn) (named []v1.Drawn, _ error)
 	return named, nil
 }
 
-func (m *marker) phrase(h *history, stated statement, scope string) string {
-	phrase, known := m.phrases[stated.claim]
+func (m *marker) mention(h *history, stated statement, scope string) mention {
+	words, known := m.mentions[stated.claim]
 	if !known {
-		phrase = valuePhrase(stated.value, h.Predicate, scope)
-		m.phrases[stated.claim] = phrase
+		words = mentionOf(stated.value, h.Predicate, scope)
+		m.mentions[stated.claim] = words
 	}
-	return phrase
+	return words
 }
 
-// valuePhrase returns the words by which a sentence would name a value.
-func valuePhrase(value assertion.ObjectValue, predicate, scope string) string {
-	if _, isBoolean := value.Boolean(); isBoolean { // is_vegan = true is put as "vegan"
-		words := substance(predicate)
-		return phraseOf(strings.Join(words[max(len(words)-1, 0):], ""))
-	}
-	text := value.String()
-	if name, isReference := value.Reference(); isReference {
-		text = strings.TrimPrefix(name, scope)
-	}
-	words := wordsOf(text)
-	if len(words) == 2 && len(words[0]) > shortValue && !strings.ContainsFunc(words[0], unicode.IsLetter) {
-		return phraseOf(words[0]) // "640 euros" may be put as €640
-	}
-	return phraseOf(text)
+// identifies reports whether one of some parts of a name can only mean that name. It cannot if the value that has
+// replaced the name has it too, or if another fact does.
+func (m *marker) identifies(parts []string, h *history, scope string, now *v1.Drawn) bool {
+	return slices.ContainsFunc(parts, func(part string) bool {
+		isCurrent := slices.ContainsFunc(now.Answer.Shown, func(v v1.AnswerValue) bool { return strings.Contains(v.Text, part) })
+		if isCurrent && now.Standing == v1.VerdictOutdated {
+			return false
+		}
+		return !slices.ContainsFunc(m.holdersOf(part, scope), func(other *history) bool { return other != h })
+	})
 }
 
-// names reports whether what was said has the phrase of a value. A short one counts only in a sentence about
-// the user or the question.
-func names(said, phrase, question string) bool {
-	size := len(strings.TrimSpace(phrase))
-	if size == 0 || !strings.Contains(said, phrase) {
-		return false
+// holdersOf returns up to two questions of a scope that have a word in their subject or in a visible value.
+func (m *marker) holdersOf(word, scope string) []*history {
+	key := [2]string{scope, word}
+	holders, known := m.holders[key]
+	if known {
+		return holders
 	}
-	if size > shortValue {
-		return true
+	hasWord := func(stated statement) bool { return !stated.hidden && strings.Contains(stated.value.String(), word) }
+	for _, h := range m.questions {
+		subject, inScope := strings.CutPrefix(h.Subject, scope)
+		if inScope && len(holders) < 2 && (strings.Contains(subject, word) || slices.ContainsFunc(h.values, hasWord)) {
+			holders = append(holders, h)
+		}
 	}
-	isPersonal := slices.ContainsFunc(personal, func(word string) bool { return strings.Contains(said, word) })
-	return isPersonal || vocabularyOf(question).occursIn(said)
+	m.holders[key] = holders
+	return holders
 }
 
 // drawnAsCurrent reports whether a passage has a value for the sake of another question, which it still answers.
@@ -169,7 +171,7 @@ func (m *marker) standing(hash assertion.Hash) (*v1.Drawn, error) {
 
 // misleads reports whether a passage that names a value needs a mark. One that was said after a change does
 // not, if a person has said it, or if it names the new value too, as "you have moved from Graz to Porto" does.
-func misleads(p *passage, said string, stated statement, now *v1.Drawn) bool {
+func misleads(p *passage, said string, old mention, now *v1.Drawn) bool {
 	if now.Standing != v1.VerdictOutdated {
 		return now.Standing == v1.VerdictDisputed
 	}
@@ -177,9 +179,8 @@ func misleads(p *passage, said string, stated statement, now *v1.Drawn) bool {
 		if !p.byAssistant {
 			return p.Timestamp > current.Newest
 		}
-		phrase := valuePhrase(current.Value, now.Answer.Predicate, p.scope())
-		differs := phrase != valuePhrase(stated.value, now.Answer.Predicate, p.scope())
-		return p.Timestamp >= current.Newest && differs && strings.Contains(said, phrase)
+		words := mentionOf(current.Value, now.Answer.Predicate, p.scope())
+		return p.Timestamp >= current.Newest && words.phrases[0] != old.phrases[0] && words.hasPhrase(said)
 	}
 	shown := now.Answer.Shown
 	if len(shown) == 0 {

@@ -2,22 +2,16 @@ package recall
 
 import (
 	"cmp"
-	"regexp"
-	"slices"
 	"strconv"
 	"strings"
 
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/query"
-	"github.com/stemedb/stemedb/query/find"
 )
 
 // passagePrefix follows the scope in the subject of a passage.
 const passagePrefix = "text:"
-
-// sign matches what is no word but changes the meaning of one, as in -5, $5 and C++.
-var sign = regexp.MustCompile(`[\p{Sc}\p{Sm}%#]|-\d`)
 
 // passage is the claim that holds a passage, with its words.
 type passage struct {
@@ -64,18 +58,4 @@ func (p *passage) moment() moment { return moment{p.Timestamp, p.Commit.Position
 
 func (m moment) compare(other moment) int {
 	return cmp.Or(cmp.Compare(m.timestamp, other.timestamp), m.stored.Compare(other.stored))
-}
-
-// repeatKey is the same for passages that repeat each other. People's passages must have the same words. The
-// assistant words a reply anew each time, so fillers and the words of the query make no difference to its passages.
-func (p *passage) repeatKey(asked vocabulary) string {
-	said := p.text
-	if p.byAssistant {
-		news := slices.DeleteFunc(substance(withoutSpeaker(p.text)), func(word string) bool { return asked.has(word) && !nameOrNumber(word) })
-		if len(news) > 0 {
-			said = find.Speaker(p.text) + strings.Join(news, " ")
-		}
-	}
-	signs := strings.Join(sign.FindAllString(p.text, -1), "")
-	return chat.Digest(p.scope(), phraseOf(said), signs, strconv.FormatBool(onlyAsks(p.text)))
 }

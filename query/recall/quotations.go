@@ -53,6 +53,7 @@ type quotationList struct {
 	facts  *factList
 	marks  *marker
 	asked  vocabulary
+	keys   repeatKeys
 	limit  int
 	quotes []*quotation
 	// byKey has the position in quotes under the subject of a passage, and under the key of its repeats.
@@ -62,7 +63,7 @@ type quotationList struct {
 }
 
 func newQuotationList(facts *factList, asked vocabulary, limit int) *quotationList {
-	return &quotationList{facts: facts, marks: newMarker(facts.words.survey), asked: asked, limit: limit, byKey: map[string]int{}}
+	return &quotationList{facts: facts, marks: newMarker(facts.words.survey), asked: asked, keys: newRepeatKeys(asked), limit: limit, byKey: map[string]int{}}
 }
 
 // addMatch adds a passage that the search has found, and the reply to it. Each is listed under its own speaker.
@@ -104,7 +105,7 @@ func (l *quotationList) add(answer *v1.Answer, drawn []v1.Drawn, question prompt
 	mark, _ := chat.MarkOf(&p.Assertion)
 	extracted := slices.ContainsFunc(drawn, func(d v1.Drawn) bool { return !d.Repeated })
 	q := &quotation{passage: p, answer: answer, drawn: drawn, question: question, checked: mark.Extract || extracted}
-	key := p.repeatKey(l.asked)
+	key := l.keys.of(p)
 	if !p.byAssistant { // "Yes." means something else after each question
 		key += phraseOf(question.text)
 	}

@@ -43,7 +43,7 @@ func sift(r query.Reader, m *find.Matches, asked vocabulary) (*sifted, error) {
 	read := paging.First(m.Candidates, maxSifted)
 	s := &sifted{rest: m.Candidates[len(read):]}
 	var groups []*repeats
-	byKey := map[string]*repeats{}
+	byKey, keys := map[string]*repeats{}, newRepeatKeys(asked)
 	for _, c := range read {
 		var p *passage
 		var err error
@@ -56,7 +56,7 @@ func sift(r query.Reader, m *find.Matches, asked vocabulary) (*sifted, error) {
 			groups = append(groups, &repeats{&s.evidence, []repeat{{Candidate: c}}})
 			continue
 		}
-		list, key, err := s.classify(r, p, asked)
+		list, key, err := s.classify(r, p, keys)
 		if err != nil {
 			return nil, err
 		}
@@ -78,8 +78,8 @@ func sift(r query.Reader, m *find.Matches, asked vocabulary) (*sifted, error) {
 }
 
 // classify returns the list that a passage belongs to, and the key that it shares with its repeats.
-func (s *sifted) classify(r query.Reader, p *passage, asked vocabulary) (list *[]search.Candidate, key string, _ error) {
-	list, key = &s.evidence, p.repeatKey(asked)
+func (s *sifted) classify(r query.Reader, p *passage, keys repeatKeys) (list *[]search.Candidate, key string, _ error) {
+	list, key = &s.evidence, keys.of(p)
 	if p.byAssistant {
 		list = &s.assistant
 	}
@@ -92,7 +92,7 @@ func (s *sifted) classify(r query.Reader, p *passage, asked vocabulary) (list *[
 	case reply == nil:
 		return list, key, err
 	case !reply.byAssistant:
-		return &s.evidence, key + reply.repeatKey(asked), nil
+		return &s.evidence, key + keys.of(reply), nil
 	case !p.byAssistant:
 		list = &s.questions
 	}

@@ -72,6 +72,15 @@ func askedFor(text string) vocabulary { return vocabularyOf(search.Gist(text)) }
 
 func (v vocabulary) has(word string) bool { return v[stem(word)] }
 
+func (v vocabulary) includes(other vocabulary) bool {
+	for word := range other {
+		if !v[word] {
+			return false
+		}
+	}
+	return true
+}
+
 func (v vocabulary) occursIn(text string) bool { return slices.ContainsFunc(substance(text), v.has) }
 
 func stem(word string) string {
