@@ -6,6 +6,7 @@ import (
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/query"
 	"github.com/stemedb/stemedb/query/find"
 	"github.com/stemedb/stemedb/query/recall"
@@ -169,6 +170,35 @@ func TestFindingsOnDifferentWordsOfTheQueryDoNotFold(t *testing.T) {
 	replies := sectionOf(m.context("Is a fern or a palm better for cats?", 30), "replies")
 	if all := querytest.AsJSON(replies); replies.Total != 2 || !strings.Contains(all, "palm is") || !strings.Contains(all, "to cats") {
 		t.Error(all)
+	}
+}
+
+func TestASlipOfTheAssistantIsNotTheNewestEvidence(t *testing.T) {
+	for role, isEvidence := range map[string]bool{"user": true, chat.Assistant: false} {
+		m := newMemory(t, "ann/")
+		m.say(9, "I am allergic to nuts.", "allergy", "nuts")
+		m.Put(querytest.Extracted(m.chat(1, role+": It is gluten.")[0], "ann/user", "allergy", "gluten", func(a *assertion.Assertion) {
+			a.Confidence, a.SourceMetadata = 0.36, fmt.Appendf(nil, `{%q:%q}`, chat.MetaRole, role)
+		}))
+		line := sectionOf(m.context("allergy", 10), "facts").Lines[0].Text
+		if !strings.Contains(line, "against: gluten") || strings.Contains(line, "newest evidence") != isEvidence {
+			t.Errorf("after the %s, the line is %s", role, line)
+		}
+		hits := querytest.AsJSON(m.read(recall.Recall, find.SearchRequest{Text: "gluten", Limit: 10}))
+		if strings.Contains(hits, `"newer"`) != isEvidence {
+			t.Errorf("after the %s, the hits are %s", role, hits)
+		}
+	}
+}
+
+func TestUncheckedWordsOfBothSpeakersCanBeOrdered(t *testing.T) {
+	m := newMemory(t, "ann/")
+	m.chat(1, "assistant: Your network is Heron.", "user: I renamed the network to Osprey.")
+	c := m.context("network", 30)
+	for name, want := range map[string]string{"replies": "passage 1)", "quotations": "passage 2)"} {
+		if line := sectionOf(c, name).Lines[0].Text; !strings.HasSuffix(line, want) {
+			t.Error(line)
+		}
 	}
 }
 

@@ -45,6 +45,9 @@ type wording struct {
 //
 // A detailed one also has the sources and the date, and the previous values however long ago they held.
 func (w wording) factLine(a *v1.Answer, detailed bool) (string, error) {
+	if err := dropNewerOfAssistant(w.Reader, a); err != nil {
+		return "", err
+	}
 	var notes []string
 	if mark := verdictMarks[a.Verdict]; mark != "" {
 		notes = append(notes, mark)
@@ -131,19 +134,11 @@ func (w wording) rivals(against []v1.AnswerValue, detailed bool) (string, error)
 
 // origin names the sources of some values in a detailed line. Any line says if only the assistant has stated them.
 func (w wording) origin(values []v1.AnswerValue, detailed bool) (string, error) {
-	var sources []v1.AnswerSource
-	for _, v := range values {
-		sources = append(sources, v.Sources...)
-	}
-	byAssistant := len(sources) > 0
-	for i := 0; i < len(sources) && byAssistant; i++ {
-		claim, err := w.View.Get(sources[i].Claim)
-		if err != nil {
-			return "", err
-		}
-		byAssistant = chat.ByAssistant(&claim.Assertion)
-	}
+	sources := sourcesOf(values)
+	byAssistant, err := onlyAssistant(w.Reader, sources)
 	switch {
+	case err != nil:
+		return "", err
 	case byAssistant:
 		return "according to the assistant", nil
 	case detailed:

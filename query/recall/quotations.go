@@ -225,7 +225,7 @@ func withNewestEarly(statements []*quotation) []*quotation {
 func (l *quotationList) section(name, heading string, share float64, quotes []*quotation) (v1.ContextSection, error) {
 	lines, unchecked := lineList{limit: l.limit}, 0
 	for _, q := range quotes {
-		text, err := l.line(q, quotes)
+		text, err := l.line(q)
 		if err != nil {
 			return v1.ContextSection{}, err
 		}
@@ -245,7 +245,7 @@ func (l *quotationList) section(name, heading string, share float64, quotes []*q
 // line returns a line such as
 //
 //	"user: I live in Graz." (outdated; now: user lives_in = Porto; from chat; 2025-03-02)
-func (l *quotationList) line(q *quotation, among []*quotation) (string, error) {
+func (l *quotationList) line(q *quotation) (string, error) {
 	text, drawn, findings := strconv.Quote(q.text), q.drawn, q.answer.Findings
 	if q.question.text != "" {
 		asking := *q.passage
@@ -273,7 +273,7 @@ func (l *quotationList) line(q *quotation, among []*quotation) (string, error) {
 	if source := from(q.answer.Shown[0].Sources); source != "" {
 		notes = append(notes, source)
 	}
-	notes = append(notes, when(q, among))
+	notes = append(notes, when(q, l.quotes))
 	if q.answer.Unlisted > 0 {
 		notes = append(notes, "more is not listed")
 	}
