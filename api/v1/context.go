@@ -3,9 +3,9 @@ package v1
 // Context is what a memory has to say before a model answers a message, as lines for a prompt. The node
 // chooses and orders them, and a client cuts them to its budget of tokens.
 //
-// To do so, go through the sections, and take each line that still fits into the section's share. Then fill
-// what is left of the budget in the same order. Print the notes, each section that has a line under its
-// heading, and how many lines of each section were left out.
+// To do so, go through the sections, and take each line that still fits into the section's share. The first
+// line of a section may exceed a share that is not 0. Then fill what is left of the budget in the same order.
+// Print the notes, each section that has a line under its heading, and how many lines of each section were left out.
 type Context struct {
 	// Notes are printed whatever the budget is.
 	Notes []string `json:"notes"`

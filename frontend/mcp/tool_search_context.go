@@ -82,7 +82,8 @@ func cutToBudget(c *v1.Context, budget int) string {
 				if !opened[section.Name] {
 					cost += len(section.Heading) + len("\n")
 				}
-				if !taken[line] && float64(left-cost) >= keptBack {
+				isBest := i == 0 && section.Share > 0 // it may exceed the share
+				if !taken[line] && (float64(left-cost) >= keptBack || isBest && cost <= left) {
 					taken[line], opened[section.Name] = true, true
 					left -= cost
 				}

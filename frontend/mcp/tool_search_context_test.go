@@ -28,6 +28,15 @@ func TestAContextIsCutToItsBudget(t *testing.T) {
 	}
 }
 
+func TestTheBestLineMayExceedItsShare(t *testing.T) {
+	best := strings.Repeat("long ", 150)
+	lines := []v1.ContextLine{{Text: best}, {Text: strings.Repeat("other ", 80)}}
+	text := cutToBudget(&v1.Context{Sections: []v1.ContextSection{{Name: "facts", Share: 0.6, Lines: lines, Total: 2}}}, 1000)
+	if !strings.HasPrefix(text, best) || len(text) > 1000 {
+		t.Error(text)
+	}
+}
+
 func TestSearchWorksWithAnOlderNode(t *testing.T) {
 	old := httptest.NewServer(http.HandlerFunc(func(w http.ResponseWriter, r *http.Request) {
 		if by := r.URL.Query().Get("by"); by == "recall" || by == "context" {

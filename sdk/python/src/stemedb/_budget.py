@@ -43,7 +43,8 @@ def _fitting(
             kept_back = left * (1 - section["share"]) if within_share else 0
             for i, line in enumerate(section["lines"]):
                 cost = headings[s] + count(line["text"] + "\n")
-                if (s, i) not in taken and left - cost >= kept_back:
+                is_best = i == 0 and section["share"] > 0  # it may exceed the share
+                if (s, i) not in taken and left - cost >= (0 if is_best else kept_back):
                     taken[s, i], headings[s] = None, 0
                     left -= cost
     return list(taken)

@@ -37,7 +37,8 @@ function fitting({ sections }: Context, room: number, count: Count): Line[] {
       const keptBack = withinShare ? left * (1 - section.share) : 0;
       for (const line of section.lines) {
         const cost = (headings.get(section) ?? 0) + count(`${line.text}\n`);
-        if (taken.has(line) || left - cost < keptBack) continue;
+        const isBest = line === section.lines[0] && section.share > 0; // it may exceed the share
+        if (taken.has(line) || left - cost < (isBest ? 0 : keptBack)) continue;
         taken.add(line);
         headings.delete(section);
         left -= cost;
