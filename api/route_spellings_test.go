@@ -172,8 +172,8 @@ func TestRemovingAnAliasSaysWhatStillJoins(t *testing.T) {
 	f := newFixture(t)
 	f.record(&assertion.Alias{Name: "A", Canonical: "B"}, &assertion.Alias{Name: "C", Canonical: "B"}, &assertion.Alias{Name: "D", Canonical: "B"})
 	for _, step := range []struct{ name, canonical, want string }{
-		{"A", "C", "[{A B false} {C B false}]"},
-		{"B", "A", "[{A B false}]"},
+		{"A", "C", "[{A B false } {C B false }]"},
+		{"B", "A", "[{A B false }]"},
 		{"A", "B", "[]"},
 	} {
 		w := f.do(http.MethodPost, "/v1/concepts/aliases", text(t, assertion.Alias{Name: step.name, Canonical: step.canonical, Removed: true}), jsonType)

@@ -142,7 +142,7 @@ func TestWatchAnswersAgainWhenItMatters(t *testing.T) {
 	step(1, "a co-signer elsewhere", func() { f.record(valued("c", 2, other)) })
 	step(2, "a co-signer", func() { f.record(valued("c", 1)) })
 	step(2, "a vote", func() { f.record(vote("v", valued("a", 1).ContentHash(), 1)) })
-	step(2, "an alias", func() { f.post("/v1/concepts/aliases", assertion.Alias{Name: "Ozempic", Canonical: "Semaglutide"}) })
+	step(2, "an alias", func() { f.record(&assertion.Alias{Name: "Ozempic", Canonical: "Semaglutide"}) })
 	if _, change := w.answer(); *change.Before.Winner != assertion.Number(1) || *change.After.Winner != assertion.Number(2) {
 		t.Errorf("%+v", change)
 	}

@@ -32,7 +32,7 @@ type guessCheck struct {
 // and notes them in in.guesses. An input from sums has none, since AdaptTo reads the claims if it may.
 func (in *Input) holdBackGuesses(l Lens, ranked []Candidate, contradict func(a, b assertion.ObjectValue) bool) {
 	in.guesses = nil
-	if in.Version < RulesV5 || len(ranked) < 2 || !in.hasAged() || !in.hasGuesses() || in.leadsAnyway(l, ranked) {
+	if in.Version < RulesV5 || len(ranked) < 2 || !in.hasAged() || !in.hasGuesses() || in.leadsAnyway(l, ranked) || in.leadsWithoutGuesses(l, ranked) {
 		return
 	}
 	g := newGuessCheck(*in, l)
@@ -113,6 +113,17 @@ func (in *Input) leadsAnyway(l Lens, ranked []Candidate) bool {
 	first := &ranked[0]
 	return bySupport && !tied(l, first, &ranked[1]) &&
 		!slices.ContainsFunc(ranked[1:], func(c Candidate) bool { return c.Stated >= first.Stated*(1-2*tiedWithin) })
+}
+
+// leadsWithoutGuesses reports whether the answer is one value, and none of its statements can be a guess.
+func (in *Input) leadsWithoutGuesses(l Lens, ranked []Candidate) bool {
+	if in.Rules.many(in.Predicate) || tied(l, &ranked[0], &ranked[1]) {
+		return false
+	}
+	return !slices.ContainsFunc(in.statements, func(s statement) bool {
+		least, _ := s.confidences()
+		return s.value == ranked[0].Object && isGuess(least, 1)
+	})
 }
 
 // ranking returns the values in the order of a lens.
