@@ -80,8 +80,10 @@ type Description struct {
 	Literal bool
 }
 
-func (d *Description) takesLiterally(text string) bool {
-	return d != nil && d.Literal && d.Fits != nil && d.Fits(text)
+// takesLiterally reports whether one of the usual marks for a missing value is a value all the same. Marks such
+// as NA fit every type too, since answers read them as unknown, but a cell with one still makes no claim.
+func (d *Description) takesLiterally(mark string) bool {
+	return d != nil && d.Literal && d.Fits != nil && strings.EqualFold(mark, "none") && d.Fits(mark)
 }
 
 // Mixed reports whether Auto has found numbers or booleans in a column of the type Text.
