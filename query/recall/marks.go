@@ -84,7 +84,7 @@ func (m *marker) named(p *passage, drawn []v1.Drawn) (named []v1.Drawn, _ error)
 		for _, stated := range h.values {
 			words := m.mention(h, stated, scope)
 			whole, parts := words.namedIn(said, subject, h.Predicate), words.partsIn(written)
-			if !whole && len(parts) == 0 || drawnAsCurrent(drawn, stated.value) {
+			if !whole && len(parts) == 0 || accountedFor(drawn, stated.value) {
 				continue
 			}
 			// A chat speaks of its own facts without naming their subjects. Other facts may share a value by chance.
@@ -147,10 +147,14 @@ func (m *marker) holdersOf(word, scope string) []*history {
 	return holders
 }
 
-// drawnAsCurrent reports whether a passage has a value for the sake of another question, which it still answers.
-func drawnAsCurrent(drawn []v1.Drawn, value assertion.ObjectValue) bool {
+// accountedFor reports whether a passage has a value for the sake of another question, from which it was drawn.
+func accountedFor(drawn []v1.Drawn, value assertion.ObjectValue) bool {
 	return slices.ContainsFunc(drawn, func(d v1.Drawn) bool {
-		return d.Standing == v1.StandingCurrent && slices.ContainsFunc(d.Answer.Shown, func(v v1.AnswerValue) bool { return v.Value == value })
+		values := d.Answer.Shown
+		if d.Standing != v1.StandingCurrent { // so the passage has a mark already
+			values = slices.Concat(values, d.Answer.Against, d.Answer.Previously)
+		}
+		return slices.ContainsFunc(values, func(v v1.AnswerValue) bool { return v.Value == value })
 	})
 }
 
