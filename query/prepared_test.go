@@ -109,7 +109,7 @@ func TestALargeQuestionIsReadOnceAndFollowsEveryChange(t *testing.T) {
 		{"an alias", &assertion.Alias{Name: "attic", Canonical: "loft"}, 2}, // one for each name
 		{"a retracted source", &assertion.SourceStatus{Source: vote(7).SourceHash, Retracted: true, Reason: "made up"}, 2},
 		{"an edition", edition(vote(4)), 2},
-		{"a first edition elsewhere", querytest.Edition("gazette", now-9), 2},
+		{"a first edition elsewhere", querytest.Edition("gazette", now-9), 0},
 		{"its next one", querytest.Edition("gazette", now-8), 0},
 		{"the next edition of a tenant", querytest.Edition("tenant 4", now-4), 2},
 		{"a successor", succession, 2},

@@ -73,6 +73,7 @@ func TestAllWorkersTogetherGetOneShare(t *testing.T) {
 	} {
 		synctest.Test(t, func(t *testing.T) {
 			b := c.budget(c.processors)
+			b.look() // or else one worker does, and the others go on unpaced until it has finished
 			var workers sync.WaitGroup
 			for range c.workers {
 				workers.Go(func() {

@@ -425,7 +425,7 @@ func TestADecisionDependsOnMoreThanVisibleClaims(t *testing.T) {
 		return &assertion.Settlement{Subject: "loft", Predicate: "rent", Value: new(assertion.Number(700)), Reason: assertion.ErasedText, Evidence: evidence}
 	}
 	agreeing, cited := querytest.Offer("loft", "rent", assertion.Number(700), "one", ""), querytest.Rent("lease", 1, "one", now)
-	later := querytest.Offer("loft", "rent", assertion.Number(700), "one", `{"valid_from":"`+time.Unix(int64(now)+1000, 0).UTC().Format(time.RFC3339)+`"}`)
+	later := querytest.Offer("loft", "rent", assertion.Number(800), "one", `{"valid_from":"`+time.Unix(int64(now)+1000, 0).UTC().Format(time.RFC3339)+`"}`)
 	erasing := func(a *assertion.Assertion) func(*cached) {
 		return func(c *cached) { c.erase(erasure.Request{Claims: []assertion.Hash{a.ContentHash()}}) }
 	}
@@ -435,10 +435,7 @@ func TestADecisionDependsOnMoreThanVisibleClaims(t *testing.T) {
 	}{
 		"a retracted claim is erased":              {[]assertion.Entry{agreeing, decision(), querytest.Supersede(agreeing, assertion.Retracts, now)}, erasing(agreeing)},
 		"a cited claim on another question is too": {[]assertion.Entry{cited, decision(cited.ContentHash())}, erasing(cited)},
-		"the period of a retracted claim begins": {
-			[]assertion.Entry{decision(), later, &assertion.SourceStatus{Source: later.SourceHash, Retracted: true, Reason: "a test"}},
-			func(c *cached) { c.Options.At += 2000 },
-		},
+		"the period of an announced rival begins":  {[]assertion.Entry{later, decision()}, func(c *cached) { c.Options.At += 2000 }},
 	} {
 		f := newCached(t)
 		f.Write(querytest.Rent("loft", 900, "two", now))

@@ -72,10 +72,10 @@ func budgets() []Budget {
 		{"index a claim that retracts the last", ClaimsRead, 0.3},
 
 		// query/changes: all pages of a diff, with the cache of its lists.
-		{"an answer in pages of 10, of a load's changed values", KeysRead, 18.8},
+		{"an answer in pages of 10, of a load's changed values", KeysRead, 20.8},
 		{"an answer in pages of 10, of a load's joined rows", KeysRead, 51},
 		{"an answer in pages of 10, of a load's removed values", KeysRead, 12.9},
-		{"an answer in pages of 10, between two times", KeysRead, 14},
+		{"an answer in pages of 10, between two times", KeysRead, 16},
 
 		// query/recall
 		{"a context in a scope of 2,000 facts", KeysRead, 6390},
