@@ -18,7 +18,6 @@ import (
 
 func needCurlAndJQ(t *testing.T) {
 	t.Helper()
-	suite.System(t, suite.OtherPrograms)
 	for _, tool := range []string{"curl", "jq"} {
 		if _, err := exec.LookPath(tool); err != nil {
 			t.Skipf("%s is not installed", tool)
@@ -27,6 +26,7 @@ func needCurlAndJQ(t *testing.T) {
 }
 
 func TestTheCommandInARefusalReadsAllPages(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	needCurlAndJQ(t)
 	check := func(address, query string, options table.Options) {
 		t.Helper()
@@ -47,6 +47,7 @@ func TestTheCommandInARefusalReadsAllPages(t *testing.T) {
 }
 
 func TestTheCommandInARefusalStaysOnItsServer(t *testing.T) {
+	suite.System(t, suite.OtherPrograms)
 	needCurlAndJQ(t)
 	var strayed atomic.Int32
 	other := httptest.NewServer(http.HandlerFunc(func(http.ResponseWriter, *http.Request) { strayed.Add(1) }))

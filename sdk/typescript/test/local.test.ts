@@ -88,7 +88,8 @@ test("a name with a new key is warned once, and correct says that it replaced no
   const notes = [];
   for (const [i, memory] of memories.entries())
     notes.push(String((await memory.correct("Gate", "code", i, "sign")).notes));
-  assert.match(notes[1] ?? "", /replaced nothing.*"porter" has the new key/);
+  assert.match(notes[1] ?? "", /replaced nothing/);
+  assert.match(String(warned.mock.calls[0]?.arguments[0]), /"porter" under another signing key.*signing-keys succeed/);
   assert.doesNotMatch(notes[2] ?? "", /replaced nothing|new key/);
   assert.match(notes[3] ?? "", /the two count as one/);
   assert.equal(warned.mock.callCount(), 2);
