@@ -2,9 +2,13 @@ package client
 
 import (
 	"context"
+	"errors"
 	"io"
 	"net/http"
+	"net/url"
 	"strconv"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
 )
 
 // ExportQuery selects what an export holds; the zero value is everything.
@@ -32,8 +36,17 @@ func (c *Client) Export(ctx context.Context, q ExportQuery) (io.ReadCloser, erro
 	if q.Subject == "" && q.Predicate == "" {
 		v.Set("blocks", "true")
 	}
+	body, err := c.openExport(ctx, v)
+	if errors.Is(err, Code(v1.CodeUnknownParameter)) { // a node of version 0.4, whose decisions have no states
+		v.Del("states")
+		return c.openExport(ctx, v)
+	}
+	return body, err
+}
+
+func (c *Client) openExport(ctx context.Context, query url.Values) (io.ReadCloser, error) {
 	var answer opened
-	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/export", query: v, slow: true}, &answer); err != nil {
+	if err := c.do(ctx, call{method: http.MethodGet, path: "/v1/export", query: query, slow: true}, &answer); err != nil {
 		return nil, err
 	}
 	return answer.Body, nil

@@ -1,4 +1,5 @@
 import { assertBatch, type Claims } from "./http/batch.js";
+import { unlessParameterIsUnknown } from "./http/old-node.js";
 import { sourceReportOf } from "./http/source-report.js";
 import { tableLines } from "./http/table.js";
 import { type Call, type CallOptions, Transport, type TransportOptions } from "./http/transport.js";
@@ -374,7 +375,10 @@ export class Client {
 
   /** The bytes of an export, to save or to pass to `verifyExport` or `readExport`. Needs an admin API key. */
   export(query?: Query<"/v1/export">, options?: CallOptions): AsyncGenerator<Uint8Array> {
-    return this.#transport.stream({ ...options, path: "/v1/export", ...this.#fresh({ states: true, ...query }) });
+    const stream = (asked: Query<"/v1/export">) =>
+      this.#transport.stream({ ...options, path: "/v1/export", ...this.#fresh(asked) });
+    // A node of version 0.4 refuses the parameter, and its decisions have no states.
+    return unlessParameterIsUnknown(stream({ states: true, ...query }), stream({ ...query }));
   }
 
   /**

@@ -191,6 +191,15 @@ test("a watch leaves nodes that are behind at once, and misses nothing", async (
   );
 });
 
+test("a node that knows no states is exported without them", async (t) => {
+  const { url, requests } = await scripted(t, json({ code: "unknown_parameter" }, 400), events("lines"));
+  assert.equal(await text(new Client(url).export()), "lines");
+  assert.deepEqual(
+    requests.map((request) => request.url),
+    ["/v1/export?states=true", "/v1/export"],
+  );
+});
+
 test("a request that reads the whole database waits for as long as its node runs", async (t) => {
   t.mock.timers.enable({ apis: ["setTimeout"] });
   const calls: Record<string, (db: Client) => Promise<unknown>> = {

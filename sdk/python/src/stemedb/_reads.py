@@ -13,7 +13,7 @@ from ._cluster import Cluster
 from ._http import Call, encode_json, read_json, segment
 from ._io import Reply
 from ._source_report import read_source_report
-from .errors import InvalidError, UnreachableError
+from .errors import APIError, InvalidError, UnreachableError
 from .options import Consistency, Filters, Page, Read, Search, Time
 from .table import Table, read_table, warn_of_changed_cells
 
@@ -434,8 +434,15 @@ class Reads:
         **options: Unpack[Consistency],
     ) -> None:
         """Write an export to a file, which appears once it is complete. Needs an admin API key."""
-        query = {"subject": subject, "predicate": predicate, "since": since, "states": True, **options}
-        await self._download(Call("GET", "/v1/export", query, fresh=True), path, _save_export)
+        query = {"subject": subject, "predicate": predicate, "since": since, **options}
+        with_states = Call("GET", "/v1/export", {"states": True, **query}, fresh=True)
+        try:
+            await self._download(with_states, path, _save_export)
+        except APIError as refusal:
+            if refusal.code != "unknown_parameter":
+                raise
+            # The node is of version 0.4, whose decisions have no states.
+            await self._download(Call("GET", "/v1/export", query, fresh=True), path, _save_export)
 
     async def _download(
         self,

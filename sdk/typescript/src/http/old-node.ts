@@ -1,5 +1,5 @@
 // Telling from a refusal, and from a node's version, that the node is too old for a request.
-import type { ApiError } from "../errors.js";
+import { ApiError } from "../errors.js";
 import { CLUSTER_HEADER } from "./seen.js";
 
 export const NODE_HEADER = "X-Stemedb-Node";
@@ -31,4 +31,17 @@ export function oldVersion(told: string | undefined, path: string, refusal: ApiE
 /** Whether a refusal is one that only nodes before version 0.5 give. */
 function cannotPlanForgetting(path: string, { code, problem }: ApiError): boolean {
   return path === "/v1/forget/prepare" && code === "unknown_field" && problem.field === "records";
+}
+
+/** The items of a stream, or those of the fallback if the node does not know one of the first request's parameters. */
+export async function* unlessParameterIsUnknown<T>(
+  stream: AsyncGenerator<T>,
+  fallback: AsyncGenerator<T>,
+): AsyncGenerator<T> {
+  try {
+    yield* stream;
+  } catch (error) {
+    if (!(error instanceof ApiError) || error.code !== "unknown_parameter") throw error;
+    yield* fallback;
+  }
 }
