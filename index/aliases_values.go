@@ -29,6 +29,11 @@ func (v *View) EqualValues(predicates []string, value string) (values []string, 
 	if v.db.used.lacks(aboutValueAlias) {
 		return v.Aliases(value)
 	}
+	return v.followAliases(predicates, value, true)
+}
+
+// followAliases is EqualValues, and follows the aliases without a predicate only if general is true.
+func (v *View) followAliases(predicates []string, value string, general bool) (values []string, joins []assertion.Recorded[*assertion.Alias], err error) {
 	limit := assertion.MaxEntityNames
 	if predicates == nil {
 		limit = maxValuesOfAllPredicates
@@ -41,7 +46,7 @@ func (v *View) EqualValues(predicates []string, value string) (values []string, 
 			return nil, nil, err
 		}
 		for _, a := range near {
-			applies := predicates == nil || a.Entry.Predicate == "" || slices.Contains(predicates, a.Entry.Predicate)
+			applies := predicates == nil || general && a.Entry.Predicate == "" || slices.Contains(predicates, a.Entry.Predicate)
 			if !applies || followed[a.Commit.Position] {
 				continue
 			}
@@ -87,10 +92,21 @@ func (v *View) valueAliasesInForce(prefix []byte) ([]assertion.Recorded[*asserti
 }
 
 // CommonValue is CommonName for a value of the predicate that has the given names. If the aliases leave a
-// choice, those for that predicate decide.
+// choice, those for that predicate decide. Codes are joined only by those.
 func (v *View) CommonValue(predicates []string, value string) string {
 	values, joins, err := v.EqualValues(predicates, value)
 	if err != nil { // a value that cannot be placed stays a value of its own
+		return ""
+	}
+	isGeneral := func(a assertion.Recorded[*assertion.Alias]) bool { return a.Entry.Predicate == "" }
+	if len(predicates) == 0 || !slices.ContainsFunc(joins, isGeneral) {
+		return endOfAliases(values, joins)
+	}
+	described, err := v.Predicate(predicates[0])
+	if described != nil && described.Entry.Type == assertion.TypeCode {
+		values, joins, err = v.followAliases(predicates, value, false)
+	}
+	if err != nil {
 		return ""
 	}
 	return endOfAliases(values, joins)

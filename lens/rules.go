@@ -131,9 +131,9 @@ func (r *Rules) Contains() func(outer, inner assertion.ObjectValue) bool {
 	return values.contains
 }
 
-// valueAlias is Alias for values. It is nil if values of the predicate's type are not names.
+// valueAlias is Alias for values. It is nil if aliases cannot join values of the predicate's type.
 func (r *Rules) valueAlias() func(string) string {
-	if !r.ValuesAreNames() {
+	if !r.TakesAliases() {
 		return nil
 	}
 	return r.Alias

@@ -5,7 +5,13 @@ import (
 	"github.com/stemedb/stemedb/lens/measure"
 )
 
-// ValuesAreNames reports whether aliases can join values of the predicate's type.
+// TakesAliases reports whether aliases can join values of the predicate's type. From RulesV5 on, that includes
+// codes, for which Alias must follow only the aliases that name the predicate.
+func (r *Rules) TakesAliases() bool {
+	return r.ValuesAreNames() || r.version() >= RulesV5 && r.Description.Type == assertion.TypeCode
+}
+
+// ValuesAreNames reports whether aliases without a predicate can join values of the predicate's type.
 func (r *Rules) ValuesAreNames() bool {
 	d := r.Description
 	return d == nil || d.Type == "" || d.Type == assertion.TypeText || d.Type == assertion.TypeEntity

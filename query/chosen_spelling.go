@@ -10,7 +10,7 @@ import (
 
 // ApplySpellings gives the rules of a reading the chosen spellings of a judgement's values, unless they have them.
 func (r Reader) ApplySpellings(q *QuestionInput, j *lens.Judgement) (err error) {
-	if j == nil || q.Rules.Alias == nil || q.Rules.Spelling != nil || !q.Rules.ValuesAreNames() {
+	if j == nil || q.Rules.Alias == nil || q.Rules.Spelling != nil || !q.Rules.TakesAliases() {
 		return nil
 	}
 	chosen := map[string]string{}

@@ -58,6 +58,7 @@ func TestAnAliasForOnePredicate(t *testing.T) {
 		&assertion.Alias{Name: "CA", Canonical: "Canada", Predicate: "country"},
 		&assertion.Alias{Name: "CA", Canonical: "California", Predicate: "state"},
 		&assertion.Alias{Name: "Kanada", Canonical: "CA"},
+		&assertion.Predicate{Name: "iso", Type: assertion.TypeCode}, &assertion.Alias{Name: "CA", Canonical: "CAN", Predicate: "iso"},
 		&assertion.Alias{Name: "DE", Canonical: "Germany", Predicate: "nation"},
 		&assertion.Alias{Name: "Holland", Canonical: "NL", Predicate: "country"}, &assertion.Alias{Name: "NL", Canonical: "Holland"},
 		&assertion.Alias{Name: "FR", Canonical: "France", Predicate: "country"}, &assertion.Alias{Name: "FR", Canonical: "France", Predicate: "origin"},
@@ -79,6 +80,10 @@ func TestAnAliasForOnePredicate(t *testing.T) {
 		{"state", "CA|Canada", "tied", ""},
 		{"grade", "CA", "single_source", "CA"},
 		{"grade", "Holland|NL", "confirmed", "Holland"},
+		{"iso", "CA|CAN", "confirmed", "CAN"},
+		{"iso", "CA", "single_source", "CAN"},
+		{"iso", "Kanada|CAN", "tied", ""},
+		{"iso", "Holland|NL", "tied", ""},
 		{"country", "FR|France", "tied", ""},
 		{"origin", "FR|France", "confirmed", "France"},
 	} {

@@ -99,8 +99,8 @@ func ineffectiveAlias(r query.Reader, alias *assertion.Alias) ([]v1.NameWarning,
 	}
 	warning := v1.NameWarning{Field: "predicate", Name: alias.Predicate, Existing: []string{}}
 	rules := lens.Rules{Description: description}
-	if !rules.ValuesAreNames() {
-		warning.Message = fmt.Sprintf("the alias has no effect, because the predicate %.80q has the type %s, and aliases join only texts and entities",
+	if !rules.TakesAliases() {
+		warning.Message = fmt.Sprintf("the alias has no effect, because the predicate %.80q has the type %s, and aliases join only texts, codes and entities",
 			alias.Predicate, description.Type)
 		return []v1.NameWarning{warning}, nil
 	}

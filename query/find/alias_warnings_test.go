@@ -21,12 +21,14 @@ func TestAliasWarnings(t *testing.T) {
 		"two subjects":             {claims: "x country CA, CA size big, Canada size big", want: "merges the two subjects"},
 		"for one predicate":        {claims: "x country CA, y state CA, CA size big", predicate: "country"},
 		"for a misspelt predicate": {claims: "x country CA", predicate: "cuontry", want: "no claim has the predicate"},
-		"for a predicate of codes": {claims: "x iso CA", predicate: "iso", want: "has the type code"},
+		"for a predicate of codes": {claims: "x iso CA", predicate: "iso"},
+		"for a predicate of dates": {claims: "x born CA", predicate: "born", want: "has the type date"},
 	} {
 		t.Run(name, func(t *testing.T) {
 			f := querytest.Empty(t)
 			alias := &assertion.Alias{Name: "CA", Canonical: "Canada", Predicate: c.predicate}
-			f.Write(alias, &assertion.Predicate{Name: "country", Aliases: []string{"nation"}}, &assertion.Predicate{Name: "iso", Type: assertion.TypeCode})
+			f.Write(alias, &assertion.Predicate{Name: "country", Aliases: []string{"nation"}}, &assertion.Predicate{Name: "iso", Type: assertion.TypeCode},
+				&assertion.Predicate{Name: "born", Type: assertion.TypeDate})
 			for claim := range strings.SplitSeq(c.claims, ",") {
 				words := strings.Fields(claim)
 				f.Write(querytest.Says(words[0], words[1], words[2], "crm"))

@@ -110,8 +110,8 @@ func pairValueOf(r query.Reader, rules *lens.Rules, v lens.Value) pairValue {
 	_, isText := v.Object.Text()
 	reference, isReference := v.Object.Reference()
 	switch {
-	case !rules.ValuesAreNames():
-		p.obstacle = "the predicate's type is " + string(rules.Description.Type) + ", and aliases join only texts and entities"
+	case !rules.TakesAliases():
+		p.obstacle = "the predicate's type is " + string(rules.Description.Type) + ", and aliases join only texts, codes and entities"
 	case !isText && (!isReference || reference != p.text):
 		p.obstacle = "aliases join only texts and entities"
 	case (&assertion.Alias{Name: p.text, Canonical: lens.NoValue}).Validate() != nil:
