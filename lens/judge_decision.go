@@ -32,14 +32,16 @@ func (in *Input) decisionDetail() *DecisionDetail {
 }
 
 // Says reports whether a source gives a value, or denies it, in a claim that it has not taken back.
-// With a nil source, any source will do, and only then can an input from sums tell.
+// A number within the tolerance will do, even if it is grouped with others. With a nil source,
+// any source will do, and only then can an input from sums tell.
 func (in *Input) Says(source *assertion.Hash, v assertion.DecidedValue) bool {
-	value, meaning := in.countsAs(v.Value), in.meanings()
+	value, meaning, same := in.countsAs(v.Value), in.meanings(), in.equality()
 	if in.Source == FromAggregates {
 		return !v.Denied && slices.ContainsFunc(in.Tally.Values, func(t assertion.ValueTally) bool { return t.Object == value && t.Voices() > 0 })
 	}
 	for i, s := range slices.Concat(in.statements, in.overtaken) {
-		if s.denies != v.Denied || s.value != value && (i < len(in.statements) || meaning(s.value) != meaning(v.Value)) {
+		inGroup := s.value == value || i >= len(in.statements) && meaning(s.value) == meaning(v.Value)
+		if s.denies != v.Denied || !inGroup && (source == nil || !same(s.claim.Object, v.Value)) {
 			continue
 		}
 		for one := range each([]statement{s}) {
@@ -182,7 +184,7 @@ func (j *judge) challenge(r assertion.Ruling, s shownValue, oneOfSeveral bool) (
 		{r.Changed, "A source that contradicted %s now does so with another value."},
 		{r.Repeated, "A source has contradicted %s again, and this is a fact that changes."},
 		{r.Weakened && !r.Abandoned, "At least half of the support for %s is gone."},
-		{r.Abandoned, "The question had sources when %s was made, and has none left."},
+		{r.Abandoned, "The question had sources when %s was made, and has none left that gives a value."},
 		{r.Lapsed, "A claim that %s cites has stopped counting, and its source no longer says the same."},
 	} {
 		if ground.holds {

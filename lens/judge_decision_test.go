@@ -99,3 +99,11 @@ func TestWhatASourceStillSays(t *testing.T) {
 		}
 	}
 }
+
+func TestASourceStillSaysANumberWithinTheTolerance(t *testing.T) {
+	claims := story(t, "a: 14.5|b: 16|c: 16")
+	in := weigh(claims, described(t, `"tolerance":"1"`))
+	if !in.Says(&claims[0].SourceHash, assertion.DecidedValue{Value: valueOf("15")}) {
+		t.Error("14.5 does not count for 15")
+	}
+}

@@ -152,6 +152,8 @@ func (d *sideSorter) compare(said side) bearing {
 		return supports
 	case d.values.exclude(decided, said.value):
 		return contradicts
+	case d.in.Rules.IsUnknown(decided) && !d.in.Rules.IsUnknown(said.value):
+		return contradicts // the reviewer has decided that nobody knows, and this source does
 	}
 	return compatible
 }

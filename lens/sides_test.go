@@ -19,6 +19,7 @@ func TestTheSidesOfADecidedValue(t *testing.T) {
 	}{
 		{"", "a: x|b: X|c: y|d: unknown|e: not x|f: not y", "x", "X, x", "not x, y"},
 		{"", "a 3d: y|a: x", "x", "x", ""},
+		{"", "a: x|b: N/A|c: not y", "unknown", "N/A", "x"},
 		{"", "a until=2001: y|b: x", "x", "x", ""},
 		{"", "a: 6 weeks|b: 40 to 50 days|c: not 30 to 60 days", "42 days", "6 weeks", "not 30 to 60 days"},
 		{"", "a: 15|b: 25", "10 to 20", "15", "25"},
@@ -69,11 +70,11 @@ func TestAnOlderDecisionLeavesTheRestOfAListOpen(t *testing.T) {
 func TestAComparedRulingIsChallengedOnItsGroundsAlone(t *testing.T) {
 	for sentence, ruling := range map[string]assertion.Ruling{
 		"": {},
-		"A source that did not contradict the decision when it was made now does.":    {Opposed: true},
-		"A source that contradicted the decision now does so with another value.":     {Changed: true},
-		"A source has contradicted the decision again, and this is a fact that chang": {Repeated: true},
-		"At least half of the support for the decision is gone.":                      {Weakened: true},
-		"The question had sources when the decision was made, and has none left.":     {Abandoned: true, Weakened: true},
+		"A source that did not contradict the decision when it was made now does.":     {Opposed: true},
+		"A source that contradicted the decision now does so with another value.":      {Changed: true},
+		"A source has contradicted the decision again, and this is a fact that chang":  {Repeated: true},
+		"At least half of the support for the decision is gone.":                       {Weakened: true},
+		"The question had sources when the decision was made, and has none left that ": {Abandoned: true, Weakened: true},
 	} {
 		rules := lens.Rules{Decision: itemized("x", 1)}
 		ruling.Value, ruling.LogIndex, ruling.Compared = valueOf("x"), 1, true

@@ -142,6 +142,14 @@ func TestTwoStatesAreCompared(t *testing.T) {
 			d.says("e", "17")
 			d.expects("15", v1.VerdictChallenged, newRival)
 		},
+		"a source gives a value that was decided to be unknown": func(d *desk) {
+			d.says("advert", "Ghent")
+			d.decides("unknown")
+			d.says("lease", "not stated")
+			d.expects("unknown", v1.VerdictSettled, "")
+			d.says("map", "Liege")
+			d.expects("unknown", v1.VerdictChallenged, newRival)
+		},
 		"a record of a row gets another id": func(d *desk) {
 			row := assertion.RowKey("", 1, assertion.Hash{})
 			old := querytest.Says("shop:1", "city", "Ghent", "shop")
