@@ -12,6 +12,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/prose"
 	"github.com/stemedb/stemedb/query"
@@ -451,5 +452,41 @@ func TestALocalTimeIsTheSameWhenItIsNoLongerInTheFuture(t *testing.T) {
 	req.UTCOffset = -36000
 	if again := querytest.Run(f, texts.PrepareText, req).Passages[0]; first.Timestamp != now || again.ContentHash() != first.ContentHash() {
 		t.Errorf("it is %+v, and a day later %+v", first, again)
+	}
+}
+
+// eraseClaims erases the claims with a value, and leaves the passages that they were drawn from.
+func (c *chatter) eraseClaims(value string) {
+	plan := querytest.Run(c.Fixture, func(r query.Reader, _ struct{}) (*erasure.Plan, error) {
+		var req erasure.Request
+		claims, _, _, err := r.View.Claims(assertion.Filter{Subject: c.subject}, query.ShortScan, query.ShortScan)
+		if err != nil {
+			return nil, err
+		}
+		for _, claim := range claims {
+			if claim.Object.String() == value {
+				req.Claims = append(req.Claims, claim.Hash)
+			}
+		}
+		planner, err := erasure.NewPlanner(r.Ctx, r.Whole.(erasure.View), req)
+		if err != nil {
+			return nil, err
+		}
+		return planner.Next(r.Ctx, r.Whole.(erasure.View))
+	}, struct{}{})
+	c.Write(&assertion.Erasure{ID: value, Reason: "a test", Claims: plan.Claims, Blocks: plan.Blocks})
+}
+
+func TestNoEditBringsBackAnErasedClaim(t *testing.T) {
+	c := newChatter(t)
+	c.say("u add peas+soy#1")
+	c.eraseClaims("peas")
+	c.say("u add peas+soy+rye sadly#1")
+	if got := c.facts(); got != "rye soy" || !strings.Contains(fmt.Sprint(c.notes), "was erased") {
+		t.Errorf("after the edit, the facts are %q; %v", got, c.notes)
+	}
+	c.say("u add peas+soy+rye sadly#1; u also peas#2")
+	if got := c.facts(); got != "peas rye soy" {
+		t.Errorf("after a new message, the facts are %q", got)
 	}
 }

@@ -4,7 +4,7 @@
 //
 // A conversation is a text that grows. Its passages say which message they belong to (package chat), so a
 // call stores only the messages that are missing, whatever became of earlier calls (conversation*.go). New words
-// under the id of a stored message replace it (conversation_edits.go).
+// under the id of a stored message replace it (conversation_edits.go), and bring back no erased value (extract_erased.go).
 //
 // A claim that is drawn from the assistant never confirms or withdraws what a person said (extract_assistant.go).
 //

@@ -13,6 +13,7 @@ import (
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/index/erasure"
 	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/fault"
 	"github.com/stemedb/stemedb/internal/paging"
@@ -33,6 +34,8 @@ type extraction struct {
 	out         *v1.ExtractResponse
 	// histories include the claims that were drafted so far.
 	histories map[assertion.Question]*history
+	// erased are the blocks on erased values, once an edited message has needed them.
+	erased *erasure.Blocks
 }
 
 // Extract is the node's part in extracting claims from stored passages. Without a reply it says what
@@ -146,6 +149,11 @@ func (x *extraction) draftItem(item prose.Item, quoted []int) (err error) {
 	values, confidence := item.Values, min(passage.Confidence, query.DefaultConfidence)
 	if model.assistant {
 		values, confidence = x.newValues(h, item, &model), h.assistantConfidence(passage)
+	}
+	if model.message.Edit > 0 {
+		if values, err = x.withoutErased(q, values); err != nil {
+			return err
+		}
 	}
 	if len(values) == 0 {
 		return nil
