@@ -49,3 +49,17 @@ func (m *Matches) Selects(question assertion.Question) (bool, error) {
 	hit, err := m.filtered.Confirm(search.Candidate{Question: question})
 	return hit != nil, err
 }
+
+// NewestPassages returns the newest passages that meet the request's filters, whatever its words are.
+func (m *Matches) NewestPassages(most int) ([]search.Candidate, error) {
+	asked := m.request.indexQuery(m.hits.Scope, m.agents, false)
+	asked.Predicate = assertion.PassagePredicate
+	found, err := m.snapshot.Search(m.hits.View, search.Query{Scope: asked.Scope, Filter: asked.Filter, Depth: most})
+	if err != nil {
+		return nil, err
+	}
+	return found.Candidates, nil
+}
+
+// Passage answers the subject of a passage that need not match. It returns nil if that is hidden or unknown.
+func (m *Matches) Passage(subject string) (*v1.Reply, error) { return m.hits.passage(subject) }

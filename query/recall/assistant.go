@@ -4,6 +4,7 @@ import (
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/query"
 )
@@ -40,9 +41,35 @@ func dropNewerOfAssistant(r query.Reader, a *v1.Answer) error {
 	return err
 }
 
-// dropNewerInHit does so for all answers in a hit.
-func dropNewerInHit(r query.Reader, hit *v1.SearchHit) error {
-	answers := []*v1.Answer{hit.Answer}
+// nameAssistant returns some values with "the assistant in" before the name of each source whose claim was drawn from
+// the assistant. A result has no other place to say so.
+func nameAssistant(r query.Reader, values []v1.AnswerValue) ([]v1.AnswerValue, error) {
+	values = slices.Clone(values)
+	for i := range values {
+		sources := slices.Clone(values[i].Sources)
+		for j := range sources {
+			byAssistant, err := onlyAssistant(r, sources[j:j+1])
+			if err != nil {
+				return nil, err
+			}
+			if byAssistant {
+				sources[j].Name = "the assistant in " + sources[j].Name
+			}
+		}
+		values[i].Sources = sources
+	}
+	return values, nil
+}
+
+// setAssistantApart applies the rules for the assistant's claims to all answers in a hit.
+func setAssistantApart(r query.Reader, hit *v1.SearchHit) error {
+	var answers []*v1.Answer
+	if !assertion.IsPassage(hit.Predicate) {
+		if err := reviseFact(r, hit); err != nil {
+			return err
+		}
+		answers = append(answers, hit.Answer)
+	}
 	for i := range hit.Drawn {
 		answers = append(answers, &hit.Drawn[i].Answer)
 	}
@@ -51,10 +78,46 @@ func dropNewerInHit(r query.Reader, hit *v1.SearchHit) error {
 			answers = append(answers, &reply.Drawn[i].Answer)
 		}
 	}
-	for _, answer := range answers {
-		if err := dropNewerOfAssistant(r, answer); err != nil {
+	for _, a := range answers {
+		if err := dropNewerOfAssistant(r, a); err != nil {
 			return err
 		}
+		for _, values := range []*[]v1.AnswerValue{&a.Shown, &a.Against, &a.Compatible, &a.Previously} {
+			named, err := nameAssistant(r, *values)
+			if err != nil {
+				return err
+			}
+			*values = named
+		}
 	}
+	return nil
+}
+
+// reviseFact drops the overruled rivals from a hit on a fact. If the search has found one of them, that becomes
+// a previous value.
+func reviseFact(r query.Reader, hit *v1.SearchHit) error {
+	dropped, err := dropOverruled(r, hit.Answer)
+	if err != nil {
+		return err
+	}
+	hit.Status, hit.ConflictScore = hit.Answer.Status, hit.Answer.ConflictScore
+	if hit.Value == nil {
+		return nil
+	}
+	if hit.Standing == "against" && hasValue(dropped, hit.Value.Value) {
+		hit.Standing = "previously"
+		hit.Answer.Previously = slices.Concat([]v1.AnswerValue{*hit.Value}, hit.Answer.Previously)
+	}
+	value := *hit.Value
+	for _, shown := range hit.Answer.Shown {
+		if len(dropped) > 0 && shown.Value == value.Value {
+			value.Verdict, value.Dissent = shown.Verdict, shown.Dissent
+		}
+	}
+	named, err := nameAssistant(r, []v1.AnswerValue{value})
+	if err != nil {
+		return err
+	}
+	hit.Value = &named[0]
 	return nil
 }

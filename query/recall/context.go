@@ -51,6 +51,12 @@ func Context(r query.Reader, req find.SearchRequest) (*v1.SearchResponse, error)
 		if err := c.addMatches(s); err != nil {
 			return err
 		}
+		matched := len(c.quotes.quotes)+len(c.facts.relevant) > 0
+		if matched && req.Filter.SubjectPrefix && req.Filter.Subject != "" {
+			if err := c.quotes.addLatest(); err != nil {
+				return err
+			}
+		}
 		if err := c.facts.addOthers(req.Filter); err != nil {
 			return err
 		}
@@ -96,8 +102,12 @@ func (c *composition) result(partial bool) (*v1.Context, error) {
 	if err != nil {
 		return nil, err
 	}
-	out := &v1.Context{Notes: []string{}, Sections: []v1.ContextSection{c.facts.section(), people, assistant}}
-	out.Sections = slices.DeleteFunc(out.Sections, func(s v1.ContextSection) bool { return s.Total == 0 })
+	latest, err := c.quotes.latestSection()
+	if err != nil {
+		return nil, err
+	}
+	out := &v1.Context{Notes: []string{}, Sections: []v1.ContextSection{c.facts.section(), people, latest, assistant}}
+	out.Sections = slices.DeleteFunc(out.Sections, func(s v1.ContextSection) bool { return s.Total+len(s.Lines) == 0 })
 	if len(out.Sections) == 0 {
 		out.Notes = append(out.Notes, "Nothing in memory matches.")
 	}

@@ -48,6 +48,9 @@ func (w wording) factLine(a *v1.Answer, detailed bool) (string, error) {
 	if err := dropNewerOfAssistant(w.Reader, a); err != nil {
 		return "", err
 	}
+	if _, err := dropOverruled(w.Reader, a); err != nil {
+		return "", err
+	}
 	var notes []string
 	if mark := verdictMarks[a.Verdict]; mark != "" {
 		notes = append(notes, mark)
@@ -70,6 +73,11 @@ func (w wording) factLine(a *v1.Answer, detailed bool) (string, error) {
 		}
 		notes = append(notes, change...)
 	}
+	partly, err := w.partlyAssistant(a.Shown)
+	if err != nil {
+		return "", err
+	}
+	notes = append(notes, partly...)
 	origin, err := w.origin(a.Shown, detailed)
 	if origin != "" {
 		notes = append(notes, origin)
@@ -145,6 +153,27 @@ func (w wording) origin(values []v1.AnswerValue, detailed bool) (string, error) 
 		return from(sources), nil
 	}
 	return "", nil
+}
+
+// partlyAssistant returns a note if only the assistant has stated some values of a list, but not all of them.
+func (w wording) partlyAssistant(values []v1.AnswerValue) ([]string, error) {
+	if len(values) < 2 {
+		return nil, nil
+	}
+	var texts []string
+	for _, v := range values {
+		byAssistant, err := onlyAssistant(w.Reader, v.Sources)
+		if err != nil {
+			return nil, err
+		}
+		if byAssistant {
+			texts = append(texts, w.value(v))
+		}
+	}
+	if len(texts) == 0 || len(texts) == len(values) {
+		return nil, nil
+	}
+	return []string{series.Join(texts, "and") + " only according to the assistant"}, nil
 }
 
 // from names some sources. One without a name has only an id, which tells a model nothing.

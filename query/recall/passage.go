@@ -29,7 +29,11 @@ func readPassage(r query.Reader, subject string) (*passage, error) {
 	if len(claims) == 0 || err != nil {
 		return nil, err
 	}
-	return &passage{Claim: claims[0], text: claims[0].Object.String(), byAssistant: chat.ByAssistant(&claims[0].Assertion)}, nil
+	return passageOf(claims[0]), nil
+}
+
+func passageOf(claim *assertion.Claim) *passage {
+	return &passage{Claim: claim, text: claim.Object.String(), byAssistant: chat.ByAssistant(&claim.Assertion)}
 }
 
 // scope returns the prefix of the subjects that the passage was stored among.
@@ -54,7 +58,9 @@ type moment struct {
 	stored    assertion.Position
 }
 
-func (p *passage) moment() moment { return moment{p.Timestamp, p.Commit.Position} }
+func momentOf(claim *assertion.Claim) moment { return moment{claim.Timestamp, claim.Commit.Position} }
+
+func (p *passage) moment() moment { return momentOf(p.Claim) }
 
 func (m moment) compare(other moment) int {
 	return cmp.Or(cmp.Compare(m.timestamp, other.timestamp), m.stored.Compare(other.stored))

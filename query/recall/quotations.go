@@ -40,6 +40,8 @@ type quotation struct {
 	question prompt
 	// checked says that a model was asked for the claims in it.
 	checked bool
+	// unmatched says that the search has not found it (latest.go).
+	unmatched bool
 }
 
 // prompt is the part of a passage that asks something, with what the content defence has found in that passage.
@@ -137,7 +139,7 @@ func (l *quotationList) sections() (people, assistant v1.ContextSection, _ error
 		isOutdated := q.answer.Verdict == v1.VerdictOutdated
 		asks := len(q.drawn) == 0 && onlyAsks(q.text)
 		switch {
-		case covered, asks && l.quotedWithReply(q):
+		case covered, q.unmatched, len(q.drawn) == 0 && onlyRequests(q.text) && l.quotedWithReply(q):
 		case q.byAssistant && isOutdated:
 			outdatedReplies = append(outdatedReplies, q)
 		case q.byAssistant:

@@ -32,7 +32,7 @@ func Recall(r query.Reader, req find.SearchRequest) (*v1.SearchResponse, error) 
 			if err := marks.markHit(&m.Response.Hits[i]); err != nil {
 				return err
 			}
-			if err := dropNewerInHit(r, &m.Response.Hits[i]); err != nil {
+			if err := setAssistantApart(r, &m.Response.Hits[i]); err != nil {
 				return err
 			}
 		}

@@ -97,10 +97,24 @@ func withoutSpeaker(passage string) string { return passage[len(find.Speaker(pas
 // onlyAsks reports whether every sentence of a passage ends in a question mark.
 func onlyAsks(passage string) bool {
 	sentences := sentence.FindAllString(withoutSpeaker(passage), -1)
+	return len(sentences) > 0 && !slices.ContainsFunc(sentences, func(s string) bool { return !endsInQuestionMark(s) })
+}
+
+// relativeClause matches the beginning of a statement that looks like a question, such as "When I was young".
+var relativeClause = regexp.MustCompile(`(?i)^(who|what|when|where|which|why|how) (i|we|you|he|she|they|it|my|our|a|an|the)\b`)
+
+// onlyRequests is like onlyAsks, but also counts sentences without a question mark, such as "Remind me of the code."
+func onlyRequests(passage string) bool {
+	sentences := sentence.FindAllString(withoutSpeaker(passage), -1)
 	return len(sentences) > 0 && !slices.ContainsFunc(sentences, func(s string) bool {
-		last, _ := utf8.DecodeLastRuneInString(strings.TrimSpace(s))
-		return !strings.ContainsRune("?？؟", last)
+		beginning, _, _ := strings.Cut(s, ",")
+		return !endsInQuestionMark(s) && (!find.Asks(beginning) || relativeClause.MatchString(s))
 	})
+}
+
+func endsInQuestionMark(text string) bool {
+	last, _ := utf8.DecodeLastRuneInString(strings.TrimSpace(text))
+	return strings.ContainsRune("?？؟", last)
 }
 
 // questionsIn returns a passage without the sentences that ask nothing.
