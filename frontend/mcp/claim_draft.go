@@ -12,6 +12,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/literal"
+	"github.com/stemedb/stemedb/internal/chat"
 	"github.com/stemedb/stemedb/internal/unixtime"
 )
 
@@ -192,21 +193,45 @@ func (c *call) newDraft(ctx context.Context, args arguments, text string) (d dra
 	return d, nil
 }
 
-// observedAt reads the argument time; nil if it was left out.
+// observedAt reads the argument time; nil if it was left out. A time without a zone is in UTC, unless that
+// puts it into the future. It is then local time.
 func observedAt(args arguments) (*uint64, error) {
-	if args.text("time") == "" {
-		return nil, nil
-	}
-	if err := args.refuseBareYears("time"); err != nil {
+	given, zone, err := givenTime(args)
+	if given == nil {
 		return nil, err
 	}
-	at, err := unixtime.ParseMoment(args.text("time"), time.Now())
-	if errors.Is(err, unixtime.ErrBefore1970) {
-		return nil, fmt.Errorf("time: %w; leave it out, and say when the value held with valid_from and valid_until", err)
-	} else if err != nil {
-		return nil, fmt.Errorf("time: %w", err)
-	}
+	_, local := time.Now().Zone()
+	at, _ := zone.Resolve(*given, now(), local)
 	return &at, nil
+}
+
+// givenTime reads the argument time, and takes a time without a zone for UTC. It returns nil if it was left out.
+func givenTime(args arguments) (_ *uint64, zone chat.Zone, _ error) {
+	text := args.text("time")
+	if text == "" {
+		return nil, zone, nil
+	}
+	if err := args.refuseBareYears("time"); err != nil {
+		return nil, zone, err
+	}
+	if isTimeOfDay(text) {
+		var written time.Time
+		written, zone, _ = chat.ParseTime(text)
+		text = written.Format(time.RFC3339)
+	}
+	at, err := unixtime.ParseMoment(text, time.Now())
+	if errors.Is(err, unixtime.ErrBefore1970) {
+		return nil, zone, fmt.Errorf("time: %w; leave it out, and say when the value held with valid_from and valid_until", err)
+	} else if err != nil {
+		return nil, zone, fmt.Errorf("time: %w", err)
+	}
+	return &at, zone, nil
+}
+
+// isTimeOfDay reports whether a text is an ISO 8601 date with a time. A date alone begins at local midnight.
+func isTimeOfDay(text string) bool {
+	_, _, isTime := chat.ParseTime(text)
+	return isTime && len(text) > len(time.DateOnly)
 }
 
 // addPeriod adds the period of validity. A bound that is no time is refused, since answers would ignore it.

@@ -80,7 +80,7 @@ func (c *call) prepareText(ctx context.Context, req v1.TextRequest) (*v1.TextRes
 	full := req
 	full.Replace = req.Conversation != ""
 	_, full.UTCOffset = time.Now().Zone()
-	if _, err := time.Parse(time.RFC3339, c.args.text("time")); err == nil {
+	if isTimeOfDay(c.args.text("time")) {
 		full.WrittenTime = c.args.text("time")
 	}
 	text, err := c.Client.PrepareText(ctx, full)
@@ -100,7 +100,7 @@ func (c *call) textRequest() (req v1.TextRequest, err error) {
 		}
 		req.SourceClass = &class
 	}
-	if req.Timestamp, err = observedAt(c.args); err != nil {
+	if req.Timestamp, _, err = givenTime(c.args); err != nil { // the node decides whether it is local time
 		return req, err
 	}
 	switch text, messages := c.args.text("text"), c.args.text("messages"); {

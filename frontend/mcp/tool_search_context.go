@@ -34,6 +34,9 @@ func isOldSearch(err error) bool {
 
 // giveContext answers a search with what the SDKs' context gives.
 func (c *call) giveContext(ctx context.Context, s client.Search) (string, error) {
+	if s.Predicate != "" || s.Status != nil || s.Cursor != "" {
+		return "", errors.New(`context: a context has no predicate, status or cursor; leave those out, or give "context":false`)
+	}
 	budget := c.budget
 	if argument(c.args, "max_tokens", 0) == 0 {
 		budget = contextTokens * bytesPerToken

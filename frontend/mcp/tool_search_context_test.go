@@ -53,3 +53,13 @@ func TestSearchWorksWithAnOlderNode(t *testing.T) {
 	}
 	signingAgent(t, c, "").Call(`search {"query":"pier","context":true}`, "0 hits", "upgrade the node")
 }
+
+func TestAContextRefusesFiltersInTheWordsOfTheTool(t *testing.T) {
+	c := &call{}
+	for _, s := range []client.Search{{Predicate: "depth"}, {Status: []string{"Contested"}}, {Cursor: "next"}} {
+		_, err := c.giveContext(t.Context(), s)
+		if err == nil || !strings.Contains(err.Error(), `"context":false`) {
+			t.Errorf("%+v: %v", s, err)
+		}
+	}
+}

@@ -26,12 +26,12 @@ type Zone struct {
 
 // ZoneOf returns the zone of an ISO 8601 time. It is zero for any other text.
 func ZoneOf(written string) Zone {
-	_, zone, _ := parseTime(written)
+	_, zone, _ := ParseTime(written)
 	return zone
 }
 
-// parseTime reads an ISO 8601 time, which is in UTC unless it has a zone.
-func parseTime(written string) (_ time.Time, _ Zone, ok bool) {
+// ParseTime reads an ISO 8601 time, which is in UTC unless it has a zone.
+func ParseTime(written string) (_ time.Time, _ Zone, ok bool) {
 	written = strings.Replace(written, " ", "T", 1)
 	for _, layout := range zonedLayouts {
 		if t, err := time.Parse(layout, written); err == nil {
@@ -70,7 +70,7 @@ func seconds(given any) *uint64 {
 	const latest = 1e11 // in the year 5138
 	at, isNumber := given.(float64)
 	if written, ok := given.(string); ok {
-		t, _, isTime := parseTime(written)
+		t, _, isTime := ParseTime(written)
 		at, isNumber = float64(t.Unix()), isTime
 	} else if at > latest {
 		at /= 1000
