@@ -39,7 +39,7 @@ type rival struct {
 }
 
 func newEarlierState(sides lens.Sides) *earlierState {
-	s := &earlierState{support: supportOf(sides.For, nil), weights: map[assertion.Hash]float64{}, rivals: map[assertion.Hash][]rival{},
+	s := &earlierState{support: supportOf(sides.For, weightOf), weights: map[assertion.Hash]float64{}, rivals: map[assertion.Hash][]rival{},
 		stated: sides.Stated, known: sides.Known}
 	subjects := map[string]bool{}
 	for _, testimony := range sides.For {
@@ -58,24 +58,35 @@ func newEarlierState(sides lens.Sides) *earlierState {
 
 func weightOf(c *assertion.Claim) float64 { return c.SourceClass.Weight() * c.Confidence }
 
-// supportOf adds up the weights of the voices behind some claims. A source has at least its earlier
-// weight, so one that repeats itself less surely takes nothing away.
-func supportOf(testimonies []lens.Testimony, earlier map[assertion.Hash]float64) (support float64) {
+// supportOf adds up the weights of the voices behind some claims. Each voice counts with its strongest claim.
+func supportOf(testimonies []lens.Testimony, weigh func(*assertion.Claim) float64) (support float64) {
 	voices := make(map[assertion.Hash]float64, len(testimonies))
 	for _, s := range testimonies {
 		counted := voices[s.Voice]
-		weight := max(counted, weightOf(s.Claim), earlier[s.Claim.NamedSource()])
+		weight := max(counted, weigh(s.Claim))
 		voices[s.Voice] = weight
 		support += weight - counted
 	}
 	return support
 }
 
+// remainingSupport is the weight that a decided value has now. A source that has repeated the value since the
+// decision has at least its earlier weight, so saying it less surely takes nothing away. The order of the log
+// tells what came later, because a copy keeps that order but not the times.
+func (then *earlierState) remainingSupport(now lens.Sides, decided assertion.Position) float64 {
+	return supportOf(now.For, func(c *assertion.Claim) float64 {
+		if c.Commit.Compare(decided) > 0 {
+			return max(weightOf(c), then.weights[c.NamedSource()])
+		}
+		return weightOf(c)
+	})
+}
+
 // compare notes in a ruling how the sides of its value differ from what they were.
-func (then *earlierState) compare(in *lens.Input, now lens.Sides, ruling *assertion.Ruling) {
+func (then *earlierState) compare(in *lens.Input, now lens.Sides, decided assertion.Position, ruling *assertion.Ruling) {
 	const rounding = 1e-9 // sums of the same weights differ with their order
 	ruling.Compared = true
-	ruling.Weakened = then.support > 0 && 2*supportOf(now.For, then.weights) <= then.support*(1+rounding)
+	ruling.Weakened = then.support > 0 && 2*then.remainingSupport(now, decided) <= then.support*(1+rounding)
 	ruling.Abandoned = then.stated && !now.Stated || then.known && !now.Known
 	same := in.Equality()
 	for _, testimony := range now.Against {
@@ -120,7 +131,7 @@ func (r Reader) noteChallenges(a Ask, q *QuestionInput, names []string, values [
 			continue
 		}
 		sides := now.Sides(v.DecidedValue, wholeAnswer(v.by.Entry))
-		then.compare(now.Input, sides, ruling)
+		then.compare(now.Input, sides, v.by.Commit.Position, ruling)
 		if !listed {
 			r.completeByBasis(now, sides, v, ruling)
 		}

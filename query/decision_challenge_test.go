@@ -99,6 +99,16 @@ func TestTwoStatesAreCompared(t *testing.T) {
 			d.retracts(posts[1])
 			d.expects("Liege", v1.VerdictSettled, "")
 		},
+		"only a weak claim of the source is left": func(d *desk) {
+			d.states("trial", "reader", "Liege", ofClass(assertion.Anecdotal))
+			trial := d.states("trial", "owner", "Liege", ofClass(assertion.Clinical))
+			d.decides("Liege")
+			d.expects("Liege", v1.VerdictSettled, "")
+			d.retracts(trial)
+			d.expects("Liege", v1.VerdictChallenged, halfGone)
+			d.states("trial", "owner", "Liege", ofClass(assertion.Anecdotal))
+			d.expects("Liege", v1.VerdictSettled, "")
+		},
 		"hearsay grows old, and is repeated less surely": func(d *desk) {
 			d.states("forum", "owner", "Liege", ofClass(assertion.Anecdotal))
 			d.decides("Liege")

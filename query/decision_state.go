@@ -77,7 +77,7 @@ func stateIn(in *lens.Input, s *assertion.Settlement) *assertion.DecisionState {
 		sides := in.Sides(v, s.Named())
 		state.Stated, state.Known = sides.Stated, sides.Known
 		state.Values = append(state.Values, assertion.ValueState{
-			Support: math.Round(supportOf(sides.For, nil)*1e12) / 1e12, For: strongestOfEachSource(sides.For), Against: newestOfEachRival(sides.Against),
+			Support: math.Round(supportOf(sides.For, weightOf)*1e12) / 1e12, For: strongestOfEachSource(sides.For), Against: newestOfEachRival(sides.Against),
 		})
 		if !state.Listed || state.Claims() > assertion.MaxStateClaims {
 			state.Unlist()

@@ -117,7 +117,9 @@ func countSources(claims []entry) int {
 type ruling struct {
 	value float64
 	cites []entry
-	then  state
+	// made is later than the claims before the decision, and no later than those after it.
+	made uint64
+	then state
 }
 
 // ground returns a ground on which a decision has to be challenged now, or "" if there is none.
@@ -146,12 +148,12 @@ func (r *ruling) ground(now state) string {
 	return ""
 }
 
-// remainingSupport returns the claims for a decided value, and the earlier ones of their sources. A source
-// that repeats itself challenges nothing, even if it is less sure than it was.
+// remainingSupport returns the claims for a decided value, and the earlier ones of the sources that have repeated
+// it since the decision. A source that repeats itself challenges nothing, even if it is less sure than it was.
 func (r *ruling) remainingSupport(now state) []entry {
 	support := now.supporting(r.value)
 	for _, old := range r.then.supporting(r.value) {
-		if slices.ContainsFunc(support, func(e entry) bool { return e.source == old.source }) {
+		if slices.ContainsFunc(support, func(e entry) bool { return e.source == old.source && e.made >= r.made }) {
 			support = append(support, old)
 		}
 	}

@@ -281,7 +281,7 @@ func (h *history) describe() {
 
 // decide goes through the writer, which records what a decision needs to be challenged later.
 func (h *history) decide() {
-	r := &ruling{value: pick(h.dice, h.values...), then: h.at(h.Store.Clock)}
+	r := &ruling{value: pick(h.dice, h.values...), made: h.Store.Clock, then: h.at(h.Store.Clock)}
 	s := &assertion.Settlement{Subject: h.name, Predicate: h.name, Value: new(h.object(r.value)), Reason: fmt.Sprint("event ", len(h.told))}
 	if support := r.then.supporting(r.value); len(support) > 0 && !h.changes && h.oneIn(2) {
 		r.cites = []entry{pick(h.dice, support...)}
