@@ -3,8 +3,6 @@ package review
 import (
 	"cmp"
 	"fmt"
-	"maps"
-	"math"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -17,7 +15,7 @@ const maxVetted = 10
 // vetRules looks at what rules with enough wins would do to the open questions. It returns those that may be
 // offered, the one that promises the most right answers first. The others become candidates or notes of the report.
 func vetRules(t *table.Tracker, b *scoreboard, worthy []v1.RuleScore, out *v1.DecisionReport) (passed []v1.RuleScore, _ error) {
-	worthy = withBestSources(worthy, out)
+	worthy = withBestRules(worthy, out)
 	room, promise := maxVettingCost, map[rule]float64{}
 	for i, s := range worthy {
 		x := ruleOf(s)
@@ -38,33 +36,24 @@ func vetRules(t *table.Tracker, b *scoreboard, worthy []v1.RuleScore, out *v1.De
 			passed = append(passed, s)
 		}
 	}
-	sortByPromise(passed, promise)
+	// The lead would be no fair order, since the decisions that test a source are picked for its sake.
+	slices.SortStableFunc(passed, func(x, y v1.RuleScore) int { return cmp.Compare(promise[ruleOf(y)], promise[ruleOf(x)]) })
 	return passed, nil
 }
 
-// sortByPromise reorders rules that are sorted by their lead, given the right answers that each is expected to gain.
-// The lead of a source is no fair measure, since the decisions that test it are picked for its sake. Lenses are all
-// scored on the same decisions, so they keep their order: a weaker one does not get ahead by changing more answers.
-func sortByPromise(rules []v1.RuleScore, promise map[rule]float64) {
-	rank, ceiling := maps.Clone(promise), math.Inf(1)
-	for _, s := range rules {
-		if s.Lens != "" {
-			ceiling = min(ceiling, promise[ruleOf(s)])
-			rank[ruleOf(s)] = ceiling
-		}
-	}
-	slices.SortStableFunc(rules, func(x, y v1.RuleScore) int { return cmp.Compare(rank[ruleOf(y)], rank[ruleOf(x)]) })
-}
-
-// withBestSources keeps all lenses, and the first maxVetted sources.
-func withBestSources(worthy []v1.RuleScore, out *v1.DecisionReport) (kept []v1.RuleScore) {
-	sources := 0
+// withBestRules keeps the first lens and the first maxVetted sources of rules that are sorted by bestFirst. A
+// predicate has only one lens, so accepting another would replace the one that the decisions favour.
+func withBestRules(worthy []v1.RuleScore, out *v1.DecisionReport) (kept []v1.RuleScore) {
+	sources, hasLens := 0, false
 	for _, s := range worthy {
-		if s.Lens == "" {
+		switch {
+		case s.Lens == "":
 			sources++
-		}
-		if s.Lens != "" || sources <= maxVetted {
-			kept = append(kept, s)
+			if sources <= maxVetted {
+				kept = append(kept, s)
+			}
+		case !hasLens:
+			kept, hasLens = append(kept, s), true
 		}
 	}
 	if sources > maxVetted {

@@ -168,12 +168,11 @@ func TestTheOfferThatPromisesMostComesFirst(t *testing.T) {
 	}
 }
 
-func TestAWeakerLensDoesNotGetAheadByChangingMore(t *testing.T) {
-	source := v1.RuleScore{Predicate: "p", Source: new(assertion.SourceNamed("a"))}
-	truth, recency := v1.RuleScore{Lens: "truth"}, v1.RuleScore{Lens: "recency"}
-	rules := []v1.RuleScore{source, truth, recency}
-	sortByPromise(rules, map[rule]float64{ruleOf(source): 20, ruleOf(truth): 36, ruleOf(recency): 50})
-	if want := []v1.RuleScore{truth, recency, source}; !slices.Equal(rules, want) {
-		t.Errorf("got %v, want %v", rules, want)
+func TestOnlyTheBestLensIsConsidered(t *testing.T) {
+	source := v1.RuleScore{Predicate: "p", Source: new(assertion.SourceNamed("a")), Wins: 8}
+	truth, recency := v1.RuleScore{Lens: "truth", Wins: 19}, v1.RuleScore{Lens: "recency", Wins: 12}
+	got := withBestRules([]v1.RuleScore{truth, recency, source}, new(v1.DecisionReport))
+	if want := []v1.RuleScore{truth, source}; !slices.Equal(got, want) {
+		t.Errorf("got %v, want %v", got, want)
 	}
 }
