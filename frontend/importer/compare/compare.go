@@ -387,6 +387,8 @@ func (c *comparer) decideEdition(s *source) {
 	case c.lacksSettings(s):
 		s.NeedsEdition, s.Date = true, s.Latest.Timestamp
 		report.Remembered++
+	case c.confirmsOwner(s):
+		s.NeedsEdition, s.Date = true, s.Latest.Timestamp
 	default:
 		return
 	}
@@ -405,6 +407,12 @@ func (c *comparer) onlyChangesHands(s *source) bool {
 // Recall does not ask, so a node that returns no settings does not cause an edition with every load.
 func (c *comparer) lacksSettings(s *source) bool {
 	return s.Latest != nil && s.Latest.Team == c.Team && s.Settings == "" && s.cells > 0 && len(c.sources) <= c.SourcesWithSettings
+}
+
+// confirmsOwner reports whether a take-over has to be recorded although its key has signed the latest edition.
+// After a revocation, any key can make an edition, but only an administrator's speaks for a preferred source.
+func (c *comparer) confirmsOwner(s *source) bool {
+	return c.TakeOver && s.Latest != nil && s.Latest.Authority == "" && s.cells > 0
 }
 
 // joinsJob reports whether a source has an edition that does not belong to the job which is being loaded.

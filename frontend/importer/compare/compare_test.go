@@ -258,6 +258,17 @@ func TestWhenUnchangedValuesGetANewEdition(t *testing.T) {
 			}
 		})
 	}
+	t.Run("a take-over of an edition that no administrator has made", func(t *testing.T) {
+		c := newCluster(t)
+		c.edition(rows("a,1", 100))
+		got := c.compare(rows("a,1", 50), takingOver)
+		expectCounts(t, got, "editions=1 unchanged=1")
+		if got.Report.Date != 100 || got.NewClaims != 0 {
+			t.Errorf("got %+v", got)
+		}
+		c.imports[0].Sources[0].Edition.Authority = "admin"
+		expectCounts(t, c.compare(rows("a,1", 50), takingOver), "unchanged=1")
+	})
 	t.Run("an edition without settings", func(t *testing.T) {
 		c := newCluster(t)
 		c.edition(rows("a,1", 100))
