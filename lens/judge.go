@@ -114,7 +114,7 @@ func (in *Input) judge(l Lens, ranked []Candidate, r *Resolution) []Candidate {
 	}
 	r.Conflict = j.conflict(judgement, balances)
 	if !in.Terse && j.preferring {
-		judgement.wording = j.preferredReason(judgement, balances, preferred)
+		judgement.wording = j.preferredReason(judgement, balances, preferred, vetoes)
 	} else if !in.Terse {
 		judgement.wording = j.reason(judgement, balances, first)
 	}

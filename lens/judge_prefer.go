@@ -157,7 +157,22 @@ func (j *judge) findPreferred() (*preferredAnswer, []veto) {
 }
 
 func (j *judge) vetoReason(v veto) string {
-	return "The preferred source " + series.Quote(v.by) + " denies " + j.quote(v.value.claim.Object) + ", so a standing rule does not take it from " + series.Quote(v.against) + "."
+	denied, given := j.quote(v.denial.claim.Object), j.quote(v.value.claim.Object)
+	if given == denied {
+		given = "it"
+	}
+	return "The preferred source " + series.Quote(v.by) + " denies " + denied + ", so a standing rule does not take " + given + " from " + series.Quote(v.against) + "."
+}
+
+// whyNotShown is the clause that says why the answer of a preferred source lacks a value.
+func (p *preferredAnswer) whyNotShown(value assertion.ObjectValue, vetoes []veto) string {
+	switch {
+	case slices.ContainsFunc(vetoes, func(v veto) bool { return v.value.value == value }):
+		return ", which an earlier preferred source rules out"
+	case slices.ContainsFunc(p.statements, func(s statement) bool { return s.denies && s.value == value }):
+		return ", which the preferred source denies"
+	}
+	return ", which the preferred source leaves out"
 }
 
 // prefer returns the values of the preferred source in the place of those that the evidence has
@@ -251,7 +266,7 @@ func (j *judge) markPreferred(out *Judgement, p *preferredAnswer) {
 }
 
 // preferredReason explains the answer of a preferred source, before it is spelt as that source does.
-func (j *judge) preferredReason(out *Judgement, balances []balance, p *preferredAnswer) wording {
+func (j *judge) preferredReason(out *Judgement, balances []balance, p *preferredAnswer, vetoes []veto) wording {
 	w := newWording()
 	spelt := *out
 	spelt.Shown = slices.Clone(out.Shown)
@@ -284,7 +299,7 @@ func (j *judge) preferredReason(out *Judgement, balances []balance, p *preferred
 		w.sentence("Nothing contradicts that.")
 	}
 	if j.outvoted != nil {
-		j.countOutvoted(&w, ", which the preferred source leaves out")
+		j.countOutvoted(&w, p.whyNotShown(j.outvoted.Object, vetoes))
 	}
 	if p.Outvoted {
 		w.sentence("Without the rule, the answer would be " + j.quoteSome(p.instead) + ".")

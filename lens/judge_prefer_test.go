@@ -161,3 +161,17 @@ func TestTheLensOfADescription(t *testing.T) {
 		}
 	}
 }
+
+func TestTheReasonSaysWhatAPreferredSourceDenies(t *testing.T) {
+	for _, c := range []struct{ fields, claims, want string }{
+		{many, "a: not nuts|b: nuts|b: soy", `says "nuts", which an earlier preferred source rules out.`},
+		{many, "a: not nuts|a: soy|b: nuts", `says "nuts", which the preferred source denies.`},
+		{"", "a: not 10|b: 10", `denies "10", so a standing rule does not take it from`},
+		{`"type":"number","tolerance":"1"`, "a: not 10|b: 10.5", `denies "10", so a standing rule does not take "10.5" from`},
+	} {
+		j := judged(t, "skeptic", story(t, c.claims), preferring(t, c.fields, "a", "b")).Judgement
+		if !strings.Contains(j.Reason, c.want) {
+			t.Errorf("%s: the reason %s lacks %s", c.claims, j.Reason, c.want)
+		}
+	}
+}

@@ -1,6 +1,7 @@
 package query_test
 
 import (
+	"strings"
 	"testing"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -21,5 +22,18 @@ func TestAReasonNamesASourceAsItsReaderKnowsIt(t *testing.T) {
 		if want := name + ` says "HRK", and nothing contradicts that.`; got.Reason != want {
 			t.Errorf("a key for %s is told: %s", scope, got.Reason)
 		}
+	}
+}
+
+func TestABindingDenialNamesSourcesThatAreGivenByHash(t *testing.T) {
+	f := querytest.Empty(t)
+	lease, advert := query.SourceHash("lease"), query.SourceHash("advert")
+	f.Write(&assertion.Source{Hash: lease, Title: "lease"}, &assertion.Source{Hash: advert, Title: "advert"})
+	f.Write(&assertion.Predicate{Name: "rent", Values: assertion.ValuesOne, Prefer: []string{lease.String(), advert.String()}})
+	denial := querytest.Rent("loft", 700, "lease", querytest.Now, func(a *assertion.Assertion) { a.SourceMetadata = []byte(`{"denies":true}`) })
+	f.Write(denial, querytest.Rent("loft", 700, "advert", querytest.Now))
+	got := querytest.Run(f, query.Reader.Answer, query.AnswerRequest{Ask: querytest.Ask("loft", "rent"), Lens: query.ParsedDefaultLens})
+	if want := `The preferred source "lease" denies "700", so a standing rule does not take it from "advert".`; !strings.HasSuffix(got.Reason, want) {
+		t.Errorf("the reason is %s", got.Reason)
 	}
 }

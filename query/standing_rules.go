@@ -120,17 +120,34 @@ func (r Reader) RuleOf(q *QuestionInput, j *lens.Judgement) (rule *v1.StandingRu
 	return rule, nil
 }
 
-// addRule says in an answer which standing rule has chosen it. The lens knows a source only as the rule names it.
+// addRule says in an answer which standing rule has chosen it.
 func (r Reader) addRule(out *v1.Answer, q *QuestionInput, j *lens.Judgement) (err error) {
 	out.Rule, err = r.RuleOf(q, j)
-	switch {
-	case out.Rule == nil || out.Reason == "":
-	case out.Rule.Lens != "":
-		out.Reason += " A standing rule chooses the " + out.Rule.Lens + " lens."
-	default:
-		out.Reason = strings.Replace(out.Reason, series.Quote(j.Preferred.Source), series.Quote(out.Rule.Prefer), 1)
+	if err != nil || out.Reason == "" {
+		return err
 	}
+	if out.Rule != nil && out.Rule.Lens != "" {
+		out.Reason += " A standing rule chooses the " + out.Rule.Lens + " lens."
+	}
+	out.Reason, err = r.withPreferredNames(out.Reason, q.Rules.Description)
 	return err
+}
+
+// withPreferredNames replaces the hashes of preferred sources in a reason by their names. The lens knows a
+// source only as the rule names it.
+func (r Reader) withPreferredNames(reason string, d *assertion.Predicate) (string, error) {
+	for i, source := range d.Preferred() {
+		quoted := series.Quote(d.Prefer[i])
+		if source == SourceHash(d.Prefer[i]) || !strings.Contains(reason, quoted) {
+			continue
+		}
+		name, err := r.sourceName(source, nil)
+		if err != nil {
+			return "", err
+		}
+		reason = strings.ReplaceAll(reason, quoted, series.Quote(name))
+	}
+	return reason, nil
 }
 
 // PreferWarnings has a warning for each source that a description prefers, but that is not in use.
