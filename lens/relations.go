@@ -9,9 +9,24 @@ import (
 func IsUnknown(v assertion.ObjectValue) bool { return measure.Says(v, "unknown") }
 
 // IsUnknown reports whether a value says that its source does not know. From RulesV5 on, so do phrases such
-// as "N/A" and "not reported", unless the predicate is described as a text or a code.
+// as "N/A" and "not reported", unless the predicate is described as a text or a code, and the aliases of all of these.
 func (r *Rules) IsUnknown(v assertion.ObjectValue) bool {
-	return IsUnknown(v) || r.version() >= RulesV5 && measure.Missing(v, r.Description)
+	if r.version() < RulesV5 {
+		return IsUnknown(v)
+	}
+	if r.saysUnknown(v) {
+		return true
+	}
+	alias, name := r.valueAlias(), nameOf(v)
+	if alias == nil || name == "" {
+		return false
+	}
+	canonical := alias(name)
+	return canonical != "" && r.saysUnknown(assertion.Text(canonical))
+}
+
+func (r *Rules) saysUnknown(v assertion.ObjectValue) bool {
+	return IsUnknown(v) || measure.Missing(v, r.Description)
 }
 
 func isNone(v assertion.ObjectValue) bool { return measure.Says(v, "none") }
@@ -20,16 +35,19 @@ func isNone(v assertion.ObjectValue) bool { return measure.Says(v, "none") }
 type relations struct {
 	description *assertion.Predicate
 	version     int // as in Rules
+	alias       func(string) string
 	many        bool
 	reader      *measure.Reader
 	readings    map[assertion.ObjectValue]measure.Reading
 }
 
 func (in *Input) relations() relations {
-	return relations{description: in.Rules.Description, version: in.Rules.Version, many: in.Rules.many(in.Predicate)}
+	return relations{description: in.Rules.Description, version: in.Rules.Version, alias: in.Rules.Alias, many: in.Rules.many(in.Predicate)}
 }
 
-func (r *relations) rules() Rules { return Rules{Description: r.description, Version: r.version} }
+func (r *relations) rules() Rules {
+	return Rules{Description: r.description, Version: r.version, Alias: r.alias}
+}
 
 func (r *relations) read(v assertion.ObjectValue) measure.Reading {
 	if r.reader == nil {

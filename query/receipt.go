@@ -48,10 +48,11 @@ func (r Reader) forReceipt(in lens.Input) lens.Input {
 	for _, ruling := range in.Rulings() {
 		stated[values.Read(ruling.Value)] = true
 	}
+	unaliased := lens.Rules{Description: in.Rules.Description}
 	in.Rules.Alias = func(value string) string {
 		name := common(value)
 		reading := values.Read(assertion.Text(name))
-		if name == "" || stated[reading] {
+		if name == "" || stated[reading] || unaliased.IsUnknown(assertion.Text(name)) {
 			return name
 		}
 		if shown[reading] == "" {

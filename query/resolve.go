@@ -198,7 +198,7 @@ func (r Reader) RulesOf(a Ask, names []string) (rules lens.Rules, questions []as
 // "new york", since the two are one value. It does not if such spellings name different entities.
 func commonNameOfValue(view View, predicate string, description *assertion.Predicate) func(string) string {
 	predicates := assertion.PredicateNames(predicate, description)
-	return func(value string) (common string) {
+	lookUp := func(value string) (common string) {
 		common = view.CommonValue(predicates, value)
 		if common != "" || value == "" {
 			return common
@@ -219,6 +219,18 @@ func commonNameOfValue(view View, predicate string, description *assertion.Predi
 			}
 		}
 		return common
+	}
+	var known map[string]string // a lens asks about each value many times
+	return func(value string) string {
+		common, asked := known[value]
+		if asked {
+			return common
+		}
+		if known == nil {
+			known = map[string]string{}
+		}
+		known[value] = lookUp(value)
+		return known[value]
 	}
 }
 

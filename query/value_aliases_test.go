@@ -138,3 +138,22 @@ func TestAliasesForOnePredicateAreListedApart(t *testing.T) {
 		}
 	}
 }
+
+func TestAnAliasOfUnknownIsNoValue(t *testing.T) {
+	f := querytest.Empty(t)
+	f.Write(&assertion.Alias{Name: "tbc", Canonical: "unknown"})
+	f.Write(querytest.Says("loft", "city", "tbc", "advert"), querytest.Says("loft", "city", "tbc", "blog"), querytest.Says("loft", "city", "Liege", "lease"))
+	a := querytest.Ask("loft", "city")
+	for _, a.Receipt = range []bool{false, true} {
+		got := querytest.Run(f, query.Reader.Answer, query.AnswerRequest{Ask: a, Lens: query.ParsedDefaultLens})
+		if got.Text != "Liege" || got.Verdict != v1.VerdictSingleSource {
+			t.Errorf("got %s (%s): %s", got.Text, got.Verdict, got.Reason)
+		}
+		if !a.Receipt {
+			continue
+		}
+		if _, err := receipt.Verify(got.Receipt); err != nil {
+			t.Error(err)
+		}
+	}
+}

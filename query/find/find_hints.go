@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/internal/spelling"
+	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
 )
 
@@ -41,7 +42,12 @@ func (s nameSample) String() string {
 
 func outweighedNote(c *Condition, subjects nameSample) string {
 	note := fmt.Sprintf("%s is claimed for %s, but is not the answer", c.clause, subjects)
-	if c.isEquality() && c.description == nil {
+	rules := lens.Rules{Description: c.description}
+	switch {
+	case !c.isEquality():
+	case rules.IsUnknown(assertion.Text(c.operand)):
+		note += fmt.Sprintf("; %q says that a source does not know, so no subject has it as a value", c.operand)
+	case c.description == nil:
 		note += fmt.Sprintf("; if %s can have several values, describe it with values=many", c.Predicate)
 	}
 	return note

@@ -1,0 +1,16 @@
+package find
+
+import (
+	"strings"
+	"testing"
+)
+
+func TestAValueThatMeansUnknownGetsNoAdviceOnManyValues(t *testing.T) {
+	for operand, want := range map[string]string{"N/A": "does not know", "unknown": "does not know", "Liege": "values=many"} {
+		c := &Condition{clause: clause{"city", "=", operand}}
+		note := outweighedNote(c, nameSample{[]string{"loft"}, 1})
+		if _, advice, _ := strings.Cut(note, "; "); !strings.Contains(advice, want) || strings.Contains(advice, "; ") {
+			t.Errorf("%s: the note is %s", operand, note)
+		}
+	}
+}
