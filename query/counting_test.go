@@ -115,9 +115,9 @@ func (c *crowd) name() string { return oneOf(c, "page", "chat", "mail") }
 
 func (c *crowd) imported() bool { return strings.HasPrefix(c.trait, "imports") }
 
-// importing returns a step that makes the source of a claim an imported one.
+// importing returns a step that makes a claim an imported one.
 func (c *crowd) importing(a *assertion.Assertion) *assertion.ImportStep {
-	step := &assertion.ImportStep{Import: a.ContentHash(), Source: a.SourceHash, Action: assertion.ImportAdded, Timestamp: now}
+	step := &assertion.ImportStep{Import: a.ContentHash(), Source: a.SourceHash, Action: assertion.ImportAdded, Hashes: []assertion.Hash{a.ContentHash()}, Timestamp: now}
 	step.Sign(crowdKeys[a.SourceHash[1]%2])
 	c.imports = append(c.imports, step)
 	return step
@@ -255,7 +255,8 @@ func compareWays(t *testing.T, f *querytest.Fixture, c *crowd, taken map[string]
 			cmpopts.EquateApprox(1e-9, 1e-12)); diff != "" {
 			t.Fatalf("%s of %d claims, by %v (-scan +ordinary):\n%s", name, len(c.claims), took, diff)
 		}
-		if plain := c.trait == "plain" || c.trait == "corrections" || c.trait == "a rule" || c.imported(); plain && name == assertion.DefaultLens && len(c.claims) > 200 && !took["evidence"] {
+		// Among hearsay a guess may be ahead by ageing, which only the claims can tell.
+		if plain := c.trait == "plain" || c.trait == "corrections" || c.trait == "a rule"; plain && name == assertion.DefaultLens && len(c.claims) > 200 && !took["evidence"] {
 			t.Errorf("a plain question of %d claims is answered by %v", len(c.claims), took)
 		}
 		took["bundles"] = !took["sums"] && !took["scan"]

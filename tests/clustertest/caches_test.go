@@ -20,9 +20,13 @@ import (
 func TestDisputesAndProofsContinueAfterARestart(t *testing.T) {
 	suite.System(t, suite.OldReleases)
 	t.Parallel()
-	c := Start(t, Options{Nodes: 1, Settings: map[string]string{"meter-enabled": "false", "admission-enabled": "false"}})
+	c := New(t, Options{Nodes: 1, Settings: map[string]string{"meter-enabled": "false", "admission-enabled": "false"}})
 	n, ctx := c.Nodes[0], t.Context()
 	current, disputes := n.Binary, filepath.Join(n.DataDir, datadir.DisputesFile)
+	n.Binary = BinaryOf(t, versions.V04, "stemedb") // so that the cluster begins with a format that lets it go back
+	c.do(c.Cluster.Start())
+	c.WaitReady()
+	c.become(n, current)
 	dispute := func(subjects ...string) {
 		t.Helper()
 		var claims []*assertion.Assertion
