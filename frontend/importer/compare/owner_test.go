@@ -73,7 +73,7 @@ func TestTakingOverTheOwnSourceLeavesTheClaimsOfOthers(t *testing.T) {
 	c := newCluster(t)
 	c.edition(rows("a,1", 100))
 	c.byHand("x", "1", otherKey)
-	expectCounts(t, c.compare(rows("a,1", 100), takingOver), "unchanged=1")
+	expectCounts(t, c.compare(rows("a,1", 100), takingOver), "editions=1 unchanged=1")
 	if c.requests["SigningKeys"] > 0 {
 		t.Errorf("the claims of others were read: %v", c.requests)
 	}
