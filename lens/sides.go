@@ -1,6 +1,7 @@
 package lens
 
 import (
+	"iter"
 	"slices"
 
 	"github.com/stemedb/stemedb/assertion"
@@ -8,7 +9,8 @@ import (
 
 // Sides are the claims for and against a decided value. Nothing in them depends on ageing or on a lens.
 type Sides struct {
-	For, Against []Testimony
+	// For and Against are sequences, so that a caller who needs only the first of many claims reads no more.
+	For, Against iter.Seq[Testimony]
 	// Stated says that a claim on the question counts, and Known that one says more than "unknown".
 	Stated, Known bool
 }
@@ -36,6 +38,7 @@ func (in *Input) Sides(v assertion.DecidedValue, whole []assertion.DecidedValue)
 			}
 		}
 	}
+	var pro, against []*statement
 	ended, outdated := in.overtake(in.overtaken, d.endsDissent, in.contradiction())
 	for i, statements := range [][]statement{in.statements, outdated, ended} {
 		mayContradict := i < 2
@@ -44,25 +47,33 @@ func (in *Input) Sides(v assertion.DecidedValue, whole []assertion.DecidedValue)
 			sides.Stated, sides.Known = true, sides.Known || !in.Rules.IsUnknown(s.claim.Object)
 			switch b := d.bearingOf(s); {
 			case b == supports:
-				sides.For = in.appendTestimonies(sides.For, s)
+				pro = append(pro, s)
 			case b == contradicts && mayContradict:
-				sides.Against = in.appendTestimonies(sides.Against, s)
+				against = append(against, s)
 			}
 		}
 	}
+	sides.For, sides.Against = in.testimonies(pro), in.testimonies(against)
 	return sides
 }
 
-func (in *Input) appendTestimonies(testimonies []Testimony, s *statement) []Testimony {
-	if s.bundle == nil {
-		dating := dateOriginOf(in.Rules.Editions[s.claim.SourceHash], s.claim, s.agent)
-		return append(testimonies, Testimony{Claim: s.claim, Voice: s.origin, Date: dateIfAny(s.ownDate(), dating)})
+func (in *Input) testimonies(statements []*statement) iter.Seq[Testimony] {
+	return func(yield func(Testimony) bool) {
+		for _, s := range statements {
+			if s.bundle == nil {
+				dating := dateOriginOf(in.Rules.Editions[s.claim.SourceHash], s.claim, s.agent)
+				if !yield(Testimony{Claim: s.claim, Voice: s.origin, Date: dateIfAny(s.ownDate(), dating)}) {
+					return
+				}
+				continue
+			}
+			for _, m := range s.bundle.members {
+				if !yield(Testimony{Claim: m.claim, Voice: m.claim.SourceHash, Date: dateIfAny(m.ownDate(), m.dating)}) {
+					return
+				}
+			}
+		}
 	}
-	testimonies = slices.Grow(testimonies, len(s.bundle.members))
-	for _, m := range s.bundle.members {
-		testimonies = append(testimonies, Testimony{Claim: m.claim, Voice: m.claim.SourceHash, Date: dateIfAny(m.ownDate(), m.dating)})
-	}
-	return testimonies
 }
 
 func dateIfAny(date uint64, origin dateOrigin) uint64 {

@@ -1,6 +1,7 @@
 package lens_test
 
 import (
+	"iter"
 	"slices"
 	"strings"
 	"testing"
@@ -50,9 +51,9 @@ func TestTheSidesOfADecidedValue(t *testing.T) {
 	}
 }
 
-func testified(side []lens.Testimony) string {
+func testified(side iter.Seq[lens.Testimony]) string {
 	var values []string
-	for _, one := range side {
+	for one := range side {
 		said := []assertion.DecidedValue{{Value: one.Claim.Object, Denied: one.Claim.Qualifiers().Denies}}
 		values = append(values, strings.ReplaceAll(assertion.DecidedText(said, assertion.ObjectValue.String), "→stemedb:", ""))
 	}

@@ -3,7 +3,9 @@ package query
 import (
 	"cmp"
 	"errors"
+	"iter"
 	"maps"
+	"math"
 	"slices"
 
 	"github.com/stemedb/stemedb/api/v1"
@@ -39,15 +41,15 @@ type rival struct {
 }
 
 func newEarlierState(sides lens.Sides) *earlierState {
-	s := &earlierState{support: supportOf(sides.For, weightOf), weights: map[assertion.Hash]float64{}, rivals: map[assertion.Hash][]rival{},
+	s := &earlierState{support: supportOf(sides.For), weights: map[assertion.Hash]float64{}, rivals: map[assertion.Hash][]rival{},
 		stated: sides.Stated, known: sides.Known}
 	subjects := map[string]bool{}
-	for _, testimony := range sides.For {
+	for testimony := range sides.For {
 		source := testimony.Claim.NamedSource()
 		s.weights[source] = max(s.weights[source], weightOf(testimony.Claim))
 		subjects[testimony.Claim.Subject] = true
 	}
-	for _, testimony := range sides.Against {
+	for testimony := range sides.Against {
 		c, source := testimony.Claim, testimony.Claim.NamedSource()
 		s.rivals[source] = append(s.rivals[source], rival{c.Object, c.Qualifiers().Denies, cmp.Or(testimony.Date, c.Timestamp)})
 		subjects[c.Subject] = true
@@ -59,22 +61,32 @@ func newEarlierState(sides lens.Sides) *earlierState {
 func weightOf(c *assertion.Claim) float64 { return c.SourceClass.Weight() * c.Confidence }
 
 // supportOf adds up the weights of the voices behind some claims. Each voice counts with its strongest claim.
-func supportOf(testimonies []lens.Testimony, weigh func(*assertion.Claim) float64) (support float64) {
-	voices := make(map[assertion.Hash]float64, len(testimonies))
-	for _, s := range testimonies {
+func supportOf(testimonies iter.Seq[lens.Testimony]) float64 {
+	return supportUpTo(math.Inf(1), testimonies, weightOf)
+}
+
+// supportUpTo is supportOf by other weights. It stops once the sum is above enough.
+func supportUpTo(enough float64, testimonies iter.Seq[lens.Testimony], weigh func(*assertion.Claim) float64) (support float64) {
+	voices := map[assertion.Hash]float64{}
+	for s := range testimonies {
 		counted := voices[s.Voice]
 		weight := max(counted, weigh(s.Claim))
 		voices[s.Voice] = weight
 		support += weight - counted
+		if support > enough {
+			break
+		}
 	}
 	return support
 }
 
-// remainingSupport is the weight that a decided value has now. A source that has repeated the value since the
-// decision has at least its earlier weight, so saying it less surely takes nothing away. The order of the log
-// tells what came later, because a copy keeps that order but not the times.
-func (then *earlierState) remainingSupport(now lens.Sides, decided assertion.Position) float64 {
-	return supportOf(now.For, func(c *assertion.Claim) float64 {
+// hasLostHalf reports whether a decided value has at most half of its earlier support. A source that has repeated
+// the value since the decision has at least its earlier weight, so saying it less surely takes nothing away. The
+// order of the log tells what came later, because a copy keeps that order but not the times.
+func (then *earlierState) hasLostHalf(now lens.Sides, decided assertion.Position) bool {
+	const rounding = 1e-9 // sums of the same weights differ with their order
+	half := then.support * (1 + rounding) / 2
+	return half > 0 && half >= supportUpTo(half, now.For, func(c *assertion.Claim) float64 {
 		if c.Commit.Compare(decided) > 0 {
 			return max(weightOf(c), then.weights[c.NamedSource()])
 		}
@@ -82,14 +94,21 @@ func (then *earlierState) remainingSupport(now lens.Sides, decided assertion.Pos
 	})
 }
 
+// enoughRivals is how many contrary claims are compared in any case. The others are compared only until
+// one of them challenges the decision, so the reason may then lack a further ground.
+const enoughRivals = 1000
+
 // compare notes in a ruling how the sides of its value differ from what they were.
 func (then *earlierState) compare(in *lens.Input, now lens.Sides, decided assertion.Position, ruling *assertion.Ruling) {
-	const rounding = 1e-9 // sums of the same weights differ with their order
 	ruling.Compared = true
-	ruling.Weakened = then.support > 0 && 2*then.remainingSupport(now, decided) <= then.support*(1+rounding)
+	ruling.Weakened = then.hasLostHalf(now, decided)
 	ruling.Abandoned = then.stated && !now.Stated || then.known && !now.Known
-	same := in.Equality()
-	for _, testimony := range now.Against {
+	same, compared := in.Equality(), 0
+	for testimony := range now.Against {
+		if compared >= enoughRivals && (ruling.Opposed || ruling.Changed || ruling.Repeated) {
+			break
+		}
+		compared++
 		c := testimony.Claim
 		earlier, denies := then.rivals[c.NamedSource()], c.Qualifiers().Denies
 		said, lastSaid := false, uint64(0)
@@ -250,12 +269,22 @@ func (r Reader) completeByBasis(now presentQuestion, sides lens.Sides, v decided
 	if basis == nil {
 		return
 	}
-	if !ruling.Changed && now.hasMoreRivals(v, basis, at) && uint64(len(sides.Against)) > basis.Against[at] {
+	if !ruling.Opposed && !ruling.Changed && now.hasMoreRivals(v, basis, at) && hasMoreThan(basis.Against[at], sides.Against) {
 		ruling.Opposed = true
 	}
-	if basis.State == nil && basis.Sourced[at] && len(sides.For) == 0 && !now.Says(nil, v.DecidedValue) {
+	if basis.State == nil && basis.Sourced[at] && !hasMoreThan(0, sides.For) && !now.Says(nil, v.DecidedValue) {
 		ruling.Weakened = true
 	}
+}
+
+func hasMoreThan(n uint64, testimonies iter.Seq[lens.Testimony]) bool {
+	for range testimonies {
+		if n == 0 {
+			return true
+		}
+		n--
+	}
+	return false
 }
 
 // compareCounts does what can be done for a question whose claims cannot all be read. The lens then also

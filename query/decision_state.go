@@ -2,6 +2,7 @@ package query
 
 import (
 	"errors"
+	"iter"
 	"math"
 	"slices"
 	"strings"
@@ -77,7 +78,7 @@ func stateIn(in *lens.Input, s *assertion.Settlement) *assertion.DecisionState {
 		sides := in.Sides(v, s.Named())
 		state.Stated, state.Known = sides.Stated, sides.Known
 		state.Values = append(state.Values, assertion.ValueState{
-			Support: math.Round(supportOf(sides.For, weightOf)*1e12) / 1e12, For: strongestOfEachSource(sides.For), Against: newestOfEachRival(sides.Against),
+			Support: math.Round(supportOf(sides.For)*1e12) / 1e12, For: strongestOfEachSource(sides.For), Against: newestOfEachRival(sides.Against),
 		})
 		if !state.Listed || state.Claims() > assertion.MaxStateClaims {
 			state.Unlist()
@@ -95,12 +96,12 @@ func commonPrefix(a, b string) string {
 	return a
 }
 
-func strongestOfEachSource(testimonies []lens.Testimony) []assertion.Hash {
+func strongestOfEachSource(testimonies iter.Seq[lens.Testimony]) []assertion.Hash {
 	source := func(s lens.Testimony) assertion.Hash { return s.Claim.NamedSource() }
 	return bestOfEach(testimonies, source, func(a, b lens.Testimony) bool { return weightOf(a.Claim) > weightOf(b.Claim) })
 }
 
-func newestOfEachRival(testimonies []lens.Testimony) []assertion.Hash {
+func newestOfEachRival(testimonies iter.Seq[lens.Testimony]) []assertion.Hash {
 	type saying struct {
 		source assertion.Hash
 		value  assertion.ObjectValue
@@ -113,10 +114,10 @@ func newestOfEachRival(testimonies []lens.Testimony) []assertion.Hash {
 }
 
 // bestOfEach returns the hash of one claim for each key.
-func bestOfEach[K comparable](testimonies []lens.Testimony, keyOf func(lens.Testimony) K, better func(a, b lens.Testimony) bool) (hashes []assertion.Hash) {
+func bestOfEach[K comparable](testimonies iter.Seq[lens.Testimony], keyOf func(lens.Testimony) K, better func(a, b lens.Testimony) bool) (hashes []assertion.Hash) {
 	var best []lens.Testimony
 	positions := map[K]int{}
-	for _, s := range testimonies {
+	for s := range testimonies {
 		key := keyOf(s)
 		at, known := positions[key]
 		if !known {
@@ -139,15 +140,15 @@ func (r Reader) seesState(s *assertion.DecisionState) bool {
 
 // listedState reads the claims that a state lists. It leaves out those that are erased, or missing from a copy.
 func (r Reader) listedState(now *lens.Input, listed assertion.ValueState) (*earlierState, error) {
-	var sides lens.Sides
-	var err error
-	if sides.For, err = r.listedTestimonies(now, listed.For); err != nil {
+	pro, err := r.listedTestimonies(now, listed.For)
+	if err != nil {
 		return nil, err
 	}
-	if sides.Against, err = r.listedTestimonies(now, listed.Against); err != nil {
+	against, err := r.listedTestimonies(now, listed.Against)
+	if err != nil {
 		return nil, err
 	}
-	return newEarlierState(sides), nil
+	return newEarlierState(lens.Sides{For: slices.Values(pro), Against: slices.Values(against)}), nil
 }
 
 func (r Reader) listedTestimonies(now *lens.Input, hashes []assertion.Hash) (testimonies []lens.Testimony, _ error) {
