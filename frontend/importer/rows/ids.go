@@ -73,7 +73,7 @@ func (m *Matching) followIDs(ctx context.Context, s *source, records []*record, 
 	return nil
 }
 
-// earlierValues returns the values that the last edition has for the records that have changed or vanished since.
+// earlierValues returns the compared values that the last edition has for the records that have changed or vanished since.
 // It reads them once.
 func (m *Matching) earlierValues(ctx context.Context, s *source, records []*record) (_ map[string]texts, err error) {
 	if s.earlier != nil {
@@ -85,7 +85,7 @@ func (m *Matching) earlierValues(ctx context.Context, s *source, records []*reco
 			delete(wanted, r.name)
 		}
 	}
-	s.earlier, _, err = m.readStored(ctx, s, wanted)
+	s.earlier, err = m.readCompared(ctx, s, wanted)
 	return s.earlier, err
 }
 

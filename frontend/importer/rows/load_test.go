@@ -322,6 +322,31 @@ func TestOlderValuesOfAPredicateThatChangesAreHistory(t *testing.T) {
 	same(t, "the predicates", predicates, []string{"name", "tag"})
 }
 
+func TestOfManyRecordsOnlyTheComparedValuesAreRead(t *testing.T) {
+	n, wanted := newFakeNode(t), map[string]note{}
+	for i := range fewLookups + 1 {
+		name := fmt.Sprint("a:", i)
+		wanted[name] = note{}
+		n.state("a", name, "name", assertion.Text("Ely"), nil)
+		n.state("a", name, "Town", assertion.Text("Bath"), nil)
+	}
+	all := texts{"name": {"Ely"}, "Town": {"Bath"}}
+	for what, c := range map[string]struct {
+		by        string
+		described []*assertion.Predicate
+		want      texts
+	}{
+		"one of two predicates":        {"name", nil, texts{"name": {"Ely"}}},
+		"one that is not found":        {"town", nil, all},
+		"one that the job gives names": {"name", []*assertion.Predicate{{Name: "name", Aliases: []string{"title"}}}, all},
+	} {
+		m := Matching{by: []string{c.by}, stated: map[string]bool{"name": true, "town": true},
+			options: Options{Node: n.client, Basis: &basis.ClusterLookup{Descriptions: c.described}}}
+		stored, err := m.readCompared(t.Context(), &source{name: "a"}, wanted)
+		same(t, what+message(err), stored["a:0"], c.want)
+	}
+}
+
 func TestAnEditionThatSeemsRenumberedIsStopped(t *testing.T) {
 	// edition has some rows. The first ones take the names of their neighbours, or else get new names.
 	edition := func(rows, changed int, moved bool) string {

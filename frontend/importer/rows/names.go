@@ -61,10 +61,29 @@ func (m *Matching) follow(ctx context.Context, s *source, records []*record) err
 	return m.followChanged(ctx, s, records, left)
 }
 
-// readStored returns the values that the cluster has of some records of a source, and all their predicates.
-func (m *Matching) readStored(ctx context.Context, s *source, wanted map[string]note) (map[string]texts, []string, error) {
+// readCompared returns at least the stored values that matching compares, of some records of a source. If it has to go
+// through the source, and compares only a few of the job's predicates, it asks for just those.
+func (m *Matching) readCompared(ctx context.Context, s *source, wanted map[string]note) (map[string]texts, error) {
+	compared := slices.Compact(slices.Sorted(slices.Values(slices.Concat(m.by, m.equal))))
+	// The node does not know yet which other names the job gives a predicate.
+	hasAliases := slices.ContainsFunc(m.options.Basis.Descriptions, func(d *assertion.Predicate) bool {
+		return len(d.Aliases) > 0 && slices.ContainsFunc(compared, d.Has)
+	})
+	if len(wanted) > fewLookups && 2*len(compared) <= len(m.stated) && !hasAliases {
+		stored, found, err := m.readStored(ctx, s, wanted, compared...)
+		if err != nil || slices.Equal(found, compared) { // one that is missing may be stored in another spelling
+			return stored, err
+		}
+	}
+	stored, _, err := m.readStored(ctx, s, wanted)
+	return stored, err
+}
+
+// readStored returns the values that the cluster has of some records of a source, and their predicates, sorted.
+// If some predicates are given, it reads only those.
+func (m *Matching) readStored(ctx context.Context, s *source, wanted map[string]note, only ...string) (map[string]texts, []string, error) {
 	stored, predicates := map[string]texts{}, map[string]bool{}
-	for a, err := range m.claimsOf(ctx, s, wanted) {
+	for a, err := range m.claimsOf(ctx, s, wanted, only) {
 		if err != nil {
 			return nil, nil, fmt.Errorf("read its last edition: %w", err)
 		}
@@ -86,22 +105,32 @@ func (m *Matching) readStored(ctx context.Context, s *source, wanted map[string]
 	return stored, slices.Sorted(maps.Keys(predicates)), nil
 }
 
-// claimsOf yields the claims of some records of a source. It looks a few up, and otherwise goes through the source.
-func (m *Matching) claimsOf(ctx context.Context, s *source, wanted map[string]note) iter.Seq2[*v1.Assertion, error] {
-	subjects := []string{""}
-	if len(wanted) <= fewLookups {
-		subjects = slices.Sorted(maps.Keys(wanted))
+// claimsOf yields the claims of some records of a source. It looks a few up, and otherwise goes through the
+// source, or through its claims on some predicates if those are given.
+func (m *Matching) claimsOf(ctx context.Context, s *source, wanted map[string]note, predicates []string) iter.Seq2[*v1.Assertion, error] {
+	var queries []client.Query
+	switch {
+	case len(wanted) <= fewLookups:
+		for _, subject := range slices.Sorted(maps.Keys(wanted)) {
+			queries = append(queries, client.Query{Subject: subject, NoAliases: true})
+		}
+	case len(predicates) > 0:
+		for _, predicate := range predicates {
+			queries = append(queries, client.Query{Predicate: predicate})
+		}
+	default:
+		queries = []client.Query{{}}
 	}
 	return func(yield func(*v1.Assertion, error) bool) {
-		for _, subject := range subjects {
-			q := client.Query{Subject: subject, NoAliases: subject != "", Source: new(client.SourceHash(s.name)), IncludeRetracted: true, Limit: v1.MaxLimit}
+		for _, q := range queries {
+			q.Source, q.IncludeRetracted, q.Limit = new(client.SourceHash(s.name)), true, v1.MaxLimit
 			for a, err := range m.options.Node.All(ctx, q) {
 				if err != nil {
 					yield(nil, err)
 					return
 				}
 				_, isWanted := wanted[a.Subject]
-				if isWanted && (subject == "" || subject == a.Subject) && !yield(a, nil) { // a name may end in *
+				if isWanted && (q.Subject == "" || q.Subject == a.Subject) && !yield(a, nil) { // a name may end in *
 					return
 				}
 			}
