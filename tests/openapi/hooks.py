@@ -50,6 +50,13 @@ BEYOND_SCHEMAS = [
 NO_PLAIN_INTEGER = r"cannot be a JSON number \d|is no unsigned \d+-bit integer"
 
 
+def drop_what_a_context_refuses(case: Case[Any]) -> None:
+    """A context has all facts of a scope, so it takes neither these filters nor a cursor."""
+    if case.path == "/v1/search" and case.query.get("by") == "context":
+        for name in {"predicate", "status", "cursor"} & set(case.query):
+            del case.query[name]
+
+
 @schemathesis.hook
 def before_call(context: HookContext, case: Case[Any], **kwargs: object) -> None:
     phase = case.meta.phase.data if case.meta else None
@@ -72,10 +79,7 @@ def before_call(context: HookContext, case: Case[Any], **kwargs: object) -> None
     # A log index that does not exist yet is waited for, and then rightly answered with 503.
     if re.fullmatch(r"[0-9]{2,}", str(case.query.get("min_index"))):
         case.query["min_index"] = 1
-    # A context has all facts of a scope, so it takes neither these filters nor a cursor.
-    if case.path == "/v1/search" and case.query.get("by") == "context":
-        for name in {"predicate", "status", "cursor"} & set(case.query):
-            del case.query[name]
+    drop_what_a_context_refuses(case)
     # A batch that follows a made-up claim waits for it, and is then rightly refused.
     predecessor = f"{case.query.get('after')} {case.query.get('after_index')}"
     if re.fullmatch(r"[0-9a-fA-F]{64} [0-9]+", predecessor):

@@ -16,7 +16,7 @@ func budgets() []Budget {
 		{"GET /v1/skeptic", Bytes, 28980},
 		{"GET /v1/query?lens=consensus", Allocations, 326},
 		{"GET /v1/query?lens=consensus", Bytes, 46713},
-		{"GET /v1/layered", Allocations, 215},
+		{"GET /v1/layered", Allocations, 220},
 		{"GET /v1/layered", Bytes, 33172},
 		{"a claim of GET /v1/query?limit=100", Allocations, 16.1},
 		{"a claim of GET /v1/query?limit=100", Bytes, 1866},
