@@ -37,7 +37,8 @@ func (r Reader) WithBasis(s assertion.Settlement) (_ *assertion.Settlement, adds
 	if s.Subject, err = r.rowKeyOr(s.Subject); err != nil {
 		return nil, false, 0, err
 	}
-	if s.Basis, err = r.basisIn(now, &s); err != nil || !assertion.ManyValued(s.Predicate, q.Rules.Description) {
+	s.Basis, err = r.basisIn(now, &s)
+	if err != nil || !assertion.ManyValued(s.Predicate, q.Rules.Description) {
 		return &s, false, 0, err
 	}
 	for _, earlier := range q.Rulings() {
