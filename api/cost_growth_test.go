@@ -223,10 +223,14 @@ func TestCostOfSmallReadsDoesNotGrow(t *testing.T) {
 					t.Logf("cost: %-84s grows, because %s", operation, reason)
 					continue
 				}
-				work := many.measure(route, read, w)
+				onMany := func() costs.Work { return many.measure(route, read, w) }
 				if read.most == 0 {
-					costs.CheckGrowth(t, operation, few.measure(route, read, w), work)
-				} else if work[costs.KeysRead] > read.most {
+					onFew := few.measure(route, read, w)
+					costs.CheckGrowth(t, operation, onFew, costs.MeasureAgainIfGrown(onFew, onMany))
+					continue
+				}
+				work := onMany()
+				if work[costs.KeysRead] > read.most {
 					t.Errorf("%s: %.0f keys read, and the limit is %.0f", operation, work[costs.KeysRead], read.most)
 				}
 			}

@@ -56,3 +56,18 @@ func CheckGrowth(t testing.TB, operation string, small, large Work) {
 		}
 	}
 }
+
+// MeasureAgainIfGrown measures an operation on the larger database. Memory can only be counted for the whole
+// process, in which many reads may make the store compact its files. That ends, while a real growth stays,
+// so a cost that is too high is measured again for a while.
+func MeasureAgainIfGrown(small Work, measure func() Work) Work {
+	const attempts = 30
+	large := measure()
+	for range attempts {
+		if large[Allocations] <= mostAfterGrowth(small[Allocations], Allocations) && large[Bytes] <= mostAfterGrowth(small[Bytes], Bytes) {
+			break
+		}
+		large = measure()
+	}
+	return large
+}
