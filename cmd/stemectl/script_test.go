@@ -19,10 +19,11 @@ import (
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/testkit/clitest"
 	"github.com/stemedb/stemedb/tests/testkit/disk"
+	"github.com/stemedb/stemedb/tests/testkit/terminal"
 )
 
 func TestMain(m *testing.M) {
-	testscript.Main(m, map[string]func(){"stemectl": main})
+	testscript.Main(m, map[string]func(){"stemectl": main, "terminal": terminal.Main})
 }
 
 func rootCommand() *cobra.Command {

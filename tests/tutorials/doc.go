@@ -2,6 +2,9 @@
 // a node, and compares what each command prints with what the page shows.
 // go test ./tests/tutorials -update writes the outputs into the pages.
 //
+// The commands print to a pseudo-terminal, so a page shows what a person sees. Nobody answers their questions. A command
+// that fails on purpose says so in a comment at its end: "# exits with 2".
+//
 // Each page is typed into one shell, in a folder of its own that has bin and docs/examples. Nodes
 // are shared to save time: the pages in docs/operate and docs/runbooks get one that requires API
 // keys, and the others one that does not. So a page must store all that it reads, under subjects

@@ -1,7 +1,6 @@
 package tutorials
 
 import (
-	"bytes"
 	"context"
 	"errors"
 	"flag"
@@ -22,6 +21,7 @@ import (
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/clustertest"
 	"github.com/stemedb/stemedb/tests/testkit/suite"
+	"github.com/stemedb/stemedb/tests/testkit/terminal"
 )
 
 var update = flag.Bool("update", false, "write what the commands print into the pages")
@@ -162,37 +162,41 @@ func checkout(t *testing.T) string {
 	return dir
 }
 
-// run runs the commands in one shell in a checkout and returns what each prints. The
+// failing matches a command that a page shows for its error, with the exit code in a comment.
+var failing = regexp.MustCompile(`(?s)^(.*\S) +# exits with (\d+)$`)
+
+// run runs the commands in one shell in a checkout and returns what each prints on a terminal. The
 // node at url takes the place of the default one.
 func run(t *testing.T, steps []step, dir, url string, env ...string) []string {
 	t.Helper()
 	const mark = "---- step %d ----\n"
 	var script strings.Builder
 	for i, s := range steps {
-		fmt.Fprintf(&script, "printf -- '"+strings.ReplaceAll(mark, "\n", `\n`)+"'\n%s\n", i, strings.ReplaceAll(s.command, defaultURL, url))
+		command := strings.ReplaceAll(s.command, defaultURL, url)
+		command = failing.ReplaceAllString(command, `ended=0; $1 || ended=$$?; test $$ended = $2`)
+		fmt.Fprintf(&script, "printf -- '"+strings.ReplaceAll(mark, "\n", `\n`)+"'\n%s\n", i, command)
 	}
 	fmt.Fprintf(&script, "printf -- '"+strings.ReplaceAll(mark, "\n", `\n`)+"'\n", len(steps))
 	ctx, cancel := context.WithTimeout(t.Context(), 5*time.Minute)
 	defer cancel()
-	shell := exec.CommandContext(ctx, "bash", "-e", "-o", "pipefail")
-	shell.Stdin = strings.NewReader(script.String())
+	shell := exec.CommandContext(ctx, "bash", "-e", "-o", "pipefail", "-c", script.String())
 	shell.Dir = dir
 	shell.Env = slices.Concat(localcluster.CleanEnv(), env, []string{
 		"STEMEDB_URL=" + url, "PATH=" + filepath.Join(dir, "bin") + ":" + os.Getenv("PATH"),
 		"HOME=" + dir, "XDG_CONFIG_HOME=" + filepath.Join(dir, ".config"), "TMPDIR=" + dir, "TZ=UTC", "LC_ALL=C",
 	})
-	raw, err := shell.CombinedOutput()
+	screen, err := terminal.Run(shell)
 	if err != nil {
-		t.Fatalf("%v:\n%s", err, raw)
+		t.Fatalf("%v:\n%s", err, screen)
 	}
 	outputs := make([]string, len(steps))
 	for i := range steps {
-		_, rest, _ := bytes.Cut(raw, fmt.Appendf(nil, mark, i))
-		output, _, found := bytes.Cut(rest, fmt.Appendf(nil, mark, i+1))
+		_, rest, _ := strings.Cut(screen, fmt.Sprintf(mark, i))
+		output, _, found := strings.Cut(rest, fmt.Sprintf(mark, i+1))
 		if !found {
-			t.Fatalf("step %d did not end:\n%s", i, raw)
+			t.Fatalf("step %d did not end:\n%s", i, screen)
 		}
-		outputs[i] = normalise(strings.NewReplacer(dir, "~", url, defaultURL).Replace(string(output)))
+		outputs[i] = normalise(strings.NewReplacer(dir, "~", url, defaultURL).Replace(output))
 	}
 	return outputs
 }
