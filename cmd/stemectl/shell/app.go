@@ -31,6 +31,8 @@ type App struct {
 	file   string // that --output has named
 	json   bool
 	format string // to which the output is converted
+	// Verbose asks for the details that a terminal does not get otherwise.
+	Verbose bool
 	// DataDir, if set, is the folder of a private node, which takes the place of URLs.
 	DataDir string
 	private *privateNode
@@ -89,6 +91,7 @@ Exit codes: 0 success, 1 error, 2 wrong command line, 3 not found, 4 refused by 
 	addClientFileFlag(flags)
 	flags.StringVarP(&a.Output, "output", "o", "table", "table, json, csv, or a file such as out.xlsx, whose extension chooses the format")
 	flags.BoolVar(&a.json, "json", false, "print JSON")
+	flags.BoolVar(&a.Verbose, "verbose", false, "on a terminal, show the details too, such as hashes and all notes")
 	flags.DurationVar(&a.timeout, "timeout", 0, "time limit for the whole command (default: none)")
 	flags.Lookup("api-key").DefValue, flags.Lookup("ca").DefValue = "", ""
 	root.SetGlobalNormalizationFunc(func(_ *pflag.FlagSet, name string) pflag.NormalizedName {
