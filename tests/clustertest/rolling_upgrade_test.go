@@ -20,7 +20,7 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/versions"
 )
 
-// A loaded cluster of the previous version is upgraded node by node as docs/operate/operations.md
+// A loaded cluster of the previous version is upgraded node by node as docs/operate/upgrading.md
 // describes, goes back, is upgraded again, gets the new format and is restarted. The previous
 // version's stemectl writes throughout, and none of its commands may fail. In each phase it also
 // loads an edition, and revokes and rotates signing keys, which nodes of both versions must apply

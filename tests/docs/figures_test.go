@@ -22,6 +22,9 @@ func TestFigures(t *testing.T) {
 		"docs/reference/http-api.md": {write("at most %d claims", v1.MaxBatchClaims), write("(1 to %d, default %d)", v1.MaxLimit, v1.DefaultLimit)},
 		"docs/use/lenses.md":         {write("the newest %d claims", v1.MaxScannedClaims)},
 		"docs/operate/quotas.md": {
+			write("%d units an hour", limits.BaseQuota), write("the first %d claims", limits.FreeAfter), write("carry %d claims", v1.MaxBatchClaims),
+		},
+		"docs/reference/quotas.md": {
 			write("%d units per clock hour", limits.BaseQuota), write("source | %d |", limits.CostAssert), write("a vote | %d |", limits.CostVote),
 			write("the first %d claims", limits.FreeAfter), write("is %.1f or more", limits.FreeTrust),
 		},

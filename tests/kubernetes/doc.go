@@ -3,10 +3,10 @@
 // target, it only checks that the page and the test agree.
 //
 // Two sessions run side by side, each in a shell and a namespace of its own. One installs a cluster, and
-// the other begins with the manifests and the programs of 0.4. A session runs the page's commands section
-// by section. Meanwhile the program in writer uses the Go SDK at its defaults, and no write may fail,
-// except that it is stopped for the restore and while the test takes the majority away. Every section ends
-// with `stemectl cluster wait` and a count of the claims.
+// the other begins with the manifests and the programs of 0.4, which it leaves as docs/operate/upgrading.md
+// says. A session runs the page's commands section by section. Meanwhile the program in writer uses the Go SDK
+// at its defaults, and no write may fail, except that it is stopped for the restore and while the test takes
+// the majority away. Every section ends with `stemectl cluster wait` and a count of the claims.
 //
 //   - testdata/node.sh starts Kubernetes and a bucket.
 //   - testdata/releases.sh makes the images and manifests, and stands in for skopeo and a registry. The

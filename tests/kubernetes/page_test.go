@@ -10,7 +10,10 @@ import (
 	"testing"
 )
 
-const manual = "../../docs/operate/kubernetes.md"
+const (
+	manual    = "../../docs/operate/kubernetes.md"
+	upgrading = "../../docs/operate/upgrading.md"
+)
 
 // sessions are the sections of the page that each session follows, by its namespace.
 var sessions = map[string][]string{
@@ -42,11 +45,15 @@ func read(t *testing.T, path string) string {
 	return string(text)
 }
 
-// sections returns the commands of the page by the headings above them.
+// sections returns the commands of the page, and those for leaving the manifests of 0.4, by the headings above them.
 func sections(t *testing.T) map[string]string {
 	t.Helper()
+	_, fromOldManifests, found := strings.Cut(read(t, upgrading), "\n## From the Kubernetes manifests")
+	if !found {
+		t.Fatalf("%s has no section on Kubernetes", upgrading)
+	}
 	commands, section := map[string]string{}, ""
-	for _, match := range headingOrBlock.FindAllStringSubmatch(read(t, manual), -1) {
+	for _, match := range headingOrBlock.FindAllStringSubmatch(read(t, manual)+fromOldManifests, -1) {
 		heading, language, block := match[1], match[2], match[3]
 		if heading != "" {
 			section = strings.ReplaceAll(strings.ToLower(heading), " ", "_")

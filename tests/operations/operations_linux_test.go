@@ -8,6 +8,7 @@ import (
 	"os/exec"
 	"path/filepath"
 	"regexp"
+	"slices"
 	"strings"
 	"syscall"
 	"testing"
@@ -17,7 +18,11 @@ import (
 	"github.com/stemedb/stemedb/tests/testkit/suite"
 )
 
-const manual = "../../docs/operate/operations.md"
+const (
+	manual    = "../../docs/operate/operations.md"
+	upgrading = "../../docs/operate/upgrading.md"
+	standby   = "../../docs/runbooks/standby.md"
+)
 
 var (
 	headingOrBlock = regexp.MustCompile("(?ms)^#+ ([^\n]+)|^```\\w*\n(.*?)^```")
@@ -53,6 +58,30 @@ func read(t *testing.T, path string) string {
 	return string(text)
 }
 
+// commandsOfThePages are the commands of all three pages, without those that tests/kubernetes runs.
+func commandsOfThePages(t *testing.T) string {
+	t.Helper()
+	onMachines, _, found := strings.Cut(read(t, upgrading), "\n## From the Kubernetes manifests")
+	if !found {
+		t.Fatalf("%s has no section on Kubernetes", upgrading)
+	}
+	return script(read(t, manual) + onMachines + read(t, standby))
+}
+
+func TestEverySectionIsChecked(t *testing.T) {
+	names := func(expression, text string) (found []string) {
+		for _, match := range regexp.MustCompile(expression).FindAllStringSubmatch(text, -1) {
+			found = append(found, match[1])
+		}
+		slices.Sort(found)
+		return found
+	}
+	sections, checked := names(`(?m)^begin (.+)$`, commandsOfThePages(t)), names(`(?m)^after_(\w+)\(\)`, read(t, "testdata/checks.sh"))
+	if !slices.Equal(sections, checked) {
+		t.Errorf("the pages have commands in\n%v, but testdata/checks.sh checks\n%v", sections, checked)
+	}
+}
+
 func TestTheFirstStartTakesFourCommands(t *testing.T) {
 	_, section, _ := strings.Cut(script(read(t, manual)), "begin first_start\n")
 	commands, _, _ := strings.Cut(section, "end first_start")
@@ -66,7 +95,7 @@ func TestThePageCanBeFollowed(t *testing.T) {
 	// Linux answers on all of 127.0.0.0/8, so the nodes can keep the ports of the page.
 	network := fmt.Sprintf("127.%d.%d.", 1+rand.IntN(254), rand.IntN(256))
 	local := strings.NewReplacer("10.0.0.", network, "/etc/", "etc/", "/var/", "var/", "stemedb setup", "stemedb setup --settings-dir etc/stemedb")
-	commands := local.Replace(script(read(t, manual) + read(t, "../../docs/runbooks/standby.md")))
+	commands := local.Replace(commandsOfThePages(t))
 	if path := absolutePath.FindString(commands); path != "" {
 		t.Fatalf("the page uses %s, which is outside the test's folder", path)
 	}

@@ -115,7 +115,9 @@ var (
 	keyID    = regexp.MustCompile(`\b([0-9a-f]{32}|[0-9a-f]{16})\b(  | |$)`)
 	moment   = regexp.MustCompile(today + `[T ]\d\d:\d\d(:\d\d)?Z?(  )?`)
 	date     = regexp.MustCompile(today + `(  )?`)
-	position = regexp.MustCompile(`(log index |^index +|^leaves +|checkpoint of |as leaf )\d+`)
+	position = regexp.MustCompile(`(log index |^index +|^leaves +|checkpoint of |as leaf |after position )\d+`)
+	secret   = regexp.MustCompile(`stemedb_[0-9a-f]{16}_[0-9a-f]{64}`)
+	erasure  = regexp.MustCompile(`([Ee]rasure +)[a-z2-7]{16}\b`)
 )
 
 // rename puts a name in the place of each match. One that ends a column keeps its width, so that tables stay aligned.
@@ -131,6 +133,8 @@ func rename(line string, what *regexp.Regexp, name string) string {
 func normalise(output string) string {
 	var lines []string
 	for _, line := range strings.Split(output, "\n") {
+		line = secret.ReplaceAllString(line, "<secret>")
+		line = erasure.ReplaceAllString(line, "$1<id>")
 		if !strings.Contains(line, "towns/") { // the ids of matched records are the same in every run
 			line = rename(line, keyID, "<id>")
 		}

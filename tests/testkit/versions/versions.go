@@ -1,6 +1,6 @@
 // Package versions lists the released versions of StemeDB, and builds their programs from the
 // checkout's history for tests and benchmarks. It is the only code that names their commits.
-// Its tests compare the list with the table of versions in docs/operate/operations.md.
+// Its tests compare the list with the table of versions in docs/operate/upgrading.md.
 package versions
 
 import (

@@ -37,7 +37,7 @@ func TestTheManualListsTheVersions(t *testing.T) {
 	current := strings.Replace(version.Number(), ".0-", "-", 1)
 	want = append(want, fmt.Sprintf("%s | main | %d", current, fsm.FormatVersion))
 
-	table := find(t, "docs/operate/operations.md", `(?m)^#+ Versions\n(?:[^|\n].*\n|\n)*((?:\|.*\n)+)`)[0]
+	table := find(t, "docs/operate/upgrading.md", `(?m)^#+ Versions\n(?:[^|\n].*\n|\n)*((?:\|.*\n)+)`)[0]
 	for _, row := range strings.Split(strings.TrimSpace(table), "\n")[2:] {
 		cells := strings.Split(strings.Trim(row, "| "), " | ")
 		got = append(got, strings.Join(cells[:min(3, len(cells))], " | "))
