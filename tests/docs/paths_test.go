@@ -9,29 +9,36 @@ import (
 	"testing"
 )
 
-// releasedPages are the pages below docs/ that versions 0.1 and 0.2 name in errors, help texts,
-// alerts and the files that they install.
-var releasedPages = strings.Fields(`auth backup containers defense export install lenses limits mcp
-	operations receipts search-index security settings signing tracing truth
+// releasedPages are the pages below docs/ that released versions name in errors, help texts, alerts
+// and the files that they install, and that are still at that path.
+var releasedPages = strings.Fields(`operate/auth operate/backup operate/defense operate/install operate/operations
+	operate/quotas operate/security reference/errors reference/settings reference/signing
+	use/export use/lenses use/mcp use/receipts use/search use/truth
 	runbooks/backup runbooks/breaker-open runbooks/certificate-expiry runbooks/clock runbooks/disk-damaged
 	runbooks/disk-hung runbooks/disk-space runbooks/divergence runbooks/erasure runbooks/error-rate runbooks/lag
 	runbooks/no-leader runbooks/node-down runbooks/purge runbooks/quarantine-backlog runbooks/quorum-at-risk
 	runbooks/quorum-lost runbooks/slow-fsync`)
 
-// forwarding matches the whole text of a page that only points to its successor.
-var forwarding = regexp.MustCompile(`\AMoved to \[.+\]\((.+)\)\.\n\z`)
+// movedPages are those that versions 0.1 and 0.2 name, and that have moved since. The commits of
+// those versions have them, so a row on the page on upgrading is enough to lead to today's page.
+var movedPages = strings.Fields(`auth backup containers defense export install lenses limits mcp
+	operations receipts search-index security settings signing tracing truth`)
 
-// isRealPage reports whether a page exists and has content of its own.
-func isRealPage(path string) bool {
-	text, err := os.ReadFile(filepath.Join(root, path))
-	return err == nil && !forwarding.Match(text)
+func pageExists(path string) bool {
+	_, err := os.Stat(filepath.Join(root, path))
+	return err == nil
 }
 
 func TestReleasedPathsLeadToAPage(t *testing.T) {
 	for _, name := range releasedPages {
-		page := "docs/" + name + ".md"
-		if m := forwarding.FindStringSubmatch(read(t, page)); m != nil && !isRealPage(filepath.Join(filepath.Dir(page), m[1])) {
-			t.Errorf("%s forwards to %s, which is missing or forwards again", page, m[1])
+		if page := "docs/" + name + ".md"; !pageExists(page) {
+			t.Errorf("%s is missing, but a released version names it", page)
+		}
+	}
+	upgrading := read(t, "docs/operate/upgrading.md")
+	for _, name := range movedPages {
+		if page := "docs/" + name + ".md"; !strings.Contains(upgrading, "\n| `"+page+"` | [") {
+			t.Errorf("docs/operate/upgrading.md does not say where %s is now", page)
 		}
 	}
 }
@@ -57,8 +64,8 @@ func TestCodeNamesRealPages(t *testing.T) {
 			!strings.Contains(p, "/.") // virtual environments and caches
 	}) {
 		for _, page := range named.FindAllString(read(t, file), -1) {
-			if !isRealPage(page) {
-				t.Errorf("%s names %s, which is missing or only forwards", file, page)
+			if !pageExists(page) {
+				t.Errorf("%s names %s, which is missing", file, page)
 			}
 		}
 	}
