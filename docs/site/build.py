@@ -1,8 +1,9 @@
 """Build the manual as a searchable website: python build.py FOLDER, as `make site` does.
 
 The site has the layout of the repository, so links between pages work unchanged. It holds the
-README and whatever can be reached from it. A link to a source file or a folder leads to a page that
-shows it, so the site is complete without a code host. The menu is the table in docs/README.md.
+README and the pages of the manual that can be reached from it. Source files, checklists and folders
+are left out, and a link to one becomes its path in plain text. The menu is the table in
+docs/README.md.
 """
 
 import json
@@ -16,32 +17,19 @@ from pathlib import Path
 ROOT = Path(__file__).resolve().parents[2]
 # Code is matched too, so that what looks like a link in it is passed over.
 LINK = re.compile(
-    r"(?ms)^ *```.*?^ *```|`[^`\n]*`|\]\((?P<path>[^()\s#:]+)(?P<anchor>#[^()\s]*)?\)"
+    r"(?ms)^ *```.*?^ *```|`[^`\n]*`"
+    r"|\[(?P<text>(?:`[^`\n]*`|[^][`])*)\]\((?P<path>[^()\s#:]+)(?:#[^()\s]*)?\)"
 )
 ENTRY = re.compile(r"\[([^]]+)\]\(([^)]+\.md)\)")
-UNSEARCHED = "---\nsearch:\n  exclude: true\n---\n"
+# The files that belong to the manual, by their paths in the repository.
+MANUAL = re.compile(r"(README|CHANGELOG|SECURITY|sdk/\w+/README)\.md|docs/.+\.(md|png)")
 
 Menu = list[dict[str, "str | Menu"]]
 
 
-def place(source: Path) -> Path:
-    """Return where a file or folder of the repository is among the pages."""
-    name = source.relative_to(ROOT)
-    if source.suffix in (".md", ".png"):
-        return name
-    # Hidden files would be left out, and hosts do not serve a folder like a.json as a page.
-    return Path("source", *(part.replace(".", "-") for part in name.parts)).with_suffix(".md")
-
-
 def markdown(source: Path) -> str:
-    """Return the page for a file or folder, with links as in the repository."""
-    title = f"{UNSEARCHED}# `{source.relative_to(ROOT)}`\n\n"
-    if source.is_dir():
-        names = sorted(each.name for each in source.iterdir())
-        return title + "".join(f"- [{name}]({source.name}/{name})\n" for name in names)
+    """Return a page as the generator needs it."""
     text = source.read_text("utf-8")
-    if source.suffix != ".md":
-        return f"{title}``````{source.suffix[1:] or 'text'}\n{text}\n``````\n"
     # The generator continues a list only after four spaces, where code hosts accept three.
     return re.sub(r"(?m)^\d+\. .*\n(?:(?:   .*)?\n)+", indent, text)
 
@@ -51,17 +39,20 @@ def indent(item: re.Match[str]) -> str:
     return re.sub(r"(?m)^(?=   )", " ", item[0])
 
 
+def without_link(text: str, path: str) -> str:
+    """Return what stands in place of a link to a file that is not on the site."""
+    if f"/{path}".endswith("/" + text.strip("`")):
+        return f"`{path}`"
+    return f"{text} (`{path}` in the repository)"
+
+
 def copy(source: Path, pages: Path) -> None:
-    """Put a file among the pages, together with all that it links to."""
-    target = pages / place(source)
+    """Put a file among the pages, together with all of the manual that it links to."""
+    target = pages / source.relative_to(ROOT)
     if target.exists():
         return
     target.parent.mkdir(parents=True, exist_ok=True)
-    if source.suffix == ".png":
-        shutil.copyfile(source, target)
-        return
-    text = markdown(source)
-    target.write_text(text, "utf-8")
+    shutil.copyfile(source, target)  # before its links are followed, since they may lead back
 
     def follow(link: re.Match[str]) -> str:
         if not link["path"]:
@@ -69,11 +60,14 @@ def copy(source: Path, pages: Path) -> None:
         linked = (source.parent / link["path"]).resolve()
         if not linked.exists() or not linked.is_relative_to(ROOT):
             sys.exit(f"{source} links to {link['path']}, which is not in the repository")
+        path = linked.relative_to(ROOT).as_posix()
+        if not MANUAL.fullmatch(path):
+            return without_link(link["text"], path)
         copy(linked, pages)
-        return f"]({os.path.relpath(pages / place(linked), target.parent)}{link['anchor'] or ''})"
+        return link[0]
 
-    if source.is_dir() or source.suffix == ".md":
-        target.write_text(LINK.sub(follow, text), "utf-8")
+    if source.suffix == ".md":
+        target.write_text(LINK.sub(follow, markdown(source)), "utf-8")
 
 
 def entries(text: str, folder: str) -> Menu:
