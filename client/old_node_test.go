@@ -27,7 +27,7 @@ func TestARefusalNamesTheVersionOfAnOlderNode(t *testing.T) {
 		"a misspelled lens":             {v1.CodeUnknownLens, "c", "0.4.0", false, 2},
 		"another refusal":               {v1.CodeForbidden, "c", "0.4.0", false, 1},
 		"an unknown media type":         {v1.CodeUnsupportedMediaType, "c", "0.4.0", true, 2},
-		"a node of this version":        {v1.CodeUnknownParameter, "c", "0.5.0-dev", false, 2},
+		"a node of this version":        {v1.CodeUnknownParameter, "c", "0.5.0", false, 2},
 		"a node of version 0.10":        {v1.CodeUnknownParameter, "c", "0.10.0", false, 2},
 		"a node of version 1.0":         {v1.CodeUnknownParameter, "c", "1.0.0", false, 2},
 		"a version without numbers":     {v1.CodeUnknownParameter, "c", "nightly", false, 2},

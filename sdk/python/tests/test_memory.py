@@ -195,7 +195,7 @@ def test_a_memory_is_as_sure_as_any_other_tool(url: str, name: str) -> None:
         ("not_found", "0.2.0", True),
         ("unknown_lens", "0.3.0", True),
         ("unknown_lens", "0.4.0", False),
-        ("unknown_field", "0.5.0-dev", False),
+        ("unknown_field", "0.5.0", False),
         ("unknown_field", "0.10.0", False),
         ("unknown_field", "nightly", False),
         ("forbidden", "0.4.0", False),

@@ -276,7 +276,7 @@ test("an error names the version of a node that is too old for a request", async
     ["not_found", "0.2.0", true],
     ["unknown_lens", "0.3.0", true],
     ["unknown_lens", "0.4.0", false],
-    ["unknown_field", "0.5.0-dev", false],
+    ["unknown_field", "0.5.0", false],
     ["unknown_field", "0.10.0", false],
     ["unknown_field", "nightly", false],
     ["unknown_field", undefined, false],
