@@ -74,7 +74,7 @@ func walkSchema(t *testing.T, path string, schema map[string]any) {
 }
 
 func TestExamplesAreValidAndArgumentsDocumented(t *testing.T) {
-	page, err := os.ReadFile("../../docs/use/mcp.md")
+	page, err := os.ReadFile("../../docs/reference/mcp.md")
 	if err != nil {
 		t.Fatal(err)
 	}
@@ -84,7 +84,7 @@ func TestExamplesAreValidAndArgumentsDocumented(t *testing.T) {
 		}
 		for _, p := range append(tool.params, param{name: tool.name}) {
 			if !strings.Contains(string(page), "`"+p.name+"`") {
-				t.Errorf("docs/use/mcp.md does not mention %s of %s", p.name, tool.name)
+				t.Errorf("docs/reference/mcp.md does not mention %s of %s", p.name, tool.name)
 			}
 		}
 	}

@@ -21,7 +21,7 @@ from .keys import Key
 
 __all__ = ["ChatModel", "ExtractedClaim", "Model", "RememberedText", "StoredPassage", "Text"]
 
-#: A text, or chat messages in the form of any library that docs/use/texts.md lists.
+#: A text, or chat messages in the form of any library that docs/reference/memory.md lists.
 Text: TypeAlias = str | Iterable[object]
 
 

@@ -23,7 +23,7 @@ export interface ChatMessage {
   timestamp?: Date | number | string;
 }
 
-/** A text, or chat messages in the form of any library that docs/use/texts.md lists. */
+/** A text, or chat messages in the form of any library that docs/reference/memory.md lists. */
 export type Text = string | readonly (string | ChatMessage | object)[];
 
 export interface TextOptions {
