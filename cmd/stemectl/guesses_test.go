@@ -27,7 +27,7 @@ type guess struct {
 // $IMPORT the last import.
 var firstGuesses = []guess{
 	// Writing.
-	{`assert Everest height 8849 --source survey`, 0, `made your signing key .*default.pem(?s).*created`},
+	{`assert Everest height 8849 --source survey`, 0, `Created your signing key .*default.pem(?s).*created`},
 	{`assert Everest height 8848 --source atlas --class expert`, 0, `created`},
 	{`assert Everest country Nepal`, 0, `the source is "signer [0-9a-f]{12}"`},
 	{`assert "Dead Sea" height -430.5 --source survey`, 0, `created`},
@@ -218,7 +218,7 @@ var traps = []guess{
 	{`unimport huts.csv`, 2, `\n  stemectl source imports undo\n`},
 	{`deregister blog`, 2, `\n  stemectl source retract\n`},
 	{`source retract blog`, 2, `stemectl source retract SOURCE --reason TEXT`},
-	{`alias "Peak XV" Sagarmatha`, 0, `"Peak XV" is now shown as "Everest".* stemectl alias 'Peak XV' Sagarmatha --remove\n`},
+	{`alias "Peak XV" Sagarmatha`, 0, `"Peak XV" is now shown as "Everest".* stemectl names alias 'Peak XV' Sagarmatha --remove\n`},
 	{`demerge "Peak XV" Sagarmatha`, 0, `^status +created`},
 	{`watch -o changes.csv`, 2, `add > FILE`},
 	{`watch -o xlsx`, 2, `add > FILE`},

@@ -19,6 +19,7 @@ import (
 	"github.com/stemedb/stemedb/internal/localcluster"
 	"github.com/stemedb/stemedb/tests/testkit/clitest"
 	"github.com/stemedb/stemedb/tests/testkit/disk"
+	"github.com/stemedb/stemedb/tests/testkit/suite"
 	"github.com/stemedb/stemedb/tests/testkit/terminal"
 )
 
@@ -33,9 +34,18 @@ func rootCommand() *cobra.Command {
 
 // TestScripts runs the scripts of testdata, each against a one-node cluster of
 // its own.
-func TestScripts(t *testing.T) {
+func TestScripts(t *testing.T) { runScripts(t, "testdata") }
+
+// TestTheOtherCommandsOnATerminal continues testdata/terminal_writes.txtar.
+func TestTheOtherCommandsOnATerminal(t *testing.T) {
+	suite.System(t, suite.Slow)
+	runScripts(t, "testdata/terminal")
+}
+
+func runScripts(t *testing.T, dir string) {
+	t.Helper()
 	testscript.Run(t, testscript.Params{
-		Dir: "testdata",
+		Dir: dir,
 		// hashof NAME sets the variable NAME to the hash in the last output.
 		Cmds: map[string]func(*testscript.TestScript, bool, []string){"hashof": hashOf, "idof": idOf, "shortof": shortOf, "doctor": doctorPasses},
 		Setup: func(env *testscript.Env) error {

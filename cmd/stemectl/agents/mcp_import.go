@@ -17,6 +17,7 @@ import (
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/memoryfile"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 // maxMemoryFileBytes is far beyond what the memory server copes with: it reads its whole
@@ -86,7 +87,7 @@ func importMemory(a *shell.App, cmd *cobra.Command, claims []*assertion.Assertio
 			cmd.PrintErrln("warning:", warning.Message)
 		}
 	}
-	err = a.Show(cmd, counts, func(w io.Writer) {
+	err = a.Tell(cmd, counts, func(w io.Writer) { sayImported(w, counts) }, func(w io.Writer) {
 		for _, status := range slices.Sorted(maps.Keys(counts)) {
 			shell.Row(w, status, counts[status])
 		}
@@ -95,6 +96,16 @@ func importMemory(a *shell.App, cmd *cobra.Command, claims []*assertion.Assertio
 		return err
 	}
 	return shell.ImportEnding(counts[v1.StatusRefused], counts[v1.StatusQuarantined])
+}
+
+// sayImported leaves refused and quarantined claims to the error that ends the command.
+func sayImported(w io.Writer, counts map[v1.Status]int) {
+	added, known := counts[v1.StatusCreated]+counts[v1.StatusCosigned], counts[v1.StatusExists]
+	if known == 0 {
+		shell.Say(w, "Imported %s.", table.Count(added, "claim"))
+		return
+	}
+	shell.Say(w, "Imported %s, and skipped %d that the memory had already.", table.Count(added, "new claim"), known)
 }
 
 // notYetStated leaves out what an earlier import has stored, even if it was retracted since.
@@ -150,7 +161,7 @@ func allowManyValues(cmd *cobra.Command, c *client.Client, claims []*assertion.A
 		}
 		if !many && repeats[name] {
 			cmd.PrintErrf("warning: all values of %q are stored, but answers show one per subject until an administrator runs: "+
-				"stemectl predicate set NAME --many\n", name)
+				"stemectl names predicate set NAME --many\n", name)
 		}
 	}
 	return nil

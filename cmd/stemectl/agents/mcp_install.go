@@ -99,7 +99,11 @@ func (f *mcpInstallFlags) run(a *shell.App, cmd *cobra.Command, host mcphost.Hos
 		return err
 	}
 	out := cmd.OutOrStdout()
-	fmt.Fprintf(out, "The entry for %s:\n\n%s\n", f.config, preview)
+	brief := f.write && a.Brief(cmd)
+	showEntry := func() { fmt.Fprintf(out, "The entry for %s:\n\n%s\n", f.config, preview) }
+	if !brief {
+		showEntry()
+	}
 
 	before, err := os.ReadFile(f.config)
 	if err != nil && !errors.Is(err, fs.ErrNotExist) {
@@ -107,6 +111,9 @@ func (f *mcpInstallFlags) run(a *shell.App, cmd *cobra.Command, host mcphost.Hos
 	}
 	after, err := host.Add(before, server)
 	if err != nil {
+		if brief {
+			showEntry()
+		}
 		return fmt.Errorf("%s was not changed: %w; fix that, or add the entry by hand", f.config, err)
 	}
 	if !f.write {
@@ -124,14 +131,18 @@ func (f *mcpInstallFlags) run(a *shell.App, cmd *cobra.Command, host mcphost.Hos
 		}
 		fmt.Fprintf(out, "%s may be shared with others, so the API key is kept in %s.\n", f.config, apiKeyFile)
 	}
+	unchanged, written := "The file has this entry already.", "Written."
+	if brief {
+		unchanged, written = "Nothing changed: "+f.config+" has this entry already.", "Wrote the entry for StemeDB to "+f.config+"."
+	}
 	if bytes.Equal(before, after) {
-		fmt.Fprintln(out, "The file has this entry already.")
+		fmt.Fprintln(out, unchanged)
 		return nil
 	}
 	if err := mcphost.Write(f.config, after); err != nil {
 		return fmt.Errorf("write the configuration: %w", err)
 	}
-	fmt.Fprintf(out, "Written. Restart %s to use it.\n", host.Name)
+	fmt.Fprintf(out, "%s Restart %s to use it.\n", written, host.Name)
 	return nil
 }
 

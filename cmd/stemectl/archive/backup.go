@@ -101,12 +101,14 @@ backup instead and says why.`,
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			done, err := createBackup(a, cmd, &p, logOnly, f.Consistency())
 			if errors.Is(err, cluster.ErrLogUnchanged) {
-				return a.Show(cmd, backup.Taken{}, func(w io.Writer) { shell.Row(w, "nothing new in the log since the last backup") })
+				return a.Tell(cmd, backup.Taken{}, func(w io.Writer) {
+					shell.Say(w, "No backup was written, because nothing has changed since the last one.")
+				}, func(w io.Writer) { shell.Row(w, "nothing new in the log since the last backup") })
 			}
 			if err != nil {
 				return err
 			}
-			return a.Show(cmd, done, func(w io.Writer) { shell.Row(w, done.Path); shell.Row(w, done.Summary()) })
+			return a.Tell(cmd, done, func(w io.Writer) { sayBackup(w, done) }, func(w io.Writer) { shell.Row(w, done.Path); shell.Row(w, done.Summary()) })
 		},
 	}
 	p.add(cmd)
@@ -134,8 +136,15 @@ func createBackup(a *shell.App, cmd *cobra.Command, into *backupLocation, logOnl
 	if err != nil {
 		return backup.Taken{}, err
 	}
-	return backup.TakeLog(cmd.Context(), store, running.ClusterID, source, func(what string) { fmt.Fprintln(cmd.ErrOrStderr(), what) })
+	return backup.TakeLog(cmd.Context(), store, running.ClusterID, source, func(what string) {
+		if !a.Brief(cmd) { // the summary says which kind it is, and why
+			fmt.Fprintln(cmd.ErrOrStderr(), what)
+		}
+	})
 }
+
+// smallBackup is the number of bytes below which a terminal shows no progress.
+const smallBackup = 1 << 20
 
 // backupSource fetches backups from the running cluster, and shows their progress.
 func backupSource(cmd *cobra.Command, c *client.Client, want client.Consistency) backup.Source {
@@ -153,7 +162,11 @@ func backupSource(cmd *cobra.Command, c *client.Client, want client.Consistency)
 		defer stream.Close()
 		meter := shell.NewMeter(cmd.ErrOrStderr())
 		defer meter.EndLine()
-		return backup.Receive(cmd.Context(), cuttable{stream}, sink, func(bytes int64) { meter.Received(bytes, stream.Size) })
+		return backup.Receive(cmd.Context(), cuttable{stream}, sink, func(bytes int64) {
+			if bytes >= smallBackup || shell.Redirected(cmd) {
+				meter.Received(bytes, stream.Size)
+			}
+		})
 	}
 }
 
@@ -176,7 +189,7 @@ type listed struct {
 	Error    string           `json:"error,omitempty"`
 }
 
-func showListed(a *shell.App, cmd *cobra.Command, found []backup.Found) error {
+func showListed(a *shell.App, cmd *cobra.Command, found []backup.Found, summary func(io.Writer, []listed)) error {
 	all := make([]listed, len(found))
 	for i, f := range found {
 		all[i] = listed{Path: f.Path, Metadata: f.Metadata}
@@ -185,6 +198,10 @@ func showListed(a *shell.App, cmd *cobra.Command, found []backup.Found) error {
 		}
 	}
 	return a.Show(cmd, all, func(w io.Writer) {
+		if a.Brief(cmd) {
+			summary(w, all)
+			return
+		}
 		shell.Row(w, "BACKUP", "KIND", "CLUSTER", "LOG INDEX", "COMMITTED", "ASSERTIONS", "BYTES")
 		for _, f := range all {
 			m := f.Metadata
@@ -213,7 +230,7 @@ checks their files.`,
 			if err != nil {
 				return err
 			}
-			return showListed(a, cmd, all)
+			return showListed(a, cmd, all, listSummary(p.dir))
 		},
 	}
 	p.add(cmd)
@@ -285,7 +302,7 @@ func verifyAll(ctx context.Context, a *shell.App, cmd *cobra.Command, found []ba
 			unsound++
 		}
 	}
-	err := a.Show(cmd, checked, func(w io.Writer) {
+	err := a.Tell(cmd, checked, func(w io.Writer) { sayVerified(w, checked, unsound) }, func(w io.Writer) {
 		for _, c := range checked {
 			if c.Error != "" {
 				shell.Row(w, c.Path, "NOT SOUND: "+c.Error)
@@ -364,7 +381,7 @@ interrupted backups are removed once they are a day old.`,
 					}
 				}
 			}
-			return errors.Join(unsound, showListed(a, cmd, gone))
+			return errors.Join(unsound, showListed(a, cmd, gone, pruneSummary(p.dir, dry)))
 		},
 	}
 	p.add(cmd)

@@ -118,8 +118,15 @@ func (f *eraseFlags) erase(a *shell.App, cmd *cobra.Command, hashes []string) er
 		f.request.Sources = append(f.request.Sources, hash)
 	}
 	f.command = cmd.CommandPath() + a.Where()
+	if a.ForPeople(cmd) {
+		f.command = "stemectl claim erase" + a.Where()
+	}
 	f.listCommand = cmd.Root().Name() + " claim list" + a.Where()
-	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.EraseResponse, error) {
+	preview, details := f.print, f.print
+	if a.ForPeople(cmd) {
+		preview, details = f.say, f.printCounts // the summary has the names
+	}
+	return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*v1.EraseResponse, error) {
 		f.warnOfReplies(cmd, c)
 		var err error
 		switch {
@@ -127,7 +134,7 @@ func (f *eraseFlags) erase(a *shell.App, cmd *cobra.Command, hashes []string) er
 		case f.yes:
 			err = f.warnOfRows(cmd, c)
 		default:
-			err = f.confirm(cmd, c)
+			err = f.confirm(cmd, c, preview)
 		}
 		if err != nil {
 			return nil, err
@@ -135,10 +142,10 @@ func (f *eraseFlags) erase(a *shell.App, cmd *cobra.Command, hashes []string) er
 		erased, err := c.Erase(ctx, f.request)
 		f.files.recorded = err == nil && erased.ID != ""
 		return erased, err
-	}, f.print)
+	}, f.say, details)
 }
 
-func (f *eraseFlags) confirm(cmd *cobra.Command, c *client.Client) error {
+func (f *eraseFlags) confirm(cmd *cobra.Command, c *client.Client, show func(io.Writer, *v1.EraseResponse)) error {
 	request := f.request
 	request.DryRun = true
 	preview, err := c.Erase(cmd.Context(), request)
@@ -146,7 +153,7 @@ func (f *eraseFlags) confirm(cmd *cobra.Command, c *client.Client) error {
 		return err
 	}
 	table := tabwriter.NewWriter(cmd.ErrOrStderr(), 0, 0, 2, ' ', 0)
-	f.print(table, preview)
+	show(table, preview)
 	if err := table.Flush(); err != nil {
 		return err
 	}
@@ -162,6 +169,11 @@ func (f *eraseFlags) print(w io.Writer, e *v1.EraseResponse) {
 	case e.DryRun:
 		shell.Row(w, "This would be erased:")
 	}
+	f.printCounts(w, e)
+	f.printNames(w, e)
+}
+
+func (f *eraseFlags) printCounts(w io.Writer, e *v1.EraseResponse) {
 	if e.ID != "" {
 		shell.Row(w, "erasure", e.ID)
 		shell.Row(w, "index", e.Index)
@@ -178,6 +190,10 @@ func (f *eraseFlags) print(w io.Writer, e *v1.EraseResponse) {
 	for _, kind := range slices.Sorted(maps.Keys(e.Entries)) {
 		shell.Row(w, kind+" entries", e.Entries[kind])
 	}
+}
+
+// printNames lists the subjects that lose claims, and the names and rows that stay.
+func (f *eraseFlags) printNames(w io.Writer, e *v1.EraseResponse) {
 	column := func(title string, names []string) {
 		for _, name := range names {
 			shell.Row(w, title, name)
@@ -198,6 +214,10 @@ func listErasures(a *shell.App, cmd *cobra.Command) error {
 	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ErasuresResponse, error) {
 		return c.Erasures(ctx)
 	}, func(w io.Writer, got *v1.ErasuresResponse) {
+		if len(got.Erasures) == 0 && a.ForPeople(cmd) {
+			shell.Say(w, "Nothing has been erased in this cluster.")
+			return
+		}
 		shell.Row(w, "ID", "COMMITTED", "BY", "CLAIMS", "ENTRIES", "REASON")
 		for _, e := range got.Erasures {
 			shell.Row(w, e.ID, shell.Day(e.CommittedAt), e.By, e.Claims, e.Entries, e.Reason)

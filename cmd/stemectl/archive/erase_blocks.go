@@ -2,6 +2,7 @@ package archive
 
 import (
 	"context"
+	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -15,6 +16,10 @@ func listBlocks(a *shell.App, cmd *cobra.Command) error {
 	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.BlocksResponse, error) {
 		return c.Blocks(ctx)
 	}, func(w io.Writer, got *v1.BlocksResponse) {
+		if len(got.Blocks) == 0 && a.ForPeople(cmd) {
+			shell.Say(w, "No erasure or rejection keeps anything out of editions.")
+			return
+		}
 		shell.Row(w, "FROM", "ID", "COMMITTED", "BY", "SUBJECTS", "PREFIXES", "VALUES", "REASON")
 		for _, b := range got.Blocks {
 			from, id := "erasure", b.Erasure
@@ -34,11 +39,12 @@ func liftBlocks(a *shell.App, cmd *cobra.Command, request v1.LiftRequest) error 
 	if err := shell.NeedReason(cmd, &request.Reason, missing); err != nil {
 		return err
 	}
-	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.LiftResponse, error) {
+	return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*v1.LiftResponse, error) {
 		return c.LiftBlocks(ctx, request)
-	}, func(w io.Writer, got *v1.LiftResponse) {
+	}, func(w io.Writer, got *v1.LiftResponse) { sayLifted(w, got, a.Where()) }, func(w io.Writer, got *v1.LiftResponse) {
 		if got.Subjects+got.Prefixes+got.Values == 0 {
-			shell.Row(w, "No block matches. stemectl erase --blocks lists them, and stemectl quarantine approve lifts that of a rejection.")
+			shell.Row(w, fmt.Sprintf("No block matches. %s --blocks lists them, and %s approve lifts that of a rejection.",
+				a.HintedCommand(cmd, "claim erase", "erase"), a.HintedCommand(cmd, "claim quarantine", "quarantine")))
 			return
 		}
 		shell.Row(w, "lifted subjects", got.Subjects)

@@ -61,7 +61,13 @@ func (s *eraseStatus) run(a *shell.App, cmd *cobra.Command) error {
 			return err
 		}
 	}
-	err = a.Show(cmd, status, func(w io.Writer) { s.table(w, status) })
+	err = a.Show(cmd, status, func(w io.Writer) {
+		if a.Brief(cmd) {
+			s.say(w, status)
+		} else {
+			s.table(w, status)
+		}
+	})
 	if err == nil && s.wait && !status.Done {
 		return errNotPurged
 	}
@@ -93,7 +99,7 @@ func (s *eraseStatus) afterErasure(a *shell.App, cmd *cobra.Command) error {
 		}
 		fmt.Fprintln(cmd.ErrOrStderr(), "new backup:", done.Path)
 	case status.BackupStore == "" && s.recorded:
-		fmt.Fprintln(cmd.ErrOrStderr(), "if you keep backups, run `stemectl backup create` now: a restore learns of this erasure from newer backups")
+		fmt.Fprintln(cmd.ErrOrStderr(), "If you keep backups, run `stemectl backup create` now: a restore learns of this erasure from newer backups.")
 	}
 	if s.wait && !status.Done {
 		return fmt.Errorf("the content is erased, but %w", errNotPurged)
@@ -147,6 +153,14 @@ func (s *eraseStatus) table(w io.Writer, status *v1.PurgeStatus) {
 		shell.Row(w, "nothing has been erased in this cluster")
 		return
 	}
+	printNodes(w, status)
+	if note := s.backupsNote(status); note != "" {
+		shell.Row(w, note)
+	}
+	printHeldBackups(w, status)
+}
+
+func printNodes(w io.Writer, status *v1.PurgeStatus) {
 	shell.Row(w, "NODE", "STATE", "REMAINING")
 	for _, n := range status.Nodes {
 		if len(n.Remaining) == 0 {
@@ -157,14 +171,22 @@ func (s *eraseStatus) table(w io.Writer, status *v1.PurgeStatus) {
 		}
 	}
 	shell.Row(w)
+}
+
+// backupsNote says what the list of backups does not show by itself, if there is anything.
+func (s *eraseStatus) backupsNote(status *v1.PurgeStatus) string {
 	switch {
 	case status.BackupError != "":
-		shell.Row(w, "the scheduled backups are unknown: "+status.BackupError)
+		return "the scheduled backups are unknown: " + status.BackupError
 	case status.BackupStore == "" && s.backups.dir == "":
-		shell.Row(w, "the cluster takes no backups itself: name yours with --backup-dir")
+		return "the cluster takes no backups itself: name yours with --backup-dir"
 	case len(status.Backups) == 0:
-		shell.Row(w, "no backup holds erased content")
+		return "no backup holds erased content"
 	}
+	return ""
+}
+
+func printHeldBackups(w io.Writer, status *v1.PurgeStatus) {
 	for i, b := range status.Backups {
 		if i == 0 {
 			shell.Row(w, "BACKUP THAT MAY HOLD ERASED CONTENT", "GONE")

@@ -52,7 +52,7 @@ format, it has a row for each value of each answer. A read-only API key is enoug
 			if len(args) == 1 {
 				path = args[0]
 			} else if format == "" {
-				fmt.Fprintln(cmd.ErrOrStderr(), "note: the output is NDJSON; for a spreadsheet, or for the node's signature beside it, name the file: stemectl export FILE")
+				fmt.Fprintln(cmd.ErrOrStderr(), "note: the output is NDJSON; for a spreadsheet, or for the node's signature beside it, name the file: stemectl backup export FILE")
 			}
 			format = cmp.Or(format, formatOf(path))
 			if err := shell.Required(format == "csv" || format == "ndjson" || format == "xlsx", "--format takes csv, ndjson or xlsx"); err != nil {
@@ -70,7 +70,7 @@ format, it has a row for each value of each answer. A read-only API key is enoug
 			if err := shell.Required(signatureFile == "", "--signature is for signed exports; nodes do not sign tables"); err != nil {
 				return err
 			}
-			if err := shell.Required(q.Since == 0, "--since is for signed exports; stemectl diff shows which answers changed"); err != nil {
+			if err := shell.Required(q.Since == 0, "--since is for signed exports; stemectl answer diff shows which answers changed"); err != nil {
 				return err
 			}
 			rows := tableExport{client: c, ofAnswers: answers, query: client.Query{
@@ -142,10 +142,11 @@ func exportSigned(a *shell.App, cmd *cobra.Command, c *client.Client, q client.E
 	if x.signer != nil {
 		x.signatureFile = signatureFile
 	}
+	summary := func(w io.Writer) { x.sayWritten(w, path) }
 	if path == "-" {
-		return showExport(a, cmd, cmd.ErrOrStderr(), x)
+		return showExport(a, cmd, cmd.ErrOrStderr(), x, summary)
 	}
-	return showExport(a, cmd, cmd.OutOrStdout(), x)
+	return showExport(a, cmd, cmd.OutOrStdout(), x, summary)
 }
 
 // exportSummary is what export and verify print as JSON.
@@ -164,18 +165,18 @@ type exportSummary struct {
 	Node    string             `json:"node,omitempty"`
 }
 
-func showExport(a *shell.App, cmd *cobra.Command, to io.Writer, r *checkedExport) error {
+func showExport(a *shell.App, cmd *cobra.Command, to io.Writer, r *checkedExport, say func(io.Writer)) error {
 	cmd.SetOut(to)
 	summary := exportSummary{Header: r.Header, Records: r.Trailer.Records, Signatures: r.Trailer.Signatures, Legacy: r.Legacy, Ownerless: r.Ownerless, Digest: r.Trailer.Digest.String(),
 		Signed: r.signer != nil, NodeKey: r.signer, Node: r.node}
-	return a.Show(cmd, summary, func(w io.Writer) {
+	return a.Tell(cmd, summary, say, func(w io.Writer) {
 		shell.Row(w, "cluster", r.Header.ClusterID)
 		shell.Row(w, "log index", r.Header.Index)
 		shell.Row(w, "state of", shell.Moment(r.Header.CommittedAt))
 		if s := r.Header.Selection; s != nil {
 			shell.Row(w, "selection", fmt.Sprintf("partial: subject %q, predicate %q, since log index %d", s.Subject, s.Predicate, s.Since))
 			if s.Since > 0 {
-				shell.Row(w, "beware", "an export with --since misses some changes to earlier records, such as erasures, rejections and removed aliases")
+				shell.Row(w, "beware", sinceWarning)
 			}
 		}
 		for _, kind := range slices.Sorted(maps.Keys(r.Trailer.Records)) {
@@ -183,10 +184,10 @@ func showExport(a *shell.App, cmd *cobra.Command, to io.Writer, r *checkedExport
 		}
 		shell.Row(w, "signatures", r.Trailer.Signatures)
 		if r.Legacy > 0 {
-			shell.Row(w, "beware", fmt.Sprintf("%d signatures are of version 1 and do not cover the value", r.Legacy))
+			shell.Row(w, "beware", fmt.Sprintf(legacyWarning, r.Legacy))
 		}
 		if r.Ownerless > 0 {
-			shell.Row(w, "beware", fmt.Sprintf("%d signatures are not valid, because nobody owns their keys; they do not count", r.Ownerless))
+			shell.Row(w, "beware", fmt.Sprintf(ownerlessWarning, r.Ownerless))
 		}
 		shell.Row(w, "content digest", r.Trailer.Digest)
 		switch {

@@ -16,6 +16,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/frontend/restoring"
 	"github.com/stemedb/stemedb/fsm"
 	"github.com/stemedb/stemedb/index"
@@ -117,7 +118,7 @@ func (r *restoreRun) run(cmd *cobra.Command) (err error) {
 		return err
 	}
 	defer func() { err = errors.Join(err, os.RemoveAll(dir)) }()
-	state, later, err := recovery.BackupState(ctx, filepath.Join(dir, "data"), r.request)
+	state, later, err := r.readBackup(cmd, filepath.Join(dir, "data"))
 	if err != nil {
 		return err
 	}
@@ -147,10 +148,26 @@ func (r *restoreRun) run(cmd *cobra.Command) (err error) {
 	return r.report(cmd)
 }
 
+// readBackup builds the state of the backup in a folder.
+func (r *restoreRun) readBackup(cmd *cobra.Command, dir string) (*fsm.FSM, []recovery.KeyChange, error) {
+	if r.app.Brief(cmd) {
+		meter := shell.NewMeter(cmd.ErrOrStderr())
+		r.request.Progress = briefProgress(meter)
+		done := meter.During("Reading the backup")
+		defer done()
+	}
+	return recovery.BackupState(cmd.Context(), dir, r.request)
+}
+
 // askForConsent says what the restore will do, and asks for a confirmation unless --yes was given.
 func (r *restoreRun) askForConsent(cmd *cobra.Command, state *fsm.FSM, into *v1.Cluster) error {
 	at, digest, count := state.Current()
-	fmt.Fprintf(cmd.ErrOrStderr(), "the backup holds %d claims at log index %d, digest %s\nthe cluster %s holds %d claims; nothing that is added can be taken back, and erasures in the backup apply here too\n", count, at, digest, into.ClusterID, into.AssertionsCount)
+	if !r.app.Brief(cmd) {
+		fmt.Fprintf(cmd.ErrOrStderr(), "the backup holds %d claims at log index %d, digest %s\nthe cluster %s holds %d claims; nothing that is added can be taken back, and erasures in the backup apply here too\n", count, at, digest, into.ClusterID, into.AssertionsCount)
+	} else if !r.yes {
+		shell.Say(cmd.ErrOrStderr(), "The backup holds %s, and the cluster %s holds %d.", table.Count(int(count), "claim"), into.ClusterID, into.AssertionsCount)
+		shell.Say(cmd.ErrOrStderr(), "Nothing that is added can be taken back, and erasures in the backup apply here too.")
+	}
 	if r.yes {
 		return nil
 	}
@@ -282,7 +299,7 @@ func (r *restoreRun) count(_ []restoring.Record, answer *v1.RestoreResponse) {
 
 func (r *restoreRun) report(cmd *cobra.Command) error {
 	d := r.done
-	err := r.app.Show(cmd, d, func(w io.Writer) {
+	err := r.app.Tell(cmd, d, d.say, func(w io.Writer) {
 		shell.Row(w, "added", d.Added)
 		shell.Row(w, "there already", d.Existing)
 		if d.Diverged > 0 {

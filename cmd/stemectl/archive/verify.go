@@ -60,7 +60,7 @@ be in the list given by --keys, or equal --node-key. Either of those implies --r
 			if err != nil {
 				return err
 			}
-			return showExport(a, cmd, cmd.OutOrStdout(), x)
+			return showExport(a, cmd, cmd.OutOrStdout(), x, x.sayValid)
 		},
 	}
 	keys.Add(cmd)
@@ -68,6 +68,13 @@ be in the list given by --keys, or equal --node-key. Either of those implies --r
 	cmd.Flags().BoolVar(&require, "require-signature", false, "fail unless a trusted node key has signed the export")
 	return cmd
 }
+
+// The warnings on exports and receipts that are valid.
+const (
+	sinceWarning     = "an export with --since misses some changes to earlier records, such as erasures, rejections and removed aliases"
+	legacyWarning    = "%d signatures are of version 1 and do not cover the value"
+	ownerlessWarning = "%d signatures are not valid, because nobody owns their keys; they do not count"
+)
 
 // signatureSuffix is added to the name of an export for that of its signature.
 const signatureSuffix = ".sig"

@@ -54,7 +54,7 @@ After a restore the command fails and reports the new cluster id, until you acce
 			if err != nil {
 				return err
 			}
-			return a.Show(cmd, result, func(w io.Writer) { printLogCheck(w, result, o.Path) })
+			return a.Tell(cmd, result, func(w io.Writer) { sayLogCheck(w, result, o.Path) }, func(w io.Writer) { printLogCheck(w, result, o.Path) })
 		},
 	}
 	f.Add(cmd)

@@ -73,7 +73,7 @@ The node key that signed the receipt must be in the list given by --keys, or equ
 			}
 			result := receiptResult(r, report, node)
 			result.Proof = isProof
-			return a.Show(cmd, result, func(w io.Writer) {
+			return a.Tell(cmd, result, func(w io.Writer) { result.say(w, report.Claims) }, func(w io.Writer) {
 				if isProof {
 					shell.Row(w, "proof", "shows what was signed")
 				}
@@ -167,9 +167,9 @@ func receiptTable(w io.Writer, r *v1.Receipt, report *receipt.Report, node strin
 	shell.Row(w, "state", fmt.Sprintf("log index %d, digest %s", s.Index, s.Digest))
 	shell.Row(w, "computed again from", fmt.Sprintf("%d claims with %d signatures, %d votes", report.Claims, report.Signatures, report.Votes))
 	if report.Legacy > 0 {
-		shell.Row(w, "beware", fmt.Sprintf("%d signatures are of version 1 and do not cover the value", report.Legacy))
+		shell.Row(w, "beware", fmt.Sprintf(legacyWarning, report.Legacy))
 	}
 	if report.Ownerless > 0 {
-		shell.Row(w, "beware", fmt.Sprintf("%d signatures are not valid, because nobody owns their keys; they do not count", report.Ownerless))
+		shell.Row(w, "beware", fmt.Sprintf(ownerlessWarning, report.Ownerless))
 	}
 }

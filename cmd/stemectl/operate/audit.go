@@ -35,7 +35,13 @@ them. Without a leader, add --consistency local.`,
 			if err := resolvePeriod(&q); err != nil {
 				return err
 			}
-			return shell.Call(a, cmd, (*client.Client).Acts, q, actTable)
+			return shell.Call(a, cmd, (*client.Client).Acts, q, func(w io.Writer, got *v1.ActsResponse) {
+				if len(got.Acts)+len(got.Waiting) == 0 && a.ForPeople(cmd) {
+					shell.Say(w, "No acts were found.")
+					return
+				}
+				actTable(w, got)
+			})
 		},
 	}
 	f.Add(cmd)

@@ -38,7 +38,13 @@ func clusterStatusCommand(a *shell.App) *cobra.Command {
 				return err
 			}
 			defer noteOutage(cmd, answer)
-			return a.Show(cmd, answer, func(w io.Writer) { clusterTable(w, answer) })
+			return a.Show(cmd, answer, func(w io.Writer) {
+				if a.Brief(cmd) {
+					sayCluster(w, answer)
+				} else {
+					clusterTable(w, answer)
+				}
+			})
 		},
 	}
 }
@@ -49,7 +55,7 @@ func noteOutage(cmd *cobra.Command, c *v1.Cluster) {
 		cmd.PrintErrf("note: the quorum is lost as %s sees it: %d of %d voters answer, and %d must. Writes and linearizable reads fail, even if the live nodes have converged. "+
 			"Ask the other nodes, in case only this one is cut off. Then start the missing voters, or see docs/runbooks/quorum-lost.md\n", c.Node, live, voters, need)
 	} else if c.Leader == "" {
-		cmd.PrintErrf("note: %s knows no leader, so it cannot take writes. If that lasts longer than an election, run stemectl doctor\n", c.Node)
+		cmd.PrintErrf("note: %s knows no leader, so it cannot take writes. If that lasts longer than an election, run stemectl cluster doctor\n", c.Node)
 	}
 }
 
@@ -72,26 +78,37 @@ func clusterTable(w io.Writer, c *v1.Cluster) {
 	memberTable(w, c)
 }
 
+// memberCells are the figures of a member in a table. Those that may be out of date are left out.
+type memberCells struct{ applied, lag, digest, disk, search string }
+
+func cellsOf(m v1.Member) memberCells {
+	cells := memberCells{applied: fmt.Sprint(m.AppliedIndex), lag: fmt.Sprintf("%.1fs", m.LagSeconds), digest: "agrees", disk: shell.OrNone(m.Disk), search: cmp.Or(m.Search, "unknown")}
+	switch {
+	case !doctor.Reported(m):
+		cells.applied, cells.lag, cells.digest = "–", "–", "unknown"
+	case !m.DigestAgrees:
+		cells.digest = "DIFFERS"
+	}
+	if m.State != "alive" {
+		cells.disk, cells.search = "–", "–"
+	}
+	return cells
+}
+
 func memberTable(w io.Writer, c *v1.Cluster) {
 	shell.Row(w, "NODE", "STATE", "SUFFRAGE", "LEADER", "APPLIED", "LAG", "DIGEST", "DISK", "HTTP", "CLUSTER", "VERSION", "SEARCH")
 	for _, m := range c.Members {
-		applied, lag, digest := fmt.Sprint(m.AppliedIndex), fmt.Sprintf("%.1fs", m.LagSeconds), "agrees"
-		switch {
-		case !doctor.Reported(m):
-			applied, lag, digest = "–", "–", "unknown"
-		case !m.DigestAgrees:
-			digest = "DIFFERS"
-		}
-		disk, search := shell.OrNone(m.Disk), cmp.Or(m.Search, "unknown")
-		if m.State != "alive" {
-			disk, search = "–", "–"
-		}
+		cells := cellsOf(m)
 		leader := ""
 		if m.Leader {
 			leader = "leader"
 		}
-		shell.Row(w, m.Node, doctor.State(m), m.Suffrage, leader, applied, lag, digest, disk, m.HTTPAddr, m.ClusterAddr, m.Version, search)
+		shell.Row(w, m.Node, doctor.State(m), m.Suffrage, leader, cells.applied, cells.lag, cells.digest, cells.disk, m.HTTPAddr, m.ClusterAddr, m.Version, cells.search)
 	}
+	printMemberNotes(w, c)
+}
+
+func printMemberNotes(w io.Writer, c *v1.Cluster) {
 	var notes []string
 	for _, m := range c.Members {
 		notes = append(notes, doctor.Notes(m)...)
@@ -112,6 +129,10 @@ func nodeKeysCommand(a *shell.App) *cobra.Command {
 		Example: "  stemectl cluster keys -o json > node-keys.json",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return shell.Call(a, cmd, (*client.Client).NodeKeys, f.Consistency(), func(w io.Writer, got *v1.NodeKeysResponse) {
+				if a.Brief(cmd) {
+					sayNodeKeys(w, got)
+					return
+				}
 				shell.Row(w, "NODE", "KEY", "REGISTERED")
 				for _, k := range got.Keys {
 					shell.Row(w, k.NodeID, k.Key, fmt.Sprintf("at log index %d", k.LogIndex))
@@ -145,9 +166,9 @@ func changeCommand(a *shell.App, use, short, exampleArguments string) *cobra.Com
 			if len(args) > 0 {
 				change.Node = args[0]
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, db *client.Client) (*v1.ClusterChanged, error) {
+			return shell.FetchAndTell(a, cmd, func(ctx context.Context, db *client.Client) (*v1.ClusterChanged, error) {
 				return db.ChangeCluster(ctx, action, change)
-			}, showChange)
+			}, func(w io.Writer, got *v1.ClusterChanged) { sayChange(w, action, got) }, showChange)
 		},
 	}
 	if action == "join" {
@@ -175,7 +196,7 @@ func raiseFormatCommand(a *shell.App) *cobra.Command {
 		Long:    "Let the cluster write the newest command format. Afterwards no node can go back to an older version.",
 		Example: "  stemectl cluster raise-format",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return shell.Fetch(a, cmd, func(ctx context.Context, db *client.Client) (*v1.ClusterChanged, error) { return db.RaiseFormat(ctx) }, showChange)
+			return shell.FetchAndTell(a, cmd, func(ctx context.Context, db *client.Client) (*v1.ClusterChanged, error) { return db.RaiseFormat(ctx) }, sayRaisedFormat, showChange)
 		},
 	}
 }
@@ -190,7 +211,13 @@ func membersCommand(a *shell.App) *cobra.Command {
 				return err
 			}
 			defer noteOutage(cmd, answer)
-			return a.Show(cmd, answer.Members, func(w io.Writer) { memberTable(w, answer) })
+			return a.Show(cmd, answer.Members, func(w io.Writer) {
+				if a.Brief(cmd) {
+					sayMembers(w, answer)
+				} else {
+					memberTable(w, answer)
+				}
+			})
 		},
 	}
 }
@@ -200,7 +227,7 @@ func autopilotCommand(a *shell.App) *cobra.Command {
 		Use: "autopilot", Short: "Show the members' health and how many voters may fail",
 		Example: "  stemectl cluster autopilot",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.Autopilot, error) { return c.Autopilot(ctx) }, autopilotTable)
+			return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*v1.Autopilot, error) { return c.Autopilot(ctx) }, sayHealth, autopilotTable)
 		},
 	}
 }

@@ -39,7 +39,7 @@ after --timeout, which is ten minutes by default. This command needs an admin AP
 		Example: "  stemectl cluster wait --timeout 2m",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			await := func(ctx context.Context, c *client.Client) (*v1.Autopilot, error) { return awaitHealth(ctx, a, c) }
-			return shell.Fetch(a, cmd, await, func(w io.Writer, p *v1.Autopilot) {
+			return shell.FetchAndTell(a, cmd, await, sayHealth, func(w io.Writer, p *v1.Autopilot) {
 				shell.Row(w, fmt.Sprintf("healthy; members: %d, voters that may be lost: %d", len(p.Servers), p.FailureTolerance))
 			})
 		},

@@ -40,6 +40,9 @@ meanwhile. The variable BROWSER names another program to open the link with.`,
 			if err != nil {
 				return err
 			}
+			if a.ForPeople(cmd) {
+				shell.Say(cmd.OutOrStdout(), "This link signs you in to the console once, within five minutes:")
+			}
 			if a.Output == "json" {
 				err = json.NewEncoder(cmd.OutOrStdout()).Encode(map[string]string{"url": link})
 			} else {

@@ -40,7 +40,11 @@ Secrets are masked. The bundle contains no claims, but it does contain addresses
 			if err := dump(cmd.Context(), a, file); err != nil {
 				return err
 			}
-			_, err := fmt.Fprintln(cmd.OutOrStdout(), file)
+			line := file
+			if a.ForPeople(cmd) {
+				line = fmt.Sprintf("Wrote the support bundle %s. It has no claims or secrets, but addresses and node names.", file)
+			}
+			_, err := fmt.Fprintln(cmd.OutOrStdout(), line)
 			return err
 		},
 	}

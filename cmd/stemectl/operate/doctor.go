@@ -27,12 +27,10 @@ requires one. The exit code is 7 if a check fails; warnings do not count.`,
 				return err
 			}
 			err = a.Show(cmd, d, func(w io.Writer) {
-				shell.Row(w, "VERDICT", "CHECK", "NODE", "FINDING")
-				for _, f := range d {
-					shell.Row(w, f.Verdict, f.Check, f.About, f.Detail)
-					if f.Fix != "" {
-						shell.Row(w, "", "", "", "→ "+f.Fix)
-					}
+				if a.Brief(cmd) {
+					sayDiagnosis(w, d)
+				} else {
+					printFindings(w, d)
 				}
 			})
 			if err == nil && d.Worst() == doctor.Fail {
@@ -40,6 +38,16 @@ requires one. The exit code is 7 if a check fails; warnings do not count.`,
 			}
 			return err
 		},
+	}
+}
+
+func printFindings(w io.Writer, d doctor.Diagnosis) {
+	shell.Row(w, "VERDICT", "CHECK", "NODE", "FINDING")
+	for _, f := range d {
+		shell.Row(w, f.Verdict, f.Check, f.About, f.Detail)
+		if f.Fix != "" {
+			shell.Row(w, "", "", "", "→ "+f.Fix)
+		}
 	}
 }
 

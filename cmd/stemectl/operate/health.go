@@ -14,5 +14,5 @@ func HealthCommand(a *shell.App) *cobra.Command {
 		(*client.Client).Health,
 		func(h *v1.Health) []any {
 			return []any{h.Node, h.Status, shell.OrNone(h.Role), shell.OrNone(h.Leader), h.AssertionsCount, h.Index}
-		})
+		}, healthSentence)
 }

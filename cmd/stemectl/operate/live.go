@@ -12,5 +12,6 @@ func LiveCommand(a *shell.App) *cobra.Command {
 	return shell.PerNode(a, "live", "Check that the process of each node given by --url responds",
 		[]any{"ALIVE"},
 		(*client.Client).Live,
-		func(l *v1.Liveness) []any { return []any{l.Alive} })
+		func(l *v1.Liveness) []any { return []any{l.Alive} },
+		func(url string, _ *v1.Liveness) string { return "The node at " + url + " is alive." })
 }

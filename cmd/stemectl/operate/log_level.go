@@ -21,11 +21,17 @@ func LogLevelCommand(a *shell.App) *cobra.Command {
 			if err := shell.Required(len(a.URLs) == 1, "the log level belongs to one node: give exactly one --url"); err != nil {
 				return err
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.LogLevel, error) {
+			return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*v1.LogLevel, error) {
 				if len(args) == 0 {
 					return c.LogLevel(ctx)
 				}
 				return c.SetLogLevel(ctx, args[0])
+			}, func(w io.Writer, got *v1.LogLevel) {
+				if len(args) == 0 {
+					shell.Say(w, "The node's log level is %s.", got.Level)
+				} else {
+					shell.Say(w, "Set the node's log level to %s, until it restarts.", got.Level)
+				}
 			}, func(w io.Writer, got *v1.LogLevel) { shell.Row(w, "level", got.Level) })
 		},
 	}

@@ -12,5 +12,6 @@ func ReadyCommand(a *shell.App) *cobra.Command {
 	return shell.PerNode(a, "ready", "Check that each node given by --url is ready for requests",
 		[]any{"READY", "CHECKS"},
 		(*client.Client).Ready,
-		func(r *v1.Readiness) []any { return []any{r.Ready, len(r.Checks)} })
+		func(r *v1.Readiness) []any { return []any{r.Ready, len(r.Checks)} },
+		func(url string, _ *v1.Readiness) string { return "The node at " + url + " is ready." }) // or it would have refused
 }

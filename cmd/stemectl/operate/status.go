@@ -6,6 +6,7 @@ import (
 	"fmt"
 	"io"
 	"net/http"
+	"slices"
 	"time"
 
 	"github.com/spf13/cobra"
@@ -32,7 +33,7 @@ func StatusCommand(a *shell.App) *cobra.Command {
 "stemectl cluster status" shows each node, and "stemectl doctor" looks for problems.`,
 		Example: "  stemectl status",
 		RunE: func(cmd *cobra.Command, _ []string) error {
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (s *status, err error) {
+			return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (s *status, err error) {
 				s = &status{}
 				if s.Cluster, err = a.Cluster(cmd); err != nil && !forbidden(err) {
 					return nil, err
@@ -42,7 +43,7 @@ func StatusCommand(a *shell.App) *cobra.Command {
 					err = nil
 				}
 				return s, err
-			}, func(w io.Writer, s *status) { s.print(w, a) })
+			}, func(w io.Writer, s *status) { s.say(w, a) }, func(w io.Writer, s *status) { s.print(w, a, cmd) })
 		},
 	}
 }
@@ -52,21 +53,24 @@ func forbidden(err error) bool {
 	return ok && refusal.Status == http.StatusForbidden
 }
 
-func (s *status) print(w io.Writer, a *shell.App) {
+func isTroubled(c *v1.Cluster) bool {
+	return c.Leader == "" || slices.ContainsFunc(c.Members, func(m v1.Member) bool { return m.State != "alive" || doctor.Problem(m) != "" })
+}
+
+func (s *status) print(w io.Writer, a *shell.App, cmd *cobra.Command) {
 	if a.DataDir != "" {
 		shell.Row(w, "folder", a.DataDir)
 	} else if s.Cluster != nil {
-		alive, troubled := 0, s.Cluster.Leader == ""
+		alive := 0
 		for _, m := range s.Cluster.Members {
 			if doctor.Answers(m) {
 				alive++
 			}
-			troubled = troubled || m.State != "alive" || doctor.Problem(m) != ""
 		}
 		shell.Row(w, "nodes", fmt.Sprintf("%d of %d alive", alive, len(s.Cluster.Members)))
 		shell.Row(w, "leader", shell.OrNone(s.Cluster.Leader))
-		if troubled {
-			shell.Row(w, "warning", "something is wrong: run stemectl doctor")
+		if isTroubled(s.Cluster) {
+			shell.Row(w, "warning", "something is wrong: run "+a.HintedCommand(cmd, "cluster doctor", "doctor"))
 		}
 	}
 	if s.Cluster != nil {

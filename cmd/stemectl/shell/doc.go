@@ -9,7 +9,7 @@
 //   - files.go and signing_key.go: output files and signing keys.
 //   - request.go: sending a request to the cluster, or to each node, and showing the response.
 //   - print.go and progress.go: tables, JSON, and the progress of long commands.
-//   - people.go: the summaries that a terminal gets instead of the details.
+//   - people.go and tell.go: the summaries that a terminal gets instead of the details.
 //   - output.go: the formats and files of --output and --json.
 //   - prompt.go: questions on a terminal.
 //   - exit.go: exit codes.

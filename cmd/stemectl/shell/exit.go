@@ -49,7 +49,7 @@ func ImportEnding(refused, quarantined int) error {
 		errs = append(errs, fmt.Errorf("%w: %d", ErrPartial, refused))
 	}
 	if quarantined > 0 {
-		errs = append(errs, fmt.Errorf("%w: %d; answers leave them out until they are approved: see stemectl quarantine list", errQuarantined, quarantined))
+		errs = append(errs, fmt.Errorf("%w: %d; answers leave them out until they are approved: see stemectl claim quarantine list", errQuarantined, quarantined))
 	}
 	return errors.Join(errs...)
 }

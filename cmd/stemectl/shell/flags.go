@@ -23,7 +23,7 @@ type ReadFlags struct {
 	cluster  string
 }
 
-const LensUsage = "lens that ranks the values (default: the standing rules, else skeptic; see stemectl lenses)"
+const LensUsage = "lens that ranks the values (default: the standing rules, else skeptic; see stemectl answer lenses)"
 
 const ClusterIDUsage = "id of the cluster that a position or log index came from; fail on another, such as a restored one"
 

@@ -30,11 +30,16 @@ func Call[Q, T any](a *App, cmd *cobra.Command, method func(*client.Client, cont
 	return Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*T, error) { return method(c, ctx, q) }, table)
 }
 
-// PrintStored shows what became of a write.
-func PrintStored(w io.Writer, answer *v1.AssertResponse) {
+// PrintRecord shows the status, the hash and the log index of a write.
+func PrintRecord(w io.Writer, answer *v1.AssertResponse) {
 	Row(w, "status", answer.Status)
 	Row(w, "hash", answer.Hash)
 	Row(w, "index", answer.Index)
+}
+
+// PrintStored shows a program what became of a write.
+func PrintStored(w io.Writer, answer *v1.AssertResponse) {
+	PrintRecord(w, answer)
 	if answer.Hint != "" {
 		Row(w, "hint", answer.Hint)
 	}
@@ -45,7 +50,7 @@ func PrintStored(w io.Writer, answer *v1.AssertResponse) {
 		Row(w, "you also say", fmt.Sprintf("%s (%s); to replace it, add --corrects %s", Value(&own.Object), Day(own.Timestamp), own.Hash.Short()))
 	}
 	if max(len(answer.Replaced), len(answer.OwnClaims)) == v1.MaxOwnClaims {
-		Row(w, "", "there may be more such claims; stemectl query lists them all")
+		Row(w, "", "there may be more such claims; stemectl query lists them all") // pipes keep the old name
 	}
 	for _, warning := range answer.Warnings {
 		Row(w, "warning", warning.Message)
@@ -75,9 +80,9 @@ func (a *App) Cluster(cmd *cobra.Command) (answer *v1.Cluster, err error) {
 	return nil, err
 }
 
-// PerNode makes a command that asks every endpoint by itself and prints a row
-// for each. It reports every node that did not answer well, and fails with the last one's error.
-func PerNode[T any](a *App, use, short string, header []any, ask func(*client.Client, context.Context, int) (*T, error), cells func(*T) []any) *cobra.Command {
+// PerNode makes a command that asks every endpoint by itself and prints a row for each, or for a person
+// a sentence. It reports every node that did not answer well, and fails with the last one's error.
+func PerNode[T any](a *App, use, short string, header []any, ask func(*client.Client, context.Context, int) (*T, error), cells func(*T) []any, sentence func(url string, answer *T) string) *cobra.Command {
 	return &cobra.Command{
 		Use: use, Short: short, Example: "  stemectl " + use,
 		RunE: func(cmd *cobra.Command, _ []string) error {
@@ -98,7 +103,13 @@ func PerNode[T any](a *App, use, short string, header []any, ask func(*client.Cl
 				}
 				answers[url] = answer
 			}
-			err = a.Show(cmd, answers, func(w io.Writer) {
+			err = a.Tell(cmd, answers, func(w io.Writer) {
+				for _, url := range c.Endpoints() {
+					if answer := answers[url]; answer != nil {
+						Row(w, sentence(url, answer))
+					}
+				}
+			}, func(w io.Writer) {
 				Row(w, append([]any{"URL"}, header...)...)
 				for _, url := range c.Endpoints() {
 					if answer := answers[url]; answer != nil {

@@ -48,7 +48,7 @@ func OwnKey(cmd *cobra.Command, file string) (assertion.PrivateKey, error) {
 		return nil, fmt.Errorf("%w; give another signing key with --key", err)
 	}
 	if missing != nil && !isKeyOf(dataDir, file) { // a folder keeps the key together with what it has signed
-		fmt.Fprintf(cmd.ErrOrStderr(), "note: made your signing key %s; keep it, because it lets you retract what you sign\n", file)
+		fmt.Fprintf(cmd.ErrOrStderr(), "Created your signing key %s. Keep it, so that you can retract your claims.\n", file)
 	}
 	return SigningKey(file)
 }

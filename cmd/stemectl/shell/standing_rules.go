@@ -57,8 +57,8 @@ func (a *App) RecentReport(cmd *cobra.Command) *v1.DecisionReport {
 func MentionRules(cmd *cobra.Command, report *v1.DecisionReport) {
 	switch {
 	case len(report.Offers) > 0:
-		Row(cmd.ErrOrStderr(), fmt.Sprintf("The decisions suggest a standing rule: %s. To preview it, run: stemectl decisions report", report.Offers[0].Rule()))
+		Row(cmd.ErrOrStderr(), fmt.Sprintf("The decisions suggest a standing rule: %s. To preview it, run: stemectl answer decisions report", report.Offers[0].Rule()))
 	case len(report.Candidates) > 0:
-		Row(cmd.ErrOrStderr(), fmt.Sprintf("A few more decisions would test a standing rule: %s. To see which, run: stemectl decisions report", report.Candidates[0].Rule()))
+		Row(cmd.ErrOrStderr(), fmt.Sprintf("A few more decisions would test a standing rule: %s. To see which, run: stemectl answer decisions report", report.Candidates[0].Rule()))
 	}
 }

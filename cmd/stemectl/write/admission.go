@@ -19,7 +19,7 @@ func AdmissionCommand(a *shell.App) *cobra.Command {
 		Annotations: shell.HashArgument(v1.HashOfAgent),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			agent := shell.Agent(args[0])
-			return shell.Call(a, cmd, (*client.Client).AdmissionStatus, agent, admissionTable)
+			return shell.CallAndTell(a, cmd, (*client.Client).AdmissionStatus, agent, sayAdmission, admissionTable)
 		},
 	}
 }

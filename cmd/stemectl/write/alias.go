@@ -37,15 +37,9 @@ of that predicate equal, and CANONICAL is the one that is shown.`,
 				alias.Name, alias.Canonical = name, canonical
 			}
 			if cli.IsVerb(args[0]) && !remove {
-				fmt.Fprintf(cmd.ErrOrStderr(), "warning: %q is taken as a name; if you did not mean that, add --remove to undo it, and see stemectl aliases\n", args[0])
+				fmt.Fprintf(cmd.ErrOrStderr(), "warning: %q is taken as a name; if you did not mean that, add --remove to undo it, and see stemectl names aliases\n", args[0])
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
-				stored, err := c.SetAlias(ctx, alias)
-				if err == nil && !remove {
-					noteShownName(a, cmd, c, alias)
-				}
-				return stored, err
-			}, shell.PrintStored)
+			return setAlias(a, cmd, alias)
 		},
 	}
 	cmd.Flags().BoolVar(&remove, "remove", false, "separate the names again")
@@ -53,18 +47,48 @@ of that predicate equal, and CANONICAL is the one that is shown.`,
 	return cmd
 }
 
-// noteShownName says what an alias has done, and how to take that back.
-func noteShownName(a *shell.App, cmd *cobra.Command, c *client.Client, alias *assertion.Alias) {
+func setAlias(a *shell.App, cmd *cobra.Command, alias *assertion.Alias) error {
+	summary := &aliasSummary{alias: alias, undo: undoCommand(a, alias)}
+	return store(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+		summary.wereApart = alias.Removed && a.ForPeople(cmd) && areApart(ctx, c, *alias)
+		stored, err := c.SetAlias(ctx, alias)
+		if err != nil || alias.Removed {
+			return stored, err
+		}
+		summary.shown = shownName(ctx, c, alias)
+		if !a.ForPeople(cmd) {
+			noteAlias(cmd, summary)
+		}
+		return stored, nil
+	}, summary.say)
+}
+
+// undoCommand is the command line that removes an alias.
+func undoCommand(a *shell.App, alias *assertion.Alias) string {
+	command := "stemectl names alias " + shell.Argument(alias.Name) + " " + shell.Argument(alias.Canonical)
 	if alias.Predicate != "" {
-		shell.Row(cmd.ErrOrStderr(), fmt.Sprintf("note: %q now counts as %q for the predicate %q only; to undo that, run stemectl names alias %s %s --predicate %s --remove%s",
-			alias.Name, alias.Canonical, alias.Predicate, shell.Argument(alias.Name), shell.Argument(alias.Canonical), shell.Argument(alias.Predicate), a.Where()))
+		command += " --predicate " + shell.Argument(alias.Predicate)
+	}
+	return command + " --remove" + a.Where()
+}
+
+// shownName is the name under which an alias appears. Its canonical name may be an alias itself.
+func shownName(ctx context.Context, c *client.Client, alias *assertion.Alias) string {
+	if alias.Predicate != "" {
+		return alias.Canonical
+	}
+	concept, err := c.Concept(ctx, alias.Canonical, client.Query{})
+	if err != nil { // the write has succeeded, so this is no failure of the command
+		return alias.Canonical
+	}
+	return concept.Canonical
+}
+
+// noteAlias says what an alias has done and how to take that back, when the standard output goes to a program.
+func noteAlias(cmd *cobra.Command, s *aliasSummary) {
+	if s.alias.Predicate != "" {
+		shell.Say(cmd.ErrOrStderr(), "note: %q now counts as %q for the predicate %q only; to undo that, run %s", s.alias.Name, s.shown, s.alias.Predicate, s.undo)
 		return
 	}
-	shown := alias.Canonical
-	// That may be an alias itself. The write has succeeded, so a failure of this read is none of the command.
-	if concept, err := c.Concept(cmd.Context(), shown, client.Query{}); err == nil {
-		shown = concept.Canonical
-	}
-	shell.Row(cmd.ErrOrStderr(), fmt.Sprintf("note: %q is now shown as %q; to undo that, run stemectl alias %s %s --remove%s",
-		alias.Name, shown, shell.Argument(alias.Name), shell.Argument(alias.Canonical), a.Where()))
+	shell.Say(cmd.ErrOrStderr(), "note: %q is now shown as %q; to undo that, run %s", s.alias.Name, s.shown, s.undo)
 }

@@ -21,9 +21,12 @@ func AliasesCommand(a *shell.App) *cobra.Command {
 			q := f.Query()
 			q.Predicate = predicate
 			return shell.Call(a, cmd, (*client.Client).Aliases, q, func(w io.Writer, got *v1.AliasesResponse) {
-				if predicate == "" {
+				switch {
+				case len(got.Aliases) == 0 && got.NextCursor == "" && a.ForPeople(cmd):
+					shell.Say(w, "No aliases were found.")
+				case predicate == "":
 					printAliases(w, got.Aliases)
-				} else {
+				default:
 					printValueAliases(w, got.Aliases)
 				}
 				shell.More(w, got.NextCursor)

@@ -32,7 +32,7 @@ signing key that signed the original, or an admin API key.`,
   stemectl assert Semaglutide nausea_rate "15.8 %" --source "Ozempic label" --class regulatory \
     --confidence 0.95 --key me.pem`,
 		RunE: func(cmd *cobra.Command, args []string) error {
-			asIn03 := len(args) == 0 && len(keyFiles) > 0 // which keeps its output
+			asIn03 := len(args) == 0 && len(keyFiles) > 0 // which keeps its output for programs
 			ownWord := f.file == "" && !cmd.Flags().Changed("source")
 			if ownWord {
 				f.source = "signer"
@@ -52,6 +52,8 @@ signing key that signed the original, or an admin API key.`,
 			}
 			if ownWord {
 				f.source += " " + assertion.AgentOf(keys[0]).Short()
+			}
+			if ownWord && !a.ForPeople(cmd) { // whose summary says it
 				fmt.Fprintf(cmd.ErrOrStderr(), "note: the source is %q, which is you; name another with --source\n", f.source)
 			}
 			if f.file == "" {
@@ -69,22 +71,23 @@ signing key that signed the original, or an admin API key.`,
 			if err != nil {
 				return err
 			}
-			var rivals []string
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+			summary := &assertSummary{claim: claim, isOwnWord: ownWord, corrected: shell.Hashes(corrects), where: a.Where()}
+			return storeAndPrint(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
 				if f.file != "" {
 					return c.Correct(ctx, claim, others...)
 				}
+				summary.source = f.source
 				stored, err := c.AssertWithSource(ctx, claim, f.source, others...)
-				if err == nil && !asIn03 && a.Output != "json" {
-					stored.OwnClaims, rivals = bySource(ctx, c, claim, stored.OwnClaims)
+				if err == nil && (a.ForPeople(cmd) || !asIn03 && a.Output != "json") {
+					stored.OwnClaims, summary.rivals = bySource(ctx, c, claim, stored.OwnClaims)
 				}
 				return stored, err
-			}, func(w io.Writer, stored *v1.AssertResponse) {
+			}, summary.say, func(w io.Writer, stored *v1.AssertResponse) {
 				shell.PrintStored(w, stored)
-				for _, rival := range rivals {
+				for _, rival := range summary.rivals {
 					shell.Row(w, "differs from", rival)
 				}
-				if len(rivals) > 0 {
+				if len(summary.rivals) > 0 {
 					shell.Row(w, "", "each source counts; stemectl ask weighs them, and stemectl retract takes a claim back")
 				}
 			})

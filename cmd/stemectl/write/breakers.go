@@ -29,6 +29,10 @@ func BreakersCommand(a *shell.App) *cobra.Command {
 					return c.CircuitBreakers(ctx)
 				},
 					func(w io.Writer, got *v1.CircuitBreakersResponse) {
+						if len(got.Breakers) == 0 && a.ForPeople(cmd) {
+							shell.Say(w, "No caller is blocked or has failed recently.")
+							return
+						}
 						shell.Row(w, "WHO", "STATE", "UNTIL", "FAILURES")
 						for _, b := range got.Breakers {
 							until := "–"
@@ -46,7 +50,7 @@ func BreakersCommand(a *shell.App) *cobra.Command {
 "stemectl breakers list" shows it: agent:HEX, key:ID (an API key) or address:IP.`,
 			Example: "  stemectl breakers reset address:192.0.2.7",
 			RunE: func(cmd *cobra.Command, args []string) error {
-				return shell.Call(a, cmd, (*client.Client).ResetCircuitBreaker, args[0], func(w io.Writer, got *v1.CircuitBreakerReset) {
+				return shell.CallAndTell(a, cmd, (*client.Client).ResetCircuitBreaker, args[0], sayBreakerReset, func(w io.Writer, got *v1.CircuitBreakerReset) {
 					state := "was closed"
 					if got.Reset {
 						state = "closed"

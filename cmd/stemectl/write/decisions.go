@@ -57,12 +57,20 @@ func currentDecisions(a *shell.App, cmd *cobra.Command) error {
 		labels, _ = rowlabel.Of(ctx, c, subjects) // a node of version 0.4 has none, and the keys will do
 		return all, nil
 	}, func(w io.Writer, answer *v1.DecisionsResponse) {
-		shell.Row(w, "SUBJECT", "PREDICATE", "VALUE", "BY", "KEY", "DATE", "CLAIMS SINCE", "REASON")
-		for i := range answer.Decisions {
-			d := &answer.Decisions[i]
-			shell.Row(w, subjectCell(d.Subject, labels), shell.Shorten(d.Predicate, 40), shell.Shorten(shell.Decided(d.Values()), 40), shell.Shorten(d.By, 30), cmp.Or(d.Authority, "-"), shell.Day(d.At), fmt.Sprint(d.SincePrefix(), d.Since), shell.Shorten(d.Reason, 60))
+		if a.Brief(cmd) {
+			decisionsSummary(w, answer.Decisions, labels)
+		} else {
+			printDecisions(w, answer.Decisions, labels)
 		}
 	})
+}
+
+func printDecisions(w io.Writer, decisions []v1.SettledQuestion, labels map[string]string) {
+	shell.Row(w, "SUBJECT", "PREDICATE", "VALUE", "BY", "KEY", "DATE", "CLAIMS SINCE", "REASON")
+	for i := range decisions {
+		d := &decisions[i]
+		shell.Row(w, subjectCell(d.Subject, labels), shell.Shorten(d.Predicate, 40), shell.Shorten(shell.Decided(d.Values()), 40), shell.Shorten(d.By, 30), cmp.Or(d.Authority, "-"), shell.Day(d.At), fmt.Sprint(d.SincePrefix(), d.Since), shell.Shorten(d.Reason, 60))
+	}
 }
 
 func decisionHistory(a *shell.App, cmd *cobra.Command, q client.HistoryQuery) error {
@@ -87,15 +95,23 @@ func decisionHistory(a *shell.App, cmd *cobra.Command, q client.HistoryQuery) er
 		labels, _ = rowlabel.Of(ctx, c, subjects) // as in currentDecisions
 		return all, nil
 	}, func(w io.Writer, answer *v1.DecisionHistoryResponse) {
-		shell.Row(w, "LOG INDEX", "DATE", "SUBJECT", "PREDICATE", "VALUE", "BY", "KEY", "REASON")
-		for _, d := range answer.Decisions {
-			decided := "(reopened)"
-			if d.Value != nil {
-				decided = shell.Shorten(shell.Decided(d.Values()), 40)
-			}
-			shell.Row(w, d.LogIndex, shell.Day(d.At), subjectCell(d.Subject, labels), shell.Shorten(d.Predicate, 40), decided, shell.Shorten(cmp.Or(d.By, "-"), 30), cmp.Or(d.Authority, "-"), shell.Shorten(d.Reason, 60))
+		if a.Brief(cmd) && q.Predicate != assertion.PairPredicate {
+			historySummary(w, answer.Decisions, labels)
+		} else {
+			printHistory(w, answer.Decisions, labels)
 		}
 	})
+}
+
+func printHistory(w io.Writer, decisions []v1.PastDecision, labels map[string]string) {
+	shell.Row(w, "LOG INDEX", "DATE", "SUBJECT", "PREDICATE", "VALUE", "BY", "KEY", "REASON")
+	for _, d := range decisions {
+		decided := "(reopened)"
+		if d.Value != nil {
+			decided = shell.Shorten(shell.Decided(d.Values()), 40)
+		}
+		shell.Row(w, d.LogIndex, shell.Day(d.At), subjectCell(d.Subject, labels), shell.Shorten(d.Predicate, 40), decided, shell.Shorten(cmp.Or(d.By, "-"), 30), cmp.Or(d.Authority, "-"), shell.Shorten(d.Reason, 60))
+	}
 }
 
 // allDecisions reads every page.

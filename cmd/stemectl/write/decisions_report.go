@@ -36,7 +36,9 @@ func decisionReportCommand(a *shell.App) *cobra.Command {
 					return err == nil && report.Learning, err
 				})
 				return report, err
-			}, func(w io.Writer, report *v1.DecisionReport) { printDecisionReport(w, report, all) })
+			}, func(w io.Writer, report *v1.DecisionReport) {
+				printDecisionReport(w, report, all, a.HintedCommand(cmd, "answer decisions accept", "decisions accept"))
+			})
 		},
 	}
 	decisionLimitFlag(cmd, &q)
@@ -45,7 +47,8 @@ func decisionReportCommand(a *shell.App) *cobra.Command {
 	return cmd
 }
 
-func printDecisionReport(w io.Writer, report *v1.DecisionReport, all bool) {
+// printDecisionReport takes the name of the command that accepts an offer.
+func printDecisionReport(w io.Writer, report *v1.DecisionReport, all bool, accept string) {
 	sources := report.Sources
 	if !all {
 		sources = sources[:min(len(sources), listedSources)]
@@ -62,7 +65,7 @@ func printDecisionReport(w io.Writer, report *v1.DecisionReport, all bool) {
 	for i := range report.Offers {
 		shell.Row(w)
 		printOffer(w, "On offer", &report.Offers[i])
-		shell.Row(w, "To accept it, run: stemectl decisions accept "+report.Offers[i].ID)
+		shell.Row(w, "To accept it, run: "+accept+" "+report.Offers[i].ID)
 	}
 	for _, c := range report.Candidates {
 		shell.Row(w)

@@ -24,7 +24,7 @@ func EndorseCommand(a *shell.App) *cobra.Command {
 			}
 			e := &assertion.Endorsement{Endorsed: agent, Weight: weight, Timestamp: timestamp}
 			e.Sign(key)
-			return shell.Call(a, cmd, (*client.Client).Endorse, e, shell.PrintStored)
+			return storeEntry(a, cmd, (*client.Client).Endorse, e, endorsementSummary(e))
 		},
 	}
 	f.Add(cmd)

@@ -38,7 +38,7 @@ func EpochCommand(a *shell.App) *cobra.Command {
 				return shell.Usage(err)
 			}
 			e.Sign(key)
-			return shell.Call(a, cmd, (*client.Client).Epoch, e, shell.PrintStored)
+			return storeEntry(a, cmd, (*client.Client).Epoch, e, epochSummary(e))
 		},
 	}
 	f.Add(cmd)

@@ -32,7 +32,7 @@ func GoldCommand(a *shell.App) *cobra.Command {
 				return shell.Usage(fmt.Errorf("a part of the label is missing: %s SUBJECT PREDICATE VALUE", cmd.CommandPath()))
 			}
 			l := &assertion.Label{Subject: subject, Predicate: predicate, Object: *value, Removed: remove}
-			return shell.Call(a, cmd, (*client.Client).SetGold, l, shell.PrintStored)
+			return storeEntry(a, cmd, (*client.Client).SetGold, l, labelSummary(l))
 		},
 	}
 	cmd.Flags().StringVar(&subject, "subject", "", "subject of the question")
@@ -44,6 +44,10 @@ func GoldCommand(a *shell.App) *cobra.Command {
 
 func gold(a *shell.App, cmd *cobra.Command) error {
 	return shell.Call(a, cmd, (*client.Client).Gold, client.Query{}, func(w io.Writer, answer *v1.GoldResponse) {
+		if a.Brief(cmd) {
+			goldSummary(w, answer)
+			return
+		}
 		shell.Row(w, "SUBJECT", "PREDICATE", "RIGHT", "INDEX")
 		for _, l := range answer.Labels {
 			shell.Row(w, l.Subject, l.Predicate, l.Object, l.LogIndex)

@@ -41,7 +41,7 @@ see "stemectl signing-keys".`,
 				if err := client.SaveKey(args[0], key); err != nil {
 					return err
 				}
-				return showSigningKey(a, cmd, args[0], assertion.AgentOf(key))
+				return showSigningKey(a, cmd, args[0], assertion.AgentOf(key), "Created a signing key in %s. Its agent id is %s.")
 			},
 		},
 		&cobra.Command{
@@ -52,7 +52,7 @@ see "stemectl signing-keys".`,
 				if err != nil {
 					return err
 				}
-				return showSigningKey(a, cmd, args[0], assertion.AgentOf(key))
+				return showSigningKey(a, cmd, args[0], assertion.AgentOf(key), "The signing key in %s has the agent id %s.")
 			},
 		},
 	)
@@ -61,8 +61,12 @@ see "stemectl signing-keys".`,
 	return cmd
 }
 
-func showSigningKey(a *shell.App, cmd *cobra.Command, file string, id assertion.AgentID) error {
-	return a.Show(cmd, map[string]string{"file": file, "agent_id": id.String()}, func(w io.Writer) {
+// showSigningKey takes a sentence with places for the file and the id. The id is shown whole, because a
+// cluster cannot expand the short form of one that has signed nothing yet.
+func showSigningKey(a *shell.App, cmd *cobra.Command, file string, id assertion.AgentID, sentence string) error {
+	return a.Tell(cmd, map[string]string{"file": file, "agent_id": id.String()}, func(w io.Writer) {
+		shell.Say(w, sentence, file, id)
+	}, func(w io.Writer) {
 		fmt.Fprintf(w, "agent id\t%s\nfile\t%s\n", id, file)
 	})
 }
@@ -74,6 +78,10 @@ func listAPIKeysCommand(a *shell.App) *cobra.Command {
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeysResponse, error) { return c.APIKeys(ctx) },
 				func(w io.Writer, got *v1.KeysResponse) {
+					if len(got.Keys) == 0 && a.ForPeople(cmd) {
+						shell.Say(w, "There are no API keys.")
+						return
+					}
 					shell.Row(w, "ID", "NAME", "ROLE", "STATE", "AGENT", "SUBJECTS", "RATE", "LAST USED")
 					for _, k := range got.Keys {
 						keyRow(w, k)
@@ -144,7 +152,7 @@ func createAPIKeyCommand(a *shell.App) *cobra.Command {
 			if f.agent != "" {
 				want.AgentID = new(shell.Agent(f.agent))
 			}
-			return shell.Call(a, cmd, (*client.Client).CreateAPIKey, want, secretTable)
+			return shell.CallAndTell(a, cmd, (*client.Client).CreateAPIKey, want, sayCreatedAPIKey, secretTable)
 		},
 	}
 	f.add(cmd)
@@ -191,9 +199,9 @@ func updateAPIKeyCommand(a *shell.App) *cobra.Command {
 			if given("rate") {
 				want.RatePerSecond = &f.rate
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeyResponse, error) {
+			return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeyResponse, error) {
 				return c.UpdateAPIKey(ctx, args[0], want)
-			}, keyTable)
+			}, func(w io.Writer, k *v1.KeyResponse) { sayUpdatedAPIKey(w, k, want) }, keyTable)
 		},
 	}
 	f.add(cmd)
@@ -211,9 +219,9 @@ func rotateAPIKeyCommand(a *shell.App) *cobra.Command {
 			if overlap < 0 {
 				return shell.Usage(fmt.Errorf("--overlap %v is negative", overlap))
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeySecret, error) {
+			return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*v1.KeySecret, error) {
 				return c.RotateAPIKey(ctx, args[0], uint64(overlap/time.Second))
-			}, secretTable)
+			}, func(w io.Writer, k *v1.KeySecret) { sayRotatedAPIKey(w, k, overlap) }, secretTable)
 		},
 	}
 	cmd.Flags().DurationVar(&overlap, "overlap", time.Hour, "how long the old secret remains valid; use 0 after a leak. Another rotation ends the overlap")
@@ -225,7 +233,7 @@ func revokeAPIKeyCommand(a *shell.App) *cobra.Command {
 		Use: "revoke ID", Short: "Revoke an API key permanently",
 		Example: "  stemectl keys revoke 5f2c8e1a9b3d7c40",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return shell.Call(a, cmd, (*client.Client).RevokeAPIKey, args[0], keyTable)
+			return shell.CallAndTell(a, cmd, (*client.Client).RevokeAPIKey, args[0], sayRevokedAPIKey, keyTable)
 		},
 	}
 }
@@ -239,8 +247,8 @@ func signOutPersonCommand(a *shell.App) *cobra.Command {
 identity provider and the rules allow it, and API keys that they created stay valid.`,
 		Example: "  stemectl keys sign-out lee@example.com",
 		RunE: func(cmd *cobra.Command, args []string) error {
-			return shell.Call(a, cmd, (*client.Client).SignOutPerson, args[0], func(w io.Writer, got *v1.SignOutResponse) {
-				last := "none in the last 12 hours; check the address with: stemectl audit --kind sign_in"
+			return shell.CallAndTell(a, cmd, (*client.Client).SignOutPerson, args[0], saySignedOut, func(w io.Writer, got *v1.SignOutResponse) {
+				last := "none in the last 12 hours; check the address with: " + a.HintedCommand(cmd, "cluster audit", "audit") + " --kind sign_in"
 				if got.LastSignInAt != 0 {
 					last = shell.Moment(got.LastSignInAt)
 				}

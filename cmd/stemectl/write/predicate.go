@@ -39,6 +39,10 @@ func predicateListCommand(a *shell.App) *cobra.Command {
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.PredicatesResponse, error) {
 				return c.Predicates(ctx, after, limit)
 			}, func(w io.Writer, answer *v1.PredicatesResponse) {
+				if len(answer.Predicates) == 0 && answer.Next == "" && a.ForPeople(cmd) {
+					shell.Say(w, "No predicates were found.")
+					return
+				}
 				shell.Row(w, "PREDICATE", "VALUES", "TYPE", "SUBJECTS", "SEEN", "DO NOT FIT", "DESCRIBED BY KEY")
 				sampled := 0
 				for i := range answer.Predicates {
@@ -76,7 +80,8 @@ func predicateListCommand(a *shell.App) *cobra.Command {
 					shell.Row(w, shell.Shorten(p.Name, 40), values, kind, subjects, strings.Join(slices.Sorted(maps.Keys(p.Types)), " "), strings.Join(misfits, "; "), p.Authority)
 				}
 				if sampled > 0 {
-					shell.Row(w, fmt.Sprintf("+ only the newest %d claims were looked at; stemectl describe counts all subjects, and stemectl lint checks all values", sampled))
+					shell.Row(w, fmt.Sprintf("+ only the newest %d claims were looked at; %s counts all subjects, and %s checks all values",
+						sampled, a.HintedCommand(cmd, "answer describe", "describe"), a.HintedCommand(cmd, "names lint", "lint")))
 				}
 				if answer.Next != "" {
 					shell.Row(w, "more: --after "+answer.Next)
@@ -120,12 +125,12 @@ and --lens stay unless you give them. If you give nothing but those, the rest st
 			}
 			onlyRules := p.Prefer != nil || p.Lens != ""
 			cmd.LocalFlags().VisitAll(func(f *pflag.Flag) { onlyRules = onlyRules && (!f.Changed || f.Name == "prefer" || f.Name == "lens") })
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+			return store(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
 				if onlyRules {
 					return c.SetRules(ctx, p.Name, p.Prefer, p.Lens)
 				}
 				return c.DescribePredicate(ctx, &p)
-			}, shell.PrintStored)
+			}, predicateSummary(&p, onlyRules))
 		},
 	}
 	flags := cmd.Flags()
@@ -174,14 +179,23 @@ input.`,
 				}
 				all = append(all, p)
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*json.RawMessage, error) {
+			unchanged, warnings := 0, []v1.NameWarning(nil)
+			return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*json.RawMessage, error) {
 				for i, p := range all {
-					if _, err := c.DescribePredicate(ctx, p); err != nil {
+					stored, err := c.DescribePredicate(ctx, p)
+					if err != nil {
 						return nil, fmt.Errorf("%s, after %d others: %w", p.Name, i, err)
+					}
+					warnings = append(warnings, stored.Warnings...)
+					if stored.Status == v1.StatusExists {
+						unchanged++
 					}
 				}
 				answer := json.RawMessage(fmt.Sprintf(`{"described": %d}`, len(all)))
 				return &answer, nil
+			}, func(w io.Writer, _ *json.RawMessage) {
+				sayDescribed(w, len(all)-unchanged, unchanged)
+				sayWarnings(w, warnings)
 			}, func(w io.Writer, _ *json.RawMessage) { shell.Row(w, "described", len(all)) })
 		},
 	}

@@ -22,8 +22,8 @@ func QuarantineCommand(a *shell.App) *cobra.Command {
   stemectl quarantine approve 40b0e8ce4901 --reason "quotes an attack, but is harmless"`,
 	}
 	cmd.AddCommand(quarantineListCommand(a),
-		reviewCommand(a, "approve", "Approve a quarantined claim, so that answers include it", (*client.Client).ApproveClaim),
-		reviewCommand(a, "reject", "Reject a quarantined claim, so that it stays out of answers", (*client.Client).RejectClaim))
+		reviewCommand(a, "approve", "approved", "Approve a quarantined claim, so that answers include it", (*client.Client).ApproveClaim),
+		reviewCommand(a, "reject", "rejected", "Reject a quarantined claim, so that it stays out of answers", (*client.Client).RejectClaim))
 	return cmd
 }
 
@@ -46,7 +46,12 @@ func quarantineListCommand(a *shell.App) *cobra.Command {
 				for i := range got.Claims {
 					agents = append(agents, shell.SignersOf(got.Claims[i].Assertion)...)
 				}
-				quarantineTable(w, got, a.AgentNames(cmd, agents...))
+				names := a.AgentNames(cmd, agents...)
+				if a.Brief(cmd) {
+					quarantineSummary(w, got, state, names)
+				} else {
+					quarantineTable(w, got, names)
+				}
 			})
 		},
 	}
@@ -60,11 +65,7 @@ func quarantineTable(w io.Writer, got *v1.QuarantineResponse, names shell.AgentN
 	shell.Row(w, "HASH", "SUBJECT", "PREDICATE", "VALUE", "SIGNERS", "FINDINGS", "REVIEW")
 	for i := range got.Claims {
 		c := &got.Claims[i]
-		review := "–"
-		if n := len(c.Decisions); n > 0 {
-			review = c.Review + " by " + c.Decisions[n-1].Reviewer
-		}
-		shell.Row(w, c.Hash, c.Subject, c.Predicate, c.Object, names.Signers(c.Signatures), shell.FindingList(c.Findings), review)
+		shell.Row(w, c.Hash, c.Subject, c.Predicate, c.Object, names.Signers(c.Signatures), shell.FindingList(c.Findings), lastReview(c))
 	}
 	shell.Row(w, "pending in all", got.Pending)
 	if got.NextCursor != "" {
@@ -72,7 +73,14 @@ func quarantineTable(w io.Writer, got *v1.QuarantineResponse, names shell.AgentN
 	}
 }
 
-func reviewCommand(a *shell.App, verb, short string, review func(c *client.Client, ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)) *cobra.Command {
+func lastReview(c *v1.QuarantinedClaim) string {
+	if n := len(c.Decisions); n > 0 {
+		return c.Review + " by " + c.Decisions[n-1].Reviewer
+	}
+	return "–"
+}
+
+func reviewCommand(a *shell.App, verb, participle, short string, review func(c *client.Client, ctx context.Context, claim assertion.Hash, reason string) (*v1.DecisionResponse, error)) *cobra.Command {
 	var reason, ofImport string
 	cmd := &cobra.Command{
 		Use: verb + " [HASH]", Short: short,
@@ -87,14 +95,14 @@ func reviewCommand(a *shell.App, verb, short string, review func(c *client.Clien
 				return err
 			}
 			if ofImport != "" {
-				return reviewImport(a, cmd, ofImport, func(c *client.Client, ctx context.Context, claim assertion.Hash) (*v1.DecisionResponse, error) {
+				return reviewImport(a, cmd, ofImport, participle, func(c *client.Client, ctx context.Context, claim assertion.Hash) (*v1.DecisionResponse, error) {
 					return review(c, ctx, claim, reason)
 				})
 			}
 			hash := shell.Hash(args[0])
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DecisionResponse, error) {
+			return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*v1.DecisionResponse, error) {
 				return review(c, ctx, hash, reason)
-			}, func(w io.Writer, got *v1.DecisionResponse) {
+			}, sayReview, func(w io.Writer, got *v1.DecisionResponse) {
 				shell.Row(w, got.Hash, got.Review)
 			})
 		},
@@ -105,11 +113,11 @@ func reviewCommand(a *shell.App, verb, short string, review func(c *client.Clien
 }
 
 // reviewImport reviews each claim of an import that waits for it.
-func reviewImport(a *shell.App, cmd *cobra.Command, id string, review func(*client.Client, context.Context, assertion.Hash) (*v1.DecisionResponse, error)) error {
+func reviewImport(a *shell.App, cmd *cobra.Command, id, participle string, review func(*client.Client, context.Context, assertion.Hash) (*v1.DecisionResponse, error)) error {
 	type result struct {
 		Reviewed int `json:"reviewed"`
 	}
-	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*result, error) {
+	return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*result, error) {
 		made, err := imports.FindImport(ctx, c, id)
 		if err != nil {
 			return nil, err
@@ -124,5 +132,6 @@ func reviewImport(a *shell.App, cmd *cobra.Command, id string, review func(*clie
 			}
 		}
 		return &result{len(waiting)}, nil
-	}, func(w io.Writer, got *result) { shell.Row(w, "reviewed claims", got.Reviewed) })
+	}, func(w io.Writer, got *result) { sayImportReview(w, participle, got.Reviewed) },
+		func(w io.Writer, got *result) { shell.Row(w, "reviewed claims", got.Reviewed) })
 }

@@ -59,14 +59,14 @@ keyring of the import, or an admin API key. To retract all that a source says, s
 				return shell.Usage(errors.New("--undo takes the hash of one claim, which stemectl history shows"))
 			case r.request.Subject == "" || r.request.Predicate == "" || strings.HasSuffix(r.request.Subject, "*"):
 				return shell.Usage(errors.New("name a claim: stemectl retract SUBJECT PREDICATE [VALUE], or stemectl retract HASH\n" +
-					"for all claims of a source, run stemectl source retract SOURCE --reason TEXT; for an import, stemectl imports undo IMPORT"))
+					"for all claims of a source, run stemectl source retract SOURCE --reason TEXT; for an import, stemectl source imports undo IMPORT"))
 			case cmd.Flags().Changed("source") && r.source == "":
 				return shell.Usage(errors.New("--source is empty: give the name of a source, or leave it out for your own claims"))
 			}
 			if r.key, err = shell.OwnKey(cmd, r.keyFile); err != nil {
 				return err
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*retracted, error) {
+			return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*retracted, error) {
 				if !byHash {
 					return r.question(ctx, c)
 				}
@@ -79,7 +79,9 @@ keyring of the import, or an admin API key. To retract all that a source says, s
 					return nil, err
 				}
 				return &retracted{Claims: []v1.Assertion{claim.Assertion}}, r.send(ctx, c, claim)
-			}, r.print)
+			}, func(w io.Writer, done *retracted) { r.say(w, done, a.Where()) }, func(w io.Writer, done *retracted) {
+				r.print(w, done, a.HintedCommand(cmd, "answer reopen", "reopen"))
+			})
 		},
 	}
 	flags := cmd.Flags()
@@ -113,7 +115,7 @@ func (r *retraction) question(ctx context.Context, c *client.Client) (*retracted
 		return done, nil
 	}
 	var others strings.Builder
-	printStillStated(&others, done.StillStated)
+	printStillStated(&others, done.StillStated, "stemectl answer reopen")
 	return nil, fmt.Errorf("%w: nothing was retracted\n%sstemectl history lists the claims; to retract those of another signer, add --source NAME",
 		shell.ErrNoClaim, strings.ReplaceAll(others.String(), "\t", ": "))
 }
@@ -180,7 +182,7 @@ func (r *retraction) send(ctx context.Context, c *client.Client, claim *v1.Asser
 	return err
 }
 
-func (r *retraction) print(w io.Writer, done *retracted) {
+func (r *retraction) print(w io.Writer, done *retracted, reopen string) {
 	label := "retracted"
 	if r.undo {
 		label = "restored"
@@ -189,21 +191,26 @@ func (r *retraction) print(w io.Writer, done *retracted) {
 		claim := &done.Claims[i]
 		shell.Row(w, label, fmt.Sprintf("%s: %s %s %s", claim.Hash.Short(), claim.Subject, claim.Predicate, shell.Value(&claim.Object)))
 	}
-	printStillStated(w, done.StillStated)
+	printStillStated(w, done.StillStated, reopen)
 	if len(done.Texts) > 0 {
 		shell.Row(w, "still stated", "by the stored texts "+strings.Join(done.Texts, ", "))
 	}
 }
 
-func printStillStated(w io.Writer, all []v1.StillStated) {
+// printStillStated takes the name of the command that reopens a question.
+func printStillStated(w io.Writer, all []v1.StillStated, reopen string) {
 	for _, s := range all {
-		value, by := shell.Value(&s.Object), s.Source
-		if s.Denies {
-			value = "not " + value
+		by := s.Source
+		if s.AgentID.IsZero() {
+			by = "a decision, until you run " + reopen
 		}
-		if s.AgentID == (assertion.AgentID{}) {
-			by = "a decision, until you run stemectl reopen"
-		}
-		shell.Row(w, "still stated", value+" by "+by)
+		shell.Row(w, "still stated", statedValue(s)+" by "+by)
 	}
+}
+
+func statedValue(s v1.StillStated) string {
+	if s.Denies {
+		return "not " + shell.Value(&s.Object)
+	}
+	return shell.Value(&s.Object)
 }

@@ -108,7 +108,7 @@ func questionFlags(cmd *cobra.Command, s *assertion.Settlement) {
 	cmd.Flags().StringVar(&s.Predicate, "predicate", "", "predicate of the question")
 	cmd.Flags().StringVar(&s.Reason, "reason", "", "why the question is settled or reopened (required)")
 	cmd.Flags().StringVar(&s.By, "by", "", "name of the person responsible; the id of the API key is recorded as well")
-	cmd.Flags().String("last-decision", "", `refuse unless the last decision or reopening has this log index, as "stemectl decisions --history" shows it; "none" if there was none`)
+	cmd.Flags().String("last-decision", "", `refuse unless the last decision or reopening has this log index, as "stemectl answer decisions --history" shows it; "none" if there was none`)
 }
 
 func storeDecision(a *shell.App, cmd *cobra.Command, s *assertion.Settlement, check bool) error {
@@ -128,15 +128,23 @@ func storeDecision(a *shell.App, cmd *cobra.Command, s *assertion.Settlement, ch
 	if conditional && err != nil && seen != "none" {
 		return shell.Usage(fmt.Errorf(`--last-decision takes a log index or "none", not %q`, seen))
 	}
-	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+	summary := &decisionSummary{decision: s}
+	return store(a, cmd, func(ctx context.Context, c *client.Client) (stored *v1.AssertResponse, err error) {
 		if check {
 			if err := checkDecision(ctx, cmd, c, s); err != nil {
 				return nil, err
 			}
 		}
+		summary.before = summary.answer(a, cmd, c)
 		if conditional {
-			return c.SettleIf(ctx, s, last)
+			stored, err = c.SettleIf(ctx, s, last)
+		} else {
+			stored, err = c.Settle(ctx, s)
 		}
-		return c.Settle(ctx, s)
-	}, shell.PrintStored)
+		if err != nil {
+			return nil, err
+		}
+		summary.after = summary.answer(a, cmd, c)
+		return stored, nil
+	}, summary.say)
 }

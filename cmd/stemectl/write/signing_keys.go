@@ -45,6 +45,10 @@ func listSigningKeysCommand(a *shell.App) *cobra.Command {
 
 func signingKeysTable(a *shell.App, cmd *cobra.Command) func(io.Writer, *v1.SigningKeysResponse) {
 	return func(w io.Writer, got *v1.SigningKeysResponse) {
+		if len(got.Keys) == 0 && a.ForPeople(cmd) {
+			shell.Say(w, "No rotated or revoked signing key was found.")
+			return
+		}
 		var agents []assertion.AgentID
 		for _, key := range got.Keys {
 			agents = append(agents, key.AgentID)
@@ -99,6 +103,8 @@ agent's name, its trust and the right to correct its claims. All that the old ke
 			}
 			return changeKeys(a, cmd, false, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
 				return rotate(ctx, c, old, next, keep)
+			}, func(w io.Writer, stored *v1.AssertResponse) {
+				sayRotatedSigningKey(w, stored, assertion.AgentOf(old), assertion.AgentOf(next), args[1], keep)
 			}, func(w io.Writer, _ *v1.AssertResponse) {
 				shell.Row(w, "old key", fmt.Sprintf("%s (%s)", assertion.AgentOf(old), map[bool]string{false: "revoked", true: "may still write"}[keep]))
 				shell.Row(w, "successor", fmt.Sprintf("%s (%s)", assertion.AgentOf(next), args[1]))
@@ -112,8 +118,8 @@ agent's name, its trust and the right to correct its claims. All that the old ke
 // changeKeys makes a change of keys and shows the result. Unless it is a dry run, it first follows
 // the recount that the change has begun, and shows its progress. The change is in effect by then, so
 // it is no error if the recount cannot be followed.
-func changeKeys[T any](a *shell.App, cmd *cobra.Command, dryRun bool, change func(context.Context, *client.Client) (*T, error), table func(io.Writer, *T)) error {
-	return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*T, error) {
+func changeKeys[T any](a *shell.App, cmd *cobra.Command, dryRun bool, change func(context.Context, *client.Client) (*T, error), summary, details func(io.Writer, *T)) error {
+	return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*T, error) {
 		answer, err := change(ctx, c)
 		if err != nil || dryRun {
 			return answer, err
@@ -128,7 +134,7 @@ func changeKeys[T any](a *shell.App, cmd *cobra.Command, dryRun bool, change fun
 			cmd.PrintErrln("note: the cluster finishes the counting by itself, but this command has stopped following it:", err)
 		}
 		return answer, nil
-	}, table)
+	}, summary, details)
 }
 
 // rotate can be repeated after it was interrupted, since the cluster knows the succession again.
@@ -183,7 +189,7 @@ successors signed, and what it retracted comes back. Repeat the command with ano
 			}
 			return changeKeys(a, cmd, req.DryRun, func(ctx context.Context, c *client.Client) (*v1.KeyChangeResponse, error) {
 				return c.RevokeSigningKey(ctx, req)
-			}, keyChangeTable)
+			}, keyChangeSummary(revokedText), keyChangeDetails(a, cmd))
 		},
 	}
 	cmd.Flags().StringVar(&keyFile, "key", "", "file with the signing key that revokes itself")
@@ -204,7 +210,7 @@ func revokeOwnKey(a *shell.App, cmd *cobra.Command, file string) error {
 	}
 	revocation := &assertion.Revocation{Timestamp: uint64(time.Now().Unix())}
 	revocation.Sign(key)
-	return shell.Call(a, cmd, (*client.Client).RevokeOwnKey, revocation, shell.PrintStored)
+	return storeEntry(a, cmd, (*client.Client).RevokeOwnKey, revocation, ownRevocationSummary(assertion.AgentOf(key)))
 }
 
 func nameSuccessorCommand(a *shell.App) *cobra.Command {
@@ -222,7 +228,7 @@ SUCCESSOR is the full agent id that "stemectl keys generate" prints. This does n
 			}
 			return changeKeys(a, cmd, req.DryRun, func(ctx context.Context, c *client.Client) (*v1.KeyChangeResponse, error) {
 				return c.NameSuccessor(ctx, req)
-			}, keyChangeTable)
+			}, keyChangeSummary(succeededText), keyChangeDetails(a, cmd))
 		},
 	}
 	cmd.Flags().BoolVar(&req.DryRun, "dry-run", false, "show which records and answers would change, and change nothing")
@@ -242,6 +248,17 @@ func keyRows(w io.Writer, key v1.SigningKey) {
 	}
 }
 
+// keyChangeDetails leaves out the preview for a person, whose summary has it.
+func keyChangeDetails(a *shell.App, cmd *cobra.Command) func(io.Writer, *v1.KeyChangeResponse) {
+	if !a.ForPeople(cmd) {
+		return keyChangeTable
+	}
+	return func(w io.Writer, got *v1.KeyChangeResponse) {
+		shell.Row(w, "key", got.Key.AgentID)
+		keyRows(w, got.Key)
+	}
+}
+
 func keyChangeTable(w io.Writer, got *v1.KeyChangeResponse) {
 	shell.Row(w, "key", got.Key.AgentID)
 	keyRows(w, got.Key)
@@ -258,6 +275,11 @@ func keyChangeTable(w io.Writer, got *v1.KeyChangeResponse) {
 		answers += ", and the rest were not compared"
 	}
 	shell.Row(w, "answers", answers)
+	printPreview(w, p)
+}
+
+// printPreview lists the records and the answers that a change of keys would affect.
+func printPreview(w io.Writer, p *v1.KeyChangePreview) {
 	if len(p.Records) > 0 {
 		fmt.Fprintln(w)
 		shell.Row(w, "POSITION", "COMMITTED", "KIND", "HASH", "WOULD")

@@ -64,7 +64,7 @@ func sourceRegisterCommand(a *shell.App) *cobra.Command {
 				}
 				s.Content = string(content)
 			}
-			return shell.Call(a, cmd, (*client.Client).RegisterSource, s, shell.PrintStored)
+			return storeEntry(a, cmd, (*client.Client).RegisterSource, s, registrationSummary(s))
 		},
 	}
 	flags := cmd.Flags()
@@ -95,7 +95,14 @@ func sourceStatusCommand(a *shell.App, retract bool) *cobra.Command {
 				return err
 			}
 			s := &assertion.SourceStatus{Source: h, Retracted: retract, Reason: reason}
-			return shell.Call(a, cmd, (*client.Client).SetSourceStatus, s, printStatus)
+			summary := &statusSummary{given: args[0], retract: retract, where: a.Where()}
+			return storeAndPrint(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+				if a.ForPeople(cmd) {
+					before, err := c.Source(ctx, h, client.Query{})
+					summary.wasSo = err == nil && (before.Status == "retracted") == retract
+				}
+				return c.SetSourceStatus(ctx, s)
+			}, summary.say, printStatus)
 		},
 	}
 	cmd.Flags().StringVar(&reason, "reason", "", "reason, which is recorded with the change (required)")
@@ -123,9 +130,9 @@ func sourceShowCommand(a *shell.App) *cobra.Command {
 			if err != nil {
 				return err
 			}
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SourceResponse, error) {
+			return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SourceResponse, error) {
 				return c.Source(ctx, h, client.Query{})
-			}, func(w io.Writer, answer *v1.SourceResponse) {
+			}, func(w io.Writer, answer *v1.SourceResponse) { saySource(w, answer, args[0]) }, func(w io.Writer, answer *v1.SourceResponse) {
 				shell.Row(w, "hash", answer.Hash)
 				shell.Row(w, "title", answer.Title)
 				shell.Row(w, "uri", answer.URI)
@@ -151,21 +158,13 @@ func sourceImpactCommand(a *shell.App) *cobra.Command {
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.ImpactResponse, error) {
 				return c.Impact(ctx, h, client.Query{Lens: lens})
 			}, func(w io.Writer, answer *v1.ImpactResponse) {
-				shell.Row(w, "claims", fmt.Sprintf("%d by %d agents; %d derived from them elsewhere", answer.Claims, answer.Agents, answer.Derived))
-				if answer.Scopes > 1 {
-					shell.Row(w, "scopes", answer.Scopes)
+				if a.ForPeople(cmd) {
+					sayImpact(w, answer)
+				} else {
+					printImpact(w, answer)
 				}
-				shell.Row(w, "answers", fmt.Sprintf("%d of %d depend on it", answer.Changed, len(answer.Questions)))
-				if answer.Truncated {
-					shell.Row(w, "truncated", "there are more claims than were read, so the counts are lower bounds")
-				}
-				if answer.MoreQuestions {
-					shell.Row(w, "truncated", fmt.Sprintf("it bears on more answers than the %d that were compared", len(answer.Questions)))
-				}
-				shell.Row(w)
-				shell.Row(w, "SUBJECT", "PREDICATE", "WITH", "WITHOUT")
-				for _, q := range answer.Questions {
-					shell.Row(w, q.Subject, q.Predicate, cmp.Or(shell.Shorten(q.WithText, shell.CellWidth), shell.Value(q.With)), cmp.Or(shell.Shorten(q.WithoutText, shell.CellWidth), shell.Value(q.Without)))
+				if len(answer.Questions) > 0 || !a.ForPeople(cmd) {
+					printAffected(w, answer)
 				}
 				read.PrintConclusions(w, answer.Conclusions, answer.ConclusionsTruncated)
 			})
@@ -173,4 +172,26 @@ func sourceImpactCommand(a *shell.App) *cobra.Command {
 	}
 	cmd.Flags().StringVar(&lens, "lens", "", shell.LensUsage)
 	return cmd
+}
+
+func printImpact(w io.Writer, answer *v1.ImpactResponse) {
+	shell.Row(w, "claims", fmt.Sprintf("%d by %d agents; %d derived from them elsewhere", answer.Claims, answer.Agents, answer.Derived))
+	if answer.Scopes > 1 {
+		shell.Row(w, "scopes", answer.Scopes)
+	}
+	shell.Row(w, "answers", fmt.Sprintf("%d of %d depend on it", answer.Changed, len(answer.Questions)))
+	if answer.Truncated {
+		shell.Row(w, "truncated", "there are more claims than were read, so the counts are lower bounds")
+	}
+	if answer.MoreQuestions {
+		shell.Row(w, "truncated", fmt.Sprintf("it bears on more answers than the %d that were compared", len(answer.Questions)))
+	}
+}
+
+func printAffected(w io.Writer, answer *v1.ImpactResponse) {
+	shell.Row(w)
+	shell.Row(w, "SUBJECT", "PREDICATE", "WITH", "WITHOUT")
+	for _, q := range answer.Questions {
+		shell.Row(w, q.Subject, q.Predicate, cmp.Or(shell.Shorten(q.WithText, shell.CellWidth), shell.Value(q.With)), cmp.Or(shell.Shorten(q.WithoutText, shell.CellWidth), shell.Value(q.Without)))
+	}
 }

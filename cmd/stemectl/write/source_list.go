@@ -41,7 +41,13 @@ With SOURCE, show that one with each of its predicates.`,
 			}
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SourceReport, error) {
 				return c.SourceReport(ctx, q)
-			}, func(w io.Writer, report *v1.SourceReport) { printSourceReport(w, report, byPredicate) })
+			}, func(w io.Writer, report *v1.SourceReport) {
+				if report.Total == 0 && len(report.Notes) == 0 && a.ForPeople(cmd) {
+					shell.Say(w, "No sources were found.")
+					return
+				}
+				printSourceReport(w, report, byPredicate)
+			})
 		},
 	}
 	flags := cmd.Flags()

@@ -2,6 +2,7 @@ package write
 
 import (
 	"context"
+	"io"
 	"slices"
 
 	"github.com/spf13/cobra"
@@ -45,7 +46,9 @@ func SupersedeCommand(a *shell.App) *cobra.Command {
 				return shell.Usage(err)
 			}
 			s.Sign(key)
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+			var wasSuperseded *bool
+			return store(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertResponse, error) {
+				wasSuperseded = isSuperseded(a, cmd, c, h)
 				answer, err := c.Supersede(ctx, s)
 				if err != nil || answer.Status != v1.StatusExists || f.Timestamp != "" || refines {
 					return answer, err
@@ -58,7 +61,7 @@ func SupersedeCommand(a *shell.App) *cobra.Command {
 				afterEarlier(s, claim)
 				s.Sign(key)
 				return c.Supersede(ctx, s)
-			}, shell.PrintStored)
+			}, func(w io.Writer, stored *v1.AssertResponse) { saySuperseded(w, stored, s, wasSuperseded) })
 		},
 	}
 	f.Add(cmd)

@@ -20,8 +20,10 @@ func TrustCommand(a *shell.App) *cobra.Command {
 		Annotations: shell.HashArgument(v1.HashOfAgent),
 		RunE: func(cmd *cobra.Command, args []string) error {
 			agent := shell.Agent(args[0])
-			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.TrustResponse, error) {
+			return shell.FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*v1.TrustResponse, error) {
 				return c.Trust(ctx, agent, client.Query{Predicate: predicate})
+			}, func(w io.Writer, got *v1.TrustResponse) {
+				sayTrust(w, got, agent.Short()+a.AgentNames(cmd, agent).After(agent))
 			}, func(w io.Writer, got *v1.TrustResponse) {
 				shell.Row(w, "agent", agent.Short()+a.AgentNames(cmd, agent).After(agent))
 				if got.Key != nil {

@@ -24,7 +24,7 @@ func VoteCommand(a *shell.App) *cobra.Command {
 			}
 			v := &assertion.Vote{AssertionHash: h, Weight: weight, Timestamp: timestamp}
 			v.Sign(key)
-			return shell.Call(a, cmd, (*client.Client).Vote, v, shell.PrintStored)
+			return storeEntry(a, cmd, (*client.Client).Vote, v, voteSummary(v))
 		},
 	}
 	f.Add(cmd)

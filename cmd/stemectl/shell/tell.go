@@ -1,0 +1,49 @@
+package shell
+
+import (
+	"context"
+	"io"
+	"strings"
+	"unicode"
+	"unicode/utf8"
+
+	"github.com/spf13/cobra"
+
+	"github.com/stemedb/stemedb/client"
+)
+
+// FetchAndTell is Fetch for a result that a person gets as a summary.
+func FetchAndTell[T any](a *App, cmd *cobra.Command, ask func(context.Context, *client.Client) (*T, error), summary, details func(io.Writer, *T)) error {
+	c, err := a.Client()
+	if err != nil {
+		return err
+	}
+	answer, err := ask(cmd.Context(), c)
+	if err != nil {
+		return err
+	}
+	return a.Tell(cmd, answer, func(w io.Writer) { summary(w, answer) }, func(w io.Writer) { details(w, answer) })
+}
+
+// CallAndTell is FetchAndTell for a method of the client that takes one argument.
+func CallAndTell[Q, T any](a *App, cmd *cobra.Command, method func(*client.Client, context.Context, Q) (*T, error), q Q, summary, details func(io.Writer, *T)) error {
+	return FetchAndTell(a, cmd, func(ctx context.Context, c *client.Client) (*T, error) { return method(c, ctx, q) }, summary, details)
+}
+
+// HintedCommand names a command in a table that both people and programs get. People get the name that the
+// help shows, and programs the one that they have always got.
+func (a *App) HintedCommand(cmd *cobra.Command, inHelp, inPipes string) string {
+	if a.ForPeople(cmd) {
+		return "stemectl " + inHelp
+	}
+	return "stemectl " + inPipes
+}
+
+// AsSentence gives a message a capital letter and a full stop. The message must not begin with a name.
+func AsSentence(message string) string {
+	first, size := utf8.DecodeRuneInString(message)
+	if size == 0 {
+		return ""
+	}
+	return string(unicode.ToUpper(first)) + strings.TrimSuffix(message[size:], ".") + "."
+}
