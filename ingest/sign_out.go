@@ -47,7 +47,7 @@ func (w *Writer) SignOutPerson(ctx context.Context, req Request, want v1.SignOut
 }
 
 func checkAddress(address string) error {
-	const fix = "give the address that `stemectl audit --kind sign_in` shows"
+	const fix = "give the address that `stemectl cluster audit --kind sign_in` shows"
 	switch {
 	case len(address) > assertion.MaxActor || strings.ContainsFunc(address, func(r rune) bool { return !unicode.IsPrint(r) }):
 		return fault.Invalid("person", fmt.Sprintf("the address has more than %d bytes or invisible characters", assertion.MaxActor), fix)

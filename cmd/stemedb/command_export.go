@@ -19,8 +19,8 @@ func exportCommand() *cobra.Command {
 	cmd := &cobra.Command{
 		Use: "export FILE", Short: "Export the claims to a file that any cluster can import",
 		Long: `Export the contents of a data directory that no server is using to a new file, which "stemectl
-import" loads into any cluster. To export from a running cluster, use "stemectl export", which
-writes the same format.
+import" loads into any cluster. To export from a running cluster, use "stemectl backup export",
+which writes the same format.
 
 It takes the flags of "stemedb serve" and needs --data-dir: the directory of a stopped node, or a
 folder aside-* in it with data that the node has set aside.

@@ -97,7 +97,7 @@ func runEdition(ctx context.Context, plan *mapping.Plan, t *Transaction, to Send
 		return summary, nil
 	}
 	if summary.Edition.Answers, err = t.ChangedAnswers(ctx); err != nil {
-		o.warn(fmt.Sprintf("the edition is complete, but the changed answers could not be listed (stemectl diff --import %s): %v", t.ID.Short(), err))
+		o.warn(fmt.Sprintf("the edition is complete, but the changed answers could not be listed (stemectl answer diff --import %s): %v", t.ID.Short(), err))
 	}
 	return summary, nil
 }

@@ -227,9 +227,9 @@ func (t *Transaction) Abandon(ctx context.Context, cause error) error {
 	}
 	switch state {
 	case v1.ImportPublishing, v1.StagePublished:
-		return fmt.Errorf("%w; publishing had begun, so the cluster finishes it (stemectl imports undo %s takes it back)", cause, t.ID.Short())
+		return fmt.Errorf("%w; publishing had begun, so the cluster finishes it (stemectl source imports undo %s takes it back)", cause, t.ID.Short())
 	case "":
-		return fmt.Errorf("%w; either all of it counts or none, and stemectl imports shows which", cause)
+		return fmt.Errorf("%w; either all of it counts or none, and stemectl source imports shows which", cause)
 	}
 	return fmt.Errorf("%w: %w", ErrAborted, cause)
 }

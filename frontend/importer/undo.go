@@ -37,7 +37,7 @@ func Find(ctx context.Context, node *client.Client, digits string) (found *v1.Im
 	case ambiguous:
 		return nil, fmt.Errorf("the ids of several imports begin with %s: give more digits", table.Quote(digits))
 	case found == nil:
-		return nil, fmt.Errorf("%w: %s; stemectl imports lists them", ErrNoImport, table.Quote(digits))
+		return nil, fmt.Errorf("%w: %s; stemectl source imports lists them", ErrNoImport, table.Quote(digits))
 	}
 	return found, nil
 }
@@ -270,7 +270,7 @@ func newestAtHand(keys signers, successors []assertion.AgentID) (*signer, error)
 type LaterEditionError struct{ Later *v1.Import }
 
 func (e *LaterEditionError) Error() string {
-	return fmt.Sprintf("a later edition of the source %s rests on this import; undo that first: stemectl imports undo %.12s",
+	return fmt.Sprintf("a later edition of the source %s rests on this import; undo that first: stemectl source imports undo %.12s",
 		table.Quote(e.Later.Sources[0].Name), e.Later.ID.String())
 }
 

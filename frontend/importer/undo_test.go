@@ -27,7 +27,7 @@ func TestEditionsAreUndoneFromTheNewest(t *testing.T) {
 	u := newUser(t)
 	first, second, third := u.run("a,1 b,2 c,3"), u.run("a,1 b,20"), u.run("a,1 b,20 d,4")
 	_, err := u.undo(first)
-	u.expectError(err, ErrNotUndone, "undo that first: stemectl imports undo "+third.Import.String()[:12])
+	u.expectError(err, ErrNotUndone, "undo that first: stemectl source imports undo "+third.Import.String()[:12])
 	u.expectWrites()
 	if later, ok := errors.AsType[*LaterEditionError](err); !ok || later.Later.ID != *third.Import {
 		t.Errorf("got %v", err)

@@ -91,7 +91,7 @@ func (p *Prover) Inclusion(ctx context.Context, v View, at assertion.Position, s
 	}
 	included, err := t.include(at, size)
 	if errors.Is(err, cluster.ErrNotFound) {
-		return nil, notFound("hash", "check this node with `stemectl verify-log --full`", "the node stores the record, but its tree has no leaf for it")
+		return nil, notFound("hash", "check this node with `stemectl cluster verify-log --full`", "the node stores the record, but its tree has no leaf for it")
 	}
 	return included, err
 }

@@ -216,7 +216,7 @@ func ratio(field func(*Server) *float64) func(*Server, string) error {
 func logSettings() []Setting {
 	return []Setting{
 		{Name: "log-level", Default: "info", Kind: Level, set: func(s *Server, v string) error { return s.LogLevel.UnmarshalText([]byte(v)) },
-			Help: "Lowest level that is logged. `stemectl log-level` changes it at run time."},
+			Help: "Lowest level that is logged. `stemectl cluster log-level` changes it at run time."},
 		{Name: "log-format", Default: "json", Kind: Format, set: oneOf(func(s *Server) *string { return &s.LogFormat }, "json", "text"),
 			Help: "Format of the log lines on standard error."},
 		{Name: "access-log", Default: "true", Kind: Boolean, set: boolean(func(s *Server) *bool { return &s.AccessLog }),

@@ -120,7 +120,7 @@ func (l *load) listAnswers(ctx context.Context) {
 	}
 	var err error
 	if r.Answers, err = l.transaction.ChangedAnswers(ctx); err != nil {
-		r.Warnings = append(r.Warnings, fmt.Sprintf("the load is complete, but the changed answers could not be listed (stemectl diff --import %s): %v", l.transaction.ID.Short(), err))
+		r.Warnings = append(r.Warnings, fmt.Sprintf("the load is complete, but the changed answers could not be listed (stemectl answer diff --import %s): %v", l.transaction.ID.Short(), err))
 	}
 	for _, s := range r.Sources {
 		if s.Edition.Editions > 0 && !s.Edition.First { // where programs for version 0.3 look

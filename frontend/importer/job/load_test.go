@@ -129,7 +129,7 @@ func TestALoadIsCompleteEvenIfItsChangedAnswersCannotBeListed(t *testing.T) {
 	if err != nil {
 		t.Fatal(err)
 	}
-	want := fmt.Sprintf("the load is complete, but the changed answers could not be listed (stemectl diff --import %s): ", report.Import.Short())
+	want := fmt.Sprintf("the load is complete, but the changed answers could not be listed (stemectl answer diff --import %s): ", report.Import.Short())
 	if got := fmt.Sprint(s.values()); got != "[W-1=42]" || len(report.Warnings) != 1 || !strings.HasPrefix(report.Warnings[0], want) {
 		t.Errorf("the load leaves %s, with the warnings %q", got, report.Warnings)
 	}

@@ -211,7 +211,7 @@ func TestAnAnswerThatHoldsAReplacedRecordIsNamed(t *testing.T) {
 	n.decide("a:5", "b:5", true)
 	n.loadPeople("5," + elena + "; 5," + elena)
 	same(t, "the warnings", n.loadPeople("5,"+yusuf+"; 5,"+elena).Warnings, []string{"a:5 has little in common with what its id named before, " +
-		"but an answer keeps it in its row; if it is something else now, take it out with stemectl pairs part"})
+		"but an answer keeps it in its row; if it is something else now, take it out with stemectl names pairs part"})
 }
 
 func TestWhichAnswersOnFormerRecordsAreRefused(t *testing.T) {

@@ -223,7 +223,7 @@ func (k *keyDoubts) warnOfHeldRecords(p part) {
 		for _, a := range k.answers {
 			if a.Same && (a.A == m.name || a.B == m.name) {
 				k.warn("%s has little in common with what its id named before, but an answer keeps it in its row; "+
-					"if it is something else now, take it out with stemectl pairs part", table.Name(m.name))
+					"if it is something else now, take it out with stemectl names pairs part", table.Name(m.name))
 				break
 			}
 		}

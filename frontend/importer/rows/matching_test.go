@@ -486,7 +486,7 @@ func faults(s *site) {
 		{"  atlas:", `  "urn:atlas":`, "cannot have a colon"},
 		{"{subject_column: id, value_columns: [name, height]}", "{subject_column: id, value_columns: [name], source_column: height}", "an entry of its own"},
 		{"{subject_column: id, value_columns: [name, height]}", "{predicate: name, object_column: name}", "subject_column must say"},
-		{"match:", `aliases: [{alias: "` + s.record("atlas:1") + `", canonical: x}]` + "\nmatch:", "stemectl pairs same"},
+		{"match:", `aliases: [{alias: "` + s.record("atlas:1") + `", canonical: x}]` + "\nmatch:", "stemectl names pairs same"},
 	} {
 		s.write("job.yaml", strings.Replace(twoSources, c.old, c.new, 1))
 		if _, err := s.tryLoad(); err == nil || !strings.Contains(err.Error(), c.want) {

@@ -97,7 +97,7 @@ func ShareARow(ctx context.Context, node *client.Client, a, b string) (bool, err
 }
 
 func noRecord(name string) error {
-	return fmt.Errorf("%w: %s is no current record of a job that matches; a record is named SOURCE:ID, and stemectl pairs row KEY lists those of a row", ErrRefused, table.Quote(name))
+	return fmt.Errorf("%w: %s is no current record of a job that matches; a record is named SOURCE:ID, and stemectl names pairs row KEY lists those of a row", ErrRefused, table.Quote(name))
 }
 
 // Part takes a record out of its row, by answering that it differs from each of the others.
@@ -193,7 +193,7 @@ func (l *layout) checkAnswers(ctx context.Context, members []member, all answers
 
 func contradiction(members []member, pair match.Pair) string {
 	return fmt.Sprintf("%s and %s are called the same, but other answers keep them apart, or their row would have more than %d records; "+
-		"change one of the answers, which stemectl pairs part does for all of a record", table.Quote(members[pair[0]].name), table.Quote(members[pair[1]].name), MaxRecords)
+		"change one of the answers, which stemectl names pairs part does for all of a record", table.Quote(members[pair[0]].name), table.Quote(members[pair[1]].name), MaxRecords)
 }
 
 // storeAnswers returns a decision that was not stored because somebody else was faster, if there is one.

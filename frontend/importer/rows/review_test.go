@@ -79,9 +79,9 @@ func TestRowsThatOneAnswerSplitsShareARound(t *testing.T) {
 }
 
 func TestWhyAnswersAreRefused(t *testing.T) {
-	const unknown = " is no current record of a job that matches; a record is named SOURCE:ID, and stemectl pairs row KEY lists those of a row"
+	const unknown = " is no current record of a job that matches; a record is named SOURCE:ID, and stemectl names pairs row KEY lists those of a row"
 	const apart = " are called the same, but other answers keep them apart, or their row would have more than 30 records; " +
-		"change one of the answers, which stemectl pairs part does for all of a record"
+		"change one of the answers, which stemectl names pairs part does for all of a record"
 	n, full := newFakeNode(t), ""
 	for i := range MaxRecords {
 		full += fmt.Sprint(" f:", i)

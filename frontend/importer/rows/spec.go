@@ -91,7 +91,7 @@ func (m *Matching) Name(chosen *mapping.Mapping) error {
 func (m *Matching) CheckAlias(name string) error {
 	for _, s := range m.sources {
 		if strings.HasPrefix(name, s.base) {
-			return fmt.Errorf(`%s is a record, and "match" decides its row: remove its alias, and join records with "stemectl pairs same"`, table.Quote(name))
+			return fmt.Errorf(`%s is a record, and "match" decides its row: remove its alias, and join records with "stemectl names pairs same"`, table.Quote(name))
 		}
 	}
 	return nil

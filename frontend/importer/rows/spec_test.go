@@ -51,7 +51,7 @@ func TestAMappingGivesItsRowsTheNamesOfRecords(t *testing.T) {
 		same(t, c.mapping.Source, got, c.want)
 	}
 	for name, want := range map[string]string{
-		"p/b:7": `"p/b:7" is a record, and "match" decides its row: remove its alias, and join records with "stemectl pairs same"`,
+		"p/b:7": `"p/b:7" is a record, and "match" decides its row: remove its alias, and join records with "stemectl names pairs same"`,
 		"p/c:7": "", "b:7": "", "p/b": "",
 	} {
 		same(t, name, message(m.CheckAlias(name)), want)

@@ -804,7 +804,7 @@ export interface paths {
         put?: never;
         /**
          * Put records of a backup into the log
-         * @description For `stemectl restore`, which reads them from a backup. Signatures are verified as always; quotas, proofs of work and the content defence do not apply, and what the defence had decided on a claim comes with its record. It only adds: where the newest entry counts (sources and their status, labels, seeds, reviews) one that the cluster has stays. A decision or alias is added only if it continues the history that the cluster has, unless a decision asks to overrule that. An API key that it has takes only the revisions that follow its own, and a revoked key stays revoked. An administrator's decisions count as those of the key that restores. Erasures are the exception: those of the backup apply here too, and what this cluster has erased stays erased. Repeating it is safe. With authentication on: the role admin.
+         * @description For `stemectl backup restore`, which reads them from a backup. Signatures are verified as always; quotas, proofs of work and the content defence do not apply, and what the defence had decided on a claim comes with its record. It only adds: where the newest entry counts (sources and their status, labels, seeds, reviews) one that the cluster has stays. A decision or alias is added only if it continues the history that the cluster has, unless a decision asks to overrule that. An API key that it has takes only the revisions that follow its own, and a revoked key stays revoked. An administrator's decisions count as those of the key that restores. Erasures are the exception: those of the backup apply here too, and what this cluster has erased stays erased. Repeating it is safe. With authentication on: the role admin.
          */
         post: operations["restore"];
         delete?: never;
@@ -7218,7 +7218,7 @@ export interface operations {
                  */
                 voices?: "sources" | "agents";
                 /**
-                 * @description Adds the node's signed statement of the answer with the claims that it follows from, at most 1000; `stemectl verify-receipt` checks it without a node.
+                 * @description Adds the node's signed statement of the answer with the claims that it follows from, at most 1000; `stemectl answer verify-receipt` checks it without a node.
                  * @example true
                  */
                 receipt?: boolean;
@@ -9876,7 +9876,7 @@ export interface operations {
                  */
                 explain?: boolean;
                 /**
-                 * @description Adds the node's signed statement of the answer with the claims that it follows from, at most 1000; `stemectl verify-receipt` checks it without a node.
+                 * @description Adds the node's signed statement of the answer with the claims that it follows from, at most 1000; `stemectl answer verify-receipt` checks it without a node.
                  * @example true
                  */
                 receipt?: boolean;
@@ -10297,7 +10297,7 @@ export interface operations {
                  */
                 explain?: boolean;
                 /**
-                 * @description Adds the node's signed statement of the answer with the claims that it follows from, at most 1000; `stemectl verify-receipt` checks it without a node.
+                 * @description Adds the node's signed statement of the answer with the claims that it follows from, at most 1000; `stemectl answer verify-receipt` checks it without a node.
                  * @example true
                  */
                 receipt?: boolean;
@@ -10650,7 +10650,7 @@ export interface operations {
                  */
                 explain?: boolean;
                 /**
-                 * @description Adds the node's signed statement of the answer with the claims that it follows from, at most 1000; `stemectl verify-receipt` checks it without a node.
+                 * @description Adds the node's signed statement of the answer with the claims that it follows from, at most 1000; `stemectl answer verify-receipt` checks it without a node.
                  * @example true
                  */
                 receipt?: boolean;

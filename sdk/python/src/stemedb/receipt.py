@@ -36,7 +36,7 @@ def verify_receipt(
     in hexadecimal or as `Client.node_keys` returns them. In that form they also tell of
     signatures that a revocation has voided since. Raises VerificationError.
 
-    This does not compute the answer again; `stemectl verify-receipt` does.
+    This does not compute the answer again; `stemectl answer verify-receipt` does.
     """
     revoked = ()
     if isinstance(node_keys, Mapping):

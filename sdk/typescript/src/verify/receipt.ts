@@ -35,7 +35,8 @@ function check(condition: unknown, fault: string): asserts condition {
 
 /**
  * Checks that a node of the cluster signed the answer, that the evidence is what it named, and that every claim and
- * vote is authentic and belongs to the question. It does not run the lens again; `stemectl verify-receipt` does.
+ * vote is authentic and belongs to the question. It does not run the lens again;
+ * `stemectl answer verify-receipt` does.
  *
  * @param nodeKeys the answer of `client.nodeKeys()`, saved while you trusted the cluster, or just the keys
  * @throws VerificationError
