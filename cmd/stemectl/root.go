@@ -1,7 +1,6 @@
 package main
 
 import (
-	"regexp"
 	"strings"
 
 	"github.com/spf13/cobra"
@@ -18,7 +17,8 @@ import (
 
 func newRoot() (*cobra.Command, *shell.App) {
 	root, a := shell.NewRoot()
-	t := tree{root: root, app: a, paths: map[string]string{"conflicts": "disputes"}}
+	a.CommandPaths = map[string]string{"conflicts": "disputes"}
+	t := tree{root: root, app: a}
 	claim := noun("claim", "List, inspect, follow, review and erase single claims", "claim list Everest", "claims")
 	answer := noun("answer", "Find, compare and explain answers, and review decisions", "answer diff --from today", "answers")
 	names := noun("names", "List and join subjects, and describe predicates", "names alias Sagarmatha Everest", "name")
@@ -68,8 +68,6 @@ var underNoun = map[string]string{"query": "list", "get": "show", "subjects": "l
 type tree struct {
 	root *cobra.Command
 	app  *shell.App
-	// paths says where the help shows a command, by the name that it has without a noun.
-	paths map[string]string
 }
 
 func noun(name, short, example string, aliases ...string) *cobra.Command {
@@ -84,7 +82,7 @@ func (t tree) under(noun *cobra.Command, heading string, declarations ...declara
 		if name := underNoun[cmd.Name()]; name != "" {
 			cmd.Use = name + strings.TrimPrefix(cmd.Use, cmd.Name())
 		}
-		short.Hidden, shown, t.paths[short.Name()] = true, append(shown, cmd), noun.Name()+" "+cmd.Name()
+		short.Hidden, shown, t.app.CommandPaths[short.Name()] = true, append(shown, cmd), noun.Name()+" "+cmd.Name()
 		t.root.AddCommand(short)
 	}
 	if heading == "" {
@@ -94,18 +92,10 @@ func (t tree) under(noun *cobra.Command, heading string, declarations ...declara
 	}
 }
 
-var namedCommand = regexp.MustCompile(`stemectl [a-z-]+`)
-
 // usePathsInHelp writes the nouns into descriptions and examples, whose declarations do not know them.
 func (t tree) usePathsInHelp() {
-	withNoun := func(named string) string {
-		if path := t.paths[strings.TrimPrefix(named, "stemectl ")]; path != "" {
-			return "stemectl " + path
-		}
-		return named
-	}
 	for _, cmd := range cli.Visible(t.root) {
-		cmd.Long, cmd.Example = namedCommand.ReplaceAllStringFunc(cmd.Long, withNoun), namedCommand.ReplaceAllStringFunc(cmd.Example, withNoun)
+		cmd.Long, cmd.Example = t.app.WithNouns(cmd.Long), t.app.WithNouns(cmd.Example)
 	}
 }
 

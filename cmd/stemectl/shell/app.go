@@ -40,6 +40,8 @@ type App struct {
 	timeout time.Duration
 	cancel  context.CancelFunc // ends the bound on the command
 	OnWait  func(reason error)
+	// CommandPaths says where the help shows a command, by the name that it has without a noun.
+	CommandPaths map[string]string
 }
 
 // NewRoot returns the root command without subcommands, and the App that its flags fill, which must be closed.
@@ -157,6 +159,18 @@ func (a *App) Where() string {
 		return ""
 	}
 	return " --data-dir " + Argument(a.DataDir)
+}
+
+var namedCommand = regexp.MustCompile(`stemectl [a-z-]+`)
+
+// WithNouns names the commands in a text as the help shows them.
+func (a *App) WithNouns(text string) string {
+	return namedCommand.ReplaceAllStringFunc(text, func(named string) string {
+		if path := a.CommandPaths[strings.TrimPrefix(named, "stemectl ")]; path != "" {
+			return "stemectl " + path
+		}
+		return named
+	})
 }
 
 var plainArgument = regexp.MustCompile(`^[\w./:,-]+$`)

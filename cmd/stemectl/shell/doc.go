@@ -10,6 +10,7 @@
 //   - request.go: sending a request to the cluster, or to each node, and showing the response.
 //   - print.go and progress.go: tables, JSON, and the progress of long commands.
 //   - people.go and tell.go: the summaries that a terminal gets instead of the details.
+//   - screen.go and width.go: tables that fit a terminal.
 //   - output.go: the formats and files of --output and --json.
 //   - prompt.go: questions on a terminal.
 //   - exit.go: exit codes.

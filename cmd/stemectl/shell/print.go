@@ -31,6 +31,10 @@ func (a *App) Show(cmd *cobra.Command, answer any, table func(w io.Writer)) erro
 	case a.isSheet(): // whose cells are still separated by tabs
 		table(out)
 		return nil
+	case a.ForPeople(cmd):
+		screen := a.Screen(cmd)
+		table(screen)
+		return screen.Flush()
 	}
 	return Align(out, table)
 }
@@ -66,9 +70,14 @@ func printable(text string) string {
 	return out.String()
 }
 
+// More says that a list has a further page. A person needs the cursor only if a higher limit is not enough.
 func More(w io.Writer, cursor string) {
-	if cursor != "" {
-		Row(w, "more: --cursor "+cursor)
+	switch {
+	case cursor == "":
+	case Detailed(w):
+		Remark(w, "more: --cursor "+cursor, "For the next page, add --cursor "+cursor)
+	default:
+		Row(w, "There are more. Raise --limit, or add --verbose to get the cursor of the next page.")
 	}
 }
 

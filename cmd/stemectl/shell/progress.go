@@ -4,17 +4,14 @@ import (
 	"context"
 	"fmt"
 	"io"
-	"os"
 	"sync"
 	"time"
-
-	"golang.org/x/term"
 
 	"github.com/stemedb/stemedb/internal/timing"
 )
 
-// Meter shows the progress of a long command: on a terminal in one line that changes, and
-// elsewhere in a new line every few seconds. Write, Detail and EndLine are safe for concurrent use.
+// Meter shows the progress of a long command: on a terminal in one line that changes and is erased
+// at the end, and elsewhere in a new line every few seconds. Write, Detail and EndLine are safe for concurrent use.
 type Meter struct {
 	out                io.Writer
 	terminal, lineOpen bool
@@ -29,8 +26,7 @@ type Meter struct {
 }
 
 func NewMeter(out io.Writer) *Meter {
-	file, isFile := out.(*os.File)
-	m := &Meter{out: out, terminal: isFile && term.IsTerminal(int(file.Fd())), pause: 5 * time.Second, began: time.Now()}
+	m := &Meter{out: out, terminal: IsTerminal(out), pause: 5 * time.Second, began: time.Now()}
 	if m.terminal {
 		m.pause = 100 * time.Millisecond
 	}
@@ -47,39 +43,30 @@ func (m *Meter) Show(format string, args ...any) {
 func (m *Meter) print(line string) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.clearStatus()
 	m.last, m.lineOpen = time.Now(), m.terminal
 	if m.terminal {
-		fmt.Fprintf(m.out, "\r%-70s", line)
+		fmt.Fprintf(m.out, "\r%-*.*s", statusWidth, statusWidth, line)
 	} else {
 		fmt.Fprintln(m.out, line)
 	}
 }
 
-// EndLine ends the line that changes, so that other output can follow.
+// EndLine erases the line that changes, so that other output can follow.
 func (m *Meter) EndLine() { _, _ = m.Write(nil) }
 
-// Write prints whole lines, below the line that changes.
+// Write prints whole lines, in place of the line that changes.
 func (m *Meter) Write(p []byte) (int, error) {
 	m.mu.Lock()
 	defer m.mu.Unlock()
-	m.clearStatus()
-	if m.lineOpen {
-		fmt.Fprintln(m.out)
-		m.lineOpen = false
+	if m.status || m.lineOpen {
+		fmt.Fprintf(m.out, "\r%*s\r", statusWidth, "")
+		m.status, m.lineOpen = false, false
 	}
 	return m.out.Write(p)
 }
 
 // statusWidth fits any terminal, on which a longer line would wrap and could not be replaced.
 const statusWidth = 70
-
-func (m *Meter) clearStatus() {
-	if m.status {
-		fmt.Fprintf(m.out, "\r%*s\r", statusWidth, "")
-		m.status = false
-	}
-}
 
 // During shows on a terminal that a long step runs, until done is called. Other output must go through Write meanwhile.
 func (m *Meter) During(step string) (done func()) {
@@ -118,10 +105,10 @@ func (m *Meter) Detail(format string, args ...any) {
 	}
 }
 
-// Count shows a number and its rate, but only on a terminal.
+// Count shows a number and its rate, but only on a terminal, and not if the work is over at once.
 func (m *Meter) Count(n int, unit string) {
-	if m.terminal {
-		m.Show("%d %s, %.0f/s", n, unit, float64(n)/max(time.Since(m.began).Seconds(), 0.001))
+	if m.terminal && time.Since(m.began) >= time.Second/2 {
+		m.Show("%d %s, %.0f/s", n, unit, float64(n)/time.Since(m.began).Seconds())
 	}
 }
 
@@ -132,9 +119,6 @@ func (m *Meter) Share(done, skipped, total int, unit string) {
 		return
 	}
 	left, rate := max(total-done-skipped, 0), float64(done)/time.Since(m.began).Seconds()
-	if left == 0 && m.lineOpen {
-		m.last = time.Time{} // the line that stays on the terminal says 100 %
-	}
 	m.Show("%d %% (%d of %d %s), %.0f/s, %s left",
 		100*(total-left)/max(total, 1), total-left, total, unit, rate, time.Duration(float64(left)/rate)*time.Second)
 }

@@ -15,13 +15,13 @@ func TestAMeterShowsNoMoreThanAnyoneReads(t *testing.T) {
 		want     string
 	}{
 		"a line":                {false, func(m *Meter, n int) { m.Show("at %d", n) }, "at 1\nat 6\nat 11\n"},
-		"a line on a terminal":  {true, func(m *Meter, n int) { m.Show("at %d", n) }, "\rat 1\rat 6\rat 11\n"},
+		"a line on a terminal":  {true, func(m *Meter, n int) { m.Show("at %d", n) }, "\rat 1\rat 6\rat 11\r\r"},
 		"a count":               {false, func(m *Meter, n int) { m.Count(n, "rows") }, ""},
-		"a count on a terminal": {true, func(m *Meter, n int) { m.Count(2*n, "rows") }, "\r2 rows, 2/s\r12 rows, 2/s\r22 rows, 2/s\n"},
+		"a count on a terminal": {true, func(m *Meter, n int) { m.Count(2*n, "rows") }, "\r2 rows, 2/s\r12 rows, 2/s\r22 rows, 2/s\r\r"},
 		"a share": {false, func(m *Meter, n int) { m.Share(n, 8, 20, "rows") },
 			"65 % (13 of 20 rows), 1/s, 7s left\n90 % (18 of 20 rows), 1/s, 2s left\n"},
 		"a share on a terminal": {true, func(m *Meter, n int) { m.Share(n, 8, 20, "rows") },
-			"\r65 % (13 of 20 rows), 1/s, 7s left\r90 % (18 of 20 rows), 1/s, 2s left\r100 % (20 of 20 rows), 1/s, 0s left\n"},
+			"\r65 % (13 of 20 rows), 1/s, 7s left\r90 % (18 of 20 rows), 1/s, 2s left\r\r"},
 		"a download": {false, func(m *Meter, n int) { m.Received(int64(n)<<20, 50<<20) },
 			"received 5 MiB of 50 MiB (10 %)\nreceived 10 MiB of 50 MiB (20 %)\n"},
 		"a download of unknown size": {false, func(m *Meter, n int) { m.Received(int64(10*n)<<20, 0) }, "received 70 MiB\n"},

@@ -3,6 +3,7 @@ package shell
 import (
 	"bufio"
 	"fmt"
+	"io"
 	"os"
 	"strings"
 
@@ -17,9 +18,12 @@ func OnTerminal(cmd *cobra.Command) bool {
 }
 
 // Redirected reports whether the standard output goes to a file or a program.
-func Redirected(cmd *cobra.Command) bool {
-	out, ok := cmd.OutOrStdout().(*os.File)
-	return !ok || !term.IsTerminal(int(out.Fd()))
+func Redirected(cmd *cobra.Command) bool { return !IsTerminal(cmd.OutOrStdout()) }
+
+// IsTerminal reports whether output goes to a terminal.
+func IsTerminal(w io.Writer) bool {
+	file, ok := w.(*os.File)
+	return ok && term.IsTerminal(int(file.Fd()))
 }
 
 // NeedReason asks for a missing reason on a terminal. If there still is none, it fails with a text that
