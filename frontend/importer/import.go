@@ -53,6 +53,8 @@ type Options struct {
 	// Warned, if set, hears of new names that resemble those in use, of adopted spellings, and of
 	// quotas that may stop the import.
 	Warned func(message string)
+	// SimilarName, if set, hears of the new names that resemble those in use, instead of Warned.
+	SimilarName func(message string)
 	// Progress, if set, hears of each acknowledged batch.
 	Progress func(Summary)
 	// Publishing, if set, hears how many records of a large edition the cluster has published, and of how many.

@@ -225,7 +225,7 @@ func (r *run) tally(row mapping.MappedRow, results []v1.BatchResult) error {
 		s.Replaced += len(result.Replaced)
 		s.MoreReplaced = s.MoreReplaced || len(result.Replaced) == v1.MaxOwnClaims
 		for _, warning := range result.Warnings {
-			r.options.warn(warning.Message)
+			r.warnOfName(warning)
 		}
 	}
 	for _, refusal := range row.Refusals {
@@ -237,6 +237,18 @@ func (r *run) tally(row mapping.MappedRow, results []v1.BatchResult) error {
 		}
 	}
 	return nil
+}
+
+// warnOfName passes on a warning of a similar name. A subject that the mapping has renamed is the id of a
+// record, and it is no mistake that it resembles another id.
+func (r *run) warnOfName(warning v1.NameWarning) {
+	switch {
+	case warning.Field == "subject" && r.plan.Mapping().Rename != nil:
+	case r.options.SimilarName != nil:
+		r.options.SimilarName(warning.Message)
+	default:
+		r.options.warn(warning.Message)
+	}
 }
 
 func (r *run) tallyExisting(result *v1.BatchResult) {

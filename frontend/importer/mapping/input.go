@@ -116,13 +116,15 @@ func (in *Input) Open(ctx context.Context, m Mapping, keyring string) (plan *Pla
 }
 
 // RememberTime keeps the time that Input.Plan chose, if it did. Call it before the claims are
-// stored. A failure is only noted in Understood, because a read-only keyring can still sign.
+// stored. A failure is only a warning, because a read-only keyring can still sign.
 func (p *Plan) RememberTime() {
 	if p.FileTime.Timestamp == "" {
 		return
 	}
 	if err := p.FileTime.Remember(); err != nil {
-		p.Understood = append(p.Understood, fmt.Sprintf("it cannot be remembered, so a copy of the file needs --timestamp: %v", err))
+		problem := fmt.Sprintf("cannot be remembered, so a copy of the file needs --timestamp: %v", err)
+		p.Understood = append(p.Understood, "it "+problem)
+		p.Warnings = append(p.Warnings, "the time of the claims "+problem)
 	}
 }
 

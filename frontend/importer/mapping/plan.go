@@ -36,6 +36,10 @@ type Plan struct {
 	Refused       int        `json:"refused"`
 	FirstClaims   []Unsigned `json:"first_claims"`
 	FirstRefusals []Refusal  `json:"first_refusals"`
+	// Warnings are those of the lines of Understood which say that something in the file is lost or has no effect.
+	// Guesses say where a column may have been read in another way than it is meant. An unread plan has neither.
+	Warnings []string `json:"-"`
+	Guesses  []string `json:"-"`
 	// Bytes is about the size of all claims.
 	Bytes int `json:"-"`
 	// Amend, if set, may add to each claim before Each hands it on. It must not change the subject, the predicate or the period.
@@ -266,6 +270,7 @@ func (p *Plan) countClaims(ctx context.Context) error {
 		}
 	}
 	lines := p.report()
+	p.Warnings, p.Guesses = p.warnings(), p.guesses()
 	p.Understood, p.reported = append(lines, p.Understood[p.reported:]...), len(lines)
 	p.ClaimsDigest = keys.all.Sum(nil)
 	return nil

@@ -18,10 +18,7 @@ const reportedColumns = 30
 func (p *Plan) report() []string {
 	lines := []string{p.table.Layout() + ", " + table.Count(p.Rows, "row")}
 	lines = slices.Concat(lines, p.reportValues(), p.reportSets(), p.reportHeader(), p.fields.notes, p.table.Notes(), p.shared.report(), p.reportPeriod())
-	if null := p.mapper.null; null != nil && null.String() == regexp.QuoteMeta(null.String()) {
-		lines = append(lines, fmt.Sprintf("--null-pattern %s also drops values that only contain it; "+
-			"--missing %[1]s drops that value alone", table.Quote(null.String())))
-	}
+	lines = append(lines, p.reportNullPattern()...)
 	switch {
 	case p.timestamp.name == "":
 		lines = append(lines, "time of all claims: "+formatTime(p.mapper.timestamp))
@@ -57,8 +54,48 @@ func (p *Plan) reportValues() (lines []string) {
 		parts := append([]string{cmp.Or(strings.Join(counts, ", "), "no values")}, c.remarks()...)
 		lines = append(lines, table.Name(c.Name)+": "+strings.Join(parts, "; "))
 	}
-	if unknown := p.mapper.mapping.unknownOptions(slices.Collect(maps.Keys(p.columns.byName))); len(unknown) > 0 {
-		lines = append(lines, "options that apply to no row: "+table.List(unknown))
+	return append(lines, p.reportUnknownOptions()...)
+}
+
+func (p *Plan) reportUnknownOptions() []string {
+	unknown := p.mapper.mapping.unknownOptions(slices.Collect(maps.Keys(p.columns.byName)))
+	if len(unknown) == 0 {
+		return nil
+	}
+	return []string{"options that apply to no row: " + table.List(unknown)}
+}
+
+func (p *Plan) reportNullPattern() []string {
+	null := p.mapper.null
+	if null == nil || null.String() != regexp.QuoteMeta(null.String()) {
+		return nil
+	}
+	return []string{fmt.Sprintf("--null-pattern %s also drops values that only contain it; "+
+		"--missing %[1]s drops that value alone", table.Quote(null.String()))}
+}
+
+// warnings returns Plan.Warnings. Of the rows that replace each other it has the count and the first example.
+func (p *Plan) warnings() []string {
+	var replaced []string
+	if !p.shared.asList {
+		replaced = p.shared.report()
+	}
+	return slices.Concat(p.reportUnknownOptions(), p.reportSets(), p.fields.notes, p.table.Warnings(),
+		replaced[:min(len(replaced), 2)], p.reportNullPattern())
+}
+
+// guesses returns Plan.Guesses.
+func (p *Plan) guesses() (lines []string) {
+	for _, c := range p.columns.inOrder {
+		guesses := append(c.Guesses(), c.dates.remarks()...)
+		if len(guesses) > 0 {
+			lines = append(lines, table.Name(c.Name)+": "+strings.Join(guesses, "; "))
+		}
+	}
+	for _, note := range p.table.Notes() {
+		if !slices.Contains(p.table.Warnings(), note) {
+			lines = append(lines, note)
+		}
 	}
 	return lines
 }

@@ -80,3 +80,20 @@ func TestALongReportIsCut(t *testing.T) {
 		same(t, "the conflicts", strings.Count(strings.Join(lines, "\n"), "\n  k"), 20)
 	}
 }
+
+func TestWarningsAndGuessesLeaveOutWhatIsRoutine(t *testing.T) {
+	for _, c := range []struct{ keys, content, warnings, guesses string }{
+		{"object_type: auto", "s,v,unused\na,hand,1\n", "", ""},
+		{"object_type: auto", "s,v\na,1.5\nb,NA\n", "", ""},
+		{"object_type: auto", "s,v\na,007\n", "", `v: text because "007" in line 2 would lose its leading zero or plus sign`},
+		{"", "s,v\na,NA\n", "", "v: 1 cell kept as text may mean missing (NA): see --missing"},
+		{"", "s,v\na,1\ns,v\nb,2\n", "", "line 3: repeats the header and is skipped"},
+		{"", "s,v\na,1\na,2\nb,1\nb,2\n", "rows with the same subject, source and time differ on 2 questions; the last row replaces the others, " +
+			"unless you keep them all with --rows-as-list\n  a (line 2, line 3): v", ""},
+		{"rows_as_list: true", "s,v\na,1\na,2\n", "", ""},
+	} {
+		plan := mustPlan(t, mappingWith(t, c.keys), c.content)
+		same(t, "the warnings on "+c.content, strings.Join(plan.Warnings, "\n"), c.warnings)
+		same(t, "the guesses on "+c.content, strings.Join(plan.Guesses, "\n"), c.guesses)
+	}
+}

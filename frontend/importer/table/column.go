@@ -208,32 +208,51 @@ func LooksMissing(text string) bool {
 }
 
 // Remarks explain what was inferred about the column.
-func (c *Column) Remarks() (remarks []string) {
+func (c *Column) Remarks() []string {
+	remarks, _ := c.remarks()
+	return remarks
+}
+
+// Guesses returns those of the Remarks on which the file may be meant in another way.
+func (c *Column) Guesses() []string {
+	_, guesses := c.remarks()
+	return guesses
+}
+
+func (c *Column) remarks() (remarks, guesses []string) {
 	seen := &c.seen
 	remark := func(format string, args ...any) { remarks = append(remarks, fmt.Sprintf(format, args...)) }
+	guess := func(format string, args ...any) {
+		remark(format, args...)
+		guesses = append(guesses, remarks[len(remarks)-1])
+	}
+	reading := seen.under(c.DecimalMark)
 	switch {
 	case c.Described != nil && c.Described.Type != "":
 		remark("described as %s", c.Described.Type)
 	case c.recalledTypes:
 		remark("types as in the last edition (see --object-type)")
 	case c.mixed:
-		remark("partly text because %s", c.whyText)
-	case c.whyText != "":
+		guess("partly text because %s", c.whyText)
+	case c.whyText != "" && reading.invalid.count > 0 && reading.numbers == 0:
 		remark("text because %s", c.whyText)
+	case c.whyText != "":
+		guess("text because %s", c.whyText)
 	}
 	if c.inferred && seen.numericStrings.count > 0 {
-		remark("%s is a string in the file and stays text", seen.numericStrings.example())
+		guess("%s is a string in the file and stays text", seen.numericStrings.example())
 	}
-	reading := seen.under(c.DecimalMark)
 	if c.readsNumbers() {
-		if seen.point.alone.count+seen.comma.alone.count+seen.ambiguous.count > 0 {
+		if seen.ambiguous.count > 0 && seen.point.alone.count+seen.comma.alone.count == 0 {
+			guess("decimal mark %q", c.DecimalMark)
+		} else if seen.point.alone.count+seen.comma.alone.count > 0 {
 			remark("decimal mark %q", c.DecimalMark)
 		}
 		if c.inferred && reading.trailingZero.count > 0 && reading.decimalsVary {
-			remark("%s drops its last zero (for versions use --object-type %s=text)", reading.trailingZero.example(), Name(c.Name))
+			guess("%s drops its last zero (for versions use --object-type %s=text)", reading.trailingZero.example(), Name(c.Name))
 		}
 		if !c.inferred && reading.prefixed.count > 0 {
-			remark("%s drops its leading zero or plus sign", reading.prefixed.example())
+			guess("%s drops its leading zero or plus sign", reading.prefixed.example())
 		}
 	}
 	if seen.missing.count > 0 {
@@ -242,9 +261,9 @@ func (c *Column) Remarks() (remarks []string) {
 	switch {
 	case seen.markCount == 0:
 	case c.Type == Text && c.Missing == nil:
-		remark("%s kept as text may mean missing (%s): see --missing", Count(seen.markCount, "cell"), List(seen.marks))
+		guess("%s kept as text may mean missing (%s): see --missing", Count(seen.markCount, "cell"), List(seen.marks))
 	case c.Missing != nil:
 		remark("%s taken as missing (%s)", Count(seen.markCount, "cell"), List(seen.marks))
 	}
-	return remarks
+	return remarks, guesses
 }

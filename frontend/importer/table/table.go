@@ -157,6 +157,12 @@ func (t *Table) Note(line int, text string) { t.notes.add(line, text) }
 // Notes describes the irregularities that the last call of Each met.
 func (t *Table) Notes() []string { return t.notes.lines() }
 
+// Warnings returns those of the Notes that are warnings.
+func (t *Table) Warnings() []string {
+	warnings := slices.DeleteFunc(slices.Clone(t.notes), func(n note) bool { return !n.warning })
+	return warnings.lines()
+}
+
 // CutOff names the last line if it lacks its line end and also cells or a closing quote mark, as after an interrupted
 // download. It is empty otherwise, and describes the last call of Each.
 func (t *Table) CutOff() string { return t.cutOff }
