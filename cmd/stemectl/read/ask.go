@@ -88,7 +88,7 @@ The subject may be the label of a row of matched records. If several rows have i
 	cmd.Flags().Lookup("subject").Usage, cmd.Flags().Lookup("predicate").Usage = "subject of the question", "predicate of the question"
 	shell.AddCursor(cmd, &f.Cursor)
 	cmd.Flags().StringVar(&f.Lens, "lens", "", shell.LensUsage)
-	cmd.Flags().StringVar(&proofFile, "proof", "", "also write a proof of the answer to this HTML file, for people to read and print (see verify-receipt)")
+	cmd.Flags().StringVar(&proofFile, "proof", "", "also write a proof of the answer to this HTML file, for people to read and print (see stemectl answer verify-receipt)")
 	return cli.FlagArguments(cmd, "subject", "predicate")
 }
 
@@ -133,7 +133,11 @@ func askAbout(a *shell.App, cmd *cobra.Command, q client.Query) error {
 			entityTable(w, got)
 		})
 	}
-	fmt.Fprintf(cmd.ErrOrStderr(), "there is no subject %.80q, so this is stemectl search for those words\n", name)
+	if a.ForPeople(cmd) {
+		shell.Say(cmd.ErrOrStderr(), "There is no subject %.80q, so these are the results of a search for those words.", name)
+	} else {
+		fmt.Fprintf(cmd.ErrOrStderr(), "there is no subject %.80q, so this is stemectl search for those words\n", name)
+	}
 	return shell.Call(a, cmd, (*client.Client).Search, search, hitTable)
 }
 

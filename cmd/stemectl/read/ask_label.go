@@ -76,7 +76,7 @@ func suggestRows(rows []v1.LabelledRow, predicate string) (suggestions []v1.Sugg
 
 // printLabelledRows lists the rows that share a label.
 func printLabelledRows(w io.Writer, found v1.Spelling) {
-	shell.Row(w, "KEY", "LABEL", "RECORDS")
+	shell.Headings(w, "KEY", shell.Text("LABEL"), shell.Text("RECORDS"))
 	for _, row := range found.Rows {
 		shell.Row(w, row.Key, shell.Shorten(row.Label, shell.CellWidth), strings.Join(row.Records, ", "))
 	}
@@ -87,5 +87,6 @@ func printLabelledRows(w io.Writer, found v1.Spelling) {
 		shell.Row(w, found.Note)
 		return
 	}
-	shell.Row(w, fmt.Sprintf("the label %.80q does not name a single row, so ask again with a key", found.Given))
+	shell.Remark(w, fmt.Sprintf("the label %.80q does not name a single row, so ask again with a key", found.Given),
+		fmt.Sprintf("Several rows have the label %.80q. Ask again with one of their keys.", found.Given))
 }

@@ -2,7 +2,6 @@ package read
 
 import (
 	"context"
-	"fmt"
 	"io"
 
 	"github.com/spf13/cobra"
@@ -21,11 +20,11 @@ func ConceptCommand(a *shell.App) *cobra.Command {
 				return c.Concept(ctx, args[0], client.Query{})
 			}, func(w io.Writer, got *v1.ConceptResponse) {
 				shell.Row(w, "canonical", got.Canonical)
-				shell.Row(w, "names", fmt.Sprint(got.Names))
-				shell.Row(w, "predicates", fmt.Sprint(got.Predicates))
+				shell.Paragraph(w, "names", listCell(w, got.Names))
+				shell.Paragraph(w, "predicates", listCell(w, got.Predicates))
 				if got.Path {
 					shell.Row(w, "parent", got.Parent)
-					shell.Row(w, "children", fmt.Sprint(got.Children))
+					shell.Paragraph(w, "children", listCell(w, got.Children))
 				}
 				if got.Truncated {
 					shell.Row(w, "truncated", "only the first 1,000 predicates or children are listed")

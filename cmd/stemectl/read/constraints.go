@@ -22,7 +22,7 @@ func ConstraintsCommand(a *shell.App) *cobra.Command {
 				return err
 			}
 			return shell.Call(a, cmd, (*client.Client).Constraints, q, func(w io.Writer, got *v1.ConstraintsResponse) {
-				shell.Row(w, "VERDICT", "THING", "CONFLICT", "BECAUSE")
+				shell.Headings(w, "VERDICT", "THING", shell.Detail("CONFLICT"), "BECAUSE")
 				for _, c := range got.Constraints {
 					for i, reason := range c.Reasons {
 						if i == 0 {
@@ -32,6 +32,7 @@ func ConstraintsCommand(a *shell.App) *cobra.Command {
 						shell.Row(w, "", "", "", reason)
 					}
 				}
+				sayIfEmpty(w, len(got.Constraints), "No constraints are known for this subject.")
 				didYouMean(w, got.DidYouMean)
 			})
 		},

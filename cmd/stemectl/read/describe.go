@@ -47,7 +47,7 @@ func entityTable(w io.Writer, got *v1.DescribeResponse) {
 		shell.Row(w, "row", rowlabel.Text(got.Canonical, got.Label))
 	}
 	if len(got.Aliases) > 0 {
-		shell.Row(w, "aliases", strings.Join(got.Aliases, ", "))
+		shell.Paragraph(w, "aliases", strings.Join(got.Aliases, ", "))
 	}
 	for _, subject := range got.Narrower {
 		shell.Row(w, "narrower", subject)
@@ -64,7 +64,7 @@ func entityTable(w io.Writer, got *v1.DescribeResponse) {
 	}
 	if len(got.Answers) > 0 {
 		shell.Row(w)
-		shell.Row(w, "PREDICATE", "ANSWER", "VERDICT", "VOICES", "NEWEST", "AGAINST")
+		shell.Headings(w, "PREDICATE", shell.Text("ANSWER"), "VERDICT", "VOICES", "NEWEST", shell.Text("AGAINST"))
 	}
 	for _, answer := range got.Answers {
 		newest := "–" // a decision may answer a question that has no claims
@@ -74,14 +74,14 @@ func entityTable(w io.Writer, got *v1.DescribeResponse) {
 		shell.Row(w, answer.Predicate, answerText(&answer, shell.CellWidth), answer.Verdict, answer.Voices, newest, rivalsCell(&answer))
 	}
 	if got.Truncated {
-		shell.Row(w, "truncated: the lists may be incomplete")
+		shell.Remark(w, "truncated: the lists may be incomplete", "The subject has too much to read at once, so the lists may be incomplete.")
 	}
 	didYouMean(w, got.DidYouMean)
 	shell.More(w, got.NextCursor)
 }
 
 func directoryTable(w io.Writer, got *v1.DirectoryResponse) {
-	shell.Row(w, "PREDICATE", "SUBJECTS", "TYPE", "EXAMPLES")
+	shell.Headings(w, "PREDICATE", "SUBJECTS", "TYPE", shell.Text("EXAMPLES"))
 	for _, p := range got.Predicates {
 		count, kind := strconv.Itoa(p.Subjects), ""
 		if p.Approximate {
@@ -102,8 +102,9 @@ func directoryTable(w io.Writer, got *v1.DirectoryResponse) {
 		}
 		shell.Row(w, p.Name, count, kind, strings.Join(examples, "; "))
 	}
+	sayIfEmpty(w, len(got.Predicates), "No predicates were found.")
 	if got.Truncated {
-		shell.Row(w, "truncated: there may be more predicates")
+		shell.Remark(w, "truncated: there may be more predicates", "Not all subjects were read, so there may be more predicates.")
 	}
 	didYouMean(w, got.DidYouMean)
 	shell.More(w, got.NextCursor)

@@ -116,31 +116,44 @@ func changedAnswers(q client.Query, page func(client.Query) (*v1.DiffResponse, e
 
 func printDiff(w io.Writer, got *v1.DiffResponse, onlyChanged bool) {
 	many := got.Subject == "" || strings.HasSuffix(got.Subject, "*")
+	if shell.OnScreen(w) {
+		PrintChanges(w, got.Questions)
+		sayIfEmpty(w, len(got.Questions), "No answer has changed.")
+	} else {
+		printDiffRows(w, got.Questions, many)
+	}
+	for _, d := range got.Questions {
+		if d.Truncated && shell.Detailed(w) {
+			shell.Row(w, fmt.Sprintf("the counts for %s %s are lower bounds: more claims changed than one answer lists", d.Subject, d.Predicate))
+		}
+	}
+	switch {
+	case !shell.Detailed(w):
+	case !many:
+		shell.Row(w, fmt.Sprintf("%d predicates unchanged", got.Unchanged))
+	case onlyChanged && got.Unchanged > 0:
+		shell.Row(w, "answers that stayed the same are left out; --changed=false lists those whose claims changed")
+	}
+	if got.Truncated {
+		shell.Remark(w, "there is more than is listed: name a --subject and a --predicate",
+			"More has changed than can be listed. Name a --subject and a --predicate.")
+	}
+	didYouMean(w, got.DidYouMean)
+	shell.More(w, got.NextCursor)
+}
+
+// printDiffRows lists changes for programs, with their subjects if there may be several.
+func printDiffRows(w io.Writer, questions []v1.QuestionDiff, withSubjects bool) {
 	line := func(cells ...any) {
-		if !many {
+		if !withSubjects {
 			cells = cells[1:]
 		}
 		shell.Row(w, cells...)
 	}
 	line("SUBJECT", "PREDICATE", "BEFORE", "AFTER", "ADDED", "REMOVED")
-	for _, d := range got.Questions {
+	for _, d := range questions {
 		line(rowlabel.Text(d.Subject, d.Label), d.Predicate, OutcomeText(&d.Before), OutcomeText(&d.After), len(d.Added), len(d.Removed))
 	}
-	for _, d := range got.Questions {
-		if d.Truncated {
-			shell.Row(w, fmt.Sprintf("the counts for %s %s are lower bounds: more claims changed than one answer lists", d.Subject, d.Predicate))
-		}
-	}
-	if !many {
-		shell.Row(w, fmt.Sprintf("%d predicates unchanged", got.Unchanged))
-	} else if onlyChanged && got.Unchanged > 0 {
-		shell.Row(w, "answers that stayed the same are left out; --changed=false lists those whose claims changed")
-	}
-	if got.Truncated {
-		shell.Row(w, "there is more than is listed: name a --subject and a --predicate")
-	}
-	didYouMean(w, got.DidYouMean)
-	shell.More(w, got.NextCursor)
 }
 
 func OutcomeText(o *v1.Outcome) string {

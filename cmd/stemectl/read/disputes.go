@@ -14,7 +14,6 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/rowlabel"
 	"github.com/stemedb/stemedb/internal/cli"
 )
 
@@ -96,7 +95,8 @@ func listDisputes(a *shell.App, cmd *cobra.Command, q client.Query, wait time.Du
 	}, func(w io.Writer, got *v1.ConflictsResponse) {
 		conflictTable(w, got, tests)
 		if q.Predicate != "" && q.OmitSettled && !q.Outvoted && got.Total > 1 {
-			shell.Row(w, "to believe a source on all of them, and in its later editions: stemectl predicate set PREDICATE --prefer SOURCE")
+			shell.Remark(w, "to believe a source on all of them, and in its later editions: stemectl predicate set PREDICATE --prefer SOURCE",
+				"To believe one source on all of them, run: "+shell.Command(w, "names predicate set "+shell.Argument(q.Predicate)+" --prefer SOURCE"))
 		}
 	})
 	if err != nil {
@@ -146,14 +146,14 @@ func conflictTable(w io.Writer, got *v1.ConflictsResponse, tests ruleTests) {
 		}
 	}
 	if len(questions) > 0 {
-		shell.Row(w, "SUBJECT", "PREDICATE", "ANSWER", "VERDICT", "DISSENT", "VOICES", "AGAINST")
+		shell.Headings(w, "SUBJECT", "PREDICATE", shell.Text("ANSWER"), shell.Text("VERDICT"), "DISSENT", shell.Detail("VOICES"), shell.Text("AGAINST"))
 	}
 	for _, q := range questions {
 		a := orEmpty(q.Answer)
-		shell.Row(w, rowlabel.Text(q.Subject, q.Label), q.Predicate, answerText(a, shell.CellWidth), verdictCell(a), shell.Percent(a.Dissent), q.Voices, rivalsCell(a))
+		shell.Row(w, subjectCell(w, q.Subject, q.Label), q.Predicate, answerText(a, shell.CellWidth), verdictCell(a), shell.Percent(a.Dissent), q.Voices, rivalsCell(a))
 	}
-	shell.Row(w, fmt.Sprintf("%d found", got.Total))
-	doubted := "the truth model disagrees with the first %d"
+	shell.Remark(w, fmt.Sprintf("%d found", got.Total), foundText(len(questions), got.Total, "dispute"))
+	doubted := "truth model disagrees with the first %d"
 	if n := len(tests.questions); n > 0 {
 		first := fmt.Sprintf("%d questions", n)
 		if n == 1 {
@@ -161,10 +161,11 @@ func conflictTable(w io.Writer, got *v1.ConflictsResponse, tests ruleTests) {
 		}
 		shell.Row(w, fmt.Sprintf("Decide the first %s to test the rule %q.", first, tests.candidate.Rule()))
 		shell.Row(w, tests.candidate.Reason)
-		doubted = "the truth model disagrees with %d, which come next"
+		doubted = "truth model disagrees with %d, which come next"
 	}
 	if got.Doubted > 0 {
-		shell.Row(w, fmt.Sprintf(doubted, got.Doubted))
+		line := fmt.Sprintf(doubted, got.Doubted)
+		shell.Remark(w, "the "+line, "The "+line+".")
 	}
 	for _, note := range got.Notes {
 		shell.Row(w, note)

@@ -12,6 +12,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer/table"
 )
 
 func recurringCommand(a *shell.App) *cobra.Command {
@@ -36,7 +37,7 @@ func recurringCommand(a *shell.App) *cobra.Command {
 
 func recurringTable(w io.Writer, got *v1.RecurringResponse) {
 	if len(got.Pairs) > 0 {
-		shell.Row(w, "DISPUTES", "VALUE", "AGAINST", "PREDICATE", "NOTE")
+		shell.Headings(w, "DISPUTES", "VALUE", "AGAINST", shell.Text("PREDICATE"), "NOTE")
 	}
 	var joinable []string // the predicates of the pairs that can be made equal
 	for _, p := range got.Pairs {
@@ -45,7 +46,8 @@ func recurringTable(w io.Writer, got *v1.RecurringResponse) {
 			joinable = append(joinable, p.Predicates...)
 		}
 	}
-	shell.Row(w, fmt.Sprintf("%d found in %d waiting disputes", got.Total, got.Disputes))
+	shell.Remark(w, fmt.Sprintf("%d found in %d waiting disputes", got.Total, got.Disputes),
+		fmt.Sprintf("Found %s in %s.", table.Count(got.Total, "recurring pair"), table.Count(got.Disputes, "open dispute")))
 	if got.Examined < got.Disputes {
 		shell.Row(w, fmt.Sprintf("the counts are those of a sample of %d; narrow it with --predicate or --subject", got.Examined))
 	}

@@ -27,21 +27,7 @@ func FeedCommand(a *shell.App) *cobra.Command {
 					return nil, err
 				}
 				return c.Feed(ctx, start, limit, f.Consistency())
-			}, func(w io.Writer, got *v1.FeedResponse) {
-				shell.Row(w, "POSITION", "COMMITTED", "KIND", "WHAT")
-				for i := range got.Events {
-					e := &got.Events[i]
-					shell.Row(w, e.Position, shell.Day(e.CommittedAt), e.Kind, eventText(e))
-				}
-				next := "next: --after " + got.Next
-				if got.ClusterID != "" {
-					next += " --cluster-id " + got.ClusterID
-				}
-				shell.Row(w, next)
-				if got.More {
-					shell.Row(w, "the page is full: more changes may follow")
-				}
-			})
+			}, printFeed)
 		},
 	}
 	f.Add(cmd)
@@ -49,6 +35,45 @@ func FeedCommand(a *shell.App) *cobra.Command {
 	cmd.Flags().StringVar(&since, "since", "", "time to start at: "+shell.PastTimes)
 	cmd.Flags().IntVar(&limit, "limit", 0, "maximum number of changes (1 to 1000)")
 	return cmd
+}
+
+func printFeed(w io.Writer, got *v1.FeedResponse) {
+	next := "--after " + got.Next
+	if got.ClusterID != "" && shell.Detailed(w) {
+		next += " --cluster-id " + got.ClusterID
+	}
+	if shell.OnScreen(w) {
+		showFeed(w, got, next)
+		return
+	}
+	shell.Row(w, "POSITION", "COMMITTED", "KIND", "WHAT")
+	for i := range got.Events {
+		e := &got.Events[i]
+		shell.Row(w, e.Position, shell.Day(e.CommittedAt), e.Kind, eventText(e))
+	}
+	shell.Row(w, "next: "+next)
+	if got.More {
+		shell.Row(w, "the page is full: more changes may follow")
+	}
+}
+
+// showFeed prints the feed for a person. next has the flags that continue it.
+func showFeed(w io.Writer, got *v1.FeedResponse, next string) {
+	shell.Headings(w, shell.Detail("POSITION"), "TIME", "EVENT", shell.Text("WHAT"))
+	for i := range got.Events {
+		e := &got.Events[i]
+		verb, what := describeEvent(e)
+		shell.Row(w, e.Position, shell.Moment(e.CommittedAt), verb, what)
+	}
+	switch {
+	case got.More:
+		shell.Say(w, "More changes may follow. To continue, give %s", next)
+	case len(got.Events) == 0:
+		shell.Say(w, "There are no changes.")
+	}
+	if !got.More && shell.Detailed(w) {
+		shell.Say(w, "To see later changes, give %s", next)
+	}
 }
 
 func eventText(e *v1.Event) string {

@@ -10,7 +10,6 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/rowlabel"
 )
 
 func FindCommand(a *shell.App) *cobra.Command {
@@ -47,30 +46,39 @@ func matchTable(w io.Writer, got *v1.FindResponse) {
 	for _, match := range got.Matches {
 		for _, answer := range match.Answers {
 			if column[answer.Predicate] == 0 {
-				column[answer.Predicate], header = len(header), append(header, answer.Predicate)
+				column[answer.Predicate], header = len(header), append(header, shell.Text(answer.Predicate))
 			}
 		}
 	}
 	if len(got.Matches) > 0 {
-		shell.Row(w, header...)
+		shell.Headings(w, header...)
 	}
 	for _, match := range got.Matches {
 		cells := slices.Repeat([]any{shell.Value(nil)}, len(header))
-		cells[0] = rowlabel.Text(match.Subject, match.Label)
+		cells[0] = subjectCell(w, match.Subject, match.Label)
 		for _, answer := range match.Answers {
-			cells[column[answer.Predicate]] = answerCell(&answer)
+			cells[column[answer.Predicate]] = matchCell(w, &answer)
 		}
 		shell.Row(w, cells...)
 	}
 	if !got.Truncated {
-		shell.Row(w, fmt.Sprintf("%d found by %s", got.Total, got.Lens))
+		shell.Remark(w, fmt.Sprintf("%d found by %s", got.Total, got.Lens), foundText(len(got.Matches), got.Total, "subject"))
 	} else {
-		shell.Row(w, fmt.Sprintf("%d found by %s so far", got.Total, got.Lens))
-		shell.Row(w, fmt.Sprintf("truncated after %d candidates: others may match and sort first; add a condition or --subject", got.Candidates))
+		shell.Remark(w, fmt.Sprintf("%d found by %s so far", got.Total, got.Lens), foundText(len(got.Matches), got.Total, "subject"))
+		shell.Remark(w, fmt.Sprintf("truncated after %d candidates: others may match and sort first; add a condition or --subject", got.Candidates),
+			fmt.Sprintf("Only %d subjects were examined, so others may match and sort first. Add a condition or --subject.", got.Candidates))
 	}
 	for _, note := range got.Notes {
 		shell.Row(w, "note: "+note)
 	}
 	didYouMean(w, got.DidYouMean)
 	shell.More(w, got.NextCursor)
+}
+
+// matchCell is an answer in the list of matches. A person gets its verdict only if it needs attention.
+func matchCell(w io.Writer, a *v1.Answer) string {
+	if shell.Detailed(w) || waits(a.Verdict, a.Rule) {
+		return answerCell(a)
+	}
+	return answerText(a, shell.CellWidth)
 }

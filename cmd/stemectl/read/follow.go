@@ -42,8 +42,8 @@ where its rival leads.`,
 
 func printChains(w io.Writer, got *v1.FollowResponse) {
 	shell.Row(w, fmt.Sprintf("%s (%s)", cmp.Or(got.Text, "nothing"), got.Verdict))
-	shell.Row(w)
-	shell.Row(w, "CHAIN", "FROM", "PREDICATE", "TO", "ANSWER")
+	separate(w, len(got.Chains))
+	shell.Headings(w, "CHAIN", shell.Text("FROM"), "PREDICATE", shell.Text("TO"), shell.Text("ANSWER"))
 	for _, chain := range got.Chains {
 		label := chain.Verdict
 		if chain.Rival {
@@ -62,7 +62,7 @@ func printChains(w io.Writer, got *v1.FollowResponse) {
 		}
 	}
 	if got.Truncated {
-		shell.Row(w, "truncated: there may be other chains")
+		shell.Remark(w, "truncated: there may be other chains", "Not every chain was followed, so there may be others.")
 	}
 	for _, note := range got.Notes {
 		shell.Row(w, "note: "+note)

@@ -23,7 +23,12 @@ func GetCommand(a *shell.App) *cobra.Command {
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.AssertionDetail, error) {
 				return c.Get(ctx, h, f.Consistency())
 			}, func(w io.Writer, claim *v1.AssertionDetail) {
-				claimDetails(w, &claim.Assertion, a.AgentNames(cmd, shell.SignersOf(claim.Assertion)...))
+				names := a.AgentNames(cmd, shell.SignersOf(claim.Assertion)...)
+				if shell.Detailed(w) {
+					claimDetails(w, &claim.Assertion, names)
+				} else {
+					showClaim(w, claim, names)
+				}
 			})
 		},
 	}

@@ -23,6 +23,8 @@ type history struct {
 	DidYouMean []v1.Suggestion `json:"did_you_mean,omitempty"`
 	// MoreDecisions says that earlier decisions are left out.
 	MoreDecisions bool `json:"more_decisions,omitempty"`
+
+	asked assertion.Question
 }
 
 type historyEvent struct {
@@ -73,6 +75,7 @@ func readHistory(ctx context.Context, c *client.Client, q client.Query) (*histor
 		return nil, err
 	}
 	h := &history{Events: []historyEvent{}, NextCursor: page.NextCursor, DidYouMean: page.DidYouMean}
+	h.asked = assertion.Question{Subject: q.Subject, Predicate: q.Predicate}
 	if len(page.Assertions) == 0 && q.Predicate == "" { // a name that looks like a hash comes first
 		if hash, err := c.ExpandHashAt(ctx, v1.HashOfClaim, q.Subject, q.Consistency); err == nil {
 			page.Assertions, h.DidYouMean = []v1.Assertion{{Hash: hash}}, nil
@@ -137,11 +140,26 @@ func (h *history) addDecisions(decided *v1.DecisionHistoryResponse) {
 	}
 }
 
+// questionHeadings makes a detail of the subject and the predicate if they only repeat those that were asked for.
+func (h *history) questionHeadings() (subject, predicate any) {
+	subject, predicate = shell.Detail("SUBJECT"), shell.Detail("PREDICATE")
+	for _, e := range h.Events {
+		if e.Subject != h.asked.Subject {
+			subject = "SUBJECT"
+		}
+		if e.Predicate != h.asked.Predicate {
+			predicate = "PREDICATE"
+		}
+	}
+	return subject, predicate
+}
+
 func printHistory(w io.Writer, h *history) {
 	if len(h.Events) == 0 {
-		shell.Row(w, "there is no such claim or decision")
+		shell.Remark(w, "there is no such claim or decision", "There is no such claim or decision.")
 	} else {
-		shell.Row(w, "STORED", "EVENT", "SUBJECT", "PREDICATE", "VALUE", "SOURCE", "CLAIM", "NOTE")
+		subject, predicate := h.questionHeadings()
+		shell.Headings(w, "STORED", "EVENT", subject, predicate, shell.Text("VALUE"), shell.Text("SOURCE"), "CLAIM", shell.Text("NOTE"))
 	}
 	for _, e := range h.Events {
 		hash := ""
@@ -152,7 +170,8 @@ func printHistory(w io.Writer, h *history) {
 			shell.Shorten(e.Value, 60), shell.Shorten(e.Source, 40), hash, shell.Shorten(e.Note, 60))
 	}
 	if h.MoreDecisions {
-		shell.Row(w, "there are earlier decisions; stemectl decisions --history lists them all")
+		shell.Remark(w, "there are earlier decisions; stemectl decisions --history lists them all",
+			"To list the earlier decisions too, run: "+shell.Command(w, "answer decisions --history"))
 	}
 	didYouMean(w, h.DidYouMean)
 	shell.More(w, h.NextCursor)

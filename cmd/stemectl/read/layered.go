@@ -37,8 +37,8 @@ func LayeredCommand(a *shell.App) *cobra.Command {
 					printDecision(w, answer.Settled)
 				}
 				shell.Row(w, "cross-tier conflict", fmt.Sprintf("%.4f", answer.CrossTierConflict))
-				shell.Row(w)
-				shell.Row(w, "TIER", "CLASS", "ANSWER", "SHARE", "CONFLICT", "VALUES", "VOICES")
+				separate(w, len(answer.Tiers))
+				shell.Headings(w, "TIER", "CLASS", shell.Text("ANSWER"), "SHARE", "CONFLICT", "VALUES", "VOICES")
 				for _, t := range answer.Tiers {
 					shell.Row(w, t.Tier, t.SourceClass, shell.Shorten(t.Winner.Object.String(), 60), shell.Percent(t.Winner.Share), fmt.Sprintf("%.4f", t.ConflictScore), t.Values, t.Voices)
 				}

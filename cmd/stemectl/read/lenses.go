@@ -13,15 +13,17 @@ import (
 
 func LensesCommand(a *shell.App) *cobra.Command {
 	return &cobra.Command{
-		Use: "lenses", Short: "List the lenses with their rules and formulas",
+		Use: "lenses", Short: "List the lenses with their rules; --verbose adds the formulas",
 		Example: "  stemectl lenses",
 		RunE: func(cmd *cobra.Command, _ []string) error {
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.LensesResponse, error) {
 				return c.Lenses(ctx)
 			}, func(w io.Writer, got *v1.LensesResponse) {
 				for _, l := range got.Lenses {
-					shell.Row(w, l.Name, l.Rule)
-					shell.Row(w, "", l.Formula)
+					shell.Paragraph(w, l.Name, l.Rule)
+					if shell.Detailed(w) {
+						shell.Paragraph(w, "", l.Formula)
+					}
 				}
 			})
 		},

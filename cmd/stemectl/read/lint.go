@@ -111,13 +111,13 @@ func joinAll(ctx context.Context, c *client.Client, findings []v1.LintFinding) e
 func lintTable(w io.Writer, report *lintReport) {
 	for _, finding := range report.Joined {
 		for _, name := range finding.Names[1:] {
-			shell.Row(w, fmt.Sprintf("joined %q to %q", name, finding.Names[0]))
+			shell.Remark(w, fmt.Sprintf("joined %q to %q", name, finding.Names[0]), fmt.Sprintf("Joined %q to %q.", name, finding.Names[0]))
 		}
 	}
 	var headings []string
 	lines := map[string][]string{}
 	for _, finding := range report.Findings {
-		heading, line := fmt.Sprintf("%s (%s)", finding.Kind, finding.Fix), finding.Message
+		heading, line := fmt.Sprintf("%s (%s)", finding.Kind, shell.Hint(w, finding.Fix)), finding.Message
 		if lines[heading] == nil {
 			headings = append(headings, heading)
 		}
@@ -133,9 +133,9 @@ func lintTable(w io.Writer, report *lintReport) {
 		}
 	}
 	if len(headings) == 0 {
-		shell.Row(w, "no findings")
+		shell.Remark(w, "no findings", "No problems were found.")
 	}
 	if report.Unlisted > 0 {
-		shell.Row(w, fmt.Sprintf("%d more: raise --limit to list them", report.Unlisted))
+		shell.Remark(w, fmt.Sprintf("%d more: raise --limit to list them", report.Unlisted), fmt.Sprintf("Raise --limit to list %d more.", report.Unlisted))
 	}
 }

@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/frontend/rowlabel"
 	"github.com/stemedb/stemedb/internal/series"
 )
 
@@ -17,7 +18,7 @@ func PrintVerdict(w io.Writer, a *v1.Answer) {
 	if a.Verdict == v1.VerdictNone {
 		shell.Row(w, "answer", "none: there is no claim")
 	} else {
-		shell.Row(w, "answer", answerText(a, 4*shell.CellWidth))
+		shell.Paragraph(w, "answer", answerText(a, 4*shell.CellWidth))
 	}
 	if a.Dissent > 0 {
 		shell.Row(w, "verdict", fmt.Sprintf("%s (dissent %s)", a.Verdict, shell.Percent(a.Dissent)))
@@ -28,7 +29,7 @@ func PrintVerdict(w io.Writer, a *v1.Answer) {
 		shell.Row(w, "rule", a.Rule.String())
 	}
 	if a.Reason != "" {
-		shell.Row(w, "because", a.Reason)
+		shell.Paragraph(w, "because", a.Reason)
 	}
 	printDecision(w, a.Settled)
 	if a.Truncated {
@@ -39,7 +40,7 @@ func PrintVerdict(w io.Writer, a *v1.Answer) {
 func printDecision(w io.Writer, s *v1.Settled) {
 	if s != nil {
 		made := strings.TrimSpace(shell.Day(s.At) + " " + v1.Attribution(s.By, s.Authority))
-		shell.Row(w, "settled", fmt.Sprintf("%s: %s (%s; %s since)", shell.Decided(s.Values()), shell.Shorten(s.Reason, 80), made, s.SincePrefix()+table.Count(s.Since, "claim")))
+		shell.Paragraph(w, "settled", fmt.Sprintf("%s: %s (%s; %s since)", shell.Decided(s.Values()), shell.Shorten(s.Reason, 80), made, s.SincePrefix()+table.Count(s.Since, "claim")))
 	}
 }
 
@@ -53,7 +54,7 @@ func printSources(w io.Writer, a *v1.Answer) {
 	printValues(w, "compatible", a.Compatible)
 	printValues(w, "previously", a.Previously)
 	if a.Unlisted > 0 {
-		shell.Row(w, "", fmt.Sprintf("and %s; stemectl skeptic lists them", table.Count(a.Unlisted, "other value")))
+		shell.Row(w, "", "and "+table.Count(a.Unlisted, "other value")+shell.Hint(w, "; stemectl skeptic lists them"))
 	}
 }
 
@@ -93,7 +94,7 @@ func printRelated(w io.Writer, got *v1.AnswerResponse) {
 		shell.Row(w, "narrower", shell.Shorten(n.Subject, 60)+": "+answerCell(&v1.Answer{Text: n.Text, Verdict: n.Verdict}))
 	}
 	if got.NarrowerTruncated {
-		shell.Row(w, "narrower", "there are more; stemectl describe lists them")
+		shell.Row(w, "narrower", shell.Hint(w, "there are more; stemectl describe lists them"))
 	}
 	for _, s := range got.OtherSpellings {
 		shell.Row(w, "also spelled", fmt.Sprintf("%q has claims that are not counted here", s))
@@ -155,6 +156,55 @@ func orEmpty(a *v1.Answer) *v1.Answer {
 // didYouMean quotes the names, since they may differ only in spaces.
 func didYouMean(w io.Writer, suggestions []v1.Suggestion) {
 	for _, s := range suggestions {
-		shell.Row(w, fmt.Sprintf("did you mean %q?", s))
+		shell.Remark(w, fmt.Sprintf("did you mean %q?", s), fmt.Sprintf("Did you mean %q?", s))
 	}
+}
+
+// labelWidth bounds the label of a row in a list on a terminal.
+const labelWidth = 24
+
+// subjectCell names a subject in a list. On a terminal a long label leaves room for the other columns. The key
+// stays whole, because commands that write need it.
+func subjectCell(w io.Writer, subject, label string) string {
+	if !shell.Detailed(w) {
+		label = shell.Cut(label, labelWidth)
+	}
+	return rowlabel.Text(subject, label)
+}
+
+// listCell is a list of names in one cell.
+func listCell(w io.Writer, names []string) string {
+	if !shell.OnScreen(w) {
+		return fmt.Sprint(names)
+	}
+	items := make([]string, len(names))
+	for i, name := range names {
+		items[i] = series.Item(name)
+	}
+	return shell.OrNone(strings.Join(items, ", "))
+}
+
+// separate prints the empty line before a table, unless a person gets no table because it has no rows.
+func separate(w io.Writer, rows int) {
+	if rows > 0 || !shell.OnScreen(w) {
+		shell.Row(w)
+	}
+}
+
+// sayIfEmpty tells a person that a list is empty. Programs get only its headings, or nothing.
+func sayIfEmpty(w io.Writer, entries int, sentence string) {
+	if entries == 0 {
+		shell.Remark(w, "", sentence)
+	}
+}
+
+// foundText says how many of the entries that were found a list shows. The noun has a regular plural.
+func foundText(shown, total int, noun string) string {
+	switch {
+	case total == 0:
+		return fmt.Sprintf("No %ss were found.", noun)
+	case shown < total:
+		return fmt.Sprintf("Showing %d of %s.", shown, table.Count(total, noun))
+	}
+	return fmt.Sprintf("Found %s.", table.Count(total, noun))
 }

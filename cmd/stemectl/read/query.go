@@ -55,14 +55,19 @@ resolve that question to one answer and give the reason for it.`,
 					resolution(w, answer.Resolution, head)
 					shell.Row(w)
 				}
-				claimTable(w, answer.Assertions, a.AgentNames(cmd, shell.SignersOf(answer.Assertions...)...))
+				if shell.Detailed(w) {
+					claimTable(w, answer.Assertions, a.AgentNames(cmd, shell.SignersOf(answer.Assertions...)...))
+				} else {
+					listClaims(w, answer.Assertions, registeredNames(cmd.Context(), c, answer.Assertions, q.Consistency))
+				}
+				sayIfEmpty(w, len(answer.Assertions), "No claims were found.")
 				shell.More(w, answer.NextCursor)
 				didYouMean(w, answer.DidYouMean)
 			})
 		},
 	}
 	f.Add(cmd)
-	cmd.Flags().StringVar(&f.Lens, "lens", "", "lens that resolves the question (see stemectl lenses); needs --subject and --predicate")
+	cmd.Flags().StringVar(&f.Lens, "lens", "", "lens that resolves the question (see stemectl answer lenses); needs --subject and --predicate")
 	shell.AddCursor(cmd, &f.Cursor)
 	cmd.Flags().BoolVar(&all, "all", false, "fetch every page")
 	return cmd
@@ -97,7 +102,7 @@ func PrintConfidence(w io.Writer, lens string, confidence float64) {
 }
 
 func claimTable(w io.Writer, claims []v1.Assertion, names shell.AgentNames) {
-	shell.Row(w, "HASH", "SUBJECT", "PREDICATE", "OBJECT", "CONFIDENCE", "CLASS", "STAGE", "DATE", "SIGNERS")
+	shell.Headings(w, "HASH", "SUBJECT", "PREDICATE", "OBJECT", "CONFIDENCE", "CLASS", "STAGE", "DATE", "SIGNERS")
 	for i := range claims {
 		c := &claims[i]
 		signers := names.Signers(c.Signatures)

@@ -12,6 +12,7 @@ import (
 
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer/table"
 	"github.com/stemedb/stemedb/internal/sheet"
 )
 
@@ -87,7 +88,7 @@ func (o Output) Write(cmd *cobra.Command, columns []v1.TableColumn, fill func(*R
 	if o.Path == "-" || format.Table == "" {
 		format.Table = "answers"
 	}
-	rows := 0
+	rows, toTerminal := 0, o.Path == "-" && !shell.Redirected(cmd)
 	var out sheet.Writer
 	err := shell.WriteOutput(cmd, o.Path, func(w io.Writer) error {
 		end := func() error { return nil }
@@ -110,7 +111,9 @@ func (o Output) Write(cmd *cobra.Command, columns []v1.TableColumn, fill func(*R
 				return err
 			}
 			rows++
-			meter.Count(rows, "rows")
+			if !toTerminal {
+				meter.Count(rows, "rows")
+			}
 			return out.Row(cells...)
 		}
 		err := fill(to)
@@ -125,9 +128,17 @@ func (o Output) Write(cmd *cobra.Command, columns []v1.TableColumn, fill func(*R
 		}
 		return err
 	})
-	if err == nil {
-		fmt.Fprintf(cmd.ErrOrStderr(), "rows written: %d\n", rows)
-		PrintNotes(cmd.ErrOrStderr(), sheet.Notes(out))
+	if err != nil {
+		return err
 	}
-	return err
+	switch stderr := cmd.ErrOrStderr(); {
+	case !shell.IsTerminal(stderr):
+		fmt.Fprintf(stderr, "rows written: %d\n", rows)
+	case o.Path != "-":
+		shell.Say(stderr, "Wrote %s to %s.", table.Count(rows, "row"), o.Path)
+	case !toTerminal:
+		shell.Say(stderr, "Wrote %s.", table.Count(rows, "row"))
+	}
+	PrintNotes(cmd.ErrOrStderr(), sheet.Notes(out))
+	return nil
 }

@@ -13,7 +13,6 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
-	"github.com/stemedb/stemedb/frontend/rowlabel"
 )
 
 type searchFlags struct {
@@ -128,9 +127,19 @@ func drawnRows(w io.Writer, drawn []v1.Drawn) {
 	}
 }
 
+// matchedHeading makes the reasons for the hits a detail, unless one of them has matched a value that is not its answer.
+func matchedHeading(got *v1.SearchResponse) any {
+	for _, hit := range got.Hits {
+		if hit.Value != nil && hit.Standing != v1.StandingShown {
+			return shell.Text("MATCHED")
+		}
+	}
+	return shell.Detail("MATCHED")
+}
+
 func hitTable(w io.Writer, got *v1.SearchResponse) {
 	if len(got.Hits) > 0 {
-		shell.Row(w, "SUBJECT", "PREDICATE", "ANSWER", "VERDICT", "VOICES", "MATCHED", "SOURCE", "DATE")
+		shell.Headings(w, "SUBJECT", "PREDICATE", shell.Text("ANSWER"), "VERDICT", shell.Detail("VOICES"), matchedHeading(got), shell.Text("SOURCE"), "DATE")
 	}
 	for _, hit := range got.Hits {
 		var reasons []string
@@ -155,7 +164,7 @@ func hitTable(w io.Writer, got *v1.SearchResponse) {
 		}
 		subject := hit.Subject
 		if hit.Label != "" {
-			subject = rowlabel.Text(hit.RowKey, hit.Label)
+			subject = subjectCell(w, hit.RowKey, hit.Label)
 		}
 		shell.Row(w, subject, hit.Predicate, answerText(fromMatch(a, &hit), shell.CellWidth), a.Verdict, hit.Voices, strings.Join(reasons, ", "), source, date)
 		drawnRows(w, hit.Drawn)
@@ -165,12 +174,13 @@ func hitTable(w io.Writer, got *v1.SearchResponse) {
 		}
 	}
 	if len(got.Unmatched) > 0 {
-		shell.Row(w, "no match for: "+strings.Join(got.Unmatched, ", "))
+		words := strings.Join(got.Unmatched, ", ")
+		shell.Remark(w, "no match for: "+words, "Nothing matches these words: "+words)
 	}
 	if got.Truncated {
-		shell.Row(w, fmt.Sprintf("at most %d found", got.Total))
+		shell.Remark(w, fmt.Sprintf("at most %d found", got.Total), fmt.Sprintf("Showing %d of at most %d results.", len(got.Hits), got.Total))
 	} else {
-		shell.Row(w, fmt.Sprintf("%d found", got.Total))
+		shell.Remark(w, fmt.Sprintf("%d found", got.Total), foundText(len(got.Hits), got.Total, "result"))
 	}
 	for _, warning := range got.Warnings {
 		shell.Row(w, "note: "+warning)

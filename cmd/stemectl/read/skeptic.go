@@ -40,12 +40,14 @@ func SkepticCommand(a *shell.App) *cobra.Command {
 				if answer.Aged {
 					shell.Row(w, "aged", "only old evidence keeps this contested")
 				}
-				shell.Row(w, "status", answer.Status)
-				shell.Row(w, "conflict score", fmt.Sprintf("%.4f", answer.ConflictScore))
-				shell.Row(w, "disagreement", fmt.Sprintf("%.4f", answer.Disagreement))
+				if shell.Detailed(w) {
+					shell.Row(w, "status", answer.Status)
+					shell.Row(w, "conflict score", fmt.Sprintf("%.4f", answer.ConflictScore))
+					shell.Row(w, "disagreement", fmt.Sprintf("%.4f", answer.Disagreement))
+				}
 				shell.Row(w, "voices", fmt.Sprintf("%d for %s", answer.Voices, table.Count(answer.Values, "value")))
-				shell.Row(w)
-				shell.Row(w, "VALUE", "SHARE", "SUPPORT", "VOICES", "KEYS", "CLASSES")
+				separate(w, len(answer.Claims))
+				shell.Headings(w, shell.Text("VALUE"), "SHARE", "SUPPORT", "VOICES", shell.Detail("KEYS"), "CLASSES")
 				for i := range answer.Claims {
 					v := &answer.Claims[i]
 					shell.Row(w, shell.Shorten(v.Object.String(), 60), shell.Percent(v.Share), fmt.Sprintf("%.4f", v.Support), v.Voices, v.Keys, classes(v.Tiers))

@@ -22,10 +22,11 @@ func SubjectsCommand(a *shell.App) *cobra.Command {
 			return shell.Fetch(a, cmd, func(ctx context.Context, c *client.Client) (*v1.SubjectsResponse, error) {
 				return c.Subjects(ctx, prefix, f.Query())
 			}, func(w io.Writer, got *v1.SubjectsResponse) {
-				shell.Row(w, "SUBJECT", "PREDICATES")
+				shell.Headings(w, "SUBJECT", shell.Text("PREDICATES"))
 				for _, s := range got.Subjects {
-					shell.Row(w, s.Subject, fmt.Sprint(s.Predicates))
+					shell.Row(w, s.Subject, listCell(w, s.Predicates))
 				}
+				sayIfEmpty(w, len(got.Subjects), "No subjects were found.")
 				for _, s := range got.Subjects {
 					if s.Truncated {
 						shell.Row(w, fmt.Sprintf("%s has more predicates than the %d that are listed", s.Subject, len(s.Predicates)))

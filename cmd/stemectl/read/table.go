@@ -17,21 +17,24 @@ func TableCommand(a *shell.App) *cobra.Command {
 	var q client.TableQuery
 	out := Output{Path: "-"}
 	var layout sheet.Layout
+	var onScreen bool
 	cmd := &cobra.Command{
 		Use: "table [FILE]", Short: "Write the answers as a table, with a row for each subject",
 		Long: `Write a row for each subject and a column for each predicate, all from one state and with decisions
 applied. The file appears only once it is complete. Without FILE, or with -, the table goes to standard
-output. Conditions and sorting are those of "stemectl find".
+output. A terminal shows its first 50 rows in columns, unless you give --format, and marks the cells
+that wait for a decision. Conditions and sorting are those of "stemectl find".
 
 In Parquet, SQL and xlsx, a column has the type with which its predicate is described. A cell that
 does not fit is left empty, and a note says so.`,
 		Example: `  stemectl table drugs.parquet --verdicts --sources
   stemectl table --contains glutide
   stemectl table --where 'nausea_rate<20' --sort -nausea_rate --show nausea_rate --limit 10`,
-		PreRunE: func(_ *cobra.Command, args []string) (err error) {
+		PreRunE: func(cmd *cobra.Command, args []string) (err error) {
 			if len(args) == 1 {
 				out.Path = args[0]
 			}
+			onScreen = out.Path == "-" && out.Format == "" && !out.ExactCSV && a.ForPeople(cmd)
 			if out.Format == "" && out.Path == "-" && a.Output == "json" {
 				out.Format = "ndjson"
 			}
@@ -45,12 +48,15 @@ does not fit is left empty, and a note says so.`,
 			if err != nil {
 				return err
 			}
+			if onScreen {
+				return showTable(a, cmd, c, q, layout)
+			}
 			return writeTable(cmd, c, out, q, layout)
 		},
 	}
 	f.Add(cmd)
 	flags := cmd.Flags()
-	flags.Lookup("limit").Usage = "maximum number of rows (default: all)"
+	flags.Lookup("limit").Usage = "maximum number of rows (default: all, but 50 on a terminal)"
 	flags.StringVar(&q.Contains, "contains", "", "only subjects that have a name or a label with these words in it, in any case")
 	flags.StringArrayVar(&q.Where, "where", nil, "a condition such as 'price<200'; may be repeated")
 	flags.StringVar(&q.Sort, "sort", "", "predicate to sort by; a leading - puts the highest first")
@@ -88,9 +94,7 @@ func writeTable(cmd *cobra.Command, c *client.Client, o Output, q client.TableQu
 	if err != nil {
 		return err
 	}
-	if end.Total == 0 && q.Subject != "" && q.Contains == "" {
-		end.Notes = append(end.Notes, "--subject is the beginning of a name; --contains finds any part of one")
-	}
+	end.Notes = tableNotes(end, q)
 	if doubtful && !layout.Verdicts && cmd.CalledAs() != "" { // a job has no flags
 		end.Notes = append(end.Notes, "this table leaves out the verdicts; add --verdicts to see which cells are tied or challenged")
 	}
@@ -100,6 +104,14 @@ func writeTable(cmd *cobra.Command, c *client.Client, o Output, q client.TableQu
 	PrintNotes(cmd.ErrOrStderr(), end.Notes)
 	shell.More(cmd.ErrOrStderr(), end.NextCursor)
 	return nil
+}
+
+// tableNotes returns the node's notes on a table, and advice if the table is empty.
+func tableNotes(end *v1.TableEnd, q client.TableQuery) []string {
+	if end.Total == 0 && q.Subject != "" && q.Contains == "" {
+		return append(end.Notes, "--subject is the beginning of a name; --contains finds any part of one")
+	}
+	return end.Notes
 }
 
 func PrintNotes(w io.Writer, notes []string) {

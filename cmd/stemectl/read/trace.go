@@ -44,7 +44,7 @@ func printTrace(w io.Writer, got *v1.TraceResponse) {
 			relations[e.To] = fmt.Sprintf("%s of %s", e.Relation, e.From.Short())
 		}
 	}
-	shell.Row(w, "DEPTH", "HASH", "CLAIM", "RELATION", "STAGE", "VOTES", "SOURCE")
+	shell.Headings(w, "DEPTH", "HASH", shell.Text("CLAIM"), "RELATION", "STAGE", "VOTES", shell.Text("SOURCE"))
 	for _, n := range got.Nodes {
 		text, stage, source := "not kept here", "", ""
 		if c := n.Assertion; c != nil {
@@ -67,7 +67,7 @@ func printTrace(w io.Writer, got *v1.TraceResponse) {
 func PrintConclusions(w io.Writer, conclusions []v1.Conclusion, truncated bool) {
 	if len(conclusions) > 0 {
 		shell.Row(w)
-		shell.Row(w, "DEPTH", "CONCLUSION", "SUBJECT", "PREDICATE", "VALUE")
+		shell.Headings(w, "DEPTH", "CONCLUSION", "SUBJECT", "PREDICATE", shell.Text("VALUE"))
 	}
 	for i := range conclusions {
 		c := &conclusions[i].Assertion

@@ -32,6 +32,10 @@ func VerdictsCommand(a *shell.App) *cobra.Command {
 }
 
 func verdictTable(w io.Writer, got *v1.VerdictsResponse) {
+	if got.Counts.Total == 0 && shell.OnScreen(w) {
+		shell.Row(w, "No answers were found.")
+		return
+	}
 	counts := func(name string, c v1.VerdictCounts) {
 		shell.Row(w, name, c.Total, c.Confirmed, c.SingleSource, c.Leading, c.Disputed, c.Tied, c.Settled, c.Challenged)
 	}

@@ -9,6 +9,7 @@ import (
 
 	"github.com/spf13/cobra"
 
+	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/cmd/stemectl/webhook"
@@ -22,9 +23,10 @@ func WatchCommand(a *shell.App) *cobra.Command {
 	var relay webhook.Relay
 	cmd := &cobra.Command{
 		Use: "watch", Short: "Follow changes as they happen, or post them to a webhook", SuggestFor: []string{"tail"},
-		Long: `Print changes as they are committed, one JSON object per line, until interrupted. If a node fails,
-the watch continues on the next --url without missing or repeating a change. If the cluster is
-restored from a backup, the watch ends with the error history_mismatch.
+		Long: `Print a line for each change as it is committed, until interrupted. In a pipe or a file, and with
+--json, each line is a JSON object. If a node fails, the watch continues on the next --url without
+missing or repeating a change. If the cluster is restored from a backup, the watch ends with the
+error history_mismatch.
 
 With --webhook, each change of an answer is posted as JSON. You can watch one question, a subject, a
 prefix or everything. When you run the same command again, it resumes where it stopped. With a secret,
@@ -58,8 +60,15 @@ the posts are signed as Standard Webhooks specifies.`,
 			if err != nil {
 				return err
 			}
-			if relay.URL == "" {
+			switch {
+			case relay.URL == "" && a.ForPeople(cmd):
+				return showChanges(a, cmd, c, start, q)
+			case relay.URL == "":
 				return printChanges(cmd, c, start, q)
+			case a.ForPeople(cmd):
+				relay.Delivered = func(change *webhook.Change) {
+					shell.Say(cmd.OutOrStdout(), "%s  posted  %s", shell.Moment(change.At), describeResolution(&change.ResolutionChange))
+				}
 			}
 			relay.Cluster, relay.Query, relay.Out, relay.Log = c, q, cmd.OutOrStdout(), cmd.ErrOrStderr()
 			return postChanges(cmd, &relay, start)
@@ -93,6 +102,54 @@ func printChanges(cmd *cobra.Command, c *client.Client, after string, q client.Q
 		}
 	}
 	return nil
+}
+
+// showChanges prints a line for a person on each change. The lines cannot wait to be aligned, so the
+// columns have fixed widths.
+func showChanges(a *shell.App, cmd *cobra.Command, c *client.Client, after string, q client.Query) error {
+	shell.Say(cmd.ErrOrStderr(), "Watching for changes. Press Ctrl-C to stop.")
+	for change, err := range c.Watch(cmd.Context(), after, q) {
+		if err != nil {
+			return err
+		}
+		screen := a.Screen(cmd)
+		if a.Verbose {
+			fmt.Fprintf(screen, "%-12s  ", change.Position)
+		}
+		if r := change.Resolution; r != nil {
+			shell.Row(screen, describeResolution(r))
+			if r.DidYouMean != nil {
+				didYouMean(screen, *r.DidYouMean)
+			}
+		} else {
+			verb, what := describeEvent(change.Event)
+			shell.Say(screen, "%s  %-10s  %s", shell.Moment(change.Event.CommittedAt), verb, what)
+		}
+		err = screen.Flush()
+		if err != nil {
+			return err
+		}
+	}
+	return nil
+}
+
+// describeResolution says what the answer to a question is, and what it was before.
+func describeResolution(r *v1.ResolutionChange) string {
+	text := func(o *v1.Outcome) string {
+		if orEmpty(o.Answer).Verdict == v1.VerdictNone {
+			return "no answer"
+		}
+		return OutcomeText(o)
+	}
+	question := r.Subject + " " + r.Predicate
+	if r.Before == nil {
+		return question + ": " + text(&r.After)
+	}
+	unseen := unseenChange(&v1.QuestionDiff{Before: *r.Before, After: r.After, Changed: true})
+	if unseen != "" {
+		return fmt.Sprintf("%s: still %s, but %s", question, text(&r.After), unseen)
+	}
+	return fmt.Sprintf("%s: %s → %s", question, text(r.Before), text(&r.After))
 }
 
 func postChanges(cmd *cobra.Command, relay *webhook.Relay, after string) error {

@@ -36,6 +36,10 @@ func (r *Relay) deliver(ctx context.Context, change *Change) error {
 	key := sha256.Sum256(fmt.Appendf(nil, "%d %q %q %q", change.At, change.Subject, change.Predicate, change.Lens))
 	for backoff := firstPause; ; backoff = min(2*backoff, longestPause) {
 		retryAfter, err := r.post(ctx, body, fmt.Sprintf("%x", key[:16]))
+		if err == nil && r.Delivered != nil {
+			r.Delivered(change)
+			return nil
+		}
 		if err == nil {
 			_, err = fmt.Fprintf(r.Out, "%s\n", body)
 			return err

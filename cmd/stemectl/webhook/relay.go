@@ -25,6 +25,8 @@ type Relay struct {
 	StateFile, StateDir string
 	// Out receives each change that was delivered, a line of JSON; Log reports retries.
 	Out, Log io.Writer
+	// Delivered, if set, hears of those changes instead of Out.
+	Delivered func(*Change)
 
 	state state
 }

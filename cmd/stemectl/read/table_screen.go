@@ -1,0 +1,305 @@
+package read
+
+import (
+	"cmp"
+	"fmt"
+	"slices"
+	"strings"
+
+	"github.com/spf13/cobra"
+
+	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/cmd/stemectl/shell"
+	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/sheet"
+)
+
+const (
+	// screenRows is how many rows a terminal gets without --limit.
+	screenRows = 50
+	// pageRows is how many rows are held in memory and aligned together. The headings are repeated for the next ones.
+	pageRows = 500
+	// leastCellWidth is as far as a column is narrowed to make room for others.
+	leastCellWidth = 20
+	// namedColumns is how many of the columns that are left out are named.
+	namedColumns = 8
+)
+
+// marks follow the cells that wait for a decision, by their verdicts.
+var marks = map[string]string{v1.VerdictDisputed: "*", v1.VerdictTied: "?", v1.VerdictChallenged: "!"}
+
+// screenTable prints the resolved table for a person.
+type screenTable struct {
+	screen *shell.Screen
+	layout sheet.Layout
+	// keepsColumns says that the user has chosen the columns, so that none is left out.
+	keepsColumns bool
+
+	// predicates are the columns after the first. Once the first page is printed, leftOut has those that did not fit.
+	predicates, leftOut []string
+	// labelPredicate, if set, is the predicate whose answers are the labels. It is the first column.
+	labelPredicate string
+	page           []*v1.TableRow
+	printed        int
+	// marked counts the marks that were printed, by verdict, and hiddenMarks those in the columns that are left out.
+	marked      map[string]int
+	hiddenMarks int
+}
+
+// showTable prints the first rows of the resolved table, and says what is left out.
+func showTable(a *shell.App, cmd *cobra.Command, c *client.Client, q client.TableQuery, layout sheet.Layout) error {
+	t := &screenTable{screen: a.Screen(cmd), layout: layout, keepsColumns: a.Verbose || len(q.Show) > 0, marked: map[string]int{}}
+	q.With = v1.TableWithAnswers
+	q.Limit = cmp.Or(q.Limit, screenRows)
+	end, err := c.Table(cmd.Context(), q, func(header *v1.TableHeader) error {
+		for _, column := range header.Columns {
+			t.predicates = append(t.predicates, column.Predicate)
+		}
+		return nil
+	}, t.add)
+	if err != nil {
+		return err
+	}
+	t.printPage()
+	t.printLegend()
+	t.printOmissions(end, q)
+	PrintNotes(t.screen, tableNotes(end, q))
+	return t.screen.Flush()
+}
+
+func (t *screenTable) add(row *v1.TableRow) error {
+	t.page = append(t.page, row)
+	if len(t.page) < pageRows {
+		return nil
+	}
+	t.printPage()
+	return t.screen.Flush()
+}
+
+// screenColumn has the cells of a page. A mark is kept apart from its text, so that it is never cut off.
+type screenColumn struct {
+	heading      string
+	texts, marks []string
+	// whole says that the cells are names, which are not shortened.
+	whole bool
+}
+
+// widths returns the width that the column needs, and how far it may be narrowed.
+func (c *screenColumn) widths() (needed, least int) {
+	needed = shell.Width(c.heading)
+	least = max(needed, leastCellWidth)
+	for i, text := range c.texts {
+		needed = max(needed, shell.Width(text+c.marks[i]))
+	}
+	if c.whole {
+		return needed, needed
+	}
+	return needed, min(needed, least)
+}
+
+func widthsOf(columns []screenColumn) (needed, least []int) {
+	for i := range columns {
+		n, l := columns[i].widths()
+		needed, least = append(needed, n), append(least, l)
+	}
+	return needed, least
+}
+
+func (t *screenTable) printPage() {
+	if len(t.page) == 0 {
+		return
+	}
+	if t.printed == 0 {
+		t.chooseColumns()
+	} else {
+		shell.Row(t.screen)
+	}
+	columns := t.firstColumns()
+	for _, predicate := range t.predicates {
+		columns = append(columns, t.columnsOf(predicate)...)
+	}
+	widths, least := widthsOf(columns)
+	if !t.screen.Verbose {
+		widths = shell.Fit(widths, least, t.screen.Width)
+	}
+	cells := make([]any, len(columns))
+	for i, column := range columns {
+		cells[i] = column.heading
+	}
+	shell.Row(t.screen, cells...)
+	for at, row := range t.page {
+		for i, column := range columns {
+			mark := column.marks[at]
+			cells[i] = shell.Cut(column.texts[at], widths[i]-len(mark)) + mark
+		}
+		shell.Row(t.screen, cells...)
+		t.countMarks(row)
+	}
+	t.printed += len(t.page)
+	t.page = nil
+}
+
+// chooseColumns finds the column with the labels, and leaves out the last ones if the terminal is too narrow.
+func (t *screenTable) chooseColumns() {
+	at := slices.IndexFunc(t.predicates, t.givesLabels)
+	if at >= 0 {
+		t.labelPredicate = t.predicates[at]
+		t.predicates = slices.Delete(t.predicates, at, at+1)
+	}
+	if t.keepsColumns {
+		return
+	}
+	_, widths := widthsOf(t.firstColumns())
+	for i, predicate := range t.predicates {
+		_, more := widthsOf(t.columnsOf(predicate))
+		widths = append(widths, more...)
+		if i > 0 && shell.TableWidth(widths) > t.screen.Width {
+			t.predicates, t.leftOut = t.predicates[:i], t.predicates[i:]
+			return
+		}
+	}
+}
+
+// givesLabels reports whether each row of the page has a label, which is a value of a predicate.
+func (t *screenTable) givesLabels(predicate string) bool {
+	for _, row := range t.page {
+		values := orEmpty(row.Cells[predicate].Answer).Shown
+		if row.Label == "" || !slices.ContainsFunc(values, func(v v1.AnswerValue) bool { return v.Text == row.Label }) {
+			return false
+		}
+	}
+	return true
+}
+
+// firstColumns say what each row is about. The keys of labelled rows are a detail.
+func (t *screenTable) firstColumns() []screenColumn {
+	names := t.column("SUBJECT", func(row *v1.TableRow) string { return cmp.Or(row.Label, row.Subject) })
+	labelled := slices.ContainsFunc(t.page, func(row *v1.TableRow) bool { return row.Label != "" })
+	names.whole = !labelled
+	columns := []screenColumn{names}
+	if t.labelPredicate != "" {
+		columns = t.columnsOf(t.labelPredicate)
+		for i, row := range t.page {
+			if row.Cells[t.labelPredicate].Verdict == "" {
+				columns[0].texts[i] = names.texts[i]
+			}
+		}
+	}
+	if labelled && t.screen.Verbose {
+		keys := t.column("KEY", func(row *v1.TableRow) string { return row.Subject })
+		columns = slices.Insert(columns, 1, keys)
+	}
+	return columns
+}
+
+// columnsOf returns the column of a predicate, and those that the flags add to it.
+func (t *screenTable) columnsOf(predicate string) []screenColumn {
+	var columns []screenColumn
+	add := func(suffix string, text func(v1.TableCell) string) {
+		columns = append(columns, t.column(predicate+suffix, func(row *v1.TableRow) string { return text(row.Cells[predicate]) }))
+	}
+	add("", cellText)
+	for i, row := range t.page {
+		if cell := row.Cells[predicate]; waits(cell.Verdict, cell.Rule) {
+			columns[0].marks[i] = " " + marks[cell.Verdict]
+		}
+	}
+	if t.layout.Verdicts {
+		add(".verdict", func(cell v1.TableCell) string { return cell.Verdict })
+	}
+	if t.layout.Sources {
+		add(".sources", sourcesText)
+	}
+	if t.layout.Rules {
+		add(".rule", func(cell v1.TableCell) string { return cell.Rule.String() })
+	}
+	return columns
+}
+
+func (t *screenTable) column(heading string, text func(*v1.TableRow) string) screenColumn {
+	c := screenColumn{heading: heading, marks: make([]string, len(t.page))}
+	for _, row := range t.page {
+		c.texts = append(c.texts, text(row))
+	}
+	return c
+}
+
+func cellText(cell v1.TableCell) string {
+	switch {
+	case cell.Answer != nil:
+		return answerText(cell.Answer, 4*shell.CellWidth)
+	case cell.Value != nil: // the id of a record
+		return fmt.Sprint(cell.Value)
+	}
+	return ""
+}
+
+func sourcesText(cell v1.TableCell) string {
+	var names []string
+	for _, value := range orEmpty(cell.Answer).Shown {
+		for _, source := range value.Sources {
+			if !slices.Contains(names, source.Name) {
+				names = append(names, source.Name)
+			}
+		}
+	}
+	return strings.Join(names, "; ")
+}
+
+// waits reports whether an answer is among the open disputes.
+func waits(verdict string, rule *v1.StandingRule) bool {
+	return verdict == v1.VerdictChallenged || slices.Contains(v1.WaitingVerdicts(), verdict) && !rule.Decides()
+}
+
+func (t *screenTable) countMarks(row *v1.TableRow) {
+	for predicate, cell := range row.Cells {
+		switch {
+		case !waits(cell.Verdict, cell.Rule):
+		case slices.Contains(t.leftOut, predicate):
+			t.hiddenMarks++
+		default:
+			t.marked[cell.Verdict]++
+		}
+	}
+}
+
+func (t *screenTable) printLegend() {
+	var legend []string
+	for _, verdict := range v1.WaitingVerdicts() {
+		if n := t.marked[verdict]; n > 0 {
+			legend = append(legend, fmt.Sprintf("%s %s (%s)", marks[verdict], verdict, table.Count(n, "cell")))
+		}
+	}
+	if t.hiddenMarks > 0 {
+		legend = append(legend, table.Count(t.hiddenMarks, "open dispute")+" in other columns")
+	}
+	if len(legend) > 0 {
+		shell.Row(t.screen)
+		shell.Say(t.screen, "%s. To review: %s", strings.Join(legend, ", "), shell.Command(t.screen, "disputes --open"))
+	}
+}
+
+func (t *screenTable) printOmissions(end *v1.TableEnd, q client.TableQuery) {
+	w := t.screen
+	switch {
+	case end.Rows == 0 && q.Subject+q.Contains == "" && len(q.Where) == 0:
+		shell.Say(w, "The table has no rows.")
+	case end.Rows == 0:
+		shell.Say(w, "No row matches.")
+	case end.Rows < end.Total:
+		shell.Say(w, "Showing %d of %d rows. Raise --limit for more, or write them all to a file with -o table.csv.", end.Rows, end.Total)
+	}
+	if w.Verbose {
+		shell.More(w, end.NextCursor)
+	}
+	if len(t.leftOut) == 0 {
+		return
+	}
+	names := table.List(t.leftOut[:min(len(t.leftOut), namedColumns)])
+	if len(t.leftOut) > namedColumns {
+		names += ", …"
+	}
+	shell.Say(w, "There is no room for %s: %s.", table.Count(len(t.leftOut), "more column"), names)
+	shell.Say(w, "Choose columns with --show PREDICATE, or add --verbose to see them all.")
+}
