@@ -7,7 +7,6 @@ import (
 	"io"
 	"os"
 	"runtime"
-	"slices"
 
 	"github.com/spf13/cobra"
 
@@ -76,7 +75,7 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 	if err != nil {
 		return shell.Usage(err)
 	}
-	f.meter = shell.NewMeter(cmd.ErrOrStderr())
+	f.meter, f.brief = shell.NewMeter(cmd.ErrOrStderr()), a.Brief(cmd)
 	fetcher := &fetch.Fetcher{Notes: f.meter}
 	defer func() { err = fetcher.Hide(err) }()
 	in, err := f.open(cmd, fetcher, path, chosen.File.Member)
@@ -134,18 +133,22 @@ func (f *importFlags) run(a *shell.App, cmd *cobra.Command, path string) (err er
 	var result *importResult
 	switch {
 	case !f.dryRun && job.IsURL(path):
-		result, err = f.send(a, cmd, plan, "download", f.step(cmd.Context(), plan))
+		result, err = f.send(a, cmd, plan, "download", "", f.step(cmd.Context(), plan))
 	case !f.dryRun:
-		result, err = f.send(a, cmd, plan, in.Path, f.step(cmd.Context(), plan))
+		result, err = f.send(a, cmd, plan, in.Path, "", f.step(cmd.Context(), plan))
 	case f.isEdition:
-		result, err = f.compare(a, plan, f.meter, f.step(cmd.Context(), plan))
+		result, err = f.compare(a, plan, &remarks{out: f.meter}, f.step(cmd.Context(), plan))
 	default:
 		return previewPlan(a, cmd, plan)
 	}
 	if err != nil {
 		return err
 	}
-	if err := a.Show(cmd, result, result.print); err != nil {
+	report := result.print
+	if f.brief {
+		report = result.summarize
+	}
+	if err := a.Show(cmd, result, report); err != nil {
 		return err
 	}
 	return importOutcome(result.Summary)
@@ -204,27 +207,19 @@ type importResult struct {
 	DryRun      bool     `json:"dry_run,omitempty"`
 }
 
-// worded gives remarks on a file the terms of a job, if the file is part of one.
-func (f *importFlags) worded(remarks ...string) []string {
-	if f.inJob {
-		return job.InJobTerms(remarks...)
-	}
-	return remarks
-}
-
-// compare is the dry run of an edition. It explains the file on stderr.
-func (f *importFlags) compare(a *shell.App, plan *mapping.Plan, stderr io.Writer, step job.Step) (*importResult, error) {
+// compare is the dry run of an edition. It explains the file in remarks.
+func (f *importFlags) compare(a *shell.App, plan *mapping.Plan, remarks *remarks, step job.Step) (*importResult, error) {
 	c, err := a.Client()
 	if err != nil {
 		return nil, err
 	}
-	printUnderstood(stderr, f.worded(plan.Understood...))
+	remarks.explain(plan)
 	for _, refusal := range plan.FirstRefusals {
-		fmt.Fprintln(stderr, f.worded(refusal.String())[0])
+		remarks.refused(refusal)
 	}
 	defer f.meter.During("comparing")()
 	summary, err := step(importer.Options{Node: c, Edition: &f.editionOptions, Speller: c, Adopt: f.adopt,
-		IgnoreQuota: f.ignoreQuota, Budget: f.budget, Warned: func(note string) { fmt.Fprintln(stderr, "note:", note) }})
+		IgnoreQuota: f.ignoreQuota, Budget: f.budget, Warned: func(note string) { remarks.say("note: " + note) }})
 	if errors.Is(err, importer.ErrNoEdition) {
 		err = shell.Usage(err)
 	} else if errors.Is(err, importer.ErrQuota) {
@@ -233,8 +228,9 @@ func (f *importFlags) compare(a *shell.App, plan *mapping.Plan, stderr io.Writer
 	return &importResult{Summary: summary, Understood: plan.Understood, DryRun: true}, err
 }
 
-// send stores the claims of a plan, and reports on standard error while it does.
-func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan, path string, step job.Step) (*importResult, error) {
+// send stores the claims of a plan, and reports on standard error while it does. source is the name of the
+// file in its job, or empty.
+func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan, path, source string, step job.Step) (*importResult, error) {
 	c, err := a.Client()
 	if err != nil {
 		return nil, err
@@ -245,9 +241,8 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan,
 	}
 	plan.RememberTime()
 	stderr := shell.NewMeter(cmd.ErrOrStderr()) // whose rate counts from now
-	printUnderstood(stderr, f.worded(plan.Understood...))
-	var notes []string
-	unlisted := 0
+	remarks := &remarks{out: stderr, brief: f.brief, source: source}
+	remarks.explain(plan)
 	var edition *compare.Options
 	if f.isEdition {
 		edition = &f.editionOptions
@@ -257,20 +252,9 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan,
 		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Speller: c, Adopt: f.adopt, NoVouch: f.noVouch, IgnoreQuota: f.ignoreQuota,
 		Node: c, Edition: edition, StopAtOtherSigner: f.proposed, Publishing: publishing(stderr),
 		Progress: func(s importer.Summary) { stderr.Share(s.Rows-s.Skipped, s.Skipped, plan.Rows, "rows") },
-		Warned: func(note string) {
-			switch {
-			case slices.Contains(notes, note):
-			case len(notes) == shownRefusals:
-				unlisted++
-			default:
-				notes = append(notes, note)
-				fmt.Fprintln(stderr, "note:", note)
-			}
-		},
+		Warned:   remarks.note, SimilarName: remarks.similarName,
 		Refused: func(r mapping.Refusal) error {
-			if refusals.count < shownRefusals {
-				fmt.Fprintln(stderr, f.worded(r.String())[0])
-			}
+			remarks.refused(r)
 			return refusals.add(r)
 		},
 	})
@@ -284,9 +268,7 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan,
 	if errors.Is(err, importer.ErrOtherSigner) {
 		return nil, shell.Usage(fmt.Errorf("%w; to import it all the same, give its mapping in the command", err))
 	}
-	if unlisted > 0 {
-		fmt.Fprintf(stderr, "and %s about names; stemectl lint lists similar names\n", table.Count(unlisted, "more note"))
-	}
+	remarks.finish(a.Where())
 	err = errors.Join(err, refusals.finish(stderr, cmd.Flags(), f.isEdition))
 	if err != nil && summary.Staged {
 		return nil, err
@@ -294,9 +276,9 @@ func (f *importFlags) send(a *shell.App, cmd *cobra.Command, plan *mapping.Plan,
 		return nil, fmt.Errorf("%w (%d rows done, %d claims acknowledged; importing again adds only what is missing)", err, summary.Rows, summary.Claims)
 	}
 	if summary.Quarantined > 0 && summary.Import != nil {
-		fmt.Fprintf(stderr, "to approve all that this import has in quarantine: stemectl quarantine approve --import %s --reason TEXT%s\n", summary.Import.Short(), a.Where())
+		fmt.Fprintf(stderr, "to approve all that this import has in quarantine: stemectl claim quarantine approve --import %s --reason TEXT%s\n", summary.Import.Short(), a.Where())
 	}
-	return &importResult{Summary: summary, Understood: plan.Understood, Notes: notes, RefusedFile: refusals.name()}, nil
+	return &importResult{Summary: summary, Understood: plan.Understood, Notes: remarks.notes, RefusedFile: refusals.name()}, nil
 }
 
 func publishing(meter *shell.Meter) func(stored, records uint64) {

@@ -44,8 +44,8 @@ type importFlags struct {
 	consents             map[compare.Consent]*bool
 	// budget is set if several files are imported one after another.
 	budget *importer.Budget
-	// inJob says that the command loads a job.
-	inJob bool
+	// brief says that a person reads the report, and has not asked for the details.
+	brief bool
 	// Each of these is VALUE or COLUMN=VALUE.
 	objectTypes, decimalMarks, missing, splits []string
 	ordered                                    []string

@@ -45,6 +45,9 @@ func (l *lastMapping) note(format string, args ...any) {
 	fmt.Fprintf(l.cmd.ErrOrStderr(), "note: "+format+"\n", args...)
 }
 
+// skipsProposal reports whether a person has accepted the proposal beforehand, and only gets its columns in a line.
+func (l *lastMapping) skipsProposal() bool { return l.flags.brief && l.flags.yes && !l.flags.dryRun }
+
 // propose returns nil if the source that a mapping names is not known, or if the file is another table.
 func (l *lastMapping) propose(named mapping.Mapping) (*proposal, error) {
 	known, err := l.find(named)
@@ -69,7 +72,9 @@ func (l *lastMapping) propose(named mapping.Mapping) (*proposal, error) {
 	} else if err != nil {
 		return nil, fmt.Errorf("read the file as the source %s was last read: %w", source, err)
 	}
-	l.note("the source %s was imported before, so this is the mapping that was used then", source)
+	if !l.skipsProposal() {
+		l.note("the source %s was imported before, so this is the mapping that was used then", source)
+	}
 	for _, note := range fitted.Notes() {
 		l.note("%s", note)
 	}
@@ -198,7 +203,9 @@ func (l *lastMapping) commandLine(p *proposal) (string, error) {
 		if err != nil {
 			return "", err
 		}
-		l.note("flags cannot express this mapping; to change it, save these lines as mapping.yaml:\n%s", strings.TrimSpace(text))
+		if !l.skipsProposal() || p.doubt != "" {
+			l.note("flags cannot express this mapping; to change it, save these lines as mapping.yaml:\n%s", strings.TrimSpace(text))
+		}
 		command += " --mapping mapping.yaml"
 	}
 	l.cmd.Flags().VisitAll(func(flag *pflag.Flag) {

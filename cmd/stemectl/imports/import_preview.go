@@ -37,8 +37,9 @@ func previewPlan(a *shell.App, cmd *cobra.Command, plan *mapping.Plan) error {
 		printUnderstood(w, plan.Understood)
 		shell.Row(w)
 		printFirstClaims(w, plan)
-		fmt.Fprintf(w, "dry run, nothing was stored: %s, %s, %d refused\n",
-			table.Count(plan.Claims, "claim"), table.Count(plan.Nulls, "empty value"), plan.Refused)
+		claims, nulls := table.Count(plan.Claims, "claim"), table.Count(plan.Nulls, "empty value")
+		shell.Remark(w, fmt.Sprintf("dry run, nothing was stored: %s, %s, %d refused", claims, nulls, plan.Refused),
+			fmt.Sprintf("This was a dry run, so nothing was stored. The file has %s and %s, and %d would be refused.", claims, nulls, plan.Refused))
 	})
 	if err == nil && plan.Refused > 0 {
 		return fmt.Errorf("%w: %d", shell.ErrPartial, plan.Refused)
@@ -47,7 +48,7 @@ func previewPlan(a *shell.App, cmd *cobra.Command, plan *mapping.Plan) error {
 }
 
 func printFirstClaims(w io.Writer, plan *mapping.Plan) {
-	shell.Row(w, "LINE", "SUBJECT", "PREDICATE", "VALUE", "TYPE", "SOURCE", "TIME")
+	shell.Headings(w, "LINE", shell.Text("SUBJECT"), "PREDICATE", shell.Text("VALUE"), "TYPE", shell.Text("SOURCE"), "TIME")
 	for _, u := range plan.FirstClaims {
 		c := u.Claim
 		shell.Row(w, u.Line, table.Name(c.Subject), table.Name(c.Predicate), table.Name(u.Value()), c.Object.Kind(),

@@ -48,7 +48,11 @@ func (f *importFlags) agree(a *shell.App, cmd *cobra.Command, file *table.File, 
 		if p.doubt != "" {
 			shell.Row(cmd.ErrOrStderr(), "note: "+p.doubt)
 		}
-		shell.Row(cmd.ErrOrStderr(), "the full command is: "+p.command)
+		if f.brief && !f.confirm {
+			sayColumns(cmd.ErrOrStderr(), p)
+		} else {
+			shell.Row(cmd.ErrOrStderr(), "the full command is: "+p.command)
+		}
 		f.isEdition = f.isEdition || p.edition
 		return p.mapping, nil
 	}

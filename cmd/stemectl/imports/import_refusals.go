@@ -25,7 +25,6 @@ type refusalFile struct {
 	input, chosen string
 	file          *os.File
 	write         func(mapping.Refusal) error
-	count         int
 }
 
 // newRefusalFile checks the path that the user chose, if any, before anything is sent.
@@ -47,7 +46,6 @@ func (r *refusalFile) add(refusal mapping.Refusal) (err error) {
 		}
 		r.write = r.plan.RefusalWriter(r.file)
 	}
-	r.count++
 	return r.write(refusal)
 }
 

@@ -41,8 +41,8 @@ func (f *importFlags) signed(a *shell.App, cmd *cobra.Command, in *table.File) e
 	}
 	meter := shell.NewMeter(cmd.ErrOrStderr())
 	summary, err := exports.Signed(cmd.Context(), file, c, exports.SignedOptions{
-		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Refused: showRefusals(cmd.ErrOrStderr()),
-		NoVouch: f.noVouch, IgnoreQuota: f.ignoreQuota, Warned: func(note string) { cmd.PrintErrln("note:", note) },
+		BatchSize: f.batch, Workers: f.workers, StatePath: f.state, Refused: showRefusals(meter),
+		NoVouch: f.noVouch, IgnoreQuota: f.ignoreQuota, Warned: func(note string) { fmt.Fprintln(meter, "note:", note) },
 		Progress: func(s exports.SignedSummary) {
 			meter.Share(s.Created+s.Exists+s.Cosigned+s.Quarantined+s.Refused, s.Skipped, s.Records, "records")
 		},
@@ -58,6 +58,10 @@ func (f *importFlags) signed(a *shell.App, cmd *cobra.Command, in *table.File) e
 		return fmt.Errorf("%w (importing again adds only what is missing)", err)
 	}
 	if err := a.Show(cmd, summary, func(w io.Writer) {
+		if f.brief {
+			summarizeExport(w, &summary)
+			return
+		}
 		shell.Row(w, "records", summary.Records)
 		shell.Row(w, "created", summary.Created)
 		shell.Row(w, "existed", summary.Exists)
@@ -88,7 +92,8 @@ func previewExport(a *shell.App, cmd *cobra.Command, file io.Reader) error {
 	}
 	summary := exports.SignedSummary{Records: report.Trailer.Lines - 1, Digest: report.Trailer.Digest}
 	return a.Show(cmd, summary, func(w io.Writer) {
-		shell.Row(w, "dry run, nothing was stored: a valid export of "+table.Count(summary.Records, "record"))
+		valid := "a valid export of " + table.Count(summary.Records, "record")
+		shell.Remark(w, "dry run, nothing was stored: "+valid, "This was a dry run, so nothing was stored. The file is "+valid+".")
 	})
 }
 

@@ -47,12 +47,12 @@ func ImportsCommand(a *shell.App) *cobra.Command {
 }
 
 func printImports(w io.Writer, got *v1.ImportsResponse) {
-	shell.Row(w, "IMPORT", "STORED", "FILE", "SOURCE", "EDITION", "ADDED", "WITHDRAWN", "STATE")
+	shell.Headings(w, "IMPORT", "STORED", shell.Text("FILE"), shell.Text("SOURCE"), "EDITION", "ADDED", "WITHDRAWN", "STATE")
 	for i := range got.Imports {
 		made := &got.Imports[i]
 		source, edition := made.Sources[0].Name, "–"
-		if made.SourceCount > 1 {
-			source = table.Count(made.SourceCount, "source")
+		if n := countSources(w, made); n > 1 {
+			source = table.Count(n, "source")
 		}
 		if e := made.Sources[0].Edition; e != nil {
 			edition = shell.Day(e.Timestamp)
@@ -60,13 +60,27 @@ func printImports(w io.Writer, got *v1.ImportsResponse) {
 		shell.Row(w, made.ID.Short(), shell.Moment(made.CommittedAt), made.File, source, edition,
 			made.Added, made.Withdrawn, strings.ReplaceAll(made.State, "_", " "))
 	}
+	if len(got.Imports) == 0 {
+		shell.Remark(w, "", "No imports were found.")
+	}
 	shell.More(w, got.NextCursor)
+}
+
+// countSources counts the sources of an import. A person does not get those in which a job keeps its matches.
+func countSources(w io.Writer, made *v1.Import) int {
+	n := made.SourceCount
+	for _, source := range made.Sources {
+		if shell.OnScreen(w) && strings.HasPrefix(source.Name, assertion.MatchesOf) {
+			n--
+		}
+	}
+	return n
 }
 
 // FindImport returns the import that the first digits of an id name.
 func FindImport(ctx context.Context, c *client.Client, digits string) (*v1.Import, error) {
 	if len(digits) < importer.MinIDDigits {
-		return nil, shell.Usage(fmt.Errorf("%q: give at least %d digits of an id that stemectl imports lists", digits, importer.MinIDDigits))
+		return nil, shell.Usage(fmt.Errorf("%q: give at least %d digits of an id that stemectl source imports lists", digits, importer.MinIDDigits))
 	}
 	return importer.Find(ctx, c, digits)
 }
@@ -96,30 +110,51 @@ You need the keyring that signed the import, or --as-admin.`,
 					err = shell.Usage(err)
 				}
 				return &undone, err
-			}, func(w io.Writer, got *importer.Undone) {
-				shell.Row(w, "removed claims", got.Removed)
-				shell.Row(w, "restored claims", got.Restored)
-				if got.Aliases+got.Descriptions > 0 {
-					shell.Row(w, "aliases as before", got.Aliases)
-					shell.Row(w, "descriptions as before", got.Descriptions)
-				}
-				for _, kept := range got.Kept {
-					shell.Row(w, kept+" stays, because it was changed since")
-				}
-				switch {
-				case got.Discarded:
-					shell.Row(w, "the import was only staged, and is discarded")
-				case made.State == v1.ImportUndone:
-					shell.Row(w, "the import had been undone already")
-				case made.State == v1.ImportInterrupted && got.Unsure:
-					shell.Row(w, "the import was interrupted, so the claims of its last requests may be unrecorded and still count")
-				}
-			})
+			}, func(w io.Writer, got *importer.Undone) { printUndone(w, made, got) })
 		},
 	}
 	cmd.Flags().StringVar(&keyring, "keyring", shell.DefaultKeyring(), keyringUsage)
 	cmd.Flags().BoolVar(&asAdmin, "as-admin", false, "undo the import of another signing key; needs an admin API key if authentication is on")
 	return cmd
+}
+
+func printUndone(w io.Writer, made *v1.Import, got *importer.Undone) {
+	if shell.OnScreen(w) {
+		summarizeUndone(w, made, got)
+	} else {
+		shell.Row(w, "removed claims", got.Removed)
+		shell.Row(w, "restored claims", got.Restored)
+		if got.Aliases+got.Descriptions > 0 {
+			shell.Row(w, "aliases as before", got.Aliases)
+			shell.Row(w, "descriptions as before", got.Descriptions)
+		}
+	}
+	for _, kept := range got.Kept {
+		shell.Row(w, kept+" stays, because it was changed since")
+	}
+	switch {
+	case got.Discarded:
+		shell.Remark(w, "the import was only staged, and is discarded", "The import was only staged, and is now discarded.")
+	case made.State == v1.ImportUndone:
+		shell.Remark(w, "the import had been undone already", "The import had been undone already.")
+	case made.State == v1.ImportInterrupted && got.Unsure:
+		shell.Remark(w, "the import was interrupted, so the claims of its last requests may be unrecorded and still count",
+			"The import was interrupted, so the claims of its last requests may be unrecorded and still count.")
+	}
+}
+
+func summarizeUndone(w io.Writer, made *v1.Import, got *importer.Undone) {
+	var done counts
+	done.add("removed %s", got.Removed, "claim")
+	done.add("restored %s", got.Restored, "claim")
+	done.addNumber("reset %d of the aliases", got.Aliases)
+	done.add("reset %s", got.Descriptions, "description")
+	switch {
+	case len(done) > 0:
+		shell.Say(w, "Undid the import %s: %s.", made.ID.Short(), done.String())
+	case !got.Discarded && made.State != v1.ImportUndone:
+		shell.Say(w, "Undid the import %s, which changed no claim.", made.ID.Short())
+	}
 }
 
 // printEdition prints how a file differs from what its sources stated before.
@@ -166,7 +201,7 @@ func printEditionChanges(w io.Writer, e *importer.EditionReport) {
 func printChanges(w io.Writer, e *importer.EditionReport) {
 	if len(e.Changes) > 0 {
 		shell.Row(w)
-		shell.Row(w, "CHANGE", "SOURCE", "SUBJECT", "PREDICATE", "BEFORE", "AFTER")
+		shell.Headings(w, "CHANGE", shell.Text("SOURCE"), "SUBJECT", "PREDICATE", shell.Text("BEFORE"), shell.Text("AFTER"))
 		for _, c := range e.Changes {
 			if c.Period != "" {
 				c.Predicate += " (" + c.Period + ")"
@@ -184,14 +219,16 @@ func printChangedAnswers(w io.Writer, answers *importer.ChangedAnswers) {
 		return
 	}
 	shell.Row(w)
-	if answers.Count > 0 {
+	if shell.OnScreen(w) {
+		read.PrintChanges(w, answers.First)
+	} else if answers.Count > 0 {
 		shell.Row(w, "SUBJECT", "PREDICATE", "ANSWER BEFORE", "ANSWER AFTER")
+		for i := range answers.First {
+			d := &answers.First[i]
+			shell.Row(w, rowlabel.Text(d.Subject, d.Label), d.Predicate, read.OutcomeText(&d.Before), read.OutcomeText(&d.After))
+		}
 	}
-	for i := range answers.First {
-		d := &answers.First[i]
-		shell.Row(w, rowlabel.Text(d.Subject, d.Label), d.Predicate, read.OutcomeText(&d.Before), read.OutcomeText(&d.After))
-	}
-	command := "stemectl diff --import " + answers.Import.Short()
+	command := shell.Hint(w, "stemectl diff --import "+answers.Import.Short())
 	rest := answers.Count - len(answers.First)
 	switch {
 	case rest > 0 && answers.AtLeast:

@@ -25,7 +25,7 @@ import (
 )
 
 func LoadCommand(a *shell.App) *cobra.Command {
-	f := importFlags{batch: v1.MaxBatchClaims, workers: defaultWorkers, isEdition: true, inJob: true}
+	f := importFlags{batch: v1.MaxBatchClaims, workers: defaultWorkers, isEdition: true}
 	var dir string
 	var prune, rematch, allowCommands bool
 	var files []string
@@ -98,7 +98,7 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 	defer runtime.KeepAlive(newBallast())
 	var c *client.Client
 	var outputs []output
-	f.meter = shell.NewMeter(cmd.ErrOrStderr())
+	f.meter, f.brief = shell.NewMeter(cmd.ErrOrStderr()), a.Brief(cmd)
 	fetcher, read := &fetch.Fetcher{Notes: f.meter}, func() {}
 	defer func() { err = fetcher.Hide(err) }()
 	o.Checked = func(j *job.Job) (_ *client.Client, err error) {
@@ -131,17 +131,22 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 		return fmt.Errorf("nothing was stored: %w", err)
 	}
 	defer j.Close()
+	guesses := 0
 	report, err := j.Load(cmd.Context(), c, func(s *job.Source, dryRun bool, step job.Step) (_ importer.Summary, err error) {
 		var r *importResult
 		var notes io.Writer = f.meter
 		if dryRun && !f.dryRun { // a file that has changed is explained when it is stored
 			notes = io.Discard
-		}
-		fmt.Fprintf(notes, "source %s, from %s\n", table.Name(s.Name), s.Input.Path)
-		if dryRun {
-			r, err = f.compare(a, s.Plan, notes, step)
 		} else {
-			r, err = f.send(a, cmd, s.Plan, j.Home(s), step)
+			guesses += len(s.Plan.Guesses)
+		}
+		if !f.brief {
+			fmt.Fprintf(notes, "source %s, from %s\n", table.Name(s.Name), s.Input.Path)
+		}
+		if dryRun {
+			r, err = f.compare(a, s.Plan, &remarks{out: notes, brief: f.brief, source: s.Name}, step)
+		} else {
+			r, err = f.send(a, cmd, s.Plan, j.Home(s), s.Name, step)
 		}
 		if err != nil {
 			return importer.Summary{}, err
@@ -154,19 +159,24 @@ func (f *importFlags) load(a *shell.App, cmd *cobra.Command, path string, o job.
 	} else if err != nil {
 		return err
 	}
-	if report.Challenged, err = countChallenged(cmd.Context(), c); err != nil {
+	if report.Challenged, err = countChallenged(cmd.Context(), c); err != nil { // the load itself has succeeded
 		fmt.Fprintf(cmd.ErrOrStderr(), "warning: the challenged decisions could not be counted: %v\n", err)
-		err = nil // the load itself has succeeded
 	}
-	if err := a.Show(cmd, report, func(w io.Writer) { printLoad(w, report, a.Where()) }); err != nil {
-		return err
+	if f.dryRun {
+		outputs = nil
+	}
+	if f.brief {
+		summary := loadSummary{Report: report, guesses: guesses}
+		err = summary.show(a, cmd, c, func() error { return writeOutputs(outputs) })
+	} else {
+		err = a.Show(cmd, report, func(w io.Writer) { printLoad(w, report, a.Where()) })
+		if err == nil {
+			err = writeOutputs(outputs)
+		}
 	}
 	var all importer.Summary
 	for _, s := range report.Sources {
 		all.Refused, all.Quarantined = all.Refused+s.Refused, all.Quarantined+s.Quarantined
-	}
-	for i := 0; i < len(outputs) && !f.dryRun; i++ {
-		err = errors.Join(err, outputs[i].write())
 	}
 	return cmp.Or(err, importOutcome(all))
 }
@@ -179,39 +189,53 @@ func printLoad(w io.Writer, r *job.Report, where string) {
 		}
 		shell.Row(w, line)
 	}
-	for _, other := range r.OtherRules {
-		rules := &assertion.Predicate{Values: assertion.ValuesOne, Prefer: other.Prefer, Lens: other.Lens}
-		shell.Row(w, "standing rule that stays, but that the job lacks: "+table.Name(other.Predicate)+": "+descriptionKeys(rules))
-	}
-	for _, warning := range r.Warnings {
-		shell.Row(w, "warning: "+warning)
-	}
+	printJobWarnings(w, r)
 	printAliases(w, "removed", r.Aliases.Removed)
 	printAliases(w, "added", r.Aliases.Added)
-	if n := r.Aliases.LeftOut; n > 0 {
-		shell.Row(w, fmt.Sprintf("aliases that are left out, because they were erased: %d", n))
-	}
-	if n := r.Aliases.Unlisted; n > 0 {
-		shell.Row(w, fmt.Sprintf("aliases that the job does not list, but that lead to its names: %d; they stay until stemectl alias --remove", n))
-	}
+	printAliasWarnings(w, &r.Aliases)
 	printMatches(w, r.Matches, where)
+	for _, s := range r.Sources {
+		if shell.OnScreen(w) && !r.DryRun && s.Edition.Editions == 0 { // the other files have been explained
+			shell.Say(w, "source %s, from %s", table.Name(s.Name), s.File)
+			printUnderstood(w, s.Understood)
+		}
+	}
 	printSourceChanges(w, r.Sources, r.Answers == nil)
 	printChangedAnswers(w, r.Answers)
 	printLeftovers(w, &r.Leftovers)
 	if r.Challenged > 0 {
-		shell.Row(w, fmt.Sprintf("decisions that are challenged and need another look: %d; stemectl conflicts --open%s lists them", r.Challenged, where))
+		shell.Say(w, "decisions that are challenged and need another look: %d; %s%s lists them", r.Challenged, shell.Hint(w, "stemectl conflicts --open"), where)
 	}
 	switch {
 	case !r.Changed && r.Leftovers.Count() > 0:
 		shell.Row(w, "nothing was changed")
-	case !r.Changed && slices.ContainsFunc(r.Sources, func(s job.SourceReport) bool { return s.Refused > 0 }):
+	case !r.Changed && hasRefusals(r):
 		shell.Row(w, "nothing to change, but the refused rows and cells are still missing: correct them, or the job")
 	case !r.Changed:
 		shell.Row(w, "nothing to change: the cluster is as the job describes it")
 	case r.DryRun:
 		shell.Row(w, "dry run, nothing was stored")
 	case r.Import != nil:
-		shell.Row(w, "to take the whole load back: stemectl imports undo "+r.Import.Short()+where)
+		shell.Row(w, shell.Hint(w, "to take the whole load back: stemectl imports undo ")+r.Import.Short()+where)
+	}
+}
+
+func printJobWarnings(w io.Writer, r *job.Report) {
+	for _, other := range r.OtherRules {
+		rules := &assertion.Predicate{Values: assertion.ValuesOne, Prefer: other.Prefer, Lens: other.Lens}
+		shell.Row(w, "standing rule that stays, but that the job lacks: "+table.Name(other.Predicate)+": "+descriptionKeys(rules))
+	}
+	for _, warning := range r.Warnings {
+		shell.Row(w, "warning: "+shell.Hint(w, warning))
+	}
+}
+
+func printAliasWarnings(w io.Writer, aliases *job.AliasChanges) {
+	if n := aliases.LeftOut; n > 0 {
+		shell.Row(w, fmt.Sprintf("aliases that are left out, because they were erased: %d", n))
+	}
+	if n := aliases.Unlisted; n > 0 {
+		shell.Row(w, shell.Hint(w, fmt.Sprintf("aliases that the job does not list, but that lead to its names: %d; they stay until stemectl alias --remove", n)))
 	}
 }
 
@@ -242,49 +266,61 @@ func printSourceChanges(w io.Writer, sources []job.SourceReport, withAnswers boo
 	if len(sources) > 0 {
 		shell.Row(w, "SOURCE", "ADDED", "CHANGED", "REMOVED", "UNCHANGED", "EDITION")
 	}
-	for _, s := range sources {
-		e, edition := s.Edition, "no new one"
-		if e.Editions > 0 {
-			edition = shell.Day(e.Date)
-		}
-		if e.Moved > 0 {
-			edition += ", new position in the job"
-		}
-		if e.Joined > 0 {
-			edition += ", now belongs to this job"
-		}
-		if e.Remembered > 0 {
-			edition += ", its mapping is now stored"
-		}
-		if s.Import != nil {
-			edition += ", import " + s.Import.Short()
-		}
-		for _, count := range []struct {
-			n    int
-			what string
-		}{{s.Refused, "refused"}, {e.Kept, "kept as they were"}, {s.Quarantined, "quarantined"}, {s.Flagged, "flagged"}, {s.Retracted, "still retracted"}} {
-			if count.n > 0 {
-				edition += fmt.Sprintf("; %d %s", count.n, count.what)
-			}
-		}
-		if e.LeftOut.Rows > 0 {
-			edition += "; left out " + e.LeftOut.String()
-		}
-		shell.Row(w, s.Name, e.Added, e.Changed, e.Removed, e.Unchanged, edition)
+	for i := range sources {
+		e := sources[i].Edition
+		shell.Row(w, sources[i].Name, e.Added, e.Changed, e.Removed, e.Unchanged, editionText(w, &sources[i]))
 	}
 	for _, s := range sources {
-		if s.Edition.Editions == 0 && len(s.FirstRefusals) > 0 {
-			shell.Row(w, fmt.Sprintf("the first refusal in %s: %s", s.File, job.InJobTerms(s.FirstRefusals[0].String())[0]))
-		}
-		if s.Edition.Editions == 0 { // otherwise its import has said so
-			for _, note := range s.Edition.KeptSettings {
-				shell.Row(w, "note: "+note)
-			}
-		}
+		printUnchangedSource(w, &s)
 		printChanges(w, s.Edition)
 		if withAnswers {
 			printChangedAnswers(w, s.Edition.Answers)
 		}
+	}
+}
+
+// editionText has the date of a source's new edition, and what is unusual about it.
+func editionText(w io.Writer, s *job.SourceReport) string {
+	e, edition := s.Edition, "no new one"
+	if e.Editions > 0 {
+		edition = shell.Day(e.Date)
+	}
+	if e.Moved > 0 {
+		edition += ", new position in the job"
+	}
+	if e.Joined > 0 {
+		edition += ", now belongs to this job"
+	}
+	if e.Remembered > 0 {
+		edition += ", its mapping is now stored"
+	}
+	if s.Import != nil && shell.Detailed(w) {
+		edition += ", import " + s.Import.Short()
+	}
+	for _, count := range []struct {
+		n    int
+		what string
+	}{{s.Refused, "refused"}, {e.Kept, "kept as they were"}, {s.Quarantined, "quarantined"}, {s.Flagged, "flagged"}, {s.Retracted, "still retracted"}} {
+		if count.n > 0 {
+			edition += fmt.Sprintf("; %d %s", count.n, count.what)
+		}
+	}
+	if e.LeftOut.Rows > 0 {
+		edition += "; left out " + e.LeftOut.String()
+	}
+	return edition
+}
+
+// printUnchangedSource prints the remarks on a source without a new edition. The import of any other has printed its own.
+func printUnchangedSource(w io.Writer, s *job.SourceReport) {
+	if s.Edition.Editions > 0 {
+		return
+	}
+	if len(s.FirstRefusals) > 0 {
+		shell.Row(w, fmt.Sprintf("the first refusal in %s: %s", s.File, job.InJobTerms(s.FirstRefusals[0].String())[0]))
+	}
+	for _, note := range s.Edition.KeptSettings {
+		shell.Row(w, "note: "+note)
 	}
 }
 

@@ -110,9 +110,19 @@ func checkConditions(ctx context.Context, j *job.Job) error {
 	return nil
 }
 
+// writeOutputs writes each of some outputs, even if another one fails.
+func writeOutputs(outputs []output) (err error) {
+	for _, o := range outputs {
+		err = errors.Join(err, o.write())
+	}
+	return err
+}
+
 // write replaces the file once the new one is complete. Whoever could read the old one can read that too.
 func (o output) write() error {
-	o.command.PrintErrln("writing", o.path)
+	if !shell.IsTerminal(o.command.ErrOrStderr()) { // a terminal gets one line, once the file is written
+		o.command.PrintErrln("writing", o.path)
+	}
 	before, missing := os.Stat(o.path)
 	err := os.MkdirAll(filepath.Dir(o.path), 0o750)
 	if err == nil {

@@ -14,6 +14,7 @@ import (
 	"github.com/stemedb/stemedb/cmd/stemectl/shell"
 	"github.com/stemedb/stemedb/frontend/importer/rows"
 	"github.com/stemedb/stemedb/frontend/importer/table"
+	"github.com/stemedb/stemedb/internal/series"
 )
 
 // PairsCommand reviews the matches of jobs.
@@ -87,11 +88,16 @@ func answerCommand(a *shell.App, use, short, example string, change changeRows) 
 				}
 				return changes, err
 			}, func(w io.Writer, changes *rows.Changes) {
-				printRowChanges(w, changes)
+				if shell.Detailed(w) {
+					printRowChanges(w, changes)
+				} else {
+					summarizeRowChanges(w, changes)
+				}
 				if len(changes.Joined)+len(changes.Parted) == 0 {
-					shell.Row(w, "the answers are stored, and the rows stay as they are")
+					shell.Remark(w, "the answers are stored, and the rows stay as they are", "Stored the answers. The rows stay as they are.")
 				} else if len(changes.Parted) > 0 {
-					shell.Row(w, "the next load proposes other partners for these records; with --rematch it joins the likely ones")
+					shell.Remark(w, "the next load proposes other partners for these records; with --rematch it joins the likely ones",
+						"The next load proposes other partners for these records. With --rematch it joins the likely ones.")
 				}
 			})
 		},
@@ -116,7 +122,7 @@ func rowCommand(a *shell.App) *cobra.Command {
 				}
 				return &shown, err
 			}, func(w io.Writer, records *[]shownRecord) {
-				shell.Row(w, "KEY", "RECORD", "VALUES")
+				shell.Headings(w, "KEY", "RECORD", shell.Text("VALUES"))
 				for _, r := range *records {
 					shell.Row(w, r.Key, r.Name, r.text())
 				}
@@ -134,14 +140,15 @@ func printMatches(w io.Writer, r *rows.Report, where string) {
 	printRowChanges(w, r.Changes)
 	shell.Row(w, fmt.Sprintf("matched: %s in %s; %d joined, %d parted", table.Count(r.Records, "record"), table.Count(r.Rows, "row"), len(r.Joined), len(r.Parted)))
 	if r.Waiting > 0 {
-		shell.Row(w, fmt.Sprintf("pairs that wait for a person: %d; stemectl pairs%s lists them", r.Waiting, where))
+		shell.Say(w, "pairs that wait for a person: %d; %s%s lists them", r.Waiting, shell.Hint(w, "stemectl pairs"), where)
 	}
 	printStillToCome(w, r.More)
 }
 
 func printStillToCome(w io.Writer, more int) {
 	if more > 0 {
-		shell.Row(w, fmt.Sprintf("pairs that are still to come: up to %d; load the job again once the waiting ones are answered", more))
+		shell.Remark(w, fmt.Sprintf("pairs that are still to come: up to %d; load the job again once the waiting ones are answered", more),
+			fmt.Sprintf("Once those are answered, load the job again for up to %s.", table.Count(more, "more pair")))
 	}
 }
 
@@ -172,6 +179,25 @@ func printRowChanges(w io.Writer, c *rows.Changes) {
 	}
 	list("parted", c.Parted)
 	list("joined", c.Joined)
+	printDropped(w, c)
+}
+
+// summarizeRowChanges tells a person what answers on pairs have done to the rows.
+func summarizeRowChanges(w io.Writer, c *rows.Changes) {
+	if len(c.Joined)+len(c.Parted) > briefRemarks {
+		shell.Say(w, "Joined %s and parted %d.", table.Count(len(c.Joined), "row"), len(c.Parted))
+	} else {
+		for _, change := range c.Parted {
+			shell.Say(w, "Moved %s to the row %s.", series.Join(change.Records, "and"), change.Key)
+		}
+		for _, change := range c.Joined {
+			shell.Say(w, "Joined %s in the row %s.", series.Join(change.Records, "and"), change.Key)
+		}
+	}
+	printDropped(w, c)
+}
+
+func printDropped(w io.Writer, c *rows.Changes) {
 	if len(c.Dropped) > 0 {
 		shell.Row(w, "warning: these earlier names no longer lead to their rows, which have too many: "+table.List(c.Dropped))
 	}

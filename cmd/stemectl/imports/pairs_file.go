@@ -114,24 +114,34 @@ type pairList struct {
 
 func (l pairList) print(w io.Writer) {
 	for _, p := range l.Pairs {
-		if p.A.Key == p.B.Key { // a record is compared with what it was before
+		switch {
+		case !shell.Detailed(w): // an answer names the records, and their values include the labels
+		case p.A.Key == p.B.Key: // a record is compared with what it was before
 			shell.Row(w, "row", rowlabel.Text(p.A.Key, p.A.Label))
-		} else {
+		default:
 			shell.Row(w, "rows", rowlabel.Text(p.A.Key, p.A.Label)+" and "+rowlabel.Text(p.B.Key, p.B.Label))
 		}
-		shell.Row(w, p.A.Name, p.A.text())
-		shell.Row(w, p.B.Name, p.B.text())
-		shell.Row(w, "", p.Reason)
+		shell.Paragraph(w, p.A.Name, p.A.text())
+		shell.Paragraph(w, p.B.Name, p.B.text())
+		shell.Paragraph(w, "", p.Reason)
 		for _, rival := range p.rivalTexts() {
-			shell.Row(w, "", "Fits just as well: "+rival)
+			shell.Paragraph(w, "", "Fits just as well: "+rival)
 		}
 		shell.Row(w)
 	}
-	shell.Row(w, fmt.Sprintf("pairs that wait for a person: %d", l.Total))
+	shell.Remark(w, fmt.Sprintf("pairs that wait for a person: %d", l.Total), l.advice(w))
 	if len(l.Pairs) < l.Total {
-		shell.Row(w, "--limit 0 or --csv FILE gives all")
+		shell.Remark(w, "--limit 0 or --csv FILE gives all", fmt.Sprintf("Showing the first %d. To get them all, add --limit 0 or --csv FILE.", len(l.Pairs)))
 	}
 	printStillToCome(w, l.More)
+}
+
+// advice tells a person how many pairs wait, and how to answer them.
+func (l pairList) advice(w io.Writer) string {
+	if l.Total == 0 {
+		return "No pairs wait for an answer."
+	}
+	return fmt.Sprintf("Found %s. To answer one: %s", table.Count(l.Total, "doubtful pair"), shell.Command(w, "names pairs same|different RECORD RECORD"))
 }
 
 // writePairs puts the two values of each predicate side by side, after an empty column for the answer.
