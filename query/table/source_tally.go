@@ -5,10 +5,10 @@ import (
 	"encoding/json"
 	"fmt"
 	"slices"
-	"strings"
 
 	"github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
+	"github.com/stemedb/stemedb/internal/bookkeeping"
 	"github.com/stemedb/stemedb/internal/paging"
 	"github.com/stemedb/stemedb/lens"
 	"github.com/stemedb/stemedb/query"
@@ -106,7 +106,7 @@ func tallySources(r query.Reader, req SourceReportRequest) (*sourcesTally, error
 		if err == nil && t.wants(hash) {
 			var s *sourceTally
 			s, err = t.source(r, hash, nil)
-			if s != nil && s.Claims == 0 && strings.HasPrefix(s.Name, assertion.MatchesOf) {
+			if s != nil && s.Claims == 0 && bookkeeping.IsSource(s.Name) {
 				delete(t.sources, hash)
 			}
 		}
