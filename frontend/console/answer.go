@@ -17,6 +17,9 @@ func (a answer) Question() question { return question{a.Subject, a.Predicate} }
 
 func (a answer) Word() verdict { return verdict(a.Verdict) }
 
+// NeedsAttention reports whether the question waits for a person, which it does not if a standing rule decides it.
+func (a answer) NeedsAttention() bool { return a.Word().Waits() && !a.Rule.Decides() }
+
 // Numeric reports whether the answer consists of numbers. A text of digits may be a code, and is none.
 func (a answer) Numeric() bool {
 	return len(a.Shown) > 0 && !slices.ContainsFunc(a.Shown, func(x v1.AnswerValue) bool { return !isNumber(x.Value) })

@@ -9,6 +9,7 @@ import (
 	"time"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/rowlabel"
 )
@@ -49,6 +50,13 @@ type narrowerView struct {
 }
 
 func questionPage(v *visit) (*page, error) {
+	if assertion.IsMatching(v.Param("predicate")) { // only internal sources answer such a question
+		record, _ := assertion.FirstOfPair(v.Param("subject"))
+		return v.redirect(address("/console/entity", "name", cmp.Or(record, v.Param("subject"))))
+	}
+	if v.Param("brief") != "" {
+		return cellPage(v)
+	}
 	query, err := v.askedQuestion()
 	if err != nil {
 		return nil, err
@@ -148,7 +156,7 @@ func (q question) amended(suggestions []v1.Suggestion) (questions []question) {
 	return questions
 }
 
-// downloadReceipt sends the node's signed statement of an answer, for `stemectl verify-receipt`.
+// downloadReceipt sends the node's signed statement of an answer, for `stemectl answer verify-receipt`.
 func downloadReceipt(v *visit) (*page, error) {
 	query, err := v.askedQuestion()
 	if err != nil {

@@ -1,9 +1,7 @@
 package console
 
 import (
-	"cmp"
 	"errors"
-	"fmt"
 	"net/http"
 	"slices"
 	"strconv"
@@ -30,7 +28,9 @@ type tableView struct {
 	// Omitted counts the columns for which there is no room.
 	Omitted int
 	Rows    []tableRow
-	// Legend counts the cells of this page.
+	// Labelled says that the rows are shown by their labels, which they are not sorted by.
+	Labelled bool
+	// Legend counts the marked cells of this page.
 	Legend []share
 	Notes  []string
 
@@ -58,22 +58,15 @@ type tableColumn struct {
 }
 
 type tableRow struct {
-	Subject string
+	Subject, Label string
 	// Cells are nil where there is no answer.
 	Cells []*tableCell
 }
 
 type tableCell struct {
 	answer
-	ID, URL string
+	URL string
 }
-
-// valuesPerCell bounds the values in the evidence of a cell.
-const valuesPerCell = 6
-
-func (c *tableCell) Evidence() []answerValue { return first(valuesPerCell, c.Listed()) }
-
-func (c *tableCell) MoreValues() int { return len(c.Listed()) - len(c.Evidence()) + c.Unlisted }
 
 var errTooWide = errors.New("the table has more columns than a page")
 
@@ -122,7 +115,7 @@ func (view *tableView) respell(v *visit) {
 	view.Entities = tableview.Lines(view.Entities)
 }
 
-// read fills in the page's rows. Unless columns were chosen, those with most answers come first.
+// read fills in the page's rows. Columns that were not chosen come in the order of the imports.
 func (view *tableView) read(v *visit, consistency client.Consistency, counted func() (*v1.VerdictsResponse, error)) error {
 	query := view.Query()
 	query.With, query.Limit, query.Consistency = v1.TableWithAnswers, rowsPerPage, consistency
@@ -153,8 +146,9 @@ func (view *tableView) read(v *visit, consistency client.Consistency, counted fu
 		return err
 	}
 	if len(view.Show) == 0 {
-		answers := answersByPredicate(counts)
-		slices.SortStableFunc(columns, func(a, b v1.TableColumn) int { return cmp.Compare(answers[b.Predicate], answers[a.Predicate]) })
+		if err := v.sortColumns(columns, answersByPredicate(counts)); err != nil {
+			return err
+		}
 		for _, c := range first(tableview.MaxColumns, columns) {
 			query.Show = append(query.Show, c.Predicate)
 		}
@@ -196,7 +190,7 @@ func (view *tableView) layOut(columns []v1.TableColumn, rows []*v1.TableRow) {
 		view.Columns = append(view.Columns, column)
 	}
 	onPage, numbersAhead := map[verdict]int{}, make([]int, len(columns))
-	for y, row := range rows {
+	for _, row := range rows {
 		cells := make([]*tableCell, len(columns))
 		for x, c := range columns {
 			cell := row.Cells[c.Predicate]
@@ -204,21 +198,26 @@ func (view *tableView) layOut(columns []v1.TableColumn, rows []*v1.TableRow) {
 				continue
 			}
 			cells[x] = &tableCell{
-				answer: answer{cell.Answer}, ID: fmt.Sprintf("e%d-%d", y, x),
-				URL: address("/console/question", "subject", row.Subject, "predicate", c.Predicate, "lens", view.Lens),
+				answer: answer{cell.Answer},
+				URL:    address("/console/question", "subject", row.Subject, "predicate", c.Predicate, "lens", view.Lens),
 			}
-			onPage[verdict(cell.Verdict)]++
+			if cells[x].NeedsAttention() {
+				onPage[cells[x].Word()]++
+			}
 			numbersAhead[x]--
 			if cells[x].Numeric() {
 				numbersAhead[x] += 2
 			}
 			view.Columns[x].Numeric = numbersAhead[x] > 0
 		}
-		view.Rows = append(view.Rows, tableRow{row.Subject, cells})
+		view.Rows = append(view.Rows, tableRow{row.Subject, row.Label, cells})
+		view.Labelled = view.Labelled || row.Label != ""
 	}
 	for _, s := range shares(v1.VerdictCounts{}, "") {
 		s.Count = onPage[s.Word]
-		view.Legend = append(view.Legend, s)
+		if s.Count > 0 {
+			view.Legend = append(view.Legend, s)
+		}
 	}
 }
 

@@ -46,8 +46,9 @@ func TestEveryPageGivesTheOneAnswer(t *testing.T) {
 		s.must(nil, err)
 		line := a.Text + " " + want.word
 		b.open(question("ferry", predicate)).shows(line, a.Reason).in("evidence").shows(want.values)
+		b.open("/console/table").hasCells(a.Text + ", " + want.word)
 		for _, list := range []string{
-			"/console/table", "/?q=ferry+" + predicate, "/console/entity?name=ferry",
+			question("ferry", predicate) + "&brief=true", "/?q=ferry+" + predicate, "/console/entity?name=ferry",
 			question("ferry", predicate) + "&history=as_of", question("ferry", predicate) + "&history=known_at",
 		} {
 			b.open(list).shows(line).lacks("Agreed", "Unanimous", "Contested")

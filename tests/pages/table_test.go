@@ -57,7 +57,8 @@ func TestEveryViewOfTheTableIsAlsoAFile(t *testing.T) {
 	b := s.signIn(rootKey)
 	b.counted("/").in("figures").shows("61 subjects", "2 predicates", "64 questions", "3 sources", "3 open disputes")
 
-	first := b.open("/console/table").shows("61 subjects in 2 columns", "Rows 1 to 50 of 61", "100, Disputed", "Against 1 A blog")
+	first := b.open("/console/table").shows("61 subjects in 2 columns", "Rows 1 to 50 of 61").hasCells("100, Disputed")
+	first.evidence("?100").shows("Against 1 A blog")
 	if got := first.click("Next page").shows("Rows 51 to 61 of 61").lacks("Next page").subjects(); got[10] != "pond" {
 		t.Errorf("the second page has %q", got)
 	}
@@ -151,11 +152,11 @@ func TestTheExampleTableIsLoadedOnceAndCanBeUndone(t *testing.T) {
 	}
 	b := s.signIn(rootKey)
 	empty := b.counted("/")
-	table := empty.press("Load the example table").shows("is loaded", "12 subjects in 5 columns", "48,210, Confirmed", "1214 or 1241, Tied").lacks("1,214")
-	if cells := strings.Count(table.raw, "<button popovertarget") / 2; cells != 60 || strings.Count(table.raw, `<td class="number">`) != 48 {
+	table := empty.press("Load the example table").shows("is loaded", "12 subjects in 5 columns").hasCells("48,210, Confirmed", "1214 or 1241, Tied").lacks("1,214")
+	if cells := len(table.cells()); cells != 60 || strings.Count(table.raw, `<td class="number">`) != 48 {
 		t.Errorf("%d of 60 cells have an answer, or the numbers are not aligned", cells)
 	}
-	if file := fmt.Sprint(table.file()); !strings.Contains(file, " 1214 tied 1241 ") && !strings.Contains(file, " 1241 tied 1214 ") {
+	if file := fmt.Sprint(table.file()); !strings.Contains(file, " 1214 tied 1241]") && !strings.Contains(file, " 1241 tied 1214]") {
 		t.Errorf("a tied cell lacks its rival: %s", file)
 	}
 	b.open("/console/memory").shows("Nothing here yet")

@@ -9,6 +9,7 @@ import { setUpKeyPage } from "./key.js";
 import { followChanges } from "./live.js";
 import { setUpNames } from "./names.js";
 import { showNotes } from "./notes.js";
+import { setUpTable } from "./table.js";
 
 function enhance(): void {
   if (isSecureContext) enableSignedForms();
@@ -22,6 +23,7 @@ setUpUndo();
 setUpNames();
 followChanges(enhance);
 setUpDesk();
+setUpTable();
 enhance();
 if (isSecureContext) await setUpKeyPage();
 document.documentElement.dataset.ready = "";

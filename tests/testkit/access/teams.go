@@ -158,7 +158,7 @@ func TeamPages() map[string]Calls {
 		"GET /console/predicate":         {"?name=price"},
 		"GET /console/prefer":            {"?prefer={shared}"},
 		"GET /console/proof":             {question},
-		"GET /console/question":          {question, question + "&withdrawn=1", question + "&history=known_at"},
+		"GET /console/question":          {question, question + "&withdrawn=1", question + "&history=known_at", question + "&brief=true"},
 		"GET /console/receipt":           {question},
 		"GET /console/rules":             {""},
 		"GET /console/runbook/{name}":    {"/console/runbook/erasure"},

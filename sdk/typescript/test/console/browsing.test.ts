@@ -55,7 +55,7 @@ test("seeing what is in the database takes no click", async (t) => {
   await visitor.sees("#disputes a", "Alderwick");
   await visitor.audit();
   await visitor.follow(page.locator("#verdicts a", { hasText: "Tied" }));
-  assert.equal(await visitor.count("#table td > button.is-tied"), counts.tied);
+  assert.equal(await visitor.count("#table td > a.is-tied"), counts.tied);
 });
 
 const PHONE = { viewport: { width: 360, height: 640 } };
@@ -89,7 +89,7 @@ test("task: find all rows with a word in their name", async (t) => {
   assert.equal(lines.length, 3);
 });
 
-test("rows are compared by name, and a cell opens in place without JavaScript", async (t) => {
+test("rows are compared by name, and a cell leads to its evidence without JavaScript", async (t) => {
   const towns = ["Caldermouth", "Dunmere", "Fenwick Cross"];
   const { visitor, page, rows, press, follow } = await begin(t, { javaScriptEnabled: false });
   await follow("Table");
@@ -98,15 +98,9 @@ test("rows are compared by name, and a cell opens in place without JavaScript", 
   await follow("Apply");
   assert.deepEqual(await rows(), towns);
 
-  const address = page.url();
-  const cell = page.getByRole("button", { name: /136,540 ?, Disputed/ });
-  await cell.focus();
-  const place = await cell.boundingBox();
-  await page.keyboard.press("Enter");
-  await visitor.sees("[popover]", /Answer 136,540.*Town register.*Against 131,200/s);
-  await page.keyboard.press("Escape");
-  assert.equal(await visitor.count("[popover]:visible"), 0);
-  assert.deepEqual([page.url(), await cell.boundingBox()], [address, place]);
+  await follow(page.getByRole("link", { name: /136,540 ?, Disputed/ }));
+  await visitor.sees("#claims", /136,540.*Town register.*131,200/s);
+  await page.goBack();
 
   for (const name of towns.slice(1)) await page.getByLabel(`Compare ${name}`).check();
   await follow("Compare the ticked rows");
@@ -154,8 +148,25 @@ test("getting a table out takes two clicks, and the files hold exactly the view"
     await page.getByText("Download Excel").getAttribute("href"),
     asCsv?.replace("format=csv", "format=xlsx"),
   );
-  await press(page.locator("#table td > button"));
-  await visitor.audit();
+
+  // The subject stays in view, and a cell opens in place by keyboard.
+  await follow("Reset");
+  const subject = page.locator("#table tbody th").first();
+  const left = (await subject.boundingBox())?.x;
+  await page.locator(".grid").evaluate((grid) => grid.scrollTo(grid.scrollWidth, 0));
+  assert.equal((await subject.boundingBox())?.x, left);
+  const address = page.url();
+  const cell = page.getByRole("link", { name: /136,540 ?, Disputed/ });
+  await cell.focus();
+  const place = await cell.boundingBox();
+  for (const key of ["Enter", "Space"]) {
+    await page.keyboard.press(key);
+    await visitor.sees("[popover]", /Answer 136,540.*Town register.*Against 131,200/s);
+    if (key === "Enter") await visitor.audit();
+    await page.keyboard.press("Escape");
+    assert.deepEqual([await visitor.count("[popover]:visible"), await visitor.count("td > a:focus")], [0, 1]);
+  }
+  assert.deepEqual([page.url(), await cell.boundingBox()], [address, place]);
 });
 
 test("finding the least reliable source takes two clicks", async (t) => {
