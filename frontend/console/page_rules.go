@@ -7,13 +7,47 @@ import (
 	"slices"
 
 	v1 "github.com/stemedb/stemedb/api/v1"
+	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 )
 
-// rulesPage shows how lenses and sources would have done on the decisions, and previews the rules on offer.
+type rulesView struct {
+	*v1.DecisionReport
+	// InForce are the descriptions that have a standing rule, and Next the address that looks at further predicates.
+	InForce []*assertion.Predicate
+	Next    string
+}
+
+// rulesPage lists the rules in force, previews those on offer, and shows how lenses and sources would have done on
+// the decisions.
 func rulesPage(v *visit) (*page, error) {
 	report, err := v.api.DecisionReport(v.ctx, client.DecisionReportQuery{Consistency: v.consistency()})
-	return &page{Template: "rules", Title: "Standing rules", Data: report}, err
+	if err != nil {
+		return nil, err
+	}
+	view := &rulesView{DecisionReport: report}
+	if !v.Leaderless {
+		err = view.addRulesInForce(v)
+	}
+	return &page{Template: "rules", Title: "Standing rules", Data: view}, err
+}
+
+func (view *rulesView) addRulesInForce(v *visit) error {
+	found, err := v.api.Predicates(v.ctx, v.Param("cursor"), v1.MaxLimit)
+	if err != nil {
+		return err
+	}
+	for _, p := range found.Predicates {
+		d := p.Description
+		if d == nil || d.Name != p.Name { // an alias has the description of its predicate
+			continue
+		}
+		if len(d.Prefer) > 0 || d.Lens != "" {
+			view.InForce = append(view.InForce, d)
+		}
+	}
+	view.Next = v.next(found.Next)
+	return nil
 }
 
 func acceptRule(v *visit, form url.Values) error {

@@ -19,23 +19,31 @@ const (
 	pagesPerKind = 10
 )
 
-// workKind is a tab of the review desk. find adds a page of its entries.
+// The tabs of the review desk.
+const (
+	disputesTab   = "Disputes"
+	matchesTab    = "Matches"
+	quarantineTab = "Quarantine"
+)
+
+// workKind is a list of the review desk. The first of a tab opens with that tab, and the others are its filters.
 type workKind struct {
-	Name, Label string
-	// queue says that its entries are disputes that the filters select.
+	Name, Tab, Label string
+	// queue says that its entries are disputes that can be selected by predicate, subject and source.
 	queue bool
-	find  func(w *workView, cursor string) (next string, err error)
+	// find adds a page of its entries.
+	find func(w *workView, cursor string) (next string, err error)
 }
 
 var workKinds = []workKind{
-	{"", "Disputes", true, (*workView).waitingDisputes},
-	{"decision", "Challenged decisions", true, (*workView).challengedDecisions},
-	{"outvoted", "Outvoted rules", true, (*workView).outvotedRules},
-	{"recurring", "Recurring values", false, (*workView).recurringValues},
-	{"pairs", "Doubtful matches", false, (*workView).doubtfulPairs},
-	{"new", "New since your last visit", false, (*workView).newlyDisputed},
-	{"quarantine", "Quarantine", false, (*workView).quarantined},
-	{"names", "Near names", false, (*workView).nearNames},
+	{"", disputesTab, "All waiting", true, (*workView).waitingDisputes},
+	{"decision", disputesTab, "Challenged decisions", true, (*workView).challengedDecisions},
+	{"outvoted", disputesTab, "Outvoted rules", true, (*workView).outvotedRules},
+	{"recurring", disputesTab, "Recurring values", false, (*workView).recurringValues},
+	{"new", disputesTab, "New since your last visit", false, (*workView).newlyDisputed},
+	{"pairs", matchesTab, "Doubtful matches of records", false, (*workView).doubtfulPairs},
+	{"names", matchesTab, "Names that look alike", false, (*workView).nearNames},
+	{"quarantine", quarantineTab, "", false, (*workView).quarantined},
 }
 
 type workTab struct {
@@ -50,10 +58,12 @@ type workView struct {
 	Kind   string
 	Filter deskFilter
 	Tabs   []workTab
+	// Kinds are the choices of the filter that selects among the lists of the current tab.
+	Kinds []option
 	// Since is the time of the last visit.
 	Since uint64
 
-	// Queue says that the page has filters, and Total is how many disputes pass them.
+	// Queue says that the page has the filters for disputes, and Total is how many disputes pass them.
 	Queue               bool
 	Total               int
 	Predicates, Sources []option
@@ -66,12 +76,12 @@ type workView struct {
 	Candidate *v1.RuleCandidate
 	// Index is the log index of the state that the entries are of.
 	Index uint64
-	// Disputes are the entries of the first three tabs, and Tasks those of the others.
+	// Disputes are the entries of the lists of disputes, and Tasks those of the quarantine and of names.
 	Disputes []disputeEntry
 	Tasks    []task
 	// Outcome is what the visitor has just decided, or nil.
 	Outcome *outcome
-	// Values and Recurring are of the tab of recurring values, and Pairs of that of doubtful matches.
+	// Values and Recurring are of the list of recurring values, and Pairs of that of doubtful matches.
 	Values    []recurringEntry
 	Recurring *v1.RecurringResponse
 	Pairs     []pairEntry
@@ -112,14 +122,28 @@ func workPage(v *visit) (*page, error) {
 			return nil, err
 		}
 	}
-	for _, kind := range kinds {
-		n, err := w.count(kind)
-		if err != nil {
-			return nil, err
-		}
-		w.Tabs = append(w.Tabs, workTab{kind.Label, filter.address("kind", kind.Name), n, kind.Name == name})
+	if err := w.addTabs(kinds, kinds[i].Tab); err != nil {
+		return nil, err
 	}
 	return &page{Template: "work", Title: "Review desk", Poll: livePoll, Data: w}, nil
+}
+
+// addTabs makes the tabs, and offers the lists of the current one.
+func (w *workView) addTabs(kinds []workKind, current string) error {
+	for i, kind := range kinds {
+		if kind.Tab == current {
+			w.Kinds = append(w.Kinds, option{kind.Name, kind.Label})
+		}
+		if i > 0 && kind.Tab == kinds[i-1].Tab {
+			continue
+		}
+		n, err := w.count(kind)
+		if err != nil {
+			return err
+		}
+		w.Tabs = append(w.Tabs, workTab{kind.Tab, w.Filter.address("kind", kind.Name), n, kind.Tab == current})
+	}
+	return nil
 }
 
 func (w *workView) fill(kind workKind) (err error) {
@@ -153,15 +177,15 @@ func (w *workView) fill(kind workKind) (err error) {
 	return err
 }
 
-// count is the number on a tab.
+// count is the number on the tab that opens with a kind.
 func (w *workView) count(kind workKind) (int, error) {
 	v := w.v
 	switch {
 	case v.Leaderless:
 	case kind.Name == w.Kind && kind.Name != "quarantine":
 		return w.Total, nil
-	case kind.queue && kind.Name != "outvoted": // which wait for nobody
-		found, err := v.api.Conflicts(v.ctx, w.queueQuery(kind.Name == "decision", 1, ""))
+	case kind.queue:
+		found, err := v.api.Conflicts(v.ctx, w.queueQuery(false, 1, ""))
 		if err != nil {
 			return 0, err
 		}

@@ -3,8 +3,11 @@ package pages
 import (
 	"fmt"
 	"net/http"
+	"slices"
 	"strings"
 	"testing"
+
+	"golang.org/x/net/html"
 
 	"github.com/stemedb/stemedb/assertion"
 )
@@ -91,4 +94,39 @@ func TestTheDeskMakesValuesEqualForOnePredicate(t *testing.T) {
 	b.open(question("acme", "country")).shows("Canada Confirmed")
 	b.open(question("hooli", "state")).lacks("Canada")
 	done.press("Undo").shows("different values again", "2 disputes on country")
+}
+
+func TestTheDeskHasThreeTabsAndKeepsItsOldAddresses(t *testing.T) {
+	s := start(t, 1)
+	s.dispute("drug")
+	b := s.signIn(rootKey)
+	for kind, want := range map[string]string{
+		"":           "Disputes 1, All waiting",
+		"contested":  "Disputes 1, All waiting",
+		"decision":   "Disputes 1, Challenged decisions",
+		"outvoted":   "Disputes 1, Outvoted rules",
+		"recurring":  "Disputes 1, Recurring values",
+		"new":        "Disputes 1, New since your last visit",
+		"pairs":      "Matches, Doubtful matches of records",
+		"names":      "Matches, Names that look alike",
+		"quarantine": "Quarantine",
+	} {
+		p := b.open("/console/work?kind=" + kind).status(http.StatusOK)
+		var tabs, chosen []string
+		for _, tab := range elements(p.in("kinds").root, "a") {
+			tabs = append(tabs, text(tab))
+			if attribute(tab, "aria-current") == "true" {
+				chosen = append(chosen, text(tab))
+			}
+		}
+		for _, option := range elements(p.root, "option") {
+			selected := slices.ContainsFunc(option.Attr, func(a html.Attribute) bool { return a.Key == "selected" })
+			if selected && attribute(option.Parent, "name") == "kind" {
+				chosen = append(chosen, text(option))
+			}
+		}
+		if strings.Join(tabs, ", ") != "Disputes 1, Matches, Quarantine" || strings.Join(chosen, ", ") != want {
+			t.Errorf("kind=%s has the tabs %q and shows %q, want %s", kind, tabs, chosen, want)
+		}
+	}
 }

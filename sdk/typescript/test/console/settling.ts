@@ -4,11 +4,16 @@ import { sourceHash } from "stemedb";
 import { address, PREDICATE, questionPage, type Scenarios, SPAM } from "./site.js";
 import type { Visitor } from "./visitor.js";
 
-/** Finishes an entry of one of the review desk's tabs, from any page. */
+/** Finishes an entry of one of the review desk's lists, from any page. */
 async function finish(visitor: Visitor, kind: string, subject: string, button: string): Promise<void> {
   const entry = visitor.page.locator(".inbox > li, .dispute", { hasText: subject });
   await visitor.follow("Review");
-  await visitor.follow(visitor.page.locator(`#kinds a[href$="kind=${kind}"]`));
+  if (kind === "quarantine") await visitor.follow(visitor.page.locator("#kinds a", { hasText: "Quarantine" }));
+  else {
+    if (kind === "names") await visitor.follow("Matches");
+    await visitor.page.getByLabel("Show", { exact: true }).selectOption(kind);
+    await visitor.follow("Filter");
+  }
   await visitor.click(entry.getByRole("button", { name: button }));
   await visitor.sees(".notice, .outcome", /\w/);
   assert.equal(await entry.count(), 0, `${subject} is still on the list`);
