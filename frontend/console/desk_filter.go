@@ -69,7 +69,7 @@ func (w *workView) offerFilters() {
 			}
 		}
 	}
-	if found, err := v.api.Sources(v.ctx, client.Query{Limit: offeredSources, Consistency: v.consistency()}); err == nil {
+	if found, err := v.registeredSources(client.Query{Limit: offeredSources, Consistency: v.consistency()}); err == nil {
 		for _, source := range found.Sources {
 			offer(&w.Sources, source.Hash.String(), clip(50, cmp.Or(source.Title, source.URI, source.Hash.Short())))
 		}

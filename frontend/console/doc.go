@@ -19,6 +19,7 @@
 //     inside an element that isolates its direction.
 //   - There is no inline script or style. Pictures are SVG, placed by attributes.
 //   - A page makes a bounded number of reads, because they are charged as one.
+//   - No page shows or counts an internal source (internal_sources.go).
 //   - A figure that is older than the data, or still being counted, says so (figures.go).
 //   - The secret of an API key is used to sign in, and is neither kept nor passed on. That of a
 //     new key appears only in the response to the form that has created it.

@@ -25,7 +25,7 @@ func agentPage(v *visit) (*page, error) {
 	if err != nil {
 		return nil, err
 	}
-	view := &agentView{Agent: v.Agent(id), Claims: v.claimRows(claims.Assertions), Next: v.next(claims.NextCursor)}
+	view := &agentView{Agent: v.Agent(id), Claims: v.claimRows(v.withoutInternalClaims(claims.Assertions)), Next: v.next(claims.NextCursor)}
 	view.Trust, err = v.api.Trust(v.ctx, id, client.Query{Consistency: v.consistency()})
 	return &page{Template: "agent", Title: "Agent " + id.Short(), Data: view}, err
 }

@@ -42,7 +42,7 @@ type checkView struct {
 func checkPage(*visit) (*page, error) { return &page{Template: "check", Title: "Check a proof"}, nil }
 
 func (c *Console) checkProof(v *visit) (*page, error) {
-	content, name, done, err := c.receive(v, "stemectl verify-receipt")
+	content, name, done, err := c.receive(v, "stemectl answer verify-receipt")
 	if err != nil {
 		return nil, err
 	}
@@ -52,7 +52,7 @@ func (c *Console) checkProof(v *visit) (*page, error) {
 		return nil, err
 	}
 	if prooffile.Values(file) > maxDecodedValues {
-		return nil, &refusal{http.StatusRequestEntityTooLarge, "The proof has more claims than this page can check. Use stemectl verify-receipt for it."}
+		return nil, &refusal{http.StatusRequestEntityTooLarge, "The proof has more claims than this page can check. Use stemectl answer verify-receipt for it."}
 	}
 	keys, err := v.api.NodeKeys(v.ctx, v.consistency())
 	if err != nil {

@@ -48,7 +48,11 @@ func (v *visit) claim() (*v1.AssertionDetail, error) {
 	if err != nil {
 		return nil, err
 	}
-	return v.api.Get(v.ctx, hash, v.consistency())
+	claim, err := v.api.Get(v.ctx, hash, v.consistency())
+	if err == nil && v.isInternal(&claim.Assertion) {
+		return nil, internalRefusal()
+	}
+	return claim, err
 }
 
 func claimPage(v *visit) (*page, error) {

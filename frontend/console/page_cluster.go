@@ -43,7 +43,7 @@ func (c *Console) clusterPage(v *visit) (*page, error) {
 	diagnosis := doctor.Diagnose(ctx, seen)
 	for i := range diagnosis {
 		if f := &diagnosis[i]; f.Detail == doctor.NotExamined && failed[f.About] != nil {
-			f.Detail, f.Fix = fmt.Sprintf("%s: %v", f.Detail, failed[f.About]), "open this page on that node, or run `stemectl doctor` with its --url"
+			f.Detail, f.Fix = fmt.Sprintf("%s: %v", f.Detail, failed[f.About]), "open this page on that node, or run `stemectl cluster doctor` with its --url"
 		}
 	}
 

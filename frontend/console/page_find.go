@@ -88,7 +88,7 @@ func (v *visit) searchByPrefix(text string) (*findView, error) {
 		Heading: "Subjects that begin with your text", Next: v.next(claims.NextCursor),
 		Notes: []string{"The search index of this node is switched off or being rebuilt, so spelling must match exactly"},
 	}
-	answers, err := v.answers(questionsOf(claims.Assertions))
+	answers, err := v.answers(questionsOf(v.withoutInternalClaims(claims.Assertions)))
 	for _, a := range answers {
 		view.Hits = append(view.Hits, hit{answer: a, Date: a.Newest})
 	}

@@ -58,12 +58,12 @@ func frontPage(v *visit) (*page, error) {
 		if err != nil {
 			return nil, err
 		}
-		if a.Word().Waits() && !a.Rule.Decides() { // outdated counts may name one that is settled by now
+		if a.NeedsAttention() { // outdated counts may name one that is settled by now
 			view.Disputed = append(view.Disputed, a)
 		}
 	}
 	if !v.Leaderless {
-		imports, err := v.api.Imports(v.ctx, nil, "", frontImports)
+		imports, err := v.imports("", frontImports)
 		if err != nil {
 			return nil, err
 		}

@@ -9,6 +9,7 @@ import (
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
 	"github.com/stemedb/stemedb/frontend/importer"
+	"github.com/stemedb/stemedb/internal/bookkeeping"
 )
 
 const (
@@ -36,7 +37,7 @@ type importsView struct {
 }
 
 func importsPage(v *visit) (*page, error) {
-	made, err := v.api.Imports(v.ctx, nil, v.Param("cursor"), importsPerPage)
+	made, err := v.imports(v.Param("cursor"), importsPerPage)
 	if err != nil {
 		return nil, err
 	}
@@ -75,6 +76,15 @@ func importedPage(v *visit) (*page, error) {
 	} else if err != nil {
 		return nil, err
 	}
+	internal := map[assertion.Hash]bool{}
+	for _, source := range made.Sources {
+		internal[source.SourceHash] = bookkeeping.IsSource(source.Name)
+	}
+	shown := []v1.Import{*made}
+	if err := v.subtractInternalSources(shown); err != nil {
+		return nil, err
+	}
+	made = &shown[0]
 	view := importedView{importRow: importRow{made}, Claims: map[assertion.Hash]int{}}
 	var added, gone []assertion.Hash
 	edited := false
@@ -83,6 +93,9 @@ func importedPage(v *visit) (*page, error) {
 			break
 		} else if err != nil {
 			return nil, err
+		}
+		if internal[step.Source] && step.Action != assertion.ImportUndo && step.Action != assertion.ImportEdition {
+			continue
 		}
 		switch step.Action {
 		case assertion.ImportAdded, assertion.ImportRestored:

@@ -8,6 +8,7 @@ import (
 	v1 "github.com/stemedb/stemedb/api/v1"
 	"github.com/stemedb/stemedb/assertion"
 	"github.com/stemedb/stemedb/client"
+	"github.com/stemedb/stemedb/internal/bookkeeping"
 )
 
 const (
@@ -47,6 +48,9 @@ func sourcePage(v *visit) (*page, error) {
 	impact, err := v.api.Impact(v.ctx, hash, client.Query{Limit: impactQuestions, Consistency: v.consistency()})
 	if err != nil {
 		return nil, err
+	}
+	if bookkeeping.IsSource(impact.Source.Title) {
+		return nil, internalRefusal()
 	}
 	query := withWithdrawn(v.list(hitsPerPage))
 	query.Source, query.SourceName = &hash, cmp.Or(impact.Source.Title, impact.Source.URI)

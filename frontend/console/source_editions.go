@@ -100,7 +100,9 @@ func (v *visit) claimsByHash(hashes []assertion.Hash) (rows []claimRow, _ error)
 		if err != nil {
 			return nil, err
 		}
-		rows = append(rows, v.claimRow(&found.Assertion))
+		if !v.isInternal(&found.Assertion) {
+			rows = append(rows, v.claimRow(&found.Assertion))
+		}
 	}
 	slices.SortFunc(rows, func(a, b claimRow) int {
 		return cmp.Or(cmp.Compare(a.Subject, b.Subject), cmp.Compare(a.Predicate, b.Predicate))

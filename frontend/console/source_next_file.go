@@ -24,7 +24,7 @@ func (v *visit) nextFile(source assertion.Hash, editions *editionsView, names ..
 		return nil, nil
 	}
 	for _, name := range append(names, editions.Rows[0].Sources[0].Name) {
-		if client.SourceHash(name) != source || strings.HasPrefix(name, assertion.MatchesOf) {
+		if client.SourceHash(name) != source {
 			continue
 		}
 		known, err := settings.Find(v.ctx, v.api, name)

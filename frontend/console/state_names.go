@@ -117,7 +117,7 @@ func (v *visit) claimsOnSubject() []v1.Assertion {
 	if err != nil {
 		return nil
 	}
-	return found.Assertions
+	return v.withoutInternalClaims(found.Assertions)
 }
 
 func (v *visit) completePredicate(c *completer) error {
@@ -146,7 +146,7 @@ func (v *visit) completeSource(c *completer) error {
 	}
 	query := client.Query{Limit: v1.MaxLimit, Consistency: v.consistency()}
 	for range sourcePages {
-		listed, err := v.api.Sources(v.ctx, query)
+		listed, err := v.registeredSources(query)
 		if err != nil {
 			return err
 		}
